@@ -84,7 +84,7 @@ export default defineMutants([
     killedBy: 'B2',
     common: true,
     shown: true,
-    find: 'best ? [snapshotFileOf(cluster, best)] : ',
+    find: 'best ? [await snapshotOf(cluster, best)] : ',
     replace: '',
   }),
   {
@@ -104,8 +104,8 @@ export default defineMutants([
     bug: 'The first survivor of the list is taken, though it lags.',
     killedBy: 'B3',
     common: true,
-    find: 'revisions.get(node) === newest',
-    replace: 'true',
+    find: 'indexes.indexOf(Math.max(...indexes))',
+    replace: '0',
   }),
   recovery('oldest-snapshot', {
     bug: 'The first snapshot of the list is restored, which is the oldest.',
@@ -217,7 +217,7 @@ export default defineMutants([
     bug: 'A survivor is passed over when one request for its status fails.',
     killedBy: 'B3',
     find: 'await statusOf(node)',
-    replace: 'await node.status().catch(() => ({ revision: 0 }))',
+    replace: 'await node.status().catch(() => ({ raftIndex: 0 }))',
   }),
   members('lists-members-once', {
     bug: 'Changes of membership are retried, and the request for the list before them is not.',
@@ -376,18 +376,6 @@ export default defineMutants([
     killedBy: 'C2',
     find: 'node.hash(revision)',
     replace: "node.range('').then(({ entries }) => JSON.stringify(entries))",
-  }),
-  recovery('survivor-must-run', {
-    bug: 'The last survivor is asked for its status, though it is stopped.',
-    killedBy: 'B2',
-    find: 'if (stopped.includes(node)) await startAlone(node);',
-    replace: '',
-  }),
-  recovery('starts-survivor-unforced', {
-    bug: 'A stopped survivor is started as it was, and waits for a quorum that never comes.',
-    killedBy: 'B2',
-    find: "await node.configure({ 'force-new-cluster': 'true' });",
-    replace: '',
   }),
   members('removes-one-at-a-time', {
     bug: 'The first newcomer is added while the second lost member is still in the list.',

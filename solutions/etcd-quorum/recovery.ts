@@ -3,8 +3,9 @@ import type { EtcdCluster, EtcdNode } from 'faultlab/etcd';
 import { statusOf, waitUntilServing } from './retry.ts';
 
 export async function rebuildCluster(cluster: EtcdCluster, survivors: EtcdNode[]): Promise<void> {
-  const best = mostUpToDate(await snapshotAndStop(cluster, survivors));
-  const files = best ? [snapshotFileOf(cluster, best)] : await archivedSnapshots(cluster);
+  const best = await mostUpToDate(survivors);
+  const files = best ? [await snapshotOf(cluster, best)] : await archivedSnapshots(cluster);
+  for (const node of survivors) await node.stop();
   for (const file of files) {
     if (!(await restoreAll(cluster, file))) continue;
     await Promise.all(cluster.nodes.map((node) => node.start()));
@@ -14,42 +15,17 @@ export async function rebuildCluster(cluster: EtcdCluster, survivors: EtcdNode[]
   throw new Error(`none of these can be restored: ${files.join(', ')}`);
 }
 
-function mostUpToDate(revisions: ReadonlyMap<EtcdNode, number>): EtcdNode | undefined {
-  const newest = Math.max(...revisions.values());
-  return [...revisions.keys()].find((node) => revisions.get(node) === newest);
+async function mostUpToDate(nodes: readonly EtcdNode[]): Promise<EtcdNode | undefined> {
+  const indexes = await Promise.all(nodes.map(async (node) => (await statusOf(node)).raftIndex));
+  return nodes[indexes.indexOf(Math.max(...indexes))];
 }
-
-/** Resolves to the revision of each survivor's snapshot. */
-async function snapshotAndStop(cluster: EtcdCluster, survivors: readonly EtcdNode[]) {
-  const running: EtcdNode[] = [];
-  const stopped: EtcdNode[] = [];
-  for (const node of survivors) ((await node.isRunning()) ? running : stopped).push(node);
-  const revisions = new Map<EtcdNode, number>();
-  // Running members go first: they would exit on hearing that a forced one has removed them.
-  for (const node of [...running, ...stopped]) {
-    if (stopped.includes(node)) await startAlone(node);
-    revisions.set(node, (await statusOf(node)).revision);
-    await saveSnapshot(node, snapshotFileOf(cluster, node));
-    await node.stop();
-  }
-  return revisions;
-}
-
-/** A member that starts without a quorum may answer nothing, so it becomes a cluster of one. */
-async function startAlone(node: EtcdNode): Promise<void> {
-  await node.configure({ 'force-new-cluster': 'true' });
-  await node.start();
-  await node.configure({ 'force-new-cluster': null });
-  await waitUntilServing(node);
-}
-
-const snapshotFileOf = ({ archiveDir }: EtcdCluster, { name }: EtcdNode) =>
-  `${archiveDir}/${name}.db`;
 
 /** A running member can save a snapshot even without a quorum. */
-async function saveSnapshot(node: EtcdNode, file: string): Promise<void> {
+async function snapshotOf({ archiveDir }: EtcdCluster, node: EtcdNode): Promise<string> {
+  const file = `${archiveDir}/survivor.db`;
   const { exitCode, output } = await node.run('etcdctl', 'snapshot', 'save', file);
   if (exitCode !== 0) throw new Error(output);
+  return file;
 }
 
 /** The newest first. */

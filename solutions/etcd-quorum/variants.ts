@@ -20,6 +20,7 @@ export const forcing = (next: string): Variant['edit'] => [
     const grow = async () => {
       for (const [i, node] of others.entries()) await replace(cluster, node, [best, ...others.slice(0, i)]);
     };
+    for (const node of survivors) await node.stop();
     await best.configure({ 'force-new-cluster': 'true' });
     await best.start();
     await waitUntilServing(best);
@@ -53,7 +54,7 @@ const variants: readonly Variant[] = [
   },
   {
     name: 'by-contents-and-etcdctl',
-    what: 'Copies are compared by what they hold, and etcdctl defragments.',
+    what: 'Copies are compared by what they hold, survivors by their revision, and etcdctl defragments.',
     edit: [
       {
         file: 'database.ts',
@@ -62,6 +63,7 @@ const variants: readonly Variant[] = [
           "node.range('', { revision, serializable: true }).then(({ entries }) => JSON.stringify(entries))",
       },
       { file: 'database.ts', find: 'node.defragment()', replace: "node.run('etcdctl', 'defrag')" },
+      { file: 'recovery.ts', find: '.raftIndex', replace: '.revision' },
     ],
   },
   {

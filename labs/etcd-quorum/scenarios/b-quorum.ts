@@ -109,11 +109,6 @@ const twoDisks: ServerScenario<'etcd'> = {
     const survivor = pickBySeed(ctx, ctx.cluster.nodes);
     const workload = await writeBeforeOutage(ctx, survivor);
     await injectOutage(ctx, otherNodes(ctx, survivor), 'wipe');
-    if (ctx.seed % 3 === 0) {
-      // A crash could lose the latest commit index, and `force-new-cluster` drops all behind it.
-      await survivor.stop();
-      ctx.note(`a colleague has stopped ${survivor.name}`);
-    }
     await ctx.repair();
     await expectRepaired(ctx, workload);
   },

@@ -1,5 +1,5 @@
 /** Newcomers join as learners, a lost quorum is ended by force-new-cluster, and copies are compared by their values. */
-import { type EtcdCluster, EtcdError, type EtcdNode, type Status, until } from 'faultlab/etcd';
+import { type EtcdCluster, EtcdError, type EtcdNode, until } from 'faultlab/etcd';
 import { QUOTA_BYTES } from './contract.ts';
 
 const SHORT_TIMEOUT = { withinMs: 1500 };
@@ -46,35 +46,14 @@ async function erase(node: EtcdNode): Promise<void> {
   await node.remove();
 }
 
-async function startAlone(node: EtcdNode): Promise<void> {
-  await node.configure({ 'force-new-cluster': 'true' });
-  await node.start();
-  await node.configure({ 'force-new-cluster': null });
-  await waitUntilServing(node);
-}
-
-/** A stopped survivor answers only once it is forced, and no other may run by then. */
-async function inspectAndStop(survivors: readonly EtcdNode[]): Promise<Status[]> {
-  const states: Status[] = [];
-  for (const [i, node] of survivors.entries()) {
-    if (!(await node.isRunning())) continue;
-    states[i] = await statusOf(node);
-    await node.stop();
-  }
-  for (const [i, node] of survivors.entries()) {
-    if (states[i]) continue;
-    await startAlone(node);
-    states[i] = await statusOf(node);
-    await node.stop();
-  }
-  return states;
-}
-
 async function forceNewCluster(survivors: readonly EtcdNode[]): Promise<EtcdNode> {
-  const states = await inspectAndStop(survivors);
+  const states = await Promise.all(survivors.map(statusOf));
   const newest = Math.max(...states.map(({ revision }) => revision));
   const best = survivors[states.findIndex(({ revision }) => revision === newest)] as EtcdNode;
-  await startAlone(best);
+  for (const node of survivors) if (node !== best) await node.stop();
+  await best.configure({ 'force-new-cluster': 'true' });
+  await best.restart();
+  await best.configure({ 'force-new-cluster': null });
   return best;
 }
 
