@@ -734,4 +734,35 @@ export default defineMutants([
     find: 'if (lease) lease.renewedMs = performance.now();',
     replace: '',
   }),
+  {
+    name: 'reports-one-lost-map',
+    bug: 'A failed reduce task reports only the first map output that it could not fetch.',
+    killedBy: 'B11',
+    edit: [
+      ...SELECT_FACT_LOG,
+      {
+        file: 'alternatives/fact-log/solution.ts',
+        find: 'return missing;',
+        replace: 'return missing.slice(0, 1);',
+      },
+    ],
+  },
+  {
+    name: 'fetch-timeouts-add-up',
+    bug: 'A reduce task fetches one map output after another, and waits for a dead worker each time.',
+    killedBy: 'B11',
+    edit: [
+      ...SELECT_PUSH_COORDINATOR,
+      {
+        file: 'alternatives/push-coordinator/solution.ts',
+        find: 'location && this.#fetchPairs',
+        replace: '() => location && this.#fetchPairs',
+      },
+      {
+        file: 'alternatives/push-coordinator/solution.ts',
+        find: 'await reply;',
+        replace: 'await reply();',
+      },
+    ],
+  },
 ]);

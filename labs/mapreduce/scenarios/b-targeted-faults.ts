@@ -35,16 +35,20 @@ const LOSSES_DURING_REDUCE = [200, 400, 850].flatMap((words) =>
 );
 
 /** Half or all of the map tasks are done. Each fetch from a worker that stays down times out. */
-const DISK_LOSSES = [3, 1].flatMap((restartedCount) =>
-  [6, 12].map((endedMaps) => ({ endedMaps, restartedCount })),
-);
+const DISK_LOSSES = [
+  ...[3, 1].flatMap((restartedCount) =>
+    [6, 12].map((endedMaps) => ({ words: defaultInputs(12), endedMaps, restartedCount })),
+  ),
+  // The same work in more tasks leaves no time for one timeout after another.
+  { words: defaultInputs(40, 15), endedMaps: 40, restartedCount: 1 },
+];
 
 /** Every disk is lost, and with it all pairs. A reduce task can only follow new map tasks. */
 function loseAllDisks(cluster: MapReduceCluster): void {
   const jobs = jobClient(cluster);
   const workers = workersOf(cluster);
-  const { job } = jobs.submit({ words: defaultInputs(12), reduces: 2 });
-  const { endedMaps, restartedCount } = pickBySeed(cluster, DISK_LOSSES);
+  const { words, endedMaps, restartedCount } = pickBySeed(cluster, DISK_LOSSES);
+  const { job } = jobs.submit({ words, reduces: 2 });
   cluster.runUntil(() => endedTasks(cluster, job.id, 'map').size >= endedMaps, RECOVERY_MS);
   cluster.run(cluster.draw.int(5, 100));
   const wipedAtMs = cluster.nowMs;
@@ -127,7 +131,7 @@ export const targetedFaults: readonly Scenario<MapReduceContract>[] = [
     points: 1,
     nodes: withWorkers(3),
     seeds: seedsFor(DISK_LOSSES),
-    lookAt: 'how many lost map tasks does one failed reduce task bring back?',
+    lookAt: 'how many lost map tasks does one failed reduce task bring back, and how soon?',
     run: loseAllDisks,
   },
   {

@@ -108,8 +108,10 @@ export class PushWorker {
   async #reduce({ job, task, places }: Assignment): Promise<Partial<Report>> {
     const all: Pair[] = [];
     const missing: number[] = [];
-    for (const [map, location] of places.entries()) {
-      const pairs = location && (await this.#fetchPairs(location, task));
+    // The fetches overlap, or the timeouts of a dead worker would add up.
+    const fetches = places.map((location) => location && this.#fetchPairs(location, task));
+    for (const [map, reply] of fetches.entries()) {
+      const pairs = await reply;
       if (pairs) all.push(...pairs);
       else missing.push(map);
     }
