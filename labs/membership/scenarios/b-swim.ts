@@ -11,7 +11,12 @@ import { LOSS_CHANCE, RECOVERY_MS } from '../checks/limits.ts';
 import { expectMessageRateAfterBoots, expectSteadyMessageRate } from '../checks/message-rate.ts';
 import { RANDOM_SEEDS, SCRIPTED_SEEDS } from '../checks/seeds.ts';
 import type { MembershipCluster, MembershipContract } from '../checks/types.ts';
-import { CONVERGE_PARTITIONED_MS, MESSAGES_MAX, TOLERATED_SILENCE_MS } from '../contract.ts';
+import {
+  CONVERGE_MS,
+  CONVERGE_PARTITIONED_MS,
+  MESSAGES_MAX,
+  TOLERATED_SILENCE_MS,
+} from '../contract.ts';
 import { limitScenarios } from './b-limits.ts';
 
 export const swim: readonly Scenario<MembershipContract>[] = [
@@ -151,6 +156,11 @@ export const swim: readonly Scenario<MembershipContract>[] = [
       group.resume(n3);
       group.expectAgreement();
       cluster.run(4000);
+      // Long timeouts lead to a suspicion only after the cut, so this pause waits for one.
+      provokeSuspicion(cluster, n3);
+      group.pauseFor(n3, CONVERGE_MS);
+      group.expectAgreement();
+      cluster.run(4000);
       group.crashAndExpectDetected(n5);
     },
   },
@@ -231,6 +241,20 @@ export const swim: readonly Scenario<MembershipContract>[] = [
   },
   ...limitScenarios,
 ];
+
+/** Cuts a member off briefly until it suspects another. It gives up, as a member never has to. */
+function provokeSuspicion(cluster: MembershipCluster, observer: NodeId): void {
+  const group = groupOf(cluster);
+  const others = without(cluster.nodes, observer);
+  const hasSuspect = () => others.some((node) => group.views.stateOf(observer, node) === 'suspect');
+  for (let attempt = 1; attempt <= 3; attempt++) {
+    group.awaitNoSuspicions();
+    group.partition([observer], others);
+    cluster.runUntil(hasSuspect, TOLERATED_SILENCE_MS - 1);
+    group.heal();
+    if (cluster.runUntil(hasSuspect, cluster.draw.int(4000, 5000))) return;
+  }
+}
 
 /**
  * Crashes a member, and then the first member to suspect it. The rest must complete the detection.
