@@ -35,6 +35,9 @@ const PAUSE_MS = 50;
 /** A late message is also refused as clock skew, but five late ones in a row are unlikely. */
 const SKEWS_MAX = 5;
 
+/** The wall time at which the monotonic clock read 0. It changes when the wall clock jumps. */
+const clockOriginMs = () => Date.now() - performance.now();
+
 /** The shard that an operation is for; undefined when its keys are not all in one. */
 export function shardOfRequest(config: Config, operation: Operation): Shard | undefined {
   switch (operation.kind) {
@@ -102,12 +105,14 @@ export default class Client implements Kv, Operator, TimedKv, TransactionalKv {
    * Reads at the current time. This client's clock may be behind a writer's, so a version with a
    * slightly later timestamp may have been acknowledged already. In that case the read restarts at
    * that timestamp. The upper limit stays fixed, so the restarts end (CockroachDB's uncertainty
-   * interval).
+   * interval). If the clock was corrected meanwhile, that limit was wrong, and the read starts over.
    */
-  async #readNow(keys: readonly string[]) {
+  async #readNow(keys: readonly string[]): Promise<Snapshot & { versions: Timestamp[] }> {
+    const originMs = clockOriginMs();
     const until = (Date.now() + MAX_OFFSET_MS) * TICKS;
     for (let at = Math.max(this.#maxSeen, Date.now() * TICKS); ; ) {
       const { uncertain, ...read } = await this.#readAt(keys, at, until);
+      if (clockOriginMs() - originMs > MAX_OFFSET_MS) return this.#readNow(keys);
       this.#observe(at);
       if (uncertain === 0) return { at, ...read };
       at = uncertain;

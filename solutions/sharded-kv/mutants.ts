@@ -814,8 +814,8 @@ export default defineMutants([
     bug: 'A read at a time does not go through the log: the leader alone knows that it took place.',
     killedBy: 'E4',
     common: true,
-    find: '    const now = this.#clock.now();\n',
-    replace: `    const now = this.#clock.now();
+    find: '    const now = this.#verifiedNow;\n',
+    replace: `    const now = this.#verifiedNow;
     if (args.operation.kind === 'read') {
       if (!(await this.#log.sync())) return refuse('not-leader');
       return this.#execute(args, now);
@@ -881,7 +881,7 @@ export default defineMutants([
       { file: 'server.ts', find: 'if (isFuture || isSkewed)', replace: 'if (false)' },
       {
         file: 'server.ts',
-        find: 'const now = this.#clock.now();',
+        find: 'const now = this.#verifiedNow;',
         replace: 'const now = Math.max((args.nowMs ?? 0) * TICKS, (args.after ?? 0) + 1);',
       },
     ],
@@ -1688,6 +1688,36 @@ export default defineMutants([
         replace: `const read = await this.#readNow(keys).catch(() => undefined);
       if (read === undefined) continue;
       const { at, values, versions } = read;`,
+      },
+    ],
+  },
+  {
+    name: 'retry-keeps-wrong-read-time',
+    bug: 'A read that was refused for clock skew is retried at the time that the wrong clock gave it.',
+    killedBy: 'E6',
+    edit: [
+      {
+        file: 'client.ts',
+        find: 'if (clockOriginMs() - originMs > MAX_OFFSET_MS)',
+        replace: 'if (false)',
+      },
+    ],
+  },
+  {
+    name: 'leader-verifies-own-clock',
+    bug: 'A leader that prepares on its own shard reads its clock again, and compares it only with itself.',
+    killedBy: 'F12',
+    edit: [{ file: 'server.ts', find: 'if (args.client !== this.#node.id) this', replace: 'this' }],
+  },
+  {
+    name: 'commit-rewinds-shard-clock',
+    bug: 'A commit sets the clock of a shard to its own time, although the shard has been written since.',
+    killedBy: 'F8',
+    edit: [
+      {
+        file: 'shard.ts',
+        find: '      this.#clock = Math.max(this.#clock, at);\n      for',
+        replace: '      this.#clock = at;\n      for',
       },
     ],
   },

@@ -76,6 +76,11 @@ export default class Server implements ShardServer {
   readonly #controllers: readonly NodeId[];
   readonly #leaders: Leaders = new Map();
   readonly #clock = new Hlc();
+  /**
+   * The last reading of the clock that was compared with another node's. The coordinator's requests
+   * to its own node reuse it, because the clock may have jumped since.
+   */
+  #verifiedNow: Timestamp = 0;
   readonly #jobs = new Jobs();
   readonly #coordinator: Coordinator;
 
@@ -119,12 +124,13 @@ export default class Server implements ShardServer {
       if (!(await this.#log.sync())) return refuse('not-leader');
       return this.#refusal(this.#shardOf(operation)) ?? this.#get(operation.key);
     }
+    if (args.client !== this.#node.id) this.#verifiedNow = this.#clock.now();
     if (operation.kind === 'begin') return this.#onBegin(args);
     return this.#request(args);
   }
 
   async #request(args: RequestArgs): Promise<Reply> {
-    const now = this.#clock.now();
+    const now = this.#verifiedNow;
     return ((await this.#submit({ kind: 'request', args, now })) as Reply) ?? refuse('not-leader');
   }
 

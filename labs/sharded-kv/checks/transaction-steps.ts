@@ -19,7 +19,16 @@ import { ANSWER_WITHIN_MS, fourKeys, keyIn, shardWorkload } from './workload.ts'
 /** The largest clock offset that still leaves a margin for late messages. */
 const CLOCK_AHEAD_MS = SAFE_OFFSET_RATIO * MAX_OFFSET_MS;
 
+/** Keeps a transaction undecided long enough for another client's call. */
+const GROUP_DELAY_MS = 80;
+
 export const get = (key: string): Step => ({ kind: 'get', key });
+
+function delayRequestsBetweenGroups(cluster: Cluster<ShardedKvContract>): void {
+  cluster.filter((message) =>
+    isBetweenGroups(message) && message.kind === 'request' ? GROUP_DELAY_MS : undefined,
+  );
+}
 
 /** Checks that a transaction ends while its client's clock is skewed. A plain write may wait. */
 export function transactWithWrongClock(cluster: Cluster<ShardedKvContract>): void {
@@ -145,9 +154,7 @@ export function overwriteReadKey(
   const { c1, c2 } = cluster.ids;
   const txns = transactionWorkload(cluster);
   const [readKey, writtenKey] = keys;
-  cluster.filter((message) =>
-    isBetweenGroups(message) && message.kind === 'request' ? 80 : undefined,
-  );
+  delayRequestsBetweenGroups(cluster);
   const writes = [txns.append(`${readKey}2`), txns.append(writtenKey)];
   txns.transact(c1, [get(readKey), ...cluster.draw.shuffle(writes)]);
   cluster.run(cluster.draw.int(30, 60));
@@ -266,4 +273,31 @@ export function commitAfterRead(cluster: Cluster<ShardedKvContract>, key: string
   shardWorkload(cluster).move(shardOf(key), 'q');
   shardWorkload(cluster).expectSettled();
   txns.transactAndWait(c3, [txns.append(key)]);
+}
+
+/**
+ * With the clocks of `p` ahead, a shard there takes a write between its vote and the decision, so
+ * the commit has the earlier timestamp. The shard moves to `q`, where that key is written again.
+ */
+export function writeDuringCommit(cluster: Cluster<ShardedKvContract>): void {
+  const { c1, c2, c3 } = cluster.ids;
+  const txns = transactionWorkload(cluster);
+  const store = timestampWorkload(cluster);
+  const workload = shardWorkload(cluster);
+  const [keyP, , keyQ] = fourKeys(cluster);
+  const key = keyIn(cluster, shardOf(keyP), 'during');
+  assignTestShards(cluster);
+  // These refresh the clients' configurations, as the next calls have no time for that.
+  txns.transactAndWait(c1, [get(keyP), get(keyQ)]);
+  store.writeAndWait(c2, key);
+  delayRequestsBetweenGroups(cluster);
+  txns.transact(c1, [txns.append(keyP), txns.append(keyQ)]);
+  cluster.run(GROUP_DELAY_MS);
+  store.writeAndWait(c2, key);
+  cluster.filter(undefined);
+  txns.settle();
+  workload.move(shardOf(key), 'q');
+  workload.expectSettled();
+  store.writeAndWait(c3, key);
+  store.expectConsistent();
 }

@@ -3,6 +3,7 @@
 import { type Cluster, clientsOf, type NodeId, planned, type Scenario } from 'faultlab';
 import { pickBySeed, seedsFor } from '../../kit/cases.ts';
 import { crashAll, restartAll } from '../../kit/faults.ts';
+import { correctClockDuringSnapshot } from '../checks/clock-jumps.ts';
 import { expectNoFlood } from '../checks/costs.ts';
 import { expectWorksWithoutControllers } from '../checks/independence.ts';
 import {
@@ -427,6 +428,7 @@ export const timestamps: readonly Scenario<ShardedKvContract>[] = [
       readAtFutureTimestamp(cluster, keys);
       if (target === 'client' && skewFactor > 0) redeliverRefusedRead(cluster, keyP);
       if (target === 'client' && skewFactor < 0) waitOutSkew(cluster, `${keyP}5`);
+      if (target === 'client') correctClockDuringSnapshot(cluster, `${keyP}6`);
       cluster.run(500);
       store.mayRefuse = false;
       for (const client of cluster.clients) store.writeAndWait(client, cluster.draw.pick(keys));

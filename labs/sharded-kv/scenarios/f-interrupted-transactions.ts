@@ -10,6 +10,7 @@ import {
   isolateClientAndLeaders,
   prepareAfterAbort,
 } from '../checks/abandoned-transactions.ts';
+import { jumpLeaderClockDuringCommit } from '../checks/clock-jumps.ts';
 import { TRANSACTION_MIXES } from '../checks/envelope.ts';
 import {
   CLIENT_COUNT,
@@ -91,6 +92,7 @@ export const interruptedTransactions: readonly Scenario<ShardedKvContract>[] = [
       keys.push(...prepareAfterAbort(cluster, 2), ...appendAfterRejection(cluster, 3));
       keys.push(...prepareAfterOlderDecision(cluster, 4), ...abortBeforePrepare(cluster, 5));
       transactWithWrongClock(cluster);
+      jumpLeaderClockDuringCommit(cluster);
       runTransactionChecks(cluster, keys);
     },
   },

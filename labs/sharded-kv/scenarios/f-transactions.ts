@@ -39,6 +39,7 @@ import {
   readAfterGet,
   readUndecidedShard,
   writeAfterCommit,
+  writeDuringCommit,
 } from '../checks/transaction-steps.ts';
 import { transactionWorkload } from '../checks/transaction-workload.ts';
 import type { ShardedKvContract } from '../checks/types.ts';
@@ -314,6 +315,7 @@ export const transactions: readonly Scenario<ShardedKvContract>[] = [
       readAfterGet(cluster, keyP1);
       writeAfterCommit(cluster);
       overwriteAfterCommit(cluster);
+      writeDuringCommit(cluster);
       runTransactionChecks(cluster);
     },
   },

@@ -1,0 +1,70 @@
+/** Steps in which a clock enters or leaves its bound in the middle of an operation. */
+
+import type { Cluster } from 'faultlab';
+import { MAX_OFFSET_MS } from '../contract.ts';
+import { groupOf } from './observed-state.ts';
+import { timestampWorkload } from './timestamp-workload.ts';
+import { transactionWorkload } from './transaction-workload.ts';
+import type { ShardedKvContract } from './types.ts';
+import { ANSWER_WITHIN_MS, keyIn, shardWorkload } from './workload.ts';
+
+/** The smallest offset that the contract treats as out of bounds. */
+const OFFSET_MS = 4 * MAX_OFFSET_MS;
+
+/**
+ * A snapshot begins on a clock that is behind, which is corrected at the first reply. It may be
+ * rejected, so refusals must be allowed. If a retry succeeds, it must see the write before it.
+ */
+export function correctClockDuringSnapshot(cluster: Cluster<ShardedKvContract>, key: string): void {
+  const { c1, c2 } = cluster.ids;
+  const store = timestampWorkload(cluster);
+  store.writeAndWait(c2, key);
+  cluster.jumpClock(c1, -OFFSET_MS);
+  let hasReply = false;
+  cluster.filter(({ to }) => {
+    hasReply ||= to === c1;
+    return undefined;
+  });
+  store.snapshot(c1, [key]);
+  cluster.runUntil(() => hasReply || !store.isBusy(c1), ANSWER_WITHIN_MS);
+  cluster.filter(undefined);
+  cluster.jumpClock(c1, OFFSET_MS);
+  cluster.note(`the clock of ${c1} was ${OFFSET_MS} ms behind, and is corrected in its snapshot`);
+  store.wait(c1);
+  store.expectConsistent();
+}
+
+/**
+ * A leader's clock jumps ahead once it has accepted a transaction on one of its own shards. No other
+ * node's clock takes part in the rest of the commit, and the wrong time must not enter the shard.
+ */
+export function jumpLeaderClockDuringCommit(cluster: Cluster<ShardedKvContract>): void {
+  const { c1, c2 } = cluster.ids;
+  const txns = transactionWorkload(cluster);
+  const store = timestampWorkload(cluster);
+  const workload = shardWorkload(cluster);
+  const key = keyIn(cluster, 0, 'jump');
+  workload.ensureOwner(key, 'p');
+  workload.expectSettled();
+  const leader = workload.leader('p');
+  const append = txns.append(key);
+  let isAccepted = false;
+  cluster.filter(({ from, args }) => {
+    isAccepted ||= groupOf(from) === 'p' && JSON.stringify([args]).includes(append.value);
+    return undefined;
+  });
+  txns.tolerateRejection(c1);
+  txns.transact(c1, [append]);
+  cluster.runUntil(() => isAccepted || !txns.isBusy(c1), ANSWER_WITHIN_MS);
+  cluster.filter(undefined);
+  cluster.jumpClock(leader, OFFSET_MS);
+  cluster.note(`${leader} has accepted the transaction of ${c1}, and then its clock jumps ahead`);
+  cluster.runUntil(() => !txns.isBusy(c1), MAX_OFFSET_MS);
+  cluster.jumpClock(leader, -OFFSET_MS);
+  // A leader may distrust its clock for a moment.
+  store.mayRefuse = true;
+  store.writeAndWait(c2, `${key}2`);
+  cluster.run(MAX_OFFSET_MS);
+  store.mayRefuse = false;
+  txns.settle();
+}
