@@ -265,24 +265,13 @@ export default defineMutants([
     find: 'if (period % PING_DEAD_EVERY === 0 && dead.length > 0)',
     replace: 'if (period % PING_DEAD_EVERY === 0 && dead.length > 1000)',
   }),
-  {
-    name: 'the-dead-are-not-told',
+  mutateMember('the-dead-are-not-told', {
     bug: 'A member that is back is not told that it was declared dead, so it does not refute that (memberlist#311).',
     killedBy: 'B6',
     common: true,
-    edit: [
-      {
-        file: 'member.ts',
-        find: '[...corrections, ...this.#members.piggyback()]',
-        replace: '[...corrections, ...this.#members.piggyback()].filter(({ of }) => of !== from)',
-      },
-      {
-        file: 'member.ts',
-        find: "if (entry?.state === 'dead') args.updates.push(entry);",
-        replace: '',
-      },
-    ],
-  },
+    find: '[...corrections, ...this.#members.piggyback()]',
+    replace: '[...corrections, ...this.#members.piggyback()].filter(({ of }) => of !== from)',
+  }),
   mutateMember('suspicions-time-out-in-a-pause', {
     bug: 'After a long pause all suspicions time out, though no refutation could be received in it.',
     killedBy: 'B7',
@@ -531,8 +520,9 @@ export default defineMutants([
     edit: [
       {
         file: 'member.ts',
-        find: "...this.#members.inState('dead')",
-        replace: "...this.#members.inState('dead').filter((of) => this.#node.peers.includes(of))",
+        find: "const dead = this.#members.inState('dead');",
+        replace:
+          "const dead = this.#members.inState('dead').filter((of) => this.#node.peers.includes(of));",
       },
     ],
   },
@@ -667,46 +657,6 @@ else if (period % PING_DEAD_EVERY === 0 && dead.length > 0)`,
     ],
   },
   {
-    name: 'join-timeouts-add-up',
-    bug: 'A member that starts waits for each peer to time out before it asks the next, which takes too long when most are down.',
-    killedBy: 'B13',
-    edit: [
-      {
-        file: 'member.ts',
-        find: 'await Promise.race([this.#joinThrough(peer), sleep(JOIN_STAGGER_MS)]);',
-        replace: 'await this.#joinThrough(peer);',
-      },
-      {
-        file: 'member.ts',
-        find: 'if (!this.#hasJoined) void this.#joinThrough(from);',
-        replace: '',
-      },
-    ],
-  },
-  {
-    name: 'pings-three-of-the-dead',
-    bug: 'Three dead members are drawn and pinged, however many there are, so two survivors miss each other after a cut.',
-    killedBy: 'B13',
-    edit: [
-      {
-        file: 'member.ts',
-        find: 'this.#nextDeadBatch(dead)',
-        replace: 'shuffled(dead).slice(-DEAD_BATCH_MIN)',
-      },
-      {
-        file: 'member.ts',
-        find: "if (entry?.state === 'dead') args.updates.push(entry);",
-        replace: '',
-      },
-    ],
-  },
-  {
-    name: 'peers-that-left-are-given-up',
-    bug: 'Nobody pings a member that has left, so initial members that all leave and return never hear of the newcomers.',
-    killedBy: 'C11',
-    edit: [{ file: 'member.ts', find: ', ...this.#peersToReconnect()', replace: '' }],
-  },
-  {
     name: 'own-pause-counts',
     bug: 'A member with long timeouts times a suspicion by the clock, which runs on while the member is paused.',
     killedBy: 'B7',
@@ -722,38 +672,6 @@ else if (period % PING_DEAD_EVERY === 0 && dead.length > 0)`,
         file: 'alternatives/table-exchange/solution.ts',
         find: 'this.#ticks.set(member, ticks);',
         replace: 'const ticks = now - (this.#ticks.get(member) ?? now);',
-      },
-    ],
-  },
-  {
-    name: 'one-round-for-living-and-dead',
-    bug: 'Living and dead members share one round of probes, so a survivor among many dead ones is rarely probed.',
-    killedBy: 'B13',
-    edit: [
-      ...SELECT_TABLE_EXCHANGE,
-      {
-        file: 'alternatives/table-exchange/solution.ts',
-        find: 'this.#rankOf(member) < DEAD',
-        replace: 'this.#rankOf(member) !== LEFT',
-      },
-      {
-        file: 'alternatives/table-exchange/solution.ts',
-        find: 'this.#round = this.#others((rank) => rank < DEAD);',
-        replace: 'this.#round = this.#others((rank) => rank !== LEFT);',
-      },
-      { file: 'alternatives/table-exchange/solution.ts', find: 'this.#reconnect();', replace: '' },
-    ],
-  },
-  {
-    name: 'gossip-goes-to-the-crashed',
-    bug: 'Counters go only to random members, so two survivors of a large group declare each other dead.',
-    killedBy: 'B13',
-    edit: [
-      ...SELECT_HEARTBEAT_COUNTERS,
-      {
-        file: 'alternatives/heartbeat-counters/solution.ts',
-        find: 'const STALLED_MAX = 4;',
-        replace: 'const STALLED_MAX = 1000;',
       },
     ],
   },

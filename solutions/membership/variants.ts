@@ -127,9 +127,9 @@ const variants: readonly Variant[] = [
     edit: [
       {
         file: 'member.ts',
-        find: '      for (const peer of shuffled(this.#node.peers)) {\n        await Promise.race([this.#joinThrough(peer), sleep(JOIN_STAGGER_MS)]);\n',
+        find: '      for (const peer of shuffled(this.#node.peers)) {\n        const all = await this.#fetchList(peer);\n        if (all === null) continue;\n',
         replace:
-          '      const lists = this.#node.peers.map(async (peer) => (await this.#fetchList(peer)) ?? Promise.reject());\n      const all = await Promise.any(lists).catch(() => null);\n      if (all !== null) {\n        this.#members.apply(all);\n        this.#hasJoined = true;\n',
+          '      const lists = this.#node.peers.map(async (peer) => (await this.#fetchList(peer)) ?? Promise.reject());\n      const all = await Promise.any(lists).catch(() => null);\n      if (all !== null) {\n',
       },
       {
         file: 'member.ts',

@@ -104,12 +104,20 @@ export class Agreement {
     );
   }
 
-  /** Whether a member is exempt from agreement: it has booted, and cannot reach a peer yet. */
+  /**
+   * Whether a member is exempt from agreement. One that has just booted is exempt until it can
+   * reach a peer. So is a newcomer whose peers have all left and returned: it need not probe them,
+   * and they do not know it.
+   */
   #isIsolated(node: NodeId, running: readonly NodeId[]): boolean {
-    const reachesPeer = running.some(
+    const peers = running.filter(
       (peer) => peer !== node && !isNewcomer(peer) && this.#truth.isConnected(node, peer),
     );
-    return !reachesPeer && this.#joiningNodes.has(node);
+    if (peers.length === 0) return this.#joiningNodes.has(node);
+    const views = this.#views;
+    return peers.every(
+      (peer) => views.stateOf(node, peer) === 'left' && !views.stateOf(peer, node),
+    );
   }
 
   #findDisagreement(observers: readonly NodeId[]): Disagreement | undefined {

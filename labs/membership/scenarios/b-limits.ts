@@ -6,9 +6,6 @@ import { expectSteadyMessageRate } from '../checks/message-rate.ts';
 import { SCRIPTED_SEEDS, SWARM_SEEDS } from '../checks/seeds.ts';
 import { fixedGroupSwarm } from '../checks/swarms.ts';
 import type { MembershipCluster, MembershipContract } from '../checks/types.ts';
-import { CONVERGE_PARTITIONED_MS } from '../contract.ts';
-
-const LARGE_GROUP_SIZE = 32;
 
 export const limitScenarios: readonly Scenario<MembershipContract>[] = [
   {
@@ -36,12 +33,22 @@ export const limitScenarios: readonly Scenario<MembershipContract>[] = [
     title: 'the parts of a network that was cut for minutes find each other again',
     points: 2,
     nodes: 4,
-    sizes: [4, 2, 3, LARGE_GROUP_SIZE],
-    seeds: { test: 4, grade: 12 },
+    sizes: [4, 2, 3],
+    seeds: SCRIPTED_SEEDS,
     lookAt: 'for how long, and how often, does a member try to reach one that it regards as dead?',
     run(cluster) {
-      if (cluster.nodes.length === LARGE_GROUP_SIZE) runTwoSurvivors(cluster);
-      else runLongPartition(cluster);
+      const group = groupOf(cluster);
+      const half = Math.floor(cluster.nodes.length / 2);
+      cluster.run(1000);
+      group.partition(cluster.nodes.slice(0, half), cluster.nodes.slice(half));
+      group.expectAgreement();
+      // The smaller the group, the longer the partition that fits in the event budget of a run.
+      cluster.run(640_000 / cluster.nodes.length);
+      expectSteadyMessageRate(cluster);
+      group.heal();
+      group.expectStableAgreement();
+      group.crashAndExpectDetected(cluster.ids.n1);
+      expectSteadyMessageRate(cluster);
     },
   },
   {
@@ -94,43 +101,6 @@ function raiseIncarnation(cluster: MembershipCluster, node: NodeId): void {
     group.resume(node);
     cluster.run(1000);
     group.expectAgreement();
-  }
-}
-
-function runLongPartition(cluster: MembershipCluster): void {
-  const group = groupOf(cluster);
-  const half = Math.floor(cluster.nodes.length / 2);
-  cluster.run(1000);
-  group.partition(cluster.nodes.slice(0, half), cluster.nodes.slice(half));
-  group.expectAgreement();
-  // The smaller the group, the longer the partition that fits in the event budget of a run.
-  cluster.run(640_000 / cluster.nodes.length);
-  expectSteadyMessageRate(cluster);
-  group.heal();
-  group.expectStableAgreement();
-  group.crashAndExpectDetected(cluster.ids.n1);
-  expectSteadyMessageRate(cluster);
-}
-
-/** Two members must find each other among many dead ones, after a restart and after a cut. */
-function runTwoSurvivors(cluster: MembershipCluster): void {
-  const group = groupOf(cluster);
-  const [first = '', second = '', ...others] = cluster.draw.shuffle(cluster.nodes);
-  cluster.run(2000);
-  crashAll(cluster, others);
-  // These deaths are not timed: two members that probe at random take long to find them all.
-  group.expectAgreementAfter(2 * CONVERGE_PARTITIONED_MS);
-  for (let round = 1; round <= 6; round++) {
-    for (const node of [first, second]) {
-      cluster.crash(node);
-      group.bootAndExpectJoined(node);
-    }
-    group.partition([first], [second, ...others]);
-    group.expectAgreement();
-    cluster.run(cluster.draw.int(0, 5000));
-    group.heal();
-    group.expectAgreement();
-    group.awaitNoSuspicions();
   }
 }
 

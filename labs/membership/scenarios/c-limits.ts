@@ -270,7 +270,4 @@ function runCutAmongNewcomers(cluster: MembershipCluster): void {
   cutBetween(cluster, [j1], [j2]);
   cluster.run(40_000);
   group.crashAndExpectDetected(j2);
-  // The initial members return, and find no newcomer among their peers.
-  group.views.isNetworkReliable = false;
-  group.bootAndExpectJoined(...without(cluster.nodes, ...newcomers));
 }

@@ -63,10 +63,6 @@ function statisticsOf({ intervalsMs }: Arrivals): { meanMs: number; deviationMs:
 const PERIOD_MS = 300;
 const FANOUT = 2;
 const CALL_DEAD_EVERY = 3;
-/** A round through the members that may come back takes at most so many batches. */
-const RECONNECT_BATCHES = 5;
-/** With more stalled counters than this, too much of the random gossip goes to crashed members. */
-const STALLED_MAX = 4;
 /** A member whose counter stalls for this long is dead. */
 const STALL_MS = 5000;
 /** Three rounds of three calls time out within LEAVE_MS. */
@@ -90,7 +86,6 @@ export class CountingMember implements MemberLike {
   readonly #node: MemberContext<Rpcs>;
   readonly #others = new Map<NodeId, Count & { state: MemberState; updatedMs: number }>();
   #own: Count = { beats: 1, hasLeft: false };
-  #reconnectRound: NodeId[] = [];
 
   constructor(node: MemberContext<Rpcs>) {
     this.#node = node;
@@ -117,27 +112,11 @@ export class CountingMember implements MemberLike {
         const hasStalled = now - other.updatedMs > STALL_MS;
         if (hasStalled && other.state === 'alive') this.#set(of, { ...other, state: 'dead' });
       }
-      for (const member of this.#pickRandom(this.#fanout, 'alive')) void this.#gossipTo(member);
-      if (this.#own.beats % CALL_DEAD_EVERY === 0) this.#reconnect();
+      for (const member of this.#pickRandom(FANOUT, 'alive')) void this.#gossipTo(member);
+      // A dead member may be only cut off.
+      if (this.#own.beats % CALL_DEAD_EVERY === 0)
+        for (const member of this.#pickRandom(1, 'dead')) void this.#gossipTo(member);
     }
-  }
-
-  get #fanout(): number {
-    const stalled = [...this.#others.values()].filter(
-      ({ state, updatedMs }) => state === 'alive' && performance.now() - updatedMs > STALL_MS / 2,
-    );
-    return stalled.length > STALLED_MAX ? this.#others.size : FANOUT;
-  }
-
-  /** A dead member may be only cut off. Peers that have all gone know no newcomer on their return. */
-  #reconnect(): void {
-    const peersIn = (state: MemberState) =>
-      this.#node.peers.filter((peer) => this.#others.get(peer)?.state === state);
-    const lost = this.#pickRandom(this.#others.size, 'dead');
-    if (peersIn('alive').length === 0) lost.push(...peersIn('left'));
-    if (this.#reconnectRound.length === 0) this.#reconnectRound = [...lost];
-    for (const member of this.#reconnectRound.splice(0, Math.ceil(lost.length / RECONNECT_BATCHES)))
-      void this.#gossipTo(member);
   }
 
   async leave(): Promise<void> {

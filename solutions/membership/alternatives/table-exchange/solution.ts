@@ -49,8 +49,6 @@ const REPLY_MS = 1000;
 const HELPERS = 3;
 /** A suspect dies after so many ticks. */
 const TICKS_TO_LIVE = 10;
-/** A round through the members that may come back takes at most so many ticks. */
-const RECONNECT_TICKS = 10;
 
 interface Rpcs {
   /** Push-pull: merges the caller's table, and returns the result. */
@@ -65,7 +63,6 @@ export class MergingMember implements MemberLike {
   /** For how many ticks members have been suspect. */
   readonly #ticks = new Map<NodeId, number>();
   #round: NodeId[] = [];
-  #reconnectRound: NodeId[] = [];
 
   constructor(node: MemberContext<Rpcs>) {
     this.#node = node;
@@ -103,23 +100,10 @@ export class MergingMember implements MemberLike {
       this.#ticks.set(member, ticks);
       if (ticks > TICKS_TO_LIVE) this.#merge({ [member]: [version, DEAD] });
     }
-    this.#round = this.#round.filter((member) => this.#rankOf(member) < DEAD);
-    if (this.#round.length === 0) this.#round = this.#others((rank) => rank < DEAD);
+    // Dead members are probed too, so that one that is back learns that it was declared dead.
+    if (this.#round.length === 0) this.#round = this.#others((rank) => rank !== LEFT);
     const member = this.#round.pop();
     if (member !== undefined) void this.#check(member);
-    this.#reconnect();
-  }
-
-  /** A dead member may be only cut off. Peers that have all gone know no newcomer on their return. */
-  #reconnect(): void {
-    const { peers } = this.#node;
-    const lostPeers = peers.some((peer) => this.#rankOf(peer) === ALIVE) ? [] : peers;
-    const lost = this.#others(
-      (rank, member) => rank === DEAD || (rank === LEFT && lostPeers.includes(member)),
-    );
-    if (this.#reconnectRound.length === 0) this.#reconnectRound = [...lost];
-    for (const member of this.#reconnectRound.splice(0, Math.ceil(lost.length / RECONNECT_TICKS)))
-      void this.#exchange(member);
   }
 
   async #check(member: NodeId): Promise<void> {
