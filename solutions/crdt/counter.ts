@@ -31,9 +31,9 @@ export default class Counter implements CounterLike<State> {
 
   merge(state: State): void {
     const merged = { ...this.#totals };
-    for (const [life, [inc, dec]] of Object.entries(state)) {
-      const [localInc, localDec] = merged[life] ?? [0, 0];
-      merged[life] = [Math.max(inc, localInc), Math.max(dec, localDec)];
+    for (const [site, [inc, dec]] of Object.entries(state)) {
+      const [localInc, localDec] = merged[site] ?? [0, 0];
+      merged[site] = [Math.max(inc, localInc), Math.max(dec, localDec)];
     }
     this.#totals = merged;
   }

@@ -7,7 +7,8 @@
 import { newIncarnation } from './incarnation.ts';
 
 export interface Dot {
-  readonly life: string;
+  /** Each incarnation of a replica is a site of its own. */
+  readonly site: string;
   readonly number: number;
 }
 
@@ -29,18 +30,18 @@ export interface State<Value> {
   readonly writes: readonly Write<Value>[];
 }
 
-export const hasSeen = (seen: VersionVector, { life, number }: Dot): boolean =>
-  (seen[life] ?? 0) >= number;
+export const hasSeen = (seen: VersionVector, { site, number }: Dot): boolean =>
+  (seen[site] ?? 0) >= number;
 
-const isSame = (a: Dot, b: Dot) => a.number === b.number && a.life === b.life;
+const isSame = (a: Dot, b: Dot) => a.number === b.number && a.site === b.site;
 
 export class Dots<Value> {
-  readonly life: string;
+  readonly site: string;
   readonly #seen: Record<string, number> = {};
   #writes: readonly Write<Value>[] = [];
 
   constructor(replica: string) {
-    this.life = newIncarnation(replica);
+    this.site = newIncarnation(replica);
   }
 
   get seen(): VersionVector {
@@ -54,7 +55,7 @@ export class Dots<Value> {
   /** The live values, in an order that is the same on every replica. */
   get sortedValues(): readonly Value[] {
     const sorted = [...this.#writes].sort(
-      (a, b) => b.number - a.number || (a.life < b.life ? -1 : 1),
+      (a, b) => b.number - a.number || (a.site < b.site ? -1 : 1),
     );
     return sorted.map(({ value }) => value);
   }
@@ -63,20 +64,20 @@ export class Dots<Value> {
   update(isReplaced: (value: Value) => boolean, value?: Value): Change<Value> {
     const replaces = this.#writes
       .filter((write) => isReplaced(write.value))
-      .map(({ life, number }) => ({ life, number }));
-    const number = (this.#seen[this.life] ?? 0) + 1;
-    const change = { life: this.life, number, replaces };
+      .map(({ site, number }) => ({ site, number }));
+    const number = (this.#seen[this.site] ?? 0) + 1;
+    const change = { site: this.site, number, replaces };
     const fullChange = value === undefined ? change : { ...change, value };
     this.apply(fullChange);
     return fullChange;
   }
 
   /** Applies a change. All changes that its replica had seen must have been applied already. */
-  apply({ life, number, replaces, value }: Change<Value>): void {
-    this.#seen[life] = number;
+  apply({ site, number, replaces, value }: Change<Value>): void {
+    this.#seen[site] = number;
     if (replaces.length > 0)
       this.#writes = this.#writes.filter((write) => !replaces.some((dot) => isSame(dot, write)));
-    if (value !== undefined) this.#writes = [...this.#writes, { life, number, value }];
+    if (value !== undefined) this.#writes = [...this.#writes, { site, number, value }];
   }
 
   state(): State<Value> {
@@ -89,7 +90,7 @@ export class Dots<Value> {
     );
     const newWrites = writes.filter((theirs) => !hasSeen(this.#seen, theirs));
     this.#writes = [...kept, ...newWrites];
-    for (const [life, number] of Object.entries(seen))
-      this.#seen[life] = Math.max(number, this.#seen[life] ?? 0);
+    for (const [site, number] of Object.entries(seen))
+      this.#seen[site] = Math.max(number, this.#seen[site] ?? 0);
   }
 }

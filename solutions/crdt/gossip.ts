@@ -9,7 +9,7 @@ import { newIncarnation } from './incarnation.ts';
 
 interface Operation {
   /** The incarnation that published it; `number` is its sequence number there. */
-  readonly life: string;
+  readonly site: string;
   readonly number: number;
   readonly text: string;
 }
@@ -18,17 +18,17 @@ interface Operation {
 type VersionVector = Readonly<Record<string, number>>;
 
 interface Rpcs {
-  /** The pull: returns what the caller lacks, with the callee's incarnation and version vector. */
-  ask(args: { readonly seen: VersionVector }): Answer;
+  /** Returns what the caller lacks, with the callee's incarnation and version vector. */
+  pull(args: { readonly seen: VersionVector }): Answer;
   /**
-   * The push: sends what incarnation `life` lacks. A later incarnation ignores it to avoid gaps.
+   * Sends what incarnation `site` lacks. A later incarnation ignores it to avoid gaps.
    */
-  take(args: { readonly life: string; readonly news: readonly Operation[] }): null;
+  push(args: { readonly site: string; readonly diff: readonly Operation[] }): null;
 }
 
 interface Answer {
-  readonly news: readonly Operation[];
-  readonly life: string;
+  readonly diff: readonly Operation[];
+  readonly site: string;
   readonly seen: VersionVector;
 }
 
@@ -47,16 +47,16 @@ export default class Gossip implements GossipLike {
     this.#node = node;
     this.#deliver = deliver;
     this.#incarnation = newIncarnation(node.id);
-    node.serve('ask', ({ seen }) => {
-      return { news: this.#missingIn(seen), life: this.#incarnation, seen: this.#seen };
+    node.serve('pull', ({ seen }) => {
+      return { diff: this.#missingIn(seen), site: this.#incarnation, seen: this.#seen };
     });
-    node.serve('take', ({ life, news }) => (life === this.#incarnation ? this.#merge(news) : null));
+    node.serve('push', ({ site, diff }) => (site === this.#incarnation ? this.#merge(diff) : null));
     void this.#runGossip();
   }
 
   publish(text: string): void {
     const number = (this.#seen[this.#incarnation] ?? 0) + 1;
-    this.#merge([{ life: this.#incarnation, number, text }]);
+    this.#merge([{ site: this.#incarnation, number, text }]);
   }
 
   async #runGossip(): Promise<void> {
@@ -69,24 +69,24 @@ export default class Gossip implements GossipLike {
 
   async #reconcile(peer: NodeId): Promise<void> {
     const options = { timeoutMs: TIMEOUT_MS };
-    const pull = this.#node.call(peer, 'ask', { seen: this.#seen }, options);
+    const pull = this.#node.call(peer, 'pull', { seen: this.#seen }, options);
     const reply = await pull.catch(() => undefined);
     if (reply === undefined) return; // the next round picks a peer again
-    this.#merge(reply.news);
-    const news = this.#missingIn(reply.seen);
-    if (news.length === 0) return;
-    await this.#node.call(peer, 'take', { life: reply.life, news }, options).catch(() => null);
+    this.#merge(reply.diff);
+    const diff = this.#missingIn(reply.seen);
+    if (diff.length === 0) return;
+    await this.#node.call(peer, 'push', { site: reply.site, diff }, options).catch(() => null);
   }
 
   #missingIn(seen: VersionVector): readonly Operation[] {
-    return this.#log.filter(({ life, number }) => number > (seen[life] ?? 0));
+    return this.#log.filter(({ site, number }) => number > (seen[site] ?? 0));
   }
 
-  #merge(news: readonly Operation[]): null {
-    for (const operation of news) {
-      const { life, number, text } = operation;
-      if (number <= (this.#seen[life] ?? 0)) continue;
-      this.#seen[life] = number;
+  #merge(diff: readonly Operation[]): null {
+    for (const operation of diff) {
+      const { site, number, text } = operation;
+      if (number <= (this.#seen[site] ?? 0)) continue;
+      this.#seen[site] = number;
       this.#log.push(operation);
       this.#deliver(text);
     }

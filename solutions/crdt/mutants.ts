@@ -41,14 +41,20 @@ const deltaSet = mutantsOfAlternative('shared.ts', 'operation-history', 'DeltaSe
 const fugueText = mutantsOfAlternative('text.ts', 'operation-history', 'FugueText');
 const claimSetNames = mutantsOfAlternative('names.ts', 'operation-history', 'ClaimSetNames');
 
+const SHARED_PULL_HANDLER = `({ seen }) => ({
+      diff: this.#missingIn(seen),
+      site,
+      seen: this.#dots.seen,
+    })`;
+
 export default defineMutants([
   // ── Values that merge ───────────────────────────────────────────────────────────────────────
   counter('merges-by-adding', {
     bug: 'A merge adds the sums of both replicas, so a state that comes twice counts twice.',
     killedBy: 'A1',
     common: true,
-    find: 'merged[life] = [Math.max(inc, localInc), Math.max(dec, localDec)];',
-    replace: 'merged[life] = [inc + localInc, dec + localDec];',
+    find: 'merged[site] = [Math.max(inc, localInc), Math.max(dec, localDec)];',
+    replace: 'merged[site] = [inc + localInc, dec + localDec];',
   }),
   counter('one-replica-two-names', {
     bug: 'Others know a replica by another name than it does itself, so its own additions come back as theirs (swift-distributed-actors#623).',
@@ -174,8 +180,8 @@ export default defineMutants([
     bug: 'After a restart, writes have numbers that others have already seen, and are ignored.',
     killedBy: 'A8',
     common: true,
-    find: 'this.life = newIncarnation(replica);',
-    replace: 'this.life = replica;\n    void newIncarnation;',
+    find: 'this.site = newIncarnation(replica);',
+    replace: 'this.site = replica;\n    void newIncarnation;',
   }),
   dots('kept-on-both-sides', {
     bug: 'A merge keeps an element that both sides have, even if each has removed the addition of the other (riak_dt#82).',
@@ -212,20 +218,20 @@ export default defineMutants([
     bug: 'The publisher sends each operation to all other nodes.',
     killedBy: 'B1',
     common: true,
-    find: '    this.#merge([{ life: this.#incarnation, number, text }]);\n',
-    replace: `    const news = [{ life: this.#incarnation, number, text }];
-    this.#merge(news);
+    find: '    this.#merge([{ site: this.#incarnation, number, text }]);\n',
+    replace: `    const diff = [{ site: this.#incarnation, number, text }];
+    this.#merge(diff);
     for (const peer of this.#node.peers)
-      this.#node.call(peer, 'take', { life: '', news }).catch(() => {});
+      this.#node.call(peer, 'push', { site: '', diff }).catch(() => {});
 `,
   }),
   gossip('sorted-by-publisher', {
     bug: 'What is passed on is sorted by its publisher, so an answer may come before its question (js-delta-crdts#38).',
     killedBy: 'B2',
     common: true,
-    find: 'return this.#log.filter(({ life, number }) => number > (seen[life] ?? 0));',
-    replace: `const news = this.#log.filter(({ life, number }) => number > (seen[life] ?? 0));
-    return news.sort((a, b) => a.life.localeCompare(b.life) || a.number - b.number);`,
+    find: 'return this.#log.filter(({ site, number }) => number > (seen[site] ?? 0));',
+    replace: `const diff = this.#log.filter(({ site, number }) => number > (seen[site] ?? 0));
+    return diff.sort((a, b) => a.site.localeCompare(b.site) || a.number - b.number);`,
   }),
   graphGossip('does-not-wait', {
     bug: 'An operation names those before it, and nobody looks whether they are there.',
@@ -244,8 +250,8 @@ export default defineMutants([
     bug: 'A node compares an operation with the last one of its publisher only, so a late copy passes for a new one (chapar#3).',
     killedBy: 'B3',
     common: true,
-    find: 'if (number <= (this.#seen[life] ?? 0)) continue;',
-    replace: 'if (number === (this.#seen[life] ?? 0)) continue;',
+    find: 'if (number <= (this.#seen[site] ?? 0)) continue;',
+    replace: 'if (number === (this.#seen[site] ?? 0)) continue;',
   }),
   {
     name: 'old-news-is-no-news',
@@ -267,9 +273,9 @@ export default defineMutants([
       },
       {
         file: 'gossip.ts',
-        find: 'return this.#log.filter(({ life, number }) => number > (seen[life] ?? 0));',
+        find: 'return this.#log.filter(({ site, number }) => number > (seen[site] ?? 0));',
         replace: `const isNew = (one: Operation) => performance.now() - (this.#since.get(one) ?? 0) < 2000;
-    return this.#log.filter((one) => one.number > (seen[one.life] ?? 0) && isNew(one));`,
+    return this.#log.filter((one) => one.number > (seen[one.site] ?? 0) && isNew(one));`,
       },
     ],
   },
@@ -284,17 +290,17 @@ export default defineMutants([
     bug: 'Nodes compare lists of all operations that they have, and these lists only grow.',
     killedBy: 'B6',
     common: true,
-    find: "const pull = this.#node.call(peer, 'ask', { seen: this.#seen }, options);",
-    replace: `const has = this.#log.map(({ life, number }) => \`\${life} \${number}\`);
+    find: "const pull = this.#node.call(peer, 'pull', { seen: this.#seen }, options);",
+    replace: `const has = this.#log.map(({ site, number }) => \`\${site} \${number}\`);
     const args = { seen: this.#seen, has };
-    const pull = this.#node.call(peer, 'ask', args, options);`,
+    const pull = this.#node.call(peer, 'pull', args, options);`,
   }),
   gossip('told-to-another-life', {
-    bug: 'A node says what it has seen, and restarts. What the other one sends then has gaps for its next life.',
+    bug: 'A node says what it has seen, and restarts. What the other one sends then has gaps for its next incarnation.',
     killedBy: 'B7',
     common: true,
-    find: '(life === this.#incarnation ? this.#merge(news) : null)',
-    replace: '(life === null ? null : this.#merge(news))',
+    find: '(site === this.#incarnation ? this.#merge(diff) : null)',
+    replace: '(site === null ? null : this.#merge(diff))',
   }),
   gossip('waits-for-ever', {
     bug: 'A node that gets no answer does not turn to another one.',
@@ -305,8 +311,8 @@ export default defineMutants([
   gossip('delivers-its-own-later', {
     bug: 'A node queues its own operation like one that it has received.',
     killedBy: 'B1',
-    find: 'this.#merge([{ life: this.#incarnation, number, text }]);',
-    replace: 'setTimeout(() => this.#merge([{ life: this.#incarnation, number, text }]), 0);',
+    find: 'this.#merge([{ site: this.#incarnation, number, text }]);',
+    replace: 'setTimeout(() => this.#merge([{ site: this.#incarnation, number, text }]), 0);',
   }),
   gossip('fixed-tree', {
     bug: 'Nodes talk only to their parent in a fixed tree, so one crash splits the group.',
@@ -330,7 +336,7 @@ export default defineMutants([
     replace: 'return this.#log.slice(-1000).filter(',
   }),
   logPushGossip('acknowledged-by-the-dead', {
-    bug: 'A late acknowledgement of a life that is over counts for the next one.',
+    bug: 'A late acknowledgement of an incarnation that is over counts for the next one.',
     killedBy: 'B11',
     find: '    if (this.#incarnations.size > incarnationCount) return;\n',
     replace: '    void incarnationCount;\n',
@@ -415,15 +421,15 @@ export class`,
     bug: 'Two characters behind the same one are in the order of their authors, also if one author has seen the other character.',
     killedBy: 'C3',
     common: true,
-    find: '(a.time === b.time ? a.life > b.life : a.time > b.time)',
-    replace: '(a.life === b.life ? a.time > b.time : a.life > b.life)',
+    find: '(a.time === b.time ? a.site > b.site : a.time > b.time)',
+    replace: '(a.site === b.site ? a.time > b.time : a.site > b.site)',
   }),
   text('clock-does-not-learn', {
     bug: 'A replica counts its own characters, and not those that it has seen.',
     killedBy: 'C3',
     common: true,
     find: 'this.#time = Math.max(this.#time, character.id.time);',
-    replace: 'if (character.id.life === this.#incarnation) this.#time = character.id.time;',
+    replace: 'if (character.id.site === this.#incarnation) this.#time = character.id.time;',
   }),
   text('deleted-at-once', {
     bug: 'Deleted characters leave the list, and what was typed behind them elsewhere has no place.',
@@ -478,14 +484,14 @@ export class`,
     find: '      this.#insert({ id, text, isDeleted: false }, after);\n',
     replace: `      const time = this.#time;
       this.#insert({ id, text, isDeleted: false }, after);
-      if (i > 0 && id.life !== this.#incarnation) this.#time = time;
+      if (i > 0 && id.site !== this.#incarnation) this.#time = time;
 `,
   }),
   text('ties-by-letter', {
     bug: 'Characters with the same time are sorted by their letters, which can be equal, too.',
     killedBy: 'C8',
     find: 'while (index < all.length && isLater((all[index] as Character).id, character.id)) index++;',
-    replace: `const keyOf = ({ id, text }: Character) => ({ time: id.time, life: text });
+    replace: `const keyOf = ({ id, text }: Character) => ({ time: id.time, site: text });
     while (index < all.length && isLater(keyOf(all[index] as Character), keyOf(character))) index++;`,
   }),
   text('sweeps-old-tombstones', {
@@ -515,20 +521,20 @@ export class`,
     edit: [
       {
         file: 'shared.ts',
-        find: "node.serve('ask', ({ seen }) => ({ news: this.#missingIn(seen), life, seen: this.#dots.seen }));",
+        find: `node.serve('pull', ${SHARED_PULL_HANDLER});`,
         replace: `const told = new Map<string, Set<Change<string>>>();
-    node.serve('ask', ({ seen }, from) => {
+    node.serve('pull', ({ seen }, from) => {
       const before = told.get(from) ?? new Set();
-      const news = this.#missingIn(seen);
-      const changes = 'changes' in news ? news.changes.filter((one) => !before.has(one)) : [];
+      const diff = this.#missingIn(seen);
+      const changes = 'changes' in diff ? diff.changes.filter((one) => !before.has(one)) : [];
       told.set(from, new Set([...before, ...changes]));
-      return { news: { changes }, life, seen: this.#dots.seen };
+      return { diff: { changes }, site, seen: this.#dots.seen };
     });`,
       },
       {
         file: 'shared.ts',
-        find: "    if ('state' in news || news.changes.length > 0)\n",
-        replace: "    if ('state' in news)\n",
+        find: "    if ('state' in diff || diff.changes.length > 0)\n",
+        replace: "    if ('state' in diff)\n",
       },
     ],
   },
@@ -549,14 +555,14 @@ export class`,
         file: 'shared.ts',
         find: 'if (Object.entries(this.#compacted).some(hasMissed)) return',
         replace: `const mine = Object.entries(this.#dots.seen);
-    if (mine.some(([life, number]) => Math.abs(number - (seen[life] ?? 0)) > 20)) return`,
+    if (mine.some(([site, number]) => Math.abs(number - (seen[site] ?? 0)) > 20)) return`,
       },
       {
         file: 'shared.ts',
-        find: '      this.#dots.merge(news.state);\n',
+        find: '      this.#dots.merge(diff.state);\n',
         replace: `      const here = new Set(this.#dots.values);
-      const lacking = news.state.writes.filter(({ value }) => !here.has(value));
-      this.#dots.merge({ seen: news.state.seen, writes: [...news.state.writes] });
+      const lacking = diff.state.writes.filter(({ value }) => !here.has(value));
+      this.#dots.merge({ seen: diff.state.seen, writes: [...diff.state.writes] });
       for (const { value } of lacking) this.add(value);
 `,
       },
@@ -594,7 +600,7 @@ export class`,
     bug: 'Of several removals in one message, only the last one takes effect (y-crdt#607).',
     killedBy: 'D5',
     find: '      this.#dots.apply(change);\n',
-    replace: `      const isLast = news.changes.findLast(({ value }) => value === undefined) === change;
+    replace: `      const isLast = diff.changes.findLast(({ value }) => value === undefined) === change;
       const isLost = change.value === undefined && !isLast;
       this.#dots.apply(isLost ? { ...change, replaces: [] } : change);
 `,
@@ -603,20 +609,20 @@ export class`,
     bug: 'Replicas only pull, so what a newcomer changes reaches nobody.',
     killedBy: 'D6',
     common: true,
-    find: "if ('state' in news || news.changes.length > 0)",
-    replace: "if ('state' in news && 'changes' in news)",
+    find: "if ('state' in diff || diff.changes.length > 0)",
+    replace: "if ('state' in diff && 'changes' in diff)",
   }),
   shared('delta-for-an-earlier-life', {
-    bug: 'A replica applies a delta that was made for its earlier life, and takes all before it for seen (akka#22890).',
+    bug: 'A replica applies a delta that was made for its earlier incarnation, and takes all before it for seen (akka#22890).',
     killedBy: 'D7',
-    find: '(args.life === life ? this.#merge(args.news) : null)',
-    replace: 'this.#merge(args.news)',
+    find: '(args.site === site ? this.#merge(args.diff) : null)',
+    replace: 'this.#merge(args.diff)',
   }),
   shared('passes-on-its-own-only', {
     bug: 'A replica sends only its own changes as deltas, so those of a replica that is gone get no further.',
     killedBy: 'D8',
     find: '(change) => !hasSeen(seen, change))',
-    replace: '(change) => change.life === this.#dots.life && !hasSeen(seen, change))',
+    replace: '(change) => change.site === this.#dots.site && !hasSeen(seen, change))',
   }),
   shared('deltas-across-a-state', {
     bug: 'A replica keeps its old deltas after it has merged a whole state, and later passes them on with a gap.',
@@ -818,7 +824,7 @@ export class`,
   }),
   {
     name: 'gc-waits-for-past-incarnations',
-    bug: 'A tombstone is dropped when every life in the version vector has acknowledged it, which a life that is over never does.',
+    bug: 'A tombstone is dropped when every incarnation in the version vector has acknowledged it, which an incarnation that is over never does.',
     killedBy: 'D4',
     edit: [
       {
@@ -829,8 +835,8 @@ export class`,
       },
       {
         file: 'shared.ts',
-        find: 'ask(args: { readonly seen: VersionVector })',
-        replace: 'ask(args: { readonly seen: VersionVector; readonly caller: string })',
+        find: 'pull(args: { readonly seen: VersionVector })',
+        replace: 'pull(args: { readonly seen: VersionVector; readonly caller: string })',
       },
       {
         file: 'shared.ts',
@@ -841,29 +847,29 @@ readonly #acks = new Map<string, VersionVector>();`,
       },
       {
         file: 'shared.ts',
-        find: '({ seen }) => ({ news: this.#missingIn(seen), life, seen: this.#dots.seen })',
+        find: SHARED_PULL_HANDLER,
         replace: `({ seen, caller }) => {
 this.#acknowledge(caller, seen);
-return { news: this.#missingIn(seen), life, seen: this.#dots.seen };
+return { diff: this.#missingIn(seen), site, seen: this.#dots.seen };
 }`,
       },
       {
         file: 'shared.ts',
-        find: "'ask', { seen: this.#dots.seen }",
-        replace: "'ask', { seen: this.#dots.seen, caller: this.#dots.life }",
+        find: "'pull', { seen: this.#dots.seen }",
+        replace: "'pull', { seen: this.#dots.seen, caller: this.#dots.site }",
       },
       {
         file: 'shared.ts',
-        find: 'this.#merge(reply.news);',
-        replace: `this.#merge(reply.news);
-this.#acknowledge(reply.life, reply.seen);`,
+        find: 'this.#merge(reply.diff);',
+        replace: `this.#merge(reply.diff);
+this.#acknowledge(reply.site, reply.seen);`,
       },
       {
         file: 'shared.ts',
         find: '#logDelta(change: Change<string>): void {',
-        replace: `#acknowledge(life: string, seen: VersionVector): void {
-this.#acks.set(life, seen);
-const others = Object.keys(this.#dots.seen).filter((other) => other !== this.#dots.life);
+        replace: `#acknowledge(site: string, seen: VersionVector): void {
+this.#acks.set(site, seen);
+const others = Object.keys(this.#dots.seen).filter((other) => other !== this.#dots.site);
 this.#tombstones = this.#tombstones.filter((dot) => others.some((other) => !hasSeen(this.#acks.get(other) ?? {}, dot)));
 }
 #logDelta(change: Change<string>): void {

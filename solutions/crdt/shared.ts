@@ -10,14 +10,14 @@ import { type Change, Dots, hasSeen, type State, type VersionVector } from './do
 type Delta = { readonly changes: readonly Change<string>[] } | { readonly state: State<string> };
 
 interface Rpcs {
-  /** The pull: returns what the caller lacks, with the callee's incarnation and version vector. */
-  ask(args: { readonly seen: VersionVector }): {
-    readonly news: Delta;
-    readonly life: string;
+  /** Returns what the caller lacks, with the callee's incarnation and version vector. */
+  pull(args: { readonly seen: VersionVector }): {
+    readonly diff: Delta;
+    readonly site: string;
     readonly seen: VersionVector;
   };
-  /** The push: sends what incarnation `life` lacks. A later one has seen less, and ignores it. */
-  take(args: { readonly life: string; readonly news: Delta }): null;
+  /** Sends what incarnation `site` lacks. A later one has seen less, and ignores it. */
+  push(args: { readonly site: string; readonly diff: Delta }): null;
 }
 
 const PERIOD_MS = 250;
@@ -36,9 +36,13 @@ export default class SharedSet implements SharedSetLike {
   constructor(node: SharedContext<Rpcs>) {
     this.#node = node;
     this.#dots = new Dots(node.id);
-    const { life } = this.#dots;
-    node.serve('ask', ({ seen }) => ({ news: this.#missingIn(seen), life, seen: this.#dots.seen }));
-    node.serve('take', (args) => (args.life === life ? this.#merge(args.news) : null));
+    const { site } = this.#dots;
+    node.serve('pull', ({ seen }) => ({
+      diff: this.#missingIn(seen),
+      site,
+      seen: this.#dots.seen,
+    }));
+    node.serve('push', (args) => (args.site === site ? this.#merge(args.diff) : null));
     void this.#runGossip();
   }
 
@@ -58,7 +62,7 @@ export default class SharedSet implements SharedSetLike {
     this.#changes = [...this.#changes, change];
     if (this.#changes.length <= CHANGES_MAX) return;
     const [oldest, ...rest] = this.#changes as [Change<string>, ...Change<string>[]];
-    this.#compacted = { ...this.#compacted, [oldest.life]: oldest.number };
+    this.#compacted = { ...this.#compacted, [oldest.site]: oldest.number };
     this.#changes = rest;
   }
 
@@ -72,30 +76,30 @@ export default class SharedSet implements SharedSetLike {
 
   async #reconcile(peer: NodeId): Promise<void> {
     const options = { timeoutMs: TIMEOUT_MS };
-    const pull = this.#node.call(peer, 'ask', { seen: this.#dots.seen }, options);
+    const pull = this.#node.call(peer, 'pull', { seen: this.#dots.seen }, options);
     const reply = await pull.catch(() => undefined);
     if (reply === undefined) return; // the next round picks a peer again
-    this.#merge(reply.news);
-    const news = this.#missingIn(reply.seen);
-    if ('state' in news || news.changes.length > 0)
-      await this.#node.call(peer, 'take', { life: reply.life, news }, options).catch(() => null);
+    this.#merge(reply.diff);
+    const diff = this.#missingIn(reply.seen);
+    if ('state' in diff || diff.changes.length > 0)
+      await this.#node.call(peer, 'push', { site: reply.site, diff }, options).catch(() => null);
   }
 
   #missingIn(seen: VersionVector): Delta {
-    const hasMissed = ([life, number]: [string, number]) => !hasSeen(seen, { life, number });
+    const hasMissed = ([site, number]: [string, number]) => !hasSeen(seen, { site, number });
     if (Object.entries(this.#compacted).some(hasMissed)) return { state: this.#dots.state() };
     return { changes: this.#changes.filter((change) => !hasSeen(seen, change)) };
   }
 
-  #merge(news: Delta): null {
-    if ('state' in news) {
-      this.#dots.merge(news.state);
+  #merge(diff: Delta): null {
+    if ('state' in diff) {
+      this.#dots.merge(diff.state);
       // The changes inside that state cannot be passed on as deltas from here.
       this.#changes = [];
       this.#compacted = { ...this.#dots.seen };
       return null;
     }
-    for (const change of news.changes) {
+    for (const change of diff.changes) {
       if (hasSeen(this.#dots.seen, change)) continue;
       this.#dots.apply(change);
       this.#logDelta(change);

@@ -9,7 +9,7 @@ import { newIncarnation } from './incarnation.ts';
 /** A Lamport timestamp: a replica's new ids are above those of all characters that it has seen. */
 interface Id {
   readonly time: number;
-  readonly life: string;
+  readonly site: string;
 }
 
 type Operation =
@@ -23,8 +23,8 @@ interface Character {
   isDeleted: boolean;
 }
 
-const isSame = (a: Id, b: Id) => a.time === b.time && a.life === b.life;
-const isLater = (a: Id, b: Id) => (a.time === b.time ? a.life > b.life : a.time > b.time);
+const isSame = (a: Id, b: Id) => a.time === b.time && a.site === b.site;
+const isLater = (a: Id, b: Id) => (a.time === b.time ? a.site > b.site : a.time > b.time);
 
 export default class Text implements TextLike<Operation> {
   readonly #incarnation: string;
@@ -41,7 +41,7 @@ export default class Text implements TextLike<Operation> {
 
   insert(at: number, text: string): Operation {
     const after = this.#visible[at - 1]?.id ?? null;
-    const operation = { after, id: { time: this.#time + 1, life: this.#incarnation }, text };
+    const operation = { after, id: { time: this.#time + 1, site: this.#incarnation }, text };
     this.apply(operation);
     return operation;
   }
@@ -59,7 +59,7 @@ export default class Text implements TextLike<Operation> {
     }
     let { after } = operation;
     for (const [i, text] of operation.text.split('').entries()) {
-      const id = { time: operation.id.time + i, life: operation.id.life };
+      const id = { time: operation.id.time + i, site: operation.id.site };
       this.#insert({ id, text, isDeleted: false }, after);
       after = id;
     }

@@ -85,17 +85,17 @@ const variants: readonly Variant[] = [
   },
   {
     name: 'last-name-owns',
-    what: 'Of two leaders that have given a name, the one that comes last prevails; so does the lower life of a write.',
+    what: 'Of two leaders that have given a name, the one that comes last prevails; so does the lower incarnation of a write.',
     edit: [
       file('names.ts')('mine.leader <= theirs.leader', 'mine.leader >= theirs.leader'),
-      file('dots.ts')('b.number - a.number || (a.life', 'a.number - b.number || (a.life'),
+      file('dots.ts')('b.number - a.number || (a.site', 'a.number - b.number || (a.site'),
     ],
   },
   {
     name: 'any-plain-data',
     what: 'The start of the text is named by -Infinity, edits carry bytes, and the text changes an edit after it has applied it.',
     edit: [
-      text('?.id ?? null;', "?.id ?? { time: -Infinity, life: '' };"),
+      text('?.id ?? null;', "?.id ?? { time: -Infinity, site: '' };"),
       text('after === null ? 0', 'after === null || after.time === -Infinity ? 0'),
       text('return { deleted };', 'return { deleted, bytes: Uint8Array.of(7) } as Operation;'),
       text(
@@ -161,7 +161,7 @@ const variants: readonly Variant[] = [
         find: 'await this.#reconcile(peers[Math.floor(Math.random() * peers.length)] as NodeId);',
         replace: 'for (const peer of peers) void this.#reconcile(peer);\nawait sleep(2000);',
       },
-      { file: 'gossip.ts', find: 'if (news.length === 0) return;', replace: 'return;' },
+      { file: 'gossip.ts', find: 'if (diff.length === 0) return;', replace: 'return;' },
     ],
   },
   {
@@ -172,13 +172,13 @@ const variants: readonly Variant[] = [
         file: 'gossip.ts',
         find: 'void this.#runGossip();',
         replace:
-          "node.serve('push', ({ life, count, news }) => {\n  if (count === 0 || life === this.#incarnation) this.#merge(news);\n  return this.#incarnation;\n});\nfor (const peer of node.peers) void this.#pushTo(peer);",
+          "node.serve('append', ({ site, count, diff }) => {\n  if (count === 0 || site === this.#incarnation) this.#merge(diff);\n  return this.#incarnation;\n});\nfor (const peer of node.peers) void this.#pushTo(peer);",
       },
       {
         file: 'gossip.ts',
         find: 'async #runGossip(): Promise<void> {',
         replace:
-          "async #pushTo(peer) {\n  let [life, count] = ['', 0];\n  for (;;) {\n    await sleep(1000);\n    const news = this.#log.slice(count);\n    const push = this.#node.call(peer, 'push', { life, count, news }, { timeoutMs: TIMEOUT_MS });\n    const reply = await push.catch(() => undefined);\n    if (reply === undefined) continue;\n    count = count === 0 || reply === life ? count + news.length : 0;\n    life = reply;\n  }\n}\nasync #runGossip(): Promise<void> {",
+          "async #pushTo(peer) {\n  let [site, count] = ['', 0];\n  for (;;) {\n    await sleep(1000);\n    const diff = this.#log.slice(count);\n    const push = this.#node.call(peer, 'append', { site, count, diff }, { timeoutMs: TIMEOUT_MS });\n    const reply = await push.catch(() => undefined);\n    if (reply === undefined) continue;\n    count = count === 0 || reply === site ? count + diff.length : 0;\n    site = reply;\n  }\n}\nasync #runGossip(): Promise<void> {",
       },
     ],
   },

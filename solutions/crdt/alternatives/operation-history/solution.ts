@@ -293,7 +293,7 @@ interface Delta {
 
 interface SharedRpcs {
   /** Merges a delta, and acknowledges it with the incarnation that has it now. */
-  take(args: { readonly life: string; readonly delta: Delta }): string;
+  push(args: { readonly site: string; readonly delta: Delta }): string;
 }
 
 export class DeltaSet implements SharedSetLike {
@@ -313,8 +313,8 @@ export class DeltaSet implements SharedSetLike {
     this.#node = node;
     this.#incarnation = `${node.id}.${crypto.randomUUID().slice(0, 6)}`;
     for (const peer of node.peers) this.#acknowledged.set(peer, -1);
-    node.serve('take', ({ life, delta }, from) => {
-      this.#noteIncarnation(from, life);
+    node.serve('push', ({ site, delta }, from) => {
+      this.#noteIncarnation(from, site);
       this.#join(delta);
       return this.#incarnation;
     });
@@ -354,9 +354,9 @@ export class DeltaSet implements SharedSetLike {
     for (const [tag, element] of Object.entries(added))
       if (!this.#knows(tag)) this.#elements.set(tag, element);
     for (const tag of about) this.#tagsAfterGap.add(tag);
-    for (const [life, number] of Object.entries(upTo)) {
-      if (number <= (this.#upTo[life] ?? 0)) continue;
-      this.#upTo[life] = number;
+    for (const [site, number] of Object.entries(upTo)) {
+      if (number <= (this.#upTo[site] ?? 0)) continue;
+      this.#upTo[site] = number;
       hasChanged = true;
     }
     this.#compactTags();
@@ -367,8 +367,8 @@ export class DeltaSet implements SharedSetLike {
 
   #compactTags(): void {
     for (const tag of [...this.#tagsAfterGap].sort((a, b) => numberOf(a) - numberOf(b))) {
-      const life = incarnationOf(tag);
-      if (numberOf(tag) === (this.#upTo[life] ?? 0) + 1) this.#upTo[life] = numberOf(tag);
+      const site = incarnationOf(tag);
+      if (numberOf(tag) === (this.#upTo[site] ?? 0) + 1) this.#upTo[site] = numberOf(tag);
       if (isUpTo(this.#upTo, tag)) this.#tagsAfterGap.delete(tag);
     }
   }
@@ -385,19 +385,19 @@ export class DeltaSet implements SharedSetLike {
 
   async #send(peer: NodeId, last: number): Promise<void> {
     const number = this.#lastDelta;
-    const args = { life: this.#incarnation, delta: this.#deltaSince(last) };
-    const life = await this.#node.call(peer, 'take', args, { timeoutMs: 140 }).catch(() => null);
-    if (life === null) return;
-    this.#noteIncarnation(peer, life);
+    const args = { site: this.#incarnation, delta: this.#deltaSince(last) };
+    const site = await this.#node.call(peer, 'push', args, { timeoutMs: 140 }).catch(() => null);
+    if (site === null) return;
+    this.#noteIncarnation(peer, site);
     // The delta began after `last`, so it proves nothing about a peer that has less.
     const known = this.#acknowledged.get(peer) ?? -1;
     if (known >= last) this.#acknowledged.set(peer, Math.max(known, number));
   }
 
   /** A new or restarted peer has none of our deltas, so it needs the full state. */
-  #noteIncarnation(peer: NodeId, life: string): void {
-    if (this.#incarnations.get(peer) !== life) this.#acknowledged.set(peer, -1);
-    this.#incarnations.set(peer, life);
+  #noteIncarnation(peer: NodeId, site: string): void {
+    if (this.#incarnations.get(peer) !== site) this.#acknowledged.set(peer, -1);
+    this.#incarnations.set(peer, site);
   }
 
   #deltaSince(last: number): Delta {

@@ -82,7 +82,7 @@ interface Sibling {
 }
 
 const covers = (a: Version, b: Version) =>
-  Object.entries(b).every(([life, number]) => (a[life] ?? 0) >= number);
+  Object.entries(b).every(([site, number]) => (a[site] ?? 0) >= number);
 
 /** The distinct versions that no other version covers. */
 function siblingsAmong(all: readonly Sibling[]): readonly Sibling[] {
@@ -100,8 +100,8 @@ class Siblings {
   write(value: string | null): void {
     const version: Record<string, number> = {};
     for (const sibling of this.all)
-      for (const [life, number] of Object.entries(sibling.version))
-        version[life] = Math.max(number, version[life] ?? 0);
+      for (const [site, number] of Object.entries(sibling.version))
+        version[site] = Math.max(number, version[site] ?? 0);
     version[this.#incarnation] = ++this.#sequence;
     this.all = [{ version, value }];
   }
@@ -185,8 +185,8 @@ interface Rpcs {
   /**
    * A slice of the caller's log. Returns the callee's incarnation, and how much of that log it has.
    */
-  log(args: { readonly life: string; readonly from: number; readonly part: readonly LogEntry[] }): {
-    readonly life: string;
+  log(args: { readonly site: string; readonly from: number; readonly part: readonly LogEntry[] }): {
+    readonly site: string;
     readonly has: number;
   };
 }
@@ -200,7 +200,7 @@ export class LogPushGossip implements GossipLike {
   readonly #log: LogEntry[] = [];
   readonly #ids = new Set<string>();
   /** How much of our log others have, and how much of theirs we have. */
-  readonly #peerAcks = new Map<NodeId, { readonly life: string; readonly has: number }>();
+  readonly #peerAcks = new Map<NodeId, { readonly site: string; readonly has: number }>();
   readonly #received = new Map<string, number>();
   /** All incarnations that have sent anything. */
   readonly #incarnations = new Set<string>();
@@ -208,17 +208,17 @@ export class LogPushGossip implements GossipLike {
   constructor(node: GossipContext<Rpcs>, deliver: (operation: string) => void) {
     this.#node = node;
     this.#deliver = deliver;
-    node.serve('log', ({ life, from, part }, sender) => {
-      const has = this.#received.get(life) ?? 0;
+    node.serve('log', ({ site, from, part }, sender) => {
+      const has = this.#received.get(site) ?? 0;
       // Ignore a slice that would leave a gap in the sender's log.
       if (from <= has) {
         for (const item of part) this.#receive(item);
-        this.#received.set(life, Math.max(has, from + part.length));
+        this.#received.set(site, Math.max(has, from + part.length));
       }
       // A new incarnation has lost all that its predecessor had.
-      if (!this.#incarnations.has(life)) this.#peerAcks.delete(sender);
-      this.#incarnations.add(life);
-      return { life: this.#incarnation, has: this.#received.get(life) ?? 0 };
+      if (!this.#incarnations.has(site)) this.#peerAcks.delete(sender);
+      this.#incarnations.add(site);
+      return { site: this.#incarnation, has: this.#received.get(site) ?? 0 };
     });
     for (const peer of node.peers) void this.#push(peer);
     void this.#runGossip();
@@ -248,13 +248,13 @@ export class LogPushGossip implements GossipLike {
 
   async #push(peer: NodeId): Promise<void> {
     const from = this.#peerAcks.get(peer)?.has ?? 0;
-    const args = { life: this.#incarnation, from, part: this.#log.slice(from) };
+    const args = { site: this.#incarnation, from, part: this.#log.slice(from) };
     const incarnationCount = this.#incarnations.size;
     const reply = await this.#node.call(peer, 'log', args, { timeoutMs: 600 }).catch(() => null);
     const known = this.#peerAcks.get(peer);
     // The reply may come from an incarnation that has since crashed.
     if (this.#incarnations.size > incarnationCount) return;
-    if (reply === null || (known?.life === reply.life && known.has > reply.has)) return;
+    if (reply === null || (known?.site === reply.site && known.has > reply.has)) return;
     this.#peerAcks.set(peer, reply);
   }
 }
