@@ -22,6 +22,7 @@ interface Call {
 class Audit {
   readonly #cluster: Cluster<PaymentsContract>;
   readonly #calls: Call[] = [];
+  readonly #callsByPayment = new Map<string, readonly Call[]>();
 
   constructor(cluster: Cluster<PaymentsContract>) {
     this.#cluster = cluster;
@@ -38,6 +39,8 @@ class Audit {
       isResolved: false,
     };
     this.#calls.push(call);
+    const equalCalls = this.#callsByPayment.get(call.paymentText) ?? [];
+    this.#callsByPayment.set(call.paymentText, [...equalCalls, call]);
     cluster.request(shop, 'pay', [payment], (outcome) => {
       if (!outcome.ok) this.#failIncomplete(call, `rejected: ${outcome.error}`);
       call.isResolved = true;
@@ -64,15 +67,18 @@ class Audit {
     this.#checkLedger();
   }
 
+  /** This runs for each payment of a burst, so it must take linear time. */
   #checkLedger(): void {
-    const charges = parseLedger(this.#cluster.readFile(BANK, LEDGER_FILE)).map(formatPayment);
-    for (const paymentText of new Set([
-      ...charges,
-      ...this.#calls.map((call) => call.paymentText),
-    ])) {
-      const calls = this.#calls.filter((call) => call.paymentText === paymentText);
-      const chargeCount = charges.filter((charge) => charge === paymentText).length;
+    const chargeCounts = new Map<string, number>();
+    for (const charge of parseLedger(this.#cluster.readFile(BANK, LEDGER_FILE))) {
+      const paymentText = formatPayment(charge);
+      chargeCounts.set(paymentText, (chargeCounts.get(paymentText) ?? 0) + 1);
+    }
+    for (const paymentText of new Set([...chargeCounts.keys(), ...this.#callsByPayment.keys()])) {
+      const calls = this.#callsByPayment.get(paymentText) ?? [];
+      const chargeCount = chargeCounts.get(paymentText) ?? 0;
       const resolvedCount = calls.filter(({ isResolved }) => isResolved).length;
+      if (resolvedCount <= chargeCount && chargeCount <= calls.length) continue;
       const subject = {
         nodes: [...new Set(calls.map(({ shop }) => shop)), BANK],
         keys: [paymentText],
