@@ -169,7 +169,9 @@ function scheduleFaults(
   const healFault = (fault: Fault) => {
     activeFaults.splice(activeFaults.indexOf(fault), 1);
     endedCount++;
-    cluster.markChart(describeFault(fault).replace(' is ', ' is no longer '));
+    const description = describeFault(fault);
+    if (!activeFaults.some((other) => describeFault(other) === description))
+      cluster.markChart(description.replace(' is ', ' is no longer '));
     for (const { from, to } of linksCutOnlyBy(fault)) cluster.healLink(from, to);
     if (fault.do === 'clock') cluster.jumpClock(fault.node, -fault.byMs);
     if (
