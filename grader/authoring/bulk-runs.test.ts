@@ -3,7 +3,7 @@ import { execFileSync } from 'node:child_process';
 import { setImmediate } from 'node:timers/promises';
 import { expect, test } from 'vitest';
 import { BULK_WORKER_FILE } from '../os/paths.ts';
-import { runTasks } from './bulk-runs.ts';
+import { runTask, runTasks } from './bulk-runs.ts';
 
 const task = {
   lab: 'kv-server',
@@ -31,6 +31,16 @@ test('the task of a dead worker is undecided, and a new worker runs the rest', {
   expect(ruleIds).toHaveLength(tasks.length);
   const failedRuleIds = ruleIds.filter((rule) => rule !== undefined);
   expect(failedRuleIds).toEqual(workerPids.map(() => 'process-ended'));
+});
+
+test('a task never runs in the cached session of another program', async () => {
+  const bug = [{ file: 'server.ts', find: 'export default', replace: 'throw 1;\nexport default' }];
+  const failureCounts = [];
+  for (const edit of [[], [], bug, bug, []]) {
+    const [outcome] = await runTask({ ...task, edit }, () => {});
+    failureCounts.push(outcome?.failures.length);
+  }
+  expect(failureCounts).toEqual([0, 0, 1, 1, 0]);
 });
 
 test('an edit that does not apply is an error', async () => {

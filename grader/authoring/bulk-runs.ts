@@ -10,6 +10,7 @@ import type { Mutant } from '../lab/mutant.ts';
 import { solutionFolder } from '../os/paths.ts';
 import type { SetCpuBudget } from '../os/worker-process.ts';
 import { openSession } from '../runners/simulation/open.ts';
+import type { SimulationSession } from '../runners/simulation/session.ts';
 import { type RunJob, runInPool } from './bulk-pool.ts';
 
 export interface FailedSeed {
@@ -40,14 +41,30 @@ export interface BulkTask {
   readonly stopAtFailure: boolean;
 }
 
+let cachedSession: { readonly key: string; readonly session: SimulationSession } | undefined;
+
+/**
+ * Consecutive tasks of one program share a session, as the scenarios of a grading do. Bundling a
+ * program and warming up its code cost more than a few seeds.
+ */
+async function sessionOf({ lab, edit }: BulkTask, onRun: SetCpuBudget): Promise<SimulationSession> {
+  const key = JSON.stringify([lab, edit]);
+  if (cachedSession?.key === key) return cachedSession.session;
+  cachedSession?.session.close();
+  cachedSession = undefined;
+  const options = { edits: edit, onRun };
+  const session = await openSession(asSimulated(await loadLab(lab)), solutionFolder(lab), options);
+  cachedSession = { key, session };
+  return session;
+}
+
 /** Runs a task in this process. @throws {Error} when the edited solution does not build */
-export async function runTask(task: BulkTask, onRun?: SetCpuBudget): Promise<ScenarioOutcome[]> {
-  const { lab: slug, edit, scenarios, stopAtFailure } = task;
-  const lab = asSimulated(await loadLab(slug));
-  const session = await openSession(lab, solutionFolder(slug), { edits: edit, onRun });
+export async function runTask(task: BulkTask, onRun: SetCpuBudget): Promise<ScenarioOutcome[]> {
+  const { lab: slug, scenarios, stopAtFailure } = task;
+  const session = await sessionOf(task, onRun);
   const outcomes: ScenarioOutcome[] = [];
   for (const { id, seeds, firstSeed = 1 } of scenarios) {
-    const scenario = findScenario(lab, id);
+    const scenario = findScenario(session.lab, id);
     if (scenario === undefined) throw new Error(`${slug} has no scenario ${id}`);
     const failures: FailedSeed[] = [];
     let seedsRun = 0;
@@ -62,7 +79,6 @@ export async function runTask(task: BulkTask, onRun?: SetCpuBudget): Promise<Sce
     }
     outcomes.push({ scenario: id, seeds: seedsRun, failures });
   }
-  session.close();
   return outcomes;
 }
 
