@@ -48,6 +48,7 @@ function writeUpLines(
   ];
   for (const { line, text, wrong: correction } of falseClaims.slice(0, WRONG_CLAIMS_MAX))
     lines.push(`  ${yellow('!')} line ${line}: ${text}: no, ${correction}`);
+  for (const example of missingClaims) lines.push(`  ${yellow('!')} missing: ${example}`);
   return lines;
 }
 
