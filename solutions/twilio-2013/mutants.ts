@@ -39,6 +39,23 @@ const inShippedOrder = (
 ];
 const FIELD_DECLARATION = 'readonly #billing: Billing;';
 
+/** Runs `precaution` before every deduction, once a usage has failed with this error. */
+const everAfter = (errorName: string, precaution: string): Mutant['edit'] => [
+  {
+    file: 'recharge.ts',
+    find: 'async used(',
+    replace: `#hasFailed = false;
+used(usage: Usage): Promise<void> {
+return this.#price(usage).catch((error) => {
+this.#hasFailed ||= error.name === '${errorName}';
+throw error;
+});
+}
+async #price(`,
+  },
+  { file: 'recharge.ts', find: DEDUCT, replace: `if (this.#hasFailed) ${precaution}\n${DEDUCT}` },
+];
+
 export default defineMutants([
   mutateTrigger('read-only-but-full', {
     bug: 'The store cannot be written, but has its balances: only accounts that happen to be low are charged.',
@@ -664,5 +681,27 @@ await new Promise((resolve) => setTimeout(resolve, pauseMs));
 }`,
       },
     ],
+  },
+  mutate('long-pause-after-refusal', {
+    bug: 'A refused deduction is followed by a pause of 52 s, which is too long for the last usage.',
+    killedBy: 'F13',
+    find: DEDUCT,
+    replace:
+      "const balance = await this.#billing.add(account, -amount, id).catch(async (error) => {\nif (error.name === 'ReadOnlyError') await new Promise((resolve) => setTimeout(resolve, 52_000));\nthrow error;\n});",
+  }),
+  {
+    name: 'lists-ever-after-refusal',
+    bug: 'After one refusal, a worker reads the list of charges for every usage, and never stops.',
+    killedBy: 'F8',
+    edit: everAfter('ReadOnlyError', 'await this.#billing.charges(account);'),
+  },
+  {
+    name: 'probes-ever-after-timeout',
+    bug: 'After one timeout, a worker probes the store five times for every usage, and never stops.',
+    killedBy: 'F11',
+    edit: everAfter(
+      'RpcError',
+      'for (let i = 0; i < 5; i++) this.#billing.balance(account).catch(() => {});',
+    ),
   },
 ]);

@@ -90,6 +90,17 @@ const variants: readonly Variant[] = [
     ],
   },
   {
+    name: 'wary-for-a-minute',
+    what: 'For a minute after a failed deduction, the list of charges is read for every usage.',
+    edit: [
+      edit('async used(', '#waryUntilMs = 0;\nasync used('),
+      edit(
+        DEDUCT,
+        'const balance = await this.#billing.add(account, -amount, id).catch((error) => {\nthis.#waryUntilMs = Date.now() + 60_000;\nthrow error;\n});\nif (Date.now() < this.#waryUntilMs) await this.#billing.charges(account);',
+      ),
+    ],
+  },
+  {
     name: 'independent',
     what: 'Written from the handout alone: recharges first and early, with numbered charges.',
     edit: fromIndependent('recharge.ts'),

@@ -7,6 +7,7 @@ import {
   hintForWrongTotal,
 } from '../feedback/evidence.ts';
 import { CHARGEABLE_BALANCE_MAX, groundTruthOf } from './ground-truth.ts';
+import { expectFewRequestsDuring } from './requests.ts';
 import type { BillingCluster } from './types.ts';
 
 /** No account may still be overdrawn this long after a fault. */
@@ -31,11 +32,18 @@ export function waitForStoreRepair(cluster: BillingCluster): void {
   cluster.run(Math.max(0, truth.misconfiguredUntilMs - cluster.nowMs));
 }
 
+export interface RecoveryOptions {
+  /** Whether the limits on requests are checked after the deadline. @default false */
+  readonly limitsRequests?: boolean;
+}
+
 /** Checks that everybody is recharged in time after the faults. */
-export function expectRecovery(cluster: BillingCluster): void {
+export function expectRecovery(cluster: BillingCluster, options: RecoveryOptions = {}): void {
   waitForStoreRepair(cluster);
   cluster.run(RECOVERY_DEADLINE_MS);
-  runWithoutFaults(cluster, OBSERVE_AFTER_MS);
+  const observe = () => runWithoutFaults(cluster, OBSERVE_AFTER_MS);
+  if (options.limitsRequests) expectFewRequestsDuring(cluster, observe);
+  else observe();
 }
 
 /** Lets time pass without faults, and checks every second that no account is overdrawn. */
@@ -100,13 +108,23 @@ export function expectFinalBalances(
   const truth = groundTruthOf(cluster);
   truth.stopUsage();
   cluster.run(SETTLE_MS);
+  expectSettled(cluster);
+  cluster.sometimes(
+    'cards were charged',
+    truth.charges >= truth.accounts.length * chargesPerAccountMin,
+  );
+}
+
+/** Checks that all usage is priced by now, and that the store has every true balance. */
+export function expectSettled(cluster: BillingCluster): void {
+  const truth = groundTruthOf(cluster);
   expectNotOvercharged(cluster);
   cluster.expect(truth.pendingUsages === 0, {
     kind: 'liveness',
     ruleId: 'not-priced',
     rule: `All usage has been priced ${formatRoundedSeconds(SETTLE_MS)} after the last of it (handout, The contract)`,
-    evidence: `${truth.pendingUsages} usages still wait at ${formatRoundedSeconds(cluster.nowMs)}, ${formatRoundedSeconds(SETTLE_MS)} after the last one`,
-    lookAt: 'how does a usage that is handed out again end?',
+    evidence: `${truth.pendingUsages} usages still wait at ${formatRoundedSeconds(cluster.nowMs)}, after at least ${formatRoundedSeconds(SETTLE_MS)} without a new usage or a fault`,
+    lookAt: 'how does a usage that is handed out again end, and how long may it pause?',
   });
   const [first, ...others] = truth.wrongBalances;
   if (first !== undefined)
@@ -118,8 +136,4 @@ export function expectFinalBalances(
       lookAt: hintForWrongTotal(cluster, first),
       picture: callsAtDivergence(cluster, first),
     });
-  cluster.sometimes(
-    'cards were charged',
-    truth.charges >= truth.accounts.length * chargesPerAccountMin,
-  );
 }

@@ -60,6 +60,7 @@ interface Overcharge {
 
 export class GroundTruth {
   readonly workers: readonly string[];
+  readonly accounts: readonly Readonly<Account>[];
   /** When the store's last wrong configuration is corrected. */
   misconfiguredUntilMs = 0;
   /** A fault that waits for the next charge. */
@@ -70,6 +71,7 @@ export class GroundTruth {
   readonly #pendingAmounts = new Map<string, number>();
   readonly #overcharges: Overcharge[] = [];
   #usageCount = 0;
+  #charges = 0;
   #refusedWrites = 0;
   #otherCause: string | undefined;
   #isWorkloadRunning = true;
@@ -105,17 +107,14 @@ export class GroundTruth {
       this.#accounts.set(account.name, account);
       this.#scheduleUsage(account);
     }
+    this.accounts = [...this.#accounts.values()];
     const balances = this.accounts.map(({ name, trueBalance }) => [name, trueBalance]);
     cluster.invoke(STORE, 'begin', Object.fromEntries(balances));
   }
 
-  get accounts(): readonly Readonly<Account>[] {
-    return [...this.#accounts.values()];
-  }
-
   /** How many times cards have been charged so far. */
   get charges(): number {
-    return this.accounts.reduce((sum, { charges }) => sum + charges, 0);
+    return this.#charges;
   }
 
   /** Usages that are not priced yet. */
@@ -307,5 +306,6 @@ export class GroundTruth {
     this.#chargedAtMs.set(value.account, atMs);
     account.trueBalance += RECHARGE;
     account.charges++;
+    this.#charges++;
   }
 }

@@ -9,7 +9,11 @@ import { formatRoundedSeconds } from '../../../labs/kit/format.ts';
 import {
   expectFinalBalances,
   expectRecovery,
+  expectSettled,
+  type RecoveryOptions,
   runWithoutFaults,
+  SETTLE_MS,
+  waitForStoreRepair,
   watchCharges,
 } from '../checks/balances.ts';
 import { DELAY_MAX_MS, FAULT_MS, isBillingMessage } from '../checks/envelope.ts';
@@ -19,6 +23,7 @@ import {
   groundTruthOf,
   type WorkloadOptions,
 } from '../checks/ground-truth.ts';
+import { expectFewRequests, STORE_REQUESTS_MAX } from '../checks/requests.ts';
 import type { BillingCluster } from '../checks/types.ts';
 
 const WARM_UP_MS = 60_000;
@@ -28,10 +33,8 @@ const FAULT_FREE_MS = 240_000;
 const LONG_CUT_MS = 330_000;
 /** The longest delay of a write that stays within the worker's timeout. */
 const WRITE_DELAY_MAX_MS = 900;
-/** The maximum number of store requests per usage event in normal operation. */
-const STORE_REQUESTS_MAX = 5;
-/** The maximum number of gateway requests per charge in normal operation. */
-const GATEWAY_REQUESTS_MAX = 3;
+/** The journal's pause before a redelivery does not count against a repair. */
+const REDELIVERY_GRACE_MS = 5000;
 /** The chance that a targeted message is dropped or delayed, or that its receiver crashes. */
 const FAULT_CHANCE = 0.3;
 const SLOW_WRITE_CHANCE = 0.2;
@@ -212,29 +215,14 @@ export const restartsAtAnyStep: Fault = (cluster, truth) =>
   pickBySeed(cluster, RESTARTS)(cluster, truth);
 
 /**
- * In normal operation cards are charged in time, with few requests. The scenario then restarts the
- * store.
+ * In normal operation cards are charged in time, with few requests, both before and after a restart
+ * of the store.
  */
 export function normalOperation(cluster: BillingCluster): void {
-  const truth = warmUp(cluster);
+  warmUp(cluster);
   runWithoutFaults(cluster, FAULT_FREE_MS - WARM_UP_MS);
-  const gatewayRequests =
-    cluster.count('requests', 'charge') + cluster.count('requests', 'charges');
-  const perCharge = gatewayRequests / Math.max(1, truth.charges);
-  const storeRequests = cluster.count('requests', 'balance') + cluster.count('requests', 'add');
-  const perUsage = storeRequests / truth.usageCount;
-  cluster.reportMetric(
-    `${perUsage.toFixed(1)} requests to the store per usage, ${perCharge.toFixed(1)} to the gateway per charge`,
-  );
-  // A pending usage may have sent requests for a charge that is not made yet.
-  const gatewayBudget = GATEWAY_REQUESTS_MAX * (truth.charges + truth.pendingUsages);
-  cluster.expect(gatewayRequests <= gatewayBudget && perUsage <= STORE_REQUESTS_MAX, {
-    ruleId: 'too-many-requests',
-    rule: 'In normal operation there are at most 5 requests to the store per usage, and 3 to the gateway per charge (handout, The contract)',
-    evidence: `${perUsage.toFixed(1)} requests to the store per usage, ${perCharge.toFixed(1)} to the gateway per charge (${gatewayRequests} for ${truth.charges})`,
-    lookAt: 'what does your repair ask for when nothing is wrong?',
-  });
-  runFault(cluster, restartsEmpty);
+  expectFewRequests(cluster);
+  runFault(cluster, restartsEmpty, { limitsRequests: true });
   expectFinalBalances(cluster);
 }
 
@@ -274,24 +262,25 @@ function crashesWhileInDoubt(cluster: BillingCluster): void {
 /** The same incarnations of the workers see fault after fault, so their state accumulates. */
 export function recurringFaults(cluster: BillingCluster): void {
   const truth = warmUp(cluster, { accounts: FEW_ACCOUNTS });
+  const recovery = { limitsRequests: true };
   for (const fault of [
     restartsEmpty,
     dropOrDelayMessages,
     restartsBetweenSteps,
     dropOrDelayMessages,
   ])
-    runFault(cluster, fault);
+    runFault(cluster, fault, recovery);
   // The cut begins at a charge, so that it holds up a credit as well as deductions.
   const { charges } = truth;
   cluster.runUntil(() => truth.charges > charges, FAULT_MS);
   truth.cutStore(LONG_CUT_MS);
   cluster.run(LONG_CUT_MS);
-  expectRecovery(cluster);
-  for (const fault of [restartsEmpty, crashesWhileInDoubt]) runFault(cluster, fault);
+  expectRecovery(cluster, recovery);
+  for (const fault of [restartsEmpty, crashesWhileInDoubt]) runFault(cluster, fault, recovery);
   truth.cutGatewayReplies(LONG_CUT_MS);
   cluster.run(LONG_CUT_MS);
-  expectRecovery(cluster);
-  runFault(cluster, delayAllCharges);
+  expectRecovery(cluster, recovery);
+  runFault(cluster, delayAllCharges, recovery);
   expectFinalBalances(cluster);
 }
 
@@ -389,6 +378,9 @@ export function usageEndsInFault(cluster: BillingCluster): void {
   cluster.run(forMs);
   cluster.markChart('customers use nothing more');
   truth.stopUsage();
+  // The deadline counts from the end of the fault, as no repair can price usage before that.
+  waitForStoreRepair(cluster);
+  cluster.after(SETTLE_MS + REDELIVERY_GRACE_MS, () => expectSettled(cluster));
   expectRecovery(cluster);
   expectFinalBalances(cluster, { chargesPerAccountMin: 0.1 });
 }
@@ -400,8 +392,8 @@ function warmUp(cluster: BillingCluster, options?: WorkloadOptions): GroundTruth
   return truth;
 }
 
-function runFault(cluster: BillingCluster, fault: Fault): void {
+function runFault(cluster: BillingCluster, fault: Fault, recovery?: RecoveryOptions): void {
   fault(cluster, groundTruthOf(cluster));
   cluster.run(FAULT_MS);
-  expectRecovery(cluster);
+  expectRecovery(cluster, recovery);
 }
