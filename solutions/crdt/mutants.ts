@@ -20,6 +20,7 @@ const mutantsOfAlternative =
   (
     name: string,
     { killedBy, bug, find, replace }: Record<'killedBy' | 'bug' | 'find' | 'replace', string>,
+    ...furtherEdits: readonly Record<'find' | 'replace', string>[]
   ): Mutant => {
     const source = `alternatives/${alternative}/solution.ts`;
     const reexport = `export { ${className} as default } from './${source}';\nexport class`;
@@ -30,6 +31,7 @@ const mutantsOfAlternative =
       edit: [
         { file, find: 'export default class', replace: reexport },
         { file: source, find, replace },
+        ...furtherEdits.map((edit) => ({ file: source, ...edit })),
       ],
     };
   };
@@ -46,6 +48,9 @@ const SHARED_PULL_HANDLER = `({ seen }) => ({
       site,
       seen: this.#dots.seen,
     })`;
+
+/** A longer log is correct, but random runs then rarely send a whole state. */
+const LONG_DELTA_LOG = { file: 'shared.ts', find: 'MAX = 60;', replace: 'MAX = 256;' };
 
 export default defineMutants([
   // ── Values that merge ───────────────────────────────────────────────────────────────────────
@@ -921,6 +926,54 @@ if (change.value === undefined) this.#tombstones.push(change);`,
         file: 'map.ts',
         find: '[...this.#dots.sortedValues].reverse()',
         replace: '[...this.#dots.values].sort((a, b) => a[1].localeCompare(b[1]))',
+      },
+    ],
+  },
+  claimSetNames('owner-sorts-by-locale', {
+    bug: 'Claims are ordered by `localeCompare`, so accounts that are equivalent in Unicode tie and arrival order decides.',
+    killedBy: 'E2',
+    find: '[...this.#claims].sort().reverse()',
+    replace: '[...this.#claims].sort((a, b) => b.localeCompare(a))',
+  }),
+  deltaSet(
+    'newcomer-gets-all-batches',
+    {
+      bug: 'A newcomer gets all deltas if they are still kept, though a few large ones can name hundreds of removed elements.',
+      killedBy: 'D4',
+      find: '!== site) this.#acknowledged.set(peer, -1);',
+      replace: '!== site) this.#acknowledged.set(peer, 0);',
+    },
+    { find: 'crypto.randomUUID().slice(0, 6)', replace: 'crypto.randomUUID()' },
+  ),
+  {
+    name: 'state-merge-by-element',
+    bug: 'The merge of a whole state keeps an element that both sides have, even if each has removed the addition of the other.',
+    killedBy: 'D3',
+    edit: [
+      LONG_DELTA_LOG,
+      {
+        file: 'shared.ts',
+        find: 'this.#dots.merge(diff.state);',
+        replace: `const { seen, writes } = diff.state;
+      const theirs = new Set(writes.map(({ value }) => value));
+      const common = this.#dots.state().writes.filter(({ value }) => theirs.has(value));
+      this.#dots.merge({ seen, writes: [...writes, ...common] });`,
+      },
+    ],
+  },
+  {
+    name: 'state-has-one-dot-per-element',
+    bug: 'A whole state has only one addition of each element, so its receiver takes the concurrent ones for removed.',
+    killedBy: 'D3',
+    edit: [
+      LONG_DELTA_LOG,
+      {
+        file: 'shared.ts',
+        find: 'return { state: this.#dots.state() };',
+        replace: `{
+      const byElement = new Map(this.#dots.state().writes.map((write) => [write.value, write]));
+      return { state: { seen: this.#dots.seen, writes: [...byElement.values()] } };
+    }`,
       },
     ],
   },

@@ -16,6 +16,7 @@ export interface Change {
 }
 
 export interface Addition extends Change {
+  readonly element: string;
   /** The replicas that know it, in their current incarnations. */
   readonly knownBy: Set<NodeId>;
   /** The replicas that know of its removal. */
@@ -66,6 +67,8 @@ export function trackCausality(): Invariant {
 export class SetKnowledge {
   readonly #clocks: VectorClocks;
   readonly #additions = new Map<string, Addition[]>();
+  /** For each replica, the additions that it knows and has not yet been seen without. */
+  readonly #liveAdditions = new Map<NodeId, Set<Addition>>();
   #changeCount = 0;
 
   constructor(clocks: VectorClocks) {
@@ -73,8 +76,16 @@ export class SetKnowledge {
   }
 
   onAdd(node: NodeId, element: string, atMs: number): void {
-    const change = this.#newChange(node, atMs);
-    const addition = { ...change, knownBy: new Set([node]), removalKnownBy: new Set<NodeId>() };
+    const { number } = this.#newChange(node, atMs);
+    const addition: Addition = {
+      number,
+      node,
+      atMs,
+      element,
+      knownBy: new Set(),
+      removalKnownBy: new Set(),
+    };
+    this.#learn(node, addition);
     this.#additions.set(element, [...(this.#additions.get(element) ?? []), addition]);
   }
 
@@ -87,6 +98,7 @@ export class SetKnowledge {
   }
 
   onBoot(node: NodeId): void {
+    this.#liveAdditions.delete(node);
     for (const { knownBy, removalKnownBy } of this.#allAdditions()) {
       knownBy.delete(node);
       removalKnownBy.delete(node);
@@ -95,9 +107,13 @@ export class SetKnowledge {
 
   /** Records that each of these replicas knows what any of them knew. */
   onFullSync(group: readonly NodeId[]): void {
-    for (const { knownBy, removalKnownBy } of this.#allAdditions())
-      for (const nodes of [knownBy, removalKnownBy])
-        if (group.some((node) => nodes.has(node))) for (const node of group) nodes.add(node);
+    for (const addition of this.#allAdditions()) {
+      const { knownBy, removalKnownBy } = addition;
+      if (group.some((node) => knownBy.has(node)))
+        for (const node of group) this.#learn(node, addition);
+      if (group.some((node) => removalKnownBy.has(node)))
+        for (const node of group) removalKnownBy.add(node);
+    }
   }
 
   /** Infers what a replica knows from its elements, and returns the first anomaly. */
@@ -109,15 +125,29 @@ export class SetKnowledge {
         ({ removalKnownBy }) => !removalKnownBy.has(node),
       );
       if (cause === undefined) return { kind: 'back', element, addition: candidates.at(-1) };
-      if (otherCause === undefined) cause.knownBy.add(node);
+      if (otherCause === undefined) this.#learn(node, cause);
     }
-    for (const [element, additions] of this.#additions)
-      for (const addition of additions) {
-        if (!addition.knownBy.has(node) || elements.has(element)) continue;
-        if (addition.removal === undefined) return { kind: 'lost', element, addition };
-        addition.removalKnownBy.add(node);
-      }
+    const liveAdditions = this.#liveAdditionsOf(node);
+    for (const addition of liveAdditions) {
+      const { element } = addition;
+      if (elements.has(element)) continue;
+      if (addition.removal === undefined) return { kind: 'lost', element, addition };
+      addition.removalKnownBy.add(node);
+      liveAdditions.delete(addition);
+    }
     return undefined;
+  }
+
+  #learn(node: NodeId, addition: Addition): void {
+    if (addition.knownBy.has(node)) return;
+    addition.knownBy.add(node);
+    this.#liveAdditionsOf(node).add(addition);
+  }
+
+  #liveAdditionsOf(node: NodeId): Set<Addition> {
+    const additions = this.#liveAdditions.get(node) ?? new Set();
+    this.#liveAdditions.set(node, additions);
+    return additions;
   }
 
   #newChange(node: NodeId, atMs: number): Change {

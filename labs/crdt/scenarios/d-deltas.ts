@@ -20,13 +20,38 @@ import { actions, sharedSetChecker } from '../checks/shared-set.ts';
 import { LONG_OFFLINE_MS, reboot } from '../checks/steps.ts';
 import { sharedSetSwarm } from '../checks/swarms.ts';
 import { TrafficMeter } from '../checks/traffic-meter.ts';
-import type { CrdtContract } from '../checks/types.ts';
+import type { CrdtCluster, CrdtContract } from '../checks/types.ts';
 import { NEWCOMER_BYTES_MAX } from '../contract.ts';
 
 const CHANGE_KINDS = ['add', 'add', 'remove'] as const;
 
 /** Likely sizes of a buffer of recent changes. A replica misses that many, and one more. */
 const BUFFER_SIZES = [8, 10, 16, 20, 32, 50, 64, 100, 128, 200, 256];
+
+/** Adds and removes 800 elements, spread over all replicas, and leaves 10 others. */
+function removeOnAllReplicas(cluster: CrdtCluster): void {
+  for (let round = 0; round < 4; round++) {
+    changeRange(cluster, 200 * round, 200 * (round + 1));
+    if (round === 0) {
+      // A past incarnation acknowledges nothing, so garbage collection must not wait for it.
+      reboot(cluster, cluster.ids.s1);
+      sharedSetChecker(cluster).expectConvergence();
+    }
+    changeRange(cluster, 200 * round, 200 * (round + 1), 'remove');
+  }
+  changeRange(cluster, 1000, 1010);
+}
+
+/** Like `removeOnAllReplicas`, but the peers of s1 get all changes in a few dozen deltas. */
+function removeInBatchesOnOne(cluster: CrdtCluster): void {
+  const replicas = sharedSetChecker(cluster);
+  cluster.run(1000); // Replicas often send a whole state when they first meet.
+  changeRange(cluster, 0, 10);
+  for (let batch = 0; batch < 40; batch++) {
+    replicas.churn(cluster.ids.s1, 40); // 20 additions and 20 removals
+    replicas.expectConvergence();
+  }
+}
 
 export const deltas: readonly Scenario<CrdtContract>[] = [
   {
@@ -96,6 +121,10 @@ export const deltas: readonly Scenario<CrdtContract>[] = [
       replicas.change(s1, 'remove', ...elementRange(cluster, 0, 10));
       replicas.change(s2, 'remove', ...elementRange(cluster, 10, 20));
       replicas.change(s3, 'remove', elementName(cluster, 20));
+      // These additions show nowhere, until the elements are removed after s3 has caught up.
+      const [addedAgain, addedByTwo] = [elementName(cluster, 21), elementName(cluster, 22)];
+      replicas.change(s1, 'add', addedAgain, addedByTwo);
+      replicas.change(s2, 'add', addedByTwo);
       for (let from = 100; from < 700; from += 150) {
         const elements = elementRange(cluster, from, from + 150);
         replicas.change(s1, 'add', ...elements);
@@ -113,7 +142,10 @@ export const deltas: readonly Scenario<CrdtContract>[] = [
       if (endsIdle) cluster.run(offlineMs);
       cluster.heal();
       replicas.expectFullSync();
-      // The same conflict in a short partition, in which s3 misses little, and in both orders.
+      replicas.change(s1, 'remove', addedAgain);
+      replicas.change(s3, 'remove', addedByTwo);
+      replicas.expectConvergence();
+      // Add and remove conflict in a short partition, where s3 misses little, in both orders.
       cluster.isolate(s3);
       replicas.change(s1, 'remove', elementName(cluster, 25));
       replicas.change(s3, 'add', ...elementRange(cluster, 25, 27));
@@ -128,22 +160,13 @@ export const deltas: readonly Scenario<CrdtContract>[] = [
     title: 'what was removed is forgotten: a newcomer hears only of what is there',
     points: 2,
     nodes: { s: 3, j: 1 },
-    seeds: { test: 1, grade: 10 },
+    seeds: { test: 2, grade: 20 },
     lookAt: 'what is left of an element that everybody has removed?',
     run(cluster) {
       const replicas = sharedSetChecker(cluster);
       const { j1 } = cluster.ids;
       cluster.absent(j1);
-      for (let round = 0; round < 4; round++) {
-        changeRange(cluster, 200 * round, 200 * (round + 1));
-        if (round === 0) {
-          // A past incarnation acknowledges nothing, so garbage collection must not wait for it.
-          reboot(cluster, cluster.ids.s1);
-          replicas.expectConvergence();
-        }
-        changeRange(cluster, 200 * round, 200 * (round + 1), 'remove');
-      }
-      changeRange(cluster, 1000, 1010);
+      pickBySeed(cluster, [removeOnAllReplicas, removeInBatchesOnOne])(cluster);
       cluster.run(2000);
       const meter = new TrafficMeter(cluster);
       cluster.restart(j1);

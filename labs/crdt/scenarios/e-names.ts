@@ -9,6 +9,11 @@ import { actions, stateChecker } from '../checks/states.ts';
 import { drainDelayedMessages } from '../checks/steps.ts';
 import type { CrdtContract } from '../checks/types.ts';
 
+/** Accounts that tie in an order that ignores case. */
+const CASE_VARIANTS = ['ann', 'Ann', 'ANN'];
+/** Accounts that differ, but that `localeCompare` calls equal. */
+const UNICODE_VARIANTS = ['d\u00e9d\u00e9', 'de\u0301d\u00e9', 'de\u0301de\u0301'];
+
 export const names: readonly Scenario<CrdtContract>[] = [
   {
     id: 'E1',
@@ -41,8 +46,7 @@ export const names: readonly Scenario<CrdtContract>[] = [
       const { l1, l2, l3 } = cluster.ids;
       const replicas = stateChecker(cluster);
       const name = randomName(cluster, 'name');
-      // Accounts that differ only in case tie in an order that ignores case.
-      const accounts = pickBySeed(cluster, [[], ['ann', 'Ann', 'ANN']]);
+      const accounts = pickBySeed(cluster, [[], CASE_VARIANTS, [], UNICODE_VARIANTS]);
       for (const [i, leader] of cluster.draw.shuffle([l1, l2, l3]).entries()) {
         const account = accounts[i] ?? randomName(cluster, `account${i}`);
         replicas.operateAndWait(leader, 'names', 'claim', name, account);
