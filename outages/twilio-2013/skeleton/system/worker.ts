@@ -10,8 +10,6 @@ const STORE = 's1';
 const GATEWAY = 'g1';
 const STORE_TIMEOUT = { timeoutMs: 1000 };
 const GATEWAY_TIMEOUT = { timeoutMs: 2000 };
-/** All refusals share one error, because capturing a stack for each is slow. */
-const READ_ONLY_ERROR = new ReadOnlyError(`${STORE} does not write`);
 
 export class Worker implements Billing {
   readonly #node: WorkerContext;
@@ -32,7 +30,7 @@ export class Worker implements Billing {
   async add(account: string, amount: number, id?: string): Promise<number> {
     const args = { account, amount, id: id ?? null };
     const outcome = await this.#node.call(STORE, 'add', args, STORE_TIMEOUT);
-    if ('refused' in outcome) throw READ_ONLY_ERROR;
+    if ('refused' in outcome) throw new ReadOnlyError(`${STORE} does not write`);
     return outcome.balance;
   }
 
