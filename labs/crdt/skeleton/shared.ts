@@ -6,7 +6,7 @@ import type { SharedContext, SharedSetLike } from './contract.ts';
 
 /** What replicas ask of each other. Change it as you like. */
 interface Rpcs {
-  take(args: { readonly elements: readonly string[] }): null;
+  push(args: { readonly elements: readonly string[] }): null;
 }
 
 export default class SharedSet implements SharedSetLike {
@@ -16,7 +16,7 @@ export default class SharedSet implements SharedSetLike {
   /** Called at each boot. A restarted replica has forgotten everything. */
   constructor(node: SharedContext<Rpcs>) {
     this.#node = node;
-    node.serve('take', ({ elements }) => {
+    node.serve('push', ({ elements }) => {
       for (const element of elements) this.#elements.add(element);
       return null;
     });
@@ -27,7 +27,7 @@ export default class SharedSet implements SharedSetLike {
     this.#elements.add(element);
     // TODO(D): this is lost when a message is lost, and newcomers never hear of it.
     for (const peer of this.#node.peers)
-      this.#node.call(peer, 'take', { elements: [element] }).catch(() => {});
+      this.#node.call(peer, 'push', { elements: [element] }).catch(() => {});
   }
 
   /** @see SharedSetLike.remove */
