@@ -443,4 +443,16 @@ export default defineMutants([
       },
     ],
   },
+  mutate('claims-for-twelve-seconds', {
+    bug: 'A claim lasts 12 s, so a new value is found too late when four holders in a row crash.',
+    killedBy: 'F11',
+    find: LEASE_MS,
+    replace: 'const LEASE_MS = 12_000;',
+  }),
+  mutate('claims-longer-for-a-miss', {
+    bug: 'A claim for a missing key lasts 18 s, so four crashed holders leave the cache empty for over a minute.',
+    killedBy: 'F11',
+    find: 'acquireLease(key, LEASE_MS)',
+    replace: 'acquireLease(key, cached === undefined ? 18_000 : LEASE_MS)',
+  }),
 ]);

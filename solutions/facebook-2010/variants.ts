@@ -28,13 +28,13 @@ const variants: readonly Variant[] = [
   },
   {
     name: 'asks-regularly',
-    what: 'Somebody asks the database for each key every fifteen seconds, whatever the cache has.',
+    what: 'Somebody asks the database for each key every fifteen seconds, even while the cache has a valid value.',
     edit: [
       edit(
         LEASE_AND_REPAIR,
-        'if (await this.#cache.acquireLease(key, LEASE_MS)) await this.#repair(key);',
+        `const isUsable = cached !== undefined && isValid(cached);
+        if (await this.#cache.acquireLease([key, isUsable].join(), isUsable ? 15_000 : LEASE_MS)) await this.#repair(key);`,
       ),
-      edit('const LEASE_MS = 5000;', 'const LEASE_MS = 15_000;'),
     ],
   },
   {
@@ -49,10 +49,10 @@ const variants: readonly Variant[] = [
   },
   {
     name: 'waits-longer',
-    what: 'As much patience with the database as a page allows, and a claim that lasts twice as long.',
+    what: 'As much patience with the database as a page allows, and about as long a claim as four crashes allow.',
     edit: [
       edit('const QUERY_TIMEOUT_MS = 3000;', 'const QUERY_TIMEOUT_MS = 4500;'),
-      edit('const LEASE_MS = 5000;', 'const LEASE_MS = 10_000;'),
+      edit('const LEASE_MS = 5000;', 'const LEASE_MS = 6000;'),
     ],
   },
   {

@@ -83,17 +83,33 @@ export type Episode = {
   readonly seconds: number;
 };
 
+/** These faults leave cache and database running, so they extend no deadline. */
+const WEB_SERVER_FAULTS: readonly Episode['meanwhile'][] = [
+  'four times the pages',
+  'up to four web servers crash as they query',
+];
+
 export function runEpisode(
   cluster: SiteCluster,
   { trouble: valueFault, meanwhile: concurrentFault, seconds }: Episode,
 ): void {
   const site = monitoredSite(cluster);
   const { begin, end }: ValueFault = VALUE_FAULTS[valueFault];
-  begin(cluster, site);
-  // Let the cache restart, in case `begin` has just crashed it.
-  cluster.run(1);
-  CONCURRENT_FAULTS[concurrentFault](cluster, site, 1000 * seconds);
-  cluster.run(1000 * seconds);
+  const forMs = 1000 * seconds;
+  if (end === undefined && WEB_SERVER_FAULTS.includes(concurrentFault)) {
+    // The concurrent fault comes first, as `begin` may last until the repair is over.
+    const untilMs = cluster.nowMs + forMs;
+    CONCURRENT_FAULTS[concurrentFault](cluster, site, forMs);
+    begin(cluster, site);
+    expectCacheFilled(cluster);
+    cluster.run(Math.max(0, untilMs - cluster.nowMs));
+  } else {
+    begin(cluster, site);
+    // Let the cache restart, in case `begin` has just crashed it.
+    cluster.run(1);
+    CONCURRENT_FAULTS[concurrentFault](cluster, site, forMs);
+    cluster.run(forMs);
+  }
   end?.(cluster, site);
   expectCacheFilled(cluster);
   restartServers(cluster, site.crashedServers);

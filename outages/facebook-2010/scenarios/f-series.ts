@@ -69,7 +69,11 @@ export const DOUBLE_FAULTS: readonly EpisodeSeries[] = [
     episodes: [
       makeEpisode('a damaged cache', 60, 'the cache stops'),
       makeEpisode('a damaged cache', 20, 'the database stops'),
-      makeEpisode('one that a damaged cache misses', 1),
+      makeEpisode(
+        'one that a damaged cache misses',
+        30,
+        'up to four web servers crash as they query',
+      ),
       makeEpisode('an empty cache', 60, 'up to four web servers crash as they query'),
       makeEpisode('an invalid value', 20, 'the database stops'),
     ],

@@ -2,8 +2,9 @@
 import { sleep } from 'faultlab/node';
 import { type CacheClient, isValid, type Store, type Value } from './contract.ts';
 
-const POLL_MS = 12_000;
-const LEASE_MS = 10_000;
+const POLL_MS = 10_000;
+/** The leases of four crashed holders, a query and a poll fit into 30 s. */
+const LEASE_MS = 4000;
 
 export class Config {
   readonly #backends: { cache: CacheClient; store: Store };
