@@ -9,6 +9,7 @@ import {
   type Trace,
 } from '../../kit/exchanges.ts';
 import { NEW_HISTORY_NOTE } from '../checks/steps.ts';
+import { quoteIfNeeded } from './format.ts';
 
 /** A history with no more steps than this is shown whole. */
 const SHORT_HISTORY_STEPS = 14;
@@ -109,12 +110,12 @@ function diagnoseEarlyDelivery(
     ...matchingExchanges.slice(-1).map((record) => exchangeEntry(record)),
     ...(restart ? [eventEntry(restart)] : []),
   ];
-  const title = `The message that brought ${operation}`;
+  const title = `The message that brought ${quoteIfNeeded(operation)}`;
   if (mentions(wire?.body, dependency))
     return {
       title,
       moments: timeline,
-      lookAt: `${dependency} came in the same message: in which order does the sender list operations, and does the receiver rely on it?`,
+      lookAt: `${quoteIfNeeded(dependency)} came in the same message: in which order does the sender list operations, and does the receiver rely on it?`,
     };
   if (restart !== undefined && node !== publisher)
     return {
@@ -127,7 +128,7 @@ function diagnoseEarlyDelivery(
   return {
     title,
     moments: timeline,
-    lookAt: `${dependency} was not in it: if it should have been, why did ${wire?.from} leave it out, and if not, what holds ${operation} back?`,
+    lookAt: `${quoteIfNeeded(dependency)} was not in it: if it should have been, why did ${wire?.from} leave it out, and if not, what holds ${quoteIfNeeded(operation)} back?`,
   };
 }
 
@@ -141,7 +142,7 @@ function diagnoseDivergedElement(
       (nodes.includes(from) || nodes.includes(to)) && mentions([args, reply?.body], element),
   );
   return {
-    title: `The last messages of ${nodes.join(' and ')} that name ${element}`,
+    title: `The last messages of ${nodes.join(' and ')} that name ${quoteIfNeeded(element)}`,
     moments: mergeRepeats(exchanges.map((record) => exchangeEntry(record))).slice(-4),
   };
 }
