@@ -40,6 +40,12 @@ export function diagnose({ finding, about, trace }: FailedRun): Diagnosis | unde
   }
 }
 
+/** Any text but a plain word must occur as a whole string, or `""` would match every message. */
+const containsText = (value: unknown, text: string) =>
+  quoteIfNeeded(text) === text
+    ? mentions(value, text)
+    : (JSON.stringify(value) ?? '').includes(JSON.stringify(text));
+
 const hasRestarted = (trace: Trace, node: NodeId | undefined) =>
   trace.some((record) => record.node === node && record.kind === 'restart');
 
@@ -99,7 +105,7 @@ function diagnoseEarlyDelivery(
 ): Diagnosis {
   const nodeEvents = trace.filter((record) => record.node === node);
   const delivery = nodeEvents.findLast(
-    ({ kind, details }) => kind === 'deliver' && mentions(details.wire?.body, operation),
+    ({ kind, details }) => kind === 'deliver' && containsText(details.wire?.body, operation),
   );
   const wire = delivery?.details.wire;
   const matchingExchanges = exchangesOf(trace, () => true).filter(
@@ -111,7 +117,7 @@ function diagnoseEarlyDelivery(
     ...(restart ? [eventEntry(restart)] : []),
   ];
   const title = `The message that brought ${quoteIfNeeded(operation)}`;
-  if (mentions(wire?.body, dependency))
+  if (containsText(wire?.body, dependency))
     return {
       title,
       moments: timeline,
@@ -139,7 +145,7 @@ function diagnoseDivergedElement(
 ): Diagnosis {
   const exchanges = exchangesOf(trace, () => true).filter(
     ({ from, to, args, reply }) =>
-      (nodes.includes(from) || nodes.includes(to)) && mentions([args, reply?.body], element),
+      (nodes.includes(from) || nodes.includes(to)) && containsText([args, reply?.body], element),
   );
   return {
     title: `The last messages of ${nodes.join(' and ')} that name ${quoteIfNeeded(element)}`,
