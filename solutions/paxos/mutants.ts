@@ -1014,4 +1014,16 @@ export default defineMutants([
       },
     ],
   },
+  attempt('late-refusal-lowers-the-round', {
+    killedBy: 'B5',
+    bug: 'A late refusal of an earlier ballot sets the round back, so a ballot is used again.',
+    find: 'else if (reply && !this.isOver) {',
+    replace: 'else if (reply) {',
+  }),
+  replica('late-heartbeat-lowers-the-round', {
+    killedBy: 'C8',
+    bug: 'A replica takes the round of each heartbeat or refusal, even one below its own.',
+    find: 'this.#round = Math.max(this.#round, round);',
+    replace: 'if (round > 0) this.#round = round;',
+  }),
 ]);

@@ -17,9 +17,9 @@ import { historyOf } from '../checks/history.ts';
 import { randomPlan, recover } from '../checks/plans.ts';
 import { SCRIPTED_SEEDS } from '../checks/seeds.ts';
 import { proposerSwarm, SHORT_FAULTS } from '../checks/swarms.ts';
-import { accept, ballot, prepare, sendAndWait } from '../checks/tester.ts';
-import type { PaxosContract } from '../checks/types.ts';
-import { drawAllowedValue, PROGRESS_TIMEOUT_MS } from '../checks/workload.ts';
+import { accept, ballot, prepare, send, sendAndWait } from '../checks/tester.ts';
+import type { PaxosCluster, PaxosContract } from '../checks/types.ts';
+import { drawAllowedValue, PROGRESS_TIMEOUT_MS, stopDropping } from '../checks/workload.ts';
 import { formatBallot } from '../feedback/format.ts';
 
 /**
@@ -35,6 +35,53 @@ const BALLOT_PAIRS = [
  * The positions of the reply with the newer proposal among three: in the middle, first and last.
  */
 const REPLY_POSITIONS = [1, 0, 2] as const;
+
+/** The step is repeated, because a random back-off can outlast the call that is refused late. */
+const LATE_REFUSAL_COUNT = 8;
+/** A message of the proposer takes this long, so that the tester can overtake it. */
+const PROPOSER_LATENCY_MS = 3;
+
+/**
+ * Holds back a refusal of p1's first ballot until a later one is refused in phase 2. If p1 takes its
+ * next round from the late refusal, it uses that later ballot again, and finds another value.
+ * Nothing is chosen, and p1 restarts in the end.
+ */
+function deliverRefusalLate(cluster: PaxosCluster): void {
+  const { p1, a1, a2, a3 } = cluster.ids;
+  const firstBallot = ballot(historyOf(cluster).highestBallot.round + 10);
+  for (const node of [a1, a2, a3]) sendAndWait(cluster, node, prepare(firstBallot));
+  const value = drawAllowedValue(cluster);
+  sendAndWait(cluster, a3, accept(firstBallot, 0, value));
+  cluster.note(`all have promised round ${firstBallot.round}; ${a3} alone has accepted ${value}`);
+
+  let proposedRound: number | undefined;
+  cluster.pause(a3);
+  cluster.filter((message) => {
+    if (message.from !== p1) return 1;
+    if (message.method !== 'accept') return PROPOSER_LATENCY_MS;
+    proposedRound ??= message.args.ballot.round;
+    return message.to === a1 ? PROPOSER_LATENCY_MS : 'drop';
+  });
+  decide(cluster, p1);
+  cluster.runUntil(() => proposedRound !== undefined, PROGRESS_TIMEOUT_MS);
+  if (proposedRound !== undefined) {
+    cluster.note(`the accept of ${p1} reaches only ${a1}, where t1 outbids it`);
+    send(cluster, a1, prepare(ballot(proposedRound + 1)));
+    cluster.run(2 * PROPOSER_LATENCY_MS);
+  }
+
+  let hasProposedAgain = false;
+  cluster.filter(({ to, method }) => {
+    hasProposedAgain ||= method === 'accept';
+    return to === a1 || method === 'accept' ? 'drop' : 1;
+  });
+  cluster.note(`${a3} answers late; each accept, and each request to ${a1}, is lost`);
+  cluster.resume(a3);
+  cluster.runUntil(() => hasProposedAgain, PROGRESS_TIMEOUT_MS);
+  cluster.crash(p1);
+  stopDropping(cluster);
+  cluster.restart(p1);
+}
 
 export const randomDecisions: Scenario<PaxosContract> = {
   id: 'B8',
@@ -142,6 +189,7 @@ export const singleDecree: readonly Scenario<PaxosContract>[] = [
     lookAt: 'what must a proposer remember?',
     run(cluster) {
       crashAtEachProposal(cluster, cluster.ids.p1);
+      for (let i = 0; i < LATE_REFUSAL_COUNT; i++) deliverRefusalLate(cluster);
       expectDecided(cluster, cluster.ids.p1);
     },
   },

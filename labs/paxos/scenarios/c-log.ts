@@ -71,6 +71,35 @@ function replayOldLeaderMessages(cluster: PaxosCluster): void {
   stopDropping(cluster);
 }
 
+/** Copies keep arriving for this long, so that a leader without acceptors steps down meanwhile. */
+const REPLAY_MS = 2500;
+
+/**
+ * A new leader loses the acceptors while copies of its predecessor's messages arrive. If it takes
+ * its round from these, it leads in the same ballot again, unaware of its last proposal.
+ */
+function replayDuringStepDown(cluster: PaxosCluster): void {
+  const oldLeader = awaitStableLeader(cluster);
+  cluster.filter(({ from, to }) =>
+    from === oldLeader && to.startsWith('r')
+      ? { duplicateAfterMs: MESSAGE_DELAY_MS_MAX }
+      : undefined,
+  );
+  cluster.note(
+    `messages of ${oldLeader} to replicas arrive again after ${MESSAGE_DELAY_MS_MAX} ms`,
+  );
+  cluster.run(REPLAY_MS);
+  cluster.crash(oldLeader);
+  cluster.filter(undefined);
+  cluster.run(MESSAGE_DELAY_MS_MAX - REPLAY_MS);
+  for (const node of leaders(cluster)) {
+    cluster.cut(node, historyOf(cluster).acceptors);
+    propose(cluster, node);
+  }
+  cluster.run(REPLAY_MS + 100);
+  cluster.heal();
+}
+
 export const randomLog: Scenario<PaxosContract> = {
   id: 'C9',
   title: 'through loss, crashes and several leaders, there is one log',
@@ -269,6 +298,9 @@ export const log: readonly Scenario<PaxosContract>[] = [
       commit(cluster);
       restartAll(cluster, others);
       replayOldLeaderMessages(cluster);
+      commit(cluster);
+      restartAll(cluster);
+      replayDuringStepDown(cluster);
       commit(cluster);
     },
   },

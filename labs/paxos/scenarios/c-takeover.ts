@@ -105,7 +105,7 @@ const QUORUM_LOSSES = [
 ];
 
 /** What becomes of the leader before a replica that is far behind comes back. */
-const LEADER_FATES = ['stays', 'crashes', 'restarts'] as const;
+const LEADER_FAULTS = ['stays', 'crashes', 'restarts'] as const;
 
 export const takeovers: readonly Scenario<PaxosContract>[] = [
   {
@@ -249,7 +249,7 @@ export const takeovers: readonly Scenario<PaxosContract>[] = [
     title: 'a replica that has missed little or much catches up, as follower or as leader',
     points: 1,
     nodes: { a: 3, r: 2 },
-    seeds: seedsFor(LEADER_FATES),
+    seeds: seedsFor(LEADER_FAULTS),
     lookAt: 'how does a leader know what a replica lacks, also after that replica has restarted?',
     run(cluster) {
       const leader = awaitStableLeader(cluster);
@@ -267,10 +267,10 @@ export const takeovers: readonly Scenario<PaxosContract>[] = [
       cluster.crash(follower);
       for (const node of cluster.nodes) cluster.disk(node, { writeMs: 0, fsyncMs: 0 });
       const lastLeader = commitMany(cluster, BACKLOG_MAX);
-      const fate = pickBySeed(cluster, LEADER_FATES);
-      if (fate === 'stays') cluster.run(LONGEST_FAULT_MS);
+      const leaderFault = pickBySeed(cluster, LEADER_FAULTS);
+      if (leaderFault === 'stays') cluster.run(LONGEST_FAULT_MS);
       else cluster.crash(lastLeader);
-      if (fate === 'restarts') {
+      if (leaderFault === 'restarts') {
         // It leads again with the whole log, and does not know how much the follower has.
         cluster.restart(lastLeader);
         expectCaughtUp(cluster);
