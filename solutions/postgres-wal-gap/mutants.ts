@@ -420,14 +420,16 @@ export default defineMutants([
   }),
   {
     name: 'lag-taken-as-gap',
-    bug: 'A standby that is some megabytes behind is rebuilt, though its WAL is still there.',
+    bug: 'A standby that is some megabytes behind after a sleep is rebuilt, though its WAL is still there.',
     killedBy: 'B2',
     edit: [
       ...SELECT_INDEPENDENT,
       {
         file: 'alternatives/independent/runbook.ts',
         find: '  if (await hasGap(standby, primary)) {',
-        replace: `  const replayed = await scalar(standby, 'pg_last_wal_replay_lsn()');
+        replace: `  await new Promise((resolve) => setTimeout(resolve, 3000));
+  await primary.sql('SELECT pg_sleep(3)');
+  const replayed = await scalar(standby, 'pg_last_wal_replay_lsn()');
   const isFarBehind = await scalar(primary, 'pg_current_wal_lsn() - $1::pg_lsn > 4e6', replayed);
   if (isFarBehind || (await hasGap(standby, primary))) {`,
       },

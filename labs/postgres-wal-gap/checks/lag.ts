@@ -5,10 +5,11 @@ import { hasCaughtUp, writeSegment } from './wal.ts';
 
 const READS_POSITION = /pg_last_wal_|\b(sent|write|flush|replay)_lsn/i;
 const RELOADS = /configure|reload/i;
-/** A runbook that sends no request for this long may be waiting for the standby. */
-const IDLE_MS = 2000;
-/** A manual repair sends no request at all. */
-const FIRST_REQUEST_TIMEOUT_MS = 10_000;
+const SLEEPS = /^\s*(SELECT\s+pg_)?sleep/i;
+/** A request that takes this long may be waiting for the standby. */
+const BLOCKED_MS = 2000;
+/** A manual repair sends no request. A runbook has to finish before this. */
+const MANUAL_LAG_MS = 60_000;
 const CATCH_UP_TIMEOUT_MS = 5000;
 
 /**
@@ -47,7 +48,8 @@ export async function startReplayLag(ctx: ScenarioContext, standby: PgServer): P
 
 /**
  * Runs `repair`, and ends the lag once the runbook has read a position or may be waiting for the
- * standby: it repeats a request, is idle, or has made the standby reload.
+ * standby: it repeats a request, blocks in one, or has made the standby reload. A sleep does not
+ * end it.
  */
 export async function endLagDuring(
   ctx: ScenarioContext,
@@ -59,22 +61,24 @@ export async function endLagDuring(
     caughtUp ??= resumeStream(ctx, standby);
     return caughtUp;
   };
-  let idleTimer = setTimeout(endLag, FIRST_REQUEST_TIMEOUT_MS);
+  const timers = [setTimeout(endLag, MANUAL_LAG_MS)];
   const requests = new Set<string>();
   let hasReloaded = false;
   ctx.intercept(async ({ node, op, args }, perform) => {
-    clearTimeout(idleTimer);
-    idleTimer = setTimeout(endLag, IDLE_MS);
+    if (SLEEPS.test(String(args[0]))) return perform();
+    const timer = setTimeout(endLag, BLOCKED_MS);
+    timers.push(timer);
     const request = `${node} ${op} ${args[0]}`;
     if (READS_POSITION.test(request)) return perform().finally(endLag);
     if (hasReloaded || requests.has(request)) await endLag();
     requests.add(request);
     hasReloaded ||= node === standby.name && RELOADS.test(request);
-    return perform();
+    // A reload takes effect after its reply, so its timer keeps running.
+    return hasReloaded ? perform() : perform().finally(() => clearTimeout(timer));
   });
   await repair().finally(() => {
     ctx.intercept(undefined);
-    clearTimeout(idleTimer);
+    timers.forEach(clearTimeout);
   });
   await endLag();
 }
