@@ -20,10 +20,13 @@ const NODE_VERSIONS = [22, 24, 26];
  */
 const isFromMaven = ({ on }: ServerLab) => on === 'kafka' || on === 'cassandra';
 
-function localServersCommand(lab: ServerLab, args: string): string {
+function withLocalServers(lab: ServerLab, command: string): string {
   const jarsWrapper = isFromMaven(lab) ? `sh scripts/setup/with-jars.sh ${lab.on} ` : '';
-  return `FAULTLAB_BACKEND=local ${jarsWrapper}${npmCommand('servers', `--lab ${lab.slug} ${args}`)}`;
+  return `FAULTLAB_BACKEND=local ${jarsWrapper}${command}`;
 }
+
+const localServersCommand = (lab: ServerLab, args: string) =>
+  withLocalServers(lab, npmCommand('servers', `--lab ${lab.slug} ${args}`));
 
 /**
  * The exclusive labs saturate both cores and have tight deadlines, so concurrent jobs would leave
@@ -95,6 +98,7 @@ export function deepSuites(labs: readonly Lab[]): Suite[] {
     ...serverLabs.map((lab) =>
       serverSuite('variants', isFromMaven(lab) ? 'reference,variants' : 'variants')(lab),
     ),
+    ...serverLabs.filter((lab) => existsSync(join(ROOT, strictSolutionOf(lab)))).map(strictSuite),
     ...simulatedLabs.filter(({ hunts }) => hunts !== undefined).map(huntSuite),
     ...simulatedLabs.map(mutantSuite),
     ...languageSuites(),
@@ -144,6 +148,21 @@ function soundnessSuite(lab: Lab): Suite {
       paths: ['scripts/verify/soundness.ts', 'grader/authoring/soundness.ts'],
     },
     commandForSeed: (firstSeed) => `${command} --first-seed ${firstSeed}`,
+  };
+}
+
+const strictSolutionOf = ({ slug }: Lab) => `tests/strict/solutions/${slug}.ts`;
+
+function strictSuite(lab: ServerLab): Suite {
+  const script = 'tests/strict/verify.ts';
+  return {
+    name: `${lab.slug}:strict`,
+    command: withLocalServers(lab, npmCommand('ts', `${script} ${lab.slug}`)),
+    lane: laneOf(lab),
+    inputs: {
+      labs: [lab.slug],
+      paths: [strictSolutionOf(lab), script, 'tests/strict/precondition.ts'],
+    },
   };
 }
 

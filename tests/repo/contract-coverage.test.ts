@@ -22,6 +22,15 @@ test('every simulated lab has a strict variant', { timeout: 0 }, async () => {
   }
 });
 
+test('every lab on real servers has a strict solution', { timeout: 0 }, async () => {
+  for (const { slug, load } of course) {
+    // Its submission only returns experiments, and so observes nothing.
+    if (slug === 'consistency-etcd') continue;
+    const hasSolution = existsSync(join(ROOT, 'tests', 'strict', 'solutions', `${slug}.ts`));
+    expect([slug, hasSolution]).toEqual([slug, isOnServers(await load())]);
+  }
+});
+
 test('every given class of a simulated lab is sealed', { timeout: 0 }, async () => {
   const labs = await Promise.all(course.map(({ load }) => load()));
   for (const { slug, given, shipped, sealed = shipped ? given : [] } of labs.filter(isSimulated)) {

@@ -10,9 +10,10 @@ interface StrictHandle extends LockHandle {
 }
 
 const CONSECUTIVE_ERRORS_MAX = 6;
+const OUTAGE_MAX_MS = 4000;
 
 const leasesWithOpenWrite = new Set<string>();
-let consecutiveErrors = 0;
+let errorTimesMs: number[] = [];
 
 export const acquire: typeof reference.acquire = async (cluster, name, ttlSeconds) => {
   const handle = await reference.acquire(cluster, name, ttlSeconds);
@@ -78,11 +79,17 @@ function strictWatch(watch: Watch): Watch {
 async function countErrors<T>(request: Promise<T>): Promise<T> {
   try {
     const reply = await request;
-    consecutiveErrors = 0;
+    errorTimesMs = [];
     return reply;
   } catch (error) {
-    const isWithinLimit = ++consecutiveErrors <= CONSECUTIVE_ERRORS_MAX;
-    precondition(isWithinLimit, 'a mirror meets at most six errors in a row', String(error));
+    errorTimesMs.push(performance.now());
+    const isWithinLimit = errorTimesMs.some((startMs) => {
+      const others = errorTimesMs.filter(
+        (atMs) => atMs < startMs || atMs > startMs + OUTAGE_MAX_MS,
+      );
+      return others.length <= CONSECUTIVE_ERRORS_MAX;
+    });
+    precondition(isWithinLimit, 'errors in a row are one outage and six more', errorTimesMs);
     throw error;
   }
 }

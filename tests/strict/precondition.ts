@@ -1,0 +1,18 @@
+/**
+ * The assertion of the strict solutions. It also logs its result, because a scenario may take an
+ * error of a client for an unknown outcome.
+ */
+export const HOLDS = 'precondition holds: ';
+export const VIOLATED = 'precondition violated: ';
+
+const logged = new Set<string>();
+
+/** Asserts what a handout promises to a submission. `observed` explains a violation. */
+export function precondition(holds: boolean, promise: string, observed?: unknown): asserts holds {
+  if (!holds) {
+    console.log(`${VIOLATED}${promise}; observed:`, observed);
+    throw new Error(VIOLATED + promise);
+  }
+  if (!logged.has(promise)) console.log(HOLDS + promise);
+  logged.add(promise);
+}
