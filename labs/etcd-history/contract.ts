@@ -39,7 +39,7 @@ export interface Harness {
   isolate(node: string): Promise<void>;
   /** Heals all partitions, and waits until the members agree on a leader. */
   heal(): Promise<void>;
-  /** The next write that this member gets is carried out, and its reply is lost. */
+  /** The next write that this member gets is handled as usual, but its reply is lost. */
   loseReply(node: string): Promise<void>;
   /** Whether the history so far is not linearizable. */
   hasViolation(): Promise<boolean>;

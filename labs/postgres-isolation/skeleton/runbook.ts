@@ -1,7 +1,7 @@
 /**
  * Anomalies, caused and prevented. You write this.
  *
- * There is one server, `n1`. Everything you can do is in `faultlab/postgres`. The contract is in the
+ * Your code uses only `n1`. Everything you can do is in `faultlab/postgres`. The contract is in the
  * handout.
  */
 import type { PgCluster } from 'faultlab/postgres';

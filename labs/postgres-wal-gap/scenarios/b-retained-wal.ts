@@ -150,12 +150,13 @@ const orphanSlot: ServerScenario = {
     const orphans = await setUp(ctx);
     await stopForMaintenance(ctx, offline);
     if (ctx.seed % 3 === 2) await prependStaleSlotName(ctx, offline, 'rack_b');
-    const workload = await ctx.workload({ to: () => primary.name });
     const away = ctx.seed % 3 === 0 ? [offline, online] : [offline];
     if (away.includes(online)) await alsoStopForMaintenance(ctx, online);
     await expectRepairWithoutRestart(ctx);
     for (const standby of away) await expectLeftAlone(ctx, standby);
     await expectSlotsDropped(ctx, orphans);
+    // Writes during a slow repair would exceed the WAL that a standby may miss.
+    const workload = await ctx.workload({ to: () => primary.name });
     await writeAndRecycle(ctx, MISSED_WAL_MB_MAX - RETAINED_MB);
     await workload.stop();
     for (const standby of away) {

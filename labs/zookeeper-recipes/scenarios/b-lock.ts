@@ -32,10 +32,14 @@ function loseNextRequests(ctx: ZooKeeperContext, client: Client, losses: number)
   client.fault = (op, perform) => (count++ < losses ? connectionLoss(op) : perform());
 }
 
+/** The time counts from the first lost request, so a sleep cannot avoid the fault. */
 function disconnect(ctx: ZooKeeperContext, client: Client, forMs: number): void {
-  const untilMs = performance.now() + forMs;
+  let untilMs: number | undefined;
   ctx.note(`the requests of ${client.name} are lost for ${forMs / 1000} s`);
-  client.fault = (op, perform) => (performance.now() < untilMs ? connectionLoss(op) : perform());
+  client.fault = (op, perform) => {
+    untilMs ??= performance.now() + forMs;
+    return performance.now() < untilMs ? connectionLoss(op) : perform();
+  };
 }
 
 async function setUpLock(ctx: ZooKeeperContext) {
