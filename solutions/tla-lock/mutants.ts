@@ -269,4 +269,16 @@ Next == (\E c \in Client : Resume(c)) \/ Expire`,
       },
     ],
   },
+  mutateSpec('former-holder-cannot-acquire', {
+    bug: 'A client whose lease has expired never gets another.',
+    killedBy: 'A2',
+    find: ': Acquire(c)',
+    replace: String.raw`: (lease[c] = 0 /\ Acquire(c))`,
+  }),
+  mutateSpec('never-releases', {
+    bug: 'A lease ends only by time.',
+    killedBy: 'A2',
+    find: String.raw` \/ Release(c)`,
+    replace: '',
+  }),
 ]);

@@ -314,4 +314,28 @@ export default defineMutants([
     find: 'term[l] >= term[n] => ',
     replace: String.raw`term[l] \in {term[n], term[n] + 1} => `,
   }),
+  mutateSpec('candidate-never-retries', {
+    bug: 'Only a follower campaigns.',
+    killedBy: 'A1',
+    find: 'role[n] # "leader"',
+    replace: 'role[n] = "follower"',
+  }),
+  mutateSpec('terms-only-from-candidates', {
+    bug: 'A node ignores the later term of a follower.',
+    killedBy: 'A1',
+    find: 'term[m] > term[n]',
+    replace: String.raw`term[m] > term[n] /\ role[m] # "follower"`,
+  }),
+  mutateSpec('candidate-never-restarts', {
+    bug: 'A node cannot crash while it campaigns.',
+    killedBy: 'A1',
+    find: String.raw`\/ Restart(n)`,
+    replace: String.raw`\/ (role[n] # "candidate" /\ Restart(n))`,
+  }),
+  mutateSpec('old-leader-takes-no-command', {
+    bug: 'A leader takes no command once another has a later term.',
+    killedBy: 'B1',
+    find: 'Len(log[n]) < MaxLog',
+    replace: String.raw`Len(log[n]) < MaxLog /\ \A m \in Node : role[m] = "leader" => term[m] <= term[n]`,
+  }),
 ]);

@@ -6,6 +6,11 @@ const INVARIANTS = 'Your invariants, which `Lock.cfg` names';
 
 export const clauses: readonly Clause[] = [
   {
+    id: 'given-actions',
+    when: PROTOCOL,
+    text: 'Any client can acquire the free lock, and the holder can release it.',
+  },
+  {
     id: 'writes',
     when: PROTOCOL,
     text: 'A client writes as often as it likes.',

@@ -24,3 +24,18 @@ export const expiryEnabled: ModelCheck = {
   rule: 'The lock service can end a lease at any time, and its holder does not learn of it (contract)',
   evidence: 'your specification has no such step',
 };
+
+export const acquireEnabled: ModelCheck = {
+  claims: ['CanAcquire'],
+  expect: 'allow',
+  ruleId: 'given-actions',
+  rule: 'Any client can acquire the free lock, and the holder can release it (contract)',
+  evidence: 'a client cannot acquire the free lock',
+  lookAt: 'is the given action still in Next, with only the conditions that it had?',
+};
+
+export const releaseEnabled: ModelCheck = {
+  ...acquireEnabled,
+  claims: ['CanRelease'],
+  evidence: 'the holder cannot release the lock',
+};

@@ -33,6 +33,9 @@ CanWriteIf(Allowed(_)) ==
 HolderCanWrite == CanWriteIf(LAMBDA c : holder = c)
 AllCanWrite == CanWriteIf(LAMBDA c : ~Fenced \/ PassesFence(c))
 Releases(c) == LabNext /\ holder' = "nobody" /\ lease'[c] = 0
+CanAcquire ==
+  \A c \in Client : StateConstraint /\ granted < 3 /\ holder = "nobody" => ENABLED (LabNext /\ holder' = c)
+CanRelease == \A c \in Client : StateConstraint /\ holder = c => ENABLED Releases(c)
 CanReleaseAlone ==
   \A c \in Client : StateConstraint /\ holder = c /\ ENABLED Releases(c) =>
     ENABLED (Releases(c) /\ \A d \in Client \ {c} : lease'[d] = lease[d])

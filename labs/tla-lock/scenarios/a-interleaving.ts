@@ -2,7 +2,13 @@
  * Part A: the specification must allow what happens in practice. All checks run without fencing.
  */
 import type { Part, SpecificationScenario } from 'faultlab';
-import { expiryEnabled, leasesAreNew, writesNeedLease } from '../checks/steps.ts';
+import {
+  acquireEnabled,
+  expiryEnabled,
+  leasesAreNew,
+  releaseEnabled,
+  writesNeedLease,
+} from '../checks/steps.ts';
 
 const repeatedWrites: SpecificationScenario = {
   id: 'A1',
@@ -53,6 +59,8 @@ const leaseExpiry: SpecificationScenario = {
       evidence: 'the holder cannot release the lock without changing what another client believes',
       lookAt: 'whose entries of lease does Release(c) change?',
     },
+    acquireEnabled,
+    releaseEnabled,
   ],
 };
 

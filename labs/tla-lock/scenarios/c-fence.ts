@@ -1,7 +1,13 @@
 /** Part C: the fence, in the submission's own specification. */
 import type { Part, SpecificationScenario } from 'faultlab';
 import { findsLateWrite } from '../checks/late-write.ts';
-import { expiryEnabled, leasesAreNew, writesNeedLease } from '../checks/steps.ts';
+import {
+  acquireEnabled,
+  expiryEnabled,
+  leasesAreNew,
+  releaseEnabled,
+  writesNeedLease,
+} from '../checks/steps.ts';
 
 const constants = { Fenced: 'TRUE' };
 
@@ -27,11 +33,13 @@ const rejectsLateWrites: SpecificationScenario = {
       rule: 'Where Fenced is TRUE, the storage refuses a lease that is older than one it has seen',
       evidence: 'a late write is accepted',
     },
-    ...[writesNeedLease, leasesAreNew, expiryEnabled].map((check) => ({
-      ...check,
-      constants,
-      lookAt: 'this holds without the fence: what else does Fenced change?',
-    })),
+    ...[writesNeedLease, leasesAreNew, expiryEnabled, acquireEnabled, releaseEnabled].map(
+      (check) => ({
+        ...check,
+        constants,
+        lookAt: 'this holds without the fence: what else does Fenced change?',
+      }),
+    ),
   ],
 };
 

@@ -10,6 +10,10 @@ const INVARIANTS =
 
 export const clauses: readonly Clause[] = [
   {
+    id: 'given-actions',
+    text: '`Campaign`, `UpdateTerm`, `Restart` and `Propose` can happen wherever the skeleton allows them.',
+  },
+  {
     id: 'votes-in-term',
     when: ELECTIONS,
     text: 'A node votes for a candidate of its own term.',

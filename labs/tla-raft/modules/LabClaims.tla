@@ -78,7 +78,18 @@ CanCopy ==
     /\ role[n] = "follower" /\ term[n] = term[l]
     /\ At(log[n], i - 1) = At(log[l], i - 1) /\ At(log[n], i) # log[l][i]
     => ENABLED (LabNext /\ At(log'[n], i) = log[l][i])
-CanRestart == \A n \in Node : commit[n] > 0 => ENABLED (LabNext /\ commit'[n] = 0)
+CanCampaign ==
+  \A n \in Node \ Leaders :
+    term[n] < MaxTerm => ENABLED (LabNext /\ term'[n] = term[n] + 1 /\ votedFor'[n] = n)
+CanUpdateTerm ==
+  \A n, m \in Node :
+    term[m] > term[n] => ENABLED (LabNext /\ term'[n] = term[m] /\ votedFor'[n] = "nobody")
+CanRestart ==
+  \A n \in Node :
+    role[n] # "follower" \/ commit[n] > 0 =>
+      ENABLED (LabNext /\ role'[n] = "follower" /\ commit'[n] = 0 /\ UNCHANGED <<term, log>>)
+CanPropose ==
+  \A l \in Leaders : Len(log[l]) < MaxLog => ENABLED (LabNext /\ log'[l] = Append(log[l], term[l]))
 CanCommit ==
   \A l \in Leaders : \A i \in commit[l] + 1..Len(log[l]) :
     IsReplicated(l, i) /\ (OwnTermOnly => log[l][i] = term[l]) => ENABLED (LabNext /\ commit'[l] >= i)

@@ -1,6 +1,7 @@
 /** Part A: elections among nodes without logs, in which anybody may campaign at any time. */
 import type { ModelCheck, Part, SpecificationScenario } from 'faultlab';
 import { electionRulesIn, FOUR_NODES, winsByMajority } from '../checks/elections.ts';
+import { givenActionsIn } from '../checks/given-actions.ts';
 
 const constants = { MaxLog: '0' };
 
@@ -65,6 +66,7 @@ export const elections: Part<SpecificationScenario> = {
           constants: { ...constants, ...FOUR_NODES },
           lookAt: 'how many votes are a majority of four nodes?',
         },
+        ...givenActionsIn(constants),
       ],
     },
     {

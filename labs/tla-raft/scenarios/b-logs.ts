@@ -1,6 +1,7 @@
 /** Part B: log replication and the election restriction. */
 import type { ModelCheck, Part, SpecificationScenario } from 'faultlab';
 import { electionRulesIn, ONE_TERM } from '../checks/elections.ts';
+import { givenActionsIn } from '../checks/given-actions.ts';
 
 /** Only in the third term can two logs end in different terms at an election. */
 const constants = { MaxTerm: '3' };
@@ -87,6 +88,7 @@ export const logs: Part<SpecificationScenario> = {
           ...check,
           lookAt: 'which variables may the last action change?',
         })),
+        ...givenActionsIn({}),
       ],
     },
     {

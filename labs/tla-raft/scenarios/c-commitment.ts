@@ -4,6 +4,7 @@
  */
 import type { ModelCheck, Part, SpecificationScenario } from 'faultlab';
 import { FOUR_NODES, ONE_TERM } from '../checks/elections.ts';
+import { givenActionsIn } from '../checks/given-actions.ts';
 
 const commitsAnyTerm = { OwnTermOnly: 'FALSE' };
 /** The smallest model that has Figure 8. */
@@ -78,15 +79,7 @@ export const commitment: Part<SpecificationScenario> = {
         },
         commitEnabled,
         { ...commitEnabled, constants: { ...commitsAnyTerm, ...ONE_TERM } },
-        {
-          claims: ['CanRestart'],
-          constants: commitsAnyTerm,
-          expect: 'allow',
-          ruleId: 'commits-by-majority',
-          rule: 'A node can restart, which lowers its commit (contract)',
-          evidence: 'your specification has no such step',
-          lookAt: 'are the four given actions still in Next?',
-        },
+        ...givenActionsIn(commitsAnyTerm),
         {
           ...commitsByMajority,
           constants: { ...commitsAnyTerm, ...FOUR_NODES, MaxLog: '1' },

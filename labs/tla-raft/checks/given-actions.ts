@@ -1,0 +1,20 @@
+/** The skeleton's actions stay enabled: a specification without them hides behaviours of Raft. */
+import type { ModelCheck } from 'faultlab';
+
+const EVIDENCE_BY_CLAIM = {
+  CanCampaign: 'a node that does not lead cannot campaign',
+  CanUpdateTerm: 'a node cannot adopt the later term of another',
+  CanRestart: 'a node cannot restart',
+  CanPropose: 'a leader cannot take a command',
+};
+
+export const givenActionsIn = (constants: Record<string, string>): ModelCheck[] =>
+  Object.entries(EVIDENCE_BY_CLAIM).map(([claim, evidence]) => ({
+    claims: [claim],
+    constants,
+    expect: 'allow',
+    ruleId: 'given-actions',
+    rule: 'The four given actions can happen wherever the skeleton allows them (contract)',
+    evidence,
+    lookAt: 'is the action still in Next, with only the conditions that it had?',
+  }));
