@@ -48,8 +48,8 @@ export async function startReplayLag(ctx: ScenarioContext, standby: PgServer): P
 
 /**
  * Runs `repair`, and ends the lag once the runbook has read a position or may be waiting for the
- * standby: it repeats a request, blocks in one, or has made the standby reload. A sleep does not
- * end it.
+ * standby: it repeats a request, blocks in one, or sends one after it has made the standby
+ * reload. A sleep does not end it.
  */
 export async function endLagDuring(
   ctx: ScenarioContext,
@@ -61,24 +61,25 @@ export async function endLagDuring(
     caughtUp ??= resumeStream(ctx, standby);
     return caughtUp;
   };
-  const timers = [setTimeout(endLag, MANUAL_LAG_MS)];
+  const manualTimer = setTimeout(endLag, MANUAL_LAG_MS);
   const requests = new Set<string>();
   let hasReloaded = false;
   ctx.intercept(async ({ node, op, args }, perform) => {
     if (SLEEPS.test(String(args[0]))) return perform();
-    const timer = setTimeout(endLag, BLOCKED_MS);
-    timers.push(timer);
     const request = `${node} ${op} ${args[0]}`;
-    if (READS_POSITION.test(request)) return perform().finally(endLag);
-    if (hasReloaded || requests.has(request)) await endLag();
+    const readsPosition = READS_POSITION.test(request);
+    if (!readsPosition && (hasReloaded || requests.has(request))) await endLag();
     requests.add(request);
     hasReloaded ||= node === standby.name && RELOADS.test(request);
-    // A reload takes effect after its reply, so its timer keeps running.
-    return hasReloaded ? perform() : perform().finally(() => clearTimeout(timer));
+    const blockedTimer = setTimeout(endLag, BLOCKED_MS);
+    return perform().finally(async () => {
+      clearTimeout(blockedTimer);
+      if (readsPosition) await endLag();
+    });
   });
   await repair().finally(() => {
     ctx.intercept(undefined);
-    timers.forEach(clearTimeout);
+    clearTimeout(manualTimer);
   });
   await endLag();
 }
