@@ -49,6 +49,15 @@ describe('the plan', () => {
 
   test('names each job once', () => expect(new Set(names).size).toBe(names.length));
 
+  test('after a change to one lab, only long tests that use it are due', () => {
+    const affectedSuites = suites
+      .filter(({ inputs }) => inputs.exactFiles?.includes('labs/etcd-quorum/lab.ts'))
+      .map(({ name }) => name);
+    expect(affectedSuites).toContain('long:cli/commands/status.test.ts');
+    expect(affectedSuites).toContain('long:tests/e2e/package.test.ts');
+    expect(affectedSuites).not.toContain('long:tests/e2e/watch.test.ts');
+  });
+
   // The long tests try all mutants and variants of a lab about a specification in every run.
   test.each(labs.filter((lab) => !isSpecification(lab)))('covers $slug', (lab) => {
     const kinds = [isOnServers(lab) ? 'reference' : 'contract', 'variants', 'mutants'];
@@ -104,7 +113,7 @@ describe('the scheduler', () => {
     const results = await runJobs(
       Object.keys(seconds).map((name) => jobOf(name)),
       {
-        concurrency: { cpu: 1, servers: 2 },
+        concurrency: { cpu: 1, core: 2, servers: 2 },
         remainingMs: () => 10_000 - nowMs,
         expectedMs: ({ name }) => 1000 * (seconds[name] ?? 0),
         async run(job) {
@@ -122,13 +131,13 @@ describe('the scheduler', () => {
   });
 
   test('fills each lane and no more, and runs an exclusive job alone', async () => {
-    const lanes = ['exclusive', 'cpu', 'servers'] as const;
+    const lanes = ['exclusive', 'cpu', 'core', 'servers'] as const;
     const runningLanes: Job['lane'][] = [];
     const laneCombinations = new Set<string>();
     await runJobs(
-      ['a', 'b', 'c'].flatMap((name) => lanes.map((lane) => jobOf(name, lane))),
+      [...lanes, ...lanes, ...lanes, ...Array(6).fill('servers')].map((lane) => jobOf('job', lane)),
       {
-        concurrency: { cpu: 1, servers: 2 },
+        concurrency: { cpu: 1, core: 2, servers: 2 },
         remainingMs: () => 1,
         expectedMs: () => 0,
         async run(job) {
@@ -140,11 +149,12 @@ describe('the scheduler', () => {
         },
       },
     );
-    expect(
-      [...laneCombinations].filter((combination) =>
-        /exclusive|servers,servers|cpu,cpu/.test(combination),
-      ),
-    ).toEqual(['cpu,servers,servers', 'exclusive']);
+    const combinationsWith = (pattern: RegExp) =>
+      [...laneCombinations].filter((combination) => pattern.test(combination));
+    expect(combinationsWith(/exclusive/)).toEqual(['exclusive']);
+    expect(combinationsWith(/^cpu,servers/)).not.toEqual([]);
+    expect(combinationsWith(/core,core/)).toContain('core,core,servers,servers');
+    expect(combinationsWith(/core,cpu|cpu,cpu|(core,?){3}|(servers,?){3}/)).toEqual([]);
   });
 
   test.each([
@@ -175,7 +185,7 @@ describe('the scheduler', () => {
         { jobs: [jobOf('due'), jobOf('late')], deadlineMs: 3 },
       ],
       {
-        concurrency: { cpu: 1, servers: 2 },
+        concurrency: { cpu: 1, core: 2, servers: 2 },
         elapsedMs: () => started.length,
         expectedMs: () => 0,
         run: async (job) => resultOf(job, started.push(job.name) === 1 ? 'failed' : 'passed'),

@@ -46,7 +46,7 @@ export async function executeJob(job: Job, options: ExecuteOptions): Promise<Job
   if (existsSync(logFile)) renameSync(logFile, `${logFile}.1`);
   closeSync(openSync(logFile, 'w'));
   // Real servers have deadlines in real time, so they get the processor first.
-  const niceness = job.lane === 'cpu' ? 10 : 0;
+  const niceness = job.lane === 'cpu' || job.lane === 'core' ? 10 : 0;
   const script = `exec >>"$0" 2>&1; ${job.command}`;
   const child = execa('nice', ['-n', `${niceness}`, 'bash', '-c', script, logFile], {
     cwd,

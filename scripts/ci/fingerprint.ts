@@ -1,7 +1,7 @@
 /**
- * The fingerprint of a suite is a hash of its inputs. Code is hashed without its comments, types
- * and formatting. The simulator is represented by the trace hashes that it produces, so a simulator
- * change that preserves those hashes invalidates no lab.
+ * The fingerprint of a suite is a hash of its inputs. Except in `exactFiles`, code is hashed without
+ * its comments, types and formatting. The simulator is represented by the trace hashes that it
+ * produces, so a simulator change that preserves those hashes invalidates no lab.
  */
 import { createHash } from 'node:crypto';
 import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs';
@@ -22,6 +22,9 @@ const CONTRACT_FILES = ['mutants.ts', 'variants.ts', 'no-ops.ts', 'survivors.ts'
 
 const hashOf = (parts: readonly string[]) =>
   createHash('sha256').update(JSON.stringify(parts)).digest('hex').slice(0, 16);
+
+const hashOfBytes = (file: string) =>
+  existsSync(file) ? createHash('sha256').update(readFileSync(file)).digest('hex') : 'absent';
 
 /** Hashes a file, or all files below a folder with their names. */
 export function hashOfPath(path: string): string {
@@ -101,10 +104,13 @@ function programPathsOf(slug: string): string[] {
 /** Reads each input once. Make a new one to see later edits. */
 export class Fingerprinter {
   readonly #hashByPath = new Map<string, string>();
+  readonly #hashByExactFile = new Map<string, string>();
   readonly #hashByLab = new Map<string, Promise<string>>();
 
-  async compute({ command, inputs: { labs = [], paths = [] } }: Suite): Promise<string> {
+  async compute({ command, inputs }: Suite): Promise<string> {
+    const { labs = [], paths = [], exactFiles = [] } = inputs;
     const parts = [command, ...paths.map((path) => this.#hashPath(path))];
+    for (const file of exactFiles) parts.push(file, this.#hashBytes(file));
     for (const slug of labs) parts.push(await this.#hashLab(slug));
     return hashOf(parts);
   }
@@ -112,6 +118,12 @@ export class Fingerprinter {
   #hashPath(path: string): string {
     const hash = this.#hashByPath.get(path) ?? hashOfPath(join(ROOT, path));
     this.#hashByPath.set(path, hash);
+    return hash;
+  }
+
+  #hashBytes(file: string): string {
+    const hash = this.#hashByExactFile.get(file) ?? hashOfBytes(join(ROOT, file));
+    this.#hashByExactFile.set(file, hash);
     return hash;
   }
 

@@ -7,10 +7,11 @@ export interface Job {
   /** For bash, in the root of the repository. */
   readonly command: string;
   /**
-   * What may run beside it. A `cpu` job fills all cores. A `servers` job waits for real time to
-   * pass, so several of them run beside one `cpu` job. An `exclusive` job needs an idle machine.
+   * What may run beside it. A `cpu` job fills all cores, and a `core` job about one. A `servers`
+   * job waits for real time to pass, so several of them run beside those. An `exclusive` job needs
+   * an idle machine.
    */
-  readonly lane: 'cpu' | 'servers' | 'exclusive';
+  readonly lane: 'cpu' | 'core' | 'servers' | 'exclusive';
 }
 
 /**
@@ -31,6 +32,8 @@ export interface SuiteInputs {
   readonly labs?: readonly string[];
   /** Files and folders, from the root of the repository. */
   readonly paths?: readonly string[];
+  /** Files of which every byte counts, comments included. */
+  readonly exactFiles?: readonly string[];
 }
 
 export interface JobResult {

@@ -7,6 +7,7 @@
  *     npm run ci -- --due                only those, without a time limit
  *     npm run ci -- --suite raft,paxos   only these suites or labs; combines with --due
  */
+import { availableParallelism } from 'node:os';
 import { join } from 'node:path';
 import { execa } from 'execa';
 import { course } from '../../grader/lab/catalog.ts';
@@ -81,7 +82,7 @@ async function runJob(job: Job, limitMs: number): Promise<JobResult> {
 }
 
 const schedule: PhaseOptions = {
-  concurrency: { cpu: 1, servers: serverJobs },
+  concurrency: { cpu: 1, core: availableParallelism(), servers: serverJobs },
   elapsedMs: () => performance.now(),
   expectedMs: ({ name }) => 1000 * (passCache[name.split(' ')[0] as string]?.seconds ?? 0),
   run: runJob,

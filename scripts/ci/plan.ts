@@ -1,9 +1,17 @@
 /** The jobs of CI: those of every run, and the deep suites. */
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import { isOnServers, isSimulated, type Lab, type ServerLab } from '../../grader/lab/lab.ts';
+import {
+  isOnServers,
+  isSimulated,
+  isSpecification,
+  type Lab,
+  type ServerLab,
+} from '../../grader/lab/lab.ts';
 import { ROOT } from '../../grader/os/root.ts';
+import { openRepository } from '../repository.ts';
 import type { Job, Suite } from './job.ts';
+import { findLongTests } from './long-tests.ts';
 
 const npmCommand = (script: string, args = '') => `npm run --silent ${script} -- ${args}`.trim();
 const nodeCommand = (version: number, args: string) => `npx -y -p node@${version} node ${args}`;
@@ -35,13 +43,14 @@ const localServersCommand = (lab: ServerLab, args: string) =>
 const laneOf = (lab: ServerLab) =>
   isFromMaven(lab) || lab.store !== undefined ? 'exclusive' : 'servers';
 
+/** The files whose long tests are in every run. Those of TLA+ grade the labs' solutions. */
+const alwaysRunTests = (labs: readonly Lab[]) => [
+  'tests/repo/docs.test.ts',
+  ...labs.filter(isSpecification).map(contractTestOf),
+];
+
 /** What every run checks, whatever has changed. */
 export function alwaysRunJobs(labs: readonly Lab[]): Job[] {
-  // The long tests in these files are deep suites.
-  const excludeFlags = labs
-    .filter(isSimulated)
-    .map((lab) => `--exclude=${contractTestOf(lab)}`)
-    .join(' ');
   const cpuJob = (name: string, command: string): Job => ({ name, command, lane: 'cpu' });
   return [
     // The README's command. It runs alone, because users are told how long it takes.
@@ -56,10 +65,9 @@ export function alwaysRunJobs(labs: readonly Lab[]): Job[] {
       npmCommand('soundness', '--alternatives --seeds 2 --reference 2'),
     ),
     cpuJob(
-      'long tests',
-      `bash scripts/verify/backends.sh with-images ${npmCommand('test:long', excludeFlags)}`,
+      'the manual and the labs in TLA+',
+      npmCommand('test:long', alwaysRunTests(labs).join(' ')),
     ),
-    cpuJob('long browser tests', npmCommand('vitest:browser', '--tags-filter=long')),
     cpuJob(
       'editor tests',
       'npx vitest run --no-isolate --dir labs && npx vitest run --no-isolate --dir outages',
@@ -92,6 +100,7 @@ export function deepSuites(labs: readonly Lab[]): Suite[] {
       inputs: { labs: [lab.slug], paths: ['scripts/verify/servers.ts', 'scripts/verify/no-op.ts'] },
     });
   return [
+    ...longTestSuites(labs),
     ...simulatedLabs.map(contractSuite),
     ...simulatedLabs.map(soundnessSuite),
     // For labs not from Maven, the always-run jobs already cover the whole reference.
@@ -109,6 +118,23 @@ export function deepSuites(labs: readonly Lab[]): Suite[] {
     ...backendSuites(serverLabs),
     ...graderSuites(),
   ];
+}
+
+/** One suite for each file with long tests that no other job runs. */
+function longTestSuites(labs: readonly Lab[]): Suite[] {
+  const coveredFiles = [...alwaysRunTests(labs), ...labs.filter(isSimulated).map(contractTestOf)];
+  const commandFor = (file: string) =>
+    file.endsWith('.browser.test.ts')
+      ? `npx vitest run --tags-filter=long ${file}`
+      : `bash scripts/verify/backends.sh with-images ${npmCommand('test:long', file)}`;
+  return findLongTests(openRepository(), labs)
+    .filter(({ file }) => !coveredFiles.includes(file))
+    .map(({ file, inputs }) => ({
+      name: `long:${file}`,
+      command: commandFor(file),
+      lane: 'core',
+      inputs: { exactFiles: inputs },
+    }));
 }
 
 /**

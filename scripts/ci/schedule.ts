@@ -3,9 +3,11 @@
  */
 import type { Job, JobResult, Suite } from './job.ts';
 
+type SharedLane = Exclude<Job['lane'], 'exclusive'>;
+
 export interface ScheduleOptions {
   /** How many jobs of each lane run at a time. */
-  readonly concurrency: Readonly<Record<'cpu' | 'servers', number>>;
+  readonly concurrency: Readonly<Record<SharedLane, number>>;
   readonly remainingMs: () => number;
   /** How long the job took before; 0 if unknown. A job that would not finish is not started. */
   readonly expectedMs: (job: Job) => number;
@@ -41,8 +43,8 @@ export async function runPhases(
 }
 
 /**
- * Runs the jobs of each lane in their order, the exclusive ones last, and goes on after a failure.
- * Every job gets a result.
+ * Runs the jobs of each lane in their order, and goes on after a failure. The `cpu` jobs follow the
+ * `core` jobs, and the exclusive ones come last. Every job gets a result.
  */
 export async function runJobs(
   jobs: readonly Job[],
@@ -57,11 +59,11 @@ export async function runJobs(
       results.set(job, limitMs > expectedMs(job) ? await run(job, limitMs) : skippedResult);
     }
   };
-  const workers = Object.entries(concurrency).flatMap(([lane, count]) => {
+  const drainLane = (lane: SharedLane) => {
     const queue = jobs.filter((job) => job.lane === lane).values();
-    return Array.from({ length: count }, () => drain(queue));
-  });
-  await Promise.all(workers);
+    return Promise.all(Array.from({ length: concurrency[lane] }, () => drain(queue)));
+  };
+  await Promise.all([drainLane('core').then(() => drainLane('cpu')), drainLane('servers')]);
   await drain(jobs.filter(({ lane }) => lane === 'exclusive').values());
   return jobs.flatMap((job) => results.get(job) ?? []);
 }

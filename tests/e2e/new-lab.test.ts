@@ -1,8 +1,9 @@
 /** The tutorial of docs/authors/first-lab.md, in a copy of the repository and beside it. */
-import { cpSync, existsSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
+import { cpSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeAll, describe, expect, test } from 'vitest';
 import { ROOT } from '../../grader/os/root.ts';
+import { openRepository } from '../../scripts/repository.ts';
 import { LONG, lab, run, temporaryFolder, withEdit } from './shell.ts';
 
 const repoCopy = temporaryFolder();
@@ -11,9 +12,7 @@ const runLabInCopy = (args: string) => lab(args, { root: repoCopy(), cwd: repoCo
 
 describe('a new lab in the course', LONG, () => {
   beforeAll(async () => {
-    const listing = await run('git', ['ls-files', '-coz', '--exclude-standard'], { cwd: ROOT });
-    const files = listing.split('\0').filter((file) => file && existsSync(join(ROOT, file)));
-    for (const file of files) cpSync(join(ROOT, file), join(repoCopy(), file));
+    for (const file of openRepository().files) cpSync(join(ROOT, file), join(repoCopy(), file));
     symlinkSync(join(ROOT, 'node_modules'), join(repoCopy(), 'node_modules'));
     await runLabInCopy('new two-phase');
   });

@@ -2,28 +2,18 @@
  * Checks that everything the docs refer to exists: files, headings, commands, options, labs,
  * scenarios and mutants.
  */
-import { execFileSync } from 'node:child_process';
-import { existsSync, readFileSync } from 'node:fs';
-import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { collectDeclarations } from '../../cli/declarations.ts';
 import { linksOf } from '../../grader/authoring/links.ts';
 import { course } from '../../grader/lab/catalog.ts';
 import { scenariosOf } from '../../grader/lab/lab.ts';
-import { ROOT } from '../../grader/os/root.ts';
 import { deadLinks } from '../../grader/testing/links.ts';
 import { variablesInSource } from '../../scripts/docs/environment.ts';
+import { openRepository } from '../../scripts/repository.ts';
 
 const README_WORDS_MAX = 1300;
 
-const read = (file: string) => readFileSync(join(ROOT, file), 'utf8');
-const files = execFileSync(
-  'git',
-  ['ls-files', '-z', '--cached', '--others', '--exclude-standard'],
-  { cwd: ROOT, encoding: 'utf8' },
-)
-  .split('\0')
-  .filter((file) => file !== '' && existsSync(join(ROOT, file)));
+const { files, read } = openRepository();
 const manual = files.filter((file) => /^docs\/.*\.md$/.test(file));
 
 test('a dead link and a dead anchor are found', () => {
