@@ -16,6 +16,7 @@ import { labFolder, ROOT } from '../../grader/os/paths.ts';
 import { executeJob } from './execute.ts';
 import { hashOfPath, systemsUsedBy } from './fingerprint.ts';
 import type { Job, JobResult } from './job.ts';
+import { LONG_TAG } from './long-tests.ts';
 import { readPassCache, recordPass } from './pass-cache.ts';
 import { alwaysRunJobs, deepSuites } from './plan.ts';
 import { reseededJobs, retryServerJobs, runJobs, runPhases } from './schedule.ts';
@@ -208,12 +209,30 @@ describe('the scheduler', () => {
 test.skipIf(process.platform === 'win32').each([
   ['echo out; echo err >&2', 60_000, { status: 'passed', outputTail: 'out\nerr' }],
   ['echo why; exit 3', 60_000, { status: 'failed', outputTail: 'why' }],
-  ['echo Not reached in this time: H2', 60_000, { status: 'out of time' }],
+  ['echo Not reached in this time: H2', 60_000, { status: 'incomplete' }],
   ['echo Not reached in this time: H2; exit 3', 60_000, { status: 'failed' }],
   ['sleep 600 & wait', 50, { status: 'out of time' }],
 ])('executing `%s` gives its status', async (command, limitMs, expected) => {
   const options = { cwd: scratch, logFolder: scratch, limitMs };
   expect(await executeJob(jobOf('job', 'cpu', command), options)).toMatchObject(expected);
+});
+
+test.skipIf(process.platform === 'win32').each([
+  [false, 'passed'],
+  [true, 'incomplete'],
+])('if a long test is skipped (%s), its suite is %s', async (isSkipped, status) => {
+  const folder = mkdtempSync(join(scratch, 'vitest-'));
+  const config = { test: { globals: true, tags: [{ name: LONG_TAG }] } };
+  writeFileSync(join(folder, 'vitest.config.mjs'), `export default ${JSON.stringify(config)};`);
+  writeFileSync(
+    join(folder, 'a.test.js'),
+    `test('quick', () => {});
+    describe.skipIf(${isSkipped})('a', { tags: ['${LONG_TAG}'] }, () => test('b', () => {}));`,
+  );
+  const reporter = join(import.meta.dirname, 'skip-reporter.ts');
+  const command = `npx vitest run --root ${folder} --tags-filter=long --reporter=${reporter}`;
+  const options = { cwd: ROOT, logFolder: scratch, limitMs: 120_000 };
+  expect(await executeJob(jobOf('long', 'core', command), options)).toMatchObject({ status });
 });
 
 test.skipIf(process.platform === 'win32')('the summary names each failed test', async () => {

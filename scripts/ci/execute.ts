@@ -35,8 +35,12 @@ function killGroup(pid: number): void {
 const isOnlyUndecided = (output: string) =>
   /^✗.* scores .*\n +\? /m.test(output) && !/^ +✗|^✗(?!.* scores \d+\/\d+)/m.test(output);
 
-/** `lab hunt` exits with 0 even if its time ran out before some scenarios had their turn. */
-const isPartialHunt = (output: string) => /^Not reached in this time: /m.test(output);
+/**
+ * `lab hunt` exits with 0 even if its time ran out before some scenarios had their turn, and so does
+ * Vitest if it skipped tests.
+ */
+const isIncomplete = (output: string) =>
+  /^(Not reached in this time|Skipped long test): /m.test(output);
 
 export async function executeJob(job: Job, options: ExecuteOptions): Promise<JobResult> {
   const { cwd, logFolder, limitMs } = options;
@@ -47,7 +51,8 @@ export async function executeJob(job: Job, options: ExecuteOptions): Promise<Job
   closeSync(openSync(logFile, 'w'));
   // Real servers have deadlines in real time, so they get the processor first.
   const niceness = job.lane === 'cpu' || job.lane === 'core' ? 10 : 0;
-  const script = `exec >>"$0" 2>&1; ${job.command}`;
+  // With autogroups, Linux weighs sessions against each other, and each job has its own.
+  const script = `echo ${niceness} >/proc/self/autogroup; exec >>"$0" 2>&1; ${job.command}`;
   const child = execa('nice', ['-n', `${niceness}`, 'bash', '-c', script, logFile], {
     cwd,
     stdio: 'ignore',
@@ -69,10 +74,10 @@ export async function executeJob(job: Job, options: ExecuteOptions): Promise<Job
   if (pid !== undefined) runningGroups.delete(pid);
   const output = stripVTControlCharacters(readFileSync(logFile, 'utf8')).trimEnd();
   const hasMissedDeadline = isKilled && limitMs < JOB_TIMEOUT_MS;
-  const isOutOfTime = hasMissedDeadline || (!failed && isPartialHunt(output));
+  const exitStatus = failed ? 'failed' : isIncomplete(output) ? 'incomplete' : 'passed';
   return {
     job,
-    status: isOutOfTime ? 'out of time' : failed ? 'failed' : 'passed',
+    status: hasMissedDeadline ? 'out of time' : exitStatus,
     seconds: Math.round(durationMs / 1000),
     outputTail: (output || shortMessage).slice(-TAIL_CHARACTERS),
     isUndecided: isOnlyUndecided(output),

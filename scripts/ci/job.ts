@@ -40,9 +40,9 @@ export interface JobResult {
   readonly job: Job;
   /**
    * `out of time`: the run had no time left to start or finish it, which says nothing about the
-   * job.
+   * job. `incomplete`: nothing failed, but the job left out some of its checks.
    */
-  readonly status: 'passed' | 'failed' | 'out of time';
+  readonly status: 'passed' | 'failed' | 'incomplete' | 'out of time';
   readonly seconds: number;
   /** The end of what it printed. */
   readonly outputTail: string;

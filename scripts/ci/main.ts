@@ -76,7 +76,7 @@ async function runJob(job: Job, limitMs: number): Promise<JobResult> {
   const result = await executeJob(job, { cwd: ROOT, logFolder: LOG_FOLDER, limitMs });
   console.log(formatResult(result));
   // The summary repeats this, but not after a retry that passes, nor if the run is cancelled.
-  if (result.status === 'failed') console.log(result.outputTail);
+  if (result.status === 'failed' || result.status === 'incomplete') console.log(result.outputTail);
   if (result.status === 'passed') await recordSuitePass(result);
   return result;
 }
@@ -120,7 +120,7 @@ if (options.list) {
     : await phasesOfFullRun(dueSuites);
   const results = await runPhases(phases, schedule);
   const unfinishedResults = results.filter(
-    ({ job, status }) => status === 'out of time' && fingerprints.has(job),
+    ({ job, status }) => status !== 'passed' && status !== 'failed' && fingerprints.has(job),
   );
   const { lines, exitCode } = summarize(
     results,

@@ -123,15 +123,15 @@ export function deepSuites(labs: readonly Lab[]): Suite[] {
 /** One suite for each file with long tests that no other job runs. */
 function longTestSuites(labs: readonly Lab[]): Suite[] {
   const coveredFiles = [...alwaysRunTests(labs), ...labs.filter(isSimulated).map(contractTestOf)];
-  const commandFor = (file: string) =>
-    file.endsWith('.browser.test.ts')
-      ? `npx vitest run --tags-filter=long ${file}`
-      : `bash scripts/verify/backends.sh with-images ${npmCommand('test:long', file)}`;
+  const vitest = [
+    'bash scripts/verify/backends.sh with-images npx vitest run --tags-filter=long',
+    '--reporter=default --reporter=./scripts/ci/skip-reporter.ts',
+  ].join(' ');
   return findLongTests(openRepository(), labs)
     .filter(({ file }) => !coveredFiles.includes(file))
     .map(({ file, inputs }) => ({
       name: `long:${file}`,
-      command: commandFor(file),
+      command: `${vitest} ${file}`,
       lane: 'core',
       inputs: { exactFiles: inputs },
     }));

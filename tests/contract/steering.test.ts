@@ -69,10 +69,12 @@ describe('Figure 8, saved as a scenario', LONG, () => {
   });
 });
 
+const steerableLabs = (await Promise.all(course.map(({ load }) => load())))
+  .filter(isSimulated)
+  .filter((lab) => setupsOf(lab).length > 0);
+
 describe('random steps never accuse the reference', LONG, () => {
-  test.for(course)('$slug', async ({ load }, { skip }) => {
-    const lab = await load();
-    if (!isSimulated(lab) || setupsOf(lab).length === 0) return skip('it cannot be steered');
+  test.for(steerableLabs)('$slug', async (lab) => {
     const session = await openReference(lab);
     onTestFinished(() => session.close());
     const play = (script: SteeringScript) => steer(session, script, [lab]);

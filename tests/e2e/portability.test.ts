@@ -82,7 +82,8 @@ describe.each(SYSTEMS)('on $name', LONG, ({ name, node, isWindows }) => {
 
   test('memory outside the heap fails a run', () => expectOutOfMemory(workspace, lab));
 
-  test.runIf(isWindows).each([
+  if (!isWindows) return;
+  test.each([
     [['up', 'postgres', '--healthy'], 3],
     [['doctor', 'etcd-lock'], 3],
     [['doctor'], 0],
