@@ -56,7 +56,14 @@ function SearchDialog({ onClose }: { readonly onClose: () => void }) {
       ? 'Try a concept, such as fencing, or a command.'
       : matches.length === 0 && `No section has all words of “${query.trim()}”.`;
   return (
-    <dialog ref={dialog} class="search" aria-label="Search" {...{ onClose, onKeyDown, onClick }}>
+    <dialog
+      ref={dialog}
+      class="search"
+      aria-label="Search"
+      onClose={onClose}
+      onKeyDown={onKeyDown}
+      onClick={onClick}
+    >
       <input
         type="text"
         aria-label="Search the handouts and the manual"

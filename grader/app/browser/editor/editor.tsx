@@ -29,7 +29,7 @@ export function createEditorComponent(store: WorkFileStore): ComponentType<Edito
     return (
       <AsyncBoundary state={loadState}>
         {({ files, resetCount: key }) => (
-          <TabbedEditor key={key} {...props} {...{ store, files, reset }} />
+          <TabbedEditor key={key} {...props} store={store} files={files} reset={reset} />
         )}
       </AsyncBoundary>
     );

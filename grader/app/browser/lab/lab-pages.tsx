@@ -33,7 +33,12 @@ export function LabPages({ lab, route }: LabPagesProps) {
   return (
     <>
       <Workbench
-        {...{ lab, session, isRunnable, isStarted, isConnected, startError }}
+        lab={lab}
+        session={session}
+        isRunnable={isRunnable}
+        isStarted={isStarted}
+        isConnected={isConnected}
+        startError={startError}
         route={route?.page === 'lab' ? route : undefined}
       />
       {route?.page === 'run' && (isStarted || !app.loadEditor) && (

@@ -103,7 +103,12 @@ export function Workbench(props: WorkbenchProps) {
       {hasEditor && (
         <section class="code-pane" aria-label="Code" tabIndex={-1}>
           {isStarted && (
-            <Editor {...{ lab, location, onSave }} onEdit={() => session.markEdited()} />
+            <Editor
+              lab={lab}
+              location={location}
+              onSave={onSave}
+              onEdit={() => session.markEdited()}
+            />
           )}
         </section>
       )}
@@ -111,7 +116,12 @@ export function Workbench(props: WorkbenchProps) {
         <section class="results-pane" aria-label="Results" tabIndex={-1}>
           {isStarted && content.status === 'loaded' && (
             <GoToSourceContext.Provider value={hasEditor ? goToSource : undefined}>
-              <Results {...{ lab, session, isConnected }} content={content.value} />
+              <Results
+                lab={lab}
+                session={session}
+                isConnected={isConnected}
+                content={content.value}
+              />
             </GoToSourceContext.Provider>
           )}
           {!isStarted &&

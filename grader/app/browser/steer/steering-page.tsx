@@ -28,7 +28,7 @@ export function createSteeringPage(backend: SteeringBackend): ComponentType<Stee
       <AsyncBoundary state={loadState} loadingText="Booting the nodes…">
         {(start) =>
           start.kind === 'built' ? (
-            <Session {...props} {...{ backend, program }} initialSetup={start.value} />
+            <Session {...props} backend={backend} program={program} initialSetup={start.value} />
           ) : (
             <div class="placeholder">
               <BuildProblems problems={start.problems} />
