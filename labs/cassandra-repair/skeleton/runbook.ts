@@ -1,5 +1,5 @@
 /**
- * The dead rows walk: the runbook for the shop's ring. You write this.
+ * The runbook for the shop's ring: deleted rows must not come back. You write this.
  *
  * Everything you can do is in `faultlab/cassandra`. The contract is in the handout.
  */
@@ -14,6 +14,6 @@ export async function repair(cluster: CassandraCluster): Promise<void> {
     await cluster.node('n1').readFile(`${cluster.archiveDir}/${TICKET_FILE}`),
   );
   cluster.log(ticket);
-  // TODO(B): 'return'. What has the node missed, and do the others still know?
-  // TODO(C): 'retire'. Which rows have to move, and what stays behind?
+  // TODO(B): 'return'. What did the node miss, and do the others still have hints and tombstones?
+  // TODO(C): 'retire'. Which rows have to move, and which stale copies are left behind?
 }

@@ -1,7 +1,7 @@
 /**
  * Your hybrid logical clock: Kulkarni, Demirbas, Madappa, Avva and Leone, "Logical Physical Clocks"
- * (2014), §3 and Figure 5. The rules for a full logical part and for stamps from the future are in
- * `contract.ts`.
+ * (2014), §3 and Figure 5. `contract.ts` has the rules for overflow of the logical part, and for
+ * timestamps from the future.
  */
 import type { HlcLike, HlcOptions, HlcTimestamp } from './contract.ts';
 
@@ -22,7 +22,7 @@ export default class Hlc implements HlcLike {
 
   /** @see HlcLike.receive */
   receive(sent: HlcTimestamp): HlcTimestamp | 'refused' {
-    // TODO(C): return a stamp that is also above that of the message, unless that one must be refused.
+    // TODO(C): return a stamp that is also above `sent`, or refuse `sent` if it is too far ahead.
     void [sent, this.#maxOffsetMs];
     return this.tick();
   }
@@ -30,6 +30,6 @@ export default class Hlc implements HlcLike {
 
 /** Below 0 if a is before b, above 0 if it is after, 0 if they are equal. */
 export function compareHlc(a: HlcTimestamp, b: HlcTimestamp): number {
-  // TODO(C): the logical part counts, too.
+  // TODO(C): compare the logical part, too.
   return a.wallMs - b.wallMs;
 }

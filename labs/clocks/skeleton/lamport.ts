@@ -8,7 +8,7 @@ import type { LamportClockLike, LamportStamp } from './contract.ts';
 
 export default class LamportClock implements LamportClockLike {
   readonly #node: NodeId;
-  // TODO(A): what a clock remembers between two events.
+  // TODO(A): the state of the clock.
 
   constructor(node: NodeId) {
     this.#node = node;
@@ -23,7 +23,7 @@ export default class LamportClock implements LamportClockLike {
 
   /** @see LamportClockLike.receive */
   receive(sent: LamportStamp): LamportStamp {
-    // TODO(A): return a time that is also later than the sending of the message.
+    // TODO(A): return a time that is also later than `sent`.
     void sent;
     return this.tick();
   }

@@ -41,7 +41,7 @@ function compareAll<Stamp, Result>(
   return events.map(({ stamp }) => copies.map((copy) => compare(stamp, copy)));
 }
 
-/** A node on which events happen, each with a stamp. The network may lose, copy and reorder. */
+/** A node that timestamps its events. The network may drop, duplicate and reorder messages. */
 class ClockProgram<Stamp> {
   protected readonly node: Node;
   protected readonly clock: Clock<Stamp>;

@@ -1,5 +1,5 @@
 /**
- * Your mutex without a server, with your Lamport clock: Lamport 1978, the conditions I to III and the
+ * Your distributed mutex, built on your Lamport clock: Lamport 1978, conditions I to III and the
  * algorithm after them. You may use any algorithm that keeps the contract.
  */
 import type { LamportStamp, Link, MutexLike } from './contract.ts';
@@ -18,7 +18,7 @@ export default class Mutex implements MutexLike {
   constructor(link: Link<Message>) {
     this.#link = link;
     this.#clock = new LamportClock(link.id);
-    // A worked example: what arrives, and from whom. Links lose nothing and keep the order.
+    // A worked example of a message handler. Links are reliable and FIFO.
     link.onMessage((message, from) => this.#receive(message, from));
   }
 
@@ -27,7 +27,7 @@ export default class Mutex implements MutexLike {
     // A worked example: a message to every other node.
     const stamp = this.#clock.tick();
     for (const peer of this.#link.peers) this.#link.send(peer, { kind: 'request', stamp });
-    // TODO(A): resolve when no other node can hold it, or come before this request.
+    // TODO(A): resolve once no other node can hold the mutex or have an earlier request pending.
     return new Promise((resolve) => {
       void resolve; // call it when this node may enter
     });

@@ -16,7 +16,7 @@ export default class Store implements StoreLike {
 
   /** @see StoreLike.commit */
   async commit(key: string, value: string): Promise<number> {
-    // TODO(D): choose a timestamp, and wait as long as it requires.
+    // TODO(D): choose a commit timestamp, then do the commit wait.
     void [key, value];
     await sleep(1); // a worked example: let a millisecond pass
     return this.#time.now().earliestMs;
@@ -24,15 +24,15 @@ export default class Store implements StoreLike {
 
   /** @see StoreLike.read */
   async read(key: string): Promise<Version | null> {
-    // TODO(D): show no commit before its timestamp is past.
+    // TODO(D): a commit must not be visible until its timestamp is in the past.
     void key;
     return null;
   }
 
   /** @see StoreLike.readAt */
   async readAt(key: string, at: number): Promise<Version | null> {
-    // TODO(D): include everything that is committed up to this timestamp, and everything that ever will
-    // be.
+    // TODO(D): a snapshot read. The result must be final: it reflects every commit, past or future,
+    // with a timestamp up to `at`.
     void [key, at];
     return null;
   }

@@ -20,7 +20,7 @@ export default class VectorClock implements VectorClockLike {
 
   /** @see VectorClockLike.receive */
   receive(sent: VectorStamp): VectorStamp {
-    // TODO(B): this node now knows what the sender knew.
+    // TODO(B): the new stamp must also cover every event that `sent` covers.
     void sent;
     return this.tick();
   }

@@ -7,20 +7,20 @@ export async function classify(run: Run<Guarantee>): Promise<readonly Guarantee[
   // A worked example: one experiment. `lab replay` shows what you log.
   const broken = await run(readYourWrites);
   console.log('broken:', broken);
-  // TODO(D): leave out all that the store does not keep, each with a proof.
+  // TODO(D): omit each guarantee that the store violates. An experiment must prove the violation.
   return GUARANTEES;
 }
 
 /** The same for a store with transactions. At most 3 experiments. */
 export async function classifyIsolation(run: Run<Isolation>): Promise<readonly Isolation[]> {
-  // TODO(D): leave out all that the store does not keep, each with a proof.
+  // TODO(D): omit each isolation guarantee that the store violates. An experiment must prove it.
   void run;
   return ISOLATIONS;
 }
 
 /** Whether a store of part B is linearizable, whatever the faults. At most 3 experiments. */
 export async function audit(run: Run<Guarantee>): Promise<boolean> {
-  // TODO(D): false for every store with a flaw, with a proof.
+  // TODO(D): return false for every flawed store. An experiment must prove the violation.
   void run;
   return true;
 }

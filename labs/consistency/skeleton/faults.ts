@@ -13,16 +13,16 @@ const example: Experiment = {
   ],
 };
 
-// TODO(B): not linearizable, because a node does without its majority.
+// TODO(B): not linearizable, because a node answers without a quorum.
 export const sloppyQuorum: Experiment = example;
 
-// TODO(B): a write is lost, because it has a lower stamp than an earlier one.
+// TODO(B): a write is lost, because its wall-clock timestamp is lower than an earlier write's.
 export const wallClock: Experiment = example;
 
-// TODO(B): a write is lost, because it was on no disk yet.
+// TODO(B): a write is lost, because it was acknowledged before any node had fsynced it.
 export const lateFsync: Experiment = example;
 
-// TODO(B): not linearizable, because a node believes that it still leads. Any node may lead at first.
+// TODO(B): not linearizable, because a deposed leader serves a read. Any node may lead at first.
 export const localReads: Experiment = example;
 
 // TODO(B): a write is lost, because the next leader never got it.

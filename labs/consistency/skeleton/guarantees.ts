@@ -19,13 +19,13 @@ export const monotonicReads: Experiment = example;
 // TODO(A): one read shows the second write of a client without the first.
 export const monotonicWrites: Experiment = example;
 
-// TODO(A): one read shows a write without what its writer had read.
+// TODO(A): one read shows a write, but not an earlier write that its writer had read.
 export const writesFollowReads: Experiment = example;
 
 // TODO(A): no single order of all operations explains what the clients saw.
 export const sequential: Experiment = example;
 
-// TODO(A): an order explains it all, but none that agrees with real time.
+// TODO(A): some total order explains the history, but none that respects real time.
 export const linearizable: Experiment = example;
 
 // TODO(A): convicts each of the first four stores, with 8 operations at most.

@@ -13,17 +13,17 @@ const example: Experiment = {
 // TODO(C): a transaction reads a value that is never committed.
 export const dirtyRead: Experiment = example;
 
-// TODO(C): a transaction sees a part of another.
+// TODO(C): a transaction sees some, but not all, of another transaction's writes.
 export const fracturedRead: Experiment = example;
 
 // TODO(C): two transactions replace the same version of a key.
 export const lostUpdate: Experiment = example;
 
-// TODO(C): two commits are seen in both orders.
+// TODO(C): two readers see the same two commits in opposite orders.
 export const longFork: Experiment = example;
 
-// TODO(C): two transactions commit, and neither can have been the first.
+// TODO(C): two transactions both commit, but neither serial order explains what they read.
 export const writeSkew: Experiment = example;
 
-// TODO(C): a transaction misses one that had ended before it began.
+// TODO(C): a transaction misses the writes of one that committed before it began.
 export const staleSnapshot: Experiment = example;

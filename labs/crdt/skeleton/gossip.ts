@@ -1,11 +1,11 @@
 /**
- * Brings operations to all nodes, with no node in charge, yours to build: Demers et al., "Epidemic Algorithms for
- * Replicated Database Maintenance" (1987). Any protocol that keeps the contract is welcome.
+ * Your gossip protocol, which spreads operations to all nodes: Demers et al., "Epidemic Algorithms
+ * for Replicated Database Maintenance" (1987). You may use any protocol that meets the contract.
  */
 import { type NodeId, sleep } from 'faultlab/node';
 import type { GossipContext, GossipLike } from './contract.ts';
 
-/** What nodes ask of each other: one method for each kind of request. Change it as you like. */
+/** The RPCs between nodes: one method for each kind of request. Change it as you like. */
 interface Rpcs {
   greet(args: { readonly greeting: string }): { readonly greeting: string };
 }
@@ -29,12 +29,12 @@ export default class Gossip implements GossipLike {
   /** @see GossipLike.publish */
   publish(operation: string): void {
     this.#deliver(operation);
-    // TODO(B): and everywhere else, once, after all that was delivered here before.
+    // TODO(B): deliver it on every other node too, exactly once and in causal order.
   }
 
   /**
-   * A worked example of a wait, of a choice, and of a call; delete it when you have seen it work. `call` rejects when
-   * no reply comes in time: the request may be lost, the reply may be lost, or one is late.
+   * A worked example of a sleep, a random choice and an RPC; delete it once you have seen it work.
+   * `call` rejects on a timeout: the request or the reply may have been lost or delayed.
    */
   async #greet(): Promise<void> {
     await sleep(100 * Math.random());

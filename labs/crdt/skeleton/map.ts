@@ -1,4 +1,4 @@
-/** Values by their keys, yours to build. What do a set and a register have in common, and what does each key need? */
+/** Your map CRDT. What do a set and a register have in common, and what does each key need? */
 import type { MapLike } from './contract.ts';
 
 /** What replicas send each other and save: plain data. Change it as you like. */

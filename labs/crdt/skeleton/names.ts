@@ -1,4 +1,4 @@
-/** Names of accounts, each for one account only, though several leaders give them out: yours to build. */
+/** Your registry of unique account names. Several leaders assign names independently. */
 import type { NamesLike, OnNameLost } from './contract.ts';
 
 /** What leaders send each other: plain data. Change it as you like. */

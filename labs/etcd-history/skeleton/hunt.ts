@@ -1,4 +1,4 @@
-/** A test that brings out the flaw of a client, whichever it is. You write this. */
+/** A test that exposes a client's bug, whichever bug it has. You write this. */
 import type { EtcdCluster } from 'faultlab/etcd';
 import type { Harness } from './contract.ts';
 

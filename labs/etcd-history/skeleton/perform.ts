@@ -1,5 +1,5 @@
 /**
- * Is it linearizable? A client of etcd that says exactly what it knows. You write this.
+ * Is it linearizable? An etcd client that reports each outcome accurately. You write this.
  *
  * Everything you can do is in `faultlab/etcd`. The contract is in the handout.
  */

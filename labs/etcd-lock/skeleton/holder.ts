@@ -14,7 +14,7 @@ export async function acquire(
   name: string,
   ttlSeconds: number,
 ): Promise<LockHandle | undefined> {
-  // TODO(A): a lease, and a key that only one can create.
+  // TODO(A): use a lease, and a key that only one client can create.
   void [cluster, name, ttlSeconds, LOCK_KEY];
   return undefined;
 }
@@ -38,7 +38,7 @@ export async function write(
   key: string,
   value: string,
 ): Promise<boolean> {
-  // TODO(A): your process can pause between any two lines.
+  // TODO(A): fence the write. Your process can pause between any two lines.
   void [cluster, name, handle, key, value];
   return false;
 }
@@ -49,6 +49,6 @@ export async function release(
   name: string,
   handle: LockHandle,
 ): Promise<void> {
-  // TODO(A): whose lock is it by now?
+  // TODO(A): the lease may have expired. Who holds the lock now?
   void [cluster, name, handle];
 }

@@ -4,6 +4,6 @@ import type { Copy } from './contract.ts';
 
 /** Keeps a copy of all keys with this prefix up to date, by asking any members. Never returns. */
 export async function mirror(cluster: EtcdCluster, prefix: string, copy: Copy): Promise<void> {
-  // TODO(B): list the keys, then watch them. Members die, hang, are cut off, and forget changes.
+  // TODO(B): list the keys, then watch. Members crash, hang, get partitioned, and compact history.
   void [cluster, prefix, copy];
 }

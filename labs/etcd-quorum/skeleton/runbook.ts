@@ -1,5 +1,5 @@
 /**
- * Two of three are gone: make an etcd cluster whole again, whatever has happened to it. You write this.
+ * Two of three are gone: restore an etcd cluster to full health after any failure. You write this.
  *
  * Everything you can do is in `faultlab/etcd`. The contract is in the handout.
  */
@@ -12,7 +12,7 @@ export async function repair(cluster: EtcdCluster): Promise<void> {
     const status = await node.status().catch((error: Error) => error.message);
     cluster.log(node.name, files, status);
   }
-  // TODO(A): a majority runs. How does a machine with an empty disk become a member?
-  // TODO(B): no majority runs. Which copy of the data is the best that is left?
-  // TODO(C): all run. Is there an alarm? Do all hold the same?
+  // TODO(A): the cluster has quorum. How does a machine with an empty disk become a member?
+  // TODO(B): quorum is lost. Which surviving copy of the data is the best?
+  // TODO(C): all members are up. Is an alarm raised? Do they all hold the same data?
 }

@@ -8,7 +8,7 @@ export async function consume(
   member: string,
   ledger: Ledger,
 ): Promise<void> {
-  // TODO(C): send heartbeats, fetch, and book. Where does the next owner of a partition begin?
+  // TODO(C): heartbeat, fetch, and book. At which offset does a partition's next owner resume?
   cluster.log(member, 'has not joined', GROUP);
   void ledger;
 }

@@ -1,4 +1,4 @@
-/** Part A: an order gets into Kafka once, and stays. You write this. */
+/** Part A: a producer that writes each order exactly once and loses none. You write this. */
 import type { KafkaCluster } from 'faultlab/kafka';
 import { TOPIC } from './contract.ts';
 

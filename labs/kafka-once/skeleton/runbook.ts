@@ -8,6 +8,6 @@ export async function repair(cluster: KafkaCluster): Promise<void> {
     const end = await node.logEnd(ORDERS).catch(String);
     cluster.log(node.name, end, await node.list().catch(String));
   }
-  // TODO(B): which copy is the best, and how does it come to lead?
-  // TODO(B): which setting has let it come to this?
+  // TODO(B): which replica has the best log, and how do you make it the leader?
+  // TODO(B): which setting allowed this to happen?
 }

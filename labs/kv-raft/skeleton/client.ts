@@ -29,7 +29,7 @@ export default class Client implements Kv {
   }
 
   async #do(operation: Operation): Promise<Result> {
-    // A worked example of one attempt. A timeout says nothing: the server may have done it.
+    // A worked example of one attempt. After a timeout, the operation may or may not have run.
     const [server = ''] = this.#node.peers;
     const args = { client: this.#node.id, seq: 1, operation };
     try {
@@ -38,8 +38,8 @@ export default class Client implements Kv {
     } catch {
       this.#node.log(`no reply from ${server}`); // shown by: lab replay
     }
-    // TODO(A): who leads? Keep asking, without a flood, until there is an answer.
-    // TODO(B): how does a server know that this is the same request again?
+    // TODO(A): find the leader. Retry until there is an answer, without flooding the servers.
+    // TODO(B): how does a server recognize a retry as a duplicate?
     return {};
   }
 }

@@ -15,8 +15,8 @@ import type {
 export default class Server implements StateMachine {
   readonly #node: KvContext;
   readonly #raft: Raft;
-  // TODO(A): the keys and their values, and who waits for which entry.
-  // TODO(B): what each client was answered last.
+  // TODO(A): the key-value state, and the requests that are waiting for their log entries.
+  // TODO(B): the last reply to each client, for deduplication.
 
   constructor(node: KvContext, raft: Raft) {
     this.#node = node;
@@ -28,29 +28,29 @@ export default class Server implements StateMachine {
 
   async #onRequest(args: RequestArgs): Promise<Reply> {
     // TODO(A): propose it, and answer when that very entry has been applied.
-    // TODO(B): a request may come twice, on this server or on two.
-    // TODO(D): a get needs no entry of its own.
+    // TODO(B): a duplicate of a request may arrive, at this server or at another.
+    // TODO(D): serve a get without a log entry (`readIndex`).
     void [this.#raft, args];
     return { ok: false, error: 'not-leader' };
   }
 
   /** @see StateMachine.apply */
   apply(entry: Entry): void {
-    // TODO(A): do the same on every server: no clocks, no random numbers, nothing that only this server
-    // knows.
+    // TODO(A): this must be deterministic: no clocks, no random numbers, and no state that only
+    // this server has.
     // TODO(C): take a snapshot at least every SNAPSHOT_EVERY entries.
     this.#node.log(`applied ${entry.index}`); // shown by: lab replay
   }
 
   /** @see StateMachine.restore */
   restore(snapshot: { readonly index: LogIndex; readonly data: string }): void {
-    // TODO(C): restore everything that the other server knew: keys and clients.
+    // TODO(C): restore the whole state from the snapshot: the keys and the per-client state.
     void snapshot;
   }
 
   /** @see StateMachine.dump */
   dump(): Readonly<Record<string, string>> {
-    // TODO(A): the keys that are not empty.
+    // TODO(A): return the keys whose values are not empty, with their values.
     return {};
   }
 }

@@ -17,7 +17,7 @@ export default class Client implements Kv {
       return await this.#node.call(SERVER, 'get', { key }, { timeoutMs: 200 });
     } catch {
       this.#node.log(`no reply to get ${key}`); // shown by: lab replay
-      // TODO(B): a get ends when the network works again, not before.
+      // TODO(B): retry. A get must not return until it has a reply.
       return { ok: false, error: 'no-key' };
     }
   }
@@ -25,7 +25,7 @@ export default class Client implements Kv {
   /** @see Kv.put */
   async put(key: string, value: string, version: Version): Promise<PutResult> {
     // TODO(A): make one call, as get does, and return its reply.
-    // TODO(B): and when no reply comes? What may be promised then?
+    // TODO(B): handle a timeout. What can the client then tell its caller for certain?
     void [key, value, version];
     return { ok: false, error: 'maybe' };
   }

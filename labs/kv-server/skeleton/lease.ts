@@ -35,6 +35,6 @@ export default class Lease implements LeaseLike {
 
   /** @see LeaseLike.release */
   async release(): Promise<void> {
-    // TODO(D): the lock is free, unless somebody else has it.
+    // TODO(D): free the lock, unless another client holds it by now.
   }
 }

@@ -1,6 +1,6 @@
 /**
- * One node of a store without a leader, yours to build: DeCandia et al., "Dynamo: Amazon's Highly Available
- * Key-value Store" (2007). Any protocol that keeps the contract is welcome.
+ * Your node of a leaderless store: DeCandia et al., "Dynamo: Amazon's Highly Available Key-value
+ * Store" (2007). You may use any protocol that meets the contract.
  */
 import {
   type GetResult,
@@ -14,7 +14,7 @@ import {
   type Table,
 } from './contract.ts';
 
-/** What nodes ask of each other: one method for each kind of request. Change it as you like. */
+/** The RPCs between nodes: one method for each kind of request. Change it as you like. */
 interface Rpcs {
   greet(args: { readonly text: string }): { readonly times: number };
 }
@@ -29,7 +29,7 @@ export default class Replica implements ReplicaLike {
     this.#node = node;
     this.#ring = ring;
     this.#greetings = storage.table('greetings');
-    // A worked example of a handler and a table: the reply leaves when the row is on the disk.
+    // A worked example of a handler and a table: the reply is sent once the row is durable.
     node.serve('greet', async ({ text }, from) => {
       const times = (this.#greetings.get(from)?.times ?? 0) + 1;
       await this.#greetings.set(from, { text, times });
@@ -37,22 +37,22 @@ export default class Replica implements ReplicaLike {
     });
     // A worked example of work in the background.
     setInterval(() => void this.#greetOwners('some key'), 1000);
-    // TODO(C): what this node keeps for others reaches them, and is then removed here.
-    // TODO(D): owners find out where their copies differ, though nobody reads them.
-    // TODO(E): a deleted key takes no room in the end, and does not come back.
+    // TODO(C): hinted handoff. Deliver this node's hints to the owners, then delete them here.
+    // TODO(D): anti-entropy. Owners find and repair differences, even in keys that nobody reads.
+    // TODO(E): tombstone GC. A deleted key eventually takes no space, and never comes back.
   }
 
   /** @see ReplicaLike.get */
   async get(key: string, level: Level): Promise<GetResult> {
-    // TODO(B): what enough owners have, without replaced values. Those that were behind catch up.
+    // TODO(B): merge the replies of R owners, without overwritten values, and do read repair.
     this.#node.log('get', key, level); // shown by: lab replay
     return { ok: false, error: 'unavailable' };
   }
 
   /** @see ReplicaLike.put */
   async put(key: string, value: string | null, context: string, level: Level): Promise<PutResult> {
-    // TODO(B): all owners get it, and `ok` means that enough of them have it on their disks.
-    // TODO(C): at the level `sloppy`, any two nodes are enough.
+    // TODO(B): replicate to all owners. Return `ok` only once the put is durable on W of them.
+    // TODO(C): sloppy quorum. At the level `sloppy`, any two nodes are enough.
     this.#node.log('put', key, value, context, level);
     return { ok: false, error: 'maybe' };
   }

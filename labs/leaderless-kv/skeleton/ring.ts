@@ -1,4 +1,4 @@
-/** Which nodes keep a key, yours to build: consistent hashing (Dynamo §4.2 and §4.3). */
+/** Your consistent hashing ring, which maps each key to its nodes (Dynamo §4.2 and §4.3). */
 import type { NodeId } from 'faultlab/node';
 import { hash, type RingLike } from './contract.ts';
 

@@ -18,7 +18,7 @@ export class LogStorage implements Storage {
     this.#disk = disk;
   }
 
-  /** Reads the log, and replaces it by one without old rows and without a torn last line. */
+  /** Replays the log, then compacts it, which drops overwritten rows and a torn last line. */
   async recover(): Promise<void> {
     const log = await this.#disk.read(FILE);
     if (log === undefined) return;

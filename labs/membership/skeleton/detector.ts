@@ -1,6 +1,6 @@
 /**
- * A failure detector that says how sure it is, yours to build: Hayashibara, Défago, Yared and Katayama,
- * "The φ Accrual Failure Detector" (2004). What it must keep to is in `contract.ts` and in the handout.
+ * Your accrual failure detector, which outputs a suspicion level: Hayashibara, Défago, Yared and
+ * Katayama, "The φ Accrual Failure Detector" (2004). See `contract.ts` and the handout.
  */
 import type { NodeId } from 'faultlab/node';
 import type { DetectorLike } from './contract.ts';
@@ -8,11 +8,11 @@ import type { DetectorLike } from './contract.ts';
 export default class Detector implements DetectorLike {
   /** When each node was last heard. */
   readonly #heardMs = new Map<NodeId, number>();
-  // TODO(A): what tells a silence that means something from one that does not?
+  // TODO(A): what state do you need to tell a crash from a normal gap between heartbeats?
 
   /** @see DetectorLike.watch */
   watch(of: NodeId): void {
-    // A worked example: a clock that nobody sets. `Date.now()` is one that people do set.
+    // A worked example: `performance.now()` is monotonic. The wall clock, `Date.now()`, can jump.
     this.#heardMs.set(of, performance.now());
   }
 
@@ -24,7 +24,7 @@ export default class Detector implements DetectorLike {
 
   /** @see DetectorLike.suspicion */
   suspicion(of: NodeId): number {
-    // TODO(A): the same silence means much on one link and nothing on another.
+    // TODO(A): the same gap between heartbeats can be alarming on one link and normal on another.
     const silentMs = performance.now() - (this.#heardMs.get(of) ?? 0);
     void silentMs;
     return 0;

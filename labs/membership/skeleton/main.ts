@@ -10,7 +10,7 @@ import Member from './member.ts';
 
 type Node = NodeContext<{ beat(args: null): null }, { heard: { readonly from: NodeId } }>;
 
-/** Sends a heartbeat to each watcher, in a rhythm that the grader sets. */
+/** Sends a heartbeat to each watcher, at an interval that the grader sets. */
 class HeartbeatSender {
   readonly #node: Node;
   #timer: ReturnType<typeof setInterval> | undefined;
@@ -28,7 +28,7 @@ class HeartbeatSender {
   }
 }
 
-/** Passes heartbeats on to the detector, and says what it thinks. */
+/** Passes heartbeats to the detector, and reports its suspicion levels. */
 class Watcher {
   readonly #node: Node;
   readonly #detector = new Detector();

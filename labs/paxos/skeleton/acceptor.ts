@@ -1,7 +1,7 @@
 /** An acceptor (§2.2). It only answers, and never calls anybody. */
 import { type Ballot, type Context, NO_BALLOT, type StableStorage } from './contract.ts';
 
-/** What survives a crash. TODO(A): everything that a reply has told. */
+/** The durable state. TODO(A): everything that a reply has promised or reported. */
 interface Saved {
   readonly promised: Ballot;
 }
@@ -21,7 +21,7 @@ export default class Acceptor {
     // TODO(A): a proposal is accepted unless a higher ballot was promised.
     node.serve('accept', () => ({ ok: false, promised: saved.promised }));
 
-    // TODO(D): what all replicas have takes no room here.
+    // TODO(D): garbage-collect the slots that all replicas have applied.
     node.serve('forget', () => null);
   }
 }

@@ -1,4 +1,4 @@
-/** A value on the disk that is replaced as a whole. This file is given. You do not change it. */
+/** Stable storage for one value, replaced atomically. This file is given. You do not change it. */
 import type { Disk } from 'faultlab/node';
 import type { StableStorage } from './contract.ts';
 

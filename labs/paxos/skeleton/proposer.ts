@@ -17,7 +17,7 @@ export default class Proposer implements ProposerLike {
 
   async decide(value: string): Promise<Value> {
     const ballot = { round: 1, node: this.#node.id };
-    // How to ask all acceptors at once. A call without a reply in time rejects.
+    // How to call all acceptors in parallel. A call that times out rejects.
     const calls = acceptorsIn(this.#node.peers).map(async (acceptor) => {
       try {
         const reply = await this.#node.call(
@@ -32,7 +32,7 @@ export default class Proposer implements ProposerLike {
       }
     });
     await Promise.race([Promise.all(calls), sleep(100)]);
-    // TODO(B): what is returned has been accepted by a majority, in one ballot.
+    // TODO(B): return only a chosen value: one that a majority has accepted in the same ballot.
     return value;
   }
 }

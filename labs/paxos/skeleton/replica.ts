@@ -29,7 +29,7 @@ export default class Replica implements ReplicaLike {
       100 + 100 * Math.random(),
     );
     // TODO(C): one replica leads, and each applies what is chosen: node.emit('apply', { slot, value }).
-    // TODO(D): a replica that was away catches up, and acceptors forget what all replicas have.
+    // TODO(D): a lagging replica catches up, and acceptors forget slots that all replicas have.
   }
 
   propose(_command: string): boolean {
@@ -37,7 +37,7 @@ export default class Replica implements ReplicaLike {
   }
 
   async read(): Promise<number | null> {
-    // TODO(E): the answer covers all that any replica had applied before the call.
+    // TODO(E): a linearizable read. It covers all that any replica had applied before the call.
     return null;
   }
 

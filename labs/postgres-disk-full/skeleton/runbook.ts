@@ -18,14 +18,14 @@ export async function repair(cluster: PgCluster): Promise<void> {
 
 /** Ensures that WAL which nobody fetches cannot fill the disk of `n1`. */
 export async function protect(cluster: PgCluster): Promise<void> {
-  // TODO(B): how much may be kept, and for whom?
+  // TODO(B): how much WAL may the primary retain, and for whom?
   void cluster;
 }
 
-/** What fills the disk of `n1`, when less than `FREE_SHARE_MIN` of it is free; otherwise nothing. */
+/** Reports what fills the disk of `n1` if less than `FREE_SHARE_MIN` is free; else no alarm. */
 export async function alarms(cluster: PgCluster): Promise<Alarm[]> {
   const { output } = await cluster.node('n1').run('df', '-Pk', cluster.node('n1').dataDir);
   cluster.log(output);
-  // TODO(B): is enough free, and what has taken the rest?
+  // TODO(B): is there enough free space? If not, what is using it?
   return [{ node: 'n1', cause: 'data' }];
 }

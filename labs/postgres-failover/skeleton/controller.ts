@@ -23,13 +23,13 @@ export async function control(machine: PgMachine): Promise<never> {
       const lease = text === '' ? undefined : (JSON.parse(text) as Lease);
       const [row] = await node.sql('SELECT pg_is_in_recovery() AS standby');
       log(`${lease?.holder ?? 'nobody'} holds the lease; ${node.name}:`, row);
-      // TODO(A): the primary takes the lease, and changes it before it runs out.
-      // TODO(A): a lease that nobody has changed for leaseMs is free. Who may take it, and be promoted?
-      // TODO(A): all others follow the holder, whatever they were before. A server that is down is
-      // started.
-      // TODO(B): an old primary may continue without its controller. Which servers must stop following
-      // it, and when?
-      // TODO(C): of two histories, which is the one that was acknowledged?
+      // TODO(A): the primary acquires the lease, and renews it (changes it) before it expires.
+      // TODO(A): a lease unchanged for leaseMs has expired. Who may take it and be promoted?
+      // TODO(A): every other server becomes a standby of the holder, whatever its role was. Start
+      // a server that is down.
+      // TODO(B): fencing. An old primary may keep running without its controller. Which servers
+      // must stop replicating from it, and when?
+      // TODO(C): when two logs have diverged, which one holds the acknowledged writes?
     } catch (error) {
       // The store or the server does not answer. TODO(B): may a primary continue then?
       log(error);

@@ -7,7 +7,7 @@ export async function transact(
   cluster: PgCluster,
   operations: readonly ListOperation[],
 ): Promise<TransactionEnd> {
-  // TODO(B): at which level, and what if the server says 40001?
+  // TODO(B): which isolation level? What do you do on a serialization failure (SQLSTATE 40001)?
   void [cluster, operations];
   return 'aborted';
 }

@@ -1,4 +1,4 @@
-/** Reads from standbys that are never older than their token. You write this. */
+/** Routes reads to standbys. A read is never older than its token, an LSN. You write this. */
 import type { PgCluster } from 'faultlab/postgres';
 import type { Token } from './contract.ts';
 
@@ -7,7 +7,7 @@ export async function write(cluster: PgCluster, key: string, value: string): Pro
   const upsert =
     'INSERT INTO kv VALUES ($1, $2) ON CONFLICT (key) DO UPDATE SET value = excluded.value';
   await cluster.node('n1').sql(upsert, [key, value]);
-  // TODO(C): at which position in the WAL does this write become visible?
+  // TODO(C): at which WAL position (LSN) does this write become visible?
   return '0/0';
 }
 

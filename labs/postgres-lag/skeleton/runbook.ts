@@ -1,5 +1,5 @@
 /**
- * Replication lag: measure it, end it, and read in spite of it. You write this.
+ * Replication lag: measure it, fix it, and read consistently despite it. You write this.
  *
  * `n1` is the primary, `n2` and `n3` are its standbys. Everything you can do is in `faultlab/postgres`.
  * The contract is in the handout.
@@ -24,6 +24,6 @@ export async function diagnose(cluster: PgCluster): Promise<Diagnosis[]> {
 
 /** Ends the lag of the standbys that should have none, and ensures that it does not come back. */
 export async function repair(cluster: PgCluster): Promise<void> {
-  // TODO(B): end the cause, and only the cause. The table `inventory` says what each node is for.
+  // TODO(B): fix the cause, and nothing else. The table `inventory` says what each node is for.
   void cluster;
 }

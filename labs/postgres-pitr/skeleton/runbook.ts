@@ -1,5 +1,5 @@
 /**
- * An accident, and how to restore the state just before it. You write this.
+ * Point-in-time recovery (PITR): restore the state from just before an accident. You write this.
  *
  * `n1` is the primary; `n2` is a machine on which you can restore, and you may delete its data.
  * Everything you can do is in `faultlab/postgres`. The contract is in the handout.
@@ -17,13 +17,13 @@ export async function repair(cluster: PgCluster): Promise<void> {
 
 /** Takes a base backup from which `restore` can work. */
 export async function backup(cluster: PgCluster): Promise<void> {
-  // TODO(B): where to, and what has to go with it?
+  // TODO(B): where should the backup be stored, and what else does a restore need?
   void cluster;
 }
 
 /** Both disks are lost. Builds a server from the backup and the archive; returns the node's name. */
 export async function restore(cluster: PgCluster): Promise<string> {
-  // TODO(B): on which node, and up to where?
+  // TODO(B): on which node do you restore, and how far do you replay the WAL?
   void cluster;
   return '';
 }

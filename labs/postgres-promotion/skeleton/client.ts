@@ -9,7 +9,7 @@ export async function write(
   id: number,
   body: string,
 ): Promise<Outcome> {
-  // TODO(B): what does each answer, each error and each missing answer mean?
+  // TODO(B): what does each reply, error or timeout say about whether the write committed?
   void [cluster, node, id, body];
   return 'unknown';
 }

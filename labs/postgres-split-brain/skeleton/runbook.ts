@@ -1,5 +1,5 @@
 /**
- * Two primaries. Save what only the wrong one has, and make one cluster again. You write this.
+ * Split brain. Salvage the rows that only the old primary has, then rejoin it. You write this.
  *
  * The table `inventory` and the servers say which nodes are primaries, and which one stays. Everything
  * you can do is in `faultlab/postgres`. The contract is in the handout.
@@ -15,7 +15,7 @@ export async function repair(cluster: PgCluster): Promise<void> {
     );
     cluster.log(node.name, row);
   }
-  // TODO(A): nobody may write to the old primary any more.
+  // TODO(A): fence the old primary, so that it accepts no more writes.
   // TODO(A): what does it have that the new one lacks? Save that in the table `salvaged` of the new one.
   // TODO(B): make it a standby of the new one, without copying all that it has.
 }

@@ -14,6 +14,6 @@ export async function repair(cluster: PgCluster): Promise<void> {
     const [row] = await node.sql('SELECT pg_is_in_recovery() AS standby');
     cluster.log(node.name, row, await node.logTail(3));
   }
-  // TODO(A): which standby does not follow, why, and where is what it lacks?
-  // TODO(B): for whom does the primary keep WAL, and how much of it at most?
+  // TODO(A): which standby is not replicating, and why? Where is the WAL that it is missing?
+  // TODO(B): for which replication slots does the primary retain WAL, and up to what limit?
 }

@@ -21,7 +21,7 @@ export default class Raft implements RaftNode {
   }
 
   async start(): Promise<void> {
-    // TODO(A): your Raft, with the configuration wherever it uses `node.peers`.
+    // TODO(A): your Raft, changed to use the current configuration in place of `node.peers`.
   }
 
   propose(command: Command): Proposal {
@@ -43,15 +43,15 @@ export default class Raft implements RaftNode {
   }
 
   snapshot(index: LogIndex, data: string): void {
-    // TODO(D): a snapshot also replaces the entries with configurations.
+    // TODO(D): the entries that a snapshot replaces may include configuration entries.
     void index;
     void data;
   }
 
   changeMembers(members: Members): boolean {
-    // TODO(A): learners come and go.
-    // TODO(B): one voter comes or goes (§4.1).
-    // TODO(C): any voters, through joint consensus (§4.3).
+    // TODO(A): add and remove learners.
+    // TODO(B): single-server changes: add or remove one voter (§4.1).
+    // TODO(C): arbitrary changes of the voters, through joint consensus (§4.3).
     void members;
     return false;
   }

@@ -1,5 +1,5 @@
 /**
- * Part B: failovers, for clients that believe every OK. You write this.
+ * Part B: failovers that are safe for clients that trust every acknowledgement. You write this.
  *
  * Everything you can do is in `faultlab/redis`. The contract is in the handout.
  */

@@ -9,7 +9,7 @@ export { execute } from './client.ts';
 
 /** Afterwards the node `name` owns the slot, and has all its keys. */
 export async function moveSlot(cluster: RedisCluster, slot: number, name: string): Promise<void> {
-  // TODO(B): in which order do the two nodes have to hear of the start, and of the end?
+  // TODO(B): in which order do you tell the two nodes that the migration starts, and that it ends?
   cluster.log(`slot ${slot} has to go to ${name}`);
 }
 
@@ -24,6 +24,6 @@ export async function repair(cluster: RedisCluster): Promise<void> {
 
 /** Afterwards the node `name` is stopped, and the cluster works without it. */
 export async function retire(cluster: RedisCluster, name: string): Promise<void> {
-  // TODO(B): what does it own, and who knows it?
+  // TODO(B): which slots does it own, and which nodes still list it?
   cluster.log(`${name} has to go`);
 }

@@ -1,6 +1,6 @@
 /**
  * Your format for records in a file: each has its length and a checksum, so that a reader can tell an
- * unfinished record from one that has rotted.
+ * incomplete record (a torn write) from a corrupt one (bit rot).
  *
  * A crash tears an append by leaving only its first part. It never leaves a whole record with a hole.
  */
@@ -22,7 +22,7 @@ export function encode(record: unknown): string {
 
 /** The records of a file, and how many bytes they take. The rest is a torn tail. */
 export function decode(bytes: Uint8Array): { records: unknown[]; wholeBytes: number } {
-  // TODO(A): what can a crash leave, and what can only be rot? @throws {CorruptLog}
+  // TODO(A): which damage can a crash cause, and which must be corruption? @throws {CorruptLog}
   void bytes;
   return { records: [], wholeBytes: 0 };
 }

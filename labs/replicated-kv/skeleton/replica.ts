@@ -35,13 +35,13 @@ export default class Replica implements ReplicaLike {
 
   /** @see ReplicaLike.start */
   async start(): Promise<void> {
-    // TODO(B): read what an earlier life has left (wal.ts), before anything is answered.
+    // TODO(B): recover the state from the WAL (wal.ts) before serving any request.
     setInterval(() => void this.#askForView(), ASK_EVERY_MS);
   }
 
   /** @see ReplicaLike.contents */
   async contents(): Promise<Readonly<Record<string, string>>> {
-    // TODO(B): return the values after the whole log.
+    // TODO(B): return the values that result from applying the whole log.
     return {};
   }
 
@@ -72,7 +72,7 @@ export default class Replica implements ReplicaLike {
 
   /** @see GetReply */
   async #onGet(args: GetArgs): Promise<GetReply> {
-    // TODO(B): show nothing that could still be lost.
+    // TODO(B): never return a write that could still be lost.
     // TODO(C): is this replica primary at this moment? How does it know?
     void args;
     return { ok: false, error: 'not-primary' };
@@ -87,13 +87,13 @@ export default class Replica implements ReplicaLike {
 
   /** @see AppendReply */
   async #onInstall({ epoch }: InstallArgs): Promise<AppendReply> {
-    // TODO(B): for a follower that needs entries that the primary no longer has.
+    // TODO(B): install a snapshot, sent when the primary no longer has the entries needed here.
     return { ok: false, epoch, agreed: { index: 0, epoch: 0 } };
   }
 
   /** @see FenceReply */
   async #onFence(args: FenceArgs): Promise<FenceReply> {
-    // TODO(C): make a promise that survives a crash.
+    // TODO(C): fencing. Promise durably to reject all earlier epochs.
     void args;
     return { ok: false, last: { index: 0, epoch: 0 } };
   }

@@ -1,4 +1,4 @@
-/** Your key-value store, which keeps its promises through any crash: part A. */
+/** Your crash-safe key-value store: part A. */
 import type { NodeContext } from 'faultlab/node';
 import type { StoreGet, StoreLike, StorePut } from './contract.ts';
 import { Wal } from './wal.ts';
@@ -23,20 +23,20 @@ export default class Store implements StoreLike {
 
   /** @see StoreLike.start */
   async start(): Promise<void> {
-    // TODO(A): restore what an earlier life has left, unless it has rotted.
+    // TODO(A): crash recovery. Restore the state from the WAL, unless the WAL is corrupt.
     await this.#wal.open();
   }
 
   /** @see StoreLike.put */
   async put(key: string, value: string): Promise<StorePut> {
-    // TODO(A): answer ok only when the value is safe.
+    // TODO(A): answer ok only when the value is durable.
     void [key, value, this.#values];
     return { ok: false, error: 'disk' };
   }
 
   /** @see StoreLike.get */
   async get(key: string): Promise<StoreGet> {
-    // TODO(A): show nothing that a crash could still take back.
+    // TODO(A): never return a value that a crash could still lose.
     void key;
     return { ok: true, value: null };
   }

@@ -29,8 +29,8 @@ export class Wal<Item> {
 
   /** Resolves when the record is durable. @throws {DiskError} when it cannot be made durable */
   async append(record: Item): Promise<void> {
-    // TODO(A): use one fsync for all waiting records.
-    // TODO(A): after a failed fsync, which bytes are where?
+    // TODO(A): group commit. Use one fsync for all waiting records.
+    // TODO(A): after a failed fsync, which bytes are on the disk, and which only in the cache?
     // TODO(A): do not let the log grow forever.
     void record;
   }

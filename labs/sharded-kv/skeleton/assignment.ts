@@ -9,8 +9,8 @@ type Owners = readonly (GroupId | null)[];
 
 /** Distributes the shards among `groups`, evenly and with as few moves as possible (part A). */
 export function rebalance(owners: Owners, groups: readonly GroupId[]): Owners {
-  // TODO(A): no group has two more than another, and nothing moves that could have stayed. The same
-  // arguments give the same result, on every node and after every restart.
+  // TODO(A): shard counts differ by at most one, and no shard moves needlessly. Be deterministic:
+  // the same arguments give the same result, on every node and after every restart.
   void groups;
   return owners;
 }

@@ -61,7 +61,7 @@ export default class Client implements Kv, Operator, TimedKv, TransactionalKv {
 
   /** @see TimedKv.snapshot */
   async snapshot(keys: readonly string[]): Promise<Snapshot> {
-    // TODO(E): at which time? And what if a shard has a version that could have come before?
+    // TODO(E): at which timestamp? What if a shard has a later version within the max clock offset?
     return { at: 0, values: keys.map(() => '') };
   }
 
@@ -74,7 +74,7 @@ export default class Client implements Kv, Operator, TimedKv, TransactionalKv {
 
   /** @see TransactionalKv.transact */
   async transact(steps: readonly Step[]): Promise<Committed> {
-    // TODO(F): read, work out what to write, and let the shards agree on it.
+    // TODO(F): read, compute the writes, and commit them across shards with two-phase commit.
     return { at: 0, values: steps.map(() => null) };
   }
 
@@ -104,7 +104,7 @@ export default class Client implements Kv, Operator, TimedKv, TransactionalKv {
   }
 
   async #control(operation: Change | Query): Promise<Config> {
-    // A worked example of one attempt. A timeout says nothing: the change may have been made.
+    // A worked example of one attempt. After a timeout, the change may or may not have been made.
     const [controller = ''] = this.#controllers;
     const args = { client: this.#node.id, seq: 1, operation };
     try {
@@ -113,14 +113,14 @@ export default class Client implements Kv, Operator, TimedKv, TransactionalKv {
     } catch {
       this.#node.log(`no reply from ${controller}`); // shown by: lab replay
     }
-    // TODO(A): who leads? Keep asking, without a flood, until there is an answer. How does a controller
-    // know that this is the same change again?
+    // TODO(A): find the leader. Retry until there is an answer, without flooding the controllers.
+    // How does a controller recognize a retry as a duplicate?
     return NO_CONFIG;
   }
 
   async #request(operation: Operation): Promise<Result> {
     // TODO(B): which group owns `shardOf(operation.key)`, and who leads it?
-    // TODO(G): some keys of an operation on many keys may be in another shard by now.
+    // TODO(G): after a split, some keys of a multi-key operation may be in another shard.
     void operation;
     return {};
   }

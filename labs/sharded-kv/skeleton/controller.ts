@@ -13,7 +13,7 @@ import {
 export default class Controller implements ShardController {
   readonly #node: ShardContext;
   readonly #log: Replicated;
-  // TODO(A): all configurations, and what each client was answered last.
+  // TODO(A): all configurations, and the last reply to each client, for deduplication.
 
   constructor(node: ShardContext, log: Replicated) {
     this.#node = node;
@@ -29,13 +29,13 @@ export default class Controller implements ShardController {
     // A worked example: a command goes into the log, and `submit` returns what `apply` returned for it.
     const applied = await this.#log.submit(args);
     this.#node.log(`${args.operation.kind}: ${JSON.stringify(applied)}`); // shown by: lab replay
-    // TODO(A): answer a change. Also answer a query, which needs no entry of its own.
+    // TODO(A): handle changes, and queries too. A query needs no log entry.
     return { ok: false, error: 'not-leader' };
   }
 
   /** @see StateMachine.apply */
   apply(command: unknown): unknown {
-    // TODO(A): do the same on every controller. Do not make a change again that was already made.
+    // TODO(A): this must be deterministic, and must not apply a duplicate of a change.
     void [command, next];
     return null;
   }
@@ -47,7 +47,7 @@ export default class Controller implements ShardController {
 
   /** @see StateMachine.save */
   save(): string {
-    // TODO(A): save everything that is needed to decide as the others do.
+    // TODO(A): snapshot all the state that `apply` depends on.
     return '';
   }
 

@@ -95,8 +95,8 @@ export class Replica implements Replicated {
   }
 
   /**
-   * Terms in a log never fall, so these entries are lost. If no commands come, the log may never
-   * reach their indexes again.
+   * Terms never decrease along a log, so pending entries of earlier terms are lost. Fail their
+   * waiters now: without new commands, the log may never reach their indexes again.
    */
   #failWaitersBefore(term: number): void {
     for (const [index, waiter] of this.#waiters) {

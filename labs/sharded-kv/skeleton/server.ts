@@ -1,6 +1,6 @@
 /**
- * Your replica of a group that owns some of the shards. Its log decides what is in its shards, and from
- * which entry on the group owns them.
+ * Your replica in a group that owns some of the shards. The group's log determines the contents of
+ * its shards, and the log index at which it starts to own each one.
  */
 import type {
   Refusal,
@@ -20,8 +20,8 @@ export default class Server implements ShardServer {
   readonly #log: Replicated;
   readonly #options: ServerOptions;
   // TODO(B): the configuration, and the shards with their keys and the answers that clients were given.
-  // TODO(C): the shards that have to leave, and those that have to come. Only `apply` changes any of
-  // this.
+  // TODO(C): the shards that are migrating out of this group, and those migrating in. Only `apply`
+  // may change any of this state.
 
   constructor(node: ShardContext, log: Replicated, options: ServerOptions) {
     this.#node = node;
@@ -37,7 +37,7 @@ export default class Server implements ShardServer {
     args: RequestArgs,
   ): Promise<{ readonly ok: true; readonly result: Result } | Refusal> {
     // TODO(B): only the owner answers, and the log says who that is.
-    // TODO(E): is the client's clock near enough to this one? Which time does a write get?
+    // TODO(E): is the client's clock within MAX_OFFSET_MS? Which timestamp does a write get?
     void args;
     return { ok: false, error: 'wrong-group' };
   }
@@ -49,9 +49,9 @@ export default class Server implements ShardServer {
     this.#node.log(`leads ${group}; the controllers are ${controllers.join(', ')}`);
     // TODO(B): is there a next configuration? All replicas must switch to it at the same log index.
     // TODO(C): is there a shard to fetch? TODO(D): one that its old owner should delete?
-    // TODO(F): is there a transaction whose record says that it is not over?
-    // TODO(G): nothing. A split is done when the configuration comes into force. What belongs to each
-    // half?
+    // TODO(F): does a two-phase commit record show a transaction that is still unfinished?
+    // TODO(G): nothing to do here. A shard splits when the new configuration is applied. Which
+    // state belongs to each half?
   }
 
   /** @see StateMachine.apply */

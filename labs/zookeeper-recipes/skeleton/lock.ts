@@ -7,7 +7,7 @@ export async function acquire(
   _cluster: ZooKeeperCluster,
   session: Session,
 ): Promise<LockHandle | undefined> {
-  // TODO(B1): a child of LOCK that ends with the session.
+  // TODO(B1): create an ephemeral child of LOCK.
   void [session, LOCK];
   return undefined;
 }
@@ -29,7 +29,7 @@ export async function write(
   storage: Storage,
   value: string,
 ): Promise<boolean> {
-  // TODO(B3): who can still refuse a holder whose session has expired?
+  // TODO(B3): fencing. Who can still reject a write from a holder whose session has expired?
   void [session, handle, storage, value];
   return false;
 }

@@ -19,7 +19,7 @@ export async function increment(
   session: Session,
   path: string,
 ): Promise<number> {
-  // TODO(A2): what you read may be stale. Who can tell?
+  // TODO(A2): the value that you read may be stale. Who can detect that?
   void [session, path];
   return 0;
 }

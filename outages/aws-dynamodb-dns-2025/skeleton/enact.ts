@@ -15,7 +15,7 @@ export class Enactor {
     this.#dns = dns;
   }
 
-  /** Called again and again, a second or more after the last round has ended. */
+  /** Called repeatedly, at least a second after the previous round has ended. */
   async round(): Promise<void> {
     const newestPlan = (await this.#dns.plans()).at(-1) ?? 0;
     // Nothing to do unless there is a newer plan than the one that was applied last.

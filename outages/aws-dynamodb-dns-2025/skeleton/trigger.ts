@@ -2,8 +2,8 @@
 import type { Trigger } from './contract.ts';
 
 const trigger: Trigger = [
-  // TODO(R): one process that is late, after which endpoints stay without addresses although every
-  // process runs. This example is too short:
+  // TODO(R): stall one process, so that endpoints are left without addresses although every
+  // process is running. The stall in this example is too short:
   { do: 'stall-enactor', enactor: 1, afterChanges: 3, generations: 2, atMs: 60_000 },
 ];
 

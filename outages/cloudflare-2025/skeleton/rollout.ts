@@ -12,7 +12,7 @@ export class Rollout {
     this.#fleet = fleet;
   }
 
-  /** Called with each new file, every twenty seconds, whether the one before is everywhere or not. */
+  /** Called with each new file, every twenty seconds, even during the previous rollout. */
   async publish(file: FeatureFile): Promise<void> {
     // Bots change quickly, so every edge gets the new features at once.
     await Promise.all(this.#fleet.edges.map((edge) => this.#send(edge, file)));

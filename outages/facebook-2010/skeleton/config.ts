@@ -16,8 +16,8 @@ export class Config {
   }
 
   /**
-   * Called for each page, and for each key when the web server starts. Without a valid value within five
-   * seconds the page cannot be made.
+   * Called for each page request, and for each key when the web server starts. The page fails
+   * unless it gets a valid value within five seconds.
    */
   async get(key: string): Promise<Value | undefined> {
     const cached = await this.#cache.get(key);

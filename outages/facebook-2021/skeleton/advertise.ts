@@ -15,7 +15,7 @@ export class Advertising {
     this.#site = site;
   }
 
-  /** Called when all data centres have been probed. The next probes begin 5 s after it has ended. */
+  /** Called after each round of probes. The next round begins 5 s after this call resolves. */
   async check(): Promise<void> {
     if (this.#site.reached > 0) {
       this.#failedRounds = 0;

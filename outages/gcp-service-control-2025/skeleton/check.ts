@@ -1,6 +1,6 @@
 /**
  * Checks requests against quotas: as it was on 12 June 2025. You repair it in part F. Part R always
- * runs on this version. What it throws crashes the task.
+ * runs on this version. An exception thrown here crashes the task.
  */
 import type { Policy, Request } from './contract.ts';
 

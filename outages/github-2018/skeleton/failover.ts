@@ -4,13 +4,13 @@
  */
 import type { DatabaseView, Fleet, View } from './contract.ts';
 
-/** A primary that nobody has heard for this long is gone. */
+/** A primary that no node has heard from for this long is considered dead. */
 const GONE_AFTER_MS = 10_000;
-/** A database answers if it has done so within the last two rounds. */
+/** A database counts as responsive if it has answered within the last two polling rounds. */
 const ANSWERS_MS = 2500;
 
 export class Failover {
-  /** A primary that was not asked for this long stops taking writes. With undefined it never stops. */
+  /** A primary that has not been polled for this long refuses writes. Undefined means no lease. */
   readonly leaseMs: number | undefined = undefined;
   readonly #fleet: Fleet;
 

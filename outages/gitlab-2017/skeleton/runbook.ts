@@ -14,7 +14,7 @@ export async function repair(cluster: PgCluster): Promise<void> {
   for (const folder of ['dumps', 'snapshots']) {
     cluster.log(folder, await cluster.node('n2').list(`${cluster.archiveDir}/${folder}`));
   }
-  // TODO(F1): which of these copies, and what else, can be restored, and how far does each go?
+  // TODO(F1): which of these copies, or any other, can be restored, and how recent is each?
 }
 
 /** The nightly job. `n2` is an application server that night, and has no data directory. */

@@ -24,7 +24,7 @@ export class Metadata {
     node.serve('membership', ({ waitMs }, from) => this.#receive(from, waitMs));
   }
 
-  /** Called by the grader: the run begins, or something about it changes. */
+  /** Called by the grader when the run begins, and when its settings change. */
   configure(settings: Settings): void {
     this.#settings = settings;
   }

@@ -1,6 +1,6 @@
 /**
- * The DNS service: plans, and which plan each endpoint has. A record refers to its plan, so deleting a
- * plan takes the addresses of every endpoint that still has it. Each request is one transaction.
+ * The DNS service: stores the plans, and the plan that each endpoint's record refers to. Deleting a
+ * plan leaves every endpoint that refers to it without addresses. Each request is one transaction.
  */
 import type { Change, ChangeOutcome, DnsContext, Plan } from '../contract.ts';
 

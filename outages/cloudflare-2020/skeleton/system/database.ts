@@ -1,8 +1,8 @@
 /**
- * A cluster of databases, as its manager sees it: five times a second it writes to the store that the
- * primary is healthy. When too few of these reports are written, the primary is regarded as dead, and
- * its replica becomes the primary. Then all replicas are rebuilt, which takes hours: there is no second
- * one to promote.
+ * A database cluster, as its manager sees it. Five times a second, the manager reports to the store
+ * that the primary is healthy. If too few of these writes succeed, it declares the primary dead and
+ * promotes the replica. All replicas are then rebuilt, which takes hours, so there is no second
+ * replica to promote.
  */
 import { RpcError } from 'faultlab/node';
 import type { DatabaseContext } from '../contract.ts';

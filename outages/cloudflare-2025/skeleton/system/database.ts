@@ -1,4 +1,4 @@
-/** The database: ten shards, each with all features by which bots are recognised at present. */
+/** The database: ten shards, each with a full copy of the current bot-detection features. */
 import type { DatabaseContext, Feature } from '../contract.ts';
 
 export const SHARDS = 10;

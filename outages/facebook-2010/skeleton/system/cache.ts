@@ -25,7 +25,7 @@ export class CacheServer {
     node.serve('claim', ({ name, forMs }) => this.#acquireLease(name, forMs));
   }
 
-  /** Also called by the grader, for what is published or damaged. */
+  /** Also called by the grader, to publish a value or to corrupt one. */
   put(key: string, value: Value, writer: string): void {
     this.#values.set(key, value);
     this.#node.emit('filled', { key, value, by: writer });

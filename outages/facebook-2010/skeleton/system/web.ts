@@ -1,6 +1,6 @@
 /**
  * A web server. Each page needs a configuration value; `Config` decides how it gets one. A page that
- * has none after five seconds cannot be made.
+ * has none after five seconds fails.
  */
 import { RpcError, sleep } from 'faultlab/node';
 import { Config } from '../config.ts';
@@ -40,7 +40,7 @@ export class WebServer {
     setTimeout(() => this.#generateTraffic(), Math.random() * settings.pageEveryMs);
   }
 
-  /** Called by the grader: visitors are let in or kept out, and come this many times as often. */
+  /** Called by the grader: turns traffic on or off, and multiplies its rate by `loadFactor`. */
   visitors(areAdmitted: boolean, loadFactor: number): void {
     this.#takesVisitors = areAdmitted;
     this.#loadFactor = loadFactor;

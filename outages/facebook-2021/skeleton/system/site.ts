@@ -1,7 +1,7 @@
 /**
- * A site at the edge, with DNS servers. Visitors come to whichever sites are advertised; what they want
- * is in the data centres. So a site probes these, and `Advertising` decides what follows from the
- * answers.
+ * An edge site with DNS servers. Visitors are routed to the sites that advertise their routes, but
+ * the content is in the data centres. So each site probes the data centres, and `Advertising`
+ * decides what to do with the results.
  */
 import { type NodeId, RpcError, sleep } from 'faultlab/node';
 import { Advertising } from '../advertise.ts';

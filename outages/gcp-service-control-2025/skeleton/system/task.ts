@@ -1,6 +1,6 @@
 /**
- * A task of Service Control: reads all policies when it starts, then judges requests by them, and reads
- * again what changes. After a crash, or when it was too slow, it starts from the beginning.
+ * A Service Control task. It reads all policies at startup, checks requests against them, and
+ * rereads a policy when it changes. After a crash or a startup timeout, it starts over.
  */
 import { RpcError, sleep } from 'faultlab/node';
 import { Check } from '../check.ts';

@@ -1,7 +1,7 @@
 /**
- * The journal: remembers what customers have used until a worker says that it is done, and gives it out
- * again and again until then. The usages of an account stay in their order, and always go to the same
- * worker.
+ * The journal: a queue of usage records with at-least-once delivery. It redelivers each record
+ * until a worker acknowledges it. The records of an account stay in order, and always go to the
+ * same worker.
  */
 import { RpcError, sleep } from 'faultlab/node';
 import type { JournalContext, Usage } from '../contract.ts';

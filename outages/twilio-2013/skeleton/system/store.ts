@@ -1,13 +1,13 @@
 /**
- * The store of balances. It works in memory, and its file has everything that was ever written, if it
- * is configured that way. What it loads when it starts, and whether it can be written, is
- * configuration, too.
+ * The store of balances. It serves from memory and, if persistence is configured, also keeps every
+ * write in a file. The configuration also determines what it loads at startup, and whether it is
+ * read-only.
  */
 import type { StoreContext } from '../contract.ts';
 
 interface StoreState {
   readonly balances: Map<string, number>;
-  /** The ids under which something was added. */
+  /** The ids of the `add` requests that have been applied. */
   readonly appliedIds: Set<string>;
 }
 
