@@ -1,7 +1,7 @@
 /** An acceptor (§2.2). It only answers, and never calls anybody. */
 import { type Ballot, type Context, NO_BALLOT, type StableStorage } from './contract.ts';
 
-/** The durable state. TODO(A): everything that a reply has promised or reported. */
+// TODO(A): the durable state, with everything that a reply has promised or reported.
 interface Saved {
   readonly promised: Ballot;
 }

@@ -48,10 +48,10 @@ export default class Server implements ShardServer {
     const { group, controllers } = this.#options;
     this.#node.log(`leads ${group}; the controllers are ${controllers.join(', ')}`);
     // TODO(B): is there a next configuration? All replicas must switch to it at the same log index.
-    // TODO(C): is there a shard to fetch? TODO(D): one that its old owner should delete?
+    // TODO(C): is there a shard to fetch?
+    // TODO(D): is there a shard that its old owner should delete?
     // TODO(F): does a two-phase commit record show a transaction that is still unfinished?
-    // TODO(G): nothing to do here. A shard splits when the new configuration is applied. Which
-    // state belongs to each half?
+    // TODO(G): not here: applying a configuration splits a shard. Which state goes to each half?
   }
 
   /** @see StateMachine.apply */
