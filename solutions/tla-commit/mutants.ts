@@ -433,4 +433,10 @@ export default defineMutants([
       },
     ],
   },
+  mutateSpec('relays-in-a-fixed-order', {
+    bug: 'The backup always tells the same participant first.',
+    killedBy: 'D1',
+    find: 'Relay(p) == ',
+    replace: String.raw`Relay(p) == (told # {} \/ p = CHOOSE q \in Participant : TRUE) /\ `,
+  }),
 ]);

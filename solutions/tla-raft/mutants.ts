@@ -338,4 +338,22 @@ export default defineMutants([
     find: 'Len(log[n]) < MaxLog',
     replace: String.raw`Len(log[n]) < MaxLog /\ \A m \in Node : role[m] = "leader" => term[m] <= term[n]`,
   }),
+  mutateSpec('only-followers-forget', {
+    bug: 'A candidate or a leader never forgets its vote.',
+    killedBy: 'D1',
+    find: 'Mistake = "forgets-vote"',
+    replace: String.raw`Mistake = "forgets-vote" /\ role[n] = "follower"`,
+  }),
+  mutateSpec('by-length-only-after-a-commit', {
+    bug: 'A node votes by length only once something is committed, or for a longer log.',
+    killedBy: 'D2',
+    find: 'Mistake = "votes-by-length"',
+    replace: String.raw`Mistake = "votes-by-length" /\ (Len(log[n]) < Len(log[c]) \/ \E m \in Node : commit[m] > 0)`,
+  }),
+  mutateSpec('cuts-only-after-a-commit', {
+    bug: 'A follower cuts without a conflict only once its leader has committed.',
+    killedBy: 'D3',
+    find: 'Mistake = "always-cuts"',
+    replace: String.raw`Mistake = "always-cuts" /\ commit[l] > 0`,
+  }),
 ]);

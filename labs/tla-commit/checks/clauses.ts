@@ -93,7 +93,7 @@ export const clauses: readonly Clause[] = [
   {
     id: 'tells-the-verdict',
     when: BACKUP,
-    text: 'In later steps it tells the verdict, through `told`.',
+    text: 'In later steps it tells the verdict, through `told`. It can tell any prepared participant next.',
   },
   {
     id: 'backup-cannot-see-death',

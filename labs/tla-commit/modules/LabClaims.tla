@@ -61,5 +61,6 @@ CanConclude ==
     verdict = "none" /\ IsDetermined(o) /\ InDoubt # {} /\ (\A p \in Participant : state[p] # "working") =>
       ENABLED (LabNext /\ verdict' = o)
 CanRelay ==
-  verdict \in Outcome /\ decision = "none" /\ InDoubt # {} /\ told = {} => ENABLED (LabNext /\ told' # {})
+  \A p \in InDoubt :
+    verdict \in Outcome /\ <<p, verdict>> \notin told => ENABLED (LabNext /\ <<p, verdict>> \in told')
 =============================================================================

@@ -33,7 +33,7 @@ const relayEnabled: ModelCheck = {
   expect: 'allow',
   ruleId: 'backup-cannot-see-death',
   rule: 'The backup can tell its verdict, whether the coordinator lives or not (contract)',
-  evidence: 'yours cannot, although a participant waits',
+  evidence: 'yours cannot tell one of the participants that wait',
   lookAt: 'which variables does Relay read?',
 };
 

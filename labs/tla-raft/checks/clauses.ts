@@ -83,7 +83,7 @@ export const clauses: readonly Clause[] = [
   {
     id: 'mistake-does-harm',
     when: INJECTED_BUGS,
-    text: 'Each can happen if `Mistake` names it.',
+    text: 'Each can happen if `Mistake` names it, wherever its description in part D allows it.',
   },
   {
     id: 'one-mistake-only',

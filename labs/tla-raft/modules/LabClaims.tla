@@ -93,4 +93,15 @@ CanPropose ==
 CanCommit ==
   \A l \in Leaders : \A i \in commit[l] + 1..Len(log[l]) :
     IsReplicated(l, i) /\ (OwnTermOnly => log[l][i] = term[l]) => ENABLED (LabNext /\ commit'[l] >= i)
+CanForgetVote ==
+  \A n \in Node :
+    votedFor[n] # "nobody" => ENABLED (LabNext /\ votedFor'[n] = "nobody" /\ term'[n] = term[n])
+CanVoteByLength ==
+  \A n, c \in Node :
+    role[c] = "candidate" /\ term[n] = term[c] /\ votedFor[n] = "nobody" /\ Len(log[c]) >= Len(log[n]) =>
+      ENABLED (LabNext /\ votedFor'[n] = c)
+CanCut ==
+  \A n \in Node, l \in Leaders : \A i \in 1..Len(log[n]) - 1 :
+    role[n] = "follower" /\ term[n] = term[l] /\ log[n][i] = At(log[l], i) =>
+      ENABLED (LabNext /\ Len(log'[n]) = i)
 =============================================================================

@@ -19,8 +19,15 @@ const VIOLATIONS = {
   LeaderCompleteness: 'a later leader lacks a committed entry',
 };
 
+const EVIDENCE_BY_CLAIM = {
+  CanForgetVote: 'a node that has voted cannot forget its vote',
+  CanVoteByLength: 'a node cannot vote for a log that is at least as long as its own',
+  CanCut: 'a follower cannot cut its log behind an entry that its leader has, too',
+};
+
 function checksFor(
   invariant: keyof typeof VIOLATIONS,
+  enabledClaim: keyof typeof EVIDENCE_BY_CLAIM,
   constants: Record<string, string>,
 ): ModelCheck[] {
   // One term leaves room for longer logs, which a mistake about votes must leave alone.
@@ -49,6 +56,15 @@ function checksFor(
         lookAt: 'which condition is missing in the last step? May its nodes be one and the same?',
       }),
     ),
+    {
+      claims: [enabledClaim],
+      constants,
+      expect: 'allow',
+      ruleId: 'mistake-does-harm',
+      rule: 'A mistake can happen wherever its description allows it (contract)',
+      evidence: EVIDENCE_BY_CLAIM[enabledClaim],
+      lookAt: 'does your action have a condition that the table of part D does not name?',
+    },
   ];
 }
 
@@ -65,7 +81,10 @@ export const injectedBugs: Part<SpecificationScenario> = {
       title: 'a vote that a restart forgets makes two leaders',
       points: 5,
       lookAt: 'what does a node come back with if its vote was only in memory?',
-      checks: checksFor('ElectionSafety', { Mistake: '"forgets-vote"', MaxLog: '0' }),
+      checks: checksFor('ElectionSafety', 'CanForgetVote', {
+        Mistake: '"forgets-vote"',
+        MaxLog: '0',
+      }),
     },
     {
       id: 'D2',
@@ -73,7 +92,7 @@ export const injectedBugs: Part<SpecificationScenario> = {
       points: 5,
       lookAt: 'can a log of the same length, with an older last term, get a vote?',
       checks: [
-        ...checksFor('LeaderCompleteness', { ...votesByLength, MaxLog: '1' }),
+        ...checksFor('LeaderCompleteness', 'CanVoteByLength', { ...votesByLength, MaxLog: '1' }),
         {
           claims: ['NeverVotesForLongerOlderLog'],
           constants: votesByLength,
@@ -91,7 +110,7 @@ export const injectedBugs: Part<SpecificationScenario> = {
       points: 5,
       lookAt: 'can entry 1 arrive once more at a follower that has entry 2?',
       checks: [
-        ...checksFor('LeaderCompleteness', alwaysCuts),
+        ...checksFor('LeaderCompleteness', 'CanCut', alwaysCuts),
         // Only in the third term does a vote by length differ from a right one.
         {
           claims: ['VotesByLog'],
