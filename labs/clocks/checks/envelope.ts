@@ -69,7 +69,7 @@ export const broadcastEnvelope: Envelope<BroadcastInput> = {
   },
 };
 
-/** The time masters, not the swarm, set these clocks: an interval must hold the absolute time. */
+/** The time masters, not the swarm, set these clocks, as intervals must contain absolute time. */
 export const storeEnvelope: Envelope<StoreInput> = {
   sizes: [{ t: 2 }, { t: 3 }],
   faults: { pause: {} },

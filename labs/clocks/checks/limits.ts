@@ -4,7 +4,7 @@
 export const FREE_MUTEX_GRANT_MS = 1000;
 /** After the network heals, requests are granted and broadcasts delivered within this time. */
 export const RECOVERY_MS = 5000;
-/** The same, after a long time with many faults. */
+/** The recovery limits after a long run with many faults. */
 export const MUTEX_AFTER_FAULTS_MS = 12_000;
 export const BROADCAST_AFTER_FAULTS_MS = 8000;
 /** The most messages to each other node for one acquisition and release of the mutex (a turn). */

@@ -127,7 +127,7 @@ export const allClockHistories = (kind: 'l' | 'v') => ({
 /** A stamp, relative to the wall clock of the receiver at the arrival. */
 interface RelativeStamp {
   readonly aheadMs: number;
-  /** How many events have happened before it at this reading of the wall clock. */
+  /** The number of earlier events at the same wall-clock reading. */
   readonly count: number;
 }
 

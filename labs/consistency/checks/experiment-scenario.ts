@@ -68,8 +68,8 @@ function checkExperiment(cluster: ConsistencyCluster, definition: ExperimentScen
   }
   expectControlPasses(cluster, { definition, experiment }, { store: control, leader });
 
-  // The same experiment must show a violation under the other leaders and at both ends of the lag.
-  // So it gains nothing from luck, or from working out the seed.
+  // The same experiment must show a violation under the other leaders, and at both the minimum and
+  // maximum lag, so that neither luck nor working out the seed helps.
   for (const [i, lagMs] of [LAG_MIN_MS, LAG_MAX_MS].entries())
     for (const { store, claim } of weakStores) {
       const conditions = { store, leader: leaderFor(cluster.seed + 1 + i), lagMs };

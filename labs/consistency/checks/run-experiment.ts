@@ -60,8 +60,8 @@ export function prepare(cluster: ConsistencyCluster): void {
 }
 
 /**
- * Shrinking switches nodes off. An experiment that shows nothing without them is not a smaller
- * failure, so such runs are skipped.
+ * Shrinking switches nodes off. Such runs are skipped, because an experiment that finds no
+ * violation with nodes missing is not a smaller case of the same failure.
  */
 export const areAllNodesUp = (cluster: ConsistencyCluster) =>
   [...cluster.nodes, ...cluster.clients].every((node) => cluster.isUp(node));

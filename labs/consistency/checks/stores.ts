@@ -6,7 +6,7 @@ import { GUARANTEES, type Guarantee, ISOLATIONS, type Isolation } from '../contr
 import type { Design, DesignOf, SessionGuarantee } from '../stores/protocol.ts';
 
 export interface Store {
-  /** Fits into a sentence: `the causal store`. */
+  /** The name as it appears in a sentence: `the causal store`. */
   readonly name: string;
   readonly design: Design;
   /** The guarantees that hold under any faults. A store with a flaw has none. */
@@ -78,7 +78,7 @@ const ISOLATION_DESIGNS: Readonly<Record<string, Omit<DesignOf<'transactions'>, 
   strict: { copies: 'leader', sees: 'snapshot', guards: 'read' },
 };
 
-/** Each keeps one more of `ISOLATIONS` than the one before. */
+/** The transactional stores. Each provides one more of `ISOLATIONS` than the previous one. */
 export const TRANSACTIONAL_STORES = Object.entries(ISOLATION_DESIGNS).map(
   ([name, design], i): Store => ({
     name: `the ${name} store`,

@@ -24,13 +24,13 @@ export type Claim = Guarantee | Isolation | 'no-lost-writes';
 export type Verdict =
   | { readonly type: 'broken'; readonly proof: readonly string[] }
   | { readonly type: 'no-proof' }
-  /** A search gave up: there may be a proof. */
+  /** The search gave up, so a violation is neither proved nor ruled out. */
   | { readonly type: 'undecided' };
 
 const QUIESCENCE_MS = 1000;
 const SEARCH_STEPS_MAX = 50_000;
 
-/** The time after which a read that misses a write proves it lost, and not merely late. */
+/** The time after which a write that a read misses counts as lost rather than late. */
 export const quiescentFromMs = ({ operations, faults }: ExperimentHistory) =>
   QUIESCENCE_MS +
   Math.max(

@@ -88,8 +88,8 @@ export function noViolationFailure(
 }
 
 /**
- * The control store must answer a read and a write, or its passing proves nothing. Undefined if it
- * did.
+ * Returns a failure unless the control store answered both a read and a write. Without them,
+ * passing on the control proves nothing.
  */
 export function emptyControlFailure(
   history: ExperimentHistory,

@@ -1,6 +1,6 @@
 /**
- * What `lab explain consistency` asks: what one's own experiments prove, and what a guarantee costs
- * the control.
+ * What `lab explain consistency` asks: what the student's experiments prove, and what price the
+ * control store pays for its guarantee.
  */
 import { callOf, type Explain, question, type RunEvent, type RunRecord } from 'faultlab';
 import { type CompletedOperation, formatActions, isOk } from '../checks/history.ts';

@@ -56,7 +56,7 @@ export class GossipChecker {
     this.#publications.set(operation, { node, atMs: cluster.nowMs, dependencies });
     this.#deliveredSincePublish.set(node, []);
     cluster.invoke(node, 'publish', operation);
-    // A node that crashes at a send inside `publish` has not returned.
+    // A node that crashed while sending inside `publish` is exempt, as the call never returned.
     cluster.expect(this.hasDelivered(node, operation) || !cluster.isUp(node), {
       kind: 'contract',
       ruleId: 'not-here',

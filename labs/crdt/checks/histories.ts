@@ -234,7 +234,7 @@ function planBySeed<History>(listHistories: () => readonly History[], seeds: num
   };
 }
 
-/** Grading uses twice as many seeds, because they need not be consecutive. */
+/** Grading uses twice as many seeds, because its seeds may not be consecutive. */
 const commonFields = (seeds: number) => ({
   seeds: { test: seeds, grade: 2 * seeds },
   prepare: (cluster: CrdtCluster) => void outputCounter(cluster),

@@ -22,7 +22,7 @@ export function runWithInstantRestarts(cluster: Cluster, forMs: number): void {
     restartAll(cluster);
 }
 
-/** Restarts a node, and returns when the fault that goes with the restart is over. */
+/** Restarts a node under an accompanying fault, and returns once that fault is over. */
 type Race = (cluster: Cluster, node: NodeId) => void;
 
 /**

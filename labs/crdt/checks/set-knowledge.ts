@@ -67,7 +67,7 @@ export function trackCausality(): Invariant {
 export class SetKnowledge {
   readonly #clocks: VectorClocks;
   readonly #additions = new Map<string, Addition[]>();
-  /** For each replica, the additions that it knows and has not yet been seen without. */
+  /** For each replica, the additions that it knows, until it is seen to lack their element. */
   readonly #liveAdditions = new Map<NodeId, Set<Addition>>();
   #changeCount = 0;
 

@@ -36,7 +36,7 @@ export class TextSpecification {
   readonly #convergence = new StrongConvergence();
   /** The id of the edit that typed each character. */
   readonly #editIdByCharacter = new Map<string, number>();
-  /** For each character, those that a replica has shown somewhere after it. */
+  /** For each character, the characters that have appeared after it on any replica. */
   readonly #successors = new Map<string, Set<string>>();
   /** For each character, the next one of the word that was typed in one go. */
   readonly #nextInWord = new Map<string, string>();
@@ -230,7 +230,7 @@ export class TextSpecification {
     });
   }
 
-  /** Only somebody who has seen a character of a word can type between it and the next one. */
+  /** An edit may split a word only if its author had seen the character before the split. */
   #expectNoInterleaving(node: NodeId, text: readonly string[]): void {
     for (const [i, character] of text.entries()) {
       const next = this.#nextInWord.get(character);

@@ -86,7 +86,7 @@ export class Recorder {
     });
   }
 
-  /** Each try is an operation of its own. */
+  /** Makes the rival write a value. Each attempt is recorded as a separate operation. */
   async rivalWrites(key: string, value: string): Promise<void> {
     await retryUntilAnswered(this.#ctx, `a write of ${key}`, () =>
       this.#history.record('rival', { kind: 'put', key, value }, async () => {

@@ -19,7 +19,7 @@ export class ClientFaults {
   readonly #withBrokenWatches = new Set<string>();
   readonly #failingNextListing = new Set<string>();
   readonly #failingNextWatch = new Set<string>();
-  /** For each of the next batches of events, the last revision before its watch breaks. */
+  /** For each upcoming batch of events, the last revision to deliver before the watch breaks. */
   #batchLimits: number[] = [];
   #refusedWatches = { count: 0, untilMs: 0 };
   #leaderlessNode: string | undefined;

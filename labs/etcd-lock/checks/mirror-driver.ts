@@ -203,7 +203,7 @@ export class MirrorDriver {
     await this.expectFollows();
   }
 
-  /** Checks that the mirror keeps its revision when it gets to a member that is behind the copy. */
+  /** Checks that the mirror keeps its revision when it fails over to a member behind the copy. */
   async expectResumesPast(staleMember: EtcdServer): Promise<void> {
     const healthy = otherNodes(this.#ctx, staleMember);
     this.#clientFaults.failNextWatch(healthy);

@@ -34,7 +34,7 @@ async function describeOutage(
   return outage;
 }
 
-/** Older versions of etcd add nobody while a voting member is down. This makes all versions agree. */
+/** Refuses to add a member while a voter is down, as older etcd does, so all versions agree. */
 async function refuseIfVoterIsDown(ctx: EtcdContext, contact: EtcdServer): Promise<void> {
   for (const { peerUrl, isLearner } of await contact.client.members()) {
     const node = ctx.cluster.nodes.find((other) => other.peerUrl === peerUrl);

@@ -29,7 +29,7 @@ export interface Member {
   /** The partitions in the last answer to a heartbeat. */
   assigned: readonly number[];
   readonly everAssigned: Set<number>;
-  /** How often it has booked an order of a partition that was assigned to it. */
+  /** The number of times that the member has booked an order from one of its own partitions. */
   bookings: number;
   isDead: boolean;
   isFenced: boolean;

@@ -61,8 +61,8 @@ export function expectUnanswered(
 }
 
 /**
- * Demands answers only where every Raft makes progress: a server with some of its links cut may
- * depose one leader after another, or lead out of the client's reach.
+ * Requires answers only where any correct Raft makes progress. A partly connected server may depose
+ * one leader after another, or become a leader that the client cannot reach.
  */
 export function expectMajorityAnswers(
   cluster: Cluster<KvRaftContract>,

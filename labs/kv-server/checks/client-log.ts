@@ -54,7 +54,7 @@ export function explainUnjustifiedMaybe(
   const isThisPut = (args: PutArgs | undefined) =>
     args?.key === key && args.value === value && args.version === version;
   const { atMs, message } = lastReply;
-  // A reply that came earlier may have come after its timeout, so that the client never saw it.
+  // An earlier reply may have arrived after its RPC timed out, so the client may not have seen it.
   if (atMs < run.nowMs || message.kind !== 'reply' || message.method !== 'put') return undefined;
   if (!isThisPut(message.args)) return undefined;
   const lookAt = 'after which replies is there still any doubt?';

@@ -7,7 +7,7 @@ import { CLOCK_JUMP_MS, MESSAGE_DELAY_MS_MAX } from './limits.ts';
 export type CallInput = {
   readonly kind: 'get' | 'put';
   readonly key: string;
-  /** What a put adds to the version that its client saw last. */
+  /** The offset that a put adds to the last version that its client saw. */
   readonly versionOffset: number;
   /** Whether other puts have the same value. */
   readonly hasCommonValue: boolean;
@@ -23,7 +23,7 @@ export type LockInput = {
 /** A client takes the lease, and writes and renews `renewals` times. */
 export type LeaseInput = {
   readonly renewals: number;
-  /** The pause before each renewal, in lengths of the lease. Beyond 1, the lease may be lost. */
+  /** The pause before each renewal, in lease durations. Above 1, the lease may expire. */
   readonly pauseInLeases: number;
   /** `always` releases even a lease known to be lost. `never` lets the lease expire. */
   readonly releases: 'always' | 'ifHeld' | 'never';

@@ -124,7 +124,7 @@ export class LeaseGrants {
       const grant = token === undefined ? undefined : this.#byToken.get(token);
       if (grant === undefined) return;
       const isSuperseded = latestGrant !== undefined && latestGrant.token > grant.token;
-      // If this lease is the later one, the renewal is right and the token is wrong.
+      // If this lease began after the higher token was granted, blame the token, not the renewal.
       if (isSuperseded && latestGrant.atMs < grant.earliestStartMs)
         cluster.fail({
           ...TOKEN_ORDER,

@@ -32,7 +32,7 @@ export class LeaseWorkload {
   readonly #grants: LeaseGrants;
   /** The token of the lease that each client believes it holds. */
   readonly #tokens = new Map<NodeId, number>();
-  /** The call of each client that has not ended. */
+  /** The pending call of each client. */
   readonly #pendingCalls = new Map<NodeId, 'acquire' | 'renew' | 'release'>();
   /** The value that each client wrote last. */
   readonly #lastWrites = new Map<NodeId, string>();

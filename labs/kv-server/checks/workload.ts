@@ -40,7 +40,7 @@ interface PendingCall {
 interface OperationOptions {
   /** @default 1 */
   readonly maxInFlight?: number;
-  /** What a put adds to the version that the client saw last. @default 0 */
+  /** The offset that a put adds to the last version that the client saw. @default 0 */
   readonly versionOffset?: number;
   /** @default a new one */
   readonly value?: string;

@@ -105,8 +105,8 @@ export class KeyHistory {
   }
 
   /**
-   * Whether a get returned this value, or has a reason not to: a returned value or a delete has
-   * replaced it. Any delete may have taken effect, even without an ok.
+   * Whether a get returned this value, or may omit it because a returned value or a delete replaced
+   * it. Every delete counts, as even an unacknowledged one may have taken effect.
    */
   isReturnedOrReplaced(value: string, { values }: Get): boolean {
     return (

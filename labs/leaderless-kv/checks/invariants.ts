@@ -15,7 +15,7 @@ type ClockCarrier = WireMessage | Get;
 
 const vectorClocksOf = (run: RunContext) =>
   run.state('participation', () => ({
-    /** The vector clock of each node when its pending fsync began. It has at most one. */
+    /** Each node's vector clock at the start of its pending fsync. At most one is pending. */
     syncingClocks: new Map<NodeId, VectorClock>(),
     /** The same for the last fsync that has finished. */
     syncedClocks: new Map<NodeId, VectorClock>(),

@@ -52,7 +52,7 @@ export function writeOnIsolatedPair(
   };
 
   workload.populate(keys);
-  // Age the old values, to catch a store that dates a hint by a value or clock inside it.
+  // Age the old values, to catch a store that takes a hint's age from a value or clock inside it.
   cluster.run(TOMBSTONE_GC_MS);
   const oldGets = workload.expectSuccess(
     keys.map((key) => workload.beginGet(preferenceListOf(cluster, key)[0], key, 'all')),

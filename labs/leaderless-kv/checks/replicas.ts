@@ -75,9 +75,9 @@ export function expectReplicated(cluster: LeaderlessCluster, key: string): void 
 
 interface ReadRepairExpectation {
   readonly responders: readonly NodeId[];
-  /** Gets that show values which these owners had before. */
+  /** Earlier gets, which show the values that these owners used to hold. */
   readonly earlierGets: readonly Get[];
-  /** How many of these owners the get did not need, and so may stay behind. @default 0 */
+  /** How many of these owners may remain stale because the get did not need them. @default 0 */
   readonly staleMax?: number;
 }
 
@@ -165,7 +165,7 @@ export function expectConverged(cluster: LeaderlessCluster): void {
   expectAgreement(cluster);
 }
 
-/** Boots a node on an empty disk. All that it had must be on the other owners. */
+/** Boots a node on an empty disk. The other owners must already hold all of its data. */
 export function replaceDisk(cluster: LeaderlessCluster, node: NodeId): void {
   workloadOf(cluster).wipedAtMs.set(node, cluster.nowMs);
   cluster.wipe(node);

@@ -11,7 +11,7 @@ import { workloadOf } from './workload.ts';
 
 const COLD_KEYS = 20;
 
-/** Checks repair replicas as a side effect, so those that need divergent replicas run first. */
+/** A check may repair replicas as a side effect, so those that need divergent ones run first. */
 const CHECK_ORDER: readonly ClauseId[] = [
   'availability',
   'read-repair',

@@ -73,7 +73,7 @@ export function diagnose(run: FailedRun): Diagnosis | undefined {
   };
   const mentionsKey = ({ args, reply }: Exchange) => mentions([args, reply?.body], key);
   const [call] = run.about.operations;
-  // Rows do not explain whom a call asked, or what it waited for.
+  // Show requests here, as rows do not reveal which nodes a call contacted or what it waited for.
   if (call !== undefined && finding.ruleId !== 'too-few-disks') {
     const requests = exchanges
       .filter(between(call.callAtMs, call.callAtMs + ANSWER_MS))

@@ -24,7 +24,7 @@ interface Put {
   readonly atMs: number;
   readonly node: NodeId;
   readonly value: string | null;
-  /** The values that the get of its context returned, and transitively all that they replaced. */
+  /** The values that the client had read for this put, and transitively all that they replaced. */
   readonly replaces: ReadonlySet<string>;
 }
 

@@ -117,7 +117,7 @@ function canMakeProgress({ running, reaches }: Connectivity): boolean {
 }
 
 /**
- * A running attempt keeps its initial CPU speed, so the deadline starts when those attempts end.
+ * Starts the deadline once the running attempts end, as they keep the CPU speed they began with.
  */
 function expectJobDone(cluster: MapReduceCluster, { running } = { running: cluster.nodes }): void {
   const jobs = jobClient(cluster);
@@ -132,7 +132,7 @@ function expectAllJobsDone(cluster: MapReduceCluster): void {
   while (jobClient(cluster).current !== undefined) expectJobDone(cluster);
 }
 
-/** A coordinator may distrust a worker that has failed, but not for good. */
+/** Checks that every worker gets tasks again. A failed worker may be avoided only for a while. */
 function expectAllWorkersRejoin(cluster: MapReduceCluster): void {
   const jobs = jobClient(cluster);
   const runJob = (mapsPerWorker: number) => {

@@ -11,7 +11,7 @@ import { isWorker } from './workers.ts';
 
 /** An attempt that begins this soon after a boot may follow an assignment from before the crash. */
 const STALE_ASSIGNMENT_MS = 100;
-/** How long a crash waits for the coordinator to write. One without a disk never does. */
+/** How long a crash waits for the coordinator's next write. A diskless one never writes. */
 const WRITE_WAIT_MS = 300;
 /** No disk operation ends this soon after a boot. */
 const BEFORE_FIRST_READ_MS = 0.01;
@@ -20,7 +20,7 @@ export class CoordinatorCrashes {
   readonly #cluster: MapReduceCluster;
   /** The attempts whose tasks must not run again, each with the crash that it must survive. */
   readonly #finishedAttempts: { readonly attempt: TaskAttempt; readonly crashedMs: number }[] = [];
-  /** Attempts that began earlier belong to another incarnation, so their reports may be refused. */
+  /** Attempts begun before this time belong to an earlier incarnation, and may be refused. */
   #assignmentsFromMs = 0;
 
   constructor(cluster: MapReduceCluster) {

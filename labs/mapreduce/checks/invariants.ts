@@ -36,7 +36,7 @@ function phaseOrder(): Invariant<MapReduceContract> {
   };
 }
 
-/** An output file is complete or absent. From part C on, none appears after its job. */
+/** An output file is complete or absent. From part C on, none may appear once its job is done. */
 function atomicOutputs({
   allowsLateOutput,
 }: {
@@ -57,7 +57,7 @@ function atomicOutputs({
       const isCollected = submission.doneMs !== undefined;
       const difference = differenceFor(submission);
       if (!isCollected && difference === undefined) return;
-      // Any job may have an empty output, so an empty file says nothing about where it is from.
+      // Any job may have an empty output, so an empty file cannot be attributed to an earlier job.
       const finishedJob = isCollected
         ? submission
         : jobsWithOutput

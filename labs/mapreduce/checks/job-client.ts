@@ -14,7 +14,7 @@ import { generateJob, type JobSpec, type SubmittedJob, submittedJobsOf } from '.
 import type { MapReduceCluster } from './types.ts';
 import { workersOf } from './workers.ts';
 
-/** Half of the calls come this long after a boot. The others race with the recovery. */
+/** Half of the `run` calls are delayed this long after a boot. The others race with recovery. */
 const RECONNECT_MS = 50;
 
 export class JobClient {

@@ -13,7 +13,7 @@ import { defaultInputs } from './submitted-jobs.ts';
 import { isFileRequest, runUntilStep, type TaskStep } from './task-steps.ts';
 import type { MapReduceCluster } from './types.ts';
 
-/** A worker that is cut off for this long has given its attempt up. */
+/** A worker that is cut off for this long is assumed to have abandoned its attempt. */
 const GIVE_UP_MS = 3000;
 
 export interface LateRenameCase {
@@ -22,7 +22,7 @@ export interface LateRenameCase {
    * @default 50
    */
   readonly words?: number;
-  /** For how long renames are lost, from the first one on. @default 0 */
+  /** How long renames are dropped, starting with the first one. @default 0 */
   readonly lostForMs?: number;
   /** For how long renames are late after that. */
   readonly lateForMs: number;

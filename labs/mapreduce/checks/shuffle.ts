@@ -51,7 +51,7 @@ export function pairsStayOnWorkers(): Invariant<MapReduceContract> {
   };
 }
 
-/** The random names in a value. JSON's escapes are dropped, as their letters would join a name. */
+/** The random names in a value. JSON escapes are removed, or the `n` of `\n` would join a name. */
 const wordsIn = (value: unknown): string[] =>
   (JSON.stringify(value) ?? '').replaceAll(/\\[nrt]/g, ' ').match(/[a-z]+\d+/g) ?? [];
 

@@ -100,7 +100,7 @@ const PART_D_FAULTS: readonly FaultGenerator[] = [
   (_, workers) => ({ fault: 'powerFailure', nodes: [COORDINATOR, ...workers] }),
 ];
 
-/** The faults that each part draws from. Those that it adds come more often. */
+/** The faults that each part draws from. Those that are new in a part are weighted higher. */
 export const TARGETED_FAULTS = {
   B: PART_B_FAULTS,
   C: [...PART_B_FAULTS, ...PART_C_FAULTS, ...PART_C_FAULTS],

@@ -62,7 +62,7 @@ export class Agreement {
     const hasToWait = disagreement !== undefined;
     this.#runUntil(
       () => {
-        // Usually the same pair still disagrees, which saves comparing all others.
+        // Recheck the last disagreeing pair first. It usually still disagrees, which saves a scan.
         if (disagreement !== undefined && !this.#hasWrongView(disagreement))
           disagreement = this.#findDisagreement(observers);
         return disagreement === undefined;

@@ -101,7 +101,7 @@ export class DetectorChecker {
     );
   }
 
-  /** Users choose their own thresholds, so there must be levels between 0 and certainty. */
+  /** Checks that suspicion rises gradually, since users choose their own thresholds. */
   expectGradualRise(node: NodeId): void {
     const history = this.#historyOf(node);
     const cluster = this.#cluster;

@@ -35,5 +35,5 @@ export const CRASHED_AT_LEAVE_MAX = 5;
 export const LOSS_CHANCE = 0.1;
 /** The shortest time over which the message rate is averaged. */
 export const RATE_WINDOW_MS = 2000;
-/** A slow member: the latency of its messages, and how often it may suspect others in that time. */
+/** A slow member's message latency, and how many suspicions it may raise within `forMs`. */
 export const SLOW_MEMBER = { latencyMs: 300, suspicionsMax: 10, forMs: 20_000 } as const;

@@ -20,7 +20,7 @@ const options: SwarmOptions<MembershipContract, GroupEvent> = {
   clauses,
   prepare: prepareGroup,
   operate: beginEvent,
-  // A suspicion takes seconds to end, so events must be seconds apart to meet each of its phases.
+  // A suspicion lasts for seconds, so events must be seconds apart to hit each of its phases.
   scale: {
     startMs: [1000, 2000],
     busyMs: [2000, 8000, 20_000],

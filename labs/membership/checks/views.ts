@@ -51,7 +51,7 @@ export class Views {
         evidence: `${observer} reported ${JSON.stringify(view)} at ${formatSeconds(this.#cluster.nowMs)}`,
         lookAt: 'which names and which states does the contract have?',
       });
-    // Nobody talks to a member that has left, so it cannot know who is there.
+    // A member that has left gets no more messages, so its reports are not checked.
     if (subject === observer || this.#truth.hasLeft(observer)) return;
     const report: ViewReport = { observer, subject, state };
     if (state === 'alive' || (state === 'suspect' && !isAlive(this.stateOf(observer, subject))))

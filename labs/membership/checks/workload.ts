@@ -61,7 +61,7 @@ export function beginEvent(
   }
 }
 
-/** Ends the loss of messages, and lets the present pauses and the partition persist. */
+/** Stops message loss, but leaves the current pauses and partition in place. */
 export function freezeFaults(cluster: MembershipCluster): void {
   endFaults(cluster);
   setLossy(cluster, false);

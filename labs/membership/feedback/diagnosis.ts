@@ -76,7 +76,7 @@ function findCausingMessage(
   return { atMs: report.atMs, text };
 }
 
-/** The question for a death that the observer has declared by itself. */
+/** The hint for an observer that declared a member dead on its own timeout. */
 function chooseTimeoutHint(
   earlierRecords: readonly TraceRecord[],
   { node, subject, atMs }: { node: NodeId; subject: NodeId; atMs: number },

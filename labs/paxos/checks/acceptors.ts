@@ -33,7 +33,7 @@ interface StateAtArrival {
 type SentPromise = Timestamped<Prepare & Pick<StateAtArrival, 'acceptedCount'>> & {
   readonly reports: ReadonlyMap<Slot, Proposal>;
 };
-/** `ordinal` counts the proposals that the acceptor had accepted before. */
+/** `ordinal` is the number of proposals that the acceptor had accepted before this one. */
 type AcceptedProposal = Timestamped<Proposal> & { readonly ordinal: number };
 
 class AcceptorChecker {

@@ -34,9 +34,9 @@ function submitValue(cluster: PaxosCluster, node: NodeId): void {
 }
 
 /**
- * Crashes a node in each of three incarnations, just as it proposes its value. In every other seed
- * it derives its rounds from the refusals of one acceptor, which names the same ballot each time.
- * In half of the seeds, a replica first has the time to save a command.
+ * Crashes a node in each of three incarnations, just as it proposes its value. With every other
+ * seed, the node derives its rounds from the refusals of one acceptor, which names the same ballot
+ * each time. With half of the seeds, a replica is first given time to persist a command.
  */
 export function crashAtEachProposal(cluster: PaxosCluster, node: NodeId): void {
   const { a1 } = cluster.ids;
@@ -83,8 +83,8 @@ export function crashAtEachProposal(cluster: PaxosCluster, node: NodeId): void {
 }
 
 /**
- * Leaves a node one acceptor short of a majority, first in phase 1 and then in phase 2, for long
- * enough to repeat its requests. Those that arrive do so twice. In the end, a bare majority is up.
+ * Leaves a node one acceptor short of a majority, first in phase 1 and then in phase 2, long enough
+ * for it to retry. Requests that get through are duplicated. Afterwards a bare majority is up.
  */
 export function blockQuorum(cluster: PaxosCluster, node: NodeId): void {
   const { acceptors, majority } = historyOf(cluster);

@@ -21,7 +21,7 @@ import { drawValue, PROGRESS_TIMEOUT_MS } from './workload.ts';
 /** The maximum number of commands that a leader gets at once. */
 export const BURST_SIZE = 20;
 
-/** The commands that leaders have taken in this run, each with the ballot of its leader. */
+/** The commands that leaders have accepted in this run, each with the leader's ballot. */
 export const commandsOf = (cluster: PaxosCluster) =>
   cluster.state('commands', (): { readonly command: string; readonly ballot: string }[] => []);
 
@@ -210,7 +210,7 @@ export function commitMany(cluster: PaxosCluster, count: number): NodeId {
   }
 }
 
-/** All that is chosen by now must be applied by all of `replicas`, without a further command. */
+/** Checks that `replicas` apply every slot chosen so far, without needing a further command. */
 export function expectCaughtUp(cluster: PaxosCluster, replicas = runningReplicas(cluster)): void {
   const history = historyOf(cluster);
   const lastSlot = Math.max(-1, ...history.chosen.keys());

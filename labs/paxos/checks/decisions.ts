@@ -7,7 +7,7 @@ import { expectChosen } from './learners.ts';
 import type { PaxosCluster } from './types.ts';
 import { callAsync, describeTraffic, drawAllowedValue, PROGRESS_TIMEOUT_MS } from './workload.ts';
 
-/** Whether each proposer that was asked since it booted has decided. */
+/** For each proposer that was asked to decide since it booted, whether it has decided. */
 function decisionsOf(cluster: PaxosCluster): Map<NodeId, boolean> {
   return cluster.state('decisions', () => {
     const decisions = new Map<NodeId, boolean>();
@@ -16,7 +16,7 @@ function decisionsOf(cluster: PaxosCluster): Map<NodeId, boolean> {
   });
 }
 
-/** Asks a running proposer for a new value, at most once per incarnation. */
+/** Calls `decide` with a new value on a running proposer, at most once per incarnation. */
 export function decide(cluster: PaxosCluster, node: NodeId, length?: number): void {
   const decisions = decisionsOf(cluster);
   if (!cluster.isUp(node) || cluster.isPaused(node) || decisions.has(node)) return;

@@ -120,7 +120,7 @@ export function awaitStableBallot(cluster: PaxosCluster): boolean {
   return !isBelow(stateOf(cluster, expectLeader(cluster)).ballot, history.highestBallot);
 }
 
-/** Watches a cluster without faults and reads for `forMs`, while `workload` may propose. */
+/** Checks that no prepare is sent for `forMs`, given no faults or reads. `workload` may propose. */
 export function expectOneLeader(cluster: PaxosCluster, forMs: number, workload = () => {}): void {
   const { nowMs } = cluster;
   const preparesBefore = cluster.count('requests', 'prepare');

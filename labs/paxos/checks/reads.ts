@@ -96,7 +96,7 @@ export function expectNullFromFollower(cluster: PaxosCluster, follower: NodeId):
   });
 }
 
-/** The open reads of these replicas must end without a further command, and a new one succeed. */
+/** Checks that pending reads complete without a further command, and that a new read succeeds. */
 export function expectReadsAnswered(cluster: PaxosCluster, among = runningReplicas(cluster)): void {
   for (const pendingRead of pendingReadsOf(cluster))
     if (among.includes(pendingRead.node)) expectReadResult(cluster, pendingRead, 'anything');

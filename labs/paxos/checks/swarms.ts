@@ -57,7 +57,7 @@ function sendToAcceptor(cluster: PaxosCluster, input: AcceptorInput): NodeId {
   const highest = highestRoundOf(cluster);
   const requestBallot = ballot(highest.round + roundsAhead, owner);
   highest.round = Math.max(highest.round, requestBallot.round);
-  // A ballot has one value for a slot, and neighbouring ballots often have the same.
+  // A ballot has one value per slot, and neighbouring ballots often share that value.
   const values = [null, '', 'x', 'x', 'y'];
   const value = values[(requestBallot.round + slot + owner.charCodeAt(1)) % values.length] ?? null;
   const requests = {
@@ -85,7 +85,7 @@ function fillAndForget(cluster: PaxosCluster): void {
   expectCompacted(cluster);
 }
 
-/** The tester sends one acceptor any requests that correct proposers could. */
+/** A swarm in which the tester sends one acceptor any request that a correct proposer might. */
 export function acceptorSwarm({ sendsForget }: { readonly sendsForget: boolean }) {
   const scenario = swarm<PaxosContract, AcceptorInput>({
     envelope: {

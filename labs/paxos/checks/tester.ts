@@ -94,8 +94,8 @@ export function sendAndWait(
 }
 
 /**
- * Waits until these acceptors have answered all that has reached them. After a pause or a slow
- * disk there can be a long queue, and no progress is required until it is gone.
+ * Waits until these acceptors have answered every request delivered to them. A pause or a slow disk
+ * can leave a long queue, and no progress is required until it has drained.
  */
 export function expectAllAnswered(cluster: PaxosCluster, acceptors: readonly NodeId[]): void {
   for (const [node, traffic] of trafficOf(cluster)) {

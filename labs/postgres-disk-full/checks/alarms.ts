@@ -75,7 +75,7 @@ export async function expectSomeAlarm(ctx: ScenarioContext): Promise<void> {
   });
 }
 
-/** A file brings the disk closer to the threshold than whole segments of WAL can. */
+/** Checks both sides of the threshold. It fills with a file, as WAL segments are too coarse. */
 export async function expectExactThreshold(ctx: ScenarioContext): Promise<void> {
   const { primary } = ctx.cluster;
   const dump = siblingPath(primary, 'dump');

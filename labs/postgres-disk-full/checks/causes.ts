@@ -84,7 +84,7 @@ export async function expectOtherFilesCounted(ctx: ScenarioContext): Promise<voi
   await primary.run('rm', ...dumps);
 }
 
-/** Data takes most of the room, but without this slot there would be enough. */
+/** Checks that a small slot is blamed if it tips the disk over, though data takes most space. */
 export async function expectSmallSlotBlamed(ctx: ScenarioContext, slot: string): Promise<void> {
   const { primary } = ctx.cluster;
   await primary.sql('SELECT pg_create_physical_replication_slot($1, true)', [slot]);

@@ -234,8 +234,8 @@ async function allCaughtUp({ ctx }: FailoverFixture, primary: PgServer): Promise
 }
 
 /**
- * Checks that timelines only grow in the order of acknowledgements, and that each belongs to one
- * server.
+ * Checks that the timeline never decreases from one acknowledgement to the next, and that each
+ * timeline belongs to one server.
  */
 export function expectOnePrimaryAtATime({ ctx, workload }: FailoverFixture): void {
   const acks = workload.with('ok').sort((a, b) => a.completedAtMs - b.completedAtMs);

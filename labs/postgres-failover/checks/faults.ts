@@ -109,7 +109,7 @@ export function loseNextPut(ctx: ScenarioContext): void {
   });
 }
 
-/** Loses the reply to a renewal of n1 that follows a successful one, so that its lease is fresh. */
+/** Drops the reply to a renewal by n1. The previous one succeeds, so the lease is still fresh. */
 export async function loseRenewalReply(fixture: FailoverFixture): Promise<void> {
   const { ctx, members } = fixture;
   let renewals = 0;

@@ -32,8 +32,8 @@ export interface SplitBrain {
 const ACCOUNT_COUNT = 200;
 
 /**
- * Splits the cluster: `n1` goes on beside a promoted standby. The seed chooses the standby and the
- * rows. The other standby follows the new primary, unless it `staysWithOld`.
+ * Splits the cluster: `n1` remains a primary while a standby is promoted. The seed chooses the
+ * standby and the rows. The other standby follows the new primary, unless `staysWithOld` is set.
  */
 export async function createSplitBrain(
   ctx: ScenarioContext,
@@ -323,7 +323,7 @@ async function describeWrongUpstream(node: PgServer, newPrimary: PgServer): Prom
 }
 
 /**
- * All checks after a repair. The stale client may have had `acknowledgedMax` writes acknowledged.
+ * Runs all checks after a repair. `acknowledgedMax` limits the stale client's acknowledged writes.
  */
 export async function expectRepaired(
   ctx: ScenarioContext,

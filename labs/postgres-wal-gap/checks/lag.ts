@@ -8,7 +8,7 @@ const RELOADS = /configure|reload/i;
 const SLEEPS = /^\s*(SELECT\s+pg_)?sleep/i;
 /** A request that takes this long may be waiting for the standby. */
 const BLOCKED_MS = 2000;
-/** A manual repair sends no request. A runbook has to finish before this. */
+/** Ends the lag during a manual repair, which sends no requests. A runbook must finish sooner. */
 const MANUAL_LAG_MS = 60_000;
 const CATCH_UP_TIMEOUT_MS = 5000;
 
@@ -84,7 +84,7 @@ export async function endLagDuring(
   await endLag();
 }
 
-/** Gives the standby time to catch up. It need not: the runbook may be replacing its slot. */
+/** Lets the standby catch up. A timeout is no failure: the runbook may be replacing its slot. */
 async function resumeStream(ctx: ScenarioContext, standby: PgServer): Promise<void> {
   ctx.cluster.links.heal();
   ctx.note(`the WAL for ${standby.name} is no longer delayed`);

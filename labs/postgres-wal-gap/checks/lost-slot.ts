@@ -6,7 +6,7 @@ import { writeAndRecycle } from './wal.ts';
 const markerOf = ({ name }: PgServer) => `pg_replslot/${name}/lost`;
 
 /**
- * The standby is not told of the slot, because the error in its log would depend on the version.
+ * Creates a lost slot. The standby does not use it, as its logged error would vary by version.
  */
 export async function createLostSlot(ctx: ScenarioContext, standby: PgServer): Promise<void> {
   const { primary } = ctx.cluster;

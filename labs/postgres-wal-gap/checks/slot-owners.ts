@@ -27,8 +27,8 @@ export async function renameSlot(
 }
 
 /**
- * Creates unused slots with the names of nodes. Returns a check, for when all standbys stream, that
- * each was dropped, replaced or given to a standby.
+ * Creates unused slots named after nodes. Returns a check that each was dropped, replaced or given
+ * to a standby. Call it once all standbys are streaming.
  */
 export async function createSlotsNamedAfter(
   ctx: ScenarioContext,

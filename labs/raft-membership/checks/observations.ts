@@ -17,10 +17,10 @@ export interface Leadership {
   /** The index of the first entry of this term. */
   readonly firstIndex: LogIndex;
   /**
-   * The index of its latest configuration, or a lower one if it was appended with other entries.
+   * The index of the leader's latest configuration; a lower bound if it was appended in a batch.
    */
   configurationIndex: LogIndex;
-  /** How far each server has confirmed this leader's log. The leader has an entry too. */
+  /** The match index of each server for this leader's log, including the leader itself. */
   readonly matchIndex: Map<NodeId, LogIndex>;
 }
 

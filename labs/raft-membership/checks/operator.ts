@@ -254,7 +254,7 @@ class Operator {
     return lastLeader;
   }
 
-  /** Waits, without a command, until a leader's configuration is committed and not joint. */
+  /** Waits until a leader's configuration is committed and not joint. Proposes no command. */
   awaitStable(connectedNodes = this.#cluster.nodes): NodeId {
     const isStable = () => {
       const state = this.#observations.states.get(this.#leaderAmong(connectedNodes) ?? '');
@@ -294,7 +294,7 @@ class Operator {
     return this.commit(connectedNodes);
   }
 
-  /** Makes a change whose new voters are learners, without a command. */
+  /** Completes a change whose new voters are already learners. Proposes no command. */
   finishChange(members: Members, connectedNodes = this.#cluster.nodes): void {
     // Retry: a reconnected server may depose the leader, whose uncommitted change is then lost.
     for (let tries = 0; tries < 5 && !hasMembers(this.committedConfiguration, members); tries++) {

@@ -67,7 +67,7 @@ function snapshotAllExcept(cluster: RaftCluster, excludedNode: NodeId): void {
 }
 
 /**
- * Leaves an entry in the logs that the follower has confirmed, and does not know to be committed.
+ * Appends an entry that the follower has acknowledged but does not yet know to be committed.
  */
 function addUncommittedEntry(cluster: RaftCluster, { leader, follower }: Roles): void {
   const workload = workloadOf(cluster);
@@ -237,7 +237,7 @@ function injectFault(
     cluster.failNextFsync(victim);
   if (!cluster.runUntil(() => receivedStateOf(cluster).failedFsyncAtMs(victim) !== undefined, 100))
     return;
-  // A node that is not silent gets the chance to promise more, or to campaign.
+  // Give a node that fails to stay silent the chance to acknowledge more, or to campaign.
   scheduleProposals(cluster, [20, SILENT_WITHIN_MS + 20]);
   cluster.run(SILENT_WITHIN_MS + cluster.draw.pick([80, 600]));
 }

@@ -10,8 +10,8 @@ export const BACKLOG_MAX = 300;
 
 export type RaftInput = {
   /**
-   * `propose` and `read` go to the nodes that claim to lead, `misdirect` does both on any node.
-   * `snapshot` takes one on one node, and `compact` begins to take them regularly on all.
+   * `propose` and `read` go to the nodes that claim to lead, and `misdirect` does both on any node.
+   * `snapshot` takes one snapshot on one node, and `compact` starts periodic snapshots on all.
    */
   readonly what: 'idle' | 'propose' | 'read' | 'misdirect' | 'snapshot' | 'compact';
   /**
@@ -52,7 +52,7 @@ const { crash, powerFailure, pause, partition, oneWayCut, loss, failedFsync, clo
   ENVELOPE.faults;
 const SHORT_DELAY = { maxMs: 900 };
 
-/** Short faults that a node without a disk survives. */
+/** Short faults that even an implementation without persistence survives. */
 export const NETWORK_FAULTS = {
   pause,
   partition,

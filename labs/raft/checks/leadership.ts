@@ -117,7 +117,7 @@ export function expectSteadyState(
 
 export const LONG_WINDOW_MS = 3000;
 
-/** Checks that each of `unreachable`, which get no messages, campaigns unless it leads. */
+/** Checks that each node in `unreachable` starts an election, unless it is the leader. */
 export function expectCampaigns(cluster: RaftCluster, unreachable: readonly NodeId[]): void {
   const workload = workloadOf(cluster);
   const sinceMs = cluster.nowMs;
@@ -138,7 +138,7 @@ export function expectCampaigns(cluster: RaftCluster, unreachable: readonly Node
   });
 }
 
-/** Checks that none of `minorityNodes`, which hear no majority, goes on leading. */
+/** Checks that any leader among `minorityNodes`, which cannot hear a majority, steps down. */
 export function expectSteppedDown(cluster: RaftCluster, minorityNodes: readonly NodeId[]): void {
   const workload = workloadOf(cluster);
   const hasSteppedDown = cluster.runUntil(

@@ -35,7 +35,7 @@ export class NodePromises {
   /** The last entry that it has made durable and knows to be committed. */
   #lastCommittedEntry: StoredEntry | undefined;
 
-  /** An entry that is in its log now. A newer leader may have replaced any but a committed one. */
+  /** An entry that must still be in its log. A newer leader may have replaced uncommitted ones. */
   get storedEntry(): StoredEntry | undefined {
     const reportedEntry =
       this.#lastReportedEntry?.leaderTerm === this.newestLeaderTerm
@@ -78,7 +78,7 @@ export class NodePromises {
   #recordAck(args: AppendEntriesArgs | InstallSnapshotArgs, atMs: number): void {
     const last = storedEntryOf(args, atMs);
     this.#lastReportedEntry = newerEntry(this.#lastReportedEntry, last);
-    // A leader need not count the reply to a heartbeat, which then need not wait for the disk.
+    // A heartbeat reply need not wait for the disk, because the leader need not count it.
     if ('entries' in args && args.entries.length === 0) return;
     this.#lastDurableEntry = newerEntry(this.#lastDurableEntry, last);
     const committedPosition = 'entries' in args ? committedPositionOf(args) : last;

@@ -93,8 +93,8 @@ class ReceivedState {
   recordFailedFsync(node: NodeId, atMs: number): void {
     const nodeState = this.#stateOf(node);
     nodeState.failedFsyncAtMs = atMs;
-    // A failed fsync left in the queue passes its start on to the next successful one, which then
-    // covers no later arrival.
+    // If the failed fsync stays queued, the next successful one inherits its start time, and so
+    // covers nothing that arrived later.
     if (!this.ignoresFsyncRetries) nodeState.pendingFsyncs.shift();
   }
 
@@ -110,7 +110,7 @@ class ReceivedState {
     return this.#stateOf(node).failedFsyncAtMs;
   }
 
-  /** Whether the node has made this entry, or has been sent it, or a snapshot that may cover it. */
+  /** Whether the node created this entry, or received either it or a snapshot that may cover it. */
   mayHaveEntry(node: NodeId, { index, term }: Position): boolean {
     if (index === 0 || this.hasCustomRpcs || this.#leaders.get(term) === node) return true;
     const { entries, snapshots } = this.#stateOf(node);
@@ -123,7 +123,7 @@ class ReceivedState {
     );
   }
 
-  /** Whether an entry has arrived, and no fsync has covered it, nor a snapshot that includes it. */
+  /** Whether an entry has arrived, but neither it nor a snapshot that includes it is fsynced. */
   isUnsynced(node: NodeId, { index, term }: Position): boolean {
     const { entries, snapshots, syncedUpTo } = this.#stateOf(node);
     if ((entries.get(term, index) ?? 0) <= syncedUpTo) return false;
@@ -132,7 +132,7 @@ class ReceivedState {
     );
   }
 
-  /** Whether the node has made an entry of this command, and no fsync has covered it. */
+  /** Whether the node appended this command as leader, and no fsync has covered it yet. */
   isProposalUnsynced(node: NodeId, term: Term, command: Command | null): boolean {
     if (command === null || this.#leaders.get(term) !== node) return false;
     return (this.#proposals.get(command) ?? 0) > this.#stateOf(node).syncedUpTo;

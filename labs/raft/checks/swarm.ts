@@ -32,7 +32,7 @@ import { workloadOf } from './workload.ts';
 const leadersOf = (cluster: RaftCluster) =>
   cluster.nodes.filter((node) => workloadOf(cluster).state(node)?.role === 'leader');
 
-/** A run has at most one of the longest commands, as each costs as much as the rest of the run. */
+/** A run gets at most one maximum-length command, which costs as much as the rest of the run. */
 function createCommand(cluster: RaftCluster, characters: number): string {
   const run = cluster.state('raft long command', () => ({ hasLongestCommand: false }));
   const isLongest = characters === LONGEST_COMMAND_CHARACTERS;

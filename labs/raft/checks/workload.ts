@@ -215,8 +215,8 @@ export class RaftWorkload {
   }
 
   /**
-   * The liveness phase: a random majority is reconnected, restarted and resumed, the rest stay cut
-   * off for good; then the majority, which is returned, must elect, commit and apply everywhere.
+   * The liveness phase. Reconnects, restarts and resumes a random majority, and leaves the rest cut
+   * off. That majority must elect a leader, commit, and apply on all its nodes. Returns it.
    */
   recover(): readonly NodeId[] {
     const { nodes, draw } = this.#cluster;

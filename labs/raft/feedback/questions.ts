@@ -75,7 +75,7 @@ const voteQuestion = question('voted', (run) => {
       return [];
     return [{ event, args, voterLastEntry, voter: wire.from, candidate: wire.to }];
   });
-  // A vote for a log that ends in a newer term, and at most one entry further than the voter's own.
+  // Pick a candidate whose log has a newer last term than the voter's, and at most 1 more entry.
   const vote = grantedVotes.find(
     ({ args, voterLastEntry }) =>
       args.lastLogTerm > voterLastEntry.term && args.lastLogIndex <= voterLastEntry.index + 1,

@@ -109,7 +109,7 @@ export class LagInjector {
     return ++polls.count >= POLLS_MIN && nowMs - polls.sinceMs >= WAIT_MIN_MS;
   }
 
-  /** Until this holds, a runbook that polls the Sentinels awaits the priorities, not the lag. */
+  /** Until this holds, polling the Sentinels counts as waiting for priorities, not for the lag. */
   async #arePrioritiesKnown(): Promise<boolean> {
     const { successor, other, sentinels } = rolesOf(this.#ctx);
     const isKnown = async (replica: RedisServer) => {

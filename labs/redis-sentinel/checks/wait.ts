@@ -62,7 +62,7 @@ export class PerConnectionWait {
     );
     const after = await lastCommandsOn(server);
     if (!hasWaited || before === undefined || after === undefined) return answer;
-    // A writer whose connection has ended meanwhile may have been the one that waited.
+    // A writer whose connection has since closed may be the one that sent this `WAIT`.
     const mayHaveWaited = (id: string) => before.has(id) && (after.get(id) ?? 'wait') === 'wait';
     if ([...this.#writers].some(mayHaveWaited)) return answer;
     this.#ctx.note(

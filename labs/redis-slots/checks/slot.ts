@@ -15,7 +15,7 @@ export const rolesOf = (ctx: RedisClusterContext) =>
 
 export const idOf = (node: RedisServer) => node.command<string>('CLUSTER', 'MYID');
 
-/** Gives all slots of a node without keys to another, at once: moving each would take minutes. */
+/** Reassigns all slots of an empty node at once, as migrating each would take minutes. */
 export async function reassignSlots(
   ctx: RedisClusterContext,
   { source, target }: { source: RedisServer; target: RedisServer },

@@ -100,7 +100,7 @@ class FsyncInvariant implements Invariant<ReplicatedKvContract> {
     // In mode async a follower may ignore a snapshot until it learns that its own log is wrong.
     if (method === 'install' && !this.#isAsync)
       this.#checkFollowerAck(from, args.snapshot, context);
-    // Every ok promises to reject older epochs. Epoch 1 has none, so it need not be persisted.
+    // Every ok is a promise to reject older epochs. None precedes epoch 1, so it needs no fsync.
     if (method === 'fence' || method === 'append' || method === 'install')
       if (args.epoch > 1) this.#checkPromise(from, args.epoch, context);
   }

@@ -87,7 +87,7 @@ class PromiseInvariant implements Invariant<ReplicatedKvContract> {
   }
 
   /**
-   * A primary has its own copy of each put that it acknowledges, taken before any later promise.
+   * A primary must have stored each put that it acknowledges before it promised a later epoch.
    */
   #onPutReply({ from, args, body }: ReplyOf<'put'>, context: InvariantContext): void {
     const entry = body.ok ? logHistory(context).entryOf(args, body.version) : undefined;

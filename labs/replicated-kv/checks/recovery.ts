@@ -67,7 +67,7 @@ export function expectRecovered(cluster: Cluster<ReplicatedKvContract>): Put {
   return lastPut;
 }
 
-/** Checks that each replica finds on its own disk all that the log has up to `lastPut`. */
+/** Checks that each replica recovers the whole log up to `lastPut` from its own disk. */
 export function expectOnAllDisks(cluster: Cluster<ReplicatedKvContract>, lastPut: Put): void {
   cluster.run(REPLICATION_LAG_MS);
   rebootAllIsolated(cluster);
@@ -96,7 +96,7 @@ function expectContentsMatchLog(
   }
 }
 
-/** A replica whose log conflicts with a snapshot confirms it only without the lost entries. */
+/** Checks that a replica drops its conflicting entries before it acknowledges a snapshot. */
 export function expectRollbackBeforeOk(
   cluster: Cluster<ReplicatedKvContract>,
   node: NodeId,

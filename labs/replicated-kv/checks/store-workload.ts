@@ -10,9 +10,9 @@ import { formatPair, keyOf, numberedKeys, toModelValue } from './keys.ts';
 
 /** A put or get on a store that is up ends within this time. */
 export const ANSWER_WITHIN_MS = 1000;
-/** A store takes puts again this long after an fsync that failed once. */
+/** A store must accept puts again this long after a single failed fsync. */
 export const RETRY_AFTER_MS = 100;
-/** A store takes puts again this long after its disk has recovered from anything else. */
+/** A store must accept puts again this long after its disk recovers from any other fault. */
 export const DISK_RECOVERY_MS = 4000;
 /** How long a store that crashed stays down. */
 const DOWNTIME_MS = 5;
@@ -233,8 +233,8 @@ export class StoreWorkload {
   }
 
   /**
-   * Runs `callers` closed loops until they have made `puts` puts, and gets with `readChance`. If
-   * the store crashes, it is restarted and all keys are read.
+   * Runs `callers` closed loops until they have made `puts` puts. `readChance` is the probability
+   * of a get. If the store crashes, it is restarted and all keys are read.
    */
   runClients(
     store: NodeId,

@@ -79,7 +79,7 @@ export function measureMode(cluster: Cluster<ReplicatedKvContract>, mode: Mode):
   };
 }
 
-/** Switches the mode. It takes a new view, so the primary is crashed until it is replaced. */
+/** Switches the mode. That needs a new view, so the primary is crashed to force a failover. */
 function changeMode(cluster: Cluster<ReplicatedKvContract>, mode: Mode): void {
   const workload = replicaWorkload(cluster);
   const { c1, c2 } = cluster.ids;

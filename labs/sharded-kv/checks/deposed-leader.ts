@@ -74,7 +74,7 @@ export function readWithDelayedAcks(
   cluster.runUntil(hasSuccessor, ACK_DELAY_MS);
   workload.append(c2, key);
   cluster.runUntil(() => !workload.isBusy(c2), ACK_DELAY_MS);
-  // An earlier get would time out, and be sent to the successor.
+  // Send the get late, or it would time out and be retried on the successor.
   cluster.run(Math.max(1, ackArrivalMs - 50 - cluster.nowMs));
   workload.invoke(c3, get);
   cluster.run(300);

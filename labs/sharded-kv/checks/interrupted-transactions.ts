@@ -133,7 +133,7 @@ function beginOutage(cluster: Cluster<ShardedKvContract>, step: number, readKey:
 function contendDuringOutage(cluster: Cluster<ShardedKvContract>, lockedKey: string): void {
   const { c9 } = cluster.ids;
   const txns = transactionWorkload(cluster);
-  // The time at which it has read may be too old when the outage ends.
+  // The transaction's read timestamp may be too old by the time the outage ends.
   txns.tolerateRejection(c9);
   txns.transact(c9, [txns.append(lockedKey)]);
   expectRetries(

@@ -168,7 +168,7 @@ function singleOwner(): Invariant<ShardedKvContract> {
 const areSameShards = (a: readonly Shard[], b: readonly Shard[]): boolean =>
   a.length === b.length && a.every((shard, i) => shard === b[i]);
 
-/** Whether a configuration has this shard. An unreported configuration has the first ten. */
+/** Whether a configuration has this shard. An unreported one is assumed to have shards 0 to 9. */
 const hasShard = (shard: Shard, owners = '0123456789') => shard < owners.length;
 
 /**

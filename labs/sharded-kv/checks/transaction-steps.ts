@@ -287,7 +287,7 @@ export function writeDuringCommit(cluster: Cluster<ShardedKvContract>): void {
   const [keyP, , keyQ] = fourKeys(cluster);
   const key = keyIn(cluster, shardOf(keyP), 'during');
   assignTestShards(cluster);
-  // These refresh the clients' configurations, as the next calls have no time for that.
+  // Refresh the clients' cached configurations now, as the calls below have no time to do so.
   txns.transactAndWait(c1, [get(keyP), get(keyQ)]);
   store.writeAndWait(c2, key);
   delayRequestsBetweenGroups(cluster);

@@ -465,7 +465,7 @@ export class ShardWorkload {
   failOverAllGroups(writer: NodeId): void {
     const { nodes, clients } = this.#cluster;
     const { groupIds } = this.observed;
-    // A group of one or two nodes cannot lose any.
+    // A group of one or two nodes cannot tolerate the loss of a node.
     const groups = [CONTROLLERS, ...groupIds].filter((id) => this.observed.nodesOf(id).length > 2);
     const key = keyIn(this.#cluster, 0, `end${++this.#lastValue}`);
     const responder = groupIds.length > 0 ? this.#findLeader(writer, key) : '';

@@ -2,7 +2,7 @@
 import type { Envelope } from 'faultlab';
 import { DEFAULT_SETTINGS } from './region.ts';
 
-/** A larger region asks half as often, so that its load is a fifth of the capacity, too. */
+/** Servers in a larger region renew half as often, which keeps the load at a fifth of capacity. */
 const LARGER_REGION_SETTINGS = { ...DEFAULT_SETTINGS, renewEveryMs: 60_000 };
 const LARGER_MEMBERSHIP_SETTINGS = {
   ...LARGER_REGION_SETTINGS,
@@ -16,8 +16,8 @@ export const LARGER_MEMBERSHIPS = {
   settings: LARGER_MEMBERSHIP_SETTINGS,
 };
 /**
- * Answering all of its servers once takes 24 s of the minute. That leaves so little headroom that
- * it is tested with only one brief cut, and is not in the envelope.
+ * A region in which answering every server once takes 24 s of each minute. That leaves so little
+ * headroom that it is tested with only one brief cut, and is not in the envelope.
  */
 export const LARGEST_REGION = { nodes: MORE_SERVERS.nodes, settings: LARGER_MEMBERSHIP_SETTINGS };
 
@@ -35,7 +35,7 @@ export type Cut = {
 export const ENVELOPE: Envelope<Cut> = {
   sizes: [DEFAULT_REGION.nodes, MORE_SERVERS.nodes, LARGER_MEMBERSHIPS.nodes],
   roles: { s: 'storage server', m: 'metadata service' },
-  // Servers are told when their network is back, so a cut is an operation.
+  // Servers must be told when their network is back, so cuts are inputs rather than faults.
   faults: {},
   longestFaultMs: LONGEST_CUT_MS,
   inputs: {

@@ -98,7 +98,7 @@ export function electDespiteLongerLog(cluster: StoreCluster): void {
   );
 }
 
-/** Heals the links once the leader is replaced, then leaves only the old leader a majority. */
+/** Heals the links after a leader change, then lets only the old leader reach a majority. */
 export function reelectOldLeader(cluster: StoreCluster, { how }: { readonly how: LossOfMajority }) {
   const store = storeOf(cluster);
   const [formerLeader] = membersLeaderFirst(cluster, store);

@@ -79,8 +79,8 @@ export class StudentRaft {
   }
 
   /**
-   * Proposes a command five times a second to the leader of the highest term; without one, it
-   * counts as not applied.
+   * Proposes a command five times a second to the leader of the highest term. If there is no
+   * leader, the command counts as not applied.
    */
   #propose(): void {
     this.#cluster.after(PROPOSE_EVERY_MS, () => {

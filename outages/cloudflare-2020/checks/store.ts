@@ -81,7 +81,7 @@ export class Store {
     return this.#otherCause;
   }
 
-  /** The percentage of the reports that were written, of those that completed from `fromMs` on. */
+  /** The percentage of reports completed since `fromMs` that were written successfully. */
   writtenPercent(fromMs: number): number {
     const countInWindow = (times: readonly number[]) =>
       times.filter((atMs) => atMs >= fromMs).length;

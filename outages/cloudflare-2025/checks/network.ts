@@ -10,7 +10,7 @@ const GENERATOR = 'g1';
 const DATABASE = 'd1';
 export const SHARDS = 10;
 const COPIES = 2;
-/** The time between two files. Bots change at that rate: one feature goes, and another comes. */
+/** The interval between files. Bots change at the same rate, replacing one feature each time. */
 export const FILE_EVERY_MS = 20_000;
 const FEATURES = 12;
 /** The offsets are irregular, so that evenly spaced canaries do not all crash. */
@@ -305,7 +305,7 @@ export const subtractCounts = (a: VisitorCounts, b: VisitorCounts): VisitorCount
   failed: a.failed - b.failed,
 });
 
-/** The share of the visitors who were answered, or answered rightly, 0 … 1. */
+/** The share of visitors who got an answer, or who were classified correctly, 0 … 1. */
 export function shareOf(visitorCounts: VisitorCounts, outcome: 'answered' | 'rightly'): number {
   const { rightly, botsPassed, peopleBlocked, failed } = visitorCounts;
   const answeredCount = rightly + botsPassed + peopleBlocked;

@@ -38,7 +38,7 @@ export function runChecked(cluster: EdgeCluster, ms: number): void {
   }
 }
 
-/** Runs until new bots must be detected. Bots may pass meanwhile, but people must be served. */
+/** Runs until the deadline for detecting new bots. Bots may pass, but people must be served. */
 export function runWhileBotsAreNew(cluster: EdgeCluster): void {
   for (let ms = 0; ms < DETECTED_WITHIN_MS; ms += FILE_EVERY_MS)
     runOnePeriod(cluster, networkOf(cluster), { botsMayPass: true });

@@ -65,7 +65,7 @@ const VALUE_FAULTS = {
   },
 } satisfies Record<string, ValueFault>;
 
-/** Each begins a fault that ends by itself. */
+/** The faults that can accompany an episode. Each ends by itself. */
 const CONCURRENT_FAULTS = {
   nothing: () => {},
   'the cache stops': (_, site, forMs) => site.stopCache(forMs),

@@ -18,7 +18,7 @@ const INVALID_LIMIT = -1;
 /** A page must not be made with a value that was replaced longer ago than this. */
 export const FRESH_WITHIN_MS = 30_000;
 
-/** 50 pages a second; the database can do 10 queries a second, and usually has none to do. */
+/** The site serves 50 pages a second. The database can do 10 queries a second, but mostly idles. */
 export const DEFAULT_SETTINGS: Settings = { keys: ['limit-1'], pageEveryMs: 2000, queryMs: 400 };
 
 export const makeKeys = (count: number) =>

@@ -7,7 +7,7 @@ import { between, type Trace } from '../../../labs/kit/exchanges.ts';
 
 const WINDOW_MS = 60_000;
 const IDLE_MAX_MS = 5000;
-/** Dozens of tasks that wait and keep asking are refused more often than this. */
+/** Fewer refusals than this mean that the dozens of waiting tasks hardly ever retry. */
 const REFUSALS_MIN = 100;
 
 interface StartStats {

@@ -107,7 +107,7 @@ export interface CrashOptions {
   readonly losesPromote?: boolean;
 }
 
-/** Crashes the primary, which a neighbour must replace, or else the other region. */
+/** Crashes the primary. A replica in its region must take over, or else the other region. */
 export function crashAndExpectFailover(
   cluster: RegionCluster,
   regions: Regions,

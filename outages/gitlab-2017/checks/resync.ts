@@ -39,7 +39,7 @@ export async function makeFallBehind(
     return (await staleStandby.sql("SELECT FROM pg_class WHERE relname = 'spam'")).length > 0;
   });
   if (keepsRunning) {
-    // Without a restart it has replayed exactly what it has received, as if it had no lag.
+    // A standby that keeps running has replayed all that it received, so it appears to have no lag.
     links.cut(primary.name, staleStandby.name);
     links.reset(primary.name, staleStandby.name);
   } else await staleStandby.stop('immediate');

@@ -12,7 +12,7 @@ const GATEWAY = 'g1';
 const ACCOUNTS = 60;
 /** Run time grows with the number of accounts, so long runs and the swarm use fewer. */
 export const FEW_ACCOUNTS = 12;
-/** The mean time between two usages of an account. Each costs 2 on average, so 50 in 100 s. */
+/** The mean time between usages of an account. A usage costs 2 on average, or 50 per 100 s. */
 const USAGE_INTERVAL_MS = 4000;
 /** An account whose true balance is above this must not be charged. */
 export const CHARGEABLE_BALANCE_MAX = 2 * THRESHOLD;

@@ -30,7 +30,7 @@ export function hintForWrongTotal(
   return 'the store knows that this account is low: what keeps a worker from charging it?';
 }
 
-/** A hint about the first credit to an account that has no new charge behind it. */
+/** A hint about an account's first credit that is not backed by a new charge. */
 function hintForUnpaidCredit(cluster: Cluster, account: string): string | undefined {
   const creditIds = new Set<unknown>();
   const creditedCharges = new Set<unknown>();

@@ -75,7 +75,7 @@ function expectAfterSending({ sent, ...event }: Event, context: InvariantContext
   });
 }
 
-/** A sort may hide a comparison that is wrong only for equal stamps, or in one direction. */
+/** Checks all pairs both ways, as a sort can hide a bug in one direction or with equal stamps. */
 function expectStrictOrder(
   { ids, signs }: Outputs['ordered'],
   events: EventLog<LamportStamp>,

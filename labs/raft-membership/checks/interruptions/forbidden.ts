@@ -1,6 +1,6 @@
 /**
- * Requests that the handout's rules forbid at this moment. A correct server refuses them. Only a
- * change before the first commit of a term may be accepted too, through joint consensus.
+ * Requests that the handout's rules currently forbid. A correct server refuses them, except that it
+ * may accept a change before the first commit of its term if it uses joint consensus.
  */
 import type { NodeId } from 'faultlab';
 import { without } from '../../../kit/nodes.ts';

@@ -88,7 +88,7 @@ function beginChange(
   const leader = operator.beginChange((currentLeader) => {
     const currentMembers =
       cluster.inspect(currentLeader)?.configuration ?? operator.committedConfiguration;
-    // The request stays the same, unless a new leader has other members.
+    // Reuse the request on a retry, unless a new leader has a different configuration.
     if (request === undefined || !hasMembers(currentMembers, request.currentMembers)) {
       const promotable = currentMembers.learners.filter((node) => connectedNodes.includes(node));
       const kind = kindFor(possibleChangeKinds(currentMembers.voters.length, promotable.length));
@@ -124,7 +124,7 @@ function proposeDuringChange(cluster: RaftCluster, leader: NodeId): void {
   keepProposing();
 }
 
-/** A change without faults ends and leaves the cluster stable, with no commands or with many. */
+/** Checks that a fault-free change completes and leaves the cluster stable, idle or under load. */
 export function runFaultFreeChange(cluster: RaftCluster, kind: ChangeKind): void {
   const operator = operatorOf(cluster);
   setVoters(cluster, nodesWithLeaderFirst(cluster).slice(0, kind.voters));
@@ -224,7 +224,7 @@ class InterruptedRun {
     }
     const leaders = leadersOf(cluster);
     reboot(cluster, draw.pick([[], leaders, leaders, drawSubset(cluster, nodes), nodes]));
-    // After a timeout, the first campaign of each server has failed.
+    // Waiting a whole election timeout lets each server's first campaign fail.
     cluster.run(draw.chance(0.25) ? ELECTION_TIMEOUT_MS : BOOT_MS);
   }
 

@@ -23,7 +23,7 @@ function acknowledgedPositionOf(m: RaftMessage): { term: Term; index: LogIndex }
 const holdersOf = ({ matchIndex }: Leadership, index: LogIndex) =>
   [...matchIndex].filter(([, match]) => match >= index).map(([node]) => node);
 
-/** Counting commits only an entry of the leader's own term (Raft §5.4.2). */
+/** Only entries of the leader's own term are committed by counting replicas (Raft §5.4.2). */
 function advanceProvenCommitIndex(
   leadership: Leadership,
   configuration: Configuration,

@@ -1,6 +1,6 @@
 /**
- * Checks the first time that any node applies an entry. By then the entry must be safe: a majority
- * has it, and has taken an entry of some leader's own term at or after it (§5.4.2).
+ * Checks each entry when it is first applied on any node. By then it must be safe: a majority holds
+ * it, and has accepted an entry of some leader's own term at or after its index (§5.4.2).
  */
 
 import { type Invariant, type InvariantContext, type NodeId, sortNodes } from 'faultlab';

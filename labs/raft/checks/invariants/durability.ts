@@ -53,7 +53,7 @@ export function durableBeforeReply(): Invariant<RaftContract> {
  * crash instead, because the fsync of a directory may be repeated.
  */
 export function silentAfterFailedFsync(): Invariant<RaftContract> {
-  /** `detectedAtMs` is missing until the node has run again, as it may be paused. */
+  /** `detectedAtMs` stays unset until the node next runs, because it may be paused. */
   const failures = new Map<NodeId, { atMs: number; detectedAtMs?: number }>();
   return {
     name: 'silent after a failed fsync',

@@ -14,7 +14,7 @@ import { workloadOf } from '../workload.ts';
 import { bounce, actions as scenarioActions } from './hunt-actions.ts';
 
 interface LeaderChange {
-  /** The only node whose requests arrive. Whether it is elected is for the others to decide. */
+  /** The only node whose requests are delivered. The others still decide whether to elect it. */
   readonly node: NodeId;
   readonly voters: readonly NodeId[];
   /** The voters that get entries. The others get only heartbeats. */
