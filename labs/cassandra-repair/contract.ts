@@ -1,6 +1,6 @@
 /** What a runbook knows about the shop and its ring. Given; the grader uses its own copy. */
 
-/** Has the table `orders`, and may have others. Each is `(id int PRIMARY KEY, item text)`. */
+/** The keyspace has `orders`, and maybe other tables. Each is `(id int PRIMARY KEY, item text)`. */
 export const KEYSPACE = 'shop';
 
 export interface Order {
@@ -16,7 +16,7 @@ export type SaveOutcome = 'saved' | 'refused' | 'unknown';
 
 export type LoadResult = Order | 'absent' | 'unavailable';
 
-/** In `cluster.archiveDir`: a {@link Ticket}, as JSON. */
+/** The file in `cluster.archiveDir` that holds a {@link Ticket} as JSON. */
 export const TICKET_FILE = 'ticket.json';
 
 /** The task for a node. `awaySince` is a time for `Date.parse`. */

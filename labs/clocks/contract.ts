@@ -26,7 +26,7 @@ export interface LamportClockLike {
   /** The stamp of an event on this node: a local one, or the sending of a message. */
   tick(): LamportStamp;
   /**
-   * The stamp of a message's arrival here; `sent` is the stamp of its sending, which it carries.
+   * Returns the stamp of a receive event. `sent` is the stamp that the message carries.
    */
   receive(sent: LamportStamp): LamportStamp;
 }
@@ -80,7 +80,7 @@ export interface VectorClockLike {
   /** The stamp of an event on this node. A stamp does not change once it has been given out. */
   tick(): VectorStamp;
   /**
-   * The stamp of a message's arrival here; `sent` is the stamp of its sending, which it carries.
+   * Returns the stamp of a receive event. `sent` is the stamp that the message carries.
    */
   receive(sent: VectorStamp): VectorStamp;
 }
@@ -93,8 +93,8 @@ export interface VectorClockLike {
 export interface CausalBroadcastLike {
   /**
    * Sends a text to all nodes. It is delivered here before this returns, and once at each other
-   * node. No node delivers a message before those that its sender had delivered when it broadcast
-   * it. A message waits for no others.
+   * node. A node delivers a message only after all those that its sender had delivered before
+   * broadcasting it, and must not delay it for any other message.
    */
   broadcast(text: string): void;
 }
@@ -113,8 +113,8 @@ export interface HlcTimestamp {
 }
 
 /**
- * The logical part has 16 bits. Where it would need more, the next millisecond is used instead,
- * with 0.
+ * The logical part has 16 bits. When it would overflow, `wallMs` advances by one millisecond and
+ * `logical` restarts at 0.
  */
 export const LOGICAL_MAX = 0xffff;
 
@@ -132,8 +132,8 @@ export interface HlcOptions {
  *
  * - If an event happened before another, its stamp is smaller.
  * - `wallMs` is the highest wall-clock reading that the event knows of: the current one of its own
- *   node, and that of every event that happened before it. (It is higher only where the logical
- *   part was full.)
+ *   node, and that of every event that happened before it. (It is higher only after the logical
+ *   part has overflowed.)
  * - `logical` is at most the number of events that happened before it and have the same `wallMs`.
  *
  * `hlc.ts` also exports `compareHlc(a, b)`: below 0, 0 or above 0.
@@ -142,16 +142,16 @@ export interface HlcLike {
   /** The stamp of an event on this node. */
   tick(): HlcTimestamp;
   /**
-   * The stamp of a message's arrival here; `sent` is the stamp of its sending, which it carries.
-   * `'refused'` if that stamp's `wallMs` is more than `maxOffsetMs` ahead of this node's wall
-   * clock: then nothing has happened, and the clock has learnt nothing.
+   * Returns the stamp of a receive event. `sent` is the stamp that the message carries. Returns
+   * `'refused'` if `sent.wallMs` is more than `maxOffsetMs` ahead of this node's wall clock. A
+   * refused message is not an event, and leaves the clock unchanged.
    */
   receive(sent: HlcTimestamp): HlcTimestamp | 'refused';
 }
 
 // ── Part D: commit wait ──────────────────────────────────────────────────────────────────────────
 
-/** The absolute time is somewhere in here, both ends included; in milliseconds since 1970. */
+/** An interval that contains the true time, bounds included, in milliseconds since 1970. */
 export interface Interval {
   readonly earliestMs: number;
   readonly latestMs: number;
@@ -160,8 +160,8 @@ export interface Interval {
 /** TT of the Spanner paper (Corbett et al. 2012, §3): a clock with a known error bound. */
 export interface IntervalClock {
   /**
-   * A later interval may begin, or end, before an earlier one, because clocks are set from time to
-   * time.
+   * Returns the current interval. Either bound may move backwards between calls, because clocks are
+   * adjusted from time to time.
    */
   now(): Interval;
 }
@@ -191,9 +191,9 @@ export interface StoreLike {
   /** The newest version that may be seen, or null. Resolves at once, even while commits wait. */
   read(key: string): Promise<Version | null>;
   /**
-   * The version as of a timestamp: the one with the highest `at` that is not above it, or null.
-   * This is final: no later commit gets a timestamp up to this one. Waits if the timestamp is not
-   * past yet.
+   * Reads as of `at`: resolves to the newest version whose timestamp is at most `at`, or null. The
+   * result is final: no later commit gets a timestamp at or below `at`. Waits if `at` is not yet in
+   * the past.
    */
   readAt(key: string, at: number): Promise<Version | null>;
 }

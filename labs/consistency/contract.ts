@@ -13,8 +13,8 @@ export type ClientName = 'c1' | 'c2' | 'c3' | 'c4';
 export type Action =
   | { readonly kind: 'read'; readonly key: string }
   /**
-   * A whole number from 0 to 9999. No key gets the same value twice, so a read shows whose write it
-   * saw.
+   * The value is an integer from 0 to 9999. No key gets the same value twice, so a read shows which
+   * write it saw.
    */
   | { readonly kind: 'write'; readonly key: string; readonly value: number };
 
@@ -23,15 +23,15 @@ export const write = (key: string, value: number): Action => ({ kind: 'write', k
 
 export interface Operation {
   /**
-   * From the start of the experiment. If its client is still busy then, the operation waits for its
-   * turn.
+   * The start time, measured from the start of the experiment. If the client is still busy then,
+   * the operation waits its turn.
    */
   readonly atMs: number;
   readonly client: ClientName;
   readonly node: NodeName;
   /**
-   * One write, or reads of up to 8 keys in one instant. On a store with transactions: up to 8
-   * actions of both kinds, where a key is read before it is written.
+   * The actions: one write, or an atomic read of up to 8 keys. A store with transactions takes up
+   * to 8 reads and writes, and a transaction must read a key before it writes it.
    */
   readonly do: readonly Action[];
 }

@@ -13,8 +13,8 @@ import type { NodeContext, NodeId, RpcMethods } from 'faultlab/node';
  * program carries states around.
  *
  * A replica *knows* an operation that was made here, or that was in a state that it has merged.
- * What it shows depends only on the operations that it knows, and on which of them knew which
- * others: not on how they came here.
+ * Its value depends only on the operations that it knows and on the causal order among them, not on
+ * the way in which they reached it.
  *
  * After a crash there is a new object with the same name. It merges the state that its replica
  * saved last, if it saved one. That state may be old, and others may know operations of this
@@ -24,8 +24,8 @@ export interface Mergeable<State> {
   /** All that this replica knows, as plain data. It is copied before it is sent or saved. */
   state(): State;
   /**
-   * Takes in what another replica knew, or what this one had saved. A state may be old, may come
-   * twice, and may include this replica's own operations.
+   * Merges the state of another replica, or one that this replica saved. A state may be stale, may
+   * arrive twice, and may include this replica's own operations.
    */
   merge(state: State): void;
 }
@@ -56,8 +56,8 @@ export interface RegisterLike<State> extends Mergeable<State> {
    */
   all(): readonly string[];
   /**
-   * One of these, or null when nothing was written. Replicas that know the same writes choose the
-   * same one.
+   * One of the values of `all()`, or null if nothing was written. Replicas that know the same
+   * writes choose the same one.
    */
   value(): string | null;
 }
@@ -77,8 +77,8 @@ export interface MapLike<State> extends Mergeable<State> {
 // ── Part B: gossip ───────────────────────────────────────────────────────────────────────────────
 
 /**
- * What is published anywhere is delivered within this time by all nodes that run and can reach each
- * other.
+ * A published operation is delivered within this time by all nodes that are running and can reach
+ * each other.
  */
 export const PROPAGATION_MS = 5000;
 /**
@@ -89,21 +89,21 @@ export const DEGRADED_MS = 60_000;
 /** A message, or a copy of it, arrives at most this late. */
 export const MESSAGE_DELAY_MS_MAX = 5000;
 /**
- * Messages that one node sends per second, requests and replies, on average over 2 s, among up to
- * 32 nodes.
+ * The most messages (requests and replies) that a node may send per second, averaged over 2 s, in a
+ * cluster of up to 32 nodes.
  */
 export const MESSAGES_MAX = 100;
 /**
- * Bytes that a node sends per second while nobody publishes anything, on average, among up to 8
- * nodes.
+ * The most bytes per second that a node may send on average while nothing is published, in a
+ * cluster of up to 8 nodes.
  */
 export const QUIET_BYTES_MAX = 20_000;
 
 /**
- * Brings operations to all nodes. Your class is made at each boot, with its node and a function
- * `deliver(operation)`, which it calls for each operation: once per boot of a node, and after
- * all operations that the publisher had delivered when it published this one. A restarted node has
- * forgotten everything, so all is delivered to it again.
+ * Disseminates operations to all nodes. Your class is constructed at each boot, with its node and a
+ * function `deliver(operation)`. It calls that function once per boot for each operation, after all
+ * operations that the publisher had delivered before publishing this one. A restarted node has
+ * forgotten everything, so every operation is delivered to it again.
  */
 export interface GossipLike {
   /**
@@ -122,8 +122,8 @@ export type GossipContext<Rpcs extends RpcMethods<Rpcs>> = NodeContext<Rpcs, Rec
 
 /**
  * A text that several people edit at the same time. Each has a replica: `new Text('t4')`.
- * Operations are plain data. A given program carries them around, in an order in which each comes
- * after those that its replica knew.
+ * Operations are plain data. A given program delivers them in causal order: each one arrives after
+ * all operations that its replica knew when making it.
  *
  * Positions count the characters that this replica shows: 0 is before the first one. A character is
  * what `text[i]` is, so an emoji is two. No edit is empty, and none splits an emoji.
@@ -174,7 +174,7 @@ export interface SharedSetLike {
   value(): readonly string[];
 }
 
-/** `peers` are the replicas from the start. Newcomers know them, but are in nobody's `peers`. */
+/** `peers` are the initial replicas. A newcomer knows them, but is in nobody's `peers`. */
 export type SharedContext<Rpcs extends RpcMethods<Rpcs>> = NodeContext<Rpcs, Record<never, never>>;
 
 // ── Part E: a unique name ────────────────────────────────────────────────────────
@@ -192,8 +192,8 @@ export interface NamesLike<State> extends Mergeable<State> {
 }
 
 /**
- * Tells an account that it has lost a name for good. It is called once for each loss, by the leader
- * that had given the name, while it merges the state from which it learns of another owner.
+ * Tells an account that it has lost a name for good. The leader that gave out the name calls this
+ * once per loss, during the merge in which it learns of another owner.
  */
 export type OnNameLost = (name: string, account: string) => void;
 
@@ -202,7 +202,7 @@ export type OnNameLost = (name: string, account: string) => void;
 /** The types of parts A and E. */
 export type TypeName = 'counter' | 'set' | 'register' | 'map' | 'names';
 
-/** What a replica shows: the result of `value()`; of a register, both that and `all()`. */
+/** What a replica shows: the result of `value()`, and for a register also that of `all()`. */
 export type Shown = unknown;
 
 export interface Reports {

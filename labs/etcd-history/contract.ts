@@ -19,7 +19,7 @@ export type Result =
   | { readonly outcome: 'ok'; readonly value?: string; readonly done?: boolean }
   /** It has had no effect, and never will. */
   | { readonly outcome: 'fail' }
-  /** It takes effect at most once: perhaps it has, perhaps it will. */
+  /** It takes effect at most once. It may have done so already, or may do so later. */
   | { readonly outcome: 'unknown' };
 
 export const OPERATIONS_MAX = 200;

@@ -8,7 +8,7 @@ export const LOCK_KEY = 'lock';
 export interface LockHandle {
   /** When this lease ends, the lock is free. */
   readonly lease: string;
-  /** Larger than that of every earlier holder. */
+  /** The fencing token, which is larger than that of every earlier holder. */
   readonly token: number;
 }
 
@@ -19,7 +19,7 @@ export interface Copy {
    * is missing have been compacted.
    */
   reset(listing: Listing): Promise<void>;
-  /** The next change: each one once, in etcd's order. */
+  /** Applies the next change. Each change must be applied once, in etcd's order. */
   apply(event: WatchEvent): Promise<void>;
 }
 

@@ -4,7 +4,7 @@
  */
 
 /**
- * In the scenario with a full database, a member's file may grow to this size. After the repair it
- * may have half of that at most.
+ * The size to which a member's file may grow in the scenario with a full database. After the
+ * repair, the file must be at most half this size.
  */
 export const QUOTA_BYTES = 4_000_000;

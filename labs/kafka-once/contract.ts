@@ -1,4 +1,4 @@
-/** The names of the shop, and its ledger. Given; the grader uses its own copy. */
+/** The shop's topic, consumer group and ledger. Given; the grader uses its own copy. */
 
 export const TOPIC = 'orders';
 /** In parts A and B, the only partition. */
@@ -6,9 +6,9 @@ export const ORDERS = { topic: TOPIC, partition: 0 };
 /** The consumer group of part C. */
 export const GROUP = 'accounting';
 
-/** Applied atomically. */
+/** A ledger transaction, which is applied atomically. */
 export interface Transaction {
-  /** Nothing happens unless each of these keys has this number. */
+  /** A precondition: nothing happens unless each of these keys holds the given number. */
   readonly onlyIf?: Readonly<Record<string, number>>;
   /** Orders to charge for, given as record values. A booking cannot be undone. */
   readonly book?: readonly string[];

@@ -41,7 +41,7 @@ export interface KvRpcs {
 }
 
 /**
- * How far a server has applied the log, how many keys its `dump` has there, and a digest of them.
+ * A server's last applied index, and the key count and digest of its `dump` at that index.
  */
 export interface AppliedState {
   readonly index: LogIndex;
@@ -63,7 +63,7 @@ export type LogIndex = number;
 /** Your Raft, as the server sees it. The comments in the Raft lab's contract apply. */
 export interface Raft {
   /**
-   * Returns at once: the index that the command will have, and its term, if it is ever committed.
+   * Returns at once, with the index and term that the command will have if it is ever committed.
    */
   propose(command: string): {
     readonly isLeader: boolean;
@@ -71,8 +71,8 @@ export interface Raft {
     readonly index: LogIndex;
   };
   /**
-   * `data` contains everything up to and including `index`, all applied. The log up to there may be
-   * removed.
+   * Hands Raft a snapshot. `data` covers all entries up to and including `index`, which have been
+   * applied. Raft may then discard the log up to that index.
    */
   snapshot(index: LogIndex, data: string): void;
   /**
@@ -101,7 +101,7 @@ export interface StateMachine {
   apply(entry: Entry): void;
   /** Part C. Replaces all state by that in `data`, which some server gave to `snapshot`. */
   restore(snapshot: { readonly index: LogIndex; readonly data: string }): void;
-  /** The keys that are not empty, as applied. The grader compares servers by it. */
+  /** The applied state, without keys whose value is empty. The grader compares servers by it. */
   dump(): Readonly<Record<string, string>>;
 }
 

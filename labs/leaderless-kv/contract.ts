@@ -25,15 +25,15 @@ export const REPLIES_NEEDED: Readonly<Record<Level, number>> = {
   sloppy: 2,
 };
 
-/** Every call resolves within this time, with success or without. */
+/** Every call resolves within this time, whether it succeeds or fails. */
 export const ANSWER_MS = 2000;
 /** After a put or a get has succeeded, owners are brought up to date within this time. */
 export const PROPAGATION_MS = 300;
 /** Handoff and anti-entropy have this long, once the faults are over. */
 export const SETTLE_MS = 10_000;
-/** An owner that comes back was away for this long at most. */
+/** The longest time that an owner is away, if it comes back at all. */
 export const OUTAGE_MS = 10_000;
-/** This long after all owners have its delete, no node stores a key. */
+/** A deleted key must be gone from every node this long after all owners have the delete. */
 export const TOMBSTONE_GC_MS = 60_000;
 /** The most characters that a context may have after any number of fault-free puts. */
 export const CONTEXT_MAX = 400;
@@ -50,8 +50,8 @@ export type GetResult =
   | {
       readonly ok: true;
       /**
-       * The siblings: the values that nothing has replaced, each once, in any order. There may be
-       * none.
+       * The siblings: all values that no put has replaced, each once, in any order. The list may be
+       * empty.
        */
       readonly values: readonly string[];
       /** What this get has seen, in a format of your choice. Clients only pass it on. */
@@ -70,8 +70,8 @@ export type PutResult = { readonly ok: true } | { readonly ok: false; readonly e
 export interface ReplicaLike {
   get(key: string, level: Level): Promise<GetResult>;
   /**
-   * Replaces the values of the get that returned `context`, and all that these had replaced. Other
-   * values stay.
+   * Writes `value`. `context` identifies an earlier get: the put replaces the values from that get,
+   * and all values that those had replaced. Other values remain as siblings.
    * @param value `null` deletes (part E): it replaces in the same way, and adds nothing
    * @param context from a get of this key on any node, however long ago; `''` replaces nothing
    */
@@ -102,10 +102,10 @@ export interface Storage {
  * survive a crash.
  */
 export interface Table<Row> {
-  /** The same object until the next `set`. If you change it in place, the disk does not change. */
+  /** Returns the same object until the next `set`. Mutating it does not change the disk. */
   get(key: string): Row | undefined;
   entries(): [key: string, row: Row][];
-  /** Stores a copy, by way of JSON: a `Map` or a `Set` in it arrives empty. */
+  /** Stores a copy, serialized as JSON, so a `Map` or a `Set` in the row loses its contents. */
   set(key: string, row: Row): Promise<void>;
   delete(key: string): Promise<void>;
 }

@@ -17,7 +17,7 @@ export interface Job {
   /** Unique among all jobs. */
   readonly id: string;
   /**
-   * What the job computes: `count` how often each word occurs, `index` in which inputs it occurs.
+   * The application: `count` counts each word, and `index` lists the inputs that contain it.
    */
   readonly app: 'count' | 'index';
   /** The names of the input files. There is one map task for each. */
@@ -34,7 +34,7 @@ export type Phase = 'map' | 'reduce';
 /** Map tasks produce pairs, and reduce tasks get them. */
 export type Pair = readonly [key: string, value: string];
 
-/** The functions of the jobs. Each worker gets them. You call them, and do not write them. */
+/** The map and reduce functions. Each worker is given them, so you only call them. */
 export interface Functions {
   /**
    * Runs map task `task` on the text of its input file. Resolves to a list of pairs for each reduce

@@ -7,12 +7,12 @@ import type { NodeContext, NodeId, RpcMethods } from 'faultlab/node';
 
 // ── Part A: a detector ───────────────────────────────────────────────────────────────────────────
 
-/** A node whose suspicion is at this level or above counts as dead: one number for every link. */
+/** A node counts as dead at this suspicion level or above. The same threshold fits every link. */
 export const PHI_THRESHOLD = 8;
 
 /**
- * Judges by heartbeats alone whether nodes are still there. It sends nothing. Its time is that of
- * timers and `performance.now()`; the wall clock may be set at any moment.
+ * A failure detector that relies on heartbeats alone, and sends nothing. It measures time with
+ * timers and `performance.now()`, because the wall clock may jump at any moment.
  */
 export interface DetectorLike {
   /**
@@ -21,8 +21,8 @@ export interface DetectorLike {
    */
   watch(node: NodeId): void;
   /**
-   * A heartbeat of a watched node arrives now. The network may have lost some, and may bring one
-   * twice.
+   * Called when a heartbeat arrives from a watched node. The network may lose heartbeats, and may
+   * duplicate them.
    */
   heartbeat(from: NodeId): void;
   /**
@@ -37,32 +37,32 @@ export interface DetectorLike {
 /** After a change, all members that run agree again within this time on which members are alive. */
 export const CONVERGE_MS = 12_000;
 /**
- * The same within each part, after the network is cut in parts: few members may have many deaths to
- * find.
+ * The time within which the members on each side of a partition agree. It is longer because a few
+ * members may have to detect many failures.
  */
 export const CONVERGE_PARTITIONED_MS = 24_000;
-/** A member that says nothing for no longer than this is not declared dead. */
+/** A member that is silent for at most this long must not be declared dead. */
 export const TOLERATED_SILENCE_MS = 1200;
-/** Messages that one member sends per second, requests and replies, on average over 2 s. */
+/** The most messages (requests and replies) that a member sends per second, averaged over 2 s. */
 export const MESSAGES_MAX = 24;
-/** After this time, `leave` has resolved. */
+/** `leave` must resolve within this time. */
 export const LEAVE_MS = 3000;
 
 /** What one member thinks of another. */
 export type MemberState =
   /** It answers, or has not been silent for long. */
   | 'alive'
-  /** It does not answer, and has time to refute that it is dead. It still counts as alive. */
+  /** It does not answer, but can still refute the suspicion. It counts as alive. */
   | 'suspect'
-  /** It did not answer, and has not refuted it in time. */
+  /** It did not answer, and did not refute the suspicion in time. */
   | 'dead'
   /** It has called {@link MemberLike.leave}. */
   | 'left';
 
 export interface MemberOutputs {
   /**
-   * Reports this member's new view of another member. At each boot, a member begins with all of its
-   * `peers` alive, which it does not report. Others do not exist for it until it reports them.
+   * Reports this member's new view of another member. At each boot, all `peers` count as alive
+   * without a report. Any other member counts as unknown until it is reported.
    */
   view: { readonly of: NodeId; readonly state: MemberState };
 }
@@ -72,20 +72,20 @@ export interface MemberLike {
   /** Called once per boot, after the constructor. */
   start(): void;
   /**
-   * Leaves the group. Resolves when this program may be switched off: by then, enough others know
-   * that it leaves to tell the rest. The program may also run on for a while. It takes part again
-   * after its next boot.
+   * Leaves the group. Resolves when the process may be shut down: by then, enough members know of
+   * the departure to tell the rest. The process may also keep running for a while. It rejoins the
+   * group after its next boot.
    */
   leave(): Promise<void>;
-  /** Shown in replays and pages, after each event that changes it; nothing is judged by it. */
+  /** State for replays and pages, shown after each event that changes it. It is not graded. */
   inspect(): Readonly<Record<string, unknown>>;
 }
 
 /**
  * What a member works with. `Rpcs` are the requests that members make of each other, which you
- * define. `peers` are the members that it was told of when it was installed. A newcomer is among
- * nobody's `peers`, and not all of its own need still be there. A member can call any other whose
- * name it has heard.
+ * define. `peers` are the members that it was configured with at installation, some of which may be
+ * gone by now. A newcomer is in nobody's `peers`. A member can call any other member whose name it
+ * has learnt.
  */
 export type MemberContext<Rpcs extends RpcMethods<Rpcs>> = NodeContext<Rpcs, MemberOutputs>;
 

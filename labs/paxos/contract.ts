@@ -5,8 +5,8 @@
 import type { NodeContext, NodeId } from 'faultlab/node';
 
 /**
- * A proposal number (§2.2). `node` is whoever uses it, so no two nodes have the same. Rounds begin
- * at 1.
+ * A proposal number (§2.2). `node` is the proposer, so no two nodes use the same ballot. Rounds
+ * begin at 1.
  */
 export interface Ballot {
   readonly round: number;
@@ -16,7 +16,7 @@ export interface Ballot {
 /** Below every ballot that is used. */
 export const NO_BALLOT: Ballot = { round: 0, node: '' };
 
-/** By round, and in the same round by node. */
+/** Compares ballots by round, and breaks ties by node. */
 export const isBelow = (a: Ballot, b: Ballot): boolean =>
   a.round === b.round ? a.node < b.node : a.round < b.round;
 
@@ -41,21 +41,21 @@ export interface Prepare {
 export interface Promised {
   readonly ok: true;
   /**
-   * For each slot from `from` on in which any proposal was accepted, that with the highest ballot.
-   * In any order.
+   * The highest-ballot accepted proposal of each slot from `from` on, in any order. Slots without
+   * an accepted proposal are left out.
    */
   readonly accepted: readonly Proposal[];
 }
 
 export interface Refusal {
   readonly ok: false;
-  /** The higher ballot that is the reason. */
+  /** The higher ballot that caused the refusal. */
   readonly promised: Ballot;
 }
 
 /**
- * An acceptor refuses a request if, and only if, it has said ok to a higher ballot, in either kind
- * of request. What it says with `ok: true` is on its disk when the reply leaves.
+ * An acceptor refuses a request if and only if it has answered ok to a prepare or an accept with a
+ * higher ballot. Whatever an `ok: true` reply states must be durable before the reply is sent.
  */
 export interface AcceptorRpcs {
   prepare(args: Prepare): Promised | Refusal;
@@ -84,7 +84,7 @@ export const replicasIn = (peers: readonly NodeId[]) => peers.filter((id) => id.
 export interface StableStorage<Saved> {
   /** The value saved before this boot; undefined if there is none. */
   readonly found: Saved | undefined;
-  /** Takes a copy at once. Resolves when it, or a later one, is durable. Calls may overlap. */
+  /** Copies `value` at once. Resolves when it or a later value is durable. Calls may overlap. */
   save(value: Saved): Promise<void>;
   /** Resolves when all that was saved so far is durable. Writes nothing. */
   synced(): Promise<void>;
@@ -103,8 +103,8 @@ export interface ReplicaState {
   /** A leader has completed phase 1, and knows of no higher ballot. */
   readonly role: 'follower' | 'candidate' | 'leader';
   /**
-   * The ballot of its last campaign. Among several leaders, the grader turns to the one with the
-   * highest.
+   * The ballot of this replica's last campaign. If several replicas claim to lead, the grader uses
+   * the one with the highest ballot.
    */
   readonly ballot: Ballot;
 }

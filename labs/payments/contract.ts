@@ -13,7 +13,7 @@ export interface Payment {
 
 /** The bank's record of charges, on its disk. */
 export interface Ledger {
-  /** Every payment that was appended, also before a crash. */
+  /** Every payment that was appended, including those from before a crash. */
   readonly entries: readonly Payment[];
   /** Takes the customer's money, by storing the whole payment in one atomic, durable write. */
   append(payment: Payment): Promise<void>;

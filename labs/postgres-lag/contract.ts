@@ -7,18 +7,18 @@
  * - `slow link`: the WAL does not arrive as fast as it is written.
  * - `replay paused`: the WAL is there, but somebody has told the standby not to replay it.
  * - `apply delay`: the standby is configured to replay later.
- * - `query conflict`: replay waits for a transaction on the standby that still needs what it would
- *   remove, or that has read a table which it must lock.
+ * - `query conflict`: replay is blocked by a transaction on the standby, which still needs rows
+ *   that replay would remove, or has read a table that replay must lock.
  */
 export type Cause = 'none' | 'slow link' | 'replay paused' | 'apply delay' | 'query conflict';
 
 export interface Diagnosis {
-  /** `n2`, `n3`. */
+  /** The standby's name, such as `n2` or `n3`. */
   readonly standby: string;
   /** WAL that the primary has written and this standby has not replayed, in bytes. */
   readonly bytesBehind: number;
   readonly cause: Cause;
 }
 
-/** The position that a read must at least include: an LSN, as a string. */
+/** A WAL position (an LSN, as a string). A read must see everything up to it. */
 export type Token = string;

@@ -16,7 +16,7 @@ export type Role = 'follower' | 'candidate' | 'leader';
 /** What an operator asks for. There is at least one voter, and no server is in both lists. */
 export interface Members {
   readonly voters: readonly NodeId[];
-  /** They get the log, but count towards no quorum (§4.2.1). */
+  /** Learners receive the log, but do not count towards any quorum (§4.2.1). */
   readonly learners: readonly NodeId[];
 }
 
@@ -143,7 +143,7 @@ export interface RaftState {
 }
 
 export interface Proposal {
-  /** False also on a leader that takes no commands because it is handing over its leadership. */
+  /** False on a non-leader, and on a leader that refuses commands during a leadership transfer. */
   readonly isLeader: boolean;
   readonly term: Term;
   /** The index that the command will have if it is ever committed. */

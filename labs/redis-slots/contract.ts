@@ -6,7 +6,7 @@ export type Command = readonly [name: string, key: string, ...rest: (string | nu
 export type Result =
   | { readonly outcome: 'ok'; readonly reply: unknown }
   /**
-   * The command has not happened, and sending it elsewhere or later would not help: `WRONGTYPE`.
+   * The command had no effect, and a retry on any node would fail too, as with `WRONGTYPE`.
    */
   | { readonly outcome: 'fail' }
   /** It has happened once, or not at all. */
@@ -15,7 +15,7 @@ export type Result =
 /** More error replies than this for one command count as a redirect loop. */
 export const REFUSALS_MAX = 20;
 
-/** The key of a list of keys that users have reported missing, one for each affected slot. */
+/** The key of a Redis list. It names one key per affected slot that users reported missing. */
 export const MISSING_KEYS_LIST = 'complaints';
 
 /** @deprecated Use `MISSING_KEYS_LIST`. */

@@ -11,7 +11,7 @@ import type { NodeContext, NodeId } from 'faultlab/node';
 
 // ── Shards and configurations ───────────────────────────────────────────────────────────────────
 
-/** A part of all keys, numbered from 0. It moves as a whole. */
+/** The number of a shard, from 0. A shard is a subset of the keys, and moves as a whole. */
 export type Shard = number;
 export type GroupId = string;
 
@@ -37,7 +37,7 @@ export interface Config {
   readonly splits?: readonly Split[];
 }
 
-/** Part G. From `at` on, as strings compare, the keys that were in shard `of` are in `shard`. */
+/** Part G. The keys of shard `of` that are ≥ `at` in string order now belong to `shard`. */
 export interface Split {
   readonly of: Shard;
   readonly at: string;
@@ -54,15 +54,15 @@ export function shardIn({ splits = [] }: Config, key: string): Shard {
 export const NO_CONFIG: Config = { num: 0, shards: Array(SHARDS).fill(null), groups: {} };
 
 /**
- * What an operator wants. A change makes the next configuration. An impossible change makes none.
- * These are impossible:
+ * A change that an operator requests. It creates the next configuration, unless it is impossible.
+ * These changes are impossible:
  *
- * - to let nobody join or leave
- * - to let groups join when one of them is already in
- * - to let groups leave when one of them is not in, or when they are all that are in
- * - to move a shard that does not exist, or to a group that is not in, or that already has it
- * - to split a shard at a key that does not belong to it, or at the key where it was itself split
- *   off
+ * - a join or a leave without any group
+ * - a join that names a group which is already a member
+ * - a leave that names a group which is not a member, or that names all members
+ * - a move of a shard that does not exist, or to a non-member, or to the shard's current owner
+ * - a split at a key that does not belong to the shard, or at the key where the shard was itself
+ *   split off
  */
 export type Change =
   | { readonly kind: 'join'; readonly groups: Config['groups'] }
@@ -94,9 +94,9 @@ export type Operation =
   /** Compare and set: writes `to` if the key holds `from`. */
   | { readonly kind: 'cas'; readonly key: string; readonly from: string; readonly to: string }
   /**
-   * Part E. Keys of one shard, as they were at a time. If `until` is given and the keys have
-   * versions after `at`, up to and including `until`, the result has the time of the latest of
-   * these versions as `uncertain`.
+   * Part E. Reads keys of one shard as of time `at`. If `until` is given and any of the keys has a
+   * version in the interval (`at`, `until`], the result's `uncertain` is the time of the latest
+   * such version.
    */
   | {
       readonly kind: 'read';
@@ -143,8 +143,8 @@ export const TICKS = 4096;
  * or at least four times the bound apart. They may jump at any time, even while an operation is
  * waiting on a clock.
  *
- * A time that cannot be right is not accepted either, whoever passes it on. No write gets a time
- * that is more than twice this bound in the future.
+ * An impossible timestamp must be refused too, whichever node passes it on. No write gets a
+ * timestamp that is more than twice this bound in the future.
  */
 export const MAX_OFFSET_MS = 500;
 
@@ -156,7 +156,7 @@ export const HISTORY_MS = 10_000;
 
 // ── Part F: transactions ────────────────────────────────────────────────────────────────────────
 
-/** A step of a transaction: what it reads, or what it appends to what a key holds. */
+/** A step of a transaction: it reads a key, or appends to a key's value. */
 export type Step =
   | { readonly kind: 'get'; readonly key: string }
   | { readonly kind: 'append'; readonly key: string; readonly value: string };
@@ -175,7 +175,7 @@ export interface Attempt {
   readonly anchor: Shard;
 }
 
-/** A proposal for two-phase commit between shards. The grader does not look at it. */
+/** Suggested operations for two-phase commit between shards. The grader does not inspect them. */
 export type TransactionOperation =
   /**
    * To the anchor: keep a record of the transaction, and complete it. Result: `done`, and the time
@@ -259,7 +259,7 @@ export interface ShardRpcs {
    * serving.
    */
   fetchShard(args: MoveArgs): { readonly ok: true; readonly state: string } | Refusal;
-  /** From the new owner's group, which has the shard for good. The old group may delete it. */
+  /** From the new owner's group, once it has the shard durably. The old group may delete it. */
   deleteShard(args: MoveArgs): { readonly ok: true } | Refusal;
 }
 
@@ -342,7 +342,7 @@ export interface ShardServer extends StateMachine {
    */
   status(): { readonly num: number; readonly serving: readonly Shard[] };
   /**
-   * Every key that this replica holds and that is not empty, even in shards that are not served.
+   * Every non-empty key that this replica stores, including those of shards that it does not serve.
    */
   dump(): Readonly<Record<string, string>>;
 }
@@ -388,8 +388,8 @@ export interface Snapshot {
 }
 
 /**
- * Part E, with the same client. Only these methods reject with an Error, when clocks are further
- * apart than MAX_OFFSET_MS, or when the requested time is too old. A write that was rejected may
+ * Part E, on the same client. Unlike those of `Kv`, these methods reject with an Error when clocks
+ * are further apart than MAX_OFFSET_MS, or when the requested time is too old. A rejected write may
  * have taken effect.
  */
 export interface TimedKv {
@@ -417,13 +417,13 @@ export interface Committed {
 /** Part F, with the same client. */
 export interface TransactionalKv {
   /**
-   * All steps, in their order, as one: serializable. A get sees the appends before it. The client
-   * repeats an aborted transaction until it has taken effect, once. It rejects as {@link TimedKv}
-   * does.
+   * Runs the steps in order as one serializable transaction. A get sees the appends before it. The
+   * client retries an aborted transaction until it has taken effect exactly once. It rejects in the
+   * same cases as {@link TimedKv}.
    *
-   * A client's own operations keep their order, including gets, whatever the clocks say. But a
-   * transaction that only reads may miss what others were told less than 2 × MAX_OFFSET_MS before.
-   * `snapshot` may not.
+   * A client's own operations, including gets, keep their order whatever the clocks say. But a
+   * read-only transaction may miss writes that were acknowledged to other clients less than
+   * 2 × MAX_OFFSET_MS earlier. `snapshot` must not miss them.
    */
   transact(steps: readonly Step[]): Promise<Committed>;
 }

@@ -4,7 +4,7 @@
 export const REGISTER = '/register';
 /** A znode whose data means nothing. Anybody may set it. */
 export const SCRATCH = '/scratch';
-/** The parent of the lock's znodes. While the lock is not in use, it may be created anew. */
+/** The parent of the lock's znodes. It may be deleted and recreated while the lock is unused. */
 export const LOCK = '/lock';
 
 /** The links between the servers. Clients reach every server all the time. */
@@ -16,7 +16,7 @@ export interface Network {
 
 /** One acquisition of the lock. The grader passes it back to you unchanged. */
 export interface LockHandle {
-  /** The znode that stands for it. */
+  /** The znode that represents this acquisition. */
   readonly path: string;
   /** The fencing token: a positive integer, larger than that of every earlier holder. */
   readonly token: number;

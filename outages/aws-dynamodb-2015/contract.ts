@@ -7,7 +7,7 @@ import type { NodeContext, NodeId } from 'faultlab/node';
 
 /** What storage servers call on the metadata service. */
 export interface MetadataRpcs {
-  /** Which partitions are mine? Resolves to their number once the answer has been put together. */
+  /** Fetches the caller's membership. Resolves to its number of partitions, once it is computed. */
   membership(args: { readonly waitMs: number }): { readonly partitions: number };
 }
 
@@ -79,7 +79,7 @@ export type FaultEvent =
     }
   /** The metadata service is switched off. */
   | { readonly do: 'stop-metadata'; readonly atMs: number; readonly forMs: number }
-  /** Memberships are this many times as large. */
+  /** Memberships grow by a factor of `times`. */
   | {
       readonly do: 'grow-memberships';
       readonly times: number;

@@ -15,11 +15,11 @@ export interface DnsRecord {
   readonly plan: Plan;
 }
 
-/** What a change is conditional on. Everything is checked and done in one instant. */
+/** The preconditions of a change. They are checked atomically with the change. */
 export interface Condition {
   /** Only if the endpoint has this plan now. */
   readonly ifPlan?: Plan;
-  /** Only if no newer lease than this token's has been given. */
+  /** Only if no lease with a newer token has been granted. */
   readonly token?: number;
 }
 
@@ -75,7 +75,7 @@ export interface Dns {
   readonly endpoints: readonly string[];
   /**
    * All plans that exist, oldest first.
-   * @throws {RpcError} no answer within 2 s; so do all below
+   * @throws {RpcError} no answer within 2 s; the same holds for all methods below
    */
   plans(): Promise<readonly Plan[]>;
   record(endpoint: string): Promise<DnsRecord>;
@@ -90,9 +90,9 @@ export interface Dns {
 /** One thing that happens to the control plane. Virtual time. */
 export type FaultEvent =
   /**
-   * From `atMs` on: as soon as this enactor, 1 … 3, has changed `afterChanges` endpoints to a plan,
-   * its process stops. It continues from where it stopped, at the moment when all endpoints have a
-   * plan that is `generations` newer.
+   * From `atMs` on, this enactor (1 … 3) is paused as soon as it has switched `afterChanges`
+   * endpoints to a plan. It resumes where it stopped once all endpoints have a plan that is
+   * `generations` newer.
    */
   | {
       readonly do: 'stall-enactor';

@@ -14,7 +14,7 @@ export interface LogEnd {
   readonly lastLogTerm: Term;
 }
 
-/** A report that was written. `''` is the entry with which a leader begins its term. */
+/** A log entry with one report. `''` is the no-op with which a leader begins its term. */
 export interface Entry {
   readonly term: Term;
   readonly report: string;
@@ -35,8 +35,8 @@ export interface AppendEntriesArgs {
 export interface MemberRpcs {
   requestVote(args: RequestVoteArgs): { readonly term: Term; readonly voteGranted: boolean };
   /**
-   * `matchIndex`: the logs agree up to this index. When the request is refused, they may agree up
-   * to it.
+   * On success, the logs match up to `matchIndex`. On a refusal, it is only a hint: the logs may
+   * match up to it, and the leader retries from there.
    */
   appendEntries(args: AppendEntriesArgs): {
     readonly term: Term;
@@ -72,7 +72,7 @@ export interface DatabaseOutputs {
 export type MemberContext = NodeContext<MemberRpcs, MemberOutputs>;
 export type DatabaseContext = NodeContext<MemberRpcs, DatabaseOutputs>;
 
-/** What `Election` in `election.ts` sees of its member, as of now, and can do. */
+/** The member's current state and its actions, as `Election` in `election.ts` sees them. */
 export interface MemberHandle {
   readonly id: NodeId;
   readonly peers: readonly NodeId[];
@@ -81,10 +81,10 @@ export interface MemberHandle {
   readonly isLeader: boolean;
   readonly term: Term;
   readonly logEnd: LogEnd;
-  /** Is a log that ends there at least as up to date as this one (§5.4.1)? */
+  /** Whether a log that ends at `other` is at least as up to date as this member's (§5.4.1). */
   isUpToDate(other: LogEnd): boolean;
   /**
-   * Time since another member was last heard as the leader, in ms; Infinity before the first time.
+   * Time in ms since this member last heard from a leader other than itself; Infinity if never.
    */
   readonly leaderSilentMs: number;
   /** On a leader: time since this peer last answered, or since the election. Elsewhere Infinity. */

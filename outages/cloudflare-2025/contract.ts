@@ -5,8 +5,8 @@
 import type { NodeContext, NodeId } from 'faultlab/node';
 
 /**
- * Something by which bots are recognised. A request that shows it has its weight added to the
- * score.
+ * A signal by which bots are recognised. If a request shows the feature, its weight is added to the
+ * request's score.
  */
 export interface Feature {
   readonly name: string;
@@ -22,8 +22,8 @@ export interface FeatureFile {
 /** How many features fit into the memory that an edge reserves for them. */
 export const FEATURES_MAX = 20;
 /**
- * Weights add up to 100. A request with a higher score than this is regarded as a bot's, and
- * blocked. It is just under half, so that rounding errors do not decide about a score of 50.
+ * A request that scores above this counts as a bot's, and is blocked. Weights add up to 100, and
+ * the threshold is just under half, so that rounding errors cannot tip a score of 50.
  */
 export const BOT_SCORE = 49;
 
@@ -111,7 +111,7 @@ export type FaultEvent =
       readonly atMs: number;
       readonly everyMs: number;
     }
-  /** Bots are recognised by twice the number of features, in all shards. */
+  /** The number of features doubles, in all shards. */
   | { readonly do: 'double-features'; readonly atMs: number; readonly forMs: number }
   /** This share of the edges, 0 … 1, is restarted. */
   | { readonly do: 'restart-edges'; readonly share: number; readonly atMs: number }

@@ -10,7 +10,7 @@ export interface Value {
   readonly limit: number;
 }
 
-/** Whether a page can be made with a value. What was damaged, or typed in wrongly, is not valid. */
+/** Whether a page can be rendered with a value. A corrupt or mistyped value is invalid. */
 export function isValid({ limit }: Value): boolean {
   return limit >= 1 && limit <= 1000;
 }
@@ -58,8 +58,8 @@ export interface Settings {
 }
 
 /**
- * The cache, as `Config` in `config.ts` sees it. One that does not answer for 500 ms counts as
- * empty.
+ * The cache, as `Config` in `config.ts` sees it. If the cache does not answer within 500 ms, it is
+ * treated as empty.
  */
 export interface CacheClient {
   get(key: string): Promise<Value | undefined>;
@@ -90,13 +90,13 @@ export type FaultEvent =
    * later it is corrected in both.
    */
   | { readonly do: 'publish-invalid'; readonly atMs: number; readonly forMs: number }
-  /** What the cache has is damaged; the database has the right value. */
+  /** The cached value is corrupted; the database still has the right one. */
   | { readonly do: 'damage-cache'; readonly atMs: number }
   /** The cache is switched off; it comes back empty. */
   | { readonly do: 'stop-cache'; readonly atMs: number; readonly forMs: number }
   /** The database answers nothing. */
   | { readonly do: 'stop-database'; readonly atMs: number; readonly forMs: number }
-  /** Web servers make this many times the pages. */
+  /** The page rate of the web servers grows by a factor of `times`. */
   | {
       readonly do: 'more-pages';
       readonly times: number;

@@ -8,7 +8,7 @@ import type { NodeContext, NodeId } from 'faultlab/node';
 export interface View {
   /** How many data centres answered its last probes, over the backbone. */
   readonly reached: number;
-  /** Whether it tells the internet that its DNS servers are here. */
+  /** Whether the site advertises the routes to its DNS servers. */
   readonly isAdvertised: boolean;
 }
 
@@ -26,7 +26,7 @@ export interface SiteRpcs {
 export interface SiteOutputs {
   advertised: Record<string, never>;
   withdrawn: Record<string, never>;
-  /** The last probes were answered by a different number of data centres than those before. */
+  /** The number of data centres that answer the site's probes has changed. */
   reached: { readonly dataCentres: number };
 }
 
@@ -41,17 +41,17 @@ export interface SiteHandle extends View {
   getView(peer: NodeId): Promise<View | undefined>;
   /** @deprecated Use `getView`. */
   ask(peer: NodeId): Promise<View | undefined>;
-  /** The internet sends visitors here. No effect if it already does. */
+  /** Advertises the site's routes, so that visitors are sent here. Idempotent. */
   advertise(): void;
-  /** The internet sends visitors to other sites, if there are any. No effect if it already does. */
+  /** Withdraws the site's routes, so that visitors go to other sites, if any. Idempotent. */
   withdraw(): void;
 }
 
 /** One thing that happens, from `atMs` on. Virtual time. */
 export type FaultEvent =
   /**
-   * A command takes the links of this share of the sites out of the backbone, until people repair
-   * it.
+   * A command disconnects this share of the sites from the backbone. They stay disconnected until
+   * engineers repair it.
    */
   | { readonly do: 'run-command'; readonly share: number; readonly atMs: number }
   /** This many of the three data centres are without power. */

@@ -34,8 +34,8 @@ export interface TaskOutputs {
   up: { readonly afterMs: number };
   down: { readonly reason: 'crashed' | 'too-slow' };
   /**
-   * Row by row, whether its policy lets a request through: one far within every quota, and one
-   * beyond.
+   * For each row, whether its policy allows two probe requests: one well within every quota, and
+   * one beyond every quota.
    */
   judged: { readonly within: readonly boolean[]; readonly beyond: readonly boolean[] };
 }
@@ -49,13 +49,13 @@ export interface Settings {
   readonly rows: number;
   /** CPU time of the datastore for one row. */
   readonly readMs: number;
-  /** A task that does not serve by then is killed, and begins again. */
+  /** A task that is not serving within this time is killed and restarted. */
   readonly startWithinMs: number;
 }
 
 /** What is known when a task is about to start. */
 export interface Attempt {
-  /** How many times in a row it had already crashed or been too slow; 0 after the first failure. */
+  /** The number of consecutive crashes or timeouts before the latest; 0 after the first failure. */
   readonly failures: number;
 }
 

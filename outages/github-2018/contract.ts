@@ -6,7 +6,7 @@ import type { NodeContext, NodeId } from 'faultlab/node';
 
 export type Region = 'east' | 'west';
 
-/** Under which primary something was written: each promotion begins a higher epoch. */
+/** Identifies the primary under which a write was made. Each promotion begins a higher epoch. */
 export type Epoch = number;
 
 /** A write as it is in the log of a database. */
@@ -29,8 +29,8 @@ export interface Status {
   /** For a replica: time since the database that it follows last answered. */
   readonly sourceSilentMs: number;
   /**
-   * It has writes that the database it follows lacks, and so cannot follow it. It learns this from
-   * that database, so a database that has just come back does not know it yet.
+   * Whether it has writes that its source lacks, and so cannot follow it. It learns this from the
+   * source, so a database that has just come back does not know it yet.
    */
   readonly isDiverged: boolean;
 }
@@ -55,7 +55,7 @@ export interface DatabaseRpcs {
   follow(args: { readonly source: NodeId; readonly epoch: Epoch }): boolean;
   setAside(args: Record<string, never>): number;
   rejoin(args: Record<string, never>): number;
-  /** Asked by an application of the controller: which database to write to? */
+  /** Served by the controller. Tells an application which database to write to. */
   primary(args: Record<string, never>): { readonly primary: NodeId; readonly epoch: Epoch };
 }
 
@@ -84,7 +84,7 @@ export type ControllerContext = NodeContext<DatabaseRpcs, Record<string, never>>
 export interface DatabaseView extends Status {
   readonly name: NodeId;
   readonly region: Region;
-  /** Time since it last answered; everything else is as of then. Asked once a second. */
+  /** Time since it last answered a poll (one per second). The other fields date from then. */
   readonly silentMs: number;
 }
 

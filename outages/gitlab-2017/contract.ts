@@ -38,10 +38,10 @@ export interface Copy {
   /** A file in `dumps`, or a folder in `snapshots`. */
   readonly path: string;
   /**
-   * Everything that was in the database when it was taken can be read after restoring it. A complete
-   * dump without rows may be called whole too, if `lost` counts every row.
+   * Whether a restore yields everything that the database held when the copy was taken. A complete
+   * dump without rows may also be reported as whole, if `lost` counts every row.
    */
   readonly isWhole: boolean;
-  /** For a whole copy: how many rows of `writes` that n1 has now would be lost. */
+  /** For a whole copy: how many of the rows now in `writes` on n1 a restore would lose. */
   readonly lost?: number;
 }

@@ -20,7 +20,7 @@ export type Event =
 export type Holder =
   /** A replication slot, by its name. */
   | { readonly kind: 'slot'; readonly name: string }
-  /** A session that keeps vacuum from a table. */
+  /** A session that blocks the vacuum of a table. */
   | { readonly kind: 'session'; readonly pid: number };
 
 /**

@@ -91,9 +91,9 @@ export interface Billing {
 /** One thing that happens, from `atMs` until `forMs` later. Virtual time. */
 export type FaultEvent =
   /**
-   * The store is restarted, and until somebody corrects its configuration and restarts it once more
-   * it has loaded its file (`loads: 1`) or nothing (0), and can be written (`writable: 1`) or not
-   * (0).
+   * The store restarts, and runs as follows until somebody corrects its configuration and restarts
+   * it again: it has loaded its file (`loads: 1`) or is empty (0), and it is writable
+   * (`writable: 1`) or read-only (0).
    */
   | {
       readonly do: 'restart-store';

@@ -1,7 +1,7 @@
 /**
- * Causal broadcast (Birman, Schiper and Stephenson 1991, §5). Events are broadcasts only: a vector says
- * how many broadcasts of each node were delivered. A message carries the vector of its sender, and
- * waits until this node has delivered all that the sender had.
+ * Causal broadcast (Birman, Schiper and Stephenson 1991, §5). Only broadcasts count as events: a
+ * vector says how many broadcasts of each node were delivered. A message carries its sender's
+ * vector, and waits until this node has delivered everything that the sender had.
  */
 import type { NodeId } from 'faultlab/node';
 import type { CausalBroadcastLike, Link, VectorStamp } from './contract.ts';

@@ -1,7 +1,7 @@
 /**
- * Mutual exclusion (Lamport 1978). Every node keeps the requests of all, and grants them in their total
- * order. What makes that safe is waiting: a node enters only when it has heard from everybody since its
- * request. Links keep the order, so by then it has heard of every earlier request.
+ * Mutual exclusion (Lamport 1978). Every node queues all requests, and grants them in their total
+ * order. A node enters only after it has heard from every peer since its own request. Links are
+ * FIFO, so by then it has received every earlier request.
  */
 import type { NodeId } from 'faultlab/node';
 import type { LamportStamp, Link, MutexLike } from './contract.ts';

@@ -51,7 +51,7 @@ export async function classifyIsolation(run: Run<Isolation>): Promise<readonly I
   return unrefutedClaims(run, ISOLATIONS, [weak, strong]);
 }
 
-/** Stages that guess the leader come first, while all nodes agree on who that is. */
+/** Runs the stages that guess the leader first, while all nodes still agree on the leader. */
 export async function audit(run: Run<Guarantee>): Promise<boolean> {
   const experiments = [
     concat(localReads, sloppyQuorum, wallClock),

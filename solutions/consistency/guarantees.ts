@@ -42,7 +42,7 @@ export const sequential: Experiment = {
   ],
 };
 
-/** It reads on two nodes, because at least one of them is not the leader. */
+/** The experiment reads on two nodes, because at least one of them is not the leader. */
 export const linearizable: Experiment = {
   operations: [
     op(0, 'c1', 'n1', write('score', 1)),

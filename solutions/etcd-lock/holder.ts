@@ -59,7 +59,7 @@ export async function write(
   value: string,
 ): Promise<boolean> {
   const compare = [{ key: LOCK_KEY, createRevision: handle.token }];
-  // The fence can stop a retry although the first try has succeeded. Only the receipt shows that.
+  // A retry can be fenced off even though the first try succeeded. The receipt key reveals that.
   const receipt = `receipts/${crypto.randomUUID()}`;
   const fenced = {
     compare,

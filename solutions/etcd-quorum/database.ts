@@ -4,8 +4,8 @@ import { QUOTA_BYTES } from './contract.ts';
 import { retry, statusOf, waitUntilServing } from './retry.ts';
 
 /**
- * The member whose hash differs from all others. With fewer than three, there is no majority to
- * compare with.
+ * Finds the member whose hash differs from all others. With fewer than three members there is no
+ * majority to compare with, so it finds none.
  */
 export async function findCorrupt(nodes: readonly EtcdNode[]): Promise<EtcdNode | undefined> {
   if (nodes.length < 3) return undefined;

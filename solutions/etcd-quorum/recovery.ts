@@ -28,14 +28,14 @@ async function snapshotOf({ archiveDir }: EtcdCluster, node: EtcdNode): Promise<
   return file;
 }
 
-/** The newest first. */
+/** Lists the archived snapshots, newest first. */
 async function archivedSnapshots(cluster: EtcdCluster): Promise<string[]> {
   const names = await cluster.node('n1').list(cluster.archiveDir);
   names.sort((a, b) => a.localeCompare(b, 'en', { numeric: true }));
   return names.toReversed().map((name) => `${cluster.archiveDir}/${name}`);
 }
 
-/** False when the snapshot is damaged. */
+/** Restores the snapshot on every node. Returns false if it is damaged. */
 async function restoreAll({ nodes, log }: EtcdCluster, file: string): Promise<boolean> {
   // A new token yields new ids, so an old member that reappears is rejected.
   const token = `restored-${Date.now()}`;

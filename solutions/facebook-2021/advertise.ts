@@ -4,7 +4,7 @@
  */
 import type { SiteHandle } from './contract.ts';
 
-/** Some rounds of probes may be lost on their way. */
+/** A site tolerates a few failed rounds, because probes can be lost. */
 const FAILED_ROUNDS_MAX = 3;
 /** Once this share of the others is cut off, too, the cause is not this site. */
 const PANIC_SHARE = 0.5;

@@ -1,6 +1,6 @@
 /**
- * Which tasks the datastore lets start: a few at a time, so that each is served quickly. A slot
- * that is not released expires once its task must have been killed.
+ * Admission control: the datastore lets only a few tasks start at a time, so that each is served
+ * quickly. An unreleased slot expires at the time by which its task must have been killed.
  */
 const SLOTS = 8;
 const SLOT_TTL_MS = 30_000;

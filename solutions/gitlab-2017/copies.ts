@@ -34,7 +34,7 @@ export async function restore(node: PgNode, helper: PgNode, path: string): Promi
 }
 
 async function restoreFolder(node: PgNode, path: string): Promise<void> {
-  // A truncated file reads without an error. The manifest is valid only until the first start.
+  // Reads do not detect a truncated file, so check the manifest before a start invalidates it.
   if ((await node.list(path)).includes('backup_label'))
     await mustRun(node, 'pg_verifybackup', '--no-parse-wal', path);
   await mustRun(node, 'cp', '-Rp', path, node.dataDir);

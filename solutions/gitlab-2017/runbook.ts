@@ -108,7 +108,7 @@ async function hasPrimaryData(node: PgNode): Promise<boolean> {
   return files.includes('PG_VERSION') && !files.includes('standby.signal');
 }
 
-/** After a failover, a standby may have received more than the node that was promoted. */
+/** Whether the standby has rows that the primary lacks, as can happen after a failover. */
 async function hasOwnWrites(standby: PgNode, primary: PgNode): Promise<boolean> {
   const files: string[] = await standby.list().catch(() => []);
   if (!files.includes('standby.signal')) return false;

@@ -7,7 +7,7 @@ import { anyBroker, ignoring, leaderOf, retrying } from './brokers.ts';
 import { ORDERS, TOPIC } from './contract.ts';
 
 export async function createOrders(cluster: KafkaCluster): Promise<void> {
-  // Two in-sync replicas survive the loss of a broker, and a third keeps the topic writable.
+  // Two in-sync copies survive the loss of a broker. The third replica keeps the topic writable.
   const options = { replicationFactor: 3, settings: { 'min.insync.replicas': '2' } };
   await retrying(() =>
     anyBroker(cluster).createTopic(TOPIC, options).catch(ignoring('TOPIC_ALREADY_EXISTS')),

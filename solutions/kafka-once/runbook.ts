@@ -35,7 +35,7 @@ async function withLongestLog(nodes: readonly KafkaNode[]): Promise<KafkaNode> {
   return nodes[ends.indexOf(Math.max(...ends))] as KafkaNode;
 }
 
-/** An unclean election goes by the order of the replicas, and never looks at their logs. */
+/** Puts `best` first, because an unclean election goes by replica order and ignores the logs. */
 async function elect(cluster: KafkaCluster, best: KafkaNode): Promise<void> {
   const others = cluster.nodes.filter((node) => node !== best).map(({ name }) => name);
   await retrying(() => best.reassign(ORDERS, [best.name, ...others]));

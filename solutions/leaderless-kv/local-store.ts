@@ -11,7 +11,7 @@ import {
 import { applyPut, EMPTY, type KeyState, merge, type VersionVector, versionOf } from './copy.ts';
 import { MerkleTree } from './merkle-tree.ts';
 
-/** Long enough to reach an owner that was away, allowing for clock skew. */
+/** A hint lives long enough to reach an owner that was away, allowing for clock skew. */
 const HINT_TTL_MS = OUTAGE_MS + SETTLE_MS + 2000;
 /**
  * The last owner to learn of a delete may have just sent the old value to a fallback node, and the
@@ -58,7 +58,7 @@ export class LocalStore {
     return this.#save(key, applyPut(this.copyOf(key), writer, value, seen));
   }
 
-  /** Merges a copy from another node. Even if it adds nothing, it may not be durable yet. */
+  /** Merges a remote copy. Even if that adds nothing, it waits until the local copy is durable. */
   async mergeCopy(key: string, copy: KeyState): Promise<void> {
     const own = this.copyOf(key);
     const merged = merge(own, copy);

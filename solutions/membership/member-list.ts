@@ -77,7 +77,7 @@ export class MemberList {
 
   /** The updates to piggyback on the next message. */
   piggyback(): Update[] {
-    // Its own state is always included, as a refutation that is sent only a few times can be lost.
+    // Always include this member's own state: a refutation sent only a few times could be lost.
     const updates = [this.#own];
     const freshest = [...this.#sendsLeft].sort((a, b) => b[1] - a[1]).slice(0, PIGGYBACK_MAX);
     for (const [of, times] of freshest) {
@@ -88,7 +88,7 @@ export class MemberList {
     return updates;
   }
 
-  /** Applies updates. For each that is stale, it returns the newer one to send back. */
+  /** Applies updates. For each stale one, returns the newer update to send back. */
   apply(updates: readonly Update[]): Update[] {
     return updates.flatMap((update) => {
       if (update.of !== this.#id) return this.#applyUpdate(update) ?? [];

@@ -1,6 +1,6 @@
 /**
- * An acceptor (Paxos Made Simple §2.2). Each handler decides, changes the state and makes its reply in one go, and
- * only then waits for the disk. So requests take effect in the order of their arrival, however their writes overlap.
+ * An acceptor (Paxos Made Simple §2.2). A handler updates the state and builds its reply before it
+ * waits for the disk, so requests take effect in arrival order even if their writes overlap.
  */
 import {
   type Ballot,
@@ -26,7 +26,7 @@ export default class Acceptor {
   #promised: Ballot;
   /** At most one for each slot. */
   #accepted: readonly Proposal[];
-  /** It need not survive a crash, because leaders repeat `forget`. */
+  /** Slots below this are forgotten. It is not persisted, because leaders repeat `forget`. */
   #forgottenBelow: Slot = 0;
 
   constructor(node: Context, storage: StableStorage<DurableState>) {

@@ -4,7 +4,7 @@ import { Attempt } from './attempt.ts';
 import type { Context, ProposerLike, StableStorage, Value } from './contract.ts';
 
 /**
- * Several times the length of both phases, so that one of the duelling proposers finishes (§2.4).
+ * The backoff is several times as long as both phases, so one duelling proposer finishes (§2.4).
  */
 const BACK_OFF_MS = 500;
 

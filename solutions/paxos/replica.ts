@@ -1,6 +1,6 @@
 /**
- * A replica: proposer and learner of a log (§3). Safety rests on the acceptors alone. The messages between replicas
- * carry only chosen values, which are true whoever sends them and however late they come.
+ * A replica: proposer and learner of a log (§3). Safety rests on the acceptors alone. Replicas send
+ * each other only chosen values, which stay valid whoever sends them and however late they arrive.
  */
 import type { NodeContext, NodeId } from 'faultlab/node';
 import { Attempt, onTimeout, RPC_OPTIONS } from './attempt.ts';
@@ -52,7 +52,7 @@ export default class Replica implements ReplicaLike {
   /** The applied values. The first `#durableLength` slots are on the disk. */
   readonly #log: Value[] = [];
   #durableLength = 0;
-  /** Chosen values behind a gap. */
+  /** Chosen values that cannot be applied yet, because an earlier slot is missing. */
   readonly #outOfOrder = new Map<Slot, Value>();
   /** How many slots each other replica is known to have on its disk. */
   readonly #peerLengths: Map<NodeId, number>;
@@ -130,8 +130,8 @@ export default class Replica implements ReplicaLike {
   }
 
   /**
-   * Proposes a no-op for a slot, again and again. Without that, an idle leader would not notice a
-   * higher ballot, and one that has lost the acceptors would keep the others from campaigning.
+   * Proposes a no-op for one slot repeatedly. Otherwise an idle leader would not notice a higher
+   * ballot, and a leader cut off from the acceptors would keep the others from campaigning.
    */
   #keepProbing(slot: Slot): ReturnType<typeof setInterval> {
     let isConfirmed = false;
@@ -164,7 +164,7 @@ export default class Replica implements ReplicaLike {
     return this.#durableLength;
   }
 
-  /** Repeated for as long as this replica leads: a forget can be lost, or be overtaken by a late accept. */
+  /** Runs periodically on a leader, as a `forget` can be lost or be undone by a late accept. */
   #sendForget(): void {
     const below = Math.min(this.#durableLength, ...this.#peerLengths.values());
     for (const acceptor of acceptorsIn(this.#node.peers))

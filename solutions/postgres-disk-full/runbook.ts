@@ -46,7 +46,7 @@ export async function alarms(cluster: PgCluster): Promise<Alarm[]> {
   const n1 = cluster.node('n1');
   const { free, size } = await readDiskSpace(n1);
   if (free > FREE_SHARE_MIN * size) return [];
-  // The cause is whatever retains more bytes than the disk is short of.
+  // The cause is whatever retains more bytes than must be freed to clear the alarm.
   const shortfall = FREE_SHARE_MIN * size - free;
   const [archive] = await n1.sql(`
     SELECT count(*) * (SELECT setting::bigint FROM pg_settings WHERE name = 'wal_segment_size') AS kept

@@ -14,9 +14,9 @@
  * two. The more up-to-date of them is promoted. This is Raft's election (§5.2, §5.4.1) with
  * standbys as voters.
  *
- * **More up-to-date means a later epoch, or the same one and a longer log.** The epoch of a history
- * is a row in the database itself, the first that a new primary writes. Clients may not write until
- * two nodes have it.
+ * **More up-to-date means a later epoch, or the same one and a longer log.** A log's epoch is
+ * stored in the database itself, in the first row that a new primary writes. Clients may not write
+ * until two nodes have that row.
  */
 import { lsnToBytes, type PgMachine, sleep, until } from 'faultlab/postgres';
 
@@ -25,7 +25,7 @@ interface Lease {
   readonly epoch: number;
   readonly holder: string;
   readonly renewals: number;
-  /** Where the holder's log ended when it was promoted; until then it is only elected. */
+  /** The end of the holder's log at its promotion. Unset while it is elected but not promoted. */
   readonly startLsn?: string;
   /** The holder's timeline history file, which has a line for each promotion in its log. */
   readonly history?: string;
@@ -122,7 +122,7 @@ class Controller {
     return text === '' ? NO_LEASE : (JSON.parse(text) as Lease);
   }
 
-  /** A lease that nobody has renewed for a whole period may be taken; the first one is the primary's. */
+  /** A lease may be taken after a full period without renewal. Only the primary takes the first. */
   async #mayTakeLease({ epoch }: Lease): Promise<boolean> {
     if (epoch === 0) return this.#isPrimary();
     return performance.now() - this.#seenAtMs > this.#machine.leaseMs;
@@ -323,7 +323,7 @@ class Controller {
   async #position(): Promise<{ logEpoch: number; lsn: string }> {
     const { node } = this.#machine;
     let [lsn, replayed, unchangedPolls] = ['', '', 0];
-    // The very end may be part of a record, which is never replayed.
+    // The log may end in a partial record, which is never replayed.
     await until('all is replayed', async () => {
       const [row] = await node.sql(`
         SELECT pg_last_wal_replay_lsn() AS replayed,
@@ -379,7 +379,7 @@ class Controller {
   async #startAsStandby(): Promise<void> {
     const { node } = this.#machine;
     if ((await node.run('ls', this.#oldDataDir)).exitCode === 0) {
-      // A copy that was never finished.
+      // A rebuild was interrupted, so go back to the old data.
       await node.remove();
       await node.run('mv', this.#oldDataDir, node.dataDir);
     }

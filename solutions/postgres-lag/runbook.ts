@@ -7,7 +7,7 @@ export { read, write } from './router.ts';
 const PRIMARY = 'n1';
 /** A smaller difference is not lag: a few records are always in flight. */
 const LAG_TOLERANCE_BYTES = 64 * 1024;
-/** Replay checks about once a second whether the readers in its way have gone. */
+/** Replay checks about once a second whether the queries that block it have ended. */
 const REPLAY_RESUMES_WITHIN_MS = 5000;
 
 /** How far a standby has got. */
@@ -82,8 +82,8 @@ export async function repair(cluster: PgCluster): Promise<void> {
 
 /** Diagnoses again after each remedy, because one cause can hide another. */
 async function endLag(cluster: PgCluster, standby: PgNode): Promise<void> {
-  // A later reader may block replay for this long. A wait that has already begun ignores the
-  // setting.
+  // Limit how long later queries can block replay. The setting does not affect a wait that has
+  // already begun.
   await standby.configure({ max_standby_streaming_delay: '2s' });
   const catchUp = async () => {
     const progress = await progressOf(cluster, standby);
@@ -99,7 +99,7 @@ async function removeCause(standby: PgNode, cause: Cause): Promise<void> {
   else if (cause === 'query conflict') await endBlockers(standby);
 }
 
-/** Also waits for replay to advance, as its wait event briefly outlasts the conflict. */
+/** Ends the blockers, and waits for replay to advance: its wait event outlasts the conflict. */
 async function endBlockers(standby: PgNode): Promise<void> {
   const position = async () =>
     (await standby.sql('SELECT pg_last_wal_replay_lsn() AS lsn'))[0]?.lsn;

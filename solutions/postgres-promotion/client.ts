@@ -2,7 +2,7 @@
 import { type PgCluster, type PgSession, SqlError, sleep } from 'faultlab/postgres';
 import type { Outcome } from './contract.ts';
 
-/** Shorter than the time limit of a write. */
+/** The client's timeout, which is shorter than the time limit of a write. */
 const TIMEOUT_MS = 2000;
 const INSERT = 'INSERT INTO payments VALUES ($1, $2)';
 

@@ -20,8 +20,8 @@ export async function failover(cluster: PgCluster): Promise<string> {
   for (const node of cluster.nodes) {
     if (await isStandby(node)) candidates.push(await candidateOf(node));
   }
-  // A node that was promoted earlier is on a later timeline, and its log is not the acknowledged
-  // one.
+  // A node that was promoted earlier is on a later timeline. Its log has diverged from the one that
+  // holds the acknowledged commits.
   const originalTimeline = Math.min(...candidates.map(({ timeline }) => timeline));
   const [best] = candidates
     .filter(({ timeline }) => timeline === originalTimeline)

@@ -20,7 +20,7 @@ export async function repair(cluster: PgCluster): Promise<void> {
       if (!(await replayFromArchive(cluster, standby))) await rebuild(primary, standby);
       await until(`${standby.name} streams`, () => isStreaming(primary, standby.name));
     }
-    // The next outage may hit any of them.
+    // Every standby gets a slot, because the next outage may hit any of them.
     await keepWalFor(standby, primary);
   }
 }
@@ -87,11 +87,11 @@ async function dropOrphanSlots(cluster: PgCluster, primary: PgNode): Promise<voi
 /** The slot that a standby uses or will get. It is read from the file, as the node may be down. */
 async function slotNameOf(node: PgNode): Promise<string> {
   const settings = await node.readFile('postgresql.auto.conf');
-  // Of several lines, the last one counts.
+  // If the setting appears on several lines, the last one wins.
   return [...settings.matchAll(/^primary_slot_name = '(\w+)'/gm)].at(-1)?.[1] ?? node.name;
 }
 
-/** An active slot cannot be dropped, and the connection of a dead node can stay open. */
+/** Ends the slot's connection first: a dead node's can stay open, and would block the drop. */
 async function dropSlot(primary: PgNode, name: string): Promise<void> {
   await primary.sql(
     'SELECT pg_terminate_backend(active_pid, 10000) FROM pg_replication_slots WHERE slot_name = $1',

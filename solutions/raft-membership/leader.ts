@@ -93,10 +93,10 @@ export class Leader {
   changeMembers(members: Members): boolean {
     const { index, configuration } = this.#log.latest;
     const commitIndex = this.#server.commitIndex();
-    // Only neighbouring configurations are sure to overlap, so there is one change at a time.
+    // Allow one change at a time: only consecutive configurations are sure to overlap.
     if (index > commitIndex || isJoint(configuration) || this.isTransferring) return false;
     // An earlier leader may have begun a change that this one has never seen. Once an entry of this
-    // term is committed, that change can no longer win an election.
+    // term is committed, no server whose log has that change can win an election.
     if (commitIndex < this.#noopIndex) return false;
     const newVoters = members.voters.filter((id) => !configuration.voters.includes(id));
     if (!newVoters.every((id) => this.#isCaughtUp(id))) return false;
@@ -144,7 +144,7 @@ export class Leader {
     return true;
   }
 
-  /** The target wins only with a complete log. Resends timeoutNow per reply, in case of loss. */
+  /** Sends timeoutNow once the target has the whole log, and after each reply in case of loss. */
   #continueTransfer(id: NodeId, { matchIndex }: Progress): void {
     if (this.#transfer?.to !== id || matchIndex < this.#log.lastIndex) return;
     const { node } = this.#server;

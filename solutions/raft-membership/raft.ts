@@ -96,7 +96,7 @@ export default class Raft implements RaftNode {
   snapshot(index: LogIndex, data: string): void {
     const term = this.#log.entry(index)?.term;
     if (term === undefined) return;
-    // A later configuration stays in the log, from which it may yet be removed.
+    // A configuration after `index` stays in the log, because it may still be truncated.
     const { configuration } = this.#log.configurationAt(index);
     this.#log.compact({ index, term, data, configuration });
     this.#storage.save();
@@ -127,7 +127,7 @@ export default class Raft implements RaftNode {
     this.#resetElectionTimer();
   }
 
-  /** The reply's term is read after the sync, as a newer leader may have undone the result. */
+  /** Reads the reply's term after the sync, as a newer leader may have undone the result. */
   async #respond<Reply extends { readonly term: Term }>(handle: () => Reply): Promise<Reply> {
     await this.#recovered;
     const reply = handle();
@@ -188,7 +188,7 @@ export default class Raft implements RaftNode {
     if (isRunning()) this.#becomeLeader();
   }
 
-  /** Resolves when a quorum has said yes, and otherwise never. */
+  /** Resolves once a quorum has granted its vote, and never otherwise. */
   #collectVotes(method: 'preVote' | 'requestVote', term: Term): Promise<void> {
     const { id } = this.#node;
     const { lastIndex: lastLogIndex, lastTerm: lastLogTerm, latest } = this.#log;
@@ -249,7 +249,7 @@ export default class Raft implements RaftNode {
     return (lastLogTerm - this.#log.lastTerm || lastLogIndex - this.#log.lastIndex) >= 0;
   }
 
-  /** The others still hear their leader and would refuse a pre-vote, so this election has none. */
+  /** Campaigns without a pre-vote, which the others would refuse while they hear their leader. */
   #onTimeoutNow({ term }: TimeoutNowArgs): { term: Term } {
     if (term === this.#term && this.#mayCampaign()) void this.#campaign();
     return { term: this.#term };

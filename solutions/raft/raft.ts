@@ -63,7 +63,7 @@ const ELECTION_MS_MIN = 150;
 const ELECTION_MS_MAX = 300;
 /** A leader that has not heard a majority for this long resigns. Leaves room for slow disks. */
 const QUORUM_MS = 500;
-/** A message is presumed lost and resent after this; its reply is accepted until CALL_MS. */
+/** A message is resent after RESEND_MS without a reply. A reply is accepted until CALL_MS. */
 const RESEND_MS = 120;
 const CALL_MS = 1000;
 const ENTRIES_PER_MESSAGE_MAX = 200;
@@ -81,7 +81,7 @@ interface Snapshot {
 /** A change of what Figure 2 calls persistent state. Replayed in order, changes restore it. */
 type Change =
   | { readonly kind: 'term'; readonly term: Term; readonly votedFor: NodeId | null }
-  /** From `from` on, the log consists of these entries: this implies the truncation. */
+  /** These entries replace the log from index `from` on, so truncation needs no record. */
   | { readonly kind: 'entries'; readonly from: LogIndex; readonly entries: readonly LogEntry[] }
   | { readonly kind: 'snapshot'; readonly snapshot: Snapshot };
 
@@ -143,7 +143,7 @@ class Journal {
     void this.#flush();
   }
 
-  /** Resolves when everything added so far is durable: never, if the disk has failed. */
+  /** Resolves when everything added so far is durable. Never resolves if the disk has failed. */
   sync(): Promise<void> {
     if (this.#durableCount === this.#addedCount) return Promise.resolve();
     const position = this.#addedCount;
@@ -352,8 +352,8 @@ export default class Raft implements RaftNode {
       this.#halt(error);
       return;
     }
-    // What was read may be only in the cache, and may end in a broken line. A fresh journal cures
-    // both, and a crash while it is written leaves the old one.
+    // What was read may be only in the page cache, and may end in a torn line. Rewriting the
+    // journal fixes both, and a crash during the rewrite leaves the old one intact.
     this.#journal.rewrite();
     await this.#journal.sync();
     this.#durableSnapshotIndex = this.#log.snapshot.index;
@@ -673,7 +673,7 @@ export default class Raft implements RaftNode {
     return this.#term === reply.term ? reply : { term: reply.term, success: false };
   }
 
-  /** A message from the leader of this term: a candidate has lost (§5.2), and the timer starts anew. */
+  /** Handles a message from this term's leader: become a follower (§5.2), and reset the timer. */
   #follow(term: Term): void {
     if (this.#isLeaderOf(term)) throw new Error(`two leaders in term ${term}`);
     this.#becomeFollower(term);
@@ -691,7 +691,7 @@ export default class Raft implements RaftNode {
     const { snapshot, lastIndex } = this.#log;
     if (prevLogIndex > lastIndex) return { term, success: false, conflictIndex: lastIndex + 1 };
     const conflictTerm = this.#log.termAt(prevLogIndex);
-    // Below the snapshot everything is committed, so it agrees.
+    // Entries before the snapshot are committed, so they match the leader's.
     if (prevLogIndex >= snapshot.index && conflictTerm !== prevLogTerm) {
       let conflictIndex = prevLogIndex;
       while (this.#log.entry(conflictIndex - 1)?.term === conflictTerm) conflictIndex -= 1;
@@ -762,7 +762,7 @@ export default class Raft implements RaftNode {
     if (args.term >= this.#term) {
       this.#follow(args.term);
       const { lastIncludedIndex: index, lastIncludedTerm: term, data } = args;
-      // A late or duplicate snapshot would roll the log back, and add nothing that is committed.
+      // Ignore a late or duplicate snapshot: it would roll the log back, and commit nothing new.
       if (index > this.#commitIndex) {
         this.#log.compact({ index, term, data });
         this.#commitIndex = index;
@@ -779,9 +779,9 @@ export default class Raft implements RaftNode {
   // ── Reads (§8, thesis §6.4) ───────────────────────────────────────────────────────────────────
 
   /**
-   * A leader's commitIndex covers all that is committed, if two things hold: it is still leader,
-   * which a round of heartbeats begun after the read shows; and it has committed in its own term,
-   * before which it does not know how far its predecessors got. So a read waits for the no-op.
+   * A leader's commitIndex covers all committed entries on two conditions. It must still be the
+   * leader, which a heartbeat round begun after the read confirms. And it must have committed an
+   * entry of its own term, to learn how far its predecessors got. So a read waits for the no-op.
    */
   readIndex(): Promise<LogIndex | null> {
     if (this.#role !== 'leader') return Promise.resolve(null);

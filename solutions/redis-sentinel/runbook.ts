@@ -22,8 +22,8 @@ export async function repair(cluster: RedisCluster): Promise<void> {
   const best = replicas[offsets.indexOf(Math.max(...offsets))] as RedisNode;
   await promote(cluster, best, replicas);
   await followMaster(replicas, best);
-  // Start it only now: it comes up as an empty master, and a replica that still followed it would
-  // copy that.
+  // Start the old master only now. It comes up as an empty master, and a replica that still
+  // followed it would lose its data too.
   await dead.start();
   await followMaster([dead], best);
 }

@@ -47,7 +47,7 @@ export async function moveSlot(cluster: RedisCluster, slot: number, name: string
   await waitForGossip(cluster, slot, target);
 }
 
-/** The others learn of a new owner by gossip, along with the epoch that the next move must exceed. */
+/** Waits until gossip has spread the new owner, and the epoch that the next move must exceed. */
 export async function waitForGossip(
   cluster: RedisCluster,
   slot: number,

@@ -22,7 +22,7 @@ export async function repair(cluster: RedisCluster): Promise<void> {
   for (const key of complaints.reply as string[]) await recoverStrandedKeys(cluster, slotOf(key));
 }
 
-/** All keys of such a slot have moved, and only one of the two nodes has got `SETSLOT NODE`. */
+/** Finishes migrations in which all keys have moved, but only one node got `SETSLOT NODE`. */
 async function finishHalfClosedSlots(cluster: RedisCluster): Promise<void> {
   const masters = await mastersOf(cluster);
   for (const master of masters) {

@@ -16,8 +16,8 @@ export interface WalOptions<Item> {
   /** The records that a rewritten log starts with: all state that is durable so far. */
   checkpoint(): readonly Item[];
   /**
-   * Whether the checkpoint also has the effect of records that are not durable yet. These are then
-   * not written after it, where they would be replayed over newer state.
+   * Whether the checkpoint also includes records that are not durable yet. If so, they are not
+   * written after the checkpoint, where recovery would replay them over newer state.
    */
   readonly checkpointCoversPending?: boolean;
   /** Called with records that have become durable, in the order in which they were appended. */

@@ -4,8 +4,8 @@ import { type Change, type Config, type GroupId, shardIn } from './contract.ts';
 type Owners = readonly (GroupId | null)[];
 
 /**
- * Balances the shards, so that groups differ by at most one, and takes only its surplus from each
- * group. Ties are broken by name, never by randomness, a clock or the order of an object's keys.
+ * Balances the shards so that shard counts differ by at most one, and moves only each group's
+ * surplus. Ties are broken by name, never by randomness, a clock or the order of an object's keys.
  */
 export function rebalance(owners: Owners, groups: readonly GroupId[]): Owners {
   const load = (group: GroupId) => owners.filter((owner) => owner === group).length;

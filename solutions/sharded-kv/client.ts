@@ -32,7 +32,7 @@ import { keysOf, restrict } from './transactions.ts';
 
 /** The pause after a round without a leader, or before querying the configuration again. */
 const PAUSE_MS = 50;
-/** A late message is also refused as clock skew, but five late ones in a row are unlikely. */
+/** The limit on `clock-skew` refusals. Late messages cause them too, but rarely five in a row. */
 const SKEWS_MAX = 5;
 
 /** The wall time at which the monotonic clock read 0. It changes when the wall clock jumps. */

@@ -100,7 +100,7 @@ export default class Server implements ShardServer {
     this.#log = log;
     this.#group = group;
     this.#controllers = controllers;
-    // A node cannot call itself, but it may lead the group that its client needs.
+    // A node cannot send itself an RPC, so requests to itself go straight to the handler.
     const call = (peer: NodeId, method: string, args: unknown, options: CallOptions) =>
       peer === node.id
         ? this.#onRequest(args as RequestArgs)

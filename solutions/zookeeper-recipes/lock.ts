@@ -11,14 +11,14 @@ async function contenders(session: Session): Promise<string[]> {
 }
 
 async function tryLock(session: Session): Promise<LockHandle | undefined> {
-  // The name tells whether a create whose reply was lost has taken effect.
+  // The name has the session id, so a retry finds the znode of a create whose reply was lost.
   const prefix = `${LOCK}/${await session.id()}-`;
   const earlier = (await contenders(session)).find((path) => path.startsWith(prefix));
   const path = earlier ?? (await session.create(prefix, '', { ephemeral: true, sequential: true }));
   const [first] = await contenders(session);
   if (first === path) return { path, token: (await session.get(path)).czxid };
   await session.delete(path);
-  // The holder may have left meanwhile, and this znode may have turned another client away.
+  // Retry if the lock is free now: this znode may have made another client give up as well.
   const isFree = (await contenders(session)).length === 0;
   return isFree ? tryLock(session) : undefined;
 }
