@@ -1,22 +1,22 @@
 /**
- * What a node may use: the whole of `faultlab/node`.
+ * The API that a node may use, imported as `faultlab/node`.
  *
- * A node is an ordinary class. The grader makes one instance of it per simulated process, calls its
- * methods, and delivers messages to the handlers it has registered. `setTimeout`, `setInterval`,
- * `Date.now()`, `performance.now()`, `Math.random()`, `crypto.randomUUID()` and `console.log()`
- * work as usual, but belong to the simulation: time is virtual and one seed reproduces every run. What has no meaning
- * inside a simulated process (files, sockets, `process`, `import()`) does not exist.
+ * A node is an ordinary class. The grader creates one instance per simulated process, calls its
+ * methods, and delivers messages to its handlers. `setTimeout`, `setInterval`, `Date.now()`,
+ * `performance.now()`, `Math.random()`, `crypto.randomUUID()` and `console.log()` work as usual,
+ * but are simulated: time is virtual, and the same seed always gives the same run. Real files,
+ * sockets, `process` and `import()` do not exist in a simulated process.
  *
- * One node runs one thing at a time, as JavaScript does: nothing else happens on this node until
- * the code that runs now reaches an `await` or returns. Everything may have changed after an
- * `await`: messages arrived, timers fired, the term moved on.
+ * A node is single-threaded, like any JavaScript program: nothing else happens on it until the
+ * running code reaches an `await` or returns. Anything may have changed after an `await`: messages
+ * may have arrived, timers may have fired, and the term may have advanced.
  */
 
 /** The id of a node: `n1`, `n2`, … It is unique in the cluster and survives a restart. */
 export type NodeId = string;
 
 /**
- * The methods that nodes call on each other: one member per RPC, from its arguments to its reply.
+ * The RPCs that nodes call on each other. Each is a method that maps its arguments to its reply.
  */
 export type RpcMethods<Rpcs> = { [Method in keyof Rpcs]: (args: never) => unknown };
 
@@ -36,8 +36,8 @@ export interface NodeContext<Rpcs extends RpcMethods<Rpcs>, Outputs> {
   readonly id: NodeId;
 
   /**
-   * The other nodes of the cluster, in the same order on each boot: without this one, and without
-   * clients, which are known only by their requests.
+   * The ids of the other nodes, in the same order on each boot. Clients are not included: a node
+   * learns of a client only from its requests.
    */
   readonly peers: readonly NodeId[];
 
@@ -45,7 +45,7 @@ export interface NodeContext<Rpcs extends RpcMethods<Rpcs>, Outputs> {
   readonly disk: Disk;
 
   /**
-   * Calls `method` on `peer` and resolves to its reply, a copy.
+   * Calls `method` on `peer` and resolves to a copy of its reply.
    *
    * The network may delay, drop, reorder and duplicate both the request and the reply. So a call
    * that fails with code `timeout` has an **unknown outcome**: the peer may have run the handler,
@@ -66,10 +66,10 @@ export interface NodeContext<Rpcs extends RpcMethods<Rpcs>, Outputs> {
   ): Promise<Awaited<ReturnType<Rpcs[Method]>>>;
 
   /**
-   * Registers the handler of an RPC. It is called once per delivered request – twice for a request
-   * that the network duplicated – with a copy of the arguments and the caller's name. What it
-   * returns, or its promise resolves to, travels back as the reply. A handler that throws, or
-   * rejects, is a crash of the program, as everywhere in a node: catch what you expect.
+   * Registers the handler of an RPC. The handler is called with a copy of the arguments and the
+   * caller's id, once per delivered request, so a duplicated request calls it twice. The value that
+   * it returns or resolves to is sent back as the reply. If it throws or rejects, the program
+   * crashes, as with any uncaught error in a node, so catch the errors that you expect.
    *
    * @throws {TypeError} when `method` has a handler already
    */
@@ -92,7 +92,7 @@ export interface NodeContext<Rpcs extends RpcMethods<Rpcs>, Outputs> {
   /** Reports an output to the grader, such as an entry that has been applied. Takes no time. */
   emit<Name extends keyof Outputs & string>(name: Name, value: Outputs[Name]): void;
 
-  /** Writes a line into the trace, with the virtual time and this node's name. */
+  /** Writes a line to the trace, with the virtual time and this node's id. */
   log(...values: unknown[]): void;
 }
 
@@ -113,9 +113,9 @@ export interface Disk {
   /** The content as bytes, or `undefined` when there is no such file. */
   readBytes(file: string): Promise<Uint8Array | undefined>;
   /**
-   * Replaces the whole content; makes the file when needed. Not atomic: a crash before `fsync` may
-   * leave the old content, the new, an empty file or a torn one. To replace a file safely, write
-   * another, `fsync` it, `rename` it over the first, and `fsyncDirectory`.
+   * Replaces the file's content, creating the file if needed. This is not atomic: a crash before
+   * `fsync` may leave the old content, the new, an empty file or a torn one. To replace a file
+   * safely, write a temporary file, `fsync` it, `rename` it into place, and `fsyncDirectory`.
    * @throws {DiskError} `ENOSPC`, `EIO`
    */
   write(file: string, data: string | Uint8Array): Promise<void>;
@@ -135,9 +135,9 @@ export interface Disk {
   fsyncDirectory(): Promise<void>;
   /** Renames a file atomically, replacing any file named `to`. @throws {DiskError} `ENOENT` */
   rename(from: string, to: string): Promise<void>;
-  /** Cuts the file to its first `sizeBytes` bytes. @throws {DiskError} `ENOENT` */
+  /** Truncates the file to its first `sizeBytes` bytes. @throws {DiskError} `ENOENT` */
   truncate(file: string, sizeBytes: number): Promise<void>;
-  /** Removes a file; no error when there is none. */
+  /** Removes a file. Does nothing if the file does not exist. */
   remove(file: string): Promise<void>;
   /** The names of all files, sorted. */
   list(): Promise<string[]>;
@@ -146,7 +146,7 @@ export interface Disk {
 /** Why a {@link NodeContext.call} failed. */
 export type RpcErrorCode = 'timeout';
 
-/** The rejection of {@link NodeContext.call}: the outcome of the call is unknown. */
+/** The error that {@link NodeContext.call} rejects with. The outcome of the call is unknown. */
 export class RpcError extends Error {
   override readonly name = 'RpcError';
   readonly code: RpcErrorCode;
@@ -161,10 +161,10 @@ export class RpcError extends Error {
   }
 }
 
-/** Why a {@link Disk} operation failed: the error codes of POSIX. */
+/** The POSIX error code of a failed {@link Disk} operation. */
 export type DiskErrorCode = 'EIO' | 'ENOSPC' | 'ENOENT';
 
-/** The rejection of a {@link Disk} operation. */
+/** The error that a {@link Disk} operation rejects with. */
 export class DiskError extends Error {
   override readonly name = 'DiskError';
   readonly code: DiskErrorCode;

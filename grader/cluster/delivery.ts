@@ -126,8 +126,8 @@ export class Delivery {
   }
 
   /**
-   * Passes messages to an interceptor, including those in flight. It sees only messages that were
-   * sent after it was first set, or in a run with a trace.
+   * Passes messages to an interceptor, including those in flight. It misses a message that was sent
+   * while nothing observed messages: no interceptor, invariant, filter or trace.
    */
   intercept(interceptor: Interceptor): void {
     this.#interceptor = interceptor;
@@ -267,7 +267,7 @@ export class Delivery {
 
   #passToReceiver(message: InFlightMessage): void {
     const { from, to, call } = message;
-    // A request reaches the receiver's current incarnation. A reply is dropped after a restart.
+    // A request goes to the current incarnation. A reply is dropped if the caller has restarted.
     const incarnation = from === call.caller ? to.incarnation : message.incarnation;
     if (this.#network.isCut(from.index, to.index)) this.#recorder.recordLoss(to, message, 'cut');
     else to.deliver(incarnation, this.#deliver, message);

@@ -145,8 +145,8 @@ export interface Cluster<C extends Contract = AnyContract> extends DeprecatedClu
   /** Whether the node is between a {@link pause} and its {@link resume}. */
   isPaused(node: NodeId): boolean;
   /**
-   * Describes those of `nodes` that are running but have sent nothing for at least a second, as a
-   * suffix for evidence: `; n1,n3 silent since 20.974 s`. Returns '' if there are none.
+   * Lists the given nodes that are running but have sent nothing for at least a second, as a suffix
+   * for evidence: `; n1,n3 silent since 20.974 s`. Returns '' if there are none.
    */
   describeSilence(...nodes: readonly NodeId[]): string;
   /**
@@ -159,13 +159,13 @@ export interface Cluster<C extends Contract = AnyContract> extends DeprecatedClu
   /** The time until a node's queued disk operations have completed. */
   diskBacklogMs(node: NodeId): number;
   /**
-   * The text (UTF-8) that a read of a node's file would return now, or `undefined` if there is no
-   * such file. The node takes no part in this, and may be down.
+   * Returns the UTF-8 text that a read of a node's file would return now, or `undefined` if there
+   * is no such file. This runs none of the node's code, and works while the node is down.
    */
   readFile(node: NodeId, file: string): string | undefined;
   /**
-   * How many crash points of one kind a node has passed in this run. `fsync` includes the
-   * directory, `write` is any other operation that changes the disk, and `send` is any message.
+   * The number of crash points of one kind that a node has passed in this run. `fsync` includes
+   * directory fsyncs, `write` is any other change to the disk, and `send` is any message.
    */
   boundaryCount(node: NodeId, boundary: 'fsync' | 'write' | 'send'): number;
   /**
@@ -189,7 +189,7 @@ export interface Cluster<C extends Contract = AnyContract> extends DeprecatedClu
   /** Boots a new incarnation on the same disk. Does nothing if the node is up. */
   restart(node: NodeId): void;
   /**
-   * Arms a crash point: the node crashes at its `after`-th boundary of this kind, counted from now.
+   * Arms a crash point: the node crashes at the n-th such boundary from now, where n is `after`.
    *
    * - `fsync`: the data is durable, but the node does not learn that.
    * - `write`: the data is written, but not synced.
@@ -317,8 +317,8 @@ export interface Cluster<C extends Contract = AnyContract> extends DeprecatedClu
   /** Adds an annotation like {@link note}, and marks the current time in the chart. */
   markChart(text: string): void;
   /**
-   * Asserts coverage. If `wasReached` is false, the run did not exercise what the scenario is
-   * about, so it ends as undecided unless it fails.
+   * Asserts coverage. If `wasReached` is false, the run did not exercise the case that the scenario
+   * tests, so it ends as undecided unless it fails.
    */
   sometimes(name: string, wasReached: boolean): void;
 }

@@ -438,7 +438,7 @@ export class SimProcess implements HostFunctions, HostedNode {
   readonly #fireTimer = (id: number): void => {
     const timer = this.#timers.take(id);
     if (timer?.fire !== undefined) {
-      // The timer fell due during a pause, and has been set again since.
+      // The timer fell due while the node was paused, and has since been rescheduled.
       this.#timers.add(id, timer);
       return;
     }

@@ -67,7 +67,7 @@ export class Recorder {
     if (this.trace.isRecording) this.trace.store(this.#simulation.nowUs, process?.id, event);
   }
 
-  /** Counts an RPC that could not be sent. Only the first of each node is traced. */
+  /** Counts an RPC that could not be sent. Only each node's first such RPC is traced. */
   recordRefusedRpc(process: SimProcess, text: string): void {
     this.countFault('refused');
     this.countFault(`refused ${process.id}`);

@@ -48,8 +48,8 @@ export type HuntOutcome =
   | { readonly type: 'build-failed'; readonly problems: readonly BuildProblem[] };
 
 /**
- * Seeds per worker in one batch. A hunt with variations gets one, as its seeds take hundreds of
- * runs each. So does the first batch of every hunt, so that a short run reaches them all.
+ * Seeds per worker in a batch. It is 1 for a hunt with variations, whose seeds take hundreds of
+ * runs each, and for each hunt's first batch, so that even a short session reaches every hunt.
  */
 const SEEDS_PER_BATCH = 10;
 
@@ -62,8 +62,8 @@ export interface SeedBatch {
 }
 
 /**
- * Yields batches forever, always for the hunt that has cost least so far, with enough seeds for all
- * workers. Pass the cost of the last batch to `next`, such as its milliseconds.
+ * Yields batches forever, with enough seeds for all workers. Each is for the hunt with the lowest
+ * total cost so far. Pass the last batch's cost, such as its duration, to `next`.
  */
 export function* seedBatchesOf(
   hunts: readonly Scenario[],

@@ -1,7 +1,7 @@
 /**
- * Runs the seeds of a scenario. One failure decides the verdict, and further seeds only show how
- * common it is. A livelock makes each of them take seconds, so failed runs have a budget. It counts
- * events in the order of the seeds, so that a report depends on neither the machine nor its cores.
+ * Runs the seeds of a scenario. One failure decides the verdict; further seeds only show how common
+ * it is. With a livelock each seed takes seconds, so failed runs share a budget. It is charged in
+ * events and in seed order, so that a report does not depend on the machine's speed or core count.
  */
 import { type AnyScenario, hasVariations } from '../lab/scenario.ts';
 import type { SeedResult } from '../results/report.ts';
@@ -10,7 +10,7 @@ import type { SeedChoice } from './options.ts';
 
 /** Seeds are handed out in chunks, so that all cores have work until the end. */
 const SEEDS_PER_JOB = 10;
-/** Most failed runs have a few thousand events, so their scenarios still run all seeds. */
+/** The event budget. Most failed runs use only a few thousand, so usually all seeds still run. */
 export const FAILED_EVENTS_MAX = 100_000;
 
 interface RunSeedsOptions {

@@ -20,7 +20,7 @@ export function seedsOf(lab: Lab, scenario: AnyScenario, choice: SeedChoice): re
   if ('list' in choice) return choice.list;
   if ('script' in scenario && scenario.script?.seed !== undefined) return [scenario.script.seed];
   const seeds = seedCounts(lab, scenario);
-  // On real servers each public seed selects other faults, and random seeds would skip some.
+  // On real servers each public seed selects different faults, and random seeds would miss some.
   if ('from' in choice)
     return isOnServers(lab) ? publicSeeds(seeds.grade) : choice.from.slice(0, seeds.grade);
   const count =

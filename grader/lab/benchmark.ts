@@ -14,20 +14,20 @@ export interface Benchmark<C extends Contract = AnyContract> {
   readonly operation: string;
   /** The number of operations to measure. @default 40 */
   readonly operations?: number;
-  /** Runs until the cluster is ready, such as until it has a leader. This is not measured. */
+  /** Runs until the cluster is ready, for example until it has a leader. This is not measured. */
   setUp?(cluster: Cluster<C>): void;
-  /** Runs the operation with this index to its end, retrying as a client would. */
+  /** Runs the operation with this index to completion, retrying as a client would. */
   operate(cluster: Cluster<C>, index: number): void;
-  /** `text` completes "Recovery after …": `the leader crashes`. */
+  /** The fault to inject. `text` completes "Recovery after …": `the leader crashes`. */
   readonly fault?: { readonly text: string; inject(cluster: Cluster<C>): void };
-  /** The metrics of the reference, which students may not have. A test keeps them current. */
+  /** The reference's metrics, stored since students may not have it. A test keeps them current. */
   readonly reference: BenchmarkMetrics;
 }
 
 export interface BenchmarkMetrics {
-  /** Requests and replies of all nodes, for each operation. */
+  /** The number of requests and replies per operation, summed over all nodes. */
   readonly messages: number;
-  /** Fsyncs of all nodes, for each operation. */
+  /** The number of fsyncs per operation, summed over all nodes. */
   readonly fsyncs: number;
   /** The median duration of an operation. */
   readonly latencyMs: number;

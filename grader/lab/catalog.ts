@@ -50,7 +50,7 @@ const entriesIn = (parentFolder: string): readonly CatalogEntry[] =>
 export const syllabus = entriesIn('labs');
 export const outages = entriesIn('outages');
 
-/** The labs that the workspace around the current folder adds. */
+/** The custom labs of the workspace that contains the current directory. */
 export const workspaceLabs: readonly CatalogEntry[] = customLabs(findWorkspace()).map(entryOf);
 
 /** All labs and outages, in the order of `lab list`. */

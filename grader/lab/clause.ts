@@ -14,8 +14,8 @@ export interface Clause {
   /** The sentence in the handout, in Markdown. */
   readonly text: string;
   /**
-   * The precondition, as the heading of all clauses that share it:
-   * `While a majority is connected`. Without one, the clause holds under all faults.
+   * The precondition, such as `While a majority is connected`. The handout uses it as the heading
+   * of all clauses that share it. A clause without one must hold under all faults.
    */
   readonly when?: string;
   /**

@@ -30,8 +30,8 @@ export interface Conformance {
   readonly module: string;
   readonly constants: (nodes: readonly NodeId[]) => Readonly<Record<string, ActionArgument>>;
   /**
-   * Translates a trace up to the first event that is malformed. Events without a step are
-   * stuttering steps.
+   * Translates a trace into steps, stopping at the first malformed event. Events that map to no
+   * action are stuttering steps.
    */
   readonly stepsOf: (trace: readonly TraceRecord[]) => {
     readonly steps: readonly ConformanceStep[];

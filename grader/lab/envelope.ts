@@ -18,8 +18,8 @@ export interface Envelope<Input extends OperationInput = OperationInput> {
   /** The duration of the longest fault that is injected. */
   readonly longestFaultMs: number;
   /**
-   * The contract promises that all faults are over `longestFaultMs` after the first began. Without
-   * this promise, faults also persist for the duration of a liveness check.
+   * Whether the contract promises that all faults end within `longestFaultMs` of the start of the
+   * first. If not, faults also persist for the duration of a liveness check.
    */
   readonly areFaultsBounded?: boolean;
   /**
@@ -34,8 +34,8 @@ export interface Envelope<Input extends OperationInput = OperationInput> {
 /** A fault that hits nodes. */
 interface NodeFault {
   /**
-   * The kinds of nodes that it hits: `['w']`.
-   * @default all nodes; for faults of the network also the clients
+   * The kinds of nodes that the fault can hit: `['w']`.
+   * @default all nodes; network faults also hit clients
    */
   readonly nodeKinds?: readonly string[];
 }
@@ -77,7 +77,7 @@ export type FaultKind = keyof FaultLimits;
 export const faultKindsOf = ({ faults }: Pick<Envelope, 'faults'>) =>
   Object.keys(faults) as FaultKind[];
 
-/** The faults that take nodes or links away. A contract may demand progress while they last. */
+/** The faults that take nodes or links down. A contract may require progress while they last. */
 export const PERSISTENT_FAULTS: readonly FaultKind[] = [
   'crash',
   'powerFailure',

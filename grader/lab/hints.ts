@@ -15,7 +15,7 @@ export type Hints = ReadonlyMap<string, readonly string[]>;
 export type HintsRead = Readonly<Record<string, number>>;
 
 export interface Hint {
-  /** A key of {@link Hints}, under which it is counted as read. */
+  /** The hint's key in {@link Hints} and {@link HintsRead}. */
   readonly key: string;
   /** Starts at 1. */
   readonly stage: number;

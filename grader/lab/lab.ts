@@ -100,7 +100,7 @@ export interface SimulatedLab<C extends Contract = AnyContract>
   readonly prepare?: (cluster: Cluster<C>, scenario?: Scenario<C>) => void;
   /**
    * Creates the invariants for one run of a scenario. Each sees every event of that run. Return
-   * only those that the handout requires up to and including the scenario's part.
+   * only those that the handout requires in the scenario's part or an earlier one.
    */
   readonly invariants: (scenario: Scenario<C>) => readonly Invariant<C>[];
   /**
@@ -109,8 +109,8 @@ export interface SimulatedLab<C extends Contract = AnyContract>
    */
   readonly hunts?: readonly Hunt<C>[];
   /**
-   * The runs that `lab explain` asks about once they pass, with three to six questions each. These
-   * questions earn no points; for questions that do, see {@link Part.explain}.
+   * The runs that `lab explain` asks three to six questions about, once they pass. These questions
+   * earn no points; for questions that do, see {@link Part.explain}.
    */
   readonly explain?: readonly Explain[];
   /** The specification against which `lab conform` checks runs of this lab. */
@@ -182,7 +182,7 @@ export function asSimulated(lab: Lab): SimulatedLab {
 
 /** Default seed counts per scenario. */
 const SIMULATED_SEEDS = { test: 5, grade: 20 };
-/** On real servers a seed selects one of three variants, and each has faults of its own. */
+/** On real servers, a seed selects one of three variants, each with different faults. */
 const SERVER_SEEDS = { test: 3, grade: 3 };
 /** The model checker explores all states, so one run is enough. */
 const SINGLE_RUN = { test: 1, grade: 1 };
@@ -223,8 +223,8 @@ export interface Part<S extends AnyScenario = AnyScenario> {
   readonly needs?: readonly string[];
   readonly scenarios: readonly S[];
   /**
-   * Questions about runs that earn points, in addition to scenarios or instead of them. A correct
-   * answer earns its full share on the first try, half on the second, and nothing after that.
+   * Graded questions about runs, in addition to scenarios or instead of them. A correct answer
+   * earns its full share of the points on the first try, half on the second, and none after that.
    */
   readonly explain?: { readonly points: number; readonly runs: readonly Explain[] };
 }

@@ -51,7 +51,7 @@ export async function loadSolutionList<T>(
 }
 
 /**
- * A worker that grades for a course may read only `dist/`, so compiled code loads compiled modules.
+ * The compiled grader loads compiled modules, because a course's workers may read only `dist/`.
  */
 const moduleFile = (folder: string, slug: string, name: string) =>
   IS_COMPILED

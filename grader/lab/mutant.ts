@@ -44,7 +44,7 @@ export interface Variant {
   readonly what: string;
   readonly edit: Mutant['edit'];
   /**
-   * The scenarios that it may fail, each with the requirement of the handout that it does not meet.
+   * The scenarios that it may fail, each mapped to the handout requirement that it does not meet.
    */
   readonly mayFail?: Readonly<Record<string, string>>;
 }
@@ -59,7 +59,7 @@ export interface NoOpProgram extends DeprecatedNoOpFields {
   readonly methods?: Readonly<Record<string, unknown>>;
   /** Stubs for the RPCs that other nodes call. */
   readonly handlers?: Readonly<Record<string, unknown>>;
-  /** The parts and scenarios that test the stubbed behaviour, if not all do: `['D', 'E4']`. */
+  /** The parts and scenarios that test the stubbed behaviour, if only some do: `['D', 'E4']`. */
   readonly testedBy?: readonly string[];
   /** The scenarios that it passes, each with the reason why that is acceptable. */
   readonly expectedPasses?: Readonly<Record<string, string>>;

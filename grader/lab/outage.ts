@@ -19,7 +19,7 @@ const OPERATOR_NODE = 'o1';
 /** The file that contains the trigger. */
 const TRIGGER_FILE = 'trigger.ts';
 
-/** Outages are often about overload, which takes many events without being an event storm. */
+/** The event limit is high, because overload takes many events without being an event storm. */
 const EVENTS_MAX = 5_000_000;
 
 /** The argument of {@link defineOutage}. */

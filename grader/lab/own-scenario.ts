@@ -14,11 +14,11 @@ export interface OwnScenario<C extends Contract = AnyContract>
    * `cluster.after`.
    */
   readonly basedOn?: string;
-  /** The part whose invariants watch the run. @default the first part */
+  /** The part whose invariants check the run. @default the first part */
   readonly part?: string;
   /** @default the nodes of that part's first scenario */
   readonly nodes?: Scenario['nodes'];
-  /** The number of runs, each with other latencies and timeouts. @default 5 */
+  /** The number of runs, each with different latencies and timeouts. @default 5 */
   readonly seeds?: number;
 }
 

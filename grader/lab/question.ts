@@ -20,7 +20,7 @@ export interface QuestionMaker {
 
 /** A run and the questions about it. They are asked only once the run passes. */
 export interface Explain {
-  /** The id of a scenario of this lab. Choose one that is eventful but has little noise. */
+  /** The id of a scenario of this lab. Choose one with interesting events and little noise. */
   readonly scenario: string;
   /** @default 1 */
   readonly seed?: number;
@@ -80,7 +80,7 @@ export interface RunEvent {
   readonly details: TraceEvent;
   /** @deprecated Use `details`. */
   readonly facts: TraceEvent;
-  /** A description for people. */
+  /** A human-readable description. */
   readonly text: string;
 }
 
@@ -102,7 +102,7 @@ export interface RunRecord {
   sendOf(message: number): RunEvent | undefined;
   /** The first `deliver` event of a sent message, or undefined if it was lost. */
   arrival(send: RunEvent): RunEvent | undefined;
-  /** The event that the node was handling when it did this. */
+  /** The event that the node was handling when it caused `event`. */
   causeOf(event: RunEvent): RunEvent | undefined;
   /** How `a` relates to `b` by happened-before, or undefined if either belongs to no node. */
   order(a: RunEvent, b: RunEvent): CausalOrder | undefined;

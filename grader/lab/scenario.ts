@@ -60,11 +60,11 @@ export interface AnyServerScenario<C extends Servers = Servers, Spec = ServersSp
   readonly cluster?: Omit<Spec, 'nodes'> | ((seed: number) => Omit<Spec, 'nodes'>);
   /** The capabilities that the backend must have. If one is missing, the scenario is undecided. */
   readonly requires?: readonly Capability[];
-  /** The scenario can be solved in a shell: `lab up` waits for a person at `ctx.repair()`. */
+  /** Whether the scenario can be solved in a shell. `lab up` then pauses at `ctx.repair()`. */
   readonly byHand?: boolean;
   /**
-   * The scenario leaves the CPUs mostly idle. Its runs are started first, so that they do not
-   * prolong the end of a grading.
+   * Whether the scenario leaves the CPUs mostly idle. Its runs are started first, so that grading
+   * does not end up waiting for them.
    */
   readonly mostlyWaits?: boolean;
   run(ctx: ScenarioContext<C>): Promise<void>;
@@ -79,9 +79,9 @@ export interface SpecificationScenario extends ScenarioBase {
 }
 
 /**
- * One exhaustive run of the model checker: a protocol, and properties of it. Either may come from
- * the submission. A student's specification is checked against the lab's properties, and a
- * student's properties against correct and faulty protocols of the lab.
+ * One exhaustive run of the model checker, which checks properties of a protocol. Either may come
+ * from the submission: a student's specification is checked against the lab's properties, and a
+ * student's properties are checked against the lab's correct and faulty protocols.
  */
 export interface ModelCheck {
   /** A module of the lab with `Init` and `Next`. @default the submission's specification */
@@ -103,7 +103,7 @@ export interface ModelCheck {
   /** Overrides of `SpecificationLab.constants`, and values for the protocol's own constants. */
   readonly constants?: Readonly<Record<string, string>>;
   /**
-   * A property of the lab that `protocol` violates. It shows what the student's properties missed.
+   * A lab property that `protocol` violates, used to show what the student's properties missed.
    */
   readonly shownBy?: string;
   /** The stable id of the rule, as in a `Finding`. */
@@ -123,7 +123,7 @@ export interface Scenario<C extends Contract = AnyContract> extends ScenarioBase
   readonly nodes: NodeCounts;
   /** Cluster sizes that override `nodes`. Consecutive seeds cycle through them. */
   readonly sizes?: readonly NodeCounts[];
-  /** What the plan is drawn from. `swarm()` sets it. */
+  /** The envelope from which the plan is drawn. `swarm()` sets it. */
   readonly envelope?: Envelope;
   /** Lets a steered run start operations without the plan. `swarm()` sets it. */
   readonly workload?: SteerableWorkload;
@@ -164,7 +164,7 @@ export interface Scenario<C extends Contract = AnyContract> extends ScenarioBase
   readonly run: (cluster: Cluster<C>) => void;
 }
 
-/** The workload of a random scenario, apart from its plan. */
+/** The workload of a random scenario, for use without its plan. */
 export interface SteerableWorkload {
   /** The time that the nodes get to start before the first operation. */
   readonly startMs: number;
@@ -183,7 +183,7 @@ export interface Hunt<C extends Contract = AnyContract>
   readonly needs: readonly string[];
 }
 
-/** The cluster on which a seed runs. */
+/** The node counts of the cluster for this seed. */
 export function nodeCountsOf({ nodes, sizes = [] }: Scenario, seed: number): NodeCounts {
   return sizes.at((seed - 1) % sizes.length) ?? nodes;
 }

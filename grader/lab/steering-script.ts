@@ -16,12 +16,12 @@ export const STEP_MS_MAX = 60_000;
 export interface SteeringScript {
   /** The id of the lab's scenario whose workload and invariants apply. */
   readonly basedOn: string;
-  /** The only seed that runs. @default 1 to 5 */
+  /** The only seed to run. @default seeds 1 to 5 */
   readonly seed?: number;
-  /** The size of an empty cluster. @default that of the scenario */
+  /** The node counts, if the run begins with an empty cluster. @default the scenario's */
   readonly nodes?: NodeCounts;
   /**
-   * Runs the scenario itself up to `atMs`, with `plan` in place of the one that it draws.
+   * Runs the base scenario up to `atMs` before the steps. `plan` replaces its random plan.
    * @default the steps begin with an empty cluster
    */
   readonly from?: { readonly atMs: number; readonly plan?: readonly Step[] };
@@ -46,8 +46,8 @@ export type NodeAction = (typeof NODE_ACTIONS)[number];
 
 interface RoleChange {
   /**
-   * The `role` that the node took when this was recorded. The step is not done until it takes that
-   * role.
+   * The `role` that the node took when the step was recorded. On replay, the step is refused unless
+   * the node has that role afterwards.
    */
   readonly becomes?: string;
 }
@@ -58,11 +58,11 @@ export type SteeringStep =
   | ({ readonly do: 'drop' | 'duplicate' } & MessageSelector)
   /** Delivers the messages among these nodes until none is left. @default all nodes */
   | { readonly do: 'exchange'; readonly among?: readonly NodeId[] }
-  /** Lets time pass on one node, until it does something. */
+  /** Advances time on one node until it does something. */
   | ({ readonly do: 'timer'; readonly node: NodeId } & RoleChange)
-  /** Lets time pass for all while messages wait. @default until a node does something */
+  /** Advances time on all nodes while messages are held. @default until a node does something */
   | { readonly do: 'wait'; readonly ms?: number }
-  /** Lets time pass for all while the network delivers as usual. */
+  /** Advances time on all nodes while the network delivers messages as usual. */
   | { readonly do: 'run'; readonly ms: number }
   | { readonly do: NodeAction; readonly node: NodeId }
   /** Cuts the links of a node in both directions. @default to all others */

@@ -11,8 +11,8 @@ import type { OperationInput } from './envelope.ts';
 export interface Steering<C extends Contract = AnyContract> {
   /**
    * `independent` lets time pass on one node while the others stand still. Declare it only if the
-   * contract promises safety whatever the clocks do. With leases or bounded drift it must be
-   * `shared`.
+   * contract promises safety regardless of the clocks. A lab that relies on leases or on bounded
+   * clock drift must use `shared`.
    * @default 'shared'
    */
   readonly clocks?: 'shared' | 'independent';
@@ -26,15 +26,15 @@ export interface Steering<C extends Contract = AnyContract> {
 
 /** Where an operation or a goal is offered. */
 interface PartScope {
-  /** The parts under whose rules it is offered. @default all */
+  /** The ids of the parts in which it is offered. @default all */
   readonly parts?: readonly string[];
 }
 
 /** An operation of the workload. It runs through the swarm's `operate`, unless it has `begin`. */
 export interface SteeringOperation<C extends Contract = AnyContract> extends PartScope {
   /**
-   * The kinds of nodes on which it begins. The chosen node is what `draw.pick` returns to
-   * `operate`.
+   * The kinds of nodes on which the operation can begin. Inside `operate`, `draw.pick` returns the
+   * node that the user chose.
    * @default the swarm chooses the node
    */
   readonly nodeKinds?: readonly string[];
@@ -46,7 +46,7 @@ export interface SteeringOperation<C extends Contract = AnyContract> extends Par
 
 /** A goal that one node reaches by calling some peers, while all other messages wait. */
 export interface NodeGoal<C extends Contract = AnyContract> extends PartScope {
-  /** The words between the node and its peers: `is elected by`. */
+  /** The text shown between the node's id and its peers' ids: `is elected by`. */
   readonly text: string;
   /** The kinds of nodes that can pursue it. */
   readonly nodeKinds: readonly string[];

@@ -10,7 +10,7 @@ import { ROOT } from '../os/root.ts';
 export interface Track {
   /** The name on the command line. */
   readonly name: string;
-  /** Whom it is for, in a few words. */
+  /** The track's intended audience, in a few words. */
   readonly summary: string;
   readonly steps: readonly TrackStep[];
 }
@@ -23,7 +23,7 @@ export interface TrackStep {
 
 interface SyllabusFile {
   readonly order: readonly string[];
-  /** The labs to do first, by lab. A lab also builds on those that it `uses`. */
+  /** The prerequisites of each lab, in addition to the labs that it `uses`. */
   readonly buildsOn?: Readonly<Record<string, readonly string[]>>;
   readonly tracks?: readonly Track[];
 }

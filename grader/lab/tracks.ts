@@ -26,7 +26,7 @@ export async function loadStep({ lab: slug, parts }: TrackStep): Promise<LoadedT
   return { lab, parts: lab.parts.filter(({ id }) => parts?.includes(id) ?? true) };
 }
 
-/** Estimates hours in the form of `Lab.hours`. A part takes its share of the lab's points. */
+/** Estimates hours in the format of `Lab.hours`. A part's hours are proportional to its points. */
 export function estimateHours(steps: readonly LoadedTrackStep[]): string {
   let [minHours, maxHours] = [0, 0];
   for (const { lab, parts } of steps) {

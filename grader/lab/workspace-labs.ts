@@ -1,6 +1,6 @@
 /**
  * Loads the labs that a workspace adds to the course. Each time such a lab is loaded, it is
- * compiled into a single file in `.lab/labs/`, which is the only one that workers read.
+ * compiled into a single file in `.lab/labs/`. Workers read only that file.
  */
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';

@@ -1,7 +1,7 @@
-/** The best points that a student has reached in a lab. They never go down. */
+/** A student's best scores in a lab. They never decrease. */
 import type { Report } from './report.ts';
 
-/** For the whole lab in one grading, by part, and by scenario. */
+/** The best total of a single grading, and the best score of each part and each scenario. */
 export interface BestPoints {
   lab: number;
   parts: Record<string, number>;

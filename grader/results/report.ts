@@ -173,11 +173,11 @@ export interface AnsweredQuestion {
   readonly verdict: 'right' | 'wrong' | 'open' | 'outdated';
   /** The student's correct answer, or else the last one. */
   readonly answer?: string;
-  /** The number of tries up to the correct answer, or so far. */
+  /** The number of tries so far, up to and including the correct answer. */
   readonly tries: number;
 }
 
-/** A student's write-up of one run: its facts are checked, its prose is for people. */
+/** A student's write-up of one run. The grader checks its facts, and leaves its prose to people. */
 export interface WriteUp {
   /** The scenario that it is about. */
   readonly run: string;

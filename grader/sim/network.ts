@@ -171,7 +171,7 @@ export class SimNetwork {
     );
   }
 
-  /** How much later than the first copy a second one arrives, or undefined for no second copy. */
+  /** The delay of a duplicate after the original, or undefined if the message is not duplicated. */
   drawDuplicateMs(from: number, to: number, ordinal: number): number | undefined {
     const profile = this.#profileOf(from, to);
     if (profile.duplicateChance === 0) return undefined;

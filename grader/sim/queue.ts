@@ -16,7 +16,7 @@ export class SimEvent {
   sequence: number;
   /** Undefined once it has been fired or cancelled. */
   fire: ((payload: never) => void) | undefined;
-  /** The argument of `fire`: a closure for each event would cost more than the queue. */
+  /** The argument of `fire`. A closure per event would cost more than the queue operations. */
   payload: unknown;
   readonly group: EventGroup | undefined;
 

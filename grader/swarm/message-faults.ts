@@ -1,4 +1,4 @@
-/** Loses, duplicates and delays messages. It owns the cluster's filter, and so sees every message. */
+/** Loses, duplicates and delays messages. It owns the cluster's filter, so it sees them all. */
 import type { Cluster } from '../cluster/interface.ts';
 import type { FaultLimits } from '../lab/envelope.ts';
 import type { NodeId } from '../node.ts';
@@ -98,7 +98,7 @@ export class MessageFaults {
         cluster.note(`${describeMessages(step, affectedType, nodes)}: ${describeEffect(step)}`);
       affectedTypes.add(affectedType);
       if (step.fault === 'loss') return 'drop';
-      // Equal delays would keep the order of the messages.
+      // Randomize the delays, because equal delays would not reorder the messages.
       const delayMs = this.#recordDelay(
         selector.chance < 1 ? draw.real(1, step.delayMs) : step.delayMs,
       );

@@ -51,7 +51,7 @@ export class Nemesis {
     });
   }
 
-  /** When the contract says that all faults are over. */
+  /** The time by which the contract promises that all faults are over. */
   get #contractDeadlineMs(): number {
     return this.#options.envelope.areFaultsBounded ? this.#deadlineMs : Number.POSITIVE_INFINITY;
   }

@@ -188,7 +188,7 @@ function drawOperations(profile: RunProfile, count: number): OperateStep[] {
   return steps;
 }
 
-/** Operations just before and just after the end of faults that outlast the busy time. */
+/** Draws operations near the end of each fault that outlasts the `busyMs` window. */
 function drawLateOperations(profile: RunProfile, faults: readonly InjectStep[]): OperateStep[] {
   const { draw, startMs, busyMs } = profile;
   return faults

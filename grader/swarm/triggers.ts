@@ -9,7 +9,7 @@ export interface SwarmEvent {
   readonly receiver?: NodeId;
   /** The type of the message, or the name of the output. */
   readonly name?: string;
-  /** Whether a trigger without a name, and with this seed, counts the event. @default always */
+  /** Whether an unnamed trigger with this seed counts the event. @default always */
   readonly isChosenBy?: (seed: number) => boolean;
 }
 
@@ -38,7 +38,7 @@ export class Triggers {
     return this.#armedTriggers.size > 0;
   }
 
-  /** Whether a trigger has seen its event, and waits for its delay. */
+  /** Whether any trigger has seen its event and is waiting out its delay. */
   get areScheduled(): boolean {
     return this.#scheduledCount > 0;
   }

@@ -32,7 +32,7 @@ export interface Diagnosis {
   readonly title: string;
   /**
    * The entries, in any order. If there are many, only the first and the last few are shown. If
-   * there are none, neither is the heading.
+   * there are none, the heading is omitted too.
    */
   readonly moments: readonly TimelineEntry[];
   /** Replaces the finding's question with one that fits this timeline better. */

@@ -7,7 +7,7 @@ import type { TraceRecord } from './trace.ts';
 
 const FAULT_KINDS = new Set(['fault', 'crash', 'restart', 'pause', 'resume']);
 
-/** Whether {@link faultStartsOf} reads this event. Leaving out the others makes it fast. */
+/** Whether {@link faultStartsOf} needs this event. Filtering out the rest first makes it fast. */
 export const isFaultOrNote = ({ kind }: TraceRecord) => kind === 'note' || FAULT_KINDS.has(kind);
 
 /**

@@ -75,8 +75,8 @@ export interface RingRow extends GridRow {
 }
 
 /**
- * Intervals from left to right, such as calls and fsyncs. The axis keeps the order of instants and
- * not their distance, so that a millisecond can be seen beside a second.
+ * Intervals from left to right, such as calls and fsyncs. The time axis preserves order but is not
+ * to scale, so that a millisecond is still visible next to a second.
  */
 export interface Bars {
   readonly kind: 'bars';

@@ -23,11 +23,11 @@ const EVENTS_MAX = 6;
 /** Only this many recent events are considered. Older ones rarely explain why a rule broke. */
 const RECENT_EVENTS = 40;
 /**
- * Outputs are frequent, and more of them would displace the rest of the story. They are left out
- * entirely if the evidence names only nodes without outputs, such as clients.
+ * The most outputs in a story. They are frequent, and more would crowd out other events. None are
+ * shown if the evidence names only nodes without outputs, such as clients.
  */
 const OUTPUTS_MAX = 2;
-/** Lost messages and timeouts are frequent, too. */
+/** The most lost messages and timeouts in a story. They are frequent, too. */
 const LOSSES_MAX = 3;
 
 /** In a larger cluster than this, events of nodes that the evidence does not name rank lower. */

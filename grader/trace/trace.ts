@@ -37,7 +37,7 @@ export class TraceRecord {
     return this.details.kind;
   }
 
-  /** A description for people. Code should read `details` instead. */
+  /** A human-readable description. Code should read `details` instead. */
   get text(): string {
     this.#text ??= formatEvent(this.details, this.#outputFormatters);
     return this.#text;

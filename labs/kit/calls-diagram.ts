@@ -1,12 +1,12 @@
 /**
- * A state diagram of recent calls as bars on a timeline: each client's operations, its requests and
- * their outcomes, and on a server each request that it handles, its fsyncs and its crashes. It
- * shows what a timeout hides from a client, and whether a reply left before the fsync had ended.
+ * A state diagram of recent calls as bars on a timeline. A client's row has its operations, its
+ * requests and their outcomes. A server's row has the requests that it handles, its fsyncs and its
+ * crashes. This shows what a timeout hides from a client, and whether a reply preceded its fsync.
  */
 import type { Bar, Bars, StateDiagram } from 'faultlab';
 import { formatValue } from './calls.ts';
 
-/** How many of the latest start and end times of bars the diagram covers. */
+/** The diagram covers this many of the most recent timestamps at which a bar starts or ends. */
 const TIMESTAMPS_MAX = 12;
 const COLOURS = { call: 1, request: 0, fsync: 3, fault: 2 };
 
@@ -149,7 +149,7 @@ class CallsDiagram implements StateDiagram<Bars> {
     };
   }
 
-  /** The server has sent a reply, or it has reached the client. */
+  /** Closes the server's bar when a reply is sent, and the client's bar when it is delivered. */
   #onReply(kind: 'send' | 'deliver', reply: WireMessage, atMs: number): boolean {
     const pendingRpcs = kind === 'send' ? this.#handlers : this.#attempts;
     const bar = removeFirst(pendingRpcs, ({ wire }) => belongsToRpc(reply, wire))?.bar;
@@ -163,7 +163,7 @@ class CallsDiagram implements StateDiagram<Bars> {
     if (attempt !== undefined) attempt.lostKind = message.kind;
   }
 
-  /** The event does not say which request has timed out, so the oldest one is taken. */
+  /** A timeout event does not identify its request, so this picks the oldest one that matches. */
   #onTimeout(node: string, { method, to }: { method: string; to: string }, atMs: number): boolean {
     const attempt = removeFirst(
       this.#attempts,

@@ -1,6 +1,6 @@
 /** Spreads the cases of a scripted scenario over its seeds. */
 
-/** Consecutive seeds take the cases in turn. */
+/** Picks a case by seed. Consecutive seeds cycle through the cases. */
 export function pickBySeed<T>({ seed }: { readonly seed: number }, cases: readonly T[]): T {
   if (cases.length === 0) throw new Error('pickBySeed: the list is empty');
   return cases.at((seed - 1) % cases.length) as T;

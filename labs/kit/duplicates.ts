@@ -1,4 +1,4 @@
-/** A race for key-value stores on a replicated log: one request has two entries (Raft §8). */
+/** Provokes a race in a replicated key-value store: one request is logged twice (Raft §8). */
 import type { Cluster, NodeId } from 'faultlab';
 
 type Operation =
@@ -14,9 +14,9 @@ interface Workload {
 }
 
 /**
- * Puts a cas of c2 into the log between the two entries of a write of c1. All three arrive within
- * one `fsyncMs` of the servers, so only a check in `apply` can detect the duplicate. The cas
- * succeeds, which fixes its place in the history. The caller checks that history.
+ * Gets a cas from c2 into the log between the two copies of a write from c1. All three reach the
+ * servers within one `fsyncMs`, so only a check in `apply` can detect the duplicate. The cas
+ * succeeds, which pins its position in the history. The caller must check that history.
  */
 export function interleaveDuplicates(
   cluster: Cluster,

@@ -8,7 +8,7 @@ import { type Cluster, type Contract, type Envelope, planned, type Scenario } fr
 type Episode = Readonly<Record<string, unknown>>;
 
 export interface EpisodeOptions<C extends Contract, Input extends Episode> {
-  /** An episode has one value of each of its `inputs`. */
+  /** The envelope. Each episode draws one value for each of the envelope's `inputs`. */
   readonly envelope: Envelope<Input>;
   /** The possible numbers of episodes. Each run picks one. */
   readonly counts: readonly number[];
@@ -24,8 +24,8 @@ export interface EpisodeOptions<C extends Contract, Input extends Episode> {
 }
 
 /**
- * The chance that a run may use a value. A run that uses all values rarely hits any given
- * combination.
+ * The chance that an input value is enabled for a run. With all values enabled, a run would rarely
+ * hit any given combination.
  */
 const VALUE_ENABLED_CHANCE = 0.6;
 

@@ -35,7 +35,7 @@ export async function retryUntilAnswered<T>(
   return result as T;
 }
 
-/** A linearizable read: the member has applied all earlier writes afterwards. */
+/** A linearizable read. When it returns, the member has applied all earlier writes. */
 export const read = (ctx: EtcdContext, { name, client }: EtcdServer, key: string) =>
   retryUntilAnswered(ctx, `${name} to answer a read`, () => client.get(key, SHORT_TIMEOUT));
 
@@ -86,7 +86,7 @@ export interface HeldRequest {
   readonly op: string;
   /** The leases that the call has been granted so far. */
   readonly leases: readonly string[];
-  /** Delivers the request, unless `deliver` has, and returns its answer to the submission. */
+  /** Delivers the request, unless `deliver` already did, and passes the reply to the submission. */
   pass(): void;
   /** Delivers the request and holds back the answer. */
   deliver(): Promise<void>;

@@ -1,7 +1,7 @@
 /**
- * A swarm for an outage whose faults are domain-specific events. Such an event does more than a
- * fault of the envelope could: it tells servers that their network is back, or empties a cache. So
- * it is an operation, and may outlast the plan.
+ * A swarm for an outage whose faults are domain-specific events. Such an event does more than an
+ * envelope's fault can: it may tell servers that their network is back, or empty a cache. It is
+ * therefore modelled as an operation, and may outlast the plan.
  */
 import { type Cluster, type Contract, type SwarmOptions, swarm } from 'faultlab';
 

@@ -4,8 +4,8 @@ import type { Trace } from './exchanges.ts';
 export type DiskRequest = NonNullable<Trace[number]['details']['request']>;
 
 /**
- * Returns a question for the student if a crash can corrupt the last replacement of a file.
- * `undoneNames` are the file names whose change was rolled back by the crash after `requests`.
+ * Returns a hint if the last file replacement in `requests` is not crash-safe. `undoneNames` are
+ * the file names that were rolled back by the crash that followed `requests`.
  */
 export function explainUnsafeReplacement(
   requests: readonly DiskRequest[],

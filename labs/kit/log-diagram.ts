@@ -1,6 +1,6 @@
 /**
- * Draws replicated logs side by side, as the figures of the Raft paper do. A node does not show its
- * log, so it is rebuilt from the entries that the node sends or accepts, and from its `inspect()`.
+ * Draws replicated logs side by side, as in the Raft paper's figures. Nodes do not expose their
+ * logs, so each is rebuilt from the entries that its node sends or accepts, and from `inspect()`.
  */
 import {
   type Grid,
@@ -52,7 +52,7 @@ class Log<State> {
   status: LogStatus | undefined;
   snapshotIndex = 0;
   isDown = false;
-  /** The transfer that the node is handling. A change to the node's log now implies acceptance. */
+  /** The transfer that the node is handling. If its log changes now, the node has accepted it. */
   pendingTransfer: LogTransfer | undefined;
 
   applyTransfer({ prevIndex, prevTerm, entries }: LogTransfer): void {

@@ -1,4 +1,4 @@
-/** Takes the WAL to positions that are easy to compare wrongly: with an extra digit, or past 4 GB. */
+/** Moves the WAL to positions that break naive LSN comparisons: an extra digit, or past 4 GB. */
 import type { ScenarioContext } from 'faultlab';
 
 /** Moves the WAL to 16 MB before 1/0. Returns false on an installation without `pg_resetwal`. */

@@ -10,11 +10,11 @@
  * - Every merge brings an operation that its replica did not know.
  */
 
-/** Replicas count from 0. `stateOf` is the index of the step after which the state was taken. */
+/** Replicas are numbered from 0. `stateOf` refers to the state after the step with that index. */
 export type HistoryStep<Operation> = { readonly replica: number } & (
   | { readonly do: 'operate'; readonly operation: Operation }
   | { readonly do: 'merge'; readonly stateOf: number }
-  /** The replica loses its memory, and goes on with an earlier state of its own, or with none. */
+  /** The replica loses its memory, and restarts from one of its earlier states or from scratch. */
   | { readonly do: 'restart'; readonly stateOf?: number }
 );
 
@@ -29,7 +29,7 @@ export interface HistoryScope {
   readonly restarts?: number;
 }
 
-/** The operations to try at step `index`, on a replica that knows those in `knownOperations`. */
+/** The operations to try at step `index`, on a replica that has seen `knownOperations`. */
 export type OperationsAfter<Operation> = (
   knownOperations: readonly Operation[],
   index: number,
@@ -52,7 +52,7 @@ export function allHistories<Operation>(
 export const shardForSeed = <T>(items: readonly T[], seed: number, seeds: number): T[] =>
   items.filter((_, i) => i % seeds === (seed + seeds - 1) % seeds);
 
-/** A step without its operation. `causalPast` is a bit set of it and its causal predecessors. */
+/** A step without its operation. The bit set `causalPast` has the step and its causal ancestors. */
 interface TemplateStep {
   readonly step: HistoryStep<undefined>;
   readonly causalPast: number;

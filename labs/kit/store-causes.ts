@@ -30,7 +30,7 @@ const acceptedRequests = (store: StoreTrace, call: ClientCall) =>
     .requestsOf(call)
     .filter((request) => isAccepted(request) && kindOf(request.args) === call.method);
 
-/** Detects a client that resolves without an ok, or sends something other than it was asked. */
+/** Detects a client that resolves without an ok reply, or sends a different kind of operation. */
 const detectWrongRequest: CauseDetector = (store, call) => {
   const { client, method, returnAtMs } = call;
   const requests = store.requestsOf(call);
@@ -140,7 +140,7 @@ const detectDuplicateWrite: CauseDetector = (store, call) => {
   if (duplicate === undefined) return undefined;
   const symptom = `#${seqOf(request)} is ${hasEffect(duplicate) ? 'executed' : 'answered differently'} at its repetition`;
   const [circumstance, question] = likelyCauseOf(store, first, duplicate);
-  // A circumstance is a likely cause only if repetitions are recognised without it.
+  // The likely cause applies only if the store deduplicates at all, so ask that first if in doubt.
   const dedupQuestion = hasDeduplicatedBefore(store, duplicate)
     ? ''
     : 'does apply recognise repetitions at all, and if so, ';

@@ -188,7 +188,7 @@ function diagnoseDivergence(
   return { title, moments: [...steps, ...sameStateRows], lookAt };
 }
 
-/** `matchingStep` is where another replica had the state that `divergentStep` restored. */
+/** `matchingStep` is the step at which another replica had the state that was restored here. */
 function explainRestoreDivergence(
   divergentStep: AppliedStep,
   matchingStep: AppliedStep | undefined,

@@ -138,7 +138,7 @@ export class StoreTrace {
   readonly entries: readonly AppliedStep[];
   readonly #trace: Trace;
   /**
-   * The deliveries of replies that say ok. An exchange knows only the first reply to its request.
+   * All deliveries of ok replies. They are needed because an exchange keeps only its first reply.
    */
   readonly #okReplies: Trace;
   readonly #summarize: (value: unknown) => unknown;
@@ -183,8 +183,8 @@ export class StoreTrace {
   }
 
   /**
-   * Whether the requests in the log of this node's group can be identified, one per entry. If not,
-   * an entry of this call that seems to be missing proves nothing.
+   * Whether each entry in the log of this node's group can be matched to a single request. If not,
+   * failing to find this call's entry does not prove that it is missing.
    */
   canReadLogOf(node: NodeId, { args: [key] }: ClientCall): boolean {
     const commands = this.entries.flatMap((entry) =>
@@ -216,7 +216,7 @@ export class StoreTrace {
     return [...rows, ...remainingSteps.map((step) => this.#appliedEntry(step))];
   }
 
-  /** Who answered a node's heartbeats in this interval, and so confirmed its leadership. */
+  /** The nodes that answered a node's heartbeats in this interval, confirming its leadership. */
   heartbeatResponders(node: NodeId, fromMs: number, untilMs: number): NodeId[] {
     const replies = exchangesOf(this.#trace, (method) => method === 'appendEntries').filter(
       ({ from, reply, isLost }) => from === node && !isLost && reply && reply.atMs <= untilMs,

@@ -1,4 +1,4 @@
-/** Runs one scenario with one seed on real servers. No submission can make it reject. */
+/** Runs one scenario with one seed on real servers. It never rejects because of a submission. */
 
 import { mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -84,8 +84,8 @@ export function runOnServers(
 }
 
 /**
- * Repeats a run in which a server failed a request of the grader. Servers also stall on their own,
- * so the submission is blamed only if it fails again.
+ * Repeats a run in which one of the grader's requests to a server failed. Servers sometimes stall
+ * on their own, so the submission is blamed only if the second run fails too.
  */
 export async function confirmServerError(run: () => Promise<SeedResult>): Promise<SeedResult> {
   const first = await run();

@@ -51,10 +51,10 @@ function selectAnnotations(annotations: readonly RecordLine[]): RecordLine[] {
   return [...distinct.slice(0, 2), ...lastOfFault.values(), ...distinct.slice(2 - ANNOTATIONS_MIN)];
 }
 
-/** The digit of a node id stays, as the same fault on another node is no repetition. */
+/** Strips numbers but keeps node ids, because the same fault on another node is not a repeat. */
 const faultOf = ({ text }: RecordLine) => text.replace(/\b\d+/g, '');
 
-/** By priority: the first request about the evidence, the last one, the first of each kind. */
+/** Picks, by priority: the evidence's first mention, the last request, the first of each kind. */
 function selectRequests(requests: readonly RecordLine[], evidence: string): RecordLine[] {
   if (requests.length <= REQUESTS_MAX) return [...requests];
   const firstOfKind = new Map<string, RecordLine>();

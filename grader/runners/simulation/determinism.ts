@@ -18,8 +18,8 @@ const NONDETERMINISTIC = {
 } as const;
 
 /**
- * Runs a seed twice. If the runs differ, the result names the first difference. It is undecided,
- * unless the nodes are processes, whose determinism is up to their author.
+ * Runs a seed twice, and reports the first difference, if any. The verdict is then undecided, or
+ * failed if the nodes are external processes, whose determinism is their author's responsibility.
  */
 export async function runTwice(
   session: SimulationSession,

@@ -77,7 +77,7 @@ function runOwnScenario(cluster: Cluster, run: (cluster: Cluster) => unknown, fi
   );
 }
 
-/** An exception in a lab's scenario is the grader's fault. In a student's, it is an assertion. */
+/** Fails the run if a student's scenario throws. (In a lab's scenario, that is a grader error.) */
 function runGuarded<Result>(cluster: Cluster, file: string, action: () => Result): Result {
   try {
     return action();

@@ -65,7 +65,7 @@ interface Task {
 
 interface Worker {
   readonly handle: WorkerHandle;
-  /** A worker that was started for a task holds it before it is ready. */
+  /** The assigned task. A new worker may be assigned one before it is ready. */
   task: Task | undefined;
   isReady: boolean;
 }
@@ -214,7 +214,7 @@ export class WorkerPool implements Runner {
     return true;
   }
 
-  /** Ends the tasks whose remaining seeds are not wanted. Only a kill interrupts a worker. */
+  /** Cancels tasks whose remaining seeds are not needed. Only a kill can stop a busy worker. */
   #cancelAbortedTasks(): void {
     const isAborted = ({ job, signal }: Task) =>
       signal?.aborted && job.type === 'run' && job.seeds.length > 0;

@@ -20,9 +20,9 @@ const ATTEMPTS_MAX = 3;
 
 /** Tracks, for one pool, which limits its submission has hit. */
 export class RetryPolicy {
-  /** A run that timed out has finished on a retry, so the usual limits are too short here. */
+  /** Set once a timed-out run has finished on a retry: the usual limits are then too short. */
   needsExtendedLimits = false;
-  /** Loops that outlasted the extended limit. Proving one again costs seconds per scenario. */
+  /** The locations of loops that outlasted the extended limit. Reconfirming one costs seconds. */
   readonly #provenLoops = new Set<string>();
 
   /**

@@ -265,7 +265,7 @@ async function locateEndlessLoop(
   return run;
 }
 
-/** Untrusted code needs a realm per node, and so does a debugger, which must see no reruns. */
+/** Whether each node needs its own realm: for untrusted code, or to spare a debugger reruns. */
 const isolatesNodes = ({ debugging, createRemoteRealms }: SimulationSessionOptions) =>
   Boolean(debugging || createRemoteRealms);
 

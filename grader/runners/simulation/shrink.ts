@@ -16,7 +16,7 @@ import type { SeedOptions, SimulationSession } from './session.ts';
 /** The default budget in events: usually one second of work, and up to ten on a slow machine. */
 export const SHRINK_BUDGET_EVENTS = 1_000_000;
 /**
- * The fixed cost of a run, in events. An endless loop takes seconds, and uses up the whole budget.
+ * The fixed cost of a run, in events. An endless loop takes seconds, so it costs the whole budget.
  */
 const RUN_COST_EVENTS = 500;
 /** If more messages than this were lost, duplicated or late, they are not tried individually. */
@@ -70,7 +70,7 @@ export async function shrink(
   return shrinkResult && isShorter(shrinkResult) ? shrinkResult : resultFor(originalRun.plan);
 }
 
-/** Reports a run that is proven to loop, without proving that again. */
+/** Traces a run that is known to loop forever, without confirming the loop again. */
 export async function traceEndlessLoop(
   session: SimulationSession,
   scenario: Scenario,
@@ -268,8 +268,8 @@ async function deltaDebug<T>(
 }
 
 /**
- * Drops the steps after the failure, except the first, which keeps `scenario.run` from starting
- * early.
+ * Drops the steps after the failure. The first of them is kept, because `scenario.run` would
+ * otherwise start early.
  */
 function withoutStepsAfterFailure(plan: readonly Step[], run: SimulationRun): readonly Step[] {
   const atMs = run.result.finding?.atMs ?? Number.POSITIVE_INFINITY;

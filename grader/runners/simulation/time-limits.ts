@@ -20,7 +20,7 @@ export interface Interruption {
 export interface TimeLimit {
   /** The real time that the attempt may take. */
   readonly limitMs: number;
-  /** Whether the run fails if it is cut off like this. Otherwise it is undecided. */
+  /** Whether this interruption fails the run. If not, the run is undecided. */
   readonly isSubmissionAtFault: (interruption: Interruption) => boolean;
 }
 
@@ -29,7 +29,7 @@ export interface TimeLimitOptions {
   readonly timeoutMs: number;
   /** Begins with the extended limit, to retry a run that has hit a limit before. */
   readonly usesExtendedLimits?: boolean | undefined;
-  /** The endless loop is proven, and is run only for its trace. */
+  /** Whether the run is known to loop forever, and is repeated only to get its trace. */
   readonly isKnownToLoop?: boolean | undefined;
 }
 
@@ -40,11 +40,11 @@ export const RUN_TIMEOUT_MS = 10_000;
 const FIRST_ATTEMPT_FRACTION = 0.16;
 /** Each further attempt gets this many times as long, as the machine is evidently busy. */
 const RETRY_FACTOR = 4;
-/** A run that has used this share of the limit as CPU time had a fair chance to end. */
+/** A run that has used this share of the limit in CPU time has had a fair chance to finish. */
 const SUFFICIENT_CPU_FRACTION = 0.8;
-/** An event is stuck after this share of the limit as CPU time. Usual ones take microseconds. */
+/** An event is stuck once its CPU time reaches this share of the limit. Most take microseconds. */
 const STUCK_CPU_FRACTION = { usual: 0.1, extended: 0.5 };
-/** The margin on the estimate of how long it takes to get stuck again. */
+/** The safety margin on the estimated time that a retry needs to confirm a stuck event. */
 const ESTIMATE_FACTOR = 1.25;
 
 /** The limits of the attempts at one run. */
@@ -87,7 +87,7 @@ export function timeLimitsOf({
     nextAfter({ eventKey, beforeEventMs, eventMs, eventCpuMs }) {
       const isNewCandidate = eventKey !== undefined && !isLoopCandidate(eventKey);
       if (isNewCandidate) interruptedEvents.add(eventKey);
-      // A new candidate gets one attempt that is just long enough to get stuck there again.
+      // A newly suspected event gets one retry that is just long enough to confirm it is stuck.
       const estimateMs = ESTIMATE_FACTOR * (beforeEventMs + (stuckCpuMs * eventMs) / eventCpuMs);
       wasConfirming = isNewCandidate && !wasConfirming && estimateMs < timeoutMs;
       const limitMs = wasConfirming ? estimateMs : retryLimitsMs.shift();

@@ -1,13 +1,13 @@
 /**
- * Cuts off a run at its time limit: between two events where possible, and a little later by V8,
- * which can interrupt an event that does not return. One timeout of V8 around a whole run is free,
- * whereas one per event would cost more than the events.
+ * Cuts off a run at its time limit, between two events if possible. If an event does not return, V8
+ * interrupts it a little later. A single V8 timeout around the whole run costs almost nothing,
+ * whereas one per event would cost more than the events themselves.
  */
 import type { Interrupter } from './engine.ts';
 import type { Interruption } from './time-limits.ts';
 
 /**
- * V8 waits this many times the limit, so that a run that still makes progress can end by itself.
+ * V8's timeout as a multiple of the limit, so that a run that is not stuck can stop between events.
  */
 const GRACE_FACTOR = 1.125;
 

@@ -25,8 +25,8 @@ const OPEN_CPU_MS = 20_000;
 /** The CPU limit per seed, for hangs that no other check detects. It also bounds stalls. */
 const SEED_CPU_MS = 600_000;
 /**
- * What V8 prints when it runs out of memory. A failed assertion in Node aborts with the same
- * signal.
+ * Matches what V8 prints when it runs out of memory. The exit signal is not enough to tell, because
+ * a failed assertion in Node aborts with the same one.
  */
 const OUT_OF_MEMORY_TEXT = /out of memory|invalid size error|Fatal process OOM/i;
 const STDERR_CHARS_MAX = 16_384;

@@ -14,7 +14,7 @@ const CPU_MAX_MS = 5000;
 /** A job that waits this long without reaching the CPU limit is undecided: the machine is busy. */
 const TIMEOUT_MS = 120_000;
 const HEAP_MB = 512;
-/** Recursive operators of a specification are compiled to recursive functions. */
+/** The stack is large because recursive TLA+ operators compile to recursive functions. */
 const STACK_MB = 64;
 
 /** Why a job ended without a result. */

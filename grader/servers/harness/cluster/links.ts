@@ -90,7 +90,7 @@ export class Links {
     return (listener.unref().address() as AddressInfo).port;
   }
 
-  /** An unidentified caller could be any node, so it is cut off only when all of them are. */
+  /** An unidentified caller could be any node, so its link is cut only if every node's link is. */
   #shapeOf(from: Peer, to: Peer): LinkShaping {
     if (from && to) return this.#shapes.get(`${from} ${to}`) ?? HEALTHY;
     const others = this.#names.filter((name) => ![CLIENTS, from, to].includes(name));

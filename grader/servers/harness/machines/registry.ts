@@ -45,7 +45,7 @@ export const SHARED_FOLDER = '/faultlab-shared';
 /** The state folder is kept in memory, which is faster, if there is enough room. */
 const RAM_DISK = '/dev/shm';
 const FREE_BYTES_MIN = 1024 ** 3;
-/** Each etcd member reserves 128 MB for its log, and a grading runs up to 18 of them. */
+/** The RAM disk's minimum size. A grading runs up to 18 etcd members, each with a 128 MB log. */
 const SIZE_BYTES_MIN = 3.5 * 1024 ** 3;
 
 export interface Owner {
@@ -148,8 +148,8 @@ function removeContainers(command: string, cluster: string): void {
 
 /**
  * Processes with this folder in their command line or working directory, and their descendants.
- * A process with a terminal or a display, such as a shell or an editor, is the user's and is left
- * out, unless it is in the owner's process group. Servers have neither.
+ * Servers have no terminal or display. A process that has one, such as a shell or an editor,
+ * belongs to the user and is skipped, unless it is in the owner's process group.
  */
 function processesUsing(folder: string): number[] {
   const all = listProcesses();

@@ -25,21 +25,21 @@ import type { ControllerPlacement, SubmittedProgram } from './submission.ts';
 export interface RecordLine extends StoryEvent {
   /** Whether the line may appear in a story: faults, annotations and the submission's changes. */
   readonly isTold: boolean;
-  /** Whether the scenario wrote the line, and not the submission. */
+  /** Whether the line comes from the scenario rather than the submission. */
   readonly isAnnotation?: boolean;
 }
 
 export interface RunbookCallOptions {
-  /** In real time. It is generous, so only a call that hangs reaches it. @default 60000 */
+  /** The timeout in real time. It is generous, so only a hung call reaches it. @default 60000 */
   readonly withinMs?: number;
-  /** A process from {@link ScenarioContext.open}. @default the submission's first */
+  /** The process to call, from {@link ScenarioContext.open}. @default the main one */
   readonly program?: SubmittedProgram;
   /** How far `Date` and `performance.now` are ahead within this call. @default 0 */
   readonly clockSkewMs?: number;
 }
 
 interface RepairOptions extends RunbookCallOptions {
-  /** The function of the submission. @default 'repair' */
+  /** The name of the submission's function to call. @default 'repair' */
   readonly name?: string;
   readonly args?: readonly unknown[];
 }
@@ -68,7 +68,7 @@ export class ScenarioContext<C extends Servers = Servers> {
   /** Seeded randomness, for choices such as a node, a table or an amount. */
   readonly draw: Draw;
   readonly cluster: C;
-  /** Whether the submission or a person has acted yet. Errors before that are the grader's. */
+  /** Whether the submission or a person has acted yet. Earlier errors are the grader's fault. */
   hasActed = false;
   /** The first infrastructure error in a request. Later failures are not the submission's fault. */
   infrastructureError: InfrastructureError | undefined;
@@ -148,7 +148,7 @@ export class ScenarioContext<C extends Servers = Servers> {
     return this.#submission;
   }
 
-  /** Starts another process with the submission. With a placement it is a node's controller. */
+  /** Starts another submission process. With a `placement`, it runs as that node's controller. */
   open(placement?: ControllerPlacement): Promise<SubmittedProgram> {
     return this.#open((request, perform) => {
       const { node } = request;
@@ -170,8 +170,8 @@ export class ScenarioContext<C extends Servers = Servers> {
 
   /**
    * Routes all further requests of the submission through a function, which may delay a request,
-   * drop its reply or inject a fault first. Faults thus hit an exact step, however fast the machine
-   * is.
+   * drop its reply or inject a fault first. This lets a fault hit an exact step, regardless of the
+   * machine's speed.
    */
   intercept(interceptor: Interceptor | undefined): void {
     this.#interceptor = interceptor;
@@ -331,7 +331,7 @@ export class ScenarioContext<C extends Servers = Servers> {
 
   /** Registers a cleanup action, which runs however the run ends. */
   atEnd(action: () => Promise<unknown>): void {
-    // An aborted scenario runs on until one of its steps fails, and may still start clients.
+    // An aborted scenario keeps running until one of its steps fails, and may still start clients.
     if (this.#hasEnded) action().catch(() => {});
     else this.#cleanups.push(action);
   }

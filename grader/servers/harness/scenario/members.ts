@@ -133,7 +133,7 @@ export class Members {
     await controller?.close();
   }
 
-  /** Suspends the controller without its knowledge. Its server keeps running. */
+  /** Suspends the controller, which gets no warning. Its server keeps running. */
   pauseController(node: NodeId): void {
     this.#controllers.get(node)?.signal('SIGSTOP');
   }

@@ -127,7 +127,7 @@ export class Program {
     await this.#handler.close();
   }
 
-  /** Signals the process. `SIGSTOP` pauses it without its knowledge. */
+  /** Signals the process. `SIGSTOP` pauses it without warning. */
   signal(name: NodeJS.Signals): void {
     this.#child.kill(name);
   }

@@ -7,7 +7,7 @@ import { ClientError, type ToolResult } from '../../common.ts';
 export type { ToolResult, UntilOptions } from '../../common.ts';
 export { ServerError, sleep, TimeoutError, until } from '../../common.ts';
 
-/** How many replicas have to answer. */
+/** The consistency level: how many replicas must respond. */
 export type Consistency =
   | 'ANY'
   | 'ONE'
@@ -20,7 +20,7 @@ export type Consistency =
   | 'SERIAL';
 
 export interface CqlOptions {
-  /** One for each `?` of the statement. */
+  /** The bind values, one for each `?` in the statement. */
   readonly values?: readonly (string | number | boolean | null)[];
   /** @default 'ONE' */
   readonly consistency?: Consistency;
@@ -39,7 +39,7 @@ export interface RingMember {
 
 /** These settings take node names where Cassandra takes addresses. */
 export interface Settings {
-  /** The nodes that it contacts first to learn the ring, such as `n1,n2`. @default all nodes */
+  /** The seed nodes, which a node contacts to discover the ring: `n1,n2`. @default all nodes */
   readonly seeds?: string;
   /**
    * Whether a node with an empty disk fetches its rows before it serves them. A seed never does.
@@ -58,7 +58,7 @@ export interface CassandraNode {
   readonly dataDir: string;
 
   /**
-   * One statement, with this node as its coordinator. `R` is not checked.
+   * Runs one statement with this node as its coordinator. The row type `R` is not checked.
    * @throws {CassandraError}
    */
   cql<R = Row>(statement: string, options?: CqlOptions): Promise<R[]>;
@@ -80,7 +80,7 @@ export interface CassandraNode {
   configure(settings: { readonly [Name in keyof Settings]?: Settings[Name] | null }): Promise<void>;
   isRunning(): Promise<boolean>;
   /**
-   * Resolves when it accepts statements. Other nodes may notice only seconds later.
+   * Resolves when the node accepts statements. Other nodes may take seconds to see it as up.
    * @throws {ServerError} with the reason
    */
   start(): Promise<void>;
@@ -88,15 +88,15 @@ export interface CassandraNode {
   restart(): Promise<void>;
 
   /**
-   * Runs `nodetool`, or `ls`, `cp`, `mv` and the like. A failure is an `exitCode`, not an error.
+   * Runs `nodetool`, `ls`, `cp`, `mv` and the like. If the tool fails, this returns its `exitCode`.
    */
   run(program: string, ...args: readonly string[]): Promise<ToolResult>;
-  /** Paths are absolute, or relative to the data directory. */
+  /** Reads a file. Paths are absolute, or relative to the data directory. */
   readFile(path: string): Promise<string>;
   writeFile(path: string, text: string): Promise<void>;
-  /** @default the data directory */
+  /** Lists the files in a directory. @default the data directory */
   list(path?: string): Promise<string[]>;
-  /** @default the data directory: tables, commit log and hints */
+  /** Deletes a file or directory. @default the data directory: tables, commit log and hints */
   remove(path?: string): Promise<void>;
   /** The last lines of its log. @default 20 */
   logTail(lines?: number): Promise<string>;

@@ -16,7 +16,7 @@ export {
   until,
 } from '../../common.ts';
 
-/** A revision counts the changes of the whole store, so it orders all writes. */
+/** A key-value pair. Revisions count the changes of the whole store, so they order all writes. */
 export interface Entry {
   readonly key: string;
   readonly value: string;
@@ -54,7 +54,7 @@ export interface Listing {
   readonly entries: readonly Entry[];
 }
 
-/** Holds when the field equals this value. A missing key has both revisions 0, and no value. */
+/** True if the field equals this value. A missing key has no value, and both revisions are 0. */
 export type Comparison =
   | { readonly key: string; readonly value: string }
   | { readonly key: string; readonly createRevision: number }
@@ -123,7 +123,7 @@ export interface EtcdClient {
   revoke(lease: string, options?: CallOptions): Promise<void>;
 }
 
-/** The state that one member reports about itself. That needs no quorum. */
+/** The status that a member reports about itself. Reading it needs no quorum. */
 export interface Status {
   /** Hexadecimal, as etcdctl prints it. */
   readonly id: string;
@@ -155,7 +155,7 @@ export interface EtcdAdmin {
   status(options?: CallOptions): Promise<Status>;
   /** The membership, as far as this member knows it. */
   members(): Promise<readonly Member[]>;
-  /** Announces a member that is to be started next. */
+  /** Adds a member to the cluster's membership. Call it before starting that member. */
   addMember(peerUrl: string, options?: { readonly isLearner?: boolean }): Promise<Member>;
   /** Makes a learner a voting member. */
   promoteMember(id: string): Promise<void>;
@@ -191,8 +191,8 @@ export interface EtcdNode extends EtcdClient, EtcdAdmin {
 
   isRunning(): Promise<boolean>;
   /**
-   * Resolves when the member listens to its peers. It serves clients only once it has been part of
-   * a quorum.
+   * Resolves when the member is listening for peer connections. It serves clients only after it has
+   * been part of a quorum.
    * @throws {ServerError} with the end of its log
    */
   start(): Promise<void>;
@@ -218,9 +218,9 @@ export interface EtcdNode extends EtcdClient, EtcdAdmin {
   hash(revision: number): Promise<number>;
 
   /**
-   * Runs `etcdctl` (which asks this member), `etcdutl` (since etcd 3.5), `cp`, `mv`, `rm`, `ls`,
-   * `cat`, `mkdir`, `touch`, `chmod`, `du` or `df`, in the folder above the data directory. A tool
-   * that fails is an `exitCode`, not an error.
+   * Runs `etcdctl` (against this member), `etcdutl` (since etcd 3.5), `cp`, `mv`, `rm`, `ls`,
+   * `cat`, `mkdir`, `touch`, `chmod`, `du` or `df`, in the parent of the data directory. If the
+   * tool fails, this returns its `exitCode` and does not throw.
    * @throws {ServerError} when an argument names a file outside of the cluster
    */
   run(program: string, ...args: readonly string[]): Promise<ToolResult>;

@@ -15,15 +15,15 @@ export {
   until,
 } from '../../common.ts';
 
-/** Names one log. Partitions are numbered from 0. */
+/** Identifies one partition of a topic. Partitions are numbered from 0. */
 export interface TopicPartition {
   readonly topic: string;
   readonly partition: number;
 }
 
 /**
- * A partition's state, as one broker last heard it from the controller. Brokers go by their node
- * names: broker 2 is `n2`.
+ * A partition's state, as one broker last received it from the controller. Brokers are identified
+ * by their node names: broker 2 is `n2`.
  */
 export interface PartitionState extends TopicPartition {
   readonly leader: string | undefined;
@@ -76,8 +76,8 @@ export interface Assignment {
 }
 
 /**
- * The requests of an application. Each method throws {@link KafkaError}. Each comment begins with
- * the broker to ask.
+ * The requests of an application. Each method throws {@link KafkaError}. Each method's comment
+ * begins with the broker that the request must be sent to.
  */
 export interface KafkaClient {
   /** Any broker: the partitions of a topic, in order. */
@@ -87,8 +87,8 @@ export interface KafkaClient {
   /** The leader: appends a record, and resolves to its offset. */
   produce(to: TopicPartition, value: string, options: ProduceOptions): Promise<number>;
   /**
-   * The leader: committed records from this offset on, perhaps not all. It does not wait for new
-   * ones.
+   * The leader: returns committed records from this offset on, though not necessarily all of them.
+   * It does not wait for new records.
    */
   fetch(from: TopicPartition, offset: number): Promise<KafkaRecord[]>;
   /** The leader: the offset after the last committed record. */
@@ -117,7 +117,7 @@ export interface TopicOptions {
    * `[['n1', 'n2'], ['n2', 'n3']]`.
    */
   readonly replicas?: readonly (readonly string[])[];
-  /** `{ 'retention.ms': '60000' }` */
+  /** The topic's configuration: `{ 'retention.ms': '60000' }`. */
   readonly settings?: Readonly<Record<string, string>>;
 }
 
@@ -129,7 +129,7 @@ export interface KafkaAdmin {
   /** All topics, except Kafka's internal ones. */
   topics(): Promise<string[]>;
   createTopic(topic: string, options?: TopicOptions): Promise<void>;
-  /** All settings of a topic, with the defaults. */
+  /** All settings of a topic, including those left at their defaults. */
   settings(topic: string): Promise<Record<string, string>>;
   /** Changes the settings of a topic. `null` restores the default. */
   configure(topic: string, settings: Readonly<Record<string, string | null>>): Promise<void>;
@@ -153,7 +153,7 @@ export interface KafkaNode extends KafkaClient, KafkaAdmin {
 
   isRunning(): Promise<boolean>;
   /**
-   * Takes seconds. The broker catches up afterwards.
+   * Starts the broker, which takes several seconds. Its replicas catch up afterwards.
    * @throws {ServerError} with the reason from its log
    */
   start(): Promise<void>;
@@ -161,13 +161,13 @@ export interface KafkaNode extends KafkaClient, KafkaAdmin {
   stop(): Promise<void>;
   restart(): Promise<void>;
   /**
-   * `kafka-storage format`: a broker does not start on a new disk without it. Refuses a disk that
-   * is in use.
+   * Runs `kafka-storage format`, which a new disk needs before a broker can start on it. It refuses
+   * a disk that is in use.
    */
   format(): Promise<void>;
   /**
-   * Runs `kafka-topics`, `kafka-configs` … against this broker, or `ls`, `cp` …. A failure is an
-   * `exitCode`.
+   * Runs `kafka-topics`, `kafka-configs` … against this broker, or `ls`, `cp` …. If the tool fails,
+   * this returns its `exitCode` and does not throw.
    */
   run(program: string, ...args: readonly string[]): Promise<ToolResult>;
   /**
@@ -177,12 +177,12 @@ export interface KafkaNode extends KafkaClient, KafkaAdmin {
   list(path?: string): Promise<string[]>;
   /** Deletes the data directory, or something in it. */
   remove(path?: string): Promise<void>;
-  /** The end of what the broker has logged. @default 20 lines */
+  /** The last lines of the broker's log. @default 20 lines */
   logTail(lines?: number): Promise<string>;
 }
 
 export interface KafkaCluster {
-  /** The brokers. A controller on a machine of its own is not among them. */
+  /** The brokers. A dedicated controller is not included. */
   readonly nodes: readonly KafkaNode[];
   /** @throws {ServerError} when no broker has this name */
   node(name: string): KafkaNode;

@@ -47,7 +47,7 @@ const PARAMETERS: Record<keyof KafkaApi, Record<string, z.ZodType>> = {
   electUnclean: { of: topicPartition },
 };
 
-/** An invalid argument is not a `KafkaError`, so that a retry loop does not hide it. */
+/** Validates arguments. Throws `ServerError`, because a retry loop would hide a `KafkaError`. */
 export function withValidation(client: KafkaApi): Operations {
   const entries = Object.entries(PARAMETERS).map(([op, parameters]) => {
     const perform = client[op as keyof KafkaApi] as (...args: unknown[]) => unknown;
@@ -67,7 +67,7 @@ export function withValidation(client: KafkaApi): Operations {
 
 const MUTATING_OPS = ['produce', 'createTopic', 'configure', 'reassign', 'electUnclean', 'format'];
 
-/** Formats a partition as `orders-0`, as Kafka's logs do. */
+/** Describes a request for the record. Partitions appear as `orders-0`, as in Kafka's logs. */
 export function describeRequest(request: NodeRequest): RequestDescription {
   const args = request.args.map((arg) => {
     const { data } = topicPartition.safeParse(arg);

@@ -13,7 +13,7 @@ export { lsnToBytes, SqlError } from '../postgres/api.ts';
 export type RestMethod = 'GET' | 'POST' | 'PATCH' | 'PUT' | 'DELETE';
 
 export interface RestOptions {
-  /** It is sent as JSON. */
+  /** The request body, which is sent as JSON. */
   readonly body?: unknown;
   /** How long to wait for the response. @default 60000 */
   readonly withinMs?: number;
@@ -21,7 +21,7 @@ export interface RestOptions {
 
 export interface RestResponse {
   readonly status: number;
-  /** Parsed JSON, or else the text. */
+  /** The response body: parsed if it is JSON, otherwise the text. */
   // biome-ignore lint/suspicious/noExplicitAny: what a response holds is up to the endpoint
   readonly body: any;
 }
@@ -59,8 +59,8 @@ export interface PatroniNode
   /** Restarts Patroni. `POST /restart` restarts only PostgreSQL. */
   restart(): Promise<void>;
   /**
-   * Runs `patronictl`, `psql`, `pg_controldata`, `pg_waldump`, or a tool for files such as `ls`.
-   * It is not interactive, so pass `--force`. A tool that fails is an `exitCode`, not an error.
+   * Runs `patronictl`, `psql`, `pg_controldata`, `pg_waldump`, or a file tool such as `ls`. It is
+   * not interactive, so pass `--force`. If the tool fails, this returns its `exitCode`.
    */
   run(program: string, ...args: readonly string[]): Promise<ToolResult>;
 }

@@ -54,8 +54,8 @@ export interface PgNode {
   readonly name: string;
   /**
    * The port for `psql -h 127.0.0.1 -p PORT -U postgres`, both on the node and on your machine. On
-   * yours you need the password, and `lab up` says where it is. The node's programs already have
-   * it.
+   * your machine you need the password, and `lab up` prints where to find it. Programs on the node
+   * already have it.
    */
   readonly port: number;
   /** The data directory, an absolute path on the node's machine. */
@@ -77,29 +77,29 @@ export interface PgNode {
   stop(mode?: 'smart' | 'fast' | 'immediate'): Promise<void>;
   restart(): Promise<void>;
   /**
-   * Changes settings as `ALTER SYSTEM` does: on a running server, with a reload; on one that is
-   * down, in its `postgresql.auto.conf`. `null` resets a setting to its default.
+   * Changes settings as `ALTER SYSTEM` does. A running server reloads them. If the server is down,
+   * its `postgresql.auto.conf` is edited. `null` resets a setting to its default.
    */
   configure(settings: Readonly<Record<string, string | null>>): Promise<void>;
-  /** How this node reaches another: the value for `primary_conninfo`, or `--source-server`. */
+  /** The connection string to reach `peer`, for `primary_conninfo` or `--source-server`. */
   conninfo(peer: string): string;
 
   /**
-   * Runs a tool of PostgreSQL (`pg_rewind`, `pg_controldata` …), or `cp`, `mv`, `rm`, `ls`, `cat`,
-   * `mkdir`, `touch`, `chmod`, `du` or `df`, on this node, as the server's user, in the folder
-   * above the data directory. No shell: each argument arrives as it is. A tool that fails is an
-   * `exitCode`, not an error.
+   * Runs a PostgreSQL tool (`pg_rewind`, `pg_controldata` …), or `cp`, `mv`, `rm`, `ls`, `cat`,
+   * `mkdir`, `touch`, `chmod`, `du` or `df`, on this node, as the server's user, in the parent of
+   * the data directory. There is no shell, so arguments are passed verbatim. If the tool fails,
+   * this returns its `exitCode` and does not throw.
    * @throws {ServerError} when an argument names a file outside of the cluster; nothing is run then
    */
   run(program: string, ...args: readonly string[]): Promise<ToolResult>;
   /**
-   * A base backup of `from` into this node's data directory, which has to be empty: what
-   * `pg_basebackup -R -X stream` does, with `-S slot` when there is one. Does not start the server.
+   * Takes a base backup of `from` into this node's data directory, which must be empty. Works like
+   * `pg_basebackup -R -X stream`, with `-S slot` if a slot is given. Does not start the server.
    */
   baseBackup(from: string, options?: { readonly slot?: string }): Promise<void>;
 
   /**
-   * Paths are absolute, or relative to the data directory.
+   * Reads a file. Paths are absolute, or relative to the data directory.
    * @throws {ServerError} when the file does not exist
    */
   readFile(path: string): Promise<string>;
@@ -115,7 +115,7 @@ export interface PgNode {
 /** The servers of a lab. */
 export interface PgCluster {
   readonly nodes: readonly PgNode[];
-  /** @throws {Error} when there is no node of this name */
+  /** @throws {ServerError} when there is no node of this name */
   node(name: string): PgNode;
   /** Folder of archived WAL that all nodes reach, when the lab has an archive. */
   readonly archiveDir: string;
@@ -134,7 +134,7 @@ export interface Store {
   /** @throws {StoreError} the outcome is unknown */
   put(key: string, value: string, options?: StoreOptions): Promise<void>;
   /**
-   * Writes `to` if the key holds `from`, and says whether it did.
+   * Writes `to` if the key holds `from`. Resolves to whether it wrote.
    * @throws {StoreError} the outcome is unknown
    */
   cas(key: string, from: string, to: string, options?: StoreOptions): Promise<boolean>;
@@ -148,7 +148,7 @@ export interface StoreOptions {
 /** Everything that the controller of one machine can reach. */
 export interface PgMachine {
   /**
-   * Its own server. Other servers are reached by `node.conninfo(peer)` and `node.baseBackup(peer)`.
+   * The local server. Use `node.conninfo(peer)` and `node.baseBackup(peer)` to reach the others.
    */
   readonly node: PgNode;
   /** The names of the other machines. */
@@ -166,7 +166,7 @@ export class SqlError extends ClientError {
   /** SQLSTATE: `40001`, `25006` … `08006` when the connection was lost. */
   readonly code: string;
   readonly detail: string | undefined;
-  /** False if nothing of the statement reached the server, so that it certainly had no effect. */
+  /** False if no part of the statement reached the server, so it definitely had no effect. */
   readonly wasSent: boolean;
 
   constructor({ message, code, detail, wasSent }: SqlErrorFields) {
@@ -187,7 +187,7 @@ export interface SqlErrorFields {
 /** @deprecated Use `SqlErrorFields`. */
 export type SqlFault = SqlErrorFields;
 
-/** `16/B374D848` as a number of bytes, to compare and subtract. */
+/** Converts an LSN such as `16/B374D848` to a byte position that can be compared and subtracted. */
 export function lsnToBytes(lsn: string): bigint {
   const [high = '', low = ''] = lsn.split('/');
   if (!/^[0-9A-F]{1,8}\/[0-9A-F]{1,8}$/i.test(lsn)) {

@@ -20,7 +20,7 @@ export class SessionPool {
       return await session.query<Row>(text, params);
     } catch (error) {
       if ((error as SqlError).code !== IN_FAILED_TRANSACTION) throw error;
-      // Rolling back right after the failure would break `ROLLBACK TO SAVEPOINT`.
+      // Roll back only now: doing so right after the failure would break `ROLLBACK TO SAVEPOINT`.
       await session.query('ROLLBACK');
       return await session.query<Row>(text, params);
     } finally {

@@ -3,7 +3,7 @@ export * from '../redis/api.ts';
 
 export const SLOTS = 16_384;
 
-/** As `CLUSTER KEYSLOT`: a CRC16 of the key, or of its first `{tag}`. */
+/** A key's hash slot, as in `CLUSTER KEYSLOT`: based on a CRC16 of the key or its first `{tag}`. */
 export function slotOf(key: string): number {
   const hashed = /\{([^}]*)\}/.exec(key)?.[1] || key;
   let crc = 0;

@@ -41,9 +41,9 @@ export class RedisClusterServers extends RedisServers<ShardServer> {
   }
 
   /**
-   * Waits until the nodes are two seconds old. If a younger master sees a slot without an owner,
-   * even briefly, it answers `CLUSTERDOWN` until then. Call this before a submission that may
-   * change owners.
+   * Waits until the nodes have been up for two seconds. Before then, a master that sees an unowned
+   * slot, even briefly, answers `CLUSTERDOWN` until the two seconds are over. Call this before
+   * running a submission that may move slots.
    */
   waitForWritableDelay(): Promise<void> {
     return sleep(Math.max(0, this.#bootstrappedAtMs + WRITABLE_DELAY_MS - performance.now()));

@@ -13,12 +13,12 @@ export const MASTER_NAME = 'main';
 export type CommandArg = string | number;
 /** @deprecated Use `CommandArg`. */
 export type Word = CommandArg;
-/** An error inside a list, as `EXEC` can give, is `{ error }`. */
+/** A server's reply. An error inside an array, which `EXEC` can return, is `{ error }`. */
 export type Reply = string | number | null | { readonly error: string } | readonly Reply[];
 
 /** One connection, for commands that depend on earlier ones: `WAIT`, `ASKING`, `MULTI`. */
 export interface RedisSession {
-  /** `T` is the type of reply that you expect. It is not checked. @throws {RedisError} */
+  /** Sends a command. `T` is the expected reply type, and is not checked. @throws {RedisError} */
   command<T extends Reply = Reply>(...args: readonly CommandArg[]): Promise<T>;
   close(): Promise<void>;
 }
@@ -42,16 +42,16 @@ export interface RedisNode {
 
   isRunning(): Promise<boolean>;
   /**
-   * Starts it with its configuration file, as `CONFIG REWRITE` has left it. Resolves when it has
-   * loaded its data.
+   * Starts the node from its configuration file, including any changes made by `CONFIG REWRITE`.
+   * Resolves when it has loaded its data.
    */
   start(): Promise<void>;
   /** @throws {ServerError} when it is not running */
   stop(): Promise<void>;
   restart(): Promise<void>;
   /**
-   * Runs `redis-cli`, which asks this node and knows the password. A failure is an `exitCode`, not
-   * an error.
+   * Runs `redis-cli` against this node, already authenticated. If it fails, this returns its
+   * `exitCode` and does not throw.
    */
   run(program: string, ...args: readonly string[]): Promise<ToolResult>;
   /** The last lines of its log. @default 20 */

@@ -11,7 +11,7 @@ const NODE_ID = /\b([\da-f]{6})[\da-f]{34}\b/g;
 const READ_ONLY_COMMAND =
   /^(ping|info|role|keys|scan|config get|sentinel (get-|master|replicas)|cluster (nodes|slots|shards|info|myid|keyslot|\w+inslot))/i;
 
-/** By default the scenario decides when a node is dead, so a slow machine causes no failover. */
+/** The default failure timeout. It is a day, so that only a scenario can cause a failover. */
 export const NEVER_MS = 86_400_000;
 export const STARTUP_WAIT = { withinMs: 30_000, everyMs: 50 };
 

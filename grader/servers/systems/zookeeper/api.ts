@@ -6,7 +6,7 @@ export { ServerError, sleep, TimeoutError, until } from '../../common.ts';
 /** A znode's data and metadata. A zxid is the position of a write in the order of all writes. */
 export interface Znode {
   readonly data: string;
-  /** How often its data has been set. */
+  /** The number of times that its data has been set. */
   readonly version: number;
   /** The zxid of the write that created it. */
   readonly czxid: number;
@@ -53,7 +53,7 @@ export interface ZooKeeperNode {
   readonly name: string;
   /** The role that this server reports. */
   role(): Promise<Role>;
-  /** Opens a session. That is a write, so it needs a quorum. */
+  /** Opens a session. Creating a session is a write, so it needs a quorum. */
   connect(): Promise<Session>;
 }
 

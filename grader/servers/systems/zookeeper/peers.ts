@@ -16,8 +16,8 @@ const CONNECT_ATTEMPTS_MAX = 100;
 const CONNECT_RETRY_DELAY_MS = 50;
 
 /**
- * In an election, the server with the larger id calls back at the address in the other's initial
- * message, which would bypass the proxy. The older form of that message is only the id.
+ * Converts an election's initial message to its older form, which has only the sender's id. The
+ * server with the larger id would otherwise call back at the address in it, bypassing the proxy.
  */
 export function stripCallbackAddress(bytes: Buffer): Buffer {
   if (
