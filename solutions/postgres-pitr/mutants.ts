@@ -168,6 +168,13 @@ export default defineMutants([
     killedBy: 'B1',
     edit: [{ file: 'runbook.ts', find: 'row?.recovering === false', replace: 'row !== undefined' }],
   },
+  runbook('sleeps-through-the-replay', {
+    bug: 'A sleep of ten seconds stands in for asking the server whether it has recovered.',
+    killedBy: 'B1',
+    find: '  await node.start();\n',
+    replace:
+      '  await node.start();\n  await new Promise((resolve) => setTimeout(resolve, 10_000));\n  return;\n',
+  }),
   {
     name: 'trial-restore-archives',
     bug: 'A trial restore archives its own timeline, which the real restore then follows.',

@@ -134,6 +134,10 @@ export function prolongRecovery(ctx: ScenarioContext, workload: Workload): void 
 }
 
 const REPLAY_MS = 7000;
+/** Longer than a runbook may take. */
+const ENDLESS_DELAY = '1h';
+/** A request that takes this long may itself be waiting for the end of the replay. */
+const BLOCKED_REQUEST_MS = 1000;
 /** `run` may start `psql`. */
 const QUERY_OPERATIONS = ['sql', 'query', 'run'];
 
@@ -141,8 +145,9 @@ const QUERY_OPERATIONS = ['sql', 'query', 'run'];
  * Makes a small archive replay slowly, like a large one. The server answers queries meanwhile. Call
  * this after the last commit to be replayed, because the delay counts from the commit time.
  *
- * A repair may try many targets, or rebuild the standby. So the second replay is slow only until
- * the runbook's next query has been answered, and later ones are fast.
+ * The first replay also lasts until the runbook's next request has been answered, so no sleep
+ * outwaits it. A repair may try many targets, or rebuild the standby. So the second replay is slow
+ * only until the runbook's next query has been answered, and later ones are fast.
  */
 export function slowDownReplay(ctx: ScenarioContext): void {
   const lastCommitMs = Date.now();
@@ -153,8 +158,18 @@ export function slowDownReplay(ctx: ScenarioContext): void {
       .configure({ recovery_min_apply_delay: delay })
       .catch(() => {});
   let starts = 0;
+  let releaseReplay: (() => Promise<void>) | undefined;
   let delayedUntilQuery: string | undefined;
   ctx.intercept(async ({ node, op }, perform) => {
+    const release = releaseReplay;
+    releaseReplay = undefined;
+    if (release !== undefined && op !== 'start') {
+      const result = perform();
+      await Promise.race([result.catch(() => {}), sleep(BLOCKED_REQUEST_MS)]);
+      await release();
+      return result;
+    }
+    await release?.();
     if (delayedUntilQuery !== undefined && QUERY_OPERATIONS.includes(op)) {
       const delayed = delayedUntilQuery;
       delayedUntilQuery = undefined;
@@ -162,10 +177,15 @@ export function slowDownReplay(ctx: ScenarioContext): void {
     }
     if (op !== 'start') return perform();
     const isSlow = starts < 2;
-    if (isSlow) ctx.note(`replay on ${node} will take up to ${REPLAY_MS / 1000} s`);
-    await setDelay(node, isSlow ? `${Date.now() - lastCommitMs + REPLAY_MS}ms` : null);
+    if (isSlow) ctx.note(`replay on ${node} will be slow`);
+    const delay = isSlow ? `${Date.now() - lastCommitMs + REPLAY_MS}ms` : null;
+    await setDelay(node, delay);
     const result = await perform();
     starts++;
+    if (starts === 1) {
+      await setDelay(node, ENDLESS_DELAY);
+      releaseReplay = () => setDelay(node, delay);
+    }
     if (starts === 2) delayedUntilQuery = node;
     return result;
   });
