@@ -56,10 +56,16 @@ describe('the plan', () => {
       .map(({ name }) => name);
     expect(affectedSuites).toContain('long:cli/commands/status.test.ts');
     expect(affectedSuites).toContain('long:tests/e2e/package.test.ts');
+    expect(affectedSuites).toContain('long:tests/repo/docs.test.ts');
+    expect(affectedSuites).not.toContain('long:tests/contract/tla-raft.test.ts');
     expect(affectedSuites).not.toContain('long:tests/e2e/watch.test.ts');
   });
 
-  // The long tests try all mutants and variants of a lab about a specification in every run.
+  test.each(labs.filter(isSpecification))('covers $slug', ({ slug }) => {
+    expect(names).toContain(`${slug}:independent`);
+    expect(names).toContain(`long:tests/contract/${slug}.test.ts`);
+  });
+
   test.each(labs.filter((lab) => !isSpecification(lab)))('covers $slug', (lab) => {
     const kinds = [isOnServers(lab) ? 'reference' : 'contract', 'variants', 'mutants'];
     for (const kind of kinds) expect(names).toContain(`${lab.slug}:${kind}`);

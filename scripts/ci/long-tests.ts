@@ -22,7 +22,7 @@ const LONG_TEST_PATTERN = new RegExp(
   'm',
 );
 const CATALOG_IMPORT_PATTERN = /import \{[^}]*\bcourse\b[^}]*\} from '[^']*\/catalog\.ts'/;
-const HELPER_PATTERN = /(^|\/)(tests|testing|testdata)\//;
+const HELPER_PATTERN = /(^|\/)(scripts\/docs|tests|testing|testdata)\//;
 /** Two records that most changes edit, and the programs that no test of another folder runs. */
 const IGNORED_FILE_PATTERN =
   /^(CHANGELOG\.md|docs\/reference\/measurements\.md|(\.ci|bench|scripts\/ci|tests\/strict)\/)/;
@@ -39,7 +39,7 @@ export function findLongTests(repository: Repository, labs: readonly LabSummary[
     const text = [...transitiveClosure([test], helpersOf)].map(read).join('\n');
     if (!LONG_TEST_PATTERN.test(text)) return [];
     const words = new Set(text.match(/[\w-]+/g));
-    const usesAllLabs = CATALOG_IMPORT_PATTERN.test(read(test));
+    const usesAllLabs = CATALOG_IMPORT_PATTERN.test(text);
     const usedLabs = transitiveClosure(
       slugs.filter((slug) => usesAllLabs || words.has(slug)),
       (slug) => dependenciesByLab.get(slug) ?? [],

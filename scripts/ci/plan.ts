@@ -1,5 +1,5 @@
 /** The jobs of CI: those of every run, and the deep suites. */
-import { existsSync } from 'node:fs';
+import { existsSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import {
   isOnServers,
@@ -43,11 +43,16 @@ const localServersCommand = (lab: ServerLab, args: string) =>
 const laneOf = (lab: ServerLab) =>
   isFromMaven(lab) || lab.store !== undefined ? 'exclusive' : 'servers';
 
-/** The files whose long tests are in every run. Those of TLA+ grade the labs' solutions. */
-const alwaysRunTests = (labs: readonly Lab[]) => [
-  'tests/repo/docs.test.ts',
-  ...labs.filter(isSpecification).map(contractTestOf),
-];
+/** `npm test` grades the reference of a lab in TLA+, and these jobs its independent solutions. */
+function alternativeJobs({ slug }: Lab): Job[] {
+  const folder = `solutions/${slug}/alternatives`;
+  if (!existsSync(join(ROOT, folder))) return [];
+  return readdirSync(join(ROOT, folder)).map((name) => ({
+    name: `${slug}:${name}`,
+    command: `npx lab grade ${folder}/${name} --lab ${slug}`,
+    lane: 'core',
+  }));
+}
 
 /** What every run checks, whatever has changed. */
 export function alwaysRunJobs(labs: readonly Lab[]): Job[] {
@@ -64,10 +69,7 @@ export function alwaysRunJobs(labs: readonly Lab[]): Job[] {
       'references and alternatives',
       npmCommand('soundness', '--alternatives --seeds 2 --reference 2'),
     ),
-    cpuJob(
-      'the manual and the labs in TLA+',
-      npmCommand('test:long', alwaysRunTests(labs).join(' ')),
-    ),
+    ...labs.filter(isSpecification).flatMap(alternativeJobs),
     cpuJob(
       'editor tests',
       'npx vitest run --no-isolate --dir labs && npx vitest run --no-isolate --dir outages',
@@ -120,9 +122,9 @@ export function deepSuites(labs: readonly Lab[]): Suite[] {
   ];
 }
 
-/** One suite for each file with long tests that no other job runs. */
+/** One suite for each file with long tests that is not the contract of a simulated lab. */
 function longTestSuites(labs: readonly Lab[]): Suite[] {
-  const coveredFiles = [...alwaysRunTests(labs), ...labs.filter(isSimulated).map(contractTestOf)];
+  const coveredFiles = labs.filter(isSimulated).map(contractTestOf);
   const vitest = [
     'bash scripts/verify/backends.sh with-images npx vitest run --tags-filter=long',
     '--reporter=default --reporter=./scripts/ci/skip-reporter.ts',

@@ -8,9 +8,9 @@ import { join } from 'node:path';
 import picocolors from 'picocolors';
 import { describe, expect, test } from 'vitest';
 import { clauseProblemsOf, type Kill } from '../../grader/authoring/clause-coverage.ts';
-import { course } from '../../grader/lab/catalog.ts';
 import { isSpecification, pointsOfPart, scenariosOf } from '../../grader/lab/lab.ts';
-import type { Mutant } from '../../grader/lab/mutant.ts';
+import { loadLab, loadSolutionList } from '../../grader/lab/load.ts';
+import type { Mutant, Variant } from '../../grader/lab/mutant.ts';
 import type { SpecificationScenario } from '../../grader/lab/scenario.ts';
 import { labFolder, solutionFolder } from '../../grader/os/paths.ts';
 import { failureLines } from '../../grader/report/terminal.ts';
@@ -39,11 +39,10 @@ export async function specificationContract(
   { isCostly = false } = {},
 ): Promise<void> {
   const slowOptions = isCostly ? LONG : QUICK;
-  const entry = course.find((candidate) => candidate.slug === slug);
-  const lab = await entry?.load();
-  if (entry === undefined || lab === undefined || !isSpecification(lab))
-    throw new Error(`the course has no lab ${slug} about a specification`);
-  const [mutants, variants] = [await entry.mutants(), await entry.variants()];
+  const lab = await loadLab(slug);
+  if (!isSpecification(lab)) throw new Error(`${slug} is not a lab about a specification`);
+  const mutants = await loadSolutionList<Mutant>(slug, 'mutants');
+  const variants = await loadSolutionList<Variant>(slug, 'variants');
   const quickMutants = isCostly ? sampleOf(mutants) : mutants;
   const solution = solutionFolder(slug);
   const scenarios = scenariosOf(lab);
@@ -52,7 +51,7 @@ export async function specificationContract(
     folder: string,
     edits: Mutant['edit'] = [],
   ): Promise<SpecificationSubmission> {
-    const submission = await loadSubmission(lab as NonNullable<typeof lab>, folder, { edits });
+    const submission = await loadSubmission(lab, folder, { edits });
     if ('problems' in submission) throw new Error(JSON.stringify(submission.problems));
     return openSpecification(lab as SpecificationSubmission['lab'], submission.loaded);
   }
