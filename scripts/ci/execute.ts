@@ -51,8 +51,7 @@ export async function executeJob(job: Job, options: ExecuteOptions): Promise<Job
   closeSync(openSync(logFile, 'w'));
   // Real servers have deadlines in real time, so they get the processor first.
   const niceness = job.lane === 'cpu' || job.lane === 'core' ? 10 : 0;
-  // With autogroups, Linux weighs sessions against each other, and each job has its own.
-  const script = `echo ${niceness} >/proc/self/autogroup; exec >>"$0" 2>&1; ${job.command}`;
+  const script = `exec >>"$0" 2>&1; ${job.command}`;
   const child = execa('nice', ['-n', `${niceness}`, 'bash', '-c', script, logFile], {
     cwd,
     stdio: 'ignore',
