@@ -28,8 +28,10 @@ const NODE_VERSIONS = [22, 24, 26];
  */
 const isFromMaven = ({ on }: ServerLab) => on === 'kafka' || on === 'cassandra';
 
+const withJars = (system: string) => `sh scripts/setup/with-jars.sh ${system} `;
+
 function withLocalServers(lab: ServerLab, command: string): string {
-  const jarsWrapper = isFromMaven(lab) ? `sh scripts/setup/with-jars.sh ${lab.on} ` : '';
+  const jarsWrapper = isFromMaven(lab) ? withJars(lab.on) : '';
   return `FAULTLAB_BACKEND=local ${jarsWrapper}${command}`;
 }
 
@@ -122,6 +124,10 @@ export function deepSuites(labs: readonly Lab[]): Suite[] {
   ];
 }
 
+/** The only test that starts Kafka and Cassandra, too. */
+const TEST_OF_ALL_SYSTEMS = 'cli/commands/down.test.ts';
+const WITH_ALL_JARS = withJars('kafka') + withJars('cassandra');
+
 /** One suite for each file with long tests that is not the contract of a simulated lab. */
 function longTestSuites(labs: readonly Lab[]): Suite[] {
   const coveredFiles = labs.filter(isSimulated).map(contractTestOf);
@@ -133,8 +139,8 @@ function longTestSuites(labs: readonly Lab[]): Suite[] {
     .filter(({ file }) => !coveredFiles.includes(file))
     .map(({ file, inputs }) => ({
       name: `long:${file}`,
-      command: `${vitest} ${file}`,
-      lane: 'core',
+      command: `${file === TEST_OF_ALL_SYSTEMS ? WITH_ALL_JARS : ''}${vitest} ${file}`,
+      lane: file === TEST_OF_ALL_SYSTEMS ? 'servers' : 'core',
       inputs: { exactFiles: inputs },
     }));
 }
