@@ -310,6 +310,8 @@ export default defineMutants([
         find: '!lease.history?.startsWith(await this.#timelineHistory())',
         replace: 'false',
       },
+      // The rebuild of a stalled standby would mostly hide the bug. C1 passes with this edit alone.
+      { file: 'controller.ts', find: 'silentMs > 4 * leaseMs', replace: 'false' },
     ],
   },
   {
