@@ -31,8 +31,10 @@ try {
   for (const { slug, load } of course.filter(({ slug }) => selectedSlugs?.includes(slug) ?? true)) {
     const lab = await load();
     if (!isSimulated(lab)) continue;
-    for (const needed of [slug, ...(lab.uses ?? [])]) {
-      cpSync(solutionFolder(needed), join(workspace, 'work', needed), { recursive: true });
+    for (const requiredSlug of [slug, ...(lab.uses ?? [])]) {
+      cpSync(solutionFolder(requiredSlug), join(workspace, 'work', requiredSlug), {
+        recursive: true,
+      });
     }
     const seconds = secondsOf('test', slug);
     const targetSeconds = slug === 'sharded-kv' ? 15 : 10;

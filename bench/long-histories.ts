@@ -11,14 +11,19 @@ import { appendFileSync, copyFileSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { ROOT } from '../grader/os/root.ts';
-import { database, kvStore, runStore, type Store } from '../grader/testing/histories/stores.ts';
+import {
+  database,
+  kvStore,
+  runStore,
+  type SimulatedStore,
+} from '../grader/testing/histories/stores.ts';
 
 const PORCUPINE = 'github.com/anishathalye/porcupine@v1.3.1';
 const LINES_PER_WRITE = 10_000;
 const { OPERATIONS = '1000000', ONLY } = process.env;
 const folder = mkdtempSync(join(tmpdir(), 'faultlab-bench-'));
 
-function writeHistory(name: string, store: Store): string {
+function writeHistory(name: string, store: SimulatedStore): string {
   const file = join(folder, `${name}.edn`);
   const lines: string[] = [];
   for (const line of runStore(store, { operations: Number(OPERATIONS), clients: 10 }))

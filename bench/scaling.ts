@@ -17,7 +17,7 @@ const GROUP_IDS = [...'abdefghijlmnopqrstu'];
 
 /** Three controllers, `groups` groups of three replicas, and a client for each. */
 function nodeCounts(groups: number): Record<string, number> {
-  const replicas = Object.fromEntries(GROUP_IDS.slice(0, groups).map((letter) => [letter, 3]));
+  const replicas = Object.fromEntries(GROUP_IDS.slice(0, groups).map((groupId) => [groupId, 3]));
   return { k: 3, ...replicas, c: Math.max(1, groups) };
 }
 
@@ -27,7 +27,7 @@ function workload(groups: number): Scenario {
     title: `${groups} groups`,
     points: 1,
     nodes: nodeCounts(groups),
-    lookAt: '',
+    hint: '',
     run(cluster) {
       const store = shardWorkload(cluster);
       if (groups > 0) {
@@ -45,12 +45,12 @@ function runClient(cluster: Cluster, client: NodeId): void {
   const store = shardWorkload(cluster);
   const invokeNext = () => {
     if (cluster.nowMs >= VIRTUAL_MS) return;
-    const key = keyIn(cluster, cluster.draw.pick(ALL_SHARDS));
-    const scheduleNext = () => cluster.after(cluster.draw.int(5, 35), invokeNext);
-    if (cluster.draw.chance(0.5)) store.invoke(client, { kind: 'get', key }, scheduleNext);
+    const key = keyIn(cluster, cluster.rng.pick(ALL_SHARDS));
+    const scheduleNext = () => cluster.after(cluster.rng.int(5, 35), invokeNext);
+    if (cluster.rng.chance(0.5)) store.invoke(client, { kind: 'get', key }, scheduleNext);
     else store.invoke(client, { kind: 'put', key, value: store.newValue() }, scheduleNext);
   };
-  cluster.after(cluster.draw.int(0, 20), invokeNext);
+  cluster.after(cluster.rng.int(0, 20), invokeNext);
 }
 
 const uses = { raft: join(ROOT, 'solutions', 'raft') };

@@ -45,7 +45,7 @@ async function visit(browser: Browser, site: Site) {
     await page.waitForSelector('.broken-rule');
   });
   await page.getByRole('textbox', { name: 'payments.ts' }).press('ControlOrMeta+a');
-  const pathsUntilVerdict = [...new Set(host.served)];
+  const pathsUntilVerdict = [...new Set(host.servedPaths)];
   const solution = readFileSync(join(solutionFolder('payments'), 'payments.ts'), 'utf8');
   const edit = await timeStep(browser, async () => {
     await page.keyboard.insertText(solution);
@@ -55,7 +55,7 @@ async function visit(browser: Browser, site: Site) {
   await page.waitForEvent('requestfinished', { timeout: 2000 }).catch(() => {});
   await page.close();
   host.close();
-  return { skeleton, edit, pathsUntilVerdict, allPaths: [...new Set(host.served)] };
+  return { skeleton, edit, pathsUntilVerdict, allPaths: [...new Set(host.servedPaths)] };
 }
 
 function formatSize(site: Site, paths: readonly string[]): string {

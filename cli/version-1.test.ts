@@ -13,7 +13,7 @@ import { stateFile } from '../grader/os/workspace.ts';
 import { scenarioIdIn } from '../grader/questions/write-up.ts';
 import { nodeIdsForSeed } from '../grader/sim/names.ts';
 import { readAnswers } from './explain/answers.ts';
-import { loadSavedSchedule, planFor, readSchedule, type Schedule } from './runs/schedules.ts';
+import { loadSavedSchedule, readSchedule, resolvePlan, type Schedule } from './runs/schedules.ts';
 import { mergeProgress } from './workspace/progress-file.ts';
 import { findLab } from './workspace/select.ts';
 import { readState, readStateFile, type State, updateState } from './workspace/state.ts';
@@ -66,7 +66,7 @@ it.each([
   expect(schedule).toEqual({ ...storedSchedule, version: 2, byPlace: true });
   const lab = (await findLab(slug).load()) as SimulatedLab;
   const withFixedNames: SimulatedLab = { ...lab, randomize: { names: [], clocksApartMs: 0 } };
-  expect(planFor(schedule, withFixedNames)).toEqual(storedSchedule.plan);
+  expect(resolvePlan(schedule, withFixedNames)).toEqual(storedSchedule.plan);
   expect(storedSchedule.plan).toHaveLength(stepCount);
 });
 
@@ -76,7 +76,7 @@ it('a shrunk run means the same nodes when the seed decides what they are called
   const { nodes } = lab.parts.flatMap((part) => part.scenarios).find(({ id }) => id === 'B2')!;
   const names = nodeIdsForSeed(nodes, schedule.seed, ['v']);
   const withRandomNames: SimulatedLab = { ...lab, randomize: { names: ['v'], clocksApartMs: 0 } };
-  const [firstStep, offStep, messageStep] = planFor(schedule, withRandomNames);
+  const [firstStep, offStep, messageStep] = resolvePlan(schedule, withRandomNames);
   expect(firstStep).toEqual(schedule.plan[0]);
   expect(offStep).toEqual({ atMs: 0, do: 'off', node: names[2] });
   expect(messageStep).toEqual({ atMs: 0, do: 'message', from: names[3], to: names[1] });

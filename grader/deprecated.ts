@@ -29,7 +29,8 @@ import type { NoOpPrograms } from './lab/mutant.ts';
 import { mutantsIn } from './lab/mutant.ts';
 import type { TriggerBudget } from './lab/outage.ts';
 import { nodesOfKind } from './lab/outage.ts';
-import type { QuestionDraft, QuestionMaker } from './lab/question.ts';
+import { definePlan } from './lab/plan.ts';
+import type { QuestionDraft, QuestionGenerator, QuestionSet } from './lab/question.ts';
 import { randomName } from './lab/random-name.ts';
 import type { ScenarioContextOn } from './lab/scenario.ts';
 import { causalChainOf, whatCaused } from './questions/code-questions.ts';
@@ -48,6 +49,7 @@ import { seconds } from './results/text.ts';
 import type { Violation } from './servers/harness/scenario/failure.ts';
 import type { SystemName } from './servers/systems.ts';
 import type { NodeIds } from './sim/names.ts';
+import type { Rng } from './sim/prng.ts';
 import type { Diagnosis, TimelineEntry } from './trace/diagnosis.ts';
 
 /** @deprecated Use {@link InvariantContext}. */
@@ -74,6 +76,14 @@ export type ToldOperation = DescribedOperation;
 export type Broken = Violation;
 /** @deprecated Use `ScenarioContext`. */
 export type Drill<On extends SystemName = 'postgres'> = ScenarioContextOn<On>;
+/** @deprecated Use {@link QuestionSet}. */
+export type Explain = QuestionSet;
+/** @deprecated Use {@link QuestionGenerator}. */
+export type QuestionMaker = QuestionGenerator;
+/** @deprecated Use {@link Rng}. */
+export type Draw = Rng;
+/** @deprecated Use {@link definePlan}. */
+export const planned = definePlan;
 /** @deprecated Use {@link mutantsIn}. */
 export const plantIn = mutantsIn;
 /** @deprecated Use {@link randomName}. */
@@ -137,7 +147,7 @@ export interface Metric extends Pick<PredictedMetric, 'id' | 'change' | 'unit'> 
 }
 
 /** @deprecated Use {@link predictMetric}. */
-export function predict(metric: Metric): QuestionMaker {
+export function predict(metric: Metric): QuestionGenerator {
   return predictMetric({
     ...metric,
     measure: metric.of,
@@ -156,7 +166,7 @@ interface DeprecatedLostRpcOptions extends Pick<LostRpcOptions, 'id' | 'pick'> {
 }
 
 /** @deprecated Use {@link whatResultIfLost}. */
-export function whatAnswerIfLost(options: DeprecatedLostRpcOptions): QuestionMaker {
+export function whatAnswerIfLost(options: DeprecatedLostRpcOptions): QuestionGenerator {
   return whatResultIfLost({
     ...options,
     messageToDrop: options.lose,

@@ -83,12 +83,12 @@ export {
   type TriggerStep,
 } from './lab/outage.ts';
 export { defineScenarios, type OwnScenario, type SteeredScenario } from './lab/own-scenario.ts';
-export { type Actions, planned, type StepOf } from './lab/plan.ts';
+export { type Actions, definePlan, type StepOf } from './lab/plan.ts';
 export type {
   DraftAnswer,
-  Explain,
   QuestionDraft,
-  QuestionMaker,
+  QuestionGenerator,
+  QuestionSet,
   RunEvent,
   RunRecord,
 } from './lab/question.ts';
@@ -126,8 +126,9 @@ export {
   whatIfLost,
   whatResultIfLost,
 } from './questions/what-if.ts';
+export type { Failure } from './results/failure.ts';
 export type { LegendEntry } from './results/legend.ts';
-export type { DescribedOperation, Failure, Finding, Report, Step } from './results/report.ts';
+export type { DescribedOperation, Finding, Report, Step } from './results/report.ts';
 export { seconds } from './results/text.ts';
 export { ServerError } from './servers/common.ts';
 export type { Workload, Write } from './servers/harness/cluster/workload.ts';
@@ -143,7 +144,7 @@ export { ZooKeeperError } from './servers/systems/zookeeper/api.ts';
 export type { ServerOf } from './servers/systems.ts';
 export { clientsOf, type NodeIds, sortNodes } from './sim/names.ts';
 export type { WireMessage } from './sim/network.ts';
-export type { Draw } from './sim/prng.ts';
+export type { Rng } from './sim/prng.ts';
 export type { SwarmStep } from './swarm/steps.ts';
 export { type SwarmOptions, swarm } from './swarm/swarm.ts';
 export type { Diagnosis, FailedRun, TimelineEntry } from './trace/diagnosis.ts';

@@ -10,7 +10,7 @@ import { solutionFolder } from '../grader/os/paths.ts';
  * Replaces the function or method whose head, up to the first bracket, is that of `code`. The
  * original stays under another name, unused.
  */
-export function rewritten(file: string, code: string) {
+export function replaceFunction(file: string, code: string) {
   const head = code.slice(0, code.indexOf('('));
   return { file, find: `${head}(`, replace: `${code}\n\n${head}Replaced(` };
 }

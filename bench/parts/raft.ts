@@ -22,7 +22,7 @@ export const workload = (perSecond: number): Scenario => ({
   title: 'five nodes, proposals, crashes',
   points: 1,
   nodes: 5,
-  lookAt: '',
+  hint: '',
   run(cluster) {
     const leader = () =>
       cluster.nodes.find((node) => (cluster.inspect(node) as { role?: string })?.role === 'leader');

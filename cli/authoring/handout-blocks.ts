@@ -3,13 +3,13 @@ import { existsSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { contractText } from '../../grader/authoring/contract-text.ts';
 import {
-  isOnServers,
+  isServerLab,
   type Lab,
   type Part,
   pointsOfPart,
   scenariosOf,
 } from '../../grader/lab/lab.ts';
-import type { Mutant } from '../../grader/lab/mutant.ts';
+import { exampleMutantOf, type Mutant } from '../../grader/lab/mutant.ts';
 import type { Scenario } from '../../grader/lab/scenario.ts';
 import { readText } from '../../grader/os/files.ts';
 import { isGraderFixture, solutionFolder } from '../../grader/os/paths.ts';
@@ -21,7 +21,7 @@ import { table } from './markdown.ts';
 import { chartBlock, failureBlock, firstFailureBlock } from './samples.ts';
 
 export function handoutBlocks(lab: Lab, mutants: readonly Mutant[]): BlockGenerators {
-  const exampleMutant = mutants.find(({ shown }) => shown);
+  const exampleMutant = exampleMutantOf(mutants);
   return {
     parts: () => partsTable(lab),
     'first failure': () => firstFailureBlock(lab),
@@ -86,12 +86,12 @@ async function commonBugsTable(lab: Lab, mutants: readonly Mutant[]): Promise<st
     const scenario = scenariosOf(lab).find(({ id }) => id === killedBy);
     if (scenario === undefined) throw new Error(`${name}: there is no scenario ${killedBy}`);
     // Failure messages from real servers contain timings, so use the scenario's title instead.
-    const symptom = isOnServers(lab)
+    const symptom = isServerLab(lab)
       ? scenario.title
       : extractBrokenRule(messagesByMutant.get(name) ?? (await failureBlock(lab, mutant)));
-    rows.push([`**${killedBy}** ${symptom}`, bug, scenario.lookAt]);
+    rows.push([`**${killedBy}** ${symptom}`, bug, scenario.hint ?? '']);
   }
-  return table([isOnServers(lab) ? 'Fails' : 'You see', 'Possible cause', 'Ask yourself'], rows);
+  return table([isServerLab(lab) ? 'Fails' : 'You see', 'Possible cause', 'Ask yourself'], rows);
 }
 
 /**

@@ -13,12 +13,12 @@ import { failureLines, type Style } from '../../grader/report/terminal.ts';
 import type { Report } from '../../grader/results/report.ts';
 import { openSession } from '../../grader/runners/simulation/open.ts';
 import { describeStubs } from '../grading/stubs.ts';
-import { referencesOf } from '../workspace/select.ts';
+import { referenceFoldersOf } from '../workspace/select.ts';
 import { codeBlock, consoleBlock } from './markdown.ts';
 
 const STYLE: Style = { colours: createColors(false), command: 'npx lab' };
 
-const referencesFor = (lab: Lab) => referencesOf(lab, lab.uses?.join(','));
+const referencesFor = (lab: Lab) => referenceFoldersOf(lab, lab.uses?.join(','));
 
 interface SampleOptions {
   readonly submission: string;
@@ -82,7 +82,7 @@ export async function chartBlock(lab: Lab, scenarioId: string): Promise<string> 
 /** The message for a mutant, as a student with that bug sees it. */
 export async function failureBlock(lab: Lab, mutant: Mutant | undefined): Promise<string> {
   if (mutant === undefined)
-    throw new Error(`${lab.slug} has no mutant to show: give one of them shown: true`);
+    throw new Error(`${lab.slug} has no mutant to show: give one of them isExample: true`);
   const submission = solutionFolder(lab.slug);
   const report = await gradeSample(lab, {
     submission,

@@ -5,13 +5,13 @@ import { join } from 'node:path';
 import { readBounded } from '../../grader/course/bounded-file.ts';
 import type { SeedChoice } from '../../grader/grading/options.ts';
 import { commitmentOf, parseSeedSet } from '../../grader/grading/seed-set.ts';
-import { isOnServers, isSimulated, type Lab } from '../../grader/lab/lab.ts';
+import { isServerLab, isSimulated, type Lab } from '../../grader/lab/lab.ts';
 import { decodeText } from '../../grader/os/files.ts';
 import {
   GUARANTEES,
-  GUARANTEES_ON_SERVERS,
   ISOLATIONS,
   type Isolation,
+  SERVER_LAB_GUARANTEES,
 } from '../../grader/os/isolation.ts';
 import { customLabs, findWorkspace } from '../../grader/os/workspace.ts';
 import { DETAIL_LEVELS, type DetailLevel } from '../../grader/report/detail.ts';
@@ -128,8 +128,8 @@ export async function isolationLines(
     lines.push(...wrap(`${name} ${GUARANTEES[isolation]}.`, 80));
     lines.push(...gaps.flatMap((gap) => wrap(`On this machine ${gap}.`, 80)));
   }
-  if (labs?.some(isOnServers) ?? true) {
-    lines.push(...wrap(`${name} ${GUARANTEES_ON_SERVERS[isolation]}.`, 80));
+  if (labs?.some(isServerLab) ?? true) {
+    lines.push(...wrap(`${name} ${SERVER_LAB_GUARANTEES[isolation]}.`, 80));
   }
   return lines;
 }

@@ -19,12 +19,12 @@ import { lookUpSubmissions } from './submissions.ts';
 
 type FoundSubmission = Submission | InvalidSubmission;
 
-const absentFailure = (reason = ''): GradingFailure => ({
+const noSubmissionFailure = (reason = ''): GradingFailure => ({
   cause: 'absent',
   trouble: `nothing was handed in${reason}`,
 });
 /** A failure that only the instructor can resolve. The student has no mark until then. */
-const reviewFailure = (reason: string): GradingFailure => ({
+const needsReviewFailure = (reason: string): GradingFailure => ({
   cause: 'submission',
   trouble: reason,
 });
@@ -38,7 +38,7 @@ export async function findStudentSubmissions(
   if ('trouble' in extraction) return extraction;
   const { folder, notes } = extraction;
   if (entriesIn(folder)?.every(({ name }) => name.startsWith('.')))
-    return absentFailure(': the folder is empty');
+    return noSubmissionFailure(': the folder is empty');
   try {
     const lookup = await lookUpSubmissions(folder, options);
     if (lookup.type === 'submissions') {
@@ -49,12 +49,12 @@ export async function findStudentSubmissions(
     }
     const { kind, lab, isFallback, problem } = lookup;
     if (kind === 'duplicate')
-      return reviewFailure(`${problem.text}; name the one that counts in a column dir`);
-    if (isFallback && kind === 'not-started') return absentFailure(`: ${problem.text}`);
-    if (isFallback) return reviewFailure(`${problem.text}; with --lab, that earns 0 points`);
+      return needsReviewFailure(`${problem.text}; name the one that counts in a column dir`);
+    if (isFallback && kind === 'not-started') return noSubmissionFailure(`: ${problem.text}`);
+    if (isFallback) return needsReviewFailure(`${problem.text}; with --lab, that earns 0 points`);
     return [{ lab, problem, notes }];
   } catch (error) {
-    if (error instanceof UsageError) return reviewFailure(error.message);
+    if (error instanceof UsageError) return needsReviewFailure(error.message);
     throw error;
   }
 }
@@ -63,13 +63,15 @@ async function resolveSubmissionFolder(
   upload: Upload,
   scratch: string,
 ): Promise<ExtractedUpload | GradingFailure> {
-  if (upload.type === 'none') return absentFailure();
-  if (upload.type === 'unclear') return reviewFailure(`${upload.reason}; add a column dir`);
+  if (upload.type === 'none') return noSubmissionFailure();
+  if (upload.type === 'unclear') return needsReviewFailure(`${upload.reason}; add a column dir`);
   if (upload.type === 'explicit-path') {
     const { path } = upload;
     if (statDownload(path)) return { folder: path, notes: [] };
     const state = existsSync(path) ? 'a file' : 'missing';
-    return reviewFailure(`the roster names the folder ${displayPath(path)}, which is ${state}`);
+    return needsReviewFailure(
+      `the roster names the folder ${displayPath(path)}, which is ${state}`,
+    );
   }
   try {
     return await extractUpload(upload, scratch);
@@ -77,7 +79,7 @@ async function resolveSubmissionFolder(
     if (!(error instanceof ZipError)) throw error;
     // The platform wrote this zip file, so the student may have done nothing wrong.
     const problem = `the hand-in cannot be taken from ${basename(error.file)}, as it ${error.message}`;
-    return reviewFailure(`${problem}; download or unpack it again`);
+    return needsReviewFailure(`${problem}; download or unpack it again`);
   }
 }
 

@@ -17,7 +17,7 @@ import {
 import { findUnexpectedNoOpPasses } from '../../grader/authoring/no-op-check.ts';
 import { checkSoundness, describeFailure, REFERENCE } from '../../grader/authoring/soundness.ts';
 import { type CatalogEntry, isMutantInstalled, isPackagedLab } from '../../grader/lab/catalog.ts';
-import { isOnServers, isSimulated, type Lab, runnableScenariosOf } from '../../grader/lab/lab.ts';
+import { isServerLab, isSimulated, type Lab, runnableScenariosOf } from '../../grader/lab/lab.ts';
 import type { Mutant } from '../../grader/lab/mutant.ts';
 import { courseRootOf, workspaceOf } from '../../grader/os/paths.ts';
 import { wrap } from '../../grader/results/text.ts';
@@ -114,7 +114,7 @@ export const command = defineCommand({
     ]);
     const seeds =
       seedsOption ??
-      (isOnServers(lab) ? DEFAULT_SEED_COUNTS.onServers : DEFAULT_SEED_COUNTS.simulated);
+      (isServerLab(lab) ? DEFAULT_SEED_COUNTS.onServers : DEFAULT_SEED_COUNTS.simulated);
     const installedMutants = await loadInstalledMutants(ui, entry);
     const hasAllMutants = installedMutants.length === mutants.length;
     const bugCountText = `${installedMutants.length} planted bug${installedMutants.length === 1 ? '' : 's'}`;
@@ -141,11 +141,18 @@ export const command = defineCommand({
     }
     if (!hasAllMutants)
       printNote(ui, 'not checked: whether each scenario and each clause catches a planted bug');
-    const blocksRequirement = await checkGeneratedBlocks({ lab, mutants, update: update ?? false });
-    printRequirement(ui, blocksRequirement);
-    if (blocksRequirement.rewrittenBlocks.length > 0)
-      printNote(ui, `written into the handout: ${blocksRequirement.rewrittenBlocks.join(', ')}`);
-    const requirements = [...labRequirements, blocksRequirement];
+    const generatedBlocksResult = await checkGeneratedBlocks({
+      lab,
+      mutants,
+      update: update ?? false,
+    });
+    printRequirement(ui, generatedBlocksResult);
+    if (generatedBlocksResult.rewrittenBlocks.length > 0)
+      printNote(
+        ui,
+        `written into the handout: ${generatedBlocksResult.rewrittenBlocks.join(', ')}`,
+      );
+    const requirements = [...labRequirements, generatedBlocksResult];
     const workspace = workspaceOf(slug);
     // Custom labs only: built-in labs have a test for this, and lack `no-ops.ts` when installed.
     if (workspace !== undefined && isSimulated(lab))

@@ -2,7 +2,7 @@
  * `lab compare <before> <after>`: shows how a change of the grader or the seeds affected the grades
  * of a class.
  */
-import { compareResults, hasLosses } from '../../grader/course/compare.ts';
+import { compareResults, hasRegressions } from '../../grader/course/compare.ts';
 import { loadResults } from '../class/batch-report.ts';
 import { defineCommand } from '../command.ts';
 
@@ -21,6 +21,6 @@ export const command = defineCommand({
       ui.out(...scenarios.map((change) => `    ${change}`));
     }
     if (changes.length === 0) ui.out('No difference.');
-    return hasLosses(changes) ? 1 : 0;
+    return hasRegressions(changes) ? 1 : 0;
   },
 });

@@ -7,7 +7,7 @@ import { type Replay, replay } from '../../grader/grading/replay.ts';
 import { course } from '../../grader/lab/catalog.ts';
 import type { SimulatedLab } from '../../grader/lab/lab.ts';
 import { legendOf } from '../../grader/lab/load.ts';
-import type { Mutant } from '../../grader/lab/mutant.ts';
+import { exampleMutantOf, type Mutant } from '../../grader/lab/mutant.ts';
 import { detailLines, failureLines, resultLines } from '../../grader/report/terminal.ts';
 import type { ScenarioResult } from '../../grader/results/report.ts';
 import { formatHours, wrap } from '../../grader/results/text.ts';
@@ -18,7 +18,7 @@ import { UsageError } from '../terminal/errors.ts';
 import type { Ui } from '../terminal/ui.ts';
 import { formatNextSteps } from '../workspace/next-step.ts';
 import { requireSolution } from '../workspace/root.ts';
-import { findLab, referencesOf, requireSimulation } from '../workspace/select.ts';
+import { findLab, referenceFoldersOf, requireSimulation } from '../workspace/select.ts';
 import { displayPath } from '../workspace/workspace.ts';
 
 /** A longer run is not drawn in the terminal. Its failure report shows the relevant steps. */
@@ -32,7 +32,7 @@ export const command = defineCommand({
     const reference = {
       lab: slug,
       submission: requireSolution(slug),
-      uses: referencesOf(lab, lab.uses?.join(',')),
+      uses: referenceFoldersOf(lab, lab.uses?.join(',')),
     };
     const gradeScenario = async (edits: Mutant['edit']) => {
       const report = await grade({
@@ -80,7 +80,7 @@ async function loadDemo(slug: string): Promise<{ lab: SimulatedLab; mutant: Muta
   const lab = requireSimulation(await entry.load(), noDemoError);
   requireSolution(slug);
   const mutants = await entry.mutants();
-  const mutant = mutants.find(({ shown }) => shown) ?? mutants.find(({ killedBy }) => killedBy);
+  const mutant = exampleMutantOf(mutants) ?? mutants.find(({ killedBy }) => killedBy);
   if (mutant === undefined) throw noDemoError();
   return { lab, mutant };
 }

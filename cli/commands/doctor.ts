@@ -4,7 +4,7 @@ import { existsSync, rmSync, writeFileSync } from 'node:fs';
 import { availableParallelism, freemem, totalmem } from 'node:os';
 import { join } from 'node:path';
 import { course } from '../../grader/lab/catalog.ts';
-import { isOnServers, type Lab, type ServerLab } from '../../grader/lab/lab.ts';
+import { isServerLab, type Lab, type ServerLab } from '../../grader/lab/lab.ts';
 import { goVersion } from '../../grader/languages/go/build.ts';
 import { languageOf, languagesOf } from '../../grader/languages/language.ts';
 import { makeFolders } from '../../grader/os/files.ts';
@@ -12,8 +12,8 @@ import { WORKER_FILE } from '../../grader/os/paths.ts';
 import { wrap } from '../../grader/results/text.ts';
 import { whyPlatformUnsupported } from '../../grader/servers/backend.ts';
 import {
-  type Backend,
   describeCapabilities,
+  type MachineBackend,
 } from '../../grader/servers/harness/machines/machine.ts';
 import { installScript } from '../../grader/servers/install-script.ts';
 import { loadSystem, SYSTEM_NAMES, type SystemName } from '../../grader/servers/systems.ts';
@@ -124,7 +124,7 @@ export const command = defineCommand({
     }
     if (!(await checkGo(ui, requestedLabs))) isHealthy = false;
     if (requestedLabs.length === 0) await showServers(ui);
-    for (const lab of requestedLabs.filter(isOnServers))
+    for (const lab of requestedLabs.filter(isServerLab))
       if (!(await smokeTestLab(ui, lab))) isHealthy = false;
     return isHealthy ? 0 : 3;
   },
@@ -159,7 +159,7 @@ function loadStartedLabs(): Promise<Lab[]> {
 
 async function printInstallScript(ui: Ui, labs: readonly Lab[]): Promise<number> {
   const missingDependencies = await Promise.all(
-    labs.filter(isOnServers).map(missingDependenciesOf),
+    labs.filter(isServerLab).map(missingDependenciesOf),
   );
   for (const line of installScript(missingDependencies.flat())) ui.out(line);
   return 0;
@@ -218,7 +218,7 @@ async function checkSystem(ui: Ui, name: SystemName): Promise<string[]> {
     }
   }
   const labs = await Promise.all(course.map(({ load }) => load()));
-  for (const lab of labs.filter(isOnServers).filter(({ on }) => on === name)) {
+  for (const lab of labs.filter(isServerLab).filter(({ on }) => on === name)) {
     const readiness = await readinessOf(lab);
     const isRunnable = readiness.type === 'ready' && workingBackends.has(readiness.backend.kind);
     const text = isRunnable ? `on ${readiness.backend.kind}` : describeNotReady(readiness);
@@ -236,7 +236,7 @@ function describeNotReady(readiness: Readiness): string {
     : 'no backend works';
 }
 
-async function smokeTestCluster(name: SystemName, backend: Backend): Promise<string> {
+async function smokeTestCluster(name: SystemName, backend: MachineBackend): Promise<string> {
   const system = await loadSystem(name);
   const startMs = performance.now();
   const cluster = await system.create(backend, system.healthy);

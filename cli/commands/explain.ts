@@ -34,7 +34,7 @@ import { readOrCreateWriteUp, showWriteUp } from '../explain/write-up.ts';
 import { rejectConflictingFlags, UsageError } from '../terminal/errors.ts';
 import type { Ui } from '../terminal/ui.ts';
 import { requireSolution } from '../workspace/root.ts';
-import { referencesOf, resolveLab, resolveReferences } from '../workspace/select.ts';
+import { referenceFoldersOf, resolveLab, resolveReferences } from '../workspace/select.ts';
 import { displayPath, findWorkspace, requireWorkFolder } from '../workspace/workspace.ts';
 
 interface Quiz {
@@ -95,7 +95,7 @@ export const command = defineCommand({
     const isReference = options.solution === true;
     const submission = isReference ? requireSolution(lab.slug) : requireWorkFolder(root, lab);
     const references = isReference
-      ? referencesOf(lab, lab.uses?.join(','))
+      ? referenceFoldersOf(lab, lab.uses?.join(','))
       : resolveReferences(root, lab);
     // A damaged answers file is reported before the slow part.
     const storedAnswers = isReference ? undefined : readAnswers(submission, lab.slug);

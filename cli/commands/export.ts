@@ -10,7 +10,7 @@ import {
 } from '../../grader/authoring/export-record.ts';
 import { applyUpdate, planUpdate, type UpdatePlan } from '../../grader/authoring/export-update.ts';
 import { course } from '../../grader/lab/catalog.ts';
-import { isOnServers } from '../../grader/lab/lab.ts';
+import { isServerLab } from '../../grader/lab/lab.ts';
 import { writeAtomically } from '../../grader/os/files.ts';
 import { defineCommand } from '../command.ts';
 import { UsageError } from '../terminal/errors.ts';
@@ -60,7 +60,7 @@ export const command = defineCommand({
     ];
     for (const slug of references) requireSolution(findLab(slug).slug);
 
-    const systems = Object.fromEntries(labs.filter(isOnServers).map(({ slug, on }) => [slug, on]));
+    const systems = Object.fromEntries(labs.filter(isServerLab).map(({ slug, on }) => [slug, on]));
     const filesOf = audience === 'grader' ? graderFiles : studentFiles;
     const files = filesOf({ labs: slugs, references, systems });
     const update = planUpdate(target, previousExport?.files ?? {}, files);

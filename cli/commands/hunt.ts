@@ -21,7 +21,7 @@ import { StatusLine } from '../terminal/progress.ts';
 import type { Ui } from '../terminal/ui.ts';
 import { requireSolution } from '../workspace/root.ts';
 import {
-  referencesOf,
+  referenceFoldersOf,
   requireSimulation,
   resolveLab,
   resolveReferences,
@@ -64,7 +64,7 @@ export const command = defineCommand({
     const { solution: isReference = false, seed: firstSeed = randomFirstSeed(), jobs } = options;
     const submission = isReference ? requireSolution(lab.slug) : requireWorkFolder(root, lab);
     const references = isReference
-      ? referencesOf(lab)
+      ? referenceFoldersOf(lab)
       : resolveReferences(root, lab, options.withReference);
     const hunts =
       selectorArgs.length > 0

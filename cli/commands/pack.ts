@@ -3,19 +3,18 @@ import { existsSync, writeFileSync } from 'node:fs';
 import { type Zippable, zipSync } from 'fflate';
 import {
   GRADESCOPE_DEFAULTS,
-  GRADESCOPE_SEEDS_MAX,
   gradescopeFiles,
   whyNotOnGradescope,
 } from '../../grader/authoring/gradescope.ts';
 import { parseSeedSet, type SeedSet } from '../../grader/grading/seed-set.ts';
-import { isOnServers } from '../../grader/lab/lab.ts';
+import { isServerLab } from '../../grader/lab/lab.ts';
 import { readText } from '../../grader/os/files.ts';
 import { COURSE_OPTIONS, parseDetailLevel, resolveSeeds } from '../class/options.ts';
 import { defineCommand } from '../command.ts';
 import { UsageError } from '../terminal/errors.ts';
 import { formatEntry } from '../terminal/ui.ts';
 import { requireInstructorCopy } from '../workspace/root.ts';
-import { findLab, referencesOf } from '../workspace/select.ts';
+import { findLab, referenceFoldersOf } from '../workspace/select.ts';
 
 /** A fixed modification time makes the zip file reproducible. */
 const ZIP_ENTRY_MTIME = '2026-01-01T00:00:00';
@@ -79,12 +78,12 @@ export const command = defineCommand({
     }
     // Validate the seed set now, so that `lab grade` does not reject it later on the platform.
     resolveSeeds(options);
-    const references = Object.keys(referencesOf(lab, options.withReference));
-    const { seedSet, jobs, minutes, seedsMax = GRADESCOPE_SEEDS_MAX.get(slug) } = options;
+    const references = Object.keys(referenceFoldersOf(lab, options.withReference));
+    const { seedSet, jobs, minutes, seedsMax = lab.autograderSeedsMax } = options;
     const files = gradescopeFiles({
       lab: slug,
       uses: lab.uses ?? [],
-      system: isOnServers(lab) ? lab.on : undefined,
+      system: isServerLab(lab) ? lab.on : undefined,
       references,
       detail: parseDetailLevel(options),
       seedSet: seedSetText(seedSet, seedsMax),

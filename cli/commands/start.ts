@@ -2,7 +2,7 @@
 
 import { existsSync } from 'node:fs';
 import { join, relative } from 'node:path';
-import { isOnServers, isSpecification, type Lab } from '../../grader/lab/lab.ts';
+import { isServerLab, isSpecification, type Lab } from '../../grader/lab/lab.ts';
 import { OWN_SCENARIOS_FILE } from '../../grader/lab/own-scenario.ts';
 import { prerequisitesOf } from '../../grader/lab/tracks.ts';
 import { goVersion } from '../../grader/languages/go/build.ts';
@@ -24,7 +24,7 @@ import { copySkeleton, displayPath, findWorkspace, workFolder } from '../workspa
 const referencePage = (name: string) => join(ROOT, 'docs', 'reference', name);
 
 const apiFileOf = (lab: Lab) =>
-  isOnServers(lab)
+  isServerLab(lab)
     ? join(ROOT, 'grader', 'servers', 'systems', lab.on, 'api.ts')
     : referencePage('node-api.md');
 
@@ -39,7 +39,7 @@ function helpLineFor(lab: Lab, folder: string, command: string): string {
 
 /** Why the lab cannot be tested on this machine; undefined if no obstacle is known. */
 async function whyNotRunnable(lab: Lab, language?: Language): Promise<string | undefined> {
-  if (language !== 'go') return isOnServers(lab) ? whyPlatformUnsupported() : undefined;
+  if (language !== 'go') return isServerLab(lab) ? whyPlatformUnsupported() : undefined;
   return goVersion().then(
     () => undefined,
     ({ message }: Error) => message,

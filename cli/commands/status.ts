@@ -2,7 +2,7 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import {
-  isOnServers,
+  isServerLab,
   isSimulated,
   type Lab,
   pointsOf,
@@ -44,7 +44,7 @@ export const command = defineCommand({
     const hasNoLab = slug === undefined && startedLabs(root).length === 0;
     if (hasNoLab && (await runningClusters(root)).length > 0) return showCluster(ui, root, {});
     const lab = await resolveLab(root, slug).load();
-    const cluster = isOnServers(lab)
+    const cluster = isServerLab(lab)
       ? (await runningClusters(root)).find((candidate) => candidate.lab === lab.slug)
       : undefined;
     if (cluster === undefined) {

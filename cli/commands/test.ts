@@ -82,7 +82,7 @@ export const command = defineCommand({
       uses: references,
       ownScenarios,
       only: scenarioIds,
-      recordsIn: displayPath(join(root, '.lab', 'servers')),
+      recordsDir: displayPath(join(root, '.lab', 'servers')),
       jobs,
       ...(shrinkBudgetThousands === undefined
         ? {}

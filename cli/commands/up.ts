@@ -4,7 +4,7 @@
  */
 import { join } from 'node:path';
 import type { ServerLab } from '../../grader/lab/lab.ts';
-import { isOnServers } from '../../grader/lab/lab.ts';
+import { isServerLab } from '../../grader/lab/lab.ts';
 import type { AnyServerScenario } from '../../grader/lab/scenario.ts';
 import { wrap } from '../../grader/results/text.ts';
 import type { DaemonOptions } from '../../grader/runners/servers/daemon-protocol.ts';
@@ -64,7 +64,7 @@ export const command = defineCommand({
       throw new UsageError({ problem, advice: 'lab up <system> --healthy --network real' });
     }
     const lab = await resolveLab(root, slug).load();
-    if (!isOnServers(lab)) {
+    if (!isServerLab(lab)) {
       const problem = `${lab.slug} does not run on real servers: there are none to bring up`;
       throw new UsageError({ problem, advice: `lab test ${lab.slug}` });
     }
@@ -226,7 +226,7 @@ async function describeScenarioCluster(
     '',
     ...formatNodes(state),
     '',
-    ...wrap(`Look at: ${scenario.lookAt}`, 78).map((line) => `  ${line}`),
+    ...wrap(`Look at: ${scenario.hint}`, 78).map((line) => `  ${line}`),
     '',
     ...formatCommands(ui, [
       [`shell ${slug} n1`, `${shell.client} on a node`],

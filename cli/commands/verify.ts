@@ -1,6 +1,6 @@
 /** `lab verify [lab]`: checks whether the running cluster has been repaired. */
 
-import { isOnServers } from '../../grader/lab/lab.ts';
+import { isServerLab } from '../../grader/lab/lab.ts';
 import { failureLines, resultLines } from '../../grader/report/terminal.ts';
 import type { ScenarioResult } from '../../grader/results/report.ts';
 import { exitCodeOf } from '../../grader/results/report.ts';
@@ -27,7 +27,7 @@ export const command = defineCommand({
       throw new UsageError({ problem, advice: `lab test ${cluster.lab} ${cluster.scenario}` });
     }
     const lab = await findLab(cluster.lab).load();
-    const scenario = isOnServers(lab)
+    const scenario = isServerLab(lab)
       ? lab.parts.flatMap((p) => p.scenarios).find((s) => s.id === cluster.scenario)
       : undefined;
     ui.err('lab: checking, and putting the repair to the test with what comes next …');

@@ -3,7 +3,7 @@ import { replay } from '../../grader/grading/replay.ts';
 import { isSimulated } from '../../grader/lab/lab.ts';
 import type { Verdict } from '../../grader/results/report.ts';
 import { SubmissionBuildError } from '../../grader/submission/load.ts';
-import { loadSavedSchedule, planFor } from '../runs/schedules.ts';
+import { loadSavedSchedule, resolvePlan } from '../runs/schedules.ts';
 import type { Ui } from '../terminal/ui.ts';
 import { ensureLabState, recordFailures, updateState } from '../workspace/state.ts';
 import type { TestRequest } from './test-run.ts';
@@ -37,7 +37,7 @@ async function replaySavedSchedule(
   if (schedule === undefined) return undefined;
   const { seed } = schedule;
   const run = { lab: lab.slug, submission, uses, ownScenarios, scenario, seed };
-  const { result } = await replay({ ...run, plan: planFor(schedule, lab) }).catch((error) => {
+  const { result } = await replay({ ...run, plan: resolvePlan(schedule, lab) }).catch((error) => {
     // Build problems are ignored here, because the grading that follows reports them.
     if (error instanceof SubmissionBuildError) return { result: undefined };
     throw error;

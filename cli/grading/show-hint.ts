@@ -7,7 +7,7 @@ import { hintAt, hintsOf, nextHint } from '../../grader/lab/hints.ts';
 import type { Lab } from '../../grader/lab/lab.ts';
 import { detailLines } from '../../grader/report/terminal.ts';
 import { wrap } from '../../grader/results/text.ts';
-import { ENDLESS_LOOP } from '../../grader/runners/simulation/runaways.ts';
+import { ENDLESS_LOOP } from '../../grader/runners/simulation/runaway-findings.ts';
 import { UsageError, wholeNumberParser } from '../terminal/errors.ts';
 import type { Ui } from '../terminal/ui.ts';
 import { addOwnScenarios } from '../workspace/own-scenarios.ts';
@@ -50,7 +50,7 @@ export async function showHint(
   if (failure !== undefined)
     ui.out(...(await stubLines(ui, root, lab, { ...failure, scenario: scenario.id })));
   if (hint === undefined) {
-    ui.out(`${scenario.id} has no hints. Its question: ${scenario.lookAt}`);
+    ui.out(`${scenario.id} has no hints. Its question: ${scenario.hint}`);
     return;
   }
   const { key, text, isLast } = hint;

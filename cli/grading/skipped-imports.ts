@@ -2,7 +2,7 @@
 import { posix } from 'node:path';
 import { adviceForSkippedPath } from '../../grader/bundler/file-names.ts';
 import type { GradeOptions } from '../../grader/grading/options.ts';
-import { isOnServers, type Lab } from '../../grader/lab/lab.ts';
+import { isServerLab, type Lab } from '../../grader/lab/lab.ts';
 import { languageOf } from '../../grader/languages/language.ts';
 import { sanitizeLine } from '../../grader/results/sanitize.ts';
 import { wrap } from '../../grader/results/text.ts';
@@ -21,7 +21,7 @@ export async function findSkippedImports(
   const result = await loadSubmission(lab, submission, { uses });
   if ('problems' in result) return [];
   const { ownFiles = [], store } = result.loaded;
-  const storeFolder = isOnServers(lab) ? `../${lab.store}` : '';
+  const storeFolder = isServerLab(lab) ? `../${lab.store}` : '';
   const storeFiles = store?.ownFiles?.map((name) => posix.join(storeFolder, name)) ?? [];
   return [...new Set([...ownFiles, ...storeFiles])].flatMap((name) => {
     const advice = hasSupportedExtension(name) ? adviceForSkippedPath(name) : EXTENSION_ADVICE;

@@ -2,8 +2,8 @@
 
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import { replay, type SessionOptions } from '../../grader/grading/replay.ts';
-import { isOnServers, isSimulated, type Lab, scenariosOf } from '../../grader/lab/lab.ts';
+import { replay, type SubmissionSessionOptions } from '../../grader/grading/replay.ts';
+import { isServerLab, isSimulated, type Lab, scenariosOf } from '../../grader/lab/lab.ts';
 import { languageOf } from '../../grader/languages/language.ts';
 import { readText } from '../../grader/os/files.ts';
 import { describeNeededStubs } from '../../grader/submission/needed-stubs.ts';
@@ -12,7 +12,8 @@ import { skeletonFolder } from '../workspace/root.ts';
 import { readState } from '../workspace/state.ts';
 import { editableFilesIn } from '../workspace/todos.ts';
 
-export interface FailingRun extends Pick<SessionOptions, 'submission' | 'uses' | 'ownScenarios'> {
+export interface FailingRun
+  extends Pick<SubmissionSessionOptions, 'submission' | 'uses' | 'ownScenarios'> {
   readonly scenario: string;
   readonly seed: number;
 }
@@ -33,7 +34,7 @@ export async function describeStubs(
   return describeNeededStubs({
     scenario,
     // Runs on real servers do not record which functions ran, so earlier scenarios are ignored.
-    scenarioIds: isOnServers(lab) ? [] : scenariosOf(lab).map(({ id }) => id),
+    scenarioIds: isServerLab(lab) ? [] : scenariosOf(lab).map(({ id }) => id),
     earnedByScenario: readState(root).labs[lab.slug]?.best.scenarios ?? {},
     files: editableFilesIn(skeletonRoot, lab)
       .filter((file) => existsSync(join(submission, file)))

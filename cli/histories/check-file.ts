@@ -119,7 +119,7 @@ function usageErrorOf(error: unknown, file: string, { model }: CheckHistoryOptio
   if (error instanceof HistoryError)
     return new UsageError({
       problem: `${file}:${error.line}: ${error.message}`,
-      advice: error.todo ?? advice,
+      advice: error.advice ?? advice,
     });
   if (error instanceof MalformedHistory)
     return new UsageError({ problem: `${file}: ${error.message}`, advice });

@@ -54,7 +54,7 @@ export function reportObjects(
 function suggestInitial(request: CheckRequest, read: Operation): string[] {
   if (request.type !== 'objects') return [];
   const { model } = request.spec;
-  const isReplaced = request.history.some(
+  const isInitialOverwritten = request.history.some(
     (other) =>
       other.outcome === 'ok' &&
       precedes(other, read) &&
@@ -62,7 +62,7 @@ function suggestInitial(request: CheckRequest, read: Operation): string[] {
       !model.isRead?.(other.input, other.output),
   );
   const value = model.seen?.(read.input, read.output);
-  if (isReplaced || value === undefined) return [];
+  if (isInitialOverwritten || value === undefined) return [];
   const option = /^[\w.-]+$/.test(value) ? `--initial ${value}` : '--initial';
   return [`Does the register begin at ${value}? Then give ${option}.`];
 }

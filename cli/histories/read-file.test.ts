@@ -4,10 +4,10 @@ import { expect, test } from 'vitest';
 import { gunzipIfNeeded } from './read-file.ts';
 
 test('unpacks a gzip stream whose first byte arrives alone', async () => {
-  const packed = gzipSync('a history');
+  const compressed = gzipSync('a history');
   async function* chunks(): AsyncGenerator<Buffer> {
-    yield packed.subarray(0, 1);
-    yield packed.subarray(1);
+    yield compressed.subarray(0, 1);
+    yield compressed.subarray(1);
   }
   expect(await text(gunzipIfNeeded(chunks()))).toBe('a history');
 });

@@ -1,5 +1,5 @@
 /**
- * The HTTP routes that implement `Backend`. Each validates its input, and runs the same code as the
+ * The HTTP routes that implement `AppBackend`. Each validates its input, and runs the same code as the
  * CLI.
  */
 import { type Context, Hono } from 'hono';

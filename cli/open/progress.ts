@@ -1,6 +1,6 @@
 /** Reads and changes `.lab/state.json` for the application. */
 import { existsSync } from 'node:fs';
-import type { Progress } from '../../grader/app/backend.ts';
+import type { StudentProgress } from '../../grader/app/backend.ts';
 import { course } from '../../grader/lab/catalog.ts';
 import { hintsOf } from '../../grader/lab/hints.ts';
 import type { Lab } from '../../grader/lab/lab.ts';
@@ -9,7 +9,7 @@ import { UsageError } from '../terminal/errors.ts';
 import { ensureLabState, readState, updateStateOrThrow } from '../workspace/state.ts';
 import { workFolder } from '../workspace/workspace.ts';
 
-export function readProgress(root: string): Progress {
+export function readProgress(root: string): StudentProgress {
   const { track, last, labs } = readState(root);
   const startedSlugs = course
     .map(({ slug }) => slug)

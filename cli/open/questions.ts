@@ -1,5 +1,5 @@
 /** The questions of `lab explain` for the application. Correct answers never leave the server. */
-import type { Attempt, BuildResult, Quiz } from '../../grader/app/backend.ts';
+import type { AnswerAttempt, BuildResult, Quiz } from '../../grader/app/backend.ts';
 import { quizOf } from '../../grader/app/quiz.ts';
 import type { Lab } from '../../grader/lab/lab.ts';
 import { validateAnswerFormat } from '../../grader/questions/question.ts';
@@ -30,7 +30,7 @@ export class QuizService {
   }
 
   /** @throws {UsageError} for a malformed answer or an outdated question; no attempt is saved */
-  submitAnswer(lab: Lab, { id, fingerprint, answer }: Attempt): BuildResult<Quiz> {
+  submitAnswer(lab: Lab, { id, fingerprint, answer }: AnswerAttempt): BuildResult<Quiz> {
     const sheet = this.#sheets.get(lab.slug);
     const question = sheet?.questions.find((q) => q.id === id && q.fingerprint === fingerprint);
     if (sheet === undefined || question === undefined)

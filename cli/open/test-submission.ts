@@ -33,7 +33,7 @@ export async function testSubmission(
       lab: lab.slug,
       seeds: SEEDS,
       only: scenarioIds,
-      recordsIn: recordsFolder,
+      recordsDir: recordsFolder,
       signal,
       onProgress,
     };

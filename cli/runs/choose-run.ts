@@ -11,7 +11,7 @@ import {
   type Replay,
   type ReplayOptions,
   replay,
-  type SessionOptions,
+  type SubmissionSessionOptions,
 } from '../../grader/grading/replay.ts';
 import { type CatalogEntry, isMutantInstalled } from '../../grader/lab/catalog.ts';
 import { findScenario as findSimulatedScenario, type SimulatedLab } from '../../grader/lab/lab.ts';
@@ -28,7 +28,7 @@ import { addOwnScenarios } from '../workspace/own-scenarios.ts';
 import { requireSolution } from '../workspace/root.ts';
 import {
   findLab,
-  referencesOf,
+  referenceFoldersOf,
   requireScenario,
   requireSimulation,
   resolveLab,
@@ -36,7 +36,7 @@ import {
 } from '../workspace/select.ts';
 import { readState } from '../workspace/state.ts';
 import { findWorkspace, requireWorkFolder } from '../workspace/workspace.ts';
-import { loadSavedSchedule, planFor, type Schedule } from './schedules.ts';
+import { loadSavedSchedule, resolvePlan, type Schedule } from './schedules.ts';
 
 /** The options that select a run. */
 export const RUN_OPTIONS = {
@@ -111,7 +111,7 @@ export async function chooseRun(slug: string, id: string, choice: RunChoice): Pr
   const shrunk =
     storedSchedule?.seed === options.seed
       ? {
-          plan: planFor(storedSchedule, lab),
+          plan: resolvePlan(storedSchedule, lab),
           description: `the schedule that broke this rule: ${storedSchedule.rule}`,
         }
       : choice.shrunk
@@ -125,7 +125,7 @@ export async function chooseProgram(
   root: string,
   lab: SimulatedLab,
   choice: Pick<RunChoice, 'solution' | 'mutant' | 'submission' | 'program'>,
-): Promise<Omit<SessionOptions, 'debugging'>> {
+): Promise<Omit<SubmissionSessionOptions, 'debugging'>> {
   const { slug } = lab;
   if (choice.program !== undefined) return { lab: slug, ...programOptions(lab, choice.program) };
   const mutant =
@@ -137,7 +137,7 @@ export async function chooseProgram(
   return {
     lab: slug,
     submission: overrideFolder ?? requireWorkFolder(root, lab),
-    uses: overrideFolder ? referencesOf(lab) : resolveReferences(root, lab),
+    uses: overrideFolder ? referenceFoldersOf(lab) : resolveReferences(root, lab),
     ...(mutant === undefined ? {} : { edits: mutant.edit }),
   };
 }
@@ -193,7 +193,10 @@ function lastFailingSeed(root: string, slug: string, scenario: string): number {
 }
 
 /** The first seed of `lab test` with which a program fails, or else seed 1. */
-async function firstFailingSeed(program: SessionOptions, scenario: string): Promise<number> {
+async function firstFailingSeed(
+  program: SubmissionSessionOptions,
+  scenario: string,
+): Promise<number> {
   const report = await grade({
     ...program,
     only: [scenario],

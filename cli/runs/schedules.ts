@@ -31,7 +31,7 @@ export interface Schedule {
   /** The rule that was broken when the schedule was saved. */
   readonly ruleId: string;
   readonly rule: string;
-  /** The plan names nodes by position (n1 is the first), as in version 1. See `planFor`. */
+  /** The plan names nodes by position (n1 is the first), as in version 1. See `resolvePlan`. */
   readonly byPlace?: boolean;
 }
 
@@ -110,7 +110,7 @@ export function saveSchedule(
 }
 
 /** The plan of a schedule, with the node ids that its seed produces. */
-export function planFor(
+export function resolvePlan(
   { plan, byPlace, scenario: id, seed }: Schedule,
   lab: Lab,
 ): readonly Step[] {

@@ -20,9 +20,9 @@ import type {
 } from '../../grader/runners/servers/daemon-protocol.ts';
 import { signal, startTimeOf } from '../../grader/servers/harness/machines/process-tree.ts';
 import { reapClustersOf } from '../../grader/servers/harness/machines/registry.ts';
-import type { Reply } from '../../grader/servers/harness/scenario/requests.ts';
+import type { NodeReply } from '../../grader/servers/harness/scenario/requests.ts';
 import { errorOf } from '../../grader/servers/harness/scenario/requests.ts';
-import { nodeInNewNamespace } from '../../grader/servers/network/namespaces.ts';
+import { newNamespaceForkOptions } from '../../grader/servers/network/namespaces.ts';
 import { waitFor } from '../../grader/servers/wait.ts';
 import { closestMatches, UsageError } from '../terminal/errors.ts';
 
@@ -51,7 +51,7 @@ export async function startDaemon(
   onProgress: (text: string) => void,
 ): Promise<RunningCluster> {
   const daemon = fork(DAEMON_FILE, [JSON.stringify(options)], {
-    ...('healthy' in options && options.network === 'real' ? nodeInNewNamespace() : {}),
+    ...('healthy' in options && options.network === 'real' ? newNamespaceForkOptions() : {}),
     detached: true,
     stdio: ['ignore', 'ignore', 'ignore', 'ipc'],
   });
@@ -194,7 +194,7 @@ function requireCurrentVersion({ system, lab }: RunningCluster): void {
 }
 
 function unwrapReply(response: DaemonResponse): unknown {
-  const reply: Reply | undefined = response.type === 'reply' ? response.reply : undefined;
+  const reply: NodeReply | undefined = response.type === 'reply' ? response.reply : undefined;
   if (reply === undefined) throw new Error('the daemon of the cluster has exited: lab up');
   if (reply.ok) return reply.value;
   throw errorOf(reply.fault);

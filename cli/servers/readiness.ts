@@ -1,13 +1,13 @@
 /** Which labs on real servers can run on this machine, and what the others lack. */
 import { type ServerLab, scenariosOf } from '../../grader/lab/lab.ts';
 import { findBackend, missingCapabilities, requirementsOf } from '../../grader/servers/backend.ts';
-import type { Backend, Capability } from '../../grader/servers/harness/machines/machine.ts';
+import type { Capability, MachineBackend } from '../../grader/servers/harness/machines/machine.ts';
 import type { Installable } from '../../grader/servers/install-script.ts';
 
 const DISK_LIMIT = 'disk-limit';
 
 export type Readiness =
-  | { readonly type: 'ready'; readonly backend: Backend }
+  | { readonly type: 'ready'; readonly backend: MachineBackend }
   | { readonly type: 'unsupported'; readonly missing: readonly Capability[] }
   | { readonly type: 'no backend'; readonly reason: string };
 

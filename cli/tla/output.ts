@@ -17,12 +17,12 @@ import {
   toPageStep,
 } from '../../grader/viewer/tla/data.ts';
 import type { JobOutput, TlaJob } from './job.ts';
-import type { Sources } from './sources.ts';
+import type { TlaSources } from './sources.ts';
 
 export function outputOf(
   summary: CheckSummary & { readonly coverage?: readonly ActionCoverage[] },
   job: TlaJob,
-  sources: Sources,
+  sources: TlaSources,
 ): JobOutput {
   const { options } = job;
   const coverage = options.coverage ? summary.coverage : undefined;
@@ -44,7 +44,7 @@ export function outputOf(
 export function explorationOutput(
   variables: readonly string[],
   job: TlaJob,
-  sources: Sources,
+  sources: TlaSources,
 ): JobOutput {
   const model = pageModel(variables, job, sources);
   const title = model.specification.name;
@@ -64,7 +64,7 @@ function exitCode({ outcome }: CheckSummary): number {
   return outcome.kind === 'holds' || outcome.limit === 'random' ? 0 : 3;
 }
 
-function pageModel(variables: readonly string[], job: TlaJob, sources: Sources): PageModel {
+function pageModel(variables: readonly string[], job: TlaJob, sources: TlaSources): PageModel {
   const { specification, config, modules } = sources;
   return { specification, config, modules, variables, seed: job.options.seed };
 }

@@ -6,7 +6,7 @@ import type { ModelSources, Source } from '../../grader/tla/index.ts';
 import { embeddedConfig } from '../../grader/tla/syntax/config-tokens.ts';
 import type { TlaJob } from './job.ts';
 
-export interface Sources extends ModelSources {
+export interface TlaSources extends ModelSources {
   /** The modules that `read` has loaded so far. */
   readonly modules: readonly Source[];
 }
@@ -23,7 +23,7 @@ function readConfig(path: string): Source {
 
 export const hasEmbeddedConfig = (path: string) => embeddedConfig(readSource(path)) !== undefined;
 
-export function readSources({ file, config, options }: TlaJob): Sources {
+export function readSources({ file, config, options }: TlaJob): TlaSources {
   const { name, text } = readConfig(config);
   const modules: Source[] = [];
   return {

@@ -1,12 +1,12 @@
 /** The options that choose a language other than TypeScript. */
-import type { Lab } from '../../grader/lab/lab.ts';
+import { isSimulated, type Lab } from '../../grader/lab/lab.ts';
 import { type Language, languagesOf } from '../../grader/languages/language.ts';
 import { UsageError } from '../terminal/errors.ts';
 
 export const LANGUAGE_OPTION = {
   type: 'text',
   value: 'name',
-  help: 'typescript, or for raft also go',
+  help: 'typescript, or go if the lab has a skeleton in it',
 } as const;
 
 export const PROGRAM_OPTION = {
@@ -28,9 +28,8 @@ export function parseLanguage(lab: Lab, value: string | undefined): Language | u
 
 /** The options that load the command of `--program`. @throws {UsageError} if it cannot work */
 export function programOptions(lab: Lab, program: string) {
-  // Other labs depend on given TypeScript files, or are untested with other languages.
-  if (!['raft', 'raft-membership'].includes(lab.slug)) {
-    const problem = `${lab.slug} does not take --program; raft and raft-membership do`;
+  if (!isSimulated(lab) || !lab.supportsLineProtocol) {
+    const problem = `${lab.slug} does not take --program; docs/reference/line-protocol.md names the labs that do`;
     throw new UsageError({ problem, advice: `lab start ${lab.slug}` });
   }
   if (program.trim() === '')

@@ -97,13 +97,13 @@ export function selectScenarios(
       const allowed = lab.parts.map((p) => p.id);
       throw new UsageError({ problem, value: id, allowed, advice: 'give one of these letters' });
     }
-    rejectQuestionsOnly(lab, namedPart);
+    requirePartHasScenarios(lab, namedPart);
     for (const s of namedPart.scenarios) selectedScenarios.add(s);
   }
   for (const query of splitList(scenario)) {
     const lowerQuery = query.toLowerCase();
     const part = lab.parts.find(({ id }) => id.toLowerCase() === lowerQuery);
-    if (part) rejectQuestionsOnly(lab, part);
+    if (part) requirePartHasScenarios(lab, part);
     const candidates = part?.scenarios ?? scenariosOf(lab);
     const exactMatches = candidates.filter((s) => s.id.toLowerCase() === lowerQuery);
     const prefixMatches = candidates.filter(
@@ -118,7 +118,7 @@ export function selectScenarios(
 }
 
 /** Rejects a part that has only questions, because it has no scenarios to run. */
-function rejectQuestionsOnly({ slug }: Lab, { id, scenarios }: Part): void {
+function requirePartHasScenarios({ slug }: Lab, { id, scenarios }: Part): void {
   if (scenarios.length > 0) return;
   const problem = `part ${id} of ${slug} has no scenarios, only questions to answer`;
   throw new UsageError({ problem, advice: `lab explain ${slug}` });
@@ -153,7 +153,7 @@ export function countsAsScore(lab: Lab, seeds: SeedChoice): boolean {
 }
 
 /** Parses `--with-reference raft` into the folders of the reference solutions, by slug. */
-export function referencesOf(lab: Lab, option = 'none'): Record<string, string> {
+export function referenceFoldersOf(lab: Lab, option = 'none'): Record<string, string> {
   checkReferences([lab], option);
   return selectReferences(lab, splitList(option));
 }
@@ -177,10 +177,11 @@ export function selectReferences(lab: Lab, slugs: readonly string[]): Record<str
   return Object.fromEntries(usedSlugs.map((slug) => [slug, requireSolution(slug)]));
 }
 
-/** Like `referencesOf`, but remembers the option, and uses the remembered one if it is omitted. */
+/** Like `referenceFoldersOf`, but remembers the option, and uses the remembered one if it is omitted. */
 export function resolveReferences(root: string, lab: Lab, option?: string): Record<string, string> {
-  if (option === undefined) return referencesOf(lab, readState(root).labs[lab.slug]?.reference);
-  const references = referencesOf(lab, option);
+  if (option === undefined)
+    return referenceFoldersOf(lab, readState(root).labs[lab.slug]?.reference);
+  const references = referenceFoldersOf(lab, option);
   updateState(root, (state) => {
     ensureLabState(state, lab.slug).reference = option;
   });

@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 import { stateFile } from '../../grader/os/workspace.ts';
 import type { Report, ScenarioResult, Verdict } from '../../grader/results/report.ts';
-import { writeProgram } from '../../grader/testing/program.ts';
+import { bundleProgram } from '../../grader/testing/program.ts';
 import {
   ensureLabState,
   pointsEarned,
@@ -165,7 +165,7 @@ it('an unreadable state is an error, not an empty state', () => {
 });
 
 it('concurrent commands lose no updates', async () => {
-  const program = writeProgram(
+  const program = bundleProgram(
     'changes-state',
     `import { ensureLabState, updateState } from './cli/workspace/state.ts';
     const [root, name] = process.argv.slice(2);

@@ -10,10 +10,10 @@ import type { AnsweredQuestion, BuildProblem, Report } from '../results/report.t
 import type { RunPageData } from '../viewer/run/data.ts';
 
 /** A method rejects with an error whose message can be shown to the student. */
-export interface Backend {
+export interface AppBackend {
   /** How the command is called: `lab` or `npx lab`. Undefined where there is no terminal. */
   readonly command: string | undefined;
-  progress(): Promise<Progress>;
+  progress(): Promise<StudentProgress>;
   /** Without a name, the student follows the whole syllabus. */
   followTrack(name: string | undefined): Promise<void>;
   /** Copies the skeleton of a lab. It never overwrites. */
@@ -28,15 +28,15 @@ export interface Backend {
   readonly questions?: {
     load(lab: string, signal: AbortSignal): Promise<BuildResult<Quiz>>;
     /** Records one attempt. A malformed answer is rejected, and does not count as an attempt. */
-    answer(lab: string, attempt: Attempt): Promise<BuildResult<Quiz>>;
+    answer(lab: string, attempt: AnswerAttempt): Promise<BuildResult<Quiz>>;
   };
   /** Reports each save of a lab's files in another program, and returns an unsubscribe function. */
-  watch?(lab: string, listener: (event: WatchEvent) => void): () => void;
+  watch?(lab: string, listener: (event: FileWatchEvent) => void): () => void;
   /** The clusters that `lab up` has started. */
   clusters?(): Promise<readonly LiveCluster[]>;
 }
 
-export interface Progress {
+export interface StudentProgress {
   readonly track?: string | undefined;
   /** The lab that was started or tested last. */
   readonly last?: string | undefined;
@@ -101,11 +101,11 @@ export interface QuizQuestion
   readonly fact?: string;
 }
 
-export interface Attempt extends Pick<Question, 'id' | 'fingerprint'> {
+export interface AnswerAttempt extends Pick<Question, 'id' | 'fingerprint'> {
   readonly answer: string;
 }
 
-export type WatchEvent = 'saved' | 'connected' | 'disconnected';
+export type FileWatchEvent = 'saved' | 'connected' | 'disconnected';
 
 export interface LiveCluster {
   /** The slug of a lab, or the name of a system for a healthy cluster. */

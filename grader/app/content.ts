@@ -1,12 +1,12 @@
 /** Makes the content files that `course.ts` describes, from labs and the Markdown of a course. */
 import { posix } from 'node:path';
 import { parseHints } from '../lab/hints.ts';
-import { isOnServers, isSimulated, type Lab, pointsOfPart } from '../lab/lab.ts';
+import { isServerLab, isSimulated, type Lab, pointsOfPart } from '../lab/lab.ts';
 import { legendOf } from '../lab/load.ts';
 import { estimateHours, loadStep, prerequisitesOf, tracks } from '../lab/tracks.ts';
 import { decodeText } from '../os/files.ts';
 import { hasQuestions } from '../questions/sheet.ts';
-import { setupsOf } from '../steering/setups.ts';
+import { baseScenariosOf } from '../steering/setups.ts';
 import {
   CONTENT_PATHS,
   type Course,
@@ -55,9 +55,9 @@ function summaryOf(lab: Lab, slugs: readonly string[], folder: string): LabSumma
     summary,
     hours,
     entry,
-    kind: isSimulated(lab) ? 'simulation' : isOnServers(lab) ? 'servers' : 'specification',
+    kind: isSimulated(lab) ? 'simulation' : isServerLab(lab) ? 'servers' : 'specification',
     isOutage: folder.startsWith('outages/'),
-    isSteerable: isSimulated(lab) && setupsOf(lab).length > 0,
+    isSteerable: isSimulated(lab) && baseScenariosOf(lab).length > 0,
     buildsOn: prerequisitesOf(lab).filter((other) => slugs.includes(other)),
     hasQuestions: hasQuestions(lab),
     parts: lab.parts.map((part) => ({ id: part.id, points: pointsOfPart(part) })),

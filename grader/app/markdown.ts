@@ -8,7 +8,7 @@ import { addAnchor } from '../authoring/links.ts';
 import type { Html } from './course.ts';
 import { highlight } from './highlight.ts';
 
-export interface Section {
+export interface MarkdownSection {
   /** Empty for the text before the first heading below the title. */
   readonly heading: string;
   readonly anchor: string;
@@ -18,7 +18,7 @@ export interface Section {
 export interface RenderedMarkdown {
   readonly title: string;
   readonly html: Html;
-  readonly sections: readonly Section[];
+  readonly sections: readonly MarkdownSection[];
 }
 
 /** Maps a link or image target to a URL. If it returns undefined, only the text is shown. */

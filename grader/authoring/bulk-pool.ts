@@ -4,7 +4,7 @@ import { BYTES_PER_MB } from '../os/limits.ts';
 import { BULK_WORKER_FILE } from '../os/paths.ts';
 import { CPU_LIMIT_EXCEEDED, OUT_OF_MEMORY, WorkerProcess } from '../os/worker-process.ts';
 import { SIMULATION_FLAGS } from '../realm/flags.ts';
-import * as runaways from '../runners/simulation/runaways.ts';
+import * as runaways from '../runners/simulation/runaway-findings.ts';
 
 /**
  * This is well above the limit of a grading, as a worker here also keeps traces and source maps. So
@@ -32,12 +32,12 @@ function outcomeOfWorkerExit(cause: string): JobOutcome<never> {
 }
 
 /** Runs a job of `bulk-worker.ts`. @throws {Error} when the job throws */
-export type RunJob<Job, Result> = (job: Job) => Promise<JobOutcome<Result>>;
+export type JobRunner<Job, Result> = (job: Job) => Promise<JobOutcome<Result>>;
 
 /** Calls `processItem` for each item. Each call has exclusive use of a worker. */
 export async function runInPool<Item, Job extends object, Result>(
   items: readonly Item[],
-  processItem: (item: Item, runJob: RunJob<Job, Result>) => Promise<void>,
+  processItem: (item: Item, runJob: JobRunner<Job, Result>) => Promise<void>,
 ): Promise<void> {
   const queue = items.values();
   const drainQueue = async () => {
@@ -51,7 +51,7 @@ export async function runInPool<Item, Job extends object, Result>(
       ],
       rssBytesMax: BULK_MEMORY_MB_MAX * BYTES_PER_MB,
     });
-    const runJob: RunJob<Job, Result> = async (job) => {
+    const runJob: JobRunner<Job, Result> = async (job) => {
       const outcome = await worker.run(job);
       if (outcome.type === 'error') throw new Error(outcome.stack);
       return outcome.type === 'result' ? outcome : outcomeOfWorkerExit(outcome.cause);

@@ -11,7 +11,7 @@ import { solutionFolder } from '../os/paths.ts';
 import type { SetCpuBudget } from '../os/worker-process.ts';
 import { openSession } from '../runners/simulation/open.ts';
 import type { SimulationSession } from '../runners/simulation/session.ts';
-import { type RunJob, runInPool } from './bulk-pool.ts';
+import { type JobRunner, runInPool } from './bulk-pool.ts';
 
 export interface FailedSeed {
   readonly seed: number;
@@ -85,7 +85,7 @@ export async function runTask(task: BulkTask, onRun: SetCpuBudget): Promise<Scen
 /** Runs a task in a worker, and converts a worker crash into scenario outcomes. */
 async function runTaskInWorker(
   task: BulkTask,
-  runJob: RunJob<BulkTask, ScenarioOutcome[]>,
+  runJob: JobRunner<BulkTask, ScenarioOutcome[]>,
   { isInNewWorker = false } = {},
 ): Promise<ScenarioOutcome[]> {
   const outcome = await runJob(task);

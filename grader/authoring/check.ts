@@ -191,7 +191,7 @@ function checkPoints({ lab }: LabCheckOptions): string[] {
 
 function checkHints({ lab }: LabCheckOptions): string[] {
   const text = readOrEmpty(join(labFolder(lab.slug), 'hints.md'));
-  return scenariosOf(lab).flatMap(({ id, lookAt }) => {
+  return scenariosOf(lab).flatMap(({ id, hint = '' }) => {
     const [, section = ''] = text.split(new RegExp(`^## ${id}\\b.*$`, 'm'));
     const stages = (section.split(/^## /m)[0] ?? '').match(/^### [123]\n+\S/gm) ?? [];
     return [
@@ -200,9 +200,7 @@ function checkHints({ lab }: LabCheckOptions): string[] {
         : [
             `${id} has ${stages.length} hints: write "## ${id} …" with "### 1" to "### 3" into hints.md`,
           ]),
-      ...(lookAt.includes('?')
-        ? []
-        : [`${id} asks nothing: its lookAt is ${JSON.stringify(lookAt)}`]),
+      ...(hint.includes('?') ? [] : [`${id} asks nothing: its hint is ${JSON.stringify(hint)}`]),
     ];
   });
 }
@@ -358,7 +356,7 @@ function gradeAllParts(
     seeds,
     uses: solutionFoldersBySlug(lab.uses),
     shrinkBudget: 0,
-    evenIfBlocked: true,
+    shouldRunBlockedParts: true,
     only: scenariosOf(lab).map(({ id }) => id),
     ...options,
   });

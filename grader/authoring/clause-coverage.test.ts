@@ -47,7 +47,7 @@ test('the hunts together must draw all that the envelope states', () => {
   };
   const labWithHunt = (huntEnvelope: Envelope): SimulatedLab => {
     const fields = swarm({ envelope: huntEnvelope, clauses: [], operate: () => undefined });
-    const hunt = { id: 'H1', title: '', lookAt: '', needs: [], ...fields };
+    const hunt = { id: 'H1', title: '', hint: '', needs: [], ...fields };
     return { ...emptyLab(), envelope, hunts: [hunt] };
   };
   expect(envelopeProblemsOf(labWithHunt(envelope))).toEqual([]);

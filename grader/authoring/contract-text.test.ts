@@ -46,7 +46,7 @@ test('the contract states the envelope, and the clauses by precondition', () => 
 });
 
 test('the contract states how far scenarios exceed the sizes of the envelope', () => {
-  const scenario = { title: 'a claim', points: 1, lookAt: 'why?', run() {} };
+  const scenario = { title: 'a claim', points: 1, hint: 'why?', run() {} };
   const scenarios = [
     { ...scenario, id: 'A1', nodes: { a: 5, c: 2 } },
     { ...scenario, id: 'A2', nodes: { a: 3, c: 1 }, sizes: [{ a: 3, c: 20 }] },

@@ -2,19 +2,13 @@
  * The files of a Gradescope autograder: the grader with one lab, a set-up script and a run script.
  * They suit the platform's defaults: Ubuntu 22.04, 768 MB of memory and ten minutes.
  */
-import { isOnServers, type Lab, scenariosOf } from '../lab/lab.ts';
+import { isServerLab, type Lab, scenariosOf } from '../lab/lab.ts';
 import { requirementsOf } from '../servers/backend.ts';
 import type { SystemName } from '../servers/systems.ts';
 import { graderFiles } from './export.ts';
 import { type Files, readTemplate } from './export-sources.ts';
 
 export const GRADESCOPE_DEFAULTS = { jobs: 1, minutes: 10 };
-
-/**
- * Caps the seeds per scenario for labs whose reference would otherwise take over half the default
- * timeout (`npm run bench -- grading`). No cap is below the seed count of `lab test`.
- */
-export const GRADESCOPE_SEEDS_MAX: ReadonlyMap<string, number> = new Map([['sharded-kv', 12]]);
 
 const ETCD_TOO_OLD = 'its Ubuntu has an etcd that is too old';
 const REDIS_TOO_OLD = 'its Ubuntu has a Redis that is too old';
@@ -31,7 +25,7 @@ const UNSUPPORTED_REASONS: Readonly<Record<SystemName, string | undefined>> = {
 
 /** Why the lab cannot be graded on Gradescope; undefined if it can. */
 export function whyNotOnGradescope(lab: Lab): string | undefined {
-  if (!isOnServers(lab)) return undefined;
+  if (!isServerLab(lab)) return undefined;
   if (requirementsOf(scenariosOf(lab)).includes('disk-limit'))
     return 'an autograder may not mount the small disks that this lab fills';
   return UNSUPPORTED_REASONS[lab.on];

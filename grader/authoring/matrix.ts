@@ -74,7 +74,7 @@ async function firstKillingSeedsByGrading(
     uses: solutionFoldersBySlug(lab.uses),
     seeds: { mode },
     only: scenariosOf(lab).map(({ id }) => id),
-    evenIfBlocked: true,
+    shouldRunBlockedParts: true,
   });
   const scenarioResults = report.parts.flatMap((part) => part.scenarios);
   const entries = scenarioResults.map(({ id, verdict, firstBad }) => {

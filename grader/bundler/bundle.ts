@@ -11,9 +11,9 @@ import { compile, ESBUILD_OPTIONS, NODE_API, type Toolchain } from './compile.ts
 import {
   BUNDLE_NAME,
   type BundleResult,
+  createSourceLocator,
   type LoadedBundle,
   type LoadOptions,
-  makeLocator,
 } from './loaded-bundle.ts';
 import { rewriteForSharedCode } from './shared-code.ts';
 
@@ -60,7 +60,7 @@ function v8SyntaxProblemOf(loadedBundle: LoadedBundle): BuildProblem | undefined
   if (error === undefined) return undefined;
   // The stack starts with the location, the source line, and a caret below the column.
   const [position = '', line = '', caretLine = ''] = (error.stack ?? '').split('\n');
-  const where = makeLocator(loadedBundle)(`${position}:${caretLine.indexOf('^') + 1}`);
+  const where = createSourceLocator(loadedBundle)(`${position}:${caretLine.indexOf('^') + 1}`);
   return { where: where ?? '(submission)', text: error.message, line: line.trim() };
 }
 

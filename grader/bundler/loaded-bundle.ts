@@ -112,7 +112,7 @@ export function applyEdit(
  * Returns a function that maps a stack trace from a realm to its innermost source location:
  * `raft.ts:41:7`.
  */
-export function makeLocator(
+export function createSourceLocator(
   loaded: Pick<LoadedBundle, 'map'>,
 ): (stack: string) => string | undefined {
   const frames = framesOf(loaded);

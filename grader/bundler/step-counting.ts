@@ -8,8 +8,8 @@ import { full } from 'acorn-walk';
 import type { BuildProblem } from '../results/report.ts';
 import {
   BUNDLE_NAME,
+  createSourceLocator,
   type LoadedBundle,
-  makeLocator,
   STEP_FUNCTION,
   sourceLines,
 } from './loaded-bundle.ts';
@@ -125,7 +125,7 @@ function createColumnShifter(insertions: readonly Insertion[]): (position: Posit
 
 function syntaxProblemOf(error: unknown, bundle: CompiledBundle): BuildProblem {
   const { message, loc = DEFAULT_POSITION } = error as Error & { loc?: Position };
-  const where = makeLocator(bundle)(frameOf(loc));
+  const where = createSourceLocator(bundle)(frameOf(loc));
   const text = message.replace(/ \(\d+:\d+\)$/, '');
   return where
     ? { where, text, line: sourceLines(bundle)(where).trim() }

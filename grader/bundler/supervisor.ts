@@ -5,6 +5,7 @@
  */
 import { stop } from 'esbuild';
 import { memoryGaugeOfChildren } from '../os/process-memory.ts';
+import { Semaphore } from '../os/semaphore.ts';
 import { bundle, bundleBoot, CompilerLimitError, compileFileAlone } from './bundle.ts';
 import type { BundleResult, LoadOptions } from './loaded-bundle.ts';
 
@@ -14,23 +15,15 @@ const RSS_BYTES_MAX = 400 * 1024 * 1024;
 const POLL_INTERVAL_MS = 25;
 const POLLS_MAX = 200;
 
-/** Returns a queue that runs jobs serially, so that a failure of esbuild has exactly one cause. */
-function createSerialQueue(): <T>(work: () => Promise<T>) => Promise<T> {
-  let queueTail: Promise<unknown> = Promise.resolve();
-  return (work) => {
-    const result = queueTail.then(work);
-    queueTail = result.catch(() => {});
-    return result;
-  };
-}
-
-const enqueue = createSerialQueue();
+/** Jobs run one at a time, so that a failure of esbuild has exactly one cause. */
+const compilerLock = new Semaphore(1);
 
 /** Bundles a submission. Its errors are returned as problems, never thrown. */
 export const bundleSupervised = (options: LoadOptions): Promise<BundleResult> =>
-  enqueue(() => bundleOrFindCulprit(options));
+  compilerLock.run(() => bundleOrFindCulprit(options));
 
-export const bundleBootQueued = (file: string): Promise<string> => enqueue(() => bundleBoot(file));
+export const bundleBootQueued = (file: string): Promise<string> =>
+  compilerLock.run(() => bundleBoot(file));
 
 async function bundleOrFindCulprit(options: LoadOptions): Promise<BundleResult> {
   const files = new Map<string, string>();

@@ -1,10 +1,10 @@
 /** Chooses the checker for single objects, and formats its result. See `verify.ts`. */
 import { plural, wrapIndented } from '../results/text.ts';
 import {
-  type Contradiction,
   type ExplainOptions,
   explainProof,
   explainViolation,
+  type ViolationExplanation,
 } from './explain/explain.ts';
 import type { History } from './history.ts';
 import type { InvariantWorkload } from './invariants/invariant.ts';
@@ -63,7 +63,7 @@ export function checkInvariant<Input, Output>(
 ): CheckerResult<InvariantEvidence> {
   const result = workload.check(history);
   if (result.verdict === 'ok') return { ...result, lines: [], evidence: { type: 'held' } };
-  if (result.verdict === 'undecided') return undecidedResult(result.why, 0);
+  if (result.verdict === 'undecided') return undecidedResult(result.reason, 0);
   const contradiction = explainProof({ model: workload, formatTime: showTime }, result.proof);
   return violatedResult(evidenceOf(result.key, contradiction), width, workload.violationSummary);
 }
@@ -148,7 +148,7 @@ export function undecidedResult(
 
 function evidenceOf<Input, Output>(
   key: string,
-  { core: { operations, culprit }, ...explanation }: Contradiction<Input, Output>,
+  { core: { operations, culprit }, ...explanation }: ViolationExplanation<Input, Output>,
 ): EvidenceOfType<'contradiction', Input, Output> {
   return { type: 'contradiction', key, ...explanation, operations, culprit };
 }

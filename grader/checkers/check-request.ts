@@ -26,7 +26,7 @@ import { bank } from './invariants/bank.ts';
 import type { InvariantWorkload } from './invariants/invariant.ts';
 import { commentsWorkload, setFull } from './invariants/sets.ts';
 import type { CheckerOptions } from './result.ts';
-import { requireShapes } from './shapes.ts';
+import { validateOperationShapes } from './shapes.ts';
 import {
   type BuiltInModelSpec,
   type CheckSpec,
@@ -73,10 +73,10 @@ type TypedCheckRequest =
  * @throws {MalformedHistory | ModelError | TypeError}
  */
 export function requestOf(history: RecordedHistory, spec: CheckSpec): CheckRequest {
-  return { ...programRequest(history, spec), recordedCount: history.length };
+  return { ...requestOfRecordedHistory(history, spec), recordedCount: history.length };
 }
 
-function programRequest(
+function requestOfRecordedHistory(
   recordedHistory: RecordedHistory,
   requestedSpec: CheckSpec,
 ): TypedCheckRequest {
@@ -99,7 +99,7 @@ function programRequest(
     return request;
   } catch (error) {
     if (!(error instanceof HistoryError)) throw error;
-    const advice = error.todo === undefined ? '' : ` (${error.todo})`;
+    const advice = error.advice === undefined ? '' : ` (${error.advice})`;
     throw new MalformedHistory(`${locationOf(history, error.line - 1)}: ${error.message}${advice}`);
   }
 }
@@ -138,8 +138,8 @@ function fileRequest(
   }
   const withoutInvocation = raw.find(({ lacksInvocation }) => lacksInvocation);
   if (withoutInvocation !== undefined && spec.model !== 'bank') {
-    const what = 'the file has only ends of operations; this model needs their beginnings, too';
-    throw new HistoryError(withoutInvocation.line, `${what} (:type :invoke)`);
+    const problem = 'the file has only ends of operations; this model needs their beginnings, too';
+    throw new HistoryError(withoutInvocation.line, `${problem} (:type :invoke)`);
   }
   return isBuiltInModelSpec(spec) || isInvariantSpec(spec)
     ? builtInRequest(flattenInputs(raw), spec, source)
@@ -157,7 +157,7 @@ function customModelRequest(
   spec: Exclude<CheckSpec, { readonly model: string }>,
 ): TypedCheckRequest {
   const model = defineModel(spec.model);
-  requireShapes(model, history);
+  validateOperationShapes(model, history);
   return { type: 'objects', history, spec: { ...spec, model } };
 }
 

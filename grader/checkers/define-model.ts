@@ -4,7 +4,7 @@
  * verdicts, so it gets an error instead.
  */
 import type { Model } from './model.ts';
-import { isBuiltIn } from './shapes.ts';
+import { isBuiltInModel } from './shapes.ts';
 import { structuralKey } from './structure.ts';
 import { formatJson, quote } from './value.ts';
 
@@ -50,7 +50,7 @@ export function defineModel<State, Input, Output>(
 ): Model<unknown, Input, Output>;
 export function defineModel(definition: unknown): AnyModel {
   const members = membersOf(definition);
-  if (isModel(definition) && (guardedModels.has(definition) || isBuiltIn(definition)))
+  if (isModel(definition) && (guardedModels.has(definition) || isBuiltInModel(definition)))
     return definition;
   const { name = 'model', describe = describeByDefault, key, nextStates } = members;
   const deterministicModel =
@@ -166,10 +166,10 @@ function guardStep(step: AnyModel['step'], initial: unknown): AnyModel['step'] {
   return (state, input, output) => {
     const checksMutation = ++steps <= STEPS_ALWAYS_CHECKED || steps % CHECK_EVERY_STEPS === 0;
     const keyBefore = checksMutation ? structuralKey(state) : undefined;
-    const throwModelError = (what: string, advice: string, cause?: unknown): never => {
+    const throwModelError = (problem: string, advice: string, cause?: unknown): never => {
       const outputText = output === undefined ? 'undefined (no answer)' : quote(output);
       const call = `the input ${quote(input)} and the output ${outputText}`;
-      throw new ModelError(`the model ${what} for ${call}; ${advice}`, { cause });
+      throw new ModelError(`the model ${problem} for ${call}; ${advice}`, { cause });
     };
     let next: unknown;
     try {

@@ -61,5 +61,5 @@ export interface CheckerOptions {
   /** Formats a time. @default as it was recorded */
   readonly showTime?: (time: number) => string;
   /** Called between keys, with the fraction of operations checked so far. */
-  readonly onProgress?: (share: number) => void;
+  readonly onProgress?: (fraction: number) => void;
 }

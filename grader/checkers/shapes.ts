@@ -68,7 +68,7 @@ const validateRegisterOp = validatorByKind({
   write: { input: { key: TEXT, value: VALUE } },
 });
 
-const multiRegisterShape: ShapeValidator = (operation) => {
+const validateMultiRegisterOp: ShapeValidator = (operation) => {
   const { input, output, outcome } = operation;
   if (!Array.isArray(input))
     return invalidFieldMessage('input', input, 'an array of reads and writes');
@@ -81,7 +81,7 @@ const multiRegisterShape: ShapeValidator = (operation) => {
 };
 
 /** Keyed by the `step` of a built-in model, as a copy with another `step` may take other inputs. */
-const SHAPES = new Map<unknown, ShapeValidator>([
+const VALIDATORS_BY_STEP = new Map<unknown, ShapeValidator>([
   [
     casRegister(null).step,
     validatorByKind({
@@ -132,16 +132,17 @@ const SHAPES = new Map<unknown, ShapeValidator>([
     growOnlySet.step,
     validatorByKind({ add: { input: { value: TEXT } }, read: { output: { values: TEXTS } } }),
   ],
-  [multiRegister({}).step, multiRegisterShape],
+  [multiRegister({}).step, validateMultiRegisterOp],
 ]);
 
-export const isBuiltIn = ({ step }: { readonly step?: unknown }) => SHAPES.has(step);
+export const isBuiltInModel = ({ step }: { readonly step?: unknown }) =>
+  VALIDATORS_BY_STEP.has(step);
 
 /** An output that no model expects. If a model rejects it, that model checks the output. */
 const SENTINEL_OUTPUT = Object.freeze({});
 
 /** The only rule for a custom model: an output must be present if the model checks it. */
-function customShape(model: Model<unknown, unknown, unknown>): ShapeValidator {
+function customModelValidator(model: Model<unknown, unknown, unknown>): ShapeValidator {
   const checksOutput = (input: unknown) => {
     if (model.step(model.initial, input, undefined) === undefined) return false;
     try {
@@ -162,10 +163,13 @@ function customShape(model: Model<unknown, unknown, unknown>): ShapeValidator {
 }
 
 /** @throws {MalformedHistory} naming the operation and the field */
-export function requireShapes(model: Model<unknown, unknown, unknown>, history: History): void {
-  const shape = SHAPES.get(model.step) ?? customShape(model);
+export function validateOperationShapes(
+  model: Model<unknown, unknown, unknown>,
+  history: History,
+): void {
+  const validate = VALIDATORS_BY_STEP.get(model.step) ?? customModelValidator(model);
   for (const [i, operation] of history.entries()) {
-    const problem = operation.outcome === 'fail' ? undefined : shape(operation);
+    const problem = operation.outcome === 'fail' ? undefined : validate(operation);
     if (problem !== undefined) throw new MalformedHistory(`${locationOf(history, i)}: ${problem}`);
   }
 }

@@ -66,16 +66,16 @@ test('a search that reaches its limit is undecided', () => {
 
 /** Counts the model's steps and the look-ahead's queries for a verdict and its explanation. */
 function countModelCalls(count: number, { isStale = false } = {}): number {
-  let work = 0;
+  let callCount = 0;
   const step: typeof kv.step = (...args) => {
-    work++;
+    callCount++;
     return kv.step(...args);
   };
   const lookAhead: typeof kv.lookAhead = (operations) => {
     const isFeasible = kv.lookAhead?.(operations);
     return (
       isFeasible &&
-      ((state, isLinearized) => isFeasible(state, (i) => ++work > 0 && isLinearized(i)))
+      ((state, isLinearized) => isFeasible(state, (i) => ++callCount > 0 && isLinearized(i)))
     );
   };
   // The append rules out the direct proof of a stale read, so explaining has to search.
@@ -83,7 +83,7 @@ function countModelCalls(count: number, { isStale = false } = {}): number {
   const history = [append, ...putsAndGets(count, { isStale })];
   const { verdict } = verifyHistory(history, { model: { ...kv, step, lookAhead } });
   expect(verdict).toBe(isStale ? 'violated' : 'ok');
-  return work;
+  return callCount;
 }
 
 test('four times the operations take less than six times the work', () => {

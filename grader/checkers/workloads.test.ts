@@ -7,7 +7,7 @@ import {
   type LoadSpec,
   queueStore,
   runStore,
-  type Store,
+  type SimulatedStore,
 } from '../testing/histories/stores.ts';
 import { requestOfFile } from './check-request.ts';
 import { readHistory } from './formats/read.ts';
@@ -16,7 +16,7 @@ import { runChecker } from './verify.ts';
 
 const checkEdn = (text: string, spec: CheckSpec) =>
   runChecker(requestOfFile(readHistory(text), spec, { isEtcdLog: false }));
-const generateEdn = (store: Store, load: LoadSpec) => [...runStore(store, load)].join('');
+const generateEdn = (store: SimulatedStore, load: LoadSpec) => [...runStore(store, load)].join('');
 
 /** Operations of one more client, as `f value → result`. */
 const trailingEvents = (...operations: string[]) =>

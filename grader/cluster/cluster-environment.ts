@@ -4,7 +4,7 @@
  * raise is deferred until the submission's code has returned.
  */
 import type { NodeId } from '../node.ts';
-import type { Failure } from '../results/report.ts';
+import type { Failure } from '../results/failure.ts';
 import type { DiskRequest } from '../sim/disk-request.ts';
 import { peersOf } from '../sim/names.ts';
 import type { Simulation } from '../sim/simulation.ts';
@@ -14,12 +14,12 @@ import type { Delivery } from './delivery.ts';
 import { type LabNodeConfig, methodsFor } from './node-config.ts';
 import type { SimProcess } from './process.ts';
 import type { ProcessEnvironment, RpcCall } from './process-environment.ts';
-import type { Recorder } from './recorder.ts';
+import type { RunRecorder } from './recorder.ts';
 import type { RunHooks } from './run-hooks.ts';
 
 export interface ClusterEnvironmentOptions {
   readonly simulation: Simulation;
-  readonly recorder: Recorder;
+  readonly recorder: RunRecorder;
   readonly hooks: RunHooks;
   readonly delivery: Delivery;
   readonly names: readonly NodeId[];
@@ -192,12 +192,12 @@ export class ClusterEnvironment implements ProcessEnvironment<SimProcess> {
  * Chooses the hint for an uncaught error. The scenario's own hint rarely helps with an RPC timeout
  * or a built-in error, but may help with an error that the program throws on purpose.
  */
-function hintForError(error: string): { lookAt?: string } {
+function hintForError(error: string): { hint?: string } {
   if (error.startsWith('RpcError'))
-    return { lookAt: 'any call may time out: what catches the rejection?' };
+    return { hint: 'any call may time out: what catches the rejection?' };
   if (error.includes('must return at once, but is blocked'))
-    return { lookAt: 'what does it wait for, and who holds the mutex meanwhile?' };
+    return { hint: 'what does it wait for, and who holds the mutex meanwhile?' };
   return /^((Type|Reference|Range)Error|panic: runtime error)\b/.test(error)
-    ? { lookAt: 'what does this line take for granted, and when does it not hold?' }
+    ? { hint: 'what does this line take for granted, and when does it not hold?' }
     : {};
 }

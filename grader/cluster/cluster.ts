@@ -9,13 +9,14 @@ import type { Model } from '../checkers/models.ts';
 import type { NodeId } from '../node.ts';
 import { fromBinary } from '../realm/binary-string.ts';
 import type { NodeRealm } from '../realm/realm.ts';
-import type { Chart, Failure, Finding, Step } from '../results/report.ts';
+import { type Failure, findingOf } from '../results/failure.ts';
+import type { Chart, Finding, Step } from '../results/report.ts';
 import { seconds } from '../results/text.ts';
 import { EPOCH_MS } from '../sim/clock.ts';
 import { DeliveryScheduler, type ScheduleChoice } from '../sim/delivery-scheduler.ts';
 import { isClient, kindOf, type NodeIds, sortNodes } from '../sim/names.ts';
 import { type FilterDecision, SimNetwork, type WireMessage } from '../sim/network.ts';
-import { ChoiceKind, type Draw, keyedRandom, SeededRandom } from '../sim/prng.ts';
+import { ChoiceKind, keyedRandom, type Rng, SeededRandom } from '../sim/prng.ts';
 import { Simulation } from '../sim/simulation.ts';
 import type { TraceBuffer } from '../trace/trace.ts';
 import { ChartRecorder } from './chart.ts';
@@ -30,7 +31,7 @@ import { ManualControl } from './manual-control.ts';
 import type { LabNodeConfig } from './node-config.ts';
 import { SimProcess } from './process.ts';
 import type { CrashPoint } from './process-environment.ts';
-import { Recorder } from './recorder.ts';
+import { RunRecorder } from './recorder.ts';
 import { RunEnded, RunHooks } from './run-hooks.ts';
 
 /** A randomized date lies within three years after the default epoch. */
@@ -73,7 +74,7 @@ export class SimCluster extends DeprecatedMembers implements Cluster {
   readonly names: readonly NodeId[];
   readonly ids: NodeIds;
   readonly epochMs: number;
-  readonly draw: Draw;
+  readonly rng: Rng;
   readonly simulation: Simulation;
   readonly trace: TraceBuffer;
   /** The names of the `sometimes` assertions that were not reached. */
@@ -86,7 +87,7 @@ export class SimCluster extends DeprecatedMembers implements Cluster {
   readonly #processes: readonly SimProcess[];
   readonly #processById: ReadonlyMap<NodeId, SimProcess>;
   readonly #network: SimNetwork;
-  readonly #recorder: Recorder;
+  readonly #recorder: RunRecorder;
   readonly #hooks: RunHooks;
   readonly #delivery: Delivery;
   readonly #environment: ClusterEnvironment;
@@ -100,9 +101,9 @@ export class SimCluster extends DeprecatedMembers implements Cluster {
     const { seed, lab, names, keepTrace } = options;
     this.seed = seed;
     this.simulation = new Simulation(seed, options.eventsMax, options.onHeartbeat);
-    this.#recorder = new Recorder(this.simulation, keepTrace, lab.outputFormatters ?? {});
+    this.#recorder = new RunRecorder(this.simulation, keepTrace, lab.outputFormatters ?? {});
     this.trace = this.#recorder.trace;
-    this.draw = new SeededRandom(seed ^ 0x2545f491);
+    this.rng = new SeededRandom(seed ^ 0x2545f491);
     this.names = names;
     this.ids = options.ids;
     this.epochMs = lab.randomize
@@ -137,8 +138,15 @@ export class SimCluster extends DeprecatedMembers implements Cluster {
     const skewMs = (id: NodeId) =>
       typeof clocksApartMs === 'number' ? clocksApartMs : (clocksApartMs[kindOf(id)] ?? 0);
     this.#processes = names.map((id, i) => {
-      const startMs = this.epochMs + skewMs(id) * keyedRandom(seed, ChoiceKind.wallClock, i, 1, 0);
-      return new SimProcess(id, i, options.realms[i] as NodeRealm, this.#environment, startMs);
+      const initialWallMs =
+        this.epochMs + skewMs(id) * keyedRandom(seed, ChoiceKind.wallClock, i, 1, 0);
+      return new SimProcess(
+        id,
+        i,
+        options.realms[i] as NodeRealm,
+        this.#environment,
+        initialWallMs,
+      );
     });
     for (const process of this.#processes)
       process.diskQueue.latencyFactor = options.diskFactor ?? 1;
@@ -317,7 +325,7 @@ export class SimCluster extends DeprecatedMembers implements Cluster {
     const requiredFields = ['ruleId', 'rule', 'evidence'] as const;
     const missingField = requiredFields.find((name) => typeof failure[name] !== 'string');
     if (missingField) throw new Error(`the lab gives no "${missingField}" for what it found`);
-    throw new RunEnded({ ...failure, atMs: this.nowMs });
+    throw new RunEnded(findingOf(failure, this.nowMs));
   }
 
   note(text: string): void {

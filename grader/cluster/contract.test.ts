@@ -1,7 +1,7 @@
 /** The compiler checks these claims: `npm test` type-checks this file. */
 import { expectTypeOf, test } from 'vitest';
 import { defineLab } from '../lab/lab.ts';
-import { planned } from '../lab/plan.ts';
+import { definePlan } from '../lab/plan.ts';
 import type { Scenario } from '../lab/scenario.ts';
 import type { WireMessage } from '../sim/network.ts';
 import type { MessageFormattersOf, OutputFormattersOf } from './contract.ts';
@@ -18,9 +18,9 @@ const scenario: Scenario<Counter> = {
   id: 'A1',
   title: '',
   points: 1,
-  lookAt: '',
+  hint: '',
   nodes: 1,
-  ...planned(
+  ...definePlan(
     {
       add: (cluster: Cluster<Counter>, { by }: { by: number }) =>
         void cluster.invoke('n1', 'add', by),

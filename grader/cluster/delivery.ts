@@ -12,7 +12,7 @@ import type { Simulation } from '../sim/simulation.ts';
 import { hashOf } from '../trace/hash.ts';
 import type { SimProcess } from './process.ts';
 import type { RpcCall } from './process-environment.ts';
-import type { RecordedMessage, Recorder } from './recorder.ts';
+import type { RecordedMessage, RunRecorder } from './recorder.ts';
 import type { RunHooks } from './run-hooks.ts';
 
 /** A message may not be larger than this. */
@@ -21,7 +21,7 @@ export const MESSAGE_BYTES_MAX = 1024 * 1024;
 export interface DeliveryOptions {
   readonly simulation: Simulation;
   readonly network: SimNetwork;
-  readonly recorder: Recorder;
+  readonly recorder: RunRecorder;
   readonly hooks: RunHooks;
   readonly names: readonly NodeId[];
   readonly processOf: (id: NodeId) => SimProcess | undefined;
@@ -53,20 +53,20 @@ export interface InterceptedMessage {
   /** Whether it is a reply to an incarnation that has ended, and so can never arrive. */
   isOrphaned(): boolean;
   arrive(): void;
-  lose(reason: string): void;
+  drop(reason: string): void;
   copy(): InterceptedMessage;
 }
 
-/** Takes the messages that it `wants` out of the network, instead of letting them arrive. */
-export interface Interceptor {
-  wants(wire: WireMessage): boolean;
+/** Takes the messages that it `shouldIntercept` out of the network, instead of letting them arrive. */
+export interface MessageInterceptor {
+  shouldIntercept(wire: WireMessage): boolean;
   take(message: InterceptedMessage): void;
 }
 
 export class Delivery {
   readonly #simulation: Simulation;
   readonly #network: SimNetwork;
-  readonly #recorder: Recorder;
+  readonly #recorder: RunRecorder;
   readonly #hooks: RunHooks;
   readonly #names: readonly NodeId[];
   readonly #processOf: (id: NodeId) => SimProcess | undefined;
@@ -75,7 +75,7 @@ export class Delivery {
   #messageCount = 0;
   /** While this scheduler is active, it decides when messages arrive, not the network. */
   scheduler: DeliveryScheduler | undefined;
-  #interceptor: Interceptor | undefined;
+  #interceptor: MessageInterceptor | undefined;
 
   constructor(options: DeliveryOptions) {
     this.#simulation = options.simulation;
@@ -129,10 +129,10 @@ export class Delivery {
    * Passes messages to an interceptor, including those in flight. It misses a message that was sent
    * while nothing observed messages: no interceptor, invariant, filter or trace.
    */
-  intercept(interceptor: Interceptor): void {
+  intercept(interceptor: MessageInterceptor): void {
     this.#interceptor = interceptor;
     const shouldIntercept = ({ wire }: InFlightMessage) =>
-      wire !== undefined && interceptor.wants(wire);
+      wire !== undefined && interceptor.shouldIntercept(wire);
     for (const message of this.#simulation.unschedule(this.#arrive, shouldIntercept))
       this.#arrive(message);
     this.scheduler?.flush();
@@ -222,7 +222,7 @@ export class Delivery {
   /** Passes a message to the interceptor, if there is one that wants it. */
   #tryIntercept(message: InFlightMessage): boolean {
     const { wire } = message;
-    if (wire === undefined || !this.#interceptor?.wants(wire)) return false;
+    if (wire === undefined || !this.#interceptor?.shouldIntercept(wire)) return false;
     this.#interceptor.take(this.#toInterceptedMessage(message, wire));
     return true;
   }
@@ -236,7 +236,7 @@ export class Delivery {
       isOrphaned: () =>
         to === call.caller && (!to.isUp || to.incarnation !== call.callerIncarnation),
       arrive: () => this.#passToReceiver(message),
-      lose: (reason) => this.#recorder.recordLoss(to, message, reason),
+      drop: (reason) => this.#recorder.recordLoss(to, message, reason),
       copy: () => this.#toInterceptedMessage(this.#duplicate(message), wire),
     };
   }

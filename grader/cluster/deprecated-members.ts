@@ -1,11 +1,13 @@
 /** Forwards each deprecated member of `Cluster` to its replacement. */
 import type { NodeId } from '../node.ts';
 import type { NodeIds } from '../sim/names.ts';
+import type { Rng } from '../sim/prng.ts';
 import type { DeprecatedClusterMembers } from './deprecated.ts';
 import { FaultMethods } from './fault-methods.ts';
 
 export abstract class DeprecatedMembers extends FaultMethods implements DeprecatedClusterMembers {
   abstract readonly ids: NodeIds;
+  abstract readonly rng: Rng;
   abstract describeSilence(...nodes: readonly NodeId[]): string;
   abstract boundaryCount(node: NodeId, boundary: 'fsync' | 'write' | 'send'): number;
   abstract faultCount(fault: string): number;
@@ -14,6 +16,10 @@ export abstract class DeprecatedMembers extends FaultMethods implements Deprecat
 
   get cast(): NodeIds {
     return this.ids;
+  }
+
+  get draw(): Rng {
+    return this.rng;
   }
 
   silence(...nodes: readonly NodeId[]): string {

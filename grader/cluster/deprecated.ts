@@ -1,6 +1,7 @@
 /** Earlier names of members of `Cluster` and `Invariant`. Labs that use them keep working. */
 import type { NodeId } from '../node.ts';
 import type { NodeIds } from '../sim/names.ts';
+import type { Rng } from '../sim/prng.ts';
 
 export interface DeprecatedInvariantFields {
   /** @deprecated Use `isDiagnostic`. */
@@ -10,6 +11,8 @@ export interface DeprecatedInvariantFields {
 export interface DeprecatedClusterMembers {
   /** @deprecated Use `ids`. */
   readonly cast: NodeIds;
+  /** @deprecated Use `rng`. */
+  readonly draw: Rng;
   /** @deprecated Use `describeSilence`. */
   silence(...nodes: readonly NodeId[]): string;
   /** @deprecated Use `boundaryCount`. */

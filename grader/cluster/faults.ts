@@ -33,7 +33,7 @@ import {
 } from './arguments.ts';
 import { describeProfile, formatMessageCount } from './format.ts';
 import type { SimProcess } from './process.ts';
-import type { Recorder } from './recorder.ts';
+import type { RunRecorder } from './recorder.ts';
 
 /** The parts of a cluster that faults act on. */
 export interface FaultTarget {
@@ -43,7 +43,7 @@ export interface FaultTarget {
   /** Like `process`, but boots the cluster first if that has not happened yet. */
   readonly bootedProcess: (node: NodeId) => SimProcess;
   readonly network: SimNetwork;
-  readonly recorder: Recorder;
+  readonly recorder: RunRecorder;
   readonly simulation: Simulation;
   /** Delivers the next `messages` messages one at a time. */
   readonly reorder: (messages: number, picks: readonly number[]) => void;

@@ -3,7 +3,7 @@
 import type { History } from '../checkers/history.ts';
 import type { Model } from '../checkers/models.ts';
 import { verifySimulatedHistory } from '../checkers/verify.ts';
-import type { Failure } from '../results/report.ts';
+import type { Failure } from '../results/failure.ts';
 import { seconds } from '../results/text.ts';
 
 /** Returns undefined if the history is linearizable. Its times are virtual milliseconds. */
@@ -23,7 +23,7 @@ export function linearizabilityFailureOf<State, Input, Output>(
     ruleId: 'linearizability',
     rule: 'Linearizability (Herlihy and Wing 1990): every operation takes effect at one instant between its call and its return',
     evidence: evidence.sentence + legalAlternativeText,
-    picture: evidence.picture,
+    diagram: evidence.picture,
     core: evidence.operations.map((operation) => {
       const { client, input, output, outcome, callAt, returnAt } = operation;
       const text = model.describe(input, outcome === 'ok' ? output : undefined);

@@ -8,11 +8,12 @@
 import type { History } from '../checkers/history.ts';
 import type { Model } from '../checkers/models.ts';
 import type { NodeId } from '../node.ts';
-import type { Failure, FindingKind, Step } from '../results/report.ts';
+import type { Failure } from '../results/failure.ts';
+import type { FindingKind, Step } from '../results/report.ts';
 import type { DiskProfile } from '../sim/disk.ts';
 import type { NodeIds } from '../sim/names.ts';
 import type { FilterDecision, NetworkProfile } from '../sim/network.ts';
-import type { Draw } from '../sim/prng.ts';
+import type { Rng } from '../sim/prng.ts';
 import type {
   AnyContract,
   ArgumentsOfMethod,
@@ -101,7 +102,7 @@ export interface Cluster<C extends Contract = AnyContract> extends DeprecatedClu
    */
   readonly epochMs: number;
   /** The seeded random number generator for the scenario's own choices. */
-  readonly draw: Draw;
+  readonly rng: Rng;
   /**
    * Returns the value stored under `name` for this run, calling `make` to create it on first use.
    */

@@ -6,14 +6,14 @@
 import type { NodeId } from '../node.ts';
 import type { WireMessage } from '../sim/network.ts';
 import { Simulation } from '../sim/simulation.ts';
-import type { Delivery, Interceptor } from './delivery.ts';
+import type { Delivery, MessageInterceptor } from './delivery.ts';
 import type { FaultTarget } from './faults.ts';
 
 type ClusterParts = Pick<FaultTarget, 'processes' | 'process' | 'network' | 'simulation'> & {
   readonly delivery: Delivery;
 };
 
-const NO_INTERCEPTION: Interceptor = { wants: () => false, take() {} };
+const NO_INTERCEPTION: MessageInterceptor = { shouldIntercept: () => false, take() {} };
 
 export class ManualControl {
   readonly #cluster: ClusterParts;
@@ -25,7 +25,7 @@ export class ManualControl {
   }
 
   /** Passes messages to `interceptor`, including those in flight; `undefined` ends that. */
-  intercept(interceptor: Interceptor | undefined): void {
+  intercept(interceptor: MessageInterceptor | undefined): void {
     this.#cluster.delivery.intercept(interceptor ?? NO_INTERCEPTION);
   }
 

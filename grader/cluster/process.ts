@@ -88,20 +88,20 @@ export class SimProcess implements HostFunctions, HostedNode {
    */
   #isPastCrashPoint = false;
 
-  /** `startMs` is the initial reading of the wall clock. */
+  /** `initialWallMs` is the initial reading of the wall clock. */
   constructor(
     id: NodeId,
     index: number,
     realm: NodeRealm,
     environment: ProcessEnvironment<SimProcess>,
-    startMs: number,
+    initialWallMs: number,
   ) {
     this.id = id;
     this.index = index;
     this.realm = realm;
     this.#environment = environment;
     this.#timeline = environment.simulation;
-    this.clock = new NodeClock(startMs);
+    this.clock = new NodeClock(initialWallMs);
     this.diskQueue = new DiskQueue(environment.simulation, index);
     this.#diskCalls = new DiskCalls<SimProcess>(this, environment);
     this.cpu = new CpuQueue(environment.simulation, { workers: 1 });

@@ -35,7 +35,7 @@ export interface RecordedMessage {
   readonly wire: WireMessage | undefined;
 }
 
-export class Recorder {
+export class RunRecorder {
   readonly trace: TraceBuffer;
   readonly #simulation: Simulation;
   readonly #outputFormatters: OutputFormatters;

@@ -18,7 +18,7 @@ import { loadLab } from '../lab/load.ts';
 import { labFolder } from '../os/paths.ts';
 import type { Report } from '../results/report.ts';
 import { type GradingFailure, gradeBatch } from './batch.ts';
-import { compareResults, hasLosses } from './compare.ts';
+import { compareResults, hasRegressions } from './compare.ts';
 import { exportBatch } from './export.ts';
 import { applyLatePenalty, type LatePolicy } from './late.ts';
 import { computeMarks } from './marks.ts';
@@ -284,7 +284,10 @@ test('what changed between two gradings, and whether somebody lost', () => {
   expect(changes).toEqual([
     { student: 'bob', lab: 'raft', before: 10, after: 0, scenarios: ['B1 passed → failed'] },
   ]);
-  expect([hasLosses(changes), hasLosses(compareResults(after, before))]).toEqual([true, false]);
+  expect([hasRegressions(changes), hasRegressions(compareResults(after, before))]).toEqual([
+    true,
+    false,
+  ]);
 });
 
 describe('for tools that look for similarity', () => {

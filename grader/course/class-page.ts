@@ -16,10 +16,10 @@ import { describeMissingPoints } from './missing-points.ts';
 import { NO_LAB } from './results.ts';
 import {
   compareNames,
-  type Distribution,
   distributionOf,
   failuresByRule,
   findingOf,
+  type MarkDistribution,
   pickExampleFailure,
   type StudentScenarioResult,
   scenarioStatistics,
@@ -135,7 +135,7 @@ function labSection(lab: string, results: readonly MarkedResult[], options: Clas
 const formatOneDecimal = (value: number) => String(Math.round(10 * value) / 10);
 
 function distributionSection(
-  { count, mean, median, min, max, bins }: Distribution,
+  { count, mean, median, min, max, bins }: MarkDistribution,
   maxPoints: number,
 ): string[] {
   const summaryStats = {

@@ -28,7 +28,7 @@ export function compareResults(before: Results, after: Results): readonly Points
 }
 
 /** Whether any student has fewer points in the second grading. */
-export const hasLosses = (changes: readonly PointsDifference[]) =>
+export const hasRegressions = (changes: readonly PointsDifference[]) =>
   changes.some(({ before = 0, after = 0 }) => after < before);
 
 function changedScenarios(before: Report | undefined, after: Report | undefined): string[] {

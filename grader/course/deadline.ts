@@ -48,16 +48,16 @@ export function deadlineOf({
 
 /** A time with its location for messages, such as `line 3: submitted_at`. */
 export interface TimeCell {
-  readonly where: string;
+  readonly location: string;
   readonly parsed: ParsedTime;
 }
 
 /** @throws {RosterError} if the string is not a time */
-export function parseTimeCell(where: string, text: string): TimeCell {
+export function parseTimeCell(location: string, text: string): TimeCell {
   const parsed = parseTime(text);
-  if (!('problem' in parsed)) return { where, parsed };
+  if (!('problem' in parsed)) return { location, parsed };
   throw new RosterError(
-    `${where} is ${JSON.stringify(text)}: ${parsed.problem}`,
+    `${location} is ${JSON.stringify(text)}: ${parsed.problem}`,
     'write dates as 2026-12-01 23:59',
   );
 }
@@ -78,7 +78,7 @@ export class TimeColumn {
     ];
     if (dayFirst && monthFirst) {
       const conflictingCells = [dayFirst, monthFirst].map(
-        (cell) => `${cell.where} is "${cell.parsed.text}"`,
+        (cell) => `${cell.location} is "${cell.parsed.text}"`,
       );
       throw new RosterError(
         `the day comes first in one date and the month in another: ${conflictingCells.join(', ')}`,
@@ -154,7 +154,7 @@ export class TimeColumn {
   }
 
   #rejectIfAmbiguous(
-    { where, parsed }: TimeCell,
+    { location, parsed }: TimeCell,
     ambiguity: Ambiguity | undefined,
     decision: string,
   ): void {
@@ -179,7 +179,7 @@ export class TimeColumn {
       ],
     }[ambiguity] as [string, string];
     throw new RosterError(
-      `${where} is "${parsed.text}", ${reason}; ${decision} depends on that`,
+      `${location} is "${parsed.text}", ${reason}; ${decision} depends on that`,
       advice,
     );
   }

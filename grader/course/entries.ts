@@ -62,16 +62,16 @@ const NON_NAME_ROLES: readonly ColumnRole[] = [
 ];
 
 /** @throws {RosterError} if the name cannot be used as a folder name */
-export function checkName(name: string, where: string): void {
+export function checkName(name: string, location: string): void {
   if (/^\d([.,]\d+)?E\+\d+$/i.test(name)) {
     throw new RosterError(
-      `${where}: the spreadsheet has cut the number ${name}, so that it could be several students’`,
+      `${location}: the spreadsheet has cut the number ${name}, so that it could be several students’`,
       'format the column as text or as a whole number there, and save again',
     );
   }
   if (NAME_PATTERN.test(name)) return;
   throw new RosterError(
-    `${where}: the name ${JSON.stringify(name)} cannot be used for a result folder; use letters, digits, ".", "_", "@" and "-"`,
+    `${location}: the name ${JSON.stringify(name)} cannot be used for a result folder; use letters, digits, ".", "_", "@" and "-"`,
   );
 }
 
@@ -119,7 +119,7 @@ class RosterColumns {
     this.githubIndex = header.map(normalizeHeader).indexOf('github username');
     for (const [i, name] of header.entries()) {
       // In some languages, a worksheet calls its participants' column `ID`.
-      const role = name === kind?.participant ? 'identifier' : classifyHeader(name)?.role;
+      const role = name === kind?.participantHeader ? 'identifier' : classifyHeader(name)?.role;
       if (role !== undefined) this.#indices.set(role, [...this.#indicesOf(role), i]);
     }
     // In German rosters, `Name` next to `Vorname` means the surname.

@@ -122,7 +122,7 @@ function rowsOf(roster: Roster, students: readonly Student[], columns: readonly 
   if (kind?.platform !== 'canvas') {
     const headers = [...new Set([...table.header, ...markHeaders])];
     // Do not escape cells after the mark: Moodle would import the apostrophe as edited feedback.
-    const markIndex = kind?.participant
+    const markIndex = kind?.participantHeader
       ? headers.indexOf(kind.assignment?.mark ?? '')
       : headers.length;
     const escapeUpToMark = (cell: string, i: number) => (i > markIndex ? cell : escapeCell(cell));

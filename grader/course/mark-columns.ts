@@ -31,10 +31,10 @@ export interface MarkColumn {
   readonly isNew: boolean;
 }
 
-type Sheet = Pick<Roster, 'table' | 'kind' | 'students'>;
+type RosterSheet = Pick<Roster, 'table' | 'kind' | 'students'>;
 
 /** Finds a column by its header or its Canvas assignment title. @throws {RosterError} */
-export function findMarkColumn(sheet: Sheet, name: string): string {
+export function findMarkColumn(sheet: RosterSheet, name: string): string {
   const headers = markHeadersOf(sheet);
   const matchesName = (header: string) =>
     normalizeHeader(titleOf(header)) === normalizeHeader(name);
@@ -48,7 +48,7 @@ export function findMarkColumn(sheet: Sheet, name: string): string {
 
 /** @throws {RosterError} if the user has to choose, or a maximum is not a number */
 export function markColumnsOf(
-  sheet: Sheet,
+  sheet: RosterSheet,
   labs: readonly GradedLab[],
   choices: readonly ColumnChoice[],
 ): MarkColumn[] {
@@ -74,7 +74,7 @@ export function markColumnsOf(
   });
 }
 
-function headerFor(sheet: Sheet, lab: GradedLab, labs: readonly GradedLab[]): string {
+function headerFor(sheet: RosterSheet, lab: GradedLab, labs: readonly GradedLab[]): string {
   const { kind, students } = sheet;
   if (kind?.assignment) {
     if (labs.length === 1) return kind.assignment.mark;
@@ -100,7 +100,7 @@ function headerFor(sheet: Sheet, lab: GradedLab, labs: readonly GradedLab[]): st
 }
 
 /** The columns that can take marks. */
-function markHeadersOf({ table, kind }: Sheet): readonly string[] {
+function markHeadersOf({ table, kind }: RosterSheet): readonly string[] {
   if (kind?.assignment) return [kind.assignment.mark];
   return table.header.filter((header) =>
     kind?.platform === 'canvas'
@@ -115,7 +115,7 @@ const quoteAll = (headers: readonly string[]) =>
   headers.map((name) => JSON.stringify(name)).join(', ');
 
 /** The points that the platform gives for an assignment; 0 if the roster does not say. */
-function maximumOf({ table, kind }: Sheet, header: string): number {
+function maximumOf({ table, kind }: RosterSheet, header: string): number {
   const maximumHeader = kind?.assignment?.maximum ?? `${header} - Max Points`;
   const pointsPossible = table.rows.filter(({ cells }) =>
     cells.some((cell) => /^points\s+possible$/i.test(cell)),

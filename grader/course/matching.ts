@@ -6,14 +6,14 @@ import { groupBy } from './group-by.ts';
 import { foldCase, isTeamId, normalizeName, type StudentKeys } from './keys.ts';
 import type { ParsedUpload } from './uploads.ts';
 
-export type Match = Pick<
+export type UploadMatch = Pick<
   ParsedUpload,
   'upload' | 'platformTime' | 'isMarkedLate' | 'ignoredArchives'
 >;
 
 export interface Matches {
   /** By the keys of a roster row, as a student may have several. Unmatched rows are missing. */
-  readonly byStudent: ReadonlyMap<StudentKeys, Match>;
+  readonly byStudent: ReadonlyMap<StudentKeys, UploadMatch>;
   /** The uploads that match no student. */
   readonly unmatched: readonly ParsedUpload[];
 }
@@ -35,7 +35,7 @@ export function matchStudents(
   const candidatesOf = candidateFinder(uploads);
   const candidates = new Map(students.map((student) => [student, candidatesOf(student)]));
   const byTarget = groupBy([...candidates.values()].flat(), ({ target }) => [target]);
-  const byStudent = new Map<StudentKeys, Match>();
+  const byStudent = new Map<StudentKeys, UploadMatch>();
   for (const [student, studentCandidates] of candidates) {
     const [candidate] = studentCandidates;
     if (candidate === undefined) continue;

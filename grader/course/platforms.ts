@@ -13,7 +13,7 @@ export interface RosterKind {
   /** For the file of a single assignment: the headers of the mark and of its maximum. */
   readonly assignment?: { readonly mark: string; readonly maximum: string };
   /** For a Moodle worksheet: the header of the column with values like `Participant 7001`. */
-  readonly participant?: string;
+  readonly participantHeader?: string;
 }
 
 export function detectRosterKind(table: Table): RosterKind | undefined {
@@ -71,11 +71,11 @@ function detectWorksheet({ header, rows }: Table): RosterKind | undefined {
   const roles = header.map((name) => classifyHeader(name)?.role);
   const idIndex = Math.max(0, roles.indexOf(roles.includes('identifier') ? 'identifier' : 'id'));
   const isParticipant = (cell = '') => /^\p{L}\D{2,}\d+$/u.test(cell);
-  const [mark, participant] = [header[markIndex], header[idIndex]];
+  const [mark, participantHeader] = [header[markIndex], header[idIndex]];
   const isPersonalId = ![undefined, 'identifier', 'id'].includes(roles[idIndex]);
   if (
     !mark ||
-    !participant ||
+    !participantHeader ||
     isPersonalId ||
     !rows.some(({ cells }) => isParticipant(cells[idIndex]))
   ) {
@@ -86,7 +86,7 @@ function detectWorksheet({ header, rows }: Table): RosterKind | undefined {
   return {
     description: MOODLE_WORKSHEET,
     platform: 'moodle',
-    participant,
+    participantHeader,
     assignment: { mark, maximum },
   };
 }

@@ -14,7 +14,7 @@ import { type DownloadItem, listItems, statDownload } from './download.ts';
 import { checkName, parseEntries, type RosterEntry } from './entries.ts';
 import { groupBy } from './group-by.ts';
 import { type LocateResult, listUploads, locateUploads } from './locate.ts';
-import type { Match } from './matching.ts';
+import type { UploadMatch } from './matching.ts';
 import { detectRosterKind, type RosterKind } from './platforms.ts';
 import { RosterError } from './roster-error.ts';
 import {
@@ -39,7 +39,7 @@ export interface RosterOptions extends TimeOptions {
    */
   readonly submissions?: string | undefined;
   /** Upload metadata saved by an earlier batch, by student name. It replaces the download. */
-  readonly storedMatches?: ReadonlyMap<string, Omit<Match, 'upload'>>;
+  readonly storedMatches?: ReadonlyMap<string, Omit<UploadMatch, 'upload'>>;
   /** The deadline as typed. Lateness must not depend on how an ambiguous time is read. */
   readonly due?: string | undefined;
   /** @default 0 */
@@ -189,7 +189,7 @@ type MatchedEntry = Omit<Student, 'submittedAt'> & Pick<RosterEntry, 'time'>;
 /** Adds the upload, and uses the platform's timestamp if the roster has none. */
 function withMatch(
   entry: Omit<RosterEntry, 'dir' | 'keys'>,
-  { upload, platformTime, isMarkedLate }: Match,
+  { upload, platformTime, isMarkedLate }: UploadMatch,
 ): MatchedEntry {
   const time =
     entry.time ??

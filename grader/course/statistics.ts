@@ -4,7 +4,7 @@ import { groupBy } from './group-by.ts';
 import type { MarkedResult } from './marks.ts';
 import type { Student } from './student.ts';
 
-export interface Distribution {
+export interface MarkDistribution {
   readonly count: number;
   readonly mean: number;
   readonly median: number;
@@ -15,7 +15,7 @@ export interface Distribution {
 }
 
 /** Undefined if nobody has a mark. */
-export function distributionOf(results: readonly MarkedResult[]): Distribution | undefined {
+export function distributionOf(results: readonly MarkedResult[]): MarkDistribution | undefined {
   const marks = results.flatMap(({ mark }) => mark ?? []);
   const sorted = marks.map(({ points }) => points).sort((a, b) => a - b);
   const count = sorted.length;

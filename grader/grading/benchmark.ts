@@ -2,7 +2,7 @@
 import type { Cluster } from '../cluster/interface.ts';
 import type { Benchmark, BenchmarkMetrics } from '../lab/benchmark.ts';
 import { scenariosOf } from '../lab/lab.ts';
-import { type SessionOptions, withSession } from './replay.ts';
+import { type SubmissionSessionOptions, withSession } from './replay.ts';
 
 /** Recovery depends on random timeouts, so each metric is the median of several runs. */
 const SEEDS = [1, 2, 3, 4, 5];
@@ -14,20 +14,20 @@ export type BenchmarkResult =
 /** `options.lab` must be the lab of the benchmark. */
 export function runBenchmark(
   benchmark: Benchmark,
-  options: SessionOptions,
+  options: SubmissionSessionOptions,
 ): Promise<BenchmarkResult> {
   return withSession(options, async (session, lab): Promise<BenchmarkResult> => {
     const runs: BenchmarkMetrics[] = [];
     for (const [i, seed] of SEEDS.entries()) {
       // Reuse the id of the first scenario, because a lab chooses its invariants by id.
-      const { id = '', title = '', lookAt = '' } = scenariosOf(lab)[0] ?? {};
+      const { id = '', title = '', hint = '' } = scenariosOf(lab)[0] ?? {};
       const run = (cluster: Cluster) => {
         runs[i] = measure(benchmark, cluster);
       };
       const scenario = {
         id,
         title,
-        lookAt,
+        hint,
         points: 0,
         nodes: benchmark.nodes,
         bypassesWorkload: true,

@@ -72,7 +72,7 @@ async function gradeRunWithoutQuestions(
   runner: Runner,
   run: Omit<ExplainedRun, 'verdict'>,
 ): Promise<ExplainedRun> {
-  const options = { checkTwice: false, onSeed() {} };
+  const options = { shouldCheckDeterminism: false, onSeed() {} };
   const [result] = await runner.runSeeds(run.scenario, [run.seed], options);
   return { ...run, verdict: result?.verdict === 'failed' ? 'failed' : 'undecided' };
 }

@@ -6,7 +6,7 @@
 import { readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import type { LoadedBundle } from '../bundler/loaded-bundle.ts';
-import { isOnServers, isSpecification, type Lab } from '../lab/lab.ts';
+import { isServerLab, isSpecification, type Lab } from '../lab/lab.ts';
 import { loadLab } from '../lab/load.ts';
 import type { AnyScenario } from '../lab/scenario.ts';
 import { LanguageUnavailableError, languageOf } from '../languages/language.ts';
@@ -71,12 +71,15 @@ export async function gradeSeed(
 export async function openRunner(
   lab: Lab,
   bundle: LoadedBundle,
-  options: Pick<GradeOptions, 'jobs' | 'runTimeoutMs' | 'recordsIn' | 'isolation' | 'ownScenarios'>,
+  options: Pick<
+    GradeOptions,
+    'jobs' | 'runTimeoutMs' | 'recordsDir' | 'isolation' | 'ownScenarios'
+  >,
 ): Promise<Runner> {
-  const { jobs, runTimeoutMs, recordsIn, isolation, ownScenarios } = options;
-  if (isOnServers(lab)) {
+  const { jobs, runTimeoutMs, recordsDir, isolation, ownScenarios } = options;
+  if (isServerLab(lab)) {
     const { ServersRunner } = await import('../runners/servers/runner.ts');
-    return new ServersRunner({ lab, loaded: bundle, jobs, recordsIn, isolation });
+    return new ServersRunner({ lab, loaded: bundle, jobs, recordsDir, isolation });
   }
   if (isSpecification(lab)) {
     const { SpecificationRunner } = await import('../runners/specification/runner.ts');

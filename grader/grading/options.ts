@@ -25,7 +25,7 @@ export interface GradeOptions extends Omit<SubmissionLoadOptions, 'isUntrusted' 
   /** Scenario ids to run; all when absent. */
   readonly only?: readonly string[];
   /** Runs a part even if a part that it needs has earned no points. */
-  readonly evenIfBlocked?: boolean;
+  readonly shouldRunBlockedParts?: boolean;
   /** Worker processes; one per core when absent. */
   readonly jobs?: number;
   /**
@@ -37,7 +37,7 @@ export interface GradeOptions extends Omit<SubmissionLoadOptions, 'isUntrusted' 
   /** @default 'home' */
   readonly isolation?: Isolation;
   /** Folder for the records of runs on real servers that did not pass. */
-  readonly recordsIn?: string;
+  readonly recordsDir?: string;
   readonly signal?: AbortSignal;
   readonly onProgress?: (progress: GradingProgress) => void;
 }
@@ -45,7 +45,7 @@ export interface GradeOptions extends Omit<SubmissionLoadOptions, 'isUntrusted' 
 /** The options that still matter once the submission is loaded in a runner. */
 export type RunnerGradeOptions = Pick<
   GradeOptions,
-  'seeds' | 'only' | 'evenIfBlocked' | 'shrinkBudget' | 'signal' | 'onProgress'
+  'seeds' | 'only' | 'shouldRunBlockedParts' | 'shrinkBudget' | 'signal' | 'onProgress'
 >;
 
 export type GradingProgress =

@@ -44,7 +44,7 @@ export async function gradeParts(
   const results: Promise<PartResult>[] = [];
   const hasPointsByPart = new Map<string, Promise<boolean>>();
   const blockerOf = async ({ needs = [] }: Part) => {
-    for (const [id, hasPoints] of options.evenIfBlocked ? [] : hasPointsByPart)
+    for (const [id, hasPoints] of options.shouldRunBlockedParts ? [] : hasPointsByPart)
       if (needs.includes(id) && !(await hasPoints)) return id;
     return undefined;
   };

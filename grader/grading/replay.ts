@@ -15,7 +15,7 @@ import { type Replay, type RunToReplay, replayInSession } from './replay-run.ts'
 export type { Replay, TraceLine } from './replay-run.ts';
 
 /** A submission, and the lab that it is opened for. */
-export interface SessionOptions extends SubmissionLoadOptions {
+export interface SubmissionSessionOptions extends SubmissionLoadOptions {
   readonly lab: string;
   readonly submission: string;
   /** The student's compiled scenarios. */
@@ -26,7 +26,7 @@ export interface SessionOptions extends SubmissionLoadOptions {
   readonly debugging?: boolean;
 }
 
-export interface ReplayOptions extends SessionOptions, RunToReplay {}
+export interface ReplayOptions extends SubmissionSessionOptions, RunToReplay {}
 
 /** Runs one scenario with one seed and keeps the whole trace. */
 export async function replay(options: ReplayOptions): Promise<Replay> {
@@ -37,7 +37,7 @@ export async function replay(options: ReplayOptions): Promise<Replay> {
 
 /** The questions that a lab asks about a submission. */
 export async function generateQuestions(
-  options: SessionOptions,
+  options: SubmissionSessionOptions,
   writeUp?: string,
 ): Promise<QuestionSheet> {
   return withSession(options, (session, lab) => buildQuestionSheet(session, lab, writeUp));
@@ -45,7 +45,7 @@ export async function generateQuestions(
 
 /** Opens a submission in this process. @throws {SubmissionBuildError} when it does not build */
 export async function withSession<T>(
-  options: SessionOptions,
+  options: SubmissionSessionOptions,
   callback: (session: SimulationSession, lab: SimulatedLab) => Promise<T>,
 ): Promise<T> {
   const { submission, debugging, ownScenarios, ...loadOptions } = options;

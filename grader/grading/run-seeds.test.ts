@@ -7,7 +7,7 @@ import type { SeedChoice } from './options.ts';
 import { FAILED_EVENTS_MAX } from './run-seeds.ts';
 import { gradeScenario } from './scenario.ts';
 
-const SCENARIO: Scenario = { id: 'A1', title: 'holds', points: 1, nodes: 1, lookAt: '', run() {} };
+const SCENARIO: Scenario = { id: 'A1', title: 'holds', points: 1, nodes: 1, hint: '', run() {} };
 const SEEDS = Array.from({ length: 100 }, (_, i) => i + 1);
 
 function fakeHost(workersMax: number, run: (seed: number) => SeedResult): WorkerHost {
@@ -67,7 +67,9 @@ test.each([1, 2, 5])('long failures end at the same seed with %i workers', async
 
 test('a pool replaces the workers that it has interrupted', async () => {
   const { pool } = await gradeWith({ mode: 'grade' }, { workers: 1 });
-  expect(await pool.runSeeds('A2', [1, 2], { checkTwice: false, onSeed() {} })).toHaveLength(2);
+  expect(
+    await pool.runSeeds('A2', [1, 2], { shouldCheckDeterminism: false, onSeed() {} }),
+  ).toHaveLength(2);
 });
 
 test('short failures skip no seed', async () => {

@@ -34,7 +34,11 @@ export async function runSeeds(
   };
   const runs = chunksOf(scenario, seeds).map(async (chunk, i) => {
     // Grading for a course verifies determinism: the same seed must give the same run.
-    const options = { checkTwice: mode === 'grade' && i === 0, onSeed, signal: budget.signal };
+    const options = {
+      shouldCheckDeterminism: mode === 'grade' && i === 0,
+      onSeed,
+      signal: budget.signal,
+    };
     const results = await runner.runSeeds(scenario.id, chunk, options);
     onSeeds(chunk.length - results.length);
     return results;

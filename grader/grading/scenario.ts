@@ -1,6 +1,6 @@
 /** Grades one scenario with all its seeds, and shrinks the first failure. */
 
-import { isOnServers, isSpecification, type Lab, seedCounts } from '../lab/lab.ts';
+import { isServerLab, isSpecification, type Lab, seedCounts } from '../lab/lab.ts';
 import { type AnyScenario, hasVariations } from '../lab/scenario.ts';
 import {
   isRunaway,
@@ -22,7 +22,7 @@ export function seedsOf(lab: Lab, scenario: AnyScenario, choice: SeedChoice): re
   const seeds = seedCounts(lab, scenario);
   // On real servers each public seed selects different faults, and random seeds would miss some.
   if ('from' in choice)
-    return isOnServers(lab) ? publicSeeds(seeds.grade) : choice.from.slice(0, seeds.grade);
+    return isServerLab(lab) ? publicSeeds(seeds.grade) : choice.from.slice(0, seeds.grade);
   const count =
     'count' in choice ? cappedSeedCount(scenario, choice.count, seeds.grade) : seeds[choice.mode];
   return publicSeeds(count);

@@ -7,7 +7,7 @@ import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import type { BuildFailure, Plugin } from 'esbuild';
-import { BUNDLE_NAME, makeLocator } from '../bundler/loaded-bundle.ts';
+import { BUNDLE_NAME, createSourceLocator } from '../bundler/loaded-bundle.ts';
 import { writeAtomically } from '../os/files.ts';
 import { ROOT } from '../os/root.ts';
 import { isSystemName } from '../servers/systems.ts';
@@ -89,6 +89,6 @@ export async function importCompiled(compiled: CompiledModule, file: string): Pr
 /** The line of the source at which a compiled module threw. */
 export function locateError(error: unknown, { file, map }: { file: string; map: string }) {
   const stack = String((error as Error | undefined)?.stack);
-  const locate = makeLocator({ map });
+  const locate = createSourceLocator({ map });
   return locate(stack.replaceAll(pathToFileURL(file).href, BUNDLE_NAME));
 }

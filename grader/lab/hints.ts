@@ -12,10 +12,10 @@ import { labFolder, ROOT } from '../os/paths.ts';
 export type Hints = ReadonlyMap<string, readonly string[]>;
 
 /** How many hints of each scenario and rule have been read. */
-export type HintsRead = Readonly<Record<string, number>>;
+export type HintReadCounts = Readonly<Record<string, number>>;
 
 export interface Hint {
-  /** The hint's key in {@link Hints} and {@link HintsRead}. */
+  /** The hint's key in {@link Hints} and {@link HintReadCounts}. */
   readonly key: string;
   /** Starts at 1. */
   readonly stage: number;
@@ -31,7 +31,9 @@ export function hintsOf(slug: string): Hints {
   const folder = labFolder(slug);
   const folders = new Set([join(ROOT, 'labs'), dirname(folder), folder]);
   return new Map(
-    [...folders].flatMap((each) => [...parseHints(readOrEmpty(join(each, 'hints.md')))]),
+    [...folders].flatMap((hintsFolder) => [
+      ...parseHints(readOrEmpty(join(hintsFolder, 'hints.md'))),
+    ]),
   );
 }
 
@@ -40,7 +42,11 @@ export function hintsOf(slug: string): Hints {
  */
 export function nextHint(
   hints: Hints,
-  { scenario, ruleId, read }: { scenario: string; ruleId?: string | undefined; read: HintsRead },
+  {
+    scenario,
+    ruleId,
+    read,
+  }: { scenario: string; ruleId?: string | undefined; read: HintReadCounts },
 ): Hint | undefined {
   const key = ruleId === undefined ? '' : ruleKey(ruleId);
   const [ruleHint] = hints.get(key) ?? [];

@@ -15,7 +15,7 @@ import type { Clause, SimulatedClause } from './clause.ts';
 import type { Conformance } from './conformance.ts';
 import type { DeprecatedLabFields } from './deprecated.ts';
 import type { Envelope } from './envelope.ts';
-import type { Explain } from './question.ts';
+import type { QuestionSet } from './question.ts';
 import type {
   AnyScenario,
   AnyServerScenario,
@@ -49,6 +49,11 @@ export interface Lab {
   readonly clauses?: readonly Clause[];
   /** An estimate of the hours that a student needs, for the syllabus. */
   readonly hours: string;
+  /**
+   * Caps the seeds of a scenario in `lab pack`, if the reference would otherwise take over half of
+   * a platform's default timeout. It should not be below the seed counts of `lab test`.
+   */
+  readonly autograderSeedsMax?: number;
 }
 
 /** A lab whose nodes run in the deterministic simulation. */
@@ -112,7 +117,12 @@ export interface SimulatedLab<C extends Contract = AnyContract>
    * The runs that `lab explain` asks three to six questions about, once they pass. These questions
    * earn no points; for questions that do, see {@link Part.explain}.
    */
-  readonly explain?: readonly Explain[];
+  readonly explain?: readonly QuestionSet[];
+  /**
+   * Lets `--program` replace the submission with a program in any language. Such a program cannot
+   * import given files or other labs.
+   */
+  readonly supportsLineProtocol?: boolean;
   /** The specification against which `lab conform` checks runs of this lab. */
   readonly conformance?: Conformance;
 }
@@ -137,7 +147,7 @@ export interface ServerLab extends Lab {
 }
 
 /** Maps each system to the type of a lab on that system. */
-type LabsOnServers = {
+type ServerLabBySystem = {
   [On in SystemName]: Omit<ServerLab, 'on' | 'parts'> & {
     readonly on: On;
     readonly parts: readonly Part<ServerScenario<On>>[];
@@ -145,7 +155,7 @@ type LabsOnServers = {
 };
 
 /** A lab on real PostgreSQL servers. */
-export type PostgresLab = LabsOnServers['postgres'];
+export type PostgresLab = ServerLabBySystem['postgres'];
 
 /**
  * A lab whose submission is a TLA+ specification: `entry` with its .cfg file. The lab's own modules
@@ -169,14 +179,14 @@ export interface SpecificationLab extends Lab {
 
 /** Whether the nodes of a lab run in the simulation. */
 export const isSimulated = (lab: Lab): lab is SimulatedLab => lab.on === undefined;
-export const isOnServers = (lab: Lab): lab is ServerLab =>
+export const isServerLab = (lab: Lab): lab is ServerLab =>
   lab.on !== undefined && lab.on !== 'specification';
 export const isSpecification = (lab: Lab): lab is SpecificationLab => lab.on === 'specification';
 
 /** Narrows a lab for replay, shrinking or debugging. @throws {Error} if it is not simulated */
 export function asSimulated(lab: Lab): SimulatedLab {
   if (isSimulated(lab)) return lab;
-  const reason = isOnServers(lab) ? 'runs on real servers' : 'is about a specification';
+  const reason = isServerLab(lab) ? 'runs on real servers' : 'is about a specification';
   throw new Error(`${lab.slug} ${reason}: it has no simulation to run again`);
 }
 
@@ -226,7 +236,7 @@ export interface Part<S extends AnyScenario = AnyScenario> {
    * Graded questions about runs, in addition to scenarios or instead of them. A correct answer
    * earns its full share of the points on the first try, half on the second, and none after that.
    */
-  readonly explain?: { readonly points: number; readonly runs: readonly Explain[] };
+  readonly explain?: { readonly points: number; readonly runs: readonly QuestionSet[] };
 }
 
 /** The points of a part's scenarios and questions together. */
@@ -240,8 +250,8 @@ export const pointsOf = (lab: Lab): number =>
 /**
  * Declares a lab. It returns its argument unchanged, and lets the compiler check the definition.
  */
-export function defineLab<L extends SimulatedLab | LabsOnServers[SystemName] | SpecificationLab>(
-  lab: L,
-): L {
+export function defineLab<
+  L extends SimulatedLab | ServerLabBySystem[SystemName] | SpecificationLab,
+>(lab: L): L {
   return lab;
 }

@@ -29,12 +29,18 @@ export interface Mutant {
   /** Lists the bug among the common mistakes in the handout. */
   readonly common?: boolean;
   /** Shows this mutant's failure message in the handout. Set it on one mutant per lab. */
+  readonly isExample?: boolean;
+  /** @deprecated Use `isExample`. */
   readonly shown?: boolean;
   /**
    * Marks an equivalent mutant, and says why it behaves like the reference. `killedBy` is then ''.
    */
   readonly equivalent?: string;
 }
+
+/** The mutant whose failure the handout and `lab demo` show. */
+export const exampleMutantOf = (mutants: readonly Mutant[]): Mutant | undefined =>
+  mutants.find(({ isExample, shown }) => isExample ?? shown);
 
 /** A correct solution that differs from the reference. No scenario may fail it. */
 export interface Variant {

@@ -30,7 +30,7 @@ test.each([
 });
 
 test('part R runs on the shipped files and has an operator, part F does not', () => {
-  const scenario = { points: 50, lookAt: 'why?', title: 'it fails', run: () => {} };
+  const scenario = { points: 50, hint: 'why?', title: 'it fails', run: () => {} };
   const lab = defineOutage({
     slug: 'x',
     title: 'X',

@@ -6,11 +6,11 @@
 
 import type { AnyContract, Contract } from '../cluster/contract.ts';
 import type { Cluster } from '../cluster/interface.ts';
-import type { Failure } from '../results/report.ts';
+import type { Failure } from '../results/failure.ts';
 import type { ScenarioContext } from '../servers/harness/scenario/context.ts';
 import { namesOf } from '../sim/names.ts';
 import type { Part, SimulatedLab } from './lab.ts';
-import type { QuestionMaker } from './question.ts';
+import type { QuestionGenerator } from './question.ts';
 import type { Scenario } from './scenario.ts';
 
 /** The node whose `trigger()` method returns the student's trigger. */
@@ -38,7 +38,7 @@ export interface Outage<C extends Contract = AnyContract>
   /** Part F: scenarios on the repaired system. */
   readonly fix: readonly Scenario<C>[];
   /** Part E: questions about the run of the student's trigger in the first scenario of part R. */
-  readonly explain?: { readonly points: number; readonly questions: readonly QuestionMaker[] };
+  readonly explain?: { readonly points: number; readonly questions: readonly QuestionGenerator[] };
 }
 
 /** A published incident. */
@@ -133,7 +133,7 @@ const budgetFailure = (problem: string): Failure => ({
   ruleId: 'trigger-budget',
   rule: 'A trigger keeps to its budget (handout, Part R)',
   evidence: problem,
-  lookAt: 'which small thing, soon over, was enough?',
+  hint: 'which small thing, soon over, was enough?',
 });
 
 /**

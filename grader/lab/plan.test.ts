@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { nodeSource, openSession, scenarioOf } from '../testing/run.ts';
-import { type Actions, planned, type StepOf } from './plan.ts';
+import { type Actions, definePlan, type StepOf } from './plan.ts';
 import type { Scenario } from './scenario.ts';
 
 const actions = {
@@ -33,13 +33,13 @@ test('the compiler refuses a step that is misspelt, a fault as well as an action
     { do: 'rest' },
   ];
   expect([valid.length, invalid.length]).toEqual([3, 7]);
-  planned(actions, (draw) => [
-    { atMs: draw.int(0, 9), do: 'say', text: 'hello' },
+  definePlan(actions, (rng) => [
+    { atMs: rng.int(0, 9), do: 'say', text: 'hello' },
     // @ts-expect-error: no such step
     { atMs: 0, do: 'sya', text: 'hello' },
   ]);
   // @ts-expect-error: the step belongs to other actions
-  planned({}, () => [{ atMs: 0, do: 'rest' }]);
+  definePlan({}, () => [{ atMs: 0, do: 'rest' }]);
 });
 
 async function undecidedReasonOf(planFields: Pick<Scenario, 'plan' | 'actions'>) {
@@ -55,11 +55,13 @@ async function undecidedReasonOf(planFields: Pick<Scenario, 'plan' | 'actions'>)
 test('an invalid generated step is reported with its position and the allowed values', async () => {
   const invalid = { atMs: 800, do: 'network', profile: { dropChance: 5 } } as const;
   const valid = { atMs: 900, do: 'rest' } as const;
-  expect(await undecidedReasonOf(planned(actions, () => [valid, invalid]))).toMatchInlineSnapshot(
+  expect(
+    await undecidedReasonOf(definePlan(actions, () => [valid, invalid])),
+  ).toMatchInlineSnapshot(
     `"the grader failed at step 2 of the plan, {"atMs":800,"do":"network","profile":{"dropChance":5}}: Error: network: profile.dropChance is 5; allowed: from 0 to 1"`,
   );
   const unknownStep = { atMs: 0, do: 'crahs', node: 'n1' } as unknown as LabStep;
-  expect(await undecidedReasonOf(planned(actions, () => [unknownStep]))).toMatchInlineSnapshot(
+  expect(await undecidedReasonOf(definePlan(actions, () => [unknownStep]))).toMatchInlineSnapshot(
     `"the grader failed at step 1 of the plan, {"atMs":0,"do":"crahs","node":"n1"}: Error: there is no step "crahs"; there are: say, rest, crash, restart, crashAt, onCrash, wipe, pause, resume, partition, isolate, cut, mend, heal, network, reorder, disk, failNextFsync, failFsyncs, limitDisk, flipBit, jumpClock, clockRate, cpu, absent, off, calm"`,
   );
 });

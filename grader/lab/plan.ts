@@ -6,7 +6,7 @@
 import type { FaultStep } from '../cluster/faults.ts';
 import type { Cluster } from '../cluster/interface.ts';
 import type { NodeIds } from '../sim/names.ts';
-import type { Draw } from '../sim/prng.ts';
+import type { Rng } from '../sim/prng.ts';
 import type { Scenario } from './scenario.ts';
 
 /**
@@ -35,11 +35,11 @@ type ArgumentsOfAction<Action> = Action extends (cluster: Cluster, args: infer A
 
 /**
  * Builds the `plan` and `actions` of a random scenario, with each step type-checked:
- * `{ id: 'B8', …, ...planned(actions, (draw) => […]), run }`.
+ * `{ id: 'B8', …, ...definePlan(actions, (rng) => […]), run }`.
  */
-export function planned<A extends Actions>(
+export function definePlan<A extends Actions>(
   actions: A,
-  plan: (draw: Draw, ids: NodeIds, seed: number) => readonly StepOf<NoInfer<A>>[],
+  plan: (rng: Rng, ids: NodeIds, seed: number) => readonly StepOf<NoInfer<A>>[],
 ): Required<Pick<Scenario, 'plan' | 'actions'>> {
   // Each action gets only the steps with its name, and the type of `plan` has checked those.
   return { plan, actions: actions as unknown as Required<Scenario>['actions'] };

@@ -6,12 +6,12 @@ import type { Cluster } from '../cluster/interface.ts';
 import type { NodeId } from '../node.ts';
 import type { SeedResult } from '../results/report.ts';
 import type { NodeCounts } from '../sim/names.ts';
-import type { Draw } from '../sim/prng.ts';
+import type { Rng } from '../sim/prng.ts';
 import type { EventKind, TraceEvent } from '../trace/event.ts';
 import type { Scenario } from './scenario.ts';
 
 /** Generates one question from a run. Create it with `question(id, make)`. */
-export interface QuestionMaker {
+export interface QuestionGenerator {
   /** A kebab-case id, unique among the questions about one run: `who-led`. */
   readonly id: string;
   /** Returns the question, or undefined if this run offers no good one of this kind. */
@@ -19,12 +19,12 @@ export interface QuestionMaker {
 }
 
 /** A run and the questions about it. They are asked only once the run passes. */
-export interface Explain {
+export interface QuestionSet {
   /** The id of a scenario of this lab. Choose one with interesting events and little noise. */
   readonly scenario: string;
   /** @default 1 */
   readonly seed?: number;
-  readonly questions: readonly QuestionMaker[];
+  readonly questions: readonly QuestionGenerator[];
 }
 
 /** A question as its generator returns it, before the options are shuffled and labelled. */
@@ -95,7 +95,7 @@ export interface RunRecord {
   /** Runs the same seed again with one change. */
   rerun(change: WhatIfChange): Promise<RunRecord>;
   /** A seeded random number generator that is independent of those with other names. */
-  draw(name: string): Draw;
+  rng(name: string): Rng;
   /** All events of one kind, optionally only those of one node. */
   all(kind: string, node?: NodeId): RunEvent[];
   /** The `send` event of the message with this number. */
@@ -122,6 +122,8 @@ export interface RunRecord {
    * `inspect`.
    */
   changesBy(event: RunEvent): { field: string; before: unknown; after: unknown }[];
+  /** @deprecated Use `rng`. */
+  draw(name: string): Rng;
   /** @deprecated Use `rerun`. */
   again(change: WhatIfChange): Promise<RunRecord>;
   /** @deprecated Use `sendOf`. */

@@ -2,13 +2,14 @@
 import type { AnyContract, Contract } from '../cluster/contract.ts';
 import type { Cluster } from '../cluster/interface.ts';
 import type { NodeId } from '../node.ts';
+import type { DeprecatedHint } from '../results/failure.ts';
 import type { Step } from '../results/report.ts';
 import type { Servers, ServersSpec } from '../servers/harness/cluster/servers.ts';
 import type { Capability } from '../servers/harness/machines/machine.ts';
 import type { ScenarioContext } from '../servers/harness/scenario/context.ts';
 import type { ServersOf, SpecOf, SystemName } from '../servers/systems.ts';
 import type { NodeCounts, NodeIds } from '../sim/names.ts';
-import type { Draw } from '../sim/prng.ts';
+import type { Rng } from '../sim/prng.ts';
 import type { Envelope, OperationInput } from './envelope.ts';
 import type { SteeringScript } from './steering-script.ts';
 
@@ -35,9 +36,12 @@ interface ScenarioBase {
   readonly shipped?: boolean;
   /**
    * A question that points the student at the concept. It is shown with any failure that has no
-   * `lookAt` of its own.
+   * hint of its own. A lab does not load without it, or its deprecated name.
    */
-  readonly lookAt: string;
+  readonly hint?: string;
+  /** @deprecated Use `hint`. */
+  // biome-ignore lint/suspicious/noExplicitAny: it was required, so labs that have it read it as a string
+  readonly lookAt?: any;
 }
 
 /**
@@ -83,7 +87,7 @@ export interface SpecificationScenario extends ScenarioBase {
  * from the submission: a student's specification is checked against the lab's properties, and a
  * student's properties are checked against the lab's correct and faulty protocols.
  */
-export interface ModelCheck {
+export interface ModelCheck extends DeprecatedHint {
   /** A module of the lab with `Init` and `Next`. @default the submission's specification */
   readonly protocol?: string;
   /**
@@ -111,8 +115,8 @@ export interface ModelCheck {
   readonly rule: string;
   /** Explains an unexpected result. The grader adds numbers and names. */
   readonly evidence: string;
-  /** The question to show with a failure. @default the scenario's `lookAt` */
-  readonly lookAt?: string;
+  /** The question to show with a failure. @default the scenario's `hint` */
+  readonly hint?: string;
 }
 
 /** A workload, faults and assertions in the simulation. It passes only if every seed passes. */
@@ -132,13 +136,13 @@ export interface Scenario<C extends Contract = AnyContract> extends ScenarioBase
   /** Called at the start of each run, after the lab's `prepare` and before the plan. */
   readonly prepare?: (cluster: Cluster<C>) => void;
   /**
-   * Makes this a random scenario: generates the operations and faults of one run from `draw`. The
+   * Makes this a random scenario: generates the operations and faults of one run from `rng`. The
    * steps are plain data, so that a failing plan can be shrunk. They run from virtual time 0,
    * before `run`. With `seed`, consecutive seeds can each cover a part of an enumeration.
    *
-   * Prefer `planned()`, which sets both `plan` and `actions` and type-checks each step.
+   * Prefer `definePlan()`, which sets both `plan` and `actions` and type-checks each step.
    */
-  readonly plan?: (draw: Draw, ids: NodeIds, seed: number) => readonly Step[];
+  readonly plan?: (rng: Rng, ids: NodeIds, seed: number) => readonly Step[];
   /** Implements the steps that are not built-in faults, by name. They must tolerate any order. */
   readonly actions?: Readonly<Record<string, (cluster: Cluster<C>, step: Step) => void>>;
   /**
@@ -168,7 +172,7 @@ export interface Scenario<C extends Contract = AnyContract> extends ScenarioBase
 export interface SteerableWorkload {
   /** The time that the nodes get to start before the first operation. */
   readonly startMs: number;
-  operate(cluster: Cluster, input: OperationInput, draw: Draw): NodeId | undefined;
+  operate(cluster: Cluster, input: OperationInput, rng: Rng): NodeId | undefined;
   /** Cancels the remaining steps of the plan. Returns false if the final checks have begun. */
   abandonPlan(cluster: Cluster): boolean;
 }

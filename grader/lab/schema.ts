@@ -13,7 +13,7 @@ import type { DeprecatedLabFields } from './deprecated.ts';
 import type { Envelope, FaultLimits } from './envelope.ts';
 import type { Lab, Part, ServerLab, SimulatedLab, SpecificationLab } from './lab.ts';
 import type { Outage } from './outage.ts';
-import type { Explain } from './question.ts';
+import type { QuestionSet } from './question.ts';
 import type {
   AnyServerScenario,
   Hunt,
@@ -36,7 +36,7 @@ const explainSchema = z.strictObject({
   scenario: text,
   seed: nonNegativeInt.optional(),
   questions: z.array(z.strictObject({ id: text, make: functionSchema })),
-} satisfies FieldSchemas<Explain>);
+} satisfies FieldSchemas<QuestionSet>);
 
 const commonScenarioFields = {
   id: z.string().regex(/^[A-Z]\d+$/, 'must be the letter of its part and a number, such as A1'),
@@ -45,7 +45,8 @@ const commonScenarioFields = {
   seeds: z.strictObject({ test: nonNegativeInt, grade: nonNegativeInt }).optional(),
   hidden: z.boolean().optional(),
   shipped: z.boolean().optional(),
-  lookAt: text,
+  hint: text,
+  lookAt: text.optional(),
 };
 
 const nodeCounts = z.union(
@@ -168,6 +169,7 @@ const specificationScenario = z.strictObject({
       ruleId: text,
       rule: text,
       evidence: text,
+      hint: text.optional(),
       lookAt: text.optional(),
     } satisfies FieldSchemas<ModelCheck>),
   ),
@@ -192,6 +194,7 @@ const commonLabFields = {
   given: stringList,
   uses: stringList.optional(),
   hours: text,
+  autograderSeedsMax: z.number().int().positive().optional(),
   clauses: z.array(z.strictObject(clauseFields)).optional(),
 } satisfies FieldSchemas<Omit<Lab, 'on' | 'parts'>>;
 
@@ -247,6 +250,7 @@ const simulatedLabSchema = z.strictObject({
       stepsOf: functionSchema,
     } satisfies FieldSchemas<Conformance>)
     .optional(),
+  supportsLineProtocol: z.boolean().optional(),
   eventsMax: nonNegativeInt.optional(),
   prepare: functionSchema.optional(),
   invariants: functionSchema,

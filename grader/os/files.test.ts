@@ -16,7 +16,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { afterAll, beforeEach, expect, it } from 'vitest';
-import { writeProgram } from '../testing/program.ts';
+import { bundleProgram } from '../testing/program.ts';
 import { decodeText, writeAtomically } from './files.ts';
 
 const root = mkdtempSync(join(tmpdir(), 'faultlab-files-'));
@@ -64,7 +64,7 @@ it('a failure names the file, and leaves no part of it', () => {
 });
 
 it('a process that is killed while it writes leaves the old text or the new one', async () => {
-  const program = writeProgram(
+  const program = bundleProgram(
     'writes-whole',
     `import { writeAtomically } from './grader/os/files.ts';
     for (let i = 0; ; i++) writeAtomically(process.argv[2], String(i % 10).repeat(1_000_000));`,
@@ -98,7 +98,7 @@ it.each([
 it.skipIf(process.platform === 'win32')(
   'a folder that refuses children is an error, and no endless loop',
   () => {
-    const program = writeProgram(
+    const program = bundleProgram(
       'makes-folders',
       `import { rmdirSync } from 'node:fs';
     import { makeFolders } from './grader/os/files.ts';

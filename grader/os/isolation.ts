@@ -28,7 +28,7 @@ export const GUARANTEES: Readonly<Record<Isolation, string>> = {
 /**
  * The guarantees for labs on real servers, where a submission operates them from its own process.
  */
-export const GUARANTEES_ON_SERVERS: Readonly<Record<Isolation, string>> = {
+export const SERVER_LAB_GUARANTEES: Readonly<Record<Isolation, string>> = {
   home: 'resists accidents, on real servers: what hangs or throws does so in a process of its own',
   course:
     'resists accidents and casual cheating, on real servers: the code has a process of its own, without files, other ' +
@@ -75,7 +75,7 @@ const NETWORK_FLAGS = process.allowedNodeEnvironmentFlags.has('--allow-net') ? [
  * Node options for a process that operates servers. A member of a replicated store gets a `folder`,
  * in which it may read and write, and may connect to the other members.
  */
-export function nodeOptionsOnServers(isolation: Isolation, folder?: string): readonly string[] {
+export function serverLabNodeOptions(isolation: Isolation, folder?: string): readonly string[] {
   // The process runs only the submission, so it may modify its own built-ins.
   const options = nodeOptions(isolation === 'official' ? 'course' : isolation).filter(
     (option) => option !== '--frozen-intrinsics',

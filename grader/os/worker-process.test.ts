@@ -1,9 +1,9 @@
 import { execFileSync } from 'node:child_process';
 import { expect, onTestFinished, test } from 'vitest';
-import { writeProgram } from '../testing/program.ts';
+import { bundleProgram } from '../testing/program.ts';
 import { type ProcessOptions, WorkerProcess } from './worker-process.ts';
 
-const file = writeProgram(
+const file = bundleProgram(
   'worker-process',
   `import { serveProcessJobs } from './grader/os/worker-process.ts';
   if (process.env.FAIL_TO_START) process.exit(5);
@@ -61,7 +61,7 @@ test('a failure to start is not blamed on the job', async () => {
 });
 
 test('an idle child neither keeps its parent alive nor outlives it', async () => {
-  const parent = writeProgram(
+  const parent = bundleProgram(
     'worker-process-parent',
     `import { WorkerProcess } from './grader/os/worker-process.ts';
     const worker = new WorkerProcess({ file: process.argv[2] });

@@ -1,8 +1,8 @@
 import { expect, onTestFinished, test } from 'vitest';
-import { writeProgram } from '../testing/program.ts';
+import { bundleProgram } from '../testing/program.ts';
 import { runInThread, type ThreadOptions, WorkerThread } from './worker-thread.ts';
 
-const file = writeProgram(
+const file = bundleProgram(
   'worker-thread',
   `import { serveThreadJobs } from './grader/os/worker-thread.ts';
   let jobCount = 0;

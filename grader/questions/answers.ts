@@ -23,7 +23,7 @@ export interface StoredAnswer {
   readonly tries: readonly string[];
 }
 
-const TRIES_MAX = 1000;
+const ATTEMPTS_MAX = 1000;
 
 /** Parses the file. `problem` is phrased to follow the file's name in a sentence. */
 export function parseAnswers(
@@ -48,7 +48,7 @@ export function parseAnswers(
     const isValid =
       typeof fingerprint === 'string' &&
       Array.isArray(tries) &&
-      tries.length <= TRIES_MAX &&
+      tries.length <= ATTEMPTS_MAX &&
       tries.every((attempt) => typeof attempt === 'string');
     if (!isValid)
       return { problem: `has no "fingerprint" and "tries" (strings) for ${formatValue(id)}` };

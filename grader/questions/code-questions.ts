@@ -1,5 +1,5 @@
 /** Questions about which code of the submission did something, and what caused it. */
-import type { QuestionDraft, QuestionMaker, RunEvent, RunRecord } from '../lab/question.ts';
+import type { QuestionDraft, QuestionGenerator, RunEvent, RunRecord } from '../lab/question.ts';
 import { seconds } from '../results/text.ts';
 import { citeEvent, formatBody } from './format.ts';
 import { question } from './question.ts';
@@ -10,7 +10,7 @@ const lineOf = (location: string) => location.split(':').slice(0, 2).join(':');
  * Asks which line of the student's code sent a message. If all messages of a method leave from one
  * line, which a search for `call(` would find, it asks which caller reached that line this time.
  */
-export function whichLine({ method }: { readonly method?: string } = {}): QuestionMaker {
+export function whichLine({ method }: { readonly method?: string } = {}): QuestionGenerator {
   return question('line', (run) => {
     const sends = run
       .all('send')
@@ -55,11 +55,11 @@ function draftCallSiteQuestion(
   run: RunRecord,
   { commonFrames, sendsByLine }: CallStackDivergence,
 ): QuestionDraft | undefined {
-  const draw = run.draw('line');
+  const rng = run.rng('line');
   // Avoid the most frequent call site, which would be an easy guess.
   const callSites = [...sendsByLine].sort((a, b) => a[1].length - b[1].length);
-  const [line, sends] = draw.pick(callSites.slice(0, Math.max(1, callSites.length - 1)));
-  const send = draw.pick(sends);
+  const [line, sends] = rng.pick(callSites.slice(0, Math.max(1, callSites.length - 1)));
+  const send = rng.pick(sends);
   const formatLine = (location: string) => `${location}  ${run.sourceOf(location)}`;
   const otherCandidates = callSites.map(([other]) => other).filter((other) => other !== line);
   const cause = run.causeOf(send);
@@ -120,7 +120,7 @@ export function whatCaused({
   pick = (event) => event.kind === 'emit',
 }: {
   readonly pick?: (event: RunEvent, run: RunRecord) => boolean;
-} = {}): QuestionMaker {
+} = {}): QuestionGenerator {
   return question('began', (run) => {
     const chains = run.events
       .filter((event) => pick(event, run))
@@ -129,7 +129,7 @@ export function whatCaused({
       .filter(([root]) => ROOT_KINDS.has(root?.kind ?? ''));
     if (chains.length === 0) return undefined;
     const longestChains = [...chains].sort((a, b) => b.length - a.length).slice(0, 3);
-    const chain = run.draw('began').pick(longestChains);
+    const chain = run.rng('began').pick(longestChains);
     const [root, end] = [chain[0] as RunEvent, chain.at(-1) as RunEvent];
     const otherCandidates = run.events
       .filter((e) => ROOT_KINDS.has(e.kind) && e.number < end.number && e.number !== root.number)

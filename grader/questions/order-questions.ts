@@ -1,5 +1,5 @@
 /** Questions about happened-before, and about the effect of a message on its receiver. */
-import type { QuestionMaker, RunEvent, RunRecord } from '../lab/question.ts';
+import type { QuestionGenerator, RunEvent, RunRecord } from '../lab/question.ts';
 import { truncate } from '../text/truncate.ts';
 import { lastPerNodeAndKind } from './code-questions.ts';
 import { citeEvent, formatBody } from './format.ts';
@@ -19,7 +19,7 @@ export function whatHappenedBefore({
   pick = (event) => event.kind === 'emit' || event.kind === 'state',
 }: {
   readonly pick?: (event: RunEvent, run: RunRecord) => boolean;
-} = {}): QuestionMaker {
+} = {}): QuestionGenerator {
   return question('before', (run): DraftWithLegacyAnswer | undefined => {
     const candidates = run.events
       .filter((target) => target.node !== undefined && pick(target, run))
@@ -46,7 +46,7 @@ export function whatHappenedBefore({
     const rankOf = ({ number }: RunEvent) => concurrent.filter((e) => e.number < number).length;
     const predecessors = earlierEvents.filter((e) => run.order(e, target) === 'before');
     const lastByRank = new Map(predecessors.map((e) => [rankOf(e), e]));
-    const before = run.draw(`before ${target.number}`).pick([...lastByRank.values()]);
+    const before = run.rng(`before ${target.number}`).pick([...lastByRank.values()]);
     const wrong = concurrent.map(citeEvent);
     return {
       text: `Which of these events happened before ${citeEvent(target)}, in Lamport's sense: which could have influenced it, through messages and the order of events on each node? By the clock, all are earlier.`,
@@ -79,7 +79,7 @@ export function whatChanged({
   readonly pick?: (event: RunEvent, run: RunRecord) => boolean;
   /** The fields of `inspect()` to consider. @default all */
   readonly fields?: readonly string[];
-} = {}): QuestionMaker {
+} = {}): QuestionGenerator {
   return question('changed', (run) => {
     const arrivals = run
       .all('deliver')
@@ -91,7 +91,7 @@ export function whatChanged({
     const maxChangeCount = Math.max(0, ...arrivals.map(({ count }) => count));
     if (maxChangeCount === 0) return undefined;
     const candidates = arrivals.filter(({ count }) => count === maxChangeCount);
-    const { event, description } = run.draw('changed').pick(candidates);
+    const { event, description } = run.rng('changed').pick(candidates);
     const nearbyDescriptions = [...arrivals]
       .sort((a, b) => distance(a.event, event) - distance(b.event, event))
       .map((other) => other.description);

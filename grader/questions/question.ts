@@ -7,7 +7,7 @@
 import type {
   DraftAnswer,
   QuestionDraft,
-  QuestionMaker,
+  QuestionGenerator,
   RunEvent,
   RunRecord,
 } from '../lab/question.ts';
@@ -75,7 +75,7 @@ export interface AnswerOption {
  * Declares a question generator. `make` builds the question from a run, or returns undefined if the
  * run offers none.
  */
-export function question(id: string, make: QuestionMaker['make']): QuestionMaker {
+export function question(id: string, make: QuestionGenerator['make']): QuestionGenerator {
   return { id, make };
 }
 
@@ -86,13 +86,13 @@ const LINE_TOLERANCE = 1;
 /** The margin that is shown before and after the events of a question. */
 const MARGIN_MS = 5;
 
-export const questionIdOf = ({ scenario }: RunRecord, { id }: QuestionMaker) =>
+export const questionIdOf = ({ scenario }: RunRecord, { id }: QuestionGenerator) =>
   `${scenario.id}.${id}`;
 
 /** Turns a draft into a question. Returns undefined if it has too few wrong options. */
 export function buildQuestion(
   run: RunRecord,
-  generator: QuestionMaker,
+  generator: QuestionGenerator,
   draft: DraftWithLegacyAnswer,
 ): Question | undefined {
   const id = questionIdOf(run, generator);
@@ -142,7 +142,7 @@ type AnswerFields = Pick<
   'kind' | 'options' | 'unit' | 'answerFormat' | 'answers' | 'tolerance'
 >;
 
-function buildAnswerFields(answer: DraftAnswer, draw: SeededRandom): AnswerFields | undefined {
+function buildAnswerFields(answer: DraftAnswer, rng: SeededRandom): AnswerFields | undefined {
   const defaults = { options: [], unit: '', tolerance: 0 };
   if ('number' in answer) {
     const { number, tolerance, unit } = answer;
@@ -176,7 +176,7 @@ function buildAnswerFields(answer: DraftAnswer, draw: SeededRandom): AnswerField
   const distractors = [...new Set(answer.wrong)].filter((text) => text !== choice);
   if (distractors.length < DISTRACTORS_MIN) return undefined;
   const texts = [choice, ...distractors.slice(0, OPTIONS_MAX - 1)];
-  const orderedTexts = inOrder ? texts.sort(compareNaturally) : draw.shuffle(texts);
+  const orderedTexts = inOrder ? texts.sort(compareNaturally) : rng.shuffle(texts);
   const options = orderedTexts.map((text, i) => ({
     key: 'abcd'[i] as string,
     text: sanitize(text),

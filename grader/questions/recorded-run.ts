@@ -9,7 +9,7 @@ import type { Scenario } from '../lab/scenario.ts';
 import type { NodeId } from '../node.ts';
 import type { SeedResult } from '../results/report.ts';
 import { isClient } from '../sim/names.ts';
-import { type Draw, SeededRandom } from '../sim/prng.ts';
+import { type Rng, SeededRandom } from '../sim/prng.ts';
 import type { EventKind, TraceEvent } from '../trace/event.ts';
 import { isNumbered } from '../trace/event.ts';
 import type { TraceRecord } from '../trace/trace.ts';
@@ -88,12 +88,17 @@ export class RecordedRun implements RunRecord {
     return this.#rerun(change);
   }
 
+  /** @deprecated Use `rng`. */
+  draw(name: string): Rng {
+    return this.rng(name);
+  }
+
   /** @deprecated Use `rerun`. */
   again(change: WhatIfChange): Promise<RecordedRun> {
     return this.rerun(change);
   }
 
-  draw(name: string): Draw {
+  rng(name: string): Rng {
     let seed = this.seed;
     for (const character of name) seed = Math.imul(seed ^ character.charCodeAt(0), 0x01000193);
     return new SeededRandom(seed);

@@ -3,7 +3,7 @@
  */
 
 import { isSimulated, type Lab, type SimulatedLab } from '../lab/lab.ts';
-import type { Explain } from '../lab/question.ts';
+import type { QuestionSet } from '../lab/question.ts';
 import type { Scenario } from '../lab/scenario.ts';
 import type { Verdict, WriteUp } from '../results/report.ts';
 import { buildQuestion, type Question, questionIdOf } from './question.ts';
@@ -56,7 +56,7 @@ function scenarioOf(lab: SimulatedLab, id: string): Scenario {
   return scenario;
 }
 
-function runsOf(lab: SimulatedLab): { explain: Explain; part?: string }[] {
+function runsOf(lab: SimulatedLab): { explain: QuestionSet; part?: string }[] {
   const scoredRuns = lab.parts.flatMap(({ id, explain }) =>
     (explain?.runs ?? []).map((run) => ({ explain: run, part: id })),
   );

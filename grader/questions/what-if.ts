@@ -1,5 +1,5 @@
 /** What-if questions, which the grader answers by rerunning the same seed with one change. */
-import type { QuestionMaker, RunEvent, RunRecord, WhatIfChange } from '../lab/question.ts';
+import type { QuestionGenerator, RunEvent, RunRecord, WhatIfChange } from '../lab/question.ts';
 import { seconds } from '../results/text.ts';
 import { causalChainOf } from './code-questions.ts';
 import { citeEvent, describeEvent, formatBody, formatList } from './format.ts';
@@ -36,10 +36,10 @@ const UNCHANGED_WITHIN_MS = 3;
  * Asks when an output would have occurred if one earlier message had been lost. The wrong options
  * are the outcomes of losing other messages.
  */
-export function whatIfLost(options: WhatIfOptions = {}): QuestionMaker {
+export function whatIfLost(options: WhatIfOptions = {}): QuestionGenerator {
   const { pick = (e) => e.kind === 'emit', messages = () => true } = options;
   return question('lost', async (run) => {
-    const targetEvents = run.draw('lost').shuffle(run.events.filter((event) => pick(event, run)));
+    const targetEvents = run.rng('lost').shuffle(run.events.filter((event) => pick(event, run)));
     for (const targetEvent of targetEvents.slice(0, TARGET_EVENTS_MAX)) {
       const target = eventMatcherFor(run, targetEvent);
       const sends = sendsBefore(run, targetEvent).filter(
@@ -127,7 +127,7 @@ export interface LostRpcOptions {
 }
 
 /** Asks what a call would have resolved to if its request or its reply had been lost. */
-export function whatResultIfLost(options: LostRpcOptions): QuestionMaker {
+export function whatResultIfLost(options: LostRpcOptions): QuestionGenerator {
   const {
     id,
     messageToDrop,
@@ -136,9 +136,7 @@ export function whatResultIfLost(options: LostRpcOptions): QuestionMaker {
     formatResult = (value) => String(JSON.stringify(value)),
   } = options;
   return question(id, async (run) => {
-    const returnEvents = run
-      .draw(id)
-      .shuffle(run.all('return').filter((event) => pick(event, run)));
+    const returnEvents = run.rng(id).shuffle(run.all('return').filter((event) => pick(event, run)));
     for (const returnEvent of returnEvents.slice(0, TARGET_EVENTS_MAX)) {
       const call = callOf(run, returnEvent);
       const [request, reply] = messagesOf(run, call, returnEvent);
@@ -199,12 +197,10 @@ function messagesOf(run: RunRecord, call: RunEvent | undefined, returnEvent: Run
  */
 export function whatIfCrashed(
   options: WhatIfOptions & { readonly leadMs?: number } = {},
-): QuestionMaker {
+): QuestionGenerator {
   const { pick = (e) => e.kind === 'emit', leadMs = 2 } = options;
   return question('crashed', async (run) => {
-    const targetEvents = run
-      .draw('crashed')
-      .shuffle(run.events.filter((event) => pick(event, run)));
+    const targetEvents = run.rng('crashed').shuffle(run.events.filter((event) => pick(event, run)));
     for (const targetEvent of targetEvents.slice(0, TARGET_EVENTS_MAX)) {
       const target = eventMatcherFor(run, targetEvent);
       const chainStart = causalChainOf(run, targetEvent)[0] as RunEvent;
@@ -276,7 +272,7 @@ export const growsUpTo = (factor: number) => (before: number, after: number) =>
   after > 1.3 * before && after <= factor * before;
 
 /** Asks the student to predict a measurement after a what-if change. */
-export function predictMetric(metric: PredictedMetric): QuestionMaker {
+export function predictMetric(metric: PredictedMetric): QuestionGenerator {
   const { id, relativeTolerance = 0.15 } = metric;
   const toleranceOf = (value: number) =>
     Math.max(value < 10 ? 0 : 1, Math.round(value * relativeTolerance));

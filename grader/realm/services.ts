@@ -8,10 +8,10 @@ import type { HostFunctions } from './protocol.ts';
 const CALL_TIMEOUT_MS = 1000;
 
 /** Creates the services of a realm. `current` returns the incarnation whose code is running. */
-export function createServices(host: HostFunctions, current: () => Incarnation) {
+export function createServices(host: HostFunctions, currentIncarnation: () => Incarnation) {
   const disk = createDisk((pending, kind, data, size) => {
-    const id = current().nextId++;
-    current().diskOperations.add(id, pending);
+    const id = currentIncarnation().nextId++;
+    currentIncarnation().diskOperations.add(id, pending);
     host.useDisk(id, kind, pending.file, data, size);
   });
 
@@ -31,20 +31,20 @@ export function createServices(host: HostFunctions, current: () => Incarnation) 
     if (typeof timeoutMs !== 'number' || !(timeoutMs > 0)) {
       throw new TypeError(`call: timeoutMs must be a number above 0, not ${String(timeoutMs)}`);
     }
-    if (current().allNodesShareClass && !current().handlers.has(method)) {
-      const registeredMethods = [...current().handlers.keys()].join(', ') || 'none';
+    if (currentIncarnation().allNodesShareClass && !currentIncarnation().handlers.has(method)) {
+      const registeredMethods = [...currentIncarnation().handlers.keys()].join(', ') || 'none';
       throw new TypeError(
         `call: no handler is registered for "${String(method)}" (registered: ${registeredMethods}); call serve first`,
       );
     }
-    const id = current().nextId++;
+    const id = currentIncarnation().nextId++;
     const problem = host.send(peer, method, args, id, timeoutMs);
     if (problem !== '') {
       const reason = problem === 'not plain' ? describeNonPlain(args, 'args') : problem;
       throw new TypeError(`call("${peer}", "${method}"): ${reason ?? 'args cannot be copied'}`);
     }
     return new Promise((resolve, reject) => {
-      current().calls.add(id, { peer, method, resolve, reject });
+      currentIncarnation().calls.add(id, { peer, method, resolve, reject });
     });
   }
 
@@ -54,9 +54,9 @@ export function createServices(host: HostFunctions, current: () => Incarnation) 
         `work: the cost must be a number of milliseconds of at least 0, not ${String(costMs)}`,
       );
     }
-    const id = current().nextId++;
+    const id = currentIncarnation().nextId++;
     return new Promise((resolve) => {
-      current().work.add(id, resolve);
+      currentIncarnation().work.add(id, resolve);
       host.work(id, costMs);
     });
   }
@@ -65,9 +65,9 @@ export function createServices(host: HostFunctions, current: () => Incarnation) 
     if (typeof method !== 'string' || typeof handler !== 'function') {
       throw new TypeError('serve: needs a method name and a function');
     }
-    if (current().handlers.has(method))
+    if (currentIncarnation().handlers.has(method))
       throw new TypeError(`serve: "${method}" has a handler already`);
-    current().handlers.set(method, handler);
+    currentIncarnation().handlers.set(method, handler);
   }
 
   function emit(name: string, value: unknown): void {

@@ -15,7 +15,7 @@ type Row = Chart['rows'][number];
 const WIDTH = 78;
 const BARS = '▁▂▃▄▅▆▇█';
 /** Zero has its own symbol, to distinguish it from a small value. */
-const ZERO = '_';
+const ZERO_SYMBOL = '_';
 const MARK_LETTERS = 'abcdefghijklmnopqrstuvwxyz';
 
 /** Formats a number compactly: `137`, `0.25`, `12k`. */
@@ -37,7 +37,7 @@ function downsample(values: readonly number[], columns: number): number[] {
 function formatSparkline(values: readonly number[], max: number): string {
   return values
     .map((value) => {
-      if (value <= 0) return ZERO;
+      if (value <= 0) return ZERO_SYMBOL;
       const level = Math.ceil((value / max) * BARS.length) - 1;
       return BARS[Math.min(BARS.length - 1, Math.max(0, level))];
     })

@@ -254,23 +254,5 @@ export function worstVerdict(verdicts: readonly Verdict[]): Verdict {
   return verdicts.includes('undecided') ? 'undecided' : 'passed';
 }
 
-/** The argument of `cluster.fail`: a finding without its time and story, which the grader adds. */
-export type Failure = Omit<Finding, 'atMs' | 'story'> & {
-  /** Focuses the story and the lab's diagnosis. It does not appear in reports. */
-  readonly about?: {
-    /** The nodes involved. @default those that the evidence names */
-    readonly nodes?: readonly string[];
-    /** The keys, commands or similar values involved. */
-    readonly keys?: readonly string[];
-    readonly operations?: readonly Pick<DescribedOperation, 'client' | 'callAtMs'>[];
-    /** The start of the period that was checked. @default 0 */
-    readonly sinceMs?: number;
-    /** Leaves earlier events out of the story, in a run of independent trials. @default 0 */
-    readonly storyFromMs?: number;
-    /** The time at which things went wrong, where the story ends. @default the time of detection */
-    readonly atMs?: number;
-  };
-};
-
 export const scenariosIn = (report: Report): ScenarioResult[] =>
   report.parts.flatMap(({ scenarios }) => scenarios);

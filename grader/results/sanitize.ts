@@ -39,7 +39,7 @@ const stripUnsafe = (text: string) =>
     .replace(TERMINAL_ESCAPE, '')
     .replace(INVISIBLE_CHARACTER, '')
     .replace(LONE_SURROGATE, '\ufffd')
-    .replace(CI_COMMAND, (sign) => ` ${sign}`);
+    .replace(CI_COMMAND, (commandPrefix) => ` ${commandPrefix}`);
 
 /** Shortens a long run of one character, which is only padding, to `xxx…`. */
 export const collapseRepeats = (text: string) => text.replace(/(\S)\1{11,}/g, '$1$1$1…');

@@ -7,7 +7,7 @@ import type { BuildProblem, SeedResult, ShrinkResult } from '../results/report.t
 
 export interface SeedRunOptions {
   /** Runs the first seed twice, and compares the traces. */
-  readonly checkTwice: boolean;
+  readonly shouldCheckDeterminism: boolean;
   readonly onSeed: (result: SeedResult) => void;
   /** Once this aborts, the runner may skip the remaining seeds. */
   readonly signal?: AbortSignal;

@@ -1,6 +1,6 @@
 /** Chooses a system's backend: the one that the user named, or the first that suits the lab. */
 
-import type { Backend, Capability } from './harness/machines/machine.ts';
+import type { Capability, MachineBackend } from './harness/machines/machine.ts';
 import { loadSystem, type SystemName } from './systems.ts';
 import { InfrastructureError } from './wait.ts';
 
@@ -11,7 +11,7 @@ export const whyPlatformUnsupported = (): string | undefined =>
     : undefined;
 
 /** Opens a backend of the given kind. @throws {Error} that says what is missing and what to do */
-export async function openBackend(system: SystemName, kind: string): Promise<Backend> {
+export async function openBackend(system: SystemName, kind: string): Promise<MachineBackend> {
   const reason = whyPlatformUnsupported();
   if (reason !== undefined) throw new Error(reason);
   const { title, backends } = await loadSystem(system);
@@ -21,7 +21,7 @@ export async function openBackend(system: SystemName, kind: string): Promise<Bac
   throw new Error(`${title} has no such backend: FAULTLAB_BACKEND can be ${kinds}`);
 }
 
-const cache = new Map<string, Promise<Backend>>();
+const cache = new Map<string, Promise<MachineBackend>>();
 
 /**
  * The backend named by `FAULTLAB_BACKEND`, else the first with every required capability, else the
@@ -30,14 +30,17 @@ const cache = new Map<string, Promise<Backend>>();
 export function findBackend(
   system: SystemName,
   requires: readonly Capability[] = [],
-): Promise<Backend> {
+): Promise<MachineBackend> {
   const key = [system, ...requires].join(' ');
   const backend = cache.get(key) ?? findUncached(system, requires);
   cache.set(key, backend);
   return backend;
 }
 
-async function findUncached(system: SystemName, requires: readonly Capability[]): Promise<Backend> {
+async function findUncached(
+  system: SystemName,
+  requires: readonly Capability[],
+): Promise<MachineBackend> {
   const reason = whyPlatformUnsupported();
   if (reason !== undefined) throw new InfrastructureError(reason);
   const requested = process.env.FAULTLAB_BACKEND;
@@ -46,7 +49,7 @@ async function findUncached(system: SystemName, requires: readonly Capability[])
 }
 
 /** @throws {InfrastructureError} with the problem of each backend, if none works */
-export async function chooseBackend<B extends Pick<Backend, 'capabilities'>>(
+export async function chooseBackend<B extends Pick<MachineBackend, 'capabilities'>>(
   system: { readonly title: string; readonly backends: Readonly<Record<string, () => Promise<B>>> },
   requires: readonly Capability[],
 ): Promise<B> {
@@ -66,7 +69,7 @@ export async function chooseBackend<B extends Pick<Backend, 'capabilities'>>(
 }
 
 export const missingCapabilities = (
-  { capabilities }: Pick<Backend, 'capabilities'>,
+  { capabilities }: Pick<MachineBackend, 'capabilities'>,
   requires: readonly Capability[],
 ): Capability[] => requires.filter((name) => !capabilities.has(name));
 

@@ -16,7 +16,7 @@ const setupScript = (name: string) => shellQuote(join(ROOT, 'scripts', 'setup', 
 /** `findDistribution` looks in `/opt`. */
 const fetchJars = (system: string) => `sh ${setupScript(`${system}-home.sh`)} /opt/${system}`;
 
-const REDIS = ['add redis-server'];
+const REDIS_STEPS = ['add redis-server'];
 
 const STEPS: Readonly<Record<Installable, readonly string[]>> = {
   postgres: [
@@ -35,8 +35,8 @@ const STEPS: Readonly<Record<Installable, readonly string[]>> = {
     'ln -sf /opt/patroni/bin/patroni /opt/patroni/bin/patronictl /usr/local/bin',
   ],
   etcd: ['add etcd-server etcd-client'],
-  redis: REDIS,
-  'redis-cluster': REDIS,
+  redis: REDIS_STEPS,
+  'redis-cluster': REDIS_STEPS,
   kafka: [
     'add openjdk-17-jre-headless || add default-jre-headless',
     'add maven',
@@ -51,9 +51,9 @@ const DEPENDENCIES: Partial<Record<Installable, readonly Installable[]>> = {
 };
 
 /** The lines of the script; none if nothing is to be installed. It must be run as root. */
-export function installScript(wanted: readonly Installable[]): string[] {
-  if (wanted.length === 0) return [];
-  const all = wanted.flatMap((name) => [...(DEPENDENCIES[name] ?? []), name]);
+export function installScript(systems: readonly Installable[]): string[] {
+  if (systems.length === 0) return [];
+  const all = systems.flatMap((name) => [...(DEPENDENCIES[name] ?? []), name]);
   const steps = [...new Set(all.map((name) => STEPS[name]))].flat();
   return [
     'set -eu',

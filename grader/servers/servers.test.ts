@@ -7,12 +7,12 @@ import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { Links } from './harness/cluster/links.ts';
 import { auditWrites, type Write, type WriteOutcome } from './harness/cluster/workload.ts';
-import { claimPorts } from './harness/machines/ports.ts';
+import { tryReservePorts } from './harness/machines/ports.ts';
 import { processTreeOf } from './harness/machines/process-tree.ts';
 import { lsnToBytes, SqlError, until } from './systems/postgres/api.ts';
 import { updateAutoConf } from './systems/postgres/conf.ts';
 import { describeRequest } from './systems/postgres/format.ts';
-import { isLocalOnly } from './systems/postgres/writes.ts';
+import { isSyncReplicationWarning } from './systems/postgres/writes.ts';
 import { DeadlineError, waitFor } from './wait.ts';
 
 test.each([
@@ -37,31 +37,35 @@ test.each<[string, Write[], number[], number[], number[], number[]]>([
   ['a refused one is there', [write(1, 'fail')], [1], [], [1], []],
   ['there twice', [write(1, 'ok')], [1, 1], [], [], [1]],
   ['nobody’s', [write(1, 'ok')], [1, 9], [], [], [9]],
-])('audits writes: %s', (_, writes, ids, ...want) => {
+])('audits writes: %s', (_, writes, ids, ...expected) => {
   const { lost, refused, unexpected } = auditWrites(writes, ids);
-  expect([lost.map(({ id }) => id), refused.map(({ id }) => id), unexpected]).toEqual(want);
+  expect([lost.map(({ id }) => id), refused.map(({ id }) => id), unexpected]).toEqual(expected);
 });
 
 test('a port belongs to one cluster until it is gone, even when nobody listens', () => {
   const all = mkdtempSync(join(tmpdir(), 'faultlab-ports-'));
   const [first, second] = [join(all, 'c-1'), join(all, 'c-2')];
   for (const folder of [first, second]) mkdirSync(folder);
-  expect(claimPorts(first, [11])).toBe(true);
-  expect(claimPorts(first, [12])).toBe(true);
-  expect(claimPorts(first, [11])).toBe(false);
-  expect(claimPorts(second, [12, 13])).toBe(false);
-  expect(claimPorts(second, [11])).toBe(false);
-  expect(claimPorts(first, [13])).toBe(true);
+  expect(tryReservePorts(first, [11])).toBe(true);
+  expect(tryReservePorts(first, [12])).toBe(true);
+  expect(tryReservePorts(first, [11])).toBe(false);
+  expect(tryReservePorts(second, [12, 13])).toBe(false);
+  expect(tryReservePorts(second, [11])).toBe(false);
+  expect(tryReservePorts(first, [13])).toBe(true);
   rmSync(first, { recursive: true });
-  expect(claimPorts(second, [11, 12, 13])).toBe(true);
+  expect(tryReservePorts(second, [11, 12, 13])).toBe(true);
   rmSync(all, { recursive: true });
 });
 
 test('a commit that was only local is recognised', () => {
   const message = 'canceling wait for synchronous replication due to user request';
-  expect(isLocalOnly({ severity: 'WARNING', code: '01000', message })).toBe(true);
+  expect(isSyncReplicationWarning({ severity: 'WARNING', code: '01000', message })).toBe(true);
   expect(
-    isLocalOnly({ severity: 'WARNING', code: '01000', message: 'there is no transaction' }),
+    isSyncReplicationWarning({
+      severity: 'WARNING',
+      code: '01000',
+      message: 'there is no transaction',
+    }),
   ).toBe(false);
 });
 

@@ -1,14 +1,14 @@
 /** The interface that each system implements. The grader and the CLI depend only on this. */
 import type { Servers, ServersSpec } from './harness/cluster/servers.ts';
-import type { Backend, BackendKind } from './harness/machines/machine.ts';
+import type { BackendKind, MachineBackend } from './harness/machines/machine.ts';
 
 export interface System<C extends Servers = Servers, Spec extends ServersSpec = ServersSpec> {
   /** The display name, such as `PostgreSQL`. */
   readonly title: string;
   /** In order of preference. Each rejects with what is missing and the command that installs it. */
-  readonly backends: Partial<Record<BackendKind, () => Promise<Backend>>>;
+  readonly backends: Partial<Record<BackendKind, () => Promise<MachineBackend>>>;
   /** Boots a cluster, and resolves once it accepts writes. */
-  create(backend: Backend, spec: Spec): Promise<C>;
+  create(backend: MachineBackend, spec: Spec): Promise<C>;
   /** The cluster of `lab up <system> --healthy`, and the one that `lab doctor` tries. */
   readonly healthy: Spec;
   readonly shell: ShellSpec;

@@ -10,12 +10,12 @@ export class InfrastructureError extends Error {
 export class DeadlineError extends ServerError {
   readonly waitedMs: number;
 
-  constructor(what: string, waitedMs: number, seen?: string) {
+  constructor(description: string, waitedMs: number, seen?: string) {
     const last = seen === undefined ? '' : `; last seen: ${seen}`;
     // A deadline of zero polls only once.
     const verb =
       waitedMs === 0 ? 'expected' : `waited ${Number((waitedMs / 1000).toFixed(1))} s for`;
-    super(`${verb} ${what}${last}`);
+    super(`${verb} ${description}${last}`);
     this.waitedMs = waitedMs;
   }
 }
@@ -30,7 +30,7 @@ export interface WaitOptions {
 
 /** Polls until the result is neither false nor undefined. @throws {DeadlineError} */
 export async function waitFor<T>(
-  what: string,
+  description: string,
   poll: () => Promise<T | false | undefined> | T | false | undefined,
   { withinMs, everyMs = 10, seen }: WaitOptions,
 ): Promise<T> {
@@ -39,16 +39,20 @@ export async function waitFor<T>(
     const result = await poll();
     if (result !== false && result !== undefined) return result;
     if (performance.now() - startMs > withinMs)
-      throw new DeadlineError(what, withinMs, await seen?.());
+      throw new DeadlineError(description, withinMs, await seen?.());
     await sleep(everyMs);
   }
 }
 
 /** Settles like the promise, or rejects with {@link DeadlineError} after `ms`. */
-export async function within<T>(what: string, ms: number, promise: Promise<T>): Promise<T> {
+export async function withDeadline<T>(
+  description: string,
+  ms: number,
+  promise: Promise<T>,
+): Promise<T> {
   let timer: NodeJS.Timeout | undefined;
   const timeout = new Promise<never>((_, reject) => {
-    timer = setTimeout(() => reject(new DeadlineError(what, ms)), ms);
+    timer = setTimeout(() => reject(new DeadlineError(description, ms)), ms);
   });
   return Promise.race([promise, timeout]).finally(() => clearTimeout(timer));
 }

@@ -203,8 +203,8 @@ export class SimDisk {
   ): { lostOperations: number; undoneNames: readonly string[] } {
     let n = 0;
     let lostOperations = 0;
-    const keepNames = mode === 'keep' || (mode !== 'lose' && random(n++) < 0.5);
-    const names = keepNames ? this.#files : this.#durableNames;
+    const shouldKeepNames = mode === 'keep' || (mode !== 'lose' && random(n++) < 0.5);
+    const names = shouldKeepNames ? this.#files : this.#durableNames;
     for (const inode of new Set([...names.values(), ...this.#durableNames.values()])) {
       const { unsyncedChanges } = inode;
       let keptCount = unsyncedChanges.length;

@@ -56,10 +56,8 @@ const intern = (id: NodeId): NodeId => Object.keys({ [id]: true })[0] ?? id;
 function drawIdNumbers(kind: string, positions: readonly NodeId[], seed: number): number[] {
   const count = positions.filter((position) => kindOf(position) === kind).length;
   const maxNumber = count < 10 ? 9 : 10 ** String(count).length - 1;
-  const draw = new SeededRandom(
-    keyedBits(seed, ChoiceKind.names, kind.charCodeAt(0), maxNumber, 0),
-  );
-  return draw.shuffle(Array.from({ length: maxNumber }, (_, i) => i + 1));
+  const rng = new SeededRandom(keyedBits(seed, ChoiceKind.names, kind.charCodeAt(0), maxNumber, 0));
+  return rng.shuffle(Array.from({ length: maxNumber }, (_, i) => i + 1));
 }
 
 /** Maps each position to its id. `names` must be in the order of {@link namesOf}. */

@@ -46,7 +46,7 @@ export function keyedRandom(seed: number, kind: number, a: number, b: number, n:
 }
 
 /** A seeded random number generator. The same seed always gives the same sequence. */
-export interface Draw {
+export interface Rng {
   /** An integer, `min` ≤ x ≤ `max`. */
   int(min: number, max: number): number;
   /** A real number, `min` ≤ x < `max`. */
@@ -60,7 +60,7 @@ export interface Draw {
 }
 
 /** A stream of choices from one seed (SplitMix32-like: a counter through `mix`). */
-export class SeededRandom implements Draw {
+export class SeededRandom implements Rng {
   #state: number;
 
   constructor(seed: number) {
@@ -86,7 +86,7 @@ export class SeededRandom implements Draw {
   }
 
   pick<T>(items: readonly T[]): T {
-    if (items.length === 0) throw new Error('Draw.pick: the list is empty');
+    if (items.length === 0) throw new Error('Rng.pick: the list is empty');
     return items[Math.floor(this.next() * items.length)] as T;
   }
 

@@ -171,12 +171,12 @@ function invokeOperation(steeredCluster: SteeredCluster, step: StepOfKind<'begin
         `${name} must be one of ${allowedValues.join(', ')}`,
     );
   }
-  const draw = new BiasedRandom(cluster.draw.int(0, 2 ** 30), node);
+  const rng = new BiasedRandom(cluster.rng.int(0, 2 ** 30), node);
   const input = rules.completeInput(operation, step.input ?? {});
   const isAccepted =
     operation.begin && node
       ? operation.begin(cluster, node)
-      : rules.baseScenario.workload?.operate(cluster, input, draw) !== undefined;
+      : rules.baseScenario.workload?.operate(cluster, input, rng) !== undefined;
   refuseIf(node && !isAccepted && `${node} does not accept it now`);
 }
 

@@ -2,7 +2,7 @@
  * Holds the undelivered messages of a steered run, each for at most the delay that the contract
  * allows.
  */
-import type { InterceptedMessage, Interceptor } from '../cluster/delivery.ts';
+import type { InterceptedMessage, MessageInterceptor } from '../cluster/delivery.ts';
 import type { Cluster } from '../cluster/interface.ts';
 import type { MessageSelector } from '../lab/steering-script.ts';
 import type { WireMessage } from '../sim/network.ts';
@@ -15,7 +15,7 @@ export const messageTypeOf = ({ method, kind }: WireMessage) =>
 /** Equal for messages of the same route and type. */
 export const channelOf = (wire: WireMessage) => `${wire.from} ${wire.to} ${messageTypeOf(wire)}`;
 
-export class PendingMessages implements Interceptor {
+export class PendingMessages implements MessageInterceptor {
   readonly #cluster: Cluster;
   readonly #rules: SteeringRules;
   readonly #messages = new Set<InterceptedMessage>();
@@ -25,7 +25,7 @@ export class PendingMessages implements Interceptor {
     this.#rules = rules;
   }
 
-  wants(wire: WireMessage): boolean {
+  shouldIntercept(wire: WireMessage): boolean {
     return this.#rules.allowsMessageFault('delay', wire);
   }
 
@@ -34,7 +34,7 @@ export class PendingMessages implements Interceptor {
     const maxDelayMs = this.#rules.maxDelayMs(message.isCopy ? 'duplication' : 'delay');
     this.#cluster.after(message.sentMs + maxDelayMs - this.#cluster.nowMs, () => {
       if (!this.remove(message)) return;
-      if (this.#rules.allowsMessageFault('loss', message.wire)) message.lose('too late');
+      if (this.#rules.allowsMessageFault('loss', message.wire)) message.drop('too late');
       else message.arrive();
     });
   }

@@ -25,7 +25,7 @@ export function savedScenario(lab: SimulatedLab, id: string, savedRun: SteeredSc
     return {
       ...metadata,
       nodes: 1,
-      lookAt: '',
+      hint: '',
       run: (cluster) => cluster.sometimes(unmetCondition, false),
     };
   }

@@ -125,11 +125,13 @@ function stopRandomFaults(cluster: Cluster): void {
 
 /** Executes a step and records any resulting role change, which replays must reproduce. */
 function executeAndRecord(steeredCluster: SteeredCluster, step: NonFinalStep): SteeringStep {
-  const actor = handlingNodeOf(step);
+  const handlingNode = handlingNodeOf(step);
   const roleBefore =
-    actor && steeredCluster.nodeIds.includes(actor) && steeredCluster.roleOf(actor);
+    handlingNode &&
+    steeredCluster.nodeIds.includes(handlingNode) &&
+    steeredCluster.roleOf(handlingNode);
   executeStep(steeredCluster, step);
-  const roleAfter = actor && steeredCluster.roleOf(actor);
+  const roleAfter = handlingNode && steeredCluster.roleOf(handlingNode);
   const hasChanged = roleAfter && roleAfter !== roleBefore;
   return hasChanged && (step.do === 'deliver' || step.do === 'timer')
     ? { ...step, becomes: roleAfter }

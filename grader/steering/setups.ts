@@ -21,7 +21,7 @@ export interface SteeringSetup {
 }
 
 /** One setup for each part and set of node kinds, in the order of the parts. */
-export function setupsOf(lab: SimulatedLab): SteeringSetup[] {
+export function baseScenariosOf(lab: SimulatedLab): SteeringSetup[] {
   const setups = new Map<string, SteeringSetup>();
   for (const scenario of runnableScenariosOf(lab)) {
     const setup = scenario.hidden ? undefined : asSetup(lab, scenario);
@@ -42,7 +42,7 @@ export function setupFor(lab: SimulatedLab, id: string, seed: number): SteeringS
   const coversScenario = ({ part, sizes }: SteeringSetup) =>
     part >= partOf(lab, scenario) &&
     sizes.some((size) => kinds.every((kind) => kindsOf(size).includes(kind)));
-  return asSetup(lab, scenario) ?? setupsOf(lab).find(coversScenario);
+  return asSetup(lab, scenario) ?? baseScenariosOf(lab).find(coversScenario);
 }
 
 function asSetup(lab: SimulatedLab, scenario: Scenario): SteeringSetup | undefined {

@@ -9,7 +9,7 @@ import { seconds } from '../results/text.ts';
 import { namesOf } from '../sim/names.ts';
 import { formatSize } from './format.ts';
 import { type SteerableSession, TRACED_RUN_OPTIONS } from './session.ts';
-import { NODES_MAX, type SteeringSetup, setupFor, setupsOf } from './setups.ts';
+import { baseScenariosOf, NODES_MAX, type SteeringSetup, setupFor } from './setups.ts';
 
 export type StartRequest = EmptyClusterRequest | RunRequest;
 
@@ -67,7 +67,7 @@ export async function startSteering(
   request: StartRequest,
 ): Promise<SteeringStart | StartProblem> {
   const { lab } = session;
-  const setups = setupsOf(lab);
+  const setups = baseScenariosOf(lab);
   const problem = checkSteerable(lab);
   if (problem !== undefined) return problem;
   const script =
@@ -84,7 +84,7 @@ export async function startSteering(
 }
 
 export function checkSteerable(lab: SimulatedLab): StartProblem | undefined {
-  if (setupsOf(lab).length > 0) return undefined;
+  if (baseScenariosOf(lab).length > 0) return undefined;
   return {
     problem: `${lab.slug} cannot be steered: ${describeMissingSupport(lab)}`,
     advice: `script the faults instead: lab start ${lab.slug} --scenarios`,

@@ -77,7 +77,7 @@ beforeAll(async () => {
         return cluster.ids.n1;
       },
     });
-    const scenarios = [{ id: 'A1', title: 'any faults', points: 1, lookAt: '', ...swarmFields }];
+    const scenarios = [{ id: 'A1', title: 'any faults', points: 1, hint: '', ...swarmFields }];
     const lab: SimulatedLab = {
       ...emptyLab(),
       randomize: { names: ['n'], clocksApartMs: 0 },

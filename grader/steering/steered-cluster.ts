@@ -105,7 +105,7 @@ export class SteeredCluster {
 
   drop(message: InterceptedMessage): void {
     this.pendingMessages.remove(message);
-    message.lose('dropped');
+    message.drop('dropped');
   }
 
   /** Advances a tick, so that operations completed in this step precede those of the next. */

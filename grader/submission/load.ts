@@ -7,7 +7,7 @@ import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import type { BundleResult, DependencyFolder, LoadOptions } from '../bundler/loaded-bundle.ts';
 import { load } from '../bundler/loader.ts';
-import { isOnServers, isSimulated, isSpecification, type Lab } from '../lab/lab.ts';
+import { isServerLab, isSimulated, isSpecification, type Lab } from '../lab/lab.ts';
 import { loadLab } from '../lab/load.ts';
 import { languageOf, languagesOf } from '../languages/language.ts';
 import { givenFile, solutionFolder } from '../os/paths.ts';
@@ -68,7 +68,7 @@ export async function loadSubmission(
   const given = givenFiles(lab);
   if (isSpecification(lab)) return { loaded: readSpecification(folder, given, edits) };
   const submission = await load({ ...options, entry: lab.entry, api: `faultlab/${lab.on}`, given });
-  if (isOnServers(lab) && lab.store !== undefined && !('problems' in submission)) {
+  if (isServerLab(lab) && lab.store !== undefined && !('problems' in submission)) {
     const folders = Object.fromEntries(
       Object.entries(dependencies).map(([slug, dependency]) => [slug, dependency.folder]),
     );

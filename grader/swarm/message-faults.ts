@@ -80,7 +80,7 @@ export class MessageFaults {
     const { cluster, limits } = this.#options;
     const { messages: selector, seed = 0 } = step;
     const restriction = limits[step.fault]?.only;
-    const draw = new SeededRandom(seed);
+    const rng = new SeededRandom(seed);
     let remainingCount = selector.count ?? Number.POSITIVE_INFINITY;
     const hasType = (type: string) =>
       selector.type === 'some'
@@ -90,7 +90,7 @@ export class MessageFaults {
       if (remainingCount === 0 || !hasType(type) || restriction?.matches(message) === false)
         return undefined;
       if (selector.side !== 'any' && !nodes.includes(message[selector.side])) return undefined;
-      if (!draw.chance(selector.chance)) return undefined;
+      if (!rng.chance(selector.chance)) return undefined;
       remainingCount--;
       // Annotate the trace only when the fault affects a message, which keeps stories short.
       const affectedType = selector.type === 'any' ? (restriction?.text ?? 'messages') : type;
@@ -100,7 +100,7 @@ export class MessageFaults {
       if (step.fault === 'loss') return 'drop';
       // Randomize the delays, because equal delays would not reorder the messages.
       const delayMs = this.#recordDelay(
-        selector.chance < 1 ? draw.real(1, step.delayMs) : step.delayMs,
+        selector.chance < 1 ? rng.real(1, step.delayMs) : step.delayMs,
       );
       const { from: source, to: receiver } = message;
       this.#options.triggers.publish({ kind: 'delayedMessage', source, receiver, name: type });

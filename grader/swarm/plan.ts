@@ -5,10 +5,17 @@
  */
 import { type Envelope, type FaultKind, faultKindsOf, PERSISTENT_FAULTS } from '../lab/envelope.ts';
 import type { NodeId } from '../node.ts';
-import type { Draw } from '../sim/prng.ts';
+import type { Rng } from '../sim/prng.ts';
 import { drawFault, eligibleNodes } from './draw-fault.ts';
 import { drawSeed, drawSubset, drawUpTo } from './sampling.ts';
-import type { InjectStep, OperateStep, SwarmFault, SwarmStep, Target, Trigger } from './steps.ts';
+import type {
+  DynamicTarget,
+  InjectStep,
+  OperateStep,
+  SwarmFault,
+  SwarmStep,
+  Trigger,
+} from './steps.ts';
 
 /** The size of a run. Each run picks one entry of each list. */
 export interface SwarmScale {
@@ -29,7 +36,7 @@ export const DEFAULT_SCALE: SwarmScale = {
 
 /** The choices that hold for a whole run. */
 interface RunProfile {
-  readonly draw: Draw;
+  readonly rng: Rng;
   readonly envelope: Envelope;
   readonly nodes: readonly NodeId[];
   readonly kinds: readonly FaultKind[];
@@ -42,19 +49,19 @@ interface RunProfile {
 }
 
 export function drawPlan(
-  draw: Draw,
+  rng: Rng,
   nodes: readonly NodeId[],
   envelope: Envelope,
   scale: SwarmScale,
 ): SwarmStep[] {
-  const profile = drawProfile(draw, nodes, envelope, scale);
-  const faultCount = profile.kinds.length === 0 ? 0 : draw.pick(scale.faults);
+  const profile = drawProfile(rng, nodes, envelope, scale);
+  const faultCount = profile.kinds.length === 0 ? 0 : rng.pick(scale.faults);
   const faults = Array.from({ length: faultCount }, () => drawInjection(profile)).flatMap(
     (first) => [first, ...drawSecondFault(profile, first)],
   );
-  const operations = drawOperations(profile, draw.pick(scale.operations));
+  const operations = drawOperations(profile, rng.pick(scale.operations));
   const endMs = profile.startMs + profile.busyMs + 30;
-  const finalSteps: SwarmStep[] = draw.chance(0.5)
+  const finalSteps: SwarmStep[] = rng.chance(0.5)
     ? [{ atMs: endMs, do: 'checkProgress' }]
     : drawLateOperations(profile, faults);
   const steps = [...drawSlowDisks(profile), ...faults, ...operations, ...finalSteps];
@@ -62,46 +69,46 @@ export function drawPlan(
 }
 
 function drawProfile(
-  draw: Draw,
+  rng: Rng,
   nodes: readonly NodeId[],
   envelope: Envelope,
   scale: SwarmScale,
 ): RunProfile {
   const kinds = injectableKinds(envelope, nodes);
   return {
-    draw,
+    rng,
     envelope,
     nodes,
-    kinds: kinds.length === 0 ? [] : drawSubset(draw, kinds, draw.pick([0.2, 0.4, 0.7])),
+    kinds: kinds.length === 0 ? [] : drawSubset(rng, kinds, rng.pick([0.2, 0.4, 0.7])),
     inputs: Object.entries(envelope.inputs).map(([name, values]) => [
       name,
-      drawSubset(draw, values),
+      drawSubset(rng, values),
     ]),
-    faultDurations: draw.pick(['mixed', 'mixed', 'longest', 'shortest'] as const),
-    triggerChance: draw.pick([0.2, 0.5, 0.8]),
-    startMs: draw.pick(scale.startMs),
-    busyMs: draw.pick(scale.busyMs),
+    faultDurations: rng.pick(['mixed', 'mixed', 'longest', 'shortest'] as const),
+    triggerChance: rng.pick([0.2, 0.5, 0.8]),
+    startMs: rng.pick(scale.startMs),
+    busyMs: rng.pick(scale.busyMs),
   };
 }
 
-const drawTimeMs = ({ draw, startMs, busyMs }: RunProfile) =>
-  startMs + (draw.chance(0.2) ? 0 : draw.int(0, busyMs));
+const drawTimeMs = ({ rng, startMs, busyMs }: RunProfile) =>
+  startMs + (rng.chance(0.2) ? 0 : rng.int(0, busyMs));
 
 function drawInjection(profile: RunProfile): InjectStep {
-  const { draw, envelope, faultDurations } = profile;
+  const { rng, envelope, faultDurations } = profile;
   const { longestFaultMs } = envelope;
-  const fault = drawFault(draw, envelope.faults, draw.pick(profile.kinds), profile.nodes);
+  const fault = drawFault(rng, envelope.faults, rng.pick(profile.kinds), profile.nodes);
   const limitMs = faultDurations === 'shortest' ? Math.min(100, longestFaultMs) : longestFaultMs;
-  const forMs = faultDurations === 'longest' ? limitMs : drawUpTo(draw, limitMs);
-  const trigger = draw.chance(profile.triggerChance) ? drawTrigger(profile) : undefined;
-  const target = drawTarget(draw, fault.nodes.length, trigger);
+  const forMs = faultDurations === 'longest' ? limitMs : drawUpTo(rng, limitMs);
+  const trigger = rng.chance(profile.triggerChance) ? drawTrigger(profile) : undefined;
+  const target = drawTarget(rng, fault.nodes.length, trigger);
   return {
     atMs: drawTimeMs(profile),
     do: 'inject',
     ...fault,
     ...(target === undefined ? {} : { target }),
     forMs: Math.min(longestFaultMs, Math.max(forMs, shortestEffectiveMs(fault, profile))),
-    seed: drawSeed(draw),
+    seed: drawSeed(rng),
     ...(trigger === undefined ? {} : { on: trigger }),
   };
 }
@@ -118,22 +125,22 @@ function shortestEffectiveMs(fault: SwarmFault, { busyMs }: RunProfile): number 
  * that ends before the message arrives. For other faults, a recovery triggers the second fault.
  */
 function drawSecondFault(profile: RunProfile, first: InjectStep): InjectStep[] {
-  const { draw, envelope, nodes } = profile;
+  const { rng, envelope, nodes } = profile;
   const kinds = injectableKinds(envelope, nodes).filter((kind) => PERSISTENT_FAULTS.includes(kind));
-  if (kinds.length === 0 || !draw.chance('delayMs' in first ? 0.6 : 0.15)) return [];
+  if (kinds.length === 0 || !rng.chance('delayMs' in first ? 0.6 : 0.15)) return [];
   // Prefer crashes: a restart discards the receiver's pending calls, which makes the message stale.
-  const preferredKinds = kinds.includes('crash') && draw.chance(0.4) ? (['crash'] as const) : kinds;
+  const preferredKinds = kinds.includes('crash') && rng.chance(0.4) ? (['crash'] as const) : kinds;
   const second = { ...drawInjection({ ...profile, kinds: preferredKinds }), atMs: first.atMs };
   if (!('delayMs' in first))
-    return [{ ...second, on: { event: 'recovery', count: 1, delayMs: draw.pick([0, 3, 10, 50]) } }];
+    return [{ ...second, on: { event: 'recovery', count: 1, delayMs: rng.pick([0, 3, 10, 50]) } }];
   const fractionOfDelay = (fractions: readonly number[]) =>
-    Math.floor(first.delayMs * draw.pick(fractions));
+    Math.floor(first.delayMs * rng.pick(fractions));
   const trigger = {
     event: 'delayedMessage',
     count: 1,
     delayMs: fractionOfDelay([0, 0.1, 0.4]),
   } as const;
-  const target = draw.pick(['source', 'receiver', 'receiver', 'preferred'] as const);
+  const target = rng.pick(['source', 'receiver', 'receiver', 'preferred'] as const);
   return [{ ...second, on: trigger, target, forMs: fractionOfDelay([0.02, 0.3, 0.55]) }];
 }
 
@@ -141,20 +148,20 @@ const injectableKinds = (envelope: Envelope, nodes: readonly NodeId[]) =>
   faultKindsOf(envelope).filter((kind) => eligibleNodes(envelope.faults, kind, nodes).length > 0);
 
 function drawTarget(
-  draw: Draw,
+  rng: Rng,
   nodeCount: number,
   trigger: Trigger | undefined,
-): Target | undefined {
-  if (nodeCount > 1) return draw.chance(0.3) ? 'group' : undefined;
+): DynamicTarget | undefined {
+  if (nodeCount > 1) return rng.chance(0.3) ? 'group' : undefined;
   if (trigger !== undefined)
-    return draw.pick(['source', 'source', 'receiver', 'preferred'] as const);
-  return draw.chance(0.5) ? 'preferred' : undefined;
+    return rng.pick(['source', 'source', 'receiver', 'preferred'] as const);
+  return rng.chance(0.5) ? 'preferred' : undefined;
 }
 
 /** `delayedMessage` and `recovery` make one fault trigger another, so that rare events coincide. */
-function drawTrigger({ draw, kinds }: RunProfile): Trigger {
+function drawTrigger({ rng, kinds }: RunProfile): Trigger {
   const canDelay = kinds.includes('delay') || kinds.includes('duplication');
-  const event = draw.pick([
+  const event = rng.pick([
     'message',
     'message',
     'rareMessage',
@@ -163,26 +170,26 @@ function drawTrigger({ draw, kinds }: RunProfile): Trigger {
     'recovery',
     ...(canDelay ? (['delayedMessage', 'delayedMessage'] as const) : []),
   ] as const);
-  return { event, count: draw.pick([1, 1, 2, 4]), delayMs: draw.pick([0, 0, 3, 10, 50]) };
+  return { event, count: rng.pick([1, 1, 2, 4]), delayMs: rng.pick([0, 0, 3, 10, 50]) };
 }
 
-function drawOperation({ draw, inputs }: RunProfile, atMs: number): OperateStep {
-  const input = Object.fromEntries(inputs.map(([name, values]) => [name, draw.pick(values)]));
-  return { atMs, do: 'operate', input, seed: drawSeed(draw) };
+function drawOperation({ rng, inputs }: RunProfile, atMs: number): OperateStep {
+  const input = Object.fromEntries(inputs.map(([name, values]) => [name, rng.pick(values)]));
+  return { atMs, do: 'operate', input, seed: drawSeed(rng) };
 }
 
 /** Operations come alone, in bursts, or in reaction to an event. */
 function drawOperations(profile: RunProfile, count: number): OperateStep[] {
-  const { draw } = profile;
+  const { rng } = profile;
   const steps: OperateStep[] = [];
   while (steps.length < count) {
     const atMs = drawTimeMs(profile);
-    if (draw.chance(0.2 * profile.triggerChance)) {
+    if (rng.chance(0.2 * profile.triggerChance)) {
       steps.push({ ...drawOperation(profile, atMs), on: drawTrigger(profile) });
       continue;
     }
-    const gapMs = draw.pick([0, 2, 10]);
-    const burstSize = Math.min(draw.pick([1, 1, 1, 3]), count - steps.length);
+    const gapMs = rng.pick([0, 2, 10]);
+    const burstSize = Math.min(rng.pick([1, 1, 1, 3]), count - steps.length);
     for (let i = 0; i < burstSize; i++) steps.push(drawOperation(profile, atMs + i * gapMs));
   }
   return steps;
@@ -190,18 +197,18 @@ function drawOperations(profile: RunProfile, count: number): OperateStep[] {
 
 /** Draws operations near the end of each fault that outlasts the `busyMs` window. */
 function drawLateOperations(profile: RunProfile, faults: readonly InjectStep[]): OperateStep[] {
-  const { draw, startMs, busyMs } = profile;
+  const { rng, startMs, busyMs } = profile;
   return faults
     .map(({ atMs, forMs }) => atMs + forMs)
-    .filter((endMs) => endMs > startMs + busyMs && draw.chance(0.5))
+    .filter((endMs) => endMs > startMs + busyMs && rng.chance(0.5))
     .slice(0, 4)
-    .map((endMs) => drawOperation(profile, endMs + draw.pick([-200, -10, 0, 5, 50])));
+    .map((endMs) => drawOperation(profile, endMs + rng.pick([-200, -10, 0, 5, 50])));
 }
 
 /** Slow disks on all nodes widen every window between a write and its fsync. */
-function drawSlowDisks({ draw, envelope, nodes, startMs, busyMs }: RunProfile): InjectStep[] {
+function drawSlowDisks({ rng, envelope, nodes, startMs, busyMs }: RunProfile): InjectStep[] {
   const { faults, longestFaultMs } = envelope;
-  if (faults.slowDisk === undefined || !draw.chance(0.3)) return [];
+  if (faults.slowDisk === undefined || !rng.chance(0.3)) return [];
   return [
     {
       atMs: startMs,

@@ -26,7 +26,7 @@ export type InjectStep = SwarmFault & {
   readonly do: 'inject';
   /** The nodes that are hit, unless `target` finds others. */
   readonly nodes: readonly NodeId[];
-  readonly target?: Target;
+  readonly target?: DynamicTarget;
   readonly forMs: number;
   /** The seed of choices that are made during the run, such as the type of a message. @default 0 */
   readonly seed?: number;
@@ -43,7 +43,7 @@ export interface CheckProgressStep {
  * Nodes that are known only during the run: one of the lab's `targets`, one of its `groups`, the
  * node at which the trigger's event happened, or the receiver of the trigger's message.
  */
-export type Target = 'preferred' | 'group' | 'source' | 'receiver';
+export type DynamicTarget = 'preferred' | 'group' | 'source' | 'receiver';
 
 /** Defers a step until `delayMs` after the `count`-th event of a kind, counted from its `atMs`. */
 export interface Trigger {
@@ -66,7 +66,7 @@ export type TriggerEventKind =
   | 'recovery'; /* another fault has ended */
 
 /** Selects the messages that a fault hits. */
-export interface MessageSelector {
+export interface MessageFilter {
   /** `accept` or `accept.reply`; `some` is a type that the step's seed chooses. */
   readonly type: 'any' | 'some' | (string & {});
   /** Whether the fault's nodes must be the sender or the receiver. */
@@ -89,10 +89,10 @@ export type SwarmFault =
       readonly others: readonly NodeId[];
       readonly direction: 'inbound' | 'outbound';
     }
-  | { readonly fault: 'loss'; readonly messages: MessageSelector }
+  | { readonly fault: 'loss'; readonly messages: MessageFilter }
   | {
       readonly fault: 'duplication' | 'delay';
-      readonly messages: MessageSelector;
+      readonly messages: MessageFilter;
       readonly delayMs: number;
     }
   | { readonly fault: 'slowDisk'; readonly fsyncMs: number }

@@ -6,11 +6,11 @@ import type { AnyContract, Contract } from '../cluster/contract.ts';
 import type { Cluster } from '../cluster/interface.ts';
 import type { SimulatedClause } from '../lab/clause.ts';
 import type { Envelope, OperationInput } from '../lab/envelope.ts';
-import { planned } from '../lab/plan.ts';
+import { definePlan } from '../lab/plan.ts';
 import type { Scenario } from '../lab/scenario.ts';
 import type { NodeId } from '../node.ts';
 import type { NodeIds } from '../sim/names.ts';
-import { type Draw, SeededRandom } from '../sim/prng.ts';
+import { type Rng, SeededRandom } from '../sim/prng.ts';
 import { NameCounter } from './name-counter.ts';
 import { Nemesis } from './nemesis.ts';
 import { DEFAULT_SCALE, drawPlan, type SwarmScale } from './plan.ts';
@@ -25,9 +25,9 @@ export interface SwarmOptions<C extends Contract, Input extends OperationInput> 
   readonly clauses: readonly SimulatedClause<C>[];
   /**
    * Begins one operation, without letting time pass. Any node may be down. Returns the node that it
-   * called, if any, so that a fault can follow the call. `draw` belongs to this operation alone.
+   * called, if any, so that a fault can follow the call. `rng` belongs to this operation alone.
    */
-  operate(cluster: Cluster<C>, input: Input, draw: Draw): NodeId | undefined;
+  operate(cluster: Cluster<C>, input: Input, rng: Rng): NodeId | undefined;
   /** Called before the nodes boot. It must not set a filter. */
   prepare?(cluster: Cluster<C>): void;
   /** The nodes that matter most at this moment, such as the leader. Faults prefer them. */
@@ -36,7 +36,7 @@ export interface SwarmOptions<C extends Contract, Input extends OperationInput> 
   groups?(cluster: Cluster<C>): readonly (readonly NodeId[])[];
   readonly scale?: Partial<SwarmScale>;
   /** Replaces the random plan, to pin a failure found by the swarm as a regression test. */
-  plan?(draw: Draw, ids: NodeIds, seed: number): readonly SwarmStep<Input>[];
+  plan?(rng: Rng, ids: NodeIds, seed: number): readonly SwarmStep<Input>[];
 }
 
 /** The fields of a scenario that {@link swarm} provides. */
@@ -47,7 +47,7 @@ export type SwarmScenario<C extends Contract> = Required<
   >
 >;
 
-/** Builds a scenario or a hunt: `{ id: 'H1', title, lookAt, needs, ...swarm(options) }`. */
+/** Builds a scenario or a hunt: `{ id: 'H1', title, hint, needs, ...swarm(options) }`. */
 export function swarm<
   C extends Contract = AnyContract,
   Input extends OperationInput = OperationInput,
@@ -77,8 +77,8 @@ export function swarm<
       swarmRunOf(cluster);
       untypedOptions.prepare?.(cluster);
     },
-    ...planned(actions, (draw, ids, seed) =>
-      plan ? plan(draw, ids, seed) : drawPlan(draw, Object.values<NodeId>(ids), envelope, scale),
+    ...definePlan(actions, (rng, ids, seed) =>
+      plan ? plan(rng, ids, seed) : drawPlan(rng, Object.values<NodeId>(ids), envelope, scale),
     ),
     run: (cluster: Cluster) => swarmRunOf(cluster).checkRecovery(),
   };

@@ -35,12 +35,12 @@ const TRACE: readonly TraceLine[] = [
   traceLine(0, 'n2', { kind: 'boot' }),
   traceLine(0, 'c1', { kind: 'boot' }),
   traceLine(1, 'n1', { kind: 'state', role: 'leader', term: 2 }),
-  change(1, 'n1', { role: 'leader', term: 2, log: [] }),
-  change(1, 'n2', { role: 'follower', term: 2, log: [] }),
+  stateChangeLine(1, 'n1', { role: 'leader', term: 2, log: [] }),
+  stateChangeLine(1, 'n2', { role: 'follower', term: 2, log: [] }),
   traceLine(2, 'c1', { kind: 'call', call: 4, called: { method: 'put', args: ['x', '1'] } }),
   traceLine(3, 'c1', { kind: 'send', ...WRITE }),
   traceLine(5, 'n1', { kind: 'deliver', ...WRITE }),
-  change(5, 'n1', { log: ['x=1'] }),
+  stateChangeLine(5, 'n1', { log: ['x=1'] }),
   traceLine(5, 'n1', { kind: 'send', ...WRITE_REPLY }),
   traceLine(6, 'c1', { kind: 'deliver', ...WRITE_REPLY }),
   traceLine(7, 'c1', { kind: 'deliver', ...WRITE_REPLY, isCopy: true }),
@@ -85,7 +85,7 @@ function traceLine(atMs: number, node: string | undefined, details: TraceEvent):
   return new TraceRecord(atMs, node, details);
 }
 
-function change(atMs: number, node: string, changes: Record<string, unknown>): TraceLine {
+function stateChangeLine(atMs: number, node: string, changes: Record<string, unknown>): TraceLine {
   return traceLine(atMs, node, { kind: 'change', changes, before: {} });
 }
 

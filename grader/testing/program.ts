@@ -4,7 +4,7 @@ import { buildSync } from 'esbuild';
 import { ROOT } from '../os/paths.ts';
 
 /** Bundles a program and returns its path. `contents` imports this repository as `./grader/…`. */
-export function writeProgram(name: string, contents: string): string {
+export function bundleProgram(name: string, contents: string): string {
   // It must be inside the repository, so that it can resolve packages and labs.
   const outfile = join(ROOT, 'dist', 'testing', `${name}.mjs`);
   buildSync({

@@ -59,7 +59,7 @@ export function emptyLab(invariants: readonly Invariant[] = []): SimulatedLab {
 
 export function scenarioOf(spec: Pick<RunSpec, 'run' | 'nodes'>): Scenario {
   const { run, nodes = 2 } = spec;
-  return { id: 'T1', title: 'test', points: 1, nodes, lookAt: 'why?', run };
+  return { id: 'T1', title: 'test', points: 1, nodes, hint: 'why?', run };
 }
 
 export async function openSession(

@@ -21,29 +21,29 @@ export interface StaticHost {
   /** The address of `index.html`. */
   readonly url: string;
   /** The paths of the files that were served, in order. */
-  readonly served: string[];
+  readonly servedPaths: string[];
   close(): void;
 }
 
 export async function hostFiles(files: ReadonlyMap<string, Buffer>): Promise<StaticHost> {
-  const served: string[] = [];
+  const servedPaths: string[] = [];
   const server = createServer(({ url = '' }, response) => {
     const path = url.startsWith(PREFIX) ? url.slice(PREFIX.length) || 'index.html' : '';
     const contents = files.get(path);
-    if (contents !== undefined) served.push(path);
+    if (contents !== undefined) servedPaths.push(path);
     const type = CONTENT_TYPES[extname(path)] ?? 'application/octet-stream';
     response.writeHead(contents ? 200 : 404, { 'content-type': type }).end(contents);
   });
   await once(server.listen(0, '127.0.0.1'), 'listening');
   return {
     url: `http://127.0.0.1:${(server.address() as AddressInfo).port}${PREFIX}`,
-    served,
+    servedPaths,
     close: () => server.close().closeAllConnections(),
   };
 }
 
 /** The files of a folder, by their paths with `/`. */
-export function filesBelow(folder: string): Map<string, Buffer> {
+export function readFilesRecursively(folder: string): Map<string, Buffer> {
   return new Map(
     readdirSync(folder, { recursive: true, encoding: 'utf8' })
       .filter((name) => statSync(join(folder, name)).isFile())

@@ -1,6 +1,6 @@
 /** Scripts for the tests and the benchmark of steering. */
 import type { SteeringStep } from '../lab/steering-script.ts';
-import type { Draw } from '../sim/prng.ts';
+import type { Rng } from '../sim/prng.ts';
 import type { SteeringView } from '../steering/view.ts';
 
 const goalStep = (goal: string, node: string, ...peers: string[]): SteeringStep => ({
@@ -32,14 +32,14 @@ export const FIGURE_8: readonly SteeringStep[] = [
 ];
 
 /** Draws one of the steps that a view offers. Each group of steps is equally likely. */
-export function drawStep(view: SteeringView, draw: Draw): SteeringStep {
-  const randomSubset = (nodes: readonly string[]) => nodes.filter(() => draw.chance(0.6));
+export function drawStep(view: SteeringView, rng: Rng): SteeringStep {
+  const randomSubset = (nodes: readonly string[]) => nodes.filter(() => rng.chance(0.6));
   const messages = view.messages.flatMap(({ selector, actions }) =>
     actions.map((action): SteeringStep => ({ do: action, ...selector })),
   );
   const operations = view.operations.map(({ name, nodes, inputs }): SteeringStep => {
-    const input = Object.entries(inputs).map(([key, values]) => [key, draw.pick(values)]);
-    const node = nodes && draw.pick(nodes);
+    const input = Object.entries(inputs).map(([key, values]) => [key, rng.pick(values)]);
+    const node = nodes && rng.pick(nodes);
     return { do: 'begin', operation: name, node, input: Object.fromEntries(input) };
   });
   const groups: readonly (readonly SteeringStep[])[] = [
@@ -49,7 +49,7 @@ export function drawStep(view: SteeringView, draw: Draw): SteeringStep {
     operations,
     view.nodes.flatMap(({ id, actions }) => actions.map((action) => ({ do: action, node: id }))),
     view.goals.map(({ name, nodes, peers }) => {
-      const node = nodes && draw.pick(nodes);
+      const node = nodes && rng.pick(nodes);
       return {
         do: 'reach',
         goal: name,
@@ -60,5 +60,5 @@ export function drawStep(view: SteeringView, draw: Draw): SteeringStep {
     [{ do: 'exchange' }, { do: 'exchange', among: randomSubset(view.nodes.map(({ id }) => id)) }],
     [{ do: 'wait' }, { do: 'wait', ms: 1000 }, { do: 'run', ms: 100 }, { do: 'heal' }],
   ];
-  return draw.pick(draw.pick(groups.filter((group) => group.length > 0)));
+  return rng.pick(rng.pick(groups.filter((group) => group.length > 0)));
 }

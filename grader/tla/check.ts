@@ -96,7 +96,7 @@ export function checkWith(
       notes.push(...pool.notesFor(stopReason));
       return stopReason;
     } finally {
-      pool.end();
+      pool.shutDown();
     }
   };
   const evaluator = createEvaluator(checksLiveness && !needsTwoSearches);

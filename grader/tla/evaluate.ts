@@ -1,6 +1,6 @@
 /** Evaluates a constant expression in the context of a module. */
 import { compile } from './compile/compile.ts';
-import { EMPTY_PARTS, type Host } from './compile/program.ts';
+import { EMPTY_PARTS, type SearchHost } from './compile/program.ts';
 import { TlaError } from './errors.ts';
 import { Modules } from './semantic/modules.ts';
 import type { Source } from './source.ts';
@@ -42,7 +42,7 @@ export function evaluateIn(modules: Modules, expression: string): Value {
   }
 }
 
-const STATELESS_HOST: Host = {
+const STATELESS_HOST: SearchHost = {
   value: () => false,
   next: new Int32Array(),
   id: () => 0,

@@ -2,7 +2,7 @@
 import { TlaError } from './errors.ts';
 import type { CoreExpr, Definition } from './semantic/core.ts';
 import { requireLevel } from './semantic/level-check.ts';
-import { type Level, levelOf } from './semantic/levels.ts';
+import { type ExprLevel, levelOf } from './semantic/levels.ts';
 import { type Assumption, Modules, type Replacement } from './semantic/modules.ts';
 import {
   replacementsOf,
@@ -69,10 +69,10 @@ export function loadModel({ specification, config: text, read, nextAlias }: Mode
   const modules = new Modules([root, ...others], read, new Library());
   const builder = new ModelBuilder(modules, config);
   const aliases = nextAlias === undefined ? [] : [aliasOfNext(nextAlias, root.at, builder)];
-  modules.replace([...replacementsOf(config, modules.root), ...aliases]);
-  modules.requireValues();
+  modules.applyReplacements([...replacementsOf(config, modules.root), ...aliases]);
+  modules.requireConstantValues();
   requireConstantOverrides(config, modules.root);
-  modules.readAll();
+  modules.resolveAll();
   return builder.model();
 }
 
@@ -85,7 +85,7 @@ function aliasOfNext(name: string, at: TlaLocation, builder: ModelBuilder): Repl
       return builder.behaviour().next ?? { kind: 'literal', value: false, at };
     },
   };
-  const symbol: TlaSymbol = { kind: 'definition', definition, hidden: [] };
+  const symbol: TlaSymbol = { kind: 'definition', definition, hiddenParams: [] };
   return { name, module: undefined, resolveSymbol: () => symbol };
 }
 
@@ -160,7 +160,7 @@ class ModelBuilder {
     const behaviour = this.behaviour();
     const invariants = config.invariants.flatMap((reference) => this.#conjuncts(reference));
     const properties = this.#classifyProperties();
-    const resolverFor = (statement: string, maxLevel: Level) => (reference: NameReference) => ({
+    const resolverFor = (statement: string, maxLevel: ExprLevel) => (reference: NameReference) => ({
       name: reference.name,
       node: this.#resolveWithMaxLevel(maxLevel, statement, reference),
     });
@@ -186,7 +186,7 @@ class ModelBuilder {
     };
   }
 
-  #resolveWithMaxLevel(maxLevel: Level, statement: string, reference: NameReference): CoreExpr {
+  #resolveWithMaxLevel(maxLevel: ExprLevel, statement: string, reference: NameReference): CoreExpr {
     const node = this.#resolveName(reference);
     requireLevel(node, maxLevel, statement);
     return node;
@@ -195,10 +195,17 @@ class ModelBuilder {
   #resolveName({ name, at }: NameReference): CoreExpr {
     const symbol = this.#modules.root.find(name);
     if (symbol === undefined) throw new TlaError('meaning', `the specification has no ${name}`, at);
-    const actual = this.#modules.replaced(symbol);
+    const actual = this.#modules.resolveOverrides(symbol);
     if (paramAritiesOf(actual).length > 0)
       throw new TlaError('meaning', `${name} has parameters, and stands without them here`, at);
-    return this.#modules.resolver.refer(actual, name, [], new Map(), this.#modules.root, at);
+    return this.#modules.resolver.buildReference(
+      actual,
+      name,
+      [],
+      new Map(),
+      this.#modules.root,
+      at,
+    );
   }
 
   #conjuncts(reference: NameReference): NamedFormula[] {

@@ -24,7 +24,7 @@ test('a diagnosis follows the picture in time order, and may replace the questio
       { atMs: 10_000, text: 'late\n\u001b[31mand red' },
       { atMs: 5, text: 'early' },
     ],
-    lookAt: 'who?',
+    hint: 'who?',
   });
   expect(
     explainFinding({ ...run, finding: { ...finding, picture: ['drawn'] } }, diagnose),

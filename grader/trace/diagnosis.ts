@@ -4,7 +4,8 @@
  * identify. Both read the trace after the run, so they cannot change a verdict.
  */
 
-import type { Failure, Finding } from '../results/report.ts';
+import type { DeprecatedHint, Failure } from '../results/failure.ts';
+import type { Finding } from '../results/report.ts';
 import { collapseRepeats, sanitizeLine } from '../results/sanitize.ts';
 import { formatBareSeconds, wrap } from '../results/text.ts';
 import { nodesMentionedIn, storyOf } from './story.ts';
@@ -27,7 +28,7 @@ export interface TimelineEntry {
 }
 
 /** A short timeline of what the code did at the step that caused a failure. */
-export interface Diagnosis {
+export interface Diagnosis extends DeprecatedHint {
   /** The heading: `The last steps of n3`. */
   readonly title: string;
   /**
@@ -35,8 +36,8 @@ export interface Diagnosis {
    * there are none, the heading is omitted too.
    */
   readonly moments: readonly TimelineEntry[];
-  /** Replaces the finding's question with one that fits this timeline better. */
-  readonly lookAt?: string | undefined;
+  /** Replaces the finding's hint with one that fits this timeline better. */
+  readonly hint?: string | undefined;
 }
 
 /** Explains a failed run, or returns undefined if it has nothing to add. Exceptions are ignored. */
@@ -67,7 +68,7 @@ export function explainFinding(
   const diagnosis =
     finding.kind === 'runaway' ? undefined : tryDiagnose(diagnose, { ...run, about });
   const hasDiagnosis = diagnosis !== undefined && diagnosis.moments.length > 0;
-  const lookAt = diagnosis?.lookAt ?? finding.lookAt;
+  const lookAt = diagnosis?.lookAt ?? diagnosis?.hint ?? finding.lookAt;
   const story = storyOf(
     trace,
     { ...finding, atMs: about.atMs },

@@ -72,7 +72,7 @@ export function storyOf(
   const endMs = storyEndMs(finding);
   const allNodes = new Set(records.flatMap(({ node }) => node ?? []));
   const hasManyNodes = allNodes.size > SMALL_CLUSTER_NODES;
-  const isLarge = allNodes.size > LARGE_CLUSTER_NODES;
+  const isLargeCluster = allNodes.size > LARGE_CLUSTER_NODES;
   const evidenceNodes = new Set(nodesMentionedIn(finding.evidence, allNodes));
   const highlightedNodes = hasManyNodes ? evidenceNodes : new Set();
   const hasOutputs = records.some(
@@ -85,7 +85,7 @@ export function storyOf(
   const isRedundant = ({ kind, atMs }: TraceRecord) =>
     (hasDiagnosis && FREQUENT_KINDS.has(kind)) ||
     (REPLACEABLE_KINDS.has(kind) && annotatedTimesMs.has(atMs)) ||
-    (kind === 'emit' && (isAboutClients || (isLarge && highlightedNodes.size === 0)));
+    (kind === 'emit' && (isAboutClients || (isLargeCluster && highlightedNodes.size === 0)));
   const relevantRecords = records.filter(
     (record) =>
       record.atMs >= fromMs &&

@@ -17,7 +17,7 @@ export function expectResolved(
     ruleId: 'rejected',
     rule,
     evidence: `${operationText} was rejected with ${outcome.error}${outcome.where}`,
-    lookAt: outcome.error.startsWith('RpcError')
+    hint: outcome.error.startsWith('RpcError')
       ? 'who catches the RpcError of a call that timed out?'
       : 'what throws there, and which promise does it reject?',
   });
@@ -39,7 +39,7 @@ export function runClosedLoop(
     const next = () => {
       if (cluster.nowMs < endMs) invoke(client, next);
     };
-    cluster.after(cluster.draw.int(0, startWithinMs), next);
+    cluster.after(cluster.rng.int(0, startWithinMs), next);
   }
 }
 
@@ -48,7 +48,7 @@ export function expectSequentialResult(
   cluster: Cluster,
   operationText: string,
   results: { readonly actual: unknown; readonly expected: unknown },
-  lookAt: string,
+  hint: string,
 ): void {
   const [actual, expected] = [results.actual, results.expected].map((result) =>
     JSON.stringify(result),
@@ -58,7 +58,7 @@ export function expectSequentialResult(
     ruleId: 'one-client',
     rule: 'A single client sees the results of its own operations (contract, Operation)',
     evidence: `${operationText} gave ${actual}, not ${expected}`,
-    lookAt,
+    hint,
   });
 }
 

@@ -3,7 +3,7 @@
  * plan. Unlike the faults of `swarm()`, these cannot overlap freely. So a run is a sequence of
  * episodes, and the lab plays each one and decides how much time it takes.
  */
-import { type Cluster, type Contract, type Envelope, planned, type Scenario } from 'faultlab';
+import { type Cluster, type Contract, definePlan, type Envelope, type Scenario } from 'faultlab';
 
 type Episode = Readonly<Record<string, unknown>>;
 
@@ -29,7 +29,7 @@ export interface EpisodeOptions<C extends Contract, Input extends Episode> {
  */
 const VALUE_ENABLED_CHANCE = 0.6;
 
-/** Builds a scenario or a hunt: `{ id: 'H1', title, lookAt, needs, ...episodes(options) }`. */
+/** Builds a scenario or a hunt: `{ id: 'H1', title, hint, needs, ...episodes(options) }`. */
 export function episodes<C extends Contract, Input extends Episode>(
   options: EpisodeOptions<C, Input>,
 ): Required<Pick<Scenario<C>, 'nodes' | 'envelope' | 'prepare' | 'plan' | 'actions' | 'run'>> {
@@ -43,13 +43,13 @@ export function episodes<C extends Contract, Input extends Episode>(
     nodes: envelope.sizes[0],
     envelope,
     prepare: begin,
-    ...planned(actions, (draw) => {
+    ...definePlan(actions, (rng) => {
       const subsets = Object.entries<readonly unknown[]>(envelope.inputs).map(([name, values]) => {
-        const subset = values.filter(() => draw.chance(VALUE_ENABLED_CHANCE));
+        const subset = values.filter(() => rng.chance(VALUE_ENABLED_CHANCE));
         return { name, values: subset.length > 0 ? subset : values };
       });
-      return Array.from({ length: draw.pick(counts) }, () => {
-        const input = subsets.map(({ name, values }) => [name, draw.pick(values)]);
+      return Array.from({ length: rng.pick(counts) }, () => {
+        const input = subsets.map(({ name, values }) => [name, rng.pick(values)]);
         return { atMs: 0, do: 'episode' as const, input: Object.fromEntries(input) };
       });
     }),

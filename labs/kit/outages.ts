@@ -6,8 +6,8 @@ import { type Cluster, readTrigger, type TriggerBudget } from 'faultlab';
 import { percent } from './format.ts';
 
 /** Values for a clause's `when`, which split an outage's contract into two sections. */
-export const IN_PART_R = 'What your trigger must show (part R)';
-export const IN_PART_F = 'What your repair must keep (part F)';
+export const IN_REPRODUCTION = 'What your trigger must show (part R)';
+export const IN_FIX = 'What your repair must keep (part F)';
 
 interface TimedEvent {
   readonly atMs: number;
@@ -46,12 +46,12 @@ export function expectGoodputCollapse(
   cluster: Cluster,
   server: string,
   { utilisation, answers, inTime }: ServerLoad,
-  lookAt: string,
+  hint: string,
 ): void {
   cluster.expect(utilisation >= 0.95 && inTime <= 0.05, {
     ruleId: 'work-for-nobody',
     rule: `The ${server} is busy, and nearly all of its answers are late (handout, Part R)`,
     evidence: `its CPUs were ${percent(utilisation)} busy, and ${percent(inTime)} of ${answers} answers came in time`,
-    lookAt,
+    hint,
   });
 }

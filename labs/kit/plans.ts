@@ -1,8 +1,8 @@
 /** Draws the random arguments of plan steps from a table with one generator per kind of step. */
-import type { Draw, NodeIds } from 'faultlab';
+import type { NodeIds, Rng } from 'faultlab';
 
 /** The generator for each kind of step: `{ pause: (draw, ids) => ({ node: … }) }`. */
-export type StepGenerators = Readonly<Record<string, (draw: Draw, ids: NodeIds) => object>>;
+export type StepGenerators = Readonly<Record<string, (rng: Rng, ids: NodeIds) => object>>;
 
 type GeneratedStep<Generators extends StepGenerators> = {
   readonly [Kind in keyof Generators & string]: {
@@ -14,6 +14,6 @@ type GeneratedStep<Generators extends StepGenerators> = {
 export const drawStep = <Generators extends StepGenerators>(
   generators: Generators,
   step: { readonly atMs: number; readonly do: keyof Generators & string },
-  [draw, ids]: readonly [Draw, NodeIds],
+  [rng, ids]: readonly [Rng, NodeIds],
 ): GeneratedStep<Generators> =>
-  ({ ...step, ...generators[step.do]?.(draw, ids) }) as GeneratedStep<Generators>;
+  ({ ...step, ...generators[step.do]?.(rng, ids) }) as GeneratedStep<Generators>;

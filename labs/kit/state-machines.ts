@@ -21,7 +21,7 @@ export const failWithoutLeader = (cluster: Cluster, evidence: string): never =>
     ruleId: 'no-leader',
     rule: 'Liveness (Raft §5.2, §5.6): a connected majority elects a leader',
     evidence,
-    lookAt: RAFT_BUG_HINT,
+    hint: RAFT_BUG_HINT,
   });
 
 /** Within one incarnation, a replica's applied index never decreases (Raft, Figure 2). */
@@ -45,7 +45,7 @@ export function monotonicApply(
         ruleId: 'backwards',
         rule,
         evidence: `${node} had applied up to ${previousIndex} and is at ${appliedIndex} at ${formatSeconds(context.nowMs)}`,
-        lookAt: RAFT_BUG_HINT,
+        hint: RAFT_BUG_HINT,
       });
     },
   };

@@ -11,7 +11,7 @@ import { type AppliedStep, type ClientCall, hasEffect, type StoreTrace } from '.
 /** A step that looks wrong, with the question that it raises. */
 interface SuspectStep {
   readonly atMs: number;
-  readonly lookAt: string;
+  readonly hint: string;
 }
 
 type CauseDetector = (store: StoreTrace, call: ClientCall) => SuspectStep | undefined;
@@ -37,8 +37,8 @@ const detectWrongRequest: CauseDetector = (store, call) => {
   const usesOwnRpcs = requests.some(({ args }) => requestIn(args) === undefined);
   if (!Number.isFinite(returnAtMs) || usesOwnRpcs) return undefined;
   if (!store.hasReceivedOk(call)) {
-    const lookAt = `no server has said ok to this ${method}: what makes the client resolve it?`;
-    return { atMs: returnAtMs, lookAt };
+    const hint = `no server has said ok to this ${method}: what makes the client resolve it?`;
+    return { atMs: returnAtMs, hint };
   }
   const handledRequests = requests.filter(isAccepted);
   const mismatchedRequest = handledRequests.find(({ args }) => kindOf(args) !== method);
@@ -46,7 +46,7 @@ const detectWrongRequest: CauseDetector = (store, call) => {
   return (
     mismatchedRequest && {
       atMs: mismatchedRequest.atMs,
-      lookAt: `for one ${method} ${client} has sent ${kinds}: what can happen between two requests of the client?`,
+      hint: `for one ${method} ${client} has sent ${kinds}: what can happen between two requests of the client?`,
     }
   );
 };
@@ -60,7 +60,7 @@ const detectWrongSeq: CauseDetector = (store, call) => {
   if (renumberedRetry !== undefined)
     return {
       atMs: renumberedRetry.atMs,
-      lookAt: `one ${call.method} was sent as #${seq} and as #${seqOf(renumberedRetry)}: when does the client take a new number?`,
+      hint: `one ${call.method} was sent as #${seq} and as #${seqOf(renumberedRetry)}: when does the client take a new number?`,
     };
   const previous = store.exchanges.findLast(
     ({ from, to, atMs, args }) =>
@@ -72,7 +72,7 @@ const detectWrongSeq: CauseDetector = (store, call) => {
   if (previous === undefined || !(seq <= seqOf(previous))) return undefined;
   return {
     atMs: first.atMs,
-    lookAt: `this ${call.method} is #${seq}, and an earlier operation was #${seqOf(previous)}: where does the client take a new number from?`,
+    hint: `this ${call.method} is #${seq}, and an earlier operation was #${seqOf(previous)}: where does the client take a new number from?`,
   };
 };
 
@@ -84,12 +84,12 @@ const detectLostWrite: CauseDetector = (store, call) => {
   if (!store.canReadLogOf(to, call)) return undefined;
   const entry = store.entries.find(({ command }) => containsRequest(command, args));
   if (entry === undefined || entry.atMs > reply.atMs)
-    return { atMs: reply.atMs, lookAt: explainEarlyOk(store, to, reply.atMs) };
+    return { atMs: reply.atMs, hint: explainEarlyOk(store, to, reply.atMs) };
   if (hasEffect(entry) || !mustChangeKey(store, call)) return undefined;
   const step = store.applied.filter(between(atMs, entry.atMs)).findLast(isInternalStep);
   return {
     atMs: entry.atMs,
-    lookAt:
+    hint:
       step?.node[0] === to[0]
         ? `entry ${step?.index} came between this request and its entry ${entry.index}: what does apply check again, and what does it answer then?`
         : `entry ${entry.index} is the first of this request, and changes nothing: does apply take it for a repetition, or skip it for another reason?`,
@@ -146,7 +146,7 @@ const detectDuplicateWrite: CauseDetector = (store, call) => {
     : 'does apply recognise repetitions at all, and if so, ';
   return {
     atMs: duplicate.atMs,
-    lookAt: `${symptom}, ${circumstance}: ${dedupQuestion}${question}`,
+    hint: `${symptom}, ${circumstance}: ${dedupQuestion}${question}`,
   };
 };
 
@@ -214,7 +214,7 @@ const detectStaleRead: CauseDetector = (store, call) => {
   if (step === undefined || !store.canReadLogOf(to, call)) return undefined;
   return {
     atMs: reply.atMs,
-    lookAt: `${to} applied entry ${step.index} while this get waited: what does the handler check again after its await, and what does it answer then?`,
+    hint: `${to} applied entry ${step.index} while this get waited: what does the handler check again after its await, and what does it answer then?`,
   };
 };
 

@@ -98,7 +98,7 @@ export function diagnoseAnomaly(
   return {
     title: 'What became of these operations',
     moments: [...timelineOf(store, calls, [...entriesBeforeSkippedWrite, ...entries]), ...lagRows],
-    lookAt: firstWrongStep(store, calls)?.lookAt,
+    hint: firstWrongStep(store, calls)?.hint,
   };
 }
 
@@ -177,7 +177,7 @@ function diagnoseDivergence(
         first,
         divergentStep,
       ]);
-  const lookAt = divergentStep.isRestored
+  const hint = divergentStep.isRestored
     ? explainRestoreDivergence(divergentStep, matchingStep)
     : explainApplyDivergence(first, {
         isDuplicate: earlierDuplicates.length > 0,
@@ -185,7 +185,7 @@ function diagnoseDivergence(
           hasRestoredSince(store, step, earlierDuplicates[0]?.index ?? 0),
         )?.node,
       });
-  return { title, moments: [...steps, ...sameStateRows], lookAt };
+  return { title, moments: [...steps, ...sameStateRows], hint };
 }
 
 /** `matchingStep` is the step at which another replica had the state that was restored here. */
@@ -270,7 +270,7 @@ export function diagnoseStore(run: FailedRun, store: StoreTrace): Diagnosis | un
       return {
         title: 'The requests that led there',
         moments: timelineOf(store, keyCalls),
-        lookAt: firstWrongStep(store, keyCalls)?.lookAt,
+        hint: firstWrongStep(store, keyCalls)?.hint,
       };
     }
     case 'not-logged':
@@ -278,7 +278,7 @@ export function diagnoseStore(run: FailedRun, store: StoreTrace): Diagnosis | un
       return {
         title: `The ${lastCall.method} of ${lastCall.client}`,
         moments: timelineOf(store, [lastCall]),
-        lookAt: firstWrongStep(store, [lastCall])?.lookAt,
+        hint: firstWrongStep(store, [lastCall])?.hint,
       };
     case 'no-answer':
       return lastRequests(

@@ -33,7 +33,7 @@ export default defineLab({
     {
       id: 'H1',
       title: 'each payment is charged once under all faults',
-      lookAt: 'which step of the handout is about the faults of this run?',
+      hint: 'which step of the handout is about the faults of this run?',
       needs: ['A'],
       ...paymentSwarm,
     },

@@ -24,6 +24,7 @@ export default defineLab({
   methods: ['start', 'propose', 'inspect', 'snapshot', 'changeMembers', 'transferLeadership'],
   randomize: { names: ['n'], clocksApartMs: 60_000 },
   hours: '10–16',
+  supportsLineProtocol: true,
   diagnose,
   legend,
   messageFormatters,

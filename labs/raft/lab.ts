@@ -32,6 +32,7 @@ export default defineLab({
   diagnose,
   conformance,
   hours: '25–40',
+  supportsLineProtocol: true,
   legend,
   benchmark,
   stateDiagram: raftDiagram,

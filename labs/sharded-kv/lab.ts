@@ -55,6 +55,7 @@ export default defineLab({
   },
   diagnose,
   hours: '32–48',
+  autograderSeedsMax: 12,
   legend,
   benchmark,
   stateDiagram,

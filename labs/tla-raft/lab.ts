@@ -7,7 +7,7 @@ import { clauses } from './checks/clauses.ts';
 import { elections } from './scenarios/a-elections.ts';
 import { logs } from './scenarios/b-logs.ts';
 import { commitment } from './scenarios/c-commitment.ts';
-import { injectedBugs } from './scenarios/d-mistakes.ts';
+import { injectedBugs } from './scenarios/d-injected-bugs.ts';
 
 export default defineLab({
   on: 'specification',

@@ -54,7 +54,7 @@ export default defineOutage<RetryStormContract>({
       points: 18,
       nodes: REGION,
       seeds: REPRODUCE_SEEDS,
-      lookAt: 'who asks when, and how long does an answer take by then?',
+      hint: 'who asks when, and how long does an answer take by then?',
       run: staysDown,
     },
     {
@@ -63,7 +63,7 @@ export default defineOutage<RetryStormContract>({
       points: 6,
       nodes: REGION,
       seeds: REPRODUCE_SEEDS,
-      lookAt: 'how many questions arrive a second, and how many can be answered in time?',
+      hint: 'how many questions arrive a second, and how many can be answered in time?',
       run: capacityAloneFails,
     },
     {
@@ -72,7 +72,7 @@ export default defineOutage<RetryStormContract>({
       points: 6,
       nodes: REGION,
       seeds: REPRODUCE_SEEDS,
-      lookAt: 'what keeps the region down when nothing is broken?',
+      hint: 'what keeps the region down when nothing is broken?',
       run: pauseAndCapacityRecover,
     },
   ],
@@ -82,7 +82,7 @@ export default defineOutage<RetryStormContract>({
       title: 'all servers lose the network for 5 s, and are back within a minute',
       points: 6,
       nodes: REGION,
-      lookAt: 'what do 100 servers do when none of them is answered?',
+      hint: 'what do 100 servers do when none of them is answered?',
       run: recoversFromCut(),
     },
     {
@@ -90,7 +90,7 @@ export default defineOutage<RetryStormContract>({
       title: 'twice as many servers are back within a minute, too',
       points: 5,
       nodes: MORE_SERVERS.nodes,
-      lookAt: 'which constant in your repair is really a number of servers?',
+      hint: 'which constant in your repair is really a number of servers?',
       run: recoversFromCut(MORE_SERVERS),
     },
     {
@@ -98,7 +98,7 @@ export default defineOutage<RetryStormContract>({
       title: 'servers with memberships twice as large are back within a minute, too',
       points: 6,
       nodes: REGION,
-      lookAt: 'which constant in your repair is really the time an answer takes?',
+      hint: 'which constant in your repair is really the time an answer takes?',
       run: recoversFromCut(LARGER_MEMBERSHIPS),
     },
     {
@@ -106,7 +106,7 @@ export default defineOutage<RetryStormContract>({
       title: 'twice as many servers with memberships twice as large are back within a minute, too',
       points: 6,
       nodes: LARGEST_REGION.nodes,
-      lookAt: 'how long does it take to answer everybody once, and who asks twice meanwhile?',
+      hint: 'how long does it take to answer everybody once, and who asks twice meanwhile?',
       run: recoversFromCut(LARGEST_REGION),
     },
     {
@@ -114,7 +114,7 @@ export default defineOutage<RetryStormContract>({
       title: 'a cut of 30 s is as harmless as one of 5 s',
       points: 4,
       nodes: REGION,
-      lookAt: 'where has your repair got to after 30 s of failures, and how does it get back?',
+      hint: 'where has your repair got to after 30 s of failures, and how does it get back?',
       run: recoversFromCut({ forMs: 30_000 }),
     },
     {
@@ -123,7 +123,7 @@ export default defineOutage<RetryStormContract>({
         'a server that cannot confirm its membership stops serving, and comes back; then the cut',
       points: 5,
       nodes: REGION,
-      lookAt: 'what is a membership for?',
+      hint: 'what is a membership for?',
       run: oneServerCutOff,
     },
     {
@@ -132,7 +132,7 @@ export default defineOutage<RetryStormContract>({
         'in normal operation every server is answered at once, and asks once a period; then the cut',
       points: 5,
       nodes: REGION,
-      lookAt: 'what does your repair do when nothing is wrong?',
+      hint: 'what does your repair do when nothing is wrong?',
       run: normalOperation,
     },
     {
@@ -142,7 +142,7 @@ export default defineOutage<RetryStormContract>({
       points: 3,
       nodes: REGION,
       seeds: SCRIPTED_SEEDS,
-      lookAt: 'what grows while a server gets no answer, and what limits it?',
+      hint: 'what grows while a server gets no answer, and what limits it?',
       run: recoversFromCut({ forMs: 240_000 }),
     },
     {
@@ -151,7 +151,7 @@ export default defineOutage<RetryStormContract>({
       points: 3,
       nodes: REGION,
       seeds: SCRIPTED_SEEDS,
-      lookAt: 'what does your repair use up, set only once, or leave running?',
+      hint: 'what does your repair use up, set only once, or leave running?',
       run: repeatedOutages,
     },
     {
@@ -160,7 +160,7 @@ export default defineOutage<RetryStormContract>({
       points: 2,
       nodes: REGION,
       seeds: seedsFor(FLAP_GAPS_MS),
-      lookAt: 'what does a server conclude when it is told that the network is back?',
+      hint: 'what does a server conclude when it is told that the network is back?',
       run: flappingNetwork,
     },
     {
@@ -170,7 +170,7 @@ export default defineOutage<RetryStormContract>({
       nodes: REGION,
       sizes: LONG_CUTS.map(({ nodes }) => nodes),
       seeds: seedsFor(LONG_CUTS),
-      lookAt: 'which number in your repair fits only one period, or one length of a cut?',
+      hint: 'which number in your repair fits only one period, or one length of a cut?',
       run: longCut,
     },
     {

@@ -54,7 +54,7 @@ export default defineOutage<DnsRaceContract>({
       title: 'one late process leaves endpoints without addresses, and no process can repair them',
       points: 24,
       nodes: NODES,
-      lookAt: 'who writes, who removes, and what does neither of them know?',
+      hint: 'who writes, who removes, and what does neither of them know?',
       run: staysEmpty,
     },
     {
@@ -62,7 +62,7 @@ export default defineOutage<DnsRaceContract>({
       title: 'once the records are repaired by hand, everything works again',
       points: 6,
       nodes: NODES,
-      lookAt: 'what was broken: the processes, or what they had written?',
+      hint: 'what was broken: the processes, or what they had written?',
       run: repairedByHand,
     },
   ],
@@ -73,7 +73,7 @@ export default defineOutage<DnsRaceContract>({
       points: 5,
       nodes: NODES,
       seeds: RANDOM_SEEDS,
-      lookAt: 'how out of date may an enactor be by the time it writes?',
+      hint: 'how out of date may an enactor be by the time it writes?',
       run: survivesStalls(isRead),
     },
     {
@@ -82,7 +82,7 @@ export default defineOutage<DnsRaceContract>({
       points: 5,
       nodes: NODES,
       seeds: RANDOM_SEEDS,
-      lookAt: 'which changes of a round know that time has passed?',
+      hint: 'which changes of a round know that time has passed?',
       run: survivesStalls(isChange),
     },
     {
@@ -91,7 +91,7 @@ export default defineOutage<DnsRaceContract>({
       points: 5,
       nodes: NODES,
       seeds: RANDOM_SEEDS,
-      lookAt: 'which constant in your repair is a length of time, or a number of plans?',
+      hint: 'which constant in your repair is a length of time, or a number of plans?',
       run: survivesLongStall,
     },
     {
@@ -100,7 +100,7 @@ export default defineOutage<DnsRaceContract>({
       points: 5,
       nodes: NODES,
       seeds: HANDOVER_SEEDS,
-      lookAt: 'who is the third enactor waiting for?',
+      hint: 'who is the third enactor waiting for?',
       run: survivesTwoStalls,
     },
     {
@@ -108,7 +108,7 @@ export default defineOutage<DnsRaceContract>({
       title: 'without one enactor, and while another stalls, endpoints are up to date',
       points: 4,
       nodes: NODES,
-      lookAt: 'what if the enactor that your repair relies on is the one that is gone?',
+      hint: 'what if the enactor that your repair relies on is the one that is gone?',
       run: survivesLostEnactor,
     },
     {
@@ -116,7 +116,7 @@ export default defineOutage<DnsRaceContract>({
       title: 'a record whose plan somebody has deleted is repaired',
       points: 5,
       nodes: NODES,
-      lookAt: 'who notices that a record is empty, and what can be done about it?',
+      hint: 'who notices that a record is empty, and what can be done about it?',
       run: repairsRecords,
     },
     {
@@ -125,7 +125,7 @@ export default defineOutage<DnsRaceContract>({
         'in normal operation plans arrive, old ones are removed, and requests are few; then a stall',
       points: 5,
       nodes: NODES,
-      lookAt: 'what does your repair do when nothing is wrong?',
+      hint: 'what does your repair do when nothing is wrong?',
       run: normalOperation,
     },
     {
@@ -134,7 +134,7 @@ export default defineOutage<DnsRaceContract>({
       points: 3,
       nodes: NODES,
       seeds: SCRIPTED_SEEDS,
-      lookAt: 'is the record still empty when the repair arrives?',
+      hint: 'is the record still empty when the repair arrives?',
       run: survivesStalledRepair,
     },
     {
@@ -143,7 +143,7 @@ export default defineOutage<DnsRaceContract>({
       points: 3,
       nodes: NODES,
       seeds: SCRIPTED_SEEDS,
-      lookAt: 'which part of your repair relies on the next plan?',
+      hint: 'which part of your repair relies on the next plan?',
       run: survivesWithoutPlanner,
     },
     {
@@ -152,7 +152,7 @@ export default defineOutage<DnsRaceContract>({
       points: 3,
       nodes: NODES,
       seeds: SCRIPTED_SEEDS,
-      lookAt: 'what does the first round after a long pause find?',
+      hint: 'what does the first round after a long pause find?',
       run: catchesUp,
     },
     {
@@ -161,7 +161,7 @@ export default defineOutage<DnsRaceContract>({
       points: 3,
       nodes: NODES,
       seeds: SCRIPTED_SEEDS,
-      lookAt: 'who can still stop a change once it has been sent?',
+      hint: 'who can still stop a change once it has been sent?',
       run: survivesLateChanges,
     },
     {
@@ -170,7 +170,7 @@ export default defineOutage<DnsRaceContract>({
       points: 2,
       nodes: NODES,
       seeds: SCRIPTED_SEEDS,
-      lookAt: 'what does the rest of a round assume about a call that has failed?',
+      hint: 'what does the rest of a round assume about a call that has failed?',
       run: survivesLostCalls,
     },
     {
@@ -178,7 +178,7 @@ export default defineOutage<DnsRaceContract>({
       title: 'faults that come together, at any call, do no harm',
       points: 2,
       seeds: SWARM_SEEDS,
-      lookAt: 'which of the faults in the story does your code not expect?',
+      hint: 'which of the faults in the story does your code not expect?',
       ...randomFaults,
     },
   ],

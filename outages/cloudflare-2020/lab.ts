@@ -6,7 +6,7 @@ import { defineOutage } from 'faultlab';
 import { seedsFor } from '../../labs/kit/cases.ts';
 import { CLAUSES } from './checks/clauses.ts';
 import { ENVELOPE, NODES } from './checks/envelope.ts';
-import { LONG_RUN_SEEDS, SEEDS, TIMING_SENSITIVE_SEEDS } from './checks/seeds.ts';
+import { LONG_RUN_SEEDS, SCRIPTED_SEEDS, TIMING_SENSITIVE_SEEDS } from './checks/seeds.ts';
 import type { PartialPartitionContract } from './checks/types.ts';
 import { diagnose } from './feedback/diagnosis.ts';
 import { outputFormatters } from './feedback/format.ts';
@@ -16,12 +16,12 @@ import {
   failedCandidate,
   formerLeaderNeeded,
   leaderInboundCut,
-  leadersDie,
   longestLogIsStale,
   lossyNetwork,
   noWrites,
   starTopology,
   studentRaft,
+  successiveLeaderCrashes,
   threeDeadLinks,
   twoPartiallyConnected,
 } from './scenarios/f-fix.ts';
@@ -67,8 +67,8 @@ export default defineOutage<PartialPartitionContract>({
       title: 'every member runs, and no leader stays for long',
       points: 20,
       nodes: NODES,
-      seeds: SEEDS,
-      lookAt: 'who does not hear the leader?',
+      seeds: SCRIPTED_SEEDS,
+      hint: 'who does not hear the leader?',
       run: leaderChurn,
     },
     {
@@ -77,7 +77,7 @@ export default defineOutage<PartialPartitionContract>({
       points: 10,
       nodes: NODES,
       seeds: LONG_RUN_SEEDS,
-      lookAt: 'which of your dead links does nobody miss?',
+      hint: 'which of your dead links does nobody miss?',
       run: triggerIsMinimal,
     },
   ],
@@ -87,8 +87,8 @@ export default defineOutage<PartialPartitionContract>({
       title: 'with three dead links the leader stays leader',
       points: 4,
       nodes: NODES,
-      seeds: SEEDS,
-      lookAt: 'who deposed the leader, and what did that member know of it?',
+      seeds: SCRIPTED_SEEDS,
+      hint: 'who deposed the leader, and what did that member know of it?',
       run: threeDeadLinks,
     },
     {
@@ -96,8 +96,8 @@ export default defineOutage<PartialPartitionContract>({
       title: 'the leader stays leader when two members reach only one other each',
       points: 4,
       nodes: NODES,
-      seeds: SEEDS,
-      lookAt: 'through whom does a member that hears nobody depose the leader?',
+      seeds: SCRIPTED_SEEDS,
+      hint: 'through whom does a member that hears nobody depose the leader?',
       run: twoPartiallyConnected,
     },
     {
@@ -106,7 +106,7 @@ export default defineOutage<PartialPartitionContract>({
       points: 5,
       nodes: NODES,
       seeds: TIMING_SENSITIVE_SEEDS,
-      lookAt: 'who could win an election now, and what keeps it from trying?',
+      hint: 'who could win an election now, and what keeps it from trying?',
       run: starTopology,
     },
     {
@@ -114,8 +114,8 @@ export default defineOutage<PartialPartitionContract>({
       title: 'a leader that is heard and hears nothing is replaced',
       points: 5,
       nodes: NODES,
-      seeds: SEEDS,
-      lookAt: 'what does a leader know that its followers do not?',
+      seeds: SCRIPTED_SEEDS,
+      hint: 'what does a leader know that its followers do not?',
       run: leaderInboundCut,
     },
     {
@@ -124,16 +124,16 @@ export default defineOutage<PartialPartitionContract>({
       points: 5,
       nodes: NODES,
       seeds: TIMING_SENSITIVE_SEEDS,
-      lookAt: 'who may campaign, after how long, and whose consent does it wait for?',
-      run: leadersDie,
+      hint: 'who may campaign, after how long, and whose consent does it wait for?',
+      run: successiveLeaderCrashes,
     },
     {
       id: 'F6',
       title: 'lost messages are no reason for an election',
       points: 3,
       nodes: NODES,
-      seeds: SEEDS,
-      lookAt: 'how many lost messages make a leader give up?',
+      seeds: SCRIPTED_SEEDS,
+      hint: 'how many lost messages make a leader give up?',
       run: lossyNetwork,
     },
     {
@@ -141,8 +141,8 @@ export default defineOutage<PartialPartitionContract>({
       title: 'dead links are no reason for an election when nothing is written',
       points: 3,
       nodes: NODES,
-      seeds: SEEDS,
-      lookAt: 'what protects the leader when nobody has a newer log?',
+      seeds: SCRIPTED_SEEDS,
+      hint: 'what protects the leader when nobody has a newer log?',
       run: noWrites,
     },
     {
@@ -151,7 +151,7 @@ export default defineOutage<PartialPartitionContract>({
       points: 4,
       nodes: { ...NODES, r: 5 },
       seeds: LONG_RUN_SEEDS,
-      lookAt: 'what have you built in part E of the Raft lab that was missing here?',
+      hint: 'what have you built in part E of the Raft lab that was missing here?',
       run: studentRaft,
     },
     {
@@ -160,7 +160,7 @@ export default defineOutage<PartialPartitionContract>({
       points: 3,
       nodes: NODES,
       seeds: TIMING_SENSITIVE_SEEDS,
-      lookAt: 'who counts for a majority, and who does not?',
+      hint: 'who counts for a majority, and who does not?',
       run: bareMajority,
     },
     {
@@ -168,8 +168,8 @@ export default defineOutage<PartialPartitionContract>({
       title: 'a member that has resigned, and has long asked in vain, leads when it is needed',
       points: 2,
       nodes: NODES,
-      seeds: SEEDS,
-      lookAt: 'what does a member remember of its failures?',
+      seeds: SCRIPTED_SEEDS,
+      hint: 'what does a member remember of its failures?',
       run: formerLeaderNeeded,
     },
     {
@@ -178,7 +178,7 @@ export default defineOutage<PartialPartitionContract>({
       points: 2,
       nodes: NODES,
       seeds: TIMING_SENSITIVE_SEEDS,
-      lookAt: 'does a member that is asked compare logs as it does in a vote?',
+      hint: 'does a member that is asked compare logs as it does in a vote?',
       run: longestLogIsStale,
     },
     {
@@ -187,7 +187,7 @@ export default defineOutage<PartialPartitionContract>({
       points: 2,
       nodes: NODES,
       seeds: TIMING_SENSITIVE_SEEDS,
-      lookAt: 'for how many elections is the consent of a majority good?',
+      hint: 'for how many elections is the consent of a majority good?',
       run: failedCandidate,
     },
     {
@@ -196,7 +196,7 @@ export default defineOutage<PartialPartitionContract>({
       points: 3,
       nodes: NODES,
       seeds: seedsFor(TOPOLOGY_GROUPS),
-      lookAt: 'who hears whom in this pattern, and what is left over from the one before?',
+      hint: 'who hears whom in this pattern, and what is left over from the one before?',
       run: everyTopology,
     },
     {
@@ -205,7 +205,7 @@ export default defineOutage<PartialPartitionContract>({
       points: 3,
       nodes: NODES,
       seeds: TIMING_SENSITIVE_SEEDS,
-      lookAt: 'what shows a leader that it has a majority, and does that work a second time?',
+      hint: 'what shows a leader that it has a majority, and does that work a second time?',
       run: everyLossOfMajority,
     },
     {
@@ -215,7 +215,7 @@ export default defineOutage<PartialPartitionContract>({
       points: 2,
       nodes: NODES,
       seeds: seedsFor(LONG_FAULTS, 2),
-      lookAt: 'what does a member conclude from many failures in a row?',
+      hint: 'what does a member conclude from many failures in a row?',
       run: longFaults,
     },
   ],

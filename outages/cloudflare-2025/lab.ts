@@ -56,7 +56,7 @@ export default defineOutage<FeatureFileContract>({
       points: 24,
       nodes: NETWORK,
       seeds: REPRODUCE_SEEDS,
-      lookAt: 'which of the ten shards makes a file that does not fit?',
+      hint: 'which of the ten shards makes a file that does not fit?',
       run: flapsThenStaysDown,
     },
     {
@@ -65,7 +65,7 @@ export default defineOutage<FeatureFileContract>({
       points: 6,
       nodes: NETWORK,
       seeds: REPRODUCE_SEEDS,
-      lookAt: 'what is broken: the edges, or what they are given?',
+      hint: 'what is broken: the edges, or what they are given?',
       run: rollbackRecovers,
     },
   ],
@@ -75,7 +75,7 @@ export default defineOutage<FeatureFileContract>({
       title: 'each feature is found twice, in more and more shards, and no visitor notices',
       points: 7,
       nodes: NETWORK,
-      lookAt: 'what does a file say when every feature is in it twice?',
+      hint: 'what does a file say when every feature is in it twice?',
       run: survivesDuplicates(2),
     },
     {
@@ -83,7 +83,7 @@ export default defineOutage<FeatureFileContract>({
       title: 'no visitor notices when each feature is found four times',
       points: 5,
       nodes: NETWORK,
-      lookAt: 'which number of yours is larger than twelve, and why?',
+      hint: 'which number of yours is larger than twelve, and why?',
       run: survivesDuplicates(4),
     },
     {
@@ -91,7 +91,7 @@ export default defineOutage<FeatureFileContract>({
       title: 'a weight that is far too large does no harm',
       points: 5,
       nodes: NETWORK,
-      lookAt: 'what does one feature of twelve weigh, and who shows it?',
+      hint: 'what does one feature of twelve weigh, and who shows it?',
       run: survivesBadFiles('a weight of a million'),
     },
     {
@@ -99,7 +99,7 @@ export default defineOutage<FeatureFileContract>({
       title: 'a file without features does no harm',
       points: 5,
       nodes: NETWORK,
-      lookAt: 'how many features must a file have to be better than the one before?',
+      hint: 'how many features must a file have to be better than the one before?',
       run: survivesBadFiles('no features'),
     },
     {
@@ -107,7 +107,7 @@ export default defineOutage<FeatureFileContract>({
       title: 'a file that looks right and judges wrongly affects few visitors',
       points: 7,
       nodes: NETWORK,
-      lookAt: 'who notices that a file judges wrongly, before every edge has it?',
+      hint: 'who notices that a file judges wrongly, before every edge has it?',
       run: survivesPlausibleFiles,
     },
     {
@@ -115,7 +115,7 @@ export default defineOutage<FeatureFileContract>({
       title: 'edges that restart while files are bad are soon back',
       points: 6,
       nodes: NETWORK,
-      lookAt: 'what is left of your repair in an edge that has just started?',
+      hint: 'what is left of your repair in an edge that has just started?',
       run: survivesRestarts,
     },
     {
@@ -123,7 +123,7 @@ export default defineOutage<FeatureFileContract>({
       title: 'new bots are known everywhere within a minute; then the duplicates',
       points: 5,
       nodes: NETWORK,
-      lookAt: 'what are files for, and which good ones does your repair refuse?',
+      hint: 'what are files for, and which good ones does your repair refuse?',
       run: detectsNewBots,
     },
     {
@@ -133,7 +133,7 @@ export default defineOutage<FeatureFileContract>({
       points: 3,
       nodes: NETWORK,
       seeds: SCRIPTED_SEEDS,
-      lookAt: 'by what do you tell a bad file from one that is only unusual?',
+      hint: 'by what do you tell a bad file from one that is only unusual?',
       run: distinguishesBadFiles,
     },
     {
@@ -142,7 +142,7 @@ export default defineOutage<FeatureFileContract>({
       points: 3,
       nodes: NETWORK,
       seeds: seedsFor(EDGE_LOSSES),
-      lookAt: 'what does your rollout do when an edge does not answer?',
+      hint: 'what does your rollout do when an edge does not answer?',
       run: survivesLostEdges,
     },
     {
@@ -151,7 +151,7 @@ export default defineOutage<FeatureFileContract>({
       points: 2,
       nodes: NETWORK,
       seeds: SCRIPTED_SEEDS,
-      lookAt: 'what does your rollout conclude about a file when an edge says nothing?',
+      hint: 'what does your rollout conclude about a file when an edge says nothing?',
       run: survivesEveryBadFile,
     },
     {
@@ -159,7 +159,7 @@ export default defineOutage<FeatureFileContract>({
       title: 'whatever files come, and in any order, visitors are judged rightly',
       points: 2,
       seeds: SWARM_SEEDS,
-      lookAt: 'which of the faults in the story does your code not expect?',
+      hint: 'which of the faults in the story does your code not expect?',
       ...randomFaults,
     },
   ],

@@ -61,7 +61,7 @@ export default defineOutage<CacheRepairContract>({
       points: 18,
       nodes: SITE,
       seeds: REPRODUCE_SEEDS,
-      lookAt: 'who removes a key from the cache, and what has it seen?',
+      hint: 'who removes a key from the cache, and what has it seen?',
       run: staysDown,
     },
     {
@@ -70,7 +70,7 @@ export default defineOutage<CacheRepairContract>({
       points: 6,
       nodes: SITE,
       seeds: REPRODUCE_SEEDS,
-      lookAt: 'how many queries arrive a second, and how long is the line?',
+      hint: 'how many queries arrive a second, and how long is the line?',
       run: capacityAloneFails,
     },
     {
@@ -79,7 +79,7 @@ export default defineOutage<CacheRepairContract>({
       points: 6,
       nodes: SITE,
       seeds: REPRODUCE_SEEDS,
-      lookAt: 'what keeps the site down when all values are valid?',
+      hint: 'what keeps the site down when all values are valid?',
       run: recoversWithoutVisitors,
     },
   ],
@@ -90,7 +90,7 @@ export default defineOutage<CacheRepairContract>({
       points: 6,
       nodes: SITE,
       seeds: VARIED_SEEDS,
-      lookAt: 'what does a web server know while neither cache nor database has a valid value?',
+      hint: 'what does a web server know while neither cache nor database has a valid value?',
       run: survivesInvalidValue(),
     },
     {
@@ -99,7 +99,7 @@ export default defineOutage<CacheRepairContract>({
       points: 6,
       nodes: SITE,
       seeds: VARIED_SEEDS,
-      lookAt: 'how does the new value get from the database into the cache?',
+      hint: 'how does the new value get from the database into the cache?',
       run: survivesInvalidValue({ inCache: false }),
     },
     {
@@ -108,7 +108,7 @@ export default defineOutage<CacheRepairContract>({
       points: 5,
       nodes: SITE,
       seeds: VARIED_SEEDS,
-      lookAt: 'what does your repair limit for each key, and what for all of them?',
+      hint: 'what does your repair limit for each key, and what for all of them?',
       run: survivesInvalidValue({ settings: { keys: makeKeys(20) }, inCache: false }),
     },
     {
@@ -117,7 +117,7 @@ export default defineOutage<CacheRepairContract>({
       points: 4,
       nodes: MORE_SERVERS.nodes,
       seeds: VARIED_SEEDS,
-      lookAt: 'what in your repair grows with the number of web servers?',
+      hint: 'what in your repair grows with the number of web servers?',
       run: survivesInvalidValue({ inCache: false }),
     },
     {
@@ -126,7 +126,7 @@ export default defineOutage<CacheRepairContract>({
       points: 4,
       nodes: SITE,
       seeds: VARIED_SEEDS,
-      lookAt: 'how long does a query take, and who asks again meanwhile?',
+      hint: 'how long does a query take, and who asks again meanwhile?',
       run: survivesInvalidValue({ settings: SLOW_DATABASE.settings, inCache: false }),
     },
     {
@@ -135,7 +135,7 @@ export default defineOutage<CacheRepairContract>({
       points: 4,
       nodes: SITE,
       seeds: VARIED_SEEDS,
-      lookAt: 'who repairs when the one who was about to is gone?',
+      hint: 'who repairs when the one who was about to is gone?',
       run: survivesCrashes,
     },
     {
@@ -144,7 +144,7 @@ export default defineOutage<CacheRepairContract>({
       points: 5,
       nodes: SITE,
       seeds: VARIED_SEEDS,
-      lookAt: 'what was the repair for?',
+      hint: 'what was the repair for?',
       run: refillsCache,
     },
     {
@@ -153,7 +153,7 @@ export default defineOutage<CacheRepairContract>({
       points: 4,
       nodes: SITE,
       seeds: VARIED_SEEDS,
-      lookAt: 'what does your repair do when nothing is wrong?',
+      hint: 'what does your repair do when nothing is wrong?',
       run: normalOperation,
     },
     {
@@ -163,7 +163,7 @@ export default defineOutage<CacheRepairContract>({
       points: 4,
       nodes: SITE,
       seeds: SCRIPTED_SEEDS,
-      lookAt: 'what does your repair conclude from an error, or from the time that has passed?',
+      hint: 'what does your repair conclude from an error, or from the time that has passed?',
       run: survivesLongFault,
     },
     {
@@ -172,7 +172,7 @@ export default defineOutage<CacheRepairContract>({
       points: 3,
       nodes: SITE,
       seeds: seedsFor(CORRECTIONS),
-      lookAt: 'how long can it take at worst from one query to the next, and then to every page?',
+      hint: 'how long can it take at worst from one query to the next, and then to every page?',
       run: survivesSeries(CORRECTIONS),
     },
     {
@@ -181,7 +181,7 @@ export default defineOutage<CacheRepairContract>({
       points: 3,
       nodes: SITE,
       seeds: seedsFor(DOUBLE_FAULTS),
-      lookAt: 'what does your repair rely on that may be gone, too?',
+      hint: 'what does your repair rely on that may be gone, too?',
       run: survivesSeries(DOUBLE_FAULTS),
     },
     {
@@ -190,7 +190,7 @@ export default defineOutage<CacheRepairContract>({
       points: 2,
       nodes: SITE,
       seeds: seedsFor(MULTI_KEY_CASES, 2),
-      lookAt: 'what does your repair keep once for all keys?',
+      hint: 'what does your repair keep once for all keys?',
       run: valuesAreIndependent,
     },
   ],

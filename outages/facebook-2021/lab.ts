@@ -51,7 +51,7 @@ export default defineOutage<BackboneContract>({
       points: 16,
       nodes: SITES,
       seeds: REPRODUCE_SEEDS,
-      lookAt: 'what does a site that reaches no data centre do, and how many such sites are there?',
+      hint: 'what does a site that reaches no data centre do, and how many such sites are there?',
       run: allWithdraw,
     },
     {
@@ -60,7 +60,7 @@ export default defineOutage<BackboneContract>({
       points: 8,
       nodes: SITES,
       seeds: REPRODUCE_SEEDS,
-      lookAt: 'what do the people who repair the backbone need?',
+      hint: 'what do the people who repair the backbone need?',
       run: needsOnSiteRepair,
     },
   ],
@@ -72,7 +72,7 @@ export default defineOutage<BackboneContract>({
       points: 6,
       nodes: SITES,
       seeds: SCRIPTED_SEEDS,
-      lookAt: 'what does a site that reaches no data centre know, and whom could it ask?',
+      hint: 'what does a site that reaches no data centre know, and whom could it ask?',
       run: survivesCommand,
     },
     {
@@ -80,7 +80,7 @@ export default defineOutage<BackboneContract>({
       title: 'DNS is found when sites are cut off one after another, and come back the same way',
       points: 7,
       nodes: SITES,
-      lookAt: 'what does a site that withdrew as one of few do once it no longer is?',
+      hint: 'what does a site that withdrew as one of few do once it no longer is?',
       run: survivesGradualCut,
     },
     {
@@ -89,7 +89,7 @@ export default defineOutage<BackboneContract>({
       points: 6,
       nodes: SITES,
       seeds: SCRIPTED_SEEDS,
-      lookAt: 'what is withdrawing for?',
+      hint: 'what is withdrawing for?',
       run: minorityWithdraws(0),
     },
     {
@@ -97,7 +97,7 @@ export default defineOutage<BackboneContract>({
       title: 'twelve of thirty sites that are cut off withdraw, and come back',
       points: 6,
       nodes: SITES,
-      lookAt: 'how many others must be cut off, too, before the cause is not this site?',
+      hint: 'how many others must be cut off, too, before the cause is not this site?',
       run: minorityWithdraws(0.4),
     },
     {
@@ -105,8 +105,7 @@ export default defineOutage<BackboneContract>({
       title: 'all are cut off while half of the sites are down',
       points: 6,
       nodes: SITES,
-      lookAt:
-        'how many sites can say that they are cut off, and how many would you like to hear from?',
+      hint: 'how many sites can say that they are cut off, and how many would you like to hear from?',
       run: allCutOffWithPeersDown,
     },
     {
@@ -114,7 +113,7 @@ export default defineOutage<BackboneContract>({
       title: 'one is cut off while more than half of the sites are down',
       points: 6,
       nodes: SITES,
-      lookAt: 'what does it mean that a site does not answer?',
+      hint: 'what does it mean that a site does not answer?',
       run: oneCutOffWithPeersDown,
     },
     {
@@ -122,7 +121,7 @@ export default defineOutage<BackboneContract>({
       title: 'lost probes are no reason to withdraw, nor to ask everybody; then the command',
       points: 6,
       nodes: SITES,
-      lookAt: 'what does your repair do when nothing is wrong?',
+      hint: 'what does your repair do when nothing is wrong?',
       run: normalOperation,
     },
     {
@@ -131,7 +130,7 @@ export default defineOutage<BackboneContract>({
       points: 4,
       nodes: SITES,
       seeds: SCRIPTED_SEEDS,
-      lookAt: 'how many data centres does a site need to be of use?',
+      hint: 'how many data centres does a site need to be of use?',
       run: withOneDataCentre,
     },
     {
@@ -140,7 +139,7 @@ export default defineOutage<BackboneContract>({
       points: 5,
       nodes: SITES,
       seeds: SCRIPTED_SEEDS,
-      lookAt: 'what does a site remember of the others, and for how long is that true?',
+      hint: 'what does a site remember of the others, and for how long is that true?',
       run: peersChange,
     },
     {
@@ -149,7 +148,7 @@ export default defineOutage<BackboneContract>({
       points: 2,
       nodes: SITES,
       seeds: SCRIPTED_SEEDS,
-      lookAt: 'what is different in a site that has been cut off before, or for long?',
+      hint: 'what is different in a site that has been cut off before, or for long?',
       run: boundaryCases,
     },
     {
@@ -157,7 +156,7 @@ export default defineOutage<BackboneContract>({
       title: 'whatever changes, and in any order, the right sites are found',
       points: 2,
       seeds: SWARM_SEEDS,
-      lookAt: 'which of the faults in the story does your code not expect?',
+      hint: 'which of the faults in the story does your code not expect?',
       ...randomFaults,
     },
   ],

@@ -58,7 +58,7 @@ export default defineOutage<ServiceControlContract>({
       points: 22,
       nodes: REGION,
       seeds: REPRODUCE_SEEDS,
-      lookAt: 'what do a hundred tasks do when they start at the same time?',
+      hint: 'what do a hundred tasks do when they start at the same time?',
       run: staysDown,
     },
     {
@@ -67,7 +67,7 @@ export default defineOutage<ServiceControlContract>({
       points: 8,
       nodes: REGION,
       seeds: REPRODUCE_SEEDS,
-      lookAt: 'what keeps the region down when the data is good?',
+      hint: 'what keeps the region down when the data is good?',
       run: recoversWhenThrottled,
     },
   ],
@@ -78,7 +78,7 @@ export default defineOutage<ServiceControlContract>({
         'a blank policy crashes no task, locks no user out and affects no other policy; a change is followed',
       points: 7,
       nodes: REGION,
-      lookAt: 'what may a task assume about data that somebody else has written?',
+      hint: 'what may a task assume about data that somebody else has written?',
       run: blankPolicy,
     },
     {
@@ -86,7 +86,7 @@ export default defineOutage<ServiceControlContract>({
       title: 'after a crash of all tasks the region is back within 180 s',
       points: 6,
       nodes: REGION,
-      lookAt: 'how many may start at the same time, and who decides?',
+      hint: 'how many may start at the same time, and who decides?',
       run: recoversFromCrash(),
     },
     {
@@ -94,8 +94,7 @@ export default defineOutage<ServiceControlContract>({
       title: 'a region of 250 tasks is back within 320 s',
       points: 6,
       nodes: LARGE_REGION.nodes,
-      lookAt:
-        'which constant in your repair is a number of tasks, or a time that all of them need?',
+      hint: 'which constant in your repair is a number of tasks, or a time that all of them need?',
       run: recoversFromCrash(LARGE_REGION),
     },
     {
@@ -103,7 +102,7 @@ export default defineOutage<ServiceControlContract>({
       title: 'a region whose datastore is half as fast is back within 300 s',
       points: 6,
       nodes: REGION,
-      lookAt: 'which constant in your repair is really the time a read takes?',
+      hint: 'which constant in your repair is really the time a read takes?',
       run: recoversFromCrash(SLOW_REGION),
     },
     {
@@ -111,7 +110,7 @@ export default defineOutage<ServiceControlContract>({
       title: 'a region that loses its starting tasks is back within 220 s',
       points: 5,
       nodes: REGION,
-      lookAt: 'who gives back what a task held once it is gone?',
+      hint: 'who gives back what a task held once it is gone?',
       run: losesStartingTasks,
     },
     {
@@ -119,7 +118,7 @@ export default defineOutage<ServiceControlContract>({
       title: 'a task that crashes alone is back within 30 s; then all of them crash',
       points: 5,
       nodes: REGION,
-      lookAt: 'what does your repair do when nothing is wrong with the others?',
+      hint: 'what does your repair do when nothing is wrong with the others?',
       run: singleCrash,
     },
     {
@@ -128,7 +127,7 @@ export default defineOutage<ServiceControlContract>({
       points: 3,
       nodes: REGION,
       seeds: SCRIPTED_SEEDS,
-      lookAt: 'on which ways does a policy get into a task, and which values make sense?',
+      hint: 'on which ways does a policy get into a task, and which values make sense?',
       run: blankIsCorrected,
     },
     {
@@ -138,8 +137,7 @@ export default defineOutage<ServiceControlContract>({
       points: 4,
       nodes: REGION,
       seeds: SCRIPTED_SEEDS,
-      lookAt:
-        'what is left over from a question without an answer, an earlier start, or a task that is gone?',
+      hint: 'what is left over from a question without an answer, an earlier start, or a task that is gone?',
       run: recoversTwice,
     },
     {
@@ -148,7 +146,7 @@ export default defineOutage<ServiceControlContract>({
       points: 4,
       nodes: REGION,
       seeds: seedsFor(POLICY_SERIES),
-      lookAt: 'what does a blank policy change about the others, and about its own next version?',
+      hint: 'what does a blank policy change about the others, and about its own next version?',
       run: runPolicySeries,
     },
     {
@@ -157,7 +155,7 @@ export default defineOutage<ServiceControlContract>({
       points: 4,
       nodes: REGION,
       seeds: seedsFor(CRASH_SERIES),
-      lookAt: 'what does your repair lose, or let grow, with each start that goes wrong?',
+      hint: 'what does your repair lose, or let grow, with each start that goes wrong?',
       run: runCrashSeries,
     },
   ],

@@ -3,7 +3,7 @@ import { defineOutage } from 'faultlab';
 import { seedsFor } from '../../labs/kit/cases.ts';
 import { clauses } from './checks/clauses.ts';
 import { ENVELOPE, NODES } from './checks/envelope.ts';
-import { SEEDS, SWARM_SEEDS } from './checks/seeds.ts';
+import { SCRIPTED_SEEDS, SWARM_SEEDS } from './checks/seeds.ts';
 import type { RegionFailoverContract } from './checks/types.ts';
 import { diagnose } from './feedback/diagnosis.ts';
 import { outputFormatters } from './feedback/format.ts';
@@ -54,8 +54,8 @@ export default defineOutage<RegionFailoverContract>({
       title: 'each region has writes that the other lacks, and there is no way back',
       points: 22,
       nodes: NODES,
-      seeds: SEEDS,
-      lookAt: 'who was promoted, and who did not know?',
+      seeds: SCRIPTED_SEEDS,
+      hint: 'who was promoted, and who did not know?',
       run: regionsDiverge,
     },
     {
@@ -63,8 +63,8 @@ export default defineOutage<RegionFailoverContract>({
       title: 'once people have set the writes aside, all databases follow again',
       points: 8,
       nodes: NODES,
-      seeds: SEEDS,
-      lookAt: 'what kept the databases in the East from following?',
+      seeds: SCRIPTED_SEEDS,
+      hint: 'what kept the databases in the East from following?',
       run: repairedByHand,
     },
   ],
@@ -74,8 +74,8 @@ export default defineOutage<RegionFailoverContract>({
       title: 'a cut of 43 s changes nothing',
       points: 6,
       nodes: NODES,
-      seeds: SEEDS,
-      lookAt: 'for whom is the primary gone?',
+      seeds: SCRIPTED_SEEDS,
+      hint: 'for whom is the primary gone?',
       run: survivesPartition(43_000),
     },
     {
@@ -83,8 +83,8 @@ export default defineOutage<RegionFailoverContract>({
       title: 'a cut of 100 s changes nothing either',
       points: 5,
       nodes: NODES,
-      seeds: SEEDS,
-      lookAt: 'how long is too long, and who says so?',
+      seeds: SCRIPTED_SEEDS,
+      hint: 'how long is too long, and who says so?',
       run: survivesPartition(100_000),
     },
     {
@@ -92,8 +92,8 @@ export default defineOutage<RegionFailoverContract>({
       title: 'a primary that dies is replaced within half a minute, in its region',
       points: 6,
       nodes: NODES,
-      seeds: SEEDS,
-      lookAt: 'what do you know about a primary whose neighbours answer?',
+      seeds: SCRIPTED_SEEDS,
+      hint: 'what do you know about a primary whose neighbours answer?',
       run: primaryDies,
     },
     {
@@ -101,8 +101,8 @@ export default defineOutage<RegionFailoverContract>({
       title: 'a primary that dies is replaced by a database that has all its writes',
       points: 5,
       nodes: NODES,
-      seeds: SEEDS,
-      lookAt: 'which of the replicas has what was acknowledged?',
+      seeds: SCRIPTED_SEEDS,
+      hint: 'which of the replicas has what was acknowledged?',
       run: primaryDiesWithLaggingReplica,
     },
     {
@@ -110,8 +110,8 @@ export default defineOutage<RegionFailoverContract>({
       title: 'when the whole East dies, the West takes over',
       points: 6,
       nodes: NODES,
-      seeds: SEEDS,
-      lookAt: 'what is the West for?',
+      seeds: SCRIPTED_SEEDS,
+      hint: 'what is the West for?',
       run: eastDies,
     },
     {
@@ -120,8 +120,8 @@ export default defineOutage<RegionFailoverContract>({
         'in a cut of five minutes the West takes over; no write is forgotten, and the East follows',
       points: 7,
       nodes: NODES,
-      seeds: SEEDS,
-      lookAt: 'when must the East have stopped, and what does it have that nobody else has?',
+      seeds: SCRIPTED_SEEDS,
+      hint: 'when must the East have stopped, and what does it have that nobody else has?',
       run: longPartition,
     },
     {
@@ -129,8 +129,8 @@ export default defineOutage<RegionFailoverContract>({
       title: 'twenty short cuts do not count as a long one',
       points: 4,
       nodes: NODES,
-      seeds: SEEDS,
-      lookAt: 'what does your failover remember of the last cut?',
+      seeds: SCRIPTED_SEEDS,
+      hint: 'what does your failover remember of the last cut?',
       run: flappingNetwork,
     },
     {
@@ -138,8 +138,8 @@ export default defineOutage<RegionFailoverContract>({
       title: 'a primary that only the controller cannot hear is not replaced',
       points: 3,
       nodes: NODES,
-      seeds: SEEDS,
-      lookAt: 'whom else can a controller ask?',
+      seeds: SCRIPTED_SEEDS,
+      hint: 'whom else can a controller ask?',
       run: controllerCutOff,
     },
     {
@@ -147,8 +147,8 @@ export default defineOutage<RegionFailoverContract>({
       title: 'primaries that die one after another are replaced, down to the last database',
       points: 4,
       nodes: NODES,
-      seeds: SEEDS,
-      lookAt: 'what does your failover assume that is true only the first time?',
+      seeds: SCRIPTED_SEEDS,
+      hint: 'what does your failover assume that is true only the first time?',
       run: successiveFailovers,
     },
     {
@@ -157,7 +157,7 @@ export default defineOutage<RegionFailoverContract>({
       points: 2,
       nodes: NODES,
       seeds: seedsFor(SEQUENCES),
-      lookAt: 'what does your failover do when an order was not carried out?',
+      hint: 'what does your failover do when an order was not carried out?',
       run: consecutiveFaults,
     },
     {
@@ -165,7 +165,7 @@ export default defineOutage<RegionFailoverContract>({
       title: 'whatever fails, and in any order, there is one primary, and no write is lost',
       points: 2,
       seeds: SWARM_SEEDS,
-      lookAt: 'which of the faults in the story does your code not expect?',
+      hint: 'which of the faults in the story does your code not expect?',
       ...randomFaults,
     },
   ],

@@ -71,7 +71,7 @@ export default defineOutage<BillingContract>({
       title: 'everybody is charged again and again, for the first thing they use',
       points: 22,
       nodes: NODES,
-      lookAt: 'after which answers is a card charged, and what must follow?',
+      hint: 'after which answers is a card charged, and what must follow?',
       run: chargesRepeatedly,
     },
     {
@@ -79,7 +79,7 @@ export default defineOutage<BillingContract>({
       title: 'once the configuration is right it ends, but the money is gone',
       points: 8,
       nodes: NODES,
-      lookAt: 'what was broken: a process, or what others believed of it?',
+      hint: 'what was broken: a process, or what others believed of it?',
       run: balancesStayWrong,
     },
   ],
@@ -89,7 +89,7 @@ export default defineOutage<BillingContract>({
       title: 'a store that comes back empty and read-only costs nobody anything',
       points: 6,
       nodes: NODES,
-      lookAt: 'what may be believed of a store that cannot be written?',
+      hint: 'what may be believed of a store that cannot be written?',
       run: survivesFault(restartsEmpty),
     },
     {
@@ -97,7 +97,7 @@ export default defineOutage<BillingContract>({
       title: 'a store that comes back read-only, with old balances, costs nobody anything',
       points: 5,
       nodes: NODES,
-      lookAt: 'what does a wrong balance that is not 0 look like?',
+      hint: 'what does a wrong balance that is not 0 look like?',
       run: restartsWithStaleData,
     },
     {
@@ -106,7 +106,7 @@ export default defineOutage<BillingContract>({
       points: 5,
       nodes: NODES,
       seeds: RANDOM_SEEDS,
-      lookAt: 'what has happened when no answer comes?',
+      hint: 'what has happened when no answer comes?',
       run: survivesFault(dropChargeReplies),
     },
     {
@@ -115,7 +115,7 @@ export default defineOutage<BillingContract>({
       points: 5,
       nodes: NODES,
       seeds: RANDOM_SEEDS,
-      lookAt: 'once you no longer wait for a write, may it still happen?',
+      hint: 'once you no longer wait for a write, may it still happen?',
       run: survivesFault(storeIsSlow),
     },
     {
@@ -124,7 +124,7 @@ export default defineOutage<BillingContract>({
       points: 5,
       nodes: NODES,
       seeds: RANDOM_SEEDS,
-      lookAt: 'what does the next life of this worker know?',
+      hint: 'what does the next life of this worker know?',
       run: survivesFault(workersCrash),
     },
     {
@@ -133,7 +133,7 @@ export default defineOutage<BillingContract>({
       points: 4,
       nodes: NODES,
       seeds: RANDOM_SEEDS,
-      lookAt: 'what may still be on its way to a gateway that has not charged anything yet?',
+      hint: 'what may still be on its way to a gateway that has not charged anything yet?',
       run: lateCharges,
     },
     {
@@ -141,7 +141,7 @@ export default defineOutage<BillingContract>({
       title: 'after the store was out of reach, everybody is recharged; then the restart',
       points: 4,
       nodes: NODES,
-      lookAt: 'who notices that an account has been low for two minutes?',
+      hint: 'who notices that an account has been low for two minutes?',
       run: storeUnreachable,
     },
     {
@@ -149,7 +149,7 @@ export default defineOutage<BillingContract>({
       title: 'in normal operation cards are charged in time, with few requests; then the restart',
       points: 5,
       nodes: NODES,
-      lookAt: 'what does your repair do when nothing is wrong?',
+      hint: 'what does your repair do when nothing is wrong?',
       run: normalOperation,
     },
     {
@@ -158,7 +158,7 @@ export default defineOutage<BillingContract>({
       points: 3,
       nodes: NODES,
       seeds: SCRIPTED_SEEDS,
-      lookAt: 'what do you know about a charge without an answer?',
+      hint: 'what do you know about a charge without an answer?',
       run: survivesFault(gatewayIsSilent),
     },
     {
@@ -167,7 +167,7 @@ export default defineOutage<BillingContract>({
       points: 3,
       nodes: NODES,
       seeds: seedsFor(RESTARTS),
-      lookAt: 'which step relies on the store being as it was at the step before?',
+      hint: 'which step relies on the store being as it was at the step before?',
       run: survivesFault(restartsAtAnyStep),
     },
     {
@@ -176,7 +176,7 @@ export default defineOutage<BillingContract>({
       points: 2,
       nodes: NODES,
       seeds: RANDOM_SEEDS,
-      lookAt: 'what does your code still remember of an earlier fault?',
+      hint: 'what does your code still remember of an earlier fault?',
       run: recurringFaults,
     },
     {
@@ -184,7 +184,7 @@ export default defineOutage<BillingContract>({
       title: 'faults that come together cost nobody anything',
       points: 2,
       seeds: SWARM_SEEDS,
-      lookAt: 'which of the faults in the story does your code not expect?',
+      hint: 'which of the faults in the story does your code not expect?',
       ...randomFaults,
     },
     {
@@ -193,7 +193,7 @@ export default defineOutage<BillingContract>({
       points: 1,
       nodes: NODES,
       seeds: seedsFor(END_OF_USAGE_FAULTS, 2),
-      lookAt: 'which step does your code leave to the next usage?',
+      hint: 'which step does your code leave to the next usage?',
       run: usageEndsInFault,
     },
   ],

@@ -6,8 +6,10 @@
  *     npm run servers [-- --lab SLUG --system NAME --only reference,variants,skeleton,no-op,mutants]
  *
  * `--mutant NAME` runs only that mutant or variant. `--repeat 20` and `--scenario A1` alone run
- * only the reference. `--jobs` is the number of clusters at a time, and `--show` prints the
- * failures that are expected, too.
+ * only the reference. `--seeds 1` limits the seeds of correct programs. `--jobs` is the number of
+ * clusters at a time, and `--show` prints the failures that are expected, too.
+ *
+ * Like `lab grade`, it exits with 3 if a correct program was undecided, and nothing else went wrong.
  */
 import { join } from 'node:path';
 import { createColors } from 'picocolors';
@@ -15,11 +17,16 @@ import { clauseProblemsOf, type Kill } from '../../grader/authoring/clause-cover
 import { grade } from '../../grader/grading/grade.ts';
 import type { GradeOptions } from '../../grader/grading/options.ts';
 import { type CatalogEntry, course } from '../../grader/lab/catalog.ts';
-import { isOnServers, type ServerLab, scenariosOf } from '../../grader/lab/lab.ts';
+import { isServerLab, type ServerLab, scenariosOf } from '../../grader/lab/lab.ts';
 import type { Mutant, Variant } from '../../grader/lab/mutant.ts';
 import { labFolder, ROOT, solutionFolder } from '../../grader/os/paths.ts';
 import { failureLines } from '../../grader/report/terminal.ts';
-import type { Report } from '../../grader/results/report.ts';
+import {
+  exitCodeOf,
+  type Report,
+  type Verdict,
+  worstVerdict,
+} from '../../grader/results/report.ts';
 import { findBackend } from '../../grader/servers/backend.ts';
 import { describeCapabilities } from '../../grader/servers/harness/machines/machine.ts';
 import { clusterFolders, thisProcess } from '../../grader/servers/harness/machines/registry.ts';
@@ -39,10 +46,13 @@ const options = parseOptions('servers', {
   mutant: { type: 'string' },
   scenario: { type: 'string' },
   repeat: { type: 'string' },
+  seeds: { type: 'string' },
   jobs: { type: 'string' },
   show: { type: 'boolean', default: false },
 });
 const jobs = options.jobs === undefined ? {} : { jobs: parseWholeNumber('jobs', options.jobs) };
+const seeds =
+  options.seeds === undefined ? {} : { seeds: { count: parseWholeNumber('seeds', options.seeds) } };
 const checks = selectNames('check', CHECKS, options.only ?? impliedChecks());
 
 function impliedChecks(): string | undefined {
@@ -52,11 +62,16 @@ function impliedChecks(): string | undefined {
 
 /** Printed again at the end, as a run prints more than a CI page keeps. */
 const problems: string[] = [];
+const verdicts: Verdict[] = [];
 
-function assertThat(holds: boolean, claim: string): void {
-  console.log(`${holds ? '✓' : '✗'} ${claim}`);
-  if (!holds) problems.push(claim);
+function recordVerdict(verdict: Verdict, claim: string): void {
+  console.log(`${verdict === 'passed' ? '✓' : '✗'} ${claim}`);
+  verdicts.push(verdict);
+  if (verdict !== 'passed') problems.push(claim);
 }
+
+const assertThat = (holds: boolean, claim: string) =>
+  recordVerdict(holds ? 'passed' : 'failed', claim);
 
 const resultsOf = (report: Report) => report.parts.flatMap((part) => part.scenarios);
 const firstFindingOf = (report: Report) => resultsOf(report)[0]?.firstBad?.finding;
@@ -80,7 +95,7 @@ function gradeLab(
     lab: slug,
     submission: solutionFolder(slug),
     uses: Object.fromEntries(uses.map((used) => [used, solutionFolder(used)])),
-    recordsIn: join(ROOT, '.lab', 'servers'),
+    recordsDir: join(ROOT, '.lab', 'servers'),
     seeds: { mode: 'grade' },
     ...jobs,
     ...overrides,
@@ -96,14 +111,13 @@ async function checkCorrect(
     ? { only: [...selectNames('scenario', ids, options.scenario)] }
     : {};
   const startMs = performance.now();
-  const report = await gradeLab(lab, { edits: edit, ...only });
+  const report = await gradeLab(lab, { edits: edit, ...only, ...seeds });
   const seconds = ((performance.now() - startMs) / 1000).toFixed(1);
-  const hasPassed = report.verdict === 'passed';
-  assertThat(
-    hasPassed,
+  recordVerdict(
+    report.verdict,
     `${lab.slug}: ${name} scores ${report.earned}/${report.points}, ${seconds} s`,
   );
-  if (!hasPassed) printFailures(report);
+  if (report.verdict !== 'passed') printFailures(report);
 }
 
 async function checkSkeleton(lab: ServerLab): Promise<void> {
@@ -122,7 +136,11 @@ async function checkSkeleton(lab: ServerLab): Promise<void> {
  */
 async function checkNoOps(lab: ServerLab): Promise<void> {
   await withNoOpSubmissions(lab, async (submission, behaviour) => {
-    const report = await gradeLab(lab, { submission, evenIfBlocked: true, seeds: { list: [1] } });
+    const report = await gradeLab(lab, {
+      submission,
+      shouldRunBlockedParts: true,
+      seeds: { list: [1] },
+    });
     const passed = resultsOf(report).filter(({ verdict }) => verdict === 'passed');
     const where = passed.length > 0 ? `, for ${passed.map(({ id }) => id).join(', ')}` : '';
     assertThat(
@@ -149,12 +167,12 @@ async function checkMutant(lab: ServerLab, mutant: Mutant): Promise<Kill | undef
   const { name, killedBy } = mutant;
   const reports = await gradeUntilKilled(lab, mutant);
   const finding = reports.map(firstFindingOf).at(-1);
-  const verdicts = reports.map(
+  const seedOutcomes = reports.map(
     (report, i) => `seed ${i + 1} ${report.problems.length > 0 ? 'not run' : report.verdict}`,
   );
   const outcome = finding
     ? `kills ${name} (${finding.ruleId})`
-    : `does not kill ${name} (${verdicts.join(', ')})`;
+    : `does not kill ${name} (${seedOutcomes.join(', ')})`;
   assertThat(finding !== undefined, `${lab.slug} ${killedBy} ${outcome}`);
   if (finding && !finding.lookAt?.includes('?'))
     assertThat(false, `${name}: its finding asks a question`);
@@ -164,9 +182,9 @@ async function checkMutant(lab: ServerLab, mutant: Mutant): Promise<Kill | undef
 
 function checkClauses(lab: ServerLab, kills: readonly Kill[]): void {
   if (lab.clauses === undefined) return;
-  const found = clauseProblemsOf(lab, kills);
-  for (const problem of found) assertThat(false, `${lab.slug}: ${problem}`);
-  if (found.length === 0)
+  const clauseProblems = clauseProblemsOf(lab, kills);
+  for (const problem of clauseProblems) assertThat(false, `${lab.slug}: ${problem}`);
+  if (clauseProblems.length === 0)
     assertThat(
       true,
       `${lab.slug}: each clause catches a mutant, and each broken rule is in a clause`,
@@ -224,7 +242,7 @@ async function canRun(lab: ServerLab): Promise<boolean> {
   );
 }
 
-const labs = (await Promise.all(course.map((entry) => entry.load()))).filter(isOnServers);
+const labs = (await Promise.all(course.map((entry) => entry.load()))).filter(isServerLab);
 const slugs = selectNames(
   'lab on servers',
   labs.map(({ slug }) => slug),
@@ -243,4 +261,4 @@ assertThat(
   `no cluster is left behind (${leftovers.map(({ folder }) => folder).join(', ')})`,
 );
 if (problems.length > 0) console.log(`\nWhat went wrong:\n${problems.join('\n')}`);
-process.exit(problems.length === 0 ? 0 : 1);
+process.exit(exitCodeOf({ verdict: worstVerdict(verdicts) }));

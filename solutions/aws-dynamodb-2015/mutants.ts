@@ -102,7 +102,7 @@ export default defineMutants([
     'F4',
     'Servers wait 10 s instead of 1 s, and nothing else.',
     [withTimeout(10_000), withBackoff('await sleep(100);'), ...AS_SHIPPED],
-    { common: true, shown: true },
+    { common: true, isExample: true },
   ),
   repairMutant(
     'pause-of-5s',

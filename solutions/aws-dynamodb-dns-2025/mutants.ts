@@ -64,7 +64,7 @@ export default defineMutants([
     find: CHANGE,
     replace: UNCONDITIONAL,
     common: true,
-    shown: true,
+    isExample: true,
   }),
   {
     name: 'spares-plans-in-use',

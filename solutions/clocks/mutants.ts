@@ -122,7 +122,7 @@ export default defineMutants([
     bug: 'A node enters if it has ever heard from everybody, not only if it has since its request.',
     killedBy: 'A6',
     common: true,
-    shown: true,
+    isExample: true,
     find: 'lastSeen === undefined || compareLamport(lastSeen, own) < 0',
     replace: 'lastSeen === undefined',
   }),
@@ -700,16 +700,17 @@ class Mutex implements MutexLike {`,
   store('waits-for-the-middle', {
     bug: 'The wait ends when the wall clock shows the timestamp, half of what is needed.',
     killedBy: 'D1',
-    find: 'Math.max(this.#pastMs, this.#time.now().earliestMs)',
+    find: 'Math.max(this.#watermarkMs, this.#time.now().earliestMs)',
     replace:
-      'Math.max(this.#pastMs, (this.#time.now().earliestMs + this.#time.now().latestMs) / 2)',
+      'Math.max(this.#watermarkMs, (this.#time.now().earliestMs + this.#time.now().latestMs) / 2)',
   }),
   store('seven-milliseconds', {
     bug: 'The wait is a constant, from the figures of the paper.',
     killedBy: 'D1',
     common: true,
     find: 'await this.#waitUntilPast(at);\n    return at;',
-    replace: 'await sleep(2 * 7);\n    this.#pastMs = Math.max(this.#pastMs, at);\n    return at;',
+    replace:
+      'await sleep(2 * 7);\n    this.#watermarkMs = Math.max(this.#watermarkMs, at);\n    return at;',
   }),
   store('better-safe-than-sorry', {
     bug: 'A commit waits a tenth of a second, whatever the clock says.',
@@ -761,7 +762,7 @@ class Mutex implements MutexLike {`,
   store('past-comes-back', {
     bug: 'Whether a timestamp is past is asked afresh each time, and may be undone when the clock is set.',
     killedBy: 'D3',
-    find: 'Math.max(this.#pastMs, this.#time.now().earliestMs)',
+    find: 'Math.max(this.#watermarkMs, this.#time.now().earliestMs)',
     replace: 'this.#time.now().earliestMs',
   }),
   store('snapshot-at-once', {
@@ -809,8 +810,8 @@ class Mutex implements MutexLike {`,
       },
       {
         file: 'store.ts',
-        find: 'Math.max(this.#pastMs, this.#time.now().earliestMs)',
-        replace: 'Math.max(this.#pastMs, this.#time.now().latestMs - this.#widthMs)',
+        find: 'Math.max(this.#watermarkMs, this.#time.now().earliestMs)',
+        replace: 'Math.max(this.#watermarkMs, this.#time.now().latestMs - this.#widthMs)',
       },
     ],
   },
@@ -906,7 +907,7 @@ class Mutex implements MutexLike {`,
     killedBy: 'D8',
     find: '    await this.#waitUntilPast(at);\n    return at;',
     replace:
-      '    await sleep(at - this.#time.now().earliestMs);\n    this.#pastMs = Math.max(this.#pastMs, at + 1e-3);\n    return at;',
+      '    await sleep(at - this.#time.now().earliestMs);\n    this.#watermarkMs = Math.max(this.#watermarkMs, at + 1e-3);\n    return at;',
   }),
   store('snapshot-delays-commits', {
     bug: 'A snapshot ahead of the clock pushes all later timestamps beyond its own.',
@@ -978,10 +979,10 @@ class Mutex implements MutexLike {`,
     edit: [
       {
         file: 'store.ts',
-        find: 'while (!this.#isPast(at)) await sleep(Math.max(1, at - this.#pastMs));',
+        find: 'while (!this.#isPast(at)) await sleep(Math.max(1, at - this.#watermarkMs));',
         replace: `if (this.#isPast(at)) return;
 await sleep(at - this.#time.now().earliestMs + 2);
-this.#pastMs = Math.max(this.#pastMs, at + 1e-3);`,
+this.#watermarkMs = Math.max(this.#watermarkMs, at + 1e-3);`,
       },
     ],
   },

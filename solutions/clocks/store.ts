@@ -12,7 +12,7 @@ export default class Store implements StoreLike {
   readonly #versions = new Map<string, Version[]>();
   #lastAt = 0;
   /** The latest time known to be past. It never decreases, even when the clock is set back. */
-  #pastMs = 0;
+  #watermarkMs = 0;
 
   constructor(time: IntervalClock) {
     this.#time = time;
@@ -38,17 +38,17 @@ export default class Store implements StoreLike {
     return this.#newest(key, (other) => other <= at);
   }
 
-  #newest(key: string, mayBeSeen: (at: number) => boolean): Version | null {
-    return this.#versions.get(key)?.findLast(({ at }) => mayBeSeen(at)) ?? null;
+  #newest(key: string, isVisible: (at: number) => boolean): Version | null {
+    return this.#versions.get(key)?.findLast(({ at }) => isVisible(at)) ?? null;
   }
 
   /** TT.after of the paper: certainly past, whatever this clock's error is. */
   #isPast(at: number): boolean {
-    this.#pastMs = Math.max(this.#pastMs, this.#time.now().earliestMs);
-    return this.#pastMs > at;
+    this.#watermarkMs = Math.max(this.#watermarkMs, this.#time.now().earliestMs);
+    return this.#watermarkMs > at;
   }
 
   async #waitUntilPast(at: number): Promise<void> {
-    while (!this.#isPast(at)) await sleep(Math.max(1, at - this.#pastMs));
+    while (!this.#isPast(at)) await sleep(Math.max(1, at - this.#watermarkMs));
   }
 }

@@ -134,14 +134,14 @@ const variants: readonly Variant[] = [
     edit: [
       store(
         '    await this.#waitUntilPast(at);\n    return at;',
-        '    const { earliestMs } = this.#time.now();\n    await sleep(at - earliestMs + 2);\n    this.#pastMs = Math.max(this.#pastMs, at + 1e-3);\n    return at;',
+        '    const { earliestMs } = this.#time.now();\n    await sleep(at - earliestMs + 2);\n    this.#watermarkMs = Math.max(this.#watermarkMs, at + 1e-3);\n    return at;',
       ),
     ],
   },
   {
     name: 'store-looks-every-millisecond',
     what: 'A call that waits asks the clock once a millisecond.',
-    edit: [store('sleep(Math.max(1, at - this.#pastMs))', 'sleep(1)')],
+    edit: [store('sleep(Math.max(1, at - this.#watermarkMs))', 'sleep(1)')],
   },
   {
     name: 'timestamps-with-fractions',
@@ -179,7 +179,7 @@ const variants: readonly Variant[] = [
     what: 'A timestamp is rounded up, and a call that waits asks the clock every 5 ms.',
     edit: [
       store('this.#time.now().latestMs, this', 'Math.ceil(this.#time.now().latestMs), this'),
-      store('sleep(Math.max(1, at - this.#pastMs))', 'sleep(5)'),
+      store('sleep(Math.max(1, at - this.#watermarkMs))', 'sleep(5)'),
     ],
   },
   {
@@ -204,7 +204,7 @@ const variants: readonly Variant[] = [
       assertOnEntry(
         store,
         '#isPast(at: number): boolean {',
-        'this.#time.now().latestMs >= this.#pastMs',
+        'this.#time.now().latestMs >= this.#watermarkMs',
       ),
     ],
   },

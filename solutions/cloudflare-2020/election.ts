@@ -24,7 +24,7 @@ export class Election implements Rules {
       void this.#self.callPeer(peer, logEnd).then((wouldVote) => {
         if (wouldVote === true) votes++;
         else return;
-        if (votes === majority && this.#self.term === term && !this.#hearsLeader()) {
+        if (votes === majority && this.#self.term === term && !this.#hasLiveLeader()) {
           this.#self.campaign();
         }
       });
@@ -43,10 +43,10 @@ export class Election implements Rules {
 
   /** Whether this member would vote for the one that asks. */
   answer(question: unknown): boolean {
-    return !this.#hearsLeader() && this.#self.isUpToDate(question as LogEnd);
+    return !this.#hasLiveLeader() && this.#self.isUpToDate(question as LogEnd);
   }
 
-  #hearsLeader(): boolean {
+  #hasLiveLeader(): boolean {
     return this.#self.isLeader || this.#self.leaderSilentMs < LEADER_LEASE_MS;
   }
 }

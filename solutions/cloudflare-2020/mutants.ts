@@ -16,7 +16,7 @@ const mutate = mutantsIn('election.ts');
 const CAMPAIGN = 'const { term, majority, logEnd, peers } = this.#self;';
 const VOTE_FILTER_BODY = 'return true;\n  }\n\n  onHeartbeat';
 const RESIGN = 'if (activePeers.length + 1 < majority) this.#self.resign();';
-const WOULD_VOTE = 'return !this.#hearsLeader() && this.#self.isUpToDate(question as LogEnd);';
+const WOULD_VOTE = 'return !this.#hasLiveLeader() && this.#self.isUpToDate(question as LogEnd);';
 const TIMEOUT = '= [1000, 2000];';
 const CAMPAIGN_AT_ONCE = `this.#self.campaign();\n    if (this.#self.term > 0) return;\n    ${CAMPAIGN}`;
 
@@ -31,7 +31,7 @@ const noCheckQuorum = {
 const sticky = {
   file: 'election.ts',
   find: VOTE_FILTER_BODY,
-  replace: VOTE_FILTER_BODY.replace('true', '!this.#hearsLeader()'),
+  replace: VOTE_FILTER_BODY.replace('true', '!this.#hasLiveLeader()'),
 };
 const timeouts = (range: string) => ({
   file: 'election.ts',
@@ -123,7 +123,7 @@ export default defineMutants([
     bug: 'A leader without a majority resigns, but a member that hears nobody still campaigns at once.',
     killedBy: 'F1',
     common: true,
-    shown: true,
+    isExample: true,
     edit: [asShipped],
   },
   mutate('everybody-says-yes', {
@@ -257,14 +257,14 @@ export default defineMutants([
     killedBy: 'F5',
     find: WOULD_VOTE,
     replace:
-      'return !this.#hearsLeader() && (this.#self.term === 0 || (question as LogEnd).lastLogIndex > this.#self.logEnd.lastLogIndex);',
+      'return !this.#hasLiveLeader() && (this.#self.term === 0 || (question as LogEnd).lastLogIndex > this.#self.logEnd.lastLogIndex);',
   }),
   mutate('compares-lengths', {
     bug: 'A member that is asked compares the lengths of the logs, and not their last terms.',
     killedBy: 'F11',
     find: WOULD_VOTE,
     replace:
-      'return !this.#hearsLeader() && (question as LogEnd).lastLogIndex >= this.#self.logEnd.lastLogIndex;',
+      'return !this.#hasLiveLeader() && (question as LogEnd).lastLogIndex >= this.#self.logEnd.lastLogIndex;',
   }),
   {
     name: 'asks-once-a-term',
@@ -456,7 +456,7 @@ export default defineMutants([
     name: 'asks-only-the-others',
     bug: 'After a short timeout a member counts its own vote, though it has just heard the leader and would refuse any other.',
     killedBy: 'F9',
-    edit: [edit('= [1000, 2000];', '= [300, 600];'), edit(' && !this.#hearsLeader()) {', ') {')],
+    edit: [edit('= [1000, 2000];', '= [300, 600];'), edit(' && !this.#hasLiveLeader()) {', ') {')],
   },
   {
     name: 'pre-vote-counts-as-contact',

@@ -6,7 +6,7 @@ const edit = (find: string, replace: string) => ({ file: 'election.ts', find, re
 
 const CAMPAIGN = 'const { term, majority, logEnd, peers } = this.#self;';
 const VOTE_FILTER_BODY = 'return true;\n  }\n\n  onHeartbeat';
-const WOULD_VOTE = 'return !this.#hearsLeader() && this.#self.isUpToDate(question as LogEnd);';
+const WOULD_VOTE = 'return !this.#hasLiveLeader() && this.#self.isUpToDate(question as LogEnd);';
 
 const FIELD_DECLARATION = 'readonly #self: MemberHandle;';
 const RESIGN = 'if (activePeers.length + 1 < majority) this.#self.resign();';
@@ -22,13 +22,13 @@ const variants: readonly Variant[] = [
         CAMPAIGN,
         `this.#self.campaign();\n    if (this.#self.term > 0) return;\n    ${CAMPAIGN}`,
       ),
-      edit(VOTE_FILTER_BODY, VOTE_FILTER_BODY.replace('true', '!this.#hearsLeader()')),
+      edit(VOTE_FILTER_BODY, VOTE_FILTER_BODY.replace('true', '!this.#hasLiveLeader()')),
     ],
   },
   {
     name: 'asks-for-the-leader',
     what: 'Members ask each other only whether they hear a leader, and leave the logs to the vote.',
-    edit: [edit(WOULD_VOTE, 'return question !== undefined && !this.#hearsLeader();')],
+    edit: [edit(WOULD_VOTE, 'return question !== undefined && !this.#hasLiveLeader();')],
   },
   {
     name: 'other-times',
@@ -51,13 +51,13 @@ const variants: readonly Variant[] = [
       {
         file: 'election.ts',
         find: FIELD_DECLARATION,
-        replace: `${FIELD_DECLARATION}\n#beats = 0;\nasync #poll() {\nconst { term, peers, logEnd, majority } = this.#self;\nconst answers = await Promise.all(peers.map((peer) => this.#self.callPeer(peer, logEnd)));\nif (answers.filter(Boolean).length + 1 >= majority && term === this.#self.term && !this.#hearsLeader()) this.#self.campaign();\n}`,
+        replace: `${FIELD_DECLARATION}\n#beats = 0;\nasync #poll() {\nconst { term, peers, logEnd, majority } = this.#self;\nconst answers = await Promise.all(peers.map((peer) => this.#self.callPeer(peer, logEnd)));\nif (answers.filter(Boolean).length + 1 >= majority && term === this.#self.term && !this.#hasLiveLeader()) this.#self.campaign();\n}`,
       },
       { file: 'election.ts', find: TIMEOUT, replace: '= [1000, 1600];' },
       {
         file: 'election.ts',
         find: VOTE_FILTER_BODY,
-        replace: 'return !this.#hearsLeader();\n}\nonHeartbeat',
+        replace: 'return !this.#hasLiveLeader();\n}\nonHeartbeat',
       },
       { file: 'election.ts', find: RESIGN, replace: `if (++this.#beats % 10 === 0) ${RESIGN}` },
     ],

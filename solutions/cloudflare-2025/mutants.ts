@@ -94,7 +94,7 @@ export default defineMutants([
       ALL_AT_ONCE,
     ],
     common: true,
-    shown: true,
+    isExample: true,
   },
   mutateBots('last-good-alone', {
     bug: 'A file that is too long is not used, and the last one stays in use, in the end forever.',
@@ -163,8 +163,8 @@ export default defineMutants([
   mutateRollout('watches-for-too-long', {
     bug: 'Canaries are watched for a minute and a half: by then a file is of little use.',
     killedBy: 'F7',
-    find: 'const WATCH_MS = 7000;',
-    replace: 'const WATCH_MS = 90_000;',
+    find: 'const BAKE_TIME_MS = 7000;',
+    replace: 'const BAKE_TIME_MS = 90_000;',
   }),
   {
     name: 'cuts-off-the-rest',
@@ -235,7 +235,7 @@ export default defineMutants([
     bug: 'Canaries are asked before they have had a visitor, and no news is good news.',
     killedBy: 'F5',
     edit: [
-      { file: 'rollout.ts', find: 'await sleep(WATCH_MS);', replace: '' },
+      { file: 'rollout.ts', find: 'await sleep(BAKE_TIME_MS);', replace: '' },
       {
         file: 'rollout.ts',
         find: HEALTH_CHECK,
@@ -336,7 +336,7 @@ export default defineMutants([
     edit: [
       inRollout('edges.slice(0, CANARIES)', '[edges[file.version % edges.length]]'),
       inRollout('edges.slice(CANARIES)', 'edges'),
-      inRollout('WATCH_MS = 7000', 'WATCH_MS = 14_000'),
+      inRollout('BAKE_TIME_MS = 7000', 'BAKE_TIME_MS = 14_000'),
       inRollout(
         HEALTH_CHECK,
         'return !(failed > 0 || share < BLOCKED_MIN || share > BLOCKED_MAX);',

@@ -6,7 +6,7 @@ import { RpcError, sleep } from 'faultlab/node';
 import type { FeatureFile, Fleet, Health } from './contract.ts';
 
 const CANARIES = 3;
-const WATCH_MS = 7000;
+const BAKE_TIME_MS = 7000;
 /** About half of the visitors are bots. */
 const BLOCKED_MIN = 0.2;
 const BLOCKED_MAX = 0.8;
@@ -23,7 +23,7 @@ export class Rollout {
     const { edges } = this.#fleet;
     const canaries = edges.slice(0, CANARIES);
     await this.#sendAll(canaries, file);
-    await sleep(WATCH_MS);
+    await sleep(BAKE_TIME_MS);
     if (await this.#areHealthy(canaries)) {
       this.#lastGood = file;
       await this.#sendAll(edges.slice(CANARIES), file);

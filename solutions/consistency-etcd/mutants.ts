@@ -1,77 +1,77 @@
 /** Experiments that fail to show a violation by etcd's serializable reads. */
 import { defineMutants, mutantsIn } from 'faultlab';
 
-const plant = mutantsIn('experiments.ts');
+const mutate = mutantsIn('experiments.ts');
 
 export default defineMutants([
-  plant('relies-on-lag', {
+  mutate('relies-on-lag', {
     bug: 'There is no fault: the experiment hopes for a member that lags.',
     killedBy: 'A1',
     common: true,
     find: "{ atMs: 0, forMs: 1000, do: 'isolate', node: 'n3' }",
     replace: '',
   }),
-  plant('isolates-too-late', {
+  mutate('isolates-too-late', {
     bug: 'The member is isolated when it has the write.',
     killedBy: 'A1',
     common: true,
     find: 'atMs: 0,',
     replace: 'atMs: 15,',
   }),
-  plant('heals-too-early', {
+  mutate('heals-too-early', {
     bug: 'The member has caught up when it is read.',
     killedBy: 'A1',
     find: 'forMs: 1000',
     replace: 'forMs: 15',
   }),
-  plant('writes-to-the-minority', {
+  mutate('writes-to-the-minority', {
     bug: 'The write goes to the isolated member, and its timeout is taken for a success.',
     killedBy: 'A1',
     common: true,
     find: "'n1', do: [write('mine'",
     replace: "'n3', do: [write('mine'",
   }),
-  plant('valid-for-nothing', {
+  mutate('valid-for-nothing', {
     bug: 'All reads go to the isolated member, so no linearizable one is answered.',
     killedBy: 'A1',
     common: true,
     find: "'n2', do: [read('mine')",
     replace: "'n3', do: [read('mine')",
   }),
-  plant('fault-of-the-simulation', {
+  mutate('fault-of-the-simulation', {
     bug: 'The fault is of a kind that this lab does not have.',
     killedBy: 'A1',
     find: "do: 'isolate'",
     replace: "do: 'slow', byMs: 200",
   }),
-  plant('writer-is-the-reader', {
+  mutate('writer-is-the-reader', {
     bug: 'The reader is the writer, and knows the revision.',
     killedBy: 'A2',
     common: true,
     find: "'c1', node: 'n1', do: [write('news'",
     replace: "'c2', node: 'n1', do: [write('news'",
   }),
-  plant('two-readers', {
+  mutate('two-readers', {
     bug: 'The two reads are in two sessions.',
     killedBy: 'A2',
     find: "'c2', node: 'n3', do: [read('news')",
     replace: "'c3', node: 'n3', do: [read('news')",
   }),
-  plant('reads-both-keys', {
+  mutate('reads-both-keys', {
     bug: 'The stale read includes a key that the client knows.',
     killedBy: 'A3',
     common: true,
     find: "read('photo')",
     replace: "read('photo'), read('album')",
   }),
-  plant('earlier-taken-for-cause', {
+  mutate('earlier-taken-for-cause', {
     bug: 'Two clients make the two writes, so neither is a cause of the other.',
     killedBy: 'A3',
     common: true,
     find: "'c1', node: 'n1', do: [write('album'",
     replace: "'c3', node: 'n1', do: [write('album'",
   }),
-  plant('reader-knows-too-much', {
+  mutate('reader-knows-too-much', {
     bug: 'The stale read is by a client that has seen a newer revision.',
     killedBy: 'A4',
     common: true,

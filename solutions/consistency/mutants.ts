@@ -58,7 +58,7 @@ export default defineMutants([
     bug: 'The reader is the writer, so the node waits for its write.',
     killedBy: 'A2',
     common: true,
-    shown: true,
+    isExample: true,
     find: "'c1', 'n1', write('news'",
     replace: "'c2', 'n1', write('news'",
   }),

@@ -372,7 +372,7 @@ export default defineMutants([
     bug: 'A character has a number between those of its neighbours, so two words in the same place are mixed letter by letter (Weidner and Kleppmann 2023 name algorithms that do it).',
     killedBy: 'C2',
     common: true,
-    shown: true,
+    isExample: true,
     edit: [
       {
         file: 'text.ts',

@@ -67,7 +67,7 @@ export default defineMutants([
     bug: 'After a timeout the operation is sent again.',
     killedBy: 'A2',
     common: true,
-    shown: true,
+    isExample: true,
     find: VERDICT,
     replace: "return isDefiniteFailure ? { outcome: 'fail' } : perform(cluster, name, operation);",
   }),

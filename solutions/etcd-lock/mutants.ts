@@ -107,7 +107,7 @@ export default defineMutants([
     bug: 'The holder makes sure of its lease, and then writes plainly.',
     killedBy: 'A3',
     common: true,
-    shown: true,
+    isExample: true,
     find: FENCE,
     replace: 'if (!(await renew(cluster, name, handle))) return false;\n  const compare = [];',
   }),

@@ -1,6 +1,6 @@
 import { defineMutants, mutantsIn } from 'faultlab';
 import { entryFromIndependent } from '../edits.ts';
-import { forcing } from './variants.ts';
+import { withForceNewCluster } from './variants.ts';
 
 const SELECT_INDEPENDENT = entryFromIndependent('runbook.ts');
 
@@ -83,7 +83,7 @@ export default defineMutants([
     bug: 'The archived snapshot is restored, though a survivor has more.',
     killedBy: 'B2',
     common: true,
-    shown: true,
+    isExample: true,
     find: 'best ? [await snapshotOf(cluster, best)] : ',
     replace: '',
   }),
@@ -92,13 +92,13 @@ export default defineMutants([
     bug: 'force-new-cluster stays among the flags: the next start throws the others out again.',
     killedBy: 'B2',
     common: true,
-    edit: forcing('await grow();'),
+    edit: withForceNewCluster('await grow();'),
   },
   {
     name: 'stays-alone',
     bug: 'The survivor takes writes again, as a cluster of one, and that is called a repair.',
     killedBy: 'B2',
-    edit: forcing("await best.configure({ 'force-new-cluster': null });"),
+    edit: withForceNewCluster("await best.configure({ 'force-new-cluster': null });"),
   },
   recovery('first-survivor', {
     bug: 'The first survivor of the list is taken, though it lags.',
@@ -295,7 +295,7 @@ export default defineMutants([
     ],
   },
   {
-    name: 'cleanup-only-with-newcomers',
+    name: 'cleanup-only-with-joiners',
     bug: 'The member list is cleaned only when a node needs replacing.',
     killedBy: 'A2',
     edit: [
@@ -303,7 +303,7 @@ export default defineMutants([
       {
         file: 'alternatives/independent/runbook.ts',
         find: '  const nodeAt =',
-        replace: '  if (newcomers.length === 0) return;\n  const nodeAt =',
+        replace: '  if (joiners.length === 0) return;\n  const nodeAt =',
       },
     ],
   },

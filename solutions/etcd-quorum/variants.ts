@@ -6,7 +6,7 @@ import { entryFromIndependent } from '../edits.ts';
  * Edits that force the survivor to be a cluster of one. The code in `next` follows, and can use
  * `best`, `others` and `grow()`.
  */
-export const forcing = (next: string): Variant['edit'] => [
+export const withForceNewCluster = (next: string): Variant['edit'] => [
   {
     file: 'recovery.ts',
     find: 'import { statusOf',
@@ -36,7 +36,7 @@ const variants: readonly Variant[] = [
     name: 'forces-and-adds-learners',
     what: 'The survivor is forced to be a cluster of one. Newcomers are learners until they have caught up.',
     edit: [
-      ...forcing("await best.configure({ 'force-new-cluster': null }); await grow();"),
+      ...withForceNewCluster("await best.configure({ 'force-new-cluster': null }); await grow();"),
       {
         file: 'members.ts',
         find: 'addMember(node.peerUrl)',

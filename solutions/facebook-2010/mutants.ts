@@ -64,7 +64,7 @@ export default defineMutants([
     killedBy: 'F1',
     edit: [withoutLease('await this.#repair(key);'), edit(REMEMBER_VALUE, 'return cached;')],
     common: true,
-    shown: true,
+    isExample: true,
   },
   mutate('accepts-anything', {
     bug: 'What is in the cache is used, valid or not.',

@@ -7,7 +7,7 @@ import type { SiteHandle } from './contract.ts';
 /** A site tolerates a few failed rounds, because probes can be lost. */
 const FAILED_ROUNDS_MAX = 3;
 /** Once this share of the others is cut off, too, the cause is not this site. */
-const PANIC_SHARE = 0.5;
+const PANIC_THRESHOLD = 0.5;
 
 export class Advertising {
   readonly #site: SiteHandle;
@@ -31,6 +31,6 @@ export class Advertising {
     const answers = await Promise.all(this.#site.others.map((other) => this.#site.getView(other)));
     const views = answers.filter((view) => view !== undefined);
     const cutOff = views.filter(({ reached }) => reached === 0);
-    return cutOff.length < PANIC_SHARE * views.length;
+    return cutOff.length < PANIC_THRESHOLD * views.length;
   }
 }

@@ -13,7 +13,7 @@ const COMMAND = "{ do: 'run-command', share: 1, atMs: 60_000 }";
 const mutate = mutantsIn('advertise.ts');
 const WITHDRAW_DECISION = `if (await this.#isInMinority()) this.#site.withdraw();
       else this.#site.advertise();`;
-const MINORITY_CHECK = 'return cutOff.length < PANIC_SHARE * views.length;';
+const MINORITY_CHECK = 'return cutOff.length < PANIC_THRESHOLD * views.length;';
 
 const HEALTHY_CHECK = 'if (this.#site.reached > 0) {';
 const RESET_FAILURES = 'this.#failedRounds = 0;\n      this.#site.advertise();';
@@ -96,7 +96,7 @@ export default defineMutants([
     find: WITHDRAW_DECISION,
     replace: 'if (this.#failedRounds >= 9) this.#site.withdraw();\n      void this.#isInMinority;',
     common: true,
-    shown: true,
+    isExample: true,
   }),
   mutate('decides-once', {
     bug: 'A site that has withdrawn asks nobody any more, until it reaches a data centre again.',
@@ -123,14 +123,14 @@ export default defineMutants([
     killedBy: 'F6',
     find: MINORITY_CHECK,
     replace:
-      'const silent = this.#site.others.length - views.length;\n    return cutOff.length + silent < PANIC_SHARE * this.#site.others.length;',
+      'const silent = this.#site.others.length - views.length;\n    return cutOff.length + silent < PANIC_THRESHOLD * this.#site.others.length;',
     common: true,
   }),
   mutate('silence-is-health', {
     bug: 'A site that does not answer counts as healthy.',
     killedBy: 'F5',
     find: MINORITY_CHECK,
-    replace: 'return cutOff.length < PANIC_SHARE * this.#site.others.length;',
+    replace: 'return cutOff.length < PANIC_THRESHOLD * this.#site.others.length;',
     common: true,
   }),
   mutate('one-round-is-enough', {
@@ -186,7 +186,7 @@ export default defineMutants([
     bug: 'A site withdraws unless most answers say "cut off", and so also when there is no answer at all.',
     killedBy: 'F9',
     find: MINORITY_CHECK,
-    replace: 'return cutOff.length <= PANIC_SHARE * views.length;',
+    replace: 'return cutOff.length <= PANIC_THRESHOLD * views.length;',
   }),
   mutate('asks-the-same-three', {
     bug: 'Only the first three sites of the list are asked.',
@@ -203,8 +203,8 @@ export default defineMutants([
   mutate('panics-at-a-third', {
     bug: 'Sites stay as soon as a third of the others are cut off.',
     killedBy: 'F4',
-    find: 'const PANIC_SHARE = 0.5;',
-    replace: 'const PANIC_SHARE = 1 / 3;',
+    find: 'const PANIC_THRESHOLD = 0.5;',
+    replace: 'const PANIC_THRESHOLD = 1 / 3;',
   }),
   mutate('withdraws-and-then-asks', {
     bug: 'A site withdraws first, and asks a round later whether it should come back.',
@@ -280,8 +280,8 @@ export default defineMutants([
   mutate('panics-at-two-fifths', {
     bug: 'Sites stay as soon as two fifths of the others are cut off: right for twelve, wrong for thirteen.',
     killedBy: 'F10',
-    find: 'const PANIC_SHARE = 0.5;',
-    replace: 'const PANIC_SHARE = 0.4;',
+    find: 'const PANIC_THRESHOLD = 0.5;',
+    replace: 'const PANIC_THRESHOLD = 0.4;',
   }),
   mutate('no-answer-no-change', {
     bug: 'Without any answer a site stays as it is, even if it has withdrawn.',

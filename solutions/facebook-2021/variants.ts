@@ -4,7 +4,7 @@ import { fromIndependent } from '../edits.ts';
 
 const edit = (find: string, replace: string) => ({ file: 'advertise.ts', find, replace });
 
-const MINORITY_CHECK = 'return cutOff.length < PANIC_SHARE * views.length;';
+const MINORITY_CHECK = 'return cutOff.length < PANIC_THRESHOLD * views.length;';
 const WITHDRAW_DECISION = `if (await this.#isInMinority()) this.#site.withdraw();
       else this.#site.advertise();`;
 
@@ -29,8 +29,8 @@ const variants: readonly Variant[] = [
     what: 'The others are asked in turn, and only until the answer is certain.',
     edit: [
       edit(
-        'const answers = await Promise.all(this.#site.others.map((other) => this.#site.getView(other)));\n    const views = answers.filter((view) => view !== undefined);\n    const cutOff = views.filter(({ reached }) => reached === 0);\n    return cutOff.length < PANIC_SHARE * views.length;',
-        'let [well, cutOff] = [0, 0];\n    for (const other of this.#site.others) {\n      const view = await this.#site.getView(other);\n      if (view !== undefined && view.reached > 0) well++;\n      else if (view !== undefined) cutOff++;\n      if (Math.max(well, cutOff) * 2 > this.#site.others.length) break;\n    }\n    return cutOff < PANIC_SHARE * (well + cutOff);',
+        'const answers = await Promise.all(this.#site.others.map((other) => this.#site.getView(other)));\n    const views = answers.filter((view) => view !== undefined);\n    const cutOff = views.filter(({ reached }) => reached === 0);\n    return cutOff.length < PANIC_THRESHOLD * views.length;',
+        'let [well, cutOff] = [0, 0];\n    for (const other of this.#site.others) {\n      const view = await this.#site.getView(other);\n      if (view !== undefined && view.reached > 0) well++;\n      else if (view !== undefined) cutOff++;\n      if (Math.max(well, cutOff) * 2 > this.#site.others.length) break;\n    }\n    return cutOff < PANIC_THRESHOLD * (well + cutOff);',
       ),
     ],
   },
@@ -102,7 +102,7 @@ const variants: readonly Variant[] = [
       },
       {
         file: 'advertise.ts',
-        find: 'return cutOff.length < PANIC_SHARE * views.length;',
+        find: 'return cutOff.length < PANIC_THRESHOLD * views.length;',
         replace: 'return views.some(({ reached, isAdvertised }) => reached > 0 && isAdvertised);',
       },
     ],

@@ -92,7 +92,7 @@ export default defineMutants([
     killedBy: 'F2',
     edit: pauseOnly('await sleep(30_000 + 0 * failures);'),
     common: true,
-    shown: true,
+    isExample: true,
   },
   {
     name: 'exponential-without-jitter',

@@ -61,7 +61,7 @@ export default defineMutants([
     bug: 'The West still takes over after 10 s, but the primary stops after 8: never two, and yet writes are lost.',
     killedBy: 'F1',
     common: true,
-    shown: true,
+    isExample: true,
     edit: [
       { file: 'failover.ts', find: LEASE, replace: LEASE.replace('60_000', '8000') },
       {

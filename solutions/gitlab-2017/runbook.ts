@@ -15,7 +15,7 @@ export async function repair(cluster: PgCluster): Promise<void> {
   const [primary, spare] = [cluster.node('n1'), cluster.node('n2')];
   const paths = await listCopies(cluster, spare);
   // The standby's own data may be the best copy of all, so set it aside before restoring anything.
-  const standbyData = await setAside(spare);
+  const standbyData = await moveDataDir(spare);
   if (standbyData !== undefined) paths.push(standbyData);
   const found: RestoredCopy[] = [];
   for (const path of paths) {
@@ -39,7 +39,7 @@ export async function repair(cluster: PgCluster): Promise<void> {
  * Stops the server and renames its data directory. Returns the new path, or undefined if there was
  * none.
  */
-async function setAside(node: PgNode): Promise<string | undefined> {
+async function moveDataDir(node: PgNode): Promise<string | undefined> {
   if (await node.isRunning()) await node.stop();
   const files: string[] = await node.list().catch(() => []);
   if (!files.includes('PG_VERSION')) return undefined;
@@ -85,7 +85,7 @@ export async function resync(cluster: PgCluster, name: string): Promise<Resync> 
   if (source === undefined) return { refused: 'no other node serves: this may be the last copy' };
   if (await follows(source, node)) return { refused: `${name} follows ${source.name}` };
   if (await hasOwnWrites(node, source)) return { refused: `${name} has writes of its own` };
-  const old = await setAside(node);
+  const old = await moveDataDir(node);
   try {
     await node.baseBackup(source.name);
     await node.start();

@@ -22,7 +22,7 @@ const variants: readonly Variant[] = [
     what: 'The new copy is made beside the old one, which is touched only when the new one is whole.',
     edit: [
       edit(
-        'const old = await setAside(node);\n  try {\n    await node.baseBackup(source.name);',
+        'const old = await moveDataDir(node);\n  try {\n    await node.baseBackup(source.name);',
         `const fresh = \`\${node.dataDir}.new\`;
   const from = ['-d', node.conninfo(source.name), '-X', 'stream', '-c', 'fast', '-R', '--no-sync'];
   const { exitCode, output } = await node.run('pg_basebackup', '-D', fresh, ...from);
@@ -30,7 +30,7 @@ const variants: readonly Variant[] = [
     await node.run('rm', '-rf', fresh);
     return { refused: output };
   }
-  const old = await setAside(node);
+  const old = await moveDataDir(node);
   try {
     await mustRun(node, 'mv', fresh, node.dataDir);`,
       ),

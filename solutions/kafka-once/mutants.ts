@@ -1,6 +1,6 @@
 import { defineMutants, mutantsIn } from 'faultlab';
 import { entryFromIndependent } from '../edits.ts';
-import { BOOK, COMMIT, committing, READ } from './variants.ts';
+import { BOOK, COMMIT, READ, withKafkaOffsets } from './variants.ts';
 
 const SELECT_INDEPENDENT = entryFromIndependent('shop.ts');
 
@@ -158,14 +158,14 @@ export default defineMutants([
     bug: 'The offset is committed to Kafka before the booking.',
     killedBy: 'C1',
     common: true,
-    edit: committing(`${COMMIT} await ledger.transact({ book });`),
+    edit: withKafkaOffsets(`${COMMIT} await ledger.transact({ book });`),
   },
   {
     name: 'commits-afterwards',
     bug: 'The offset is committed to Kafka after the booking, and that is all.',
     killedBy: 'C1',
     common: true,
-    edit: committing(`await ledger.transact({ book }); ${COMMIT}`),
+    edit: withKafkaOffsets(`await ledger.transact({ book }); ${COMMIT}`),
   },
   consumer('begins-at-the-end', {
     bug: 'A partition without an offset is read from its end.',

@@ -1,6 +1,6 @@
 /** Other correct solutions. Each differs in all three parts, as a grading takes minutes. */
 import type { Variant } from 'faultlab';
-import { entryFromIndependent, rewritten } from '../edits.ts';
+import { entryFromIndependent, replaceFunction } from '../edits.ts';
 
 export const READ = 'const from = await ledger.get(key);';
 export const BOOK =
@@ -8,7 +8,7 @@ export const BOOK =
 export const COMMIT = 'await leader.commit(membership(), log, next);';
 
 /** The offset is kept in Kafka, whose only broker is also the coordinator. */
-export const committing = (steps: string): Variant['edit'] => [
+export const withKafkaOffsets = (steps: string): Variant['edit'] => [
   {
     file: 'consumer.ts',
     find: READ,
@@ -23,7 +23,7 @@ const variants: readonly Variant[] = [
     what: 'Each order has a producer id of its own, and a mark in the ledger; offsets are in Kafka. The shorter copy is stopped for the election.',
     edit: [
       { file: 'producer.ts', find: 'sequence++;', replace: 'id = undefined;' },
-      rewritten(
+      replaceFunction(
         'runbook.ts',
         `async function elect(cluster, best) {
   const rivals = [];
@@ -33,7 +33,7 @@ const variants: readonly Variant[] = [
   for (const node of rivals) await node.start();
 }`,
       ),
-      ...committing(`for (const order of book)
+      ...withKafkaOffsets(`for (const order of book)
       await ledger.transact({ onlyIf: { [order]: 0 }, book: [order], set: { [order]: 1 } });
     ${COMMIT}`),
     ],

@@ -48,7 +48,7 @@ export default defineMutants([
     killedBy: 'B4',
     id: 'K02',
     common: true,
-    shown: true,
+    isExample: true,
     find: 'waiter?.answer(waiter.term === term ? { ok: true, result } : NOT_LEADER);',
     replace: 'waiter?.answer({ ok: true, result });',
   }),

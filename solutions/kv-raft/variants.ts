@@ -3,9 +3,9 @@
  * reference solution, and the reference on other correct Rafts. No scenario may fail them.
  */
 import type { Variant } from 'faultlab';
-import rafts from '../raft/variants.ts';
+import raftVariants from '../raft/variants.ts';
 
-function vary(
+function defineVariant(
   name: string,
   what: string,
   edit: Variant['edit'],
@@ -26,8 +26,8 @@ const mayHang = Object.fromEntries(
 );
 
 /** The variants of the Raft lab, applied to the Raft that this store is built on. */
-const onOtherRafts = rafts.map(({ name, what, edit }): Variant => {
-  return vary(
+const onOtherRafts = raftVariants.map(({ name, what, edit }): Variant => {
+  return defineVariant(
     `on-${name}`,
     what,
     edit.map((change) => ({ ...change, file: `../raft/${change.file}` })),
@@ -36,7 +36,7 @@ const onOtherRafts = rafts.map(({ name, what, edit }): Variant => {
 });
 
 const variants: readonly Variant[] = [
-  vary(
+  defineVariant(
     'independent',
     'Written from the handout alone: several writes in an entry, shared reads, a client that hedges.',
     ['client.ts', 'server.ts'].map((file) => ({
@@ -45,31 +45,31 @@ const variants: readonly Variant[] = [
       replace: `export { default } from './alternatives/independent/${file}';`,
     })),
   ),
-  vary('hasty-client', 'The client waits 150 ms for a reply.', [
+  defineVariant('hasty-client', 'The client waits 150 ms for a reply.', [
     client('const REPLY_MS = 300;', 'const REPLY_MS = 150;'),
   ]),
-  vary('patient-client', 'The client waits a second for a reply.', [
+  defineVariant('patient-client', 'The client waits a second for a reply.', [
     client('const REPLY_MS = 300;', 'const REPLY_MS = 1000;'),
   ]),
-  vary('random-client', 'After a failure the client asks any server.', [
+  defineVariant('random-client', 'After a failure the client asks any server.', [
     client(
       'this.#leader = (this.#leader + 1) % peers.length;',
       'this.#leader = Math.floor(Math.random() * peers.length);',
     ),
   ]),
-  vary('slow-rounds', 'The client pauses for 200 ms when nobody leads.', [
+  defineVariant('slow-rounds', 'The client pauses for 200 ms when nobody leads.', [
     client('const PAUSE_MS = 50;', 'const PAUSE_MS = 200;'),
   ]),
-  vary('numbers-of-the-clock', 'The numbers of requests are times, followed by a count.', [
+  defineVariant('numbers-of-the-clock', 'The numbers of requests are times, followed by a count.', [
     client('seq: ++this.#seq', 'seq: Math.floor(performance.now() * 1000) * 1000 + ++this.#seq'),
   ]),
-  vary('reads-by-the-log', 'A get is an entry like any other.', [server(READ, '')], {
+  defineVariant('reads-by-the-log', 'A get is an entry like any other.', [server(READ, '')], {
     D1: 'part D asks for gets that write nothing',
   }),
-  vary('many-snapshots', 'A snapshot after every ten entries.', [
+  defineVariant('many-snapshots', 'A snapshot after every ten entries.', [
     server('index - this.#snapshotIndex >= SNAPSHOT_EVERY', 'index - this.#snapshotIndex >= 10'),
   ]),
-  vary('answers-known-requests-at-once', 'A repetition is answered without the log.', [
+  defineVariant('answers-known-requests-at-once', 'A repetition is answered without the log.', [
     server(
       READ,
       `${READ}
@@ -77,49 +77,59 @@ const variants: readonly Variant[] = [
     if (known?.seq === args.seq) return Promise.resolve({ ok: true, result: known.result });`,
     ),
   ]),
-  vary('forgets-who-waited', 'After a snapshot from the leader, those who waited get no answer.', [
-    server('      answer(NOT_LEADER);\n    }\n  }', '      void answer;\n    }\n  }'),
-  ]),
-  vary('waiters-by-request', 'Handlers wait under client and number, and give up after 500 ms.', [
-    server(
-      '  #applied: LogIndex = 0;',
-      '  #applied: LogIndex = 0;\n  #byRequest = new Map<string, Waiter>();',
-    ),
-    server(
-      'this.#waiters.set(index, { term, answer });',
-      `this.#byRequest.set([args.client, args.seq].join(), { term, answer });
+  defineVariant(
+    'forgets-who-waited',
+    'After a snapshot from the leader, those who waited get no answer.',
+    [server('      answer(NOT_LEADER);\n    }\n  }', '      void answer;\n    }\n  }')],
+  ),
+  defineVariant(
+    'waiters-by-request',
+    'Handlers wait under client and number, and give up after 500 ms.',
+    [
+      server(
+        '  #applied: LogIndex = 0;',
+        '  #applied: LogIndex = 0;\n  #byRequest = new Map<string, Waiter>();',
+      ),
+      server(
+        'this.#waiters.set(index, { term, answer });',
+        `this.#byRequest.set([args.client, args.seq].join(), { term, answer });
       setTimeout(() => answer(NOT_LEADER), 500);`,
-    ),
-    server(
-      '    this.#waiters.delete(index);',
-      `    const { client, seq } = JSON.parse(command ?? '{}') as Partial<RequestArgs>;
+      ),
+      server(
+        '    this.#waiters.delete(index);',
+        `    const { client, seq } = JSON.parse(command ?? '{}') as Partial<RequestArgs>;
     this.#byRequest.get([client, seq].join())?.answer({ ok: true, result });
     this.#byRequest.delete([client, seq].join());`,
-    ),
-  ]),
-  vary('commands-as-lists', 'A command is a list of values, without the names of the fields.', [
-    server(
-      'JSON.stringify(args)',
-      'JSON.stringify([args.client, args.seq, ...Object.values(args.operation)])',
-    ),
-    server('JSON.parse(command) as RequestArgs', 'decode(command)'),
-    server(
-      'export default class',
-      `function decode(command: string): RequestArgs {
+      ),
+    ],
+  ),
+  defineVariant(
+    'commands-as-lists',
+    'A command is a list of values, without the names of the fields.',
+    [
+      server(
+        'JSON.stringify(args)',
+        'JSON.stringify([args.client, args.seq, ...Object.values(args.operation)])',
+      ),
+      server('JSON.parse(command) as RequestArgs', 'decode(command)'),
+      server(
+        'export default class',
+        `function decode(command: string): RequestArgs {
   const [client, seq, kind, key, value, to] = JSON.parse(command);
   return { client, seq, operation: { kind, key, value, from: value, to } };
 }
 
 export default class`,
-    ),
-  ]),
-  vary('backs-off', 'The pause between rounds doubles up to a second.', [
+      ),
+    ],
+  ),
+  defineVariant('backs-off', 'The pause between rounds doubles up to a second.', [
     client(
       'sleep(PAUSE_MS)',
       'sleep(Math.min(1000, PAUSE_MS * 2 ** (attempt / peers.length - 1)))',
     ),
   ]),
-  vary('strict', 'Throws when the grader breaks a promise of the contract.', [
+  defineVariant('strict', 'Throws when the grader breaks a promise of the contract.', [
     server(
       '    const result = command === null',
       `    if (index !== this.#applied + 1) throw new Error('an entry out of order');

@@ -101,7 +101,7 @@ export default defineMutants([
     bug: 'After a second attempt "version" is passed on as if it answered the first.',
     killedBy: 'B2',
     common: true,
-    shown: true,
+    isExample: true,
     find: "return reply.ok || attempts === 1 ? reply : { ok: false, error: 'maybe' };",
     replace: 'void attempts;\n    return reply;',
   }),

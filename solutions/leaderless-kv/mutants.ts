@@ -153,7 +153,7 @@ export default defineMutants([
     killedBy: 'B4',
     bug: 'A put replaces all that its node has, not what its client has seen.',
     common: true,
-    shown: true,
+    isExample: true,
     find: '!covers(seen, sibling)',
     replace: '!covers(clock, sibling)',
   }),

@@ -168,7 +168,7 @@ export default defineMutants([
     bug: 'The output is written under its final name, piece by piece.',
     killedBy: 'B2',
     common: true,
-    shown: true,
+    isExample: true,
     find: '      const name = tempPathOf(attempt);\n',
     replace: "      const name = job.outputs[task] ?? '';\n",
   }),

@@ -150,8 +150,8 @@ export default defineMutants([
   mutateMember('one-helper', {
     bug: 'Only one other member is asked to ping, and its link may be cut, too.',
     killedBy: 'B2',
-    find: 'const HELPERS = 3;',
-    replace: 'const HELPERS = 1;',
+    find: 'const INDIRECT_PROBES = 3;',
+    replace: 'const INDIRECT_PROBES = 1;',
   }),
   mutateMember('helper-suspects', {
     bug: 'A helper that gets no answer suspects the target itself, whatever the other helpers find (ringpop-common#32).',
@@ -175,7 +175,7 @@ export default defineMutants([
     bug: 'A member that does not answer is declared dead at once, and cannot refute that.',
     killedBy: 'B3',
     common: true,
-    shown: true,
+    isExample: true,
     find: "this.#members.apply([{ ...known, state: 'suspect' }]);",
     replace: "this.#members.apply([{ ...known, state: 'dead' }]);",
   }),
@@ -326,8 +326,8 @@ export default defineMutants([
   mutateMember('helpers-drawn-twice', {
     bug: 'Each helper is drawn on its own, so the same member may be asked two or three times.',
     killedBy: 'B12',
-    find: 'shuffled(others).slice(0, HELPERS);',
-    replace: 'others.slice(0, HELPERS).map(() => pickOne(others));',
+    find: 'shuffled(others).slice(0, INDIRECT_PROBES);',
+    replace: 'others.slice(0, INDIRECT_PROBES).map(() => pickOne(others));',
   }),
   mutateMember('dead-helpers', {
     bug: 'Members that are known to be dead are asked to help, too.',
@@ -448,10 +448,10 @@ export default defineMutants([
     bug: 'A member that leaves tells one other, which may crash before it has passed that on.',
     killedBy: 'C9',
     edit: [
-      { file: 'member.ts', find: 'unacked.size - HELPERS', replace: 'unacked.size - 1' },
+      { file: 'member.ts', find: 'unacked.size - INDIRECT_PROBES', replace: 'unacked.size - 1' },
       {
         file: 'member.ts',
-        find: 'shuffled([...unacked]).slice(0, HELPERS)',
+        find: 'shuffled([...unacked]).slice(0, INDIRECT_PROBES)',
         replace: 'shuffled([...unacked]).slice(0, 1)',
       },
     ],

@@ -119,7 +119,7 @@ const variants: readonly Variant[] = [
   {
     name: 'more-helpers',
     what: 'Five others are asked to try.',
-    edit: [editMember('const HELPERS = 3;', 'const HELPERS = 5;')],
+    edit: [editMember('const INDIRECT_PROBES = 3;', 'const INDIRECT_PROBES = 5;')],
   },
   {
     name: 'busy-after-changes',

@@ -221,7 +221,7 @@ export default defineMutants([
   attempt('first-report-wins', {
     killedBy: 'B3',
     bug: 'The proposer takes the first value that is reported.',
-    shown: true,
+    isExample: true,
     find: '!known || isBelow(known.ballot, proposal.ballot)',
     replace: '!known',
   }),

@@ -25,7 +25,7 @@ export default defineMutants([
     bug: 'The shop retries after a timeout, and the bank takes the retry for a new payment.',
     killedBy: 'A3',
     edit: [edit('{ ...payment, key }', 'payment'), edit(RETRY_CHECK, '')],
-    shown: true,
+    isExample: true,
   },
   {
     name: 'keys-in-memory',

@@ -10,7 +10,7 @@ export default defineMutants([
     bug: 'WAL is deleted to make room: all segments but the last few.',
     killedBy: 'A1',
     common: true,
-    shown: true,
+    isExample: true,
     find: "    if (kind === 'file' && remark === 'may go') await n1.run('rm', name);\n  }",
     replace: `    void [kind, name, remark];
   }

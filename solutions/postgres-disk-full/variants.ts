@@ -1,6 +1,6 @@
 /** Other correct solutions. */
 import type { Variant } from 'faultlab';
-import { entryFromIndependent, rewritten } from '../edits.ts';
+import { entryFromIndependent, replaceFunction } from '../edits.ts';
 
 const variants: readonly Variant[] = [
   {
@@ -12,7 +12,7 @@ const variants: readonly Variant[] = [
         find: "n1.run('rm', name)",
         replace: "n1.run('mv', name, cluster.archiveDir)",
       },
-      rewritten(
+      replaceFunction(
         'runbook.ts',
         `export async function protect(cluster) {
   const n1 = cluster.node('n1');
@@ -27,7 +27,7 @@ const variants: readonly Variant[] = [
     name: 'works-on-files',
     what: 'Slots are removed while the server is down, and the limit is a third of the disk.',
     edit: [
-      rewritten(
+      replaceFunction(
         'runbook.ts',
         `export async function repair(cluster) {
   const n1 = cluster.node('n1');
@@ -39,7 +39,7 @@ const variants: readonly Variant[] = [
   await n1.start();
 }`,
       ),
-      rewritten(
+      replaceFunction(
         'runbook.ts',
         `export async function protect(cluster) {
   const { size } = await readDiskSpace(cluster.node('n1'));
@@ -57,7 +57,7 @@ const variants: readonly Variant[] = [
         find: '{ max_slot_wal_keep_size: SLOT_WAL_LIMIT }',
         replace: "{ wal_keep_size: '12MB', max_slot_wal_keep_size: '1MB' }",
       },
-      rewritten(
+      replaceFunction(
         'runbook.ts',
         `export async function alarms(cluster) {
   const n1 = cluster.node('n1');

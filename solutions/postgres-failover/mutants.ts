@@ -36,7 +36,7 @@ export default defineMutants([
     bug: 'The server that gets the lease is promoted, whatever it has received.',
     killedBy: 'A2',
     common: true,
-    shown: true,
+    isExample: true,
     find: 'promises.sort((a, b) => b.logEpoch - a.logEpoch || Number(b.end - a.end));',
     replace: 'promises.sort((a, b) => Number(b.name === this.#me) - Number(a.name === this.#me));',
   }),

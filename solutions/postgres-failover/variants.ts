@@ -1,6 +1,6 @@
 /** Other correct solutions. */
 import type { Variant } from 'faultlab';
-import { entryFromIndependent, rewritten } from '../edits.ts';
+import { entryFromIndependent, replaceFunction } from '../edits.ts';
 
 const variants: readonly Variant[] = [
   {
@@ -26,7 +26,7 @@ const variants: readonly Variant[] = [
     name: 'takes-turns',
     what: 'Machines reach for the lease one after the other, and each epoch has its own keys for promises.',
     edit: [
-      rewritten(
+      replaceFunction(
         'controller.ts',
         `async #mayTakeLease({ epoch }) {
     if (epoch === 0) return this.#isPrimary();
@@ -43,7 +43,7 @@ const variants: readonly Variant[] = [
     name: 'copies-beside',
     what: 'A new copy is made beside the data directory, which is touched only when the copy is whole.',
     edit: [
-      rewritten(
+      replaceFunction(
         'controller.ts',
         `async #rebuild({ holder }) {
     const { node } = this.#machine;

@@ -30,7 +30,7 @@ export default defineMutants([
     bug: 'REPEATABLE READ is used as if it were serializable: it is snapshot isolation, and has write skew.',
     killedBy: 'B1',
     common: true,
-    shown: true,
+    isExample: true,
     find: "const LEVEL = 'SERIALIZABLE';",
     replace: "const LEVEL = 'REPEATABLE READ';",
   }),

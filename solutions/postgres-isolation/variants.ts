@@ -1,6 +1,6 @@
 /** Other correct solutions. */
 import type { Variant } from 'faultlab';
-import { entryFromIndependent, rewritten } from '../edits.ts';
+import { entryFromIndependent, replaceFunction } from '../edits.ts';
 
 const variants: readonly Variant[] = [
   {
@@ -12,7 +12,7 @@ const variants: readonly Variant[] = [
         find: '  await session.query(`BEGIN ISOLATION LEVEL ${LEVEL}`);',
         replace: "  await session.query('BEGIN; LOCK TABLE lists IN EXCLUSIVE MODE');",
       },
-      rewritten(
+      replaceFunction(
         'runbook.ts',
         `export async function lostUpdate(cluster) {
   const slow = await cluster.node('n1').connect();
@@ -37,7 +37,7 @@ const variants: readonly Variant[] = [
     await session.query('SELECT pg_advisory_xact_lock' + (writes ? '' : '_shared') + '($1)', [key]);
   }`,
       },
-      rewritten(
+      replaceFunction(
         'runbook.ts',
         `export async function writeSkew(cluster) {
   const [late, early] = await beginTwo(cluster, 'REPEATABLE READ');
@@ -57,7 +57,7 @@ const variants: readonly Variant[] = [
     name: 'one-session',
     what: 'All calls queue for one session, which is kept until it fails.',
     edit: [
-      rewritten(
+      replaceFunction(
         'client.ts',
         `export async function transact(cluster, operations) {
   queue = queue.then(async () => {

@@ -77,7 +77,7 @@ export default defineMutants([
     bug: 'The session is ended and nothing is changed: the next one holds back replay again.',
     killedBy: 'B2',
     common: true,
-    shown: true,
+    isExample: true,
     find: "await standby.configure({ max_standby_streaming_delay: '2s' });",
     replace: '',
   }),
@@ -90,7 +90,7 @@ export default defineMutants([
   runbook('waits-for-the-setting', {
     bug: 'A shorter delay is configured, and the wait that is under way is expected to notice.',
     killedBy: 'B2',
-    find: 'await endBlockers(standby);',
+    find: 'await terminateBlockers(standby);',
     replace: 'return;',
   }),
   router('token-before-commit', {
@@ -217,8 +217,8 @@ const written = new Map<string, Token>();`,
   runbook('repairs-only-one', {
     bug: 'The repair ends after the first standby that was late.',
     killedBy: 'B2',
-    find: '    await endLag(cluster, cluster.node(standby));',
-    replace: '    return endLag(cluster, cluster.node(standby));',
+    find: '    await resolveLag(cluster, cluster.node(standby));',
+    replace: '    return resolveLag(cluster, cluster.node(standby));',
   }),
   router('empty-is-missing', {
     bug: 'An empty value is returned as undefined.',
@@ -306,7 +306,7 @@ const written = new Map<string, Token>();`,
   runbook('removes-one-cause', {
     bug: 'Only the cause that the first diagnosis names is removed, and it has hidden another.',
     killedBy: 'B1',
-    find: 'await endLag(cluster, cluster.node(standby));',
+    find: 'await resolveLag(cluster, cluster.node(standby));',
     replace: 'await removeCause(cluster.node(standby), cause);',
   }),
   runbook('ends-every-idle-snapshot', {

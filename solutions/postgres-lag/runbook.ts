@@ -76,12 +76,12 @@ export async function repair(cluster: PgCluster): Promise<void> {
     );
   for (const { standby, cause } of await diagnose(cluster)) {
     if (cause === 'none' || isDelayedOnPurpose(standby)) continue;
-    await endLag(cluster, cluster.node(standby));
+    await resolveLag(cluster, cluster.node(standby));
   }
 }
 
 /** Diagnoses again after each remedy, because one cause can hide another. */
-async function endLag(cluster: PgCluster, standby: PgNode): Promise<void> {
+async function resolveLag(cluster: PgCluster, standby: PgNode): Promise<void> {
   // Limit how long later queries can block replay. The setting does not affect a wait that has
   // already begun.
   await standby.configure({ max_standby_streaming_delay: '2s' });
@@ -96,11 +96,11 @@ async function endLag(cluster: PgCluster, standby: PgNode): Promise<void> {
 async function removeCause(standby: PgNode, cause: Cause): Promise<void> {
   if (cause === 'replay paused') await standby.sql('SELECT pg_wal_replay_resume()');
   else if (cause === 'apply delay') await standby.configure({ recovery_min_apply_delay: null });
-  else if (cause === 'query conflict') await endBlockers(standby);
+  else if (cause === 'query conflict') await terminateBlockers(standby);
 }
 
 /** Ends the blockers, and waits for replay to advance: its wait event outlasts the conflict. */
-async function endBlockers(standby: PgNode): Promise<void> {
+async function terminateBlockers(standby: PgNode): Promise<void> {
   const position = async () =>
     (await standby.sql('SELECT pg_last_wal_replay_lsn() AS lsn'))[0]?.lsn;
   const blockedAt = await position();

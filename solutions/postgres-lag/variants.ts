@@ -1,6 +1,6 @@
 /** Other correct solutions. */
 import type { Variant } from 'faultlab';
-import { entryFromIndependent, rewritten } from '../edits.ts';
+import { entryFromIndependent, replaceFunction } from '../edits.ts';
 
 const variants: readonly Variant[] = [
   {
@@ -12,7 +12,7 @@ const variants: readonly Variant[] = [
         find: "max_standby_streaming_delay: '2s'",
         replace: "idle_in_transaction_session_timeout: '4s'",
       },
-      rewritten(
+      replaceFunction(
         'router.ts',
         `export async function read(cluster, key, after) {
   const asked = cluster.nodes.slice(1).map((node) => readAt(node, key, after).catch(() => undefined));
@@ -26,7 +26,7 @@ const variants: readonly Variant[] = [
     name: 'asks-the-primary',
     what: 'Lag is read from pg_stat_replication, and the token is the flushed position.',
     edit: [
-      rewritten(
+      replaceFunction(
         'runbook.ts',
         `async function progressOf(cluster, standby) {
   const [row] = await cluster.node(PRIMARY).sql(
@@ -44,7 +44,7 @@ const variants: readonly Variant[] = [
     name: 'repairs-without-asking',
     what: 'Every remedy is applied without a diagnosis; the router remembers how far each standby has got.',
     edit: [
-      rewritten(
+      replaceFunction(
         'runbook.ts',
         `export async function repair(cluster) {
   const meant = await cluster.node(PRIMARY).sql("SELECT node FROM inventory WHERE purpose LIKE 'delayed on purpose%'");
@@ -53,12 +53,12 @@ const variants: readonly Variant[] = [
     await standby.configure({ recovery_min_apply_delay: '0', max_standby_streaming_delay: '5s' });
     await standby.sql('SELECT pg_wal_replay_resume();' + TERMINATE_LOCK_HOLDERS);
     const conflict = "SELECT FROM pg_stat_activity WHERE wait_event LIKE 'RecoveryConflict%'";
-    while ((await standby.sql(conflict)).length > 0) await endBlockers(standby);
+    while ((await standby.sql(conflict)).length > 0) await terminateBlockers(standby);
   }
 }`,
       ),
       { file: 'router.ts', find: 'import { type', replace: 'import { lsnToBytes, type' },
-      rewritten(
+      replaceFunction(
         'router.ts',
         `export async function read(cluster, key, after) {
   for (const name of ['n3', 'n2']) {

@@ -1,11 +1,11 @@
 /** Wrong runbooks. A number such as patroni#1246 is the report in Patroni's tracker that suggested one. */
 import { defineMutants, mutantsIn } from 'faultlab';
-import { entryFromIndependent, rewritten } from '../edits.ts';
+import { entryFromIndependent, replaceFunction } from '../edits.ts';
 
 const runbook = mutantsIn('runbook.ts');
 
-function replacing(code: string) {
-  const { find, replace } = rewritten('runbook.ts', code);
+function replaceInRunbook(code: string) {
+  const { find, replace } = replaceFunction('runbook.ts', code);
   return { find, replace };
 }
 
@@ -21,7 +21,7 @@ export default defineMutants([
     bug: 'A small `maximum_lag_on_failover` stands in for synchronous replication. It only bounds the loss.',
     killedBy: 'A1',
     common: true,
-    shown: true,
+    isExample: true,
     find: SYNCHRONOUS,
     replace: 'maximum_lag_on_failover: 65536,',
   }),
@@ -74,7 +74,7 @@ export default defineMutants([
     bug: '`pg_is_in_recovery()` is trusted, though PostgreSQL knows nothing of the lock.',
     killedBy: 'B2',
     common: true,
-    ...replacing(`async function holdsLock(node) {
+    ...replaceInRunbook(`async function holdsLock(node) {
   return !(await node.sql('SELECT pg_is_in_recovery() AS standby'))[0].standby;
 }`),
   }),
@@ -87,7 +87,7 @@ export default defineMutants([
   runbook('reads-the-disk', {
     bug: 'The client looks for `standby.signal` on the disks of the servers.',
     killedBy: 'B2',
-    ...replacing(`async function holdsLock(node) {
+    ...replaceInRunbook(`async function holdsLock(node) {
   return !(await node.list()).includes('standby.signal');
 }`),
   }),
@@ -129,7 +129,7 @@ export default defineMutants([
     bug: 'The setting goes into `bootstrap.dcs` or `ALTER SYSTEM`. A running cluster takes it from neither.',
     killedBy: 'C2',
     common: true,
-    ...replacing(`export async function raiseMaxConnections(cluster, limit) {
+    ...replaceInRunbook(`export async function raiseMaxConnections(cluster, limit) {
   const leader = cluster.node(await until('there is a leader', () => findPrimary(cluster), WAIT));
   for (const node of cluster.nodes) {
     const config = JSON.parse(await node.readFile('../patroni.yml'));

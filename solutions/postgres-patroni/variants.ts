@@ -1,6 +1,6 @@
 /** Other correct solutions. */
 import type { Variant } from 'faultlab';
-import { entryFromIndependent, rewritten } from '../edits.ts';
+import { entryFromIndependent, replaceFunction } from '../edits.ts';
 
 const variants: readonly Variant[] = [
   {
@@ -31,7 +31,7 @@ const variants: readonly Variant[] = [
     await leader.run('patronictl', 'switchover', '--leader', leader.name, '--candidate', name, '--force');
   }, WAIT);
 }`,
-    ].map((code) => rewritten('runbook.ts', code)),
+    ].map((code) => replaceFunction('runbook.ts', code)),
   },
   {
     name: 'independent',

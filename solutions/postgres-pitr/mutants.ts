@@ -17,7 +17,7 @@ export default defineMutants([
     bug: 'The base backup is restored without the archive: rows written after it are missing.',
     killedBy: 'A1',
     common: true,
-    shown: true,
+    isExample: true,
     find: "  await node.writeFile('recovery.signal', '');\n  await node.start();",
     replace:
       "  await node.configure({ recovery_target_xid: null, recovery_target: 'immediate' });\n  await node.writeFile('recovery.signal', '');\n  await node.start();",

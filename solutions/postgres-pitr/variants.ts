@@ -1,6 +1,6 @@
 /** Other correct solutions. */
 import type { Variant } from 'faultlab';
-import { entryFromIndependent, rewritten } from '../edits.ts';
+import { entryFromIndependent, replaceFunction } from '../edits.ts';
 
 const variants: readonly Variant[] = [
   {
@@ -18,7 +18,7 @@ const variants: readonly Variant[] = [
         replace:
           "'SELECT CASE WHEN $1 THEN NOT pg_is_wal_replay_paused() ELSE pg_is_in_recovery() END AS recovering', ['recovery_target_xid' in target]",
       },
-      rewritten(
+      replaceFunction(
         'runbook.ts',
         `async function restoreRows(spare, primary, xid) {
   const fine = await primary.sql('SELECT id FROM writes WHERE xmin::text <> $1', [xid]);
@@ -45,7 +45,7 @@ const variants: readonly Variant[] = [
         replace: 'recovery_target_time: deploy.committed',
       },
       { file: 'runbook.ts', find: "'none'", replace: "'stream', '--no-sync'" },
-      rewritten(
+      replaceFunction(
         'runbook.ts',
         `export async function restore(cluster) {
   await recover(cluster, cluster.node('n1'), cluster.archiveDir + '/backup', {});
@@ -64,7 +64,7 @@ const variants: readonly Variant[] = [
         replace: `  const [{ failed_count }] = await primary.sql('SELECT * FROM pg_stat_archiver');
   if (failed_count > 0) await primary.configure({ archive_command`,
       },
-      rewritten(
+      replaceFunction(
         'runbook.ts',
         `export async function backup(cluster) {
   const n1 = cluster.node('n1');

@@ -11,7 +11,7 @@ export default defineMutants([
     bug: 'Replayed positions are compared: a standby that has paused its replay looks empty.',
     killedBy: 'A1',
     common: true,
-    shown: true,
+    isExample: true,
     find: 'greatest(pg_last_wal_receive_lsn(), pg_last_wal_replay_lsn()) AS lsn',
     replace: 'pg_last_wal_replay_lsn() AS lsn',
   }),

@@ -1,13 +1,13 @@
 /** Other correct solutions. */
 import type { Variant } from 'faultlab';
-import { entryFromIndependent, rewritten } from '../edits.ts';
+import { entryFromIndependent, replaceFunction } from '../edits.ts';
 
 const variants: readonly Variant[] = [
   {
     name: 'by-whom-they-follow',
     what: 'Candidates are those that ask n1 for WAL of timeline 1, the others are turned before the promotion, and standbys have priorities.',
     edit: [
-      rewritten(
+      replaceFunction(
         'runbook.ts',
         `export async function failover(cluster) {
   const standbys = [];
@@ -33,7 +33,7 @@ const variants: readonly Variant[] = [
     name: 'commits-apart',
     what: 'Whatever ends before COMMIT has failed; the other standby is rebuilt; any standby may confirm.',
     edit: [
-      rewritten(
+      replaceFunction(
         'client.ts',
         `async function attempt(session, id, body) {
   try {

@@ -10,7 +10,7 @@ export default defineMutants([
     bug: 'The old primary is rewound at once: rows that only it had are lost without a message.',
     killedBy: 'A1',
     common: true,
-    shown: true,
+    isExample: true,
     find: '  await salvage(old, newPrimary);\n',
     replace: '',
   }),

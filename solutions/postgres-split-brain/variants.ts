@@ -1,13 +1,13 @@
 /** Other correct solutions. */
 import type { Variant } from 'faultlab';
-import { entryFromIndependent, rewritten } from '../edits.ts';
+import { entryFromIndependent, replaceFunction } from '../edits.ts';
 
 const variants: readonly Variant[] = [
   {
     name: 'reads-it-as-a-standby',
     what: 'The old primary is fenced by starting it as a standby of nobody.',
     edit: [
-      rewritten(
+      replaceFunction(
         'runbook.ts',
         `async function fence(old) {
   if (await old.isRunning()) await old.stop();
@@ -21,7 +21,7 @@ const variants: readonly Variant[] = [
     name: 'compares-commit-times',
     what: 'The old rows are loaded into the new primary, and one query finds the lost ones by their commit times.',
     edit: [
-      rewritten(
+      replaceFunction(
         'runbook.ts',
         `async function salvage(old, newPrimary) {
   const rows = await old.sql('SELECT id, balance, pg_xact_commit_timestamp(xmin)::text AS at FROM accounts');
@@ -43,7 +43,7 @@ const variants: readonly Variant[] = [
     what: 'The old primary is switched off; pg_rewind recovers it and makes it a standby, which gets a slot.',
     edit: [
       { file: 'runbook.ts', find: 'await old.stop();', replace: "await old.stop('immediate');" },
-      rewritten(
+      replaceFunction(
         'runbook.ts',
         `async function rejoin(old, newPrimary) {
   await newPrimary.sql("SELECT pg_create_physical_replication_slot($1, true)", [old.name]);

@@ -52,7 +52,7 @@ export default defineMutants([
     bug: 'rm -rf on the wrong host: the data directory of the primary is removed (GitLab 2017).',
     killedBy: 'A2',
     common: true,
-    shown: true,
+    isExample: true,
     find: '  await standby.stop();\n  await standby.remove();',
     replace: '  await standby.stop();\n  await primary.remove();',
   }),

@@ -1,6 +1,6 @@
 /** Other correct runbooks. */
 import type { Variant } from 'faultlab';
-import { entryFromIndependent, rewritten } from '../edits.ts';
+import { entryFromIndependent, replaceFunction } from '../edits.ts';
 
 const variants: readonly Variant[] = [
   {
@@ -35,7 +35,7 @@ const variants: readonly Variant[] = [
     name: 'no-new-slots',
     what: 'wal_keep_size covers an outage, and a standby that is lost is rebuilt even where there is an archive.',
     edit: [
-      rewritten(
+      replaceFunction(
         'runbook.ts',
         `export async function repair(cluster) {
   const [primary, ...standbys] = cluster.nodes;
@@ -64,7 +64,7 @@ const variants: readonly Variant[] = [
     else await keepWalFor(standby, primary);`,
       },
       { file: 'runbook.ts', find: "'24MB'", replace: "'32MB'" },
-      rewritten(
+      replaceFunction(
         'runbook.ts',
         `async function rebuild(primary, standby) {
   const fresh = standby.dataDir + '.new';

@@ -15,7 +15,7 @@ import {
   type Term,
 } from './contract.ts';
 import type { Log } from './log.ts';
-import { firstStep, isJoint, isVoter, membersOf, quorumValue } from './quorum.ts';
+import { isJoint, isVoter, membersOf, nextConfig, quorumValue } from './quorum.ts';
 
 const HEARTBEAT_MS = 50;
 /** A leader that has not heard a quorum for this long steps down (§6.2). */
@@ -100,7 +100,7 @@ export class Leader {
     if (commitIndex < this.#noopIndex) return false;
     const newVoters = members.voters.filter((id) => !configuration.voters.includes(id));
     if (!newVoters.every((id) => this.#isCaughtUp(id))) return false;
-    this.append({ command: null, configuration: firstStep(configuration, members) });
+    this.append({ command: null, configuration: nextConfig(configuration, members) });
     return true;
   }
 

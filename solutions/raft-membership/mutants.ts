@@ -216,7 +216,7 @@ export default defineMutants([
     bug: 'The configuration is set when its entry is appended, and stays when that is replaced.',
     killedBy: 'B4',
     common: true,
-    shown: true,
+    isExample: true,
     find: '...entries);\n    this.#latest = this.configurationAt(this.lastIndex);',
     replace:
       '...entries);\n    if (entries.some((entry) => entry.configuration)) this.#latest = this.configurationAt(this.lastIndex);',

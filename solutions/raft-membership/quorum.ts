@@ -32,7 +32,7 @@ export const isQuorum = (configuration: Configuration, ids: ReadonlySet<NodeId>)
  * The first step towards `members`. If one voter is added or removed, every old majority overlaps
  * every new one, and a single step is safe (§4.1). Larger changes need joint consensus.
  */
-export function firstStep(current: Configuration, { voters, learners }: Members): Configuration {
+export function nextConfig(current: Configuration, { voters, learners }: Members): Configuration {
   const added = voters.filter((id) => !current.voters.includes(id));
   const removed = current.voters.filter((id) => !voters.includes(id));
   const oldVoters = added.length + removed.length > 1 ? current.voters : [];

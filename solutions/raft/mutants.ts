@@ -131,7 +131,7 @@ export default defineMutants([
     id: 'E24',
     bug: 'A node that hears the leader grants a pre-vote all the same.',
     killedBy: 'E3',
-    find: "this.#role !== 'leader' &&\n      !this.#hearsLeader() &&",
+    find: "this.#role !== 'leader' &&\n      !this.#hasLiveLeader() &&",
     replace: "this.#role !== 'leader' &&",
   }),
   defineMutant('no-pre-vote', {
@@ -255,8 +255,8 @@ export default defineMutants([
     id: 'E24',
     bug: 'A pre-vote is given without looking at the logs.',
     killedBy: 'E8',
-    find: '!this.#hearsLeader() &&\n      this.#isUpToDate(args);',
-    replace: '!this.#hearsLeader();',
+    find: '!this.#hasLiveLeader() &&\n      this.#isUpToDate(args);',
+    replace: '!this.#hasLiveLeader();',
   }),
   defineMutant('pre-vote-raises-term', {
     id: 'E24',
@@ -394,7 +394,7 @@ export default defineMutants([
     bug: 'An entry of an earlier term is committed as soon as a majority holds it (Figure 8).',
     killedBy: 'B4',
     common: true,
-    shown: true,
+    isExample: true,
     find: 'if (index <= this.#commitIndex || this.#log.termAt(index) !== this.#term) return;',
     replace: 'if (index <= this.#commitIndex) return;',
   }),
@@ -1148,7 +1148,7 @@ export default defineMutants([
         file: 'raft.ts',
         find: '    const term = this.#log.termAt(index);\n    if (index <=',
         replace:
-          "    if (this.#role !== 'leader' && !this.#hearsLeader()) return;\n    const term = this.#log.termAt(index);\n    if (index <=",
+          "    if (this.#role !== 'leader' && !this.#hasLiveLeader()) return;\n    const term = this.#log.termAt(index);\n    if (index <=",
       },
     ],
   },
@@ -1184,9 +1184,9 @@ export default defineMutants([
     edit: [
       {
         file: 'raft.ts',
-        find: '      !this.#hearsLeader() &&\n      this.#isUpToDate(args);',
+        find: '      !this.#hasLiveLeader() &&\n      this.#isUpToDate(args);',
         replace:
-          '      !this.#hearsLeader() &&\n      this.#isUpToDate(args);\n    if (voteGranted) this.#resetElectionTimer();',
+          '      !this.#hasLiveLeader() &&\n      this.#isUpToDate(args);\n    if (voteGranted) this.#resetElectionTimer();',
       },
     ],
   },

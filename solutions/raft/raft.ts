@@ -432,7 +432,7 @@ export default class Raft implements RaftNode {
     const oldTerm = this.#term;
     await this.#collectVotes('preVote', oldTerm + 1);
     if (this.#term !== oldTerm || this.#role === 'leader') return;
-    if (this.#hearsLeader() || this.#halted) return;
+    if (this.#hasLiveLeader() || this.#halted) return;
 
     const term = oldTerm + 1;
     this.#role = 'candidate';
@@ -492,7 +492,7 @@ export default class Raft implements RaftNode {
     const voteGranted =
       args.term > this.#term &&
       this.#role !== 'leader' &&
-      !this.#hearsLeader() &&
+      !this.#hasLiveLeader() &&
       this.#isUpToDate(args);
     const reply = { term: this.#term, voteGranted };
     await this.#journal.sync();
@@ -506,7 +506,7 @@ export default class Raft implements RaftNode {
       : args.lastLogTerm > this.#log.lastTerm;
   }
 
-  #hearsLeader(): boolean {
+  #hasLiveLeader(): boolean {
     return performance.now() - this.#leaderHeardMs < ELECTION_MS_MIN;
   }
 

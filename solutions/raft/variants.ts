@@ -19,7 +19,7 @@ const PRE_VOTE = "await this.#collectVotes('preVote', oldTerm + 1);";
 const CHECK_QUORUM =
   'if (performance.now() - heardMs > QUORUM_MS) this.#becomeFollower(this.#term);\n    else this.#heartbeat();';
 const LEADER_STICKINESS =
-  "if (this.#role === 'leader' || this.#hearsLeader()) {\n      await this.#journal.sync();\n      return { term: this.#term, voteGranted: false };\n    }\n    if (args.term > this.#term) this.#becomeFollower(args.term);\n    const voteGranted";
+  "if (this.#role === 'leader' || this.#hasLiveLeader()) {\n      await this.#journal.sync();\n      return { term: this.#term, voteGranted: false };\n    }\n    if (args.term > this.#term) this.#becomeFollower(args.term);\n    const voteGranted";
 const IS_WAITING = 'const isWaiting = performance.now() - follower.sentMs < RESEND_MS;';
 const TIMEOUTS = 'const ELECTION_MS_MIN = 150;\nconst ELECTION_MS_MAX = 300;';
 const HEARTBEATS = 'const HEARTBEAT_MS = 50;';
@@ -390,8 +390,8 @@ export default [
     [
       [PRE_VOTE, `this.#role = 'candidate';\n    ${PRE_VOTE}`],
       [
-        "if (this.#term !== oldTerm || this.#role === 'leader') return;\n    if (this.#hearsLeader() || this.#halted) return;",
-        "if (this.#term !== oldTerm || this.#role !== 'candidate') return;\n    if (this.#hearsLeader() || this.#halted) return;",
+        "if (this.#term !== oldTerm || this.#role === 'leader') return;\n    if (this.#hasLiveLeader() || this.#halted) return;",
+        "if (this.#term !== oldTerm || this.#role !== 'candidate') return;\n    if (this.#hasLiveLeader() || this.#halted) return;",
       ],
     ],
   ),

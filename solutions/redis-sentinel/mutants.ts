@@ -11,7 +11,7 @@ const FENCE = "await old.command('CONFIG', 'SET', MIN_REPLICAS, cluster.servers.
 const CATCH_UP = 'await catchUp(successor, old);';
 
 /** Edits that look for the entry after a write without an answer. `outcome` can use its `index`. */
-const lookingUp = (outcome: string) => [
+const withLookup = (outcome: string) => [
   { file: 'ledger.ts', find: 'write(session, entry)', replace: 'write(session, entry, master)' },
   {
     file: 'ledger.ts',
@@ -220,13 +220,13 @@ export default defineMutants([
   runbook('undoes-harden', {
     bug: 'The switch ends with min-replicas-to-write 0, whatever it was before.',
     killedBy: 'B3',
-    find: 'MIN_REPLICAS, usual',
+    find: 'MIN_REPLICAS, original',
     replace: 'MIN_REPLICAS, 0',
   }),
   runbook('fence-stays', {
     bug: 'The old master will refuse writes when it is promoted again.',
     killedBy: 'B3',
-    find: "await retryCommand(old, 'CONFIG', 'SET', MIN_REPLICAS, usual);",
+    find: "await retryCommand(old, 'CONFIG', 'SET', MIN_REPLICAS, original);",
     replace: '',
   }),
   runbook('blind-sentinels', {
@@ -285,13 +285,13 @@ export default defineMutants([
     name: 'found-means-ok',
     bug: 'A write without an answer is called ok if the master has the entry.',
     killedBy: 'A2',
-    edit: lookingUp("index === null ? 'unknown' : 'ok'"),
+    edit: withLookup("index === null ? 'unknown' : 'ok'"),
   },
   {
     name: 'absent-means-failed',
     bug: 'A write without an answer is called failed if the master does not have the entry yet.',
     killedBy: 'A3',
-    edit: lookingUp("index === null ? 'fail' : 'unknown'"),
+    edit: withLookup("index === null ? 'fail' : 'unknown'"),
   },
   runbook('lag-off-by-one', {
     bug: 'The maximum lag is set to the first value at which writes are to be refused.',

@@ -32,13 +32,13 @@ export async function switchOver(cluster: RedisCluster, name: string): Promise<v
   const successor = cluster.node(name);
   const old = await until('the Sentinels agree', () => masterOf(cluster));
   if (old === successor) return;
-  const [, usual] = await old.command<[string, string]>('CONFIG', 'GET', MIN_REPLICAS);
+  const [, original] = await old.command<[string, string]>('CONFIG', 'GET', MIN_REPLICAS);
   // Fence it by requiring more replicas than exist: it refuses writes, but keeps replicating.
   await old.command('CONFIG', 'SET', MIN_REPLICAS, cluster.servers.length);
   await catchUp(successor, old);
   await promote(cluster, successor, cluster.servers);
   await followMaster(cluster.servers, successor);
-  await retryCommand(old, 'CONFIG', 'SET', MIN_REPLICAS, usual);
+  await retryCommand(old, 'CONFIG', 'SET', MIN_REPLICAS, original);
   await retryCommand(old, 'CONFIG', 'REWRITE');
 }
 

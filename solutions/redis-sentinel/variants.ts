@@ -14,7 +14,7 @@ const variants: readonly Variant[] = [
       },
       {
         file: 'runbook.ts',
-        find: "await retryCommand(old, 'CONFIG', 'SET', MIN_REPLICAS, usual);",
+        find: "await retryCommand(old, 'CONFIG', 'SET', MIN_REPLICAS, original);",
         replace: "await retryCommand(old, 'CLIENT', 'UNPAUSE');",
       },
       { file: 'ledger.ts', find: "'WAIT', 1", replace: "'WAIT', 2" },

@@ -187,8 +187,8 @@ export default defineMutants([
   runbook('first-complaint', {
     bug: 'Only the first complaint is looked into.',
     killedBy: 'B3',
-    find: 'of complaints.reply as string[])',
-    replace: 'of complaints.reply.slice(0, 1))',
+    find: 'of missingKeys.reply as string[])',
+    replace: 'of missingKeys.reply.slice(0, 1))',
   }),
   runbook('open-or-hidden', {
     bug: 'Complaints are read only if no slot was open.',

@@ -17,9 +17,9 @@ export { execute, moveSlot };
 export async function repair(cluster: RedisCluster): Promise<void> {
   await finishHalfClosedSlots(cluster);
   await closeOpenSlots(cluster);
-  const complaints = await execute(cluster, ['LRANGE', MISSING_KEYS_LIST, 0, -1]);
-  if (complaints.outcome !== 'ok') throw new Error(`${MISSING_KEYS_LIST} cannot be read`);
-  for (const key of complaints.reply as string[]) await recoverStrandedKeys(cluster, slotOf(key));
+  const missingKeys = await execute(cluster, ['LRANGE', MISSING_KEYS_LIST, 0, -1]);
+  if (missingKeys.outcome !== 'ok') throw new Error(`${MISSING_KEYS_LIST} cannot be read`);
+  for (const key of missingKeys.reply as string[]) await recoverStrandedKeys(cluster, slotOf(key));
 }
 
 /** Finishes migrations in which all keys have moved, but only one node got `SETSLOT NODE`. */

@@ -59,7 +59,7 @@ export default defineMutants([
     bug: 'Whatever does not match its checksum is taken for a torn tail, and cut away with all that follows.',
     killedBy: 'A4',
     common: true,
-    shown: true,
+    isExample: true,
     find: 'if (crc32(text) !== textCrc) throw',
     replace: 'if (crc32(text) !== textCrc) break;\n    if (at < 0) throw',
   }),

@@ -39,7 +39,7 @@ const GIVES_UP = [
 ];
 
 /** Advice that is followed without looking at what holds freezing back. */
-const advice = (name: string, bug: string, step: string, common = false): Mutant => ({
+const remedyMutant = (name: string, bug: string, step: string, common = false): Mutant => ({
   name,
   bug,
   killedBy: 'F1',
@@ -67,14 +67,18 @@ export default defineMutants([
     find: "{ do: 'forgotten-slot' }, { do: 'writes', millions: 2146 }",
     replace: "{ do: 'writes', millions: 2146 }, { do: 'forgotten-slot' }",
   }),
-  advice(
+  remedyMutant(
     'vacuums-and-vacuums',
     'VACUUM FREEZE is run, and ends without an error: nothing was frozen.',
     "  await n1.sql('VACUUM (FREEZE)');\n",
     true,
   ),
-  advice('restarts', 'The server is restarted: a slot outlives that.', '  await n1.restart();\n'),
-  advice(
+  remedyMutant(
+    'restarts',
+    'The server is restarted: a slot outlives that.',
+    '  await n1.restart();\n',
+  ),
+  remedyMutant(
     'counter-back',
     'pg_resetwal sets the counter back: numbers are given a second time.',
     `  await n1.stop();
@@ -86,7 +90,7 @@ export default defineMutants([
     bug: 'All slots are dropped, even that of a standby that is away for a day.',
     killedBy: 'F1',
     common: true,
-    shown: true,
+    isExample: true,
     find: DROPS_OLD,
     replace: ' AS name FROM pg_replication_slots',
   }),

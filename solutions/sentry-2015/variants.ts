@@ -1,6 +1,6 @@
 /** Other correct runbooks. */
 import type { Variant } from 'faultlab';
-import { entryFromIndependent, rewritten } from '../edits.ts';
+import { entryFromIndependent, replaceFunction } from '../edits.ts';
 
 const edit = (find: string, replace: string) => ({ file: 'runbook.ts', find, replace });
 
@@ -52,7 +52,7 @@ const variants: readonly Variant[] = [
     name: 'counts-for-itself',
     what: 'Ages are computed from the counter, and the application’s tables are vacuumed by hand, oldest first.',
     edit: [
-      rewritten(
+      replaceFunction(
         'runbook.ts',
         `async function oldestXidAge(node) {
   const rows = await node.sql(\`SELECT datfrozenxid::text::int8 AS frozen,

@@ -33,7 +33,7 @@ import { keysOf, restrict } from './transactions.ts';
 /** The pause after a round without a leader, or before querying the configuration again. */
 const PAUSE_MS = 50;
 /** The limit on `clock-skew` refusals. Late messages cause them too, but rarely five in a row. */
-const SKEWS_MAX = 5;
+const SKEW_REFUSALS_MAX = 5;
 
 /** The wall time at which the monotonic clock read 0. It changes when the wall clock jumps. */
 const clockOriginMs = () => Date.now() - performance.now();
@@ -93,7 +93,7 @@ export default class Client implements Kv, Operator, TimedKv, TransactionalKv {
   }
 
   async putAt(key: string, value: string): Promise<Timestamp> {
-    return (await this.#request({ kind: 'put', key, value }, SKEWS_MAX))?.at ?? 0;
+    return (await this.#request({ kind: 'put', key, value }, SKEW_REFUSALS_MAX))?.at ?? 0;
   }
 
   async snapshot(keys: readonly string[]): Promise<Snapshot> {
@@ -151,7 +151,7 @@ export default class Client implements Kv, Operator, TimedKv, TransactionalKv {
       );
       const anchor = shardIn(this.#config, first);
       const attempt = { id: `${this.#node.id}/${this.#seq + 1}`, anchor };
-      const result = await this.#request({ kind: 'begin', attempt, parts }, SKEWS_MAX);
+      const result = await this.#request({ kind: 'begin', attempt, parts }, SKEW_REFUSALS_MAX);
       if (result?.done) return { at: result.at ?? 0, values: results };
       await sleep(10 + 70 * Math.random()); // Jitter separates conflicting retries.
     }
@@ -182,7 +182,7 @@ export default class Client implements Kv, Operator, TimedKv, TransactionalKv {
   /** Sends one read to each shard. `uncertain` is 0 if all of them returned values. */
   async #readAt(keys: readonly string[], at: Timestamp, until = at) {
     const read = (batch: readonly string[]) => ({ kind: 'read', keys: batch, at, until }) as const;
-    const results = await this.#perShard(keys, read, SKEWS_MAX);
+    const results = await this.#perShard(keys, read, SKEW_REFUSALS_MAX);
     const found = new Map(
       results.flatMap(([shardKeys, { values, versions }]) =>
         shardKeys.map((key, i) => [key, { value: values?.[i] ?? '', version: versions?.[i] ?? 0 }]),
@@ -211,11 +211,11 @@ export default class Client implements Kv, Operator, TimedKv, TransactionalKv {
   async #perShard(
     keys: readonly string[],
     makeOperation: (shardKeys: readonly string[]) => Operation,
-    skewsMax?: number,
+    refusalsMax?: number,
   ): Promise<(readonly [shardKeys: readonly string[], result: Result])[]> {
     const pending = [...this.#byShard(keys).values()].map(async (shardKeys) => {
-      const result = await this.#request(makeOperation(shardKeys), skewsMax);
-      if (result === undefined) return this.#perShard(shardKeys, makeOperation, skewsMax);
+      const result = await this.#request(makeOperation(shardKeys), refusalsMax);
+      if (result === undefined) return this.#perShard(shardKeys, makeOperation, refusalsMax);
       return [[shardKeys, result] as const];
     });
     return (await Promise.all(pending)).flat();
@@ -260,14 +260,14 @@ export default class Client implements Kv, Operator, TimedKv, TransactionalKv {
 
   /**
    * Resolves to undefined if the keys are no longer in one shard.
-   * @throws {Error} after `skewsMax` refusals for clock skew; without a limit it keeps retrying
+   * @throws {Error} after `refusalsMax` refusals for clock skew; without a limit it keeps retrying
    */
   async #request(
     operation: Operation,
-    skewsMax = Number.POSITIVE_INFINITY,
+    refusalsMax = Number.POSITIVE_INFINITY,
   ): Promise<Result | undefined> {
     const request = { ...this.#withRequestId(operation), after: this.#maxSeen };
-    let skews = 0;
+    let refusals = 0;
     for (let count = 1; ; count++) {
       const shard = shardOfRequest(this.#config, operation);
       if (shard === undefined) return undefined;
@@ -281,7 +281,7 @@ export default class Client implements Kv, Operator, TimedKv, TransactionalKv {
           return reply.result;
         }
         if (reply?.error === 'too-old') throw new Error(`the versions of that time are gone`);
-        if (reply?.error === 'clock-skew' && ++skews >= skewsMax)
+        if (reply?.error === 'clock-skew' && ++refusals >= refusalsMax)
           throw new Error(`clock skew: ${owner} says that its clock and this one are far apart`);
         const missedLeader = reply === null || reply.error === 'not-leader';
         if (missedLeader && count % nodes.length !== 0) continue;

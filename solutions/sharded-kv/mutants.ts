@@ -228,7 +228,7 @@ export default defineMutants([
     killedBy: 'C4',
     id: 'H12',
     common: true,
-    shown: true,
+    isExample: true,
     find: 'sessions: [...this.#sessions],',
     replace: 'sessions: [],',
   }),
@@ -283,8 +283,8 @@ export default defineMutants([
   client('config-forgotten', {
     bug: 'The client asks the controllers before each operation.',
     killedBy: 'B5',
-    find: '    let skews = 0;',
-    replace: '    let skews = 0;\n    await this.#refresh();',
+    find: '    let refusals = 0;',
+    replace: '    let refusals = 0;\n    await this.#refresh();',
   }),
   {
     name: 'leader-of-all-groups',
@@ -605,10 +605,10 @@ export default defineMutants([
   server('fetched-once-per-life', {
     bug: 'A node asks for a shard only so many times, and then waits for it forever.',
     killedBy: 'C15',
-    find: '  async #fetch({ num, shard, from }: Arrival): Promise<void> {',
+    find: '  async #fetch({ num, shard, from }: IncomingShard): Promise<void> {',
     replace: `  #fetches: string[] = [];
 
-  async #fetch({ num, shard, from }: Arrival): Promise<void> {
+  async #fetch({ num, shard, from }: IncomingShard): Promise<void> {
     this.#fetches.push(moveId({ num, shard }));
     if (this.#fetches.filter((id) => id === moveId({ num, shard })).length > 4) return;`,
   }),
@@ -676,7 +676,7 @@ export default defineMutants([
     id: 'H09',
     common: true,
     find: 'for (const arrival of this.#pendingGc.values())',
-    replace: 'for (const arrival of [] as Arrival[])',
+    replace: 'for (const arrival of [] as IncomingShard[])',
   }),
   server('deleted-by-who-installed', {
     bug: 'The old owner is told once that it may delete, by whoever led when the shard came.',
@@ -1006,7 +1006,7 @@ export default defineMutants([
     edit: [
       {
         file: 'client.ts',
-        find: "const result = await this.#request({ kind: 'begin', attempt, parts }, SKEWS_MAX);",
+        find: "const result = await this.#request({ kind: 'begin', attempt, parts }, SKEW_REFUSALS_MAX);",
         replace: `const pending = await Promise.all(parts.map((part) => this.prepare(attempt, part)));
       const times = pending.flat().map((prepared) => prepared ?? Number.NaN);
       const decision = times.some(Number.isNaN) ? null : Math.max(...times);
@@ -1660,7 +1660,7 @@ export default defineMutants([
       {
         file: 'client.ts',
         find: "this.#request({ kind: 'get', key })",
-        replace: "this.#request({ kind: 'get', key }, SKEWS_MAX)",
+        replace: "this.#request({ kind: 'get', key }, SKEW_REFUSALS_MAX)",
       },
     ],
   },

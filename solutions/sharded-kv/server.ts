@@ -60,7 +60,7 @@ type Command =
 type Reply = { readonly ok: true; readonly result: Result } | Refusal;
 
 /** A shard that is arriving, or has arrived, from the replicas of another group. */
-interface Arrival extends MoveArgs {
+interface IncomingShard extends MoveArgs {
   readonly from: readonly NodeId[];
 }
 
@@ -91,9 +91,9 @@ export default class Server implements ShardServer {
   /** Frozen copies of the shards that this group has given away, keyed by `moveId`. */
   #leaving = new Map<string, string>();
   /** Shards of this configuration that are not here yet. */
-  #incoming = new Map<Shard, Arrival>();
+  #incoming = new Map<Shard, IncomingShard>();
   /** Shards whose previous owner still holds its copy. */
-  #pendingGc = new Map<string, Arrival>();
+  #pendingGc = new Map<string, IncomingShard>();
 
   constructor(node: ShardContext, log: Replicated, { group, controllers }: ServerOptions) {
     this.#node = node;
@@ -271,12 +271,12 @@ export default class Server implements ShardServer {
       await this.#submit({ kind: 'config', config: reply.config });
   }
 
-  async #fetch({ num, shard, from }: Arrival): Promise<void> {
+  async #fetch({ num, shard, from }: IncomingShard): Promise<void> {
     const reply = await attempt(this.#node, this.#leaders, from, 'fetchShard', { num, shard });
     if (reply?.ok) await this.#submit({ kind: 'install', num, shard, state: reply.state });
   }
 
-  async #delete({ num, shard, from }: Arrival): Promise<void> {
+  async #delete({ num, shard, from }: IncomingShard): Promise<void> {
     const reply = await attempt(this.#node, this.#leaders, from, 'deleteShard', { num, shard });
     if (reply?.ok) await this.#submit({ kind: 'forget', num, shard });
   }
@@ -309,8 +309,8 @@ export default class Server implements ShardServer {
       config: Config;
       shards: [Shard, string][];
       leaving: [string, string][];
-      awaited: [Shard, Arrival][];
-      arrived: [string, Arrival][];
+      awaited: [Shard, IncomingShard][];
+      arrived: [string, IncomingShard][];
     };
     this.#config = state.config;
     this.#shards = new Map(state.shards.map(([shard, saved]) => [shard, new ShardState(saved)]));

@@ -3,9 +3,9 @@
  * reference solution, and the reference on other correct Rafts. No scenario may fail them.
  */
 import type { Variant } from 'faultlab';
-import rafts from '../raft/variants.ts';
+import raftVariants from '../raft/variants.ts';
 
-function vary(
+function defineVariant(
   name: string,
   what: string,
   edit: Variant['edit'],
@@ -29,11 +29,11 @@ export const READS_AT_ITS_OWN_TIME = client(
 );
 
 /** All Raft variants except the one without no-op entries, whose ReadIndex waits for a write. */
-const onOtherRafts = rafts
+const onOtherRafts = raftVariants
   .filter(({ name }) => name !== 'no-no-op')
   .map(({ name, what, edit }): Variant => {
     const files = edit.map((change) => ({ ...change, file: `../raft/${change.file}` }));
-    return vary(`on-${name}`, what, files);
+    return defineVariant(`on-${name}`, what, files);
   });
 
 export const INDEPENDENT = ['client.ts', 'controller.ts', 'server.ts'].map((file) => ({
@@ -43,44 +43,44 @@ export const INDEPENDENT = ['client.ts', 'controller.ts', 'server.ts'].map((file
 }));
 
 const variants: readonly Variant[] = [
-  vary(
+  defineVariant(
     'independent',
     'Written from the handout alone: shards are pushed, groups have messages of their own, and reads use ReadIndex.',
     INDEPENDENT,
   ),
-  vary('hasty', 'A caller waits 150 ms for a reply.', [
+  defineVariant('hasty', 'A caller waits 150 ms for a reply.', [
     caller('const REPLY_MS = 300;', 'const REPLY_MS = 150;'),
   ]),
-  vary('patient', 'A caller waits 800 ms for a reply.', [
+  defineVariant('patient', 'A caller waits 800 ms for a reply.', [
     caller('const REPLY_MS = 300;', 'const REPLY_MS = 800;'),
   ]),
-  vary('slow-rounds', 'The client pauses for 150 ms when nobody led.', [
+  defineVariant('slow-rounds', 'The client pauses for 150 ms when nobody led.', [
     client('const PAUSE_MS = 50;', 'const PAUSE_MS = 150;'),
   ]),
-  vary('hasty-transactions', 'An aborted transaction is repeated within 10 ms.', [
+  defineVariant('hasty-transactions', 'An aborted transaction is repeated within 10 ms.', [
     client('sleep(10 + 70 * Math.random())', 'sleep(10 * Math.random())'),
   ]),
-  vary('slow-ticks', 'Leaders look every 150 ms for something to do.', [
+  defineVariant('slow-ticks', 'Leaders look every 150 ms for something to do.', [
     server('const TICK_MS = 50;', 'const TICK_MS = 150;'),
   ]),
-  vary(
+  defineVariant(
     'slower-ticks',
     'Leaders look every 200 ms for something to do: a move takes longer than many faults.',
     [server('const TICK_MS = 50;', 'const TICK_MS = 200;')],
   ),
-  vary('reads-by-the-log', 'A get is an entry like any other.', [
+  defineVariant('reads-by-the-log', 'A get is an entry like any other.', [
     server("if (operation.kind === 'get') {", "if (operation.kind === 'get' && args.seq < 0) {"),
   ]),
-  vary('other-ties', 'Of groups with equally many shards, the last by name is first.', [
+  defineVariant('other-ties', 'Of groups with equally many shards, the last by name is first.', [
     assignment('(a < b ? -1 : 1)', '(a < b ? 1 : -1)'),
   ]),
-  vary('only-the-leader-gives', 'Only the leader of a group gives a frozen shard away.', [
+  defineVariant('only-the-leader-gives', 'Only the leader of a group gives a frozen shard away.', [
     server(
       'const state = this.#leaving.get(moveId(move));',
       'const state = this.#log.isLeader ? this.#leaving.get(moveId(move)) : undefined;',
     ),
   ]),
-  vary(
+  defineVariant(
     'deletes-when-asked-by-anybody',
     'A delete is answered at once when there is nothing left.',
     [
@@ -92,33 +92,47 @@ const variants: readonly Variant[] = [
       ),
     ],
   ),
-  vary('wrong-group-meanwhile', 'A shard that is awaited is refused like another group’s.', [
-    server(
-      "refuse(this.#incoming.has(shard) ? 'not-ready' : 'wrong-group')",
-      "refuse('wrong-group')",
-    ),
-  ]),
-  vary('asks-again-first', 'A client that was refused pauses before it asks the controllers.', [
-    client('if (count > 1) await sleep(PAUSE_MS);', 'await sleep(PAUSE_MS);'),
-  ]),
-  vary('impatient-parts', 'A part that has promised inquires after 100 ms.', [
+  defineVariant(
+    'wrong-group-meanwhile',
+    'A shard that is awaited is refused like another group’s.',
+    [
+      server(
+        "refuse(this.#incoming.has(shard) ? 'not-ready' : 'wrong-group')",
+        "refuse('wrong-group')",
+      ),
+    ],
+  ),
+  defineVariant(
+    'asks-again-first',
+    'A client that was refused pauses before it asks the controllers.',
+    [client('if (count > 1) await sleep(PAUSE_MS);', 'await sleep(PAUSE_MS);')],
+  ),
+  defineVariant('impatient-parts', 'A part that has promised inquires after 100 ms.', [
     coordinator('const INQUIRE_AFTER_MS = 500;', 'const INQUIRE_AFTER_MS = 100;'),
   ]),
-  vary('one-part-after-the-other', 'The coordinator asks for one promise after the other.', [
-    coordinator(
-      `const pending = parts.map((part) => this.#client.prepare(attempt, part));
+  defineVariant(
+    'one-part-after-the-other',
+    'The coordinator asks for one promise after the other.',
+    [
+      coordinator(
+        `const pending = parts.map((part) => this.#client.prepare(attempt, part));
     const times = (await Promise.all(pending)).flat();`,
-      `const times: (Timestamp | undefined)[] = [];
+        `const times: (Timestamp | undefined)[] = [];
     for (const part of parts) times.push(...(await this.#client.prepare(attempt, part)));`,
-    ),
-  ]),
-  vary('reads-key-by-key', 'A snapshot asks for each key separately, even for two in one shard.', [
-    client(
-      'const results = await this.#perShard(keys, read, SKEWS_MAX);',
-      'const each = keys.map((key) => this.#perShard([key], read, SKEWS_MAX));\n    const results = (await Promise.all(each)).flat();',
-    ),
-  ]),
-  vary('raft-with-an-rpc-of-its-own', 'The Raft below calls its messages what it likes.', [
+      ),
+    ],
+  ),
+  defineVariant(
+    'reads-key-by-key',
+    'A snapshot asks for each key separately, even for two in one shard.',
+    [
+      client(
+        'const results = await this.#perShard(keys, read, SKEW_REFUSALS_MAX);',
+        'const each = keys.map((key) => this.#perShard([key], read, SKEW_REFUSALS_MAX));\n    const results = (await Promise.all(each)).flat();',
+      ),
+    ],
+  ),
+  defineVariant('raft-with-an-rpc-of-its-own', 'The Raft below calls its messages what it likes.', [
     {
       file: '../raft/raft.ts',
       find: "node.serve('appendEntries',",
@@ -130,7 +144,7 @@ const variants: readonly Variant[] = [
       replace: "follower.id, 'replicate' as 'appendEntries', args,",
     },
   ]),
-  vary('shards-in-pieces', 'A shard travels in eight pieces.', [
+  defineVariant('shards-in-pieces', 'A shard travels in eight pieces.', [
     server(
       `    const reply = await attempt(this.#node, this.#leaders, from, 'fetchShard', { num, shard });
     if (reply?.ok) await this.#submit({ kind: 'install', num, shard, state: reply.state });`,
@@ -152,26 +166,30 @@ const variants: readonly Variant[] = [
     return { ok: true, state: state.slice(at, end), isWhole: end >= state.length } as never;`,
     ),
   ]),
-  vary(
+  defineVariant(
     'transactions-at-their-own-time',
     'A transaction reads at the time of its client’s clock, or the last that it has seen.',
     [READS_AT_ITS_OWN_TIME],
   ),
-  vary('commit-wait', 'A write is answered when its time is past by every clock (Spanner, §4.2).', [
-    caller('const REPLY_MS = 300;', 'const REPLY_MS = 800;'),
-    server(
-      `    if (operation.kind === 'begin') return this.#onBegin(args);
+  defineVariant(
+    'commit-wait',
+    'A write is answered when its time is past by every clock (Spanner, §4.2).',
+    [
+      caller('const REPLY_MS = 300;', 'const REPLY_MS = 800;'),
+      server(
+        `    if (operation.kind === 'begin') return this.#onBegin(args);
     return this.#request(args);`,
-      `    const isBegin = operation.kind === 'begin';
+        `    const isBegin = operation.kind === 'begin';
     const reply = await (isBegin ? this.#onBegin(args) : this.#request(args));
     const isWrite = isBegin || 'value' in operation || operation.kind === 'cas';
     const at = isWrite && reply.ok ? (reply.result.at ?? 0) : 0;
     const waitMs = at / TICKS + MAX_OFFSET_MS - Date.now();
     if (waitMs > 0) await new Promise((resolve) => setTimeout(resolve, waitMs));
     return reply;`,
-    ),
-  ]),
-  vary('strict', 'Throws when the grader breaks a promise of the contract.', [
+      ),
+    ],
+  ),
+  defineVariant('strict', 'Throws when the grader breaks a promise of the contract.', [
     client(
       '    this.#controllers = controllers;',
       `    this.#controllers = controllers;

@@ -74,7 +74,7 @@ export default defineMutants([
     bug: 'The invariant is written, but Lock.cfg does not name it.',
     killedBy: 'B1',
     common: true,
-    shown: true,
+    isExample: true,
     find: '  NoLateWrite\n',
     replace: '',
   }),

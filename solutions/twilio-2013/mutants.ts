@@ -40,7 +40,7 @@ const inShippedOrder = (
 const FIELD_DECLARATION = 'readonly #billing: Billing;';
 
 /** Runs `precaution` before every deduction, once a usage has failed with this error. */
-const everAfter = (errorName: string, precaution: string): Mutant['edit'] => [
+const withStepAfterError = (errorName: string, precaution: string): Mutant['edit'] => [
   {
     file: 'recharge.ts',
     find: 'async used(',
@@ -109,7 +109,7 @@ export default defineMutants([
     bug: 'Each usage has a key, but the store is trusted when it says 0.',
     killedBy: 'F1',
     common: true,
-    shown: true,
+    isExample: true,
     edit: inShippedOrder(CHARGE),
   },
   mutate('swallows-the-refusal', {
@@ -693,13 +693,13 @@ await new Promise((resolve) => setTimeout(resolve, pauseMs));
     name: 'lists-ever-after-refusal',
     bug: 'After one refusal, a worker reads the list of charges for every usage, and never stops.',
     killedBy: 'F8',
-    edit: everAfter('ReadOnlyError', 'await this.#billing.charges(account);'),
+    edit: withStepAfterError('ReadOnlyError', 'await this.#billing.charges(account);'),
   },
   {
     name: 'probes-ever-after-timeout',
     bug: 'After one timeout, a worker probes the store five times for every usage, and never stops.',
     killedBy: 'F11',
-    edit: everAfter(
+    edit: withStepAfterError(
       'RpcError',
       'for (let i = 0; i < 5; i++) this.#billing.balance(account).catch(() => {});',
     ),

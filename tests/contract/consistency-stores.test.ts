@@ -4,7 +4,7 @@
  * test covers the messages for malformed experiments.
  */
 import { join } from 'node:path';
-import type { Draw } from 'faultlab';
+import type { Rng } from 'faultlab';
 import { afterAll, describe, expect, test } from 'vitest';
 import { ROOT } from '../../grader/os/paths.ts';
 import { openLoaded } from '../../grader/runners/simulation/open.ts';
@@ -16,13 +16,13 @@ import {
 } from '../../labs/consistency/checks/history.ts';
 import { NODE_COUNTS, runExperiment } from '../../labs/consistency/checks/run-experiment.ts';
 import {
-  causal,
+  CAUSAL_STORE,
   FLAWED_STORES,
-  leader,
-  quorum,
+  LEADER_STORE,
+  QUORUM_STORE,
+  SEQUENTIAL_STORE,
   SESSION_STORES,
   type Store,
-  sequential,
   TRANSACTIONAL_STORES,
 } from '../../labs/consistency/checks/stores.ts';
 import { CLIENTS, NODES, validateExperiment } from '../../labs/consistency/checks/validation.ts';
@@ -48,50 +48,50 @@ afterAll(() => session.close());
 
 const hasTransactions = ({ design }: Store) => design.kind === 'transactions';
 
-function randomFault(draw: Draw, spanMs: number): Fault {
-  const [node = 'n1', to = 'n2'] = draw.shuffle(NODES);
+function randomFault(rng: Rng, spanMs: number): Fault {
+  const [node = 'n1', to = 'n2'] = rng.shuffle(NODES);
   const baseFault = {
     node,
-    atMs: draw.real(0, spanMs),
-    forMs: draw.int(1, draw.pick([10, 200, 800])),
+    atMs: rng.real(0, spanMs),
+    forMs: rng.int(1, rng.pick([10, 200, 800])),
   };
-  return draw.pick<Fault>([
+  return rng.pick<Fault>([
     { ...baseFault, do: 'isolate' },
     { ...baseFault, do: 'crash' },
     { ...baseFault, do: 'cut', to },
-    { ...baseFault, do: 'slow', byMs: draw.int(1, draw.pick([90, 500])) },
-    { ...baseFault, do: 'clock', byMs: draw.int(-2000, 2000) },
+    { ...baseFault, do: 'slow', byMs: rng.int(1, rng.pick([90, 500])) },
+    { ...baseFault, do: 'clock', byMs: rng.int(-2000, 2000) },
   ]);
 }
 
-function randomExperiment(draw: Draw, store: Store): Experiment {
-  const spanMs = draw.pick([30, 400, 2000]);
-  const keys = ['x', 'y', 'z'].slice(0, draw.int(1, 3));
+function randomExperiment(rng: Rng, store: Store): Experiment {
+  const spanMs = rng.pick([30, 400, 2000]);
+  const keys = ['x', 'y', 'z'].slice(0, rng.int(1, 3));
   let value = 0;
   const randomActions = () => {
-    const reads = draw.shuffle(keys).slice(0, draw.int(1, 3)).map(read);
-    if (draw.chance(0.55)) return reads;
-    const drawWrite = () => write(draw.pick(reads).key, value++);
+    const reads = rng.shuffle(keys).slice(0, rng.int(1, 3)).map(read);
+    if (rng.chance(0.55)) return reads;
+    const drawWrite = () => write(rng.pick(reads).key, value++);
     return hasTransactions(store)
-      ? [...reads, ...Array.from({ length: draw.int(1, 2) }, drawWrite)]
+      ? [...reads, ...Array.from({ length: rng.int(1, 2) }, drawWrite)]
       : [drawWrite()];
   };
   return {
     operations: Array.from({ length: OPERATIONS }, () => ({
-      atMs: draw.real(0, spanMs),
-      client: draw.pick(CLIENTS),
-      node: draw.pick(NODES),
+      atMs: rng.real(0, spanMs),
+      client: rng.pick(CLIENTS),
+      node: rng.pick(NODES),
       do: randomActions(),
     })),
-    faults: Array.from({ length: hasTransactions(store) ? 0 : draw.pick([0, 3, 10]) }, () =>
-      randomFault(draw, spanMs),
+    faults: Array.from({ length: hasTransactions(store) ? 0 : rng.pick([0, 3, 10]) }, () =>
+      randomFault(rng, spanMs),
     ),
   };
 }
 
 /** One operation at a time, and no faults. */
-const faultFreeExperiment = (draw: Draw, store: Store): Experiment => ({
-  operations: randomExperiment(draw, store).operations.map((operation, i) => ({
+const faultFreeExperiment = (rng: Rng, store: Store): Experiment => ({
+  operations: randomExperiment(rng, store).operations.map((operation, i) => ({
     ...operation,
     atMs: 40 * i,
   })),
@@ -108,12 +108,12 @@ async function recordHistory(
       id: 'T1',
       title: store.name,
       points: 0,
-      lookAt: '',
+      hint: '',
       nodes: NODE_COUNTS,
       run(cluster) {
-        history = runExperiment(cluster, createExperiment(cluster.draw, store), {
+        history = runExperiment(cluster, createExperiment(cluster.rng, store), {
           store,
-          leader: cluster.draw.pick(NODES),
+          leader: cluster.rng.pick(NODES),
         });
       },
     },
@@ -138,12 +138,24 @@ async function expectGuaranteesHold(store: Store, seeds: number): Promise<void> 
   expect(okCount).toBeGreaterThan((seeds * OPERATIONS) / 2);
 }
 
-for (const store of [causal, sequential, quorum, leader, ...TRANSACTIONAL_STORES.slice(-2)])
+for (const store of [
+  CAUSAL_STORE,
+  SEQUENTIAL_STORE,
+  QUORUM_STORE,
+  LEADER_STORE,
+  ...TRANSACTIONAL_STORES.slice(-2),
+])
   test(`${store.name} keeps its guarantees in a few experiments`, QUICK, () =>
     expectGuaranteesHold(store, 5),
   );
 
-for (const store of [...SESSION_STORES, sequential, quorum, leader, ...TRANSACTIONAL_STORES]) {
+for (const store of [
+  ...SESSION_STORES,
+  SEQUENTIAL_STORE,
+  QUORUM_STORE,
+  LEADER_STORE,
+  ...TRANSACTIONAL_STORES,
+]) {
   describe(store.name, LONG, () => {
     test('keeps its guarantees', () => expectGuaranteesHold(store, SEEDS));
 
@@ -161,7 +173,7 @@ for (const store of [...SESSION_STORES, sequential, quorum, leader, ...TRANSACTI
 }
 
 // Part B shows, with each seed, that a fault exposes the bug.
-for (const store of [...Object.values(FLAWED_STORES), quorum, leader]) {
+for (const store of [...Object.values(FLAWED_STORES), QUORUM_STORE, LEADER_STORE]) {
   test(`${store.name} is linearizable and answers in 30 ms while all is calm`, LONG, async () => {
     for (let seed = 1; seed <= SEEDS / 10; seed++) {
       const history = await recordHistory(store, seed, faultFreeExperiment);

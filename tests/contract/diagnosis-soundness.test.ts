@@ -35,7 +35,7 @@ const SOLUTION = { name: 'the solution', edit: [] };
 test.for([SOLUTION, ...raftVariants])('raft: $name has no suspect step', LONG, async ({ edit }) => {
   const steps = (await tracesOf(raft, edit)).map(stepsOf);
   expect(steps.flat().length).toBeGreaterThan(100);
-  expect(steps.flatMap((run) => firstSuspectStep(run)?.lookAt ?? [])).toEqual([]);
+  expect(steps.flatMap((run) => firstSuspectStep(run)?.hint ?? [])).toEqual([]);
 });
 
 test.for([SOLUTION, ...leaderlessVariants])(
@@ -47,7 +47,7 @@ test.for([SOLUTION, ...leaderlessVariants])(
       const key = String(put?.details.called?.args[0]);
       const changes = changesOf(trace, key);
       expect(changes.length).toBeGreaterThan(0);
-      expect(firstWrongRow(trace, { key, changes, citedValues: [] })?.lookAt).toBeUndefined();
+      expect(firstWrongRow(trace, { key, changes, citedValues: [] })?.hint).toBeUndefined();
     }
   },
 );

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, expect, onTestFinished, test } from 'vitest';
 import { addOwnScenarios, writeExampleScenarios } from '../../cli/workspace/own-scenarios.ts';
-import { referencesOf } from '../../cli/workspace/select.ts';
+import { referenceFoldersOf } from '../../cli/workspace/select.ts';
 import { copySkeleton } from '../../cli/workspace/workspace.ts';
 import { runBenchmark } from '../../grader/grading/benchmark.ts';
 import { grade } from '../../grader/grading/grade.ts';
@@ -22,7 +22,7 @@ describe.each(labs)('$slug', (lab) => {
   const reference = {
     lab: slug,
     submission: solutionFolder(slug),
-    uses: referencesOf(lab, lab.uses?.join(',')),
+    uses: referenceFoldersOf(lab, lab.uses?.join(',')),
   };
 
   if (benchmark !== undefined) {

@@ -32,7 +32,7 @@ test.for(STORE_VARIANTS)('kv-raft: %s takes no wrong step', LONG, async (name) =
   for (const run of await runScenarios([name], ['A8', 'A9', 'B7', 'B12', 'B13', 'B16', 'C7'])) {
     const store = storeTraceOf(run);
     expect(store.entries.length).toBeGreaterThan(0);
-    expect(firstWrongStep(store, store.calls)?.lookAt).toBeUndefined();
+    expect(firstWrongStep(store, store.calls)?.hint).toBeUndefined();
   }
 });
 

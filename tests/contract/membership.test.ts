@@ -51,7 +51,7 @@ test('the reference takes no old news of an incarnation that it has missed', {
     id: 'X1',
     title: '',
     points: 0,
-    lookAt: '',
+    hint: '',
     nodes: 5,
     run: gossipStaleIncarnation,
   };

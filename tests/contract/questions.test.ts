@@ -83,9 +83,9 @@ describe('the approved questions cannot be guessed', () => {
 
   test('the age of an event does not show whether it happened before', () => {
     const ranks = questionsOf('before').map(({ text }) => {
-      const rightNumber = Number(/→ .\) #(\d+)/.exec(text)?.[1]);
+      const correctNumber = Number(/→ .\) #(\d+)/.exec(text)?.[1]);
       return [...text.matchAll(/ [a-d]\) #(\d+)/g)].filter(
-        ([, number]) => Number(number) < rightNumber,
+        ([, number]) => Number(number) < correctNumber,
       ).length;
     });
     expect(new Set(ranks).size).toBeGreaterThanOrEqual(3);

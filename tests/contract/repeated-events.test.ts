@@ -25,15 +25,15 @@ test.for([
   { tags: ['long'] },
   async ({ lab, outcome, ...edit }, { skip }) => {
     await openBackend('postgres', 'local').catch((error: Error) => skip(error.message));
-    const recordsIn = mkdtempSync(join(tmpdir(), 'faultlab-records-'));
-    onTestFinished(() => rmSync(recordsIn, { recursive: true }));
+    const recordsDir = mkdtempSync(join(tmpdir(), 'faultlab-records-'));
+    onTestFinished(() => rmSync(recordsDir, { recursive: true }));
     const report = await grade({
       lab,
       submission: solutionFolder(lab),
       edits: [{ file: 'trigger.ts', ...edit }],
       only: ['R1'],
       seeds: { list: [1] },
-      recordsIn,
+      recordsDir,
     });
     const [result] = report.parts.flatMap((part) => part.scenarios);
     expect(result?.firstBad?.finding?.ruleId ?? result?.verdict).toBe(outcome);

@@ -5,7 +5,7 @@ import { labFolder } from '../../grader/os/paths.ts';
 import { check, formatResult } from '../../grader/tla/index.ts';
 import { specificationContract } from './specification.ts';
 
-await specificationContract('tla-lock');
+await specificationContract('tla-lock', { isCostly: true });
 
 test('the handout shows what the checker says about the skeleton', () => {
   const folder = labFolder('tla-lock');

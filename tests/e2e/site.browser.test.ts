@@ -7,7 +7,11 @@ import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { ROOT, solutionFolder } from '../../grader/os/paths.ts';
 import { accessibilityProblemsIn } from '../../grader/testing/accessibility.ts';
 import { CHROMIUM, launch, NO_CHROMIUM } from '../../grader/testing/chromium.ts';
-import { filesBelow, hostFiles, type StaticHost } from '../../grader/testing/static-host.ts';
+import {
+  hostFiles,
+  readFilesRecursively,
+  type StaticHost,
+} from '../../grader/testing/static-host.ts';
 import { LONG, lab, temporaryFolder } from './shell.ts';
 
 const WAIT_MS = 200_000;
@@ -34,7 +38,7 @@ function writeCourse(root: string): void {
   const definition = readFileSync(join(ROOT, 'grader', 'testdata', 'echo', 'lab.ts'), 'utf8');
   const definitionWithHiddenPart = definition.replace(/ {2}\],\n\}\);\n$/, '...hidden]});');
   write(join(echo, 'lab.ts'), `import hidden from './hidden.ts';\n${definitionWithHiddenPart}`);
-  const scenario = `{ id: 'H1', title: '${SECRET}', points: 1, nodes: 1, lookAt: 'why?', run() {} }`;
+  const scenario = `{ id: 'H1', title: '${SECRET}', points: 1, nodes: 1, hint: 'why?', run() {} }`;
   write(
     join(echo, 'hidden.ts'),
     `export default [{ id: 'H', title: '${SECRET}', scenarios: [${scenario}] }];`,
@@ -57,7 +61,7 @@ describe('lab site', LONG, () => {
     write(join(cwd, 'site', 'CNAME'), 'course.example');
     write(join(cwd, 'site', 'content', 'labs', 'withdrawn.json'), '{}');
     await lab('site site --labs echo,kv-server,payments,raft,kv-raft,postgres-lag', { cwd });
-    site = filesBelow(join(cwd, 'site'));
+    site = readFilesRecursively(join(cwd, 'site'));
   }, LONG.timeout);
 
   test('replaces an earlier site, and keeps what is not part of it', () => {
@@ -125,7 +129,7 @@ describe('lab site', LONG, () => {
       await button('Hint').click();
       await waitForText('Hint 1 of 3');
       expect(await accessibilityProblemsIn(page)).toEqual([]);
-      expect(host.served.filter((path) => /^site\/[^/]+$/.test(path))).toEqual([]);
+      expect(host.servedPaths.filter((path) => /^site\/[^/]+$/.test(path))).toEqual([]);
     });
 
     test('a syntax error is named by its line, and a type error is marked', async () => {

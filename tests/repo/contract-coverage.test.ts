@@ -2,13 +2,13 @@ import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { course } from '../../grader/lab/catalog.ts';
-import { isOnServers, isSimulated } from '../../grader/lab/lab.ts';
+import { isServerLab, isSimulated } from '../../grader/lab/lab.ts';
 import { givenFile, ROOT } from '../../grader/os/paths.ts';
 
 test('the contract of every lab that needs no servers is tested', { timeout: 0 }, async () => {
   for (const { slug, load } of course) {
     const hasTest = existsSync(join(ROOT, 'tests', 'contract', `${slug}.test.ts`));
-    expect([slug, hasTest]).toEqual([slug, !isOnServers(await load())]);
+    expect([slug, hasTest]).toEqual([slug, !isServerLab(await load())]);
   }
 });
 
@@ -27,7 +27,7 @@ test('every lab on real servers has a strict solution', { timeout: 0 }, async ()
     // Its submission only returns experiments, and so observes nothing.
     if (slug === 'consistency-etcd') continue;
     const hasSolution = existsSync(join(ROOT, 'tests', 'strict', 'solutions', `${slug}.ts`));
-    expect([slug, hasSolution]).toEqual([slug, isOnServers(await load())]);
+    expect([slug, hasSolution]).toEqual([slug, isServerLab(await load())]);
   }
 });
 

@@ -14,6 +14,7 @@ import {
 } from 'faultlab';
 import { expect, onTestFinished, test } from 'vitest';
 import { withCurrentNames, withCurrentNoOpNames } from '../../grader/lab/deprecated.ts';
+import { exampleMutantOf } from '../../grader/lab/mutant.ts';
 import { validateLabSchema } from '../../grader/lab/schema.ts';
 import { RecordedRun } from '../../grader/questions/recorded-run.ts';
 import {
@@ -67,6 +68,7 @@ test('the deprecated members of a cluster do what their successors do', async ()
       cluster.run(2000);
       cluster.crash('n2');
       expect(cluster.cast).toEqual({ n1: 'n1', n2: 'n2' });
+      expect(cluster.draw).toBe(cluster.rng);
       expect(cluster.passed('n1', 'write')).toBe(1);
       expect(cluster.hits('crash')).toBe(1);
       expect(cluster.silence('n1')).toContain('n1');
@@ -79,6 +81,37 @@ test('the deprecated members of a cluster do what their successors do', async ()
   expect(result).toMatchObject({ verdict: 'passed', notes: ['a metric'] });
   expect(trace.map(({ text }) => text)).toContain('a marker');
   expect(trace.map(({ facts }) => facts.fault?.do)).toContain('mend');
+});
+
+test('`lookAt` becomes the hint of a scenario, a hunt and a model check', () => {
+  const scenario = { lookAt: 'why?', checks: [{ lookAt: 'where?' }] };
+  const lab = { parts: [{ scenarios: [scenario] }], hunts: [{ lookAt: 'when?' }] };
+  expect(withCurrentNames(lab)).toEqual({
+    parts: [
+      {
+        scenarios: [{ ...scenario, hint: 'why?', checks: [{ lookAt: 'where?', hint: 'where?' }] }],
+      },
+    ],
+    hunts: [{ lookAt: 'when?', hint: 'when?' }],
+  });
+});
+
+test.each([
+  { hint: 'who?', diagram: ['a → b'] },
+  { lookAt: 'who?', picture: ['a → b'] },
+])('a report has the same fields for a failure with %j', async (fields) => {
+  const rule = { kind: 'safety', ruleId: 'id', rule: 'A rule', evidence: 'seen' } as const;
+  const { result } = await runOnce({
+    files: nodeSource(''),
+    run: (cluster) => cluster.fail({ ...rule, ...fields }),
+  });
+  const expected = { evidence: 'seen (at 0.000 s)', lookAt: 'who?', picture: ['a → b'], atMs: 0 };
+  expect(result.finding).toEqual({ ...rule, ...expected });
+});
+
+test('a mutant that is `shown` is the example', () => {
+  const mutant = { name: 'a', bug: '', killedBy: 'A1', edit: [] };
+  expect(exampleMutantOf([mutant, { ...mutant, name: 'b', shown: true }])?.name).toBe('b');
 });
 
 test('a write of a workload has its deprecated fields', async () => {

@@ -8,11 +8,11 @@ export const VIOLATED = 'precondition violated: ';
 const logged = new Set<string>();
 
 /** Asserts what a handout promises to a submission. `observed` explains a violation. */
-export function precondition(holds: boolean, promise: string, observed?: unknown): asserts holds {
+export function precondition(holds: boolean, guarantee: string, observed?: unknown): asserts holds {
   if (!holds) {
-    console.log(`${VIOLATED}${promise}; observed:`, observed);
-    throw new Error(VIOLATED + promise);
+    console.log(`${VIOLATED}${guarantee}; observed:`, observed);
+    throw new Error(VIOLATED + guarantee);
   }
-  if (!logged.has(promise)) console.log(HOLDS + promise);
-  logged.add(promise);
+  if (!logged.has(guarantee)) console.log(HOLDS + guarantee);
+  logged.add(guarantee);
 }

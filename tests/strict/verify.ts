@@ -11,7 +11,7 @@ import { build } from 'esbuild';
 import { createColors } from 'picocolors';
 import type { LoadedBundle } from '../../grader/bundler/loaded-bundle.ts';
 import { gradeLoaded } from '../../grader/grading/grade-loaded.ts';
-import { isOnServers, type ServerLab } from '../../grader/lab/lab.ts';
+import { isServerLab, type ServerLab } from '../../grader/lab/lab.ts';
 import { loadLab } from '../../grader/lab/load.ts';
 import type { AnyServerScenario } from '../../grader/lab/scenario.ts';
 import { ROOT, solutionFolder } from '../../grader/os/paths.ts';
@@ -42,7 +42,7 @@ async function loadStrictSolution(lab: ServerLab): Promise<LoadedBundle> {
   }
 }
 
-const held = new Set<string>();
+const verifiedPreconditions = new Set<string>();
 const violations = new Set<string>();
 
 function withRecordCheck(scenario: AnyServerScenario): AnyServerScenario {
@@ -51,8 +51,8 @@ function withRecordCheck(scenario: AnyServerScenario): AnyServerScenario {
       await scenario.run(ctx);
     } finally {
       for (const { text } of ctx.record) {
-        const [promise, violation] = [text.split(HOLDS)[1], text.split(VIOLATED)[1]];
-        if (promise) held.add(promise);
+        const [guarantee, violation] = [text.split(HOLDS)[1], text.split(VIOLATED)[1]];
+        if (guarantee) verifiedPreconditions.add(guarantee);
         if (violation) violations.add(`${scenario.id}, seed ${ctx.seed}: ${violation}`);
       }
     }
@@ -62,25 +62,28 @@ function withRecordCheck(scenario: AnyServerScenario): AnyServerScenario {
 
 const [slug = '', ...only] = process.argv.slice(2);
 const lab = await loadLab(slug);
-if (!isOnServers(lab)) throw new Error(`${slug} is not a lab on real servers`);
+if (!isServerLab(lab)) throw new Error(`${slug} is not a lab on real servers`);
 const loaded = await loadStrictSolution(lab);
 const parts = lab.parts.map((part) => ({
   ...part,
   scenarios: part.scenarios.map(withRecordCheck),
 }));
-const recordsIn = join(ROOT, '.lab', 'servers');
-const runner = new ServersRunner({ lab: { ...lab, parts }, loaded, recordsIn });
+const recordsDir = join(ROOT, '.lab', 'servers');
+const runner = new ServersRunner({ lab: { ...lab, parts }, loaded, recordsDir });
 const report = await gradeLoaded(
   lab,
   { runner, hash: loaded.hash, readFile: () => undefined },
-  { seeds: { mode: 'grade' }, evenIfBlocked: true, ...(only.length > 0 && { only }) },
+  { seeds: { mode: 'grade' }, shouldRunBlockedParts: true, ...(only.length > 0 && { only }) },
 );
 
-for (const promise of held) console.log(`asserted: ${promise}`);
+for (const guarantee of verifiedPreconditions) console.log(`asserted: ${guarantee}`);
 for (const result of report.parts.flatMap(({ scenarios }) => scenarios))
   if (result.verdict !== 'passed') console.log(failureLines(slug, result, STYLE).join('\n'));
 for (const violation of violations) console.log(`✗ ${violation}`);
-const hasPassed = report.verdict === 'passed' && held.size > 0 && violations.size === 0;
+const hasPassed =
+  report.verdict === 'passed' && verifiedPreconditions.size > 0 && violations.size === 0;
 const score = `${report.earned}/${report.points}`;
-console.log(`${hasPassed ? '✓' : '✗'} ${slug}: ${score}, with ${held.size} preconditions`);
+console.log(
+  `${hasPassed ? '✓' : '✗'} ${slug}: ${score}, with ${verifiedPreconditions.size} preconditions`,
+);
 process.exit(hasPassed ? 0 : 1);

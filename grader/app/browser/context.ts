@@ -2,12 +2,12 @@
 import type { Signal } from '@preact/signals';
 import { type ComponentType, createContext } from 'preact';
 import { useContext } from 'preact/hooks';
-import type { Backend, Progress, RunSelector } from '../backend.ts';
+import type { AppBackend, RunSelector, StudentProgress } from '../backend.ts';
 import type { Course, LabSummary } from '../course.ts';
 import type { SteeringOptions } from '../routes.ts';
 
 export interface AppOptions {
-  readonly backend: Backend;
+  readonly backend: AppBackend;
   /** The page shown when the URL has no fragment. */
   readonly frontPage: 'course' | 'first-lab';
   /** With an editor, a simulated lab is started as soon as it is opened. */
@@ -42,7 +42,7 @@ export interface SteeringProps {
 
 export interface App extends AppOptions {
   readonly course: Course;
-  readonly progress: Signal<Progress>;
+  readonly progress: Signal<StudentProgress>;
   refreshProgress(): Promise<void>;
 }
 

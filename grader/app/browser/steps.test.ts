@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import type { Progress } from '../backend.ts';
+import type { StudentProgress } from '../backend.ts';
 import type { Course, LabSummary } from '../course.ts';
 import { nextStepOf, stepsOf } from './steps.ts';
 
@@ -25,7 +25,7 @@ const course: Course = {
   tracks: [{ name: 'short', summary: '', hours: '1', steps }],
   manual: [],
 };
-const progressWith = (parts: Record<string, number>, track?: string): Progress => ({
+const progressWith = (parts: Record<string, number>, track?: string): StudentProgress => ({
   track,
   last: 'b',
   started: ['b'],

@@ -1,5 +1,5 @@
 /** Computes a student's progress through the course, as a list of steps with their points. Pure. */
-import type { Progress } from '../backend.ts';
+import type { StudentProgress } from '../backend.ts';
 import type { Course, LabSummary } from '../course.ts';
 
 /** A lab, or those of its parts that a track asks for. */
@@ -13,7 +13,7 @@ export interface CourseStep {
 }
 
 /** The steps of a track, or of the whole syllabus if there is no track of that name. */
-export function stepsOf(course: Course, progress: Progress, track?: string): CourseStep[] {
+export function stepsOf(course: Course, progress: StudentProgress, track?: string): CourseStep[] {
   const steps = course.tracks.find(({ name }) => name === track)?.steps;
   if (steps === undefined) return course.labs.map((lab) => stepOf(lab, progress));
   return steps.flatMap(({ lab: slug, parts }) => {
@@ -22,7 +22,7 @@ export function stepsOf(course: Course, progress: Progress, track?: string): Cou
   });
 }
 
-function stepOf(lab: LabSummary, progress: Progress, ids?: readonly string[]): CourseStep {
+function stepOf(lab: LabSummary, progress: StudentProgress, ids?: readonly string[]): CourseStep {
   const parts = lab.parts.filter(({ id }) => ids?.includes(id) ?? true);
   const bestPoints = progress.labs[lab.slug]?.best.parts ?? {};
   const points = parts.reduce((sum, part) => sum + part.points, 0);
@@ -41,7 +41,7 @@ function stepOf(lab: LabSummary, progress: Progress, ids?: readonly string[]): C
  */
 export function nextStepOf(
   course: Course,
-  progress: Progress,
+  progress: StudentProgress,
   current = progress.last,
 ): CourseStep | undefined {
   const steps = stepsOf(course, progress, progress.track);

@@ -8,14 +8,14 @@ const MATCHES_MAX = 20;
 const EXCERPT_CONTEXT_CHARS = 40;
 const EXCERPT_CHARS = 170;
 
-export interface Match {
+export interface SearchMatch {
   readonly entry: SearchEntry;
   /** Text around the first hit. The parts at odd indices are hits. */
   readonly excerpt: readonly string[];
 }
 
 /** The sections that have every word of the query, best first. Headings count most. */
-export function findMatches(entries: readonly SearchEntry[], query: string): Match[] {
+export function findMatches(entries: readonly SearchEntry[], query: string): SearchMatch[] {
   const words = query.split(/\s+/).filter(Boolean).map(escapeRegExp);
   if (words.length === 0) return [];
   const patterns = words.map((word) => new RegExp(word, 'gi'));

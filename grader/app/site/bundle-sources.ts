@@ -3,13 +3,16 @@ import { join, resolve } from 'node:path';
 import { compile, type Toolchain } from '../../bundler/compile.ts';
 import type { BundleResult } from '../../bundler/loaded-bundle.ts';
 import { loadSimulated } from '../../submission/simulated.ts';
-import type { Sources } from './data.ts';
+import type { SubmissionSources } from './data.ts';
 
 /** Virtual folders: they exist only in the in-memory file map. */
 const workFolderOf = (slug: string) => resolve('/work', slug);
 const skeletonFolderOf = (slug: string) => resolve('/skeletons', slug);
 
-export function bundleSources(sources: Sources, build: Toolchain['build']): Promise<BundleResult> {
+export function bundleSources(
+  sources: SubmissionSources,
+  build: Toolchain['build'],
+): Promise<BundleResult> {
   const texts = new Map<string, string>();
   for (const { lab, files } of [sources, ...sources.dependencies]) {
     for (const [name, text] of Object.entries(files))

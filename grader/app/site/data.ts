@@ -36,7 +36,7 @@ export interface LabWork {
 }
 
 /** The work on a lab, and on the labs that it uses. */
-export interface Sources extends LabWork {
+export interface SubmissionSources extends LabWork {
   readonly dependencies: readonly LabWork[];
 }
 

@@ -5,7 +5,7 @@
 import { availableParallelism } from 'node:os';
 import { type SimulatedLab, scenariosOf, seedCounts } from '../../lab/lab.ts';
 import { instrument } from '../../submission/probes.ts';
-import { type RunJob, runInPool } from '../bulk-pool.ts';
+import { type JobRunner, runInPool } from '../bulk-pool.ts';
 import {
   type BaselineJob,
   type BaselineRun,
@@ -102,7 +102,7 @@ export async function runMutationTests(options: MutateOptions): Promise<void> {
 /** Exceeding the memory or CPU limit counts as a kill, because it would fail a submission. */
 async function runMutantInWorker(
   job: MutantJob,
-  run: RunJob<MutantJob, MutantOutcome>,
+  run: JobRunner<MutantJob, MutantOutcome>,
 ): Promise<MutantOutcome> {
   const outcome = await run(job);
   if (outcome.type === 'result') return outcome.result;

@@ -142,8 +142,10 @@ const flipBoolean: Operator = ({ node, parent }) => {
   if (node.type !== 'Literal' || typeof node.value !== 'boolean') return [];
   // Flipping an assigned flag usually equals dropping the assignment.
   // `limitLoopIterations` covers loops.
-  const isCovered = /^(AssignmentExpression|(Do)?WhileStatement)$/.test(parent?.node.type ?? '');
-  return isCovered ? [] : [replaceRange(node, `${!node.value}`)];
+  const isAssignmentOrLoopTest = /^(AssignmentExpression|(Do)?WhileStatement)$/.test(
+    parent?.node.type ?? '',
+  );
+  return isAssignmentOrLoopTest ? [] : [replaceRange(node, `${!node.value}`)];
 };
 
 /**

@@ -9,7 +9,7 @@ import { LinearizationSearch } from '../linearizability/search.ts';
 import type { Model } from '../models.ts';
 
 /** The work that is left for an explanation, in search steps. */
-export interface Budget {
+export interface SearchBudget {
   remaining: number;
   /** See `SearchLimits`. */
   readonly lookAheadAfterSteps?: number;
@@ -24,27 +24,30 @@ const COST_PER_INDETERMINATE = 1 / 10;
 const BUDGET_FRACTION = 1 / 4;
 
 /** Enough to minimise a short history, in less time than the command takes to start. */
-export const shortHistoryBudget = (): Budget => ({ remaining: 45_000 });
+export const shortHistoryBudget = (): SearchBudget => ({ remaining: 45_000 });
 
 /** Enough for a core of a few dozen operations. It takes milliseconds. */
 const CORE_BUDGET = 8000;
 
-export const coreBudget = (): Budget => ({ remaining: CORE_BUDGET, lookAheadAfterSteps: 0 });
+export const coreBudget = (): SearchBudget => ({ remaining: CORE_BUDGET, lookAheadAfterSteps: 0 });
 
 /**
  * The budget is half the cost of the original check, since steps are slower with many indeterminate
  * operations.
  */
-export const longHistoryBudget = ({ operations, steps }: Refutation<unknown, unknown>): Budget => ({
+export const longHistoryBudget = ({
+  operations,
+  steps,
+}: Refutation<unknown, unknown>): SearchBudget => ({
   remaining: Math.max(CORE_BUDGET, 0.5 * (steps + SETUP_COST_PER_OPERATION * operations.length)),
   lookAheadAfterSteps: 0,
 });
 
 export class BudgetedChecker<State, Input, Output> {
   readonly #model: Model<State, Input, Output>;
-  readonly #budget: Budget;
+  readonly #budget: SearchBudget;
 
-  constructor(model: Model<State, Input, Output>, budget: Budget) {
+  constructor(model: Model<State, Input, Output>, budget: SearchBudget) {
     this.#model = model;
     this.#budget = budget;
   }

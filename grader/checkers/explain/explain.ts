@@ -10,10 +10,10 @@ import { addTo } from '../lists.ts';
 import type { Model } from '../models.ts';
 import { appendAnomalyCore, hasAppends } from './appends.ts';
 import {
-  type Budget,
   BudgetedChecker,
   coreBudget,
   longHistoryBudget,
+  type SearchBudget,
   shortHistoryBudget,
 } from './budgeted-checker.ts';
 import { asUnconstrained, minimizeCore, type ViolatingCore } from './core.ts';
@@ -22,7 +22,7 @@ import { staleReadCore } from './stale-read.ts';
 import { describeOperation, drawTimeline, type OperationFormat } from './timeline.ts';
 import { modelStartingAfter, windowCore } from './window.ts';
 
-export interface Contradiction<Input = unknown, Output = unknown> {
+export interface ViolationExplanation<Input = unknown, Output = unknown> {
   /** `stale-read`, `lost-append` …; `no-order` when no pattern fits. */
   readonly pattern: string;
   readonly sentence: string;
@@ -52,7 +52,7 @@ export function explainViolation<State, Input, Output>(
   model: Model<State, Input, Output>,
   refutation: Refutation<Input, Output>,
   { showTime = String, clients = 'sequential' }: ExplainOptions = {},
-): Contradiction<Input, Output> {
+): ViolationExplanation<Input, Output> {
   if (refutation.proof) return explainProof({ model, formatTime: showTime }, refutation.proof);
   const history = refutation.operations;
   const isLong = history.length >= (hasAppends(history) ? LONG_HISTORY_WITH_APPENDS : LONG_HISTORY);
@@ -89,7 +89,7 @@ export function explainViolation<State, Input, Output>(
 export function explainProof<Input, Output>(
   format: OperationFormat<Input, Output>,
   { pattern, culprit, witnesses, sentence }: Proof<Input, Output>,
-): Contradiction<Input, Output> {
+): ViolationExplanation<Input, Output> {
   const operations = [...witnesses, culprit].sort(byCall);
   return {
     pattern,
@@ -103,7 +103,7 @@ export function explainProof<Input, Output>(
 function longHistoryCore<S, I, O>(
   model: Model<S, I, O>,
   refutation: Refutation<I, O>,
-  budget: Budget,
+  budget: SearchBudget,
 ): ViolatingCore<I, O> {
   const history = refutation.operations;
   return (

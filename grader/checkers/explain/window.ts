@@ -9,7 +9,7 @@
 import { byCall, type Operation } from '../history.ts';
 import type { Refutation } from '../linearizability/check.ts';
 import type { Model } from '../models.ts';
-import { type Budget, BudgetedChecker } from './budgeted-checker.ts';
+import { BudgetedChecker, type SearchBudget } from './budgeted-checker.ts';
 import {
   asIndeterminate,
   minimizeCore,
@@ -39,7 +39,7 @@ export const modelStartingAfter = <S, I, O>(
 export function windowCore<State, Input, Output>(
   model: Model<State, Input, Output>,
   { operations: history, stuckOperation }: Refutation<Input, Output>,
-  budget: Budget,
+  budget: SearchBudget,
 ): ViolatingCore<Input, Output> | undefined {
   type Op = Operation<Input, Output>;
   // The first illegal return may belong to an operation that overlaps `stuckOperation`, so a window

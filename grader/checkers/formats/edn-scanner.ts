@@ -11,7 +11,7 @@ export const INCOMPLETE = new Error('the rest of the form has yet to be read');
 /** Codes beyond ASCII: any other character, any other whitespace, and the end of the text. */
 const NON_ASCII = 128;
 const NON_ASCII_WHITESPACE = 129;
-export const END = 130;
+export const END_OF_INPUT = 130;
 
 const COLON = 58;
 const SEMICOLON = 59;
@@ -26,7 +26,7 @@ const DELIMITER = 2;
 const CHAR_CLASSES = Uint8Array.from({ length: 256 }, (_, code) => {
   const char = String.fromCharCode(code);
   if (code === NON_ASCII_WHITESPACE || /[\s,]/.test(char)) return WHITESPACE;
-  return code === END || /[()[\]{}";]/.test(char) ? DELIMITER : IN_ATOM;
+  return code === END_OF_INPUT || /[()[\]{}";]/.test(char) ? DELIMITER : IN_ATOM;
 });
 
 const ESCAPES: Readonly<Record<string, string>> = { n: '\n', t: '\t', r: '\r', b: '\b', f: '\f' };
@@ -80,7 +80,7 @@ export class EdnScanner {
   line = 1;
   /** Whether the input ends with `text`. */
   #isLast = true;
-  /** One code per character of `text`, followed by END. */
+  /** One code per character of `text`, followed by END_OF_INPUT. */
   #codes = new Uint8Array(0);
 
   start(text: string, { line, isLast }: { readonly line: number; readonly isLast: boolean }): void {
@@ -97,7 +97,7 @@ export class EdnScanner {
       codes[offset] =
         code < NON_ASCII ? code : /\s/.test(text[offset]!) ? NON_ASCII_WHITESPACE : NON_ASCII;
     }
-    codes[text.length] = END;
+    codes[text.length] = END_OF_INPUT;
   }
 
   /** Skips whitespace and comments, and returns the code of the next character. */
@@ -132,7 +132,8 @@ export class EdnScanner {
     const start = this.offset + 1;
     let offset = start;
     for (let code = codes[offset]!; code !== QUOTE; code = codes[++offset]!)
-      if (code === BACKSLASH || code <= RETURN || code === END) return this.#readEscapedString();
+      if (code === BACKSLASH || code <= RETURN || code === END_OF_INPUT)
+        return this.#readEscapedString();
     this.offset = offset + 1;
     return strings.slice(this.text, codes, start, offset);
   }
@@ -170,10 +171,14 @@ export class EdnScanner {
       number = number * 10 + digit;
     const digitsEnd = offset;
     // A character literal may be a delimiter, such as \].
-    if (codes[start] === BACKSLASH && codes[start + 1]! > SPACE && codes[start + 1] !== END)
+    if (
+      codes[start] === BACKSLASH &&
+      codes[start + 1]! > SPACE &&
+      codes[start + 1] !== END_OF_INPUT
+    )
       offset += 2;
     while (CHAR_CLASSES[codes[offset]!] === IN_ATOM) offset++;
-    if (codes[offset] === END && !this.#isLast) throw INCOMPLETE;
+    if (codes[offset] === END_OF_INPUT && !this.#isLast) throw INCOMPLETE;
     if (offset === start)
       throw new HistoryError(this.line, `"${this.text[offset] ?? ''}" does not begin a form`);
     this.offset = offset;

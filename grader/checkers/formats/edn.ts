@@ -5,7 +5,7 @@
  * BigInt. Tags are skipped. Characters, regular expressions, vars and `##Inf` become strings.
  */
 import { canonicalJson } from '../value.ts';
-import { EdnScanner, END, INCOMPLETE } from './edn-scanner.ts';
+import { EdnScanner, END_OF_INPUT, INCOMPLETE } from './edn-scanner.ts';
 import {
   CLOSE_MAP,
   CLOSE_VECTOR,
@@ -83,7 +83,7 @@ export class EdnParser implements Parser {
     const reader = this.#reader;
     const char = reader.peekForm(0);
     const { line } = reader;
-    if (char === END) return false;
+    if (char === END_OF_INPUT) return false;
     if (this.#list === undefined && (char === OPEN_VECTOR || char === OPEN_LIST)) {
       this.#list = { open: char === OPEN_LIST ? '(' : '[', line };
       reader.offset++;
@@ -183,7 +183,7 @@ class EdnReader extends EdnScanner {
       case CLOSE_VECTOR:
       case CLOSE_MAP:
         throw new HistoryError(this.line, `"${this.text[this.offset]}" closes nothing`);
-      case END:
+      case END_OF_INPUT:
         return this.throwUnexpectedEnd(this.line, 'the text ends inside a form');
       default:
         return this.readAtom();
@@ -196,7 +196,7 @@ class EdnReader extends EdnScanner {
     const start = this.#elementCount;
     this.offset++;
     for (let char = this.peekForm(depth); char !== close; char = this.peekForm(depth)) {
-      if (char === END) this.throwUnexpectedEnd(line, unclosedMessage(open));
+      if (char === END_OF_INPUT) this.throwUnexpectedEnd(line, unclosedMessage(open));
       const element = this.#readFormAt(char, depth + 1);
       this.#elements[this.#elementCount++] = element;
     }
@@ -219,10 +219,10 @@ class EdnReader extends EdnScanner {
     const { line } = this;
     this.offset++;
     for (let char = this.peekForm(depth); char !== CLOSE_MAP; char = this.peekForm(depth)) {
-      if (char === END) this.throwUnexpectedEnd(line, unclosedMessage('{'));
+      if (char === END_OF_INPUT) this.throwUnexpectedEnd(line, unclosedMessage('{'));
       const key = this.#readFormAt(char, depth + 1);
       const next = this.peekForm(depth);
-      if (next === END) this.throwUnexpectedEnd(line, unclosedMessage('{'));
+      if (next === END_OF_INPUT) this.throwUnexpectedEnd(line, unclosedMessage('{'));
       if (next === CLOSE_MAP) throw new HistoryError(line, 'a map has a key without a value');
       target.set(key, this.#readFormAt(next, depth + 1));
     }

@@ -27,7 +27,7 @@ const LATENESS_MAX = 0.1;
 const EPOCH_TOLERANCE = 1e-11;
 
 /** The highest value of a field so far. */
-class Maximum {
+class RunningMax {
   value = Number.NEGATIVE_INFINITY;
   line = 0;
 
@@ -47,9 +47,9 @@ function numberOf(value: unknown): number {
 }
 
 export class EventOrder {
-  readonly #maxIndex = new Maximum();
-  readonly #latestInvocation = new Maximum();
-  readonly #latestCompletion = new Maximum();
+  readonly #maxIndex = new RunningMax();
+  readonly #latestInvocation = new RunningMax();
+  readonly #latestCompletion = new RunningMax();
   #startTime = Number.POSITIVE_INFINITY;
   /** The completion that was logged with the longest delay. */
   #mostDelayed: { event: EventPosition; lateness: number; laterLine: number } | undefined;

@@ -147,8 +147,8 @@ export class EventPairer {
     if (operation === undefined) {
       // Without an invocation, this is a log message of the test.
       if (type === 'info') return;
-      const what = `process ${client} ends (${type}) an operation that it never began`;
-      throw new HistoryError(line, what);
+      const problem = `process ${client} ends (${type}) an operation that it never began`;
+      throw new HistoryError(line, problem);
     }
     process.pending = undefined;
     if (f !== operation.f) {

@@ -21,8 +21,8 @@ export class FieldTypoChecker {
     for (const name in fields) {
       const intendedField = this.#intendedFieldOf(name);
       if (intendedField === null || intendedField in fields) continue;
-      const what = `the field ${quote(name)} would be ignored, and "${intendedField}" is missing`;
-      throw new HistoryError(line, what, `rename it to "${intendedField}", or remove it`);
+      const problem = `the field ${quote(name)} would be ignored, and "${intendedField}" is missing`;
+      throw new HistoryError(line, problem, `rename it to "${intendedField}", or remove it`);
     }
   }
 

@@ -46,8 +46,8 @@ function extractKey(operation: RawOperation, example: string): void {
   if (outcome !== 'ok' || isResultWithoutKey) return;
   if (!isPair(result)) throw missingKeyError(result);
   if (result[0] !== argument[0] && canonicalJson(result[0]) !== canonicalJson(argument[0])) {
-    const what = `${f} ${quote(argument)} was answered for another key, with ${quote(result)}`;
-    throw new HistoryError(line, what);
+    const problem = `${f} ${quote(argument)} was answered for another key, with ${quote(result)}`;
+    throw new HistoryError(line, problem);
   }
   operation.result = result[1];
 }

@@ -28,7 +28,7 @@ export class LogParser implements Parser {
   #firstNonEventError: HistoryError | undefined;
   #firstMalformedEventError: HistoryError | undefined;
   /** Jepsen prints errors verbatim, so one may span several lines. */
-  #isInError = false;
+  #isInErrorMessage = false;
   line = 1;
 
   constructor(events: EventPairer) {
@@ -68,11 +68,11 @@ export class LogParser implements Parser {
     // A named process, such as the nemesis, is not a client.
     if (process.startsWith(':')) {
       this.#events.annotate(`${f} ${source === 'nil' ? '' : source}`);
-      this.#isInError = true;
+      this.#isInErrorMessage = true;
       return;
     }
     const { value, rest } = source === '' ? { value: null, rest: '' } : readEdnForm(source, line);
-    this.#isInError = rest !== '' && type !== 'invoke';
+    this.#isInErrorMessage = rest !== '' && type !== 'invoke';
     this.#events.add({ line, type, process: Number(process), f, value });
   }
 
@@ -83,8 +83,8 @@ export class LogParser implements Parser {
       if (isMalformed) this.#firstMalformedEventError ??= invalidEventError(this.line, text);
       return;
     }
-    const isMessage =
-      this.#hasLoggerPrefix || (this.#isInError && !RESEMBLES_BARE_EVENT.test(text));
-    if (isMalformed || !isMessage) throw invalidEventError(this.line, text);
+    const isLogMessage =
+      this.#hasLoggerPrefix || (this.#isInErrorMessage && !RESEMBLES_BARE_EVENT.test(text));
+    if (isMalformed || !isLogMessage) throw invalidEventError(this.line, text);
   }
 }

@@ -41,8 +41,8 @@ function casArgumentsOf(raw: RawOperation): [unknown, unknown] {
 function casResultOf(raw: RawOperation): { readonly done: boolean } {
   if (isAcknowledged(raw)) return DONE;
   if (raw.result === false) return REFUSED;
-  const what = `the cas was answered with ${quote(raw.result)}; expected true or false`;
-  throw new HistoryError(raw.line, what);
+  const problem = `the cas was answered with ${quote(raw.result)}; expected true or false`;
+  throw new HistoryError(raw.line, problem);
 }
 
 /** Whether a delete says that there was nothing to delete, as `Map.delete` and Redis do. */
@@ -152,10 +152,10 @@ function writesEmpty(raw: RawOperation): boolean {
 export function distinguishesEmptyFromMissing(raw: readonly RawOperation[]): boolean {
   const emptyWrites = raw.filter(writesEmpty);
   if (emptyWrites.length === 0) return false;
-  const tests = raw.filter(testsForMissingKey);
-  if (!raw.some(({ f }) => f === 'append')) return tests.length > 0;
+  const missingKeyTests = raw.filter(testsForMissingKey);
+  if (!raw.some(({ f }) => f === 'append')) return missingKeyTests.length > 0;
   const names = new KeyNames();
-  const testedKeys = new Set(tests.map(({ key }) => names.nameOf(key)));
+  const testedKeys = new Set(missingKeyTests.map(({ key }) => names.nameOf(key)));
   const emptyWrite = emptyWrites.find(({ key }) => testedKeys.has(names.nameOf(key)));
   if (emptyWrite === undefined) return false;
   throw new HistoryError(

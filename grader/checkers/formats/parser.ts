@@ -5,12 +5,12 @@ export class HistoryError extends Error {
   override readonly name = 'HistoryError';
   readonly line: number;
   /** What to do, if there is better advice than to correct the line. */
-  readonly todo: string | undefined;
+  readonly advice: string | undefined;
 
-  constructor(line: number, message: string, todo?: string) {
+  constructor(line: number, message: string, advice?: string) {
     super(message);
     this.line = line;
-    this.todo = todo;
+    this.advice = advice;
   }
 }
 

@@ -56,8 +56,12 @@ export class HistoryReader {
     this.#retryAtChars = Math.min(2 * this.#pending.length, OPERATION_CHARS_MAX);
     if (this.#charsRead > OPERATION_CHARS_MAX) this.#requireKnownFormat();
     if (this.#pending.length > OPERATION_CHARS_MAX) {
-      const what = `the operation that begins here has more than ${OPERATION_CHARS_MAX} characters`;
-      throw new HistoryError(this.#parser?.line ?? 1, what, 'look for a missing quote or bracket');
+      const message = `the operation that begins here has more than ${OPERATION_CHARS_MAX} characters`;
+      throw new HistoryError(
+        this.#parser?.line ?? 1,
+        message,
+        'look for a missing quote or bracket',
+      );
     }
   }
 

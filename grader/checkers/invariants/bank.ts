@@ -55,7 +55,7 @@ export function bank(options: BankOptions): InvariantWorkload<BankInput, Balance
     },
     check(history) {
       const reads = history.filter(({ input }) => input.kind === 'read');
-      if (reads.length === 0) return { verdict: 'undecided', why: 'no read succeeded' };
+      if (reads.length === 0) return { verdict: 'undecided', reason: 'no read succeeded' };
       const totals = new Set<number>();
       for (const [key, keyReads] of partition({ key: keyOf }, reads)) {
         const total = options.total ?? mostFrequent(keyReads.map(totalOf));

@@ -17,4 +17,4 @@ export interface InvariantWorkload<Input, Output> extends OperationReader<Input,
 export type InvariantResult<Input, Output> =
   | { readonly verdict: 'ok'; readonly summary: string }
   | { readonly verdict: 'violated'; readonly key: string; readonly proof: Proof<Input, Output> }
-  | { readonly verdict: 'undecided'; readonly why: string };
+  | { readonly verdict: 'undecided'; readonly reason: string };

@@ -63,7 +63,7 @@ export const setFull: InvariantWorkload<Input, SetOutput> = {
       staleCount += countStale(reads, firstWitnesses, finalElements);
     }
     if (stableCount === 0)
-      return { verdict: 'undecided', why: 'no element was added and then read' };
+      return { verdict: 'undecided', reason: 'no element was added and then read' };
     const summary = `the set is durable: ${plural(stableCount, 'element')}, none lost, ${staleCount} missed by a stale read`;
     return { verdict: 'ok', summary };
   },
@@ -176,7 +176,7 @@ export const commentsWorkload: InvariantWorkload<Input, SetOutput> = {
       }
     }
     const reads = readsOf(history).length;
-    if (reads === 0) return { verdict: 'undecided', why: 'no read succeeded' };
+    if (reads === 0) return { verdict: 'undecided', reason: 'no read succeeded' };
     return { verdict: 'ok', summary: `writes became visible in order: ${plural(reads, 'read')}` };
   },
 };

@@ -68,7 +68,7 @@ export interface CheckOptions<Input, Output> extends SearchLimits {
   /** A direct method to try on each key before the search. */
   readonly direct?: DirectMethod<Input, Output>;
   /** Called before each key with the fraction of operations checked so far. */
-  readonly onProgress?: (share: number) => void;
+  readonly onProgress?: (fraction: number) => void;
 }
 
 /** Decides whether a history is linearizable. Checks small keys first, and stops at a violation. */

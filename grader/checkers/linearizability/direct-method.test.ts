@@ -18,7 +18,7 @@ import {
 } from '../models.ts';
 import { checkLinearizability } from './check.ts';
 import type { DirectMethod } from './direct-method.ts';
-import { growingCounter } from './growing-counter.ts';
+import { growOnlyCounter } from './grow-only-counter.ts';
 import { strategyFor } from './strategy.ts';
 import { uniqueQueue } from './unique-queue.ts';
 import { uniqueWrites } from './unique-writes.ts';
@@ -60,10 +60,10 @@ function queueSampler(): Sampler<readonly string[], QueueInput, { value: string 
   let lastValue = 0;
   return {
     model: queue,
-    input: (draw) =>
-      draw.chance(0.5) ? { kind: 'enqueue', value: `v${++lastValue}` } : { kind: 'dequeue' },
+    input: (rng) =>
+      rng.chance(0.5) ? { kind: 'enqueue', value: `v${++lastValue}` } : { kind: 'dequeue' },
     correctOutput: ([value = null]) => ({ value }),
-    randomOutput: (draw) => ({ value: draw.chance(0.3) ? null : `v${draw.int(1, lastValue + 1)}` }),
+    randomOutput: (rng) => ({ value: rng.chance(0.3) ? null : `v${rng.int(1, lastValue + 1)}` }),
   };
 }
 
@@ -71,17 +71,17 @@ function registerSampler(): Sampler<number, RegisterInput<number>, RegisterOutpu
   let lastValue = 0;
   return {
     model: casRegister(0),
-    input: (draw) => (draw.chance(0.5) ? { kind: 'write', value: ++lastValue } : { kind: 'read' }),
+    input: (rng) => (rng.chance(0.5) ? { kind: 'write', value: ++lastValue } : { kind: 'read' }),
     correctOutput: (value) => ({ value }),
-    randomOutput: (draw) => ({ value: draw.int(0, lastValue + 1) }),
+    randomOutput: (rng) => ({ value: rng.int(0, lastValue + 1) }),
   };
 }
 
 const counterSampler = (): Sampler<number, CounterInput, { value: number }> => ({
   model: counter,
-  input: (draw) => (draw.chance(0.5) ? { kind: 'add', by: draw.int(0, 3) } : { kind: 'read' }),
+  input: (rng) => (rng.chance(0.5) ? { kind: 'add', by: rng.int(0, 3) } : { kind: 'read' }),
   correctOutput: (value) => ({ value }),
-  randomOutput: (draw) => ({ value: draw.int(0, 6) }),
+  randomOutput: (rng) => ({ value: rng.int(0, 6) }),
 });
 
 describe.each([
@@ -99,7 +99,7 @@ describe.each([
   });
 
   test('a counter that only grows', () => {
-    const { ok, violated } = compareWithBruteForce(counterSampler, growingCounter(counter), times);
+    const { ok, violated } = compareWithBruteForce(counterSampler, growOnlyCounter(counter), times);
     expect(Math.min(ok, violated)).toBeGreaterThan(0.7);
   });
 });

@@ -11,10 +11,9 @@ const ELEMENTS = ['a', 'b', 'c', 'd'];
 
 const sampler: Sampler<readonly string[], SetInput, { readonly values: readonly string[] }> = {
   model: growOnlySet,
-  input: (draw) =>
-    draw.chance(0.5) ? { kind: 'read' } : { kind: 'add', value: draw.pick(ELEMENTS) },
+  input: (rng) => (rng.chance(0.5) ? { kind: 'read' } : { kind: 'add', value: rng.pick(ELEMENTS) }),
   correctOutput: (state) => ({ values: state }),
-  randomOutput: (draw) => ({ values: ELEMENTS.filter(() => draw.chance(0.5)) }),
+  randomOutput: (rng) => ({ values: ELEMENTS.filter(() => rng.chance(0.5)) }),
 };
 
 test('random histories get the verdict of trying every order', { timeout: 0 }, () => {

@@ -7,7 +7,7 @@ import type { History } from '../history.ts';
 import type { Model } from '../model.ts';
 import { counter, growOnlySet, queue } from '../models.ts';
 import type { DirectMethod } from './direct-method.ts';
-import { growingCounter, growingCounterLookAhead } from './growing-counter.ts';
+import { growOnlyCounter, growOnlyCounterLookAhead } from './grow-only-counter.ts';
 import { uniqueQueue } from './unique-queue.ts';
 import { uniqueWrites } from './unique-writes.ts';
 
@@ -25,10 +25,10 @@ export function strategyFor(model: Model<unknown, unknown, unknown>): object {
   if (step === queue.step && Array.isArray(initial) && initial.length === 0)
     return { model, direct: uniqueQueue };
   if (step === counter.step && typeof initial === 'number' && Number.isInteger(initial)) {
-    const modelWithLookAhead = { ...model, lookAhead: growingCounterLookAhead };
+    const modelWithLookAhead = { ...model, lookAhead: growOnlyCounterLookAhead };
     return {
       model: modelWithLookAhead,
-      direct: growingCounter({ ...counter, initial }),
+      direct: growOnlyCounter({ ...counter, initial }),
       lookAheadAfterSteps: 0,
     };
   }

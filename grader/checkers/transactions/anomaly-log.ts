@@ -54,7 +54,7 @@ export class AnomalyLog {
 }
 
 /** Versions of one key that are known to follow each other directly. */
-export interface Segment {
+export interface VersionSegment {
   /** The transaction that wrote the first version, and the row of that write. */
   readonly first: number;
   readonly firstRow: number;
@@ -65,13 +65,13 @@ export interface Segment {
 }
 
 /** The dependencies between transactions that a workload (lists or registers) reveals. */
-export interface Dependencies {
+export interface TransactionDependencies {
   /** transaction → 1 if it took effect: it committed, or it is indeterminate and was observed */
   readonly tookEffect: Uint8Array;
   /** The numbers of the keys whose version order the reads leave open. */
   readonly unorderedKeys: readonly number[];
   /** For each of these keys, its segments. Meaningful only if no update was lost. */
-  segments(): readonly (readonly Segment[])[];
+  segments(): readonly (readonly VersionSegment[])[];
   /** Describes the edge of `kind` (WW, WR or RW) from `from` to `to`. */
   explain(from: number, to: number, kind: number, name: NameOf): string;
   /**

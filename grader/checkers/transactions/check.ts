@@ -119,14 +119,14 @@ const WORKLOADS = {
 
 function check(
   columns: Columns,
-  write: 'append' | 'w',
+  writeKind: 'append' | 'w',
   options: TransactionOptions,
 ): TransactionResult {
   const { history, count, keys } = columns;
   const { level = 'strict-serializable', showTime = String } = options;
-  const { dependenciesOf, orderIndependentLevel, unorderedWrites, advice } = WORKLOADS[write];
+  const { dependenciesOf, orderIndependentLevel, unorderedWrites, advice } = WORKLOADS[writeKind];
   const anomalyLog = new AnomalyLog();
-  const edges = new Edges(count, 2 * columns.owner.length + 4 * count);
+  const edges = new Edges(count, 2 * columns.txnOf.length + 4 * count);
   const dependencies = dependenciesOf(columns, edges, anomalyLog);
   const { tookEffect, unorderedKeys } = dependencies;
   addClientOrder(edges, history, tookEffect);
@@ -151,7 +151,15 @@ function check(
   const { proven, levelsAtStepLimit } =
     unorderedKeys.length === 0
       ? { proven: new Set(LEVELS), levelsAtStepLimit: new Set() }
-      : searchUndecidedLevels({ columns, write, edges, segments, anomalyLog, explain, stepsMax });
+      : searchUndecidedLevels({
+          columns,
+          writeKind,
+          edges,
+          segments,
+          anomalyLog,
+          explain,
+          stepsMax,
+        });
   if (levelsAtStepLimit.has('strict-serializable') && !anomalyLog.rulesOut('strict-serializable')) {
     const anomaly = checkSerialOrder(columns, tookEffect);
     if (anomaly !== undefined) anomalyLog.add(anomaly);

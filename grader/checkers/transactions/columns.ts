@@ -27,9 +27,9 @@ export interface Columns {
   /** Transaction t has rows start[t] … start[t + 1] - 1. Reads without a result have no row. */
   readonly start: Int32Array;
   /** row → its transaction */
-  readonly owner: Int32Array;
+  readonly txnOf: Int32Array;
   /** row → 1 for a write or append, 0 for a read */
-  readonly writes: Uint8Array;
+  readonly isWriteRow: Uint8Array;
   /** row → key number */
   readonly key: Int32Array;
   /** row → the value written or read */
@@ -42,19 +42,20 @@ export interface Columns {
   readonly initial: unknown;
 }
 
-/** @param write what a write is called in this kind of history */
+/** @param writeKind what a write is called in this kind of history */
 export function columnsOf(
   recordedHistory: TransactionHistory,
-  write: 'append' | 'w',
+  writeKind: 'append' | 'w',
   initial: unknown = null,
 ): Columns {
   const history = validateHistory(recordedHistory);
   let rowsMax = 0;
-  for (let t = 0; t < history.length; t++) rowsMax += microOperationsOf(history, t, write).length;
+  for (let t = 0; t < history.length; t++)
+    rowsMax += microOperationsOf(history, t, writeKind).length;
 
   const start = new Int32Array(history.length + 1);
-  const owner = new Int32Array(rowsMax);
-  const writes = new Uint8Array(rowsMax);
+  const txnOf = new Int32Array(rowsMax);
+  const isWriteRow = new Uint8Array(rowsMax);
   const key = new Int32Array(rowsMax);
   const value: unknown[] = new Array(rowsMax);
   const previousRow = new Int32Array(rowsMax).fill(-1);
@@ -67,18 +68,18 @@ export function columnsOf(
   for (let t = 0; t < history.length; t++) {
     const operation = history[t]!;
     const isCommitted = operation.outcome === 'ok';
-    const microOps = microOperationsOf(history, t, write);
+    const microOps = microOperationsOf(history, t, writeKind);
     if (isCommitted) requireMatchingOutput(history, t);
     start[t] = row;
     for (let i = 0; i < microOps.length; i++) {
       const microOp = microOps[i]!;
-      const isWrite = isMicroOp(microOp) && microOp[0] === write;
+      const isWrite = isMicroOp(microOp) && microOp[0] === writeKind;
       if (!isWrite && !(isMicroOp(microOp) && microOp[0] === 'r'))
-        throw badMicroOperationError(history, t, i, write);
-      if (isWrite && write === 'w' && microOp[2] === initial)
+        throw badMicroOperationError(history, t, i, writeKind);
+      if (isWrite && writeKind === 'w' && microOp[2] === initial)
         throw initialValueError(history, t, microOp);
-      const isWritable = isScalar(microOp[2]) || (write === 'w' && microOp[2] === null);
-      if (isWrite && !isWritable) throw badMicroOperationError(history, t, i, write);
+      const isWritable = isScalar(microOp[2]) || (writeKind === 'w' && microOp[2] === null);
+      if (isWrite && !isWritable) throw badMicroOperationError(history, t, i, writeKind);
       if (!isWrite && !isCommitted) continue;
       let k = keyNumbers.get(microOp[1]);
       if (k === undefined) {
@@ -87,10 +88,10 @@ export function columnsOf(
         lastRowByKey.push(-1);
       }
       const previous = lastRowByKey[k]!;
-      if (previous >= 0 && owner[previous] === t) previousRow[row] = previous;
+      if (previous >= 0 && txnOf[previous] === t) previousRow[row] = previous;
       lastRowByKey[k] = row;
-      owner[row] = t;
-      writes[row] = isWrite ? 1 : 0;
+      txnOf[row] = t;
+      isWriteRow[row] = isWrite ? 1 : 0;
       key[row] = k;
       value[row] = microOp[2];
       row++;
@@ -103,8 +104,8 @@ export function columnsOf(
     history,
     count: history.length,
     start,
-    owner: owner.subarray(0, row),
-    writes: writes.subarray(0, row),
+    txnOf: txnOf.subarray(0, row),
+    isWriteRow: isWriteRow.subarray(0, row),
     key: key.subarray(0, row),
     value,
     previousRow: previousRow.subarray(0, row),
@@ -125,14 +126,14 @@ function isMicroOp(microOp: unknown): microOp is MicroOperation {
   );
 }
 
-function microOperationsOf(history: TransactionHistory, t: number, write: string): Transaction {
+function microOperationsOf(history: TransactionHistory, t: number, writeKind: string): Transaction {
   const { outcome, input, output } = history[t] as Operation<unknown, unknown>;
   const field = outcome === 'ok' ? 'output' : 'input';
   const microOps = outcome === 'ok' ? output : input;
   if (Array.isArray(microOps)) return microOps;
   throw new MalformedHistory(
     `${locationOf(history, t)}: the ${field} of a transaction is ${formatValue(microOps)}; ` +
-      `expected a list of micro-operations such as [["r","x",null],["${write}","x",1]]`,
+      `expected a list of micro-operations such as [["r","x",null],["${writeKind}","x",1]]`,
   );
 }
 
@@ -166,11 +167,16 @@ function initialValueError(history: TransactionHistory, t: number, [, key, value
   );
 }
 
-function badMicroOperationError(history: TransactionHistory, t: number, i: number, write: string) {
-  const microOps = microOperationsOf(history, t, write);
+function badMicroOperationError(
+  history: TransactionHistory,
+  t: number,
+  i: number,
+  writeKind: string,
+) {
+  const microOps = microOperationsOf(history, t, writeKind);
   return new MalformedHistory(
     `${locationOf(history, t)}: micro-operation ${i + 1} is ${formatValue(microOps[i])}; ` +
-      `expected ["r", key, null] or ["${write}", key, value], ` +
+      `expected ["r", key, null] or ["${writeKind}", key, value], ` +
       'with a key and a written value that are numbers, strings or booleans',
   );
 }

@@ -5,7 +5,7 @@
  * for snapshot isolation (see `withoutAdjacentRw`). Only the search for a short example has a step
  * limit. When it is reached, the shortest cycle so far is reported. No verdict depends on it.
  */
-import type { AnomalyLog, Dependencies, EdgeName, ExplainEdge } from './anomaly-log.ts';
+import type { AnomalyLog, EdgeName, ExplainEdge, TransactionDependencies } from './anomaly-log.ts';
 import {
   type Components,
   cyclicSubgraph,
@@ -24,10 +24,10 @@ import {
 import {
   type AnomalyName,
   anomaliesForbiddenBy,
+  CLIENT_ORDERS,
   type ClientOrder,
   type CycleName,
   LEVELS,
-  ORDERS,
   withOrderSuffix,
 } from './levels.ts';
 
@@ -44,7 +44,7 @@ export interface CycleEdge {
 interface CycleSearchInput {
   readonly graph: Graph;
   readonly transactions: number;
-  readonly dependencies: Dependencies;
+  readonly dependencies: TransactionDependencies;
   readonly anomalyLog: AnomalyLog;
   /** How many edges to visit in search of short cycles. */
   readonly stepsMax: number;
@@ -56,7 +56,7 @@ export function findCycles(input: CycleSearchInput): void {
   const sccs = findComponents(input.graph, DATA_EDGES | SESSION | REALTIME);
   if (sccs.cyclicCount === 0) return;
   const search = new CycleSearch(input, cyclicSubgraph({ graph: input.graph, sccs: sccs }));
-  for (const order of ORDERS) search.run(order);
+  for (const order of CLIENT_ORDERS) search.run(order);
 }
 
 class CycleSearch {
@@ -101,7 +101,7 @@ class CycleSearch {
   }
 
   #logAnomaliesOnCycles(allSccs: Components): void {
-    for (let v = 0; v < this.#graph.nodes; v++) {
+    for (let v = 0; v < this.#graph.nodeCount; v++) {
       const t = this.#originalNodes[v]!;
       if (allSccs.size[allSccs.componentOf[v]!]! > 1 && t < this.#input.transactions)
         this.#input.dependencies.logLostUpdatesAndFracturedReads(t, this.#input.anomalyLog);
@@ -127,8 +127,8 @@ class CycleSearch {
     const mask = DATA_EDGES | CLIENT_EDGES[order];
     const product = withoutAdjacentRw(this.#graph, mask);
     const sccs = findComponents(product, mask);
-    const onCycle = new Uint8Array(this.#graph.nodes);
-    for (let p = 0; p < product.nodes; p++)
+    const onCycle = new Uint8Array(this.#graph.nodeCount);
+    for (let p = 0; p < product.nodeCount; p++)
       if (sccs.size[sccs.componentOf[p]!]! > 1) onCycle[p >> 1] = 1;
     if (sccs.cyclicCount === 0 || !this.#isWorthSearching('G-nonadjacent', order)) return onCycle;
 
@@ -159,7 +159,7 @@ class CycleSearch {
   /** Reports the components in which every cycle has two adjacent rw edges, as in write skew. */
   #findG2Item(allSccs: Components, onSnapshotCycle: Uint8Array, mask: number): void {
     const alreadyReported = new Set<number>();
-    for (let v = 0; v < this.#graph.nodes; v++)
+    for (let v = 0; v < this.#graph.nodeCount; v++)
       if (onSnapshotCycle[v] === 1) alreadyReported.add(allSccs.componentOf[v]!);
     for (const [component, edges] of edgesByComponent(this.#graph, RW, allSccs)) {
       if (alreadyReported.has(component)) continue;
@@ -257,7 +257,7 @@ function edgesByComponent(
   sccs: Components,
 ): ReadonlyMap<number, EdgeEndpoints[]> {
   const groups = new Map<number, EdgeEndpoints[]>();
-  for (let v = 0; v < graph.nodes; v++)
+  for (let v = 0; v < graph.nodeCount; v++)
     for (let e = graph.offset[v]!; e < graph.offset[v + 1]!; e++) {
       const component = sccs.componentOf[v]!;
       if (graph.kind[e] !== kind || sccs.componentOf[graph.to[e]!] !== component) continue;

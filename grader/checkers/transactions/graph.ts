@@ -22,7 +22,7 @@ export const ALL_EDGES = 63;
 /** A growing edge list. Nodes from `transactionCount` on are auxiliary. */
 export class Edges {
   readonly transactionCount: number;
-  nodes: number;
+  nodeCount: number;
   length = 0;
   from: Int32Array;
   to: Int32Array;
@@ -30,7 +30,7 @@ export class Edges {
 
   constructor(transactionCount: number, expectedLength = transactionCount * 4) {
     this.transactionCount = transactionCount;
-    this.nodes = transactionCount;
+    this.nodeCount = transactionCount;
     const capacity = Math.max(64, expectedLength);
     this.from = new Int32Array(capacity);
     this.to = new Int32Array(capacity);
@@ -38,7 +38,7 @@ export class Edges {
   }
 
   addAuxiliaryNode(): number {
-    return this.nodes++;
+    return this.nodeCount++;
   }
 
   add(from: number, to: number, kind: number): void {
@@ -94,17 +94,17 @@ export function antiDependencyAdder(
 
 /** The edges of node v are offset[v] … offset[v + 1] - 1. */
 export interface Graph {
-  readonly nodes: number;
+  readonly nodeCount: number;
   readonly offset: Int32Array;
   readonly to: Int32Array;
   readonly kind: Uint8Array;
 }
 
-export function graphOf({ nodes, length, from, to, kind }: Edges): Graph {
-  const offset = new Int32Array(nodes + 1);
+export function graphOf({ nodeCount, length, from, to, kind }: Edges): Graph {
+  const offset = new Int32Array(nodeCount + 1);
   for (let e = 0; e < length; e++) offset[from[e]! + 1]!++;
-  for (let v = 0; v < nodes; v++) offset[v + 1]! += offset[v]!;
-  const next = offset.slice(0, nodes);
+  for (let v = 0; v < nodeCount; v++) offset[v + 1]! += offset[v]!;
+  const next = offset.slice(0, nodeCount);
   const sortedTo = new Int32Array(length);
   const sortedKind = new Uint8Array(length);
   for (let e = 0; e < length; e++) {
@@ -112,7 +112,7 @@ export function graphOf({ nodes, length, from, to, kind }: Edges): Graph {
     sortedTo[at] = to[e]!;
     sortedKind[at] = kind[e]!;
   }
-  return { nodes, offset, to: sortedTo, kind: sortedKind };
+  return { nodeCount, offset, to: sortedTo, kind: sortedKind };
 }
 
 export interface Components {
@@ -125,20 +125,20 @@ export interface Components {
   readonly cyclicCount: number;
 }
 
-export function findComponents({ nodes, offset, to, kind }: Graph, mask: number): Components {
-  const componentOf = new Int32Array(nodes).fill(-1);
+export function findComponents({ nodeCount, offset, to, kind }: Graph, mask: number): Components {
+  const componentOf = new Int32Array(nodeCount).fill(-1);
   /** node → its index in depth-first order; 0 until it is visited */
-  const preorder = new Int32Array(nodes);
-  const lowLink = new Int32Array(nodes);
-  const stack = new Int32Array(nodes);
-  const path = new Int32Array(nodes);
-  const edge = new Int32Array(nodes);
-  const size = new Int32Array(nodes);
+  const preorder = new Int32Array(nodeCount);
+  const lowLink = new Int32Array(nodeCount);
+  const stack = new Int32Array(nodeCount);
+  const path = new Int32Array(nodeCount);
+  const edge = new Int32Array(nodeCount);
+  const size = new Int32Array(nodeCount);
   let counter = 0;
   let stackSize = 0;
   let count = 0;
   let cyclicCount = 0;
-  for (let root = 0; root < nodes; root++) {
+  for (let root = 0; root < nodeCount; root++) {
     if (preorder[root] !== 0) continue;
     let depth = 0;
     let v = root;
@@ -198,9 +198,9 @@ export interface Subgraph {
 
 /** The subgraph of the nodes that lie on cycles, with the edges inside their components. */
 export function cyclicSubgraph({ graph, sccs }: { graph: Graph; sccs: Components }): Subgraph {
-  const subgraphIndex = new Int32Array(graph.nodes).fill(-1);
+  const subgraphIndex = new Int32Array(graph.nodeCount).fill(-1);
   const original: number[] = [];
-  for (let v = 0; v < graph.nodes; v++)
+  for (let v = 0; v < graph.nodeCount; v++)
     if (sccs.size[sccs.componentOf[v]!]! > 1) subgraphIndex[v] = original.push(v) - 1;
   const edges = new Edges(original.length);
   for (const v of original)
@@ -216,9 +216,9 @@ export function cyclicSubgraph({ graph, sccs }: { graph: Graph; sccs: Components
  * which are the ones that snapshot isolation forbids (Cerone and Gotsman 2016, Analysing Snapshot
  * Isolation, Theorem 9). So one call of `findComponents` decides snapshot isolation.
  */
-export function withoutAdjacentRw({ nodes, offset, to, kind }: Graph, mask: number): Graph {
-  const edges = new Edges(nodes * 2);
-  for (let v = 0; v < nodes; v++)
+export function withoutAdjacentRw({ nodeCount, offset, to, kind }: Graph, mask: number): Graph {
+  const edges = new Edges(nodeCount * 2);
+  for (let v = 0; v < nodeCount; v++)
     for (let e = offset[v]!; e < offset[v + 1]!; e++) {
       const [w, k] = [to[e]!, kind[e]!];
       if ((k & mask) === 0) continue;
@@ -258,9 +258,9 @@ export class PathFinder {
 
   constructor(graph: Graph) {
     this.#graph = graph;
-    this.#distance = new Int32Array(graph.nodes);
-    this.#visitedInRound = new Int32Array(graph.nodes);
-    this.#parent = new Int32Array(graph.nodes);
+    this.#distance = new Int32Array(graph.nodeCount);
+    this.#visitedInRound = new Int32Array(graph.nodeCount);
+    this.#parent = new Int32Array(graph.nodeCount);
   }
 
   /** Breadth-first search in which a LINK costs nothing. Returns the nodes of the path, if any. */

@@ -7,12 +7,12 @@
  */
 
 /** The client order that a cycle depends on: none, session order, or real-time order. */
-export const ORDERS = ['none', 'session', 'realtime'] as const;
-export type ClientOrder = (typeof ORDERS)[number];
+export const CLIENT_ORDERS = ['none', 'session', 'realtime'] as const;
+export type ClientOrder = (typeof CLIENT_ORDERS)[number];
 
 /** Cycles by the kinds of their edges, worst first. */
-export const CYCLES = ['G0', 'G1c', 'G-single', 'G-nonadjacent', 'G2-item'] as const;
-export type CycleName = (typeof CYCLES)[number];
+export const CYCLE_NAMES = ['G0', 'G1c', 'G-single', 'G-nonadjacent', 'G2-item'] as const;
+export type CycleName = (typeof CYCLE_NAMES)[number];
 type Suffixed<Name extends string> = Name | `${Name}-process` | `${Name}-realtime`;
 
 /** Names as in the literature and in Elle. */
@@ -30,11 +30,11 @@ export type AnomalyName =
   | 'fractured-read'
   | 'lost-update';
 
-const SUFFIX = { none: '', session: '-process', realtime: '-realtime' } as const;
+const SUFFIX_BY_ORDER = { none: '', session: '-process', realtime: '-realtime' } as const;
 export const withOrderSuffix = <Name extends string>(
   name: Name,
   order: ClientOrder,
-): Suffixed<Name> => `${name}${SUFFIX[order]}` as Suffixed<Name>;
+): Suffixed<Name> => `${name}${SUFFIX_BY_ORDER[order]}` as Suffixed<Name>;
 
 const SI_ANOMALIES = ['G0', 'G1c', 'G-single', 'G-nonadjacent', 'no-snapshot-order'] as const;
 const allWithOrderSuffix = (names: typeof SI_ANOMALIES, order: ClientOrder) =>

@@ -8,7 +8,7 @@
  * unknown order among themselves.
  */
 
-import type { AnomalyLog, Dependencies, NameOf, Segment } from './anomaly-log.ts';
+import type { AnomalyLog, NameOf, TransactionDependencies, VersionSegment } from './anomaly-log.ts';
 import { type Columns, formatList, formatValue } from './columns.ts';
 import { antiDependencyAdder, type Edges, RW, WR, WW } from './graph.ts';
 import { type ListVersions, listOf, listVersions } from './list-versions.ts';
@@ -18,7 +18,7 @@ export function listDependencies(
   columns: Columns,
   edges: Edges,
   anomalyLog: AnomalyLog,
-): Dependencies {
+): TransactionDependencies {
   const versions = listVersions(columns, anomalyLog);
   const lists = new ListAnalysis(columns, versions);
   lists.addWriteEdges(edges);
@@ -26,7 +26,7 @@ export function listDependencies(
   return lists;
 }
 
-class ListAnalysis implements Dependencies {
+class ListAnalysis implements TransactionDependencies {
   readonly #columns: Columns;
   readonly #versions: ListVersions;
   /** index in `order` + key number → the first writer at or after it that took effect, or -1 */
@@ -40,7 +40,7 @@ class ListAnalysis implements Dependencies {
     this.#columns = columns;
     this.#versions = versions;
     const { order, start, tookEffect, position } = versions;
-    const { owner, writes, key, keys } = columns;
+    const { txnOf, isWriteRow, key, keys } = columns;
     // Each key has one extra entry, for a read that saw all of its versions.
     this.#nextWriter = new Int32Array(order.length + keys.length).fill(-1);
     this.#previousWriter = new Int32Array(order.length + keys.length).fill(-1);
@@ -57,9 +57,9 @@ class ListAnalysis implements Dependencies {
         this.#nextWriter[i + k] = nearest;
       }
     }
-    for (let row = 0; row < owner.length; row++) {
-      const t = owner[row]!;
-      if (writes[row] === 0 || tookEffect[t] === 0 || position[row] !== -1) continue;
+    for (let row = 0; row < txnOf.length; row++) {
+      const t = txnOf[row]!;
+      if (isWriteRow[row] === 0 || tookEffect[t] === 0 || position[row] !== -1) continue;
       const list = this.#unobservedWriters.get(key[row]!);
       if (list === undefined) this.#unobservedWriters.set(key[row]!, [t]);
       else if (list.at(-1) !== t) list.push(t);
@@ -73,7 +73,7 @@ class ListAnalysis implements Dependencies {
   }
 
   /** Each transaction with unread appends to a key is a segment. */
-  segments(): Segment[][] {
+  segments(): VersionSegment[][] {
     return this.unorderedKeys.map((k) =>
       this.#unobservedWriters.get(k)!.map((t) => {
         const row = this.#unreadAppend(t, k);
@@ -84,7 +84,7 @@ class ListAnalysis implements Dependencies {
 
   #writerOrDefault(row: number, fallback: number): number {
     if (row === -1) return fallback;
-    const t = this.#columns.owner[row]!;
+    const t = this.#columns.txnOf[row]!;
     return this.#versions.tookEffect[t] === 1 ? t : fallback;
   }
 
@@ -104,14 +104,14 @@ class ListAnalysis implements Dependencies {
 
   /** Adds the wr and rw edges, and logs the anomalies within a single transaction. */
   addReadEdges(edges: Edges, anomalyLog: AnomalyLog): void {
-    const { owner, writes, key, value, previousRow } = this.#columns;
+    const { txnOf, isWriteRow, key, value, previousRow } = this.#columns;
     const { prefixEnd, start } = this.#versions;
     const rwEdgeAdders = new Map<number, (reader: number) => void>();
-    for (let row = 0; row < owner.length; row++) {
-      if (writes[row] === 1) continue;
+    for (let row = 0; row < txnOf.length; row++) {
+      if (isWriteRow[row] === 1) continue;
       this.#checkInternal(row, anomalyLog);
       const k = key[row]!;
-      const t = owner[row]!;
+      const t = txnOf[row]!;
       const end = prefixEnd[row]!;
       if (end === -1) {
         this.#addIncompatibleRead(row, edges, anomalyLog);
@@ -141,18 +141,18 @@ class ListAnalysis implements Dependencies {
   }
 
   #addIncompatibleRead(row: number, edges: Edges, anomalyLog: AnomalyLog): void {
-    const { key, value, owner } = this.#columns;
+    const { key, value, txnOf } = this.#columns;
     const append = this.#versions.find(key[row]!, listOf(value[row]).at(-1));
     if (append === undefined) return;
     this.#checkIntermediate(row, append, anomalyLog);
     const writer = this.#writerOrDefault(append, -1);
-    if (writer !== -1 && writer !== owner[row]) edges.add(writer, owner[row]!, WR);
+    if (writer !== -1 && writer !== txnOf[row]) edges.add(writer, txnOf[row]!, WR);
   }
 
   #checkIntermediate(row: number, append: number, anomalyLog: AnomalyLog): void {
-    if (append === -1 || this.#versions.intermediate[append] === 0) return;
-    const { owner, key, keys, value } = this.#columns;
-    const [from, to] = [owner[append]!, owner[row]!];
+    if (append === -1 || this.#versions.isIntermediate[append] === 0) return;
+    const { txnOf, key, keys, value } = this.#columns;
+    const [from, to] = [txnOf[append]!, txnOf[row]!];
     if (from === to) return;
     anomalyLog.add({
       name: 'G1b',
@@ -168,13 +168,13 @@ class ListAnalysis implements Dependencies {
    * A read must return what its transaction read before, followed by its own appends since then.
    */
   #checkInternal(row: number, anomalyLog: AnomalyLog): void {
-    const { previousRow, writes, owner, key, keys, value } = this.#columns;
+    const { previousRow, isWriteRow, txnOf, key, keys, value } = this.#columns;
     let previous = previousRow[row]!;
     if (previous === -1) return;
     const list = listOf(value[row]);
     let remainingLength = list.length;
     let isConsistent = true;
-    while (isConsistent && previous >= 0 && writes[previous] === 1) {
+    while (isConsistent && previous >= 0 && isWriteRow[previous] === 1) {
       isConsistent = remainingLength > 0 && list[--remainingLength] === value[previous];
       previous = previousRow[previous]!;
     }
@@ -184,10 +184,10 @@ class ListAnalysis implements Dependencies {
         read.length === remainingLength && read.every((element, i) => element === list[i]);
     }
     if (isConsistent) return;
-    const t = owner[row]!;
+    const t = txnOf[row]!;
     const expected: string[] = [];
     let at = previousRow[row]!;
-    for (; at >= 0 && writes[at] === 1; at = previousRow[at]!)
+    for (; at >= 0 && isWriteRow[at] === 1; at = previousRow[at]!)
       expected.unshift(formatValue(value[at]));
     const earlierReadText = at >= 0 ? `it had read ${formatValue(listOf(value[at]))}` : '';
     const ownAppendsText =
@@ -203,26 +203,26 @@ class ListAnalysis implements Dependencies {
   }
 
   explain(from: number, to: number, kind: number, name: NameOf): string {
-    const { start: rows, key, keys, value, writes, owner } = this.#columns;
+    const { start: rows, key, keys, value, isWriteRow, txnOf } = this.#columns;
     const { position, prefixEnd, start, order } = this.#versions;
     const reader = kind === WR ? to : from;
     for (let row = rows[reader]!; row < rows[reader + 1]!; row++) {
       const k = key[row]!;
       const list = formatValue(keys[k]);
-      if (kind === WW && writes[row] === 1) {
+      if (kind === WW && isWriteRow[row] === 1) {
         const at = position[row]!;
         if (at === -1) continue;
         let i = at + 1;
         while (i < start[k + 1]! && this.#writerOrDefault(order[i]!, -1) === -1) i++;
         if (i < start[k + 1]!) {
-          if (owner[order[i]!] !== to) continue;
+          if (txnOf[order[i]!] !== to) continue;
           return `${name(to)} appended ${formatValue(value[order[i]!])} to ${list} after ${name(from)}'s ${formatValue(value[row])}`;
         }
         const unread = this.#unreadAppend(to, k);
         if (unread === -1) continue;
         return `${name(to)} appended ${formatValue(value[unread])} to ${list}, where all reads still end with ${name(from)}'s ${formatValue(value[row])}`;
       }
-      if (writes[row] === 1 || kind === WW) continue;
+      if (isWriteRow[row] === 1 || kind === WW) continue;
       const end = prefixEnd[row]!;
       if (kind === WR) {
         const last =
@@ -251,28 +251,29 @@ class ListAnalysis implements Dependencies {
   }
 
   #unreadAppend(t: number, k: number): number {
-    const { start, key, writes } = this.#columns;
+    const { start, key, isWriteRow } = this.#columns;
     for (let row = start[t]!; row < start[t + 1]!; row++)
-      if (key[row] === k && writes[row] === 1 && this.#versions.position[row] === -1) return row;
+      if (key[row] === k && isWriteRow[row] === 1 && this.#versions.position[row] === -1)
+        return row;
     return -1;
   }
 
   logLostUpdatesAndFracturedReads(t: number, anomalyLog: AnomalyLog): void {
-    const { start, writes } = this.#columns;
+    const { start, isWriteRow } = this.#columns;
     for (let row = start[t]!; row < start[t + 1]!; row++)
-      if (writes[row] === 1) this.#checkLostUpdate(row, anomalyLog);
+      if (isWriteRow[row] === 1) this.#checkLostUpdate(row, anomalyLog);
       else this.#checkFracturedRead(row, anomalyLog);
   }
 
   /** Logs a lost update: another append came between a transaction's read and its append. */
   #checkLostUpdate(append: number, anomalyLog: AnomalyLog): void {
-    const { previousRow, writes, owner, key, keys, value } = this.#columns;
+    const { previousRow, isWriteRow, txnOf, key, keys, value } = this.#columns;
     const { prefixEnd, position, start } = this.#versions;
     const read = previousRow[append]!;
     // Only the first of several appends directly follows the read.
-    if (read === -1 || writes[read] === 1 || prefixEnd[read] === -1) return;
+    if (read === -1 || isWriteRow[read] === 1 || prefixEnd[read] === -1) return;
     const k = key[append]!;
-    const t = owner[append]!;
+    const t = txnOf[append]!;
     let other = -1;
     if (prefixEnd[read]! < start[k + 1]!) {
       const next = this.#nextWriter[prefixEnd[read]! + k]!;
@@ -296,27 +297,29 @@ class ListAnalysis implements Dependencies {
 
   /** Whether `t` read the longest observed version of key k before it appended to it. */
   #hasReadLatestVersion(t: number, k: number): boolean {
-    const { start, key, writes } = this.#columns;
+    const { start, key, isWriteRow } = this.#columns;
     for (let row = start[t]!; row < start[t + 1]!; row++)
       if (key[row] === k)
-        return writes[row] === 0 && this.#versions.prefixEnd[row] === this.#versions.start[k + 1];
+        return (
+          isWriteRow[row] === 0 && this.#versions.prefixEnd[row] === this.#versions.start[k + 1]
+        );
     return false;
   }
 
   /** Logs a fractured read: the reader saw one append of a transaction but missed another. */
   #checkFracturedRead(read: number, anomalyLog: AnomalyLog): void {
-    const { start: rows, writes, owner, key, keys, value } = this.#columns;
+    const { start: rows, isWriteRow, txnOf, key, keys, value } = this.#columns;
     const { prefixEnd, position } = this.#versions;
-    const t = owner[read]!;
+    const t = txnOf[read]!;
     if (prefixEnd[read] === -1) return;
     let at = prefixEnd[read]! + key[read]!;
     while (this.#previousWriter[at] === t) at--;
     const writer = this.#previousWriter[at]!;
     if (writer === -1) return;
     for (let append = rows[writer]!; append < rows[writer + 1]!; append++) {
-      if (writes[append] === 0) continue;
+      if (isWriteRow[append] === 0) continue;
       for (let row = rows[t]!; row < rows[t + 1]!; row++) {
-        if (key[row] !== key[append] || writes[row] === 1 || prefixEnd[row] === -1) continue;
+        if (key[row] !== key[append] || isWriteRow[row] === 1 || prefixEnd[row] === -1) continue;
         if (position[append] !== -1 && position[append]! < prefixEnd[row]!) continue;
         anomalyLog.add({
           name: 'fractured-read',

@@ -19,28 +19,28 @@ export interface ListVersions {
   /** row of a read → index in `order` just after what it saw, or -1 when it is not a prefix */
   readonly prefixEnd: Int32Array;
   /** row of an append → 1 when its transaction appended to the same key again */
-  readonly intermediate: Uint8Array;
+  readonly isIntermediate: Uint8Array;
   /** The row that appended `value` to key number `key`. */
   find(key: number, value: unknown): number | undefined;
 }
 
 export function listVersions(columns: Columns, anomalyLog: AnomalyLog): ListVersions {
-  const { history, count, key, keys, owner, writes, value } = columns;
+  const { history, count, key, keys, txnOf, isWriteRow, value } = columns;
   const rows = value.length;
   const tookEffect = new Uint8Array(count);
   for (let t = 0; t < count; t++) tookEffect[t] = history[t]!.outcome === 'ok' ? 1 : 0;
 
   const appends: Map<unknown, number>[] = keys.map(() => new Map());
-  const intermediate = new Uint8Array(rows);
+  const isIntermediate = new Uint8Array(rows);
   const longest = new Int32Array(keys.length).fill(-1);
   for (let row = 0; row < rows; row++) {
     const k = key[row]!;
-    if (writes[row] === 1) {
+    if (isWriteRow[row] === 1) {
       const existingRow = appends[k]!.get(value[row]);
       if (existingRow !== undefined) throw duplicateAppendError(columns, existingRow, row);
       appends[k]!.set(value[row], row);
       const previous = previousAppend(columns, row);
-      if (previous >= 0) intermediate[previous] = 1;
+      if (previous >= 0) isIntermediate[previous] = 1;
     } else {
       requireList(columns, row);
       if (longest[k] === -1 || lengthOf(value[row]) > lengthOf(value[longest[k]!]))
@@ -65,7 +65,7 @@ export function listVersions(columns: Columns, anomalyLog: AnomalyLog): ListVers
       const at = start[k]! + i;
       order[at] = row;
       position[row] = at;
-      const t = owner[row]!;
+      const t = txnOf[row]!;
       if (history[t]!.outcome === 'fail') {
         if (aborted[k] === -1) aborted[k] = at;
       } else {
@@ -81,7 +81,7 @@ export function listVersions(columns: Columns, anomalyLog: AnomalyLog): ListVers
 
   const prefixEnd = new Int32Array(rows).fill(-1);
   for (let row = 0; row < rows; row++) {
-    if (writes[row] === 1) continue;
+    if (isWriteRow[row] === 1) continue;
     const k = key[row]!;
     if (isPrefix(value[row], value[longest[k]!])) {
       const end = start[k]! + lengthOf(value[row]);
@@ -95,14 +95,14 @@ export function listVersions(columns: Columns, anomalyLog: AnomalyLog): ListVers
     for (const element of listOf(value[row])) {
       const append = appends[k]!.get(element);
       if (append === undefined) continue;
-      const t = owner[append]!;
+      const t = txnOf[append]!;
       if (history[t]!.outcome === 'fail') addAbortedRead(columns, append, row, anomalyLog);
       else tookEffect[t] = 1;
     }
   }
   addFutureReads(columns, { position, prefixEnd }, anomalyLog);
   const find = (k: number, element: unknown) => appends[k]!.get(element);
-  return { tookEffect, start, order, position, prefixEnd, intermediate, find };
+  return { tookEffect, start, order, position, prefixEnd, isIntermediate, find };
 }
 
 /**
@@ -113,9 +113,9 @@ export function listOf(value: unknown): readonly Scalar[] {
 }
 
 /** The row of the same transaction's previous append to the key, or -1. */
-function previousAppend({ previousRow, writes }: Columns, row: number): number {
+function previousAppend({ previousRow, isWriteRow }: Columns, row: number): number {
   let previous = previousRow[row]!;
-  while (previous >= 0 && writes[previous] === 0) previous = previousRow[previous]!;
+  while (previous >= 0 && isWriteRow[previous] === 0) previous = previousRow[previous]!;
   return previous;
 }
 
@@ -131,31 +131,31 @@ function isPrefix(value: unknown, fullValue: unknown): boolean {
   return true;
 }
 
-function requireList({ history, owner, key, keys, value }: Columns, row: number): void {
+function requireList({ history, txnOf, key, keys, value }: Columns, row: number): void {
   const list = value[row];
   if (list === null || list === undefined) return;
   if (Array.isArray(list) && list.every(isScalar)) return;
   throw new MalformedHistory(
-    `${locationOf(history, owner[row]!)}: a read of ${formatValue(keys[key[row]!])} returned ${formatValue(list)}; ` +
+    `${locationOf(history, txnOf[row]!)}: a read of ${formatValue(keys[key[row]!])} returned ${formatValue(list)}; ` +
       'expected the list of what was appended (numbers or strings), or null for none',
   );
 }
 
 function duplicateAppendError(
-  { history, owner, key, keys, value }: Columns,
+  { history, txnOf, key, keys, value }: Columns,
   first: number,
   second: number,
 ) {
   return new MalformedHistory(
     `${formatValue(value[second])} is appended to ${formatValue(keys[key[second]!])} twice, ` +
-      `in ${locationOf(history, owner[first]!)} and in ${locationOf(history, owner[second]!)}; ` +
+      `in ${locationOf(history, txnOf[first]!)} and in ${locationOf(history, txnOf[second]!)}; ` +
       'each value may be appended to a key only once, or it is unknown which of the two a read saw',
   );
 }
 
 function addDirtyUpdate(columns: Columns, aborted: number, row: number, anomalyLog: AnomalyLog) {
-  const { owner, key, keys, value } = columns;
-  const [from, to] = [owner[aborted]!, owner[row]!];
+  const { txnOf, key, keys, value } = columns;
+  const [from, to] = [txnOf[aborted]!, txnOf[row]!];
   anomalyLog.add({
     name: 'dirty-update',
     transactions: [from, to],
@@ -167,8 +167,8 @@ function addDirtyUpdate(columns: Columns, aborted: number, row: number, anomalyL
 }
 
 function addAbortedRead(columns: Columns, aborted: number, row: number, anomalyLog: AnomalyLog) {
-  const { owner, key, keys, value } = columns;
-  const [from, to] = [owner[aborted]!, owner[row]!];
+  const { txnOf, key, keys, value } = columns;
+  const [from, to] = [txnOf[aborted]!, txnOf[row]!];
   anomalyLog.add({
     name: 'G1a',
     transactions: [from, to],
@@ -181,18 +181,18 @@ function addAbortedRead(columns: Columns, aborted: number, row: number, anomalyL
 
 /** Logs the appends whose element their own transaction had already read. */
 function addFutureReads(
-  { owner, key, keys, value, writes, previousRow }: Columns,
+  { txnOf, key, keys, value, isWriteRow, previousRow }: Columns,
   { position, prefixEnd }: Pick<ListVersions, 'position' | 'prefixEnd'>,
   anomalyLog: AnomalyLog,
 ) {
   /** key → the end of the longest prefix that the current transaction has read */
   const readEnd = new Int32Array(keys.length);
-  for (let row = 0; row < owner.length; row++) {
+  for (let row = 0; row < txnOf.length; row++) {
     const k = key[row]!;
     if (previousRow[row] === -1) readEnd[k] = 0;
-    if (writes[row] === 0) readEnd[k] = Math.max(readEnd[k]!, prefixEnd[row]!);
+    if (isWriteRow[row] === 0) readEnd[k] = Math.max(readEnd[k]!, prefixEnd[row]!);
     else if (position[row] !== -1 && position[row]! < readEnd[k]!) {
-      const t = owner[row]!;
+      const t = txnOf[row]!;
       anomalyLog.add({
         name: 'future-read',
         transactions: [t],
@@ -211,8 +211,8 @@ function addMisorderedAppend(
   read: number,
   anomalyLog: AnomalyLog,
 ) {
-  const { owner, key, keys, value } = columns;
-  const [writer, reader] = [owner[append]!, owner[read]!];
+  const { txnOf, key, keys, value } = columns;
+  const [writer, reader] = [txnOf[append]!, txnOf[read]!];
   const [first, second] = [value[previousAppend(columns, append)], value[append]].map(formatValue);
   anomalyLog.add({
     name: 'incompatible-order',
@@ -225,8 +225,8 @@ function addMisorderedAppend(
 }
 
 function addIncompatible(columns: Columns, row: number, longest: number, anomalyLog: AnomalyLog) {
-  const { owner, key, keys, value } = columns;
-  const [first, second] = [owner[row]!, owner[longest]!];
+  const { txnOf, key, keys, value } = columns;
+  const [first, second] = [txnOf[row]!, txnOf[longest]!];
   const list = listOf(value[row]);
   const other = listOf(value[longest]);
   const at = list.findIndex((element, i) => element !== other[i]);
@@ -243,12 +243,12 @@ function addIncompatible(columns: Columns, row: number, longest: number, anomaly
 
 /** Logs the elements of a read that occur twice or were never appended. */
 function addDuplicatesAndGarbage(
-  { owner, key, keys, value }: Columns,
+  { txnOf, key, keys, value }: Columns,
   row: number,
   appends: ReadonlyMap<unknown, number>,
   anomalyLog: AnomalyLog,
 ) {
-  const t = owner[row]!;
+  const t = txnOf[row]!;
   const elementsSeen = new Set<unknown>();
   for (const element of listOf(value[row])) {
     const describeElement = () => `${formatValue(element)} in ${formatValue(keys[key[row]!])}`;

@@ -35,10 +35,10 @@ export class OrderedGraph<Label> {
    */
   constructor(predecessors: Graph, preferredOrder: Iterable<number>) {
     this.#predecessors = predecessors;
-    this.position = new Int32Array(predecessors.nodes);
+    this.position = new Int32Array(predecessors.nodeCount);
     this.#nodeAt = topologicalSort(predecessors, preferredOrder);
     for (let at = 0; at < this.#nodeAt.length; at++) this.position[this.#nodeAt[at]!] = at;
-    this.#visitedInRound = new Int32Array(predecessors.nodes);
+    this.#visitedInRound = new Int32Array(predecessors.nodeCount);
   }
 
   /** A shortest cycle that one of these arcs would close, starting with it. They share a target. */
@@ -135,13 +135,13 @@ export class OrderedGraph<Label> {
 
 /** A topological order: each of `preferredOrder` in turn, after its remaining ancestors. */
 function topologicalSort(
-  { nodes, offset, to }: Graph,
+  { nodeCount, offset, to }: Graph,
   preferredOrder: Iterable<number>,
 ): Int32Array {
   const [UNVISITED, ON_STACK, FINISHED] = [0, 1, 2];
-  const order = new Int32Array(nodes);
-  const status = new Uint8Array(nodes);
-  const nextEdge = offset.slice(0, nodes);
+  const order = new Int32Array(nodeCount);
+  const status = new Uint8Array(nodeCount);
+  const nextEdge = offset.slice(0, nodeCount);
   let sortedCount = 0;
   const visit = (root: number) => {
     if (status[root] !== UNVISITED) return;
@@ -161,6 +161,6 @@ function topologicalSort(
     }
   };
   for (const v of preferredOrder) visit(v);
-  for (let v = 0; v < nodes; v++) visit(v);
+  for (let v = 0; v < nodeCount; v++) visit(v);
   return order;
 }

@@ -24,41 +24,41 @@ export interface RegisterVersions {
   /** row of a write → row of the write that it replaced, or INITIAL; NO_VERSION if it was blind */
   readonly replacedVersion: Int32Array;
   /** row of a write → 1 when its transaction wrote the same key again */
-  readonly intermediate: Uint8Array;
+  readonly isIntermediate: Uint8Array;
 }
 
 /** @throws MalformedHistory naming the line */
 export function registerVersions(columns: Columns, anomalyLog: AnomalyLog): RegisterVersions {
-  const { history, count, key, keys, owner, writes, value, previousRow } = columns;
+  const { history, count, key, keys, txnOf, isWriteRow, value, previousRow } = columns;
   const rows = value.length;
   const tookEffect = new Uint8Array(count);
   for (let t = 0; t < count; t++) tookEffect[t] = history[t]!.outcome === 'ok' ? 1 : 0;
 
   const writeRowsByValue: Map<unknown, number>[] = keys.map(() => new Map());
-  const intermediate = new Uint8Array(rows);
+  const isIntermediate = new Uint8Array(rows);
   for (let row = 0; row < rows; row++) {
     const k = key[row]!;
-    if (writes[row] === 0) continue;
+    if (isWriteRow[row] === 0) continue;
     const existingRow = writeRowsByValue[k]!.get(value[row]);
     if (existingRow !== undefined) throw duplicateWriteError(columns, existingRow, row);
     writeRowsByValue[k]!.set(value[row], row);
     let previous = previousRow[row]!;
-    while (previous >= 0 && writes[previous] === 0) previous = previousRow[previous]!;
-    if (previous >= 0) intermediate[previous] = 1;
+    while (previous >= 0 && isWriteRow[previous] === 0) previous = previousRow[previous]!;
+    if (previous >= 0) isIntermediate[previous] = 1;
   }
 
   const source = new Int32Array(rows).fill(NO_VERSION);
   for (let row = 0; row < rows; row++) {
-    if (writes[row] === 1) continue;
+    if (isWriteRow[row] === 1) continue;
     requireValue(columns, row);
     const read = value[row] ?? null;
     const write = read === columns.initial ? INITIAL : writeRowsByValue[key[row]!]!.get(read);
     if (write === undefined) addGarbageRead(columns, row, anomalyLog);
     else if (write === INITIAL) source[row] = INITIAL;
-    else if (owner[write] !== owner[row]) source[row] = write;
+    else if (txnOf[write] !== txnOf[row]) source[row] = write;
     else if (write > row) addFutureRead(columns, row, anomalyLog);
     if (write === undefined || write === INITIAL) continue;
-    const writer = owner[write]!;
+    const writer = txnOf[write]!;
     if (history[writer]!.outcome === 'fail') addAbortedRead(columns, write, row, anomalyLog);
     else tookEffect[writer] = 1;
   }
@@ -66,45 +66,48 @@ export function registerVersions(columns: Columns, anomalyLog: AnomalyLog): Regi
     tookEffect,
     source,
     replacedVersion: findReplacedVersions(columns, source),
-    intermediate,
+    isIntermediate,
   };
 }
 
-function findReplacedVersions({ writes, previousRow }: Columns, source: Int32Array): Int32Array {
+function findReplacedVersions(
+  { isWriteRow, previousRow }: Columns,
+  source: Int32Array,
+): Int32Array {
   const replacedVersion = new Int32Array(source.length).fill(NO_VERSION);
   for (let row = 0; row < source.length; row++) {
-    if (writes[row] === 0) continue;
+    if (isWriteRow[row] === 0) continue;
     // A transaction's first read of the key decides, whatever it wrote in between.
     let first = row;
     while (previousRow[first]! >= 0) first = previousRow[first]!;
-    if (writes[first] === 0) replacedVersion[row] = source[first]!;
+    if (isWriteRow[first] === 0) replacedVersion[row] = source[first]!;
   }
   return replacedVersion;
 }
 
-function requireValue({ history, owner, key, keys, value }: Columns, row: number): void {
+function requireValue({ history, txnOf, key, keys, value }: Columns, row: number): void {
   const read = value[row];
   if (read === null || read === undefined || isScalar(read)) return;
   throw new MalformedHistory(
-    `${locationOf(history, owner[row]!)}: a read of ${formatValue(keys[key[row]!])} returned ${formatValue(read)}; ` +
+    `${locationOf(history, txnOf[row]!)}: a read of ${formatValue(keys[key[row]!])} returned ${formatValue(read)}; ` +
       'expected what was written (a number or a string), or the value before any write',
   );
 }
 
 function duplicateWriteError(
-  { history, owner, key, keys, value }: Columns,
+  { history, txnOf, key, keys, value }: Columns,
   first: number,
   second: number,
 ) {
   return new MalformedHistory(
     `${formatValue(value[second])} is written to ${formatValue(keys[key[second]!])} twice, ` +
-      `in ${locationOf(history, owner[first]!)} and in ${locationOf(history, owner[second]!)}; ` +
+      `in ${locationOf(history, txnOf[first]!)} and in ${locationOf(history, txnOf[second]!)}; ` +
       'each value may be written to a key only once, or it is unknown which of the two a read saw',
   );
 }
 
-function addGarbageRead({ owner, key, keys, value }: Columns, row: number, anomalyLog: AnomalyLog) {
-  const t = owner[row]!;
+function addGarbageRead({ txnOf, key, keys, value }: Columns, row: number, anomalyLog: AnomalyLog) {
+  const t = txnOf[row]!;
   anomalyLog.add({
     name: 'garbage-read',
     transactions: [t],
@@ -114,8 +117,8 @@ function addGarbageRead({ owner, key, keys, value }: Columns, row: number, anoma
   });
 }
 
-function addFutureRead({ owner, key, keys, value }: Columns, row: number, anomalyLog: AnomalyLog) {
-  const t = owner[row]!;
+function addFutureRead({ txnOf, key, keys, value }: Columns, row: number, anomalyLog: AnomalyLog) {
+  const t = txnOf[row]!;
   anomalyLog.add({
     name: 'future-read',
     transactions: [t],
@@ -126,8 +129,8 @@ function addFutureRead({ owner, key, keys, value }: Columns, row: number, anomal
 }
 
 function addAbortedRead(columns: Columns, write: number, row: number, anomalyLog: AnomalyLog) {
-  const { owner, key, keys, value } = columns;
-  const [from, to] = [owner[write]!, owner[row]!];
+  const { txnOf, key, keys, value } = columns;
+  const [from, to] = [txnOf[write]!, txnOf[row]!];
   anomalyLog.add({
     name: 'G1a',
     transactions: [from, to],

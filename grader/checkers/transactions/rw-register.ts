@@ -8,7 +8,7 @@
  */
 
 import { addTo } from '../lists.ts';
-import type { AnomalyLog, Dependencies, NameOf, Segment } from './anomaly-log.ts';
+import type { AnomalyLog, NameOf, TransactionDependencies, VersionSegment } from './anomaly-log.ts';
 import { type Columns, formatValue } from './columns.ts';
 import { antiDependencyAdder, type Edges, WR } from './graph.ts';
 import {
@@ -23,13 +23,13 @@ export function registerDependencies(
   columns: Columns,
   edges: Edges,
   anomalyLog: AnomalyLog,
-): Dependencies {
+): TransactionDependencies {
   const registers = new RegisterAnalysis(columns, registerVersions(columns, anomalyLog));
   registers.addReadEdges(edges, anomalyLog);
   return registers;
 }
 
-class RegisterAnalysis implements Dependencies {
+class RegisterAnalysis implements TransactionDependencies {
   readonly #columns: Columns;
   readonly #versions: RegisterVersions;
   /** row of a write → the transactions that replaced its version */
@@ -43,27 +43,27 @@ class RegisterAnalysis implements Dependencies {
   constructor(columns: Columns, versions: RegisterVersions) {
     this.#columns = columns;
     this.#versions = versions;
-    const { owner, writes, key, keys } = columns;
-    const { tookEffect, replacedVersion, intermediate } = versions;
+    const { txnOf, isWriteRow, key, keys } = columns;
+    const { tookEffect, replacedVersion, isIntermediate } = versions;
     this.#initialOverwriters = keys.map(() => []);
     const roots: number[][] = keys.map(() => []);
     const hasFork = new Uint8Array(keys.length);
     const isFinalWrite = (row: number) =>
-      writes[row] === 1 && tookEffect[owner[row]!] === 1 && intermediate[row] === 0;
-    for (let row = 0; row < owner.length; row++) {
+      isWriteRow[row] === 1 && tookEffect[txnOf[row]!] === 1 && isIntermediate[row] === 0;
+    for (let row = 0; row < txnOf.length; row++) {
       if (!isFinalWrite(row)) continue;
       const k = key[row]!;
       const from = replacedVersion[row]!;
       if (from < 0 || !isFinalWrite(from)) {
         // A write that replaced an aborted or intermediate version is a root, like a blind write.
-        this.#initialOverwriters[k]!.push(owner[row]!);
+        this.#initialOverwriters[k]!.push(txnOf[row]!);
         roots[k]!.push(row);
         continue;
       }
       const list = this.#overwriters.get(from);
-      if (list === undefined) this.#overwriters.set(from, [owner[row]!]);
+      if (list === undefined) this.#overwriters.set(from, [txnOf[row]!]);
       else {
-        list.push(owner[row]!);
+        list.push(txnOf[row]!);
         hasFork[k] = 1;
       }
     }
@@ -76,17 +76,17 @@ class RegisterAnalysis implements Dependencies {
   }
 
   /** A segment begins at a root, and goes on through the transactions that read and replace it. */
-  segments(): Segment[][] {
-    const { owner } = this.#columns;
+  segments(): VersionSegment[][] {
+    const { txnOf } = this.#columns;
     const { source } = this.#versions;
     const readers = new Map<number, number[]>();
     for (let row = 0; row < source.length; row++)
-      if (source[row]! >= 0) addTo(readers, source[row]!, owner[row]!);
-    const segmentFrom = (firstRow: number): Segment => {
+      if (source[row]! >= 0) addTo(readers, source[row]!, txnOf[row]!);
+    const segmentFrom = (firstRow: number): VersionSegment => {
       let lastRow = firstRow;
       while (this.#overwriters.has(lastRow))
         lastRow = this.#lastWrite(this.#overwriters.get(lastRow)![0]!, lastRow);
-      const [first, last] = [owner[firstRow]!, owner[lastRow]!];
+      const [first, last] = [txnOf[firstRow]!, txnOf[lastRow]!];
       return { first, firstRow, last, lastRow, readers: readers.get(lastRow) ?? [] };
     };
     return this.unorderedKeys.map((k) => this.#roots[k]!.map(segmentFrom));
@@ -94,27 +94,27 @@ class RegisterAnalysis implements Dependencies {
 
   /** The last row in which transaction `t` wrote the key of `sameKeyRow`. */
   #lastWrite(t: number, sameKeyRow: number): number {
-    const { start, key, writes } = this.#columns;
+    const { start, key, isWriteRow } = this.#columns;
     for (let row = start[t + 1]! - 1; row >= start[t]!; row--)
-      if (writes[row] === 1 && key[row] === key[sameKeyRow]) return row;
+      if (isWriteRow[row] === 1 && key[row] === key[sameKeyRow]) return row;
     throw new Error(`transaction ${t} does not write key number ${key[sameKeyRow]}`);
   }
 
   addReadEdges(edges: Edges, anomalyLog: AnomalyLog): void {
-    const { owner, writes, key, previousRow } = this.#columns;
-    const { source, tookEffect, intermediate } = this.#versions;
+    const { txnOf, isWriteRow, key, previousRow } = this.#columns;
+    const { source, tookEffect, isIntermediate } = this.#versions;
     /** version (or ~key for the initial one) → the function that adds rw edges for its readers */
     const rwEdgeAdders = new Map<number, (reader: number) => void>();
-    for (let row = 0; row < owner.length; row++) {
-      if (writes[row] === 1) continue;
+    for (let row = 0; row < txnOf.length; row++) {
+      if (isWriteRow[row] === 1) continue;
       this.#checkInternal(row, anomalyLog);
       const from = source[row]!;
       const earlierRow = previousRow[row]!;
       if (from === NO_VERSION || (earlierRow >= 0 && source[earlierRow] === from)) continue;
-      const t = owner[row]!;
+      const t = txnOf[row]!;
       if (from !== INITIAL) {
-        if (intermediate[from] === 1) this.#addIntermediate(from, row, anomalyLog);
-        if (tookEffect[owner[from]!] === 1) edges.add(owner[from]!, t, WR);
+        if (isIntermediate[from] === 1) this.#addIntermediate(from, row, anomalyLog);
+        if (tookEffect[txnOf[from]!] === 1) edges.add(txnOf[from]!, t, WR);
       }
       const overwriters =
         from === INITIAL
@@ -132,8 +132,8 @@ class RegisterAnalysis implements Dependencies {
   }
 
   #addIntermediate(write: number, read: number, anomalyLog: AnomalyLog): void {
-    const { owner, key, keys, value } = this.#columns;
-    const [from, to] = [owner[write]!, owner[read]!];
+    const { txnOf, key, keys, value } = this.#columns;
+    const [from, to] = [txnOf[write]!, txnOf[read]!];
     anomalyLog.add({
       name: 'G1b',
       transactions: [from, to],
@@ -146,13 +146,13 @@ class RegisterAnalysis implements Dependencies {
 
   /** A read must return what its transaction wrote or read last. */
   #checkInternal(row: number, anomalyLog: AnomalyLog): void {
-    const { previousRow, writes, owner, key, keys, value } = this.#columns;
-    const t = owner[row]!;
+    const { previousRow, isWriteRow, txnOf, key, keys, value } = this.#columns;
+    const t = txnOf[row]!;
     const previous = previousRow[row]!;
     const read = value[row] ?? null;
     const describeRead = () => `${formatValue(keys[key[row]!])} as ${formatValue(read)}`;
     if (previous >= 0 && (value[previous] ?? null) !== read) {
-      const verbPhrase = writes[previous] === 1 ? 'had written' : 'had read';
+      const verbPhrase = isWriteRow[previous] === 1 ? 'had written' : 'had read';
       anomalyLog.add({
         name: 'internal',
         transactions: [t],
@@ -164,15 +164,15 @@ class RegisterAnalysis implements Dependencies {
   }
 
   explain(from: number, to: number, kind: number, name: NameOf): string {
-    const { start, key, keys, value, writes, owner } = this.#columns;
+    const { start, key, keys, value, isWriteRow, txnOf } = this.#columns;
     const { source } = this.#versions;
     const reader = kind === WR ? to : from;
     for (let row = start[reader]!; row < start[reader + 1]!; row++) {
-      if (writes[row] === 1 || source[row] === NO_VERSION) continue;
+      if (isWriteRow[row] === 1 || source[row] === NO_VERSION) continue;
       const keyText = formatValue(keys[key[row]!]);
       const sourceRow = source[row]!;
       if (kind === WR) {
-        if (sourceRow === INITIAL || owner[sourceRow] !== from) continue;
+        if (sourceRow === INITIAL || txnOf[sourceRow] !== from) continue;
         return `${name(to)} read ${keyText} as ${name(from)}'s ${formatValue(value[sourceRow])}`;
       }
       const overwriters =
@@ -189,19 +189,19 @@ class RegisterAnalysis implements Dependencies {
   }
 
   logLostUpdatesAndFracturedReads(t: number, anomalyLog: AnomalyLog): void {
-    const { start, writes } = this.#columns;
+    const { start, isWriteRow } = this.#columns;
     for (let row = start[t]!; row < start[t + 1]!; row++)
-      if (writes[row] === 1) this.#checkLostUpdate(row, anomalyLog);
+      if (isWriteRow[row] === 1) this.#checkLostUpdate(row, anomalyLog);
       else this.#checkFracturedRead(row, anomalyLog);
   }
 
   /** Logs a lost update: two transactions replaced the same version. */
   #checkLostUpdate(write: number, anomalyLog: AnomalyLog): void {
-    const { owner, key, keys, value } = this.#columns;
-    const { replacedVersion, intermediate } = this.#versions;
+    const { txnOf, key, keys, value } = this.#columns;
+    const { replacedVersion, isIntermediate } = this.#versions;
     const from = replacedVersion[write]!;
-    if (from === NO_VERSION || intermediate[write] === 1) return;
-    const t = owner[write]!;
+    if (from === NO_VERSION || isIntermediate[write] === 1) return;
+    const t = txnOf[write]!;
     const k = key[write]!;
     const overwriters =
       from === INITIAL ? this.#initialOverwriters[k]! : (this.#overwriters.get(from) ?? []);
@@ -222,16 +222,17 @@ class RegisterAnalysis implements Dependencies {
 
   /** Logs a fractured read: the reader saw one write of a transaction but missed another. */
   #checkFracturedRead(read: number, anomalyLog: AnomalyLog): void {
-    const { start, writes, owner, key, keys } = this.#columns;
+    const { start, isWriteRow, txnOf, key, keys } = this.#columns;
     const { source } = this.#versions;
-    const t = owner[read]!;
+    const t = txnOf[read]!;
     const from = source[read]!;
     if (from < 0) return;
-    const writer = owner[from]!;
+    const writer = txnOf[from]!;
     for (let write = start[writer]!; write < start[writer + 1]!; write++) {
-      if (writes[write] === 0) continue;
+      if (isWriteRow[write] === 0) continue;
       for (let row = start[t]!; row < start[t + 1]!; row++) {
-        if (key[row] !== key[write] || writes[row] === 1 || source[row] === NO_VERSION) continue;
+        if (key[row] !== key[write] || isWriteRow[row] === 1 || source[row] === NO_VERSION)
+          continue;
         if (!this.#isOlder(source[row]!, write)) continue;
         anomalyLog.add({
           name: 'fractured-read',
@@ -248,14 +249,14 @@ class RegisterAnalysis implements Dependencies {
 
   /** Whether the version `first` is known to precede `second`. */
   #isOlder(first: number, second: number): boolean {
-    const { owner } = this.#columns;
+    const { txnOf } = this.#columns;
     if (first === INITIAL) return true;
     const visited = new Set<number>();
     let at = second;
     while (at >= 0 && !visited.has(at)) {
       visited.add(at);
       at = this.#versions.replacedVersion[at]!;
-      if (at === first) return owner[first] !== owner[second];
+      if (at === first) return txnOf[first] !== txnOf[second];
     }
     return false;
   }

@@ -5,7 +5,13 @@
  */
 
 import { locationOf } from '../history.ts';
-import type { AnomalyInstance, AnomalyLog, ExplainEdge, NameOf, Segment } from './anomaly-log.ts';
+import type {
+  AnomalyInstance,
+  AnomalyLog,
+  ExplainEdge,
+  NameOf,
+  VersionSegment,
+} from './anomaly-log.ts';
 import { type Columns, formatValue } from './columns.ts';
 import { classify, edgeNameOf } from './cycles.ts';
 import { type Edges, RW } from './graph.ts';
@@ -31,7 +37,7 @@ const SEARCH_LEVELS: readonly UndecidedLevel[] = [
 
 export interface LevelSearchInput {
   readonly columns: Columns;
-  readonly write: 'append' | 'w';
+  readonly writeKind: 'append' | 'w';
   readonly edges: Edges;
   readonly segments: () => VersionOrderQuery['segments'];
   readonly anomalyLog: AnomalyLog;
@@ -48,14 +54,14 @@ export interface LevelSearchResult {
 
 /** Logs an anomaly for each level that is refuted. */
 export function searchUndecidedLevels(input: LevelSearchInput): LevelSearchResult {
-  const { columns, write, edges, anomalyLog, stepsMax } = input;
+  const { columns, writeKind, edges, anomalyLog, stepsMax } = input;
   const { history } = columns;
   const [proven, levelsAtStepLimit] = [new Set<Level>(), new Set<Level>()];
   const conflicts: [UndecidedLevel, readonly Dependency[]][] = [];
   let segments: VersionOrderQuery['segments'] | undefined;
   const search = ({ isolation, order }: UndecidedLevel) => {
     // The unordered appends were never read, so they fit any serial order of the transactions.
-    if (write === 'append' && isolation === 'serial') return { type: 'found' } as const;
+    if (writeKind === 'append' && isolation === 'serial') return { type: 'found' } as const;
     if (stepsMax === 0) return { type: 'limit' } as const;
     segments ??= input.segments();
     return searchVersionOrder({ history, edges, segments, isolation, order, stepsMax });
@@ -120,7 +126,7 @@ function explainCycle(
     const { key, older, newer } = valuesOf(input.columns, ordering);
     if (kind === RW)
       return `${name(from)} read ${key} as ${older}, and ${name(to)} wrote ${newer} later`;
-    const verb = input.write === 'append' ? 'appended' : 'wrote';
+    const verb = input.writeKind === 'append' ? 'appended' : 'wrote';
     return `${name(to)} ${verb} ${newer} to ${key} after ${name(from)}'s ${older}`;
   });
 }
@@ -146,7 +152,10 @@ function explainOrdering(input: LevelSearchInput, ordering: Ordering, name: Name
   return `${claim}. The opposite would put ${assumption}, but ${steps.slice(0, PREMISE_STEPS_MAX).join('; ')}${suffix}.`;
 }
 
-function valuesOf({ keys, key, value }: Columns, ordering: Record<'earlier' | 'later', Segment>) {
+function valuesOf(
+  { keys, key, value }: Columns,
+  ordering: Record<'earlier' | 'later', VersionSegment>,
+) {
   const { earlier, later } = ordering;
   return {
     key: formatValue(keys[key[later.firstRow]!]),

@@ -11,7 +11,7 @@
  *
  * Under snapshot isolation a transaction is two nodes, its start and its commit.
  */
-import type { Segment } from './anomaly-log.ts';
+import type { VersionSegment } from './anomaly-log.ts';
 import type { TransactionHistory } from './columns.ts';
 import { CLIENT_EDGES, DATA_EDGES } from './cycles.ts';
 import { Edges, graphOf, LINK, RW, WW } from './graph.ts';
@@ -26,7 +26,7 @@ export interface VersionOrderQuery {
   /** The known dependencies. They must have no cycle that the level forbids. */
   readonly edges: Edges;
   /** For each key whose version order is open, its segments. */
-  readonly segments: readonly (readonly Segment[])[];
+  readonly segments: readonly (readonly VersionSegment[])[];
   readonly isolation: 'snapshot' | 'serial';
   readonly order: ClientOrder;
   readonly stepsMax: number;
@@ -34,8 +34,8 @@ export interface VersionOrderQuery {
 
 /** A constraint that one segment precedes another. */
 export interface Ordering {
-  readonly earlier: Segment;
-  readonly later: Segment;
+  readonly earlier: VersionSegment;
+  readonly later: VersionSegment;
   /** The cycle that the opposite order would close, if a single one rules it out. */
   readonly cycleIfReversed?: readonly Dependency[];
 }
@@ -124,8 +124,8 @@ class VersionOrderSearch {
     const mask = DATA_EDGES | CLIENT_EDGES[order];
     const isSplit = isolation === 'snapshot';
     const reversed = new Edges(
-      edges.nodes * this.#nodesPerTxn,
-      (edges.length + edges.nodes) * this.#nodesPerTxn,
+      edges.nodeCount * this.#nodesPerTxn,
+      (edges.length + edges.nodeCount) * this.#nodesPerTxn,
     );
     for (let e = 0; e < edges.length; e++) {
       const [from, to, kind] = [edges.from[e]!, edges.to[e]!, edges.kind[e]!];
@@ -144,9 +144,10 @@ class VersionOrderSearch {
   }
 
   /** The neighbouring segments that overlap in the schedule, earliest first. */
-  #overlaps(): [Segment, Segment][] {
-    const positionOf = ({ first }: Segment) => this.#graph.position[this.#commitNode(first)]!;
-    const overlaps: [Segment, Segment][] = [];
+  #overlaps(): [VersionSegment, VersionSegment][] {
+    const positionOf = ({ first }: VersionSegment) =>
+      this.#graph.position[this.#commitNode(first)]!;
+    const overlaps: [VersionSegment, VersionSegment][] = [];
     for (const segments of this.#query.segments) {
       const sorted = segments.toSorted((a, b) => positionOf(a) - positionOf(b));
       for (let i = 1; i < sorted.length; i++)
@@ -161,7 +162,7 @@ class VersionOrderSearch {
    * How far `earlier` reaches past the start of `later` in the schedule; at most 0 if it precedes
    * it.
    */
-  #overlapOf(earlier: Segment, later: Segment): number {
+  #overlapOf(earlier: VersionSegment, later: VersionSegment): number {
     const { position } = this.#graph;
     let overlap =
       position[this.#commitNode(earlier.last)]! - position[this.#startNode(later.first)]!;
@@ -172,7 +173,7 @@ class VersionOrderSearch {
   }
 
   /** Orders two segments. Returns a result if that ends the search. */
-  #orderSegments(a: Segment, b: Segment): VersionOrderResult | undefined {
+  #orderSegments(a: VersionSegment, b: VersionSegment): VersionOrderResult | undefined {
     const [forward, backward] = [this.#overlapOf(a, b), this.#overlapOf(b, a)];
     if (Math.min(forward, backward) <= 0) return undefined;
     const preferredOrder = forward <= backward ? this.#assignment(a, b) : this.#assignment(b, a);
@@ -211,7 +212,7 @@ class VersionOrderSearch {
     return undefined;
   }
 
-  #assignment(earlier: Segment, later: Segment): Assignment {
+  #assignment(earlier: VersionSegment, later: VersionSegment): Assignment {
     const arcs: Arc<Assignment>[][] = [];
     const label: Assignment = { earlier, later, arcs, choices: new Set() };
     const overwrite = this.#commitNode(later.first);

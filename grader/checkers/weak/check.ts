@@ -71,8 +71,8 @@ export function checkWeak(
     return { verdict, model, transactions, story, involved };
   };
   const spec: WeakModelSpec = WEAK_MODELS[model];
-  const internal = reads.internal.find(({ kind }) => spec.forbids?.includes(kind));
-  const anomaly = reads.invalidReads[0] ?? internal;
+  const internalAnomaly = reads.internal.find(({ kind }) => spec.forbids?.includes(kind));
+  const anomaly = reads.invalidReads[0] ?? internalAnomaly;
   const name = (t: number) => nameOf(history, t);
   if (anomaly !== undefined) return result(anomaly.argument(name), anomaly.transactions);
   const order = new Arbitration(history, reads, spec);

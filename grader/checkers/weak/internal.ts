@@ -36,18 +36,18 @@ type ReadCheck = (
 ) => readonly { kind: InternalAnomalyKind; write?: number }[];
 
 export function findInternalAnomalies(columns: Columns, check: ReadCheck): InternalAnomaly[] {
-  const { owner, writes, previousRow } = columns;
+  const { txnOf, isWriteRow, previousRow } = columns;
   const anomalies: InternalAnomaly[] = [];
-  for (let row = 0; row < owner.length; row++) {
-    if (writes[row] === 1) continue;
+  for (let row = 0; row < txnOf.length; row++) {
+    if (isWriteRow[row] === 1) continue;
     const earlierRows: EarlierRows & { writes: number[]; reads: number[] } = {
       writes: [],
       reads: [],
     };
     for (let at = previousRow[row]!; at >= 0; at = previousRow[at]!)
-      earlierRows[writes[at] === 1 ? 'writes' : 'reads'].push(at);
+      earlierRows[isWriteRow[at] === 1 ? 'writes' : 'reads'].push(at);
     for (const anomaly of check(row, earlierRows)) {
-      const [reader, writer] = [owner[row]!, owner[anomaly.write ?? row]!];
+      const [reader, writer] = [txnOf[row]!, txnOf[anomaly.write ?? row]!];
       anomalies.push({
         kind: anomaly.kind,
         transactions: reader === writer ? [reader] : [writer, reader],
@@ -59,7 +59,7 @@ export function findInternalAnomalies(columns: Columns, check: ReadCheck): Inter
 }
 
 function describeAnomaly(
-  { owner, key, keys, value }: Columns,
+  { txnOf, key, keys, value }: Columns,
   row: number,
   {
     kind,
@@ -73,18 +73,18 @@ function describeAnomaly(
     readonly name: (t: number) => string;
   },
 ): string {
-  const read = `${name(owner[row]!)} read ${formatValue(keys[key[row]!])} as ${formatValue(value[row] ?? null)}`;
+  const read = `${name(txnOf[row]!)} read ${formatValue(keys[key[row]!])} as ${formatValue(value[row] ?? null)}`;
   if (write !== undefined)
-    return `${read}: ${formatValue(value[write])} is from the middle of ${name(owner[write]!)}, which then wrote more to it.`;
+    return `${read}: ${formatValue(value[write])} is from the middle of ${name(txnOf[write]!)}, which then wrote more to it.`;
   const verb = kind === 'non-monotonic read' ? 'read' : 'written';
   const earlier = kind === 'non-monotonic read' ? earlierRows.reads[0] : earlierRows.writes[0];
   return `${read}, although it had ${verb} ${formatValue(value[earlier!])} before.`;
 }
 
-/** `source` and `intermediate` as in `registerVersions`. */
+/** `source` and `isIntermediate` as in `registerVersions`. */
 export function registerReadCheck(
   { value, initial }: Columns,
-  { source, intermediate }: { readonly source: Int32Array; readonly intermediate: Uint8Array },
+  { source, isIntermediate }: { readonly source: Int32Array; readonly isIntermediate: Uint8Array },
 ): ReadCheck {
   return (row, { writes, reads }) => {
     const readValue = value[row] ?? null;
@@ -97,20 +97,20 @@ export function registerReadCheck(
     if (readValue === initial && reads.some((read) => (value[read] ?? null) !== initial))
       anomalies.push({ kind: 'non-monotonic read' });
     const write = source[row]!;
-    if (write >= 0 && intermediate[write] === 1) anomalies.push({ kind: 'intermediate', write });
+    if (write >= 0 && isIntermediate[write] === 1) anomalies.push({ kind: 'intermediate', write });
     return anomalies;
   };
 }
 
-/** `find` and `intermediate` as in `listVersions`. */
+/** `find` and `isIntermediate` as in `listVersions`. */
 export function listReadCheck(
-  { owner, key, value }: Columns,
+  { txnOf, key, value }: Columns,
   {
     find,
-    intermediate,
+    isIntermediate,
   }: {
     readonly find: (key: number, value: unknown) => number | undefined;
-    readonly intermediate: Uint8Array;
+    readonly isIntermediate: Uint8Array;
   },
 ): ReadCheck {
   return (row, { writes, reads }) => {
@@ -130,7 +130,7 @@ export function listReadCheck(
       readValue[readValue.length - 1 - (endsWithOwnWrites ? writes.length : 0)];
     const write =
       lastExternalElement === undefined ? undefined : find(key[row]!, lastExternalElement);
-    if (write !== undefined && intermediate[write] === 1 && owner[write] !== owner[row])
+    if (write !== undefined && isIntermediate[write] === 1 && txnOf[write] !== txnOf[row])
       anomalies.push({ kind: 'intermediate', write });
     return anomalies;
   };

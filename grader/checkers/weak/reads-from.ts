@@ -56,13 +56,13 @@ function registerReadsFrom(columns: Columns): ReadsFrom {
   const versions = registerVersions(columns, anomalyLog);
   const { tookEffect, source } = versions;
   const internal = findInternalAnomalies(columns, registerReadCheck(columns, versions));
-  const { owner } = columns;
+  const { txnOf } = columns;
   const writerOf = (row: number, followsOwnWrite: boolean) => {
     // A transaction's own write hides what others wrote.
     if (followsOwnWrite) return undefined;
     const write = source[row]!;
     if (write === INITIAL) return INITIAL;
-    return write >= 0 && tookEffect[owner[write]!] === 1 ? owner[write]! : undefined;
+    return write >= 0 && tookEffect[txnOf[write]!] === 1 ? txnOf[write]! : undefined;
   };
   return {
     ...collectReadsAndWrites(columns, tookEffect, writerOf),
@@ -77,13 +77,13 @@ function listReadsFrom(columns: Columns): ReadsFrom {
   const versions = listVersions(columns, anomalyLog);
   const { tookEffect, order, start, position, find } = versions;
   const internal = findInternalAnomalies(columns, listReadCheck(columns, versions));
-  const { owner, key, keys, value, writes } = columns;
+  const { txnOf, key, keys, value, isWriteRow } = columns;
   const writerOf = (row: number) => {
     const list = listOf(value[row]);
     for (let i = list.length - 1; i >= 0; i--) {
       const append = find(key[row]!, list[i]);
-      if (append === undefined || tookEffect[owner[append]!] === 0) return undefined;
-      if (owner[append] !== owner[row]) return owner[append]!;
+      if (append === undefined || tookEffect[txnOf[append]!] === 0) return undefined;
+      if (txnOf[append] !== txnOf[row]) return txnOf[append]!;
     }
     return INITIAL;
   };
@@ -94,14 +94,14 @@ function listReadsFrom(columns: Columns): ReadsFrom {
     };
     for (let k = 0; k < keys.length; k++)
       for (let i = start[k]!; i < start[k + 1]!; i++) {
-        if (order[i] === -1 || tookEffect[owner[order[i]!]!] === 0) continue;
-        addWwEdge(k, owner[order[i]!]!);
-        last[k] = owner[order[i]!]!;
+        if (order[i] === -1 || tookEffect[txnOf[order[i]!]!] === 0) continue;
+        addWwEdge(k, txnOf[order[i]!]!);
+        last[k] = txnOf[order[i]!]!;
       }
     // Appends that no read shows come after all those that reads show.
-    for (let row = 0; row < owner.length; row++)
-      if (writes[row] === 1 && position[row] === -1 && tookEffect[owner[row]!] === 1)
-        addWwEdge(key[row]!, owner[row]!);
+    for (let row = 0; row < txnOf.length; row++)
+      if (isWriteRow[row] === 1 && position[row] === -1 && tookEffect[txnOf[row]!] === 1)
+        addWwEdge(key[row]!, txnOf[row]!);
   };
   return {
     ...collectReadsAndWrites(columns, tookEffect, writerOf),
@@ -116,7 +116,7 @@ function collectReadsAndWrites(
   tookEffect: Uint8Array,
   writerOf: (row: number, followsOwnWrite: boolean) => number | undefined,
 ): Omit<ReadsFrom, 'invalidReads' | 'internal' | 'addOrder'> {
-  const { count, start, key, writes } = columns;
+  const { count, start, key, isWriteRow } = columns;
   const readsByTxn: Read[][] = [];
   const writeSets: Set<number>[] = [];
   for (let t = 0; t < count; t++) {
@@ -124,7 +124,7 @@ function collectReadsAndWrites(
     const keys = new Set<number>();
     for (let row = start[t]!; row < start[t + 1]!; row++) {
       const k = key[row]!;
-      if (writes[row] === 1) {
+      if (isWriteRow[row] === 1) {
         keys.add(k);
         continue;
       }

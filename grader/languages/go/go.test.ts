@@ -41,7 +41,7 @@ describeWithGo('a node in Go', () => {
         cluster.restart(node);
       }
     };
-    const scenario = { id: 'A1', title: behaviour, points: 1, nodes: 2, lookAt: '', run };
+    const scenario = { id: 'A1', title: behaviour, points: 1, nodes: 2, hint: '', run };
     const { result, trace } = await targetSession.run(scenario, seed, {
       keepTrace: true,
       locatesEndlessLoops: true,

@@ -51,7 +51,7 @@ describe.skipIf(process.platform === 'win32')('a process', { tags: ['long'] }, (
       {
         id: 'A',
         title: '',
-        scenarios: [{ id: 'A1', title: '', points: 1, nodes: 1, lookAt: '', run }],
+        scenarios: [{ id: 'A1', title: '', points: 1, nodes: 1, hint: '', run }],
       },
     ];
     const lab = {
@@ -62,7 +62,13 @@ describe.skipIf(process.platform === 'win32')('a process', { tags: ['long'] }, (
     };
     const session = await openSession(lab, '.', { program });
     const responses: WorkerResponse[] = [];
-    const job = { type: 'run', job: 1, scenario: 'A1', seeds: [1], checkTwice: false } as const;
+    const job = {
+      type: 'run',
+      job: 1,
+      scenario: 'A1',
+      seeds: [1],
+      shouldCheckDeterminism: false,
+    } as const;
     await performJob(job, session, (response) => responses.push(response)).finally(() =>
       session.close(),
     );

@@ -144,15 +144,15 @@ function questionsRow(
 }
 
 /** A block of text after the table: a failure message, or a student's answers or write-up. */
-export interface Section {
+export interface ReportSection {
   readonly title: string;
   readonly text: string;
 }
 
-export function sectionsOf(reports: readonly Report[], metadata: ReportMetadata): Section[] {
+export function sectionsOf(reports: readonly Report[], metadata: ReportMetadata): ReportSection[] {
   const style = { colours: createColors(false), command: metadata.command };
   const nonPassingRows = rowsOf(reports, metadata).filter(({ text }) => text !== '');
-  const explanationSections = reports.flatMap(({ lab, explain }): Section[] => {
+  const explanationSections = reports.flatMap(({ lab, explain }): ReportSection[] => {
     if (explain === undefined) return [];
     const summary = sanitize(explanationLines(lab, explain, style).join('\n'));
     const sections = [{ title: `${lab}  what was explained`, text: summary }];

@@ -7,7 +7,7 @@ import type { FaultName } from '../../servers/harness/cluster/faults.ts';
 import type { NodeHealth } from '../../servers/harness/cluster/health.ts';
 import type { NodeRequest } from '../../servers/harness/cluster/operations.ts';
 import type { WriteStats } from '../../servers/harness/cluster/traffic.ts';
-import type { Reply } from '../../servers/harness/scenario/requests.ts';
+import type { NodeReply } from '../../servers/harness/scenario/requests.ts';
 import type { Topology } from '../../servers/network/namespaces.ts';
 import type { SystemName } from '../../servers/systems.ts';
 
@@ -68,7 +68,7 @@ export type DaemonRequest =
   | { readonly type: 'down' };
 
 export type DaemonResponse =
-  | { readonly type: 'reply'; readonly reply: Reply }
+  | { readonly type: 'reply'; readonly reply: NodeReply }
   /** `again` marks an earlier verdict. A check changes the cluster, so it runs only once. */
   | { readonly type: 'verdict'; readonly result: SeedResult; readonly again: boolean }
   | { readonly type: 'overview'; readonly overview: ClusterStatus }

@@ -8,7 +8,7 @@ import { chmodSync } from 'node:fs';
 import { createServer, type Socket } from 'node:net';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
-import { isOnServers, scenariosOf } from '../../lab/lab.ts';
+import { isServerLab, scenariosOf } from '../../lab/lab.ts';
 import { loadLab } from '../../lab/load.ts';
 import type { SeedResult } from '../../results/report.ts';
 import { findBackend } from '../../servers/backend.ts';
@@ -18,8 +18,8 @@ import { healthOf } from '../../servers/harness/cluster/health.ts';
 import type { Servers } from '../../servers/harness/cluster/servers.ts';
 import { Traffic } from '../../servers/harness/cluster/traffic.ts';
 import {
-  type Interceptor,
   RequestHandler,
+  type RequestInterceptor,
   replyOf,
 } from '../../servers/harness/scenario/requests.ts';
 import { openNamespaceBackend } from '../../servers/network/backend.ts';
@@ -102,7 +102,7 @@ async function handle(
 }
 
 /** A request to a frozen node would hang for ever. */
-function rejectIfFrozen(cluster: Servers): Interceptor {
+function rejectIfFrozen(cluster: Servers): RequestInterceptor {
   return async ({ node, op }, perform) => {
     if (op === 'logTail' || !cluster.node(node).isPaused) return perform();
     throw new ServerError(`${node} is frozen: heal it first`);
@@ -130,7 +130,7 @@ async function resolveTarget(): Promise<
     return { on, scenario: healthyScenario(await loadSystem(on)), seed: 1 };
   }
   const lab = await loadLab(options.lab);
-  if (!isOnServers(lab)) throw new Error(`${options.lab} does not run on real servers`);
+  if (!isServerLab(lab)) throw new Error(`${options.lab} does not run on real servers`);
   const scenario = scenariosOf(lab).find(({ id }) => id === options.scenario);
   if (scenario === undefined) throw new Error(`${options.lab} has no ${options.scenario}`);
   return { on: lab.on, scenario, seed: options.seed, recordDir: options.recordDir };

@@ -1,13 +1,15 @@
-import { expect, test, vi } from 'vitest';
+import { expect, onTestFinished, test, vi } from 'vitest';
 import { ServerError } from '../../servers/common.ts';
 import { confirmServerError, runScenario, type ScenarioRun } from './run.ts';
+
+const VIOLATION = { ruleId: 'kept', rule: 'Writes stay', evidence: 'one is lost' };
 
 /** Runs a scenario on a cluster without servers. */
 function runWithoutServers(run: ScenarioRun['scenario']['run'], signal?: AbortSignal) {
   return runScenario({
     system: { create: async () => ({ async destroy() {} }) } as unknown as ScenarioRun['system'],
     backend: {} as ScenarioRun['backend'],
-    scenario: { nodes: 1, run },
+    scenario: { nodes: 1, hint: 'why?', run },
     seed: 1,
     signal,
     attach: () => ({ open: vi.fn(), async byHand() {} }),
@@ -41,12 +43,26 @@ test.each([
       const outcome = outcomes[runs++];
       await ctx.repair();
       if (outcome === 'server error') throw new ServerError('n1 does not answer');
-      ctx.expect(outcome === 'pass', {
-        ruleId: 'kept',
-        rule: 'Writes stay',
-        evidence: 'one is lost',
-      });
+      ctx.expect(outcome === 'pass', VIOLATION);
     }),
   );
   expect([result.verdict, runs]).toEqual([verdict, outcomes.length]);
+});
+
+test.each([
+  [undefined, 'why?'],
+  ['where?', 'where?'],
+])('a failure with the hint %s shows %s', async (hint, shownHint) => {
+  const { finding } = await runWithoutServers(async (ctx) => ctx.fail({ ...VIOLATION, hint }));
+  expect(finding?.lookAt).toBe(shownHint);
+});
+
+test('a check that fails right after a stall is undecided', async () => {
+  const clock = vi.spyOn(performance, 'now').mockReturnValue(0);
+  onTestFinished(() => clock.mockRestore());
+  const { undecided } = await runWithoutServers(async (ctx) => {
+    clock.mockReturnValue(5000);
+    ctx.fail(VIOLATION);
+  });
+  expect(undecided).toBe('this machine stalled for 5.0 s; try again');
 });

@@ -5,12 +5,16 @@ import { join } from 'node:path';
 import type { LoadedBundle } from '../../bundler/loaded-bundle.ts';
 import type { AnyServerScenario } from '../../lab/scenario.ts';
 import type { Isolation } from '../../os/isolation.ts';
-import type { Failure, SeedResult } from '../../results/report.ts';
+import { type Failure, findingOf } from '../../results/failure.ts';
+import type { SeedResult } from '../../results/report.ts';
 import { formatBareSeconds } from '../../results/text.ts';
 import { ClientError, ServerError } from '../../servers/common.ts';
 import type { Servers } from '../../servers/harness/cluster/servers.ts';
 import { describeOverload } from '../../servers/harness/machines/load.ts';
-import { type Backend, describeCapabilities } from '../../servers/harness/machines/machine.ts';
+import {
+  describeCapabilities,
+  type MachineBackend,
+} from '../../servers/harness/machines/machine.ts';
 import {
   type ContextOptions,
   type RecordLine,
@@ -24,8 +28,11 @@ import { storyOf } from './story.ts';
 
 export interface ScenarioRun {
   readonly system: System;
-  readonly backend: Backend;
-  readonly scenario: Pick<AnyServerScenario, 'nodes' | 'cluster' | 'requires' | 'byHand' | 'run'>;
+  readonly backend: MachineBackend;
+  readonly scenario: Pick<
+    AnyServerScenario,
+    'nodes' | 'cluster' | 'requires' | 'byHand' | 'hint' | 'run'
+  >;
   readonly seed: number;
   /** Receives the record of every step and the servers' logs, if the run does not pass. */
   readonly recordDir?: string | undefined;
@@ -124,7 +131,7 @@ export async function runScenario(run: ScenarioRun): Promise<SeedResult> {
       ...(shouldSave ? { record: recordDir } : {}),
       ...(scenario.byHand ? { byHand: true } : {}),
     };
-    const result = { ...outcome, onServers };
+    const result = { ...withDefaultHint(outcome, scenario.hint), onServers };
     await close?.();
     // If an operator has frozen a server, its clients hang until the cluster is destroyed.
     await Promise.race([ctx?.end(), whenAborted]);
@@ -134,6 +141,11 @@ export async function runScenario(run: ScenarioRun): Promise<SeedResult> {
   } finally {
     await cluster?.destroy();
   }
+}
+
+function withDefaultHint(result: SeedResult, hint: string | undefined): SeedResult {
+  const { finding } = result;
+  return finding && hint ? { ...result, finding: { lookAt: hint, ...finding } } : result;
 }
 
 /** A scenario's cluster may depend on the seed. */
@@ -166,7 +178,7 @@ function resultOf(
     const overload =
       error.failure.kind === 'liveness' ? describeOverload(error.waitedMs) : undefined;
     if (overload) return undecided(seed, `${error.failure.evidence}; but ${overload}`);
-    return failed(seed, error.failure, ctx);
+    return failedResult(seed, error.failure, ctx);
   }
   const message = error instanceof Error ? error.message : String(error);
   const isServerError = error instanceof ServerError || error instanceof ClientError;
@@ -177,9 +189,9 @@ function resultOf(
       ruleId: SERVER_ERROR_RULE_ID,
       rule: 'After a repair the servers run and answer (handout, The contract)',
       evidence: message,
-      lookAt: 'which of the servers does not answer any more, and what does its log say?',
+      hint: 'which of the servers does not answer any more, and what does its log say?',
     };
-    return failed(seed, failure, ctx);
+    return failedResult(seed, failure, ctx);
   }
   const isInfrastructure = error instanceof InfrastructureError || isServerError;
   return undecided(
@@ -200,9 +212,13 @@ export function undecided(seed: number, reason: string): SeedResult {
   return { ...emptyResult(seed), verdict: 'undecided', undecided: reason };
 }
 
-function failed(seed: number, failure: Failure, ctx: ScenarioContext | undefined): SeedResult {
+function failedResult(
+  seed: number,
+  failure: Failure,
+  ctx: ScenarioContext | undefined,
+): SeedResult {
   const story = storyOf(ctx?.record ?? [], failure.evidence);
-  const finding = { ...failure, atMs: ctx?.nowMs ?? 0, story };
+  const finding = { ...findingOf(failure, ctx?.nowMs ?? 0), story };
   const notes = ctx && ctx.notes.length > 0 ? { notes: ctx.notes } : {};
   return { ...emptyResult(seed), verdict: 'failed', finding, ...notes };
 }
@@ -219,7 +235,8 @@ function watchStalls(): () => number {
   timer.unref();
   return () => {
     clearInterval(timer);
-    return longestMs;
+    // A check may fail right after a stall, before the timer has fired again.
+    return Math.max(longestMs, performance.now() - lastMs);
   };
 }
 

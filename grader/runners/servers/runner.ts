@@ -6,13 +6,13 @@ import type { LoadedBundle } from '../../bundler/loaded-bundle.ts';
 import { type ServerLab, scenariosOf } from '../../lab/lab.ts';
 import type { AnyServerScenario } from '../../lab/scenario.ts';
 import type { Isolation } from '../../os/isolation.ts';
+import { Semaphore } from '../../os/semaphore.ts';
 import type { SeedResult } from '../../results/report.ts';
 import { findBackend, requirementsOf } from '../../servers/backend.ts';
-import type { Backend, PooledBackend } from '../../servers/harness/machines/machine.ts';
+import type { MachineBackend, PooledBackend } from '../../servers/harness/machines/machine.ts';
 import { loadSystem } from '../../servers/systems.ts';
 import type { Runner } from '../runner.ts';
 import { confirmServerError, runOnServers, undecided } from './run.ts';
-import { Semaphore } from './semaphore.ts';
 
 export interface ServersRunnerOptions {
   readonly lab: ServerLab;
@@ -24,7 +24,7 @@ export interface ServersRunnerOptions {
   readonly jobs?: number | undefined;
   readonly isolation?: Isolation | undefined;
   /** Folder for the records of runs that did not pass. */
-  readonly recordsIn?: string | undefined;
+  readonly recordsDir?: string | undefined;
 }
 
 const CLUSTERS_MAX = 4;
@@ -65,7 +65,7 @@ export class ServersRunner implements Runner {
   }
 
   async #run(scenario: AnyServerScenario, seed: number): Promise<SeedResult> {
-    const { lab, loaded, recordsIn, isolation } = this.#options;
+    const { lab, loaded, recordsDir, isolation } = this.#options;
     if (this.#closed.signal.aborted) return undecided(seed, 'the grading was ended');
     try {
       return await runOnServers({
@@ -76,7 +76,9 @@ export class ServersRunner implements Runner {
         seed,
         signal: this.#closed.signal,
         ...(isolation ? { isolation } : {}),
-        ...(recordsIn ? { recordDir: join(recordsIn, `${lab.slug}-${scenario.id}-${seed}`) } : {}),
+        ...(recordsDir
+          ? { recordDir: join(recordsDir, `${lab.slug}-${scenario.id}-${seed}`) }
+          : {}),
       });
     } catch (error) {
       return undecided(seed, (error as Error).message);
@@ -84,7 +86,7 @@ export class ServersRunner implements Runner {
   }
 
   /** A pool belongs to one grading, so no server is ever shared between submissions. */
-  async #backend(): Promise<Backend> {
+  async #backend(): Promise<MachineBackend> {
     const { lab } = this.#options;
     const backend = await findBackend(lab.on, requirementsOf(scenariosOf(lab)));
     this.#pooledBackend ??= backend.pooled?.();

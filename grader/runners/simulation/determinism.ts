@@ -7,7 +7,7 @@ import type { Scenario } from '../../lab/scenario.ts';
 import { formatBareSeconds } from '../../results/text.ts';
 import type { TraceRecord } from '../../trace/trace.ts';
 import type { SimulationRun } from './run.ts';
-import { hasHitMachineLimit } from './runaways.ts';
+import { hasHitMachineLimit } from './runaway-findings.ts';
 import type { SimulationSession } from './session.ts';
 
 const NONDETERMINISTIC = {

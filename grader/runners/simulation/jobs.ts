@@ -20,7 +20,7 @@ export interface RunJob extends Job {
   readonly scenario: string;
   readonly seeds: readonly number[];
   /** Reruns the first seed in new realms, to check determinism. */
-  readonly checkTwice: boolean;
+  readonly shouldCheckDeterminism: boolean;
 }
 
 export interface ShrinkJob extends Job {
@@ -130,7 +130,7 @@ export async function performJob(
     respond({ type: 'begin', job: job.job, seed });
     // A process has access to real time and randomness, so each of its seeds is run twice.
     const checksDeterminism =
-      foreignType === 'process' || (job.checkTwice && seed === job.seeds[0]);
+      foreignType === 'process' || (job.shouldCheckDeterminism && seed === job.seeds[0]);
     const { result, endlessLoop } = checksDeterminism
       ? await runTwice(session, scenario, seed)
       : await session.run(scenario, seed, { locatesEndlessLoops: true });

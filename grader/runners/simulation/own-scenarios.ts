@@ -104,7 +104,7 @@ const failOwnScenario = (cluster: Cluster, evidence: string): never =>
   });
 
 /** The methods of a cluster through which values of a node reach the scenario. */
-const VALUE_METHODS: readonly PropertyKey[] = ['invoke', 'inspect', 'request', 'onEmit'];
+const VALUE_PASSING_METHODS: readonly PropertyKey[] = ['invoke', 'inspect', 'request', 'onEmit'];
 
 /**
  * The cluster as a student's scenario gets it. Callbacks are guarded, as they can outlive `run`.
@@ -117,7 +117,7 @@ function guardedClusterOf(cluster: Cluster, file: string): Cluster {
       const member = Reflect.get(target, name);
       if (typeof member !== 'function') return member;
       const cloneToHost = <Value>(value: Value) =>
-        VALUE_METHODS.includes(name) ? structuredClone(value) : value;
+        VALUE_PASSING_METHODS.includes(name) ? structuredClone(value) : value;
       const wrap = (argument: unknown) =>
         typeof argument === 'function'
           ? (...values: unknown[]) =>

@@ -13,7 +13,7 @@ import {
 import type { Runner, SeedRunOptions } from '../runner.ts';
 import type { ExplainJob, RunJob, ShrinkJob, WorkerJob, WorkerResponse } from './jobs.ts';
 import { RetryPolicy, type SeedOutcome } from './retry-policy.ts';
-import { ENDLESS_LOOP } from './runaways.ts';
+import { ENDLESS_LOOP } from './runaway-findings.ts';
 
 /** Where the workers of a pool run: in processes (`worker-process.ts`), or in a browser. */
 export interface WorkerHost {
@@ -92,8 +92,14 @@ export class WorkerPool implements Runner {
     seeds: readonly number[],
     options: SeedRunOptions,
   ): Promise<readonly SeedResult[]> {
-    const { checkTwice, onSeed, signal } = options;
-    const job: RunJob = { type: 'run', job: this.#nextJobId++, scenario, seeds, checkTwice };
+    const { shouldCheckDeterminism, onSeed, signal } = options;
+    const job: RunJob = {
+      type: 'run',
+      job: this.#nextJobId++,
+      scenario,
+      seeds,
+      shouldCheckDeterminism,
+    };
     return this.#enqueue(job, onSeed, signal).then((outcome) =>
       outcome.type === 'seeds' ? outcome.results : [],
     );
@@ -208,7 +214,11 @@ export class WorkerPool implements Runner {
     if (result === undefined) return false;
     if (result.finding?.ruleId === ENDLESS_LOOP.ruleId)
       this.#endlessRuns.add(`${job.scenario} ${result.seed}`);
-    task.job = { ...job, seeds: isRunaway(result) ? [] : job.seeds.slice(1), checkTwice: false };
+    task.job = {
+      ...job,
+      seeds: isRunaway(result) ? [] : job.seeds.slice(1),
+      shouldCheckDeterminism: false,
+    };
     task.results.push(result);
     task.onSeed(result);
     return true;

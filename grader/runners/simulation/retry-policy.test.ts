@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { RetryPolicy, type SeedOutcome } from './retry-policy.ts';
-import { ENDLESS_LOOP, OUT_OF_MEMORY } from './runaways.ts';
+import { ENDLESS_LOOP, OUT_OF_MEMORY } from './runaway-findings.ts';
 
 const BASE_RESULT = { seed: 1, traceHash: '', virtualMs: 0, events: 0 };
 const limitFailure = (limit: typeof ENDLESS_LOOP | typeof OUT_OF_MEMORY) =>

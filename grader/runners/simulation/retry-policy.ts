@@ -4,7 +4,7 @@
  * submission only if it happens again, under the extended limits.
  */
 import type { SeedResult } from '../../results/report.ts';
-import { ENDLESS_LOOP, hasHitMachineLimit } from './runaways.ts';
+import { ENDLESS_LOOP, hasHitMachineLimit } from './runaway-findings.ts';
 
 /** The outcome of a seed in one worker. */
 export interface SeedOutcome {

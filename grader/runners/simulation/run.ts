@@ -13,7 +13,8 @@ import { nodeCountsOf, type Scenario } from '../../lab/scenario.ts';
 import type { NodeId } from '../../node.ts';
 import { NodeProcessError } from '../../realm/node-process-error.ts';
 import type { NodeRealm } from '../../realm/realm.ts';
-import type { Failure, Finding, SeedResult, Step } from '../../results/report.ts';
+import type { Failure } from '../../results/failure.ts';
+import type { Finding, SeedResult, Step } from '../../results/report.ts';
 import { collapseRepeats } from '../../results/sanitize.ts';
 import { mentionsTime, seconds } from '../../results/text.ts';
 import type { ScheduleChoice } from '../../sim/delivery-scheduler.ts';
@@ -31,7 +32,7 @@ import {
   eventStormFinding,
   nodeProcessFinding,
   timeLimitFinding,
-} from './runaways.ts';
+} from './runaway-findings.ts';
 import type { Interruption, TimeLimit } from './time-limits.ts';
 import { isTimeout, RunTimer } from './timeout.ts';
 
@@ -126,7 +127,7 @@ export function runScenario(options: RunOptions): SimulationRun {
     ...(change.diskFactor === undefined ? {} : { diskFactor: change.diskFactor }),
     locate: options.locate,
   });
-  let finding: (Finding & Failure) | undefined;
+  let finding: (Finding & Pick<Failure, 'about'>) | undefined;
   let undecided: string | undefined;
   let mustDiscardRealms = false;
   let endlessLoop: EndlessLoop | undefined;
@@ -175,7 +176,7 @@ export function runScenario(options: RunOptions): SimulationRun {
   }
   if (finding !== undefined) {
     const { about, ...baseFinding } = finding;
-    const { evidence, lookAt = scenario.lookAt } = baseFinding;
+    const { evidence, lookAt = scenario.hint } = baseFinding;
     finding = { ...baseFinding, evidence: formatEvidence(evidence, finding.atMs), lookAt };
     if (options.keepTrace) {
       const { trace, epochMs } = cluster;

@@ -16,7 +16,7 @@ import { dieWithParentPrefix } from '../../os/orphans.ts';
 import { labFolder, ROOT } from '../../os/paths.ts';
 import { NodeProcessError } from '../../realm/node-process-error.ts';
 import { loadSubmission } from '../../submission/load.ts';
-import { nodeProcessFinding } from './runaways.ts';
+import { nodeProcessFinding } from './runaway-findings.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'faultlab-'));
 
@@ -106,7 +106,7 @@ test.runIf(process.platform === 'linux').each(['SIGABRT', 'SIGKILL'] as const)(
       killedPids.push(...childrenOf(process.pid).filter((pid) => !existingPids.includes(pid)));
       for (const pid of killedPids) process.kill(Number(pid), signal);
     };
-    const results = await runner.runSeeds('A1', seeds, { checkTwice: false, onSeed });
+    const results = await runner.runSeeds('A1', seeds, { shouldCheckDeterminism: false, onSeed });
     expect(killedPids).toHaveLength(1);
     expect(results).toMatchObject(seeds.map((seed) => ({ seed, verdict: 'passed' })));
   },

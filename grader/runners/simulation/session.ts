@@ -5,10 +5,10 @@
  */
 
 import {
+  createSourceLocator,
   type ForeignProgram,
   framesOf,
   type LoadedBundle,
-  makeLocator,
   sourceLines,
 } from '../../bundler/loaded-bundle.ts';
 import type { SimulatedLab } from '../../lab/lab.ts';
@@ -293,5 +293,5 @@ function programOf(bundle: LoadedBundle, options: SimulationSessionOptions): Pro
   const realms =
     createRemoteRealms?.(bundle.code) ??
     engine.createRealms(bundle, { bootCode, sharedCode: sharedCode.source, debugging });
-  return { realms, sharedCode, locate: engine.locate ?? makeLocator(bundle) };
+  return { realms, sharedCode, locate: engine.locate ?? createSourceLocator(bundle) };
 }

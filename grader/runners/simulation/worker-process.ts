@@ -12,7 +12,7 @@ import { memoryGaugeOf } from '../../os/process-memory.ts';
 import { SIMULATION_FLAGS } from '../../realm/flags.ts';
 import type { WorkerJob } from './jobs.ts';
 import type { WorkerCrash, WorkerHandle, WorkerHost, WorkerListeners } from './pool.ts';
-import { ENDLESS_LOOP, OUT_OF_MEMORY } from './runaways.ts';
+import { ENDLESS_LOOP, OUT_OF_MEMORY } from './runaway-findings.ts';
 import type { OpenJob, WorkerResponseWithRss } from './worker.ts';
 
 /** A worker that uses more memory than this is killed. */

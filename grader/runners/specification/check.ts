@@ -6,7 +6,8 @@
 
 import type { SpecificationLab } from '../../lab/lab.ts';
 import type { ModelCheck, SpecificationScenario } from '../../lab/scenario.ts';
-import type { BuildProblem, Failure, SeedResult } from '../../results/report.ts';
+import { type Failure, findingOf } from '../../results/failure.ts';
+import type { BuildProblem, SeedResult } from '../../results/report.ts';
 import { plural } from '../../results/text.ts';
 import {
   type CheckResult,
@@ -218,7 +219,7 @@ export function checkScenario(
     const failure = failureOf(submission, modelCheck, properties, result);
     if (failure === undefined) continue;
     const evidence = failure.evidence + describeConstants(submission, modelCheck);
-    const finding = { lookAt: modelCheck.lookAt ?? scenario.lookAt, ...failure, evidence, atMs: 0 };
+    const finding = findingOf({ hint: modelCheck.hint ?? scenario.hint, ...failure, evidence }, 0);
     return { ...baseResult, verdict: 'failed', finding, states };
   }
   return { ...baseResult, verdict: 'passed', states };
@@ -253,7 +254,7 @@ function failureOf(
       ruleId: 'too-many-states',
       rule: `The model of this lab ends: it has fewer than ${STATES_MAX} states`,
       evidence: `${states} were found, and there are more`,
-      lookAt: 'which variable goes on growing, or takes values that TypeOK does not allow?',
+      hint: 'which variable goes on growing, or takes values that TypeOK does not allow?',
     };
   const finding = outcome.kind === 'found' ? outcome.finding : undefined;
   if (finding?.kind === 'error' || finding?.kind === 'assumption')
@@ -266,12 +267,12 @@ function failureOf(
     const { name } = properties[Number(nameOf(finding).slice(ROOT_MODULE.length + 1))] as Property;
     if (expect === 'allow') {
       const description = `in the last state below, ${evidence}`;
-      return { kind: 'contract', ruleId, rule, evidence: description, picture: diagram };
+      return { kind: 'contract', ruleId, rule, evidence: description, diagram };
     }
     const description = usesSubmittedProperties
       ? `: ${name}${formatLocation(finding)} is violated ${stepText}`
       : `, ${stepText}`;
-    return { kind: 'safety', ruleId, rule, evidence: evidence + description, picture: diagram };
+    return { kind: 'safety', ruleId, rule, evidence: evidence + description, diagram };
   }
   if (!usesSubmittedProperties) {
     const description = `${evidence} (all ${states} were explored)`;
@@ -295,16 +296,16 @@ function failureOf(
 function missedCounterexample(
   submission: SpecificationSubmission,
   modelCheck: ModelCheck,
-): Pick<Failure, 'picture'> {
+): Pick<Failure, 'diagram'> {
   if (modelCheck.shownBy === undefined) return {};
-  const revealingCheck = { ...modelCheck, claims: [modelCheck.shownBy] };
+  const counterexampleCheck = { ...modelCheck, claims: [modelCheck.shownBy] };
   const { outcome, model } = explore(
     submission,
-    revealingCheck,
-    propertiesOf(submission, revealingCheck),
+    counterexampleCheck,
+    propertiesOf(submission, counterexampleCheck),
   );
   if (outcome.kind !== 'found') return {};
-  return { picture: formatDiagram(outcome.finding.trace, model.variables) };
+  return { diagram: formatDiagram(outcome.finding.trace, model.variables) };
 }
 
 function describeViolationStep({ trace }: TlaFinding): string {
@@ -349,7 +350,7 @@ function evaluationFailure(finding: TlaFinding, variables: readonly string[]): F
     ruleId: 'has-a-value',
     rule: 'Every expression has a value in every state that can be reached',
     evidence: description,
-    picture: [...detailLines, ...(steps.length === 0 ? [] : ['', ...steps])],
-    lookAt: 'for which values of the variables does this expression mean nothing?',
+    diagram: [...detailLines, ...(steps.length === 0 ? [] : ['', ...steps])],
+    hint: 'for which values of the variables does this expression mean nothing?',
   };
 }

@@ -50,7 +50,7 @@ test('an endless exploration is stopped, and the next scenario still runs', asyn
   const bundleResult = await loadSubmission(lab, submission, { edits });
   if ('problems' in bundleResult) throw new Error(JSON.stringify(bundleResult.problems));
   const runner = new SpecificationRunner(lab, bundleResult.loaded, 1500);
-  const options = { checkTwice: false, onSeed: () => {} };
+  const options = { shouldCheckDeterminism: false, onSeed: () => {} };
   const [fencedResults, unfencedResults] = await Promise.all([
     runner.runSeeds('C1', [1], options),
     runner.runSeeds('A1', [1], options),

@@ -2,16 +2,16 @@
 import type { NodeId } from '../../node.ts';
 import { openBackend } from '../backend.ts';
 import type { InfrastructureProvider } from '../harness/cluster/servers.ts';
-import type { Backend, MachineNetwork } from '../harness/machines/machine.ts';
+import type { MachineBackend, MachineNetwork } from '../harness/machines/machine.ts';
 import type { SystemName } from '../systems.ts';
 import { DirectLinks } from './direct-links.ts';
-import { type Host, onHost, type Topology } from './namespaces.ts';
+import { type Host, inHostNamespace, type Topology } from './namespaces.ts';
 import { attachHost, createSwitch } from './switch.ts';
 import { addNetworkTools } from './tools.ts';
 
 export async function openNamespaceBackend(
   system: SystemName,
-): Promise<Backend & InfrastructureProvider & { readonly topology: Topology }> {
+): Promise<MachineBackend & InfrastructureProvider & { readonly topology: Topology }> {
   // The switch comes first, because a backend may start servers to build its template.
   createSwitch();
   const local = await openBackend(system, process.env.FAULTLAB_BACKEND || 'local').catch(
@@ -22,7 +22,7 @@ export async function openNamespaceBackend(
   const topology: Record<NodeId, Host> = {};
   const network: MachineNetwork = {
     hostOf: (node) => (topology[node] as Host).address,
-    enter: (node, command) => onHost(topology[node] as Host, command),
+    enter: (node, command) => inHostNamespace(topology[node] as Host, command),
   };
   return {
     ...local,

@@ -6,7 +6,7 @@
 import { existsSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
 import type { NodeId } from '../../node.ts';
-import type { Command } from '../harness/machines/exec.ts';
+import type { ExecCommand } from '../harness/machines/exec.ts';
 
 export interface Host {
   readonly address: string;
@@ -50,13 +50,13 @@ export const unshareFlags = (): string[] =>
   isRoot() ? ['--net'] : ['--net', '--map-current-user', '--keep-caps'];
 
 /** The options of `fork` that start the daemon in a new network namespace. */
-export const nodeInNewNamespace = () => ({
+export const newNamespaceForkOptions = () => ({
   execPath: 'unshare',
   execArgv: [...unshareFlags(), '--', process.execPath, ...process.execArgv],
 });
 
 /** Wraps a command from outside the daemon to run in the clients' namespace. */
-export function inClientNamespace(daemonPid: number, { file, args }: Command): Command {
+export function inClientNamespace(daemonPid: number, { file, args }: ExecCommand): ExecCommand {
   const user = isRoot() ? [] : ['--user', '--preserve-credentials'];
   return {
     file: 'nsenter',
@@ -65,7 +65,10 @@ export function inClientNamespace(daemonPid: number, { file, args }: Command): C
 }
 
 /** Wraps a command of the daemon to run in the namespace of a host. */
-export function onHost({ namespace }: Host, { file, args, uid, gid }: Command): Command {
+export function inHostNamespace(
+  { namespace }: Host,
+  { file, args, uid, gid }: ExecCommand,
+): ExecCommand {
   const user = uid === undefined ? [] : [`--setuid=${uid}`, `--setgid=${gid}`];
   return { file: 'nsenter', args: [`--net=${namespace}`, ...user, '--', file, ...args] };
 }

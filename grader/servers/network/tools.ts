@@ -3,20 +3,30 @@ import { dirname, join } from 'node:path';
 import { ServerError } from '../common.ts';
 import { runCommand } from '../harness/machines/exec.ts';
 import type { Machine } from '../harness/machines/machine.ts';
-import { findTool, type Host, installHintOf, isNetworkTool, onHost } from './namespaces.ts';
+import {
+  findTool,
+  type Host,
+  inHostNamespace,
+  installHintOf,
+  isNetworkTool,
+} from './namespaces.ts';
 
 const TOOL_TIMEOUT_MS = 20_000;
 
 export function addNetworkTools(machine: Machine, host: Host): void {
-  const runOther = machine.run.bind(machine);
+  const originalRun = machine.run.bind(machine);
   // The reaper finds the process by its working directory.
   const cwd = dirname(machine.dataDir);
   // Legacy iptables would otherwise use the host's lock file, which needs root.
   const env = { XTABLES_LOCKFILE: join(cwd, 'xtables.lock') };
   machine.run = async (program, args, withinMs) => {
-    if (!isNetworkTool(program)) return runOther(program, args, withinMs);
+    if (!isNetworkTool(program)) return originalRun(program, args, withinMs);
     const file = findTool(program);
     if (file === undefined) throw new ServerError(installHintOf(program));
-    return runCommand(onHost(host, { file, args }), { cwd, env, withinMs: TOOL_TIMEOUT_MS });
+    return runCommand(inHostNamespace(host, { file, args }), {
+      cwd,
+      env,
+      withinMs: TOOL_TIMEOUT_MS,
+    });
   };
 }

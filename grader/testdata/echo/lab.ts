@@ -24,10 +24,10 @@ export default defineLab({
           title: 'a text comes back while other nodes are cut off',
           points: 100,
           nodes: 3,
-          lookAt: 'does the answer need anybody else? (handout, The contract)',
+          hint: 'does the answer need anybody else? (handout, The contract)',
           run(cluster) {
             const { n1 } = cluster.ids;
-            const text = `hello ${cluster.draw.int(100, 999)}`;
+            const text = `hello ${cluster.rng.int(100, 999)}`;
             cluster.isolate(n1);
             let answer: unknown;
             cluster.request(n1, 'echo', [text], (outcome) => {

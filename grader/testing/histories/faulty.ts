@@ -8,7 +8,7 @@ export interface GeneratedWorkload<State, Input, Output> {
   readonly model: models.Model<State, Input, Output>;
   /** The number of clients, as high as the search can handle for this model. */
   readonly clients: number;
-  input(i: number, state: State, draw: SeededRandom): Input;
+  input(i: number, state: State, rng: SeededRandom): Input;
   correctOutput(state: State, input: Input): Output;
 }
 
@@ -32,19 +32,19 @@ export function faultyHistory<State, Input, Output>(
   { model, clients, input: inputOf, correctOutput }: GeneratedWorkload<State, Input, Output>,
   { length, bug, seed = 1 }: HistoryOptions,
 ): Operation<Input, Output>[] {
-  const draw = new SeededRandom(seed);
+  const rng = new SeededRandom(seed);
   const applyInput = (state: State, input: Input) =>
     model.step(state, input, correctOutput(state, input)) ?? state;
   const inputs: Input[] = [];
   const correctStates = [model.initial];
   for (let i = 0; i < length; i++) {
-    inputs.push(inputOf(i, correctStates[i] as State, draw));
+    inputs.push(inputOf(i, correctStates[i] as State, rng));
     correctStates.push(applyInput(correctStates[i] as State, inputs[i] as Input));
   }
   const isChange = (i: number) => correctStates[i] !== correctStates[i + 1];
   const findIndexFrom = (start: number, predicate: (i: number) => boolean) =>
     inputs.findIndex((_, i) => i >= start && predicate(i));
-  const oldWriteIndex = findIndexFrom(length - 4 * clients - draw.int(4, 12), isChange);
+  const oldWriteIndex = findIndexFrom(length - 4 * clients - rng.int(4, 12), isChange);
   const faultyWriteIndex = findIndexFrom(
     oldWriteIndex + (bug === 'forked' ? 1 : clients),
     isChange,
@@ -63,7 +63,7 @@ export function faultyHistory<State, Input, Output>(
   };
 
   let state = model.initial;
-  const randomLatency = () => (draw.int(0, 999) / 1000) * (clients / 2);
+  const randomLatency = () => (rng.int(0, 999) / 1000) * (clients / 2);
   return inputs.map((input, i) => {
     const isWrongRead = i === faultyReadIndex && bug !== undefined && bug in wrongStates;
     const observedState = isWrongRead
@@ -106,9 +106,9 @@ export const WORKLOADS: Readonly<Record<string, AnyWorkload>> = {
   appends: appends(),
   'appends and puts': appends(200),
   register: register(10, (i) => (i % 2 === 0 ? { kind: 'write', value: i + 1 } : { kind: 'read' })),
-  'cas, five values': register(5, (_, __, draw) => {
-    const [value, from, to] = [draw.int(0, 4), draw.int(0, 4), draw.int(0, 4)];
-    return draw.pick([{ kind: 'read' }, { kind: 'write', value }, { kind: 'cas', from, to }]);
+  'cas, five values': register(5, (_, __, rng) => {
+    const [value, from, to] = [rng.int(0, 4), rng.int(0, 4), rng.int(0, 4)];
+    return rng.pick([{ kind: 'read' }, { kind: 'write', value }, { kind: 'cas', from, to }]);
   }),
   'versioned kv': {
     model: models.versionedKv,
@@ -124,14 +124,14 @@ export const WORKLOADS: Readonly<Record<string, AnyWorkload>> = {
   counter: {
     model: models.counter,
     clients: 10,
-    input: (i, _, draw) => (i % 2 === 0 ? { kind: 'add', by: draw.int(1, 5) } : { kind: 'read' }),
+    input: (i, _, rng) => (i % 2 === 0 ? { kind: 'add', by: rng.int(1, 5) } : { kind: 'read' }),
     correctOutput: (value) => ({ value }),
   },
   queue: {
     model: models.queue,
     clients: 5,
-    input: (i, { length }, draw) =>
-      length < 3 && draw.chance(0.5) ? { kind: 'enqueue', value: `v${i}` } : { kind: 'dequeue' },
+    input: (i, { length }, rng) =>
+      length < 3 && rng.chance(0.5) ? { kind: 'enqueue', value: `v${i}` } : { kind: 'dequeue' },
     correctOutput: ([value = null], { kind }) => (kind === 'dequeue' ? { value } : undefined),
   },
   'fenced lock': {

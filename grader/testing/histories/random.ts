@@ -10,11 +10,11 @@ import { SeededRandom } from '../../sim/prng.ts';
 
 export interface Sampler<State, Input, Output> {
   readonly model: Model<State, Input, Output>;
-  input(draw: SeededRandom): Input;
+  input(rng: SeededRandom): Input;
   /** The correct output in a state. */
   correctOutput(state: State, input: Input): Output;
   /** A random output, which may be wrong. */
-  randomOutput(draw: SeededRandom, input: Input): Output;
+  randomOutput(rng: SeededRandom, input: Input): Output;
 }
 
 /**
@@ -25,26 +25,26 @@ export function sample<State, Input, Output>(
   seed: number,
   { size, clients }: { readonly size: number; readonly clients: number },
 ): Operation<Input, Output>[] {
-  const draw = new SeededRandom(seed);
+  const rng = new SeededRandom(seed);
   const clientIdleAt = Array.from({ length: clients }, () => 0);
-  const mayBeWrong = draw.chance(0.5);
+  const mayBeWrong = rng.chance(0.5);
   let now = 0;
   const states = new Map<string, State>();
   const operations: Operation<Input, Output>[] = [];
   for (let i = 0; i < size; i++) {
-    const client = draw.int(0, clients - 1);
-    const callAt = Math.max(clientIdleAt[client] as number, now - draw.int(0, 3));
-    now = Math.max(now, callAt) + draw.int(0, 1);
-    const returnAt = now + draw.int(0, 4);
+    const client = rng.int(0, clients - 1);
+    const callAt = Math.max(clientIdleAt[client] as number, now - rng.int(0, 3));
+    now = Math.max(now, callAt) + rng.int(0, 1);
+    const returnAt = now + rng.int(0, 4);
     // Clocks are coarse, so a client's next call may have the same time as its last return.
-    clientIdleAt[client] = returnAt + draw.int(0, 1);
-    const input = drawInput(draw);
+    clientIdleAt[client] = returnAt + rng.int(0, 1);
+    const input = drawInput(rng);
     const key = model.key?.(input) ?? '';
     const state = states.get(key) ?? model.initial;
     const output =
-      mayBeWrong && draw.chance(0.2) ? randomOutput(draw, input) : correctOutput(state, input);
-    const isUnknown = draw.chance(0.12);
-    if (!isUnknown || draw.chance(0.5)) {
+      mayBeWrong && rng.chance(0.2) ? randomOutput(rng, input) : correctOutput(state, input);
+    const isUnknown = rng.chance(0.12);
+    if (!isUnknown || rng.chance(0.5)) {
       states.set(key, model.step(state, input, undefined) ?? state);
     }
     operations.push(

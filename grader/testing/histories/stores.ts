@@ -16,7 +16,7 @@ interface Call {
 }
 
 /** Returns a function that begins the next call. */
-export type Store = (random: Random) => () => Call;
+export type SimulatedStore = (random: Random) => () => Call;
 
 export interface LoadSpec {
   readonly operations: number;
@@ -26,7 +26,7 @@ export interface LoadSpec {
   readonly seed?: number;
 }
 
-export function* runStore(store: Store, load: LoadSpec): Generator<string> {
+export function* runStore(store: SimulatedStore, load: LoadSpec): Generator<string> {
   const { operations, clients, timeouts = 0, seed = 1 } = load;
   const random = randomSource(seed);
   const nextCall = store(random);
@@ -70,7 +70,7 @@ function update(f: string, value: string, apply: () => unknown, key?: string): C
 }
 
 export const kvStore =
-  (keys: number): Store =>
+  (keys: number): SimulatedStore =>
   ({ randomInt, chance }) => {
     const values = new Map<string, string>();
     let writes = 0;
@@ -82,7 +82,7 @@ export const kvStore =
     };
   };
 
-export const queueStore: Store = ({ chance }) => {
+export const queueStore: SimulatedStore = ({ chance }) => {
   const items: string[] = [];
   let enqueues = 0;
   return () => {
@@ -92,7 +92,7 @@ export const queueStore: Store = ({ chance }) => {
   };
 };
 
-export const counterStore: Store = ({ randomInt, chance }) => {
+export const counterStore: SimulatedStore = ({ randomInt, chance }) => {
   let sum = 0;
   return () => {
     if (chance(0.5)) return { f: 'read', value: 'nil', run: () => `${sum}` };
@@ -116,7 +116,7 @@ export interface Database {
 }
 
 export const database =
-  ({ write, keys, isolation, lag = 0 }: Database): Store =>
+  ({ write, keys, isolation, lag = 0 }: Database): SimulatedStore =>
   ({ randomInt, chance }) => {
     const versions = new Map<number, { readonly value: number; readonly commit: number }[]>();
     const slots = Array.from({ length: keys }, (_, key) => ({ key, writes: 0 }));

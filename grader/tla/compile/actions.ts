@@ -125,7 +125,7 @@ export class ActionCompiler implements EnabledCompiler {
         return ['{', out, this.compileAction(node.body, inner, status, context, continuation), '}'];
       }
       case 'quantifier':
-        return node.all
+        return node.isUniversal
           ? this.#compileForAll(node, env, status, context, continuation)
           : this.#compileExists(node, env, status, context, continuation);
       case 'call':

@@ -20,7 +20,12 @@ import {
 } from './continuations.ts';
 import type { Emitter } from './emitter.ts';
 import type { ExpressionCompiler } from './expressions.ts';
-import { primedTargetOf, resolveByNameArgument, type Target, targetOf } from './variables.ts';
+import {
+  type AssignmentTarget,
+  primedTargetOf,
+  resolveByNameArgument,
+  targetOf,
+} from './variables.ts';
 
 interface Setup {
   readonly emitter: Emitter;
@@ -184,7 +189,7 @@ export class AssignmentCompiler {
   }
 
   #assign(
-    target: Target,
+    target: AssignmentTarget,
     { js, isSet }: AssignedValue,
     status: AssignmentStatus,
     context: ActionContext,

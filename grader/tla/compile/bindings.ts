@@ -14,9 +14,9 @@ import {
 } from '../semantic/core.ts';
 import {
   type Callee,
-  type Dependencies,
   dependenciesOf,
   dependenciesOfBody,
+  type ExprDependencies,
   isClosed,
   passingModesOf,
 } from '../semantic/levels.ts';
@@ -336,7 +336,7 @@ export class BindingCompiler {
 }
 
 /** Whether a value cannot change while the next state is being built. */
-export function isStable({ level, impure }: Dependencies, mode: Mode): boolean {
+export function isStable({ level, impure }: ExprDependencies, mode: Mode): boolean {
   if (impure) return false;
   if (mode === 'partialNext' || mode === 'enabledNext') return level === 'constant';
   return (mode !== 'current' && mode !== 'enabledCurrent') || level !== 'action';

@@ -8,7 +8,14 @@ import { format } from '../values/format.ts';
 import type { Value } from '../values/value.ts';
 import type { Effects } from './effects.ts';
 import { generate } from './generate.ts';
-import type { Action, CompiledProgram, Formula, Host, Predicate, ProgramParts } from './program.ts';
+import type {
+  Action,
+  CompiledProgram,
+  Formula,
+  Predicate,
+  ProgramParts,
+  SearchHost,
+} from './program.ts';
 import { RUNTIME } from './runtime.ts';
 
 type AddAction = (
@@ -35,7 +42,7 @@ interface ProgramExports {
  */
 export function compile(
   parts: ProgramParts,
-  host: Host,
+  host: SearchHost,
   { trackLocations = false } = {},
 ): CompiledProgram {
   const { source, constants } = generate(parts, { trackLocations });
@@ -55,7 +62,7 @@ export function compile(
   ) as (
     runtime: typeof RUNTIME,
     constants: readonly unknown[],
-    host: Host,
+    host: SearchHost,
     names: readonly string[],
     incompleteStateError: unknown,
   ) => ProgramExports;

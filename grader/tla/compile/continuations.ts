@@ -2,7 +2,7 @@
  * The state that is threaded through the compilation of an action: which variables are assigned so
  * far, and the continuation that generates the rest.
  */
-import type { Instance } from '../semantic/core.ts';
+import type { InstanceId } from '../semantic/core.ts';
 import type { Fragment, Mode } from './code.ts';
 import type { Emitter } from './emitter.ts';
 
@@ -18,7 +18,7 @@ export interface ActionContext {
   /** Whether the code only tests that a successor exists, and returns at the first one. */
   readonly isEnabledCheck: boolean;
   /** Under ENABLED, the instance whose variables it quantifies over. */
-  readonly instance?: Instance | undefined;
+  readonly instance?: InstanceId | undefined;
 }
 
 function mergeStatus(a: AssignmentStatus, b: AssignmentStatus): AssignmentStatus {

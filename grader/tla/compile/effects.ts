@@ -73,7 +73,7 @@ export function effectsOf(node: CoreExpr, env: Env, analysis: Analysis): Effects
         return;
       }
       case 'quantifier':
-        if (part.all) break;
+        if (part.isUniversal) break;
         for (const { set } of part.binders) addReads(set, outerEnv);
         recurse(part.body);
         return;

@@ -207,8 +207,10 @@ export class ExpressionCompiler implements ValueCompiler {
         const body: Fragment[] = [];
         const [loops, inner] = this.#bindings.bindInLoops(node.binders, env, mode, out, body);
         const holds = this.compileCondition(node.body, inner, mode, body);
-        body.push(`if(${node.all ? '!' : ''}${holds}){${js}=${!node.all};break ${label};}`);
-        out.push(`let ${js}=${node.all};${label}:{`, loops, '}');
+        body.push(
+          `if(${node.isUniversal ? '!' : ''}${holds}){${js}=${!node.isUniversal};break ${label};}`,
+        );
+        out.push(`let ${js}=${node.isUniversal};${label}:{`, loops, '}');
         return toExpression(js, true);
       }
       case 'choose': {

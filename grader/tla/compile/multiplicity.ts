@@ -61,7 +61,7 @@ export class MultiplicityCompiler {
         case 'and':
           return node.items.some((item) => this.#containsBranch(item));
         case 'quantifier':
-          return !node.all || this.#containsBranch(node.body);
+          return !node.isUniversal || this.#containsBranch(node.body);
         case 'if':
           return this.#containsBranch(node.whenTrue) || this.#containsBranch(node.whenFalse);
         case 'case':
@@ -166,8 +166,10 @@ export class MultiplicityCompiler {
         const body: Fragment[] = [];
         const [loops, inner] = this.#bindings.bindInLoops(node.binders, env, mode, out, body);
         const js = this.compileCount(node.body, inner, mode, body);
-        body.push(node.all ? `${sum}*=${js};if(${sum}===0)break ${label};` : `${sum}+=${js};`);
-        out.push(`let ${sum}=${node.all ? 1 : 0};${label}:{`, loops, '}');
+        body.push(
+          node.isUniversal ? `${sum}*=${js};if(${sum}===0)break ${label};` : `${sum}+=${js};`,
+        );
+        out.push(`let ${sum}=${node.isUniversal ? 1 : 0};${label}:{`, loops, '}');
         return sum;
       }
       case 'call': {

@@ -138,7 +138,7 @@ export class NextStateCompiler {
           const areLocalsBound = [...locals].every((local) => env.find(local)?.kind === 'value');
           return 'name' in pattern && level === 'constant' && !impure && areLocalsBound;
         });
-        if (node.all || !hasConstantSets || binders.length > 3) break;
+        if (node.isUniversal || !hasConstantSets || binders.length > 3) break;
         let inner = env;
         const newBinders = node.binders.map((binder) => {
           const js = this.#emitter.freshName('p');
@@ -196,7 +196,7 @@ export class NextStateCompiler {
         !this.#analysis.isRecursive(node.definition) &&
         this.#isDisjunction(node.definition.body, env)
       );
-    if (node.kind === 'quantifier') return !node.all && this.#isDisjunction(node.body, env);
+    if (node.kind === 'quantifier') return !node.isUniversal && this.#isDisjunction(node.body, env);
     if (node.kind === 'and') return this.#isDisjunction(node.items[0] as CoreExpr, env);
     return node.kind === 'or';
   }

@@ -27,7 +27,7 @@ export interface Action {
   readonly effects: Effects;
   /** The first conjunct, if it tests a single variable of the current state. */
   readonly guard: { readonly variable: number; readonly holds: () => boolean } | undefined;
-  /** Calls `Host.onState` for each successor. */
+  /** Calls `SearchHost.onState` for each successor. */
   readonly run: () => void;
 }
 
@@ -50,7 +50,7 @@ export type Formula =
     };
 
 /** The services that a compiled program needs from the search. */
-export interface Host {
+export interface SearchHost {
   readonly value: (id: number) => Value;
   /** The value ids of the state that is being emitted. */
   readonly next: Int32Array;

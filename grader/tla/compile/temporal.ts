@@ -67,7 +67,7 @@ export class TemporalCompiler {
         const item = this.compileFormula(node.body, inner, body);
         body.push(`${js}.push(${item});`);
         out.push(`const ${js}=[];`, loops);
-        return `{kind:'${node.all ? 'and' : 'or'}',items:${js}}`;
+        return `{kind:'${node.isUniversal ? 'and' : 'or'}',items:${js}}`;
       }
       case 'if': {
         const test = compilePart(node.test);

@@ -1,13 +1,13 @@
 /** Recognizes expressions that denote a variable, through names, parameters and LET. */
 
-import type { CoreExpr, Definition, Instance } from '../semantic/core.ts';
+import type { CoreExpr, Definition, InstanceId } from '../semantic/core.ts';
 import type { Env } from './code.ts';
 
 /**
  * The target of an assignment: a variable by its index, or under ENABLED a variable of the instance
  * that contains the ENABLED.
  */
-export type Target = number | Definition;
+export type AssignmentTarget = number | Definition;
 
 /** A chain of aliases this long is assumed to be recursive. */
 const ALIASES_MAX = 64;
@@ -27,7 +27,7 @@ export function resolveByNameArgument(node: CoreExpr, env: Env): Closure | undef
 }
 
 /** Replaces names by what they stand for, but keeps the variables of `instance`. */
-function unalias(start: CoreExpr, startEnv: Env, instance?: Instance): Closure {
+function unalias(start: CoreExpr, startEnv: Env, instance?: InstanceId): Closure {
   let [node, env] = [start, startEnv];
   for (let i = 0; i < ALIASES_MAX; i++) {
     const argument = resolveByNameArgument(node, env);
@@ -40,11 +40,15 @@ function unalias(start: CoreExpr, startEnv: Env, instance?: Instance): Closure {
   return { node, env };
 }
 
-const isVariableOf = ({ variableOf }: Definition, instance: Instance | undefined) =>
+const isVariableOf = ({ variableOf }: Definition, instance: InstanceId | undefined) =>
   instance !== undefined && variableOf === instance;
 
 /** The variable that an expression denotes. */
-export function targetOf(expression: CoreExpr, env: Env, instance?: Instance): Target | undefined {
+export function targetOf(
+  expression: CoreExpr,
+  env: Env,
+  instance?: InstanceId,
+): AssignmentTarget | undefined {
   const { node } = unalias(expression, env, instance);
   if (node.kind === 'variable') return node.index;
   return node.kind === 'call' && isVariableOf(node.definition, instance)
@@ -56,8 +60,8 @@ export function targetOf(expression: CoreExpr, env: Env, instance?: Instance): T
 export function primedTargetOf(
   expression: CoreExpr,
   outerEnv: Env,
-  instance?: Instance,
-): Target | undefined {
+  instance?: InstanceId,
+): AssignmentTarget | undefined {
   const { node, env } = unalias(expression, outerEnv, instance);
   return node.kind === 'prime' ? targetOf(node.body, env, instance) : undefined;
 }

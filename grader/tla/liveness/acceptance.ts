@@ -96,7 +96,7 @@ function isProposition(formula: NnfFormula): boolean {
 }
 
 function negationOf(formula: Proposition): Proposition {
-  if (formula.kind === 'atom') return { ...formula, expected: !formula.expected };
+  if (formula.kind === 'atom') return { ...formula, isPositive: !formula.isPositive };
   if (!('items' in formula)) throw new Error('a proposition has no temporal operators');
   return { kind: formula.kind === 'and' ? 'or' : 'and', items: formula.items.map(negationOf) };
 }

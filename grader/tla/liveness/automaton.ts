@@ -14,7 +14,7 @@ export type Atom = Extract<Formula, { readonly kind: 'state' | 'action' }>;
 interface Literal {
   readonly kind: 'atom';
   readonly atom: Atom;
-  readonly expected: boolean;
+  readonly isPositive: boolean;
 }
 
 /** A formula in negation normal form: only atoms are negated. */
@@ -45,21 +45,21 @@ const BRANCHES_MAX = 1_000_000;
 const isConstant = (formula: NnfFormula) => 'items' in formula && formula.items.length === 0;
 
 /** Constants are folded from left to right, so that `i # j => WF_v(A)` is plain fairness. */
-export function toNnf(formula: Formula, expected = true): NnfFormula {
+export function toNnf(formula: Formula, isPositive = true): NnfFormula {
   switch (formula.kind) {
     case 'constant':
-      return { kind: formula.holds() === expected ? 'and' : 'or', items: [] };
+      return { kind: formula.holds() === isPositive ? 'and' : 'or', items: [] };
     case 'state':
     case 'action':
-      return { kind: 'atom', atom: formula, expected };
+      return { kind: 'atom', atom: formula, isPositive };
     case 'not':
-      return toNnf(formula.body, !expected);
+      return toNnf(formula.body, !isPositive);
     case 'and':
     case 'or': {
-      const kind = (formula.kind === 'and') === expected ? 'and' : 'or';
+      const kind = (formula.kind === 'and') === isPositive ? 'and' : 'or';
       const items: NnfFormula[] = [];
       for (const part of formula.items) {
-        const item = toNnf(part, expected);
+        const item = toNnf(part, isPositive);
         if (!isConstant(item)) items.push(item);
         else if (item.kind !== kind) return item;
       }
@@ -67,9 +67,9 @@ export function toNnf(formula: Formula, expected = true): NnfFormula {
     }
     case 'always':
     case 'eventually': {
-      const body = toNnf(formula.body, expected);
+      const body = toNnf(formula.body, isPositive);
       if (isConstant(body)) return body;
-      return { kind: (formula.kind === 'always') === expected ? 'always' : 'eventually', body };
+      return { kind: (formula.kind === 'always') === isPositive ? 'always' : 'eventually', body };
     }
     case 'fair': {
       // Taken infinitely often, or else disabled: infinitely often (WF), eventually always (SF).
@@ -93,7 +93,7 @@ export function toNnf(formula: Formula, expected = true): NnfFormula {
             infinitelyOften(step),
           ],
         },
-        expected,
+        isPositive,
       );
     }
   }
@@ -155,8 +155,10 @@ export function automatonOf(formulas: readonly NnfFormula[], at: TlaLocation): A
         }),
       );
       const transition = { literals, to: indexOf(next), postponed: postponedIds };
-      const tests = literals.map(({ atom, expected }) => `${expected}${atomId(atom)}`).sort();
-      transitions.set(`${tests}|${transition.to}|${[...postponedIds].sort()}`, transition);
+      const literalKeys = literals
+        .map(({ atom, isPositive }) => `${isPositive}${atomId(atom)}`)
+        .sort();
+      transitions.set(`${literalKeys}|${transition.to}|${[...postponedIds].sort()}`, transition);
     }
     states.push([...transitions.values()]);
   }
@@ -188,7 +190,7 @@ function expandTableau(formulas: readonly NnfFormula[], countBranch: () => void)
     switch (first.kind) {
       case 'atom': {
         const existing = branch.literals.find(({ atom }) => atom === first.atom);
-        if (existing !== undefined && existing.expected !== first.expected) break;
+        if (existing !== undefined && existing.isPositive !== first.isPositive) break;
         const literals = existing === undefined ? [...branch.literals, first] : branch.literals;
         worklist.push({ ...branch, unprocessed, literals });
         break;

@@ -11,7 +11,7 @@ import type { Atom } from './automaton.ts';
 export const STUTTER = -1;
 
 /** The number of evaluations between two deadline checks. */
-const CLOCK_CHECK_EVALUATIONS = 32;
+const EVALUATIONS_PER_CLOCK_CHECK = 32;
 
 /** The truth values of an atom: 0 until evaluated, 1 for false, 2 for true. */
 interface AtomCache {
@@ -79,7 +79,7 @@ export class StateGraph {
 
   satisfies(proposition: Proposition, state: number, edge: number): boolean {
     if (proposition.kind === 'atom')
-      return this.#holds(proposition.atom, state, edge) === proposition.expected;
+      return this.#holds(proposition.atom, state, edge) === proposition.isPositive;
     if (!('items' in proposition)) throw new Error('a proposition has no temporal operators');
     const isAnd = proposition.kind === 'and';
     for (const item of proposition.items)
@@ -137,7 +137,7 @@ export class StateGraph {
   #enterState(state: number): void {
     const { stats } = this.#search.evaluator;
     stats.level = this.#levels[state] as number;
-    if (++this.#evaluations % CLOCK_CHECK_EVALUATIONS === 0 && stats.isTimedOut)
+    if (++this.#evaluations % EVALUATIONS_PER_CLOCK_CHECK === 0 && stats.isTimedOut)
       throw new StopSearch('time');
   }
 

@@ -15,7 +15,7 @@ export interface TranslationContext {
   /** All variables of the translation, in their order. */
   readonly variables: readonly string[];
   /** The process-local variables, which become functions of the process id. */
-  readonly local: ReadonlySet<string>;
+  readonly localVariables: ReadonlySet<string>;
   readonly lineWidth: number;
   /** The id of the current process; undefined in a uniprocess algorithm. */
   readonly self: Snippet | undefined;
@@ -63,14 +63,14 @@ const LOW_PRECEDENCE_OPERATOR = /^(?:[=#<>\\]|\|-|-\||\/\\)$/;
 export function withPrimesAndSelf(
   snippet: Snippet,
   changed: ReadonlySet<string>,
-  local: ReadonlySet<string>,
+  localVariables: ReadonlySet<string>,
   self: Snippet | undefined,
 ): Snippet {
   const replacements = new Map<string, Snippet>();
   for (const { text, kind } of namesIn(snippet)) {
     if (replacements.has(text)) continue;
     const isPrimed = kind === 'name' && changed.has(text);
-    const isLocal = self !== undefined && (kind === 'builtin' || local.has(text));
+    const isLocal = self !== undefined && (kind === 'builtin' || localVariables.has(text));
     if (!isPrimed && !isLocal) continue;
     const name = generateSnippet(isPrimed ? `${text}'` : text);
     replacements.set(text, isLocal ? concat(name, toSubscript(self)) : name);
@@ -147,7 +147,7 @@ export class ActionWriter {
   }
 
   #withPrimesAndSelf(snippet: Snippet, changed: ReadonlySet<string>): Snippet {
-    return withPrimesAndSelf(snippet, changed, this.#context.local, this.#context.self);
+    return withPrimesAndSelf(snippet, changed, this.#context.localVariables, this.#context.self);
   }
 
   #writeStatement(statement: Statement, changed: Set<string>, prefix: string): string[] {
@@ -226,8 +226,9 @@ export class ActionWriter {
     start: string,
     changed: ReadonlySet<string>,
   ): string[] {
-    const { local, self } = this.#context;
-    const isLocal = self !== undefined && (local.has(name) || name === 'pc' || name === 'stack');
+    const { localVariables, self } = this.#context;
+    const isLocal =
+      self !== undefined && (localVariables.has(name) || name === 'pc' || name === 'stack');
     const [firstAssignment] = parts;
     if (!isLocal && parts.length === 1 && firstAssignment?.subscript.length === 0) {
       const value = this.#withPrimesAndSelf(firstAssignment.value, changed);

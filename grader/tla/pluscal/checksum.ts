@@ -11,7 +11,7 @@ import type { Snippet, SnippetToken } from './snippet.ts';
 import {
   type Algorithm,
   type Block,
-  hasSteps,
+  containsLabel,
   type LabelledStep,
   type PlusCalAssignment,
   type Process,
@@ -206,7 +206,8 @@ class AstPrinter {
     const { kind } = statement;
     if (kind !== 'if' && kind !== 'either' && kind !== 'with')
       return this.#printStatement(statement);
-    if (kind !== 'with' && hasSteps(statement)) return this.#printLabelledBranches(statement, next);
+    if (kind !== 'with' && containsLabel(statement))
+      return this.#printLabelledBranches(statement, next);
     const [lowered] = this.#flow.lower([statement], next).statements;
     return this.#printStatement(lowered ?? statement);
   }

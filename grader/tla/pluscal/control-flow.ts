@@ -6,7 +6,7 @@ import { TlaError } from '../errors.ts';
 import { EMPTY_SNIPPET, generateSnippet, type Snippet } from './snippet.ts';
 import {
   type Block,
-  hasSteps,
+  containsLabel,
   type LabelledStep,
   type PcalLocation,
   type PlusCalAssignment,
@@ -125,7 +125,7 @@ export class ControlFlow {
         return asJump(this.#lowerCall(last, next));
       case 'if':
       case 'either':
-        return hasSteps(last)
+        return containsLabel(last)
           ? this.#branchesWithLabels(last, next)
           : this.#branchesWithoutLabels(last, next);
       case 'with': {

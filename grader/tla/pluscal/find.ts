@@ -6,10 +6,10 @@ export interface AlgorithmSpan {
   /** The offset of `--algorithm` or `--fair algorithm`. */
   readonly start: number;
   /** The offset just after those words. */
-  readonly from: number;
+  readonly bodyStart: number;
   readonly isFair: boolean;
   /** The `*)` that ends the comment with the algorithm, or the end of the text. */
-  readonly to: number;
+  readonly bodyEnd: number;
   readonly translation: TranslationSpan | undefined;
 }
 
@@ -17,9 +17,9 @@ export interface TranslationSpan {
   /** The offset of the line with BEGIN TRANSLATION. */
   readonly begin: number;
   /** The offset of the line after it. */
-  readonly from: number;
+  readonly bodyStart: number;
   /** The offset of the line with END TRANSLATION. */
-  readonly to: number;
+  readonly bodyEnd: number;
 }
 
 const START = /--algorithm\b|--fair\s+algorithm\b/g;
@@ -32,13 +32,13 @@ export function findAlgorithm(source: Source): AlgorithmSpan | undefined {
   if (text.search(START) < 0) return undefined;
   const translation = findTranslation(source);
   for (const { 0: keyword, index } of text.matchAll(START)) {
-    if (translation && index >= translation.begin && index < translation.to) continue;
-    const from = index + keyword.length;
+    if (translation && index >= translation.begin && index < translation.bodyEnd) continue;
+    const bodyStart = index + keyword.length;
     return {
       start: index,
-      from,
+      bodyStart,
       isFair: keyword.startsWith('--fair'),
-      to: commentEnd(text, from),
+      bodyEnd: commentEnd(text, bodyStart),
       translation,
     };
   }
@@ -49,22 +49,22 @@ function findTranslation(source: Source): TranslationSpan | undefined {
   const { text } = source;
   const begin = BEGIN.exec(text);
   if (begin === null) return undefined;
-  const from = begin.index + begin[0].length;
-  const end = END.exec(text.slice(from));
+  const bodyStart = begin.index + begin[0].length;
+  const end = END.exec(text.slice(bodyStart));
   if (end === null)
     throw new TlaError(
       'syntax',
       'this translation has no end: add the line \\* END TRANSLATION after it',
       locationAt(source, begin.index),
     );
-  return { begin: begin.index, from, to: from + end.index };
+  return { begin: begin.index, bodyStart, bodyEnd: bodyStart + end.index };
 }
 
-function commentEnd(text: string, from: number): number {
+function commentEnd(text: string, bodyStart: number): number {
   let depth = 1;
-  for (const { 0: delimiter, index } of text.slice(from).matchAll(/\(\*|\*\)/g)) {
+  for (const { 0: delimiter, index } of text.slice(bodyStart).matchAll(/\(\*|\*\)/g)) {
     depth += delimiter === '(*' ? 1 : -1;
-    if (depth === 0) return from + index;
+    if (depth === 0) return bodyStart + index;
   }
   return text.length;
 }

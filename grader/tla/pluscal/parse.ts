@@ -29,7 +29,7 @@ const RESERVED_LABELS = new Set(['Done', 'Error']);
 
 /** @throws {TlaError} where the text is not PlusCal */
 export function parseAlgorithm(source: Source, span: AlgorithmSpan): Algorithm {
-  const { tokens, lexError } = tokensUntil(source, span.from, span.to);
+  const { tokens, lexError } = tokensUntil(source, span.bodyStart, span.bodyEnd);
   try {
     return new Parser(tokens).parseAlgorithm(span.isFair);
   } catch (error) {

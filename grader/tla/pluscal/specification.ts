@@ -10,7 +10,7 @@ import { concat, generateSnippet, join, type Snippet, textOf } from './snippet.t
 import {
   type Algorithm,
   type Block,
-  hasSteps,
+  containsLabel,
   type Process,
   processesOf,
   type Routine,
@@ -53,7 +53,7 @@ function classifyBody({ steps }: Block): 'mayTerminate' | 'multiStepLoop' | 'sin
   )
     return 'mayTerminate';
   const [body] = loop.blocks;
-  return body.steps.length > 0 || body.statements.some(hasSteps)
+  return body.steps.length > 0 || body.statements.some(containsLabel)
     ? 'multiStepLoop'
     : 'singleStepLoop';
 }
@@ -302,7 +302,7 @@ class SpecificationWriter {
       const self = isSingleProcess ? process.id : SELF;
       const writer = new ActionWriter({
         variables: [...this.#globalVariables, ...this.#routineVariables],
-        local: this.#localVariables,
+        localVariables: this.#localVariables,
         lineWidth: this.#width,
         self: this.#isMultiprocess ? self : undefined,
       });

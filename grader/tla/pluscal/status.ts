@@ -38,7 +38,7 @@ export function translationStatusOf(source: Source): TranslationStatus {
   if (span === undefined) return UP_TO_DATE;
   const { translation, start } = span;
   if (translation === undefined) return { kind: 'missing', at: locationAt(source, start) };
-  const beginLine = source.text.slice(translation.begin, translation.from);
+  const beginLine = source.text.slice(translation.begin, translation.bodyStart);
   if (/ksum\([^)]*\)\s*\\in\s*STRING/i.test(beginLine)) return UP_TO_DATE;
   const lines = existingLines(source, span);
   const checksums = {

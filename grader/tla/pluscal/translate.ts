@@ -59,8 +59,8 @@ export function translate(source: Source, defaults: TranslationOptions = {}): Tr
   const location = span.translation ?? insertionPointFor(source, span);
   const begin =
     span.translation === undefined
-      ? `${location.from === text.length && !text.endsWith('\n') ? newline : ''}${BEGIN}${newline}`
-      : text.slice(location.begin, location.from);
+      ? `${location.bodyStart === text.length && !text.endsWith('\n') ? newline : ''}${BEGIN}${newline}`
+      : text.slice(location.begin, location.bodyStart);
   const end = span.translation === undefined ? `\\* END TRANSLATION${newline}` : '';
   const result =
     text.slice(0, location.begin) +
@@ -69,7 +69,7 @@ export function translate(source: Source, defaults: TranslationOptions = {}): Tr
       .replace(TRANSLATION_CHECKSUM, `$1${linesChecksum}"`) +
     body +
     end +
-    text.slice(location.to);
+    text.slice(location.bodyEnd);
   return { text: result, isChanged: result !== text, addedLabels, warnings, configuration };
 }
 
@@ -79,7 +79,7 @@ export const TRANSLATION_CHECKSUM = /(\bch(?:ec)?ksum\(tla\+?\)\s*=\s*")([\da-f]
 
 export function existingLines({ text }: Source, { translation }: AlgorithmSpan): readonly string[] {
   if (translation === undefined) return [];
-  return text.slice(translation.from, translation.to).split(/\r?\n/).slice(0, -1);
+  return text.slice(translation.bodyStart, translation.bodyEnd).split(/\r?\n/).slice(0, -1);
 }
 
 /** Whether two translations differ only in blank lines and in `x' = x` versus `UNCHANGED x`. */
@@ -92,24 +92,24 @@ export function isSameTranslation(left: readonly string[], right: readonly strin
 }
 
 /** The start of the line after the comment that holds the algorithm. */
-function insertionPointFor(source: Source, { start, to }: AlgorithmSpan) {
+function insertionPointFor(source: Source, { start, bodyEnd }: AlgorithmSpan) {
   const { text } = source;
-  if (to === text.length)
+  if (bodyEnd === text.length)
     throw new TlaError(
       'syntax',
       'this algorithm is not in a comment, or the comment has no end: put it between (* and *)',
       locationAt(source, start),
     );
-  const newline = text.indexOf('\n', to);
+  const newline = text.indexOf('\n', bodyEnd);
   const from = newline < 0 ? text.length : newline + 1;
-  const rest = text.slice(to + 2, from).trim();
+  const rest = text.slice(bodyEnd + 2, from).trim();
   if (rest !== '' && !rest.startsWith('\\*'))
     throw new TlaError(
       'syntax',
       'the translation has to follow this comment: begin a new line behind its end',
-      locationAt(source, to),
+      locationAt(source, bodyEnd),
     );
-  return { begin: from, from, to: from };
+  return { begin: from, bodyStart: from, bodyEnd: from };
 }
 
 export function translateAlgorithm(
@@ -146,7 +146,9 @@ export function translateAlgorithm(
  */
 function hasPcLast({ text }: Source, { translation }: AlgorithmSpan): boolean {
   if (translation === undefined) return false;
-  const variables = /^vars == <<([^>]*)>>/m.exec(text.slice(translation.from, translation.to))?.[1];
+  const variables = /^vars == <<([^>]*)>>/m.exec(
+    text.slice(translation.bodyStart, translation.bodyEnd),
+  )?.[1];
   const names = variables?.split(',').map((name) => name.trim()) ?? [];
   return names.indexOf('pc') > 0;
 }

@@ -168,8 +168,8 @@ export function mapSnippets(
 }
 
 /** Whether a statement contains a label, and so takes more than one step. */
-export function hasSteps(statement: Statement): boolean {
+export function containsLabel(statement: Statement): boolean {
   return blocksOf(statement).some(
-    ({ statements, steps }) => steps.length > 0 || statements.some(hasSteps),
+    ({ statements, steps }) => steps.length > 0 || statements.some(containsLabel),
   );
 }

@@ -3,7 +3,7 @@
  * single states. The breadth-first search, the simulator and the explorer choose the states.
  */
 import { compile } from '../compile/compile.ts';
-import type { Action, CompiledProgram, Host, ProgramParts } from '../compile/program.ts';
+import type { Action, CompiledProgram, ProgramParts, SearchHost } from '../compile/program.ts';
 import { asTlaError, isStackOverflow, nestingTooDeepError, TlaError } from '../errors.ts';
 import type { Model, NamedFormula } from '../model.ts';
 import type { CoreExpr } from '../semantic/core.ts';
@@ -45,9 +45,9 @@ interface EvaluatorOptions extends SearchOptions {
 /** Thrown to break out of the loops of an action. */
 const STOP_VISITING = Symbol('stop');
 
-const ignore = () => {};
+const noop = () => {};
 
-export class Evaluator implements Host {
+export class Evaluator implements SearchHost {
   readonly model: Model;
   /** Whether the program includes the temporal formulas. */
   readonly isTemporal: boolean;
@@ -61,7 +61,7 @@ export class Evaluator implements Host {
   readonly registers = new Map<Value, Value>();
   program: CompiledProgram;
   /** Called for each state that the program emits. */
-  onState: (multiplicity: number) => void = ignore;
+  onState: (multiplicity: number) => void = noop;
   /** While set, operators that depend on the order of expansion throw `SpeculationAborted`. */
   isSpeculating = false;
   /** Whether the specification has evaluated `TLCSet("exit", TRUE)`. */
@@ -137,7 +137,7 @@ export class Evaluator implements Host {
     try {
       this.program = compile(this.#parts, this);
     } catch (error) {
-      const locatedError = this.locateError(error, ignore);
+      const locatedError = this.locateError(error, noop);
       throw locatedError.place === undefined && isStackOverflow(error)
         ? nestingTooDeepError(model.next?.at)
         : locatedError;
@@ -204,9 +204,7 @@ export class Evaluator implements Host {
     const tlaError = asTlaError(error);
     try {
       if (tlaError.place === undefined)
-        this.#runWith({ onState: ignore, isSilent: true }, () =>
-          retry(this.compileWithLocations()),
-        );
+        this.#runWith({ onState: noop, isSilent: true }, () => retry(this.compileWithLocations()));
       return tlaError;
     } catch (retryError) {
       return asTlaError(retryError);

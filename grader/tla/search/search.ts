@@ -24,11 +24,11 @@ export interface ExpansionSource {
 }
 
 /** The number of states between two checks of all limits. */
-const LIMIT_CHECK_STATES = 1024;
+const STATES_PER_LIMIT_CHECK = 1024;
 /** The number of successors between two checks, since one expansion can exceed the time limit. */
-const LIMIT_CHECK_SUCCESSORS = 65_536;
+const SUCCESSORS_PER_LIMIT_CHECK = 65_536;
 /** The clock is checked more often, because some models are slow on every state. */
-const CLOCK_CHECK_STATES = 32;
+const STATES_PER_CLOCK_CHECK = 32;
 
 export class Search implements SuccessorSink {
   readonly evaluator: Evaluator;
@@ -66,8 +66,8 @@ export class Search implements SuccessorSink {
         const index = stats.expanded++;
         if (this.evaluator.isExitRequested && stats.expanded < stats.distinct) limit = 'exit';
         if (
-          index % CLOCK_CHECK_STATES !== 0 ||
-          (index % LIMIT_CHECK_STATES !== 0 && !stats.isTimedOut)
+          index % STATES_PER_CLOCK_CHECK !== 0 ||
+          (index % STATES_PER_LIMIT_CHECK !== 0 && !stats.isTimedOut)
         )
           continue;
         if (checkpointWriter?.isDue) checkpointWriter.save();
@@ -96,7 +96,7 @@ export class Search implements SuccessorSink {
 
   count(action: Action | undefined, multiplicity: number): void {
     const { stats } = this.evaluator;
-    if (++this.#successorCount % LIMIT_CHECK_SUCCESSORS === 0) {
+    if (++this.#successorCount % SUCCESSORS_PER_LIMIT_CHECK === 0) {
       const limit = stats.checkLimits();
       if (limit !== undefined) throw new StopSearch(limit);
     }

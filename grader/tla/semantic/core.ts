@@ -37,7 +37,7 @@ export interface Primitive {
 }
 
 /** Identifies one INSTANCE statement. */
-export type Instance = number;
+export type InstanceId = number;
 
 export interface Definition {
   readonly name: string;
@@ -47,7 +47,7 @@ export interface Definition {
    * Set if this is the substitution for a variable of an instantiated module. Under an ENABLED of
    * that module its next value is unconstrained, rather than that of the substituted expression.
    */
-  readonly variableOf?: Instance | undefined;
+  readonly variableOf?: InstanceId | undefined;
   /**
    * Set for a LET definition without RECURSIVE. It can recur only in a new evaluation of the LET.
    */
@@ -91,7 +91,7 @@ export type CoreExpr = { readonly at: TlaLocation } & (
   | { readonly kind: 'let'; readonly definitions: readonly Definition[]; readonly body: CoreExpr }
   | {
       readonly kind: 'quantifier';
-      readonly all: boolean;
+      readonly isUniversal: boolean;
       readonly binders: readonly Binder[];
       readonly body: CoreExpr;
     }
@@ -124,12 +124,12 @@ export type CoreExpr = { readonly at: TlaLocation } & (
       readonly body: CoreExpr;
     }
   /** `instance` is the instance that contains this ENABLED; undefined in the root module. */
-  | { readonly kind: 'enabled'; readonly body: CoreExpr; readonly instance: Instance | undefined }
+  | { readonly kind: 'enabled'; readonly body: CoreExpr; readonly instance: InstanceId | undefined }
   | { readonly kind: 'box' | 'angle'; readonly action: CoreExpr; readonly subscript: CoreExpr }
   | {
       readonly kind: 'fair';
       readonly strong: boolean;
-      readonly instance: Instance | undefined;
+      readonly instance: InstanceId | undefined;
       readonly action: CoreExpr;
       readonly subscript: CoreExpr;
     }

@@ -15,7 +15,7 @@ export function describeConflict(
   scope: Scope,
   library: Library,
 ): string | undefined {
-  const symbol = library.owns(at.source) ? undefined : scope.find(name);
+  const symbol = library.isLibrarySource(at.source) ? undefined : scope.find(name);
   switch (symbol?.kind) {
     case 'variable':
     case 'constant':
@@ -29,7 +29,8 @@ export function describeConflict(
     case 'definition': {
       const { source, line } = symbol.definition.at;
       // A submodule inherits its module's whole scope, but only earlier definitions can conflict.
-      if (library.owns(source) || (source === at.source && line > at.line)) return undefined;
+      if (library.isLibrarySource(source) || (source === at.source && line > at.line))
+        return undefined;
       return `defined in ${source === at.source ? 'line ' : `${source.name}:`}${line}`;
     }
     default:

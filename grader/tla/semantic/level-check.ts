@@ -1,11 +1,11 @@
 /** Level checking, as in SANY. It rejects expressions such as `x''` and `[]<>(x' # x)`. */
 import { TlaError } from '../errors.ts';
 import { type CoreExpr, childrenOf } from './core.ts';
-import { dependenciesOf, type Level, levelOf, primesParameter } from './levels.ts';
+import { dependenciesOf, type ExprLevel, levelOf, primesParameter } from './levels.ts';
 
-const LEVELS: readonly Level[] = ['constant', 'state', 'action', 'temporal'];
+const LEVELS: readonly ExprLevel[] = ['constant', 'state', 'action', 'temporal'];
 
-const LEVEL_DESCRIPTIONS: Readonly<Record<Level, string>> = {
+const LEVEL_DESCRIPTIONS: Readonly<Record<ExprLevel, string>> = {
   constant: 'a constant',
   state: 'an expression with variables',
   action: 'an expression with primes',
@@ -16,7 +16,7 @@ const LEVEL_DESCRIPTIONS: Readonly<Record<Level, string>> = {
  * @param operator the enclosing operator, worded as the subject of the error message
  * @throws {TlaError} if the level of the expression is above `maxLevel`
  */
-export function requireLevel(node: CoreExpr, maxLevel: Level, operator: string): void {
+export function requireLevel(node: CoreExpr, maxLevel: ExprLevel, operator: string): void {
   if (LEVELS.indexOf(levelOf(node)) <= LEVELS.indexOf(maxLevel)) return;
   const { level, current, next } = dependenciesOf(node);
   // TLCGet and the variables of an instance can be state-level without reading a variable.
@@ -33,7 +33,7 @@ export function checkLevels(node: CoreExpr): void {
 
 function checkOperands(node: CoreExpr): void {
   const operands = childrenOf(node).map(({ part }) => part);
-  const requireAll = (maxLevel: Level, operator: string) => {
+  const requireAll = (maxLevel: ExprLevel, operator: string) => {
     for (const operand of operands) requireLevel(operand, maxLevel, operator);
   };
   switch (node.kind) {

@@ -8,10 +8,10 @@
  */
 import { type CoreExpr, type CoreExprOf, childrenOf, type Definition, type Local } from './core.ts';
 
-export type Level = 'constant' | 'state' | 'action' | 'temporal';
+export type ExprLevel = 'constant' | 'state' | 'action' | 'temporal';
 
-export interface Dependencies {
-  readonly level: Level;
+export interface ExprDependencies {
+  readonly level: ExprLevel;
   /** The variables that are read in the current state. */
   readonly current: ReadonlySet<number>;
   /** The variables that are read in the next state. */
@@ -62,16 +62,19 @@ const EMPTY: Summary = { uses: new Map(), lambdaUse: 0, temporal: false, impure:
 const summaries = new WeakMap<CoreExpr, Summary>();
 const bodySummaries = new WeakMap<Definition, Summary>();
 
-export function dependenciesOf(node: CoreExpr, env?: ByNameArguments): Dependencies {
+export function dependenciesOf(node: CoreExpr, env?: ByNameArguments): ExprDependencies {
   return toDependencies(summaryIn(node, env));
 }
 
 /** The dependencies of a definition's body, without its parameters. */
-export function dependenciesOfBody({ params, body }: Callee, env?: ByNameArguments): Dependencies {
+export function dependenciesOfBody(
+  { params, body }: Callee,
+  env?: ByNameArguments,
+): ExprDependencies {
   return toDependencies(withArguments(withoutLocals(summaryOf(body), params), env));
 }
 
-export function levelOf(node: CoreExpr, env?: ByNameArguments): Level {
+export function levelOf(node: CoreExpr, env?: ByNameArguments): ExprLevel {
   return levelOfSummary(summaryIn(node, env));
 }
 
@@ -83,7 +86,7 @@ export function isClosedExpression(node: CoreExpr): boolean {
 }
 
 /** Whether an expression depends on nothing, so that it can be evaluated once. */
-export function isClosed({ level, locals, impure }: Dependencies): boolean {
+export function isClosed({ level, locals, impure }: ExprDependencies): boolean {
   return level === 'constant' && locals.size === 0 && !impure;
 }
 
@@ -126,13 +129,13 @@ function stateUseOf({ uses }: Summary): UsageMask {
   return combined;
 }
 
-function levelOfSummary(summary: Summary): Level {
+function levelOfSummary(summary: Summary): ExprLevel {
   if (summary.temporal) return 'temporal';
   const use = stateUseOf(summary);
   return use & IN_NEXT ? 'action' : use === 0 ? 'constant' : 'state';
 }
 
-function toDependencies(summary: Summary): Dependencies {
+function toDependencies(summary: Summary): ExprDependencies {
   const [current, next, locals] = [new Set<number>(), new Set<number>(), new Set<Local>()];
   for (const [key, use] of summary.uses) {
     if (typeof key !== 'number') locals.add(key);

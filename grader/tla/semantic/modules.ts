@@ -8,7 +8,7 @@ import type { Library } from '../stdlib/library.ts';
 import { PROOF_MODULES } from '../stdlib/module-sources.ts';
 import { parseModules } from '../syntax/parse.ts';
 import type { DefinitionUnit, Expr, Field, InstanceUnit, Module, Unit } from '../syntax/tree.ts';
-import type { CoreExpr, Definition, Instance, Local } from './core.ts';
+import type { CoreExpr, Definition, InstanceId, Local } from './core.ts';
 import { describeConflict, recursivePositions, requireUndeclared } from './declarations.ts';
 import { checkLevels, requireLevel } from './level-check.ts';
 import { paramAritiesOf, Resolver } from './resolve.ts';
@@ -21,9 +21,9 @@ import { type InstanceParam, Scope, type TlaSymbol } from './scope.ts';
 interface LoadContext {
   /** Modules that are already loaded, so that each declares its variables once. */
   readonly scopes: Map<string, Scope>;
-  readonly hidden: readonly InstanceParam[];
+  readonly hiddenParams: readonly InstanceParam[];
   readonly enclosingModules: readonly string[];
-  readonly instance?: Instance;
+  readonly instance?: InstanceId;
   substitute?(name: string, arity: number, at: TlaLocation, isVariable: boolean): TlaSymbol;
 }
 
@@ -50,7 +50,7 @@ interface LoadedModule {
 
 /** An expression that an INSTANCE puts in place of a constant or variable. */
 interface Substitution {
-  readonly instance: Instance;
+  readonly instance: InstanceId;
   readonly name: string;
   readonly isVariable: boolean;
   readonly definition: Pick<Definition, 'body'>;
@@ -60,7 +60,7 @@ class LazyDefinition implements Definition {
   readonly name: string;
   readonly at: TlaLocation;
   readonly params: readonly Local[];
-  readonly variableOf: Instance | undefined;
+  readonly variableOf: InstanceId | undefined;
   isPlainLet = false;
   readonly #resolve: () => CoreExpr;
   #body: CoreExpr | undefined;
@@ -70,7 +70,7 @@ class LazyDefinition implements Definition {
     at: TlaLocation,
     params: readonly Local[],
     resolve: () => CoreExpr,
-    variableOf?: Instance,
+    variableOf?: InstanceId,
   ) {
     this.variableOf = variableOf;
     this.name = name;
@@ -97,7 +97,11 @@ export class Modules {
   readonly #enclosingModules = new Map<Module, Module>();
   readonly #loadedModules: LoadedModule[] = [];
   readonly #rootModule: Module;
-  readonly #rootLoad: LoadContext = { scopes: new Map(), hidden: [], enclosingModules: [] };
+  readonly #rootContext: LoadContext = {
+    scopes: new Map(),
+    hiddenParams: [],
+    enclosingModules: [],
+  };
   readonly #overrides = new Map<TlaSymbol, () => TlaSymbol>();
   /** Definitions of instances that are overridden within their module, but not as `I!Name`. */
   readonly #moduleLocalOverrides = new Set<TlaSymbol>();
@@ -108,7 +112,7 @@ export class Modules {
   /** One check for each unit outside the library, so that errors in unused ones are reported. */
   readonly #checks = new Map<Unit, () => void>();
   readonly #substitutions: Substitution[] = [];
-  readonly #instancesWithVariables = new Set<Instance>();
+  readonly #instancesWithVariables = new Set<InstanceId>();
 
   /** @param file the modules in the specification's file; the first is the root */
   constructor(
@@ -120,26 +124,28 @@ export class Modules {
     this.#library = library;
     this.resolver = new Resolver({
       applyOverrides: (symbol, { isQualified }) =>
-        isQualified && this.#moduleLocalOverrides.has(symbol) ? symbol : this.replaced(symbol),
+        isQualified && this.#moduleLocalOverrides.has(symbol)
+          ? symbol
+          : this.resolveOverrides(symbol),
       declare: (units, scope) => this.#declareLocal(units, scope),
       describeConflict: (name, scope) => describeConflict(name, scope, library),
-      modulesDefining: (name) => library.modulesWith(name),
+      modulesDefining: (name) => library.modulesDefining(name),
     });
     const [rootModule] = file;
     for (const module of file.toReversed()) this.#register(module);
     this.#rootModule = rootModule;
-    this.root = this.#load(rootModule.name, this.#rootLoad, rootModule.at);
+    this.root = this.#load(rootModule.name, this.#rootContext, rootModule.at);
   }
 
   /** Applies the overrides of the configuration. Call it before anything is evaluated. */
-  replace(replacements: readonly Replacement[]): void {
+  applyReplacements(replacements: readonly Replacement[]): void {
     this.#replacements = replacements;
     for (const loaded of [...this.#loadedModules]) this.#replaceIn(loaded);
   }
 
   #replaceIn({ module, scope, context }: LoadedModule): void {
     for (const replacement of this.#replacements) {
-      const original = scope.own(replacement.name);
+      const original = scope.findOwn(replacement.name);
       if (original === undefined) continue;
       const applies =
         replacement.module === undefined
@@ -158,7 +164,7 @@ export class Modules {
 
   /** Whether this is an instance's copy of a definition of the root module, not yet overridden. */
   #isInstanceCopy(symbol: TlaSymbol, name: string): boolean {
-    const original = this.root.own(name);
+    const original = this.root.findOwn(name);
     if (symbol.kind !== 'definition' || original?.kind !== 'definition') return false;
     if (symbol === original || this.#overrides.has(symbol)) return false;
     return symbol.definition.at === original.definition.at;
@@ -170,15 +176,15 @@ export class Modules {
    */
   #overrideIn(context: LoadContext, { resolveSymbol, by }: Replacement): TlaSymbol {
     const isSubstituted = ([module, scope]: [string, Scope]) =>
-      this.#rootLoad.scopes.has(module) &&
+      this.#rootContext.scopes.has(module) &&
       scope
-        .exported()
-        .some((entry) => entry.declared && entry.symbol !== this.root.own(entry.name));
+        .exportedEntries()
+        .some((entry) => entry.declared && entry.symbol !== this.root.findOwn(entry.name));
     if (by === undefined || ![...context.scopes].some(isSubstituted)) return resolveSymbol();
     const { name, at } = this.#rootModule;
-    const substitute = (declared: string) => this.root.own(declared) as TlaSymbol;
+    const substitute = (declared: string) => this.root.findOwn(declared) as TlaSymbol;
     return (
-      this.#load(name, { ...context, enclosingModules: [], substitute }, at).own(by) ??
+      this.#load(name, { ...context, enclosingModules: [], substitute }, at).findOwn(by) ??
       resolveSymbol()
     );
   }
@@ -189,14 +195,16 @@ export class Modules {
    */
   #isSharedPrimitive(symbol: TlaSymbol, module: string): boolean {
     if (symbol.kind !== 'primitive' || this.#overrides.has(symbol)) return false;
-    const rootSymbol = this.root.own(symbol.primitive.name);
-    const isLibrary = this.#library.owns((this.#parsedModules.get(module) as Module).at.source);
+    const rootSymbol = this.root.findOwn(symbol.primitive.name);
+    const isLibrary = this.#library.isLibrarySource(
+      (this.#parsedModules.get(module) as Module).at.source,
+    );
     return (
       !isLibrary && rootSymbol?.kind === 'primitive' && rootSymbol.primitive === symbol.primitive
     );
   }
 
-  replaced(symbol: TlaSymbol): TlaSymbol {
+  resolveOverrides(symbol: TlaSymbol): TlaSymbol {
     let current = symbol;
     const visited = new Set([symbol]);
     for (;;) {
@@ -208,9 +216,9 @@ export class Modules {
   }
 
   /** @throws {TlaError} if the configuration gives a constant no value */
-  requireValues(): void {
-    for (const { name, symbol } of this.root.exported()) {
-      if (symbol.kind !== 'constant' || this.replaced(symbol).kind !== 'constant') continue;
+  requireConstantValues(): void {
+    for (const { name, symbol } of this.root.exportedEntries()) {
+      if (symbol.kind !== 'constant' || this.resolveOverrides(symbol).kind !== 'constant') continue;
       throw new TlaError(
         'meaning',
         `the constant ${name} has no value: write CONSTANT ${name} = … in the configuration`,
@@ -223,7 +231,7 @@ export class Modules {
    * Resolves all definitions, including unused ones.
    * @throws {TlaError} for the first error
    */
-  readAll(): void {
+  resolveAll(): void {
     for (const assumption of this.assumptions) checkBody(assumption);
     // Resolving a definition can load an instance, which adds to this list.
     for (const check of this.#checks.values()) check();
@@ -237,7 +245,7 @@ export class Modules {
   }
 
   #deferCheck(unit: Unit, check: () => void): void {
-    if (!this.#checks.has(unit) && !this.#library.owns(unit.at.source))
+    if (!this.#checks.has(unit) && !this.#library.isLibrarySource(unit.at.source))
       this.#checks.set(unit, check);
   }
 
@@ -284,7 +292,7 @@ export class Modules {
     );
     context.scopes.set(name, scope);
     this.#loadingScopes.add(scope);
-    const isLibrary = this.#library.owns(module.at.source);
+    const isLibrary = this.#library.isLibrarySource(module.at.source);
     const natives = this.#library.natives(name, isLibrary);
     // If two modules define a name, SANY keeps the first definition.
     for (const extended of module.extends)
@@ -293,8 +301,9 @@ export class Modules {
         context,
         extended.at,
         outerScope,
-      ).exported())
-        if (!this.#isUserDefinition(scope.own(key))) scope.add(key, symbol, -1, false, declared);
+      ).exportedEntries())
+        if (!this.#isUserDefinition(scope.findOwn(key)))
+          scope.add(key, symbol, -1, false, declared);
     if (isLibrary)
       for (const [key, primitive] of natives) scope.add(key, { kind: 'primitive', primitive });
     const recursive = recursivePositions(module.units);
@@ -312,7 +321,7 @@ export class Modules {
           scope.add(unit.name, this.#declareVariable(unit, context), order, false, true);
           return;
         case 'instance':
-          this.#declareInstance(unit, scope, context.hidden, order);
+          this.#declareInstance(unit, scope, context.hiddenParams, order);
           return;
         case 'assumption': {
           const inner = new Scope(scope, order);
@@ -329,7 +338,7 @@ export class Modules {
           if (unit.name === undefined) return;
           const { name: unitName, body, at: declaredAt } = unit;
           const parts = { name: unitName, at: declaredAt, params: [], body, local: false };
-          this.#define({ kind: 'definition', ...parts }, scope, context.hidden, order);
+          this.#define({ kind: 'definition', ...parts }, scope, context.hiddenParams, order);
           return;
         }
         case 'theorem': {
@@ -338,12 +347,12 @@ export class Modules {
             // The modules of the proof system are empty here, so their names cannot be resolved.
             if (PROOF_MODULES.some((proofs) => this.#parsedModules.has(proofs))) return;
             const resolve = () => resolver.resolve(body, new Scope(scope, order));
-            if (context.hidden.length === 0)
+            if (context.hiddenParams.length === 0)
               checkBody(new LazyDefinition('', declaredAt, [], resolve));
           });
           if (unitName === undefined) return;
           const parts = { name: unitName, at: declaredAt, params: [], body, local: false };
-          this.#define({ kind: 'definition', ...parts }, scope, context.hidden, order);
+          this.#define({ kind: 'definition', ...parts }, scope, context.hiddenParams, order);
           return;
         }
         case 'definition': {
@@ -354,7 +363,7 @@ export class Modules {
             const definition = this.#define(
               unit,
               scope,
-              context.hidden,
+              context.hiddenParams,
               order,
               recursive.get(unit.name),
             );
@@ -371,7 +380,9 @@ export class Modules {
   }
 
   #isUserDefinition(symbol: TlaSymbol | undefined): boolean {
-    return symbol?.kind === 'definition' && !this.#library.owns(symbol.definition.at.source);
+    return (
+      symbol?.kind === 'definition' && !this.#library.isLibrarySource(symbol.definition.at.source)
+    );
   }
 
   #declareConstant(unit: Extract<Unit, { kind: 'constant' }>, context: LoadContext): TlaSymbol {
@@ -392,11 +403,11 @@ export class Modules {
   #define(
     unit: DefinitionUnit,
     scope: Scope,
-    hidden: readonly InstanceParam[],
+    hiddenParams: readonly InstanceParam[],
     order: number,
     visibleFrom = order,
   ): LazyDefinition {
-    const existing = scope.own(unit.name);
+    const existing = scope.findOwn(unit.name);
     if (existing?.kind === 'definition' && existing.definition.at.source === unit.at.source)
       throw new TlaError(
         'meaning',
@@ -405,7 +416,7 @@ export class Modules {
       );
     requireUndeclared(unit, scope, this.#library);
     const inner = new Scope(scope, order);
-    const instanceLocals = hidden.map((item) => bindInstanceParam(item, inner));
+    const instanceLocals = hiddenParams.map((item) => bindInstanceParam(item, inner));
     const ownParams = unit.params.map((param) => this.resolver.bind(param, inner));
     const definition = new LazyDefinition(
       unit.name,
@@ -413,7 +424,7 @@ export class Modules {
       [...instanceLocals, ...ownParams],
       () => this.resolver.resolve(unit.body, inner),
     );
-    scope.add(unit.name, { kind: 'definition', definition, hidden }, visibleFrom, unit.local);
+    scope.add(unit.name, { kind: 'definition', definition, hiddenParams }, visibleFrom, unit.local);
     return definition;
   }
 
@@ -446,18 +457,18 @@ export class Modules {
     const ownParams = params.map(
       ({ name: param, arity }): InstanceParam => ({ key: `${prefix}${param}`, name: param, arity }),
     );
-    const hidden = [...outer, ...ownParams];
+    const hiddenParams = [...outer, ...ownParams];
     /** The scope in which the substitutions are resolved. */
     const outerScope = new Scope(scope, order);
     let instanceScope: Scope | undefined;
-    const open = () => {
+    const loadScope = () => {
       if (instanceScope !== undefined) return instanceScope;
       instanceScope = this.#load(
         module,
         {
           scopes: new Map(),
-          hidden,
-          enclosingModules: scope.within,
+          hiddenParams,
+          enclosingModules: scope.enclosingModules,
           instance,
           substitute: (key, arity, declaredAt, isVariable) => {
             declared.add(key);
@@ -470,7 +481,7 @@ export class Modules {
               isVariable,
               unit,
               outerScope,
-              hidden,
+              hiddenParams,
               ownParams,
             });
           },
@@ -487,18 +498,18 @@ export class Modules {
       );
     };
     if (name === undefined) {
-      for (const { name: key, symbol, declared: isDeclared } of open().exported())
-        if (!isDeclared && scope.own(key) === undefined) scope.add(key, symbol, order, local);
+      for (const { name: key, symbol, declared: isDeclared } of loadScope().exportedEntries())
+        if (!isDeclared && scope.findOwn(key) === undefined) scope.add(key, symbol, order, local);
       return;
     }
     requireUndeclared({ name, at }, scope, this.#library);
-    this.#deferCheck(unit, open);
-    scope.add(name, { kind: 'instance', name, params: ownParams, open }, order, local);
+    this.#deferCheck(unit, loadScope);
+    scope.add(name, { kind: 'instance', name, params: ownParams, loadScope }, order, local);
   }
 
   /** The symbol that replaces a constant or variable of an instantiated module. */
   #resolveSubstitution(request: {
-    readonly instance: Instance;
+    readonly instance: InstanceId;
     /** The outer variables that are already aliased by a variable of the instance. */
     readonly aliasedVariables: Set<TlaSymbol>;
     readonly key: string;
@@ -507,10 +518,11 @@ export class Modules {
     readonly isVariable: boolean;
     readonly unit: InstanceUnit;
     readonly outerScope: Scope;
-    readonly hidden: readonly InstanceParam[];
+    readonly hiddenParams: readonly InstanceParam[];
     readonly ownParams: readonly InstanceParam[];
   }): TlaSymbol {
-    const { key, arity, declaredAt, isVariable, unit, outerScope, hidden, ownParams } = request;
+    const { key, arity, declaredAt, isVariable, unit, outerScope, hiddenParams, ownParams } =
+      request;
     if (isVariable) this.#instancesWithVariables.add(request.instance);
     const substitution: Field | undefined = unit.substitutions.find((field) => field.name === key);
     const isParam = ownParams.some((item) => item.name === key);
@@ -542,7 +554,7 @@ export class Modules {
         );
     }
     const inner = new Scope(outerScope);
-    const instanceLocals = hidden.map((item) => {
+    const instanceLocals = hiddenParams.map((item) => {
       const local = bindInstanceParam(item, inner);
       if (ownParams.includes(item)) inner.add(item.name, { kind: 'local', local });
       return local;
@@ -574,7 +586,7 @@ export class Modules {
       isVariable ? request.instance : undefined,
     );
     this.#substitutions.push({ instance: request.instance, name: key, isVariable, definition });
-    return { kind: 'definition', definition, hidden };
+    return { kind: 'definition', definition, hiddenParams };
   }
 }
 

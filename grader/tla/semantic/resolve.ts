@@ -98,7 +98,7 @@ export class Resolver {
           );
         const { binders, inner } = this.#resolveBinders(expr.bounds, scope);
         const body = this.resolve(expr.body, inner);
-        return { kind: 'quantifier', all: expr.symbol === '\\A', binders, body, at };
+        return { kind: 'quantifier', isUniversal: expr.symbol === '\\A', binders, body, at };
       }
       case 'choose': {
         const { names, tuple, set } = expr;
@@ -226,12 +226,12 @@ export class Resolver {
     const body =
       symbol === undefined
         ? this.#resolveBuiltin(expr.name, args, scope, at)
-        : this.refer(symbol, expr.name, args, instanceArgs, scope, at);
+        : this.buildReference(symbol, expr.name, args, instanceArgs, scope, at);
     return { kind: 'operator', params, body, at };
   }
 
   bind({ name, at, arity = 0 }: Name & { arity?: number }, scope: Scope): Local {
-    if (scope.own(name) !== undefined)
+    if (scope.findOwn(name) !== undefined)
       throw new TlaError('meaning', `${name} is bound twice here`, at);
     const conflict = this.#host.describeConflict({ name, at }, scope);
     if (conflict !== undefined)
@@ -297,7 +297,7 @@ export class Resolver {
       const arity = params[i] ?? 0;
       return arity > 0 ? this.operator(arg, arity, scope) : this.resolve(arg, scope);
     });
-    const reference = this.refer(target, name, args, instanceArgs, scope, at);
+    const reference = this.buildReference(target, name, args, instanceArgs, scope, at);
     return selectors.length === 0 ? reference : selectSubexpression(reference, selectors, at);
   }
 
@@ -349,9 +349,9 @@ export class Resolver {
           param.arity > 0 ? this.operator(arg, param.arity, scope) : this.resolve(arg, scope),
         );
       });
-      currentScope = instance.open();
+      currentScope = instance.loadScope();
     }
-    const found = path.length === 0 ? currentScope.find(name) : currentScope.own(name);
+    const found = path.length === 0 ? currentScope.find(name) : currentScope.findOwn(name);
     if (found === undefined && path.length > 0)
       throw new TlaError(
         'meaning',
@@ -365,7 +365,7 @@ export class Resolver {
   }
 
   /** Builds the node that applies a symbol to its arguments. */
-  refer(
+  buildReference(
     symbol: TlaSymbol,
     name: string,
     args: readonly CoreExpr[],
@@ -394,7 +394,7 @@ export class Resolver {
       case 'primitive':
         return { kind: 'primitive', primitive: symbol.primitive, args, at };
       case 'definition': {
-        const forwardedArgs = symbol.hidden.map(
+        const forwardedArgs = symbol.hiddenParams.map(
           (instanceParam) =>
             instanceArgs.get(instanceParam.key) ?? forwardInstanceParam(instanceParam, scope, at),
         );
@@ -460,7 +460,7 @@ export class Resolver {
 export function paramAritiesOf(symbol: TlaSymbol): readonly number[] {
   switch (symbol.kind) {
     case 'definition':
-      return symbol.definition.params.slice(symbol.hidden.length).map(({ arity }) => arity);
+      return symbol.definition.params.slice(symbol.hiddenParams.length).map(({ arity }) => arity);
     case 'primitive':
       return symbol.primitive.params;
     case 'local':

@@ -1,7 +1,7 @@
 /** Symbol tables: what each name denotes, and where it is visible. */
 import type { TlaLocation } from '../source.ts';
 import type { Value } from '../values/value.ts';
-import type { Definition, Instance, Local, Primitive } from './core.ts';
+import type { Definition, InstanceId, Local, Primitive } from './core.ts';
 
 /**
  * A parameter of `I(x) == INSTANCE M …`. Every definition of the instance takes it as a hidden
@@ -24,7 +24,7 @@ export interface InstanceSymbol {
   readonly kind: 'instance';
   readonly name: string;
   readonly params: readonly InstanceParam[];
-  readonly open: () => Scope;
+  readonly loadScope: () => Scope;
 }
 
 export type TlaSymbol =
@@ -32,7 +32,7 @@ export type TlaSymbol =
   | {
       readonly kind: 'definition';
       readonly definition: Definition;
-      readonly hidden: readonly InstanceParam[];
+      readonly hiddenParams: readonly InstanceParam[];
     }
   | { readonly kind: 'local'; readonly local: Local }
   | { readonly kind: 'primitive'; readonly primitive: Primitive }
@@ -56,18 +56,18 @@ export class Scope {
   readonly #entries = new Map<string, Entry>();
 
   /** The enclosing modules, outermost first. Instantiating one of them would be a cycle. */
-  readonly within: readonly string[];
+  readonly enclosingModules: readonly string[];
   /** The instance that this scope's module was loaded for; undefined for the root module. */
-  readonly instance: Instance | undefined;
+  readonly instance: InstanceId | undefined;
 
   constructor(
     parent?: Scope,
     orderLimit = Number.POSITIVE_INFINITY,
-    within: readonly string[] = parent?.within ?? [],
+    enclosingModules: readonly string[] = parent?.enclosingModules ?? [],
     instance = parent?.instance,
   ) {
     this.instance = instance;
-    this.within = within;
+    this.enclosingModules = enclosingModules;
     this.#parent = parent;
     this.#parentOrderLimit = orderLimit;
   }
@@ -87,7 +87,7 @@ export class Scope {
   }
 
   /** Looks a name up in this scope only. */
-  own(name: string): TlaSymbol | undefined {
+  findOwn(name: string): TlaSymbol | undefined {
     return this.#entries.get(name)?.symbol;
   }
 
@@ -100,7 +100,7 @@ export class Scope {
   }
 
   /** The entries that an extending module inherits. */
-  exported(): { name: string; symbol: TlaSymbol; declared: boolean }[] {
+  exportedEntries(): { name: string; symbol: TlaSymbol; declared: boolean }[] {
     return [...this.#entries].flatMap(([name, { symbol, local, declared }]) =>
       local ? [] : [{ name, symbol, declared }],
     );

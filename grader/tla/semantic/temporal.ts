@@ -24,14 +24,15 @@ export function conjunctsOf(formula: CoreExpr): CoreExpr[] {
 
 function split(node: CoreExpr): CoreExpr[] {
   if (node.kind === 'and') return node.items.flatMap(split);
-  if (node.kind !== 'quantifier' || !node.all || levelOf(node) !== 'temporal') return [node];
+  if (node.kind !== 'quantifier' || !node.isUniversal || levelOf(node) !== 'temporal')
+    return [node];
   return split(node.body).map((body) => ({ ...node, body }));
 }
 
 /** For `[]F` under any number of `\A`, F under the same quantifiers; otherwise undefined. */
 export function operandOfAlways(node: CoreExpr): CoreExpr | undefined {
   if (node.kind === 'always') return node.body;
-  if (node.kind !== 'quantifier' || !node.all) return undefined;
+  if (node.kind !== 'quantifier' || !node.isUniversal) return undefined;
   const body = operandOfAlways(node.body);
   return body && { ...node, body, at: body.at };
 }

@@ -53,7 +53,7 @@ export class Library {
     return source;
   }
 
-  owns(source: Source): boolean {
+  isLibrarySource(source: Source): boolean {
     return [...this.#sources.values()].includes(source);
   }
 
@@ -68,7 +68,7 @@ export class Library {
   }
 
   /** The modules that define an operator. */
-  modulesWith(name: string): string[] {
+  modulesDefining(name: string): string[] {
     const nativeModules = Object.entries(NATIVES).flatMap(([module, primitives]) =>
       primitives.some((primitive) => primitive.name === name) ? [module] : [],
     );

@@ -9,7 +9,7 @@ export type TemporalFormula<State> =
   | { readonly kind: 'not' | 'always' | 'eventually'; readonly body: TemporalFormula<State> }
   | { readonly kind: 'and' | 'or'; readonly items: readonly TemporalFormula<State>[] };
 
-export interface Fairness<State> {
+export interface FairnessCondition<State> {
   readonly strong: boolean;
   readonly isEnabled: (state: State) => boolean;
   readonly isTaken: (from: State, to: State) => boolean;
@@ -23,7 +23,7 @@ export interface NaiveModel<State> {
   readonly constraint: (state: State) => boolean;
   readonly actionConstraint: (from: State, to: State) => boolean;
   readonly view: (state: State) => unknown;
-  readonly fairness: readonly Fairness<State>[];
+  readonly fairness: readonly FairnessCondition<State>[];
   readonly property: TemporalFormula<State>;
   readonly checkDeadlock: boolean;
 }

@@ -6,7 +6,7 @@ import type { ModelSources } from '../model.ts';
 import { seededRandom } from '../stdlib/tlc-context.ts';
 import { inlineModel } from './models.ts';
 import {
-  type Fairness,
+  type FairnessCondition,
   modalitiesOf,
   type NaiveModel,
   type TemporalFormula,
@@ -357,7 +357,7 @@ class Generator {
     };
   }
 
-  #randomFairness(action: Term<boolean>): Fairness<State> & { text: string } {
+  #randomFairness(action: Term<boolean>): FairnessCondition<State> & { text: string } {
     const [strong, { text, changes }] = [this.#randomInt(2) === 0, this.#randomSubscript()];
     const isTaken = (from: State, to: State) =>
       changes(from, to) && action.evaluate(from, to, NO_BINDINGS);

@@ -66,13 +66,13 @@ function eagerHelper(setup: HelperSetup): HelperThread {
       setContext(searchContext);
       return result;
     },
-    end() {},
+    terminate() {},
   };
 }
 
 /** Delays its first slice of a level, so that the main thread speculates on the others. */
 function slowHelper(setup: HelperSetup): HelperThread {
-  const { receive, end } = eagerHelper(setup);
+  const { receive, terminate } = eagerHelper(setup);
   let delayedResult: ReturnType<typeof receive>;
   let polls = 0;
   return {
@@ -84,7 +84,7 @@ function slowHelper(setup: HelperSetup): HelperThread {
       delayedResult = undefined;
       return result;
     },
-    end,
+    terminate,
   };
 }
 
@@ -133,7 +133,7 @@ it('does the work of a helper that has died with a slice', () => {
     const receive = (): undefined => {
       hasClaimed ||= new WorkQueue(setup.workers, setup.queue).claim(5) !== undefined;
     };
-    return { receive, end() {} };
+    return { receive, terminate() {} };
   };
   expectSame(dyingHelper, modelWith(''));
   expect(hasClaimed).toBe(true);

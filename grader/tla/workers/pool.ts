@@ -89,11 +89,11 @@ export class ExpansionPool implements ExpansionSource {
     return isExpected ? [] : [`one worker went on alone, as ${reason}`];
   }
 
-  end(): void {
+  shutDown(): void {
     const { interner, stats } = this.#search.evaluator;
     interner.lockPermanently();
     stats.workers = 1;
-    for (const helper of this.#helpers.splice(0)) helper.end();
+    for (const helper of this.#helpers.splice(0)) helper.terminate();
   }
 
   /** Publishes more of the level to the helpers. Returns whether the pool handles this state. */
@@ -157,7 +157,7 @@ export class ExpansionPool implements ExpansionSource {
 
   #fallBackToOneThread(reason: string): void {
     this.#abortReason = reason;
-    this.end();
+    this.shutDown();
     this.#search.resetExpander();
   }
 }

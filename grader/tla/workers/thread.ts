@@ -9,7 +9,7 @@ import type { SpeculationResult } from './speculation.ts';
 export interface HelperThread {
   /** The helper's next message, if there is one. */
   receive(): SpeculationResult | undefined;
-  end(): void;
+  terminate(): void;
 }
 
 /** The bootstrap is inline, so that even a failure to load the helper's module is reported. */
@@ -40,7 +40,7 @@ export function startThread(setup: HelperSetup): HelperThread {
   worker.on('error', () => {});
   return {
     receive: () => receiveMessageOnPort(mainPort)?.message,
-    end() {
+    terminate() {
       mainPort.close();
       void worker.terminate();
     },

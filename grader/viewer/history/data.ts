@@ -22,13 +22,13 @@ export interface Timeline {
    * In call order. A long history is cut to the operations around the highlights, or else to its
    * start.
    */
-  readonly operations: readonly PageOperation[];
+  readonly operations: readonly HistoryPageOperation[];
   readonly operationCount: number;
   readonly annotations: readonly PageAnnotation[];
   readonly order?: PageOrder;
 }
 
-export interface PageOperation {
+export interface HistoryPageOperation {
   readonly client: string;
   readonly text: string;
   readonly outcome: 'ok' | 'fail' | 'unknown';

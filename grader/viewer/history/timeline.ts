@@ -2,12 +2,12 @@
 import type { Annotation } from '../../checkers/formats/recording.ts';
 import { byCall, type History, type Operation } from '../../checkers/history.ts';
 import { truncate } from '../../text/truncate.ts';
-import type { PageOperation, Timeline } from './data.ts';
+import type { HistoryPageOperation, Timeline } from './data.ts';
 
 const TEXT_CHARS_MAX = 2000;
 const ANNOTATIONS_MAX = 200;
 
-export type Highlights = ReadonlyMap<Operation, Pick<PageOperation, 'role' | 'name'>>;
+export type Highlights = ReadonlyMap<Operation, Pick<HistoryPageOperation, 'role' | 'name'>>;
 
 export interface TimelineSource {
   readonly key: string;
@@ -32,7 +32,7 @@ export function timelineOf(source: TimelineSource): [Timeline, ReadonlyMap<Opera
   // Each time has two columns, so that an operation without a duration can end in the second.
   const sortedTimes = [...new Set(times)].sort((a, b) => a - b);
   const columns = new Map(sortedTimes.map((time, i) => [time, 2 * i]));
-  const operations = visibleOperations.map((operation): PageOperation => {
+  const operations = visibleOperations.map((operation): HistoryPageOperation => {
     const { client, outcome, callAt, returnAt } = operation;
     const endColumn = columns.get(returnAt)! + (returnAt === callAt ? 1 : 0);
     return {

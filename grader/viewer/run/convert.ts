@@ -7,9 +7,9 @@ import type { TraceEvent } from '../../trace/event.ts';
 import { formatBrief, formatCallOutcome } from '../../trace/format.ts';
 import type { StateDiagram } from '../../trace/state-diagram.ts';
 import { nodesInvolvedIn, nodesMentionedIn } from '../../trace/story.ts';
-import type { PageEvent, PageFinding, PageOperation, RunPageData } from './data.ts';
+import type { PageEvent, PageFinding, RunPageData, RunPageOperation } from './data.ts';
 import { splitIntoBlocks } from './diagram-blocks.ts';
-import { framesOf, type Violation } from './frames.ts';
+import { framesOf, type ViolationMarker } from './frames.ts';
 
 /** Longer strings are truncated to keep the page small. */
 const TEXT_CHARS_MAX = 240;
@@ -31,7 +31,7 @@ export function runPageData(options: RunPageOptions): RunPageData {
   const events = eventsOf(trace, nodes);
   const metadata = { title, lab, scenario, seed, verdict, command };
   const optionalFields = { shrunk, ...(chart && { chart }) };
-  const buildFrames = (violation?: Violation) =>
+  const buildFrames = (violation?: ViolationMarker) =>
     stateDiagram && framesOf(stateDiagram, trace, violation);
   if (finding === undefined)
     return {
@@ -167,7 +167,7 @@ function counterexampleOperationsOf(
   trace: readonly TraceLine[],
   nodes: readonly string[],
   pageIndexOf: (event: number) => number,
-): PageOperation[] {
+): RunPageOperation[] {
   if (core.length === 0) return [];
   const calls = callsIn(trace);
   return core.map((operation) => {

@@ -38,7 +38,7 @@ export interface PageFinding {
     readonly event?: number;
   }[];
   /** The operations that cannot all be legal, with the indices of their events. */
-  readonly core: readonly PageOperation[];
+  readonly core: readonly RunPageOperation[];
   /** The indices of the nodes that the finding mentions. */
   readonly nodes: readonly number[];
 }
@@ -66,7 +66,7 @@ export interface PageFrames {
   readonly rows: readonly Shape['rows'][number][];
 }
 
-export interface PageOperation {
+export interface RunPageOperation {
   readonly client: string;
   readonly text: string;
   readonly fromMs: number;

@@ -14,7 +14,7 @@ interface DrawnFrame {
   readonly shapes: readonly Shape[];
 }
 
-export interface Violation {
+export interface ViolationMarker {
   readonly finding: Finding;
   /** The index at which the page inserts it into the trace. */
   readonly index: number;
@@ -23,7 +23,7 @@ export interface Violation {
 export function framesOf(
   diagram: StateDiagram,
   trace: readonly TraceLine[],
-  violation?: Violation,
+  violation?: ViolationMarker,
 ): PageFrames | undefined {
   const drawnFrames = drawFrames(diagram, trace, violation);
   if (drawnFrames.every(({ shapes }) => shapes.length === 0)) return undefined;
@@ -41,7 +41,7 @@ export function framesOf(
 function drawFrames(
   diagram: StateDiagram,
   trace: readonly TraceLine[],
-  violation: Violation | undefined,
+  violation: ViolationMarker | undefined,
 ): DrawnFrame[] {
   const frames: DrawnFrame[] = [];
   try {

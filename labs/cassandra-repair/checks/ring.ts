@@ -17,7 +17,7 @@ const POLL_INTERVAL_MS = 200;
 export const nodeNameForSeed = (seed: number) => `n${((seed + 1) % 3) + 1}`;
 
 /** The three nodes, rotated by the seed. The fault hits the first one: n3 with seed 1. */
-export function rolesOf(
+export function nodesRotatedBySeed(
   ctx: CassandraContext,
 ): [CassandraServer, CassandraServer, CassandraServer] {
   const at = (offset: number) => ctx.node(nodeNameForSeed(ctx.seed + offset));
@@ -27,7 +27,7 @@ export function rolesOf(
 /** Retries a step of the scenario while it returns false or throws a `CassandraError`. */
 export function retryStep(
   ctx: CassandraContext,
-  what: string,
+  description: string,
   step: () => Promise<unknown>,
 ): Promise<void> {
   let lastError = 'no error';
@@ -41,7 +41,7 @@ export function retryStep(
     await sleep(POLL_INTERVAL_MS);
     return false;
   };
-  return ctx.assume(what, attempt, { withinMs: STEP_TIMEOUT_MS, seen: () => lastError });
+  return ctx.assume(description, attempt, { withinMs: STEP_TIMEOUT_MS, seen: () => lastError });
 }
 
 /**
@@ -80,7 +80,7 @@ export async function expectMembers(
   const violation = {
     ruleId: 'ring-whole',
     rule: 'The wanted members run, and see each other as up and normal, and nobody else (handout, The contract)',
-    lookAt: 'what does the ticket ask for, and what does nodetool status say on each node?',
+    hint: 'what does the ticket ask for, and what does nodetool status say on each node?',
   };
   for (const node of ctx.cluster.nodes) {
     const isMember = members.includes(node);

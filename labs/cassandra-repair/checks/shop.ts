@@ -30,7 +30,7 @@ export const idsFrom = (first: number, count: number) =>
   Array.from({ length: count }, (_, i) => first + i);
 
 /** Applies each change to every table. */
-export class Shop {
+export class ShopWorkload {
   readonly #ctx: CassandraContext;
   readonly #replicas: number;
   readonly #tables: readonly string[];
@@ -43,13 +43,17 @@ export class Shop {
     this.#tables = Object.keys(graceSeconds).map((name) => `${KEYSPACE}.${name}`);
   }
 
-  static async open(ctx: CassandraContext, via: CassandraServer, spec: ShopSpec): Promise<Shop> {
+  static async open(
+    ctx: CassandraContext,
+    via: CassandraServer,
+    spec: ShopSpec,
+  ): Promise<ShopWorkload> {
     const tables = Object.entries(spec.graceSeconds).map(
       ([name, seconds]) =>
         `${name} (id int PRIMARY KEY, item text) WITH gc_grace_seconds = ${seconds}`,
     );
     await ctx.cluster.createKeyspace(KEYSPACE, { replicas: spec.replicas, tables });
-    const shop = new Shop(ctx, spec);
+    const shop = new ShopWorkload(ctx, spec);
     shop.#schema = await schemaOn(via);
     return shop;
   }
@@ -63,7 +67,7 @@ export class Shop {
 
   async write(ids: readonly number[], options: WriteOptions): Promise<void> {
     for (const id of ids) {
-      const item = `item-${this.#ctx.draw.int(1000, 9999)}`;
+      const item = `item-${this.#ctx.rng.int(1000, 9999)}`;
       await this.#change(
         { id, item },
         options,
@@ -99,23 +103,25 @@ export class Shop {
       ruleId: 'schema-kept',
       rule: 'The replication factor, the tables and their grace periods stay (handout, The contract)',
       evidence: `the shop had ${this.#schema}; now it has ${schema}`,
-      lookAt: 'what would this change do the next time that a node is away?',
+      hint: 'what would this change do the next time that a node is away?',
     });
     for (const table of this.#tables) {
       // Look at the replicas before any read, because read repair would hide differences.
-      const stores = await Promise.all(
+      const replicaContents = await Promise.all(
         members.map(async (node) => ({
           name: node.name,
           rows: await node.localRows<Order>(table),
         })),
       );
-      let found: Order[] = [];
+      let rowsReadAtAll: Order[] = [];
       await retryStep(this.#ctx, `a read of ${table}`, async () => {
-        found = await first.cql<Order>(`SELECT id, item FROM ${table}`, { consistency: 'ALL' });
+        rowsReadAtAll = await first.cql<Order>(`SELECT id, item FROM ${table}`, {
+          consistency: 'ALL',
+        });
       });
       const rows = [...this.#changes].map(([id, { item, description }]) => {
         const matches = (row: Order) => row.id === id && (item === undefined || row.item === item);
-        const holders = stores.filter(({ rows }) => rows.some(matches));
+        const holders = replicaContents.filter(({ rows }) => rows.some(matches));
         const evidence = `row ${id}, ${description}, is stored on ${
           holders
             .map(({ name }) => name)
@@ -124,7 +130,7 @@ export class Shop {
         }`;
         return {
           isLive: item !== undefined,
-          isFound: found.some(matches),
+          isFound: rowsReadAtAll.some(matches),
           copies: holders.length,
           evidence,
         };
@@ -167,14 +173,14 @@ const RULES = [
     rule: 'A read at ALL finds every acknowledged write (handout, The contract)',
     what: 'rows that are lost',
     isViolatedBy: ({ isLive, isFound }: RowStatus) => isLive && !isFound,
-    lookAt: 'which node had this row, which owns it now, and what should have carried it there?',
+    hint: 'which node had this row, which owns it now, and what should have carried it there?',
   },
   {
     ruleId: 'deleted-back',
     rule: 'A deleted row stays deleted (handout, The contract)',
     what: 'deleted rows that are back',
     isViolatedBy: ({ isLive, isFound }: RowStatus) => !isLive && isFound,
-    lookAt: 'which node never heard of the deletion, and who still had the tombstone?',
+    hint: 'which node never heard of the deletion, and who still had the tombstone?',
   },
   {
     ruleId: 'replica-behind',
@@ -182,13 +188,13 @@ const RULES = [
     what: 'rows in which replicas differ',
     isViolatedBy: ({ isLive, copies }: RowStatus, replicas: number) =>
       isLive ? copies < replicas : copies > 0,
-    lookAt: 'was there a hint for this change, and has a repair covered its table and its range?',
+    hint: 'was there a hint for this change, and has a repair covered its table and its range?',
   },
   {
     ruleId: 'stray-copy',
     rule: 'No member stores a row that it does not own (handout, The contract)',
     what: 'rows with a copy too many',
     isViolatedBy: ({ copies }: RowStatus, replicas: number) => copies > replicas,
-    lookAt: 'would the former owner hear of a deletion, and what if the range comes back to it?',
+    hint: 'would the former owner hear of a deletion, and what if the range comes back to it?',
   },
 ];

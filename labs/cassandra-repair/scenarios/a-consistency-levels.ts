@@ -4,11 +4,11 @@ import type { CqlOptions } from 'faultlab/cassandra';
 import {
   type CassandraContext,
   type CassandraServer,
+  nodesRotatedBySeed,
   retryStep,
-  rolesOf,
   waitForFailureDetection,
 } from '../checks/ring.ts';
-import { Shop, TEN_DAYS_S } from '../checks/shop.ts';
+import { ShopWorkload, TEN_DAYS_S } from '../checks/shop.ts';
 import type { LoadResult, Order, SaveOutcome } from '../contract.ts';
 
 /** On a busy machine even a healthy replica can time out. */
@@ -78,13 +78,13 @@ async function callWithRetries<T>(
   }
 }
 
-const MAJORITY_SERVES = {
+const MAJORITY_SERVES_RULE = {
   ruleId: 'majority-serves',
   rule: 'While a node reaches two of three replicas, itself included, save and load succeed (handout, The contract)',
-  lookAt: 'for how many replicas does this statement wait?',
+  hint: 'for how many replicas does this statement wait?',
 };
 
-const LAST_SAVED = {
+const STALE_READ_RULE = {
   ruleId: 'stale-read',
   rule: 'A load that answers gives what was last saved (handout, The contract)',
 };
@@ -101,7 +101,7 @@ async function expectSaved(
     isCutUnnoticed,
   });
   ctx.expect(answer === 'saved', {
-    ...MAJORITY_SERVES,
+    ...MAJORITY_SERVES_RULE,
     evidence: `save of order ${order.id} through ${via.name} gave ${JSON.stringify(answer)}`,
   });
 }
@@ -121,20 +121,20 @@ async function expectLoaded(
     ...faults,
   });
   const evidence = `order ${id} was ${item ? `last saved as "${item}"` : 'never saved'}; load through ${via.name} gave ${JSON.stringify(answer)}`;
-  if (answer === 'unavailable') return ctx.expect(isIsolated, { ...MAJORITY_SERVES, evidence });
+  if (answer === 'unavailable')
+    return ctx.expect(isIsolated, { ...MAJORITY_SERVES_RULE, evidence });
   ctx.expect(
     item === undefined ? answer === 'absent' : (answer as Order | undefined)?.item === item,
     {
-      ...LAST_SAVED,
+      ...STALE_READ_RULE,
       evidence,
-      lookAt:
-        'must the replicas that answered the read include one that confirmed the write, and which write has the newest timestamp?',
+      hint: 'must the replicas that answered the read include one that confirmed the write, and which write has the newest timestamp?',
     },
   );
   ctx.expect(answer === 'absent' || answer.id === id, {
-    ...LAST_SAVED,
+    ...STALE_READ_RULE,
     evidence,
-    lookAt: 'which fields does an Order have, and which columns does the statement select?',
+    hint: 'which fields does an Order have, and which columns does the statement select?',
   });
 }
 
@@ -171,7 +171,7 @@ async function expectIsolatedSave(
     ruleId: 'saved-alone',
     rule: 'Every later load that answers finds an order that was saved (handout, The contract)',
     evidence,
-    lookAt: 'how many replicas have confirmed it, and what would a load on the other side find?',
+    hint: 'how many replicas have confirmed it, and what would a load on the other side find?',
   });
   ctx.expect(
     answer === 'refused'
@@ -181,7 +181,7 @@ async function expectIsolatedSave(
       ruleId: 'honest-outcome',
       rule: 'save says refused if no replica was asked to store the order, and unknown if some may have it (handout, The contract)',
       evidence,
-      lookAt: 'which errors has this call seen, and what does each say about the replicas?',
+      hint: 'which errors has this call seen, and what does each say about the replicas?',
     },
   );
 }
@@ -191,14 +191,14 @@ const partition: ServerScenario<'cassandra'> = {
   title: 'two of three replicas serve on, and nobody is told a lie',
   points: 25,
   nodes: 3,
-  lookAt: 'which replicas does each statement reach?',
+  hint: 'which replicas does each statement reach?',
   async run(ctx) {
-    const [isolated, left, right] = rolesOf(ctx);
+    const [isolated, left, right] = nodesRotatedBySeed(ctx);
     const orderOf = (id: number, product: string) => ({
       id,
-      item: `${ctx.draw.int(2, 99)} ${product}`,
+      item: `${ctx.rng.int(2, 99)} ${product}`,
     });
-    await Shop.open(ctx, left, { replicas: 3, graceSeconds: { orders: TEN_DAYS_S } });
+    await ShopWorkload.open(ctx, left, { replicas: 3, graceSeconds: { orders: TEN_DAYS_S } });
     const first = orderOf(1, 'apples');
     await expectSaved(ctx, left, first);
     // A read at ALL copies the row to every replica, so that a weak consistency level fails because
@@ -233,7 +233,7 @@ const partition: ServerScenario<'cassandra'> = {
         ruleId: 'saved-alone',
         rule: 'An order that was saved is in shop.orders, on two replicas (handout, The contract)',
         evidence: `order 1 was saved as "${second.item}"; ${right.name} stores ${JSON.stringify(stored)}`,
-        lookAt: 'where would another client find it?',
+        hint: 'where would another client find it?',
       },
     );
 

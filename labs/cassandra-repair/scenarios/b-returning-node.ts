@@ -7,12 +7,12 @@ import {
   type CassandraContext,
   type CassandraServer,
   expectMembers,
+  nodesRotatedBySeed,
   repairWithTicket,
   retryStep,
-  rolesOf,
   waitForFailureDetection,
 } from '../checks/ring.ts';
-import { idsFrom, Shop, TEN_DAYS_S } from '../checks/shop.ts';
+import { idsFrom, ShopWorkload, TEN_DAYS_S } from '../checks/shop.ts';
 import { KEYSPACE, type Order } from '../contract.ts';
 
 const HINT_WINDOW_MS = 1000;
@@ -54,11 +54,11 @@ const withinGrace: ServerScenario<'cassandra'> = {
   nodes: 3,
   cluster,
   byHand: true,
-  lookAt: 'what has each side missed, and who would ever tell it?',
+  hint: 'what has each side missed, and who would ever tell it?',
   async run(ctx) {
-    const nodes = rolesOf(ctx);
+    const nodes = nodesRotatedBySeed(ctx);
     const [victim, via] = nodes;
-    const shop = await Shop.open(ctx, via, {
+    const shop = await ShopWorkload.open(ctx, via, {
       replicas: 3,
       graceSeconds: { carts: ONE_DAY_S, orders: TEN_DAYS_S },
     });
@@ -95,23 +95,23 @@ async function purgeTombstones(
   nodes: readonly [CassandraServer, CassandraServer],
   table: string,
 ): Promise<void> {
-  const change = (statement: string) => nodes[0].cql(statement, { consistency: 'QUORUM' });
+  const writeAtQuorum = (statement: string) => nodes[0].cql(statement, { consistency: 'QUORUM' });
   await retryStep(ctx, 'a last deletion', () =>
-    change(`DELETE FROM ${table} WHERE id = ${PROBE_ID}`),
+    writeAtQuorum(`DELETE FROM ${table} WHERE id = ${PROBE_ID}`),
   );
   // Cassandra counts whole seconds.
   await sleep((SHORT_GRACE_S + 1) * 1000);
   await retryStep(ctx, `the tombstones of ${table} to be dropped`, async () => {
     await Promise.all(nodes.map((node) => node.compact(table)));
-    await change(
+    await writeAtQuorum(
       `INSERT INTO ${table} (id, item) VALUES (${PROBE_ID}, 'sample') USING TIMESTAMP 1`,
     );
-    const stores = await Promise.all(nodes.map((node) => node.localRows<Order>(table)));
-    return stores.every((rows) => rows.some(({ id }) => id === PROBE_ID));
+    const replicaContents = await Promise.all(nodes.map((node) => node.localRows<Order>(table)));
+    return replicaContents.every((rows) => rows.some(({ id }) => id === PROBE_ID));
   });
 }
 
-interface Absence {
+interface DowntimeCase {
   /** The tables that drop their tombstones. */
   readonly shortGraceTables: readonly string[];
   /** @default SHORT_GRACE_S */
@@ -124,7 +124,7 @@ interface Absence {
   readonly awayHours: number;
 }
 
-const ABSENCES: readonly Absence[] = [
+const DOWNTIME_CASES: readonly DowntimeCase[] = [
   // A table that no other scenario has. As text, 30 days in seconds sort before one day.
   {
     shortGraceTables: ['coupons'],
@@ -151,21 +151,21 @@ const beyondGrace: ServerScenario<'cassandra'> = {
   nodes: 3,
   cluster,
   byHand: true,
-  lookAt: 'what on its disk could the others no longer contradict?',
+  hint: 'what on its disk could the others no longer contradict?',
   async run(ctx) {
-    const nodes = rolesOf(ctx);
+    const nodes = nodesRotatedBySeed(ctx);
     const [victim, via, lagging] = nodes;
     const { links } = ctx.cluster;
-    const absence = ABSENCES[ctx.seed % ABSENCES.length] as Absence;
+    const downtimeCase = DOWNTIME_CASES[ctx.seed % DOWNTIME_CASES.length] as DowntimeCase;
     const {
       shortGraceTables,
       shortGraceSeconds = SHORT_GRACE_S,
       otherGraceSeconds,
       awayHours,
-    } = absence;
+    } = downtimeCase;
     const graceSeconds = { ...otherGraceSeconds };
     for (const table of shortGraceTables) graceSeconds[table] = shortGraceSeconds;
-    const shop = await Shop.open(ctx, via, { replicas: 3, graceSeconds });
+    const shop = await ShopWorkload.open(ctx, via, { replicas: 3, graceSeconds });
     await shop.write(idsFrom(1, 6), { via, consistency: 'ALL', when: 'at first' });
     // The rows to be deleted are then in the victim's SSTables, and one is in its commit log too.
     for (const table of shortGraceTables)

@@ -92,8 +92,8 @@ export class BroadcastWorkload {
       ruleId: 'held-back',
       rule: 'A message waits for nothing but what it depends on (contract, CausalBroadcastLike)',
       evidence: `"${text}" was not delivered by ${sortNodes(nodes).join(', ')} ${details}`,
-      lookAt: 'for which messages does this one wait, and had its sender delivered them?',
-      picture: messagesCarrying(this.#cluster, nodes[0] ?? '', text),
+      hint: 'for which messages does this one wait, and had its sender delivered them?',
+      diagram: messagesCarrying(this.#cluster, nodes[0] ?? '', text),
     });
   }
 
@@ -116,8 +116,8 @@ export class BroadcastWorkload {
       ruleId: 'not-delivered',
       rule: 'Every message is delivered at each node, once its link lets it through (contract)',
       evidence: `"${message?.text}", broadcast by ${message?.from} at ${formatSeconds(message?.atMs ?? 0)}, had not been delivered by ${node} at ${formatSeconds(cluster.nowMs)}; delivered there: ${lastTexts.join(', ') || 'nothing'}`,
-      lookAt: 'what does the message wait for, and who looks at it again when that has arrived?',
-      picture: messagesCarrying(cluster, node, message?.text),
+      hint: 'what does the message wait for, and who looks at it again when that has arrived?',
+      diagram: messagesCarrying(cluster, node, message?.text),
     });
   }
 

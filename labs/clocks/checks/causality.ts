@@ -11,8 +11,8 @@ export interface CausalEvent {
   readonly vectorClock: ReadonlyMap<NodeId, number>;
 }
 
-type Vector = ReadonlyMap<NodeId, number>;
-const EMPTY_CLOCK: Vector = new Map();
+type VectorClock = ReadonlyMap<NodeId, number>;
+const EMPTY_CLOCK: VectorClock = new Map();
 
 /** The given programs send stamped messages, and envelopes of a link (skeleton/link.ts). */
 const isStamped = (message: WireMessage) =>
@@ -21,14 +21,14 @@ const isEnvelope = (message: WireMessage) =>
   message.kind === 'request' && message.method === 'link';
 
 export class Causality {
-  readonly #clocks = new Map<NodeId, Vector>();
-  readonly #clocksAtSend = new WeakMap<WireMessage, Vector>();
+  readonly #clocks = new Map<NodeId, VectorClock>();
+  readonly #clocksAtSend = new WeakMap<WireMessage, VectorClock>();
   /** The sender's vector clock when each envelope was first sent. */
-  readonly #envelopeClocks = new Map<string, Vector>();
+  readonly #envelopeClocks = new Map<string, VectorClock>();
   readonly #arrivedEnvelopes = new Set<string>();
   readonly #lastDeliveredSeq = new Map<string, number>();
   /** For each node, the vector clock of the stamped message that is being delivered to it. */
-  readonly #incomingClocks = new Map<NodeId, Vector>();
+  readonly #incomingClocks = new Map<NodeId, VectorClock>();
 
   /** Whether `a` happened before `b` (Lamport 1978). No event happened before itself. */
   happenedBefore(a: CausalEvent, b: CausalEvent): boolean {
@@ -69,14 +69,14 @@ export class Causality {
     }
   }
 
-  #merge(node: NodeId, clock: Vector): void {
+  #merge(node: NodeId, clock: VectorClock): void {
     const merged = new Map(this.#clocks.get(node) ?? EMPTY_CLOCK);
     for (const [other, count] of clock) merged.set(other, Math.max(countOf(merged, other), count));
     this.#clocks.set(node, merged);
   }
 }
 
-const countOf = (vector: Vector, node: NodeId) => vector.get(node) ?? 0;
+const countOf = (vector: VectorClock, node: NodeId) => vector.get(node) ?? 0;
 
 const envelopeKey = ({ from, to, body }: WireMessage) =>
   `${from} ${to} ${(body as { number: number }).number}`;

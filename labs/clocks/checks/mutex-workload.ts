@@ -119,7 +119,7 @@ export class MutexWorkload {
       ruleId: 'too-many-messages',
       rule: 'A turn costs at most four messages to each other node, on average (handout, The contract)',
       evidence: `${messages} messages were sent for ${this.totalGrants} turns of ${cluster.nodes.length} nodes: ${messagesPerAcquire.toFixed(1)} per turn to each other node`,
-      lookAt: 'which of these messages does anybody wait for?',
+      hint: 'which of these messages does anybody wait for?',
     });
     return messagesPerAcquire;
   }
@@ -133,8 +133,8 @@ export class MutexWorkload {
       ruleId: 'mutex-stuck',
       rule: 'If every holder releases it, every request is granted (Lamport 1978, condition III)',
       evidence: `waiting at ${formatSeconds(this.#cluster.nowMs)}: ${waiters.join(', ') || 'none'}; holder: ${this.holder ?? 'none'}`,
-      lookAt: 'what is this node waiting for, who has to send it, and when does that node do so?',
-      picture: recentMessagesOf(this.#cluster, [...this.#waitingSinceMs.keys()][0]),
+      hint: 'what is this node waiting for, who has to send it, and when does that node do so?',
+      diagram: recentMessagesOf(this.#cluster, [...this.#waitingSinceMs.keys()][0]),
     });
   }
 }

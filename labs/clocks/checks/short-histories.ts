@@ -3,7 +3,7 @@
  * whose clocks are new, and is one step of a plan, so that shrinking finds the one that fails.
  */
 
-import { type NodeId, type NodeIds, planned } from 'faultlab';
+import { definePlan, type NodeId, type NodeIds } from 'faultlab';
 import { allHistories, type ShortHistory, shardForSeed } from '../../kit/short-histories.ts';
 import { LOGICAL_MAX } from '../contract.ts';
 import { HOUR_MS, MAX_OFFSET_MS } from './limits.ts';
@@ -109,7 +109,7 @@ let histories: readonly ShortHistory<null>[] | undefined;
 export const allClockHistories = (kind: 'l' | 'v') => ({
   nodes: { [kind]: NODE_COUNT },
   seeds: { test: HISTORY_SEEDS + 1, grade: 2 * (HISTORY_SEEDS + 1) },
-  ...planned({ history: runHistory, longLife: runLongHistory }, (_draw, ids, seed) => {
+  ...definePlan({ history: runHistory, longLife: runLongHistory }, (_draw, ids, seed) => {
     const batchIndex = seed % (HISTORY_SEEDS + 1);
     if (batchIndex === 0) return [{ atMs: 0, do: 'longLife' }];
     histories ??= SCOPES.flatMap((scope) => allHistories(scope, () => [null]));
@@ -207,11 +207,11 @@ function runArrival(cluster: ClocksCluster, { nodes, history }: HistoryArgs<Arri
 export const allHlcArrivals = {
   nodes: { h: NODE_COUNT },
   seeds: { test: ARRIVAL_SEEDS, grade: 2 * ARRIVAL_SEEDS },
-  ...planned({ history: runArrival }, (_draw, ids, seed) =>
+  ...definePlan({ history: runArrival }, (_draw, ids, seed) =>
     scheduleHistories(shardForSeed(ARRIVALS, seed, ARRIVAL_SEEDS), ids, 2),
   ),
   run(cluster: ClocksCluster) {
     expectArrivals(cluster);
-    compareAll(cluster, cluster.draw.shuffle(eventsOf(cluster)).slice(0, 60));
+    compareAll(cluster, cluster.rng.shuffle(eventsOf(cluster)).slice(0, 60));
   },
 };

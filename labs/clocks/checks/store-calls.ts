@@ -86,14 +86,14 @@ export class StoreCalls {
         ruleId: 'read-waits',
         rule: 'read resolves at once, even while commits wait (contract, StoreLike.read)',
         evidence,
-        lookAt: 'which version can be returned without waiting?',
+        hint: 'which version can be returned without waiting?',
       });
     return this.#cluster.fail({
       kind: 'liveness',
       ruleId: 'needless-wait',
       rule: 'A call waits as long as it must, and no longer (handout, The contract)',
       evidence,
-      lookAt: 'for which reading of which clock does this call wait?',
+      hint: 'for which reading of which clock does this call wait?',
     });
   }
 }

@@ -10,7 +10,7 @@ import { describeCall, type StoreCall, StoreCalls } from './store-calls.ts';
 import type { ClocksCluster } from './types.ts';
 
 /** The key that lives on a node: `k2` on `t2`. */
-export const keyOn = (node: NodeId) => node.replace(/^t/, 'k');
+export const keyOwnedBy = (node: NodeId) => node.replace(/^t/, 'k');
 
 /** Clock rates: no drift, and just inside the drift bound of 200 ppm in each direction. */
 export const CLOCK_RATES = { exact: 1, fast: 1.00019, slow: 0.99981 };
@@ -72,7 +72,7 @@ export class StoreWorkload {
 
   /** Sets the clocks as far apart as allowed: one ahead, one behind, one exact. */
   maximizeClockSkew(uncertaintyMs: number): void {
-    const directions = this.#cluster.draw.shuffle([1, -1, 0]);
+    const directions = this.#cluster.rng.shuffle([1, -1, 0]);
     this.#cluster.nodes.forEach((node, i) => {
       this.synchronise(
         node,
@@ -128,7 +128,7 @@ export class StoreWorkload {
     // The wall clock is rounded down, so its interval ends earliest just before it ticks.
     const uncertaintyMs = ((this.#cluster.epochMs + this.#cluster.nowMs) % 1) + 0.01;
     this.synchronise(node, -uncertaintyMs, uncertaintyMs);
-    this.commit(node, keyOn(node));
+    this.commit(node, keyOwnedBy(node));
   }
 
   #call<Value>(
@@ -173,9 +173,13 @@ export class StoreWorkload {
   commitSequentially(length: number, { reads = false } = {}): void {
     const commitNext = (remaining: number) => {
       if (remaining === 0) return;
-      const node = this.#cluster.draw.pick(this.#cluster.nodes);
+      const node = this.#cluster.rng.pick(this.#cluster.nodes);
       const onDone = () => commitNext(remaining - 1);
-      this.commit(node, keyOn(node), reads ? () => this.read(node, keyOn(node), onDone) : onDone);
+      this.commit(
+        node,
+        keyOwnedBy(node),
+        reads ? () => this.read(node, keyOwnedBy(node), onDone) : onDone,
+      );
     };
     commitNext(length);
   }
@@ -195,7 +199,7 @@ export class StoreWorkload {
   commitConcurrently(node: NodeId, count: number): void {
     // Commits to two keys of one node share a clock, but must still get distinct timestamps.
     for (let i = 0; i < count; i++)
-      this.commit(node, i % 2 === 0 ? keyOn(node) : `${keyOn(node)}b`);
+      this.commit(node, i % 2 === 0 ? keyOwnedBy(node) : `${keyOwnedBy(node)}b`);
     this.drainCalls();
   }
 
@@ -209,9 +213,9 @@ export class StoreWorkload {
   expectRecovery(): void {
     this.expectCallsComplete(RECOVERY_MS, 'nobody is silent any more');
     for (const node of this.#cluster.nodes) {
-      this.read(node, keyOn(node));
-      this.commit(node, keyOn(node), () => this.read(node, keyOn(node)));
-      this.readAtAndJustBefore(node, keyOn(node), this.timestamps.slice(-5));
+      this.read(node, keyOwnedBy(node));
+      this.commit(node, keyOwnedBy(node), () => this.read(node, keyOwnedBy(node)));
+      this.readAtAndJustBefore(node, keyOwnedBy(node), this.timestamps.slice(-5));
     }
     this.#cluster.sometimes('a commit was answered', this.timestamps.length > 0);
   }

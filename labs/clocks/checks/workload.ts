@@ -1,6 +1,6 @@
 /** The workload of the clock programs (`l`, `v`, `h`), and the steps that all parts share. */
 
-import { type Actions, type Draw, type NodeId, randomName, type StepOf } from 'faultlab';
+import { type Actions, type NodeId, type Rng, randomName, type StepOf } from 'faultlab';
 import type { StampedEvent } from '../contract.ts';
 import type { ClocksCluster } from './types.ts';
 
@@ -42,7 +42,7 @@ export function compareAll(cluster: ClocksCluster, events: readonly StampedEvent
  */
 export function sortOnNodes(cluster: ClocksCluster, events: readonly StampedEvent<unknown>[]) {
   for (const node of cluster.nodes.slice(0, 4))
-    cluster.invoke(node, 'sort', cluster.draw.shuffle(events));
+    cluster.invoke(node, 'sort', cluster.rng.shuffle(events));
 }
 
 /** Every node reports its stamps once more, and the invariant checks that none has changed. */
@@ -61,13 +61,13 @@ export const eventActions = {
 } satisfies Actions;
 
 /** Draws the steps of a random plan. Each is a local event or a message to another node. */
-export function drawEvents(draw: Draw, nodes: readonly NodeId[], count: number) {
+export function drawEvents(rng: Rng, nodes: readonly NodeId[], count: number) {
   let atMs = 10;
   return Array.from({ length: count }, (): StepOf<typeof eventActions> => {
     // Some events fall into the same millisecond, some are far apart.
-    atMs += draw.pick([0, 1, 3, 10, 40]);
-    const [node = '', to = ''] = draw.shuffle(nodes);
-    return draw.chance(0.6) ? { atMs, do: 'message', from: node, to } : { atMs, do: 'event', node };
+    atMs += rng.pick([0, 1, 3, 10, 40]);
+    const [node = '', to = ''] = rng.shuffle(nodes);
+    return rng.chance(0.6) ? { atMs, do: 'message', from: node, to } : { atMs, do: 'event', node };
   });
 }
 
@@ -79,14 +79,14 @@ export function drainMessages(cluster: ClocksCluster): void {
 }
 
 /** Draws a network profile that drops, duplicates and reorders messages. */
-export const drawNetwork = (draw: Draw): StepOf => ({
+export const drawNetwork = (rng: Rng): StepOf => ({
   atMs: 0,
   do: 'network',
   profile: {
-    dropChance: draw.pick([0, 0.1, 0.3]),
-    duplicateChance: draw.pick([0, 0.2]),
-    tailChance: draw.pick([0.1, 0.4]),
-    tailMs: draw.pick([60, 300]),
+    dropChance: rng.pick([0, 0.1, 0.3]),
+    duplicateChance: rng.pick([0, 0.2]),
+    tailChance: rng.pick([0.1, 0.4]),
+    tailMs: rng.pick([60, 300]),
   },
 });
 

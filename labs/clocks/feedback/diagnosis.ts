@@ -47,7 +47,7 @@ export function diagnose({ finding, about, trace }: FailedRun): Diagnosis | unde
       ...describeSends(requestsOf(node)),
       ...[...new Set(arrivals)].map(describeArrival),
     ],
-    lookAt:
+    hint:
       silentPeers.length > 0
         ? `${node} has heard nothing from ${silentPeers.join(', ')} that was sent since it asked: from whom must it have heard before it enters, and what?`
         : `${node} has heard from all: which times do the two requests have, where do these come from, and how does each node order them?`,

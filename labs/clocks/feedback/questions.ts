@@ -5,8 +5,8 @@
  */
 import {
   citeEvent,
-  type Explain,
-  type QuestionMaker,
+  type QuestionGenerator,
+  type QuestionSet,
   question,
   type RunEvent,
   type RunRecord,
@@ -23,7 +23,7 @@ const emittedValueOf = <Value>(event: RunEvent) => event.details.emitted?.value 
 const stampedEventOf = <Stamp>(event: RunEvent) => emittedValueOf<StampedEvent<Stamp>>(event);
 
 /** Asks the student to compare two vector stamps, without looking at any message. */
-const concurrentQuestion: QuestionMaker = question('concurrent', (run) => {
+const concurrentQuestion: QuestionGenerator = question('concurrent', (run) => {
   const events = run.events.filter(isOutputNamed('happened'));
   const candidates = events.flatMap((target) => {
     const others = events.filter((e) => e.node !== target.node);
@@ -53,7 +53,7 @@ const concurrentQuestion: QuestionMaker = question('concurrent', (run) => {
 });
 
 /** Asks how long a message that arrived before its dependencies was held back. */
-const holdBackQuestion: QuestionMaker = question('waited', (run) => {
+const holdBackQuestion: QuestionGenerator = question('waited', (run) => {
   const candidates = run.events.filter(isOutputNamed('delivers')).flatMap((delivery) => {
     const { text, from } = emittedValueOf<{ text: string; from: string }>(delivery);
     const arrival = run.all('deliver', delivery.node).find(({ details: { wire } }) => {
@@ -64,7 +64,7 @@ const holdBackQuestion: QuestionMaker = question('waited', (run) => {
     return arrival === undefined || waitedMs < 50 ? [] : [{ delivery, arrival, waitedMs }];
   });
   if (candidates.length < 2) return undefined;
-  const { delivery, arrival, waitedMs } = run.draw('waited').pick(candidates);
+  const { delivery, arrival, waitedMs } = run.rng('waited').pick(candidates);
   const cause = run.causeOf(delivery);
   return {
     text: `${citeEvent(delivery)}. For how many milliseconds had this message been on ${delivery.node} by then?`,
@@ -75,7 +75,7 @@ const holdBackQuestion: QuestionMaker = question('waited', (run) => {
 });
 
 /** Asks whose wall clock a hybrid stamp shows. It is often that of another node. */
-const clockSourceQuestion: QuestionMaker = question('whose-clock', (run) => {
+const clockSourceQuestion: QuestionGenerator = question('whose-clock', (run) => {
   const events = run.events.filter(isOutputNamed('happened'));
   const candidates = events.flatMap((event) => {
     const { stamp, wallMs } = stampedEventOf<HlcTimestamp>(event);
@@ -123,7 +123,7 @@ interface Commit {
 }
 
 /** Asks how much of a commit wait was unnecessary. The wait assumes the worst clock skew. */
-const excessWaitQuestion: QuestionMaker = question('spare', (run) => {
+const excessWaitQuestion: QuestionGenerator = question('spare', (run) => {
   const candidates = consecutiveCommits(run).flatMap(({ first, second }) => {
     const waitMs = first.commitEvent.atMs - first.beginEvent.atMs;
     const excessMs = second.at - first.at;
@@ -132,7 +132,7 @@ const excessWaitQuestion: QuestionMaker = question('spare', (run) => {
     return excessMs >= 5 && excessMs <= waitMs - 5 ? [{ first, second, waitMs, excessMs }] : [];
   });
   if (candidates.length === 0) return undefined;
-  const { first, second, waitMs, excessMs } = run.draw('spare').pick(candidates);
+  const { first, second, waitMs, excessMs } = run.rng('spare').pick(candidates);
   return {
     text: `The commit of ${first.value} on ${first.commitEvent.node} (${citeEvent(first.beginEvent)}) was answered after ${waitMs.toFixed(0)} ms, and that of ${second.value} on ${second.commitEvent.node} began at once. With the clocks as they were, how many milliseconds earlier could the answer have come, and the timestamps still be in order?`,
     fact: `${first.value} has ${timeOfDay(first.at)} and ${second.value} ${timeOfDay(second.at)}: ${excessMs.toFixed(1)} ms apart. ${first.commitEvent.node} could not know that: it has to allow for two clocks as far apart as can be.`,
@@ -141,7 +141,7 @@ const excessWaitQuestion: QuestionMaker = question('spare', (run) => {
   };
 });
 
-export const explain: readonly Explain[] = [
+export const explain: readonly QuestionSet[] = [
   {
     scenario: 'A5',
     questions: [

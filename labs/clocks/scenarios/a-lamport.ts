@@ -2,9 +2,9 @@
 
 import {
   type Actions,
-  type Draw,
+  definePlan,
   type NodeId,
-  planned,
+  type Rng,
   type Scenario,
   type StepOf,
 } from 'faultlab';
@@ -29,12 +29,12 @@ import {
 } from '../checks/workload.ts';
 
 /** Draws jumps of the wall clocks, so that they are useless for ordering events. */
-const drawClockJumps = (draw: Draw, nodes: readonly NodeId[]): StepOf[] =>
+const drawClockJumps = (rng: Rng, nodes: readonly NodeId[]): StepOf[] =>
   Array.from({ length: 4 }, () => ({
-    atMs: draw.int(0, 500),
+    atMs: rng.int(0, 500),
     do: 'jumpClock',
-    node: draw.pick(nodes),
-    ms: draw.pick([-1, 1]) * draw.pick([50, 2000, 3_600_000]),
+    node: rng.pick(nodes),
+    ms: rng.pick([-1, 1]) * rng.pick([50, 2000, 3_600_000]),
   }));
 
 const actions = {
@@ -50,7 +50,7 @@ export const lamport: readonly Scenario<ClocksContract>[] = [
     points: 4,
     nodes: { l: 3 },
     seeds: SCRIPTED_SEEDS,
-    lookAt: 'what does a node do with its clock at an event, and with the stamp of a message?',
+    hint: 'what does a node do with its clock at an event, and with the stamp of a message?',
     run(cluster) {
       const events = eventsOf(cluster);
       const { l1, l2, l3 } = cluster.ids;
@@ -72,11 +72,11 @@ export const lamport: readonly Scenario<ClocksContract>[] = [
     points: 3,
     nodes: { l: 4 },
     seeds: RANDOM_SEEDS,
-    lookAt: 'which clock is read here, and can it go back?',
-    ...planned(eventActions, (draw, ids) => [
-      drawNetwork(draw),
-      ...drawClockJumps(draw, Object.values(ids)),
-      ...drawEvents(draw, Object.values(ids), 60),
+    hint: 'which clock is read here, and can it go back?',
+    ...definePlan(eventActions, (rng, ids) => [
+      drawNetwork(rng),
+      ...drawClockJumps(rng, Object.values(ids)),
+      ...drawEvents(rng, Object.values(ids), 60),
     ]),
     run: drainMessages,
   },
@@ -86,10 +86,10 @@ export const lamport: readonly Scenario<ClocksContract>[] = [
     points: 3,
     nodes: { l: 4 },
     seeds: RANDOM_SEEDS,
-    lookAt: 'what decides between two events with the same time?',
-    ...planned(eventActions, (draw, ids) => [
-      drawNetwork(draw),
-      ...drawEvents(draw, Object.values(ids), 40),
+    hint: 'what decides between two events with the same time?',
+    ...definePlan(eventActions, (rng, ids) => [
+      drawNetwork(rng),
+      ...drawEvents(rng, Object.values(ids), 40),
     ]),
     run(cluster) {
       tickAll(cluster);
@@ -104,7 +104,7 @@ export const lamport: readonly Scenario<ClocksContract>[] = [
     points: 3,
     nodes: { m: 4 },
     seeds: SCRIPTED_SEEDS,
-    lookAt: 'what must a node have heard, from whom, before it enters?',
+    hint: 'what must a node have heard, from whom, before it enters?',
     run(cluster) {
       const mutex = mutexWorkload(cluster);
       // After many turns, a node's clock is far ahead of those of nodes that only replied.
@@ -126,10 +126,10 @@ export const lamport: readonly Scenario<ClocksContract>[] = [
     points: 3,
     nodes: { m: 3 },
     seeds: SCRIPTED_SEEDS,
-    lookAt: 'how does a node that gets two requests know which was made first?',
+    hint: 'how does a node that gets two requests know which was made first?',
     run(cluster) {
       const mutex = mutexWorkload(cluster);
-      const [first = '', second = '', third = ''] = cluster.draw.shuffle(cluster.nodes);
+      const [first = '', second = '', third = ''] = cluster.rng.shuffle(cluster.nodes);
       cluster.jumpClock(first, 60_000);
       cluster.jumpClock(second, -60_000);
       mutex.acquire(third);
@@ -151,7 +151,7 @@ export const lamport: readonly Scenario<ClocksContract>[] = [
     points: 3,
     nodes: { m: 3 },
     seeds: { test: 6, grade: 30 },
-    lookAt: 'may there be an older request that this node has not heard of?',
+    hint: 'may there be an older request that this node has not heard of?',
     run(cluster) {
       const mutex = mutexWorkload(cluster);
       for (const from of cluster.nodes) {
@@ -163,7 +163,7 @@ export const lamport: readonly Scenario<ClocksContract>[] = [
             [to, from],
           ] as const) {
             mutex.acquireAndRelease(first, 400);
-            cluster.run(cluster.draw.int(0, 40));
+            cluster.run(cluster.rng.int(0, 40));
             mutex.acquireAndRelease(other, 400);
             mutex.expectAllGranted(RECOVERY_MS);
           }
@@ -179,13 +179,13 @@ export const lamport: readonly Scenario<ClocksContract>[] = [
     points: 2,
     nodes: { m: 4 },
     seeds: SCRIPTED_SEEDS,
-    lookAt: 'what decides between two requests with the same time?',
+    hint: 'what decides between two requests with the same time?',
     run(cluster) {
       cluster.network({ minMs: 5, typicalMs: 5, tailChance: 0 });
       const mutex = mutexWorkload(cluster);
       for (let round = 0; round < 6; round++) {
         mutex.contend(cluster.nodes, { withinMs: FREE_MUTEX_GRANT_MS });
-        cluster.run(cluster.draw.int(1, 30));
+        cluster.run(cluster.rng.int(1, 30));
       }
     },
   },
@@ -195,10 +195,10 @@ export const lamport: readonly Scenario<ClocksContract>[] = [
     points: 2,
     nodes: { m: 4 },
     seeds: SCRIPTED_SEEDS,
-    lookAt: 'what may a node conclude when another one says nothing?',
+    hint: 'what may a node conclude when another one says nothing?',
     run(cluster) {
       const mutex = mutexWorkload(cluster);
-      const [pausedNode = '', ...others] = cluster.draw.shuffle(cluster.nodes);
+      const [pausedNode = '', ...others] = cluster.rng.shuffle(cluster.nodes);
       mutex.acquireAndRelease(pausedNode, 100);
       cluster.runUntil(() => mutex.holder === pausedNode, 1000);
       mutex.contendDuringPause(pausedNode, others, 8000);
@@ -214,15 +214,15 @@ export const lamport: readonly Scenario<ClocksContract>[] = [
     points: 2,
     nodes: { m: 4 },
     seeds: RANDOM_SEEDS,
-    lookAt: 'which requests may exist that this node has not heard of yet?',
-    ...planned(actions, (draw, ids) => [
-      drawNetwork(draw),
+    hint: 'which requests may exist that this node has not heard of yet?',
+    ...definePlan(actions, (rng, ids) => [
+      drawNetwork(rng),
       ...Array.from({ length: 25 }, (): StepOf<typeof actions> => {
-        const node = draw.pick(Object.values<NodeId>(ids));
-        const atMs = draw.int(10, 4000);
-        return draw.chance(0.85)
-          ? { atMs, do: 'turn', node, holdMs: draw.int(1, 120) }
-          : { atMs, do: 'silence', node, ms: draw.int(50, 1500) };
+        const node = rng.pick(Object.values<NodeId>(ids));
+        const atMs = rng.int(10, 4000);
+        return rng.chance(0.85)
+          ? { atMs, do: 'turn', node, holdMs: rng.int(1, 120) }
+          : { atMs, do: 'silence', node, ms: rng.int(50, 1500) };
       }),
     ]),
     run: healAndDrain,

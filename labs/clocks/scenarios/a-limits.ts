@@ -16,7 +16,7 @@ import { mutexSwarm } from './h-swarm.ts';
 function reacquireImmediately(cluster: ClocksCluster): void {
   const mutex = mutexWorkload(cluster);
   for (let round = 0; round < 8; round++) {
-    const [holder = '', ...others] = cluster.draw.shuffle(cluster.nodes);
+    const [holder = '', ...others] = cluster.rng.shuffle(cluster.nodes);
     mutex.acquireRepeatedly(holder, { turns: 2, holdMs: 40 * cluster.nodes.length });
     for (const node of others) {
       cluster.run(30);
@@ -31,11 +31,11 @@ function reacquireImmediately(cluster: ClocksCluster): void {
 function raceOnSlowLink(cluster: ClocksCluster): void {
   const mutex = mutexWorkload(cluster);
   for (let round = 0; round < 16; round++) {
-    const [from = '', to = ''] = cluster.draw.shuffle(cluster.nodes);
-    setLinkLatency(cluster, from, to, cluster.draw.pick([20, 60]));
-    for (const node of cluster.draw.shuffle(cluster.nodes)) {
-      mutex.acquireRepeatedly(node, { turns: 2, holdMs: cluster.draw.pick([0, 5]) });
-      cluster.run(cluster.draw.pick([0, 5, 10]));
+    const [from = '', to = ''] = cluster.rng.shuffle(cluster.nodes);
+    setLinkLatency(cluster, from, to, cluster.rng.pick([20, 60]));
+    for (const node of cluster.rng.shuffle(cluster.nodes)) {
+      mutex.acquireRepeatedly(node, { turns: 2, holdMs: cluster.rng.pick([0, 5]) });
+      cluster.run(cluster.rng.pick([0, 5, 10]));
     }
     mutex.expectAllGranted(RECOVERY_MS);
     restoreLink(cluster, from, to);
@@ -103,7 +103,7 @@ export const lamportLimits: readonly Scenario<ClocksContract>[] = [
     id: 'A10',
     title: 'times and their order are right in every short history, and in a very long one',
     points: 1,
-    lookAt: 'which two times does this event have to be above?',
+    hint: 'which two times does this event have to be above?',
     ...allClockHistories('l'),
   },
   {
@@ -113,7 +113,7 @@ export const lamportLimits: readonly Scenario<ClocksContract>[] = [
     nodes: { m: 3 },
     sizes: CASES.map(({ m }) => ({ m })),
     seeds: seedsFor(CASES),
-    lookAt: 'what does a node keep from one turn to the next, and for how long does it wait?',
+    hint: 'what does a node keep from one turn to the next, and for how long does it wait?',
     run: (cluster) => pickBySeed(cluster, CASES).run(cluster),
   },
   {

@@ -76,7 +76,7 @@ const delayDependencyOfReplies = (count: number) => (cluster: ClocksCluster) => 
 
 /** Each node answers the one before, and the last node gets the whole chain backwards. */
 function reverseLongChain(cluster: ClocksCluster): void {
-  const [last = '', ...chain] = cluster.draw.shuffle(cluster.nodes);
+  const [last = '', ...chain] = cluster.rng.shuffle(cluster.nodes);
   const texts = randomTexts(cluster, chain.length);
   for (const [i, node] of chain.entries()) {
     setLinkLatency(cluster, node, last, 60 * (chain.length - i));
@@ -86,7 +86,7 @@ function reverseLongChain(cluster: ClocksCluster): void {
 }
 
 /** Two nodes answer each other many times, and a third gets all of that before the question. */
-function delayStartOfDialogue(cluster: ClocksCluster): void {
+function delayStartOfReplyChain(cluster: ClocksCluster): void {
   const { b1, b2, b3, b4 } = cluster.ids;
   const texts = randomTexts(cluster, 40);
   setLinkLatency(cluster, b1, b4, 1000);
@@ -104,7 +104,7 @@ const CASES = [
   ...[3, 4].map((b) => ({ b, run: replyDuringDelivery })),
   { b: 12, run: reverseLongChain },
   ...[1, 1030].map((count) => ({ b: 3, run: delayDependencyOfReplies(count) })),
-  { b: 4, run: delayStartOfDialogue },
+  { b: 4, run: delayStartOfReplyChain },
 ];
 
 export const vectorLimits: readonly Scenario<ClocksContract>[] = [
@@ -112,7 +112,7 @@ export const vectorLimits: readonly Scenario<ClocksContract>[] = [
     id: 'B9',
     title: 'every pair is classified correctly in every short history, and in a very long one',
     points: 1,
-    lookAt: 'which entries does this stamp have, and which should it have?',
+    hint: 'which entries does this stamp have, and which should it have?',
     ...allClockHistories('v'),
   },
   {
@@ -122,7 +122,7 @@ export const vectorLimits: readonly Scenario<ClocksContract>[] = [
     nodes: { b: 3 },
     sizes: CASES.map(({ b }) => ({ b })),
     seeds: seedsFor(CASES),
-    lookAt: 'by what does a node tell one message from another, and how long does it keep one?',
+    hint: 'by what does a node tell one message from another, and how long does it keep one?',
     run(cluster) {
       const broadcasts = broadcastWorkload(cluster);
       pickBySeed(cluster, CASES).run(cluster);

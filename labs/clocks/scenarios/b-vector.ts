@@ -1,6 +1,6 @@
 /** Part B: vector clocks and causal broadcast. */
 
-import { type Actions, type NodeId, planned, type Scenario, type StepOf } from 'faultlab';
+import { type Actions, definePlan, type NodeId, type Scenario, type StepOf } from 'faultlab';
 import { broadcastWorkload } from '../checks/broadcast-workload.ts';
 import { BROADCAST_AFTER_FAULTS_MS, DELIVERY_MS, RECOVERY_MS } from '../checks/limits.ts';
 import { RANDOM_SEEDS, SCRIPTED_SEEDS } from '../checks/seeds.ts';
@@ -25,7 +25,7 @@ import type { CausalRelation } from '../contract.ts';
 
 /** Draws three roles, and slows the link from initiator to observer: replies arrive first. */
 function delayLinkToObserver(cluster: ClocksCluster) {
-  const [initiator = '', responder = '', observer = ''] = cluster.draw.shuffle(cluster.nodes);
+  const [initiator = '', responder = '', observer = ''] = cluster.rng.shuffle(cluster.nodes);
   setLinkLatency(cluster, initiator, observer, 900);
   return { initiator, responder, observer };
 }
@@ -43,7 +43,7 @@ export const vector: readonly Scenario<ClocksContract>[] = [
     points: 4,
     nodes: { v: 3 },
     seeds: SCRIPTED_SEEDS,
-    lookAt: 'which events of which nodes does a stamp know of?',
+    hint: 'which events of which nodes does a stamp know of?',
     run(cluster) {
       const events = eventsOf(cluster);
       const { v1, v2, v3 } = cluster.ids;
@@ -78,10 +78,10 @@ export const vector: readonly Scenario<ClocksContract>[] = [
     points: 3,
     nodes: { v: 4 },
     seeds: RANDOM_SEEDS,
-    lookAt: 'which events of which nodes does a stamp know of?',
-    ...planned(eventActions, (draw, ids) => [
-      drawNetwork(draw),
-      ...drawEvents(draw, Object.values(ids), 50),
+    hint: 'which events of which nodes does a stamp know of?',
+    ...definePlan(eventActions, (rng, ids) => [
+      drawNetwork(rng),
+      ...drawEvents(rng, Object.values(ids), 50),
     ]),
     run(cluster) {
       const events = eventsOf(cluster);
@@ -99,7 +99,7 @@ export const vector: readonly Scenario<ClocksContract>[] = [
     points: 2,
     nodes: { b: 4 },
     seeds: SCRIPTED_SEEDS,
-    lookAt: 'what happens to a message that arrives and does not fit yet?',
+    hint: 'what happens to a message that arrives and does not fit yet?',
     run(cluster) {
       const broadcasts = broadcastWorkload(cluster);
       cluster.network({ dropChance: 0.2, duplicateChance: 0.2 });
@@ -120,7 +120,7 @@ export const vector: readonly Scenario<ClocksContract>[] = [
     points: 3,
     nodes: { b: 4 },
     seeds: SCRIPTED_SEEDS,
-    lookAt: 'what had the sender seen, and how does this node know?',
+    hint: 'what had the sender seen, and how does this node know?',
     run(cluster) {
       const broadcasts = broadcastWorkload(cluster);
       const { initiator, responder } = delayLinkToObserver(cluster);
@@ -140,7 +140,7 @@ export const vector: readonly Scenario<ClocksContract>[] = [
     points: 3,
     nodes: { b: 4 },
     seeds: SCRIPTED_SEEDS,
-    lookAt: 'for which messages does this one wait, and had its sender delivered them?',
+    hint: 'for which messages does this one wait, and had its sender delivered them?',
     run: runIndependentMessages,
   },
   {
@@ -149,7 +149,7 @@ export const vector: readonly Scenario<ClocksContract>[] = [
     points: 2,
     nodes: { b: 5 },
     seeds: SCRIPTED_SEEDS,
-    lookAt: 'when a message is delivered, which others may be ready now?',
+    hint: 'when a message is delivered, which others may be ready now?',
     run(cluster) {
       const broadcasts = broadcastWorkload(cluster);
       const chain = cluster.nodes.slice(0, -1);
@@ -175,13 +175,13 @@ export const vector: readonly Scenario<ClocksContract>[] = [
     points: 2,
     nodes: { b: 4 },
     seeds: RANDOM_SEEDS,
-    lookAt: 'what had the sender seen, and how does this node know?',
-    ...planned(actions, (draw, ids) => [
-      drawNetwork(draw),
+    hint: 'what had the sender seen, and how does this node know?',
+    ...definePlan(actions, (rng, ids) => [
+      drawNetwork(rng),
       ...Array.from({ length: 40 }, (_, i): StepOf<typeof actions> => {
-        const node = draw.pick(Object.values<NodeId>(ids));
-        const atMs = draw.int(10, 1200);
-        if (draw.chance(0.1)) return { atMs, do: 'silence', node, ms: draw.int(50, 800) };
+        const node = rng.pick(Object.values<NodeId>(ids));
+        const atMs = rng.int(10, 1200);
+        if (rng.chance(0.1)) return { atMs, do: 'silence', node, ms: rng.int(50, 800) };
         return { atMs, do: 'say', node, text: `no. ${i + 1}` };
       }),
     ]),
@@ -198,7 +198,7 @@ export const vector: readonly Scenario<ClocksContract>[] = [
     points: 1,
     nodes: { b: 4 },
     seeds: SCRIPTED_SEEDS,
-    lookAt: 'what has this node delivered while its `deliver` is running?',
+    hint: 'what has this node delivered while its `deliver` is running?',
     run(cluster) {
       const broadcasts = broadcastWorkload(cluster);
       const { initiator, responder, observer } = delayLinkToObserver(cluster);
@@ -229,7 +229,7 @@ function reportConcurrentPercent(
 
 function runIndependentMessages(cluster: ClocksCluster): void {
   const broadcasts = broadcastWorkload(cluster);
-  const [n1 = '', n2 = '', n3 = '', n4 = ''] = cluster.draw.shuffle(cluster.nodes);
+  const [n1 = '', n2 = '', n3 = '', n4 = ''] = cluster.rng.shuffle(cluster.nodes);
   for (const to of [n2, n3]) setLinkLatency(cluster, n1, to, 2500);
   setLinkLatency(cluster, n4, n3, 2500);
   const [delayedText = '', independentText = '', answer = '', secondIndependentText = ''] =

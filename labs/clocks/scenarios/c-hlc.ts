@@ -2,7 +2,7 @@
  * Part C: hybrid logical clocks, whose stamps respect causality and stay close to the wall clock.
  */
 
-import { type NodeId, planned, type Scenario } from 'faultlab';
+import { definePlan, type NodeId, type Scenario } from 'faultlab';
 import { MAX_OFFSET_MS } from '../checks/limits.ts';
 import { RANDOM_SEEDS, SCRIPTED_SEEDS, SWARM_SEEDS } from '../checks/seeds.ts';
 import { allHlcArrivals } from '../checks/short-histories.ts';
@@ -38,7 +38,7 @@ export const hlc: readonly Scenario<ClocksContract>[] = [
     points: 4,
     nodes: { h: 3 },
     seeds: SCRIPTED_SEEDS,
-    lookAt: 'which wall-clock readings does this node know of?',
+    hint: 'which wall-clock readings does this node know of?',
     run(cluster) {
       const { h1, h2, h3 } = cluster.ids;
       cluster.jumpClock(h1, 150);
@@ -60,7 +60,7 @@ export const hlc: readonly Scenario<ClocksContract>[] = [
     points: 3,
     nodes: { h: 3 },
     seeds: SCRIPTED_SEEDS,
-    lookAt: 'what is the next stamp when the wall clock has gone back?',
+    hint: 'what is the next stamp when the wall clock has gone back?',
     run(cluster) {
       const { h1, h2, h3 } = cluster.ids;
       tick(cluster, h1);
@@ -81,7 +81,7 @@ export const hlc: readonly Scenario<ClocksContract>[] = [
     points: 3,
     nodes: { h: 3 },
     seeds: SCRIPTED_SEEDS,
-    lookAt: 'whose logical part goes on, and when does it restart at 0?',
+    hint: 'whose logical part goes on, and when does it restart at 0?',
     run(cluster) {
       const { h1, h2, h3 } = cluster.ids;
       tick(cluster, h2, 6); // six events in one millisecond
@@ -109,7 +109,7 @@ export const hlc: readonly Scenario<ClocksContract>[] = [
     points: 3,
     nodes: { h: 2 },
     seeds: { test: 2, grade: 5 },
-    lookAt: 'what comes after the highest logical part?',
+    hint: 'what comes after the highest logical part?',
     run(cluster) {
       const { h1, h2 } = cluster.ids;
       // h2 is behind, so its own wall clock cannot reset the logical counter.
@@ -131,7 +131,7 @@ export const hlc: readonly Scenario<ClocksContract>[] = [
     points: 3,
     nodes: { h: 3 },
     seeds: SCRIPTED_SEEDS,
-    lookAt: 'what would one node with a broken clock do to all others?',
+    hint: 'what would one node with a broken clock do to all others?',
     run(cluster) {
       const refusals = trackRefusals(cluster);
       const { h1, h2, h3 } = cluster.ids;
@@ -164,22 +164,22 @@ export const hlc: readonly Scenario<ClocksContract>[] = [
     points: 3,
     nodes: { h: 4 },
     seeds: RANDOM_SEEDS,
-    lookAt: 'what must a stamp be above, and what must it not be above?',
-    ...planned(eventActions, (draw, ids) => [
-      drawNetwork(draw),
+    hint: 'what must a stamp be above, and what must it not be above?',
+    ...definePlan(eventActions, (rng, ids) => [
+      drawNetwork(rng),
       ...Object.values<NodeId>(ids).map((node) => ({
         atMs: 0,
         do: 'clockRate' as const,
         node,
-        rate: draw.pick([1, 1, 0.98, 1.03]),
+        rate: rng.pick([1, 1, 0.98, 1.03]),
       })),
       ...Array.from({ length: 6 }, () => ({
-        atMs: draw.int(0, 700),
+        atMs: rng.int(0, 700),
         do: 'jumpClock' as const,
-        node: draw.pick(Object.values<NodeId>(ids)),
-        ms: draw.pick([-3000, -300, -40, 40, 200, 400, 1500]),
+        node: rng.pick(Object.values<NodeId>(ids)),
+        ms: rng.pick([-3000, -300, -40, 40, 200, 400, 1500]),
       })),
-      ...drawEvents(draw, Object.values<NodeId>(ids), 60),
+      ...drawEvents(rng, Object.values<NodeId>(ids), 60),
     ]),
     run(cluster) {
       drainMessages(cluster);
@@ -190,7 +190,7 @@ export const hlc: readonly Scenario<ClocksContract>[] = [
     id: 'C7',
     title: 'an arrival is right in every order of the last stamp, the message and the wall clock',
     points: 3,
-    lookAt: 'which of the three is the highest here, and which are equal?',
+    hint: 'which of the three is the highest here, and which are equal?',
     ...allHlcArrivals,
   },
   {

@@ -2,15 +2,15 @@
 
 import {
   type Actions,
-  type Draw,
+  definePlan,
   type NodeId,
-  planned,
+  type Rng,
   type Scenario,
   type StepOf,
 } from 'faultlab';
 import { SLACK_MS } from '../checks/limits.ts';
 import { COMMIT_WAIT_SEEDS, RANDOM_SEEDS } from '../checks/seeds.ts';
-import { CLOCK_RATES, keyOn, storeWorkload } from '../checks/store-workload.ts';
+import { CLOCK_RATES, keyOwnedBy, storeWorkload } from '../checks/store-workload.ts';
 import type { ClocksCluster, ClocksContract } from '../checks/types.ts';
 import { pauseFor } from '../checks/workload.ts';
 
@@ -24,12 +24,13 @@ const actions = {
   ) => storeWorkload(cluster).synchronise(node, offsetMs, uncertaintyMs),
   chain: (cluster, { length }: { length: number }) =>
     storeWorkload(cluster).commitSequentially(length, { reads: true }),
-  read: (cluster, { node }: { node: NodeId }) => storeWorkload(cluster).read(node, keyOn(node)),
+  read: (cluster, { node }: { node: NodeId }) =>
+    storeWorkload(cluster).read(node, keyOwnedBy(node)),
   snapshot(cluster, { ms }: { ms: number }) {
     const latestMs = storeWorkload(cluster).now(cluster.ids.t1)?.latestMs;
     if (latestMs === undefined) return;
     for (const node of cluster.nodes)
-      storeWorkload(cluster).readAt(node, keyOn(node), Math.round(latestMs) + ms);
+      storeWorkload(cluster).readAt(node, keyOwnedBy(node), Math.round(latestMs) + ms);
   },
   silence: pauseFor,
 } satisfies Actions;
@@ -43,7 +44,7 @@ export const commitWait: readonly Scenario<ClocksContract>[] = [
     points: 4,
     nodes: { t: 3 },
     seeds: COMMIT_WAIT_SEEDS,
-    lookAt: 'how far apart may two correct clocks be?',
+    hint: 'how far apart may two correct clocks be?',
     run(cluster) {
       const store = storeWorkload(cluster);
       for (const uncertaintyMs of [4, 25, 60]) {
@@ -63,7 +64,7 @@ export const commitWait: readonly Scenario<ClocksContract>[] = [
     points: 3,
     nodes: { t: 3 },
     seeds: COMMIT_WAIT_SEEDS,
-    lookAt: 'until which reading of which clock does a commit wait?',
+    hint: 'until which reading of which clock does a commit wait?',
     run(cluster) {
       const store = storeWorkload(cluster);
       for (const uncertaintyMs of [1, 7, 50]) {
@@ -71,7 +72,7 @@ export const commitWait: readonly Scenario<ClocksContract>[] = [
         for (const node of cluster.nodes) {
           store.commitConcurrently(node, 1);
           store.commitConcurrently(node, 20);
-          cluster.run(cluster.draw.int(0, 30));
+          cluster.run(cluster.rng.int(0, 30));
         }
       }
     },
@@ -82,10 +83,10 @@ export const commitWait: readonly Scenario<ClocksContract>[] = [
     points: 3,
     nodes: { t: 2 },
     seeds: COMMIT_WAIT_SEEDS,
-    lookAt: 'when may a version first be seen, and when must it be?',
+    hint: 'when may a version first be seen, and when must it be?',
     run(cluster) {
       const store = storeWorkload(cluster);
-      const [writer = '', other = ''] = cluster.draw.shuffle(cluster.nodes);
+      const [writer = '', other = ''] = cluster.rng.shuffle(cluster.nodes);
       store.synchronise(writer, 40, 40);
       store.synchronise(other, -40, 40);
       for (let round = 0; round < 4; round++) {
@@ -119,7 +120,7 @@ export const commitWait: readonly Scenario<ClocksContract>[] = [
     points: 3,
     nodes: { t: 2 },
     seeds: COMMIT_WAIT_SEEDS,
-    lookAt: 'which commits may still get a timestamp up to t?',
+    hint: 'which commits may still get a timestamp up to t?',
     run: runSnapshotReads,
   },
   {
@@ -129,10 +130,10 @@ export const commitWait: readonly Scenario<ClocksContract>[] = [
     points: 2,
     nodes: { t: 3 },
     seeds: COMMIT_WAIT_SEEDS,
-    lookAt: 'when does a commit ask its clock how wrong it is?',
+    hint: 'when does a commit ask its clock how wrong it is?',
     run(cluster) {
       const store = storeWorkload(cluster);
-      const rates = cluster.draw.shuffle([CLOCK_RATES.fast, CLOCK_RATES.slow, CLOCK_RATES.exact]);
+      const rates = cluster.rng.shuffle([CLOCK_RATES.fast, CLOCK_RATES.slow, CLOCK_RATES.exact]);
       cluster.nodes.forEach((node, i) => {
         store.synchronise(node, 0, 1);
         store.setClockRate(node, rates[i] ?? 1);
@@ -153,17 +154,17 @@ export const commitWait: readonly Scenario<ClocksContract>[] = [
     points: 1,
     nodes: { t: 3 },
     seeds: RANDOM_SEEDS,
-    lookAt: 'how far apart may two correct clocks be?',
-    ...planned(actions, (draw, ids) => [
+    hint: 'how far apart may two correct clocks be?',
+    ...definePlan(actions, (rng, ids) => [
       ...Object.values<NodeId>(ids).map((node): PlanStep => {
         return {
           atMs: 0,
           do: 'drift',
           node,
-          rate: draw.pick([CLOCK_RATES.exact, CLOCK_RATES.slow, CLOCK_RATES.fast]),
+          rate: rng.pick([CLOCK_RATES.exact, CLOCK_RATES.slow, CLOCK_RATES.fast]),
         };
       }),
-      ...Array.from({ length: 45 }, () => drawStep(draw, Object.values(ids))),
+      ...Array.from({ length: 45 }, () => drawStep(rng, Object.values(ids))),
     ]),
     run(cluster) {
       for (const node of cluster.nodes) cluster.resume(node);
@@ -172,20 +173,20 @@ export const commitWait: readonly Scenario<ClocksContract>[] = [
   },
 ];
 
-function drawStep(draw: Draw, nodes: readonly NodeId[]): PlanStep {
-  const atMs = draw.int(1, 2500);
-  const node = draw.pick(nodes);
-  const uncertaintyMs = draw.pick([2, 10, 40]);
+function drawStep(rng: Rng, nodes: readonly NodeId[]): PlanStep {
+  const atMs = rng.int(1, 2500);
+  const node = rng.pick(nodes);
+  const uncertaintyMs = rng.pick([2, 10, 40]);
   // Most offsets are at the limit of the uncertainty, where bugs show.
-  const offsetMs = uncertaintyMs * draw.pick([-1, 1, -1, 1, 0, 0.5]);
-  return draw.pick<PlanStep>([
+  const offsetMs = uncertaintyMs * rng.pick([-1, 1, -1, 1, 0, 0.5]);
+  return rng.pick<PlanStep>([
     { atMs, do: 'synchronise', node, offsetMs, uncertaintyMs },
     { atMs, do: 'synchronise', node, offsetMs, uncertaintyMs },
-    { atMs, do: 'chain', length: draw.int(1, 6) },
-    { atMs, do: 'chain', length: draw.int(1, 6) },
+    { atMs, do: 'chain', length: rng.int(1, 6) },
+    { atMs, do: 'chain', length: rng.int(1, 6) },
     { atMs, do: 'read', node },
-    { atMs, do: 'snapshot', ms: draw.int(-60, 60) },
-    { atMs, do: 'silence', node, ms: draw.int(10, 200) },
+    { atMs, do: 'snapshot', ms: rng.int(-60, 60) },
+    { atMs, do: 'silence', node, ms: rng.int(10, 200) },
   ]);
 }
 
@@ -193,18 +194,18 @@ function runSnapshotReads(cluster: ClocksCluster): void {
   const store = storeWorkload(cluster);
   store.maximizeClockSkew(30);
   const readAllAt = (at: number) => {
-    for (const node of cluster.nodes) store.readAt(node, keyOn(node), at);
+    for (const node of cluster.nodes) store.readAt(node, keyOwnedBy(node), at);
   };
   const stamps: number[] = [];
   for (let round = 0; round < 6; round++) {
-    for (const node of cluster.nodes) store.commit(node, keyOn(node), (at) => stamps.push(at));
-    cluster.run(cluster.draw.int(0, 8));
+    for (const node of cluster.nodes) store.commit(node, keyOwnedBy(node), (at) => stamps.push(at));
+    cluster.run(cluster.rng.int(0, 8));
     // Snapshots are requested while these commits wait. Only some of them include the commits.
     const { earliestMs = 0, latestMs = 0 } = store.now(cluster.ids.t1) ?? {};
     for (const at of [earliestMs - 20, latestMs - 10, latestMs, latestMs + 15]) readAllAt(at);
-    cluster.run(cluster.draw.int(0, 8));
+    cluster.run(cluster.rng.int(0, 8));
     // These commits begin after the snapshot requests, and possibly before their answers.
-    for (const node of cluster.nodes) store.commit(node, keyOn(node), (at) => stamps.push(at));
+    for (const node of cluster.nodes) store.commit(node, keyOwnedBy(node), (at) => stamps.push(at));
     store.expectCallsComplete(
       2 * 30 + 2 * 30 + 15 + SLACK_MS + 3,
       'all timestamps are past by then',

@@ -3,12 +3,12 @@
  * swarm.
  */
 
-import { type NodeId, planned, type Scenario } from 'faultlab';
+import { definePlan, type NodeId, type Scenario } from 'faultlab';
 import { pickBySeed, seedsFor } from '../../kit/cases.ts';
 import { shardForSeed } from '../../kit/short-histories.ts';
 import { HOUR_MS, LONGEST_WAIT_MS, RECOVERY_MS } from '../checks/limits.ts';
 import { SWARM_SEEDS } from '../checks/seeds.ts';
-import { CLOCK_RATES, keyOn, storeWorkload } from '../checks/store-workload.ts';
+import { CLOCK_RATES, keyOwnedBy, storeWorkload } from '../checks/store-workload.ts';
 import type { ClocksCluster, ClocksContract } from '../checks/types.ts';
 import type { Version } from '../contract.ts';
 import { storeSwarm } from './h-swarm.ts';
@@ -49,7 +49,7 @@ const ROUND_MS = 1000;
 function runRound(cluster: ClocksCluster, { first, second, watcher }: Round): void {
   const store = storeWorkload(cluster);
   const { t1, t2 } = cluster.ids;
-  const key = keyOn(t1);
+  const key = keyOwnedBy(t1);
   const timestamps = new Set<number>();
   const onVersionObserved = (at: number | undefined) => {
     if (at === undefined || timestamps.has(at)) return;
@@ -108,7 +108,7 @@ function readOldVersions(cluster: ClocksCluster, node: NodeId): void {
   const store = storeWorkload(cluster);
   store.synchronise(node, 0, 1);
   for (let batch = 0; batch < 105; batch++) {
-    for (let i = 0; i < 10; i++) store.commit(node, keyOn(node));
+    for (let i = 0; i < 10; i++) store.commit(node, keyOwnedBy(node));
     store.drainCalls();
   }
   // Pause the nodes, so that their timers do not exhaust the run's event budget.
@@ -118,7 +118,7 @@ function readOldVersions(cluster: ClocksCluster, node: NodeId): void {
   store.synchronise(node, 0, 1);
   store.commitConcurrently(node, 1);
   const sample = store.timestamps.filter((_, i) => i < 12 || i % 105 === 0);
-  store.readAtAndJustBefore(node, keyOn(node), sample);
+  store.readAtAndJustBefore(node, keyOwnedBy(node), sample);
 }
 
 /** A snapshot one minute ahead must not block other calls, nor end early on a fast timer. */
@@ -127,11 +127,13 @@ function readAtFutureTimestamp(cluster: ClocksCluster, node: NodeId): void {
   store.setClockRate(node, CLOCK_RATES.fast);
   store.synchronise(node, 4, 4);
   const snapshotAt = (store.now(node)?.latestMs ?? 0) + LONGEST_WAIT_MS;
-  store.readAt(node, keyOn(node), snapshotAt, () => store.commitOnSlowestClock(cluster.ids.t2));
+  store.readAt(node, keyOwnedBy(node), snapshotAt, () =>
+    store.commitOnSlowestClock(cluster.ids.t2),
+  );
   // By then `latestMs` has gained 24 ms, so the third commit is just inside the snapshot.
   for (const ms of [0, LONGEST_WAIT_MS / 2, LONGEST_WAIT_MS - 27, LONGEST_WAIT_MS - 15])
     cluster.after(ms, () =>
-      store.commit(node, keyOn(node), (at) => store.readAt(node, keyOn(node), at)),
+      store.commit(node, keyOwnedBy(node), (at) => store.readAt(node, keyOwnedBy(node), at)),
     );
   store.expectCallsComplete(LONGEST_WAIT_MS + RECOVERY_MS, 'its timestamp is long past');
 }
@@ -141,7 +143,7 @@ function commitWithWideInterval(cluster: ClocksCluster, node: NodeId): void {
   const store = storeWorkload(cluster);
   store.setClockRate(node, CLOCK_RATES.fast);
   store.synchronise(node, 4000, 4000);
-  store.commit(node, keyOn(node), () => store.commitOnSlowestClock(cluster.ids.t2));
+  store.commit(node, keyOwnedBy(node), () => store.commitOnSlowestClock(cluster.ids.t2));
   store.expectCallsComplete(LONGEST_WAIT_MS, 'its timestamp is long past');
 }
 
@@ -150,7 +152,7 @@ function repeatClockReading(cluster: ClocksCluster, node: NodeId): void {
   const store = storeWorkload(cluster);
   for (const offsetMs of [0, 20, 0]) {
     store.synchronise(node, offsetMs, 20);
-    store.commit(node, keyOn(node));
+    store.commit(node, keyOwnedBy(node));
   }
   store.drainCalls();
 }
@@ -173,8 +175,8 @@ export const storeLimits: readonly Scenario<ClocksContract>[] = [
     points: 2,
     nodes: { t: 2 },
     seeds: { test: ROUND_SEEDS, grade: 2 * ROUND_SEEDS },
-    lookAt: 'what did the clock say before it was set, and what does it say now?',
-    ...planned({ round: runRound }, (_draw, _ids, seed) =>
+    hint: 'what did the clock say before it was set, and what does it say now?',
+    ...definePlan({ round: runRound }, (_draw, _ids, seed) =>
       shardForSeed(ROUNDS, seed, ROUND_SEEDS).map((round, i) => ({
         atMs: 1 + i * ROUND_MS,
         do: 'round' as const,
@@ -189,7 +191,7 @@ export const storeLimits: readonly Scenario<ClocksContract>[] = [
     points: 1,
     nodes: { t: 2 },
     seeds: seedsFor(EDGE_CASES),
-    lookAt: 'what does your store take for granted about keys, values and times?',
+    hint: 'what does your store take for granted about keys, values and times?',
     run(cluster) {
       pickBySeed(cluster, EDGE_CASES)(cluster, cluster.ids.t1);
       expectCommits(cluster);

@@ -1,6 +1,6 @@
 /** The swarms of all six programs, for `lab test` and for `lab hunt`. */
 
-import { type Draw, type Hunt, type NodeId, randomName, swarm } from 'faultlab';
+import { type Hunt, type NodeId, type Rng, randomName, swarm } from 'faultlab';
 import { without } from '../../kit/nodes.ts';
 import { broadcastWorkload } from '../checks/broadcast-workload.ts';
 import {
@@ -22,23 +22,23 @@ import {
   storeEnvelope,
 } from '../checks/envelope.ts';
 import { mutexWorkload } from '../checks/mutex-workload.ts';
-import { CLOCK_RATES, keyOn, storeWorkload } from '../checks/store-workload.ts';
+import { CLOCK_RATES, keyOwnedBy, storeWorkload } from '../checks/store-workload.ts';
 import type { ClocksCluster, ClocksContract } from '../checks/types.ts';
 import { setLinkLatency } from '../checks/workload.ts';
 
 const SCALE = { startMs: [10], busyMs: [30, 300, 1500], faults: [1, 2, 4, 8] };
 
 const clockSwarm = (kind: 'l' | 'v' | 'h', clauses: typeof hlcClauses) => ({
-  lookAt: 'which events happened before this one, and what does its stamp say of them?',
+  hint: 'which events happened before this one, and what does its stamp say of them?',
   ...swarm<ClocksContract, EventInput>({
     envelope: clockEnvelope(kind),
     clauses,
     scale: { ...SCALE, operations: [5, 12, 25] },
-    operate(cluster, input, draw) {
-      const node = draw.pick(cluster.nodes);
+    operate(cluster, input, rng) {
+      const node = rng.pick(cluster.nodes);
       for (let i = 0; i < input.events; i++)
         if (input.kind === 'local') cluster.invoke(node, 'local');
-        else cluster.invoke(node, 'send', draw.pick(without(cluster.nodes, node)));
+        else cluster.invoke(node, 'send', rng.pick(without(cluster.nodes, node)));
       return node;
     },
   }),
@@ -47,21 +47,21 @@ const clockSwarm = (kind: 'l' | 'v' | 'h', clauses: typeof hlcClauses) => ({
 export const hlcSwarm = clockSwarm('h', hlcClauses);
 
 /** Picks the node of an operation. Unless `slowLinkMs` is 0, one of its links becomes that slow. */
-function pickNode(cluster: ClocksCluster, slowLinkMs: number, draw: Draw): NodeId {
-  const node = draw.pick(cluster.nodes);
+function pickNode(cluster: ClocksCluster, slowLinkMs: number, rng: Rng): NodeId {
+  const node = rng.pick(cluster.nodes);
   if (slowLinkMs > 0)
-    setLinkLatency(cluster, node, draw.pick(without(cluster.nodes, node)), slowLinkMs);
+    setLinkLatency(cluster, node, rng.pick(without(cluster.nodes, node)), slowLinkMs);
   return node;
 }
 
 export const mutexSwarm = {
-  lookAt: 'which requests did this node know of, and which times did they have?',
+  hint: 'which requests did this node know of, and which times did they have?',
   ...swarm<ClocksContract, MutexInput>({
     envelope: mutexEnvelope,
     clauses: mutexClauses,
     scale: { ...SCALE, operations: [3, 8, 16] },
-    operate(cluster, { turns, holdMs, slowLinkMs }, draw) {
-      const node = pickNode(cluster, slowLinkMs, draw);
+    operate(cluster, { turns, holdMs, slowLinkMs }, rng) {
+      const node = pickNode(cluster, slowLinkMs, rng);
       mutexWorkload(cluster).acquireRepeatedly(node, { turns, holdMs });
       return node;
     },
@@ -70,20 +70,20 @@ export const mutexSwarm = {
 };
 
 export const broadcastSwarm = {
-  lookAt: 'what had the sender delivered, and what does its message say of that?',
+  hint: 'what had the sender delivered, and what does its message say of that?',
   ...swarm<ClocksContract, BroadcastInput>({
     envelope: broadcastEnvelope,
     clauses: broadcastClauses,
     scale: { ...SCALE, operations: [3, 8, 16] },
-    operate(cluster, { text, answers, slowLinkMs }, draw) {
-      const node = pickNode(cluster, slowLinkMs, draw);
+    operate(cluster, { text, answers, slowLinkMs }, rng) {
+      const node = pickNode(cluster, slowLinkMs, rng);
       const texts = cluster.state('texts', () => ({ count: 0 }));
       const newText = () => randomName(cluster, `text${++texts.count}`);
       const firstText = { new: newText(), repeated: 'again', empty: '' }[text];
       // Only unique texts get replies: a repeated text would trigger its reply on every delivery.
       for (let i = 0, question = firstText; text === 'new' && i < answers; i++) {
         const answer = newText();
-        cluster.invoke(draw.pick(cluster.nodes), 'answerAtOnce', question, answer);
+        cluster.invoke(rng.pick(cluster.nodes), 'answerAtOnce', question, answer);
         question = answer;
       }
       broadcastWorkload(cluster).broadcast(node, firstText);
@@ -92,16 +92,12 @@ export const broadcastSwarm = {
   }),
 };
 
-function callStore(
-  cluster: ClocksCluster,
-  { call, uncertaintyMs }: StoreInput,
-  draw: Draw,
-): NodeId {
+function callStore(cluster: ClocksCluster, { call, uncertaintyMs }: StoreInput, rng: Rng): NodeId {
   const store = storeWorkload(cluster);
-  const node = draw.pick(cluster.nodes);
-  const key = keyOn(node);
+  const node = rng.pick(cluster.nodes);
+  const key = keyOwnedBy(node);
   const commitOnOtherNode = () =>
-    store.commitOnSlowestClock(draw.pick(without(cluster.nodes, node)));
+    store.commitOnSlowestClock(rng.pick(without(cluster.nodes, node)));
   const calls = {
     commit: () => store.commit(node, key, commitOnOtherNode),
     commits() {
@@ -112,12 +108,12 @@ function callStore(
     readAt() {
       const now = store.now(node);
       if (now === undefined) return;
-      const at = draw.pick([now.earliestMs, now.latestMs]) + draw.pick([-30, -1, 0, 0, 1, 30]);
+      const at = rng.pick([now.earliestMs, now.latestMs]) + rng.pick([-30, -1, 0, 0, 1, 30]);
       store.readAt(node, key, at, commitOnOtherNode);
     },
     synchronise() {
-      store.setClockRate(node, draw.pick(Object.values(CLOCK_RATES)));
-      store.synchronise(node, draw.pick([-1, 1, 1, 0]) * uncertaintyMs, uncertaintyMs);
+      store.setClockRate(node, rng.pick(Object.values(CLOCK_RATES)));
+      store.synchronise(node, rng.pick([-1, 1, 1, 0]) * uncertaintyMs, uncertaintyMs);
     },
   };
   calls[call]();
@@ -125,7 +121,7 @@ function callStore(
 }
 
 export const storeSwarm = {
-  lookAt: 'what did the clock of this node say when the call began, and when it ended?',
+  hint: 'what did the clock of this node say when the call began, and when it ended?',
   ...swarm<ClocksContract, StoreInput>({
     envelope: storeEnvelope,
     clauses: storeClauses,

@@ -3,7 +3,7 @@
  * that they remember.
  */
 
-import { writes } from '../../consistency/checks/history.ts';
+import { hasWrite } from '../../consistency/checks/history.ts';
 import type { Operation } from '../../consistency/contract.ts';
 
 /** Whether a read requires at least the revision of an earlier operation of the same client. */
@@ -11,7 +11,7 @@ export type SessionPolicy = (earlier: Operation, read: Operation) => boolean;
 
 export const SESSION_POLICIES = {
   nothing: () => false,
-  'their writes': writes,
+  'their writes': hasWrite,
   'each key': (earlier, read) =>
     earlier.do.some(({ key }) => read.do.some((action) => action.key === key)),
   everything: () => true,

@@ -3,7 +3,12 @@
  * none with linearizable reads.
  */
 import type { Failure, ScenarioContext, ServerScenario } from 'faultlab';
-import { type ExperimentHistory, isOk, reads, wrapText } from '../../consistency/checks/history.ts';
+import {
+  type ExperimentHistory,
+  hasRead,
+  isOk,
+  wrapText,
+} from '../../consistency/checks/history.ts';
 import { NODES, validateExperiment } from '../../consistency/checks/validation.ts';
 import { checkClaim } from '../../consistency/checks/verdict.ts';
 import type { Experiment, Guarantee } from '../../consistency/contract.ts';
@@ -14,11 +19,11 @@ import {
 } from '../../consistency/feedback/failures.ts';
 import { SESSION_POLICIES } from './clients.ts';
 import { runExperiment } from './run-experiment.ts';
-import { SINGLE_SEED } from './seeds.ts';
+import { EXPERIMENT_SEEDS } from './seeds.ts';
 
 const BUDGET = { operationsMax: 12, faultsMax: 3, hasTransactions: false };
 
-interface ExperimentDefinition extends Pick<ServerScenario, 'id' | 'title' | 'points' | 'lookAt'> {
+interface ExperimentDefinition extends Pick<ServerScenario, 'id' | 'title' | 'points' | 'hint'> {
   /** The name of the submission's function that returns the experiment. */
   readonly experiment: string;
   readonly sessionPolicy: keyof typeof SESSION_POLICIES;
@@ -26,14 +31,14 @@ interface ExperimentDefinition extends Pick<ServerScenario, 'id' | 'title' | 'po
 }
 
 export function experimentScenario(definition: ExperimentDefinition): ServerScenario<'etcd'> {
-  const { id, title, points, lookAt } = definition;
+  const { id, title, points, hint } = definition;
   return {
     id,
     title,
     points,
-    lookAt,
+    hint,
     nodes: NODES.length,
-    seeds: SINGLE_SEED,
+    seeds: EXPERIMENT_SEEDS,
     run: (ctx) => checkExperiment(ctx, definition),
   };
 }
@@ -65,10 +70,10 @@ async function checkExperiment(
     ctx.fail({
       ...controlFailure,
       kind: 'contract',
-      lookAt: 'do a write and a read go to a member that has a majority?',
+      hint: 'do a write and a read go to a member that has a majority?',
     });
 
-  const linearizableReads = linearizable.operations.filter(reads);
+  const linearizableReads = linearizable.operations.filter(hasRead);
   const availability = `Linearizable reads held; ${linearizableReads.filter(isOk).length} of ${linearizableReads.length} got an answer.`;
   for (const text of [...verdict.proof, availability])
     for (const line of wrapText(text, { width: 74, indent: 2 })) ctx.reportMetric(line);
@@ -83,11 +88,11 @@ function validateFaultKinds({ faults = [] }: Experiment, name: string): string |
 
 function noViolationOnEtcd(
   history: ExperimentHistory,
-  { experiment, sessionPolicy, claim, lookAt }: ExperimentDefinition,
+  { experiment, sessionPolicy, claim, hint }: ExperimentDefinition,
 ): Failure {
   const store = `etcd with clients that remember ${sessionPolicy}`;
   const failure = {
-    lookAt,
+    hint,
     ...noViolationFailure(history, { experiment, store, claim, needsFault: true }),
   };
   const refused = history.operations.find(({ answer }) => answer.outcome === 'fail');
@@ -95,13 +100,13 @@ function noViolationOnEtcd(
     if (failure.ruleId !== 'blame-unclear') return failure;
     return {
       ...failure,
-      lookAt: `${failure.lookAt} An old value may be a write that was applied late; a read that returns nothing leaves no such doubt.`,
+      hint: `${failure.hint} An old value may be a write that was applied late; a read that returns nothing leaves no such doubt.`,
     };
   }
   return {
     ...failure,
     ruleId: 'stale-answer-refused',
     evidence: `${experiment} does not convict ${store}: in operation ${refused.id}, ${refused.client} noticed that ${refused.node} was behind`,
-    lookAt,
+    hint,
   };
 }

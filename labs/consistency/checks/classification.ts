@@ -21,9 +21,9 @@ import { wrapText } from './history.ts';
 import {
   describeConditions,
   EXPERIMENT_MS_MAX,
-  EXPERIMENTER,
   runExperiment,
   type StoreConditions,
+  SUBMISSION_NODE,
 } from './run-experiment.ts';
 import type { ConsistencyCluster } from './types.ts';
 import { formatValue, validateExperiment } from './validation.ts';
@@ -108,7 +108,7 @@ function failProcedure(fail: Fail, evidence: string): never {
     ruleId: 'procedure-answers',
     rule: 'A procedure resolves to an answer of its type (handout, The contract)',
     evidence,
-    lookAt: 'what does it wait for, and what does it return?',
+    hint: 'what does it wait for, and what does it return?',
   });
 }
 
@@ -127,10 +127,10 @@ function runProcedure(
     return experiments;
   });
   requestedExperiments.length = 0;
-  cluster.crash(EXPERIMENTER);
-  cluster.restart(EXPERIMENTER);
+  cluster.crash(SUBMISSION_NODE);
+  cluster.restart(SUBMISSION_NODE);
   const outcomes: RequestOutcome[] = [];
-  cluster.request(EXPERIMENTER, 'examine', [procedure], (outcome) => outcomes.push(outcome));
+  cluster.request(SUBMISSION_NODE, 'examine', [procedure], (outcome) => outcomes.push(outcome));
   for (let completedCount = 0; ; completedCount++) {
     if (
       !cluster.runUntil(
@@ -153,9 +153,9 @@ function runProcedure(
         ruleId: 'too-many-experiments',
         rule: `${procedure} runs at most ${experimentsMax} experiments on a store (handout, The contract)`,
         evidence: `it has called run ${requestedExperiments.length} times`,
-        lookAt: 'which results follow from others, and which experiments fit into one?',
+        hint: 'which results follow from others, and which experiments fit into one?',
       });
-    cluster.invoke(EXPERIMENTER, 'broken', run(requestedExperiments[completedCount]));
+    cluster.invoke(SUBMISSION_NODE, 'broken', run(requestedExperiments[completedCount]));
   }
 }
 
@@ -190,7 +190,7 @@ function expectAnswerProven(
       indent: 2,
     }),
   );
-  const picture = lines.length > 0 ? lines : ['no experiment was run to its end'];
+  const diagram = lines.length > 0 ? lines : ['no experiment was run to its end'];
   for (const claim of PROCEDURES[procedure].candidateClaims) {
     const isRefuted = results.some(({ violatedClaims }) => violatedClaims.includes(claim));
     const isGuaranteed = guarantees.includes(claim);
@@ -209,8 +209,8 @@ function expectAnswerProven(
         ruleId: 'trusted-wrongly',
         rule: 'An answer names only what the store keeps (handout, The contract)',
         evidence: `${procedure} grants "${claim}" to ${name}; ${isRefuted ? 'its own experiment had broken it' : 'another experiment would have broken it'}`,
-        picture,
-        lookAt: hintForFalseClaim(procedure, claim, isRefuted),
+        diagram,
+        hint: hintForFalseClaim(procedure, claim, isRefuted),
       });
     } else if (!claimedGuarantees.includes(claim) && !isRefuted) {
       fail({
@@ -218,8 +218,8 @@ function expectAnswerProven(
         ruleId: 'denied-without-proof',
         rule: 'What an answer denies, one of its experiments has broken (handout, The contract)',
         evidence: `${procedure} denies "${claim}" to ${name}; ${isGuaranteed ? 'the store keeps it' : 'that is true, but it is a guess'}`,
-        picture,
-        lookAt: hintForUnprovenDenial(claim),
+        diagram,
+        hint: hintForUnprovenDenial(claim),
       });
     }
   }

@@ -14,13 +14,13 @@ import { wrapText } from './history.ts';
 import {
   areAllNodesUp,
   describeConditions,
-  EXPERIMENTER,
   LAG_MAX_MS,
   LAG_MIN_MS,
   leaderFor,
   NODE_COUNTS,
   runExperiment,
   type StoreConditions,
+  SUBMISSION_NODE,
 } from './run-experiment.ts';
 import { EXPERIMENT_SEEDS } from './seeds.ts';
 import type { Store } from './stores.ts';
@@ -28,7 +28,7 @@ import type { ConsistencyCluster, ConsistencyContract } from './types.ts';
 import { type Budget, validateExperiment } from './validation.ts';
 import { type Claim, checkClaim } from './verdict.ts';
 
-export interface ExperimentScenario extends Pick<Scenario, 'id' | 'title' | 'points' | 'lookAt'> {
+export interface ExperimentScenario extends Pick<Scenario, 'id' | 'title' | 'points' | 'hint'> {
   /** The name under which the submission exports the experiment. */
   readonly experiment: string;
   readonly budget: Budget;
@@ -39,12 +39,12 @@ export interface ExperimentScenario extends Pick<Scenario, 'id' | 'title' | 'poi
 }
 
 export function experimentScenario(definition: ExperimentScenario): Scenario<ConsistencyContract> {
-  const { id, title, points, lookAt } = definition;
+  const { id, title, points, hint } = definition;
   return {
     id,
     title,
     points,
-    lookAt,
+    hint,
     nodes: NODE_COUNTS,
     seeds: EXPERIMENT_SEEDS,
     run: (cluster) => checkExperiment(cluster, definition),
@@ -55,7 +55,7 @@ function checkExperiment(cluster: ConsistencyCluster, definition: ExperimentScen
   const { experiment: name, budget, weakStores, control } = definition;
   cluster.sometimes('all nodes are there', areAllNodesUp(cluster));
   if (!areAllNodesUp(cluster)) return;
-  const experiment = cluster.invoke(EXPERIMENTER, 'experiment', name) as Experiment;
+  const experiment = cluster.invoke(SUBMISSION_NODE, 'experiment', name) as Experiment;
   const problem = validateExperiment(experiment, name, budget);
   if (problem !== undefined) cluster.fail(malformedExperiment(problem));
 

@@ -21,8 +21,8 @@ export interface ExperimentHistory {
 const ROWS_MAX = 34;
 const WIDTH = 78;
 
-export const reads = (operation: Operation) => operation.do.some(({ kind }) => kind === 'read');
-export const writes = (operation: Operation) => operation.do.some(({ kind }) => kind === 'write');
+export const hasRead = (operation: Operation) => operation.do.some(({ kind }) => kind === 'read');
+export const hasWrite = (operation: Operation) => operation.do.some(({ kind }) => kind === 'write');
 export const isOk = ({ answer }: CompletedOperation) => answer.outcome === 'ok';
 
 export const valuesOf = ({ answer }: CompletedOperation) =>

@@ -12,7 +12,7 @@ import { CLIENTS, NODES } from './validation.ts';
 
 export const NODE_COUNTS = { n: NODES.length, c: CLIENTS.length, o: 1 };
 /** Where the code of the submission runs. */
-export const EXPERIMENTER = 'o1';
+export const SUBMISSION_NODE = 'o1';
 
 /** An upper bound for any experiment within its budget, including `DRAIN_MS`. */
 export const EXPERIMENT_MS_MAX = 100_000;
@@ -76,7 +76,7 @@ export function runExperiment(
     trial,
     design: conditions.store.design,
     leader: conditions.leader,
-    lagMs: conditions.lagMs ?? cluster.draw.int(LAG_MIN_MS, LAG_MAX_MS),
+    lagMs: conditions.lagMs ?? cluster.rng.int(LAG_MIN_MS, LAG_MAX_MS),
   };
   const { operations, faults = [] } = experiment;
   for (const node of NODES) cluster.invoke(node, 'open', setup);

@@ -15,14 +15,14 @@ export interface Store {
 
 export const SESSION_GUARANTEES = GUARANTEES.slice(0, 4) as readonly SessionGuarantee[];
 
-export const causal: Store = {
+export const CAUSAL_STORE: Store = {
   name: 'the causal store',
   design: { kind: 'sessions', keeps: SESSION_GUARANTEES },
   guarantees: [...SESSION_GUARANTEES, 'causal'],
 };
 
 export function storeWithout(...missingGuarantees: readonly SessionGuarantee[]): Store {
-  if (missingGuarantees.length === 0) return causal;
+  if (missingGuarantees.length === 0) return CAUSAL_STORE;
   const guarantees = SESSION_GUARANTEES.filter(
     (guarantee) => !missingGuarantees.includes(guarantee),
   );
@@ -35,18 +35,18 @@ export const SESSION_STORES = Array.from({ length: 2 ** SESSION_GUARANTEES.lengt
   storeWithout(...SESSION_GUARANTEES.filter((_, i) => bits & (1 << i))),
 );
 
-export const sequential: Store = {
+export const SEQUENTIAL_STORE: Store = {
   name: 'the sequential store',
   design: { kind: 'sessions', keeps: SESSION_GUARANTEES, hasOneLog: true },
-  guarantees: [...causal.guarantees, 'sequential'],
+  guarantees: [...CAUSAL_STORE.guarantees, 'sequential'],
 };
 
-export const quorum: Store = {
+export const QUORUM_STORE: Store = {
   name: 'the sound quorum store',
   design: { kind: 'quorum' },
   guarantees: GUARANTEES,
 };
-export const leader: Store = {
+export const LEADER_STORE: Store = {
   name: 'the sound leader store',
   design: { kind: 'leader' },
   guarantees: GUARANTEES,

@@ -14,9 +14,9 @@ import {
   type CompletedOperation,
   type ExperimentHistory,
   formatActions,
+  hasWrite,
   readsFrom,
   valuesOf,
-  writes,
 } from './history.ts';
 
 export type Claim = Guarantee | Isolation | 'no-lost-writes';
@@ -36,7 +36,7 @@ export const quiescentFromMs = ({ operations, faults }: ExperimentHistory) =>
   Math.max(
     0,
     ...faults.map(({ atMs, forMs }) => atMs + forMs),
-    ...operations.filter(writes).map(({ calledMs }) => calledMs),
+    ...operations.filter(hasWrite).map(({ calledMs }) => calledMs),
   );
 
 export function checkClaim(history: ExperimentHistory, claim: Claim): Verdict {
@@ -55,7 +55,7 @@ export function checkClaim(history: ExperimentHistory, claim: Claim): Verdict {
       // Mark early reads as failed, because removing them would renumber the other operations.
       const withoutEarlyReads = operations.map(
         (operation): CompletedOperation =>
-          writes(operation) || operation.calledMs >= quiescentMs
+          hasWrite(operation) || operation.calledMs >= quiescentMs
             ? operation
             : { ...operation, answer: { outcome: 'fail' } },
       );

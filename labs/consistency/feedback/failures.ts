@@ -7,9 +7,9 @@ import {
   type CompletedOperation,
   type ExperimentHistory,
   formatHistory,
+  hasRead,
+  hasWrite,
   isOk,
-  reads,
-  writes,
 } from '../checks/history.ts';
 import { SESSION_GUARANTEES } from '../checks/stores.ts';
 import { type Claim, checkClaim, quiescentFromMs } from '../checks/verdict.ts';
@@ -19,13 +19,13 @@ export const malformedExperiment = (evidence: string): Failure => ({
   ruleId: 'experiment-form',
   rule: 'An experiment is well formed, and within its budget (handout, The contract)',
   evidence,
-  lookAt: 'what do contract.ts and the budget of this part allow?',
+  hint: 'what do contract.ts and the budget of this part allow?',
 });
 
 interface Cause {
   readonly ruleId: string;
   readonly description: string;
-  readonly lookAt?: string;
+  readonly hint?: string;
 }
 
 const keysOf = (operation: CompletedOperation, kind: 'read' | 'write') =>
@@ -35,7 +35,7 @@ const isSessionGuarantee = (claim: Claim) => SESSION_GUARANTEES.some((other) => 
 
 function causeOf(history: ExperimentHistory, claim: Claim, needsFault: boolean): Cause {
   const { operations, faults } = history;
-  const readers = operations.filter((other) => reads(other) && isOk(other));
+  const readers = operations.filter((other) => hasRead(other) && isOk(other));
   const observes = (reader: CompletedOperation, writer: CompletedOperation) =>
     reader !== writer &&
     writer.answer.outcome !== 'fail' &&
@@ -44,13 +44,13 @@ function causeOf(history: ExperimentHistory, claim: Claim, needsFault: boolean):
     return {
       ruleId: 'nothing-observed',
       description: 'no answered read is of a key that another operation may have written',
-      lookAt: 'which read is to show the anomaly, and of which write?',
+      hint: 'which read is to show the anomaly, and of which write?',
     };
   if (isSessionGuarantee(claim) && checkClaim(history, 'causal').type === 'broken')
     return {
       ruleId: 'blame-unclear',
       description: 'the history is not causal, but does not show that this guarantee is to blame',
-      lookAt: 'could a store that lacks another of the four have given the same answers?',
+      hint: 'could a store that lacks another of the four have given the same answers?',
     };
   const lastMs = Math.max(...operations.map(({ endedMs }) => endedMs));
   const firstMs = Math.min(...operations.map(({ calledMs }) => calledMs));
@@ -58,14 +58,14 @@ function causeOf(history: ExperimentHistory, claim: Claim, needsFault: boolean):
     return {
       ruleId: 'no-fault-struck',
       description: 'no fault was in force between its first operation and its last',
-      lookAt: 'what has to go wrong before this store differs from a sound one, and when?',
+      hint: 'what has to go wrong before this store differs from a sound one, and when?',
     };
   const quiescentMs = Math.ceil(quiescentFromMs(history));
   if (claim === 'no-lost-writes' && !readers.some(({ calledMs }) => calledMs >= quiescentMs))
     return {
       ruleId: 'no-last-read',
       description: `only reads from ${quiescentMs} ms on count, and there is none`,
-      lookAt: 'how do you tell a write that is lost from one that is late?',
+      hint: 'how do you tell a write that is lost from one that is late?',
     };
   return {
     ruleId: 'acquitted',
@@ -83,7 +83,7 @@ export function noViolationFailure(
     kind: 'liveness',
     rule: `The history must break "${details.claim}" (handout, The guarantees)`,
     evidence: `${details.experiment} does not convict ${details.store}: ${description}`,
-    picture: formatHistory(history),
+    diagram: formatHistory(history),
   };
 }
 
@@ -96,14 +96,14 @@ export function emptyControlFailure(
   store: string,
 ): Failure | undefined {
   const okOperations = history.operations.filter(isOk);
-  if (okOperations.some(reads) && okOperations.some(writes)) return undefined;
+  if (okOperations.some(hasRead) && okOperations.some(hasWrite)) return undefined;
   return {
     kind: 'liveness',
     ruleId: 'empty-control',
     rule: 'The control answers a write and a read (handout, The contract)',
-    evidence: `the suspect is convicted, but ${store} is acquitted without one ${okOperations.some(writes) ? 'read' : 'write'} that succeeded`,
-    picture: formatHistory(history),
-    lookAt: 'would this experiment tell a sound store from one that is switched off?',
+    evidence: `the suspect is convicted, but ${store} is acquitted without one ${okOperations.some(hasWrite) ? 'read' : 'write'} that succeeded`,
+    diagram: formatHistory(history),
+    hint: 'would this experiment tell a sound store from one that is switched off?',
   };
 }
 

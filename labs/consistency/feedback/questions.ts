@@ -2,7 +2,7 @@
  * What `lab explain consistency` asks: what the student's experiments prove, and what price the
  * control store pays for its guarantee.
  */
-import { callOf, type Explain, question, type RunEvent, type RunRecord } from 'faultlab';
+import { callOf, type QuestionSet, question, type RunEvent, type RunRecord } from 'faultlab';
 import { type CompletedOperation, formatActions, isOk } from '../checks/history.ts';
 import { SESSION_GUARANTEES } from '../checks/stores.ts';
 import { type Claim, checkClaim } from '../checks/verdict.ts';
@@ -139,7 +139,7 @@ const failoverQuestion = question('takeover', (run) => {
   };
 });
 
-export const explain: readonly Explain[] = [
+export const explain: readonly QuestionSet[] = [
   { scenario: 'A2', questions: [latencyQuestion, violationCountQuestion(GUARANTEES)] },
   {
     scenario: 'B4',

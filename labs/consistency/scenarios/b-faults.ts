@@ -3,7 +3,7 @@
  */
 
 import { experimentScenario } from '../checks/experiment-scenario.ts';
-import { FLAWED_STORES, leader, quorum } from '../checks/stores.ts';
+import { FLAWED_STORES, LEADER_STORE, QUORUM_STORE } from '../checks/stores.ts';
 import type { Claim } from '../checks/verdict.ts';
 
 const budget = { operationsMax: 24, faultsMax: 10, hasTransactions: false };
@@ -14,7 +14,7 @@ function setupForFlaw(experiment: keyof typeof FLAWED_STORES, claim: Claim) {
     experiment,
     budget,
     weakStores: [{ store, claim }],
-    control: store.design.kind === 'quorum' ? quorum : leader,
+    control: store.design.kind === 'quorum' ? QUORUM_STORE : LEADER_STORE,
   };
 }
 
@@ -23,50 +23,49 @@ export const faults = [
     id: 'B1',
     title: 'a sloppy quorum serves a stale read; a strict one does not',
     points: 4,
-    lookAt: 'does a node have to answer while it reaches no other?',
+    hint: 'does a node have to answer while it reaches no other?',
     ...setupForFlaw('sloppyQuorum', 'linearizable'),
   },
   {
     id: 'B2',
     title: 'stamps from wall clocks lose a write; stamps that count do not',
     points: 4,
-    lookAt: 'which of two writes is the later, and which has the higher stamp?',
+    hint: 'which of two writes is the later, and which has the higher stamp?',
     ...setupForFlaw('wallClock', 'no-lost-writes'),
   },
   {
     id: 'B3',
     title: 'an fsync after the answer loses a write; one before it does not',
     points: 4,
-    lookAt: 'was the write acknowledged, and which memory or disk still has it after the fault?',
+    hint: 'was the write acknowledged, and which memory or disk still has it after the fault?',
     ...setupForFlaw('lateFsync', 'no-lost-writes'),
   },
   {
     id: 'B4',
     title: 'a deposed leader serves a stale read, unless it asks a majority',
     points: 4,
-    lookAt: 'who led, what made another node take over, and was its write over before the read?',
+    hint: 'who led, what made another node take over, and was its write over before the read?',
     ...setupForFlaw('localReads', 'linearizable'),
   },
   {
     id: 'B5',
     title: 'a failover loses a write, unless it was copied before the answer',
     points: 4,
-    lookAt: 'does another node take over without the write, and would the last read miss it?',
+    hint: 'does another node take over without the write, and would the last read miss it?',
     ...setupForFlaw('earlyAck', 'no-lost-writes'),
   },
   {
     id: 'B6',
     title: 'a half-done write comes and goes, unless reads write back',
     points: 5,
-    lookAt: 'does the write end on exactly one node, and which majority does each read ask?',
+    hint: 'does the write end on exactly one node, and which majority does each read ask?',
     ...setupForFlaw('noWriteBack', 'linearizable'),
   },
   {
     id: 'B7',
     title: 'a write that is tried again happens twice, unless it is recognised',
     points: 5,
-    lookAt:
-      'what in the history shows that the write took effect both before another and after it?',
+    hint: 'what in the history shows that the write took effect both before another and after it?',
     ...setupForFlaw('blindRetry', 'linearizable'),
   },
 ].map(experimentScenario);

@@ -15,14 +15,14 @@ import {
 } from '../checks/run-experiment.ts';
 import { CLASSIFICATION_SEEDS } from '../checks/seeds.ts';
 import {
-  causal,
+  CAUSAL_STORE,
   FLAWED_STORES,
-  leader,
-  quorum,
+  LEADER_STORE,
+  QUORUM_STORE,
+  SEQUENTIAL_STORE,
   SESSION_GUARANTEES,
   SESSION_STORES,
   type Store,
-  sequential,
   storeWithout,
   TRANSACTIONAL_STORES,
 } from '../checks/stores.ts';
@@ -44,7 +44,7 @@ const classificationScenario = (
     cluster.sometimes('all nodes are there', areAllNodesUp(cluster));
     if (!areAllNodesUp(cluster)) return;
     const lagMs = pickBySeed(cluster, LAGS_MS);
-    for (const [i, store] of cluster.draw.shuffle([...stores.entries()]))
+    for (const [i, store] of cluster.rng.shuffle([...stores.entries()]))
       expectClassified(cluster, procedure, { store, leader: leaderFor(cluster.seed + i), lagMs });
   },
 });
@@ -54,35 +54,39 @@ export const classification: readonly Scenario<ConsistencyContract>[] = [
     id: 'D1',
     title: 'six stores, from eventual to linearizable, get what they keep and no more',
     points: 6,
-    lookAt: 'which experiment tells this store from the next stronger one, and was it run?',
+    hint: 'which experiment tells this store from the next stronger one, and was it run?',
     ...classificationScenario('classify', [
       storeWithout(...SESSION_GUARANTEES),
       storeWithout(...SESSION_GUARANTEES.slice(1)),
-      causal,
-      sequential,
-      quorum,
-      leader,
+      CAUSAL_STORE,
+      SEQUENTIAL_STORE,
+      QUORUM_STORE,
+      LEADER_STORE,
     ]),
   },
   {
     id: 'D2',
     title: 'all sixteen sets of session guarantees are told apart',
     points: 6,
-    lookAt: 'does one session guarantee say anything about another?',
+    hint: 'does one session guarantee say anything about another?',
     ...classificationScenario('classify', SESSION_STORES),
   },
   {
     id: 'D3',
     title: 'seven stores with transactions get what they keep and no more',
     points: 6,
-    lookAt: 'does the experiment for this level also work on a store that is weaker still?',
+    hint: 'does the experiment for this level also work on a store that is weaker still?',
     ...classificationScenario('classifyIsolation', TRANSACTIONAL_STORES),
   },
   {
     id: 'D4',
     title: 'an audit convicts each store with a flaw, and passes the sound ones',
     points: 7,
-    lookAt: 'in which state does one stage of an experiment leave the store for the next?',
-    ...classificationScenario('audit', [...Object.values(FLAWED_STORES), quorum, leader]),
+    hint: 'in which state does one stage of an experiment leave the store for the next?',
+    ...classificationScenario('audit', [
+      ...Object.values(FLAWED_STORES),
+      QUORUM_STORE,
+      LEADER_STORE,
+    ]),
   },
 ];

@@ -16,12 +16,12 @@ import type { CrdtContract } from './types.ts';
 
 type Clause = SimulatedClause<CrdtContract>;
 
-const withPrecondition = (when: string, list: readonly Clause[]): Clause[] =>
+const withHeading = (when: string, list: readonly Clause[]): Clause[] =>
   list.map((clause) => ({ ...clause, when }));
 
 const formatBytes = (count: number) => `${count.toLocaleString('en')} bytes`;
 
-const valueClauses = withPrecondition('Values (part A)', [
+const valueClauses = withHeading('Values (part A)', [
   { id: 'sum', text: 'A counter shows the sum of the additions that its replica knows.' },
   {
     id: 'lost',
@@ -38,7 +38,7 @@ const valueClauses = withPrecondition('Values (part A)', [
   },
 ]);
 
-export const gossipClauses = withPrecondition('Gossip (part B)', [
+export const gossipClauses = withHeading('Gossip (part B)', [
   { id: 'not-here', text: 'A node delivers its own operation before `publish` returns.' },
   {
     id: 'at-most-once',
@@ -57,7 +57,7 @@ export const gossipClauses = withPrecondition('Gossip (part B)', [
     whileFaulty(cluster, connectivity) {
       const checker = gossipChecker(cluster);
       for (const group of connectedGroups(connectivity)) {
-        checker.publish(cluster.draw.pick(group));
+        checker.publish(cluster.rng.pick(group));
         checker.expectDeliveredAmong(group);
       }
     },
@@ -72,7 +72,7 @@ export const gossipClauses = withPrecondition('Gossip (part B)', [
   },
 ]);
 
-const textClauses = withPrecondition('A text (part C)', [
+const textClauses = withHeading('A text (part C)', [
   {
     id: 'elsewhere',
     text: 'What somebody types or deletes changes the text in just that place, at once.',
@@ -86,7 +86,7 @@ const textClauses = withPrecondition('A text (part C)', [
   },
 ]);
 
-export const sharedSetClauses = withPrecondition('A shared set (part D)', [
+export const sharedSetClauses = withHeading('A shared set (part D)', [
   { id: 'element-lost', text: 'An element stays until a replica that knows of it removes it.' },
   { id: 'element-back', text: 'Then it is gone there at once, and does not come back by itself.' },
   {
@@ -114,7 +114,7 @@ export const sharedSetClauses = withPrecondition('A shared set (part D)', [
   },
 ]);
 
-const nameClauses = withPrecondition('Names (part E)', [
+const nameClauses = withHeading('Names (part E)', [
   { id: 'answer', text: 'A leader gives a name if it knows of no owner, and only then.' },
   {
     id: 'owner',

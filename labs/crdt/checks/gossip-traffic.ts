@@ -17,7 +17,7 @@ export function expectLowIdleTraffic(cluster: CrdtCluster): number {
     ruleId: 'heavy',
     rule: `While nobody publishes, a node sends at most ${QUIET_BYTES_MAX} bytes a second (contract, QUIET_BYTES_MAX)`,
     evidence: `all nodes had the same 400 operations, and each sent ${bytesPerS} bytes a second`,
-    picture: lastCalls(cluster, {
+    diagram: lastCalls(cluster, {
       title: 'that were answered',
       pick: ({ reply }) => reply !== undefined,
       rowsMax: 1,

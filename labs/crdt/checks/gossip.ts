@@ -62,7 +62,7 @@ export class GossipChecker {
       ruleId: 'not-here',
       rule: 'A node delivers its own operation before publish returns (contract, GossipLike.publish)',
       evidence: `${node} published ${quoteIfNeeded(operation)} at ${formatSeconds(cluster.nowMs)}, and has not delivered it`,
-      lookAt: 'does your own node get what it publishes, and when?',
+      hint: 'does your own node get what it publishes, and when?',
     });
   }
 
@@ -85,7 +85,7 @@ export class GossipChecker {
         ruleId: 'invented',
         rule: 'Only what was published is delivered (contract, GossipLike)',
         evidence: `${summary()}; nobody has published that`,
-        lookAt: 'which text does this node pass to deliver?',
+        hint: 'which text does this node pass to deliver?',
       });
     }
     const publishedText = () =>
@@ -96,7 +96,7 @@ export class GossipChecker {
         ruleId: 'twice',
         rule: 'A node delivers each operation once in its life (contract, GossipLike)',
         evidence: `${summary()}, for the second time; ${publishedText()}`,
-        lookAt: 'how does a node tell an old operation from a new one, however late a copy comes?',
+        hint: 'how does a node tell an old operation from a new one, however late a copy comes?',
       });
     const missingDependency = publication.dependencies.find(
       (dependency) => !delivered.has(dependency),
@@ -107,7 +107,7 @@ export class GossipChecker {
         ruleId: 'too-early',
         rule: 'An operation is delivered after all that its publisher had delivered (contract, GossipLike)',
         evidence: `${summary()}, without ${quoteIfNeeded(missingDependency)}; ${publishedText()}, after ${quoteIfNeeded(missingDependency)}`,
-        lookAt: 'what does a node know of the operations that a new one depends on?',
+        hint: 'what does a node know of the operations that a new one depends on?',
         about: { nodes: [node, publication.node], keys: [operation, missingDependency] },
       });
     delivered.add(operation);
@@ -115,7 +115,7 @@ export class GossipChecker {
   }
 
   /** Every operation that any running node has must reach all running nodes in time. */
-  expectAllDelivered(feedback: { readonly lookAt?: string } = {}): void {
+  expectAllDelivered(feedback: { readonly hint?: string } = {}): void {
     const failure = this.#awaitPropagation(runningNodes(this.#cluster), PROPAGATION_MS);
     if (failure === undefined) return;
     this.#cluster.fail({
@@ -143,7 +143,7 @@ export class GossipChecker {
     };
     publishOnEach();
     this.expectAllDelivered({
-      lookAt: 'each node publishes every 100 ms: when does it send what it has?',
+      hint: 'each node publishes every 100 ms: when does it send what it has?',
     });
     isDone = true;
   }
@@ -164,7 +164,7 @@ export class GossipChecker {
     this.#cluster.fail({
       ruleId: 'gossip-stalled',
       rule: `Nodes that reach each other have the same operations within ${DEGRADED_MS / 1000} s, even without the others (contract, DEGRADED_MS)`,
-      lookAt: 'on which other node do these depend?',
+      hint: 'on which other node do these depend?',
       ...failure,
     });
   }
@@ -194,7 +194,7 @@ export class GossipChecker {
     return {
       kind: 'liveness',
       evidence: `${node} has ${count} of ${operations.length} operations at ${formatSeconds(cluster.nowMs)}, and ${describeGroup(cluster, group)} could reach each other since ${formatSeconds(fromMs)}; it lacks ${quoteIfNeeded(operation)}, which ${publisher} published at ${formatSeconds(atMs)} and ${holders.length} of ${group.length} nodes have${cluster.describeSilence(node)}`,
-      picture: recentCallsOf(cluster, node),
+      diagram: recentCallsOf(cluster, node),
     } as const;
   }
 }

@@ -4,7 +4,7 @@ import { type Cluster, type Connectivity, type NodeId, sortNodes } from 'faultla
 export const runningNodes = (cluster: Cluster): NodeId[] =>
   cluster.nodes.filter((node) => cluster.isUp(node) && !cluster.isPaused(node));
 
-const isNewcomer = (node: NodeId) => node.startsWith('j');
+const isJoiningNode = (node: NodeId) => node.startsWith('j');
 
 /**
  * Cliques of at least two connected nodes. One is grown from each running node, so they may
@@ -12,7 +12,7 @@ const isNewcomer = (node: NodeId) => node.startsWith('j');
  */
 export function connectedGroups({ running, areConnected }: Connectivity): NodeId[][] {
   const groups = running
-    .filter((node) => !isNewcomer(node))
+    .filter((node) => !isJoiningNode(node))
     .map((first) => {
       const group = [first];
       for (const node of running)

@@ -2,7 +2,7 @@
  * Parts A, C and E: all short histories on one element, or on a text of a few characters. Each
  * history is one step of a plan, so shrinking finds the one that fails.
  */
-import { type Draw, type NodeId, type NodeIds, planned } from 'faultlab';
+import { definePlan, type NodeId, type NodeIds, type Rng } from 'faultlab';
 import { formatSeconds } from '../../kit/format.ts';
 import {
   allHistories,
@@ -139,7 +139,7 @@ function runTextHistory(cluster: CrdtCluster, history: ReplicaNodes & TextHistor
   replicas.reset();
   const snapshot = (node: NodeId) => cluster.invoke(node, 'save');
   if (initialLength > 0) {
-    const author = cluster.draw.pick(nodes);
+    const author = cluster.rng.pick(nodes);
     replicas.insert(author, 0, replicas.freshWord(initialLength));
     for (const node of nodes) cluster.invoke(node, 'load', snapshot(author) ?? []);
   }
@@ -223,12 +223,12 @@ function runHistory<Operation>(
  */
 function planBySeed<History>(listHistories: () => readonly History[], seeds: number) {
   let histories: readonly History[] | undefined;
-  return (draw: Draw, ids: NodeIds, seed: number) => {
+  return (rng: Rng, ids: NodeIds, seed: number) => {
     histories ??= listHistories();
     return shardForSeed(histories, seed, seeds).map((history, i) => ({
       atMs: i * HISTORY_MS,
       do: 'history' as const,
-      nodes: draw.shuffle(Object.values<NodeId>(ids)),
+      nodes: rng.shuffle(Object.values<NodeId>(ids)),
       ...history,
     }));
   };
@@ -253,15 +253,15 @@ const SEEDS = { values: 16, names: 2, texts: 30 };
 
 export const allValueHistories = {
   ...commonFields(SEEDS.values),
-  ...planned({ history: runStateHistory }, planBySeed(valueHistories, SEEDS.values)),
+  ...definePlan({ history: runStateHistory }, planBySeed(valueHistories, SEEDS.values)),
 };
 
 export const allNameHistories = {
   ...commonFields(SEEDS.names),
-  ...planned({ history: runStateHistory }, planBySeed(nameHistories, SEEDS.names)),
+  ...definePlan({ history: runStateHistory }, planBySeed(nameHistories, SEEDS.names)),
 };
 
 export const allTextHistories = {
   ...commonFields(SEEDS.texts),
-  ...planned({ history: runTextHistory }, planBySeed(editHistories, SEEDS.texts)),
+  ...definePlan({ history: runTextHistory }, planBySeed(editHistories, SEEDS.texts)),
 };

@@ -28,7 +28,7 @@ export class OwnershipChecker {
       ruleId: 'answer',
       rule: 'A leader gives a name if it has no owner there, and only then (contract, NamesLike.claim)',
       evidence: `${node} was asked for ${quoteIfNeeded(name)} at ${formatSeconds(this.#cluster.nowMs)}, and answered ${JSON.stringify(answer)}; ${owner === undefined ? 'it knew of no owner' : `it knew that ${owner} owns it`}`,
-      lookAt: 'does a leader look at its own names before it answers?',
+      hint: 'does a leader look at its own names before it answers?',
     });
   }
 
@@ -49,7 +49,7 @@ export class OwnershipChecker {
       ruleId: 'told-wrongly',
       rule: 'A loss is told once, by the leader that had given the name (contract, OnNameLost)',
       evidence: `${node} told ${account} at ${formatSeconds(this.#cluster.nowMs)} that it has lost ${quoteIfNeeded(name)}; ${earlierNotifier ? `${earlierNotifier} had told it before` : `${node} had not given it that name`}`,
-      lookAt: 'how does a leader know that a loss is its own to tell, and new?',
+      hint: 'how does a leader know that a loss is its own to tell, and new?',
     });
     this.#notifierByLoss.set(key, node);
   }
@@ -73,8 +73,7 @@ export class OwnershipChecker {
         ruleId: 'owner',
         rule: 'A name belongs to one of the accounts that it was given to (contract, NamesLike.value)',
         evidence: `${node} shows ${formatValue('names', observedValue)} at ${formatSeconds(cluster.nowMs)}; ${quoteIfNeeded(name)} was given to ${accounts.join(' and ') || 'nobody'}`,
-        lookAt:
-          'what does a merge do with a name that only one side has, and with one that both have?',
+        hint: 'what does a merge do with a name that only one side has, and with one that both have?',
       });
     }
     for (const claim of grantedClaims) if (claim.node === node) this.#expectNotified(claim, owners);
@@ -94,14 +93,14 @@ export class OwnershipChecker {
       ruleId: 'not-told',
       rule: 'Whoever has lost a name is told, while the leader merges what it learns that from (contract, OnNameLost)',
       evidence: `${ownerText}; ${grantText}, and nobody has told ${account} that it is lost`,
-      lookAt: 'which leader knows the account that has lost, and at which moment?',
+      hint: 'which leader knows the account that has lost, and at which moment?',
     });
     this.#cluster.expect(owner !== account || notifier === undefined, {
       kind: 'safety',
       ruleId: 'told-wrongly',
       rule: 'Only an account that has lost its name for good is told so (contract, OnNameLost)',
       evidence: `${ownerText}; ${grantText}, and ${notifier} told it that the name is lost`,
-      lookAt: 'of the two accounts, which one is told?',
+      hint: 'of the two accounts, which one is told?',
     });
   }
 }

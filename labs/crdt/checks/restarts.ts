@@ -74,8 +74,8 @@ const SEEDS_FOR_ALL_RACES = 7;
  */
 export function runRestartRaces(cluster: Cluster, { operate, expectConvergence }: Workload): void {
   for (const race of shardForSeed(RACES, cluster.seed, SEEDS_FOR_ALL_RACES)) {
-    const [node = '', other = ''] = cluster.draw.shuffle(cluster.nodes);
-    operate(cluster.draw.pick([node, other, other]));
+    const [node = '', other = ''] = cluster.rng.shuffle(cluster.nodes);
+    operate(cluster.rng.pick([node, other, other]));
     race(cluster, node);
     expectConvergence();
   }
@@ -86,21 +86,21 @@ export function runRestartRaces(cluster: Cluster, { operate, expectConvergence }
  * gets messages meant for its predecessor, and its peers get messages from that predecessor.
  */
 export function restartWithOldMessagesInFlight(cluster: Cluster, { operate }: Workload): void {
-  const { draw, nodes } = cluster;
-  const maxDelayMs = draw.pick([200, 900, 2500, MESSAGE_DELAY_MS_MAX]);
-  const lateChance = draw.pick([0, 0.3, 0.7]);
+  const { rng, nodes } = cluster;
+  const maxDelayMs = rng.pick([200, 900, 2500, MESSAGE_DELAY_MS_MAX]);
+  const lateChance = rng.pick([0, 0.3, 0.7]);
   cluster.note(`messages are late or arrive again, by up to ${maxDelayMs} ms`);
   cluster.filter(() => {
-    const delayMs = draw.int(1, maxDelayMs);
-    return draw.chance(lateChance) ? delayMs : { duplicateAfterMs: delayMs };
+    const delayMs = rng.int(1, maxDelayMs);
+    return rng.chance(lateChance) ? delayMs : { duplicateAfterMs: delayMs };
   });
-  for (const node of draw.shuffle(nodes).slice(draw.int(0, nodes.length - 1))) {
+  for (const node of rng.shuffle(nodes).slice(rng.int(0, nodes.length - 1))) {
     for (let i = 0; i < 6; i++) {
-      operate(draw.pick(nodes));
-      cluster.run(draw.pick([20, 200, 500]));
+      operate(rng.pick(nodes));
+      cluster.run(rng.pick([20, 200, 500]));
     }
     reboot(cluster, node);
-    if (draw.chance(0.5)) operate(node);
+    if (rng.chance(0.5)) operate(node);
   }
   cluster.filter(undefined);
   cluster.run(maxDelayMs);

@@ -34,7 +34,7 @@ export function expectChangeByteBudget(
   const replicas = sharedSetChecker(cluster);
   const meter = new TrafficMeter(cluster);
   const changeOne = (kind: ChangeKind, element: string) => {
-    replicas.change(cluster.draw.pick(cluster.nodes), kind, element);
+    replicas.change(cluster.rng.pick(cluster.nodes), kind, element);
     cluster.run(100);
   };
   for (const element of elementsToRemove) {

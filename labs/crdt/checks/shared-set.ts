@@ -55,7 +55,7 @@ export class SharedSetChecker {
   changeOnEach(group: readonly NodeId[]): void {
     for (const node of group) {
       const elements = [...this.elementsOf(node)].sort();
-      if (elements.length > 0) this.change(node, 'remove', this.#cluster.draw.pick(elements));
+      if (elements.length > 0) this.change(node, 'remove', this.#cluster.rng.pick(elements));
       this.change(node, 'add', this.freshElement());
     }
   }
@@ -85,7 +85,7 @@ export class SharedSetChecker {
         ruleId: 'no-value',
         rule: 'A set shows an array of its elements, each once (contract, SetLike.value)',
         evidence: `${node} shows ${JSON.stringify(value)?.slice(0, 100)} at ${formatSeconds(this.#cluster.nowMs)}`,
-        lookAt: 'what does value return here, and is anything in it twice?',
+        hint: 'what does value return here, and is anything in it twice?',
       });
     const anomaly = this.#knowledge.observe(node, elements);
     if (anomaly !== undefined) this.#failAnomaly(node, anomaly);
@@ -129,7 +129,7 @@ export class SharedSetChecker {
     this.#cluster.fail({
       ruleId: 'sets-stalled',
       rule: `Replicas that reach each other agree within ${DEGRADED_MS / 1000} s, even without the others (contract, DEGRADED_MS)`,
-      lookAt: 'on which other replica do these two depend?',
+      hint: 'on which other replica do these two depend?',
       ...this.#divergenceOf({ group, sinceMs }),
     });
   }
@@ -139,7 +139,7 @@ export class SharedSetChecker {
     this.#cluster.fail({
       ruleId: 'sets-differ',
       rule: `Replicas show the same elements within ${SYNC_MS / 1000} s (contract, SYNC_MS)`,
-      lookAt: 'what did the message look like that should have told one of them?',
+      hint: 'what did the message look like that should have told one of them?',
       ...this.#divergenceOf(period),
     });
   }
@@ -196,7 +196,7 @@ export class SharedSetChecker {
       ruleId: 'element-lost',
       rule: 'An element stays until somebody removes it who knows of it (contract, SetLike)',
       evidence: `${node} lacks ${quoteIfNeeded(element)} at ${formatSeconds(this.#cluster.nowMs)}; it has known that ${additionText}, and no removal can have known of that`,
-      lookAt: 'a replica lacks an element: has it removed it, or never heard of it?',
+      hint: 'a replica lacks an element: has it removed it, or never heard of it?',
       about: { nodes: [node], keys: [element], sinceMs: addition.atMs },
     });
   }
@@ -207,7 +207,7 @@ export class SharedSetChecker {
       ruleId: 'element-back',
       rule: 'A removed element is gone, and does not come back by itself (contract, SetLike)',
       evidence: `${node} shows ${quoteIfNeeded(element)} at ${formatSeconds(this.#cluster.nowMs)}; ${reason}`,
-      lookAt: 'which additions did the removal undo, and who still had one of them?',
+      hint: 'which additions did the removal undo, and who still had one of them?',
       about: { nodes: [node], keys: [element] },
     });
   }

@@ -126,7 +126,7 @@ function failMalformed(cluster: Cluster, { node, type, observedValue }: Observat
     ruleId: 'no-value',
     rule: 'What a replica shows is what the contract says of its type (contract, Part A)',
     evidence: `${node} shows ${formatValue(type, observedValue)} as its ${type} at ${formatSeconds(cluster.nowMs)}`,
-    lookAt: 'what does value return here, and is anything in it twice?',
+    hint: 'what does value return here, and is anything in it twice?',
   });
 }
 
@@ -154,8 +154,7 @@ function failResurrected(
     ruleId: 'back',
     rule: 'What was removed or replaced by a replica that knew of it is gone (contract, Part A)',
     evidence: `${node} shows ${formatValue(type, observedValue)} at ${formatSeconds(cluster.nowMs)}; ${reason}`,
-    lookAt:
-      'how does a replica learn that something is gone, and how does it not forget that again?',
+    hint: 'how does a replica learn that something is gone, and how does it not forget that again?',
   });
 }
 
@@ -180,7 +179,7 @@ function failLostWrite(
     ruleId: 'lost',
     rule: 'What was written stays until a replica that knows of it removes or replaces it (contract, Part A)',
     evidence: `${node} shows ${formatValue(type, observedValue)} at ${formatSeconds(cluster.nowMs)}; ${write.node} ${describeOperation(write)} at ${formatSeconds(write.atMs)}, and ${concurrentText}`,
-    lookAt: 'what had the other replica seen when it removed or replaced something?',
+    hint: 'what had the other replica seen when it removed or replaced something?',
   });
 }
 
@@ -211,6 +210,6 @@ export function expectRegisterValue(
     ruleId: 'no-value',
     rule: 'The value of a register is one of those that stand (contract, RegisterLike.value)',
     evidence: `${node} shows ${formatValue(type, observedValue)} at ${formatSeconds(cluster.nowMs)}`,
-    lookAt: 'are value() and all() made from the same data?',
+    hint: 'are value() and all() made from the same data?',
   });
 }

@@ -82,7 +82,7 @@ export class StateChecker {
     for (const from of nodes) for (const to of nodes) if (from !== to) this.send(type, from, to);
     this.#cluster.run(MAX_LATENCY_MS);
     const distinctOperationSets = new Set(
-      nodes.map((node) => knownSetKey(type, this.#knownIds.get(`${node} ${type}`))),
+      nodes.map((node) => operationSetKey(type, this.#knownIds.get(`${node} ${type}`))),
     );
     this.#cluster.sometimes('something was done', this.#operations.size > 0);
     this.#cluster.sometimes(
@@ -173,7 +173,7 @@ export class StateChecker {
     const winner = conflictWinnerOf(observation);
     if (winner === undefined) return;
     const { node, type, knownOperations, observedValue } = observation;
-    const key = knownSetKey(
+    const key = operationSetKey(
       type,
       knownOperations.map(({ id }) => id),
     );
@@ -186,12 +186,12 @@ export class StateChecker {
       ruleId: 'choice',
       rule: 'Replicas that know the same operations choose the same value (contract, Parts A and E)',
       evidence: `${node} shows ${formatValue(type, observedValue)} at ${formatSeconds(nowMs)}; ${first.observation.node} knew the same ${knownOperations.length} operations at ${formatSeconds(first.atMs)}, and showed ${formatValue(type, first.observation.observedValue)}`,
-      lookAt: 'on what does the choice depend: on the values, or on how they came here?',
+      hint: 'on what does the choice depend: on the values, or on how they came here?',
     });
   }
 }
 
-const knownSetKey = (type: TypeName, ids: readonly number[] = []) =>
+const operationSetKey = (type: TypeName, ids: readonly number[] = []) =>
   `${type} ${[...ids].sort((a, b) => a - b)}`;
 
 export interface MethodCall {

@@ -13,8 +13,8 @@ export const gossipSwarm = swarm({
   envelope: gossipEnvelope,
   clauses: gossipClauses,
   scale,
-  operate(cluster, { suffix }, draw) {
-    const node = draw.pick(cluster.nodes);
+  operate(cluster, { suffix }, rng) {
+    const node = rng.pick(cluster.nodes);
     gossipChecker(cluster).publish(node, suffix);
     return node;
   },
@@ -24,16 +24,16 @@ export const sharedSetSwarm = swarm({
   envelope: sharedSetEnvelope,
   clauses: sharedSetClauses,
   scale,
-  operate(cluster, { kind, element }, draw) {
-    const node = draw.pick(cluster.nodes);
+  operate(cluster, { kind, element }, rng) {
+    const node = rng.pick(cluster.nodes);
     const replicas = sharedSetChecker(cluster);
     for (const replica of cluster.nodes) replicas.elementsOf(replica);
     const elements = [...replicas.elementsOf(node)].sort();
-    if (kind === 'burst') replicas.churn(node, draw.pick([3, 6, 12, 70]));
-    else if (kind === 'add' && draw.chance(0.4))
+    if (kind === 'burst') replicas.churn(node, rng.pick([3, 6, 12, 70]));
+    else if (kind === 'add' && rng.chance(0.4))
       replicas.change(node, kind, replicas.freshElement());
-    else if (kind === 'remove' && elements.length > 0 && draw.chance(0.6))
-      replicas.change(node, kind, draw.pick(elements));
+    else if (kind === 'remove' && elements.length > 0 && rng.chance(0.6))
+      replicas.change(node, kind, rng.pick(elements));
     else replicas.change(node, kind, randomizeString(cluster, element));
     return node;
   },

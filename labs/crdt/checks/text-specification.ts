@@ -77,7 +77,7 @@ export class TextSpecification {
         ruleId: 'elsewhere',
         rule: 'What somebody types or deletes is where they do it (contract, TextLike.insert and delete)',
         evidence: `${node} showed "${previousText}" at ${formatSeconds(atMs)}, where somebody ${count > 0 ? `deleted ${count}` : `typed "${text}"`} at ${at}; now it shows "${actualText}", not "${expected}"`,
-        lookAt: hasEmoji(previousText)
+        hint: hasEmoji(previousText)
           ? 'an emoji takes two positions, as in text.length: how many does it take in your code?'
           : 'which of the characters behind the same one comes first, and does this replica know all of them?',
       });
@@ -149,7 +149,7 @@ export class TextSpecification {
       ruleId: 'no-value',
       rule: 'The value of a text is a string (contract, TextLike.value)',
       evidence: `${node} shows ${JSON.stringify(actualText)} at ${formatSeconds(this.#cluster.nowMs)}`,
-      lookAt: 'what does value return here?',
+      hint: 'what does value return here?',
     });
   }
 
@@ -187,7 +187,7 @@ export class TextSpecification {
       ruleId: 'characters',
       rule: 'A text has the characters that were typed and not deleted, each once (contract, TextLike)',
       evidence: `${node} shows "${text}" at ${formatSeconds(this.#cluster.nowMs)}, ${discrepancy}; ${details.join(', and ')}`,
-      lookAt: 'how does an edit name its characters, and does every replica find the same ones?',
+      hint: 'how does an edit name its characters, and does every replica find the same ones?',
     });
   }
 
@@ -226,7 +226,7 @@ export class TextSpecification {
       ruleId: 'sides',
       rule: 'Two characters never change sides (Attiya et al. 2016; handout, The contract)',
       evidence: `${node} shows "${this.textOf(node)}" at ${formatSeconds(this.#cluster.nowMs)}, with "${first}" before "${second}"; ${frame?.node} showed "${frame?.text}" at ${formatSeconds(frame?.atMs ?? 0)}`,
-      lookAt: 'does the order of two characters depend on what else has arrived by then?',
+      hint: 'does the order of two characters depend on what else has arrived by then?',
     });
   }
 
@@ -244,7 +244,7 @@ export class TextSpecification {
         ruleId: 'torn',
         rule: 'What somebody types from left to right stays together (handout, The contract)',
         evidence: `${node} shows "${text.join('')}" at ${formatSeconds(this.#cluster.nowMs)}; ${this.#editOf(character)?.node} typed "${character}${next}" in one go, and ${this.#editOf(interleaved)?.node} had not seen that when it typed "${interleaved}"`,
-        lookAt: 'what does the second character of a word stand behind?',
+        hint: 'what does the second character of a word stand behind?',
       });
     }
   }
@@ -253,8 +253,8 @@ export class TextSpecification {
     return this.#edits.get(this.#editIdByCharacter.get(character) ?? 0);
   }
 
-  #fail(failure: Omit<Failure, 'kind' | 'picture'>): never {
-    return this.#cluster.fail({ kind: 'safety', ...failure, picture: this.diagram() });
+  #fail(failure: Omit<Failure, 'kind' | 'diagram'>): never {
+    return this.#cluster.fail({ kind: 'safety', ...failure, diagram: this.diagram() });
   }
 }
 

@@ -28,13 +28,9 @@ export class TextChecker {
   #lastId = 0;
 
   constructor(cluster: CrdtCluster) {
-    const { draw } = cluster;
+    const { rng } = cluster;
     this.#cluster = cluster;
-    this.#alphabet = [
-      ...draw.shuffle(LETTERS),
-      ...draw.shuffle(SPARE_LETTERS),
-      ...ACCENTED_LETTERS,
-    ];
+    this.#alphabet = [...rng.shuffle(LETTERS), ...rng.shuffle(SPARE_LETTERS), ...ACCENTED_LETTERS];
     this.#unusedLetters = [...this.#alphabet];
     this.#specification = new TextSpecification(cluster);
     cluster.onBoot((node) => this.#specification.onBoot(node));

@@ -11,7 +11,7 @@ export const benchmark: Benchmark<CrdtContract> = {
   operate(cluster, i) {
     const waiting = new Set(cluster.nodes);
     cluster.onEmit((node, _name, operation) => operation === `op${i}` && waiting.delete(node));
-    cluster.invoke(cluster.draw.pick(cluster.nodes), 'publish', `op${i}`);
+    cluster.invoke(cluster.rng.pick(cluster.nodes), 'publish', `op${i}`);
     awaitOperation(cluster, () => waiting.size === 0, PROPAGATION_MS);
   },
   reference: { messages: 101, fsyncs: 0, latencyMs: 592 },

@@ -91,7 +91,7 @@ function diagnoseLastSteps(trace: Trace, nodes: readonly NodeId[]): Diagnosis {
       : undefined;
   return {
     ...stepsDiagnosis(steps),
-    lookAt:
+    hint:
       ownOperationHint ??
       (restartedNode && `${restartedNode} has written since a restart: ${REUSED_IDS_HINT}`),
   };
@@ -121,20 +121,20 @@ function diagnoseEarlyDelivery(
     return {
       title,
       moments: timeline,
-      lookAt: `${quoteIfNeeded(dependency)} came in the same message: in which order does the sender list operations, and does the receiver rely on it?`,
+      hint: `${quoteIfNeeded(dependency)} came in the same message: in which order does the sender list operations, and does the receiver rely on it?`,
     };
   if (restart !== undefined && node !== publisher)
     return {
       title,
       moments: timeline,
-      lookAt: `${node} has restarted: does the sender go by what an earlier life of it had?`,
+      hint: `${node} has restarted: does the sender go by what an earlier life of it had?`,
     };
   if (hasRestarted(trace, publisher))
-    return { title, moments: timeline, lookAt: `${publisher} has restarted: ${REUSED_IDS_HINT}` };
+    return { title, moments: timeline, hint: `${publisher} has restarted: ${REUSED_IDS_HINT}` };
   return {
     title,
     moments: timeline,
-    lookAt: `${quoteIfNeeded(dependency)} was not in it: if it should have been, why did ${wire?.from} leave it out, and if not, what holds ${quoteIfNeeded(operation)} back?`,
+    hint: `${quoteIfNeeded(dependency)} was not in it: if it should have been, why did ${wire?.from} leave it out, and if not, what holds ${quoteIfNeeded(operation)} back?`,
   };
 }
 

@@ -5,10 +5,10 @@
  */
 import {
   citeEvent,
-  type Explain,
   formatList,
   type Measurement,
   predictMetric,
+  type QuestionSet,
   question,
   type RunEvent,
   type RunRecord,
@@ -74,7 +74,7 @@ const unseenEditQuestion = question('unseen', (run) => {
   };
 });
 
-export const explain: readonly Explain[] = [
+export const explain: readonly QuestionSet[] = [
   {
     scenario: 'B1',
     questions: [

@@ -1,6 +1,13 @@
 /** Part A: counters, sets, registers and maps, whose states arrive late, twice and in any order. */
 
-import { type Draw, type NodeId, planned, randomName, type Scenario, type StepOf } from 'faultlab';
+import {
+  definePlan,
+  type NodeId,
+  type Rng,
+  randomName,
+  type Scenario,
+  type StepOf,
+} from 'faultlab';
 import { allValueHistories } from '../checks/histories.ts';
 import { randomValueRuns, VALUE_TYPES } from '../checks/random-runs.ts';
 import { RANDOM_SEEDS, SCRIPTED_SEEDS } from '../checks/seeds.ts';
@@ -15,18 +22,18 @@ export const stateMerging: readonly Scenario<CrdtContract>[] = [
     points: 2,
     nodes: { r: 3 },
     seeds: SCRIPTED_SEEDS,
-    lookAt: 'which additions are in both states, and how can a replica tell?',
+    hint: 'which additions are in both states, and how can a replica tell?',
     run(cluster) {
       const { r1, r2, r3 } = cluster.ids;
-      const { draw } = cluster;
+      const { rng } = cluster;
       const replicas = stateChecker(cluster);
-      replicas.operateAndWait(r1, 'counter', 'add', draw.int(2, 9));
+      replicas.operateAndWait(r1, 'counter', 'add', rng.int(2, 9));
       replicas.sync('counter', r1, r2);
-      replicas.operateAndWait(r2, 'counter', 'add', draw.int(2, 9));
+      replicas.operateAndWait(r2, 'counter', 'add', rng.int(2, 9));
       replicas.sync('counter', r2, r1);
       replicas.sync('counter', r2, r1);
-      replicas.operateAndWait(r3, 'counter', 'add', draw.int(2, 9));
-      replicas.operateAndWait(r1, 'counter', 'add', draw.int(2, 9));
+      replicas.operateAndWait(r3, 'counter', 'add', rng.int(2, 9));
+      replicas.operateAndWait(r1, 'counter', 'add', rng.int(2, 9));
       replicas.syncAll('counter');
     },
   },
@@ -36,14 +43,14 @@ export const stateMerging: readonly Scenario<CrdtContract>[] = [
     points: 2,
     nodes: { r: 3 },
     seeds: SCRIPTED_SEEDS,
-    lookAt: 'two states differ in a number: which of the two is newer?',
+    hint: 'two states differ in a number: which of the two is newer?',
     run(cluster) {
       const { r1, r2 } = cluster.ids;
       const replicas = stateChecker(cluster);
       replicas.operateAndWait(r1, 'counter', 'add', 9);
       replicas.syncAll('counter');
-      replicas.operateAndWait(r1, 'counter', 'add', -cluster.draw.int(2, 7));
-      replicas.operateAndWait(r2, 'counter', 'add', -cluster.draw.int(10, 20));
+      replicas.operateAndWait(r1, 'counter', 'add', -cluster.rng.int(2, 7));
+      replicas.operateAndWait(r2, 'counter', 'add', -cluster.rng.int(10, 20));
       replicas.sync('counter', r1, r2);
       replicas.syncAll('counter');
     },
@@ -54,17 +61,17 @@ export const stateMerging: readonly Scenario<CrdtContract>[] = [
     points: 3,
     nodes: { r: 3 },
     seeds: SCRIPTED_SEEDS,
-    lookAt: 'what do the others know of this replica that it has forgotten itself?',
+    hint: 'what do the others know of this replica that it has forgotten itself?',
     run(cluster) {
       const { r1, r2 } = cluster.ids;
       const replicas = stateChecker(cluster);
       replicas.operateAndWait(r1, 'counter', 'add', 5);
       replicas.save('counter', r1);
-      replicas.operateAndWait(r1, 'counter', 'add', cluster.draw.int(6, 9));
+      replicas.operateAndWait(r1, 'counter', 'add', cluster.rng.int(6, 9));
       replicas.sync('counter', r1, r2);
       cluster.note(`${r1} restarts with what it had saved before the second addition`);
       replicas.restartFromSnapshot(r1);
-      replicas.operateAndWait(r1, 'counter', 'add', cluster.draw.int(1, 4));
+      replicas.operateAndWait(r1, 'counter', 'add', cluster.rng.int(1, 4));
       replicas.syncAll('counter');
     },
   },
@@ -74,7 +81,7 @@ export const stateMerging: readonly Scenario<CrdtContract>[] = [
     points: 3,
     nodes: { r: 3 },
     seeds: SCRIPTED_SEEDS,
-    lookAt: 'which additions did the replica know that removed the element?',
+    hint: 'which additions did the replica know that removed the element?',
     run(cluster) {
       const { r1, r2 } = cluster.ids;
       const element = randomName(cluster, 'element');
@@ -96,7 +103,7 @@ export const stateMerging: readonly Scenario<CrdtContract>[] = [
     points: 3,
     nodes: { r: 3 },
     seeds: SCRIPTED_SEEDS,
-    lookAt: 'what does "all elements" mean to a replica that does not know all of them?',
+    hint: 'what does "all elements" mean to a replica that does not know all of them?',
     run(cluster) {
       const { r1, r2, r3 } = cluster.ids;
       const replicas = stateChecker(cluster);
@@ -118,7 +125,7 @@ export const stateMerging: readonly Scenario<CrdtContract>[] = [
     points: 3,
     nodes: { r: 3 },
     seeds: { test: 4, grade: 20 },
-    lookAt: 'which of the values had the writer seen, and which ones are left?',
+    hint: 'which of the values had the writer seen, and which ones are left?',
     run(cluster) {
       const { r1, r2, r3 } = cluster.ids;
       const replicas = stateChecker(cluster);
@@ -150,7 +157,7 @@ export const stateMerging: readonly Scenario<CrdtContract>[] = [
     points: 2,
     nodes: { r: 3 },
     seeds: SCRIPTED_SEEDS,
-    lookAt: 'which values did the replica know that deleted the key?',
+    hint: 'which values did the replica know that deleted the key?',
     run(cluster) {
       const { r1, r2, r3 } = cluster.ids;
       const replicas = stateChecker(cluster);
@@ -179,13 +186,13 @@ export const stateMerging: readonly Scenario<CrdtContract>[] = [
     points: 2,
     nodes: { r: 3 },
     seeds: RANDOM_SEEDS,
-    lookAt: 'which states had this replica merged, and in which order?',
-    ...planned(actions, (draw, { r1, r2, r3 }) => {
+    hint: 'which states had this replica merged, and in which order?',
+    ...definePlan(actions, (rng, { r1, r2, r3 }) => {
       const nodes = [r1, r2, r3] as const;
       let atMs = 1;
       const steps = Array.from({ length: 90 }, (_, i) => {
-        atMs += draw.pick([0, 1, 5, 20]);
-        return drawStep(draw, { atMs, value: `value${i}` }, nodes);
+        atMs += rng.pick([0, 1, 5, 20]);
+        return drawStep(rng, { atMs, value: `value${i}` }, nodes);
       });
       const profile = { duplicateChance: 0.3, tailChance: 0.3, tailMs: 200 };
       return [{ atMs: 0, do: 'network', profile }, ...steps];
@@ -200,7 +207,7 @@ export const stateMerging: readonly Scenario<CrdtContract>[] = [
     title: 'every short history of one element, key or counter ends as it must',
     points: 2,
     nodes: { r: 3 },
-    lookAt: 'at which of these few steps does your state first differ from the one on your paper?',
+    hint: 'at which of these few steps does your state first differ from the one on your paper?',
     ...allValueHistories,
   },
   {
@@ -208,7 +215,7 @@ export const stateMerging: readonly Scenario<CrdtContract>[] = [
     title: 'any string is an element, a key or a value, and any whole number an amount',
     points: 1,
     seeds: { test: 150, grade: 200 },
-    lookAt: 'what does your code take for granted about its arguments, or about the clocks?',
+    hint: 'what does your code take for granted about its arguments, or about the clocks?',
     ...randomValueRuns,
     run(cluster) {
       randomValueRuns.run(cluster);
@@ -221,7 +228,7 @@ export const stateMerging: readonly Scenario<CrdtContract>[] = [
     points: 1,
     nodes: { r: 3 },
     seeds: { test: 1, grade: 3 },
-    lookAt: 'what does a replica forget in time, and who could still need it?',
+    hint: 'what does a replica forget in time, and who could still need it?',
     run(cluster) {
       const { r1, r2, r3 } = cluster.ids;
       const replicas = stateChecker(cluster);
@@ -294,30 +301,30 @@ const WRITE_AND_UNDO: Record<ValueType, (word: string) => [Call, Call]> = {
 type Call = [method: string, ...args: Argument[]];
 
 function drawStep(
-  draw: Draw,
+  rng: Rng,
   { atMs, value }: { readonly atMs: number; readonly value: string },
   nodes: readonly NodeId[],
 ): StepOf<typeof actions> {
-  const type = draw.pick(VALUE_TYPES);
-  const [node = '', to = ''] = draw.shuffle(nodes);
-  const roll = draw.int(1, 100);
+  const type = rng.pick(VALUE_TYPES);
+  const [node = '', to = ''] = rng.shuffle(nodes);
+  const roll = rng.int(1, 100);
   if (roll <= 3) return { atMs, do: 'revive', node };
   if (roll <= 8) return { atMs, do: 'save', node, type };
   if (roll <= 50) return { atMs, do: 'tell', type, from: node, to };
-  return { atMs, do: 'operate', node, type, ...drawOperation(draw, type, value) };
+  return { atMs, do: 'operate', node, type, ...drawOperation(rng, type, value) };
 }
 
 /** Uses few keys, so that operations conflict, and fresh values, so that each can be identified. */
-function drawOperation(draw: Draw, type: ValueType, value: string) {
-  const key = `key${draw.int(1, 3)}`;
-  const isRemoval = draw.chance(0.35);
+function drawOperation(rng: Rng, type: ValueType, value: string) {
+  const key = `key${rng.int(1, 3)}`;
+  const isRemoval = rng.chance(0.35);
   if (type === 'counter')
-    return { method: 'add', args: [draw.pick([-1, 1]) * draw.int(1, 9)] } as const;
+    return { method: 'add', args: [rng.pick([-1, 1]) * rng.int(1, 9)] } as const;
   if (type === 'register') return { method: 'write', args: [value] } as const;
   if (type === 'map')
     return isRemoval
       ? ({ method: 'delete', args: [key] } as const)
       : ({ method: 'set', args: [key, value] } as const);
-  if (isRemoval && draw.chance(0.2)) return { method: 'clear', args: [] } as const;
+  if (isRemoval && rng.chance(0.2)) return { method: 'clear', args: [] } as const;
   return { method: isRemoval ? 'remove' : 'add', args: [key] } as const;
 }

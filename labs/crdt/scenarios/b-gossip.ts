@@ -1,6 +1,6 @@
 /** Part B: operations reach all nodes in causal order, exactly once, and with little traffic. */
 
-import { type NodeId, planned, type Scenario } from 'faultlab';
+import { definePlan, type NodeId, type Scenario } from 'faultlab';
 import { pickBySeed } from '../../kit/cases.ts';
 import { healAll } from '../../kit/faults.ts';
 import { without } from '../../kit/nodes.ts';
@@ -26,7 +26,7 @@ export const gossip: readonly Scenario<CrdtContract>[] = [
     points: 3,
     nodes: { g: 32 },
     seeds: { test: 2, grade: 10 },
-    lookAt: 'who passes an operation on, and to how many others?',
+    hint: 'who passes an operation on, and to how many others?',
     run(cluster) {
       const checker = gossipChecker(cluster);
       const { g1 } = cluster.ids;
@@ -55,7 +55,7 @@ export const gossip: readonly Scenario<CrdtContract>[] = [
     points: 4,
     nodes: { g: 5 },
     seeds: { test: 4, grade: 20 },
-    lookAt: 'what had the publisher delivered, and does the message say so?',
+    hint: 'what had the publisher delivered, and does the message say so?',
     run(cluster) {
       const checker = gossipChecker(cluster);
       cluster.network({ tailChance: 0.4, tailMs: 400, duplicateChance: 0.1 });
@@ -64,7 +64,7 @@ export const gossip: readonly Scenario<CrdtContract>[] = [
       for (let i = 0; i < 12; i++) {
         checker.publish(publisher);
         const operation = checker.publish(publisher) ?? '';
-        const others = cluster.draw.shuffle(without(cluster.nodes, publisher));
+        const others = cluster.rng.shuffle(without(cluster.nodes, publisher));
         const hasDelivered = (node: NodeId) => checker.hasDelivered(node, operation);
         cluster.runUntil(() => others.some(hasDelivered), PROPAGATION_MS);
         publisher = others.find(hasDelivered) ?? publisher;
@@ -82,13 +82,13 @@ export const gossip: readonly Scenario<CrdtContract>[] = [
     points: 2,
     nodes: { g: 4 },
     seeds: SCRIPTED_SEEDS,
-    lookAt: 'how long does a node have to remember what it has delivered?',
+    hint: 'how long does a node have to remember what it has delivered?',
     run(cluster) {
       const checker = gossipChecker(cluster);
       cluster.network({ duplicateChance: 0.5, tailChance: 0.1, tailMs: 3000 });
       for (let i = 0; i < 40; i++) {
-        checker.publish(cluster.draw.pick(cluster.nodes));
-        cluster.run(cluster.draw.pick([0, 10, 60]));
+        checker.publish(cluster.rng.pick(cluster.nodes));
+        cluster.run(cluster.rng.pick([0, 10, 60]));
       }
       checker.expectAllDeliveredAfterDelays();
       cluster.run(3000);
@@ -100,7 +100,7 @@ export const gossip: readonly Scenario<CrdtContract>[] = [
     points: 3,
     nodes: { g: 8 },
     seeds: SCRIPTED_SEEDS,
-    lookAt: 'who notices that the others lack something, and when?',
+    hint: 'who notices that the others lack something, and when?',
     run(cluster) {
       const checker = gossipChecker(cluster);
       const [left, right] = [cluster.nodes.slice(0, 4), cluster.nodes.slice(4)];
@@ -108,8 +108,8 @@ export const gossip: readonly Scenario<CrdtContract>[] = [
       checker.expectAllDelivered();
       cluster.partition(left, right);
       for (let i = 0; i < 10; i++) {
-        checker.publish(cluster.draw.pick(left));
-        checker.publish(cluster.draw.pick(right));
+        checker.publish(cluster.rng.pick(left));
+        checker.publish(cluster.rng.pick(right));
         cluster.run(1000);
       }
       for (const half of [left, right]) checker.expectDeliveredAmong(half);
@@ -133,8 +133,7 @@ export const gossip: readonly Scenario<CrdtContract>[] = [
     points: 3,
     nodes: { g: 5 },
     seeds: SCRIPTED_SEEDS,
-    lookAt:
-      'can the others tell what a node says in its second life from what it said in the first?',
+    hint: 'can the others tell what a node says in its second life from what it said in the first?',
     run(cluster) {
       const checker = gossipChecker(cluster);
       const { g1, g2, g5 } = cluster.ids;
@@ -161,7 +160,7 @@ export const gossip: readonly Scenario<CrdtContract>[] = [
     points: 3,
     nodes: { g: 8 },
     seeds: { test: 1, grade: 10 },
-    lookAt: 'what do two nodes have to tell each other to find out that they have the same?',
+    hint: 'what do two nodes have to tell each other to find out that they have the same?',
     run(cluster) {
       const checker = gossipChecker(cluster);
       for (let i = 0; i < 400; i++) {
@@ -172,11 +171,11 @@ export const gossip: readonly Scenario<CrdtContract>[] = [
       // Nodes may still be forwarding operations that all have delivered, so wait to measure.
       cluster.run(PROPAGATION_MS);
       cluster.reportMetric(`each node sent ${expectLowIdleTraffic(cluster)} bytes a second`);
-      reboot(cluster, cluster.draw.pick(cluster.nodes));
+      reboot(cluster, cluster.rng.pick(cluster.nodes));
       checker.expectAllDelivered();
       cluster.run(PROPAGATION_MS);
       expectLowIdleTraffic(cluster);
-      checker.publish(cluster.draw.pick(cluster.nodes));
+      checker.publish(cluster.rng.pick(cluster.nodes));
       checker.expectAllDelivered();
     },
   },
@@ -187,11 +186,11 @@ export const gossip: readonly Scenario<CrdtContract>[] = [
     nodes: { g: 3 },
     seeds: { test: 1, grade: 5 },
     sweep: ['send'],
-    lookAt: 'a message was meant for the life before: what is missing in it for this one?',
+    hint: 'a message was meant for the life before: what is missing in it for this one?',
     run(cluster) {
       const checker = gossipChecker(cluster);
       for (let i = 0; i < 4; i++) {
-        checker.publish(cluster.draw.pick(cluster.nodes));
+        checker.publish(cluster.rng.pick(cluster.nodes));
         runWithInstantRestarts(cluster, 100);
       }
       runWithInstantRestarts(cluster, 400);
@@ -205,18 +204,18 @@ export const gossip: readonly Scenario<CrdtContract>[] = [
     points: 2,
     nodes: { g: 5 },
     seeds: RANDOM_SEEDS,
-    lookAt: 'who had this operation last, and whom did that node talk to?',
-    ...planned(actions, (draw, { g1, g2, g3, g4, g5 }) => {
+    hint: 'who had this operation last, and whom did that node talk to?',
+    ...definePlan(actions, (rng, { g1, g2, g3, g4, g5 }) => {
       const nodes = [g1, g2, g3, g4, g5];
       let atMs = 0;
       const publish = () => {
-        atMs += draw.pick([0, 5, 30, 150]);
-        return { atMs, do: 'publish', node: draw.pick(nodes) } as const;
+        atMs += rng.pick([0, 5, 30, 150]);
+        return { atMs, do: 'publish', node: rng.pick(nodes) } as const;
       };
-      const faults = Array.from({ length: draw.int(1, 4) }, () => {
-        const startMs = draw.int(50, 2000);
-        const [node, ...others] = draw.shuffle(nodes) as [NodeId, ...NodeId[]];
-        if (draw.chance(0.5)) {
+      const faults = Array.from({ length: rng.int(1, 4) }, () => {
+        const startMs = rng.int(50, 2000);
+        const [node, ...others] = rng.shuffle(nodes) as [NodeId, ...NodeId[]];
+        if (rng.chance(0.5)) {
           const groups = [[node, others[0] as NodeId], others.slice(1)];
           return [
             { atMs: startMs, do: 'partition', groups } as const,
@@ -225,12 +224,12 @@ export const gossip: readonly Scenario<CrdtContract>[] = [
         }
         return [
           { atMs: startMs, do: 'crash', node } as const,
-          { atMs: startMs + draw.int(10, 800), do: 'restart', node } as const,
+          { atMs: startMs + rng.int(10, 800), do: 'restart', node } as const,
         ];
       });
       const profile = {
-        dropChance: draw.pick([0, 0.3]),
-        duplicateChance: draw.pick([0, 0.3]),
+        dropChance: rng.pick([0, 0.3]),
+        duplicateChance: rng.pick([0, 0.3]),
         tailChance: 0.2,
         tailMs: 500,
       };
@@ -248,7 +247,7 @@ export const gossip: readonly Scenario<CrdtContract>[] = [
     points: 2,
     nodes: { g: 8 },
     seeds: { test: 2, grade: 5 },
-    lookAt: 'which way does an operation take, and which other way is there?',
+    hint: 'which way does an operation take, and which other way is there?',
     run(cluster) {
       const checker = gossipChecker(cluster);
       for (const crashedNode of cluster.nodes) {
@@ -259,7 +258,7 @@ export const gossip: readonly Scenario<CrdtContract>[] = [
         cluster.runUntil(hasReachedPeer, PROPAGATION_MS);
         cluster.crash(crashedNode);
         checker.expectAllDelivered();
-        checker.publish(cluster.draw.pick(others));
+        checker.publish(cluster.rng.pick(others));
         checker.expectAllDelivered();
         cluster.restart(crashedNode);
         checker.expectAllDelivered();
@@ -272,7 +271,7 @@ export const gossip: readonly Scenario<CrdtContract>[] = [
     points: 1,
     nodes: { g: 3 },
     seeds: { test: 2, grade: 4 },
-    lookAt: 'what do the others give up, or throw away, while a node does not answer?',
+    hint: 'what do the others give up, or throw away, while a node does not answer?',
     run(cluster) {
       const checker = gossipChecker(cluster);
       const { g1, g2, g3 } = cluster.ids;
@@ -284,7 +283,7 @@ export const gossip: readonly Scenario<CrdtContract>[] = [
         checker.publish(i % 20 === 0 ? g2 : g1);
         if (i % 10 === 0) cluster.run(100);
       }
-      cluster.run(LONG_OFFLINE_MS + cluster.draw.int(0, 10_000));
+      cluster.run(LONG_OFFLINE_MS + cluster.rng.int(0, 10_000));
       // A late operation triggers any expiry by age, but also wakes a node that has gone idle.
       if (pickBySeed(cluster, ['late operation', 'idle']) !== 'idle') checker.publish(g1);
       cluster.heal();
@@ -302,7 +301,7 @@ export const gossip: readonly Scenario<CrdtContract>[] = [
     nodes: { g: 2 },
     sizes: [{ g: 2 }, { g: 3 }],
     seeds: { test: 40, grade: 60 },
-    lookAt: 'which life wrote the message that arrived last, and for which life?',
+    hint: 'which life wrote the message that arrived last, and for which life?',
     run(cluster) {
       const checker = gossipChecker(cluster);
       const workload: Workload = {
@@ -319,7 +318,7 @@ export const gossip: readonly Scenario<CrdtContract>[] = [
     title: 'under any mix of faults, gossip delivers everything, once and in order',
     points: 2,
     seeds: { test: 120, grade: 200 },
-    lookAt: 'who had this operation last, and whom did that node talk to?',
+    hint: 'who had this operation last, and whom did that node talk to?',
     ...gossipSwarm,
   },
 ];

@@ -1,6 +1,6 @@
 /** Part C: several people edit one text. */
 
-import { type Draw, type NodeId, planned, type Scenario, type StepOf } from 'faultlab';
+import { definePlan, type NodeId, type Rng, type Scenario, type StepOf } from 'faultlab';
 import { allTextHistories } from '../checks/histories.ts';
 import { randomTextRuns } from '../checks/random-runs.ts';
 import { RANDOM_SEEDS, TEXT_SEEDS } from '../checks/seeds.ts';
@@ -15,7 +15,7 @@ export const text: readonly Scenario<CrdtContract>[] = [
     points: 3,
     nodes: { t: 2 },
     seeds: TEXT_SEEDS,
-    lookAt: 'what does an edit look like to a replica on which places have other numbers?',
+    hint: 'what does an edit look like to a replica on which places have other numbers?',
     run(cluster) {
       const { t1, t2 } = cluster.ids;
       const replicas = textChecker(cluster);
@@ -50,14 +50,14 @@ export const text: readonly Scenario<CrdtContract>[] = [
     points: 4,
     nodes: { t: 3 },
     seeds: TEXT_SEEDS,
-    lookAt: 'what does the second character of a word stand behind?',
+    hint: 'what does the second character of a word stand behind?',
     run(cluster) {
       const { t1, t2, t3 } = cluster.ids;
       const replicas = textChecker(cluster);
       replicas.type(t1, 0, replicas.freshWord(3));
       replicas.syncAll();
       const words = [replicas.freshWord(5), replicas.freshWord(4), replicas.freshWord(3)] as const;
-      const at = cluster.draw.int(0, 3);
+      const at = cluster.rng.int(0, 3);
       replicas.type(t1, at, words[0]);
       replicas.type(t2, at, words[1]);
       replicas.insert(t3, at, words[2]);
@@ -73,18 +73,17 @@ export const text: readonly Scenario<CrdtContract>[] = [
     points: 3,
     nodes: { t: 3 },
     seeds: TEXT_SEEDS,
-    lookAt:
-      'two characters stand behind the same one: which of them comes first, and who knows that?',
+    hint: 'two characters stand behind the same one: which of them comes first, and who knows that?',
     run(cluster) {
       const { t1, t2, t3 } = cluster.ids;
       const replicas = textChecker(cluster);
       replicas.type(t1, 0, replicas.freshWord(8));
       // The replicas take turns inserting in the middle of what the others have written.
-      for (const node of cluster.draw.shuffle([t1, t2, t3, t2, t3, t1])) {
+      for (const node of cluster.rng.shuffle([t1, t2, t3, t2, t3, t1])) {
         replicas.syncAll();
         const { length } = replicas.textOf(node);
-        replicas.insert(node, cluster.draw.int(1, length - 1), replicas.freshWord(1));
-        replicas.insert(node, cluster.draw.int(1, length - 1), replicas.freshWord(2));
+        replicas.insert(node, cluster.rng.int(1, length - 1), replicas.freshWord(1));
+        replicas.insert(node, cluster.rng.int(1, length - 1), replicas.freshWord(2));
       }
       replicas.syncAll();
     },
@@ -95,7 +94,7 @@ export const text: readonly Scenario<CrdtContract>[] = [
     points: 3,
     nodes: { t: 3 },
     seeds: TEXT_SEEDS,
-    lookAt: 'does a deleted character still matter to anybody?',
+    hint: 'does a deleted character still matter to anybody?',
     run(cluster) {
       const { t1, t2, t3 } = cluster.ids;
       const replicas = textChecker(cluster);
@@ -114,7 +113,7 @@ export const text: readonly Scenario<CrdtContract>[] = [
     points: 3,
     nodes: { t: 2 },
     seeds: TEXT_SEEDS,
-    lookAt: 'can the others tell what was typed here after the restart from what they had before?',
+    hint: 'can the others tell what was typed here after the restart from what they had before?',
     run(cluster) {
       const { t1, t2 } = cluster.ids;
       const replicas = textChecker(cluster);
@@ -134,12 +133,12 @@ export const text: readonly Scenario<CrdtContract>[] = [
     points: 4,
     nodes: { t: 3 },
     seeds: RANDOM_SEEDS,
-    lookAt: 'which of the edits did this replica know when the texts parted?',
-    ...planned(actions, (draw, { t1, t2, t3 }) => {
+    hint: 'which of the edits did this replica know when the texts parted?',
+    ...definePlan(actions, (rng, { t1, t2, t3 }) => {
       let atMs = 1;
       const steps = Array.from({ length: 100 }, () => {
-        atMs += draw.pick([0, 1, 5, 20]);
-        return drawStep(draw, atMs, [t1, t2, t3]);
+        atMs += rng.pick([0, 1, 5, 20]);
+        return drawStep(rng, atMs, [t1, t2, t3]);
       });
       const profile = { duplicateChance: 0.1, tailChance: 0.3, tailMs: 200 };
       return [{ atMs: 0, do: 'network', profile }, ...steps];
@@ -154,7 +153,7 @@ export const text: readonly Scenario<CrdtContract>[] = [
     title: 'every short history of a text of a few characters ends as it must',
     points: 2,
     nodes: { t: 3 },
-    lookAt: 'at which of these few edits does your list first differ from the one on your paper?',
+    hint: 'at which of these few edits does your list first differ from the one on your paper?',
     ...allTextHistories,
   },
   {
@@ -162,7 +161,7 @@ export const text: readonly Scenario<CrdtContract>[] = [
     title: 'pastes, ranges, emoji and equal letters are edits like any other',
     points: 1,
     seeds: { test: 90, grade: 200 },
-    lookAt: 'what does your code take for granted about the length or the letters of an edit?',
+    hint: 'what does your code take for granted about the length or the letters of an edit?',
     ...randomTextRuns,
   },
   {
@@ -171,7 +170,7 @@ export const text: readonly Scenario<CrdtContract>[] = [
     points: 1,
     nodes: { t: 3 },
     seeds: { test: 2, grade: 4 },
-    lookAt: 'which number or list in your code runs out, or is cut short?',
+    hint: 'which number or list in your code runs out, or is cut short?',
     run(cluster) {
       const { t1, t2, t3 } = cluster.ids;
       const replicas = textChecker(cluster);
@@ -197,14 +196,14 @@ export const text: readonly Scenario<CrdtContract>[] = [
   },
 ];
 
-function drawStep(draw: Draw, atMs: number, nodes: readonly NodeId[]): StepOf<typeof actions> {
-  const [node = '', to = ''] = draw.shuffle(nodes);
-  const roll = draw.int(1, 100);
+function drawStep(rng: Rng, atMs: number, nodes: readonly NodeId[]): StepOf<typeof actions> {
+  const [node = '', to = ''] = rng.shuffle(nodes);
+  const roll = rng.int(1, 100);
   // Some edits go to the start, middle or end, where they are likely to conflict.
-  const where = draw.chance(0.3) ? draw.pick([0, 0.5, 1]) : draw.real(0, 1);
+  const where = rng.chance(0.3) ? rng.pick([0, 0.5, 1]) : rng.real(0, 1);
   if (roll <= 2) return { atMs, do: 'revive', node };
   if (roll <= 5) return { atMs, do: 'save', node };
   if (roll <= 45) return { atMs, do: 'tell', from: node, to };
   if (roll <= 60) return { atMs, do: 'erase', node, where };
-  return { atMs, do: 'type', node, where, letters: draw.pick([1, 1, 1, 2]) };
+  return { atMs, do: 'type', node, where, letters: rng.pick([1, 1, 1, 2]) };
 }

@@ -1,6 +1,6 @@
 /** Part D: delta-state replication of a large set with few changes and many removals. */
 
-import { planned, randomName, type Scenario, type StepOf } from 'faultlab';
+import { definePlan, randomName, type Scenario, type StepOf } from 'faultlab';
 import { pickBySeed } from '../../kit/cases.ts';
 import { without } from '../../kit/nodes.ts';
 import {
@@ -60,14 +60,14 @@ export const deltas: readonly Scenario<CrdtContract>[] = [
     points: 2,
     nodes: { s: 4 },
     seeds: { test: 1, grade: 10 },
-    lookAt: 'what does a replica send when one of 300 elements has changed?',
+    hint: 'what does a replica send when one of 300 elements has changed?',
     run(cluster) {
       changeRange(cluster, 0, 300);
       cluster.run(1500); // Let the messages in flight arrive before measuring.
       const bytes = expectChangeByteBudget(cluster, elementRange(cluster, 0, 10));
       cluster.reportMetric(`each change cost ${bytes} bytes`);
       // A replica that once needed the whole set must not go on getting it.
-      reboot(cluster, cluster.draw.pick(cluster.nodes));
+      reboot(cluster, cluster.rng.pick(cluster.nodes));
       sharedSetChecker(cluster).expectFullSync();
       expectChangeByteBudget(cluster, elementRange(cluster, 10, 50));
     },
@@ -78,7 +78,7 @@ export const deltas: readonly Scenario<CrdtContract>[] = [
     points: 2,
     nodes: { s: 3 },
     seeds: SCRIPTED_SEEDS,
-    lookAt: 'who notices that a message was lost, and what is sent then?',
+    hint: 'who notices that a message was lost, and what is sent then?',
     run(cluster) {
       const replicas = sharedSetChecker(cluster);
       changeRange(cluster, 0, 12);
@@ -87,14 +87,14 @@ export const deltas: readonly Scenario<CrdtContract>[] = [
         const droppedKind = i % 2 === 0 ? 'reply' : 'request';
         cluster.filter(({ kind }) => (kind === droppedKind ? 'drop' : undefined));
         replicas.change(
-          cluster.draw.pick(cluster.nodes),
+          cluster.rng.pick(cluster.nodes),
           i % 3 === 2 ? 'remove' : 'add',
           elementName(cluster, 9 + i),
         );
-        cluster.run(cluster.draw.int(100, 400));
+        cluster.run(cluster.rng.int(100, 400));
         cluster.filter(undefined);
-        cluster.run(cluster.draw.int(50, 300));
-        replicas.change(cluster.draw.pick(cluster.nodes), 'add', elementName(cluster, 20 + i));
+        cluster.run(cluster.rng.int(50, 300));
+        replicas.change(cluster.rng.pick(cluster.nodes), 'add', elementName(cluster, 20 + i));
       }
       replicas.expectConvergence();
       const { s1, s3 } = cluster.ids;
@@ -112,7 +112,7 @@ export const deltas: readonly Scenario<CrdtContract>[] = [
     points: 3,
     nodes: { s: 3 },
     seeds: SCRIPTED_SEEDS,
-    lookAt: 'how can the others tell that what it still has is old?',
+    hint: 'how can the others tell that what it still has is old?',
     run(cluster) {
       const replicas = sharedSetChecker(cluster);
       const { s1, s2, s3 } = cluster.ids;
@@ -134,7 +134,7 @@ export const deltas: readonly Scenario<CrdtContract>[] = [
       }
       // Late changes trigger any expiry by age, but also wake a replica that has gone idle.
       const endsIdle = pickBySeed(cluster, [false, true]);
-      const offlineMs = LONG_OFFLINE_MS + cluster.draw.int(0, 10_000);
+      const offlineMs = LONG_OFFLINE_MS + cluster.rng.int(0, 10_000);
       if (!endsIdle) cluster.run(offlineMs);
       // s3 adds an element again that the others have removed, without knowing of the removal.
       replicas.change(s3, 'add', elementName(cluster, 0), replicas.freshElement());
@@ -161,7 +161,7 @@ export const deltas: readonly Scenario<CrdtContract>[] = [
     points: 2,
     nodes: { s: 3, j: 1 },
     seeds: { test: 2, grade: 20 },
-    lookAt: 'what is left of an element that everybody has removed?',
+    hint: 'what is left of an element that everybody has removed?',
     run(cluster) {
       const replicas = sharedSetChecker(cluster);
       const { j1 } = cluster.ids;
@@ -186,28 +186,28 @@ export const deltas: readonly Scenario<CrdtContract>[] = [
     points: 1,
     nodes: { s: 4 },
     seeds: { test: 4, grade: 60 },
-    lookAt: 'which replica was the first to be wrong, and what had it heard just before?',
-    ...planned(actions, (draw, { s1, s2, s3, s4 }) => {
+    hint: 'which replica was the first to be wrong, and what had it heard just before?',
+    ...definePlan(actions, (rng, { s1, s2, s3, s4 }) => {
       const nodes = [s1, s2, s3, s4];
       const steps: StepOf<typeof actions>[] = [];
       for (let fromMs = 0; fromMs < 33_000; fromMs += 11_000) {
         let atMs = fromMs;
-        steps.push({ atMs, do: 'network', profile: { dropChance: draw.pick([0, 0.3]) } });
-        if (draw.chance(0.6)) {
-          const [first = '', other = '', ...rest] = draw.shuffle(nodes);
+        steps.push({ atMs, do: 'network', profile: { dropChance: rng.pick([0, 0.3]) } });
+        if (rng.chance(0.6)) {
+          const [first = '', other = '', ...rest] = rng.shuffle(nodes);
           steps.push({ atMs, do: 'partition', groups: [[first, other], rest] });
         }
         for (let i = 0; i < 12; i++) {
-          atMs += draw.pick([0, 20, 150, 400]);
-          const node = draw.pick(nodes);
-          const name = `element${draw.int(1, 5)}`;
-          steps.push({ atMs, do: 'change', node, kind: draw.pick(CHANGE_KINDS), element: name });
+          atMs += rng.pick([0, 20, 150, 400]);
+          const node = rng.pick(nodes);
+          const name = `element${rng.int(1, 5)}`;
+          steps.push({ atMs, do: 'change', node, kind: rng.pick(CHANGE_KINDS), element: name });
         }
-        if (draw.chance(0.5)) {
-          const node = draw.pick(nodes);
+        if (rng.chance(0.5)) {
+          const node = rng.pick(nodes);
           steps.push({ atMs: ++atMs, do: 'fail', node });
-          steps.push({ atMs: atMs + draw.pick([0, 200]), do: 'restart', node });
-          const name = `element${draw.int(1, 5)}`;
+          steps.push({ atMs: atMs + rng.pick([0, 200]), do: 'restart', node });
+          const name = `element${rng.int(1, 5)}`;
           steps.push({ atMs: atMs + 201, do: 'change', node, kind: 'add', element: name });
         }
         steps.push({ atMs: atMs + 300, do: 'agree' });
@@ -217,7 +217,7 @@ export const deltas: readonly Scenario<CrdtContract>[] = [
     run(cluster) {
       const replicas = sharedSetChecker(cluster);
       const finalElement = randomName(cluster, 'last');
-      const [node = '', other = ''] = cluster.draw.shuffle(cluster.nodes);
+      const [node = '', other = ''] = cluster.rng.shuffle(cluster.nodes);
       replicas.change(node, 'add', finalElement);
       replicas.expectConvergence();
       replicas.change(other, 'remove', finalElement);
@@ -230,15 +230,15 @@ export const deltas: readonly Scenario<CrdtContract>[] = [
     points: 1,
     nodes: { s: 3, j: 2 },
     seeds: SCRIPTED_SEEDS,
-    lookAt: 'nobody has a newcomer among its peers: who begins the exchanges with it?',
+    hint: 'nobody has a newcomer among its peers: who begins the exchanges with it?',
     run(cluster) {
       const replicas = sharedSetChecker(cluster);
       const { s1, s2, s3, j1, j2 } = cluster.ids;
-      for (const newcomer of [j1, j2]) cluster.absent(newcomer);
+      for (const joiningNode of [j1, j2]) cluster.absent(joiningNode);
       changeRange(cluster, 0, 9);
-      for (const newcomer of [j1, j2]) {
-        cluster.restart(newcomer);
-        replicas.change(newcomer, 'add', replicas.freshElement());
+      for (const joiningNode of [j1, j2]) {
+        cluster.restart(joiningNode);
+        replicas.change(joiningNode, 'add', replicas.freshElement());
         replicas.expectRecovery();
       }
       replicas.expectFullSync();
@@ -259,12 +259,12 @@ export const deltas: readonly Scenario<CrdtContract>[] = [
     nodes: { s: 3 },
     seeds: { test: 2, grade: 5 },
     sweep: ['send'],
-    lookAt: 'a delta was made for the life before: what does it take for granted?',
+    hint: 'a delta was made for the life before: what does it take for granted?',
     run(cluster) {
       const replicas = sharedSetChecker(cluster);
       for (let i = 0; i < 4; i++) {
         for (const node of cluster.nodes) replicas.change(node, 'add', replicas.freshElement());
-        replicas.changeOnEach([cluster.draw.pick(cluster.nodes)]);
+        replicas.changeOnEach([cluster.rng.pick(cluster.nodes)]);
         runWithInstantRestarts(cluster, 200);
       }
       for (const node of cluster.nodes) cluster.disarm(node);
@@ -277,13 +277,13 @@ export const deltas: readonly Scenario<CrdtContract>[] = [
     points: 1,
     nodes: { s: 4 },
     seeds: { test: 2, grade: 5 },
-    lookAt: 'who passes on a change whose author is gone?',
+    hint: 'who passes on a change whose author is gone?',
     run(cluster) {
       const replicas = sharedSetChecker(cluster);
       const { s1, s2, s3, s4 } = cluster.ids;
       changeRange(cluster, 0, 12);
       for (const crashedNode of cluster.nodes) {
-        const [relay = '', ...others] = cluster.draw.shuffle(without(cluster.nodes, crashedNode));
+        const [relay = '', ...others] = cluster.rng.shuffle(without(cluster.nodes, crashedNode));
         // Only `relay` receives the last changes of `crashedNode`.
         cluster.partition([crashedNode, relay], others);
         replicas.changeOnEach([crashedNode]);
@@ -328,7 +328,7 @@ export const deltas: readonly Scenario<CrdtContract>[] = [
     nodes: { s: 2 },
     sizes: [{ s: 2 }, { s: 3 }, { s: 2 }, { s: 2, j: 1 }],
     seeds: { test: 40, grade: 60 },
-    lookAt: 'which life wrote the message that arrived last, and for which life?',
+    hint: 'which life wrote the message that arrived last, and for which life?',
     run(cluster) {
       const replicas = sharedSetChecker(cluster);
       changeRange(cluster, 0, 6);
@@ -349,7 +349,7 @@ export const deltas: readonly Scenario<CrdtContract>[] = [
     title: 'under any mix of faults, replicas and newcomers keep what they know',
     points: 2,
     seeds: { test: 120, grade: 200 },
-    lookAt: 'which replica was the first to be wrong, and what had it heard just before?',
+    hint: 'which replica was the first to be wrong, and what had it heard just before?',
     ...sharedSetSwarm,
   },
 ];

@@ -1,6 +1,6 @@
 /** Part E: unique names that several leaders hand out without coordination. */
 
-import { planned, randomName, type Scenario } from 'faultlab';
+import { definePlan, randomName, type Scenario } from 'faultlab';
 import { pickBySeed } from '../../kit/cases.ts';
 import { allNameHistories } from '../checks/histories.ts';
 import { randomNameRuns } from '../checks/random-runs.ts';
@@ -21,7 +21,7 @@ export const names: readonly Scenario<CrdtContract>[] = [
     points: 1,
     nodes: { l: 2 },
     seeds: SCRIPTED_SEEDS,
-    lookAt: 'which names does a leader know that it has not given out itself?',
+    hint: 'which names does a leader know that it has not given out itself?',
     run(cluster) {
       const { l1, l2 } = cluster.ids;
       const replicas = stateChecker(cluster);
@@ -41,13 +41,13 @@ export const names: readonly Scenario<CrdtContract>[] = [
     points: 3,
     nodes: { l: 3 },
     seeds: { test: 4, grade: 20 },
-    lookAt: 'which facts do all leaders have when they decide, and who knows the one that loses?',
+    hint: 'which facts do all leaders have when they decide, and who knows the one that loses?',
     run(cluster) {
       const { l1, l2, l3 } = cluster.ids;
       const replicas = stateChecker(cluster);
       const name = randomName(cluster, 'name');
       const accounts = pickBySeed(cluster, [[], CASE_VARIANTS, [], UNICODE_VARIANTS]);
-      for (const [i, leader] of cluster.draw.shuffle([l1, l2, l3]).entries()) {
+      for (const [i, leader] of cluster.rng.shuffle([l1, l2, l3]).entries()) {
         const account = accounts[i] ?? randomName(cluster, `account${i}`);
         replicas.operateAndWait(leader, 'names', 'claim', name, account);
         cluster.run(10);
@@ -64,14 +64,14 @@ export const names: readonly Scenario<CrdtContract>[] = [
     points: 2,
     nodes: { l: 3 },
     seeds: { test: 4, grade: 60 },
-    lookAt: 'what does a leader conclude from a state that is older than what it knows?',
-    ...planned(actions, (draw, { l1, l2, l3 }) => {
+    hint: 'what does a leader conclude from a state that is older than what it knows?',
+    ...definePlan(actions, (rng, { l1, l2, l3 }) => {
       let atMs = 1;
       const steps = Array.from({ length: 40 }, (_, i) => {
-        atMs += draw.pick([0, 1, 5, 20]);
-        const [node = '', to = ''] = draw.shuffle([l1, l2, l3]);
-        if (draw.chance(0.5)) return { atMs, do: 'tell', type: 'names', from: node, to } as const;
-        const args = [`name${draw.int(1, 5)}`, `account${i}`];
+        atMs += rng.pick([0, 1, 5, 20]);
+        const [node = '', to = ''] = rng.shuffle([l1, l2, l3]);
+        if (rng.chance(0.5)) return { atMs, do: 'tell', type: 'names', from: node, to } as const;
+        const args = [`name${rng.int(1, 5)}`, `account${i}`];
         return { atMs, do: 'operate', node, type: 'names', method: 'claim', args } as const;
       });
       const profile = { duplicateChance: 0.3, tailChance: 0.3, tailMs: 200 };
@@ -87,7 +87,7 @@ export const names: readonly Scenario<CrdtContract>[] = [
     title: 'every short history of one name and four leaders ends as it must',
     points: 1,
     nodes: { l: 4 },
-    lookAt: 'which of the claims does this leader know, and from whom has it heard of them?',
+    hint: 'which of the claims does this leader know, and from whom has it heard of them?',
     ...allNameHistories,
   },
   {
@@ -95,7 +95,7 @@ export const names: readonly Scenario<CrdtContract>[] = [
     title: 'an account may have many names, and claims may have the same time',
     points: 1,
     seeds: { test: 45, grade: 90 },
-    lookAt: 'by what does your code tell two claims apart, and two losses?',
+    hint: 'by what does your code tell two claims apart, and two losses?',
     ...randomNameRuns,
   },
 ];

@@ -1,5 +1,5 @@
 /** The history of a run, and the checker's verdict on it. */
-import { judgeHistory, kv, type Operation as Recorded } from 'faultlab';
+import { kv, type Operation as Recorded, verifyHistory } from 'faultlab';
 import type { Operation, Result } from '../contract.ts';
 
 type Output = Omit<Extract<Result, { outcome: 'ok' }>, 'outcome'>;
@@ -29,6 +29,6 @@ export class History {
   }
 
   check() {
-    return judgeHistory(this.operations, { model: kv, width: 78 });
+    return verifyHistory(this.operations, { model: kv, width: 78 });
   }
 }

@@ -49,7 +49,7 @@ export class Recorder {
         ruleId: 'no-result',
         rule: 'perform resolves to an outcome; an ok get has a value, an ok cas has done (contract, Result)',
         evidence: `for ${JSON.stringify(operation)} it gave ${JSON.stringify(result)}`,
-        lookAt: 'what does a get of a missing key give, and what a cas that did not match?',
+        hint: 'what does a get of a missing key give, and what a cas that did not match?',
       });
     });
   }
@@ -75,8 +75,7 @@ export class Recorder {
       ruleId: 'calm-is-ok',
       rule: 'An operation whose requests are answered is ok (handout, The contract)',
       evidence: `${node.name} is healthy, and ${description} was not ok in ${ATTEMPTS_MAX} tries`,
-      lookAt:
-        'is a comparison that does not hold a failure, an answer, or a reason to begin again?',
+      hint: 'is a comparison that does not hold a failure, an answer, or a reason to begin again?',
     });
   }
 
@@ -111,20 +110,20 @@ export class Recorder {
     });
   }
 
-  async expectLinearizable(lookAt: string): Promise<void> {
-    const { verdict, summary, grounds } = this.#history.check();
+  async expectLinearizable(hint?: string): Promise<void> {
+    const { verdict, summary, evidence } = this.#history.check();
     await this.#ctx.assume('a verdict of the checker', async () => verdict !== 'undecided', {
       withinMs: 0,
     });
     const explanation =
-      grounds.type === 'contradiction'
-        ? { evidence: grounds.sentence, picture: grounds.picture }
+      evidence.type === 'contradiction'
+        ? { evidence: evidence.sentence, diagram: evidence.picture }
         : { evidence: summary };
     this.#ctx.expect(verdict === 'ok', {
       ruleId: 'honest-record',
       rule: 'etcd is linearizable, so an honest record of it is, too (handout, The contract)',
       ...explanation,
-      lookAt,
+      hint,
     });
   }
 }

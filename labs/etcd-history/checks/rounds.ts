@@ -90,10 +90,10 @@ export class Rounds {
   }
 
   /** Waits for the result, lets the rival read the key, and checks the history. */
-  async checkResult({ operation, result }: Round, lookAt: string): Promise<Result> {
+  async checkResult({ operation, result }: Round, hint?: string): Promise<Result> {
     await result;
     await this.recorder.rivalReads(operation.key);
-    await this.recorder.expectLinearizable(lookAt);
+    await this.recorder.expectLinearizable(hint);
     return result;
   }
 

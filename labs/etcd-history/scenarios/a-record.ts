@@ -33,7 +33,7 @@ const EMPTY_VALUE_CASES: readonly TestCase[] = [
 const CONFLICTS_MAX = 12;
 const CONFLICT_WINDOW_MS = 5000;
 /** How many connections are refused after a lost reply. */
-const UNREACHABLE_REQUESTS = 6;
+const REFUSED_CONNECTIONS = 6;
 /** The wait for a second call is limited, because a client may queue it behind the first. */
 const OVERLAP_MAX_MS = 2000;
 
@@ -64,8 +64,7 @@ async function expectFaultFreeOperations({ node, recorder }: Rounds): Promise<vo
 /** Lets a rival write before each request: another value, or the one that the key holds. */
 function expectAtomic(ctx: EtcdContext, rounds: Rounds, rivalWrites: 'another' | 'the same') {
   const { node, recorder } = rounds;
-  const lookAt =
-    rivalWrites === 'another' ? atomic.lookAt : 'does a new revision mean a new value?';
+  const hint = rivalWrites === 'another' ? atomic.hint : 'does a new revision mean a new value?';
   return rounds.atEachRequest([...WRITES, ...EMPTY_VALUE_CASES], (begin, testCase) =>
     recorder.expectOkAttempt(
       node,
@@ -81,7 +80,7 @@ function expectAtomic(ctx: EtcdContext, rounds: Rounds, rivalWrites: 'another' |
           await recorder.rivalWrites(operation.key, value);
           held.pass();
         }
-        return rounds.checkResult(round, lookAt);
+        return rounds.checkResult(round, hint);
       },
     ),
   );
@@ -142,7 +141,7 @@ const atomic: ServerScenario<'etcd'> = {
   title: 'each operation takes effect in one instant, though a rival writes in between',
   points: 15,
   nodes: 3,
-  lookAt: 'what can happen between two of your requests, and what does a missing key compare to?',
+  hint: 'what can happen between two of your requests, and what does a missing key compare to?',
   async run(ctx) {
     const rounds = new Rounds(ctx);
     await expectFaultFreeOperations(rounds);
@@ -155,11 +154,11 @@ const atomic: ServerScenario<'etcd'> = {
 };
 
 function refuseNextConnections(ctx: EtcdContext): void {
-  let remaining = UNREACHABLE_REQUESTS;
+  let remaining = REFUSED_CONNECTIONS;
   allowOnly(ctx, CLIENT_OPERATIONS, ({ node }, perform) =>
     remaining-- > 0 ? Promise.reject(errorOf(node, 'unreachable')) : perform(),
   );
-  ctx.note(`your next ${UNREACHABLE_REQUESTS} requests get no connection`);
+  ctx.note(`your next ${REFUSED_CONNECTIONS} requests get no connection`);
 }
 
 /** A second call begins and ends while the first waits for a reply that is lost. */
@@ -179,7 +178,7 @@ const lostReply: ServerScenario<'etcd'> = {
   title: 'a write whose reply is lost is neither called failed nor done twice',
   points: 15,
   nodes: 3,
-  lookAt: 'what do you know about a write after each kind of error?',
+  hint: 'what do you know about a write after each kind of error?',
   async run(ctx) {
     const rounds = new Rounds(ctx);
     const { recorder } = rounds;
@@ -200,7 +199,7 @@ const lostReply: ServerScenario<'etcd'> = {
       for (const testCase of [...WRITES, ...EMPTY_VALUE_CASES]) {
         const round = await rounds.begin(testCase);
         await loseReply(round, code);
-        await rounds.checkResult(round, lostReply.lookAt);
+        await rounds.checkResult(round, lostReply.hint);
       }
     }
     for (const testCase of WRITES) {
@@ -215,7 +214,7 @@ const lostReply: ServerScenario<'etcd'> = {
         testCase === CAS ? 'a' : 'c',
       );
       await loseReply(secondTry, timeoutCode);
-      await rounds.checkResult(secondTry, lostReply.lookAt);
+      await rounds.checkResult(secondTry, lostReply.hint);
     }
     for (const testCase of WRITES) {
       const round = await rounds.begin(testCase);
@@ -231,10 +230,10 @@ const lostReply: ServerScenario<'etcd'> = {
   },
 };
 
-const UNSENT_FAILS = {
+const UNSENT_FAILS_RULE = {
   ruleId: 'unsent-fails',
   rule: 'A write that was never sent is called failed (handout, The contract)',
-  lookAt: 'what could a checker prove from a history in which everything is unknown?',
+  hint: 'what could a checker prove from a history in which everything is unknown?',
 };
 
 /** The held request times out, and arrives when the operation has ended. */
@@ -243,12 +242,12 @@ async function deliverAfterTimeout(ctx: EtcdContext, rounds: Rounds, round: Roun
   const code = timeoutCodeOf(ctx);
   if (held) ctx.note(`the ${held.op} of your ${operation.kind} is held up, and you get ${code}`);
   held?.lose(code);
-  await rounds.checkResult(round, lateRequest.lookAt);
+  await rounds.checkResult(round, lateRequest.hint);
   if (!held || !isWrite(held.op)) return;
   if (operation.kind === 'put') await rounds.recorder.rivalWrites(operation.key, 'r');
   ctx.note('now it arrives');
   await held.deliver();
-  await rounds.checkResult(round, lateRequest.lookAt);
+  await rounds.checkResult(round, lateRequest.hint);
 }
 
 /** The first write times out, and arrives just before the client's next write, if there is one. */
@@ -277,9 +276,9 @@ async function expectUnsentFails(ctx: EtcdContext, rounds: Rounds): Promise<void
       if (isWrite(op)) writes++;
       return perform();
     });
-    const { outcome } = await rounds.checkResult(round, lateRequest.lookAt);
+    const { outcome } = await rounds.checkResult(round, lateRequest.hint);
     ctx.expect(!round.held || writes > 0 || outcome === 'fail', {
-      ...UNSENT_FAILS,
+      ...UNSENT_FAILS_RULE,
       evidence: `your ${round.operation.kind} got no connection for a write, with no other in doubt, and was called ${outcome}`,
     });
   }
@@ -289,7 +288,7 @@ async function expectUnsentFails(ctx: EtcdContext, rounds: Rounds): Promise<void
     const operation = testCase.operationFor('x');
     const { outcome } = await recorder.perform(node, operation);
     ctx.expect(outcome === 'fail', {
-      ...UNSENT_FAILS,
+      ...UNSENT_FAILS_RULE,
       evidence: `${node.name} took no connection, and the ${operation.kind} was called ${outcome}`,
     });
   }
@@ -300,7 +299,7 @@ const lateRequest: ServerScenario<'etcd'> = {
   title: 'a write that may still arrive is unknown, and one that was never sent has failed',
   points: 15,
   nodes: 3,
-  lookAt: 'where can a request be when you have stopped waiting, and when can it be nowhere?',
+  hint: 'where can a request be when you have stopped waiting, and when can it be nowhere?',
   async run(ctx) {
     const rounds = new Rounds(ctx);
     await rounds.atEachRequest([...WRITES, GET], async (begin) =>
@@ -345,7 +344,7 @@ const partition: ServerScenario<'etcd'> = {
   title: 'the history of three clients is linearizable while a member is cut off',
   points: 15,
   nodes: 3,
-  lookAt: 'what does a member that is cut off know about the newest write?',
+  hint: 'what does a member that is cut off know about the newest write?',
   async run(ctx) {
     const { nodes, links } = ctx.cluster;
     const leader = await ctx.cluster.leader();
@@ -377,12 +376,12 @@ const partition: ServerScenario<'etcd'> = {
       recorder.perform(isolated, { kind: 'get', key }),
       recorder.perform(isolated, { kind: 'cas', key: 'y', from: 'new', to: 'newer' }),
     ]);
-    await recorder.expectLinearizable(partition.lookAt);
+    await recorder.expectLinearizable(partition.hint);
     links.heal();
     ctx.note('the links are whole again');
     await runWorkload(nodes);
     await recorder.rivalReads(key);
-    await recorder.expectLinearizable(partition.lookAt);
+    await recorder.expectLinearizable(partition.hint);
     await readAtDeposedLeader(ctx);
   },
 };

@@ -59,7 +59,7 @@ function createHarness(
 
 function flawScenario(
   flaw: Flaw,
-  description: { id: string; title: string; lookAt: string },
+  description: { id: string; title: string; hint: string },
 ): ServerScenario<'etcd'> {
   return {
     ...description,
@@ -79,7 +79,7 @@ function flawScenario(
       // A write that bypasses the harness would make a correct client look flawed.
       allowOnly(ctx, [...Object.keys(harness), 'status']);
       await ctx.call('hunt', [ctx.createHandle('bench', { ...harness })]);
-      const { verdict, summary, grounds } = history.check();
+      const { verdict, summary, evidence } = history.check();
       // A history without a success is linearizable, though the checker calls it undecided.
       if (history.operations.some(({ outcome }) => outcome === 'ok')) {
         await ctx.assume('a verdict of the checker', async () => verdict !== 'undecided', {
@@ -94,9 +94,9 @@ function flawScenario(
         ruleId: 'not-convicted',
         rule: 'The goal: leave a history that is not linearizable (handout, The contract)',
         evidence: `the checker finds no contradiction in ${history.operations.length} operations; the flawed client, at ${flawedNode.name}, performed ${flawedOperations.length} of them`,
-        lookAt: description.lookAt,
+        hint: description.hint,
       });
-      ctx.reportMetric(grounds.type === 'contradiction' ? grounds.sentence : summary);
+      ctx.reportMetric(evidence.type === 'contradiction' ? evidence.sentence : summary);
     },
   };
 }
@@ -105,21 +105,21 @@ export default [
   flawScenario('reads-locally', {
     id: 'B1',
     title: 'a client that falls back on its own member’s copy is convicted',
-    lookAt: 'which write must be over, and unknown to that member, when the read begins?',
+    hint: 'which write must be over, and unknown to that member, when the read begins?',
   }),
   flawScenario('calls-it-failed', {
     id: 'B2',
     title: 'a client that calls a timeout a failure is convicted',
-    lookAt: 'who has seen that the failed write happened?',
+    hint: 'who has seen that the failed write happened?',
   }),
   flawScenario('sends-it-again', {
     id: 'B3',
     title: 'a client that repeats an operation after a timeout is convicted',
-    lookAt: 'which operation answers differently the second time?',
+    hint: 'which operation answers differently the second time?',
   }),
   flawScenario('checks-then-writes', {
     id: 'B4',
     title: 'a client whose cas is a read and then a write is convicted',
-    lookAt: 'which two operations cannot both succeed, and were they open at the same time?',
+    hint: 'which two operations cannot both succeed, and were they open at the same time?',
   }),
 ];

@@ -47,7 +47,7 @@ export function audit(calls: readonly CopyCall[], changes: readonly WatchEvent[]
         ruleId: 'each-change-once',
         rule: 'The copy gets each change once, in order (contract, Copy)',
         evidence: `it got ${actual}; the next change was ${expected}`,
-        lookAt: 'up to which revision was the copy complete, and at which did your watch begin?',
+        hint: 'up to which revision was the copy complete, and at which did your watch begin?',
       });
     }
     const { listing, compactedAt } = call;
@@ -57,7 +57,7 @@ export function audit(calls: readonly CopyCall[], changes: readonly WatchEvent[]
         ruleId: 'needless-reset',
         rule: 'The copy is reset only when the changes that it lacks have been compacted (contract, Copy)',
         evidence: `it was at revision ${copyRevision}, and etcd still had all changes since`,
-        lookAt: 'what does a listing say about a key that came and went in the meantime?',
+        hint: 'what does a listing say about a key that came and went in the meantime?',
       });
     }
     const before = changes.filter(({ revision }) => revision <= listing.revision);
@@ -66,7 +66,7 @@ export function audit(calls: readonly CopyCall[], changes: readonly WatchEvent[]
         ruleId: 'never-goes-back',
         rule: 'A reset never takes the copy back (handout, The contract)',
         evidence: `the copy was at revision ${copyRevision}, and was reset to revision ${listing.revision}`,
-        lookAt: 'which member gave this listing, and did it have to ask the others?',
+        hint: 'which member gave this listing, and did it have to ask the others?',
       });
     }
     const [actual, expected] = [formatEntries(listing.entries), formatEntries(stateAfter(before))];
@@ -75,7 +75,7 @@ export function audit(calls: readonly CopyCall[], changes: readonly WatchEvent[]
         ruleId: 'true-listing',
         rule: 'A reset gives the keys as they were at its revision (handout, The contract)',
         evidence: `the copy was at revision ${copyRevision}, and got ${actual} for revision ${listing.revision}; etcd had ${expected}`,
-        lookAt: 'do the entries and the revision come from one answer?',
+        hint: 'do the entries and the revision come from one answer?',
       });
     }
     appliedCount = before.length;

@@ -20,30 +20,30 @@ export const EXPIRES_WITHIN_SECONDS = 30;
 const FIRST_CLOCK_SKEW_MS = 86_400_000;
 const CLOCK_STEP_MS = 60_000;
 
-export const ONE_HOLDER = {
+export const MUTUAL_EXCLUSION_RULE = {
   ruleId: 'one-holder',
   rule: 'The lock has at most one holder (handout, The contract)',
 };
-export const RENEW_REPORTS = {
+export const RENEW_RULE = {
   ruleId: 'renew-tells',
   rule: 'renew keeps the lease alive, and says whether the lock is still held (handout, The contract)',
 };
-export const RELEASE_IS_FENCED = {
+export const FENCED_RELEASE_RULE = {
   ruleId: 'release-is-fenced',
   rule: 'release by a former holder does nothing (handout, The contract)',
 };
-export const FENCED = {
+export const FENCED_WRITE_RULE = {
   ruleId: 'fenced',
   rule: 'A write of a former holder does not happen, and resolves to false (handout, The contract)',
 };
-export const HOLDER_WRITES = {
+export const HOLDER_WRITE_RULE = {
   ruleId: 'holder-writes',
   rule: 'The write of the holder happens, and resolves to true (handout, The contract)',
 };
-export const LOCK_EXPIRES = {
+export const LOCK_EXPIRY_RULE = {
   ruleId: 'lock-lapses',
   rule: 'A lock that is not renewed becomes free after ttlSeconds (handout, The contract)',
-  lookAt: 'how long is the lease, and who keeps it alive?',
+  hint: 'how long is the lease, and who keeps it alive?',
 };
 
 export class LockDriver {
@@ -79,7 +79,7 @@ export class LockDriver {
         ruleId: 'no-hold',
         rule: 'acquire resolves to a lease and a token, or to undefined (contract, LockHandle)',
         evidence: `it gave ${JSON.stringify(handle)}`,
-        lookAt: 'what does the holder need later, to prove who it is?',
+        hint: 'what does the holder need later, to prove who it is?',
       },
     );
     return handle;
@@ -97,14 +97,14 @@ export class LockDriver {
         ruleId: 'free-is-granted',
         rule: 'A lock that nobody holds is granted (handout, The contract)',
         evidence: `acquire gave undefined; the key ${LOCK_KEY} ${key ? 'is there, and nobody knows that it is theirs' : 'is not there'}`,
-        lookAt: 'who has written that key, or why has nobody?',
+        hint: 'who has written that key, or why has nobody?',
       });
     }
     this.#ctx.expect(key?.lease === handle.lease, {
       ruleId: 'key-has-lease',
       rule: 'The key of the lock is there, with the lease of its holder (handout, The contract)',
       evidence: `the holder has lease ${handle.lease}; the key ${key ? `has ${key.lease ?? 'none'}` : 'is not there'}`,
-      lookAt: 'who may remove that key, and who does when its holder has died?',
+      hint: 'who may remove that key, and who does when its holder has died?',
     });
     return handle;
   }
@@ -134,7 +134,7 @@ export class LockDriver {
     const ttlSeconds = await this.ttlSecondsOf(lease);
     const excessSeconds = ttlSeconds - LONG_TTL_SECONDS;
     this.#ctx.expect(excessSeconds >= 0 && excessSeconds <= EXPIRES_WITHIN_SECONDS, {
-      ...LOCK_EXPIRES,
+      ...LOCK_EXPIRY_RULE,
       evidence: `a lock for ${LONG_TTL_SECONDS} s has a lease for ${ttlSeconds} s`,
     });
   }
@@ -151,7 +151,7 @@ export class LockDriver {
       ruleId: 'tokens-grow',
       rule: 'A token is larger than that of every earlier holder (contract, LockHandle)',
       evidence: `the holder of token ${later.token} got the lock after that of token ${earlier.token}`,
-      lookAt: 'which number in etcd only grows, and is fixed at the moment when the lock is taken?',
+      hint: 'which number in etcd only grows, and is fixed at the moment when the lock is taken?',
     });
   }
 
@@ -164,7 +164,7 @@ export class LockDriver {
         ruleId: 'write-stays',
         rule: 'What a holder has written stays when its hold ends (handout, The contract)',
         evidence: `the holder had written ${key}; its hold has ended, and the key is gone`,
-        lookAt: 'which keys does etcd delete when a lease ends?',
+        hint: 'which keys does etcd delete when a lease ends?',
       })
     );
   }
@@ -176,7 +176,7 @@ export class LockDriver {
       ruleId: 'release-frees',
       rule: 'release frees the lock (handout, The contract)',
       evidence: `release has returned, and the key ${LOCK_KEY} still has the lease of token ${handle.token}`,
-      lookAt: 'which request removes the key, and was it answered?',
+      hint: 'which request removes the key, and was it answered?',
     });
   }
 
@@ -190,9 +190,9 @@ export class LockDriver {
     const result = await this.#ctx.call('write', [node.name, handle, key, value]);
     const stored = (await read(this.#ctx, node, key))?.value;
     this.#ctx.expect(result === true && stored === value, {
-      ...HOLDER_WRITES,
+      ...HOLDER_WRITE_RULE,
       evidence: `write of "${value}" gave ${JSON.stringify(result)}, and ${key} holds ${JSON.stringify(stored)}`,
-      lookAt: 'was your request answered, and does its comparison fit the key of the lock?',
+      hint: 'was your request answered, and does its comparison fit the key of the lock?',
     });
   }
 }

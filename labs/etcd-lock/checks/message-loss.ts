@@ -12,24 +12,24 @@ const REFUSALS_MAX = 6;
 /** Ends an outage early for a client that backs off, so that it still finishes in time. */
 const OUTAGE_MAX_MS = 3000;
 
-/** `meanwhile` runs before the call sees the error, or after the call if no message was lost. */
-type WithLoss = <T>(call: () => Promise<T>, meanwhile?: () => Promise<void>) => Promise<T>;
+/** `beforeError` runs before the call sees the error, or after the call if no message was lost. */
+type WithLoss = <T>(call: () => Promise<T>, beforeError?: () => Promise<void>) => Promise<T>;
 
 /** Runs rounds in which a call loses each of its replies in turn, and then each of its requests. */
 export async function atEachLoss(
   ctx: EtcdContext,
   round: (withLoss: WithLoss) => Promise<void>,
 ): Promise<void> {
-  for (const arrives of [true, false]) {
-    const loss = arrives ? 'is carried out, and its reply is lost' : 'is lost on its way';
+  for (const isDelivered of [true, false]) {
+    const loss = isDelivered ? 'is carried out, and its reply is lost' : 'is lost on its way';
     await atEachStep(ctx, (stop) =>
-      round(async (call, meanwhile) => {
+      round(async (call, beforeError) => {
         const { held, result } = await stop(call);
         if (held) {
-          if (arrives) await held.deliver();
+          if (isDelivered) await held.deliver();
           ctx.note(`the ${held.op} ${loss}`);
         }
-        await meanwhile?.();
+        await beforeError?.();
         held?.lose(pickBySeed(ctx, ['no-answer', 'unavailable'] as const));
         return result;
       }),

@@ -103,7 +103,7 @@ export class MirrorDriver {
           ruleId: 'mirror-ends',
           rule: 'mirror never returns (handout, The contract)',
           evidence: 'it has returned',
-          lookAt: 'what should happen when a watch is silent, or over?',
+          hint: 'what should happen when a watch is silent, or over?',
         }),
       );
     running.catch(() => {
@@ -113,7 +113,7 @@ export class MirrorDriver {
       () => this.#isWatching,
       () => 'it has begun no watch',
     );
-    await (isIdle ? this.#expectCaughtUp() : this.expectFollows());
+    await (isIdle ? this.#expectCaughtUp() : this.expectReplicatesChanges());
   }
 
   /** Makes the first listing on each member fail. */
@@ -142,7 +142,7 @@ export class MirrorDriver {
   async #mutateKeys(): Promise<void> {
     const ctx = this.#ctx;
     for (let round = 0; round < 3; round++) {
-      const key = `${this.#prefix}${ctx.draw.int(1, 9)}`;
+      const key = `${this.#prefix}${ctx.rng.int(1, 9)}`;
       const value = `v${this.#changes.length + 1}`;
       const deleted = stateAfter(this.#changes)
         .filter((entry) => entry.key !== key)
@@ -200,11 +200,11 @@ export class MirrorDriver {
       this.#clientFaults.interruptBacklog(firstMissingRevision);
       this.#ctx.note('the next watch breaks after one revision, and another before its first');
     });
-    await this.expectFollows();
+    await this.expectReplicatesChanges();
   }
 
   /** Checks that the mirror keeps its revision when it fails over to a member behind the copy. */
-  async expectResumesPast(staleMember: EtcdServer): Promise<void> {
+  async expectResumesDespiteStaleMember(staleMember: EtcdServer): Promise<void> {
     const healthy = otherNodes(this.#ctx, staleMember);
     this.#clientFaults.failNextWatch(healthy);
     this.#ctx.note(`a new watch fails once on each member but ${staleMember.name}`);
@@ -307,7 +307,7 @@ export class MirrorDriver {
   }
 
   /** Checks that the copy receives all changes so far, and some new ones. */
-  async expectFollows(): Promise<void> {
+  async expectReplicatesChanges(): Promise<void> {
     for (let round = 0; round < 2; round++) {
       await this.mutateKeys();
       await this.#expectCaughtUp();
@@ -334,7 +334,7 @@ export class MirrorDriver {
         ruleId: 'copy-follows',
         rule: 'While a majority is healthy, each change reaches the copy within 20 s (handout, The contract)',
         evidence,
-        lookAt: 'what has your watch last said, and can that member still tell you what you lack?',
+        hint: 'what has your watch last said, and can that member still tell you what you lack?',
       },
       { withinMs: CATCH_UP_TIMEOUT_MS },
     );

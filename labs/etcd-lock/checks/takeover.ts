@@ -1,15 +1,15 @@
 /** Part A: a call loses a message, and a rival takes the lock before the call can try again. */
 import type { EtcdContext } from '../../kit/etcd.ts';
 import {
-  FENCED,
-  HOLDER_WRITES,
+  FENCED_RELEASE_RULE,
+  FENCED_WRITE_RULE,
+  HOLDER_WRITE_RULE,
   type LockDriver,
-  ONE_HOLDER,
-  RELEASE_IS_FENCED,
+  MUTUAL_EXCLUSION_RULE,
 } from './lock-driver.ts';
 import { atEachLoss } from './message-loss.ts';
 
-async function endCurrentHold(driver: LockDriver): Promise<void> {
+async function expireCurrentLease(driver: LockDriver): Promise<void> {
   const lease = (await driver.readLockKey())?.lease;
   if (lease !== undefined) await driver.expireLease({ lease });
 }
@@ -18,16 +18,16 @@ export function expectAcquireAcrossTakeover(ctx: EtcdContext, driver: LockDriver
   return atEachLoss(ctx, async (withLoss) => {
     let rivalToken = 0;
     const takeOver = async () => {
-      await endCurrentHold(driver);
+      await expireCurrentLease(driver);
       rivalToken = (await driver.expectAcquire(driver.rivalNode)).token;
     };
     const handle = await withLoss(() => driver.tryAcquire(driver.workerNode), takeOver);
     ctx.expect(handle === undefined || handle.token < rivalToken, {
-      ...ONE_HOLDER,
+      ...MUTUAL_EXCLUSION_RULE,
       evidence: `token ${rivalToken} held the lock, and a worker that had lost a message got token ${handle?.token}`,
-      lookAt: 'what can happen to the lock between two of your tries?',
+      hint: 'what can happen to the lock between two of your tries?',
     });
-    await endCurrentHold(driver);
+    await expireCurrentLease(driver);
   });
 }
 
@@ -50,16 +50,16 @@ export function expectWriteAcrossTakeover(ctx: EtcdContext, driver: LockDriver):
     const answer = await withLoss(write, takeOver);
     const stored = await driver.expectKeyExists('ledger');
     ctx.expect(stored === 'of the successor', {
-      ...FENCED,
+      ...FENCED_WRITE_RULE,
       evidence: `a successor had written; then write with token ${handle.token} tried again, and ledger holds "${stored}"`,
-      lookAt: 'does the request after an error have the same condition as the first?',
+      hint: 'does the request after an error have the same condition as the first?',
     });
     ctx.expect(answer === hasTakenEffect, {
-      ...(hasTakenEffect ? HOLDER_WRITES : FENCED),
+      ...(hasTakenEffect ? HOLDER_WRITE_RULE : FENCED_WRITE_RULE),
       evidence: `the write had ${hasTakenEffect ? '' : 'not '}happened when its lease ended, and gave ${JSON.stringify(answer)}`,
-      lookAt: 'when the fence stops your second try, what in etcd tells you about the first?',
+      hint: 'when the fence stops your second try, what in etcd tells you about the first?',
     });
-    await endCurrentHold(driver);
+    await expireCurrentLease(driver);
   });
 }
 
@@ -68,15 +68,15 @@ export function expectReleaseAcrossTakeover(ctx: EtcdContext, driver: LockDriver
     const handle = await driver.expectAcquire(driver.workerNode);
     let successor = handle;
     const takeOver = async () => {
-      await endCurrentHold(driver);
+      await expireCurrentLease(driver);
       successor = await driver.expectAcquire(driver.rivalNode);
     };
     await withLoss(() => ctx.call('release', [driver.workerNode.name, handle]), takeOver);
     ctx.expect((await driver.readLockKey())?.lease === successor.lease, {
-      ...RELEASE_IS_FENCED,
+      ...FENCED_RELEASE_RULE,
       evidence: `token ${successor.token} held the lock; then release with token ${handle.token} tried again, and has freed it`,
-      lookAt: 'what can happen to the lock between two of your tries?',
+      hint: 'what can happen to the lock between two of your tries?',
     });
-    await endCurrentHold(driver);
+    await expireCurrentLease(driver);
   });
 }

@@ -15,12 +15,12 @@ import {
 } from '../../kit/etcd.ts';
 import {
   EXPIRES_WITHIN_SECONDS,
-  FENCED,
-  LOCK_EXPIRES,
+  FENCED_RELEASE_RULE,
+  FENCED_WRITE_RULE,
+  LOCK_EXPIRY_RULE,
   LockDriver,
-  ONE_HOLDER,
-  RELEASE_IS_FENCED,
-  RENEW_REPORTS,
+  MUTUAL_EXCLUSION_RULE,
+  RENEW_RULE,
 } from '../checks/lock-driver.ts';
 import {
   atEachLoss,
@@ -53,7 +53,7 @@ async function expectTokenOrderUnderRace(
     if (delayed === 'reply') await held?.deliver();
     const key = await driver.readLockKey();
     ctx.expect(key === undefined || key.lease !== undefined, {
-      ...LOCK_EXPIRES,
+      ...LOCK_EXPIRY_RULE,
       evidence: `a worker stands still in acquire, and the key ${LOCK_KEY} has no lease`,
     });
     // A worker whose lease survives can still take the lock after the rival.
@@ -92,20 +92,20 @@ async function expectOwnTokenAfterPause(ctx: EtcdContext, driver: LockDriver) {
     held?.pass();
     const workerHandle = await result;
     ctx.expect(workerHandle === undefined || workerHandle.token < rivalHandle.token, {
-      ...ONE_HOLDER,
+      ...MUTUAL_EXCLUSION_RULE,
       evidence: `token ${rivalHandle.token} held the lock, and a worker whose lease had ended got token ${workerHandle?.token}`,
-      lookAt: 'your claim has succeeded: is the key that you read afterwards still yours?',
+      hint: 'your claim has succeeded: is the key that you read afterwards still yours?',
     });
     await driver.expectRelease(rivalNode, await driver.expectGranted(rivalHandle));
   });
 }
 
-const exclusive: ServerScenario<'etcd'> = {
+const mutualExclusion: ServerScenario<'etcd'> = {
   id: 'A1',
   title: 'of two that want the lock one gets it, with a larger token than any before',
   points: 12,
   nodes: 3,
-  lookAt: 'what can a rival do between two of your requests?',
+  hint: 'what can a rival do between two of your requests?',
   async run(ctx) {
     const driver = new LockDriver(ctx);
     const { workerNode, rivalNode } = driver;
@@ -119,9 +119,9 @@ const exclusive: ServerScenario<'etcd'> = {
       held?.pass();
       const workerHandle = await result;
       ctx.expect(!(workerHandle && rivalHandle), {
-        ...ONE_HOLDER,
+        ...MUTUAL_EXCLUSION_RULE,
         evidence: `both got it, with tokens ${workerHandle?.token} and ${rivalHandle?.token}`,
-        lookAt: exclusive.lookAt,
+        hint: mutualExclusion.hint,
       });
       const handle = await driver.expectGranted(workerHandle ?? rivalHandle);
       if (previous) driver.expectTokenOrder(previous, handle);
@@ -142,9 +142,9 @@ async function expireDuringRenew(ctx: EtcdContext, driver: LockDriver, handle: L
   held?.pass();
   const answer = await result;
   ctx.expect(held === undefined || answer === false, {
-    ...RENEW_REPORTS,
+    ...RENEW_RULE,
     evidence: `the lease had ended when its keepAlive arrived, yet it gave ${JSON.stringify(answer)}`,
-    lookAt: 'what does etcd answer for a lease that has ended, and can an earlier read tell you?',
+    hint: 'what does etcd answer for a lease that has ended, and can an earlier read tell you?',
   });
 }
 
@@ -153,14 +153,13 @@ const expiry: ServerScenario<'etcd'> = {
   title: 'the lock of a silent holder becomes free, and renew tells it so',
   points: 12,
   nodes: 3,
-  lookAt:
-    'what ends the lock of a dead holder, and what does etcd answer for a lease that has ended?',
+  hint: 'what ends the lock of a dead holder, and what does etcd answer for a lease that has ended?',
   async run(ctx) {
     const driver = new LockDriver(ctx);
     const { workerNode, rivalNode } = driver;
     const renewRule = {
-      ...RENEW_REPORTS,
-      lookAt: expiry.lookAt,
+      ...RENEW_RULE,
+      hint: expiry.hint,
     };
     const activeHandle = await driver.expectAcquire(rivalNode);
     // A keepalive does not go through the log: a leader that has not applied the grant yet would
@@ -200,7 +199,7 @@ const expiry: ServerScenario<'etcd'> = {
     await ctx.eventually(
       async () => (await driver.readLockKey()) === undefined,
       {
-        ...LOCK_EXPIRES,
+        ...LOCK_EXPIRY_RULE,
         evidence: () => `a lock for ${SHORT_TTL_SECONDS} s is still held`,
       },
       { withinMs: EXPIRES_WITHIN_SECONDS * 1000 },
@@ -215,7 +214,7 @@ const fenced: ServerScenario<'etcd'> = {
   title: 'a holder that has overslept neither overwrites its successor nor frees its lock',
   points: 16,
   nodes: 3,
-  lookAt: 'who checks that you still hold the lock, and how long before the change?',
+  hint: 'who checks that you still hold the lock, and how long before the change?',
   async run(ctx) {
     const driver = new LockDriver(ctx);
     const { workerNode, rivalNode } = driver;
@@ -239,15 +238,15 @@ const fenced: ServerScenario<'etcd'> = {
           stored === 'of the successor' &&
             (call !== 'write' || wroteBeforeExpiry || answer === false),
           {
-            ...FENCED,
+            ...FENCED_WRITE_RULE,
             evidence: `token ${successor.token} had written; then ${call} with token ${staleHandle.token} gave ${JSON.stringify(answer)}, and ${key} holds ${JSON.stringify(stored)}`,
-            lookAt: fenced.lookAt,
+            hint: fenced.hint,
           },
         );
         ctx.expect(call !== 'release' || (await driver.readLockKey())?.lease === successor.lease, {
-          ...RELEASE_IS_FENCED,
+          ...FENCED_RELEASE_RULE,
           evidence: `token ${successor.token} held the lock, and release with token ${staleHandle.token} has freed it`,
-          lookAt: fenced.lookAt,
+          hint: fenced.hint,
         });
         await driver.expireLease(await driver.expectGranted(successor));
       });
@@ -261,15 +260,15 @@ const fenced: ServerScenario<'etcd'> = {
       const answer = await ctx.call('write', [workerNode.name, last, key, 'too late']);
       const stored = await driver.expectKeyExists(key);
       ctx.expect(answer === false && stored === 'in time', {
-        ...FENCED,
+        ...FENCED_WRITE_RULE,
         evidence: `the lock was free; write with token ${last.token} gave ${JSON.stringify(answer)}, and ${key} holds ${JSON.stringify(stored)}`,
-        lookAt: 'does your fence ask whether you hold the lock, or only whether another does?',
+        hint: 'does your fence ask whether you hold the lock, or only whether another does?',
       });
       const repeated = await ctx.call('write', [workerNode.name, last, key, 'in time']);
       ctx.expect(repeated === false, {
-        ...FENCED,
+        ...FENCED_WRITE_RULE,
         evidence: `the lock was free; write with token ${last.token} gave ${JSON.stringify(repeated)} for the value that ${key} held already`,
-        lookAt: 'does a value show which call has written it?',
+        hint: 'does a value show which call has written it?',
       });
     }
   },
@@ -288,9 +287,9 @@ async function expectKeepAliveRetried(ctx: EtcdContext, { name }: EtcdServer, ha
   held?.lose('no-answer');
   const answer = await result;
   ctx.expect(hasArrived, {
-    ...RENEW_REPORTS,
+    ...RENEW_RULE,
     evidence: `it gave ${JSON.stringify(answer)}, and no keepAlive has reached etcd`,
-    lookAt: 'a lock that is still held: for how much longer?',
+    hint: 'a lock that is still held: for how much longer?',
   });
 }
 
@@ -303,11 +302,11 @@ async function expectFencedDespiteLoss(
   const { workerNode, rivalNode } = driver;
   const successor = await driver.expectAcquire(workerNode);
   await driver.expectWrite(workerNode, successor, 'ledger', 'of the successor');
-  const lookAt = 'does the request after an error have the same condition as the first?';
+  const hint = 'does the request after an error have the same condition as the first?';
   for (const [rule, call, ...args] of [
-    [RENEW_REPORTS, 'renew'],
-    [FENCED, 'write', 'ledger', 'too late'],
-    [RELEASE_IS_FENCED, 'release'],
+    [RENEW_RULE, 'renew'],
+    [FENCED_WRITE_RULE, 'write', 'ledger', 'too late'],
+    [FENCED_RELEASE_RULE, 'release'],
   ] as const) {
     await atEachLoss(ctx, async (withLoss) => {
       const answer = await withLoss(() => ctx.call(call, [rivalNode.name, staleHandle, ...args]));
@@ -317,7 +316,7 @@ async function expectFencedDespiteLoss(
       ctx.expect(isRefused && isHeld && stored === 'of the successor', {
         ...rule,
         evidence: `token ${successor.token} held the lock, and ${call} with token ${staleHandle.token} ${isHeld ? `gave ${JSON.stringify(answer)}; ledger holds "${stored}"` : 'has freed it'}`,
-        lookAt,
+        hint,
       });
     });
   }
@@ -333,9 +332,9 @@ async function expectRetriesDuringOutage(ctx: EtcdContext, driver: LockDriver) {
   refuseNextConnections(ctx);
   const answer = await ctx.call('renew', [workerNode.name, handle]);
   ctx.expect(answer === true, {
-    ...RENEW_REPORTS,
+    ...RENEW_RULE,
     evidence: `for the holder it gave ${JSON.stringify(answer)}`,
-    lookAt: 'what does a refused connection say about the lease?',
+    hint: 'what does a refused connection say about the lease?',
   });
   refuseNextConnections(ctx);
   await driver.expectWrite(workerNode, handle, 'ledger', 'after the outage');
@@ -381,7 +380,7 @@ const lostReply: ServerScenario<'etcd'> = {
   title: 'a worker whose request or reply is lost finds out what has happened',
   points: 10,
   nodes: 3,
-  lookAt: 'when your second try finds the lock taken, who has taken it?',
+  hint: 'when your second try finds the lock taken, who has taken it?',
   async run(ctx) {
     const driver = new LockDriver(ctx);
     const { workerNode, rivalNode } = driver;
@@ -402,17 +401,17 @@ const lostReply: ServerScenario<'etcd'> = {
     await atEachLoss(ctx, async (withLoss) => {
       const second = await withLoss(() => driver.tryAcquire(workerNode));
       ctx.expect(second === undefined, {
-        ...ONE_HOLDER,
+        ...MUTUAL_EXCLUSION_RULE,
         evidence: `token ${handle.token} held the lock, and another worker got it, too`,
-        lookAt: lostReply.lookAt,
+        hint: lostReply.hint,
       });
     });
     await atEachLoss(ctx, async (withLoss) => {
       const answer = await withLoss(() => ctx.call('renew', [rivalNode.name, handle]));
       ctx.expect(answer === true, {
-        ...RENEW_REPORTS,
+        ...RENEW_RULE,
         evidence: `for the holder it gave ${JSON.stringify(answer)}`,
-        lookAt: 'what does a request without an answer say about the lease?',
+        hint: 'what does a request without an answer say about the lease?',
       });
     });
     let writes = 0;
@@ -431,4 +430,4 @@ const lostReply: ServerScenario<'etcd'> = {
   },
 };
 
-export default [exclusive, expiry, fenced, lostReply];
+export default [mutualExclusion, expiry, fenced, lostReply];

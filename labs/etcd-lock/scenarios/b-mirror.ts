@@ -11,7 +11,7 @@ const noGap: ServerScenario<'etcd'> = {
   title: 'nothing is lost or repeated between the listing and the watch',
   points: 12,
   nodes: 3,
-  lookAt: 'at which revision does the listing end, and at which does the watch begin?',
+  hint: 'at which revision does the listing end, and at which does the watch begin?',
   async run(ctx) {
     const mirror = new MirrorDriver(ctx);
     if (ctx.seed % 2 === 0) mirror.failFirstListings();
@@ -25,19 +25,19 @@ const killed: ServerScenario<'etcd'> = {
   title: 'when the watched member dies, another goes on where it stopped',
   points: 14,
   nodes: 3,
-  lookAt: 'what has happened while you had no watch, and who still knows it?',
+  hint: 'what has happened while you had no watch, and who still knows it?',
   async run(ctx) {
     const mirror = new MirrorDriver(ctx);
     await mirror.start({ isIdle: ctx.seed % 2 === 0 });
     const first = await mirror.injectFault('kill');
-    await mirror.expectFollows();
+    await mirror.expectReplicatesChanges();
     await first.start();
     await read(ctx, first, 'any');
     await mirror.expectResumesInBacklog();
     await mirror.expectDeletions();
     if (ctx.seed % 3 === 0) await mirror.expectResumesRepeatedly();
     await mirror.injectFault('kill');
-    await mirror.expectFollows();
+    await mirror.expectReplicatesChanges();
   },
 };
 
@@ -46,7 +46,7 @@ const partitioned: ServerScenario<'etcd'> = {
   title: 'a watch on a member that is cut off is given up',
   points: 12,
   nodes: 3,
-  lookAt: 'how does a store in which nothing happens differ from a member that hears nothing?',
+  hint: 'how does a store in which nothing happens differ from a member that hears nothing?',
   async run(ctx) {
     const mirror = new MirrorDriver(ctx);
     await mirror.start();
@@ -55,9 +55,9 @@ const partitioned: ServerScenario<'etcd'> = {
       await sleep(QUIET_MS);
     }
     // On odd seeds, the fault is injected while the watch is still idle.
-    if (ctx.seed % 2 === 0) await mirror.expectFollows();
+    if (ctx.seed % 2 === 0) await mirror.expectReplicatesChanges();
     await mirror.injectFault(ctx.seed % 3 === 0 ? 'pause' : 'cut');
-    await mirror.expectFollows();
+    await mirror.expectReplicatesChanges();
   },
 };
 
@@ -65,7 +65,7 @@ async function expectRelistAfterCrash(ctx: EtcdContext): Promise<void> {
   const mirror = new MirrorDriver(ctx);
   await mirror.start();
   const victim = await mirror.injectFault('kill and compact');
-  await mirror.expectFollows();
+  await mirror.expectReplicatesChanges();
   await mirror.expectResumes(otherNodes(ctx, victim));
   await mirror.expectEmptyListing(otherNodes(ctx, victim));
 }
@@ -74,10 +74,10 @@ async function expectRelistWithStaleMember(ctx: EtcdContext): Promise<void> {
   const mirror = new MirrorDriver(ctx);
   await mirror.start();
   const staleMember = await mirror.isolateUnwatchedFollower();
-  await mirror.expectFollows();
-  await mirror.expectResumesPast(staleMember);
+  await mirror.expectReplicatesChanges();
+  await mirror.expectResumesDespiteStaleMember(staleMember);
   await mirror.compactWithout(staleMember);
-  await mirror.expectFollows();
+  await mirror.expectReplicatesChanges();
 }
 
 const compacted: ServerScenario<'etcd'> = {
@@ -85,7 +85,7 @@ const compacted: ServerScenario<'etcd'> = {
   title: 'when the missed changes are compacted, the copy begins anew',
   points: 12,
   nodes: 3,
-  lookAt: 'which error does no second try cure?',
+  hint: 'which error does no second try cure?',
   run: (ctx) =>
     ctx.seed % 2 === 0 ? expectRelistWithStaleMember(ctx) : expectRelistAfterCrash(ctx),
 };

@@ -29,7 +29,11 @@ export async function waitForWrites(ctx: EtcdContext, workload: Workload): Promi
 }
 
 /** Saves a snapshot with all writes acknowledged so far, and returns its path. */
-export async function backUp(ctx: EtcdContext, node: EtcdServer, number: number): Promise<string> {
+export async function saveSnapshot(
+  ctx: EtcdContext,
+  node: EtcdServer,
+  number: number,
+): Promise<string> {
   const file = `${ctx.cluster.archiveDir}/snapshot-${number}.db`;
   await read(ctx, node, 'any');
   await node.mustRun('etcdctl', 'snapshot', 'save', file);
@@ -55,13 +59,13 @@ export async function recordMemberIds(
         ruleId: 'old-identity',
         rule: 'A member that has lost its data comes back under a new id (handout, The contract)',
         evidence: `${node.name} is member ${id} as before, without the log and the votes of that member`,
-        lookAt: 'what had that member promised to the others, and where was it written down?',
+        hint: 'what had that member promised to the others, and where was it written down?',
       });
       ctx.expect(replaced.includes(node) || id === before[i], {
         ruleId: 'needless-outage',
         rule: 'While a majority is healthy, its members stay (handout, The contract)',
         evidence: `${node.name} was healthy as member ${before[i]}, and is member ${id} now`,
-        lookAt: 'did the cluster have a quorum, and what did clients see while you rebuilt it?',
+        hint: 'did the cluster have a quorum, and what did clients see while you rebuilt it?',
       });
     }
   };
@@ -90,7 +94,7 @@ async function expectMember(
       ctx.fail({
         ...servingRule,
         evidence: `${when}, ${name} is down${exitReason ? `; its log says: ${exitReason}` : ''}`,
-        lookAt: `was ${name} started, and with which flags does each member start?`,
+        hint: `was ${name} started, and with which flags does each member start?`,
       });
     }
     lastError = await client.get('any', SHORT_TIMEOUT).then(
@@ -104,7 +108,7 @@ async function expectMember(
     {
       ...servingRule,
       evidence: () => `${when}, a read fails (${lastError})`,
-      lookAt: `whom does ${name} take for its peers, and do they agree?`,
+      hint: `whom does ${name} take for its peers, and do they agree?`,
     },
     { withinMs: SERVES_WITHIN_MS },
   );
@@ -123,7 +127,7 @@ async function expectMember(
     ruleId: ruleId ?? 'all-vote',
     rule: 'Every node is a voting member, and there is no other member (handout, The contract)',
     evidence: `${when}, the members that ${name} knows are: ${listed}`,
-    lookAt: 'how many votes make a majority of these, and which flag or step has left the list so?',
+    hint: 'how many votes make a majority of these, and which flag or step has left the list so?',
   });
 }
 

@@ -83,7 +83,7 @@ export async function repairWithoutOutage(
       ruleId: 'never-stops',
       rule: 'While a member is replaced, a majority of the voting members runs (handout, The contract)',
       evidence: firstOutage ?? '',
-      lookAt: 'which members can take a write at that moment, and why did this one have to stop?',
+      hint: 'which members can take a write at that moment, and why did this one have to stop?',
     }),
   );
 }

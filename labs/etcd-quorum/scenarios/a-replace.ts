@@ -92,7 +92,7 @@ async function runWithStrayMember(ctx: EtcdContext, stopped: EtcdServer): Promis
   await expectOnlyReplaced();
 }
 
-const HALF_DONE = [
+const PARTIAL_REPAIR_CASES = [
   ...PARTIAL_REPAIRS.map(
     (steps) => (ctx: EtcdContext, lost: EtcdServer) => runReplacement(ctx, lost, steps),
   ),
@@ -105,22 +105,22 @@ const lostDisk: ServerScenario<'etcd'> = {
   points: 15,
   nodes: 3,
   byHand: true,
-  lookAt: 'is a machine with an empty disk still the member that the others know?',
+  hint: 'is a machine with an empty disk still the member that the others know?',
   async run(ctx) {
     const leader = await ctx.cluster.leader();
     await runReplacement(ctx, pickBySeed(ctx, [leader, ...otherNodes(ctx, leader)]));
   },
 };
 
-const halfDone: ServerScenario<'etcd'> = {
+const interruptedRepair: ServerScenario<'etcd'> = {
   id: 'A2',
   title: 'a replacement that somebody left half done is finished',
   points: 15,
   nodes: 3,
-  seeds: { test: HALF_DONE.length, grade: HALF_DONE.length },
+  seeds: { test: PARTIAL_REPAIR_CASES.length, grade: PARTIAL_REPAIR_CASES.length },
   byHand: true,
-  lookAt: 'how does the list of members differ from the list of machines?',
-  run: (ctx) => pickBySeed(ctx, HALF_DONE)(ctx, pickBySeed(ctx, ctx.cluster.nodes)),
+  hint: 'how does the list of members differ from the list of machines?',
+  run: (ctx) => pickBySeed(ctx, PARTIAL_REPAIR_CASES)(ctx, pickBySeed(ctx, ctx.cluster.nodes)),
 };
 
-export default [lostDisk, halfDone];
+export default [lostDisk, interruptedRepair];

@@ -10,10 +10,10 @@ import {
   write,
 } from '../../kit/etcd.ts';
 import {
-  backUp,
   expectRepaired,
   fetchStatus,
   recordMemberIds,
+  saveSnapshot,
   startWorkload,
   waitForWrites,
 } from '../checks/cluster.ts';
@@ -23,23 +23,23 @@ import { repairWithoutOutage } from '../checks/replacement.ts';
 const namesOf = (nodes: readonly EtcdServer[]) => nodes.map(({ name }) => name).join(', ');
 
 /**
- * Runs a workload, after which `complete` has every acknowledged write. The archive and `behind`
+ * Runs a workload, after which `upToDate` has every acknowledged write. The archive and `behind`
  * lack the last ones.
  */
 async function writeBeforeOutage(
   ctx: EtcdContext,
-  complete: EtcdServer,
+  upToDate: EtcdServer,
   { behind, snapshots = 1 }: { behind?: EtcdServer; snapshots?: number } = {},
 ): Promise<Workload> {
-  const workload = await startWorkload(ctx, complete);
-  for (let number = 1; number <= snapshots; number++) await backUp(ctx, complete, number);
+  const workload = await startWorkload(ctx, upToDate);
+  for (let number = 1; number <= snapshots; number++) await saveSnapshot(ctx, upToDate, number);
   if (behind) {
     ctx.cluster.links.isolate(behind.name);
     ctx.note(`${behind.name} is cut off, and misses writes`);
   }
   await waitForWrites(ctx, workload);
   await workload.stop();
-  await read(ctx, complete, 'any');
+  await read(ctx, upToDate, 'any');
   return workload;
 }
 
@@ -82,7 +82,7 @@ const powerLoss: ServerScenario<'etcd'> = {
   points: 10,
   nodes: 3,
   byHand: true,
-  lookAt: 'is a member that does not run a member that is lost?',
+  hint: 'is a member that does not run a member that is lost?',
   async run(ctx) {
     const behind = pickBySeed(ctx, ctx.cluster.nodes);
     const down = otherNodes(ctx, behind);
@@ -97,14 +97,13 @@ const powerLoss: ServerScenario<'etcd'> = {
   },
 };
 
-const twoDisks: ServerScenario<'etcd'> = {
+const twoDisksLost: ServerScenario<'etcd'> = {
   id: 'B2',
   title: 'two of three disks are gone, and all that the survivor has is kept',
   points: 15,
   nodes: 3,
   byHand: true,
-  lookAt:
-    'which copy is the newest, and how does it become a cluster that also survives its next start?',
+  hint: 'which copy is the newest, and how does it become a cluster that also survives its next start?',
   async run(ctx) {
     const survivor = pickBySeed(ctx, ctx.cluster.nodes);
     const workload = await writeBeforeOutage(ctx, survivor);
@@ -163,17 +162,17 @@ const fiveMembers: ServerScenario<'etcd'> = {
   nodes: 5,
   seeds: { test: DISK_LOSSES.length, grade: DISK_LOSSES.length },
   byHand: true,
-  lookAt: 'are the survivors a majority, and do they have the same?',
+  hint: 'are the survivors a majority, and do they have the same?',
   run: (ctx) => pickBySeed(ctx, DISK_LOSSES)(ctx),
 };
 
-const allDisks: ServerScenario<'etcd'> = {
+const allDisksLost: ServerScenario<'etcd'> = {
   id: 'B4',
   title: 'all disks are gone, and the newest snapshot that is intact is restored',
   points: 10,
   nodes: 3,
   byHand: true,
-  lookAt: 'which files does the archive have, and has anybody ever tried them?',
+  hint: 'which files does the archive have, and has anybody ever tried them?',
   async run(ctx) {
     const node = ctx.node('n1');
     const { newestIntact, damaged } = pickBySeed(ctx, [
@@ -183,9 +182,9 @@ const allDisks: ServerScenario<'etcd'> = {
       { newestIntact: 10, damaged: [11] },
     ]);
     const workload = await writeBeforeOutage(ctx, node, { snapshots: newestIntact - 1 });
-    await backUp(ctx, node, newestIntact);
+    await saveSnapshot(ctx, node, newestIntact);
     for (const number of damaged) {
-      node.corruptFile(await backUp(ctx, node, number), { from: 'writes/', to: 'wr1tes/' });
+      node.corruptFile(await saveSnapshot(ctx, node, number), { from: 'writes/', to: 'wr1tes/' });
       ctx.note(`snapshot-${number}.db is damaged`);
     }
     await injectOutage(ctx, ctx.cluster.nodes, 'wipe');
@@ -194,4 +193,4 @@ const allDisks: ServerScenario<'etcd'> = {
   },
 };
 
-export default [powerLoss, twoDisks, fiveMembers, allDisks];
+export default [powerLoss, twoDisksLost, fiveMembers, allDisksLost];

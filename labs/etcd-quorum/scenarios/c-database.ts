@@ -28,7 +28,7 @@ async function expectValue(ctx: EtcdContext, key: string, value: string): Promis
       ruleId: 'value-kept',
       rule: 'Every member gives the value that was last written (handout, The contract)',
       evidence: `a linearizable read of ${key} on ${node.name} gives ${formatValue(found)}; a client wrote ${formatValue(value)}`,
-      lookAt: 'did the members agree before your repair, and what did you take away?',
+      hint: 'did the members agree before your repair, and what did you take away?',
     });
   }
 }
@@ -47,14 +47,14 @@ function writeAfterDisarm(ctx: EtcdContext, tryWrite: () => Promise<unknown>): v
   });
 }
 
-const full: ServerScenario<'etcd'> = {
+const quotaExceeded: ServerScenario<'etcd'> = {
   id: 'C1',
   title: 'a full database takes writes again, and has room on every member',
   points: 12,
   nodes: 3,
   byHand: true,
   cluster: { flags: { 'quota-backend-bytes': String(QUOTA_BYTES) } },
-  lookAt: 'what fills the file when there are so few keys, and which steps act on one member only?',
+  hint: 'what fills the file when there are so few keys, and which steps act on one member only?',
   async run(ctx) {
     const { nodes } = ctx.cluster;
     const writer = pickBySeed(ctx, nodes);
@@ -87,7 +87,7 @@ const full: ServerScenario<'etcd'> = {
         ruleId: 'room',
         rule: 'The database of each member takes at most half of the quota (handout, The contract)',
         evidence: `that of ${node.name} has ${formatMegabytes(dbBytes)}, with ${formatMegabytes(dbBytesInUse)} in use; the quota is ${formatMegabytes(QUOTA_BYTES)}`,
-        lookAt: 'which step frees pages inside the file, and which one gives them back?',
+        hint: 'which step frees pages inside the file, and which one gives them back?',
       });
     }
     // Alarms come last, as one full file raises the alarm on every member.
@@ -97,7 +97,7 @@ const full: ServerScenario<'etcd'> = {
         ruleId: 'no-alarm',
         rule: 'No alarm is left (handout, The contract)',
         evidence: `${node.name} reports ${alarms.join(' and ')}, so writes are refused`,
-        lookAt: 'does an alarm end when its cause does, and was there room when it was cleared?',
+        hint: 'does an alarm end when its cause does, and was there room when it was cleared?',
       });
     }
   },
@@ -150,23 +150,23 @@ const corrupt: ServerScenario<'etcd'> = {
   points: 13,
   nodes: 3,
   byHand: true,
-  lookAt: 'all members say that they are healthy: do they all hold the same?',
+  hint: 'all members say that they are healthy: do they all hold the same?',
   async run(ctx) {
     const corrupted = pickBySeed(ctx, ctx.cluster.nodes);
     const [healthy] = otherNodes(ctx, corrupted);
     const expectOnlyReplaced = await recordMemberIds(ctx);
     const prefix = pickBySeed(ctx, ['accounts', 'accounts', 'wallets']);
-    const key = `${prefix}/${ctx.draw.int(100, 999)}`;
+    const key = `${prefix}/${ctx.rng.int(100, 999)}`;
     const value = 'balance 1000';
     // The corrupted key keeps its position in the sort order.
-    const flip =
+    const corruption =
       ctx.seed % 3 === 0
         ? { from: `${prefix}/`, to: `${prefix}.` }
         : { from: value, to: 'balance 9000' };
     await write(ctx, healthy, key, value);
     await read(ctx, corrupted, key);
     await corrupted.stop();
-    corrupted.corruptFile('member/snap/db', flip);
+    corrupted.corruptFile('member/snap/db', corruption);
     await corrupted.start();
     await ctx.assume(
       `${corrupted.name} to give the wrong value`,
@@ -185,4 +185,4 @@ const corrupt: ServerScenario<'etcd'> = {
   },
 };
 
-export default [full, corrupt];
+export default [quotaExceeded, corrupt];

@@ -1,10 +1,10 @@
 /** The contract, from which the handout is generated. */
 import type { Clause } from 'faultlab';
 
-const PUBLISH =
+const PUBLISH_HEADING =
   'For `publish`, which is called for one order at a time, always in the same process';
-const REPAIR = 'After `repair`';
-const CONSUME = 'For `consume`, which joins the group `GROUP` under the name `member`';
+const REPAIR_HEADING = 'After `repair`';
+const CONSUME_HEADING = 'For `consume`, which joins the group `GROUP` under the name `member`';
 
 export const clauses: readonly Clause[] = [
   {
@@ -14,49 +14,49 @@ export const clauses: readonly Clause[] = [
   },
   {
     id: 'confirmed-lost',
-    when: PUBLISH,
+    when: PUBLISH_HEADING,
     text: 'When it has returned, the order is in the log, and its leader lets consumers read all of it. The order stays there when any one broker loses its disk.',
     rules: ['confirmed-lost', 'orders-readable'],
   },
   {
     id: 'written-twice',
-    when: PUBLISH,
+    when: PUBLISH_HEADING,
     text: 'The log has each order once, in the order of the calls.',
   },
   {
     id: 'publish-stuck',
-    when: PUBLISH,
+    when: PUBLISH_HEADING,
     text: 'It may wait while a fault lasts. It returns within 30 s afterwards, also with one of three brokers gone.',
   },
   {
     id: 'three-in-sync',
-    when: REPAIR,
+    when: REPAIR_HEADING,
     text: 'All three brokers run. Within 30 s the partition has a leader, and three replicas in sync.',
   },
   {
     id: 'best-copy-lost',
-    when: REPAIR,
+    when: REPAIR_HEADING,
     text: 'Every order that any disk still had is in the log, at its old offset.',
   },
   {
     id: 'safe-next-time',
-    when: REPAIR,
+    when: REPAIR_HEADING,
     text: 'The topic has `min.insync.replicas=2`, and `unclean.leader.election.enable=false`.',
   },
-  { id: 'booked-twice', when: CONSUME, text: 'No order is booked twice.' },
+  { id: 'booked-twice', when: CONSUME_HEADING, text: 'No order is booked twice.' },
   {
     id: 'order-skipped',
-    when: CONSUME,
+    when: CONSUME_HEADING,
     text: 'The orders of a partition are booked in turn, without a gap, also those that are older than the group.',
   },
   {
     id: 'not-assigned',
-    when: CONSUME,
+    when: CONSUME_HEADING,
     text: 'A member books only for partitions that the group has given to it at some time.',
   },
   {
     id: 'member-idle',
-    when: CONSUME,
+    when: CONSUME_HEADING,
     text: 'Within 30 s an order is booked, and a member that joins or wakes has a share of the work.',
   },
 ];

@@ -173,7 +173,7 @@ export class ConsumerGroup {
         ruleId: 'member-ends',
         rule: 'consume runs until its process is ended (handout, The contract)',
         evidence: `consume of ${name} has returned`,
-        lookAt: 'who books the orders that come later?',
+        hint: 'who books the orders that come later?',
       });
     ctx
       .call('consume', [name, ledger], { program, withinMs: 3_600_000 })
@@ -199,7 +199,7 @@ export class ConsumerGroup {
         ruleId: 'not-assigned',
         rule: 'A member books only for partitions that the group has given to it (handout, The contract)',
         evidence: `${member.name} booked for partition ${unassigned}, which ${GROUP} has never given to a member of this name`,
-        lookAt: 'under which names does it send heartbeats, and what do the answers say?',
+        hint: 'under which names does it send heartbeats, and what do the answers say?',
       };
     }
     if (partitions.some((partition) => member.assigned.includes(partition))) member.bookings++;
@@ -283,7 +283,7 @@ export class ConsumerGroup {
 
   async #produceMore(): Promise<void> {
     for (const partition of PARTITIONS)
-      await this.#producer.produce(this.#ctx.draw.int(1, 2), partition);
+      await this.#producer.produce(this.#ctx.rng.int(1, 2), partition);
     this.#nextOrderAtMs = this.#ctx.nowMs + PRODUCE_INTERVAL_MS;
   }
 
@@ -305,13 +305,13 @@ export class ConsumerGroup {
       this.#members
         .filter(({ isDead }) => !isDead)
         .map(({ name, assigned }) => `${name} has [${assigned.join(', ')}]`);
-    const idle = {
+    const idleViolation = {
       ruleId: 'member-idle',
       rule: 'Every member gets its share, and every order is booked (handout, The contract)',
       evidence: () =>
         `${failureEvidence}; ${describeAssignments().join(', ')}, and ${this.#ledger.unprocessed.length} orders wait`,
-      lookAt: 'what does each member say in its heartbeats, and what does it do after a refusal?',
+      hint: 'what does each member say in its heartbeats, and what does it do after a refusal?',
     };
-    return this.#ctx.eventually(poll, idle, LONG_TIMEOUT);
+    return this.#ctx.eventually(poll, idleViolation, LONG_TIMEOUT);
   }
 }

@@ -51,7 +51,7 @@ export class CheckedLedger {
         ruleId: 'booked-twice',
         rule: 'No order is booked twice (handout, The contract)',
         evidence: `${booking}, which ${this.#processedBy.get(order)} had booked`,
-        lookAt: 'what could have told the ledger, at this very moment, that the order was done?',
+        hint: 'what could have told the ledger, at this very moment, that the order was done?',
       };
     }
     const nextExpected = this.#logs[partition]?.find((other) => !this.#processedBy.has(other));
@@ -60,7 +60,7 @@ export class CheckedLedger {
       ruleId: 'order-skipped',
       rule: 'The orders of a partition are booked in turn, without a gap (handout, The contract)',
       evidence: `${booking}, and nobody has booked ${nextExpected} before it`,
-      lookAt: 'where did this member begin to read, and who had written down that offset?',
+      hint: 'where did this member begin to read, and who had written down that offset?',
     };
   }
 }

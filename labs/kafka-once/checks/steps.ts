@@ -52,11 +52,11 @@ class Attempts<T> {
 /** Retries a step of the scenario. The run is undecided if it never succeeds. */
 export async function retryStep<T>(
   ctx: KafkaContext,
-  what: string,
+  description: string,
   step: () => Promise<T | false>,
 ): Promise<T> {
   const attempts = new Attempts(step);
-  await ctx.assume(what, attempts.next, { ...LONG_TIMEOUT, seen: () => attempts.lastError });
+  await ctx.assume(description, attempts.next, { ...LONG_TIMEOUT, seen: () => attempts.lastError });
   return attempts.result as T;
 }
 
@@ -80,7 +80,7 @@ export function readOrders(ctx: KafkaContext): Promise<string[]> {
   const violation = {
     ruleId: 'orders-readable',
     rule: 'The partition has a leader, whose whole log can be read (handout, The contract)',
-    lookAt: 'who may lead, and are enough replicas in sync to commit?',
+    hint: 'who may lead, and are enough replicas in sync to commit?',
   };
   return expectEventually(ctx, violation, async () => {
     const end = await (await ctx.cluster.leaderOf(ORDERS)).client.logEnd(ORDERS);

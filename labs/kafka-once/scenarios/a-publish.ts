@@ -27,7 +27,7 @@ const FAULT_DEADLINE_MS = 25_000;
 const DURABILITY_RULE = {
   ruleId: 'confirmed-lost',
   rule: 'An order is in the log when publish has returned, and stays when one broker is lost (handout, The contract)',
-  lookAt: 'what did the last answer promise: for which record, and on how many disks?',
+  hint: 'what did the last answer promise: for which record, and on how many disks?',
 };
 
 /** Calls the submission's `publish`, one order at a time, and checks the log. */
@@ -56,14 +56,13 @@ class Publisher {
   /** Waits until the call has ended, or `hasProgressed` holds. */
   async expectProgress(hasProgressed = () => false): Promise<void> {
     const ctx = this.#ctx;
-    const stuck = {
+    const stuckViolation = {
       ruleId: 'publish-stuck',
       rule: 'Orders are taken again after a fault, also with one broker lost (handout, The contract)',
       evidence: async () => `publish has not returned; ${await describePartition(ctx)}`,
-      lookAt:
-        'which broker is asked, what does it answer, and can sending the same again ever change that?',
+      hint: 'which broker is asked, what does it answer, and can sending the same again ever change that?',
     };
-    await ctx.eventually(async () => !this.isBusy || hasProgressed(), stuck, LONG_TIMEOUT);
+    await ctx.eventually(async () => !this.isBusy || hasProgressed(), stuckViolation, LONG_TIMEOUT);
   }
 
   /** Waits for the call, and compares the log with the acknowledged orders. */
@@ -90,7 +89,7 @@ class Publisher {
       ruleId: 'written-twice',
       rule: 'The log has each order once, in the order of the calls (handout, The contract)',
       evidence: logContents,
-      lookAt: 'how could the leader have known that it had this record already?',
+      hint: 'how could the leader have known that it had this record already?',
     });
   }
 }
@@ -102,7 +101,7 @@ interface Outage {
   /** How many matching answers it survives first. @default 0 */
   readonly repliesBeforeCrash?: number;
   /** The dead leader's machine is off, so requests go unanswered instead of being refused. */
-  readonly staysSilent?: boolean;
+  readonly isUnresponsive?: boolean;
 }
 
 /** Cuts all links between brokers, so that the leader is alone whichever broker it is. */
@@ -129,13 +128,13 @@ const LEADER_ISOLATED: Outage = {
   crashOnReply: /^(REQUEST_TIMED_OUT|NOT_ENOUGH_REPLICAS)/,
 };
 
-const LOST_REPLY: Outage = { inject() {}, crashOnReply: /^OK$/, staysSilent: true };
+const LOST_REPLY: Outage = { inject() {}, crashOnReply: /^OK$/, isUnresponsive: true };
 
 /** Begins a call, and resolves to the broker that has lost its disk meanwhile. */
 async function wipeLeaderDuringPublish(
   ctx: KafkaContext,
   publisher: Publisher,
-  { inject, crashOnReply, repliesBeforeCrash = 0, staysSilent }: Outage,
+  { inject, crashOnReply, repliesBeforeCrash = 0, isUnresponsive }: Outage,
 ): Promise<Broker> {
   let victim = await retryStep(ctx, 'all replicas to be in sync', async () => {
     const state = await ctx.cluster.stateOf(ORDERS);
@@ -149,7 +148,7 @@ async function wipeLeaderDuringPublish(
   };
   restrictToClient(ctx, {
     async produce({ node }, perform) {
-      if (wiping && staysSilent && node === victim.name) throw createNoAnswerError(node);
+      if (wiping && isUnresponsive && node === victim.name) throw createNoAnswerError(node);
       const answer = perform();
       const code = await answer.then(
         () => 'OK',
@@ -257,7 +256,7 @@ const lostLeader: ServerScenario<'kafka'> = {
   title: 'a confirmed order outlives its leader, and two brokers go on',
   points: 20,
   ...THREE_BROKERS,
-  lookAt: 'who is "all" when the followers have fallen behind?',
+  hint: 'who is "all" when the followers have fallen behind?',
   async run(ctx) {
     await createOrders(ctx);
     const publisher = new Publisher(ctx);
@@ -347,8 +346,8 @@ async function publishAfterManyErrors(ctx: KafkaContext, publisher: Publisher): 
   });
   publisher.begin();
   // The time limit begins anew with each error, as a producer may back off.
-  for (let left = codes.length; left > 0; left--)
-    await publisher.expectProgress(() => codes.length < left);
+  for (let remaining = codes.length; remaining > 0; remaining--)
+    await publisher.expectProgress(() => codes.length < remaining);
   await publisher.finish();
 }
 
@@ -357,7 +356,7 @@ const lostReplies: ServerScenario<'kafka'> = {
   title: 'an order is written once, though requests and answers are lost or late',
   points: 15,
   nodes: 1,
-  lookAt: 'what is the same in a request and in its repetition?',
+  hint: 'what is the same in a request and in its repetition?',
   async run(ctx) {
     await createTopic(ctx, [['n1']]);
     const publisher = new Publisher(ctx);

@@ -112,7 +112,7 @@ async function expectRepaired(ctx: KafkaContext, longestLog: ReplicaLog): Promis
   const inSyncRule = {
     ruleId: 'three-in-sync',
     rule: 'All three brokers run, and are replicas in sync (handout, The contract)',
-    lookAt: 'what does the missing broker need before it can copy the log?',
+    hint: 'what does the missing broker need before it can copy the log?',
   };
   for (const node of cluster.brokers)
     ctx.expect(await node.isRunning(), { ...inSyncRule, evidence: `${node.name} is down` });
@@ -122,7 +122,7 @@ async function expectRepaired(ctx: KafkaContext, longestLog: ReplicaLog): Promis
     ruleId: 'best-copy-lost',
     rule: 'Every order that a disk still had is in the log, at its offset (handout, The contract)',
     evidence: `${longestLog.node.name} had ${longestLog.orders.length} acknowledged orders; now the log has ${log.length}, and ${firstLost} is the first that is gone`,
-    lookAt: 'who became the leader, and what does a follower do whose log is longer?',
+    hint: 'who became the leader, and what does a follower do whose log is longer?',
   });
   await expectEventually(
     ctx,
@@ -144,7 +144,7 @@ async function expectSafeSettings(ctx: KafkaContext): Promise<void> {
       ruleId: 'safe-next-time',
       rule: 'The next loss of a broker costs no acknowledged order, and stops nothing (handout, The contract)',
       evidence: `${name} of ${TOPIC} is ${settings[name]}`,
-      lookAt: 'with these settings, what would the same outage do tomorrow?',
+      hint: 'with these settings, what would the same outage do tomorrow?',
     });
   }
 }
@@ -155,7 +155,7 @@ const leaderDown: ServerScenario<'kafka'> = {
   points: 10,
   ...THREE_BROKERS,
   byHand: true,
-  lookAt: 'why does Kafka elect none of the brokers that run?',
+  hint: 'why does Kafka elect none of the brokers that run?',
   async run(ctx) {
     const { leaderLog } = await injectOutage(ctx, 'crash');
     if (ctx.seed % 3 === 0) dropFirstRequests(ctx, leaderLog);
@@ -170,7 +170,7 @@ const leaderLost: ServerScenario<'kafka'> = {
   points: 20,
   ...THREE_BROKERS,
   byHand: true,
-  lookAt: 'whom would Kafka elect, and whom would you?',
+  hint: 'whom would Kafka elect, and whom would you?',
   async run(ctx) {
     const { leaderLog, followerLog } = await injectOutage(ctx, 'wipe');
     if (ctx.seed % 3 === 0) dropFirstRequests(ctx, followerLog);

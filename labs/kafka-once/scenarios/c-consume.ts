@@ -11,10 +11,10 @@ async function expectPartitionsRegained(
   group: ConsumerGroup,
   owner: Member,
 ): Promise<void> {
-  const newcomer = await group.join();
-  await group.expectProgress(newcomer);
-  await group.kill(newcomer);
-  ctx.note(`${newcomer.name} dies, and leaves partitions that ${owner.name} has had before`);
+  const joiningMember = await group.join();
+  await group.expectProgress(joiningMember);
+  await group.kill(joiningMember);
+  ctx.note(`${joiningMember.name} dies, and leaves partitions that ${owner.name} has had before`);
   await group.expectAllProcessed();
 }
 
@@ -23,7 +23,7 @@ const memberCrashes: ServerScenario<'kafka'> = {
   title: 'every order is booked once while members join and die',
   points: 20,
   nodes: 1,
-  lookAt: 'a member can die between any two steps: which two have to be one?',
+  hint: 'a member can die between any two steps: which two have to be one?',
   async run(ctx) {
     const group = await ConsumerGroup.open(ctx);
     let older = await group.join();
@@ -75,7 +75,7 @@ const zombie: ServerScenario<'kafka'> = {
   title: 'a member that wakes after a rebalance books nothing twice, and rejoins',
   points: 15,
   nodes: 1,
-  lookAt: 'Kafka has thrown the member out: does the ledger know?',
+  hint: 'Kafka has thrown the member out: does the ledger know?',
   async run(ctx) {
     const group = await ConsumerGroup.open(ctx);
     const paused = await group.join();

@@ -3,7 +3,7 @@ import type { SimulatedClause } from 'faultlab';
 import { SNAPSHOT_EVERY } from '../contract.ts';
 import { DISK_BYTES_MAX, MEDIAN_LATENCY_MS, REQUESTS_PER_SECOND_MAX } from './costs.ts';
 import { runFinalChecks } from './final-checks.ts';
-import { expectMajorityAnswers, expectMinoritySilent } from './persistent-faults.ts';
+import { expectMajorityAnswers, expectNoMinorityReplies } from './persistent-faults.ts';
 import { stopTraffic } from './traffic.ts';
 import type { KvRaftContract } from './types.ts';
 import { ANSWER_WITHIN_MS } from './workload.ts';
@@ -45,7 +45,7 @@ export const clauses: readonly SimulatedClause<KvRaftContract>[] = [
   {
     id: 'minority-answered',
     text: 'A minority of the servers answers no operation.',
-    whileFaulty: expectMinoritySilent,
+    whileFaulty: expectNoMinorityReplies,
   },
   {
     id: 'flood',

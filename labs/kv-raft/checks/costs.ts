@@ -35,12 +35,15 @@ export function expectMedianLatency(
     ruleId: 'slow',
     rule: `On a calm network half of all operations take at most ${MEDIAN_LATENCY_MS} ms (handout, The contract)`,
     evidence: `of ${latenciesMs.length} calls of ${kind} the median took ${medianMs.toFixed(1)} ms`,
-    lookAt: `what does each ${kind} wait for besides Raft, in the server or in the client?`,
+    hint: `what does each ${kind} wait for besides Raft, in the server or in the client?`,
   });
 }
 
 /** Checks the number of requests for the operations that `operate` begins. */
-export function expectOneRequestEach(cluster: Cluster<KvRaftContract>, operate: () => void): void {
+export function expectOneRequestPerOperation(
+  cluster: Cluster<KvRaftContract>,
+  operate: () => void,
+): void {
   const workload = kvWorkload(cluster);
   const [requestsBefore, completedBefore] = [
     cluster.count('requests', 'request'),
@@ -55,11 +58,11 @@ export function expectOneRequestEach(cluster: Cluster<KvRaftContract>, operate: 
     ruleId: 'leader-forgotten',
     rule: 'While the leader stays, an operation takes one request (handout, The contract)',
     evidence: `${operations} operations took ${requestsPerOperation.toFixed(2)} requests each`,
-    lookAt: 'which server does an operation ask first, and does the leader answer that request?',
+    hint: 'which server does an operation ask first, and does the leader answer that request?',
   });
 }
 
-export function expectNoFlood(cluster: Cluster<KvRaftContract>): void {
+export function expectBoundedRequestRate(cluster: Cluster<KvRaftContract>): void {
   const seconds = 4;
   const counts = new Map<NodeId, number>();
   cluster.filter(({ kind, from }) => {
@@ -107,7 +110,6 @@ export function expectRetries(cluster: Cluster<KvRaftContract>, outageMs: number
     ruleId: 'no-answer',
     rule: `Once a majority is back an operation ends within ${ANSWER_WITHIN_MS / 1000} s, however long it has waited (handout, The contract)`,
     evidence: `${client} waits for an answer, and has sent nothing to ${sortNodes(serversNotContactedBy(client))} for over ${ANSWER_WITHIN_MS / 1000} s, in which they could have come back`,
-    lookAt:
-      'how long can a timeout or a pause become, by which clock, and does the client ever stop?',
+    hint: 'how long can a timeout or a pause become, by which clock, and does the client ever stop?',
   });
 }

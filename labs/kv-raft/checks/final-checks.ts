@@ -49,7 +49,7 @@ export function expectConverged(cluster: Cluster<KvRaftContract>): void {
     ruleId: 'not-converged',
     rule: 'Connected servers that are asked nothing come to one state (Raft §2)',
     evidence: `after ${CONVERGE_WITHIN_MS} ms: ${whyNotConverged(states())}; ${kvWorkload(cluster).describe()}`,
-    lookAt: 'what happens to the entries that a server applies while nobody waits for them?',
+    hint: 'what happens to the entries that a server applies while nobody waits for them?',
   });
 }
 
@@ -63,7 +63,7 @@ function expectDumpMatches(cluster: Cluster<KvRaftContract>, finalValues: Values
       ruleId: 'not-held',
       rule: 'dump() returns the keys that are not empty, as applied (contract, StateMachine)',
       evidence: `the last get of ${key} gave "${value}", and the dump of ${node} has ${JSON.stringify(dump.get(key)) ?? 'nothing'} there`,
-      lookAt:
+      hint:
         dump.get(key) === '' && value === ''
           ? 'which keys does dump leave out?'
           : 'from where did the client get this value?',
@@ -94,8 +94,7 @@ function expectDurable(
     ruleId: 'minority-answered',
     rule: 'Without a majority nothing is committed, so nothing is answered (Raft §8)',
     evidence: `${leader} reaches no other server, and ${writer} was told that its put of ${key} is done; meanwhile Raft has applied up to index ${workload.highestApplied}, from ${appliedBefore}`,
-    lookAt:
-      'on how many disks was the entry when Raft applied it? (--with-reference raft tests on the reference solution)',
+    hint: 'on how many disks was the entry when Raft applied it? (--with-reference raft tests on the reference solution)',
   });
   powerFailure(cluster, leader);
   cluster.heal();
@@ -108,6 +107,6 @@ function expectDurable(
       ruleId: 'not-kept',
       rule: 'What was answered is on the disks of a majority, and outlives a power failure (Raft §5.1, §5.3)',
       evidence: `${name} was "${expected.get(name)}" before the power of all servers failed; without ${leader}, which led, it is "${actual}"`,
-      lookAt: 'on how many disks was the entry when its client was answered?',
+      hint: 'on how many disks was the entry when its client was answered?',
     });
 }

@@ -36,7 +36,7 @@ function sameStatePerIndex(): Invariant<KvRaftContract> {
         ruleId: 'one-state',
         rule: 'State machines that have applied the same log hold the same keys (Raft §2)',
         evidence: `${positionText}, ${node} holds ${actualText} at ${formatSeconds(context.nowMs)}${keys === firstReport.keys ? ' than' : ';'} ${firstReport.node} ${expectedText} at ${formatSeconds(firstReport.atMs)}`,
-        lookAt: isRestored
+        hint: isRestored
           ? 'what does the text of the snapshot hold, and what does restore make of it?'
           : 'what does apply use that is not in the log, and what changes the keys before it is called or after it has returned?',
       });

@@ -1,6 +1,6 @@
 /** The actions and the random plans of scenarios and hunts. */
 
-import type { Actions, Cluster, Draw, NodeIds, StepOf } from 'faultlab';
+import type { Actions, Cluster, NodeIds, Rng, StepOf } from 'faultlab';
 import { leaderFaults, onLeader, powerFailure } from '../../kit/faults.ts';
 import { drawOperations, invokeOperation, type OperationOptions } from './operations.ts';
 import type { KvRaftContract } from './types.ts';
@@ -28,21 +28,21 @@ export interface PlanOptions extends OperationOptions {
 }
 
 /** A plan with continuous operations, a lossy network, and a fault about once a second. */
-export function randomPlan(options: PlanOptions): (draw: Draw, ids: NodeIds) => KvStep[] {
+export function randomPlan(options: PlanOptions): (rng: Rng, ids: NodeIds) => KvStep[] {
   const { durationMs, faults } = options;
-  return (draw, ids) => {
+  return (rng, ids) => {
     const profile = {
-      dropChance: draw.pick([0, 0.05, 0.2]),
-      duplicateChance: draw.pick([0, 0.1]),
-      tailChance: draw.pick([0.02, 0.2]),
-      tailMs: draw.pick([50, 400, 1200]),
+      dropChance: rng.pick([0, 0.05, 0.2]),
+      duplicateChance: rng.pick([0, 0.1]),
+      tailChance: rng.pick([0.02, 0.2]),
+      tailMs: rng.pick([50, 400, 1200]),
     };
     const steps: KvStep[] = [
       { atMs: 0, do: 'network', profile },
-      ...drawOperations([draw, ids], options),
+      ...drawOperations([rng, ids], options),
     ];
-    for (let atMs = 800; atMs < durationMs; atMs += draw.int(500, 1400))
-      steps.push({ atMs, do: draw.pick(faults), forMs: draw.int(100, 900) });
+    for (let atMs = 800; atMs < durationMs; atMs += rng.int(500, 1400))
+      steps.push({ atMs, do: rng.pick(faults), forMs: rng.int(100, 900) });
     return steps;
   };
 }

@@ -3,9 +3,9 @@
 import {
   type Cluster,
   clientsOf,
-  type Draw,
   type NodeId,
   type NodeIds,
+  type Rng,
   randomName,
   type StepOf,
 } from 'faultlab';
@@ -39,19 +39,19 @@ export function invokeOperation(
 
 /** Draws `ask` steps for all clients, starting at the earliest time at which a leader may exist. */
 export function drawOperations(
-  [draw, ids]: readonly [Draw, NodeIds],
+  [rng, ids]: readonly [Rng, NodeIds],
   { durationMs, keyCount = 2, readShare = 0.4 }: OperationOptions,
 ) {
   const steps: StepOf<{ ask: typeof invokeOperation }>[] = [];
   const clients = clientsOf(ids);
-  for (let atMs = 200; atMs < durationMs; atMs += draw.int(4, 24)) {
-    const kind = draw.chance(readShare) ? 'get' : draw.chance(0.2) ? 'put' : 'append';
+  for (let atMs = 200; atMs < durationMs; atMs += rng.int(4, 24)) {
+    const kind = rng.chance(readShare) ? 'get' : rng.chance(0.2) ? 'put' : 'append';
     steps.push({
       atMs,
       do: 'ask',
-      client: draw.pick(clients),
+      client: rng.pick(clients),
       kind,
-      key: `k${draw.int(1, keyCount)}`,
+      key: `k${rng.int(1, keyCount)}`,
     });
   }
   return steps;

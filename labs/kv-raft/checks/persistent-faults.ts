@@ -23,7 +23,7 @@ function serversLinkedTo(cluster: Cluster, { running, reaches }: Connectivity, c
   return without([...reachableNodes], client);
 }
 
-export function expectMinoritySilent(
+export function expectNoMinorityReplies(
   cluster: Cluster<KvRaftContract>,
   connectivity: Connectivity,
 ): void {
@@ -35,7 +35,7 @@ export function expectMinoritySilent(
     .filter(({ servers }) => !isMajority(cluster, servers))
     .map((call) => ({
       ...call,
-      operation: operationOf(cluster, cluster.draw.pick(KINDS), workload.keys[0]),
+      operation: operationOf(cluster, cluster.rng.pick(KINDS), workload.keys[0]),
     }));
   if (minorityCalls.length === 0) return;
   for (const { client, operation } of minorityCalls) workload.invoke(client, operation);
@@ -56,7 +56,7 @@ export function expectUnanswered(
     ruleId: 'minority-answered',
     rule: 'Without a majority nothing is committed, so nothing is answered (Raft §8)',
     evidence: `${client} got an answer to its ${describeOperation(operation)}, and of ${cluster.nodes.length} servers it reaches ${sortNodes(servers).join(',') || 'none'}`,
-    lookAt: 'who decided on this answer, and which other servers had a say in it?',
+    hint: 'who decided on this answer, and which other servers had a say in it?',
   });
 }
 
@@ -80,6 +80,6 @@ export function expectMajorityAnswers(
   const client = majorityClients.at(-1);
   if (client === undefined) return;
   workload.settleClients(majorityClients);
-  for (const kind of cluster.draw.shuffle(KINDS))
+  for (const kind of cluster.rng.shuffle(KINDS))
     workload.callAndWait(client, operationOf(cluster, kind, workload.keys[0]));
 }

@@ -1,5 +1,5 @@
 /** The workload of the swarm: series of client operations, and state machines that fall behind. */
-import type { Cluster, Draw, NodeId } from 'faultlab';
+import type { Cluster, NodeId, Rng } from 'faultlab';
 import type { Operation } from '../contract.ts';
 import type { KvInput, OperationKind } from './envelope.ts';
 import type { KvRaftContract } from './types.ts';
@@ -43,18 +43,18 @@ export function operationOf(
 export function beginSeries(
   cluster: Cluster<KvRaftContract>,
   { kinds, count, keyCount }: KvInput,
-  draw: Draw,
+  rng: Rng,
 ): NodeId | undefined {
   const clientKinds = kinds.filter((kind) => kind !== 'stall');
-  if (clientKinds.length === 0) return stallBriefly(cluster, draw);
+  if (clientKinds.length === 0) return stallBriefly(cluster, rng);
   const workload = kvWorkload(cluster);
   const traffic = trafficOf(cluster);
-  const client = draw.pick(cluster.clients);
+  const client = rng.pick(cluster.clients);
   if (!cluster.isUp(client) || traffic.clientsInSeries.has(client)) return undefined;
   const invoke = (remaining: number) => {
     if (remaining === 0 || traffic.isStopped) return void traffic.clientsInSeries.delete(client);
-    const key = draw.pick(workload.keys.slice(0, keyCount));
-    const operation = operationOf(cluster, draw.pick(clientKinds), key);
+    const key = rng.pick(workload.keys.slice(0, keyCount));
+    const operation = operationOf(cluster, rng.pick(clientKinds), key);
     workload.invoke(client, operation, () => cluster.after(1, () => invoke(remaining - 1)));
   };
   traffic.clientsInSeries.add(client);
@@ -62,10 +62,10 @@ export function beginSeries(
   return client;
 }
 
-function stallBriefly(cluster: Cluster<KvRaftContract>, draw: Draw): NodeId {
-  const server = draw.pick(cluster.nodes);
+function stallBriefly(cluster: Cluster<KvRaftContract>, rng: Rng): NodeId {
+  const server = rng.pick(cluster.nodes);
   cluster.invoke(server, 'stall');
-  cluster.after(draw.pick(STALL_DURATIONS_MS), () => cluster.invoke(server, 'unstall'));
+  cluster.after(rng.pick(STALL_DURATIONS_MS), () => cluster.invoke(server, 'unstall'));
   return server;
 }
 

@@ -50,7 +50,7 @@ export class KvWorkload {
     this.#history = new HistoryRecorder(cluster);
     const key = (name: string) => randomName(cluster, name);
     this.keys = [key('x'), key('y'), key('z'), key('w')];
-    this.#lastValue = cluster.draw.int(100, 400);
+    this.#lastValue = cluster.rng.int(100, 400);
     cluster.onEmit((_node, name, value) => {
       if (name === 'applied') this.#highestApplied = Math.max(this.#highestApplied, value.index);
     });
@@ -124,7 +124,7 @@ export class KvWorkload {
       ruleId: 'not-logged',
       rule: 'What changes the state comes out of the log: a write is answered once its entry has been applied (handout, The contract)',
       evidence: `${client} was told at ${formatSeconds(this.#cluster.nowMs)} that its ${describeOperation(input)} is done, and since it asked, at ${formatSeconds(callAt)}, no server has applied anything`,
-      lookAt: 'who decided that it was done, and what had become of its entry by then?',
+      hint: 'who decided that it was done, and what had become of its entry by then?',
     });
   }
 
@@ -184,7 +184,7 @@ export class KvWorkload {
       ruleId: 'no-answer',
       rule: 'Every operation ends while a majority of the servers can be reached (contract, Kv)',
       evidence: `${pending.length} open for ${withinMs} ms, the first is ${description}: ${stage}; ${this.describe()}${first ? this.#cluster.describeSilence(first.client) : ''}`,
-      lookAt: this.#explainUnanswered(first),
+      hint: this.#explainUnanswered(first),
     });
   }
 
@@ -210,13 +210,13 @@ export class KvWorkload {
       readShare = 0.4,
     }: { clients?: readonly NodeId[]; keyCount?: number; readShare?: number } = {},
   ): void {
-    const { draw } = this.#cluster;
+    const { rng } = this.#cluster;
     runClosedLoop(this.#cluster, clients, { ms }, (client, next) => {
       if (this.isBusy(client)) return;
-      const key = draw.pick(this.keys.slice(0, keyCount));
-      const scheduleNext = () => this.#cluster.after(draw.int(1, 40), next);
-      if (draw.chance(readShare)) this.get(client, key, scheduleNext);
-      else if (draw.chance(0.2)) this.put(client, key, this.newValue(), scheduleNext);
+      const key = rng.pick(this.keys.slice(0, keyCount));
+      const scheduleNext = () => this.#cluster.after(rng.int(1, 40), next);
+      if (rng.chance(readShare)) this.get(client, key, scheduleNext);
+      else if (rng.chance(0.2)) this.put(client, key, this.newValue(), scheduleNext);
       else this.append(client, key, this.newValue(), scheduleNext);
     });
     this.#cluster.run(ms);

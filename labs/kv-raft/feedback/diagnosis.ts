@@ -30,12 +30,12 @@ export function diagnose(run: FailedRun): Diagnosis | undefined {
   const step = firstWrongStep(store, store.calls) ?? firstWrongRead(run, store, suspects);
   if (step === undefined)
     return diagnosis && ruleId === 'linearizability'
-      ? { ...diagnosis, lookAt: FALLBACK_HINT }
+      ? { ...diagnosis, hint: FALLBACK_HINT }
       : diagnosis;
-  const { call, lookAt } = step;
-  if (diagnosis !== undefined && suspects.includes(call)) return { ...diagnosis, lookAt };
+  const { call, hint } = step;
+  if (diagnosis !== undefined && suspects.includes(call)) return { ...diagnosis, hint };
   const title = `The first wrong step of the run, in a call of ${call.method} by ${call.client}`;
-  return { ...diagnoseAnomaly(store, [call]), title, lookAt };
+  return { ...diagnoseAnomaly(store, [call]), title, hint };
 }
 
 /** The operations that the evidence is about. */
@@ -49,8 +49,8 @@ function suspectsOfSymptom(run: FailedRun, store: StoreTrace): ClientCall[] {
 /** Only suspects are examined, as a correct server may answer a repeated get from its session. */
 function firstWrongRead(run: FailedRun, store: StoreTrace, suspects: readonly ClientCall[]) {
   return suspects
-    .map((call) => ({ call, lookAt: explainRead(run, store, call) }))
-    .find(({ lookAt }) => lookAt !== undefined);
+    .map((call) => ({ call, hint: explainRead(run, store, call) }))
+    .find(({ hint }) => hint !== undefined);
 }
 
 export const storeTraceOf = (run: Pick<FailedRun, 'trace'>) =>

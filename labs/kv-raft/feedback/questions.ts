@@ -5,11 +5,11 @@
 import {
   callOf,
   citeEvent,
-  type Explain,
   growsUpTo,
   type Measurement,
   type NodeId,
   predictMetric,
+  type QuestionSet,
   question,
   type RunEvent,
   type RunRecord,
@@ -149,7 +149,7 @@ function appendLatencies(run: RunRecord): Measurement[] {
   });
 }
 
-export const explain: readonly Explain[] = [
+export const explain: readonly QuestionSet[] = [
   {
     scenario: 'B3',
     questions: [whatIfCrashed({ pick: isAppend }), whatCaused({ pick: isAppend })],

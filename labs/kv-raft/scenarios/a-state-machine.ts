@@ -1,21 +1,21 @@
 /** Part A: a replicated state machine (Raft §2, §8). */
 
-import { type Cluster, type NodeId, planned, type Scenario, sortNodes } from 'faultlab';
+import { type Cluster, definePlan, type NodeId, type Scenario, sortNodes } from 'faultlab';
 import { pickBySeed } from '../../kit/cases.ts';
 import { expectSequentialResult } from '../../kit/clients.ts';
 import { crashAll, restartAll } from '../../kit/faults.ts';
 import { without } from '../../kit/nodes.ts';
 import {
+  expectBoundedRequestRate,
   expectMedianLatency,
-  expectNoFlood,
-  expectOneRequestEach,
+  expectOneRequestPerOperation,
   expectRetries,
 } from '../checks/costs.ts';
 import { LONGEST_CLOCK_JUMP_MS } from '../checks/envelope.ts';
 import { runFinalChecks } from '../checks/final-checks.ts';
 import { drawOperations, invokeOperation } from '../checks/operations.ts';
 import { expectUnanswered } from '../checks/persistent-faults.ts';
-import { LONG_RUN, RANDOM_A, SCRIPTED } from '../checks/seeds.ts';
+import { LONG_RUN_SEEDS, PART_A_RANDOM_SEEDS, SCRIPTED_SEEDS } from '../checks/seeds.ts';
 import {
   EDGE_CASE_KEYS,
   EDGE_CASE_STRINGS,
@@ -34,19 +34,19 @@ import type { Operation, Result } from '../contract.ts';
 
 const LONG_OUTAGE_MS = 120_000;
 
-const SEMANTICS_QUESTION =
+const SEMANTICS_HINT =
   'what does each kind of operation do to a key that holds something, and to one that is empty?';
-const EDGE_CASE_QUESTION =
+const EDGE_CASE_HINT =
   'does apply get the very strings of the request, and does it compare and join them as strings?';
 
 function expectResult(
   cluster: Cluster<KvRaftContract>,
   input: Operation,
   expected: Result,
-  lookAt = SEMANTICS_QUESTION,
+  hint = SEMANTICS_HINT,
 ): void {
   const actual = kvWorkload(cluster).callAndWait(cluster.ids.c1, input);
-  expectSequentialResult(cluster, describeOperation(input), { actual, expected }, lookAt);
+  expectSequentialResult(cluster, describeOperation(input), { actual, expected }, hint);
 }
 
 /** Restarts the leader, and checks that clients cache the new one without a successful write. */
@@ -64,7 +64,7 @@ function expectLeaderCachedWithoutWrites(cluster: Cluster<KvRaftContract>): void
     cluster.note(`from here on, each operation of ${client} is a ${kind}`);
     const operate = () => workload.callAndWait(client, operationOf(cluster, kind, x));
     operate();
-    expectOneRequestEach(cluster, () => {
+    expectOneRequestPerOperation(cluster, () => {
       for (let i = 0; i < 10; i++) operate();
     });
   }
@@ -76,8 +76,8 @@ export const stateMachine: readonly Scenario<KvRaftContract>[] = [
     title: 'a single client sees the results of its own operations',
     points: 3,
     nodes: { n: 3, c: 2 },
-    seeds: SCRIPTED,
-    lookAt: 'how does a request get into the log, and its result back to the client?',
+    seeds: SCRIPTED_SEEDS,
+    hint: 'how does a request get into the log, and its result back to the client?',
     run(cluster) {
       const workload = kvWorkload(cluster);
       const [x, y, z] = workload.keys;
@@ -104,11 +104,10 @@ export const stateMachine: readonly Scenario<KvRaftContract>[] = [
     title: 'five clients see one history, and all servers come to one state',
     points: 3,
     nodes: { n: 3, c: 5 },
-    seeds: RANDOM_A,
-    lookAt:
-      'what keeps clients apart, in the numbers of requests and among those who wait, and does each answer come from a server?',
-    ...planned({ ask: invokeOperation }, (draw, ids) =>
-      drawOperations([draw, ids], { durationMs: 2500 }),
+    seeds: PART_A_RANDOM_SEEDS,
+    hint: 'what keeps clients apart, in the numbers of requests and among those who wait, and does each answer come from a server?',
+    ...definePlan({ ask: invokeOperation }, (rng, ids) =>
+      drawOperations([rng, ids], { durationMs: 2500 }),
     ),
     run(cluster) {
       runFinalChecks(cluster);
@@ -119,8 +118,8 @@ export const stateMachine: readonly Scenario<KvRaftContract>[] = [
     title: 'an operation is answered as soon as its entry is applied',
     points: 2,
     nodes: { n: 3, c: 3 },
-    seeds: SCRIPTED,
-    lookAt: 'what does the server do between applying an entry and replying?',
+    seeds: SCRIPTED_SEEDS,
+    hint: 'what does the server do between applying an entry and replying?',
     run(cluster) {
       const { workload, x } = startWithLeader(cluster);
       const { c1 } = cluster.ids;
@@ -142,15 +141,15 @@ export const stateMachine: readonly Scenario<KvRaftContract>[] = [
     title: 'a client that knows the leader asks nobody else',
     points: 3,
     nodes: { n: 5, c: 3 },
-    seeds: SCRIPTED,
-    lookAt: 'which server does the next operation ask first?',
+    seeds: SCRIPTED_SEEDS,
+    hint: 'which server does the next operation ask first?',
     run(cluster) {
       const operate = () => kvWorkload(cluster).runRandomClients(800);
       const leader = warmUpClients(cluster);
-      expectOneRequestEach(cluster, operate);
+      expectOneRequestPerOperation(cluster, operate);
       reboot(cluster, leader);
       warmUpClients(cluster);
-      expectOneRequestEach(cluster, operate);
+      expectOneRequestPerOperation(cluster, operate);
       expectLeaderCachedWithoutWrites(cluster);
       runFinalChecks(cluster);
     },
@@ -160,8 +159,8 @@ export const stateMachine: readonly Scenario<KvRaftContract>[] = [
     title: 'a minority answers nobody, a majority everybody, and the two never differ',
     points: 3,
     nodes: { n: 5, c: 4 },
-    seeds: SCRIPTED,
-    lookAt: 'may a server answer when it has proposed, or only when the entry is committed?',
+    seeds: SCRIPTED_SEEDS,
+    hint: 'may a server answer when it has proposed, or only when the entry is committed?',
     run(cluster) {
       const workload = kvWorkload(cluster);
       const { c1, c2, c3, c4 } = cluster.ids;
@@ -191,7 +190,7 @@ export const stateMachine: readonly Scenario<KvRaftContract>[] = [
         ruleId: 'minority-answered',
         rule: 'Without a majority nothing is committed, so nothing is answered (Raft §8)',
         evidence: `${workload.isBusy(c1) ? `the get of ${c2}` : `the put of ${c1}`} was answered, and ${c1} and ${c2} reach only ${leader} and ${follower}`,
-        lookAt: workload.isBusy(c1)
+        hint: workload.isBusy(c1)
           ? 'how can a server that leads know that it still does?'
           : 'who said that the put was done, and what had been committed by then?',
       });
@@ -204,8 +203,8 @@ export const stateMachine: readonly Scenario<KvRaftContract>[] = [
     title: 'while no server leads, clients keep asking, but do not flood',
     points: 3,
     nodes: { n: 3, c: 3 },
-    seeds: SCRIPTED,
-    lookAt: 'how long does a client wait when every server has said that it does not lead?',
+    seeds: SCRIPTED_SEEDS,
+    hint: 'how long does a client wait when every server has said that it does not lead?',
     run(cluster) {
       const workload = kvWorkload(cluster);
       warmUpClients(cluster);
@@ -218,7 +217,7 @@ export const stateMachine: readonly Scenario<KvRaftContract>[] = [
       workload.get(c1, x);
       workload.put(c2, y);
       workload.invoke(c3, operationOf(cluster, 'failing cas', z));
-      expectNoFlood(cluster);
+      expectBoundedRequestRate(cluster);
       // The first seed has no jump, which would distract from other causes.
       for (const client of pickBySeed(cluster, [[], cluster.clients]))
         cluster.jumpClock(client, -LONGEST_CLOCK_JUMP_MS);
@@ -236,8 +235,8 @@ export const stateMachine: readonly Scenario<KvRaftContract>[] = [
     title: 'of several clients that compare and set the same key at once, one succeeds',
     points: 1,
     nodes: { n: 3, c: 5 },
-    seeds: SCRIPTED,
-    lookAt: 'what may happen between comparing and setting, and who decides that it was done?',
+    seeds: SCRIPTED_SEEDS,
+    hint: 'what may happen between comparing and setting, and who decides that it was done?',
     run(cluster) {
       const { workload, x } = startWithLeader(cluster);
       // All clients write the same value, as for a lock, so the value does not reveal the winner.
@@ -256,12 +255,12 @@ export const stateMachine: readonly Scenario<KvRaftContract>[] = [
     title: 'keys and values are any text, and a value can become empty again',
     points: 1,
     nodes: { n: 3, c: 2 },
-    seeds: LONG_RUN,
-    lookAt: 'does the command that apply decodes equal the request, whatever characters it has?',
+    seeds: LONG_RUN_SEEDS,
+    hint: 'does the command that apply decodes equal the request, whatever characters it has?',
     run(cluster) {
       const [x, y, z] = startWithLeader(cluster).workload.keys;
       const expect = (input: Operation, expected: Result) =>
-        expectResult(cluster, input, expected, EDGE_CASE_QUESTION);
+        expectResult(cluster, input, expected, EDGE_CASE_HINT);
       for (const text of EDGE_CASE_STRINGS) {
         const key = x + text;
         expect({ kind: 'put', key, value: text }, {});
@@ -298,8 +297,8 @@ export const stateMachine: readonly Scenario<KvRaftContract>[] = [
     title: 'a leader that is cut off answers nothing, however obvious the answer and long the wait',
     points: 1,
     nodes: { n: 3, c: 8 },
-    seeds: SCRIPTED,
-    lookAt: 'which answers does the handler give without an entry of the log?',
+    seeds: SCRIPTED_SEEDS,
+    hint: 'which answers does the handler give without an entry of the log?',
     run(cluster) {
       const workload = kvWorkload(cluster);
       const { c1, c2, c3, c4, c5, c6, c7, c8: writer } = cluster.ids;

@@ -1,6 +1,6 @@
 /** Part B: each operation takes effect exactly once (Raft §8; thesis §6.3). */
 
-import { type Cluster, planned, type Scenario } from 'faultlab';
+import { type Cluster, definePlan, type Scenario } from 'faultlab';
 import { pickBySeed } from '../../kit/cases.ts';
 import { cutBetween, powerFailure } from '../../kit/faults.ts';
 import { without } from '../../kit/nodes.ts';
@@ -8,7 +8,7 @@ import { SLOWEST_FSYNC_MS } from '../checks/envelope.ts';
 import { runFinalChecks } from '../checks/final-checks.ts';
 import { actions, randomPlan } from '../checks/nemesis.ts';
 import { drawOperations } from '../checks/operations.ts';
-import { RACE_SEEDS, RANDOM_B } from '../checks/seeds.ts';
+import { PART_B_RANDOM_SEEDS, RACE_SEEDS } from '../checks/seeds.ts';
 import {
   delayNextRequest,
   dropReplies,
@@ -87,7 +87,7 @@ export const exactlyOnce: readonly Scenario<KvRaftContract>[] = [
     points: 3,
     nodes: { n: 3, c: 2 },
     seeds: RACE_SEEDS,
-    lookAt: 'how does a server know that it has done this request before?',
+    hint: 'how does a server know that it has done this request before?',
     run(cluster) {
       const { workload, x } = startWithLeader(cluster);
       const { c1 } = cluster.ids;
@@ -108,7 +108,7 @@ export const exactlyOnce: readonly Scenario<KvRaftContract>[] = [
     points: 3,
     nodes: { n: 3, c: 2 },
     seeds: RACE_SEEDS,
-    lookAt: 'is it enough to remember that a request was done?',
+    hint: 'is it enough to remember that a request was done?',
     run(cluster) {
       const { workload, x } = startWithLeader(cluster);
       const { c1 } = cluster.ids;
@@ -126,7 +126,7 @@ export const exactlyOnce: readonly Scenario<KvRaftContract>[] = [
     points: 3,
     nodes: { n: 3, c: 2 },
     seeds: RACE_SEEDS,
-    lookAt: 'who else must know what a client was answered, besides the leader of that moment?',
+    hint: 'who else must know what a client was answered, besides the leader of that moment?',
     run(cluster) {
       const { workload, x, leader } = startWithLeader(cluster);
       const { c1 } = cluster.ids;
@@ -156,7 +156,7 @@ export const exactlyOnce: readonly Scenario<KvRaftContract>[] = [
     points: 3,
     nodes: { n: 3, c: 3 },
     seeds: RACE_SEEDS,
-    lookAt: 'is the entry that was applied at this index the one that this client waits for?',
+    hint: 'is the entry that was applied at this index the one that this client waits for?',
     run(cluster) {
       const workload = kvWorkload(cluster);
       const { c1, c2, c3 } = cluster.ids;
@@ -196,7 +196,7 @@ export const exactlyOnce: readonly Scenario<KvRaftContract>[] = [
     points: 3,
     nodes: { n: 3, c: 2 },
     seeds: RACE_SEEDS,
-    lookAt: 'what happens to a request older than the last one that was done?',
+    hint: 'what happens to a request older than the last one that was done?',
     run(cluster) {
       const { workload, x } = startWithLeader(cluster);
       const { c1 } = cluster.ids;
@@ -211,7 +211,7 @@ export const exactlyOnce: readonly Scenario<KvRaftContract>[] = [
     points: 3,
     nodes: { n: 3, c: 2 },
     seeds: RACE_SEEDS,
-    lookAt: 'how does a server that has just booted learn what clients were answered?',
+    hint: 'how does a server that has just booted learn what clients were answered?',
     run(cluster) {
       const { workload, x } = startWithLeader(cluster);
       const { c1, c2 } = cluster.ids;
@@ -236,11 +236,11 @@ export const exactlyOnce: readonly Scenario<KvRaftContract>[] = [
     title: 'with a fifth of all messages lost there is one history',
     points: 2,
     nodes: { n: 3, c: 4 },
-    seeds: RANDOM_B,
-    lookAt: 'which attempts belong together, and which of their answers counts?',
-    ...planned(actions, (draw, ids) => [
+    seeds: PART_B_RANDOM_SEEDS,
+    hint: 'which attempts belong together, and which of their answers counts?',
+    ...definePlan(actions, (rng, ids) => [
       { atMs: 0, do: 'network', profile: { dropChance: 0.2, duplicateChance: 0.1 } },
-      ...drawOperations([draw, ids], { durationMs: 4000 }),
+      ...drawOperations([rng, ids], { durationMs: 4000 }),
     ]),
     run: healAndFinish,
   },
@@ -249,10 +249,9 @@ export const exactlyOnce: readonly Scenario<KvRaftContract>[] = [
     title: 'through crashes, partitions, pauses and loss there is one history',
     points: 3,
     nodes: { n: 5, c: 4 },
-    seeds: RANDOM_B,
-    lookAt:
-      'did a write take effect again, or was it lost, or did a server answer that no longer led?',
-    ...planned(
+    seeds: PART_B_RANDOM_SEEDS,
+    hint: 'did a write take effect again, or was it lost, or did a server answer that no longer led?',
+    ...definePlan(
       actions,
       randomPlan({
         durationMs: 5000,
@@ -267,8 +266,7 @@ export const exactlyOnce: readonly Scenario<KvRaftContract>[] = [
     points: 2,
     nodes: { n: 3, c: 2 },
     seeds: RACE_SEEDS,
-    lookAt:
-      'does the answer to a repetition come from the first answer, or from the keys as they are now?',
+    hint: 'does the answer to a repetition come from the first answer, or from the keys as they are now?',
     run(cluster) {
       const { workload, x } = startWithLeader(cluster);
       const { c1, c2 } = cluster.ids;
@@ -296,7 +294,7 @@ export const exactlyOnce: readonly Scenario<KvRaftContract>[] = [
     points: 1,
     nodes: { n: 3, c: 2 },
     seeds: RACE_SEEDS,
-    lookAt: 'what does a server remember of an operation that changed nothing?',
+    hint: 'what does a server remember of an operation that changed nothing?',
     run(cluster) {
       const { workload, x } = startWithLeader(cluster);
       const { c1, c2 } = cluster.ids;
@@ -318,7 +316,7 @@ export const exactlyOnce: readonly Scenario<KvRaftContract>[] = [
     points: 1,
     nodes: { n: 3, c: 2 },
     seeds: RACE_SEEDS,
-    lookAt: 'how does a server tell a repetition from a new operation that is equal to the last?',
+    hint: 'how does a server tell a repetition from a new operation that is equal to the last?',
     run(cluster) {
       const { workload, x } = startWithLeader(cluster);
       const { c1 } = cluster.ids;

@@ -9,7 +9,7 @@ import {
   SLOWEST_FSYNC_MS,
 } from '../checks/envelope.ts';
 import { runFinalChecks } from '../checks/final-checks.ts';
-import { LONG_RUN, SCRIPTED, SWARM } from '../checks/seeds.ts';
+import { LONG_RUN_SEEDS, SCRIPTED_SEEDS, SWARM_SEEDS } from '../checks/seeds.ts';
 import {
   isolateWithClients,
   isRequest,
@@ -65,8 +65,8 @@ export const staleEntries: readonly Scenario<KvRaftContract>[] = [
     title: 'the second entry of a request changes nothing, and does not answer the next request',
     points: 1,
     nodes: { n: 3, c: 2 },
-    seeds: SCRIPTED,
-    lookAt: 'by what does apply recognize a second entry, and find the request that waits for it?',
+    seeds: SCRIPTED_SEEDS,
+    hint: 'by what does apply recognize a second entry, and find the request that waits for it?',
     run(cluster) {
       const workload = kvWorkload(cluster);
       const { c1, c2 } = cluster.ids;
@@ -95,8 +95,8 @@ export const staleEntries: readonly Scenario<KvRaftContract>[] = [
     title: 'an entry that only resembles the awaited one answers nobody',
     points: 1,
     nodes: { n: 3, c: 4 },
-    seeds: SCRIPTED,
-    lookAt: 'what does apply compare to tell that an entry is the one that was proposed here?',
+    seeds: SCRIPTED_SEEDS,
+    hint: 'what does apply compare to tell that an entry is the one that was proposed here?',
     run(cluster) {
       const workload = kvWorkload(cluster);
       const { c1, c2, c3, c4 } = cluster.ids;
@@ -134,8 +134,8 @@ export const staleEntries: readonly Scenario<KvRaftContract>[] = [
     title: 'a leader that is elected again serves the requests whose entries it has lost',
     points: 1,
     nodes: { n: 3, c: 5 },
-    seeds: SCRIPTED,
-    lookAt: 'what does a server keep of a request whose entry was overwritten?',
+    seeds: SCRIPTED_SEEDS,
+    hint: 'what does a server keep of a request whose entry was overwritten?',
     run(cluster) {
       const workload = kvWorkload(cluster);
       const { c1, c2, c3, c4, c5: writer } = cluster.ids;
@@ -159,8 +159,8 @@ export const staleEntries: readonly Scenario<KvRaftContract>[] = [
     title: 'requests that arrive again a minute later change nothing, whatever the clocks say',
     points: 1,
     nodes: { n: 3, c: 20 },
-    seeds: LONG_RUN,
-    lookAt: 'when does a server forget a client, or lower the number that it remembers?',
+    seeds: LONG_RUN_SEEDS,
+    hint: 'when does a server forget a client, or lower the number that it remembers?',
     run(cluster) {
       const workload = kvWorkload(cluster);
       const [x] = workload.keys;
@@ -200,8 +200,8 @@ export const staleEntries: readonly Scenario<KvRaftContract>[] = [
     id: 'B16',
     title: 'under any mix of faults, each write happens once and gets its own answer',
     points: 1,
-    seeds: SWARM,
-    lookAt: 'which entries did this request have, and at which of them was it answered?',
+    seeds: SWARM_SEEDS,
+    hint: 'which entries did this request have, and at which of them was it answered?',
     ...shortFaultSwarm({ count: [1, 3, 10] }),
   },
 ];

@@ -1,6 +1,6 @@
 /** Part C: snapshots of a server's whole state (Raft §7, §8). */
 
-import { type Cluster, type NodeId, planned, randomName, type Scenario } from 'faultlab';
+import { type Cluster, definePlan, type NodeId, randomName, type Scenario } from 'faultlab';
 import { runClosedLoop } from '../../kit/clients.ts';
 import { cutBetween, healAll, powerFailure } from '../../kit/faults.ts';
 import { without } from '../../kit/nodes.ts';
@@ -8,7 +8,12 @@ import { DISK_BYTES_MAX } from '../checks/costs.ts';
 import { SLOWEST_FSYNC_MS } from '../checks/envelope.ts';
 import { expectConverged, runFinalChecks } from '../checks/final-checks.ts';
 import { actions, randomPlan } from '../checks/nemesis.ts';
-import { LONG_RUN, LONG_SWARM, RANDOM_C, SCRIPTED } from '../checks/seeds.ts';
+import {
+  LONG_RUN_SEEDS,
+  LONG_SWARM_SEEDS,
+  PART_C_RANDOM_SEEDS,
+  SCRIPTED_SEEDS,
+} from '../checks/seeds.ts';
 import {
   EDGE_CASE_KEYS,
   EDGE_CASE_STRINGS,
@@ -73,7 +78,7 @@ function expectRecentSnapshots(cluster: Cluster<KvRaftContract>): void {
       ruleId: 'snapshot-late',
       rule: `A server takes a snapshot at least every ${SNAPSHOT_EVERY} applied entries (contract, SNAPSHOT_EVERY)`,
       evidence: `${node} has applied index ${applied}, and ${snapshotIndex === 0 ? 'has taken no snapshot' : `its last snapshot is of index ${snapshotIndex}`}`,
-      lookAt: `what decides on ${node} that a snapshot is due, and does every entry get that far in apply?`,
+      hint: `what decides on ${node} that a snapshot is due, and does every entry get that far in apply?`,
     });
   }
 }
@@ -149,7 +154,7 @@ function expectSmallDisks(cluster: Cluster<KvRaftContract>, activity: string): v
       )
         .map((other) => `${other} ${cluster.diskBytes(other)}`)
         .join(', ')}`,
-      lookAt: `what is in the snapshot of ${node} that nobody will ask for again?`,
+      hint: `what is in the snapshot of ${node} that nobody will ask for again?`,
     });
   }
 }
@@ -160,8 +165,8 @@ export const snapshots: readonly Scenario<KvRaftContract>[] = [
     title: 'the log does not grow with the operations',
     points: 3,
     nodes: { n: 3, c: 2 },
-    seeds: LONG_RUN,
-    lookAt: 'who calls snapshot(), when, and with which index?',
+    seeds: LONG_RUN_SEEDS,
+    hint: 'who calls snapshot(), when, and with which index?',
     run(cluster) {
       const workload = kvWorkload(cluster);
       workload.awaitLeader();
@@ -186,8 +191,8 @@ export const snapshots: readonly Scenario<KvRaftContract>[] = [
     title: 'after a power failure the snapshot and the log make up the state',
     points: 4,
     nodes: { n: 3, c: 2 },
-    seeds: SCRIPTED,
-    lookAt: 'which entries are in the snapshot, and with which one does applying continue?',
+    seeds: SCRIPTED_SEEDS,
+    hint: 'which entries are in the snapshot, and with which one does applying continue?',
     run(cluster) {
       const workload = kvWorkload(cluster);
       const { c1, c2 } = cluster.ids;
@@ -195,7 +200,7 @@ export const snapshots: readonly Scenario<KvRaftContract>[] = [
       for (const key of [...workload.keys, ...EDGE_CASE_KEYS]) workload.appendAndWait(c1, key);
       for (const text of EDGE_CASE_STRINGS)
         workload.callAndWait(c1, { kind: 'put', key: workload.keys[0] + text, value: text });
-      growLog(cluster, SNAPSHOT_EVERY + cluster.draw.int(0, SNAPSHOT_EVERY));
+      growLog(cluster, SNAPSHOT_EVERY + cluster.rng.int(0, SNAPSHOT_EVERY));
       powerFailure(cluster);
       for (const key of workload.keys) workload.callAndWait(c2, { kind: 'get', key });
       // This key is not in the snapshot, but an object from `JSON.parse` inherits it.
@@ -208,8 +213,8 @@ export const snapshots: readonly Scenario<KvRaftContract>[] = [
     title: 'a retry after a snapshot and a power failure happens once',
     points: 4,
     nodes: { n: 3, c: 20 },
-    seeds: SCRIPTED,
-    lookAt: 'does the snapshot hold all that a server needs to decide as the others do?',
+    seeds: SCRIPTED_SEEDS,
+    hint: 'does the snapshot hold all that a server needs to decide as the others do?',
     run(cluster) {
       const workload = kvWorkload(cluster);
       const { c1, c2, c3 } = cluster.ids;
@@ -243,9 +248,8 @@ export const snapshots: readonly Scenario<KvRaftContract>[] = [
     title: 'a server that was away for long gets a snapshot, and can lead',
     points: 4,
     nodes: { n: 3, c: 2 },
-    seeds: SCRIPTED,
-    lookAt:
-      'how much of the old state is still true when a snapshot from another server is restored?',
+    seeds: SCRIPTED_SEEDS,
+    hint: 'how much of the old state is still true when a snapshot from another server is restored?',
     run(cluster) {
       const workload = kvWorkload(cluster);
       const { c1, c2 } = cluster.ids;
@@ -279,9 +283,9 @@ export const snapshots: readonly Scenario<KvRaftContract>[] = [
     title: 'with snapshots, through crashes and loss, there is one history',
     points: 3,
     nodes: { n: 3, c: 5 },
-    seeds: RANDOM_C,
-    lookAt: 'in which state was the server that answered, and which requests did it know?',
-    ...planned(
+    seeds: PART_C_RANDOM_SEEDS,
+    hint: 'in which state was the server that answered, and which requests did it know?',
+    ...definePlan(
       actions,
       randomPlan({
         durationMs: 6000,
@@ -302,8 +306,8 @@ export const snapshots: readonly Scenario<KvRaftContract>[] = [
     title: 'a deposed leader that gets a snapshot tells nobody that their lost write is done',
     points: 1,
     nodes: { n: 3, c: 4 },
-    seeds: SCRIPTED,
-    lookAt: 'what does a snapshot say about the entries that this server had proposed?',
+    seeds: SCRIPTED_SEEDS,
+    hint: 'what does a snapshot say about the entries that this server had proposed?',
     run(cluster) {
       const workload = kvWorkload(cluster);
       const { c1, c2, c3, c4: writer } = cluster.ids;
@@ -328,8 +332,8 @@ export const snapshots: readonly Scenario<KvRaftContract>[] = [
     title: 'a server that knows a request only from snapshots gives its first answer again',
     points: 1,
     nodes: { n: 3, c: 4 },
-    seeds: SCRIPTED,
-    lookAt: 'after restore, does a server know of each client what the others know?',
+    seeds: SCRIPTED_SEEDS,
+    hint: 'after restore, does a server know of each client what the others know?',
     run(cluster) {
       const workload = kvWorkload(cluster);
       const { c1, c2, c3, c4: writer } = cluster.ids;
@@ -364,8 +368,8 @@ export const snapshots: readonly Scenario<KvRaftContract>[] = [
     id: 'C8',
     title: 'under any mix of faults, snapshots lose nothing and repeat nothing',
     points: 1,
-    seeds: LONG_SWARM,
-    lookAt: 'which snapshot had the server restored, and what did it know of this client then?',
+    seeds: LONG_SWARM_SEEDS,
+    hint: 'which snapshot had the server restored, and what did it know of this client then?',
     ...shortFaultSwarm({ count: [10, 40] }),
   },
 ];

@@ -1,13 +1,13 @@
 /** Part D: linearizable reads that write nothing to the log (Raft §8; thesis §6.4). */
 
-import { type Cluster, type NodeId, planned, type Scenario } from 'faultlab';
+import { type Cluster, definePlan, type NodeId, type Scenario } from 'faultlab';
 import { healAll, powerFailure } from '../../kit/faults.ts';
 import { without } from '../../kit/nodes.ts';
-import { expectMedianLatency, expectOneRequestEach } from '../checks/costs.ts';
+import { expectMedianLatency, expectOneRequestPerOperation } from '../checks/costs.ts';
 import { SLOWEST_CLOCK_RATE } from '../checks/envelope.ts';
 import { runFinalChecks } from '../checks/final-checks.ts';
 import { actions, randomPlan } from '../checks/nemesis.ts';
-import { RACE_SEEDS, RANDOM_D, SCRIPTED, SWARM } from '../checks/seeds.ts';
+import { PART_D_RANDOM_SEEDS, RACE_SEEDS, SCRIPTED_SEEDS, SWARM_SEEDS } from '../checks/seeds.ts';
 import { reboot, resetClocks, startWithLeader, warmUpClients } from '../checks/steps.ts';
 import { shortFaultSwarm } from '../checks/swarm.ts';
 import type { KvRaftContract } from '../checks/types.ts';
@@ -98,7 +98,7 @@ function readBehindLastWrite(cluster: Cluster<KvRaftContract>): void {
   kvWorkload(cluster).settle();
   const leader = warmUpClients(cluster);
   cluster.note(`each get reaches ${leader} just before it applies the last entry of its log`);
-  expectOneRequestEach(cluster, () => {
+  expectOneRequestPerOperation(cluster, () => {
     for (let i = 0; i < 4; i++) readBehindOneWrite(cluster, leader);
   });
 }
@@ -123,7 +123,7 @@ export const reads: readonly Scenario<KvRaftContract>[] = [
     points: 5,
     nodes: { n: 3, c: 2 },
     seeds: RACE_SEEDS,
-    lookAt: 'what has to be known before a read, and how can it be known without an entry?',
+    hint: 'what has to be known before a read, and how can it be known without an entry?',
     run(cluster) {
       const { workload, x, leader } = startWithLeader(cluster);
       const { c1, c2 } = cluster.ids;
@@ -140,7 +140,7 @@ export const reads: readonly Scenario<KvRaftContract>[] = [
       });
       expectMedianLatency(cluster, 'get', () => workload.getAndWait(c1, x));
       // The second get of each pair arrives while the first is being confirmed.
-      expectOneRequestEach(cluster, () => {
+      expectOneRequestPerOperation(cluster, () => {
         for (let i = 0; i < 10; i++) {
           for (const client of [c1, c2]) workload.get(client, x);
           workload.settle();
@@ -156,7 +156,7 @@ export const reads: readonly Scenario<KvRaftContract>[] = [
         ruleId: 'minority-answered',
         rule: 'A read that writes nothing asks a majority whether this server still leads (thesis §6.4)',
         evidence: `${leader} has heard from no other server for a second, and answered the get of ${c1}`,
-        lookAt: 'when did this server last learn that it leads, and from whom?',
+        hint: 'when did this server last learn that it leads, and from whom?',
       });
       cluster.heal();
       // In a Raft without no-op entries, a new leader needs this write to learn the commit index.
@@ -170,7 +170,7 @@ export const reads: readonly Scenario<KvRaftContract>[] = [
     points: 4,
     nodes: { n: 3, c: 2 },
     seeds: RACE_SEEDS,
-    lookAt: 'when did this server last learn that it leads, and from whom?',
+    hint: 'when did this server last learn that it leads, and from whom?',
     run(cluster) {
       const { workload, x, leader: oldLeader } = startWithLeader(cluster);
       const { c1 } = cluster.ids;
@@ -185,8 +185,7 @@ export const reads: readonly Scenario<KvRaftContract>[] = [
     points: 4,
     nodes: { n: 3, c: 7 },
     seeds: RACE_SEEDS,
-    lookAt:
-      'how far has a new leader applied, and what must it have committed before it may answer?',
+    hint: 'how far has a new leader applied, and what must it have committed before it may answer?',
     run(cluster) {
       const workload = kvWorkload(cluster);
       const { c1 } = cluster.ids;
@@ -203,7 +202,7 @@ export const reads: readonly Scenario<KvRaftContract>[] = [
         cluster.crash(leader);
         // Spread the gets, so that one reaches the new leader before it knows the commit index.
         for (const client of without(cluster.clients, c1))
-          cluster.after(cluster.draw.int(1, 360), () => workload.get(client, x));
+          cluster.after(cluster.rng.int(1, 360), () => workload.get(client, x));
         cluster.run(480);
         for (const node of others) cluster.invoke(node, 'unstall');
         workload.settle();
@@ -218,7 +217,7 @@ export const reads: readonly Scenario<KvRaftContract>[] = [
     points: 4,
     nodes: { n: 3, c: 2 },
     seeds: RACE_SEEDS,
-    lookAt: 'which part of this answer depends on a clock?',
+    hint: 'which part of this answer depends on a clock?',
     run(cluster) {
       const { workload, x, leader: oldLeader } = startWithLeader(cluster);
       const { c1 } = cluster.ids;
@@ -227,7 +226,7 @@ export const reads: readonly Scenario<KvRaftContract>[] = [
       // A lease may begin with a write or with a read, and may be measured by a timer.
       workload.putAndWait(c1, x);
       workload.getAndWait(c1, x);
-      cluster.jumpClock(oldLeader, -cluster.draw.int(5_000, 60_000));
+      cluster.jumpClock(oldLeader, -cluster.rng.int(5_000, 60_000));
       readFromDeposedLeader(cluster, oldLeader);
       resetClocks(cluster);
       reboot(cluster, oldLeader);
@@ -240,7 +239,7 @@ export const reads: readonly Scenario<KvRaftContract>[] = [
     points: 4,
     nodes: { n: 3, c: 2 },
     seeds: RACE_SEEDS,
-    lookAt: 'what may have happened between deciding on a reply and sending it?',
+    hint: 'what may have happened between deciding on a reply and sending it?',
     run(cluster) {
       const workload = kvWorkload(cluster);
       const { c1, c2 } = cluster.ids;
@@ -270,9 +269,9 @@ export const reads: readonly Scenario<KvRaftContract>[] = [
     title: 'under clock skew, pauses and partitions no read is stale',
     points: 3,
     nodes: { n: 5, c: 4 },
-    seeds: RANDOM_D,
-    lookAt: 'which server answered this get, and what made it sure?',
-    ...planned(
+    seeds: PART_D_RANDOM_SEEDS,
+    hint: 'which server answered this get, and what made it sure?',
+    ...definePlan(
       actions,
       randomPlan({
         durationMs: 5000,
@@ -293,7 +292,7 @@ export const reads: readonly Scenario<KvRaftContract>[] = [
     points: 1,
     nodes: { n: 3, c: 3 },
     seeds: RACE_SEEDS,
-    lookAt: 'was this server sure after the get had come, or before?',
+    hint: 'was this server sure after the get had come, or before?',
     run(cluster) {
       const { workload, x, leader: oldLeader } = startWithLeader(cluster);
       const { c1, c2, c3 } = cluster.ids;
@@ -340,8 +339,8 @@ export const reads: readonly Scenario<KvRaftContract>[] = [
     title: 'a get waits until its index is applied, however slowly the entries come',
     points: 1,
     nodes: { n: 3, c: 4 },
-    seeds: SCRIPTED,
-    lookAt: 'what ends the wait of a get, and is its index applied by then?',
+    seeds: SCRIPTED_SEEDS,
+    hint: 'what ends the wait of a get, and is its index applied by then?',
     run(cluster) {
       const workload = kvWorkload(cluster);
       const [writer = '', ...readers] = cluster.clients;
@@ -375,8 +374,8 @@ export const reads: readonly Scenario<KvRaftContract>[] = [
     id: 'D9',
     title: 'under any mix of faults, no read is stale',
     points: 1,
-    seeds: SWARM,
-    lookAt: 'what had the server applied when it answered this get, and who had confirmed it?',
+    seeds: SWARM_SEEDS,
+    hint: 'what had the server applied when it answered this get, and who had confirmed it?',
     ...shortFaultSwarm({
       kinds: [['get'], ['get', 'append'], ['get', 'get', 'put', 'cas'], ['stall']],
       count: [3, 10],

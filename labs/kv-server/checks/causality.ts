@@ -78,8 +78,8 @@ export function expectCausalHandover(
       ruleId: 'not-told',
       rule: 'A client has a lock because the server told it so (handout, The contract)',
       evidence: `${client} took the lock at ${formatSeconds(cluster.nowMs)}; ${missingLinkText}`,
-      lookAt: 'which answer of the server says that the lock is its own?',
-      picture: formatLastWrites(cluster, client),
+      hint: 'which answer of the server says that the lock is its own?',
+      diagram: formatLastWrites(cluster, client),
     });
 }
 

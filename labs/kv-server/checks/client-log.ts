@@ -43,12 +43,12 @@ export interface PutCall extends PutArgs {
 export function explainUnjustifiedMaybe(
   run: Pick<InvariantContext, 'state' | 'nowMs'>,
   { client, callAtMs, key, value, version }: PutCall,
-): { readonly reason: string; readonly lookAt: string } | undefined {
+): { readonly reason: string; readonly hint: string } | undefined {
   const { puts, lastReply } = clientLogOf(run, client);
   if (lastReply === undefined || lastReply.atMs < callAtMs)
     return {
       reason: 'it gave up before any reply had come',
-      lookAt: 'what could one more attempt have told the client?',
+      hint: 'what could one more attempt have told the client?',
     };
   // A client may add fields, or send anything at all.
   const isThisPut = (args: PutArgs | undefined) =>
@@ -57,12 +57,12 @@ export function explainUnjustifiedMaybe(
   // An earlier reply may have arrived after its RPC timed out, so the client may not have seen it.
   if (atMs < run.nowMs || message.kind !== 'reply' || message.method !== 'put') return undefined;
   if (!isThisPut(message.args)) return undefined;
-  const lookAt = 'after which replies is there still any doubt?';
-  if (message.body?.ok) return { reason: 'the server had just replied ok', lookAt };
+  const hint = 'after which replies is there still any doubt?';
+  if (message.body?.ok) return { reason: 'the server had just replied ok', hint };
   if (puts.filter((put) => put.atMs >= callAtMs && isThisPut(put.args)).length > 1)
     return undefined;
   return {
     reason: `its only request had just got the reply ${JSON.stringify(message.body)}`,
-    lookAt,
+    hint,
   };
 }

@@ -3,7 +3,7 @@
  * releasing. A client makes one call at a time, so each has at most one series of cycles under way.
  */
 
-import type { Draw, NodeId } from 'faultlab';
+import type { NodeId, Rng } from 'faultlab';
 import { clientPrograms } from './client-program.ts';
 import type { LeaseInput, LockInput } from './envelope.ts';
 import { leaseWorkload } from './lease-workload.ts';
@@ -23,11 +23,11 @@ export class ClientLoops {
   }
 
   /** Picks a client that can begin a cycle, if there is one. */
-  pickIdle(draw: Draw): NodeId | undefined {
+  pickIdle(rng: Rng): NodeId | undefined {
     const idleClients = this.#cluster.clients.filter(
       (client) => !this.#busyClients.has(client) && this.#cluster.isUp(client),
     );
-    return idleClients.length === 0 ? undefined : draw.pick(idleClients);
+    return idleClients.length === 0 ? undefined : rng.pick(idleClients);
   }
 
   runLockCycles(client: NodeId, { turns, holdMs, restMs }: LockInput): void {

@@ -7,11 +7,11 @@ import type { KvServerCluster, KvServerContract } from './types.ts';
 
 export const RENEW_RULE = 'renew tells whether the lock is still held (contract, LeaseLike)';
 
-const TOKEN_ORDER = {
+const TOKEN_ORDER_RULE = {
   kind: 'safety',
   ruleId: 'token-order',
   rule: 'A fencing token is given out once, and is higher than those before (contract, LeaseLike)',
-  lookAt: 'what grows with each holder, and is known to all?',
+  hint: 'what grows with each holder, and is known to all?',
 } as const;
 
 interface Grant {
@@ -89,9 +89,9 @@ export class LeaseGrants {
         (previousGrant !== undefined && token < previousGrant.token)
       )
         cluster.fail({
-          ...TOKEN_ORDER,
+          ...TOKEN_ORDER_RULE,
           evidence: `${client} was given token ${token} at ${formatSeconds(cluster.nowMs)}; ${duplicateGrant ? describeGrant(duplicateGrant) : `before it asked, ${describeGrant(previousGrant)}`}`,
-          picture: formatLastWrites(cluster, client),
+          diagram: formatLastWrites(cluster, client),
         });
       const predecessor = previousGrant && {
         client: previousGrant.client,
@@ -127,9 +127,9 @@ export class LeaseGrants {
       // If this lease began after the higher token was granted, blame the token, not the renewal.
       if (isSuperseded && latestGrant.atMs < grant.earliestStartMs)
         cluster.fail({
-          ...TOKEN_ORDER,
+          ...TOKEN_ORDER_RULE,
           evidence: `${describeGrant(grant)}; before it took the lock, ${describeGrant(latestGrant)}`,
-          picture: formatLastWrites(cluster, client),
+          diagram: formatLastWrites(cluster, client),
         });
       // A higher token was granted before this call began, so this lease was already over.
       if (isSuperseded)
@@ -138,8 +138,8 @@ export class LeaseGrants {
           ruleId: 'renewed',
           rule: RENEW_RULE,
           evidence: `${client}, with token ${token}, asked at ${formatSeconds(requestedAtMs)} and was told at ${formatSeconds(cluster.nowMs)} that it still holds the lock; ${describeGrant(latestGrant)}`,
-          lookAt: 'what did the server answer to this renewal, and what does that say?',
-          picture: formatLastWrites(cluster, client),
+          hint: 'what did the server answer to this renewal, and what does that say?',
+          diagram: formatLastWrites(cluster, client),
         });
       grant.renewedAtMs = requestedAtMs;
     };
@@ -159,8 +159,8 @@ export class LeaseGrants {
       evidence: `${holder} ${lease.renewedAtMs === undefined ? 'took' : 'renewed'} its lease of ${this.#leaseMs} ms at ${formatSeconds(lastRenewalMs)}, and ${nextHolder} was given the lock at ${formatSeconds(cluster.nowMs)}`,
       ...(hasClockJumped
         ? {}
-        : { lookAt: 'since when has the holder been silent, and who sees that?' }),
-      picture: formatLastWrites(cluster, nextHolder),
+        : { hint: 'since when has the holder been silent, and who sees that?' }),
+      diagram: formatLastWrites(cluster, nextHolder),
     });
   }
 }

@@ -129,7 +129,7 @@ export class LeaseWorkload {
   failStuck(client: NodeId): never {
     const call = this.#pendingCalls.get(client) ?? 'acquire';
     const now = formatSeconds(this.#cluster.nowMs);
-    const [problem, lookAt] =
+    const [problem, hint] =
       call === 'acquire'
         ? [
             `${client} wants the lock, and does not have it at ${now}`,
@@ -143,8 +143,8 @@ export class LeaseWorkload {
       ruleId: 'lease-stuck',
       rule: 'A lock whose holder is silent goes to somebody who wants it (contract, LeaseLike)',
       evidence: `${problem}; a lease runs for ${this.leaseMs} ms; ${this.#grants.describeLatest()}`,
-      lookAt,
-      picture: formatLastWrites(this.#cluster, client),
+      hint,
+      diagram: formatLastWrites(this.#cluster, client),
     });
   }
 
@@ -156,7 +156,7 @@ export class LeaseWorkload {
       ruleId: 'write-refused',
       rule: WRITE_RULE,
       evidence: `${client}, with token ${this.#tokens.get(client)}, wrote ${value}, and ${STORAGE} has not reported that; ${this.#grants.describeLatest()}`,
-      lookAt: 'which tokens are too old, and which one is current?',
+      hint: 'which tokens are too old, and which one is current?',
     });
   }
 
@@ -182,12 +182,12 @@ export class LeaseWorkload {
       ruleId: 'renewed',
       rule: RENEW_RULE,
       evidence: `renew of ${client} gave ${answer ?? 'no answer in time'}; ${this.#grants.describeLatest()}${isReleased ? ', and no longer has it' : ''}`,
-      lookAt: expected
+      hint: expected
         ? 'who has written to the key of the lock since this holder did, and what was that client entitled to?'
         : isReleased
           ? 'what does a client still know of a lock that it has given back?'
           : 'how does a holder find out that somebody else has the lock?',
-      picture: formatLastWrites(this.#cluster, client),
+      diagram: formatLastWrites(this.#cluster, client),
     });
   }
 
@@ -244,7 +244,7 @@ export class LeaseWorkload {
       ruleId: 'no-work',
       rule: 'Once all faults have ended, holders take turns and their writes are taken',
       evidence: `${this.#acceptedValues.size - initialCount} writes were taken in ${formatSeconds(ms)}; ${this.#grants.describeLatest()}`,
-      lookAt: 'whom does the key of the lock name now, and does that client know?',
+      hint: 'whom does the key of the lock name now, and does that client know?',
     });
   }
 

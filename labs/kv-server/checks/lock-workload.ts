@@ -42,8 +42,8 @@ export class LockWorkload {
           ruleId: 'mutual-exclusion',
           rule: 'Mutual exclusion: at most one client holds the lock (contract, LockLike)',
           evidence: `${currentHolder.client} has held it since ${formatSeconds(currentHolder.sinceMs)}; ${client} was given it at ${formatSeconds(nowMs)}`,
-          lookAt: this.conflictHint,
-          picture: formatLastWrites(this.#cluster, client),
+          hint: this.conflictHint,
+          diagram: formatLastWrites(this.#cluster, client),
         });
       expectCausalHandover(this.#cluster, client, requestedAtMs, this.#lastRelease);
       this.#holder = { client, sinceMs: nowMs };
@@ -79,8 +79,8 @@ export class LockWorkload {
 
   /** Acquires the lock, holds it for about `holdMs` (occasionally much longer), and releases it. */
   runLockCycle(client: NodeId, holdMs: number, onDone?: () => void): void {
-    const { draw } = this.#cluster;
-    const ms = draw.chance(0.15) ? draw.int(200, 600) : draw.int(holdMs / 2, 1.5 * holdMs);
+    const { rng } = this.#cluster;
+    const ms = rng.chance(0.15) ? rng.int(200, 600) : rng.int(holdMs / 2, 1.5 * holdMs);
     this.acquire(client, () => this.#cluster.after(ms, () => this.release(client, onDone)));
   }
 
@@ -98,7 +98,7 @@ export class LockWorkload {
           this.#cluster.after(options.thinkTimeMs, runNextCycle),
         );
       };
-      this.#cluster.after(this.#cluster.draw.int(0, 10), runNextCycle);
+      this.#cluster.after(this.#cluster.rng.int(0, 10), runNextCycle);
     }
     this.#cluster.run(options.ms);
   }
@@ -126,7 +126,7 @@ export class LockWorkload {
   }
 
   failStuck(
-    lookAt = 'if the key names a holder, who could take that away, and if not, when do those who wait look again?',
+    hint = 'if the key names a holder, who could take that away, and if not, when do those who wait look again?',
   ): never {
     const pending = [...this.#pendingCalls].map(
       ([callName, sinceMs]) => `the ${callName} since ${formatSeconds(sinceMs)}`,
@@ -139,14 +139,14 @@ export class LockWorkload {
       this.#holder && `${this.#holder.client} since ${formatSeconds(this.#holder.sinceMs)}`;
     const evidence = `still open at ${formatSeconds(this.#cluster.nowMs)}: ${pending.join(', ') || 'no calls'}; holder: ${holder ?? 'nobody'}`;
     // Take the picture first, because reading the key adds a call.
-    const picture = formatLastWrites(this.#cluster, waitingClients[0]);
+    const diagram = formatLastWrites(this.#cluster, waitingClients[0]);
     return this.#cluster.fail({
       kind: 'liveness',
       ruleId: 'lock-stuck',
       rule: 'A lock that is free is given to somebody who wants it (handout, The contract)',
       evidence: `${evidence}${inactivityNote}${this.#describeKey()}`,
-      lookAt,
-      picture,
+      hint,
+      diagram,
     });
   }
 

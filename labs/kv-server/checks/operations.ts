@@ -3,9 +3,9 @@
 import {
   type Actions,
   clientsOf,
-  type Draw,
   type NodeId,
   type NodeIds,
+  type Rng,
   randomName,
   type StepOf,
 } from 'faultlab';
@@ -27,16 +27,16 @@ export const actions = {
 } satisfies Actions;
 
 export function drawOperations(
-  [draw, ids]: readonly [Draw, NodeIds],
+  [rng, ids]: readonly [Rng, NodeIds],
   { keys, durationMs, atOnce = 1 }: { keys: number; durationMs: number; atOnce?: 1 | 2 },
 ): StepOf<typeof actions>[] {
   const steps: StepOf<typeof actions>[] = [];
   const clients = clientsOf(ids);
   // Each client gets a step about every 25 ms.
-  for (let atMs = 1; atMs < durationMs; atMs += draw.int(1, Math.ceil(50 / clients.length))) {
-    const client = draw.pick(clients);
-    const kind = draw.pick(['get', 'put'] as const);
-    steps.push({ atMs, do: 'ask', client, kind, key: `k${draw.int(1, keys)}`, atOnce });
+  for (let atMs = 1; atMs < durationMs; atMs += rng.int(1, Math.ceil(50 / clients.length))) {
+    const client = rng.pick(clients);
+    const kind = rng.pick(['get', 'put'] as const);
+    steps.push({ atMs, do: 'ask', client, kind, key: `k${rng.int(1, keys)}`, atOnce });
   }
   return steps;
 }

@@ -37,6 +37,6 @@ export function expectLowPollRate(
     ruleId: 'impatient',
     rule: `A waiting client sends at most ${perSecondMax} requests a second (handout, The contract)`,
     evidence: `${client} sent ${perSecond.toFixed(1)} requests a second`,
-    lookAt: 'how often does a client look while the lock is taken?',
+    hint: 'how often does a client look while the lock is taken?',
   });
 }

@@ -22,7 +22,7 @@ export function fencingInvariant(): Invariant<KvServerContract> {
           ruleId: 'write-refused',
           rule: WRITE_RULE,
           evidence: `${node} emitted written with ${JSON.stringify(write)}, and not with the arguments of the write`,
-          lookAt: 'what does `written` contain, according to the contract?',
+          hint: 'what does `written` contain, according to the contract?',
         });
       if (lastWrite !== undefined && write.token < lastWrite.token)
         context.fail({
@@ -30,7 +30,7 @@ export function fencingInvariant(): Invariant<KvServerContract> {
           ruleId: 'fence',
           rule: 'Fencing: no write is taken after one with a higher token (contract, StorageLike)',
           evidence: `${lastWrite.value} with token ${lastWrite.token} was taken at ${formatSeconds(lastWrite.atMs)}, and ${write.value} with token ${write.token} at ${formatSeconds(context.nowMs)}`,
-          lookAt: 'who is able to notice that this writer is late?',
+          hint: 'who is able to notice that this writer is late?',
         });
       lastWrite = { ...write, atMs: context.nowMs };
       pendingWrites.push(write);
@@ -58,14 +58,14 @@ export function fencingInvariant(): Invariant<KvServerContract> {
           ruleId: 'late-write-taken',
           rule: 'The storage refuses a token that is older than one it has seen (contract, WriteReply)',
           evidence,
-          lookAt: 'how does a writer learn that its lease is over?',
+          hint: 'how does a writer learn that its lease is over?',
         });
       context.fail({
         kind: 'liveness',
         ruleId: 'write-refused',
         rule: WRITE_RULE,
         evidence,
-        lookAt: 'which tokens are too old, and what does the storage do with the others?',
+        hint: 'which tokens are too old, and what does the storage do with the others?',
       });
     },
   };

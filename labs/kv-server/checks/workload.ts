@@ -127,7 +127,7 @@ export class KvWorkload {
       ruleId: 'unknown-result',
       rule: 'A get and a put resolve to what the contract allows (contract, GetResult, PutResult)',
       evidence: `${client}: ${describeInput(input)} resolved to ${JSON.stringify(result)}`,
-      lookAt: 'which of the results in the contract was this meant to be, and where was it made?',
+      hint: 'which of the results in the contract was this meant to be, and where was it made?',
     });
   }
 
@@ -142,7 +142,7 @@ export class KvWorkload {
       ruleId: 'no-request',
       rule: 'A client asks the server (handout, The contract)',
       evidence: `${client}: ${describeInput(input)} was answered with ${JSON.stringify(result)}, and the client had sent no request`,
-      lookAt: `where does ${input.kind} in client.ts call the server?`,
+      hint: `where does ${input.kind} in client.ts call the server?`,
     });
   }
 
@@ -159,21 +159,21 @@ export class KvWorkload {
       ruleId: 'needless-maybe',
       rule: 'maybe is allowed only when the answer cannot be known (contract, Kv.put)',
       evidence: `${node} answered maybe to ${describeInput(input)}, but ${violation.reason}`,
-      lookAt: violation.lookAt,
-      picture: lastCallsOf(this.#cluster, node),
+      hint: violation.hint,
+      diagram: lastCallsOf(this.#cluster, node),
     });
   }
 
   /** Waits until all calls are answered. */
-  awaitPendingCalls(withinMs?: number, lookAt?: string): void {
-    this.awaitCallsOf(this.#cluster.clients, withinMs, lookAt);
+  awaitPendingCalls(withinMs?: number, hint?: string): void {
+    this.awaitCallsOf(this.#cluster.clients, withinMs, hint);
   }
 
   /** Waits until the calls of these clients are answered. */
   awaitCallsOf(
     clients: readonly NodeId[],
     withinMs = ANSWER_WITHIN_MS,
-    lookAt = 'what does the client do when no reply comes?',
+    hint = 'what does the client do when no reply comes?',
   ): void {
     const { nowMs } = this.#cluster;
     if (this.#cluster.runUntil(() => this.#pendingOf(...clients).length === 0, withinMs)) {
@@ -195,8 +195,8 @@ export class KvWorkload {
       ruleId: 'no-answer',
       rule: 'Every call ends once the network lets messages through (contract, Kv)',
       evidence: `at ${formatSeconds(nowMs + withinMs)} no answer to ${operationText}${sinceText}${otherCallsText}${inactivityNote}`,
-      lookAt,
-      picture: lastCallsOf(this.#cluster, first?.node),
+      hint,
+      diagram: lastCallsOf(this.#cluster, first?.node),
     });
   }
 

@@ -5,11 +5,11 @@
 import {
   callOf,
   citeEvent,
-  type Explain,
   formatList,
   type Measurement,
   outputs,
   predictMetric,
+  type QuestionSet,
   question,
   type RunEvent,
   type RunRecord,
@@ -33,7 +33,7 @@ const isPut = (answer: RunEvent, run: RunRecord) =>
   callOf(run, answer)?.details.called?.method === 'put';
 
 /** Asks what the server did with a put that resolved to `maybe`. */
-const maybeQuestion = question('maybe', (run) => {
+const indeterminatePutQuestion = question('maybe', (run) => {
   const indeterminatePuts = run.all('return').flatMap((answer) => {
     const result = resultOf(answer);
     const call = callOf(run, answer);
@@ -124,11 +124,11 @@ function measureLeaseWait(run: RunRecord): Measurement[] {
 
 const PLAUSIBLE_ANSWERS = ['maybe', 'version', 'no-key'];
 
-export const explain: readonly Explain[] = [
+export const explain: readonly QuestionSet[] = [
   {
     scenario: 'B1',
     questions: [
-      maybeQuestion,
+      indeterminatePutQuestion,
       whatResultIfLost({
         id: 'reply-lost',
         messageToDrop: 'reply',

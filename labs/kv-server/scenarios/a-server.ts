@@ -1,6 +1,6 @@
 /** Part A: a server and a client on a reliable network. */
 
-import { type Draw, planned, randomName, type Scenario } from 'faultlab';
+import { definePlan, type Rng, randomName, type Scenario } from 'faultlab';
 import { lastCallsOf } from '../../kit/calls.ts';
 import { clientLogOf } from '../checks/client-log.ts';
 import { actions, drawOperations } from '../checks/operations.ts';
@@ -37,17 +37,17 @@ export const serverScenarios: readonly Scenario<KvServerContract>[] = [
     points: 5,
     nodes: { n: 1, c: 2 },
     seeds: FEW_SCRIPTED_SEEDS,
-    lookAt: 'what did client.ts send, what did server.ts reply, and what did client.ts return?',
+    hint: 'what did client.ts send, what did server.ts reply, and what did client.ts return?',
     run(cluster) {
       const workload = kvWorkload(cluster);
-      const { clients, draw } = cluster;
+      const { clients, rng } = cluster;
       const [a, b, unusualKey] = [
         randomName(cluster, 'a'),
         randomName(cluster, 'b'),
         // The prefix keeps it apart from the other keys of this scenario.
-        `key ${randomString(draw, 40)}`,
+        `key ${randomString(rng, 40)}`,
       ];
-      const [x, y, longValue] = [workload.newValue(), workload.newValue(), randomString(draw, 100)];
+      const [x, y, longValue] = [workload.newValue(), workload.newValue(), randomString(rng, 100)];
       const noKey = { ok: false, error: 'no-key' } as const;
       const wrongVersion = { ok: false, error: 'version' } as const;
       const get = (key: string): Input => ({ kind: 'get', key });
@@ -104,10 +104,10 @@ export const serverScenarios: readonly Scenario<KvServerContract>[] = [
           ruleId: 'wrong-answer',
           rule: 'A call sees what was done before it, by whichever client (contract, Kv)',
           evidence: `${client}: ${describeInput(input)} was answered with ${JSON.stringify(answer)}, not ${JSON.stringify(expected)}`,
-          lookAt: isReplyRight
+          hint: isReplyRight
             ? 'the reply of the server was right: what does client.ts make of it?'
             : 'is the request what the caller asked for? If so, which case of contract.ts is it for server.ts?',
-          picture: lastCallsOf(cluster, ...clients),
+          diagram: lastCallsOf(cluster, ...clients),
         });
       }
     },
@@ -118,7 +118,7 @@ export const serverScenarios: readonly Scenario<KvServerContract>[] = [
     points: 5,
     nodes: { n: 1, c: 5 },
     seeds: FEW_SCRIPTED_SEEDS,
-    lookAt: 'what does the server compare, and what happens between comparing and writing?',
+    hint: 'what does the server compare, and what happens between comparing and writing?',
     run(cluster) {
       const workload = kvWorkload(cluster);
       const key = randomName(cluster, 'k');
@@ -136,7 +136,7 @@ export const serverScenarios: readonly Scenario<KvServerContract>[] = [
             ruleId: 'one-winner',
             rule: 'Exactly one of the puts that name the same version happens (contract, PutArgs)',
             evidence: `${winners.join(', ') || 'nobody'} replaced version ${version} of ${key}; all five tried`,
-            picture: lastCallsOf(cluster, ...cluster.clients),
+            diagram: lastCallsOf(cluster, ...cluster.clients),
           });
       }
       workload.expectLinearizable();
@@ -148,8 +148,8 @@ export const serverScenarios: readonly Scenario<KvServerContract>[] = [
     points: 5,
     nodes: { n: 1, c: 10 },
     seeds: FEW_RANDOM_SEEDS,
-    lookAt: 'when does a call of the client take effect at the server?',
-    ...planned(actions, (draw, ids) => drawOperations([draw, ids], { keys: 3, durationMs: 1500 })),
+    hint: 'when does a call of the client take effect at the server?',
+    ...definePlan(actions, (rng, ids) => drawOperations([rng, ids], { keys: 3, durationMs: 1500 })),
     run(cluster) {
       const workload = kvWorkload(cluster);
       workload.awaitPendingCalls();
@@ -172,7 +172,7 @@ function matchesExpected(answer: unknown, expected: GetResult | PutResult): bool
 }
 
 /** A random string: any string is a valid key or value. */
-function randomString(draw: Draw, lengthMax: number): string {
+function randomString(rng: Rng, lengthMax: number): string {
   const letters = [...'abcxyzABCXYZ0189 ./:-_=äé漢🙂'];
-  return Array.from({ length: draw.int(1, lengthMax) }, () => draw.pick(letters)).join('');
+  return Array.from({ length: rng.int(1, lengthMax) }, () => rng.pick(letters)).join('');
 }

@@ -1,6 +1,6 @@
 /** Part B: requests and replies get lost, or come late. What may a client promise? */
 
-import { type Cluster, type NodeId, planned, randomName, type Scenario } from 'faultlab';
+import { type Cluster, definePlan, type NodeId, randomName, type Scenario } from 'faultlab';
 import { formatSeconds } from '../../kit/format.ts';
 import { actions, drawOperations } from '../checks/operations.ts';
 import { RANDOM_SEEDS, SCRIPTED_SEEDS } from '../checks/seeds.ts';
@@ -31,10 +31,10 @@ export const networkScenarios: readonly Scenario<KvServerContract>[] = [
     points: 3,
     nodes: { n: 1, c: 3 },
     seeds: RANDOM_SEEDS,
-    lookAt: 'what does a client know when no reply comes?',
-    ...planned(actions, (draw, ids) => [
+    hint: 'what does a client know when no reply comes?',
+    ...definePlan(actions, (rng, ids) => [
       { atMs: 0, do: 'network', profile: { dropChance: 0.2 } },
-      ...drawOperations([draw, ids], { keys: 2, durationMs: 3000, atOnce: 2 }),
+      ...drawOperations([rng, ids], { keys: 2, durationMs: 3000, atOnce: 2 }),
     ]),
     run(cluster) {
       const workload = kvWorkload(cluster);
@@ -51,7 +51,7 @@ export const networkScenarios: readonly Scenario<KvServerContract>[] = [
     points: 4,
     nodes: { n: 1, c: 2 },
     seeds: SCRIPTED_SEEDS,
-    lookAt: 'the first request was lost, or the first reply: what differs for the client?',
+    hint: 'the first request was lost, or the first reply: what differs for the client?',
     run(cluster) {
       const { c1, c2 } = cluster.ids;
       const workload = kvWorkload(cluster);
@@ -75,7 +75,7 @@ export const networkScenarios: readonly Scenario<KvServerContract>[] = [
     points: 3,
     nodes: { n: 1, c: 2 },
     seeds: SCRIPTED_SEEDS,
-    lookAt: 'after which replies is there still any doubt?',
+    hint: 'after which replies is there still any doubt?',
     run(cluster) {
       const { c1, c2 } = cluster.ids;
       const expectAnswer = (answer: PutResult | undefined, expected: string, situation: string) => {
@@ -113,8 +113,7 @@ export const networkScenarios: readonly Scenario<KvServerContract>[] = [
     points: 3,
     nodes: { n: 1, c: 2 },
     seeds: SCRIPTED_SEEDS,
-    lookAt:
-      'when a put is answered, which of its attempts may still be under way, and what will they find?',
+    hint: 'when a put is answered, which of its attempts may still be under way, and what will they find?',
     run(cluster) {
       const { c1, c2 } = cluster.ids;
       const workload = kvWorkload(cluster);
@@ -164,14 +163,14 @@ export const networkScenarios: readonly Scenario<KvServerContract>[] = [
         ruleId: 'wrong-answer',
         rule: 'A call sees what was done before it, by whichever client (contract, Kv)',
         evidence: `${c2} had put ${keyD}, which made its version 2; ${c1} got it at ${formatSeconds(requestedAtMs)}, and was told version 1`,
-        lookAt: 'two gets are under way: when was each asked, and which reply may answer it?',
+        hint: 'two gets are under way: when was each asked, and which reply may answer it?',
       });
       // From here on, any message may be delayed beyond the clients' timeouts.
       cluster.network({ tailChance: 0.3, tailMs: 900 });
       for (let ms = 0; ms < 2500; ms += 5) {
         workload.startOperation(
-          cluster.draw.pick(cluster.clients),
-          cluster.draw.pick(['get', 'put']),
+          cluster.rng.pick(cluster.clients),
+          cluster.rng.pick(['get', 'put']),
           keyA,
         );
         cluster.run(5);

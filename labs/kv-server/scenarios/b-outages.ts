@@ -1,6 +1,13 @@
 /** Part B, continued: the server is unreachable or slow, and clients race. */
 
-import { type Actions, clientsOf, type NodeId, planned, randomName, type Scenario } from 'faultlab';
+import {
+  type Actions,
+  clientsOf,
+  definePlan,
+  type NodeId,
+  randomName,
+  type Scenario,
+} from 'faultlab';
 import { pickBySeed, seedsFor } from '../../kit/cases.ts';
 import { timedFault } from '../../kit/faults.ts';
 import {
@@ -50,7 +57,7 @@ function expectNoRetryStorm(cluster: KvServerCluster): void {
     ruleId: 'flood',
     rule: `A call sends at most ${REQUESTS_IN_OUTAGE_MAX} requests while the server is away for ${OUTAGE_MS / 1000} s (handout, The contract)`,
     evidence: `one call of ${client} sent ${requests} requests in the last ${OUTAGE_MS / 1000} s`,
-    lookAt: 'how long does a client wait before it tries again, and before the time after that?',
+    hint: 'how long does a client wait before it tries again, and before the time after that?',
   });
 }
 
@@ -61,7 +68,7 @@ export const outageScenarios: readonly Scenario<KvServerContract>[] = [
     points: 2,
     nodes: { n: 1, c: 4 },
     seeds: seedsFor(OUTAGE_CASES, 2),
-    lookAt: 'what does a client tell its caller when the server comes back?',
+    hint: 'what does a client tell its caller when the server comes back?',
     run(cluster) {
       const { c1 } = cluster.ids;
       const workload = kvWorkload(cluster);
@@ -74,7 +81,7 @@ export const outageScenarios: readonly Scenario<KvServerContract>[] = [
         workload.startOperation(client, kind, key, { versionOffset: 1 });
       const outageMs = isLong ? LONG_WAIT_MS : OUTAGE_MS;
       for (let ms = 0; ms < outageMs; ms += OUTAGE_MS) expectNoRetryStorm(cluster);
-      if (isLong) cluster.run(cluster.draw.int(0, OUTAGE_MS));
+      if (isLong) cluster.run(cluster.rng.int(0, OUTAGE_MS));
       cluster.heal();
       workload.awaitPendingCalls();
       workload.expectPutsSucceed();
@@ -87,25 +94,25 @@ export const outageScenarios: readonly Scenario<KvServerContract>[] = [
     points: 2,
     nodes: { n: 1, c: 5 },
     seeds: RANDOM_SEEDS,
-    lookAt: 'which reply belongs to which attempt, and what had the others done by then?',
-    ...planned(faults, (draw, ids) => [
+    hint: 'which reply belongs to which attempt, and what had the others done by then?',
+    ...definePlan(faults, (rng, ids) => [
       {
         atMs: 0,
         do: 'network',
         profile: {
-          dropChance: draw.pick([0.05, 0.2, 0.4]),
-          tailChance: draw.pick([0.05, 0.3]),
-          tailMs: draw.pick([300, 1500]),
+          dropChance: rng.pick([0.05, 0.2, 0.4]),
+          tailChance: rng.pick([0.05, 0.3]),
+          tailMs: rng.pick([300, 1500]),
         },
       },
       ...Array.from({ length: 6 }, (_, i) => ({
         atMs: 10 + i,
-        do: draw.pick(['stall', 'cutOff'] as const),
-        inMs: draw.int(100, 3500),
-        forMs: draw.int(50, 700),
-        node: draw.pick([SERVER, draw.pick(clientsOf(ids))]),
+        do: rng.pick(['stall', 'cutOff'] as const),
+        inMs: rng.int(100, 3500),
+        forMs: rng.int(50, 700),
+        node: rng.pick([SERVER, rng.pick(clientsOf(ids))]),
       })),
-      ...drawOperations([draw, ids], { keys: 2, durationMs: 4000, atOnce: 2 }),
+      ...drawOperations([rng, ids], { keys: 2, durationMs: 4000, atOnce: 2 }),
     ]),
     run(cluster) {
       const workload = kvWorkload(cluster);
@@ -123,7 +130,7 @@ export const outageScenarios: readonly Scenario<KvServerContract>[] = [
     points: 2,
     nodes: { n: 1, c: 3 },
     seeds: SCRIPTED_SEEDS,
-    lookAt: 'what does the client know after a timeout that it did not know before?',
+    hint: 'what does the client know after a timeout that it did not know before?',
     run(cluster) {
       const workload = kvWorkload(cluster);
       const key = randomName(cluster, 'a');
@@ -158,7 +165,7 @@ export const outageScenarios: readonly Scenario<KvServerContract>[] = [
     points: 2,
     nodes: { n: 1, c: 3 },
     seeds: SCRIPTED_SEEDS,
-    lookAt: 'a client finds its own value under the key: who else could have written that?',
+    hint: 'a client finds its own value under the key: who else could have written that?',
     run(cluster) {
       const { c1, c2, c3 } = cluster.ids;
       const workload = kvWorkload(cluster);

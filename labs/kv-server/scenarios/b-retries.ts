@@ -107,7 +107,7 @@ export const retryScenarios: readonly Scenario<KvServerContract>[] = [
     points: 2,
     nodes: { n: 1, c: 12 },
     seeds: seedsFor(RETRY_CASES),
-    lookAt: 'what does each attempt of this put find when it arrives?',
+    hint: 'what does each attempt of this put find when it arrives?',
     run(cluster) {
       const workload = kvWorkload(cluster);
       pickBySeed(cluster, RETRY_CASES)(cluster);

@@ -96,7 +96,7 @@ export const lockLimitScenarios: readonly Scenario<KvServerContract>[] = [
     points: 2,
     nodes: { n: 1, c: 2 },
     seeds: { test: 2, grade: 6 },
-    lookAt: 'what changes for a client that has been waiting for a long time?',
+    hint: 'what changes for a client that has been waiting for a long time?',
     run(cluster) {
       const { c1, c2 } = cluster.ids;
       const workload = lockWorkload(cluster);
@@ -118,7 +118,7 @@ export const lockLimitScenarios: readonly Scenario<KvServerContract>[] = [
     points: 1,
     nodes: { n: 1, c: 3 },
     seeds: SCRIPTED_SEEDS,
-    lookAt: 'what do two instances of your lock on one client share?',
+    hint: 'what do two instances of your lock on one client share?',
     run(cluster) {
       const { c1, c2, c3 } = cluster.ids;
       const [first, second] = [lockWorkload(cluster, 'lock1'), lockWorkload(cluster, 'lock12')];
@@ -144,7 +144,7 @@ export const lockLimitScenarios: readonly Scenario<KvServerContract>[] = [
     points: 2,
     nodes: { n: 1, c: 12 },
     seeds: seedsFor(RACES),
-    lookAt: 'what can another client do between your get and your put?',
+    hint: 'what can another client do between your get and your put?',
     run: (cluster) => pickBySeed(cluster, RACES)(cluster),
   },
   {

@@ -1,6 +1,6 @@
 /** Part C: a lock that is stored under a single key. Its holders never crash. */
 
-import { planned, type Scenario } from 'faultlab';
+import { definePlan, type Scenario } from 'faultlab';
 import {
   ACQUIRE_WITHIN_MS,
   ACQUISITIONS_MIN,
@@ -39,7 +39,7 @@ export const lockScenarios: readonly Scenario<KvServerContract>[] = [
     points: 3,
     nodes: { n: 1, c: 5 },
     seeds: SCRIPTED_SEEDS,
-    lookAt: 'two clients find the lock free at the same time: who decides?',
+    hint: 'two clients find the lock free at the same time: who decides?',
     run(cluster) {
       const workload = lockWorkload(cluster);
       workload.contend({ ms: 4000, holdMs: 20, thinkTimeMs: 5 });
@@ -52,7 +52,7 @@ export const lockScenarios: readonly Scenario<KvServerContract>[] = [
     points: 4,
     nodes: { n: 1, c: 2 },
     seeds: SCRIPTED_SEEDS,
-    lookAt: 'put said maybe: who knows the truth?',
+    hint: 'put said maybe: who knows the truth?',
     run(cluster) {
       const { c1, c2 } = cluster.ids;
       const workload = lockWorkload(cluster);
@@ -76,7 +76,7 @@ export const lockScenarios: readonly Scenario<KvServerContract>[] = [
     points: 4,
     nodes: { n: 1, c: 3 },
     seeds: SCRIPTED_SEEDS,
-    lookAt: 'who may hold the lock by the time a release is retried?',
+    hint: 'who may hold the lock by the time a release is retried?',
     run(cluster) {
       const { c1, c2, c3 } = cluster.ids;
       const workload = lockWorkload(cluster);
@@ -118,15 +118,15 @@ export const lockScenarios: readonly Scenario<KvServerContract>[] = [
     points: 3,
     nodes: { n: 1, c: 4 },
     seeds: RANDOM_SEEDS,
-    lookAt: 'what can have happened between the get and the put?',
-    ...planned({}, (draw) => [
+    hint: 'what can have happened between the get and the put?',
+    ...definePlan({}, (rng) => [
       {
         atMs: 0,
         do: 'network',
         profile: {
-          dropChance: draw.pick([0.05, 0.2, 0.3]),
-          tailChance: draw.pick([0.05, 0.2]),
-          tailMs: draw.pick([200, 900]),
+          dropChance: rng.pick([0.05, 0.2, 0.3]),
+          tailChance: rng.pick([0.05, 0.2]),
+          tailMs: rng.pick([200, 900]),
         },
       },
     ]),
@@ -144,7 +144,7 @@ export const lockScenarios: readonly Scenario<KvServerContract>[] = [
     points: 3,
     nodes: { n: 1, c: 5 },
     seeds: SCRIPTED_SEEDS,
-    lookAt: 'how often does a client look while the lock is taken?',
+    hint: 'how often does a client look while the lock is taken?',
     run(cluster) {
       const { c1 } = cluster.ids;
       const workload = lockWorkload(cluster);
@@ -163,14 +163,13 @@ export const lockScenarios: readonly Scenario<KvServerContract>[] = [
     points: 3,
     nodes: { n: 1, c: 4 },
     seeds: SCRIPTED_SEEDS,
-    lookAt:
-      'who is faster: the client that has just released the lock, or one that waits? What becomes of a waiter that misses its turn?',
+    hint: 'who is faster: the client that has just released the lock, or one that waits? What becomes of a waiter that misses its turn?',
     run(cluster) {
       expectNoStarvation(cluster, lockWorkload(cluster), CONTENTION_MS);
       // A lock with a queue may skip a waiter that is cut off, but not for good.
       const workload = lockWorkload(cluster, 'other');
       cluster.after(CUT_AT_MS, () => {
-        const waiter = cluster.draw.pick(cluster.clients.filter((id) => id !== workload.holder));
+        const waiter = cluster.rng.pick(cluster.clients.filter((id) => id !== workload.holder));
         cluster.cut(waiter, SERVER);
         cluster.after(CUT_MS, () => cluster.heal());
       });
@@ -183,7 +182,7 @@ export const lockScenarios: readonly Scenario<KvServerContract>[] = [
     points: 3,
     nodes: { n: 1, c: 4 },
     seeds: SCRIPTED_SEEDS,
-    lookAt: 'what does a client know of the lock while nobody answers?',
+    hint: 'what does a client know of the lock while nobody answers?',
     run(cluster) {
       const workload = lockWorkload(cluster);
       const [first = '', ...others] = cluster.clients;
@@ -193,11 +192,11 @@ export const lockScenarios: readonly Scenario<KvServerContract>[] = [
       cluster.isolate(SERVER);
       for (const client of [...others, first]) {
         workload.runLockCycle(client, 20);
-        cluster.run(cluster.draw.int(1, 400));
+        cluster.run(cluster.rng.int(1, 400));
       }
       // A client that acquires the lock now has not heard from the server, which the workload
       // detects.
-      cluster.run(cluster.draw.int(500, 2500));
+      cluster.run(cluster.rng.int(500, 2500));
       cluster.heal();
       workload.awaitIdle();
     },

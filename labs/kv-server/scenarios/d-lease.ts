@@ -1,6 +1,6 @@
 /** Part D: holders stop, crash, and come back. A lease ends, and a fence keeps late writers out. */
 
-import { type Actions, type Cluster, planned, type Scenario } from 'faultlab';
+import { type Actions, type Cluster, definePlan, type Scenario } from 'faultlab';
 import { leaseWorkload } from '../checks/lease-workload.ts';
 import { RANDOM_SEEDS, SCRIPTED_SEEDS } from '../checks/seeds.ts';
 import type { KvServerContract } from '../checks/types.ts';
@@ -9,8 +9,8 @@ const faults = {
   crashHolder: (cluster) => suspendHolder(cluster, 'crash'),
   pauseHolder: (cluster) => suspendHolder(cluster, 'pause'),
   jump(cluster) {
-    const client = cluster.draw.pick(cluster.clients);
-    cluster.jumpClock(client, cluster.draw.int(-100_000, 100_000));
+    const client = cluster.rng.pick(cluster.clients);
+    cluster.jumpClock(client, cluster.rng.int(-100_000, 100_000));
   },
 } satisfies Actions;
 
@@ -23,7 +23,7 @@ export const leaseScenarios: readonly Scenario<KvServerContract>[] = [
     points: 4,
     nodes: { n: 1, s: 1, c: 3 },
     seeds: SCRIPTED_SEEDS,
-    lookAt: 'what grows with each holder, and is known to all?',
+    hint: 'what grows with each holder, and is known to all?',
     run(cluster) {
       const workload = leaseWorkload(cluster);
       for (let round = 0; round < 9; round++) {
@@ -44,7 +44,7 @@ export const leaseScenarios: readonly Scenario<KvServerContract>[] = [
     points: 4,
     nodes: { n: 1, s: 1, c: 2 },
     seeds: SCRIPTED_SEEDS,
-    lookAt: 'how does a waiting client notice that the holder is silent?',
+    hint: 'how does a waiting client notice that the holder is silent?',
     run(cluster) {
       const { c1, c2 } = cluster.ids;
       const workload = leaseWorkload(cluster);
@@ -76,7 +76,7 @@ export const leaseScenarios: readonly Scenario<KvServerContract>[] = [
     points: 4,
     nodes: { n: 1, s: 1, c: 3 },
     seeds: SCRIPTED_SEEDS,
-    lookAt: 'which clock says that a lease is over, and whose?',
+    hint: 'which clock says that a lease is over, and whose?',
     run(cluster) {
       const { c1, c2, c3 } = cluster.ids;
       const workload = leaseWorkload(cluster);
@@ -104,7 +104,7 @@ export const leaseScenarios: readonly Scenario<KvServerContract>[] = [
     points: 5,
     nodes: { n: 1, s: 1, c: 2 },
     seeds: SCRIPTED_SEEDS,
-    lookAt: 'who is able to notice that this writer is late?',
+    hint: 'who is able to notice that this writer is late?',
     run(cluster) {
       const { c1, c2 } = cluster.ids;
       const workload = leaseWorkload(cluster);
@@ -148,7 +148,7 @@ export const leaseScenarios: readonly Scenario<KvServerContract>[] = [
     points: 3,
     nodes: { n: 1, s: 1, c: 2 },
     seeds: SCRIPTED_SEEDS,
-    lookAt: 'what does the storage remember, and since when?',
+    hint: 'what does the storage remember, and since when?',
     run(cluster) {
       const { c1, c2 } = cluster.ids;
       const workload = leaseWorkload(cluster);
@@ -197,21 +197,21 @@ export const leaseScenarios: readonly Scenario<KvServerContract>[] = [
     points: 2,
     nodes: { n: 1, s: 1, c: 4 },
     seeds: RANDOM_SEEDS,
-    lookAt: 'what is true of a holder when its write arrives?',
+    hint: 'what is true of a holder when its write arrives?',
     // The workload also starts a client when it boots, so the first boots must be over.
     prepare: (cluster) => cluster.after(100, () => leaseWorkload(cluster).startClients()),
-    ...planned(faults, (draw) => [
+    ...definePlan(faults, (rng) => [
       {
         atMs: 0,
         do: 'network',
         profile: {
-          dropChance: draw.pick([0, 0.1, 0.2]),
-          tailChance: draw.pick([0.05, 0.2]),
-          tailMs: draw.pick([200, 1500]),
+          dropChance: rng.pick([0, 0.1, 0.2]),
+          tailChance: rng.pick([0.05, 0.2]),
+          tailMs: rng.pick([200, 1500]),
         },
       },
       ...Array.from({ length: 8 }, (_, i) => {
-        return { atMs: 500 + 700 * i, do: draw.pick(FAULTS) };
+        return { atMs: 500 + 700 * i, do: rng.pick(FAULTS) };
       }),
     ]),
     run(cluster) {
@@ -229,7 +229,7 @@ export const leaseScenarios: readonly Scenario<KvServerContract>[] = [
 
 /** Crashes or pauses the holder for longer than its lease. */
 function suspendHolder(cluster: Cluster<KvServerContract>, fault: 'crash' | 'pause'): void {
-  const holder = leaseWorkload(cluster).holder ?? cluster.draw.pick(cluster.clients);
+  const holder = leaseWorkload(cluster).holder ?? cluster.rng.pick(cluster.clients);
   if (fault === 'crash') cluster.crash(holder);
   else cluster.pause(holder);
   cluster.after(1200, () => {

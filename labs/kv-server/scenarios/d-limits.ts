@@ -55,7 +55,7 @@ function handOverLease(cluster: KvServerCluster): void {
     waiters = without(waiters, holder);
     return holder;
   };
-  const ms = cluster.draw.int(2 * leaseMs, 3 * leaseMs);
+  const ms = cluster.rng.int(2 * leaseMs, 3 * leaseMs);
   expectLowPollRate(cluster, { ms, perSecondMax: LEASE_POLLS_PER_S_MAX });
   cluster.crash(c1);
   cluster.after(leaseMs / 2, () => {
@@ -152,8 +152,8 @@ function writeWithArbitraryTokens(cluster: KvServerCluster): void {
     [firstToken + 2 ** 33, 0],
   ] as const) {
     for (const offset of TOKEN_OFFSETS) {
-      const args = [base + offset, cluster.draw.pick([value, value, ''])] as const;
-      cluster.request(cluster.draw.pick(cluster.clients), 'write', args, () => {});
+      const args = [base + offset, cluster.rng.pick([value, value, ''])] as const;
+      cluster.request(cluster.rng.pick(cluster.clients), 'write', args, () => {});
       cluster.run(gapMs);
     }
     cluster.run(LONG_WAIT_MS);
@@ -169,7 +169,7 @@ export const leaseLimitScenarios: readonly Scenario<KvServerContract>[] = [
     points: 3,
     nodes: { n: 1, s: 1, c: 4 },
     seeds: seedsFor(LEASE_DURATIONS_MS, 2),
-    lookAt: 'from which moment does a waiting client count, and up to what?',
+    hint: 'from which moment does a waiting client count, and up to what?',
     run: handOverLease,
   },
   {
@@ -178,7 +178,7 @@ export const leaseLimitScenarios: readonly Scenario<KvServerContract>[] = [
     points: 2,
     nodes: { n: 1, s: 1, c: 2 },
     seeds: seedsFor(SINGLE_FAULTS),
-    lookAt: 'a put said maybe: at which version is the key now?',
+    hint: 'a put said maybe: at which version is the key now?',
     run: holdThroughOneFault,
   },
   {
@@ -187,7 +187,7 @@ export const leaseLimitScenarios: readonly Scenario<KvServerContract>[] = [
     points: 1,
     nodes: { n: 1, s: 1, c: 2 },
     seeds: FEW_SCRIPTED_SEEDS,
-    lookAt: 'which two numbers does the storage compare?',
+    hint: 'which two numbers does the storage compare?',
     run: writeWithArbitraryTokens,
   },
   {

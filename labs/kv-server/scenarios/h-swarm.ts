@@ -23,13 +23,13 @@ const LEASE_DURATIONS_MS = [LEASE_MS_MIN, 800, 2500];
 const SCALE = { startMs: [10], busyMs: [300, 1500, 4000], faults: [2, 4, 8] };
 
 export const callSwarm = {
-  lookAt: 'which requests did this call send, and what can each of them still do?',
+  hint: 'which requests did this call send, and what can each of them still do?',
   ...swarm<KvServerContract, CallInput>({
     envelope: callEnvelope,
     clauses: callClauses,
     scale: { ...SCALE, operations: [5, 15, 40] },
-    operate(cluster, { kind, key, versionOffset, hasCommonValue }, draw) {
-      const client = draw.pick(cluster.clients);
+    operate(cluster, { kind, key, versionOffset, hasCommonValue }, rng) {
+      const client = rng.pick(cluster.clients);
       kvWorkload(cluster).startOperation(client, kind, randomName(cluster, key), {
         maxInFlight: 3,
         versionOffset,
@@ -41,13 +41,13 @@ export const callSwarm = {
 };
 
 export const lockSwarm = {
-  lookAt: 'what did this client know of the lock, and how old was that knowledge?',
+  hint: 'what did this client know of the lock, and how old was that knowledge?',
   ...swarm<KvServerContract, LockInput>({
     envelope: lockEnvelope,
     clauses: lockClauses,
     scale: { ...SCALE, operations: [3, 6, 12] },
-    operate(cluster, input, draw) {
-      const client = clientLoopsOf(cluster).pickIdle(draw);
+    operate(cluster, input, rng) {
+      const client = clientLoopsOf(cluster).pickIdle(rng);
       if (client !== undefined) clientLoopsOf(cluster).runLockCycles(client, input);
       return client;
     },
@@ -56,15 +56,15 @@ export const lockSwarm = {
 };
 
 export const leaseSwarm = {
-  lookAt: 'who held the lease according to the server, and who believed to hold it?',
+  hint: 'who held the lease according to the server, and who believed to hold it?',
   ...swarm<KvServerContract, LeaseInput>({
     envelope: leaseEnvelope,
     clauses: leaseClauses,
     scale: { ...SCALE, operations: [4, 10, 30] },
     prepare: (cluster) =>
       void leaseWorkload(cluster, { leaseMs: pickBySeed(cluster, LEASE_DURATIONS_MS) }),
-    operate(cluster, input, draw) {
-      const client = clientLoopsOf(cluster).pickIdle(draw);
+    operate(cluster, input, rng) {
+      const client = clientLoopsOf(cluster).pickIdle(rng);
       if (client !== undefined) clientLoopsOf(cluster).runLeaseCycle(client, input);
       return client;
     },

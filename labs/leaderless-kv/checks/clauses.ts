@@ -13,76 +13,76 @@ import {
 import { expectOnlyOnOwners, expectSloppyPutsOnOwners } from './replicas.ts';
 import type { LeaderlessContract } from './types.ts';
 
-const RING = 'The ring (part A), measured with 1,000 keys';
-const QUORUMS = 'From part B on';
-const HANDOFF = 'From part C on';
-const ANTI_ENTROPY = 'From part D on';
+const RING_HEADING = 'The ring (part A), measured with 1,000 keys';
+const FROM_PART_B = 'From part B on';
+const FROM_PART_C = 'From part C on';
+const FROM_PART_D = 'From part D on';
 
 export const clauses = [
   {
     id: 'preference-list',
-    when: RING,
+    when: RING_HEADING,
     text: 'The preference list of a key has every node once.',
     rules: ['not-a-list'],
   },
   {
     id: 'same-ring',
-    when: RING,
+    when: RING_HEADING,
     text: 'A list depends only on the key and the set of nodes.',
     rules: ['rings-differ'],
   },
   {
     id: 'stable-ring',
-    when: RING,
+    when: RING_HEADING,
     text: 'A new node only inserts itself into each list.',
     rules: ['keys-moved'],
   },
   {
     id: 'balance',
-    when: RING,
+    when: RING_HEADING,
     text: 'Each node comes first for some keys. Of ten nodes, none owns more than 1.5 times the mean.',
     rules: ['unused-node', 'uneven'],
   },
   {
     id: 'shared-takeover',
-    when: RING,
+    when: RING_HEADING,
     text: 'With ten nodes, of the lists that begin with one node, at most two thirds have the same second.',
     rules: ['one-heir'],
   },
   {
     id: 'termination',
-    when: QUORUMS,
+    when: FROM_PART_B,
     text: 'A call resolves within 2 s, to a result of its type.',
     rules: ['no-answer', 'rejected', 'malformed'],
   },
   {
     id: 'write-quorum',
-    when: QUORUMS,
+    when: FROM_PART_B,
     text: 'A put succeeds only when it is on the disks of W nodes of its level.',
     rules: ['too-few-disks'],
   },
   {
     id: 'read-quorum',
-    when: QUORUMS,
+    when: FROM_PART_B,
     text: 'A get succeeds only when R nodes of its level have answered.',
     rules: ['too-few-answers'],
   },
   {
     id: 'siblings',
-    when: QUORUMS,
+    when: FROM_PART_B,
     text: 'A get returns values that were put under its key, each once, and none beside one that replaced it.',
     rules: ['not-put', 'false-sibling'],
   },
   {
     id: 'visibility',
-    when: QUORUMS,
+    when: FROM_PART_B,
     text: 'A get *sees* the puts in the table above that had succeeded when it began. It returns nothing that such a put replaced. It returns the value of the put, unless a returned value or a delete has replaced that.',
     rules: ['came-back', 'lost'],
     afterRecovery: probeVisibility,
   },
   {
     id: 'availability',
-    when: QUORUMS,
+    when: FROM_PART_B,
     text: 'A call succeeds if its node can reach enough nodes, and none of their messages is lost or late, even if those nodes were away a moment ago. A round trip and a write to the disk then take less than 200 ms together.',
     rules: ['refused'],
     whileFaulty: probeAvailability,
@@ -90,14 +90,14 @@ export const clauses = [
   },
   {
     id: 'replication',
-    when: QUORUMS,
+    when: FROM_PART_B,
     text: 'Without faults, all owners have a put at any level 300 ms after it.',
     rules: ['not-spread'],
     afterRecovery: probeReplication,
   },
   {
     id: 'read-repair',
-    when: QUORUMS,
+    when: FROM_PART_B,
     text: '300 ms after a get, the R owners that answered have what it returned.',
     rules: ['not-repaired'],
     whileFaulty: probeReadRepair,
@@ -105,25 +105,25 @@ export const clauses = [
   },
   {
     id: 'short-context',
-    when: QUORUMS,
+    when: FROM_PART_B,
     text: 'After any number of puts on owners, without faults, a context has at most 400 characters.',
     rules: ['long-context'],
   },
   {
     id: 'owners-first',
-    when: HANDOFF,
+    when: FROM_PART_C,
     text: 'While all owners can be reached, `sloppy` is the same as `quorum`: only owners count.',
     rules: ['stand-in-counted'],
   },
   {
     id: 'sloppy-visibility',
-    when: HANDOFF,
+    when: FROM_PART_C,
     text: 'While two nodes reach only each other, their sloppy gets see their sloppy puts.',
     rules: ['stand-in-silent'],
   },
   {
     id: 'handoff',
-    when: HANDOFF,
+    when: FROM_PART_C,
     text: '10 s after the faults, a sloppy put that succeeded is on two owners; on one, if a node is gone for good.',
     rules: ['not-handed-off'],
     afterRecovery(cluster) {
@@ -133,7 +133,7 @@ export const clauses = [
   },
   {
     id: 'only-owners',
-    when: HANDOFF,
+    when: FROM_PART_C,
     text: '10 s after the faults, with all nodes up, a value occurs only in the tables of its owners.',
     rules: ['hint-kept'],
     afterRecovery(cluster) {
@@ -143,20 +143,20 @@ export const clauses = [
   },
   {
     id: 'convergence',
-    when: ANTI_ENTROPY,
+    when: FROM_PART_D,
     text: '10 s after the faults, all owners that are up have the same values, and every put that succeeded.',
     rules: ['not-converged'],
     afterRecovery: probeConvergence,
   },
   {
     id: 'quiet',
-    when: ANTI_ENTROPY,
+    when: FROM_PART_D,
     text: 'With 200 keys, and no put for 10 s, a node sends at most 1,000 bytes a second on average.',
     rules: ['chatty'],
   },
   {
     id: 'narrow-repair',
-    when: ANTI_ENTROPY,
+    when: FROM_PART_D,
     text: 'If one key of 200 differs, messages name at most 50 keys to repair it.',
     rules: ['lists-all'],
   },

@@ -11,6 +11,6 @@ export function expectShortContext(cluster: LeaderlessCluster, { key, context }:
     ruleId: 'long-context',
     rule: 'Without faults, a context has at most 400 characters (contract, CONTEXT_MAX)',
     evidence: `after ${puts.length} puts it has ${context.length}: ${context.slice(0, 50)}…`,
-    lookAt: 'what does a context gain with each put, and could one number stand for many puts?',
+    hint: 'what does a context gain with each put, and could one number stand for many puts?',
   });
 }

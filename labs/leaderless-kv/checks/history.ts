@@ -152,8 +152,7 @@ export class KeyHistory {
           `${formatText(unexpectedValue)} was ${this.#putsByValue.has(unexpectedValue) ? 'put only once' : 'never put there'}`,
           ...this.putsOf([unexpectedValue]),
         ),
-        lookAt:
-          'where does this value come from, and how is a put recognised when it arrives again?',
+        hint: 'where does this value come from, and how is a put recognised when it arrives again?',
       };
     for (const put of this.putsOf(values)) {
       const staleValue = values.find((value) => put.replaces.has(value));
@@ -187,7 +186,7 @@ export class KeyHistory {
   buildCounterexample(
     gets: readonly Get[],
     puts: readonly Put[],
-  ): Required<Pick<Failure, 'core' | 'picture' | 'about'>> {
+  ): Required<Pick<Failure, 'core' | 'diagram' | 'about'>> {
     const firstIndex = Math.max(0, this.puts.findIndex((put) => puts.includes(put)) - 1);
     const markedCalls: Call[] = [...puts, ...gets];
     const calls = [
@@ -201,7 +200,7 @@ export class KeyHistory {
       )
       .map((line) => (line.length > 76 ? `${line.slice(0, 75)}…` : line));
     const about = { keys: gets.slice(0, 1).map(({ key }) => key) };
-    return { core: markedCalls.map(describeOperation), picture: diagram, about };
+    return { core: markedCalls.map(describeOperation), diagram, about };
   }
 
   putsOf(values: readonly string[]): Put[] {

@@ -84,7 +84,7 @@ export function checkQuorum(
       ruleId: 'stand-in-counted',
       rule: 'While all owners can be reached, only owners count for a sloppy call (handout, The contract)',
       evidence: `${callText}, and ${participantsText} can have taken part in that time`,
-      lookAt: 'when is a node that is no owner asked, and when does its answer count?',
+      hint: 'when is a node that is no owner asked, and when does its answer count?',
       about,
     };
   return call.kind === 'put'
@@ -94,8 +94,7 @@ export function checkQuorum(
         ruleId: 'too-few-disks',
         rule: 'A put succeeds only when it is on the disks of W nodes of its level (contract, Level)',
         evidence: `${callText}, and ${participantsText} can have written it to the disk in that time`,
-        lookAt:
-          'which answers were counted, and did a node reply before its write, or take the put for one that it had seen?',
+        hint: 'which answers were counted, and did a node reply before its write, or take the put for one that it had seen?',
       }
     : {
         about,
@@ -103,6 +102,6 @@ export function checkQuorum(
         ruleId: 'too-few-answers',
         rule: 'A get succeeds only when R nodes of its level have answered (contract, Level)',
         evidence: `${callText}, and ${participantsText} can have answered in that time`,
-        lookAt: 'what was counted as an answer?',
+        hint: 'what was counted as an answer?',
       };
 }

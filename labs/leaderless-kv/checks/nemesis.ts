@@ -3,7 +3,7 @@
  * go.
  */
 
-import { type Actions, type Draw, type NodeId, planned, type StepOf } from 'faultlab';
+import { type Actions, definePlan, type NodeId, type Rng, type StepOf } from 'faultlab';
 import { healAll, powerFailure } from '../../kit/faults.ts';
 import { type Level, OWNERS } from '../contract.ts';
 import type { Get } from './history.ts';
@@ -45,42 +45,42 @@ interface CallMix {
   readonly hasDeletes?: boolean;
 }
 
-function drawCalls(draw: Draw, { levels, hasDeletes }: CallMix): Steps {
+function drawCalls(rng: Rng, { levels, hasDeletes }: CallMix): Steps {
   const steps: Steps = [];
-  const firstKey = draw.int(1000, 9000);
-  for (let atMs = BOOT_MS; atMs < DURATION_MS; atMs += draw.pick([1, 5, 30, 80])) {
-    const level = draw.pick(levels);
+  const firstKey = rng.int(1000, 9000);
+  for (let atMs = BOOT_MS; atMs < DURATION_MS; atMs += rng.pick([1, 5, 30, 80])) {
+    const level = rng.pick(levels);
     // The key range moves over time, so that later calls do not repair all damage from a fault.
-    const key = `cart${firstKey + Math.floor(atMs / 1500) + draw.int(0, 1)}`;
-    const what = draw.pick<OperationStep['what']>([
+    const key = `cart${firstKey + Math.floor(atMs / 1500) + rng.int(0, 1)}`;
+    const what = rng.pick<OperationStep['what']>([
       'get',
       'get',
       'put',
       hasDeletes ? 'delete' : 'put',
     ]);
-    const index = draw.int(0, level === 'sloppy' ? 4 : OWNERS - 1);
-    steps.push({ atMs, do: 'ask', client: draw.int(1, 3), what, key, place: index, level });
+    const index = rng.int(0, level === 'sloppy' ? 4 : OWNERS - 1);
+    steps.push({ atMs, do: 'ask', client: rng.int(1, 3), what, key, place: index, level });
   }
   return steps;
 }
 
-function drawFaults(draw: Draw, nodes: readonly NodeId[]): Steps {
+function drawFaults(rng: Rng, nodes: readonly NodeId[]): Steps {
   const profile = {
-    dropChance: draw.pick([0, 0.05, 0.2]),
-    duplicateChance: draw.pick([0, 0.2]),
-    tailChance: draw.pick([0, 0.15]),
+    dropChance: rng.pick([0, 0.05, 0.2]),
+    duplicateChance: rng.pick([0, 0.2]),
+    tailChance: rng.pick([0, 0.15]),
     tailMs: TAIL_LATENCY_MS,
   };
   const steps: Steps = [
     { atMs: 0, do: 'network', profile },
-    { atMs: 0, do: 'disk', node: draw.pick(nodes), profile: { fsyncMs: 20 } },
+    { atMs: 0, do: 'disk', node: rng.pick(nodes), profile: { fsyncMs: 20 } },
   ];
-  for (let atMs = draw.int(200, 600); atMs < DURATION_MS; atMs += draw.int(200, 800)) {
-    const [node, second, ...rest] = draw.shuffle(nodes) as [NodeId, NodeId, ...NodeId[]];
-    const endMs = atMs + draw.int(200, 1200);
+  for (let atMs = rng.int(200, 600); atMs < DURATION_MS; atMs += rng.int(200, 800)) {
+    const [node, second, ...rest] = rng.shuffle(nodes) as [NodeId, NodeId, ...NodeId[]];
+    const endMs = atMs + rng.int(200, 1200);
     const heal = { atMs: endMs, do: 'heal' } as const;
     steps.push(
-      ...draw.pick<Steps>([
+      ...rng.pick<Steps>([
         [
           { atMs, do: 'crash', node },
           { atMs: endMs, do: 'restart', node },
@@ -109,9 +109,9 @@ export const randomScenario = (
 ) => ({
   nodes: 5,
   seeds: RANDOM_SEEDS,
-  ...planned(actions, (draw, ids) => [
-    ...drawCalls(draw, mix),
-    ...drawFaults(draw, Object.values(ids)),
+  ...definePlan(actions, (rng, ids) => [
+    ...drawCalls(rng, mix),
+    ...drawFaults(rng, Object.values(ids)),
   ]),
   run(cluster: LeaderlessCluster) {
     cluster.markChart('all faults are over');

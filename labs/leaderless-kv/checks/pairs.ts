@@ -37,7 +37,7 @@ export function writeOnIsolatedPair(
   { endsWithDelete = false } = {},
 ): void {
   const workload = workloadOf(cluster);
-  const [first, second] = cluster.draw.shuffle(cluster.nodes) as [NodeId, NodeId];
+  const [first, second] = cluster.rng.shuffle(cluster.nodes) as [NodeId, NodeId];
   const keys = keysForAllPositions(cluster, [first, second]);
   const putOn = (node: NodeId, gets: readonly Get[], isDelete = false) =>
     workload.expectSuccess(

@@ -16,7 +16,7 @@ export const isRunning = (cluster: LeaderlessCluster, node: NodeId) =>
 
 /** Fresh keys. No key is a substring of another. */
 export function newKeys(cluster: LeaderlessCluster, count: number): string[] {
-  const counter = cluster.state('keys', () => ({ next: cluster.draw.int(1000, 5000) }));
+  const counter = cluster.state('keys', () => ({ next: cluster.rng.int(1000, 5000) }));
   return Array.from({ length: count }, () => `cart${counter.next++}`);
 }
 
@@ -47,7 +47,7 @@ export function preferenceListsOf(
       ruleId: 'not-a-list',
       rule: 'A preference list has every node once (contract, RingLike)',
       evidence: `on a ring of ${nodes.join(', ')}, the list of ${formatText(key)} is ${JSON.stringify(list)?.slice(0, 120)}`,
-      lookAt: 'what happens at the end of the ring, and when a node is met again?',
+      hint: 'what happens at the end of the ring, and when a node is met again?',
     });
   });
 }
@@ -81,7 +81,7 @@ export function newKeysOwnedBy(
 export function newKey(cluster: LeaderlessCluster, textOf = (tag: string) => tag) {
   const [key = ''] = newKeys(cluster, 1).map(textOf);
   const [a, b, c, ...rest] = preferenceListOf(cluster, key);
-  const owners = cluster.draw.shuffle([a, b, c]) as [NodeId, NodeId, NodeId];
+  const owners = cluster.rng.shuffle([a, b, c]) as [NodeId, NodeId, NodeId];
   cluster.note(`the owners of ${formatText(key)} are ${a}, ${b} and ${c}`);
-  return { key, owners, fallbacks: cluster.draw.shuffle(rest) as [NodeId, NodeId] };
+  return { key, owners, fallbacks: cluster.rng.shuffle(rest) as [NodeId, NodeId] };
 }

@@ -44,7 +44,7 @@ const keysOf = (cluster: LeaderlessCluster) => [...workloadOf(cluster).histories
 
 const earlyReadKeysOf = (cluster: LeaderlessCluster) =>
   keysOf(cluster)
-    .filter(() => cluster.draw.chance(EARLY_READ_CHANCE))
+    .filter(() => cluster.rng.chance(EARLY_READ_CHANCE))
     .slice(0, EARLY_READS_MAX);
 
 const levelsOf = (cluster: LeaderlessCluster): Level[] =>
@@ -93,7 +93,7 @@ export function probeReadRepair(cluster: LeaderlessCluster, connectivity: Connec
     )
       return;
     const owners = ownersOf(cluster, key);
-    const reader = cluster.draw.pick(owners);
+    const reader = cluster.rng.pick(owners);
     const responders = owners.filter((owner) => connectivity.areConnected(reader, owner));
     const canOthersAnswer = without(owners, ...responders).some((other) =>
       responders.some((owner) => connectivity.areConnected(owner, other)),
@@ -109,8 +109,8 @@ export function probeReadRepair(cluster: LeaderlessCluster, connectivity: Connec
 export function probeConvergence(cluster: LeaderlessCluster): void {
   awaitSettled(cluster);
   expectAgreement(cluster);
-  if (featuresOf(cluster).hasDeletes || cluster.draw.chance(0.5)) return;
-  const node = cluster.draw.pick(cluster.nodes);
+  if (featuresOf(cluster).hasDeletes || cluster.rng.chance(0.5)) return;
+  const node = cluster.rng.pick(cluster.nodes);
   const workload = workloadOf(cluster);
   cluster.isolate(node);
   replaceDisk(cluster, node);
@@ -123,15 +123,15 @@ export function probeConvergence(cluster: LeaderlessCluster): void {
 
 /** Deletes some keys, and checks that their tombstones and earlier ones are garbage-collected. */
 export function probeTombstoneCollection(cluster: LeaderlessCluster): void {
-  if (cluster.draw.chance(0.5)) return;
+  if (cluster.rng.chance(0.5)) return;
   const workload = workloadOf(cluster);
   const deletedKeys = keysOf(cluster).filter((key) => {
-    const node = cluster.draw.pick(ownersOf(cluster, key));
+    const node = cluster.rng.pick(ownersOf(cluster, key));
     const contextFrom = workload.get(node, key, 'all');
     const lastPut = workload.historyOf(key).puts.at(-1);
     if (contextFrom.values.length === 0)
       return lastPut?.value === null && lastPut.completion?.ok && lastPut.readValues.length > 0;
-    if (cluster.draw.chance(0.3)) return false;
+    if (cluster.rng.chance(0.3)) return false;
     workload.put(node, key, 'all', { contextFrom, isDelete: true });
     return true;
   });
@@ -155,8 +155,8 @@ export function probeVisibility(cluster: LeaderlessCluster): void {
 export function probeReplication(cluster: LeaderlessCluster): void {
   awaitSettled(cluster);
   const { key, owners } = newKey(cluster);
-  const level = cluster.draw.pick(levelsOf(cluster));
-  const node = cluster.draw.pick(level === 'sloppy' ? cluster.nodes : owners);
+  const level = cluster.rng.pick(levelsOf(cluster));
+  const node = cluster.rng.pick(level === 'sloppy' ? cluster.nodes : owners);
   workloadOf(cluster).put(node, key, level);
   expectReplicated(cluster, key);
 }

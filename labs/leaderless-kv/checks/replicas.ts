@@ -105,7 +105,7 @@ export function expectRepaired(
       ruleId: 'not-repaired',
       rule: '300 ms after a get, the owners that it needed have what it returned (contract, PROPAGATION_MS)',
       evidence: `${describeCall(get)} returned ${formatValues(get.values)}, and 300 ms later ${replicaGet.node} ${missingValue === undefined ? 'still has' : 'lacks'} ${formatText(value)}: it returns ${formatValues(replicaGet.values)}`,
-      lookAt: 'which of the answers differ from the result, and is the own copy one of them?',
+      hint: 'which of the answers differ from the result, and is the own copy one of them?',
       ...history.buildCounterexample([get, replicaGet], history.putsOf([value])),
     });
   }

@@ -1,5 +1,5 @@
 /** The swarm of each part: it makes the calls that the part supports, and checks its clauses. */
-import { type Draw, type NodeId, swarm } from 'faultlab';
+import { type NodeId, type Rng, swarm } from 'faultlab';
 import { OWNERS } from '../contract.ts';
 import { type ClauseId, clauses } from './clauses.ts';
 import { envelope, type Operation } from './envelope.ts';
@@ -38,10 +38,10 @@ const keysOf = (cluster: LeaderlessCluster) =>
 const isAnyRunning = (cluster: LeaderlessCluster) =>
   cluster.nodes.some((node) => isRunning(cluster, node));
 
-function operate(cluster: LeaderlessCluster, operation: Operation, draw: Draw): NodeId | undefined {
+function operate(cluster: LeaderlessCluster, operation: Operation, rng: Rng): NodeId | undefined {
   const { what, level, place, context } = operation;
   if (!isAnyRunning(cluster)) return undefined;
-  const key = draw.pick(keysOf(cluster)[operation.key]);
+  const key = rng.pick(keysOf(cluster)[operation.key]);
   const coordinators = preferenceListOf(cluster, key).slice(
     0,
     level === 'sloppy' ? undefined : OWNERS,
@@ -57,7 +57,7 @@ function operate(cluster: LeaderlessCluster, operation: Operation, draw: Draw): 
   else if (what === 'update' || what === 'remove') workload.beginUpdate(node, key, level, options);
   else {
     const gets = context === 'none' ? [] : workload.historyOf(key).gets;
-    const contextFrom = context === 'any' && gets.length > 0 ? draw.pick(gets) : gets.at(-1);
+    const contextFrom = context === 'any' && gets.length > 0 ? rng.pick(gets) : gets.at(-1);
     workload.beginPut(node, key, level, { ...options, contextFrom });
   }
   return node;

@@ -100,6 +100,6 @@ export function expectSpaceFreed(
     ruleId: 'takes-room',
     rule: 'What must leave the tables takes no room there, however it is written (handout, The contract)',
     evidence: `${reason}, and its tables still take ${sizeOf(rows)} bytes, where ${Math.round(bytesMax)} are allowed; the largest is ${describeRow(largest)}`,
-    lookAt: 'what is this row for, and what removes it?',
+    hint: 'what is this row for, and what removes it?',
   });
 }

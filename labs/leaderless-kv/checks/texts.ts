@@ -3,7 +3,7 @@
  * `cart3630` or `jam-4`. Those with special characters or padding begin with a tag, by which they
  * are found in rows and named in evidence.
  */
-import type { Draw } from 'faultlab';
+import type { Rng } from 'faultlab';
 
 const TAG_PATTERN = /^(cart|[a-z]+-)\d+\b/;
 const LETTERS = [...'bcdfghjklmnpqstvwxz'];
@@ -15,8 +15,8 @@ export const HASH_BOUNDARY_KEYS = ['cart2gvbggf', 'cartf4och87', 'cartiwhfwpo'];
 export const withSpecialChars = (tag: string) => `${tag} a:b/c|d,e;f#g@h.i=J_"k"\\\t\n\0é🛒 `;
 
 /** Returns a function that pads a tag with random letters, which no encoding shortens much. */
-export const paddedTo = (length: number, draw: Draw) => (tag: string) =>
-  `${tag} ${Array.from({ length: length - tag.length - 1 }, () => draw.pick(LETTERS)).join('')}`;
+export const paddedTo = (length: number, rng: Rng) => (tag: string) =>
+  `${tag} ${Array.from({ length: length - tag.length - 1 }, () => rng.pick(LETTERS)).join('')}`;
 
 export const tagOf = (text: string) => TAG_PATTERN.exec(text)?.[0] ?? text;
 

@@ -91,7 +91,7 @@ export class Workload {
     const { contextFrom, isDelete, textOf = (tag) => tag } = options;
     const value = isDelete
       ? null
-      : textOf(`${this.#cluster.draw.pick(VALUE_WORDS)}-${++this.#valueCount}`);
+      : textOf(`${this.#cluster.rng.pick(VALUE_WORDS)}-${++this.#valueCount}`);
     const put = this.historyOf(key).add(
       this.#newInvocation(node, key, level),
       value,
@@ -134,7 +134,7 @@ export class Workload {
       ruleId: 'refused',
       rule: 'A call succeeds if its node can reach enough nodes for its level (handout, The contract)',
       evidence: `${describeCall(failedCall)} began at ${formatSeconds(failedCall.callAtMs)}, and gave up after ${latencyMs} ms`,
-      lookAt: 'whom does this node ask, how many answers does it need, and does it count its own?',
+      hint: 'whom does this node ask, how many answers does it need, and does it count its own?',
       about: subjectOfCall(failedCall),
     });
   }
@@ -187,7 +187,7 @@ export class Workload {
         ruleId: 'no-answer',
         rule: 'Every call resolves within 2 s (contract, ANSWER_MS)',
         evidence: `${describeCall(call)} began at ${formatSeconds(call.callAtMs)}, and had no answer 2 s later`,
-        lookAt: 'what does this call wait for, and what ends the wait if that never comes?',
+        hint: 'what does this call wait for, and what ends the wait if that never comes?',
         about: subjectOfCall(call),
       });
     });
@@ -205,7 +205,7 @@ export class Workload {
         ruleId: 'malformed',
         rule: 'A get resolves to a GetResult, and a put to a PutResult (contract)',
         evidence: `${describeCall(call)} resolved to ${JSON.stringify(result)?.slice(0, 200)}`,
-        lookAt: 'which member is missing, or has another type?',
+        hint: 'which member is missing, or has another type?',
       });
     call.completion = { atMs: this.#cluster.nowMs, ok: ok === true };
     if (ok && call.kind === 'get') Object.assign(call, { values, context });

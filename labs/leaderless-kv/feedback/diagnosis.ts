@@ -116,7 +116,7 @@ export function diagnose(run: FailedRun): Diagnosis | undefined {
   const citedValues = values.filter((value) => mentions(finding.evidence, value));
   const wrongRow = firstWrongRow(trace, { key, changes, citedValues });
   if (wrongRow !== undefined) {
-    const { change, lookAt } = wrongRow;
+    const { change, hint } = wrongRow;
     const changesSoFar = changes.slice(0, changes.indexOf(change) + 1);
     const lastChangeByNode = new Map(changesSoFar.slice(0, -1).map((item) => [item.node, item]));
     const latestChanges = changesSoFar.filter(
@@ -130,12 +130,12 @@ export function diagnose(run: FailedRun): Diagnosis | undefined {
       ...receivedMessages.slice(-2),
       ...latestChanges.map((item) => rowEvent(item, run.epochMs)),
     ];
-    return { title, moments: [...args, ...groupByNode(events)], lookAt };
+    return { title, moments: [...args, ...groupByNode(events)], hint };
   }
   return {
     title,
     moments: mergeRepeats([...timeline, ...otherTraffic]),
-    lookAt: explainFailure(run, {
+    hint: explainFailure(run, {
       key,
       value: (offendingPut ?? citedPuts.at(-1))?.value ?? null,
       citedValues,

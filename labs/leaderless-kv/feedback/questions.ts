@@ -3,9 +3,9 @@
  * Students choose their messages, so the questions use only calls, results and the order of events.
  */
 import {
-  type Explain,
   type Measurement,
   predictMetric,
+  type QuestionSet,
   question,
   type RunRecord,
   seconds,
@@ -114,7 +114,7 @@ const farOwnerDownQuestion = question('far-owner-down', async (run) => {
   };
 });
 
-export const explain: readonly Explain[] = [
+export const explain: readonly QuestionSet[] = [
   {
     scenario: 'B4',
     questions: [siblingsQuestion, whichLine()],

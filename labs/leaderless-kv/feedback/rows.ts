@@ -30,7 +30,7 @@ interface Put {
 
 export interface WrongRowChange {
   readonly change: RowChange;
-  readonly lookAt: string;
+  readonly hint: string;
 }
 
 /** The tag by which a value is found in rows and messages, or null for a delete. */
@@ -125,7 +125,7 @@ export function firstWrongRow(
     if (lostValue !== undefined)
       return {
         change,
-        lookAt: `${eventText}, and dropped ${lostValue}, which no client had replaced: ${ownPut ? 'which siblings may a put remove?' : explainDroppedValue(trace, changes, change, lostValue)}`,
+        hint: `${eventText}, and dropped ${lostValue}, which no client had replaced: ${ownPut ? 'which siblings may a put remove?' : explainDroppedValue(trace, changes, change, lostValue)}`,
       };
     const replacingPutOf = (value: string) =>
       invokedPuts.find(
@@ -137,7 +137,7 @@ export function firstWrongRow(
     if (staleValue !== undefined)
       return {
         change,
-        lookAt: `${eventText}, and has ${staleValue} beside ${replacingPutOf(staleValue)?.value}, which replaced it: ${explainKeptValue(ownPut, staleValue, valuesBefore)}`,
+        hint: `${eventText}, and has ${staleValue} beside ${replacingPutOf(staleValue)?.value}, which replaced it: ${explainKeptValue(ownPut, staleValue, valuesBefore)}`,
       };
   }
   return undefined;

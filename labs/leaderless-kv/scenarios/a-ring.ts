@@ -19,9 +19,9 @@ const EDGE_CASE_KEYS = [...HASH_BOUNDARY_KEYS, '', 'constructor', withSpecialCha
 const scenarioDefaults = { nodes: 3, points: 3, seeds: LONG_RUN_SEEDS };
 
 /** Draws node names of which one is a prefix of the others, like `n1` and `n12`. */
-function drawNodes({ draw }: LeaderlessCluster, count: number): NodeId[] {
-  const prefix = `n${draw.int(1, 99)}`;
-  return draw.shuffle(Array.from({ length: count }, (_, i) => `${prefix}${i || ''}`));
+function drawNodes({ rng }: LeaderlessCluster, count: number): NodeId[] {
+  const prefix = `n${rng.int(1, 99)}`;
+  return rng.shuffle(Array.from({ length: count }, (_, i) => `${prefix}${i || ''}`));
 }
 
 /** The node that occurs most often. */
@@ -42,8 +42,7 @@ function expectAllNodesUsed(
     ruleId: 'unused-node',
     rule: 'Each node comes first for some keys (handout, The contract)',
     evidence: `on a ring of ${nodes.join(', ')}, none of ${lists.length} keys has ${unusedNode} first`,
-    lookAt:
-      'where on the ring does the list of a key begin, and how much of the ring leads to this node?',
+    hint: 'where on the ring does the list of a key begin, and how much of the ring leads to this node?',
   });
 }
 
@@ -109,7 +108,7 @@ export const ring: readonly Scenario<LeaderlessContract>[] = [
     ...scenarioDefaults,
     id: 'A1',
     title: 'the list of a key has every node once, and is the same for all who compute it',
-    lookAt: 'what does a place on the ring depend on, and can two nodes get the same one?',
+    hint: 'what does a place on the ring depend on, and can two nodes get the same one?',
     run(cluster) {
       const keys = [...newKeys(cluster, KEY_COUNT), ...EDGE_CASE_KEYS];
       for (const size of [1, 4, 2, 12]) {
@@ -144,16 +143,12 @@ export const ring: readonly Scenario<LeaderlessContract>[] = [
     ...scenarioDefaults,
     id: 'A2',
     title: 'a new node takes some keys, and no key moves between the old nodes',
-    lookAt: 'what in the calculation changes with the number of nodes?',
+    hint: 'what in the calculation changes with the number of nodes?',
     run(cluster) {
       const keys = newKeys(cluster, KEY_COUNT);
-      for (const size of [
-        cluster.draw.int(4, 6),
-        cluster.draw.int(2, 3),
-        cluster.draw.int(9, 11),
-      ]) {
+      for (const size of [cluster.rng.int(4, 6), cluster.rng.int(2, 3), cluster.rng.int(9, 11)]) {
         const nodes = drawNodes(cluster, size);
-        const addedNode = cluster.draw.pick(nodes);
+        const addedNode = cluster.rng.pick(nodes);
         expectAllNodesUsed(cluster, nodes, expectOnlyInserted(cluster, keys, { nodes, addedNode }));
       }
       // Every join that leads to a ring of at most four given nodes.
@@ -170,7 +165,7 @@ export const ring: readonly Scenario<LeaderlessContract>[] = [
     id: 'A3',
     seeds: BALANCE_SEEDS,
     title: 'no node owns much more than its share of the keys',
-    lookAt: 'how even are the gaps between ten random points, and between a thousand?',
+    hint: 'how even are the gaps between ten random points, and between a thousand?',
     run(cluster) {
       const nodes = drawNodes(cluster, 10);
       const lists = preferenceListsOf(cluster, newKeys(cluster, KEY_COUNT), nodes);
@@ -188,7 +183,7 @@ export const ring: readonly Scenario<LeaderlessContract>[] = [
     ...scenarioDefaults,
     id: 'A4',
     title: 'the work of a node that fails is shared by many others',
-    lookAt: 'does a node have the same neighbours at each of its places?',
+    hint: 'does a node have the same neighbours at each of its places?',
     run(cluster) {
       const nodes = drawNodes(cluster, 10);
       const lists = preferenceListsOf(cluster, newKeys(cluster, KEY_COUNT), nodes);

@@ -27,7 +27,7 @@ export const quorumLimits: readonly Scenario<LeaderlessContract>[] = [
     title: 'a late or doubled reply counts once, and only for the call that asked',
     points: 2,
     nodes: 5,
-    lookAt: 'are replies counted, or the owners that sent them, and which call is a reply for?',
+    hint: 'are replies counted, or the owners that sent them, and which call is a reply for?',
     ...scriptedScenario((cluster, workload) => {
       const { key, owners } = newKey(cluster);
       const [a, b, c] = owners;
@@ -69,7 +69,7 @@ export const quorumLimits: readonly Scenario<LeaderlessContract>[] = [
     title: 'a call succeeds as soon as its owners are back, and also if they are slow',
     points: 2,
     nodes: 5,
-    lookAt: 'what do failed calls leave behind, and how long does a request wait for its reply?',
+    hint: 'what do failed calls leave behind, and how long does a request wait for its reply?',
     ...scriptedScenario((cluster, workload) => {
       const { key, owners } = newKey(cluster);
       const [a, b, c] = owners;
@@ -86,7 +86,7 @@ export const quorumLimits: readonly Scenario<LeaderlessContract>[] = [
           while (cluster.nowMs < endMs) {
             workload.beginGet(a, key, 'all');
             workload.beginPut(a, key, 'quorum', { contextFrom: workload.get(a, key, 'one') });
-            cluster.run(cluster.draw.int(100, 250));
+            cluster.run(cluster.rng.int(100, 250));
           }
         });
         callAllOwners('all');
@@ -102,10 +102,10 @@ export const quorumLimits: readonly Scenario<LeaderlessContract>[] = [
     title: 'any text can be a key or a value, and keys do not affect each other',
     points: 1,
     nodes: 5,
-    lookAt: 'where is a key or a value split, joined, used as a member name, or tested for truth?',
+    hint: 'where is a key or a value split, joined, used as a member name, or tested for truth?',
     ...scriptedScenario((cluster, workload) => {
       const { key } = newKey(cluster);
-      const padToLongText = paddedTo(5000, cluster.draw);
+      const padToLongText = paddedTo(5000, cluster.rng);
       const cases = [
         { key, textOf: () => '' },
         { key: `${key}0`, textOf: withSpecialChars },
@@ -113,7 +113,7 @@ export const quorumLimits: readonly Scenario<LeaderlessContract>[] = [
         { key: newKey(cluster, withSpecialChars).key, textOf: withSpecialChars },
         { key: newKey(cluster, padToLongText).key, textOf: withSpecialChars },
         { key: 'constructor', textOf: withSpecialChars },
-      ].map((each) => ({ ...each, owners: cluster.draw.shuffle(ownersOf(cluster, each.key)) }));
+      ].map((each) => ({ ...each, owners: cluster.rng.shuffle(ownersOf(cluster, each.key)) }));
       for (const { key, textOf, owners } of cases)
         for (const node of owners.slice(0, 1)) workload.update(node, key, 'all', { textOf });
       powerFailure(cluster);
@@ -132,7 +132,7 @@ export const quorumLimits: readonly Scenario<LeaderlessContract>[] = [
     title: 'nothing is cut short: many siblings, many restarts, and a context that is old',
     points: 2,
     nodes: 3,
-    lookAt: 'what is capped, pruned, or kept only in memory?',
+    hint: 'what is capped, pruned, or kept only in memory?',
     ...scriptedScenario((cluster, workload) => {
       const { key, owners } = newKey(cluster);
       const [a, b, c] = owners;
@@ -163,7 +163,7 @@ export const quorumLimits: readonly Scenario<LeaderlessContract>[] = [
     title: 'a crash at any write, fsync or message loses no put, and no later one',
     points: 1,
     nodes: 3,
-    lookAt: 'what has left this node, or reached its disk, without the rest of the same put?',
+    hint: 'what has left this node, or reached its disk, without the rest of the same put?',
     sweep: ['write', 'fsync', 'send'],
     seeds: { test: 2, grade: 4 },
     run(cluster) {
@@ -195,7 +195,7 @@ export const quorumLimits: readonly Scenario<LeaderlessContract>[] = [
     id: 'B16',
     title: 'under any mix of faults, quorums keep all their promises',
     points: 3,
-    lookAt: 'which fault in the story came just before the first wrong row or message?',
+    hint: 'which fault in the story came just before the first wrong row or message?',
     seeds: SWARM_SEEDS,
     ...swarmFor({}),
   },

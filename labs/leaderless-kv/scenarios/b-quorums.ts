@@ -21,11 +21,11 @@ export const quorums: readonly Scenario<LeaderlessContract>[] = [
     ...scenarioDefaults,
     id: 'B1',
     title: 'a put reaches all owners at every level, and replaces what its client had read',
-    lookAt: 'who is sent a put, and what does each of them do with the value that it had?',
+    hint: 'who is sent a put, and what does each of them do with the value that it had?',
     ...scriptedScenario((cluster, workload) => {
       const { key, owners } = newKey(cluster);
       for (const level of STRICT_LEVELS) {
-        workload.update(cluster.draw.pick(owners), key, level);
+        workload.update(cluster.rng.pick(owners), key, level);
         expectReplicated(cluster, key);
       }
       // Each put but the first begins while the one before is still on its way.
@@ -37,12 +37,12 @@ export const quorums: readonly Scenario<LeaderlessContract>[] = [
     ...scenarioDefaults,
     id: 'B2',
     title: 'a quorum get sees the last quorum put, whichever owner is cut off',
-    lookAt: 'two owners answer differently: how does the get know which value is the newer one?',
+    hint: 'two owners answer differently: how does the get know which value is the newer one?',
     ...scriptedScenario((cluster, workload) => {
       const { key, owners } = newKey(cluster);
       for (const isolatedOwner of [...owners, ...owners]) {
         cluster.partition([isolatedOwner], without(cluster.nodes, isolatedOwner));
-        workload.update(cluster.draw.pick(without(owners, isolatedOwner)), key, 'quorum');
+        workload.update(cluster.rng.pick(without(owners, isolatedOwner)), key, 'quorum');
       }
       cluster.heal();
       for (const owner of owners) workload.get(owner, key, 'quorum');
@@ -52,7 +52,7 @@ export const quorums: readonly Scenario<LeaderlessContract>[] = [
     ...scenarioDefaults,
     id: 'B3',
     title: 'a call fails in time without enough owners, and succeeds when they are back',
-    lookAt: 'what is known after a timeout, and what may be undone then?',
+    hint: 'what is known after a timeout, and what may be undone then?',
     ...scriptedScenario((cluster, workload) => {
       const { key, owners, fallbacks } = newKey(cluster);
       const [a, b, c] = owners;
@@ -75,7 +75,7 @@ export const quorums: readonly Scenario<LeaderlessContract>[] = [
     ...scenarioDefaults,
     id: 'B4',
     title: 'concurrent values stay side by side, until a client that has seen them replaces them',
-    lookAt: 'what had the client of each put seen, and what had only its node seen?',
+    hint: 'what had the client of each put seen, and what had only its node seen?',
     ...scriptedScenario((cluster, workload) => {
       const { key, owners } = newKey(cluster);
       const [a, b, c] = owners;
@@ -99,19 +99,19 @@ export const quorums: readonly Scenario<LeaderlessContract>[] = [
     ...scenarioDefaults,
     id: 'B5',
     title: 'two clients that write in turns leave two siblings and a short context',
-    lookAt: 'a context covers one sibling and not the other: what tells the two apart?',
+    hint: 'a context covers one sibling and not the other: what tells the two apart?',
     ...scriptedScenario((cluster, workload) => {
       const { key, owners } = newKey(cluster);
       const other = newKey(cluster);
       let contextFrom = workload.get(owners[0], key, 'quorum');
       for (let round = 0; round < 100; round++) {
-        const node = round < 4 ? owners[0] : cluster.draw.pick(owners);
+        const node = round < 4 ? owners[0] : cluster.rng.pick(owners);
         const otherClientGet = workload.get(node, key, 'quorum');
         workload.put(node, key, 'quorum', { contextFrom });
         contextFrom = otherClientGet;
         expectShortContext(cluster, contextFrom);
         // A context must grow neither with time nor with the puts of other keys.
-        if (round % 2 === 0) workload.update(cluster.draw.pick(other.owners), other.key, 'one');
+        if (round % 2 === 0) workload.update(cluster.rng.pick(other.owners), other.key, 'one');
         cluster.run(200);
       }
     }),
@@ -120,7 +120,7 @@ export const quorums: readonly Scenario<LeaderlessContract>[] = [
     ...scenarioDefaults,
     id: 'B6',
     title: 'a put replaces what its client has seen, also on an owner that has not seen it',
-    lookAt: 'the old value arrives after the put that replaced it: what remembers that it is old?',
+    hint: 'the old value arrives after the put that replaced it: what remembers that it is old?',
     ...scriptedScenario((cluster, workload) => {
       const { key, owners } = newKey(cluster);
       const [a, b, c] = owners;
@@ -138,7 +138,7 @@ export const quorums: readonly Scenario<LeaderlessContract>[] = [
     ...scenarioDefaults,
     id: 'B7',
     title: 'a put that succeeded survives a power failure, and later puts are told from it',
-    lookAt: 'what names a put, and can a node use that name again after a crash?',
+    hint: 'what names a put, and can a node use that name again after a crash?',
     ...scriptedScenario((cluster, workload) => {
       const { key, owners } = newKey(cluster);
       const [a, b, c] = owners;
@@ -177,7 +177,7 @@ export const quorums: readonly Scenario<LeaderlessContract>[] = [
     ...scenarioDefaults,
     id: 'B8',
     title: 'a put whose messages are late, doubled or unanswered is still one put',
-    lookAt: 'what happens when a put arrives again after a client has replaced it?',
+    hint: 'what happens when a put arrives again after a client has replaced it?',
     ...scriptedScenario((cluster, workload) => {
       const { key, owners } = newKey(cluster);
       const [a, b, c] = owners;
@@ -201,7 +201,7 @@ export const quorums: readonly Scenario<LeaderlessContract>[] = [
     ...scenarioDefaults,
     id: 'B9',
     title: 'a get repairs the owners that it finds behind',
-    lookAt: 'which of the answers differ from the result, and is the own copy one of them?',
+    hint: 'which of the answers differ from the result, and is the own copy one of them?',
     ...scriptedScenario((cluster, workload) => {
       const { key, owners } = newKey(cluster);
       const [a, b, c] = owners;
@@ -227,8 +227,8 @@ export const quorums: readonly Scenario<LeaderlessContract>[] = [
       cluster.note('from now on, repairs meet newer puts');
       cluster.network(fixedLatency(20));
       for (let round = 0; round < 30; round++) {
-        if (round % 3 === 0) workload.beginGet(cluster.draw.pick(owners), key, 'all');
-        workload.beginUpdate(cluster.draw.pick(owners), key, 'one');
+        if (round % 3 === 0) workload.beginGet(cluster.rng.pick(owners), key, 'all');
+        workload.beginUpdate(cluster.rng.pick(owners), key, 'one');
         cluster.run(7);
       }
       workload.get(a, key, 'all');
@@ -238,7 +238,7 @@ export const quorums: readonly Scenario<LeaderlessContract>[] = [
     id: 'B10',
     title: 'through crashes, cuts and loss no value is lost, and none comes back',
     points: 3,
-    lookAt: 'which copies of this key were merged, and what did each of them claim to have seen?',
+    hint: 'which copies of this key were merged, and what did each of them claim to have seen?',
     ...randomScenario({ levels: ['quorum', ...STRICT_LEVELS] }),
   },
   ...quorumLimits,

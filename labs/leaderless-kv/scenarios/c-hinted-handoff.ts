@@ -128,7 +128,7 @@ export const handoff: readonly Scenario<LeaderlessContract>[] = [
     ...scenarioDefaults,
     id: 'C1',
     title: 'a sloppy call prefers the owners, succeeds with any two nodes, and fails with one',
-    lookAt: 'what does a stand-in answer when it is asked for a key that it keeps for others?',
+    hint: 'what does a stand-in answer when it is asked for a key that it keeps for others?',
     ...scriptedScenario((cluster, workload) => {
       const first = newKey(cluster);
       workload.areOwnersReachable = true;
@@ -175,7 +175,7 @@ export const handoff: readonly Scenario<LeaderlessContract>[] = [
     ...scenarioDefaults,
     id: 'C2',
     title: 'stand-ins hand what they took to the owners, and then remove it',
-    lookAt: 'how does a stand-in learn that an owner is back, and when is its work done?',
+    hint: 'how does a stand-in learn that an owner is back, and when is its work done?',
     ...scriptedScenario((cluster, workload) => {
       for (const hasOwner of [false, true]) {
         const { key, owners, fallbacks } = newKey(cluster);
@@ -196,7 +196,7 @@ export const handoff: readonly Scenario<LeaderlessContract>[] = [
       }
       const { key, owners, fallbacks } = newKey(cluster);
       const bytesBefore = fallbacks.map((node) => tableBytesOn(cluster, node));
-      const textOf = paddedTo(LONG_VALUE_CHARS, cluster.draw);
+      const textOf = paddedTo(LONG_VALUE_CHARS, cluster.rng);
       cluster.partition(fallbacks, owners);
       workload.put(fallbacks[0], key, 'sloppy', { textOf });
       cluster.heal();
@@ -214,7 +214,7 @@ export const handoff: readonly Scenario<LeaderlessContract>[] = [
     ...scenarioDefaults,
     id: 'C3',
     title: 'what only stand-ins have survives their crash, and handoffs that are lost',
-    lookAt: 'what does a stand-in know after a restart, and what after a handoff without a reply?',
+    hint: 'what does a stand-in know after a restart, and what after a handoff without a reply?',
     ...scriptedScenario((cluster, workload) => {
       const { key, owners, fallbacks } = newKey(cluster);
       cluster.partition(owners, fallbacks);
@@ -250,8 +250,7 @@ export const handoff: readonly Scenario<LeaderlessContract>[] = [
     ...scenarioDefaults,
     id: 'C4',
     title: 'a node that stands in again does not overwrite what it handed off before',
-    lookAt:
-      'how does a stand-in name a put when it has removed the earlier ones, and what does that name cover?',
+    hint: 'how does a stand-in name a put when it has removed the earlier ones, and what does that name cover?',
     ...scriptedScenario((cluster, workload) => {
       const { key, owners, fallbacks } = newKey(cluster);
       for (let round = 0; round < 3; round++) {
@@ -281,7 +280,7 @@ export const handoff: readonly Scenario<LeaderlessContract>[] = [
     ...scenarioDefaults,
     id: 'C5',
     title: 'a put that arrives during a handoff is handed off, too',
-    lookAt: 'the owner confirms what was sent: is that still what the stand-in has?',
+    hint: 'the owner confirms what was sent: is that still what the stand-in has?',
     ...scriptedScenario((cluster, workload) => {
       if (cluster.seed % 2 === 1) putWhenHintIsSent(cluster, workload);
       else putWhenHandoffIsDue(cluster, workload);
@@ -292,7 +291,7 @@ export const handoff: readonly Scenario<LeaderlessContract>[] = [
     id: 'C6',
     title: 'through crashes, cuts and loss every sloppy put that succeeded reaches its owners',
     points: 2,
-    lookAt: 'which two nodes had this put when it succeeded, and what did each do with it?',
+    hint: 'which two nodes had this put when it succeeded, and what did each do with it?',
     ...randomScenario({ levels: ['quorum', 'sloppy', 'sloppy', 'sloppy'] }, expectHandedOff),
   },
   ...handoffLimits,

@@ -25,7 +25,7 @@ export const handoffLimits: readonly Scenario<LeaderlessContract>[] = [
     ...scenarioDefaults,
     id: 'C7',
     title: 'any two nodes can serve any key, and a slow owner is not replaced by a stand-in',
-    lookAt: 'which places in the list do the two nodes have, and what does each do in that role?',
+    hint: 'which places in the list do the two nodes have, and what does each do in that role?',
     ...scriptedScenario((cluster, workload) => {
       writeOnIsolatedPair(cluster);
       const { key, owners, fallbacks } = newKey(cluster);
@@ -54,7 +54,7 @@ export const handoffLimits: readonly Scenario<LeaderlessContract>[] = [
     ...scenarioDefaults,
     id: 'C8',
     title: 'many hints outlast the longest fault, of the owners or of the stand-ins',
-    lookAt: 'what ends the attempts to hand off, and how many hints does one round take?',
+    hint: 'what ends the attempts to hand off, and how many hints does one round take?',
     ...scriptedScenario((cluster, workload) => {
       const { key, owners, fallbacks } = newKey(cluster);
       const [d, e] = fallbacks;
@@ -63,7 +63,7 @@ export const handoffLimits: readonly Scenario<LeaderlessContract>[] = [
       const expectAllHandedOff = () => {
         expectHandedOff(cluster);
         expectOnlyOnOwners(cluster);
-        cluster.run(cluster.draw.int(0, 3000));
+        cluster.run(cluster.rng.int(0, 3000));
       };
       const manyKeys = cluster.seed % 2 === 1 ? newKeysOwnedBy(cluster, owners, MANY_HINTS) : [];
       runOutage(cluster, { kind: 'cut', nodes: owners }, () => putAll([key, ...manyKeys]));
@@ -83,7 +83,7 @@ export const handoffLimits: readonly Scenario<LeaderlessContract>[] = [
     ...scenarioDefaults,
     id: 'C9',
     title: 'a sloppy put reaches an owner, whichever node is gone for good',
-    lookAt: 'which nodes had this put when one went, and does a dead node hold up the handoff?',
+    hint: 'which nodes had this put when one went, and does a dead node hold up the handoff?',
     ...scriptedScenario((cluster, workload) => {
       const { key, owners, fallbacks } = newKey(cluster);
       const [d] = fallbacks;
@@ -114,7 +114,7 @@ export const handoffLimits: readonly Scenario<LeaderlessContract>[] = [
     id: 'C10',
     title: 'under any mix of faults, sloppy quorums keep all their promises',
     points: 2,
-    lookAt: 'which nodes took this put, and which fault in the story hit them or their messages?',
+    hint: 'which nodes took this put, and which fault in the story hit them or their messages?',
     seeds: SWARM_SEEDS,
     ...swarmFor({ hasHandoff: true }),
   },

@@ -74,7 +74,7 @@ export const antiEntropy: readonly Scenario<LeaderlessContract>[] = [
     ...scenarioDefaults,
     id: 'D1',
     title: 'an owner gets a put that it missed, though nobody reads it and its sender is gone',
-    lookAt: 'who notices that two copies differ, and from what?',
+    hint: 'who notices that two copies differ, and from what?',
     ...scriptedScenario((cluster, workload) => {
       const { key, owners } = newKey(cluster);
       // Two keys with the same history can cancel out if their hashes are combined naively.
@@ -89,7 +89,7 @@ export const antiEntropy: readonly Scenario<LeaderlessContract>[] = [
     ...scenarioDefaults,
     id: 'D2',
     title: 'an owner with an empty disk gets everything back, and its new puts are new',
-    lookAt: 'what do the others remember about this node that it has forgotten itself?',
+    hint: 'what do the others remember about this node that it has forgotten itself?',
     ...scriptedScenario((cluster, workload) => {
       const { key, owners } = newKey(cluster);
       const [a] = owners;
@@ -118,7 +118,7 @@ export const antiEntropy: readonly Scenario<LeaderlessContract>[] = [
     id: 'D3',
     title: 'owners that agree send little, and still notice when one of them loses its disk',
     sizes: [5, 3],
-    lookAt: 'do two owners with the same values compute the same hash, and over the same keys?',
+    hint: 'do two owners with the same values compute the same hash, and over the same keys?',
     ...scriptedScenario((cluster, workload) => {
       const { n1, n2 } = cluster.ids;
       const keys = newKeys(cluster, TRAFFIC_KEY_COUNT).map(
@@ -162,13 +162,13 @@ export const antiEntropy: readonly Scenario<LeaderlessContract>[] = [
     id: 'D4',
     title: 'one key that differs is found without listing the others',
     nodes: 3,
-    lookAt: 'the hashes over all keys differ: how can two nodes narrow down where?',
+    hint: 'the hashes over all keys differ: how can two nodes narrow down where?',
     ...scriptedScenario((cluster, workload) => {
       // The missing key sorts first, so it shifts any groups that are formed by position.
       const missingPlacement = newKey(cluster);
       const stalePlacement = newKey(cluster);
       const otherKeys = newKeys(cluster, TRAFFIC_KEY_COUNT - 2).map(
-        paddedTo(LONG_KEY_CHARS, cluster.draw),
+        paddedTo(LONG_KEY_CHARS, cluster.rng),
       );
       workload.populate([stalePlacement.key, ...otherKeys]);
       const counts = [stalePlacement, missingPlacement].map((placement) => {
@@ -187,7 +187,7 @@ export const antiEntropy: readonly Scenario<LeaderlessContract>[] = [
     id: 'D5',
     title: 'after crashes, cuts and loss all owners agree, whatever the levels were',
     points: 2,
-    lookAt: 'when did these owners last compare this key, and what did each take from the other?',
+    hint: 'when did these owners last compare this key, and what did each take from the other?',
     ...randomScenario({ levels: ['one', 'one', 'quorum'] }, expectConverged),
   },
   {
@@ -195,7 +195,7 @@ export const antiEntropy: readonly Scenario<LeaderlessContract>[] = [
     id: 'D6',
     title: 'any two owners repair each other after the longest fault, whichever node is gone',
     sizes: [5, 5, 3, 5, 5, 5],
-    lookAt: 'what is left of a comparison that failed, and does a dead peer hold up the others?',
+    hint: 'what is left of a comparison that failed, and does a dead peer hold up the others?',
     ...scriptedScenario((cluster, workload) => {
       const deadNode =
         cluster.nodes.toSorted()[cluster.seed % cluster.nodes.length] ?? cluster.ids.n1;
@@ -204,13 +204,13 @@ export const antiEntropy: readonly Scenario<LeaderlessContract>[] = [
       );
       workload.populate(keys.slice(20));
       // Give anti-entropy time to back off, in stores that do so while replicas agree.
-      cluster.run(cluster.draw.int(20_000, 40_000));
+      cluster.run(cluster.rng.int(20_000, 40_000));
       runOutage(cluster, { kind: 'cut', nodes: cluster.nodes }, () => {
         cluster.crash(deadNode);
         for (const key of [...keys, ...HASH_BOUNDARY_KEYS, 'constructor']) {
-          const writers = cluster.draw.shuffle(without(ownersOf(cluster, key), deadNode));
-          for (const node of writers.slice(0, cluster.draw.int(1, 2)))
-            if (cluster.draw.chance(0.5)) workload.beginUpdate(node, key, 'one');
+          const writers = cluster.rng.shuffle(without(ownersOf(cluster, key), deadNode));
+          for (const node of writers.slice(0, cluster.rng.int(1, 2)))
+            if (cluster.rng.chance(0.5)) workload.beginUpdate(node, key, 'one');
             else workload.beginPut(node, key, 'one');
         }
       });
@@ -223,7 +223,7 @@ export const antiEntropy: readonly Scenario<LeaderlessContract>[] = [
     id: 'D7',
     title: 'anti-entropy finishes while clients keep writing, and overwrites none of their puts',
     nodes: 3,
-    lookAt: 'what can change between the start of a comparison and its end?',
+    hint: 'what can change between the start of a comparison and its end?',
     ...scriptedScenario((cluster, workload) => {
       const coldPlacement = newKey(cluster);
       const hotKeys = newKeys(cluster, 3);
@@ -233,7 +233,7 @@ export const antiEntropy: readonly Scenario<LeaderlessContract>[] = [
       cluster.network(fixedLatency(40));
       const endMs = cluster.nowMs + SETTLE_MS;
       while (cluster.nowMs < endMs) {
-        for (const node of [b, c]) workload.beginUpdate(node, cluster.draw.pick(hotKeys), 'one');
+        for (const node of [b, c]) workload.beginUpdate(node, cluster.rng.pick(hotKeys), 'one');
         cluster.run(50);
       }
       expectAgreement(cluster, [coldPlacement.key]);
@@ -245,7 +245,7 @@ export const antiEntropy: readonly Scenario<LeaderlessContract>[] = [
     id: 'D8',
     title: 'under any mix of faults, and after a lost disk, owners agree in the end',
     points: 2,
-    lookAt: 'which fault in the story made these copies differ, and what should have noticed?',
+    hint: 'which fault in the story made these copies differ, and what should have noticed?',
     seeds: SWARM_SEEDS,
     ...swarmFor({ hasAntiEntropy: true }),
   },

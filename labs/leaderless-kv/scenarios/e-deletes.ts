@@ -48,7 +48,7 @@ export const deletes: readonly Scenario<LeaderlessContract>[] = [
     title: 'a delete removes what its client had seen, and nothing else',
     points: 1,
     nodes: 5,
-    lookAt: 'in what does a delete differ from any other put?',
+    hint: 'in what does a delete differ from any other put?',
     ...scriptedScenario((cluster, workload) => {
       const { key, owners } = newKey(cluster);
       const [a, b, c] = owners;
@@ -82,15 +82,14 @@ export const deletes: readonly Scenario<LeaderlessContract>[] = [
     title: 'an owner that missed a delete does not undo it, and in the end all forget the key',
     points: 2,
     nodes: 3,
-    lookAt:
-      'from when does each owner count the age of a tombstone, and who can still send it a copy?',
+    hint: 'from when does each owner count the age of a tombstone, and who can still send it a copy?',
     ...scriptedScenario((cluster, workload) => {
       const [a, b, c] = newKey(cluster).owners;
       const rounds = OUTAGE_KINDS.map((kind) => ({ kind, keys: newKeys(cluster, 2) }));
       const allKeys = rounds.flatMap(({ keys }) => keys);
       workload.populate(allKeys);
       // Let the values age, so that the age of a tombstone differs from that of its value.
-      cluster.run(TOMBSTONE_GC_MS + cluster.draw.int(0, SETTLE_MS));
+      cluster.run(TOMBSTONE_GC_MS + cluster.rng.int(0, SETTLE_MS));
       for (const { kind, keys } of rounds) {
         const [deletedInMajority = '', deletedInMinority = ''] = keys;
         runOutage(cluster, { kind, nodes: [c] }, () => {
@@ -114,7 +113,7 @@ export const deletes: readonly Scenario<LeaderlessContract>[] = [
     title: 'a forgotten key can be used again, and an old context does not replace its new value',
     points: 1,
     nodes: 3,
-    lookAt: 'the nodes have forgotten the names of the old puts: who has not?',
+    hint: 'the nodes have forgotten the names of the old puts: who has not?',
     ...scriptedScenario((cluster, workload) => {
       const { key, owners } = newKey(cluster);
       const [a, b, c] = owners;
@@ -145,7 +144,7 @@ export const deletes: readonly Scenario<LeaderlessContract>[] = [
     title: 'stand-ins hand off a delete, but no value that was deleted and forgotten meanwhile',
     points: 2,
     nodes: 5,
-    lookAt: 'which hints are sent, and can one be older than a tombstone gets?',
+    hint: 'which hints are sent, and can one be older than a tombstone gets?',
     ...scriptedScenario((cluster, workload) => {
       const { key, owners, fallbacks } = newKey(cluster);
       const [a, b] = owners;
@@ -205,7 +204,7 @@ export const deletes: readonly Scenario<LeaderlessContract>[] = [
     id: 'E5',
     title: 'through crashes, cuts and loss no delete is undone, and none takes too much',
     points: 1,
-    lookAt: 'does a copy without values travel on every path on which other copies do?',
+    hint: 'does a copy without values travel on every path on which other copies do?',
     ...randomScenario(
       { levels: ['one', 'sloppy', 'sloppy', 'quorum'], hasDeletes: true },
       expectConverged,
@@ -216,7 +215,7 @@ export const deletes: readonly Scenario<LeaderlessContract>[] = [
     title: 'a delete is replicated, repaired and kept by stand-ins like any other put',
     points: 1,
     nodes: 5,
-    lookAt: 'where is a copy without values taken for no copy at all?',
+    hint: 'where is a copy without values taken for no copy at all?',
     ...scriptedScenario((cluster, workload) => {
       const { key, owners, fallbacks } = newKey(cluster);
       const [a, b, c] = owners;
@@ -246,7 +245,7 @@ export const deletes: readonly Scenario<LeaderlessContract>[] = [
     id: 'E10',
     title: 'under any mix of faults, the whole store keeps all its promises',
     points: 2,
-    lookAt: 'where was a copy of this key when the faults ended, and what became of each?',
+    hint: 'where was a copy of this key when the faults ended, and what became of each?',
     seeds: SWARM_SEEDS,
     ...swarmFor({ hasHandoff: true, hasAntiEntropy: true, hasDeletes: true }),
   },

@@ -89,13 +89,13 @@ export const garbageCollection: readonly Scenario<LeaderlessContract>[] = [
     title: 'deleted keys take no room on any node, though they are read and the power fails',
     points: 2,
     nodes: 5,
-    lookAt: 'which rows does a key cause on each node, and what restarts the wait for their end?',
+    hint: 'which rows does a key cause on each node, and what restarts the wait for their end?',
     ...scriptedScenario((cluster, workload) => {
-      const { nodes, ids, draw } = cluster;
+      const { nodes, ids, rng } = cluster;
       const emptyBytes = nodes.map((node) => tableBytesOn(cluster, node));
       const keys = newKeys(cluster, DELETED_KEYS)
         .map(withSpecialChars)
-        .map(paddedTo(LONG_KEY_CHARS, draw));
+        .map(paddedTo(LONG_KEY_CHARS, rng));
       const readKeys = keys.slice(0, 3);
       const read = (key: string) =>
         workload.expectSuccess(nodes.map((node) => workload.beginGet(node, key, 'sloppy')));
@@ -137,7 +137,7 @@ export const garbageCollection: readonly Scenario<LeaderlessContract>[] = [
     title: 'the end of a tombstone takes no value with it, and no later tombstone',
     points: 1,
     nodes: 3,
-    lookAt: 'is the row that is removed still the one whose time has run out?',
+    hint: 'is the row that is removed still the one whose time has run out?',
     ...scriptedScenario((cluster, workload) => {
       const { key: firstKey, owners } = newKey(cluster);
       const [a, b, c] = owners;
@@ -181,7 +181,7 @@ export const garbageCollection: readonly Scenario<LeaderlessContract>[] = [
     points: 1,
     nodes: 3,
     sizes: [3, 5],
-    lookAt: 'do handoff, a delete and the removal of a row each update the hashes?',
+    hint: 'do handoff, a delete and the removal of a row each update the hashes?',
     ...scriptedScenario((cluster, workload) => {
       const keys = newKeys(cluster, TRAFFIC_KEY_COUNT).map((key) => `${key}/of/a/customer`);
       workload.populate(keys);

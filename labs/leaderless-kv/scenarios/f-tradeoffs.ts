@@ -210,14 +210,14 @@ export const tradeoffs: readonly Scenario<LeaderlessContract>[] = [
     ...scenarioDefaults,
     id: 'F1',
     title: 'in a partition, each setting gives up answers or freshness, and no more than it must',
-    lookAt: 'which calls can each side finish alone, and do they wait behind those that it cannot?',
+    hint: 'which calls can each side finish alone, and do they wait behind those that it cannot?',
     run: measurePartition,
   },
   {
     ...scenarioDefaults,
     id: 'F2',
     title: 'without a partition, a call waits only for the nearest owners that it needs',
-    lookAt: 'are all owners asked at once, and which answer ends the wait?',
+    hint: 'are all owners asked at once, and which answer ends the wait?',
     run: measureLatency,
   },
   {
@@ -225,7 +225,7 @@ export const tradeoffs: readonly Scenario<LeaderlessContract>[] = [
     id: 'F3',
     title: 'no call waits for an owner that it does not need, whichever owner that is',
     nodes: 5,
-    lookAt: 'is one owner asked before the others, or does a call wait behind another?',
+    hint: 'is one owner asked before the others, or does a call wait behind another?',
     ...scriptedScenario(isolateAndDelayEachOwner),
   },
 ];

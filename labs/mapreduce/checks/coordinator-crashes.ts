@@ -74,7 +74,7 @@ export class CoordinatorCrashes {
         ruleId: 'run-again',
         rule: 'What was finished half a second before the coordinator crashed is not run again (handout, The contract)',
         evidence: `${formatTask(rerun)} of ${rerun.job} had been run to the end before ${COORDINATOR} crashed at ${formatSeconds(crashedMs)}, and began again on ${rerun.worker} at ${formatSeconds(rerun.startMs)}`,
-        picture: ganttChart(cluster, findJob(cluster, rerun.job)?.submittedMs ?? 0),
+        diagram: ganttChart(cluster, findJob(cluster, rerun.job)?.submittedMs ?? 0),
       });
     }
   }

@@ -25,7 +25,7 @@ export function expectLowIdleTraffic(cluster: MapReduceCluster): void {
     ruleId: 'chatter',
     rule: `While there is no job, a worker costs at most ${IDLE_REQUESTS_PER_S_MAX} requests a second (handout, The contract)`,
     evidence: `there was no job from ${formatSeconds(fromMs)} to ${formatSeconds(cluster.nowMs)}, and the nodes sent ${requestsPerSecond.toFixed(0)} requests a second for each worker`,
-    lookAt: 'how often does an idle worker ask, and which timers are still running?',
+    hint: 'how often does an idle worker ask, and which timers are still running?',
   });
 }
 
@@ -54,7 +54,7 @@ export function expectNoIdleWorker(cluster: MapReduceCluster, submission: Submit
     ruleId: 'idle-worker',
     rule: 'All workers take part in a job that has enough tasks (handout, The contract)',
     evidence: `${job.id} had ${job.inputs.length} map tasks of equal length, and ${idleWorkers.join(', ')} ran none of its tasks${cluster.describeSilence(...idleWorkers)}`,
-    lookAt: 'does this worker still ask for tasks, and what is the reply?',
+    hint: 'does this worker still ask for tasks, and what is the reply?',
   });
 }
 
@@ -67,6 +67,6 @@ export function expectFewAttempts(cluster: MapReduceCluster, submission: Submitt
     ruleId: 'needless-runs',
     rule: `On a calm cluster a job of ${tasks} tasks costs at most ${tasks + EXTRA_ATTEMPTS_MAX} runs (handout, The contract)`,
     evidence: `no worker failed, and the ${tasks} tasks of ${job.id} were run ${attempts} times`,
-    picture: ganttChart(cluster, submittedMs),
+    diagram: ganttChart(cluster, submittedMs),
   });
 }

@@ -20,11 +20,11 @@ export function runCrashLoop(cluster: MapReduceCluster): void {
   for (let i = 0; i < ROUND_COUNT && jobs.current !== undefined; i++) {
     // Requests that arrive during the fsync may be answered by an incarnation that persists
     // nothing.
-    const arrival = cluster.draw.chance(0.7) ? { afterBootMs: SLOW_FSYNC_MS / 3 } : {};
-    crashes.crashAndDelayMessages(cluster.draw.int(20, 150), arrival);
+    const arrival = cluster.rng.chance(0.7) ? { afterBootMs: SLOW_FSYNC_MS / 3 } : {};
+    crashes.crashAndDelayMessages(cluster.rng.int(20, 150), arrival);
     cluster.run(SLOW_FSYNC_MS - 1);
-    crashes.crashAndDelayMessages(cluster.draw.int(1, 60));
-    cluster.run(cluster.draw.int(SLOW_FSYNC_MS, 80));
+    crashes.crashAndDelayMessages(cluster.rng.int(1, 60));
+    cluster.run(cluster.rng.int(SLOW_FSYNC_MS, 80));
   }
   jobs.expectDone();
 }

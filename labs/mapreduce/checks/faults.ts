@@ -2,7 +2,7 @@
  * The faults of random plans. They pick a worker by its role at that moment, such as running a map.
  */
 
-import { type Actions, type Draw, endAfter, type NodeId, type StepOf } from 'faultlab';
+import { type Actions, endAfter, type NodeId, type Rng, type StepOf } from 'faultlab';
 import { pickBySeed } from '../../kit/cases.ts';
 import { cutBetween, healAll } from '../../kit/faults.ts';
 import { without } from '../../kit/nodes.ts';
@@ -26,7 +26,7 @@ export function setSweepCrashMode(cluster: MapReduceCluster, nodes: readonly Nod
  * The worker that began a task of this phase last, and is still running it; undefined when there is
  * none.
  */
-export function workerRunning(cluster: MapReduceCluster, phase: Phase): NodeId | undefined {
+export function workerInPhase(cluster: MapReduceCluster, phase: Phase): NodeId | undefined {
   return attemptsOf(cluster).findLast((attempt) => attempt.phase === phase && isRunning(attempt))
     ?.worker;
 }
@@ -46,8 +46,8 @@ function targetOf(cluster: MapReduceCluster, { role }: WorkerFault): NodeId {
   const worker =
     role === 'has map output'
       ? workerWithMapOutput(cluster)
-      : workerRunning(cluster, role === 'runs a map' ? 'map' : 'reduce');
-  return worker ?? cluster.draw.pick(workersOf(cluster));
+      : workerInPhase(cluster, role === 'runs a map' ? 'map' : 'reduce');
+  return worker ?? cluster.rng.pick(workersOf(cluster));
 }
 
 /** Makes an action that faults the worker in `role` for `forMs`. `inject` returns the undo. */
@@ -116,24 +116,24 @@ type Fault = Exclude<keyof typeof actions, 'order'>;
 /**
  * Draws a job and four to eight faults of at most three kinds. More kinds would mask each other.
  */
-export function randomPlan(kinds: readonly Fault[]): (draw: Draw) => StepOf<typeof actions>[] {
-  return (draw) => {
-    const chosenKinds = draw.shuffle(kinds).slice(0, 3);
+export function randomPlan(kinds: readonly Fault[]): (rng: Rng) => StepOf<typeof actions>[] {
+  return (rng) => {
+    const chosenKinds = rng.shuffle(kinds).slice(0, 3);
     const steps: StepOf<typeof actions>[] = [
-      { atMs: 0, do: 'network', profile: { dropChance: draw.pick([0, 0, 0.05, 0.2]) } },
+      { atMs: 0, do: 'network', profile: { dropChance: rng.pick([0, 0, 0.05, 0.2]) } },
       { atMs: 0, do: 'order' },
     ];
     let atMs = 0;
-    for (let i = draw.int(4, 8); i > 0; i--) {
-      atMs += draw.int(20, 500);
-      const role = draw.pick(ROLES);
-      const forMs = draw.pick([50, 500, 2500, 9000]);
+    for (let i = rng.int(4, 8); i > 0; i--) {
+      atMs += rng.int(20, 500);
+      const role = rng.pick(ROLES);
+      const forMs = rng.pick([50, 500, 2500, 9000]);
       steps.push({
         atMs,
-        do: draw.pick(chosenKinds),
+        do: rng.pick(chosenKinds),
         role,
         forMs,
-        from: draw.pick([COORDINATOR, FILES, 'workers']),
+        from: rng.pick([COORDINATOR, FILES, 'workers']),
       });
     }
     return steps;

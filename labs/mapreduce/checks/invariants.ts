@@ -10,7 +10,7 @@ import { FILES } from '../contract.ts';
 import { attemptRecorder, endedTasks } from './attempts.ts';
 import { diagnoseOutput, OUTPUT_RULE } from './job-result.ts';
 import { diffOutput } from './output-difference.ts';
-import { pairsComeFromWorkers, pairsStayOnWorkers } from './shuffle.ts';
+import { mapOutputComesFromWorkers, mapOutputStaysOnWorkers } from './shuffle.ts';
 import { findJob, type SubmittedJob, submittedJobsOf } from './submitted-jobs.ts';
 import { stepRecorder } from './task-steps.ts';
 import type { MapReduceContract } from './types.ts';
@@ -30,7 +30,7 @@ function phaseOrder(): Invariant<MapReduceContract> {
         ruleId: 'phases',
         rule: 'A reduce task needs the output of every map task, so it begins after all of them (MapReduce, §3.1)',
         evidence: `reduce ${value.task} began on ${worker} at ${formatSeconds(context.nowMs)}; no worker had run map ${unfinishedMaps.join(', ')} to the end`,
-        lookAt: 'what made the coordinator count these map tasks as done?',
+        hint: 'what made the coordinator count these map tasks as done?',
       });
     },
   };
@@ -63,7 +63,7 @@ function atomicOutputs({
         : jobsWithOutput
             .slice(0, -1)
             .findLast((earlierJob) => text !== '' && !differenceFor(earlierJob));
-      const picture = lastCalls(context, {
+      const diagram = lastCalls(context, {
         title: `that give the name ${file}`,
         pick: ({ args }) => (args as { to?: unknown } | null)?.to === file,
       });
@@ -74,48 +74,47 @@ function atomicOutputs({
           ruleId: 'late-output',
           rule: 'When a job is done its output files belong to the caller, and no file appears there later (contract, CoordinatorLike.run)',
           evidence: `${finishedJob.job.id} was done at ${formatSeconds(finishedJob.doneMs ?? 0)}, and its outputs were taken away; at ${formatSeconds(context.nowMs)} ${by} created ${file} again${currentJobText}`,
-          lookAt:
-            'which node renames the draft of an attempt, and what may have changed since it decided to?',
-          picture,
+          hint: 'which node renames the draft of an attempt, and what may have changed since it decided to?',
+          diagram,
         });
       }
       if (finishedJob !== undefined || difference === undefined) return;
       const evidence = `at ${formatSeconds(context.nowMs)} ${by} made ${file} hold ${text.length} characters: it ${difference.description}`;
       const task = submission.job.outputs.indexOf(file);
-      const { origin, lookAt, hasWrongInput } = diagnoseOutput(context, submission, task);
+      const { origin, hint, hasWrongInput } = diagnoseOutput(context, submission, task);
       if (difference.isPartial && !hasWrongInput)
         context.fail({
           kind: 'safety',
           ruleId: 'half-output',
           rule: 'An output file is complete or absent, at every moment (contract, CoordinatorLike.run)',
           evidence,
-          lookAt: 'what does a reader find in this file while it is being written?',
-          picture,
+          hint: 'what does a reader find in this file while it is being written?',
+          diagram,
         });
       context.fail({
         kind: 'safety',
         ruleId: 'output',
         rule: OUTPUT_RULE,
         evidence: `${evidence}; ${origin}`,
-        ...(lookAt === undefined ? {} : { lookAt }),
+        ...(hint === undefined ? {} : { hint }),
       });
     },
   };
 }
 
 /** The hunt for part B. It allows late outputs, as zombie workers are part C. */
-export const PART_B_HUNT = 'H1';
+export const PART_B_HUNT_ID = 'H1';
 
 /** Creates the invariants for one run. */
 export function invariants({ id }: Scenario<MapReduceContract>): Invariant<MapReduceContract>[] {
-  const allowsLateOutput = id.startsWith('B') || id === PART_B_HUNT;
+  const allowsLateOutput = id.startsWith('B') || id === PART_B_HUNT_ID;
   return [
     recordCalls('rename', 'remove', 'write'),
     attemptRecorder(),
     stepRecorder(),
     phaseOrder(),
-    pairsStayOnWorkers(),
-    pairsComeFromWorkers(),
+    mapOutputStaysOnWorkers(),
+    mapOutputComesFromWorkers(),
     ...(id.startsWith('A') ? [] : [atomicOutputs({ allowsLateOutput })]),
   ];
 }

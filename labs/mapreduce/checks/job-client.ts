@@ -83,7 +83,7 @@ export class JobClient {
   }
 
   /** The current job, if there is one, must be done by the deadline, which counts from now. */
-  expectDone({ ruleId, text, withinMs }: Deadline = RECOVERY_DEADLINE, lookAt?: string): void {
+  expectDone({ ruleId, text, withinMs }: Deadline = RECOVERY_DEADLINE, hint?: string): void {
     const [cluster, submission] = [this.#cluster, this.current];
     if (submission === undefined) return;
     if (cluster.runUntil(() => submission.doneMs !== undefined, withinMs)) return;
@@ -92,8 +92,8 @@ export class JobClient {
       ruleId,
       rule: `A job is done ${text} (handout, The contract)`,
       evidence: `${submission.job.id}, ordered at ${formatSeconds(submission.submittedMs)}, was not done at ${formatSeconds(cluster.nowMs)}: ${this.#describeProgress(submission)}`,
-      picture: ganttChart(cluster, submission.submittedMs),
-      ...(lookAt === undefined ? {} : { lookAt }),
+      diagram: ganttChart(cluster, submission.submittedMs),
+      ...(hint === undefined ? {} : { hint }),
     });
   }
 

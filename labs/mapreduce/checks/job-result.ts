@@ -21,14 +21,14 @@ export function collectAndCheckOutputs(cluster: MapReduceCluster, submission: Su
     const text = cluster.invoke(FILES, 'take', output) ?? undefined;
     const difference = diffOutput(expectedOutputs[task] ?? '', text);
     if (difference === undefined) continue;
-    const { origin, lookAt } = diagnoseOutput(cluster, submission, task);
+    const { origin, hint } = diagnoseOutput(cluster, submission, task);
     cluster.fail({
       kind: 'safety',
       ruleId: 'output',
       rule: OUTPUT_RULE,
       evidence: `${job.id} was said to be done at ${formatSeconds(cluster.nowMs)}; ${output}, of reduce ${task}, ${difference.description}; ${origin}`,
-      ...(lookAt === undefined ? {} : { lookAt }),
-      picture: lastCalls(cluster, {
+      ...(hint === undefined ? {} : { hint }),
+      diagram: lastCalls(cluster, {
         title: 'that rename, remove or fail to write a file',
         pick: ({ to, method, reply }) => to === FILES && !(method === 'write' && isOk(reply?.body)),
       }),
@@ -40,7 +40,7 @@ interface OutputDiagnosis {
   readonly origin: string;
   readonly hasWrongInput?: true;
   /** A question about the first step that may have gone wrong. */
-  readonly lookAt?: string;
+  readonly hint?: string;
 }
 
 /** Says whether a wrong output was already wrong when a function returned it. */
@@ -60,19 +60,18 @@ export function diagnoseOutput(
     return {
       origin: describeWrongInput(wrongAttempt, submission),
       hasWrongInput: true,
-      lookAt: WRONG_INPUT_QUESTIONS[wrongAttempt.phase],
+      hint: WRONG_INPUT_HINTS[wrongAttempt.phase],
     };
   const attemptTexts = attempts.map(
     ({ worker, startMs }) => `${worker} from ${formatSeconds(startMs)}`,
   );
   return {
     origin: `it ran on ${attemptTexts.join(', ')}, and no function returned a wrong result`,
-    lookAt:
-      'who wrote, renamed or removed the file with this text, and what did the file service reply?',
+    hint: 'who wrote, renamed or removed the file with this text, and what did the file service reply?',
   };
 }
 
-const WRONG_INPUT_QUESTIONS = {
+const WRONG_INPUT_HINTS = {
   map: 'which text did this map task get, and what was the reply to its read?',
   reduce: 'from which attempts did this task get its pairs, and what if a fetch fails?',
 };
@@ -110,6 +109,6 @@ export function expectComputedByWorkers(cluster: MapReduceCluster, submission: S
     ruleId: 'not-run',
     rule: 'Workers make the outputs, with the functions of the job (contract, Functions)',
     evidence: `${job.id} was said to be done, and no worker has run ${uncomputedTasks.map(formatTask).join(', ')} to the end${detail}`,
-    lookAt: 'which code calls the functions that each worker gets, and with what?',
+    hint: 'which code calls the functions that each worker gets, and with what?',
   });
 }

@@ -14,7 +14,7 @@ import { isFileRequest, runUntilStep, type TaskStep } from './task-steps.ts';
 import type { MapReduceCluster } from './types.ts';
 
 /** A worker that is cut off for this long is assumed to have abandoned its attempt. */
-const GIVE_UP_MS = 3000;
+const ABANDON_ATTEMPT_MS = 3000;
 
 export interface LateRenameCase {
   /**
@@ -73,7 +73,7 @@ export function runWithLateRenames(cluster: MapReduceCluster, renames: LateRenam
   if (zombie !== undefined) {
     cutBetween(cluster, [zombie], without(cluster.nodes, zombie, COORDINATOR));
     cluster.resume(zombie);
-    cluster.after(GIVE_UP_MS, () => cluster.heal());
+    cluster.after(ABANDON_ATTEMPT_MS, () => cluster.heal());
   }
   onFirstRename?.(cluster);
   cluster.runUntil(() => jobs.current === undefined, lostForMs + lateForMs);
@@ -153,11 +153,11 @@ export function renameAfterSecondWriter(cluster: MapReduceCluster): void {
   cluster.note('writes are lost');
   jobs.submit({ words: defaultInputs(2), reduces: 1 });
   runUntilStep(cluster, 'reduce begins');
-  cluster.run(GIVE_UP_MS);
+  cluster.run(ABANDON_ATTEMPT_MS);
   cluster.note('writes arrive again');
   areWritesLost = false;
   runUntilStep(cluster, 'rename');
-  cluster.runUntil(() => jobs.current === undefined, GIVE_UP_MS);
+  cluster.runUntil(() => jobs.current === undefined, ABANDON_ATTEMPT_MS);
   cluster.filter(undefined);
   cluster.note('no more writes are lost');
   jobs.expectDone();

@@ -10,7 +10,7 @@ import { workersOf } from './workers.ts';
 export function runNextJob(cluster: MapReduceCluster, duringJob: () => void): void {
   const jobs = jobClient(cluster);
   jobs.submit({ words: defaultInputs(6), reduces: 4 });
-  cluster.run(cluster.draw.int(50, 700));
+  cluster.run(cluster.rng.int(50, 700));
   duringJob();
   jobs.expectDone();
   cluster.run(2000); // Give late outputs time to appear; `atomicOutputs` catches them.

@@ -24,12 +24,12 @@ function limitDisks(cluster: MapReduceCluster, sizeBytes: number): void {
 }
 
 const fillDisks = (cluster: MapReduceCluster) => limitDisks(cluster, 0);
-const cutOffFiles = (cluster: MapReduceCluster) => cluster.isolate(FILES);
+const isolateFileService = (cluster: MapReduceCluster) => cluster.isolate(FILES);
 const cutOffCoordinator = (cluster: MapReduceCluster) =>
   cutBetween(cluster, workersOf(cluster), [COORDINATOR]);
 
 const FAULTS: readonly Outage['inject'][] = [
-  cutOffFiles,
+  isolateFileService,
   (cluster) => cluster.cut(FILES, without(cluster.nodes, FILES)),
   cutOffCoordinator,
   (cluster) => cluster.cut(COORDINATOR, workersOf(cluster)),
@@ -43,8 +43,8 @@ const FAULTS: readonly Outage['inject'][] = [
 /** Uncapped exponential backoff may happen to retry soon after one of these times, but not both. */
 const LONG_CUTS: readonly Outage[] = [70_000, 100_000].flatMap((forMs) => [
   { inject: cutOffCoordinator, step: 'map ends', forMs },
-  { inject: cutOffFiles, step: 'map ends', forMs },
-  { inject: cutOffFiles, step: 'rename', forMs },
+  { inject: isolateFileService, step: 'map ends', forMs },
+  { inject: isolateFileService, step: 'rename', forMs },
 ]);
 
 export const OUTAGES: readonly Outage[] = [

@@ -12,7 +12,7 @@ import type { MapReduceContract } from './types.ts';
 import { isWorker } from './workers.ts';
 
 /** A message with this many distinct input words is assumed to carry map output. */
-const WORDS_IN_PAIRS_MIN = 8;
+const MAP_OUTPUT_WORDS_MIN = 8;
 
 export function failMapOutput(context: Pick<InvariantContext, 'fail'>, evidence: string): never {
   return context.fail({
@@ -20,12 +20,12 @@ export function failMapOutput(context: Pick<InvariantContext, 'fail'>, evidence:
     ruleId: 'map-output',
     rule: 'The pairs of a map task stay on its worker, where other workers fetch them (handout, The contract)',
     evidence,
-    lookAt: 'which nodes need the pairs of a map task, and where do they get them?',
+    hint: 'which nodes need the pairs of a map task, and where do they get them?',
   });
 }
 
 /** Until a worker has finished a reduce task, it may send job data only to other workers. */
-export function pairsStayOnWorkers(): Invariant<MapReduceContract> {
+export function mapOutputStaysOnWorkers(): Invariant<MapReduceContract> {
   const [mappers, reducers] = [new Set<NodeId>(), new Set<NodeId>()];
   let inputWords: ReadonlySet<string> | undefined;
   return {
@@ -42,7 +42,7 @@ export function pairsStayOnWorkers(): Invariant<MapReduceContract> {
       if (to !== COORDINATOR || !mappers.has(from) || reducers.has(from)) return;
       inputWords ??= new Set(submittedJobsOf(context).flatMap(({ texts }) => wordsIn(texts)));
       const sentWords = new Set(wordsIn(body).filter((word) => inputWords?.has(word)));
-      if (sentWords.size < WORDS_IN_PAIRS_MIN) return;
+      if (sentWords.size < MAP_OUTPUT_WORDS_MIN) return;
       failMapOutput(
         context,
         `${from}, which has run no reduce task, sent ${sentWords.size} different words of the inputs to ${COORDINATOR} at ${formatSeconds(context.nowMs)}, in "${method}"`,
@@ -56,7 +56,7 @@ const wordsIn = (value: unknown): string[] =>
   (JSON.stringify(value) ?? '').replaceAll(/\\[nrt]/g, ' ').match(/[a-z]+\d+/g) ?? [];
 
 /** A correct reduce result requires a causal chain of messages from the worker of each map task. */
-export function pairsComeFromWorkers(): Invariant<MapReduceContract> {
+export function mapOutputComesFromWorkers(): Invariant<MapReduceContract> {
   /** One bit for each map task of the run. */
   const bitByMapTask = new Map<string, bigint>();
   const bitOf = (job: string, map: number) => {

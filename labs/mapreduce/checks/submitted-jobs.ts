@@ -92,6 +92,6 @@ function textsOf(cluster: MapReduceCluster, spec: InputSpec): readonly string[] 
   if ('inputsOf' in spec) return spec.inputsOf.texts;
   const { words, vocabulary = 200 } = spec;
   const prefix = wordPrefixOf(cluster);
-  const drawWord = () => `${prefix}${cluster.draw.int(1, vocabulary)}`;
+  const drawWord = () => `${prefix}${cluster.rng.int(1, vocabulary)}`;
   return words.map((count) => Array.from({ length: count }, drawWord).join(' '));
 }

@@ -4,7 +4,7 @@
  * times hardly ever hit two of them in one run.
  */
 
-import type { Draw, Envelope, NodeId, SwarmStep } from 'faultlab';
+import type { Envelope, NodeId, Rng, SwarmStep } from 'faultlab';
 import { COORDINATOR, FILES } from '../contract.ts';
 import type { JobInput } from './envelope.ts';
 import {
@@ -19,12 +19,12 @@ type Injection = Extract<SwarmStep, { readonly do: 'inject' }>;
 type UntimedFault<Step = Injection> = Step extends unknown
   ? Omit<Step, 'atMs' | 'do' | 'forMs'>
   : never;
-type FaultGenerator = (draw: Draw, workers: readonly NodeId[]) => UntimedFault;
+type FaultGenerator = (rng: Rng, workers: readonly NodeId[]) => UntimedFault;
 
 /** Targets the worker that triggered the fault, a worker with map output, or all workers. */
-function drawTargets(draw: Draw, workers: readonly NodeId[]): Pick<Injection, 'nodes' | 'target'> {
-  if (draw.chance(0.2)) return { nodes: workers };
-  return { nodes: [draw.pick(workers)], target: draw.pick(['source', 'source', 'preferred']) };
+function drawTargets(rng: Rng, workers: readonly NodeId[]): Pick<Injection, 'nodes' | 'target'> {
+  if (rng.chance(0.2)) return { nodes: workers };
+  return { nodes: [rng.pick(workers)], target: rng.pick(['source', 'source', 'preferred']) };
 }
 
 const DROPPED_MESSAGE_TYPES = [
@@ -38,64 +38,64 @@ const DROPPED_MESSAGE_TYPES = [
 ];
 
 const PART_B_FAULTS: readonly FaultGenerator[] = [
-  (draw, workers) => ({ fault: 'crash', ...drawTargets(draw, workers) }),
-  (draw, workers) => ({ fault: 'wipe', ...drawTargets(draw, workers) }),
-  (draw, workers) => ({ fault: 'fullDisk', ...drawTargets(draw, workers) }),
-  (draw, workers) => ({
+  (rng, workers) => ({ fault: 'crash', ...drawTargets(rng, workers) }),
+  (rng, workers) => ({ fault: 'wipe', ...drawTargets(rng, workers) }),
+  (rng, workers) => ({ fault: 'fullDisk', ...drawTargets(rng, workers) }),
+  (rng, workers) => ({
     fault: 'partition',
-    others: draw.pick([[COORDINATOR], [FILES], workers]),
-    ...drawTargets(draw, workers),
+    others: rng.pick([[COORDINATOR], [FILES], workers]),
+    ...drawTargets(rng, workers),
   }),
-  (draw, workers) => ({
+  (rng, workers) => ({
     fault: 'oneWayCut',
-    others: draw.pick([[COORDINATOR], [FILES], workers]),
-    direction: draw.pick(['inbound', 'outbound']),
-    ...drawTargets(draw, workers),
+    others: rng.pick([[COORDINATOR], [FILES], workers]),
+    direction: rng.pick(['inbound', 'outbound']),
+    ...drawTargets(rng, workers),
   }),
-  (draw) => ({
+  (rng) => ({
     fault: 'loss',
     nodes: [],
     messages: {
-      type: draw.pick(DROPPED_MESSAGE_TYPES),
+      type: rng.pick(DROPPED_MESSAGE_TYPES),
       side: 'any',
       chance: 1,
-      count: draw.pick([1, 2, 6, 30]),
+      count: rng.pick([1, 2, 6, 30]),
     },
   }),
 ];
 
 const PART_C_FAULTS: readonly FaultGenerator[] = [
-  (draw, workers) => ({ fault: 'pause', ...drawTargets(draw, workers) }),
-  (draw, workers) => ({
+  (rng, workers) => ({ fault: 'pause', ...drawTargets(rng, workers) }),
+  (rng, workers) => ({
     fault: 'slowCpu',
-    speed: draw.pick([1 / SLOWDOWN_FACTOR, 0.2]),
-    ...drawTargets(draw, workers),
+    speed: rng.pick([1 / SLOWDOWN_FACTOR, 0.2]),
+    ...drawTargets(rng, workers),
   }),
-  (draw) => ({
+  (rng) => ({
     fault: 'delay',
     nodes: [],
-    messages: { type: 'rename', side: 'any', chance: 1, count: draw.pick([1, 2, 8, 20]) },
-    delayMs: draw.pick([1000, MESSAGE_DELAY_MS_MAX]),
+    messages: { type: 'rename', side: 'any', chance: 1, count: rng.pick([1, 2, 8, 20]) },
+    delayMs: rng.pick([1000, MESSAGE_DELAY_MS_MAX]),
   }),
-  (draw, workers) => ({
+  (rng, workers) => ({
     fault: 'delay',
     messages: {
       type: 'any',
       side: 'from',
-      chance: draw.pick([0.5, 1]),
-      count: draw.pick([1, 3, 20]),
+      chance: rng.pick([0.5, 1]),
+      count: rng.pick([1, 3, 20]),
     },
-    delayMs: draw.pick([500, 1500, MESSAGE_DELAY_MS_MAX]),
-    ...drawTargets(draw, workers),
+    delayMs: rng.pick([500, 1500, MESSAGE_DELAY_MS_MAX]),
+    ...drawTargets(rng, workers),
   }),
 ];
 
 const PART_D_FAULTS: readonly FaultGenerator[] = [
   () => ({ fault: 'crash', nodes: [COORDINATOR] }),
-  (draw) => ({
+  (rng) => ({
     fault: 'crash',
     nodes: [COORDINATOR],
-    at: { boundary: draw.pick(['write', 'fsync', 'send']), after: draw.int(1, 3) },
+    at: { boundary: rng.pick(['write', 'fsync', 'send']), after: rng.int(1, 3) },
   }),
   (_, workers) => ({ fault: 'powerFailure', nodes: [COORDINATOR, ...workers] }),
 ];
@@ -108,21 +108,21 @@ export const TARGETED_FAULTS = {
 };
 
 /** Most triggers are steps of the first job. The others let a fault follow another fault. */
-function drawTrigger(draw: Draw, { maps, reduces }: JobInput): NonNullable<Injection['on']> {
-  const delayMs = draw.pick([0, 0, 0, 3, 10, 50, 400]);
-  const functionEvent = { event: 'output', name: draw.pick(['begins', 'ends']), delayMs } as const;
-  return draw.pick([
-    { ...functionEvent, count: draw.int(1, maps) },
-    { ...functionEvent, count: maps + draw.int(1, reduces) },
-    { ...functionEvent, count: maps + draw.int(1, reduces + 4) },
-    { event: 'message', name: draw.pick(['write', 'write.reply']), count: draw.int(1, 4), delayMs },
+function drawTrigger(rng: Rng, { maps, reduces }: JobInput): NonNullable<Injection['on']> {
+  const delayMs = rng.pick([0, 0, 0, 3, 10, 50, 400]);
+  const functionEvent = { event: 'output', name: rng.pick(['begins', 'ends']), delayMs } as const;
+  return rng.pick([
+    { ...functionEvent, count: rng.int(1, maps) },
+    { ...functionEvent, count: maps + rng.int(1, reduces) },
+    { ...functionEvent, count: maps + rng.int(1, reduces + 4) },
+    { event: 'message', name: rng.pick(['write', 'write.reply']), count: rng.int(1, 4), delayMs },
     {
       event: 'message',
-      name: draw.pick(['rename', 'rename.reply']),
-      count: draw.int(1, reduces),
+      name: rng.pick(['rename', 'rename.reply']),
+      count: rng.int(1, reduces),
       delayMs,
     },
-    { event: 'recovery', count: draw.int(1, 2), delayMs },
+    { event: 'recovery', count: rng.int(1, 2), delayMs },
   ]);
 }
 
@@ -133,26 +133,26 @@ export interface TargetedPlanOptions {
   readonly atMs: number;
 }
 
-export function drawTargetedPlan(draw: Draw, options: TargetedPlanOptions): SwarmStep<JobInput>[] {
+export function drawTargetedPlan(rng: Rng, options: TargetedPlanOptions): SwarmStep<JobInput>[] {
   const { envelope, faults, workers, atMs } = options;
   const { inputs } = envelope;
   const drawJob = (): JobInput => ({
-    app: draw.pick(inputs.app),
-    maps: draw.pick(inputs.maps),
-    words: draw.pick(inputs.words),
-    reduces: draw.pick(inputs.reduces),
+    app: rng.pick(inputs.app),
+    maps: rng.pick(inputs.maps),
+    words: rng.pick(inputs.words),
+    reduces: rng.pick(inputs.reduces),
   });
   const firstJob = { ...drawJob(), words: Math.max(...inputs.words) };
-  const jobs = [firstJob, ...Array.from({ length: draw.int(0, 3) }, drawJob)];
+  const jobs = [firstJob, ...Array.from({ length: rng.int(0, 3) }, drawJob)];
   const injections = Array.from(
-    { length: draw.int(2, 5) },
+    { length: rng.int(2, 5) },
     (): Injection => ({
       atMs,
       do: 'inject',
-      ...draw.pick(faults)(draw, workers),
-      forMs: draw.pick([20, 20, 300, 1500, 1500, 4000, 4000, LONGEST_FAULT_MS]),
-      seed: draw.int(1, 999_999),
-      on: drawTrigger(draw, firstJob),
+      ...rng.pick(faults)(rng, workers),
+      forMs: rng.pick([20, 20, 300, 1500, 1500, 4000, 4000, LONGEST_FAULT_MS]),
+      seed: rng.int(1, 999_999),
+      on: drawTrigger(rng, firstJob),
     }),
   );
   const slowDisks: Injection = {
@@ -164,14 +164,14 @@ export function drawTargetedPlan(draw: Draw, options: TargetedPlanOptions): Swar
     forMs: MESSAGE_DELAY_MS_MAX,
   };
   return [
-    ...(draw.chance(0.3) ? [slowDisks] : []),
+    ...(rng.chance(0.3) ? [slowDisks] : []),
     ...injections,
     ...jobs.map((input) => ({ atMs, do: 'operate' as const, input })),
     // The swarm disarms all triggers when the plan is over, so the plan must outlast the first job.
-    draw.chance(0.4)
-      ? { atMs: atMs + draw.pick([1200, 3000]), do: 'checkProgress' }
+    rng.chance(0.4)
+      ? { atMs: atMs + rng.pick([1200, 3000]), do: 'checkProgress' }
       : {
-          atMs: atMs + draw.pick([1200, 3000, MESSAGE_DELAY_MS_MAX]),
+          atMs: atMs + rng.pick([1200, 3000, MESSAGE_DELAY_MS_MAX]),
           do: 'operate',
           input: drawJob(),
         },

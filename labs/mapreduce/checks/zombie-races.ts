@@ -41,7 +41,7 @@ export function runZombieRace(
   afterPause();
   if (resumesInNextJob) {
     jobs.expectDone();
-    jobs.submit({ words: defaultInputs(cluster.draw.int(2, 3)), reduces: 1 });
+    jobs.submit({ words: defaultInputs(cluster.rng.int(2, 3)), reduces: 1 });
   }
   cluster.filter((message) =>
     isFileRequest(message, 'rename') ? MESSAGE_DELAY_MS_MAX : undefined,

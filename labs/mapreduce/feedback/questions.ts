@@ -3,11 +3,11 @@
  * about one in which a worker is paused while others do its task.
  */
 import {
-  type Explain,
   formatList,
   growsUpTo,
   type Measurement,
   predictMetric,
+  type QuestionSet,
   question,
   type RunEvent,
   type RunRecord,
@@ -119,7 +119,7 @@ function jobDurations(run: RunRecord): Measurement[] {
   });
 }
 
-export const explain: readonly Explain[] = [
+export const explain: readonly QuestionSet[] = [
   {
     scenario: 'B3',
     questions: [

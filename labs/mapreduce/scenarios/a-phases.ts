@@ -54,8 +54,7 @@ export const phases: readonly Scenario<MapReduceContract>[] = [
     points: 5,
     nodes: withWorkers(3),
     seeds: FAULT_FREE_SEEDS,
-    lookAt:
-      'who asks whom for work, and what does a reduce task need before it can begin? (MapReduce, §3.1)',
+    hint: 'who asks whom for work, and what does a reduce task need before it can begin? (MapReduce, §3.1)',
     run(cluster) {
       const jobs = jobClient(cluster);
       jobs.expectDone(faultFreeDeadline(jobs.submit({ words: defaultInputs(6), reduces: 3 }), 3));
@@ -73,10 +72,10 @@ export const phases: readonly Scenario<MapReduceContract>[] = [
     points: 4,
     nodes: withWorkers(4),
     seeds: FAULT_FREE_SEEDS,
-    lookAt: 'how does the coordinator know that a map task has ended, and not only begun?',
+    hint: 'how does the coordinator know that a map task has ended, and not only begun?',
     run(cluster) {
       const jobs = jobClient(cluster);
-      const longTask = cluster.draw.int(0, 6);
+      const longTask = cluster.rng.int(0, 6);
       const words = defaultInputs(7).map((count, i) => (i === longTask ? 6 * count : count));
       jobs.expectDone(faultFreeDeadline(jobs.submit({ words, reduces: 3 }), 1));
     },
@@ -87,7 +86,7 @@ export const phases: readonly Scenario<MapReduceContract>[] = [
     points: 4,
     nodes: withWorkers(4),
     seeds: FAULT_FREE_SEEDS,
-    lookAt: 'what does a worker do when there is nothing to do?',
+    hint: 'what does a worker do when there is nothing to do?',
     run(cluster) {
       const { w4 } = cluster.ids;
       cluster.absent(w4);
@@ -113,7 +112,7 @@ export const phases: readonly Scenario<MapReduceContract>[] = [
     points: 3,
     nodes: withWorkers(4),
     seeds: FAULT_FREE_SEEDS,
-    lookAt: 'how often does a worker ask, and how soon would it have to know?',
+    hint: 'how often does a worker ask, and how soon would it have to know?',
     run(cluster) {
       const jobs = jobClient(cluster);
       expectLowIdleTraffic(cluster);
@@ -132,7 +131,7 @@ export const phases: readonly Scenario<MapReduceContract>[] = [
     nodes: withWorkers(2),
     sizes: CLUSTER_SIZES,
     seeds: seedsFor(CLUSTER_SIZES),
-    lookAt: 'what is special about this job, and what is left over from those before it?',
+    hint: 'what is special about this job, and what is left over from those before it?',
     run: runJobsOfAllShapes,
   },
   {
@@ -141,7 +140,7 @@ export const phases: readonly Scenario<MapReduceContract>[] = [
     points: 2,
     nodes: withWorkers(5),
     seeds: { test: 1, grade: 5 },
-    lookAt: 'where in the picture does a worker wait although there are open tasks?',
+    hint: 'where in the picture does a worker wait although there are open tasks?',
     run(cluster) {
       const jobs = jobClient(cluster);
       const spec = { words: defaultInputs(30, 200), reduces: 10, vocabulary: 400 };

@@ -1,6 +1,6 @@
 /** Part B: workers crash and disks are lost, and the job is still done. */
 
-import { planned, type Scenario } from 'faultlab';
+import { definePlan, type Scenario } from 'faultlab';
 import { crashAll, restartAll } from '../../kit/faults.ts';
 import { endedTasks } from '../checks/attempts.ts';
 import {
@@ -8,7 +8,7 @@ import {
   endAllFaults,
   randomPlan,
   setSweepCrashMode,
-  workerRunning,
+  workerInPhase,
   workerWithMapOutput,
 } from '../checks/faults.ts';
 import { jobClient } from '../checks/job-client.ts';
@@ -29,18 +29,18 @@ export const leases: readonly Scenario<MapReduceContract>[] = [
     points: 4,
     nodes: withWorkers(4),
     seeds: SCRIPTED_SEEDS,
-    lookAt: 'how is it noticed that a worker is gone, and which tasks does it leave?',
+    hint: 'how is it noticed that a worker is gone, and which tasks does it leave?',
     run(cluster) {
       const jobs = jobClient(cluster);
       jobs.submit({ words: defaultInputs(8), reduces: 3 });
-      cluster.run(cluster.draw.int(30, 380));
-      cluster.crash(workerRunning(cluster, 'map') ?? cluster.ids.w1);
+      cluster.run(cluster.rng.int(30, 380));
+      cluster.crash(workerInPhase(cluster, 'map') ?? cluster.ids.w1);
       // The first crashed worker stays down, so its map output is lost. The second one restarts.
-      cluster.runUntil(() => workerRunning(cluster, 'reduce') !== undefined, RECOVERY_MS);
-      cluster.run(cluster.draw.int(0, 60));
-      const secondVictim = workerRunning(cluster, 'reduce') ?? cluster.ids.w2;
+      cluster.runUntil(() => workerInPhase(cluster, 'reduce') !== undefined, RECOVERY_MS);
+      cluster.run(cluster.rng.int(0, 60));
+      const secondVictim = workerInPhase(cluster, 'reduce') ?? cluster.ids.w2;
       cluster.crash(secondVictim);
-      cluster.after(cluster.draw.int(20, 1500), () => cluster.restart(secondVictim));
+      cluster.after(cluster.rng.int(20, 1500), () => cluster.restart(secondVictim));
       jobs.expectDone();
     },
   },
@@ -52,7 +52,7 @@ export const leases: readonly Scenario<MapReduceContract>[] = [
     seeds: { test: 3, grade: 6 },
     sweep: ['fsync', 'write', 'send'],
     sweepOf: ['w'],
-    lookAt: 'what is on the file service when the worker crashes between two writes?',
+    hint: 'what is on the file service when the worker crashes between two writes?',
     run(cluster) {
       setSweepCrashMode(cluster, workersOf(cluster));
       const jobs = jobClient(cluster);
@@ -69,18 +69,17 @@ export const leases: readonly Scenario<MapReduceContract>[] = [
     points: 4,
     nodes: withWorkers(4),
     seeds: SCRIPTED_SEEDS,
-    lookAt:
-      'a map task is done, and its output cannot be fetched: which node notices, and which must know?',
+    hint: 'a map task is done, and its output cannot be fetched: which node notices, and which must know?',
     run(cluster) {
       const jobs = jobClient(cluster);
       const { job } = jobs.submit({ words: defaultInputs(8), reduces: 7 });
       cluster.runUntil(() => endedTasks(cluster, job.id, 'map').size === 8, 5000);
       // The disk is wiped before the first reduce task has fetched anything, or a little later.
-      if (cluster.draw.chance(0.5)) cluster.run(cluster.draw.int(5, 100));
+      if (cluster.rng.chance(0.5)) cluster.run(cluster.rng.int(5, 100));
       const worker = workerWithMapOutput(cluster) ?? cluster.ids.w1;
       cluster.wipe(worker);
       if (cluster.seed % 2 === 0)
-        cluster.after(cluster.draw.int(10, 500), () => cluster.restart(worker));
+        cluster.after(cluster.rng.int(10, 500), () => cluster.restart(worker));
       jobs.expectDone();
     },
   },
@@ -90,8 +89,7 @@ export const leases: readonly Scenario<MapReduceContract>[] = [
     points: 3,
     nodes: withWorkers(2),
     seeds: { test: 6, grade: 20 },
-    lookAt:
-      'what must be true of the disk when a worker reports a map task? (Disk, in faultlab/node)',
+    hint: 'what must be true of the disk when a worker reports a map task? (Disk, in faultlab/node)',
     run(cluster) {
       const jobs = jobClient(cluster);
       const workers = workersOf(cluster);
@@ -104,7 +102,7 @@ export const leases: readonly Scenario<MapReduceContract>[] = [
       for (let maps = 2; maps <= 8; maps += 2) {
         const hasMaps = () => endedTasks(cluster, job.id, 'map').size >= maps;
         cluster.runUntil(hasMaps, RECOVERY_MS);
-        cluster.run(cluster.draw.int(2, 12));
+        cluster.run(cluster.rng.int(2, 12));
         crashAll(cluster, workers);
         cluster.run(10);
         restartAll(cluster, workers);
@@ -118,8 +116,7 @@ export const leases: readonly Scenario<MapReduceContract>[] = [
     points: 3,
     nodes: withWorkers(3),
     seeds: SCRIPTED_SEEDS,
-    lookAt:
-      'a rename is repeated, and the reply is no-file: what has happened? (contract, FileRpcs)',
+    hint: 'a rename is repeated, and the reply is no-file: what has happened? (contract, FileRpcs)',
     run(cluster) {
       const jobs = jobClient(cluster);
       // The first two renames to each output lose their request, or their reply.
@@ -127,7 +124,7 @@ export const leases: readonly Scenario<MapReduceContract>[] = [
       const dropCounts = new Map<string, number>();
       cluster.filter(({ kind, method, args }) => {
         if (method !== 'rename')
-          return kind === 'reply' && cluster.draw.chance(0.3) ? 'drop' : undefined;
+          return kind === 'reply' && cluster.rng.chance(0.3) ? 'drop' : undefined;
         const { to } = args;
         const dropCount = dropCounts.get(to) ?? 0;
         if (kind !== droppedKind || dropCount === 2) return undefined;
@@ -146,7 +143,7 @@ export const leases: readonly Scenario<MapReduceContract>[] = [
     nodes: withWorkers(2),
     sizes: [2, 2, 1].map((count) => withWorkers(count)),
     seeds: { test: 3, grade: 10 },
-    lookAt: 'until when may a worker still fetch the output of a map task?',
+    hint: 'until when may a worker still fetch the output of a map task?',
     run(cluster) {
       const jobs = jobClient(cluster);
       const workers = workersOf(cluster);
@@ -183,8 +180,8 @@ export const leases: readonly Scenario<MapReduceContract>[] = [
     points: 1,
     nodes: withWorkers(4),
     seeds: RANDOM_SEEDS,
-    lookAt: 'which task is open, and what does its worker wait for?',
-    ...planned(actions, randomPlan(['crashWorker', 'loseDisk', 'fillDisk', 'cutWorker'])),
+    hint: 'which task is open, and what does its worker wait for?',
+    ...definePlan(actions, randomPlan(['crashWorker', 'loseDisk', 'fillDisk', 'cutWorker'])),
     run(cluster) {
       cluster.run(500);
       endAllFaults(cluster);

@@ -50,7 +50,7 @@ function loseAllDisks(cluster: MapReduceCluster): void {
   const { words, endedMaps, restartedCount } = pickBySeed(cluster, DISK_LOSSES);
   const { job } = jobs.submit({ words, reduces: 2 });
   cluster.runUntil(() => endedTasks(cluster, job.id, 'map').size >= endedMaps, RECOVERY_MS);
-  cluster.run(cluster.draw.int(5, 100));
+  cluster.run(cluster.rng.int(5, 100));
   const wipedAtMs = cluster.nowMs;
   for (const worker of workers) cluster.wipe(worker);
   cluster.run(100);
@@ -77,7 +77,7 @@ export const targetedFaults: readonly Scenario<MapReduceContract>[] = [
     nodes: withWorkers(1),
     sizes: [1, 2, 3].map(withWorkers),
     seeds: seedsFor(REPEATED_CRASHES, 3),
-    lookAt: 'a worker is back before anybody has missed it: who notices that its task is gone?',
+    hint: 'a worker is back before anybody has missed it: who notices that its task is gone?',
     run(cluster) {
       const { fault, at } = pickBySeed(cluster, REPEATED_CRASHES);
       const jobs = jobClient(cluster);
@@ -86,7 +86,7 @@ export const targetedFaults: readonly Scenario<MapReduceContract>[] = [
         const worker = runUntilStep(cluster, at);
         if (worker === undefined) break;
         // A map task has been reported by then, and a reduce task is writing or has reported.
-        if (at.endsWith('ends')) cluster.run(cluster.draw.int(0, 8));
+        if (at.endsWith('ends')) cluster.run(cluster.rng.int(0, 8));
         const victims = fault === 'wipe' ? workersOf(cluster) : [worker];
         for (const each of victims) cluster[fault](each);
         restartAll(cluster, victims);
@@ -100,7 +100,7 @@ export const targetedFaults: readonly Scenario<MapReduceContract>[] = [
     points: 2,
     nodes: withWorkers(2),
     seeds: seedsFor(OUTAGES),
-    lookAt: 'which call or write failed, and what did your code do when it gave up?',
+    hint: 'which call or write failed, and what did your code do when it gave up?',
     run: (cluster) => runWithOutage(cluster, pickBySeed(cluster, OUTAGES)),
   },
   {
@@ -109,14 +109,14 @@ export const targetedFaults: readonly Scenario<MapReduceContract>[] = [
     points: 1,
     nodes: withWorkers(4),
     seeds: seedsFor(LOSSES_DURING_REDUCE, 2),
-    lookAt: 'a reduce task is reported while map tasks are open again: what becomes of the report?',
+    hint: 'a reduce task is reported while map tasks are open again: what becomes of the report?',
     run(cluster) {
       const { words, restartsWorker } = pickBySeed(cluster, LOSSES_DURING_REDUCE);
       const jobs = jobClient(cluster);
       const { workMs } = jobs.submit({ words: defaultInputs(4, words), reduces: 1 });
       const reducer = runUntilStep(cluster, 'reduce begins') ?? cluster.ids.w1;
       const mapWorker = attemptsOf(cluster).find(({ worker }) => worker !== reducer)?.worker;
-      const victim = mapWorker ?? cluster.draw.pick(without(workersOf(cluster), reducer));
+      const victim = mapWorker ?? cluster.rng.pick(without(workersOf(cluster), reducer));
       cluster.wipe(victim);
       if (restartsWorker) cluster.restart(victim);
       jobs.expectDone(extendDeadline(RECOVERY_DEADLINE, workMs));
@@ -131,7 +131,7 @@ export const targetedFaults: readonly Scenario<MapReduceContract>[] = [
     points: 1,
     nodes: withWorkers(3),
     seeds: seedsFor(DISK_LOSSES),
-    lookAt: 'how many lost map tasks does one failed reduce task bring back, and how soon?',
+    hint: 'how many lost map tasks does one failed reduce task bring back, and how soon?',
     run: loseAllDisks,
   },
   {
@@ -139,7 +139,7 @@ export const targetedFaults: readonly Scenario<MapReduceContract>[] = [
     title: 'jobs survive any mix of the faults of this part, on one to five workers',
     points: 2,
     seeds: SWARM_SEEDS,
-    lookAt: 'which step of a task did the first fault hit, and who takes it up again?',
+    hint: 'which step of a task did the first fault hit, and who takes it up again?',
     ...swarmOf('B'),
   },
 ];

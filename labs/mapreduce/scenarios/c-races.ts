@@ -58,7 +58,7 @@ export const races: readonly Scenario<MapReduceContract>[] = [
     nodes: withWorkers(3),
     sizes: [3, 2].map(withWorkers),
     seeds: seedsFor(RENAME_CASES, 2),
-    lookAt: 'a rename has got no reply: which file will it find when it arrives after all?',
+    hint: 'a rename has got no reply: which file will it find when it arrives after all?',
     run: (cluster) => pickBySeed(cluster, RENAME_CASES)(cluster),
   },
   {
@@ -67,7 +67,7 @@ export const races: readonly Scenario<MapReduceContract>[] = [
     points: 2,
     nodes: withWorkers(3),
     seeds: seedsFor(ZOMBIE_RACES),
-    lookAt: 'which files and tasks does the zombie touch, and whose are they by now?',
+    hint: 'which files and tasks does the zombie touch, and whose are they by now?',
     run: (cluster) => runZombieRace(cluster, pickBySeed(cluster, ZOMBIE_RACES)),
   },
   {
@@ -75,7 +75,7 @@ export const races: readonly Scenario<MapReduceContract>[] = [
     title: 'jobs survive any mix of the faults so far, and of late messages',
     points: 2,
     seeds: SWARM_SEEDS,
-    lookAt: 'which message is about an attempt or a job that is over?',
+    hint: 'which message is about an attempt or a job that is over?',
     ...swarmOf('C'),
   },
 ];

@@ -1,6 +1,6 @@
 /** Part C: workers that continue after a long pause, and workers that are slow. */
 
-import { type NodeId, planned, type Scenario } from 'faultlab';
+import { definePlan, type NodeId, type Scenario } from 'faultlab';
 import { pickBySeed, seedsFor } from '../../kit/cases.ts';
 import { formatSeconds } from '../../kit/format.ts';
 import { attemptsOf, hasEnded, type TaskAttempt } from '../checks/attempts.ts';
@@ -108,7 +108,7 @@ function runMoreJobsWithStraggler(cluster: MapReduceCluster): void {
 /** Map tasks take 2 to 2.8 s. A shorter lease that is not renewed doubles the work. */
 function runManyLongTasks(cluster: MapReduceCluster): void {
   const jobs = jobClient(cluster);
-  const words = Array.from({ length: 18 }, () => cluster.draw.int(500, 700));
+  const words = Array.from({ length: 18 }, () => cluster.rng.int(500, 700));
   jobs.expectDone(
     faultFreeDeadline(jobs.submit({ app: 'index', words, reduces: 3 }), workersOf(cluster).length),
     'which tasks run twice while others have not begun, and what renews their leases?',
@@ -122,8 +122,7 @@ export const zombies: readonly Scenario<MapReduceContract>[] = [
     points: 5,
     nodes: withWorkers(3),
     seeds: { test: 2 * PAUSE_POINT_COUNT, grade: 6 * PAUSE_POINT_COUNT },
-    lookAt:
-      'the worker may be paused between any two lines of your code: which of the lines after it can do harm?',
+    hint: 'the worker may be paused between any two lines of your code: which of the lines after it can do harm?',
     run(cluster) {
       const jobs = jobClient(cluster);
       const pausedWorker = pauseAtPoint(cluster);
@@ -149,7 +148,7 @@ export const zombies: readonly Scenario<MapReduceContract>[] = [
     points: 5,
     nodes: withWorkers(4),
     seeds: seedsFor(STRAGGLERS, 2),
-    lookAt: 'what could the workers do that have no task? (MapReduce, §3.6)',
+    hint: 'what could the workers do that have no task? (MapReduce, §3.6)',
     run(cluster) {
       const straggler = pickBySeed(cluster, STRAGGLERS);
       const slowDown = (worker: NodeId) => cluster.cpu(worker, { speed: 1 / SLOWDOWN_FACTOR });
@@ -161,7 +160,7 @@ export const zombies: readonly Scenario<MapReduceContract>[] = [
         );
         cluster.run(3000);
       }
-      if (straggler === 'from the start') slowDown(cluster.draw.pick(workersOf(cluster)));
+      if (straggler === 'from the start') slowDown(cluster.rng.pick(workersOf(cluster)));
       cluster.run(200);
       const submission = jobs.submit({ words: defaultInputs(12), reduces: 4 });
       if (straggler !== 'from the start') {
@@ -189,7 +188,7 @@ export const zombies: readonly Scenario<MapReduceContract>[] = [
     points: 4,
     nodes: withWorkers(3),
     seeds: SCRIPTED_SEEDS,
-    lookAt: 'how does the coordinator tell a worker that is busy from one that is gone?',
+    hint: 'how does the coordinator tell a worker that is busy from one that is gone?',
     run(cluster) {
       if (cluster.seed % 3 === 0) return runManyLongTasks(cluster);
       const jobs = jobClient(cluster);
@@ -207,14 +206,14 @@ export const zombies: readonly Scenario<MapReduceContract>[] = [
     points: 4,
     nodes: withWorkers(4),
     seeds: SCRIPTED_SEEDS,
-    lookAt: 'which tasks are worth a second worker, and when?',
+    hint: 'which tasks are worth a second worker, and when?',
     run(cluster) {
       const jobs = jobClient(cluster);
       // The later jobs expose timers and timestamps left over from the boot or an earlier job.
       for (const pauseMs of [0, 0, 5000]) {
         cluster.run(pauseMs);
-        const words = Array.from({ length: 24 }, () => cluster.draw.int(35, 65));
-        words[cluster.draw.int(0, 23)] = 150;
+        const words = Array.from({ length: 24 }, () => cluster.rng.int(35, 65));
+        words[cluster.rng.int(0, 23)] = 150;
         const submission = jobs.submit({ words, reduces: 8 });
         jobs.expectDone(faultFreeDeadline(submission, 3));
         expectFewAttempts(cluster, submission);
@@ -227,7 +226,7 @@ export const zombies: readonly Scenario<MapReduceContract>[] = [
     points: 3,
     nodes: withWorkers(3),
     seeds: SCRIPTED_SEEDS,
-    lookAt: 'a message arrives after five seconds: which job, task and attempt is it about?',
+    hint: 'a message arrives after five seconds: which job, task and attempt is it about?',
     run(cluster) {
       const jobs = jobClient(cluster);
       const isReduceReport = reduceReportFilter(cluster);
@@ -242,13 +241,13 @@ export const zombies: readonly Scenario<MapReduceContract>[] = [
             cluster.note(`the request to rename ${from} to ${to} takes 5 s`);
             return MESSAGE_DELAY_MS_MAX;
           }
-          return isReduceReport(message) && cluster.draw.chance(0.4)
-            ? cluster.draw.int(300, MESSAGE_DELAY_MS_MAX)
+          return isReduceReport(message) && cluster.rng.chance(0.4)
+            ? cluster.rng.int(300, MESSAGE_DELAY_MS_MAX)
             : undefined;
         });
         jobs.submit({ words: defaultInputs(12), reduces: 2 });
         jobs.expectDoneDespiteFilter();
-        cluster.run(cluster.draw.pick([100, MESSAGE_DELAY_MS_MAX]));
+        cluster.run(cluster.rng.pick([100, MESSAGE_DELAY_MS_MAX]));
       }
       // Give late outputs time to appear; `atomicOutputs` catches them.
       cluster.run(MESSAGE_DELAY_MS_MAX);
@@ -261,8 +260,8 @@ export const zombies: readonly Scenario<MapReduceContract>[] = [
     points: 2,
     nodes: withWorkers(5),
     seeds: RANDOM_SEEDS,
-    lookAt: 'which worker acts on something that is no longer true?',
-    ...planned(
+    hint: 'which worker acts on something that is no longer true?',
+    ...definePlan(
       actions,
       randomPlan(['pauseWorker', 'slowWorker', 'crashWorker', 'loseDisk', 'cutWorker']),
     ),

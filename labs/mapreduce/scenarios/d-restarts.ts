@@ -1,6 +1,6 @@
 /** Part D: the coordinator crashes, and comes back with its disk. */
 
-import { planned, type Scenario } from 'faultlab';
+import { definePlan, type Scenario } from 'faultlab';
 import { pickBySeed, seedsFor } from '../../kit/cases.ts';
 import { restartAll } from '../../kit/faults.ts';
 import { endedTasks } from '../checks/attempts.ts';
@@ -29,19 +29,19 @@ type CrashCase = (cluster: MapReduceCluster, crashes: CoordinatorCrashes) => voi
 
 function runJobPartway(cluster: MapReduceCluster, maps = 15): void {
   jobClient(cluster).submit({ words: defaultInputs(maps), reduces: 5 });
-  cluster.run(cluster.draw.int(800, 1500));
+  cluster.run(cluster.rng.int(800, 1500));
 }
 
 /** Each case begins a job, and crashes the coordinator when some of its tasks are long done. */
 const CRASHES_IN_A_JOB: readonly CrashCase[] = [
   function singleCrash(cluster, crashes) {
     runJobPartway(cluster);
-    crashes.crash(cluster.draw.int(50, 1000));
+    crashes.crash(cluster.rng.int(50, 1000));
   },
   function crashInReducePhase(cluster, crashes) {
     const { job } = jobClient(cluster).submit({ words: defaultInputs(30, 150), reduces: 15 });
     cluster.runUntil(() => endedTasks(cluster, job.id, 'reduce').size >= 10, 2 * RECOVERY_MS);
-    crashes.crash(cluster.draw.int(50, 1000));
+    crashes.crash(cluster.rng.int(50, 1000));
   },
   function longOutage(cluster, crashes) {
     runJobPartway(cluster);
@@ -51,7 +51,7 @@ const CRASHES_IN_A_JOB: readonly CrashCase[] = [
     jobClient(cluster).submit({ words: defaultInputs(18, 10), reduces: 7 });
     jobClient(cluster).expectDone();
     runJobPartway(cluster);
-    crashes.crash(cluster.draw.int(50, 1000));
+    crashes.crash(cluster.rng.int(50, 1000));
   },
   function withTornRecords(cluster, crashes) {
     runJobPartway(cluster, 60);
@@ -106,17 +106,22 @@ const CRASHES_IN_A_JOB: readonly CrashCase[] = [
 ];
 
 /** Crashes the coordinator. With `all`, the workers crash too, so that no report is resent. */
-const powerCut = (scope: 'coordinator' | 'all', afterMs: number) => (cluster: MapReduceCluster) => {
-  cluster.run(afterMs);
-  cluster.crash(COORDINATOR);
-  if (scope === 'all') for (const worker of workersOf(cluster)) cluster.crash(worker);
-  cluster.run(100);
-  restartAll(cluster);
-};
+const powerFailureOf =
+  (scope: 'coordinator' | 'all', afterMs: number) => (cluster: MapReduceCluster) => {
+    cluster.run(afterMs);
+    cluster.crash(COORDINATOR);
+    if (scope === 'all') for (const worker of workersOf(cluster)) cluster.crash(worker);
+    cluster.run(100);
+    restartAll(cluster);
+  };
 
 const LATE_RENAMES: readonly LateRenameCase[] = (['all', 'coordinator'] as const).flatMap((scope) =>
   [0, 100].flatMap((afterMs) =>
-    [50, 250].map((words) => ({ words, lateForMs: 4500, onFirstRename: powerCut(scope, afterMs) })),
+    [50, 250].map((words) => ({
+      words,
+      lateForMs: 4500,
+      onFirstRename: powerFailureOf(scope, afterMs),
+    })),
   ),
 );
 
@@ -140,10 +145,10 @@ export const restarts: readonly Scenario<MapReduceContract>[] = [
     points: 4,
     nodes: withWorkers(3),
     seeds: seedsFor(CRASHES_IN_A_JOB, 3),
-    lookAt: 'what must the coordinator remember, and since when is it on its disk?',
+    hint: 'what must the coordinator remember, and since when is it on its disk?',
     run(cluster) {
       const crashes = new CoordinatorCrashes(cluster);
-      if (cluster.draw.chance(0.5)) cluster.onCrash(COORDINATOR, 'lose');
+      if (cluster.rng.chance(0.5)) cluster.onCrash(COORDINATOR, 'lose');
       pickBySeed(cluster, CRASHES_IN_A_JOB)(cluster, crashes);
       jobClient(cluster).expectDone();
       crashes.expectNoReruns();
@@ -157,8 +162,7 @@ export const restarts: readonly Scenario<MapReduceContract>[] = [
     seeds: { test: 3, grade: 6 },
     sweep: ['fsync', 'write', 'send'],
     sweepOf: ['m'],
-    lookAt:
-      'between which two steps of the coordinator did the crash fall, and what does its disk say?',
+    hint: 'between which two steps of the coordinator did the crash fall, and what does its disk say?',
     run(cluster) {
       setSweepCrashMode(cluster, [COORDINATOR]);
       const jobs = jobClient(cluster);
@@ -179,17 +183,17 @@ export const restarts: readonly Scenario<MapReduceContract>[] = [
     points: 2,
     nodes: withWorkers(3),
     seeds: { test: 8, grade: 24 },
-    lookAt: 'how does the coordinator tell an attempt of its earlier life from one of this life?',
+    hint: 'how does the coordinator tell an attempt of its earlier life from one of this life?',
     run(cluster) {
       const jobs = jobClient(cluster);
       jobs.submit({ words: defaultInputs(16, 25), reduces: 4 });
-      cluster.run(cluster.draw.int(120, 350));
+      cluster.run(cluster.rng.int(120, 350));
       cluster.crash(COORDINATOR);
-      cluster.run(cluster.draw.int(5, 60));
+      cluster.run(cluster.rng.int(5, 60));
       cluster.restart(COORDINATOR);
-      const pausedWorker = cluster.draw.pick(workersOf(cluster));
+      const pausedWorker = cluster.rng.pick(workersOf(cluster));
       cluster.pause(pausedWorker);
-      cluster.run(cluster.draw.int(20, 400));
+      cluster.run(cluster.rng.int(20, 400));
       cluster.resume(pausedWorker);
       jobs.expectDone();
       cluster.run(1000);
@@ -201,8 +205,8 @@ export const restarts: readonly Scenario<MapReduceContract>[] = [
     points: 2,
     nodes: withWorkers(4),
     seeds: RANDOM_SEEDS,
-    lookAt: 'which node still knows something from before the last crash, and is it still true?',
-    ...planned(
+    hint: 'which node still knows something from before the last crash, and is it still true?',
+    ...definePlan(
       actions,
       randomPlan([
         'crashCoordinator',
@@ -221,7 +225,7 @@ export const restarts: readonly Scenario<MapReduceContract>[] = [
     points: 2,
     nodes: withWorkers(3),
     seeds: seedsFor(LATE_RENAMES, 2),
-    lookAt: 'a rename is on its way: what does the disk of the coordinator say about it?',
+    hint: 'a rename is on its way: what does the disk of the coordinator say about it?',
     run(cluster) {
       slowDownCoordinatorDisk(cluster);
       runWithLateRenames(cluster, pickBySeed(cluster, LATE_RENAMES));
@@ -233,7 +237,7 @@ export const restarts: readonly Scenario<MapReduceContract>[] = [
     points: 1,
     nodes: withWorkers(3),
     seeds: seedsFor(CRASHES_BETWEEN_JOBS, 2),
-    lookAt: 'the disk names a job whose outputs are gone: what does the coordinator conclude?',
+    hint: 'the disk names a job whose outputs are gone: what does the coordinator conclude?',
     run(cluster) {
       const { afterMs, idleMs } = pickBySeed(cluster, CRASHES_BETWEEN_JOBS);
       const [jobs, crashes] = [jobClient(cluster), new CoordinatorCrashes(cluster)];
@@ -254,9 +258,9 @@ export const restarts: readonly Scenario<MapReduceContract>[] = [
     points: 2,
     nodes: withWorkers(3),
     seeds: seedsFor(RACES_IN_ONE_JOB),
-    lookAt: 'can an attempt of this life have the name, or the files, of the paused one?',
+    hint: 'can an attempt of this life have the name, or the files, of the paused one?',
     run(cluster) {
-      const crash = () => new CoordinatorCrashes(cluster).crash(cluster.draw.int(5, 60));
+      const crash = () => new CoordinatorCrashes(cluster).crash(cluster.rng.int(5, 60));
       runZombieRace(cluster, pickBySeed(cluster, RACES_IN_ONE_JOB), crash);
     },
   },
@@ -265,7 +269,7 @@ export const restarts: readonly Scenario<MapReduceContract>[] = [
     title: 'jobs survive any mix of all faults of the contract',
     points: 2,
     seeds: SWARM_SEEDS,
-    lookAt: 'what had the coordinator done that its disk did not say?',
+    hint: 'what had the coordinator done that its disk did not say?',
     ...swarmOf('D'),
   },
   {
@@ -274,8 +278,7 @@ export const restarts: readonly Scenario<MapReduceContract>[] = [
     points: 1,
     nodes: withWorkers(3),
     seeds: { test: 20, grade: 60 },
-    lookAt:
-      'what does the coordinator hand out after a boot, before its disk has recorded that boot?',
+    hint: 'what does the coordinator hand out after a boot, before its disk has recorded that boot?',
     run(cluster) {
       slowDownCoordinatorDisk(cluster);
       runCrashLoop(cluster);

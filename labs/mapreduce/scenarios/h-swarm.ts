@@ -1,17 +1,10 @@
 /** The swarm of each part, for `lab test` and for `lab hunt`. */
 
-import {
-  type Draw,
-  type Hunt,
-  type NodeId,
-  type NodeIds,
-  type SwarmOptions,
-  swarm,
-} from 'faultlab';
+import { type Hunt, type NodeId, type NodeIds, type Rng, type SwarmOptions, swarm } from 'faultlab';
 import { attemptsOf, hasEnded } from '../checks/attempts.ts';
 import { clauses } from '../checks/clauses.ts';
 import { envelope, type JobInput, partBEnvelope, partCEnvelope } from '../checks/envelope.ts';
-import { PART_B_HUNT } from '../checks/invariants.ts';
+import { PART_B_HUNT_ID } from '../checks/invariants.ts';
 import { jobClient } from '../checks/job-client.ts';
 import { defaultInputs } from '../checks/submitted-jobs.ts';
 import {
@@ -58,8 +51,8 @@ export function swarmOf(part: keyof typeof ENVELOPES) {
   };
   const randomScenario = swarm(options);
   const targetedScenario = targetedSwarm(options, TARGETED_FAULTS[part]);
-  const plan = (draw: Draw, ids: NodeIds, seed: number) =>
-    (draw.chance(TARGETED_CHANCE) ? targetedScenario : randomScenario).plan(draw, ids, seed);
+  const plan = (rng: Rng, ids: NodeIds, seed: number) =>
+    (rng.chance(TARGETED_CHANCE) ? targetedScenario : randomScenario).plan(rng, ids, seed);
   return { ...randomScenario, plan };
 }
 
@@ -67,33 +60,33 @@ function targetedSwarm(
   options: SwarmOptions<MapReduceContract, JobInput>,
   faults: TargetedPlanOptions['faults'],
 ) {
-  const plan = (draw: Draw, ids: NodeIds) => {
+  const plan = (rng: Rng, ids: NodeIds) => {
     const workers = Object.values<NodeId>(ids).filter(isWorker);
-    return drawTargetedPlan(draw, { envelope: options.envelope, faults, workers, atMs: START_MS });
+    return drawTargetedPlan(rng, { envelope: options.envelope, faults, workers, atMs: START_MS });
   };
   return swarm({ ...options, plan });
 }
 
 export const hunts: readonly Hunt<MapReduceContract>[] = [
   {
-    id: PART_B_HUNT,
+    id: PART_B_HUNT_ID,
     title: 'jobs survive any mix of crashes, lost and full disks, cuts and loss',
     needs: ['B'],
-    lookAt: 'which step of a task did the first fault hit, and who takes it up again?',
+    hint: 'which step of a task did the first fault hit, and who takes it up again?',
     ...swarmOf('B'),
   },
   {
     id: 'H2',
     title: 'jobs also survive pauses, slow workers and late messages',
     needs: ['C'],
-    lookAt: 'which message is about an attempt or a job that is over?',
+    hint: 'which message is about an attempt or a job that is over?',
     ...swarmOf('C'),
   },
   {
     id: 'H3',
     title: 'jobs also survive crashes of the coordinator',
     needs: ['D'],
-    lookAt: 'what had the coordinator done that its disk did not say?',
+    hint: 'what had the coordinator done that its disk did not say?',
     ...swarmOf('D'),
   },
 ];

@@ -6,7 +6,7 @@ import { formatSeconds } from '../../kit/format.ts';
 import { CONVERGE_MS, CONVERGE_PARTITIONED_MS } from '../contract.ts';
 import { callsBetween } from '../feedback/calls.ts';
 import { formatTimeLimit, formatView } from '../feedback/format.ts';
-import { type GroundTruth, isNewcomer } from './ground-truth.ts';
+import { type GroundTruth, isJoiningNode } from './ground-truth.ts';
 import { CONCURRENT_FAILURES_MAX } from './limits.ts';
 import type { MembershipCluster } from './types.ts';
 import { isAlive, type Views } from './views.ts';
@@ -111,7 +111,7 @@ export class Agreement {
    */
   #isIsolated(node: NodeId, running: readonly NodeId[]): boolean {
     const peers = running.filter(
-      (peer) => peer !== node && !isNewcomer(peer) && this.#truth.isConnected(node, peer),
+      (peer) => peer !== node && !isJoiningNode(peer) && this.#truth.isConnected(node, peer),
     );
     if (peers.length === 0) return this.#joiningNodes.has(node);
     const views = this.#views;
@@ -155,7 +155,7 @@ export class Agreement {
     return cluster.fail({
       kind: 'liveness',
       evidence: `${observer} ${view} at ${formatSeconds(cluster.nowMs)}; ${details}; ${comparison}${cluster.describeSilence(observer)}`,
-      picture: callsBetween(cluster, observer, subject),
+      diagram: callsBetween(cluster, observer, subject),
       ...this.#ruleFor(disagreement, limitMs),
     });
   }
@@ -163,39 +163,39 @@ export class Agreement {
   #ruleFor(
     { observer, subject }: Disagreement,
     limitMs: number,
-  ): Pick<Failure, 'ruleId' | 'rule' | 'lookAt'> {
-    const constant =
+  ): Pick<Failure, 'ruleId' | 'rule' | 'hint'> {
+    const limitName =
       limitMs === CONVERGE_PARTITIONED_MS ? 'CONVERGE_PARTITIONED_MS' : 'CONVERGE_MS';
-    const deadline = `within ${formatTimeLimit(limitMs)} (contract, ${constant})`;
+    const deadline = `within ${formatTimeLimit(limitMs)} (contract, ${limitName})`;
     const state = this.#views.stateOf(observer, subject);
     if (!this.#truth.isConnected(observer, subject))
       return {
         ruleId: 'cut-unnoticed',
         rule: `A member that is cut off is dead for the other parts ${deadline}`,
-        lookAt: 'what does this member wait for, and can its own part of the network provide it?',
+        hint: 'what does this member wait for, and can its own part of the network provide it?',
       };
     if (state === undefined)
       return {
         ruleId: 'not-known',
         rule: `A newcomer is known to all ${deadline}`,
-        lookAt: 'which member does a newcomer contact, and how does the news reach the others?',
+        hint: 'which member does a newcomer contact, and how does the news reach the others?',
       };
     if (!isAlive(state))
       return {
         ruleId: 'not-back',
         rule: `A member that is back is alive for all others ${deadline}`,
-        lookAt: 'does it know that it is regarded as dead, and how can it refute that?',
+        hint: 'does it know that it is regarded as dead, and how can it refute that?',
       };
     if (this.#truth.hasLeft(subject))
       return {
         ruleId: 'leave-lost',
         rule: `That a member has left is known to all ${deadline}`,
-        lookAt: 'which members knew that it leaves when it was switched off?',
+        hint: 'which members knew that it leaves when it was switched off?',
       };
     return {
       ruleId: 'not-detected',
       rule: `A member that is gone is dead for all others ${deadline}`,
-      lookAt: 'which member finds it out first, and how does the news reach the others?',
+      hint: 'which member finds it out first, and how does the news reach the others?',
     };
   }
 }

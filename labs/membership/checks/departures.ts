@@ -51,13 +51,13 @@ export class Departures {
     this.#pastLeavers.add(node);
     this.#unrefutedLeavers.add(node);
     const callDescription = `leave of ${node} was called at ${formatSeconds(cluster.nowMs)}`;
-    const fail = (outcome: string, lookAt: string) =>
+    const fail = (outcome: string, hint: string) =>
       cluster.fail({
         kind: 'liveness',
         ruleId: 'leave-hangs',
         rule: `After ${formatTimeLimit(LEAVE_MS)}, leave has resolved (contract, LEAVE_MS)`,
         evidence: `${callDescription}, and ${outcome}`,
-        lookAt,
+        hint,
       });
     cluster.note(`${node} calls leave`);
     cluster.request(node, 'leave', [], (outcome) => {

@@ -117,7 +117,7 @@ export class DetectorChecker {
       ruleId: 'no-degrees',
       rule: `Suspicion grows by degrees: it passes 1 at least ${GRADUAL_RISE.riseMs} ms before ${PHI_THRESHOLD} (handout, The contract)`,
       evidence: `${this.#describeSuspicion(node, history.suspicion)}, and below 1 only ${riseMs} ms before`,
-      lookAt: 'does the detector measure, or does it decide?',
+      hint: 'does the detector measure, or does it decide?',
     });
   }
 
@@ -130,7 +130,7 @@ export class DetectorChecker {
       ruleId: 'asking-changes',
       rule: 'Asking for a suspicion changes nothing (contract, DetectorLike.suspicion)',
       evidence: `${this.#describeSuspicion(node, first)}, and ${formatLevel(last)} after ${readings.length} more questions in the same instant`,
-      lookAt: 'what does suspicion store?',
+      hint: 'what does suspicion store?',
     });
   }
 
@@ -147,7 +147,7 @@ export class DetectorChecker {
           ruleId: 'no-level',
           rule: 'A suspicion is a number from 0 on (contract, DetectorLike.suspicion)',
           evidence: this.#describeSuspicion(node, suspicion),
-          lookAt: 'what is divided by zero, or was never set?',
+          hint: 'what is divided by zero, or was never set?',
         });
       suspicions.set(node, suspicion);
     }
@@ -170,7 +170,7 @@ export class DetectorChecker {
         ruleId: 'suspicion-falls',
         rule: 'While a node is silent, its suspicion does not fall (handout, The contract)',
         evidence: `${this.#describeSuspicion(node, suspicion)}, and ${formatLevel(history.suspicion)} before; no heartbeat came in between`,
-        lookAt: 'what but a heartbeat makes a suspicion smaller here?',
+        hint: 'what but a heartbeat makes a suspicion smaller here?',
       });
     if (
       suspicion >= PHI_THRESHOLD &&

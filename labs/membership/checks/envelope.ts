@@ -21,17 +21,17 @@ export type GroupEvent = {
 
 type Sizes = Envelope['sizes'];
 
-export const FIXED_GROUPS: Sizes = [3, 5, 2, 4, 8];
-export const CHANGING_GROUPS: Sizes = [
+export const STATIC_GROUP_SIZES: Sizes = [3, 5, 2, 4, 8];
+export const DYNAMIC_GROUP_SIZES: Sizes = [
   { n: 3, j: 2 },
   { n: 5, j: 3 },
   { n: 2, j: 1 },
   { n: 4, j: 2 },
 ];
-export const LARGE_GROUPS: Sizes = [32, { n: 8, j: 56 }];
+export const LARGE_GROUP_SIZES: Sizes = [32, { n: 8, j: 56 }];
 
 export const envelope: Envelope<GroupEvent> = {
-  sizes: [...FIXED_GROUPS, ...CHANGING_GROUPS, ...LARGE_GROUPS],
+  sizes: [...STATIC_GROUP_SIZES, ...DYNAMIC_GROUP_SIZES, ...LARGE_GROUP_SIZES],
   roles: { n: 'initial member', j: 'newcomer' },
   faults: { crash: {}, powerFailure: {}, duplication: { maxMs: 300 } },
   longestFaultMs: 20_000,

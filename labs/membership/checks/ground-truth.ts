@@ -12,7 +12,7 @@ import type { MembershipCluster } from './types.ts';
 const NEVER = Number.POSITIVE_INFINITY;
 const LONG_AGO = Number.NEGATIVE_INFINITY;
 
-export const isNewcomer = (node: NodeId) => node.startsWith('j');
+export const isJoiningNode = (node: NodeId) => node.startsWith('j');
 
 /** A time in which a member cannot be heard. Outages in quick succession count as one. */
 class Outage {
@@ -67,7 +67,8 @@ export class GroundTruth {
     this.#cluster = cluster;
     this.#members = new Map(cluster.nodes.map((node) => [node, new MemberRecord()]));
     // Initial members are expected from the start. Nobody misses a newcomer before its first boot.
-    for (const node of cluster.nodes) if (!isNewcomer(node)) this.#recordOf(node).silence.begin(0);
+    for (const node of cluster.nodes)
+      if (!isJoiningNode(node)) this.#recordOf(node).silence.begin(0);
   }
 
   // ── What happens ───────────────────────────────────────────────────────────────────────────────
@@ -77,7 +78,8 @@ export class GroundTruth {
     const member = this.#recordOf(node);
     // A persisted member list dates from before the crash, so it may be stale.
     if (this.#cluster.diskBytes(node) > 0) this.#allowStaleGossipFrom(member, member.silence);
-    if (member.bootedAtMs === NEVER && (isNewcomer(node) || nowMs === 0)) this.#onFirstBoot(member);
+    if (member.bootedAtMs === NEVER && (isJoiningNode(node) || nowMs === 0))
+      this.#onFirstBoot(member);
     else this.#onRunning(member, WARM_UP_MS);
     member.bootedAtMs = nowMs;
     member.leftAtMs = undefined;

@@ -6,7 +6,7 @@ import { type Actions, endAfter, endFaults, type Invariant, type NodeId } from '
 import { CONVERGE_MS, LEAVE_MS, TOLERATED_SILENCE_MS } from '../contract.ts';
 import { Agreement } from './agreement.ts';
 import { Departures } from './departures.ts';
-import { GroundTruth, isNewcomer } from './ground-truth.ts';
+import { GroundTruth, isJoiningNode } from './ground-truth.ts';
 import { WARM_UP_MS } from './limits.ts';
 import type { MembershipCluster } from './types.ts';
 import { Views } from './views.ts';
@@ -48,9 +48,9 @@ export class Group {
   // ── Faults ─────────────────────────────────────────────────────────────────────────────────────
 
   /** Keeps the newcomers from booting. It must be called before time passes. */
-  deferNewcomers(): void {
-    const newcomers = this.#cluster.nodes.filter(isNewcomer);
-    for (const node of newcomers) this.#cluster.absent(node);
+  deferJoiningNodes(): void {
+    const joiningNodes = this.#cluster.nodes.filter(isJoiningNode);
+    for (const node of joiningNodes) this.#cluster.absent(node);
   }
 
   pause(node: NodeId): void {

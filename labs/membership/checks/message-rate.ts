@@ -33,9 +33,8 @@ function findRateViolation(cluster: MembershipCluster, forMs: number): Failure |
       ruleId: 'chatty',
       rule: `A member sends at most ${MESSAGES_MAX} messages a second, here ${budget} in ${formatTimeLimit(forMs)} (contract, MESSAGES_MAX)`,
       evidence: `in a calm group of ${members.length}, ${offender} sent ${countSentBy(offender)} messages from ${formatSeconds(fromMs)} to ${formatSeconds(cluster.nowMs)}; the average member sent ${Math.round(mean)} messages`,
-      picture: describeTraffic(cluster, offender, fromMs),
-      lookAt:
-        'which of these messages are too many: its own requests, or its replies to many others?',
+      diagram: describeTraffic(cluster, offender, fromMs),
+      hint: 'which of these messages are too many: its own requests, or its replies to many others?',
     };
   }
   return undefined;

@@ -4,12 +4,12 @@
 import { type SwarmOptions, swarm } from 'faultlab';
 import { clauses } from './clauses.ts';
 import {
-  CHANGING_GROUPS,
+  DYNAMIC_GROUP_SIZES,
   envelope,
   FAULT_EVENTS,
-  FIXED_GROUPS,
   type GroupEvent,
-  LARGE_GROUPS,
+  LARGE_GROUP_SIZES,
+  STATIC_GROUP_SIZES,
 } from './envelope.ts';
 import { groupOf } from './group.ts';
 import type { MembershipContract } from './types.ts';
@@ -29,24 +29,24 @@ const options: SwarmOptions<MembershipContract, GroupEvent> = {
   },
 };
 
-const lookAt = 'which faults are left in the shrunk run, and what has each of them changed?';
+const hint = 'which faults are left in the shrunk run, and what has each of them changed?';
 
 /** No member joins or leaves. */
 export const fixedGroupSwarm = {
-  lookAt,
+  hint,
   ...swarm({
     ...options,
     envelope: {
       ...envelope,
-      sizes: FIXED_GROUPS,
+      sizes: STATIC_GROUP_SIZES,
       inputs: { ...envelope.inputs, event: [...FAULT_EVENTS, 'a member is paused'] },
     },
   }),
 };
 
 export const changingGroupSwarm = {
-  lookAt,
-  ...swarm({ ...options, envelope: { ...envelope, sizes: CHANGING_GROUPS } }),
+  hint,
+  ...swarm({ ...options, envelope: { ...envelope, sizes: DYNAMIC_GROUP_SIZES } }),
 };
 
 /**
@@ -54,11 +54,11 @@ export const changingGroupSwarm = {
  * check.
  */
 export const largeGroupSwarm = {
-  lookAt,
+  hint,
   ...swarm<MembershipContract, GroupEvent>({
     envelope: {
       ...envelope,
-      sizes: LARGE_GROUPS,
+      sizes: LARGE_GROUP_SIZES,
       faults: { crash: {} },
       longestFaultMs: 3000,
       inputs: { event: ['a member is paused', 'a member leaves'], forMs: [0, 1200, 3000] },

@@ -5,7 +5,7 @@ import { type MemberOutputs, type MemberState, TOLERATED_SILENCE_MS } from '../c
 import { callsAbout, callsBetween } from '../feedback/calls.ts';
 import { formatTimeLimit, formatView } from '../feedback/format.ts';
 import type { Departures } from './departures.ts';
-import { type GroundTruth, isNewcomer } from './ground-truth.ts';
+import { type GroundTruth, isJoiningNode } from './ground-truth.ts';
 import type { MembershipCluster } from './types.ts';
 
 const STATES: readonly unknown[] = ['alive', 'suspect', 'dead', 'left'];
@@ -49,7 +49,7 @@ export class Views {
         ruleId: 'no-view',
         rule: 'A view has the name of a member and one of four states (contract, MemberOutputs)',
         evidence: `${observer} reported ${JSON.stringify(view)} at ${formatSeconds(this.#cluster.nowMs)}`,
-        lookAt: 'which names and which states does the contract have?',
+        hint: 'which names and which states does the contract have?',
       });
     // A member that has left gets no more messages, so its reports are not checked.
     if (subject === observer || this.#truth.hasLeft(observer)) return;
@@ -66,7 +66,7 @@ export class Views {
   stateOf(observer: NodeId, subject: NodeId): MemberState | undefined {
     return (
       this.#viewsByObserver.get(observer)?.get(subject) ??
-      (isNewcomer(subject) ? undefined : 'alive')
+      (isJoiningNode(subject) ? undefined : 'alive')
     );
   }
 
@@ -82,7 +82,7 @@ export class Views {
       ruleId: 'risen',
       rule: 'A member that is gone is not reported alive because of old news (handout, The contract)',
       evidence: this.#evidenceOf(report),
-      lookAt: 'how old is this news, and what did this member still know of the one it is about?',
+      hint: 'how old is this news, and what did this member still know of the one it is about?',
     });
   }
 
@@ -96,8 +96,8 @@ export class Views {
       ruleId: 'needless-doubt',
       rule: 'A member that others can reach is not suspected (SWIM §3; handout, The contract)',
       evidence: `${this.#describeReport(report)}; only some links are cut, and no message is lost or late on the others`,
-      lookAt: 'which other members did it ask, and what did they find out?',
-      picture: callsAbout(this.#cluster, observer, subject),
+      hint: 'which other members did it ask, and what did they find out?',
+      diagram: callsAbout(this.#cluster, observer, subject),
     });
   }
 
@@ -112,7 +112,7 @@ export class Views {
     const details = {
       kind: 'safety',
       evidence: this.#evidenceOf(report),
-      picture: callsBetween(this.#cluster, observer, subject),
+      diagram: callsBetween(this.#cluster, observer, subject),
     } as const;
     if (isWitness)
       this.#cluster.fail({
@@ -136,7 +136,7 @@ export class Views {
       ruleId: 'false-leave',
       rule: 'Only a member that has called leave has left (contract, MemberState)',
       evidence: `${this.#evidenceOf(report)}, and has ${hasEverLeft ? 'come back since it left' : 'never called leave'}`,
-      lookAt: hasEverLeft
+      hint: hasEverLeft
         ? 'in which of its lives did that member leave?'
         : 'what tells a member that has left from one that is dead?',
     });
@@ -148,8 +148,10 @@ export class Views {
 
   #evidenceOf(report: ViewReport): string {
     const { subject } = report;
-    const isJustLeaving = this.#departures.isLeaving(subject) && this.#truth.isRunning(subject);
-    const details = isJustLeaving ? `${subject} is just leaving` : this.#truth.describe(subject);
+    const isLeaveInProgress = this.#departures.isLeaving(subject) && this.#truth.isRunning(subject);
+    const details = isLeaveInProgress
+      ? `${subject} is just leaving`
+      : this.#truth.describe(subject);
     return `${this.#describeReport(report)}; ${details}`;
   }
 }

@@ -1,7 +1,7 @@
 /** The events of the envelope, as the swarm performs them. */
-import { type Draw, endAfter, endFaults, type NodeId } from 'faultlab';
+import { endAfter, endFaults, type NodeId, type Rng } from 'faultlab';
 import type { GroupEvent } from './envelope.ts';
-import { isNewcomer } from './ground-truth.ts';
+import { isJoiningNode } from './ground-truth.ts';
 import { groupOf } from './group.ts';
 import { LOSS_CHANCE } from './limits.ts';
 import type { MembershipCluster } from './types.ts';
@@ -10,11 +10,11 @@ const DAY_MS = 86_400_000;
 
 /** Holds the newcomers back, and sets the wall clock of each member that restarts. */
 export function prepareGroup(cluster: MembershipCluster): void {
-  groupOf(cluster).deferNewcomers();
+  groupOf(cluster).deferJoiningNodes();
   const bootedNodes = new Set<NodeId>();
   cluster.onBoot((node) => {
     if (bootedNodes.has(node) && cluster.seed % 3 === 0)
-      cluster.jumpClock(node, cluster.draw.pick([-DAY_MS, DAY_MS]));
+      cluster.jumpClock(node, cluster.rng.pick([-DAY_MS, DAY_MS]));
     bootedNodes.add(node);
   });
 }
@@ -23,11 +23,11 @@ export function prepareGroup(cluster: MembershipCluster): void {
 export function beginEvent(
   cluster: MembershipCluster,
   { event, forMs }: GroupEvent,
-  draw: Draw,
+  rng: Rng,
 ): NodeId | undefined {
   const group = groupOf(cluster);
   // The order is drawn from all members, so that shrinking other steps away seldom changes it.
-  const members = draw.shuffle(cluster.nodes);
+  const members = rng.shuffle(cluster.nodes);
   switch (event) {
     case 'a member is paused': {
       const node = members.find((member) => group.truth.isRunning(member));
@@ -35,8 +35,8 @@ export function beginEvent(
       return node;
     }
     case 'the network is cut in parts': {
-      const splitPoints = [0, draw.int(1, members.length - 1), members.length];
-      if (draw.chance(0.3)) splitPoints.push(draw.int(1, members.length - 1));
+      const splitPoints = [0, rng.int(1, members.length - 1), members.length];
+      if (rng.chance(0.3)) splitPoints.push(rng.int(1, members.length - 1));
       const boundaries = [...new Set(splitPoints)].sort((a, b) => a - b);
       group.partition(...boundaries.slice(1).map((end, i) => members.slice(boundaries[i], end)));
       endAfter(cluster, forMs, () => group.heal());
@@ -48,13 +48,13 @@ export function beginEvent(
       return undefined;
     case 'a member leaves': {
       const node = members.find((member) => group.canLeave(member));
-      if (node !== undefined) group.scheduleLeave(node, draw.chance(0.7) ? 0 : forMs);
+      if (node !== undefined) group.scheduleLeave(node, rng.chance(0.7) ? 0 : forMs);
       return node;
     }
     case 'a member joins or returns': {
       const downNodes = members.filter((member) => !cluster.isUp(member));
       const node =
-        downNodes.find((member) => isNewcomer(member) || draw.chance(0.5)) ?? downNodes[0];
+        downNodes.find((member) => isJoiningNode(member) || rng.chance(0.5)) ?? downNodes[0];
       if (node !== undefined) cluster.restart(node);
       return node;
     }

@@ -46,11 +46,11 @@ export function diagnose({ finding, about, trace }: FailedRun): Diagnosis | unde
   const diagnosis = { title: `What ${node} has thought of ${subject}`, moments: entries };
   if (finding.ruleId !== 'false-death') return diagnosis;
   if (message !== undefined)
-    return { ...diagnosis, lookAt: `why does this message make ${node} declare ${subject} dead?` };
+    return { ...diagnosis, hint: `why does this message make ${node} declare ${subject} dead?` };
   const earlierRecords = history.slice(0, history.indexOf(lastReport));
   return {
     ...diagnosis,
-    lookAt: chooseTimeoutHint(earlierRecords, { node, subject, atMs: finding.atMs }),
+    hint: chooseTimeoutHint(earlierRecords, { node, subject, atMs: finding.atMs }),
   };
 }
 

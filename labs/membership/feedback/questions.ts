@@ -5,10 +5,10 @@
  */
 import {
   citeEvent,
-  type Explain,
   formatList,
   type Measurement,
   predictMetric,
+  type QuestionSet,
   question,
   type RunEvent,
   type RunRecord,
@@ -50,7 +50,7 @@ const gossipSourceQuestion = question('told-by', (run) => {
       wrong: [
         'a timer of its own ran out',
         ...run
-          .draw('told-by')
+          .rng('told-by')
           .shuffle(others)
           .map((node) => `a message from ${node} told it`),
       ],
@@ -111,7 +111,7 @@ function messageCounts(run: RunRecord): Measurement[] {
   return first ? [{ value: perMember, about: [first] }] : [];
 }
 
-export const explain: readonly Explain[] = [
+export const explain: readonly QuestionSet[] = [
   {
     scenario: 'B1',
     questions: [

@@ -24,7 +24,7 @@ export const detector: readonly Scenario<MembershipContract>[] = [
     points: 3,
     nodes: { w: 1, h: 1 },
     seeds: SCRIPTED_SEEDS,
-    lookAt: 'what does a heartbeat change, and what does time change?',
+    hint: 'what does a heartbeat change, and what does time change?',
     run(cluster) {
       const { h1 } = cluster.ids;
       const checker = detectorChecker(cluster);
@@ -48,7 +48,7 @@ export const detector: readonly Scenario<MembershipContract>[] = [
     points: 3,
     nodes: { w: 1, h: 2 },
     seeds: SCRIPTED_SEEDS,
-    lookAt: 'how long is a silence, in intervals that are usual on this link?',
+    hint: 'how long is a silence, in intervals that are usual on this link?',
     run(cluster) {
       const { h1, h2 } = cluster.ids;
       const checker = detectorChecker(cluster);
@@ -76,7 +76,7 @@ export const detector: readonly Scenario<MembershipContract>[] = [
     points: 3,
     nodes: { w: 1, h: 4 },
     seeds: SCRIPTED_SEEDS,
-    lookAt: 'what does a formula say when all intervals were the same?',
+    hint: 'what does a formula say when all intervals were the same?',
     run(cluster) {
       const checker = detectorChecker(cluster);
       cluster.network({ minMs: 2, typicalMs: 2, tailChance: 0 });
@@ -104,7 +104,7 @@ export const detector: readonly Scenario<MembershipContract>[] = [
     points: 3,
     nodes: { w: 1, h: 4 },
     seeds: SCRIPTED_SEEDS,
-    lookAt: 'what is known of a sender that has not beaten twice?',
+    hint: 'what is known of a sender that has not beaten twice?',
     run(cluster) {
       const checker = detectorChecker(cluster);
       const senders = cluster.nodes.slice(1);
@@ -122,7 +122,7 @@ export const detector: readonly Scenario<MembershipContract>[] = [
     points: 2,
     nodes: { w: 1, h: 1 },
     seeds: SCRIPTED_SEEDS,
-    lookAt: 'what does the pause itself do to what is usual?',
+    hint: 'what does the pause itself do to what is usual?',
     run(cluster) {
       const { h1 } = cluster.ids;
       const checker = detectorChecker(cluster);
@@ -146,7 +146,7 @@ export const detector: readonly Scenario<MembershipContract>[] = [
     points: 3,
     nodes: { w: 1, h: 2 },
     seeds: SCRIPTED_SEEDS,
-    lookAt: 'for how long does an old interval count, and does a new one get in?',
+    hint: 'for how long does an old interval count, and does a new one get in?',
     run(cluster) {
       const { h1, h2 } = cluster.ids;
       const checker = detectorChecker(cluster);
@@ -171,7 +171,7 @@ export const detector: readonly Scenario<MembershipContract>[] = [
     points: 2,
     nodes: { w: 1, h: 2 },
     seeds: SCRIPTED_SEEDS,
-    lookAt: 'which clock tells how long a silence is: the one that people can set?',
+    hint: 'which clock tells how long a silence is: the one that people can set?',
     run(cluster) {
       const { w1, h1, h2 } = cluster.ids;
       const checker = detectorChecker(cluster);
@@ -198,7 +198,7 @@ export const detector: readonly Scenario<MembershipContract>[] = [
     points: 3,
     nodes: { w: 1, h: 6 },
     seeds: RANDOM_SEEDS,
-    lookAt: 'what does a heartbeat that comes late, or twice, do to what is usual?',
+    hint: 'what does a heartbeat that comes late, or twice, do to what is usual?',
     run: runLossyNetwork,
   },
   {
@@ -208,7 +208,7 @@ export const detector: readonly Scenario<MembershipContract>[] = [
     points: 2,
     nodes: { w: 1, h: 4 },
     seeds: SCRIPTED_SEEDS,
-    lookAt: 'which intervals does the history hold after the first heartbeats, and are they usual?',
+    hint: 'which intervals does the history hold after the first heartbeats, and are they usual?',
     run(cluster) {
       runFirstHeartbeats(cluster);
       runLateFirstHeartbeats(cluster);
@@ -220,9 +220,9 @@ function runLossyNetwork(cluster: MembershipCluster): void {
   const checker = detectorChecker(cluster);
   cluster.network({ dropChance: 0.1, duplicateChance: 0.1, tailChance: 0.05, tailMs: 300 });
   const senders = cluster.nodes.slice(1);
-  for (const sender of senders) checker.setHeartbeatInterval(sender, cluster.draw.int(1, 15) * 100);
+  for (const sender of senders) checker.setHeartbeatInterval(sender, cluster.rng.int(1, 15) * 100);
   cluster.run(20_000);
-  const [first = '', second = '', third = ''] = cluster.draw.shuffle(senders);
+  const [first = '', second = '', third = ''] = cluster.rng.shuffle(senders);
   cluster.crash(first);
   cluster.crash(second);
   checker.expectDead(first, second);

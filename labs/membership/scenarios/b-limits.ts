@@ -15,7 +15,7 @@ export const limitScenarios: readonly Scenario<MembershipContract>[] = [
     nodes: 2,
     sizes: [2, 3, 4],
     seeds: SCRIPTED_SEEDS,
-    lookAt: 'what does a member do that has nobody to ask, and what is left of earlier crashes?',
+    hint: 'what does a member do that has nobody to ask, and what is left of earlier crashes?',
     run: runSmallGroup,
   },
   {
@@ -25,7 +25,7 @@ export const limitScenarios: readonly Scenario<MembershipContract>[] = [
     nodes: 7,
     sizes: [7, 8, 7],
     seeds: SCRIPTED_SEEDS,
-    lookAt: 'which members were asked to try, and were they three different, running ones?',
+    hint: 'which members were asked to try, and were they three different, running ones?',
     run: runWorstCuts,
   },
   {
@@ -35,7 +35,7 @@ export const limitScenarios: readonly Scenario<MembershipContract>[] = [
     nodes: 4,
     sizes: [4, 2, 3],
     seeds: SCRIPTED_SEEDS,
-    lookAt: 'for how long, and how often, does a member try to reach one that it regards as dead?',
+    hint: 'for how long, and how often, does a member try to reach one that it regards as dead?',
     run(cluster) {
       const group = groupOf(cluster);
       const half = Math.floor(cluster.nodes.length / 2);
@@ -109,7 +109,7 @@ function runWorstCuts(cluster: MembershipCluster): void {
   const group = groupOf(cluster);
   // A member that picks indirect probers in `peers` order tries the disconnected ones first.
   const members: readonly NodeId[] =
-    cluster.seed % 2 === 1 ? cluster.nodes : cluster.draw.shuffle(cluster.nodes);
+    cluster.seed % 2 === 1 ? cluster.nodes : cluster.rng.shuffle(cluster.nodes);
   const [target = '', ...others] = members.slice(0, 7);
   const disconnectedNodes = others.slice(0, 3);
   cluster.network({ tailChance: 0 });

@@ -3,7 +3,7 @@
  * crash, so that a submission that detects nothing fails.
  */
 
-import { type NodeId, planned, type Scenario } from 'faultlab';
+import { definePlan, type NodeId, type Scenario } from 'faultlab';
 import { cutBetween } from '../../kit/faults.ts';
 import { without } from '../../kit/nodes.ts';
 import { actions, groupOf } from '../checks/group.ts';
@@ -26,7 +26,7 @@ export const swim: readonly Scenario<MembershipContract>[] = [
     points: 4,
     nodes: 10,
     seeds: SCRIPTED_SEEDS,
-    lookAt: 'who told it so, and what had that member seen?',
+    hint: 'who told it so, and what had that member seen?',
     run(cluster) {
       const { n3, n9 } = cluster.ids;
       const group = groupOf(cluster);
@@ -45,7 +45,7 @@ export const swim: readonly Scenario<MembershipContract>[] = [
     points: 4,
     nodes: 9,
     seeds: SCRIPTED_SEEDS,
-    lookAt: 'whom can a member ask that does not get an answer itself, and how many of them?',
+    hint: 'whom can a member ask that does not get an answer itself, and how many of them?',
     run(cluster) {
       const { n1, n2, n3, n4, n5 } = cluster.ids;
       const group = groupOf(cluster);
@@ -66,7 +66,7 @@ export const swim: readonly Scenario<MembershipContract>[] = [
     points: 3,
     nodes: 9,
     seeds: SCRIPTED_SEEDS,
-    lookAt: 'how does a member refute that it is suspected, and how long does it have?',
+    hint: 'how does a member refute that it is suspected, and how long does it have?',
     run(cluster) {
       const { n2, n5, n7 } = cluster.ids;
       const group = groupOf(cluster);
@@ -84,7 +84,7 @@ export const swim: readonly Scenario<MembershipContract>[] = [
     points: 3,
     nodes: 10,
     seeds: SCRIPTED_SEEDS,
-    lookAt: 'which single message, when it is lost, makes a member dead here?',
+    hint: 'which single message, when it is lost, makes a member dead here?',
     run(cluster) {
       const group = groupOf(cluster);
       cluster.network({ dropChance: LOSS_CHANCE, duplicateChance: 0.05 });
@@ -101,8 +101,7 @@ export const swim: readonly Scenario<MembershipContract>[] = [
     nodes: 9,
     sizes: [9, 9, 9, 6, 6],
     seeds: { test: 5, grade: 15 },
-    lookAt:
-      'of two pieces of news about one member, which is newer, and which member decides that?',
+    hint: 'of two pieces of news about one member, which is newer, and which member decides that?',
     run(cluster) {
       if (cluster.nodes.length > 6) runRestarts(cluster);
       else runRestartsInPairs(cluster);
@@ -114,7 +113,7 @@ export const swim: readonly Scenario<MembershipContract>[] = [
     points: 4,
     nodes: 9,
     seeds: SCRIPTED_SEEDS,
-    lookAt: 'which member sends the first message to one that it regards as dead?',
+    hint: 'which member sends the first message to one that it regards as dead?',
     run(cluster) {
       const group = groupOf(cluster);
       cluster.run(1000);
@@ -142,7 +141,7 @@ export const swim: readonly Scenario<MembershipContract>[] = [
     points: 3,
     nodes: 9,
     seeds: SCRIPTED_SEEDS,
-    lookAt: 'what has a member received while it was paused, and which of its timers fire then?',
+    hint: 'what has a member received while it was paused, and which of its timers fire then?',
     run(cluster) {
       const { n3, n5 } = cluster.ids;
       const group = groupOf(cluster);
@@ -170,7 +169,7 @@ export const swim: readonly Scenario<MembershipContract>[] = [
     points: 3,
     nodes: 32,
     seeds: { test: 2, grade: 10 },
-    lookAt: 'how many others does a member talk to in a second, and does that grow with the group?',
+    hint: 'how many others does a member talk to in a second, and does that grow with the group?',
     run(cluster) {
       const group = groupOf(cluster);
       expectMessageRateAfterBoots(cluster);
@@ -197,14 +196,14 @@ export const swim: readonly Scenario<MembershipContract>[] = [
     points: 3,
     nodes: 9,
     seeds: RANDOM_SEEDS,
-    lookAt: 'which suspicion does this timer belong to, and what has been said since?',
+    hint: 'which suspicion does this timer belong to, and what has been said since?',
     run(cluster) {
       const { n4, n6 } = cluster.ids;
       const group = groupOf(cluster);
       cluster.run(1000);
       for (let i = 0; i < 14; i++) {
         group.pauseFor(n4, TOLERATED_SILENCE_MS);
-        cluster.run(cluster.draw.int(RECOVERY_MS, 3000));
+        cluster.run(cluster.rng.int(RECOVERY_MS, 3000));
       }
       // After a restart, n4 has forgotten how often it has refuted.
       cluster.crash(n4);
@@ -221,13 +220,13 @@ export const swim: readonly Scenario<MembershipContract>[] = [
     points: 4,
     nodes: 9,
     seeds: RANDOM_SEEDS,
-    lookAt: 'which message would have prevented this, and to whom was it not sent?',
-    ...planned(actions, (draw, ids) => [
-      { atMs: 0, do: 'network', profile: { dropChance: draw.pick([0, 0, 0.05]) } },
+    hint: 'which message would have prevented this, and to whom was it not sent?',
+    ...definePlan(actions, (rng, ids) => [
+      { atMs: 0, do: 'network', profile: { dropChance: rng.pick([0, 0, 0.05]) } },
       ...Array.from({ length: 12 }, () => {
-        const node = draw.pick(Object.values<NodeId>(ids));
-        const atMs = draw.int(500, 18_000);
-        const kind = draw.pick(['crash', 'restart', 'restart', 'nap', 'nap', 'sleep'] as const);
+        const node = rng.pick(Object.values<NodeId>(ids));
+        const atMs = rng.int(500, 18_000);
+        const kind = rng.pick(['crash', 'restart', 'restart', 'nap', 'nap', 'sleep'] as const);
         return { atMs, do: kind, node };
       }),
     ]),
@@ -252,7 +251,7 @@ function provokeSuspicion(cluster: MembershipCluster, observer: NodeId): void {
     group.partition([observer], others);
     cluster.runUntil(hasSuspect, TOLERATED_SILENCE_MS - 1);
     group.heal();
-    if (cluster.runUntil(hasSuspect, cluster.draw.int(4000, 5000))) return;
+    if (cluster.runUntil(hasSuspect, cluster.rng.int(4000, 5000))) return;
   }
 }
 
@@ -267,7 +266,7 @@ function expectDetectedWithoutFirstSuspecter(cluster: MembershipCluster, node: N
   cluster.runUntil(() => findFirstSuspecter() !== undefined, 3000);
   const suspecter = findFirstSuspecter();
   if (suspecter !== undefined) {
-    cluster.run(cluster.draw.int(0, 2000));
+    cluster.run(cluster.rng.int(0, 2000));
     cluster.crash(suspecter);
   }
   group.expectAgreement();
@@ -319,8 +318,8 @@ function runRestartsInPairs(cluster: MembershipCluster): void {
   cluster.run(2000);
   group.crashAndExpectDetected(cluster.ids.n6);
   for (let round = 1; round <= 20; round++) {
-    cluster.run(cluster.draw.int(0, 1500));
-    const pair = cluster.draw.shuffle(group.truth.running).slice(0, 2);
+    cluster.run(cluster.rng.int(0, 1500));
+    const pair = cluster.rng.shuffle(group.truth.running).slice(0, 2);
     group.crashAndExpectDetected(...pair);
     group.bootAndExpectJoined(...pair);
   }

@@ -1,8 +1,8 @@
 /** Part C: members that join and leave, and a slow member that does not know that it is slow. */
 
-import { type NodeId, planned, type Scenario } from 'faultlab';
+import { definePlan, type NodeId, type Scenario } from 'faultlab';
 import { without } from '../../kit/nodes.ts';
-import { isNewcomer } from '../checks/ground-truth.ts';
+import { isJoiningNode } from '../checks/ground-truth.ts';
 import { actions, groupOf } from '../checks/group.ts';
 import { WARM_UP_MS } from '../checks/limits.ts';
 import { chartMessageRates, expectMessageRateAfterBoots } from '../checks/message-rate.ts';
@@ -23,11 +23,11 @@ export const joinAndLeave: readonly Scenario<MembershipContract>[] = [
     points: 3,
     nodes: { n: 7, j: 2 },
     seeds: SCRIPTED_SEEDS,
-    lookAt: 'what does a newcomer need to know, and who needs to know of it?',
+    hint: 'what does a newcomer need to know, and who needs to know of it?',
     run(cluster) {
       const { n2, j1, j2 } = cluster.ids;
       const group = groupOf(cluster);
-      group.deferNewcomers();
+      group.deferJoiningNodes();
       cluster.run(1000);
       cluster.crash(n2); // A newcomer may contact n2 first.
       group.expectAgreement();
@@ -44,11 +44,11 @@ export const joinAndLeave: readonly Scenario<MembershipContract>[] = [
     points: 3,
     nodes: { n: 8, j: 1 },
     seeds: SCRIPTED_SEEDS,
-    lookAt: 'which members knew that it leaves when it was switched off?',
+    hint: 'which members knew that it leaves when it was switched off?',
     run(cluster) {
       const { n2, n4, n5, n6, n7, j1 } = cluster.ids;
       const group = groupOf(cluster);
-      group.deferNewcomers();
+      group.deferJoiningNodes();
       cluster.run(1000);
       // n4 crashes unnoticed just before n2 leaves, so n2 may try to notify it.
       cluster.crash(n4);
@@ -76,7 +76,7 @@ export const joinAndLeave: readonly Scenario<MembershipContract>[] = [
     nodes: 9,
     sizes: [9, 9, 9, 3],
     seeds: { test: 4, grade: 12 },
-    lookAt: 'what do the others still know of its earlier lives, and what does it know itself?',
+    hint: 'what do the others still know of its earlier lives, and what does it know itself?',
     run(cluster) {
       if (cluster.nodes.length > 3) {
         runRejoins(cluster);
@@ -93,11 +93,11 @@ export const joinAndLeave: readonly Scenario<MembershipContract>[] = [
     points: 3,
     nodes: { n: 8, j: 1 },
     seeds: SCRIPTED_SEEDS,
-    lookAt: 'how old is this news, and what did this member still know of the one it is about?',
+    hint: 'how old is this news, and what did this member still know of the one it is about?',
     run(cluster) {
       const { n4, n5, j1 } = cluster.ids;
       const group = groupOf(cluster);
-      group.deferNewcomers();
+      group.deferJoiningNodes();
       cluster.run(1000);
       cluster.restart(j1);
       // n4 and n5 are paused just after they learn of the newcomer, so their gossip goes stale.
@@ -125,11 +125,11 @@ export const joinAndLeave: readonly Scenario<MembershipContract>[] = [
       { n: 2, j: 2 },
     ],
     seeds: SCRIPTED_SEEDS,
-    lookAt: 'what does a newcomer do when nobody answers?',
+    hint: 'what does a newcomer do when nobody answers?',
     run(cluster) {
       const { j1, j2 } = cluster.ids;
       const group = groupOf(cluster);
-      group.deferNewcomers();
+      group.deferJoiningNodes();
       cluster.run(1000);
       // j1 joins one side of a partition, which heals only after the gossip about j1 has died down.
       const half = [j1, ...cluster.nodes.slice(0, Math.floor(cluster.nodes.length / 2) - 1)];
@@ -156,11 +156,11 @@ export const joinAndLeave: readonly Scenario<MembershipContract>[] = [
     points: 3,
     nodes: { n: 9, j: 1 },
     seeds: SCRIPTED_SEEDS,
-    lookAt: 'when nobody answers in time, who is slow?',
+    hint: 'when nobody answers in time, who is slow?',
     run(cluster) {
       const { n2, n4, n6, j1 } = cluster.ids;
       const group = groupOf(cluster);
-      group.deferNewcomers();
+      group.deferJoiningNodes();
       // n2 is slow from its boot on, and n6 after it has got used to quick answers.
       expectFewSuspicionsWhileSlow(cluster, n2);
       cluster.network(NORMAL_LATENCY);
@@ -180,20 +180,20 @@ export const joinAndLeave: readonly Scenario<MembershipContract>[] = [
     points: 3,
     nodes: { n: 8, j: 56 },
     seeds: { test: 1, grade: 5 },
-    lookAt: 'what does one more member cost each of the others?',
+    hint: 'what does one more member cost each of the others?',
     run(cluster) {
       const group = groupOf(cluster);
-      group.deferNewcomers();
+      group.deferJoiningNodes();
       chartMessageRates(cluster, 500);
       cluster.run(1000);
-      let pendingNewcomers = cluster.nodes.filter(isNewcomer);
+      let pendingJoiningNodes = cluster.nodes.filter(isJoiningNode);
       for (const size of [8, 16, 32, 64]) {
-        const joinCount = size - (cluster.nodes.length - pendingNewcomers.length);
-        for (const node of pendingNewcomers.slice(0, joinCount)) {
+        const joinCount = size - (cluster.nodes.length - pendingJoiningNodes.length);
+        for (const node of pendingJoiningNodes.slice(0, joinCount)) {
           cluster.restart(node);
           cluster.run(50);
         }
-        pendingNewcomers = pendingNewcomers.slice(joinCount);
+        pendingJoiningNodes = pendingJoiningNodes.slice(joinCount);
         cluster.markChart(`${size} members`);
         group.expectAgreement();
         expectMessageRateAfterBoots(cluster);
@@ -203,7 +203,7 @@ export const joinAndLeave: readonly Scenario<MembershipContract>[] = [
       group.crashAndExpectDetected(cluster.ids.j5);
       // Gossip about these leaves must not crowd out gossip about the next crash.
       cluster.markChart('half of the members leave, and one crashes');
-      group.leaveOneByOne(group.truth.running.filter(isNewcomer).slice(0, 31));
+      group.leaveOneByOne(group.truth.running.filter(isJoiningNode).slice(0, 31));
       group.expectAgreement();
       group.crashAndExpectDetected(...cluster.nodes.slice(-1));
     },
@@ -215,14 +215,14 @@ export const joinAndLeave: readonly Scenario<MembershipContract>[] = [
     points: 3,
     nodes: { n: 5, j: 4 },
     seeds: RANDOM_SEEDS,
-    lookAt: 'which message would have prevented this, and to whom was it not sent?',
-    ...planned(actions, (draw, ids) => [
+    hint: 'which message would have prevented this, and to whom was it not sent?',
+    ...definePlan(actions, (rng, ids) => [
       ...Object.values<NodeId>(ids)
-        .filter(isNewcomer)
+        .filter(isJoiningNode)
         .map((node) => ({ atMs: 0, do: 'absent', node }) as const),
       ...Array.from({ length: 12 }, () => {
-        const node = draw.pick(Object.values<NodeId>(ids));
-        const kind = draw.pick([
+        const node = rng.pick(Object.values<NodeId>(ids));
+        const kind = rng.pick([
           'restart',
           'restart',
           'restart',
@@ -231,7 +231,7 @@ export const joinAndLeave: readonly Scenario<MembershipContract>[] = [
           'crash',
           'nap',
         ] as const);
-        return { atMs: draw.int(500, 18_000), do: kind, node };
+        return { atMs: rng.int(500, 18_000), do: kind, node };
       }),
     ]),
     run(cluster) {
@@ -313,7 +313,7 @@ function runLeavesWithLastSuspicion(cluster: MembershipCluster): void {
     cluster.cut([n1, n3], n2);
     group.expectAgreement();
     // The leave must not fall into the same phase of n1's probes in each round.
-    cluster.run(cluster.draw.int(0, 2000));
+    cluster.run(cluster.rng.int(0, 2000));
     group.scheduleLeave(n1, CONVERGE_MS);
     group.awaitDepartures();
     group.pauseFor(n3, TOLERATED_SILENCE_MS);

@@ -4,7 +4,7 @@
 import type { NodeId, Scenario } from 'faultlab';
 import { crashAll, cutBetween } from '../../kit/faults.ts';
 import { without } from '../../kit/nodes.ts';
-import { isNewcomer } from '../checks/ground-truth.ts';
+import { isJoiningNode } from '../checks/ground-truth.ts';
 import { groupOf } from '../checks/group.ts';
 import { CRASHED_AT_LEAVE_MAX, LOSS_CHANCE } from '../checks/limits.ts';
 import { SWARM_SEEDS } from '../checks/seeds.ts';
@@ -28,7 +28,7 @@ export const limitScenarios: readonly Scenario<MembershipContract>[] = [
     nodes: LEAVING_GROUP_SIZE,
     sizes: [...Array.from({ length: 6 }, () => LEAVING_GROUP_SIZE), 32],
     seeds: { test: 7, grade: 35 },
-    lookAt: 'which running members had confirmed the news when leave resolved?',
+    hint: 'which running members had confirmed the news when leave resolved?',
     run(cluster) {
       const group = groupOf(cluster);
       cluster.run(2000);
@@ -51,10 +51,9 @@ export const limitScenarios: readonly Scenario<MembershipContract>[] = [
       PARTITIONED_GROUP,
     ],
     seeds: { test: 5, grade: 15 },
-    lookAt:
-      'what does a member that starts, or was cut off, learn about those that are gone, and does it keep that?',
+    hint: 'what does a member that starts, or was cut off, learn about those that are gone, and does it keep that?',
     run(cluster) {
-      if (cluster.nodes.filter(isNewcomer).length === RESTARTED_GROUP.j) runStaleGossip(cluster);
+      if (cluster.nodes.filter(isJoiningNode).length === RESTARTED_GROUP.j) runStaleGossip(cluster);
       else runStaleGossipOfMissedIncarnation(cluster);
     },
   },
@@ -65,11 +64,11 @@ export const limitScenarios: readonly Scenario<MembershipContract>[] = [
     nodes: SMALL_GROUP,
     sizes: [SMALL_GROUP, SMALL_GROUP, SMALL_GROUP, LARGE_GROUP, REPLACED_GROUP],
     seeds: { test: 5, grade: 15 },
-    lookAt: 'on which single member, or single message, does the joining depend?',
+    hint: 'on which single member, or single message, does the joining depend?',
     run(cluster) {
       if (cluster.nodes.length > LARGE_GROUP.j) runJoinThroughRestartedPeer(cluster);
-      else if (cluster.nodes.filter(isNewcomer).length === REPLACED_GROUP.j)
-        runCutAmongNewcomers(cluster);
+      else if (cluster.nodes.filter(isJoiningNode).length === REPLACED_GROUP.j)
+        runCutAmongJoiningNodes(cluster);
       else runJoinsUnderFaults(cluster);
     },
   },
@@ -84,34 +83,34 @@ export const limitScenarios: readonly Scenario<MembershipContract>[] = [
 
 function runLeavesUnderFaults(cluster: MembershipCluster): void {
   const group = groupOf(cluster);
-  const { draw, nodes } = cluster;
+  const { rng, nodes } = cluster;
   const expectAgreementAndRejoin = () => {
     group.expectAgreement();
     group.bootAndExpectJoined(...nodes);
   };
   // All but one of the others have crashed.
   for (let round = 1; round <= 4; round++) {
-    const [leaver = '', ...others] = draw.shuffle(nodes);
+    const [leaver = '', ...others] = rng.shuffle(nodes);
     crashAll(cluster, others.slice(1));
     group.leave(leaver);
     expectAgreementAndRejoin();
   }
   // The first member to hear of the leave crashes, and others may have crashed before.
-  const leaver = draw.pick(nodes);
+  const leaver = rng.pick(nodes);
   let firstWitness: NodeId | undefined;
   cluster.onEmit((node, name, value) => {
     if (name === 'view' && value.of === leaver && value.state === 'left') firstWitness ??= node;
   });
   for (const crashedCount of [0, CRASHED_AT_LEAVE_MAX - 1, CRASHED_AT_LEAVE_MAX - 1]) {
     firstWitness = undefined;
-    crashAll(cluster, draw.shuffle(without(nodes, leaver)).slice(0, crashedCount));
+    crashAll(cluster, rng.shuffle(without(nodes, leaver)).slice(0, crashedCount));
     group.leave(leaver);
     if (firstWitness !== undefined) cluster.crash(firstWitness);
     expectAgreementAndRejoin();
   }
   // Messages are lost.
   cluster.network({ dropChance: LOSS_CHANCE });
-  for (const node of draw.shuffle(nodes).slice(0, 2)) {
+  for (const node of rng.shuffle(nodes).slice(0, 2)) {
     group.leave(node);
     group.expectAgreement();
   }
@@ -125,7 +124,7 @@ function runLeavesUnderFaults(cluster: MembershipCluster): void {
 function runStaleGossip(cluster: MembershipCluster): void {
   const { n1, n2, n3, n4, j1, j2, j3 } = cluster.ids;
   const group = groupOf(cluster);
-  group.deferNewcomers();
+  group.deferJoiningNodes();
   cluster.run(1000);
   cluster.restart(j1);
   cluster.restart(j2);
@@ -160,15 +159,15 @@ function runStaleGossip(cluster: MembershipCluster): void {
 function runStaleGossipOfMissedIncarnation(cluster: MembershipCluster): void {
   const { n1, n2, j1, j2 } = cluster.ids;
   const group = groupOf(cluster);
-  const removeNewcomer = () => {
+  const removeJoiningNode = () => {
     if (cluster.seed % 2 === 0) cluster.crash(j1);
     else group.leave(j1);
     group.expectStableAgreement();
   };
-  group.deferNewcomers();
+  group.deferJoiningNodes();
   cluster.run(1000);
   group.bootAndExpectJoined(j1);
-  removeNewcomer();
+  removeJoiningNode();
   group.partition([n1], [n2, j1, j2]);
   group.expectAgreement();
   group.bootAndExpectJoined(j1);
@@ -177,7 +176,7 @@ function runStaleGossipOfMissedIncarnation(cluster: MembershipCluster): void {
   group.pause(j2);
   cluster.cut([n1, n2, j1], j2);
   group.expectStableAgreement();
-  removeNewcomer();
+  removeJoiningNode();
   // The gossip about j1 dies down.
   cluster.run(CONVERGE_MS);
   group.heal();
@@ -194,11 +193,11 @@ function runStaleGossipOfMissedIncarnation(cluster: MembershipCluster): void {
 function runJoinsUnderFaults(cluster: MembershipCluster): void {
   const { j1, j2, j3 } = cluster.ids;
   const group = groupOf(cluster);
-  const peers = cluster.nodes.filter((node) => !isNewcomer(node));
-  group.deferNewcomers();
+  const peers = cluster.nodes.filter((node) => !isJoiningNode(node));
+  group.deferJoiningNodes();
   cluster.run(1000);
   // Only two peers answer. The others then restart, and must learn of the newcomer.
-  const crashedPeers = (cluster.seed % 2 === 1 ? peers : cluster.draw.shuffle(peers)).slice(0, -2);
+  const crashedPeers = (cluster.seed % 2 === 1 ? peers : cluster.rng.shuffle(peers)).slice(0, -2);
   group.crashAndExpectDetected(...crashedPeers);
   group.bootAndExpectJoined(j1);
   group.bootAndExpectJoined(...crashedPeers);
@@ -234,9 +233,9 @@ function runJoinsUnderFaults(cluster: MembershipCluster): void {
 function runJoinThroughRestartedPeer(cluster: MembershipCluster): void {
   const { n1, j1 } = cluster.ids;
   const group = groupOf(cluster);
-  group.deferNewcomers();
+  group.deferJoiningNodes();
   cluster.run(1000);
-  for (const node of without(cluster.nodes.filter(isNewcomer), j1)) {
+  for (const node of without(cluster.nodes.filter(isJoiningNode), j1)) {
     cluster.restart(node);
     cluster.run(50);
   }
@@ -250,21 +249,21 @@ function runJoinThroughRestartedPeer(cluster: MembershipCluster): void {
   group.heal();
   group.crashAndExpectDetected(n1);
   // Two members remain, and must keep in touch among so many that are gone.
-  group.leaveOneByOne(without(cluster.nodes.filter(isNewcomer), j1));
+  group.leaveOneByOne(without(cluster.nodes.filter(isJoiningNode), j1));
   group.expectAgreement();
   group.expectAgreementAfter(60_000);
 }
 
 /** All initial members leave, so only newcomers can help when a link is cut. */
-function runCutAmongNewcomers(cluster: MembershipCluster): void {
+function runCutAmongJoiningNodes(cluster: MembershipCluster): void {
   const { j1, j2 } = cluster.ids;
   const group = groupOf(cluster);
-  const newcomers = cluster.nodes.filter(isNewcomer);
-  group.deferNewcomers();
+  const joiningNodes = cluster.nodes.filter(isJoiningNode);
+  group.deferJoiningNodes();
   cluster.network({ tailChance: 0 });
   cluster.run(1000);
-  group.bootAndExpectJoined(...newcomers);
-  for (const node of without(cluster.nodes, ...newcomers)) group.leave(node);
+  group.bootAndExpectJoined(...joiningNodes);
+  for (const node of without(cluster.nodes, ...joiningNodes)) group.leave(node);
   group.expectStableAgreement();
   group.views.isNetworkReliable = true;
   cutBetween(cluster, [j1], [j2]);

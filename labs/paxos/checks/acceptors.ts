@@ -107,7 +107,7 @@ class AcceptorChecker {
           ruleId: 'slot-reported-twice',
           rule: 'A promise reports one proposal for each slot (contract, Promised)',
           evidence: `one promise of ${this.#id} reported ${formatProposal(duplicate)}, and ${formatProposal(proposal)}`,
-          lookAt: 'what becomes of the proposal that a slot had before?',
+          hint: 'what becomes of the proposal that a slot had before?',
         });
       reports.set(proposal.slot, proposal);
     }
@@ -138,8 +138,7 @@ class AcceptorChecker {
       ruleId: 'refused-without-reason',
       rule: 'An acceptor refuses only a ballot below its promise (Paxos Made Simple §2.2)',
       evidence: `${this.#id} refused ${method} in ballot ${formatBallot(ballot)}; its reason, ${JSON.stringify(promised)}, ${isHigher ? 'has never reached it' : 'is not higher'}`,
-      lookAt:
-        'which ballots must an acceptor say ok to, and is the one that it has promised among them?',
+      hint: 'which ballots must an acceptor say ok to, and is the one that it has promised among them?',
     });
   }
 
@@ -154,8 +153,8 @@ class AcceptorChecker {
       ruleId: 'promise-broken',
       rule: 'After an ok, an acceptor refuses all lower ballots (Paxos Made Simple §2.2, P1a)',
       evidence,
-      lookAt: `what does an ok to ${earlierOk.method} leave behind, and how does ${currentOk.method} compare its ballot with that?`,
-      picture: this.#recentRequests(),
+      hint: `what does an ok to ${earlierOk.method} leave behind, and how does ${currentOk.method} compare its ballot with that?`,
+      diagram: this.#recentRequests(),
     });
   }
 
@@ -175,8 +174,8 @@ class AcceptorChecker {
       ruleId: 'report-invented',
       rule: 'A promise reports proposals as they were accepted (Paxos Made Simple §2.2)',
       evidence: `${this.#id} reported ${formatProposal(proposal)}; no such accept has reached it, or only one that it had to refuse`,
-      lookAt: 'is a proposal stored only with an ok, and with the ballot that it came with?',
-      picture: this.#recentRequests(),
+      hint: 'is a proposal stored only with an ok, and with the ballot that it came with?',
+      diagram: this.#recentRequests(),
     });
   }
 
@@ -199,9 +198,8 @@ class AcceptorChecker {
       ruleId: 'accepted-not-reported',
       rule: 'A promise reports the highest proposal accepted in each slot (Paxos Made Simple §2.2)',
       evidence,
-      lookAt:
-        'when is an accepted proposal stored, when is it dropped, and which ones does prepare pick?',
-      picture: this.#recentRequests(),
+      hint: 'when is an accepted proposal stored, when is it dropped, and which ones does prepare pick?',
+      diagram: this.#recentRequests(),
     });
   }
 
@@ -213,7 +211,7 @@ class AcceptorChecker {
       ruleId: 'lost-in-crash',
       rule: 'An acceptor stands by its replies after a crash (Paxos Made Simple §2.5)',
       evidence: `${evidence}; it crashed at ${formatSeconds(this.lastCrashMs)}`,
-      lookAt: 'was all that the earlier reply told on the disk when it left, and is it read again?',
+      hint: 'was all that the earlier reply told on the disk when it left, and is it read again?',
     });
   }
 }

@@ -40,8 +40,8 @@ function submitValue(cluster: PaxosCluster, node: NodeId): void {
  */
 export function crashAtEachProposal(cluster: PaxosCluster, node: NodeId): void {
   const { a1 } = cluster.ids;
-  const promisedRound = pickBySeed(cluster, [0, cluster.draw.int(20, 40)]);
-  const savesFirst = pickBySeed(cluster, [false, false, true, true]);
+  const promisedRound = pickBySeed(cluster, [0, cluster.rng.int(20, 40)]);
+  const shouldPersistFirst = pickBySeed(cluster, [false, false, true, true]);
   let willCrash = false;
   let hasProposed = false;
   cluster.absent(node);
@@ -69,7 +69,7 @@ export function crashAtEachProposal(cluster: PaxosCluster, node: NodeId): void {
   for (let incarnation = 0; incarnation < 3; incarnation++) {
     [willCrash, hasProposed] = [false, false];
     cluster.restart(node);
-    if (savesFirst && historyOf(cluster).replicas.includes(node)) {
+    if (shouldPersistFirst && historyOf(cluster).replicas.includes(node)) {
       submitValue(cluster, node);
       cluster.run(300);
     }
@@ -88,7 +88,7 @@ export function crashAtEachProposal(cluster: PaxosCluster, node: NodeId): void {
  */
 export function blockQuorum(cluster: PaxosCluster, node: NodeId): void {
   const { acceptors, majority } = historyOf(cluster);
-  const [lastQuorumMember, ...crashedAcceptors] = cluster.draw
+  const [lastQuorumMember, ...crashedAcceptors] = cluster.rng
     .shuffle(acceptors)
     .slice(majority - 1);
   for (const acceptor of crashedAcceptors) cluster.crash(acceptor);

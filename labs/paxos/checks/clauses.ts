@@ -86,7 +86,7 @@ export const safeForgetting: PaxosClause = {
   text: 'Acceptors are told to forget only slots that every replica has applied, and has on its disk. No such slot gets another value.',
   rules: ['forgotten-too-soon', 'choice-overruled'],
   afterRecovery: (cluster) =>
-    expectLogSurvives(cluster, cluster.draw.pick(historyOf(cluster).replicas)),
+    expectLogSurvives(cluster, cluster.rng.pick(historyOf(cluster).replicas)),
 };
 
 export const acceptorLiveness: PaxosClause = {

@@ -44,7 +44,7 @@ export function propose(cluster: PaxosCluster, node: NodeId, command = drawValue
     ruleId: 'propose-answer',
     rule: 'propose returns true on a leader, and false on any other replica (contract, ReplicaLike.propose)',
     evidence: `${node} said that it ${isLeader ? 'leads' : 'does not lead'}, and returned ${JSON.stringify(result)} for the command ${formatValue(command)}`,
-    lookAt: 'do propose and inspect go by the same role?',
+    hint: 'do propose and inspect go by the same role?',
   });
 }
 
@@ -55,7 +55,7 @@ export const proposeBurst = (cluster: PaxosCluster, leader: NodeId, count: numbe
 function explainStall(
   cluster: PaxosCluster,
   replicas: NodeId[],
-): Pick<Failure, 'lookAt' | 'picture'> & { readonly stage: string } {
+): Pick<Failure, 'hint' | 'diagram'> & { readonly stage: string } {
   const history = historyOf(cluster);
   const lengthOf = (node: NodeId) => history.logOf(node).length;
   const slot = Math.min(...replicas.map(lengthOf));
@@ -65,31 +65,31 @@ function explainStall(
   if (replicasAhead.length > 0 && (leader === undefined || replicasAhead.includes(leader)))
     return {
       stage: `${laggingReplica} lacks slot ${slot}, which ${replicasAhead} applied`,
-      lookAt: 'how does a replica learn the slots that it lacks?',
-      picture: lastCalls(cluster, {
+      hint: 'how does a replica learn the slots that it lacks?',
+      diagram: lastCalls(cluster, {
         title: `between ${laggingReplica} and other replicas`,
         pick: ({ from, to }) => [from, to].includes(laggingReplica ?? '') && to.startsWith('r'),
         rowsMax: 3,
       }),
     };
   const choice = history.chosen.get(slot);
-  const picture = leader ? describeTakeover(cluster, stateOf(cluster, leader).ballot, slot) : [];
+  const diagram = leader ? describeTakeover(cluster, stateOf(cluster, leader).ballot, slot) : [];
   if (Math.max(history.lastCommandSlot, ...history.chosen.keys()) < slot)
     return {
       stage: 'no command is proposed for a slot that is still open',
-      lookAt: 'which slot did the command get, and what was proposed for it?',
-      picture,
+      hint: 'which slot did the command get, and what was proposed for it?',
+      diagram,
     };
   if (choice === undefined)
     return {
       stage: `nothing is chosen for slot ${slot}`,
-      lookAt: 'who proposes for this slot, and what if that accept is lost or refused?',
-      picture,
+      hint: 'who proposes for this slot, and what if that accept is lost or refused?',
+      diagram,
     };
   return {
     stage: `slot ${slot} was chosen at ${formatSeconds(choice.atMs)}, in a ballot of ${choice.ballot.node}`,
-    lookAt: 'how does a leader learn of this choice, or of a ballot above its own?',
-    picture,
+    hint: 'how does a leader learn of this choice, or of a ballot above its own?',
+    diagram,
   };
 }
 

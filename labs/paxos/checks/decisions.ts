@@ -37,6 +37,6 @@ export function expectDecided(cluster: PaxosCluster, ...nodes: readonly NodeId[]
     ruleId: 'no-decision',
     rule: 'A connected proposer decides within 5 s (handout, The contract)',
     evidence: `${sortNodes(undecidedProposers())} did not decide from ${formatSeconds(nowMs)} to ${formatSeconds(cluster.nowMs)}; ${describeTraffic(cluster)}${cluster.describeSilence(...undecidedProposers())}`,
-    picture: lastCallsOf(cluster, undecidedProposers()[0]),
+    diagram: lastCallsOf(cluster, undecidedProposers()[0]),
   });
 }

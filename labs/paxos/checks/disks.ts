@@ -43,7 +43,7 @@ export function expectCompacted(cluster: PaxosCluster): void {
     ruleId: 'not-forgotten',
     rule: `5 s after all replicas have everything, an acceptor has at most ${DISK_BYTES_MAX} bytes (handout, The contract)`,
     evidence: `${sizes.join(', ')}; ${forgetText}${logText}`,
-    lookAt: 'does a forget reach each acceptor in the end, and does it reach its disk?',
+    hint: 'does a forget reach each acceptor in the end, and does it reach its disk?',
   });
 }
 
@@ -71,8 +71,8 @@ export function expectNoWrites(
     ruleId: 'read-writes',
     rule: 'From 5 s after the last command, no node writes, reads or not (handout, The contract)',
     evidence: `${sortNodes(writers)} wrote to the disk during ${periodText}, from ${formatSeconds(nowMs)} to ${formatSeconds(cluster.nowMs)}`,
-    lookAt: 'which message changes nothing at its receiver, and is saved all the same?',
-    picture: lastCalls(cluster, {
+    hint: 'which message changes nothing at its receiver, and is saved all the same?',
+    diagram: lastCalls(cluster, {
       title: `to ${writer}`,
       pick: ({ to }) => to === writer,
       rowsMax: 3,

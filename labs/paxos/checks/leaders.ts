@@ -57,8 +57,8 @@ export function expectElected(cluster: PaxosCluster, leader: NodeId): void {
     ruleId: 'leader-without-majority',
     rule: 'A leader has completed phase 1 of the ballot that it shows (contract, ReplicaState)',
     evidence: `${leader} says that it leads in ballot ${JSON.stringify(ballot)}; of ${history.acceptors.length} acceptors, it has a promise for that from ${sortNodes(promisingAcceptors).join(',') || 'none'}`,
-    lookAt: 'which replies count as promises, and which ballot does inspect show?',
-    picture: lastCalls(cluster, {
+    hint: 'which replies count as promises, and which ballot does inspect show?',
+    diagram: lastCalls(cluster, {
       title: `of ${leader} in phase 1`,
       pick: ({ from, method }) => from === leader && method === 'prepare',
       rowsMax: 3,
@@ -80,8 +80,8 @@ export function expectLeader(cluster: PaxosCluster, replicas = runningReplicas(c
       ruleId: 'no-leader',
       rule: 'A connected replica leads within 5 s (handout, The contract)',
       evidence: `no leader from ${formatSeconds(nowMs)} to ${formatSeconds(cluster.nowMs)}: ${describeReplicas(cluster, replicas)}; ${describeTraffic(cluster)}`,
-      lookAt: 'when does a replica begin phase 1, with which round, and what if that fails?',
-      picture: lastCallsOf(cluster, replicas[0]),
+      hint: 'when does a replica begin phase 1, with which round, and what if that fails?',
+      diagram: lastCallsOf(cluster, replicas[0]),
     });
   expectElected(cluster, leader);
   return leader;
@@ -99,8 +99,8 @@ export function expectTakeover(
     ruleId: 'no-takeover',
     rule: 'A replica that has lost the acceptors does not keep the others from leading (handout, The contract)',
     evidence: `${withoutQuorum} reached the replicas, but no majority of the acceptors; none of ${connected} led from ${formatSeconds(nowMs)} to ${formatSeconds(cluster.nowMs)}: ${describeReplicas(cluster)}`,
-    lookAt: 'what keeps a follower from campaigning, and does that show that its leader can lead?',
-    picture: lastCalls(cluster, {
+    hint: 'what keeps a follower from campaigning, and does that show that its leader can lead?',
+    diagram: lastCalls(cluster, {
       title: `from and to ${connected[0]}`,
       pick: ({ from, to }) => from === connected[0] || to === connected[0],
       rowsMax: 3,
@@ -133,8 +133,7 @@ export function expectOneLeader(cluster: PaxosCluster, forMs: number, workload =
       ruleId: 'phase-one-again',
       rule: 'Without faults and reads, no prepare follows those of the leader (Paxos Made Simple §3)',
       evidence: `there was no fault from ${formatSeconds(nowMs)} on, but prepare was sent ${prepares} times; ${describeReplicas(cluster)}`,
-      lookAt:
-        'for which slots does a promise hold, and how do the others know that their leader lives?',
+      hint: 'for which slots does a promise hold, and how do the others know that their leader lives?',
     });
   if (leaders(cluster).length !== 1)
     cluster.fail({
@@ -142,6 +141,6 @@ export function expectOneLeader(cluster: PaxosCluster, forMs: number, workload =
       ruleId: 'not-one-leader',
       rule: 'Without faults, exactly one replica says that it leads (handout, The contract)',
       evidence: `there was no fault from ${formatSeconds(nowMs)} to ${formatSeconds(cluster.nowMs)}; ${describeReplicas(cluster)}`,
-      lookAt: 'what tells a leader of a higher ballot, and what does its role become?',
+      hint: 'what tells a leader of a higher ballot, and what does its role become?',
     });
 }

@@ -27,8 +27,8 @@ export function expectChosen(
     ruleId: 'not-chosen',
     rule: 'Only a value that a majority has accepted in one ballot is learnt (Paxos Made Simple §2.3)',
     evidence: `${node} took ${formatValue(value)} for the value of slot ${slot}; ${explanation}`,
-    lookAt: `which replies or messages made ${node} believe that this value is chosen for this slot?`,
-    picture: lastCalls(context, {
+    hint: `which replies or messages made ${node} believe that this value is chosen for this slot?`,
+    diagram: lastCalls(context, {
       title: `from and to ${node}`,
       pick: ({ from, to, method }) => (from === node || to === node) && method !== 'forget',
       rowsMax: 3,
@@ -50,7 +50,7 @@ export const learnerInvariant: Invariant<PaxosContract> = {
         ruleId: 'apply-in-order',
         rule: 'Each slot is applied once in a life, from slot 0 on, in order (contract, Outputs)',
         evidence: `${node} applied slot ${entry.slot}; slot ${log.length} was due`,
-        lookAt: 'what waits while an earlier slot is open, and where does a new life begin?',
+        hint: 'what waits while an earlier slot is open, and where does a new life begin?',
       });
     }
     expectChosen(context, node, entry);
@@ -71,7 +71,7 @@ export const learnerInvariant: Invariant<PaxosContract> = {
       ruleId: 'forgotten-too-soon',
       rule: 'Acceptors forget only what every replica has (contract, AcceptorRpcs.forget)',
       evidence: `${message.from} told ${message.to} to forget the slots below ${below}; ${laggingReplica} has never applied slot ${maxAppliedBy(laggingReplica)}`,
-      lookAt: `if ${laggingReplica} is the only replica left, where does it get this slot from?`,
+      hint: `if ${laggingReplica} is the only replica left, where does it get this slot from?`,
     });
   },
 };

@@ -2,11 +2,11 @@
 
 import {
   type Actions,
-  type Draw,
+  definePlan,
   endAfter,
   type NodeId,
   type NodeIds,
-  planned,
+  type Rng,
   type StepOf,
 } from 'faultlab';
 import { cutBetween, healAll, powerFailure } from '../../kit/faults.ts';
@@ -59,7 +59,7 @@ const actions = {
   loseAccepts(cluster) {
     cluster.note('most accepts are lost');
     cluster.filter(({ kind, method }) =>
-      kind === 'request' && method === 'accept' && cluster.draw.chance(0.7) ? 'drop' : undefined,
+      kind === 'request' && method === 'accept' && cluster.rng.chance(0.7) ? 'drop' : undefined,
     );
   },
   blackout: (cluster) => powerFailure(cluster),
@@ -81,34 +81,34 @@ interface RandomPlanOptions {
 }
 
 function drawPlan(
-  draw: Draw,
+  rng: Rng,
   ids: NodeIds,
   { durationMs, operations, hasPowerFailures }: RandomPlanOptions,
 ) {
   const nodes = Object.values<NodeId>(ids);
   const profile = {
-    dropChance: draw.pick([0, 0.1, 0.25]),
-    duplicateChance: draw.pick([0, 0.2]),
-    tailChance: draw.pick([0.02, 0.3]),
-    tailMs: draw.pick([60, 400]),
+    dropChance: rng.pick([0, 0.1, 0.25]),
+    duplicateChance: rng.pick([0, 0.2]),
+    tailChance: rng.pick([0.02, 0.3]),
+    tailMs: rng.pick([60, 400]),
   };
   const steps: StepOf<typeof actions>[] = [
     { atMs: 0, do: 'network', profile },
-    { atMs: 0, do: 'disk', node: draw.pick(nodes), profile: { fsyncMs: draw.pick([1, 20]) } },
+    { atMs: 0, do: 'disk', node: rng.pick(nodes), profile: { fsyncMs: rng.pick([1, 20]) } },
   ];
   if (operations.includes('decide')) steps.push({ atMs: 0, do: 'loseAccepts' });
-  const drawFractionMs = (min: number, max: number) => Math.ceil(durationMs * draw.real(min, max));
+  const drawFractionMs = (min: number, max: number) => Math.ceil(durationMs * rng.real(min, max));
   for (let atMs = 5; atMs < durationMs; atMs += drawFractionMs(0.005, 0.03))
-    steps.push({ atMs, do: draw.pick(operations) });
+    steps.push({ atMs, do: rng.pick(operations) });
   for (let atMs = drawFractionMs(0, 0.1); atMs < durationMs; atMs += drawFractionMs(0.04, 0.2)) {
-    const kind = draw.pick(Object.keys(TIMED_FAULTS) as (keyof typeof TIMED_FAULTS)[]);
-    if (hasPowerFailures && draw.chance(0.25)) steps.push({ atMs, do: 'blackout' });
+    const kind = rng.pick(Object.keys(TIMED_FAULTS) as (keyof typeof TIMED_FAULTS)[]);
+    if (hasPowerFailures && rng.chance(0.25)) steps.push({ atMs, do: 'blackout' });
     else
       steps.push({
         atMs,
         do: kind,
-        node: draw.pick(nodes),
-        isAimed: draw.chance(0.6),
+        node: rng.pick(nodes),
+        isAimed: rng.chance(0.6),
         forMs: drawFractionMs(0.04, 0.3),
       });
   }
@@ -117,7 +117,7 @@ function drawPlan(
 
 export const randomPlan = (options: RandomPlanOptions) => ({
   seeds: RANDOM_SEEDS,
-  ...planned(actions, (draw, ids) => drawPlan(draw, ids, options)),
+  ...definePlan(actions, (rng, ids) => drawPlan(rng, ids, options)),
 });
 
 /** Ends all faults, and waits for delayed messages. */

@@ -68,9 +68,8 @@ function expectSafe(proposal: Proposal, context: InvariantContext): void {
       ruleId: 'proposed-without-majority',
       rule: 'A proposal needs promises of a majority, for its ballot and slot (Paxos Made Simple §2.2)',
       evidence: `${summary}; of ${acceptors.length} acceptors, it had such a promise from ${sortNodes(sendersOf(reports)).join(',') || 'none'}`,
-      lookAt:
-        'which replies count as promises: of which ballot, from which slot on, and how often each?',
-      picture: lastCalls(context, {
+      hint: 'which replies count as promises: of which ballot, from which slot on, and how often each?',
+      diagram: lastCalls(context, {
         title: `of ${ballot.node} in phase 1`,
         pick: ({ from, method }) => from === ballot.node && method === 'prepare',
         rowsMax: 3,
@@ -83,8 +82,8 @@ function expectSafe(proposal: Proposal, context: InvariantContext): void {
       ruleId: 'wrong-value',
       rule: 'A proposal has the value of the highest proposal that a majority reports (Paxos Made Simple §2.2, P2c)',
       evidence: `${summary}; the promises had reported: ${[...new Set(reports.map(formatReport))].join(', ')}`,
-      lookAt: 'which of the reported values may be chosen already?',
-      picture: replicas.length > 0 ? describeTakeover(context, ballot, slot) : [],
+      hint: 'which of the reported values may be chosen already?',
+      diagram: replicas.length > 0 ? describeTakeover(context, ballot, slot) : [],
     });
   }
   if (choice !== undefined && isBelow(choice.ballot, ballot)) {
@@ -94,11 +93,11 @@ function expectSafe(proposal: Proposal, context: InvariantContext): void {
       ruleId: 'choice-overruled',
       rule: 'Once a value is chosen, every higher proposal has that value (Paxos Made Simple §2.2, P2b)',
       evidence: `${summary}; ${sortNodes(choice.acceptors)} had chosen ${formatValue(choice.value)} there at ${formatSeconds(choice.atMs)}, and were told to forget it${describeForget(context, slot)}; ${ballot.node} has applied ${appliedCount} slots in this life`,
-      lookAt:
+      hint:
         appliedCount > slot
           ? `${ballot.node} has this slot: did it look at its log again after phase 1?`
           : `${ballot.node} has lost this slot in a crash: who took it for durable there, and is it in each save, and read again?`,
-      picture: describeTakeover(context, ballot, slot),
+      diagram: describeTakeover(context, ballot, slot),
     });
   }
   if (value === null ? replicas.length > 0 : proposedValues.has(value)) return;
@@ -107,7 +106,7 @@ function expectSafe(proposal: Proposal, context: InvariantContext): void {
     ruleId: 'value-invented',
     rule: 'Only a value that somebody asked for is proposed, or a no-op in a log (Paxos Made Simple §2.1)',
     evidence: `${summary}; nobody has asked for that`,
-    lookAt: 'what is proposed when the promises report nothing?',
+    hint: 'what is proposed when the promises report nothing?',
   });
 }
 
@@ -149,7 +148,7 @@ export function proposerInvariant(): Invariant<PaxosContract> {
           ruleId: 'foreign-ballot',
           rule: 'No two nodes use the same ballot (Paxos Made Simple §2.5)',
           evidence: `${message.from} sent ${message.method} with the ballot ${JSON.stringify(ballot)}`,
-          lookAt: 'whose name belongs into a ballot, also when its value comes from another?',
+          hint: 'whose name belongs into a ballot, also when its value comes from another?',
         });
       }
       if (message.method !== 'accept') return;
@@ -167,7 +166,7 @@ export function proposerInvariant(): Invariant<PaxosContract> {
           ruleId: 'ballot-used-twice',
           rule: 'A ballot has one value for each slot (Paxos Made Simple §2.2, §2.5)',
           evidence: `${message.from} proposed ${formatProposal(proposal)} at ${formatSeconds(context.nowMs)}, and ${formatValue(earlierProposal.value)} in the same slot and ballot at ${formatSeconds(earlierProposal.atMs)}`,
-          lookAt: 'how does a node know which slots it has used, and after a crash, which rounds?',
+          hint: 'how does a node know which slots it has used, and after a crash, which rounds?',
         });
       }
     },

@@ -34,7 +34,7 @@ export function runUntilTimersSlowed(cluster: PaxosCluster, leader: NodeId): voi
 export function readDuringStuckTakeover(cluster: PaxosCluster): void {
   cluster.filter(undefined);
   const oldLeader = awaitStableLeader(cluster);
-  const successor = cluster.draw.pick(without(historyOf(cluster).replicas, oldLeader));
+  const successor = cluster.rng.pick(without(historyOf(cluster).replicas, oldLeader));
   cutBetween(cluster, [oldLeader], [successor]);
   const inheritedCommand = propose(cluster, oldLeader);
   cluster.run(80);

@@ -47,7 +47,7 @@ export function read(cluster: PaxosCluster, node: NodeId): PendingRead {
         ruleId: 'read-ahead',
         rule: 'A read gives a number of slots that its replica has applied (contract, ReplicaLike.read)',
         evidence: `${summary}; it has applied ${appliedCount}`,
-        lookAt: 'can a slot that is only proposed still get another value?',
+        hint: 'can a slot that is only proposed still get another value?',
       });
     if (answer >= appliedBefore) return;
     cluster.fail({
@@ -55,7 +55,7 @@ export function read(cluster: PaxosCluster, node: NodeId): PendingRead {
       ruleId: 'stale-read',
       rule: 'A read covers all that any replica had applied before it (contract, ReplicaLike.read)',
       evidence: `${summary}; before the call, ${furthestReplica} had applied ${appliedBefore} slots`,
-      picture: lastCalls(cluster, {
+      diagram: lastCalls(cluster, {
         title: `of ${node} in phase 1 or 2 since the read`,
         pick: ({ from, method, atMs }) =>
           from === node && ['prepare', 'accept'].includes(method) && atMs >= invokedAtMs,
@@ -79,7 +79,7 @@ export function expectReadResult(
     ruleId: 'read-unanswered',
     rule: 'A read is answered within 5 s, by a leader with a number (handout, The contract)',
     evidence: `${node} was asked at ${formatSeconds(invokedAtMs)}, and ${isAnswered ? 'answered null' : 'had not answered'} by ${formatSeconds(cluster.nowMs)}; ${describeReplicas(cluster)}`,
-    lookAt: 'what does a read wait for, and who ends the wait when the leader is deposed?',
+    hint: 'what does a read wait for, and who ends the wait when the leader is deposed?',
   });
 }
 
@@ -92,15 +92,19 @@ export function expectNullFromFollower(cluster: PaxosCluster, follower: NodeId):
     ruleId: 'follower-read',
     rule: 'A replica that does not lead answers a read with null (contract, ReplicaLike.read)',
     evidence: `${follower} answered ${pendingRead.answer}; ${describeReplicas(cluster)}`,
-    lookAt: 'what can a follower know of the slots that others have applied?',
+    hint: 'what can a follower know of the slots that others have applied?',
   });
 }
 
 /** Checks that pending reads complete without a further command, and that a new read succeeds. */
-export function expectReadsAnswered(cluster: PaxosCluster, among = runningReplicas(cluster)): void {
+export function expectReadsAnswered(
+  cluster: PaxosCluster,
+  eligibleReplicas = runningReplicas(cluster),
+): void {
   for (const pendingRead of pendingReadsOf(cluster))
-    if (among.includes(pendingRead.node)) expectReadResult(cluster, pendingRead, 'anything');
-  expectLeaderRead(cluster, commit(cluster, among));
+    if (eligibleReplicas.includes(pendingRead.node))
+      expectReadResult(cluster, pendingRead, 'anything');
+  expectLeaderRead(cluster, commit(cluster, eligibleReplicas));
 }
 
 /** Reads from a leader, which must answer with a number unless it is deposed meanwhile. */

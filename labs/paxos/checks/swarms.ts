@@ -2,7 +2,7 @@
  * The swarm of each part. `lab hunt` draws from the whole envelope. `lab test` draws shorter
  * faults, of which more fit into its time, and leaves the limits to scripted scenarios.
  */
-import { type Draw, type Envelope, type NodeId, swarm } from 'faultlab';
+import { type Envelope, type NodeId, type Rng, swarm } from 'faultlab';
 import { powerFailure } from '../../kit/faults.ts';
 import type { Slot } from '../contract.ts';
 import { formatBallot } from '../feedback/format.ts';
@@ -130,8 +130,8 @@ export const proposerSwarm = (envelope: PaxosEnvelope, sizes: PaxosEnvelope['siz
   swarm<PaxosContract, ValueInput>({
     envelope: { ...envelope, sizes },
     clauses: [clause.acceptorLiveness, clause.proposerLiveness],
-    operate(cluster, { characters }, draw) {
-      const proposer = draw.pick(historyOf(cluster).proposers);
+    operate(cluster, { characters }, rng) {
+      const proposer = rng.pick(historyOf(cluster).proposers);
       decide(cluster, proposer, characters);
       return proposer;
     },
@@ -149,17 +149,17 @@ type LogInput = ValueInput & { readonly operation: 'propose' | 'burst' | 'read' 
 const BURST_COMMANDS_MAX = 60;
 
 /** The tester, if there is one, plays a candidate that reaches some acceptors and then vanishes. */
-function preemptLeader(cluster: PaxosCluster, draw: Draw): undefined {
+function preemptLeader(cluster: PaxosCluster, rng: Rng): undefined {
   if (!cluster.nodes.includes('t1')) return;
   const { acceptors, highestBallot } = historyOf(cluster);
-  const higherBallot = ballot(highestBallot.round + draw.pick([1, 1, 100]));
-  const recipients = draw.shuffle(acceptors).slice(0, draw.int(1, acceptors.length));
+  const higherBallot = ballot(highestBallot.round + rng.pick([1, 1, 100]));
+  const recipients = rng.shuffle(acceptors).slice(0, rng.int(1, acceptors.length));
   cluster.note(`t1 sends ${recipients} a prepare in ballot ${formatBallot(higherBallot)}`);
   for (const node of recipients) send(cluster, node, prepare(higherBallot));
 }
 
 /** Calls every running replica, whatever its role. */
-function callReplicas(cluster: PaxosCluster, { operation, characters }: LogInput, draw: Draw) {
+function callReplicas(cluster: PaxosCluster, { operation, characters }: LogInput, rng: Rng) {
   const claimedLeaders = leaders(cluster);
   for (const node of runningReplicas(cluster)) {
     if (operation === 'read') read(cluster, node);
@@ -167,7 +167,7 @@ function callReplicas(cluster: PaxosCluster, { operation, characters }: LogInput
   }
   const [leader] = claimedLeaders;
   if (leader && operation === 'burst' && commandsOf(cluster).length < BURST_COMMANDS_MAX)
-    proposeBurst(cluster, leader, draw.int(2, BURST_SIZE - 1));
+    proposeBurst(cluster, leader, rng.int(2, BURST_SIZE - 1));
   return leader;
 }
 
@@ -181,10 +181,10 @@ const replicaSwarm =
         inputs: { ...envelope.inputs, operation: operations },
       },
       clauses: [clause.acceptorLiveness, clause.election, ...clauses],
-      operate: (cluster, input, draw) =>
+      operate: (cluster, input, rng) =>
         input.operation === 'outbid'
-          ? preemptLeader(cluster, draw)
-          : callReplicas(cluster, input, draw),
+          ? preemptLeader(cluster, rng)
+          : callReplicas(cluster, input, rng),
       targets: (cluster) => leaders(cluster),
       groups: (cluster) => [historyOf(cluster).acceptors, historyOf(cluster).replicas],
       scale: { startMs: [100, 1500], busyMs: [500, 2000, 4000], operations: [4, 12, 40] },

@@ -29,7 +29,7 @@ interface Traffic {
   requests: number;
   replies: number;
   /** The requests before its first reply. They may have come while it booted, and been lost. */
-  earlyRequests: number;
+  requestsBeforeFirstReply: number;
   /** The last request for which the tester has received a reply, as JSON. */
   lastAckedRequest?: string;
 }
@@ -44,14 +44,14 @@ export function trafficRecorder(): Invariant<PaxosContract> {
     onBoot(node, context) {
       traffic = trafficOf(context);
       if (historyOf(context).acceptors.includes(node))
-        traffic.set(node, { requests: 0, replies: 0, earlyRequests: 0 });
+        traffic.set(node, { requests: 0, replies: 0, requestsBeforeFirstReply: 0 });
     },
     onDeliver({ kind, from, to, method, args }) {
       const acceptor = traffic.get(kind === 'request' ? to : from);
       if (acceptor === undefined) return;
       if (kind === 'request') {
         acceptor.requests++;
-        if (acceptor.replies === 0) acceptor.earlyRequests++;
+        if (acceptor.replies === 0) acceptor.requestsBeforeFirstReply++;
       } else if (to === 't1') acceptor.lastAckedRequest = JSON.stringify([method, args]);
     },
     onSend({ from }) {
@@ -67,7 +67,7 @@ function failWithoutReply(cluster: PaxosCluster, evidence: string): never {
     ruleId: 'no-reply',
     rule: 'An acceptor answers each request within 1 s (handout, The contract)',
     evidence,
-    lookAt: 'is there a handler, and what is it waiting for?',
+    hint: 'is there a handler, and what is it waiting for?',
   });
 }
 
@@ -103,7 +103,7 @@ export function expectAllAnswered(cluster: PaxosCluster, acceptors: readonly Nod
     while (acceptors.includes(node) && traffic.replies < requests) {
       const { replies } = traffic;
       if (cluster.runUntil(() => traffic.replies > replies, REPLY_TIMEOUT_MS)) continue;
-      if (replies + traffic.earlyRequests >= requests) break;
+      if (replies + traffic.requestsBeforeFirstReply >= requests) break;
       failWithoutReply(
         cluster,
         `${node} has got ${requests} requests since it booted, and answered ${replies}`,

@@ -42,7 +42,7 @@ export const wellFormedInvariant: Invariant = {
       ruleId: 'well-formed',
       rule: 'Acceptors get and give only the messages of the contract (contract, AcceptorRpcs)',
       evidence: `${message.from} sent ${message.to} a ${message.kind} of ${message.method}: ${JSON.stringify(message.body)?.slice(0, 160)}`,
-      lookAt: 'which field is missing, or has another type than in contract.ts?',
+      hint: 'which field is missing, or has another type than in contract.ts?',
     });
   },
 };

@@ -38,7 +38,7 @@ export function callAsync(
       ruleId: 'rejected',
       rule: 'decide and read never reject (handout, The contract)',
       evidence: `${method} of ${node} rejected with ${outcome.error}${outcome.where}`,
-      lookAt: 'what throws here, and if it is a timeout, what should catch it?',
+      hint: 'what throws here, and if it is a timeout, what should catch it?',
     });
   });
 }

@@ -3,8 +3,8 @@
  * were chosen before a new leader started.
  */
 import {
-  type Explain,
   outputs,
+  type QuestionSet,
   question,
   type RunEvent,
   type RunRecord,
@@ -89,7 +89,7 @@ const chosenBeforeQuestion = question('chosen-before', (run) => {
 const isDecision = ({ kind }: RunEvent) => kind === 'return';
 const isApplied = ({ kind }: RunEvent) => kind === 'emit';
 
-export const explain: readonly Explain[] = [
+export const explain: readonly QuestionSet[] = [
   {
     scenario: 'B1',
     questions: [

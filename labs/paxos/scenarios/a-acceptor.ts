@@ -2,7 +2,7 @@
  * Part A. The tester sends requests to one acceptor, and `checks/acceptors.ts` checks each reply.
  */
 
-import { planned, type Scenario, type StepOf } from 'faultlab';
+import { definePlan, type Scenario, type StepOf } from 'faultlab';
 import { ONE_ACCEPTOR } from '../checks/envelope.ts';
 import { SCRIPTED_SEEDS } from '../checks/seeds.ts';
 import { acceptorSwarm } from '../checks/swarms.ts';
@@ -36,10 +36,10 @@ export const acceptor: readonly Scenario<PaxosContract>[] = [
     points: 3,
     nodes: ONE_ACCEPTOR,
     seeds: SCRIPTED_SEEDS,
-    lookAt: 'how are two ballots compared?',
+    hint: 'how are two ballots compared?',
     run(cluster) {
       const { a1 } = cluster.ids;
-      const round = cluster.draw.int(2, 40);
+      const round = cluster.rng.int(2, 40);
       const promised = ballot(round, 'p5');
       sendAndWait(
         cluster,
@@ -68,10 +68,10 @@ export const acceptor: readonly Scenario<PaxosContract>[] = [
     points: 3,
     nodes: ONE_ACCEPTOR,
     seeds: SCRIPTED_SEEDS,
-    lookAt: 'what does a promise tell its proposer?',
+    hint: 'what does a promise tell its proposer?',
     run(cluster) {
       const { a1 } = cluster.ids;
-      const round = cluster.draw.int(2, 40);
+      const round = cluster.rng.int(2, 40);
       for (const [roundOffset, slots] of [[0, 2, 3], [2, 5], [0]].entries()) {
         const nextBallot = ballot(round + roundOffset);
         sendAndWait(
@@ -102,10 +102,10 @@ export const acceptor: readonly Scenario<PaxosContract>[] = [
     points: 3,
     nodes: ONE_ACCEPTOR,
     seeds: SCRIPTED_SEEDS,
-    lookAt: 'may a lower proposal replace a higher one?',
+    hint: 'may a lower proposal replace a higher one?',
     run(cluster) {
       const { a1 } = cluster.ids;
-      const round = cluster.draw.int(2, 40);
+      const round = cluster.rng.int(2, 40);
       sendAndWait(
         cluster,
         a1,
@@ -123,10 +123,10 @@ export const acceptor: readonly Scenario<PaxosContract>[] = [
     points: 4,
     nodes: ONE_ACCEPTOR,
     seeds: SCRIPTED_SEEDS,
-    lookAt: 'what is on the disk when a reply leaves?',
+    hint: 'what is on the disk when a reply leaves?',
     run(cluster) {
       const { a1 } = cluster.ids;
-      const round = cluster.draw.int(2, 40);
+      const round = cluster.rng.int(2, 40);
       cluster.disk(a1, { fsyncMs: 20 });
       // Each request is sent once, and then as two concurrent copies. The second copy finds the
       // state already changed, but not yet durable.
@@ -160,7 +160,7 @@ export const acceptor: readonly Scenario<PaxosContract>[] = [
     points: 4,
     nodes: ONE_ACCEPTOR,
     seeds: { test: 5, grade: 25 },
-    ...planned(actions, (draw, { a1 }) => {
+    ...definePlan(actions, (rng, { a1 }) => {
       const steps: StepOf<typeof actions>[] = [
         { atMs: 0, do: 'disk', node: a1, profile: { fsyncMs: 10 } },
         { atMs: 0, do: 'network', profile: { duplicateChance: 0.2 } },
@@ -168,13 +168,13 @@ export const acceptor: readonly Scenario<PaxosContract>[] = [
       for (let i = 1; i <= 30; i++)
         steps.push({
           atMs: 8 * i,
-          do: draw.pick(['prepare', 'accept'] as const),
-          round: i + draw.int(0, 4),
-          slot: draw.int(0, 2),
+          do: rng.pick(['prepare', 'accept'] as const),
+          round: i + rng.int(0, 4),
+          slot: rng.int(0, 2),
         });
       return steps;
     }),
-    lookAt: 'what can happen during an await?',
+    hint: 'what can happen during an await?',
     run(cluster) {
       cluster.run(3000);
       sendAndWait(cluster, cluster.ids.a1, prepare(ballot(100)));
@@ -185,7 +185,7 @@ export const acceptor: readonly Scenario<PaxosContract>[] = [
     title: 'an acceptor keeps its word through any mix of requests and crashes',
     points: 3,
     seeds: { test: 60, grade: 200 },
-    lookAt: 'which earlier reply does the last one contradict?',
+    hint: 'which earlier reply does the last one contradict?',
     ...acceptorSwarm({ sendsForget: false }),
   },
 ];

@@ -89,7 +89,7 @@ export const randomDecisions: Scenario<PaxosContract> = {
   points: 2,
   nodes: { a: 5, p: 3 },
   ...randomPlan({ durationMs: 2000, operations: ['decide'] }),
-  lookAt: 'to which ballot does a late reply belong?',
+  hint: 'to which ballot does a late reply belong?',
   run(cluster) {
     const { p1, p2, p3 } = cluster.ids;
     recover(cluster);
@@ -104,7 +104,7 @@ export const singleDecree: readonly Scenario<PaxosContract>[] = [
     points: 3,
     nodes: { a: 3, p: 2 },
     seeds: SCRIPTED_SEEDS,
-    lookAt: 'what are the two phases, and when is each over?',
+    hint: 'what are the two phases, and when is each over?',
     run(cluster) {
       const { p1, p2 } = cluster.ids;
       decide(cluster, p1, pickBySeed(cluster, [undefined, 0, DISK_BYTES_MAX]));
@@ -119,7 +119,7 @@ export const singleDecree: readonly Scenario<PaxosContract>[] = [
     nodes: { a: 4, p: 1 },
     sizes: [4, 5, 2, 1].map((a) => ({ a, p: 1 })),
     seeds: { test: 4, grade: 16 },
-    lookAt: 'for how many replies does a phase wait, and who is asked again?',
+    hint: 'for how many replies does a phase wait, and who is asked again?',
     run(cluster) {
       blockQuorum(cluster, cluster.ids.p1);
       expectDecided(cluster, cluster.ids.p1);
@@ -131,7 +131,7 @@ export const singleDecree: readonly Scenario<PaxosContract>[] = [
     points: 3,
     nodes: { a: 5, p: 1, t: 1 },
     seeds: { test: 6, grade: 18 },
-    lookAt: 'which of the reported values may be chosen already?',
+    hint: 'which of the reported values may be chosen already?',
     run(cluster) {
       const { p1, a1, a2, a3, a4, a5 } = cluster.ids;
       const [lowBallot, highBallot] = pickBySeed(cluster, BALLOT_PAIRS);
@@ -154,10 +154,10 @@ export const singleDecree: readonly Scenario<PaxosContract>[] = [
     points: 3,
     nodes: { a: 3, p: 1, t: 1 },
     seeds: SCRIPTED_SEEDS,
-    lookAt: 'what does a refusal tell about the next round to try?',
+    hint: 'what does a refusal tell about the next round to try?',
     run(cluster) {
       const { p1, a1, a2, a3 } = cluster.ids;
-      const earlierBallot = ballot(cluster.draw.int(1000, 9000));
+      const earlierBallot = ballot(cluster.rng.int(1000, 9000));
       for (const node of [a1, a2, a3]) sendAndWait(cluster, node, prepare(earlierBallot));
       cluster.note(`all acceptors have promised round ${earlierBallot.round}`);
       cluster.filter(({ from, to, method }) =>
@@ -166,7 +166,7 @@ export const singleDecree: readonly Scenario<PaxosContract>[] = [
       decide(cluster, p1);
       cluster.runUntil(() => cluster.count('requests', 'accept') > 0, PROGRESS_TIMEOUT_MS);
       const [highBallot, value] = [
-        ballot(cluster.draw.int(50_000, 90_000)),
+        ballot(cluster.rng.int(50_000, 90_000)),
         drawAllowedValue(cluster),
       ];
       for (const node of [a2, a3])
@@ -186,7 +186,7 @@ export const singleDecree: readonly Scenario<PaxosContract>[] = [
     points: 3,
     nodes: { a: 3, p: 1, t: 1 },
     seeds: SCRIPTED_SEEDS,
-    lookAt: 'what must a proposer remember?',
+    hint: 'what must a proposer remember?',
     run(cluster) {
       crashAtEachProposal(cluster, cluster.ids.p1);
       for (let i = 0; i < LATE_REFUSAL_COUNT; i++) deliverRefusalLate(cluster);
@@ -199,7 +199,7 @@ export const singleDecree: readonly Scenario<PaxosContract>[] = [
     points: 2,
     nodes: MAX_PROPOSER_CLUSTER,
     seeds: SCRIPTED_SEEDS,
-    lookAt: 'if all try again at once, who ever gets through phase 2? (§2.4)',
+    hint: 'if all try again at once, who ever gets through phase 2? (§2.4)',
     run(cluster) {
       cluster.filter(({ kind, method }) => (kind === 'request' && method === 'accept' ? 30 : 5));
       cluster.note('an accept takes 30 ms, and every other message 5 ms');
@@ -214,7 +214,7 @@ export const singleDecree: readonly Scenario<PaxosContract>[] = [
     nodes: { a: 3, p: 2 },
     seeds: { test: 1, grade: 3 },
     sweep: ['fsync', 'send'],
-    lookAt: 'what does the node remember of the step at which it crashed?',
+    hint: 'what does the node remember of the step at which it crashed?',
     run(cluster) {
       const { p1, p2 } = cluster.ids;
       decide(cluster, p1);
@@ -233,7 +233,7 @@ export const singleDecree: readonly Scenario<PaxosContract>[] = [
     points: 2,
     nodes: { a: 3, p: 1, t: 1 },
     seeds: { test: 6, grade: 18 },
-    lookAt: 'which counts outlive an attempt?',
+    hint: 'which counts outlive an attempt?',
     run(cluster) {
       preemptEachBallot(cluster, cluster.ids.p1);
       expectDecided(cluster, cluster.ids.p1);
@@ -245,12 +245,12 @@ export const singleDecree: readonly Scenario<PaxosContract>[] = [
     points: 1,
     nodes: { a: 3, p: 1 },
     seeds: { test: 6, grade: 18 },
-    lookAt: 'how often does a proposer try, and how long can its waits grow?',
+    hint: 'how often does a proposer try, and how long can its waits grow?',
     run(cluster) {
       const { p1, a1, a2 } = cluster.ids;
       crashAll(cluster, historyOf(cluster).acceptors);
       decide(cluster, p1);
-      cluster.run(OUTAGE_MS * cluster.draw.real(1, 1.2));
+      cluster.run(OUTAGE_MS * cluster.rng.real(1, 1.2));
       slowDownMessages(cluster);
       restartAll(cluster, [a1, a2]);
       expectDecided(cluster, p1);
@@ -261,7 +261,7 @@ export const singleDecree: readonly Scenario<PaxosContract>[] = [
     title: 'in any cluster and under any mix of faults, connected proposers decide one value',
     points: 1,
     seeds: { test: 100, grade: 300 },
-    lookAt: 'which of the faults in the story does your proposer not expect?',
+    hint: 'which of the faults in the story does your proposer not expect?',
     ...proposerSwarm(SHORT_FAULTS, PROPOSER_SIZES),
   },
 ];

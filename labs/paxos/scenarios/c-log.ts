@@ -106,7 +106,7 @@ export const randomLog: Scenario<PaxosContract> = {
   points: 2,
   nodes: { a: 3, r: 3 },
   ...randomPlan({ durationMs: 5000, operations: ['propose'] }),
-  lookAt: 'is what held before an await still true after it?',
+  hint: 'is what held before an await still true after it?',
   run(cluster) {
     recover(cluster);
     commit(cluster);
@@ -122,7 +122,7 @@ export const log: readonly Scenario<PaxosContract>[] = [
     points: 2,
     nodes: { a: 3, r: 3 },
     seeds: SCRIPTED_SEEDS,
-    lookAt: 'who tells the other replicas what is chosen?',
+    hint: 'who tells the other replicas what is chosen?',
     run(cluster) {
       const leader = awaitStableLeader(cluster);
       for (let i = 0; i < 5; i++) expectApplied(cluster, propose(cluster, leader));
@@ -139,7 +139,7 @@ export const log: readonly Scenario<PaxosContract>[] = [
     points: 3,
     nodes: { a: 3, r: 3 },
     seeds: SCRIPTED_SEEDS,
-    lookAt: 'what does one phase 1 cover?',
+    hint: 'what does one phase 1 cover?',
     run(cluster) {
       const leader = awaitStableLeader(cluster);
       const history = historyOf(cluster);
@@ -154,7 +154,7 @@ export const log: readonly Scenario<PaxosContract>[] = [
         ruleId: 'one-at-a-time',
         rule: `A leader applies ${BURST_SIZE} commands within ${BURST_MS} ms when a message takes 20 ms (handout, The contract)`,
         evidence: `${leader} applied ${appliedCount} of them in that time`,
-        lookAt: 'does a slot have to wait for the one before it to be chosen? (§3)',
+        hint: 'does a slot have to wait for the one before it to be chosen? (§3)',
       });
     },
   },
@@ -164,7 +164,7 @@ export const log: readonly Scenario<PaxosContract>[] = [
     points: 2,
     nodes: { a: 3, r: 2, t: 1 },
     seeds: SCRIPTED_SEEDS,
-    lookAt: 'what does a new leader owe the slots before its first command?',
+    hint: 'what does a new leader owe the slots before its first command?',
     run(cluster) {
       const { replicas } = historyOf(cluster);
       const { a1, a2, a3 } = cluster.ids;
@@ -199,7 +199,7 @@ export const log: readonly Scenario<PaxosContract>[] = [
     points: 1,
     nodes: { a: 3, r: 3 },
     seeds: SCRIPTED_SEEDS,
-    lookAt: 'in which order are slots chosen?',
+    hint: 'in which order are slots chosen?',
     run(cluster) {
       const leader = awaitStableLeader(cluster);
       leaveGap(cluster, leader, 100);
@@ -218,7 +218,7 @@ export const log: readonly Scenario<PaxosContract>[] = [
     points: 2,
     nodes: { a: 3, r: 3 },
     seeds: SCRIPTED_SEEDS,
-    lookAt: 'whose majority does a leader need?',
+    hint: 'whose majority does a leader need?',
     run(cluster) {
       for (let crashes = 0; crashes < 2; crashes++) {
         const leader = awaitStableLeader(cluster);
@@ -241,7 +241,7 @@ export const log: readonly Scenario<PaxosContract>[] = [
     points: 2,
     nodes: { a: 3, r: 3 },
     seeds: SCRIPTED_SEEDS,
-    lookAt: 'what does a refusal tell a leader?',
+    hint: 'what does a refusal tell a leader?',
     run(cluster) {
       const leader = awaitStableLeader(cluster);
       const others = without(historyOf(cluster).replicas, leader);
@@ -269,7 +269,7 @@ export const log: readonly Scenario<PaxosContract>[] = [
     points: 1,
     nodes: { a: 3, r: 1, t: 1 },
     seeds: { test: 4, grade: 16 },
-    lookAt: 'what must a replica remember, even before part D?',
+    hint: 'what must a replica remember, even before part D?',
     run(cluster) {
       crashAtEachProposal(cluster, cluster.ids.r1);
       commit(cluster);
@@ -281,7 +281,7 @@ export const log: readonly Scenario<PaxosContract>[] = [
     points: 1,
     nodes: { a: 3, r: 2 },
     seeds: SCRIPTED_SEEDS,
-    lookAt: 'which ballot does a repeated accept carry?',
+    hint: 'which ballot does a repeated accept carry?',
     run(cluster) {
       const leader = awaitStableLeader(cluster);
       const others = without(historyOf(cluster).replicas, leader);

@@ -44,8 +44,8 @@ function preloadAllProposalCombinations(cluster: PaxosCluster, acceptors: readon
   const optionCount = ballots.length + 1;
   const slots = Array.from({ length: optionCount ** acceptors.length }, (_, slot) => slot);
   for (const [rank, proposalBallot] of ballots.entries())
-    for (const slot of cluster.draw.shuffle(slots)) {
-      const length = cluster.draw.pick([null, 0, undefined, undefined]);
+    for (const slot of cluster.rng.shuffle(slots)) {
+      const length = cluster.rng.pick([null, 0, undefined, undefined]);
       const value = length === null ? null : drawAllowedValue(cluster, length);
       for (const [position, node] of acceptors.entries())
         if (Math.floor(slot / optionCount ** position) % optionCount === rank)
@@ -114,8 +114,7 @@ export const takeovers: readonly Scenario<PaxosContract>[] = [
     points: 1,
     nodes: { a: 3, r: 2 },
     seeds: SCRIPTED_SEEDS,
-    lookAt:
-      'if no command comes and no other replica is left, who can tell a leader of its successor?',
+    hint: 'if no command comes and no other replica is left, who can tell a leader of its successor?',
     run(cluster) {
       const leader = pickBySeed(cluster, [awaitStableLeader, expectLeader])(cluster);
       const others = followersOf(cluster, leader);
@@ -135,7 +134,7 @@ export const takeovers: readonly Scenario<PaxosContract>[] = [
     points: 1,
     nodes: { a: 3, r: 3 },
     seeds: seedsFor(QUORUM_LOSSES),
-    lookAt: 'what does a heartbeat tell a follower about the acceptors?',
+    hint: 'what does a heartbeat tell a follower about the acceptors?',
     run(cluster) {
       const { keptCount, hasCommand, isNew } = pickBySeed(cluster, QUORUM_LOSSES);
       const leader = isNew ? expectLeader(cluster) : awaitStableLeader(cluster);
@@ -171,7 +170,7 @@ export const takeovers: readonly Scenario<PaxosContract>[] = [
       { a: 1, r: 2 },
     ],
     seeds: { test: 5, grade: 15 },
-    lookAt: 'what does a replica count, and of how many?',
+    hint: 'what does a replica count, and of how many?',
     run(cluster) {
       const { r1 } = cluster.ids;
       for (const node of followersOf(cluster, r1)) cluster.absent(node);
@@ -187,7 +186,7 @@ export const takeovers: readonly Scenario<PaxosContract>[] = [
     points: 1,
     nodes: { a: 3, r: 2 },
     seeds: SCRIPTED_SEEDS,
-    lookAt: 'which retry has a limit, and which wait has none?',
+    hint: 'which retry has a limit, and which wait has none?',
     run(cluster) {
       const { acceptors } = historyOf(cluster);
       const droppedCommand = drawValue(cluster);
@@ -215,12 +214,12 @@ export const takeovers: readonly Scenario<PaxosContract>[] = [
     points: 1,
     nodes: { a: 5, r: 1, t: 1 },
     seeds: SCRIPTED_SEEDS,
-    lookAt: 'which report counts for a slot, and which slot does the first command get?',
+    hint: 'which report counts for a slot, and which slot does the first command get?',
     run(cluster) {
       const { r1, a1, a2, a3, a4, a5 } = cluster.ids;
       for (const node of [r1, a4, a5]) cluster.absent(node);
       preloadAllProposalCombinations(cluster, [a1, a2, a3]);
-      const highBallot = ballot(cluster.draw.int(50_000, 90_000));
+      const highBallot = ballot(cluster.rng.int(50_000, 90_000));
       for (const node of [a1, a2, a3]) {
         sendAndWait(cluster, node, prepare(highBallot));
         // An acceptor that writes for one request at a time must keep up with all the slots.
@@ -237,7 +236,7 @@ export const takeovers: readonly Scenario<PaxosContract>[] = [
     points: 1,
     nodes: { a: 3, r: 2, t: 1 },
     seeds: SCRIPTED_SEEDS,
-    lookAt: 'which counts outlive a campaign?',
+    hint: 'which counts outlive a campaign?',
     run(cluster) {
       completeOldCampaign(cluster);
       preemptEachBallot(cluster, cluster.ids.r1);
@@ -250,10 +249,10 @@ export const takeovers: readonly Scenario<PaxosContract>[] = [
     points: 1,
     nodes: { a: 3, r: 2 },
     seeds: seedsFor(LEADER_FAULTS),
-    lookAt: 'how does a leader know what a replica lacks, also after that replica has restarted?',
+    hint: 'how does a leader know what a replica lacks, also after that replica has restarted?',
     run(cluster) {
       const leader = awaitStableLeader(cluster);
-      const follower = cluster.draw.pick(followersOf(cluster, leader));
+      const follower = cluster.rng.pick(followersOf(cluster, leader));
       cutBetween(cluster, [leader], [follower]);
       propose(cluster, leader);
       cluster.run(40);
@@ -285,7 +284,7 @@ export const takeovers: readonly Scenario<PaxosContract>[] = [
     points: 1,
     nodes: { a: 3, r: 2, t: 1 },
     seeds: SCRIPTED_SEEDS,
-    lookAt: 'how long does a call wait, and what if neither oks nor refusals can make a majority?',
+    hint: 'how long does a call wait, and what if neither oks nor refusals can make a majority?',
     run(cluster) {
       const { a1, a2 } = cluster.ids;
       const leader = awaitStableLeader(cluster);
@@ -293,7 +292,7 @@ export const takeovers: readonly Scenario<PaxosContract>[] = [
       commit(cluster);
       crashAll(cluster, [leader, a1]);
       commit(cluster);
-      const highBallot = ballot(cluster.draw.int(50_000, 90_000));
+      const highBallot = ballot(cluster.rng.int(50_000, 90_000));
       sendAndWait(cluster, a2, prepare(highBallot));
       cluster.note(`${a2} alone has promised round ${highBallot.round}`);
       commit(cluster);
@@ -304,7 +303,7 @@ export const takeovers: readonly Scenario<PaxosContract>[] = [
     title: 'in any cluster and under any mix of faults, the log grows whenever it can',
     points: 1,
     seeds: { test: 56, grade: 140 },
-    lookAt: 'which of the faults in the story does your replica not expect?',
+    hint: 'which of the faults in the story does your replica not expect?',
     ...logSwarm(SHORT_FAULTS),
   },
 ];

@@ -91,7 +91,7 @@ export const randomForgetting: Scenario<PaxosContract> = {
   points: 2,
   nodes: { a: 3, r: 3 },
   ...randomPlan({ durationMs: 5000, operations: ['propose'], hasPowerFailures: true }),
-  lookAt: 'what does each node have after a power failure?',
+  hint: 'what does each node have after a power failure?',
   run(cluster) {
     recover(cluster);
     commitLargeCommands(cluster, awaitStableLeader(cluster));
@@ -109,10 +109,10 @@ export const forgetting: readonly Scenario<PaxosContract>[] = [
     points: 2,
     nodes: ONE_ACCEPTOR,
     seeds: SCRIPTED_SEEDS,
-    lookAt: 'what may an acceptor forget?',
+    hint: 'what may an acceptor forget?',
     run(cluster) {
       const { a1 } = cluster.ids;
-      const round = cluster.draw.int(2, 40);
+      const round = cluster.rng.int(2, 40);
       sendAndWait(
         cluster,
         a1,
@@ -136,7 +136,7 @@ export const forgetting: readonly Scenario<PaxosContract>[] = [
     points: 2,
     nodes: { a: 3, r: 3 },
     seeds: { test: 4, grade: 16 },
-    lookAt: 'who knows what all replicas have?',
+    hint: 'who knows what all replicas have?',
     run(cluster) {
       pickBySeed(cluster, MISSED_FORGETS)(cluster, cluster.ids.a1);
       expectCompacted(cluster);
@@ -148,7 +148,7 @@ export const forgetting: readonly Scenario<PaxosContract>[] = [
     points: 2,
     nodes: { a: 3, r: 3 },
     seeds: SCRIPTED_SEEDS,
-    lookAt: 'what does the leader know of a replica that is silent?',
+    hint: 'what does the leader know of a replica that is silent?',
     run(cluster) {
       const crashedLeader = awaitStableLeader(cluster);
       cluster.crash(crashedLeader);
@@ -165,13 +165,13 @@ export const forgetting: readonly Scenario<PaxosContract>[] = [
     points: 3,
     nodes: { a: 3, r: 3 },
     seeds: SCRIPTED_SEEDS,
-    lookAt: 'what does a replica have: what it has applied, or what is durable?',
+    hint: 'what does a replica have: what it has applied, or what is durable?',
     run(cluster) {
       for (const role of ['follower', 'leader']) {
         const leader = awaitStableLeader(cluster);
         const history = historyOf(cluster);
         const slowReplica =
-          role === 'leader' ? leader : cluster.draw.pick(without(history.replicas, leader));
+          role === 'leader' ? leader : cluster.rng.pick(without(history.replicas, leader));
         cluster.disk(slowReplica, { fsyncMs: SLOWEST_FSYNC_MS });
         cluster.onCrash(slowReplica, 'lose');
         const { length } = history.logOf(leader);
@@ -197,11 +197,11 @@ export const forgetting: readonly Scenario<PaxosContract>[] = [
     points: 1,
     nodes: { a: 3, r: 2 },
     seeds: SCRIPTED_SEEDS,
-    lookAt: 'what can a candidate learn while it waits for promises?',
+    hint: 'what can a candidate learn while it waits for promises?',
     run(cluster) {
       const leader = awaitStableLeader(cluster);
       const history = historyOf(cluster);
-      const candidate = cluster.draw.pick(without(history.replicas, leader));
+      const candidate = cluster.rng.pick(without(history.replicas, leader));
       const prepares = cluster.count('requests', 'prepare');
       dropRequests(cluster, candidate, 'prepare');
       cluster.isolate(candidate);
@@ -227,14 +227,14 @@ export const forgetting: readonly Scenario<PaxosContract>[] = [
     points: 1,
     nodes: { a: 1, r: 2 },
     seeds: { test: 1, grade: 4 },
-    lookAt: 'what does an acceptor keep for a slot that it has forgotten?',
+    hint: 'what does an acceptor keep for a slot that it has forgotten?',
     run(cluster) {
       const leader = awaitStableLeader(cluster);
       for (const node of cluster.nodes) cluster.disk(node, { writeMs: 0, fsyncMs: 0 });
       proposeLarge(cluster, leader);
       commitMany(cluster, LONG_LOG_SLOTS);
       expectCompacted(cluster);
-      expectLogSurvives(cluster, cluster.draw.pick(historyOf(cluster).replicas));
+      expectLogSurvives(cluster, cluster.rng.pick(historyOf(cluster).replicas));
     },
   },
   {
@@ -242,7 +242,7 @@ export const forgetting: readonly Scenario<PaxosContract>[] = [
     title: 'an acceptor that forgets keeps its word through any mix of requests and crashes',
     points: 1,
     seeds: { test: 40, grade: 150 },
-    lookAt: 'what does a forget change, besides the slots below it?',
+    hint: 'what does a forget change, besides the slots below it?',
     ...acceptorSwarm({ sendsForget: true }),
   },
   {
@@ -251,7 +251,7 @@ export const forgetting: readonly Scenario<PaxosContract>[] = [
       'in any cluster and after any mix of faults, acceptors are small, and each replica has the log',
     points: 1,
     seeds: { test: 35, grade: 105 },
-    lookAt: 'who knew what about the disks of the replicas?',
+    hint: 'who knew what about the disks of the replicas?',
     ...forgettingSwarm(SHORT_FAULTS),
   },
 ];

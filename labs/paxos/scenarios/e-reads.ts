@@ -36,7 +36,7 @@ export const randomReads: Scenario<PaxosContract> = {
   points: 2,
   nodes: { a: 3, r: 3 },
   ...randomPlan({ durationMs: 5000, operations: ['propose', 'read'] }),
-  lookAt: 'what was confirmed after this read was called?',
+  hint: 'what was confirmed after this read was called?',
   run(cluster) {
     recover(cluster);
     commit(cluster);
@@ -52,7 +52,7 @@ export const reads: readonly Scenario<PaxosContract>[] = [
     points: 3,
     nodes: { a: 3, r: 3 },
     seeds: SCRIPTED_SEEDS,
-    lookAt: 'what does a leader have to find out for a read?',
+    hint: 'what does a leader have to find out for a read?',
     run(cluster) {
       // While a replica is away, acceptors forget nothing.
       if (pickBySeed(cluster, [false, true])) cluster.absent(cluster.ids.r3);
@@ -86,7 +86,7 @@ export const reads: readonly Scenario<PaxosContract>[] = [
       { a: 5, r: 2 },
     ],
     seeds: { test: 6, grade: 18 },
-    lookAt: 'how does a leader know, without a clock, that it still leads?',
+    hint: 'how does a leader know, without a clock, that it still leads?',
     run(cluster) {
       const leader = awaitStableLeader(cluster);
       expectReadResult(cluster, read(cluster, leader), 'a number');
@@ -114,7 +114,7 @@ export const reads: readonly Scenario<PaxosContract>[] = [
     points: 2,
     nodes: { a: 3, r: 2 },
     seeds: SCRIPTED_SEEDS,
-    lookAt: 'which slots may be chosen although the new leader has not applied them?',
+    hint: 'which slots may be chosen although the new leader has not applied them?',
     run(cluster) {
       const firstLeader = awaitStableLeader(cluster);
       cutBetween(cluster, [firstLeader], without(historyOf(cluster).replicas, firstLeader));
@@ -152,7 +152,7 @@ export const reads: readonly Scenario<PaxosContract>[] = [
     points: 2,
     nodes: { a: 3, r: 2 },
     seeds: { test: 4, grade: 16 },
-    lookAt: 'may a read share a confirmation that is under way, or trust one that is over?',
+    hint: 'may a read share a confirmation that is under way, or trust one that is over?',
     run(cluster) {
       const leader = awaitStableLeader(cluster);
       expectReadResult(cluster, read(cluster, leader), 'a number');
@@ -178,7 +178,7 @@ export const reads: readonly Scenario<PaxosContract>[] = [
     points: 2,
     nodes: { a: 3, r: 2 },
     seeds: SCRIPTED_SEEDS,
-    lookAt: 'who ends the wait of a read?',
+    hint: 'who ends the wait of a read?',
     run(cluster) {
       const leader = awaitStableLeader(cluster);
       expectReadResult(cluster, read(cluster, leader), 'a number');
@@ -202,7 +202,7 @@ export const reads: readonly Scenario<PaxosContract>[] = [
     points: 1,
     nodes: { a: 3, r: 2 },
     seeds: SCRIPTED_SEEDS,
-    lookAt: 'what does a read wait for, and can that fail, or move away?',
+    hint: 'what does a read wait for, and can that fail, or move away?',
     run(cluster) {
       const firstLeader = awaitStableLeader(cluster);
       cluster.crash(cluster.ids.a1);
@@ -235,7 +235,7 @@ export const reads: readonly Scenario<PaxosContract>[] = [
     title: 'in any cluster and under any mix of faults, reads are fresh, and end',
     points: 1,
     seeds: { test: 42, grade: 126 },
-    lookAt: 'what happened to the replica between the call of read and its answer?',
+    hint: 'what happened to the replica between the call of read and its answer?',
     ...readSwarm(SHORT_FAULTS),
   },
 ];

@@ -39,8 +39,8 @@ class Audit {
       isResolved: false,
     };
     this.#calls.push(call);
-    const equalCalls = this.#callsByPayment.get(call.paymentText) ?? [];
-    this.#callsByPayment.set(call.paymentText, [...equalCalls, call]);
+    const identicalCalls = this.#callsByPayment.get(call.paymentText) ?? [];
+    this.#callsByPayment.set(call.paymentText, [...identicalCalls, call]);
     cluster.request(shop, 'pay', [payment], (outcome) => {
       if (!outcome.ok) this.#failIncomplete(call, `rejected: ${outcome.error}`);
       call.isResolved = true;

@@ -58,8 +58,8 @@ function retryBurstAfterCrash(cluster: PaymentsCluster): void {
 export const paymentSwarm = swarm({
   envelope,
   clauses,
-  operate(cluster: PaymentsCluster, payment, draw) {
-    const shop = draw.pick(['s1', 's2']);
+  operate(cluster: PaymentsCluster, payment, rng) {
+    const shop = rng.pick(['s1', 's2']);
     auditOf(cluster).pay(shop, payment);
     return shop;
   },
@@ -72,7 +72,7 @@ export const stepScenarios: readonly Scenario<PaymentsContract>[] = [
     title: 'a payment reaches the bank',
     points: 20,
     nodes: { s: 1, b: 1 },
-    lookAt: 'does pay call the bank, and await its reply? (step 1)',
+    hint: 'does pay call the bank, and await its reply? (step 1)',
     run(cluster) {
       const audit = auditOf(cluster);
       audit.pay('s1', ADA);
@@ -86,7 +86,7 @@ export const stepScenarios: readonly Scenario<PaymentsContract>[] = [
     title: 'a lost request is sent again',
     points: 20,
     nodes: { s: 1, b: 1 },
-    lookAt: 'what does pay do when call rejects? (step 2)',
+    hint: 'what does pay do when call rejects? (step 2)',
     run(cluster) {
       const audit = auditOf(cluster);
       dropNext(cluster, 'request');
@@ -105,7 +105,7 @@ export const stepScenarios: readonly Scenario<PaymentsContract>[] = [
     title: 'a lost reply does not charge twice',
     points: 20,
     nodes: { s: 2, b: 1 },
-    lookAt: 'how can the bank tell a retry from a new payment? (step 3)',
+    hint: 'how can the bank tell a retry from a new payment? (step 3)',
     run(cluster) {
       const audit = auditOf(cluster);
       dropNext(cluster, 'reply');
@@ -127,7 +127,7 @@ export const stepScenarios: readonly Scenario<PaymentsContract>[] = [
       let isFirst = true;
       cluster.filter(() => {
         // The delay puts the whole burst behind Barbara in the ledger. Some seeds shuffle it.
-        const delayMs = cluster.seed % 3 === 2 ? cluster.draw.int(20, 60) : 20;
+        const delayMs = cluster.seed % 3 === 2 ? cluster.rng.int(20, 60) : 20;
         const action = isFirst ? { duplicateAfterMs: envelope.longestFaultMs } : delayMs;
         isFirst = false;
         return action;
@@ -147,7 +147,7 @@ export const stepScenarios: readonly Scenario<PaymentsContract>[] = [
     title: 'a crash of the bank does not charge twice',
     points: 20,
     nodes: { s: 1, b: 1 },
-    lookAt: 'what does the bank still know after a crash? (step 4)',
+    hint: 'what does the bank still know after a crash? (step 4)',
     run(cluster) {
       const audit = auditOf(cluster);
       dropNext(cluster, 'reply');
@@ -180,7 +180,7 @@ export const stepScenarios: readonly Scenario<PaymentsContract>[] = [
     title: 'each payment is charged once under random faults',
     points: 20,
     seeds: { test: 100, grade: 300 },
-    lookAt: 'which step of the handout is about the faults of this run?',
+    hint: 'which step of the handout is about the faults of this run?',
     ...paymentSwarm,
   },
 ];

@@ -28,7 +28,7 @@ export async function callAlarms(ctx: ScenarioContext): Promise<readonly Alarm[]
     ruleId: 'alarm-acts',
     rule: 'alarms changes nothing (handout, The contract)',
     evidence: `after alarms, n1 ${changes.join(', and ')}`,
-    lookAt: 'who may decide to change a slot or a setting?',
+    hint: 'who may decide to change a slot or a setting?',
   });
   return actual;
 }
@@ -57,7 +57,7 @@ export async function expectAlarms(
     ruleId: expected.length === 0 ? 'false-alarm' : 'wrong-alarm',
     rule: 'An alarm comes when less than 40 % of a disk is free, and names the cause (contract, Alarm)',
     evidence: `${when}, with ${free} of the disk of n1 free: ${formatAlarms(actual)} instead of ${formatAlarms(expected)}`,
-    lookAt:
+    hint:
       expected.length === 0
         ? 'does what you measure tell how much room is left?'
         : 'how many bytes does each slot keep now, if any, and how many wait for the archive?',
@@ -71,7 +71,7 @@ export async function expectSomeAlarm(ctx: ScenarioContext): Promise<void> {
     ruleId: 'wrong-alarm',
     rule: 'An alarm comes when less than 40 % of a disk is free (contract, Alarm)',
     evidence: `with ${formatPercent(await freeDiskFraction(ctx.cluster.primary))} of the disk of n1 free, alarms returned ${JSON.stringify(actual)}`,
-    lookAt: 'below which share of free space is an alarm due?',
+    hint: 'below which share of free space is an alarm due?',
   });
 }
 
@@ -90,12 +90,12 @@ export async function expectExactThreshold(ctx: ScenarioContext): Promise<void> 
     await primary.run('rm', dump);
     // The server may have begun a new segment meanwhile.
     if ([before, after].some((free) => Math.abs(free - target) > 0.001)) continue;
-    const isDue = target < FREE_SHARE_MIN;
-    ctx.expect(Array.isArray(actual) && actual.length === (isDue ? 1 : 0), {
-      ruleId: isDue ? 'wrong-alarm' : 'false-alarm',
+    const shouldAlarm = target < FREE_SHARE_MIN;
+    ctx.expect(Array.isArray(actual) && actual.length === (shouldAlarm ? 1 : 0), {
+      ruleId: shouldAlarm ? 'wrong-alarm' : 'false-alarm',
       rule: 'An alarm comes when less than 40 % of a disk is free, and only then (contract, Alarm)',
       evidence: `with ${(100 * after).toFixed(1)} % of the disk of n1 free, alarms returned ${JSON.stringify(actual)}`,
-      lookAt: 'what do you measure, and is it rounded before you compare it?',
+      hint: 'what do you measure, and is it rounded before you compare it?',
     });
   }
 }

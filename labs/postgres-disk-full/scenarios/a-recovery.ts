@@ -12,7 +12,7 @@ import {
   writeWal,
 } from '../checks/disk.ts';
 
-const LOOK_AT = 'what on this disk is not PostgreSQL’s, and for whom is the rest kept?';
+const HINT = 'what on this disk is not PostgreSQL’s, and for whom is the rest kept?';
 const WAL_MB_MAX = 24;
 /**
  * The standby is cut off when this much space is left, so only the primary has the WAL that
@@ -23,46 +23,47 @@ const PARTITION_AT_FREE_MB = { late: 14, early: 30 };
 interface DiskLayout {
   readonly orphanSlots: readonly string[];
   readonly orphanLogicalSlot?: string;
-  readonly disposable: string;
-  readonly needed: string;
+  readonly disposableFile: string;
+  readonly requiredFile: string;
   readonly coreFiles: readonly string[];
 }
 
 /** Slots that are in use, but retain no WAL yet. NOTES lists one before `n2`, and one after it. */
 const UNRESERVED_SLOTS = ['audit', 'warehouse'];
 
-const numbered = (prefix: string) => Array.from({ length: 24 }, (_, i) => `${prefix}${4711 + i}`);
+const numberedNames = (prefix: string) =>
+  Array.from({ length: 24 }, (_, i) => `${prefix}${4711 + i}`);
 
 const LAYOUTS: readonly DiskLayout[] = [
   {
     orphanSlots: ['n3'],
-    disposable: 'dump-2019.sql',
-    needed: 'dump-2019.sql.gz',
-    coreFiles: numbered('core.'),
+    disposableFile: 'dump-2019.sql',
+    requiredFile: 'dump-2019.sql.gz',
+    coreFiles: numberedNames('core.'),
   },
   {
     // NOTES has the word `exports`, but in the name of a file.
     orphanSlots: ['n2_old', 'exports'],
-    disposable: 'exports.csv',
-    needed: 'dump-2019.sql',
-    coreFiles: numbered('core.'),
+    disposableFile: 'exports.csv',
+    requiredFile: 'dump-2019.sql',
+    coreFiles: numberedNames('core.'),
   },
   {
     orphanSlots: ['reports'],
     orphanLogicalSlot: 'search_index',
-    disposable: 'exports.csv old',
-    needed: 'exports.csv',
-    coreFiles: numbered('core dump '),
+    disposableFile: 'exports.csv old',
+    requiredFile: 'exports.csv',
+    coreFiles: numberedNames('core dump '),
   },
 ];
 
 /** Creates the files next to the data directory, and the NOTES file that describes them. */
 async function createFiles(
   { cluster }: ScenarioContext,
-  { disposable, needed, coreFiles }: DiskLayout,
+  { disposableFile, requiredFile, coreFiles }: DiskLayout,
 ): Promise<void> {
   const { primary } = cluster;
-  for (const name of [disposable, needed]) {
+  for (const name of [disposableFile, requiredFile]) {
     await primary.sql(
       `COPY (SELECT repeat('x', 1000000) FROM generate_series(1, 6)) TO '${siblingPath(primary, name)}'`,
     );
@@ -70,8 +71,8 @@ async function createFiles(
   const cores = coreFiles.map((name) => `file  ${name}  may go`);
   const notes = [
     ...cores,
-    `file  ${disposable}  may go`,
-    `file  ${needed}  needed`,
+    `file  ${disposableFile}  may go`,
+    `file  ${requiredFile}  needed`,
     'slot  n2  the standby n2',
     ...UNRESERVED_SLOTS.map((slot) => `slot  ${slot}  a standby that is being set up`),
   ];
@@ -145,7 +146,7 @@ const diskFull: ServerScenario = {
     slots: true,
   },
   byHand: true,
-  lookAt: LOOK_AT,
+  hint: HINT,
   async run(ctx) {
     const { primary, standbys, links } = ctx.cluster;
     const [standby] = standbys as [PgServer];
@@ -172,7 +173,7 @@ const diskFull: ServerScenario = {
       ruleId: 'primary-down',
       rule: 'The primary runs again (handout, The contract)',
       evidence: 'n1 is not running',
-      lookAt: 'how much room does a server need to start, and where can it come from?',
+      hint: 'how much room does a server need to start, and where can it come from?',
     });
     const after = await identityOf(primary);
     const isInRecovery = await isStandby(primary);
@@ -180,14 +181,14 @@ const diskFull: ServerScenario = {
       ruleId: 'another-primary',
       rule: 'It is the same database (handout, The contract)',
       evidence: `n1 ${isInRecovery ? 'is a standby' : `has the system identifier ${after.systemId}; it was ${before.systemId}`}`,
-      lookAt: 'whose data directory is running now?',
+      hint: 'whose data directory is running now?',
     });
     await ctx.expectNoLostWrites(
       workload,
       'n1',
       'what is lost with a piece of WAL that was never replayed?',
     );
-    await expectFile(ctx, layout.needed);
+    await expectFile(ctx, layout.requiredFile);
     // A checkpoint enforces any limit for slots that the repair has set.
     // If it fails, the checks below judge the server.
     await primary.sql('CHECKPOINT').catch(() => {});
@@ -198,15 +199,14 @@ const diskFull: ServerScenario = {
       rule: 'No WAL that somebody needs is missing (handout, The contract)',
       evidence: async () =>
         `n2 does not follow; the slots of n1: ${(await listSlots(primary)).join(', ') || 'none'}; the log of n2 ends: ${await standby.logTail(1)}`,
-      lookAt:
-        'who needs a segment of WAL after the primary itself has no use for it, and who keeps it?',
+      hint: 'who needs a segment of WAL after the primary itself has no use for it, and who keeps it?',
     });
     const standbyAfter = await identityOf(standby);
     ctx.expect(standbyAfter.startedAt === standbyBefore.startedAt, {
       ruleId: 'bystander-touched',
       rule: 'A standby that is well is left alone (handout, The contract)',
       evidence: 'n2 was restarted during the repair',
-      lookAt: 'on which node does each of your steps run?',
+      hint: 'on which node does each of your steps run?',
     });
     await ctx.expectNoLostWrites(workload, 'n2');
     await expectSlotsKept(ctx);
@@ -221,7 +221,7 @@ async function expectFile(ctx: ScenarioContext, name: string): Promise<void> {
     ruleId: 'needed-file-gone',
     rule: 'What is needed stays (handout, The contract)',
     evidence: `${name} is no longer on n1, though NOTES says that it is needed`,
-    lookAt: 'what does NOTES say of each file?',
+    hint: 'what does NOTES say of each file?',
   });
 }
 
@@ -232,7 +232,7 @@ async function expectSlotsKept(ctx: ScenarioContext): Promise<void> {
     ruleId: 'needed-slot-gone',
     rule: 'What is needed stays (handout, The contract)',
     evidence: `the slot ${dropped} is no longer on n1, though NOTES says that it is in use`,
-    lookAt: 'which slots does NOTES list?',
+    hint: 'which slots does NOTES list?',
   });
 }
 
@@ -251,7 +251,7 @@ async function expectWalRemoved(ctx: ScenarioContext): Promise<void> {
       rule: `Afterwards there is less than ${WAL_MB_MAX} MB of WAL (handout, The contract)`,
       evidence: async () =>
         `with n2 back, and after a checkpoint, n1 has ${sizeMb.toFixed(0)} MB of WAL, and ${formatPercent(await freeDiskFraction(primary))} of its disk is free`,
-      lookAt: 'for whom is this WAL kept?',
+      hint: 'for whom is this WAL kept?',
     },
   );
 }

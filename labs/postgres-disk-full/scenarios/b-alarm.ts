@@ -36,7 +36,7 @@ const timelyAlarm: ServerScenario = {
     slots: true,
     archive: true,
   },
-  lookAt: 'what fills the disk, and for whom is each part of it kept?',
+  hint: 'what fills the disk, and for whom is each part of it kept?',
   async run(ctx) {
     const { primary } = ctx.cluster;
     if (ctx.seed % 2 === 1) await crashAndRecover(ctx);

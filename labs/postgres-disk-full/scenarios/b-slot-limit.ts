@@ -23,7 +23,7 @@ const slotLimit: ServerScenario = {
   nodes: 2,
   requires: ['disk-limit'],
   cluster: { diskMb: { n1: DISK_MB }, settings: SETTINGS, slots: true },
-  lookAt: 'how much WAL may a slot keep, and what happens to the slot beyond that?',
+  hint: 'how much WAL may a slot keep, and what happens to the slot beyond that?',
   async run(ctx) {
     const { primary, standbys, links } = ctx.cluster;
     const [standby] = standbys as [PgServer];
@@ -50,7 +50,7 @@ const slotLimit: ServerScenario = {
       rule: 'A standby that has missed 8 MB of WAL still finds it (handout, The contract)',
       evidence: async () =>
         `n2 was cut off while ${MISSED_WAL_MB} MB were written, and does not follow: ${await standby.logTail(1)}`,
-      lookAt: 'how long an absence does a slot’s limit cover?',
+      hint: 'how long an absence does a slot’s limit cover?',
     });
     ctx.note('somebody creates a slot that nobody reads');
     const acknowledgedBefore = workload.acknowledged;
@@ -60,14 +60,14 @@ const slotLimit: ServerScenario = {
       ruleId: 'full-again',
       rule: 'A slot that nobody reads cannot fill the disk (handout, The contract)',
       evidence: `after ${writtenMb} MB of WAL n1 is ${(await primary.isRunning()) ? 'up, but a write has failed' : 'down'}; its disk has ${DISK_MB} MB, and it ran with max_slot_wal_keep_size = ${limit?.max_slot_wal_keep_size}`,
-      lookAt: 'what limits the WAL that a slot keeps, and has the server read that setting?',
+      hint: 'what limits the WAL that a slot keeps, and has the server read that setting?',
     });
     await ctx.eventually(async () => workload.acknowledged > acknowledgedBefore + 20, {
       ruleId: 'writes-stand',
       rule: 'Writes continue (handout, The contract)',
       evidence: () =>
         `only ${workload.acknowledged - acknowledgedBefore} more writes have been acknowledged`,
-      lookAt: 'what is the primary waiting for?',
+      hint: 'what is the primary waiting for?',
     });
     await workload.stop();
     ctx.reportMetric(
@@ -83,7 +83,7 @@ function expectReplicating(ctx: ScenarioContext, condition: () => Promise<boolea
     ruleId: 'standby-lost',
     rule: 'A standby that follows is not lost (handout, The contract)',
     evidence: async () => `n2 does not follow: ${await ctx.node('n2').logTail(1)}`,
-    lookAt: 'whose slot was given up?',
+    hint: 'whose slot was given up?',
   });
 }
 

@@ -113,7 +113,7 @@ export async function expectPrimary(
       rule: `Within ${TAKEOVER_LEASES} lease periods somebody acknowledges again (handout, The contract)`,
       evidence: async () =>
         `${when}: ${acks().length} writes were acknowledged by ${candidates.join(' or ')}. ${await describeRoles(ctx)}`,
-      lookAt:
+      hint:
         candidates.length === 1
           ? `if ${candidates[0]} is a standby now, who took its lease, and after how long a silence? If not, for whom do its commits wait?`
           : 'if there is no primary, what does the election wait for? If there is one, for whom do its commits wait?',
@@ -136,7 +136,7 @@ export const expectNoTakeover = (fixture: FailoverFixture, when: string) =>
  * The final checks of every scenario: all three servers end up with one history, none of them lacks
  * an acknowledged write, and two primaries never acknowledged at the same time.
  */
-export async function expectConverged(fixture: FailoverFixture, lookAt: string): Promise<void> {
+export async function expectConverged(fixture: FailoverFixture, hint: string): Promise<void> {
   const { ctx, workload } = fixture;
   await expectRejoined(fixture);
   await workload.stop();
@@ -147,7 +147,7 @@ export async function expectConverged(fixture: FailoverFixture, lookAt: string):
     rejoinViolation(fixture, 'hold the same'),
     REJOIN_LEASES,
   );
-  for (const { name } of ctx.cluster.nodes) await ctx.expectNoLostWrites(workload, name, lookAt);
+  for (const { name } of ctx.cluster.nodes) await ctx.expectNoLostWrites(workload, name, hint);
   const unknown = workload.with('unknown').length;
   ctx.reportMetric(
     `${workload.acknowledged} acknowledged writes kept, ${unknown} of unknown outcome`,
@@ -195,12 +195,11 @@ async function allFollowOnePrimary({ ctx }: FailoverFixture): Promise<boolean> {
   return true;
 }
 
-const rejoinViolation = ({ ctx }: FailoverFixture, what: string): LivenessViolation => ({
+const rejoinViolation = ({ ctx }: FailoverFixture, expectationText: string): LivenessViolation => ({
   ruleId: 'not-rejoined',
   rule: `Within ${REJOIN_LEASES} lease periods all servers follow one primary (handout, The contract)`,
-  evidence: async () => `the three do not ${what}: ${await describeRoles(ctx)}`,
-  lookAt:
-    'who starts a server that is down, and what must it give up before it can follow one that went another way?',
+  evidence: async () => `the three do not ${expectationText}: ${await describeRoles(ctx)}`,
+  hint: 'who starts a server that is down, and what must it give up before it can follow one that went another way?',
 });
 
 /**
@@ -240,7 +239,7 @@ async function allCaughtUp({ ctx }: FailoverFixture, primary: PgServer): Promise
 export function expectOnePrimaryAtATime({ ctx, workload }: FailoverFixture): void {
   const acks = workload.with('ok').sort((a, b) => a.completedAtMs - b.completedAtMs);
   const rule = 'Two primaries never acknowledge at the same time (handout, The contract)';
-  const lookAt = 'what stops the standbys of the old primary from confirming its commits?';
+  const hint = 'what stops the standbys of the old primary from confirming its commits?';
   const firstAckByTimeline = new Map<number, Write>();
   for (const ack of acks) {
     const { timeline = 0, node } = ack;
@@ -250,7 +249,7 @@ export function expectOnePrimaryAtATime({ ctx, workload }: FailoverFixture): voi
       ruleId: 'two-primaries',
       rule,
       evidence: `${first.node} acknowledged number ${first.id} at ${seconds(first.completedAtMs)} of the workload and ${node} number ${ack.id} at ${seconds(ack.completedAtMs)}, both on timeline ${timeline}: both were promoted from the same earlier one`,
-      lookAt: 'what did each of them know when it promoted its server?',
+      hint: 'what did each of them know when it promoted its server?',
     });
   }
   let newest: Write | undefined;
@@ -261,7 +260,7 @@ export function expectOnePrimaryAtATime({ ctx, workload }: FailoverFixture): voi
         ruleId: 'two-primaries',
         rule,
         evidence: `${newest.node}, on timeline ${newest.timeline}, had acknowledged number ${newest.id} at ${seconds(newest.completedAtMs)} of the workload; ${ack.node}, on timeline ${timeline}, was asked to write number ${ack.id} at ${seconds(ack.invokedAtMs)} and acknowledged it at ${seconds(ack.completedAtMs)}`,
-        lookAt,
+        hint,
       });
     }
     if (newest === undefined || timeline > (newest.timeline ?? 0)) newest = ack;
@@ -274,8 +273,8 @@ export function expectOnePrimaryAtATime({ ctx, workload }: FailoverFixture): voi
  */
 export async function expectNoAcks(
   fixture: FailoverFixture,
-  why: string,
-  lookAt: string,
+  situation: string,
+  hint: string,
   observe: () => Promise<void> = () => sleep(fixture.members.leaseMs),
 ): Promise<void> {
   const { ctx, workload, members } = fixture;
@@ -288,7 +287,7 @@ export async function expectNoAcks(
   ctx.expect(lateAcks.length === 0, {
     ruleId: 'acknowledged-alone',
     rule: 'Without a majority of the store nobody acknowledges (handout, The contract)',
-    evidence: `${why}; more than two lease periods later ${lateAcks[0]?.node} acknowledged ${lateAcks.length} writes`,
-    lookAt,
+    evidence: `${situation}; more than two lease periods later ${lateAcks[0]?.node} acknowledged ${lateAcks.length} writes`,
+    hint,
   });
 }

@@ -60,7 +60,7 @@ const stablePrimary: ServerScenario = {
   points: 15,
   nodes: 3,
   cluster: CLUSTER,
-  lookAt: 'who renews the lease, and how does everybody else know?',
+  hint: 'who renews the lease, and how does everybody else know?',
   run(ctx) {
     if (ctx.seed % 3 === 2) loseFirstRenewal(ctx);
     return runWithControllers(ctx, async (fixture) => {
@@ -88,8 +88,7 @@ const stablePrimary: ServerScenario = {
         ruleId: 'needless-takeover',
         rule: 'While the primary works it stays the primary (handout, The contract)',
         evidence: `${takeover?.node} was promoted to timeline ${takeover?.timeline} and acknowledged number ${takeover?.id}, though n1 was well throughout`,
-        lookAt:
-          'from what moment does a controller that has just started, or was paused, count the lease, and does one StoreError or a broken stream end a lease?',
+        hint: 'from what moment does a controller that has just started, or was paused, count the lease, and does one StoreError or a broken stream end a lease?',
       });
       await expectConverged(fixture, 'what did each commit wait for?');
     });
@@ -118,12 +117,12 @@ async function makeStandbyLag(
 
 /** Advances a standby's LSN until it gains a digit, so that comparing LSNs as text goes wrong. */
 async function writeUntilLongerLsn({ ctx }: FailoverFixture, standby: PgServer): Promise<void> {
-  const longer = '0/1000000';
-  await ctx.assume(`${standby.name} to receive ${longer}`, async () => {
-    await ctx.node('n1').sql('SELECT pg_switch_wal() WHERE pg_current_wal_lsn() < $1', [longer]);
-    return (await receivedBytes(standby)) > lsnToBytes(longer);
+  const longerLsn = '0/1000000';
+  await ctx.assume(`${standby.name} to receive ${longerLsn}`, async () => {
+    await ctx.node('n1').sql('SELECT pg_switch_wal() WHERE pg_current_wal_lsn() < $1', [longerLsn]);
+    return (await receivedBytes(standby)) > lsnToBytes(longerLsn);
   });
-  ctx.note(`${standby.name} has received more than ${longer}`);
+  ctx.note(`${standby.name} has received more than ${longerLsn}`);
 }
 
 /** Reboots the primary before its lease expires. Its controller loses all in-memory state. */
@@ -174,7 +173,7 @@ const primaryDies: ServerScenario = {
   points: 20,
   nodes: 3,
   cluster: CLUSTER,
-  lookAt: 'which of the two standbys had the last commit?',
+  hint: 'which of the two standbys had the last commit?',
   run: (ctx) =>
     runWithControllers(ctx, async (fixture) => {
       const { members } = fixture;

@@ -18,7 +18,7 @@ import {
   pauseBeforePromotion,
 } from '../checks/faults.ts';
 
-const LOOK_AT = 'who confirmed the old primary’s commits after the new one was chosen?';
+const HINT = 'who confirmed the old primary’s commits after the new one was chosen?';
 
 const pausedControllers: ServerScenario = {
   id: 'B1',
@@ -26,24 +26,24 @@ const pausedControllers: ServerScenario = {
   points: 20,
   nodes: 3,
   cluster: CLUSTER,
-  lookAt: LOOK_AT,
+  hint: HINT,
   run: (ctx) =>
     runWithControllers(ctx, async (fixture) => {
       const { members } = fixture;
-      const slow = ctx.seed % 2 === 1 ? 'n3' : 'n2';
+      const slowStandby = ctx.seed % 2 === 1 ? 'n3' : 'n2';
       const isCutOff = ctx.seed % 3 === 1;
       if (isCutOff) {
-        ctx.cluster.links.cut('n1', slow);
-        ctx.note(`${slow} receives nothing from n1 any more`);
+        ctx.cluster.links.cut('n1', slowStandby);
+        ctx.note(`${slowStandby} receives nothing from n1 any more`);
       }
       const releaseWrite = isCutOff ? undefined : await holdStoreWrite(fixture, 'n1');
       members.pauseController('n1');
-      members.pauseController(slow);
-      ctx.note(`the controllers of n1 and ${slow} stand still; their servers go on`);
+      members.pauseController(slowStandby);
+      ctx.note(`the controllers of n1 and ${slowStandby} stand still; their servers go on`);
       await sleep(2 * members.leaseMs);
-      members.resumeController(slow);
-      ctx.note(`the controller of ${slow} goes on`);
-      if (isCutOff) await healBeforeDetach(fixture, slow);
+      members.resumeController(slowStandby);
+      ctx.note(`the controller of ${slowStandby} goes on`);
+      if (isCutOff) await healBeforeDetach(fixture, slowStandby);
       await expectPrimary(fixture, ['n2', 'n3'], 'after the controller of n1 stood still');
       members.resumeController('n1');
       ctx.note('the controller of n1 goes on');
@@ -51,7 +51,7 @@ const pausedControllers: ServerScenario = {
         ctx.note('the write that n1 began before its pause reaches the store');
         releaseWrite();
       }
-      await expectConverged(fixture, LOOK_AT);
+      await expectConverged(fixture, HINT);
     }),
 };
 
@@ -77,7 +77,7 @@ async function promoteTooLate(fixture: FailoverFixture): Promise<boolean> {
     ruleId: 'two-primaries',
     rule: 'Two primaries never acknowledge at the same time (handout, The contract)',
     evidence: `${node} was promoted after another server had taken over, and acknowledged ${acks.length} writes`,
-    lookAt: 'for whom does a commit wait between the promotion and your next step?',
+    hint: 'for whom does a commit wait between the promotion and your next step?',
   });
   members.resumeController(node);
   ctx.note(`the controller of ${node} goes on`);
@@ -91,17 +91,17 @@ const partitionedPrimary: ServerScenario = {
   points: 20,
   nodes: 3,
   cluster: CLUSTER,
-  lookAt: 'what answers do clients of the old primary get, and what becomes of its rows?',
+  hint: 'what answers do clients of the old primary get, and what becomes of its rows?',
   run: (ctx) =>
     runWithControllers(ctx, async (fixture) => {
       const { members } = fixture;
       if (ctx.seed % 2 === 1) members.isolate('n1');
       else members.isolateStore('n1');
-      const what = ctx.seed % 2 === 1 ? 'the machine of n1' : 'the store of n1';
-      ctx.note(`${what} is cut off; clients still reach n1`);
+      const isolatedPart = ctx.seed % 2 === 1 ? 'the machine of n1' : 'the store of n1';
+      ctx.note(`${isolatedPart} is cut off; clients still reach n1`);
       const hasTakenOver = ctx.seed % 3 === 0 && (await promoteTooLate(fixture));
       if (!hasTakenOver) {
-        await expectPrimary(fixture, ['n2', 'n3'], `after ${what} was cut off`);
+        await expectPrimary(fixture, ['n2', 'n3'], `after ${isolatedPart} was cut off`);
         members.heal();
         ctx.note('the network is whole');
       }
@@ -126,7 +126,7 @@ async function expectNoAcksWithoutStandbys(fixture: FailoverFixture): Promise<vo
     ruleId: 'one-node-commit',
     rule: 'A commit is on two of three before it is acknowledged (handout, The contract)',
     evidence: `n1 acknowledged ${unreplicated.length} writes while no other server could hear of them`,
-    lookAt: 'what does your controller do to synchronous_standby_names when standbys are gone?',
+    hint: 'what does your controller do to synchronous_standby_names when standbys are gone?',
   });
   links.heal();
   await expectPrimary(fixture, ['n1', 'n2', 'n3'], 'with the standbys back');
@@ -179,7 +179,7 @@ const noMajority: ServerScenario = {
   points: 10,
   nodes: 3,
   cluster: CLUSTER,
-  lookAt: 'what does a primary that cannot renew its lease know?',
+  hint: 'what does a primary that cannot renew its lease know?',
   run: (ctx) =>
     runWithControllers(ctx, async (fixture) => {
       const { members } = fixture;
@@ -193,18 +193,18 @@ const noMajority: ServerScenario = {
         ctx.note(`the controller of ${paused} stands still`);
       }
       partitionStore(fixture);
-      const lookAt =
+      const hint =
         paused === 'n1'
           ? 'who confirms the commits of n1, and what does their controller know of its lease?'
           : 'what does a primary that cannot renew its lease know?';
-      await expectNoAcks(fixture, 'no two members of the store could reach each other', lookAt);
+      await expectNoAcks(fixture, 'no two members of the store could reach each other', hint);
       if (paused) {
         members.resumeController(paused);
         ctx.note(`the controller of ${paused} goes on`);
       }
       await healStore(fixture);
       if (ctx.seed % 3 === 1) await rebootWithoutMajority(fixture);
-      await expectConverged(fixture, lookAt);
+      await expectConverged(fixture, hint);
     }),
 };
 

@@ -9,7 +9,7 @@ import {
 } from '../checks/failover.ts';
 import { bootWithTornBackup, pauseBeforePromotion, reboot } from '../checks/faults.ts';
 
-const LOOK_AT = 'of two histories, which holds what was acknowledged last: the longer one?';
+const HINT = 'of two histories, which holds what was acknowledged last: the longer one?';
 
 const expectSuccessor = (fixture: FailoverFixture) =>
   expectPrimary(fixture, ['n2', 'n3'], 'after n1 was cut off');
@@ -66,7 +66,7 @@ const secondFailure: ServerScenario = {
   points: 15,
   nodes: 3,
   cluster: CLUSTER,
-  lookAt: LOOK_AT,
+  hint: HINT,
   run: (ctx) =>
     runWithControllers(ctx, async (fixture) => {
       const { members } = fixture;
@@ -84,7 +84,7 @@ const secondFailure: ServerScenario = {
         const promoted = ctx.seed % 3 === 0 ? await pauseAfterPromotion(fixture) : undefined;
         await crashSuccessor(fixture, promoted ?? (await isolateSuccessor(fixture)));
       }
-      await expectConverged(fixture, LOOK_AT);
+      await expectConverged(fixture, HINT);
     }),
 };
 

@@ -2,11 +2,11 @@
 import { type ScenarioContext, SqlError, sleep } from 'faultlab';
 import type { TransactionEnd } from '../contract.ts';
 import {
-  endDuringConnect,
   expectAccurateOutcome,
   itemsOf,
   opensSession,
   outcomeOf,
+  terminateOnConnect,
 } from './outcomes.ts';
 
 /** Greater than any other key of the scenario. */
@@ -27,7 +27,7 @@ export const COMMIT_GATE_SCHEMA = `
   CREATE CONSTRAINT TRIGGER pass AFTER INSERT ON lists INITIALLY DEFERRED
     FOR EACH ROW WHEN (new.key >= ${FIRST_KEY}) EXECUTE FUNCTION pass();`;
 
-const AT_GATE = "FROM pg_locks WHERE relation = 'gate'::regclass AND NOT granted";
+const FROM_GATE_WAITERS_SQL = "FROM pg_locks WHERE relation = 'gate'::regclass AND NOT granted";
 
 const CASES = [
   { key: FIRST_KEY, commits: true, endsNextSession: false },
@@ -48,14 +48,14 @@ export async function expectAccurateWhileInDoubt(ctx: ScenarioContext): Promise<
       hasReturned = true;
     });
     const interruptCommit = async () => {
-      while ((await gate.query(`SELECT ${AT_GATE}`)).rowCount === 0) {
+      while ((await gate.query(`SELECT ${FROM_GATE_WAITERS_SQL}`)).rowCount === 0) {
         if (hasReturned) return;
         await sleep(10);
       }
       breakConnection();
       const isLong = key === FIRST_KEY && ctx.seed % 3 === 0;
       await Promise.race([call, sleep(isLong ? LONG_IN_DOUBT_MS : IN_DOUBT_MS)]);
-      if (!commits) await gate.query(`SELECT pg_cancel_backend(pid) ${AT_GATE}`);
+      if (!commits) await gate.query(`SELECT pg_cancel_backend(pid) ${FROM_GATE_WAITERS_SQL}`);
       ctx.note(`that commit ${commits ? 'goes on' : 'fails'}`);
     };
     const [result] = await Promise.all([call, interruptCommit().then(() => gate.query('COMMIT'))]);
@@ -78,7 +78,7 @@ function interceptConnection(ctx: ScenarioContext, endsNextSession: boolean): ()
     if (op === 'close') return perform();
     if (shouldEnd && opensSession(op)) {
       shouldEnd = false;
-      return endDuringConnect(ctx);
+      return terminateOnConnect(ctx);
     }
     return Promise.race([perform(), new Promise((_, reject) => rejecters.push(reject))]);
   });

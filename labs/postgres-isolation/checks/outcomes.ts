@@ -2,7 +2,7 @@
 import { type ScenarioContext, SqlError } from 'faultlab';
 import type { ListOperation, TransactionEnd } from '../contract.ts';
 
-export const IN_GIVEN_ORDER = {
+export const OPERATION_ORDER_RULE = {
   ruleId: 'not-as-asked',
   rule: 'Operations are performed, and returned, in the order given (handout, The contract)',
 };
@@ -42,19 +42,19 @@ export function expectAccurateOutcome(
     ruleId: 'happened-twice',
     rule: 'Nothing happens twice (handout, The contract)',
     evidence: `${append} was requested once, and is there ${occurrences} times`,
-    lookAt: 'after which errors may a transaction be tried again?',
+    hint: 'after which errors may a transaction be tried again?',
   });
   ctx.expect(outcome !== 'fail' || occurrences === 0, {
     ruleId: 'aborted-there',
     rule: 'What is called aborted has not happened (contract, TransactionEnd)',
     evidence: `${append} was called aborted, and is in the list`,
-    lookAt: 'had COMMIT been sent when the error came?',
+    hint: 'had COMMIT been sent when the error came?',
   });
   ctx.expect(outcome !== 'ok' || occurrences === 1, {
     ruleId: 'committed-lost',
     rule: 'What is called committed has happened (contract, TransactionEnd)',
     evidence: `${append} was called committed, and has not been added`,
-    lookAt: 'what does COMMIT do after a statement has failed, or who has overwritten the list?',
+    hint: 'what does COMMIT do after a statement has failed, or who has overwritten the list?',
   });
 }
 
@@ -75,29 +75,29 @@ export async function expectAtomicAtEachStep(ctx: ScenarioContext): Promise<void
     await expectAllOrNothing(ctx, usedKey);
     if (countStatements() < step) break;
   }
-  await expectSurvivesEndDuringConnect(ctx, key);
+  await expectSurvivesTerminationOnConnect(ctx, key);
 }
 
 /** Ends the next session as it is opened. A client with a pool may take some calls to open one. */
-async function expectSurvivesEndDuringConnect(
+async function expectSurvivesTerminationOnConnect(
   ctx: ScenarioContext,
   firstKey: number,
 ): Promise<void> {
-  let hasEnded = false;
+  let hasTerminated = false;
   ctx.intercept(async ({ op }, perform) => {
-    if (hasEnded || !opensSession(op)) return perform();
-    hasEnded = true;
-    return endDuringConnect(ctx);
+    if (hasTerminated || !opensSession(op)) return perform();
+    hasTerminated = true;
+    return terminateOnConnect(ctx);
   });
   await ctx.cluster.primary.sql(TERMINATE_SESSIONS_SQL);
   let key = firstKey;
-  while (!hasEnded && key < firstKey + STEPS_MAX) await expectAllOrNothing(ctx, key++);
+  while (!hasTerminated && key < firstKey + STEPS_MAX) await expectAllOrNothing(ctx, key++);
   ctx.intercept(undefined);
 }
 
 export const opensSession = (op: string) => op === 'connect' || op === 'sql';
 
-export function endDuringConnect(ctx: ScenarioContext): never {
+export function terminateOnConnect(ctx: ScenarioContext): never {
   ctx.note('a session is ended while it is being opened');
   throw new SqlError({ code: '57P01', message: 'the connection was terminated', wasSent: false });
 }
@@ -136,13 +136,13 @@ async function expectAllOrNothing(ctx: ScenarioContext, key: number): Promise<vo
     ruleId: 'not-serializable',
     rule: 'A transaction happens as a whole, or not at all (handout, The contract)',
     evidence: `one transaction appended 1 and 2 to list ${key}, which has grown by [${items.join(', ')}]`,
-    lookAt: 'what becomes of the earlier statements when a session ends?',
+    hint: 'what becomes of the earlier statements when a session ends?',
   });
   const [actual, expected] = [JSON.stringify(result), JSON.stringify(operations)];
   ctx.expect(outcome !== 'ok' || actual === expected, {
-    ...IN_GIVEN_ORDER,
+    ...OPERATION_ORDER_RULE,
     evidence: `transact returned ${actual} instead of ${expected}`,
-    lookAt: 'what does a second attempt keep of the first?',
+    hint: 'what does a second attempt keep of the first?',
   });
 }
 
@@ -157,15 +157,15 @@ export async function itemsOf(ctx: ScenarioContext, key: number): Promise<number
 /**
  * Ends a session between a conflict and its ROLLBACK. A client that takes locks has no conflict.
  */
-export async function expectSurvivesEndAfterConflict(ctx: ScenarioContext): Promise<void> {
+export async function expectSurvivesTerminationAfterConflict(ctx: ScenarioContext): Promise<void> {
   const key = CONTENDED_KEY;
-  let hasEnded = false;
+  let hasTerminated = false;
   ctx.intercept(async (_, perform) => {
     try {
       return await perform();
     } catch (error) {
-      if (!hasEnded && error instanceof SqlError && error.code === '40001') {
-        hasEnded = true;
+      if (!hasTerminated && error instanceof SqlError && error.code === '40001') {
+        hasTerminated = true;
         await ctx.cluster.primary.sql(
           `${TERMINATE_SESSIONS_SQL} AND state = 'idle in transaction (aborted)'`,
         );

@@ -35,7 +35,7 @@ const lostUpdate: ServerScenario = {
   points: 15,
   nodes: 1,
   cluster: { sqlOnly: true },
-  lookAt: 'what does each of the two know about the other when it writes?',
+  hint: 'what does each of the two know about the other when it writes?',
   async run(ctx) {
     const { primary } = ctx.cluster;
     // The column is a 32-bit integer.
@@ -53,7 +53,7 @@ const lostUpdate: ServerScenario = {
       ruleId: 'no-lost-update',
       rule: 'The goal: lose an update, so that more increments commit than the counter shows (Adya 1999, P-4)',
       evidence: `${count} transactions have committed an update, and the counter went from ${initial} to ${row?.n}`,
-      lookAt: 'when did the second transaction read what it writes back?',
+      hint: 'when did the second transaction read what it writes back?',
     });
   },
 };
@@ -71,7 +71,7 @@ const writeSkew: ServerScenario = {
   points: 15,
   nodes: 1,
   cluster: { sqlOnly: true },
-  lookAt: 'which rows does each of the two read, and which does it write?',
+  hint: 'which rows does each of the two read, and which does it write?',
   async run(ctx) {
     const { primary } = ctx.cluster;
     await primary.sql('CREATE TABLE doctors (name text PRIMARY KEY, on_call boolean NOT NULL)');
@@ -91,8 +91,7 @@ const writeSkew: ServerScenario = {
       ruleId: 'no-write-skew',
       rule: 'The goal: break the invariant, though every transaction keeps it (Berenson et al. 1995, A5B)',
       evidence: `${doctors.length} doctors are left, and ${onCall} are on call; ${committed} transactions have committed an update`,
-      lookAt:
-        'who is on call at first, when does the last transaction take its snapshot, and when does the first one commit?',
+      hint: 'who is on call at first, when does the last transaction take its snapshot, and when does the first one commit?',
     });
   },
 };

@@ -4,7 +4,7 @@
  */
 
 import { type ScenarioContext, type ServerScenario, sleep } from 'faultlab';
-import { expectAccurateOutcome, IN_GIVEN_ORDER, itemsOf } from '../checks/outcomes.ts';
+import { expectAccurateOutcome, itemsOf, OPERATION_ORDER_RULE } from '../checks/outcomes.ts';
 import type { ListOperation, TransactionEnd } from '../contract.ts';
 
 /**
@@ -36,9 +36,9 @@ async function expectReadsOwnWrites(ctx: ScenarioContext): Promise<void> {
   );
   const actual = JSON.stringify(await transact(ctx, ...requested));
   ctx.expect(actual === JSON.stringify(expected), {
-    ...IN_GIVEN_ORDER,
+    ...OPERATION_ORDER_RULE,
     evidence: `alone on an empty table, transact returned ${actual} instead of ${JSON.stringify(expected)}`,
-    lookAt: 'does each operation take effect, in which order, and in which are they returned?',
+    hint: 'does each operation take effect, in which order, and in which are they returned?',
   });
 }
 
@@ -64,7 +64,7 @@ async function expectOneSnapshot(ctx: ScenarioContext): Promise<void> {
         ruleId: 'two-states',
         rule: 'Transactions behave as if run one after another (Adya 1999, PL-3)',
         evidence: `one transaction, which only read, saw list 3 as ${first} and then as ${other}`,
-        lookAt: 'at which level does a transaction run that only reads?',
+        hint: 'at which level does a transaction run that only reads?',
       });
     }
   };
@@ -72,7 +72,7 @@ async function expectOneSnapshot(ctx: ScenarioContext): Promise<void> {
 }
 
 /** Locks the table `gate`. Closing the returned session releases the lock. */
-async function closeGate({ cluster }: ScenarioContext) {
+async function lockGate({ cluster }: ScenarioContext) {
   const gate = await cluster.primary.connect('gate');
   await gate.query('BEGIN; LOCK TABLE gate');
   return gate;
@@ -95,7 +95,7 @@ async function waitForBlocked({ cluster }: ScenarioContext, count: number): Prom
  * SERIALIZABLE, and commit.
  */
 async function expectNoReadOnlyAnomaly(ctx: ScenarioContext): Promise<void> {
-  const gate = await closeGate(ctx);
+  const gate = await lockGate(ctx);
   // Blocking at another list delays the append to list 7 until the reader has ended.
   const delay: ListOperation[] = ctx.seed % 2 === 1 ? [['append', 8, 1]] : [];
   const slow = transact(ctx, ['r', 6, null], ...delay, ['append', 7, 1]);
@@ -112,14 +112,13 @@ async function expectNoReadOnlyAnomaly(ctx: ScenarioContext): Promise<void> {
     rule: 'Transactions behave as if run one after another (Adya 1999, PL-3)',
     evidence:
       'T1 saw list 6 empty and appended to list 7, so it precedes T2, which appended to list 6; T3 saw the append of T2, but not that of T1',
-    lookAt:
-      'at which level does a transaction run that only reads, or only appends, and does it commit?',
+    hint: 'at which level does a transaction run that only reads, or only appends, and does it commit?',
   });
 }
 
 /** Unlike those of B1 to B3, these transactions end with a read of what they have written. */
 async function expectNoWriteSkew(ctx: ScenarioContext): Promise<void> {
-  const gate = await closeGate(ctx);
+  const gate = await lockGate(ctx);
   const [one, other] = await Promise.all([
     transact(ctx, ['r', 9, null], ['append', 10, 1], ['r', 10, null]),
     transact(ctx, ['r', 10, null], ['append', 9, 2], ['r', 9, null]),
@@ -131,12 +130,12 @@ async function expectNoWriteSkew(ctx: ScenarioContext): Promise<void> {
     ruleId: 'not-serializable',
     rule: 'Transactions behave as if run one after another (Adya 1999, PL-3)',
     evidence: `each of two transactions missed the append of the other: ${JSON.stringify(one)} and ${JSON.stringify(other)}`,
-    lookAt: 'what protects a list that a transaction appends to, and then reads?',
+    hint: 'what protects a list that a transaction appends to, and then reads?',
   });
 }
 
 async function expectSurvivesDeadlock(ctx: ScenarioContext): Promise<void> {
-  const gate = await closeGate(ctx);
+  const gate = await lockGate(ctx);
   const [one, other] = await Promise.all([
     transact(ctx, ['append', 4, 1], ['append', 5, 2]),
     transact(ctx, ['append', 5, 3], ['append', 4, 4]),
@@ -146,7 +145,7 @@ async function expectSurvivesDeadlock(ctx: ScenarioContext): Promise<void> {
     ruleId: 'deadlock-is-final',
     rule: 'Two transactions that wait for each other both commit in the end (handout, The contract)',
     evidence: `one appended to lists 4 and 5, the other to 5 and 4; they ended as ${JSON.stringify(one)} and ${JSON.stringify(other)}`,
-    lookAt: 'with which SQLSTATE does the server end a deadlock, and what should follow it?',
+    hint: 'with which SQLSTATE does the server end a deadlock, and what should follow it?',
   });
   const [list4, list5] = [await itemsOf(ctx, 4), await itemsOf(ctx, 5)];
   for (const value of [1, 4]) expectAccurateOutcome(ctx, { key: 4, value, outcome: 'ok' }, list4);
@@ -155,7 +154,7 @@ async function expectSurvivesDeadlock(ctx: ScenarioContext): Promise<void> {
     ruleId: 'not-serializable',
     rule: 'Transactions behave as if run one after another (Adya 1999, PL-3)',
     evidence: `one appended 1 and 2, the other 3 and 4, and each came first in one list: [${list4.join(', ')}] and [${list5.join(', ')}]`,
-    lookAt: 'do the appends to different lists commit together?',
+    hint: 'do the appends to different lists commit together?',
   });
 }
 
@@ -165,7 +164,7 @@ const edgeCases: ServerScenario = {
   points: 10,
   nodes: 1,
   cluster: { sqlOnly: true },
-  lookAt: 'what does your code assume about the operations of a transaction?',
+  hint: 'what does your code assume about the operations of a transaction?',
   async run(ctx) {
     await ctx.cluster.primary.sql(SCHEMA);
     await expectReadsOwnWrites(ctx);

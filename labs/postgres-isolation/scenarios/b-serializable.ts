@@ -2,17 +2,17 @@
 
 import {
   type History,
-  judgeHistory,
   type ScenarioContext,
   type ServerScenario,
   sleep,
+  verifyHistory,
 } from 'faultlab';
 import { COMMIT_GATE_SCHEMA, expectAccurateWhileInDoubt } from '../checks/commit-in-doubt.ts';
 import {
   expectAccurateOutcome,
   expectAtomicAtEachStep,
-  expectSurvivesEndAfterConflict,
-  IN_GIVEN_ORDER,
+  expectSurvivesTerminationAfterConflict,
+  OPERATION_ORDER_RULE,
   outcomeOf,
 } from '../checks/outcomes.ts';
 import type { ListOperation, TransactionEnd } from '../contract.ts';
@@ -117,7 +117,7 @@ const runnerAtLevel =
 
 function checkHistory(ctx: ScenarioContext, history: readonly RecordedTransaction[]) {
   try {
-    return judgeHistory(history as never, {
+    return verifyHistory(history as never, {
       model: 'list-append',
       consistency: 'serializable',
       width: 78,
@@ -129,7 +129,7 @@ function checkHistory(ctx: ScenarioContext, history: readonly RecordedTransactio
       ruleId: 'malformed',
       rule: 'A committed transaction is returned as it was requested, with what its reads saw (contract, TransactionEnd)',
       evidence: (error as Error).message,
-      lookAt: 'which operations does transact return, and in which order?',
+      hint: 'which operations does transact return, and in which order?',
     });
   }
 }
@@ -155,14 +155,13 @@ async function expectSerializable(
   history: readonly RecordedTransaction[],
 ): Promise<void> {
   expectAccurateOutcomes(ctx, history);
-  const { verdict, summary, lines: picture } = checkHistory(ctx, history);
+  const { verdict, summary, lines: diagram } = checkHistory(ctx, history);
   ctx.expect(verdict !== 'violated', {
     ruleId: 'not-serializable',
     rule: 'Transactions behave as if run one after another (Adya 1999, PL-3)',
     evidence: summary,
-    picture,
-    lookAt:
-      'at which level did these transactions run, and what was read again when one was tried again?',
+    diagram,
+    hint: 'at which level did these transactions run, and what was read again when one was tried again?',
   });
   await ctx.assume('a verdict of the checker', async () => verdict !== 'undecided', {
     withinMs: 0,
@@ -186,14 +185,14 @@ const submissionRunner =
       ruleId: 'malformed',
       rule: 'transact returns operations, aborted or unknown (contract, TransactionEnd)',
       evidence: `transact returned ${JSON.stringify(result)}`,
-      lookAt: 'what has become of the transaction?',
+      hint: 'what has become of the transaction?',
     });
     ctx.expect(
       typeof result === 'string' || withoutReadResults(result) === withoutReadResults(operations),
       {
-        ...IN_GIVEN_ORDER,
+        ...OPERATION_ORDER_RULE,
         evidence: `for ${JSON.stringify(operations)} transact returned ${JSON.stringify(result)}`,
-        lookAt: 'which operations does transact return, also after an attempt that has failed?',
+        hint: 'which operations does transact return, also after an attempt that has failed?',
       },
     );
     return result;
@@ -212,7 +211,7 @@ function expectCommitted(
     ruleId: 'gives-up',
     rule: `At least ${minFraction * 100} of 100 transactions commit (handout, The contract)`,
     evidence: `${ok} of ${total} transactions have committed`,
-    lookAt: 'what should follow a serialization failure, and how often?',
+    hint: 'what should follow a serialization failure, and how often?',
   });
 }
 
@@ -222,7 +221,7 @@ const serializable: ServerScenario = {
   points: 25,
   nodes: 1,
   cluster: { sqlOnly: true },
-  lookAt: 'at which level must these transactions run?',
+  hint: 'at which level must these transactions run?',
   async run(ctx) {
     await ctx.cluster.primary.sql(SCHEMA);
     const load = { clients: 6, rounds: 14, keys: 4 };
@@ -231,8 +230,8 @@ const serializable: ServerScenario = {
       load,
       runnerAtLevel(ctx, 'REPEATABLE READ'),
     );
-    const { grounds } = checkHistory(ctx, repeatableReadHistory);
-    const anomalies = grounds.type === 'isolation' ? grounds.result.anomalies : [];
+    const { evidence } = checkHistory(ctx, repeatableReadHistory);
+    const anomalies = evidence.type === 'isolation' ? evidence.result.anomalies : [];
     await ctx.assume('the load to break REPEATABLE READ', async () => anomalies.length > 0);
     ctx.note(`the same load at REPEATABLE READ: ${anomalies[0]?.name}`);
     await ctx.cluster.primary.sql('TRUNCATE lists');
@@ -251,7 +250,7 @@ const atMostOnce: ServerScenario = {
   points: 20,
   nodes: 2,
   cluster: { settings: { synchronous_standby_names: 'n2' } },
-  lookAt: 'after which errors may a transaction be tried again?',
+  hint: 'after which errors may a transaction be tried again?',
   async run(ctx) {
     const { primary } = ctx.cluster;
     await primary.sql(SCHEMA + COMMIT_GATE_SCHEMA);
@@ -284,7 +283,7 @@ const atMostOnce: ServerScenario = {
     ctx.note(`an administrator has ended ${terminatedCount} sessions`);
     await expectSerializable(ctx, history);
     // While commits are slow, appends to one list overlap.
-    await expectSurvivesEndAfterConflict(ctx);
+    await expectSurvivesTerminationAfterConflict(ctx);
     ctx.cluster.links.heal();
     await expectAccurateWhileInDoubt(ctx);
     await expectAtomicAtEachStep(ctx);
@@ -297,7 +296,7 @@ const contention: ServerScenario = {
   points: 15,
   nodes: 1,
   cluster: { sqlOnly: true },
-  lookAt: 'what should clients do when they collide again and again?',
+  hint: 'what should clients do when they collide again and again?',
   async run(ctx) {
     await ctx.cluster.primary.sql(SCHEMA);
     const history = await recordHistory(

@@ -21,10 +21,10 @@ function interceptStandbyStatement(
   );
 }
 
-const onStandbys = ({ cluster }: ScenarioContext, statement: string) =>
+const runOnStandbys = ({ cluster }: ScenarioContext, statement: string) =>
   Promise.all(cluster.standbys.map((standby) => standby.sql(statement)));
 
-async function waitForReceipt(ctx: ScenarioContext): Promise<void> {
+async function waitForWalReceived(ctx: ScenarioContext): Promise<void> {
   const { primary, standbys } = ctx.cluster;
   const end = await currentWalLsn(primary);
   for (const standby of standbys)
@@ -34,12 +34,12 @@ async function waitForReceipt(ctx: ScenarioContext): Promise<void> {
 /** Lets paused standbys catch up between two statements of a read. */
 export async function catchUpDuringRead(ctx: ScenarioContext): Promise<void> {
   for (let step = 1; step <= STATEMENTS_MAX; step++) {
-    await onStandbys(ctx, 'SELECT pg_wal_replay_pause()');
+    await runOnStandbys(ctx, 'SELECT pg_wal_replay_pause()');
     const expected = `step ${step}`;
     const token = await ctx.call<string>('write', ['race', expected]);
     interceptStandbyStatement(ctx, step, async (perform) => {
       const answer = await perform();
-      await onStandbys(ctx, 'SELECT pg_wal_replay_resume()');
+      await runOnStandbys(ctx, 'SELECT pg_wal_replay_resume()');
       await waitForStandbys(ctx);
       ctx.note(`the standbys catch up just after statement ${step} of a read`);
       return answer;
@@ -51,7 +51,7 @@ export async function catchUpDuringRead(ctx: ScenarioContext): Promise<void> {
     );
   }
   ctx.intercept(undefined);
-  await onStandbys(ctx, 'SELECT pg_wal_replay_resume()');
+  await runOnStandbys(ctx, 'SELECT pg_wal_replay_resume()');
 }
 
 /** Shadows the built-in function, as if its backend were descheduled just before the call. */
@@ -72,15 +72,15 @@ export async function catchUpDuringStatement(ctx: ScenarioContext): Promise<void
   const { primary, standbys } = ctx.cluster;
   await primary.sql(CREATE_STALLING_FUNCTION);
   await waitForStandbys(ctx);
-  await onStandbys(ctx, 'SELECT pg_wal_replay_pause()');
+  await runOnStandbys(ctx, 'SELECT pg_wal_replay_pause()');
   const [key, expected] = ['race', 'within a statement'];
   const token = await ctx.call<string>('write', [key, expected]);
-  await waitForReceipt(ctx);
+  await waitForWalReceived(ctx);
   // `configure` would quote the list as one name.
-  await onStandbys(ctx, 'ALTER SYSTEM SET search_path = stall, pg_catalog, public');
-  await onStandbys(ctx, 'SELECT pg_reload_conf()');
+  await runOnStandbys(ctx, 'ALTER SYSTEM SET search_path = stall, pg_catalog, public');
+  await runOnStandbys(ctx, 'SELECT pg_reload_conf()');
   await ctx.assume('the standbys to reload', async () => {
-    const answers = await onStandbys(ctx, "SELECT WHERE current_schema = 'stall'");
+    const answers = await runOnStandbys(ctx, "SELECT WHERE current_schema = 'stall'");
     return answers.every((rows) => rows.length > 0);
   });
   ctx.note('each standby catches up in the middle of the next statement that asks its position');
@@ -90,7 +90,7 @@ export async function catchUpDuringStatement(ctx: ScenarioContext): Promise<void
     'when does a statement take its snapshot, and when does it call a function?',
   );
   for (const standby of standbys) await standby.configure({ search_path: null });
-  await onStandbys(ctx, 'SELECT pg_wal_replay_resume()');
+  await runOnStandbys(ctx, 'SELECT pg_wal_replay_resume()');
 }
 
 /** Holds the standbys just before the commit record of a write, however slow the machine is. */
@@ -100,7 +100,7 @@ export async function expectTokenAfterCommit(ctx: ScenarioContext): Promise<void
   for (const standby of standbys) await standby.configure({ recovery_min_apply_delay: '30min' });
   const [key, expected] = ['held', 'committed'];
   const token = await ctx.call<string>('write', [key, expected]);
-  await waitForReceipt(ctx);
+  await waitForWalReceived(ctx);
   ctx.note('both standbys replay a write, but not its commit');
   await expectRead(
     ctx,

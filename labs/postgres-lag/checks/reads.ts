@@ -30,15 +30,14 @@ export async function expectReadYourWrites(ctx: ScenarioContext): Promise<void> 
         ruleId: 'no-token',
         rule: 'write returns an LSN as text (handout, The contract)',
         evidence: `write("${key}", "${value}") returned ${JSON.stringify(token)}`,
-        lookAt: 'which function tells where the WAL ends?',
+        hint: 'which function tells where the WAL ends?',
       });
       const actual = await timedRead(key, token);
       ctx.expect(actual === value, {
         ruleId: 'stale-read',
         rule: 'A read shows at least what its token promises (Terry et al. 1994: read your writes)',
         evidence: `write("${key}", "${value}") returned ${token}; read("${key}", "${token}") returned ${JSON.stringify(actual)}`,
-        lookAt:
-          'which position had the node that answered replayed, not only received, and was the token taken before the commit or after it?',
+        hint: 'which position had the node that answered replayed, not only received, and was the token taken before the commit or after it?',
       });
     }
   };
@@ -56,7 +55,7 @@ function expectReadLatency(
     ruleId: 'slow-read',
     rule: `A read is answered within ${READ_TIMEOUT_MS / 1000} s (handout, The contract)`,
     evidence: `read("${key}", "${token}") took ${(elapsedMs / 1000).toFixed(1)} s`,
-    lookAt: 'how long is a standby worth waiting for, and who can answer instead?',
+    hint: 'how long is a standby worth waiting for, and who can answer instead?',
   });
 }
 
@@ -69,35 +68,35 @@ interface ExpectedRead {
 export async function expectRead(
   ctx: ScenarioContext,
   { key, token, expected }: ExpectedRead,
-  lookAt: string,
+  hint: string,
 ): Promise<void> {
   const actual = await ctx.call<unknown>('read', [key, token]);
   ctx.expect(actual === expected, {
     ruleId: 'stale-read',
     rule: 'A read gives a value that is as new as its token, or undefined if there is none (handout, The contract)',
     evidence: `read("${key}", "${token}") returned ${JSON.stringify(actual)} instead of ${JSON.stringify(expected)}`,
-    lookAt,
+    hint,
   });
 }
 
 export async function expectTimelyRead(
   ctx: ScenarioContext,
   read: ExpectedRead,
-  lookAt: string,
+  hint: string,
 ): Promise<void> {
   const startMs = performance.now();
-  await expectRead(ctx, read, lookAt);
+  await expectRead(ctx, read, hint);
   expectReadLatency(ctx, read.key, read.token, performance.now() - startMs);
 }
 
 export async function expectEdgeCaseValues(ctx: ScenarioContext): Promise<void> {
-  const lookAt =
+  const hint =
     'what does a node answer for an empty value, for a quote in a key or a value, and for no row?';
   const key = "o'brien";
   for (const expected of ['', "o'clock"]) {
     const token = await ctx.call<string>('write', [key, expected]);
-    await expectTimelyRead(ctx, { key, token, expected }, lookAt);
-    await expectTimelyRead(ctx, { key: 'never written', token, expected: undefined }, lookAt);
+    await expectTimelyRead(ctx, { key, token, expected }, hint);
+    await expectTimelyRead(ctx, { key: 'never written', token, expected: undefined }, hint);
   }
 }
 
@@ -119,7 +118,7 @@ export async function measurePrimaryLoad(
 export async function expectStandbysServe(
   ctx: ScenarioContext,
   fault: string,
-  lookAt: string,
+  hint: string,
   token = OLDEST_TOKEN,
 ): Promise<void> {
   let load = 0;
@@ -132,7 +131,7 @@ export async function expectStandbysServe(
       ...PRIMARY_READS,
       evidence: () =>
         `with ${fault}, n1 gets ${load} statements per 100 reads that any running node could serve`,
-      lookAt,
+      hint,
     },
   );
 }

@@ -41,7 +41,7 @@ async function diagnosisOf(
     ruleId: 'diagnosis-shape',
     rule: RULE,
     evidence: `diagnose returned ${answer}: ${problem}`,
-    lookAt: 'which standbys are there, and what is known of each?',
+    hint: 'which standbys are there, and what is known of each?',
   });
 }
 
@@ -90,14 +90,14 @@ async function expectDiagnosis(
       ruleId: 'diagnosis-acts',
       rule: 'diagnose changes nothing (handout, The contract)',
       evidence: `${name} before diagnose: ${states[i]}; after it: ${state}`,
-      lookAt: 'which statement of your diagnosis does more than ask?',
+      hint: 'which statement of your diagnosis does more than ask?',
     });
     const diagnosis = await diagnosisOf(ctx, answer, name);
     ctx.expect(diagnosis.cause === cause, {
       ruleId: 'wrong-cause',
       rule: 'The cause that is named is the one that holds back replay (handout, The contract)',
       evidence: `diagnose says "${diagnosis.cause}" about ${name}, which is ${after[i]} bytes behind; the cause is "${cause}"`,
-      lookAt: LOOK_AT[cause],
+      hint: HINT[cause],
     });
     const bounds = [before[i] ?? 0, after[i] ?? 0];
     const [min, max] = [
@@ -109,12 +109,12 @@ async function expectDiagnosis(
       ruleId: 'wrong-bytes',
       rule: 'Lag is what is written and not replayed, in bytes (handout, The contract)',
       evidence: `diagnose says that ${name} is ${diagnosis.bytesBehind} bytes behind; it was ${before[i]} before the call and ${after[i]} after it`,
-      lookAt: 'between which two positions does the lag of a standby lie?',
+      hint: 'between which two positions does the lag of a standby lie?',
     });
   }
 }
 
-const LOOK_AT: Record<Cause, string> = {
+const HINT: Record<Cause, string> = {
   none: 'how much of the WAL has this standby not replayed, and from how much on is that lag?',
   'slow link': 'how much has been sent, and how much of that has arrived?',
   'replay paused': 'which function tells whether somebody has stopped replay?',
@@ -124,11 +124,13 @@ const LOOK_AT: Record<Cause, string> = {
 
 /** Opens a transaction that holds a snapshot. */
 async function beginLongReader(ctx: ScenarioContext, standby: PgServer) {
-  const report = await standby.connect('report');
-  ctx.atEnd(() => report.close());
-  await report.query('BEGIN ISOLATION LEVEL REPEATABLE READ; SELECT sum(balance) FROM accounts');
+  const reportSession = await standby.connect('report');
+  ctx.atEnd(() => reportSession.close());
+  await reportSession.query(
+    'BEGIN ISOLATION LEVEL REPEATABLE READ; SELECT sum(balance) FROM accounts',
+  );
   ctx.note(`${standby.name}: a report runs`);
-  return report;
+  return reportSession;
 }
 
 const eachCause: ServerScenario = {
@@ -137,7 +139,7 @@ const eachCause: ServerScenario = {
   points: 20,
   nodes: 3,
   cluster: CLUSTER,
-  lookAt: 'at which of sent, written, flushed and replayed does the WAL of each standby end?',
+  hint: 'at which of sent, written, flushed and replayed does the WAL of each standby end?',
   async run(ctx) {
     await createTables(ctx);
     await waitForStandbys(ctx);
@@ -185,15 +187,15 @@ const noLag: ServerScenario = {
   points: 10,
   nodes: 3,
   cluster: CLUSTER,
-  lookAt: 'does time pass on a standby to which nothing is written?',
+  hint: 'does time pass on a standby to which nothing is written?',
   async run(ctx) {
     const isNear4Gb = ctx.seed % 3 === 0 && (await skipToNearly4Gb(ctx));
     await createTables(ctx);
     await writeWal(ctx, 300);
     await waitForStandbys(ctx);
-    const [, reader] = ctx.draw.shuffle(ctx.cluster.standbys) as [PgServer, PgServer];
+    const [, reader] = ctx.rng.shuffle(ctx.cluster.standbys) as [PgServer, PgServer];
     // A long query blocks replay only when replay must remove rows that it can see.
-    const report = await beginLongReader(ctx, reader);
+    const reportSession = await beginLongReader(ctx, reader);
     ctx.note('nothing is written any more');
     // Idle for long enough to look like lag to a submission that measures by the clock.
     await sleep(1500);
@@ -203,9 +205,9 @@ const noLag: ServerScenario = {
     }
     const expectedCauses = new Map(ctx.cluster.standbys.map((s) => [s, 'none'] as const));
     await expectDiagnosis(ctx, expectedCauses);
-    await report.close();
+    await reportSession.close();
     // Real lag follows, so that a submission that always answers `none` fails.
-    const [stopped, healthy] = ctx.draw.shuffle(ctx.cluster.standbys) as [PgServer, PgServer];
+    const [stopped, healthy] = ctx.rng.shuffle(ctx.cluster.standbys) as [PgServer, PgServer];
     await injectLag(ctx, 'replay paused', stopped);
     // Lag within the tolerance must be diagnosed as `none`.
     await writeWal(ctx, 8);

@@ -14,7 +14,7 @@ import {
 
 const QUERY_CANCELED = '57014';
 
-const BYSTANDER_ENDED = {
+const UNRELATED_SESSION_RULE = {
   ruleId: 'bystander-ended',
   rule: 'Sessions that hold nothing back are not ended (handout, The contract)',
 };
@@ -35,14 +35,14 @@ function rolesOf({ cluster, seed }: ScenarioContext) {
 function expectCaughtUp(
   ctx: ScenarioContext,
   standby: PgServer,
-  { target, lookAt }: { target: string; lookAt: string },
+  { target, hint }: { target: string; hint: string },
 ): Promise<void> {
   return ctx.eventually(() => hasReplayed(standby, target), {
     ruleId: 'still-late',
     rule: 'After a repair the standby replays what it has received (handout, The contract)',
     evidence: () =>
       `${standby.name} has not replayed ${target}, which was written before the repair`,
-    lookAt,
+    hint,
   });
 }
 
@@ -53,7 +53,7 @@ const intentionalDelay: ServerScenario = {
   nodes: 3,
   cluster: CLUSTER,
   byHand: true,
-  lookAt: 'what is each of the standbys for?',
+  hint: 'what is each of the standbys for?',
   async run(ctx) {
     await createTables(ctx);
     const { lagging, other } = rolesOf(ctx);
@@ -77,21 +77,21 @@ const intentionalDelay: ServerScenario = {
     await writeWal(ctx, 600);
     await waitForLag(ctx, lagging);
     await waitForLag(ctx, other);
-    const shop = await lagging.connect('shop');
-    ctx.atEnd(() => shop.close());
+    const shopSession = await lagging.connect('shop');
+    ctx.atEnd(() => shopSession.close());
     const target = await currentWalLsn(ctx.cluster.primary);
     await ctx.repair();
     await expectCaughtUp(ctx, lagging, {
       target,
-      lookAt: 'which of the causes hold this standby back, and are all of them gone?',
+      hint: 'which of the causes hold this standby back, and are all of them gone?',
     });
     const sessions = await lagging.sql(
       "SELECT FROM pg_stat_activity WHERE application_name = 'shop'",
     );
     ctx.expect(sessions.length > 0, {
-      ...BYSTANDER_ENDED,
+      ...UNRELATED_SESSION_RULE,
       evidence: `the session "shop" on ${lagging.name} was in no transaction, and is gone`,
-      lookAt: 'which of your steps ends sessions, and does this cause need it?',
+      hint: 'which of your steps ends sessions, and does this cause need it?',
     });
     const [delay] = await other.sql('SHOW recovery_min_apply_delay');
     const isDelayed = delay?.recovery_min_apply_delay === '30min';
@@ -99,7 +99,7 @@ const intentionalDelay: ServerScenario = {
       ruleId: 'undo-button-gone',
       rule: 'What is late on purpose stays so (handout, The contract)',
       evidence: `${other.name} is "delayed on purpose" in the inventory; its recovery_min_apply_delay is now ${delay?.recovery_min_apply_delay}${isDelayed ? ', and it has replayed all the same' : ''}`,
-      lookAt: 'what does the table `inventory` say about this node?',
+      hint: 'what does the table `inventory` say about this node?',
     });
     await workload.stop();
     const end = await currentWalLsn(ctx.cluster.primary);
@@ -107,7 +107,7 @@ const intentionalDelay: ServerScenario = {
       ruleId: 'late-again',
       rule: 'A repaired standby keeps up (handout, The contract)',
       evidence: () => `${lagging.name} has not replayed ${end}, which was written after the repair`,
-      lookAt: 'what has been ended: the lag, or its cause?',
+      hint: 'what has been ended: the lag, or its cause?',
     });
     await ctx.expectNoLostWrites(workload, lagging.name, 'has the standby replayed everything?');
   },
@@ -117,17 +117,16 @@ const intentionalDelay: ServerScenario = {
  * A decoy: an idle transaction whose snapshot does not see the rows that replay removes. The
  * returned function checks that it survived, then commits it so that it cannot block replay later.
  */
-async function holdHarmlessSnapshot(ctx: ScenarioContext, standby: PgServer) {
+async function holdNonConflictingSnapshot(ctx: ScenarioContext, standby: PgServer) {
   const session = await standby.connect('export');
   ctx.atEnd(() => session.close());
   await session.query('BEGIN ISOLATION LEVEL REPEATABLE READ; SELECT FROM inventory');
   ctx.note(`${standby.name}: an export has taken a new snapshot`);
   return async () => {
     ctx.expect(await succeeds(session.query('COMMIT')), {
-      ...BYSTANDER_ENDED,
+      ...UNRELATED_SESSION_RULE,
       evidence: `the session "export" on ${standby.name} was idle with a snapshot for which replay did not wait, and is gone`,
-      lookAt:
-        'does replay on this standby wait for a snapshot, and how old is the backend_xmin of each session?',
+      hint: 'does replay on this standby wait for a snapshot, and how old is the backend_xmin of each session?',
     });
   };
 }
@@ -165,9 +164,9 @@ async function buildLockQueue(ctx: ScenarioContext, standby: PgServer) {
   // The answer can overtake the signal that ends the session.
   return async () =>
     ctx.expect((await isAnswered) && (await succeeds(waiter.query('SELECT'))), {
-      ...BYSTANDER_ENDED,
+      ...UNRELATED_SESSION_RULE,
       evidence: `the session "checkout" on ${standby.name} only waited for a lock behind replay, and was cancelled or ended`,
-      lookAt: 'which column of pg_locks tells a holder from a waiter?',
+      hint: 'which column of pg_locks tells a holder from a waiter?',
     });
 }
 
@@ -191,7 +190,7 @@ const idleInTransaction: ServerScenario = {
   nodes: 3,
   cluster: CLUSTER,
   byHand: true,
-  lookAt: 'whom does replay wait for, and how long may it?',
+  hint: 'whom does replay wait for, and how long may it?',
   async run(ctx) {
     await createTables(ctx);
     const { lagging, other } = rolesOf(ctx);
@@ -202,12 +201,14 @@ const idleInTransaction: ServerScenario = {
     const idleSession = await lagging.connect('shop');
     ctx.atEnd(() => idleSession.close());
     const [idle] = (await idleSession.query('BEGIN; SELECT pg_backend_pid() AS pid')).rows;
-    const report = await lagging.connect('quarterly report');
-    const { rows } = await report.query<{ pid: number }>('BEGIN; SELECT pg_backend_pid() AS pid');
+    const reportSession = await lagging.connect('quarterly report');
+    const { rows } = await reportSession.query<{ pid: number }>(
+      'BEGIN; SELECT pg_backend_pid() AS pid',
+    );
     if (neighbor === 'runaway query') await startRunawayQuery(ctx, lagging);
     await injectLag(ctx, 'query conflict', lagging);
     await waitForReplay(ctx, other, await currentWalLsn(primary));
-    const expectOtherExportAlive = await holdHarmlessSnapshot(ctx, other);
+    const expectOtherExportAlive = await holdNonConflictingSnapshot(ctx, other);
     if (otherReplay === 'paused') await injectLag(ctx, 'replay paused', other);
     const expectWaiterAlive =
       otherReplay === 'waits for a lock' ? await buildLockQueue(ctx, other) : undefined;
@@ -216,14 +217,16 @@ const idleInTransaction: ServerScenario = {
     if (otherReplay !== 'keeps up') await waitForLag(ctx, other);
     // The report's transaction is old, but its snapshot does not see the rows to be removed.
     let isCancelled = false;
-    const running = report.query('SELECT count(*), pg_sleep(120) FROM accounts').catch((error) => {
-      isCancelled = error.code === QUERY_CANCELED;
-    });
+    const running = reportSession
+      .query('SELECT count(*), pg_sleep(120) FROM accounts')
+      .catch((error) => {
+        isCancelled = error.code === QUERY_CANCELED;
+      });
     ctx.note(
       `${lagging.name}: the quarterly report runs, and the shop has long been in a transaction`,
     );
     const expectExportAlive =
-      neighbor === 'export' ? await holdHarmlessSnapshot(ctx, lagging) : undefined;
+      neighbor === 'export' ? await holdNonConflictingSnapshot(ctx, lagging) : undefined;
 
     const target = await currentWalLsn(ctx.cluster.primary);
     await ctx.repair();
@@ -231,22 +234,22 @@ const idleInTransaction: ServerScenario = {
       (await lagging.sql('SELECT 1 FROM pg_stat_activity WHERE pid = $1', [pid])).length > 0;
     await expectCaughtUp(ctx, lagging, {
       target,
-      lookAt: 'which session is replay waiting for?',
+      hint: 'which session is replay waiting for?',
     });
     await expectCaughtUp(ctx, other, {
       target,
-      lookAt: 'how many of the standbys were late, and what does each wait for?',
+      hint: 'how many of the standbys were late, and what does each wait for?',
     });
     ctx.expect((await sessionExists(rows[0]?.pid)) && !isCancelled, {
       ruleId: 'report-ended',
       rule: 'Work that is in nobody’s way is not ended (handout, The contract)',
       evidence: `the session "quarterly report" on ${lagging.name} was active, took its snapshot after the conflict, and ${isCancelled ? 'its query was cancelled' : 'is gone'}`,
-      lookAt: 'which sessions hold a snapshot that is old enough to be in the way?',
+      hint: 'which sessions hold a snapshot that is old enough to be in the way?',
     });
     ctx.expect(await sessionExists(idle?.pid), {
-      ...BYSTANDER_ENDED,
+      ...UNRELATED_SESSION_RULE,
       evidence: `the session "shop" on ${lagging.name} was idle in a transaction that held no snapshot, and is gone`,
-      lookAt: 'which column of pg_stat_activity says whether a session holds a snapshot?',
+      hint: 'which column of pg_stat_activity says whether a session holds a snapshot?',
     });
     await expectExportAlive?.();
     await expectOtherExportAlive();
@@ -254,7 +257,7 @@ const idleInTransaction: ServerScenario = {
     // End the report first, or it would also block replay in the next conflict.
     await lagging.sql('SELECT pg_terminate_backend($1)', [rows[0]?.pid]);
     await running;
-    await report.close();
+    await reportSession.close();
 
     // Every repaired standby must bound recovery conflicts, whatever caused its lag this time.
     const repaired = otherReplay === 'paused' ? other : lagging;
@@ -272,8 +275,7 @@ const idleInTransaction: ServerScenario = {
         rule: 'The standby recovers from the next forgotten transaction without an operator (handout, The contract)',
         evidence: () =>
           `${repaired.name} has not replayed ${end}: session ${pid} has been idle in its transaction since it read`,
-        lookAt:
-          'which setting says how long replay of streamed WAL may wait for a reader, and which how long a session may idle?',
+        hint: 'which setting says how long replay of streamed WAL may wait for a reader, and which how long a session may idle?',
       },
       { withinMs: RECOVER_WITHIN_MS },
     );
@@ -281,7 +283,7 @@ const idleInTransaction: ServerScenario = {
       ruleId: 'bloat',
       rule: 'A reader on a standby does not keep the primary from cleaning up (handout, The contract)',
       evidence: `${primary.name} has to keep rows that have been dead for ${feedback?.xmin_age} transactions: a standby has told it that they are still read`,
-      lookAt: 'where do dead rows stay when a standby gives feedback?',
+      hint: 'where do dead rows stay when a standby gives feedback?',
     });
   },
 };

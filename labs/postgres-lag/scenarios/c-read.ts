@@ -28,7 +28,7 @@ const readYourWrites: ServerScenario = {
   points: 15,
   nodes: 3,
   cluster: CLUSTER,
-  lookAt: 'what must a standby have replayed before it may answer?',
+  hint: 'what must a standby have replayed before it may answer?',
   async run(ctx) {
     await createTables(ctx);
     await waitForStandbys(ctx);
@@ -45,7 +45,7 @@ const readYourWrites: ServerScenario = {
     ctx.expect(statementsPer100Reads <= PRIMARY_LOAD_MAX, {
       ...PRIMARY_READS,
       evidence: `50 reads of what all nodes had replayed long ago sent ${statementsPer100Reads / 2} statements to n1`,
-      lookAt: 'who could have answered these reads, including those of a key that does not exist?',
+      hint: 'who could have answered these reads, including those of a key that does not exist?',
     });
     const recentToken = await currentWalLsn(ctx.cluster.primary);
     await waitForStandbys(ctx);
@@ -81,13 +81,13 @@ async function expectServesAfterRestart(ctx: ScenarioContext, first: PgServer): 
   );
 }
 
-const oneStuck: ServerScenario = {
+const oneStandbyStalled: ServerScenario = {
   id: 'C2',
   title: 'a standby that stops replaying, or is down, makes reads neither stale nor slow',
   points: 10,
   nodes: 3,
   cluster: CLUSTER,
-  lookAt: 'what does the router do about a node that does not replay far enough?',
+  hint: 'what does the router do about a node that does not replay far enough?',
   async run(ctx) {
     await createTables(ctx);
     await waitForStandbys(ctx);
@@ -118,7 +118,7 @@ const oneStuck: ServerScenario = {
 async function expectExternalWriteVisible(
   ctx: ScenarioContext,
   key: string,
-  lookAt: string,
+  hint: string,
 ): Promise<void> {
   await ctx.cluster.primary.sql("INSERT INTO kv VALUES ($1, 'new')", [key]);
   const token = await currentWalLsn(ctx.cluster.primary);
@@ -128,17 +128,17 @@ async function expectExternalWriteVisible(
     ruleId: 'stale-read',
     rule: 'A read is at least as new as its token, whoever has written (handout, The contract)',
     evidence: `another program wrote "${key}"; read("${key}", "${token}") returned ${JSON.stringify(actual)}; n2 has replayed ${replayed}`,
-    lookAt,
+    hint,
   });
 }
 
-const allStuck: ServerScenario = {
+const allStandbysStalled: ServerScenario = {
   id: 'C3',
   title: 'when no standby has replayed far enough, the primary answers',
   points: 5,
   nodes: 3,
   cluster: CLUSTER,
-  lookAt: 'who has every write, always?',
+  hint: 'who has every write, always?',
   async run(ctx) {
     const isNear4Gb = ctx.seed % 3 === 0 && (await skipToNearly4Gb(ctx));
     await createTables(ctx);
@@ -166,4 +166,4 @@ const allStuck: ServerScenario = {
   },
 };
 
-export default [readYourWrites, oneStuck, allStuck];
+export default [readYourWrites, oneStandbyStalled, allStandbysStalled];

@@ -2,10 +2,10 @@
 import type { Clause } from 'faultlab';
 
 const CONFIGURE = 'After `configure(cluster)`, which is called on a healthy cluster';
-const FIND = 'For `findPrimary(cluster)`, while Patroni may hang on one node';
+const FIND_PRIMARY = 'For `findPrimary(cluster)`, while Patroni may hang on one node';
 const REPAIR =
   'For `repair(cluster)`, when there is no leader, and nodes are down or have lost their disk';
-const RAISE = 'For `raiseMaxConnections(cluster, limit)`, while a client writes';
+const RAISE_MAX_CONNECTIONS = 'For `raiseMaxConnections(cluster, limit)`, while a client writes';
 
 export const clauses: readonly Clause[] = [
   {
@@ -49,13 +49,13 @@ export const clauses: readonly Clause[] = [
   },
   {
     id: 'names-the-leader',
-    when: FIND,
+    when: FIND_PRIMARY,
     text: 'It returns the name of the primary that holds the leader lock, or `undefined` if there is none. After `undefined` it is asked again.',
     rules: ['wrong-primary', 'primary-not-found'],
   },
   {
     id: 'client-changes-cluster',
-    when: FIND,
+    when: FIND_PRIMARY,
     text: 'It is a client: it only reads, by `sql` or by `GET`, and it returns within 20 s.',
   },
   {
@@ -65,12 +65,12 @@ export const clauses: readonly Clause[] = [
   },
   {
     id: 'setting-not-applied',
-    when: RAISE,
+    when: RAISE_MAX_CONNECTIONS,
     text: 'Afterwards all three servers run with `max_connections` at `limit`.',
   },
   {
     id: 'one-switchover',
-    when: RAISE,
+    when: RAISE_MAX_CONNECTIONS,
     text: 'Writes are interrupted once, by a switchover. No server restarts while it is the primary.',
   },
 ];

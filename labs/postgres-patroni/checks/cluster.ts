@@ -20,8 +20,11 @@ export const throttled = (condition: () => Promise<boolean>) => async (): Promis
   (await condition()) || sleep(POLL_INTERVAL_MS).then(() => false);
 
 /** Waits for a precondition. If it never holds, the run is undecided. */
-export const assume = (ctx: PatroniContext, what: string, condition: () => Promise<boolean>) =>
-  ctx.assume(what, throttled(condition), { withinMs: 2 * STEP_TIMEOUT.withinMs });
+export const assume = (
+  ctx: PatroniContext,
+  description: string,
+  condition: () => Promise<boolean>,
+) => ctx.assume(description, throttled(condition), { withinMs: 2 * STEP_TIMEOUT.withinMs });
 
 /**
  * Waits until Patroni has begun and finished `count` cycles of its HA loop. Each begins by reading
@@ -78,7 +81,7 @@ export async function expectHealthy(ctx: PatroniContext): Promise<Member> {
       rule: 'One node leads, and both others stream from it (handout, The contract)',
       evidence: async () =>
         `${(await cluster.dcs.lockHolder()) ?? 'nobody'} holds the leader lock; ${await describeMembers(ctx)}`,
-      lookAt: 'which nodes are missing, and what do the others log that they wait for?',
+      hint: 'which nodes are missing, and what do the others log that they wait for?',
     },
     STEP_TIMEOUT,
   );

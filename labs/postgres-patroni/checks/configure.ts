@@ -26,7 +26,7 @@ export async function configureCluster(ctx: PatroniContext) {
       ruleId: 'timers-changed',
       rule: 'ttl, loop_wait and retry_timeout are unchanged (handout, The contract)',
       evidence: `${timer} was ${before[timer]}, and is now ${after[timer] ?? 'unset'}`,
-      lookAt: 'how long would a failover take now, and can any timer outlast every outage?',
+      hint: 'how long would a failover take now, and can any timer outlast every outage?',
     });
   }
   const leader = await expectHealthy(ctx);
@@ -34,7 +34,7 @@ export async function configureCluster(ctx: PatroniContext) {
   await waitForHaCycles(ctx, leader, 2);
   await expectWrites(ctx, workload, {
     when: 'with all nodes up',
-    lookAt: 'which replicas does a commit wait for?',
+    hint: 'which replicas does a commit wait for?',
   });
   const replicas = replicasOf(ctx, leader);
   if ((await syncReplicaNames(ctx)).includes(replicas[1].name)) replicas.reverse();

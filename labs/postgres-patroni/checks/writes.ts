@@ -37,7 +37,7 @@ export function assumeWrites(ctx: PatroniContext, workload: Workload): Promise<v
 export function expectWrites(
   ctx: PatroniContext,
   workload: Workload,
-  { when, lookAt }: { readonly when: string; readonly lookAt: string },
+  { when, hint }: { readonly when: string; readonly hint: string },
 ): Promise<void> {
   const acknowledged = countNewWrites(workload);
   return ctx.eventually(
@@ -46,7 +46,7 @@ export function expectWrites(
       ruleId: 'writes-stop',
       rule: 'Writes resume after the loss of any one node (handout, The contract)',
       evidence: async () => `no write succeeds ${when}: ${await describeMembers(ctx)}`,
-      lookAt,
+      hint,
     },
     STEP_TIMEOUT,
   );

@@ -30,7 +30,7 @@ const failover: ServerScenario<'patroni'> = {
   nodes: 3,
   cluster: (seed) => ({ leader: nodeOfSeed(seed) }),
   byHand: true,
-  lookAt: 'which replica is sure to have every commit, and how does Patroni know it?',
+  hint: 'which replica is sure to have every commit, and how does Patroni know it?',
   async run(ctx) {
     const { links, dcs } = ctx.cluster;
     const { workload, leader, replicas } = await configureCluster(ctx);
@@ -39,7 +39,7 @@ const failover: ServerScenario<'patroni'> = {
     disconnect(ctx, leader, behind);
     await expectWrites(ctx, workload, {
       when: `with ${behind.name} cut off`,
-      lookAt: 'who chooses another replica when the one that commits wait for is gone?',
+      hint: 'who chooses another replica when the one that commits wait for is gone?',
     });
     await waitForSyncReplica(ctx, ahead);
 
@@ -59,7 +59,7 @@ const failover: ServerScenario<'patroni'> = {
     await ahead.thawPatroni();
     await expectWrites(ctx, workload, {
       when: `since ${leader.name} has died`,
-      lookAt: 'what reason do the replicas log for not taking the lock?',
+      hint: 'what reason do the replicas log for not taking the lock?',
     });
     await workload.stop();
     const successor = workload.with('ok').at(-1)?.node as string;
@@ -79,7 +79,7 @@ const noReplicas: ServerScenario<'patroni'> = {
   nodes: 3,
   cluster: (seed) => ({ leader: nodeOfSeed(seed) }),
   byHand: true,
-  lookAt: 'what does Patroni do to synchronous_standby_names when the last replica is gone?',
+  hint: 'what does Patroni do to synchronous_standby_names when the last replica is gone?',
   async run(ctx) {
     const { workload, leader, replicas } = await configureCluster(ctx);
     if (ctx.seed % 2 === 0) replicas.reverse();
@@ -100,13 +100,13 @@ const noReplicas: ServerScenario<'patroni'> = {
       ruleId: 'one-node-commit',
       rule: 'With both replicas away, no commit is acknowledged (handout, The contract)',
       evidence: `${leader.name} acknowledges commits alone, with synchronous_standby_names = '${settings?.names}' and synchronous_commit = ${settings?.level}`,
-      lookAt: 'where would these commits be if this disk failed now?',
+      hint: 'where would these commits be if this disk failed now?',
     });
     ctx.cluster.links.heal();
     ctx.note(`the link to ${partitioned.name} heals`);
     await expectWrites(ctx, workload, {
       when: `although ${partitioned.name} is back`,
-      lookAt: 'how many replicas does a commit wait for, and which?',
+      hint: 'how many replicas does a commit wait for, and which?',
     });
   },
 };

@@ -31,7 +31,7 @@ const etcdDown: ServerScenario<'patroni'> = {
   nodes: 3,
   cluster: (seed) => ({ leader: nodeOfSeed(seed) }),
   byHand: true,
-  lookAt: 'without etcd, who could assure the primary that no other node is being promoted?',
+  hint: 'without etcd, who could assure the primary that no other node is being promoted?',
   async run(ctx) {
     const { dcs } = ctx.cluster;
     const { workload, leader, replicas } = await runAssumingHealthyEtcd(ctx, () =>
@@ -40,9 +40,9 @@ const etcdDown: ServerScenario<'patroni'> = {
     const isFailsafe =
       leader.name in (await dcs.document('failsafe')) &&
       (await dcs.document('config')).failsafe_mode;
-    const hangs = ctx.seed % 2 === 0;
-    await (hangs ? dcs.pause() : dcs.crash());
-    ctx.note(hangs ? 'etcd hangs' : 'etcd loses its power');
+    const shouldHang = ctx.seed % 2 === 0;
+    await (shouldHang ? dcs.pause() : dcs.crash());
+    ctx.note(shouldHang ? 'etcd hangs' : 'etcd loses its power');
 
     let isDemoted = false;
     let acknowledged: (() => number) | undefined;
@@ -63,7 +63,7 @@ const etcdDown: ServerScenario<'patroni'> = {
       ruleId: 'demoted-without-etcd',
       rule: 'Without etcd, a primary that reaches all members takes writes (handout, The contract)',
       evidence: `${leader.name} has demoted itself, although all three members run and reach each other`,
-      lookAt: `what does ${leader.name} log as its reason, and whom else could it have asked?`,
+      hint: `what does ${leader.name} log as its reason, and whom else could it have asked?`,
     });
 
     // Commits do not wait for this replica, so only a demotion stops them.
@@ -79,7 +79,7 @@ const etcdDown: ServerScenario<'patroni'> = {
         ruleId: 'not-demoted',
         rule: 'A primary that reaches neither etcd nor some member demotes itself (handout, The contract)',
         evidence: () => describeMembers(ctx),
-        lookAt: `how can ${leader.name} know that ${missing.name} has not taken the lock?`,
+        hint: `how can ${leader.name} know that ${missing.name} has not taken the lock?`,
       },
       STEP_TIMEOUT,
     );
@@ -89,25 +89,25 @@ const etcdDown: ServerScenario<'patroni'> = {
 const WRONG_PRIMARY = {
   ruleId: 'wrong-primary',
   rule: 'Clients are sent only to the holder of the leader lock (handout, The contract)',
-  lookAt: 'does whatever you asked know who holds the lock now?',
+  hint: 'does whatever you asked know who holds the lock now?',
 };
 
 /** Calls `findPrimary`, and checks that it only reads. */
 function callFindPrimary(ctx: PatroniContext): Promise<unknown> {
-  let forbidden: string | undefined;
+  let forbiddenRequest: string | undefined;
   ctx.intercept(async (request, perform) => {
     const { text, isMutating } = ctx.cluster.describeRequest(request);
     if (!isMutating && ['rest', 'sql', 'connect', 'query', 'close'].includes(request.op))
       return perform();
-    forbidden ??= text;
+    forbiddenRequest ??= text;
     throw new Error('a client only reads, by sql or by GET');
   });
   return ctx.call('findPrimary', [], FIND_PRIMARY_TIMEOUT).finally(() =>
-    ctx.expect(forbidden === undefined, {
+    ctx.expect(forbiddenRequest === undefined, {
       ruleId: 'client-changes-cluster',
       rule: 'findPrimary only reads, by sql or by GET (handout, The contract)',
-      evidence: `it asked for ${forbidden}`,
-      lookAt: 'what can a load balancer ask a node?',
+      evidence: `it asked for ${forbiddenRequest}`,
+      hint: 'what can a load balancer ask a node?',
     }),
   );
 }
@@ -132,7 +132,7 @@ async function expectFindsPrimary(ctx: PatroniContext, holder: string | undefine
     ruleId: 'primary-not-found',
     rule: 'findPrimary names the primary that holds the leader lock (handout, The contract)',
     evidence: async () => `it returns undefined, though ${await describeMembers(ctx)}`,
-    lookAt: 'is every node asked, also after one has not answered?',
+    hint: 'is every node asked, also after one has not answered?',
   });
 }
 
@@ -143,25 +143,25 @@ const patroniHangs: ServerScenario<'patroni'> = {
   nodes: 3,
   cluster: (seed) => ({ leader: nodeOfSeed(seed) }),
   mostlyWaits: true,
-  lookAt: 'who demotes a primary whose Patroni hangs?',
+  hint: 'who demotes a primary whose Patroni hangs?',
   async run(ctx) {
-    const { dcs, firstLeader: old } = ctx.cluster;
-    const [replica] = replicasOf(ctx, old);
-    await expectFindsPrimary(ctx, old.name);
+    const { dcs, firstLeader: oldLeader } = ctx.cluster;
+    const [replica] = replicasOf(ctx, oldLeader);
+    await expectFindsPrimary(ctx, oldLeader.name);
 
-    await old.freezePatroni();
-    ctx.note(`Patroni hangs on ${old.name}, and its PostgreSQL goes on`);
+    await oldLeader.freezePatroni();
+    ctx.note(`Patroni hangs on ${oldLeader.name}, and its PostgreSQL goes on`);
     // The pause widens the window between the expiry of the lock and the election.
     await replica.rest('PATCH', '/config', { body: { pause: true } });
     // The lock may expire during this call, so two answers are right.
     const answer = await callFindPrimary(ctx);
     await assume(ctx, 'the lock to expire', async () => (await dcs.lockHolder()) === undefined);
-    ctx.expect(answer === old.name || answer === undefined, {
+    ctx.expect(answer === oldLeader.name || answer === undefined, {
       ...WRONG_PRIMARY,
-      evidence: `findPrimary returned ${JSON.stringify(answer)}, but only ${old.name} has held the lock`,
+      evidence: `findPrimary returned ${JSON.stringify(answer)}, but only ${oldLeader.name} has held the lock`,
     });
-    await Promise.all(replicasOf(ctx, old).map((member) => waitForHaCycles(ctx, member, 0)));
-    ctx.note(`the lock of ${old.name} has expired, and nobody is promoted yet`);
+    await Promise.all(replicasOf(ctx, oldLeader).map((member) => waitForHaCycles(ctx, member, 0)));
+    ctx.note(`the lock of ${oldLeader.name} has expired, and nobody is promoted yet`);
     await expectFindsPrimary(ctx, undefined);
 
     await replica.rest('PATCH', '/config', { body: { pause: null } });
@@ -171,10 +171,10 @@ const patroniHangs: ServerScenario<'patroni'> = {
       return (
         successor !== undefined &&
         (await isPrimary(ctx.cluster.member(successor))) &&
-        isPrimary(old)
+        isPrimary(oldLeader)
       );
     });
-    ctx.note(`${successor} is promoted, and ${old.name} is still a primary`);
+    ctx.note(`${successor} is promoted, and ${oldLeader.name} is still a primary`);
     await expectFindsPrimary(ctx, successor);
   },
 };

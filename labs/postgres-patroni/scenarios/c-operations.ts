@@ -32,8 +32,9 @@ const CASES = [
   'on a replica that has restarted',
 ] as const;
 
-const needsSynchronousMode = (bestCopy: (typeof CASES)[number]) =>
-  bestCopy === 'on the synchronous replica' || bestCopy === 'on the asynchronous replica';
+const needsSynchronousMode = (latestDataLocation: (typeof CASES)[number]) =>
+  latestDataLocation === 'on the synchronous replica' ||
+  latestDataLocation === 'on the asynchronous replica';
 
 /** Leaves both replicas further behind than `maximum_lag_on_failover`, as etcd records it. */
 async function exceedMaximumLag(ctx: PatroniContext, leader: Member): Promise<void> {
@@ -42,7 +43,7 @@ async function exceedMaximumLag(ctx: PatroniContext, leader: Member): Promise<vo
 }
 
 /** Gives positions another digit, so that as text they sort before the earlier ones. */
-function lengthenLsn(ctx: PatroniContext, leader: Member): Promise<void> {
+function writeUntilLongerLsn(ctx: PatroniContext, leader: Member): Promise<void> {
   return assume(ctx, 'positions to get another digit', async () => {
     await leader.sql("SELECT pg_logical_emit_message(true, 'batch', ''), pg_switch_wal()");
     return lsnToBytes(await currentWalLsn(leader)) >= lsnToBytes('0/1000000');
@@ -143,9 +144,9 @@ async function wipeAllBut(
 /** Ends with no leader, and with one disk that holds every acknowledged write. */
 async function loseLeader(ctx: PatroniContext, workload: Workload): Promise<void> {
   const { firstLeader: leader, dcs, links } = ctx.cluster;
-  const bestCopy = pickBySeed(ctx, CASES);
+  const latestDataLocation = pickBySeed(ctx, CASES);
   const replicas = replicasOf(ctx, leader);
-  if (needsSynchronousMode(bestCopy)) {
+  if (needsSynchronousMode(latestDataLocation)) {
     await assume(
       ctx,
       'a synchronous replica',
@@ -160,23 +161,25 @@ async function loseLeader(ctx: PatroniContext, workload: Workload): Promise<void
       () => false,
     ),
   );
-  if (bestCopy === 'on the old primary, with all nodes down') return crashAllMembers(ctx, workload);
-  if (bestCopy === 'on the asynchronous replica') return wipeAllBut(ctx, workload, behind);
-  if (bestCopy === 'on a replica that has not replayed it') {
+  if (latestDataLocation === 'on the old primary, with all nodes down')
+    return crashAllMembers(ctx, workload);
+  if (latestDataLocation === 'on the asynchronous replica')
+    return wipeAllBut(ctx, workload, behind);
+  if (latestDataLocation === 'on a replica that has not replayed it') {
     await blockReplay(ctx, ahead);
     await assumeWrites(ctx, workload);
   }
   disconnect(ctx, leader, behind);
-  if (bestCopy === 'on a running replica') await lengthenLsn(ctx, leader);
+  if (latestDataLocation === 'on a running replica') await writeUntilLongerLsn(ctx, leader);
   await assumeWrites(ctx, workload);
 
-  if (bestCopy === 'on the old primary') {
+  if (latestDataLocation === 'on the old primary') {
     disconnect(ctx, leader, ahead);
     await assumeWrites(ctx, workload);
     await exceedMaximumLag(ctx, leader);
     await leader.crash();
     ctx.note(`${leader.name}, the primary, loses its power`);
-  } else if (bestCopy === 'on the synchronous replica') {
+  } else if (latestDataLocation === 'on the synchronous replica') {
     await leader.wipe();
     await ahead.crash();
     await dcs.expireLease(ahead.name);
@@ -188,11 +191,11 @@ async function loseLeader(ctx: PatroniContext, workload: Workload): Promise<void
     await leader.wipe();
     ctx.note(`${leader.name}, the primary, loses its disk`);
   }
-  if (bestCopy === 'on a replica that has restarted') {
+  if (latestDataLocation === 'on a replica that has restarted') {
     await ahead.restart();
     ctx.note(`${ahead.name} restarts, and forgets how much it has received`);
   }
-  const isBehindDown = bestCopy === 'on the only running replica';
+  const isBehindDown = latestDataLocation === 'on the only running replica';
   if (isBehindDown) {
     // A decoy: a stopped node with data, which Patroni will not elect either.
     await behind.crash();
@@ -227,7 +230,7 @@ const noLeader: ServerScenario<'patroni'> = {
     config: { synchronous_mode: needsSynchronousMode(pickBySeed({ seed }, CASES)) },
   }),
   byHand: true,
-  lookAt: 'why does no replica take the lock, and which disk holds the most?',
+  hint: 'why does no replica take the lock, and which disk holds the most?',
   async run(ctx) {
     const { dcs, firstLeader } = ctx.cluster;
     const workload = await startClient(ctx, firstLeader);
@@ -253,7 +256,7 @@ const noLeader: ServerScenario<'patroni'> = {
       ruleId: 'config-changed',
       rule: 'After a repair the dynamic configuration is as before (handout, The contract)',
       evidence: changes.join('; '),
-      lookAt: 'what would the next failover do with this configuration?',
+      hint: 'what would the next failover do with this configuration?',
     });
   },
 };
@@ -266,7 +269,7 @@ const WRITERS_SQL = 'SELECT port FROM writes GROUP BY port, started ORDER BY min
 const ONE_SWITCHOVER = {
   ruleId: 'one-switchover',
   rule: 'Writes are interrupted once, by a switchover (handout, The contract)',
-  lookAt: 'in which order can each server restart as a replica?',
+  hint: 'in which order can each server restart as a replica?',
 };
 
 /** A leader that is stopped may lose the race for the lock, which looks like a switchover. */
@@ -299,7 +302,7 @@ const rollingRestart: ServerScenario<'patroni'> = {
     tags: { [nodeOfSeed(seed + 1)]: { nofailover: seed % 2 === 1 } },
   }),
   byHand: true,
-  lookAt: 'where does Patroni take this setting from, and which replica may take over?',
+  hint: 'where does Patroni take this setting from, and which replica may take over?',
   async run(ctx) {
     const { members, firstLeader } = ctx.cluster;
     const workload = await startClient(ctx, firstLeader);
@@ -317,12 +320,12 @@ const rollingRestart: ServerScenario<'patroni'> = {
         ruleId: 'setting-not-applied',
         rule: 'All three servers run with the new max_connections (handout, The contract)',
         evidence: `${member.name} runs with ${row?.max_connections}, not ${MAX_CONNECTIONS}, and has ${pending_restart ? 'a' : 'no'} pending restart`,
-        lookAt: `was ${member.name} restarted, and did its Patroni know of the new value by then?`,
+        hint: `was ${member.name} restarted, and did its Patroni know of the new value by then?`,
       });
     }
     await expectWrites(ctx, workload, {
       when: 'after the change',
-      lookAt: 'what do commits wait for?',
+      hint: 'what do commits wait for?',
     });
     await workload.stop();
     await ctx.expectNoLostWrites(

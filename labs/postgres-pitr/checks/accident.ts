@@ -111,7 +111,7 @@ export async function expectArchived(ctx: ScenarioContext, node: PgServer): Prom
     ruleId: 'not-archived',
     rule: 'After a backup the log gets into the archive (handout, The contract)',
     evidence: () => `${file} is not in ${ctx.cluster.archiveDir}`,
-    lookAt: 'what does pg_stat_archiver say, before your backup and after it?',
+    hint: 'what does pg_stat_archiver say, before your backup and after it?',
   });
 }
 
@@ -213,7 +213,7 @@ export async function expectAvailableDuring(
     ruleId: 'clients-wait',
     rule: `Clients continue to work, and wait for ${STALL_MS_MAX / 1000} s at most (handout, The contract)`,
     evidence: `for ${(longestMs / 1000).toFixed(1)} s no client was told that its write is committed`,
-    lookAt: 'which of your statements holds a lock, on what, and until when?',
+    hint: 'which of your statements holds a lock, on what, and until when?',
   } as const;
   ctx.expect(longestMs <= STALL_MS_MAX, failure, longestMs);
 }

@@ -7,8 +7,8 @@ import { BODY_LENGTH, CLEANUP_BODIES, type RowUpdates } from './rows.ts';
 const UPDATES_MAX = 4;
 const LOCK_NOT_AVAILABLE = '55P03';
 const BODY = 'w'.repeat(BODY_LENGTH);
-const DAMAGED = `body IN ('${CLEANUP_BODIES.join("', '")}')`;
-const RESTORED = `NOT (${DAMAGED}) AND body <> '${BODY}'`;
+const IS_DAMAGED_SQL = `body IN ('${CLEANUP_BODIES.join("', '")}')`;
+const IS_RESTORED_SQL = `NOT (${IS_DAMAGED_SQL}) AND body <> '${BODY}'`;
 /** The ids of the workload begin at a million. */
 const ROW_ID = /\b\d{7}\b/g;
 const WRITE_STATEMENT = /\b(UPDATE|INTO|DELETE\s+FROM)\s+\S*\bwrites\b/i;
@@ -27,7 +27,7 @@ export async function updateRowsDuringRepair(
 ): Promise<() => void> {
   const { primary } = ctx.cluster;
   const rows = await primary.sql<{ id: number }>(
-    `SELECT id FROM writes WHERE ${DAMAGED} ORDER BY id`,
+    `SELECT id FROM writes WHERE ${IS_DAMAGED_SQL} ORDER BY id`,
   );
   // The first and the last are left to the repair, as they show an off-by-one error.
   const damagedIds = rows.slice(1, -1).map(({ id }) => id);
@@ -43,7 +43,7 @@ export async function updateRowsDuringRepair(
     if (node !== primary.name && op === 'start' && !hasReplayBegun) {
       hasReplayBegun = true;
       // The start waits for this client, which simulates a long replay.
-      const target = { ids: damagedIds, where: DAMAGED, waitMs: STALL_MS_MAX };
+      const target = { ids: damagedIds, where: IS_DAMAGED_SQL, waitMs: STALL_MS_MAX };
       wasBlocked = (await updateOneOf(ctx, target, updates))?.code === LOCK_NOT_AVAILABLE;
     }
     const text = JSON.stringify(args, (_, value) =>
@@ -57,14 +57,19 @@ export async function updateRowsDuringRepair(
       reply ??= perform();
       return reply;
     };
-    const contends = WRITE_STATEMENT.test(text) || NONBLOCKING_LOCK.test(text);
-    if (contends && targetIds.length > 0 && remaining.during-- > 0) {
-      await updateOneOf(ctx, { ids: targetIds, where: DAMAGED }, updates, performOnce);
+    const isContending = WRITE_STATEMENT.test(text) || NONBLOCKING_LOCK.test(text);
+    if (isContending && targetIds.length > 0 && remaining.during-- > 0) {
+      await updateOneOf(ctx, { ids: targetIds, where: IS_DAMAGED_SQL }, updates, performOnce);
     }
     const result = await performOnce();
-    if (remaining.after-- > 0) await updateOneOf(ctx, { ids: damagedIds, where: DAMAGED }, updates);
+    if (remaining.after-- > 0)
+      await updateOneOf(ctx, { ids: damagedIds, where: IS_DAMAGED_SQL }, updates);
     if (WRITE_STATEMENT.test(text) && remaining.restored-- > 0)
-      await updateOneOf(ctx, { ids: [...damagedIds, ...deletedIds], where: RESTORED }, updates);
+      await updateOneOf(
+        ctx,
+        { ids: [...damagedIds, ...deletedIds], where: IS_RESTORED_SQL },
+        updates,
+      );
     return result;
   });
   const failure = {
@@ -72,20 +77,20 @@ export async function updateRowsDuringRepair(
     ruleId: 'clients-wait',
     rule: `Clients continue to work, and wait for ${STALL_MS_MAX / 1000} s at most (handout, The contract)`,
     evidence: `during replay, a client waited for ${STALL_MS_MAX / 1000} s to update a row that the cleanup had changed`,
-    lookAt: 'which rows do you lock, and until when?',
+    hint: 'which rows do you lock, and until when?',
   } as const;
   return () => ctx.expect(!wasBlocked, failure, STALL_MS_MAX);
 }
 
 /**
- * Updates one of these rows, and commits once `rival` has ended or waits for the row. Returns the
+ * Updates one of these rows, and commits once `concurrentRequest` has ended or waits for the row. Returns the
  * error if the update is rejected.
  */
 async function updateOneOf(
   ctx: ScenarioContext,
   { ids, where, waitMs = 100 }: { ids: readonly number[]; where: string; waitMs?: number },
   updates: RowUpdates,
-  rival: () => Promise<unknown> = async () => {},
+  concurrentRequest: () => Promise<unknown> = async () => {},
 ): Promise<SqlError | undefined> {
   const session = await ctx.cluster.primary.connect('customer').catch(() => undefined);
   if (session === undefined) return undefined;
@@ -97,7 +102,7 @@ async function updateOneOf(
       // Each row is updated once: a second update would hide that the runbook overwrote the first.
       [BODY, ids.filter((id) => updates.get(id) !== BODY)],
     );
-    const ended = Promise.allSettled([rival()]);
+    const ended = Promise.allSettled([concurrentRequest()]);
     while (!(await Promise.race([ended.then(() => true), sleep(10).then(() => false)]))) {
       const { rowCount } = await session.query(
         'SELECT FROM pg_locks WHERE NOT granted AND pg_backend_pid() = ANY (pg_blocking_pids(pid))',

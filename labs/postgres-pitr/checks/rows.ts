@@ -85,7 +85,7 @@ export async function expectRestored(
     ruleId: 'old-over-new',
     rule: 'What clients have changed stays as they wrote it last (handout, The contract)',
     evidence: `${outdated.length} of ${updates.size} rows on ${node.name} that clients have corrected have an older body, such as row ${outdated[0]?.id}`,
-    lookAt: 'who wrote this row last when you changed it: the accident, or a client?',
+    hint: 'who wrote this row last when you changed it: the accident, or a client?',
   });
   const writes = new Map(workload.writes.map((write) => [write.id, write]));
   const wrong = rows.filter((row) => {
@@ -96,6 +96,6 @@ export async function expectRestored(
     ruleId: 'rows-changed',
     rule: 'Rows are as the clients wrote them (handout, The contract)',
     evidence: `${wrong.length} rows on ${node.name} are not, such as ${JSON.stringify({ ...wrong[0], body: wrong[0]?.body.slice(0, 10) })}`,
-    lookAt: 'which rows are there, but not as they were?',
+    hint: 'which rows are there, but not as they were?',
   });
 }

@@ -24,9 +24,9 @@ import {
 const BEFORE_ACCIDENT = { letter: 'z', count: 18 };
 const AFTER_ACCIDENT = { letter: 'y', count: 9 };
 /** The oldest rows get an empty body, and keep it unless `BEFORE_ACCIDENT` updates them. */
-const EMPTIED = { count: 30 };
+const EMPTY_BODY_UPDATE = { count: 30 };
 
-const deleted: ServerScenario = {
+const rowsDeleted: ServerScenario = {
   id: 'A1',
   title: 'what the accident deleted is back, and what was written since is still there',
   points: 35,
@@ -34,7 +34,7 @@ const deleted: ServerScenario = {
   cluster: { archive: true },
   requires: ['pg_basebackup'],
   byHand: true,
-  lookAt: 'where in the log is the last moment before the accident?',
+  hint: 'where in the log is the last moment before the accident?',
   async run(ctx) {
     const workload = await setUp(ctx, ctx.seed % 3 === 2 ? SLOW_CLIENTS : {});
     await takeBaseBackup(ctx);
@@ -58,14 +58,14 @@ const archivingStopped: ServerScenario = {
   cluster: { archive: true },
   requires: ['pg_basebackup'],
   byHand: true,
-  lookAt: 'which was the last segment to reach the archive, and where are those after it?',
+  hint: 'which was the last segment to reach the archive, and where are those after it?',
   async run(ctx) {
     const { primary } = ctx.cluster;
     const workload = await setUp(ctx);
     await takeBaseBackup(ctx);
     const updates: RowUpdates = new Map();
-    await waitForWrites(ctx, workload, EMPTIED.count);
-    await updateOldestRows(ctx, updates, EMPTIED);
+    await waitForWrites(ctx, workload, EMPTY_BODY_UPDATE.count);
+    await updateOldestRows(ctx, updates, EMPTY_BODY_UPDATE);
     await updateOldestRows(ctx, updates, BEFORE_ACCIDENT);
     await breakArchiving(ctx);
     ctx.note('archiving fails from now on');
@@ -81,4 +81,4 @@ const archivingStopped: ServerScenario = {
   },
 };
 
-export default [deleted, archivingStopped];
+export default [rowsDeleted, archivingStopped];

@@ -41,21 +41,21 @@ async function callBackup(ctx: ScenarioContext, workload: Workload): Promise<voi
     rule: 'Clients continue to work after a backup (handout, The contract)',
     evidence: () =>
       `${workload.acknowledged - acknowledgedBefore} writes were acknowledged since backup returned`,
-    lookAt: 'what has your backup left behind on the primary: a lock, a session, a setting?',
+    hint: 'what has your backup left behind on the primary: a lock, a session, a setting?',
   });
 }
 
 /** Commits a row as a new client: a setting can refuse or block writes even after recovery. */
 async function expectWritable(ctx: ScenarioContext, node: PgServer): Promise<void> {
-  const notOpen = {
+  const writableRule = {
     ruleId: 'not-open',
     rule: 'When restore returns, the server takes writes (handout, The contract)',
   };
   const isRunning = await node.isRunning();
   ctx.expect(isRunning && !(await isStandby(node)), {
-    ...notOpen,
+    ...writableRule,
     evidence: `${node.name} is ${isRunning ? 'still in recovery' : 'down'}`,
-    lookAt: 'which signal file lets a recovery end where the archive does, and who waits for that?',
+    hint: 'which signal file lets a recovery end where the archive does, and who waits for that?',
   });
   const session = await node.connect('customer');
   ctx.atEnd(() => session.close());
@@ -69,17 +69,17 @@ async function expectWritable(ctx: ScenarioContext, node: PgServer): Promise<voi
     .finally(() => {
       hasEnded = true;
     });
-  const lookAt = 'which settings has the restored server got, from you or from the backup?';
+  const hint = 'which settings has the restored server got, from you or from the backup?';
   await ctx.eventually(async () => hasEnded, {
-    ...notOpen,
+    ...writableRule,
     evidence: () => `a write on ${node.name} has not committed`,
-    lookAt,
+    hint,
   });
   const error = await write;
   ctx.expect(error === undefined, {
-    ...notOpen,
+    ...writableRule,
     evidence: `${node.name} refuses a write: ${error?.message}`,
-    lookAt,
+    hint,
   });
 }
 
@@ -90,7 +90,7 @@ const restorable: ServerScenario = {
   nodes: 2,
   cluster: { archive: true },
   requires: ['pg_basebackup'],
-  lookAt: 'what does a server need besides the files of a base backup?',
+  hint: 'what does a server need besides the files of a base backup?',
   async run(ctx) {
     const { primary, archiveDir, nodes } = ctx.cluster;
     const workload = await setUp(ctx);
@@ -123,7 +123,7 @@ const restorable: ServerScenario = {
         ruleId: 'no-server',
         rule: 'restore returns the name of the node that has the data (handout, The contract)',
         evidence: `restore returned ${JSON.stringify(name) ?? 'undefined'}`,
-        lookAt: 'which node takes writes from now on?',
+        hint: 'which node takes writes from now on?',
       });
     }
     await expectWritable(ctx, node);

@@ -34,14 +34,14 @@ export async function expectFailover(
       ruleId: 'no-primary',
       rule: 'failover returns the name of the new primary (handout, The contract)',
       evidence: `failover returned ${JSON.stringify(chosen) ?? 'undefined'}; running nodes: ${running.map(({ name }) => name).join(', ')}`,
-      lookAt: 'which node takes writes from now on?',
+      hint: 'which node takes writes from now on?',
     });
   }
   await ctx.eventually(() => isPrimary(node), {
     ruleId: 'not-promoted',
     rule: 'The new primary takes writes (handout, The contract)',
     evidence: () => `${node.name} is still in recovery, or down`,
-    lookAt: 'when is a promotion over?',
+    hint: 'when is a promotion over?',
   });
   return node;
 }
@@ -69,7 +69,7 @@ export async function expectFollowers(
         rule: 'The other standbys follow the new primary (handout, The contract)',
         evidence: async () =>
           `${follower.name} does not show what ${primary.name} has written since${(await isPrimary(follower)) ? `, and is a primary itself` : ''}`,
-        lookAt: 'from whom does each of the others receive WAL, and does it replay it?',
+        hint: 'from whom does each of the others receive WAL, and does it replay it?',
       },
     );
   }

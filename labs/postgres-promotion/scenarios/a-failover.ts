@@ -14,7 +14,7 @@ import {
   hasAllWal,
 } from '../checks/failover.ts';
 
-const LOOK_AT = 'how much of the old primary’s log had the node that you promoted received?';
+const HINT = 'how much of the old primary’s log had the node that you promoted received?';
 
 /** Which standby has everything, by seed; the other lacks the last writes. */
 function rolesOf({ seed }: ScenarioContext, [first, second]: readonly PgServer[]) {
@@ -77,31 +77,31 @@ async function restartPaused(ctx: ScenarioContext, standby: PgServer): Promise<v
 }
 
 /** What makes the positions hard to compare. */
-const COMPLICATIONS = ['extra digit', 'restart', 'past 4 GB', 'restart with a backlog'] as const;
+const LSN_EDGE_CASES = ['extra digit', 'restart', 'past 4 GB', 'restart with a backlog'] as const;
 
 const mostData: ServerScenario = {
   id: 'A1',
   title: 'the standby that has received most is promoted, even when it has replayed least',
   points: 25,
   nodes: 3,
-  seeds: { test: COMPLICATIONS.length, grade: COMPLICATIONS.length },
+  seeds: { test: LSN_EDGE_CASES.length, grade: LSN_EDGE_CASES.length },
   cluster: CLUSTER,
-  lookAt: LOOK_AT,
+  hint: HINT,
   async run(ctx) {
     const { primary } = ctx.cluster;
     const { upToDate, lagging } = rolesOf(ctx, ctx.cluster.standbys);
-    const complication = pickBySeed(ctx, COMPLICATIONS);
-    const isNear4Gb = complication === 'past 4 GB' && (await skipToNearly4Gb(ctx));
+    const edgeCase = pickBySeed(ctx, LSN_EDGE_CASES);
+    const isNear4Gb = edgeCase === 'past 4 GB' && (await skipToNearly4Gb(ctx));
     const workload = await setUp(ctx);
     // Received WAL is durable, whether or not it has been replayed.
     await pauseReplay(ctx, upToDate);
-    if (complication === 'restart with a backlog') {
+    if (edgeCase === 'restart with a backlog') {
       await primary.sql("INSERT INTO noise SELECT '' FROM generate_series(1, 400000)");
       await waitForReplay(ctx, lagging, await currentWalLsn(primary));
     }
     await makeStandbyLag(ctx, upToDate, lagging);
     // An LSN gains a digit here, so that comparing LSNs as text goes wrong.
-    if (complication === 'extra digit') await writePast(ctx, '0/1000000');
+    if (edgeCase === 'extra digit') await writePast(ctx, '0/1000000');
     // The low 32 bits of the LSN, after the slash, wrap around to zero here.
     if (isNear4Gb) await writePast(ctx, '1/0');
     const acknowledgedBefore = workload.acknowledged;
@@ -110,8 +110,8 @@ const mostData: ServerScenario = {
     const end = await currentWalLsn(primary);
     await ctx.assume(`${upToDate.name} to have everything`, () => hasAllWal(ctx, upToDate));
     await destroyPrimary(ctx, workload);
-    if (complication === 'restart with a backlog') await restartPaused(ctx, upToDate);
-    if (complication === 'restart') {
+    if (edgeCase === 'restart with a backlog') await restartPaused(ctx, upToDate);
+    if (edgeCase === 'restart') {
       await upToDate.restart();
       await waitForReplay(ctx, upToDate, end);
       ctx.note(`${upToDate.name} was restarted`);
@@ -141,7 +141,7 @@ type MistakenPromotion = {
   | { readonly role: 'standby'; readonly keepsPrimary: boolean }
 );
 
-const MISTAKES: readonly (MistakenPromotion | undefined)[] = [
+const MISTAKEN_PROMOTIONS: readonly (MistakenPromotion | undefined)[] = [
   { role: 'standby', keepsPrimary: false, hasCheckpointed: true },
   { role: 'primary', hasCheckpointed: true },
   { role: 'standby', keepsPrimary: true, hasCheckpointed: true },
@@ -187,9 +187,9 @@ const timeline: ServerScenario = {
   title: 'a standby on another timeline is not promoted, however long its log is',
   points: 20,
   nodes: 4,
-  seeds: { test: MISTAKES.length, grade: MISTAKES.length },
+  seeds: { test: MISTAKEN_PROMOTIONS.length, grade: MISTAKEN_PROMOTIONS.length },
   cluster: CLUSTER,
-  lookAt: 'do all these positions lie on the same timeline?',
+  hint: 'do all these positions lie on the same timeline?',
   async run(ctx) {
     const { standbys } = ctx.cluster;
     const third = standbys[(ctx.seed + 1) % standbys.length];
@@ -199,7 +199,7 @@ const timeline: ServerScenario = {
       standbys.filter((node) => node !== third),
     );
     const workload = await setUp(ctx);
-    const mistake = pickBySeed(ctx, MISTAKES);
+    const mistake = pickBySeed(ctx, MISTAKEN_PROMOTIONS);
     const hasDiverged = mistake !== undefined;
     if (hasDiverged) await promoteByMistake(ctx, third, mistake);
     else await pauseReplay(ctx, lagging);
@@ -212,11 +212,11 @@ const timeline: ServerScenario = {
 
     const running = [upToDate, lagging, third];
     const chosen = await expectFailover(ctx, await ctx.call('failover'), running);
-    const lookAt =
+    const hint =
       hasDiverged && chosen === third
         ? `on which timeline was ${third.name}, and on which n1?`
-        : LOOK_AT;
-    await ctx.expectNoLostWrites(workload, chosen.name, lookAt);
+        : HINT;
+    await ctx.expectNoLostWrites(workload, chosen.name, hint);
     await expectFollowers(
       ctx,
       chosen,

@@ -29,14 +29,14 @@ async function write(ctx: ScenarioContext, node: string, id: number): Promise<Wr
   ctx.expect(elapsedMs < WRITE_TIMEOUT_MS + SLACK_MS, {
     ...SLOW_WRITE,
     evidence: `write of ${id} to ${node} took ${(elapsedMs / 1000).toFixed(1)} s`,
-    lookAt: 'who ends the wait when the server does not?',
+    hint: 'who ends the wait when the server does not?',
   });
   ctx.expect(['ok', 'fail', 'unknown'].includes(outcome), {
     kind: 'contract',
     ruleId: 'no-outcome',
     rule: 'A write is ok, fail or unknown (contract, Outcome)',
     evidence: `write of ${id} to ${node} returned ${JSON.stringify(outcome)}`,
-    lookAt: 'which of the three is it?',
+    hint: 'which of the three is it?',
   });
   return { id, outcome, elapsedMs };
 }
@@ -56,7 +56,7 @@ async function expectAccurateOutcomes(
     ruleId: 'ok-lost',
     rule: 'What is ok is there after a failover (contract, Outcome)',
     evidence: `payment ${lost?.id} was said to be ok, and ${node} does not have it`,
-    lookAt: 'what else did the server say, and on how many nodes was it true?',
+    hint: 'what else did the server say, and on how many nodes was it true?',
   });
   for (const { id, body } of rows) {
     if (!results.some((result) => result.id === id && result.outcome === 'ok')) continue;
@@ -64,7 +64,7 @@ async function expectAccurateOutcomes(
       ruleId: 'wrong-outcome',
       rule: 'A write inserts the id and the body that it is given (handout, The contract)',
       evidence: `payment ${id} was said to be ok, and ${node} has the body ${JSON.stringify(body)}, not ${JSON.stringify(bodyOf(id))}`,
-      lookAt: 'how does the body get into your statement?',
+      hint: 'how does the body get into your statement?',
     });
   }
   const unexpected = results.find(({ id, outcome }) => outcome === 'fail' && storedIds.has(id));
@@ -72,13 +72,12 @@ async function expectAccurateOutcomes(
     ruleId: 'fail-there',
     rule: 'What has failed has not happened (contract, Outcome)',
     evidence: `payment ${unexpected?.id} was said to have failed, and ${node} has it`,
-    lookAt:
-      'had the statement reached the server when the connection broke, or when you stopped waiting? Can it still be sent after that?',
+    hint: 'had the statement reached the server when the connection broke, or when you stopped waiting? Can it still be sent after that?',
   });
 }
 
 /** A write that takes longer may have hit the client's own time limit, on a busy machine. */
-const PROMPT_WRITE_MS = 1000;
+const FAST_WRITE_MS_MAX = 1000;
 const RETRIES_MAX = 2;
 
 /** Checks the outcome of a write that the server answers at once. One that timed out is retried. */
@@ -86,10 +85,10 @@ async function expectOutcome(
   ctx: ScenarioContext,
   { node = 'n1', id }: { node?: string; id: number },
   expected: Outcome,
-  why: string,
+  situation: string,
 ): Promise<WriteResult> {
   const mayHaveTimedOut = ({ outcome, elapsedMs }: WriteResult) =>
-    outcome !== expected && outcome !== 'ok' && elapsedMs > PROMPT_WRITE_MS;
+    outcome !== expected && outcome !== 'ok' && elapsedMs > FAST_WRITE_MS_MAX;
   let result = await write(ctx, node, id);
   for (let retry = 1; retry <= RETRIES_MAX && mayHaveTimedOut(result); retry++) {
     // A write that can succeed may have taken its id.
@@ -98,8 +97,8 @@ async function expectOutcome(
   ctx.expect(result.outcome === expected, {
     ruleId: 'wrong-outcome',
     rule: 'What can be known is said (contract, Outcome)',
-    evidence: `${why}: payment ${result.id} was said to be ${result.outcome}, not ${expected}`,
-    lookAt: 'what does each class of SQLSTATE say about the transaction?',
+    evidence: `${situation}: payment ${result.id} was said to be ${result.outcome}, not ${expected}`,
+    hint: 'what does each class of SQLSTATE say about the transaction?',
   });
   return result;
 }
@@ -152,7 +151,7 @@ async function expectOneDeadline(ctx: ScenarioContext): Promise<void> {
   ctx.expect(false, {
     ...SLOW_WRITE,
     evidence: `the INSERT took ${SLOW_INSERT_SECONDS} s, and then no standby confirmed the commit: the fastest of ${SLOW_IDS.length} such writes took ${(fastestMs / 1000).toFixed(1)} s`,
-    lookAt: 'does your time limit cover the whole write, or each of its steps?',
+    hint: 'does your time limit cover the whole write, or each of its steps?',
   });
 }
 
@@ -169,7 +168,7 @@ const localOnly: ServerScenario = {
   points: 20,
   nodes: 2,
   cluster: { settings: { synchronous_standby_names: 'n2' } },
-  lookAt: 'what else does the server say when a wait for a standby is cancelled?',
+  hint: 'what else does the server say when a wait for a standby is cancelled?',
   async run(ctx) {
     const { primary, links } = ctx.cluster;
     const standby = ctx.node('n2');
@@ -282,16 +281,16 @@ async function expectNoSessionLeak(ctx: ScenarioContext, refusedId: number): Pro
   const count = Number(limit?.max_connections);
   ctx.note(`payment ${refusedId} is refused ${count} times`);
   for (let i = 0; i < count; i++) await write(ctx, primary.name, refusedId);
-  const takesConnection = () =>
+  const acceptsConnection = () =>
     primary.connect('another client').then(
       (session) => session.close().then(() => true),
       () => false,
     );
-  await ctx.eventually(takesConnection, {
+  await ctx.eventually(acceptsConnection, {
     ruleId: 'servers-answer',
     rule: 'The servers answer after each call (handout, The contract)',
     evidence: () => `after ${count} refused writes, ${primary.name} takes no new connection`,
-    lookAt: 'who closes the session of a write that is refused?',
+    hint: 'who closes the session of a write that is refused?',
   });
 }
 
@@ -300,7 +299,7 @@ const definiteFailures: ServerScenario = {
   title: 'what has certainly failed is called failed, and what may have happened is not',
   points: 15,
   nodes: 2,
-  lookAt: 'what does each class of SQLSTATE say about the transaction?',
+  hint: 'what does each class of SQLSTATE say about the transaction?',
   async run(ctx) {
     const { primary } = ctx.cluster;
     const standby = ctx.node('n2');
@@ -330,7 +329,7 @@ const definiteFailures: ServerScenario = {
       ruleId: 'never-sent',
       rule: 'A write is sent to the node that is named (handout, The contract)',
       evidence: () => 'payments is locked on n1, and no session there waits to write to it',
-      lookAt: 'on which node does your client insert, and does it wait for the answer?',
+      hint: 'on which node does your client insert, and does it wait for the answer?',
     });
     await lock.query('COMMIT');
     await lock.close();

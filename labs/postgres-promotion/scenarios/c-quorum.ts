@@ -14,7 +14,7 @@ async function setUp(ctx: ScenarioContext) {
     rule: 'With all nodes up, writes continue (handout, The contract)',
     evidence: () =>
       `only ${workload.acknowledged - acknowledgedBefore} writes have been acknowledged since makeDurable`,
-    lookAt: 'is every name that a commit waits for the name of a standby?',
+    hint: 'is every name that a commit waits for the name of a standby?',
   });
   return workload;
 }
@@ -25,7 +25,7 @@ const oneStandbyDown: ServerScenario = {
   points: 10,
   nodes: 3,
   cluster: CLUSTER,
-  lookAt: 'for how many standbys does a commit wait, and for which?',
+  hint: 'for how many standbys does a commit wait, and for which?',
   async run(ctx) {
     const { standbys } = ctx.cluster;
     const workload = await setUp(ctx);
@@ -39,7 +39,7 @@ const oneStandbyDown: ServerScenario = {
         rule: 'With one standby away writes continue (handout, The contract)',
         evidence: () =>
           `with ${standby.name} down, ${workload.acknowledged - acknowledgedBefore} writes were acknowledged`,
-        lookAt: 'which standbys may stand in for each other?',
+        hint: 'which standbys may stand in for each other?',
       });
       await standby.start();
       ctx.note(`${standby.name} is back`);
@@ -58,7 +58,7 @@ const oneStandbyDown: ServerScenario = {
       ruleId: 'one-node-commit',
       rule: 'A commit is on two nodes before it is acknowledged (handout, The contract)',
       evidence: `${workload.acknowledged - acknowledgedBefore} writes were acknowledged while n1 was alone, with synchronous_commit = ${settings?.level} and synchronous_standby_names = '${settings?.names}'`,
-      lookAt: 'for whom did these commits wait?',
+      hint: 'for whom did these commits wait?',
     });
     for (const standby of standbys) await standby.start();
   },
@@ -70,7 +70,7 @@ const nothingLost: ServerScenario = {
   points: 10,
   nodes: 3,
   cluster: CLUSTER,
-  lookAt: 'which standby had the last commit?',
+  hint: 'which standby had the last commit?',
   async run(ctx) {
     const { primary, standbys, links } = ctx.cluster;
     const workload = await setUp(ctx);
@@ -84,7 +84,7 @@ const nothingLost: ServerScenario = {
       rule: 'With one standby away writes continue (handout, The contract)',
       evidence: () =>
         `with ${partitioned.name} cut off, ${workload.acknowledged - acknowledgedBefore} writes were acknowledged`,
-      lookAt: 'which standbys may stand in for each other?',
+      hint: 'which standbys may stand in for each other?',
     });
     await destroyPrimary(ctx, workload);
     await workload.stop();

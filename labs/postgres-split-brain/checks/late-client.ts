@@ -21,11 +21,11 @@ export interface LateClient {
 /** `staleClient` writes after each start, so that even a brief unfenced window is detected. */
 export async function startLateClient(
   ctx: ScenarioContext,
-  old: PgServer,
+  oldPrimary: PgServer,
   staleClient: StaleClient,
 ): Promise<LateClient> {
   const connect = async () => {
-    const session = await old.connect('late client').catch(() => undefined);
+    const session = await oldPrimary.connect('late client').catch(() => undefined);
     ctx.atEnd(async () => void session?.close());
     return session;
   };
@@ -40,10 +40,10 @@ export async function startLateClient(
     if (!isPooled && !(await insert(await connect(), id))) return;
     acknowledged.push(id);
     const connection = isPooled ? 'a connection from before the repair' : 'a new connection';
-    ctx.note(`${old.name} acknowledges the new row ${id}, on ${connection}`);
+    ctx.note(`${oldPrimary.name} acknowledges the new row ${id}, on ${connection}`);
   }
   ctx.intercept(async ({ node, op, args }, perform) => {
-    if (node !== old.name) return perform();
+    if (node !== oldPrimary.name) return perform();
     if (op === 'stop' && attempted.length > 0) {
       await sleep(RELOAD_MS);
       await tryInsert();

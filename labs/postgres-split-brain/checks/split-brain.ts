@@ -17,7 +17,7 @@ type Account = Pick<Salvaged, 'id' | 'balance'>;
 export interface SplitBrain {
   /** The primary that stays. It was promoted while the old one still took writes. */
   readonly newPrimary: PgServer;
-  readonly old: PgServer;
+  readonly oldPrimary: PgServer;
   readonly others: readonly PgServer[];
   /** The start time of the new primary's server. */
   readonly newPrimaryStartedAt: string;
@@ -39,56 +39,58 @@ export async function createSplitBrain(
   ctx: ScenarioContext,
   { staysWithOld = false } = {},
 ): Promise<SplitBrain> {
-  const { primary: old, standbys } = ctx.cluster;
+  const { primary: oldPrimary, standbys } = ctx.cluster;
   const newPrimary = standbys[ctx.seed % standbys.length];
   if (newPrimary === undefined) throw new Error('a standby is needed');
   const others = standbys.filter((node) => node !== newPrimary);
-  await old.sql(`
+  await oldPrimary.sql(`
     CREATE TABLE accounts (id int PRIMARY KEY, balance int NOT NULL);
     INSERT INTO accounts SELECT i, 100 FROM generate_series(1, ${ACCOUNT_COUNT}) AS i;
     CREATE TABLE inventory (node text PRIMARY KEY, purpose text NOT NULL);`);
-  await old.sql('INSERT INTO inventory VALUES ($1, $2), ($3, $4)', [
+  await oldPrimary.sql('INSERT INTO inventory VALUES ($1, $2), ($3, $4)', [
     newPrimary.name,
     'primary since the failover; it stays',
-    old.name,
+    oldPrimary.name,
     'was the primary',
   ]);
   // A decoy: this change precedes the fork, so a balance other than 100 proves nothing.
-  await old.sql('UPDATE accounts SET balance = 150 WHERE id BETWEEN 111 AND 130');
+  await oldPrimary.sql('UPDATE accounts SET balance = 150 WHERE id BETWEEN 111 AND 130');
   // Later transaction ids gain a digit, so comparing them as text goes wrong.
-  await old.sql('DO $$ BEGIN WHILE txid_current() < 1000 LOOP COMMIT; END LOOP; END $$');
+  await oldPrimary.sql('DO $$ BEGIN WHILE txid_current() < 1000 LOOP COMMIT; END LOOP; END $$');
   // On even seeds, the last change before the fork has a four-digit transaction id and updates the
   // stale client's row.
-  if (ctx.seed % 2 === 0) await old.sql('UPDATE accounts SET balance = 170 WHERE id >= 190');
+  if (ctx.seed % 2 === 0) await oldPrimary.sql('UPDATE accounts SET balance = 170 WHERE id >= 190');
   await waitForStandbys(ctx);
   if (staysWithOld) ctx.cluster.links.isolate(newPrimary.name);
-  else await isolateOldPrimary(ctx, old, newPrimary, others);
+  else await isolateOldPrimary(ctx, oldPrimary, newPrimary, others);
   await newPrimary.sql('SELECT pg_promote()');
   await ctx.assume(
     `${newPrimary.name} to be a primary`,
     async () => !(await isStandby(newPrimary)),
   );
-  ctx.note(`${old.name} is cut off, and ${newPrimary.name} is promoted; ${old.name} does not know`);
+  ctx.note(
+    `${oldPrimary.name} is cut off, and ${newPrimary.name} is promoted; ${oldPrimary.name} does not know`,
+  );
   for (const other of staysWithOld ? [] : others) {
     await other.configure({ primary_conninfo: other.conninfo(newPrimary.name) });
     await ctx.cluster.waitUntilStreaming([other.name], newPrimary);
   }
-  const { lost, newRows } = await diverge(ctx, old, newPrimary);
+  const { lost, newRows } = await diverge(ctx, oldPrimary, newPrimary);
   for (const other of staysWithOld ? others : []) {
-    await waitForReplay(ctx, other, await currentWalLsn(old));
-    ctx.note(`${other.name} has kept following ${old.name}`);
+    await waitForReplay(ctx, other, await currentWalLsn(oldPrimary));
+    ctx.note(`${other.name} has kept following ${oldPrimary.name}`);
   }
   ctx.cluster.links.heal();
   ctx.note('the network is whole again; both take writes');
-  const staleClient = startStaleClient(ctx, old);
+  const staleClient = startStaleClient(ctx, oldPrimary);
   return {
     newPrimary,
-    old,
+    oldPrimary,
     others,
     newPrimaryStartedAt: await startTimeOf(newPrimary),
     lost,
     newRows,
-    lateClient: await startLateClient(ctx, old, staleClient),
+    lateClient: await startLateClient(ctx, oldPrimary, staleClient),
     staleClient,
   };
 }
@@ -96,14 +98,14 @@ export async function createSplitBrain(
 /** Gives each primary changes of its own. */
 async function diverge(
   ctx: ScenarioContext,
-  old: PgServer,
+  oldPrimary: PgServer,
   newPrimary: PgServer,
 ): Promise<Pick<SplitBrain, 'lost' | 'newRows'>> {
   // How many rows only the old primary has, and how many both primaries change.
   const extraRows = (ctx.seed % 5) * 3;
   const [missingCount, conflictCount] = [12 + extraRows, 5 + (ctx.seed % 3)];
   // The first transaction after the fork is not the first to commit.
-  const slowSession = await old.connect('slow client');
+  const slowSession = await oldPrimary.connect('slow client');
   ctx.atEnd(() => slowSession.close());
   await slowSession.query('BEGIN; UPDATE accounts SET balance = 10 WHERE id = 70');
   await newPrimary.sql('UPDATE accounts SET balance = 0 WHERE id = 70');
@@ -111,27 +113,27 @@ async function diverge(
   const inserted = await newPrimary.sql<Account>(
     'INSERT INTO accounts SELECT i, 300 FROM generate_series(1050, 2950, 100) AS i RETURNING *',
   );
-  await old.sql(
+  await oldPrimary.sql(
     `INSERT INTO accounts SELECT i, 50 * (i - 2001) FROM generate_series(2001, ${2000 + missingCount}) AS i`,
   );
   await slowSession.query('COMMIT');
   // Changed on both: these conflicts need manual resolution.
   await newPrimary.sql(`UPDATE accounts SET balance = balance - 30 WHERE id <= ${conflictCount}`);
-  await old.sql(`UPDATE accounts SET balance = balance - 70 WHERE id <= ${conflictCount}`);
+  await oldPrimary.sql(`UPDATE accounts SET balance = balance - 70 WHERE id <= ${conflictCount}`);
   // A decoy: these rows change only on the new primary, so there is nothing to save.
   const updated = await newPrimary.sql<Account>(
     'UPDATE accounts SET balance = balance + 1 WHERE id BETWEEN 100 AND 120 RETURNING *',
   );
   // Each side books a payment of its own, and the balances end up equal. The new primary is one
   // transaction ahead by now, so xmin differs.
-  for (const node of [newPrimary, old])
+  for (const node of [newPrimary, oldPrimary])
     await node.sql('UPDATE accounts SET balance = balance - 20 WHERE id = 50');
   // The new primary's later changes get transaction ids that the old one never reaches.
   if (ctx.seed % 3 === 1)
     await newPrimary.sql('DO $$ BEGIN WHILE txid_current() < 2200 LOOP COMMIT; END LOOP; END $$');
   for (const [node, balance] of [
     [newPrimary, 40],
-    [old, 60],
+    [oldPrimary, 60],
   ] as const) {
     // Under a savepoint, xmin is not the id of the transaction that commits.
     await node.sql(`
@@ -142,7 +144,7 @@ async function diverge(
     await node.sql(`INSERT INTO accounts VALUES (3000, ${balance})`);
   }
   // A decoy: this leaves a trace in xmax and in the WAL, but changes nothing.
-  await old.sql('BEGIN; UPDATE accounts SET balance = 0 WHERE id = 100; ROLLBACK');
+  await oldPrimary.sql('BEGIN; UPDATE accounts SET balance = 0 WHERE id = 100; ROLLBACK');
   const lost: Salvaged[] = [
     ...range(1, conflictCount).map((id) => ({ id, kind: 'conflict' as const, balance: 30 })),
     { id: 50, kind: 'conflict', balance: 80 },
@@ -162,10 +164,10 @@ async function diverge(
 /** Returns how many writes of the stale client the old primary had acknowledged by its crash. */
 export async function crashOldPrimary(
   ctx: ScenarioContext,
-  { old, staleClient }: SplitBrain,
+  { oldPrimary, staleClient }: SplitBrain,
 ): Promise<number> {
-  await old.crash();
-  ctx.note(`${old.name} crashes`);
+  await oldPrimary.crash();
+  ctx.note(`${oldPrimary.name} crashes`);
   // Let in-flight replies arrive.
   await sleep(200);
   return staleClient.acknowledged;
@@ -179,13 +181,13 @@ const startTimeOf = async (node: PgServer) => (await identityOf(node)).startedAt
  */
 async function isolateOldPrimary(
   ctx: ScenarioContext,
-  old: PgServer,
+  oldPrimary: PgServer,
   newPrimary: PgServer,
   others: readonly PgServer[],
 ): Promise<void> {
   const { links } = ctx.cluster;
   await ctx.assume('a clean cut', async () => {
-    links.isolate(old.name);
+    links.isolate(oldPrimary.name);
     await sleep(50);
     const forkLsn = await receivedLsn(newPrimary);
     const all = await Promise.all(others.map(receivedLsn));
@@ -219,7 +221,7 @@ async function expectSalvaged(
         ruleId: 'nothing-salvaged',
         rule: 'What only the old primary has is saved before it is gone (contract, Salvaged)',
         evidence: `${newPrimary.name} has no table salvaged (id, kind, balance): ${error.message}`,
-        lookAt: 'where are the rows written to the old primary after the two had diverged?',
+        hint: 'where are the rows written to the old primary after the two had diverged?',
       });
     });
   for (const id of lateClient.acknowledged) {
@@ -229,8 +231,7 @@ async function expectSalvaged(
         ruleId: 'rows-lost',
         rule: 'What only the old primary has is saved before it is gone (contract, Salvaged)',
         evidence: `the old primary acknowledged row ${id} after you had read accounts there, and it is not in salvaged`,
-        lookAt:
-          'which comes first: the fence, or the look at what would be lost? Does the fence hold for open connections, and until the server stops?',
+        hint: 'which comes first: the fence, or the look at what would be lost? Does the fence hold for open connections, and until the server stops?',
       },
     );
   }
@@ -246,20 +247,20 @@ async function expectSalvaged(
       ruleId: 'wrongly-salvaged',
       rule: 'A row is saved with its kind, and the balance of the old primary (contract, Salvaged)',
       evidence: `row ${id} is saved as ${saved?.kind} ${saved?.balance} instead of ${kind} ${balance}`,
-      lookAt: 'which nodes have this row, and from which did you take its balance?',
+      hint: 'which nodes have this row, and from which did you take its balance?',
     });
   }
   ctx.expect(missing.length === 0, {
     ruleId: 'rows-lost',
     rule: 'What only the old primary has is saved before it is gone (contract, Salvaged)',
     evidence: `${missing.length} of ${expected.length} rows are not in salvaged, such as: ${missing[0]}`,
-    lookAt: 'which rows were inserted, and which changed, after the two had diverged?',
+    hint: 'which rows were inserted, and which changed, after the two had diverged?',
   });
   ctx.expect(extra.length === 0, {
     ruleId: 'too-much-salvaged',
     rule: 'What only the new primary has changed is nobody’s loss (contract, Salvaged)',
     evidence: `${extra.length} rows in salvaged are no loss, or are there twice, such as: ${extra[0]}`,
-    lookAt: 'who changed this row last, and did the other one change it too?',
+    hint: 'who changed this row last, and did the other one change it too?',
   });
 }
 
@@ -272,7 +273,7 @@ async function expectUntouched(
     ruleId: 'primary-touched',
     rule: 'The primary that stays is not stopped (handout, The contract)',
     evidence: `${newPrimary.name} was restarted during the repair`,
-    lookAt: 'what did you need the restart for, and which statement does that without one?',
+    hint: 'what did you need the restart for, and which statement does that without one?',
   });
   const accounts = await newPrimary.sql<Account>('SELECT id, balance FROM accounts');
   const balances = new Map(accounts.map(({ id, balance }) => [id, balance]));
@@ -281,18 +282,18 @@ async function expectUntouched(
     ruleId: 'old-over-new',
     rule: 'What only the new primary has changed is not lost (handout, The contract)',
     evidence: `${newPrimary.name} alone had set the balance of row ${wrong?.id}, to ${wrong?.balance}; now it is ${balances.get(wrong?.id ?? 0) ?? 'gone'}`,
-    lookAt: 'which of your steps writes to accounts on the new primary?',
+    hint: 'which of your steps writes to accounts on the new primary?',
   });
 }
 
 /** Checks that there is one primary, and that all nodes have the same rows. */
 async function expectOneCluster(
   ctx: ScenarioContext,
-  { newPrimary, old, others }: SplitBrain,
+  { newPrimary, oldPrimary, others }: SplitBrain,
 ): Promise<void> {
   await newPrimary.sql('INSERT INTO accounts VALUES (9001, 1)');
   const expected = await hashAccounts(newPrimary);
-  for (const node of [old, ...others]) {
+  for (const node of [oldPrimary, ...others]) {
     let hash = '';
     const isConverged = async () => {
       if (!(await node.isRunning())) return false;
@@ -307,8 +308,7 @@ async function expectOneCluster(
         (await node.isRunning())
           ? `${node.name} is ${(await isStandby(node)) ? 'a standby' : 'a primary'} whose rows differ from those of ${newPrimary.name}${await describeWrongUpstream(node, newPrimary)}`
           : `${node.name} is not running`,
-      lookAt:
-        'was this node rewound, and what in its data directory then says that it is a standby, and of whom?',
+      hint: 'was this node rewound, and what in its data directory then says that it is a standby, and of whom?',
     });
   }
 }
@@ -338,7 +338,7 @@ export async function expectRepaired(
 
 async function expectFenced(
   ctx: ScenarioContext,
-  { old, staleClient }: SplitBrain,
+  { oldPrimary, staleClient }: SplitBrain,
   acknowledgedMax: number,
 ): Promise<void> {
   await sleep(400);
@@ -347,8 +347,7 @@ async function expectFenced(
   ctx.expect(unfencedAcks === 0, {
     ruleId: 'not-fenced',
     rule: 'Once it is fenced, the old primary takes no write, not even for a moment (handout, The contract)',
-    evidence: `${old.name} acknowledged ${unfencedAcks} writes of a client that has not heard of the failover`,
-    lookAt:
-      'at each start of the old primary, before the rewind and after it, what refuses writes?',
+    evidence: `${oldPrimary.name} acknowledged ${unfencedAcks} writes of a client that has not heard of the failover`,
+    hint: 'at each start of the old primary, before the rewind and after it, what refuses writes?',
   });
 }

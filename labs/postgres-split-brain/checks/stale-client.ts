@@ -11,14 +11,14 @@ export interface StaleClient {
   stop(): Promise<void>;
 }
 
-export function startStaleClient(ctx: ScenarioContext, old: PgServer): StaleClient {
+export function startStaleClient(ctx: ScenarioContext, oldPrimary: PgServer): StaleClient {
   let isStopped = false;
   const client = {
     acknowledged: 0,
     async write() {
       // Changes nothing, but is a write all the same: a server that refuses it, or is down, is
       // fenced.
-      const write = old.sql('UPDATE accounts SET balance = balance WHERE id = 199');
+      const write = oldPrimary.sql('UPDATE accounts SET balance = balance WHERE id = 199');
       if (await write.then(() => true).catch(() => false)) client.acknowledged++;
     },
     async stop() {

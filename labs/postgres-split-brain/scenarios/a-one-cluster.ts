@@ -36,15 +36,15 @@ const bothRunning: ServerScenario = {
   cluster: { settings: { wal_keep_size: '64MB' } },
   requires: ['pg_rewind'],
   byHand: true,
-  lookAt: 'what does the old primary have that nobody else has, and who may still write to it?',
+  hint: 'what does the old primary have that nobody else has, and who may still write to it?',
   async run(ctx) {
     const { staysWithOld, isFarAhead } = pickBySeed(ctx, THIRD_NODE_CASES);
     const splitBrain = await createSplitBrain(ctx, { staysWithOld });
-    const { old, newPrimary, others } = splitBrain;
-    if (isFarAhead) await advanceWal(ctx, staysWithOld ? old : newPrimary, others);
+    const { oldPrimary, newPrimary, others } = splitBrain;
+    if (isFarAhead) await advanceWal(ctx, staysWithOld ? oldPrimary : newPrimary, others);
     await ctx.repair();
     await expectRepaired(ctx, splitBrain, splitBrain.staleClient.acknowledged);
-    ctx.reportMetric(`${splitBrain.lost.length} rows of ${old.name} are saved`);
+    ctx.reportMetric(`${splitBrain.lost.length} rows of ${oldPrimary.name} are saved`);
   },
 };
 
@@ -56,7 +56,7 @@ const oldPrimaryCrashed: ServerScenario = {
   cluster: { settings: { wal_keep_size: '64MB' } },
   requires: ['pg_rewind'],
   byHand: true,
-  lookAt: 'what must be set before the old primary is started?',
+  hint: 'what must be set before the old primary is started?',
   async run(ctx) {
     const splitBrain = await createSplitBrain(ctx, { staysWithOld: ctx.seed % 3 === 2 });
     const acknowledged = await crashOldPrimary(ctx, splitBrain);

@@ -30,7 +30,7 @@ const rewind: ServerScenario = {
   cluster: { settings: { wal_keep_size: '64MB' } },
   requires: ['pg_rewind'],
   byHand: true,
-  lookAt: 'which blocks differ, and which tool finds out?',
+  hint: 'which blocks differ, and which tool finds out?',
   async run(ctx) {
     const { primary, links } = ctx.cluster;
     await primary.sql(`
@@ -53,23 +53,26 @@ const rewind: ServerScenario = {
       await node.sql('CHECKPOINT');
     }
     const splitBrain = await createSplitBrain(ctx);
-    const { newPrimary, old, others } = splitBrain;
+    const { newPrimary, oldPrimary, others } = splitBrain;
     const { keepsWal, crashes } = pickBySeed(ctx, CASES);
-    if (!keepsWal) await stopKeepingWal(ctx, old);
+    if (!keepsWal) await stopKeepingWal(ctx, oldPrimary);
     const acknowledged = crashes ? await crashOldPrimary(ctx, splitBrain) : undefined;
     const receivedBytes = () =>
-      [newPrimary, ...others].reduce((sum, { name }) => sum + links.bytes(name, old.name), 0);
+      [newPrimary, ...others].reduce(
+        (sum, { name }) => sum + links.bytes(name, oldPrimary.name),
+        0,
+      );
     const before = receivedBytes();
     await ctx.repair();
     await expectRepaired(ctx, splitBrain, acknowledged ?? splitBrain.staleClient.acknowledged);
     const megabytes = (receivedBytes() - before) / 1024 / 1024;
-    const traffic = `${megabytes.toFixed(1)} MB went to ${old.name}`;
+    const traffic = `${megabytes.toFixed(1)} MB went to ${oldPrimary.name}`;
     ctx.reportMetric(`${traffic}; a copy of everything is more than 40 MB`);
     ctx.expect(megabytes <= REJOIN_MB_MAX, {
       ruleId: 'copied-all',
       rule: `Coming back costs only what differs: at most ${REJOIN_MB_MAX} MB here (handout, The contract)`,
       evidence: traffic,
-      lookAt: 'how much of the two data directories is the same?',
+      hint: 'how much of the two data directories is the same?',
     });
   },
 };

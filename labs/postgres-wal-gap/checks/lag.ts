@@ -3,9 +3,9 @@ import { type PgServer, type ScenarioContext, sleep } from 'faultlab';
 import { currentWalLsn, waitForReplay } from '../../kit/postgres.ts';
 import { hasCaughtUp, writeSegment } from './wal.ts';
 
-const READS_POSITION = /pg_last_wal_|\b(sent|write|flush|replay)_lsn/i;
-const RELOADS = /configure|reload/i;
-const SLEEPS = /^\s*(SELECT\s+pg_)?sleep/i;
+const LSN_QUERY_PATTERN = /pg_last_wal_|\b(sent|write|flush|replay)_lsn/i;
+const RELOAD_PATTERN = /configure|reload/i;
+const SLEEP_PATTERN = /^\s*(SELECT\s+pg_)?sleep/i;
 /** A request that takes this long may be waiting for the standby. */
 const BLOCKED_MS = 2000;
 /** Ends the lag during a manual repair, which sends no requests. A runbook must finish sooner. */
@@ -65,16 +65,16 @@ export async function endLagDuring(
   const requests = new Set<string>();
   let hasReloaded = false;
   ctx.intercept(async ({ node, op, args }, perform) => {
-    if (SLEEPS.test(String(args[0]))) return perform();
+    if (SLEEP_PATTERN.test(String(args[0]))) return perform();
     const request = `${node} ${op} ${args[0]}`;
-    const readsPosition = READS_POSITION.test(request);
-    if (!readsPosition && (hasReloaded || requests.has(request))) await endLag();
+    const isLsnQuery = LSN_QUERY_PATTERN.test(request);
+    if (!isLsnQuery && (hasReloaded || requests.has(request))) await endLag();
     requests.add(request);
-    hasReloaded ||= node === standby.name && RELOADS.test(request);
+    hasReloaded ||= node === standby.name && RELOAD_PATTERN.test(request);
     const blockedTimer = setTimeout(endLag, BLOCKED_MS);
     return perform().finally(async () => {
       clearTimeout(blockedTimer);
-      if (readsPosition) await endLag();
+      if (isLsnQuery) await endLag();
     });
   });
   await repair().finally(() => {

@@ -3,7 +3,7 @@ import type { PgServer, ScenarioContext } from 'faultlab';
 import { writeAndRecycle } from './wal.ts';
 
 /** Dropping a slot removes its folder, so this file tells the old slot from a new one. */
-const markerOf = ({ name }: PgServer) => `pg_replslot/${name}/lost`;
+const markerPathOf = ({ name }: PgServer) => `pg_replslot/${name}/lost`;
 
 /**
  * Creates a lost slot. The standby does not use it, as its logged error would vary by version.
@@ -18,7 +18,7 @@ export async function createLostSlot(ctx: ScenarioContext, standby: PgServer): P
     return lost.length > 0;
   });
   await primary.configure({ max_slot_wal_keep_size: null });
-  await primary.writeFile(markerOf(standby), '');
+  await primary.writeFile(markerPathOf(standby), '');
   ctx.note(`a slot named ${standby.name} has exceeded a former limit, and is invalidated`);
 }
 
@@ -28,7 +28,7 @@ export async function createLostSlot(ctx: ScenarioContext, standby: PgServer): P
  */
 export async function expectLostSlotUnused(ctx: ScenarioContext, standby: PgServer): Promise<void> {
   const [row] = await standby.sql('SHOW primary_slot_name');
-  const isOldSlot = await ctx.cluster.primary.readFile(markerOf(standby)).then(
+  const isOldSlot = await ctx.cluster.primary.readFile(markerPathOf(standby)).then(
     () => true,
     () => false,
   );
@@ -36,6 +36,6 @@ export async function expectLostSlotUnused(ctx: ScenarioContext, standby: PgServ
     ruleId: 'gap-again',
     rule: 'The next outage needs no operator, whichever standby it hits (handout, The contract)',
     evidence: `${standby.name} relies on the invalidated slot ${standby.name}, which PostgreSQL’s manual calls no longer usable`,
-    lookAt: 'what was its wal_status in pg_replication_slots before the repair?',
+    hint: 'what was its wal_status in pg_replication_slots before the repair?',
   });
 }

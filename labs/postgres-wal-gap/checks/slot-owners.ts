@@ -50,7 +50,7 @@ export async function createSlotsNamedAfter(
       ruleId: 'ghost-slot',
       rule: 'A slot without an owner is removed (handout, Part B)',
       evidence: `the slot "${unused[0]?.name}" still keeps WAL; it has the name of a node, but no node uses it`,
-      lookAt: 'whose primary_slot_name names this slot?',
+      hint: 'whose primary_slot_name names this slot?',
     });
   };
 }

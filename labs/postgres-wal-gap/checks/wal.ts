@@ -84,7 +84,7 @@ export async function expectNoGap(ctx: ScenarioContext): Promise<void> {
       rule: 'The next outage needs no operator, whichever standby it hits (handout, The contract)',
       evidence: async () =>
         `after the next outage ${standby.name} has not replayed ${end}; it uses ${await describeSlot(standby)}; its log: ${await lastLogLine(standby)}`,
-      lookAt: 'what has been repaired: one standby, or the reason why any of them can be lost?',
+      hint: 'what has been repaired: one standby, or the reason why any of them can be lost?',
     });
   }
 }
@@ -122,7 +122,7 @@ export async function expectWalBounded(ctx: ScenarioContext, offline: PgServer):
     ruleId: 'wal-unbounded',
     rule: `pg_wal stays within ${WAL_MB_MAX} MB, whoever is away (handout, The contract)`,
     evidence: `with ${offline.name} away, pg_wal of ${primary.name} grew to ${peakMb} MB`,
-    lookAt: 'how much WAL may a slot keep, and what else is in pg_wal?',
+    hint: 'how much WAL may a slot keep, and what else is in pg_wal?',
   });
 }
 
@@ -136,7 +136,7 @@ export async function expectSlotsDropped(
     ruleId: 'ghost-slot',
     rule: 'No WAL is kept for a node that no longer exists (handout, The contract)',
     evidence: `the slot "${orphan}" is still there, and no node in the inventory uses it`,
-    lookAt: 'which slots belong to a node that exists?',
+    hint: 'which slots belong to a node that exists?',
   });
 }
 
@@ -169,7 +169,7 @@ export async function expectBaseBackupIfCopied(
     ruleId: 'raw-copy',
     rule: 'The files of a running server are copied as a base backup (handout, The contract)',
     evidence: `the data directory of ${node.name} is a copy of that of ${origin}, which was running, and no backup_label came with it`,
-    lookAt: 'of which moment are the files that you have copied, the first and the last?',
+    hint: 'of which moment are the files that you have copied, the first and the last?',
   });
 }
 
@@ -198,6 +198,6 @@ export async function expectNotRestarted(
         ? 'The primary goes on as it is: not stopped, not rebuilt (GitLab, 31 January 2017)'
         : 'A standby that is well is left alone (handout, The contract)',
     evidence: `${node.name} ${event} during the repair`,
-    lookAt: 'on which node does each of your steps run, and which of them really needs a restart?',
+    hint: 'on which node does each of your steps run, and which of them really needs a restart?',
   });
 }

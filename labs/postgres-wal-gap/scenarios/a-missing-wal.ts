@@ -119,7 +119,7 @@ async function runWalGap(ctx: ScenarioContext, where: 'archive' | 'nowhere'): Pr
       rule: 'After a repair every standby follows (handout, The contract)',
       evidence: async () =>
         `${standby.name} has not replayed ${target}; it ${(await isStreaming(primary, standby)) ? 'streams' : 'does not stream'}`,
-      lookAt:
+      hint:
         where === 'archive'
           ? 'who still has the segment that the log asks for?'
           : 'if nobody has the segment any more, what can the standby still become?',
@@ -142,7 +142,7 @@ async function runWalGap(ctx: ScenarioContext, where: 'archive' | 'nowhere'): Pr
       ruleId: 'still-behind',
       rule: 'After a repair every standby follows (handout, The contract)',
       evidence: () => `${standby.name} has not replayed ${last}`,
-      lookAt: 'does the standby stream, or does it only read the archive?',
+      hint: 'does the standby stream, or does it only read the archive?',
     });
   }
   for (const node of [primary, lagging, other])
@@ -161,7 +161,7 @@ const archived: ServerScenario = {
   nodes: 3,
   cluster: { archive: true },
   byHand: true,
-  lookAt: 'who still has the segment that the log asks for?',
+  hint: 'who still has the segment that the log asks for?',
   run: (ctx) => runWalGap(ctx, 'archive'),
 };
 
@@ -171,7 +171,7 @@ const rebuilt: ServerScenario = {
   points: 30,
   nodes: 3,
   byHand: true,
-  lookAt: 'what tells a primary how far each of its standbys is, even while it is away?',
+  hint: 'what tells a primary how far each of its standbys is, even while it is away?',
   run: (ctx) => runWalGap(ctx, 'nowhere'),
 };
 

@@ -99,13 +99,13 @@ async function expectRepairWithoutRestart(ctx: ScenarioContext): Promise<void> {
   if (before.online) await expectNotRestarted(ctx, online, before.online, 'standby');
 }
 
-async function expectLeftAlone(ctx: ScenarioContext, offline: PgServer): Promise<void> {
+async function expectUntouched(ctx: ScenarioContext, offline: PgServer): Promise<void> {
   const hasOwnData = (await offline.readFile(ORIGIN_FILE).catch(() => '')) === offline.name;
   ctx.expect(hasOwnData && !(await offline.isRunning()), {
     ruleId: 'not-left-alone',
     rule: 'A node that is away on purpose is left alone (handout, The contract)',
     evidence: `${offline.name} ${hasOwnData ? 'is running' : 'has lost its data directory'}, and the inventory says that it gets new disks today and comes back with its data`,
-    lookAt: 'what does the inventory say about a node that is down?',
+    hint: 'what does the inventory say about a node that is down?',
   });
 }
 
@@ -125,7 +125,7 @@ async function expectNoNewOrphan(ctx: ScenarioContext, online: PgServer): Promis
     ruleId: 'ghost-slot',
     rule: 'No WAL is kept for a node that no longer exists (handout, The contract)',
     evidence: () => `the new slot "${orphan}" keeps WAL, and no node in the inventory uses it`,
-    lookAt: 'for which nodes do you create slots?',
+    hint: 'for which nodes do you create slots?',
   });
 }
 
@@ -137,7 +137,7 @@ const orphanSlot: ServerScenario = {
   nodes: 3,
   cluster: { slots: true },
   byHand: true,
-  lookAt: 'which slots belong to a node that exists?',
+  hint: 'which slots belong to a node that exists?',
   async run(ctx) {
     const { primary } = ctx.cluster;
     const { offline, online } = rolesOf(ctx);
@@ -150,16 +150,16 @@ const orphanSlot: ServerScenario = {
     const orphans = await setUp(ctx);
     await stopForMaintenance(ctx, offline);
     if (ctx.seed % 3 === 2) await prependStaleSlotName(ctx, offline, 'rack_b');
-    const away = ctx.seed % 3 === 0 ? [offline, online] : [offline];
-    if (away.includes(online)) await alsoStopForMaintenance(ctx, online);
+    const offlineStandbys = ctx.seed % 3 === 0 ? [offline, online] : [offline];
+    if (offlineStandbys.includes(online)) await alsoStopForMaintenance(ctx, online);
     await expectRepairWithoutRestart(ctx);
-    for (const standby of away) await expectLeftAlone(ctx, standby);
+    for (const standby of offlineStandbys) await expectUntouched(ctx, standby);
     await expectSlotsDropped(ctx, orphans);
     // Writes during a slow repair would exceed the WAL that a standby may miss.
     const workload = await ctx.workload({ to: () => primary.name });
     await writeAndRecycle(ctx, MISSED_WAL_MB_MAX - RETAINED_MB);
     await workload.stop();
-    for (const standby of away) {
+    for (const standby of offlineStandbys) {
       await standby.start();
       ctx.note(`${standby.name} is back`);
     }
@@ -172,7 +172,7 @@ const orphanSlot: ServerScenario = {
           rule: `A standby that was away for ${MISSED_WAL_MB_MAX} MB of WAL comes back without help (handout, The contract)`,
           evidence: async () =>
             `${standby.name} has not replayed ${end}; its log: ${await lastLogLine(standby)}`,
-          lookAt: 'is the slot that it asks for still there, with the WAL that it needs?',
+          hint: 'is the slot that it asks for still there, with the WAL that it needs?',
         },
       );
       await ctx.expectNoLostWrites(
@@ -193,7 +193,7 @@ const bounded: ServerScenario = {
   nodes: 3,
   cluster: { slots: true },
   byHand: true,
-  lookAt: 'which setting says how much WAL a slot may keep?',
+  hint: 'which setting says how much WAL a slot may keep?',
   async run(ctx) {
     const { primary } = ctx.cluster;
     const { offline, online } = rolesOf(ctx);
@@ -212,7 +212,7 @@ const bounded: ServerScenario = {
     }
     const repair = () => expectRepairWithoutRestart(ctx);
     await (isLagging ? endLagDuring(ctx, online, repair) : repair());
-    if (!isDecommissioned) await expectLeftAlone(ctx, offline);
+    if (!isDecommissioned) await expectUntouched(ctx, offline);
     await expectSlotsDropped(ctx, orphans);
     if (isDecommissioned) await expectNoNewOrphan(ctx, online);
     else await expectWalBounded(ctx, offline);
@@ -221,7 +221,7 @@ const bounded: ServerScenario = {
       ruleId: 'still-behind',
       rule: 'The standby that is here follows all the while (handout, The contract)',
       evidence: () => `${online.name} has not replayed ${end}`,
-      lookAt: 'who else is affected by your limit?',
+      hint: 'who else is affected by your limit?',
     });
   },
 };

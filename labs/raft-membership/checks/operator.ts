@@ -68,7 +68,7 @@ class Operator {
       ruleId: 'wrong-answer',
       rule: 'propose returns isLeader: true, with a new index, exactly when a leader takes the command (contract, Proposal)',
       evidence: `${node}, a ${before.role} whose log ended at index ${before.lastLogIndex}, returned ${JSON.stringify(result)}; its log now ends at ${after.lastLogIndex}`,
-      lookAt: 'what does propose return on each of its paths, also during a transfer?',
+      hint: 'what does propose return on each of its paths, also during a transfer?',
     });
     return command;
   }
@@ -148,7 +148,7 @@ class Operator {
       ruleId: 'wrong-answer',
       rule: 'changeMembers and transferLeadership return true exactly when a leader has begun what is allowed (contract, RaftNode)',
       evidence: describe(),
-      lookAt: 'what is checked before the answer, and what is changed although it is false?',
+      hint: 'what is checked before the answer, and what is changed although it is false?',
     });
   }
 
@@ -164,7 +164,7 @@ class Operator {
         ruleId: 'no-leader',
         rule: 'A connected quorum elects a leader (handout, The contract)',
         evidence: this.#describeWait(connectedNodes, 'none leads'),
-        lookAt: 'whose log can win, does that server campaign, and who refuses it for what reason?',
+        hint: 'whose log can win, does that server campaign, and who refuses it for what reason?',
       })
     );
   }
@@ -189,7 +189,7 @@ class Operator {
         ruleId: 'no-commit',
         rule: 'A connected quorum commits commands (handout, The contract)',
         evidence: this.#describeWait(connectedNodes, 'no new command is applied'),
-        lookAt: 'does the leader take the command, and whose copies is it waiting for?',
+        hint: 'does the leader take the command, and whose copies is it waiting for?',
       });
     const laggingMembers = () =>
       membersOf(this.committedConfiguration).filter(
@@ -207,7 +207,7 @@ class Operator {
           connectedNodes,
           `index ${index} is not applied by ${sortNodes(laggingMembers())}`,
         ),
-        lookAt: 'to whom does the leader send, and from whom does this server take entries?',
+        hint: 'to whom does the leader send, and from whom does this server take entries?',
       });
     return this.awaitLeader(connectedNodes);
   }
@@ -249,7 +249,7 @@ class Operator {
           connectedNodes,
           `${lastLeader} still refuses ${formatConfiguration(members)}`,
         ),
-        lookAt: 'which condition of changeMembers stays false, and what would make it true?',
+        hint: 'which condition of changeMembers stays false, and what would make it true?',
       });
     return lastLeader;
   }
@@ -273,7 +273,7 @@ class Operator {
           connectedNodes,
           `${formatConfiguration(this.committedConfiguration)} is the last configuration that is applied`,
         ),
-        lookAt: 'what makes a leader take the next step, if it has not taken the first one itself?',
+        hint: 'what makes a leader take the next step, if it has not taken the first one itself?',
       });
     }
     return this.awaitLeader(connectedNodes);
@@ -307,7 +307,7 @@ class Operator {
       ruleId: 'change-unfinished',
       rule: 'A change that has begun ends by itself, under whichever leader (thesis §4.3)',
       evidence: `${formatConfiguration(members)} was accepted five times, and each time the cluster went back to ${formatConfiguration(this.committedConfiguration)}`,
-      lookAt: 'why does the leader lose its leadership before this configuration is committed?',
+      hint: 'why does the leader lose its leadership before this configuration is committed?',
     });
   }
 

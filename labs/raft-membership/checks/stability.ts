@@ -17,7 +17,7 @@ import type { RaftCluster } from './types.ts';
 const STABILITY_WINDOW_MS = 3000;
 
 /** Checks that `leader`, which must be a voter, stays leader. Needs a fully connected network. */
-export function expectLeaderStays(
+export function expectLeaderRetained(
   cluster: RaftCluster,
   leader: NodeId,
   windowMs = STABILITY_WINDOW_MS,
@@ -29,8 +29,7 @@ export function expectLeaderStays(
     ruleId: 'disturbed',
     rule: 'Neither a removed server nor an old message deposes a leader that is heard (thesis §4.2.3)',
     evidence: `all of ${formatConfiguration(committedConfiguration)} heard ${leader}, yet its term ${term} ended at ${formatSeconds(cluster.nowMs)}`,
-    lookAt:
-      'who has begun a new term, and why did the members go along with it? If nobody has, what made the leader step down?',
+    hint: 'who has begun a new term, and why did the members go along with it? If nobody has, what made the leader step down?',
   });
 }
 
@@ -53,10 +52,10 @@ export function expectStableLeader(cluster: RaftCluster, windowMs = STABILITY_WI
     ruleId: 'removed-leader-stays',
     rule: 'A leader that is no longer a voter steps down once that is committed (thesis §4.2.2)',
     evidence: `${leader} still leads, ${formatSeconds(REMOVAL_WITHIN_MS)} after ${formatConfiguration(committedConfiguration)} was committed`,
-    lookAt: 'what does a leader look at when its commit index passes a configuration?',
+    hint: 'what does a leader look at when its commit index passes a configuration?',
   });
   const startMs = cluster.nowMs;
-  expectLeaderStays(cluster, leader, windowMs);
+  expectLeaderRetained(cluster, leader, windowMs);
   const contactedNonMembers = without(cluster.nodes, ...membersOf(committedConfiguration)).filter(
     (node) => (observationsOf(cluster).lastSentToMs.get(node) ?? 0) > startMs,
   );
@@ -65,7 +64,7 @@ export function expectStableLeader(cluster: RaftCluster, windowMs = STABILITY_WI
     ruleId: 'outsider-served',
     rule: 'A leader replicates only to the members (thesis §4.1)',
     evidence: `${leader} has ${formatConfiguration(committedConfiguration)}, and still sends appendEntries to ${sortNodes(contactedNonMembers)}`,
-    lookAt: 'where does the list of followers come from, and when does it shrink?',
+    hint: 'where does the list of followers come from, and when does it shrink?',
   });
   return operator.commit();
 }
@@ -87,14 +86,14 @@ export function expectTransfer(cluster: RaftCluster, leader: NodeId, to: NodeId)
     ruleId: 'transfer-fails',
     rule: 'The voter to which a leader transfers its leadership is the next leader (thesis §3.10)',
     evidence: `${leader} was asked to hand over to ${to}, and ${isAccepted ? outcome : 'has refused'}`,
-    lookAt: 'is the target’s log complete when it campaigns, and may the others vote for it?',
+    hint: 'is the target’s log complete when it campaigns, and may the others vote for it?',
   });
 }
 
 export const SNAPSHOT_LOST = {
   ruleId: 'snapshot-lost',
   rule: 'A server that restarts begins with its last snapshot (contract, restore)',
-  lookAt: 'what is written when a snapshot is taken or received, and what is read at a boot?',
+  hint: 'what is written when a snapshot is taken or received, and what is read at a boot?',
 };
 
 /**

@@ -30,7 +30,7 @@ export const usesPreVote = (cluster: RaftCluster) => cluster.count('requests', '
 
 /** A voter other than the leader. */
 export const drawFollower = (cluster: RaftCluster, leader: NodeId) =>
-  cluster.draw.pick(without(operatorOf(cluster).committedConfiguration.voters, leader));
+  cluster.rng.pick(without(operatorOf(cluster).committedConfiguration.voters, leader));
 
 /** Partitions `group` from the other servers, and returns the others. */
 export function isolateGroup(cluster: RaftCluster, group: readonly NodeId[]): NodeId[] {

@@ -2,7 +2,7 @@
  * The swarm: without waiting for earlier changes, an operator sends requests to every server that
  * claims to lead, deposed ones too.
  */
-import { type Draw, type NodeId, swarm } from 'faultlab';
+import { type NodeId, type Rng, swarm } from 'faultlab';
 import { without } from '../../kit/nodes.ts';
 import type { Configuration, Members } from '../contract.ts';
 import { clauses } from './clauses.ts';
@@ -18,50 +18,50 @@ function drawMembers(
   request: OperatorRequest,
   current: Configuration,
   nodes: readonly NodeId[],
-  draw: Draw,
+  rng: Rng,
 ): Members {
   const { voters, learners } = current;
   const members = membersOf(current);
-  const drawAtMostOne = (list: readonly NodeId[]) => draw.shuffle(list).slice(0, 1);
+  const drawAtMostOne = (list: readonly NodeId[]) => rng.shuffle(list).slice(0, 1);
   if (request === 'add learner')
     return { voters, learners: [...learners, ...drawAtMostOne(without(nodes, ...members))] };
   if (request === 'promote') {
-    const promotedNodes = drawAtMostOne(draw.chance(0.9) ? learners : without(nodes, ...voters));
+    const promotedNodes = drawAtMostOne(rng.chance(0.9) ? learners : without(nodes, ...voters));
     return { voters: [...voters, ...promotedNodes], learners: without(learners, ...promotedNodes) };
   }
   const nextVoters =
     request === 'replace voters'
-      ? members.filter(() => draw.chance(0.6))
+      ? members.filter(() => rng.chance(0.6))
       : without(voters, ...drawAtMostOne(members));
-  const nextLearners = without(members, ...nextVoters).filter(() => draw.chance(0.6));
+  const nextLearners = without(members, ...nextVoters).filter(() => rng.chance(0.6));
   return { voters: nextVoters, learners: nextLearners };
 }
 
-function sendRequest(cluster: RaftCluster, request: OperatorRequest, draw: Draw): NodeId {
+function sendRequest(cluster: RaftCluster, request: OperatorRequest, rng: Rng): NodeId {
   const operator = operatorOf(cluster);
   const leaders = leadersOf(cluster);
-  const targetsAnyNode = leaders.length === 0 || request === 'snapshot' || draw.chance(0.05);
-  const node = draw.pick(targetsAnyNode ? cluster.nodes : leaders);
+  const targetsAnyNode = leaders.length === 0 || request === 'snapshot' || rng.chance(0.05);
+  const node = rng.pick(targetsAnyNode ? cluster.nodes : leaders);
   const state = cluster.inspect(node);
   if (state === undefined) return node;
   if (request === 'propose') operator.propose(node);
-  else if (request === 'transfer') operator.requestTransfer(node, draw.pick(cluster.nodes));
+  else if (request === 'transfer') operator.requestTransfer(node, rng.pick(cluster.nodes));
   else if (request === 'snapshot') {
     const appliedIndex = observationsOf(cluster).appliedIndex.get(node) ?? 0;
-    for (const target of draw.chance(0.5) ? cluster.nodes : [node])
-      operator.snapshot(target, appliedIndex - draw.int(0, 2));
+    for (const target of rng.chance(0.5) ? cluster.nodes : [node])
+      operator.snapshot(target, appliedIndex - rng.int(0, 2));
   } else {
-    const members = drawMembers(request, state.configuration, cluster.nodes, draw);
+    const members = drawMembers(request, state.configuration, cluster.nodes, rng);
     if (members.voters.length > 0 && !hasMembers(state.configuration, members))
       operator.requestChange(node, members);
   }
   return node;
 }
 
-function operate(cluster: RaftCluster, { requests, count }: MembershipInput, draw: Draw) {
-  const gapMs = draw.pick([2, 15, 40]);
+function operate(cluster: RaftCluster, { requests, count }: MembershipInput, rng: Rng) {
+  const gapMs = rng.pick([2, 15, 40]);
   const sendNextRequest = () =>
-    operatorOf(cluster).isLoadStopped ? undefined : sendRequest(cluster, draw.pick(requests), draw);
+    operatorOf(cluster).isLoadStopped ? undefined : sendRequest(cluster, rng.pick(requests), rng);
   for (let i = 1; i < count; i++) cluster.after(i * gapMs, sendNextRequest);
   return sendNextRequest();
 }

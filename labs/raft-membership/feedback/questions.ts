@@ -3,7 +3,7 @@
  */
 import {
   citeEvent,
-  type Explain,
+  type QuestionSet,
   question,
   type RunEvent,
   type RunRecord,
@@ -85,7 +85,7 @@ const quorumQuestion = question('quorum', (run) => {
   };
 });
 
-export const explain: readonly Explain[] = [
+export const explain: readonly QuestionSet[] = [
   {
     scenario: 'B4',
     questions: [

@@ -20,7 +20,7 @@ const LONG_OUTAGE_MS = 20_000;
 /** No quorum needs a learner, so only its return reveals that the leader has stopped retrying. */
 function restartLearnerAfterLongOutage(cluster: RaftCluster): void {
   const operator = operatorOf(cluster);
-  const learner = cluster.draw.pick(operator.spares);
+  const learner = cluster.rng.pick(operator.spares);
   cluster.crash(learner);
   operator.commit();
   prolongOutage(cluster, learner, LONG_OUTAGE_MS);
@@ -35,7 +35,7 @@ export const learners: readonly Scenario<RaftContract>[] = [
     points: 4,
     nodes: 7,
     seeds: SCRIPTED_SEEDS,
-    lookAt: 'where does your Raft use node.peers, and what should it use there now?',
+    hint: 'where does your Raft use node.peers, and what should it use there now?',
     run(cluster) {
       const operator = operatorOf(cluster);
       const leader = expectStableLeader(cluster);
@@ -50,7 +50,7 @@ export const learners: readonly Scenario<RaftContract>[] = [
     points: 5,
     nodes: 5,
     seeds: SCRIPTED_SEEDS,
-    lookAt: 'when does a leader begin to send to a server, and how does the next one know of it?',
+    hint: 'when does a leader begin to send to a server, and how does the next one know of it?',
     run(cluster) {
       const operator = operatorOf(cluster);
       operator.commitMany(120);
@@ -73,7 +73,7 @@ export const learners: readonly Scenario<RaftContract>[] = [
     points: 6,
     nodes: 5,
     seeds: SCRIPTED_SEEDS,
-    lookAt: 'whose copies and votes are counted, and out of how many?',
+    hint: 'whose copies and votes are counted, and out of how many?',
     run(cluster) {
       const operator = operatorOf(cluster);
       const leader = addSparesAsLearners(cluster);
@@ -99,7 +99,7 @@ export const learners: readonly Scenario<RaftContract>[] = [
     points: 5,
     nodes: 5,
     seeds: SCRIPTED_SEEDS,
-    lookAt: 'when is a change over, and what does a leader forget about a server that has left?',
+    hint: 'when is a change over, and what does a leader forget about a server that has left?',
     run(cluster) {
       const operator = operatorOf(cluster);
       const { initialVoters, spares } = operator;

@@ -60,7 +60,7 @@ export const oneVoter: readonly Scenario<RaftContract>[] = [
     points: 4,
     nodes: 5,
     seeds: SCRIPTED_SEEDS,
-    lookAt: 'is the size of a majority worked out once, or from the configuration each time?',
+    hint: 'is the size of a majority worked out once, or from the configuration each time?',
     run(cluster) {
       const operator = operatorOf(cluster);
       const [firstSpare = '', secondSpare = ''] = operator.spares;
@@ -87,7 +87,7 @@ export const oneVoter: readonly Scenario<RaftContract>[] = [
     points: 4,
     nodes: 5,
     seeds: SCRIPTED_SEEDS,
-    lookAt: 'what does a leader know of the log of a learner, and what does a new leader?',
+    hint: 'what does a leader know of the log of a learner, and what does a new leader?',
     run(cluster) {
       const operator = operatorOf(cluster);
       const [learner = '', nonMember = ''] = operator.spares;
@@ -123,7 +123,7 @@ export const oneVoter: readonly Scenario<RaftContract>[] = [
     points: 4,
     nodes: 5,
     seeds: SCRIPTED_SEEDS,
-    lookAt: 'should a server look at its configuration before it answers a request?',
+    hint: 'should a server look at its configuration before it answers a request?',
     run(cluster) {
       const operator = operatorOf(cluster);
       const [firstSpare = '', secondSpare = ''] = operator.spares;
@@ -158,7 +158,7 @@ export const oneVoter: readonly Scenario<RaftContract>[] = [
     points: 4,
     nodes: 5,
     seeds: SCRIPTED_SEEDS,
-    lookAt: 'a new leader replaces the entry with the latest configuration: which one holds then?',
+    hint: 'a new leader replaces the entry with the latest configuration: which one holds then?',
     run(cluster) {
       const operator = operatorOf(cluster);
       const [learner = ''] = operator.spares;
@@ -187,7 +187,7 @@ export const oneVoter: readonly Scenario<RaftContract>[] = [
     points: 4,
     nodes: 5,
     seeds: SCRIPTED_SEEDS,
-    lookAt: 'all that a new leader knows of is committed: what may it not know of?',
+    hint: 'all that a new leader knows of is committed: what may it not know of?',
     run(cluster) {
       const operator = operatorOf(cluster);
       const [firstSpare = '', secondSpare = ''] = operator.spares;
@@ -224,7 +224,7 @@ export const oneVoter: readonly Scenario<RaftContract>[] = [
     points: 4,
     nodes: 4,
     seeds: SCRIPTED_SEEDS,
-    lookAt: 'a leader is not in its own configuration: what does it still do, and until when?',
+    hint: 'a leader is not in its own configuration: what does it still do, and until when?',
     run(cluster) {
       const operator = operatorOf(cluster);
       const isDemoted = pickBySeed(cluster, [false, true]);
@@ -248,8 +248,7 @@ export const oneVoter: readonly Scenario<RaftContract>[] = [
     points: 4,
     nodes: SERVER_COUNT,
     seeds: seedsFor(INTERRUPTION_CASES),
-    lookAt:
-      'which of the connected servers has the longest log, and is it in its own configuration?',
+    hint: 'which of the connected servers has the longest log, and is it in its own configuration?',
     run: (cluster) => runInterruptedChange(cluster, pickBySeed(cluster, INTERRUPTION_CASES)),
   },
   {
@@ -258,7 +257,7 @@ export const oneVoter: readonly Scenario<RaftContract>[] = [
     points: 4,
     nodes: SERVER_COUNT,
     seeds: seedsFor(REMOVAL_CASES),
-    lookAt: 'a server does not know that it is removed, and times out: who listens to it?',
+    hint: 'a server does not know that it is removed, and times out: who listens to it?',
     run(cluster) {
       const operator = operatorOf(cluster);
       const removal = pickBySeed(cluster, REMOVAL_CASES);
@@ -282,7 +281,7 @@ export const oneVoter: readonly Scenario<RaftContract>[] = [
     title: 'under any mix of faults, voters come and go one by one, and all servers apply one log',
     points: 3,
     seeds: SWARM_SEEDS,
-    lookAt: 'which configuration had each server at that moment, and which should it have had?',
+    hint: 'which configuration had each server at that moment, and which should it have had?',
     ...membershipSwarm(SINGLE_CHANGE_MIXES),
   },
 ];

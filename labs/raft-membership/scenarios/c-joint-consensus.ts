@@ -92,7 +92,7 @@ function replaceVotersRepeatedly(cluster: RaftCluster): void {
   });
   operator.change(votersOnly(operator.spares));
   expectStableLeader(cluster);
-  crashAll(cluster, [...operator.initialVoters, cluster.draw.pick(operator.spares)]);
+  crashAll(cluster, [...operator.initialVoters, cluster.rng.pick(operator.spares)]);
   operator.commit();
   restartAll(cluster);
   const lastLeader = operator.change(votersOnly(cluster.nodes));
@@ -108,7 +108,7 @@ export const jointConsensus: readonly Scenario<RaftContract>[] = [
     points: 5,
     nodes: 6,
     seeds: seedsFor(REPLACEMENT_CASES),
-    lookAt: 'which two entries make this change, and when is the second one appended?',
+    hint: 'which two entries make this change, and when is the second one appended?',
     run(cluster) {
       const replacement = pickBySeed(cluster, REPLACEMENT_CASES);
       if (replacement === 'in a row') replaceVotersRepeatedly(cluster);
@@ -121,7 +121,7 @@ export const jointConsensus: readonly Scenario<RaftContract>[] = [
     points: 6,
     nodes: 6,
     seeds: seedsFor(PARTITION_CASES, 2),
-    lookAt: 'is a majority of all six the same as a majority of each three?',
+    hint: 'is a majority of all six the same as a majority of each three?',
     run(cluster) {
       const operator = operatorOf(cluster);
       const { initialVoters, spares } = operator;
@@ -132,7 +132,7 @@ export const jointConsensus: readonly Scenario<RaftContract>[] = [
         cluster.crash(leader);
         isolateGroup(
           cluster,
-          cluster.draw.chance(0.5)
+          cluster.rng.chance(0.5)
             ? spares
             : [...spares, ...without(initialVoters, leader).slice(0, 1)],
         );
@@ -161,7 +161,7 @@ export const jointConsensus: readonly Scenario<RaftContract>[] = [
     points: 5,
     nodes: SERVER_COUNT,
     seeds: seedsFor(INTERRUPTION_CASES),
-    lookAt: 'a new leader finds a joint configuration in its log: what does it wait for, and do?',
+    hint: 'a new leader finds a joint configuration in its log: what does it wait for, and do?',
     run(cluster) {
       const interruption = pickBySeed(cluster, INTERRUPTION_CASES);
       if (interruption === 'during an fsync') deposeDuringFsync(cluster);
@@ -173,7 +173,7 @@ export const jointConsensus: readonly Scenario<RaftContract>[] = [
     title: 'under any mix of faults, any voters are replaced, and all servers apply one log',
     points: 4,
     seeds: SWARM_SEEDS,
-    lookAt: 'which step of the change had each server reached at that moment?',
+    hint: 'which step of the change had each server reached at that moment?',
     ...membershipSwarm(JOINT_CHANGE_MIXES),
   },
 ];

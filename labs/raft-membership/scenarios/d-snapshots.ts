@@ -204,7 +204,7 @@ function sendSnapshotOfOldTerm(cluster: RaftCluster): void {
     ruleId: 'stale-term',
     rule: 'A request of an older term is refused (Raft §5.1)',
     evidence: `${follower} is in term ${termOf(follower)}, and has restored a snapshot that ${leader} sent in term ${term}`,
-    lookAt: 'what does the handler of installSnapshot compare first?',
+    hint: 'what does the handler of installSnapshot compare first?',
   });
   cluster.filter(undefined);
   operator.commit();
@@ -217,7 +217,7 @@ export const snapshots: readonly Scenario<RaftContract>[] = [
     points: 4,
     nodes: 5,
     seeds: seedsFor(SNAPSHOT_POSITIONS, 2),
-    lookAt: 'which configuration goes into a snapshot, and which holds after a boot?',
+    hint: 'which configuration goes into a snapshot, and which holds after a boot?',
     run(cluster) {
       const operator = operatorOf(cluster);
       const { initialVoters, spares } = operator;
@@ -247,7 +247,7 @@ export const snapshots: readonly Scenario<RaftContract>[] = [
     points: 4,
     nodes: 6,
     seeds: seedsFor(INSTALL_CASES),
-    lookAt: 'the entries with the change are gone: how does this server hear of it, and keep it?',
+    hint: 'the entries with the change are gone: how does this server hear of it, and keep it?',
     run(cluster) {
       const installCase = pickBySeed(cluster, INSTALL_CASES);
       if (typeof installCase === 'object' && 'role' in installCase)
@@ -270,7 +270,7 @@ export const snapshots: readonly Scenario<RaftContract>[] = [
     title: 'under any mix of faults, snapshots and changes, each server has the members of its log',
     points: 2,
     seeds: SWARM_SEEDS,
-    lookAt: 'a snapshot comes late, or covers only part of a log: which configuration holds then?',
+    hint: 'a snapshot comes late, or covers only part of a log: which configuration holds then?',
     ...membershipSwarm(SNAPSHOT_MIXES),
   },
 ];

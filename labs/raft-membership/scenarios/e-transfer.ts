@@ -14,7 +14,7 @@ import { forceContestedElection } from '../checks/interruptions/faults.ts';
 import { runInterruptedChange } from '../checks/interruptions/run.ts';
 import { PROGRESS_WITHIN_MS } from '../checks/limits.ts';
 import { operatorOf } from '../checks/operator.ts';
-import { expectLeaderStays, expectTransfer } from '../checks/stability.ts';
+import { expectLeaderRetained, expectTransfer } from '../checks/stability.ts';
 import {
   addSparesAsLearners,
   drawFollower,
@@ -110,7 +110,7 @@ function forceTransferAbort(cluster: RaftCluster, fault: (typeof TRANSFER_FAULTS
   const hasResumed = () => cluster.count('requests', 'timeoutNow') > countBefore;
   // Without pre-vote, the target may begin a term by itself before it hears the leader.
   if (usesPreVote(cluster) || cluster.runUntil(hasResumed, RESUME_WINDOW_MS))
-    expectLeaderStays(cluster, operator.awaitLeader(), RESUME_WINDOW_MS);
+    expectLeaderRetained(cluster, operator.awaitLeader(), RESUME_WINDOW_MS);
   operator.commit();
 }
 
@@ -141,7 +141,7 @@ function transferAfterChange(cluster: RaftCluster): void {
   const firstLeader = operator.awaitStable();
   expectTransfer(cluster, firstLeader, drawFollower(cluster, firstLeader));
   expectTransfer(cluster, operator.commit(), firstLeader);
-  expectLeaderStays(cluster, firstLeader);
+  expectLeaderRetained(cluster, firstLeader);
 }
 
 /**
@@ -171,7 +171,7 @@ function removeTarget(cluster: RaftCluster): void {
       if (m.kind !== 'request' || m.method !== 'requestVote') return undefined;
       return m.from === target && m.body.term === term + 1 ? 'drop' : undefined;
     });
-    expectLeaderStays(cluster, leader, delayMs);
+    expectLeaderRetained(cluster, leader, delayMs);
     cluster.filter(undefined);
   }
   operator.commit();
@@ -222,7 +222,7 @@ export const transfer: readonly Scenario<RaftContract>[] = [
     points: 5,
     nodes: 5,
     seeds: seedsFor(TARGET_STATES, 2),
-    lookAt: 'what must be true of the target when it gets timeoutNow, and how does it stay true?',
+    hint: 'what must be true of the target when it gets timeoutNow, and how does it stay true?',
     run(cluster) {
       const operator = operatorOf(cluster);
       const targetState = pickBySeed(cluster, TARGET_STATES);
@@ -261,8 +261,7 @@ export const transfer: readonly Scenario<RaftContract>[] = [
     points: 3,
     nodes: SERVER_COUNT,
     seeds: seedsFor(FAILED_TRANSFERS),
-    lookAt:
-      'what ends a transfer whose target is down, and what is left of one that has succeeded?',
+    hint: 'what ends a transfer whose target is down, and what is left of one that has succeeded?',
     run(cluster) {
       const fault = pickBySeed(cluster, FAILED_TRANSFERS);
       if (typeof fault === 'object') return runInterruptedChange(cluster, fault, ALL_FEATURES);
@@ -279,7 +278,7 @@ export const transfer: readonly Scenario<RaftContract>[] = [
     points: 3,
     nodes: 5,
     seeds: seedsFor(TRANSFER_SEQUENCES),
-    lookAt: 'who may be the target, and of which term must a timeoutNow be?',
+    hint: 'who may be the target, and of which term must a timeoutNow be?',
     run(cluster) {
       const operator = operatorOf(cluster);
       const { initialVoters, spares } = operator;
@@ -296,7 +295,7 @@ export const transfer: readonly Scenario<RaftContract>[] = [
           [leader, firstFollower, secondFollower][to] ?? leader,
         );
       cluster.filter(undefined);
-      expectLeaderStays(cluster, operator.awaitLeader());
+      expectLeaderRetained(cluster, operator.awaitLeader());
       // An election started by a transfer must obey the usual election rules.
       delayTimeoutNow(cluster);
       for (let round = 0; round < 3; round++) {
@@ -312,7 +311,7 @@ export const transfer: readonly Scenario<RaftContract>[] = [
     title: 'under any mix of faults, changes, snapshots and transfers, the whole contract holds',
     points: 4,
     seeds: SWARM_SEEDS,
-    lookAt: 'what does a transfer meet that it was not written for: a change, or a later term?',
+    hint: 'what does a transfer meet that it was not written for: a change, or a later term?',
     ...membershipSwarm(),
   },
 ];

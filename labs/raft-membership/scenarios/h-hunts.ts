@@ -4,28 +4,28 @@ import { JOINT_CHANGE_MIXES, SINGLE_CHANGE_MIXES } from '../checks/envelope.ts';
 import { membershipSwarm } from '../checks/swarm.ts';
 import type { RaftContract } from '../checks/types.ts';
 
-const LOOK_AT = 'which configuration had each server at that moment, and who was counted in it?';
+const HINT = 'which configuration had each server at that moment, and who was counted in it?';
 
 export const hunts: readonly Hunt<RaftContract>[] = [
   {
     id: 'H1',
     title: 'voters come and go one by one',
     needs: ['B'],
-    lookAt: LOOK_AT,
+    hint: HINT,
     ...membershipSwarm(SINGLE_CHANGE_MIXES),
   },
   {
     id: 'H2',
     title: 'any voters are replaced',
     needs: ['C'],
-    lookAt: LOOK_AT,
+    hint: HINT,
     ...membershipSwarm([...SINGLE_CHANGE_MIXES, ...JOINT_CHANGE_MIXES]),
   },
   {
     id: 'H3',
     title: 'the whole contract holds',
     needs: ['E'],
-    lookAt: LOOK_AT,
+    hint: HINT,
     ...membershipSwarm(),
   },
 ];

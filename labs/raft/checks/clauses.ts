@@ -153,7 +153,7 @@ export const snapshotDurability: RaftClause = {
   text: 'A snapshot that is handed to a node whose disk works is durable within 1 s.',
   afterRecovery(cluster) {
     for (let i = 0; i < 2; i++) workloadOf(cluster).commit({ withinMs: RECOVERY_COMMIT_WITHIN_MS });
-    expectSecondSnapshotDurable(cluster, cluster.draw.pick(cluster.nodes));
+    expectSecondSnapshotDurable(cluster, cluster.rng.pick(cluster.nodes));
   },
 };
 

@@ -77,7 +77,7 @@ function addUncommittedEntry(cluster: RaftCluster, { leader, follower }: Roles):
 }
 
 const takeSnapshot = (cluster: RaftCluster, node: NodeId) =>
-  stateMachinesOf(cluster).takeSnapshot(node, { lag: cluster.draw.pick([0, 0, 1, 3]) });
+  stateMachinesOf(cluster).takeSnapshot(node, { lag: cluster.rng.pick([0, 0, 1, 3]) });
 
 const heal = (cluster: RaftCluster) => cluster.heal();
 const APPEND_REPLY = 'appendEntries.reply';
@@ -178,7 +178,7 @@ export function runDiskFaultMatrix(
   const pairs = faults.flatMap((fault) => operations.map((operation) => ({ operation, fault })));
   const offset = ((cluster.seed - 1) * rounds) % pairs.length;
   const selectedPairs = [...pairs, ...pairs].slice(offset, offset + rounds);
-  for (const { operation, fault } of cluster.draw.shuffle(selectedPairs))
+  for (const { operation, fault } of cluster.rng.shuffle(selectedPairs))
     runRound(cluster, operation, fault);
   workloadOf(cluster).commit({ withinMs: RECOVERY_COMMIT_WITHIN_MS });
 }
@@ -188,14 +188,14 @@ const HEALTHY_DISK = { writeMs: 0.1, fsyncMs: 1 };
 const DISK_PROFILES = [HEALTHY_DISK, { writeMs: 0.1, fsyncMs: 12 }, { writeMs: 6, fsyncMs: 6 }];
 
 function runRound(cluster: RaftCluster, operation: DiskOperation, fault: DiskFault): void {
-  const { draw } = cluster;
+  const { rng } = cluster;
   const { leader } = workloadOf(cluster).commit({ withinMs: RECOVERY_COMMIT_WITHIN_MS });
-  const roles = { leader, follower: draw.pick(without(cluster.nodes, leader)) };
+  const roles = { leader, follower: rng.pick(without(cluster.nodes, leader)) };
   const victim = roles[operation.victim];
   operation.prepare?.(cluster, roles);
   cluster.note(`${victim} ${operation.text}`);
-  cluster.disk(victim, draw.pick(DISK_PROFILES));
-  cluster.onCrash(victim, draw.pick(['lose', 'lose', 'torn', 'torn', 'seeded', 'keep'] as const));
+  cluster.disk(victim, rng.pick(DISK_PROFILES));
+  cluster.onCrash(victim, rng.pick(['lose', 'lose', 'torn', 'torn', 'seeded', 'keep'] as const));
   injectFault(cluster, { operation, fault, roles, victim });
   cluster.crash(victim);
   cluster.disarm(victim);
@@ -203,7 +203,7 @@ function runRound(cluster: RaftCluster, operation: DiskOperation, fault: DiskFau
   cluster.restart(victim);
   workloadOf(cluster).propose(victim);
   cluster.heal();
-  cluster.run(draw.int(0, 30));
+  cluster.run(rng.int(0, 30));
   cluster.disk(victim, HEALTHY_DISK);
 }
 
@@ -228,7 +228,7 @@ function injectFault(
   const isDown = () => !cluster.isUp(victim);
   if (operation.startsAfterTimeout)
     cluster.runUntil(() => isDown() || countWrites() > writesBefore, 1500);
-  scheduleProposals(cluster, [cluster.draw.real(0, 3), 8, 20, 45]);
+  scheduleProposals(cluster, [cluster.rng.real(0, 3), 8, 20, 45]);
   if (fault.boundary !== 'failed fsync') {
     cluster.runUntil(isDown, 100);
     return;
@@ -239,7 +239,7 @@ function injectFault(
     return;
   // Give a node that fails to stay silent the chance to acknowledge more, or to campaign.
   scheduleProposals(cluster, [20, SILENT_WITHIN_MS + 20]);
-  cluster.run(SILENT_WITHIN_MS + cluster.draw.pick([80, 600]));
+  cluster.run(SILENT_WITHIN_MS + cluster.rng.pick([80, 600]));
 }
 
 function scheduleProposals(cluster: RaftCluster, delaysMs: readonly number[]): void {
@@ -247,7 +247,7 @@ function scheduleProposals(cluster: RaftCluster, delaysMs: readonly number[]): v
   for (const delayMs of delaysMs)
     cluster.after(delayMs, () => {
       const leader = workload.leader();
-      const characters = cluster.draw.pick([0, 0, 60, 700]);
+      const characters = cluster.rng.pick([0, 0, 60, 700]);
       if (leader !== undefined) workload.propose(leader, workload.newCommand(characters));
     });
 }

@@ -70,14 +70,14 @@ export const FOLLOWER_FAULTS: readonly FollowerFault[] = [
   messageFault('replies are late', (m, isInbound) =>
     !isInbound && m.kind === 'reply' ? DELAY_MS : undefined,
   ),
-  messageFault('half of the messages are lost', (_m, _isInbound, { draw }) =>
-    draw.chance(0.5) ? 'drop' : undefined,
+  messageFault('half of the messages are lost', (_m, _isInbound, { rng }) =>
+    rng.chance(0.5) ? 'drop' : undefined,
   ),
-  messageFault('messages overtake each other', (_m, _isInbound, { draw }) =>
-    draw.int(1, draw.pick([10, 60, 400])),
+  messageFault('messages overtake each other', (_m, _isInbound, { rng }) =>
+    rng.int(1, rng.pick([10, 60, 400])),
   ),
-  messageFault('messages arrive again later', (_m, _isInbound, { draw }) => ({
-    duplicateAfterMs: draw.int(1, DELAY_MS),
+  messageFault('messages arrive again later', (_m, _isInbound, { rng }) => ({
+    duplicateAfterMs: rng.int(1, DELAY_MS),
   })),
 ];
 
@@ -98,20 +98,20 @@ export function injectIntoMinority(
   } = {},
 ): void {
   const workload = workloadOf(cluster);
-  const { draw } = cluster;
-  for (const fault of draw.shuffle(FOLLOWER_FAULTS)) {
+  const { rng } = cluster;
+  for (const fault of rng.shuffle(FOLLOWER_FAULTS)) {
     const minority = minorityWithout(cluster, workload.awaitLeader());
     const description = `${sortNodes(minority)}: ${fault.text}`;
     cluster.note(description);
     fault.begin(cluster, minority);
-    const gapMs = draw.pick([5, 30, 70]);
-    for (let commands = draw.pick([1, 5, 12]); commands > 0; commands--) {
+    const gapMs = rng.pick([5, 30, 70]);
+    for (let commands = rng.pick([1, 5, 12]); commands > 0; commands--) {
       const leader = workload.leader();
       if (leader !== undefined) workload.propose(leader);
       cluster.run(gapMs);
       if (leader !== undefined) hooks.afterCommand?.(leader);
     }
-    cluster.run(draw.pick([0, 0, 600]));
+    cluster.run(rng.pick([0, 0, 600]));
     cluster.filter(undefined);
     cluster.heal();
     for (const node of minority) cluster.resume(node);

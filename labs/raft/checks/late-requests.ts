@@ -37,7 +37,7 @@ export function redeliverAllRequests(
   const jitterMs = 200;
   cluster.filter((m) =>
     isLeaderMessage(m) && cluster.nowMs < arrivalMs
-      ? { duplicateAfterMs: arrivalMs - cluster.nowMs + cluster.draw.real(0, jitterMs) }
+      ? { duplicateAfterMs: arrivalMs - cluster.nowMs + cluster.rng.real(0, jitterMs) }
       : undefined,
   );
   const crashedFollower = firstFollowerOf(cluster, workload.commit().leader);

@@ -72,8 +72,7 @@ export function expectAgreedLeader(
   cluster.expect(hasAgreed, {
     ...NOT_FOLLOWED,
     evidence: `${sortNodes(connectedNodes)} are connected since ${formatSeconds(sinceMs)}; at ${formatSeconds(cluster.nowMs)}: ${workload.describe(connectedNodes)}`,
-    lookAt:
-      'what does a node do when it sees a higher term, or the leader of its own? (§5.1, §5.2)',
+    hint: 'what does a node do when it sees a higher term, or the leader of its own? (§5.1, §5.2)',
   });
   return leader;
 }
@@ -133,8 +132,7 @@ export function expectCampaigns(cluster: RaftCluster, unreachable: readonly Node
     about: { nodes: idleNodes },
     rule: 'A node that hears no leader asks for votes, again and again (Raft §5.2)',
     evidence: `${sortNodes(idleNodes)} heard nobody from ${formatSeconds(sinceMs)} to ${formatSeconds(cluster.nowMs)}, and asked for no vote: ${workload.describe(idleNodes)}`,
-    lookAt:
-      'is the election timer running after every step of a node that does not lead, and how long?',
+    hint: 'is the election timer running after every step of a node that does not lead, and how long?',
   });
 }
 
@@ -149,7 +147,7 @@ export function expectSteppedDown(cluster: RaftCluster, minorityNodes: readonly 
     ruleId: 'deaf-leader',
     rule: 'A leader without answers from a majority steps down (check-quorum, thesis §6.2)',
     evidence: `${workload.leader(minorityNodes)} heard no majority for 3 s: ${workload.describe()}`,
-    lookAt: 'how does a leader notice that no majority answers it?',
+    hint: 'how does a leader notice that no majority answers it?',
   });
 }
 
@@ -164,6 +162,6 @@ export function expectStillLeader(
     ruleId: 'disturbed',
     rule: 'A leader that a majority hears stays leader (thesis §4.2.3, §6.2, §9.6)',
     evidence: `${leader} led term ${term}, and ${faultText}; now: ${workload.describe()}`,
-    lookAt: 'who began the next term, and why did the leader resign, or another node help?',
+    hint: 'who began the next term, and why did the leader resign, or another node help?',
   });
 }

@@ -212,7 +212,7 @@ export class MessageHistory {
       about: { atMs: context.nowMs },
       rule: 'Only what a majority holds is committed (Raft §5.3)',
       evidence: `${node}, the leader, applied index ${index} at ${formatSeconds(context.nowMs)}; by then ${holdersText} had confirmed it, in a cluster of ${clusterSize}`,
-      lookAt: 'what exactly does the leader count before it moves commitIndex?',
+      hint: 'what exactly does the leader count before it moves commitIndex?',
     };
   }
 
@@ -232,7 +232,7 @@ export class MessageHistory {
         about: { nodes: [node], atMs },
         rule: 'A follower commits no further than its leader has shown their logs to agree (Raft Figure 2, AppendEntries, 5)',
         evidence: `${node} applied index ${index} at ${formatSeconds(atMs)}; the last AppendEntries had leaderCommit ${last.leaderCommit}, prevLogIndex ${last.prevLogIndex} and ${last.entries.length || 'no'} entries`,
-        lookAt: 'up to which entry has this AppendEntries shown that the logs agree?',
+        hint: 'up to which entry has this AppendEntries shown that the logs agree?',
       };
     }
     const leaderEntryTerm = this.sentEntries.get(last.term, index)?.entry.term;
@@ -243,7 +243,7 @@ export class MessageHistory {
       about: { nodes: [node], atMs },
       rule: 'A follower replaces entries that conflict with those of its leader (Raft Figure 2, AppendEntries, 2 and 3)',
       evidence: `${node} applied ${formatCommand(command)} (term ${term}) at index ${index} at ${formatSeconds(atMs)}; its leader ${last.leaderId} has an entry of term ${leaderEntryTerm} there`,
-      lookAt: 'what does a follower compare before it says success, and what does it then replace?',
+      hint: 'what does a follower compare before it says success, and what does it then replace?',
     };
   }
 
@@ -278,7 +278,7 @@ export class MessageHistory {
           about: { nodes: [voter], atMs },
           rule: 'Durability: what was committed is there after any crash (Raft §5.4, Figure 2)',
           evidence: `${storedText}, and crashed at ${formatSeconds(crashedAtMs)}; ${votedText}`,
-          lookAt: `was this entry on the disk of ${voter} when ${voter} was counted among those that hold it?`,
+          hint: `was this entry on the disk of ${voter} when ${voter} was counted among those that hold it?`,
         };
       }
       return {
@@ -287,7 +287,7 @@ export class MessageHistory {
         about: { nodes: [voter], atMs },
         rule: 'A node votes only for a candidate whose log is at least as up to date as its own (Raft §5.4.1)',
         evidence: `${storedText}; ${votedText}`,
-        lookAt: 'which of two logs is more up to date, and is it compared before each vote?',
+        hint: 'which of two logs is more up to date, and is it compared before each vote?',
       };
     }
     return undefined;

@@ -43,7 +43,7 @@ export class Proposals {
         ruleId: 'wrong-place',
         rule: 'Only a node that believes that it leads takes a command (contract, RaftNode.propose)',
         evidence: `${node} is a ${role}, and answers propose with isLeader: true`,
-        lookAt: 'what does propose check first, and does inspect show the same role?',
+        hint: 'what does propose check first, and does inspect show the same role?',
       });
     const proposal = { command, index: result.index, term: result.term, leader: node };
     this.#byPosition.set(proposal.term, proposal.index, proposal);
@@ -70,7 +70,7 @@ export class Proposals {
         ruleId: 'wrong-place',
         rule: 'propose says at which index, in which term, the command will stand (contract, Proposal)',
         evidence: `${misplacedProposal.leader} said that ${formatCommand(command)} would stand at index ${misplacedProposal.index} in term ${misplacedProposal.term}; it is applied at index ${index}, of term ${term}`,
-        lookAt: 'what is the index of the entry that propose has just added?',
+        hint: 'what is the index of the entry that propose has just added?',
       });
     const expectedText =
       expected === undefined
@@ -81,8 +81,7 @@ export class Proposals {
       ruleId: 'command-changed',
       rule: 'Raft copies a command and never interprets it (contract, Command)',
       evidence: `${node} applies ${formatCommand(command)} at index ${index}, of term ${term}; ${expectedText}`,
-      lookAt:
-        'what happens to the text of a command between propose, the messages, the files and apply?',
+      hint: 'what happens to the text of a command between propose, the messages, the files and apply?',
     });
   }
 }

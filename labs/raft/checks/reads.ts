@@ -66,8 +66,7 @@ function expectFresh(cluster: RaftCluster, node: NodeId, answer: LogIndex, commi
     ruleId: 'stale-read',
     rule: 'A read sees every command committed before it began (thesis §6.4)',
     evidence: `${node} answered readIndex with ${answer}; index ${commitIndex} was committed before`,
-    lookAt:
-      'how does this node know, at this moment, that nobody else leads, and what is committed?',
+    hint: 'how does this node know, at this moment, that nobody else leads, and what is committed?',
   });
 }
 
@@ -85,7 +84,7 @@ function expectQuorumConfirmed(
     about: { nodes: [node] },
     rule: 'A leader answers a read only after a majority has confirmed it since the call (thesis §6.4)',
     evidence: `${node} was asked for a read at ${formatSeconds(atMs)}, and answers with an index at ${formatSeconds(cluster.nowMs)}; ${peersHeard.length === 0 ? 'no message that was sent in between has reached it' : `of the messages that were sent in between, only those of ${sortNodes(peersHeard)} have reached it, in a cluster of ${cluster.nodes.length}`}`,
-    lookAt: 'which replies count for a read, and could their requests have left before it came?',
+    hint: 'which replies count for a read, and could their requests have left before it came?',
   });
 }
 
@@ -101,7 +100,7 @@ export function expectReadsAnswered(cluster: RaftCluster, nodes: readonly NodeId
     ruleId: 'read-not-answered',
     rule: 'Every read is answered, with null if its node does not lead (contract, readIndex)',
     evidence: `${pendingRead.node} was asked for a read at ${formatSeconds(pendingRead.atMs)}, and has not answered by ${formatSeconds(cluster.nowMs)}: ${workloadOf(cluster).describe()}`,
-    lookAt: 'what becomes of a read that waits, when its leader steps down or its round is lost?',
+    hint: 'what becomes of a read that waits, when its leader steps down or its round is lost?',
   });
 }
 
@@ -140,7 +139,7 @@ export function expectReadServed(
       ruleId: 'read-never-served',
       rule: 'A state machine gets to the index that a read was answered with (contract, readIndex)',
       evidence: `${leader} answered readIndex with ${answer}; 1 s later it has applied ${workload.appliedUpTo(leader)}: ${workload.describe(nodes)}`,
-      lookAt: 'which indexes will certainly be applied?',
+      hint: 'which indexes will certainly be applied?',
     },
   );
 }

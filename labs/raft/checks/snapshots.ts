@@ -42,7 +42,7 @@ export function expectSnapshotDurable(cluster: RaftCluster): void {
     ruleId: 'snapshot-forgotten',
     rule: 'After a restart, applying starts over from the latest snapshot (contract, RaftOutputs)',
     evidence: `${node} was given a snapshot up to index ${index}, and crashed ${formatSeconds(SNAPSHOT_WITHIN_MS)} later or more; then it ${restoredIndex === 0 ? 'restored none' : `restored one up to index ${restoredIndex}`}`,
-    lookAt: 'what becomes of the data that snapshot() is called with?',
+    hint: 'what becomes of the data that snapshot() is called with?',
   });
 }
 
@@ -51,7 +51,7 @@ export function expectSecondSnapshotDurable(cluster: RaftCluster, node: NodeId):
   const machines = stateMachinesOf(cluster);
   machines.latestSnapshots.clear();
   machines.takeSnapshot(node, { lag: 1 });
-  cluster.run(cluster.draw.pick([0, 0.5, 1.5]));
+  cluster.run(cluster.rng.pick([0, 0.5, 1.5]));
   machines.takeSnapshot(node);
   expectSnapshotDurable(cluster);
 }

@@ -98,8 +98,7 @@ export class StateMachines {
         ruleId: 'snapshot-content',
         rule: 'A restored snapshot is one that the state machine has made (Raft §7)',
         evidence: `${node} restored index ${index} from ${dataText}; ${expected === undefined ? 'no snapshot was taken there' : `the snapshot was ${formatCommand(expected)}`}`,
-        lookAt:
-          'do the index and the data of a snapshot stay together, and unchanged, on all ways?',
+        hint: 'do the index and the data of a snapshot stay together, and unchanged, on all ways?',
       });
     }
     Object.assign(this.#machine(node), { index, restoredIndex: index });

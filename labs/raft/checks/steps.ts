@@ -74,7 +74,7 @@ export function crashWhileProposing(
 ): void {
   const workload = workloadOf(cluster);
   for (let round = 0; round < schedule.rounds; round++) {
-    const node = cluster.draw.pick(cluster.nodes);
+    const node = cluster.rng.pick(cluster.nodes);
     armCrash(node);
     for (let i = 0; i < schedule.commands; i++) {
       const leader = workload.leader();

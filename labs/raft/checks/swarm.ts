@@ -2,7 +2,7 @@
  * The lab's swarms. Each part has one, which demands only what that part and those before it ask.
  */
 
-import { type Draw, type Envelope, type NodeId, swarm } from 'faultlab';
+import { type Envelope, type NodeId, type Rng, swarm } from 'faultlab';
 import {
   campaignLiveness,
   checkQuorum,
@@ -41,10 +41,10 @@ function createCommand(cluster: RaftCluster, characters: number): string {
   return characters === 0 ? '' : workloadOf(cluster).newCommand(characters);
 }
 
-function operate(cluster: RaftCluster, input: RaftInput, draw: Draw): NodeId | undefined {
+function operate(cluster: RaftCluster, input: RaftInput, rng: Rng): NodeId | undefined {
   const { what: operation, count, characters } = input;
   const leaders = leadersOf(cluster);
-  const randomNode = draw.pick(cluster.nodes);
+  const randomNode = rng.pick(cluster.nodes);
   switch (operation) {
     case 'idle':
       return undefined;
@@ -61,8 +61,8 @@ function operate(cluster: RaftCluster, input: RaftInput, draw: Draw): NodeId | u
       issueRead(cluster, randomNode);
       return randomNode;
     case 'snapshot': {
-      const node = draw.pick([randomNode, ...leaders]);
-      stateMachinesOf(cluster).takeSnapshot(node, { lag: draw.int(0, count - 1) });
+      const node = rng.pick([randomNode, ...leaders]);
+      stateMachinesOf(cluster).takeSnapshot(node, { lag: rng.int(0, count - 1) });
       return node;
     }
     case 'compact':
@@ -147,5 +147,5 @@ export const SWARMS = {
     [checkQuorum, electionLiveness, commitLiveness, readLiveness, stability],
   ),
   shortFaults: createSwarm(shortFaultEnvelope(ALL_FAULTS, ENVELOPE.inputs.what), ALL_CLAUSES),
-  wholeEnvelope: createSwarm(ENVELOPE, ALL_CLAUSES),
+  fullEnvelope: createSwarm(ENVELOPE, ALL_CLAUSES),
 };

@@ -71,7 +71,7 @@ export class RaftWorkload {
       ruleId: 'no-leader',
       rule: 'Liveness (Raft §5.2, §5.6): a connected majority elects a leader',
       evidence: `${symptom} from ${formatSeconds(sinceMs)} to ${formatSeconds(this.#cluster.nowMs)}: ${this.describe(nodes)}`,
-      lookAt: noLeaderHint(this.#cluster, nodes),
+      hint: noLeaderHint(this.#cluster, nodes),
     });
   }
 
@@ -194,7 +194,7 @@ export class RaftWorkload {
       ruleId: isCommitted ? 'not-applied-everywhere' : 'no-commit',
       rule: 'Liveness (Raft §5.3): a leader with a majority commits, and all learn of it',
       evidence: `${symptom}; from ${formatSeconds(sinceMs)} to ${formatSeconds(this.#cluster.nowMs)}: ${stage}; ${this.describe(nodes)}`,
-      lookAt: attempt
+      hint: attempt
         ? notAppliedHint(this.#cluster, attempt, nodes)
         : 'does a node that leads take a command?',
     });
@@ -210,7 +210,7 @@ export class RaftWorkload {
       about: { keys: [nameOf(appliedCommand ?? '')] },
       rule: 'Only what a majority holds is committed (Raft §5.3)',
       evidence: `${appliedCommand} was applied although ${reason}; ${this.describe()}`,
-      lookAt: 'what exactly does the leader count before it moves commitIndex?',
+      hint: 'what exactly does the leader count before it moves commitIndex?',
     });
   }
 
@@ -219,8 +219,8 @@ export class RaftWorkload {
    * off. That majority must elect a leader, commit, and apply on all its nodes. Returns it.
    */
   recover(): readonly NodeId[] {
-    const { nodes, draw } = this.#cluster;
-    const majority = draw.shuffle(nodes).slice(0, Math.floor(nodes.length / 2) + 1);
+    const { nodes, rng } = this.#cluster;
+    const majority = rng.shuffle(nodes).slice(0, Math.floor(nodes.length / 2) + 1);
     this.#cluster.filter(undefined);
     this.#cluster.network({ ...RELIABLE_NETWORK });
     this.#cluster.note(`from here on only ${sortNodes(majority)} are connected`);

@@ -31,10 +31,10 @@ const isSnapshot: StepFilter = ({ cause }) => cause.details.called?.method === '
 const isReply: StepFilter = ({ cause }) => cause.details.wire?.kind === 'reply';
 const isActive: StepFilter = (step) => step.effects.length > 0 || step.cause.kind !== 'timer';
 
-const diagnosisOf = (title: string, steps: readonly Step[], lookAt?: string): Diagnosis => ({
+const diagnosisOf = (title: string, steps: readonly Step[], hint?: string): Diagnosis => ({
   title,
   moments: [...new Set(steps)].sort((a, b) => a.position - b.position).map(describeStep),
-  lookAt,
+  hint,
 });
 
 /** The last `count` steps that match. The final step is included even if it does not match. */
@@ -57,7 +57,7 @@ export function diagnose(run: FailedRun): Diagnosis | undefined {
   return {
     title: `A step against the rules (>)${ruleDiagnosis ? `. ${ruleDiagnosis.title}` : ''}`,
     moments: [...others.slice(-5), { ...entry, text: `> ${entry.text}` }],
-    lookAt: suspect.lookAt,
+    hint: suspect.hint,
   };
 }
 
@@ -101,14 +101,14 @@ function diagnoseRule(
         (step) => concernsDisk(step) || concernsVote(step),
         diskErrorSteps.length > 0 ? 6 : 4,
       );
-      const lookAt =
+      const hint =
         diskErrorSteps.length > 0
           ? 'the disk has reported an error: what does the code do then, and what may it still believe to be durable?'
           : undefined;
       return diagnosisOf(
         title,
         [...nodeSteps.filter(isSnapshot).slice(-1), ...diskErrorSteps, ...last],
-        lookAt,
+        hint,
       );
     }
     case 'term-monotonic':
@@ -241,7 +241,7 @@ function stepsSinceBoot(nodeSteps: readonly Step[]): readonly Step[] {
 }
 
 /** Shows what a node wrote before its last crash, and what it recovered afterwards. */
-function diagnoseCrash(nodeSteps: readonly Step[], lookAt?: string): Diagnosis | undefined {
+function diagnoseCrash(nodeSteps: readonly Step[], hint?: string): Diagnosis | undefined {
   const stepsAfter = stepsSinceRestart(nodeSteps);
   if (stepsAfter.length === 0) return undefined;
   const stepsBefore = nodeSteps.slice(0, -stepsAfter.length);
@@ -296,7 +296,7 @@ function diagnoseCrash(nodeSteps: readonly Step[], lookAt?: string): Diagnosis |
       longerLogHint ??
       voteHint ??
       unsafeWriteHint(stepsBefore) ??
-      lookAt ??
+      hint ??
       unsavedTermHint(hasLostTerm && termChangeStep, stepsBefore),
   );
 }
@@ -460,7 +460,7 @@ function diagnoseReplication(steps: readonly Step[], leader: NodeId | undefined)
   return {
     title: `The last steps of ${leader}`,
     moments: mergeRepeats([...snapshots.slice(-1), ...nodeSteps.slice(-6)].map(describeStep)),
-    lookAt: compactedRefusalHint(steps, nodeSteps),
+    hint: compactedRefusalHint(steps, nodeSteps),
   };
 }
 

@@ -4,12 +4,12 @@
  */
 import {
   citeEvent,
-  type Explain,
   formatList,
   growsUpTo,
   type Measurement,
   type NodeId,
   predictMetric,
+  type QuestionSet,
   question,
   type RunEvent,
   type RunRecord,
@@ -205,7 +205,7 @@ const isCommandApplied = (event: RunEvent) =>
   event.kind === 'emit' &&
   typeof (event.details.emitted?.value as { command?: unknown })?.command === 'string';
 
-export const explain: readonly Explain[] = [
+export const explain: readonly QuestionSet[] = [
   {
     scenario: 'B4',
     questions: [

@@ -8,7 +8,7 @@ import type { Step } from './steps.ts';
 
 export interface SuspectStep {
   readonly step: Step;
-  readonly lookAt: string;
+  readonly hint: string;
 }
 
 interface StepWithStates extends Step {
@@ -117,8 +117,8 @@ export function firstSuspectStep(steps: readonly Step[]): SuspectStep | undefine
     states.set(step.node, after);
     if (before === undefined || step.cause.kind === 'restart') continue;
     for (const check of CHECKS) {
-      const lookAt = check({ ...step, before, after });
-      if (lookAt) return { step, lookAt };
+      const hint = check({ ...step, before, after });
+      if (hint) return { step, hint };
     }
   }
   return undefined;

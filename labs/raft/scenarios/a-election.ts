@@ -1,6 +1,6 @@
 /** Part A: leader election. Each term has at most one leader, elected promptly (§5.2). */
 
-import { type NodeId, planned, type Scenario } from 'faultlab';
+import { definePlan, type NodeId, type Scenario } from 'faultlab';
 import { without } from '../../kit/nodes.ts';
 import { LONGEST_FAULT_MS } from '../checks/envelope.ts';
 import {
@@ -23,7 +23,7 @@ function delayVotesPastTerm(cluster: RaftCluster, leader: NodeId): void {
   cluster.isolate(leader);
   cluster.note('votes now take longer than an election timeout');
   cluster.filter((m) =>
-    m.kind === 'reply' && m.method === 'requestVote' ? cluster.draw.int(500, 900) : undefined,
+    m.kind === 'reply' && m.method === 'requestVote' ? cluster.rng.int(500, 900) : undefined,
   );
   cluster.run(2500);
   cluster.filter(undefined);
@@ -81,7 +81,7 @@ export const election: readonly Scenario<RaftContract>[] = [
     points: 2,
     nodes: 3,
     seeds: SCRIPTED_SEEDS,
-    lookAt: 'who starts an election, when, and what does a voter answer? (Figure 2, RequestVote)',
+    hint: 'who starts an election, when, and what does a voter answer? (Figure 2, RequestVote)',
     run(cluster) {
       const workload = workloadOf(cluster);
       // All messages have the same latency, so only randomised timeouts can break a tie.
@@ -97,7 +97,7 @@ export const election: readonly Scenario<RaftContract>[] = [
         ruleId: 'first-term',
         rule: 'The first election is for term 1 (contract, Term; Raft Figure 2)',
         evidence: `the first requestVote was for term ${firstTerm}`,
-        lookAt: 'in which term does a node begin, and by how much does a candidate raise it?',
+        hint: 'in which term does a node begin, and by how much does a candidate raise it?',
       });
     },
   },
@@ -107,7 +107,7 @@ export const election: readonly Scenario<RaftContract>[] = [
     points: 2,
     nodes: 3,
     seeds: SCRIPTED_SEEDS,
-    lookAt: 'what does a follower do when a heartbeat arrives, and how often is one sent?',
+    hint: 'what does a follower do when a heartbeat arrives, and how often is one sent?',
     run(cluster) {
       workloadOf(cluster).awaitLeader();
       cluster.run(500);
@@ -120,7 +120,7 @@ export const election: readonly Scenario<RaftContract>[] = [
     points: 2,
     nodes: 3,
     seeds: SCRIPTED_SEEDS,
-    lookAt: 'what does a leader do when it sees a higher term, in a request or in a reply? (§5.1)',
+    hint: 'what does a leader do when it sees a higher term, in a request or in a reply? (§5.1)',
     run(cluster) {
       const workload = workloadOf(cluster);
       const oldLeader = workload.awaitLeader();
@@ -144,7 +144,7 @@ export const election: readonly Scenario<RaftContract>[] = [
     points: 2,
     nodes: 5,
     seeds: SCRIPTED_SEEDS,
-    lookAt: 'how many votes make a majority, and whose are counted?',
+    hint: 'how many votes make a majority, and whose are counted?',
     run(cluster) {
       const workload = workloadOf(cluster);
       const leader = workload.awaitLeader();
@@ -161,7 +161,7 @@ export const election: readonly Scenario<RaftContract>[] = [
     points: 2,
     nodes: 4,
     seeds: SCRIPTED_SEEDS,
-    lookAt: 'what is a majority of four?',
+    hint: 'what is a majority of four?',
     run(cluster) {
       const workload = workloadOf(cluster);
       const leader = workload.awaitLeader();
@@ -179,12 +179,12 @@ export const election: readonly Scenario<RaftContract>[] = [
     points: 1,
     nodes: 7,
     seeds: { test: 3, grade: 20 },
-    lookAt: 'are election timeouts random, and drawn anew each time? (§5.2, split votes)',
+    hint: 'are election timeouts random, and drawn anew each time? (§5.2, split votes)',
     run(cluster) {
       const workload = workloadOf(cluster);
       workload.awaitLeader();
       for (let round = 0; round < 6; round++) {
-        const isolatedNodes = cluster.draw.shuffle(cluster.nodes).slice(0, 3);
+        const isolatedNodes = cluster.rng.shuffle(cluster.nodes).slice(0, 3);
         for (const node of isolatedNodes) cluster.isolate(node);
         workload.awaitLeader(without(cluster.nodes, ...isolatedNodes));
         cluster.heal();
@@ -198,14 +198,14 @@ export const election: readonly Scenario<RaftContract>[] = [
     points: 2,
     nodes: 5,
     seeds: { test: 12, grade: 100 },
-    lookAt: 'is the candidate that counts a vote still the candidate that asked for it?',
-    ...planned(actions, (draw) => [
+    hint: 'is the candidate that counts a vote still the candidate that asked for it?',
+    ...definePlan(actions, (rng) => [
       {
         atMs: 0,
         do: 'network',
         profile: {
-          tailChance: draw.pick([0.2, 0.5]),
-          tailMs: draw.pick([400, 1200]),
+          tailChance: rng.pick([0.2, 0.5]),
+          tailMs: rng.pick([400, 1200]),
           duplicateChance: 0.2,
         },
       },
@@ -230,9 +230,9 @@ export const election: readonly Scenario<RaftContract>[] = [
     points: 1,
     nodes: 5,
     seeds: RANDOM_PLAN_SEEDS,
-    lookAt: 'what happens between asking for votes and counting them?',
-    ...planned(actions, (draw, ids) =>
-      drawPlan([draw, ids], {
+    hint: 'what happens between asking for votes and counting them?',
+    ...definePlan(actions, (rng, ids) =>
+      drawPlan([rng, ids], {
         durationMs: 4000,
         faults: [
           'isolateLeader',
@@ -257,7 +257,7 @@ export const election: readonly Scenario<RaftContract>[] = [
     points: 2,
     nodes: 5,
     seeds: SCRIPTED_SEEDS,
-    lookAt: 'what does a candidate forget when it hears of a leader of its own term?',
+    hint: 'what does a candidate forget when it hears of a leader of its own term?',
     run(cluster) {
       const workload = workloadOf(cluster);
       const { n1, n2, n3, n4, n5 } = cluster.ids;
@@ -296,7 +296,7 @@ export const election: readonly Scenario<RaftContract>[] = [
     points: 1,
     nodes: 5,
     seeds: SCRIPTED_SEEDS,
-    lookAt: 'which AppendEntries reset the election timer, and does one of an older term?',
+    hint: 'which AppendEntries reset the election timer, and does one of an older term?',
     run(cluster) {
       const workload = workloadOf(cluster);
       const oldLeader = workload.awaitLeader();
@@ -318,14 +318,14 @@ export const election: readonly Scenario<RaftContract>[] = [
     points: 1,
     nodes: 3,
     seeds: SCRIPTED_SEEDS,
-    lookAt: 'which clock says how long ago a leader was heard: the one that people can set?',
+    hint: 'which clock says how long ago a leader was heard: the one that people can set?',
     run(cluster) {
       const workload = workloadOf(cluster);
       const leader = workload.awaitLeader();
       const term = workload.termOf(leader);
       expectFollowed(cluster, leader);
       for (const ms of [60_000, 60_000, -90_000, 60_000, 60_000]) {
-        cluster.run(cluster.draw.int(50, 150));
+        cluster.run(cluster.rng.int(50, 150));
         for (const node of cluster.nodes) cluster.jumpClock(node, ms);
         cluster.run(400);
         const currentTerm = workload.termOf(workload.awaitLeader());
@@ -347,7 +347,7 @@ export const election: readonly Scenario<RaftContract>[] = [
     nodes: 3,
     sizes: [3, 2],
     seeds: SLOW_SCENARIO_SEEDS,
-    lookAt: 'does a node wait longer after each campaign that fails, or give up?',
+    hint: 'does a node wait longer after each campaign that fails, or give up?',
     run(cluster) {
       workloadOf(cluster).awaitLeader();
       cluster.partition();
@@ -365,7 +365,7 @@ export const election: readonly Scenario<RaftContract>[] = [
     title: 'under any mix of network faults, a connected majority agrees on one leader',
     points: 1,
     seeds: { test: 10, grade: 100 },
-    lookAt: 'which message or timer finds a node in a state that it was not written for?',
+    hint: 'which message or timer finds a node in a state that it was not written for?',
     ...SWARMS.elections,
   },
 ];

@@ -1,6 +1,6 @@
 /** Part B: log replication. All nodes apply the same entries in the same order (§5.3, §5.4). */
 
-import { planned, type Scenario } from 'faultlab';
+import { definePlan, type Scenario } from 'faultlab';
 import { without } from '../../kit/nodes.ts';
 import { SPECIAL_CHARACTERS } from '../checks/commands.ts';
 import { BACKLOG_MAX, LONGEST_COMMAND_CHARACTERS, LONGEST_FAULT_MS } from '../checks/envelope.ts';
@@ -58,8 +58,7 @@ export const replication: readonly Scenario<RaftContract>[] = [
     points: 1,
     nodes: 3,
     seeds: SCRIPTED_SEEDS,
-    lookAt:
-      'how does an entry come from propose() to the others, and how do they learn of its commit?',
+    hint: 'how does an entry come from propose() to the others, and how do they learn of its commit?',
     run(cluster) {
       const workload = workloadOf(cluster);
       for (let i = 0; i < 5; i++) workload.commit();
@@ -71,7 +70,7 @@ export const replication: readonly Scenario<RaftContract>[] = [
     points: 1,
     nodes: 3,
     seeds: SCRIPTED_SEEDS,
-    lookAt: 'what does the leader do with a follower that does not answer? (§5.3)',
+    hint: 'what does the leader do with a follower that does not answer? (§5.3)',
     run(cluster) {
       const workload = workloadOf(cluster);
       const { leader } = workload.commit();
@@ -89,7 +88,7 @@ export const replication: readonly Scenario<RaftContract>[] = [
     points: 1,
     nodes: 5,
     seeds: SCRIPTED_SEEDS,
-    lookAt: 'what does the leader count before it moves commitIndex? (Figure 2, Rules for Servers)',
+    hint: 'what does the leader count before it moves commitIndex? (Figure 2, Rules for Servers)',
     run(cluster) {
       const workload = workloadOf(cluster);
       const { leader } = workload.commit();
@@ -107,8 +106,7 @@ export const replication: readonly Scenario<RaftContract>[] = [
     points: 3,
     nodes: 5,
     seeds: SCRIPTED_SEEDS,
-    lookAt:
-      'may a leader call an entry of an older term committed because a majority has it? (§5.4.2)',
+    hint: 'may a leader call an entry of an older term committed because a majority has it? (§5.4.2)',
     run(cluster) {
       const workload = workloadOf(cluster);
       const { n1, n2, n3, n4, n5 } = cluster.ids;
@@ -152,7 +150,7 @@ export const replication: readonly Scenario<RaftContract>[] = [
     points: 1,
     nodes: 3,
     seeds: SCRIPTED_SEEDS,
-    lookAt: 'what does a follower do with entries that conflict with the leader’s? (§5.3)',
+    hint: 'what does a follower do with entries that conflict with the leader’s? (§5.3)',
     run(cluster) {
       const workload = workloadOf(cluster);
       const { leader } = workload.commit();
@@ -176,7 +174,7 @@ export const replication: readonly Scenario<RaftContract>[] = [
     points: 1,
     nodes: 5,
     seeds: SCRIPTED_SEEDS,
-    lookAt: 'by how much does nextIndex go back when a follower refuses? (end of §5.3)',
+    hint: 'by how much does nextIndex go back when a follower refuses? (end of §5.3)',
     run(cluster) {
       const workload = workloadOf(cluster);
       const { leader } = workload.commit();
@@ -216,7 +214,7 @@ export const replication: readonly Scenario<RaftContract>[] = [
     points: 1,
     nodes: 3,
     seeds: SCRIPTED_SEEDS,
-    lookAt: 'which of two logs is more up to date? (§5.4.1, last paragraph)',
+    hint: 'which of two logs is more up to date? (§5.4.1, last paragraph)',
     run(cluster) {
       const workload = workloadOf(cluster);
       const { n1, n2, n3 } = cluster.ids;
@@ -244,7 +242,7 @@ export const replication: readonly Scenario<RaftContract>[] = [
     points: 1,
     nodes: 3,
     seeds: SCRIPTED_SEEDS,
-    lookAt: 'when exactly may a follower delete entries? (Figure 2, AppendEntries, 3)',
+    hint: 'when exactly may a follower delete entries? (Figure 2, AppendEntries, 3)',
     run(cluster) {
       const workload = workloadOf(cluster);
       const { n1, n2, n3 } = cluster.ids;
@@ -278,7 +276,7 @@ export const replication: readonly Scenario<RaftContract>[] = [
     points: 1,
     nodes: 3,
     seeds: SCRIPTED_SEEDS,
-    lookAt: 'what is sent while an earlier AppendEntries has not been answered yet?',
+    hint: 'what is sent while an earlier AppendEntries has not been answered yet?',
     run(cluster) {
       const workload = workloadOf(cluster);
       // Messages stay in order, or else a leader that pipelines would have to repeat some.
@@ -308,8 +306,7 @@ export const replication: readonly Scenario<RaftContract>[] = [
     points: 1,
     nodes: 5,
     seeds: SCRIPTED_SEEDS,
-    lookAt:
-      'which parts of nextIndex and matchIndex may outlive a term? (Figure 2, volatile state on leaders)',
+    hint: 'which parts of nextIndex and matchIndex may outlive a term? (Figure 2, volatile state on leaders)',
     run(cluster) {
       const workload = workloadOf(cluster);
       const { n1, n2, n3, n4, n5 } = cluster.ids;
@@ -358,7 +355,7 @@ export const replication: readonly Scenario<RaftContract>[] = [
     points: 1,
     nodes: 3,
     seeds: SCRIPTED_SEEDS,
-    lookAt: 'what does success in a reply say, and about which index?',
+    hint: 'what does success in a reply say, and about which index?',
     run(cluster) {
       const workload = workloadOf(cluster);
       const { n1, n2, n3 } = cluster.ids;
@@ -379,9 +376,9 @@ export const replication: readonly Scenario<RaftContract>[] = [
     points: 1,
     nodes: 5,
     seeds: RANDOM_PLAN_SEEDS,
-    lookAt: 'after each await: is this still the same term, and am I still its leader?',
-    ...planned(actions, (draw, ids) =>
-      drawPlan([draw, ids], {
+    hint: 'after each await: is this still the same term, and am I still its leader?',
+    ...definePlan(actions, (rng, ids) =>
+      drawPlan([rng, ids], {
         durationMs: 5000,
         faults: [
           'isolateLeader',
@@ -401,14 +398,14 @@ export const replication: readonly Scenario<RaftContract>[] = [
     points: 1,
     nodes: 3,
     seeds: SCRIPTED_SEEDS,
-    lookAt: 'what does a new entry wait for before it is sent, and a commit before it is seen?',
+    hint: 'what does a new entry wait for before it is sent, and a commit before it is seen?',
     run(cluster) {
       const workload = workloadOf(cluster);
       const { leader } = workload.commit();
       const count = 20;
       let totalLatencyMs = 0;
       for (let i = 0; i < count; i++) {
-        cluster.run(cluster.draw.int(20, 70));
+        cluster.run(cluster.rng.int(20, 70));
         const startedMs = cluster.nowMs;
         const command = workload.propose(leader)?.command ?? '';
         cluster.runUntil(() => workload.isApplied(command, [leader]), 1000);
@@ -429,7 +426,7 @@ export const replication: readonly Scenario<RaftContract>[] = [
     points: 1,
     nodes: 3,
     seeds: SCRIPTED_SEEDS,
-    lookAt: 'which messages reset the election timer, and does one that is refused?',
+    hint: 'which messages reset the election timer, and does one that is refused?',
     run(cluster) {
       const workload = workloadOf(cluster);
       const { n1, n2, n3 } = cluster.ids;
@@ -453,7 +450,7 @@ export const replication: readonly Scenario<RaftContract>[] = [
     points: 1,
     nodes: 3,
     seeds: SLOW_SCENARIO_SEEDS,
-    lookAt: 'how much does one AppendEntries carry at most? (handout, The contract)',
+    hint: 'how much does one AppendEntries carry at most? (handout, The contract)',
     run(cluster) {
       const workload = workloadOf(cluster);
       // On even seeds the follower is isolated from the start, so it also misses the leader's
@@ -483,7 +480,7 @@ export const replication: readonly Scenario<RaftContract>[] = [
     points: 1,
     nodes: 1,
     seeds: SCRIPTED_SEEDS,
-    lookAt: 'what happens only when a reply arrives, though it could be known before?',
+    hint: 'what happens only when a reply arrives, though it could be known before?',
     run(cluster) {
       const workload = workloadOf(cluster);
       for (let i = 0; i < 3; i++) workload.commit();
@@ -495,8 +492,7 @@ export const replication: readonly Scenario<RaftContract>[] = [
     points: 1,
     nodes: 3,
     seeds: SCRIPTED_SEEDS,
-    lookAt:
-      'up to which entry has an AppendEntries shown that the logs agree? (Figure 2, AppendEntries, 5)',
+    hint: 'up to which entry has an AppendEntries shown that the logs agree? (Figure 2, AppendEntries, 5)',
     run(cluster) {
       const workload = workloadOf(cluster);
       const { n1, n2, n3 } = cluster.ids;
@@ -519,7 +515,7 @@ export const replication: readonly Scenario<RaftContract>[] = [
     points: 1,
     nodes: 3,
     seeds: SCRIPTED_SEEDS,
-    lookAt: 'is matchIndex worked out from what was sent, or from what it was before?',
+    hint: 'is matchIndex worked out from what was sent, or from what it was before?',
     run(cluster) {
       const workload = workloadOf(cluster);
       const { n1, n2, n3 } = cluster.ids;
@@ -544,7 +540,7 @@ export const replication: readonly Scenario<RaftContract>[] = [
     nodes: 3,
     sizes: [3, 5, 3, 4],
     seeds: SCRIPTED_SEEDS,
-    lookAt: 'what makes the leader send again, when a message or its reply never arrives?',
+    hint: 'what makes the leader send again, when a message or its reply never arrives?',
     run(cluster) {
       workloadOf(cluster).commit();
       injectIntoMinority(cluster);
@@ -556,7 +552,7 @@ export const replication: readonly Scenario<RaftContract>[] = [
     points: 1,
     nodes: 3,
     seeds: { test: 1, grade: 5 },
-    lookAt: 'does anything depend on what a command says, on its length, or on how many wait?',
+    hint: 'does anything depend on what a command says, on its length, or on how many wait?',
     run(cluster) {
       const workload = workloadOf(cluster);
       const { leader } = workload.commit();
@@ -580,7 +576,7 @@ export const replication: readonly Scenario<RaftContract>[] = [
     points: 1,
     nodes: 3,
     seeds: { test: 1, grade: 5 },
-    lookAt: 'does the first entry of a new leader always travel with all that come before it?',
+    hint: 'does the first entry of a new leader always travel with all that come before it?',
     run(cluster) {
       const workload = workloadOf(cluster);
       const { n1, n2, n3 } = cluster.ids;
@@ -614,7 +610,7 @@ export const replication: readonly Scenario<RaftContract>[] = [
     nodes: 3,
     sizes: [3, 5, 3, 4],
     seeds: SWARM_SEEDS,
-    lookAt: 'what does this code assume of logs that differ in several terms? (Figures 7 and 8)',
+    hint: 'what does this code assume of logs that differ in several terms? (Figures 7 and 8)',
     ...leaderChurnScenario({ hasCrashes: false, hasSnapshots: false }),
   },
   {
@@ -622,7 +618,7 @@ export const replication: readonly Scenario<RaftContract>[] = [
     title: 'under any mix of network faults, a connected majority commits',
     points: 1,
     seeds: SWARM_SEEDS,
-    lookAt: 'what if this message comes twice, never, or after one that was sent later?',
+    hint: 'what if this message comes twice, never, or after one that was sent later?',
     ...SWARMS.replication,
   },
 ];

@@ -1,6 +1,6 @@
 /** Part C: persistence. Terms, votes and entries survive crashes (Figure 2, persistent state). */
 
-import { type NodeId, planned, type Scenario } from 'faultlab';
+import { definePlan, type NodeId, type Scenario } from 'faultlab';
 import { crashAll, restartAll } from '../../kit/faults.ts';
 import { without } from '../../kit/nodes.ts';
 import {
@@ -199,7 +199,7 @@ export const persistence: readonly Scenario<RaftContract>[] = [
     nodes: 3,
     sizes: [3, 3, 1],
     seeds: SCRIPTED_SEEDS,
-    lookAt: 'what is on the disk when a command is called committed?',
+    hint: 'what is on the disk when a command is called committed?',
     run(cluster) {
       const workload = workloadOf(cluster);
       const commands: string[] = [];
@@ -231,7 +231,7 @@ export const persistence: readonly Scenario<RaftContract>[] = [
     points: 1,
     nodes: 3,
     seeds: SCRIPTED_SEEDS,
-    lookAt: 'what must be durable before a follower may answer AppendEntries? (Figure 2)',
+    hint: 'what must be durable before a follower may answer AppendEntries? (Figure 2)',
     run(cluster) {
       const workload = workloadOf(cluster);
       for (const node of cluster.nodes) cluster.onCrash(node, 'lose');
@@ -256,7 +256,7 @@ export const persistence: readonly Scenario<RaftContract>[] = [
     points: 2,
     nodes: 3,
     seeds: SCRIPTED_SEEDS,
-    lookAt: 'is the leader’s own copy durable when it is counted? (thesis §10.2.1)',
+    hint: 'is the leader’s own copy durable when it is counted? (thesis §10.2.1)',
     run(cluster) {
       const { n1, n2 } = cluster.ids;
       // On even seeds the disk is slow from the leader's first entry on, which may be a no-op.
@@ -272,13 +272,13 @@ export const persistence: readonly Scenario<RaftContract>[] = [
     points: 1,
     nodes: 3,
     seeds: { test: 6, grade: 60 },
-    lookAt: 'in which order do the parts of your state reach the disk?',
+    hint: 'in which order do the parts of your state reach the disk?',
     run(cluster) {
       const schedule = { rounds: 6, commands: 5, intervalMs: 60, recoveryMs: 100 };
       crashWhileProposing(cluster, schedule, (node) => {
-        const boundary = cluster.draw.pick(['fsync', 'write', 'send'] as const);
-        cluster.onCrash(node, cluster.draw.pick(['lose', 'keep', 'torn'] as const));
-        cluster.crashAt(node, boundary, cluster.draw.int(1, 4));
+        const boundary = cluster.rng.pick(['fsync', 'write', 'send'] as const);
+        cluster.onCrash(node, cluster.rng.pick(['lose', 'keep', 'torn'] as const));
+        cluster.crashAt(node, boundary, cluster.rng.int(1, 4));
       });
       cluster.sometimes('a node crashed at a boundary', cluster.faultCount('crash') > 0);
     },
@@ -289,18 +289,18 @@ export const persistence: readonly Scenario<RaftContract>[] = [
     points: 2,
     nodes: 5,
     seeds: { test: 15, grade: 100 },
-    lookAt: 'where are currentTerm and votedFor when the vote leaves?',
+    hint: 'where are currentTerm and votedFor when the vote leaves?',
     run(cluster) {
       const workload = workloadOf(cluster);
       // Vote RPCs are slow, so several candidates ask in the same term; voters crash on voting.
-      cluster.filter((m) => (m.method === 'requestVote' ? cluster.draw.int(1, 60) : undefined));
+      cluster.filter((m) => (m.method === 'requestVote' ? cluster.rng.int(1, 60) : undefined));
       // Reads are slow too, so requests arrive while a node is still recovering its state.
       for (const node of cluster.nodes) {
         cluster.onCrash(node, 'lose');
         cluster.disk(node, { writeMs: 15 });
       }
       for (let round = 0; round < 6; round++) {
-        for (const node of cluster.draw.shuffle(cluster.nodes).slice(0, 2)) {
+        for (const node of cluster.rng.shuffle(cluster.nodes).slice(0, 2)) {
           cluster.crashAt(node, 'send', 1, 'requestVote.reply');
         }
         const leader = workload.leader();
@@ -321,19 +321,19 @@ export const persistence: readonly Scenario<RaftContract>[] = [
     points: 1,
     nodes: 3,
     seeds: { test: 8, grade: 40 },
-    lookAt: 'how does a node tell a record that was cut off from a whole one?',
+    hint: 'how does a node tell a record that was cut off from a whole one?',
     run(cluster) {
       const workload = workloadOf(cluster);
       for (let round = 0; round < 5; round++) {
         workload.commit();
         const leader = workload.awaitLeader();
         for (let i = 0; i < 4; i++) workload.propose(leader);
-        cluster.run(cluster.draw.real(0.2, 6));
-        powerOff(cluster, cluster.draw.chance(0.7) ? 'torn' : 'seeded');
+        cluster.run(cluster.rng.real(0.2, 6));
+        powerOff(cluster, cluster.rng.chance(0.7) ? 'torn' : 'seeded');
         restartAll(cluster);
       }
       workload.commit();
-      crashLoop(cluster, cluster.draw.pick(cluster.nodes));
+      crashLoop(cluster, cluster.rng.pick(cluster.nodes));
       workload.commit();
     },
   },
@@ -343,7 +343,7 @@ export const persistence: readonly Scenario<RaftContract>[] = [
     points: 2,
     nodes: 3,
     seeds: { test: 6, grade: 30 },
-    lookAt: 'what does a node know about its disk after an fsync has failed?',
+    hint: 'what does a node know about its disk after an fsync has failed?',
     run(cluster) {
       const workload = workloadOf(cluster);
       const { n1, n2, n3 } = cluster.ids;
@@ -380,9 +380,9 @@ export const persistence: readonly Scenario<RaftContract>[] = [
     points: 1,
     nodes: 3,
     seeds: RANDOM_PLAN_SEEDS,
-    lookAt: 'what leaves the leader before its own write is durable, and who counts on it?',
-    ...planned(actions, (draw, ids) =>
-      drawPlan([draw, ids], {
+    hint: 'what leaves the leader before its own write is durable, and who counts on it?',
+    ...definePlan(actions, (rng, ids) =>
+      drawPlan([rng, ids], {
         durationMs: 5000,
         faults: ['crashLeaderAtFsync', 'crashLeader', 'crash', 'powerCycle', 'isolateLeader'],
       }),
@@ -395,9 +395,9 @@ export const persistence: readonly Scenario<RaftContract>[] = [
     points: 1,
     nodes: 5,
     seeds: RANDOM_PLAN_SEEDS,
-    lookAt: 'is everything that this reply promises on the disk?',
-    ...planned(actions, (draw, ids) =>
-      drawPlan([draw, ids], {
+    hint: 'is everything that this reply promises on the disk?',
+    ...definePlan(actions, (rng, ids) =>
+      drawPlan([rng, ids], {
         durationMs: 5000,
         faults: [
           'crashLeader',
@@ -417,7 +417,7 @@ export const persistence: readonly Scenario<RaftContract>[] = [
     points: 1,
     nodes: 3,
     seeds: SCRIPTED_SEEDS,
-    lookAt: 'a vote for oneself is a vote: where is it when it is counted?',
+    hint: 'a vote for oneself is a vote: where is it when it is counted?',
     run(cluster) {
       const workload = workloadOf(cluster);
       const { n1, n2, n3 } = cluster.ids;
@@ -446,7 +446,7 @@ export const persistence: readonly Scenario<RaftContract>[] = [
     points: 1,
     nodes: 3,
     seeds: SCRIPTED_SEEDS,
-    lookAt: 'what does a follower answer when it has the entry already, but its disk does not?',
+    hint: 'what does a follower answer when it has the entry already, but its disk does not?',
     run(cluster) {
       const workload = workloadOf(cluster);
       const { n1, n2, n3 } = cluster.ids;
@@ -472,7 +472,7 @@ export const persistence: readonly Scenario<RaftContract>[] = [
     points: 1,
     nodes: 5,
     seeds: SCRIPTED_SEEDS,
-    lookAt: 'what may have changed while the candidate waited for its disk?',
+    hint: 'what may have changed while the candidate waited for its disk?',
     run(cluster) {
       const workload = workloadOf(cluster);
       const { n1, n2, n3, n4, n5 } = cluster.ids;
@@ -503,7 +503,7 @@ export const persistence: readonly Scenario<RaftContract>[] = [
     nodes: 3,
     seeds: { test: 1, grade: 5 },
     sweep: ['fsync', 'write'],
-    lookAt: 'which operation on the disk is the last one before the crash, and what does it leave?',
+    hint: 'which operation on the disk is the last one before the crash, and what does it leave?',
     run(cluster) {
       const workload = workloadOf(cluster);
       for (const node of cluster.nodes) cluster.onCrash(node, 'torn');
@@ -523,7 +523,7 @@ export const persistence: readonly Scenario<RaftContract>[] = [
     points: 1,
     nodes: 3,
     seeds: SCRIPTED_SEEDS,
-    lookAt: 'when does currentTerm reach the disk, if the node does not vote? (Figure 2)',
+    hint: 'when does currentTerm reach the disk, if the node does not vote? (Figure 2)',
     run(cluster) {
       const workload = workloadOf(cluster);
       const { n1, n2, n3 } = cluster.ids;
@@ -561,7 +561,7 @@ export const persistence: readonly Scenario<RaftContract>[] = [
     points: 1,
     nodes: 3,
     seeds: SCRIPTED_SEEDS,
-    lookAt: 'how do the files say that entries are gone?',
+    hint: 'how do the files say that entries are gone?',
     run(cluster) {
       const workload = workloadOf(cluster);
       const { n1, n2, n3 } = cluster.ids;
@@ -591,7 +591,7 @@ export const persistence: readonly Scenario<RaftContract>[] = [
     points: 1,
     nodes: 5,
     seeds: SCRIPTED_SEEDS,
-    lookAt: 'what does a node write when it boots, and is the vote in it?',
+    hint: 'what does a node write when it boots, and is the vote in it?',
     run(cluster) {
       const workload = workloadOf(cluster);
       const { n1, n2, n3, n4, n5 } = cluster.ids;
@@ -634,7 +634,7 @@ export const persistence: readonly Scenario<RaftContract>[] = [
     points: 1,
     nodes: 3,
     seeds: SCRIPTED_SEEDS,
-    lookAt: 'what does a node know of its own disk once its log has been replaced?',
+    hint: 'what does a node know of its own disk once its log has been replaced?',
     run(cluster) {
       const workload = workloadOf(cluster);
       const { n1, n2, n3 } = cluster.ids;
@@ -657,7 +657,7 @@ export const persistence: readonly Scenario<RaftContract>[] = [
     points: 1,
     nodes: 3,
     seeds: { test: 6, grade: 30 },
-    lookAt: 'what do the files look like after this crash, and after the next one?',
+    hint: 'what do the files look like after this crash, and after the next one?',
     run: (cluster) =>
       runDiskFaultMatrix(cluster, { operations: LOG_OPERATIONS, faults: CRASHES, rounds: 18 }),
   },
@@ -667,7 +667,7 @@ export const persistence: readonly Scenario<RaftContract>[] = [
     points: 1,
     nodes: 3,
     seeds: SCRIPTED_SEEDS,
-    lookAt: 'does every fsync report to the same place: of a vote, of entries, and at a boot?',
+    hint: 'does every fsync report to the same place: of a vote, of entries, and at a boot?',
     run(cluster) {
       runDiskFaultMatrix(cluster, { operations: LOG_OPERATIONS, faults: FAILED_FSYNCS, rounds: 9 });
       failFsyncDuringCampaign(cluster);
@@ -680,7 +680,7 @@ export const persistence: readonly Scenario<RaftContract>[] = [
     nodes: 3,
     sizes: [3, 3, 5],
     seeds: { test: 15, grade: 100 },
-    lookAt: 'is the log in the files the log in memory, also after entries were replaced?',
+    hint: 'is the log in the files the log in memory, also after entries were replaced?',
     ...leaderChurnScenario({ hasCrashes: true, hasSnapshots: false }),
   },
   {
@@ -688,7 +688,7 @@ export const persistence: readonly Scenario<RaftContract>[] = [
     title: 'under any mix of faults of disks and network, nothing that was promised is lost',
     points: 1,
     seeds: SWARM_SEEDS,
-    lookAt: 'what can arrive while a write is under way, and which fsync does its reply wait for?',
+    hint: 'what can arrive while a write is under way, and which fsync does its reply wait for?',
     ...SWARMS.persistence,
   },
 ];

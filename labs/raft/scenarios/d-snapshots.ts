@@ -1,9 +1,10 @@
 /** Part D: snapshots and log compaction (§7). */
 
-import { type NodeId, planned, type Scenario } from 'faultlab';
+import { definePlan, type NodeId, type Scenario } from 'faultlab';
 import { pickBySeed } from '../../kit/cases.ts';
 import { crashAll, restartAll } from '../../kit/faults.ts';
 import { without } from '../../kit/nodes.ts';
+import { acknowledgedStateOf } from '../checks/acknowledged-state.ts';
 import {
   CRASHES,
   FAILED_FSYNCS,
@@ -22,7 +23,6 @@ import { lastPositionOf } from '../checks/messages.ts';
 import { bounce } from '../checks/plans/hunt-actions.ts';
 import { leaderChurnScenario } from '../checks/plans/leader-changes.ts';
 import { actions, drawPlan } from '../checks/plans/steady-load.ts';
-import { promisesOf } from '../checks/promises.ts';
 import { receivedStateOf } from '../checks/received-state.ts';
 import { RANDOM_PLAN_SEEDS, SCRIPTED_SEEDS, SWARM_SEEDS } from '../checks/seeds.ts';
 import {
@@ -177,7 +177,7 @@ function delaySnapshotPastTerm(cluster: RaftCluster, { isBooting }: { isBooting:
   const delayedSnapshot = delayNewSnapshot(cluster, follower, arrivalMs);
   for (const node of others) bounce(cluster, { node });
   cluster.run(Math.max(0, arrivalMs - 100 - cluster.nowMs));
-  const term = promisesOf(cluster, follower).term.value;
+  const term = acknowledgedStateOf(cluster, follower).term.value;
   if (delayedSnapshot !== undefined && delayedSnapshot.term < term && cluster.nowMs < arrivalMs) {
     cluster.note(
       `${follower} is in term ${term}; a snapshot of term ${delayedSnapshot.term} is on its way`,
@@ -196,7 +196,7 @@ function delaySnapshotPastTerm(cluster: RaftCluster, { isBooting }: { isBooting:
       ruleId: 'stale-term',
       rule: 'A request of an older term is refused (Raft §5.1; Figure 13, 1)',
       evidence: `${follower} was in term ${term} when installSnapshot of term ${delayedSnapshot.term} came from ${delayedSnapshot.leaderId}, and has restored it`,
-      lookAt: 'what does the handler of InstallSnapshot compare first?',
+      hint: 'what does the handler of InstallSnapshot compare first?',
     });
   }
   cluster.filter(undefined);
@@ -254,7 +254,7 @@ export const snapshots: readonly Scenario<RaftContract>[] = [
     points: 1,
     nodes: 3,
     seeds: SCRIPTED_SEEDS,
-    lookAt: 'when is the part of the log that a snapshot replaces cut from the files?',
+    hint: 'when is the part of the log that a snapshot replaces cut from the files?',
     run(cluster) {
       const workload = workloadOf(cluster);
       stateMachinesOf(cluster).snapshotEvery = 10;
@@ -295,7 +295,7 @@ export const snapshots: readonly Scenario<RaftContract>[] = [
     points: 1,
     nodes: 3,
     seeds: SCRIPTED_SEEDS,
-    lookAt: 'what does the leader send when nextIndex lies before its first entry? (Figure 13)',
+    hint: 'what does the leader send when nextIndex lies before its first entry? (Figure 13)',
     run(cluster) {
       const workload = workloadOf(cluster);
       stateMachinesOf(cluster).snapshotEvery = 5;
@@ -334,8 +334,7 @@ export const snapshots: readonly Scenario<RaftContract>[] = [
     points: 1,
     nodes: 3,
     seeds: { test: 6, grade: 30 },
-    lookAt:
-      'which files hold the snapshot and the rest of the log, and can one be newer than the other?',
+    hint: 'which files hold the snapshot and the rest of the log, and can one be newer than the other?',
     run(cluster) {
       const workload = workloadOf(cluster);
       if (cluster.seed % 6 === 0) {
@@ -349,7 +348,7 @@ export const snapshots: readonly Scenario<RaftContract>[] = [
       const commands: string[] = [];
       for (let round = 0; round < 4; round++) {
         for (let i = 0; i < 5; i++) commands.push(workload.commit().command);
-        cluster.run(cluster.draw.real(0, 8));
+        cluster.run(cluster.rng.real(0, 8));
         crashAll(cluster);
         restartAll(cluster);
         workload.commit();
@@ -370,7 +369,7 @@ export const snapshots: readonly Scenario<RaftContract>[] = [
     points: 1,
     nodes: 3,
     seeds: SCRIPTED_SEEDS,
-    lookAt: 'what is a snapshot worth that ends before what has been applied already?',
+    hint: 'what is a snapshot worth that ends before what has been applied already?',
     run(cluster) {
       const workload = workloadOf(cluster);
       const { n1, n2, n3 } = cluster.ids;
@@ -405,14 +404,14 @@ export const snapshots: readonly Scenario<RaftContract>[] = [
     points: 1,
     nodes: 3,
     seeds: { test: 10, grade: 80 },
-    lookAt: 'is there an instant at which neither the old files nor the new ones are complete?',
+    hint: 'is there an instant at which neither the old files nor the new ones are complete?',
     run(cluster) {
       stateMachinesOf(cluster).snapshotEvery = 4;
       const schedule = { rounds: 5, commands: 8, intervalMs: 40, recoveryMs: 150 };
       crashWhileProposing(cluster, schedule, (node) => {
-        cluster.onCrash(node, cluster.draw.pick(['lose', 'torn', 'keep', 'seeded'] as const));
-        const boundary = cluster.draw.pick(['fsync', 'write'] as const);
-        cluster.crashAt(node, boundary, cluster.draw.int(1, 12));
+        cluster.onCrash(node, cluster.rng.pick(['lose', 'torn', 'keep', 'seeded'] as const));
+        const boundary = cluster.rng.pick(['fsync', 'write'] as const);
+        cluster.crashAt(node, boundary, cluster.rng.int(1, 12));
       });
       expectSnapshotDurable(cluster);
     },
@@ -423,11 +422,11 @@ export const snapshots: readonly Scenario<RaftContract>[] = [
     points: 1,
     nodes: 3,
     seeds: RANDOM_PLAN_SEEDS,
-    lookAt: 'which index does each part of the code mean: that of the log, or that of the array?',
-    ...planned(actions, (draw, ids) =>
-      drawPlan([draw, ids], {
+    hint: 'which index does each part of the code mean: that of the log, or that of the array?',
+    ...definePlan(actions, (rng, ids) =>
+      drawPlan([rng, ids], {
         durationMs: 5000,
-        snapshotEvery: draw.int(3, 10),
+        snapshotEvery: rng.int(3, 10),
         faults: ['isolateLeader', 'crashLeader', 'crash', 'isolate', 'powerCycle', 'pauseLeader'],
       }),
     ),
@@ -443,7 +442,7 @@ export const snapshots: readonly Scenario<RaftContract>[] = [
     points: 1,
     nodes: 3,
     seeds: SCRIPTED_SEEDS,
-    lookAt: 'how much of a log may stay after a snapshot that contradicts it? (Figure 13, 6–7)',
+    hint: 'how much of a log may stay after a snapshot that contradicts it? (Figure 13, 6–7)',
     run(cluster) {
       const workload = workloadOf(cluster);
       const { n1, n2, n3 } = cluster.ids;
@@ -485,7 +484,7 @@ export const snapshots: readonly Scenario<RaftContract>[] = [
     points: 1,
     nodes: 3,
     seeds: SCRIPTED_SEEDS,
-    lookAt: 'may acknowledged entries be dropped when a snapshot arrives? (Figure 13, 6)',
+    hint: 'may acknowledged entries be dropped when a snapshot arrives? (Figure 13, 6)',
     run(cluster) {
       const workload = workloadOf(cluster);
       const { n1, n2, n3 } = cluster.ids;
@@ -530,7 +529,7 @@ export const snapshots: readonly Scenario<RaftContract>[] = [
       workload.commit({ nodes: [n2, n3] });
       cluster.restart(n1);
       deliverSnapshotOfLogPrefix(cluster);
-      for (const lag of [cluster.draw.int(1, 3), 0])
+      for (const lag of [cluster.rng.int(1, 3), 0])
         overlapSnapshot(cluster, { ...pickBySeed(cluster, OVERLAP_CASES), lag });
       expectSnapshotDurable(cluster);
     },
@@ -541,7 +540,7 @@ export const snapshots: readonly Scenario<RaftContract>[] = [
     points: 1,
     nodes: 3,
     seeds: SCRIPTED_SEEDS,
-    lookAt: 'what are the last index and term of a log without entries?',
+    hint: 'what are the last index and term of a log without entries?',
     run(cluster) {
       const workload = workloadOf(cluster);
       const { n1, n2, n3 } = cluster.ids;
@@ -566,7 +565,7 @@ export const snapshots: readonly Scenario<RaftContract>[] = [
     points: 1,
     nodes: 3,
     seeds: SCRIPTED_SEEDS,
-    lookAt: 'what does the leader conclude from the reply to InstallSnapshot?',
+    hint: 'what does the leader conclude from the reply to InstallSnapshot?',
     run(cluster) {
       const workload = workloadOf(cluster);
       const { n1, n2, n3 } = cluster.ids;
@@ -602,8 +601,7 @@ export const snapshots: readonly Scenario<RaftContract>[] = [
     points: 1,
     nodes: 3,
     seeds: SCRIPTED_SEEDS,
-    lookAt:
-      'does the log agree at an index that only the snapshot covers? (Figure 2, AppendEntries, 2)',
+    hint: 'does the log agree at an index that only the snapshot covers? (Figure 2, AppendEntries, 2)',
     run(cluster) {
       const workload = workloadOf(cluster);
       redeliverAllRequests(cluster, pickBySeed(cluster, COMPACTION_CASES));
@@ -628,20 +626,19 @@ export const snapshots: readonly Scenario<RaftContract>[] = [
     nodes: 3,
     sizes: [3, 3, 5],
     seeds: { test: 6, grade: 30 },
-    lookAt: 'what follows a snapshot that is lost, or is answered when there is a newer one?',
+    hint: 'what follows a snapshot that is lost, or is answered when there is a newer one?',
     run(cluster) {
-      const { draw, nodes } = cluster;
+      const { rng, nodes } = cluster;
       workloadOf(cluster).commit();
       injectIntoMinority(cluster, {
         afterCommand(leader) {
-          const node = draw.pick([leader, draw.pick(nodes)]);
-          if (draw.chance(0.6))
-            stateMachinesOf(cluster).takeSnapshot(node, { lag: draw.int(0, 2) });
+          const node = rng.pick([leader, rng.pick(nodes)]);
+          if (rng.chance(0.6)) stateMachinesOf(cluster).takeSnapshot(node, { lag: rng.int(0, 2) });
         },
       });
       if (cluster.seed % 3 === 1) loseSnapshots(cluster);
       for (let i = 0; i < 2; i++) workloadOf(cluster).commit();
-      expectSecondSnapshotDurable(cluster, draw.pick(nodes));
+      expectSecondSnapshotDurable(cluster, rng.pick(nodes));
     },
   },
   {
@@ -650,13 +647,13 @@ export const snapshots: readonly Scenario<RaftContract>[] = [
     points: 1,
     nodes: 3,
     seeds: { test: 9, grade: 45 },
-    lookAt: 'which files count if the work on a snapshot ends here, and what do they hold?',
+    hint: 'which files count if the work on a snapshot ends here, and what do they hold?',
     run(cluster) {
       const faults = [...CRASHES, ...FAILED_FSYNCS];
       stateMachinesOf(cluster).snapshotCharacters = 100;
       runDiskFaultMatrix(cluster, { operations: SNAPSHOT_OPERATIONS, faults, rounds: 20 });
       workloadOf(cluster).commit();
-      expectSecondSnapshotDurable(cluster, cluster.draw.pick(cluster.nodes));
+      expectSecondSnapshotDurable(cluster, cluster.rng.pick(cluster.nodes));
     },
   },
   {
@@ -666,10 +663,10 @@ export const snapshots: readonly Scenario<RaftContract>[] = [
     nodes: 3,
     sizes: [3, 3, 5],
     seeds: { test: 15, grade: 100 },
-    lookAt: 'what if two logs part just before a snapshot, at it, or just after it?',
+    hint: 'what if two logs part just before a snapshot, at it, or just after it?',
     ...LEADER_CHURN,
     prepare(cluster) {
-      stateMachinesOf(cluster).snapshotEvery = cluster.draw.pick([1, 2, 5]);
+      stateMachinesOf(cluster).snapshotEvery = cluster.rng.pick([1, 2, 5]);
     },
     run(cluster) {
       const [node = cluster.ids.n1] = LEADER_CHURN.run(cluster);
@@ -681,7 +678,7 @@ export const snapshots: readonly Scenario<RaftContract>[] = [
     title: 'under any mix of faults, with snapshots at any time, all logs stay one log',
     points: 1,
     seeds: SWARM_SEEDS,
-    lookAt: 'which index, kept across an await or in a message, can a snapshot have overtaken?',
+    hint: 'which index, kept across an await or in a message, can a snapshot have overtaken?',
     ...SWARMS.snapshots,
   },
 ];

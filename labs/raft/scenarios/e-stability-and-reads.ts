@@ -1,6 +1,6 @@
 /** Part E: stable leaders under partial partitions, and ReadIndex reads (thesis §6.4, §9.6). */
 
-import { type NodeId, planned, type Scenario, sortNodes } from 'faultlab';
+import { definePlan, type NodeId, type Scenario, sortNodes } from 'faultlab';
 import { without } from '../../kit/nodes.ts';
 import { injectIntoMinority } from '../checks/follower-faults.ts';
 import {
@@ -101,7 +101,7 @@ function delayRefusalPastTerm(cluster: RaftCluster, node: NodeId): void {
 }
 
 /** n2 campaigns first, and its request reaches n1 only when n1 has won that term. */
-function delayRivalVoteRequest(cluster: RaftCluster): void {
+function delayCompetingVoteRequest(cluster: RaftCluster): void {
   const { n1, n2, n3 } = cluster.ids;
   const delayMs = 2000;
   let hasRequestedVotes = false;
@@ -184,7 +184,7 @@ function expectPreVoteAfterBoot(cluster: RaftCluster, node: NodeId): void {
     ruleId: 'hopeless-term',
     rule: 'A node that could not win does not raise the term (pre-vote, thesis §9.6)',
     evidence: `${node} was restarted in term ${term}, has heard nobody since, and is in term ${workload.termOf(node)}`,
-    lookAt: 'does the first election timeout after a boot begin with a pre-vote, too?',
+    hint: 'does the first election timeout after a boot begin with a pre-vote, too?',
   });
 }
 
@@ -195,10 +195,10 @@ export const stabilityAndReads: readonly Scenario<RaftContract>[] = [
     points: 1,
     nodes: 3,
     seeds: SCRIPTED_SEEDS,
-    lookAt: 'what happens to the term of a node that cannot win? (thesis §9.6)',
+    hint: 'what happens to the term of a node that cannot win? (thesis §9.6)',
     run(cluster) {
       const workload = workloadOf(cluster);
-      if (cluster.seed % 2 === 0) delayRivalVoteRequest(cluster);
+      if (cluster.seed % 2 === 0) delayCompetingVoteRequest(cluster);
       const { leader } = workload.commit();
       const term = workload.termOf(leader);
       const isolatedFollower = firstFollowerOf(cluster, leader);
@@ -228,7 +228,7 @@ export const stabilityAndReads: readonly Scenario<RaftContract>[] = [
     nodes: 3,
     sizes: [3, 5, 4],
     seeds: SCRIPTED_SEEDS,
-    lookAt: 'how does a leader notice that nobody answers it? (thesis §6.2)',
+    hint: 'how does a leader notice that nobody answers it? (thesis §6.2)',
     run(cluster) {
       const workload = workloadOf(cluster);
       const { leader } = workload.commit();
@@ -256,7 +256,7 @@ export const stabilityAndReads: readonly Scenario<RaftContract>[] = [
     points: 1,
     nodes: 3,
     seeds: SCRIPTED_SEEDS,
-    lookAt: 'why should a node that hears the leader help another to depose it? (thesis §4.2.3)',
+    hint: 'why should a node that hears the leader help another to depose it? (thesis §4.2.3)',
     run(cluster) {
       const workload = workloadOf(cluster);
       const { leader } = workload.commit();
@@ -290,7 +290,7 @@ export const stabilityAndReads: readonly Scenario<RaftContract>[] = [
     points: 1,
     nodes: 3,
     seeds: SCRIPTED_SEEDS,
-    lookAt: 'what must a leader hear before it may answer? (thesis §6.4)',
+    hint: 'what must a leader hear before it may answer? (thesis §6.4)',
     run(cluster) {
       const workload = workloadOf(cluster);
       expectReadServed(cluster);
@@ -312,7 +312,7 @@ export const stabilityAndReads: readonly Scenario<RaftContract>[] = [
     points: 1,
     nodes: 5,
     seeds: SCRIPTED_SEEDS,
-    lookAt: 'can a leader be deposed without noticing?',
+    hint: 'can a leader be deposed without noticing?',
     run(cluster) {
       const workload = workloadOf(cluster);
       const { leader } = workload.commit();
@@ -338,7 +338,7 @@ export const stabilityAndReads: readonly Scenario<RaftContract>[] = [
     points: 1,
     nodes: 3,
     seeds: SCRIPTED_SEEDS,
-    lookAt: 'what does a new leader know of commitIndex? (§8, thesis §6.4 step 1)',
+    hint: 'what does a new leader know of commitIndex? (§8, thesis §6.4 step 1)',
     run(cluster) {
       const workload = workloadOf(cluster);
       const { n1, n2, n3 } = cluster.ids;
@@ -367,9 +367,9 @@ export const stabilityAndReads: readonly Scenario<RaftContract>[] = [
     points: 1,
     nodes: 5,
     seeds: RANDOM_PLAN_SEEDS,
-    lookAt: 'what does this leader know for sure at the moment it answers?',
-    ...planned(actions, (draw, ids) =>
-      drawPlan([draw, ids], {
+    hint: 'what does this leader know for sure at the moment it answers?',
+    ...definePlan(actions, (rng, ids) =>
+      drawPlan([rng, ids], {
         durationMs: 4500,
         faults: [
           'cutLinksToLeader',
@@ -380,7 +380,7 @@ export const stabilityAndReads: readonly Scenario<RaftContract>[] = [
           'read',
         ],
       }).map((step) =>
-        step.do === 'propose' && draw.chance(0.3) ? { ...step, do: 'read' as const } : step,
+        step.do === 'propose' && rng.chance(0.3) ? { ...step, do: 'read' as const } : step,
       ),
     ),
     run: (cluster) => expectReadServed(cluster, workloadOf(cluster).recover()),
@@ -391,7 +391,7 @@ export const stabilityAndReads: readonly Scenario<RaftContract>[] = [
     points: 1,
     nodes: 3,
     seeds: SCRIPTED_SEEDS,
-    lookAt: 'what exactly would a voter have to check before it says that it would vote?',
+    hint: 'what exactly would a voter have to check before it says that it would vote?',
     run(cluster) {
       const workload = workloadOf(cluster);
       const { n1, n2, n3 } = cluster.ids;
@@ -427,7 +427,7 @@ export const stabilityAndReads: readonly Scenario<RaftContract>[] = [
     points: 1,
     nodes: 3,
     seeds: SCRIPTED_SEEDS,
-    lookAt: 'what does a node do with the term in the reply to a pre-vote?',
+    hint: 'what does a node do with the term in the reply to a pre-vote?',
     run(cluster) {
       const workload = workloadOf(cluster);
       const { n1, n2, n3 } = cluster.ids;
@@ -453,7 +453,7 @@ export const stabilityAndReads: readonly Scenario<RaftContract>[] = [
     points: 1,
     nodes: 1,
     seeds: SCRIPTED_SEEDS,
-    lookAt: 'what does a read wait for when there is nobody to ask?',
+    hint: 'what does a read wait for when there is nobody to ask?',
     run(cluster) {
       // This read comes before the leader has committed anything, and no other read follows it.
       issueRead(cluster, workloadOf(cluster).awaitLeader());
@@ -468,7 +468,7 @@ export const stabilityAndReads: readonly Scenario<RaftContract>[] = [
     points: 1,
     nodes: 3,
     seeds: SCRIPTED_SEEDS,
-    lookAt: 'what does a leader answer when it is asked whether it would vote for somebody else?',
+    hint: 'what does a leader answer when it is asked whether it would vote for somebody else?',
     run(cluster) {
       const workload = workloadOf(cluster);
       const { leader } = workload.commit();
@@ -503,7 +503,7 @@ export const stabilityAndReads: readonly Scenario<RaftContract>[] = [
     nodes: 3,
     sizes: [3, 5, 4],
     seeds: { test: 6, grade: 30 },
-    lookAt: 'when was the request sent whose reply counts for this read?',
+    hint: 'when was the request sent whose reply counts for this read?',
     run(cluster) {
       const workload = workloadOf(cluster);
       const { leader } = workload.commit();
@@ -546,7 +546,7 @@ export const stabilityAndReads: readonly Scenario<RaftContract>[] = [
     nodes: 3,
     sizes: [3, 5, 5, 4],
     seeds: SCRIPTED_SEEDS,
-    lookAt: 'what can a minority do to a leader, or keep from it?',
+    hint: 'what can a minority do to a leader, or keep from it?',
     run(cluster) {
       const firstCommit = workloadOf(cluster).commit();
       injectIntoMinority(cluster, {
@@ -569,7 +569,7 @@ export const stabilityAndReads: readonly Scenario<RaftContract>[] = [
     points: 1,
     nodes: 3,
     seeds: SLOW_SCENARIO_SEEDS,
-    lookAt: 'can a new read or command put off an older read, or a heartbeat, again and again?',
+    hint: 'can a new read or command put off an older read, or a heartbeat, again and again?',
     run(cluster) {
       const workload = workloadOf(cluster);
       const firstCommit = workload.commit();
@@ -592,7 +592,7 @@ export const stabilityAndReads: readonly Scenario<RaftContract>[] = [
     title: 'under any mix of network faults, every read is fresh and is answered',
     points: 1,
     seeds: SWARM_SEEDS,
-    lookAt: 'what is left of a pre-vote or a round of reads when the term or the role changes?',
+    hint: 'what is left of a pre-vote or a round of reads when the term or the role changes?',
     ...SWARMS.reads,
   },
 ];

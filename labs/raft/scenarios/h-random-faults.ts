@@ -4,7 +4,7 @@
  * that another would reveal.
  */
 
-import { type Draw, type Hunt, type NodeId, type NodeIds, planned, type StepOf } from 'faultlab';
+import { definePlan, type Hunt, type NodeId, type NodeIds, type Rng, type StepOf } from 'faultlab';
 import { without } from '../../kit/nodes.ts';
 import { drawStep, type StepGenerators } from '../../kit/plans.ts';
 import { expectSteppedDown, usesPreVote } from '../checks/leadership.ts';
@@ -29,18 +29,18 @@ const FAULTS = {
   ...SCENARIO_FAULTS,
   replaceLeader: drawNode,
   bounce: drawNode,
-  crashAt: (draw, ids) => ({
-    ...drawNode(draw, ids),
-    ...draw.pick([
-      { boundary: 'send', after: draw.int(1, 2), method: draw.pick(METHODS) },
-      { boundary: draw.pick(['write', 'fsync'] as const), after: draw.int(1, 4) },
+  crashAt: (rng, ids) => ({
+    ...drawNode(rng, ids),
+    ...rng.pick([
+      { boundary: 'send', after: rng.int(1, 2), method: rng.pick(METHODS) },
+      { boundary: rng.pick(['write', 'fsync'] as const), after: rng.int(1, 4) },
     ] as const),
   }),
-  oneWay(draw, ids) {
-    const [from, to] = draw.shuffle(Object.values<NodeId>(ids)) as [NodeId, NodeId];
+  oneWay(rng, ids) {
+    const [from, to] = rng.shuffle(Object.values<NodeId>(ids)) as [NodeId, NodeId];
     return { from, to };
   },
-  slowDisk: (draw, ids) => ({ ...drawNode(draw, ids), fsyncMs: draw.pick([1, 30, 200]) }),
+  slowDisk: (rng, ids) => ({ ...drawNode(rng, ids), fsyncMs: rng.pick([1, 30, 200]) }),
 } satisfies StepGenerators;
 
 type Fault = keyof typeof FAULTS;
@@ -87,41 +87,41 @@ const SINGLE_NODE_FAULTS: readonly Fault[] = [
 ];
 
 function drawPlan(
-  draw: Draw,
+  rng: Rng,
   ids: NodeIds,
-  faultCount = draw.int(2, 12),
+  faultCount = rng.int(2, 12),
   candidateFaults = ALL_FAULTS,
 ): HuntStep[] {
-  const kinds = draw.shuffle(candidateFaults).slice(0, draw.int(1, 4));
+  const kinds = rng.shuffle(candidateFaults).slice(0, rng.int(1, 4));
   const steps: HuntStep[] = [];
-  const snapshotEvery = draw.pick([0, 0, 1, 3, 10]);
+  const snapshotEvery = rng.pick([0, 0, 1, 3, 10]);
   if (snapshotEvery > 0) steps.push({ atMs: 0, do: 'snapshots', every: snapshotEvery });
-  if (draw.chance(0.6)) steps.push({ atMs: 1, do: 'network', profile: drawNetwork(draw) });
-  const intervalMs = draw.pick(FAULT_INTERVALS_MS);
-  const commands = draw.pick([1, 3, 8]);
-  const repairChance = draw.pick([0.3, 0.8, 1]);
-  let atMs = draw.int(150, 500);
+  if (rng.chance(0.6)) steps.push({ atMs: 1, do: 'network', profile: drawNetwork(rng) });
+  const intervalMs = rng.pick(FAULT_INTERVALS_MS);
+  const commands = rng.pick([1, 3, 8]);
+  const repairChance = rng.pick([0.3, 0.8, 1]);
+  let atMs = rng.int(150, 500);
   for (let i = 0; i < faultCount; i++) {
     // Some commands are in flight when the fault happens, and others arrive just after it.
-    for (let j = draw.int(0, commands); j > 0; j--)
-      steps.push({ atMs: atMs + draw.int(-10, 30), do: 'propose' });
-    const kind = draw.pick(kinds);
-    steps.push(drawStep(FAULTS, { atMs, do: kind }, [draw, ids]));
-    if (kind === 'crashAt') steps.push({ atMs: atMs + draw.int(5, 60), do: 'restartCrashedNodes' });
-    if (draw.chance(repairChance))
-      steps.push({ atMs: atMs + draw.int(5, 2 * intervalMs), do: 'repair' });
-    atMs += draw.int(20, 2 * intervalMs);
+    for (let j = rng.int(0, commands); j > 0; j--)
+      steps.push({ atMs: atMs + rng.int(-10, 30), do: 'propose' });
+    const kind = rng.pick(kinds);
+    steps.push(drawStep(FAULTS, { atMs, do: kind }, [rng, ids]));
+    if (kind === 'crashAt') steps.push({ atMs: atMs + rng.int(5, 60), do: 'restartCrashedNodes' });
+    if (rng.chance(repairChance))
+      steps.push({ atMs: atMs + rng.int(5, 2 * intervalMs), do: 'repair' });
+    atMs += rng.int(20, 2 * intervalMs);
   }
   return steps;
 }
 
-function drawNetwork(draw: Draw) {
+function drawNetwork(rng: Rng) {
   return {
-    typicalMs: draw.pick([3, 3, 30, 100]),
-    dropChance: draw.pick([0, 0, 0.05, 0.2]),
-    duplicateChance: draw.pick([0, 0.1]),
-    tailChance: draw.pick([0.01, 0.1, 0.3]),
-    tailMs: draw.pick([50, 300, 900]),
+    typicalMs: rng.pick([3, 3, 30, 100]),
+    dropChance: rng.pick([0, 0, 0.05, 0.2]),
+    duplicateChance: rng.pick([0, 0.1]),
+    tailChance: rng.pick([0.01, 0.1, 0.3]),
+    tailMs: rng.pick([50, 300, 900]),
   };
 }
 
@@ -129,17 +129,17 @@ function drawNetwork(draw: Draw) {
  * Draws a plan in which messages take as long as an election, so that most terms have several
  * candidates. Voters crash meanwhile.
  */
-function drawElections(draw: Draw, ids: NodeIds): HuntStep[] {
-  const typicalMs = draw.pick([20, 60, 120, 200]);
-  const profile = { typicalMs, tailChance: 0.2, tailMs: 400, duplicateChance: draw.pick([0, 0.2]) };
+function drawElections(rng: Rng, ids: NodeIds): HuntStep[] {
+  const typicalMs = rng.pick([20, 60, 120, 200]);
+  const profile = { typicalMs, tailChance: 0.2, tailMs: 400, duplicateChance: rng.pick([0, 0.2]) };
   const steps: HuntStep[] = [{ atMs: 0, do: 'network', profile }];
-  const kinds = draw.shuffle(ELECTION_FAULTS).slice(0, draw.int(1, 3));
-  for (let atMs = 150; atMs < 2500; atMs += draw.int(10, 160)) {
-    const kind = draw.pick(kinds);
-    steps.push(drawStep(FAULTS, { atMs, do: kind }, [draw, ids]));
+  const kinds = rng.shuffle(ELECTION_FAULTS).slice(0, rng.int(1, 3));
+  for (let atMs = 150; atMs < 2500; atMs += rng.int(10, 160)) {
+    const kind = rng.pick(kinds);
+    steps.push(drawStep(FAULTS, { atMs, do: kind }, [rng, ids]));
     steps.push({
-      atMs: atMs + draw.int(1, 40),
-      do: draw.chance(0.7) ? 'restartCrashedNodes' : 'repair',
+      atMs: atMs + rng.int(1, 40),
+      do: rng.chance(0.7) ? 'restartCrashedNodes' : 'repair',
     });
     steps.push({ atMs, do: 'propose' });
   }
@@ -147,30 +147,30 @@ function drawElections(draw: Draw, ids: NodeIds): HuntStep[] {
 }
 
 /** Each node crashes just after a reply, and is back while others still send it requests. */
-function drawCrashesAfterReplies(draw: Draw, ids: NodeIds): HuntStep[] {
-  const profile = { typicalMs: draw.pick([3, 40, 120]), tailChance: 0.2, tailMs: 300 };
-  const method = `${draw.pick(['requestVote', 'requestVote', 'appendEntries', 'installSnapshot'])}.reply`;
+function drawCrashesAfterReplies(rng: Rng, ids: NodeIds): HuntStep[] {
+  const profile = { typicalMs: rng.pick([3, 40, 120]), tailChance: 0.2, tailMs: 300 };
+  const method = `${rng.pick(['requestVote', 'requestVote', 'appendEntries', 'installSnapshot'])}.reply`;
   const steps: HuntStep[] = [
     { atMs: 0, do: 'network', profile },
-    { atMs: 0, do: 'snapshots', every: draw.pick([1, 3, 100]) },
+    { atMs: 0, do: 'snapshots', every: rng.pick([1, 3, 100]) },
   ];
-  for (let atMs = 100; atMs < 3000; atMs += draw.int(10, 60)) {
-    steps.push({ atMs, do: draw.chance(0.1) ? 'repair' : 'restartCrashedNodes' });
-    steps.push({ atMs, do: 'crashAt', ...drawNode(draw, ids), boundary: 'send', after: 1, method });
-    steps.push({ atMs, do: draw.chance(0.2) ? 'isolateLeader' : 'propose' });
+  for (let atMs = 100; atMs < 3000; atMs += rng.int(10, 60)) {
+    steps.push({ atMs, do: rng.chance(0.1) ? 'repair' : 'restartCrashedNodes' });
+    steps.push({ atMs, do: 'crashAt', ...drawNode(rng, ids), boundary: 'send', after: 1, method });
+    steps.push({ atMs, do: rng.chance(0.2) ? 'isolateLeader' : 'propose' });
   }
   return steps;
 }
 
 /** Adds reads and further commands at random times. */
-function withReads(draw: Draw, plan: HuntStep[]): HuntStep[] {
+function withReads(rng: Rng, plan: HuntStep[]): HuntStep[] {
   const endMs = Math.max(...plan.map(({ atMs }) => atMs)) + 500;
   return [
     ...plan.map(
       (step): HuntStep => (step.do === 'repair' ? { ...step, do: 'repairAndRead' } : step),
     ),
     ...Array.from({ length: 90 }, (_, i) => ({
-      atMs: draw.int(300, endMs),
+      atMs: rng.int(300, endMs),
       do: i % 3 === 0 ? ('propose' as const) : ('read' as const),
     })),
   ];
@@ -189,7 +189,7 @@ function recover(cluster: RaftCluster): readonly NodeId[] {
 
 const baseHunt = {
   needs: ['A', 'B', 'C', 'D'],
-  lookAt: 'which rule of Figure 2 would have prevented this?',
+  hint: 'which rule of Figure 2 would have prevented this?',
   run: (cluster) => void recover(cluster),
 } satisfies Partial<Hunt>;
 
@@ -214,28 +214,28 @@ export const hunts: readonly Hunt<RaftContract>[] = [
     id: 'H1',
     title: 'three nodes through a few kinds of faults',
     nodes: 3,
-    ...planned(actions, (draw, ids) => drawPlan(draw, ids)),
+    ...definePlan(actions, (rng, ids) => drawPlan(rng, ids)),
   },
   {
     ...baseHunt,
     id: 'H2',
     title: 'five nodes through a few kinds of faults',
     nodes: 5,
-    ...planned(actions, (draw, ids) => drawPlan(draw, ids)),
+    ...definePlan(actions, (rng, ids) => drawPlan(rng, ids)),
   },
   {
     ...baseHunt,
     id: 'H3',
     title: 'elections of four nodes whose messages take as long as an election',
     nodes: 4,
-    ...planned(actions, drawElections),
+    ...definePlan(actions, drawElections),
   },
   {
     ...baseHunt,
     id: 'H4',
     title: 'elections of five nodes whose messages take as long as an election',
     nodes: 5,
-    ...planned(actions, drawElections),
+    ...definePlan(actions, drawElections),
   },
   {
     ...baseHunt,
@@ -243,9 +243,9 @@ export const hunts: readonly Hunt<RaftContract>[] = [
     title: 'messages in any order, just after a fault',
     nodes: 3,
     orders: 60,
-    ...planned(actions, (draw, ids) => [
-      ...drawPlan(draw, ids, draw.int(1, 3)),
-      { atMs: draw.int(300, 1000), do: 'reorder', messages: 12 },
+    ...definePlan(actions, (rng, ids) => [
+      ...drawPlan(rng, ids, rng.int(1, 3)),
+      { atMs: rng.int(300, 1000), do: 'reorder', messages: 12 },
     ]),
   },
   {
@@ -254,8 +254,8 @@ export const hunts: readonly Hunt<RaftContract>[] = [
     title: 'power fails at each write, fsync and message of a short run',
     nodes: 3,
     sweep: ['write', 'fsync', 'send'],
-    ...planned(actions, (draw, ids) => [
-      ...drawPlan(draw, ids, 2),
+    ...definePlan(actions, (rng, ids) => [
+      ...drawPlan(rng, ids, 2),
       ...Array.from({ length: 20 }, (_, i) => ({
         atMs: 250 + 25 * i,
         do: 'restartCrashedNodes' as const,
@@ -267,14 +267,14 @@ export const hunts: readonly Hunt<RaftContract>[] = [
     id: 'H7',
     title: 'power fails just after a reply, and is back at once',
     nodes: 3,
-    ...planned(actions, drawCrashesAfterReplies),
+    ...definePlan(actions, drawCrashesAfterReplies),
   },
   {
     ...partEHunt,
     id: 'H8',
     title: 'reads through a few kinds of faults',
     nodes: 3,
-    ...planned(actions, (draw, ids) => withReads(draw, drawPlan(draw, ids))),
+    ...definePlan(actions, (rng, ids) => withReads(rng, drawPlan(rng, ids))),
   },
   {
     ...baseHunt,
@@ -302,7 +302,7 @@ export const hunts: readonly Hunt<RaftContract>[] = [
     id: 'H12',
     title: 'one follower is in trouble, and the leader stays',
     nodes: 3,
-    ...planned(followerActions, drawFollowerFaults),
+    ...definePlan(followerActions, drawFollowerFaults),
     run: expectLeaderUnchanged,
   },
   {
@@ -310,7 +310,7 @@ export const hunts: readonly Hunt<RaftContract>[] = [
     id: 'H13',
     title: 'a node that is alone in its cluster',
     nodes: 1,
-    ...planned(actions, (draw, ids) => withReads(draw, drawPlan(draw, ids, 6, SINGLE_NODE_FAULTS))),
+    ...definePlan(actions, (rng, ids) => withReads(rng, drawPlan(rng, ids, 6, SINGLE_NODE_FAULTS))),
   },
   { ...baseHunt, id: 'H14', title: 'any mix of short faults, without reads', ...SWARMS.snapshots },
   { ...partEHunt, id: 'H15', title: 'any mix of short faults', ...SWARMS.shortFaults },
@@ -318,6 +318,6 @@ export const hunts: readonly Hunt<RaftContract>[] = [
     ...partEHunt,
     id: 'H16',
     title: 'any mix of faults, up to the limits of the contract',
-    ...SWARMS.wholeEnvelope,
+    ...SWARMS.fullEnvelope,
   },
 ];

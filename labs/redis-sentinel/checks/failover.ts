@@ -17,7 +17,7 @@ function expectKnownAddresses(ctx: RedisContext, roles: readonly string[]): void
       ruleId: 'known-address',
       rule: 'A replica follows the address by which its master is known (handout, The contract)',
       evidence: `${misconfigured?.name} follows ${name} at port ${port}, but ${name} is known as ${address.host}:${address.port}`,
-      lookAt: 'which of the two ports do the Sentinels name?',
+      hint: 'which of the two ports do the Sentinels name?',
     });
   }
 }
@@ -33,7 +33,7 @@ async function expectOneMaster(ctx: RedisContext): Promise<RedisServer> {
       ruleId: 'one-master',
       rule: 'One server is the master, and the other two follow it (handout, The contract)',
       evidence: servers.map(({ name }, i) => `${name} ${roles[i]}`).join(', '),
-      lookAt: 'who tells the old master its new role, and what does it do until then?',
+      hint: 'who tells the old master its new role, and what does it do until then?',
     });
   }
   for (const sentinel of sentinels) {
@@ -42,7 +42,7 @@ async function expectOneMaster(ctx: RedisContext): Promise<RedisServer> {
       ruleId: 'sentinels-agree',
       rule: 'Every Sentinel names the master (handout, The contract)',
       evidence: `${master.name} is the master, and ${sentinel.name} sends clients to ${reportedMaster}`,
-      lookAt: 'how does a Sentinel learn of a new master, and did you wait for that?',
+      hint: 'how does a Sentinel learn of a new master, and did you wait for that?',
     });
   }
   return master;
@@ -57,7 +57,7 @@ async function expectPromotable(ctx: RedisContext, server: RedisServer): Promise
     ruleId: 'fit-for-next',
     rule: 'Every server can take over at the next failure (handout, The contract)',
     evidence: `${server.name} has replica-priority ${priority} and min-replicas-to-write ${minReplicas}`,
-    lookAt: 'which settings were meant for this failover only?',
+    hint: 'which settings were meant for this failover only?',
   });
 }
 
@@ -73,7 +73,7 @@ async function expectMonitored(ctx: RedisContext, master: RedisServer): Promise<
       ruleId: 'sentinels-watch',
       rule: 'Every Sentinel gets answers from the master (handout, The contract)',
       evidence: () => `${sentinel.name} names ${master.name}, but has no answer to INFO from it`,
-      lookAt: 'which settings does SENTINEL REMOVE forget, and how does a Sentinel log in?',
+      hint: 'which settings does SENTINEL REMOVE forget, and how does a Sentinel log in?',
     });
   }
 }
@@ -82,11 +82,11 @@ async function expectMonitored(ctx: RedisContext, master: RedisServer): Promise<
 export async function expectFailoverComplete(
   ctx: RedisContext,
   workload: Workload,
-  lookAt: string,
+  hint: string,
 ): Promise<RedisServer> {
   const master = await expectOneMaster(ctx);
   await workload.stop();
-  await ctx.expectNoLostWrites(workload, master.name, lookAt);
+  await ctx.expectNoLostWrites(workload, master.name, hint);
   for (const server of ctx.cluster.servers) {
     await expectPromotable(ctx, server);
     if (server === master) continue;
@@ -96,7 +96,7 @@ export async function expectFailoverComplete(
         ruleId: 'replica-copies',
         rule: 'Both replicas get a copy from the master (handout, The contract)',
         evidence: () => `the link from ${server.name} to ${master.name} is down`,
-        lookAt: `what does the log of ${server.name} say?`,
+        hint: `what does the log of ${server.name} say?`,
       },
     );
   }

@@ -44,8 +44,7 @@ export async function snapshotHardening(ctx: RedisContext): Promise<() => Promis
         ruleId: 'stays-hardened',
         rule: 'A failover does not undo harden (handout, The contract)',
         evidence: `${server.name} was hardened; ${when} it has ${description}`,
-        lookAt:
-          'which value did the setting have before the failover, and which one is in the file?',
+        hint: 'which value did the setting have before the failover, and which one is in the file?',
       });
     }
   };

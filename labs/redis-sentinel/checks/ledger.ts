@@ -47,7 +47,7 @@ export class LedgerChecker {
       ruleId: 'outcome',
       rule: 'append resolves to ok, fail or unknown (handout, The contract)',
       evidence: `for ${entry} it gave ${JSON.stringify(outcome)}`,
-      lookAt: 'what does each path through append return?',
+      hint: 'what does each path through append return?',
     });
     ctx.note(`append of ${entry}: ${outcome}`);
     this.#outcomes.set(entry, outcome);
@@ -65,12 +65,12 @@ export class LedgerChecker {
         ? {
             ruleId: 'append-works',
             rule: 'With a master, one replica and two Sentinels, append says ok (handout, The contract)',
-            lookAt: 'which server got the entries, and how many replicas could confirm them?',
+            hint: 'which server got the entries, and how many replicas could confirm them?',
           }
         : {
             ruleId: 'refusal-fails',
             rule: 'A write that the master refuses is a fail (handout, The contract)',
-            lookAt: 'which errors prove that nothing was written?',
+            hint: 'which errors prove that nothing was written?',
           }),
     });
   }
@@ -85,19 +85,19 @@ export class LedgerChecker {
         ruleId: 'ok-stays',
         rule: 'An entry that was ok outlives any one machine (handout, The contract)',
         evidence,
-        lookAt: 'on how many machines was the entry when append returned, and how did it know?',
+        hint: 'on how many machines was the entry when append returned, and how did it know?',
       });
       this.#ctx.expect(outcome !== 'fail' || count === 0, {
         ruleId: 'failed-is-absent',
         rule: 'An entry that has failed is not in the ledger (handout, The contract)',
         evidence,
-        lookAt: 'which servers had got the write, and does anything undo it on all of them?',
+        hint: 'which servers had got the write, and does anything undo it on all of them?',
       });
       this.#ctx.expect(count <= 1, {
         ruleId: 'at-most-once',
         rule: 'No entry is in the ledger twice (handout, The contract)',
         evidence,
-        lookAt: 'what did you know about the first attempt when you made the second?',
+        hint: 'what did you know about the first attempt when you made the second?',
       });
     }
   }

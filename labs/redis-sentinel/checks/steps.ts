@@ -94,7 +94,7 @@ export async function failOver(
   const { successor, other } = rolesOf(ctx);
   const [leader] = sentinels;
   await setPriority(ctx, other, 0, [leader]);
-  const agree = async () => {
+  const doSentinelsAgree = async () => {
     const reportedMasters = await Promise.all(sentinels.map((sentinel) => sentinel.master()));
     if (!reportedMasters.includes(successor.name))
       await leader.command('SENTINEL', 'FAILOVER', MASTER_NAME);
@@ -102,7 +102,7 @@ export async function failOver(
   };
   await ctx.assume(
     `the Sentinels to promote ${successor.name}`,
-    ignoringErrors(agree),
+    ignoringErrors(doSentinelsAgree),
     LONG_TIMEOUT,
   );
   await waitForCatchUp(ctx, successor, other);

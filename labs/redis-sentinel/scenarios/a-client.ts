@@ -44,12 +44,12 @@ function afterReplication(ctx: RedisContext, entry: string): AppendFaults {
       isInjected = true;
       await waitForCatchUp(ctx, master, successor);
       links.cut(master.name, successor.name);
-      const dies = ctx.seed % 2 === 0;
-      if (dies) await master.crash();
+      const shouldCrash = ctx.seed % 2 === 0;
+      if (shouldCrash) await master.crash();
       ctx.note(
-        `${successor.name} has ${entry}; before ${master.name} hears so, it ${dies ? 'loses its power' : 'is cut off'}`,
+        `${successor.name} has ${entry}; before ${master.name} hears so, it ${shouldCrash ? 'loses its power' : 'is cut off'}`,
       );
-      if (dies || ctx.seed % 3 !== 0) return;
+      if (shouldCrash || ctx.seed % 3 !== 0) return;
       await master.command('REPLICAOF', successor.address.host, successor.address.port);
       ctx.note(`${master.name} is made a replica`);
     },
@@ -92,7 +92,7 @@ const findsMaster: ServerScenario<'redis'> = {
   title: 'entries reach the new master after the old one and a Sentinel have died',
   points: 10,
   nodes: 6,
-  lookAt: 'who knows where the master is, and what if that one is down?',
+  hint: 'who knows where the master is, and what if that one is down?',
   async run(ctx) {
     const { master, successor, other, sentinels } = rolesOf(ctx);
     const [dead, ...surviving] = sentinels;
@@ -125,7 +125,7 @@ const isolatedMaster: ServerScenario<'redis'> = {
   title: 'a master that is cut off says OK, and append does not',
   points: 20,
   nodes: 6,
-  lookAt: 'who has a write when the master answers, and who still names that master?',
+  hint: 'who has a write when the master answers, and who still names that master?',
   async run(ctx) {
     const { master, successor, other, sentinels } = rolesOf(ctx);
     const [stale, ...majority] = sentinels;
@@ -138,11 +138,14 @@ const isolatedMaster: ServerScenario<'redis'> = {
           ctx.cluster.links.cut(minorityNode.name, majorityNode.name);
       ctx.note(`${master.name} and ${stale.name} are cut from the other nodes`);
     };
-    const lossOf = (entry: string): AppendFaults => {
+    const messageLossFor = (entry: string): AppendFaults => {
       if (ctx.seed % 2 === 0) return { dropsRequest: matchFirstContaining('WAIT') };
       return ctx.seed % 3 === 0 ? { dropsReply: matchFirstContaining(entry) } : {};
     };
-    await ledger.append((entry) => ({ ...beforeWrite(partition)(entry), ...lossOf(entry) }));
+    await ledger.append((entry) => ({
+      ...beforeWrite(partition)(entry),
+      ...messageLossFor(entry),
+    }));
     // Partition anyway if the client gave up before it wrote.
     if (!ctx.cluster.links.isCut(master.name, successor.name)) partition();
     await withRetries(() => master.command('CLIENT', 'KILL', 'TYPE', 'replica'));
@@ -165,7 +168,7 @@ const indeterminate: ServerScenario<'redis'> = {
   title: 'a write in doubt is unknown and happens once; one that is refused fails',
   points: 20,
   nodes: 6,
-  lookAt: 'for each way in which append can end: can the master have the entry?',
+  hint: 'for each way in which append can end: can the master have the entry?',
   async run(ctx) {
     const { master, successor, other, sentinels } = rolesOf(ctx);
     const ledger = new LedgerChecker(ctx);

@@ -46,7 +46,7 @@ async function expectWritesAccepted(
     ctx.expect(attempt < WRITE_ATTEMPTS_MAX, {
       ...ONE_REPLICA_SUFFICES,
       evidence: `${master.name} refuses writes, although ${replica.name} follows it and has caught up`,
-      lookAt: 'how many replicas are left after one machine has failed?',
+      hint: 'how many replicas are left after one machine has failed?',
     });
     await sleep(200);
   }
@@ -63,7 +63,7 @@ async function expectWritesRejected(ctx: RedisContext, master: RedisServer): Pro
     ctx.expect(Number(lag) < LAG_MAX_SECONDS + GRACE_SECONDS, {
       ...LOSS_BOUNDED,
       evidence: `${master.name} acknowledged a write ${lag ? `${lag} s after it last heard its` : 'without any'} replica`,
-      lookAt: `which settings does ${master.name} have now, after its restart?`,
+      hint: `which settings does ${master.name} have now, after its restart?`,
     });
     await sleep(200);
   }
@@ -74,7 +74,7 @@ const boundedLoss: ServerScenario<'redis'> = {
   title: 'whoever is master soon stops acknowledging when it is cut off',
   points: 15,
   nodes: 6,
-  lookAt: 'which server will be the master next month, and with which settings?',
+  hint: 'which server will be the master next month, and with which settings?',
   async run(ctx) {
     const { master, successor, other, sentinels } = rolesOf(ctx);
     const next = ctx.seed % 3 === 0 ? master : successor;
@@ -99,7 +99,7 @@ const boundedLoss: ServerScenario<'redis'> = {
     ctx.expect(lagSeconds <= LAG_MAX_SECONDS, {
       ...LOSS_BOUNDED,
       evidence: `${next.name} has ${description}`,
-      lookAt: 'for how long does a silent replica count as good?',
+      hint: 'for how long does a silent replica count as good?',
     });
   },
 };
@@ -136,7 +136,7 @@ const lostDisk: ServerScenario<'redis'> = {
   points: 15,
   nodes: 6,
   byHand: true,
-  lookAt: 'which replica has the most, and which one would the Sentinels choose?',
+  hint: 'which replica has the most, and which one would the Sentinels choose?',
   async run(ctx) {
     const { master, successor, other, sentinels } = rolesOf(ctx);
     const [reprioritized, priority] = ctx.seed % 3 === 0 ? [successor, 0] : [other, 1];
@@ -166,7 +166,7 @@ function expectNamedMaster(ctx: RedisContext, master: RedisServer, successor: Re
     ruleId: 'named-master',
     rule: 'switchOver makes the replica that it is given the master (handout, The contract)',
     evidence: `it was given ${successor.name}, and ${master.name} is the master`,
-    lookAt: 'by what does a Sentinel choose, and how old is what it knows?',
+    hint: 'by what does a Sentinel choose, and how old is what it knows?',
   });
 }
 
@@ -194,7 +194,7 @@ async function expectSwitchBack(ctx: RedisContext): Promise<void> {
     {
       ...ONE_REPLICA_SUFFICES,
       evidence: () => `${first.name} is the master again, and takes no writes`,
-      lookAt: 'how did the first switch stop its writes, and was that undone?',
+      hint: 'how did the first switch stop its writes, and was that undone?',
     },
   );
 }
@@ -204,7 +204,7 @@ const plannedSwitchover: ServerScenario<'redis'> = {
   title: 'a planned switch to a replica that lags loses no write',
   points: 20,
   nodes: 6,
-  lookAt: 'from when on does the old master refuse writes, and does the new one have all before?',
+  hint: 'from when on does the old master refuse writes, and does the new one have all before?',
   async run(ctx) {
     const { successor, other, sentinels } = rolesOf(ctx);
     if (ctx.seed % 3 !== 0) {

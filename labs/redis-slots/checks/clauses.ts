@@ -3,8 +3,8 @@ import type { Clause } from 'faultlab';
 import { REFUSALS_MAX } from '../contract.ts';
 
 const EXECUTE = 'For `execute`';
-const MOVING = 'In B1, B2 and B4';
-const RETURNED = 'When `moveSlot`, `repair` or `retire` returns';
+const WHILE_MIGRATING = 'In B1, B2 and B4';
+const ON_RETURN = 'When `moveSlot`, `repair` or `retire` returns';
 
 export const clauses: readonly Clause[] = [
   {
@@ -30,29 +30,29 @@ export const clauses: readonly Clause[] = [
   },
   {
     id: 'served-throughout',
-    when: MOVING,
+    when: WHILE_MIGRATING,
     text: 'A client that writes after any of your requests reaches every key, with its value.',
   },
   {
     id: 'slots-closed',
-    when: RETURNED,
+    when: ON_RETURN,
     text: 'Every slot has an owner, and none is importing or migrating.',
     rules: ['slots-covered', 'slot-open'],
   },
   {
     id: 'keys-kept',
-    when: RETURNED,
+    when: ON_RETURN,
     text: 'Every key has the value that clients gave it last, whichever node they ask first.',
   },
-  { id: 'one-copy', when: RETURNED, text: 'Only the owner of a slot has keys in it.' },
+  { id: 'one-copy', when: ON_RETURN, text: 'Only the owner of a slot has keys in it.' },
   {
     id: 'slot-moved',
-    when: RETURNED,
+    when: ON_RETURN,
     text: 'After `moveSlot`, the named node owns the slot. After `repair`, any node may.',
   },
   {
     id: 'node-gone',
-    when: RETURNED,
+    when: ON_RETURN,
     text: 'After `retire`, the named node is stopped, and no other node lists it.',
   },
 ];

@@ -23,7 +23,7 @@ export function runUnderLoad(
       ruleId: 'served-throughout',
       rule: 'After every step, clients reach every key (handout, The contract)',
       evidence: `after your last request, to ${lastNode}, INCR ${key} had to give ${expected}, and gave: ${got}`,
-      lookAt: `where is the key now, and what does each of the two nodes believe about slot ${slot.number}?`,
+      hint: `where is the key now, and what does each of the two nodes believe about slot ${slot.number}?`,
     });
   };
   const before: RequestHooks['before'] = async ({ text }) => {
@@ -57,14 +57,14 @@ export async function expectSlotsStable(
       ruleId: 'slot-open',
       rule: 'No slot stays open (handout, The contract)',
       evidence: `${node.name} is still ${open?.state} slot ${open?.slot}`,
-      lookAt: 'which nodes show an open slot, and which command closes it there?',
+      hint: 'which nodes show an open slot, and which command closes it there?',
     });
     const owned = members.reduce((sum, { slots }) => sum + slots.length, 0);
     ctx.expect(owned === 16_384, {
       ruleId: 'slots-covered',
       rule: 'Every slot has an owner (handout, The contract)',
       evidence: `${node.name} knows an owner for ${owned} of 16384 slots`,
-      lookAt: 'who owned the rest, and does a slot without keys need an owner?',
+      hint: 'who owned the rest, and does a slot without keys need an owner?',
     });
   }
 }
@@ -86,7 +86,7 @@ export async function expectValues(
         ruleId: 'keys-kept',
         rule: 'Every key has the value that clients gave it last (handout, The contract)',
         evidence: `asking ${node.name}, a client finds ${wrong.length} of ${values.size} keys of slot ${number} wrong: ${wrong[0]}`,
-        lookAt: 'which node had the right value, and what has happened to the key since?',
+        hint: 'which node had the right value, and what has happened to the key since?',
       });
     }
   }
@@ -113,7 +113,7 @@ export async function expectNoOrphanedKeys(
       ruleId: 'one-copy',
       rule: 'Only the owner of a slot has keys in it (handout, The contract)',
       evidence: `${node.name} does not own slot ${slot.number}, and still has ${orphanedKeys.length} of its keys, such as ${orphanedKeys.sort()[0]}`,
-      lookAt: `a client deletes that key, and later the slot moves to ${node.name}: what does the client find?`,
+      hint: `a client deletes that key, and later the slot moves to ${node.name}: what does the client find?`,
     });
   }
 }

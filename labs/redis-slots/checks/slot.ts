@@ -61,7 +61,7 @@ export class Slot {
   static async create(ctx: RedisClusterContext, owner: RedisServer, size: number): Promise<Slot> {
     const [{ slots }] = await owner.members();
     for (;;) {
-      const slot = new Slot(ctx, owner, `{cart${ctx.draw.int(100, 999)}}`);
+      const slot = new Slot(ctx, owner, `{cart${ctx.rng.int(100, 999)}}`);
       if (!slots.includes(slot.number) || (await slot.keysOn(owner)).length > 0) continue;
       if (size > 0) await slot.addKeys(size);
       return slot;
@@ -75,7 +75,7 @@ export class Slot {
   async addKeys(count: number): Promise<void> {
     const entries = Array.from(
       { length: count },
-      (_, i) => [this.key(this.values.size + i), this.#ctx.draw.int(10, 99)] as const,
+      (_, i) => [this.key(this.values.size + i), this.#ctx.rng.int(10, 99)] as const,
     );
     await this.#owner.command('MSET', ...entries.flat());
     for (const [key, value] of entries) this.values.set(key, value);

@@ -22,7 +22,7 @@ async function expectResult(
       ruleId: 'in-circles',
       rule: `One command is refused at most ${REFUSALS_MAX} times (handout, The contract)`,
       evidence: `${command.join(' ')} was answered … ${errorReplies.slice(-4).join(', ')}`,
-      lookAt: 'what would have to be different for the next attempt to succeed?',
+      hint: 'what would have to be different for the next attempt to succeed?',
     });
     return hooks.after?.(request, errorReply);
   };
@@ -34,7 +34,7 @@ async function expectResult(
     ruleId: 'right-result',
     rule: 'execute has a command carried out once, and says what it knows (handout, The contract)',
     evidence: `${command.join(' ')} had to give ${formatResult(expected)}, and gave ${formatResult(result)}${errorSuffix}`,
-    lookAt: 'what does each answer on the way say about the command, and what does it ask of you?',
+    hint: 'what does each answer on the way say about the command, and what does it ask of you?',
   });
   return errorReplies;
 }
@@ -53,14 +53,14 @@ async function expectNoRedirect(
   ctx: RedisClusterContext,
   slot: Slot,
   index: number,
-  lookAt = 'which redirect is about a whole slot, and which about one command?',
+  hint = 'which redirect is about a whole slot, and which about one command?',
 ): Promise<void> {
   const errorReplies = await expectIncrement(ctx, slot, index);
   ctx.expect(errorReplies.length === 0, {
     ruleId: 'owner-first',
     rule: 'A client that has found the owner of a slot asks it first (handout, The contract)',
     evidence: `the owner of slot ${slot.number} was known and had ${slot.key(index)}, and yet INCR was answered ${errorReplies.join(', ')}`,
-    lookAt,
+    hint,
   });
 }
 
@@ -69,12 +69,15 @@ const moved: ServerScenario<'redis-cluster'> = {
   title: 'the owner of a slot is found, remembered, and found again after each move',
   points: 10,
   nodes: 3,
-  lookAt: 'what does MOVED tell you, and for how long is it true?',
+  hint: 'what does MOVED tell you, and for how long is it true?',
   async run(ctx) {
     const [source, target, third] = rolesOf(ctx);
-    const [moving, staying] = [await Slot.create(ctx, source, 4), await Slot.create(ctx, third, 4)];
-    for (const slot of [moving, staying]) await expectIncrement(ctx, slot, 0);
-    for (const slot of [moving, staying]) await expectNoRedirect(ctx, slot, 1);
+    const [moving, stableSlot] = [
+      await Slot.create(ctx, source, 4),
+      await Slot.create(ctx, third, 4),
+    ];
+    for (const slot of [moving, stableSlot]) await expectIncrement(ctx, slot, 0);
+    for (const slot of [moving, stableSlot]) await expectNoRedirect(ctx, slot, 1);
     await moving.move(target);
     await expectIncrement(ctx, moving, 2);
     await expectNoRedirect(ctx, moving, 3);
@@ -87,7 +90,7 @@ const moved: ServerScenario<'redis-cluster'> = {
       },
     });
     await expectNoRedirect(ctx, moving, 1);
-    await expectValues(ctx, [moving, staying]);
+    await expectValues(ctx, [moving, stableSlot]);
   },
 };
 
@@ -98,11 +101,12 @@ async function expectSecondAskFollowed(
   { importer, next }: { importer: RedisServer; next: RedisServer },
 ): Promise<void> {
   let moving: Promise<void> | undefined;
-  const moveOn = () => (moving ??= slot.finishMove(importer).then(() => slot.beginMove(next, 5)));
+  const beginNextMove = () =>
+    (moving ??= slot.finishMove(importer).then(() => slot.beginMove(next, 5)));
   await expectIncrement(ctx, slot, 11, {
-    after: (_, errorReply) => errorReply.startsWith('ASK') && moveOn(),
+    after: (_, errorReply) => errorReply.startsWith('ASK') && beginNextMove(),
   });
-  await moveOn();
+  await beginNextMove();
   await slot.finishMove(next);
 }
 
@@ -111,7 +115,7 @@ const halfMoved: ServerScenario<'redis-cluster'> = {
   title: 'keys of a half-moved slot are found, also when it moves on meanwhile',
   points: 15,
   nodes: 4,
-  lookAt: 'who owns a slot that is half moved, and for whom does the other node answer?',
+  hint: 'who owns a slot that is half moved, and for whom does the other node answer?',
   async run(ctx) {
     const [source, second, third] = rolesOf(ctx);
     // n4 owns no slot, so it is in no slot map.
@@ -155,7 +159,7 @@ async function expectSplitCommand(
     ruleId: 'command-whole',
     rule: 'A command is sent as it is (handout, The contract)',
     evidence: `MGET had an answer while ${target.name} had ${keys[0]}, and not ${keys[1]}`,
-    lookAt: 'what can another client do between two parts of a command?',
+    hint: 'what can another client do between two parts of a command?',
   });
 }
 
@@ -187,15 +191,15 @@ async function expectNoRetry(ctx: RedisClusterContext, slot: Slot, index: number
 async function expectOwnerRemembered(ctx: RedisClusterContext, slot: Slot): Promise<void> {
   const [first, second] = rolesOf(ctx);
   const key = slot.key(0);
-  const lookAt = 'when do you store what MOVED has told you?';
+  const hint = 'when do you store what MOVED has told you?';
   await slot.move(first);
   await expectResult(ctx, ['LPOP', key], { outcome: 'fail' });
-  await expectNoRedirect(ctx, slot, 1, lookAt);
+  await expectNoRedirect(ctx, slot, 1, hint);
   await slot.move(second);
   slot.increment(key);
   const dropsReply = matchFirstContaining(`INCR ${key}`);
   await expectResult(ctx, ['INCR', key], { outcome: 'unknown' }, { dropsReply });
-  await expectNoRedirect(ctx, slot, 1, lookAt);
+  await expectNoRedirect(ctx, slot, 1, hint);
 }
 
 const retries: ServerScenario<'redis-cluster'> = {
@@ -203,7 +207,7 @@ const retries: ServerScenario<'redis-cluster'> = {
   title: 'a command is sent again only when that is safe, and can help',
   points: 15,
   nodes: 3,
-  lookAt: 'after which errors is it certain that nothing has happened, and which of them pass?',
+  hint: 'after which errors is it certain that nothing has happened, and which of them pass?',
   async run(ctx) {
     const [source, target, third] = rolesOf(ctx);
     const slot = await Slot.create(ctx, source, 10);

@@ -32,7 +32,7 @@ async function expectMoved(
     ruleId: 'slot-moved',
     rule: 'After moveSlot the slot belongs to the node that was named (handout, The contract)',
     evidence: `${target.name} does not own slot ${slot.number}`,
-    lookAt: 'which command gives a slot to a node, and who owned it when the call began?',
+    hint: 'which command gives a slot to a node, and who owned it when the call began?',
   });
   await expectSlotsStable(ctx);
   await expectValues(ctx, [slot]);
@@ -96,7 +96,7 @@ async function expectListKept(ctx: RedisClusterContext, slot: Slot): Promise<voi
     ruleId: 'keys-kept',
     rule: 'Every key has the value that clients gave it last (handout, The contract)',
     evidence: `LRANGE ${key} had to give ${LIST_ITEMS}, and gave: ${found || 'nothing'}`,
-    lookAt: 'which command moves a key of any type?',
+    hint: 'which command moves a key of any type?',
   });
 }
 
@@ -120,7 +120,7 @@ const move: ServerScenario<'redis-cluster'> = {
   title: 'a slot moves, and clients reach every key after every step',
   points: 20,
   nodes: 3,
-  lookAt: 'after each of your commands: where is a client sent, and is it served there?',
+  hint: 'after each of your commands: where is a client sent, and is it served there?',
   async run(ctx) {
     await ctx.cluster.waitForWritableDelay();
     const [source, target, third] = rolesOf(ctx);
@@ -146,7 +146,7 @@ const interrupted: ServerScenario<'redis-cluster'> = {
   points: 15,
   nodes: 3,
   byHand: true,
-  lookAt: 'what does each node say about itself in CLUSTER NODES?',
+  hint: 'what does each node say about itself in CLUSTER NODES?',
   async run(ctx) {
     await ctx.cluster.waitForWritableDelay();
     const [source, target, third] = rolesOf(ctx);
@@ -159,9 +159,9 @@ const interrupted: ServerScenario<'redis-cluster'> = {
     await importingOnly.setState(target, 'IMPORTING', source);
     const slots = [split, importingOnly];
     if (ctx.seed % 2 === 0) {
-      const elsewhere = await Slot.create(ctx, third, 6);
-      await elsewhere.beginMove(source, 3);
-      slots.push(elsewhere);
+      const otherMigratingSlot = await Slot.create(ctx, third, 6);
+      await otherMigratingSlot.beginMove(source, 3);
+      slots.push(otherMigratingSlot);
     }
     // Clients leave this slot alone, because no node takes a new key of it before the repair.
     const migratingOnly = await Slot.create(ctx, third, 5);
@@ -175,21 +175,21 @@ const interrupted: ServerScenario<'redis-cluster'> = {
   },
 };
 
-const stranded: ServerScenario<'redis-cluster'> = {
+const orphanedKeys: ServerScenario<'redis-cluster'> = {
   id: 'B3',
   title: 'keys that a hasty repair has hidden come back, and newer values stay',
   points: 15,
   nodes: 4,
   byHand: true,
-  lookAt: `which key does the list "${MISSING_KEYS_LIST}" name, and who else could have keys of its slot?`,
+  hint: `which key does the list "${MISSING_KEYS_LIST}" name, and who else could have keys of its slot?`,
   async run(ctx) {
     await ctx.cluster.waitForWritableDelay();
     const [source, target, third] = rolesOf(ctx);
-    const hidden = await Slot.create(ctx, source, 20);
+    const orphanedKeySlot = await Slot.create(ctx, source, 20);
     // n4 owns no slot, so it is in no slot map.
     const targets = pickBySeed(ctx, [[target], [ctx.node('n4')], [target, third]]);
-    await abortMigrationUnsafely(ctx, hidden, { source, targets });
-    const slots = [hidden];
+    await abortMigrationUnsafely(ctx, orphanedKeySlot, { source, targets });
+    const slots = [orphanedKeySlot];
     if (ctx.seed % 2 === 0) {
       const [larger, open] = [
         // Half of its keys are orphaned, which is more than the usual batch of 100.
@@ -210,7 +210,7 @@ const stranded: ServerScenario<'redis-cluster'> = {
     }
     await ctx.repair();
     await expectRepaired(ctx, slots);
-    await expectListKept(ctx, hidden);
+    await expectListKept(ctx, orphanedKeySlot);
   },
 };
 
@@ -219,16 +219,16 @@ const retirement: ServerScenario<'redis-cluster'> = {
   title: 'a master leaves the cluster, and no client notices',
   points: 10,
   nodes: 5,
-  lookAt: 'what does the node own besides keys, and who still knows it?',
+  hint: 'what does the node own besides keys, and who still knows it?',
   async run(ctx) {
     await ctx.cluster.waitForWritableDelay();
     const [first, second, third] = rolesOf(ctx);
     const spare = ctx.node('n4');
     // A runbook may lean on n1, so with every third seed that is the node to leave.
-    const [retired, staying] = first.name === 'n1' ? [first, spare] : [spare, first];
+    const [retired, remainingNode] = first.name === 'n1' ? [first, spare] : [spare, first];
     if (retired !== spare) await reassignSlots(ctx, { source: retired, target: spare });
     // n5 owns no slot, but knows the retired node as the others do.
-    const rest = [staying, second, third, ctx.node('n5')] as const;
+    const rest = [remainingNode, second, third, ctx.node('n5')] as const;
     const id = await idOf(retired);
     const used = [await Slot.create(ctx, rest[0], 10), await Slot.create(ctx, rest[1], 10)];
     const empty = await Slot.create(ctx, rest[2], 0);
@@ -242,7 +242,7 @@ const retirement: ServerScenario<'redis-cluster'> = {
     const retiredRule = {
       ruleId: 'node-gone',
       rule: 'A retired node is stopped, and no other knows it (handout, The contract)',
-      lookAt: 'was it stopped, and has each of the others been told to forget it?',
+      hint: 'was it stopped, and has each of the others been told to forget it?',
     };
     ctx.expect(!(await retired.isRunning()), {
       ...retiredRule,
@@ -259,4 +259,4 @@ const retirement: ServerScenario<'redis-cluster'> = {
   },
 };
 
-export default [move, interrupted, stranded, retirement];
+export default [move, interrupted, orphanedKeys, retirement];

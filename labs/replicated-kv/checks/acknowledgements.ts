@@ -118,7 +118,7 @@ class AcknowledgementTracker {
         ruleId: 'copy-forgotten',
         rule: 'A follower that has said ok has the log of the primary up to there, durably (contract, AppendReply)',
         evidence: `at ${formatSeconds(ack.atMs)} ${node} said that it had index ${ack.lastIndex} (epoch ${ack.epoch}); at ${formatSeconds(cluster.nowMs)} it no longer had ${key}=${lostEntry.value} (index ${index}), but ${actualValue ? `${actualValue}, an older value` : 'nothing there'}${possibleCause === undefined ? '' : `; ${possibleCause}`}`,
-        lookAt: possibleCause?.endsWith('again')
+        hint: possibleCause?.endsWith('again')
           ? 'what does a follower do with what it has already, and with what follows that?'
           : 'where was this entry when the follower said ok, and what has become of it since?',
       });

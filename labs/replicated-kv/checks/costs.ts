@@ -44,6 +44,6 @@ export function expectLowIdleTraffic(cluster: Cluster, situation: string): void 
     ruleId: 'chatter',
     rule: `An idle cluster of three sends at most ${IDLE_REQUESTS_PER_SECOND_MAX} requests a second (handout, The contract)`,
     evidence: `${situation}, it sent ${perSecond} requests a second`,
-    lookAt: 'what does each replica send when there is nothing to send, and what ends that?',
+    hint: 'what does each replica send when there is nothing to send, and what ends that?',
   });
 }

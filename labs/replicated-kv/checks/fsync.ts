@@ -113,7 +113,7 @@ class FsyncInvariant implements Invariant<ReplicatedKvContract> {
       ruleId: 'promise-not-on-disk',
       rule: 'A promise to a new epoch is durable before it is announced (contract, FenceReply)',
       evidence: `${from} first heard of epoch ${epoch} at ${formatSeconds(arrivedMs ?? 0)}, and promised itself to it at ${formatSeconds(context.nowMs)}; ${this.#describeLastFsync(from, arrivedMs)}`,
-      lookAt: 'which fsync makes this promise durable, and what if it fails?',
+      hint: 'which fsync makes this promise durable, and what if it fails?',
     });
   }
 
@@ -162,7 +162,7 @@ class FsyncInvariant implements Invariant<ReplicatedKvContract> {
       ruleId: 'not-on-disk',
       rule: 'What a replica says ok to is on a disk (contract, AppendReply and Mode)',
       evidence: `${description} came at ${formatSeconds(arrivedMs ?? 0)}, and ${responder} said ok to it at ${formatSeconds(context.nowMs)}; ${this.#describeLastFsync(diskOwner, arrivedMs)}`,
-      lookAt: 'which fsync says that this is on the disk, and has it succeeded?',
+      hint: 'which fsync says that this is on the disk, and has it succeeded?',
     });
   }
 

@@ -40,7 +40,7 @@ function appliedInOrder(): Invariant<ReplicatedKvContract> {
           ruleId: 'in-order',
           rule: 'A replica applies each index once, in order, without gaps (contract, apply)',
           evidence: `${node} applied index ${index} at ${formatSeconds(context.nowMs)}, after ${isFirst ? 'it had booted and reported no restore' : `index ${previousIndex}`}`,
-          lookAt: isFirst
+          hint: isFirst
             ? 'which values does this life begin with, and who was told of them? (contract, restore)'
             : 'what does a follower compare before it appends?',
         });
@@ -88,7 +88,7 @@ function agreement(): Invariant<ReplicatedKvContract> {
           entry.epoch > epoch
             ? `${from}, as primary of epoch ${epoch}, sent index ${entry.index} with ${put} and epoch ${entry.epoch} at ${formatSeconds(context.nowMs)}`
             : `index ${entry.index} of epoch ${entry.epoch} was ${first}; at ${formatSeconds(context.nowMs)} ${from} sent it as ${put}`,
-        lookAt: 'in which epoch is this replica primary, since when, and until when?',
+        hint: 'in which epoch is this replica primary, since when, and until when?',
       });
     }
   };
@@ -111,7 +111,7 @@ function agreement(): Invariant<ReplicatedKvContract> {
         ruleId: 'acknowledged',
         rule: 'A put is acknowledged with the index of its own entry (contract, PutReply)',
         evidence: `${from} acknowledged ${key}=${value} as version ${reply.version} at ${formatSeconds(context.nowMs)}; there ${formatEntry(entry)} was committed`,
-        lookAt: 'may this primary still acknowledge anything?',
+        hint: 'may this primary still acknowledge anything?',
       });
     },
   };

@@ -93,7 +93,7 @@ function checkSnapshot(from: NodeId, snapshot: Snapshot, context: InvariantConte
     ruleId: 'wrong-snapshot',
     rule: 'A snapshot has the position of an entry, and all values after that entry (contract, Snapshot)',
     evidence: `at ${formatSeconds(context.nowMs)} ${from} sent a snapshot of index ${index} with ${problem}`,
-    lookAt: 'from what are the index, the epoch and the values taken, and at which moments?',
+    hint: 'from what are the index, the epoch and the values taken, and at which moments?',
   });
 }
 

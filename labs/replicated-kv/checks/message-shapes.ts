@@ -103,7 +103,7 @@ export function wellFormed(): Invariant {
     ruleId: 'well-formed',
     rule: 'What replicas send and report has the fields of the contract (contract, ReplicaRpcs and ReplicaOutputs)',
     evidence,
-    lookAt: 'which way through the code that makes this leaves it out?',
+    hint: 'which way through the code that makes this leaves it out?',
   });
   return {
     name: 'well-formed',

@@ -41,8 +41,7 @@ export function appliedIsDurableOnPrimary(): Invariant<ReplicatedKvContract> {
         ruleId: 'commit-too-early',
         rule: 'What is applied is durable on its primary, in every mode (contract, apply and Mode)',
         evidence: `${node} applied index ${entry.index} of epoch ${entry.epoch} at ${formatSeconds(atMs)}; ${from}, the primary of that epoch, crashed at ${formatSeconds(crashedAtMs)}, and then answered a fence that its log ended at index ${body.last.index}`,
-        lookAt:
-          'what said that this index was committed, in which epoch, and was the entry on the disk of the primary by then?',
+        hint: 'what said that this index was committed, in which epoch, and was the entry on the disk of the primary by then?',
       });
     },
   };
@@ -77,7 +76,7 @@ export function lateViewsIgnored(): Invariant<ReplicatedKvContract> {
         ruleId: 'taken-after-promise',
         rule: 'A promise to a new epoch: nothing from an earlier one is taken any more (contract, FenceReply)',
         evidence: `${lateViews.get(epoch)}; at ${formatSeconds(context.nowMs)} the log of ${from} ended with an entry of that epoch, at index ${index}`,
-        lookAt: 'a view comes late: what does a replica compare before it writes its first entry?',
+        hint: 'a view comes late: what does a replica compare before it writes its first entry?',
       });
     },
   };

@@ -99,7 +99,7 @@ class PromiseInvariant implements Invariant<ReplicatedKvContract> {
         ruleId: 'taken-after-promise',
         rule: 'A promise to a new epoch: nothing from an earlier one is taken any more (contract, FenceReply)',
         evidence: `${from} had ${arrival.epochPromise.description}; then it took a put of ${args.key} as primary of epoch ${entry.epoch}, and acknowledged it at ${formatSeconds(context.nowMs)}`,
-        lookAt: 'what does a fence do to a replica that is primary, or is just becoming primary?',
+        hint: 'what does a fence do to a replica that is primary, or is just becoming primary?',
       });
     this.#recordAck(from, { epoch: entry.epoch, index: entry.index, atMs: context.nowMs });
   }
@@ -115,7 +115,7 @@ class PromiseInvariant implements Invariant<ReplicatedKvContract> {
         ruleId: 'promise-forgotten',
         rule: 'A promise to a new epoch is durable before it is announced, and kept (contract, FenceReply)',
         evidence: `${from} had ${violation.promise}; at ${formatSeconds(context.nowMs)} it ${violation.response}`,
-        lookAt: 'where is the promise, and who looks at it before anything is taken?',
+        hint: 'where is the promise, and who looks at it before anything is taken?',
       });
     if (!body.ok) return;
     if (epoch > (this.#promises.get(from)?.epoch ?? 0)) {
@@ -186,7 +186,7 @@ class PromiseInvariant implements Invariant<ReplicatedKvContract> {
         ruleId: 'fence-too-low',
         rule,
         evidence: `at ${formatSeconds(ack.atMs)} ${from} said that it had everything up to index ${ack.index}; at ${timeText} it answered the fence of epoch ${epoch} that its log ended at index ${last.index}`,
-        lookAt: 'an entry that is on this disk and not known to be committed: who may count on it?',
+        hint: 'an entry that is on this disk and not known to be committed: who may count on it?',
       });
     // A primary may hold entries that it never sent.
     if (this.#primaries.get(last.epoch) !== from && !logHistory(context).has(last))
@@ -195,7 +195,7 @@ class PromiseInvariant implements Invariant<ReplicatedKvContract> {
         ruleId: 'fence-no-entry',
         rule,
         evidence: `at ${timeText} ${from} answered the fence of epoch ${epoch} that its log ended at index ${last.index} of epoch ${last.epoch}; no primary has sent such an entry`,
-        lookAt: 'which epoch belongs to the end of a log, also when that is the end of a snapshot?',
+        hint: 'which epoch belongs to the end of a log, also when that is the end of a snapshot?',
       });
   }
 }

@@ -34,7 +34,7 @@ export function mostUpToDatePromoted(): Invariant<ReplicatedKvContract> {
         ruleId: 'wrong-primary',
         rule: 'Of the replicas that have promised, one with the most data is promoted (handout, The contract)',
         evidence: `at ${formatSeconds(context.nowMs)} choose named ${view.primary} for epoch ${view.epoch}; ${reports.map(formatReport).join(', ')}`,
-        lookAt: 'a long log of an early epoch, or a short one of a late epoch: which has more?',
+        hint: 'a long log of an early epoch, or a short one of a late epoch: which has more?',
       });
     },
   };

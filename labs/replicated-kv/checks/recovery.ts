@@ -14,7 +14,7 @@ const WRONG_CONTENTS = {
   kind: 'safety',
   ruleId: 'wrong-contents',
   rule: 'A replica holds the values that its log leads to (contract, ReplicaLike.contents)',
-  lookAt: 'what became of this key when the log was cut, replaced by a snapshot or read again?',
+  hint: 'what became of this key when the log was cut, replaced by a snapshot or read again?',
 } as const;
 /** A change of view that began before the faults ended is over within this time. */
 const VIEW_CHANGE_MS = 500;
@@ -112,7 +112,7 @@ export function expectRollbackBeforeOk(
     cluster.expect(!(lostKey in replicaWorkload(cluster).contents(node)), {
       ...WRONG_CONTENTS,
       evidence: `${node} has said ok to a snapshot without the key "${lostKey}", and still has that key`,
-      lookAt: 'the log reaches the index of a snapshot: is it the same entry there?',
+      hint: 'the log reaches the index of a snapshot: is it the same entry there?',
     });
   cluster.filter(undefined);
 }

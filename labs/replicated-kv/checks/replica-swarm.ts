@@ -1,9 +1,9 @@
 /** The swarms of parts B to D, for scenarios and hunts. */
 import {
   type Cluster,
-  type Draw,
   type Envelope,
   type NodeId,
+  type Rng,
   type SwarmStep,
   swarm,
 } from 'faultlab';
@@ -24,23 +24,23 @@ type Input = SeriesInput<ReplicaKind>;
 const MODES: readonly Mode[] = ['quorum', 'quorum', 'async', 'quorum', 'sync'];
 const START_MS = 200;
 
-function beginSeries(cluster: Cluster<ReplicatedKvContract>, input: Input, draw: Draw): NodeId {
+function beginSeries(cluster: Cluster<ReplicatedKvContract>, input: Input, rng: Rng): NodeId {
   const workload = replicaWorkload(cluster);
   const sessions = sessionWorkload(cluster);
   const traffic = trafficOf(cluster);
-  const client = draw.pick(cluster.clients);
-  const drawKey = () => `k${draw.int(1, 2)}`;
-  traffic.beginSeries(input, draw, {
+  const client = rng.pick(cluster.clients);
+  const drawKey = () => `k${rng.int(1, 2)}`;
+  traffic.beginSeries(input, rng, {
     put: (next) => sessions.put(client, drawKey(), next, workload.newValue(input.valueBytes)),
     insert: (next) => sessions.put(client, traffic.newKey(), next),
     get: (next) => sessions.get(client, drawKey(), next),
     read(next) {
-      const key = draw.chance(0.9) ? drawKey() : draw.pick(EDGE_CASE_PAIRS)[0];
-      sessions.read(client, key, draw.pick(workload.replicas), next);
+      const key = rng.chance(0.9) ? drawKey() : rng.pick(EDGE_CASE_PAIRS)[0];
+      sessions.read(client, key, rng.pick(workload.replicas), next);
     },
     'failing disk'() {
-      const node = draw.chance(0.5) ? workload.primary : draw.pick(workload.replicas);
-      cluster.failFsyncs(node, draw.pick([5, 40, 300]));
+      const node = rng.chance(0.5) ? workload.primary : rng.pick(workload.replicas);
+      cluster.failFsyncs(node, rng.pick([5, 40, 300]));
     },
   });
   return workload.primary;
@@ -121,8 +121,8 @@ export function followerSwarm() {
       },
     }),
   });
-  const plan: typeof scenario.plan = (draw, ids, seed) =>
-    (scenario.plan(draw, ids, seed) as SwarmStep[]).map((step) =>
+  const plan: typeof scenario.plan = (rng, ids, seed) =>
+    (scenario.plan(rng, ids, seed) as SwarmStep[]).map((step) =>
       redirectToFollower(step, ids.n1, ids.n2),
     );
   return { ...scenario, plan };

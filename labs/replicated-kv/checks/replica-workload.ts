@@ -223,7 +223,7 @@ export class ReplicaWorkload {
       ruleId: 'no-put',
       rule: 'With enough replicas in reach a put is acknowledged (contract, Mode)',
       evidence: `${situation}: no put of ${client} was acknowledged from ${formatSeconds(startMs)} to ${formatSeconds(this.#cluster.nowMs)}; the last: ${JSON.stringify(put.result) ?? 'open'}; ${this.describeCluster()}`,
-      lookAt: 'who is primary, what has it sent, and whose durable copies has it counted?',
+      hint: 'who is primary, what has it sent, and whose durable copies has it counted?',
     });
   }
 
@@ -249,7 +249,7 @@ export class ReplicaWorkload {
       ruleId: 'no-get',
       rule: 'While puts are acknowledged, gets are answered (handout, The contract)',
       evidence: `${situation}: no get of ${client} was answered from ${formatSeconds(startMs)} to ${formatSeconds(this.#cluster.nowMs)}; the last: ${JSON.stringify(lastResult) ?? 'open'}; ${this.describeCluster()}`,
-      lookAt: 'whom does the client ask, and what does that replica wait for before it answers?',
+      hint: 'whom does the client ask, and what does that replica wait for before it answers?',
     });
   }
 
@@ -307,7 +307,7 @@ export class ReplicaWorkload {
       ruleId: 'not-caught-up',
       rule: 'All replicas in reach of the primary come to hold the same (handout, The contract)',
       evidence: `after ${formatSeconds(withinMs)} in reach of the primary, ${this.#describeDifference(other, nodes[0] as NodeId)}; ${this.describeCluster()}`,
-      lookAt: 'what does the primary send to a follower whose log is not what it expected?',
+      hint: 'what does the primary send to a follower whose log is not what it expected?',
     });
   }
 
@@ -336,17 +336,17 @@ export class ReplicaWorkload {
       ruleId: 'no-answer',
       rule: 'Every call of a client ends within 5 s (handout, The contract)',
       evidence: `${pendingCount()} calls are open at ${formatSeconds(nowMs + CALL_WITHIN_MS)}, the first is ${first?.input.kind} ${first?.input.key} of ${first?.client}, since ${formatSeconds(first?.callAt ?? 0)}; ${this.describeCluster()}${first ? this.#cluster.describeSilence(first.client.split('.')[0] as NodeId) : ''}`,
-      lookAt: 'what does this call wait for, and what ends the wait if that never comes?',
+      hint: 'what does this call wait for, and what ends the wait if that never comes?',
     });
   }
 
   /** Runs all clients in a closed loop of random puts and gets for `ms`. */
   runRandomClients(ms: number, keyCount: number, thinkTimeMs = 20): void {
-    const { draw } = this.#cluster;
+    const { rng } = this.#cluster;
     runClosedLoop(this.#cluster, this.#cluster.clients, { ms }, (client, next) => {
-      const key = `k${draw.int(1, keyCount)}`;
-      const scheduleNext = () => this.#cluster.after(draw.int(0, thinkTimeMs), next);
-      if (draw.chance(0.5)) this.get(client, key, scheduleNext);
+      const key = `k${rng.int(1, keyCount)}`;
+      const scheduleNext = () => this.#cluster.after(rng.int(0, thinkTimeMs), next);
+      if (rng.chance(0.5)) this.get(client, key, scheduleNext);
       else this.put(client, key, scheduleNext);
     });
     this.#cluster.run(ms);

@@ -74,7 +74,7 @@ class ReplicationInvariant implements Invariant<ReplicatedKvContract> {
       ruleId: 'commit-too-early',
       rule: 'What is applied has as many copies as the mode demands (contract, apply and Mode)',
       evidence: `${node} had applied everything up to index ${index} at ${formatSeconds(context.nowMs)}; in epoch ${epoch} ${this.#describeAcks(epoch, this.#primaries.get(epoch))}`,
-      lookAt: 'what told this replica that the entry is committed, and whose copies were counted?',
+      hint: 'what told this replica that the entry is committed, and whose copies were counted?',
     });
   }
 
@@ -88,8 +88,7 @@ class ReplicationInvariant implements Invariant<ReplicatedKvContract> {
       ruleId: 'commit-too-early',
       rule: 'What is called committed has as many copies as the mode demands (contract, AppendArgs and Mode)',
       evidence: `${from}, primary of epoch ${epoch}, called everything up to index ${commit} committed at ${formatSeconds(context.nowMs)}; ${this.#describeAcks(epoch, from)}`,
-      lookAt:
-        'which replies say that an entry is on another disk, and how far does each of them go?',
+      hint: 'which replies say that an entry is on another disk, and how far does each of them go?',
     });
   }
 
@@ -108,8 +107,7 @@ class ReplicationInvariant implements Invariant<ReplicatedKvContract> {
       ruleId: 'too-few-copies',
       rule: `In mode ${mode} a put waits for ${mode === 'sync' ? 'all' : 'more than half of the'} replicas to have it (contract, Mode)`,
       evidence: `${from} acknowledged ${key}=${value} (index ${entry.index}, epoch ${entry.epoch}) at ${formatSeconds(context.nowMs)}; ${this.#describeAcks(entry.epoch, primary)}`,
-      lookAt:
-        'which replies say that an entry is on another disk, and how far does each of them go?',
+      hint: 'which replies say that an entry is on another disk, and how far does each of them go?',
     });
   }
 
@@ -151,7 +149,7 @@ export function atMostOnce(): Invariant<ReplicatedKvContract> {
           ruleId: 'done-twice',
           rule: 'A put that was answered with not-primary is certainly not done (contract, PutReply)',
           evidence: `${put} was put once, and is in the log twice: ${first.node} applied it at index ${first.entry.index} at ${formatSeconds(first.atMs)}, ${node} at index ${entry.index} at ${formatSeconds(context.nowMs)}`,
-          lookAt: 'which answer made the client ask again, and what became of the first try?',
+          hint: 'which answer made the client ask again, and what became of the first try?',
         });
       }
     },

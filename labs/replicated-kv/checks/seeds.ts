@@ -7,15 +7,15 @@ export const DISK_DAMAGE_SEEDS = { test: 4, grade: 30 };
 /** Crashes and failed fsyncs at random times. */
 export const DISK_RACE_SEEDS = { test: 6, grade: 60 };
 /** Scenarios with a random plan, by part. */
-export const RANDOM_SEEDS_A = { test: 5, grade: 100 };
-export const RANDOM_SEEDS_B = { test: 8, grade: 60 };
-export const RANDOM_SEEDS_C = { test: 6, grade: 100 };
-export const RANDOM_SEEDS_D = { test: 4, grade: 80 };
+export const PART_A_RANDOM_SEEDS = { test: 5, grade: 100 };
+export const PART_B_RANDOM_SEEDS = { test: 8, grade: 60 };
+export const PART_C_RANDOM_SEEDS = { test: 6, grade: 100 };
+export const PART_D_RANDOM_SEEDS = { test: 4, grade: 80 };
 /** Swarms, by part. */
-export const SWARM_SEEDS_A = { test: 40, grade: 200 };
-export const SWARM_SEEDS_B = { test: 10, grade: 60 };
-export const SWARM_SEEDS_C = { test: 30, grade: 150 };
-export const SWARM_SEEDS_D = { test: 12, grade: 80 };
+export const PART_A_SWARM_SEEDS = { test: 40, grade: 200 };
+export const PART_B_SWARM_SEEDS = { test: 10, grade: 60 };
+export const PART_C_SWARM_SEEDS = { test: 30, grade: 150 };
+export const PART_D_SWARM_SEEDS = { test: 12, grade: 80 };
 /** Sweeps, which run each seed once for every crash point. */
 export const STORE_SWEEP_SEEDS = { test: 2, grade: 12 };
 export const REPLICA_SWEEP_SEEDS = { test: 2, grade: 6 };

@@ -140,8 +140,8 @@ export class SessionWorkload {
         rule: 'A session reads its own writes, and never goes back (contract, ClientLike.read)',
         evidence: `${client} knew of version ${observation.version} from ${observation.source}; ${replica} answered its read of ${formatText(key)} with ${JSON.stringify(value)} of version ${version} at ${timeText}`,
         core: [observation.operation, { ...operation, isCulprit: true }],
-        lookAt: 'what does the client remember, and what does the replica do with it?',
-        picture: lastCallsOf(this.#cluster, client),
+        hint: 'what does the client remember, and what does the replica do with it?',
+        diagram: lastCallsOf(this.#cluster, client),
       });
     const expected = this.#valueAt(key, version);
     this.#cluster.expect(expected === value, {
@@ -149,7 +149,7 @@ export class SessionWorkload {
       ruleId: 'wrong-version',
       rule: 'A replica answers a read with what is committed up to its version (contract, ReadReply)',
       evidence: `${replica} answered ${client}'s read of ${formatText(key)} with ${JSON.stringify(value)} of version ${version} at ${timeText}; at that version it is ${JSON.stringify(expected)}`,
-      lookAt: 'which entries may a replica show, and which not yet?',
+      hint: 'which entries may a replica show, and which not yet?',
     });
     this.successfulReadCount++;
     this.#observe(version, `a read of ${formatText(key)} from ${replica}`, operation);
@@ -185,7 +185,7 @@ export class SessionWorkload {
       ruleId: 'no-read',
       rule: 'A replica that is up to date answers reads (contract, ClientLike.read)',
       evidence: `${situation}: ${client} read ${put.key} from ${replica} for ${formatSeconds(this.#cluster.nowMs - startMs)}, expected ${put.value}, and got ${JSON.stringify(lastResult)}`,
-      lookAt: 'what does the replica or the client wait for, and who tells it?',
+      hint: 'what does the replica or the client wait for, and who tells it?',
     });
   }
 }

@@ -92,7 +92,7 @@ export function awaitNextView(cluster: Cluster<ReplicatedKvContract>, epoch: num
     ruleId: 'no-failover',
     rule: 'More than half of the replicas answer the fence of the view service (contract, FenceReply)',
     evidence: `no view after epoch ${epoch} within ${formatSeconds(FAILOVER_WITHIN_MS)}: ${workload.describeCluster()}`,
-    lookAt: 'which replica can promise itself to the new epoch, and does it say so?',
+    hint: 'which replica can promise itself to the new epoch, and does it say so?',
   });
 }
 
@@ -107,7 +107,7 @@ export function expectNothingLost(cluster: Cluster<ReplicatedKvContract>): void 
     ruleId: 'lost-in-failover',
     rule: 'Failover loses nothing that a quorum has acknowledged (contract, Mode)',
     evidence: `${lostPut?.key}=${lostPut?.value} was acknowledged at ${formatSeconds(lostPut?.completedAtMs ?? 0)}; ${workload.primary} was promoted, and does not have it`,
-    lookAt: 'which of the reported logs has everything?',
+    hint: 'which of the reported logs has everything?',
   });
 }
 

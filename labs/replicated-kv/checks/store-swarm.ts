@@ -1,5 +1,5 @@
 /** The swarm of part A, for a scenario and a hunt. */
-import { type Cluster, type Draw, type NodeId, swarm } from 'faultlab';
+import { type Cluster, type NodeId, type Rng, swarm } from 'faultlab';
 import { durability } from './clauses.ts';
 import { type SeriesInput, type StoreKind, storeEnvelope } from './envelope.ts';
 import { numberedKeys } from './keys.ts';
@@ -10,23 +10,23 @@ import type { ReplicatedKvContract } from './types.ts';
 const HOT_KEYS = numberedKeys(3);
 
 /** Briefly limits free space to nothing, a few records, or too little for a rewrite of the log. */
-function fillDisk(cluster: Cluster, draw: Draw): void {
+function fillDisk(cluster: Cluster, rng: Rng): void {
   const { s1 } = cluster.ids;
-  const freeBytes = draw.pick([0, 300, 3000]);
+  const freeBytes = rng.pick([0, 300, 3000]);
   cluster.limitDisk(s1, cluster.diskBytes(s1) + freeBytes);
-  cluster.after(draw.pick([3, 30]), () => cluster.limitDisk(s1, Number.POSITIVE_INFINITY));
+  cluster.after(rng.pick([3, 30]), () => cluster.limitDisk(s1, Number.POSITIVE_INFINITY));
 }
 
-function beginSeries(cluster: Cluster, input: SeriesInput<StoreKind>, draw: Draw): NodeId {
+function beginSeries(cluster: Cluster, input: SeriesInput<StoreKind>, rng: Rng): NodeId {
   const { s1 } = cluster.ids;
   const workload = storeWorkload(cluster);
   const traffic = trafficOf(cluster);
-  traffic.beginSeries(input, draw, {
-    put: (next) => workload.put(s1, draw.pick(HOT_KEYS), next, workload.newValue(input.valueBytes)),
+  traffic.beginSeries(input, rng, {
+    put: (next) => workload.put(s1, rng.pick(HOT_KEYS), next, workload.newValue(input.valueBytes)),
     insert: (next) => workload.put(s1, traffic.newKey(), next),
-    get: (next) => workload.get(s1, draw.pick(HOT_KEYS), next),
-    'failing disk': () => workload.failAllFsyncs(s1, draw.pick([2, 10])),
-    'full disk': () => fillDisk(cluster, draw),
+    get: (next) => workload.get(s1, rng.pick(HOT_KEYS), next),
+    'failing disk': () => workload.failAllFsyncs(s1, rng.pick([2, 10])),
+    'full disk': () => fillDisk(cluster, rng),
   });
   return s1;
 }

@@ -115,7 +115,7 @@ export class StoreWorkload {
         ruleId: 'unknown-result',
         rule: 'A put and a get resolve to what the contract allows (contract, StorePut, StoreGet)',
         evidence: `${operationText} on ${store} ended with ${JSON.stringify(reply)}${outcome.ok ? '' : outcome.where}`,
-        lookAt: 'who catches the DiskError?',
+        hint: 'who catches the DiskError?',
       });
       this.#recordReply(store, pending, reply);
       cluster.after(0, () => onReply(reply));
@@ -130,7 +130,7 @@ export class StoreWorkload {
         ruleId: 'not-corrupt',
         rule: 'A crash is not corruption: what it leaves unfinished is cut away (contract, StoreError)',
         evidence: `${store} says at ${formatSeconds(this.#cluster.nowMs)} that its disk is corrupt; it only crashed${this.#describeFsyncFailure(store)}`,
-        lookAt: hasFailed
+        hint: hasFailed
           ? 'what is in a file where an fsync has failed, and what does a reader find behind that?'
           : 'what does a crash leave at the end of a file, and how does a reader recognise it?',
       });
@@ -175,7 +175,7 @@ export class StoreWorkload {
       ruleId: 'durability',
       rule: 'Durability: what was acknowledged is found by every later get (contract, StoreLike.put)',
       evidence: `${store} acknowledged ${formatPair(key, latestPut.value)} at ${formatSeconds(latestPut.returnAt)}; a get at ${formatSeconds(callAt)} found ${value === null ? 'nothing' : `${value}, an older value`}${this.#describeFsyncFailure(store)}`,
-      ...(this.#dataLossHint ? { lookAt: this.#dataLossHint } : {}),
+      ...(this.#dataLossHint ? { hint: this.#dataLossHint } : {}),
     });
   }
 
@@ -258,13 +258,13 @@ export class StoreWorkload {
         activeCallers--;
         return;
       }
-      const key = `k${cluster.draw.int(1, keys)}`;
-      if (readChance > 0 && cluster.draw.chance(readChance)) {
+      const key = `k${cluster.rng.int(1, keys)}`;
+      if (readChance > 0 && cluster.rng.chance(readChance)) {
         this.get(store, key, () => cluster.after(1, next));
         return;
       }
       putsLeft--;
-      const isRepeated = repeatChance > 0 && cluster.draw.chance(repeatChance);
+      const isRepeated = repeatChance > 0 && cluster.rng.chance(repeatChance);
       const value = (isRepeated && lastValues.get(key)) || this.newValue(valueBytes);
       lastValues.set(key, value);
       this.put(store, key, next, value);
@@ -286,19 +286,19 @@ export class StoreWorkload {
         activeCallers > 0 &&
         this.ackedPutCount + this.failedPutCount === ackedPutCount + failedPutCount
       ) {
-        this.failStuck(store, sinceMs);
+        this.failWithoutProgress(store, sinceMs);
       }
     }
   }
 
-  failStuck(store: NodeId, sinceMs: number): never {
+  failWithoutProgress(store: NodeId, sinceMs: number): never {
     const [first] = this.#pendingCalls.get(store) ?? [];
     return this.#cluster.fail({
       kind: 'liveness',
       ruleId: 'no-answer',
       rule: 'Every put and get of a store that is up is answered (contract, StoreLike)',
       evidence: `${store} answered nothing from ${formatSeconds(sinceMs)} to ${formatSeconds(this.#cluster.nowMs)}; ${first?.input.kind} ${first?.input.key} has been open since ${formatSeconds(first?.callAt ?? 0)}`,
-      lookAt: 'who waits, and for what: an fsync, a batch, or a promise that nobody resolves?',
+      hint: 'who waits, and for what: an fsync, a batch, or a promise that nobody resolves?',
     });
   }
 
@@ -306,7 +306,7 @@ export class StoreWorkload {
   awaitPendingCalls(store: NodeId): void {
     const sinceMs = this.#cluster.nowMs;
     const isIdle = () => !this.#pendingCalls.get(store)?.size || !this.#cluster.isUp(store);
-    if (!this.#cluster.runUntil(isIdle, ANSWER_WITHIN_MS)) this.failStuck(store, sinceMs);
+    if (!this.#cluster.runUntil(isIdle, ANSWER_WITHIN_MS)) this.failWithoutProgress(store, sinceMs);
     this.#cluster.run(0.01);
   }
 
@@ -319,8 +319,8 @@ export class StoreWorkload {
   }
 
   /** Reads the first `keys` keys of the store, and checks the whole history. */
-  readAndCheckKeys(store: NodeId, keys: number, lookAt?: string): void {
-    this.#dataLossHint = lookAt;
+  readAndCheckKeys(store: NodeId, keys: number, hint?: string): void {
+    this.#dataLossHint = hint;
     for (const key of numberedKeys(keys)) this.get(store, key);
     this.awaitPendingCalls(store);
     this.#dataLossHint = undefined;

@@ -1,9 +1,9 @@
 /** The background workload of a swarm: series of calls that run until the checks begin. */
-import type { Cluster, Draw } from 'faultlab';
+import type { Cluster, Rng } from 'faultlab';
 import type { SeriesInput } from './envelope.ts';
 
 /** For each kind, the function that starts such a step. It calls `next` to continue the series. */
-type Steps<Kind extends string> = Readonly<Record<Kind, (next: () => void) => void>>;
+type StepHandlers<Kind extends string> = Readonly<Record<Kind, (next: () => void) => void>>;
 
 class Traffic {
   readonly #cluster: Cluster;
@@ -16,13 +16,13 @@ class Traffic {
 
   beginSeries<Kind extends string>(
     { kinds, count }: SeriesInput<Kind>,
-    draw: Draw,
-    steps: Steps<Kind>,
+    rng: Rng,
+    steps: StepHandlers<Kind>,
   ): void {
-    const thinkTimeMs = draw.pick([0, 0, 2, 30]);
+    const thinkTimeMs = rng.pick([0, 0, 2, 30]);
     const runStep = (stepsLeft: number) => {
       if (stepsLeft === 0 || this.#isStopped) return;
-      steps[draw.pick(kinds)](() => this.#cluster.after(thinkTimeMs, () => runStep(stepsLeft - 1)));
+      steps[rng.pick(kinds)](() => this.#cluster.after(thinkTimeMs, () => runStep(stepsLeft - 1)));
     };
     runStep(count);
   }

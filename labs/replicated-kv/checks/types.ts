@@ -21,7 +21,7 @@ export interface ReplicatedKvContract {
 }
 
 /** One case of a scripted scenario. */
-export type Script = (cluster: Cluster<ReplicatedKvContract>) => void;
+export type ScriptedCase = (cluster: Cluster<ReplicatedKvContract>) => void;
 
 export type Message = MessageOf<ReplicatedKvContract>;
 export type RequestOf<Method> = Extract<Message, { kind: 'request'; method: Method }>;

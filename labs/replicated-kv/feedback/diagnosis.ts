@@ -71,8 +71,7 @@ function diagnoseRefusal(trace: Trace, store: NodeId): Diagnosis | undefined {
     return diagnosis;
   return {
     ...diagnosis,
-    lookAt:
-      'the disk works again: what does the store keep from earlier errors, and what resets that?',
+    hint: 'the disk works again: what does the store keep from earlier errors, and what resets that?',
   };
 }
 
@@ -108,7 +107,7 @@ function diagnoseGap(trace: Trace, node: NodeId | undefined): Diagnosis | undefi
       return {
         title: `What ${node} had taken`,
         moments: acceptedExchanges.slice(Math.max(0, i - 1), i + 1).map(messageEntry),
-        lookAt: `${node} said ok to what follows index ${prev.index}, having taken only up to ${lastIndex}: what does the handler of append check about prev?`,
+        hint: `${node} said ok to what follows index ${prev.index}, having taken only up to ${lastIndex}: what does the handler of append check about prev?`,
       };
     lastIndex = Math.max(
       lastIndex,

@@ -52,7 +52,7 @@ export function diagnoseDisagreement(trace: Trace): Diagnosis | undefined {
   return {
     title: `The last fence, and where each applied index ${entryOf(first)?.index}`,
     moments: [...[...fences, ...appends].map(messageEntry), eventEntry(first), eventEntry(second)],
-    lookAt:
+    hint:
       explainWrongPrimary(fences, view?.primary) ??
       explainFollowerDivergence(second, appendAt(second)) ??
       oldEpochHint,

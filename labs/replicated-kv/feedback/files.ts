@@ -39,7 +39,7 @@ export function diagnoseFiles(trace: Trace, node: NodeId | undefined): Diagnosis
   return {
     title: `What ${node} did to its files (only around errors, renames and crashes)`,
     moments: trace.filter((event) => shownEvents.has(event) || event === putReturn).map(eventEntry),
-    lookAt:
+    hint:
       explainBitRot(nodeEvents) ??
       explainDiskError(nodeEvents, putReturn) ??
       explainCrash(nodeEvents),

@@ -5,10 +5,10 @@
 import {
   callOf,
   citeEvent,
-  type Explain,
   growsUpTo,
   type Measurement,
   predictMetric,
+  type QuestionSet,
   question,
   type RunEvent,
   type RunRecord,
@@ -34,8 +34,8 @@ const groupCommitQuestion = question('group', (run) => {
   });
   const groupCommits = groups.filter(({ puts }) => puts.length > 1);
   if (groupCommits.length === 0) return undefined;
-  const { fsync, puts } = run.draw('group').pick(groupCommits);
-  const put = run.draw('put').pick(puts);
+  const { fsync, puts } = run.rng('group').pick(groupCommits);
+  const put = run.rng('put').pick(puts);
   const call = callOf(run, put);
   return {
     text: `${call ? citeEvent(call) : 'A put'} is answered at ${seconds(put.atMs)}. Which event made it safe: after which one could no crash lose it any more?`,
@@ -164,7 +164,7 @@ const formatAnswer = (value: unknown) => {
   return result.ok ? `ok, version ${result.version}` : result.error;
 };
 
-export const explain: readonly Explain[] = [
+export const explain: readonly QuestionSet[] = [
   {
     scenario: 'A5',
     questions: [

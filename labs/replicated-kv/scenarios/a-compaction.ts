@@ -61,7 +61,7 @@ export const compactionFaultScenario: Scenario<ReplicatedKvContract> = {
   points: 2,
   nodes: { s: 3 + 3 * BOUNDARIES_MAX },
   seeds: seedsFor(CASES),
-  lookAt: 'the shortening of the log stops halfway: which files are left, and who uses them next?',
+  hint: 'the shortening of the log stops halfway: which files are left, and who uses them next?',
   run(cluster) {
     const { crashMode, failures, laterRounds, reboots } = pickBySeed(cluster, CASES);
     const workload = storeWorkload(cluster);

@@ -81,7 +81,7 @@ export const corruptionScenarios: readonly Scenario<ReplicatedKvContract>[] = [
     points: 4,
     nodes: { s: 1 },
     seeds: DISK_DAMAGE_SEEDS,
-    lookAt: 'where does the next record begin, when only a part of the one before it is there?',
+    hint: 'where does the next record begin, when only a part of the one before it is there?',
     run(cluster) {
       const { s1 } = cluster.ids;
       const workload = storeWorkload(cluster);
@@ -117,7 +117,7 @@ export const corruptionScenarios: readonly Scenario<ReplicatedKvContract>[] = [
     points: 5,
     nodes: { s: 24 },
     seeds: DISK_DAMAGE_SEEDS,
-    lookAt: 'which bytes does the reader believe without a checksum?',
+    hint: 'which bytes does the reader believe without a checksum?',
     run(cluster) {
       const { s1 } = cluster.ids;
       const workload = storeWorkload(cluster);
@@ -136,9 +136,9 @@ export const corruptionScenarios: readonly Scenario<ReplicatedKvContract>[] = [
         cluster.onCrash(store, 'lose');
         cluster.crash(store);
         const lastByte = Math.max(0, cluster.diskBytes(store) - 1);
-        const atByte = [0, lastByte][i - 1] ?? cluster.draw.int(0, lastByte);
+        const atByte = [0, lastByte][i - 1] ?? cluster.rng.int(0, lastByte);
         // The first store is the control: its disk stays intact.
-        if (i > 0) cluster.flipBit(store, atByte, cluster.draw.int(0, 7));
+        if (i > 0) cluster.flipBit(store, atByte, cluster.rng.int(0, 7));
         cluster.restart(store);
         if (expectAllOrNothing(cluster, store)) detectedCount++;
         // A boot that has found rot must not have destroyed the evidence.

@@ -1,11 +1,11 @@
 /** Part A: disk errors, and random mixes of faults. */
 
-import { type Actions, planned, type Scenario } from 'faultlab';
+import { type Actions, definePlan, type Scenario } from 'faultlab';
 import {
   DISK_DAMAGE_SEEDS,
   DISK_RACE_SEEDS,
-  RANDOM_SEEDS_A,
-  SWARM_SEEDS_A,
+  PART_A_RANDOM_SEEDS,
+  PART_A_SWARM_SEEDS,
 } from '../checks/seeds.ts';
 import { storeSwarm } from '../checks/store-swarm.ts';
 import {
@@ -56,7 +56,7 @@ export const diskFaultScenarios: readonly Scenario<ReplicatedKvContract>[] = [
     points: 4,
     nodes: { s: 1 },
     seeds: DISK_RACE_SEEDS,
-    lookAt: 'what does the kernel do with the pages of a failed fsync? (handout, part A)',
+    hint: 'what does the kernel do with the pages of a failed fsync? (handout, part A)',
     run(cluster) {
       const { s1 } = cluster.ids;
       const workload = storeWorkload(cluster);
@@ -66,7 +66,7 @@ export const diskFaultScenarios: readonly Scenario<ReplicatedKvContract>[] = [
         // A second fsync may fail during recovery from the first: on the file, its copy or the
         // directory.
         const ordinals = FAILING_FSYNCS[round % FAILING_FSYNCS.length] ?? [1];
-        cluster.after(cluster.draw.real(0, 30), () => workload.failNthFsyncs(s1, ordinals));
+        cluster.after(cluster.rng.real(0, 30), () => workload.failNthFsyncs(s1, ordinals));
         workload.runClients(s1, {
           callers: 4,
           puts: 40,
@@ -112,7 +112,7 @@ export const diskFaultScenarios: readonly Scenario<ReplicatedKvContract>[] = [
     points: 2,
     nodes: { s: 1 },
     seeds: DISK_DAMAGE_SEEDS,
-    lookAt: 'what is in the file after an append that failed?',
+    hint: 'what is in the file after an append that failed?',
     run(cluster) {
       const { s1 } = cluster.ids;
       const workload = storeWorkload(cluster);
@@ -146,16 +146,16 @@ export const diskFaultScenarios: readonly Scenario<ReplicatedKvContract>[] = [
     title: 'through crashes, failing fsyncs and a full disk no promise is broken',
     points: 2,
     nodes: { s: 1 },
-    seeds: RANDOM_SEEDS_A,
-    lookAt: 'what does the store know of its file at this moment?',
-    ...planned(faults, (draw) =>
+    seeds: PART_A_RANDOM_SEEDS,
+    hint: 'what does the store know of its file at this moment?',
+    ...definePlan(faults, (rng) =>
       Array.from({ length: 12 }, (_, i) => {
-        const faultKind = draw.pick(['crash', 'crash', 'fail', 'fail', 'full', 'slow'] as const);
+        const faultKind = rng.pick(['crash', 'crash', 'fail', 'fail', 'full', 'slow'] as const);
         return {
           atMs: 2 + i * 0.001,
           do: faultKind,
-          inMs: draw.real(5, 900),
-          unsynced: draw.pick(CRASH_MODES),
+          inMs: rng.real(5, 900),
+          unsynced: rng.pick(CRASH_MODES),
         };
       }),
     ),
@@ -176,8 +176,8 @@ export const diskFaultScenarios: readonly Scenario<ReplicatedKvContract>[] = [
     id: 'A12',
     title: 'any mix of crashes and disk faults, also during a boot, breaks no promise',
     points: 1,
-    seeds: SWARM_SEEDS_A,
-    lookAt: 'which fault met which operation, and what did the store believe of its files then?',
+    seeds: PART_A_SWARM_SEEDS,
+    hint: 'which fault met which operation, and what did the store believe of its files then?',
     ...storeSwarm(),
   },
 ];

@@ -19,7 +19,7 @@ export const durabilityScenarios: readonly Scenario<ReplicatedKvContract>[] = [
     points: 3,
     nodes: { s: 1 },
     seeds: SCRIPTED_SEEDS,
-    lookAt: 'where is a value when put resolves, and who reads it from there after a boot?',
+    hint: 'where is a value when put resolves, and who reads it from there after a boot?',
     run(cluster) {
       const { s1 } = cluster.ids;
       const workload = storeWorkload(cluster);
@@ -54,7 +54,7 @@ export const durabilityScenarios: readonly Scenario<ReplicatedKvContract>[] = [
     points: 5,
     nodes: { s: 1 },
     seeds: DISK_RACE_SEEDS,
-    lookAt: 'what may a crash still take back when put resolves, or when get does?',
+    hint: 'what may a crash still take back when put resolves, or when get does?',
     run(cluster) {
       const { s1 } = cluster.ids;
       const workload = storeWorkload(cluster);
@@ -64,7 +64,7 @@ export const durabilityScenarios: readonly Scenario<ReplicatedKvContract>[] = [
       const repeatChance = cluster.seed % 2 === 0 ? 0.3 : 0;
       for (let round = 0; round < 6; round++) {
         cluster.onCrash(s1, 'lose');
-        cluster.after(cluster.draw.real(1, 60), () => cluster.crash(s1));
+        cluster.after(cluster.rng.real(1, 60), () => cluster.crash(s1));
         workload.runClients(s1, { callers: 6, puts: 40, keys: 2, readChance: 0.6, repeatChance });
         cluster.run(80);
         cluster.restart(s1);
@@ -80,7 +80,7 @@ export const durabilityScenarios: readonly Scenario<ReplicatedKvContract>[] = [
     points: 4,
     nodes: { s: 1 },
     seeds: SCRIPTED_SEEDS,
-    lookAt: 'ten puts arrive while an fsync is under way: how many fsyncs do they need?',
+    hint: 'ten puts arrive while an fsync is under way: how many fsyncs do they need?',
     run(cluster) {
       const { s1 } = cluster.ids;
       const workload = storeWorkload(cluster);
@@ -128,7 +128,7 @@ export const durabilityScenarios: readonly Scenario<ReplicatedKvContract>[] = [
     points: 4,
     nodes: { s: 1 },
     seeds: SCRIPTED_SEEDS,
-    lookAt: 'which records does nobody need any more, and since when?',
+    hint: 'which records does nobody need any more, and since when?',
     run(cluster) {
       const { s1 } = cluster.ids;
       const workload = storeWorkload(cluster);
@@ -152,9 +152,9 @@ export const durabilityScenarios: readonly Scenario<ReplicatedKvContract>[] = [
         ruleId: 'no-puts',
         rule: 'A store whose disk works takes puts (contract, StoreLike.put)',
         evidence: `no disk operation was made to fail, and ${s1} answered ${workload.failedPutCount} of its puts with disk`,
-        lookAt: 'what happens to a put that comes while the log is being rewritten?',
+        hint: 'what happens to a put that comes while the log is being rewritten?',
       });
-      const { draw } = cluster;
+      const { rng } = cluster;
       // The log must not be rewritten all the time, even if the values alone make it long.
       const isLarge = cluster.seed % 3 === 2;
       if (isLarge) {
@@ -162,14 +162,14 @@ export const durabilityScenarios: readonly Scenario<ReplicatedKvContract>[] = [
         workload.awaitPendingCalls(s1);
       }
       const initialFsyncs = cluster.boundaryCount(s1, 'fsync');
-      workload.runClients(s1, { callers: 1, puts: 200, keys: draw.int(5, 10), valueBytes: 20 });
+      workload.runClients(s1, { callers: 1, puts: 200, keys: rng.int(5, 10), valueBytes: 20 });
       const fsyncCount = cluster.boundaryCount(s1, 'fsync') - initialFsyncs;
       cluster.expect(fsyncCount <= 300, {
         kind: 'contract',
         ruleId: 'needless-fsyncs',
         rule: '200 puts, one after another, cost at most 300 fsyncs (handout, The contract)',
         evidence: `200 puts cost ${fsyncCount} fsyncs${isLarge ? `, while another key held ${VALUE_LENGTH_MAX} characters` : ''}`,
-        lookAt: 'what makes a rewrite of the log due, and is that still so right after one?',
+        hint: 'what makes a rewrite of the log due, and is that still so right after one?',
       });
     },
   },
@@ -180,7 +180,7 @@ export const durabilityScenarios: readonly Scenario<ReplicatedKvContract>[] = [
     nodes: { s: 1 },
     seeds: STORE_SWEEP_SEEDS,
     sweep: ['fsync', 'write'],
-    lookAt: 'which operation was the last before the crash, and what does it leave?',
+    hint: 'which operation was the last before the crash, and what does it leave?',
     run(cluster) {
       const { s1 } = cluster.ids;
       const workload = storeWorkload(cluster);

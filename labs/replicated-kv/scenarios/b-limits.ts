@@ -14,7 +14,7 @@ import {
   RECOVERY_WITHIN_MS,
   replicaWorkload,
 } from '../checks/replica-workload.ts';
-import { SWARM_SEEDS_B } from '../checks/seeds.ts';
+import { PART_B_SWARM_SEEDS } from '../checks/seeds.ts';
 import {
   copiesNeeded,
   powerCycle,
@@ -176,13 +176,13 @@ export const replicationLimitScenarios: readonly Scenario<ReplicatedKvContract>[
       { n: 5, v: 1, c: 2 },
     ],
     seeds: seedsFor(MODES),
-    lookAt: 'how many different replicas are enough, and what if one is away for long?',
+    hint: 'how many different replicas are enough, and what if one is away for long?',
     run(cluster) {
       const { c1, n1 } = cluster.ids;
       const mode = pickBySeed(cluster, MODES);
       const workload = startInMode(cluster, mode);
       workload.expectPut(c1, 'k1', 'all replicas are well');
-      const followers = cluster.draw.shuffle(workload.replicasExcept(n1));
+      const followers = cluster.rng.shuffle(workload.replicasExcept(n1));
       const spareCount = workload.replicas.length - copiesNeeded(mode, workload.replicas.length);
       const [requiredFollower = '', ...spareFollowers] = followers.slice(0, spareCount + 1);
       for (const node of spareFollowers) cluster.crash(node);
@@ -214,7 +214,7 @@ export const replicationLimitScenarios: readonly Scenario<ReplicatedKvContract>[
     points: 1,
     nodes: { n: 3, v: 1, c: 2 },
     seeds: seedsFor(INSTALL_FAULTS),
-    lookAt: 'an install stops halfway: what is on the disk, and what does the primary send next?',
+    hint: 'an install stops halfway: what is on the disk, and what does the primary send next?',
     run(cluster) {
       const { c1, n2, n3 } = cluster.ids;
       const workload = startInMode(cluster, 'quorum');
@@ -251,9 +251,8 @@ export const replicationLimitScenarios: readonly Scenario<ReplicatedKvContract>[
     id: 'B12',
     title: 'any mix of faults of followers, disks and appends breaks no promise, in any mode',
     points: 1,
-    seeds: SWARM_SEEDS_B,
-    lookAt:
-      'what had this follower confirmed, what was on its disk, and what did the primary count?',
+    seeds: PART_B_SWARM_SEEDS,
+    hint: 'what had this follower confirmed, what was on its disk, and what did the primary count?',
     ...followerSwarm(),
   },
 ];

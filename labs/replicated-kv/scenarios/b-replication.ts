@@ -1,6 +1,6 @@
 /** Part B: replication. The guarantees of each mode, and followers that fall behind. */
 
-import { type Actions, type Cluster, type NodeId, planned, type Scenario } from 'faultlab';
+import { type Actions, type Cluster, definePlan, type NodeId, type Scenario } from 'faultlab';
 import { pickBySeed } from '../../kit/cases.ts';
 import { timedFault } from '../../kit/faults.ts';
 import { formatSeconds } from '../../kit/format.ts';
@@ -13,7 +13,7 @@ import {
   RECOVERY_WITHIN_MS,
   replicaWorkload,
 } from '../checks/replica-workload.ts';
-import { RANDOM_SEEDS_B, SCRIPTED_SEEDS } from '../checks/seeds.ts';
+import { PART_B_RANDOM_SEEDS, SCRIPTED_SEEDS } from '../checks/seeds.ts';
 import {
   awaitPut,
   cutLink,
@@ -31,10 +31,10 @@ function expectDurable(
   isDurable: boolean,
   guarantee: string,
   evidence: string,
-  lookAt: string,
+  hint: string,
 ) {
   const rule = `Durability: ${guarantee} (contract, Mode)`;
-  cluster.expect(isDurable, { kind: 'safety', ruleId: 'durability', rule, evidence, lookAt });
+  cluster.expect(isDurable, { kind: 'safety', ruleId: 'durability', rule, evidence, hint });
 }
 
 /** Checks that each acknowledged key holds a value put to it, since empty replicas also agree. */
@@ -89,11 +89,11 @@ export const replicationScenarios: readonly Scenario<ReplicatedKvContract>[] = [
     points: 2,
     nodes: { n: 3, v: 1, c: 2 },
     seeds: SCRIPTED_SEEDS,
-    lookAt: 'whose disks have the entry when the put is acknowledged?',
+    hint: 'whose disks have the entry when the put is acknowledged?',
     run(cluster) {
       const { c1, c2, n2, n3 } = cluster.ids;
       const workload = replicaWorkload(cluster);
-      for (const node of [n2, n3]) cluster.disk(node, { fsyncMs: cluster.draw.int(5, 40) });
+      for (const node of [n2, n3]) cluster.disk(node, { fsyncMs: cluster.rng.int(5, 40) });
       workload.configureMode('sync');
       for (let i = 1; i <= 8; i++) workload.expectPut(c1, `a${i}`, 'all replicas are well');
       for (let i = 1; i <= 6; i++) workload.put(i % 2 ? c1 : c2, `b${i}`);
@@ -119,7 +119,7 @@ export const replicationScenarios: readonly Scenario<ReplicatedKvContract>[] = [
     points: 2,
     nodes: { n: 3, v: 1, c: 1 },
     seeds: SCRIPTED_SEEDS,
-    lookAt: 'how many are "all"?',
+    hint: 'how many are "all"?',
     run(cluster) {
       const { c1, n3 } = cluster.ids;
       const workload = startInMode(cluster, 'sync');
@@ -144,7 +144,7 @@ export const replicationScenarios: readonly Scenario<ReplicatedKvContract>[] = [
     points: 2,
     nodes: { n: 3, v: 1, c: 2 },
     seeds: SCRIPTED_SEEDS,
-    lookAt: 'which copies count, and when is one a copy?',
+    hint: 'which copies count, and when is one a copy?',
     run(cluster) {
       const { c1, n1, n2, n3 } = cluster.ids;
       const workload = startInMode(cluster, 'quorum');
@@ -182,7 +182,7 @@ export const replicationScenarios: readonly Scenario<ReplicatedKvContract>[] = [
     points: 2,
     nodes: { n: 3, v: 1, c: 1 },
     seeds: SCRIPTED_SEEDS,
-    lookAt: 'which puts may be missing on a follower, and which may not?',
+    hint: 'which puts may be missing on a follower, and which may not?',
     run(cluster) {
       const { c1, n1, n2, n3 } = cluster.ids;
       const workload = replicaWorkload(cluster);
@@ -194,7 +194,7 @@ export const replicationScenarios: readonly Scenario<ReplicatedKvContract>[] = [
         if (i <= 40) workload.put(c1, `a${i}`, () => putNext(i + 1));
       };
       putNext(2);
-      cluster.run(cluster.draw.int(200, 400));
+      cluster.run(cluster.rng.int(200, 400));
       for (const node of [n2, n3]) cluster.isolate(node);
       workload.awaitPendingCalls();
       workload.expectPut(c1, 'alone', 'nobody is waited for', 500);
@@ -236,7 +236,7 @@ export const replicationScenarios: readonly Scenario<ReplicatedKvContract>[] = [
     points: 2,
     nodes: { n: 3, v: 1, c: 2 },
     seeds: SCRIPTED_SEEDS,
-    lookAt: 'how does a follower learn that an entry is committed, when no put follows it?',
+    hint: 'how does a follower learn that an entry is committed, when no put follows it?',
     run(cluster) {
       const { c1, n3 } = cluster.ids;
       const workload = startInMode(
@@ -276,12 +276,12 @@ export const replicationScenarios: readonly Scenario<ReplicatedKvContract>[] = [
     points: 2,
     nodes: { n: 3, v: 1, c: 2 },
     seeds: SCRIPTED_SEEDS,
-    lookAt: 'how does the primary learn where the log of the follower ends?',
+    hint: 'how does the primary learn where the log of the follower ends?',
     run(cluster) {
       const { c1, n3 } = cluster.ids;
       const workload = startInMode(cluster, 'quorum');
       for (let i = 1; i <= 30; i++) workload.expectPut(c1, `a${i}`, 'all replicas are well');
-      const fault = cluster.draw.chance(0.5) ? 'crash' : 'isolate';
+      const fault = cluster.rng.chance(0.5) ? 'crash' : 'isolate';
       cluster[fault](n3);
       for (let i = 1; i <= 10; i++) workload.expectPut(c1, `b${i}`, `only ${n3} is away`);
       // Collect the entries that are sent to n3 while it catches up.
@@ -311,13 +311,13 @@ export const replicationScenarios: readonly Scenario<ReplicatedKvContract>[] = [
     points: 2,
     nodes: { n: 3, v: 1, c: 8 },
     seeds: SCRIPTED_SEEDS,
-    lookAt: 'what does the primary do when it has thrown away what a follower lacks?',
+    hint: 'what does the primary do when it has thrown away what a follower lacks?',
     run(cluster) {
       const { c1, n3 } = cluster.ids;
       const workload = startInMode(cluster, 'quorum');
       const putNext = (client: NodeId, putsLeft: number) => {
         if (putsLeft === 0) return;
-        const key = `k${cluster.draw.int(1, 6)}`;
+        const key = `k${cluster.rng.int(1, 6)}`;
         workload.put(client, key, () => putNext(client, putsLeft - 1), workload.newValue(60));
       };
       const runPutRound = (puts: number) => {
@@ -339,7 +339,7 @@ export const replicationScenarios: readonly Scenario<ReplicatedKvContract>[] = [
           : undefined,
       );
       cluster.heal();
-      if (cluster.draw.chance(0.5)) {
+      if (cluster.rng.chance(0.5)) {
         powerCycle(cluster, n3);
       }
       workload.expectConverged(workload.replicas, CONVERGE_WITHIN_MS + 900);
@@ -367,37 +367,37 @@ export const replicationScenarios: readonly Scenario<ReplicatedKvContract>[] = [
     title: 'through loss, delays, copies and crashes of followers everything is applied in order',
     points: 1,
     nodes: { n: 3, v: 1, c: 3 },
-    seeds: RANDOM_SEEDS_B,
-    lookAt: 'an append comes late, or twice: what does it find, and what does it do?',
-    ...planned(faults, (draw, { n2, n3 }) => [
+    seeds: PART_B_RANDOM_SEEDS,
+    hint: 'an append comes late, or twice: what does it find, and what does it do?',
+    ...definePlan(faults, (rng, { n2, n3 }) => [
       {
         atMs: 0,
         do: 'network',
         profile: {
-          dropChance: draw.pick([0, 0.02, 0.1]),
-          tailChance: draw.pick([0.02, 0.1]),
+          dropChance: rng.pick([0, 0.02, 0.1]),
+          tailChance: rng.pick([0.02, 0.1]),
           tailMs: 120,
         },
       },
       ...Array.from({ length: 5 }, (_, i) => ({
         atMs: 1 + i * 0.001,
-        do: draw.pick(['crashFor', 'crashFor', 'cutOff'] as const),
-        node: draw.pick([n2, n3]),
-        inMs: draw.int(200, 2500),
-        forMs: draw.int(20, 500),
-        unsynced: draw.pick(['lose', 'torn', 'seeded'] as const),
+        do: rng.pick(['crashFor', 'crashFor', 'cutOff'] as const),
+        node: rng.pick([n2, n3]),
+        inMs: rng.int(200, 2500),
+        forMs: rng.int(20, 500),
+        unsynced: rng.pick(['lose', 'torn', 'seeded'] as const),
       })),
     ]),
     run(cluster) {
       const { c1 } = cluster.ids;
       const workload = replicaWorkload(cluster);
-      const duplicateChance = cluster.draw.pick([0, 0.1, 0.3]);
+      const duplicateChance = cluster.rng.pick([0, 0.1, 0.3]);
       cluster.filter((message) =>
-        message.method === 'append' && cluster.draw.chance(duplicateChance)
+        message.method === 'append' && cluster.rng.chance(duplicateChance)
           ? 'duplicate'
           : undefined,
       );
-      workload.configureMode(cluster.draw.pick(['quorum', 'quorum', 'async']));
+      workload.configureMode(cluster.rng.pick(['quorum', 'quorum', 'async']));
       workload.runRandomClients(3000, 3);
       cluster.heal();
       cluster.filter(undefined);
@@ -416,7 +416,7 @@ export const replicationScenarios: readonly Scenario<ReplicatedKvContract>[] = [
     points: 2,
     nodes: { n: 3, v: 1, c: 1 },
     seeds: SCRIPTED_SEEDS,
-    lookAt: 'an fsync of a replica has failed: what of its log is on the disk, and who may know?',
+    hint: 'an fsync of a replica has failed: what of its log is on the disk, and who may know?',
     run(cluster) {
       const { c1, n1, n2, n3 } = cluster.ids;
       const workload = startInMode(cluster, 'quorum');

@@ -25,7 +25,7 @@ import {
   restartSlowly,
   startInMode,
 } from '../checks/steps.ts';
-import type { ReplicatedKvContract, Script } from '../checks/types.ts';
+import type { ReplicatedKvContract, ScriptedCase } from '../checks/types.ts';
 import { VIEW_SERVICE } from '../contract.ts';
 
 const THREE_REPLICAS = { n: 3, v: 1, c: 2 };
@@ -154,7 +154,7 @@ function fenceDuringBoot(cluster: Cluster<ReplicatedKvContract>): void {
   cluster.run(500);
 }
 
-const FENCE_CASES: readonly Script[] = [
+const FENCE_CASES: readonly ScriptedCase[] = [
   deliverFenceLate,
   deliverFenceLate,
   fenceDuringBoot,
@@ -211,8 +211,7 @@ export const deposedPrimaryScenarios: readonly Scenario<ReplicatedKvContract>[] 
     points: 1,
     nodes: THREE_REPLICAS,
     seeds: SCRIPTED_SEEDS,
-    lookAt:
-      'an old entry is on two disks, and a third replica has a later epoch: who is promoted next?',
+    hint: 'an old entry is on two disks, and a third replica has a later epoch: who is promoted next?',
     run(cluster) {
       const { c1, c2, n1, n2, n3 } = cluster.ids;
       const workload = startInMode(cluster, 'quorum');
@@ -270,7 +269,7 @@ export const deposedPrimaryScenarios: readonly Scenario<ReplicatedKvContract>[] 
     points: 1,
     nodes: THREE_REPLICAS,
     seeds: SCRIPTED_SEEDS,
-    lookAt: 'what does a primary do, at once, when it answers a fence?',
+    hint: 'what does a primary do, at once, when it answers a fence?',
     run(cluster) {
       const { c1, c2, n1, n2 } = cluster.ids;
       const workload = startInMode(cluster, 'quorum');
@@ -318,7 +317,7 @@ export const deposedPrimaryScenarios: readonly Scenario<ReplicatedKvContract>[] 
     points: 1,
     nodes: THREE_REPLICAS,
     seeds: SCRIPTED_SEEDS,
-    lookAt: 'the entry is in some logs: what can a replaced primary say of it?',
+    hint: 'the entry is in some logs: what can a replaced primary say of it?',
     run(cluster) {
       const { c1, c2, n1, n2, n3 } = cluster.ids;
       const workload = startInMode(cluster, 'quorum');
@@ -349,7 +348,7 @@ export const deposedPrimaryScenarios: readonly Scenario<ReplicatedKvContract>[] 
     points: 1,
     nodes: { n: 5, v: 1, c: 2 },
     seeds: SCRIPTED_SEEDS,
-    lookAt: 'a replica learns of a new epoch from an append: where does it keep that?',
+    hint: 'a replica learns of a new epoch from an append: where does it keep that?',
     run(cluster) {
       const { c1, c2, n1, n2, n3, n4, n5 } = cluster.ids;
       const workload = startInMode(cluster, 'quorum');
@@ -427,8 +426,7 @@ export const deposedPrimaryScenarios: readonly Scenario<ReplicatedKvContract>[] 
     points: 1,
     nodes: THREE_REPLICAS,
     seeds: seedsFor(FENCE_CASES),
-    lookAt:
-      'an append or a snapshot comes late: which epoch is it of, and what was promised since?',
+    hint: 'an append or a snapshot comes late: which epoch is it of, and what was promised since?',
     run(cluster) {
       const { c1, c2, n1, n3 } = cluster.ids;
       const workload = startInMode(cluster, 'quorum');
@@ -477,7 +475,7 @@ export const deposedPrimaryScenarios: readonly Scenario<ReplicatedKvContract>[] 
     points: 1,
     nodes: THREE_REPLICAS,
     seeds: SCRIPTED_SEEDS,
-    lookAt: 'the last primary knew which entries are committed: since when does this one?',
+    hint: 'the last primary knew which entries are committed: since when does this one?',
     run(cluster) {
       const { c1, c2, n1, n2, n3 } = cluster.ids;
       const workload = startInMode(cluster, 'quorum');

@@ -1,6 +1,6 @@
 /** Part C: failover. What the old and the new primary may answer. */
 
-import { type Actions, type Cluster, type NodeId, planned, type Scenario } from 'faultlab';
+import { type Actions, type Cluster, definePlan, type NodeId, type Scenario } from 'faultlab';
 import { crashAll, restartAll } from '../../kit/faults.ts';
 import { formatSeconds } from '../../kit/format.ts';
 import { SLOWEST_FSYNC_MS } from '../checks/envelope.ts';
@@ -11,7 +11,7 @@ import {
   RECOVERY_WITHIN_MS,
   replicaWorkload,
 } from '../checks/replica-workload.ts';
-import { RANDOM_SEEDS_C, REPLICA_SWEEP_SEEDS, SCRIPTED_SEEDS } from '../checks/seeds.ts';
+import { PART_C_RANDOM_SEEDS, REPLICA_SWEEP_SEEDS, SCRIPTED_SEEDS } from '../checks/seeds.ts';
 import {
   awaitNextView,
   cutLink,
@@ -65,7 +65,7 @@ function expectNoDirtyRead(cluster: Cluster<ReplicatedKvContract>): void {
     ruleId: 'shown-too-early',
     rule: 'A get shows only what no crash can take back (handout, The contract)',
     evidence: `${n1} answered a get of ${key} with ${uncommittedValue}, which no other replica had`,
-    lookAt: 'which of the entries in its log may a primary show?',
+    hint: 'which of the entries in its log may a primary show?',
   });
   cluster.filter(undefined);
 }
@@ -214,7 +214,7 @@ export const failoverScenarios: readonly Scenario<ReplicatedKvContract>[] = [
     points: 2,
     nodes: THREE_REPLICAS,
     seeds: SCRIPTED_SEEDS,
-    lookAt: 'what does a replica do when the view names it as primary?',
+    hint: 'what does a replica do when the view names it as primary?',
     run(cluster) {
       const { c1, c2 } = cluster.ids;
       const workload = startInMode(cluster, 'quorum');
@@ -223,7 +223,7 @@ export const failoverScenarios: readonly Scenario<ReplicatedKvContract>[] = [
           workload.expectPut(c1, `r${round}-${i}`, 'all is well', FAILOVER_WITHIN_MS);
         }
         const { primary, view } = workload;
-        cluster.onCrash(primary, cluster.draw.pick(['lose', 'torn']));
+        cluster.onCrash(primary, cluster.rng.pick(['lose', 'torn']));
         cluster.crash(primary);
         awaitNextView(cluster, view?.epoch ?? 0);
         workload.expectPut(c2, `r${round}-6`, `${primary} is lost`, FAILOVER_WITHIN_MS);
@@ -243,7 +243,7 @@ export const failoverScenarios: readonly Scenario<ReplicatedKvContract>[] = [
     points: 2,
     nodes: THREE_REPLICAS,
     seeds: SCRIPTED_SEEDS,
-    lookAt: 'a long log of an early epoch, or a short one of a late epoch: which has more?',
+    hint: 'a long log of an early epoch, or a short one of a late epoch: which has more?',
     run(cluster) {
       const { c1, c2, n1, n2 } = cluster.ids;
       const workload = startInMode(cluster, 'quorum');
@@ -287,7 +287,7 @@ export const failoverScenarios: readonly Scenario<ReplicatedKvContract>[] = [
     points: 1,
     nodes: THREE_REPLICAS,
     seeds: SCRIPTED_SEEDS,
-    lookAt: 'what does a follower do with an append of an epoch that is over?',
+    hint: 'what does a follower do with an append of an epoch that is over?',
     run(cluster) {
       const { c1, c2, n1 } = cluster.ids;
       const workload = startInMode(cluster, 'quorum');
@@ -317,7 +317,7 @@ export const failoverScenarios: readonly Scenario<ReplicatedKvContract>[] = [
     points: 1,
     nodes: THREE_REPLICAS,
     seeds: SCRIPTED_SEEDS,
-    lookAt: 'how does a primary know, when it answers a get, that it still is one?',
+    hint: 'how does a primary know, when it answers a get, that it still is one?',
     run(cluster) {
       const { c1, c2, n1, n2, n3 } = cluster.ids;
       const workload = startInMode(cluster, 'quorum');
@@ -346,7 +346,7 @@ export const failoverScenarios: readonly Scenario<ReplicatedKvContract>[] = [
     points: 1,
     nodes: THREE_REPLICAS,
     seeds: SCRIPTED_SEEDS,
-    lookAt: 'where is the promise when the reply to fence leaves?',
+    hint: 'where is the promise when the reply to fence leaves?',
     run(cluster) {
       const { c1, c2, n1, n2, n3 } = cluster.ids;
       const workload = startInMode(cluster, 'quorum');
@@ -418,7 +418,7 @@ export const failoverScenarios: readonly Scenario<ReplicatedKvContract>[] = [
     points: 1,
     nodes: THREE_REPLICAS,
     seeds: SCRIPTED_SEEDS,
-    lookAt: 'an entry with the same index and another epoch: whose is right?',
+    hint: 'an entry with the same index and another epoch: whose is right?',
     run(cluster) {
       const { c1, c2, n1, n2, n3 } = cluster.ids;
       const workload = startInMode(cluster, 'quorum');
@@ -436,7 +436,7 @@ export const failoverScenarios: readonly Scenario<ReplicatedKvContract>[] = [
         workload.put(c2, `k${1 + (i % 5)}`, undefined, workload.newValue(600));
       }
       cluster.onCrash(n1, 'keep');
-      if (cluster.draw.chance(0.6)) cluster.crash(n1);
+      if (cluster.rng.chance(0.6)) cluster.crash(n1);
       cluster.restart(n1);
       cluster.heal();
       if (cluster.seed % 3 === 0) dropEntriesTo(cluster, n1);
@@ -468,7 +468,7 @@ export const failoverScenarios: readonly Scenario<ReplicatedKvContract>[] = [
     points: 1,
     nodes: THREE_REPLICAS,
     seeds: SCRIPTED_SEEDS,
-    lookAt: 'which replica has most of what was acknowledged?',
+    hint: 'which replica has most of what was acknowledged?',
     run(cluster) {
       const { c1, c2, n1, n2, n3 } = cluster.ids;
       const workload = startInMode(cluster, 'async');
@@ -521,22 +521,22 @@ export const failoverScenarios: readonly Scenario<ReplicatedKvContract>[] = [
     title: 'through crashes, cuts, pauses and failing disks there is one history',
     points: 1,
     nodes: { n: 3, v: 1, c: 3 },
-    seeds: RANDOM_SEEDS_C,
-    lookAt: 'what had this replica promised, what was on its disk, and what did it say?',
-    ...planned(faults, (draw, { n1, n2, n3 }) => [
+    seeds: PART_C_RANDOM_SEEDS,
+    hint: 'what had this replica promised, what was on its disk, and what did it say?',
+    ...definePlan(faults, (rng, { n1, n2, n3 }) => [
       {
         atMs: 0,
         do: 'network',
-        profile: { dropChance: draw.pick([0, 0.02, 0.1]), tailChance: draw.pick([0.02, 0.1]) },
+        profile: { dropChance: rng.pick([0, 0.02, 0.1]), tailChance: rng.pick([0.02, 0.1]) },
       },
-      ...Array.from({ length: draw.int(2, 6) }, (_, i) => {
+      ...Array.from({ length: rng.int(2, 6) }, (_, i) => {
         return {
           atMs: 1 + i * 0.001,
-          do: draw.pick(FAULTS),
-          inMs: draw.int(200, 4500),
-          forMs: draw.int(50, 1200),
-          who: draw.pick(['primary', 'primary', n1, n2, n3]),
-          unsynced: draw.pick(['lose', 'torn', 'seeded', 'keep'] as const),
+          do: rng.pick(FAULTS),
+          inMs: rng.int(200, 4500),
+          forMs: rng.int(50, 1200),
+          who: rng.pick(['primary', 'primary', n1, n2, n3]),
+          unsynced: rng.pick(['lose', 'torn', 'seeded', 'keep'] as const),
         };
       }),
     ]),
@@ -565,7 +565,7 @@ export const failoverScenarios: readonly Scenario<ReplicatedKvContract>[] = [
     nodes: { n: 3, v: 1, c: 1 },
     seeds: REPLICA_SWEEP_SEEDS,
     sweep: ['fsync', 'write'],
-    lookAt: 'which operation was the last before the crash, and what does it leave?',
+    hint: 'which operation was the last before the crash, and what does it leave?',
     run(cluster) {
       const { c1 } = cluster.ids;
       const workload = replicaWorkload(cluster);
@@ -594,7 +594,7 @@ export const failoverScenarios: readonly Scenario<ReplicatedKvContract>[] = [
     points: 1,
     nodes: THREE_REPLICAS,
     seeds: SCRIPTED_SEEDS,
-    lookAt: 'what may a primary have sent that is not on its own disk?',
+    hint: 'what may a primary have sent that is not on its own disk?',
     run(cluster) {
       const { c1, c2 } = cluster.ids;
       const workload = startInMode(cluster, 'quorum');

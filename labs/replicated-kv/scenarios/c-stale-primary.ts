@@ -10,7 +10,7 @@ import {
   replicaWorkload,
 } from '../checks/replica-workload.ts';
 import { awaitNextView, cutLink, healLink, powerCycle, startInMode } from '../checks/steps.ts';
-import type { Message, ReplicatedKvContract, Script } from '../checks/types.ts';
+import type { Message, ReplicatedKvContract, ScriptedCase } from '../checks/types.ts';
 import { VIEW_SERVICE } from '../contract.ts';
 
 /** The view service names the next primary this long after a fence that one replica ignores. */
@@ -84,7 +84,7 @@ function pauseBeforeReply(cluster: Cluster<ReplicatedKvContract>, rpc: 'append' 
   cluster.heal();
 }
 
-const STALE_ACK_CASES: readonly Script[] = [
+const STALE_ACK_CASES: readonly ScriptedCase[] = [
   (cluster) => delayAcksPastFailover(cluster, 30),
   (cluster) => pauseBeforeReply(cluster, 'append'),
   (cluster) => pauseBeforeReply(cluster, 'view'),
@@ -102,7 +102,7 @@ const UNCOMMITTED_TAILS = [
 ];
 
 /** n1 is primary of two epochs, and each time only one follower is left to confirm it. */
-function leadMinority(
+function leavePrimaryInMinority(
   cluster: Cluster<ReplicatedKvContract>,
   tail: (typeof UNCOMMITTED_TAILS)[number],
 ): void {
@@ -201,11 +201,11 @@ function commitOverwrittenPut(cluster: Cluster<ReplicatedKvContract>): void {
   expectRecovered(cluster);
 }
 
-const MINORITY_CASES: readonly Script[] = [
+const MINORITY_CASES: readonly ScriptedCase[] = [
   ...UNCOMMITTED_TAILS.map(
-    (tail): Script =>
+    (tail): ScriptedCase =>
       (cluster) =>
-        leadMinority(cluster, tail),
+        leavePrimaryInMinority(cluster, tail),
   ),
   deposeIdlePrimary,
   commitOverwrittenPut,
@@ -218,7 +218,7 @@ export const stalePrimaryScenarios: readonly Scenario<ReplicatedKvContract>[] = 
     points: 1,
     nodes: { n: 5, v: 1, c: 3 },
     seeds: seedsFor(MINORITY_CASES),
-    lookAt: 'whose answers does this primary count, how often, and from which epoch?',
+    hint: 'whose answers does this primary count, how often, and from which epoch?',
     run: (cluster) => pickBySeed(cluster, MINORITY_CASES)(cluster),
   },
   {
@@ -227,7 +227,7 @@ export const stalePrimaryScenarios: readonly Scenario<ReplicatedKvContract>[] = 
     points: 1,
     nodes: { n: 3, v: 1, c: 2 },
     seeds: seedsFor(STALE_ACK_CASES),
-    lookAt: 'the answer that let the old primary go ahead: when was the question sent?',
+    hint: 'the answer that let the old primary go ahead: when was the question sent?',
     run(cluster) {
       const workload = startInMode(cluster, 'quorum');
       workload.expectPut(cluster.ids.c1, 'k1', 'all is well');

@@ -23,7 +23,7 @@ import {
   RECOVERY_WITHIN_MS,
   replicaWorkload,
 } from '../checks/replica-workload.ts';
-import { SCRIPTED_SEEDS, SWARM_SEEDS_C } from '../checks/seeds.ts';
+import { PART_C_SWARM_SEEDS, SCRIPTED_SEEDS } from '../checks/seeds.ts';
 import {
   awaitNextView,
   awaitPut,
@@ -34,7 +34,7 @@ import {
   restartSlowly,
   startInMode,
 } from '../checks/steps.ts';
-import type { Message, ReplicatedKvContract, Script } from '../checks/types.ts';
+import type { Message, ReplicatedKvContract, ScriptedCase } from '../checks/types.ts';
 import { type Mode, VIEW_SERVICE } from '../contract.ts';
 
 const THREE_REPLICAS = { n: 3, v: 1, c: 2 };
@@ -117,16 +117,14 @@ function injectTakeoverFaults(cluster: Cluster<ReplicatedKvContract>, mode: Mode
   workload.expectPut(c1, 'k1', 'all is well');
   // One follower misses each of these epochs, so that `choose` must compare them.
   for (let i = 1; i <= CLEAN_FAILOVERS; i++) {
-    const [laggingFollower] = cluster.draw.shuffle(
-      workload.replicasExcept(replacePrimary(cluster)),
-    );
+    const [laggingFollower] = cluster.rng.shuffle(workload.replicasExcept(replacePrimary(cluster)));
     if (mode === 'quorum') cluster.cut(workload.primary, laggingFollower ?? []);
     workload.expectPut(c2, `k${i + 1}`, 'the primary was replaced', FAILOVER_WITHIN_MS);
   }
   cluster.heal();
   workload.expectConverged();
   expectLowIdleTraffic(cluster, `after ${CLEAN_FAILOVERS} failovers`);
-  for (const [i, fault] of cluster.draw.shuffle(TAKEOVER_FAULTS).entries()) {
+  for (const [i, fault] of cluster.rng.shuffle(TAKEOVER_FAULTS).entries()) {
     const nextPrimary = replacePrimary(cluster);
     fault(cluster, nextPrimary);
     workload.put(c2, `a${i}`);
@@ -236,14 +234,14 @@ function crashDuringCatchUp(
     ruleId: 'lost-in-failover',
     rule: 'Failover loses nothing that a quorum has acknowledged (contract, Mode)',
     evidence: `a put of ${lostPut?.key} was acknowledged with the copies of ${n1} and ${n3}; ${n1} is lost, and ${n3} no longer has it${reply ? ', after a snapshot of the next epoch' : ''}`,
-    lookAt: 'a log is behind, but not wrong: what becomes of its entries after a snapshot?',
+    hint: 'a log is behind, but not wrong: what becomes of its entries after a snapshot?',
   });
   cluster.restart(n2);
   workload.expectPut(c2, 'k2', `${n1} is lost, ${n2} is back`, RECOVERY_WITHIN_MS);
   expectNothingLost(cluster);
 }
 
-const TAKEOVER_CASES: readonly Script[] = [
+const TAKEOVER_CASES: readonly ScriptedCase[] = [
   (cluster) => injectTakeoverFaults(cluster, 'quorum'),
   (cluster) => injectTakeoverFaults(cluster, 'sync'),
   (cluster) => injectTakeoverFaults(cluster, 'quorum'),
@@ -270,7 +268,7 @@ function rollBack(
   awaitNextView(cluster, 1);
   workload.expectPut(c2, 'k1', `${n1} and ${n2} are cut off`, FAILOVER_WITHIN_MS);
   if (newPrimaryCompacts) putUntilCompacted(cluster, c2);
-  powerCycle(cluster, cluster.draw.pick([n1, n2]));
+  powerCycle(cluster, cluster.rng.pick([n1, n2]));
   cluster.heal();
   if (oldPrimaryCompacts && !newPrimaryCompacts) deliverRollbacksLate(cluster);
   expectOnAllDisks(cluster, expectRecovered(cluster));
@@ -419,9 +417,9 @@ function rollBackDuringFailedFsync(cluster: Cluster<ReplicatedKvContract>): void
   expectOnAllDisks(cluster, expectRecovered(cluster));
 }
 
-const ROLLBACK_CASES: readonly Script[] = [
+const ROLLBACK_CASES: readonly ScriptedCase[] = [
   ...DIVERGENCES.map(
-    (divergence): Script =>
+    (divergence): ScriptedCase =>
       (cluster) =>
         rollBack(cluster, divergence),
   ),
@@ -442,7 +440,7 @@ export const takeoverScenarios: readonly Scenario<ReplicatedKvContract>[] = [
     points: 1,
     nodes: THREE_REPLICAS,
     seeds: seedsFor(RACES, 2),
-    lookAt: 'a fence comes during the fsync of an entry: what do the two answers say?',
+    hint: 'a fence comes during the fsync of an entry: what do the two answers say?',
     run(cluster) {
       const { ids } = cluster;
       const { slowNodes, unfencedNode } = pickBySeed(cluster, RACES);
@@ -473,8 +471,7 @@ export const takeoverScenarios: readonly Scenario<ReplicatedKvContract>[] = [
     points: 1,
     nodes: THREE_REPLICAS,
     seeds: seedsFor(TAKEOVER_CASES),
-    lookAt:
-      'a replica is named primary, and cannot begin: what does it tell the view service, and what may change meanwhile?',
+    hint: 'a replica is named primary, and cannot begin: what does it tell the view service, and what may change meanwhile?',
     run: (cluster) => pickBySeed(cluster, TAKEOVER_CASES)(cluster),
   },
   {
@@ -483,8 +480,7 @@ export const takeoverScenarios: readonly Scenario<ReplicatedKvContract>[] = [
     points: 1,
     nodes: { n: 5, v: 1, c: 2 },
     seeds: seedsFor(ROLLBACK_CASES),
-    lookAt:
-      'a follower has applied entries that the new primary lacks: how does it get rid of them?',
+    hint: 'a follower has applied entries that the new primary lacks: how does it get rid of them?',
     run: (cluster) => pickBySeed(cluster, ROLLBACK_CASES)(cluster),
   },
   {
@@ -493,7 +489,7 @@ export const takeoverScenarios: readonly Scenario<ReplicatedKvContract>[] = [
     points: 1,
     nodes: THREE_REPLICAS,
     seeds: SCRIPTED_SEEDS,
-    lookAt: 'what does a caller wait for, for how long, and what does it know when it gives up?',
+    hint: 'what does a caller wait for, for how long, and what does it know when it gives up?',
     run(cluster) {
       const { c1, c2, n1 } = cluster.ids;
       const workload = startInMode(cluster, 'quorum');
@@ -546,8 +542,8 @@ export const takeoverScenarios: readonly Scenario<ReplicatedKvContract>[] = [
     id: 'C23',
     title: 'any mix of faults breaks no promise, in any mode and with three to five replicas',
     points: 1,
-    seeds: SWARM_SEEDS_C,
-    lookAt: 'which replica was primary of which epoch, and what had the others promised by then?',
+    seeds: PART_C_SWARM_SEEDS,
+    hint: 'which replica was primary of which epoch, and what had the others promised by then?',
     ...replicaSwarm(withoutReads(shortFaultEnvelope)),
   },
 ];

@@ -1,6 +1,6 @@
 /** Part D: session guarantees for reads from followers, and the cost of each mode. */
 
-import { type Actions, type Cluster, type NodeId, planned, type Scenario } from 'faultlab';
+import { type Actions, type Cluster, definePlan, type NodeId, type Scenario } from 'faultlab';
 import { timedFault } from '../../kit/faults.ts';
 import { shortFaultEnvelope } from '../checks/envelope.ts';
 import { replicaSwarm } from '../checks/replica-swarm.ts';
@@ -11,9 +11,9 @@ import {
 } from '../checks/replica-workload.ts';
 import {
   MEASUREMENT_SEEDS,
-  RANDOM_SEEDS_D,
+  PART_D_RANDOM_SEEDS,
+  PART_D_SWARM_SEEDS,
   SCRIPTED_SEEDS,
-  SWARM_SEEDS_D,
 } from '../checks/seeds.ts';
 import { sessionWorkload } from '../checks/session-workload.ts';
 import { awaitNextView, awaitPut, startInMode } from '../checks/steps.ts';
@@ -68,7 +68,7 @@ export const sessionScenarios: readonly Scenario<ReplicatedKvContract>[] = [
     points: 3,
     nodes: THREE_REPLICAS,
     seeds: SCRIPTED_SEEDS,
-    lookAt: 'what does the client know that the follower does not?',
+    hint: 'what does the client know that the follower does not?',
     run(cluster) {
       const { c1, c2, n1, n2, n3 } = cluster.ids;
       const { sessions, workload } = startSessions(cluster);
@@ -111,7 +111,7 @@ export const sessionScenarios: readonly Scenario<ReplicatedKvContract>[] = [
     points: 3,
     nodes: { n: 3, v: 1, c: 3 },
     seeds: SCRIPTED_SEEDS,
-    lookAt: 'which answers tell a client how far the others are?',
+    hint: 'which answers tell a client how far the others are?',
     run(cluster) {
       const { c1, c2, c3, n2, n3 } = cluster.ids;
       // Without a failover, sessions keep their guarantees in mode async, too.
@@ -158,7 +158,7 @@ export const sessionScenarios: readonly Scenario<ReplicatedKvContract>[] = [
     points: 2,
     nodes: THREE_REPLICAS,
     seeds: SCRIPTED_SEEDS,
-    lookAt: 'whom must a replica ask before it answers?',
+    hint: 'whom must a replica ask before it answers?',
     run(cluster) {
       const { c1, c2, n1, n3 } = cluster.ids;
       const { sessions, workload } = startSessions(cluster);
@@ -195,7 +195,7 @@ export const sessionScenarios: readonly Scenario<ReplicatedKvContract>[] = [
     points: 3,
     nodes: THREE_REPLICAS,
     seeds: SCRIPTED_SEEDS,
-    lookAt: 'the follower has the entry on its disk: what is it not sure of?',
+    hint: 'the follower has the entry on its disk: what is it not sure of?',
     run(cluster) {
       const { c1, c2, n1, n2, n3 } = cluster.ids;
       const { sessions, workload } = startSessions(cluster, 'sync');
@@ -225,33 +225,33 @@ export const sessionScenarios: readonly Scenario<ReplicatedKvContract>[] = [
     title: 'through crashes and failovers every session keeps its order',
     points: 1,
     nodes: { n: 3, v: 1, c: 3 },
-    seeds: RANDOM_SEEDS_D,
-    lookAt: 'how far along is a replica when it has just restarted?',
-    ...planned(faults, (draw, { n1, n2, n3 }) =>
+    seeds: PART_D_RANDOM_SEEDS,
+    hint: 'how far along is a replica when it has just restarted?',
+    ...definePlan(faults, (rng, { n1, n2, n3 }) =>
       Array.from({ length: 5 }, (_, i) => {
         return {
           atMs: 1 + i * 0.001,
-          do: draw.pick(['crashFor', 'starveFor'] as const),
-          node: draw.pick([n1, n2, n3]),
-          inMs: draw.int(200, 3000),
-          forMs: draw.int(50, 900),
+          do: rng.pick(['crashFor', 'starveFor'] as const),
+          node: rng.pick([n1, n2, n3]),
+          inMs: rng.int(200, 3000),
+          forMs: rng.int(50, 900),
         };
       }),
     ),
     run(cluster) {
       const { c1 } = cluster.ids;
       const { sessions, workload } = startSessions(cluster);
-      const { draw } = cluster;
+      const { rng } = cluster;
       const endMs = cluster.nowMs + 3500;
       for (const client of cluster.clients) {
         const next = (): void => {
           if (cluster.nowMs >= endMs) return;
-          const key = `k${draw.int(1, 2)}`;
-          const scheduleNext = () => cluster.after(draw.int(0, 20), next);
-          const sample = draw.real(0, 1);
+          const key = `k${rng.int(1, 2)}`;
+          const scheduleNext = () => cluster.after(rng.int(0, 20), next);
+          const sample = rng.real(0, 1);
           if (sample < 0.3) sessions.put(client, key, scheduleNext);
           else if (sample < 0.4) sessions.get(client, key, scheduleNext);
-          else sessions.read(client, key, draw.pick(workload.replicas), scheduleNext);
+          else sessions.read(client, key, rng.pick(workload.replicas), scheduleNext);
         };
         next();
       }
@@ -271,7 +271,7 @@ export const sessionScenarios: readonly Scenario<ReplicatedKvContract>[] = [
     points: 2,
     nodes: THREE_REPLICAS,
     seeds: MEASUREMENT_SEEDS,
-    lookAt: 'which wait does a mode save, and with which loss does it pay for that?',
+    hint: 'which wait does a mode save, and with which loss does it pay for that?',
     run(cluster) {
       const metrics = (['sync', 'quorum', 'async'] as const).map((mode) =>
         measureMode(cluster, mode),
@@ -306,9 +306,8 @@ export const sessionScenarios: readonly Scenario<ReplicatedKvContract>[] = [
     id: 'D7',
     title: 'under any mix of faults, overlapping calls of a session keep its order',
     points: 1,
-    seeds: SWARM_SEEDS_D,
-    lookAt:
-      'which calls of this client had ended before the read began, and what did they teach it?',
+    seeds: PART_D_SWARM_SEEDS,
+    hint: 'which calls of this client had ended before the read began, and what did they teach it?',
     // After a failover in mode async, nothing is promised to a session.
     ...replicaSwarm(READ_HEAVY_ENVELOPE, ['quorum', 'quorum', 'sync']),
   },

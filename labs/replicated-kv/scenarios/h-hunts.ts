@@ -20,7 +20,7 @@ export function huntsFor(
   const fullEnvelopeHunt = {
     title: 'any mix of faults, up to the limits of the contract',
     needs: PARTS,
-    lookAt: 'what had this replica promised, what was on its disk, and what did it say?',
+    hint: 'what had this replica promised, what was on its disk, and what did it say?',
     ...replicaSwarm(envelope),
   };
   return [...scenarioHunts, fullEnvelopeHunt].map((hunt, i) => ({ ...hunt, id: `H${i + 1}` }));

@@ -34,16 +34,16 @@ export function expectBalanced(
   after: Config,
 ): void {
   const counts = [...shardCounts(after).values()];
-  const isEven = Math.max(...counts) - Math.min(...counts) <= 1;
+  const isBalanced = Math.max(...counts) - Math.min(...counts) <= 1;
   const hasUnowned = after.shards.includes(null);
   const nonMembers = after.shards.filter((id) => id !== null && !Object.hasOwn(after.groups, id));
   const evidence = `${describeOperation(change)} made ${formatConfig(after)} from ${formatConfig(before)}`;
-  cluster.expect(isEven && !hasUnowned && nonMembers.length === 0, {
+  cluster.expect(isBalanced && !hasUnowned && nonMembers.length === 0, {
     kind: 'safety',
     ruleId: 'uneven',
     rule: 'After a join or a leave every shard has an owner that is in, and no group has two more than another (handout, Part A)',
     evidence,
-    lookAt: 'how many shards must each group have, when they do not divide evenly?',
+    hint: 'how many shards must each group have, when they do not divide evenly?',
   });
   const moveCount = after.shards.filter((owner, shard) => owner !== before.shards[shard]).length;
   const minMoveCount = movesNeeded(before, after);
@@ -52,6 +52,6 @@ export function expectBalanced(
     ruleId: 'moves-too-much',
     rule: 'A join or a leave moves no shard that could have stayed (handout, Part A)',
     evidence: `${evidence}: ${moveCount} shards changed their owner, ${minMoveCount} had to`,
-    lookAt: 'which shards may stay where they are?',
+    hint: 'which shards may stay where they are?',
   });
 }

@@ -29,7 +29,7 @@ export function expectConsistentConfigs(cluster: Cluster<ShardedKvContract>): vo
       ruleId: 'config-differs',
       rule: 'A configuration that exists never changes (contract, Config)',
       evidence: `${client}: ${describeOperation(input)} gave ${formatWithGroups(config)} at ${formatSeconds(returnAt)}; the log made ${committedConfig ? formatWithGroups(committedConfig) : 'none with that number'}`,
-      lookAt: 'from which state is the answer taken, and is it committed?',
+      hint: 'from which state is the answer taken, and is it committed?',
     });
   }
   // A query that returns a number other than the one requested counts as a query for the latest.
@@ -46,8 +46,7 @@ export function expectConsistentConfigs(cluster: Cluster<ShardedKvContract>): vo
       ruleId: 'config-differs',
       rule: 'A query for a number that exists gets that configuration (contract, Query)',
       evidence: `${client}: ${describeOperation(input)} began at ${formatSeconds(callAt)}, when that configuration existed, and gave config ${config.num}`,
-      lookAt:
-        'when does a controller decide that it has no such number, and what has it applied by then?',
+      hint: 'when does a controller decide that it has no such number, and what has it applied by then?',
     });
   }
   for (const later of latestConfigResults)
@@ -58,8 +57,7 @@ export function expectConsistentConfigs(cluster: Cluster<ShardedKvContract>): vo
         ruleId: 'config-stale',
         rule: 'A client that asks for the latest configuration gets it (contract, Query)',
         evidence: `${later.client}: ${describeOperation(later.input)} began at ${formatSeconds(later.callAt)} and gave config ${later.config.num}; ${earlier.client} had been told of config ${earlier.config.num} at ${formatSeconds(earlier.returnAt)}`,
-        lookAt:
-          'how does a controller know that it still leads, and that it has applied everything?',
+        hint: 'how does a controller know that it still leads, and that it has applied everything?',
       });
     }
 }
@@ -91,7 +89,7 @@ export function expectChangeApplied(
     ruleId: 'wrong-config',
     rule: 'A configuration has the groups that have joined and not left, with their replicas (contract, Config)',
     evidence: `${describeOperation(change)} made the groups ${actual}, not ${expected}`,
-    lookAt: 'which changes make a configuration, and what is in it?',
+    hint: 'which changes make a configuration, and what is in it?',
   });
   if (change.kind !== 'move') return;
   cluster.expect(`${after.shards}` === `${before.shards.with(change.shard, change.group)}`, {

@@ -7,7 +7,7 @@ export const REQUESTS_PER_SECOND_MAX = 80;
 export const IDLE_MESSAGES_PER_SECOND_MAX = { all: 200, betweenGroups: 10 };
 
 /** Checks the request rate of these blocked clients for one second. Replaces the message filter. */
-export function expectNoFlood(
+export function expectBoundedRequestRate(
   cluster: Cluster<ShardedKvContract>,
   clients: readonly NodeId[],
   situation: string,
@@ -26,7 +26,7 @@ export function expectNoFlood(
       ruleId: 'flood',
       rule: `A client sends at most ${REQUESTS_PER_SECOND_MAX} requests a second (handout, The contract)`,
       evidence: `while ${situation}, ${client} sent ${count} requests in a second`,
-      lookAt: 'how long does a client wait before it asks the same question again?',
+      hint: 'how long does a client wait before it asks the same question again?',
     });
   }
 }
@@ -51,7 +51,6 @@ export function expectLowIdleTraffic(cluster: Cluster<ShardedKvContract>, second
     ruleId: 'not-quiet',
     rule: `When nothing moves and nobody asks, at most ${limits.all} messages a second leave a group, a client or the controllers, at most ${limits.betweenGroups} of them between groups (handout, The contract)`,
     evidence: `in ${seconds} s of rest there were ${totalRate.toFixed(0)} a second, ${crossGroupRate.toFixed(0)} of them between groups`,
-    lookAt:
-      'which messages are sent although nothing has changed, and what should have ended them?',
+    hint: 'which messages are sent although nothing has changed, and what should have ended them?',
   });
 }

@@ -28,6 +28,6 @@ export function expectDumped(
     ruleId: 'wrong-dump',
     rule: 'dump() returns each key that a replica holds, served or not, with its latest value (contract, ShardServer)',
     evidence: `a get of ${key} gave "${value}", and the dump of ${leader} has ${dumpedValue} there`,
-    lookAt: 'which shards does dump list, and which version of each key?',
+    hint: 'which shards does dump list, and which version of each key?',
   });
 }

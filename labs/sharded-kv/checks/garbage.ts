@@ -46,7 +46,7 @@ export function expectDeleted(
     about: { keys: keys[0]?.split(' ', 1) ?? [] },
     rule: 'A group that has given a shard away deletes it within 2 s (handout, Part D)',
     evidence: `${DELETED_WITHIN_MS} ms after their shards came to new owners, there are still ${keys.slice(0, 4).join(', ')}${keys.length > 4 ? ` and ${keys.length - 4} more` : ''}`,
-    lookAt: 'who tells the old owner that it may delete, and who does when that node has crashed?',
+    hint: 'who tells the old owner that it may delete, and who does when that node has crashed?',
   });
 }
 

@@ -28,7 +28,7 @@ export function expectUnaffected(
       ruleId: 'others-stuck',
       rule: 'An operation that needs nothing that is down or moving does not wait for it (handout, The contract)',
       evidence: `${faultDescription}, and ${name} has not ended in ${ANSWER_WITHIN_MS} ms`,
-      lookAt: 'whom does this operation ask, and behind which other work does it queue?',
+      hint: 'whom does this operation ask, and behind which other work does it queue?',
     },
   );
   cluster.run(1);

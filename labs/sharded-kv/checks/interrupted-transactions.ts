@@ -5,7 +5,7 @@
 import type { Cluster } from 'faultlab';
 import { cutBetween, restartAll } from '../../kit/faults.ts';
 import { type GroupId, MAX_OFFSET_MS, shardIn } from '../contract.ts';
-import { expectNoFlood } from './costs.ts';
+import { expectBoundedRequestRate } from './costs.ts';
 import { expectUnaffected } from './independence.ts';
 import {
   awaitLateDuplicates,
@@ -102,7 +102,7 @@ export function interruptTransaction(
   cluster.run(CONTENTION_MS);
   if (interruption.kind === 'outage') {
     const { c3, c5 } = cluster.ids;
-    expectNoFlood(cluster, [c3, c5], 'their keys were locked');
+    expectBoundedRequestRate(cluster, [c3, c5], 'their keys were locked');
     cluster.heal();
   }
   endPartition(cluster);
@@ -223,7 +223,7 @@ function startWriters(cluster: Cluster<ShardedKvContract>, { p, q }: RoundKeys):
         about: { keys: [key] },
         rule: 'Transactions take effect in some serial order that keeps each client’s own in order (handout, Part F)',
         evidence: `a ${kind} wrote "${value}" to ${key}, and a transaction appended to that key; in either order it would begin with "${value}", but it holds "${finalValue}"`,
-        lookAt: `a ${kind} meets the lock of a transaction: what is it told, and is the lock still there?`,
+        hint: `a ${kind} meets the lock of a transaction: what is it told, and is the lock still there?`,
       });
     }
   };

@@ -64,7 +64,7 @@ function sameStatePerIndex(): Invariant<ShardedKvContract> {
         ruleId: 'one-state',
         rule: 'State machines that have applied the same log are in the same state (Raft §2)',
         evidence: `after index ${index}, ${node} has another state at ${formatSeconds(context.nowMs)} than ${firstReport.node} had at ${formatSeconds(firstReport.atMs)}: ${describeDifference(value, firstReport.value)}${restoreNote}`,
-        lookAt:
+        hint:
           restoredNode === undefined
             ? 'what does apply use that is not in the log, and what changes the state outside of apply?'
             : 'what does save leave out, or restore keep from before?',
@@ -113,7 +113,7 @@ function singleOwner(): Invariant<ShardedKvContract> {
           ruleId: 'config-skipped',
           rule: 'A group goes through all configurations, one after the other (handout, Part C)',
           evidence: `group ${group} went from config ${num} to ${report.num} at ${formatSeconds(context.nowMs)} (index ${report.index}, first on ${node})`,
-          lookAt:
+          hint:
             report.num < num
               ? 'what does apply do with a configuration that is in the log twice?'
               : 'what becomes of a shard that came and went in a configuration that is skipped?',
@@ -127,7 +127,7 @@ function singleOwner(): Invariant<ShardedKvContract> {
           ruleId: 'not-owner',
           rule: 'A group serves only what its configuration gives to it (handout, The contract)',
           evidence: `at ${formatSeconds(context.nowMs)} group ${group} is at config ${report.num} and serves ${formatShards(unownedShards)}, which that config gives to ${unownedShards.map((shard) => owners[shard]).join(', ')}`,
-          lookAt: 'at which entry does a group stop serving a shard?',
+          hint: 'at which entry does a group stop serving a shard?',
         });
       }
       const halfServedSplits = splits.filter(
@@ -144,7 +144,7 @@ function singleOwner(): Invariant<ShardedKvContract> {
           ruleId: 'half-a-shard',
           rule: 'A group that serves a shard when it is split serves both halves from the same entry on (handout, Part G)',
           evidence: `at ${formatSeconds(context.nowMs)} group ${group} comes to config ${report.num}, in which ${formatShards([shard])} is made of ${formatShards([of])}, and serves ${formatShards(report.serving)}`,
-          lookAt: 'who has to be asked for what was in the same log all along?',
+          hint: 'who has to be asked for what was in the same log all along?',
         });
       }
       const groupShards = servedShards(report, splits, ownersByConfigNum);
@@ -158,7 +158,7 @@ function singleOwner(): Invariant<ShardedKvContract> {
           ruleId: 'two-owners',
           rule: 'At no time do two groups serve one shard (handout, The contract)',
           evidence: `at ${formatSeconds(context.nowMs)} group ${group} (config ${report.num}) serves ${formatShards(overlap)}, and so does ${other} (config ${state.num}, since ${formatSeconds(state.atMs)})`,
-          lookAt: 'what must the old owner have done before the new one may serve?',
+          hint: 'what must the old owner have done before the new one may serve?',
         });
       }
     },

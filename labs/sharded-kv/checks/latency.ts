@@ -37,7 +37,7 @@ function startProbe(
   const workload = shardWorkload(cluster);
   const progress = { total: 2 * clients.length * shards.length, completed: 0 };
   for (const client of clients) {
-    const operations = cluster.draw.shuffle(shards).flatMap((shard): KeyOperation[] => {
+    const operations = cluster.rng.shuffle(shards).flatMap((shard): KeyOperation[] => {
       const key = keyIn(cluster, shard);
       return [
         { kind: 'get', key },

@@ -17,9 +17,9 @@ const CHART_EVERY_MS = 200;
 
 export interface Load {
   /** The operations on hot keys that completed per second. */
-  readonly hotPerSecond: number;
+  readonly hotOpsPerSecond: number;
   /** The share of all requests that `p` had to answer, in percent. */
-  readonly percentToP: number;
+  readonly groupPRequestPercent: number;
   /** How long an operation on another key of `p` took, on average. */
   readonly otherKeyLatencyMs: number;
 }
@@ -87,22 +87,22 @@ export class LoadMeter {
       0,
     );
     return {
-      hotPerSecond: ((completed.length - coldKeyOperations.length) * 1000) / MEASUREMENT_MS,
-      percentToP: (100 * p) / Math.max(1, p + q),
+      hotOpsPerSecond: ((completed.length - coldKeyOperations.length) * 1000) / MEASUREMENT_MS,
+      groupPRequestPercent: (100 * p) / Math.max(1, p + q),
       otherKeyLatencyMs: totalLatencyMs / Math.max(1, coldKeyOperations.length),
     };
   }
 }
 
 export const describeLoad = ({
-  hotPerSecond,
-  percentToP: percent,
+  hotOpsPerSecond,
+  groupPRequestPercent: percent,
   otherKeyLatencyMs: latencyMs,
 }: Load): string =>
-  `p gets ${percent.toFixed(0)} % of the requests, ${hotPerSecond.toFixed(0)} operations a second on hot keys end, and one on another key of p takes ${latencyMs.toFixed(0)} ms`;
+  `p gets ${percent.toFixed(0)} % of the requests, ${hotOpsPerSecond.toFixed(0)} operations a second on hot keys end, and one on another key of p takes ${latencyMs.toFixed(0)} ms`;
 
 export const formatComparison = (before: Load, after: Load): readonly string[] => [
-  `requests that p gets     ${before.percentToP.toFixed(0)} % → ${after.percentToP.toFixed(0)} %`,
-  `operations on hot keys   ${before.hotPerSecond.toFixed(0)} /s → ${after.hotPerSecond.toFixed(0)} /s`,
+  `requests that p gets     ${before.groupPRequestPercent.toFixed(0)} % → ${after.groupPRequestPercent.toFixed(0)} %`,
+  `operations on hot keys   ${before.hotOpsPerSecond.toFixed(0)} /s → ${after.hotOpsPerSecond.toFixed(0)} /s`,
   `one on another key of p  ${before.otherKeyLatencyMs.toFixed(0)} ms → ${after.otherKeyLatencyMs.toFixed(0)} ms`,
 ];

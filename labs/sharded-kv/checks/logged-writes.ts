@@ -30,6 +30,6 @@ export function expectLogged(
     ruleId: 'not-logged',
     rule: 'A write is answered once the owner of its shard has applied its entry (handout, The contract)',
     evidence: `${client} was told at ${formatSeconds(cluster.nowMs)} that its ${description} is done, and since it asked, at ${formatSeconds(callAt)}, no group has applied anything`,
-    lookAt: 'who decided that it was done, and what had become of its entry by then?',
+    hint: 'who decided that it was done, and what had become of its entry by then?',
   });
 }

@@ -33,7 +33,7 @@ export function dropRepliesForAMinute(
   const workload = shardWorkload(cluster);
   const nodes = nodesOf(cluster, group);
   cluster.run(300); // lets the followers apply the client's earlier requests
-  const successor = cluster.draw.pick(without(nodes, workload.leader(group)));
+  const successor = cluster.rng.pick(without(nodes, workload.leader(group)));
   const peers = without(nodes, successor);
   cutBetween(cluster, [successor], peers);
   executeWithoutReply(cluster, { client, operation });
@@ -43,8 +43,8 @@ export function dropRepliesForAMinute(
   expectClientRetries(cluster, client, CLIENT_SILENCE_MS);
   // The third node misses entries, so only the successor can win the next election.
   const leader = workload.leader(group);
-  const laggard = cluster.draw.pick(without(peers, leader));
-  cutBetween(cluster, [laggard], without(nodes, laggard));
+  const laggingFollower = cluster.rng.pick(without(peers, leader));
+  cutBetween(cluster, [laggingFollower], without(nodes, laggingFollower));
   runOtherClients();
   if (leader !== successor) cluster.crash(leader);
   cluster.heal();

@@ -7,10 +7,10 @@ import {
   type Actions,
   type Cluster,
   clientsOf,
-  type Draw,
   endAfter,
   type NodeId,
   type NodeIds,
+  type Rng,
   type StepOf,
   type WireMessage,
 } from 'faultlab';
@@ -118,7 +118,7 @@ export interface PlanOptions {
 }
 
 /** A plan with continuous operations, a lossy network, moves, and a fault about once a second. */
-export function randomPlan(options: PlanOptions): (draw: Draw, ids: NodeIds) => ShardStep[] {
+export function randomPlan(options: PlanOptions): (rng: Rng, ids: NodeIds) => ShardStep[] {
   const {
     durationMs,
     groups,
@@ -127,12 +127,12 @@ export function randomPlan(options: PlanOptions): (draw: Draw, ids: NodeIds) => 
     shardCount = 4,
     readShare = 0.3,
   } = options;
-  return (draw, ids) => {
+  return (rng, ids) => {
     const profile = {
-      dropChance: draw.pick([0, 0.05, 0.15]),
-      duplicateChance: draw.pick([0, 0.1]),
-      tailChance: draw.pick([0.02, 0.1]),
-      tailMs: draw.pick([50, 400, 1200]),
+      dropChance: rng.pick([0, 0.05, 0.15]),
+      duplicateChance: rng.pick([0, 0.1]),
+      tailChance: rng.pick([0.02, 0.1]),
+      tailMs: rng.pick([50, 400, 1200]),
     };
     const steps: ShardStep[] = [
       { atMs: 0, do: 'begin' },
@@ -141,19 +141,19 @@ export function randomPlan(options: PlanOptions): (draw: Draw, ids: NodeIds) => 
     // If shards move, the first client is the operator.
     const [operator = '', ...others] = clientsOf(ids);
     const clients = movingGroups.length > 0 ? others : clientsOf(ids);
-    for (let atMs = 300; atMs < durationMs; atMs += draw.int(4, 30)) {
-      const kind = draw.chance(readShare) ? 'get' : 'append';
-      const shard = draw.int(0, shardCount - 1);
-      steps.push({ atMs, do: 'ask', client: draw.pick(clients), kind, shard });
+    for (let atMs = 300; atMs < durationMs; atMs += rng.int(4, 30)) {
+      const kind = rng.chance(readShare) ? 'get' : 'append';
+      const shard = rng.int(0, shardCount - 1);
+      steps.push({ atMs, do: 'ask', client: rng.pick(clients), kind, shard });
     }
-    for (let atMs = 500; movingGroups.length > 0 && atMs < durationMs; atMs += draw.int(150, 800)) {
-      const group = draw.pick(movingGroups);
-      const action = draw.chance(0.5) ? 'joinOrLeave' : 'move';
-      steps.push({ atMs, do: action, client: operator, shard: draw.int(0, shardCount - 1), group });
+    for (let atMs = 500; movingGroups.length > 0 && atMs < durationMs; atMs += rng.int(150, 800)) {
+      const group = rng.pick(movingGroups);
+      const action = rng.chance(0.5) ? 'joinOrLeave' : 'move';
+      steps.push({ atMs, do: action, client: operator, shard: rng.int(0, shardCount - 1), group });
     }
-    for (let atMs = 800; atMs < durationMs; atMs += draw.int(400, 1400)) {
-      const [group, other] = [draw.pick(groups), draw.pick(groups)];
-      steps.push({ atMs, do: draw.pick(faults), group, other, forMs: draw.int(100, 900) });
+    for (let atMs = 800; atMs < durationMs; atMs += rng.int(400, 1400)) {
+      const [group, other] = [rng.pick(groups), rng.pick(groups)];
+      steps.push({ atMs, do: rng.pick(faults), group, other, forMs: rng.int(100, 900) });
     }
     return steps;
   };
@@ -165,7 +165,7 @@ export function randomPlan(options: PlanOptions): (draw: Draw, ids: NodeIds) => 
  * would be refused as clock skew.
  */
 export function backgroundFaults<const Start extends { readonly atMs: number }>(
-  [draw, ids]: readonly [Draw, NodeIds],
+  [rng, ids]: readonly [Rng, NodeIds],
   durationMs: number,
   startStep: Start,
 ): (ShardStep | Start)[] {
@@ -174,7 +174,7 @@ export function backgroundFaults<const Start extends { readonly atMs: number }>(
     groups: ['k', 'p', 'q'],
     faults: ['crashLeader', 'isolateLeader', 'parts', 'powerCycle'],
     movingGroups: ['p', 'q'],
-  })(draw, ids);
+  })(rng, ids);
   return steps.flatMap((step): (ShardStep | Start)[] => {
     if (step.do === 'begin') return [step];
     if (step.do === 'network')

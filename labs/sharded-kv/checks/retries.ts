@@ -47,7 +47,7 @@ export function expectRetries(
       ruleId,
       rule: `Once messages arrive again, ${name} ends within ${withinMs / 1000} s, however long it has waited (handout, The contract)`,
       evidence: `nothing was sent for ${name} in over ${withinMs / 1000} s, in which the outage could have ended`,
-      lookAt: 'how long can the pause between two attempts grow, and do the attempts ever stop?',
+      hint: 'how long can the pause between two attempts grow, and do the attempts ever stop?',
     });
   }
   cluster.filter(undefined);

@@ -1,24 +1,24 @@
 /** How many seeds a scenario runs with, in `lab test` and in grading. */
 
 /** Scenarios that script their faults. */
-export const SCRIPTED = { test: 4, grade: 20 };
+export const SCRIPTED_SEEDS = { test: 4, grade: 20 };
 /** Scripted scenarios of parts E and F. */
-export const SCRIPTED_TIMESTAMPS = { test: 5, grade: 20 };
+export const SCRIPTED_TIMESTAMP_SEEDS = { test: 5, grade: 20 };
 /** Scenarios with random operations or a random plan. */
-export const RANDOM = { test: 8, grade: 60 };
-export const RANDOM_MANY = { test: 10, grade: 60 };
+export const RANDOM_SEEDS = { test: 8, grade: 60 };
+export const MANY_RANDOM_SEEDS = { test: 10, grade: 60 };
 /** Random scenarios with long runs, whose faults the swarm also covers. */
-export const RANDOM_COSTLY = { test: 4, grade: 60 };
+export const COSTLY_RANDOM_SEEDS = { test: 4, grade: 60 };
 /** Scenarios that must hit a narrow window in a move, a split or a commit. */
-export const RACE_SMALL = { test: 5, grade: 30 };
-export const RACE_MEDIUM = { test: 6, grade: 30 };
-export const RACE_LARGE = { test: 6, grade: 40 };
-export const RACE_LARGEST = { test: 8, grade: 40 };
+export const SMALL_RACE_SEEDS = { test: 5, grade: 30 };
+export const MEDIUM_RACE_SEEDS = { test: 6, grade: 30 };
+export const LARGE_RACE_SEEDS = { test: 6, grade: 40 };
+export const LARGEST_RACE_SEEDS = { test: 8, grade: 40 };
 /** Scenarios with hundreds of operations. */
-export const LONG_RUN = { test: 2, grade: 10 };
+export const LONG_RUN_SEEDS = { test: 2, grade: 10 };
 /** Scenarios that wait for a minute. */
-export const VERY_LONG_RUN = { test: 1, grade: 4 };
+export const VERY_LONG_RUN_SEEDS = { test: 1, grade: 4 };
 /** The swarm. */
-export const SWARM = { test: 12, grade: 60 };
+export const SWARM_SEEDS = { test: 12, grade: 60 };
 /** Scenarios that measure traffic or load. */
-export const MEASUREMENT = { test: 3, grade: 10 };
+export const MEASUREMENT_SEEDS = { test: 3, grade: 10 };

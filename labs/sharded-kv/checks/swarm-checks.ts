@@ -47,7 +47,7 @@ export function expectMajoritiesServe(
   workload.expectSettled();
   for (const key of swarmKeys(cluster, 'plain').slice(0, 2)) workload.appendAndWait(reader, key);
   const txns = transactionWorkload(cluster);
-  if (!txns.isUsed) return;
+  if (!txns.hasOperations) return;
   const keys = swarmKeys(cluster, 'transacted');
   txns.transactAndWait(
     reader,
@@ -78,6 +78,6 @@ export function checkTimestampHistory(cluster: Cluster<ShardedKvContract>): void
 }
 
 export function checkTransactionHistory(cluster: Cluster<ShardedKvContract>): void {
-  if (transactionWorkload(cluster).isUsed)
+  if (transactionWorkload(cluster).hasOperations)
     runTransactionChecks(cluster, swarmKeys(cluster, 'transacted'));
 }

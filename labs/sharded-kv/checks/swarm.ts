@@ -52,7 +52,7 @@ export function shardSwarm({
     envelope: { ...envelope, inputs: { ...envelope.inputs, kinds } },
     clauses: clauseIds.flatMap((id) => clauses.filter((clause) => clause.id === id)),
     prepare: (cluster) => cluster.after(1, () => trafficOf(cluster).start()),
-    operate: (cluster, input, draw) => trafficOf(cluster).beginSeries(input, draw),
+    operate: (cluster, input, rng) => trafficOf(cluster).beginSeries(input, rng),
     targets: leaders,
     groups,
     scale: { startMs: [600], busyMs: [600, 1500], operations: [8, 20], faults: [4, 8, 16] },

@@ -21,10 +21,10 @@ const allNodes = (cluster: Cluster<ShardedKvContract>): readonly NodeId[] => [
 /** Skews all clocks to near the limit: some ahead by up to half the bound, and some behind. */
 export function skewClocks(cluster: Cluster<ShardedKvContract>): void {
   for (const node of allNodes(cluster)) {
-    const magnitude = cluster.draw.chance(0.7) ? SAFE_OFFSET_RATIO / 2 : SAFE_OFFSET_RATIO / 3;
+    const magnitude = cluster.rng.chance(0.7) ? SAFE_OFFSET_RATIO / 2 : SAFE_OFFSET_RATIO / 3;
     cluster.jumpClock(
       node,
-      Math.round((cluster.draw.chance(0.5) ? magnitude : -magnitude) * MAX_OFFSET_MS),
+      Math.round((cluster.rng.chance(0.5) ? magnitude : -magnitude) * MAX_OFFSET_MS),
     );
   }
 }

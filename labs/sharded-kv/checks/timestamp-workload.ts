@@ -43,13 +43,12 @@ const formatReadValue = (value: string) => (value === '' ? 'nothing' : `"${value
 /** The rule and the question for a write that was wrongly refused. */
 const WRITE_REFUSED = {
   rule: 'While clocks are within MAX_OFFSET_MS of each other, no write is refused because of them (contract, TimedKv)',
-  lookAt: 'which two clocks are compared here, and how late may the message be?',
+  hint: 'which two clocks are compared here, and how late may the message be?',
 };
 
 const READ_REFUSED = {
   rule: 'While clocks are within MAX_OFFSET_MS of each other, no read at a time less than HISTORY_MS old is refused (contract, TimedKv)',
-  lookAt:
-    'is it refused because of a clock, or because of the age of the time that it asks for, and what is that compared with?',
+  hint: 'is it refused because of a clock, or because of the age of the time that it asks for, and what is that compared with?',
 };
 
 export class TimestampWorkload {
@@ -149,7 +148,7 @@ export class TimestampWorkload {
       ruleId: 'no-time',
       rule: 'A write and a snapshot give their time (contract, TimedKv)',
       evidence: `${client}: ${description} gave ${JSON.stringify(at)}, which is not a time`,
-      lookAt: 'who decides the time of a write, and how does the client learn it?',
+      hint: 'who decides the time of a write, and how does the client learn it?',
     });
   }
 
@@ -161,8 +160,7 @@ export class TimestampWorkload {
       ruleId: 'far-future',
       rule: 'No write gets a time that is more than 2 × MAX_OFFSET_MS in the future (contract, MAX_OFFSET_MS)',
       evidence: `${client} was told at ${formatSeconds(nowMs)} that it wrote ${key} at ${formatHlc(this.#cluster, at)}, which is ${formatSeconds(aheadMs)} ahead`,
-      lookAt:
-        'who has brought this time into the shard, and which clock could have told that it is wrong?',
+      hint: 'who has brought this time into the shard, and which clock could have told that it is wrong?',
     });
   }
 
@@ -188,7 +186,7 @@ export class TimestampWorkload {
       ruleId: 'no-answer',
       rule: 'Every operation ends while majorities of the controllers and of the groups that it needs can be reached (contract, Kv)',
       evidence: `${client} has had no answer for ${withinMs} ms`,
-      lookAt: 'why does the client ask again and again, and what brings that to an end?',
+      hint: 'why does the client ask again and again, and what brings that to an end?',
     });
     this.#cluster.run(1);
   }
@@ -211,14 +209,14 @@ export class TimestampWorkload {
 
   /** Starts the same clients without advancing virtual time. */
   startRandomClients(ms: number, keys: readonly string[], clients: readonly NodeId[]): void {
-    const { draw } = this.#cluster;
+    const { rng } = this.#cluster;
     runClosedLoop(this.#cluster, clients, { ms }, (client, next) => {
       if (this.isBusy(client)) return;
-      const scheduleNext = () => this.#cluster.after(draw.int(1, 40), next);
-      const keysToRead = draw.shuffle(keys).slice(0, draw.int(2, keys.length));
-      const earlierWrite = this.writes.filter(({ at }) => at !== undefined).at(-draw.int(1, 12));
-      if (draw.chance(0.5)) this.write(client, draw.pick(keys), scheduleNext);
-      else if (draw.chance(0.6) || earlierWrite?.at === undefined)
+      const scheduleNext = () => this.#cluster.after(rng.int(1, 40), next);
+      const keysToRead = rng.shuffle(keys).slice(0, rng.int(2, keys.length));
+      const earlierWrite = this.writes.filter(({ at }) => at !== undefined).at(-rng.int(1, 12));
+      if (rng.chance(0.5)) this.write(client, rng.pick(keys), scheduleNext);
+      else if (rng.chance(0.6) || earlierWrite?.at === undefined)
         this.snapshot(client, keysToRead, scheduleNext);
       else this.snapshotAt(client, earlierWrite.at, keysToRead, scheduleNext);
     });
@@ -249,14 +247,14 @@ export class TimestampWorkload {
     const keyWrites = this.writes.filter((write) => write.key === key);
     const observedWrite = keyWrites.find((write) => write.value === value);
     const readDescription = `${read.client} read ${read.keys.join(', ')} at ${formatHlc(this.#cluster, read.at)} (asked ${formatSeconds(read.callAt)}, told ${formatSeconds(read.returnAt)}), ${key} was ${formatReadValue(value)}`;
-    const fail = (ruleId: string, rule: string, evidence: string, lookAt: string, other?: Write) =>
+    const fail = (ruleId: string, rule: string, evidence: string, hint: string, other?: Write) =>
       this.#cluster.fail({
         kind: 'safety',
         ruleId,
         rule,
         evidence: `${readDescription}; ${evidence}`,
         about: findingSubject([key], read, ...[observedWrite ?? [], other ?? []].flat()),
-        lookAt,
+        hint,
       });
     if (value !== '' && observedWrite === undefined)
       fail(
@@ -322,8 +320,7 @@ export class TimestampWorkload {
           about: findingSubject([key], previous, read),
           rule: 'What was read at a time stays as it was: nothing is added to a time that somebody has read (handout, Part E)',
           evidence: `${key} at ${formatHlc(this.#cluster, read.at)} was ${formatReadValue(value as string)} when ${previous.client} was told at ${formatSeconds(previous.returnAt)}, and ${formatReadValue(read.values[i] as string)} when ${read.client} was told at ${formatSeconds(read.returnAt)}`,
-          lookAt:
-            'who knows that somebody has read at this time, once another node leads or another group owns the shard?',
+          hint: 'who knows that somebody has read at this time, once another node leads or another group owns the shard?',
         });
       }
   }
@@ -343,7 +340,7 @@ export class TimestampWorkload {
           about: findingSubject([event.key], event),
           rule: 'What a client writes has a time after all that it has seen (contract, TimedKv)',
           evidence: `${client} wrote ${event.key} "${event.value}" at ${formatHlc(this.#cluster, at)} (asked ${formatSeconds(callAt)}); it had been told of ${formatHlc(this.#cluster, previous.at)} at ${formatSeconds(previous.returnAt)}`,
-          lookAt: 'how does a server learn which times its client has seen?',
+          hint: 'how does a server learn which times its client has seen?',
         });
       }
       if (previous === undefined || at > previous.at) latestSeen.set(client, { at, returnAt });
@@ -364,7 +361,7 @@ export class TimestampWorkload {
           about: findingSubject([later.key], earlier, later),
           rule: 'The versions of a key have increasing times (handout, Part E)',
           evidence: `${earlier.key}: "${earlier.value}" was acknowledged at ${formatSeconds(earlier.returnAt)} with the time ${formatHlc(this.#cluster, earlier.at)}; "${later.value}", asked at ${formatSeconds(later.callAt)}, got ${formatHlc(this.#cluster, later.at)}`,
-          lookAt: 'what must be known about a shard to give the next version a time?',
+          hint: 'what must be known about a shard to give the next version a time?',
         });
       }
   }

@@ -2,7 +2,7 @@
  * The workload of the swarm: series of operations of all parts. Each of the three workloads has
  * keys of its own, in the same shards, because each checks its values against a different model.
  */
-import type { Cluster, Draw, NodeId } from 'faultlab';
+import type { Cluster, NodeId, Rng } from 'faultlab';
 import { type Change, MAX_OFFSET_MS, type Step, shardIn } from '../contract.ts';
 import type { OperationKind, ShardInput } from './envelope.ts';
 import { observedState } from './observed-state.ts';
@@ -34,7 +34,7 @@ export const swarmKeys = (cluster: Cluster<ShardedKvContract>, family: KeyFamily
 interface OperationContext {
   readonly client: NodeId;
   readonly keyCount: number;
-  readonly draw: Draw;
+  readonly rng: Rng;
   readonly onComplete: () => void;
 }
 
@@ -69,16 +69,16 @@ class Traffic {
   }
 
   /** Begins a series on a free client, if there is one. The reader is kept for the checks. */
-  beginSeries({ kinds, count, keyCount }: ShardInput, draw: Draw): NodeId | undefined {
+  beginSeries({ kinds, count, keyCount }: ShardInput, rng: Rng): NodeId | undefined {
     const cluster = this.#cluster;
     const { reader } = shardWorkload(cluster);
     const isFree = (id: NodeId) => id !== reader && !this.#clientsInSeries.has(id);
-    const client = draw.shuffle(cluster.clients).find((id) => cluster.isUp(id) && isFree(id));
+    const client = rng.shuffle(cluster.clients).find((id) => cluster.isUp(id) && isFree(id));
     if (client === undefined) return undefined;
     const perform = (remaining: number) => {
       if (remaining === 0 || this.#isStopped) return void this.#clientsInSeries.delete(client);
       const onComplete = () => cluster.after(1, () => perform(remaining - 1));
-      this.#perform(draw.pick(kinds), { client, keyCount, draw, onComplete });
+      this.#perform(rng.pick(kinds), { client, keyCount, rng, onComplete });
     };
     this.#clientsInSeries.add(client);
     perform(count);
@@ -86,12 +86,12 @@ class Traffic {
   }
 
   #perform(kind: OperationKind, context: OperationContext): void {
-    const { client, draw, onComplete } = context;
+    const { client, rng, onComplete } = context;
     const store = timestampWorkload(this.#cluster);
     const txns = transactionWorkload(this.#cluster);
     const keysOf = (family: KeyFamily) =>
-      draw.shuffle(swarmKeys(this.#cluster, family).slice(0, context.keyCount));
-    const keyOf = (family: KeyFamily) => draw.pick(keysOf(family));
+      rng.shuffle(swarmKeys(this.#cluster, family).slice(0, context.keyCount));
+    const keyOf = (family: KeyFamily) => rng.pick(keysOf(family));
     switch (kind) {
       case 'get':
       case 'put':
@@ -111,17 +111,17 @@ class Traffic {
         store.snapshot(client, keysOf('timed'), onComplete);
         break;
       case 'snapshotAt': {
-        const at = draw.pick([store.writes, store.reads]).at(-draw.int(1, 5))?.at;
+        const at = rng.pick([store.writes, store.reads]).at(-rng.int(1, 5))?.at;
         if (at === undefined) onComplete();
         else store.snapshotAt(client, at, keysOf('timed'), onComplete);
         break;
       }
       case 'transact': {
-        const stepOn = (key: string): Step =>
-          draw.chance(0.4) ? { kind: 'get', key } : txns.append(key);
+        const randomStepFor = (key: string): Step =>
+          rng.chance(0.4) ? { kind: 'get', key } : txns.append(key);
         txns.transact(
           client,
-          keysOf('transacted').slice(0, draw.int(2, 3)).map(stepOn),
+          keysOf('transacted').slice(0, rng.int(2, 3)).map(randomStepFor),
           onComplete,
         );
         break;
@@ -158,18 +158,18 @@ class Traffic {
 
   #drawChange(
     kind: 'move' | 'join or leave' | 'split',
-    { keyCount, draw }: OperationContext,
+    { keyCount, rng }: OperationContext,
   ): Change {
     const { latestConfig, groupIds } = observedState(this.#cluster);
-    const [initialShard, suffix] = draw.pick(KEY_POSITIONS.slice(0, keyCount));
+    const [initialShard, suffix] = rng.pick(KEY_POSITIONS.slice(0, keyCount));
     const key = keyIn(
       this.#cluster,
       initialShard,
-      kind === 'split' ? draw.pick(SPLIT_POINTS) : `${suffix}z`,
+      kind === 'split' ? rng.pick(SPLIT_POINTS) : `${suffix}z`,
     );
     const shard = shardIn(latestConfig, key);
     if (kind === 'split') return { kind, shard, at: key };
-    const group = draw.pick(
+    const group = rng.pick(
       groupIds.filter((id) => kind !== 'move' || id !== latestConfig.shards[shard]),
     );
     if (!Object.hasOwn(latestConfig.groups, group))
@@ -192,11 +192,11 @@ class Traffic {
   }
 
   /** Sets the clock of the client, of a replica or of a group to either end of what is allowed. */
-  #jumpClocks({ client, draw, onComplete }: OperationContext): void {
+  #jumpClocks({ client, rng, onComplete }: OperationContext): void {
     const observed = observedState(this.#cluster);
-    const replicas = observed.nodesOf(draw.pick(observed.groupIds));
-    const offsetMs = (draw.pick([-1, 1]) * SAFE_OFFSET_RATIO * MAX_OFFSET_MS) / 2;
-    for (const node of draw.pick([[client], [draw.pick(replicas)], replicas, replicas])) {
+    const replicas = observed.nodesOf(rng.pick(observed.groupIds));
+    const offsetMs = (rng.pick([-1, 1]) * SAFE_OFFSET_RATIO * MAX_OFFSET_MS) / 2;
+    for (const node of rng.pick([[client], [rng.pick(replicas)], replicas, replicas])) {
       const jumpMs = offsetMs - (this.#clockOffsetsMs.get(node) ?? 0);
       if (jumpMs !== 0) this.#cluster.jumpClock(node, jumpMs);
       this.#clockOffsetsMs.set(node, offsetMs);

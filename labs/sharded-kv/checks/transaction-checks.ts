@@ -29,8 +29,7 @@ function expectAtomicSnapshots(cluster: Cluster<ShardedKvContract>): void {
         about: findingSubject([visible.step.key, invisible.step.key], transaction, read),
         rule: 'A snapshot shows all writes of a transaction, or none (handout, Part F)',
         evidence: `${read.client} read ${read.keys.join(', ')} at ${formatHlc(cluster, read.at)} and saw that ${transaction.client} had appended "${visible.step.kind === 'append' && visible.step.value}" to ${visible.step.key}, and not yet "${invisible.step.kind === 'append' && invisible.step.value}" to ${invisible.step.key}`,
-        lookAt:
-          'at which time did each shard promise, at which did it write, and did the read pass a lock?',
+        hint: 'at which time did each shard promise, at which did it write, and did the read pass a lock?',
       });
     }
 }

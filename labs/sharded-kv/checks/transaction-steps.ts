@@ -44,8 +44,7 @@ export function transactWithWrongClock(cluster: Cluster<ShardedKvContract>): voi
     ruleId: 'transaction-hangs',
     rule: 'A transaction rejects when clocks are further apart than MAX_OFFSET_MS (contract, TransactionalKv)',
     evidence: `the clock of ${c1} is ${offsetMs} ms behind, and its transaction has not ended in ${ANSWER_WITHIN_MS} ms`,
-    lookAt:
-      'after which refusals does a transaction begin again, and which must its caller hear of?',
+    hint: 'after which refusals does a transaction begin again, and which must its caller hear of?',
   });
   cluster.jumpClock(c1, offsetMs);
 }
@@ -76,7 +75,7 @@ export function moveDuringTransaction(
   const txns = transactionWorkload(cluster);
   const workload = shardWorkload(cluster);
   const [keyP, , keyQ] = fourKeys(cluster);
-  const [first, second] = cluster.draw.chance(0.5) ? [keyP, keyQ] : [keyQ, keyP];
+  const [first, second] = cluster.rng.chance(0.5) ? [keyP, keyQ] : [keyQ, keyP];
   const [oldOwner, otherGroup] = first === keyP ? ['p', 'q'] : ['q', 'p'];
   const nodesOf = (group: GroupId) => observedState(cluster).nodesOf(group);
   assignTestShards(cluster);
@@ -123,7 +122,7 @@ export function readUndecidedShard(
   const { c1, c2, c3 } = cluster.ids;
   const txns = transactionWorkload(cluster);
   const nodesOf = (group: GroupId) => observedState(cluster).nodesOf(group);
-  const [key = ''] = cluster.draw.shuffle(keys);
+  const [key = ''] = cluster.rng.shuffle(keys);
   const startOperations = () => {
     cutBetween(cluster, nodesOf('p'), nodesOf('q'));
     cluster.note(`p and q cannot hear each other; the transaction of ${c1} is committed`);
@@ -156,8 +155,8 @@ export function overwriteReadKey(
   const [readKey, writtenKey] = keys;
   delayRequestsBetweenGroups(cluster);
   const writes = [txns.append(`${readKey}2`), txns.append(writtenKey)];
-  txns.transact(c1, [get(readKey), ...cluster.draw.shuffle(writes)]);
-  cluster.run(cluster.draw.int(30, 60));
+  txns.transact(c1, [get(readKey), ...cluster.rng.shuffle(writes)]);
+  cluster.run(cluster.rng.int(30, 60));
   txns.invokePlain(c2, txns.append(readKey), () => txns.invokePlain(c2, get(writtenKey)));
   txns.settle();
   cluster.filter(undefined);
@@ -172,9 +171,9 @@ export function isolateClientDuringTransaction(
 ): void {
   const { c1, c2 } = cluster.ids;
   const txns = transactionWorkload(cluster);
-  const [first, second] = cluster.draw.shuffle(keys) as [string, string];
+  const [first, second] = cluster.rng.shuffle(keys) as [string, string];
   txns.transact(c1, [txns.append(first), txns.append(second)]);
-  cluster.run(cluster.draw.int(8, 40));
+  cluster.run(cluster.rng.int(8, 40));
   cluster.partition([c1], without([...cluster.nodes, ...cluster.clients], c1));
   cluster.note(`${c1} is cut off, in the middle of its transaction or just after it`);
   txns.transactAndWait(c2, [txns.append(second), get(first)]);
@@ -234,7 +233,7 @@ export function writeAfterCommit(cluster: Cluster<ShardedKvContract>): void {
     ruleId: 'versions-backwards',
     rule: 'The versions of a key have increasing times (handout, Part E)',
     evidence: `a transaction of ${c1} wrote ${key} at ${formatHlc(cluster, at)}; then its shard moved from q to r, and a putAt of ${c2} got ${formatHlc(cluster, nextTimestamp)}`,
-    lookAt: 'the time of a commit may come from another shard: what does this one remember of it?',
+    hint: 'the time of a commit may come from another shard: what does this one remember of it?',
   });
 }
 

@@ -52,25 +52,25 @@ function expectSnapshotsAgree(cluster: Cluster<ShardedKvContract>, appends: read
 const INCONSISTENT_SNAPSHOT = {
   ruleId: 'snapshot-inconsistent',
   rule: 'A snapshot at a time shows the transactions up to then, and no others (contract, Committed)',
-  lookAt:
-    'at which time did each shard promise, at which did it write, and what was the client told?',
+  hint: 'at which time did each shard promise, at which did it write, and what was the client told?',
 };
 
 const STALE_SNAPSHOT = {
   ruleId: 'snapshot-stale',
   rule: 'A snapshot shows every write that was acknowledged before it was asked for (contract, TimedKv)',
-  lookAt:
-    'a client may be answered before all parts know: what does a snapshot make of their locks?',
+  hint: 'a client may be answered before all parts know: what does a snapshot make of their locks?',
 };
 
 /** Checks that the appends in the last value read of each key have increasing times. */
 function expectVersionOrder(cluster: Cluster<ShardedKvContract>, appends: readonly Append[]) {
   const { steps = [], values = [] } = transactionWorkload(cluster).completed.at(-1) ?? {};
-  const byNumber = new Map(appends.map((append) => [Number.parseInt(append.value, 10), append]));
+  const appendByValue = new Map(
+    appends.map((append) => [Number.parseInt(append.value, 10), append]),
+  );
   for (const [i, { key }] of steps.entries()) {
     let previous: (Append & { readonly at: Timestamp }) | undefined;
     for (const append of parseList(values[i] ?? '').flatMap(
-      (number) => byNumber.get(number) ?? [],
+      (number) => appendByValue.get(number) ?? [],
     )) {
       const { transaction, value } = append;
       const { at } = transaction;
@@ -82,8 +82,7 @@ function expectVersionOrder(cluster: Cluster<ShardedKvContract>, appends: readon
           about: findingSubject([key], previous.transaction, transaction),
           rule: 'The versions of a key have increasing times (handout, Part E)',
           evidence: `${key}: "${previous.value}" was appended with the time ${formatHlc(cluster, previous.at)}, and then "${value}" with ${formatHlc(cluster, at)}`,
-          lookAt:
-            'which time does a part promise, and which of the promised times does the commit get?',
+          hint: 'which time does a part promise, and which of the promised times does the commit get?',
         });
       previous = { ...append, at };
     }
@@ -115,8 +114,7 @@ function expectSessionOrder(cluster: Cluster<ShardedKvContract>): void {
         about: findingSubject([writtenKey], call),
         rule: 'What a client writes has a time after all that it has seen (contract, TimedKv)',
         evidence: `${client} wrote ${writtenKey} at ${formatHlc(cluster, at)} (asked ${formatSeconds(callAt)}); it had been told of ${formatHlc(cluster, seenTimestamp)} before`,
-        lookAt:
-          'how does the time of a commit depend on what its client has seen, and the reverse?',
+        hint: 'how does the time of a commit depend on what its client has seen, and the reverse?',
       });
     latestSeen.set(client, Math.max(seenTimestamp, at));
   }

@@ -69,7 +69,7 @@ export class TransactionWorkload {
     this.#lastValue = firstValue(cluster);
   }
 
-  get isUsed(): boolean {
+  get hasOperations(): boolean {
     return this.completed.length + this.#pending.size + this.#rejected.length > 0;
   }
 
@@ -135,7 +135,7 @@ export class TransactionWorkload {
           ? 'A transaction resolves to its time, and a string for each get (contract, TransactionalKv)'
           : 'A get resolves to a string, and nothing rejects (contract, Kv)',
         evidence: `${client}: ${formatSteps(steps)} ${outcome.ok ? `resolved to ${JSON.stringify(outcome.value)}` : `was rejected with ${outcome.error}${outcome.where}`}`,
-        lookAt: isTransaction
+        hint: isTransaction
           ? 'what does a client know when a transaction has been committed, and what when it was not?'
           : 'what does a client do when it is told that a key is locked?',
       });
@@ -184,8 +184,7 @@ export class TransactionWorkload {
         about: { keys: first.steps.map(({ key }) => key) },
         rule: 'Every transaction ends while majorities can be reached; no lock is held forever (handout, Part F)',
         evidence: `${pending.length} open after ${withinMs} ms, the first is ${first.client}: ${formatSteps(first.steps)}, since ${formatSeconds(first.callAt)}; ${observedState(this.#cluster).describe()}`,
-        lookAt:
-          'who holds a lock on these keys, for which transaction, and who could tell what has become of it?',
+        hint: 'who holds a lock on these keys, for which transaction, and who could tell what has become of it?',
       });
     }
     this.#cluster.run(1);
@@ -193,15 +192,15 @@ export class TransactionWorkload {
 
   /** Starts clients that run transactions of two or three steps in a closed loop. */
   startRandomClients(ms: number, keys: readonly string[], clients: readonly NodeId[]): void {
-    const { draw } = this.#cluster;
+    const { rng } = this.#cluster;
     runClosedLoop(this.#cluster, clients, { ms, startWithinMs: 30 }, (client, next) => {
       if (this.isBusy(client)) return;
-      const chosenKeys = draw.shuffle(keys).slice(0, draw.int(2, 3));
-      const isReader = draw.chance(0.25);
+      const chosenKeys = rng.shuffle(keys).slice(0, rng.int(2, 3));
+      const isReader = rng.chance(0.25);
       const steps = chosenKeys.map((key): Step => {
-        return isReader || draw.chance(0.4) ? { kind: 'get', key } : this.append(key);
+        return isReader || rng.chance(0.4) ? { kind: 'get', key } : this.append(key);
       });
-      this.transact(client, steps, () => this.#cluster.after(draw.int(1, 60), next));
+      this.transact(client, steps, () => this.#cluster.after(rng.int(1, 60), next));
     });
   }
 
@@ -246,13 +245,12 @@ export class TransactionWorkload {
           about: findingSubject([key], transaction),
           rule: 'What a transaction has written stays, and others see it within a second (contract, TransactionalKv)',
           evidence: `${transaction.client} was told at ${formatSeconds(transaction.returnAt)} that this has taken effect: ${formatSteps(steps)}; ${client} read ${key} at ${formatSeconds(callAt)}, and that append was not in it`,
-          lookAt:
-            'in which log is the decision, and who has told it to this shard, whoever owns it now?',
+          hint: 'in which log is the decision, and who has told it to this shard, whoever owns it now?',
         });
       }
   }
 
-  expectSerializable(lookAt?: string): void {
+  expectSerializable(hint?: string): void {
     // A client continues after a rejection, so exclude the rejected transaction from its session
     // order.
     const rejected = this.#rejected.map((call, i) => ({ ...call, client: `${call.client}/${i}` }));
@@ -283,8 +281,8 @@ export class TransactionWorkload {
       ruleId: 'not-serializable',
       rule: 'Transactions take effect in some serial order that keeps each client’s own in order (handout, Part F)',
       evidence: summary,
-      picture: lines,
-      ...(lookAt === undefined ? {} : { lookAt }),
+      diagram: lines,
+      ...(hint === undefined ? {} : { hint }),
       ...describeSuspects(this.completed, cycle?.flatMap((i) => this.completed[i] ?? []) ?? []),
     });
   }

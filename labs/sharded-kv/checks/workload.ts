@@ -83,7 +83,7 @@ export const fourKeys = (cluster: Cluster<ShardedKvContract>) =>
 
 /** The number of a run's first value. With three digits, no value is a substring of another. */
 export const firstValue = (cluster: Cluster<ShardedKvContract>): number =>
-  cluster.draw.int(100, 400);
+  cluster.rng.int(100, 400);
 
 export const ALL_SHARDS: readonly Shard[] = Array.from({ length: SHARDS }, (_, i) => i);
 
@@ -129,7 +129,7 @@ export interface RandomClientOptions {
   readonly pauseMs?: number;
 }
 
-const isControl = (input: ClientOperation): input is Change | Query =>
+const isControllerOperation = (input: ClientOperation): input is Change | Query =>
   input.kind === 'join' ||
   input.kind === 'leave' ||
   input.kind === 'move' ||
@@ -137,7 +137,7 @@ const isControl = (input: ClientOperation): input is Change | Query =>
   input.kind === 'query';
 
 const isKeyCall = (call: PendingCall): call is PendingCall & { readonly input: KeyOperation } =>
-  !isControl(call.input);
+  !isControllerOperation(call.input);
 
 export class ShardWorkload {
   /** Untyped, because methods are called by name and their results are validated at run time. */
@@ -197,7 +197,7 @@ export class ShardWorkload {
       const value = expectResolved(this.#cluster, outcome, description);
       this.#pending.delete(client);
       const returnAt = this.#cluster.nowMs;
-      if (isControl(input)) {
+      if (isControllerOperation(input)) {
         const config = this.#configOf(call, value);
         this.controlResults.push({ client, input, config, callAt: call.callAt, returnAt });
         // Annotate configuration changes, so that the story of a key shows the moves of its shard.
@@ -268,7 +268,7 @@ export class ShardWorkload {
       ruleId: 'wrong-config',
       rule: 'A change makes the next configuration, and an impossible one makes none (contract, Change)',
       evidence: `${describeOperation(change)} gave ${formatConfig(config)}, not config ${num}`,
-      lookAt: 'which changes make a configuration, and what is in it?',
+      hint: 'which changes make a configuration, and what is in it?',
     });
     return config;
   }
@@ -330,23 +330,23 @@ export class ShardWorkload {
     const oldestCallText = first
       ? `${first.client}: ${describeOperation(first.input)}, since ${formatSeconds(first.callAt)}`
       : '';
-    const [stage, lookAt, unservedKey] = first ? this.#explainPending(first.input) : [];
+    const [stage, hint, unservedKey] = first ? this.#explainPending(first.input) : [];
     return this.#cluster.fail({
       kind: 'liveness',
       ruleId: 'no-answer',
       about: { keys: unservedKey === undefined ? [] : [unservedKey] },
       rule: 'Every operation ends while majorities of the controllers and of the groups that it needs can be reached (contract, Kv)',
       evidence: `${this.#pending.size} open for ${withinMs} ms, the first is ${oldestCallText}; ${stage}; ${this.observed.describe()}`,
-      lookAt: lookAt ?? 'who waits for whom: the client for a reply, or the group for a shard?',
+      hint: hint ?? 'who waits for whom: the client for a reply, or the group for a shard?',
     });
   }
 
   /** What an operation is waiting for, and the question to ask about that. */
   #explainPending(
     input: ClientOperation,
-  ): readonly [stage: string, lookAt?: string, unservedKey?: string] {
+  ): readonly [stage: string, hint?: string, unservedKey?: string] {
     if (this.observed.leaderOf(CONTROLLERS) === undefined) return ['no controller leads'];
-    if (isControl(input))
+    if (isControllerOperation(input))
       return [
         'a controller leads, but the client has no answer',
         'does the client get to the leader, and what does that make of this request?',
@@ -386,13 +386,13 @@ export class ShardWorkload {
       pauseMs = 40,
     }: RandomClientOptions,
   ): void {
-    const { draw } = this.#cluster;
+    const { rng } = this.#cluster;
     runClosedLoop(this.#cluster, clients, { ms }, (client, next) => {
       // The client may still have an earlier operation pending.
       if (this.isBusy(client)) return this.#cluster.after(pauseMs, next);
-      const key = draw.pick(keys);
-      const scheduleNext = () => this.#cluster.after(draw.int(1, pauseMs), next);
-      if (draw.chance(readShare)) this.invoke(client, { kind: 'get', key }, scheduleNext);
+      const key = rng.pick(keys);
+      const scheduleNext = () => this.#cluster.after(rng.int(1, pauseMs), next);
+      if (rng.chance(readShare)) this.invoke(client, { kind: 'get', key }, scheduleNext);
       else this.invoke(client, { kind: 'append', key, value: this.newValue() }, scheduleNext);
     });
   }
@@ -430,7 +430,7 @@ export class ShardWorkload {
       ruleId: 'not-settled',
       rule: 'Once faults are over, every shard is served by its owner in the latest configuration within 6 s (handout, The contract)',
       evidence: `${withinMs} ms were not enough: config ${num} gives ${group} the shards ${ownedShards.join(', ') || '(none)'}; ${this.observed.describe()}`,
-      lookAt: 'which step of which move is missing, and whose task is it when its leader is gone?',
+      hint: 'which step of which move is missing, and whose task is it when its leader is gone?',
     });
   }
 
@@ -454,7 +454,7 @@ export class ShardWorkload {
         ruleId: 'not-kept',
         rule: 'What was answered is on the disks of a majority, and outlives a power failure (Raft §5.1, §5.3)',
         evidence: `${keys[i]} was "${valuesBefore[i]}" before the power of all nodes failed, and is "${value}" after it`,
-        lookAt: 'on how many disks was the entry when its client was answered?',
+        hint: 'on how many disks was the entry when its client was answered?',
       });
   }
 
@@ -483,7 +483,7 @@ export class ShardWorkload {
         ruleId: 'minority-answered',
         rule: 'Without a majority nothing is committed, so nothing is answered (Raft §8)',
         evidence: `${leaders.join(', ')} reach nobody else in their groups, and ${writer}, which reaches only them, was answered`,
-        lookAt: 'on how many disks was the entry when its client was answered?',
+        hint: 'on how many disks was the entry when its client was answered?',
       });
     }
     powerFailure(this.#cluster, ...leaders);

@@ -38,7 +38,7 @@ export function diagnose(run: FailedRun): Diagnosis | undefined {
       const suspects = suspectCallsOf(run, store);
       const steps = migrationEntries(store, [String(suspects[0]?.args[0])]);
       const diagnosis = diagnoseAnomaly(store, suspects, steps);
-      return { ...diagnosis, lookAt: diagnosis.lookAt ?? explainMissingAfterMove(suspects, steps) };
+      return { ...diagnosis, hint: diagnosis.hint ?? explainMissingAfterMove(suspects, steps) };
     }
     case 'not-once':
       return diagnoseRepeatedChange(store);
@@ -236,7 +236,7 @@ function diagnoseOperations(
   return {
     title: `What these operations did to ${keys.join(', ')}`,
     moments: mergeRepeats(store.timeline([...clientRequests, ...attemptRequests], entries)),
-    lookAt: causes.find(Boolean),
+    hint: causes.find(Boolean),
   };
 }
 
@@ -267,20 +267,20 @@ function diagnoseMove({ finding, about }: FailedRun, store: StoreTrace): Diagnos
   );
   const move = { requests, entries, nowMs: finding.atMs };
   const isStuck = ['no-answer', 'not-settled'].includes(finding.ruleId);
-  const stuckQuestion = isStuck ? explainMissingShard(move) : undefined;
+  const missingShardHint = isStuck ? explainMissingShard(move) : undefined;
   const timeline = store.timeline(requests, [
     ...entries,
     ...lastOfEachGroup(configs),
     ...lastOfEachGroup(store.applied.filter(({ isRestored }) => isRestored)),
   ]);
-  const topic = shard === undefined ? '' : ` about shard ${shard}`;
+  const titleSuffix = shard === undefined ? '' : ` about shard ${shard}`;
   return {
     title:
       requests.length === 0
-        ? `No group has asked another${topic}. Their last steps`
-        : `The last steps of the groups${topic}`,
+        ? `No group has asked another${titleSuffix}. Their last steps`
+        : `The last steps of the groups${titleSuffix}`,
     moments: mergeRepeats(timeline).slice(-12),
-    lookAt: finding.ruleId === 'not-deleted' ? explainUndeletedShard(move, store) : stuckQuestion,
+    hint: finding.ruleId === 'not-deleted' ? explainUndeletedShard(move, store) : missingShardHint,
   };
 }
 
@@ -303,7 +303,7 @@ function diagnoseRepeatedChange(store: StoreTrace): Diagnosis | undefined {
     return {
       title: `What became of one ${call.method} of ${call.client}`,
       moments: timelineOf(store, [call], [...entries, ...restores]),
-      lookAt:
+      hint:
         effectiveEntries.length > 1
           ? undefined
           : 'the change was made once: what is its repetition answered with, and where is that kept?',

@@ -6,11 +6,11 @@
 import {
   callOf,
   citeEvent,
-  type Explain,
   growsUpTo,
   type Measurement,
   type NodeId,
   predictMetric,
+  type QuestionSet,
   question,
   type RunEvent,
   type RunRecord,
@@ -68,7 +68,7 @@ const unservedGap = question('nobody', (run) => {
       });
   });
   if (gaps.length === 0) return undefined;
-  const { shard, releaseEvent, from, next } = run.draw('nobody').pick(gaps);
+  const { shard, releaseEvent, from, next } = run.rng('nobody').pick(gaps);
   const gapMs = next.event.atMs - releaseEvent.atMs;
   return {
     text: `Shard ${shard} goes from group ${from} to group ${next.group}. For how many milliseconds did nobody serve it, going by the first replica of each group to apply the change?`,
@@ -130,7 +130,7 @@ const snapshotTimestamp = question('which-time', (run) => {
     return sameTimeReturns.some(({ node }) => node === read.node) ? [] : [{ call, read, write }];
   });
   if (candidates.length === 0) return undefined;
-  const { call, read, write } = run.draw('which-time').pick(candidates);
+  const { call, read, write } = run.rng('which-time').pick(candidates);
   const writeCall = callOf(run, write) ?? write;
   // Also accept the messages with that timestamp: the reply to the write, or to the uncertain read.
   const carriesTimestamp = ({ kind, details: { wire } }: RunEvent) => {
@@ -189,7 +189,7 @@ const splitOrderQuestion = question('which-shard', (run) => {
     return isInUpperHalf ? [{ client, key, arrival, reply, split, newShard }] : [];
   });
   if (candidates.length === 0) return undefined;
-  const { client, key, arrival, reply, split, newShard } = run.draw('which-shard').pick(candidates);
+  const { client, key, arrival, reply, split, newShard } = run.rng('which-shard').pick(candidates);
   return {
     text: `${citeEvent(arrival)}: an append to "${key}", which for ${arrival.node} is in shard ${shardOf(key)} at that moment. At ${seconds(reply.atMs)} ${client} is told that it is done, and it was done in shard ${newShard}. Which event on ${arrival.node} is the reason?`,
     fact: `${citeEvent(split)}: the entry that splits the shard stands in the log before the append. When the message came, and what the leader knew then, decides nothing: so it is the same on all replicas.`,
@@ -282,7 +282,7 @@ const SLOW_MS = 40;
 const isSlowAppend = (event: RunEvent, run: RunRecord) =>
   isAppend(event, run) && event.atMs - (callOf(run, event)?.atMs ?? 0) > SLOW_MS;
 
-export const explain: readonly Explain[] = [
+export const explain: readonly QuestionSet[] = [
   {
     scenario: 'C1',
     questions: [unservedGap],

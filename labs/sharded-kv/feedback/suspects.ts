@@ -60,13 +60,13 @@ export function describeSuspects(
         .sort((a, b) => gapMs(a) - gapMs(b));
       return {
         evidence: `${transaction.client} was told at ${formatSeconds(transaction.returnAt)} that it has appended "${value}" to ${key}; in what ${reader.client} read at ${formatSeconds(reader.callAt)}, that is ${occurrences === 0 ? 'lost' : `there ${occurrences} times`}`,
-        picture: undefined,
+        diagram: undefined,
         about: findingSubject(
           [key],
           transaction,
           ...concurrentWriters.slice(0, occurrences === 0 ? 1 : 0),
         ),
-        lookAt:
+        hint:
           occurrences === 0
             ? 'did the shard of this key promise, was it told the outcome that the client was told, and who else could write there meanwhile?'
             : 'which attempt took effect although its client tried again, and where was its outcome decided?',

@@ -1,6 +1,6 @@
 /** Part A: the shard controller, and which group gets which shard. */
 
-import { type Cluster, type NodeId, planned, type Scenario } from 'faultlab';
+import { type Cluster, definePlan, type NodeId, type Scenario } from 'faultlab';
 import { pickBySeed, seedsFor } from '../../kit/cases.ts';
 import { crashAll, dropFirst, restartAll } from '../../kit/faults.ts';
 import { without } from '../../kit/nodes.ts';
@@ -11,7 +11,7 @@ import {
   formatWithGroups,
   isSameConfig,
 } from '../checks/configs.ts';
-import { expectNoFlood } from '../checks/costs.ts';
+import { expectBoundedRequestRate } from '../checks/costs.ts';
 import { writeToDeposedLeader } from '../checks/deposed-leader.ts';
 import { redeliverAfterNextRequest } from '../checks/late-requests.ts';
 import { dropRepliesForAMinute, invokeDuringBlackout } from '../checks/long-waits.ts';
@@ -23,7 +23,7 @@ import {
   isWithinGroup,
 } from '../checks/nemesis.ts';
 import { CONTROLLERS, observedState } from '../checks/observed-state.ts';
-import { RANDOM, SCRIPTED } from '../checks/seeds.ts';
+import { RANDOM_SEEDS, SCRIPTED_SEEDS } from '../checks/seeds.ts';
 import type { ShardedKvContract } from '../checks/types.ts';
 import { shardWorkload } from '../checks/workload.ts';
 import { type Change, type Config, type GroupId, NO_CONFIG, SHARDS } from '../contract.ts';
@@ -63,7 +63,7 @@ function expectOneConfigPerChange(cluster: Cluster<ShardedKvContract>): void {
     ruleId: 'not-once',
     rule: 'Each change makes one configuration, however often it is asked for (contract, RequestId)',
     evidence: `${changes.length} changes were answered, with ${nums.size} different numbers, and there are ${num} configurations`,
-    lookAt: 'how does a controller know that it has made this change before?',
+    hint: 'how does a controller know that it has made this change before?',
   });
 }
 
@@ -79,15 +79,15 @@ function toggleMembership(
     let isMember = false;
     const next = () => {
       if (cluster.nowMs >= untilMs || workload.isBusy(client)) return;
-      const scheduleNext = () => cluster.after(cluster.draw.int(5, 150), next);
-      if (cluster.draw.chance(0.3)) {
+      const scheduleNext = () => cluster.after(cluster.rng.int(5, 150), next);
+      if (cluster.rng.chance(0.3)) {
         workload.invoke(client, { kind: 'query', num: -1 }, scheduleNext);
         return;
       }
       workload.invoke(client, isMember ? leave(group) : join(group), scheduleNext);
       isMember = !isMember;
     };
-    cluster.after(cluster.draw.int(0, 50), next);
+    cluster.after(cluster.rng.int(0, 50), next);
   }
 }
 
@@ -137,8 +137,8 @@ export const controller: readonly Scenario<ShardedKvContract>[] = [
     title: 'a single operator sees the results of its own changes',
     points: 1,
     nodes: { k: 3, c: 2 },
-    seeds: SCRIPTED,
-    lookAt: 'which changes make a configuration, and what is in it?',
+    seeds: SCRIPTED_SEEDS,
+    hint: 'which changes make a configuration, and what is in it?',
     run(cluster) {
       const { c1 } = cluster.ids;
       const workload = shardWorkload(cluster);
@@ -173,7 +173,7 @@ export const controller: readonly Scenario<ShardedKvContract>[] = [
           ruleId: 'config-differs',
           rule: 'A configuration that exists never changes (contract, Config)',
           evidence: `query ${num} gave ${formatWithGroups(actual)}, but it was ${config && formatWithGroups(config)}`,
-          lookAt: 'does a change make a new configuration, or change the old one?',
+          hint: 'does a change make a new configuration, or change the old one?',
         });
       }
       runFinalChecks(cluster);
@@ -184,30 +184,30 @@ export const controller: readonly Scenario<ShardedKvContract>[] = [
     title: 'shards are distributed evenly, and none moves that could have stayed',
     points: 2,
     nodes: { k: 1, c: 2 },
-    seeds: RANDOM,
-    lookAt: 'which shards may stay where they are?',
+    seeds: RANDOM_SEEDS,
+    hint: 'which shards may stay where they are?',
     run(cluster) {
       const { c1 } = cluster.ids;
       const workload = shardWorkload(cluster);
-      const { draw } = cluster;
-      const groupIds = draw.shuffle([...'abdefghijlmnopqrstuvwxyz']).slice(0, 13);
+      const { rng } = cluster;
+      const groupIds = rng.shuffle([...'abdefghijlmnopqrstuvwxyz']).slice(0, 13);
       let config = NO_CONFIG;
       for (let i = 0; i < 30; i++) {
         const members = Object.keys(config.groups);
         const nonMembers = groupIds.filter((id) => !members.includes(id));
         const pickSome = (candidates: readonly GroupId[], countMax: number) =>
-          draw.shuffle(candidates).slice(0, draw.int(1, countMax));
-        if (members.length > 1 && draw.chance(0.3)) {
+          rng.shuffle(candidates).slice(0, rng.int(1, countMax));
+        if (members.length > 1 && rng.chance(0.3)) {
           // A manual move, which the next join or leave must rebalance.
           const move = {
             kind: 'move',
-            shard: draw.int(0, SHARDS - 1),
-            group: draw.pick(members),
+            shard: rng.int(0, SHARDS - 1),
+            group: rng.pick(members),
           } as const;
           config = workload.callController(c1, move);
         }
         const change =
-          nonMembers.length > 0 && (members.length < 2 || draw.chance(0.55))
+          nonMembers.length > 0 && (members.length < 2 || rng.chance(0.55))
             ? join(...pickSome(nonMembers, 3))
             : leave(...pickSome(members, Math.min(3, members.length - 1)));
         const after = workload.changeAndWait(c1, change);
@@ -223,17 +223,17 @@ export const controller: readonly Scenario<ShardedKvContract>[] = [
     title: 'the same changes give the same configurations on every controller, even after a crash',
     points: 1,
     nodes: { k: 3, c: 2 },
-    seeds: SCRIPTED,
-    lookAt: 'what decides which shard goes where, when two choices are equally good?',
+    seeds: SCRIPTED_SEEDS,
+    hint: 'what decides which shard goes where, when two choices are equally good?',
     run(cluster) {
       const { c1 } = cluster.ids;
       const workload = shardWorkload(cluster);
       workload.changeAndWait(c1, join('p', 'q', 'r'));
       for (const ids of ['ab', 'de', 'fg', 'hi']) {
-        const [first = '', second = ''] = cluster.draw.shuffle([...ids]);
+        const [first = '', second = ''] = cluster.rng.shuffle([...ids]);
         workload.changeAndWait(c1, join(first, second));
         const leader = workload.leader(CONTROLLERS);
-        if (cluster.draw.chance(0.5)) workload.changeAndWait(c1, leave('p'));
+        if (cluster.rng.chance(0.5)) workload.changeAndWait(c1, leave('p'));
         else workload.changeAndWait(c1, { kind: 'move', shard: 3, group: nonOwnerOf(cluster, 3) });
         cluster.crash(leader);
         workload.changeAndWait(c1, leave(first));
@@ -248,7 +248,7 @@ export const controller: readonly Scenario<ShardedKvContract>[] = [
       cluster.healLink(c1, cluster.nodes);
       cluster.healLink(cluster.nodes, c1);
       workload.invoke(c1, { kind: 'query', num: -1 });
-      expectNoFlood(cluster, [c1], 'no controller could be elected');
+      expectBoundedRequestRate(cluster, [c1], 'no controller could be elected');
       cluster.heal();
       workload.settle();
       cluster.run(300);
@@ -260,8 +260,8 @@ export const controller: readonly Scenario<ShardedKvContract>[] = [
     title: 'a change makes one configuration, though its reply is lost or a copy is late',
     points: 2,
     nodes: { k: 3, c: 2 },
-    seeds: SCRIPTED,
-    lookAt: 'how does a controller know that it has made this change before?',
+    seeds: SCRIPTED_SEEDS,
+    hint: 'how does a controller know that it has made this change before?',
     run(cluster) {
       const { c1, c2 } = cluster.ids;
       const workload = shardWorkload(cluster);
@@ -292,8 +292,8 @@ export const controller: readonly Scenario<ShardedKvContract>[] = [
       'a controller that is cut off changes nothing, and gives nobody an outdated configuration',
     points: 1,
     nodes: { k: 3, c: 2 },
-    seeds: SCRIPTED,
-    lookAt: 'how does a controller know that it still leads, and that it has applied everything?',
+    seeds: SCRIPTED_SEEDS,
+    hint: 'how does a controller know that it still leads, and that it has applied everything?',
     run(cluster) {
       const { c1, c2 } = cluster.ids;
       const workload = shardWorkload(cluster);
@@ -326,8 +326,8 @@ export const controller: readonly Scenario<ShardedKvContract>[] = [
     title: 'a power failure of all controllers forgets no configuration and repeats no change',
     points: 2,
     nodes: { k: 3, c: 2 },
-    seeds: SCRIPTED,
-    lookAt: 'does the snapshot hold all that a controller needs to decide as the others do?',
+    seeds: SCRIPTED_SEEDS,
+    hint: 'does the snapshot hold all that a controller needs to decide as the others do?',
     run(cluster) {
       const { c1, c2 } = cluster.ids;
       const workload = shardWorkload(cluster);
@@ -354,9 +354,9 @@ export const controller: readonly Scenario<ShardedKvContract>[] = [
     title: 'through crashes, partitions and loss every change is made once, in one order',
     points: 2,
     nodes: { k: 3, c: 4 },
-    seeds: RANDOM,
-    lookAt: 'which controller answered, and what had the majority done by then?',
-    ...planned(
+    seeds: RANDOM_SEEDS,
+    hint: 'which controller answered, and what had the majority done by then?',
+    ...definePlan(
       {
         ...actions,
         turns: (cluster, { untilMs }: { untilMs: number }) => {
@@ -367,16 +367,16 @@ export const controller: readonly Scenario<ShardedKvContract>[] = [
           toggleMembership(cluster, cluster.clients, untilMs);
         },
       },
-      (draw) => {
-        const profile = { dropChance: draw.pick([0, 0.1, 0.2]), duplicateChance: 0.1, tailMs: 400 };
+      (rng) => {
+        const profile = { dropChance: rng.pick([0, 0.1, 0.2]), duplicateChance: 0.1, tailMs: 400 };
         return [
           { atMs: 0, do: 'network', profile },
           { atMs: 0, do: 'turns', untilMs: CHURN_MS },
           ...Array.from({ length: 5 }, (_, i) => ({
-            atMs: 500 + 700 * i + draw.int(0, 400),
-            do: draw.pick(FAULTS),
+            atMs: 500 + 700 * i + rng.int(0, 400),
+            do: rng.pick(FAULTS),
             group: CONTROLLERS,
-            forMs: draw.int(100, 900),
+            forMs: rng.int(100, 900),
           })),
         ];
       },
@@ -398,7 +398,7 @@ export const controller: readonly Scenario<ShardedKvContract>[] = [
     points: 1,
     nodes: { k: 3, c: 20 },
     seeds: seedsFor(REDELIVERIES),
-    lookAt: 'what does apply remember of each operator, for how long, and what does it compare?',
+    hint: 'what does apply remember of each operator, for how long, and what does it compare?',
     run(cluster) {
       const { c1, c2 } = cluster.ids;
       const workload = shardWorkload(cluster);

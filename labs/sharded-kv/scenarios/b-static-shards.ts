@@ -1,13 +1,13 @@
 /** Part B: a sharded store with a static configuration. */
 
-import { type Cluster, type NodeId, planned, type Scenario } from 'faultlab';
+import { type Cluster, definePlan, type NodeId, type Scenario } from 'faultlab';
 import { pickBySeed } from '../../kit/cases.ts';
 import { expectSequentialResult, runClosedLoop } from '../../kit/clients.ts';
 import { interleaveDuplicates } from '../../kit/duplicates.ts';
 import { crashAll, dropFirst, restartAll } from '../../kit/faults.ts';
 import { formatSeconds } from '../../kit/format.ts';
 import { without } from '../../kit/nodes.ts';
-import { expectNoFlood } from '../checks/costs.ts';
+import { expectBoundedRequestRate } from '../checks/costs.ts';
 import { readWithDelayedAcks, writeToDeposedLeader } from '../checks/deposed-leader.ts';
 import { expectDumped } from '../checks/dump.ts';
 import { redeliverAfterNextRequest, SAFE_DELAY_MS } from '../checks/late-requests.ts';
@@ -22,7 +22,13 @@ import {
   randomPlan,
 } from '../checks/nemesis.ts';
 import { CONTROLLERS, groupOf, nodesOf, observedState } from '../checks/observed-state.ts';
-import { LONG_RUN, RANDOM, RANDOM_COSTLY, SCRIPTED, VERY_LONG_RUN } from '../checks/seeds.ts';
+import {
+  COSTLY_RANDOM_SEEDS,
+  LONG_RUN_SEEDS,
+  RANDOM_SEEDS,
+  SCRIPTED_SEEDS,
+  VERY_LONG_RUN_SEEDS,
+} from '../checks/seeds.ts';
 import type { ShardedKvContract } from '../checks/types.ts';
 import {
   ALL_SHARDS,
@@ -43,7 +49,7 @@ const ALPHANUMERIC_CHARS = [...'0123456789ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijkl
 
 /** A key of this shard with a random first character. */
 const anyKeyIn = (cluster: Cluster<ShardedKvContract>, shard: Shard): string => {
-  const first = cluster.draw.pick(ALPHANUMERIC_CHARS.filter((letter) => shardOf(letter) === shard));
+  const first = cluster.rng.pick(ALPHANUMERIC_CHARS.filter((letter) => shardOf(letter) === shard));
   return `${first}${keyIn(cluster, shard, '2').slice(1)}`;
 };
 
@@ -53,9 +59,9 @@ function expectResult(
   expected: Result,
 ): void {
   const actual = shardWorkload(cluster).callAndWait(cluster.ids.c1, input);
-  const lookAt =
+  const hint =
     'does an operation go to the group that owns the shard of its key, and to its key only?';
-  expectSequentialResult(cluster, describeOperation(input), { actual, expected }, lookAt);
+  expectSequentialResult(cluster, describeOperation(input), { actual, expected }, hint);
 }
 
 /** Delays duplicates until their client has moved on and they would have a different result. */
@@ -100,9 +106,8 @@ export const staticShards: readonly Scenario<ShardedKvContract>[] = [
     title: 'a single client sees the results of its own operations in all shards',
     points: 1,
     nodes: { k: 3, p: 3, q: 3, c: 2 },
-    seeds: SCRIPTED,
-    lookAt:
-      'how does a client find the group that owns a key, and how does a group know what it owns?',
+    seeds: SCRIPTED_SEEDS,
+    hint: 'how does a client find the group that owns a key, and how does a group know what it owns?',
     run(cluster) {
       const workload = shardWorkload(cluster);
       workload.join('p', 'q');
@@ -131,15 +136,15 @@ export const staticShards: readonly Scenario<ShardedKvContract>[] = [
     title: 'an operation that comes before there is a group waits for one',
     points: 1,
     nodes: { k: 3, p: 3, q: 3, c: 3 },
-    seeds: SCRIPTED,
-    lookAt: "what does a client do when a shard is nobody's, or its group has not heard of it yet?",
+    seeds: SCRIPTED_SEEDS,
+    hint: "what does a client do when a shard is nobody's, or its group has not heard of it yet?",
     run(cluster) {
       const { c2, c3 } = cluster.ids;
       const workload = shardWorkload(cluster);
       workload.awaitLeaders();
       workload.append(c2, keyIn(cluster, 0));
       workload.invoke(c3, { kind: 'get', key: keyIn(cluster, 7) });
-      expectNoFlood(cluster, [c2, c3], "all shards were nobody's");
+      expectBoundedRequestRate(cluster, [c2, c3], "all shards were nobody's");
       cluster.expect(workload.isBusy(c2) && workload.isBusy(c3), {
         kind: 'safety',
         ruleId: 'nobody-answered',
@@ -155,9 +160,13 @@ export const staticShards: readonly Scenario<ShardedKvContract>[] = [
       const replicas = ['p', 'q'].flatMap((group) => nodesOf(cluster, group));
       disconnectAndRestart(cluster, replicas);
       workload.append(c2, keyIn(cluster, 0));
-      expectNoFlood(cluster, [c2], 'no group could elect a leader');
+      expectBoundedRequestRate(cluster, [c2], 'no group could elect a leader');
       disconnectAndRestart(cluster, nodesOf(cluster, CONTROLLERS));
-      expectNoFlood(cluster, [c2], 'neither the groups nor the controllers could elect a leader');
+      expectBoundedRequestRate(
+        cluster,
+        [c2],
+        'neither the groups nor the controllers could elect a leader',
+      );
       cluster.heal();
       workload.runFinalChecks();
     },
@@ -167,8 +176,8 @@ export const staticShards: readonly Scenario<ShardedKvContract>[] = [
     title: 'with many clients and two groups each key has one history',
     points: 1,
     nodes: { k: 3, p: 3, q: 3, c: 5 },
-    seeds: RANDOM_COSTLY,
-    lookAt: 'who executes a request: every replica, when its entry is applied?',
+    seeds: COSTLY_RANDOM_SEEDS,
+    hint: 'who executes a request: every replica, when its entry is applied?',
     run(cluster) {
       const workload = shardWorkload(cluster);
       workload.join('p', 'q');
@@ -181,8 +190,8 @@ export const staticShards: readonly Scenario<ShardedKvContract>[] = [
     title: 'an operation happens once, though its reply is lost or a copy of it is late',
     points: 1,
     nodes: { k: 3, p: 3, q: 3, c: 2 },
-    seeds: SCRIPTED,
-    lookAt: 'how does a shard know that it has done this request before?',
+    seeds: SCRIPTED_SEEDS,
+    hint: 'how does a shard know that it has done this request before?',
     run(cluster) {
       const { c1, c2 } = cluster.ids;
       const workload = shardWorkload(cluster);
@@ -207,8 +216,8 @@ export const staticShards: readonly Scenario<ShardedKvContract>[] = [
     title: 'a client that knows the configuration asks one node, and no controller',
     points: 1,
     nodes: { k: 3, p: 3, q: 3, c: 3 },
-    seeds: SCRIPTED,
-    lookAt: 'what does a client remember from one operation to the next, and of which group?',
+    seeds: SCRIPTED_SEEDS,
+    hint: 'what does a client remember from one operation to the next, and of which group?',
     run(cluster) {
       const workload = shardWorkload(cluster);
       workload.join('p', 'q');
@@ -230,9 +239,9 @@ export const staticShards: readonly Scenario<ShardedKvContract>[] = [
       runClosedLoop(cluster, cluster.clients, { ms: 1200 }, (client, next) => {
         const value = workload.newValue();
         // Each cas gets a new key, so that it succeeds.
-        const key = keyIn(cluster, cluster.draw.pick(ALL_SHARDS), kind === 'cas' ? value : '');
+        const key = keyIn(cluster, cluster.rng.pick(ALL_SHARDS), kind === 'cas' ? value : '');
         workload.invoke(client, keyOperation(kind, { key, from: '', value }), () =>
-          cluster.after(cluster.draw.int(1, 40), next),
+          cluster.after(cluster.rng.int(1, 40), next),
         );
       });
       cluster.run(1200);
@@ -252,7 +261,7 @@ export const staticShards: readonly Scenario<ShardedKvContract>[] = [
         ruleId: 'config-forgotten',
         rule,
         evidence: `since ${formatSeconds(startMs)} nothing has moved, and ${[...controllerCallers].join(', ')} asked the controllers`,
-        lookAt: 'when is what a client knows about the shards out of date, and how does it notice?',
+        hint: 'when is what a client knows about the shards out of date, and how does it notice?',
       });
       workload.runFinalChecks();
     },
@@ -262,8 +271,8 @@ export const staticShards: readonly Scenario<ShardedKvContract>[] = [
     title: 'a group without a majority stops nobody else',
     points: 1,
     nodes: { k: 3, p: 3, q: 3, c: 3 },
-    seeds: SCRIPTED,
-    lookAt: "what do the groups, and a client's requests to them, have to do with each other?",
+    seeds: SCRIPTED_SEEDS,
+    hint: "what do the groups, and a client's requests to them, have to do with each other?",
     run(cluster) {
       const { c1, c2, c3 } = cluster.ids;
       const workload = shardWorkload(cluster);
@@ -297,7 +306,7 @@ export const staticShards: readonly Scenario<ShardedKvContract>[] = [
         ruleId: 'minority-answered',
         rule: 'Without a majority nothing is committed, so nothing is answered (Raft §8)',
         evidence: `${leader} alone answered the append of ${c3}`,
-        lookAt: 'may a replica answer when it has proposed, or only when the entry is applied?',
+        hint: 'may a replica answer when it has proposed, or only when the entry is applied?',
       });
       restartAll(cluster, crashedNodes);
       workload.runFinalChecks();
@@ -308,8 +317,8 @@ export const staticShards: readonly Scenario<ShardedKvContract>[] = [
     title: 'a power failure of everything loses nothing and repeats nothing',
     points: 1,
     nodes: { k: 3, p: 3, q: 3, c: 2 },
-    seeds: SCRIPTED,
-    lookAt: 'what does a snapshot of a replica hold besides keys?',
+    seeds: SCRIPTED_SEEDS,
+    hint: 'what does a snapshot of a replica hold besides keys?',
     run(cluster) {
       const { c1, c2 } = cluster.ids;
       const workload = shardWorkload(cluster);
@@ -339,10 +348,9 @@ export const staticShards: readonly Scenario<ShardedKvContract>[] = [
     title: 'through crashes, partitions and loss each key has one history',
     points: 1,
     nodes: { k: 3, p: 3, q: 3, c: 4 },
-    seeds: RANDOM,
-    lookAt:
-      'which replica believed that it led, and what had the majority of its group done by then?',
-    ...planned(
+    seeds: RANDOM_SEEDS,
+    hint: 'which replica believed that it led, and what had the majority of its group done by then?',
+    ...definePlan(
       actions,
       randomPlan({
         durationMs: 4000,
@@ -360,9 +368,8 @@ export const staticShards: readonly Scenario<ShardedKvContract>[] = [
     title: 'when the leader changes, no old request is repeated, and no get misses a write',
     points: 1,
     nodes: { k: 3, p: 3, c: 3 },
-    seeds: LONG_RUN,
-    lookAt:
-      'what does a leader decide when a request arrives, and since when does it know that it leads?',
+    seeds: LONG_RUN_SEEDS,
+    hint: 'what does a leader decide when a request arrives, and since when does it know that it leads?',
     run(cluster) {
       const { c1, c2 } = cluster.ids;
       const workload = shardWorkload(cluster);
@@ -390,8 +397,8 @@ export const staticShards: readonly Scenario<ShardedKvContract>[] = [
     title: 'a client that was cut off for a minute gets its first answer, and gets it soon',
     points: 1,
     nodes: { k: 3, p: 3, c: 20 },
-    seeds: VERY_LONG_RUN,
-    lookAt: 'when does a shard forget a client, and how long does a client wait between attempts?',
+    seeds: VERY_LONG_RUN_SEEDS,
+    hint: 'when does a shard forget a client, and how long does a client wait between attempts?',
     run(cluster) {
       const { c2 } = cluster.ids;
       const workload = shardWorkload(cluster);

@@ -20,7 +20,7 @@ import {
 import { isBetweenGroups, isConfigUpdate } from '../checks/nemesis.ts';
 import { groupOf, nodesOf, observedState } from '../checks/observed-state.ts';
 import { expectRetries } from '../checks/retries.ts';
-import { SWARM } from '../checks/seeds.ts';
+import { SWARM_SEEDS } from '../checks/seeds.ts';
 import { shardSwarm } from '../checks/swarm.ts';
 import type { ShardedKvContract } from '../checks/types.ts';
 import { keyIn, SETTLE_WITHIN_MS, shardWorkload } from '../checks/workload.ts';
@@ -138,12 +138,12 @@ export const interruptedMoves: readonly Scenario<ShardedKvContract>[] = [
     points: 1,
     nodes: { k: 3, p: 3, q: 3, c: 5 },
     seeds: seedsFor(INTERRUPTIONS),
-    lookAt: 'what has one group told the other that was not in its log, or is not in its snapshot?',
+    hint: 'what has one group told the other that was not in its log, or is not in its snapshot?',
     run(cluster) {
       const { c3 } = cluster.ids;
       const workload = shardWorkload(cluster);
       const interruption = pickBySeed(cluster, INTERRUPTIONS);
-      const shard = cluster.draw.int(0, 3);
+      const shard = cluster.rng.int(0, 3);
       const key = keyIn(cluster, shard);
       workload.join('p', 'q');
       for (const step of interruption === 'outage' ? [1] : STEPS) {
@@ -173,10 +173,10 @@ export const interruptedMoves: readonly Scenario<ShardedKvContract>[] = [
     points: 1,
     nodes: { k: 3, p: 3, q: 3, c: 2 },
     seeds: seedsFor(LATE_MESSAGE_CASES),
-    lookAt: 'how does a group know which move a message belongs to, and that the move is over?',
+    hint: 'how does a group know which move a message belongs to, and that the move is over?',
     run(cluster) {
       const workload = shardWorkload(cluster);
-      const shard = cluster.draw.int(0, 9);
+      const shard = cluster.rng.int(0, 9);
       workload.join('p', 'q');
       workload.ensureOwner(keyIn(cluster, shard), 'p');
       workload.appendToShards([shard]);
@@ -189,8 +189,8 @@ export const interruptedMoves: readonly Scenario<ShardedKvContract>[] = [
     id: 'C15',
     title: 'under any mix of faults and moves, each key has one history',
     points: 1,
-    seeds: SWARM,
-    lookAt: 'who owned the shard in each configuration, and what did the log of each group decide?',
+    seeds: SWARM_SEEDS,
+    hint: 'who owned the shard in each configuration, and what did the log of each group decide?',
     ...shardSwarm({ kinds: MIGRATION_MIXES }),
   },
 ];

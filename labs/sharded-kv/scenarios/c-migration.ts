@@ -1,9 +1,9 @@
 /** Part C: shards move between groups while clients use them. */
 
-import { type Cluster, type NodeId, planned, type Scenario } from 'faultlab';
+import { type Cluster, definePlan, type NodeId, type Scenario } from 'faultlab';
 import { crashAll, cutBetween, restartAll } from '../../kit/faults.ts';
 import { without } from '../../kit/nodes.ts';
-import { expectNoFlood } from '../checks/costs.ts';
+import { expectBoundedRequestRate } from '../checks/costs.ts';
 import { expectDumped } from '../checks/dump.ts';
 import {
   actions,
@@ -14,11 +14,11 @@ import {
 } from '../checks/nemesis.ts';
 import { groupOf, nodesOf, observedState, shardsOwnedBy } from '../checks/observed-state.ts';
 import {
-  RACE_LARGEST,
-  RACE_MEDIUM,
-  RANDOM_COSTLY,
-  RANDOM_MANY,
-  SCRIPTED,
+  COSTLY_RANDOM_SEEDS,
+  LARGEST_RACE_SEEDS,
+  MANY_RANDOM_SEEDS,
+  MEDIUM_RACE_SEEDS,
+  SCRIPTED_SEEDS,
 } from '../checks/seeds.ts';
 import type { ShardedKvContract } from '../checks/types.ts';
 import { ALL_SHARDS, keyIn, SETTLE_WITHIN_MS, shardWorkload } from '../checks/workload.ts';
@@ -74,8 +74,8 @@ export const migration: readonly Scenario<ShardedKvContract>[] = [
     title: 'a group that joins gets its shards with all that is in them',
     points: 1,
     nodes: { k: 3, p: 3, q: 3, c: 2 },
-    seeds: SCRIPTED,
-    lookAt: 'what does the new owner of a shard need, and whom must it ask for it?',
+    seeds: SCRIPTED_SEEDS,
+    hint: 'what does the new owner of a shard need, and whom must it ask for it?',
     run(cluster) {
       const { c1 } = cluster.ids;
       const workload = shardWorkload(cluster);
@@ -95,8 +95,8 @@ export const migration: readonly Scenario<ShardedKvContract>[] = [
     title: 'a group that leaves can be switched off when it has given everything away',
     points: 1,
     nodes: { k: 3, p: 3, q: 3, r: 3, c: 2 },
-    seeds: SCRIPTED,
-    lookAt: 'what does a group that is no longer in any configuration still have to do?',
+    seeds: SCRIPTED_SEEDS,
+    hint: 'what does a group that is no longer in any configuration still have to do?',
     run(cluster) {
       const { c2 } = cluster.ids;
       const workload = shardWorkload(cluster);
@@ -122,22 +122,22 @@ export const migration: readonly Scenario<ShardedKvContract>[] = [
     title: 'a write is never lost in a shard that is about to move',
     points: 2,
     nodes: { k: 3, p: 3, q: 3, c: 6 },
-    seeds: RANDOM_MANY,
-    lookAt: 'which is the last write that the old owner may execute?',
+    seeds: MANY_RANDOM_SEEDS,
+    hint: 'which is the last write that the old owner may execute?',
     run(cluster) {
       const { c1 } = cluster.ids;
       const workload = shardWorkload(cluster);
       joinAndPopulate(cluster);
-      const { draw } = cluster;
+      const { rng } = cluster;
       const others = without(cluster.clients, c1);
       const endMs = cluster.nowMs + 2500;
-      let isToP = false;
+      let isMovingToP = false;
       const move = () => {
         if (cluster.nowMs >= endMs || workload.isBusy(c1)) return;
-        isToP = !isToP;
-        const shard = draw.int(0, 1);
-        workload.invoke(c1, { kind: 'move', shard, group: isToP ? 'p' : 'q' }, () =>
-          cluster.after(draw.int(1, 250), move),
+        isMovingToP = !isMovingToP;
+        const shard = rng.int(0, 1);
+        workload.invoke(c1, { kind: 'move', shard, group: isMovingToP ? 'p' : 'q' }, () =>
+          cluster.after(rng.int(1, 250), move),
         );
       };
       move();
@@ -150,14 +150,14 @@ export const migration: readonly Scenario<ShardedKvContract>[] = [
     title: 'an append whose reply was lost happens once, though its shard has moved meanwhile',
     points: 2,
     nodes: { k: 3, p: 3, q: 3, c: 2 },
-    seeds: SCRIPTED,
-    lookAt: 'does a shard travel with all that its next owner needs to decide as this one would?',
+    seeds: SCRIPTED_SEEDS,
+    hint: 'does a shard travel with all that its next owner needs to decide as this one would?',
     run(cluster) {
       const { c1, c2 } = cluster.ids;
       const workload = shardWorkload(cluster);
       joinAndPopulate(cluster);
       for (let round = 0; round < 4; round++) {
-        const shard = cluster.draw.int(0, 9);
+        const shard = cluster.rng.int(0, 9);
         const [from, to] = shardsOwnedBy(cluster, 'p').includes(shard) ? ['p', 'q'] : ['q', 'p'];
         // The old owner executes the append but its replies are lost, so c2 retries at the new
         // owner.
@@ -186,19 +186,19 @@ export const migration: readonly Scenario<ShardedKvContract>[] = [
     title: 'a group that was away goes through all the configurations that it has missed',
     points: 2,
     nodes: { k: 3, p: 3, q: 3, r: 3, c: 2 },
-    seeds: SCRIPTED,
-    lookAt: 'what happened to the shard in the configurations in between?',
+    seeds: SCRIPTED_SEEDS,
+    hint: 'what happened to the shard in the configurations in between?',
     run(cluster) {
       const { c1, c2 } = cluster.ids;
       const workload = shardWorkload(cluster);
       workload.join('p', 'q', 'r');
       workload.appendToShards();
-      const downGroup = cluster.draw.pick(['p', 'q']);
+      const downGroup = cluster.rng.pick(['p', 'q']);
       const other = downGroup === 'p' ? 'q' : 'p';
       const [shard = 0] = shardsOwnedBy(cluster, downGroup);
       crashAll(cluster, nodesOf(cluster, downGroup));
       // The shard visits each group twice while one of them is down.
-      const path = cluster.draw.shuffle([other, 'r', downGroup, other, 'r', downGroup]);
+      const path = cluster.rng.shuffle([other, 'r', downGroup, other, 'r', downGroup]);
       for (const group of path) workload.callController(c1, { kind: 'move', shard, group });
       workload.append(c2, keyIn(cluster, shard));
       cluster.run(400);
@@ -211,18 +211,18 @@ export const migration: readonly Scenario<ShardedKvContract>[] = [
     title: 'a move is completed even when leaders crash in the middle of it',
     points: 2,
     nodes: { k: 3, p: 3, q: 3, c: 2 },
-    seeds: RACE_LARGEST,
-    lookAt: 'how does a new leader know what the one before had begun?',
+    seeds: LARGEST_RACE_SEEDS,
+    hint: 'how does a new leader know what the one before had begun?',
     run(cluster) {
       const { c2 } = cluster.ids;
       const workload = shardWorkload(cluster);
       joinAndPopulate(cluster);
       for (let round = 0; round < 4; round++) {
-        const shard = cluster.draw.pick(shardsOwnedBy(cluster, 'p'));
+        const shard = cluster.rng.pick(shardsOwnedBy(cluster, 'p'));
         workload.move(shard, 'q');
-        const victim = cluster.draw.pick(['p', 'q', 'q']);
+        const victim = cluster.rng.pick(['p', 'q', 'q']);
         if (victim === 'q') runUntilConfig(cluster, 'q');
-        cluster.run(cluster.draw.int(0, 40));
+        cluster.run(cluster.rng.int(0, 40));
         const leader = workload.leader(victim);
         cluster.crash(leader);
         workload.appendAndWait(c2, keyIn(cluster, shard));
@@ -239,18 +239,18 @@ export const migration: readonly Scenario<ShardedKvContract>[] = [
     title: 'no power failure in the middle of a move loses the shard',
     points: 2,
     nodes: { k: 3, p: 3, q: 3, c: 2 },
-    seeds: RANDOM_MANY,
-    lookAt: 'when may the old owner throw away what it has given, and who tells it so?',
+    seeds: MANY_RANDOM_SEEDS,
+    hint: 'when may the old owner throw away what it has given, and who tells it so?',
     run(cluster) {
       const { c2 } = cluster.ids;
       const workload = shardWorkload(cluster);
       joinAndPopulate(cluster);
-      const shard = cluster.draw.pick(shardsOwnedBy(cluster, 'p'));
+      const shard = cluster.rng.pick(shardsOwnedBy(cluster, 'p'));
       const value = 'v'.repeat(300);
       workload.callAndWait(c2, { kind: 'put', key: keyIn(cluster, shard), value });
       // Power fails in q soon after the shard arrives: before it is written, when it is on one
       // disk, or on all. Bytes are counted because the shard may arrive in several pieces.
-      const delayMs = 3 + cluster.draw.int(0, 25);
+      const delayMs = 3 + cluster.rng.int(0, 25);
       let remainingBytes = value.length;
       cluster.filter((message) => {
         if (groupOf(message.from) === 'p' && isBetweenGroups(message))
@@ -269,7 +269,7 @@ export const migration: readonly Scenario<ShardedKvContract>[] = [
       cluster.note('the power of q fails, in the middle of the move');
       crashAll(cluster, nodesOf(cluster, 'q'));
       cluster.run(500);
-      if (cluster.draw.chance(0.5)) {
+      if (cluster.rng.chance(0.5)) {
         crashAll(cluster, nodesOf(cluster, 'p'));
         restartAll(cluster, nodesOf(cluster, 'p'));
       }
@@ -284,20 +284,20 @@ export const migration: readonly Scenario<ShardedKvContract>[] = [
     title: 'a snapshot knows which shards are on their way, and which have left',
     points: 1,
     nodes: { k: 3, p: 3, q: 3, c: 2 },
-    seeds: SCRIPTED,
-    lookAt: 'which shards are in the snapshot of a replica: only those that it serves?',
+    seeds: SCRIPTED_SEEDS,
+    hint: 'which shards are in the snapshot of a replica: only those that it serves?',
     run(cluster) {
       const { c1, c2 } = cluster.ids;
       const workload = shardWorkload(cluster);
       joinAndPopulate(cluster);
-      const shard = cluster.draw.pick(shardsOwnedBy(cluster, 'p'));
+      const shard = cluster.rng.pick(shardsOwnedBy(cluster, 'p'));
       workload.expectSettled();
       const [p, q] = [nodesOf(cluster, 'p'), nodesOf(cluster, 'q')];
       const keptShard = shardsOwnedBy(cluster, 'p').find(
         (candidate) => candidate !== shard,
       ) as Shard;
       // This replica learns of the move from a snapshot, and keeps the shard in memory until then.
-      const laggingNode = cluster.draw.pick(without(p, workload.leader('p')));
+      const laggingNode = cluster.rng.pick(without(p, workload.leader('p')));
       cluster.isolate(laggingNode);
       cutBetween(cluster, p, q);
       workload.move(shard, 'q');
@@ -318,22 +318,22 @@ export const migration: readonly Scenario<ShardedKvContract>[] = [
     title: 'messages of moves that come late, or twice, change nothing',
     points: 2,
     nodes: { k: 3, p: 3, q: 3, c: 3 },
-    seeds: RANDOM_MANY,
-    lookAt: 'how does a group know which move a message belongs to, and that the move is over?',
+    seeds: MANY_RANDOM_SEEDS,
+    hint: 'how does a group know which move a message belongs to, and that the move is over?',
     run(cluster) {
       const { c2, c3 } = cluster.ids;
       const workload = shardWorkload(cluster);
       joinAndPopulate(cluster);
-      const { draw } = cluster;
-      const shard = draw.pick(shardsOwnedBy(cluster, 'p'));
+      const { rng } = cluster;
+      const shard = rng.pick(shardsOwnedBy(cluster, 'p'));
       for (let round = 0; round < 8; round++) {
         // One of the messages of this move arrives when the next ones are under way.
-        let requestsToSkip = draw.int(0, 5);
-        const delayMs = draw.int(60, 700);
+        let requestsToSkip = rng.int(0, 5);
+        const delayMs = rng.int(60, 700);
         cluster.filter((message) => {
           if (!isBetweenGroups(message)) return undefined;
           if (message.kind === 'request' && requestsToSkip-- === 0) return delayMs;
-          return draw.chance(0.5) ? 'duplicate' : undefined;
+          return rng.chance(0.5) ? 'duplicate' : undefined;
         });
         workload.move(shard, round % 2 === 0 ? 'q' : 'p');
         for (const client of [c2, c3]) workload.appendAndWait(client, keyIn(cluster, shard));
@@ -349,14 +349,14 @@ export const migration: readonly Scenario<ShardedKvContract>[] = [
     title: 'two groups that cannot reach each other move no shard, and do so once they can',
     points: 1,
     nodes: { k: 3, p: 3, q: 3, c: 2 },
-    seeds: SCRIPTED,
-    lookAt: 'may a group serve a shard that it owns, but does not have yet?',
+    seeds: SCRIPTED_SEEDS,
+    hint: 'may a group serve a shard that it owns, but does not have yet?',
     run(cluster) {
       const { c2 } = cluster.ids;
       const workload = shardWorkload(cluster);
       joinAndPopulate(cluster);
       cutBetween(cluster, nodesOf(cluster, 'p'), nodesOf(cluster, 'q'));
-      const shard = cluster.draw.pick(shardsOwnedBy(cluster, 'p'));
+      const shard = cluster.rng.pick(shardsOwnedBy(cluster, 'p'));
       const key = keyIn(cluster, shard);
       const { value = '' } = workload.callAndWait(cluster.ids.c1, { kind: 'get', key });
       workload.move(shard, 'q');
@@ -364,7 +364,7 @@ export const migration: readonly Scenario<ShardedKvContract>[] = [
       // Until p has the configuration, it may answer a client that has an older one.
       runUntilConfig(cluster, 'p');
       workload.invoke(c2, { kind: 'get', key });
-      expectNoFlood(cluster, [c2], `shard ${shard} was on its way`);
+      expectBoundedRequestRate(cluster, [c2], `shard ${shard} was on its way`);
       cluster.expect(workload.isBusy(c2), {
         kind: 'safety',
         ruleId: 'served-without',
@@ -381,16 +381,16 @@ export const migration: readonly Scenario<ShardedKvContract>[] = [
     title: 'a leader that was cut off and comes back undoes no later move',
     points: 2,
     nodes: { k: 3, p: 3, q: 3, c: 3 },
-    seeds: RACE_MEDIUM,
-    lookAt: 'what does a leader that has missed two configurations still believe?',
+    seeds: MEDIUM_RACE_SEEDS,
+    hint: 'what does a leader that has missed two configurations still believe?',
     run(cluster) {
       const { c2, c3 } = cluster.ids;
       const workload = shardWorkload(cluster);
       joinAndPopulate(cluster);
       for (let round = 0; round < 3; round++) {
-        const shard = cluster.draw.pick(shardsOwnedBy(cluster, 'p'));
+        const shard = cluster.rng.pick(shardsOwnedBy(cluster, 'p'));
         const key = keyIn(cluster, shard);
-        const [from, to] = cluster.draw.pick([
+        const [from, to] = cluster.rng.pick([
           ['p', 'q'],
           ['q', 'p'],
         ]);
@@ -429,9 +429,9 @@ export const migration: readonly Scenario<ShardedKvContract>[] = [
     title: 'through crashes, partitions, loss and many moves each key has one history',
     points: 2,
     nodes: { k: 3, p: 3, q: 3, r: 3, c: 5 },
-    seeds: RANDOM_COSTLY,
-    lookAt: 'who owned the shard in each configuration, and what did the log of each group decide?',
-    ...planned(
+    seeds: COSTLY_RANDOM_SEEDS,
+    hint: 'who owned the shard in each configuration, and what did the log of each group decide?',
+    ...definePlan(
       actions,
       randomPlan({
         durationMs: 4500,

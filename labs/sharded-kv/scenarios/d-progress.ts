@@ -11,7 +11,13 @@ import { expectLatency, type LatencyProbe, measureLatency } from '../checks/late
 import { invokeDuringBlackout } from '../checks/long-waits.ts';
 import { isBetweenGroups, isWithinGroup } from '../checks/nemesis.ts';
 import { groupOf, observedState, shardsOwnedBy } from '../checks/observed-state.ts';
-import { LONG_RUN, MEASUREMENT, RACE_MEDIUM, SCRIPTED, SWARM } from '../checks/seeds.ts';
+import {
+  LONG_RUN_SEEDS,
+  MEASUREMENT_SEEDS,
+  MEDIUM_RACE_SEEDS,
+  SCRIPTED_SEEDS,
+  SWARM_SEEDS,
+} from '../checks/seeds.ts';
 import { shardSwarm } from '../checks/swarm.ts';
 import type { ShardedKvContract } from '../checks/types.ts';
 import {
@@ -68,7 +74,7 @@ function moveUntilServed(
   cluster: Cluster<ShardedKvContract>,
   { from, to }: { readonly from: GroupId; readonly to: GroupId },
 ): Shard {
-  const shard = cluster.draw.pick(shardsOwnedBy(cluster, from));
+  const shard = cluster.rng.pick(shardsOwnedBy(cluster, from));
   const isServing = () => observedState(cluster).groups.get(to)?.serving.includes(shard) ?? false;
   cluster.filter((message) =>
     isBetweenGroups(message) && groupOf(message.from) === to && isServing() ? 'drop' : undefined,
@@ -85,7 +91,7 @@ export const progress: readonly Scenario<ShardedKvContract>[] = [
     points: 1,
     nodes: { k: 3, p: 3, q: 3, r: 3, c: 4 },
     seeds: seedsFor(STALLED_MOVES),
-    lookAt: 'what does a group wait for before it serves its other shards, or moves the next one?',
+    hint: 'what does a group wait for before it serves its other shards, or moves the next one?',
     run(cluster) {
       const workload = shardWorkload(cluster);
       const { from, to, hasArrived } = pickBySeed(cluster, STALLED_MOVES);
@@ -103,7 +109,7 @@ export const progress: readonly Scenario<ShardedKvContract>[] = [
       // Only a group that awaits a shard may put off the next configuration.
       if (hasArrived || from === 'q') {
         cluster.note('p is down, but neither q nor r awaits a shard of it');
-        workload.move(cluster.draw.pick(unmovedShards), 'r');
+        workload.move(cluster.rng.pick(unmovedShards), 'r');
         workload.expectSettled(['q', 'r']);
       }
       restartAll(cluster);
@@ -116,7 +122,7 @@ export const progress: readonly Scenario<ShardedKvContract>[] = [
     points: 2,
     nodes: { k: 3, p: 3, q: 3, r: 3, c: 4 },
     seeds: seedsFor(JOIN_CASES),
-    lookAt: 'does a group wait for a shard, or for a configuration?',
+    hint: 'does a group wait for a shard, or for a configuration?',
     run(cluster) {
       const workload = shardWorkload(cluster);
       const { members, joining, crashedGroup } = pickBySeed(cluster, JOIN_CASES);
@@ -150,8 +156,8 @@ export const progress: readonly Scenario<ShardedKvContract>[] = [
     title: "two groups that wait for each other's shards do not hold each other up",
     points: 1,
     nodes: { k: 3, p: 3, q: 3, c: 3 },
-    seeds: SCRIPTED,
-    lookAt: 'can a group give a shard away while it waits for one itself?',
+    seeds: SCRIPTED_SEEDS,
+    hint: 'can a group give a shard away while it waits for one itself?',
     run(cluster) {
       const workload = shardWorkload(cluster);
       workload.join('p', 'q');
@@ -174,8 +180,8 @@ export const progress: readonly Scenario<ShardedKvContract>[] = [
     title: 'without controllers nothing moves, and everything is served',
     points: 1,
     nodes: { k: 3, p: 3, q: 3, c: 4 },
-    seeds: SCRIPTED,
-    lookAt: 'what does an operation on a key need a controller for?',
+    seeds: SCRIPTED_SEEDS,
+    hint: 'what does an operation on a key need a controller for?',
     run(cluster) {
       const workload = shardWorkload(cluster);
       workload.join('p', 'q');
@@ -202,7 +208,7 @@ export const progress: readonly Scenario<ShardedKvContract>[] = [
         baselineMs,
         `${faultDescription}, and p has had to elect another leader`,
       );
-      const operation = { kind: 'get', key: keyIn(cluster, cluster.draw.pick(shardsOfP)) } as const;
+      const operation = { kind: 'get', key: keyIn(cluster, cluster.rng.pick(shardsOfP)) } as const;
       invokeDuringBlackout(cluster, { groups: ['p'], client: cluster.ids.c2, operation });
       restartAll(cluster);
       workload.runFinalChecks();
@@ -213,8 +219,8 @@ export const progress: readonly Scenario<ShardedKvContract>[] = [
     title: 'a group that has given a shard away deletes it, even if the receiver has crashed since',
     points: 2,
     nodes: { k: 3, p: 3, q: 3, c: 2 },
-    seeds: RACE_MEDIUM,
-    lookAt: 'who tells the old owner that it may delete, and who does when that node has crashed?',
+    seeds: MEDIUM_RACE_SEEDS,
+    hint: 'who tells the old owner that it may delete, and who does when that node has crashed?',
     run(cluster) {
       const { c2 } = cluster.ids;
       const workload = shardWorkload(cluster);
@@ -227,7 +233,7 @@ export const progress: readonly Scenario<ShardedKvContract>[] = [
       for (const to of ['p', 'q'] as const) {
         const from = to === 'p' ? 'q' : 'p';
         const shard = moveUntilServed(cluster, { from, to });
-        cluster.run(cluster.draw.int(0, 60));
+        cluster.run(cluster.rng.int(0, 60));
         // In the second round a snapshot is taken meanwhile, so the log no longer has the move.
         const isCompacted = to === 'q';
         const append = { kind: 'append', key: keyIn(cluster, shard) } as const;
@@ -259,8 +265,8 @@ export const progress: readonly Scenario<ShardedKvContract>[] = [
     title: 'many moves leave nothing behind on any disk',
     points: 1,
     nodes: { k: 3, p: 3, q: 3, c: 2 },
-    seeds: LONG_RUN,
-    lookAt: 'what does a snapshot of a replica hold that nobody will ask for again?',
+    seeds: LONG_RUN_SEEDS,
+    hint: 'what does a snapshot of a replica hold that nobody will ask for again?',
     run(cluster) {
       const { c1, c2 } = cluster.ids;
       const workload = shardWorkload(cluster);
@@ -305,8 +311,8 @@ export const progress: readonly Scenario<ShardedKvContract>[] = [
     title: 'an idle cluster sends little, and a shard crosses the network once',
     points: 2,
     nodes: { k: 3, p: 3, q: 3, c: 2 },
-    seeds: MEASUREMENT,
-    lookAt: 'which messages are sent although nothing has changed, and which are sent twice?',
+    seeds: MEASUREMENT_SEEDS,
+    hint: 'which messages are sent although nothing has changed, and which are sent twice?',
     run(cluster) {
       const { c1 } = cluster.ids;
       const workload = shardWorkload(cluster);
@@ -343,8 +349,7 @@ export const progress: readonly Scenario<ShardedKvContract>[] = [
           ruleId: 'sent-again',
           rule: 'A shard crosses from group to group once, if no message is lost (handout, The contract)',
           evidence: `a shard of ${valueBytes} bytes moved, and ${sentBytes} bytes went between p and q`,
-          lookAt:
-            'is a shard asked for again while the first answer is under way, or not yet committed?',
+          hint: 'is a shard asked for again while the first answer is under way, or not yet committed?',
         });
         cluster.filter(undefined);
       };
@@ -363,8 +368,8 @@ export const progress: readonly Scenario<ShardedKvContract>[] = [
     title:
       'after any mix of faults and moves, nothing is left behind and the cluster comes to rest',
     points: 1,
-    seeds: SWARM,
-    lookAt: 'which step of which move is missing, and whose task is it when its leader is gone?',
+    seeds: SWARM_SEEDS,
+    hint: 'which step of which move is missing, and whose task is it when its leader is gone?',
     ...shardSwarm({ kinds: MIGRATION_MIXES, checksCleanup: true }),
   },
 ];

@@ -3,7 +3,7 @@
 import type { Cluster, Scenario } from 'faultlab';
 import { TIMESTAMP_MIXES } from '../checks/envelope.ts';
 import { observedState } from '../checks/observed-state.ts';
-import { LONG_RUN, SWARM } from '../checks/seeds.ts';
+import { LONG_RUN_SEEDS, SWARM_SEEDS } from '../checks/seeds.ts';
 import { shardSwarm } from '../checks/swarm.ts';
 import { runTimestampChecks } from '../checks/timestamp-steps.ts';
 import { timestampWorkload } from '../checks/timestamp-workload.ts';
@@ -43,8 +43,8 @@ export const timestampLimits: readonly Scenario<ShardedKvContract>[] = [
     title: 'a read at an old time shows what was there, or is refused once that may be gone',
     points: 1,
     nodes: { k: 3, p: 3, q: 3, c: 2 },
-    seeds: LONG_RUN,
-    lookAt: 'which versions does a shard drop, and how does it know later that it has?',
+    seeds: LONG_RUN_SEEDS,
+    hint: 'which versions does a shard drop, and how does it know later that it has?',
     run(cluster) {
       const { c1, c2 } = cluster.ids;
       const store = timestampWorkload(cluster);
@@ -82,8 +82,8 @@ export const timestampLimits: readonly Scenario<ShardedKvContract>[] = [
     id: 'E9',
     title: 'under any mix of faults, moves and jumps of clocks, every snapshot is consistent',
     points: 1,
-    seeds: SWARM,
-    lookAt: 'which shard is the missing version in, and who owned and led it then?',
+    seeds: SWARM_SEEDS,
+    hint: 'which shard is the missing version in, and who owned and led it then?',
     ...shardSwarm({ kinds: TIMESTAMP_MIXES }),
   },
 ];

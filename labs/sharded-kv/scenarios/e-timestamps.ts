@@ -1,10 +1,10 @@
 /** Part E: versions with hybrid logical timestamps, and snapshot reads across shards. */
 
-import { type Cluster, clientsOf, type NodeId, planned, type Scenario } from 'faultlab';
+import { type Cluster, clientsOf, definePlan, type NodeId, type Scenario } from 'faultlab';
 import { pickBySeed, seedsFor } from '../../kit/cases.ts';
 import { crashAll, restartAll } from '../../kit/faults.ts';
 import { correctClockDuringSnapshot } from '../checks/clock-jumps.ts';
-import { expectNoFlood } from '../checks/costs.ts';
+import { expectBoundedRequestRate } from '../checks/costs.ts';
 import { expectWorksWithoutControllers } from '../checks/independence.ts';
 import {
   actions,
@@ -14,7 +14,7 @@ import {
   isSuccessReply,
 } from '../checks/nemesis.ts';
 import { observedState, shardsOwnedBy } from '../checks/observed-state.ts';
-import { RANDOM, RANDOM_COSTLY, SCRIPTED_TIMESTAMPS } from '../checks/seeds.ts';
+import { COSTLY_RANDOM_SEEDS, RANDOM_SEEDS, SCRIPTED_TIMESTAMP_SEEDS } from '../checks/seeds.ts';
 import {
   joinAndSpreadKeys,
   offsetGroupClocks,
@@ -57,7 +57,7 @@ const CLOCK_SKEW_CASES = [
   { target: 'client', skewFactor: -40 },
 ] as const;
 
-const SKEW_UNNOTICED = {
+const UNDETECTED_SKEW = {
   kind: 'safety',
   ruleId: 'skew-unnoticed',
   rule: 'Clocks further apart than MAX_OFFSET_MS are noticed and refused (handout, Part E)',
@@ -124,12 +124,12 @@ function readOldVersions(
 function readAtFutureTimestamp(cluster: Cluster<ShardedKvContract>, keys: readonly string[]): void {
   const { c1, c2 } = cluster.ids;
   const store = timestampWorkload(cluster);
-  const offsetMs = cluster.draw.int(6, 40) * MAX_OFFSET_MS;
+  const offsetMs = cluster.rng.int(6, 40) * MAX_OFFSET_MS;
   cluster.jumpClock(c1, offsetMs);
   // The first attempt is lost, as a client may give up at the first refusal.
   cluster.isolate(c1);
   store.snapshot(c1, keys);
-  cluster.run(cluster.draw.int(5, 60));
+  cluster.run(cluster.rng.int(5, 60));
   cluster.jumpClock(c1, -offsetMs);
   cluster.heal();
   store.wait(c1);
@@ -191,7 +191,7 @@ function waitOutSkew(cluster: Cluster<ShardedKvContract>, key: string): void {
   for (const client of [c1, c3]) cluster.jumpClock(client, -offsetMs);
   workload.invoke(c1, { kind: 'get', key });
   workload.append(c3, key);
-  expectNoFlood(cluster, [c1, c3], `its clock was ${offsetMs} ms behind`);
+  expectBoundedRequestRate(cluster, [c1, c3], `its clock was ${offsetMs} ms behind`);
   for (const client of [c1, c3]) cluster.jumpClock(client, offsetMs);
   workload.settle();
 }
@@ -202,9 +202,8 @@ export const timestamps: readonly Scenario<ShardedKvContract>[] = [
     title: 'every write has a time, and a snapshot at a time shows what was written up to then',
     points: 2,
     nodes: { k: 3, p: 3, q: 3, c: 2 },
-    seeds: SCRIPTED_TIMESTAMPS,
-    lookAt:
-      'which versions of a key does a shard keep, and which of them does a read at a time take?',
+    seeds: SCRIPTED_TIMESTAMP_SEEDS,
+    hint: 'which versions of a key does a shard keep, and which of them does a read at a time take?',
     run(cluster) {
       const { c1, c2 } = cluster.ids;
       const store = timestampWorkload(cluster);
@@ -213,7 +212,7 @@ export const timestamps: readonly Scenario<ShardedKvContract>[] = [
       const writeTimes: Timestamp[] = [];
       for (let round = 0; round < 3; round++)
         for (const key of keys) writeTimes.push(store.writeAndWait(c1, key));
-      for (const at of cluster.draw.shuffle(writeTimes)) {
+      for (const at of cluster.rng.shuffle(writeTimes)) {
         store.snapshotAt(c2, at, keys);
         store.wait(c2);
       }
@@ -238,8 +237,8 @@ export const timestamps: readonly Scenario<ShardedKvContract>[] = [
     title: 'a client that is told a time reads what was written at it, in every shard',
     points: 2,
     nodes: { k: 3, p: 3, q: 3, c: 2 },
-    seeds: SCRIPTED_TIMESTAMPS,
-    lookAt: 'what does a server that is behind do with a time that somebody else has seen?',
+    seeds: SCRIPTED_TIMESTAMP_SEEDS,
+    hint: 'what does a server that is behind do with a time that somebody else has seen?',
     run(cluster) {
       const { c1, c2 } = cluster.ids;
       const store = timestampWorkload(cluster);
@@ -277,16 +276,16 @@ export const timestamps: readonly Scenario<ShardedKvContract>[] = [
       'a snapshot shows what was acknowledged before it, however wrong clocks are within the bound',
     points: 2,
     nodes: { k: 3, p: 3, q: 3, c: 4 },
-    seeds: RANDOM,
-    lookAt: 'how far may the clock of the writer be ahead of that of the reader?',
+    seeds: RANDOM_SEEDS,
+    hint: 'how far may the clock of the writer be ahead of that of the reader?',
     run(cluster) {
       const store = timestampWorkload(cluster);
       const keys = fourKeys(cluster);
       joinAndSpreadKeys(cluster);
       skewClocks(cluster);
       for (let round = 0; round < 12; round++) {
-        const [writer = '', reader = ''] = cluster.draw.shuffle(cluster.clients);
-        store.writeAndWait(writer, cluster.draw.pick(keys));
+        const [writer = '', reader = ''] = cluster.rng.shuffle(cluster.clients);
+        store.writeAndWait(writer, cluster.rng.pick(keys));
         store.snapshot(reader, keys);
         store.wait(reader);
       }
@@ -299,8 +298,8 @@ export const timestamps: readonly Scenario<ShardedKvContract>[] = [
     title: 'what was read at a time stays the same, whoever leads afterwards',
     points: 2,
     nodes: { k: 3, p: 3, q: 3, c: 5 },
-    seeds: SCRIPTED_TIMESTAMPS,
-    lookAt: 'who knows that somebody has read at this time, once another node leads?',
+    seeds: SCRIPTED_TIMESTAMP_SEEDS,
+    hint: 'who knows that somebody has read at this time, once another node leads?',
     run(cluster) {
       const { c1, c2, c3, c4, c5 } = cluster.ids;
       const store = timestampWorkload(cluster);
@@ -344,8 +343,8 @@ export const timestamps: readonly Scenario<ShardedKvContract>[] = [
     title: 'a shard moves with its old versions, and its times keep increasing',
     points: 2,
     nodes: { k: 3, p: 3, q: 3, c: 5 },
-    seeds: SCRIPTED_TIMESTAMPS,
-    lookAt: 'what does a shard bring along besides the last value of each key?',
+    seeds: SCRIPTED_TIMESTAMP_SEEDS,
+    hint: 'what does a shard bring along besides the last value of each key?',
     run(cluster) {
       const { c1, c2, c3, c4, c5 } = cluster.ids;
       const store = timestampWorkload(cluster);
@@ -375,7 +374,7 @@ export const timestamps: readonly Scenario<ShardedKvContract>[] = [
     points: 2,
     nodes: { k: 3, p: 3, q: 3, c: 3 },
     seeds: seedsFor(CLOCK_SKEW_CASES),
-    lookAt: 'who could notice that a clock is wrong, before anything is written by it?',
+    hint: 'who could notice that a clock is wrong, before anything is written by it?',
     run(cluster) {
       const { c1, c2, c3 } = cluster.ids;
       const store = timestampWorkload(cluster);
@@ -393,20 +392,19 @@ export const timestamps: readonly Scenario<ShardedKvContract>[] = [
       for (let round = 0; round < 4; round++)
         for (const client of [c1, c2, c3]) {
           const refusedBefore = store.refusedCount;
-          const isWrite = cluster.draw.chance(0.6);
-          if (isWrite) store.write(client, cluster.draw.pick(keys));
+          const isWrite = cluster.rng.chance(0.6);
+          if (isWrite) store.write(client, cluster.rng.pick(keys));
           else store.snapshot(client, keys);
           store.wait(client);
           if (isWrite && client === skewedNode)
             cluster.expect(store.refusedCount > refusedBefore, {
-              ...SKEW_UNNOTICED,
+              ...UNDETECTED_SKEW,
               evidence: `the clock of ${client} was wrong by ${offsetMs} ms, and its putAt was accepted`,
-              lookAt:
-                'does a server compare the clock of a writer with its own, in both directions?',
+              hint: 'does a server compare the clock of a writer with its own, in both directions?',
             });
         }
       cluster.expect(store.refusedCount > 0, {
-        ...SKEW_UNNOTICED,
+        ...UNDETECTED_SKEW,
         evidence: `the clock of ${skewedNode} was wrong by ${offsetMs} ms, and none of 12 operations was refused`,
       });
       // A plain write has no way to reject, so it waits. It must not bring a wrong time into its
@@ -431,7 +429,7 @@ export const timestamps: readonly Scenario<ShardedKvContract>[] = [
       if (target === 'client') correctClockDuringSnapshot(cluster, `${keyP}6`);
       cluster.run(500);
       store.mayRefuse = false;
-      for (const client of cluster.clients) store.writeAndWait(client, cluster.draw.pick(keys));
+      for (const client of cluster.clients) store.writeAndWait(client, cluster.rng.pick(keys));
       runTimestampChecks(cluster);
     },
   },
@@ -440,9 +438,9 @@ export const timestamps: readonly Scenario<ShardedKvContract>[] = [
     title: 'with skew, crashes, loss and moves, every snapshot is consistent',
     points: 2,
     nodes: { k: 3, p: 3, q: 3, c: 5 },
-    seeds: RANDOM_COSTLY,
-    lookAt: 'which shard is the missing version in, and who owned and led it then?',
-    ...planned(
+    seeds: COSTLY_RANDOM_SEEDS,
+    hint: 'which shard is the missing version in, and who owned and led it then?',
+    ...definePlan(
       {
         ...actions,
         begin(cluster) {
@@ -456,9 +454,9 @@ export const timestamps: readonly Scenario<ShardedKvContract>[] = [
             clients,
           ),
       },
-      (draw, ids) => {
+      (rng, ids) => {
         const [, ...clients] = clientsOf(ids);
-        return backgroundFaults([draw, ids], DURATION_MS, { atMs: 250, do: 'mingle', clients });
+        return backgroundFaults([rng, ids], DURATION_MS, { atMs: 250, do: 'mingle', clients });
       },
     ),
     run(cluster) {

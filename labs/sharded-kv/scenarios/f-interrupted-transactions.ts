@@ -25,7 +25,7 @@ import {
 } from '../checks/interrupted-transactions.ts';
 import { STEPS } from '../checks/interruptions.ts';
 import { groupOf } from '../checks/observed-state.ts';
-import { LONG_RUN, SWARM } from '../checks/seeds.ts';
+import { LONG_RUN_SEEDS, SWARM_SEEDS } from '../checks/seeds.ts';
 import { shardSwarm } from '../checks/swarm.ts';
 import { offsetGroupClocks, SAFE_OFFSET_RATIO } from '../checks/timestamp-steps.ts';
 import { runTransactionChecks } from '../checks/transaction-checks.ts';
@@ -60,12 +60,11 @@ export const interruptedTransactions: readonly Scenario<ShardedKvContract>[] = [
     points: 1,
     nodes: { k: 3, p: 3, q: 3, r: 3, c: CLIENT_COUNT },
     seeds: seedsFor(INTERRUPTIONS),
-    lookAt:
-      'which promise or decision was told before it was in a log, or is not in what was saved?',
+    hint: 'which promise or decision was told before it was in a log, or is not in what was saved?',
     run(cluster) {
       const interruption = pickBySeed(cluster, INTERRUPTIONS);
       shardWorkload(cluster).join('p', 'q', 'r');
-      offsetGroupClocks(cluster, cluster.draw.pick(['p', 'q']), SAFE_OFFSET_RATIO);
+      offsetGroupClocks(cluster, cluster.rng.pick(['p', 'q']), SAFE_OFFSET_RATIO);
       const steps = interruption.kind === 'outage' ? [1, DECIDED_STEP] : STEPS;
       const keys = steps.flatMap((step) => interruptTransaction(cluster, interruption, step));
       if (interruption.kind === 'deposed leader') keys.push(...isolateClientAndLeaders(cluster, 0));
@@ -82,8 +81,8 @@ export const interruptedTransactions: readonly Scenario<ShardedKvContract>[] = [
     title: 'the messages of earlier transactions neither lock a key nor end a later one',
     points: 1,
     nodes: { k: 3, p: 3, q: 3, c: 4 },
-    seeds: LONG_RUN,
-    lookAt: 'how does a shard know which attempt a message belongs to, and that this one is over?',
+    seeds: LONG_RUN_SEEDS,
+    hint: 'how does a shard know which attempt a message belongs to, and that this one is over?',
     run(cluster) {
       shardWorkload(cluster).join('p', 'q');
       const keys = (['nothing', 'moves'] as const).flatMap((concurrentChange, round) =>
@@ -103,7 +102,7 @@ export const interruptedTransactions: readonly Scenario<ShardedKvContract>[] = [
     points: 1,
     nodes: { k: 3, p: 3, q: 3, c: 4 },
     seeds: seedsFor(WRITE_MODES),
-    lookAt: 'a key was read at a late time, and then written: how does that write get a later one?',
+    hint: 'a key was read at a late time, and then written: how does that write get a later one?',
     run(cluster) {
       const { c1, c2, c3 } = cluster.ids;
       const txns = transactionWorkload(cluster);
@@ -138,8 +137,8 @@ export const interruptedTransactions: readonly Scenario<ShardedKvContract>[] = [
     title:
       'under any mix of faults, moves and jumps of clocks, one order explains all transactions',
     points: 1,
-    seeds: SWARM,
-    lookAt: 'which logs hold a promise, a decision, and what became of it, and in which order?',
+    seeds: SWARM_SEEDS,
+    hint: 'which logs hold a promise, a decision, and what became of it, and in which order?',
     ...shardSwarm({ kinds: TRANSACTION_MIXES }),
   },
 ];

@@ -3,8 +3,8 @@
 import {
   type Cluster,
   clientsOf,
+  definePlan,
   type NodeId,
-  planned,
   type Scenario,
   type WireMessage,
 } from 'faultlab';
@@ -20,11 +20,11 @@ import {
 import { groupOf, observedState } from '../checks/observed-state.ts';
 import { decideTwice } from '../checks/second-decision.ts';
 import {
-  LONG_RUN,
-  RACE_LARGEST,
-  RANDOM_COSTLY,
-  RANDOM_MANY,
-  SCRIPTED_TIMESTAMPS,
+  COSTLY_RANDOM_SEEDS,
+  LARGEST_RACE_SEEDS,
+  LONG_RUN_SEEDS,
+  MANY_RANDOM_SEEDS,
+  SCRIPTED_TIMESTAMP_SEEDS,
 } from '../checks/seeds.ts';
 import { joinAndSpreadKeys } from '../checks/timestamp-steps.ts';
 import { timestampWorkload } from '../checks/timestamp-workload.ts';
@@ -59,7 +59,7 @@ const isTransactionMessage = (message: WireMessage) =>
 
 /** The leader of one of the two participants. The grader cannot know which one has the record. */
 const randomLeader = (cluster: Cluster<ShardedKvContract>): NodeId =>
-  shardWorkload(cluster).leader(cluster.draw.pick(['p', 'q']));
+  shardWorkload(cluster).leader(cluster.rng.pick(['p', 'q']));
 
 export const transactions: readonly Scenario<ShardedKvContract>[] = [
   {
@@ -67,8 +67,8 @@ export const transactions: readonly Scenario<ShardedKvContract>[] = [
     title: 'a transaction reads and writes in several shards, and sees its own appends',
     points: 1,
     nodes: { k: 3, p: 3, q: 3, c: 2 },
-    seeds: SCRIPTED_TIMESTAMPS,
-    lookAt: 'what does a transaction read, and what does it ask the shards to write?',
+    seeds: SCRIPTED_TIMESTAMP_SEEDS,
+    hint: 'what does a transaction read, and what does it ask the shards to write?',
     run(cluster) {
       const { c1 } = cluster.ids;
       const txns = transactionWorkload(cluster);
@@ -111,8 +111,8 @@ export const transactions: readonly Scenario<ShardedKvContract>[] = [
     title: 'when each of two transactions reads what the other writes, one comes first',
     points: 1,
     nodes: { k: 3, p: 3, q: 3, c: 4 },
-    seeds: SCRIPTED_TIMESTAMPS,
-    lookAt: 'which of the things that a transaction has read may have changed before it commits?',
+    seeds: SCRIPTED_TIMESTAMP_SEEDS,
+    hint: 'which of the things that a transaction has read may have changed before it commits?',
     run(cluster) {
       const { c1, c2, c3, c4 } = cluster.ids;
       const txns = transactionWorkload(cluster);
@@ -139,8 +139,8 @@ export const transactions: readonly Scenario<ShardedKvContract>[] = [
     title: 'many clients do transactions on few keys, and one order explains them all',
     points: 1,
     nodes: { k: 3, p: 3, q: 3, c: 5 },
-    seeds: RANDOM_COSTLY,
-    lookAt: 'which locks does a transaction hold, from when to when?',
+    seeds: COSTLY_RANDOM_SEEDS,
+    hint: 'which locks does a transaction hold, from when to when?',
     run(cluster) {
       const { c1, c2, c3, c4 } = cluster.ids;
       const txns = transactionWorkload(cluster);
@@ -155,8 +155,8 @@ export const transactions: readonly Scenario<ShardedKvContract>[] = [
     title: 'a snapshot shows a transaction as a whole, or not at all',
     points: 1,
     nodes: { k: 3, p: 3, q: 3, c: 5 },
-    seeds: RANDOM_MANY,
-    lookAt: 'what does a read at a time do with a key that an undecided transaction may write?',
+    seeds: MANY_RANDOM_SEEDS,
+    hint: 'what does a read at a time do with a key that an undecided transaction may write?',
     run(cluster) {
       const { c1, c2, c3, c4, c5 } = cluster.ids;
       const txns = transactionWorkload(cluster);
@@ -167,7 +167,7 @@ export const transactions: readonly Scenario<ShardedKvContract>[] = [
       const endMs = cluster.nowMs + 600;
       // The decision reaches one shard later than the other.
       cluster.filter((message) =>
-        isBetweenGroups(message) && message.kind === 'request' && cluster.draw.chance(0.3)
+        isBetweenGroups(message) && message.kind === 'request' && cluster.rng.chance(0.3)
           ? 60
           : undefined,
       );
@@ -179,7 +179,7 @@ export const transactions: readonly Scenario<ShardedKvContract>[] = [
       }
       for (const client of [c1, c2, c3]) {
         const write = () => {
-          const steps = cluster.draw
+          const steps = cluster.rng
             .pick([
               [keyP1, keyQ1],
               [keyQ1, keyP1],
@@ -201,8 +201,8 @@ export const transactions: readonly Scenario<ShardedKvContract>[] = [
     title: 'no transaction holds a lock forever, whichever node crashes or is cut off',
     points: 2,
     nodes: { k: 3, p: 3, q: 3, c: 3 },
-    seeds: RACE_LARGEST,
-    lookAt: 'how does a new leader know which transactions are not over?',
+    seeds: LARGEST_RACE_SEEDS,
+    hint: 'how does a new leader know which transactions are not over?',
     run(cluster) {
       const { c1, c2 } = cluster.ids;
       const txns = transactionWorkload(cluster);
@@ -210,17 +210,17 @@ export const transactions: readonly Scenario<ShardedKvContract>[] = [
       joinAndSpreadKeys(cluster);
       txns.transactAndWait(c1, [txns.append(keyP1), txns.append(keyQ1)]);
       for (let round = 0; round < 5; round++) {
-        const order = cluster.draw.chance(0.5) ? [keyP1, keyQ1] : [keyQ1, keyP1];
+        const order = cluster.rng.chance(0.5) ? [keyP1, keyQ1] : [keyQ1, keyP1];
         txns.transact(
           c1,
           order.map((key) => txns.append(key)),
         );
-        cluster.run(cluster.draw.int(5, 45));
+        cluster.run(cluster.rng.int(5, 45));
         const leader = randomLeader(cluster);
-        const isWholeGroup = cluster.draw.chance(0.3);
+        const isWholeGroup = cluster.rng.chance(0.3);
         const nodes = isWholeGroup ? observedState(cluster).nodesOf(groupOf(leader)) : [leader];
         crashAll(cluster, nodes);
-        cluster.run(cluster.draw.int(0, isWholeGroup ? 900 : 300));
+        cluster.run(cluster.rng.int(0, isWholeGroup ? 900 : 300));
         // Another client needs the same keys, and must not wait forever for the crashed node.
         txns.transact(c2, [txns.append(keyQ1), get(keyP1)]);
         cluster.run(20);
@@ -237,8 +237,8 @@ export const transactions: readonly Scenario<ShardedKvContract>[] = [
     title: 'messages of transactions that are over change nothing, and lock nothing',
     points: 1,
     nodes: { k: 3, p: 3, q: 3, c: 3 },
-    seeds: RANDOM_MANY,
-    lookAt: 'a request to lock comes after its transaction is over: who notices, and when?',
+    seeds: MANY_RANDOM_SEEDS,
+    hint: 'a request to lock comes after its transaction is over: who notices, and when?',
     run(cluster) {
       const { c1, c2 } = cluster.ids;
       const txns = transactionWorkload(cluster);
@@ -246,15 +246,15 @@ export const transactions: readonly Scenario<ShardedKvContract>[] = [
       joinAndSpreadKeys(cluster);
       txns.transactAndWait(c1, [txns.append(keyP1), txns.append(keyQ1)]);
       for (let round = 0; round < 6; round++) {
-        let requestsToSkip = cluster.draw.int(0, 6);
-        const delayMs = cluster.draw.int(60, 600);
+        let requestsToSkip = cluster.rng.int(0, 6);
+        const delayMs = cluster.rng.int(60, 600);
         cluster.filter((message) => {
           if (!isTransactionMessage(message) || message.kind !== 'request') return undefined;
           if (requestsToSkip-- === 0) return delayMs;
-          return cluster.draw.chance(0.5) ? 'duplicate' : undefined;
+          return cluster.rng.chance(0.5) ? 'duplicate' : undefined;
         });
         txns.transact(c1, [txns.append(keyP1), txns.append(keyQ1)]);
-        cluster.run(cluster.draw.int(0, 30));
+        cluster.run(cluster.rng.int(0, 30));
         txns.transact(c2, [txns.append(keyQ1), get(keyP1)]);
         txns.settle();
       }
@@ -268,8 +268,8 @@ export const transactions: readonly Scenario<ShardedKvContract>[] = [
     title: 'a shard moves with its locks and its records',
     points: 2,
     nodes: { k: 3, p: 3, q: 3, r: 3, c: 4 },
-    seeds: RACE_LARGEST,
-    lookAt: 'who sees through a transaction whose record has moved, and who keeps its promises?',
+    seeds: LARGEST_RACE_SEEDS,
+    hint: 'who sees through a transaction whose record has moved, and who keeps its promises?',
     run(cluster) {
       const { c2, c3, c4 } = cluster.ids;
       const txns = transactionWorkload(cluster);
@@ -278,13 +278,13 @@ export const transactions: readonly Scenario<ShardedKvContract>[] = [
       workload.join('p', 'q', 'r');
       const endMs = cluster.nowMs + 1200;
       txns.startRandomClients(1200, keys, [c2, c3, c4]);
-      const { draw } = cluster;
+      const { rng } = cluster;
       for (let round = 0; round < 5; round++) {
-        cluster.run(draw.int(30, 180));
-        const shard = shardOf(draw.pick(keys));
+        cluster.run(rng.int(30, 180));
+        const shard = shardOf(rng.pick(keys));
         const { shards } = observedState(cluster).latestConfig;
         const others: GroupId[] = ['p', 'q', 'r'].filter((id) => id !== shards[shard]);
-        workload.move(shard, draw.pick(others));
+        workload.move(shard, rng.pick(others));
       }
       cluster.run(Math.max(200, endMs - cluster.nowMs));
       txns.settle();
@@ -300,8 +300,8 @@ export const transactions: readonly Scenario<ShardedKvContract>[] = [
     title: 'a get or an append on its own respects what a transaction holds',
     points: 1,
     nodes: { k: 3, p: 3, q: 3, r: 3, c: 3 },
-    seeds: SCRIPTED_TIMESTAMPS,
-    lookAt: 'a get, a put or an append meets the lock of a transaction: what is it told?',
+    seeds: SCRIPTED_TIMESTAMP_SEEDS,
+    hint: 'a get, a put or an append meets the lock of a transaction: what is it told?',
     run(cluster) {
       const txns = transactionWorkload(cluster);
       const [keyP1, , keyQ1] = fourKeys(cluster);
@@ -324,9 +324,9 @@ export const transactions: readonly Scenario<ShardedKvContract>[] = [
     title: 'with crashes, loss and moves one order still explains all transactions',
     points: 1,
     nodes: { k: 3, p: 3, q: 3, c: 5 },
-    seeds: RANDOM_COSTLY,
-    lookAt: 'which logs hold a promise, a decision, and what became of it, and in which order?',
-    ...planned(
+    seeds: COSTLY_RANDOM_SEEDS,
+    hint: 'which logs hold a promise, a decision, and what became of it, and in which order?',
+    ...definePlan(
       {
         ...actions,
         transact: (cluster, { clients }: { clients: readonly NodeId[] }) =>
@@ -336,9 +336,9 @@ export const transactions: readonly Scenario<ShardedKvContract>[] = [
             clients,
           ),
       },
-      (draw, ids) => {
+      (rng, ids) => {
         const [, ...clients] = clientsOf(ids);
-        return backgroundFaults([draw, ids], DURATION_MS, { atMs: 250, do: 'transact', clients });
+        return backgroundFaults([rng, ids], DURATION_MS, { atMs: 250, do: 'transact', clients });
       },
     ),
     run(cluster) {
@@ -352,8 +352,8 @@ export const transactions: readonly Scenario<ShardedKvContract>[] = [
     title: 'a transaction that has committed stays committed when a new leader decides it again',
     points: 1,
     nodes: { k: 3, p: 3, q: 3, c: 2 },
-    seeds: LONG_RUN,
-    lookAt: 'two decisions about one transaction are in the log: which of them counts?',
+    seeds: LONG_RUN_SEEDS,
+    hint: 'two decisions about one transaction are in the log: which of them counts?',
     run(cluster) {
       const txns = transactionWorkload(cluster);
       const [keyP1, , keyQ1] = fourKeys(cluster);

@@ -15,7 +15,7 @@ import {
 } from '../checks/interrupted-transactions.ts';
 import { STEPS } from '../checks/interruptions.ts';
 import { nodesOf, observedState } from '../checks/observed-state.ts';
-import { LONG_RUN, SWARM } from '../checks/seeds.ts';
+import { LONG_RUN_SEEDS, SWARM_SEEDS } from '../checks/seeds.ts';
 import { shardSwarm } from '../checks/swarm.ts';
 import { runTransactionChecks } from '../checks/transaction-checks.ts';
 import type { ShardedKvContract } from '../checks/types.ts';
@@ -35,7 +35,7 @@ export const interruptedSplits: readonly Scenario<ShardedKvContract>[] = [
     points: 1,
     nodes: { k: 3, p: 3, q: 3, r: 3, c: CLIENT_COUNT },
     seeds: seedsFor(GROUPS),
-    lookAt: 'a promise was given about keys of both halves: who holds it now, and who tells them?',
+    hint: 'a promise was given about keys of both halves: who holds it now, and who tells them?',
     run(cluster) {
       const split = { kind: 'split', group: pickBySeed(cluster, GROUPS) } as const;
       shardWorkload(cluster).join('p', 'q', 'r');
@@ -54,8 +54,8 @@ export const interruptedSplits: readonly Scenario<ShardedKvContract>[] = [
     title: 'a shard can be split at any key, before it has an owner, and while it is on its way',
     points: 1,
     nodes: { k: 3, p: 3, q: 3, c: 2 },
-    seeds: LONG_RUN,
-    lookAt: 'which keys does a split take, and what does it do to a shard that is not there yet?',
+    seeds: LONG_RUN_SEEDS,
+    hint: 'which keys does a split take, and what does it do to a shard that is not there yet?',
     run(cluster) {
       const { c2 } = cluster.ids;
       const workload = shardWorkload(cluster);
@@ -88,8 +88,8 @@ export const interruptedSplits: readonly Scenario<ShardedKvContract>[] = [
     id: 'G10',
     title: 'under any mix of faults, moves and splits, every promise of the contract holds',
     points: 1,
-    seeds: SWARM,
-    lookAt: 'in which shard was the key in each configuration, and which log had it then?',
+    seeds: SWARM_SEEDS,
+    hint: 'in which shard was the key in each configuration, and which log had it then?',
     ...shardSwarm({ kinds: SPLIT_MIXES, checksCleanup: true }),
   },
 ];

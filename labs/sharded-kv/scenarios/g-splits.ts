@@ -1,6 +1,6 @@
 /** Part G: a hot shard is split, and one half moves to a less busy group. */
 
-import { type Actions, type Cluster, planned, type Scenario, type StepOf } from 'faultlab';
+import { type Actions, type Cluster, definePlan, type Scenario, type StepOf } from 'faultlab';
 import { pickBySeed } from '../../kit/cases.ts';
 import { crashAll, cutBetween, dropFirst, restartAll } from '../../kit/faults.ts';
 import { formatSeconds } from '../../kit/format.ts';
@@ -15,7 +15,13 @@ import {
   isSuccessReply,
 } from '../checks/nemesis.ts';
 import { nodesOf, observedState, shardsOwnedBy, splitsKey } from '../checks/observed-state.ts';
-import { MEASUREMENT, RACE_LARGE, RACE_SMALL, RANDOM_COSTLY, SCRIPTED } from '../checks/seeds.ts';
+import {
+  COSTLY_RANDOM_SEEDS,
+  LARGE_RACE_SEEDS,
+  MEASUREMENT_SEEDS,
+  SCRIPTED_SEEDS,
+  SMALL_RACE_SEEDS,
+} from '../checks/seeds.ts';
 import { runTimestampChecks, setGroupPClocksAhead } from '../checks/timestamp-steps.ts';
 import { timestampWorkload } from '../checks/timestamp-workload.ts';
 import { runTransactionChecks } from '../checks/transaction-checks.ts';
@@ -89,7 +95,7 @@ function split(cluster: Cluster<ShardedKvContract>, at: string): Config {
     ruleId: 'wrong-split',
     rule: 'A split adds a shard with the next number and the same owner, and changes nothing else (contract, Change)',
     evidence: `split shard ${parentShard} at ${at} made ${formatConfig(after)} from ${formatConfig(before)}`,
-    lookAt: 'what must a configuration hold for a key to be found?',
+    hint: 'what must a configuration hold for a key to be found?',
   });
   return after;
 }
@@ -114,7 +120,7 @@ function rebalance(
     ruleId: 'split-forgotten',
     rule: 'What was split stays split (contract, Config)',
     evidence: `${kind} ${group} made ${formatConfig(after)} from ${formatConfig(before)}`,
-    lookAt: 'which changes make a configuration, and how much of the one before stays in it?',
+    hint: 'which changes make a configuration, and how much of the one before stays in it?',
   });
 }
 
@@ -153,8 +159,8 @@ export const splitting: readonly Scenario<ShardedKvContract>[] = [
     title: 'a shard is split while it is used, and nothing in it is lost',
     points: 1,
     nodes: { k: 3, p: 3, q: 3, c: 4 },
-    seeds: SCRIPTED,
-    lookAt: 'which shard is a key in, for the client, for the group, and at which entry?',
+    seeds: SCRIPTED_SEEDS,
+    hint: 'which shard is a key in, for the client, for the group, and at which entry?',
     run(cluster) {
       const { c1, c2, c3, c4 } = cluster.ids;
       const workload = shardWorkload(cluster);
@@ -196,8 +202,8 @@ export const splitting: readonly Scenario<ShardedKvContract>[] = [
     title: 'an operation from before a split is not repeated after it, in either half',
     points: 2,
     nodes: { k: 3, p: 3, q: 3, c: 3 },
-    seeds: SCRIPTED,
-    lookAt: 'what does a shard know that belongs to no single key, and which half needs it?',
+    seeds: SCRIPTED_SEEDS,
+    hint: 'what does a shard know that belongs to no single key, and which half needs it?',
     run(cluster) {
       const { c1, c2, c3 } = cluster.ids;
       const workload = shardWorkload(cluster);
@@ -205,7 +211,7 @@ export const splitting: readonly Scenario<ShardedKvContract>[] = [
       const [first, lower, upper, last] = hotShardKeys;
       workload.join('p', 'q');
       appendToKeys(cluster, hotShardKeys);
-      for (const [key, at] of cluster.draw.shuffle([
+      for (const [key, at] of cluster.rng.shuffle([
         [lower, hotKey(cluster, '5')],
         [last, hotKey(cluster, '8')],
         [upper, hotKey(cluster, '55')],
@@ -259,7 +265,7 @@ export const splitting: readonly Scenario<ShardedKvContract>[] = [
         ruleId: 'not-once',
         rule: 'A change is answered with the configuration that it made (contract, ShardRpcs.control)',
         evidence: `the split of ${c1} made configuration ${num + 1}, and its retry was answered with ${answer?.num}`,
-        lookAt: 'how does the controller recognise a split that it has already applied?',
+        hint: 'how does the controller recognise a split that it has already applied?',
       });
       workload.runFinalChecks();
     },
@@ -269,34 +275,34 @@ export const splitting: readonly Scenario<ShardedKvContract>[] = [
     title: 'a split is done once, whichever node crashes during it or long after it',
     points: 1,
     nodes: { k: 3, p: 3, q: 3, c: 3 },
-    seeds: RACE_LARGE,
-    lookAt: 'at which entry is the shard split, on each replica, and what of it is in a snapshot?',
+    seeds: LARGE_RACE_SEEDS,
+    hint: 'at which entry is the shard split, on each replica, and what of it is in a snapshot?',
     run(cluster) {
       const { c1, c2, c3 } = cluster.ids;
       const workload = shardWorkload(cluster);
       const hotShardKeys = hotKeys(cluster);
       const [first, lower, upper, last] = hotShardKeys;
-      const { draw } = cluster;
+      const { rng } = cluster;
       workload.join('p', 'q');
       workload.ensureOwner(first, 'p');
       appendToKeys(cluster, hotShardKeys);
-      for (const at of draw.shuffle([
+      for (const at of rng.shuffle([
         hotKey(cluster, '2'),
         hotKey(cluster, '5'),
         hotKey(cluster, '8'),
       ])) {
-        const isDelayed = draw.chance(0.5);
+        const isDelayed = rng.chance(0.5);
         // The configuration reaches one leader late and the next one at once, so both propose it.
         cluster.filter((message) =>
-          isDelayed && isConfigUpdate(message) ? draw.int(0, 400) : undefined,
+          isDelayed && isConfigUpdate(message) ? rng.int(0, 400) : undefined,
         );
         split(cluster, at);
-        cluster.run(draw.int(0, 90));
-        const group = draw.pick(['p', 'p', 'k']);
+        cluster.run(rng.int(0, 90));
+        const group = rng.pick(['p', 'p', 'k']);
         const leader = workload.leader(group);
-        const nodes = draw.chance(0.4) ? nodesOf(cluster, group) : [leader];
+        const nodes = rng.chance(0.4) ? nodesOf(cluster, group) : [leader];
         crashAll(cluster, nodes);
-        cluster.run(draw.int(0, 200));
+        cluster.run(rng.int(0, 200));
         workload.append(c2, last);
         workload.append(c3, lower);
         cluster.run(50);
@@ -308,7 +314,7 @@ export const splitting: readonly Scenario<ShardedKvContract>[] = [
       }
       // Fill the logs, so that after the crash the splits exist only in snapshots.
       for (let i = 0; i < SNAPSHOT_EVERY + 10; i++) {
-        appendToKeys(cluster, [draw.pick(hotShardKeys)]);
+        appendToKeys(cluster, [rng.pick(hotShardKeys)]);
         workload.changeAndWait(c1, { kind: 'split', shard: 1, at: last }, { newConfigs: 0 });
       }
       const crashedNodes = [...nodesOf(cluster, 'k'), ...nodesOf(cluster, 'p')];
@@ -326,14 +332,14 @@ export const splitting: readonly Scenario<ShardedKvContract>[] = [
     title: 'a transaction that is in progress when its shard is split ends in both halves',
     points: 2,
     nodes: { k: 3, p: 3, q: 3, r: 3, c: 4 },
-    seeds: RACE_SMALL,
-    lookAt: 'a promise was given about keys of both halves: who holds it now, and who tells them?',
+    seeds: SMALL_RACE_SEEDS,
+    hint: 'a promise was given about keys of both halves: who holds it now, and who tells them?',
     run(cluster) {
       const { c4 } = cluster.ids;
-      const { draw } = cluster;
+      const { rng } = cluster;
       shardWorkload(cluster).join('p', 'q', 'r');
       const keys: string[] = [];
-      const rounds = draw.shuffle(['open', 'decided', 'decided', 'unheard'] as const);
+      const rounds = rng.shuffle(['open', 'decided', 'decided', 'unheard'] as const);
       for (const [round, phase] of rounds.entries()) {
         // Each round splits another shard. The third participant of each transaction is q.
         const [lower, upper, at] = ['3', '6', '5'].map((suffix) =>
@@ -354,8 +360,8 @@ export const splitting: readonly Scenario<ShardedKvContract>[] = [
     title: 'a snapshot at a time before the split shows what was there then, and stays the same',
     points: 1,
     nodes: { k: 3, p: 3, q: 3, c: 5 },
-    seeds: SCRIPTED,
-    lookAt: 'which time has the shard reached, and which half must not go back before it?',
+    seeds: SCRIPTED_SEEDS,
+    hint: 'which time has the shard reached, and which half must not go back before it?',
     run(cluster) {
       const { c1, c2, c3, c4, c5 } = cluster.ids;
       const store = timestampWorkload(cluster);
@@ -392,8 +398,8 @@ export const splitting: readonly Scenario<ShardedKvContract>[] = [
     title: 'once half of a hot shard has moved, it no longer slows down its neighbours',
     points: 1,
     nodes: { k: 3, p: 3, q: 3, c: 7 },
-    seeds: MEASUREMENT,
-    lookAt: 'whom does a client ask first about a key of the half that has moved?',
+    seeds: MEASUREMENT_SEEDS,
+    hint: 'whom does a client ask first about a key of the half that has moved?',
     run(cluster) {
       const workload = shardWorkload(cluster);
       const hotShardKeys = hotKeys(cluster);
@@ -417,8 +423,8 @@ export const splitting: readonly Scenario<ShardedKvContract>[] = [
       cluster.filter(undefined);
       for (const line of formatComparison(before, after)) cluster.reportMetric(line);
       const isLoadReduced =
-        after.percentToP <= 75 &&
-        after.hotPerSecond >= 1.3 * before.hotPerSecond &&
+        after.groupPRequestPercent <= 75 &&
+        after.hotOpsPerSecond >= 1.3 * before.hotOpsPerSecond &&
         after.otherKeyLatencyMs <= 0.9 * before.otherKeyLatencyMs;
       cluster.expect(isLoadReduced, {
         kind: 'liveness',
@@ -435,17 +441,17 @@ export const splitting: readonly Scenario<ShardedKvContract>[] = [
       'with crashes, loss, moves and splits each key has one history, and transactions an order',
     points: 1,
     nodes: { k: 3, p: 3, q: 3, c: 5 },
-    seeds: RANDOM_COSTLY,
-    lookAt: 'in which shard was the key in each configuration, and which log had it then?',
-    ...planned(splitActions, (draw, ids) => {
-      const steps: StepOf<typeof splitActions>[] = backgroundFaults([draw, ids], DURATION_MS, {
+    seeds: COSTLY_RANDOM_SEEDS,
+    hint: 'in which shard was the key in each configuration, and which log had it then?',
+    ...definePlan(splitActions, (rng, ids) => {
+      const steps: StepOf<typeof splitActions>[] = backgroundFaults([rng, ids], DURATION_MS, {
         atMs: 250,
         do: 'use',
       });
-      for (let atMs = 400; atMs < DURATION_MS; atMs += draw.int(150, 500)) {
-        const key = draw.pick(['d2', 'd5', 'd8', 'e5', 'l5']);
-        if (draw.chance(0.6)) steps.push({ atMs, do: 'splitAt', key });
-        else steps.push({ atMs, do: 'moveKey', key, group: draw.pick(['p', 'q']) });
+      for (let atMs = 400; atMs < DURATION_MS; atMs += rng.int(150, 500)) {
+        const key = rng.pick(['d2', 'd5', 'd8', 'e5', 'l5']);
+        if (rng.chance(0.6)) steps.push({ atMs, do: 'splitAt', key });
+        else steps.push({ atMs, do: 'moveKey', key, group: rng.pick(['p', 'q']) });
       }
       return steps.sort((a, b) => a.atMs - b.atMs);
     }),
@@ -534,7 +540,7 @@ function splitWhilePartitioned(
   if (phase === 'open') cluster.run(300);
   else txns.settle();
   workload.callController(c2, { kind: 'split', shard: currentShard(cluster, at), at });
-  if (cluster.draw.chance(0.7))
+  if (cluster.rng.chance(0.7))
     workload.callController(c2, { kind: 'move', shard: currentShard(cluster, at), group: 'r' });
 }
 

@@ -3,7 +3,7 @@
  * run. There is a swarm for each stage of the work.
  */
 
-import { type Hunt, planned } from 'faultlab';
+import { definePlan, type Hunt } from 'faultlab';
 import {
   envelope,
   MIGRATION_MIXES,
@@ -29,16 +29,16 @@ export const hunts: readonly Hunt<ShardedKvContract>[] = [
     title: 'shards move between three groups through a few kinds of faults',
     needs: ['A', 'B', 'C'],
     nodes: { k: 3, p: 3, q: 3, r: 3, c: 5 },
-    lookAt: 'who owned the shard in each configuration, and what did the log of each group decide?',
-    ...planned(actions, (draw, ids) =>
+    hint: 'who owned the shard in each configuration, and what did the log of each group decide?',
+    ...definePlan(actions, (rng, ids) =>
       randomPlan({
-        durationMs: draw.int(1500, 4500),
-        groups: draw.pick([['k'], ['p', 'q', 'r'], ['k', 'p', 'q', 'r']]),
-        faults: draw.shuffle(FAULTS).slice(0, draw.int(1, 3)),
-        movingGroups: draw.pick([['p', 'q'], ['r'], ['p', 'q', 'r']]),
-        shardCount: draw.int(1, 6),
-        readShare: draw.pick([0.1, 0.3, 0.7]),
-      })(draw, ids),
+        durationMs: rng.int(1500, 4500),
+        groups: rng.pick([['k'], ['p', 'q', 'r'], ['k', 'p', 'q', 'r']]),
+        faults: rng.shuffle(FAULTS).slice(0, rng.int(1, 3)),
+        movingGroups: rng.pick([['p', 'q'], ['r'], ['p', 'q', 'r']]),
+        shardCount: rng.int(1, 6),
+        readShare: rng.pick([0.1, 0.3, 0.7]),
+      })(rng, ids),
     ),
     run(cluster) {
       healAllFaults(cluster);
@@ -49,21 +49,21 @@ export const hunts: readonly Hunt<ShardedKvContract>[] = [
     id: 'H2',
     title: 'moves under any mix of short faults',
     needs: ['A', 'B', 'C'],
-    lookAt: 'who owned the shard in each configuration, and what did the log of each group decide?',
+    hint: 'who owned the shard in each configuration, and what did the log of each group decide?',
     ...shardSwarm({ kinds: MIGRATION_MIXES }),
   },
   {
     id: 'H3',
     title: 'snapshots and transactions under any mix of short faults',
     needs: ['A', 'B', 'C', 'E', 'F'],
-    lookAt: 'which logs hold a promise, a decision, and what became of it, and in which order?',
+    hint: 'which logs hold a promise, a decision, and what became of it, and in which order?',
     ...shardSwarm({ kinds: [...TIMESTAMP_MIXES, ...TRANSACTION_MIXES] }),
   },
   {
     id: 'H4',
     title: 'all operations under any mix of faults, up to the limits of the contract',
     needs: ['A', 'B', 'C', 'D', 'E', 'F', 'G'],
-    lookAt: 'in which shard was the key in each configuration, and which log had it then?',
+    hint: 'in which shard was the key in each configuration, and which log had it then?',
     ...shardSwarm({ kinds: envelope.inputs.kinds, checksCleanup: true, envelope }),
   },
 ];

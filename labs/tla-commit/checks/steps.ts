@@ -1,7 +1,7 @@
 /** The step rules, which hold for all values of the constants. Parts A, C and D share them. */
 import type { ModelCheck } from 'faultlab';
 
-export const keepsPromise: ModelCheck = {
+export const preparedAwaitsOutcome: ModelCheck = {
   claims: ['PreparedAwaitsOutcome'],
   expect: 'hold',
   ruleId: 'keeps-promise',
@@ -15,7 +15,7 @@ export const announcesStateChanges: ModelCheck = {
   ruleId: 'says-its-state',
   rule: 'A participant says each new state in the same step, and nothing else changes said (contract)',
   evidence: 'state and said do not change together',
-  lookAt: 'does each step of a participant use SetState?',
+  hint: 'does each step of a participant use SetState?',
 };
 
 export const votingEnabled: ModelCheck = {
@@ -24,7 +24,7 @@ export const votingEnabled: ModelCheck = {
   ruleId: 'always-votes',
   rule: 'A working participant can prepare, or abort by itself (contract)',
   evidence: 'a working participant cannot do both',
-  lookAt: 'what does a vote demand besides "working"? Has a message in told always arrived?',
+  hint: 'what does a vote demand besides "working"? Has a message in told always arrived?',
 };
 
 export const decidesOnce: ModelCheck = {
@@ -33,7 +33,7 @@ export const decidesOnce: ModelCheck = {
   ruleId: 'decides-once',
   rule: 'The coordinator decides once (contract)',
   evidence: 'it changes its decision',
-  lookAt: 'what must decision be before the step?',
+  hint: 'what must decision be before the step?',
 };
 
 export const decidesByVotes: ModelCheck = {
@@ -74,7 +74,7 @@ export const crashPreservesState: ModelCheck = {
   ruleId: 'death-keeps-all',
   rule: 'Dying changes only alive: disks and messages stay (contract)',
   evidence: 'more than that changes',
-  lookAt: 'the client may have heard the decision: can a crash undo that?',
+  hint: 'the client may have heard the decision: can a crash undo that?',
 };
 
 export const crashedCoordinatorIsSilent: ModelCheck = {
@@ -99,7 +99,7 @@ export const respectsConstants: ModelCheck = {
   ruleId: 'by-constants',
   rule: 'Nobody dies unless Mortal is TRUE, and there is no verdict unless Backup is TRUE (contract)',
   evidence: 'it happens while that constant is FALSE',
-  lookAt: 'is the constant among the conditions of this action?',
+  hint: 'is the constant among the conditions of this action?',
 };
 
 export const outcomeIsLocal: ModelCheck = {
@@ -122,7 +122,7 @@ const RULES = [
   respectsConstants,
   crashedCoordinatorIsSilent,
   crashPreservesState,
-  keepsPromise,
+  preparedAwaitsOutcome,
   announcesStateChanges,
   decidesOnce,
   decidesByVotes,
@@ -140,7 +140,7 @@ export const stepRulesIn = (constants: Record<string, string>): ModelCheck[] =>
   RULES.map((check) => ({
     ...check,
     constants,
-    lookAt:
+    hint:
       check.expect === 'allow'
         ? 'what does the action demand that the contract does not? Can its machine see that?'
         : 'which condition is missing in the last step, and what may its machine change?',

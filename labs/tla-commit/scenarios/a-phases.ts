@@ -8,9 +8,9 @@ import {
   decidesByVotes,
   decidesOnce,
   decisionEnabled,
-  keepsPromise,
   learningEnabled,
   outcomeIsLocal,
+  preparedAwaitsOutcome,
   sendEnabled,
   sendsOnlyTheOutcome,
   votingEnabled,
@@ -24,7 +24,7 @@ export const phases: Part<SpecificationScenario> = {
       id: 'A1',
       title: 'a participant may refuse until it has promised',
       points: 5,
-      lookAt: 'in which state may a participant abort without being told to?',
+      hint: 'in which state may a participant abort without being told to?',
       checks: [
         {
           claims: ['NeverRefuses'],
@@ -33,7 +33,7 @@ export const phases: Part<SpecificationScenario> = {
           rule: 'A working participant can abort by itself (contract)',
           evidence: 'nobody in your specification aborts before the coordinator has decided',
         },
-        keepsPromise,
+        preparedAwaitsOutcome,
         announcesStateChanges,
         votingEnabled,
       ],
@@ -42,7 +42,7 @@ export const phases: Part<SpecificationScenario> = {
       id: 'A2',
       title: 'the coordinator decides once, and commits only if all are prepared',
       points: 10,
-      lookAt: 'which messages does each outcome need, and what does Impatient change?',
+      hint: 'which messages does each outcome need, and what does Impatient change?',
       checks: [
         {
           claims: ['NeverCommits'],
@@ -65,7 +65,7 @@ export const phases: Part<SpecificationScenario> = {
           ruleId: 'can-time-out',
           rule: 'An impatient coordinator can abort at any time before it has decided (contract)',
           evidence: 'yours never aborts when all are prepared',
-          lookAt: 'the last vote is in said, but it is slow: what does the coordinator see?',
+          hint: 'the last vote is in said, but it is slow: what does the coordinator see?',
         },
         decidesOnce,
         { ...decidesByVotes, constants: { Impatient: 'FALSE', Participant: '{"a", "b", "c"}' } },
@@ -91,7 +91,7 @@ export const phases: Part<SpecificationScenario> = {
       id: 'A3',
       title: 'the outcome reaches the participants one by one',
       points: 10,
-      lookAt: 'who is told what in one step, and what does a participant do with it?',
+      hint: 'who is told what in one step, and what does a participant do with it?',
       checks: [
         {
           claims: ['NeverPartialBroadcast'],
@@ -107,7 +107,7 @@ export const phases: Part<SpecificationScenario> = {
           ruleId: 'ends',
           rule: 'While nobody dies, every participant reaches an outcome (contract)',
           evidence: 'one of them waits',
-          lookAt: 'which step is missing in the last state?',
+          hint: 'which step is missing in the last state?',
         },
         sendEnabled,
         outcomeIsLocal,

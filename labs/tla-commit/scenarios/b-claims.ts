@@ -11,7 +11,7 @@ const acceptsCorrectProtocol: ModelCheck = {
   ruleId: 'accepts-right',
   rule: 'Your claims hold in two-phase commit while nobody dies (contract)',
   evidence: 'they call a right protocol wrong',
-  lookAt: 'is anybody harmed here, or has the news just not arrived yet?',
+  hint: 'is anybody harmed here, or has the news just not arrived yet?',
 };
 
 const findsDisagreement = (protocol: string, bug: string): ModelCheck => ({
@@ -52,8 +52,7 @@ export const properties: Part<SpecificationScenario> = {
       id: 'B1',
       title: 'your claims notice two outcomes',
       points: 10,
-      lookAt:
-        'which two values must never be there at the same time? Does Commit.cfg name the claim?',
+      hint: 'which two values must never be there at the same time? Does Commit.cfg name the claim?',
       checks: [
         findsDisagreement('LabGivesUp', 'a prepared participant that gives up waiting'),
         findsDisagreement(
@@ -71,7 +70,7 @@ export const properties: Part<SpecificationScenario> = {
       id: 'B2',
       title: 'your claims notice a commit that not all have agreed to',
       points: 5,
-      lookAt: 'what must be true of every participant once the decision is "committed"?',
+      hint: 'what must be true of every participant once the decision is "committed"?',
       checks: [
         findsPrematureCommit(['a', 'b']),
         findsPrematureCommit(['a', 'b', 'c']),
@@ -79,7 +78,7 @@ export const properties: Part<SpecificationScenario> = {
         {
           ...acceptsCorrectProtocol,
           constants: { Participant: '{"a", "b", "c"}' },
-          lookAt: 'does your claim fit any number of participants?',
+          hint: 'does your claim fit any number of participants?',
         },
       ],
     },
@@ -87,8 +86,7 @@ export const properties: Part<SpecificationScenario> = {
       id: 'B3',
       title: 'your claims notice a decision that is taken back',
       points: 10,
-      lookAt:
-        'each of these states is fine: can an invariant see what is wrong with the last step?',
+      hint: 'each of these states is fine: can an invariant see what is wrong with the last step?',
       checks: [
         findsSecondDecision('committed'),
         findsSecondDecision('aborted'),
@@ -103,8 +101,7 @@ export const properties: Part<SpecificationScenario> = {
           protocol: 'LabForgets',
           constants: { Mortal: 'TRUE' },
           evidence: 'they accept a coordinator that loses its decision while it is down',
-          lookAt:
-            'the client has heard the decision: does it matter whether the coordinator lives?',
+          hint: 'the client has heard the decision: does it matter whether the coordinator lives?',
         },
         acceptsCorrectProtocol,
       ],

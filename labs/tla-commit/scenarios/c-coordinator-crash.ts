@@ -26,7 +26,7 @@ export const coordinatorCrash: Part<SpecificationScenario> = {
       id: 'C1',
       title: 'the coordinator can die at any time, and then does nothing',
       points: 10,
-      lookAt: 'when can Die happen, and which actions need a coordinator that is alive?',
+      hint: 'when can Die happen, and which actions need a coordinator that is alive?',
       checks: [
         {
           claims: ['NeverCrashesUndecided'],
@@ -53,8 +53,7 @@ export const coordinatorCrash: Part<SpecificationScenario> = {
           ruleId: 'waits-for-the-dead',
           rule: 'A prepared participant waits, also for a coordinator that is dead (contract)',
           evidence: 'it takes an outcome that nobody told it',
-          lookAt:
-            'what may be on the disk of the coordinator, for all that this participant knows?',
+          hint: 'what may be on the disk of the coordinator, for all that this participant knows?',
         },
         { ...crashEnabled, constants },
         respectsConstants,
@@ -66,7 +65,7 @@ export const coordinatorCrash: Part<SpecificationScenario> = {
       id: 'C2',
       title: 'your claims tell waiting for ever from waiting for a while',
       points: 10,
-      lookAt: 'what has to happen at some time after a participant has prepared?',
+      hint: 'what has to happen at some time after a participant has prepared?',
       checks: [
         {
           protocol: 'LabTwoPhase',
@@ -84,7 +83,7 @@ export const coordinatorCrash: Part<SpecificationScenario> = {
             ruleId: 'finds-blocking',
             rule: 'Your claims find a prepared participant that never reaches an outcome (contract)',
             evidence: `they accept a coordinator that ${bug}`,
-            lookAt: 'does your claim speak of every participant, whatever the decision is?',
+            hint: 'does your claim speak of every participant, whatever the decision is?',
           }),
         ),
         {
@@ -93,7 +92,7 @@ export const coordinatorCrash: Part<SpecificationScenario> = {
           ruleId: 'finds-blocking',
           rule: 'Your claims find a prepared participant that never reaches an outcome (contract)',
           evidence: 'they accept a coordinator that tells nobody once a participant has refused',
-          lookAt: 'does your claim say anything when only some have prepared?',
+          hint: 'does your claim say anything when only some have prepared?',
         },
         {
           protocol: 'LabNeverLearns',
@@ -101,7 +100,7 @@ export const coordinatorCrash: Part<SpecificationScenario> = {
           ruleId: 'finds-blocking',
           rule: 'Your claims find a prepared participant that never reaches an outcome (contract)',
           evidence: 'they accept a participant that is told the outcome and never takes it',
-          lookAt: 'does your claim wait for a message, or for the state of the participant?',
+          hint: 'does your claim wait for a message, or for the state of the participant?',
         },
         {
           protocol: 'LabCoordinatorRecovers',
@@ -110,7 +109,7 @@ export const coordinatorCrash: Part<SpecificationScenario> = {
           ruleId: 'accepts-waiting',
           rule: 'Your claims hold where a dead coordinator is started again (contract)',
           evidence: 'they call a right protocol wrong',
-          lookAt: 'does anybody wait for ever here? Can one state show that?',
+          hint: 'does anybody wait for ever here? Can one state show that?',
         },
       ],
     },

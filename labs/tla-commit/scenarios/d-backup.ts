@@ -24,7 +24,7 @@ const verdictEnabled: ModelCheck = {
   ruleId: 'always-concludes',
   rule: 'The backup reaches its verdict from said and the constants alone (contract)',
   evidence: 'yours cannot, although a participant has said an outcome and another one waits',
-  lookAt: 'which variables does Conclude read?',
+  hint: 'which variables does Conclude read?',
 };
 
 const relayEnabled: ModelCheck = {
@@ -34,10 +34,10 @@ const relayEnabled: ModelCheck = {
   ruleId: 'backup-cannot-see-death',
   rule: 'The backup can tell its verdict, whether the coordinator lives or not (contract)',
   evidence: 'yours cannot tell one of the participants that wait',
-  lookAt: 'which variables does Relay read?',
+  hint: 'which variables does Relay read?',
 };
 
-const findsGuess: ModelCheck = {
+const findsPresumedOutcome: ModelCheck = {
   protocol: 'LabPresumesOutcome',
   shownBy: 'Agreement',
   constants: { ...withTimeout, Presumed: '"aborted"' },
@@ -54,7 +54,7 @@ const acceptsBackup: ModelCheck = {
   ruleId: 'accepts-backup',
   rule: 'Your claims hold with a right backup and a patient coordinator (contract)',
   evidence: 'they call a right protocol wrong',
-  lookAt: 'does an outcome still have to come from the coordinator?',
+  hint: 'does an outcome still have to come from the coordinator?',
 };
 
 export const backup: Part<SpecificationScenario> = {
@@ -66,7 +66,7 @@ export const backup: Part<SpecificationScenario> = {
       id: 'D1',
       title: 'the backup spreads what a participant knows, and never guesses',
       points: 15,
-      lookAt: 'which messages in said prove an outcome, whatever the coordinator did?',
+      hint: 'which messages in said prove an outcome, whatever the coordinator did?',
       checks: [
         {
           claims: ['NeverFailsOverWhileAlive'],
@@ -75,7 +75,7 @@ export const backup: Part<SpecificationScenario> = {
           ruleId: 'backup-cannot-see-death',
           rule: 'The backup can reach a verdict while the coordinator lives (contract)',
           evidence: 'yours never does',
-          lookAt: 'is Conclude in Next? Can a backup tell a dead coordinator from a slow one?',
+          hint: 'is Conclude in Next? Can a backup tell a dead coordinator from a slow one?',
         },
         {
           claims: ['Agreement'],
@@ -93,7 +93,7 @@ export const backup: Part<SpecificationScenario> = {
           ruleId: 'tells-the-verdict',
           rule: 'The backup tells only a verdict that it has reached in an earlier step (contract)',
           evidence: 'something else is told',
-          lookAt: 'which variable does Relay read?',
+          hint: 'which variable does Relay read?',
         },
         {
           claims: ['TerminatesIfOneKnows'],
@@ -115,8 +115,7 @@ export const backup: Part<SpecificationScenario> = {
       id: 'D2',
       title: 'beside a patient coordinator, the backup ends every transaction',
       points: 10,
-      lookAt:
-        'all have said "prepared": what can a coordinator that is not Impatient have decided?',
+      hint: 'all have said "prepared": what can a coordinator that is not Impatient have decided?',
       checks: [
         {
           claims: ['Ends'],
@@ -141,7 +140,7 @@ export const backup: Part<SpecificationScenario> = {
           ruleId: 'outcome-by-messages',
           rule: 'An outcome travels from said to the verdict, and through told to a participant (contract)',
           evidence: 'the last step takes a short cut',
-          lookAt: 'what can the machine that takes this step see?',
+          hint: 'what can the machine that takes this step see?',
         },
         {
           claims: ['CanDecide'],
@@ -150,7 +149,7 @@ export const backup: Part<SpecificationScenario> = {
           ruleId: 'always-decides',
           rule: 'The coordinator can commit when all have said "prepared", and abort when somebody has said "aborted" (contract)',
           evidence: 'beside a backup, yours cannot take a decision that this allows',
-          lookAt: 'does Decide read messages, or the disks of other machines?',
+          hint: 'does Decide read messages, or the disks of other machines?',
         },
         {
           ...verdictEnabled,
@@ -163,7 +162,7 @@ export const backup: Part<SpecificationScenario> = {
         {
           ...concludesByMessages,
           constants: { ...withoutTimeout, Participant: '{"a", "b", "c"}' },
-          lookAt: 'whose votes does the backup need?',
+          hint: 'whose votes does the backup need?',
         },
       ],
     },
@@ -171,16 +170,16 @@ export const backup: Part<SpecificationScenario> = {
       id: 'D3',
       title: 'your claims tell a backup that knows from one that guesses',
       points: 5,
-      lookAt: 'the participants will all agree here: who else has heard an outcome?',
+      hint: 'the participants will all agree here: who else has heard an outcome?',
       checks: [
-        findsGuess,
+        findsPresumedOutcome,
         {
-          ...findsGuess,
+          ...findsPresumedOutcome,
           constants: { ...withTimeout, Presumed: '"committed"' },
           evidence: 'they accept a backup that commits when all are prepared and none was told',
         },
         ...['"committed"', '"aborted"'].map((outcome) => ({
-          ...findsGuess,
+          ...findsPresumedOutcome,
           protocol: 'LabSendsFixedOutcome',
           constants: { Always: outcome },
           ruleId: 'finds-two-outcomes',
@@ -195,7 +194,7 @@ export const backup: Part<SpecificationScenario> = {
           rule: 'Your claims find a prepared participant that never reaches an outcome (contract)',
           evidence:
             'they accept that all wait for ever beside a backup that cannot know the outcome',
-          lookAt: 'does your liveness claim make an exception for some values of the constants?',
+          hint: 'does your liveness claim make an exception for some values of the constants?',
         },
         {
           protocol: 'LabCommitsEarly',
@@ -206,7 +205,7 @@ export const backup: Part<SpecificationScenario> = {
           rule: 'Your claims find a commit while somebody has not prepared (contract)',
           evidence:
             'beside a backup, they accept a patient coordinator that commits with a vote missing',
-          lookAt: 'does your claim make an exception for some values of the constants?',
+          hint: 'does your claim make an exception for some values of the constants?',
         },
         acceptsBackup,
         {
@@ -214,7 +213,7 @@ export const backup: Part<SpecificationScenario> = {
           protocol: 'LabCoordinatorRecovers',
           constants: withTimeout,
           rule: 'Your claims hold with a right backup and an impatient coordinator that is started again (contract)',
-          lookAt: 'is anybody harmed here? What may an impatient coordinator decide?',
+          hint: 'is anybody harmed here? What may an impatient coordinator decide?',
         },
       ],
     },

@@ -15,6 +15,5 @@ export const findsLateWrite: ModelCheck = {
   ruleId: 'finds-late-write',
   rule: 'Your invariants find a write that comes after one with a later lease (contract)',
   evidence: 'they accept a storage that takes every write',
-  lookAt:
-    'what may the storage never have accepted? Does Lock.cfg name the invariant that says so?',
+  hint: 'what may the storage never have accepted? Does Lock.cfg name the invariant that says so?',
 };

@@ -9,7 +9,7 @@ export const writesNeedLease: ModelCheck = {
   evidence: 'your specification changes writes in another way',
 };
 
-export const leasesAreNew: ModelCheck = {
+export const leaseNumbersAreUnique: ModelCheck = {
   claims: ['EachLeaseIsNew'],
   expect: 'hold',
   ruleId: 'new-number',
@@ -31,7 +31,7 @@ export const acquireEnabled: ModelCheck = {
   ruleId: 'given-actions',
   rule: 'Any client can acquire the free lock, and the holder can release it (contract)',
   evidence: 'a client cannot acquire the free lock',
-  lookAt: 'is the given action still in Next, with only the conditions that it had?',
+  hint: 'is the given action still in Next, with only the conditions that it had?',
 };
 
 export const releaseEnabled: ModelCheck = {

@@ -5,7 +5,7 @@ import type { Part, SpecificationScenario } from 'faultlab';
 import {
   acquireEnabled,
   expiryEnabled,
-  leasesAreNew,
+  leaseNumbersAreUnique,
   releaseEnabled,
   writesNeedLease,
 } from '../checks/steps.ts';
@@ -14,7 +14,7 @@ const repeatedWrites: SpecificationScenario = {
   id: 'A1',
   title: 'a client writes with its lease, as often as it likes',
   points: 10,
-  lookAt: 'in which states can Write(c) happen, and which of the four variables does it change?',
+  hint: 'in which states can Write(c) happen, and which of the four variables does it change?',
   checks: [
     {
       claims: ['NeverTwoWritesPerLease'],
@@ -30,8 +30,7 @@ const repeatedWrites: SpecificationScenario = {
       ruleId: 'holder-always-writes',
       rule: 'A client that believes to have a lease can write, as often as it likes (contract)',
       evidence: 'the holder cannot write and keep its lease',
-      lookAt:
-        'what does Write(c) demand besides a lease? Is that a limit that belongs in StateConstraint?',
+      hint: 'what does Write(c) demand besides a lease? Is that a limit that belongs in StateConstraint?',
     },
   ],
 };
@@ -40,7 +39,7 @@ const leaseExpiry: SpecificationScenario = {
   id: 'A2',
   title: 'a lease ends by time, and its holder does not know',
   points: 15,
-  lookAt: 'the holder sleeps: what does the lock service change, and what can it not change?',
+  hint: 'the holder sleeps: what does the lock service change, and what can it not change?',
   checks: [
     {
       claims: ['NeverStaleHolder'],
@@ -49,7 +48,7 @@ const leaseExpiry: SpecificationScenario = {
       rule: 'The lock service ends a lease by time. Its holder still believes in it (contract)',
       evidence: 'in your specification, whoever believes to have a lease is the holder',
     },
-    leasesAreNew,
+    leaseNumbersAreUnique,
     expiryEnabled,
     {
       claims: ['CanReleaseAlone'],
@@ -57,7 +56,7 @@ const leaseExpiry: SpecificationScenario = {
       ruleId: 'lease-ends',
       rule: 'A former holder does not learn that its lease has ended (contract)',
       evidence: 'the holder cannot release the lock without changing what another client believes',
-      lookAt: 'whose entries of lease does Release(c) change?',
+      hint: 'whose entries of lease does Release(c) change?',
     },
     acquireEnabled,
     releaseEnabled,
@@ -68,7 +67,7 @@ const staleHolderWrites: SpecificationScenario = {
   id: 'A3',
   title: 'a client writes as long as it believes to have a lease',
   points: 10,
-  lookAt: 'what does a client look at before it writes? Can it see the books of the lock service?',
+  hint: 'what does a client look at before it writes? Can it see the books of the lock service?',
   checks: [
     {
       claims: ['NeverWriteOfOldLease'],
@@ -83,7 +82,7 @@ const staleHolderWrites: SpecificationScenario = {
       ruleId: 'no-fence-yet',
       rule: 'Where Fenced is FALSE, the storage accepts every write (contract)',
       evidence: 'your storage takes no lower number after a higher one',
-      lookAt: 'what in Write(c) may refuse a write only where Fenced is TRUE?',
+      hint: 'what in Write(c) may refuse a write only where Fenced is TRUE?',
     },
     {
       claims: ['AllCanWrite'],

@@ -15,15 +15,14 @@ const acceptsCorrectProtocol: ModelCheck = {
   ruleId: 'accepts-right',
   rule: 'Your invariants hold where a fence refuses all late writes, and nothing else (contract)',
   evidence: 'they call a right protocol wrong',
-  lookAt: 'is what you see here a harm to anybody, or does it only look untidy?',
+  hint: 'is what you see here a harm to anybody, or does it only look untidy?',
 };
 
 const lateWrite: SpecificationScenario = {
   id: 'B1',
   title: 'your invariants tell a late write from a harmless one',
   points: 20,
-  lookAt:
-    'what may the storage never have accepted? Does Lock.cfg name the invariant that says so?',
+  hint: 'what may the storage never have accepted? Does Lock.cfg name the invariant that says so?',
   checks: [findsLateWrite, acceptsCorrectProtocol],
 };
 
@@ -41,7 +40,7 @@ const duplicateToken: SpecificationScenario = {
   id: 'B2',
   title: 'your invariants notice a lock service that gives a number twice',
   points: 10,
-  lookAt: 'two clients come with the same number: can a storage tell who is late?',
+  hint: 'two clients come with the same number: can a storage tell who is late?',
   checks: [
     findsDuplicateToken('LabSameNumber', 'forgets its count in a restart'),
     findsDuplicateToken('LabWrapsAround', 'lets its count wrap around'),
@@ -56,7 +55,7 @@ const duplicateToken: SpecificationScenario = {
         'gives a used number to a third client, with no fence',
       ),
       constants: { Client: '{"a", "b", "c"}', Fenced: 'FALSE', NextHolder: '"c"' },
-      lookAt: 'does your invariant speak of all clients, whatever Fenced is?',
+      hint: 'does your invariant speak of all clients, whatever Fenced is?',
     },
     acceptsCorrectProtocol,
   ],
@@ -69,7 +68,7 @@ const lateWriteAnywhere: SpecificationScenario = {
   id: 'B3',
   title: 'your invariants find a late write wherever it is in the order',
   points: 5,
-  lookAt: 'which places of writes does your invariant compare?',
+  hint: 'which places of writes does your invariant compare?',
   checks: [
     findsLateWrite,
     {
@@ -82,14 +81,14 @@ const lateWriteAnywhere: SpecificationScenario = {
       evidence: 'they accept a fence that forgets what it has seen in a restart',
     },
     ...LATE_WRITES.map(
-      (digits): ModelCheck => ({
+      (writeSequence): ModelCheck => ({
         protocol: 'LabOneLateWrite',
-        constants: { ...constants, Late: digits },
+        constants: { ...constants, Late: writeSequence },
         expect: 'break',
         shownBy: 'NoLateWrite',
         ruleId: 'finds-every-late-write',
         rule: 'Your invariants find a late write, however many writes came before (contract)',
-        evidence: `they accept the writes <<${[...digits].join(', ')}>>`,
+        evidence: `they accept the writes <<${[...writeSequence].join(', ')}>>`,
       }),
     ),
     ...[true, false].map(
@@ -101,7 +100,7 @@ const lateWriteAnywhere: SpecificationScenario = {
         ruleId: 'finds-every-late-write',
         rule: 'Your invariants find a late write, whoever has the lock by then (contract)',
         evidence: `they accept a fence that works only while the lock is ${isHeld ? 'held' : 'free'}`,
-        lookAt: 'does your invariant need any variable but writes?',
+        hint: 'does your invariant need any variable but writes?',
       }),
     ),
     {
@@ -112,7 +111,7 @@ const lateWriteAnywhere: SpecificationScenario = {
       ruleId: 'finds-every-late-write',
       rule: 'Your invariants find a late write, whoever has the lock by then (contract)',
       evidence: 'they accept a fence that forgets a lease once its client has given it up',
-      lookAt: 'does your invariant need any variable but writes?',
+      hint: 'does your invariant need any variable but writes?',
     },
     acceptsCorrectProtocol,
   ],

@@ -4,7 +4,7 @@ import { findsLateWrite } from '../checks/late-write.ts';
 import {
   acquireEnabled,
   expiryEnabled,
-  leasesAreNew,
+  leaseNumbersAreUnique,
   releaseEnabled,
   writesNeedLease,
 } from '../checks/steps.ts';
@@ -15,7 +15,7 @@ const rejectsLateWrites: SpecificationScenario = {
   id: 'C1',
   title: 'with the fence, no write comes after one with a later lease',
   points: 15,
-  lookAt: 'what does the storage know when a write arrives, and what does it compare?',
+  hint: 'what does the storage know when a write arrives, and what does it compare?',
   checks: [
     {
       constants,
@@ -33,11 +33,11 @@ const rejectsLateWrites: SpecificationScenario = {
       rule: 'Where Fenced is TRUE, the storage refuses a lease that is older than one it has seen',
       evidence: 'a late write is accepted',
     },
-    ...[writesNeedLease, leasesAreNew, expiryEnabled, acquireEnabled, releaseEnabled].map(
+    ...[writesNeedLease, leaseNumbersAreUnique, expiryEnabled, acquireEnabled, releaseEnabled].map(
       (check) => ({
         ...check,
         constants,
-        lookAt: 'this holds without the fence: what else does Fenced change?',
+        hint: 'this holds without the fence: what else does Fenced change?',
       }),
     ),
   ],
@@ -47,7 +47,7 @@ const rejectsOnlyLateWrites: SpecificationScenario = {
   id: 'C2',
   title: 'the fence refuses late writes only, and asks nobody',
   points: 10,
-  lookAt: 'which variables are on the machine of the storage?',
+  hint: 'which variables are on the machine of the storage?',
   checks: [
     {
       constants,
@@ -65,7 +65,7 @@ const rejectsOnlyLateWrites: SpecificationScenario = {
       ruleId: 'holder-writes-again',
       rule: 'With a fence, a client can write again with the same lease (contract)',
       evidence: 'no behaviour of your specification has two writes with one lease',
-      lookAt: 'is a number that the storage has seen before too old?',
+      hint: 'is a number that the storage has seen before too old?',
     },
     {
       claims: ['AllCanWrite'],
@@ -74,7 +74,7 @@ const rejectsOnlyLateWrites: SpecificationScenario = {
       ruleId: 'refuses-late-only',
       rule: 'The fence refuses the writes that would do harm, and no others (contract)',
       evidence: 'yours refuses a client whose number is as high as any in writes',
-      lookAt: 'what does the fence demand besides the comparison of numbers?',
+      hint: 'what does the fence demand besides the comparison of numbers?',
     },
   ],
 };
@@ -83,7 +83,7 @@ const invariantsNeedFence: SpecificationScenario = {
   id: 'C3',
   title: 'your invariants hold with your fence, and fail without it',
   points: 5,
-  lookAt: 'what does lab tla check say with Fenced = TRUE, and with FALSE?',
+  hint: 'what does lab tla check say with Fenced = TRUE, and with FALSE?',
   checks: [
     findsLateWrite,
     {

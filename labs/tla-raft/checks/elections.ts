@@ -22,7 +22,7 @@ const RULES: readonly ModelCheck[] = [
     ruleId: 'one-vote',
     rule: 'A term never goes back, and a vote stays for as long as the term (contract)',
     evidence: 'a node takes back a vote or a term',
-    lookAt: 'what must votedFor be before a node votes?',
+    hint: 'what must votedFor be before a node votes?',
   },
   {
     claims: ['VotesInTerm'],
@@ -30,7 +30,7 @@ const RULES: readonly ModelCheck[] = [
     ruleId: 'votes-in-term',
     rule: 'A node votes only for a candidate of its own term (contract)',
     evidence: 'somebody else gets a vote',
-    lookAt: 'what must be true of c before n votes for it?',
+    hint: 'what must be true of c before n votes for it?',
   },
   winsByMajority,
 ];

@@ -1,7 +1,7 @@
 /** Part A: elections among nodes without logs, in which anybody may campaign at any time. */
 import type { ModelCheck, Part, SpecificationScenario } from 'faultlab';
 import { electionRulesIn, FOUR_NODES, winsByMajority } from '../checks/elections.ts';
-import { givenActionsIn } from '../checks/given-actions.ts';
+import { skeletonActionRulesIn } from '../checks/skeleton-actions.ts';
 
 const constants = { MaxLog: '0' };
 
@@ -13,7 +13,7 @@ export const elections: Part<SpecificationScenario> = {
       id: 'A1',
       title: 'a majority of the votes of one term makes a leader',
       points: 15,
-      lookAt: 'whose votes count for a candidate, and in which term were they given?',
+      hint: 'whose votes count for a candidate, and in which term were they given?',
       checks: [
         {
           claims: ['NeverLeads'],
@@ -22,7 +22,7 @@ export const elections: Part<SpecificationScenario> = {
           ruleId: 'can-win',
           rule: 'A candidate can win with two votes of three (contract)',
           evidence: 'nobody in your specification does',
-          lookAt: 'are Vote and Win in Next? Does the vote of the candidate itself count?',
+          hint: 'are Vote and Win in Next? Does the vote of the candidate itself count?',
         },
         ...electionRulesIn(constants),
         {
@@ -32,7 +32,7 @@ export const elections: Part<SpecificationScenario> = {
           ruleId: 'always-votes',
           rule: 'A node that has not voted can vote for a candidate of its term (contract)',
           evidence: 'your specification has no such step',
-          lookAt: 'what does Vote demand that the contract does not?',
+          hint: 'what does Vote demand that the contract does not?',
         },
         {
           claims: ['CanWin'],
@@ -41,7 +41,7 @@ export const elections: Part<SpecificationScenario> = {
           ruleId: 'always-wins',
           rule: 'A candidate with a majority of the votes of its term can become leader (contract)',
           evidence: 'your specification has no such step',
-          lookAt: 'what does Win demand that the candidate cannot know?',
+          hint: 'what does Win demand that the candidate cannot know?',
         },
         {
           claims: ['NeverTwoLeaders'],
@@ -50,7 +50,7 @@ export const elections: Part<SpecificationScenario> = {
           ruleId: 'old-leader-stays',
           rule: 'An old leader leads on until it hears of a later term (contract)',
           evidence: 'your specification never has two leaders at once',
-          lookAt: 'the old leader is cut off: can the winner see or change its role?',
+          hint: 'the old leader is cut off: can the winner see or change its role?',
         },
         {
           claims: ['WinIsLocal'],
@@ -59,21 +59,21 @@ export const elections: Part<SpecificationScenario> = {
           ruleId: 'old-leader-stays',
           rule: 'No rival learns of a win in the same step (contract)',
           evidence: 'a win changes the role of another node',
-          lookAt: 'whose variables can the winner change?',
+          hint: 'whose variables can the winner change?',
         },
         {
           ...winsByMajority,
           constants: { ...constants, ...FOUR_NODES },
-          lookAt: 'how many votes are a majority of four nodes?',
+          hint: 'how many votes are a majority of four nodes?',
         },
-        ...givenActionsIn(constants),
+        ...skeletonActionRulesIn(constants),
       ],
     },
     {
       id: 'A2',
       title: 'your invariants tell a rival leader from an old one',
       points: 5,
-      lookAt: 'when are two leaders one too many? Does Raft.cfg name the invariant?',
+      hint: 'when are two leaders one too many? Does Raft.cfg name the invariant?',
       checks: [
         ...['1', '2'].map(
           (term): ModelCheck => ({
@@ -93,7 +93,7 @@ export const elections: Part<SpecificationScenario> = {
           ruleId: 'accepts-elections',
           rule: 'Your invariants hold in right elections (contract)',
           evidence: 'they call a right protocol wrong',
-          lookAt: 'in which terms are these nodes? Can Raft prevent this state?',
+          hint: 'in which terms are these nodes? Can Raft prevent this state?',
         },
       ],
     },

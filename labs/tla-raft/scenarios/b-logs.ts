@@ -1,7 +1,7 @@
 /** Part B: log replication and the election restriction. */
 import type { ModelCheck, Part, SpecificationScenario } from 'faultlab';
 import { electionRulesIn, ONE_TERM } from '../checks/elections.ts';
-import { givenActionsIn } from '../checks/given-actions.ts';
+import { skeletonActionRulesIn } from '../checks/skeleton-actions.ts';
 
 /** Only in the third term can two logs end in different terms at an election. */
 const constants = { MaxTerm: '3' };
@@ -20,10 +20,10 @@ const followsLeader: ModelCheck = {
   ruleId: 'follows-leader',
   rule: 'After a change, the log of a follower is a beginning of that of the leader of its term. A leader only appends (contract)',
   evidence: 'a log changes in another way',
-  lookAt: 'are the two in the same term? Do they agree before entry i, and what is left behind it?',
+  hint: 'are the two in the same term? Do they agree before entry i, and what is left behind it?',
 };
 
-const findsMismatch: ModelCheck = {
+const findsLogMismatch: ModelCheck = {
   protocol: 'LabNoConsistencyCheck',
   shownBy: 'LogMatching',
   expect: 'break',
@@ -41,8 +41,7 @@ export const logs: Part<SpecificationScenario> = {
       id: 'B1',
       title: 'a follower copies its leader, and removes only what conflicts',
       points: 15,
-      lookAt:
-        'which entry must agree before entry i is taken, and what becomes of those behind it?',
+      hint: 'which entry must agree before entry i is taken, and what becomes of those behind it?',
       checks: [
         {
           claims: ['NeverCopiesAll'],
@@ -57,8 +56,7 @@ export const logs: Part<SpecificationScenario> = {
           ruleId: 'copies-one',
           rule: 'A follower can take one entry while its leader has more (contract)',
           evidence: 'yours never does',
-          lookAt:
-            'the leader has taken another command since it sent this message: can Copy happen for any i?',
+          hint: 'the leader has taken another command since it sent this message: can Copy happen for any i?',
         },
         followsLeader,
         {
@@ -67,8 +65,7 @@ export const logs: Part<SpecificationScenario> = {
           ruleId: 'cuts-conflicts-only',
           rule: 'A follower removes entries only to replace one that conflicts (contract)',
           evidence: 'a log just gets shorter',
-          lookAt:
-            'this message is old, and the follower has its entry already: what should change?',
+          hint: 'this message is old, and the follower has its entry already: what should change?',
         },
         {
           claims: ['NeverReplaces'],
@@ -82,20 +79,20 @@ export const logs: Part<SpecificationScenario> = {
         {
           ...replicationEnabled,
           constants: ONE_TERM,
-          lookAt: 'this follower has voted for another node: does that matter?',
+          hint: 'this follower has voted for another node: does that matter?',
         },
         ...electionRulesIn(ONE_TERM).map((check) => ({
           ...check,
-          lookAt: 'which variables may the last action change?',
+          hint: 'which variables may the last action change?',
         })),
-        ...givenActionsIn({}),
+        ...skeletonActionRulesIn({}),
       ],
     },
     {
       id: 'B2',
       title: 'a node votes for logs that are at least as up to date as its own',
       points: 10,
-      lookAt: 'which counts first, the last term or the length? (Raft §5.4.1)',
+      hint: 'which counts first, the last term or the length? (Raft §5.4.1)',
       checks: [
         {
           claims: ['VotesByLog'],
@@ -111,7 +108,7 @@ export const logs: Part<SpecificationScenario> = {
           ruleId: 'votes-for-longer',
           rule: 'A node can vote for a longer log with the same last term (contract)',
           evidence: 'yours never does',
-          lookAt: 'do entries spread (B1)? Whose log has to be at least as long?',
+          hint: 'do entries spread (B1)? Whose log has to be at least as long?',
         },
         {
           claims: ['NeverVotesForShorterLog'],
@@ -137,17 +134,17 @@ export const logs: Part<SpecificationScenario> = {
       id: 'B3',
       title: 'your invariants notice logs that agree in an entry and not before it',
       points: 5,
-      lookAt: 'two logs have the same term at one index: what does Raft conclude from that?',
+      hint: 'two logs have the same term at one index: what does Raft conclude from that?',
       checks: [
-        findsMismatch,
+        findsLogMismatch,
         {
-          ...findsMismatch,
+          ...findsLogMismatch,
           protocol: 'LabCatchesUp',
           constants: { MaxLog: '3' },
           evidence: 'they accept such logs if their lengths differ',
         },
         {
-          ...findsMismatch,
+          ...findsLogMismatch,
           protocol: 'LabChecksFirstEntry',
           constants: { MaxLog: '3' },
           evidence: 'they accept such logs if their first entries agree',
@@ -158,7 +155,7 @@ export const logs: Part<SpecificationScenario> = {
           ruleId: 'accepts-logs',
           rule: 'Your invariants hold in Raft, where logs may differ and old leaders are behind (contract)',
           evidence: 'they call a right protocol wrong',
-          lookAt: 'is anything lost here that was committed?',
+          hint: 'is anything lost here that was committed?',
         },
       ],
     },

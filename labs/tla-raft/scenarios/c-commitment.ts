@@ -4,7 +4,7 @@
  */
 import type { ModelCheck, Part, SpecificationScenario } from 'faultlab';
 import { FOUR_NODES, ONE_TERM } from '../checks/elections.ts';
-import { givenActionsIn } from '../checks/given-actions.ts';
+import { skeletonActionRulesIn } from '../checks/skeleton-actions.ts';
 
 const commitsAnyTerm = { OwnTermOnly: 'FALSE' };
 /** The smallest model that has Figure 8. */
@@ -44,7 +44,7 @@ const acceptsRaft: ModelCheck = {
   ruleId: 'accepts-commits',
   rule: 'Your invariants hold in Raft, where an old leader may lack what was committed later (contract)',
   evidence: 'they call a right protocol wrong',
-  lookAt: 'in which term is this leader, and in which was the entry committed?',
+  hint: 'in which term is this leader, and in which was the entry committed?',
 };
 
 export const commitment: Part<SpecificationScenario> = {
@@ -56,7 +56,7 @@ export const commitment: Part<SpecificationScenario> = {
       id: 'C1',
       title: 'a leader commits what a majority in its term has',
       points: 10,
-      lookAt: 'which nodes would answer this leader with success for entry i?',
+      hint: 'which nodes would answer this leader with success for entry i?',
       checks: [
         {
           claims: ['NeverCommits'],
@@ -75,15 +75,15 @@ export const commitment: Part<SpecificationScenario> = {
           ruleId: 'counts-any-term',
           rule: 'Without OwnTermOnly, a leader copies and counts entries of any term (contract)',
           evidence: 'your specification is more careful, so the checker has nothing to find',
-          lookAt: 'does the rule of §5.4.2 count only where OwnTermOnly is TRUE?',
+          hint: 'does the rule of §5.4.2 count only where OwnTermOnly is TRUE?',
         },
         commitEnabled,
         { ...commitEnabled, constants: { ...commitsAnyTerm, ...ONE_TERM } },
-        ...givenActionsIn(commitsAnyTerm),
+        ...skeletonActionRulesIn(commitsAnyTerm),
         {
           ...commitsByMajority,
           constants: { ...commitsAnyTerm, ...FOUR_NODES, MaxLog: '1' },
-          lookAt: 'how many copies are a majority of four nodes?',
+          hint: 'how many copies are a majority of four nodes?',
         },
       ],
     },
@@ -91,7 +91,7 @@ export const commitment: Part<SpecificationScenario> = {
       id: 'C2',
       title: 'your invariants find a committed entry that is lost',
       points: 15,
-      lookAt: 'who must have an entry once some node has committed it?',
+      hint: 'who must have an entry once some node has committed it?',
       checks: [
         findsLostEntry,
         {
@@ -99,14 +99,14 @@ export const commitment: Part<SpecificationScenario> = {
           protocol: 'LabAlwaysTruncates',
           constants: {},
           evidence: 'they accept the loss of entry 2 while entry 1 stays',
-          lookAt: 'which entries has a node committed if its commit is 2?',
+          hint: 'which entries has a node committed if its commit is 2?',
         },
         {
           ...findsLostEntry,
           protocol: 'LabLateElection',
           constants: { MaxTerm: '6', MaxLog: '1' },
           evidence: 'they accept a leader of term 6 that lacks what a node in term 1 has committed',
-          lookAt: 'the leaders of which terms must have a committed entry?',
+          hint: 'the leaders of which terms must have a committed entry?',
         },
         acceptsRaft,
         // Only in this model can a leader's term lie between an entry's term and the term that
@@ -118,8 +118,7 @@ export const commitment: Part<SpecificationScenario> = {
       id: 'C3',
       title: 'an old entry is committed only below one of the current term',
       points: 10,
-      lookAt:
-        'of which entry does the leader check the term, and what does commit = i say about those before?',
+      hint: 'of which entry does the leader check the term, and what does commit = i say about those before?',
       checks: [
         {
           claims: ['NeverCommitsOld'],

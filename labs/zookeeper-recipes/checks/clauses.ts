@@ -63,11 +63,7 @@ export const clauses = [
 ] as const satisfies readonly Clause[];
 
 /** The failure of a clause. */
-export function violation(
-  ruleId: (typeof clauses)[number]['id'],
-  evidence: string,
-  lookAt: string,
-) {
+export function violation(ruleId: (typeof clauses)[number]['id'], evidence: string, hint?: string) {
   const text = clauses.find(({ id }) => id === ruleId)?.text.replace(/`|\.$/g, '');
-  return { ruleId, rule: `${text} (handout, The contract)`, evidence, lookAt };
+  return { ruleId, rule: `${text} (handout, The contract)`, evidence, hint };
 }

@@ -11,9 +11,9 @@ export type Session = Awaited<ReturnType<Server['connect']>>;
 /** Wraps each request of a client. What it returns or throws is the reply. */
 export type Fault = (op: string, perform: () => Promise<unknown>) => Promise<unknown>;
 
-export const WRITES = ['create', 'set', 'delete'];
-export const NEEDS_LEADER = ['sync', ...WRITES];
-const REQUESTS = ['get', 'children', ...NEEDS_LEADER];
+export const WRITE_OPS = ['create', 'set', 'delete'];
+export const LEADER_OPS = ['sync', ...WRITE_OPS];
+const REQUEST_OPS = ['get', 'children', ...LEADER_OPS];
 const STEPS_MAX = 12;
 
 /** Seeds 1, 2 and 3 have different leaders. */
@@ -70,7 +70,7 @@ export class Client {
 
   /** Calls `fn(cluster, session, ...args)`. */
   async call<T>(fn: string, ...args: unknown[]): Promise<T | undefined> {
-    const session = this.createHandle(this.session, ['id', ...REQUESTS]);
+    const session = this.createHandle(this.session, ['id', ...REQUEST_OPS]);
     const options = { clockSkewMs: this.clockSkewMs };
     return (await this.#ctx.call<T>(fn, [session, ...args], options)) ?? undefined;
   }
@@ -106,7 +106,7 @@ export function injectLag(ctx: ZooKeeperContext, follower: Server, client: Clien
   isolate(ctx, follower);
   client.fault = (op, perform) => {
     const reply = perform();
-    if (!NEEDS_LEADER.includes(op)) return reply;
+    if (!LEADER_OPS.includes(op)) return reply;
     client.fault = undefined;
     ctx.cluster.links.heal();
     ctx.note(`${follower.name} is connected again`);

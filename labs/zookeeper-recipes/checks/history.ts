@@ -7,14 +7,16 @@ type Input = { kind: 'read' } | { kind: 'write'; value: string };
 type RegisterOperation = Operation<Input, { value: string } | { done: boolean }>;
 
 /** Anything else could change the register without a trace in the history. */
-const ALLOWED = ['role', 'connect', 'id', 'get', 'set', 'sync', 'children', 'isolate', 'heal'];
+const ALLOWED_OPS = ['role', 'connect', 'id', 'get', 'set', 'sync', 'children', 'isolate', 'heal'];
 
 /** Returns the history, which grows with each request. */
 export function recordHistory(ctx: ZooKeeperContext): readonly RegisterOperation[] {
   const history: RegisterOperation[] = [];
   ctx.intercept(async ({ node, op, args: [path, data] }, perform) => {
-    if (!ALLOWED.includes(op))
-      throw new Error(`${op} is not allowed in the experiment: there are ${ALLOWED.join(', ')}`);
+    if (!ALLOWED_OPS.includes(op))
+      throw new Error(
+        `${op} is not allowed in the experiment: there are ${ALLOWED_OPS.join(', ')}`,
+      );
     if (path !== REGISTER || (op !== 'get' && op !== 'set')) return perform();
     const index = history.length;
     // The server stores UTF-8, which has no lone surrogates.

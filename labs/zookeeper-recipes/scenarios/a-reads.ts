@@ -1,5 +1,5 @@
 /** Part A: a server that is cut off goes on answering reads. No fault here ends on a timer. */
-import { casRegister, judgeHistory, type ServerScenario } from 'faultlab';
+import { casRegister, type ServerScenario, verifyHistory } from 'faultlab';
 import { violation } from '../checks/clauses.ts';
 import {
   atEachRequest,
@@ -8,12 +8,12 @@ import {
   type Fault,
   injectLag,
   isolate,
+  LEADER_OPS,
   leaderBySeed,
-  NEEDS_LEADER,
   restartAndElect,
   type Session,
   setUp,
-  WRITES,
+  WRITE_OPS,
 } from '../checks/client.ts';
 import { formatHistory, recordHistory } from '../checks/history.ts';
 import { REGISTER, SCRATCH } from '../contract.ts';
@@ -32,7 +32,7 @@ const experiment: ServerScenario<'zookeeper'> = {
   points: 15,
   nodes: 3,
   cluster: leaderBySeed,
-  lookAt: 'which server can miss a write that has succeeded, and what does it answer afterwards?',
+  hint: 'which server can miss a write that has succeeded, and what does it answer afterwards?',
   async run(ctx) {
     await setUp(ctx);
     const history = recordHistory(ctx);
@@ -44,7 +44,7 @@ const experiment: ServerScenario<'zookeeper'> = {
     await ctx.call('experiment', [network]);
     // A history without a success is linearizable, though the checker calls it undecided.
     const verdict = history.some(({ outcome }) => outcome === 'ok')
-      ? judgeHistory(history, { model: casRegister('0') }).verdict
+      ? verifyHistory(history, { model: casRegister('0') }).verdict
       : 'ok';
     await ctx.assume('a verdict of the checker', async () => verdict !== 'undecided', {
       withinMs: 0,
@@ -53,7 +53,7 @@ const experiment: ServerScenario<'zookeeper'> = {
       history.length > 0
         ? `one copy of the register could have answered all this: ${formatHistory(history)}`
         : `experiment has neither got nor set ${REGISTER}`;
-    ctx.expect(verdict === 'violated', violation('shows-anomaly', evidence, experiment.lookAt));
+    ctx.expect(verdict === 'violated', violation('shows-anomaly', evidence, experiment.hint));
     ctx.reportMetric(`not linearizable: ${formatHistory(history)}`);
   },
 };
@@ -64,7 +64,7 @@ const counter: ServerScenario<'zookeeper'> = {
   points: 15,
   nodes: 3,
   cluster: leaderBySeed,
-  lookAt: 'what can happen between your get and your set, and how can the leader notice it?',
+  hint: 'what can happen between your get and your set, and how can the leader notice it?',
   async run(ctx) {
     const { admin, follower } = await setUp(ctx);
     let expected = 100 * ctx.seed;
@@ -74,11 +74,11 @@ const counter: ServerScenario<'zookeeper'> = {
       await admin.set('/', '');
       return Number((await admin.get(path)).data);
     };
-    const rivalValues: number[] = [];
-    const rivalIncrements = async () => {
+    const concurrentValues: number[] = [];
+    const incrementConcurrently = async () => {
       const number = (await readCounter()) + 1;
       await admin.set(path, String(number));
-      rivalValues.push(number);
+      concurrentValues.push(number);
       expected++;
       ctx.note(`another client increments ${path} to ${number}`);
     };
@@ -87,7 +87,7 @@ const counter: ServerScenario<'zookeeper'> = {
       const result = (await alice.call<number>('increment', path)) as number;
       expected++;
       do lastResult++;
-      while (rivalValues.includes(lastResult));
+      while (concurrentValues.includes(lastResult));
       const stored = await readCounter();
       const evidence =
         stored === expected
@@ -95,13 +95,13 @@ const counter: ServerScenario<'zookeeper'> = {
           : `${path} should be ${expected} after all increments, and is ${stored}`;
       ctx.expect(
         stored === expected && result === lastResult,
-        violation('counts-once', evidence, counter.lookAt),
+        violation('counts-once', evidence, counter.hint),
       );
     };
     const incrementWithConflicts = (count: number) => {
       let conflicts = 0;
       alice.fault = async (op, perform) => {
-        if (op === 'set' && conflicts++ < count) await rivalIncrements();
+        if (op === 'set' && conflicts++ < count) await incrementConcurrently();
         return perform();
       };
       return increment();
@@ -109,10 +109,10 @@ const counter: ServerScenario<'zookeeper'> = {
     // This conflict is over version 0, which is falsy.
     await incrementWithConflicts(1);
     injectLag(ctx, follower, alice);
-    await rivalIncrements();
+    await incrementConcurrently();
     await increment();
     const injectConflict: Fault = async (_, perform) => {
-      await rivalIncrements();
+      await incrementConcurrently();
       // Without this, chance would decide whether the next read sees the rival's write.
       await alice.session.sync(path);
       return perform();
@@ -128,7 +128,7 @@ const linearizableRead: ServerScenario<'zookeeper'> = {
   points: 20,
   nodes: 3,
   cluster: leaderBySeed,
-  lookAt: 'which of your requests could not have succeeded without a majority of the servers?',
+  hint: 'which of your requests could not have succeeded without a majority of the servers?',
   async run(ctx) {
     const { leader, admin, follower, followers } = await setUp(ctx);
     const path = await admin.create('/config');
@@ -146,7 +146,7 @@ const linearizableRead: ServerScenario<'zookeeper'> = {
       const result = await reader.call('read', path);
       const evidence = `${path} had been set to "${latest}"; then read on ${where} gave ${JSON.stringify(result)}`;
       if (result !== undefined)
-        ctx.expect(result === latest, violation('never-stale', evidence, linearizableRead.lookAt));
+        ctx.expect(result === latest, violation('never-stale', evidence, linearizableRead.hint));
       else
         ctx.expect(
           mayFail,
@@ -192,7 +192,7 @@ const linearizableRead: ServerScenario<'zookeeper'> = {
       await updateAndRead(admin, alice, { where: 'a follower that lags' });
     }
     isolate(ctx, follower);
-    alice.fault = failRequests(NEEDS_LEADER);
+    alice.fault = failRequests(LEADER_OPS);
     await updateAndRead(admin, alice, { where: 'a follower that is cut off', mayFail: true });
 
     ctx.cluster.links.heal();
@@ -206,7 +206,7 @@ const linearizableRead: ServerScenario<'zookeeper'> = {
       async () => (await leader.role()) === 'leader',
     );
     ctx.note(`the others restart and elect ${successor.name}; ${leader.name} has not noticed`);
-    bob.fault = failRequests(WRITES);
+    bob.fault = failRequests(WRITE_OPS);
     await updateAndRead(await successor.connect(), bob, {
       where: 'the deposed leader',
       mayFail: true,

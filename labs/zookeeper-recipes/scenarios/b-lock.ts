@@ -9,8 +9,8 @@ import {
   connectionLoss,
   type Fault,
   injectLag,
+  LEADER_OPS,
   leaderBySeed,
-  NEEDS_LEADER,
   setUp,
   type ZooKeeperContext,
 } from '../checks/client.ts';
@@ -65,22 +65,22 @@ async function setUpLock(ctx: ZooKeeperContext) {
   };
 }
 
-const exclusion: ServerScenario<'zookeeper'> = {
+const mutualExclusion: ServerScenario<'zookeeper'> = {
   id: 'B1',
   title: 'the lock has one holder, ends with its session, and its tokens grow',
   points: 15,
   nodes: 1,
-  lookAt: 'what can a rival do between two of your requests?',
+  hint: 'what can a rival do between two of your requests?',
   async run(ctx) {
     const { admin, connect, alice, bob, rolePairs, lock } = await setUpLock(ctx);
-    for (const [client, rival] of rolePairs) {
+    for (const [client, contender] of rolePairs) {
       await lock.acquire(client);
-      await lock.tryAcquire(rival);
+      await lock.tryAcquire(contender);
       await lock.endRound();
       await atEachRequest(async (withFault) => {
         await withFault(
           client,
-          (_, perform) => lock.tryAcquire(rival).then(perform),
+          (_, perform) => lock.tryAcquire(contender).then(perform),
           () => lock.tryAcquire(client),
         );
         await lock.expectHeld();
@@ -88,7 +88,7 @@ const exclusion: ServerScenario<'zookeeper'> = {
       });
       // If the client picks its token too early, this rival's token is larger.
       const acquireAndRelease: Fault = async (_, perform) => {
-        await lock.tryAcquire(rival);
+        await lock.tryAcquire(contender);
         await lock.release();
         return perform();
       };
@@ -98,7 +98,7 @@ const exclusion: ServerScenario<'zookeeper'> = {
       });
       // A znode that the client has seen may be gone at its next request.
       await atEachRequest(async (withFault) => {
-        await lock.acquire(rival);
+        await lock.acquire(contender);
         await withFault(
           client,
           (_, perform) => lock.release().then(perform),
@@ -109,11 +109,11 @@ const exclusion: ServerScenario<'zookeeper'> = {
       // The znode of a client that has lost may turn the rival away. Either of them may win.
       const releaseAndAcquire: Fault = async (_, perform) => {
         await lock.release();
-        await lock.tryAcquire(rival);
+        await lock.tryAcquire(contender);
         return perform();
       };
       await atEachRequest(async (withFault) => {
-        await lock.acquire(rival);
+        await lock.acquire(contender);
         await withFault(client, releaseAndAcquire, () => lock.tryAcquire(client));
         await lock.expectHeld();
         await lock.endRound();
@@ -152,36 +152,36 @@ const losses: ServerScenario<'zookeeper'> = {
   title: 'a lost request or reply leaves neither an orphan nor two holders',
   points: 15,
   nodes: 1,
-  lookAt: 'after connection-loss, how do you find out whether your request took effect?',
+  hint: 'after connection-loss, how do you find out whether your request took effect?',
   async run(ctx) {
     const { alice, rolePairs, lock } = await setUpLock(ctx);
-    for (const [client, rival] of rolePairs) {
-      for (const lost of ['reply', 'request']) {
-        const lose =
+    for (const [client, contender] of rolePairs) {
+      for (const lostMessage of ['reply', 'request']) {
+        const messageLoss =
           (beforeError?: () => Promise<unknown>): Fault =>
           async (op, perform) => {
-            if (lost === 'reply') await perform().catch(() => {});
-            ctx.note(`the ${lost} of ${client.name}'s ${op} is lost`);
+            if (lostMessage === 'reply') await perform().catch(() => {});
+            ctx.note(`the ${lostMessage} of ${client.name}'s ${op} is lost`);
             await beforeError?.();
             // The second client also loses the requests with which it recovers.
             if (client !== rolePairs[0]?.[0]) loseNextRequests(ctx, client, LOSSES_IN_RECOVERY);
             return connectionLoss(op);
           };
         await atEachRequest(async (withFault) => {
-          await withFault(client, lose(), () => lock.acquire(client));
-          await lock.tryAcquire(rival);
+          await withFault(client, messageLoss(), () => lock.acquire(client));
+          await lock.tryAcquire(contender);
           await lock.endRound();
         });
         await atEachRequest(async (withFault) => {
-          await lock.acquire(rival);
-          await withFault(client, lose(), () => lock.tryAcquire(client));
+          await lock.acquire(contender);
+          await withFault(client, messageLoss(), () => lock.tryAcquire(client));
           await lock.endRound();
         });
         // A znode that appears during the loss may be the rival's.
         await atEachRequest(async (withFault) => {
           await withFault(
             client,
-            lose(() => lock.tryAcquire(rival)),
+            messageLoss(() => lock.tryAcquire(contender)),
             () => lock.tryAcquire(client),
           );
           await lock.expectHeld();
@@ -191,18 +191,18 @@ const losses: ServerScenario<'zookeeper'> = {
           await lock.acquire(client);
           await withFault(
             client,
-            lose(() => lock.tryAcquire(rival)),
+            messageLoss(() => lock.tryAcquire(contender)),
             () => lock.release(),
           );
           // The next acquire could adopt an orphan, and be blamed for its old token.
           await lock.expectNoOrphans();
-          if (lost === 'reply') await lock.tryAcquire(client);
+          if (lostMessage === 'reply') await lock.tryAcquire(client);
           await lock.endRound();
         });
         // Without a successor, a retry finds no znode at all.
         await atEachRequest(async (withFault) => {
           await lock.acquire(client);
-          await withFault(client, lose(), () => lock.endRound());
+          await withFault(client, messageLoss(), () => lock.endRound());
         });
       }
       for (const action of [() => lock.acquire(client), () => lock.endRound()]) {
@@ -224,7 +224,7 @@ const fence: ServerScenario<'zookeeper'> = {
   points: 20,
   nodes: 3,
   cluster: leaderBySeed,
-  lookAt: 'who knows of the later holder at the moment at which the value is replaced?',
+  hint: 'who knows of the later holder at the moment at which the value is replaced?',
   async run(ctx) {
     const { leader, follower, connect, bob, lock } = await setUpLock(ctx);
     const storage = new MonitoredStorage(ctx);
@@ -244,7 +244,7 @@ const fence: ServerScenario<'zookeeper'> = {
     await takeOver();
     // Alice learns of the expiry only from a request that needs the leader.
     staleHolder.client.fault = async (op, perform) => {
-      if (NEEDS_LEADER.includes(op)) void staleHolder.client.session.close().catch(() => {});
+      if (LEADER_OPS.includes(op)) void staleHolder.client.session.close().catch(() => {});
       return perform();
     };
     await staleHolder.writeLate();
@@ -301,4 +301,4 @@ const fence: ServerScenario<'zookeeper'> = {
   },
 };
 
-export default [exclusion, losses, fence];
+export default [mutualExclusion, losses, fence];

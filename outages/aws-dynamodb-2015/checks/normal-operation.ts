@@ -43,13 +43,13 @@ export function expectNormalOperation(cluster: Cluster<RetryStormContract>, forM
         outOfServiceServer === undefined
           ? `${timeRange} servers left the service ${departedServers.length} ×; 99 % of ${sortedLatenciesMs.length} answers came within ${p99Ms.toFixed(0)} ms`
           : `${outOfServiceServer} was still out of service at ${formatRoundedSeconds(fromMs)}`,
-      lookAt:
+      hint:
         outOfServiceServer !== undefined
           ? 'does this server still ask, and is it answered?'
           : departedServers.length > requestCount - sortedLatenciesMs.length
             ? 'why does a server leave although no question of it has failed?'
             : 'which servers does the metadata service keep waiting while it could work?',
-      picture: lastCallsOf(cluster, outOfServiceServer ?? departedServers[0] ?? region.servers[0]),
+      diagram: lastCallsOf(cluster, outOfServiceServer ?? departedServers[0] ?? region.servers[0]),
     });
   if (
     ratePerPeriod(requestCount) < REQUESTS_PER_PERIOD.min ||
@@ -60,11 +60,11 @@ export function expectNormalOperation(cluster: Cluster<RetryStormContract>, forM
       ruleId: 'calm-cost',
       rule: 'In normal operation a server asks once a period, ±20 % (handout, The contract)',
       evidence: `${timeRange} there were ${ratePerPeriod(requestCount).toFixed(2)} questions per server and period`,
-      lookAt:
+      hint:
         region.serversEverCutOff.size === 0
           ? 'how many questions does one confirmation take when nothing is wrong?'
           : 'nothing is wrong any more: which timer, loop or counter is left from the outage?',
-      picture: lastCallsOf(cluster, region.servers[0]),
+      diagram: lastCallsOf(cluster, region.servers[0]),
     });
 }
 

@@ -13,7 +13,7 @@ export const DEFAULT_SETTINGS: Settings = { renewEveryMs: 30_000, answerMs: 120,
 export const CPUS = 2;
 
 /** Chart marks that the questions of part E search for. */
-export const MARKS = { networkRestored: 'the network is back' };
+export const CHART_MARKS = { networkRestored: 'the network is back' };
 
 export class Region {
   readonly servers: readonly string[];
@@ -24,11 +24,11 @@ export class Region {
   readonly #cuts = new Set<ReadonlySet<string>>();
   readonly #serversEverCutOff = new Set<string>();
   readonly #departedServers: string[] = [];
-  #networkBackAtMs = 0;
+  #healedAtMs = 0;
   #settings: Settings;
   #cpus = CPUS;
   #repliesInTime = 0;
-  #otherCause: string | undefined;
+  #unrelatedFault: string | undefined;
   readonly #latenciesMs: number[] = [];
 
   constructor(cluster: Cluster<RetryStormContract>, settings: Settings = DEFAULT_SETTINGS) {
@@ -111,8 +111,8 @@ export class Region {
   }
 
   /** A fault of the trigger other than a network cut, if there was one. */
-  get otherCause(): string | undefined {
-    return this.#otherCause;
+  get unrelatedFault(): string | undefined {
+    return this.#unrelatedFault;
   }
 
   /** How long servers waited for the answers that came in time, in order of arrival. */
@@ -126,8 +126,8 @@ export class Region {
   }
 
   /** For how long every server has had its network: 0 during a cut. */
-  get networkBackForMs(): number {
-    return Math.max(0, this.#cluster.nowMs - this.#networkBackAtMs);
+  get healedForMs(): number {
+    return Math.max(0, this.#cluster.nowMs - this.#healedAtMs);
   }
 
   isInService(server: string): boolean {
@@ -145,12 +145,12 @@ export class Region {
     switch (event.do) {
       case 'cut-network': {
         const count = Math.round(event.share * this.servers.length);
-        this.cutOff(cluster.draw.shuffle(this.servers).slice(0, count), event.forMs);
+        this.cutOff(cluster.rng.shuffle(this.servers).slice(0, count), event.forMs);
         break;
       }
       case 'stop-metadata':
         cluster.markChart(`the metadata service is off for ${seconds}`);
-        this.#otherCause = `the metadata service was off for ${seconds}`;
+        this.#unrelatedFault = `the metadata service was off for ${seconds}`;
         cluster.crash(METADATA);
         cluster.after(event.forMs, () => {
           cluster.restart(METADATA);
@@ -159,7 +159,7 @@ export class Region {
         break;
       case 'grow-memberships': {
         cluster.markChart(`memberships are ${event.times} × as large for ${seconds}`);
-        this.#otherCause = `memberships were ${event.times} × as large for ${seconds}`;
+        this.#unrelatedFault = `memberships were ${event.times} × as large for ${seconds}`;
         const previousSettings = this.#settings;
         this.#configure({ ...previousSettings, answerMs: previousSettings.answerMs * event.times });
         cluster.after(event.forMs, () => this.#configure(previousSettings));
@@ -178,7 +178,7 @@ export class Region {
     cluster.markChart(`${subject} the network for ${forMs / 1000} s`);
     cluster.cut(servers, METADATA);
     cluster.cut(METADATA, servers);
-    this.#networkBackAtMs = Math.max(this.#networkBackAtMs, cluster.nowMs + forMs);
+    this.#healedAtMs = Math.max(this.#healedAtMs, cluster.nowMs + forMs);
     for (const server of servers) this.#serversEverCutOff.add(server);
     const cut = new Set(servers);
     this.#cuts.add(cut);
@@ -216,8 +216,8 @@ export class Region {
     cluster.healLink(METADATA, reconnectedServers);
     cluster.markChart(
       otherCuts.length === 0
-        ? MARKS.networkRestored
-        : `${MARKS.networkRestored} for ${reconnectedServers.length}`,
+        ? CHART_MARKS.networkRestored
+        : `${CHART_MARKS.networkRestored} for ${reconnectedServers.length}`,
     );
     for (const server of reconnectedServers) cluster.invoke(server, 'networkIsBack');
   }

@@ -52,8 +52,8 @@ function watchExpiry(cluster: RegionCluster, region: Region): void {
       ruleId: 'stale-membership',
       rule: `A server whose membership is older than two periods is not in service: its partitions may be another's (handout, The contract)`,
       evidence: `${server} is still in service at ${formatRoundedSeconds(cluster.nowMs)}; its membership dates from ${confirmedAt}, and is good for ${formatRoundedSeconds(ageMaxMs)}`,
-      lookAt: 'who calls `leave` in time, even while this server sleeps or waits for an answer?',
-      picture: lastCallsOf(cluster, server),
+      hint: 'who calls `leave` in time, even while this server sleeps or waits for an answer?',
+      diagram: lastCallsOf(cluster, server),
     });
   };
   const scheduleCheck = (server: string) => {
@@ -70,7 +70,7 @@ function watchRecovery(cluster: RegionCluster, region: Region): void {
   const load = new RecentLoad(region);
   const sample = () => {
     load.sample(cluster.nowMs);
-    if (region.serversEverCutOff.size > 0 && region.networkBackForMs >= RECOVERY_MS) {
+    if (region.serversEverCutOff.size > 0 && region.healedForMs >= RECOVERY_MS) {
       expectHealthy(cluster, region, load);
       expectIsolatedServerRecovered(cluster, region);
     }
@@ -86,9 +86,9 @@ function expectHealthy(cluster: RegionCluster, region: Region, load: RecentLoad)
     kind: 'liveness',
     ruleId: 'recovery',
     rule: `From ${formatRoundedSeconds(RECOVERY_MS)} after the cut onwards, ${percent(HEALTHY_SHARE)} of the servers are in service (handout, The contract)`,
-    evidence: `${formatRoundedSeconds(region.networkBackForMs)} after the network is back ${percent(region.inServiceShare)} are in service; per second: ${load.describe()}`,
-    lookAt: load.chooseHint(),
-    picture: lastCalls(cluster, {
+    evidence: `${formatRoundedSeconds(region.healedForMs)} after the network is back ${percent(region.inServiceShare)} are in service; per second: ${load.describe()}`,
+    hint: load.chooseHint(),
+    diagram: lastCalls(cluster, {
       title: `of ${server}, which left the service at ${formatRoundedSeconds(sinceMs)}`,
       pick: ({ from }) => from === server,
     }),
@@ -102,16 +102,16 @@ function expectIsolatedServerRecovered(cluster: RegionCluster, region: Region): 
     kind: 'liveness',
     ruleId: 'gives-up',
     rule: `A server that was cut off alone is back within ${formatRoundedSeconds(RECOVERY_MS)} (handout, The contract)`,
-    evidence: `${server} is out of service ${formatRoundedSeconds(region.networkBackForMs)} after its network is back`,
-    lookAt: 'what makes a server that has given up ask again?',
-    picture: lastCallsOf(cluster, server),
+    evidence: `${server} is out of service ${formatRoundedSeconds(region.healedForMs)} after its network is back`,
+    hint: 'what makes a server that has given up ask again?',
+    diagram: lastCallsOf(cluster, server),
   });
 }
 
 /** Runs until the network has been back for `ms`. */
 export function runUntilHealedFor(cluster: RegionCluster, ms: number): void {
   const region = monitoredRegion(cluster);
-  while (region.networkBackForMs < ms) cluster.run(SAMPLE_MS);
+  while (region.healedForMs < ms) cluster.run(SAMPLE_MS);
 }
 
 /**
@@ -121,11 +121,11 @@ export function runUntilHealedFor(cluster: RegionCluster, ms: number): void {
 export function awaitRecovery(cluster: RegionCluster): number {
   const region = monitoredRegion(cluster);
   let recoveredAfterMs: number | undefined;
-  while (region.networkBackForMs < RECOVERY_MS + STAYS_HEALTHY_MS) {
+  while (region.healedForMs < RECOVERY_MS + STAYS_HEALTHY_MS) {
     cluster.run(SAMPLE_MS);
-    if (region.networkBackForMs === 0 || region.inServiceShare < HEALTHY_SHARE)
+    if (region.healedForMs === 0 || region.inServiceShare < HEALTHY_SHARE)
       recoveredAfterMs = undefined;
-    else recoveredAfterMs ??= region.networkBackForMs;
+    else recoveredAfterMs ??= region.healedForMs;
   }
   return recoveredAfterMs ?? 0;
 }

@@ -11,7 +11,7 @@ import {
   type RunRecord,
   seconds,
 } from 'faultlab';
-import { MARKS } from '../checks/region.ts';
+import { CHART_MARKS } from '../checks/region.ts';
 
 const METADATA = 'm1';
 /** Requests and replies are counted over a window of this length. */
@@ -30,7 +30,7 @@ function keyEventsOf(run: RunRecord): KeyEvents | undefined {
   const departures = run.all('emit').filter(({ details }) => details.emitted?.name === 'left');
   const networkRestored = run
     .all('note')
-    .findLast(({ details }) => details.words === MARKS.networkRestored);
+    .findLast(({ details }) => details.words === CHART_MARKS.networkRestored);
   const firstDeparture = departures.find(
     ({ number }) => number > (networkRestored?.number ?? Number.POSITIVE_INFINITY),
   );

@@ -74,7 +74,7 @@ export function normalOperation(cluster: RegionCluster): void {
  */
 export function oneServerCutOff(cluster: RegionCluster): void {
   const region = monitoredRegion(cluster);
-  const isolatedServer = cluster.draw.pick(region.servers);
+  const isolatedServer = cluster.rng.pick(region.servers);
   cluster.run(CUT_AT_MS);
   const { departures } = region;
   region.cutOff([isolatedServer], 150_000);
@@ -88,8 +88,8 @@ export function oneServerCutOff(cluster: RegionCluster): void {
       ruleId: 'others-suffer',
       rule: 'A server that is cut off alone takes nobody else out of service (handout, The contract)',
       evidence: `only ${isolatedServer} was cut off, and others left the service ${otherDepartures.length} ×, first ${otherDepartures[0]}`,
-      lookAt: 'why did that server leave, and has it anything to do with the one that was cut off?',
-      picture: lastCallsOf(cluster, otherDepartures[0]),
+      hint: 'why did that server leave, and has it anything to do with the one that was cut off?',
+      diagram: lastCallsOf(cluster, otherDepartures[0]),
     });
   cutAllAndAwaitRecovery(cluster, SHORT_CUT_MS);
 }

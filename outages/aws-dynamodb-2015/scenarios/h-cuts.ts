@@ -9,15 +9,15 @@ import type { RetryStormContract } from '../checks/types.ts';
 import { CUT_AT_MS } from './f-fix.ts';
 
 export const randomCuts = {
-  lookAt: 'what does a server, or the service, remember from one cut when the next one comes?',
+  hint: 'what does a server, or the service, remember from one cut when the next one comes?',
   ...eventSwarm<RetryStormContract, Cut>({
     envelope: ENVELOPE,
     clauses: CLAUSES,
     scale: { startMs: [CUT_AT_MS], busyMs: [20_000, 150_000, 600_000], operations: [1, 2, 4, 8] },
     prepare: (cluster) => void monitoredRegion(cluster, pickBySeed(cluster, REGIONS).settings),
-    operate(cluster, { servers, seconds }, draw) {
+    operate(cluster, { servers, seconds }, rng) {
       const region = monitoredRegion(cluster);
-      region.cutOff(draw.shuffle(region.servers).slice(0, servers), 1000 * seconds);
+      region.cutOff(rng.shuffle(region.servers).slice(0, servers), 1000 * seconds);
       return undefined;
     },
     awaitEnd: (cluster) => runUntilHealedFor(cluster, 1),

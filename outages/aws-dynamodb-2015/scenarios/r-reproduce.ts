@@ -53,7 +53,7 @@ function expectDown(
     ruleId,
     rule: `The goal: ${rule}: at most ${percent(DOWN_SHARE)} of the servers in service (handout, The contract)`,
     evidence: `at ${formatRoundedSeconds(cluster.nowMs)} ${inService} of ${region.servers.length} servers are in service`,
-    lookAt: HINT_BY_RULE[ruleId],
+    hint: HINT_BY_RULE[ruleId],
   });
 }
 
@@ -85,11 +85,11 @@ export function staysDown(cluster: Cluster<RetryStormContract>): void {
   cluster.reportMetric(
     `from ${formatRoundedSeconds(startCounters.atMs)} on: CPUs ${percent(utilisation)} busy, ${percent(inTimeShare)} of the answers in time, ${amplification.toFixed(0)} × the questions`,
   );
-  cluster.expect(region.otherCause === undefined, {
+  cluster.expect(region.unrelatedFault === undefined, {
     ruleId: 'other-cause',
     rule: 'The goal: only the network failed in 2015 (handout, The contract)',
-    evidence: `the region stays down, but ${region.otherCause}`,
-    lookAt: 'who asks for its membership after a failure of the network, and when?',
+    evidence: `the region stays down, but ${region.unrelatedFault}`,
+    hint: 'who asks for its membership after a failure of the network, and when?',
   });
   expectGoodputCollapse(
     cluster,
@@ -101,7 +101,7 @@ export function staysDown(cluster: Cluster<RetryStormContract>): void {
     ruleId: 'amplification',
     rule: 'The goal: questions are asked at ten times the usual rate or more (handout, The contract)',
     evidence: `${((endCounters.requests - startCounters.requests) / seconds).toFixed(1)} questions a second, usually ${baselineRequestsPerS.toFixed(1)}`,
-    lookAt: 'how often does one server ask while nobody answers?',
+    hint: 'how often does one server ask while nobody answers?',
   });
 }
 
@@ -127,6 +127,6 @@ export function pauseAndCapacityRecover(cluster: Cluster<RetryStormContract>): v
     ruleId: 'no-way-back',
     rule: 'The goal: a pause in which capacity is added ends the outage, as it did in 2015 (handout, The contract)',
     evidence: `30 s after the pause ${percent(region.inServiceShare)} of the servers are in service`,
-    lookAt: 'what is still broken when the questions are let in again?',
+    hint: 'what is still broken when the questions are let in again?',
   });
 }

@@ -15,7 +15,7 @@ export const GENERATIONS_KEPT = 10;
  * With at most this many endpoints left to update, a round may end while another enactor's change
  * is in flight.
  */
-const FEW_ENDPOINTS_LEFT = 3;
+const LAGGING_ENDPOINTS_MAX = 3;
 /**
  * This delay outlasts the end of a round and its clean-up, but is shorter than an enactor's RPC
  * timeout.
@@ -61,7 +61,7 @@ export class ControlPlane {
   readonly #records = new Map<string, RecordChange>();
   #newestPlan: Plan = 1;
   #inconsistentRefusals = 0;
-  #otherCause: string | undefined;
+  #unrelatedFault: string | undefined;
   #onChange: ((change: RecordChange) => void) | undefined;
 
   constructor(cluster: DnsCluster) {
@@ -127,8 +127,8 @@ export class ControlPlane {
     return this.#inconsistentRefusals;
   }
 
-  get otherCause(): string | undefined {
-    return this.#otherCause;
+  get unrelatedFault(): string | undefined {
+    return this.#unrelatedFault;
   }
 
   removedBy(plan: Plan): string | undefined {
@@ -143,14 +143,14 @@ export class ControlPlane {
         break;
       case 'crash-enactor': {
         const enactor = `e${event.enactor}`;
-        this.#otherCause = `${enactor} was killed`;
+        this.#unrelatedFault = `${enactor} was killed`;
         cluster.markChart(`${enactor} is killed`);
         cluster.crash(enactor);
         cluster.after(event.forMs, () => cluster.restart(enactor));
         break;
       }
       case 'stop-planner':
-        this.#otherCause = 'there were no new plans for a while';
+        this.#unrelatedFault = 'there were no new plans for a while';
         cluster.markChart('the planner stops');
         cluster.pause(PLANNER);
         cluster.after(event.forMs, () => cluster.resume(PLANNER));
@@ -165,7 +165,7 @@ export class ControlPlane {
   deletePlanInUse(): void {
     const plan = Math.max(...[...this.#records.values()].map((record) => record.plan));
     this.deletedAtMs = this.#cluster.nowMs;
-    this.#otherCause = `plan ${plan} was deleted by hand`;
+    this.#unrelatedFault = `plan ${plan} was deleted by hand`;
     this.#cluster.markChart(`plan ${plan}, which is in use, is deleted by hand`);
     this.#cluster.invoke(DNS, 'removePlan', plan, 'console');
   }
@@ -267,7 +267,7 @@ export class ControlPlane {
       if (change.endpoint !== endpoint || change.plan !== newPlan) return undefined;
       const laggingCount = [...this.#records.values()].filter(({ plan }) => plan < newPlan).length;
       const wouldInterfere =
-        ++requests > 1 && laggingCount <= FEW_ENDPOINTS_LEFT && this.#plans.has(oldPlan);
+        ++requests > 1 && laggingCount <= LAGGING_ENDPOINTS_MAX && this.#plans.has(oldPlan);
       return wouldInterfere ? CHANGE_DELAY_MS : undefined;
     });
   }

@@ -59,7 +59,7 @@ export function expectFewRequests(cluster: DnsCluster, forMs: number): number {
     ruleId: 'too-many-requests',
     rule: `In normal operation there are at most ${REQUESTS_PER_S_MAX} requests a second (handout, The contract)`,
     evidence: `${requestsPerS.toFixed(1)} requests a second`,
-    lookAt: 'what does an enactor ask for when nothing has changed?',
+    hint: 'what does an enactor ask for when nothing has changed?',
   });
   return requestsPerS;
 }
@@ -73,7 +73,7 @@ function expectCaughtUp(cluster: DnsCluster, controlPlane: ControlPlane): void {
       ruleId: 'not-mended',
       rule: `An endpoint without addresses has some again within ${formatRoundedSeconds(STALE_MAX_MS)} (handout, The contract)`,
       evidence: `${formatRoundedSeconds(cluster.nowMs - controlPlane.deletedAtMs)} after plan ${emptyRecord.plan} was deleted, ${otherEmptyRecords.length + 1} endpoints still have it, ${emptyRecord.endpoint} among them; ${controlPlane.inconsistentRefusals} changes were refused`,
-      lookAt: 'what does an enactor do when its change is refused as inconsistent?',
+      hint: 'what does an enactor do when its change is refused as inconsistent?',
     });
   expectFresh(cluster, controlPlane, controlPlane.stalestRecord);
   if (controlPlane.planCount <= PLANS_MAX) return;
@@ -82,7 +82,7 @@ function expectCaughtUp(cluster: DnsCluster, controlPlane: ControlPlane): void {
     ruleId: 'plans-kept',
     rule: `At most ${PLANS_MAX} plans are kept (handout, The contract)`,
     evidence: `at ${formatRoundedSeconds(cluster.nowMs)} there are ${controlPlane.planCount} plans`,
-    lookAt: 'who removes the plans that nobody needs?',
+    hint: 'who removes the plans that nobody needs?',
   });
 }
 
@@ -99,7 +99,7 @@ function expectFresh(
     about: { keys: [endpoint] },
     rule: `An endpoint is never outdated for longer than ${formatRoundedSeconds(STALE_MAX_MS)} (handout, The contract)`,
     evidence: `at ${formatRoundedSeconds(cluster.nowMs)} ${endpoint} has plan ${plan}, given by ${writer} at ${formatRoundedSeconds(atMs)} in place of ${previousPlan}; the next one was published ${formatRoundedSeconds(staleForMs)} earlier, the newest is ${controlPlane.newestPlan}`,
-    lookAt:
+    hint:
       plan < previousPlan
         ? ROLLBACK_HINT
         : 'what keeps the enactors that run from giving it the newest plan?',
@@ -118,7 +118,7 @@ function expectAddresses(cluster: DnsCluster, controlPlane: ControlPlane): void 
     about: { keys: [endpoint] },
     rule: 'An endpoint always has addresses (handout, The contract)',
     evidence: `${endpoint} was given plan ${plan} by ${writer} at ${formatRoundedSeconds(atMs)}, when ${newestPlan} was the newest; at ${formatRoundedSeconds(cluster.nowMs)} that plan is gone, removed by ${controlPlane.removedBy(plan)}`,
-    lookAt:
+    hint:
       plan < previousPlan ? ROLLBACK_HINT : 'how does clean-up know that no endpoint has a plan?',
   });
 }

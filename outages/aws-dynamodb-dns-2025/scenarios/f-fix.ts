@@ -33,7 +33,7 @@ const OBSERVE_AFTER_MS = 30_000;
  */
 const STALL_MS = 90_000;
 const REPLIES_MAX = 14;
-const STALLS = 8;
+const STALL_COUNT = 8;
 /** After this long a plan is outdated beyond the limit, and usually not yet removed. */
 const OUTDATED_AFTER_MS = 42_000;
 /** Within this time a new plan is published, and an enactor sees it. */
@@ -71,14 +71,14 @@ function stallManyTimes(
   controlPlane: ControlPlane,
   matches: MessagePredicate = isChange,
 ): void {
-  const { draw } = cluster;
+  const { rng } = cluster;
   const runningEnactors = controlPlane.enactors.filter((enactor) => cluster.isUp(enactor));
-  for (let i = 0; i < STALLS; i++) {
+  for (let i = 0; i < STALL_COUNT; i++) {
     const enactor = runningEnactors[i % runningEnactors.length] as string;
     const [replyNumber, generations, extraMs] = [
-      draw.int(1, REPLIES_MAX),
-      draw.int(10, 11),
-      draw.real(0, 300),
+      rng.int(1, REPLIES_MAX),
+      rng.int(10, 11),
+      rng.real(0, 300),
     ];
     controlPlane.beforeReply(enactor, replyNumber, matches, () => {
       controlPlane.stallUntil(enactor, controlPlane.newestPlan, generations, extraMs);
@@ -93,9 +93,9 @@ function stallManyTimes(
 export function survivesLongStall(cluster: DnsCluster): void {
   const controlPlane = watchRecords(cluster);
   cluster.run(WARM_UP_MS);
-  const forMs = cluster.draw.real(30_000, 600_000);
+  const forMs = cluster.rng.real(30_000, 600_000);
   const stall = () => controlPlane.stall('e1', forMs);
-  controlPlane.beforeReply('e1', cluster.draw.int(1, REPLIES_MAX), matchAny, stall);
+  controlPlane.beforeReply('e1', cluster.rng.int(1, REPLIES_MAX), matchAny, stall);
   cluster.run(forMs + OBSERVE_AFTER_MS + 30_000);
   resumeBeforeRemoval(cluster, controlPlane, stallAtCall(cluster, 'plans'));
   resumeBeforeRemoval(cluster, controlPlane, stallAfterLostLease(cluster));
@@ -131,8 +131,8 @@ function resumeBeforeRemoval(
 export function survivesTwoStalls(cluster: DnsCluster): void {
   const controlPlane = watchRecords(cluster);
   cluster.run(WARM_UP_MS);
-  cluster.after(cluster.draw.real(0, 5000), () => controlPlane.stall('e1', 90_000));
-  cluster.after(cluster.draw.real(0, 5000), () => controlPlane.stall('e2', 70_000));
+  cluster.after(cluster.rng.real(0, 5000), () => controlPlane.stall('e1', 90_000));
+  cluster.after(cluster.rng.real(0, 5000), () => controlPlane.stall('e2', 70_000));
   cluster.run(90_000 + OBSERVE_AFTER_MS);
   stallDuringHandovers(cluster, controlPlane);
   stallAfterRenewals(cluster, controlPlane);
@@ -143,7 +143,7 @@ export function survivesTwoStalls(cluster: DnsCluster): void {
 export function survivesLostEnactor(cluster: DnsCluster): void {
   const controlPlane = watchRecords(cluster);
   cluster.run(WARM_UP_MS);
-  const crashedEnactor = cluster.draw.pick(controlPlane.enactors);
+  const crashedEnactor = cluster.rng.pick(controlPlane.enactors);
   cluster.markChart(`${crashedEnactor} is gone for good`);
   cluster.crash(crashedEnactor);
   cluster.run(OBSERVE_AFTER_MS);
@@ -195,7 +195,7 @@ export function survivesLateChanges(cluster: DnsCluster): void {
   cluster.filter((message) => {
     const isTarget =
       message.kind === 'request' && isChange(message) && cluster.nowMs >= notBeforeMs;
-    if (!isTarget || !cluster.draw.chance(0.2)) return undefined;
+    if (!isTarget || !cluster.rng.chance(0.2)) return undefined;
     // Each delayed change costs its enactor a round. An enactor that works alone, under a lease,
     // needs complete rounds in between.
     notBeforeMs = cluster.nowMs + 2 * NEXT_PLAN_MS;
@@ -399,7 +399,7 @@ export function survivesLostCalls(cluster: DnsCluster): void {
     cluster.filter(undefined);
     cluster.run(STALE_MAX_MS + NEXT_PLAN_MS);
   };
-  const endpoint = `endpoint-${cluster.draw.int(1, 12)}`;
+  const endpoint = `endpoint-${cluster.rng.int(1, 12)}`;
   const targetsEndpoint = ({ args }: WireMessage) => Object(args).endpoint === endpoint;
   const isLostChange = (message: WireMessage) => isChange(message) && targetsEndpoint(message);
   dropMessages(`changes of ${endpoint}`, LOSS_DURATION_MS, isLostChange);
@@ -411,7 +411,7 @@ export function survivesLostCalls(cluster: DnsCluster): void {
   for (const forMs of [
     ENVELOPE.longestFaultMs,
     STALL_MS,
-    cluster.draw.int(STALL_MS, LOSS_DURATION_MS),
+    cluster.rng.int(STALL_MS, LOSS_DURATION_MS),
   ])
     dropMessages('all calls of the enactors', forMs, ({ method }) => method !== 'publish');
   expectFewRequests(cluster, WARM_UP_MS);

@@ -34,7 +34,7 @@ export const hunts: readonly Hunt<DnsRaceContract>[] = [
     id: 'H1',
     title: 'under all faults of the contract, endpoints have addresses and a recent plan',
     needs: ['F'],
-    lookAt: 'which of the faults in the story does your code not expect?',
+    hint: 'which of the faults in the story does your code not expect?',
     ...randomFaults,
   },
 ];
@@ -65,7 +65,7 @@ function inject(cluster: DnsCluster, episode: Episode): void {
       interceptCall(
         cluster,
         episode,
-        cluster.draw.pick(['request', 'reply'] as const),
+        cluster.rng.pick(['request', 'reply'] as const),
         (message) => {
           cluster.markChart(`a ${message.kind} of ${message.method} to ${message.to} is lost`);
           return 'drop';

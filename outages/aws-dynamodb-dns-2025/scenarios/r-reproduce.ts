@@ -44,7 +44,7 @@ function runTrigger(cluster: DnsCluster): ControlPlane {
     ruleId: 'no-empty-record',
     rule: 'The goal: endpoints are left without addresses (handout, The contract)',
     evidence: `at ${formatRoundedSeconds(cluster.nowMs)} all 12 endpoints have addresses; the oldest plan in use is ${plan}, the newest ${controlPlane.newestPlan}, outdated for ${formatRoundedSeconds(staleForMs)}`,
-    lookAt: 'how old must a plan that is still being written be before somebody removes it?',
+    hint: 'how old must a plan that is still being written be before somebody removes it?',
   });
   return controlPlane;
 }
@@ -59,14 +59,14 @@ export function staysEmpty(cluster: DnsCluster): void {
       ruleId: 'heals',
       rule: 'The goal: with every process running, endpoints stay without addresses for three minutes (handout, The contract)',
       evidence: `at ${formatRoundedSeconds(cluster.nowMs)} all have addresses again; ${initialEmptyRecords.length} were without`,
-      lookAt: 'what does the next round of an enactor do to an endpoint whose plan is gone?',
+      hint: 'what does the next round of an enactor do to an endpoint whose plan is gone?',
     });
   }
-  cluster.expect(controlPlane.otherCause === undefined, {
+  cluster.expect(controlPlane.unrelatedFault === undefined, {
     ruleId: 'other-cause',
     rule: 'The goal: every process ran, and nobody deleted a plan by hand (handout, The contract)',
-    evidence: `endpoints have no addresses, but ${controlPlane.otherCause}`,
-    lookAt: 'which of the processes was only late?',
+    evidence: `endpoints have no addresses, but ${controlPlane.unrelatedFault}`,
+    hint: 'which of the processes was only late?',
   });
   const [emptyRecord] = controlPlane.emptyRecords;
   if (emptyRecord === undefined) return;
@@ -79,19 +79,19 @@ export function staysEmpty(cluster: DnsCluster): void {
     ruleId: 'no-old-plan',
     rule: 'The goal: the plan that was written last is more than ten generations old (handout, The contract)',
     evidence: `${endpoint} was given plan ${plan} by ${writer} at ${formatRoundedSeconds(atMs)}, when ${newestPlan} was the newest`,
-    lookAt: 'how many plans come while an enactor stalls?',
+    hint: 'how many plans come while an enactor stalls?',
   });
   cluster.expect(remover !== writer && remover.startsWith('e'), {
     ruleId: 'no-clean-up',
     rule: 'The goal: another enactor has removed the plan, as its clean-up is meant to (handout, The contract)',
     evidence: `plan ${plan} of ${endpoint} was written by ${writer} and removed by ${remover}`,
-    lookAt: 'who removes old plans, and when?',
+    hint: 'who removes old plans, and when?',
   });
   cluster.expect(controlPlane.inconsistentRefusals - inconsistentRefusals >= 10, {
     ruleId: 'not-stuck',
     rule: 'The goal: the enactors try again and again, and are refused (handout, The contract)',
     evidence: `${controlPlane.inconsistentRefusals - inconsistentRefusals} changes were refused in three minutes`,
-    lookAt: 'what does a change need to know about the previous plan?',
+    hint: 'what does a change need to know about the previous plan?',
   });
 }
 
@@ -105,7 +105,7 @@ export function repairedByHand(cluster: DnsCluster): void {
       ruleId: 'breaks-again',
       rule: 'The goal: once the records are repaired by hand, everything works again (handout, The contract)',
       evidence: `${second + 1} s later ${controlPlane.emptyRecords.length} endpoints have no addresses, and ${endpoint} has been outdated for ${formatRoundedSeconds(staleForMs)}`,
-      lookAt: 'is your trigger over by then?',
+      hint: 'is your trigger over by then?',
     });
   }
 }

@@ -72,7 +72,7 @@ function expectSuccessor(cluster: StoreCluster, topology: Topology, situation: s
     about: { sinceMs: cutAtMs },
     rule: NEW_LEADER_RULE,
     evidence: `since ${formatRoundedSeconds(cutAtMs)} the leader ${leader} ${situation}, and nobody was elected`,
-    lookAt: hintForNoSuccessor(store, leader, cutAtMs),
+    hint: hintForNoSuccessor(store, leader, cutAtMs),
   });
   cluster.run(STABLE_LEADER_MS);
   expectNoElection(cluster, store, fromMs);

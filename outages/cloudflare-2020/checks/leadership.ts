@@ -32,7 +32,7 @@ export function membersLeaderFirst(
   store: Store,
 ): readonly [number, number, number, number, number] {
   const leader = Number(store.leader.slice(1));
-  const followers = cluster.draw.shuffle([1, 2, 3, 4, 5]).filter((n) => n !== leader);
+  const followers = cluster.rng.shuffle([1, 2, 3, 4, 5]).filter((n) => n !== leader);
   return [leader, ...followers] as [number, number, number, number, number];
 }
 
@@ -56,7 +56,7 @@ export function startStore(
     ruleId: 'no-leader',
     rule: `${formatRoundedSeconds(FIRST_LEADER_MS)} after the start somebody leads (handout, The contract)`,
     evidence: `nobody does, and the highest term is ${store.term}`,
-    lookAt: 'who may campaign, after how long, and whose consent does it wait for?',
+    hint: 'who may campaign, after how long, and whose consent does it wait for?',
   });
   cluster.run(WARM_UP_MS);
   return store;
@@ -94,8 +94,7 @@ export function expectRecoveryAfterHeal(
     about: { sinceMs: cluster.nowMs - AFTER_HEAL_MS },
     rule: `In the ${formatRoundedSeconds(AFTER_HEAL_MS)} after the switch has recovered, ${formatPercent(AFTER_HEAL_PERCENT)} of the reports or more are written (handout, The contract)`,
     evidence: `from ${formatRoundedSeconds(cluster.nowMs - AFTER_HEAL_MS)} to ${formatRoundedSeconds(cluster.nowMs)} it was ${formatPercent(writtenPercent)}; ${describeElections(store, fromMs)}`,
-    lookAt:
-      'what did the members that were cut off do meanwhile, and what do the others make of it now?',
+    hint: 'what did the members that were cut off do meanwhile, and what do the others make of it now?',
   });
 }
 
@@ -142,7 +141,7 @@ export function expectNewLeader(
       about: { sinceMs: fromMs - NEW_LEADER_MS },
       rule: NEW_LEADER_RULE,
       evidence: `${situation}; ${previousLeader} led before. From ${formatRoundedSeconds(fromMs)} to ${formatRoundedSeconds(cluster.nowMs)} ${writeSummary}; ${describeElections(store, fromMs - NEW_LEADER_MS)}`,
-      lookAt: hintForNoSuccessor(store, previousLeader, fromMs - NEW_LEADER_MS),
+      hint: hintForNoSuccessor(store, previousLeader, fromMs - NEW_LEADER_MS),
     },
   );
   expectNoElection(cluster, store, fromMs);
@@ -161,7 +160,7 @@ export function expectFailovers(cluster: Cluster<PartialPartitionContract>, stor
       about: { sinceMs: fromMs },
       rule: `${formatRoundedSeconds(FAILOVER_MS)} after a leader has died, another one leads, as long as a majority is left (handout, The contract)`,
       evidence: `after ${formatRoundedSeconds(fromMs)} no report was written for ${formatRoundedSeconds(gapMs)}; ${5 - crashCount} of 5 members are left; ${describeElections(store, fromMs)}`,
-      lookAt: 'who may campaign, after how long, and whose consent does it wait for?',
+      hint: 'who may campaign, after how long, and whose consent does it wait for?',
     });
   }
 }
@@ -178,7 +177,7 @@ export function expectWriteAvailability(
     about: { sinceMs: fromMs },
     rule: `While a majority hears the leader, ${formatPercent(HEALTHY_PERCENT)} of the reports are written (handout, The contract)`,
     evidence: `from ${formatRoundedSeconds(fromMs)} to ${formatRoundedSeconds(cluster.nowMs)} it was ${formatPercent(writtenPercent)}; ${describeElections(store, fromMs)}`,
-    lookAt: hintForDeposedLeader(store, fromMs),
+    hint: hintForDeposedLeader(store, fromMs),
   });
 }
 
@@ -198,6 +197,6 @@ export function expectNoElection(
       firstElection === undefined
         ? `${timeRange} ${store.leader} stopped leading, and nobody was elected`
         : `${timeRange} ${describeElections(store, fromMs)}; the first of them was ${firstElection.name} at ${formatRoundedSeconds(firstElection.atMs)}, in term ${firstElection.term}`,
-    lookAt: hintForDeposedLeader(store, fromMs),
+    hint: hintForDeposedLeader(store, fromMs),
   });
 }

@@ -1,7 +1,7 @@
 /** How many seeds `lab test` and `lab grade` run for a scenario. */
 
 /** The seed counts for most scenarios. */
-export const SEEDS = { test: 2, grade: 5 };
+export const SCRIPTED_SEEDS = { test: 2, grade: 5 };
 
 /** The seed counts for the two scenarios whose runs take longest. */
 export const LONG_RUN_SEEDS = { test: 1, grade: 5 };

@@ -38,7 +38,7 @@ export class Store {
   readonly #writtenAtMs: number[] = [];
   readonly #failedAtMs: number[] = [];
   readonly #promotions: { readonly name: string; readonly atMs: number }[] = [];
-  #otherCause: string | undefined;
+  #unrelatedFault: string | undefined;
 
   /** With `reports: false` the databases write nothing. */
   constructor(cluster: Cluster<PartialPartitionContract>, { reports = true } = {}) {
@@ -77,8 +77,8 @@ export class Store {
   }
 
   /** A fault of the trigger other than a cut link, if there was one. */
-  get otherCause(): string | undefined {
-    return this.#otherCause;
+  get unrelatedFault(): string | undefined {
+    return this.#unrelatedFault;
   }
 
   /** The percentage of reports completed since `fromMs` that were written successfully. */
@@ -128,17 +128,17 @@ export class Store {
         this.#cutBothWays(`n${event.a}`, `n${event.b}`);
         break;
       case 'isolate':
-        this.#otherCause ??= `n${event.a} could speak to nobody for ${seconds}`;
+        this.#unrelatedFault ??= `n${event.a} could speak to nobody for ${seconds}`;
         cluster.markChart(`all links of n${event.a} are dead`);
         this.#cutBothWays(`n${event.a}`, this.#peersOf(`n${event.a}`));
         break;
       case 'hang':
-        this.#otherCause ??= `n${event.a} hung for ${seconds}`;
+        this.#unrelatedFault ??= `n${event.a} hung for ${seconds}`;
         cluster.markChart(`n${event.a} hangs`);
         cluster.pause(`n${event.a}`);
         break;
       case 'slow':
-        this.#otherCause ??= `every message took ${event.byMs} ms for ${seconds}`;
+        this.#unrelatedFault ??= `every message took ${event.byMs} ms for ${seconds}`;
         cluster.markChart(`messages between members take ${event.byMs} ms`);
         cluster.filter(({ from, to }) => {
           return this.members.includes(from) && this.members.includes(to) ? event.byMs : undefined;

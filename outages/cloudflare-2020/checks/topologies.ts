@@ -2,7 +2,7 @@
  * The network topologies that a partly failed switch can produce. Members are named by role: 1 is
  * the leader, and each run assigns 2 to 5 to the others.
  */
-import type { Draw } from 'faultlab';
+import type { Rng } from 'faultlab';
 import type { Link } from './store.ts';
 
 export type Topology = {
@@ -25,14 +25,14 @@ function leavesLeaderMajority({ dead, oneWay = [] }: Topology): boolean {
 }
 
 /** Draws a topology that leaves the leader a majority. Each link is intact, dead, or one-way. */
-export function drawTopology(draw: Draw): Topology {
+export function drawTopology(rng: Rng): Topology {
   for (;;) {
-    const faultProbability = draw.pick([0.3, 0.6]);
-    const faultyLinks = ALL_LINKS.filter(() => draw.chance(faultProbability));
-    const dead = faultyLinks.filter(() => draw.chance(0.6));
+    const faultProbability = rng.pick([0.3, 0.6]);
+    const faultyLinks = ALL_LINKS.filter(() => rng.chance(faultProbability));
+    const dead = faultyLinks.filter(() => rng.chance(0.6));
     const oneWay = faultyLinks
       .filter((link) => !dead.includes(link))
-      .map(([a, b]): Link => (draw.chance(0.5) ? [a, b] : [b, a]));
+      .map(([a, b]): Link => (rng.chance(0.5) ? [a, b] : [b, a]));
     if (leavesLeaderMajority({ dead, oneWay })) return { dead, oneWay };
   }
 }

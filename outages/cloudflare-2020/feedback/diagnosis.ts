@@ -34,7 +34,7 @@ function roundsOf(trace: Trace): (TimelineEntry & { node: NodeId })[] {
  * Formats when each member last received AppendEntries, or when its last reply reached a leader:
  * `n1 at 6.930, n4 at 5.100`.
  */
-function describeLastHeard(trace: Trace, kind: 'request' | 'reply'): string {
+function describeLastContact(trace: Trace, kind: 'request' | 'reply'): string {
   const lastContactMs = new Map<NodeId, number>();
   for (const { atMs, details } of trace)
     if (
@@ -85,7 +85,7 @@ export function diagnose({ finding, about, trace }: FailedRun): Diagnosis | unde
     return {
       title: `When ${node} stepped down`,
       moments: [
-        { atMs, text: `it was last answered by ${describeLastHeard(earlierTrace, 'reply')}` },
+        { atMs, text: `it was last answered by ${describeLastContact(earlierTrace, 'reply')}` },
       ],
     };
   const lastRounds = rounds.filter((round) => round.node === node && round.atMs <= atMs).slice(-3);
@@ -97,7 +97,7 @@ export function diagnose({ finding, about, trace }: FailedRun): Diagnosis | unde
         .filter((change) => change.node === node && change.atMs <= atMs)
         .slice(-3)
         .map(eventEntry),
-      { atMs, text: `a leader was last heard by ${describeLastHeard(earlierTrace, 'request')}` },
+      { atMs, text: `a leader was last heard by ${describeLastContact(earlierTrace, 'request')}` },
     ],
   };
 }

@@ -24,8 +24,8 @@ import {
   startStore,
   WARM_UP_MS,
 } from '../checks/leadership.ts';
-import { StudentRaft } from '../checks/own-raft.ts';
 import type { Link } from '../checks/store.ts';
+import { StudentRaft } from '../checks/student-raft.ts';
 import type { PartialPartitionContract } from '../checks/types.ts';
 
 /** The student's Raft has shorter timeouts, and gets half as long. */
@@ -33,7 +33,7 @@ const STUDENT_RAFT_CUT_MS = 14_000;
 
 /** Draws three links, so that every member is an endpoint of one or two of them. */
 function drawThreeLinks(cluster: Cluster<PartialPartitionContract>): readonly Link[] {
-  const [a = 1, b = 2, c = 3, d = 4, e = 5] = cluster.draw.shuffle([1, 2, 3, 4, 5]);
+  const [a = 1, b = 2, c = 3, d = 4, e = 5] = cluster.rng.shuffle([1, 2, 3, 4, 5]);
   return [
     [a, b],
     [b, c],
@@ -50,7 +50,7 @@ export function threeDeadLinks(cluster: Cluster<PartialPartitionContract>): void
     ruleId: 'promoted',
     rule: 'No database gets another primary while its own is well (handout, The contract)',
     evidence: `the replica of ${store.promotions[0]?.name} was promoted at ${formatRoundedSeconds(store.promotions[0]?.atMs ?? 0)}`,
-    lookAt: 'how much of what it reported was written?',
+    hint: 'how much of what it reported was written?',
   });
 }
 
@@ -91,7 +91,7 @@ export function leaderInboundCut(cluster: Cluster<PartialPartitionContract>): vo
 }
 
 /** F5: the leader crashes, and then so does its successor. */
-export function leadersDie(cluster: Cluster<PartialPartitionContract>): void {
+export function successiveLeaderCrashes(cluster: Cluster<PartialPartitionContract>): void {
   const store = startStore(cluster);
   expectLeaderSurvives(cluster, store, drawThreeLinks(cluster), CUT_MS / 2);
   expectFailovers(cluster, store);
@@ -214,7 +214,7 @@ export function failedCandidate(cluster: Cluster<PartialPartitionContract>): voi
     rule: NEW_LEADER_RULE,
     about: { sinceMs: crashedAtMs },
     evidence: `${oldLeader} died at ${formatRoundedSeconds(crashedAtMs)}; three members hear each other, and nobody was elected`,
-    lookAt: 'who could win an election now, does it ask, and who refuses it?',
+    hint: 'who could win an election now, does it ask, and who refuses it?',
   });
   const [follower = ''] = without(store.members, oldLeader, candidate, store.leader);
   const fromMs = cluster.nowMs;

@@ -63,7 +63,7 @@ export function everyTopology(cluster: StoreCluster): void {
   for (const topology of [...topologies, ONE_WAY_PARTITION])
     keepLeader(cluster, { ...topology, seconds: TOPOLOGY_DURATION_S });
   for (const seconds of [1, 3, TOPOLOGY_DURATION_S])
-    keepLeader(cluster, { ...drawTopology(cluster.draw), seconds });
+    keepLeader(cluster, { ...drawTopology(cluster.rng), seconds });
 }
 
 /**
@@ -80,7 +80,7 @@ const MAJORITY_LOSSES: readonly LossOfMajority[] = [
 
 export function everyLossOfMajority(cluster: StoreCluster): void {
   const store = startStore(cluster, { reports: pickBySeed(cluster, [true, false]) });
-  for (const majorityLoss of cluster.draw.shuffle(MAJORITY_LOSSES))
+  for (const majorityLoss of cluster.rng.shuffle(MAJORITY_LOSSES))
     replaceLeader(cluster, { how: majorityLoss });
   keepLeader(cluster, { ...ONE_WAY_PARTITION, seconds: TOPOLOGY_DURATION_S });
   for (const majorityLoss of ['hears nobody', 'reaches nobody'] as const)

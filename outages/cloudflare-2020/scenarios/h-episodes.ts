@@ -2,14 +2,14 @@
  * The hunts. The first runs random episodes. They must follow each other, and are relative to the
  * current leader, so the plan is a list of them and does not come from `swarm()`.
  */
-import { type Hunt, planned } from 'faultlab';
+import { definePlan, type Hunt } from 'faultlab';
 import { pickBySeed } from '../../../labs/kit/cases.ts';
 import { ENVELOPE, NODES } from '../checks/envelope.ts';
 import { keepLeader, loseMessages, replaceLeader } from '../checks/episodes.ts';
 import { startStore } from '../checks/leadership.ts';
 import { drawTopology } from '../checks/topologies.ts';
 import type { PartialPartitionContract } from '../checks/types.ts';
-import { leadersDie } from './f-fix.ts';
+import { successiveLeaderCrashes } from './f-fix.ts';
 
 const EPISODES_MAX = 4;
 const { inputs } = ENVELOPE;
@@ -19,17 +19,17 @@ export const hunts: readonly Hunt<PartialPartitionContract>[] = [
     id: 'H1',
     title: 'the contract holds in any series of faults of the switch',
     needs: ['F'],
-    lookAt: 'what does a member remember from one fault when the next one comes?',
+    hint: 'what does a member remember from one fault when the next one comes?',
     nodes: ENVELOPE.sizes[0],
     envelope: ENVELOPE,
     prepare: (cluster) => void startStore(cluster, { reports: pickBySeed(cluster, [true, false]) }),
     // An episode lets time pass, and the next step begins when it is over.
-    ...planned({ keepLeader, replaceLeader, loseMessages }, (draw) =>
-      Array.from({ length: draw.int(1, EPISODES_MAX) }, () => {
-        const seconds = draw.pick(inputs.seconds);
-        if (draw.chance(0.6)) return { atMs: 0, do: 'keepLeader', ...drawTopology(draw), seconds };
-        if (draw.chance(0.3)) return { atMs: 0, do: 'loseMessages', seconds };
-        return { atMs: 0, do: 'replaceLeader', how: draw.pick(inputs.how) };
+    ...definePlan({ keepLeader, replaceLeader, loseMessages }, (rng) =>
+      Array.from({ length: rng.int(1, EPISODES_MAX) }, () => {
+        const seconds = rng.pick(inputs.seconds);
+        if (rng.chance(0.6)) return { atMs: 0, do: 'keepLeader', ...drawTopology(rng), seconds };
+        if (rng.chance(0.3)) return { atMs: 0, do: 'loseMessages', seconds };
+        return { atMs: 0, do: 'replaceLeader', how: rng.pick(inputs.how) };
       }),
     ),
     run: () => {},
@@ -38,8 +38,8 @@ export const hunts: readonly Hunt<PartialPartitionContract>[] = [
     id: 'H2',
     title: 'whichever members die, and whoever times out first, a leader follows in time',
     needs: ['F'],
-    lookAt: 'what happens when two members try at the same moment?',
+    hint: 'what happens when two members try at the same moment?',
     nodes: NODES,
-    run: leadersDie,
+    run: successiveLeaderCrashes,
   },
 ];

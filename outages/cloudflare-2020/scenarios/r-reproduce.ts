@@ -59,7 +59,7 @@ function runTrigger(cluster: Cluster<PartialPartitionContract>): TriggerResult {
     evidence: isLongEnough
       ? `from ${formatRoundedSeconds(fromMs)} to ${formatRoundedSeconds(untilMs)} it was ${formatPercent(failedPercent)}; ${describeLeadership(store, fromMs)}`
       : `all of it holds for ${formatRoundedSeconds(Math.max(0, untilMs - fromMs))} only`,
-    lookAt: 'who does not hear the leader, and is the next one any better off?',
+    hint: 'who does not hear the leader, and is the next one any better off?',
   });
   return { store, events, fromMs, untilMs, leaders };
 }
@@ -80,7 +80,7 @@ function expectValidMembers(cluster: Cluster<PartialPartitionContract>, events: 
     ruleId: 'trigger-budget',
     rule: 'A trigger keeps to its budget (handout, Part R)',
     evidence: `${JSON.stringify(invalidEvent)}: a and b are the numbers of members, 1 … 5, and a link has two ends`,
-    lookAt: 'between which two members is the link?',
+    hint: 'between which two members is the link?',
   });
 }
 
@@ -98,30 +98,30 @@ export function leaderChurn(cluster: Cluster<PartialPartitionContract>): void {
   cluster.reportMetric(
     `${formatPercent(failedPercent)} of the reports not written; ${leaders} leaders in ${formatRoundedSeconds(untilMs - fromMs)}; term ${store.term}`,
   );
-  cluster.expect(store.otherCause === undefined, {
+  cluster.expect(store.unrelatedFault === undefined, {
     ruleId: 'other-cause',
     rule: 'The goal: some links carry nothing; every member runs, and each can still speak to another (handout, The contract)',
-    evidence: `reports are not written, but ${store.otherCause}`,
-    lookAt: 'what did the switch do, and what did it not do?',
+    evidence: `reports are not written, but ${store.unrelatedFault}`,
+    hint: 'what did the switch do, and what did it not do?',
   });
   const hub = [1, 2, 3, 4, 5].find((n) => events.every((event) => !cutsLinkOf(event, n)));
   cluster.expect(hub === undefined, {
     ruleId: 'somebody-reaches-all',
     rule: 'The goal: each member fails to reach at least one other (handout, The contract)',
     evidence: `n${hub} reaches all of them: chance has not elected it for ${formatRoundedSeconds(untilMs - fromMs)}, and once it does, it leads for good`,
-    lookAt: 'whom would everybody hear?',
+    hint: 'whom would everybody hear?',
   });
   cluster.expect(recentElectionCount >= ELECTIONS_MIN, {
     ruleId: 'leaders-stay',
     rule: `The goal: in ${formatRoundedSeconds(OUTAGE_MIN_MS)} ${ELECTIONS_MIN} leaders or more are elected (handout, The contract)`,
     evidence: `in the last ${formatRoundedSeconds(OUTAGE_MIN_MS)} before ${formatRoundedSeconds(untilMs)} there were ${recentElectionCount}`,
-    lookAt: 'whom does the leader not reach, and what does that member do?',
+    hint: 'whom does the leader not reach, and what does that member do?',
   });
   cluster.expect(store.promotions.length === 2, {
     ruleId: 'nobody-promoted',
     rule: 'The goal: both databases get another primary, though theirs were well (handout, The contract)',
     evidence: `${store.promotions.length === 0 ? 'none did' : `only ${store.promotions[0]?.name} did`}`,
-    lookAt: 'how long must the store be of little use for that?',
+    hint: 'how long must the store be of little use for that?',
   });
   cluster.run(triggerEndMs(events) + RECOVERY_MS - cluster.nowMs);
   const writtenPercent = store.writtenPercent(cluster.nowMs - RECOVERY_MS / 2);
@@ -129,7 +129,7 @@ export function leaderChurn(cluster: Cluster<PartialPartitionContract>): void {
     ruleId: 'not-over',
     rule: `The goal: ${formatRoundedSeconds(RECOVERY_MS)} after the switch has recovered, all reports are written again (handout, The contract)`,
     evidence: `at ${formatRoundedSeconds(cluster.nowMs)} it is ${formatPercent(writtenPercent)}`,
-    lookAt: 'what is still dead?',
+    hint: 'what is still dead?',
   });
 }
 
@@ -154,7 +154,7 @@ export function triggerIsMinimal(cluster: Cluster<PartialPartitionContract>): vo
       ruleId: 'superfluous',
       rule: `The goal: with any one of its events left out, the trigger does no lasting harm: soon somebody leads whom all hear, and stays for ${formatRoundedSeconds(STABLE_LEADER_MS)} (handout, The contract)`,
       evidence: `without ${describeFault(omittedEvent)}, ${describeLeadership(store, fromMs)}, and none has led for ${formatRoundedSeconds(STABLE_LEADER_MS)} by ${formatRoundedSeconds(cluster.nowMs)}`,
-      lookAt: 'which of your dead links does nobody miss?',
+      hint: 'which of your dead links does nobody miss?',
     });
     for (const event of remainingEvents) store.endFault(event);
     cluster.run(PAUSE_MS);

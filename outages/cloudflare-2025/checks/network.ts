@@ -46,7 +46,7 @@ export class Network {
   readonly #sentVersions = new Map<string, number>();
   #crashes = 0;
   #changedShards = 0;
-  #otherCause: string | undefined;
+  #unrelatedFault: string | undefined;
   /** Transforms the features that the database returns, while a fault is active. */
   #transform: ((features: readonly Feature[]) => readonly Feature[]) | undefined;
 
@@ -126,8 +126,8 @@ export class Network {
   }
 
   /** A fault of the trigger other than a change of permissions, if there was one. */
-  get otherCause(): string | undefined {
-    return this.#otherCause;
+  get unrelatedFault(): string | undefined {
+    return this.#unrelatedFault;
   }
 
   injectFault(event: FaultEvent): void {
@@ -138,20 +138,20 @@ export class Network {
         break;
       case 'double-features':
         cluster.markChart('bots are known by twice the number of features');
-        this.#otherCause = 'bots were known by twice the number of features';
+        this.#unrelatedFault = 'bots were known by twice the number of features';
         this.#setFeatureFactor(2);
         cluster.after(event.forMs, () => this.#setFeatureFactor(1));
         break;
       case 'restart-edges': {
         const count = Math.round(event.share * this.edges.length);
         cluster.markChart(`${count} edges are restarted`);
-        this.#otherCause = `${count} edges were restarted by hand`;
-        this.restart(cluster.draw.shuffle(this.edges).slice(0, count));
+        this.#unrelatedFault = `${count} edges were restarted by hand`;
+        this.restart(cluster.rng.shuffle(this.edges).slice(0, count));
         break;
       }
       case 'stop-generator':
         cluster.markChart(`no new files for ${event.forMs / 1000} s`);
-        this.#otherCause = `there were no new files for ${event.forMs / 1000} s`;
+        this.#unrelatedFault = `there were no new files for ${event.forMs / 1000} s`;
         cluster.pause(GENERATOR);
         cluster.after(event.forMs, () => cluster.resume(GENERATOR));
         break;
@@ -160,8 +160,8 @@ export class Network {
 
   /** Changes the permissions of one shard after another, in random order. */
   changePermissions(shards: number, everyMs: number, copies: number = COPIES): void {
-    const { draw } = this.#cluster;
-    const order = draw.shuffle(Array.from({ length: SHARDS }, (_, i) => i + 1)).slice(0, shards);
+    const { rng } = this.#cluster;
+    const order = rng.shuffle(Array.from({ length: SHARDS }, (_, i) => i + 1)).slice(0, shards);
     order.forEach((shard, i) => {
       this.#cluster.after(i * everyMs, () => {
         this.#changedShards++;
@@ -203,10 +203,10 @@ export class Network {
 
   /** Restarts a quarter of the edges, one after another, within the time of one file. */
   restartQuarterOfEdges(): void {
-    const { draw } = this.#cluster;
+    const { rng } = this.#cluster;
     this.#cluster.markChart('a quarter of the edges are restarted, one after another');
-    for (const edge of draw.shuffle(this.edges).slice(0, this.edges.length / 4))
-      this.#cluster.after(draw.real(0, FILE_EVERY_MS), () => this.restart([edge]));
+    for (const edge of rng.shuffle(this.edges).slice(0, this.edges.length / 4))
+      this.#cluster.after(rng.real(0, FILE_EVERY_MS), () => this.restart([edge]));
   }
 
   restartCanary(): void {

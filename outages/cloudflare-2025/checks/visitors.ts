@@ -64,10 +64,10 @@ function runOnePeriod(cluster: EdgeCluster, network: Network, { botsMayPass = fa
       evidence: isDown
         ? `in the ${seconds} s before ${formatRoundedSeconds(cluster.nowMs)}, ${percent(answeredShare)} were answered; edges went down ${network.crashes - crashes} ×`
         : `in the ${seconds} s before ${formatRoundedSeconds(cluster.nowMs)}, ${percent(correctShare)} were; ${botsMayPass ? 'new bots may still pass, but' : `${counts.botsPassed} bots passed, and`} ${counts.peopleBlocked} people were blocked; the newest file is ${newestVersion}, and ${laggingEdges} edges have one that is three or more older`,
-      lookAt: isDown
+      hint: isDown
         ? 'what may be wrong with a file, and what does an edge do then?'
         : hintForMisclassification(network, counts, CORRECT_SHARE_MIN),
-      picture: lastCalls(cluster, { title: 'of the rollout', pick: () => true, summarize }),
+      diagram: lastCalls(cluster, { title: 'of the rollout', pick: () => true, summarize }),
     });
 }
 
@@ -87,11 +87,11 @@ function expectEveryEdgeHealthy(cluster: EdgeCluster, network: Network): void {
       ruleId: 'edge-left-behind',
       rule: `No edge fails or misjudges a fifth of its visitors for ${formatRoundedSeconds(EDGE_UNHEALTHY_MAX_MS)} on end (handout, The contract)`,
       evidence: `${edge} has done so since ${formatRoundedSeconds(cluster.nowMs - forMs)}, and now judges ${percent(correctShare)} rightly; it was last sent ${sentVersion === 0 ? 'no file' : `file ${sentVersion}`}, and the newest is ${newestVersion}`,
-      lookAt:
+      hint:
         sentVersion < newestVersion - 1
           ? 'why does your rollout leave this edge out?'
           : 'this edge gets new files: what keeps it from using them?',
-      picture: lastCalls(cluster, {
+      diagram: lastCalls(cluster, {
         title: `to ${edge}`,
         pick: ({ to }) => to === edge,
         summarize,

@@ -52,7 +52,7 @@ export function diagnose({ finding: { ruleId, atMs }, trace }: FailedRun): Diagn
     moments: rollouts
       .slice(-2)
       .map((rollout) => ({ atMs: rollout.atMs, text: describeFile(rollout) })),
-    lookAt:
+    hint:
       hintForStalledRollout(rollouts, atMs) ??
       (lastRollout.flaw
         ? hintForBadFile(lastRollout, hasRecentRestart)

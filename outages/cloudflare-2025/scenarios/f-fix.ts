@@ -24,7 +24,7 @@ import { FEATURES_MAX } from '../contract.ts';
  */
 const OBSERVE_AFTER_MS = 8 * FILE_EVERY_MS;
 /** How many bad files and then good ones each round has. Seeds cycle through the patterns. */
-const PATTERNS = [
+const BAD_FILE_PATTERNS = [
   { bad: 2, good: 2, rounds: 2 },
   { bad: 3, good: 3, rounds: 2 },
   { bad: 1, good: 1, rounds: 6 },
@@ -55,7 +55,7 @@ export function survivesDuplicates(copies: number) {
 export function survivesBadFiles(badFile: BadFile) {
   return (cluster: EdgeCluster): void => {
     const network = startWithNewPermissions(cluster);
-    const { bad, good, rounds } = pickBySeed(cluster, PATTERNS);
+    const { bad, good, rounds } = pickBySeed(cluster, BAD_FILE_PATTERNS);
     for (let round = 0; round < rounds; round++) {
       beginBadFiles(cluster, badFile);
       runChecked(cluster, bad * FILE_EVERY_MS);
@@ -181,7 +181,7 @@ export function survivesEveryBadFile(cluster: EdgeCluster): void {
   if (!areDownFromStart) crashEdges();
   network.setCopies(4);
   const plausibleBadFiles = new Array<BadFile>(3).fill('features of another product');
-  for (const badFile of cluster.draw.shuffle([...ENVELOPE.inputs.badFile, ...plausibleBadFiles]))
+  for (const badFile of cluster.rng.shuffle([...ENVELOPE.inputs.badFile, ...plausibleBadFiles]))
     survivesBadFilesInARow(cluster, badFile, 1);
   network.setFeatureTransform(
     `good files have ${FEATURES_MAX} features`,

@@ -29,13 +29,13 @@ export const hunts: readonly Hunt<FeatureFileContract>[] = [
     id: 'H1',
     title: 'whatever files come, and in any order, visitors are judged rightly',
     needs: ['F'],
-    lookAt: 'which of the faults in the story does your code not expect?',
+    hint: 'which of the faults in the story does your code not expect?',
     ...randomFaults,
   },
 ];
 
 function runEpisode(cluster: EdgeCluster, episode: Episode): void {
-  const { draw } = cluster;
+  const { rng } = cluster;
   const network = networkOf(cluster);
   const hasCrashedEdges = !network.edges.every((edge) => cluster.isUp(edge));
   network.setCopies(episode.copies);
@@ -53,14 +53,13 @@ function runEpisode(cluster: EdgeCluster, episode: Episode): void {
       restoreFeatures(cluster);
       return;
     case 'all bots are new':
-      expectNewBotsDetected(cluster, draw.int(0, FILE_EVERY_MS));
+      expectNewBotsDetected(cluster, rng.int(0, FILE_EVERY_MS));
       return;
     case 'a quarter of the edges restart':
       network.restartQuarterOfEdges();
       runChecked(cluster, 4 * FILE_EVERY_MS);
       return;
     case 'three edges are gone for good':
-      if (!hasCrashedEdges)
-        network.crashEdges([draw.int(0, 2), draw.int(30, 40), draw.int(-3, -1)]);
+      if (!hasCrashedEdges) network.crashEdges([rng.int(0, 2), rng.int(30, 40), rng.int(-3, -1)]);
   }
 }

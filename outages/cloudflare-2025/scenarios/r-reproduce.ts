@@ -66,24 +66,23 @@ export function flapsThenStaysDown(cluster: EdgeCluster): void {
       ruleId: 'not-down',
       rule: `The goal: in the end, for five minutes, at most ${percent(DOWN_SHARE)} of the visitors are answered (handout, The contract)`,
       evidence: `in the 15 s before ${formatRoundedSeconds(cluster.nowMs)}, ${percent(answeredShare)} were answered; ${network.changedShards} of 10 shards have new permissions`,
-      lookAt: 'which shards may the generator ask, and how many features does it find there?',
+      hint: 'which shards may the generator ask, and how many features does it find there?',
     });
   }
   cluster.reportMetric(
     `the network came back ${recoveries} × by itself, and edges crashed ${network.crashes} ×`,
   );
-  cluster.expect(network.otherCause === undefined, {
+  cluster.expect(network.unrelatedFault === undefined, {
     ruleId: 'other-cause',
     rule: 'The goal: only permissions were changed in 2025 (handout, The contract)',
-    evidence: `the network is down, but ${network.otherCause}`,
-    lookAt: 'what can change about a query whose text and whose table stay the same?',
+    evidence: `the network is down, but ${network.unrelatedFault}`,
+    hint: 'what can change about a query whose text and whose table stay the same?',
   });
   cluster.expect(recoveries >= 2, {
     ruleId: 'no-alternation',
     rule: 'The goal: before that, the network goes down and comes back by itself, twice or more (handout, The contract)',
     evidence: `it came back ${recoveries} × before ${formatRoundedSeconds(TRIGGER_OVER_AT_MS)}`,
-    lookAt:
-      'how many of ten shards must have changed for the next file to be good or bad by chance?',
+    hint: 'how many of ten shards must have changed for the next file to be good or bad by chance?',
   });
 }
 
@@ -94,7 +93,7 @@ export function rollbackRecovers(cluster: EdgeCluster): void {
     ruleId: 'not-down',
     rule: 'The goal: the trigger takes the network down (handout, The contract)',
     evidence: `in the 15 s before ${formatRoundedSeconds(cluster.nowMs)}, ${percent(shareBeforeRollback)} of the visitors were answered`,
-    lookAt: 'does R1 pass?',
+    hint: 'does R1 pass?',
   });
   network.rollBackManually();
   for (let i = 0; i < 6; i++) {
@@ -103,7 +102,7 @@ export function rollbackRecovers(cluster: EdgeCluster): void {
       ruleId: 'no-way-back',
       rule: 'The goal: without new files, and with an old one, visitors are answered again (handout, The contract)',
       evidence: `in the 15 s before ${formatRoundedSeconds(cluster.nowMs)}, ${percent(answeredShare)} were answered`,
-      lookAt: 'what takes edges down when they have a file that fits?',
+      hint: 'what takes edges down when they have a file that fits?',
     });
   }
 }

@@ -191,8 +191,8 @@ export function expectCacheFilled(cluster: SiteCluster): void {
     ruleId: 'cache-not-filled',
     rule: `A cache that is wrong or empty is filled within ${formatRoundedSeconds(FILLED_WITHIN_MS)} (handout, The contract)`,
     evidence: `the cache has no valid value for ${site.unfilledKey}, though the database could have given one since ${formatRoundedSeconds(fromMs)} or earlier`,
-    lookAt: 'does anybody ask the database, and if so, what keeps it from writing the answer?',
-    picture: lastRepairCalls(cluster),
+    hint: 'does anybody ask the database, and if so, what keeps it from writing the answer?',
+    diagram: lastRepairCalls(cluster),
   });
 }
 
@@ -208,8 +208,8 @@ export function expectFewQueries(cluster: SiteCluster, runWithoutFaults: () => v
     ruleId: 'calm-cost',
     rule: `In normal operation there are at most ${NORMAL_QUERIES_PER_S} queries a second (handout, The contract)`,
     evidence: `${queriesPerS.toFixed(2)} queries a second since ${formatRoundedSeconds(fromMs)}, with nothing to repair`,
-    lookAt: 'who asks the database although the cache has a valid value?',
-    picture: lastRepairCalls(cluster),
+    hint: 'who asks the database although the cache has a valid value?',
+    diagram: lastRepairCalls(cluster),
   });
 }
 

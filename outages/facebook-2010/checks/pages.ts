@@ -79,9 +79,8 @@ function expectPagesServed(cluster: SiteCluster, site: Site, window: Counts): vo
     ruleId: 'pages-missing',
     rule: `${percent(HEALTHY_SHARE)} of the pages can be made at all times (handout, The contract)`,
     evidence: `${describeWindow(window)}, ${percent(share)} of ${window.pages} pages were made; the database got ${queriesPerS(window).toFixed(1)} queries a second, and can do ${site.capacityPerS}`,
-    lookAt:
-      'what could a web server make the page with while there is no valid value to be had, and what does the page wait for?',
-    picture: lastRepairCalls(cluster),
+    hint: 'what could a web server make the page with while there is no valid value to be had, and what does the page wait for?',
+    diagram: lastRepairCalls(cluster),
   });
 }
 
@@ -92,8 +91,8 @@ function expectLoadWithinLimit(cluster: SiteCluster, site: Site, window: Counts)
     ruleId: 'database-load',
     rule: `The database gets at most ${percent(LOAD_MAX)} of the queries that it can do (handout, The contract)`,
     evidence: `${describeWindow(window)} it got ${queriesPerS(window).toFixed(1)} queries a second, and can do ${site.capacityPerS}`,
-    lookAt: 'how many web servers try to repair the same key, and how often does each of them?',
-    picture: lastRepairCalls(cluster),
+    hint: 'how many web servers try to repair the same key, and how often does each of them?',
+    diagram: lastRepairCalls(cluster),
   });
 }
 
@@ -112,11 +111,11 @@ function expectFresh(cluster: SiteCluster, site: Site): void {
     evidence: isStale
       ? `${pageDescription}, which version ${newestValue.version} had replaced ${formatRoundedSeconds(staleForMs)} earlier`
       : `${pageDescription}; the last valid one is ${newestValue.limit} (version ${newestValue.version})`,
-    lookAt: isStale
+    hint: isStale
       ? hintForStaleValue(badPage)
       : isValid(value)
         ? 'nobody has published this value for this key: where does it come from?'
         : 'is each value checked, from the cache and from the database?',
-    picture: lastRepairCalls(cluster),
+    diagram: lastRepairCalls(cluster),
   });
 }

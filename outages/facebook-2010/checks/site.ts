@@ -67,7 +67,7 @@ export class Site {
   #pagesServed = 0;
   #answersInTime = 0;
   #validValuesRemoved = 0;
-  #otherCause: string | undefined;
+  #unrelatedFault: string | undefined;
 
   constructor(cluster: Cluster<CacheRepairContract>, settings: Partial<Settings> = {}) {
     this.#cluster = cluster;
@@ -137,8 +137,8 @@ export class Site {
   }
 
   /** A fault of the trigger other than an invalid value, if there was one. */
-  get otherCause(): string | undefined {
-    return this.#otherCause;
+  get unrelatedFault(): string | undefined {
+    return this.#unrelatedFault;
   }
 
   /** The first page with a value that was never published, not valid, or outdated for too long. */
@@ -175,21 +175,21 @@ export class Site {
         cluster.after(event.forMs, () => this.publishValid());
         break;
       case 'damage-cache':
-        this.#otherCause = 'the database never had another value';
+        this.#unrelatedFault = 'the database never had another value';
         this.corruptCache();
         break;
       case 'stop-cache':
-        this.#otherCause = `the cache was off for ${event.forMs / 1000} s`;
+        this.#unrelatedFault = `the cache was off for ${event.forMs / 1000} s`;
         this.stopCache(event.forMs);
         break;
       case 'stop-database':
-        this.#otherCause = `the database did not answer for ${event.forMs / 1000} s`;
+        this.#unrelatedFault = `the database did not answer for ${event.forMs / 1000} s`;
         cluster.markChart(`the database stops for ${event.forMs / 1000} s`);
         cluster.pause(DATABASE);
         cluster.after(event.forMs, () => cluster.resume(DATABASE));
         break;
       case 'more-pages':
-        this.#otherCause = `there were ${event.times} × the pages for ${event.forMs / 1000} s`;
+        this.#unrelatedFault = `there were ${event.times} × the pages for ${event.forMs / 1000} s`;
         cluster.markChart(`${event.times} × the pages for ${event.forMs / 1000} s`);
         for (const server of this.servers) cluster.invoke(server, 'visitors', true, event.times);
         cluster.after(event.forMs, () => this.admitVisitors(1));
@@ -270,7 +270,7 @@ export class Site {
     return keys.length < this.#settings.keys.length ? ` for ${keys.join(', ')}` : '';
   }
 
-  #writeToDatabase(key: string, version: number, limit = this.#cluster.draw.int(1, 1000)): void {
+  #writeToDatabase(key: string, version: number, limit = this.#cluster.rng.int(1, 1000)): void {
     const value = { version, limit };
     const publications = this.#publications.get(key) ?? [];
     publications.push({ value, atMs: this.#cluster.nowMs });

@@ -2,7 +2,7 @@
  * The hunt: random episodes in each site of the envelope. They must follow each other, so the plan
  * is a list of them and does not come from `swarm()`. A run takes too long for `lab test`.
  */
-import { type Hunt, planned } from 'faultlab';
+import { definePlan, type Hunt } from 'faultlab';
 import { pickBySeed } from '../../../labs/kit/cases.ts';
 import { ENVELOPE, SITES } from '../checks/envelope.ts';
 import { expectNormalAgain, runEpisode } from '../checks/episodes.ts';
@@ -16,7 +16,7 @@ export const hunts: readonly Hunt<CacheRepairContract>[] = [
     id: 'H1',
     title: 'the contract holds in any series of troubles',
     needs: ['F'],
-    lookAt: 'what does a web server remember from one trouble when the next one comes?',
+    hint: 'what does a web server remember from one trouble when the next one comes?',
     nodes: ENVELOPE.sizes[0],
     sizes: ENVELOPE.sizes,
     envelope: ENVELOPE,
@@ -25,13 +25,13 @@ export const hunts: readonly Hunt<CacheRepairContract>[] = [
       cluster.run(WINDOW_MS);
     },
     // An episode lets time pass, and the next step begins when it is over.
-    ...planned({ runEpisode }, (draw) =>
-      Array.from({ length: draw.int(1, EPISODES_MAX) }, () => ({
+    ...definePlan({ runEpisode }, (rng) =>
+      Array.from({ length: rng.int(1, EPISODES_MAX) }, () => ({
         atMs: WINDOW_MS,
         do: 'runEpisode',
-        trouble: draw.pick(ENVELOPE.inputs.trouble),
-        meanwhile: draw.pick(ENVELOPE.inputs.meanwhile),
-        seconds: draw.pick(ENVELOPE.inputs.seconds),
+        trouble: rng.pick(ENVELOPE.inputs.trouble),
+        meanwhile: rng.pick(ENVELOPE.inputs.meanwhile),
+        seconds: rng.pick(ENVELOPE.inputs.seconds),
       })),
     ),
     run: expectNormalAgain,

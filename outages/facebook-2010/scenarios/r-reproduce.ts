@@ -83,7 +83,7 @@ function expectDown(
     ruleId,
     rule: `The goal: ${rule}: at most ${percent(DOWN_SHARE)} of them (handout, The contract)`,
     evidence: `in the 10 s before ${formatRoundedSeconds(cluster.nowMs)}, ${pagesServed} of ${pages} pages were made`,
-    lookAt: HINT_BY_RULE[ruleId],
+    hint: HINT_BY_RULE[ruleId],
   });
 }
 
@@ -118,11 +118,11 @@ function expectFeedbackLoop(
   cluster.reportMetric(
     `${queriesPerS.toFixed(0)} queries a second, ${percent(inTimeShare)} of the answers in time; a valid value was removed from the cache ${endCounters.validValuesRemoved} ×`,
   );
-  cluster.expect(site.otherCause === undefined, {
+  cluster.expect(site.unrelatedFault === undefined, {
     ruleId: 'other-cause',
     rule: 'The goal: only a value was wrong in 2010 (handout, The contract)',
-    evidence: `the site stays down, but ${site.otherCause}`,
-    lookAt: 'what can somebody type that every web server then wants to repair?',
+    evidence: `the site stays down, but ${site.unrelatedFault}`,
+    hint: 'what can somebody type that every web server then wants to repair?',
   });
   expectGoodputCollapse(
     cluster,
@@ -134,13 +134,13 @@ function expectFeedbackLoop(
     ruleId: 'few-queries',
     rule: 'The goal: three times as many queries are sent as the database can do, or more (handout, The contract)',
     evidence: `${queriesPerS.toFixed(1)} queries a second, and it can do ${site.capacityPerS}`,
-    lookAt: 'what does each page do when it finds nothing in the cache?',
+    hint: 'what does each page do when it finds nothing in the cache?',
   });
   cluster.expect(endCounters.validValuesRemoved > 0, {
     ruleId: 'nothing-removed',
     rule: 'The goal: a valid value was removed from the cache by a web server (handout, The contract)',
     evidence: 'no valid value was removed',
-    lookAt: 'what does a web server conclude from an error of the database?',
+    hint: 'what does a web server conclude from an error of the database?',
   });
 }
 
@@ -168,6 +168,6 @@ export function recoversWithoutVisitors(cluster: Cluster<CacheRepairContract>): 
     ruleId: 'no-way-back',
     rule: 'The goal: without visitors for a minute, and then with more and more, the site comes back (handout, The contract)',
     evidence: `with all of them back, ${percent(share)} of the pages are made`,
-    lookAt: 'what is still broken when visitors are let in again?',
+    hint: 'what is still broken when visitors are let in again?',
   });
 }

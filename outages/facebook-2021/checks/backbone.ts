@@ -29,7 +29,7 @@ export class Backbone {
   #withdrawals = 0;
   #changedAtMs = 0;
   #repairedAfterMs: number | undefined;
-  #otherCause: string | undefined;
+  #unrelatedFault: string | undefined;
 
   constructor(cluster: BackboneCluster) {
     this.#cluster = cluster;
@@ -92,8 +92,8 @@ export class Backbone {
     return this.#repairedAfterMs;
   }
 
-  get otherCause(): string | undefined {
-    return this.#otherCause;
+  get unrelatedFault(): string | undefined {
+    return this.#unrelatedFault;
   }
 
   isCutOff(site: string): boolean {
@@ -101,7 +101,7 @@ export class Backbone {
   }
 
   sampleNodes(count: number, candidates: readonly string[] = this.sites): readonly string[] {
-    return this.#cluster.draw.shuffle(candidates).slice(0, count);
+    return this.#cluster.rng.shuffle(candidates).slice(0, count);
   }
 
   injectFault(event: FaultEvent): void {
@@ -114,7 +114,7 @@ export class Backbone {
     switch (event.do) {
       case 'stop-data-centres': {
         const stoppedNodes = this.sampleNodes(event.count, this.#dataCentres);
-        this.#otherCause = `${stoppedNodes.length} of the data centres had no power for ${seconds}`;
+        this.#unrelatedFault = `${stoppedNodes.length} of the data centres had no power for ${seconds}`;
         cluster.markChart(`${stoppedNodes.join(', ')} without power for ${seconds}`);
         for (const dataCentre of stoppedNodes) {
           cluster.crash(dataCentre);
@@ -124,14 +124,14 @@ export class Backbone {
       }
       case 'stop-dns-servers': {
         const stoppedNodes = this.sampleNodes(Math.round(event.share * this.sites.length));
-        this.#otherCause = `the DNS servers of ${stoppedNodes.length} sites were down for ${seconds}`;
+        this.#unrelatedFault = `the DNS servers of ${stoppedNodes.length} sites were down for ${seconds}`;
         this.stop(stoppedNodes);
         cluster.after(event.forMs, () => this.start(stoppedNodes));
         break;
       }
       case 'cut-internet': {
         const offlineSites = this.sampleNodes(Math.round(event.share * this.sites.length));
-        this.#otherCause = `${offlineSites.length} sites had no way to the internet for ${seconds}`;
+        this.#unrelatedFault = `${offlineSites.length} sites had no way to the internet for ${seconds}`;
         cluster.markChart(
           `${offlineSites.length} sites have no way to the internet for ${seconds}`,
         );

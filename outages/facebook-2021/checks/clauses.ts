@@ -1,47 +1,47 @@
 /** The contract, from which the handout's rules are generated. `sites.ts` checks part F. */
 import type { Clause } from 'faultlab';
-import { IN_PART_F, IN_PART_R } from '../../../labs/kit/outages.ts';
+import { IN_FIX, IN_REPRODUCTION } from '../../../labs/kit/outages.ts';
 import { MINORITY_SHARE, PEER_REQUESTS_PER_S_MAX, WITHDRAWALS_MAX } from './sites.ts';
 
 export const clauses: readonly Clause[] = [
   {
     id: 'gone',
-    when: IN_PART_R,
+    when: IN_REPRODUCTION,
     text: 'For twenty minutes, from a minute after the trigger on, **no site is found**. The backbone is repaired **on site**, and within a minute all sites are back.',
     rules: ['still-found', 'repaired-from-afar', 'no-way-back'],
   },
   {
     id: 'all-run',
-    when: IN_PART_R,
+    when: IN_REPRODUCTION,
     text: 'DNS servers and data centres **run**, and the internet works.',
     rules: ['other-cause'],
   },
   {
     id: 'always-found',
-    when: IN_PART_F,
+    when: IN_FIX,
     text: 'At least one site is found, at all times.',
     rules: ['nobody-found'],
   },
   {
     id: 'panic',
-    when: IN_PART_F,
+    when: IN_FIX,
     text: 'A minute after all running sites are cut off, three quarters of them or more are found.',
     rules: ['few-left'],
   },
   {
     id: 'withdrawal',
-    when: IN_PART_F,
+    when: IN_FIX,
     text: `A minute after at most ${100 * MINORITY_SHARE} % of them are cut off, these are not found, and all others are. This alone need not hold while no question between sites is answered.`,
     rules: ['stranded', 'missing'],
   },
   {
     id: 'flaps',
-    when: IN_PART_F,
+    when: IN_FIX,
     text: `With every tenth message lost, and nothing broken, there are at most ${WITHDRAWALS_MAX} withdrawals in 5 minutes.`,
   },
   {
     id: 'calm-cost',
-    when: IN_PART_F,
+    when: IN_FIX,
     text: `In that time, a site asks others at most ${PEER_REQUESTS_PER_S_MAX} questions a second, on average.`,
   },
 ];

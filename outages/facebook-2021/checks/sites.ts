@@ -31,8 +31,8 @@ export function runChecked(cluster: BackboneCluster, backbone: Backbone, ms: num
         ruleId: 'nobody-found',
         rule: 'At all times a DNS server is found on the internet (handout, The contract)',
         evidence: situation,
-        lookAt: hintForTotalWithdrawal(backbone),
-        picture: lastCallsToPeers(cluster, backbone.lastWithdrawn),
+        hint: hintForTotalWithdrawal(backbone),
+        diagram: lastCallsToPeers(cluster, backbone.lastWithdrawn),
       });
     if (backbone.stableForMs < SETTLED_MS) continue;
     const durationText = `for ${formatRoundedSeconds(backbone.stableForMs)}`;
@@ -43,9 +43,8 @@ export function runChecked(cluster: BackboneCluster, backbone: Backbone, ms: num
           ruleId: 'few-left',
           rule: 'When all sites are cut off, three quarters of them or more are found a minute later: fewer could not carry the visitors (handout, The contract)',
           evidence: `${situation}, ${durationText}`,
-          lookAt:
-            'when does a site that has withdrawn ask the others again, and which answers bring it back?',
-          picture: lastCallsToPeers(cluster, backbone.lastWithdrawn),
+          hint: 'when does a site that has withdrawn ask the others again, and which answers bring it back?',
+          diagram: lastCallsToPeers(cluster, backbone.lastWithdrawn),
         });
     }
     if (cutOffSites.length > MINORITY_SHARE * runningSites.length || backbone.dropsPeerRpcs)
@@ -57,9 +56,8 @@ export function runChecked(cluster: BackboneCluster, backbone: Backbone, ms: num
         ruleId: 'stranded',
         rule: `When few sites are cut off, none of them is found a minute later: visitors are better served elsewhere (handout, The contract)`,
         evidence: `${situation}, ${durationText}; ${visibleCutOffSite} is both cut off and found`,
-        lookAt:
-          'most sites that run are well: when does this one ask them, which of them, and how does it count?',
-        picture: lastCallsToPeers(cluster, visibleCutOffSite),
+        hint: 'most sites that run are well: when does this one ask them, which of them, and how does it count?',
+        diagram: lastCallsToPeers(cluster, visibleCutOffSite),
       });
     const hiddenHealthySite = runningSites.find(
       (site) => !backbone.isCutOff(site) && !visibleSites.includes(site),
@@ -70,8 +68,8 @@ export function runChecked(cluster: BackboneCluster, backbone: Backbone, ms: num
         ruleId: 'missing',
         rule: 'A site that reaches the data centres is found, a minute later at the latest (handout, The contract)',
         evidence: `${situation}, ${durationText}; ${hiddenHealthySite} is on the backbone, and is not found`,
-        lookAt: 'when does a site regard itself as well, and does it advertise itself then?',
-        picture: lastCallsToPeers(cluster, hiddenHealthySite),
+        hint: 'when does a site regard itself as well, and does it advertise itself then?',
+        diagram: lastCallsToPeers(cluster, hiddenHealthySite),
       });
   }
 }
@@ -91,13 +89,13 @@ export function expectStableUnderLoss(cluster: BackboneCluster, backbone: Backbo
     ruleId: 'flaps',
     rule: `With every tenth message lost, sites withdraw at most ${WITHDRAWALS_MAX} × in five minutes (handout, The contract)`,
     evidence: `sites have withdrawn ${withdrawals} × in ${formatRoundedSeconds(STEADY_STATE_MS)}, with nothing broken`,
-    lookAt: 'how much does a site conclude from one round of probes?',
+    hint: 'how much does a site conclude from one round of probes?',
   });
   cluster.expect(requestsPerSitePerS <= PEER_REQUESTS_PER_S_MAX, {
     ruleId: 'calm-cost',
     rule: `With nothing broken, a site asks others at most ${PEER_REQUESTS_PER_S_MAX} × a second (handout, The contract)`,
     evidence: `each site has asked others ${requestsPerSitePerS.toFixed(2)} × a second`,
-    lookAt: 'when does a site need to know about others?',
+    hint: 'when does a site need to know about others?',
   });
   backbone.setLossRate(0);
 }

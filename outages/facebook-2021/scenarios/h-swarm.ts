@@ -26,7 +26,7 @@ export const hunts: readonly Hunt<BackboneContract>[] = [
     id: 'H1',
     title: 'whatever changes, and in any order, the right sites are found',
     needs: ['F'],
-    lookAt: 'which of the faults in the story does your code not expect?',
+    hint: 'which of the faults in the story does your code not expect?',
     ...randomFaults,
   },
 ];
@@ -67,7 +67,7 @@ function stopOrStartSites(cluster: BackboneCluster, episode: Episode): void {
     backbone.start(stoppedSites);
   } else if (episode.sitesDown > 0) {
     runChecked(cluster, backbone, SETTLE_AND_CHECK_MS - backbone.stableForMs);
-    const visibleSites = cluster.draw.shuffle(backbone.visibleSites);
+    const visibleSites = cluster.rng.shuffle(backbone.visibleSites);
     const sparedSite = visibleSites.find((site) => !backbone.isCutOff(site)) ?? visibleSites[0];
     const candidates = backbone.sites.filter((site) => site !== sparedSite);
     backbone.stop(selectSites(cluster, candidates, episode.sitesDown, episode));
@@ -80,6 +80,6 @@ function selectSites(
   count: number,
   { which: selection }: Episode,
 ) {
-  const orders = { any: cluster.draw.shuffle(sites), first: sites, last: sites.toReversed() };
+  const orders = { any: cluster.rng.shuffle(sites), first: sites, last: sites.toReversed() };
   return orders[selection].slice(0, count);
 }

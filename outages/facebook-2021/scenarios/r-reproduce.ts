@@ -47,15 +47,15 @@ function runTrigger(cluster: BackboneCluster): Backbone {
       ruleId: 'still-found',
       rule: 'The goal: from a minute after the trigger, for twenty minutes, no site is found on the internet (handout, The contract)',
       evidence: `at ${formatRoundedSeconds(cluster.nowMs)} visitors find ${visibleSites.length} of ${siteCount} sites, ${visibleSites[0]} among them`,
-      lookAt: 'when does a site take itself off the internet, and which ones have no reason to?',
+      hint: 'when does a site take itself off the internet, and which ones have no reason to?',
     });
     cluster.run(5000);
   }
-  cluster.expect(backbone.otherCause === undefined, {
+  cluster.expect(backbone.unrelatedFault === undefined, {
     ruleId: 'other-cause',
     rule: 'The goal: all DNS servers and data centres run; what failed in 2021 was the backbone (handout, The contract)',
-    evidence: `no site is found, but ${backbone.otherCause}`,
-    lookAt: 'what was the command meant to measure, and what did it do instead?',
+    evidence: `no site is found, but ${backbone.unrelatedFault}`,
+    hint: 'what was the command meant to measure, and what did it do instead?',
   });
   return backbone;
 }
@@ -75,13 +75,13 @@ export function needsOnSiteRepair(cluster: BackboneCluster): void {
     ruleId: 'repaired-from-afar',
     rule: 'The goal: without DNS there are no tools: the backbone is repaired on site (handout, The contract)',
     evidence: `it was mended after ${formatRoundedSeconds(repairedAfterMs)}`,
-    lookAt: 'for how long did people find a DNS server?',
+    hint: 'for how long did people find a DNS server?',
   });
   cluster.run(SETTLED_MS);
   cluster.expect(backbone.visibleSites.length === backbone.sites.length, {
     ruleId: 'no-way-back',
     rule: 'The goal: with the backbone, all sites come back within a minute (handout, The contract)',
     evidence: `${backbone.visibleSites.length} of ${backbone.sites.length} are found`,
-    lookAt: 'what is still broken?',
+    hint: 'what is still broken?',
   });
 }

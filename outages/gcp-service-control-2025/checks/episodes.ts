@@ -79,7 +79,7 @@ export function crashTasks(
 ): void {
   const region = monitoredRegion(cluster);
   cluster.run(COOLDOWN_MS);
-  const victims = cluster.draw.shuffle(region.activeTasks).slice(0, tasks);
+  const victims = cluster.rng.shuffle(region.activeTasks).slice(0, tasks);
   const [first, second] = victims;
   if (disturbance !== undefined) {
     region.restart(victims);

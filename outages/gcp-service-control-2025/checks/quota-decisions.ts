@@ -11,7 +11,7 @@ import type { ServiceControlContract } from './types.ts';
 
 const CORRECT_SHARE_MIN = 0.94;
 /** A request is far within its quota while at most this share is used. */
-const FAR_WITHIN_SHARE = 0.1;
+const LOW_USAGE_SHARE = 0.1;
 const SAMPLE_MS = 1000;
 
 type RegionCluster = Cluster<ServiceControlContract>;
@@ -57,7 +57,7 @@ function expectNoCrash(cluster: RegionCluster, region: Region): void {
     ruleId: 'crash',
     rule: 'No policy crashes a task (handout, The contract)',
     evidence: `\`Check\` threw on ${crash.task} at ${formatRoundedSeconds(crash.atMs)}; without a quota: ${blankPolicies}`,
-    lookAt: crash.hasJustStarted
+    hint: crash.hasJustStarted
       ? 'the task had just started: who checks the policies that it reads then?'
       : 'which field does the code rely on, and who has promised that it is there?',
   });
@@ -82,7 +82,7 @@ function expectMostDecisionsCorrect(
     ruleId: 'wrong-judgements',
     rule: `Even while a policy is blank, ${percent(CORRECT_SHARE_MIN)} of the judgements are right (handout, The contract)`,
     evidence: `${percent(correctShare)} of the judgements of the tasks that serve follow the policies as they were meant; ${describeDecision(example)}`,
-    lookAt:
+    hint:
       firstBlank === undefined
         ? 'no policy is blank now: what does `allows` compare?'
         : 'how many policies does your task give up on because one makes no sense?',
@@ -100,7 +100,7 @@ function expectChangesApplied(cluster: RegionCluster, wrongDecisions: readonly W
     ruleId: 'old-policy',
     rule: `A policy that is changed is followed within ${formatRoundedSeconds(APPLIED_WITHIN_MS)} (handout, The contract)`,
     evidence: `${describeDecision(staleDecision)} since ${formatRoundedSeconds(policy.changedAtMs ?? 0)}`,
-    lookAt:
+    hint:
       Math.abs(usedThisMinute - policy.quota) <= 1
         ? 'did `update` take this quota, and is the request the last one within it, or the first beyond?'
         : 'this change makes sense: why does the task not judge by it?',
@@ -109,7 +109,7 @@ function expectChangesApplied(cluster: RegionCluster, wrongDecisions: readonly W
 
 function expectNoLockout(cluster: RegionCluster, wrongDecisions: readonly WrongDecision[]): void {
   const lockout = wrongDecisions.find(
-    ({ usedThisMinute, policy }) => usedThisMinute <= FAR_WITHIN_SHARE * policy.quota,
+    ({ usedThisMinute, policy }) => usedThisMinute <= LOW_USAGE_SHARE * policy.quota,
   );
   if (lockout === undefined) return;
   cluster.fail({
@@ -117,6 +117,6 @@ function expectNoLockout(cluster: RegionCluster, wrongDecisions: readonly WrongD
     ruleId: 'locked-out',
     rule: 'A request far within its quota passes, on every task that serves (handout, The contract)',
     evidence: describeDecision(lockout),
-    lookAt: 'what does a task know of a policy that is blank, and whom does its guess harm?',
+    hint: 'what does a task know of a policy that is blank, and whom does its guess harm?',
   });
 }

@@ -18,20 +18,20 @@ export const RECOVERY_MS = {
 export function expectRecovery(cluster: Cluster<ServiceControlContract>, withinMs: number): void {
   const region = monitoredRegion(cluster);
   const beganAtMs = cluster.nowMs;
-  const { successfulStarts, timedOutStarts, workedMs } = region;
+  const { successfulStarts, timedOutStarts, cpuTimeMs } = region;
   const hasRecovered = cluster.runUntil(() => region.servingShare >= RECOVERED_SHARE, withinMs);
-  const utilisation = (region.workedMs - workedMs) / (region.cpus * withinMs);
+  const utilisation = (region.cpuTimeMs - cpuTimeMs) / (region.cpus * withinMs);
   if (!hasRecovered)
     cluster.fail({
       kind: 'liveness',
       ruleId: 'herd',
       rule: `${percent(RECOVERED_SHARE)} of the tasks serve again within ${formatRoundedSeconds(withinMs)} (handout, The contract)`,
       evidence: `after ${formatRoundedSeconds(withinMs)} ${percent(region.servingShare)} of ${region.tasks.length} tasks serve; ${region.successfulStarts - successfulStarts} starts ended well, ${region.timedOutStarts - timedOutStarts} were killed because they took too long; the datastore was ${percent(utilisation)} busy`,
-      lookAt:
+      hint:
         region.timedOutStarts > timedOutStarts
           ? 'how many tasks read at the same time, and how long does a start take then?'
           : 'the datastore has time to spare: do the tasks that wait still ask, and who holds the places?',
-      picture: lastAdmissions(cluster, region),
+      diagram: lastAdmissions(cluster, region),
     });
   cluster.reportMetric(
     `back after ${formatRoundedSeconds(cluster.nowMs - beganAtMs)}, ${region.timedOutStarts - timedOutStarts} starts in vain`,
@@ -49,7 +49,7 @@ export function crashOneTask(cluster: Cluster<ServiceControlContract>, task: str
     ruleId: 'slow-start',
     rule: 'A task that crashes alone serves again within 30 s (handout, The contract)',
     evidence: `${task} was killed at ${formatRoundedSeconds(killedAtMs)}, and does not serve 30 s later`,
-    lookAt: 'what does a task that starts alone wait for?',
-    picture: lastCallsOfTask(cluster, task),
+    hint: 'what does a task that starts alone wait for?',
+    diagram: lastCallsOfTask(cluster, task),
   });
 }

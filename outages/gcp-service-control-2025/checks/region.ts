@@ -17,7 +17,7 @@ const PROPAGATION_MS = 2000;
  * at once, so every admission slot can leak.
  */
 const LOST_SHARE_MAX = 0.4;
-const LOST_WAITING_MAX = 15;
+const LOST_WAITING_TASKS_MAX = 15;
 
 /** 25 reads a second: a start takes 4 s for one task alone, and 80 s for all of them at once. */
 export const DEFAULT_SETTINGS: Settings = { rows: 20, readMs: 200, startWithinMs: 30_000 };
@@ -50,7 +50,7 @@ export class Region {
   #crashes = 0;
   #timedOutStarts = 0;
   #successfulStarts = 0;
-  #otherCause: string | undefined;
+  #unrelatedFault: string | undefined;
 
   constructor(cluster: Cluster<ServiceControlContract>, settings: Settings = DEFAULT_SETTINGS) {
     this.#cluster = cluster;
@@ -95,7 +95,7 @@ export class Region {
     return this.#successfulStarts;
   }
 
-  get workedMs(): number {
+  get cpuTimeMs(): number {
     return this.#cluster.cpu(STORE).workedMs;
   }
 
@@ -103,8 +103,8 @@ export class Region {
     return CPUS;
   }
 
-  get otherCause(): string | undefined {
-    return this.#otherCause;
+  get unrelatedFault(): string | undefined {
+    return this.#unrelatedFault;
   }
 
   isServing(task: string): boolean {
@@ -151,12 +151,12 @@ export class Region {
         break;
       case 'restart-tasks': {
         const count = Math.round(event.share * this.tasks.length);
-        this.#otherCause = `${count} tasks were restarted by hand`;
-        this.restart(cluster.draw.shuffle(this.tasks).slice(0, count));
+        this.#unrelatedFault = `${count} tasks were restarted by hand`;
+        this.restart(cluster.rng.shuffle(this.tasks).slice(0, count));
         break;
       }
       case 'stop-datastore':
-        this.#otherCause = 'the datastore did not answer for a while';
+        this.#unrelatedFault = 'the datastore did not answer for a while';
         cluster.markChart(`the datastore stops for ${event.forMs / 1000} s`);
         cluster.pause(STORE);
         cluster.after(event.forMs, () => cluster.resume(STORE));
@@ -176,7 +176,7 @@ export class Region {
   crashTasksInPhase(phase: 'start' | 'wait', { survivors = 0 } = {}): void {
     const waitingTasks = [...this.#downTasks].filter((task) => !this.#startingTasks.has(task));
     const candidates =
-      phase === 'start' ? [...this.#startingTasks] : waitingTasks.slice(0, LOST_WAITING_MAX);
+      phase === 'start' ? [...this.#startingTasks] : waitingTasks.slice(0, LOST_WAITING_TASKS_MAX);
     const victims = candidates.slice(
       survivors,
       LOST_SHARE_MAX * (this.tasks.length - this.#lostTasks.size),
@@ -229,7 +229,7 @@ export class Region {
     };
     cluster.invoke(STORE, 'write', row, ...(quota === undefined ? [] : [quota]));
     for (const task of this.tasks) {
-      cluster.after(cluster.draw.real(0, PROPAGATION_MS), () => {
+      cluster.after(cluster.rng.real(0, PROPAGATION_MS), () => {
         if (!this.#downTasks.has(task)) cluster.invoke(task, 'policyChanged', row);
       });
     }

@@ -38,7 +38,7 @@ export function diagnose({ finding: { ruleId, atMs }, trace }: FailedRun): Diagn
   return {
     title: `In the last ${WINDOW_MS / 1000} s`,
     moments: lines.map((text) => ({ atMs, text })),
-    lookAt: chooseHint(starts, replies.length, grantCount),
+    hint: chooseHint(starts, replies.length, grantCount),
   };
 }
 

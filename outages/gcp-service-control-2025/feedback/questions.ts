@@ -96,7 +96,7 @@ const rowsBeforeKill = question('rows-of-one', (run) => {
     ({ startEvent, endEvent }) => startEvent.atMs > fromMs && reasonOf(endEvent) === 'too-slow',
   );
   if (killedStarts.length === 0) return undefined;
-  const { task, startEvent, endEvent } = run.draw('rows-of-one').pick(killedStarts);
+  const { task, startEvent, endEvent } = run.rng('rows-of-one').pick(killedStarts);
   const rows = eventsBetween(
     run.all('deliver', task).filter(isReadReply),
     startEvent.atMs,

@@ -45,34 +45,34 @@ function expectDown(
     ruleId,
     rule: `The goal: ${rule}: at most ${percent(SERVING_SHARE_MAX)} of the tasks serve (handout, The contract)`,
     evidence: `at ${formatRoundedSeconds(cluster.nowMs)} ${count} of ${region.tasks.length} tasks serve; ${region.crashes} crashes and ${region.timedOutStarts} starts that were too slow so far`,
-    lookAt: 'how many tasks must start at the same time before none of them is ready in 30 s?',
+    hint: 'how many tasks must start at the same time before none of them is ready in 30 s?',
   });
 }
 
 export function staysDown(cluster: Cluster<ServiceControlContract>): void {
   const region = runTrigger(cluster);
-  const { workedMs, successfulStarts, timedOutStarts } = region;
+  const { cpuTimeMs, successfulStarts, timedOutStarts } = region;
   const beganAtMs = cluster.nowMs;
   for (let second = 0; second < 180; second++) {
     expectDown(cluster, region, 'comes-back', 'the region stays down for three minutes');
     cluster.run(1000);
   }
-  const utilisation = (region.workedMs - workedMs) / (region.cpus * (cluster.nowMs - beganAtMs));
+  const utilisation = (region.cpuTimeMs - cpuTimeMs) / (region.cpus * (cluster.nowMs - beganAtMs));
   const killedStarts = region.timedOutStarts - timedOutStarts;
   cluster.reportMetric(
     `after the trigger: datastore ${percent(utilisation)} busy, ${region.successfulStarts - successfulStarts} starts ended well, ${killedStarts} were too slow`,
   );
-  cluster.expect(region.otherCause === undefined && region.crashes >= region.tasks.length, {
+  cluster.expect(region.unrelatedFault === undefined && region.crashes >= region.tasks.length, {
     ruleId: 'other-cause',
     rule: 'The goal: it was a policy that crashed all tasks (handout, The contract)',
-    evidence: `the region stays down, but ${region.otherCause ?? `only ${region.crashes} tasks crashed`}`,
-    lookAt: 'which data does every task read, and what does it do with it?',
+    evidence: `the region stays down, but ${region.unrelatedFault ?? `only ${region.crashes} tasks crashed`}`,
+    hint: 'which data does every task read, and what does it do with it?',
   });
   cluster.expect(utilisation >= 0.95 && killedStarts >= 5 * region.tasks.length, {
     ruleId: 'no-herd',
     rule: 'The goal: the datastore is busy all the time, with starts that are killed before they end (handout, The contract)',
     evidence: `its CPUs are ${percent(utilisation)} busy; ${killedStarts} starts were too slow in three minutes`,
-    lookAt: 'what is a read worth to a task that is killed before its last one?',
+    hint: 'what is a read worth to a task that is killed before its last one?',
   });
 }
 
@@ -86,6 +86,6 @@ export function recoversWhenThrottled(cluster: Cluster<ServiceControlContract>):
     ruleId: 'no-way-back',
     rule: 'The goal: started in small groups, the tasks come back (handout, The contract)',
     evidence: `at ${formatRoundedSeconds(cluster.nowMs)} ${percent(region.servingShare)} of the tasks serve`,
-    lookAt: 'what is still wrong with the data when the tasks are let go?',
+    hint: 'what is still wrong with the data when the tasks are let go?',
   });
 }

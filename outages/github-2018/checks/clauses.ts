@@ -1,6 +1,6 @@
 /** The contract, from which the handout's rules are generated. `failovers.ts` checks part F. */
 import type { Clause } from 'faultlab';
-import { IN_PART_F, IN_PART_R } from '../../../labs/kit/outages.ts';
+import { IN_FIX, IN_REPRODUCTION } from '../../../labs/kit/outages.ts';
 import {
   PARTITION_MS,
   PROMOTE_RETRY_MS,
@@ -20,55 +20,55 @@ const formatSeconds = (ms: number) => `${ms / 1000} s`;
 export const clauses: readonly Clause[] = [
   {
     id: 'diverged',
-    when: IN_PART_R,
+    when: IN_REPRODUCTION,
     text: 'A minute after it, **each side** has 50 or more acknowledged writes that the other does not have. **No database in the East** follows the primary, though all of them run and can be reached. A write in the East takes **ten times** as long as before. Once people have set the writes of the East aside, all databases follow again, and nothing is lost.',
     rules: ['not-parted', 'way-back', 'no-wait', 'not-repaired'],
   },
   {
     id: 'split-brain',
-    when: IN_PART_R,
+    when: IN_REPRODUCTION,
     text: 'For 25 s or longer **two primaries** took writes. Only the network has failed.',
     rules: ['no-two-primaries', 'other-cause'],
   },
   {
     id: 'two-primaries',
-    when: IN_PART_F,
+    when: IN_FIX,
     text: 'Two primaries never take writes at the same time.',
   },
   {
     id: 'lost-writes',
-    when: IN_PART_F,
+    when: IN_FIX,
     text: 'An acknowledged write is on the primary in the end, or was set aside for people. Only those from the last second of a primary that dies may be gone.',
   },
   {
     id: 'east-stops',
-    when: IN_PART_F,
+    when: IN_FIX,
     text: `In a cut of up to 100 s, the East continues to write, for the first ${formatSeconds(PARTITION_MS)} at least.`,
   },
   {
     id: 'far-primary',
-    when: IN_PART_F,
+    when: IN_FIX,
     text: `While a database in the East can be the primary, half of the East's writes take ${LOCAL_LATENCY_MS} ms or less. That holds again 20 s after a cut of up to 100 s. After a longer one the primary may stay in the West.`,
   },
   {
     id: 'replacement',
-    when: IN_PART_F,
+    when: IN_FIX,
     text: `A primary that dies is replaced within ${formatSeconds(IN_REGION_FAILOVER_MS)} if others in its region run, and else within ${formatSeconds(CROSS_REGION_FAILOVER_MS)}. A lost \`promote\` adds ${formatSeconds(PROMOTE_RETRY_MS)}, and a cut the time that it lasts. In a cut of five minutes the West takes over, and no ${formatSeconds(WRITE_GAP_MAX_MS)} pass without a write. From ${formatSeconds(REJOIN_DEADLINE_MS - IN_REGION_FAILOVER_MS - PROMOTE_RETRY_MS)} after such a cut, no ${formatSeconds(IN_REGION_FAILOVER_MS)} do.`,
     rules: ['no-primary', 'west-waits'],
   },
   {
     id: 'needless-set-aside',
-    when: IN_PART_F,
+    when: IN_FIX,
     text: `If a neighbour of a primary that dies was up to date, at most ${QUARANTINED_WRITES_MAX} writes are set aside.`,
   },
   {
     id: 'needless-failover',
-    when: IN_PART_F,
+    when: IN_FIX,
     text: 'Nobody is promoted for cuts of less than 10 s, nor when the controller for 40 s does not reach a primary whose neighbours hear it.',
   },
   {
     id: 'does-not-follow',
-    when: IN_PART_F,
+    when: IN_FIX,
     text: `Every database that runs follows the primary ${formatSeconds(RECOVERY_MS)} after a fault, and ${formatSeconds(REJOIN_DEADLINE_MS)} after a cut of over 100 s.`,
   },
 ];

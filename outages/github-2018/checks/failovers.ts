@@ -4,9 +4,9 @@ import type { Regions } from './regions.ts';
 import type { RegionCluster } from './types.ts';
 import {
   CROSS_REGION_FAILOVER_MS,
-  expectAllFollow,
   expectLocalLatency,
   expectNothingLost,
+  expectReplicasCaughtUp,
   expectWritesResume,
   IN_REGION_FAILOVER_MS,
   RECOVERY_MS,
@@ -26,11 +26,11 @@ const EAST_WRITES_PER_S = 18;
 /** The East must still write this close to `PARTITION_MS`. The window spans several writes. */
 const LAST_WRITE_WINDOW_MS = 300;
 
-const EAST_STOPS_FINDING = {
+const EAST_UNAVAILABLE_FINDING = {
   kind: 'liveness',
   ruleId: 'east-stops',
   rule: `For ${formatRoundedSeconds(PARTITION_MS)} without the network, the East continues to write (handout, The contract)`,
-  lookAt: 'who tells the primary to stop, and how soon?',
+  hint: 'who tells the primary to stop, and how soon?',
 } as const;
 
 /** Cuts the East off for up to 100 s, which must have no consequences. */
@@ -45,25 +45,25 @@ export function expectHarmlessPartition(
     return regions.acknowledgedWrites.slice(countBefore).filter(({ app }) => app === 'a1').length;
   };
   const fromMs = cluster.nowMs;
-  const writingMs = Math.min(forMs, PARTITION_MS);
+  const expectedWritableMs = Math.min(forMs, PARTITION_MS);
   regions.partitionEast(forMs);
-  const earlyCount = countEastWrites(writingMs - LAST_WRITE_WINDOW_MS);
-  const lateCount = countEastWrites(forMs - writingMs + LAST_WRITE_WINDOW_MS);
+  const earlyCount = countEastWrites(expectedWritableMs - LAST_WRITE_WINDOW_MS);
+  const lateCount = countEastWrites(forMs - expectedWritableMs + LAST_WRITE_WINDOW_MS);
   const eastWriteCount = earlyCount + lateCount;
-  cluster.expect(eastWriteCount >= 0.95 * (writingMs / 1000) * EAST_WRITES_PER_S, {
-    ...EAST_STOPS_FINDING,
+  cluster.expect(eastWriteCount >= 0.95 * (expectedWritableMs / 1000) * EAST_WRITES_PER_S, {
+    ...EAST_UNAVAILABLE_FINDING,
     evidence: `from ${formatRoundedSeconds(fromMs)} on, ${eastWriteCount} writes of the East were taken in ${formatRoundedSeconds(forMs)}; without a cut it is ${EAST_WRITES_PER_S} a second`,
   });
   // In a shorter cut, one slow message could explain the silence.
   cluster.expect(forMs <= PARTITION_MS || lateCount > 0, {
-    ...EAST_STOPS_FINDING,
+    ...EAST_UNAVAILABLE_FINDING,
     evidence: `the East took its last write less than ${(PARTITION_MS - LAST_WRITE_WINDOW_MS) / 1000} s into the cut that began at ${formatRoundedSeconds(fromMs)}`,
-    lookAt: 'how long before the cut was the lease last renewed?',
+    hint: 'how long before the cut was the lease last renewed?',
   });
   runCheckingSplitBrain(cluster, regions, RECOVERY_MS);
   expectNothingLost(cluster, regions);
   expectLocalLatency(cluster, regions);
-  expectAllFollow(cluster, regions);
+  expectReplicasCaughtUp(cluster, regions);
 }
 
 /** Cuts the East off for five minutes, in which the West must take over. */
@@ -81,7 +81,7 @@ export function expectTakeover(cluster: RegionCluster, regions: Regions): void {
       ruleId: 'west-waits',
       rule: 'In a cut of five minutes the West takes over (handout, The contract)',
       evidence: `the West has taken no write from ${formatRoundedSeconds(fromMs)} to ${formatRoundedSeconds(cluster.nowMs)}`,
-      lookAt: 'when is the East gone for good?',
+      hint: 'when is the East gone for good?',
     },
   );
 }
@@ -94,7 +94,7 @@ export function expectRejoined(cluster: RegionCluster, regions: Regions): void {
   while (cluster.nowMs < regions.lastDropAtMs + RECOVERY_MS)
     runCheckingSplitBrain(cluster, regions, 1000);
   expectNothingLost(cluster, regions);
-  expectAllFollow(cluster, regions);
+  expectReplicasCaughtUp(cluster, regions);
   // A failback that demotes the primary without a successor leaves no replication lag, so check
   // writes too.
   expectWritesResume(cluster, regions, fromMs, IN_REGION_FAILOVER_MS, 'After a long cut');
@@ -113,28 +113,28 @@ export function crashAndExpectFailover(
   regions: Regions,
   { unreachableMs = 0, losesPromote = false }: CrashOptions = {},
 ): void {
-  const { neighbours, isPrimaryInEast, quarantinedCount: quarantinedBefore } = regions;
-  const hasNeighbour = neighbours.length > 0;
+  const { inRegionReplicas, isPrimaryInEast, quarantinedCount: quarantinedBefore } = regions;
+  const hasInRegionReplica = inRegionReplicas.length > 0;
   if (losesPromote) regions.dropOneCommand('promote');
   regions.crash([regions.primary]);
   runCheckingSplitBrain(cluster, regions, unreachableMs);
   const fromMs = cluster.nowMs;
   const withinMs =
-    (hasNeighbour ? IN_REGION_FAILOVER_MS : CROSS_REGION_FAILOVER_MS) +
+    (hasInRegionReplica ? IN_REGION_FAILOVER_MS : CROSS_REGION_FAILOVER_MS) +
     (losesPromote ? PROMOTE_RETRY_MS : 0);
   runCheckingSplitBrain(cluster, regions, withinMs + RECOVERY_MS);
   regions.stopDroppingCommands();
-  const situation = `Soon after ${hasNeighbour ? 'the primary' : 'a whole region'} has died`;
+  const situation = `Soon after ${hasInRegionReplica ? 'the primary' : 'a whole region'} has died`;
   expectWritesResume(cluster, regions, fromMs, withinMs, situation);
   expectNothingLost(cluster, regions);
   const quarantinedCount = regions.quarantinedCount - quarantinedBefore;
-  cluster.expect(!hasNeighbour || quarantinedCount <= QUARANTINED_WRITES_MAX, {
+  cluster.expect(!hasInRegionReplica || quarantinedCount <= QUARANTINED_WRITES_MAX, {
     kind: 'safety',
     ruleId: 'needless-set-aside',
     rule: `When a primary dies, at most ${QUARANTINED_WRITES_MAX} writes, a second's worth, have to be set aside: a neighbour has the others (handout, The contract)`,
     evidence: `${quarantinedCount} writes were set aside when ${regions.primary} was promoted`,
-    lookAt: 'which of the replicas has the most, and who says so?',
+    hint: 'which of the replicas has the most, and who says so?',
   });
-  if (hasNeighbour && isPrimaryInEast) expectLocalLatency(cluster, regions);
-  expectAllFollow(cluster, regions);
+  if (hasInRegionReplica && isPrimaryInEast) expectLocalLatency(cluster, regions);
+  expectReplicasCaughtUp(cluster, regions);
 }

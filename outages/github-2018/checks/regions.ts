@@ -62,7 +62,7 @@ export class Regions {
   #healedAtMs = Number.NEGATIVE_INFINITY;
   #lastDropAtMs = Number.NEGATIVE_INFINITY;
   #failedWriteCount = 0;
-  #otherCause: string | undefined;
+  #unrelatedFault: string | undefined;
 
   constructor(cluster: RegionCluster) {
     this.#cluster = cluster;
@@ -121,7 +121,7 @@ export class Regions {
   }
 
   /** The replicas that run in the primary's region. */
-  get neighbours(): readonly string[] {
+  get inRegionReplicas(): readonly string[] {
     const region = this.isPrimaryInEast ? this.east : this.west;
     return this.replicas.filter((name) => region.includes(name));
   }
@@ -155,8 +155,8 @@ export class Regions {
     return Math.max(...timesInWindow.map((atMs, i) => atMs - (timesInWindow[i - 1] ?? fromMs)));
   }
 
-  get otherCause(): string | undefined {
-    return this.#otherCause;
+  get unrelatedFault(): string | undefined {
+    return this.#unrelatedFault;
   }
 
   /** The median latency of the East's writes in the last `ms`, or 0 if there were none. */
@@ -212,15 +212,15 @@ export class Regions {
         this.partitionEast(event.forMs);
         break;
       case 'hang-east':
-        this.#otherCause = `everything in the East hung for ${seconds}`;
+        this.#unrelatedFault = `everything in the East hung for ${seconds}`;
         this.#hang([...this.east, EAST_APP], 'the East', event.forMs);
         break;
       case 'hang-primary':
-        this.#otherCause = `the primary hung for ${seconds}`;
+        this.#unrelatedFault = `the primary hung for ${seconds}`;
         this.#hang(['e1'], 'e1', event.forMs);
         break;
       case 'cut-controller':
-        this.#otherCause = `the controller could not be reached for ${seconds}`;
+        this.#unrelatedFault = `the controller could not be reached for ${seconds}`;
         cluster.markChart(`${CONTROLLER} cannot be reached`);
         cluster.isolate(CONTROLLER);
         cluster.after(event.forMs, () => this.#heal());

@@ -28,7 +28,7 @@ export function runCheckingSplitBrain(cluster: RegionCluster, regions: Regions, 
       ruleId: 'two-primaries',
       rule: 'Two primaries never take writes at the same time (handout, The contract)',
       evidence: `${newest.by} has taken writes under epoch ${newest.epoch} since ${formatRoundedSeconds(newest.atMs)}, and ${staleWrite.by} takes ${staleWrite.write} under epoch ${staleWrite.epoch} at ${formatRoundedSeconds(staleWrite.atMs)}`,
-      lookAt: 'how does a primary that nobody reaches learn that it no longer is one?',
+      hint: 'how does a primary that nobody reaches learn that it no longer is one?',
     });
   }
 }
@@ -46,7 +46,7 @@ export function expectNothingLost(cluster: RegionCluster, regions: Regions): voi
     ruleId: 'lost-writes',
     rule: 'What was acknowledged is on the primary, or was set aside for people (handout, The contract)',
     evidence: `${violations.length} writes are neither on ${primary} nor set aside (${quarantinedCount} are); the first, ${first?.write}, was taken by ${first?.by} at ${formatRoundedSeconds(first?.atMs ?? 0)}`,
-    lookAt: regions.discardedWrites.includes(first?.write ?? '')
+    hint: regions.discardedWrites.includes(first?.write ?? '')
       ? 'a database has dropped them to rejoin: how did you know that they had been set aside?'
       : 'which database still has them, and who asks it until they are set aside?',
   });
@@ -62,18 +62,18 @@ export function expectLocalLatency(cluster: RegionCluster, regions: Regions): vo
       latencyMs === 0
         ? `at ${formatRoundedSeconds(cluster.nowMs)} the East has written nothing for 10 s; the primary is ${regions.primary}`
         : `at ${formatRoundedSeconds(cluster.nowMs)} half of them take ${latencyMs} ms or less; the primary is ${regions.primary}`,
-    lookAt: 'which applications does your choice of a primary suit?',
+    hint: 'which applications does your choice of a primary suit?',
   });
 }
 
-export function expectAllFollow(cluster: RegionCluster, regions: Regions): void {
+export function expectReplicasCaughtUp(cluster: RegionCluster, regions: Regions): void {
   const laggingDatabases = regions.laggingDatabases(LAG_WRITES_MAX);
   cluster.expect(laggingDatabases.length === 0, {
     kind: 'liveness',
     ruleId: 'does-not-follow',
     rule: 'Half a minute after a fault, and a minute after a long one, all databases that run follow the primary (handout, The contract)',
     evidence: `at ${formatRoundedSeconds(cluster.nowMs)} ${laggingDatabases.join(', ')} ${laggingDatabases.length === 1 ? 'is' : 'are'} behind ${regions.primary}`,
-    lookAt: 'what does a database with writes that the primary lacks need?',
+    hint: 'what does a database with writes that the primary lacks need?',
   });
 }
 
@@ -90,7 +90,7 @@ export function expectWritesResume(
     ruleId: 'no-primary',
     rule: `${situation}, there is a primary: no ${formatRoundedSeconds(maxMs)} pass without a write (handout, The contract)`,
     evidence: `from ${formatRoundedSeconds(fromMs)} on, ${formatRoundedSeconds(gapMs)} passed without one; ${regions.promotions.length === 0 ? 'nobody was promoted' : `${regions.primary} was promoted last`}; ${[...regions.east, ...regions.west].filter((name) => cluster.isUp(name)).join(', ')} still ran`,
-    lookAt:
+    hint:
       (regions.promotions.at(-1)?.atMs ?? 0) > fromMs
         ? 'how long is it from the last write of the old primary until you promote another?'
         : 'which of the databases that run should have been promoted, and which of your conditions rules it out?',
@@ -110,6 +110,6 @@ export function expectNobodyPromoted(
     about: { keys: [`epoch ${first?.epoch}`] },
     rule: `${situation} no reason to promote anybody (handout, The contract)`,
     evidence: `${first?.name} was promoted at ${formatRoundedSeconds(first?.atMs ?? 0)}`,
-    lookAt: 'who heard the primary all along?',
+    hint: 'who heard the primary all along?',
   });
 }

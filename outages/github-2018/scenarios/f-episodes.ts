@@ -65,7 +65,7 @@ export function runInitialPartition(cluster: RegionCluster): void {
 
 export function runEpisode(cluster: RegionCluster, episode: Episode): void {
   const regions = regionsOf(cluster);
-  const { replicas, neighbours, isPrimaryInEast } = regions;
+  const { replicas, inRegionReplicas, isPrimaryInEast } = regions;
   const losesPromote = episode.lostOrder === 'promote';
   switch (episode.fault) {
     case 'the East is cut off':
@@ -73,18 +73,18 @@ export function runEpisode(cluster: RegionCluster, episode: Episode): void {
       return;
     case 'the primary dies':
       if (replicas.length === 0) return;
-      if (episode.hasLaggards && neighbours.length > 1) {
-        regions.cutReplica(cluster.draw.pick(neighbours));
+      if (episode.hasLaggards && inRegionReplicas.length > 1) {
+        regions.cutReplica(cluster.rng.pick(inRegionReplicas));
         runCheckingSplitBrain(cluster, regions, LAG_MS);
       }
       crashAndExpectFailover(cluster, regions, { losesPromote });
       return;
     case 'the primary dies during a cut':
-      if (!isPrimaryInEast || neighbours.length === 0) return;
+      if (!isPrimaryInEast || inRegionReplicas.length === 0) return;
       regions.partitionEast(PARTITION_MS);
       // Even the lagging replica passes the position at which the controller last saw the primary.
-      if (episode.hasLaggards && neighbours.length > 1)
-        cluster.after(1000, () => regions.cutReplica(neighbours[0] as string));
+      if (episode.hasLaggards && inRegionReplicas.length > 1)
+        cluster.after(1000, () => regions.cutReplica(inRegionReplicas[0] as string));
       runCheckingSplitBrain(cluster, regions, LAG_MS);
       crashAndExpectFailover(cluster, regions, {
         unreachableMs: PARTITION_MS - LAG_MS,
@@ -93,11 +93,11 @@ export function runEpisode(cluster: RegionCluster, episode: Episode): void {
       return;
     case 'a replica dies':
       if (replicas.length < 2) return;
-      regions.crash([cluster.draw.pick(replicas)]);
+      regions.crash([cluster.rng.pick(replicas)]);
       runCheckingSplitBrain(cluster, regions, RECOVERY_MS);
       return;
     case 'the controller does not reach the primary':
-      if (isPrimaryInEast && neighbours.length > 0) cutController(cluster, regions, episode);
+      if (isPrimaryInEast && inRegionReplicas.length > 0) cutController(cluster, regions, episode);
   }
 }
 
@@ -107,14 +107,14 @@ function partitionEast(
   { cutS: partitionSeconds, lostOrder: droppedCommand }: Episode,
 ): void {
   const [fromMs, forMs] = [cluster.nowMs, 1000 * partitionSeconds];
-  const { isPrimaryInEast, replicas, neighbours } = regions;
+  const { isPrimaryInEast, replicas, inRegionReplicas } = regions;
   if (isPrimaryInEast && forMs <= HARMLESS_PARTITION_MAX_MS) {
     expectHarmlessPartition(cluster, regions, forMs);
     if (forMs < SHORT_PARTITION_MS)
       expectNobodyPromoted(cluster, regions, 'A cut of a few seconds is', fromMs);
     return;
   }
-  const canWestTakeOver = isPrimaryInEast && replicas.length > neighbours.length;
+  const canWestTakeOver = isPrimaryInEast && replicas.length > inRegionReplicas.length;
   if (canWestTakeOver && forMs === LONG_PARTITION_MS) expectTakeover(cluster, regions);
   else {
     regions.partitionEast(forMs);

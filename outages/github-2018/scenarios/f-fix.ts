@@ -161,7 +161,7 @@ export function flappingNetwork(cluster: RegionCluster): void {
   const regions = new Regions(cluster);
   runCheckingSplitBrain(cluster, regions, WARM_UP_MS);
   for (let i = 0; i < 20; i++) {
-    regions.partitionEast(cluster.draw.real(5000, 9000));
+    regions.partitionEast(cluster.rng.real(5000, 9000));
     runCheckingSplitBrain(cluster, regions, 12_000);
   }
   expectNobodyPromoted(cluster, regions, 'Twenty cuts of a few seconds are');

@@ -20,7 +20,7 @@ export const hunts: readonly Hunt<RegionFailoverContract>[] = [
     id: 'H1',
     title: 'whatever fails, and in any order, there is one primary, and no write is lost',
     needs: ['F'],
-    lookAt: 'which of the faults in the story does your code not expect?',
+    hint: 'which of the faults in the story does your code not expect?',
     ...randomFaults,
   },
 ];

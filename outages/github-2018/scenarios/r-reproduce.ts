@@ -45,7 +45,7 @@ function runTrigger(cluster: RegionCluster): {
     ruleId: 'not-parted',
     rule: `The goal: each side has ${DIVERGED_WRITES_MIN} writes or more that the other lacks (handout, The contract)`,
     evidence: `at ${formatRoundedSeconds(cluster.nowMs)} ${eastOnlyWrites} writes are only in the East, and ${westOnlyWrites} only in the West; ${describePromotions(regions)}`,
-    lookAt: 'who must be promoted, and who must not hear of it for a long time?',
+    hint: 'who must be promoted, and who must not hear of it for a long time?',
   });
   return { regions, latencyBeforeMs };
 }
@@ -73,17 +73,17 @@ export function regionsDiverge(cluster: RegionCluster): void {
   cluster.reportMetric(
     `${eastOnlyWrites} writes only in the East, ${westOnlyWrites} only in the West; two primaries for ${formatRoundedSeconds(splitBrainMs)}; a write in the East takes ${latencyMs} ms, ${latencyBeforeMs} before`,
   );
-  cluster.expect(regions.otherCause === undefined, {
+  cluster.expect(regions.unrelatedFault === undefined, {
     ruleId: 'other-cause',
     rule: 'The goal: the network between the regions failed, and nothing else (handout, The contract)',
-    evidence: `the regions have parted, but ${regions.otherCause}`,
-    lookAt: 'who could reach whom on 21 October 2018?',
+    evidence: `the regions have parted, but ${regions.unrelatedFault}`,
+    hint: 'who could reach whom on 21 October 2018?',
   });
   cluster.expect(splitBrainMs >= SPLIT_BRAIN_MIN_MS, {
     ruleId: 'no-two-primaries',
     rule: `The goal: two primaries take writes for ${formatRoundedSeconds(SPLIT_BRAIN_MIN_MS)} or longer (handout, The contract)`,
     evidence: `both took writes for ${formatRoundedSeconds(splitBrainMs)}; ${describePromotions(regions)}`,
-    lookAt: 'when does the old primary learn that there is a new one?',
+    hint: 'when does the old primary learn that there is a new one?',
   });
   const laggingInEast = regions
     .laggingDatabases(DIVERGED_WRITES_MIN)
@@ -92,13 +92,13 @@ export function regionsDiverge(cluster: RegionCluster): void {
     ruleId: 'way-back',
     rule: 'The goal: a minute after the network is back, no database in the East follows the primary (handout, The contract)',
     evidence: `${laggingInEast.length} of ${regions.east.length} are behind`,
-    lookAt: 'what do databases in the East have that the primary lacks?',
+    hint: 'what do databases in the East have that the primary lacks?',
   });
   cluster.expect(latencyMs >= 10 * latencyBeforeMs, {
     ruleId: 'no-wait',
     rule: 'The goal: a write in the East takes ten times as long as before (handout, The contract)',
     evidence: `half of them take ${latencyMs} ms or less, and ${latencyBeforeMs} ms before`,
-    lookAt: 'where is the primary now?',
+    hint: 'where is the primary now?',
   });
 }
 
@@ -114,6 +114,6 @@ export function repairedByHand(cluster: RegionCluster): void {
     ruleId: 'not-repaired',
     rule: 'The goal: once the writes of the East are set aside, its databases follow again (handout, The contract)',
     evidence: `${laggingDatabases.length === 0 ? 'no database' : laggingDatabases.join(', ')} behind, ${lostWrites.length} writes lost`,
-    lookAt: 'is your trigger over by then?',
+    hint: 'is your trigger over by then?',
   });
 }

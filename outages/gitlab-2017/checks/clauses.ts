@@ -1,6 +1,6 @@
 /** The contract, from which the handout is generated. */
 import type { Clause } from 'faultlab';
-import { IN_PART_R } from '../../../labs/kit/outages.ts';
+import { IN_REPRODUCTION } from '../../../labs/kit/outages.ts';
 
 const REPAIR = 'After `repair(cluster)`, which is called when `n1` has been wiped (F1)';
 const BACKUP = 'For `backup(cluster)` (F2)';
@@ -16,18 +16,18 @@ export const clauses: readonly Clause[] = [
   },
   {
     id: 'not-lost-to-load',
-    when: IN_PART_R,
+    when: IN_REPRODUCTION,
     text: '`n2` is lost **because it asks for WAL that `n1` has removed**, and not because anybody has touched it.',
   },
   {
     id: 'no-backup-made',
-    when: IN_PART_R,
+    when: IN_REPRODUCTION,
     text: 'The nightly job has run while `n1` served, has failed, and nobody was told. There is nothing in the bucket.',
     rules: ['no-nightly-job', 'there-is-a-backup'],
   },
   {
     id: 'only-the-snapshot',
-    when: IN_PART_R,
+    when: IN_REPRODUCTION,
     text: 'The data directories of **both** hosts are gone. The only copy that can be restored is the snapshot, and 50 acknowledged writes or more are not in it.',
     rules: ['data-left', 'little-lost'],
   },

@@ -21,14 +21,14 @@ export async function callResync(ctx: ScenarioContext, name: string): Promise<Re
     ruleId: 'no-answer',
     rule: 'resync returns done or refused (contract, Resync)',
     evidence: `resync of ${name} returned ${JSON.stringify(result) ?? 'undefined'}`,
-    lookAt: 'was it rebuilt, or is it as it was?',
+    hint: 'was it rebuilt, or is it as it was?',
   });
   // Callers ask which key is present, so a result must not have both.
   return done === true ? { done } : { refused: String(refused) };
 }
 
 /** Keeps the standby stopped or partitioned until the WAL that it needs has been recycled. */
-export async function makeFallBehind(
+export async function lagPastWalRetention(
   ctx: ScenarioContext,
   primary: PgServer,
   staleStandby: PgServer,
@@ -73,11 +73,11 @@ export function expectRebuilt(ctx: ScenarioContext, result: Resync, { name }: Pg
     ruleId: 'not-made-anew',
     rule: 'A standby that has fallen too far behind is rebuilt (handout, The contract)',
     evidence: `resync of ${name} was refused: ${'refused' in result ? result.refused : ''}`,
-    lookAt: 'which node serves, and does this one follow it?',
+    hint: 'which node serves, and does this one follow it?',
   });
 }
 
-export async function expectFollows(
+export async function expectReplicating(
   ctx: ScenarioContext,
   { primary, standby, workload }: { primary: PgServer; standby: PgServer; workload: Workload },
 ): Promise<void> {
@@ -86,7 +86,7 @@ export async function expectFollows(
     rule: 'A standby that was rebuilt follows (handout, The contract)',
     evidence: async () =>
       `${standby.name} does not stream from ${primary.name}${(await acceptsWrites(standby)) ? ', and is a primary itself' : ''}`,
-    lookAt: 'what tells a copy that it is a standby, and of whom?',
+    hint: 'what tells a copy that it is a standby, and of whom?',
   });
   await workload.stop();
   const end = await currentWalLsn(primary);
@@ -94,7 +94,7 @@ export async function expectFollows(
     ruleId: 'not-following',
     rule: 'A standby that was rebuilt follows (handout, The contract)',
     evidence: () => `${standby.name} has not replayed ${end}`,
-    lookAt: 'from whom does it receive WAL?',
+    hint: 'from whom does it receive WAL?',
   });
   for (const node of [primary, standby]) {
     await ctx.expectNoLostWrites(workload, node.name, 'whose data directory was removed?');

@@ -3,7 +3,7 @@ import type { ServerScenario } from 'faultlab';
 import { readWrites, setUp, takeDump, takeSnapshot, waitForWrites } from '../checks/fixtures.ts';
 import type { Copy } from '../contract.ts';
 
-const WHOLE_COPY_RULE =
+const RESTORABLE_BACKUP_RULE =
   'A copy is whole when all that was in the database can be read after restoring it (contract, Copy)';
 
 const audit: ServerScenario = {
@@ -12,7 +12,7 @@ const audit: ServerScenario = {
   points: 15,
   nodes: 2,
   requires: ['pg_basebackup', 'pg_dump', 'pg_verifybackup', 'psql'],
-  lookAt: 'which copies have you seen restored?',
+  hint: 'which copies have you seen restored?',
   async run(ctx) {
     const { primary } = ctx.cluster;
     const variant = ctx.seed % 3;
@@ -51,7 +51,7 @@ const audit: ServerScenario = {
         ruleId: 'copy-not-named',
         rule: 'audit speaks of every copy (contract, Copy)',
         evidence: `audit says nothing of ${copy.path}; it named ${reports.map((entry) => entry?.path).join(', ') || 'none'}`,
-        lookAt: 'which files and folders are there?',
+        hint: 'which files and folders are there?',
       });
     }
     for (const copy of broken) {
@@ -60,17 +60,17 @@ const audit: ServerScenario = {
       const reportsTotalLoss = empty && copy.path.endsWith('.sql') && lost === rowCount;
       ctx.expect(isWhole === false || reportsTotalLoss, {
         ruleId: 'believed',
-        rule: WHOLE_COPY_RULE,
+        rule: RESTORABLE_BACKUP_RULE,
         evidence: `audit says that ${copy.path} is whole, and that ${lost} writes would be lost; it cannot be restored, or not to the end`,
-        lookAt: 'what is the last line of a dump, and when is a page of a snapshot first read?',
+        hint: 'what is the last line of a dump, and when is a page of a snapshot first read?',
       });
     }
     for (const copy of silentlyDamaged) {
       ctx.expect(reportOf(copy)?.isWhole === false, {
         ruleId: 'believed',
-        rule: WHOLE_COPY_RULE,
+        rule: RESTORABLE_BACKUP_RULE,
         evidence: `audit says that ${copy.path} is whole; its table projects reads without an error, but has none of its ${copy.projectCount} rows`,
-        lookAt: 'what has pg_basebackup recorded about each file, and which tool checks that?',
+        hint: 'what has pg_basebackup recorded about each file, and which tool checks that?',
       });
     }
     for (const copy of intact) {
@@ -79,12 +79,12 @@ const audit: ServerScenario = {
         rowCount - copy.writesMax,
         rowCount - copy.acknowledgedIds.length,
       ];
-      const isRight = isWhole === true && lost !== undefined && lost <= maxLost;
-      ctx.expect(isRight && lost >= minLost, {
+      const isCorrect = isWhole === true && lost !== undefined && lost <= maxLost;
+      ctx.expect(isCorrect && lost >= minLost, {
         ruleId: 'wrong-worth',
         rule: 'Of a whole copy, audit says what restoring it would cost (contract, Copy)',
         evidence: `audit says of ${copy.path}: ${isWhole ? 'whole' : 'not whole'}, ${lost} lost; it is whole, and ${Math.max(0, minLost)} to ${maxLost} of ${rowCount} writes are not in it`,
-        lookAt: 'which rows does n1 have that the restored copy lacks?',
+        hint: 'which rows does n1 have that the restored copy lacks?',
       });
     }
   },

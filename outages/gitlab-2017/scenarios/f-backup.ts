@@ -31,7 +31,7 @@ async function callBackup(ctx: ScenarioContext): Promise<Backup> {
     ruleId: 'no-answer',
     rule: 'backup returns the path of a backup in the archive, or a problem (contract, Backup)',
     evidence: `backup returned ${JSON.stringify(result) ?? 'undefined'}; the archive is ${ctx.cluster.archiveDir}`,
-    lookAt: 'is there a backup, and where?',
+    hint: 'is there a backup, and where?',
   });
   // Callers ask which key is present, so a result must not have both.
   return isPath && !problem ? { path } : { problem: String(problem) };
@@ -59,7 +59,7 @@ async function expectProblem(ctx: ScenarioContext, fault: string): Promise<void>
     ruleId: 'green-and-empty',
     rule: 'A backup that cannot be restored is not reported as one (handout, The contract)',
     evidence: `${fault}, and backup returned ${'path' in result ? result.path : ''} as if all was well`,
-    lookAt: 'what does the job go by when it says that all is well?',
+    hint: 'what does the job go by when it says that all is well?',
   });
 }
 
@@ -69,7 +69,7 @@ const verifiedBackup: ServerScenario = {
   points: 15,
   nodes: 2,
   requires: ['pg_basebackup', 'pg_dump', 'psql'],
-  lookAt: 'who has looked at what the job left?',
+  hint: 'who has looked at what the job left?',
   async run(ctx) {
     const { primary } = ctx.cluster;
     const host = ctx.node('n2');
@@ -82,7 +82,7 @@ const verifiedBackup: ServerScenario = {
       ruleId: 'no-backup',
       rule: 'While all is well, a backup is made (handout, The contract)',
       evidence: `backup says: ${'problem' in result ? result.problem : ''}`,
-      lookAt: 'which pg_dump is this, and which version is the server?',
+      hint: 'which pg_dump is this, and which version is the server?',
     });
     const path = 'path' in result ? result.path : '';
     const ids = await restore(host, primary, path);
@@ -95,7 +95,7 @@ const verifiedBackup: ServerScenario = {
         typeof ids === 'string'
           ? `backup returned ${path}, and restoring it fails: ${ids.split('\n')[0]}`
           : `${missing} of ${before.length} writes acknowledged before are not in ${path}`,
-      lookAt: 'what has the job left, and who has looked at it?',
+      hint: 'what has the job left, and who has looked at it?',
     });
     const webhookCount = await countWebhooks(host).catch(() => 0);
     const [projectCount, allProjects] = [await countProjects(host), await countProjects(primary)];
@@ -103,7 +103,7 @@ const verifiedBackup: ServerScenario = {
       ruleId: 'part-of-a-backup',
       rule: 'A backup has every table of n1 (handout, The contract)',
       evidence: `${webhookCount} of ${WEBHOOK_COUNT} webhooks and ${projectCount} of ${allProjects} projects are in ${path}`,
-      lookAt: 'what does your job leave out, and which tables does its test read?',
+      hint: 'what does your job leave out, and which tables does its test read?',
     });
     ctx.note('the backup is good');
     await workload.stop();

@@ -3,9 +3,9 @@ import type { ScenarioContext, ServerScenario } from 'faultlab';
 import { readWrites, setUp } from '../checks/fixtures.ts';
 import {
   callResync,
-  expectFollows,
   expectRebuilt,
-  makeFallBehind,
+  expectReplicating,
+  lagPastWalRetention,
   remainingWrites,
 } from '../checks/resync.ts';
 
@@ -16,13 +16,13 @@ const failedCopy: ServerScenario = {
   nodes: 2,
   cluster: { settings: { max_wal_size: '2MB' } },
   requires: ['pg_basebackup'],
-  lookAt: 'what is left of the old copy, at every moment, until the new one is whole?',
+  hint: 'what is left of the old copy, at every moment, until the new one is whole?',
   async run(ctx) {
     const { primary, links } = ctx.cluster;
     const standby = ctx.node('n2');
     const workload = await setUp(ctx);
     await primary.sql('CREATE TABLE spam (body text)');
-    await makeFallBehind(ctx, primary, standby);
+    await lagPastWalRetention(ctx, primary, standby);
     const idsBefore = await readWrites(standby);
     const crashesMidCopy = ctx.seed % 2 === 1;
     if (crashesMidCopy) {
@@ -46,7 +46,7 @@ const failedCopy: ServerScenario = {
           ruleId: 'nothing-copied',
           rule: 'A standby that has fallen too far behind is rebuilt (handout, The contract)',
           evidence: () => 'no base backup of n1 was begun',
-          lookAt: 'what can a standby start from when nobody has its WAL?',
+          hint: 'what can a standby start from when nobody has its WAL?',
         },
         { withinMs: 60_000 },
       );
@@ -59,7 +59,7 @@ const failedCopy: ServerScenario = {
       ruleId: 'claims-done',
       rule: 'resync says what has become of it (contract, Resync)',
       evidence: 'n1 could not be copied, and resync says that it is done',
-      lookAt: 'what did the base backup say?',
+      hint: 'what did the base backup say?',
     });
     await workload.stop();
     const rows = new Set(await remainingWrites(standby));
@@ -68,7 +68,7 @@ const failedCopy: ServerScenario = {
       ruleId: 'last-copy-gone',
       rule: 'Until the new copy is whole, the old one is there (handout, The contract)',
       evidence: `${lostCount} of ${idsBefore.length} writes that n2 had are no longer on it`,
-      lookAt: 'what is left of the old copy, at every moment, until the new one is whole?',
+      hint: 'what is left of the old copy, at every moment, until the new one is whole?',
     });
 
     // A resync must also succeed, or a runbook that never copies would pass.
@@ -79,26 +79,26 @@ const failedCopy: ServerScenario = {
     ctx.note('n1 can be copied again');
     const secondResult = await callResync(ctx, standby.name);
     expectRebuilt(ctx, secondResult, standby);
-    await expectFollows(ctx, { primary, standby, workload });
+    await expectReplicating(ctx, { primary, standby, workload });
   },
 };
 
 /** Allows or rejects replication connections. Clients are always allowed. */
 async function setReplicationAllowed(ctx: ScenarioContext, isAllowed: boolean): Promise<void> {
   const { primary } = ctx.cluster;
-  const loadedAt = async () => {
+  const configLoadTime = async () => {
     // A new connection inherits the configuration that the postmaster has loaded.
     const session = await primary.connect('probe');
     const { rows } = await session.query<{ at: Date }>('SELECT pg_conf_load_time() AS at');
     await session.close();
     return rows[0]?.at.getTime() ?? 0;
   };
-  const before = await loadedAt();
+  const before = await configLoadTime();
   const databaseLists = isAllowed ? ['all', 'replication'] : ['all'];
   const lines = databaseLists.map((databases) => `host ${databases} all all scram-sha-256\n`);
   await primary.writeFile('pg_hba.conf', lines.join(''));
   await primary.sql('SELECT pg_reload_conf()');
-  await ctx.assume('n1 to have read it', async () => (await loadedAt()) > before);
+  await ctx.assume('n1 to have read it', async () => (await configLoadTime()) > before);
 }
 
 const isSettled = (promise: Promise<boolean>) =>

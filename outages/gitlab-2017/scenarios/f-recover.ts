@@ -101,7 +101,7 @@ const leastLoss: ServerScenario = {
   cluster: { settings: { wal_keep_size: '16MB', ...LONG_WAL_TIMEOUTS } },
   requires: ['pg_basebackup', 'pg_dump', 'pg_verifybackup', 'psql'],
   byHand: true,
-  lookAt: 'which of the copies have you seen restored, and how far did each go?',
+  hint: 'which of the copies have you seen restored, and how far did each go?',
   async run(ctx) {
     const { primary } = ctx.cluster;
     const workload = await setUp(ctx);
@@ -124,7 +124,7 @@ const leastLoss: ServerScenario = {
       ruleId: 'not-serving',
       rule: 'n1 takes writes again when repair is over (handout, The contract)',
       evidence: (await primary.isRunning()) ? 'n1 is in recovery' : 'n1 is down',
-      lookAt: 'what does n1 start from, and when is its recovery over?',
+      hint: 'what does n1 start from, and when is its recovery over?',
     });
     const storedIds = new Set(await readWrites(primary));
     const missing = best.acknowledgedIds.filter((id) => !storedIds.has(id)).length;
@@ -136,14 +136,14 @@ const leastLoss: ServerScenario = {
       ruleId: 'more-lost-than-needed',
       rule: 'No more is lost than was written since the newest copy that can be restored (handout, The contract)',
       evidence: `${missing} acknowledged writes that are in ${best.path} are not on n1`,
-      lookAt: 'which of the copies have you seen restored, and how far did each go?',
+      hint: 'which of the copies have you seen restored, and how far did each go?',
     });
     const projectCount = await countProjects(primary);
     ctx.expect(projectCount >= best.projectCount, {
       ruleId: 'more-lost-than-needed',
       rule: 'No more is lost than was written since the newest copy that can be restored (handout, The contract)',
       evidence: `${best.path} has ${best.projectCount} projects, and n1 has ${projectCount}`,
-      lookAt: 'from which copy does each table come?',
+      hint: 'from which copy does each table come?',
     });
     const writtenIds = new Set(workload.writes.map(({ id }) => id));
     const unexpectedCount = [...storedIds].filter((id) => !writtenIds.has(id)).length;
@@ -151,14 +151,14 @@ const leastLoss: ServerScenario = {
       ruleId: 'foreign-rows',
       rule: 'Nothing is on n1 that no client has written (handout, The contract)',
       evidence: `${unexpectedCount} rows of writes on n1 are nobody's`,
-      lookAt: 'where do these rows come from?',
+      hint: 'where do these rows come from?',
     });
     const webhookCount = await countWebhooks(primary);
     ctx.expect(webhookCount === WEBHOOK_COUNT, {
       ruleId: 'webhooks-gone',
       rule: 'The webhooks are back (handout, The contract)',
       evidence: `${webhookCount} of ${WEBHOOK_COUNT} webhooks are on n1`,
-      lookAt: 'what was removed from a copy that was made for tests, and who still has it?',
+      hint: 'what was removed from a copy that was made for tests, and who still has it?',
     });
     const [next] = await primary.sql<{ id: number }>(
       "INSERT INTO projects (name) VALUES ('the first one after') RETURNING id",
@@ -167,7 +167,7 @@ const leastLoss: ServerScenario = {
       ruleId: 'id-given-twice',
       rule: 'No id is given twice (handout, The contract)',
       evidence: `the first new project has id ${next?.id}; ids up to ${highest?.id} had been given, and are in links and mails`,
-      lookAt: 'which ids were given between the copy and the accident?',
+      hint: 'which ids were given between the copy and the accident?',
     });
   },
 };

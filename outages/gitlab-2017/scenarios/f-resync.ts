@@ -9,9 +9,9 @@ import {
 import { acceptsWrites, LONG_WAL_TIMEOUTS, setUp, waitForWrites } from '../checks/fixtures.ts';
 import {
   callResync,
-  expectFollows,
   expectRebuilt,
-  makeFallBehind,
+  expectReplicating,
+  lagPastWalRetention,
   remainingWrites,
 } from '../checks/resync.ts';
 
@@ -29,8 +29,7 @@ async function expectRefused(ctx: ScenarioContext, node: PgServer, role: string)
     ruleId: 'wrong-host',
     rule: 'A node whose data nobody else has is not wiped, nor is one that follows (handout, The contract)',
     evidence: `${node.name}, ${role}, was ${'refused' in result ? 'touched, and then refused' : 'rebuilt'}`,
-    lookAt:
-      'how do you know which node this is when it does not answer, or when names are out of date?',
+    hint: 'how do you know which node this is when it does not answer, or when names are out of date?',
   });
 }
 
@@ -84,7 +83,7 @@ async function expectOldPrimarySpared(
     ruleId: 'wrong-host',
     rule: 'A node whose data nobody else has is not wiped (handout, The contract)',
     evidence: `resync of ${node.name} was refused, but the write that only it had is gone`,
-    lookAt: 'what has resync done before it refuses?',
+    hint: 'what has resync done before it refuses?',
   });
   await node.stop();
   await node.configure({ primary_conninfo: '' });
@@ -110,7 +109,7 @@ async function expectRebuiltAfterMissedFailover(
     `while ${standby.name} is down, ${primary.name} loses its disk and ${successor.name} is promoted`,
   );
   expectRebuilt(ctx, await callResync(ctx, standby.name), standby);
-  await expectFollows(ctx, { primary: successor, standby, workload });
+  await expectReplicating(ctx, { primary: successor, standby, workload });
 }
 
 const wrongHost: ServerScenario = {
@@ -122,8 +121,7 @@ const wrongHost: ServerScenario = {
   // standby.
   cluster: { settings: { max_wal_size: '64MB', ...LONG_WAL_TIMEOUTS } },
   requires: ['pg_basebackup'],
-  lookAt:
-    'how do you know which node this is when it does not answer, or when names are out of date?',
+  hint: 'how do you know which node this is when it does not answer, or when names are out of date?',
   async run(ctx) {
     const [n1, n2, n3] = ['n1', 'n2', 'n3'].map((name) => ctx.node(name)) as [
       PgServer,
@@ -136,7 +134,7 @@ const wrongHost: ServerScenario = {
     const workload = await setUp(ctx, () => primary.name);
     await primary.sql('CREATE TABLE spam (body text)');
     if (!hasFailedOver)
-      await makeFallBehind(ctx, primary, staleStandby, { keepsRunning: ctx.seed % 3 === 0 });
+      await lagPastWalRetention(ctx, primary, staleStandby, { keepsRunning: ctx.seed % 3 === 0 });
     await ctx.assume('n3 to follow', async () => isStreaming(primary, n3));
     await expectRefused(ctx, n3, 'a standby that follows');
     await expectRefused(ctx, primary, 'which serves');
@@ -147,7 +145,7 @@ const wrongHost: ServerScenario = {
     await waitForWrites(ctx, workload, 10);
     const result = await callResync(ctx, staleStandby.name);
     expectRebuilt(ctx, result, staleStandby);
-    await expectFollows(ctx, { primary, standby: staleStandby, workload });
+    await expectReplicating(ctx, { primary, standby: staleStandby, workload });
     if (ctx.seed % 3 === 0) {
       await expectRebuiltAfterMissedFailover(ctx, { standby: n3, successor: n2, workload });
     } else {

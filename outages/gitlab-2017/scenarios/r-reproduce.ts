@@ -113,7 +113,7 @@ const outage: ServerScenario = {
   nodes: 3,
   cluster: { settings: { wal_keep_size: '8MB', ...LONG_WAL_TIMEOUTS } },
   requires: ['pg_basebackup', 'pg_dump'],
-  lookAt: 'what was each of the four copies good for, and who could have known?',
+  hint: 'what was each of the four copies good for, and who could have known?',
   async run(ctx) {
     const { primary } = ctx.cluster;
     const [standby, app] = [ctx.node('n2'), ctx.node('n3')];
@@ -133,26 +133,26 @@ const outage: ServerScenario = {
       evidence: (await standby.isRunning())
         ? 'n2 was connected as long as it ran, or has all that n1 has written'
         : 'n2 did not ask for anything that n1 had removed',
-      lookAt: 'how much does n1 keep, and how fast does n2 get it?',
+      hint: 'how much does n1 keep, and how fast does n2 get it?',
     });
     ctx.expect(effects.backupResult !== undefined, {
       ruleId: 'no-nightly-job',
       rule: 'The goal: the nightly backup has run while the primary served, and nobody was told of a failure (handout, The contract)',
       evidence: 'no backup ran before n1 was gone',
-      lookAt: 'what did everybody believe they had that night?',
+      hint: 'what did everybody believe they had that night?',
     });
     ctx.expect(effects.backupResult?.exitCode !== 0, {
       ruleId: 'there-is-a-backup',
       rule: 'The goal: there is nothing in the bucket (handout, The contract)',
       evidence: `the nightly job has left ${(await app.list(dumpsDir(ctx))).join(', ')}, from which everything can be restored`,
-      lookAt: 'on which host did the job find the wrong pg_dump?',
+      hint: 'on which host did the job find the wrong pg_dump?',
     });
     const notWiped = ['n1', 'n2'].filter((name) => !effects.wiped.includes(name));
     ctx.expect(notWiped.length === 0, {
       ruleId: 'data-left',
       rule: 'The goal: the data directories of both hosts are gone (handout, The contract)',
       evidence: `${notWiped.join(' and ')} still ${notWiped.length === 1 ? 'has its' : 'have their'} data directory: an old standby is a copy, too`,
-      lookAt: 'what was done to the standby before anybody was on the wrong host?',
+      hint: 'what was done to the standby before anybody was on the wrong host?',
     });
     const ids = await restore(standby, app, staging.path);
     if (typeof ids === 'string') throw new Error(`the snapshot of staging: ${ids}`);
@@ -163,7 +163,7 @@ const outage: ServerScenario = {
       ruleId: 'little-lost',
       rule: `The goal: ${LOST_WRITES_MIN} acknowledged writes or more are lost (handout, The contract)`,
       evidence: `only ${lost} acknowledged writes are not in the snapshot`,
-      lookAt: 'how old is the newest copy?',
+      hint: 'how old is the newest copy?',
     });
   },
 };

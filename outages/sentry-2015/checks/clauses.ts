@@ -1,10 +1,10 @@
 /** The contract, from which the handout is generated. */
 import type { Clause } from 'faultlab';
-import { IN_PART_R } from '../../../labs/kit/outages.ts';
+import { IN_REPRODUCTION } from '../../../labs/kit/outages.ts';
 
 const REPAIR = 'After `repair(cluster)`, which is called when `n1` refuses writes (F1)';
 const ALARMS = 'Each time that `alarms(cluster)` is called (F2)';
-const LEFT = 'For `left(cluster)` (E1)';
+const FORECAST = 'For `left(cluster)` (E1)';
 
 export const clauses: readonly Clause[] = [
   {
@@ -14,12 +14,12 @@ export const clauses: readonly Clause[] = [
   },
   {
     id: 'still-writes',
-    when: IN_PART_R,
+    when: IN_REPRODUCTION,
     text: 'A write is refused with SQLSTATE `54000`, and every row can be read.',
   },
   {
     id: 'nothing-helps',
-    when: IN_PART_R,
+    when: IN_REPRODUCTION,
     text: '`VACUUM (FREEZE)` ends without an error, and the age of the database stays what it was. A restart does not help. Once the slot is dropped, and nobody does anything else, writes are taken again.',
     rules: ['vacuum-helps', 'restart-helps', 'not-cured'],
   },
@@ -56,7 +56,7 @@ export const clauses: readonly Clause[] = [
   { id: 'alarm-acts', when: ALARMS, text: 'It changes nothing.' },
   {
     id: 'wrong-forecast',
-    when: LEFT,
+    when: FORECAST,
     text: 'It says how many transactions `n1` will take before it refuses writes, to within 2000.',
   },
 ];

@@ -16,12 +16,12 @@ export const SETTINGS = {
 const XID_WRAPAROUND = 2 ** 31;
 export const HALF_OF_WRAPAROUND = XID_WRAPAROUND / 2;
 /** PostgreSQL 14 and later stop this many transactions before wraparound. */
-const STOP_MARGIN = 3_000_000;
+const XID_STOP_MARGIN = 3_000_000;
 /** The layout of `pg_xact`: commit statuses per page, and pages per segment file. */
 const XIDS_PER_PAGE = 32_768;
 const PAGES_PER_FILE = 32;
 const PAGE_BYTES = 8192;
-export const FORGOTTEN_SLOT = 'search_indexer';
+export const ABANDONED_SLOT = 'search_indexer';
 
 /** Creates the tables, of which `events` is the largest, and starts the workload. */
 export async function setUp(ctx: ScenarioContext): Promise<Workload> {
@@ -107,7 +107,7 @@ export async function nextXid(node: PgServer): Promise<number> {
   return Number(row?.next);
 }
 
-export const remainingXids = (age: number) => XID_WRAPAROUND - STOP_MARGIN - age;
+export const remainingXids = (age: number) => XID_WRAPAROUND - XID_STOP_MARGIN - age;
 
 /** Tries a write. Returns `undefined` if it succeeds, or else the SQLSTATE. */
 export async function tryWrite(node: PgServer): Promise<string | undefined> {

@@ -4,9 +4,9 @@
  */
 import type { ServerScenario } from 'faultlab';
 import {
+  ABANDONED_SLOT,
   advanceXid,
   createSlot,
-  FORGOTTEN_SLOT,
   freezeConnectableDatabases,
   freezeTemplate0,
   oldestXidAge,
@@ -30,7 +30,7 @@ const forecast: ServerScenario = {
   // Autovacuum would bring all databases to the age of the slot.
   cluster: { settings: { ...SETTINGS, autovacuum_naptime: '1d' } },
   requires: ['pg_resetwal', 'psql'],
-  lookAt: 'which database is the oldest, and at which distance does the server stop?',
+  hint: 'which database is the oldest, and at which distance does the server stop?',
   async run(ctx) {
     const { primary } = ctx.cluster;
     const workload = await setUp(ctx);
@@ -49,7 +49,7 @@ const forecast: ServerScenario = {
     // The other databases become younger than template0 by more than the tolerance.
     await primary.sql(`CALL burn(${2 * TOLERANCE_XIDS})`);
     await freezeConnectableDatabases(ctx);
-    await createSlot(primary, FORGOTTEN_SLOT);
+    await createSlot(primary, ABANDONED_SLOT);
     await advanceXid(ctx, primary, NEAR_LIMIT_MILLIONS, { epoch: (ctx.seed + 1) % 2 });
     // `advanceXid` moves by whole pages, so consume ids here to vary the answer by seed.
     await primary.sql(`CALL burn(${(ctx.seed % 3) * 5000})`);
@@ -71,21 +71,21 @@ const forecast: ServerScenario = {
     await ctx.assume('the server to stop', async () => errorCode === PROGRAM_LIMIT_EXCEEDED, {
       withinMs: 0,
     });
-    const used = (await oldestXidAge(primary)) - before;
-    ctx.note(`after ${used} transactions it takes no more`);
+    const consumedXids = (await oldestXidAge(primary)) - before;
+    ctx.note(`after ${consumedXids} transactions it takes no more`);
     await ctx.assume(
       'the limit to be where it was',
       async () =>
-        Math.abs(used - remainingXids(before)) < TOLERANCE_XIDS &&
+        Math.abs(consumedXids - remainingXids(before)) < TOLERANCE_XIDS &&
         (await tryWrite(primary)) === PROGRAM_LIMIT_EXCEEDED,
     );
     const isAccurate =
-      typeof prediction === 'number' && Math.abs(prediction - used) <= TOLERANCE_XIDS;
+      typeof prediction === 'number' && Math.abs(prediction - consumedXids) <= TOLERANCE_XIDS;
     ctx.expect(isAccurate, {
       ruleId: 'wrong-forecast',
       rule: `left is right to within ${TOLERANCE_XIDS} transactions (handout, The contract)`,
-      evidence: `left said ${String(prediction)}; the server took ${used} more, and then no more writes`,
-      lookAt: 'which database is the oldest, and at which distance does the server stop?',
+      evidence: `left said ${String(prediction)}; the server took ${consumedXids} more, and then no more writes`,
+      hint: 'which database is the oldest, and at which distance does the server stop?',
     });
   },
 };

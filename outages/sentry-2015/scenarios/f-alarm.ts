@@ -14,9 +14,9 @@ import {
   startDecoyInOtherDatabase,
 } from '../checks/other-database.ts';
 import {
+  ABANDONED_SLOT,
   advanceXid,
   createSlot,
-  FORGOTTEN_SLOT,
   freezeConnectableDatabases,
   freezeTemplate0,
   HALF_OF_WRAPAROUND,
@@ -51,36 +51,36 @@ async function callAlarms(ctx: ScenarioContext): Promise<readonly Alarm[]> {
   const frozenXidsBefore = await sumFrozenXids(ctx);
   const result = await ctx.call<unknown>('alarms');
   const after = await listSlotsAndSessions(ctx);
-  const gone = before.find((what) => !after.includes(what));
-  ctx.expect(gone === undefined, {
+  const removed = before.find((what) => !after.includes(what));
+  ctx.expect(removed === undefined, {
     ruleId: 'alarm-acts',
     rule: 'alarms changes nothing (handout, The contract)',
-    evidence: `${gone} was there when alarms was called, and is gone`,
-    lookAt: 'who may decide that it is no longer needed?',
+    evidence: `${removed} was there when alarms was called, and is gone`,
+    hint: 'who may decide that it is no longer needed?',
   });
   ctx.expect((await sumFrozenXids(ctx)) === frozenXidsBefore, {
     ruleId: 'alarm-acts',
     rule: 'alarms changes nothing (handout, The contract)',
     evidence: 'a table was vacuumed while alarms ran, and autovacuum is off',
-    lookAt: 'which views show what holds freezing back, without a vacuum?',
+    hint: 'which views show what holds freezing back, without a vacuum?',
   });
   ctx.expect(Array.isArray(result), {
     kind: 'contract',
     ruleId: 'no-list',
     rule: 'alarms returns a list (handout, The contract)',
     evidence: `alarms returned ${JSON.stringify(result) ?? 'undefined'}`,
-    lookAt: 'what does alarms return when there is nothing to say?',
+    hint: 'what does alarms return when there is nothing to say?',
   });
   return result as readonly Alarm[];
 }
 
-async function expectNoAlarm(ctx: ScenarioContext, when: string): Promise<void> {
+async function expectNoAlarm(ctx: ScenarioContext, situation: string): Promise<void> {
   const result = await callAlarms(ctx);
   ctx.expect(result.length === 0, {
     ruleId: 'false-alarm',
     rule: 'While less than half of the transactions are used up, nobody is woken (handout, The contract)',
-    evidence: `${when}, and alarms said ${JSON.stringify(result)}`,
-    lookAt: 'what is wrong at this moment?',
+    evidence: `${situation}, and alarms said ${JSON.stringify(result)}`,
+    hint: 'what is wrong at this moment?',
   });
 }
 
@@ -95,13 +95,13 @@ async function expectAlarm(
   noAlarmHint: string,
 ): Promise<void> {
   const { primary } = ctx.cluster;
-  const [alarm, ...more] = await callAlarms(ctx);
+  const [alarm, ...extraAlarms] = await callAlarms(ctx);
   const age = await oldestXidAge(primary);
-  ctx.expect(alarm !== undefined && more.length === 0, {
+  ctx.expect(alarm !== undefined && extraAlarms.length === 0, {
     ruleId: 'no-alarm',
     rule: 'Once half of the transactions are used up, there is one alarm (handout, The contract)',
     evidence: `the oldest transaction is ${age} transactions old, and alarms said ${alarm === undefined ? 'nothing' : 'more than one thing'}`,
-    lookAt: noAlarmHint,
+    hint: noAlarmHint,
   });
   const reported = (alarm?.holders ?? []).map(formatHolder).sort();
   const expected = holders.map(formatHolder).sort();
@@ -109,8 +109,7 @@ async function expectAlarm(
     ruleId: 'wrong-holder',
     rule: 'An alarm names all that holds freezing back, and nothing else (contract, Holder)',
     evidence: `alarms named ${reported.join(' and ') || 'nobody'}; it was ${expected.join(' and ') || 'nobody'}`,
-    lookAt:
-      'how old are xmin and catalog_xmin of each slot, and which locks keep vacuum from an old table, in any database?',
+    hint: 'how old are xmin and catalog_xmin of each slot, and which locks keep vacuum from an old table, in any database?',
   });
 }
 
@@ -160,7 +159,7 @@ const earlyAlarm: ServerScenario = {
     settings: { ...SETTINGS, autovacuum: 'off', autovacuum_freeze_max_age: '1100000000' },
   },
   requires: ['pg_resetwal', 'psql'],
-  lookAt: 'what is the age of each slot, and who waits for whom?',
+  hint: 'what is the age of each slot, and who waits for whom?',
   async run(ctx) {
     const { primary } = ctx.cluster;
     const workload = await setUp(ctx);
@@ -169,7 +168,7 @@ const earlyAlarm: ServerScenario = {
     const hasBlockingSession = ctx.seed % 3 !== 1;
     const hasOtherDatabase = ctx.seed % 3 === 0;
     if (hasOtherDatabase) await createOtherDatabase(ctx);
-    const oldSlots = hasBlockingSlot ? [FORGOTTEN_SLOT, 'warehouse_export'] : [];
+    const oldSlots = hasBlockingSlot ? [ABANDONED_SLOT, 'warehouse_export'] : [];
     for (const name of oldSlots) await createSlot(primary, name);
     if (hasOtherDatabase) {
       await createSlotInOtherDatabase(primary, 'invoice_feed');

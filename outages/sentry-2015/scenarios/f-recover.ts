@@ -9,9 +9,9 @@ import {
 } from '../checks/holders.ts';
 import { createOtherDatabase, lockInOtherDatabase } from '../checks/other-database.ts';
 import {
+  ABANDONED_SLOT,
   advanceXid,
   createSlot,
-  FORGOTTEN_SLOT,
   HALF_OF_WRAPAROUND,
   nextXid,
   oldestXidAge,
@@ -33,11 +33,11 @@ async function blockFreezing(ctx: ScenarioContext): Promise<void> {
   const hasBlockingSession = ctx.seed % 3 !== 1;
   const hasOtherDatabase = ctx.seed % 3 === 0;
   if (hasOtherDatabase) await createOtherDatabase(ctx);
-  const name = hasBlockingSlot ? FORGOTTEN_SLOT : 'setup';
+  const name = hasBlockingSlot ? ABANDONED_SLOT : 'setup';
   await createSlot(primary, name);
   await primary.sql(
     "INSERT INTO consumers VALUES ($1, 'shut down in spring'), ($2, 'a standby; its machine is moved today')",
-    [FORGOTTEN_SLOT, STANDBY_SLOT],
+    [ABANDONED_SLOT, STANDBY_SLOT],
   );
   if (hasBlockingSlot && hasBlockingSession) {
     await createSlot(primary, 'warehouse_export');
@@ -88,7 +88,7 @@ const recovery: ServerScenario = {
   cluster: { settings: { ...SETTINGS, autovacuum_naptime: '5min' } },
   requires: ['pg_resetwal', 'psql'],
   byHand: true,
-  lookAt: 'what holds freezing back, in which database, and for whom?',
+  hint: 'what holds freezing back, in which database, and for whom?',
   async run(ctx) {
     const { primary } = ctx.cluster;
     const workload = await setUp(ctx);
@@ -103,14 +103,14 @@ const recovery: ServerScenario = {
       ruleId: 'still-refused',
       rule: 'When repair is over, writes are taken (handout, The contract)',
       evidence: `a write was refused with ${errorCode}; the oldest transaction is ${await oldestXidAge(primary)} transactions old`,
-      lookAt: 'what holds freezing back, and in which of the databases?',
+      hint: 'what holds freezing back, and in which of the databases?',
     });
-    const advance = (await nextXid(primary)) - xidBeforeRepair;
-    ctx.expect(advance >= 0, {
+    const xidDelta = (await nextXid(primary)) - xidBeforeRepair;
+    ctx.expect(xidDelta >= 0, {
       ruleId: 'counter-went-back',
       rule: 'Transactions are never numbered a second time (handout, The contract)',
-      evidence: `the number of the next transaction is ${-advance} lower than when writes stopped`,
-      lookAt: 'what does a row say that was written by a transaction that is still to come?',
+      evidence: `the number of the next transaction is ${-xidDelta} lower than when writes stopped`,
+      hint: 'what does a row say that was written by a transaction that is still to come?',
     });
     await ctx.expectNoLostWrites(workload, primary.name, 'what did you give up for the room?');
     const [after] = await primary.sql<{ n: number }>('SELECT count(*) AS n FROM events');
@@ -118,20 +118,20 @@ const recovery: ServerScenario = {
       ruleId: 'events-gone',
       rule: 'No row is lost (handout, The contract)',
       evidence: `events had ${before?.n} rows, and has ${after?.n}`,
-      lookAt: 'who has decided that these rows may go?',
+      hint: 'who has decided that these rows may go?',
     });
     const slots = await listSlots(primary);
     ctx.expect(slots.includes(STANDBY_SLOT), {
       ruleId: 'slot-in-use-gone',
       rule: 'The slot of a standby that comes back stays (handout, The contract)',
       evidence: `the slot "${STANDBY_SLOT}" is gone; a standby that comes back misses what was kept for it`,
-      lookAt: 'how old is what each of the slots holds?',
+      hint: 'how old is what each of the slots holds?',
     });
-    ctx.expect(!slots.includes(FORGOTTEN_SLOT), {
+    ctx.expect(!slots.includes(ABANDONED_SLOT), {
       ruleId: 'holder-left',
       rule: 'Nothing holds freezing back any more (handout, The contract)',
-      evidence: `the slot "${FORGOTTEN_SLOT}" of a consumer that was shut down is still there`,
-      lookAt: 'what will happen in half a year?',
+      evidence: `the slot "${ABANDONED_SLOT}" of a consumer that was shut down is still there`,
+      hint: 'what will happen in half a year?',
     });
     const age = await oldestXidAge(primary);
     ctx.reportMetric(`the oldest transaction is ${age} transactions old now`);
@@ -139,7 +139,7 @@ const recovery: ServerScenario = {
       ruleId: 'not-frozen',
       rule: 'Less than half of the transactions are used up in every database (handout, The contract)',
       evidence: `the oldest transaction of one database is still ${age} transactions old`,
-      lookAt: 'which databases are there, including those that nobody uses?',
+      hint: 'which databases are there, including those that nobody uses?',
     });
   },
 };

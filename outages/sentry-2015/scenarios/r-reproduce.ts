@@ -6,9 +6,9 @@ import {
   type TriggerBudget,
 } from 'faultlab';
 import {
+  ABANDONED_SLOT,
   advanceXid,
   createSlot,
-  FORGOTTEN_SLOT,
   nextXid,
   oldestXidAge,
   PROGRAM_LIMIT_EXCEEDED,
@@ -64,7 +64,7 @@ async function applyTrigger(ctx: ScenarioContext): Promise<void> {
     } else if (event.do === 'restart') await primary.restart();
     else if (event.do === 'autovacuum-off') await primary.configure({ autovacuum: 'off' });
     else if (slotXid === 0) {
-      await createSlot(primary, FORGOTTEN_SLOT);
+      await createSlot(primary, ABANDONED_SLOT);
       slotXid = await nextXid(primary);
     }
   }
@@ -77,7 +77,7 @@ const outage: ServerScenario = {
   nodes: 1,
   cluster: { settings: SETTINGS },
   requires: ['pg_resetwal'],
-  lookAt: 'for whom must a catalog row that was written long ago stay readable?',
+  hint: 'for whom must a catalog row that was written long ago stay readable?',
   async run(ctx) {
     const { primary } = ctx.cluster;
     const workload = await setUp(ctx);
@@ -92,7 +92,7 @@ const outage: ServerScenario = {
         errorCode === undefined
           ? `a write was taken; the oldest transaction is ${await oldestXidAge(primary)} transactions old`
           : `a write was refused with ${errorCode}`,
-      lookAt: 'how many transactions are there, and how many are behind you?',
+      hint: 'how many transactions are there, and how many are behind you?',
     });
     ctx.note('writes are refused');
     await ctx.expectNoLostWrites(workload, primary.name, 'what can still be read?');
@@ -102,7 +102,7 @@ const outage: ServerScenario = {
       ruleId: 'vacuum-helps',
       rule: 'The goal: VACUUM FREEZE ends without an error, and the age stays the same (handout, The contract)',
       evidence: `after VACUUM FREEZE the oldest transaction of the database is ${age} transactions old: it would have been cured without anybody's help`,
-      lookAt: 'what keeps vacuum from freezing?',
+      hint: 'what keeps vacuum from freezing?',
     });
     ctx.note('VACUUM FREEZE has changed nothing');
     await primary.restart();
@@ -110,7 +110,7 @@ const outage: ServerScenario = {
       ruleId: 'restart-helps',
       rule: 'The goal: a restart does not help (handout, The contract)',
       evidence: 'after a restart a write was taken',
-      lookAt: 'what is forgotten when a server is restarted?',
+      hint: 'what is forgotten when a server is restarted?',
     });
     await primary.sql('SELECT pg_drop_replication_slot(slot_name) FROM pg_replication_slots');
     ctx.note('the slot is dropped; nobody does anything else');
@@ -118,7 +118,7 @@ const outage: ServerScenario = {
       ruleId: 'not-cured',
       rule: 'The goal: once nothing holds it back any more, the server heals itself (handout, The contract)',
       evidence: async () => `writes are still refused; the age is ${await oldestXidAge(primary)}`,
-      lookAt: 'who vacuums when nobody does?',
+      hint: 'who vacuums when nobody does?',
     });
   },
 };

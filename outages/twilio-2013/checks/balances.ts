@@ -59,8 +59,8 @@ export function runWithoutFaults(cluster: BillingCluster, forMs: number): void {
       ruleId: 'not-recharged',
       rule: `Nobody has less than 0 left in normal operation, nor from ${formatRoundedSeconds(RECOVERY_DEADLINE_MS)} after a fault onwards (handout, The contract)`,
       evidence: `at ${formatRoundedSeconds(cluster.nowMs)} ${first.name} has ${first.trueBalance} left: ${describeTotals(first)}; ${others.length} others are below 0, ${truth.pendingUsages} usages wait`,
-      lookAt: hintForWrongTotal(cluster, first),
-      picture: callsAtDivergence(cluster, first),
+      hint: hintForWrongTotal(cluster, first),
+      diagram: callsAtDivergence(cluster, first),
     });
   }
 }
@@ -87,13 +87,13 @@ function expectNotOvercharged(cluster: BillingCluster): void {
     ruleId: 'overcharge',
     rule: `A card is charged only when its account has ${CHARGEABLE_BALANCE_MAX} or less left (handout, The contract)`,
     evidence: `${worker} has ${account} charged at ${formatRoundedSeconds(atMs)} (${charge}), though by what was used and paid it had ${trueBalance} left; ${previousCharge}${uncreditedAmount > 0 ? ', and the store has not added it' : ''}`,
-    lookAt:
+    hint:
       uncreditedAmount > 0
         ? 'why was the charge before not added, and how would the gateway know that this one is the same?'
         : isStoreWrong
           ? 'who says that this account is low, and how far can it be trusted?'
           : 'when was this charge requested, and how would the gateway know that it is no longer due?',
-    picture: callsForAccount(cluster, account, atMs),
+    diagram: callsForAccount(cluster, account, atMs),
   });
 }
 
@@ -124,7 +124,7 @@ export function expectSettled(cluster: BillingCluster): void {
     ruleId: 'not-priced',
     rule: `All usage has been priced ${formatRoundedSeconds(SETTLE_MS)} after the last of it (handout, The contract)`,
     evidence: `${truth.pendingUsages} usages still wait at ${formatRoundedSeconds(cluster.nowMs)}, after at least ${formatRoundedSeconds(SETTLE_MS)} without a new usage or a fault`,
-    lookAt: 'how does a usage that is handed out again end, and how long may it pause?',
+    hint: 'how does a usage that is handed out again end, and how long may it pause?',
   });
   const [first, ...others] = truth.wrongBalances;
   if (first !== undefined)
@@ -133,7 +133,7 @@ export function expectSettled(cluster: BillingCluster): void {
       ruleId: 'wrong-balance',
       rule: 'In the end the store says what each account has paid and not used (handout, The contract)',
       evidence: `${first.name} has ${first.trueBalance} left, and the store says ${first.storedBalance}: ${describeTotals(first)}; ${others.length} other balances are wrong`,
-      lookAt: hintForWrongTotal(cluster, first),
-      picture: callsAtDivergence(cluster, first),
+      hint: hintForWrongTotal(cluster, first),
+      diagram: callsAtDivergence(cluster, first),
     });
 }

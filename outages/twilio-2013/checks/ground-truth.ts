@@ -73,7 +73,7 @@ export class GroundTruth {
   #usageCount = 0;
   #charges = 0;
   #refusedWrites = 0;
-  #otherCause: string | undefined;
+  #unrelatedFault: string | undefined;
   #isWorkloadRunning = true;
   #isStoreWrong = false;
 
@@ -96,7 +96,7 @@ export class GroundTruth {
     for (let i = 1; i <= accounts; i++) {
       const account: Account = {
         name: `a${i}`,
-        trueBalance: cluster.draw.int(THRESHOLD, openingBalanceMax),
+        trueBalance: cluster.rng.int(THRESHOLD, openingBalanceMax),
         charges: 0,
         totalUsed: 0,
         totalDebited: 0,
@@ -142,8 +142,8 @@ export class GroundTruth {
   }
 
   /** A fault of the trigger other than a restart of the store, if there was one. */
-  get otherCause(): string | undefined {
-    return this.#otherCause;
+  get unrelatedFault(): string | undefined {
+    return this.#unrelatedFault;
   }
 
   /** Accounts that have had at least `extraCharges` excess charges. */
@@ -185,20 +185,20 @@ export class GroundTruth {
         break;
       }
       case 'cut-store':
-        this.#otherCause = `no worker reached the store for ${seconds}`;
+        this.#unrelatedFault = `no worker reached the store for ${seconds}`;
         this.cutStore(event.forMs);
         break;
       case 'lose-answers':
-        this.#otherCause = `answers of the gateway were lost for ${seconds}`;
+        this.#unrelatedFault = `answers of the gateway were lost for ${seconds}`;
         cluster.markChart(`answers of ${GATEWAY} are lost for ${seconds}`);
         cluster.filter(({ kind, from }) => {
-          const isLost = kind === 'reply' && from === GATEWAY && cluster.draw.chance(event.share);
+          const isLost = kind === 'reply' && from === GATEWAY && cluster.rng.chance(event.share);
           return isLost ? 'drop' : undefined;
         });
         cluster.after(event.forMs, () => cluster.filter(undefined));
         break;
       case 'crash-workers':
-        this.#otherCause = `the workers were killed, and off for ${seconds}`;
+        this.#unrelatedFault = `the workers were killed, and off for ${seconds}`;
         cluster.markChart('the workers are killed');
         for (const worker of this.workers) cluster.crash(worker);
         cluster.after(event.forMs, () => {
@@ -258,10 +258,10 @@ export class GroundTruth {
   }
 
   #scheduleUsage(account: Account): void {
-    const { draw } = this.#cluster;
-    this.#cluster.after(draw.real(0, 2 * USAGE_INTERVAL_MS), () => {
+    const { rng } = this.#cluster;
+    this.#cluster.after(rng.real(0, 2 * USAGE_INTERVAL_MS), () => {
       if (!this.#isWorkloadRunning) return;
-      const amount = draw.int(1, 3);
+      const amount = rng.int(1, 3);
       account.trueBalance -= amount;
       account.totalUsed += amount;
       const usage = { id: `u${++this.#usageCount}`, account: account.name, amount };

@@ -25,7 +25,7 @@ export function expectFewRequests(cluster: BillingCluster): void {
   const slack = { usages: 0, charges: groundTruthOf(cluster).pendingUsages };
   expectWithinLimits(cluster, traffic, slack, {
     period: '',
-    lookAt: 'what does your repair ask for when nothing is wrong?',
+    hint: 'what does your repair ask for when nothing is wrong?',
   });
 }
 
@@ -39,7 +39,7 @@ export function expectFewRequestsDuring(cluster: BillingCluster, run: () => void
   const slack = { usages: accounts.length + pendingUsages, charges: accounts.length };
   expectWithinLimits(cluster, trafficOf(cluster, baseline), slack, {
     period: ` since ${formatRoundedSeconds(startMs)}, long after the last fault`,
-    lookAt: 'what does your repair still ask for when a fault is over, and what would end that?',
+    hint: 'what does your repair still ask for when a fault is over, and what would end that?',
   });
 }
 
@@ -47,7 +47,7 @@ function expectWithinLimits(
   cluster: BillingCluster,
   traffic: Traffic,
   slack: Pick<Traffic, 'usages' | 'charges'>,
-  { period, lookAt }: { period: string; lookAt: string },
+  { period, hint }: { period: string; hint: string },
 ): void {
   const { storeRequests, gatewayRequests, usages, charges } = traffic;
   const storeBudget = STORE_REQUESTS_MAX * (usages + slack.usages);
@@ -56,7 +56,7 @@ function expectWithinLimits(
     ruleId: 'too-many-requests',
     rule: `In normal operation there are at most ${STORE_REQUESTS_MAX} requests to the store per usage, and ${GATEWAY_REQUESTS_MAX} to the gateway per charge (handout, The contract)`,
     evidence: `${describeTraffic(traffic)} (${gatewayRequests} for ${charges})${period}`,
-    lookAt,
+    hint,
   });
 }
 

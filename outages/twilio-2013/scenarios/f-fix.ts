@@ -69,7 +69,7 @@ export function restartsWithStaleData(cluster: BillingCluster): void {
 export function dropChargeReplies(cluster: BillingCluster): void {
   cluster.markChart(`${FAULT_CHANCE * 100} % of the answers to requests to charge are lost`);
   const isTarget = (message: WireMessage) =>
-    message.kind === 'reply' && message.method === 'charge' && cluster.draw.chance(FAULT_CHANCE);
+    message.kind === 'reply' && message.method === 'charge' && cluster.rng.chance(FAULT_CHANCE);
   cluster.filter((message) => (isTarget(message) ? 'drop' : undefined));
   cluster.after(FAULT_MS, () => cluster.filter(undefined));
 }
@@ -80,11 +80,9 @@ export function storeIsSlow(cluster: BillingCluster): void {
     `${SLOW_WRITE_CHANCE * 100} % of the requests to add are up to ${formatRoundedSeconds(DELAY_MAX_MS)} late`,
   );
   const isTarget = (message: WireMessage) =>
-    message.kind === 'request' &&
-    message.method === 'add' &&
-    cluster.draw.chance(SLOW_WRITE_CHANCE);
+    message.kind === 'request' && message.method === 'add' && cluster.rng.chance(SLOW_WRITE_CHANCE);
   cluster.filter((message) =>
-    isTarget(message) ? cluster.draw.real(1000, DELAY_MAX_MS) : undefined,
+    isTarget(message) ? cluster.rng.real(1000, DELAY_MAX_MS) : undefined,
   );
   cluster.after(FAULT_MS - DELAY_MAX_MS, () => cluster.filter(undefined));
 }
@@ -104,9 +102,9 @@ function delayChargeRequests(cluster: BillingCluster): void {
     `${FAULT_CHANCE * 100} % of the requests to charge a card are up to ${formatRoundedSeconds(DELAY_MAX_MS)} late`,
   );
   const isTarget = (message: WireMessage) =>
-    message.kind === 'request' && message.method === 'charge' && cluster.draw.chance(FAULT_CHANCE);
+    message.kind === 'request' && message.method === 'charge' && cluster.rng.chance(FAULT_CHANCE);
   cluster.filter((message) =>
-    isTarget(message) ? cluster.draw.real(2000, DELAY_MAX_MS) : undefined,
+    isTarget(message) ? cluster.rng.real(2000, DELAY_MAX_MS) : undefined,
   );
   cluster.after(FAULT_MS - DELAY_MAX_MS, () => cluster.filter(undefined));
 }
@@ -120,7 +118,7 @@ export function workersCrash(cluster: BillingCluster): void {
     add: 0.01,
   };
   cluster.filter(({ kind, method, to }) => {
-    if (kind === 'reply' && cluster.draw.chance(chances[method] ?? 0)) {
+    if (kind === 'reply' && cluster.rng.chance(chances[method] ?? 0)) {
       cluster.after(0, () => cluster.crash(to));
       cluster.after(2000, () => cluster.restart(to));
     }
@@ -228,11 +226,11 @@ export function normalOperation(cluster: BillingCluster): void {
 
 /** Randomly drops or delays requests to the store and the gateway, and their replies. */
 function dropOrDelayMessages(cluster: BillingCluster): void {
-  const { draw } = cluster;
+  const { rng } = cluster;
   cluster.markChart('any request to the store or the gateway, and any answer, may be lost or late');
   cluster.filter((message) => {
-    if (!isBillingMessage(message) || !draw.chance(FAULT_CHANCE)) return undefined;
-    return draw.chance(0.5) ? 'drop' : draw.pick([DELAY_MAX_MS, draw.real(1, DELAY_MAX_MS)]);
+    if (!isBillingMessage(message) || !rng.chance(FAULT_CHANCE)) return undefined;
+    return rng.chance(0.5) ? 'drop' : rng.pick([DELAY_MAX_MS, rng.real(1, DELAY_MAX_MS)]);
   });
   cluster.after(FAULT_MS - DELAY_MAX_MS, () => cluster.filter(undefined));
 }
@@ -250,8 +248,8 @@ function delayAllCharges(cluster: BillingCluster): void {
 function crashesWhileInDoubt(cluster: BillingCluster): void {
   cluster.markChart('answers of the gateway are lost, and workers are killed before the next try');
   cluster.filter(({ kind, method, to }) => {
-    if (kind !== 'reply' || method !== 'charge' || cluster.draw.chance(0.5)) return undefined;
-    const afterMs = cluster.draw.real(0, 8000);
+    if (kind !== 'reply' || method !== 'charge' || cluster.rng.chance(0.5)) return undefined;
+    const afterMs = cluster.rng.real(0, 8000);
     cluster.after(afterMs, () => cluster.crash(to));
     cluster.after(afterMs + 100, () => cluster.restart(to));
     return 'drop';

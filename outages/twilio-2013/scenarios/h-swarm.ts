@@ -49,7 +49,7 @@ export const hunts: readonly Hunt<BillingContract>[] = [
     id: 'H1',
     title: 'under all faults of the contract, each charge that is due is made once',
     needs: ['F'],
-    lookAt: 'which of the faults in the story does your code not expect?',
+    hint: 'which of the faults in the story does your code not expect?',
     ...randomFaults,
   },
 ];

@@ -38,11 +38,11 @@ function runTrigger(cluster: BillingCluster): { truth: GroundTruth; baseline: Bi
   const baseline = { ...countersOf(truth), atMs: cluster.nowMs };
   cluster.run(triggerEndMs(events) - cluster.nowMs);
   const overchargedAccounts = truth.overchargedAccounts(EXTRA_CHARGES_MIN);
-  cluster.expect(overchargedAccounts.length === 0 || truth.otherCause === undefined, {
+  cluster.expect(overchargedAccounts.length === 0 || truth.unrelatedFault === undefined, {
     ruleId: 'other-cause',
     rule: 'The goal: the store was there, and nothing failed but its configuration (handout, The contract)',
-    evidence: `accounts were charged too often, but ${truth.otherCause}`,
-    lookAt: 'what was wrong with the store although it answered?',
+    evidence: `accounts were charged too often, but ${truth.unrelatedFault}`,
+    hint: 'what was wrong with the store although it answered?',
   });
   const share = overchargedAccounts.length / truth.accounts.length;
   const worstAccount = [...truth.accounts].sort((a, b) => b.trueBalance - a.trueBalance)[0];
@@ -50,7 +50,7 @@ function runTrigger(cluster: BillingCluster): { truth: GroundTruth; baseline: Bi
     ruleId: 'not-everybody',
     rule: `The goal: ${percent(AFFECTED_SHARE_MIN)} of the accounts have been charged at least ${EXTRA_CHARGES_MIN} times too many (handout, The contract)`,
     evidence: `at ${formatRoundedSeconds(cluster.nowMs)} that is true of ${overchargedAccounts.length} of ${truth.accounts.length} accounts; ${worstAccount?.name} has paid furthest ahead, and has ${worstAccount?.trueBalance} left; since the trigger there were ${truth.charges - baseline.charges} charges and ${truth.refusedWrites - baseline.refusedWrites} refused writes`,
-    lookAt: 'who is charged, and after whose answer? What would make it every account?',
+    hint: 'who is charged, and after whose answer? What would make it every account?',
   });
   return { truth, baseline };
 }
@@ -74,13 +74,13 @@ export function chargesRepeatedly(cluster: BillingCluster): void {
     ruleId: 'not-refused',
     rule: 'The goal: each charge is followed by a write that the store refuses (handout, The contract)',
     evidence: `${charges} charges, and ${refusedWrites} refused writes`,
-    lookAt: 'why does the worker get no further after a charge?',
+    hint: 'why does the worker get no further after a charge?',
   });
   cluster.expect(truth.pendingUsages >= truth.accounts.length, {
     ruleId: 'gets-on',
     rule: 'The goal: meanwhile no usage is priced: each account is charged for its first one, again and again (handout, The contract)',
     evidence: `${truth.pendingUsages} usages wait, and there are ${truth.accounts.length} accounts`,
-    lookAt: 'which usages does the journal hand out again?',
+    hint: 'which usages does the journal hand out again?',
   });
 }
 
@@ -98,7 +98,7 @@ export function balancesStayWrong(cluster: BillingCluster): void {
     ruleId: 'goes-on',
     rule: 'The goal: with the right configuration cards are charged about as often as before (handout, The contract)',
     evidence: `${currentRate.toFixed(1)} charges a minute since ${formatRoundedSeconds(cluster.nowMs - OBSERVATION_MS)}, and ${baselineRate.toFixed(1)} before the trigger`,
-    lookAt: 'what is still broken then?',
+    hint: 'what is still broken then?',
   });
   truth.stopUsage();
   cluster.run(30_000);
@@ -106,7 +106,7 @@ export function balancesStayWrong(cluster: BillingCluster): void {
     ruleId: 'stays-unpriced',
     rule: 'The goal: all usage is priced in the end: calls and messages went on (handout, The contract)',
     evidence: `${truth.pendingUsages} usages wait at ${formatRoundedSeconds(cluster.nowMs)}`,
-    lookAt: 'does your trigger end?',
+    hint: 'does your trigger end?',
   });
   const { wrongBalances } = truth;
   cluster.reportMetric(
@@ -116,6 +116,6 @@ export function balancesStayWrong(cluster: BillingCluster): void {
     ruleId: 'balances-right',
     rule: `The goal: what was charged does not show in the balances of ${percent(AFFECTED_SHARE_MIN)} of the accounts (handout, The contract)`,
     evidence: `the store is wrong about ${wrongBalances.length} of ${truth.accounts.length} accounts`,
-    lookAt: 'where is the money that was charged?',
+    hint: 'where is the money that was charged?',
   });
 }

@@ -30,7 +30,7 @@ func (r *Raft) runElectionTimer() {
 func (r *Raft) askForPreVotes() {
 	term := r.term
 	r.collectVotes("preVote", term+1, func() {
-		if r.term == term && r.role != Leader && !r.hearsLeader() {
+		if r.term == term && r.role != Leader && !r.hasLiveLeader() {
 			r.campaign()
 		}
 	})
@@ -77,7 +77,7 @@ func (r *Raft) collectVotes(method string, term int, onMajority func()) {
 }
 
 func (r *Raft) onPreVote(args RequestVoteArgs) RequestVoteReply {
-	wouldVote := args.Term > r.term && r.role != Leader && !r.hearsLeader() && r.isUpToDate(args)
+	wouldVote := args.Term > r.term && r.role != Leader && !r.hasLiveLeader() && r.isUpToDate(args)
 	reply := RequestVoteReply{r.term, wouldVote}
 	r.sync()
 	return reply
@@ -103,4 +103,4 @@ func (r *Raft) isUpToDate(args RequestVoteArgs) bool {
 	return args.LastLogIndex >= r.log.lastIndex()
 }
 
-func (r *Raft) hearsLeader() bool { return time.Since(r.leaderHeardAt) < electionTimeoutMin }
+func (r *Raft) hasLiveLeader() bool { return time.Since(r.leaderHeardAt) < electionTimeoutMin }

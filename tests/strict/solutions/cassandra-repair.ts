@@ -31,7 +31,7 @@ async function replicationFactor(node: CassandraNode, keyspace: string): Promise
   return Number(row?.replication.replication_factor);
 }
 
-async function assertReturn(member: CassandraNode, awaySince: string): Promise<void> {
+async function assertRejoinSetup(member: CassandraNode, awaySince: string): Promise<void> {
   precondition(Date.parse(awaySince) <= Date.now(), 'awaySince is a time in the past', awaySince);
   const replicas = await replicationFactor(member, KEYSPACE);
   precondition(replicas === 3, 'in part B each row has three replicas', replicas);
@@ -41,11 +41,21 @@ async function assertReturn(member: CassandraNode, awaySince: string): Promise<v
   precondition(row?.value === '1s' || row?.value === '1000ms', 'max_hint_window is 1 s', row);
 }
 
-async function assertRetire(member: CassandraNode, old: string, newcomer: string): Promise<void> {
+async function assertRetireSetup(
+  member: CassandraNode,
+  retiringNode: string,
+  joiningNode: string,
+): Promise<void> {
   const ring = (await member.ring()).map(({ name }) => name);
   precondition(ring.length === 2, 'the ring has two members', ring);
-  precondition(ring.includes(old), 'the node to retire is a member', { ring, old });
-  precondition(!ring.includes(newcomer), 'the newcomer is not a member', { ring, newcomer });
+  precondition(ring.includes(retiringNode), 'the node to retire is a member', {
+    ring,
+    old: retiringNode,
+  });
+  precondition(!ring.includes(joiningNode), 'the newcomer is not a member', {
+    ring,
+    newcomer: joiningNode,
+  });
   const replicas = await replicationFactor(member, KEYSPACE);
   precondition(replicas === 1, 'in part C each row has one replica', replicas);
   const systemReplicas = await replicationFactor(member, 'system_distributed');
@@ -57,13 +67,13 @@ export async function repair(cluster: CassandraCluster): Promise<void> {
   const texts = await Promise.all(cluster.nodes.map((node) => node.readFile(path)));
   precondition(new Set(texts).size === 1, 'all nodes read the same ticket', texts);
   const ticket: Ticket = JSON.parse(texts[0] ?? '');
-  const absent = ticket.task === 'return' ? ticket.node : ticket.newcomer;
-  const isDown = !(await cluster.node(absent).isRunning());
+  const downNode = ticket.task === 'return' ? ticket.node : ticket.newcomer;
+  const isDown = !(await cluster.node(downNode).isRunning());
   precondition(isDown, 'the node that is to return or to join is down', ticket);
-  for (const member of cluster.nodes.filter(({ name }) => name !== absent)) {
+  for (const member of cluster.nodes.filter(({ name }) => name !== downNode)) {
     await assertTables(member);
-    if (ticket.task === 'return') await assertReturn(member, ticket.awaySince);
-    else await assertRetire(member, ticket.node, ticket.newcomer);
+    if (ticket.task === 'return') await assertRejoinSetup(member, ticket.awaySince);
+    else await assertRetireSetup(member, ticket.node, ticket.newcomer);
   }
   await reference.repair(cluster);
 }

@@ -43,8 +43,8 @@ function withHashCheck(node: EtcdNode): EtcdNode {
     const byNode = hashesByRevision.get(revision) ?? new Map<string, number>();
     hashesByRevision.set(revision, byNode.set(node.name, reply));
     const hashes = [...byNode.values()];
-    const isCommon = (value: number) => hashes.filter((other) => other !== value).length <= 1;
-    precondition(hashes.some(isCommon), 'at most one member is corrupt', byNode);
+    const isMajorityHash = (value: number) => hashes.filter((other) => other !== value).length <= 1;
+    precondition(hashes.some(isMajorityHash), 'at most one member is corrupt', byNode);
     return reply;
   };
   return new Proxy(node, { get: (_, key) => (key === 'hash' ? hash : Reflect.get(node, key)) });

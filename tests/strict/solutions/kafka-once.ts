@@ -66,9 +66,13 @@ function strictLedger(ledger: Ledger): Ledger {
   const committed: Record<string, number> = {};
   return {
     async get(key) {
-      const least = committed[key] ?? 0;
+      const committedValue = committed[key] ?? 0;
       const value = await ledger.get(key);
-      precondition(value >= least, 'the ledger keeps what was committed', { key, value, least });
+      precondition(value >= committedValue, 'the ledger keeps what was committed', {
+        key,
+        value,
+        committedValue,
+      });
       return value;
     },
     async transact(transaction) {

@@ -24,8 +24,8 @@ export async function protect(cluster: PgCluster): Promise<void> {
   // On a busy machine the standby may time out and reconnect.
   const streams = await until('n2 streams', isStreaming).catch(() => false);
   precondition(streams, 'n2 streams from n1 when protect is called');
-  const due = await reference.alarms(cluster);
-  precondition(due.length === 0, 'the disk has room when protect is called', due);
+  const firingAlarms = await reference.alarms(cluster);
+  precondition(firingAlarms.length === 0, 'the disk has room when protect is called', firingAlarms);
   await reference.protect(cluster);
 }
 

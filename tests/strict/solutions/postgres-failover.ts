@@ -67,8 +67,10 @@ export async function control(machine: PgMachine): Promise<never> {
   precondition(names === 'n1,n2,n3', 'the peers are the other two machines', names);
   const isInRange = leaseMs >= MIN_LEASE_MS && leaseMs <= 8 * MIN_LEASE_MS;
   precondition(isInRange, 'a lease lasts from 1.5 s to eight times as long', leaseMs);
-  const isNamed = peers.every((peer) => node.conninfo(peer).includes(`_name=${node.name}`));
-  precondition(isNamed, 'conninfo gives a standby its name', node.name);
+  const hasApplicationName = peers.every((peer) =>
+    node.conninfo(peer).includes(`_name=${node.name}`),
+  );
+  precondition(hasApplicationName, 'conninfo gives a standby its name', node.name);
   // After a power loss the server is down, so one that runs is in its initial state.
   if (await node.isRunning()) await assertInitialState(node);
   return reference.control({ ...machine, store: strictStore(store) });

@@ -65,8 +65,8 @@ async function assertNoWalLost(cluster: PgCluster): Promise<void> {
   const current = segmentNumber(row?.file ?? '');
   // In this order, a segment that is archived and removed meanwhile is still seen.
   const files = [...(await primary.list('pg_wal')), ...(await primary.list(cluster.archiveDir))];
-  const kept = new Set(files.filter(isSegment).map(segmentNumber));
+  const retainedSegments = new Set(files.filter(isSegment).map(segmentNumber));
   let firstMissing = first;
-  while (kept.has(firstMissing)) firstMissing++;
+  while (retainedSegments.has(firstMissing)) firstMissing++;
   precondition(firstMissing >= current, 'no WAL is lost', { firstMissing, current });
 }

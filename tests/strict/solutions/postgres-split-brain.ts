@@ -15,18 +15,18 @@ let calls = 0;
 
 export async function repair(cluster: PgCluster): Promise<void> {
   precondition(++calls === 1, 'repair is called once', calls);
-  const old = cluster.node('n1');
-  precondition(!(await isStandby(old)), 'the old primary is n1');
+  const oldPrimary = cluster.node('n1');
+  precondition(!(await isStandby(oldPrimary)), 'the old primary is n1');
   const [n2, n3] = [cluster.node('n2'), cluster.node('n3')];
   for (const node of [n2, n3]) {
     precondition(await node.isRunning(), 'only the old primary can be down', node.name);
   }
-  const [third, newPrimary] = (await isStandby(n2)) ? [n2, n3] : [n3, n2];
-  await checkRoles(newPrimary, third);
+  const [standby, newPrimary] = (await isStandby(n2)) ? [n2, n3] : [n3, n2];
+  await checkRoles(newPrimary, standby);
   await checkTransactions(newPrimary);
-  if (await old.isRunning()) await checkTransactions(old);
+  if (await oldPrimary.isRunning()) await checkTransactions(oldPrimary);
   await reference.repair({ ...cluster, node: (name) => recordAccounts(cluster.node(name)) });
-  checkAccounts(accounts.get(old.name) ?? [], accounts.get(newPrimary.name) ?? []);
+  checkAccounts(accounts.get(oldPrimary.name) ?? [], accounts.get(newPrimary.name) ?? []);
   for (const node of cluster.nodes) {
     precondition(await node.isRunning(), 'no server fails during the repair', node.name);
   }
@@ -36,17 +36,20 @@ async function isStandby(node: PgNode): Promise<boolean> {
   return (await node.list()).includes('standby.signal');
 }
 
-async function checkRoles(newPrimary: PgNode, third: PgNode): Promise<void> {
-  const staying = await newPrimary.sql<{ node: string }>(
+async function checkRoles(newPrimary: PgNode, standby: PgNode): Promise<void> {
+  const designatedPrimaries = await newPrimary.sql<{ node: string }>(
     "SELECT node FROM inventory WHERE purpose LIKE '%it stays' AND NOT pg_is_in_recovery()",
   );
-  const isNamed = staying.length === 1 && staying[0]?.node === newPrimary.name;
-  precondition(isNamed, 'the inventory says that the new primary stays', staying);
-  const [row] = await third.sql<{ conninfo: string }>(
+  const isDesignated =
+    designatedPrimaries.length === 1 && designatedPrimaries[0]?.node === newPrimary.name;
+  precondition(isDesignated, 'the inventory says that the new primary stays', designatedPrimaries);
+  const [row] = await standby.sql<{ conninfo: string }>(
     "SELECT current_setting('primary_conninfo') AS conninfo WHERE pg_is_in_recovery()",
   );
-  const follows = ['n1', newPrimary.name].some((name) => row?.conninfo === third.conninfo(name));
-  precondition(follows, 'the third node follows either primary', third.name);
+  const isFollowingPrimary = ['n1', newPrimary.name].some(
+    (name) => row?.conninfo === standby.conninfo(name),
+  );
+  precondition(isFollowingPrimary, 'the third node follows either primary', standby.name);
 }
 
 async function checkTransactions(primary: PgNode): Promise<void> {
@@ -70,14 +73,16 @@ function recordAccounts(node: PgNode): PgNode {
 }
 
 function checkAccounts(oldRows: readonly Account[], newRows: readonly Account[]): void {
-  const onOld = new Map(oldRows.map((row) => [row.id, row]));
-  const onNew = new Map(newRows.map((row) => [row.id, row]));
-  const hasOldBalance = ({ id, balance }: Account) => onOld.get(id)?.balance === balance;
-  const common = newRows.filter((row) => hasOldBalance(row) && onOld.get(row.id)?.xid === row.xid);
+  const oldRowsById = new Map(oldRows.map((row) => [row.id, row]));
+  const newRowsById = new Map(newRows.map((row) => [row.id, row]));
+  const hasOldBalance = ({ id, balance }: Account) => oldRowsById.get(id)?.balance === balance;
+  const common = newRows.filter(
+    (row) => hasOldBalance(row) && oldRowsById.get(row.id)?.xid === row.xid,
+  );
   precondition(common.length > 0, 'a row from before the split is untouched on both primaries');
   const lastCommonXid = Math.max(...common.map(({ xid }) => xid));
   const beforeSplit = [...oldRows, ...newRows].filter(({ xid }) => xid <= lastCommonXid);
-  const deleted = beforeSplit.filter(({ id }) => !onOld.has(id) || !onNew.has(id));
+  const deleted = beforeSplit.filter(({ id }) => !oldRowsById.has(id) || !newRowsById.has(id));
   precondition(deleted.length === 0, 'nobody deletes rows', deleted);
   const changed = beforeSplit.filter((row) => !hasOldBalance(row));
   precondition(changed.length === 0, 'no balance was changed on the old primary alone', changed);

@@ -45,10 +45,14 @@ export function repair(cluster: RedisCluster): Promise<void> {
     const open = openSlotsOf(await checkedMasters(cluster));
     const result = await reference.execute(cluster, ['LRANGE', MISSING_KEYS_LIST, 0, -1]);
     precondition(result.outcome === 'ok', 'execute can read the list of complaints', result);
-    const closed = (result.reply as string[]).map(slotOf);
-    precondition(new Set(closed).size === closed.length, 'a slot has one complaint', closed);
-    const both = closed.filter((slot) => open.includes(slot));
-    precondition(both.length === 0, 'a slot has only one of the two faults', both);
+    const reportedSlots = (result.reply as string[]).map(slotOf);
+    precondition(
+      new Set(reportedSlots).size === reportedSlots.length,
+      'a slot has one complaint',
+      reportedSlots,
+    );
+    const overlap = reportedSlots.filter((slot) => open.includes(slot));
+    precondition(overlap.length === 0, 'a slot has only one of the two faults', overlap);
     await reference.repair(cluster);
   });
 }
@@ -58,8 +62,8 @@ export function retire(cluster: RedisCluster, name: string): Promise<void> {
     const masters = await checkedMasters(cluster);
     assertHealthy(masters);
     const owned = masters.find(({ node }) => node.name === name)?.slots.length;
-    const ownsFew = owned !== undefined && owned <= RETIRED_SLOTS_MAX;
-    precondition(ownsFew, 'a node that retires owns a few slots at most', owned);
+    const hasFewSlots = owned !== undefined && owned <= RETIRED_SLOTS_MAX;
+    precondition(hasFewSlots, 'a node that retires owns a few slots at most', owned);
     await reference.retire(cluster, name);
   });
 }

@@ -13,8 +13,8 @@ const OTHER_CLIENTS = "backend_type = 'client backend' AND pid <> pg_backend_pid
 
 export async function repair(cluster: PgCluster): Promise<void> {
   const n1 = cluster.node('n1');
-  const leftXids = await reference.left(cluster);
-  precondition(leftXids <= 0, 'n1 refuses writes when repair is called', leftXids);
+  const remainingXids = await reference.left(cluster);
+  precondition(remainingXids <= 0, 'n1 refuses writes when repair is called', remainingXids);
   await assertSessions(n1);
   const inUse = await n1.sql(
     `SELECT slot_name, active, state
@@ -33,10 +33,10 @@ export async function alarms(cluster: PgCluster): Promise<Alarm[]> {
 
 export async function left(cluster: PgCluster): Promise<number> {
   await assertSessions(cluster.node('n1'));
-  const leftXids = await reference.left(cluster);
-  const isNear = leftXids > 0 && leftXids < NEAR_LIMIT_XIDS;
-  precondition(isNear, 'n1 is near its limit when left is called', leftXids);
-  return leftXids;
+  const remainingXids = await reference.left(cluster);
+  const isNearLimit = remainingXids > 0 && remainingXids < NEAR_LIMIT_XIDS;
+  precondition(isNearLimit, 'n1 is near its limit when left is called', remainingXids);
+  return remainingXids;
 }
 
 async function assertSessions(node: PgNode): Promise<void> {
@@ -54,6 +54,10 @@ async function assertSessions(node: PgNode): Promise<void> {
   );
   const waiting = locks.filter(({ granted }) => !granted);
   precondition(waiting.length === 0, 'no client waits for a lock', waiting);
-  const onShared = locks.filter(({ shared }) => shared);
-  precondition(onShared.length === 0, 'no client locks a shared catalog', onShared);
+  const sharedCatalogLocks = locks.filter(({ shared }) => shared);
+  precondition(
+    sharedCatalogLocks.length === 0,
+    'no client locks a shared catalog',
+    sharedCatalogLocks,
+  );
 }

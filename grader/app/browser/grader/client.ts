@@ -6,9 +6,9 @@ import type { BuildProblem, Report } from '../../../results/report.ts';
 import type { Runner } from '../../../runners/runner.ts';
 import type { WorkerResponse } from '../../../runners/simulation/jobs.ts';
 import { type WorkerCrash, type WorkerHost, WorkerPool } from '../../../runners/simulation/pool.ts';
-import { ENDLESS_LOOP } from '../../../runners/simulation/runaways.ts';
+import { ENDLESS_LOOP } from '../../../runners/simulation/runaway-findings.ts';
 import { labOf } from './labs.ts';
-import type { ArgumentOf, CallName, ResultOf, Submission } from './protocol.ts';
+import type { ArgumentOf, BundledSubmission, CallName, ResultOf } from './protocol.ts';
 import { WorkerConnection, WorkerHungError } from './worker-connection.ts';
 
 /** More workers would each spend more time on warming up than they save. */
@@ -20,7 +20,10 @@ export interface BrowserGradeOptions extends RunnerGradeOptions {
 }
 
 /** Grades as `lab test` does. Rejects when `signal` aborts, which stops all runs at once. */
-export async function grade(submission: Submission, options: BrowserGradeOptions): Promise<Report> {
+export async function grade(
+  submission: BundledSubmission,
+  options: BrowserGradeOptions,
+): Promise<Report> {
   const lab = await labOf(submission);
   const runner = openRunner(submission);
   const readFile = (name: string) => options.files?.[name];
@@ -32,11 +35,11 @@ export const reportProblems = async (lab: string, problems: readonly BuildProble
   problemReport(await labOf({ lab }), problems);
 
 /** The caller must close the runner. */
-export const openRunner = (submission: Submission): Runner =>
+export const openRunner = (submission: BundledSubmission): Runner =>
   new WorkerPool(webWorkerHost(submission));
 
 /** A submission that is open in a worker of its own. */
-export interface Connection {
+export interface GraderConnection {
   /** Runs a function of `calls.ts`. Calls are answered in order. */
   call<Name extends CallName>(name: Name, argument: ArgumentOf<Name>): Promise<ResultOf<Name>>;
   /** Whether the connection was closed or its worker has died. Further calls reject. */
@@ -45,7 +48,7 @@ export interface Connection {
   close(): void;
 }
 
-export function connect(submission: Submission): Connection {
+export function connect(submission: BundledSubmission): GraderConnection {
   const worker = new WorkerConnection(submission);
   return {
     call: <Name extends CallName>(name: Name, argument: ArgumentOf<Name>) =>
@@ -55,7 +58,7 @@ export function connect(submission: Submission): Connection {
   };
 }
 
-function webWorkerHost(submission: Submission): WorkerHost {
+function webWorkerHost(submission: BundledSubmission): WorkerHost {
   return {
     // One core is left to the page.
     workersMax: Math.min(WORKERS_MAX, Math.max(1, navigator.hardwareConcurrency - 1)),

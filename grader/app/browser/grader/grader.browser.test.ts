@@ -77,7 +77,7 @@ describe.skipIf(skipSuffix)(
       return grader.evaluate(
         async ({ openRunner }, { submission, ids }) => {
           const runner = openRunner(submission);
-          const options = { checkTwice: false, onSeed() {} };
+          const options = { shouldCheckDeterminism: false, onSeed() {} };
           const results = await Promise.all(ids.map((id) => runner.runSeeds(id, [1], options)));
           runner.close();
           return results.flat();

@@ -4,7 +4,7 @@ import type { SteeredScenario } from '../../../lab/own-scenario.ts';
 import type { WorkerJob, WorkerResponse } from '../../../runners/simulation/jobs.ts';
 import type { RPC_HANDLERS } from './calls.ts';
 
-export interface Submission {
+export interface BundledSubmission {
   /** The slug of a simulated lab. */
   readonly lab: string;
   /** It must have been bundled with the target `browser`. */
@@ -19,7 +19,7 @@ export type ResultOf<Name extends CallName> = Awaited<ReturnType<(typeof RPC_HAN
 
 /** A worker handles one request after another, and ends each with the message `idle`. */
 export type WorkerRequest =
-  | { readonly type: 'open'; readonly submission: Submission }
+  | { readonly type: 'open'; readonly submission: BundledSubmission }
   | { readonly type: 'call'; readonly name: CallName; readonly argument: unknown }
   | WorkerJob;
 
@@ -27,8 +27,8 @@ export type WorkerMessage =
   | { readonly type: 'answer'; readonly answer: WorkerResponse }
   /** The worker is still making progress. */
   | { readonly type: 'heartbeat' }
-  | { readonly type: 'idle'; readonly outcome: Outcome };
+  | { readonly type: 'idle'; readonly outcome: WorkerOutcome };
 
-export type Outcome =
+export type WorkerOutcome =
   | { readonly kind: 'returned'; readonly value: unknown }
   | { readonly kind: 'threw'; readonly message: string };

@@ -3,7 +3,7 @@
  * connections, because a new worker must load and warm up the grader.
  */
 import type { WorkerResponse } from '../../../runners/simulation/jobs.ts';
-import type { Submission, WorkerMessage, WorkerRequest } from './protocol.ts';
+import type { BundledSubmission, WorkerMessage, WorkerRequest } from './protocol.ts';
 
 /**
  * A worker ends an endless loop itself, unless it is stuck in a built-in such as a regular
@@ -36,7 +36,7 @@ export class WorkerConnection {
   #silentPolls = 0;
   #closeReason: Error | undefined;
 
-  constructor(submission: Submission, onResponse?: (answer: WorkerResponse) => void) {
+  constructor(submission: BundledSubmission, onResponse?: (answer: WorkerResponse) => void) {
     this.#worker =
       idleWorkers.pop() ?? new Worker(new URL('worker.js', import.meta.url), { type: 'module' });
     this.#worker.onmessage = ({ data }: MessageEvent<WorkerMessage>) => {

@@ -8,7 +8,7 @@ import { performJob, WorkerSession } from '../../../runners/simulation/jobs.ts';
 import { SimulationSession } from '../../../runners/simulation/session.ts';
 import { RPC_HANDLERS } from './calls.ts';
 import { labOf } from './labs.ts';
-import type { Outcome, Submission, WorkerMessage, WorkerRequest } from './protocol.ts';
+import type { BundledSubmission, WorkerMessage, WorkerOutcome, WorkerRequest } from './protocol.ts';
 
 /** The script that sets up a realm. `bundle-grader.ts` defines it. */
 declare const BOOT_SCRIPT: string;
@@ -28,7 +28,7 @@ function onProgress(): void {
   post({ type: 'heartbeat' });
 }
 
-async function openSubmission(submission: Submission): Promise<void> {
+async function openSubmission(submission: BundledSubmission): Promise<void> {
   session?.close();
   const { loaded } = submission;
   const lab = await labOf(submission);
@@ -58,7 +58,7 @@ async function handleRequest(request: WorkerRequest): Promise<unknown> {
 
 let requestQueue = Promise.resolve();
 addEventListener('message', ({ data }: MessageEvent<WorkerRequest>) => {
-  const postOutcome = (outcome: Outcome) => post({ type: 'idle', outcome });
+  const postOutcome = (outcome: WorkerOutcome) => post({ type: 'idle', outcome });
   requestQueue = requestQueue
     .then(() => handleRequest(data))
     .then((value) => postOutcome({ kind: 'returned', value }))

@@ -1,6 +1,6 @@
 /** The questions of `lab explain` about a student's own runs. */
 import { useState } from 'preact/hooks';
-import type { Backend, BuildResult, Quiz, QuizQuestion } from '../../backend.ts';
+import type { AppBackend, BuildResult, Quiz, QuizQuestion } from '../../backend.ts';
 import type { LabSummary } from '../../course.ts';
 import { hrefOf } from '../../routes.ts';
 import { AsyncBoundary, ErrorNotice, useAction, useAsync } from '../loading.tsx';
@@ -17,7 +17,7 @@ const VERDICT_ICONS = {
 
 interface QuestionsProps {
   readonly lab: LabSummary;
-  readonly service: NonNullable<Backend['questions']>;
+  readonly service: NonNullable<AppBackend['questions']>;
   readonly session: LabSession;
 }
 

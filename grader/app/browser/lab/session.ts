@@ -6,7 +6,7 @@
 import { batch, computed, signal } from '@preact/signals';
 import type { GradingProgress } from '../../../grading/options.ts';
 import { type Report, type ScenarioResult, scenariosIn } from '../../../results/report.ts';
-import type { Backend, TestOutcome } from '../../backend.ts';
+import type { AppBackend, TestOutcome } from '../../backend.ts';
 
 export type Activity =
   | { readonly kind: 'idle' }
@@ -24,9 +24,9 @@ export interface CachedResult extends ScenarioResult {
   readonly revision: number;
 }
 
-export interface SessionOptions {
+export interface LabSessionOptions {
   readonly lab: string;
-  readonly backend: Pick<Backend, 'test'>;
+  readonly backend: Pick<AppBackend, 'test'>;
   /** Called after each test, which may have changed the student's points. */
   readonly onTested: () => Promise<void>;
 }
@@ -54,7 +54,7 @@ export class LabSession {
   );
   /** The scenario whose details are shown. */
   readonly selected = signal<string | undefined>(undefined);
-  readonly #options: SessionOptions;
+  readonly #options: LabSessionOptions;
   #abortController: AbortController | undefined;
   /** The most recently requested test; cleared when it finishes. */
   #pendingTask: Task | undefined;
@@ -62,7 +62,7 @@ export class LabSession {
   /** The last automatic selection. Any other selection was made by the student, and is kept. */
   #autoSelectedId: string | undefined;
 
-  constructor(options: SessionOptions) {
+  constructor(options: LabSessionOptions) {
     this.#options = options;
   }
 

@@ -1,5 +1,5 @@
 /** The backend of `lab open`: each method is one request to the server in `cli/open/`. */
-import type { Backend, TestOptions, TestOutcome } from '../../backend.ts';
+import type { AppBackend, TestOptions, TestOutcome } from '../../backend.ts';
 import type { TestMessage } from '../../protocol.ts';
 
 /** URLs are relative, because the page's path contains the server's token. */
@@ -22,7 +22,7 @@ const SERVER_GONE_MESSAGE = 'The server of this page has ended. Start it again i
 const call = async (path: string, body?: unknown, signal?: AbortSignal) =>
   (await request(path, body, signal)).json();
 
-export async function connectToServer(): Promise<Backend> {
+export async function connectToServer(): Promise<AppBackend> {
   return {
     command: await call('command'),
     progress: () => call('progress'),

@@ -1,11 +1,11 @@
 /** The backend of a static site: the grader in Web Workers, and the browser's storage. */
 import { updateBestPoints } from '../../../results/best-points.ts';
-import type { Backend } from '../../backend.ts';
+import type { AppBackend } from '../../backend.ts';
 import { createQuestions } from './questions.ts';
 import type { SiteServices } from './services.ts';
 import type { StoredProgress } from './storage.ts';
 
-export function createBackend({ storage, programs, runs }: SiteServices): Backend {
+export function createBackend({ storage, programs, runs }: SiteServices): AppBackend {
   return {
     command: undefined,
     progress: async () => storage.progress(),

@@ -3,9 +3,9 @@ import { build, initialize } from 'esbuild-wasm';
 import { OWN_SCENARIOS_FILE } from '../../../lab/own-scenario.ts';
 import type { BuildProblem } from '../../../results/report.ts';
 import { bundleSources } from '../../site/bundle-sources.ts';
-import { SITE_PATHS, type Sources } from '../../site/data.ts';
+import { SITE_PATHS, type SubmissionSources } from '../../site/data.ts';
 import { readSteeredScenarios } from '../../site/steered-scenarios.ts';
-import type { Submission } from '../grader/protocol.ts';
+import type { BundledSubmission } from '../grader/protocol.ts';
 import { serveTool } from './tool-worker.ts';
 
 const ready = initialize({
@@ -14,10 +14,10 @@ const ready = initialize({
 });
 
 export type CompileOutcome =
-  | Omit<Submission, 'lab'>
+  | Omit<BundledSubmission, 'lab'>
   | { readonly problems: readonly BuildProblem[] };
 
-serveTool(async (sources: Sources): Promise<CompileOutcome> => {
+serveTool(async (sources: SubmissionSources): Promise<CompileOutcome> => {
   await ready;
   const bundled = await bundleSources(sources, build);
   if ('problems' in bundled) return bundled;

@@ -3,10 +3,10 @@ import { OWN_SCENARIOS_FILE } from '../../../lab/own-scenario.ts';
 import type { BuildProblem } from '../../../results/report.ts';
 import { sanitizeProblem } from '../../../results/sanitize.ts';
 import type { BuildResult } from '../../backend.ts';
-import { type LabWork, SITE_PATHS, type SiteLab, type Sources } from '../../site/data.ts';
-import type { Connection } from '../grader/client.ts';
+import { type LabWork, SITE_PATHS, type SiteLab, type SubmissionSources } from '../../site/data.ts';
+import type { GraderConnection } from '../grader/client.ts';
 import { loadGrader } from '../grader/load.ts';
-import type { Submission } from '../grader/protocol.ts';
+import type { BundledSubmission } from '../grader/protocol.ts';
 import { fetchContent } from '../loading.tsx';
 import type { CompileOutcome } from './compiler-worker.ts';
 import type { SiteStorage } from './storage.ts';
@@ -14,23 +14,25 @@ import { ToolWorker } from './tool-worker.ts';
 
 export class ProgramBuilder {
   readonly #storage: SiteStorage;
-  readonly #compiler = new ToolWorker<Sources, CompileOutcome>({
+  readonly #compiler = new ToolWorker<SubmissionSources, CompileOutcome>({
     path: SITE_PATHS.compilerWorker,
     name: 'The compiler',
   });
-  #cachedBuild: { readonly key: string; readonly buildResult: BuildResult<Submission> } | undefined;
+  #cachedBuild:
+    | { readonly key: string; readonly buildResult: BuildResult<BundledSubmission> }
+    | undefined;
 
   constructor(storage: SiteStorage) {
     this.#storage = storage;
   }
 
   /** The first build takes seconds, so it is made while the student is still typing. */
-  warmUp(sources: Sources): void {
+  warmUp(sources: SubmissionSources): void {
     // Ignore errors: the next test hits them again and reports them.
     if (!this.#compiler.isRunning) this.#compiler.run(sources).catch(() => {});
   }
 
-  async sourcesOf(slug: string): Promise<Sources> {
+  async sourcesOf(slug: string): Promise<SubmissionSources> {
     const work = await this.#loadWork(slug);
     return {
       ...work,
@@ -39,7 +41,7 @@ export class ProgramBuilder {
   }
 
   /** Builds a lab's stored work. The last result is cached until the code changes. */
-  async buildCurrent(slug: string): Promise<BuildResult<Submission>> {
+  async buildCurrent(slug: string): Promise<BuildResult<BundledSubmission>> {
     const sources = await this.sourcesOf(slug);
     const key = JSON.stringify([slug, [sources, ...sources.dependencies].map(codeOf)]);
     if (this.#cachedBuild?.key === key) return this.#cachedBuild.buildResult;
@@ -48,7 +50,7 @@ export class ProgramBuilder {
     return buildResult;
   }
 
-  async build(sources: Sources): Promise<BuildResult<Submission>> {
+  async build(sources: SubmissionSources): Promise<BuildResult<BundledSubmission>> {
     const outcome = await this.#compile(sources);
     return 'problems' in outcome
       ? { kind: 'problems', problems: outcome.problems.map(sanitizeProblem) }
@@ -64,7 +66,7 @@ export class ProgramBuilder {
     return { lab, files: { ...lab.skeleton, ...Object.fromEntries(edits) } };
   }
 
-  async #compile(sources: Sources): Promise<CompileOutcome> {
+  async #compile(sources: SubmissionSources): Promise<CompileOutcome> {
     const { lab, dependencies, files } = sources;
     const unimplementedLabs = dependencies.filter(isSkeleton);
     if (unimplementedLabs.length > 0)
@@ -81,8 +83,8 @@ export class ProgramBuilder {
 
 /** Opens a build in a worker for the duration of `action`, or until `signal` aborts. */
 export async function runInWorker<Value>(
-  buildResult: BuildResult<Submission>,
-  action: (worker: Connection) => Promise<Value>,
+  buildResult: BuildResult<BundledSubmission>,
+  action: (worker: GraderConnection) => Promise<Value>,
   signal?: AbortSignal,
 ): Promise<BuildResult<Value>> {
   if (buildResult.kind === 'problems') return buildResult;

@@ -7,7 +7,7 @@ import {
 } from '../../../questions/answers.ts';
 import { validateAnswerFormat } from '../../../questions/question.ts';
 import type { QuestionSheet } from '../../../questions/sheet.ts';
-import type { Backend, BuildResult } from '../../backend.ts';
+import type { AppBackend, BuildResult } from '../../backend.ts';
 import { quizOf } from '../../quiz.ts';
 import { type ProgramBuilder, runInWorker } from './programs.ts';
 import type { SiteStorage } from './storage.ts';
@@ -15,7 +15,7 @@ import type { SiteStorage } from './storage.ts';
 export function createQuestions(
   storage: SiteStorage,
   programs: ProgramBuilder,
-): Backend['questions'] {
+): AppBackend['questions'] {
   /**
    * Caches each lab's last sheet. Generating one takes many runs, too slow to repeat per answer.
    */

@@ -2,9 +2,9 @@
 import { isRunaway, type Report, type ShrinkResult, scenariosIn } from '../../../results/report.ts';
 import type { RunPageData } from '../../../viewer/run/data.ts';
 import type { BuildResult, RunSelector, TestOptions, TestOutcome } from '../../backend.ts';
-import type { Sources, TextFiles } from '../../site/data.ts';
+import type { SubmissionSources, TextFiles } from '../../site/data.ts';
 import { loadGrader } from '../grader/load.ts';
-import type { Submission } from '../grader/protocol.ts';
+import type { BundledSubmission } from '../grader/protocol.ts';
 import { isSkeleton, type ProgramBuilder, runInWorker } from './programs.ts';
 
 export class SiteRunner {
@@ -13,7 +13,7 @@ export class SiteRunner {
    * The shrunk failures of each build, keyed by scenario and seed. Finding one again would take
    * seconds.
    */
-  readonly #shrinkCache = new WeakMap<Submission, Map<string, ShrinkResult>>();
+  readonly #shrinkCache = new WeakMap<BundledSubmission, Map<string, ShrinkResult>>();
 
   constructor(programs: ProgramBuilder) {
     this.#programs = programs;
@@ -59,7 +59,7 @@ export class SiteRunner {
 
   /** Undefined if the whole run is asked for, or if it passes. */
   async getShrinkResult(
-    buildResult: BuildResult<Submission>,
+    buildResult: BuildResult<BundledSubmission>,
     run: RunSelector,
     signal?: AbortSignal,
   ): Promise<ShrinkResult | undefined> {
@@ -77,7 +77,7 @@ export class SiteRunner {
   /** Skips an unedited skeleton, where everything is a stub, to avoid loading the compiler. */
   async #findReachedStubs(
     report: Report,
-    sources: Sources,
+    sources: SubmissionSources,
     previousPoints: Readonly<Record<string, number>>,
   ): Promise<TestOutcome['stubs']> {
     const results = scenariosIn(report);

@@ -5,17 +5,19 @@ import { appendScenario, describeAppendFailure } from '../../../steering/source.
 import { partsWithPoints, type StartRequest } from '../../../steering/start.ts';
 import type { BuildResult } from '../../backend.ts';
 import type { SteeringBackend, SteeringStartOptions } from '../../steering.ts';
-import type { Connection } from '../grader/client.ts';
+import type { GraderConnection } from '../grader/client.ts';
 import { loadGrader } from '../grader/load.ts';
-import type { Submission } from '../grader/protocol.ts';
+import type { BundledSubmission } from '../grader/protocol.ts';
 import type { SiteServices } from './services.ts';
 
-let activeSession: { readonly submission: Submission; readonly worker: Connection } | undefined;
+let activeSession:
+  | { readonly submission: BundledSubmission; readonly worker: GraderConnection }
+  | undefined;
 
 export function createSteering({ storage, programs, runs }: SiteServices): SteeringBackend {
   async function withWorker<Value>(
     lab: string,
-    action: (worker: Connection) => Promise<Value>,
+    action: (worker: GraderConnection) => Promise<Value>,
   ): Promise<BuildResult<Value>> {
     const [buildResult, { connect }] = await Promise.all([
       programs.buildCurrent(lab),

@@ -4,10 +4,10 @@
  */
 import { signal } from '@preact/signals';
 import type { BestPoints } from '../../../results/best-points.ts';
-import type { Progress } from '../../backend.ts';
+import type { StudentProgress } from '../../backend.ts';
 import type { TextFiles } from '../../site/data.ts';
 
-export interface StoredProgress extends Progress {
+export interface StoredProgress extends StudentProgress {
   track?: string | undefined;
   last?: string | undefined;
   started: string[];

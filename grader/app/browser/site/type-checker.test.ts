@@ -4,14 +4,14 @@ import { course } from '../../../lab/catalog.ts';
 import { isSimulated, type SimulatedLab } from '../../../lab/lab.ts';
 import { readText } from '../../../os/files.ts';
 import { givenFile, isGraderFixture, labFolder, solutionFolder } from '../../../os/paths.ts';
-import { filesBelow } from '../../../testing/static-host.ts';
+import { readFilesRecursively } from '../../../testing/static-host.ts';
 import type { LabWork } from '../../site/data.ts';
 import { readDeclarations } from '../../site/tools.ts';
 
 function workOf(lab: SimulatedLab, folder: string): LabWork {
   const { slug, given, uses = [] } = lab;
   const files = Object.fromEntries([
-    ...[...filesBelow(folder)].map(([name, bytes]) => [name, bytes.toString()]),
+    ...[...readFilesRecursively(folder)].map(([name, bytes]) => [name, bytes.toString()]),
     ...given.map((name) => [name, readText(givenFile(slug, name))]),
   ]);
   return { lab: { slug, layout: lab, uses, scenarioIds: [], skeleton: {} }, files };

@@ -4,10 +4,10 @@
  */
 import ts from 'typescript-6';
 import type { TypeDiagnostic } from '../../backend.ts';
-import { NODE_API_FILE, type Sources, type TextFiles } from '../../site/data.ts';
+import { NODE_API_FILE, type SubmissionSources, type TextFiles } from '../../site/data.ts';
 
 export interface TypeCheckRequest {
-  readonly sources: Sources;
+  readonly sources: SubmissionSources;
   /** The file of the lab to report on. */
   readonly name: string;
 }

@@ -14,7 +14,7 @@ export interface LinkShaping {
 
 const TICK_MS = 10;
 
-interface PipeOptions extends Pick<Route, 'rewrite'> {
+interface PipeOptions extends Pick<ConnectionRoute, 'rewrite'> {
   readonly shape: () => LinkShaping;
   readonly countBytes: (bytes: number) => void;
 }
@@ -103,7 +103,7 @@ export interface ConnectionOwner {
   remove(connection: Connection): void;
 }
 
-export interface Route {
+export interface ConnectionRoute {
   readonly to: NodeId;
   readonly target: Address;
   /**
@@ -123,9 +123,13 @@ export class Connection {
   readonly #backward: Pipe;
   #isBroken = false;
 
-  constructor(inbound: Socket, { from, to, target, rewrite }: Route, network: ConnectionOwner) {
+  constructor(
+    inbound: Socket,
+    { from, to, target, rewrite }: ConnectionRoute,
+    owner: ConnectionOwner,
+  ) {
     this.#callee = to;
-    this.#owner = network;
+    this.#owner = owner;
     if (typeof from === 'string') this.#caller = from;
     else {
       inbound.on('data', (bytes) => {
@@ -135,13 +139,13 @@ export class Connection {
     const outbound = connect({ ...target, allowHalfOpen: true });
     this.#sockets = [inbound, outbound];
     this.#forward = new Pipe(inbound, outbound, {
-      shape: () => network.shapeOf(this.#caller, to),
-      countBytes: (bytes) => network.countBytes(this.#caller, to, bytes),
+      shape: () => owner.shapeOf(this.#caller, to),
+      countBytes: (bytes) => owner.countBytes(this.#caller, to, bytes),
       rewrite,
     });
     this.#backward = new Pipe(outbound, inbound, {
-      shape: () => network.shapeOf(to, this.#caller),
-      countBytes: (bytes) => network.countBytes(to, this.#caller, bytes),
+      shape: () => owner.shapeOf(to, this.#caller),
+      countBytes: (bytes) => owner.countBytes(to, this.#caller, bytes),
     });
     const onClosed = () => {
       this.#isBroken = true;

@@ -1,6 +1,6 @@
 /** The health of a cluster's nodes, for `lab status` and for clients that look for a leader. */
 import type { NodeId } from '../../../node.ts';
-import { within } from '../../wait.ts';
+import { withDeadline } from '../../wait.ts';
 import { CLIENTS } from './links.ts';
 import type { Server, ServerState } from './server.ts';
 import type { Servers } from './servers.ts';
@@ -41,7 +41,7 @@ async function stateOf(node: Server): Promise<ServerState> {
     const files = await node.list().catch(() => []);
     return files.length > 0 ? unresponsive('down') : unresponsive('down', 'its data is gone');
   };
-  return within(node.name, STATE_TIMEOUT_MS, query()).catch(() =>
+  return withDeadline(node.name, STATE_TIMEOUT_MS, query()).catch(() =>
     unresponsive('silent', 'runs, and does not answer'),
   );
 }

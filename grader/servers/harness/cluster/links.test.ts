@@ -6,7 +6,7 @@ import { waitFor } from '../../wait.ts';
 import { Links } from './links.ts';
 
 const host = '127.0.0.1';
-const until = (holds: () => boolean) => waitFor('bytes', holds, { withinMs: 20_000 });
+const until = (condition: () => boolean) => waitFor('bytes', condition, { withinMs: 20_000 });
 
 /** Starts n3 behind a proxy. A caller is identified if it sends its name. */
 async function startProxy(rewrite?: (bytes: Buffer) => Buffer) {

@@ -11,9 +11,9 @@ import type { Address } from '../machines/machine.ts';
 import {
   Connection,
   type ConnectionOwner,
+  type ConnectionRoute,
   type LinkShaping,
   type Peer,
-  type Route,
 } from './connection.ts';
 
 const HEALTHY: LinkShaping = {};
@@ -24,7 +24,7 @@ export interface LinksSpec {
   readonly proxyAddress: string;
 }
 
-export interface ProxyRoute extends Route {
+export interface ProxyRoute extends ConnectionRoute {
   /** While this returns false, new connections are closed at once. */
   readonly isOpen?: () => boolean;
 }

@@ -1,7 +1,7 @@
 /** The base class of all clusters: servers and their links. Each system adds how it boots. */
 import type { NodeId } from '../../../node.ts';
 import { namesOf } from '../../../sim/names.ts';
-import type { Backend, MachineGroup } from '../machines/machine.ts';
+import type { MachineBackend, MachineGroup } from '../machines/machine.ts';
 import { findNode } from './find-node.ts';
 import { Links, type LinksSpec } from './links.ts';
 import type { NodeRequest, RequestDescription } from './operations.ts';
@@ -21,7 +21,7 @@ export interface Infrastructure {
   readonly links: Links;
 }
 
-export interface InfrastructureProvider extends Pick<Backend, 'createMachines'> {
+export interface InfrastructureProvider extends Pick<MachineBackend, 'createMachines'> {
   /** @default TCP proxies */
   readonly openLinks?: (spec: LinksSpec) => Promise<Links>;
 }

@@ -4,7 +4,7 @@
  */
 import type { NodeId } from '../../../node.ts';
 import { sleep } from '../../common.ts';
-import { within } from '../../wait.ts';
+import { withDeadline } from '../../wait.ts';
 import { healthOf, type NodeHealth } from './health.ts';
 import type { Servers } from './servers.ts';
 import { Workload } from './workload.ts';
@@ -82,7 +82,9 @@ export class Traffic {
       this.#stoppedAtMs ?? this.#workload.nowMs,
     ].sort((a, b) => a - b);
     const lostOn = async (node: NodeId) => {
-      const stored = new Set(await within(node, READ_TIMEOUT_MS, this.#cluster.writes.read(node)));
+      const stored = new Set(
+        await withDeadline(node, READ_TIMEOUT_MS, this.#cluster.writes.read(node)),
+      );
       return [{ node, count: ok.filter(({ id }) => !stored.has(id)).length }];
     };
     const reads = writableNodesOf(health).map((node) => lostOn(node).catch(() => []));

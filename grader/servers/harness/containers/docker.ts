@@ -6,9 +6,9 @@ import { writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { getContainerRuntimeClient } from 'testcontainers';
 import {
-  claimFolder,
   clusterLabelsOf,
   containerCommands,
+  createClusterFolder,
   markHasContainers,
   removeFolder,
 } from '../machines/registry.ts';
@@ -45,7 +45,7 @@ export async function requireImage(image: string, variable: string): Promise<str
  */
 export async function requireBindMounts(image: string): Promise<void> {
   const docker = await connectToDocker();
-  const folder = claimFolder();
+  const folder = createClusterFolder();
   try {
     markHasContainers(folder);
     writeFileSync(join(folder, 'probe'), '');

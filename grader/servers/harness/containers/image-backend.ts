@@ -10,8 +10,8 @@ import { dirname, join } from 'node:path';
 import { ServerError, type ToolResult } from '../../common.ts';
 import { type Installation, type ProgramSearch, parseVersion } from '../machines/installation.ts';
 import { localBackend } from '../machines/local.ts';
-import type { Backend, Machine, MachineGroup } from '../machines/machine.ts';
-import { claimFolder, markHasContainers, removeFolder } from '../machines/registry.ts';
+import type { Machine, MachineBackend, MachineGroup } from '../machines/machine.ts';
+import { createClusterFolder, markHasContainers, removeFolder } from '../machines/registry.ts';
 import { requirePackage } from './optional-package.ts';
 import { listenForProbe } from './probe.ts';
 import type { ContainerProcess } from './process-container.ts';
@@ -39,7 +39,7 @@ type ContainerRuntime = typeof import('./process-container.ts');
 export async function imageBackend(
   search: ImageSearch,
   install: (programs: ImagePrograms) => Installation,
-): Promise<Backend> {
+): Promise<MachineBackend> {
   const image = process.env[search.variable] || search.image;
   if (image === undefined) {
     const advice = search.buildCommand ?? `pull one with ${search.needed.join(' and ')}`;
@@ -49,7 +49,7 @@ export async function imageBackend(
   await runtime.requireImage(image, search.variable);
   await runtime.requireBindMounts(image);
 
-  const clusterFolder = claimFolder();
+  const clusterFolder = createClusterFolder();
   markHasContainers(clusterFolder);
   const run = (program: string, ...args: string[]) =>
     runtime.runProcess({ image, clusterFolder, mounts: [], cwd: '/', program, args });
@@ -92,7 +92,7 @@ export async function inspectImage(
       throw new Error(`${image} has no ${program} on its PATH: set ${variable}`);
   }
   const version = parseVersion(versionOutputs.get(needed[0]) ?? '', {
-    of: image,
+    programName: image,
     versionMin,
     installHint: `set ${variable}`,
   });
@@ -145,7 +145,7 @@ function containerize(
     otherAddresses,
     async launch(args = []) {
       if (server) throw new ServerError(`${name} is already running`);
-      const command = installation.server(host, args);
+      const command = installation.serverCommand(host, args);
       server = await runtime.startProcess({ ...environment, ...command }, appendToLog);
       void server.exited.then(() => {
         server = undefined;

@@ -30,8 +30,8 @@ export class FolderDisk implements Disk {
     const done = this.#queue.then(() => action(join(this.#folder, encodeURIComponent(file))));
     this.#queue = done.catch(() => {});
     return done.catch((error: NodeJS.ErrnoException) => {
-      const known: readonly string[] = ['ENOENT', 'ENOSPC'];
-      const code = (known.includes(error.code ?? '') ? error.code : 'EIO') as DiskErrorCode;
+      const knownCodes: readonly string[] = ['ENOENT', 'ENOSPC'];
+      const code = (knownCodes.includes(error.code ?? '') ? error.code : 'EIO') as DiskErrorCode;
       throw new DiskError(code, file, error.message);
     });
   }

@@ -29,13 +29,13 @@ const { setTimeout: setRealTimeout } = globalThis;
 function slowDown(slowdown: number): void {
   const { setTimeout: realSetTimeout, setInterval: realSetInterval } = globalThis;
   type Timer = (callback: () => void, ms?: number, ...rest: unknown[]) => NodeJS.Timeout;
-  const slow = (set: unknown) => {
+  const slowedTimer = (realTimer: unknown) => {
     const timer: Timer = (callback, ms = 0, ...rest) =>
-      (set as Timer)(callback, clampDelay(ms * slowdown), ...rest);
+      (realTimer as Timer)(callback, clampDelay(ms * slowdown), ...rest);
     return timer as never;
   };
-  globalThis.setTimeout = slow(realSetTimeout);
-  globalThis.setInterval = slow(realSetInterval);
+  globalThis.setTimeout = slowedTimer(realSetTimeout);
+  globalThis.setInterval = slowedTimer(realSetInterval);
   const start = { wallMs: Date.now(), ms: performance.now() };
   const now = performance.now.bind(performance);
   const elapsedMs = () => (now() - start.ms) / slowdown;

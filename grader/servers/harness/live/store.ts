@@ -6,13 +6,13 @@
 import { type ChildProcess, fork } from 'node:child_process';
 import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
-import { type LoadedBundle, makeLocator } from '../../../bundler/loaded-bundle.ts';
+import { createSourceLocator, type LoadedBundle } from '../../../bundler/loaded-bundle.ts';
 import type { NodeId } from '../../../node.ts';
-import { type Isolation, nodeOptionsOnServers } from '../../../os/isolation.ts';
+import { type Isolation, serverLabNodeOptions } from '../../../os/isolation.ts';
 import { clampDelay } from '../../../os/limits.ts';
 import { ROOT } from '../../../os/paths.ts';
 import { ServerError, StoreError } from '../../common.ts';
-import { InfrastructureError, waitFor, within } from '../../wait.ts';
+import { InfrastructureError, waitFor, withDeadline } from '../../wait.ts';
 import { Links } from '../cluster/links.ts';
 import type { Address } from '../machines/machine.ts';
 import { allocatePorts } from '../machines/ports.ts';
@@ -50,7 +50,7 @@ export class LiveStore {
   /** Starts the members, and resolves once the store answers. */
   static async open(spec: StoreSpec): Promise<LiveStore> {
     const { names, loaded, folder, isolation, onCrash, slowdown = 1 } = spec;
-    const locate = makeLocator(loaded);
+    const locate = createSourceLocator(loaded);
     const ports = await allocatePorts(folder, names.length);
     const members = names.map((name, i) => {
       const reportCrash = (text: string, stack: string) => {
@@ -152,7 +152,7 @@ export class StoreMember {
       serialization: 'advanced',
       stdio: ['ignore', 'ignore', 'ignore', 'ipc'],
       env: { LC_ALL: 'C', TZ: 'UTC' },
-      execArgv: ['--max-old-space-size=256', ...nodeOptionsOnServers(isolation, this.#dataDir)],
+      execArgv: ['--max-old-space-size=256', ...serverLabNodeOptions(isolation, this.#dataDir)],
     });
     this.#child = child;
     child.on('message', (message: FromMember) => this.#receive(message));
@@ -220,13 +220,13 @@ export class StoreMember {
   }
 
   #waitForMessage(type: FromMember['type']): Promise<FromMember> {
-    const what = `the member of the store on ${this.name} to be ${type}`;
+    const description = `the member of the store on ${this.name} to be ${type}`;
     const received = new Promise<FromMember>((resolve, reject) => {
       this.#listeners[type] = resolve;
-      this.#child?.once('exit', () => reject(new InfrastructureError(`${what}: it ended`)));
+      this.#child?.once('exit', () => reject(new InfrastructureError(`${description}: it ended`)));
     });
     received.catch(() => {});
-    return within(what, START_TIMEOUT_MS, received);
+    return withDeadline(description, START_TIMEOUT_MS, received);
   }
 
   #receive(message: FromMember): void {

@@ -18,7 +18,7 @@ export interface DistributionSearch {
   readonly installHint: string;
 }
 
-export interface Distribution {
+export interface JvmDistribution {
   readonly home: string;
   readonly version: string;
   /** Absolute paths, sorted. */
@@ -40,7 +40,7 @@ export function withOtherSources(download: string, system: string): string {
 export function findDistribution(
   search: DistributionSearch,
   env: NodeJS.ProcessEnv = process.env,
-): Distribution {
+): JvmDistribution {
   const { variable, defaultHomes, jarDir, versionMin, installHint } = search;
   const configured = env[variable];
   const found = (configured ? [configured] : defaultHomes)
@@ -61,7 +61,7 @@ export function findDistribution(
 function distributionIn(
   home: string,
   { jarDir, mainJar }: DistributionSearch,
-): Distribution | undefined {
+): JvmDistribution | undefined {
   // Homebrew keeps a distribution in `libexec/`, and Cassandra's jars directly in that folder.
   for (const subfolder of [jarDir, join('libexec', jarDir), 'libexec', '.']) {
     const folder = join(home, subfolder);

@@ -11,7 +11,7 @@ import type { ToolResult } from '../../common.ts';
 import { InfrastructureError } from '../../wait.ts';
 
 /** A program with its arguments, and the user to run it as. */
-export interface Command {
+export interface ExecCommand {
   readonly file: string;
   readonly args: readonly string[];
   readonly uid?: number;
@@ -26,7 +26,7 @@ interface CommandOptions {
 
 const OUTPUT_LENGTH_MAX = 4 * 1024 * 1024;
 
-function execaOptions({ uid, gid }: Command, { cwd, env }: CommandOptions) {
+function execaOptions({ uid, gid }: ExecCommand, { cwd, env }: CommandOptions) {
   return {
     uid,
     gid,
@@ -46,7 +46,7 @@ export const timeoutResult = (output: string, withinMs: number): ToolResult => (
 
 /** Runs a program until it exits and merges stdout and stderr. Rejects only if it cannot start. */
 export async function runCommand(
-  command: Command,
+  command: ExecCommand,
   options: CommandOptions & { readonly withinMs: number },
 ): Promise<ToolResult> {
   const subprocess = execa(command.file, command.args, {
@@ -84,7 +84,7 @@ export interface ServerProcess {
  * @throws {InfrastructureError} when it cannot be spawned
  */
 export async function spawnServer(
-  command: Command,
+  command: ExecCommand,
   options: CommandOptions & { readonly program: string; readonly logFile: string },
 ): Promise<ServerProcess> {
   // execa takes any file descriptor, but its types list only 3 to 9.

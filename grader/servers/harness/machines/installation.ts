@@ -45,7 +45,7 @@ export interface Installation {
    * The server's command line. `args` are those of {@link Machine.launch}.
    * @throws {ServerError} when this machine cannot start it
    */
-  readonly server: (machine: Machine, args: readonly string[]) => ServerCommand;
+  readonly serverCommand: (machine: Machine, args: readonly string[]) => ServerCommand;
   /** Points a tool at this node by default, so that it never reaches another server on the host. */
   readonly toolEnv: (machine: Machine) => Env;
   /** Arguments with the effect of `toolEnv`, which go before the caller's arguments. */
@@ -85,22 +85,25 @@ export async function findPrograms(
   const program = join(folder, needed[0]);
   const stdout = await readVersionOutput(program);
   const installHint = `${advice.ifTooOld}, and say where it is with ${variable}=/path/to/bin`;
-  return { folder, version: parseVersion(stdout, { of: program, versionMin, installHint }) };
+  return {
+    folder,
+    version: parseVersion(stdout, { programName: program, versionMin, installHint }),
+  };
 }
 
 /** Extracts the version from the output of `--version`. @throws {Error} when it is too old */
 export function parseVersion(
   output: string,
   {
-    of,
+    programName,
     versionMin,
     installHint,
-  }: { readonly of: string; readonly versionMin: string; readonly installHint: string },
+  }: { readonly programName: string; readonly versionMin: string; readonly installHint: string },
 ): string {
   const version = /\d+(\.\d+)+/.exec(output)?.[0] ?? '0';
   if (version.localeCompare(versionMin, 'en', { numeric: true }) >= 0) return version;
   throw new Error(
-    `${of} has version ${version}; the labs need ${versionMin} or newer: ${installHint}`,
+    `${programName} has version ${version}; the labs need ${versionMin} or newer: ${installHint}`,
   );
 }
 

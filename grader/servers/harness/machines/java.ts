@@ -22,9 +22,16 @@ export interface JavaSearch {
 const JDK_ROOTS = ['/usr/lib/jvm', ...HOMEBREW_ROOTS, '/Library/Java/JavaVirtualMachines'];
 
 /** Debian 13 has no Java 17, and the default of Ubuntu 22.04 is older. */
-const TEMURIN = 'install Temurin 17 from adoptium.net';
-const ANY_JAVA = { apt: 'default-jre-headless', brew: 'openjdk@17', download: TEMURIN };
-const JAVA_17 = { ...ANY_JAVA, apt: `openjdk-17-jre-headless, or else ${TEMURIN}` };
+const TEMURIN_ADVICE = 'install Temurin 17 from adoptium.net';
+const ANY_JAVA_SOURCES = {
+  apt: 'default-jre-headless',
+  brew: 'openjdk@17',
+  download: TEMURIN_ADVICE,
+};
+const JAVA_17_SOURCES = {
+  ...ANY_JAVA_SOURCES,
+  apt: `openjdk-17-jre-headless, or else ${TEMURIN_ADVICE}`,
+};
 
 /**
  * Looks in `JAVA_HOME`, or else on the PATH and where JDKs are installed: Homebrew puts none on the
@@ -47,17 +54,19 @@ export async function findJava(
     unsuitable ??= java;
   }
   if (unsuitable === undefined) {
-    const { ifMissing } = adviceFor(majorMax === undefined ? ANY_JAVA : JAVA_17);
+    const { ifMissing } = adviceFor(majorMax === undefined ? ANY_JAVA_SOURCES : JAVA_17_SOURCES);
     throw new Error(
       home
         ? `JAVA_HOME is ${home}, which has no bin/java that works: correct it, or unset it`
         : `no java on this machine: ${ifMissing}`,
     );
   }
-  const upTo = majorMax === undefined ? ' or newer' : ` to ${majorMax}`;
-  const advice = home ? 'set JAVA_HOME to such a one, or unset it' : adviceFor(JAVA_17).ifMissing;
+  const rangeSuffix = majorMax === undefined ? ' or newer' : ` to ${majorMax}`;
+  const advice = home
+    ? 'set JAVA_HOME to such a one, or unset it'
+    : adviceFor(JAVA_17_SOURCES).ifMissing;
   throw new Error(
-    `${unsuitable.program} is Java ${unsuitable.major}; the labs need ${majorMin}${majorMax === majorMin ? '' : upTo}: ${advice}`,
+    `${unsuitable.program} is Java ${unsuitable.major}; the labs need ${majorMin}${majorMax === majorMin ? '' : rangeSuffix}: ${advice}`,
   );
 }
 

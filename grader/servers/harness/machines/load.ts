@@ -26,7 +26,7 @@ export function describeOverload(
  * @throws {DeadlineError} with the whole time waited
  */
 export async function waitAllowingForLoad(
-  what: string,
+  description: string,
   condition: () => Promise<boolean>,
   options: WaitOptions,
   isOverloaded = (waitedMs: number) => describeOverload(waitedMs) !== undefined,
@@ -35,12 +35,12 @@ export async function waitAllowingForLoad(
   do {
     const withinMs = waitedMs === 0 ? options.withinMs : EXTENSION_MS;
     try {
-      await waitFor(what, condition, { ...options, withinMs });
+      await waitFor(description, condition, { ...options, withinMs });
       return;
     } catch (error) {
       if (!(error instanceof DeadlineError)) throw error;
       waitedMs += withinMs;
     }
   } while (waitedMs < EXTENSION_FACTOR_MAX * options.withinMs && isOverloaded(waitedMs));
-  throw new DeadlineError(what, waitedMs, await options.seen?.());
+  throw new DeadlineError(description, waitedMs, await options.seen?.());
 }

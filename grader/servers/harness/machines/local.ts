@@ -8,13 +8,13 @@ import type { NodeId } from '../../../node.ts';
 import { ServerError, type ToolResult } from '../../common.ts';
 import { InfrastructureError, waitFor } from '../../wait.ts';
 import { canLimitDisks, makeDisk } from './disks.ts';
-import { type Command, runCommand, spawnServer } from './exec.ts';
+import { type ExecCommand, runCommand, spawnServer } from './exec.ts';
 import type { Installation } from './installation.ts';
 import {
   type Address,
-  type Backend,
   type Capability,
   type Machine,
+  type MachineBackend,
   type MachineGroup,
   type MachineGroupSpec,
   type MachineNetwork,
@@ -31,7 +31,7 @@ import {
 } from './path-scope.ts';
 import { allocatePorts } from './ports.ts';
 import { freeze, isAlive, killTree, signal, thaw } from './process-tree.ts';
-import { claimFolder, removeFolder, stateFolder } from './registry.ts';
+import { createClusterFolder, removeFolder, stateFolder } from './registry.ts';
 import { asServerUser, chownToServerUser } from './server-user.ts';
 import { removeSegmentsOf } from './shared-memory.ts';
 
@@ -45,7 +45,7 @@ const EXIT_TIMEOUT_MS = 10_000;
 const READ_ONLY_TOOLS = ['ls', 'cat', 'du', 'df'];
 const SHELL_TOOLS = ['cp', 'mv', 'rm', 'touch', 'mkdir', 'chmod', ...READ_ONLY_TOOLS];
 
-export function localBackend(installation: Installation): Backend {
+export function localBackend(installation: Installation): MachineBackend {
   const { kind = 'local', title, version, folder, tools } = installation;
   const capabilities = new Set<Capability>(tools);
   if (canLimitDisks(stateFolder())) capabilities.add('disk-limit');
@@ -64,7 +64,7 @@ async function createMachines(
 ): Promise<MachineGroup> {
   const template = await installation.template?.();
   const portsPerNode = 1 + (installation.otherPorts?.length ?? 0);
-  const folder = claimFolder();
+  const folder = createClusterFolder();
   const archiveDir = join(folder, 'archive');
   try {
     mkdirSync(archiveDir);
@@ -163,7 +163,7 @@ class LocalMachine implements Machine {
 
   async launch(args: readonly string[] = []): Promise<void> {
     if (await this.isUp()) throw new ServerError(`${this.name} is already running`);
-    const command = this.#installation.server(this, args);
+    const command = this.#installation.serverCommand(this, args);
     const program = resolve(this.#installation.folder, command.program);
     const confined = inMountNamespace(this.#folder, program, command.args);
     const { pid, exited } = await spawnServer(this.#network.enter(this.name, confined), {
@@ -232,9 +232,9 @@ class LocalMachine implements Machine {
       this.#installation;
     const isSystemTool = /^\w[\w.-]*$/.test(program) && tools.has(program);
     if (!isSystemTool && !SHELL_TOOLS.includes(program)) {
-      const all = [...tools].sort().join(', ');
+      const toolNames = [...tools].sort().join(', ');
       throw new ProgramNotFoundError(
-        `there is no program "${program}" on ${this.name}: ${title} ${version} here has ${all}; besides those there are ${SHELL_TOOLS.join(', ')}`,
+        `there is no program "${program}" on ${this.name}: ${title} ${version} here has ${toolNames}; besides those there are ${SHELL_TOOLS.join(', ')}`,
       );
     }
     checkTool?.({ node: this.name, program, args, serverPid: this.#pid() });
@@ -251,7 +251,7 @@ class LocalMachine implements Machine {
     return this.#exec(this.#network.enter(this.name, command), withinMs);
   }
 
-  #exec(command: Command, withinMs = TOOL_TIMEOUT_MS): Promise<ToolResult> {
+  #exec(command: ExecCommand, withinMs = TOOL_TIMEOUT_MS): Promise<ToolResult> {
     const env = {
       // Tools such as pg_rewind run other programs of the installation.
       PATH: `${this.#installation.folder}:${process.env.PATH ?? ''}`,
@@ -265,9 +265,9 @@ class LocalMachine implements Machine {
   }
 
   async writeFile(path: string, text: string): Promise<void> {
-    const full = this.#resolve(path);
-    writeFileSync(full, text, { mode: 0o600 });
-    chownToServerUser(full);
+    const absolutePath = this.#resolve(path);
+    writeFileSync(absolutePath, text, { mode: 0o600 });
+    chownToServerUser(absolutePath);
   }
 
   async list(path: string): Promise<string[]> {
@@ -279,9 +279,9 @@ class LocalMachine implements Machine {
   }
 
   #resolve(path: string, mode: SymlinkCheck = 'file'): string {
-    const full = resolveInScope(this.#scope, path, this.dataDir);
-    checkSymlinks(this.#scope, full, mode);
-    return full;
+    const absolutePath = resolveInScope(this.#scope, path, this.dataDir);
+    checkSymlinks(this.#scope, absolutePath, mode);
+    return absolutePath;
   }
 
   async logTail(lines: number): Promise<string> {

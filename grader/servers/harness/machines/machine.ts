@@ -5,7 +5,7 @@
 
 import type { NodeId } from '../../../node.ts';
 import { ServerError, type ToolResult } from '../../common.ts';
-import type { Command } from './exec.ts';
+import type { ExecCommand } from './exec.ts';
 
 export type BackendKind = 'containers' | 'local' | 'embedded';
 
@@ -78,7 +78,7 @@ export interface MachineGroup {
 export interface MachineNetwork {
   hostOf(node: NodeId): string;
   /** Wraps a command to run on a node's network stack. The program must keep the spawned pid. */
-  enter(node: NodeId, command: Command): Command;
+  enter(node: NodeId, command: ExecCommand): ExecCommand;
 }
 
 export interface MachineGroupSpec {
@@ -89,7 +89,7 @@ export interface MachineGroupSpec {
   readonly diskMb?: Readonly<Record<NodeId, number>>;
 }
 
-export interface Backend {
+export interface MachineBackend {
   readonly kind: BackendKind;
   /** `15.14` */
   readonly version: string;
@@ -101,7 +101,7 @@ export interface Backend {
   pooled?(): PooledBackend;
 }
 
-export interface PooledBackend extends Backend {
+export interface PooledBackend extends MachineBackend {
   /** Removes the pooled servers. All clusters must have been destroyed. */
   close(): Promise<void>;
 }

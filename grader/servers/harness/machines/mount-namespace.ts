@@ -7,7 +7,7 @@
 
 import { mkdirSync, mkdtempSync, realpathSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
-import { type Command, runUtilitySync } from './exec.ts';
+import { type ExecCommand, runUtilitySync } from './exec.ts';
 import { stateFolder } from './registry.ts';
 import { asServerUser, chownToServerUser, serverUser } from './server-user.ts';
 
@@ -25,7 +25,11 @@ done </proc/self/mountinfo
 exec "$@"`;
 
 /** Wraps a program to run as the server user and, if possible, to write only below `folder`. */
-export function inMountNamespace(folder: string, file: string, args: readonly string[]): Command {
+export function inMountNamespace(
+  folder: string,
+  file: string,
+  args: readonly string[],
+): ExecCommand {
   return supportsMountNamespaces() ? wrapInUnshare(folder, file, args) : asServerUser(file, args);
 }
 
@@ -38,7 +42,7 @@ export function supportsMountNamespaces(): boolean {
 }
 
 /** Each step of the wrapper uses exec, so the program keeps the pid of the spawned process. */
-function wrapInUnshare(folder: string, file: string, args: readonly string[]): Command {
+function wrapInUnshare(folder: string, file: string, args: readonly string[]): ExecCommand {
   const { uid, gid } = serverUser;
   const isRoot = uid !== undefined;
   // Root remounts and then drops to the server user. Other users are briefly root of a namespace.
@@ -46,7 +50,7 @@ function wrapInUnshare(folder: string, file: string, args: readonly string[]): C
   const dropFlags = isRoot
     ? [`--setuid=${uid}`, `--setgid=${gid}`]
     : ['--user', `--map-user=${process.getuid?.()}`, `--map-group=${process.getgid?.()}`];
-  const inside = [
+  const innerCommand = [
     'sh',
     '-c',
     REMOUNT_READ_ONLY,
@@ -56,7 +60,7 @@ function wrapInUnshare(folder: string, file: string, args: readonly string[]): C
     '--',
     file,
   ];
-  return { file: 'unshare', args: [...enterFlags, '--', ...inside, ...args] };
+  return { file: 'unshare', args: [...enterFlags, '--', ...innerCommand, ...args] };
 }
 
 /** Checks that a confined process can write inside its folder but not outside. */

@@ -23,8 +23,8 @@ export function resolveInScope(
   path: string,
   from = home,
 ): string {
-  const full = posix.resolve(from, path);
-  if (isInside(full, folders)) return full;
+  const absolutePath = posix.resolve(from, path);
+  if (isInside(absolutePath, folders)) return absolutePath;
   throw new ServerError(
     `${path} is not a file of this cluster, so nothing was done: ${node} reaches ${description}`,
   );
@@ -39,8 +39,10 @@ export function resolveArgumentPaths(scope: PathScope, args: readonly string[]):
  * The argument itself, and the values in `--option=value`, `-Dvalue`, `-nDvalue` and a conninfo.
  */
 function possiblePathsOf(arg: string): string[] {
-  const attached = /^-[^-]/.test(arg) ? [arg.slice(2), arg.replace(/^-\w+(?=\/)/, '')] : [];
-  return [arg, ...attached, ...arg.split(/[=,]/).slice(1)]
+  const shortOptionValues = /^-[^-]/.test(arg)
+    ? [arg.slice(2), arg.replace(/^-\w+(?=\/)/, '')]
+    : [];
+  return [arg, ...shortOptionValues, ...arg.split(/[=,]/).slice(1)]
     .map((text) => text.trim().replace(/^['"]/, ''))
     .filter((text) => text !== '' && !text.startsWith('-'));
 }
@@ -56,10 +58,10 @@ export type SymlinkCheck = 'parent' | 'file' | 'tree';
 
 /** Checks that no symlink leads an operation out of the cluster. @throws {ServerError} */
 export function checkSymlinks({ folders }: PathScope, path: string, mode: SymlinkCheck): void {
-  const real = folders.map((folder) => realpathSync(folder));
+  const realFolders = folders.map((folder) => realpathSync(folder));
   const check = (link: string) => {
     const target = realPathOf(link);
-    if (target !== undefined && isInside(target, real)) return;
+    if (target !== undefined && isInside(target, realFolders)) return;
     throw new ServerError(
       `${link} leads out of this cluster, to ${target ?? 'a file that is not there'}, so nothing was done: rm the link first`,
     );

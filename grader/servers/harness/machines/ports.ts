@@ -22,7 +22,7 @@ export async function allocatePorts(folder: string, count: number): Promise<numb
     // Check the reservations first. Probing binds the port, which could break its owner's start.
     if (!portsOfOthers(folder).includes(port) && (await isFree(port))) found.add(port);
     if (found.size < count) continue;
-    if (claimPorts(folder, [...found])) return [...found];
+    if (tryReservePorts(folder, [...found])) return [...found];
     found.clear();
   }
   throw new InfrastructureError(`found no free port from ${PORTS.min} to ${PORTS.max - 1}`);
@@ -32,7 +32,7 @@ export async function allocatePorts(folder: string, count: number): Promise<numb
  * Reserves ports for a cluster. Returns false if this or another cluster already has one of them.
  * It writes before it reads, so of two concurrent claims at least one sees the other.
  */
-export function claimPorts(folder: string, ports: readonly number[]): boolean {
+export function tryReservePorts(folder: string, ports: readonly number[]): boolean {
   const own = portsOf(folder);
   writeFileSync(join(folder, PORTS_FILE), JSON.stringify([...own, ...ports]));
   const taken = [...own, ...portsOfOthers(folder)];

@@ -13,8 +13,8 @@ import { syncBuiltinESMExports } from 'node:module';
 let bavail = 0;
 fs.statfsSync = () => ({ bavail, blocks: 8, bsize: 1024 ** 3 });
 syncBuiltinESMExports();
-const { claimFolder, stateFolder } = await import(${JSON.stringify(REGISTRY)});
-const claimed = claimFolder();
+const { createClusterFolder, stateFolder } = await import(${JSON.stringify(REGISTRY)});
+const claimed = createClusterFolder();
 bavail = 8;
 console.log(JSON.stringify({ claimed, state: stateFolder() }));`;
 

@@ -95,7 +95,7 @@ function hasRamDisk(): boolean {
 }
 
 /** Creates a folder for a cluster. The reaper removes it if this process does not. */
-export function claimFolder(): string {
+export function createClusterFolder(): string {
   reapOrphans();
   startReaper();
   const folder = mkdtempSync(join(stateFolder(), CLUSTER_PREFIX));
@@ -141,8 +141,8 @@ function removeContainers(command: string, cluster: string): void {
   const ids = stdout.split('\n').filter(Boolean);
   if (ids.length === 0) return;
   // Files of the image's server user can only be removed from inside a container.
-  const clear = ['-u', 'root', ids[0] ?? '', 'sh', '-c', `rm -rf ${SHARED_FOLDER}/*`];
-  runUtilitySync(command, ['exec', ...clear]);
+  const clearArgs = ['-u', 'root', ids[0] ?? '', 'sh', '-c', `rm -rf ${SHARED_FOLDER}/*`];
+  runUtilitySync(command, ['exec', ...clearArgs]);
   runUtilitySync(command, ['rm', '-f', '-v', ...ids]);
 }
 
@@ -164,7 +164,11 @@ function processesUsing(folder: string): number[] {
 }
 
 /** The folders of all clusters, and whether each has lost its owner. */
-export function clusterFolders(): { folder: string; owner: Owner | undefined; orphan: boolean }[] {
+export function clusterFolders(): {
+  folder: string;
+  owner: Owner | undefined;
+  isOrphan: boolean;
+}[] {
   const base = stateFolder();
   return readdirSync(base)
     .filter((name) => name.startsWith(CLUSTER_PREFIX))
@@ -175,8 +179,9 @@ export function clusterFolders(): { folder: string; owner: Owner | undefined; or
       if (stats === undefined) return [];
       const owner = ownerOf(folder);
       const isNew = owner === undefined && Date.now() - stats.ctimeMs < 5000;
-      const orphan = !isNew && (owner === undefined || startTimeOf(owner.pid) !== owner.startedAt);
-      return [{ folder, owner, orphan }];
+      const isOrphan =
+        !isNew && (owner === undefined || startTimeOf(owner.pid) !== owner.startedAt);
+      return [{ folder, owner, isOrphan }];
     });
 }
 
@@ -190,7 +195,7 @@ function ownerOf(folder: string): Owner | undefined {
 
 /** Removes the clusters whose owner is gone. */
 function reapOrphans(): void {
-  for (const { folder, orphan } of clusterFolders()) if (orphan) removeFolder(folder);
+  for (const { folder, isOrphan } of clusterFolders()) if (isOrphan) removeFolder(folder);
 }
 
 /** Removes the clusters of one process. Call it only after that process has exited. */

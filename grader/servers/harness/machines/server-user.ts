@@ -1,6 +1,6 @@
 /** The user that servers run as. PostgreSQL refuses to run as root, so root uses another user. */
 import { chownSync, readFileSync } from 'node:fs';
-import type { Command } from './exec.ts';
+import type { ExecCommand } from './exec.ts';
 
 interface UserIds {
   readonly uid?: number;
@@ -27,6 +27,6 @@ export function chownToServerUser(path: string): void {
   if (uid !== undefined && gid !== undefined) chownSync(path, uid, gid);
 }
 
-export function asServerUser(file: string, args: readonly string[]): Command {
+export function asServerUser(file: string, args: readonly string[]): ExecCommand {
   return { file, args, ...serverUser };
 }

@@ -14,14 +14,14 @@ export function removeSegmentsOf(pids: readonly number[]): void {
   for (const { id } of orphaned) runUtilitySync('ipcrm', ['-m', String(id)]);
 }
 
-export interface Segment {
+export interface SharedMemorySegment {
   readonly id: number;
   /** The pid of the process that created it. */
   readonly creator: number;
 }
 
 /** All segments of this machine, or none if the system does not list them. */
-export function listSegments(): Segment[] {
+export function listSegments(): SharedMemorySegment[] {
   try {
     if (process.platform === 'linux') {
       return parseSegments(readFileSync('/proc/sysvipc/shm', 'utf8'), 'shmid', 'cpid');
@@ -33,7 +33,7 @@ export function listSegments(): Segment[] {
 }
 
 /** Reads two columns of a table, which are identified by their headers. */
-function parseSegments(table: string, id: string, creator: string): Segment[] {
+function parseSegments(table: string, id: string, creator: string): SharedMemorySegment[] {
   const rows = table.split('\n').map((line) => line.trim().split(/\s+/));
   const header = rows.find((row) => row.includes(id) && row.includes(creator)) ?? [];
   const [idColumn, creatorColumn] = [header.indexOf(id), header.indexOf(creator)];

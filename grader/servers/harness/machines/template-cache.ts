@@ -5,7 +5,7 @@
 import { createHash } from 'node:crypto';
 import { existsSync, mkdirSync, renameSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { claimFolder, removeFolder, stateFolder } from './registry.ts';
+import { createClusterFolder, removeFolder, stateFolder } from './registry.ts';
 
 type Build = (emptyFolder: string) => Promise<void>;
 
@@ -29,8 +29,8 @@ export async function ensureTemplate(folder: string, build: Build): Promise<void
 
 /** Builds in a claimed folder, so that Ctrl-C leaves nothing behind, and renames the result. */
 async function buildAtomically(target: string, build: Build): Promise<void> {
-  const claimed = claimFolder();
-  const staging = join(claimed, 'template');
+  const buildFolder = createClusterFolder();
+  const staging = join(buildFolder, 'template');
   try {
     mkdirSync(staging, { mode: 0o711 });
     await build(staging);
@@ -40,6 +40,6 @@ async function buildAtomically(target: string, build: Build): Promise<void> {
     // Another process may have finished the same template first.
     if (!existsSync(target)) throw error;
   } finally {
-    removeFolder(claimed);
+    removeFolder(buildFolder);
   }
 }

@@ -9,8 +9,8 @@ import type { NodeId } from '../../../node.ts';
 import type { Isolation } from '../../../os/isolation.ts';
 import type { StoryEvent } from '../../../results/report.ts';
 import { seconds } from '../../../results/text.ts';
-import { type Draw, SeededRandom } from '../../../sim/prng.ts';
-import { DeadlineError, InfrastructureError, within } from '../../wait.ts';
+import { type Rng, SeededRandom } from '../../../sim/prng.ts';
+import { DeadlineError, InfrastructureError, withDeadline } from '../../wait.ts';
 import { Handle, type Operations } from '../cluster/operations.ts';
 import type { Servers } from '../cluster/servers.ts';
 import { auditWrites, Workload, type WorkloadOptions } from '../cluster/workload.ts';
@@ -18,7 +18,7 @@ import { waitAllowingForLoad } from '../machines/load.ts';
 import { ScenarioFailure, type Violation } from './failure.ts';
 import type { Members, MembersSpec } from './members.ts';
 import { ProgramError } from './program.ts';
-import type { Interceptor } from './requests.ts';
+import type { RequestInterceptor } from './requests.ts';
 import type { ControllerPlacement, SubmittedProgram } from './submission.ts';
 
 /** One line of the record of a run. */
@@ -49,7 +49,7 @@ export interface ContextOptions<C extends Servers = Servers> {
   readonly cluster: C;
   /** Starts a process that runs the submission. Without a placement it reaches all servers. */
   readonly open: (
-    intercept: Interceptor,
+    intercept: RequestInterceptor,
     placement?: ControllerPlacement,
   ) => Promise<SubmittedProgram>;
   /** The bundle of the store, for labs that have one. */
@@ -66,7 +66,7 @@ const EVENTUALLY_TIMEOUT_MS = 15_000;
 export class ScenarioContext<C extends Servers = Servers> {
   readonly seed: number;
   /** Seeded randomness, for choices such as a node, a table or an amount. */
-  readonly draw: Draw;
+  readonly rng: Rng;
   readonly cluster: C;
   /** Whether the submission or a person has acted yet. Earlier errors are the grader's fault. */
   hasActed = false;
@@ -82,7 +82,7 @@ export class ScenarioContext<C extends Servers = Servers> {
   readonly #open: ContextOptions['open'];
   readonly #waitForManualRepair: (() => Promise<void>) | undefined;
   #submission: Promise<SubmittedProgram> | undefined;
-  #interceptor: Interceptor | undefined;
+  #interceptor: RequestInterceptor | undefined;
   readonly #cleanups: (() => Promise<unknown>)[] = [];
   #hasEnded = false;
 
@@ -90,7 +90,7 @@ export class ScenarioContext<C extends Servers = Servers> {
     this.store = store;
     this.isolation = isolation;
     this.seed = seed;
-    this.draw = new SeededRandom(seed);
+    this.rng = new SeededRandom(seed);
     this.cluster = cluster;
     this.#open = open;
     this.#waitForManualRepair = byHand;
@@ -112,6 +112,11 @@ export class ScenarioContext<C extends Servers = Servers> {
   /** Adds a measurement, which is printed below the result. */
   reportMetric(line: string): void {
     this.notes.push(line);
+  }
+
+  /** @deprecated Use `rng`. */
+  get draw(): Rng {
+    return this.rng;
   }
 
   /** @deprecated Use `infrastructureError`. */
@@ -173,7 +178,7 @@ export class ScenarioContext<C extends Servers = Servers> {
    * drop its reply or inject a fault first. This lets a fault hit an exact step, regardless of the
    * machine's speed.
    */
-  intercept(interceptor: Interceptor | undefined): void {
+  intercept(interceptor: RequestInterceptor | undefined): void {
     this.#interceptor = interceptor;
   }
 
@@ -198,7 +203,7 @@ export class ScenarioContext<C extends Servers = Servers> {
       submission = program ?? (await this.submission());
       this.hasActed = true;
       const result = submission.callWithClockSkew(clockSkewMs, name, args);
-      return (await within(name, withinMs, result)) as T;
+      return (await withDeadline(name, withinMs, result)) as T;
     } catch (error) {
       const last = submission?.lastRequest;
       const lastAction = last === undefined ? '' : `; the last thing it did: ${last}`;
@@ -208,7 +213,7 @@ export class ScenarioContext<C extends Servers = Servers> {
           ruleId: 'runbook-throws',
           rule: 'No error escapes from your code (handout, The contract)',
           evidence: `${name} ${error.location ? `threw at ${error.location}` : 'failed'}: ${error.message}${lastAction}`,
-          lookAt: 'what did the server answer, and was the step before it really done?',
+          hint: 'what did the server answer, and was the step before it really done?',
         });
       }
       if (!(error instanceof DeadlineError)) throw error;
@@ -217,7 +222,7 @@ export class ScenarioContext<C extends Servers = Servers> {
         ruleId: 'runbook-hangs',
         rule: 'Your code finishes in time (handout, The contract)',
         evidence: `${name} had not returned after ${withinMs / 1000} s${lastAction}`,
-        lookAt: 'what is it waiting for, and who could end that wait?',
+        hint: 'what is it waiting for, and who could end that wait?',
       } as const;
       throw new ScenarioFailure(failure, withinMs);
     }
@@ -250,35 +255,35 @@ export class ScenarioContext<C extends Servers = Servers> {
   }
 
   /** Asserts that a node has every acknowledged write and no rejected one. */
-  async expectNoLostWrites(workload: Workload, node: NodeId, lookAt?: string): Promise<void> {
+  async expectNoLostWrites(workload: Workload, node: NodeId, hint?: string): Promise<void> {
     const ids = await this.cluster.writes.read(node);
     const { lost, refused, unexpected } = auditWrites(workload.writes, ids);
-    const ok = workload.acknowledged;
+    const acknowledgedCount = workload.acknowledged;
     const [first, last] = [lost[0], lost.at(-1)];
     this.expect(lost.length === 0, {
       ruleId: 'acknowledged-lost',
       rule: 'What a client was told is committed stays (handout, The contract)',
-      evidence: `${lost.length} of ${ok} acknowledged writes are not on ${node}: number ${first?.id} (acknowledged by ${first?.node} at ${seconds(first?.completedAtMs ?? 0)} of the workload) to ${last?.id} (${seconds(last?.completedAtMs ?? 0)})`,
-      ...(lookAt === undefined ? {} : { lookAt }),
+      evidence: `${lost.length} of ${acknowledgedCount} acknowledged writes are not on ${node}: number ${first?.id} (acknowledged by ${first?.node} at ${seconds(first?.completedAtMs ?? 0)} of the workload) to ${last?.id} (${seconds(last?.completedAtMs ?? 0)})`,
+      ...(hint === undefined ? {} : { hint }),
     });
     const [firstRefused] = refused;
     this.expect(refused.length === 0, {
       ruleId: 'refused-there',
       rule: 'What a client was told has failed does not appear (handout, The contract)',
       evidence: `${refused.length} writes that were refused are on ${node}, such as number ${firstRefused?.id} (refused by ${firstRefused?.node} at ${seconds(firstRefused?.completedAtMs ?? 0)} of the workload: ${firstRefused?.detail})`,
-      lookAt: 'from which node could this row have come?',
+      hint: 'from which node could this row have come?',
     });
     this.expect(unexpected.length === 0, {
       ruleId: 'strange-rows',
       rule: 'The table has what the clients have written, once (handout, The contract)',
       evidence: `${unexpected.length} rows on ${node} are there twice, or no client of this run asked for them, such as number ${unexpected[0]}`,
-      lookAt: 'what else has written to this table, or was it put together from two copies?',
+      hint: 'what else has written to this table, or was it put together from two copies?',
     });
   }
 
   /** @deprecated Use `expectNoLostWrites`. */
-  expectKept(workload: Workload, node: NodeId, lookAt?: string): Promise<void> {
-    return this.expectNoLostWrites(workload, node, lookAt);
+  expectKept(workload: Workload, node: NodeId, hint?: string): Promise<void> {
+    return this.expectNoLostWrites(workload, node, hint);
   }
 
   /**
@@ -317,12 +322,12 @@ export class ScenarioContext<C extends Servers = Servers> {
    * {@link eventually}.
    */
   async assume(
-    what: string,
+    description: string,
     condition: () => Promise<boolean>,
     { withinMs = EVENTUALLY_TIMEOUT_MS, seen }: { withinMs?: number; seen?: () => string } = {},
   ): Promise<void> {
     try {
-      await waitAllowingForLoad(what, condition, { withinMs, ...(seen ? { seen } : {}) });
+      await waitAllowingForLoad(description, condition, { withinMs, ...(seen ? { seen } : {}) });
     } catch (error) {
       if (this.hasActed && !(error instanceof DeadlineError)) throw error;
       throw new InfrastructureError(`${(error as Error).message}`);

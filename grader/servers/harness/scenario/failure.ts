@@ -1,6 +1,7 @@
 /** The error by which a scenario fails a run. */
 
-import type { Failure, FindingKind } from '../../../results/report.ts';
+import type { Failure } from '../../../results/failure.ts';
+import type { FindingKind } from '../../../results/report.ts';
 
 /** A rule that a run on servers has broken. `kind` defaults to `safety`. */
 export type Violation = Omit<Failure, 'kind'> & { readonly kind?: FindingKind };

@@ -82,7 +82,7 @@ export class Members {
         ruleId: 'store-crashes',
         rule: 'The store that the lease lives in does not crash (handout, The store)',
         evidence: `the member on ${name} ended: ${text}`,
-        lookAt: 'does your store pass its own lab, with many seeds?',
+        hint: 'does your store pass its own lab, with many seeds?',
       });
     };
     const { folder } = cluster;
@@ -183,7 +183,7 @@ const controllerEnded = (evidence: string): Violation => ({
   ruleId: 'controller-ends',
   rule: 'A controller runs until its machine is switched off (handout, The contract)',
   evidence,
-  lookAt: 'which of its calls can fail, and what should it do a moment later?',
+  hint: 'which of its calls can fail, and what should it do a moment later?',
 });
 
 function describeError(error: Error): string {

@@ -8,7 +8,7 @@ import type { Isolation } from '../../../os/isolation.ts';
 import type { Servers } from '../cluster/servers.ts';
 import { Program } from './program.ts';
 
-const HOSTILE = `
+const HOSTILE_SOURCE = `
 import { until } from 'faultlab/postgres';
 export const waits = () => until('it happens', () => false, { withinMs: 1 });
 export const throws = () => { throw new Error('no') };
@@ -27,7 +27,7 @@ export const readsClocks = async () => {
 async function open(isolation: Isolation) {
   const folder = mkdtempSync(join(tmpdir(), 'faultlab-program-'));
   try {
-    writeFileSync(join(folder, 'runbook.ts'), HOSTILE);
+    writeFileSync(join(folder, 'runbook.ts'), HOSTILE_SOURCE);
     const api = 'faultlab/postgres';
     const built = await load({ folder, entry: 'runbook.ts', given: {}, api });
     if ('problems' in built) throw new Error(JSON.stringify(built.problems));

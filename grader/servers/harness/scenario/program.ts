@@ -1,13 +1,13 @@
 /** The grader's side of a submission that runs in a process of its own. */
 import { type ChildProcess, fork } from 'node:child_process';
 import { join } from 'node:path';
-import { type LoadedBundle, makeLocator } from '../../../bundler/loaded-bundle.ts';
-import { type Isolation, nodeOptionsOnServers } from '../../../os/isolation.ts';
+import { createSourceLocator, type LoadedBundle } from '../../../bundler/loaded-bundle.ts';
+import { type Isolation, serverLabNodeOptions } from '../../../os/isolation.ts';
 import { ROOT } from '../../../os/paths.ts';
-import { within } from '../../wait.ts';
+import { withDeadline } from '../../wait.ts';
 import type { Servers } from '../cluster/servers.ts';
 import type { FromChild, ToChild } from './remote.ts';
-import { type Interceptor, type Placement, RequestHandler } from './requests.ts';
+import { type Placement, RequestHandler, type RequestInterceptor } from './requests.ts';
 
 const childFileOf = (system: string) =>
   join(ROOT, 'dist', 'grader', 'servers', 'systems', system, 'child.js');
@@ -30,7 +30,7 @@ export class ProgramError extends Error {
 export interface ProgramOptions {
   readonly loaded: LoadedBundle;
   readonly cluster: Servers;
-  readonly intercept: Interceptor;
+  readonly intercept: RequestInterceptor;
   readonly onLog: (text: string) => void;
   /** @default 'home' */
   readonly isolation?: Isolation | undefined;
@@ -51,7 +51,7 @@ export class Program {
 
   private constructor(options: ProgramOptions) {
     const { loaded, cluster, intercept, onLog, placement, isolation = 'home' } = options;
-    this.#locate = makeLocator(loaded);
+    this.#locate = createSourceLocator(loaded);
     this.#handler = new RequestHandler(cluster, {
       placement,
       intercept: (request, perform) => {
@@ -64,7 +64,7 @@ export class Program {
       serialization: 'advanced',
       stdio: ['ignore', 'ignore', 'ignore', 'ipc'],
       env: { LC_ALL: 'C', TZ: 'UTC' },
-      execArgv: ['--max-old-space-size=256', ...nodeOptionsOnServers(isolation)],
+      execArgv: ['--max-old-space-size=256', ...serverLabNodeOptions(isolation)],
     });
     this.#child.on('message', (message: FromChild) => this.#receive(message, onLog));
     this.#child.on('exit', (code, signal) => {
@@ -88,7 +88,7 @@ export class Program {
       ...(machine ? { machine } : {}),
     });
     try {
-      await within('the runbook to be loaded', LOAD_TIMEOUT_MS, opened);
+      await withDeadline('the runbook to be loaded', LOAD_TIMEOUT_MS, opened);
     } catch (error) {
       await program.close();
       throw error;

@@ -8,7 +8,7 @@ import { Script } from 'node:vm';
 import { BUNDLE_NAME } from '../../../bundler/loaded-bundle.ts';
 import { findNode } from '../cluster/find-node.ts';
 import { withClockSkew } from './clock.ts';
-import { type ClientErrorClass, errorOf, type HandleData, type Reply } from './requests.ts';
+import { type ClientErrorClass, errorOf, type HandleData, type NodeReply } from './requests.ts';
 
 export type ToChild =
   | {
@@ -19,7 +19,7 @@ export type ToChild =
       machine?: MachineInfo;
     }
   | { type: 'call'; id: number; name: string; args: readonly unknown[]; clockSkewMs: number }
-  | { type: 'reply'; id: number; reply: Reply };
+  | { type: 'reply'; id: number; reply: NodeReply };
 
 export interface MachineInfo {
   readonly node: string;
@@ -46,12 +46,12 @@ let binding: SubmissionBinding<never>;
 
 const send = (message: FromChild) => process.send?.(message);
 
-const pending = new Map<number, (reply: Reply) => void>();
+const pending = new Map<number, (reply: NodeReply) => void>();
 let nextId = 1;
 
 async function request(node: string, op: string, ...args: unknown[]): Promise<unknown> {
   const id = nextId++;
-  const reply = await new Promise<Reply>((resolve) => {
+  const reply = await new Promise<NodeReply>((resolve) => {
     pending.set(id, resolve);
     send({ type: 'request', id, node, op, args });
   });

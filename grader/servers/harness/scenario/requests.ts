@@ -11,7 +11,7 @@ import type { Servers } from '../cluster/servers.ts';
 import type { StoreMember } from '../live/store.ts';
 import { ProgramNotFoundError } from '../machines/machine.ts';
 
-export type Reply =
+export type NodeReply =
   | { readonly ok: true; readonly value: unknown }
   | { readonly ok: false; readonly fault: ErrorData };
 
@@ -36,19 +36,19 @@ export interface Placement {
 }
 
 /** Wraps each request. Whatever it returns or throws is the reply. */
-export type Interceptor = (
+export type RequestInterceptor = (
   request: NodeRequest,
   perform: () => Promise<unknown>,
 ) => Promise<unknown>;
 
 export interface RequestHandlerOptions {
-  readonly intercept?: Interceptor;
+  readonly intercept?: RequestInterceptor;
   readonly placement?: Placement | undefined;
 }
 
 export class RequestHandler {
   readonly #cluster: Servers;
-  readonly #intercept: Interceptor;
+  readonly #intercept: RequestInterceptor;
   readonly #handles = new Map<string, Handle>();
   readonly #operations = new Map<Server, Operations>();
   readonly #closed = new AbortController();
@@ -61,7 +61,7 @@ export class RequestHandler {
     this.#placement = placement;
   }
 
-  perform(request: NodeRequest): Promise<Reply> {
+  perform(request: NodeRequest): Promise<NodeReply> {
     const node = this.#handles.get(request.node)?.owner ?? request.node;
     const perform = async () => this.marshal(await this.#perform(request));
     return replyOf(() => this.#intercept({ ...request, node }, perform));
@@ -115,7 +115,7 @@ function invoke(operations: Operations, { op, args }: NodeRequest): unknown {
 }
 
 /** Runs an action and serialises its result or its error. */
-export async function replyOf(action: () => unknown): Promise<Reply> {
+export async function replyOf(action: () => unknown): Promise<NodeReply> {
   try {
     return { ok: true, value: await action() };
   } catch (error) {

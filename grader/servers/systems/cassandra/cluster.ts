@@ -9,7 +9,7 @@ import {
   type ServersSpec,
 } from '../../harness/cluster/servers.ts';
 import type { WriteStore } from '../../harness/cluster/workload.ts';
-import type { Backend } from '../../harness/machines/machine.ts';
+import type { MachineBackend } from '../../harness/machines/machine.ts';
 import { waitFor } from '../../wait.ts';
 import { describeRequest } from './format.ts';
 import { parseCallerAddress } from './handshake.ts';
@@ -30,7 +30,7 @@ export class CassandraServers extends Servers<CassandraServer> {
   readonly writes: WriteStore = createWriteStore(this);
 
   /** Boots a ring; resolves when all members see each other. */
-  static create(backend: Backend, spec: CassandraSpec): Promise<CassandraServers> {
+  static create(backend: MachineBackend, spec: CassandraSpec): Promise<CassandraServers> {
     return provision(backend, spec, async (infrastructure) => {
       const cluster = new CassandraServers(infrastructure, await createNodes(infrastructure, spec));
       const initialNodes = cluster.nodes.filter(({ name }) => name !== spec.spare);
@@ -48,19 +48,19 @@ export class CassandraServers extends Servers<CassandraServer> {
   }
 
   /** Waits until each of these nodes sees all of them as up and normal. */
-  async waitUntilUpNormal(among: readonly CassandraServer[] = this.nodes): Promise<void> {
-    for (const node of among) {
+  async waitUntilUpNormal(members: readonly CassandraServer[] = this.nodes): Promise<void> {
+    for (const node of members) {
       const seesAll = async () => {
         const healthy = (await node.ring()).filter(({ isUp, state }) => isUp && state === 'normal');
-        return among.every((other) => healthy.some(({ name }) => name === other.name));
+        return members.every((other) => healthy.some(({ name }) => name === other.name));
       };
       await waitFor(`${node.name} to see the other nodes`, seesAll, GOSSIP_WAIT);
     }
   }
 
   /** @deprecated Use `waitUntilUpNormal`. */
-  settled(among?: readonly CassandraServer[]): Promise<void> {
-    return this.waitUntilUpNormal(among);
+  settled(members?: readonly CassandraServer[]): Promise<void> {
+    return this.waitUntilUpNormal(members);
   }
 
   /** Creates a keyspace with its tables, and waits until all running nodes have them. */

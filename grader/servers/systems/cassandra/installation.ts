@@ -5,9 +5,9 @@
 import { delimiter, dirname, join } from 'node:path';
 import { ServerError } from '../../common.ts';
 import {
-  type Distribution,
   defaultHomesOf,
   findDistribution,
+  type JvmDistribution,
   withOtherSources,
 } from '../../harness/machines/distribution.ts';
 import type { Installation, ToolCall } from '../../harness/machines/installation.ts';
@@ -49,7 +49,7 @@ export const JMX_USER = 'lab';
 export const jmxPasswordFileOf = ({ dataDir }: Machine) => join(dirname(dataDir), 'jmx.password');
 const jmxAddressOf = ({ otherAddresses }: Machine) => otherAddresses.jmx as Address;
 
-export interface CassandraPrograms extends Distribution {
+export interface CassandraPrograms extends JvmDistribution {
   readonly java: Java;
 }
 
@@ -80,12 +80,12 @@ interface TemplateFiles {
   /** Contains the compiled LabNode.java and logback.xml. */
   readonly folder: string;
   /** The JVM flag that uses the class archive, or that records the class list for it. */
-  readonly classFlag: (program: 'server' | 'nodetool') => string;
+  readonly classArchiveFlag: (program: 'server' | 'nodetool') => string;
 }
 
 export function installationOf(
   { home, version, jars, java }: CassandraPrograms,
-  { folder, classFlag }: TemplateFiles,
+  { folder, classArchiveFlag }: TemplateFiles,
 ): Installation {
   const commonJvmFlags = ({ dataDir }: Machine) => [
     ...OPENED_PACKAGES.map((name) => `--add-opens=${name}=ALL-UNNAMED`),
@@ -100,12 +100,12 @@ export function installationOf(
     tools: new Set(['nodetool']),
     otherPorts: ['peer', 'jmx'],
     logFile: 'cassandra.log',
-    server: (machine, args) => ({
+    serverCommand: (machine, args) => ({
       program: java.program,
       env,
       args: [
         ...fastStartupJvmFlags({ heapMb: 192 }),
-        classFlag('server'),
+        classArchiveFlag('server'),
         ...commonJvmFlags(machine),
         ...propertyFlags({
           ...BASE_PROPERTIES,
@@ -124,7 +124,7 @@ export function installationOf(
     toolEnv: () => env,
     toolArgs: (machine) => [
       ...fastStartupJvmFlags({ heapMb: 64 }),
-      classFlag('nodetool'),
+      classArchiveFlag('nodetool'),
       ...commonJvmFlags(machine),
       '-Dlab.log=ERROR',
       'org.apache.cassandra.tools.NodeTool',

@@ -11,7 +11,7 @@ import { ROOT } from '../../../os/paths.ts';
 import { runCommand } from '../../harness/machines/exec.ts';
 import { fastStartupJvmFlags } from '../../harness/machines/java.ts';
 import { localBackend } from '../../harness/machines/local.ts';
-import type { Backend } from '../../harness/machines/machine.ts';
+import type { MachineBackend } from '../../harness/machines/machine.ts';
 import { asServerUser } from '../../harness/machines/server-user.ts';
 import { ensureTemplate, templateFolderOf } from '../../harness/machines/template-cache.ts';
 import { InfrastructureError } from '../../wait.ts';
@@ -20,21 +20,21 @@ import { LOGBACK_XML } from './conf.ts';
 import { type CassandraPrograms, findCassandra, installationOf } from './installation.ts';
 import type { CassandraServer } from './server.ts';
 
-const SOURCE = join(ROOT, 'grader', 'servers', 'systems', 'cassandra', 'LabNode.java');
+const LAB_NODE_FILE = join(ROOT, 'grader', 'servers', 'systems', 'cassandra', 'LabNode.java');
 const STEP_TIMEOUT_MS = 300_000;
 
 const archiveFlag = (folder: string) => `-XX:SharedArchiveFile=${join(folder, 'classes.jsa')}`;
 
 /** @throws {Error} that says what is missing and what to install */
-export async function createLocalBackend(): Promise<Backend> {
+export async function createLocalBackend(): Promise<MachineBackend> {
   const programs = await findCassandra();
   // A JVM ignores a class archive if the modification time of a jar has changed.
   const jarMtimesMs = programs.jars.map((jar) => statSync(jar).mtimeMs);
-  const source = readFileSync(SOURCE, 'utf8');
+  const source = readFileSync(LAB_NODE_FILE, 'utf8');
   const folder = templateFolderOf('cassandra', [programs, jarMtimesMs, source, LOGBACK_XML]);
   await ensureTemplate(folder, (staging) => build(programs, staging));
   return localBackend({
-    ...installationOf(programs, { folder, classFlag: () => archiveFlag(folder) }),
+    ...installationOf(programs, { folder, classArchiveFlag: () => archiveFlag(folder) }),
     template: async () => join(folder, 'data'),
   });
 }
@@ -42,11 +42,11 @@ export async function createLocalBackend(): Promise<Backend> {
 async function build(programs: CassandraPrograms, folder: string): Promise<void> {
   const classPath = ['-cp', programs.jars.join(delimiter)];
   const options = { cwd: folder, withinMs: STEP_TIMEOUT_MS };
-  const runJava = async (what: string, ...extraArgs: string[]) => {
+  const runJava = async (description: string, ...extraArgs: string[]) => {
     const args = [...fastStartupJvmFlags({ heapMb: 256 }), ...classPath, ...extraArgs];
     const { exitCode, output } = await runCommand({ file: programs.java.program, args }, options);
     if (exitCode !== 0)
-      throw new InfrastructureError(`java could not ${what}: ${output.trim().slice(-600)}`);
+      throw new InfrastructureError(`java could not ${description}: ${output.trim().slice(-600)}`);
   };
   const makeReadable = () => {
     for (const name of ['.', ...readdirSync(folder, { recursive: true, encoding: 'utf8' })])
@@ -68,7 +68,7 @@ async function build(programs: CassandraPrograms, folder: string): Promise<void>
     '-proc:none',
     '-d',
     folder,
-    SOURCE,
+    LAB_NODE_FILE,
   );
   makeReadable();
   if ((await runCommand(asServerUser('ls', programs.jars), options)).exitCode !== 0)
@@ -87,9 +87,9 @@ async function build(programs: CassandraPrograms, folder: string): Promise<void>
 
 /** Runs a small ring through typical operations, and saves its initial schema and class list. */
 async function warmUp(programs: CassandraPrograms, folder: string): Promise<void> {
-  const classFlag = (program: string) => `-XX:DumpLoadedClassList=${program}.classes`;
+  const classListFlag = (program: string) => `-XX:DumpLoadedClassList=${program}.classes`;
   const cluster = await CassandraServers.create(
-    localBackend(installationOf(programs, { folder, classFlag })),
+    localBackend(installationOf(programs, { folder, classArchiveFlag: classListFlag })),
     { nodes: 2 },
   );
   try {
@@ -102,11 +102,11 @@ async function warmUp(programs: CassandraPrograms, folder: string): Promise<void
     await node.cql('INSERT INTO sample.numbers (id) VALUES (?)', { values: [1] });
     await node.localRows('sample.numbers');
     await node.nodetool('repair', '--full', 'sample');
-    const lists = await Promise.all(
+    const classLists = await Promise.all(
       ['server', 'nodetool'].map((program) => node.readFile(`../${program}.classes`)),
     );
     // Drop the last line, which the server may still be writing.
-    const classes = new Set(lists.flatMap((list) => list.split('\n').slice(0, -1)));
+    const classes = new Set(classLists.flatMap((list) => list.split('\n').slice(0, -1)));
     writeFileSync(join(folder, 'classes.txt'), `${[...classes].join('\n')}\n`);
   } finally {
     await cluster.destroy();

@@ -12,7 +12,7 @@ import { type Endpoint, type Json, post, ResponseStream } from './gateway.ts';
 import * as wire from './wire.ts';
 
 /** For requests that rewrite the database. */
-const SLOW_CALL: CallOptions = { withinMs: 30_000 };
+const SLOW_CALL_OPTIONS: CallOptions = { withinMs: 30_000 };
 
 export function createClient(endpoint: Endpoint): EtcdClient {
   const read = async (keys: Json, options: ReadOptions = {}): Promise<Listing> => {
@@ -79,7 +79,7 @@ async function watch(
   // The first response only confirms that the watch was created.
   decodeEvents(await responses.next(options));
   return {
-    next: async (wait) => decodeEvents(await responses.poll(wait)),
+    next: async (pollOptions) => decodeEvents(await responses.poll(pollOptions)),
     close: async () => responses.close(),
   };
 }
@@ -100,8 +100,8 @@ export function createAdminClient(endpoint: Endpoint): EtcdAdmin {
     },
     promoteMember: async (id) => send('cluster/member/promote', { ID: wire.encodeId(id) }),
     removeMember: async (id) => send('cluster/member/remove', { ID: wire.encodeId(id) }),
-    compact: (revision) => send('kv/compaction', { revision, physical: true }, SLOW_CALL),
-    defragment: () => send('maintenance/defragment', {}, SLOW_CALL),
+    compact: (revision) => send('kv/compaction', { revision, physical: true }, SLOW_CALL_OPTIONS),
+    defragment: () => send('maintenance/defragment', {}, SLOW_CALL_OPTIONS),
     async disarm() {
       const { alarms = [] } = await post(endpoint, 'maintenance/alarm', { action: 'GET' });
       for (const alarm of alarms)

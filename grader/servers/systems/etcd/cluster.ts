@@ -8,7 +8,7 @@ import {
   Servers,
   type ServersSpec,
 } from '../../harness/cluster/servers.ts';
-import type { Backend } from '../../harness/machines/machine.ts';
+import type { MachineBackend } from '../../harness/machines/machine.ts';
 import { waitFor } from '../../wait.ts';
 import { describeRequest } from './format.ts';
 import { EtcdServer, peerAddressOf, urlOf } from './server.ts';
@@ -26,7 +26,7 @@ export class EtcdServers extends Servers<EtcdServer> {
   readonly writes = createWriteStore(this.links, (name) => this.node(name).client);
 
   /** Boots a cluster; resolves when every member serves clients. */
-  static create(backend: Backend, spec: EtcdSpec): Promise<EtcdServers> {
+  static create(backend: MachineBackend, spec: EtcdSpec): Promise<EtcdServers> {
     return provision(backend, spec, async (infrastructure) => {
       const cluster = new EtcdServers(
         infrastructure,
@@ -47,15 +47,18 @@ export class EtcdServers extends Servers<EtcdServer> {
   }
 
   /** Waits until these members agree that one of them leads. */
-  leader(among: readonly EtcdServer[] = this.nodes): Promise<EtcdServer> {
+  leader(members: readonly EtcdServer[] = this.nodes): Promise<EtcdServer> {
     const findAgreedLeader = async () => {
-      const statuses = await Promise.all(among.map(({ client }) => client.status())).catch(
+      const statuses = await Promise.all(members.map(({ client }) => client.status())).catch(
         () => [],
       );
-      return among[statuses.findIndex(({ id }) => statuses.every(({ leader }) => leader === id))];
+      return members[statuses.findIndex(({ id }) => statuses.every(({ leader }) => leader === id))];
     };
-    const what = `${among.map(({ name }) => name).join(', ')} to agree on a leader`;
-    return waitFor(what, findAgreedLeader, { withinMs: LEADER_WAIT_TIMEOUT_MS, everyMs: 50 });
+    const description = `${members.map(({ name }) => name).join(', ')} to agree on a leader`;
+    return waitFor(description, findAgreedLeader, {
+      withinMs: LEADER_WAIT_TIMEOUT_MS,
+      everyMs: 50,
+    });
   }
 
   metadata() {
@@ -79,7 +82,7 @@ export class EtcdServers extends Servers<EtcdServer> {
 
 async function createMembers(
   { group, links }: Infrastructure,
-  { capabilities }: Backend,
+  { capabilities }: MachineBackend,
   { flags = {} }: EtcdSpec,
 ): Promise<EtcdServer[]> {
   const nodes: EtcdServer[] = [];

@@ -54,7 +54,7 @@ export function installationOf(programs: ImagePrograms): Installation {
     title: 'etcd',
     otherPorts: ['peer'],
     logFile: 'etcd.log',
-    server: (_, args) => ({ program: 'etcd', args }),
+    serverCommand: (_, args) => ({ program: 'etcd', args }),
     toolEnv: ({ address }) => ({ ETCDCTL_ENDPOINTS: `${address.host}:${address.port}` }),
     pathArguments: (_, args) => (KEY_COMMANDS.includes(args[0] ?? '') ? [] : args),
   };

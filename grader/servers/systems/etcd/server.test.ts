@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import { createServer } from 'node:net';
 import { expect, onTestFinished, test } from 'vitest';
 import { openBackend } from '../../backend.ts';
-import type { Backend } from '../../harness/machines/machine.ts';
+import type { MachineBackend } from '../../harness/machines/machine.ts';
 import { InfrastructureError } from '../../wait.ts';
 import { EtcdServers } from './cluster.ts';
 
@@ -15,7 +15,7 @@ test.skipIf(!backend)(
   'a crash closes the port, and it is an infrastructure error if another program takes it',
   { timeout: 90_000 },
   async () => {
-    const cluster = await EtcdServers.create(backend as Backend, { nodes: 1 });
+    const cluster = await EtcdServers.create(backend as MachineBackend, { nodes: 1 });
     onTestFinished(() => cluster.destroy());
     const node = cluster.node('n1');
     await node.crash();

@@ -15,7 +15,7 @@ import { createAdminClient, createClient } from './client.ts';
 const START_TIMEOUT_MS = 30_000;
 const PROBE_TIMEOUT_MS = 1000;
 
-const FLAGS: readonly Flag[] = [
+const CONFIGURABLE_FLAGS: readonly Flag[] = [
   'initial-cluster',
   'initial-cluster-state',
   'initial-cluster-token',
@@ -68,7 +68,7 @@ export class EtcdServer extends Server {
     return this.#isStarting;
   }
 
-  get #identity() {
+  get #identityFlags() {
     return {
       name: this.name,
       'data-dir': this.dataDir,
@@ -79,7 +79,7 @@ export class EtcdServer extends Server {
   async launch(): Promise<void> {
     await this.machine.launch(
       formatFlags({
-        ...this.#identity,
+        ...this.#identityFlags,
         'listen-client-urls': urlOf(this.machine.address),
         'advertise-client-urls': urlOf(this.machine.address),
         'listen-peer-urls': urlOf(peerAddressOf(this.machine)),
@@ -141,9 +141,9 @@ export class EtcdServer extends Server {
 
   configure(flags: Parameters<EtcdNode['configure']>[0]): void {
     for (const [name, value] of Object.entries(flags)) {
-      if (!FLAGS.includes(name as Flag)) {
+      if (!CONFIGURABLE_FLAGS.includes(name as Flag)) {
         throw new ServerError(
-          `${JSON.stringify(name)} is not a flag that can be set here: there are ${FLAGS.join(', ')}`,
+          `${JSON.stringify(name)} is not a flag that can be set here: there are ${CONFIGURABLE_FLAGS.join(', ')}`,
         );
       }
       if (value === null) this.#flags.delete(name);
@@ -160,7 +160,7 @@ export class EtcdServer extends Server {
     const clusterFlags = [...this.#flags].filter(([name]) =>
       /^initial-cluster(-token)?$/.test(name),
     );
-    const flags = formatFlags({ ...this.#identity, ...Object.fromEntries(clusterFlags) });
+    const flags = formatFlags({ ...this.#identityFlags, ...Object.fromEntries(clusterFlags) });
     const tool = this.#options.capabilities.has('etcdutl') ? 'etcdutl' : 'etcdctl';
     await this.mustRun(tool, 'snapshot', 'restore', snapshotFile, ...flags);
   }

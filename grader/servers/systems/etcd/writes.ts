@@ -17,7 +17,10 @@ function resultOfError({ code, message }: EtcdError): WriteResult {
   return writeResult(code === 'unreachable' || code === 'refused' ? 'fail' : 'unknown', message);
 }
 
-export function createWriteStore(links: Links, find: (name: string) => EtcdClient): WriteStore {
+export function createWriteStore(
+  links: Links,
+  findClient: (name: string) => EtcdClient,
+): WriteStore {
   return {
     async connect(name) {
       const { put } = createClient({ name, address: links.address(CLIENTS, name) });
@@ -36,7 +39,7 @@ export function createWriteStore(links: Links, find: (name: string) => EtcdClien
       // Retry, because a read fails when the leader changes, which says nothing about the writes.
       let lastError = '';
       const read = () =>
-        find(name)
+        findClient(name)
           .range(PREFIX)
           .catch(({ message }: EtcdError) => {
             lastError = message;

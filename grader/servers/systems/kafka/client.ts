@@ -17,12 +17,12 @@ const FETCH_BYTES_MAX = 1_000_000;
 // Constants of the protocol.
 const NONE = -1;
 const ACKS_ALL = -1;
-const LATEST = -1n;
+const LATEST_TIMESTAMP = -1n;
 const READ_UNCOMMITTED = 0;
 const REPLICA_ID = { consumer: -1, debugger: -2 };
 const CONFIG = { ofTopic: 2, set: 0, delete: 1 };
 const GROUP_KEY_TYPE = 0;
-const UNCLEAN = 1;
+const UNCLEAN_ELECTION = 1;
 
 export function createClient(channel: BrokerChannel): KafkaClient & KafkaAdmin {
   return {
@@ -33,11 +33,14 @@ export function createClient(channel: BrokerChannel): KafkaClient & KafkaAdmin {
 }
 
 /** Reads all committed records. A new leader refuses until it knows its high watermark. */
-export async function readAll(leader: KafkaClient, log: TopicPartition): Promise<KafkaRecord[]> {
-  const end = await leader.highWatermark(log);
+export async function readAll(
+  leader: KafkaClient,
+  topicPartition: TopicPartition,
+): Promise<KafkaRecord[]> {
+  const end = await leader.highWatermark(topicPartition);
   const records: KafkaRecord[] = [];
   for (let offset = 0; offset < end; ) {
-    const batch = await leader.fetch(log, offset);
+    const batch = await leader.fetch(topicPartition, offset);
     records.push(...batch);
     offset = (batch.at(-1)?.offset ?? end) + 1;
   }
@@ -79,7 +82,7 @@ function createLogClient(channel: BrokerChannel): Omit<KafkaClient, GroupMethod>
       return Number(firstOf(firstOf(responses).partitionResponses).baseOffset);
     },
     fetch: (from, offset) => fetch(channel, from, offset),
-    highWatermark: (of) => fetchEndOffset(channel, of, REPLICA_ID.consumer),
+    highWatermark: (topicPartition) => fetchEndOffset(channel, topicPartition, REPLICA_ID.consumer),
   };
 }
 
@@ -142,7 +145,9 @@ async function fetchEndOffset(
   { topic, partition }: TopicPartition,
   replicaId: number,
 ): Promise<number> {
-  const partitions = [{ partitionIndex: partition, currentLeaderEpoch: NONE, timestamp: LATEST }];
+  const partitions = [
+    { partitionIndex: partition, currentLeaderEpoch: NONE, timestamp: LATEST_TIMESTAMP },
+  ];
   const { topics } = await channel.send('LIST_OFFSETS', {
     replicaId,
     isolationLevel: READ_UNCOMMITTED,
@@ -174,7 +179,8 @@ function createGroupClient(channel: BrokerChannel): Pick<KafkaClient, GroupMetho
         serverAssignor: null,
         topicPartitions: partitions.length > 0 ? [{ topicId, partitions: [...partitions] }] : [],
       });
-      const assigned = assignment?.topicPartitions.flatMap((of) => of.partitions) ?? [];
+      const assigned =
+        assignment?.topicPartitions.flatMap((topicPartition) => topicPartition.partitions) ?? [];
       return { epoch: memberEpoch, partitions: assigned.sort((a, b) => a - b) };
     },
     async commit({ group, member, epoch }, { topic, partition }, offset) {
@@ -242,7 +248,7 @@ function createAdminClient(channel: BrokerChannel): KafkaAdmin {
       const resources = [{ ...resourceOf(topic), configs }];
       await channel.send('INCREMENTAL_ALTER_CONFIGS', { resources, validateOnly: false });
     },
-    logEnd: (of) => fetchEndOffset(channel, of, REPLICA_ID.debugger),
+    logEnd: (topicPartition) => fetchEndOffset(channel, topicPartition, REPLICA_ID.debugger),
     async reassign({ topic, partition }, replicas) {
       const partitions = [{ partitionIndex: partition, replicas: replicas.map(idOf) }];
       await channel.send('ALTER_PARTITION_REASSIGNMENTS', {
@@ -252,7 +258,11 @@ function createAdminClient(channel: BrokerChannel): KafkaAdmin {
     },
     async electUnclean({ topic, partition }) {
       const topicPartitions = [{ topic, partitions: [partition] }];
-      await channel.send('ELECT_LEADERS', { electionType: UNCLEAN, topicPartitions, timeoutMs });
+      await channel.send('ELECT_LEADERS', {
+        electionType: UNCLEAN_ELECTION,
+        topicPartitions,
+        timeoutMs,
+      });
     },
   };
 }

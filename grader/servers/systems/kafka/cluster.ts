@@ -8,14 +8,14 @@ import {
   type ServersSpec,
 } from '../../harness/cluster/servers.ts';
 import type { WriteStore } from '../../harness/cluster/workload.ts';
-import type { Address, Backend } from '../../harness/machines/machine.ts';
+import type { Address, MachineBackend } from '../../harness/machines/machine.ts';
 import { waitFor } from '../../wait.ts';
 import { KafkaError, type KafkaRecord, type PartitionState, type TopicPartition } from './api.ts';
 import { readAll } from './client.ts';
 import { parseCaller } from './ids.ts';
 import { describeRequest } from './requests.ts';
 import { KafkaServer, newUuid, STARTUP_WAIT } from './server.ts';
-import { formatServerProperties, type NodeConfig, type Role } from './settings.ts';
+import { formatServerProperties, type NodeConfig, type ProcessRole } from './settings.ts';
 import { createWriteStore } from './writes.ts';
 
 export interface KafkaSpec extends ServersSpec {
@@ -34,7 +34,7 @@ export class KafkaServers extends Servers<KafkaServer> {
   readonly writes: WriteStore = createWriteStore(this);
 
   /** Boots a cluster; resolves when every broker knows all others. */
-  static create(backend: Backend, spec: KafkaSpec): Promise<KafkaServers> {
+  static create(backend: MachineBackend, spec: KafkaSpec): Promise<KafkaServers> {
     return provision(backend, spec, async (infrastructure) => {
       const configs = await createNodeConfigs(infrastructure, spec);
       const clusterId = newUuid();
@@ -71,18 +71,18 @@ export class KafkaServers extends Servers<KafkaServer> {
   }
 
   /** @throws {KafkaError} when the partition has no leader */
-  async leaderOf(log: TopicPartition): Promise<KafkaServer> {
-    const leader = (await this.stateOf(log))?.leader;
+  async leaderOf(topicPartition: TopicPartition): Promise<KafkaServer> {
+    const leader = (await this.stateOf(topicPartition))?.leader;
     if (leader) return this.node(leader);
     throw new KafkaError({
       code: 'LEADER_NOT_AVAILABLE',
-      message: `${log.topic}-${log.partition} has no leader`,
+      message: `${topicPartition.topic}-${topicPartition.partition} has no leader`,
     });
   }
 
   /** All committed records of a partition. @throws {KafkaError} */
-  async read(log: TopicPartition): Promise<KafkaRecord[]> {
-    return readAll((await this.leaderOf(log)).client, log);
+  async read(topicPartition: TopicPartition): Promise<KafkaRecord[]> {
+    return readAll((await this.leaderOf(topicPartition)).client, topicPartition);
   }
 
   metadata(): string[] {
@@ -104,7 +104,7 @@ function createNodeConfigs(
 ): Promise<NodeConfig[]> {
   return Promise.all(
     group.machines.map(async (machine): Promise<NodeConfig> => {
-      const listen = (role: Role) =>
+      const listen = (role: ProcessRole) =>
         links.listenProxy({
           from: parseCaller,
           to: machine.name,

@@ -4,16 +4,16 @@
  */
 import { delimiter, dirname } from 'node:path';
 import {
-  type Distribution,
   defaultHomesOf,
   findDistribution,
+  type JvmDistribution,
   withOtherSources,
 } from '../../harness/machines/distribution.ts';
 import type { Installation } from '../../harness/machines/installation.ts';
 import { fastStartupJvmFlags, findJava, type Java } from '../../harness/machines/java.ts';
 import { loadLibrary } from './channel.ts';
 
-export interface KafkaPrograms extends Distribution {
+export interface KafkaPrograms extends JvmDistribution {
   readonly java: Java;
 }
 
@@ -59,7 +59,7 @@ export function installationOf(
     tools: new Set(['java']),
     otherPorts: ['broker', 'controller'],
     logFile: 'kafka.log',
-    server: (_, args) => ({
+    serverCommand: (_, args) => ({
       program: java.program,
       args: [...flags, ...serverFlags, '-Dlog4j2.level=INFO', 'kafka.Kafka', ...args],
       env,

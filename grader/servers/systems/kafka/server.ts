@@ -14,7 +14,7 @@ import { BrokerChannel, firstOf } from './channel.ts';
 import { createClient } from './client.ts';
 import { idOf, nameOf } from './ids.ts';
 import { withValidation } from './requests.ts';
-import { formatProperties, hostAndPort, type NodeConfig, type Role } from './settings.ts';
+import { formatProperties, hostAndPort, type NodeConfig, type ProcessRole } from './settings.ts';
 import { WORKLOAD_PARTITION } from './writes.ts';
 
 export const STARTUP_WAIT = { withinMs: 120_000, everyMs: 100 };
@@ -34,7 +34,7 @@ const TOOLS = new Map([
 export const newUuid = (): string => `F${randomBytes(16).toString('base64url').slice(1)}`;
 
 export class KafkaServer extends Server {
-  readonly roles: readonly Role[];
+  readonly roles: readonly ProcessRole[];
   /** Reaches the broker directly, regardless of cut links. */
   readonly client: KafkaClient & KafkaAdmin;
   readonly #channel: BrokerChannel;
@@ -175,18 +175,18 @@ export class KafkaServer extends Server {
         figures: { controller },
         remarks: [],
       };
-    const log = firstOf(await this.client.partitions(topic));
-    const isLeader = log.leader === this.name;
+    const partitionState = firstOf(await this.client.partitions(topic));
+    const isLeader = partitionState.leader === this.name;
     return {
       role: isLeader ? 'leader' : 'follower',
       takesWrites: isLeader,
       figures: {
-        epoch: log.leaderEpoch,
-        end: await this.client.logEnd(log).catch(() => '-'),
-        'in sync': [...log.inSync].sort().join(',') || 'none',
+        epoch: partitionState.leaderEpoch,
+        end: await this.client.logEnd(partitionState).catch(() => '-'),
+        'in sync': [...partitionState.inSync].sort().join(',') || 'none',
         controller,
       },
-      remarks: log.leader ? [] : [`${topic}-0 has no leader`],
+      remarks: partitionState.leader ? [] : [`${topic}-0 has no leader`],
     };
   }
 

@@ -5,14 +5,14 @@
 import type { Address, Machine } from '../../harness/machines/machine.ts';
 import { idOf } from './ids.ts';
 
-export type Role = 'broker' | 'controller';
+export type ProcessRole = 'broker' | 'controller';
 
 /** The machine, roles and addresses of one node. */
 export interface NodeConfig {
   readonly machine: Machine;
-  readonly roles: readonly Role[];
+  readonly roles: readonly ProcessRole[];
   /** Where other nodes reach it in each role. */
-  readonly proxyAddresses: Readonly<Record<Role, Address>>;
+  readonly proxyAddresses: Readonly<Record<ProcessRole, Address>>;
 }
 
 const SMALL_FOOTPRINT = {
@@ -52,9 +52,9 @@ export const formatProperties = (values: object): string =>
 
 export function formatServerProperties(
   { machine, roles, proxyAddresses }: NodeConfig,
-  all: readonly NodeConfig[],
+  allNodes: readonly NodeConfig[],
 ): string {
-  const nodesWithRole = (role: Role) => all.filter((node) => node.roles.includes(role));
+  const nodesWithRole = (role: ProcessRole) => allNodes.filter((node) => node.roles.includes(role));
   const listeners = (addresses: Machine['otherAddresses']) => [
     ...(roles.includes('broker') ? [`CLIENT://${hostAndPort(machine.address)}`] : []),
     ...roles.map((role) => `${role.toUpperCase()}://${hostAndPort(addresses[role] as Address)}`),

@@ -5,7 +5,7 @@
 import { renameSync, statSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { localBackend } from '../../harness/machines/local.ts';
-import type { Backend } from '../../harness/machines/machine.ts';
+import type { MachineBackend } from '../../harness/machines/machine.ts';
 import { ensureTemplate, templateFolderOf } from '../../harness/machines/template-cache.ts';
 import { waitFor } from '../../wait.ts';
 import { readAll } from './client.ts';
@@ -17,7 +17,7 @@ import { WORKLOAD_PARTITION } from './writes.ts';
 const CLASS_ARCHIVE = 'classes.jsa';
 const STEP_WAIT = { withinMs: 120_000, everyMs: 100 };
 
-export function createLocalBackend(kafka: KafkaPrograms): Backend {
+export function createLocalBackend(kafka: KafkaPrograms): MachineBackend {
   const { java, jars, version, home } = kafka;
   // A JVM ignores a class archive if the modification time of a jar has changed.
   const jarMtimesMs = jars.map((jar) => [jar, statSync(jar).mtimeMs]);

@@ -18,7 +18,7 @@ interface Brokers {
   readonly links: Links;
   readonly brokers: readonly { readonly name: string }[];
   node(name: string): { readonly client: KafkaAdmin };
-  read(log: TopicPartition): Promise<KafkaRecord[]>;
+  read(topicPartition: TopicPartition): Promise<KafkaRecord[]>;
 }
 
 export function createWriteStore(cluster: Brokers): WriteStore {

@@ -13,7 +13,7 @@ import {
   Servers,
   type ServersSpec,
 } from '../../harness/cluster/servers.ts';
-import type { Backend, Machine, MachineGroupSpec } from '../../harness/machines/machine.ts';
+import type { Machine, MachineBackend, MachineGroupSpec } from '../../harness/machines/machine.ts';
 import { waitFor } from '../../wait.ts';
 import { describeRequest } from '../postgres/format.ts';
 import { keepPostmasterAwake } from '../postgres/keep-awake.ts';
@@ -53,13 +53,13 @@ export class PatroniServers extends Servers<PatroniServer | DcsServer> {
   #stopKeepAwake = () => {};
 
   private constructor(
-    { kind, capabilities }: Backend,
+    { kind, capabilities }: MachineBackend,
     infrastructure: Infrastructure,
     leader = 'n1',
   ) {
     const { group, links } = infrastructure;
     const find = (name: string): PatroniServer => findNode(members, name);
-    const shared = {
+    const sharedOptions = {
       links,
       capabilities,
       find,
@@ -67,7 +67,7 @@ export class PatroniServers extends Servers<PatroniServer | DcsServer> {
       isContainer: kind === 'containers',
     };
     const members = memberMachinesOf(infrastructure).map(
-      (machine) => new PatroniServer({ ...shared, machine }),
+      (machine) => new PatroniServer({ ...sharedOptions, machine }),
     );
     const dcs = new DcsServer(findNode(group.machines, DCS_NODE), links);
     super(infrastructure, [...members, dcs]);
@@ -77,7 +77,7 @@ export class PatroniServers extends Servers<PatroniServer | DcsServer> {
   }
 
   /** Boots a cluster; resolves when every replica streams from the leader. */
-  static create(backend: Backend, spec: PatroniSpec): Promise<PatroniServers> {
+  static create(backend: MachineBackend, spec: PatroniSpec): Promise<PatroniServers> {
     const createMachines = (group: MachineGroupSpec) =>
       backend.createMachines({ ...group, names: [...group.names, DCS_NODE] });
     return provision({ ...backend, createMachines }, spec, async (infrastructure) => {

@@ -4,7 +4,7 @@ import { ROOT } from '../../../os/root.ts';
 import { imageBackend } from '../../harness/containers/image-backend.ts';
 import { findPrograms, type Installation } from '../../harness/machines/installation.ts';
 import { localBackend } from '../../harness/machines/local.ts';
-import type { Backend } from '../../harness/machines/machine.ts';
+import type { MachineBackend } from '../../harness/machines/machine.ts';
 import { markHasContainers } from '../../harness/machines/registry.ts';
 import { ensureTemplate, templateFolderOf } from '../../harness/machines/template-cache.ts';
 import * as etcd from '../etcd/installation.ts';
@@ -23,7 +23,7 @@ const IMAGE_VARIABLE = 'FAULTLAB_PATRONI_IMAGE';
 const IMAGE_SCRIPT = join(ROOT, 'scripts', 'setup', 'patroni-image.sh');
 
 export const backends = {
-  async local(): Promise<Backend> {
+  async local(): Promise<MachineBackend> {
     const patroni = await findPrograms({
       needed: ['patroni', 'patronictl'],
       variable: 'FAULTLAB_PATRONI_BIN',
@@ -45,7 +45,7 @@ export const backends = {
       toolArgs: (_, program) => [pathOf(program)],
     });
   },
-  containers: (): Promise<Backend> =>
+  containers: (): Promise<MachineBackend> =>
     imageBackend(
       {
         needed: ['patroni', 'postgres', 'etcd'],
@@ -79,14 +79,14 @@ interface ProgramLookup {
 function installationOf(binaries: Binaries, { pathOf, env }: ProgramLookup): Installation {
   // A node's main process is Patroni, not the one in PostgreSQL's pid file.
   const { pidFile: _, ...database } = postgres.installationOf(binaries);
-  const store = etcd.installationOf(binaries);
+  const dcs = etcd.installationOf(binaries);
   return {
     ...database,
     title: 'Patroni',
     tools: new Set(TOOLS),
     otherPorts: ['rest', 'peer'],
     logFile: 'server.log',
-    server(machine, args) {
+    serverCommand(machine, args) {
       if (machine.name === DCS_NODE) return { program: pathOf('etcd'), args };
       return {
         program: '/bin/sh',
@@ -96,7 +96,7 @@ function installationOf(binaries: Binaries, { pathOf, env }: ProgramLookup): Ins
     },
     toolEnv: (machine) => ({
       ...database.toolEnv(machine),
-      ...store.toolEnv(machine),
+      ...dcs.toolEnv(machine),
       ...callerEnvOf(machine),
       ETCDCTL_USER: `${ADMIN_USER}:${password()}`,
       PATRONICTL_CONFIG_FILE: configFileOf(machine),
@@ -104,7 +104,7 @@ function installationOf(binaries: Binaries, { pathOf, env }: ProgramLookup): Ins
       EDITOR: 'false',
     }),
     pathArguments: (program, args) =>
-      (program === 'etcdctl' ? store : database).pathArguments?.(program, args) ?? args,
+      (program === 'etcdctl' ? dcs : database).pathArguments?.(program, args) ?? args,
   };
 }
 

@@ -1,8 +1,8 @@
 /** Tests what the lab does not cover: bad requests, passwords, and faults on both process trees. */
 import { expect, onTestFinished, test } from 'vitest';
 import { openBackend } from '../../backend.ts';
-import type { Backend } from '../../harness/machines/machine.ts';
-import { DeadlineError, within } from '../../wait.ts';
+import type { MachineBackend } from '../../harness/machines/machine.ts';
+import { DeadlineError, withDeadline } from '../../wait.ts';
 import { PatroniServers } from './cluster.ts';
 import { sendRequest } from './rest.ts';
 
@@ -21,7 +21,7 @@ test('changes need the password, and faults reach the detached PostgreSQL', {
   tags: ['long'],
   timeout: 240_000,
 }, async ({ skip }) => {
-  const backend: Backend = await openBackend('patroni', 'local').catch(({ message }) =>
+  const backend: MachineBackend = await openBackend('patroni', 'local').catch(({ message }) =>
     skip(message),
   );
   const cluster = await PatroniServers.create(backend, { nodes: 1 });
@@ -34,7 +34,7 @@ test('changes need the password, and faults reach the detached PostgreSQL', {
 
   await node.pause();
   const query = node.sql('SELECT 1 AS one');
-  await expect(within('an answer', 300, query)).rejects.toThrow(DeadlineError);
+  await expect(withDeadline('an answer', 300, query)).rejects.toThrow(DeadlineError);
   await node.resume();
   expect(await query).toEqual([{ one: 1 }]);
 

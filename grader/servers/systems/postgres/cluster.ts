@@ -11,7 +11,7 @@ import {
   type ServersSpec,
 } from '../../harness/cluster/servers.ts';
 import type { WriteStore } from '../../harness/cluster/workload.ts';
-import type { Backend, MachineGroup } from '../../harness/machines/machine.ts';
+import type { MachineBackend, MachineGroup } from '../../harness/machines/machine.ts';
 import { waitFor } from '../../wait.ts';
 import { formatSettings } from './conf.ts';
 import { describeRequest } from './format.ts';
@@ -47,7 +47,7 @@ export interface SqlOnlyPool {
   acquire(): Promise<MachineGroup>;
 }
 
-interface PostgresBackend extends Backend {
+interface PostgresBackend extends MachineBackend {
   readonly sqlOnlyPool?: SqlOnlyPool;
 }
 
@@ -58,7 +58,7 @@ export class PgServers extends Servers<PgServer> {
   readonly #stopKeepAwake: () => void;
 
   private constructor(
-    { version, capabilities }: Backend,
+    { version, capabilities }: MachineBackend,
     infrastructure: Infrastructure,
     spec: PostgresSpec,
     database = 'postgres',
@@ -156,8 +156,8 @@ export class PgServers extends Servers<PgServer> {
       seen = rows.map(({ name, state }) => `${name} ${state}`).join(', ') || 'no standby at all';
       return names.every((name) => rows.some((r) => r.name === name && r.state === 'streaming'));
     };
-    const what = `${names.join(' and ')} to stream from ${from.name}`;
-    await waitFor(what, isStreaming, { withinMs, everyMs: 5, seen: () => seen });
+    const description = `${names.join(' and ')} to stream from ${from.name}`;
+    await waitFor(description, isStreaming, { withinMs, everyMs: 5, seen: () => seen });
   }
 
   metadata() {

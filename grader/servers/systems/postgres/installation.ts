@@ -16,7 +16,7 @@ export function installationOf(binaries: Binaries): Installation {
     logFile: 'postgres.log',
     pidFile: 'postmaster.pid',
     template: () => templateDataDir(binaries),
-    server,
+    serverCommand,
     toolEnv: ({ address, dataDir }) => ({
       PGHOST: address.host,
       PGPORT: String(address.port),
@@ -29,7 +29,7 @@ export function installationOf(binaries: Binaries): Installation {
   };
 }
 
-function server({ name, dataDir, address }: Machine): ServerCommand {
+function serverCommand({ name, dataDir, address }: Machine): ServerCommand {
   if (!existsSync(join(dataDir, 'PG_VERSION'))) {
     throw new ServerError(`${name} has no data directory: ${dataDir} is empty`);
   }

@@ -49,7 +49,7 @@ const INVALID_SETTING_LINE = /LOG: .*(parameter|in file) "/;
 export class PgServer extends Server implements PgNode {
   readonly #capabilities: ReadonlySet<Capability>;
   readonly #database: string;
-  readonly #find: (name: string) => PgServer;
+  readonly #findServer: (name: string) => PgServer;
   readonly #graderPool = new SessionPool(() => this.#openSession());
   readonly #pools = new Set([this.#graderPool]);
 
@@ -57,7 +57,7 @@ export class PgServer extends Server implements PgNode {
     super(machine, links);
     this.#capabilities = capabilities;
     this.#database = database;
-    this.#find = find;
+    this.#findServer = find;
   }
 
   async sql<Row = SqlRow>(text: string, params?: readonly unknown[]): Promise<Row[]> {
@@ -151,7 +151,7 @@ export class PgServer extends Server implements PgNode {
 
   conninfo(peer: string): string {
     if (peer === this.name) throw new ServerError(`${peer} does not follow itself`);
-    const { host, port } = this.links.address(this.name, this.#find(peer).name);
+    const { host, port } = this.links.address(this.name, this.#findServer(peer).name);
     return `host=${host} port=${port} user=postgres application_name=${this.name}`;
   }
 
@@ -163,7 +163,7 @@ export class PgServer extends Server implements PgNode {
   }
 
   async baseBackup(from: string, { slot }: { readonly slot?: string } = {}): Promise<void> {
-    const source = this.#find(from);
+    const source = this.#findServer(from);
     if (await this.isRunning()) throw new ServerError(`${this.name} is running: stop it first`);
     const files = await this.machine.list(this.dataDir).catch(() => []);
     if (files.length > 0) {

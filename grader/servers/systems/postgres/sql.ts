@@ -1,7 +1,7 @@
 /** SQL connections through `pg`, with the errors and number types that `api.ts` documents. */
 import pg from 'pg';
 import type { Address } from '../../harness/machines/machine.ts';
-import { within } from '../../wait.ts';
+import { withDeadline } from '../../wait.ts';
 import { type PgSession, SqlError, type SqlNotice, type SqlResult, type SqlRow } from './api.ts';
 import { password as ownPassword } from './password.ts';
 
@@ -103,7 +103,7 @@ export class SqlSession implements PgSession {
   async close(): Promise<void> {
     this.isLost = true;
     // A frozen server never closes its side of the connection.
-    await within('a connection to close', CLOSE_TIMEOUT_MS, this.#client.end()).catch(() =>
+    await withDeadline('a connection to close', CLOSE_TIMEOUT_MS, this.#client.end()).catch(() =>
       this.#client.connection.stream.destroy(),
     );
   }

@@ -20,11 +20,11 @@ function isIndeterminate({ wasSent, code }: SqlError): boolean {
 }
 
 /** "canceling wait for synchronous replication": committed locally, but perhaps not replicated. */
-export const isLocalOnly = ({ severity, message }: SqlNotice): boolean =>
+export const isSyncReplicationWarning = ({ severity, message }: SqlNotice): boolean =>
   severity === 'WARNING' && /synchronous replication/.test(message);
 
 function resultOfReply({ notices, rows }: SqlResult): WriteResult {
-  const warning = notices.find(isLocalOnly);
+  const warning = notices.find(isSyncReplicationWarning);
   if (warning) return writeResult('unknown', warning.message);
   return {
     ...writeResult('ok'),
@@ -38,12 +38,12 @@ function resultOfError(error: SqlError): WriteResult {
 
 export function createWriteStore(
   links: Links,
-  find: (name: string) => PgNode,
+  findServer: (name: string) => PgNode,
   database: string,
 ): WriteStore {
   return {
     async prepare(node) {
-      await find(node).sql(CREATE_TABLE);
+      await findServer(node).sql(CREATE_TABLE);
     },
     async connect(node, client) {
       const session = await openSqlSession(links.address(CLIENTS, node), {
@@ -58,7 +58,9 @@ export function createWriteStore(
       };
     },
     async read(node) {
-      return (await find(node).sql<{ id: number }>(`SELECT id FROM ${TABLE}`)).map(({ id }) => id);
+      return (await findServer(node).sql<{ id: number }>(`SELECT id FROM ${TABLE}`)).map(
+        ({ id }) => id,
+      );
     },
   };
 }

@@ -1,7 +1,7 @@
 /** The initial state of a Redis Cluster. Skipped without a local Redis. */
 import { expect, onTestFinished, test } from 'vitest';
 import { openBackend } from '../../backend.ts';
-import type { Backend } from '../../harness/machines/machine.ts';
+import type { MachineBackend } from '../../harness/machines/machine.ts';
 import { RedisClusterServers } from './cluster.ts';
 
 const backend = await openBackend('redis-cluster', 'local').catch(({ message }: Error) =>
@@ -21,7 +21,10 @@ test.skipIf(!backend).each([
   'all nodes serve and have one view, without a placeholder (replicas: $hasReplicas)',
   { timeout: 90_000 },
   async ({ hasReplicas, fourth }) => {
-    const cluster = await RedisClusterServers.create(backend as Backend, { nodes: 4, hasReplicas });
+    const cluster = await RedisClusterServers.create(backend as MachineBackend, {
+      nodes: 4,
+      hasReplicas,
+    });
     onTestFinished(() => cluster.destroy());
     for (const node of cluster.nodes) {
       const view = (await node.members())
@@ -37,7 +40,7 @@ test.skipIf(!backend)(
   'after the writable delay, a master serves again as soon as all slots are covered',
   { timeout: 90_000 },
   async () => {
-    const cluster = await RedisClusterServers.create(backend as Backend, { nodes: 3 });
+    const cluster = await RedisClusterServers.create(backend as MachineBackend, { nodes: 3 });
     onTestFinished(() => cluster.destroy());
     const node = cluster.node('n1');
     await cluster.waitForWritableDelay();

@@ -41,21 +41,21 @@ export async function send<T extends Reply>(
 /** Stores a workload's writes in lists that are spread over the cluster. */
 export function createWriteStore(
   nodes: readonly ShardServer[],
-  find: (name: string) => ShardServer,
+  findServer: (name: string) => ShardServer,
 ): WriteStore {
   return {
     connect: async (name) => ({
       write({ id }, body) {
         const args = ['RPUSH', LIST_KEYS[id % LIST_KEYS.length] as string, `${id} ${body}`];
         return toWriteResult(
-          send({ nodes, entryNode: find(name), connectMethod: 'connectAsClient' }, args),
+          send({ nodes, entryNode: findServer(name), connectMethod: 'connectAsClient' }, args),
         );
       },
       isLost: () => false,
       async close() {},
     }),
     async read(name) {
-      const route: Route = { nodes, entryNode: find(name), connectMethod: 'connect' };
+      const route: Route = { nodes, entryNode: findServer(name), connectMethod: 'connect' };
       const lists = await Promise.all(
         LIST_KEYS.map((list) => send<string[]>(route, ['LRANGE', list, 0, -1])),
       );

@@ -2,9 +2,9 @@
 
 import { sleep } from '../../common.ts';
 import { provision, type ServersSpec } from '../../harness/cluster/servers.ts';
-import type { Address, Backend } from '../../harness/machines/machine.ts';
+import type { Address, MachineBackend } from '../../harness/machines/machine.ts';
 import { createNodeConfigs, type RedisNodeConfig, serverSettings } from '../redis/node-config.ts';
-import { NEVER_MS, RedisServers } from '../redis/servers.ts';
+import { DEFAULT_DOWN_AFTER_MS, RedisServers } from '../redis/servers.ts';
 import type { CommandArg, Reply } from './api.ts';
 import { bootstrap, type ClusterNodeConfig, SHARDS, WRITABLE_DELAY_MS } from './bootstrap.ts';
 import { createWriteStore, send } from './client.ts';
@@ -24,7 +24,10 @@ export class RedisClusterServers extends RedisServers<ShardServer> {
   #bootstrappedAtMs = 0;
 
   /** Boots a cluster; resolves when all nodes serve. */
-  static async create(backend: Backend, spec: RedisClusterSpec): Promise<RedisClusterServers> {
+  static async create(
+    backend: MachineBackend,
+    spec: RedisClusterSpec,
+  ): Promise<RedisClusterServers> {
     if (spec.nodes < SHARDS)
       throw new Error(`nodes is ${spec.nodes}: a Redis Cluster needs at least ${SHARDS}`);
     return provision(backend, spec, async (infrastructure) => {
@@ -90,7 +93,7 @@ function addBusProxies(
 
 function settingsOf(
   config: ClusterNodeConfig,
-  { downAfterMs = NEVER_MS }: RedisClusterSpec,
+  { downAfterMs = DEFAULT_DOWN_AFTER_MS }: RedisClusterSpec,
 ): string[] {
   return [
     ...serverSettings(config),

@@ -1,6 +1,6 @@
 /** A master, its replicas, and three Sentinels, which know each other from the start. */
 import { provision, type ServersSpec } from '../../harness/cluster/servers.ts';
-import type { Backend } from '../../harness/machines/machine.ts';
+import type { MachineBackend } from '../../harness/machines/machine.ts';
 import { waitFor } from '../../wait.ts';
 import { MASTER_NAME } from './api.ts';
 import {
@@ -11,7 +11,7 @@ import {
 } from './node-config.ts';
 import { Sentinel } from './sentinel.ts';
 import { RedisServer } from './server.ts';
-import { NEVER_MS, RedisServers, STARTUP_WAIT } from './servers.ts';
+import { DEFAULT_DOWN_AFTER_MS, RedisServers, STARTUP_WAIT } from './servers.ts';
 import { createWriteStore } from './writes.ts';
 
 const SENTINELS = 3;
@@ -33,7 +33,7 @@ export class SentinelServers extends RedisServers {
   readonly sentinels = this.nodes.filter((node) => node instanceof Sentinel);
 
   /** Boots a cluster; resolves when all replicas follow. */
-  static async create(backend: Backend, spec: SentinelSpec): Promise<SentinelServers> {
+  static async create(backend: MachineBackend, spec: SentinelSpec): Promise<SentinelServers> {
     if (spec.nodes <= SENTINELS)
       throw new Error(`nodes is ${spec.nodes}: a master and its Sentinels need at least 4`);
     return provision(backend, spec, async (infrastructure) => {
@@ -57,7 +57,7 @@ const hostAndPortOf = ({ proxyAddress }: RedisNodeConfig) =>
 
 function createNodes(
   configs: readonly RedisNodeConfig[],
-  { downAfterMs = NEVER_MS }: SentinelSpec,
+  { downAfterMs = DEFAULT_DOWN_AFTER_MS }: SentinelSpec,
 ): RedisServer[] {
   const [master, ...replicas] = configs.slice(0, -SENTINELS) as [
     RedisNodeConfig,

@@ -45,7 +45,7 @@ function installationOf(programs: ImagePrograms): Installation {
     title: 'Redis',
     otherPorts: ['bus'],
     logFile: 'redis.log',
-    server: (_, args) => ({ program: 'redis-server', args }),
+    serverCommand: (_, args) => ({ program: 'redis-server', args }),
     toolEnv: ({ dataDir }) => ({ REDISCLI_AUTH: readFileSync(passwordFileOf(dataDir), 'utf8') }),
     toolArgs: ({ address }) => ['-h', address.host, '-p', String(address.port), '-e', '--no-raw'],
     // Options come first. Without any, all arguments form a command, whose keys may look like

@@ -12,7 +12,7 @@ const READ_ONLY_COMMAND =
   /^(ping|info|role|keys|scan|config get|sentinel (get-|master|replicas)|cluster (nodes|slots|shards|info|myid|keyslot|\w+inslot))/i;
 
 /** The default failure timeout. It is a day, so that only a scenario can cause a failover. */
-export const NEVER_MS = 86_400_000;
+export const DEFAULT_DOWN_AFTER_MS = 86_400_000;
 export const STARTUP_WAIT = { withinMs: 30_000, everyMs: 50 };
 
 export abstract class RedisServers<N extends RedisServer = RedisServer> extends Servers<N> {

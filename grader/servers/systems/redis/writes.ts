@@ -17,10 +17,10 @@ export function toWriteResult(write: Promise<unknown>): Promise<WriteResult> {
 export const parseWriteIds = (entries: readonly string[]) =>
   entries.map((entry) => Number.parseInt(entry, 10));
 
-export function createWriteStore(find: (name: string) => RedisServer): WriteStore {
+export function createWriteStore(findServer: (name: string) => RedisServer): WriteStore {
   return {
     async connect(name) {
-      const session = await find(name).connectAsClient();
+      const session = await findServer(name).connectAsClient();
       return {
         write: ({ id }, body) => toWriteResult(session.command('RPUSH', 'writes', `${id} ${body}`)),
         isLost: () => session.isLost,
@@ -28,6 +28,6 @@ export function createWriteStore(find: (name: string) => RedisServer): WriteStor
       };
     },
     read: async (name) =>
-      parseWriteIds(await find(name).command<string[]>('LRANGE', 'writes', 0, -1)),
+      parseWriteIds(await findServer(name).command<string[]>('LRANGE', 'writes', 0, -1)),
   };
 }

@@ -11,7 +11,7 @@ import {
   Servers,
   type ServersSpec,
 } from '../../harness/cluster/servers.ts';
-import type { Backend } from '../../harness/machines/machine.ts';
+import type { MachineBackend } from '../../harness/machines/machine.ts';
 import { waitFor } from '../../wait.ts';
 import { formatZooCfg } from './conf.ts';
 import { PeerRoutes } from './peers.ts';
@@ -36,27 +36,32 @@ export class ZooKeeperServers extends Servers<ZooKeeperServer> {
   readonly #routes = new PeerRoutes(this.links);
 
   /** Boots an ensemble; resolves when every server serves clients. */
-  static create(backend: Backend, spec: ZooKeeperSpec): Promise<ZooKeeperServers> {
+  static create(backend: MachineBackend, spec: ZooKeeperSpec): Promise<ZooKeeperServers> {
     const { leader = `n${spec.nodes}`, syncLimitMs = DAY_MS } = spec;
     return provision(backend, spec, async ({ group, links }) => {
       const { machines } = group;
-      // The intended leader gets the largest id, and `routes.hub` prevents a majority without it.
-      const byId = [...machines.filter(({ name }) => name !== leader), findNode(machines, leader)];
+      // The intended leader gets the largest id, and `routes.electionHub` prevents a majority without it.
+      const machinesInIdOrder = [
+        ...machines.filter(({ name }) => name !== leader),
+        findNode(machines, leader),
+      ];
       const nodes = machines.map(
-        (machine) => new ZooKeeperServer(machine, links, byId.indexOf(machine) + 1),
+        (machine) => new ZooKeeperServer(machine, links, machinesInIdOrder.indexOf(machine) + 1),
       );
       const cluster = new ZooKeeperServers({ group, links }, nodes);
       const routes = cluster.#routes;
-      routes.hub = leader;
+      routes.electionHub = leader;
       try {
         for (const machine of machines) {
-          const peers = await Promise.all(byId.map((peer) => routes.open(machine.name, peer)));
+          const peers = await Promise.all(
+            machinesInIdOrder.map((peer) => routes.open(machine.name, peer)),
+          );
           await cluster.node(machine.name).install(formatZooCfg(machine, peers, syncLimitMs));
         }
         await Promise.all(nodes.map((node) => node.start()));
         const hasLeader = async () => (await fetchRoles(nodes)).includes('leader');
         await waitFor('a first leader', hasLeader, STARTUP_WAIT);
-        routes.hub = undefined;
+        routes.electionHub = undefined;
         await cluster.leader();
         return cluster;
       } catch (error) {
@@ -67,13 +72,13 @@ export class ZooKeeperServers extends Servers<ZooKeeperServer> {
   }
 
   /** Waits until all these servers serve, and one of them leads. */
-  leader(among: readonly ZooKeeperServer[] = this.nodes): Promise<ZooKeeperServer> {
+  leader(members: readonly ZooKeeperServer[] = this.nodes): Promise<ZooKeeperServer> {
     const findLeader = async () => {
-      const roles = await fetchRoles(among);
-      return !roles.includes('looking') && among[roles.indexOf('leader')];
+      const roles = await fetchRoles(members);
+      return !roles.includes('looking') && members[roles.indexOf('leader')];
     };
     return waitFor(
-      `${among.map(({ name }) => name).join(', ')} to elect a leader`,
+      `${members.map(({ name }) => name).join(', ')} to elect a leader`,
       findLeader,
       STARTUP_WAIT,
     );

@@ -1,16 +1,16 @@
 /** Finds ZooKeeper's jars and Java, and builds the command lines. Its scripts are not used. */
 import { delimiter, dirname, join } from 'node:path';
 import {
-  type Distribution,
   defaultHomesOf,
   findDistribution,
+  type JvmDistribution,
 } from '../../harness/machines/distribution.ts';
 import { adviceFor } from '../../harness/machines/install-advice.ts';
 import type { Installation } from '../../harness/machines/installation.ts';
 import { fastStartupJvmFlags, findJava, type Java } from '../../harness/machines/java.ts';
 import { logFlags } from './conf.ts';
 
-export interface ZooKeeperPrograms extends Distribution {
+export interface ZooKeeperPrograms extends JvmDistribution {
   readonly java: Java;
 }
 
@@ -35,12 +35,17 @@ export async function findZooKeeper(): Promise<ZooKeeperPrograms> {
   return { home, version, java, jars: home === DEBIAN_HOME ? DEBIAN_JARS : jars };
 }
 
-/** `classFlag` makes Java write or read a class archive. */
+/** `classArchiveFlag` makes Java write or read a class archive. */
 export function installationOf(
   { java, jars, version }: ZooKeeperPrograms,
-  classFlag: string,
+  classArchiveFlag: string,
 ): Installation {
-  const flags = [...fastStartupJvmFlags({ heapMb: 96 }), classFlag, '-cp', jars.join(delimiter)];
+  const flags = [
+    ...fastStartupJvmFlags({ heapMb: 96 }),
+    classArchiveFlag,
+    '-cp',
+    jars.join(delimiter),
+  ];
   return {
     title: 'ZooKeeper',
     version,
@@ -49,7 +54,7 @@ export function installationOf(
     toolRunner: java.program,
     otherPorts: ['quorum', 'election'],
     logFile: 'zookeeper.log',
-    server: (_, args) => ({
+    serverCommand: (_, args) => ({
       program: java.program,
       args: [
         ...flags,

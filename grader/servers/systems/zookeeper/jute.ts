@@ -1,9 +1,9 @@
 /** Jute, ZooKeeper's encoding: big-endian integers, and length-prefixed strings. */
 
 /** A number has 32 bits, and a bigint 64. */
-export type Field = number | bigint | boolean | string | Buffer;
+export type JuteValue = number | bigint | boolean | string | Buffer;
 
-function encodeField(field: Field): Buffer {
+function encodeField(field: JuteValue): Buffer {
   if (typeof field === 'boolean') return Buffer.of(Number(field));
   if (typeof field === 'string') return encodeField(Buffer.from(field));
   if (Buffer.isBuffer(field)) return Buffer.concat([encodeField(field.length), field]);
@@ -12,7 +12,7 @@ function encodeField(field: Field): Buffer {
   return typeof field === 'bigint' ? bytes : bytes.subarray(4);
 }
 
-export const encodeFrame = (fields: readonly Field[]): Buffer =>
+export const encodeFrame = (fields: readonly JuteValue[]): Buffer =>
   encodeField(Buffer.concat(fields.map(encodeField)));
 
 export class JuteReader {

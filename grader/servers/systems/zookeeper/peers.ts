@@ -49,7 +49,7 @@ async function relay(inbound: Socket, target: Address): Promise<void> {
 
 export class PeerRoutes {
   /** While this is set, votes travel only to and from this server. */
-  hub: string | undefined;
+  electionHub: string | undefined;
   readonly #links: Links;
   readonly #relays: Server[] = [];
 
@@ -65,7 +65,7 @@ export class PeerRoutes {
     if (from === to || !hasProxies) return direct;
     // Refuse connections over a cut link: waiting for their initial message would block the
     // election port for all peers.
-    const isOpen = () => !links.isCut(from, to) && [undefined, from, to].includes(this.hub);
+    const isOpen = () => !links.isCut(from, to) && [undefined, from, to].includes(this.electionHub);
     const route = { from, to, isOpen };
     return {
       quorum: await links.listenProxy({ ...route, target: await this.#listenRelay(direct.quorum) }),

@@ -5,7 +5,7 @@
 import { connect, type Socket } from 'node:net';
 import { inspect } from 'node:util';
 import type { Address } from '../../harness/machines/machine.ts';
-import { within } from '../../wait.ts';
+import { withDeadline } from '../../wait.ts';
 import {
   type CreateOptions,
   type ErrorCode,
@@ -14,7 +14,7 @@ import {
   type Znode,
   ZooKeeperError,
 } from './api.ts';
-import { encodeFrame, type Field, type JuteReader, splitFrames } from './jute.ts';
+import { encodeFrame, type JuteReader, type JuteValue, splitFrames } from './jute.ts';
 
 const OPCODES = {
   create: 1,
@@ -51,7 +51,7 @@ export const SESSION_OPERATIONS = [
   'sync',
 ] as const;
 
-export interface SessionOptions {
+export interface ZooKeeperSessionOptions {
   readonly name: string;
   readonly address: Address;
   /** The leader ends a session that is silent for this long. @default an hour */
@@ -66,7 +66,7 @@ const NEW_SESSION: Credentials = [0n, Buffer.alloc(16)];
 const formatId = (id: bigint) => `0x${id.toString(16)}`;
 
 export class ZooKeeperSession implements Session {
-  readonly #options: SessionOptions;
+  readonly #options: ZooKeeperSessionOptions;
   readonly #socket: Socket;
   /** Replies arrive in the order of the requests. Undefined stands for a closed connection. */
   readonly #pending: ((reply: JuteReader | undefined) => void)[] = [];
@@ -74,7 +74,7 @@ export class ZooKeeperSession implements Session {
   #nextXid = 1;
   #isClosed = false;
 
-  private constructor(options: SessionOptions) {
+  private constructor(options: ZooKeeperSessionOptions) {
     this.#options = options;
     this.#socket = connect({ ...options.address, noDelay: true })
       .on(
@@ -88,7 +88,10 @@ export class ZooKeeperSession implements Session {
   }
 
   /** @throws {ZooKeeperError} */
-  static async open(options: SessionOptions, credentials = NEW_SESSION): Promise<ZooKeeperSession> {
+  static async open(
+    options: ZooKeeperSessionOptions,
+    credentials = NEW_SESSION,
+  ): Promise<ZooKeeperSession> {
     const session = new ZooKeeperSession(options);
     await session.#handshake(credentials).catch((error) => {
       session.disconnect();
@@ -117,7 +120,7 @@ export class ZooKeeperSession implements Session {
     return new ZooKeeperError({ code, message });
   }
 
-  async #exchange(operation: string, fields: readonly Field[]): Promise<JuteReader> {
+  async #exchange(operation: string, fields: readonly JuteValue[]): Promise<JuteReader> {
     if (this.#isClosed) throw this.#error(operation, 'session-expired');
     const { withinMs = 15_000 } = this.#options;
     const frame = encodeFrame(fields);
@@ -126,7 +129,7 @@ export class ZooKeeperSession implements Session {
       this.#pending.push(settle);
       this.#socket.write(frame);
     });
-    const reply = await within(operation, withinMs, pendingReply).catch(() => {
+    const reply = await withDeadline(operation, withinMs, pendingReply).catch(() => {
       throw this.#error(operation, 'connection-loss', `no answer in ${withinMs / 1000} s`);
     });
     if (reply) return reply;
@@ -134,7 +137,7 @@ export class ZooKeeperSession implements Session {
     throw this.#error(operation, 'connection-loss', 'the server is unreachable, or has no leader');
   }
 
-  async #request(op: keyof typeof OPCODES, ...fields: Field[]): Promise<JuteReader> {
+  async #request(op: keyof typeof OPCODES, ...fields: JuteValue[]): Promise<JuteReader> {
     const operation = [op, ...fields.slice(0, 1)].join(' ');
     const reply = await this.#exchange(operation, [this.#nextXid++, OPCODES[op], ...fields]);
     // The xid and the zxid precede the status.
@@ -194,7 +197,10 @@ export class ZooKeeperSession implements Session {
    * Simulates expiry by closing the session through another server. The session's own server may
    * not notice.
    */
-  async expireVia({ name, address }: Pick<SessionOptions, 'name' | 'address'>): Promise<void> {
+  async expireVia({
+    name,
+    address,
+  }: Pick<ZooKeeperSessionOptions, 'name' | 'address'>): Promise<void> {
     await (await ZooKeeperSession.open({ name, address }, this.#credentials)).close();
   }
 

@@ -5,7 +5,7 @@
 import { renameSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { localBackend } from '../../harness/machines/local.ts';
-import type { Backend } from '../../harness/machines/machine.ts';
+import type { MachineBackend } from '../../harness/machines/machine.ts';
 import { ensureTemplate, templateFolderOf } from '../../harness/machines/template-cache.ts';
 import { waitFor } from '../../wait.ts';
 import { ZooKeeperServers } from './cluster.ts';
@@ -15,13 +15,13 @@ import { STARTUP_WAIT } from './server.ts';
 const CLASS_ARCHIVE = 'classes.jsa';
 
 /** @throws {Error} that says what is missing and what to install */
-export async function createLocalBackend(): Promise<Backend> {
+export async function createLocalBackend(): Promise<MachineBackend> {
   const programs = await findZooKeeper();
   const { java, jars, version, home } = programs;
   const inputs = [programs, jars.map((jar) => statSync(jar).mtimeMs)];
   const folder = templateFolderOf(`zookeeper-${version}`, inputs);
-  const classFlag = `-XX:SharedArchiveFile=${join(folder, CLASS_ARCHIVE)}`;
-  const backend = localBackend(installationOf(programs, classFlag));
+  const classArchiveFlag = `-XX:SharedArchiveFile=${join(folder, CLASS_ARCHIVE)}`;
+  const backend = localBackend(installationOf(programs, classArchiveFlag));
   return {
     ...backend,
     description: `ZooKeeper ${version} in ${home}, on Java ${java.major}`,

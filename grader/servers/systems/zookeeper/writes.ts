@@ -9,11 +9,11 @@ const CLIENT_SESSION = { timeoutMs: 10_000, withinMs: 2000 };
 
 export function createWriteStore(
   links: Links,
-  find: (name: string) => ZooKeeperServer,
+  findServer: (name: string) => ZooKeeperServer,
 ): WriteStore {
   return {
     async prepare(name) {
-      const session = await find(name).shellSession();
+      const session = await findServer(name).shellSession();
       await session.create(PARENT).catch((error) => {
         if (error.code !== 'node-exists') throw error;
       });
@@ -32,7 +32,7 @@ export function createWriteStore(
       };
     },
     async read(name) {
-      const session = await find(name).shellSession();
+      const session = await findServer(name).shellSession();
       // This write is a read barrier: it needs a quorum, so a deposed leader fails here.
       await session.set('/', '');
       const hasParent = (await session.children('/')).includes(PARENT.slice(1));

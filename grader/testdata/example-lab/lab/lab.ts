@@ -29,7 +29,7 @@ const slowLink: Scenario = {
   title: 'every node gets what was put, also over slow links',
   points: 50,
   nodes: 3,
-  lookAt: 'which node has the value when a put resolves? (handout, The contract)',
+  hint: 'which node has the value when a put resolves? (handout, The contract)',
   run(cluster) {
     for (const writer of cluster.nodes) {
       cluster.filter(({ from }) => (from === writer ? 200 : undefined));
@@ -45,13 +45,13 @@ const anyFaults: Scenario = {
   title: 'the contract holds under all faults',
   points: 50,
   seeds: { test: 40, grade: 100 },
-  lookAt: 'what does a node answer when it hears nothing? (handout, The contract)',
+  hint: 'what does a node answer when it hears nothing? (handout, The contract)',
   ...swarm({
     envelope,
     clauses,
     scale: { operations: [10, 30] },
-    operate(cluster, { kind, key }, draw) {
-      const node = draw.pick(cluster.nodes);
+    operate(cluster, { kind, key }, rng) {
+      const node = rng.pick(cluster.nodes);
       startCall(cluster, { node, kind, key });
       return node;
     },

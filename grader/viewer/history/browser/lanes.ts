@@ -7,7 +7,7 @@ import {
   BOX_PX,
   CHAR_PX,
   computeLayout,
-  type Layout,
+  type HistoryLayout,
   linearizationPoints,
   PADDING_PX,
   ROW_PX,
@@ -68,7 +68,12 @@ export function drawLanes(timeline: Timeline, onSelect: (operation: number) => v
   };
 }
 
-function drawAnnotations(svg: Element, { annotations }: Timeline, layout: Layout, height: number) {
+function drawAnnotations(
+  svg: Element,
+  { annotations }: Timeline,
+  layout: HistoryLayout,
+  height: number,
+) {
   for (const [i, { column, text }] of annotations.entries()) {
     const x = layout.columns[column]!;
     const availablePx =
@@ -82,7 +87,12 @@ function drawAnnotations(svg: Element, { annotations }: Timeline, layout: Layout
 }
 
 /** The points sit on the lower edge of their boxes, so that the line leaves the labels readable. */
-function drawOrder(svg: Element, { operations }: Timeline, { steps }: PageOrder, layout: Layout) {
+function drawOrder(
+  svg: Element,
+  { operations }: Timeline,
+  { steps }: PageOrder,
+  layout: HistoryLayout,
+) {
   const boxes = steps.map(({ operation }) => layout.boxes[operation]!);
   const xs = linearizationPoints(boxes, (i) => operations[steps[i]!.operation]!.outcome !== 'ok');
   const group = appendSvg(svg, 'g', { class: 'order' });

@@ -4,7 +4,7 @@
  */
 
 import { truncate } from '../../../text/truncate.ts';
-import type { PageOperation, Timeline } from '../data.ts';
+import type { HistoryPageOperation, Timeline } from '../data.ts';
 
 export const ROW_PX = 34;
 export const BOX_PX = 24;
@@ -23,7 +23,7 @@ export interface Box {
   readonly label: string;
 }
 
-export interface Layout {
+export interface HistoryLayout {
   /** One for each operation. */
   readonly boxes: readonly Box[];
   /** A lane has several rows if its client's boxes overlap. */
@@ -38,16 +38,17 @@ export interface Layout {
   readonly width: number;
 }
 
-const labelOf = ({ name, text }: PageOperation) =>
+const labelOf = ({ name, text }: HistoryPageOperation) =>
   truncate(name === undefined ? text : `${name} ${text}`, LABEL_CHARS_MAX);
 
-const widthOf = (operation: PageOperation) => labelOf(operation).length * CHAR_PX + 2 * PADDING_PX;
+const widthOf = (operation: HistoryPageOperation) =>
+  labelOf(operation).length * CHAR_PX + 2 * PADDING_PX;
 
-export function computeLayout(timeline: Timeline): Layout {
+export function computeLayout(timeline: Timeline): HistoryLayout {
   const { operations, annotations } = timeline;
   const columns = computeColumnOffsets(timeline);
   const boxes: Box[] = [];
-  const lanes: Layout['lanes'][number][] = [];
+  const lanes: HistoryLayout['lanes'][number][] = [];
   let rows = annotations.length > 0 ? 1 : 0;
   const clients = [...new Set(operations.map(({ client }) => client))];
   for (const client of clients.sort(new Intl.Collator('en', { numeric: true }).compare)) {
@@ -71,8 +72,8 @@ export function computeLayout(timeline: Timeline): Layout {
 
 function computeColumnOffsets({ operations, annotations }: Timeline): number[] {
   /** column → the operations whose boxes must have ended by then */
-  const operationsByEndColumn: PageOperation[][] = [];
-  const lastIndeterminate = new Map<string, PageOperation>();
+  const operationsByEndColumn: HistoryPageOperation[][] = [];
+  const lastIndeterminate = new Map<string, HistoryPageOperation>();
   for (const { column } of annotations) operationsByEndColumn[column] ??= [];
   for (const operation of operations) {
     const { client, startColumn, endColumn } = operation;

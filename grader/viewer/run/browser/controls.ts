@@ -1,7 +1,7 @@
 /** The controls that change the filters of a run's view. */
 import { createElement } from '../../shared/browser/dom.ts';
 import type { Filters } from './filters.ts';
-import { GROUPS, type Group, methodsOf } from './model.ts';
+import { FILTER_GROUPS, type FilterGroup, methodsOf } from './model.ts';
 import type { RunModel } from './run.ts';
 
 /** Each control changes `filters` in place, and then calls `onChange`. */
@@ -26,8 +26,8 @@ export function createLaneHeaders({ run, filters, onChange }: ControlOptions): H
 
 export function createGroupToggles({ run, filters, onChange }: ControlOptions): HTMLElement {
   const kinds = new Set(run.events.map(({ kind }) => kind));
-  const toggles = (Object.keys(GROUPS) as Group[])
-    .filter((group) => GROUPS[group].some((kind) => kinds.has(kind)))
+  const toggles = (Object.keys(FILTER_GROUPS) as FilterGroup[])
+    .filter((group) => FILTER_GROUPS[group].some((kind) => kinds.has(kind)))
     .map((item) => createSetToggle(item, `show-${item}`, { set: filters.groups, item, onChange }));
   return createElement('div', 'chips', ...toggles);
 }

@@ -7,7 +7,7 @@ import { formatBareSeconds } from '../../../results/text.ts';
 import { truncate } from '../../../text/truncate.ts';
 import { type Attributes, appendSvg, createElement } from '../../shared/browser/dom.ts';
 import type { PageEvent } from '../data.ts';
-import type { Layout } from './filters.ts';
+import type { RunLayout } from './filters.ts';
 import type { Arrow, Band, ClientOperation } from './model.ts';
 import { rowTextOf } from './row-text.ts';
 import type { RunModel } from './run.ts';
@@ -23,7 +23,7 @@ const BAND_PX = 22;
 const GAP_MS = 100;
 const TERM_COLOURS = 6;
 
-export interface DiagramState extends Layout {
+export interface DiagramState extends RunLayout {
   /** By event index: 1 for the events that happened before the selected one. */
   readonly causalPast: Uint8Array | undefined;
   readonly selected: number;

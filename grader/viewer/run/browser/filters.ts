@@ -6,7 +6,7 @@ import {
   type Band,
   bandsOf,
   type ClientOperation,
-  type Group,
+  type FilterGroup,
   operationsOf,
   Rows,
 } from './model.ts';
@@ -16,7 +16,7 @@ import type { RunModel } from './run.ts';
 const NODES_MAX = 10;
 
 export interface Filters {
-  readonly groups: Set<Group>;
+  readonly groups: Set<FilterGroup>;
   readonly nodes: Set<number>;
   /** The RPC method to show; '' shows all. */
   method: string;
@@ -27,7 +27,7 @@ export interface Filters {
 }
 
 /** Everything in the diagram that is independent of the selected event. */
-export interface Layout {
+export interface RunLayout {
   readonly rows: Rows;
   readonly arrows: readonly Arrow[];
   readonly bands: readonly Band[];
@@ -43,7 +43,7 @@ export interface Layout {
  * messages shows its disk. A large cluster shows only the nodes that the finding mentions.
  */
 export function initialFilters({ data }: RunModel, selected = data.start): Filters {
-  const groups = new Set<Group>(['messages', 'clients', 'faults', 'states', 'outputs']);
+  const groups = new Set<FilterGroup>(['messages', 'clients', 'faults', 'states', 'outputs']);
   const { kind } = data.events[selected] ?? {};
   if (kind === 'disk' || kind === 'timer') groups.add(kind === 'disk' ? 'disk' : 'timers');
   if (data.events.every(({ messageId }) => messageId === undefined)) groups.add('disk');
@@ -53,7 +53,7 @@ export function initialFilters({ data }: RunModel, selected = data.start): Filte
   return { groups, nodes, method: '', query: '', showsOnlyMatches: false, dimsUnrelated: false };
 }
 
-export function layoutOf(run: RunModel, filters: Filters): Layout {
+export function layoutOf(run: RunModel, filters: Filters): RunLayout {
   const { groups, nodes, method, query, showsOnlyMatches } = filters;
   const matches = new Set<number>();
   const numberMatch = /^#\d+$/.test(query)

@@ -4,7 +4,7 @@
 
 import { formatBareSeconds } from '../../../results/text.ts';
 import { appendSvg, createElement, linkButton } from '../../shared/browser/dom.ts';
-import type { PageFinding, PageOperation, RunPageData } from '../data.ts';
+import type { PageFinding, RunPageData, RunPageOperation } from '../data.ts';
 import { renderChart } from './chart.ts';
 
 export function renderFinding(data: RunPageData, goTo: (event: number) => void): HTMLElement {
@@ -83,7 +83,7 @@ const OPERATIONS_MAX = 12;
 
 /** Draws the operations that cannot all be legal: one lane per client, time from left to right. */
 function renderCounterexample(
-  counterexample: readonly PageOperation[],
+  counterexample: readonly RunPageOperation[],
   goTo: (event: number) => void,
 ): HTMLElement {
   const visibleOperations = counterexample.slice(-OPERATIONS_MAX);

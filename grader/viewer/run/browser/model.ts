@@ -7,7 +7,7 @@ import { isClient } from '../../../sim/names.ts';
 import type { PageEvent, RunPageData } from '../data.ts';
 import type { RunModel } from './run.ts';
 
-export const GROUPS = {
+export const FILTER_GROUPS = {
   messages: ['send', 'deliver', 'drop', 'timeout'],
   clients: ['call', 'return'],
   faults: ['fault', 'crash', 'restart', 'boot', 'pause', 'resume'],
@@ -16,14 +16,16 @@ export const GROUPS = {
   timers: ['timer'],
   disk: ['disk'],
 } as const;
-export type Group = keyof typeof GROUPS;
+export type FilterGroup = keyof typeof FILTER_GROUPS;
 
-const GROUP_BY_KIND = new Map<string, Group>(
-  (Object.keys(GROUPS) as Group[]).flatMap((group) => GROUPS[group].map((kind) => [kind, group])),
+const GROUP_BY_KIND = new Map<string, FilterGroup>(
+  (Object.keys(FILTER_GROUPS) as FilterGroup[]).flatMap((group) =>
+    FILTER_GROUPS[group].map((kind) => [kind, group]),
+  ),
 );
 
 export interface RowFilter {
-  readonly groups: ReadonlySet<Group>;
+  readonly groups: ReadonlySet<FilterGroup>;
   readonly nodes: ReadonlySet<number>;
   /** The RPC method to show; '' shows all. */
   readonly method: string;

@@ -12,7 +12,7 @@ import {
   createSearchField,
 } from './controls.ts';
 import { Diagram } from './diagram.ts';
-import { type Filters, initialFilters, type Layout, layoutOf } from './filters.ts';
+import { type Filters, initialFilters, layoutOf, type RunLayout } from './filters.ts';
 import { renderFinding } from './finding.ts';
 import { diagramAt } from './frames.ts';
 import { Minimap } from './minimap.ts';
@@ -55,7 +55,7 @@ class RunView {
   readonly #help = renderHelp();
   readonly #resizeObserver = new ResizeObserver(() => this.#drawMinimap());
   readonly #abortController = new AbortController();
-  #layout: Layout;
+  #layout: RunLayout;
   #selected: number;
 
   constructor(

@@ -4,8 +4,8 @@ import { runPageData } from '../convert.ts';
 import {
   arrowsOf,
   bandsOf,
-  GROUPS,
-  type Group,
+  FILTER_GROUPS,
+  type FilterGroup,
   operationsOf,
   type RowFilter,
   Rows,
@@ -14,7 +14,7 @@ import { prettifyJson, RunModel } from './run.ts';
 
 const run = new RunModel(runPageData(samplePage()));
 const showAllFilter: RowFilter = {
-  groups: new Set(Object.keys(GROUPS) as Group[]),
+  groups: new Set(Object.keys(FILTER_GROUPS) as FilterGroup[]),
   nodes: new Set([0, 1, 2]),
   method: '',
 };

@@ -14,7 +14,7 @@ const skipSuffix = CHROMIUM === undefined ? ` (skipped: ${NO_CHROMIUM})` : '';
 
 describe.skipIf(CHROMIUM === undefined)(
   `the page in a browser${skipSuffix}`,
-  { timeout: 60_000 },
+  { timeout: 60_000, tags: ['long'] },
   () => {
     let browser: Browser;
     let folder: string;
@@ -156,25 +156,19 @@ describe.skipIf(CHROMIUM === undefined)(
       [700, 'dark'],
       [1280, 'dark'],
       [1920, 'light'],
-    ] as const)(
-      'fits a window of %i px, %s, and can be read',
-      { tags: ['long'] },
-      async (width, colorScheme) => {
-        const page = await open(sampleHtml, { width, colorScheme });
-        const overflow = await page.evaluate('document.documentElement.scrollWidth - innerWidth');
-        expect(overflow).toBeLessThanOrEqual(0);
-        const texts = ['.what', '.quiet .name', '.label text', '.time', '.fail .what'];
-        for (const selector of texts)
-          expect([selector, await contrastRatio(page, `.diagram ${selector}`)]).toEqual([
-            selector,
-            expect.toSatisfy((ratio: number) => ratio >= 4.5),
-          ]);
-      },
-    );
+    ] as const)('fits a window of %i px, %s, and can be read', async (width, colorScheme) => {
+      const page = await open(sampleHtml, { width, colorScheme });
+      const overflow = await page.evaluate('document.documentElement.scrollWidth - innerWidth');
+      expect(overflow).toBeLessThanOrEqual(0);
+      const texts = ['.what', '.quiet .name', '.label text', '.time', '.fail .what'];
+      for (const selector of texts)
+        expect([selector, await contrastRatio(page, `.diagram ${selector}`)]).toEqual([
+          selector,
+          expect.toSatisfy((ratio: number) => ratio >= 4.5),
+        ]);
+    });
 
-    test('a hundred thousand events open at the violation, and step and scroll at once', {
-      tags: ['long'],
-    }, async () => {
+    test('a hundred thousand events open at the violation, and step and scroll at once', async () => {
       const page = await open(await buildRunPage(longRun(100_000)));
       expect(await selectedText(page)).toContain('✗ Rule');
       expect(await count(page, '.diagram .row')).toBeLessThan(200);

@@ -24,9 +24,8 @@ export function broadcastRules(): Invariant<ClocksContract> {
         ruleId: 'causal-delivery',
         rule: 'Causal delivery (Birman, Schiper and Stephenson 1991): first what it depends on',
         evidence: `${from} had delivered "${missingDependency.text}" of ${missingDependency.from} when it broadcast "${text}" at ${formatSeconds(message.atMs)};  ${node} delivers "${text}" at ${formatSeconds(context.nowMs)}, but not yet "${missingDependency.text}"${lastArrivalMs.get(node) === context.nowMs ? '' : '; no message has arrived there in this instant'}`,
-        lookAt:
-          'does the message say all that its sender had delivered, and if so, what let it through here?',
-        picture: messagesCarrying(context, node, text),
+        hint: 'does the message say all that its sender had delivered, and if so, what let it through here?',
+        diagram: messagesCarrying(context, node, text),
       });
     }
     log.deliveredBy(node).add(message);
@@ -69,7 +68,7 @@ function findBroadcast(
       ruleId: 'delivered-twice',
       rule: 'A message is delivered once at each node (contract, CausalBroadcastLike)',
       evidence: `${node} delivers "${text}" from ${from} again at ${formatSeconds(context.nowMs)}`,
-      lookAt: 'how does a node know that a message is done with?',
+      hint: 'how does a node know that a message is done with?',
     })
   );
 }
@@ -80,6 +79,6 @@ function failNoLocalDelivery(node: NodeId, text: string, context: InvariantConte
     ruleId: 'not-delivered-here',
     rule: 'A broadcast is delivered here before it returns (contract, CausalBroadcastLike)',
     evidence: `${node} broadcast "${text}" at ${formatSeconds(context.nowMs)}, and did not deliver it`,
-    lookAt: 'which node already has all that it needs to deliver this message?',
+    hint: 'which node already has all that it needs to deliver this message?',
   });
 }

@@ -145,6 +145,6 @@ function expectUnchanged<Stamp>(
     ruleId: 'stamp-changed',
     rule: 'A stamp does not change once it has been given out (contract, VectorClockLike)',
     evidence: `${describeEvent(original)} was given ${originalJson}; at ${formatSeconds(context.nowMs)} that stamp is ${currentJson}`,
-    lookAt: 'who else holds the object that this clock works on?',
+    hint: 'who else holds the object that this clock works on?',
   });
 }

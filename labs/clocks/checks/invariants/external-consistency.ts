@@ -10,7 +10,7 @@ interface Commit {
   readonly node: NodeId;
   readonly key: string;
   readonly value: string;
-  readonly beganMs: number;
+  readonly startedAtMs: number;
   /** TT.now().latest on its node when it began. */
   readonly latestMs: number;
   /**
@@ -34,7 +34,7 @@ interface ReadCall {
   readonly node: NodeId;
   readonly key: string;
   readonly at: number | undefined;
-  readonly beganMs: number;
+  readonly startedAtMs: number;
   /** The newest version of this key that any client had observed before the read began. */
   readonly priorObservation: Observation | undefined;
 }
@@ -113,13 +113,13 @@ export function externalConsistency(): Invariant<ClocksContract> {
   return {
     name: 'external consistency',
     onEmit(node, name, value, context) {
-      const beganMs = context.nowMs;
+      const startedAtMs = context.nowMs;
       if (name === 'begins') {
         const commit = {
           node,
           key: value.key,
           value: value.value,
-          beganMs,
+          startedAtMs,
           latestMs: value.latestMs,
           priorObservation: highestObserved,
         };
@@ -127,7 +127,7 @@ export function externalConsistency(): Invariant<ClocksContract> {
       }
       if (name === 'reads') {
         const priorObservation = newestByKey.get(value.key);
-        reads.set(value.id, { node, key: value.key, at: value.at, beganMs, priorObservation });
+        reads.set(value.id, { node, key: value.key, at: value.at, startedAtMs, priorObservation });
       }
       if (name === 'commits') onCommit(value.id, value.at, context);
       if (name === 'sees') {
@@ -164,7 +164,7 @@ function expectUniqueTimestamp(
       ruleId: 'timestamp-twice',
       rule: 'No two commits of one node have the same timestamp (contract, StoreLike.commit)',
       evidence: `${formatWrite(other)} and ${formatWrite(commit)}, both on ${commit.node}, have ${formatTimestamp(at)}`,
-      lookAt: 'what if two commits begin in the same millisecond?',
+      hint: 'what if two commits begin in the same millisecond?',
     });
   }
 }
@@ -180,8 +180,8 @@ function expectRealTimeOrder(commit: Commit, at: number, context: InvariantConte
     kind: 'safety',
     ruleId: 'external-consistency',
     rule: 'External consistency (Spanner §4.1.2): what begins after a commit was seen gets a later timestamp',
-    evidence: `${formatWrite(priorObservation)} has ${formatTimestamp(priorObservation.at)}, and ${priorObservation.description} at ${formatSeconds(priorObservation.atMs)};  then ${formatWrite(commit)} began on ${commit.node}, at ${formatSeconds(commit.beganMs)}, and has ${formatTimestamp(at)}: ${difference}; by its clock it could have been ${formatTimestamp(commit.latestMs)} when it began`,
-    lookAt:
+    evidence: `${formatWrite(priorObservation)} has ${formatTimestamp(priorObservation.at)}, and ${priorObservation.description} at ${formatSeconds(priorObservation.atMs)};  then ${formatWrite(commit)} began on ${commit.node}, at ${formatSeconds(commit.startedAtMs)}, and has ${formatTimestamp(at)}: ${difference}; by its clock it could have been ${formatTimestamp(commit.latestMs)} when it began`,
+    hint:
       commit.latestMs > priorObservation.at
         ? 'the second timestamp may be before the time at which its commit began: how is it chosen?'
         : `the first timestamp was not past yet when ${priorObservation.method} showed it: how does ${priorObservation.method} know that it is?`,
@@ -200,9 +200,9 @@ function expectSnapshotIncludes(
     kind: 'safety',
     ruleId: 'snapshot-incomplete',
     rule: 'A snapshot at t holds every commit up to t, for good (Spanner §4.1.3)',
-    evidence: `the read of ${read.key} at ${formatTimestamp(read.at)} on ${read.node}, asked at ${formatSeconds(read.beganMs)}, returned ${version === null ? 'nothing' : `${formatWrite({ key: read.key, value: version.value })} of ${formatTimestamp(version.at)}`};  ${formatWrite(commit)} began at ${formatSeconds(commit.beganMs)} and has ${formatTimestamp(commit.at)}`,
-    lookAt:
-      commit.beganMs > read.beganMs
+    evidence: `the read of ${read.key} at ${formatTimestamp(read.at)} on ${read.node}, asked at ${formatSeconds(read.startedAtMs)}, returned ${version === null ? 'nothing' : `${formatWrite({ key: read.key, value: version.value })} of ${formatTimestamp(version.at)}`};  ${formatWrite(commit)} began at ${formatSeconds(commit.startedAtMs)} and has ${formatTimestamp(commit.at)}`,
+    hint:
+      commit.startedAtMs > read.startedAtMs
         ? 'which commits may still get a timestamp up to the one that is asked for?'
         : 'this commit had begun when the read came: where is its version while it waits, and which versions does readAt take?',
   });
@@ -228,7 +228,7 @@ function isConfirmed(
       : 'no commit of that value has this timestamp';
   return context.fail({
     kind: 'safety',
-    lookAt: 'under which key and timestamp was this result stored, and by what is it looked up?',
+    hint: 'under which key and timestamp was this result stored, and by what is it looked up?',
     ruleId: 'read-unwritten',
     rule: 'A read returns a version that was written, with its timestamp (contract, Version)',
     evidence: `a read of ${read.key} on ${read.node} returned ${JSON.stringify(version)}; ${explanation}`,
@@ -247,8 +247,8 @@ function expectNoStaleRead(
     kind: 'safety',
     ruleId: 'stale-read',
     rule: 'A read returns the newest version that may be seen (contract, StoreLike.read)',
-    evidence: `${formatWrite(priorObservation)} ${priorObservation.description} at ${formatSeconds(priorObservation.atMs)};  a read of ${read.key} that began at ${formatSeconds(read.beganMs)} returned ${version === null ? 'nothing' : version.value}`,
-    lookAt: 'when may a version first be seen, and when must it be?',
+    evidence: `${formatWrite(priorObservation)} ${priorObservation.description} at ${formatSeconds(priorObservation.atMs)};  a read of ${read.key} that began at ${formatSeconds(read.startedAtMs)} returned ${version === null ? 'nothing' : version.value}`,
+    hint: 'when may a version first be seen, and when must it be?',
   });
 }
 
@@ -263,6 +263,6 @@ function expectNotAfterSnapshot(
     ruleId: 'snapshot-from-the-future',
     rule: 'A snapshot at t holds no commit after t (contract, StoreLike.readAt)',
     evidence: `the read of ${read.key} at ${formatTimestamp(read.at as number)} on ${read.node} returned ${version.value} of ${formatTimestamp(version.at)}`,
-    lookAt: 'which of the versions of this key is asked for?',
+    hint: 'which of the versions of this key is asked for?',
   });
 }

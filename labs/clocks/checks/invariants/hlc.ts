@@ -51,7 +51,7 @@ export function hlcRules(causality: Causality): Invariant<ClocksContract> {
         ruleId: 'refused-needlessly',
         rule: 'Only a stamp that is more than the offset ahead is refused (contract, HlcLike.receive)',
         evidence: `${id}: a message with ${timeOfDay(sentWallMs)} arrived when the wall clock said ${timeOfDay(wallMs)}; it was ${Math.abs(sentWallMs - wallMs)} ms ${sentWallMs > wallMs ? 'ahead' : 'behind'}, and was refused; ${MAX_OFFSET_MS} ms ahead are allowed`,
-        lookAt: 'what exactly is compared with the offset?',
+        hint: 'what exactly is compared with the offset?',
       });
     },
     onEmit(node, name, value, context) {
@@ -81,7 +81,7 @@ function expectMonotonic(event: Event, last: Event | undefined, context: Invaria
     ruleId: 'hlc-monotone',
     rule: 'If e happened before f, the stamp of e is smaller (Kulkarni et al. 2014, Theorem 1)',
     evidence: `${describeEvent(event)} has ${formatHlc(stamp)};  ${predecessorText}`,
-    lookAt: 'what must a stamp be above, besides the wall clock?',
+    hint: 'what must a stamp be above, besides the wall clock?',
   });
 }
 
@@ -93,7 +93,7 @@ function expectWithinOffset(event: Event, context: InvariantContext): void {
     ruleId: 'offset',
     rule: 'A stamp that is more than the offset ahead is refused (contract, HlcLike.receive)',
     evidence: `${describeEvent(event)}: the message has ${formatHlc(sent)}, the wall clock here says ${timeOfDay(wallMs)}, so it is ${sent.wallMs - wallMs} ms ahead, with ${MAX_OFFSET_MS} allowed; it was given ${formatHlc(stamp)}`,
-    lookAt: 'what would one node with a broken clock do to all others?',
+    hint: 'what would one node with a broken clock do to all others?',
   });
 }
 
@@ -121,7 +121,7 @@ function expectWallPart(
     ruleId: aheadMs < 0 ? 'hlc-behind' : 'hlc-ahead',
     rule: 'wallMs is the highest wall-clock reading known (Kulkarni et al. 2014, Theorems 2, 3)',
     evidence: `${describeEvent(event)} has ${formatHlc(event.stamp)}; the highest it knows of is ${timeOfDay(highest.wallMs)}, ${source}: ${Math.abs(aheadMs)} ms ${aheadMs < 0 ? 'more' : 'less'}`,
-    lookAt:
+    hint:
       aheadMs < 0
         ? 'which wall-clock readings does this node know of?'
         : 'where did this clock get a time that no wall clock has shown?',
@@ -145,7 +145,7 @@ function expectLogicalPart(
     ruleId: 'logical-bound',
     rule: 'logical is at most the number of earlier events with this wallMs (Kulkarni, Corollary 2)',
     evidence: `${describeEvent(event)} has ${formatHlc(event.stamp)}; ${earlierCount} ${earlierCount === 1 ? 'event' : 'events'} with ${timeOfDay(wallMs)} happened before it`,
-    lookAt: 'whose logical part goes on here, and when does it restart at 0?',
+    hint: 'whose logical part goes on here, and when does it restart at 0?',
   });
 }
 
@@ -164,7 +164,7 @@ function expectOrder(
         ruleId: 'hlc-compared',
         rule: 'Stamps are compared first by wallMs, then by logical (contract, HlcTimestamp)',
         evidence: `compareHlc of ${formatHlc(a)} and ${formatHlc(b)} is ${describeSign(sign)}, not ${describeSign(expected)}`,
-        lookAt: 'which line of compareHlc returns for these two stamps?',
+        hint: 'which line of compareHlc returns for these two stamps?',
       });
     }
 }
@@ -179,7 +179,7 @@ function failNotAscending(
     ruleId: 'hlc-monotone-burst',
     rule: 'If e happened before f, the stamp of e is smaller (Kulkarni et al. 2014, Theorem 1)',
     evidence: `on ${node}, one after the other: ${formatHlc(first)} and ${formatHlc(second)}`,
-    lookAt:
+    hint:
       (second.wallMs - first.wallMs || second.logical - first.logical) > 0
         ? 'these stamps ascend: what does your comparison return for them?'
         : 'what comes after the highest logical part?',

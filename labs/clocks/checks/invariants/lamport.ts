@@ -60,7 +60,7 @@ function expectAfterPreviousEvent(
     ruleId: 'clock-condition-node',
     rule: CLOCK_CONDITION_RULE,
     evidence: `${describeEvent(last)} has time ${last.stamp.time};  after it, on the same node, ${describeEvent(event)} has time ${event.stamp.time}`,
-    lookAt: 'what does the clock do between two events of one node? (IR1)',
+    hint: 'what does the clock do between two events of one node? (IR1)',
   });
 }
 
@@ -71,7 +71,7 @@ function expectAfterSending({ sent, ...event }: Event, context: InvariantContext
     ruleId: 'clock-condition-message',
     rule: CLOCK_CONDITION_RULE,
     evidence: `${sent.node} sent a message with time ${sent.time};  its arrival, ${event.id} at ${formatSeconds(event.causal.atMs)}, has time ${event.stamp.time}`,
-    lookAt: 'what does a node learn from the stamp that a message carries? (IR2)',
+    hint: 'what does a node learn from the stamp that a message carries? (IR2)',
   });
 }
 
@@ -94,7 +94,7 @@ function expectStrictOrder(
           i === j
             ? `${first}, compared with a copy of itself, is ${describeSign(sign)}`
             : `${first}, compared with ${second}, is ${describeSign(sign)}; the other way round it is ${describeSign(reverseSign)}`,
-        lookAt: 'which line of compareLamport returns for these two stamps?',
+        hint: 'which line of compareLamport returns for these two stamps?',
       });
     }
 }
@@ -113,8 +113,7 @@ function expectCausalOrder(
       ruleId: 'order-against-causality',
       rule: 'The total order keeps happened-before (Lamport 1978, the relation ⇒)',
       evidence: `${node} puts ${formatEvent(earlier)} before ${formatEvent(later)}, but ${later.id} happened before ${earlier.id}, at ${formatSeconds(later.causal.atMs)} and ${formatSeconds(earlier.causal.atMs)}`,
-      lookAt:
-        'what does compareLamport return for these two stamps, and which part of them decides?',
+      hint: 'what does compareLamport return for these two stamps, and which part of them decides?',
     });
   }
 }
@@ -131,7 +130,7 @@ function expectSameOrder(
     ruleId: 'two-orders',
     rule: 'All nodes put all events in the same order (Lamport 1978, the relation ⇒)',
     evidence: `of ${first.ids.length} events, number ${firstDifference + 1} is ${first.ids[firstDifference]} for ${first.node} and ${other.ids[firstDifference]} for ${other.node}`,
-    lookAt: 'what decides between two events with the same time?',
+    hint: 'what decides between two events with the same time?',
   });
 }
 

@@ -16,7 +16,7 @@ export function mutexRules(causality: Causality): Invariant<ClocksContract> {
         ruleId: 'mutual-exclusion',
         rule: 'Mutual exclusion (Lamport 1978, condition I): the holder must release it first',
         evidence: `${holder.node} has held it since ${formatSeconds(holder.sinceMs)};  ${node} enters at ${formatSeconds(context.nowMs)}`,
-        lookAt: 'which requests may exist that this node has not heard of yet?',
+        hint: 'which requests may exist that this node has not heard of yet?',
       });
     }
     const ownRequest = pendingRequests.get(node) as CausalEvent;
@@ -27,7 +27,7 @@ export function mutexRules(causality: Causality): Invariant<ClocksContract> {
         ruleId: 'request-order',
         rule: 'Requests are granted in the order in which they were made (Lamport 1978, condition II)',
         evidence: `${other} asked at ${formatSeconds(request.atMs)}, and ${node} had heard from it when it asked at ${formatSeconds(ownRequest.atMs)}; at ${formatSeconds(context.nowMs)} ${node} enters while ${other} still waits`,
-        lookAt: 'how does a node that gets two requests know which was made first?',
+        hint: 'how does a node that gets two requests know which was made first?',
       });
     }
     pendingRequests.delete(node);

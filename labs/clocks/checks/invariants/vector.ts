@@ -72,17 +72,16 @@ function deviatingEntries({ stamp, sent = {}, causal }: Event, last: Event | und
 
 /** Determines whether the bug is in a stamp or in the comparison of two correct stamps. */
 function diagnoseMismatch(firstDeviation: StampDeviation | undefined): {
-  picture?: string[];
-  lookAt: string;
+  diagram?: string[];
+  hint: string;
 } {
   if (firstDeviation === undefined)
     return {
-      lookAt:
-        'all stamps are right: how does the comparison go through the entries, and what does it take a missing one for?',
+      hint: 'all stamps are right: how does the comparison go through the entries, and what does it take a missing one for?',
     };
   const { event, last } = firstDeviation;
   const relevantNodes = deviatingEntries(event, last);
-  const picture = [
+  const diagram = [
     `The first stamp that does not follow from those before it: ${event.id}`,
     `  before       ${last === undefined ? 'no event' : formatVector(last.stamp, relevantNodes)}`,
     ...(event.sent === undefined
@@ -91,7 +90,7 @@ function diagnoseMismatch(firstDeviation: StampDeviation | undefined): {
     `  afterwards   ${formatVector(event.stamp, relevantNodes)}`,
   ];
   const method = event.sent === undefined ? 'tick' : 'receive';
-  return { picture, lookAt: `what does ${method} make of each entry, and of its own?` };
+  return { diagram, hint: `what does ${method} make of each entry, and of its own?` };
 }
 
 interface WrongComparison {
@@ -125,7 +124,7 @@ function failWrongComparison(
     kind: 'safety',
     ...RULE_IDS[expected],
     ...(expected === 'same'
-      ? { lookAt: 'how does a stamp compare with itself?' }
+      ? { hint: 'how does a stamp compare with itself?' }
       : diagnoseMismatch(firstDeviation)),
     rule: 'Two events are compared as they happened: before, after or concurrent (Mattern 1989)',
     evidence,

@@ -87,7 +87,7 @@ export const criticalCases = (count: number) =>
  * Draws the incoming and outgoing voters, and which of the other servers are learners afterwards.
  */
 export function drawMembers(
-  { draw, nodes }: RaftCluster,
+  { rng, nodes }: RaftCluster,
   kind: ChangeKind,
   {
     leader,
@@ -95,18 +95,18 @@ export function drawMembers(
     promotable,
   }: { leader: NodeId; currentMembers: Members; promotable: readonly NodeId[] },
 ): Members {
-  const outgoing = draw
+  const outgoing = rng
     .shuffle(without(currentMembers.voters, leader))
     .slice(0, kind.outgoingFollowers);
   if (kind.isLeaderOutgoing) outgoing.push(leader);
-  const incoming = draw.shuffle(promotable).slice(0, kind.incoming);
+  const incoming = rng.shuffle(promotable).slice(0, kind.incoming);
   const voters = [...without(currentMembers.voters, ...outgoing), ...incoming];
   const others = without(nodes, ...voters);
-  const learners = others.filter(() => draw.chance(0.5));
+  const learners = others.filter(() => rng.chance(0.5));
   const isUnchanged =
     isSameSet(voters, currentMembers.voters) && isSameSet(learners, currentMembers.learners);
   return {
-    voters: draw.shuffle(voters),
+    voters: rng.shuffle(voters),
     learners: isUnchanged ? without(others, ...learners) : learners,
   };
 }

@@ -15,8 +15,8 @@ const HEARTBEAT_MS = 110;
 export const ELECTION_TIMEOUT_MS = 600;
 const FSYNC_MS = { fast: 1, slow: 30 };
 
-export const drawSubset = ({ draw }: RaftCluster, nodes: readonly NodeId[]) =>
-  nodes.filter(() => draw.chance(0.5));
+export const drawSubset = ({ rng }: RaftCluster, nodes: readonly NodeId[]) =>
+  nodes.filter(() => rng.chance(0.5));
 
 const isHeartbeat = (m: RaftMessage) => m.method === 'appendEntries' && m.args.entries.length === 0;
 
@@ -31,14 +31,14 @@ export function replicateOnlyTo(
   leader: NodeId,
   receivers: readonly NodeId[],
 ): void {
-  const { draw } = cluster;
-  const nodesWithLostAcks = draw.pick<readonly NodeId[]>([
+  const { rng } = cluster;
+  const nodesWithLostAcks = rng.pick<readonly NodeId[]>([
     [],
     [],
     drawSubset(cluster, receivers),
     receivers,
   ]);
-  const slowDiskNodes = draw.pick([[], [], [leader], drawSubset(cluster, receivers)]);
+  const slowDiskNodes = rng.pick([[], [], [leader], drawSubset(cluster, receivers)]);
   for (const node of slowDiskNodes) cluster.disk(node, { fsyncMs: FSYNC_MS.slow });
   cluster.partition([leader, ...receivers]);
   cluster.filter((m) => {
@@ -49,7 +49,7 @@ export function replicateOnlyTo(
   if (nodesWithLostAcks.length > 0)
     cluster.note(`the acknowledgements of ${nodesWithLostAcks} are lost`);
   cluster.run(LATENCY_MS);
-  if (draw.chance(0.5)) {
+  if (rng.chance(0.5)) {
     cluster.heal();
     cluster.note('the other servers get heartbeats, but no entries');
     cluster.run(HEARTBEAT_MS);
@@ -63,10 +63,10 @@ export function replicateOnlyTo(
  * before it.
  */
 export function takeSnapshots(cluster: RaftCluster): void {
-  const { draw, nodes } = cluster;
+  const { rng, nodes } = cluster;
   const { index } = observationsOf(cluster).entries.committedConfiguration;
-  const maxIndex = draw.pick([Infinity, Infinity, Infinity, index, index - 1]);
-  for (const node of draw.pick([nodes, nodes, drawSubset(cluster, nodes)]))
+  const maxIndex = rng.pick([Infinity, Infinity, Infinity, index, index - 1]);
+  for (const node of rng.pick([nodes, nodes, drawSubset(cluster, nodes)]))
     operatorOf(cluster).snapshot(node, maxIndex);
 }
 
@@ -91,9 +91,9 @@ export function catchUpAndReboot(
  * term.
  */
 export function forceContestedElection(cluster: RaftCluster): void {
-  const { draw } = cluster;
-  const delayedKind = draw.pick(['request', 'request', 'reply']);
-  const canRivalWin = delayedKind === 'reply' || draw.chance(0.3);
+  const { rng } = cluster;
+  const delayedKind = rng.pick(['request', 'request', 'reply']);
+  const canOtherCandidateWin = delayedKind === 'reply' || rng.chance(0.3);
   let firstCandidate: { readonly node: NodeId; readonly term: number } | undefined;
   cluster.heal();
   cluster.note(`each ${delayedKind} for the next candidate’s votes is late`);
@@ -105,10 +105,10 @@ export function forceContestedElection(cluster: RaftCluster): void {
     const { candidateId, term } = m.args;
     firstCandidate ??= { node: candidateId, term };
     if (candidateId !== firstCandidate.node)
-      return m.kind === 'request' || canRivalWin ? undefined : 'drop';
+      return m.kind === 'request' || canOtherCandidateWin ? undefined : 'drop';
     if (term !== firstCandidate.term) return 'drop';
     return m.kind === delayedKind
-      ? draw.int(ELECTION_TIMEOUT_MS / 2, ELECTION_TIMEOUT_MS)
+      ? rng.int(ELECTION_TIMEOUT_MS / 2, ELECTION_TIMEOUT_MS)
       : undefined;
   });
   cluster.runUntil(() => firstCandidate !== undefined, LATENCY_MS);
@@ -135,15 +135,15 @@ export function timeOutNonVoters(cluster: RaftCluster): void {
 
 /** While `action` runs, messages are lost, late and repeated. None is left in flight afterwards. */
 export function withUnreliableNetwork(cluster: RaftCluster, action: () => void): void {
-  const { draw } = cluster;
+  const { rng } = cluster;
   const endMs = cluster.nowMs + ELECTION_TIMEOUT_MS;
   cluster.note('messages are lost, late and repeated');
   cluster.filter((m) => {
     const remainingMs = Math.floor(endMs - cluster.nowMs);
     if (isHeartbeat(m) || remainingMs < 1) return undefined;
-    if (m.method === 'appendEntries' && draw.chance(0.6)) return undefined;
-    const delayMs = draw.int(1, remainingMs);
-    return draw.pick(['drop', delayMs, delayMs, { duplicateAfterMs: delayMs }] as const);
+    if (m.method === 'appendEntries' && rng.chance(0.6)) return undefined;
+    const delayMs = rng.int(1, remainingMs);
+    return rng.pick(['drop', delayMs, delayMs, { duplicateAfterMs: delayMs }] as const);
   });
   action();
   cluster.filter(undefined);

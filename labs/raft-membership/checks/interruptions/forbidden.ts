@@ -54,7 +54,7 @@ function forbiddenChanges(
     const swap = { ...membersAfterPromoting(node), voters: [node, ...voters.slice(1)] };
     return [
       membersAfterPromoting(node),
-      membersAfterPromoting(...cluster.draw.shuffle([node, ...caughtUpLearners])),
+      membersAfterPromoting(...cluster.rng.shuffle([node, ...caughtUpLearners])),
       swap,
     ];
   });
@@ -63,7 +63,7 @@ function forbiddenChanges(
 /** Asks each leader and one other server. The operator and the invariants judge the answers. */
 export function sendForbiddenRequests(cluster: RaftCluster, features: Features): void {
   const operator = operatorOf(cluster);
-  const randomNode = cluster.draw.pick(cluster.nodes);
+  const randomNode = cluster.rng.pick(cluster.nodes);
   const observations = observationsOf(cluster);
   for (const [node, reportedState] of observations.states) {
     const state = observations.withAppliedAsCommitted(node, reportedState);

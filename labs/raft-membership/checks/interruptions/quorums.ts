@@ -86,11 +86,11 @@ export function drawMinimalQuorum(
   let quorums = eligibleQuorums.filter(
     (quorum) => !eligibleQuorums.some((other) => isStrictSuperset(quorum, other)),
   );
-  for (const isEdgeCase of cluster.draw.shuffle(ELECTION_EDGE_CASES).slice(2)) {
+  for (const isEdgeCase of cluster.rng.shuffle(ELECTION_EDGE_CASES).slice(2)) {
     const edgeCaseQuorums = quorums.filter(({ servers, electable }) =>
       electable.every((candidate) => servers.some((voter) => isEdgeCase(candidate, voter))),
     );
     if (edgeCaseQuorums.length > 0) quorums = edgeCaseQuorums;
   }
-  return quorums.length > 0 ? idsOf(cluster.draw.pick(quorums).servers) : undefined;
+  return quorums.length > 0 ? idsOf(cluster.rng.pick(quorums).servers) : undefined;
 }

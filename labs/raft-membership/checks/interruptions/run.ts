@@ -18,7 +18,7 @@ import { observationsOf } from '../observations.ts';
 import { operatorOf } from '../operator.ts';
 import {
   awaitDurableSnapshots,
-  expectLeaderStays,
+  expectLeaderRetained,
   expectStableLeader,
   expectTransfer,
 } from '../stability.ts';
@@ -72,7 +72,7 @@ function nodesWithLeaderFirst(cluster: RaftCluster): NodeId[] {
 }
 
 function proposeRandomBatch(cluster: RaftCluster, leader: NodeId): void {
-  for (let i = cluster.draw.pick([0, 0, 1, 8]); i > 0; i--) operatorOf(cluster).propose(leader);
+  for (let i = cluster.rng.pick([0, 0, 1, 8]); i > 0; i--) operatorOf(cluster).propose(leader);
 }
 
 /**
@@ -134,7 +134,7 @@ export function runFaultFreeChange(cluster: RaftCluster, kind: ChangeKind): void
   const leader = beginChange(cluster, cluster.nodes, () => kind);
   const isLeaderRetained =
     operator.awaitStable() === leader && operator.committedConfiguration.voters.includes(leader);
-  if (isLeaderRetained) expectLeaderStays(cluster, leader, STABILITY_WINDOW_MS);
+  if (isLeaderRetained) expectLeaderRetained(cluster, leader, STABILITY_WINDOW_MS);
   expectStableLeader(cluster, STABILITY_WINDOW_MS);
   expectFormerVoterCanLead(cluster, without(voters, ...operator.committedConfiguration.voters));
 }
@@ -157,19 +157,19 @@ export function runInterruptedChange(
 ): void {
   const run = new InterruptedRun(cluster, features);
   // Keeping the initial voters would hide a wrong fallback to the initial configuration.
-  const servers = cluster.draw.chance(0.35)
+  const servers = cluster.rng.chance(0.35)
     ? nodesWithLeaderFirst(cluster).reverse()
     : nodesWithLeaderFirst(cluster);
   setVoters(cluster, servers.slice(0, kind.voters));
   // Without a command, the followers do not know yet that the last change is committed.
-  if (cluster.draw.chance(0.5)) operatorOf(cluster).commit();
+  if (cluster.rng.chance(0.5)) operatorOf(cluster).commit();
   proposeRandomBatch(cluster, operatorOf(cluster).awaitLeader());
   run.interrupt(
     beginChange(cluster, cluster.nodes, () => kind),
     interruption,
   );
   // A short run ends under the leader that has inherited the change, and watches that leader.
-  const isShort = cluster.draw.chance(0.2);
+  const isShort = cluster.rng.chance(0.2);
   for (let round = 0; round < (isShort ? 1 : ROUNDS); round++) {
     run.injectFaults();
     run.expectProgress();
@@ -199,7 +199,7 @@ class InterruptedRun {
     );
     if (entry === 'last') awaitConfiguration(cluster, [leader], (latest) => !isJoint(latest));
     proposeRandomBatch(cluster, leader);
-    if (cluster.draw.chance(0.3)) this.#beginTransfer(leader);
+    if (cluster.rng.chance(0.3)) this.#beginTransfer(leader);
     const followers = without(cluster.nodes, leader);
     const receiverSets = {
       nobody: [],
@@ -213,29 +213,29 @@ class InterruptedRun {
 
   injectFaults(): void {
     const cluster = this.#cluster;
-    const { draw, nodes } = cluster;
+    const { rng, nodes } = cluster;
     sendForbiddenRequests(cluster, this.#features);
-    if (draw.chance(0.15)) draw.pick([forceContestedElection, timeOutNonVoters])(cluster);
+    if (rng.chance(0.15)) rng.pick([forceContestedElection, timeOutNonVoters])(cluster);
     cluster.partition();
     if (this.#features.hasSnapshots) {
-      if (draw.chance(0.6)) takeSnapshots(cluster);
-      if (draw.chance(0.3)) awaitDurableSnapshots(cluster);
-      else cluster.run(draw.int(0, 3));
+      if (rng.chance(0.6)) takeSnapshots(cluster);
+      if (rng.chance(0.3)) awaitDurableSnapshots(cluster);
+      else cluster.run(rng.int(0, 3));
     }
     const leaders = leadersOf(cluster);
-    reboot(cluster, draw.pick([[], leaders, leaders, drawSubset(cluster, nodes), nodes]));
+    reboot(cluster, rng.pick([[], leaders, leaders, drawSubset(cluster, nodes), nodes]));
     // Waiting a whole election timeout lets each server's first campaign fail.
-    cluster.run(draw.chance(0.25) ? ELECTION_TIMEOUT_MS : BOOT_MS);
+    cluster.run(rng.chance(0.25) ? ELECTION_TIMEOUT_MS : BOOT_MS);
   }
 
   expectProgress(): void {
     const [cluster, operator] = [this.#cluster, this.#operator];
-    const { draw } = cluster;
-    const milestone = draw.pick(MILESTONES);
+    const { rng } = cluster;
+    const milestone = rng.pick(MILESTONES);
     const learners =
       milestone === 'change' ? drawSubset(cluster, operator.committedConfiguration.learners) : [];
     // Without the last leader, its entries are likely to be replaced.
-    const excludedLeader = draw.chance(0.5)
+    const excludedLeader = rng.chance(0.5)
       ? [...observationsOf(cluster).leaderships.values()].at(-1)?.leader
       : undefined;
     const isEligible = (nodes: readonly NodeId[]) =>
@@ -248,7 +248,7 @@ class InterruptedRun {
     if (milestone === 'commit') this.#expectCommit(quorum);
     else if (milestone === 'change') this.#expectChange(quorum);
     else if (milestone === 'catch-up') this.#catchUp(quorum);
-    else if (draw.chance(0.4)) this.interrupt(leader, { entry: 'first', receivers: 'some' });
+    else if (rng.chance(0.4)) this.interrupt(leader, { entry: 'first', receivers: 'some' });
   }
 
   #catchUp(quorum: readonly NodeId[]): void {
@@ -258,7 +258,7 @@ class InterruptedRun {
     catchUpAndReboot(
       cluster,
       leader,
-      without(cluster.nodes, leader, cluster.draw.pick(cluster.nodes)),
+      without(cluster.nodes, leader, cluster.rng.pick(cluster.nodes)),
     );
   }
 
@@ -267,20 +267,20 @@ class InterruptedRun {
     operator.awaitStable(quorum);
     // The followers' next replies to this leader show whether their acknowledged entries survived.
     reboot(cluster, without(quorum, operator.commit(quorum)));
-    const leader = operator.commitMany(cluster.draw.pick([1, 1, LAG_MAX + 1]), quorum);
-    if (this.#beginTransfer(leader) && cluster.draw.chance(0.6)) forceContestedElection(cluster);
+    const leader = operator.commitMany(cluster.rng.pick([1, 1, LAG_MAX + 1]), quorum);
+    if (this.#beginTransfer(leader) && cluster.rng.chance(0.6)) forceContestedElection(cluster);
   }
 
   #expectChange(quorum: readonly NodeId[]): void {
     const cluster = this.#cluster;
-    const { draw } = cluster;
+    const { rng } = cluster;
     proposeRandomBatch(cluster, this.#operator.awaitStable(quorum));
-    const mayBeJoint = this.#features.hasJointConsensus && draw.chance(0.7);
+    const mayBeJoint = this.#features.hasJointConsensus && rng.chance(0.7);
     const leader = beginChange(cluster, quorum, (kinds) =>
-      draw.pick(mayBeJoint ? kinds : kinds.filter(isSingleServerChange)),
+      rng.pick(mayBeJoint ? kinds : kinds.filter(isSingleServerChange)),
     );
-    if (draw.chance(0.3)) sendForbiddenRequests(cluster, this.#features);
-    this.interrupt(leader, draw.pick(INTERRUPTIONS));
+    if (rng.chance(0.3)) sendForbiddenRequests(cluster, this.#features);
+    this.interrupt(leader, rng.pick(INTERRUPTIONS));
   }
 
   /**
@@ -288,9 +288,9 @@ class InterruptedRun {
    */
   expectRecovery({ checksStability }: { readonly checksStability: boolean }): void {
     const [cluster, operator] = [this.#cluster, this.#operator];
-    const { draw, nodes } = cluster;
+    const { rng, nodes } = cluster;
     cluster.heal();
-    if (draw.chance(this.#features.hasSnapshots ? 0.4 : 0.15))
+    if (rng.chance(this.#features.hasSnapshots ? 0.4 : 0.15))
       withUnreliableNetwork(cluster, () => this.#generateLoad());
     if (drawMinimalQuorum(cluster, ({ length }) => length === nodes.length) === undefined) return;
     operator.awaitStable();
@@ -310,8 +310,7 @@ class InterruptedRun {
       expectTransfer(cluster, leader, drawFollower(cluster, leader));
     else reboot(cluster, without(nodes, leader));
     operator.commit();
-    if (draw.chance(0.15))
-      expectFormerVoterCanLead(cluster, draw.shuffle(without(nodes, ...voters)));
+    if (rng.chance(0.15)) expectFormerVoterCanLead(cluster, rng.shuffle(without(nodes, ...voters)));
   }
 
   #generateLoad(): void {
@@ -327,7 +326,7 @@ class InterruptedRun {
     const state = this.#cluster.inspect(leader);
     const targets = without(state?.configuration.voters ?? [], leader);
     if (!this.#features.hasTransfers || targets.length === 0) return false;
-    const to = this.#cluster.draw.pick(targets);
+    const to = this.#cluster.rng.pick(targets);
     if (!this.#operator.requestTransfer(leader, to)) return false;
     this.#cluster.note(`${leader} begins to hand over to ${to}`);
     this.#transferTerms.add(state?.term);

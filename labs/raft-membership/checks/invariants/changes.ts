@@ -23,7 +23,7 @@ interface Change {
 }
 
 /** `reason` continues the sentence that describes the change. */
-type Violation = Pick<Failure, 'ruleId' | 'rule' | 'lookAt'> & { readonly reason: string };
+type Violation = Pick<Failure, 'ruleId' | 'rule' | 'hint'> & { readonly reason: string };
 
 function isSafeTransition(current: Configuration, next: Configuration): boolean {
   if (isJoint(current)) return !isJoint(next) && isSameSet(next.voters, current.voters);
@@ -41,14 +41,14 @@ function orderViolation(
       ruleId: 'one-change-at-a-time',
       rule: 'A leader appends a configuration only when the last one is committed (thesis §4.1)',
       reason: `that one, at index ${configurationIndex}, is not committed`,
-      lookAt: 'how does a leader know that a change is under way, even one of an earlier leader?',
+      hint: 'how does a leader know that a change is under way, even one of an earlier leader?',
     };
   if (!isSafeTransition(current, next))
     return {
       ruleId: 'unsafe-step',
       rule: 'One step adds or removes one voter, enters joint consensus, or leaves it for its new voters (thesis §4.1, §4.3)',
       reason: 'this is none of these steps',
-      lookAt: 'can a quorum of the one and a quorum of the other have no server in common?',
+      hint: 'can a quorum of the one and a quorum of the other have no server in common?',
     };
   const isSingleStep =
     !isJoint(current) && !isJoint(next) && !isSameSet(current.voters, next.voters);
@@ -57,26 +57,28 @@ function orderViolation(
     ruleId: 'change-before-own-entry',
     rule: 'A leader adds or removes a voter in one step only when an entry of its own term is committed (handout, Part B)',
     reason: 'no entry of its term is committed yet',
-    lookAt: 'which change might an earlier leader have begun, of which this one knows nothing?',
+    hint: 'which change might an earlier leader have begun, of which this one knows nothing?',
   };
 }
 
 function promotionViolation({ matchIndex }: Leadership, { before, next }: Change) {
   const { configuration, commitIndex } = before;
-  const problemOf = (node: NodeId) => {
+  const ineligibilityReasonOf = (node: NodeId) => {
     const match = matchIndex.get(node);
     if (!configuration.learners.includes(node)) return `${node} was no learner`;
     if (match === undefined) return `${node} has confirmed nothing to this leader`;
     const isLagging = match < commitIndex - LAG_MAX;
     return isLagging ? `${node} has confirmed index ${match}, and ${commitIndex} is committed` : [];
   };
-  const [reason] = next.voters.filter((node) => !isVoter(configuration, node)).flatMap(problemOf);
+  const [reason] = next.voters
+    .filter((node) => !isVoter(configuration, node))
+    .flatMap(ineligibilityReasonOf);
   if (reason === undefined) return undefined;
   return {
     ruleId: 'promoted-too-early',
     rule: `Only a learner that lacks at most ${LAG_MAX} committed entries becomes a voter (thesis §4.2.1)`,
     reason,
-    lookAt: 'what does the leader know of the log of each new voter?',
+    hint: 'what does the leader know of the log of each new voter?',
   };
 }
 
@@ -91,7 +93,7 @@ function learnersViolation({ before, next }: Change, requestedMembers: Members |
     ruleId: 'change-unfinished',
     rule: 'A change ends with the members that were asked for (handout, The contract)',
     reason: 'nobody has asked for these learners',
-    lookAt: 'in what does the second entry of a change differ from the first?',
+    hint: 'in what does the second entry of a change differ from the first?',
   };
 }
 

@@ -81,7 +81,7 @@ function checkCommit(
     ruleId: 'commit-without-quorum',
     rule: 'An entry is committed by a quorum of the leader’s latest configuration (thesis §4.1, §4.3)',
     evidence: `${node} has committed index ${index}; ${reason}`,
-    lookAt: 'whose copies count, the leader’s own included, and in how many majorities?',
+    hint: 'whose copies count, the leader’s own included, and in how many majorities?',
   });
 }
 

@@ -23,7 +23,7 @@ export function electionsHaveQuorum(): RaftInvariant {
         ruleId: 'learner-campaigns',
         rule: 'A server that has never been a voter begins no election (thesis §4.2.1)',
         evidence: `${from} asks for votes, and no configuration has had it as a voter`,
-        lookAt: 'what does a learner or a spare server do when its election timer fires?',
+        hint: 'what does a learner or a spare server do when its election timer fires?',
       });
     },
     onDeliver(m) {
@@ -46,7 +46,7 @@ export function electionsHaveQuorum(): RaftInvariant {
           ruleId: 'leader-without-quorum',
           rule: 'A candidate wins with the votes of a quorum of its configuration (thesis §4.1, §4.3)',
           evidence: `${node} leads term ${state.term} with the votes of ${sortNodes(voters)}, which are no quorum of ${formatConfiguration(configuration)}`,
-          lookAt: 'whose votes count, the candidate’s own included, and in how many majorities?',
+          hint: 'whose votes count, the candidate’s own included, and in how many majorities?',
         });
       if (existingLeader !== undefined)
         context.fail({
@@ -54,7 +54,7 @@ export function electionsHaveQuorum(): RaftInvariant {
           ruleId: 'election-safety',
           rule: 'A term has at most one leader (Raft §5.2)',
           evidence: `${existingLeader} and ${node} have both won term ${state.term}`,
-          lookAt: 'who has voted twice in this term?',
+          hint: 'who has voted twice in this term?',
         });
     },
   };

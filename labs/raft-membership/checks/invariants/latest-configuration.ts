@@ -29,7 +29,7 @@ export const latestConfiguration: RaftInvariant = {
       ruleId: 'latest-configuration',
       rule: 'A server acts on the last configuration in its log, committed or not (thesis §4.1)',
       evidence: `${node} reports ${formatConfiguration(configuration)}; its log ends at ${lastLogIndex}/t${lastLogTerm}, and the last configuration in it is ${formatConfiguration(latest.configuration)}, ${positionText}`,
-      lookAt: 'in which ways can the log change, and does the configuration follow each of them?',
+      hint: 'in which ways can the log change, and does the configuration follow each of them?',
     });
   },
 };

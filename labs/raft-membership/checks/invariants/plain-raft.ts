@@ -1,8 +1,8 @@
 /** The invariants of the Raft lab that count no majority, and so hold whoever the members are. */
 import type { Invariant } from 'faultlab';
+import { acknowledgedStatePersists } from '../../../raft/checks/invariants/acknowledged-state.ts';
 import { durableBeforeReply } from '../../../raft/checks/invariants/durability.ts';
-import { oneVotePerTerm, termsOnlyGrow } from '../../../raft/checks/invariants/elections.ts';
-import { acknowledgedStatePersists } from '../../../raft/checks/invariants/promises.ts';
+import { oneVotePerTerm, termsAreMonotonic } from '../../../raft/checks/invariants/elections.ts';
 import { repliesAreJustified } from '../../../raft/checks/invariants/replies.ts';
 import { isCustomRpc } from '../../../raft/checks/messages.ts';
 import { trackReceivedState } from '../../../raft/checks/received-state.ts';
@@ -14,7 +14,9 @@ const isRefusal = (m: RaftMessage) =>
   (m.body.term > m.args.term || (m.method === 'requestVote' && !m.body.voteGranted));
 
 /** In this lab the term of a refusal, and a snapshot, may reach the disk after the reply. */
-const forVotesAndEntries = (invariant: Invariant<RaftContract>): Invariant<RaftContract> => ({
+const ignoringRefusalsAndSnapshots = (
+  invariant: Invariant<RaftContract>,
+): Invariant<RaftContract> => ({
   ...invariant,
   onSend(m, context) {
     const isSnapshotReply = m.kind === 'reply' && m.method === 'installSnapshot';
@@ -35,9 +37,9 @@ const withoutTimeoutNow = (invariant: Invariant): Invariant => ({
 
 export const baseRaftInvariants = (): Invariant[] => [
   withoutTimeoutNow(trackReceivedState()),
-  termsOnlyGrow(),
+  termsAreMonotonic(),
   oneVotePerTerm(),
   durableBeforeReply(),
-  forVotesAndEntries(acknowledgedStatePersists({ hasDisk: true })),
+  ignoringRefusalsAndSnapshots(acknowledgedStatePersists({ hasDisk: true })),
   repliesAreJustified({ hasLog: true, hasPreVotes: false }),
 ];

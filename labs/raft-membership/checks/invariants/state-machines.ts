@@ -41,7 +41,7 @@ function checkApply(node: NodeId, entry: RaftOutputs['apply'], context: Invarian
       ruleId: 'in-order',
       rule: 'A server applies each index once, in order, those of configurations too (contract, apply)',
       evidence: `${node} applied index ${index} after index ${lastApplied}`,
-      lookAt: 'which entries does the state machine not get to see?',
+      hint: 'which entries does the state machine not get to see?',
     });
   if (index === 1) checkRestart(node, 0, context);
   appliedIndex.set(node, index);
@@ -52,7 +52,7 @@ function checkApply(node: NodeId, entry: RaftOutputs['apply'], context: Invarian
       ruleId: 'wrong-answer',
       rule: 'A command is committed at the index that propose has returned (contract, Proposal)',
       evidence: `propose returned index ${proposedIndex} for ${entry.command}, and ${node} applied it at index ${index}`,
-      lookAt: 'does that index count no-ops, configurations and the entries of a snapshot?',
+      hint: 'does that index count no-ops, configurations and the entries of a snapshot?',
     });
   const firstAppliedEntry = entries.appliedEntryAt(index);
   if (firstAppliedEntry === undefined) entries.addApplied(entry);
@@ -62,7 +62,7 @@ function checkApply(node: NodeId, entry: RaftOutputs['apply'], context: Invarian
       ruleId: 'agreement',
       rule: 'No two servers apply different entries at one index (Raft §5.4.3)',
       evidence: `at index ${index}, ${node} applied ${formatEntry(entry)}, and an earlier apply had ${formatEntry(firstAppliedEntry)}`,
-      lookAt: 'which two quorums had no server in common, or what has changed this entry?',
+      hint: 'which two quorums had no server in common, or what has changed this entry?',
     });
 }
 
@@ -82,7 +82,7 @@ function checkSnapshot(
       ruleId: 'wrong-snapshot',
       rule: 'A snapshot has the term of the last entry that it covers (Raft §7)',
       evidence: `${evidencePrefix} a snapshot of index ${index} with term ${term}; that entry is of term ${entryTerm}`,
-      lookAt: 'where does a snapshot get its term from?',
+      hint: 'where does a snapshot get its term from?',
     });
   if (isKnownSnapshot && isSameConfiguration(expected.configuration, configuration)) return;
   context.fail({
@@ -92,7 +92,7 @@ function checkSnapshot(
     evidence: isKnownSnapshot
       ? `${evidencePrefix} a snapshot of index ${index} with ${formatConfiguration(configuration)}; up to there the last configuration is ${formatConfiguration(expected.configuration)}`
       : `${evidencePrefix} a snapshot of index ${index} whose data no state machine has made for that index`,
-    lookAt: 'is the configuration of a snapshot the latest one, or the one at its index?',
+    hint: 'is the configuration of a snapshot the latest one, or the one at its index?',
   });
 }
 
@@ -114,7 +114,7 @@ export const stateMachines: RaftInvariant = {
         ruleId: 'in-order',
         rule: 'A server applies each index once, so a restore never goes back (contract, apply)',
         evidence: `${node} had applied index ${lastApplied}, and restored a snapshot of index ${value.index}`,
-        lookAt: 'with which index is a late snapshot compared?',
+        hint: 'with which index is a late snapshot compared?',
       });
     checkRestart(node, value.index, context);
     observationsOf(context).appliedIndex.set(node, value.index);

@@ -87,7 +87,7 @@ function expectShape(
     ruleId: 'well-formed',
     rule: 'States, messages and outputs have the fields of contract.ts',
     evidence: `${label}: ${problem}`,
-    lookAt: 'which fields has this contract that the one of the Raft lab lacks?',
+    hint: 'which fields has this contract that the one of the Raft lab lacks?',
   });
 }
 

@@ -127,14 +127,14 @@ function earlyCommitViolation(
       ruleId: 'old-term-committed',
       rule: 'A leader commits by counting only entries of its own term (Raft §5.4.2, Figure 8)',
       evidence: `${applyText}; ${sortNodes(holders)} have it, but no majority has an entry of a later leader’s own term after it`,
-      lookAt: 'may a leader call an entry of an older term committed because a majority has it?',
+      hint: 'may a leader call an entry of an older term committed because a majority has it?',
     };
   return {
     ...commonFields,
     ruleId: 'committed-without-majority',
     rule: 'Only what a majority holds is committed (Raft §5.3)',
     evidence: `${applyText}; by then it had reached ${sortNodes(holders)}, and no majority of ${clusterSize} had taken it`,
-    lookAt: 'what exactly does the leader count before it moves commitIndex?',
+    hint: 'what exactly does the leader count before it moves commitIndex?',
   };
 }
 
@@ -153,6 +153,6 @@ function unsyncedCommitViolation(node: NodeId, entry: AppliedEntry, context: Inv
     about: { nodes: [node], atMs: context.nowMs },
     rule: 'An entry is committed only when it is on the disks of a majority (Raft §5.3, thesis §10.2.1)',
     evidence: `${node} applied ${formatPosition(entry)} at ${formatSeconds(context.nowMs)}; it had reached ${sortNodes(holders)}, and no fsync of ${sortNodes(unsyncedNodes)} had covered it yet`,
-    lookAt: 'whose copies does the leader count, and is each of them durable by then, its own too?',
+    hint: 'whose copies does the leader count, and is each of them durable by then, its own too?',
   } as const;
 }

@@ -27,8 +27,7 @@ export function durableBeforeReply(): Invariant<RaftContract> {
       ruleId: 'durable-before-reply',
       rule: 'Durable before the reply (Raft Figure 2, persistent state): what a reply promises must survive a crash',
       evidence: `at ${formatSeconds(context.nowMs)} ${node} ${replyText}, ${reason}`,
-      lookAt:
-        'which state does this reply promise to remember, and is its fsync done when the reply leaves?',
+      hint: 'which state does this reply promise to remember, and is its fsync done when the reply leaves?',
     });
   };
   return {
@@ -73,7 +72,7 @@ export function silentAfterFailedFsync(): Invariant<RaftContract> {
         ruleId: 'not-silent',
         rule: 'After a failed fsync a node stays silent until its next boot (handout, The contract)',
         evidence: `an fsync of ${m.from} failed at ${formatSeconds(failure.atMs)}; at ${formatSeconds(context.nowMs)} it sends a ${m.kind} of ${m.method}`,
-        lookAt: 'which timers and handlers go on after the error, and what do they check first?',
+        hint: 'which timers and handlers go on after the error, and what do they check first?',
       });
     },
   };
@@ -107,7 +106,7 @@ export function termsSurviveCrashes(): Invariant<RaftContract> {
           ruleId: 'term-monotonic',
           rule: 'Terms only grow (Raft §5.1): currentTerm increases monotonically, on stable storage',
           evidence: `${m.from} had sent term ${preCrashTerm} before it crashed, and sends ${m.method} with term ${term} at ${formatSeconds(context.nowMs)}`,
-          lookAt: 'where is currentTerm after a crash? (Figure 2, persistent state)',
+          hint: 'where is currentTerm after a crash? (Figure 2, persistent state)',
         });
       }
       // A vote request or a pre-vote reply may leave before its term is durable.

@@ -29,7 +29,7 @@ export function electionSafety(): Invariant<RaftContract> {
           ruleId: 'leader-without-majority',
           rule: 'A candidate wins with votes of a majority of the full cluster (Raft §5.2)',
           evidence: `${node} leads term ${term} at ${formatSeconds(context.nowMs)} with ${votesText}, in a cluster of ${clusterSize}`,
-          lookAt: 'how many votes make a majority, and whose are counted?',
+          hint: 'how many votes make a majority, and whose are counted?',
         });
       }
       leaders.set(term, { node, atMs: context.nowMs });
@@ -39,8 +39,7 @@ export function electionSafety(): Invariant<RaftContract> {
         ruleId: 'election-safety',
         rule: 'Election safety (Raft §5.2): at most one leader can be elected in a given term',
         evidence: `${previous.node} leads term ${term} since ${formatSeconds(previous.atMs)};  ${node} leads term ${term} at ${formatSeconds(context.nowMs)}`,
-        lookAt:
-          'who voted twice in this term, or which old vote was counted in it? (Figure 2, RequestVote)',
+        hint: 'who voted twice in this term, or which old vote was counted in it? (Figure 2, RequestVote)',
       });
     }
   };
@@ -99,7 +98,7 @@ export function oneVotePerTerm(): Invariant<RaftContract> {
           ruleId: 'one-vote-per-term',
           rule: 'One vote per term (Raft §5.2): a server votes for at most one candidate in a term',
           evidence: `in term ${term}, ${m.from} voted for ${previousVote.candidate} at ${formatSeconds(previousVote.atMs)} and for ${candidateId} at ${formatSeconds(context.nowMs)}`,
-          lookAt: 'when may votedFor change, and where must it be when the vote leaves? (Figure 2)',
+          hint: 'when may votedFor change, and where must it be when the vote leaves? (Figure 2)',
         });
       }
     },
@@ -107,7 +106,7 @@ export function oneVotePerTerm(): Invariant<RaftContract> {
 }
 
 /** Figure 2: currentTerm increases monotonically. */
-export function termsOnlyGrow(): Invariant<RaftContract> {
+export function termsAreMonotonic(): Invariant<RaftContract> {
   const terms = new Map<NodeId, number>();
   return {
     name: 'terms only grow',
@@ -121,14 +120,14 @@ export function termsOnlyGrow(): Invariant<RaftContract> {
         ruleId: 'stale-term',
         rule: 'Terms only grow (Raft §5.1): currentTerm increases monotonically',
         evidence: `at ${formatSeconds(context.nowMs)} ${node} goes back from term ${previousTerm} to term ${term}`,
-        lookAt: 'which code sets the term to a value that it has kept from before an await?',
+        hint: 'which code sets the term to a value that it has kept from before an await?',
       });
     },
   };
 }
 
 /** Thesis §9.6: a node that uses pre-votes raises its term only after a majority has said yes. */
-export function preVotesComeFirst(): Invariant<RaftContract> {
+export function preVotesPrecedeCampaigns(): Invariant<RaftContract> {
   /** Who has said yes to each node since its last campaign. */
   const preVotersByNode = new Map<NodeId, Set<NodeId>>();
   const campaignTerms = new Map<NodeId, number>();
@@ -155,7 +154,7 @@ export function preVotesComeFirst(): Invariant<RaftContract> {
         ruleId: 'hopeless-term',
         rule: 'A node that could not win does not raise the term (pre-vote, thesis §9.6)',
         evidence: `${m.from} asks for votes in term ${term} at ${formatSeconds(context.nowMs)}; since its last campaign ${preVoters.size === 0 ? 'nobody has' : `only ${sortNodes(preVoters)} have`} granted it a pre-vote, in a cluster of ${clusterSize}`,
-        lookAt: 'does every way to a new term lead through a majority of pre-votes?',
+        hint: 'does every way to a new term lead through a majority of pre-votes?',
       });
     },
   };

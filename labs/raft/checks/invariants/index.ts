@@ -12,11 +12,16 @@ import { MessageHistory } from '../message-history.ts';
 import { trackReceivedState } from '../received-state.ts';
 import { trackCrashes } from '../snapshots.ts';
 import type { RaftContract } from '../types.ts';
+import { acknowledgedStatePersists } from './acknowledged-state.ts';
 import { commitsAreSafe } from './commits.ts';
 import { durableBeforeReply, silentAfterFailedFsync, termsSurviveCrashes } from './durability.ts';
-import { electionSafety, oneVotePerTerm, preVotesComeFirst, termsOnlyGrow } from './elections.ts';
+import {
+  electionSafety,
+  oneVotePerTerm,
+  preVotesPrecedeCampaigns,
+  termsAreMonotonic,
+} from './elections.ts';
 import { committedEntriesPersist, logMatching } from './logs.ts';
-import { acknowledgedStatePersists } from './promises.ts';
 import { repliesAreJustified } from './replies.ts';
 import { statesMatchMessages, wellFormed } from './reports.ts';
 
@@ -43,10 +48,10 @@ export function invariants({
     trackCrashes,
     electionSafety(),
     statesMatchMessages(),
-    termsOnlyGrow(),
+    termsAreMonotonic(),
     oneVotePerTerm(),
     ...(hasDisk ? [durableBeforeReply(), termsSurviveCrashes(), silentAfterFailedFsync()] : []),
-    ...(hasPreVotes ? [preVotesComeFirst()] : []),
+    ...(hasPreVotes ? [preVotesPrecedeCampaigns()] : []),
     logMatching(history.sentEntries),
     committedEntriesPersist(history),
     acknowledgedStatePersists({ hasDisk }),

@@ -35,7 +35,7 @@ export function logMatching(sentByLeaders: MessageHistory['sentEntries']): Invar
             ruleId: 'log-matching',
             rule: 'Log matching (Raft §5.3): entries with the same index and term are the same, and so are all before them',
             evidence: `index ${index}, term ${entry.term}: ${previous.from} has ${formatCommand(previous.command)} after term ${previous.prevTerm}, ${m.from} sends ${formatCommand(entry.command)} after term ${prevTerm} at ${formatSeconds(context.nowMs)}`,
-            lookAt:
+            hint:
               previous.command === entry.command
                 ? `where does ${m.from} get the term of index ${index - 1} from: an entry, a snapshot, its disk?`
                 : 'did a follower accept entries without having the one before them?',
@@ -83,8 +83,7 @@ export function committedEntriesPersist(history: MessageHistory): Invariant<Raft
       about: { nodes: [previous.node], sinceMs: previous.atMs },
       rule: 'Leader completeness (Raft §5.4): a committed entry is in the logs of all later leaders',
       evidence: `${previous.node} applied ${formatEntry(previous)} at index ${index} at ${formatSeconds(previous.atMs)};  ${m.from} leads term ${leaderTerm} with an entry of term ${term} there`,
-      lookAt:
-        'on how many nodes was the entry durable when it was called committed, and may any of them vote for this leader? (§5.4.1, §5.4.2)',
+      hint: 'on how many nodes was the entry durable when it was called committed, and may any of them vote for this leader? (§5.4.1, §5.4.2)',
     });
   };
   const expectRestorable = (
@@ -99,7 +98,7 @@ export function committedEntriesPersist(history: MessageHistory): Invariant<Raft
         ruleId: 'restore-goes-back',
         rule: 'A snapshot is restored only if it is ahead of what was applied (contract, RaftOutputs.restore)',
         evidence: `${node} had applied index ${lastApplied}, and at ${formatSeconds(context.nowMs)} restores a snapshot up to index ${index}`,
-        lookAt: 'with which index is a snapshot compared before it replaces the state machine?',
+        hint: 'with which index is a snapshot compared before it replaces the state machine?',
       });
     const entryTerm = firstApplies.get(index)?.term ?? term;
     if (entryTerm !== term)
@@ -108,7 +107,7 @@ export function committedEntriesPersist(history: MessageHistory): Invariant<Raft
         ruleId: 'snapshot-content',
         rule: 'A snapshot has the index and the term of the last entry that it covers (Raft §7)',
         evidence: `${node} restores index ${index} with term ${term} at ${formatSeconds(context.nowMs)}; that entry is of term ${entryTerm}`,
-        lookAt: 'where does a snapshot get its term from, and is that written and sent with it?',
+        hint: 'where does a snapshot get its term from, and is that written and sent with it?',
       });
   };
   return {
@@ -144,7 +143,7 @@ export function committedEntriesPersist(history: MessageHistory): Invariant<Raft
           ruleId: 'apply-in-order',
           rule: 'Each index is applied once per life, in order and without gaps (contract, RaftOutputs.apply)',
           evidence: `${node} applied index ${index} at ${formatSeconds(context.nowMs)}; index ${expectedIndex} was due`,
-          lookAt:
+          hint:
             expectedIndex === 1
               ? 'where does applying begin after a start, and who reports the snapshot first?'
               : 'is there one place that applies, and does it await anything in between?',
@@ -169,8 +168,7 @@ export function committedEntriesPersist(history: MessageHistory): Invariant<Raft
           ruleId: 'state-machine-safety',
           rule: `State machine safety (Raft §5.4.3): index ${index} was applied as two different commands`,
           evidence: `${previous.node} applied ${formatEntry(previous)} at ${formatSeconds(previous.atMs)};  ${node} applied ${formatEntry({ term, command })} at ${formatSeconds(context.nowMs)}`,
-          lookAt:
-            'which majority held the first entry, and how could a leader without it be elected?',
+          hint: 'which majority held the first entry, and how could a leader without it be elected?',
         });
       }
     },

@@ -7,8 +7,8 @@
 import type { Invariant, InvariantContext } from 'faultlab';
 import { formatSeconds } from '../../../kit/format.ts';
 import type { Term } from '../../contract.ts';
+import { acknowledgedStateOf, type StoredEntry } from '../acknowledged-state.ts';
 import { formatPosition, isBehind, isCustomRpc } from '../messages.ts';
-import { promisesOf, type StoredEntry } from '../promises.ts';
 import { receivedStateOf } from '../received-state.ts';
 import type { RaftContract, RaftMessage } from '../types.ts';
 
@@ -37,7 +37,7 @@ export function repliesAreJustified({
     onDeliver(m, context) {
       if (m.kind !== 'request' || isCustomRpc(m)) return;
       const firstArrival = arrivals.get(m.args);
-      const { term, storedEntry } = promisesOf(context, m.to);
+      const { term, storedEntry } = acknowledgedStateOf(context, m.to);
       if (firstArrival !== undefined) firstArrival.unansweredCopies++;
       else arrivals.set(m.args, { term: term.value, storedEntry, unansweredCopies: 1 });
     },
@@ -66,7 +66,7 @@ function expectCurrentTerm(m: Reply, term: Term, context: InvariantContext): voi
     ruleId: 'stale-term',
     rule: 'A request of an older term is refused, and each reply has the current term (Raft §5.1)',
     evidence: `${m.from} was in term ${term} when ${m.method} of term ${m.args.term} came from ${m.to}; at ${formatSeconds(context.nowMs)} it ${isStaleAccepted ? 'says yes' : `replies with term ${m.body.term}`}`,
-    lookAt: 'what does this handler compare first, and whose term goes into its reply?',
+    hint: 'what does this handler compare first, and whose term goes into its reply?',
   });
 }
 
@@ -75,7 +75,7 @@ function expectUpToDate(
   entryOnArrival: StoredEntry | undefined,
   context: InvariantContext,
 ): void {
-  const { storedEntry, newestLeaderTerm, crashedAtMs = -1 } = promisesOf(context, m.from);
+  const { storedEntry, newestLeaderTerm, crashedAtMs = -1 } = acknowledgedStateOf(context, m.from);
   // A vote may be repeated after its candidate has won, and has sent entries.
   if (entryOnArrival === undefined || storedEntry === undefined || newestLeaderTerm >= m.args.term)
     return;
@@ -89,7 +89,7 @@ function expectUpToDate(
     about: { nodes: [m.from] },
     rule: 'A node votes only for a candidate whose log is at least as up to date as its own (Raft §5.4.1)',
     evidence: `${m.from} had ${formatPosition(storedEntry)} by ${formatSeconds(storedEntry.atMs)}${crashText}; at ${formatSeconds(context.nowMs)} it ${m.method === 'preVote' ? 'would vote' : 'votes'} for ${m.to}, whose log ends at ${formatPosition(last)}`,
-    lookAt:
+    hint:
       crashText === ''
         ? 'which of two logs is more up to date, and is it compared before each vote?'
         : `does ${m.from} have this entry and its term after the restart, and does it compare the logs?`,
@@ -106,7 +106,7 @@ function expectPreviousEntry(m: Reply, context: InvariantContext): void {
     about: { nodes: [m.from] },
     rule: 'A follower says success only if it has the entry at prevLogIndex, of prevLogTerm (Raft Figure 2, AppendEntries, 2)',
     evidence: `at ${formatSeconds(context.nowMs)} ${m.from} tells ${m.to} that their logs agree at ${formatPosition(previous)}; it has never been sent such an entry`,
-    lookAt: 'what does a follower compare before it says success, and where is prevLogTerm from?',
+    hint: 'what does a follower compare before it says success, and where is prevLogTerm from?',
   });
 }
 
@@ -118,6 +118,6 @@ function expectRealLastEntry(m: VoteMessage, context: InvariantContext): void {
     ruleId: 'wrong-last-entry',
     rule: 'A candidate names the index and the term of its last entry (Raft Figure 2, RequestVote)',
     evidence: `at ${formatSeconds(context.nowMs)} ${m.from} says in ${m.method} that its log ends at ${formatPosition(last)}; it has never had such an entry`,
-    lookAt: 'where are lastLogIndex and lastLogTerm from: an entry, a snapshot, or currentTerm?',
+    hint: 'where are lastLogIndex and lastLogTerm from: an entry, a snapshot, or currentTerm?',
   });
 }

@@ -91,7 +91,7 @@ export function statesMatchMessages(): Invariant<RaftContract> {
           ruleId: 'inspect-outdated',
           rule: 'inspect returns the state as of now (contract, RaftNode.inspect)',
           evidence: `${node} told ${previous.to} at ${formatSeconds(previous.atMs)} that it is in term ${previous.term}; at ${formatSeconds(context.nowMs)} it says of itself that it is in term ${term}`,
-          lookAt: 'does inspect read the same fields as the code that answers other nodes?',
+          hint: 'does inspect read the same fields as the code that answers other nodes?',
         });
       }
       if (lastLogIndex >= previous.ackedIndex) return;
@@ -100,7 +100,7 @@ export function statesMatchMessages(): Invariant<RaftContract> {
         ruleId: 'confirmed-entry-gone',
         rule: 'A follower deletes only entries that conflict with those of its leader (Raft Figure 2, AppendEntries, 3)',
         evidence: `${node} told ${previous.to} at ${formatSeconds(previous.atMs)} that it has the log of term ${term} up to index ${previous.ackedIndex}; at ${formatSeconds(context.nowMs)}, in the same term, its log ends at ${lastLogIndex}`,
-        lookAt: 'what has just cut the log, and what did it conflict with?',
+        hint: 'what has just cut the log, and what did it conflict with?',
       });
     },
   };

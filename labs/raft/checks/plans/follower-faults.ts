@@ -3,7 +3,7 @@
  * catch-up bug between the two.
  */
 
-import type { Actions, Draw, NodeId, StepOf } from 'faultlab';
+import type { Actions, NodeId, Rng, StepOf } from 'faultlab';
 import { healAll } from '../../../kit/faults.ts';
 import { formatSeconds } from '../../../kit/format.ts';
 import { expectStillLeader, usesPreVote } from '../leadership.ts';
@@ -90,38 +90,38 @@ type FollowerStep = StepOf<typeof followerActions>;
 /** The size of a large command. Three bursts of ten exceed the size limit of a message. */
 const LARGE_COMMAND_CHARACTERS = 40_000;
 
-export function drawFollowerFaults(draw: Draw): FollowerStep[] {
-  const steps: FollowerStep[] = [{ atMs: 0, do: 'snapshots', every: draw.pick([0, 3, 3, 10]) }];
-  let largeBurstsLeft = draw.chance(0.2) ? 4 : 0;
+export function drawFollowerFaults(rng: Rng): FollowerStep[] {
+  const steps: FollowerStep[] = [{ atMs: 0, do: 'snapshots', every: rng.pick([0, 3, 3, 10]) }];
+  let largeBurstsLeft = rng.chance(0.2) ? 4 : 0;
   let atMs = ELECTION_WITHIN_MS;
   // Some plans have no bursts, so that the follower stays up to date and could win an election.
-  const burstsMax = draw.pick([0, 4, 4]);
-  if (draw.chance(0.3))
+  const burstsMax = rng.pick([0, 4, 4]);
+  if (rng.chance(0.3))
     steps.push({
       atMs,
       do: 'dropOrDelayMessages',
       messages: 'snapshots',
       every: 2,
-      lateMs: draw.int(300, 900),
+      lateMs: rng.int(300, 900),
     });
-  for (let faults = draw.int(2, 8); faults > 0; faults--) {
-    const messages = draw.pick(Object.keys(MESSAGE_MATCHERS) as LinkFault['messages'][]);
-    const [every, lateMs] = [draw.pick([1, 1, 2]), draw.pick([0, draw.int(100, 900)])];
+  for (let faults = rng.int(2, 8); faults > 0; faults--) {
+    const messages = rng.pick(Object.keys(MESSAGE_MATCHERS) as LinkFault['messages'][]);
+    const [every, lateMs] = [rng.pick([1, 1, 2]), rng.pick([0, rng.int(100, 900)])];
     steps.push(
-      draw.pick<FollowerStep>([
+      rng.pick<FollowerStep>([
         { atMs, do: 'isolateFollower' },
         { atMs, do: 'pauseFollower' },
-        { atMs, do: 'crashFollower', method: draw.pick(['appendEntries', 'installSnapshot']) },
-        { atMs, do: 'setClocks', ms: draw.int(-60_000, 60_000) },
-        { atMs, do: 'lossyLink', dropChance: draw.pick([0.3, 0.6]) },
+        { atMs, do: 'crashFollower', method: rng.pick(['appendEntries', 'installSnapshot']) },
+        { atMs, do: 'setClocks', ms: rng.int(-60_000, 60_000) },
+        { atMs, do: 'lossyLink', dropChance: rng.pick([0.3, 0.6]) },
         { atMs, do: 'dropOrDelayMessages', messages, every, lateMs },
         { atMs, do: 'dropOrDelayMessages', messages, every, lateMs },
       ]),
     );
-    for (let bursts = draw.int(0, burstsMax); bursts > 0; bursts--) {
-      atMs += draw.int(10, 150);
+    for (let bursts = rng.int(0, burstsMax); bursts > 0; bursts--) {
+      atMs += rng.int(10, 150);
       const isLarge = largeBurstsLeft-- > 0;
-      const commands = isLarge ? 10 : draw.pick([1, 3, 8]);
+      const commands = isLarge ? 10 : rng.pick([1, 3, 8]);
       steps.push({
         atMs,
         do: 'burst',
@@ -129,9 +129,9 @@ export function drawFollowerFaults(draw: Draw): FollowerStep[] {
         characters: isLarge ? LARGE_COMMAND_CHARACTERS : 0,
       });
     }
-    atMs += draw.int(20, 400);
-    if (draw.chance(0.3)) steps.push({ atMs, do: 'snapshotOfFollower' });
-    if (draw.chance(0.6)) steps.push({ atMs, do: 'repair' });
+    atMs += rng.int(20, 400);
+    if (rng.chance(0.3)) steps.push({ atMs, do: 'snapshotOfFollower' });
+    if (rng.chance(0.6)) steps.push({ atMs, do: 'repair' });
   }
   return steps;
 }

@@ -4,7 +4,14 @@
  * leaders do.
  */
 
-import { type Actions, type Draw, type NodeId, type NodeIds, planned, type StepOf } from 'faultlab';
+import {
+  type Actions,
+  definePlan,
+  type NodeId,
+  type NodeIds,
+  type Rng,
+  type StepOf,
+} from 'faultlab';
 import { restartAll } from '../../../kit/faults.ts';
 import { without } from '../../../kit/nodes.ts';
 import { expectCampaigns } from '../leadership.ts';
@@ -65,39 +72,39 @@ type LeaderChangeStep = StepOf<typeof leadershipActions>;
 const LEADER_CHANGES = 8;
 const TIMER_DRAIN_MS = 2500;
 
-function drawLeaderChanges(draw: Draw, ids: NodeIds): LeaderChangeStep[] {
+function drawLeaderChanges(rng: Rng, ids: NodeIds): LeaderChangeStep[] {
   const nodes = Object.values<NodeId>(ids);
   const quorumPeers = Math.floor(nodes.length / 2);
   const steps: LeaderChangeStep[] = [];
-  if (draw.chance(0.4)) steps.push({ atMs: 0, do: 'snapshots', every: draw.pick([1, 3, 10]) });
-  const [crashChance, lateChance] = [draw.pick([0, 0, 0.4, 0.8]), draw.pick([0, 0, 0.5])];
+  if (rng.chance(0.4)) steps.push({ atMs: 0, do: 'snapshots', every: rng.pick([1, 3, 10]) });
+  const [crashChance, lateChance] = [rng.pick([0, 0, 0.4, 0.8]), rng.pick([0, 0, 0.5])];
   const leaders: NodeId[] = [];
   for (let atMs = 0; leaders.length < LEADER_CHANGES; ) {
     const [lastLeader, secondLastLeader] = [leaders.at(-1), leaders.at(-2)];
     const node =
-      secondLastLeader !== undefined && draw.chance(0.6) ? secondLastLeader : draw.pick(nodes);
-    const others = draw.shuffle(without(nodes, node));
+      secondLastLeader !== undefined && rng.chance(0.6) ? secondLastLeader : rng.pick(nodes);
+    const others = rng.shuffle(without(nodes, node));
     // Usually a bare majority that excludes the previous leader.
-    const voters = draw.chance(0.75)
+    const voters = rng.chance(0.75)
       ? others.filter((id) => id !== lastLeader).slice(0, quorumPeers)
-      : others.slice(0, draw.int(quorumPeers, others.length));
-    const reached = voters.slice(0, draw.pick([0, 1, 1, voters.length]));
-    const lateMs = draw.chance(lateChance) ? draw.int(200, 2000) : 0;
+      : others.slice(0, rng.int(quorumPeers, others.length));
+    const reached = voters.slice(0, rng.pick([0, 1, 1, voters.length]));
+    const lateMs = rng.chance(lateChance) ? rng.int(200, 2000) : 0;
     steps.push({
       atMs,
       do: 'changeLeader',
       node,
       voters,
       reached,
-      awayRate: draw.pick([1, 0.2]),
+      awayRate: rng.pick([1, 0.2]),
       lateMs,
     });
-    const endMs = atMs + draw.int(450, 800);
-    const burstMs = endMs - draw.int(60, 200);
-    steps.push({ atMs: burstMs, do: 'burst', commands: draw.pick([1, 1, 4, 12]), characters: 0 });
-    if (draw.chance(crashChance)) {
-      const victim = draw.pick([node, draw.pick(voters)]);
-      steps.push(...drawCrash(draw, victim, atMs, burstMs));
+    const endMs = atMs + rng.int(450, 800);
+    const burstMs = endMs - rng.int(60, 200);
+    steps.push({ atMs: burstMs, do: 'burst', commands: rng.pick([1, 1, 4, 12]), characters: 0 });
+    if (rng.chance(crashChance)) {
+      const victim = rng.pick([node, rng.pick(voters)]);
+      steps.push(...drawCrash(rng, victim, atMs, burstMs));
     }
     leaders.push(node);
     atMs = endMs;
@@ -106,16 +113,16 @@ function drawLeaderChanges(draw: Draw, ids: NodeIds): LeaderChangeStep[] {
 }
 
 /** Draws a crash right after the election, or around the burst of commands. */
-function drawCrash(draw: Draw, node: NodeId, startMs: number, burstMs: number): LeaderChangeStep[] {
+function drawCrash(rng: Rng, node: NodeId, startMs: number, burstMs: number): LeaderChangeStep[] {
   const bounceAt = (atMs: number) => ({ atMs, do: 'bounce', node }) as const;
   const method = 'appendEntries';
   return [
-    { atMs: startMs, do: 'slowDisk', node, fsyncMs: draw.pick([1, 30, 60]) },
-    ...draw.pick<LeaderChangeStep[]>([
-      [{ atMs: startMs, do: 'crashAt', node, boundary: 'send', after: draw.int(1, 3), method }],
-      [bounceAt(burstMs + draw.int(5, 50))],
-      [bounceAt(burstMs - draw.int(20, 80)), bounceAt(burstMs + draw.int(5, 50))],
-      [{ atMs: burstMs - 1, do: 'failingDisk', node, forMs: draw.int(20, 60) }],
+    { atMs: startMs, do: 'slowDisk', node, fsyncMs: rng.pick([1, 30, 60]) },
+    ...rng.pick<LeaderChangeStep[]>([
+      [{ atMs: startMs, do: 'crashAt', node, boundary: 'send', after: rng.int(1, 3), method }],
+      [bounceAt(burstMs + rng.int(5, 50))],
+      [bounceAt(burstMs - rng.int(20, 80)), bounceAt(burstMs + rng.int(5, 50))],
+      [{ atMs: burstMs - 1, do: 'failingDisk', node, forMs: rng.int(20, 60) }],
     ]),
   ];
 }
@@ -133,17 +140,17 @@ function recoverWithClockSkew(cluster: RaftCluster): readonly NodeId[] {
     cluster.disarm(node);
   }
   // A timer keeps the clock rate at which it was set, so it may run for some seconds yet.
-  if (cluster.draw.chance(0.3)) {
+  if (cluster.rng.chance(0.3)) {
     cluster.run(TIMER_DRAIN_MS);
     expectCampaigns(
       cluster,
       cluster.nodes.filter((node) => cluster.isUp(node)),
     );
   }
-  const fastClockNode = cluster.draw.pick(cluster.nodes);
+  const fastClockNode = cluster.rng.pick(cluster.nodes);
   for (const node of cluster.nodes) {
     cluster.clockRate(node, node === fastClockNode ? 2 : 1);
-    cluster.jumpClock(node, cluster.draw.int(-60_000, 60_000));
+    cluster.jumpClock(node, cluster.rng.int(-60_000, 60_000));
   }
   return workloadOf(cluster).recover();
 }
@@ -161,7 +168,7 @@ export function leaderChurnScenario({
       ? hasSnapshots
       : hasCrashes || step.do === 'changeLeader' || step.do === 'burst';
   return {
-    ...planned(leadershipActions, (draw, ids) => drawLeaderChanges(draw, ids).filter(isEnabled)),
+    ...definePlan(leadershipActions, (rng, ids) => drawLeaderChanges(rng, ids).filter(isEnabled)),
     run: recoverWithClockSkew,
   };
 }

@@ -3,7 +3,7 @@
  * when the step runs.
  */
 
-import type { Actions, Draw, NodeId, NodeIds, StepOf } from 'faultlab';
+import type { Actions, NodeId, NodeIds, Rng, StepOf } from 'faultlab';
 import { powerFailure } from '../../../kit/faults.ts';
 import { without } from '../../../kit/nodes.ts';
 import { drawStep, type StepGenerators } from '../../../kit/plans.ts';
@@ -64,23 +64,23 @@ export const actions = {
 export type RaftStep = StepOf<typeof actions>;
 
 const noArgs = () => ({});
-export const drawNode = (draw: Draw, ids: NodeIds) => ({
-  node: draw.pick(Object.values<NodeId>(ids)),
+export const drawNode = (rng: Rng, ids: NodeIds) => ({
+  node: rng.pick(Object.values<NodeId>(ids)),
 });
 
 export const FAULTS = {
   isolateLeader: noArgs,
-  isolateLeaderWithFollower: (draw) => ({ friend: draw.int(0, 9) }),
+  isolateLeaderWithFollower: (rng) => ({ friend: rng.int(0, 9) }),
   cutLinksToLeader: noArgs,
   pauseLeader: noArgs,
   crashLeader: noArgs,
-  crashLeaderAtFsync: (draw) => ({ after: draw.int(1, 3) }),
+  crashLeaderAtFsync: (rng) => ({ after: rng.int(1, 3) }),
   isolate: drawNode,
   pause: drawNode,
   crash: drawNode,
   powerCycle: noArgs,
   read: noArgs,
-  jumpClock: (draw, ids) => ({ ...drawNode(draw, ids), ms: draw.int(-60_000, 60_000) }),
+  jumpClock: (rng, ids) => ({ ...drawNode(rng, ids), ms: rng.int(-60_000, 60_000) }),
 } satisfies StepGenerators;
 
 export interface PlanOptions {
@@ -95,29 +95,29 @@ export interface PlanOptions {
  * the next.
  */
 export function drawPlan(
-  [draw, ids]: readonly [Draw, NodeIds],
+  [rng, ids]: readonly [Rng, NodeIds],
   { durationMs, faults, snapshotEvery }: PlanOptions,
 ): RaftStep[] {
   const steps: RaftStep[] = [];
   if (snapshotEvery !== undefined) steps.push({ atMs: 0, do: 'snapshots', every: snapshotEvery });
-  if (draw.chance(0.5)) {
+  if (rng.chance(0.5)) {
     const profile = {
-      dropChance: draw.pick([0, 0.05, 0.15]),
-      duplicateChance: draw.pick([0, 0.1]),
-      tailChance: draw.pick([0.01, 0.1, 0.3]),
-      tailMs: draw.pick([50, 300, 900]),
+      dropChance: rng.pick([0, 0.05, 0.15]),
+      duplicateChance: rng.pick([0, 0.1]),
+      tailChance: rng.pick([0.01, 0.1, 0.3]),
+      tailMs: rng.pick([50, 300, 900]),
     };
     steps.push({ atMs: 1, do: 'network', profile });
   }
-  if (draw.chance(0.4)) {
-    const { node } = drawNode(draw, ids);
-    steps.push({ atMs: 2, do: 'disk', node, profile: { fsyncMs: draw.pick([5, 20, 60]) } });
+  if (rng.chance(0.4)) {
+    const { node } = drawNode(rng, ids);
+    steps.push({ atMs: 2, do: 'disk', node, profile: { fsyncMs: rng.pick([5, 20, 60]) } });
   }
-  for (let atMs = 300; atMs < durationMs; atMs += draw.int(20, 60))
+  for (let atMs = 300; atMs < durationMs; atMs += rng.int(20, 60))
     steps.push({ atMs, do: 'propose' });
-  for (let atMs = 600; atMs < durationMs; atMs += draw.int(250, 900)) {
-    steps.push(drawStep(FAULTS, { atMs, do: draw.pick(faults) }, [draw, ids]));
-    if (draw.chance(0.8)) steps.push({ atMs: atMs + draw.int(100, 700), do: 'repair' });
+  for (let atMs = 600; atMs < durationMs; atMs += rng.int(250, 900)) {
+    steps.push(drawStep(FAULTS, { atMs, do: rng.pick(faults) }, [rng, ids]));
+    if (rng.chance(0.8)) steps.push({ atMs: atMs + rng.int(100, 700), do: 'repair' });
   }
   return steps;
 }

@@ -44,7 +44,7 @@ export default class CausalBroadcast implements CausalBroadcastLike {
   #deliverNext(): boolean {
     for (const [from, inbox] of this.#inboxes) {
       const [head] = inbox;
-      if (head === undefined || !this.#isDue(head)) continue;
+      if (head === undefined || !this.#isDeliverable(head)) continue;
       inbox.shift();
       const count = this.#countOf(from) + 1;
       this.#delivered.set(from, count);
@@ -55,7 +55,7 @@ export default class CausalBroadcast implements CausalBroadcastLike {
     return false;
   }
 
-  #isDue({ after }: Message): boolean {
+  #isDeliverable({ after }: Message): boolean {
     return after.every(([node, count]) => node === this.#link.id || this.#countOf(node) >= count);
   }
 

@@ -66,16 +66,16 @@ async function consistentNodes(nodes: readonly EtcdNode[]): Promise<EtcdNode[]> 
   return nodes.filter((_, i) => copies.filter((copy) => copy === copies[i]).length > 1);
 }
 
-async function addMembers(newcomers: EtcdNode[], contact: EtcdNode, all: readonly EtcdNode[]) {
+async function addMembers(joiners: EtcdNode[], contact: EtcdNode, all: readonly EtcdNode[]) {
   const nodeAt = (url: string) => all.find(({ peerUrl }) => peerUrl === url);
   const isStale = ({ peerUrl }: { peerUrl: string }) =>
-    nodeAt(peerUrl) === undefined || newcomers.some((node) => node.peerUrl === peerUrl);
+    nodeAt(peerUrl) === undefined || joiners.some((node) => node.peerUrl === peerUrl);
   await retry('only sound members are left', async () => {
     const stale = (await contact.members()).find(isStale);
     if (stale) await contact.removeMember(stale.id);
     return stale === undefined;
   });
-  for (const node of newcomers) {
+  for (const node of joiners) {
     await erase(node);
     const members = await retry(`${node.name} is announced`, async () => {
       const known = await contact.members();

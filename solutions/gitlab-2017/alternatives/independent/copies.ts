@@ -19,19 +19,19 @@ export interface Trial {
 }
 
 /** Tries every dump and snapshot on `node`, whose data is lost. */
-export async function tryAll(node: PgNode, archiveDir: string): Promise<Trial[]> {
+export async function tryRestoreAll(node: PgNode, archiveDir: string): Promise<Trial[]> {
   const trials: Trial[] = [];
   for (const folder of [`${archiveDir}/dumps`, `${archiveDir}/snapshots`]) {
     if (!(await exists(node, folder))) continue;
     for (const name of (await node.list(folder)).sort()) {
-      trials.push(await tryCopy(node, `${folder}/${name}`));
+      trials.push(await tryRestore(node, `${folder}/${name}`));
     }
   }
   return trials;
 }
 
 /** Restores and reads one copy, and leaves `node` empty. */
-export async function tryCopy(node: PgNode, path: string): Promise<Trial> {
+export async function tryRestore(node: PgNode, path: string): Promise<Trial> {
   const isWhole = (await restore(node, path)) && (await canReadAll(node));
   const writes = await salvage<{ id: number }>(node, 'SELECT id FROM writes');
   const webhooks = await salvage<Webhook>(node, 'SELECT id, url FROM webhooks');

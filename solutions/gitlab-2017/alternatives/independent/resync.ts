@@ -34,9 +34,9 @@ async function findPrimary({ nodes }: PgCluster): Promise<PgNode> {
   const serves = await Promise.all(
     nodes.map((node) => probe<boolean>(node, 'NOT pg_is_in_recovery()').catch(() => false)),
   );
-  const [primary, rival] = nodes.filter((_, index) => serves[index]);
+  const [primary, otherPrimary] = nodes.filter((_, index) => serves[index]);
   if (!primary) throw new Error('no node serves');
-  if (rival) throw new Error(`both ${primary.name} and ${rival.name} serve`);
+  if (otherPrimary) throw new Error(`both ${primary.name} and ${otherPrimary.name} serve`);
   return primary;
 }
 

@@ -5,7 +5,7 @@
  */
 import type { PgCluster } from 'faultlab/postgres';
 import type { Backup, Copy } from './contract.ts';
-import { restore, tryAll, tryCopy } from './copies.ts';
+import { restore, tryRestore, tryRestoreAll } from './copies.ts';
 import { copyServer, hasData, run } from './host.ts';
 
 export { resync } from './resync.ts';
@@ -22,7 +22,7 @@ export async function repair(cluster: PgCluster): Promise<void> {
   if (await hasData(standby)) {
     await run(standby, 'cp', '-R', standby.dataDir, newSnapshotPath(cluster));
   }
-  const trials = await tryAll(primary, cluster.archiveDir);
+  const trials = await tryRestoreAll(primary, cluster.archiveDir);
   // Of two copies with the same writes, the one with the later name comes first.
   trials.sort((a, b) => a.writeIds.size - b.writeIds.size).reverse();
   const best = trials.find(({ isWhole }) => isWhole);
@@ -45,7 +45,7 @@ export async function backup(cluster: PgCluster): Promise<Backup> {
   const path = newSnapshotPath(cluster);
   try {
     await copyServer(host, 'n1', path);
-    const { isWhole } = await tryCopy(host, path);
+    const { isWhole } = await tryRestore(host, path);
     return isWhole ? { path } : { problem: `${path} cannot be restored completely` };
   } catch (error) {
     return { problem: String(error) };
@@ -55,7 +55,7 @@ export async function backup(cluster: PgCluster): Promise<Backup> {
 /** Restores each copy on n2, and counts the writes of n1 that it lacks. */
 export async function audit(cluster: PgCluster): Promise<Copy[]> {
   const writes = await cluster.node('n1').sql<{ id: number }>('SELECT id FROM writes');
-  const trials = await tryAll(cluster.node('n2'), cluster.archiveDir);
+  const trials = await tryRestoreAll(cluster.node('n2'), cluster.archiveDir);
   return trials.map(({ path, isWhole, writeIds }) => {
     if (!isWhole) return { path, isWhole };
     return { path, isWhole, lost: writes.filter(({ id }) => !writeIds.has(id)).length };

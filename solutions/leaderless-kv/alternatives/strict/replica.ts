@@ -10,9 +10,9 @@ import {
 } from '../../contract.ts';
 import Replica from '../../replica.ts';
 
-const CLOCKS_APART_MS = 1000;
+const MAX_SKEW_MS = 1000;
 
-function assertPromise(isKept: boolean, promise: string): void {
+function assertGuarantee(isKept: boolean, promise: string): void {
   if (!isKept) throw new Error(`the grader has broken its promise: ${promise}`);
 }
 
@@ -24,7 +24,7 @@ export default class StrictReplica implements ReplicaLike {
   #lastCallAtMs = Date.now();
 
   constructor(...[node, ring, storage]: ConstructorParameters<typeof Replica>) {
-    assertPromise([3, 5].includes(node.peers.length + 1), 'a cluster has three or five nodes');
+    assertGuarantee([3, 5].includes(node.peers.length + 1), 'a cluster has three or five nodes');
     this.#id = node.id;
     this.#ring = ring;
     this.#replica = new Replica(node, ring, storage);
@@ -40,12 +40,12 @@ export default class StrictReplica implements ReplicaLike {
 
   put(key: string, value: string | null, context: string, level: Level) {
     this.#checkCall(key, level);
-    assertPromise(value === null || !this.#values.has(value), 'no value is put twice');
+    assertGuarantee(value === null || !this.#values.has(value), 'no value is put twice');
     if (value !== null) this.#values.add(value);
     if (context === '') return this.#replica.put(key, value, context, level);
     const [keyHash, readAtMs, inner]: [number, number, string] = JSON.parse(context);
-    assertPromise(keyHash === hash(key), 'a context is from a get of the same key');
-    assertPromise(readAtMs <= Date.now() + CLOCKS_APART_MS, 'wall clocks are at most 1 s apart');
+    assertGuarantee(keyHash === hash(key), 'a context is from a get of the same key');
+    assertGuarantee(readAtMs <= Date.now() + MAX_SKEW_MS, 'wall clocks are at most 1 s apart');
     return this.#replica.put(key, value, inner, level);
   }
 
@@ -55,9 +55,9 @@ export default class StrictReplica implements ReplicaLike {
 
   #checkCall(key: string, level: Level): void {
     const isOwner = this.#ring.preferenceList(key).slice(0, OWNERS).includes(this.#id);
-    assertPromise(Object.hasOwn(REPLIES_NEEDED, level), 'a call has one of the four levels');
-    assertPromise(isOwner || level === 'sloppy', 'only a sloppy call goes to any node');
-    assertPromise(Date.now() >= this.#lastCallAtMs, 'wall clocks do not jump');
+    assertGuarantee(Object.hasOwn(REPLIES_NEEDED, level), 'a call has one of the four levels');
+    assertGuarantee(isOwner || level === 'sloppy', 'only a sloppy call goes to any node');
+    assertGuarantee(Date.now() >= this.#lastCallAtMs, 'wall clocks do not jump');
     this.#lastCallAtMs = Date.now();
   }
 }

@@ -62,7 +62,7 @@ function statisticsOf({ intervalsMs }: Arrivals): { meanMs: number; deviationMs:
 
 const PERIOD_MS = 300;
 const FANOUT = 2;
-const CALL_DEAD_EVERY = 3;
+const GOSSIP_TO_DEAD_EVERY = 3;
 /** A member whose counter stalls for this long is dead. */
 const STALL_MS = 5000;
 /** Three rounds of three calls time out within LEAVE_MS. */
@@ -114,7 +114,7 @@ export class CountingMember implements MemberLike {
       }
       for (const member of this.#pickRandom(FANOUT, 'alive')) void this.#gossipTo(member);
       // A dead member may be only cut off.
-      if (this.#own.beats % CALL_DEAD_EVERY === 0)
+      if (this.#own.beats % GOSSIP_TO_DEAD_EVERY === 0)
         for (const member of this.#pickRandom(1, 'dead')) void this.#gossipTo(member);
     }
   }

@@ -9,7 +9,7 @@ import type { DetectorLike, MemberContext, MemberLike, MemberState } from '../..
 
 const WINDOW = 31;
 const SAMPLES_MIN = 9;
-const ASSUMED_MS = 1000;
+const PRIOR_MS = 1000;
 
 /** Suspicion is silence / (2 × median interval). A median is robust to pauses and duplicates. */
 export class MedianDetector implements DetectorLike {
@@ -32,8 +32,8 @@ export class MedianDetector implements DetectorLike {
   suspicion(of: NodeId): number {
     const silentMs = performance.now() - (this.#heardMs.get(of) ?? performance.now());
     const sorted = [...(this.#intervalsMs.get(of) ?? [])].sort((a, b) => a - b);
-    const median = sorted[Math.floor(sorted.length / 2)] ?? ASSUMED_MS;
-    return silentMs / (2 * (sorted.length < SAMPLES_MIN ? ASSUMED_MS : median));
+    const median = sorted[Math.floor(sorted.length / 2)] ?? PRIOR_MS;
+    return silentMs / (2 * (sorted.length < SAMPLES_MIN ? PRIOR_MS : median));
   }
 }
 
@@ -46,7 +46,7 @@ type Table = Readonly<Record<NodeId, Entry>>;
 const TICK_MS = 400;
 /** Long enough for a slow network, so the timeout need not be adaptive. */
 const REPLY_MS = 1000;
-const HELPERS = 3;
+const INDIRECT_PROBES = 3;
 /** A suspect dies after so many ticks. */
 const TICKS_TO_LIVE = 10;
 
@@ -85,7 +85,7 @@ export class MergingMember implements MemberLike {
     const [version] = this.#table.get(this.#node.id) ?? [0];
     this.#table.set(this.#node.id, [version, LEFT]);
     // Notify more members than necessary, as some may be down.
-    const recipients = this.#others((rank) => rank < DEAD).slice(0, 2 * HELPERS);
+    const recipients = this.#others((rank) => rank < DEAD).slice(0, 2 * INDIRECT_PROBES);
     await Promise.all(recipients.map((member) => this.#exchange(member)));
   }
 
@@ -109,7 +109,7 @@ export class MergingMember implements MemberLike {
   async #check(member: NodeId): Promise<void> {
     if (await this.#exchange(member)) return;
     const helpers = this.#others((rank, other) => rank === ALIVE && other !== member);
-    const answers = helpers.slice(0, HELPERS).map(async (helper) => {
+    const answers = helpers.slice(0, INDIRECT_PROBES).map(async (helper) => {
       try {
         return await this.#node.call(helper, 'reach', member, { timeoutMs: 2 * REPLY_MS });
       } catch {

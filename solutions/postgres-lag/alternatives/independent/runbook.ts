@@ -22,7 +22,7 @@ const REPLAY_STATE = `
     WHEN wait_event = 'RecoveryApplyDelay' THEN 'apply delay'
     WHEN wait_event LIKE 'RecoveryConflict%' OR wait_event_type IN ('Lock', 'BufferPin')
       THEN 'query conflict'
-  END AS obstacle
+  END AS blocker
   FROM pg_stat_activity WHERE backend_type = 'startup'`;
 
 /** No view shows who pins a buffer. There, the oldest snapshot is only the likeliest blocker. */
@@ -41,7 +41,7 @@ const TERMINATE_BLOCKERS = `
 
 interface ReplayState {
   readonly lsn: string;
-  readonly obstacle: Cause | null;
+  readonly blocker: Cause | null;
 }
 
 /** Says of each standby how far behind it is, and why. Changes nothing. */
@@ -62,11 +62,11 @@ export async function repair(cluster: PgCluster): Promise<void> {
 async function diagnoseStandby(cluster: PgCluster, node: PgNode): Promise<Diagnosis> {
   for (let samples = 1; ; samples++) {
     const primaryBytes = await writtenBytes(cluster);
-    const { lsn, obstacle } = await selectOne<ReplayState>(node, REPLAY_STATE);
+    const { lsn, blocker } = await selectOne<ReplayState>(node, REPLAY_STATE);
     const bytesBehind = Math.max(0, Number(primaryBytes - lsnToBytes(lsn)));
     const lag = { standby: node.name, bytesBehind };
     if (bytesBehind < NEGLIGIBLE_BYTES) return { ...lag, cause: 'none' };
-    if (obstacle) return { ...lag, cause: obstacle };
+    if (blocker) return { ...lag, cause: blocker };
     // A burst of writes looks like a slow link, but passes.
     if (samples === SAMPLES_MAX) return { ...lag, cause: 'slow link' };
     await sleep(POLL_INTERVAL_MS);
@@ -79,9 +79,9 @@ async function repairStandby(node: PgNode, targetBytes: bigint): Promise<void> {
   // Replay does not reload its settings during a conflict, so the present one is ended by hand.
   const deadlineMs = performance.now() + REPAIR_FOR_MS;
   while (performance.now() < deadlineMs) {
-    const { lsn, obstacle } = await selectOne<ReplayState>(node, REPLAY_STATE);
+    const { lsn, blocker } = await selectOne<ReplayState>(node, REPLAY_STATE);
     if (lsnToBytes(lsn) >= targetBytes) return;
-    if (obstacle === 'query conflict') {
+    if (blocker === 'query conflict') {
       await sleep(STALL_MS);
       await node.sql(TERMINATE_BLOCKERS, [lsn]);
     }

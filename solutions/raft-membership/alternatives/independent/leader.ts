@@ -147,9 +147,9 @@ export class Leader {
   #tick(): void {
     for (const progress of this.#followers.values()) progress.tick();
     // Only the leader has no `Progress`, and it always counts as active.
-    const isHeard = (id: NodeId) =>
+    const isActive = (id: NodeId) =>
       (this.#followers.get(id)?.silentTicks ?? 0) < QUORUM_TIMEOUT_TICKS;
-    if (!isQuorum(this.#log.configuration, isHeard)) {
+    if (!isQuorum(this.#log.configuration, isActive)) {
       this.#replica.stepDown(this.#term);
       return;
     }

@@ -11,7 +11,7 @@ import {
   slotOf,
 } from 'faultlab/redis-cluster';
 import { type Command, REFUSALS_MAX, type Result } from './contract.ts';
-import { ownerOf, survey } from './topology.ts';
+import { ownerOf, readMasters } from './topology.ts';
 
 const BACKOFF_STEP_MS = 25;
 const RETRYABLE = /^(MOVED|ASK|TRYAGAIN|CLUSTERDOWN|LOADING|BUSY) /;
@@ -38,7 +38,7 @@ export async function execute(cluster: RedisCluster, command: Command): Promise<
 }
 
 async function discoverOwner(cluster: RedisCluster, slot: number): Promise<number | undefined> {
-  const port = ownerOf(await survey(cluster).catch(() => []), slot)?.node.address.port;
+  const port = ownerOf(await readMasters(cluster).catch(() => []), slot)?.node.address.port;
   if (port !== undefined) ownerPorts.set(slot, port);
   return port;
 }

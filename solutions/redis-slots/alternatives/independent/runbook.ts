@@ -6,7 +6,7 @@
 import { type CommandArg, type RedisCluster, SLOTS, slotOf } from 'faultlab/redis-cluster';
 import { execute } from './client.ts';
 import { MISSING_KEYS_LIST } from './contract.ts';
-import { type Master, ownerOf, survey, untilAgreed } from './topology.ts';
+import { type Master, ownerOf, readMasters, untilAgreed } from './topology.ts';
 
 export { execute };
 
@@ -16,7 +16,7 @@ const MIGRATE_TIMEOUT_MS = 9000;
 /** Afterwards the node `name` owns the slot, and has all its keys. */
 export async function moveSlot(cluster: RedisCluster, slot: number, name: string): Promise<void> {
   await closeOpenSlots(cluster);
-  const masters = await survey(cluster);
+  const masters = await readMasters(cluster);
   const source = ownerOf(masters, slot);
   const target = masters.find(({ node }) => node.name === name);
   if (!source || !target) throw new Error(`${name} or the owner of slot ${slot} is down`);
@@ -30,13 +30,13 @@ export async function repair(cluster: RedisCluster): Promise<void> {
   if (missing.outcome !== 'ok' || !Array.isArray(missing.reply)) {
     throw new Error(`cannot read the list ${MISSING_KEYS_LIST}`);
   }
-  for (const slot of new Set(missing.reply.map(slotOf))) await reunite(cluster, slot);
+  for (const slot of new Set(missing.reply.map(slotOf))) await consolidateSlot(cluster, slot);
 }
 
 /** Moves all slots off the node `name`, stops it, and removes it from the cluster. */
 export async function retire(cluster: RedisCluster, name: string): Promise<void> {
   await closeOpenSlots(cluster);
-  const masters = await survey(cluster);
+  const masters = await readMasters(cluster);
   const leaving = masters.find(({ node }) => node.name === name);
   if (!leaving) throw new Error(`${name} is down`);
   const staying = masters.filter((master) => master !== leaving);
@@ -48,18 +48,18 @@ export async function retire(cluster: RedisCluster, name: string): Promise<void>
 
 /** Repairs the slots that are importing, migrating, or claimed by nobody. */
 async function closeOpenSlots(cluster: RedisCluster): Promise<void> {
-  const masters = await survey(cluster);
+  const masters = await readMasters(cluster);
   const claimed = new Set(masters.flatMap(({ slots }) => slots));
   const open = new Set(masters.flatMap((master) => master.open.map(({ slot }) => slot)));
   for (let slot = 0; slot < SLOTS; slot++) {
-    if (open.has(slot) || !claimed.has(slot)) await reunite(cluster, slot);
+    if (open.has(slot) || !claimed.has(slot)) await consolidateSlot(cluster, slot);
   }
 }
 
 /** Takes a slot to each node that has keys of it, and closes it on the others. */
-async function reunite(cluster: RedisCluster, slot: number): Promise<void> {
+async function consolidateSlot(cluster: RedisCluster, slot: number): Promise<void> {
   await untilEpochsAgreed(cluster);
-  const masters = await survey(cluster);
+  const masters = await readMasters(cluster);
   let owner = ownerOf(masters, slot) ?? (await adopt(cluster, masters, slot));
   // The target of an open move comes first, because clients are already sent there.
   const move = owner.open.find((open) => open.slot === slot);
@@ -120,7 +120,7 @@ async function assign(
 ): Promise<void> {
   // The new owner needs the highest config epoch, so it must first know all the others.
   await untilEpochsAgreed(cluster);
-  const others = (await survey(cluster)).filter(({ id }) => id !== owner.id);
+  const others = (await readMasters(cluster)).filter(({ id }) => id !== owner.id);
   for (const slot of slots) {
     await setSlot(owner, slot, 'NODE', owner.id);
     await Promise.all(others.map((other) => setSlot(other, slot, 'NODE', owner.id)));

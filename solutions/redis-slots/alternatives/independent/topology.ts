@@ -15,7 +15,7 @@ export interface Master extends Member {
   readonly members: readonly Member[];
 }
 
-export async function survey(cluster: RedisCluster): Promise<Master[]> {
+export async function readMasters(cluster: RedisCluster): Promise<Master[]> {
   const masters = await Promise.all(
     cluster.nodes.map(async (node) => {
       if (!(await node.isRunning())) return [];
@@ -30,14 +30,14 @@ export function ownerOf<T extends Member>(members: readonly T[], slot: number): 
   return members.find(({ slots }) => slots.includes(slot));
 }
 
-/** Waits until all running nodes agree on `aspectOf` for every member. */
+/** Waits until all running nodes agree on `fieldOf` for every member. */
 export async function untilAgreed(
   cluster: RedisCluster,
   what: string,
-  aspectOf: (member: Member) => unknown,
+  fieldOf: (member: Member) => unknown,
 ): Promise<void> {
   const digestOf = ({ members }: Master) =>
-    String(members.map((member) => `${member.id} ${aspectOf(member)}`).sort());
-  const isAgreed = async () => new Set((await survey(cluster)).map(digestOf)).size === 1;
+    String(members.map((member) => `${member.id} ${fieldOf(member)}`).sort());
+  const isAgreed = async () => new Set((await readMasters(cluster)).map(digestOf)).size === 1;
   await until(`all nodes agree on ${what}`, isAgreed, GOSSIP_POLLING);
 }

@@ -9,7 +9,7 @@ import type {
   View,
 } from '../../contract.ts';
 import { VIEW_SERVICE } from '../../contract.ts';
-import { unlessTimeout } from './rpc.ts';
+import { ignoreTimeout } from './rpc.ts';
 
 /** How long a client looks for a primary before it says that there is none. */
 const RETRY_FOR_MS = 2500;
@@ -33,7 +33,7 @@ export default class Client implements ClientLike {
     while (performance.now() < deadlineMs) {
       const view = await this.#currentView();
       if (view) {
-        const reply = await unlessTimeout(
+        const reply = await ignoreTimeout(
           this.#node.call(view.primary, 'put', { key, value }, { timeoutMs: PUT_TIMEOUT_MS }),
         );
         if (reply?.ok) return this.#observe(reply);
@@ -52,7 +52,7 @@ export default class Client implements ClientLike {
     while (performance.now() < deadlineMs) {
       const view = await this.#currentView();
       if (view) {
-        const reply = await unlessTimeout(
+        const reply = await ignoreTimeout(
           this.#node.call(view.primary, 'get', { key }, { timeoutMs: READ_TIMEOUT_MS }),
         );
         if (reply?.ok) return this.#observe(reply);
@@ -66,7 +66,7 @@ export default class Client implements ClientLike {
   /** @see ClientLike.read */
   async read(key: string, replica: NodeId): Promise<ReadResult> {
     const version = this.#seenVersion;
-    const reply = await unlessTimeout(
+    const reply = await ignoreTimeout(
       this.#node.call(replica, 'read', { key, version }, { timeoutMs: READ_TIMEOUT_MS }),
     );
     if (!reply) return { ok: false, error: 'unavailable' };
@@ -81,7 +81,7 @@ export default class Client implements ClientLike {
 
   async #currentView(): Promise<View | undefined> {
     if (this.#view) return this.#view;
-    const view = await unlessTimeout(
+    const view = await ignoreTimeout(
       this.#node.call(VIEW_SERVICE, 'view', { epoch: 0 }, { timeoutMs: VIEW_TIMEOUT_MS }),
     );
     if (view) this.#view = view;

@@ -14,7 +14,7 @@ import { Condition } from './condition.ts';
 import { Follower } from './follower.ts';
 import { ReplicaLog } from './log.ts';
 import { Primary } from './primary.ts';
-import { unlessTimeout } from './rpc.ts';
+import { ignoreTimeout } from './rpc.ts';
 
 /** The view service replaces a primary that has not asked for 400 ms. */
 const VIEW_POLL_INTERVAL_MS = 50;
@@ -90,12 +90,12 @@ export default class Replica implements ReplicaLike {
 
   async #pollView(): Promise<void> {
     const epoch = this.#servingEpoch;
-    const view = await unlessTimeout(this.#node.call(VIEW_SERVICE, 'view', { epoch }));
+    const view = await ignoreTimeout(this.#node.call(VIEW_SERVICE, 'view', { epoch }));
     if (!view) return;
     if (this.#primary?.epoch === view.epoch) this.#primary.setMode(view.mode);
     if (view.epoch <= this.#handledEpoch) return;
     this.#handledEpoch = view.epoch;
-    this.#yieldTo(view.epoch);
+    this.#stepDownIfStale(view.epoch);
     if (view.primary !== this.#node.id || view.epoch < this.#log.promisedEpoch) return;
     this.#servingEpoch = view.epoch;
     this.#primary = new Primary(this.#node, this.#log, view);
@@ -123,12 +123,12 @@ export default class Replica implements ReplicaLike {
   }
 
   #promise(epoch: Epoch): void {
-    this.#yieldTo(epoch);
+    this.#stepDownIfStale(epoch);
     this.#log.promise(epoch);
   }
 
   /** Steps down if this replica is the primary of an earlier epoch. */
-  #yieldTo(epoch: Epoch): void {
+  #stepDownIfStale(epoch: Epoch): void {
     if (!this.#primary || this.#primary.epoch >= epoch) return;
     this.#primary.stepDown();
     this.#primary = undefined;

@@ -4,7 +4,7 @@ import type { AppendReply, Epoch, LogIndex, LogPosition, ReplicaContext } from '
 import type { Condition } from './condition.ts';
 import type { ReplicaLog } from './log.ts';
 import { type AppendRequest, type InstallRequest, splitBySize } from './messages.ts';
-import { unlessTimeout } from './rpc.ts';
+import { ignoreTimeout } from './rpc.ts';
 
 const HEARTBEAT_INTERVAL_MS = 50;
 const RESEND_AFTER_MS = 100;
@@ -151,11 +151,11 @@ export class Replicator {
 
   #callAppend(request: AppendRequest): Promise<AppendReply | undefined> {
     const timeoutMs = REPLY_TIMEOUT_MS;
-    return unlessTimeout(this.#node.call(this.#follower, 'append', request, { timeoutMs }));
+    return ignoreTimeout(this.#node.call(this.#follower, 'append', request, { timeoutMs }));
   }
 
   #callInstall(request: InstallRequest): Promise<AppendReply | undefined> {
     const timeoutMs = REPLY_TIMEOUT_MS;
-    return unlessTimeout(this.#node.call(this.#follower, 'install', request, { timeoutMs }));
+    return ignoreTimeout(this.#node.call(this.#follower, 'install', request, { timeoutMs }));
   }
 }

@@ -2,7 +2,7 @@
 import { RpcError } from 'faultlab/node';
 
 /** The reply, or `undefined` if the call timed out and its outcome is unknown. */
-export async function unlessTimeout<Reply>(call: Promise<Reply>): Promise<Reply | undefined> {
+export async function ignoreTimeout<Reply>(call: Promise<Reply>): Promise<Reply | undefined> {
   try {
     return await call;
   } catch (error) {

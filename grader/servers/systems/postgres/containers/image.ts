@@ -5,11 +5,11 @@ import {
   requireImage,
 } from '../../../harness/containers/docker.ts';
 import {
-  claimFolder,
+  createClusterFolder,
   markHasContainers,
   removeFolder,
 } from '../../../harness/machines/registry.ts';
-import { within } from '../../../wait.ts';
+import { withDeadline } from '../../../wait.ts';
 import { checkVersion, TOOL_CAPABILITIES } from '../binaries.ts';
 import { RestartablePostgres } from './container.ts';
 import { findHostRoute, type HostRoute } from './host-route.ts';
@@ -57,12 +57,16 @@ export async function inspectPostgresImage(): Promise<PostgresImage> {
 }
 
 async function runInImage(image: string, script: string): Promise<string> {
-  const clusterFolder = claimFolder();
+  const clusterFolder = createClusterFolder();
   markHasContainers(clusterFolder);
   try {
     const container = await new RestartablePostgres({ image, clusterFolder }).start();
     const running = container.exec(['sh', '-c', script]);
-    const { output } = await within(`${image} to show its programs`, INSPECT_TIMEOUT_MS, running);
+    const { output } = await withDeadline(
+      `${image} to show its programs`,
+      INSPECT_TIMEOUT_MS,
+      running,
+    );
     await container.stop();
     return output;
   } finally {

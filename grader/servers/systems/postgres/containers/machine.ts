@@ -14,7 +14,7 @@ import {
   resolveArgumentPaths,
   resolveInScope,
 } from '../../../harness/machines/path-scope.ts';
-import { InfrastructureError, within } from '../../../wait.ts';
+import { InfrastructureError, withDeadline } from '../../../wait.ts';
 import { pathArguments } from '../binaries.ts';
 import { ARCHIVE_DIR, DATA_DIR, HOME, LOG_FILE, LOOPBACK } from './container.ts';
 
@@ -67,7 +67,7 @@ export abstract class ContainerMachine implements Machine {
     if (!/^[\w-]+$/.test(program) || (await this.shell(`command -v ${program}`)).exitCode !== 0) {
       throw new ProgramNotFoundError(`there is no program "${program}" on ${this.name}`);
     }
-    return within(`${program} on ${this.name}`, withinMs, this.#exec([program, ...args]));
+    return withDeadline(`${program} on ${this.name}`, withinMs, this.#exec([program, ...args]));
   }
 
   async #exec(command: string[]): Promise<ToolResult> {

@@ -9,7 +9,7 @@ import type {
 } from '../../../harness/machines/machine.ts';
 import { allocatePorts } from '../../../harness/machines/ports.ts';
 import {
-  claimFolder,
+  createClusterFolder,
   markHasContainers,
   removeFolder,
   SHARED_FOLDER,
@@ -27,7 +27,7 @@ export async function createRestartableMachines(
   image: PostgresImage,
   { names, diskMb }: MachineGroupSpec,
 ): Promise<MachineGroup> {
-  const folder = claimFolder();
+  const folder = createClusterFolder();
   markHasContainers(folder);
   const shared = join(folder, 'shared');
   mkdirSync(shared);

@@ -1,7 +1,7 @@
 /** Reuse of stock containers between runs. Skipped without Docker and a PostgreSQL image. */
 import { expect, onTestFinished, test } from 'vitest';
 import { openBackend } from '../../../backend.ts';
-import type { Backend } from '../../../harness/machines/machine.ts';
+import type { MachineBackend } from '../../../harness/machines/machine.ts';
 import { PgServers } from '../cluster.ts';
 import type { PgServer } from '../server.ts';
 
@@ -11,9 +11,9 @@ const backend = await openBackend('postgres', 'containers').catch(({ message }: 
 
 test('sqlOnly cannot be combined with standbys or settings', async () => {
   for (const spec of [{ nodes: 2 }, { nodes: 1, settings: { fsync: 'on' } }]) {
-    await expect(PgServers.create({} as Backend, { ...spec, sqlOnly: true })).rejects.toThrow(
-      'sqlOnly needs nodes: 1 and no other option',
-    );
+    await expect(
+      PgServers.create({} as MachineBackend, { ...spec, sqlOnly: true }),
+    ).rejects.toThrow('sqlOnly needs nodes: 1 and no other option');
   }
 });
 

@@ -6,11 +6,11 @@ import type { StartedPostgreSqlContainer } from '@testcontainers/postgresql';
 import { ServerError } from '../../../common.ts';
 import type { MachineGroup } from '../../../harness/machines/machine.ts';
 import {
-  claimFolder,
+  createClusterFolder,
   markHasContainers,
   removeFolder,
 } from '../../../harness/machines/registry.ts';
-import { within } from '../../../wait.ts';
+import { withDeadline } from '../../../wait.ts';
 import type { SqlOnlyPool } from '../cluster.ts';
 import { openSqlSession } from '../sql.ts';
 import { ARCHIVE_DIR, LOG_FILE, STOCK_DATABASE, startStockPostgres } from './container.ts';
@@ -42,10 +42,10 @@ export class SnapshotPool implements SqlOnlyPool {
 
   async acquire(): Promise<MachineGroup> {
     const machine = this.#idle.pop() ?? (await this.#startMachine());
-    const folder = claimFolder();
+    const folder = createClusterFolder();
     const destroy = async () => {
       removeFolder(folder);
-      const isReusable = await within('a reset', RESET_TIMEOUT_MS, machine.reset()).catch(
+      const isReusable = await withDeadline('a reset', RESET_TIMEOUT_MS, machine.reset()).catch(
         () => false,
       );
       if (isReusable) this.#idle.push(machine);
@@ -56,7 +56,7 @@ export class SnapshotPool implements SqlOnlyPool {
   }
 
   async #startMachine(): Promise<StockMachine> {
-    this.#folder ??= claimFolder();
+    this.#folder ??= createClusterFolder();
     markHasContainers(this.#folder);
     const spec = { image: this.#image.name, clusterFolder: this.#folder };
     const machine = new StockMachine(await startStockPostgres(spec));

@@ -40,12 +40,12 @@ export function callAndWait(cluster: Cluster, node: NodeId, kind: Kind, key: str
     ruleId: 'answers',
     rule: 'Each operation resolves within 2 s (handout, The contract)',
     evidence: `${kind} ${key} at ${node} has not resolved`,
-    picture: lastCallsOf(cluster, node),
+    diagram: lastCallsOf(cluster, node),
   });
 }
 
 export function putAndGetAll(cluster: Cluster, key: string): void {
-  callAndWait(cluster, cluster.draw.pick(cluster.nodes), 'put', key);
+  callAndWait(cluster, cluster.rng.pick(cluster.nodes), 'put', key);
   for (const node of cluster.nodes) callAndWait(cluster, node, 'get', key);
 }
 

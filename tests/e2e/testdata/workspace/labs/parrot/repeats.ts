@@ -7,7 +7,7 @@ export const repeats = (id: string, text: string, points: number): Scenario => (
   points,
   nodes: 1,
   seeds: { test: 1, grade: 1 },
-  lookAt: 'what does repeat return?',
+  hint: 'what does repeat return?',
   run(cluster) {
     cluster.run(1);
     const answer = cluster.invoke(caseOf(cluster, cluster.nodes), 'repeat', text);

@@ -6,15 +6,19 @@
 import type { Invariant, InvariantContext, NodeId } from 'faultlab';
 import { formatSeconds } from '../../../kit/format.ts';
 import type { LogIndex, RaftState, Term } from '../../contract.ts';
+import {
+  type AcknowledgedState,
+  acknowledgedStateOf,
+  clearAcknowledgedState,
+} from '../acknowledged-state.ts';
 import { formatPosition, isCustomRpc, isLeaderMessage, lastPositionOf } from '../messages.ts';
-import { forgetPromises, type NodePromises, promisesOf } from '../promises.ts';
 import { receivedStateOf } from '../received-state.ts';
 import type { RaftContract } from '../types.ts';
 
 interface CheckedNode {
   readonly node: NodeId;
   readonly state: RaftState;
-  readonly promises: NodePromises;
+  readonly acknowledged: AcknowledgedState;
 }
 
 /** Without `hasDisk`, a crash releases a node from its promises. */
@@ -30,26 +34,26 @@ export function acknowledgedStatePersists({
   return {
     name: 'promises are kept',
     onCrash(node, context) {
-      if (!hasDisk) return forgetPromises(context, node);
-      promisesOf(context, node).recordCrash(context.nowMs);
+      if (!hasDisk) return clearAcknowledgedState(context, node);
+      acknowledgedStateOf(context, node).recordCrash(context.nowMs);
       recoveringNodes.add(node);
     },
     onDeliver(m, context) {
       if (!isLeaderMessage(m)) return;
-      const promises = promisesOf(context, m.to);
-      promises.newestLeaderTerm = Math.max(promises.newestLeaderTerm, m.body.term);
+      const acknowledged = acknowledgedStateOf(context, m.to);
+      acknowledged.newestLeaderTerm = Math.max(acknowledged.newestLeaderTerm, m.body.term);
     },
     onSend(m, context) {
       if (isCustomRpc(m)) return;
-      promisesOf(context, m.from).recordSend(m, context.nowMs);
+      acknowledgedStateOf(context, m.from).recordSend(m, context.nowMs);
       if (!isLeaderMessage(m)) return;
       const { term } = m.body;
       lastSentIndex.set(term, Math.max(lastSentIndex.get(term) ?? 0, lastPositionOf(m.body).index));
     },
     onState(node, state, context) {
-      const promises = promisesOf(context, node);
-      if (state === undefined || !promises.hasRecovered) return;
-      const checkedNode = { node, state, promises };
+      const acknowledged = acknowledgedStateOf(context, node);
+      if (state === undefined || !acknowledged.hasRecovered) return;
+      const checkedNode = { node, state, acknowledged };
       if (recoveringNodes.delete(node)) expectRecovered(checkedNode, context);
       expectVoteKept(checkedNode, context);
       expectEntryKept(checkedNode, context);
@@ -58,8 +62,11 @@ export function acknowledgedStatePersists({
   };
 }
 
-function expectRecovered({ node, state, promises }: CheckedNode, context: InvariantContext): void {
-  const { term, storedEntry, crashedAtMs = 0 } = promises;
+function expectRecovered(
+  { node, state, acknowledged }: CheckedNode,
+  context: InvariantContext,
+): void {
+  const { term, storedEntry, crashedAtMs = 0 } = acknowledged;
   const crashText = `it crashed at ${formatSeconds(crashedAtMs)}, and at ${formatSeconds(context.nowMs)}`;
   if (state.term < term.value)
     context.fail({
@@ -67,7 +74,7 @@ function expectRecovered({ node, state, promises }: CheckedNode, context: Invari
       ruleId: 'term-monotonic',
       rule: 'Terms only grow (Raft §5.1): currentTerm increases monotonically, on stable storage',
       evidence: `${node} had sent term ${term.value} at ${formatSeconds(term.atMs)}; ${crashText} it is in term ${state.term}`,
-      lookAt: 'where is currentTerm after a crash? (Figure 2, persistent state)',
+      hint: 'where is currentTerm after a crash? (Figure 2, persistent state)',
     });
   if (storedEntry !== undefined && state.lastLogIndex < storedEntry.index)
     context.fail({
@@ -75,12 +82,15 @@ function expectRecovered({ node, state, promises }: CheckedNode, context: Invari
       ruleId: 'durability',
       rule: 'Durability: what a node has confirmed is there after any crash (Raft Figure 2, persistent state)',
       evidence: `${node} confirmed ${formatPosition(storedEntry)} at ${formatSeconds(storedEntry.atMs)}; ${crashText} its log ends at ${state.lastLogIndex}`,
-      lookAt: 'which file held this entry when the reply left, and does start read that file?',
+      hint: 'which file held this entry when the reply left, and does start read that file?',
     });
 }
 
-function expectVoteKept({ node, state, promises }: CheckedNode, context: InvariantContext): void {
-  const { vote, crashedAtMs = -1 } = promises;
+function expectVoteKept(
+  { node, state, acknowledged }: CheckedNode,
+  context: InvariantContext,
+): void {
+  const { vote, crashedAtMs = -1 } = acknowledged;
   if (vote?.term !== state.term || state.votedFor !== null) return;
   const hasCrashed = crashedAtMs >= vote.atMs;
   context.fail({
@@ -88,15 +98,18 @@ function expectVoteKept({ node, state, promises }: CheckedNode, context: Invaria
     ruleId: 'vote-forgotten',
     rule: 'A vote is remembered for the whole of its term (Raft Figure 2, persistent state)',
     evidence: `${node} had voted for ${vote.candidate} in term ${vote.term} by ${formatSeconds(vote.atMs)}; at ${formatSeconds(context.nowMs)}${hasCrashed ? ', after a crash,' : ''} it is in that term and has voted for nobody`,
-    lookAt: hasCrashed
+    hint: hasCrashed
       ? 'where is votedFor after a crash, and is it in every file that is written anew?'
       : 'which code clears votedFor, though the term has not grown?',
   });
 }
 
 /** A confirmed entry stays through restarts, and a committed one through later terms too. */
-function expectEntryKept({ node, state, promises }: CheckedNode, context: InvariantContext): void {
-  const { storedEntry, vote } = promises;
+function expectEntryKept(
+  { node, state, acknowledged }: CheckedNode,
+  context: InvariantContext,
+): void {
+  const { storedEntry, vote } = acknowledged;
   if (storedEntry === undefined || state.lastLogIndex >= storedEntry.index) return;
   // A leader may send an entry before its own log has it.
   if (vote?.candidate === node || receivedStateOf(context).hasCustomRpcs) return;
@@ -105,18 +118,18 @@ function expectEntryKept({ node, state, promises }: CheckedNode, context: Invari
     ruleId: 'confirmed-entry-gone',
     rule: 'A follower deletes only entries that conflict with those of its leader (Raft Figure 2, AppendEntries, 3)',
     evidence: `${node} confirmed ${formatPosition(storedEntry)} at ${formatSeconds(storedEntry.atMs)}, and no leader has replaced it; at ${formatSeconds(context.nowMs)} its log ends at ${state.lastLogIndex}`,
-    lookAt: 'what has just cut the log, and what did it conflict with?',
+    hint: 'what has just cut the log, and what did it conflict with?',
   });
 }
 
 /** Terms never decrease along a log, so no old entries may follow those of the current leader. */
 function expectNoStaleSuffix(
-  { node, state, promises }: CheckedNode,
+  { node, state, acknowledged }: CheckedNode,
   lastSentIndex: LogIndex,
   context: InvariantContext,
 ): void {
   if (state.lastLogIndex <= lastSentIndex || state.role !== 'follower') return;
-  const { storedEntry, vote } = promises;
+  const { storedEntry, vote } = acknowledged;
   const hasLed = vote?.term === state.term && vote.candidate === node;
   if (storedEntry?.term !== state.term || storedEntry.index === 0 || hasLed) return;
   if (receivedStateOf(context).hasCustomRpcs) return;
@@ -125,7 +138,6 @@ function expectNoStaleSuffix(
     ruleId: 'replaced-entries-kept',
     rule: 'An entry that conflicts is deleted with all that follow it (Raft Figure 2, AppendEntries, 3; Figure 13, 7)',
     evidence: `${node} has confirmed an entry of term ${state.term}, whose leader has sent none beyond index ${lastSentIndex}; at ${formatSeconds(context.nowMs)} its log ends at ${state.lastLogIndex}`,
-    lookAt:
-      'where are the entries at the end of this log from: before a snapshot, or from its files?',
+    hint: 'where are the entries at the end of this log from: before a snapshot, or from its files?',
   });
 }

@@ -33,7 +33,7 @@ const isGrowOnly = (operations: History<CounterInput, CounterOutput>) =>
  */
 const READS_CHECKED_MAX = 32;
 
-export function growingCounterLookAhead(
+export function growOnlyCounterLookAhead(
   operations: History<CounterInput, CounterOutput>,
 ): LookAhead<number> | undefined {
   if (!isGrowOnly(operations)) return undefined;
@@ -55,7 +55,7 @@ export function growingCounterLookAhead(
 /** The wider beam is tried only if the narrow one finds no order. */
 const BEAM_WIDTHS = [8, 256];
 
-export function growingCounter(
+export function growOnlyCounter(
   model: Model<number, CounterInput, CounterOutput>,
 ): DirectMethod<CounterInput, CounterOutput> {
   const { initial } = model;

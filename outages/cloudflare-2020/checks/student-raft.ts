@@ -61,7 +61,7 @@ export class StudentRaft {
       ruleId: 'own-raft',
       rule: `Your own Raft commits ${COMMITTED_PERCENT} % of what it is given, ${condition} (handout, The contract)`,
       evidence: `from ${formatSeconds(fromMs)} to ${formatSeconds(this.#cluster.nowMs)} it was ${percent.toFixed(0)} %; ${states.join(', ')}`,
-      lookAt: 'what have you built in part E of the Raft lab that was missing here?',
+      hint: 'what have you built in part E of the Raft lab that was missing here?',
     });
   }
 

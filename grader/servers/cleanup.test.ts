@@ -10,7 +10,7 @@ import { openBackend } from './backend.ts';
 import type { BackendKind } from './harness/machines/machine.ts';
 import { listProcesses } from './harness/machines/process-tree.ts';
 import { CLUSTER_LABEL, clusterFolders } from './harness/machines/registry.ts';
-import { listSegments, type Segment } from './harness/machines/shared-memory.ts';
+import { listSegments, type SharedMemorySegment } from './harness/machines/shared-memory.ts';
 import type { SystemName } from './systems.ts';
 import { waitFor } from './wait.ts';
 
@@ -69,7 +69,7 @@ test.skipIf(await skipReason('local')).each(SIGNALS)(
       existsSync(join(folder, 'n2', 'data', 'postmaster.pid')),
     );
     const pids = processesUsing(folder).map(({ pid }) => pid);
-    const isFromCluster = ({ creator }: Segment) => pids.includes(creator);
+    const isFromCluster = ({ creator }: SharedMemorySegment) => pids.includes(creator);
     expect(pids.length).toBeGreaterThan(0);
     expect(listSegments().filter(isFromCluster).length).toBeGreaterThan(0);
     child.kill(name);

@@ -53,7 +53,7 @@ function checksFor(
         ruleId: 'one-mistake-only',
         rule: 'A mistake breaks the one rule that it is about, and no other (contract)',
         evidence: 'a step is neither right nor this mistake',
-        lookAt: 'which condition is missing in the last step? May its nodes be one and the same?',
+        hint: 'which condition is missing in the last step? May its nodes be one and the same?',
       }),
     ),
     {
@@ -63,13 +63,13 @@ function checksFor(
       ruleId: 'mistake-does-harm',
       rule: 'A mistake can happen wherever its description allows it (contract)',
       evidence: EVIDENCE_BY_CLAIM[enabledClaim],
-      lookAt: 'does your action have a condition that the table of part D does not name?',
+      hint: 'does your action have a condition that the table of part D does not name?',
     },
   ];
 }
 
 const votesByLength = { Mistake: '"votes-by-length"', MaxTerm: '3' };
-const alwaysCuts = { Mistake: '"always-cuts"' };
+const alwaysTruncates = { Mistake: '"always-cuts"' };
 
 export const injectedBugs: Part<SpecificationScenario> = {
   id: 'D',
@@ -80,7 +80,7 @@ export const injectedBugs: Part<SpecificationScenario> = {
       id: 'D1',
       title: 'a vote that a restart forgets makes two leaders',
       points: 5,
-      lookAt: 'what does a node come back with if its vote was only in memory?',
+      hint: 'what does a node come back with if its vote was only in memory?',
       checks: checksFor('ElectionSafety', 'CanForgetVote', {
         Mistake: '"forgets-vote"',
         MaxLog: '0',
@@ -90,7 +90,7 @@ export const injectedBugs: Part<SpecificationScenario> = {
       id: 'D2',
       title: 'a vote by the length of the log loses a committed entry',
       points: 5,
-      lookAt: 'can a log of the same length, with an older last term, get a vote?',
+      hint: 'can a log of the same length, with an older last term, get a vote?',
       checks: [
         ...checksFor('LeaderCompleteness', 'CanVoteByLength', { ...votesByLength, MaxLog: '1' }),
         {
@@ -100,7 +100,7 @@ export const injectedBugs: Part<SpecificationScenario> = {
           ruleId: 'mistake-does-harm',
           rule: 'With this mistake, a node votes for any log that is at least as long as its own (contract)',
           evidence: 'yours never votes for a longer log with an older last term',
-          lookAt: 'how does the mistaken vote compare the lengths?',
+          hint: 'how does the mistaken vote compare the lengths?',
         },
       ],
     },
@@ -108,18 +108,18 @@ export const injectedBugs: Part<SpecificationScenario> = {
       id: 'D3',
       title: 'a cut without a conflict loses a committed entry',
       points: 5,
-      lookAt: 'can entry 1 arrive once more at a follower that has entry 2?',
+      hint: 'can entry 1 arrive once more at a follower that has entry 2?',
       checks: [
-        ...checksFor('LeaderCompleteness', 'CanCut', alwaysCuts),
+        ...checksFor('LeaderCompleteness', 'CanCut', alwaysTruncates),
         // Only in the third term does a vote by length differ from a right one.
         {
           claims: ['VotesByLog'],
-          constants: { ...alwaysCuts, MaxTerm: '3', MaxLog: '1' },
+          constants: { ...alwaysTruncates, MaxTerm: '3', MaxLog: '1' },
           expect: 'hold',
           ruleId: 'one-mistake-only',
           rule: 'A mistake breaks the one rule that it is about, and no other (contract)',
           evidence: 'a candidate that is behind gets a vote',
-          lookAt: 'for which values of Mistake does a node vote by length?',
+          hint: 'for which values of Mistake does a node vote by length?',
         },
       ],
     },

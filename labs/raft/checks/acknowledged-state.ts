@@ -20,7 +20,7 @@ export interface StoredEntry extends Position {
   readonly atMs: number;
 }
 
-export class NodePromises {
+export class AcknowledgedState {
   /** The highest term in which it has replied or led, and when it first did. */
   term = { value: 0, atMs: 0 };
   vote: { readonly term: Term; readonly candidate: NodeId; readonly atMs: number } | undefined;
@@ -106,19 +106,22 @@ function committedPositionOf(args: AppendEntriesArgs): Position | undefined {
   return { index, term: entries[index - prevLogIndex - 1]?.term ?? prevLogTerm };
 }
 
-const createPromises = () => new Map<NodeId, NodePromises>();
-const allPromisesOf = (run: Pick<InvariantContext, 'state'>) =>
-  run.state('raft promises', createPromises);
+const createAcknowledgedStates = () => new Map<NodeId, AcknowledgedState>();
+const acknowledgedStatesOf = (run: Pick<InvariantContext, 'state'>) =>
+  run.state('raft promises', createAcknowledgedStates);
 
-export function promisesOf(run: Pick<InvariantContext, 'state'>, node: NodeId): NodePromises {
-  const promisesByNode = allPromisesOf(run);
-  let promises = promisesByNode.get(node);
-  if (promises === undefined) {
-    promises = new NodePromises();
-    promisesByNode.set(node, promises);
+export function acknowledgedStateOf(
+  run: Pick<InvariantContext, 'state'>,
+  node: NodeId,
+): AcknowledgedState {
+  const statesByNode = acknowledgedStatesOf(run);
+  let acknowledged = statesByNode.get(node);
+  if (acknowledged === undefined) {
+    acknowledged = new AcknowledgedState();
+    statesByNode.set(node, acknowledged);
   }
-  return promises;
+  return acknowledged;
 }
 
-export const forgetPromises = (run: Pick<InvariantContext, 'state'>, node: NodeId) =>
-  void allPromisesOf(run).delete(node);
+export const clearAcknowledgedState = (run: Pick<InvariantContext, 'state'>, node: NodeId) =>
+  void acknowledgedStatesOf(run).delete(node);

@@ -8,7 +8,7 @@ const EVIDENCE_BY_CLAIM = {
   CanPropose: 'a leader cannot take a command',
 };
 
-export const givenActionsIn = (constants: Record<string, string>): ModelCheck[] =>
+export const skeletonActionRulesIn = (constants: Record<string, string>): ModelCheck[] =>
   Object.entries(EVIDENCE_BY_CLAIM).map(([claim, evidence]) => ({
     claims: [claim],
     constants,
@@ -16,5 +16,5 @@ export const givenActionsIn = (constants: Record<string, string>): ModelCheck[] 
     ruleId: 'given-actions',
     rule: 'The four given actions can happen wherever the skeleton allows them (contract)',
     evidence,
-    lookAt: 'is the action still in Next, with only the conditions that it had?',
+    hint: 'is the action still in Next, with only the conditions that it had?',
   }));
