@@ -18,8 +18,10 @@ course = beside if beside.is_dir() else pathlib.Path.cwd()
 lab = ["node", str(course / "bin" / "lab.mjs")]
 
 subprocess.run(["npm", "ci", "--omit=dev", "--no-audit", "--no-fund"], cwd=course, check=True)
-script = subprocess.run([*lab, "doctor", "--install-script"], stdout=subprocess.PIPE, check=True).stdout
+script = subprocess.run(
+    [*lab, "doctor", "--install-script"], stdout=subprocess.PIPE, check=True
+).stdout
 if script:
     subprocess.run(["sh"] if os.geteuid() == 0 else ["sudo", "sh"], input=script, check=True)
 reports = ["--report", "classroom50", "--report", "markdown=release-body.md"]
-sys.exit(subprocess.run([*lab, "grade", ".", *reports]).returncode)
+sys.exit(subprocess.run([*lab, "grade", ".", *reports], check=False).returncode)

@@ -11,10 +11,11 @@ import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { afterAll, describe, expect, test } from 'vitest';
 import { course } from '../../grader/lab/catalog.ts';
-import { isOnServers, isSpecification } from '../../grader/lab/lab.ts';
+import { isServerLab, isSpecification } from '../../grader/lab/lab.ts';
 import { labFolder, ROOT } from '../../grader/os/paths.ts';
+import { legend } from '../../labs/paxos/feedback/legend.ts';
 import { executeJob } from './execute.ts';
-import { hashOfPath, systemsUsedBy } from './fingerprint.ts';
+import { bundleLabDefinition, hashOfPath, systemsUsedBy } from './fingerprint.ts';
 import type { Job, JobResult } from './job.ts';
 import { LONG_TAG } from './long-tests.ts';
 import { readPassCache, recordPass } from './pass-cache.ts';
@@ -67,7 +68,7 @@ describe('the plan', () => {
   });
 
   test.each(labs.filter((lab) => !isSpecification(lab)))('covers $slug', (lab) => {
-    const kinds = [isOnServers(lab) ? 'reference' : 'contract', 'variants', 'mutants'];
+    const kinds = [isServerLab(lab) ? 'reference' : 'contract', 'variants', 'mutants'];
     for (const kind of kinds) expect(names).toContain(`${lab.slug}:${kind}`);
     for (const suite of suites.filter(({ name }) => name.startsWith(`${lab.slug}:`)))
       expect(suite.inputs.labs).toEqual([lab.slug]);
@@ -100,6 +101,16 @@ describe('the fingerprint of a lab folder', () => {
       originalHash,
     );
     expect(hashAfterEdit('README.md', (text) => `${text}More.\n`)).toBe(originalHash);
+  });
+
+  test('leaves feedback to the suites that read messages', () => {
+    expect(hashAfterEdit('feedback/legend.ts', (text) => `${text}void 0;\n`)).toBe(originalHash);
+    const legendText = legend[0]?.text ?? '';
+    const hasLegend = (withFeedback: boolean) =>
+      bundleLabDefinition('paxos', { withFeedback }).includes(legendText.slice(0, 20));
+    expect([hasLegend(false), hasLegend(true)]).toEqual([false, true]);
+    const contract = suites.find(({ name }) => name === 'paxos:contract');
+    expect(contract?.inputs.feedbackOf).toEqual(['paxos']);
   });
 });
 
@@ -261,12 +272,10 @@ test.skipIf(process.platform === 'win32')('a retry keeps the log of the failure'
 });
 
 test.skipIf(process.platform === 'win32').each([
-  ['is undecided', ['    ? A1  title'], 'passed'],
-  ['fails a scenario', ['    ? A1  title', '    ✗ B3  title'], 'failed'],
-  ['leaves a cluster', ['    ? A1  title', '✗ no cluster is left behind (c-1)'], 'failed'],
-  ['does not build', ['    runbook.ts: a syntax error'], 'failed'],
-])('an exclusive job is retried only without a verdict: it %s', async (_, lines, expected) => {
-  const command = `echo '✗ lab: the reference scores 55/100, 9 s\n${lines.join('\n')}'; exit 1`;
+  ['is undecided', 3, 'passed'],
+  ['fails', 1, 'failed'],
+])('an exclusive job is retried only without a verdict: it %s', async (_, exitCode, expected) => {
+  const command = `exit ${exitCode}`;
   const options = { cwd: scratch, logFolder: scratch, limitMs: 60_000 };
   const first = await executeJob(jobOf('job', 'exclusive', command), options);
   const results = await retryServerJobs([first], {
@@ -278,15 +287,6 @@ test.skipIf(process.platform === 'win32').each([
     expected === 'passed',
   );
 });
-
-test.skipIf(process.platform === 'win32')(
-  'a test that quotes an undecided scenario has failed',
-  async () => {
-    const job = jobOf('npm test', 'exclusive', 'echo "  ? A1  title"; exit 1');
-    const options = { cwd: scratch, logFolder: scratch, limitMs: 60_000 };
-    expect(await executeJob(job, options)).toMatchObject({ status: 'failed', isUndecided: false });
-  },
-);
 
 describe('the summary', () => {
   test('names each failure and each suite that is still due, and ends with the count', () => {

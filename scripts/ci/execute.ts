@@ -3,6 +3,7 @@ import { closeSync, existsSync, mkdirSync, openSync, readFileSync, renameSync } 
 import { join } from 'node:path';
 import { stripVTControlCharacters } from 'node:util';
 import { execa } from 'execa';
+import { exitCodeOf } from '../../grader/results/report.ts';
 import type { Job, JobResult } from './job.ts';
 
 /** A job that runs this long has hung: the slowest takes less than half of it. */
@@ -30,10 +31,6 @@ function killGroup(pid: number): void {
     // The group has ended by itself.
   }
 }
-
-/** Reads the output of `npm run servers`, which lists scenarios below the score of a program. */
-const isOnlyUndecided = (output: string) =>
-  /^✗.* scores .*\n +\? /m.test(output) && !/^ +✗|^✗(?!.* scores \d+\/\d+)/m.test(output);
 
 /**
  * `lab hunt` exits with 0 even if its time ran out before some scenarios had their turn, and so does
@@ -68,7 +65,7 @@ export async function executeJob(job: Job, options: ExecuteOptions): Promise<Job
     },
     Math.min(limitMs, JOB_TIMEOUT_MS),
   );
-  const { failed, durationMs, shortMessage = '' } = await child;
+  const { failed, exitCode, durationMs, shortMessage = '' } = await child;
   clearTimeout(timer);
   if (pid !== undefined) runningGroups.delete(pid);
   const output = stripVTControlCharacters(readFileSync(logFile, 'utf8')).trimEnd();
@@ -79,7 +76,7 @@ export async function executeJob(job: Job, options: ExecuteOptions): Promise<Job
     status: hasMissedDeadline ? 'out of time' : exitStatus,
     seconds: Math.round(durationMs / 1000),
     outputTail: (output || shortMessage).slice(-TAIL_CHARACTERS),
-    isUndecided: isOnlyUndecided(output),
+    isUndecided: exitCode === exitCodeOf({ verdict: 'undecided' }),
     failedTests: [...new Set(output.match(/(?<=^ FAIL {2}).+/gm))],
   };
 }

@@ -7,15 +7,15 @@ import { createHash } from 'node:crypto';
 import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs';
 import { join, relative } from 'node:path';
 import { buildSync, transformSync } from 'esbuild';
-import { isOnServers, isSimulated, type Lab } from '../../grader/lab/lab.ts';
+import { isServerLab, isSimulated, type Lab } from '../../grader/lab/lab.ts';
 import { loadLab } from '../../grader/lab/load.ts';
 import { labFolder } from '../../grader/os/paths.ts';
 import { ROOT } from '../../grader/os/root.ts';
 import { traceHashOf } from '../verify/trace-hash.ts';
 import type { Suite } from './job.ts';
 
-/** Handouts, snapshots and tests do not affect verdicts. */
-const IGNORED_FILE_PATTERN = /\.(md|txt|snap)$|\.test\.ts$|(^|\/)testdata\//;
+/** Handouts, snapshots, tests and feedback do not affect verdicts. */
+const IGNORED_FILE_PATTERN = /\.(md|txt|snap)$|\.test\.ts$|(^|\/)testdata\/|^feedback\//;
 
 /** The files beside a reference solution that list other programs. */
 const CONTRACT_FILES = ['mutants.ts', 'variants.ts', 'no-ops.ts', 'survivors.ts'];
@@ -44,11 +44,13 @@ function readNormalized(file: string): string {
 }
 
 /** The definition of a lab with all that it imports from `labs/kit` and from other labs. */
-function bundleLabDefinition(slug: string): string {
+export function bundleLabDefinition(slug: string, { withFeedback = false } = {}): string {
   const { outputFiles } = buildSync({
     entryPoints: [join(labFolder(slug), 'lab.ts')],
     bundle: true,
     packages: 'external',
+    external: withFeedback ? [] : [join(labFolder(slug), 'feedback', '*')],
+    absWorkingDir: ROOT,
     format: 'esm',
     minifyWhitespace: true,
     write: false,
@@ -86,9 +88,18 @@ export function systemsUsedBy(system: string): string[] {
 function graderPathsOf(lab: Lab, definition: string): string[] {
   const checkers = checkerPattern().test(definition) ? ['grader/checkers'] : [];
   if (isSimulated(lab)) return checkers;
-  if (!isOnServers(lab)) return ['grader/tla', 'grader/runners/specification'];
+  if (!isServerLab(lab)) return ['grader/tla', 'grader/runners/specification'];
   const systems = systemsUsedBy(lab.on).map((system) => `${SYSTEMS_FOLDER}/${system}`);
-  return [...checkers, ...systems, 'grader/servers/harness', 'grader/runners/servers'];
+  const sharedFiles = ['backend', 'common', 'system', 'wait'].map(
+    (name) => `grader/servers/${name}.ts`,
+  );
+  return [
+    ...checkers,
+    ...systems,
+    ...sharedFiles,
+    'grader/servers/harness',
+    'grader/runners/servers',
+  ];
 }
 
 /** The code that a lab contributes to those that use it: not its scenarios, nor its mutants. */
@@ -108,10 +119,11 @@ export class Fingerprinter {
   readonly #hashByLab = new Map<string, Promise<string>>();
 
   async compute({ command, inputs }: Suite): Promise<string> {
-    const { labs = [], paths = [], exactFiles = [] } = inputs;
+    const { labs = [], feedbackOf = [], paths = [], exactFiles = [] } = inputs;
     const parts = [command, ...paths.map((path) => this.#hashPath(path))];
     for (const file of exactFiles) parts.push(file, this.#hashBytes(file));
     for (const slug of labs) parts.push(await this.#hashLab(slug));
+    for (const slug of feedbackOf) parts.push(bundleLabDefinition(slug, { withFeedback: true }));
     return hashOf(parts);
   }
 

@@ -30,6 +30,8 @@ export interface SuiteInputs {
    * runs on.
    */
   readonly labs?: readonly string[];
+  /** Labs whose `feedback/` counts, too. It changes their messages, but never a verdict. */
+  readonly feedbackOf?: readonly string[];
   /** Files and folders, from the root of the repository. */
   readonly paths?: readonly string[];
   /** Files of which every byte counts, comments included. */

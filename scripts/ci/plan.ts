@@ -2,7 +2,7 @@
 import { existsSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import {
-  isOnServers,
+  isServerLab,
   isSimulated,
   isSpecification,
   type Lab,
@@ -56,6 +56,12 @@ function alternativeJobs({ slug }: Lab): Job[] {
   }));
 }
 
+/** The servers of `postgres-lag` restart; `postgres-isolation` restores snapshots of one container. */
+const POSTGRES_IN_CONTAINERS = [
+  'FAULTLAB_BACKEND=containers bash scripts/verify/backends.sh with-images',
+  npmCommand('servers', '--lab postgres-lag,postgres-isolation --only reference --seeds 1'),
+].join(' ');
+
 /** What every run checks, whatever has changed. */
 export function alwaysRunJobs(labs: readonly Lab[]): Job[] {
   const cpuJob = (name: string, command: string): Job => ({ name, command, lane: 'cpu' });
@@ -76,41 +82,51 @@ export function alwaysRunJobs(labs: readonly Lab[]): Job[] {
       'editor tests',
       'npx vitest run --no-isolate --dir labs && npx vitest run --no-isolate --dir outages',
     ),
-    ...labs.filter(isOnServers).map((lab): Job => {
+    { name: 'containers', command: POSTGRES_IN_CONTAINERS, lane: 'servers' },
+    ...labs.filter(isServerLab).map((lab): Job => {
       const scenario = isFromMaven(lab) ? ` --scenario ${lab.parts[0]?.scenarios[0]?.id}` : '';
       return {
         name: `${lab.slug}:reference`,
-        command: localServersCommand(lab, `--only reference${scenario}`),
+        command: localServersCommand(lab, `--only reference --seeds 1${scenario}`),
         lane: laneOf(lab),
       };
     }),
-    { name: 'containers', command: 'bash scripts/verify/backends.sh containers', lane: 'servers' },
   ];
 }
 
-const SIMULATOR_PATHS = ['sim', 'realm', 'cluster', 'trace', 'bundler', 'runners/simulation'].map(
-  (layer) => `grader/${layer}`,
-);
+const SIMULATOR_PATHS = [
+  'sim',
+  'realm',
+  'cluster',
+  'swarm',
+  'trace',
+  'bundler',
+  'runners/simulation',
+].map((layer) => `grader/${layer}`);
 
 /** The deep suites, in the order in which they run: the most informative first. */
 export function deepSuites(labs: readonly Lab[]): Suite[] {
-  const [simulatedLabs, serverLabs] = [labs.filter(isSimulated), labs.filter(isOnServers)];
+  const [simulatedLabs, serverLabs] = [labs.filter(isSimulated), labs.filter(isServerLab)];
   const serverSuite =
     (name: string, checks: string) =>
     (lab: ServerLab): Suite => ({
       name: `${lab.slug}:${name}`,
       command: localServersCommand(lab, `--only ${checks}`),
       lane: laneOf(lab),
-      inputs: { labs: [lab.slug], paths: ['scripts/verify/servers.ts', 'scripts/verify/no-op.ts'] },
+      inputs: {
+        labs: [lab.slug],
+        feedbackOf: [lab.slug],
+        paths: ['scripts/verify/servers.ts', 'scripts/verify/no-op.ts'],
+      },
     });
+  const serverMutantSuites = serverLabs.map(serverSuite('mutants', 'skeleton,no-op,mutants'));
   return [
+    // A run has time for only some exclusive suites, and only these catch a scenario that is too lenient.
+    ...serverMutantSuites.filter(({ lane }) => lane === 'exclusive'),
     ...longTestSuites(labs),
     ...simulatedLabs.map(contractSuite),
     ...simulatedLabs.map(soundnessSuite),
-    // For labs not from Maven, the always-run jobs already cover the whole reference.
-    ...serverLabs.map((lab) =>
-      serverSuite('variants', isFromMaven(lab) ? 'reference,variants' : 'variants')(lab),
-    ),
+    ...serverLabs.map(serverSuite('variants', 'reference,variants')),
     ...serverLabs.filter((lab) => existsSync(join(ROOT, strictSolutionOf(lab)))).map(strictSuite),
     ...simulatedLabs.filter(({ hunts }) => hunts !== undefined).map(huntSuite),
     ...simulatedLabs.map(mutantSuite),
@@ -118,7 +134,7 @@ export function deepSuites(labs: readonly Lab[]): Suite[] {
     ...simulatedLabs
       .filter((lab) => existsSync(join(ROOT, survivorsFileOf(lab))))
       .map(mutationSuite),
-    ...serverLabs.map(serverSuite('mutants', 'skeleton,no-op,mutants')),
+    ...serverMutantSuites.filter(({ lane }) => lane !== 'exclusive'),
     ...backendSuites(serverLabs),
     ...graderSuites(),
   ];
@@ -162,6 +178,7 @@ function contractSuite(lab: Lab): Suite {
     lane: 'cpu',
     inputs: {
       labs: [lab.slug],
+      feedbackOf: [lab.slug],
       paths: [...labFiles, ...tests, ...reportingPaths, ...SIMULATOR_PATHS],
     },
   };
@@ -217,7 +234,10 @@ function mutantSuite({ slug }: Lab): Suite {
     name: `${slug}:mutants`,
     command: npmCommand('mutants', `--lab ${slug} --kills`),
     lane: 'cpu',
-    inputs: { labs: [slug], paths: ['scripts/verify/kill-matrix.ts'] },
+    inputs: {
+      labs: [slug],
+      paths: ['scripts/verify/kill-matrix.ts', `solutions/${slug}/kill-matrix.txt`],
+    },
   };
 }
 
@@ -256,6 +276,7 @@ function languageSuites(): Suite[] {
     inputs: { labs: [slug], paths },
   });
   return [
+    suite('vet'),
     suite('go'),
     suite('go-mutants'),
     suite('python'),
@@ -274,9 +295,14 @@ function backendSuites(labs: readonly ServerLab[]): Suite[] {
       : 'servers',
     inputs: { labs: slugs, paths: [script] },
   });
-  const postgresSlugs = labs.filter(({ on }) => on === 'postgres').map(({ slug }) => slug);
+  const onNewestPostgres = ({ slug }: ServerLab): Suite => ({
+    ...suite('newest-postgres', [slug]),
+    name: `${slug}:newest-postgres`,
+    command: `bash ${script} newest-postgres ${slug}`,
+  });
   return [
-    suite('newest-postgres', postgresSlugs),
+    ...labs.filter(({ on }) => on === 'postgres').map(onNewestPostgres),
+    suite('containers', ['postgres-lag', 'postgres-isolation', 'etcd-quorum', 'redis-sentinel']),
     suite('embedded', ['postgres-lag']),
     suite('valkey', ['redis-slots', 'redis-sentinel']),
     suite('newest-kafka', ['kafka-once']),
@@ -308,7 +334,13 @@ function graderSuites(): Suite[] {
       paths: [...SIMULATOR_PATHS, determinism],
     }),
     suite('fuzz', npmCommand('fuzz'), {
-      paths: ['grader/checkers', 'grader/testing/histories', 'grader/course', 'grader/text'],
+      paths: [
+        'grader/checkers',
+        'grader/testing/histories',
+        'grader/course',
+        'grader/text',
+        'scripts/verify/fuzz.ts',
+      ],
     }),
     suite('tla', npmCommand('ts', 'scripts/verify/tla-generated.ts --count 10000'), {
       paths: ['grader/tla', 'scripts/verify/tla-generated.ts'],

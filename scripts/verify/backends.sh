@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Grades reference solutions on backends other than the local programs.
-#   bash scripts/verify/backends.sh containers|newest-postgres|embedded|isolated-node-26|valkey|newest-kafka
+#   bash scripts/verify/backends.sh containers|newest-postgres LAB|embedded|isolated-node-26|valkey|newest-kafka
 #   bash scripts/verify/backends.sh with-images COMMAND…    runs a command that may start containers
 set -euo pipefail
 cd "$(dirname "$0")/../.."
@@ -38,13 +38,12 @@ with-images)
 containers)
   use_images
   export FAULTLAB_BACKEND=containers
-  # The servers of postgres-lag restart; postgres-isolation restores snapshots of one stock container.
   reference --lab postgres-lag,postgres-isolation
   reference --lab etcd-quorum,redis-sentinel --scenario A1
   ;;
 newest-postgres)
   install_newest
-  FAULTLAB_BACKEND=local FAULTLAB_PG_BIN=$newest/bin reference --system postgres
+  FAULTLAB_BACKEND=local FAULTLAB_PG_BIN=$newest/bin reference --lab "${2:?name a lab on PostgreSQL}"
   ;;
 valkey)
   valkey=/var/tmp/faultlab-valkey
@@ -80,7 +79,7 @@ isolated-node-26)
     --lab postgres-failover --isolation course --seeds 1
   ;;
 *)
-  echo 'usage: bash scripts/verify/backends.sh containers|newest-postgres|embedded|isolated-node-26|valkey|newest-kafka' >&2
+  echo 'usage: bash scripts/verify/backends.sh containers|newest-postgres LAB|embedded|isolated-node-26|valkey|newest-kafka' >&2
   exit 2
   ;;
 esac

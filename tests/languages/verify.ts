@@ -113,7 +113,7 @@ const CHECKS: Readonly<Record<string, () => Promise<void>>> = {
       seeds: { count: 4 },
     });
   },
-  async lint() {
+  async vet() {
     for (const moduleOf of [skeleton, goReference, etcdRaft]) {
       const { failed, stderr } = await withTempFolder((folder) => {
         writeModule(moduleOf(), folder);
@@ -121,9 +121,11 @@ const CHECKS: Readonly<Record<string, () => Promise<void>>> = {
       });
       report(!failed, `go vet ${moduleOf.name} ${stderr}`);
     }
-    const ruff = `--quiet --no-cache --line-length 100 ${PYTHON_EXAMPLE}`;
+  },
+  async lint() {
+    const ruff = "--quiet --no-cache --line-length 100 $(git ls-files '*.py')";
     for (const command of [
-      'gofmt -l grader labs solutions tests',
+      "gofmt -l $(git ls-files '*.go')",
       `ruff check ${ruff}`,
       `ruff format --diff ${ruff}`,
     ]) {
