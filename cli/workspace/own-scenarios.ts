@@ -115,7 +115,7 @@ export default defineScenarios([
     title: '${baseScenarioId} also passes when a node is paused for a moment',
     basedOn: '${baseScenarioId}',
     run(cluster) {
-      const node = cluster.draw.pick(cluster.nodes);
+      const node = cluster.rng.pick(cluster.nodes);
       cluster.after(1010, () => cluster.pause(node));
       cluster.after(1060, () => cluster.resume(node));
     },

@@ -57,7 +57,7 @@ export interface InterceptedMessage {
   copy(): InterceptedMessage;
 }
 
-/** Takes the messages that it `shouldIntercept` out of the network, instead of letting them arrive. */
+/** Takes some messages out of the network, instead of letting them arrive. */
 export interface MessageInterceptor {
   shouldIntercept(wire: WireMessage): boolean;
   take(message: InterceptedMessage): void;

@@ -39,7 +39,7 @@ interface ScenarioBase {
    * hint of its own. A lab does not load without it, or its deprecated name.
    */
   readonly hint?: string;
-  /** @deprecated Use `hint`. */
+  /** @deprecated Use `hint`. If both are given, this one counts. */
   // biome-ignore lint/suspicious/noExplicitAny: it was required, so labs that have it read it as a string
   readonly lookAt?: any;
 }

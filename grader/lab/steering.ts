@@ -33,7 +33,7 @@ interface PartScope {
 /** An operation of the workload. It runs through the swarm's `operate`, unless it has `begin`. */
 export interface SteeringOperation<C extends Contract = AnyContract> extends PartScope {
   /**
-   * The kinds of nodes on which the operation can begin. Inside `operate`, `draw.pick` returns the
+   * The kinds of nodes on which the operation can begin. Inside `operate`, `rng.pick` returns the
    * node that the user chose.
    * @default the swarm chooses the node
    */

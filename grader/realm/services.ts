@@ -7,7 +7,7 @@ import type { HostFunctions } from './protocol.ts';
 
 const CALL_TIMEOUT_MS = 1000;
 
-/** Creates the services of a realm. `current` returns the incarnation whose code is running. */
+/** Creates the services of a realm. `currentIncarnation` returns the one whose code is running. */
 export function createServices(host: HostFunctions, currentIncarnation: () => Incarnation) {
   const disk = createDisk((pending, kind, data, size) => {
     const id = currentIncarnation().nextId++;

@@ -5,7 +5,7 @@
 import type { DescribedOperation, Finding } from './report.ts';
 
 export interface DeprecatedHint {
-  /** @deprecated Use `hint`. */
+  /** @deprecated Use `hint`. If both are given, this one counts. */
   readonly lookAt?: string | undefined;
 }
 
@@ -31,7 +31,7 @@ export interface Failure
     /** The time at which things went wrong, where the story ends. @default the time of detection */
     readonly atMs?: number;
   };
-  /** @deprecated Use `diagram`. */
+  /** @deprecated Use `diagram`. If both are given, this one counts. */
   readonly picture?: readonly string[];
 }
 

@@ -43,14 +43,16 @@ function readNormalized(file: string): string {
   return transformSync(text, { loader: 'ts', minifyWhitespace: true }).code;
 }
 
-/** The definition of a lab with all that it imports from `labs/kit` and from other labs. */
+/**
+ * The definition of a lab with all that it imports from `labs/kit` and from other labs. Feedback
+ * that a check or a scenario imports is always part of it.
+ */
 export function bundleLabDefinition(slug: string, { withFeedback = false } = {}): string {
   const { outputFiles } = buildSync({
     entryPoints: [join(labFolder(slug), 'lab.ts')],
     bundle: true,
     packages: 'external',
-    external: withFeedback ? [] : [join(labFolder(slug), 'feedback', '*')],
-    absWorkingDir: ROOT,
+    external: withFeedback ? [] : ['./feedback/*'],
     format: 'esm',
     minifyWhitespace: true,
     write: false,
@@ -90,13 +92,14 @@ function graderPathsOf(lab: Lab, definition: string): string[] {
   if (isSimulated(lab)) return checkers;
   if (!isServerLab(lab)) return ['grader/tla', 'grader/runners/specification'];
   const systems = systemsUsedBy(lab.on).map((system) => `${SYSTEMS_FOLDER}/${system}`);
-  const sharedFiles = ['backend', 'common', 'system', 'wait'].map(
+  const sharedFiles = ['backend', 'common', 'system', 'systems', 'wait'].map(
     (name) => `grader/servers/${name}.ts`,
   );
   return [
     ...checkers,
     ...systems,
     ...sharedFiles,
+    'grader/results/failure.ts',
     'grader/servers/harness',
     'grader/runners/servers',
   ];

@@ -30,7 +30,7 @@ export interface SuiteInputs {
    * runs on.
    */
   readonly labs?: readonly string[];
-  /** Labs whose `feedback/` counts, too. It changes their messages, but never a verdict. */
+  /** Labs for which the feedback that only `lab.ts` imports counts, too. It changes only messages. */
   readonly feedbackOf?: readonly string[];
   /** Files and folders, from the root of the repository. */
   readonly paths?: readonly string[];

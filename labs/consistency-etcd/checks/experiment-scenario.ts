@@ -3,6 +3,7 @@
  * none with linearizable reads.
  */
 import type { Failure, ScenarioContext, ServerScenario } from 'faultlab';
+import { emptyControlFailure } from '../../consistency/checks/control.ts';
 import {
   type ExperimentHistory,
   hasRead,
@@ -12,11 +13,7 @@ import {
 import { NODES, validateExperiment } from '../../consistency/checks/validation.ts';
 import { checkClaim } from '../../consistency/checks/verdict.ts';
 import type { Experiment, Guarantee } from '../../consistency/contract.ts';
-import {
-  emptyControlFailure,
-  malformedExperiment,
-  noViolationFailure,
-} from '../../consistency/feedback/failures.ts';
+import { malformedExperiment, noViolationFailure } from '../../consistency/feedback/failures.ts';
 import { SESSION_POLICIES } from './clients.ts';
 import { runExperiment } from './run-experiment.ts';
 import { EXPERIMENT_SEEDS } from './seeds.ts';

@@ -5,11 +5,8 @@
 
 import type { Scenario } from 'faultlab';
 import type { Experiment } from '../contract.ts';
-import {
-  emptyControlFailure,
-  malformedExperiment,
-  noViolationFailure,
-} from '../feedback/failures.ts';
+import { malformedExperiment, noViolationFailure } from '../feedback/failures.ts';
+import { emptyControlFailure } from './control.ts';
 import { wrapText } from './history.ts';
 import {
   areAllNodesUp,

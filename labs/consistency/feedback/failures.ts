@@ -8,7 +8,6 @@ import {
   type ExperimentHistory,
   formatHistory,
   hasRead,
-  hasWrite,
   isOk,
 } from '../checks/history.ts';
 import { SESSION_GUARANTEES } from '../checks/stores.ts';
@@ -84,26 +83,6 @@ export function noViolationFailure(
     rule: `The history must break "${details.claim}" (handout, The guarantees)`,
     evidence: `${details.experiment} does not convict ${details.store}: ${description}`,
     diagram: formatHistory(history),
-  };
-}
-
-/**
- * Returns a failure unless the control store answered both a read and a write. Without them,
- * passing on the control proves nothing.
- */
-export function emptyControlFailure(
-  history: ExperimentHistory,
-  store: string,
-): Failure | undefined {
-  const okOperations = history.operations.filter(isOk);
-  if (okOperations.some(hasRead) && okOperations.some(hasWrite)) return undefined;
-  return {
-    kind: 'liveness',
-    ruleId: 'empty-control',
-    rule: 'The control answers a write and a read (handout, The contract)',
-    evidence: `the suspect is convicted, but ${store} is acquitted without one ${okOperations.some(hasWrite) ? 'read' : 'write'} that succeeded`,
-    diagram: formatHistory(history),
-    hint: 'would this experiment tell a sound store from one that is switched off?',
   };
 }
 
