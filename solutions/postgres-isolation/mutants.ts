@@ -275,6 +275,25 @@ export default defineMutants([
     ],
   },
   {
+    name: 'sleeps-then-presumes-commit',
+    bug: 'A second after a lost connection, any status but aborted is taken as committed.',
+    killedBy: 'B2',
+    edit: [
+      ...SELECT_INDEPENDENT,
+      {
+        file: 'alternatives/independent/client.ts',
+        find: '    ignoreTransient(error);',
+        replace: `    ignoreTransient(error);
+    if (committingXid !== undefined && error.code === '08006') {
+      await sleep(1000);
+      const [row] = await node.sql('SELECT pg_xact_status($1) AS status', [committingXid]).catch(() => []);
+      if (row === undefined) return 'unknown';
+      return row.status === 'aborted' ? 'aborted' : results;
+    }`,
+      },
+    ],
+  },
+  {
     name: 'admin-shutdown-means-rollback',
     bug: '57P01 is taken as proof of a rollback, even at COMMIT.',
     killedBy: 'B2',

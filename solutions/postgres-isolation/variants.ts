@@ -81,6 +81,26 @@ let kept;`,
     ],
   },
   {
+    name: 'sleeps-then-blocks',
+    what: 'A second after an interrupted commit, a table lock waits for its end, and pg_xact_status resolves it.',
+    edit: [
+      {
+        file: 'client.ts',
+        find: "      await session.query('COMMIT');",
+        replace: `      const [{ xid }] = (await session.query('SELECT pg_current_xact_id() AS xid')).rows;
+      try {
+        await session.query('COMMIT');
+      } catch (error) {
+        if (error.code !== '08006') throw error;
+        await sleep(1000);
+        await cluster.node('n1').sql('BEGIN; LOCK TABLE lists IN SHARE MODE; COMMIT');
+        const [{ status }] = await cluster.node('n1').sql('SELECT pg_xact_status($1) AS status', [xid]);
+        if (status !== 'committed') return status === 'aborted' ? 'aborted' : 'unknown';
+      }`,
+      },
+    ],
+  },
+  {
     name: 'independent',
     what: 'Written from the handout alone. No SERIALIZABLE: shared and exclusive advisory locks in key order at READ COMMITTED, and an interrupted commit is resolved by pg_xact_status.',
     edit: entryFromIndependent('runbook.ts'),

@@ -11,10 +11,14 @@ import {
 
 /** Greater than any other key of the scenario. */
 const FIRST_KEY = 2000;
-/** How long a commit stays in progress for a client that waits for its outcome. */
+/**
+ * How long a commit stays in progress after the client's next request, so that no sleep outwaits
+ * it. The reply is not awaited, because the request may block until the commit ends.
+ */
 const IN_DOUBT_MS = 500;
-/** In one case the commit outlasts most clients' timeouts. */
+/** In one case the commit also outlasts most clients' timeouts, counted from the break. */
 const LONG_IN_DOUBT_MS = 12_000;
+const SLEEP_PATTERN = /^\s*SELECT\s+pg_sleep\w*\([^()]*\)[\s;]*$/i;
 
 /**
  * A commit that creates a list with a key of at least `FIRST_KEY` blocks while the grader locks the
@@ -52,9 +56,13 @@ export async function expectAccurateWhileInDoubt(ctx: ScenarioContext): Promise<
         if (hasReturned) return;
         await sleep(10);
       }
-      breakConnection();
+      const nextRequest = breakConnection();
       const isLong = key === FIRST_KEY && ctx.seed % 3 === 0;
-      await Promise.race([call, sleep(isLong ? LONG_IN_DOUBT_MS : IN_DOUBT_MS)]);
+      const inDoubt = Promise.all([
+        nextRequest.then(() => sleep(IN_DOUBT_MS)),
+        sleep(isLong ? LONG_IN_DOUBT_MS : 0),
+      ]);
+      await Promise.race([call, inDoubt]);
       if (!commits) await gate.query(`SELECT pg_cancel_backend(pid) ${FROM_GATE_WAITERS_SQL}`);
       ctx.note(`that commit ${commits ? 'goes on' : 'fails'}`);
     };
@@ -70,16 +78,23 @@ export async function expectAccurateWhileInDoubt(ctx: ScenarioContext): Promise<
   }
 }
 
-/** Returns a function that fails the requests in flight, without telling the server. */
-function interceptConnection(ctx: ScenarioContext, endsNextSession: boolean): () => void {
+/**
+ * Returns a function that fails the requests in flight, without telling the server. Its promise
+ * resolves at the next request that may observe the commit or wait for it.
+ */
+function interceptConnection(ctx: ScenarioContext, endsNextSession: boolean): () => Promise<void> {
   const rejecters: ((error: SqlError) => void)[] = [];
   let shouldEnd = false;
-  ctx.intercept(async ({ op }, perform) => {
+  let onRequest: (() => void) | undefined;
+  ctx.intercept(async ({ op, args }, perform) => {
     if (op === 'close') return perform();
     if (shouldEnd && opensSession(op)) {
       shouldEnd = false;
       return terminateOnConnect(ctx);
     }
+    // A sleep in a session counts as a request, because it may be queued behind the commit.
+    const isSleep = op === 'sql' && SLEEP_PATTERN.test(String(args[0]));
+    if (op !== 'connect' && !isSleep) onRequest?.();
     return Promise.race([perform(), new Promise((_, reject) => rejecters.push(reject))]);
   });
   return () => {
@@ -87,5 +102,8 @@ function interceptConnection(ctx: ScenarioContext, endsNextSession: boolean): ()
     shouldEnd = endsNextSession;
     const error = new SqlError({ code: '08006', message: 'the connection is lost', wasSent: true });
     for (const reject of rejecters) reject(error);
+    return new Promise((resolve) => {
+      onRequest = resolve;
+    });
   };
 }
