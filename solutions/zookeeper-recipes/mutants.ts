@@ -6,6 +6,19 @@ import { ONE_ZNODE } from './variants.ts';
 const reads = mutantsIn('reads.ts');
 const lock = mutantsIn('lock.ts');
 
+/** Ten attempts outlast the losses that B2 counts, so only a disconnection leads to the sleep. */
+const retryThenSleep = (attempt: string, sleepMs: number) => `(async () => {
+    for (let losses = 0; losses < 10; losses++) {
+      try {
+        return await ${attempt};
+      } catch (error) {
+        rethrowUnless(error, 'connection-loss');
+      }
+    }
+    await new Promise((resolve) => setTimeout(resolve, ${sleepMs}));
+    return ${attempt};
+  })()`;
+
 export default defineMutants([
   reads('read-overlaps-write', {
     bug: 'The stale read begins before the write has returned, which linearizability allows.',
@@ -390,5 +403,17 @@ export default defineMutants([
     find: 'for (;;) {',
     replace: `for (const deadlineMs = performance.now() + 10_000; ; ) {
     if (performance.now() > deadlineMs) return attempt();`,
+  }),
+  lock('acquire-outwaits-disconnection', {
+    bug: 'After ten losses acquire sleeps for 12 s, and takes the connection to be back.',
+    killedBy: 'B2',
+    find: "retryOn('connection-loss', () => tryLock(session))",
+    replace: retryThenSleep('tryLock(session)', 12_000),
+  }),
+  lock('release-outwaits-disconnection', {
+    bug: 'After ten losses release sleeps for 7 s, and takes the connection to be back.',
+    killedBy: 'B2',
+    find: "retryOn('connection-loss', () => session.delete(handle.path))",
+    replace: retryThenSleep('session.delete(handle.path)', 7000),
   }),
 ]);

@@ -23,6 +23,8 @@ const LOSSES_IN_A_ROW = 8;
 /** These outlast retry loops that give up after 10 s and 5 s. Later deadlines go unnoticed. */
 const ACQUIRE_DISCONNECTED_MS = 11_000;
 const RELEASE_DISCONNECTED_MS = 6000;
+/** The longest pause between retries that the handout allows. */
+const BACKOFF_MS_MAX = 1000;
 const LOSSES_IN_RECOVERY = 4;
 const LATE_WRITES_IN_A_ROW = 12;
 
@@ -32,13 +34,21 @@ function loseNextRequests(ctx: ZooKeeperContext, client: Client, losses: number)
   client.fault = (op, perform) => (count++ < losses ? connectionLoss(op) : perform());
 }
 
-/** The time counts from the first lost request, so a sleep cannot avoid the fault. */
+/**
+ * Loses requests until the client has kept asking for `forMs`. The time counts from the first lost
+ * request, and a pause counts only as far as the handout allows it, so no sleep outwaits the fault.
+ */
 function disconnect(ctx: ZooKeeperContext, client: Client, forMs: number): void {
-  let untilMs: number | undefined;
-  ctx.note(`the requests of ${client.name} are lost for ${forMs / 1000} s`);
+  let askedForMs = 0;
+  let lastRequestMs: number | undefined;
+  ctx.note(
+    `the requests of ${client.name} are lost during ${forMs / 1000} s of retries; a pause counts as at most ${BACKOFF_MS_MAX / 1000} s`,
+  );
   client.fault = (op, perform) => {
-    untilMs ??= performance.now() + forMs;
-    return performance.now() < untilMs ? connectionLoss(op) : perform();
+    const nowMs = performance.now();
+    askedForMs += Math.min(nowMs - (lastRequestMs ?? nowMs), BACKOFF_MS_MAX);
+    lastRequestMs = nowMs;
+    return askedForMs < forMs ? connectionLoss(op) : perform();
   };
 }
 
