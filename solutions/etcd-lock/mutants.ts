@@ -343,6 +343,13 @@ export default defineMutants([
     find: 'for (;;) {',
     replace: 'for (let tries = 1; ; tries++) {\n    if (tries === 3) return request();',
   }),
+  holder('sleeps-through-the-outage', {
+    bug: 'After a refused connection the worker sleeps for 3.5 s, and then tries one last time.',
+    killedBy: 'A4',
+    find: 'await sleep(50);',
+    replace: `if (error.code === 'unreachable') return sleep(3500).then(request);
+      await sleep(50);`,
+  }),
   mirror('expects-an-event', {
     bug: 'The revision is taken from the last event of a batch, and a quiet watch gives none.',
     killedBy: 'B3',

@@ -73,6 +73,18 @@ const variants: readonly Variant[] = [
     ],
   },
   {
+    name: 'backs-off-without-limit',
+    what: 'After a refused connection the worker pauses for 1 s, then for 2 s, 4 s and so on. Six refusals would take it more than a minute.',
+    edit: [
+      { file: 'holder.ts', find: 'for (;;) {', replace: 'for (let refusals = 0; ; ) {' },
+      {
+        file: 'holder.ts',
+        find: 'sleep(50)',
+        replace: "sleep(error.code === 'unreachable' ? 1000 * 2 ** refusals++ : 50)",
+      },
+    ],
+  },
+  {
     name: 'watch-all-members',
     what: 'The mirror watches all members at once: alternatives/watch-all-members/solution.ts.',
     edit: [WATCH_ALL_MEMBERS],

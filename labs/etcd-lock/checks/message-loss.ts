@@ -8,9 +8,11 @@ import {
   errorOf,
 } from '../../kit/etcd.ts';
 
+/** Few enough that a client with long or growing pauses still finishes within its minute. */
+const REFUSALS_MIN = 3;
 const REFUSALS_MAX = 6;
-/** Ends an outage early for a client that backs off, so that it still finishes in time. */
-const OUTAGE_MAX_MS = 3000;
+/** The time after the first refusal in which a client gets more than `REFUSALS_MIN`. */
+const EXTRA_REFUSALS_WITHIN_MS = 3000;
 
 /** `beforeError` runs before the call sees the error, or after the call if no message was lost. */
 type WithLoss = <T>(call: () => Promise<T>, beforeError?: () => Promise<void>) => Promise<T>;
@@ -37,14 +39,21 @@ export async function atEachLoss(
   }
 }
 
-/** Refuses the next connections, as a member does while it restarts. */
+/**
+ * Refuses the next connections, as a member does while it restarts. The outage ends early for a
+ * client that backs off, but only once it has tried several times: a sleep does not end it.
+ */
 export function refuseNextConnections(ctx: EtcdContext): void {
-  const endMs = ctx.nowMs + OUTAGE_MAX_MS;
-  let remaining = REFUSALS_MAX;
-  allowOnly(ctx, CLIENT_OPERATIONS, ({ node }, perform) =>
-    remaining-- > 0 && ctx.nowMs < endMs ? Promise.reject(errorOf(node, 'unreachable')) : perform(),
-  );
-  ctx.note(`up to ${REFUSALS_MAX} requests in a row get no connection`);
+  let startMs: number | undefined;
+  let refusals = 0;
+  allowOnly(ctx, CLIENT_OPERATIONS, ({ node }, perform) => {
+    startMs ??= ctx.nowMs;
+    const limit = ctx.nowMs - startMs < EXTRA_REFUSALS_WITHIN_MS ? REFUSALS_MAX : REFUSALS_MIN;
+    if (refusals >= limit) return perform();
+    refusals++;
+    return Promise.reject(errorOf(node, 'unreachable'));
+  });
+  ctx.note(`${REFUSALS_MIN} to ${REFUSALS_MAX} requests in a row get no connection`);
 }
 
 /** From now on, the first `txn` loses its reply, and so does the first `get`, and so on. */
