@@ -236,6 +236,25 @@ export default defineMutants([
     ],
   },
   {
+    name: 'sleeps-for-gossip',
+    bug: 'The repair begins 10 s after the start, with no check that the replicas see each other, and no retry.',
+    killedBy: 'B1',
+    edit: [
+      {
+        file: 'runbook.ts',
+        find: 'type CassandraNode, until }',
+        replace: 'type CassandraNode, sleep, until }',
+      },
+      {
+        file: 'runbook.ts',
+        find: `await waitForRing([node, ...others]);
+  // Hints`,
+        replace: `await sleep(10_000);
+  // Hints`,
+      },
+    ],
+  },
+  {
     name: 'cleans-two-tables',
     bug: 'cleanup names carts and orders, though the keyspace may have other tables.',
     killedBy: 'C1',

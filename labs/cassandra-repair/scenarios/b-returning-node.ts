@@ -17,7 +17,6 @@ import { KEYSPACE, type Order } from '../contract.ts';
 
 const HINT_WINDOW_MS = 1000;
 const BEYOND_HINT_WINDOW = { forMs: HINT_WINDOW_MS + 200 };
-const GOSSIP_DELAY_MS = 2000;
 const SHORT_GRACE_S = 1;
 const ONE_DAY_S = 86_400;
 const ONE_HOUR_MS = 3_600_000;
@@ -29,20 +28,24 @@ const cluster = { yaml: { max_hint_window: `${HINT_WINDOW_MS}ms` } };
 
 /**
  * Fails a repair that directly follows a start, as Cassandra does when gossip is slow. A runbook
- * succeeds if it sends another request in between, waits, or retries.
+ * succeeds if it retries, or sends another request during or after the start. A sleep does not end
+ * the fault. Any request does, because `ring`, nodetool, a read or the log can show a node as up.
  */
 function rejectEarlyRepair(ctx: CassandraContext): void {
-  let lastOp = '';
-  let startedAtMs = 0;
+  let requestCount = 0;
+  /** The number of the last successful start. A failed one gives gossip nothing to spread. */
+  let startNumber: number | undefined;
   ctx.intercept(async ({ node, op, args }, perform) => {
-    const isEarly = lastOp === 'start' && ctx.nowMs < startedAtMs + GOSSIP_DELAY_MS;
-    lastOp = op;
+    const isEarly = startNumber === requestCount;
+    const requestNumber = ++requestCount;
     if (isEarly && op === 'nodetool' && args[0] === 'repair') {
-      ctx.note('a repair begins before the replicas see each other as up');
+      ctx.note(
+        'gossip is slow, and a repair begins with no check that the replicas see each other',
+      );
       throw new ServerError(`${node}: nodetool ${args.join(' ')}: Endpoint not alive`);
     }
     const reply = await perform();
-    if (op === 'start') startedAtMs = ctx.nowMs;
+    if (op === 'start') startNumber = requestNumber;
     return reply;
   });
 }
