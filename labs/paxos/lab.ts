@@ -12,6 +12,7 @@ import { steering } from './checks/steering.ts';
 import { trafficRecorder } from './checks/tester.ts';
 import { wellFormedInvariant } from './checks/well-formed.ts';
 import { benchmark } from './feedback/benchmark.ts';
+import { diagnose } from './feedback/diagnosis.ts';
 import { stateDiagram } from './feedback/diagram.ts';
 import { messageFormatters, outputFormatters } from './feedback/format.ts';
 import { legend } from './feedback/legend.ts';
@@ -46,6 +47,7 @@ export default defineLab({
   messageFormatters,
   outputFormatters,
   explain,
+  diagnose,
   prepare: (cluster) => void historyOf(cluster, cluster.nodes),
   invariants: ({ bypassesWorkload }) => [
     ...(bypassesWorkload ? [anyValueIsAllowed] : []),

@@ -4,7 +4,6 @@
  */
 
 import type { Invariant, InvariantContext, NodeId } from 'faultlab';
-import { lastCalls } from '../../kit/calls.ts';
 import { formatSeconds } from '../../kit/format.ts';
 import {
   type Ballot,
@@ -154,16 +153,14 @@ class AcceptorChecker {
       rule: 'After an ok, an acceptor refuses all lower ballots (Paxos Made Simple §2.2, P1a)',
       evidence,
       hint: `what does an ok to ${earlierOk.method} leave behind, and how does ${currentOk.method} compare its ballot with that?`,
-      diagram: this.#recentRequests(),
-    });
-  }
-
-  /** The last requests to this acceptor. One of them may have undone an earlier reply. */
-  #recentRequests(): string[] {
-    return lastCalls(this.#context, {
-      title: `to ${this.#id}`,
-      pick: ({ to }) => to === this.#id,
-      rowsMax: 4,
+      about: {
+        nodes: [this.#id],
+        sinceMs: earlierOk.atMs,
+        keys: [
+          '',
+          ...[earlierOk, currentOk].map((ok) => `${ok.method} ${formatBallot(ok.ballot)}`),
+        ],
+      },
     });
   }
 
@@ -175,7 +172,7 @@ class AcceptorChecker {
       rule: 'A promise reports proposals as they were accepted (Paxos Made Simple §2.2)',
       evidence: `${this.#id} reported ${formatProposal(proposal)}; no such accept has reached it, or only one that it had to refuse`,
       hint: 'is a proposal stored only with an ok, and with the ballot that it came with?',
-      diagram: this.#recentRequests(),
+      about: { nodes: [this.#id], keys: [`${proposal.slot}`, 'prepare'] },
     });
   }
 
@@ -199,7 +196,15 @@ class AcceptorChecker {
       rule: 'A promise reports the highest proposal accepted in each slot (Paxos Made Simple §2.2)',
       evidence,
       hint: 'when is an accepted proposal stored, when is it dropped, and which ones does prepare pick?',
-      diagram: this.#recentRequests(),
+      about: {
+        nodes: [this.#id],
+        sinceMs: Math.min(promise.atMs, proposal.atMs),
+        keys: [
+          `${slot}`,
+          `prepare ${formatBallot(promise.ballot)}`,
+          `accept ${formatBallot(ballot)} #${slot}`,
+        ],
+      },
     });
   }
 

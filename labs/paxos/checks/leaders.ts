@@ -100,11 +100,7 @@ export function expectTakeover(
     rule: 'A replica that has lost the acceptors does not keep the others from leading (handout, The contract)',
     evidence: `${withoutQuorum} reached the replicas, but no majority of the acceptors; none of ${connected} led from ${formatSeconds(nowMs)} to ${formatSeconds(cluster.nowMs)}: ${describeReplicas(cluster)}`,
     hint: 'what keeps a follower from campaigning, and does that show that its leader can lead?',
-    diagram: lastCalls(cluster, {
-      title: `from and to ${connected[0]}`,
-      pick: ({ from, to }) => from === connected[0] || to === connected[0],
-      rowsMax: 3,
-    }),
+    about: { sinceMs: nowMs },
   });
 }
 

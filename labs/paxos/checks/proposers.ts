@@ -97,7 +97,9 @@ function expectSafe(proposal: Proposal, context: InvariantContext): void {
         appliedCount > slot
           ? `${ballot.node} has this slot: did it look at its log again after phase 1?`
           : `${ballot.node} has lost this slot in a crash: who took it for durable there, and is it in each save, and read again?`,
-      diagram: describeTakeover(context, ballot, slot),
+      ...(appliedCount > slot
+        ? { diagram: describeTakeover(context, ballot, slot) }
+        : { about: { nodes: [ballot.node], keys: [`${slot}`] } }),
     });
   }
   if (value === null ? replicas.length > 0 : proposedValues.has(value)) return;

@@ -2,7 +2,7 @@
 
 import type { MessageFormattersOf, OutputFormattersOf } from 'faultlab';
 import type { AcceptorRequest, PaxosContract } from '../checks/types.ts';
-import type { Ballot, Prepare, Promised, Proposal, Refusal } from '../contract.ts';
+import type { Ballot, Prepare, Promised, Proposal, Refusal, Slot } from '../contract.ts';
 
 /** `3.p7`: round 3 of p7. */
 export const formatBallot = ({ round, node }: Ballot) => `${round}.${node}`;
@@ -21,6 +21,14 @@ const formatAccept = ({ ballot, slot, value }: Proposal) =>
 function formatReply(reply: Refusal | ({ ok: true } & Partial<Promised>)): string {
   if (!reply.ok) return `refused for ${formatBallot(reply.promised)}`;
   return ['ok', ...(reply.accepted ?? []).map(formatAccept)].join(', ');
+}
+
+/** A reply without its reports for other slots: `ok (reports nothing for #2)`. */
+export function formatReplyAbout(reply: Partial<Promised> | Refusal, slot?: Slot): string {
+  if (reply.ok === false) return formatReply(reply);
+  if (slot === undefined || !Array.isArray(reply.accepted)) return 'ok';
+  const report = reply.accepted.find((proposal) => proposal?.slot === slot);
+  return `ok (reports ${report ? formatAccept(report) : `nothing for #${slot}`})`;
 }
 
 const formatPrepare = ({ ballot, from }: Prepare) => `${formatBallot(ballot)} from #${from}`;
