@@ -192,7 +192,7 @@ export function expectCacheFilled(cluster: SiteCluster): void {
     rule: `A cache that is wrong or empty is filled within ${formatRoundedSeconds(FILLED_WITHIN_MS)} (handout, The contract)`,
     evidence: `the cache has no valid value for ${site.unfilledKey}, though the database could have given one since ${formatRoundedSeconds(fromMs)} or earlier`,
     hint: 'does anybody ask the database, and if so, what keeps it from writing the answer?',
-    diagram: lastRepairCalls(cluster),
+    about: { keys: [site.unfilledKey], sinceMs: fromMs },
   });
 }
 

@@ -80,7 +80,7 @@ function expectPagesServed(cluster: SiteCluster, site: Site, window: Counts): vo
     rule: `${percent(HEALTHY_SHARE)} of the pages can be made at all times (handout, The contract)`,
     evidence: `${describeWindow(window)}, ${percent(share)} of ${window.pages} pages were made; the database got ${queriesPerS(window).toFixed(1)} queries a second, and can do ${site.capacityPerS}`,
     hint: 'what could a web server make the page with while there is no valid value to be had, and what does the page wait for?',
-    diagram: lastRepairCalls(cluster),
+    about: { sinceMs: window.atMs - WINDOW_MS },
   });
 }
 
@@ -116,6 +116,6 @@ function expectFresh(cluster: SiteCluster, site: Site): void {
       : isValid(value)
         ? 'nobody has published this value for this key: where does it come from?'
         : 'is each value checked, from the cache and from the database?',
-    diagram: lastRepairCalls(cluster),
+    about: { nodes: [server], keys: [key, `${value.version}`] },
   });
 }

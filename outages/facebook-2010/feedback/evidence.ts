@@ -8,12 +8,10 @@ import { isValid } from '../contract.ts';
 export function hintForStaleValue({ cacheEntry, newestValue }: BadPage): string {
   if (cacheEntry === undefined) return 'the cache is empty: who fills it?';
   const { value, writer } = cacheEntry;
-  if (value.version === newestValue.version)
+  if (isValid(value) && value.version === newestValue.version)
     return 'the cache has the new value: when does a web server look?';
   if (isValid(value))
     return `${writer} has put version ${value.version} into the cache: who has a reason to ask the database now?`;
-  if (value.version > newestValue.version)
-    return 'the cache had the newer value before: which one does a web server remember?';
   return 'the cache still has the invalid value: who asks the database, how soon, and what becomes of the answer?';
 }
 
