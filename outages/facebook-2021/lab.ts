@@ -3,11 +3,11 @@
  * reason.
  */
 import { defineOutage } from 'faultlab';
-import { recordCalls } from '../../labs/kit/calls.ts';
 import { clauses } from './checks/clauses.ts';
 import { ENVELOPE, SITES } from './checks/envelope.ts';
 import { REPRODUCE_SEEDS, SCRIPTED_SEEDS, SWARM_SEEDS } from './checks/seeds.ts';
 import type { BackboneContract } from './checks/types.ts';
+import { diagnose } from './feedback/diagnosis.ts';
 import { outputFormatters } from './feedback/format.ts';
 import { questions } from './feedback/questions.ts';
 import {
@@ -33,12 +33,12 @@ export default defineOutage<BackboneContract>({
     date: '2021-10-04',
     source: 'https://engineering.fb.com/2021/10/05/networking-traffic/outage-details/',
   },
-  invariants: ({ shipped }) => (shipped ? [] : [recordCalls('view')]),
   open: ['advertise.ts'],
   given: ['contract.ts', 'system/site.ts', 'system/data-centre.ts'],
   methods: { s: [], d: [], o: ['trigger'] },
   peers: { s: ['s', 'd'], d: [], o: [] },
   outputFormatters,
+  diagnose,
   clauses,
   envelope: ENVELOPE,
   hunts,

@@ -1,6 +1,6 @@
 /** The checks of part F: which sites are advertised, and the overhead when nothing is broken. */
 import { formatRoundedSeconds } from '../../../labs/kit/format.ts';
-import { hintForTotalWithdrawal, lastCallsToPeers } from '../feedback/evidence.ts';
+import { hintForTotalWithdrawal } from '../feedback/evidence.ts';
 import type { Backbone } from './backbone.ts';
 import type { BackboneCluster } from './types.ts';
 
@@ -20,6 +20,10 @@ export const PEER_REQUESTS_PER_S_MAX = 0.2;
 /** Runs for `ms`, and checks every second that visitors find the sites that they should. */
 export function runChecked(cluster: BackboneCluster, backbone: Backbone, ms: number): void {
   const untilMs = cluster.nowMs + ms;
+  const aboutSite = (site: string | undefined) => ({
+    nodes: site === undefined ? [] : [site],
+    sinceMs: cluster.nowMs - backbone.stableForMs,
+  });
   while (cluster.nowMs < untilMs) {
     cluster.run(1000);
     const { runningSites, visibleSites } = backbone;
@@ -32,7 +36,6 @@ export function runChecked(cluster: BackboneCluster, backbone: Backbone, ms: num
         rule: 'At all times a DNS server is found on the internet (handout, The contract)',
         evidence: situation,
         hint: hintForTotalWithdrawal(backbone),
-        diagram: lastCallsToPeers(cluster, backbone.lastWithdrawn),
       });
     if (backbone.stableForMs < SETTLED_MS) continue;
     const durationText = `for ${formatRoundedSeconds(backbone.stableForMs)}`;
@@ -44,7 +47,7 @@ export function runChecked(cluster: BackboneCluster, backbone: Backbone, ms: num
           rule: 'When all sites are cut off, three quarters of them or more are found a minute later: fewer could not carry the visitors (handout, The contract)',
           evidence: `${situation}, ${durationText}`,
           hint: 'when does a site that has withdrawn ask the others again, and which answers bring it back?',
-          diagram: lastCallsToPeers(cluster, backbone.lastWithdrawn),
+          about: aboutSite(backbone.lastWithdrawn),
         });
     }
     if (cutOffSites.length > MINORITY_SHARE * runningSites.length || backbone.dropsPeerRpcs)
@@ -57,7 +60,7 @@ export function runChecked(cluster: BackboneCluster, backbone: Backbone, ms: num
         rule: `When few sites are cut off, none of them is found a minute later: visitors are better served elsewhere (handout, The contract)`,
         evidence: `${situation}, ${durationText}; ${visibleCutOffSite} is both cut off and found`,
         hint: 'most sites that run are well: when does this one ask them, which of them, and how does it count?',
-        diagram: lastCallsToPeers(cluster, visibleCutOffSite),
+        about: aboutSite(visibleCutOffSite),
       });
     const hiddenHealthySite = runningSites.find(
       (site) => !backbone.isCutOff(site) && !visibleSites.includes(site),
@@ -69,7 +72,7 @@ export function runChecked(cluster: BackboneCluster, backbone: Backbone, ms: num
         rule: 'A site that reaches the data centres is found, a minute later at the latest (handout, The contract)',
         evidence: `${situation}, ${durationText}; ${hiddenHealthySite} is on the backbone, and is not found`,
         hint: 'when does a site regard itself as well, and does it advertise itself then?',
-        diagram: lastCallsToPeers(cluster, hiddenHealthySite),
+        about: aboutSite(hiddenHealthySite),
       });
   }
 }
@@ -90,6 +93,7 @@ export function expectStableUnderLoss(cluster: BackboneCluster, backbone: Backbo
     rule: `With every tenth message lost, sites withdraw at most ${WITHDRAWALS_MAX} × in five minutes (handout, The contract)`,
     evidence: `sites have withdrawn ${withdrawals} × in ${formatRoundedSeconds(STEADY_STATE_MS)}, with nothing broken`,
     hint: 'how much does a site conclude from one round of probes?',
+    about: { sinceMs: cluster.nowMs - STEADY_STATE_MS },
   });
   cluster.expect(requestsPerSitePerS <= PEER_REQUESTS_PER_S_MAX, {
     ruleId: 'calm-cost',

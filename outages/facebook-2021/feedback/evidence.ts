@@ -1,6 +1,4 @@
-/** Evidence and hints for the findings of part F. */
-import type { Cluster } from 'faultlab';
-import { lastCalls } from '../../../labs/kit/calls.ts';
+/** Hints for the findings of part F. */
 import type { Backbone } from '../checks/backbone.ts';
 
 export function hintForTotalWithdrawal(backbone: Backbone): string {
@@ -11,9 +9,3 @@ export function hintForTotalWithdrawal(backbone: Backbone): string {
     return 'what does a site conclude about one that does not answer?';
   return 'before it withdraws, how does a site know that others can take its visitors?';
 }
-
-export const lastCallsToPeers = (cluster: Cluster, node: string | undefined) =>
-  lastCalls(cluster, {
-    title: `of ${node ?? 'a withdrawn site'} to other sites`,
-    pick: ({ from }) => from === node,
-  });

@@ -1,0 +1,103 @@
+/**
+ * Shows what one site knew when it decided: what its probes found, what other sites answered, and
+ * whether it withdrew.
+ */
+import type { Diagnosis, FailedRun, TimelineEntry } from 'faultlab';
+import { formatTimestamp } from '../../../labs/kit/calls.ts';
+import { between, eventEntry, mergeRepeats, type Trace } from '../../../labs/kit/exchanges.ts';
+import type { SiteOutputs, View } from '../contract.ts';
+
+type TraceRecord = Trace[number];
+
+/** The questions of a site between two rounds of probes, however it spreads them. */
+interface Poll {
+  readonly atMs: number;
+  readonly views: Map<string, View | undefined>;
+}
+
+const RULES_ABOUT_SETTLED_SITES = ['stranded', 'few-left', 'missing'];
+
+const isWithdrawal = ({ details }: TraceRecord) => details.emitted?.name === 'withdrawn';
+const isDecision = (record: TraceRecord) =>
+  isWithdrawal(record) || record.details.emitted?.name === 'advertised';
+const isCutOff = (record: TraceRecord | undefined) =>
+  (record?.details.emitted?.value as SiteOutputs['reached'] | undefined)?.dataCentres === 0;
+
+export function diagnose({ finding, about, trace }: FailedRun): Diagnosis | undefined {
+  const { ruleId } = finding;
+  if (RULES_ABOUT_SETTLED_SITES.includes(ruleId)) {
+    const [site] = about.nodes;
+    if (site === undefined) return undefined;
+    return {
+      title: `What ${site} saw and did`,
+      moments: stepsOf(site, trace, about.sinceMs, finding.atMs),
+    };
+  }
+  if (ruleId !== 'nobody-found' && ruleId !== 'flaps') return undefined;
+  const withdrawals = trace.filter(isWithdrawal).filter(between(about.sinceMs));
+  // Any withdrawal but the last leaves a site to be found, so only the last is certainly wrong.
+  const withdrawal = ruleId === 'flaps' ? withdrawals[0] : withdrawals.at(-1);
+  if (withdrawal?.node === undefined) return undefined;
+  const { node, atMs } = withdrawal;
+  return {
+    title: `What led to the ${ruleId === 'flaps' ? 'first of these withdrawals' : 'last withdrawal'}`,
+    moments: stepsOf(node, trace.slice(0, trace.indexOf(withdrawal) + 1), atMs, atMs),
+  };
+}
+
+/** The steps of a site that bear on its state at `endMs`, with all of its polls from `sinceMs`. */
+function stepsOf(site: string, trace: Trace, sinceMs: number, endMs: number): TimelineEntry[] {
+  const allRecords = trace.filter(({ node }) => node === site);
+  const records = allRecords.slice(allRecords.findLastIndex(({ kind }) => kind === 'restart') + 1);
+  const reaches = records.filter(({ details }) => details.emitted?.name === 'reached');
+  // Lost probes change the count all the time. What matters is when it left zero or fell to it.
+  const turn = reaches.findLast((reach, i) => isCutOff(reach) !== isCutOff(reaches[i - 1]));
+  const turnMs = turn?.atMs ?? 0;
+  const decision = records.findLast(isDecision);
+  const isInForce = decision !== undefined && (isWithdrawal(decision) || decision.atMs >= turnMs);
+  const events = new Set([turn, reaches.at(-1), isInForce ? decision : undefined]);
+  const polls = pollsOf(records).filter(between(turnMs));
+  const fromMs = Math.max(sinceMs, decision?.atMs ?? 0);
+  const firstShownMs = polls.findLast(between(0, fromMs))?.atMs ?? 0;
+  const lastPollMs = polls.at(-1)?.atMs;
+  const hasStoppedAsking =
+    isCutOff(turn) && (lastPollMs === undefined || (lastPollMs < sinceMs && sinceMs < endMs));
+  const silence = `${site} has asked no site since ${formatTimestamp(lastPollMs ?? turnMs)}`;
+  return [
+    ...[...events].flatMap((event) => (event ? eventEntry(event) : [])),
+    ...mergeRepeats(
+      polls
+        .filter(between(firstShownMs))
+        .map((poll) => ({ atMs: poll.atMs, text: `${site} ${describePoll(poll)}` })),
+    ),
+    ...(hasStoppedAsking ? [{ atMs: endMs, text: silence }] : []),
+  ];
+}
+
+function pollsOf(records: Trace): Poll[] {
+  const polls: Poll[] = [];
+  let hasProbed = true;
+  for (const { atMs, kind, details } of records) {
+    const { wire } = details;
+    if (wire?.method === 'probe' && kind === 'send') hasProbed = true;
+    if (wire?.method !== 'view') continue;
+    if (kind === 'send' && wire.kind === 'request') {
+      if (hasProbed) polls.push({ atMs, views: new Map() });
+      hasProbed = false;
+      polls.at(-1)?.views.set(wire.to, undefined);
+    } else if (kind === 'deliver' && wire.kind === 'reply')
+      polls.at(-1)?.views.set(wire.from, wire.body as View);
+  }
+  return polls;
+}
+
+function describePoll({ views }: Poll): string {
+  const answers = [...views.values()].map((view) =>
+    view ? `reached ${view.reached}${view.isAdvertised ? '' : ' and withdrawn'}` : 'no answer',
+  );
+  const counts = [...new Set(answers)]
+    .sort()
+    .map((answer) => `${answers.filter((other) => other === answer).length} × ${answer}`);
+  const peers = views.size > 3 ? `${views.size} sites` : [...views.keys()].join(', ');
+  return `asks ${peers} ⇒ ${counts.join(', ')}`;
+}
