@@ -12,6 +12,7 @@ import {
 } from './checks/envelope.ts';
 import { REPRODUCE_SEEDS, SCRIPTED_SEEDS, SWARM_SEEDS } from './checks/seeds.ts';
 import type { RetryStormContract } from './checks/types.ts';
+import { diagnose } from './feedback/diagnosis.ts';
 import { questions } from './feedback/questions.ts';
 import {
   FLAP_GAPS_MS,
@@ -42,6 +43,7 @@ export default defineOutage<RetryStormContract>({
   given: ['contract.ts', 'system/storage.ts', 'system/metadata.ts'],
   methods: { s: ['begin', 'networkIsBack'], m: ['configure', 'work'], o: ['trigger'] },
   peers: { s: ['m'], m: [], o: [] },
+  diagnose,
   clauses: CLAUSES,
   envelope: ENVELOPE,
   hunts,

@@ -17,7 +17,7 @@ const AFTER_OUTAGE_MS = 120_000;
 export function expectNormalOperation(cluster: Cluster<RetryStormContract>, forMs: number): void {
   const region = monitoredRegion(cluster);
   const { requests, repliesInTime, departures } = region;
-  const [outOfServiceServer] = region.longestOutOfService ?? [];
+  const [outOfServiceServer, leftAtMs] = region.longestOutOfService ?? [];
   const fromMs = cluster.nowMs;
   cluster.run(forMs);
   const timeRange = `from ${formatRoundedSeconds(fromMs)} to ${formatRoundedSeconds(cluster.nowMs)}`;
@@ -28,6 +28,7 @@ export function expectNormalOperation(cluster: Cluster<RetryStormContract>, forM
     (count * region.renewEveryMs) / region.servers.length / forMs;
   const requestCount = region.requests - requests;
   const departedServers = region.departedServers.slice(departures);
+  const departedServer = outOfServiceServer ?? departedServers[0];
   cluster.reportMetric(`99 % of the answers within ${p99Ms.toFixed(0)} ms`);
   // Needless requests delay the others. That case is left to the next check, which names the cause.
   const isWasteful = ratePerPeriod(sortedLatenciesMs.length) > REQUESTS_PER_PERIOD.max;
@@ -49,7 +50,9 @@ export function expectNormalOperation(cluster: Cluster<RetryStormContract>, forM
           : departedServers.length > requestCount - sortedLatenciesMs.length
             ? 'why does a server leave although no question of it has failed?'
             : 'which servers does the metadata service keep waiting while it could work?',
-      diagram: lastCallsOf(cluster, outOfServiceServer ?? departedServers[0] ?? region.servers[0]),
+      ...(departedServer === undefined
+        ? { diagram: lastCallsOf(cluster, region.servers[0]) }
+        : { about: { nodes: [departedServer], sinceMs: leftAtMs ?? fromMs } }),
     });
   if (
     ratePerPeriod(requestCount) < REQUESTS_PER_PERIOD.min ||

@@ -3,7 +3,7 @@
  * whatever faults a scenario injects.
  */
 import type { Cluster } from 'faultlab';
-import { lastCalls, lastCallsOf } from '../../../labs/kit/calls.ts';
+import { lastCallsOf } from '../../../labs/kit/calls.ts';
 import { formatRoundedSeconds, percent } from '../../../labs/kit/format.ts';
 import type { Settings } from '../contract.ts';
 import { RecentLoad } from '../feedback/recent-load.ts';
@@ -88,10 +88,7 @@ function expectHealthy(cluster: RegionCluster, region: Region, load: RecentLoad)
     rule: `From ${formatRoundedSeconds(RECOVERY_MS)} after the cut onwards, ${percent(HEALTHY_SHARE)} of the servers are in service (handout, The contract)`,
     evidence: `${formatRoundedSeconds(region.healedForMs)} after the network is back ${percent(region.inServiceShare)} are in service; per second: ${load.describe()}`,
     hint: load.chooseHint(),
-    diagram: lastCalls(cluster, {
-      title: `of ${server}, which left the service at ${formatRoundedSeconds(sinceMs)}`,
-      pick: ({ from }) => from === server,
-    }),
+    about: { nodes: server === undefined ? [] : [server], sinceMs },
   });
 }
 

@@ -3,7 +3,6 @@
  * region fails in one of the others, and the membership must still serve its purpose.
  */
 import type { Cluster } from 'faultlab';
-import { lastCallsOf } from '../../../labs/kit/calls.ts';
 import { pickBySeed } from '../../../labs/kit/cases.ts';
 import { formatRoundedSeconds } from '../../../labs/kit/format.ts';
 import {
@@ -89,7 +88,7 @@ export function oneServerCutOff(cluster: RegionCluster): void {
       rule: 'A server that is cut off alone takes nobody else out of service (handout, The contract)',
       evidence: `only ${isolatedServer} was cut off, and others left the service ${otherDepartures.length} ×, first ${otherDepartures[0]}`,
       hint: 'why did that server leave, and has it anything to do with the one that was cut off?',
-      diagram: lastCallsOf(cluster, otherDepartures[0]),
+      about: { nodes: otherDepartures.slice(0, 1), sinceMs: CUT_AT_MS },
     });
   cutAllAndAwaitRecovery(cluster, SHORT_CUT_MS);
 }

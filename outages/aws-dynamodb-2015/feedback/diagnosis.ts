@@ -1,0 +1,123 @@
+/**
+ * Shows why servers are out of service: where the answers began to come too late, or else what
+ * happened to one server, `about.nodes[0]`, around its first departure from `about.sinceMs` on.
+ */
+import type { Diagnosis, FailedRun, TimelineEntry } from 'faultlab';
+import { formatValue } from '../../../labs/kit/calls.ts';
+import {
+  between,
+  describeOutcome,
+  type Exchange,
+  exchangeEntry,
+  exchangesOf,
+  mergeRepeats,
+  type Trace,
+} from '../../../labs/kit/exchanges.ts';
+import { formatRoundedSeconds } from '../../../labs/kit/format.ts';
+
+const RULES_ABOUT_DEPARTURES = ['recovery', 'calm-latency', 'others-suffer'];
+/** The period that the evidence of `recovery` describes. */
+const RECENT_MS = 10_000;
+/** A shorter pause between two questions is not worth a line. */
+const LONG_SILENCE_MS = 10_000;
+
+const questionsIn = (trace: Trace) => exchangesOf(trace, (method) => method === 'membership');
+const waitMsOf = ({ args }: Exchange) => Number(Object(args).waitMs);
+const answeredAtMs = ({ reply }: Exchange) => reply?.atMs ?? Number.NaN;
+const isLate = (question: Exchange) => answeredAtMs(question) - question.atMs > waitMsOf(question);
+
+export function diagnose({ finding, about, trace }: FailedRun): Diagnosis | undefined {
+  const { ruleId, atMs } = finding;
+  const [server] = about.nodes;
+  if (!RULES_ABOUT_DEPARTURES.includes(ruleId) || server === undefined) return undefined;
+  return (
+    (ruleId === 'recovery' ? explainLateAnswers(trace, atMs) : undefined) ??
+    explainDeparture(trace, server, about.sinceMs, atMs)
+  );
+}
+
+/** Applies only if most recent answers are late, because a correct repair has a few of them too. */
+function explainLateAnswers(trace: Trace, nowMs: number): Diagnosis | undefined {
+  const answered = questionsIn(trace)
+    .filter(({ reply }) => reply !== undefined)
+    .sort((a, b) => answeredAtMs(a) - answeredAtMs(b));
+  const recent = answered.filter((question) => answeredAtMs(question) >= nowMs - RECENT_MS);
+  if (recent.filter(isLate).length <= recent.length / 2) return undefined;
+  const late = answered.filter(isLate);
+  // Late answers before a long gap belong to an earlier overload, which has ended.
+  const startIndex = late
+    .map(answeredAtMs)
+    .findLastIndex((atMs, i, times) => atMs - (times[i - 1] ?? -RECENT_MS) >= RECENT_MS);
+  const [first, ...others] = late.slice(startIndex);
+  if (first === undefined) return undefined;
+  const index = answered.indexOf(first);
+  const summary = `, like ${others.length} of the ${answered.length - index - 1} answers since ${formatRoundedSeconds(answeredAtMs(first))}`;
+  return {
+    title: 'Where the answers began to come too late',
+    moments: [
+      ...answered
+        .slice(0, index + 1)
+        .slice(-2)
+        .filter((question) => answeredAtMs(question) > answeredAtMs(first) - RECENT_MS)
+        .map((question) => answerEntry(question)),
+      ...others.slice(-1).map((question) => answerEntry(question, summary)),
+    ],
+  };
+}
+
+function answerEntry(question: Exchange, suffix = ''): TimelineEntry {
+  const { from, to, atMs } = question;
+  const ageMs = Math.ceil(answeredAtMs(question) - atMs);
+  return {
+    atMs: answeredAtMs(question),
+    text: `${to} answers ${from} after ${ageMs} ms (waitMs: ${waitMsOf(question)})${isLate(question) ? ': too late' : ''}${suffix}`,
+  };
+}
+
+function explainDeparture(
+  trace: Trace,
+  server: string,
+  sinceMs: number,
+  nowMs: number,
+): Diagnosis | undefined {
+  const outputs = trace.filter(({ node, details }) => node === server && details.emitted);
+  const isConfirmation = ({ details }: Trace[number]) => details.emitted?.name === 'confirmed';
+  const left = outputs.find((output) => !isConfirmation(output) && output.atMs >= sinceMs);
+  if (left === undefined) return undefined;
+  // A server can leave only while in service, so the outputs beside that are confirmations.
+  const index = outputs.indexOf(left);
+  const [confirmed, back] = [outputs[index - 1], outputs[index + 1]];
+  const allQuestions = questionsIn(trace).filter(({ from }) => from === server);
+  const questions = allQuestions.filter(between(confirmed?.atMs ?? 0, back?.atMs));
+  const silenceMs = nowMs - (allQuestions.at(-1)?.atMs ?? 0);
+  const moments = [
+    ...(confirmed ? [{ atMs: confirmed.atMs, text: `${server} is confirmed` }] : []),
+    { atMs: left.atMs, text: `${server} leaves the service` },
+    ...mergeRepeats(questions.map(questionEntry)),
+  ];
+  if (back) moments.push({ atMs: back.atMs, text: `${server} is confirmed, and back in service` });
+  else if (silenceMs >= LONG_SILENCE_MS)
+    moments.push({
+      atMs: nowMs,
+      text: `${server} has not asked for ${formatRoundedSeconds(silenceMs)}`,
+    });
+  return {
+    title: `How ${server} left the service`,
+    moments,
+    hint:
+      confirmed && !questions.some(({ atMs }) => atMs < left.atMs)
+        ? `${server} left ${formatRoundedSeconds(left.atMs - confirmed.atMs)} after it was confirmed, with no question in between: what calls \`leave\` then?`
+        : undefined,
+  };
+}
+
+function questionEntry(question: Exchange): TimelineEntry {
+  const { to, args, arrivedMs, reply } = question;
+  const outcome =
+    arrivedMs !== undefined && reply === undefined
+      ? `arrives, and ${to} has not answered`
+      : describeOutcome({ ...question, ...(reply && { arrivedMs: reply.atMs }) }, () =>
+          isLate(question) ? 'answered too late' : 'answered',
+        );
+  return exchangeEntry(question, formatValue(args), outcome);
+}
