@@ -9,6 +9,7 @@ import { clauses } from './checks/clauses.ts';
 import { ENVELOPE, NODES } from './checks/envelope.ts';
 import { RANDOM_SEEDS, SCRIPTED_SEEDS, SWARM_SEEDS } from './checks/seeds.ts';
 import type { BillingContract } from './checks/types.ts';
+import { diagnose } from './feedback/diagnosis.ts';
 import { outputFormatters } from './feedback/format.ts';
 import { questions } from './feedback/questions.ts';
 import {
@@ -60,6 +61,7 @@ export default defineOutage<BillingContract>({
   },
   peers: { j: ['w'], w: ['s', 'g'], s: [], g: [], o: [] },
   outputFormatters,
+  diagnose,
   clauses,
   envelope: ENVELOPE,
   hunts,

@@ -5,6 +5,7 @@ import {
   callsForAccount,
   describeTotals,
   hintForWrongTotal,
+  wasLeftOverdrawn,
 } from '../feedback/evidence.ts';
 import { CHARGEABLE_BALANCE_MAX, groundTruthOf } from './ground-truth.ts';
 import { expectFewRequestsDuring } from './requests.ts';
@@ -60,7 +61,9 @@ export function runWithoutFaults(cluster: BillingCluster, forMs: number): void {
       rule: `Nobody has less than 0 left in normal operation, nor from ${formatRoundedSeconds(RECOVERY_DEADLINE_MS)} after a fault onwards (handout, The contract)`,
       evidence: `at ${formatRoundedSeconds(cluster.nowMs)} ${first.name} has ${first.trueBalance} left: ${describeTotals(first)}; ${others.length} others are below 0, ${truth.pendingUsages} usages wait`,
       hint: hintForWrongTotal(cluster, first),
-      diagram: callsAtDivergence(cluster, first),
+      ...(wasLeftOverdrawn(first)
+        ? { about: { keys: [first.name] } }
+        : { diagram: callsAtDivergence(cluster, first) }),
     });
   }
 }
@@ -93,7 +96,10 @@ function expectNotOvercharged(cluster: BillingCluster): void {
         : isStoreWrong
           ? 'who says that this account is low, and how far can it be trusted?'
           : 'when was this charge requested, and how would the gateway know that it is no longer due?',
-    diagram: callsForAccount(cluster, account, atMs),
+    // A wrong balance is read just before the charge, so the last calls show it.
+    ...(isStoreWrong && uncreditedAmount <= 0
+      ? { diagram: callsForAccount(cluster, account, atMs) }
+      : { about: { keys: [account, charge] } }),
   });
 }
 

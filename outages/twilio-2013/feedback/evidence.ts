@@ -12,6 +12,10 @@ const accountOf = (args: unknown) => (args as { account: unknown }).account;
 export const describeTotals = ({ totalUsed, totalDebited, charges, totalCredited }: Account) =>
   `it has used ${totalUsed}, and the store has deducted ${totalDebited}; its card has paid ${charges * RECHARGE}, and the store has added ${totalCredited}`;
 
+/** Whether the usages that are done have overdrawn an account, though the store's totals agree. */
+export const wasLeftOverdrawn = ({ trueBalance, totalUsed, totalAcked, divergedAtMs }: Account) =>
+  divergedAtMs === undefined && trueBalance + totalUsed - totalAcked < 0;
+
 /** Chooses the hint that points at the billing step whose total is wrong. */
 export function hintForWrongTotal(
   cluster: Cluster,

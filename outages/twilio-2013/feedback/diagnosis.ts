@@ -1,0 +1,115 @@
+/**
+ * Shows the usages during which the billing of an account went wrong. A backlog or a late request
+ * can put many correct calls between those and the failure. `about.keys` names the account, and
+ * the charge if one was not due.
+ */
+import type { Diagnosis, FailedRun, TimelineEntry } from 'faultlab';
+import { formatTimestamp, formatValue } from '../../../labs/kit/calls.ts';
+import {
+  describeOutcome,
+  type Exchange,
+  eventEntry,
+  exchangeEntry,
+  exchangesOf,
+  LATE_THRESHOLD_MS,
+  mergeRepeats,
+  type Trace,
+} from '../../../labs/kit/exchanges.ts';
+import { RECHARGE, THRESHOLD } from '../contract.ts';
+
+const outputOf = ({ details }: Trace[number]) => Object(details.emitted?.value);
+const emitted = (events: Trace, name: string) =>
+  events.filter(({ details }) => details.emitted?.name === name);
+const callsIn = (events: Trace) => exchangesOf(events, (method) => method !== 'usage');
+
+export function diagnose({ about, trace }: FailedRun): Diagnosis | undefined {
+  const [account, charge] = about.keys;
+  if (account === undefined) return undefined;
+  const events = trace.filter(
+    ({ details }) => Object(details.wire?.args ?? details.emitted?.value).account === account,
+  );
+  return charge === undefined
+    ? explainMissingCharge(events, account)
+    : explainOvercharge(events, account, charge);
+}
+
+function explainOvercharge(events: Trace, account: string, id: string): Diagnosis | undefined {
+  const overcharge = emitted(events, 'charged').find((event) => outputOf(event).charge === id);
+  if (overcharge === undefined) return undefined;
+  const earlier = events.slice(0, events.indexOf(overcharge));
+  const requests = callsIn(events).filter(({ method }) => method === 'charge');
+  const requestedAtMs = ({ atMs }: Trace[number]) =>
+    requests.find(({ arrivedMs }) => arrivedMs === atMs)?.atMs ?? atMs;
+  // A charge that overtook this one's request has made it needless.
+  const overtaking = emitted(earlier, 'charged').find(
+    ({ atMs }) => atMs > requestedAtMs(overcharge),
+  );
+  const charges = [firstUncreditedCharge(earlier) ?? overtaking ?? [], overcharge].flat();
+  return {
+    title: `The calls about ${account} around ${charges.map((event) => outputOf(event).charge).join(' and ')}`,
+    moments: entriesOfUsages(events, charges.map(requestedAtMs), overcharge.atMs),
+  };
+}
+
+/** The first charge since the store had last added all that the card had paid. */
+function firstUncreditedCharge(events: Trace): Trace[number] | undefined {
+  let owedAmount = 0;
+  let first: Trace[number] | undefined;
+  for (const event of events) {
+    const name = event.details.emitted?.name;
+    if (name === 'added') owedAmount -= Math.max(0, outputOf(event).amount);
+    if (name === 'charged') {
+      owedAmount += RECHARGE;
+      first ??= event;
+    }
+    if (owedAmount <= 0) first = undefined;
+  }
+  return first;
+}
+
+function explainMissingCharge(events: Trace, account: string): Diagnosis | undefined {
+  const writes = emitted(events, 'added');
+  const firstLow =
+    writes[writes.findLastIndex((event) => outputOf(event).balance >= THRESHOLD) + 1];
+  const last = writes.at(-1);
+  if (firstLow === undefined || last === undefined) return undefined;
+  const requests = callsIn(events).filter(
+    ({ method, atMs }) => method === 'charge' && atMs >= firstLow.atMs,
+  );
+  const summary = `${eventEntry(last).text}; requests to charge since ${formatTimestamp(firstLow.atMs)}: ${requests.length}`;
+  return {
+    title: `Where ${account} fell below ${THRESHOLD}, and stayed there`,
+    moments: [
+      ...emitted(events, 'charged').slice(-1).map(eventEntry),
+      ...entriesOfUsages(events, [firstLow.atMs], last.atMs),
+      { atMs: last.atMs, text: summary },
+    ],
+  };
+}
+
+/** The calls and the end of the usages that were under way at these times, with all their tries. */
+function entriesOfUsages(events: Trace, timesMs: number[], untilMs: number): TimelineEntry[] {
+  const deliveries = exchangesOf(events, (method) => method === 'usage');
+  const usageAt = (ms: number) => Object(deliveries.findLast(({ atMs }) => atMs <= ms)?.args).id;
+  return [...new Set(timesMs.map(usageAt))].flatMap((usage) => {
+    const calls = callsIn(events).filter(({ atMs }) => atMs <= untilMs && usageAt(atMs) === usage);
+    const ends = emitted(events, 'priced').filter(
+      (event) => event.atMs <= untilMs && outputOf(event).usage === usage,
+    );
+    return mergeRepeats([...calls.map((call) => callEntry(events, call)), ...ends.map(eventEntry)]);
+  });
+}
+
+function callEntry(events: Trace, call: Exchange): TimelineEntry {
+  const { method, args, reply, isLost } = call;
+  const lastEvent = events.findLast(({ details }) => details.wire?.args === args);
+  // A late reply may have missed the worker's timeout, which `describeOutcome` does not show.
+  const lateSuffix =
+    reply && !isLost && lastEvent && lastEvent.atMs - reply.atMs > LATE_THRESHOLD_MS
+      ? ` (reply late: arrives at ${formatTimestamp(lastEvent.atMs)})`
+      : '';
+  const request = `${method} ${formatValue({ ...Object(args), account: undefined })}`;
+  // The gateway takes a moment for every reply, so the time of a reply says nothing.
+  const outcome = describeOutcome({ ...call, ...(reply && { arrivedMs: reply.atMs }) });
+  return exchangeEntry(call, request, outcome + lateSuffix);
+}
