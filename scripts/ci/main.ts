@@ -21,8 +21,8 @@ import { alwaysRunJobs, deepSuites } from './plan.ts';
 import { type Phase, type PhaseOptions, reseededJobs, runPhases } from './schedule.ts';
 import { formatResult, summarize } from './summary.ts';
 
-/** Fresh seeds stop this long after the start, so they never prolong a slow run. */
-const RESEEDED_DEADLINE_MS = 24 * 60_000;
+/** Fresh seeds stop this long after the start, so they never prolong a run past 30 minutes. */
+const RESEEDED_DEADLINE_MS = 27 * 60_000;
 /** The deadline for due suites. The summary lists the unfinished ones. */
 const DUE_DEADLINE_MS = 72 * 60_000;
 /** The deadline for retries. With the installation, CI stays within 90 minutes. */

@@ -89,10 +89,10 @@ function expectNotOvercharged(cluster: BillingCluster): void {
     kind: 'safety',
     ruleId: 'overcharge',
     rule: `A card is charged only when its account has ${CHARGEABLE_BALANCE_MAX} or less left (handout, The contract)`,
-    evidence: `${worker} has ${account} charged at ${formatRoundedSeconds(atMs)} (${charge}), though by what was used and paid it had ${trueBalance} left; ${previousCharge}${uncreditedAmount > 0 ? ', and the store has not added it' : ''}`,
+    evidence: `${worker} has ${account} charged at ${formatRoundedSeconds(atMs)} (${charge}), though by what was used and paid it had ${trueBalance} left; ${previousCharge}${uncreditedAmount > 0 ? ', and the store has not added all earlier charges' : ''}`,
     hint:
       uncreditedAmount > 0
-        ? 'why was the charge before not added, and how would the gateway know that this one is the same?'
+        ? 'why was an earlier charge not added, and how would the gateway know that this one is the same?'
         : isStoreWrong
           ? 'who says that this account is low, and how far can it be trusted?'
           : 'when was this charge requested, and how would the gateway know that it is no longer due?',

@@ -6,7 +6,6 @@
 import type { Diagnosis, FailedRun, TimelineEntry } from 'faultlab';
 import { formatTimestamp, formatValue } from '../../../labs/kit/calls.ts';
 import {
-  describeOutcome,
   type Exchange,
   eventEntry,
   exchangeEntry,
@@ -76,7 +75,7 @@ function explainMissingCharge(events: Trace, account: string): Diagnosis | undef
   const requests = callsIn(events).filter(
     ({ method, atMs }) => method === 'charge' && atMs >= firstLow.atMs,
   );
-  const summary = `${eventEntry(last).text}; requests to charge since ${formatTimestamp(firstLow.atMs)}: ${requests.length}`;
+  const summary = `${account} is at ${outputOf(last).balance}; requests to charge since ${formatTimestamp(firstLow.atMs)}: ${requests.length}`;
   return {
     title: `Where ${account} fell below ${THRESHOLD}, and stayed there`,
     moments: [
@@ -101,15 +100,22 @@ function entriesOfUsages(events: Trace, timesMs: number[], untilMs: number): Tim
 }
 
 function callEntry(events: Trace, call: Exchange): TimelineEntry {
-  const { method, args, reply, isLost } = call;
-  const lastEvent = events.findLast(({ details }) => details.wire?.args === args);
-  // A late reply may have missed the worker's timeout, which `describeOutcome` does not show.
-  const lateSuffix =
-    reply && !isLost && lastEvent && lastEvent.atMs - reply.atMs > LATE_THRESHOLD_MS
-      ? ` (reply late: arrives at ${formatTimestamp(lastEvent.atMs)})`
-      : '';
-  const request = `${method} ${formatValue({ ...Object(args), account: undefined })}`;
-  // The gateway takes a moment for every reply, so the time of a reply says nothing.
-  const outcome = describeOutcome({ ...call, ...(reply && { arrivedMs: reply.atMs }) });
-  return exchangeEntry(call, request, outcome + lateSuffix);
+  const request = `${call.method} ${formatValue({ ...Object(call.args), account: undefined })}`;
+  return exchangeEntry(call, request, describeReply(events, call));
+}
+
+/** Unlike `describeOutcome`, this tells of a reply that is late, or whose worker has crashed. */
+function describeReply(events: Trace, { args, reply, isLost }: Exchange): string {
+  if (reply === undefined) return isLost ? 'lost' : 'no reply so far';
+  const { body, atMs } = reply;
+  const text =
+    Array.isArray(body) && body.length > 1 ? `[…, ${formatValue(body.at(-1))}]` : formatValue(body);
+  const delivery = events.find(
+    ({ kind, details: { wire } }) =>
+      kind === 'deliver' && wire?.kind === 'reply' && wire.args === args,
+  );
+  if (delivery === undefined) return `${text} (reply ${isLost ? 'lost' : 'not received'})`;
+  return delivery.atMs - atMs > LATE_THRESHOLD_MS
+    ? `${text} (reply late: at ${formatTimestamp(delivery.atMs)})`
+    : text;
 }
