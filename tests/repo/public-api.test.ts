@@ -23,6 +23,7 @@ import {
   writeResult,
 } from '../../grader/servers/harness/cluster/workload.ts';
 import { nodeSource, openSession, runOnce, scenarioOf } from '../../grader/testing/run.ts';
+import { entryFromIndependent, rewritten } from '../../solutions/rewritten.ts';
 
 const FOLDER = join(import.meta.dirname, 'api-411b252');
 
@@ -107,6 +108,13 @@ test.each([
   });
   const expected = { evidence: 'seen (at 0.000 s)', lookAt: 'who?', picture: ['a → b'], atMs: 0 };
   expect(result.finding).toEqual({ ...rule, ...expected });
+});
+
+test('solutions/rewritten.ts still takes an independent solution from `independent/`', () => {
+  expect(entryFromIndependent('a.ts')).toEqual([
+    { file: 'a.ts', find: '', replace: "export * from './independent/a.ts';" },
+  ]);
+  expect(rewritten('a.ts', 'function f() {}').find).toBe('function f(');
 });
 
 test('a mutant that is `shown` is the example', () => {
