@@ -14,7 +14,7 @@ import { ROOT } from '../../grader/os/root.ts';
 import { traceHashOf } from '../verify/trace-hash.ts';
 import type { Suite } from './job.ts';
 
-/** Handouts, snapshots, tests and feedback do not affect verdicts. */
+/** Handouts, snapshots and tests do not affect verdicts. Feedback counts through the bundle. */
 const IGNORED_FILE_PATTERN = /\.(md|txt|snap)$|\.test\.ts$|(^|\/)testdata\/|^feedback\//;
 
 /** The files beside a reference solution that list other programs. */
