@@ -263,6 +263,12 @@ test.skipIf(process.platform === 'win32')('the summary names each failed test', 
   ]);
 });
 
+test.skipIf(!existsSync('/proc/self/autogroup'))('a CPU job yields to other sessions', async () => {
+  const options = { cwd: scratch, logFolder: scratch, limitMs: 60_000 };
+  const result = await executeJob(jobOf('job', 'cpu', 'cat /proc/self/autogroup'), options);
+  expect(result.outputTail).toMatch(/ nice 10$/);
+});
+
 test.skipIf(process.platform === 'win32')('a retry keeps the log of the failure', async () => {
   const options = { cwd: scratch, logFolder: scratch, limitMs: 60_000 };
   await executeJob(jobOf('flaky', 'servers', 'echo why; exit 1'), options);

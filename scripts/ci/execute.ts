@@ -39,6 +39,16 @@ function killGroup(pid: number): void {
 const isIncomplete = (output: string) =>
   /^(Not reached in this time|Skipped long test): /m.test(output);
 
+/**
+ * Each job is a session. With autogrouping, Linux shares the processor equally between sessions,
+ * and `nice` counts only within one; see sched(7). Other systems have no such file, and without
+ * privileges the kernel accepts only one change in 100 ms.
+ */
+const reniceSession = (niceness: number) =>
+  niceness === 0
+    ? 'true'
+    : `for _ in 1 2 3; do echo ${niceness} 2>/dev/null >/proc/self/autogroup && break; sleep 0.1; done`;
+
 export async function executeJob(job: Job, options: ExecuteOptions): Promise<JobResult> {
   const { cwd, logFolder, limitMs } = options;
   mkdirSync(logFolder, { recursive: true });
@@ -48,7 +58,7 @@ export async function executeJob(job: Job, options: ExecuteOptions): Promise<Job
   closeSync(openSync(logFile, 'w'));
   // Real servers have deadlines in real time, so they get the processor first.
   const niceness = job.lane === 'cpu' || job.lane === 'core' ? 10 : 0;
-  const script = `exec >>"$0" 2>&1; ${job.command}`;
+  const script = `exec >>"$0" 2>&1; ${reniceSession(niceness)}; ${job.command}`;
   const child = execa('nice', ['-n', `${niceness}`, 'bash', '-c', script, logFile], {
     cwd,
     stdio: 'ignore',
