@@ -208,3 +208,10 @@ function wrapLine(line: string): string[] {
   const end = spaceIndex > LINE_WIDTH / 4 ? spaceIndex : LINE_WIDTH;
   return [line.slice(0, end), ...wrapLine(`      ${line.slice(end).trimStart()}`)];
 }
+
+/** @deprecated Use `recordCalls`. */
+export const keepCalls = recordCalls;
+/** @deprecated Use `formatTimestamp`. */
+export const timeOf = formatTimestamp;
+/** @deprecated Use `formatValue`. */
+export const valueWords = formatValue;

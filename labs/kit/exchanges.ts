@@ -116,3 +116,11 @@ export const mentions = (value: unknown, word: string): boolean =>
 
 /** @deprecated Use `LATE_THRESHOLD_MS`. */
 export const LATE_MS = LATE_THRESHOLD_MS;
+/** @deprecated Use `describeOutcome`. */
+export const outcomeWords = describeOutcome;
+/** @deprecated Use `exchangeEntry`. */
+export const toldExchange = exchangeEntry;
+/** @deprecated Use `eventEntry`. */
+export const toldEvent = eventEntry;
+/** @deprecated Use `mergeRepeats`. */
+export const withoutRepeats = mergeRepeats;

@@ -260,3 +260,23 @@ export class StoreTrace {
     return `ok ${formatValue(rest.result ?? rest)}`.replace(/^ok \{\}$/, 'ok');
   }
 }
+
+/** @deprecated Use `ClientCall`. */
+export type Called = ClientCall;
+/** @deprecated Use `AppliedStep`. */
+export type Applied = AppliedStep;
+
+export {
+  /** @deprecated Use `ClientRequest` of `store-requests.ts`. */
+  type ClientRequest as Request,
+  /** @deprecated Use `containsRequest` of `store-requests.ts`. */
+  containsRequest as carries,
+  /** @deprecated Use `isAccepted` of `store-requests.ts`. */
+  isAccepted as isTaken,
+  /** @deprecated Use `isOk` of `store-requests.ts`. */
+  isOk,
+  /** @deprecated Use `requestIn` of `store-requests.ts`. */
+  requestIn,
+  /** @deprecated Use `tryParseJson` of `store-requests.ts`. */
+  tryParseJson as parsed,
+} from './store-requests.ts';
