@@ -143,10 +143,13 @@ export class StoreTrace {
   readonly #okReplies: Trace;
   readonly #summarize: (value: unknown) => unknown;
 
+  /** A function in place of the options is the deprecated form of `{ summarize }`. */
   constructor(
     { trace }: Pick<FailedRun, 'trace'>,
-    { summarize = (value) => value, decode = tryParseJson }: StoreTraceOptions = {},
+    options: StoreTraceOptions | StoreTraceOptions['summarize'] = {},
   ) {
+    const { summarize = (value) => value, decode = tryParseJson }: StoreTraceOptions =
+      typeof options === 'function' ? { summarize: options } : options;
     this.calls = extractCalls(trace);
     this.exchanges = exchangesOf(trace, (method) => !RAFT_METHODS.has(method));
     const requestsDeliveredBy = (atMs: number) =>
@@ -222,6 +225,17 @@ export class StoreTrace {
       ({ from, reply, isLost }) => from === node && !isLost && reply && reply.atMs <= untilMs,
     );
     return [...new Set(replies.filter(between(fromMs)).map(({ to }) => to))];
+  }
+
+  /** @deprecated Use `timeline`. */
+  told(exchanges: readonly Exchange[], entries?: readonly AppliedStep[]): TimelineEntry[] {
+    return this.timeline(exchanges, entries);
+  }
+
+  /** @deprecated Use `heartbeatResponders`. */
+  heardWords(node: NodeId, fromMs: number, untilMs: number): string {
+    const responders = this.heartbeatResponders(node, fromMs, untilMs).join(', ') || 'nobody';
+    return `its heartbeats since the get came were answered by ${responders}`;
   }
 
   #entryOf({ args, to, arrivedMs, reply }: Exchange): AppliedStep | undefined {

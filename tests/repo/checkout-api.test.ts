@@ -97,3 +97,10 @@ test('the close-ups of a store return its cause as `lookAt`', async () => {
   for (const closeUp of [kit.storeCloseUp(run, store), kit.contradiction(store, store.calls)])
     expect(closeUp).toEqual({ title: expect.any(String), moments: expect.any(Array), lookAt });
 });
+
+test('a StoreTrace takes a function as its summary, and has its deprecated methods', async () => {
+  const summary = { seq: 9, operation: { kind: 'short' } };
+  const store = new kit.StoreTrace(await runRefusedPut(), () => summary);
+  expect(store.told(store.exchanges)[0]?.text).toContain('#9 short');
+  expect(store.heardWords('n1', 0, 1000)).toContain('answered by nobody');
+});
