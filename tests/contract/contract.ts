@@ -63,9 +63,10 @@ async function openProgram(...args: Parameters<typeof bundle>): Promise<Simulati
 const FIRST_SEED = 1;
 
 /** Loads what the lab declares about no-op programs; see `grader/lab/mutant.ts`. */
-async function loadNoOpPrograms(solution: string): Promise<NoOpPrograms> {
-  const file = join(solution, 'no-ops.ts');
-  if (!existsSync(file)) return {};
+export async function loadNoOpPrograms(solution: string): Promise<NoOpPrograms> {
+  // `idle.ts` is the earlier name.
+  const file = ['no-ops.ts', 'idle.ts'].map((name) => join(solution, name)).find(existsSync);
+  if (file === undefined) return {};
   return ((await import(pathToFileURL(file).href)) as { default: NoOpPrograms }).default;
 }
 

@@ -2,9 +2,13 @@
  * A lab that was written inside a checkout of commit 411b252 keeps working. `public-api.test.ts`
  * checks that its imports exist. These tests cover those that are more than an alias.
  */
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
 import type { Drill, FailedRun } from 'faultlab';
-import { expect, test } from 'vitest';
+import { expect, onTestFinished, test } from 'vitest';
 import { nodeSource, runOnce } from '../../grader/testing/run.ts';
+import { loadNoOpPrograms } from '../contract/contract.ts';
 import * as kit from './api-411b252/checkout.ts';
 
 test('expectAlone compares what was `given`', async () => {
@@ -103,4 +107,11 @@ test('a StoreTrace takes a function as its summary, and has its deprecated metho
   const store = new kit.StoreTrace(await runRefusedPut(), () => summary);
   expect(store.told(store.exchanges)[0]?.text).toContain('#9 short');
   expect(store.heardWords('n1', 0, 1000)).toContain('answered by nobody');
+});
+
+test('the contract reads the no-op programs of `idle.ts`', async () => {
+  const solution = mkdtempSync(join(tmpdir(), 'faultlab-'));
+  onTestFinished(() => rmSync(solution, { recursive: true }));
+  writeFileSync(join(solution, 'idle.ts'), 'export default { refuses: {} };');
+  expect(await loadNoOpPrograms(solution)).toEqual({ refuses: {} });
 });
