@@ -108,12 +108,15 @@ interface LastCallsOptions {
   readonly isOneWay?: boolean;
   /** Reduces arguments and replies to the part that matters. @default the whole value */
   readonly summarize?: (value: unknown, call: Call) => unknown;
+  /** @deprecated Use `summarize`. */
+  readonly gist?: LastCallsOptions['summarize'];
 }
 
 /** Formats the last calls. A broadcast takes one row, as do repeats with the same outcome. */
 export function lastCalls(run: RunState, options: LastCallsOptions): string[] {
   if (!callLogOf(run).isRecording) return [];
-  const { title, pick, rowsMax = 6, isOneWay = false, summarize = (value) => value } = options;
+  const { title, pick, rowsMax = 6, isOneWay = false } = options;
+  const summarize = options.summarize ?? options.gist ?? ((value: unknown) => value);
   const formatRequest = (call: Call) => `${call.method} ${formatValue(summarize(call.args, call))}`;
   const formatReply = (call: Call) => {
     if (call.reply === undefined) return 'no reply so far';

@@ -115,3 +115,21 @@ test('the contract reads the no-op programs of `idle.ts`', async () => {
   writeFileSync(join(solution, 'idle.ts'), 'export default { refuses: {} };');
   expect(await loadNoOpPrograms(solution)).toEqual({ refuses: {} });
 });
+
+test('lastCalls summarizes with `gist`', async () => {
+  let lines: string[] = [];
+  await runOnce({
+    files: nodeSource(`
+      start() { this.c.serve('echo', (text) => text); }
+      ask() { return this.c.call('n2', 'echo', 'long', { timeoutMs: 500 }); }`),
+    invariants: [kit.keepCalls()],
+    keepTrace: true,
+    run(cluster) {
+      cluster.run(100);
+      cluster.request('n1', 'ask', [], () => {});
+      cluster.run(1000);
+      lines = kit.lastCalls(cluster, { title: 'of n1', pick: () => true, gist: () => 'short' });
+    },
+  });
+  expect(lines[1]).toContain('echo "short" ⇒ "short"');
+});
