@@ -17,9 +17,9 @@ const LAG_WRITES_MAX = 100;
 
 /** Runs for `ms`, and checks that two primaries never take writes at the same time. */
 export function runCheckingSplitBrain(cluster: RegionCluster, regions: Regions, ms: number): void {
-  const untilMs = cluster.nowMs + ms;
-  while (cluster.nowMs < untilMs) {
-    cluster.run(Math.min(1000, untilMs - cluster.nowMs));
+  // A comparison with the clock could loop forever on a rounding error of under a microsecond.
+  for (let remainingMs = ms; remainingMs > 0; remainingMs -= 1000) {
+    cluster.run(Math.min(1000, remainingMs));
     const [splitBrainWrite] = regions.splitBrainWrites;
     if (splitBrainWrite === undefined) continue;
     const { staleWrite, newEpochWrite: newest } = splitBrainWrite;
