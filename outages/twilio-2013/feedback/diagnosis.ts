@@ -104,7 +104,7 @@ function callEntry(events: Trace, call: Exchange): TimelineEntry {
   return exchangeEntry(call, request, describeReply(events, call));
 }
 
-/** Unlike `describeOutcome`, this tells of a reply that is late, or whose worker has crashed. */
+/** Unlike `describeOutcome`, this tells of a late reply, and needs no crash among `events`. */
 function describeReply(events: Trace, { args, reply, isLost }: Exchange): string {
   if (reply === undefined) return isLost ? 'lost' : 'no reply so far';
   const { body, atMs } = reply;

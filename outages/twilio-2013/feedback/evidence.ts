@@ -25,13 +25,35 @@ export function hintForWrongTotal(
   if (totalCredited > totalPaid)
     return hintForUnpaidCredit(cluster, name) ?? 'when is money added without a new charge?';
   if (totalCredited < totalPaid)
-    return 'how can a usage end with the card charged, and nothing added?';
+    return (
+      hintForLongBackoff(cluster, name) ??
+      'how can a usage end with the card charged, and nothing added?'
+    );
   if (totalDebited > totalUsed)
     return 'how does the store know that it has deducted this usage before?';
   if (totalDebited < totalAcked) return 'what becomes of a usage whose first try has failed?';
   if (totalAcked < totalUsed)
-    return 'usage of this account is not done yet: what does it wait for?';
+    return (
+      hintForLongBackoff(cluster, name) ??
+      'usage of this account is not done yet: what does it wait for?'
+    );
   return 'the store knows that this account is low: what keeps a worker from charging it?';
+}
+
+/** A worker that has paused this long between two tries will soon miss the recovery deadline. */
+const LONG_BACKOFF_MS = 30_000;
+
+/** A hint for an account whose last call is an unanswered retry after a long pause. */
+function hintForLongBackoff(cluster: Cluster, account: string): string | undefined {
+  const [previous, last] = callsOf(cluster)
+    .filter(({ method, args }) => method !== 'usage' && accountOf(args) === account)
+    .slice(-2);
+  if (previous === undefined || last === undefined || last.reply !== undefined) return undefined;
+  const pauseMs = last.atMs - previous.atMs;
+  const isRetry = JSON.stringify(last.args) === JSON.stringify(previous.args);
+  return isRetry && pauseMs > LONG_BACKOFF_MS
+    ? `the last two tries of ${last.method} were ${formatRoundedSeconds(pauseMs)} apart: how long can that pause grow?`
+    : undefined;
 }
 
 /** A hint about an account's first credit that is not backed by a new charge. */
