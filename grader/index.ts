@@ -145,6 +145,7 @@ export type { ServerOf } from './servers/systems.ts';
 export { clientsOf, type NodeIds, sortNodes } from './sim/names.ts';
 export type { WireMessage } from './sim/network.ts';
 export type { Rng } from './sim/prng.ts';
+export { awaitTrigger, withTriggers } from './swarm/sequential.ts';
 export type { SwarmStep } from './swarm/steps.ts';
 export { type SwarmOptions, swarm } from './swarm/swarm.ts';
 export type { Diagnosis, FailedRun, TimelineEntry } from './trace/diagnosis.ts';

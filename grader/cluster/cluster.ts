@@ -265,6 +265,10 @@ export class SimCluster extends DeprecatedMembers implements Cluster {
     this.#hooks.emitListeners.push(listener);
   }
 
+  onSend(listener: (message: WireMessage) => void): void {
+    this.#hooks.addSendListener(listener);
+  }
+
   onBoot(listener: (node: NodeId) => void): void {
     this.#hooks.bootListeners.push(listener);
   }

@@ -180,6 +180,11 @@ export interface Cluster<C extends Contract = AnyContract> extends DeprecatedClu
    * it must not call that node. Use `after(0, …)` for that.
    */
   onEmit(listener: (...args: Emitted<C>) => void): void;
+  /**
+   * Subscribes to all messages, including those that will be lost. As with `onEmit`, the listener
+   * runs on the sender's stack. Subscribe before the nodes boot, or a reply may lack its `args`.
+   */
+  onSend(listener: (message: MessageOf<C>) => void): void;
   /** Subscribes to boots and restarts. The listener runs before the node's constructor. */
   onBoot(listener: (node: NodeId) => void): void;
 

@@ -25,13 +25,13 @@ type Hook<Name extends keyof Invariant> = NonNullable<Invariant[Name]>;
 export class RunHooks {
   readonly emitListeners: ((node: NodeId, name: string, value: unknown) => void)[] = [];
   readonly bootListeners: ((node: NodeId) => void)[] = [];
-  /** Whether any invariant observes messages. */
-  readonly observesMessages: boolean;
+  /** Whether any invariant or listener observes messages. */
+  observesMessages: boolean;
   /** Whether any invariant observes states. If so, calling `inspect` is part of the run. */
   readonly observesStates: boolean;
   readonly #invariants: readonly Invariant[];
   /** The hooks for the most frequent events are collected in advance, for speed. */
-  readonly #onSend: readonly Hook<'onSend'>[];
+  readonly #onSend: Hook<'onSend'>[];
   readonly #onDeliver: readonly Hook<'onDeliver'>[];
   readonly #onState: readonly Hook<'onState'>[];
   readonly #onEmit: readonly Hook<'onEmit'>[];
@@ -48,6 +48,11 @@ export class RunHooks {
     this.#onEmit = invariants.flatMap((invariant) => invariant.onEmit?.bind(invariant) ?? []);
     this.observesMessages = this.#onSend.length + this.#onDeliver.length > 0;
     this.observesStates = this.#onState.length > 0;
+  }
+
+  addSendListener(listener: (message: WireMessage) => void): void {
+    this.#onSend.push(listener);
+    this.observesMessages = true;
   }
 
   notifyMessage(kind: 'send' | 'deliver', wire: WireMessage): void {

@@ -4,7 +4,6 @@ import type { FaultLimits } from '../lab/envelope.ts';
 import type { NodeId } from '../node.ts';
 import type { FilterDecision, WireMessage } from '../sim/network.ts';
 import { SeededRandom } from '../sim/prng.ts';
-import { NameCounter } from './name-counter.ts';
 import { OverrideStack } from './override-stack.ts';
 import type { InjectStep } from './steps.ts';
 import type { Triggers } from './triggers.ts';
@@ -27,7 +26,6 @@ const NETWORK_DUPLICATE_MAX_MS = 300;
 export class MessageFaults {
   readonly #options: MessageFaultOptions;
   readonly #rules = new Set<FilterRule>();
-  readonly #types = new NameCounter();
   readonly #networkChances = new OverrideStack<number>();
   /** When the last message that was held back arrives. */
   drainedAtMs = 0;
@@ -77,14 +75,14 @@ export class MessageFaults {
     nodes: readonly NodeId[],
     affectedTypes: Set<string>,
   ): FilterRule {
-    const { cluster, limits } = this.#options;
+    const { cluster, limits, triggers } = this.#options;
     const { messages: selector, seed = 0 } = step;
     const restriction = limits[step.fault]?.only;
     const rng = new SeededRandom(seed);
     let remainingCount = selector.count ?? Number.POSITIVE_INFINITY;
     const hasType = (type: string) =>
       selector.type === 'some'
-        ? this.#types.isChosen(type, seed)
+        ? triggers.messageTypes.isChosen(type, seed)
         : selector.type === 'any' || selector.type === type;
     return (message, type) => {
       if (remainingCount === 0 || !hasType(type) || restriction?.matches(message) === false)
@@ -103,7 +101,7 @@ export class MessageFaults {
         selector.chance < 1 ? rng.real(1, step.delayMs) : step.delayMs,
       );
       const { from: source, to: receiver } = message;
-      this.#options.triggers.publish({ kind: 'delayedMessage', source, receiver, name: type });
+      triggers.publish({ kind: 'delayedMessage', source, receiver, name: type });
       return step.fault === 'delay' ? delayMs : { duplicateAfterMs: delayMs };
     };
   }
@@ -119,14 +117,7 @@ export class MessageFaults {
   #filterMessage(message: WireMessage): FilterDecision {
     const { triggers } = this.#options;
     if (this.#rules.size === 0 && triggers.areCancelled) return undefined;
-    const type = message.kind === 'reply' ? `${message.method}.reply` : message.method;
-    this.#types.add(type);
-    if (triggers.areArmed) {
-      const event = { source: message.from, receiver: message.to, name: type };
-      const isChosenBy = (seed: number) => this.#types.isChosen(type, seed);
-      triggers.publish({ kind: 'message', ...event, isChosenBy });
-      if (this.#types.isRare(type)) triggers.publish({ kind: 'rareMessage', ...event });
-    }
+    const type = triggers.publishMessage(message);
     for (const rule of this.#rules) {
       const decision = rule(message, type);
       if (decision !== undefined) return decision;

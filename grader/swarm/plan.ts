@@ -7,7 +7,7 @@ import { type Envelope, type FaultKind, faultKindsOf, PERSISTENT_FAULTS } from '
 import type { NodeId } from '../node.ts';
 import type { Rng } from '../sim/prng.ts';
 import { drawFault, eligibleNodes } from './draw-fault.ts';
-import { drawSeed, drawSubset, drawUpTo } from './sampling.ts';
+import { drawSeed, drawSubset, drawTriggerOn, drawUpTo } from './sampling.ts';
 import type {
   DynamicTarget,
   InjectStep,
@@ -161,7 +161,7 @@ function drawTarget(
 /** `delayedMessage` and `recovery` make one fault trigger another, so that rare events coincide. */
 function drawTrigger({ rng, kinds }: RunProfile): Trigger {
   const canDelay = kinds.includes('delay') || kinds.includes('duplication');
-  const event = rng.pick([
+  return drawTriggerOn(rng, [
     'message',
     'message',
     'rareMessage',
@@ -169,8 +169,7 @@ function drawTrigger({ rng, kinds }: RunProfile): Trigger {
     'operation',
     'recovery',
     ...(canDelay ? (['delayedMessage', 'delayedMessage'] as const) : []),
-  ] as const);
-  return { event, count: rng.pick([1, 1, 2, 4]), delayMs: rng.pick([0, 0, 3, 10, 50]) };
+  ]);
 }
 
 function drawOperation({ rng, inputs }: RunProfile, atMs: number): OperateStep {

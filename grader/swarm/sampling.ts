@@ -1,5 +1,6 @@
 /** Random distributions that favour boundary values, where bugs are. */
 import type { Rng } from '../sim/prng.ts';
+import type { Trigger, TriggerEventKind } from './steps.ts';
 
 /** A quarter of the values are 0, a quarter the limit, and the rest log-uniform below it. */
 export function drawUpTo(rng: Rng, limit: number): number {
@@ -15,3 +16,9 @@ export function drawSubset<T>(rng: Rng, items: readonly T[], chance = 0.5): T[] 
 }
 
 export const drawSeed = (rng: Rng): number => rng.int(1, 999_999);
+
+export const drawTriggerOn = (rng: Rng, events: readonly TriggerEventKind[]): Trigger => ({
+  event: rng.pick(events),
+  count: rng.pick([1, 1, 2, 4]),
+  delayMs: rng.pick([0, 0, 3, 10, 50]),
+});

@@ -11,7 +11,6 @@ import type { Scenario } from '../lab/scenario.ts';
 import type { NodeId } from '../node.ts';
 import type { NodeIds } from '../sim/names.ts';
 import { type Rng, SeededRandom } from '../sim/prng.ts';
-import { NameCounter } from './name-counter.ts';
 import { Nemesis } from './nemesis.ts';
 import { DEFAULT_SCALE, drawPlan, type SwarmScale } from './plan.ts';
 import type { InjectStep, OperateStep, SwarmStep } from './steps.ts';
@@ -107,13 +106,6 @@ class SwarmRun {
       triggers: this.#triggers,
       targets: () => options.targets?.(cluster) ?? [],
       groups: () => options.groups?.(cluster) ?? [],
-    });
-    const outputs = new NameCounter();
-    cluster.onEmit((source, name) => {
-      outputs.add(name);
-      const isChosenBy = (seed: number) => outputs.isChosen(name, seed);
-      if (this.#triggers.areArmed)
-        this.#triggers.publish({ kind: 'output', source, name, isChosenBy });
     });
   }
 

@@ -1,6 +1,8 @@
 /** Runs the steps of a plan that wait for an event of the protocol, or for another fault. */
 import type { Cluster } from '../cluster/interface.ts';
 import type { NodeId } from '../node.ts';
+import type { WireMessage } from '../sim/network.ts';
+import { NameCounter } from './name-counter.ts';
 import type { Trigger, TriggerEventKind } from './steps.ts';
 
 export interface SwarmEvent {
@@ -21,6 +23,7 @@ interface ArmedTrigger {
 }
 
 export class Triggers {
+  readonly messageTypes = new NameCounter();
   readonly #cluster: Cluster;
   readonly #armedTriggers = new Set<ArmedTrigger>();
   #scheduledCount = 0;
@@ -28,6 +31,12 @@ export class Triggers {
 
   constructor(cluster: Cluster) {
     this.#cluster = cluster;
+    const outputs = new NameCounter();
+    cluster.onEmit((source, name) => {
+      outputs.add(name);
+      const isChosenBy = (seed: number) => outputs.isChosen(name, seed);
+      if (this.areArmed) this.publish({ kind: 'output', source, name, isChosenBy });
+    });
   }
 
   get areCancelled(): boolean {
@@ -61,10 +70,27 @@ export class Triggers {
     }
   }
 
+  /** Counts and publishes a message. Returns its type: `accept` or `accept.reply`. */
+  publishMessage(message: WireMessage): string {
+    const type = message.kind === 'reply' ? `${message.method}.reply` : message.method;
+    this.messageTypes.add(type);
+    if (this.areArmed) {
+      const event = { source: message.from, receiver: message.to, name: type };
+      const isChosenBy = (seed: number) => this.messageTypes.isChosen(type, seed);
+      this.publish({ kind: 'message', ...event, isChosenBy });
+      if (this.messageTypes.isRare(type)) this.publish({ kind: 'rareMessage', ...event });
+    }
+    return type;
+  }
+
+  disarmAll(): void {
+    this.#armedTriggers.clear();
+  }
+
   /** No trigger fires from now on. */
   cancel(): void {
     this.#areCancelled = true;
-    this.#armedTriggers.clear();
+    this.disarmAll();
   }
 }
 

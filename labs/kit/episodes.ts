@@ -3,7 +3,14 @@
  * plan. Unlike the faults of `swarm()`, these cannot overlap freely. So a run is a sequence of
  * episodes, and the lab plays each one and decides how much time it takes.
  */
-import { type Cluster, type Contract, definePlan, type Envelope, type Scenario } from 'faultlab';
+import {
+  awaitTrigger,
+  type Cluster,
+  type Contract,
+  definePlan,
+  type Envelope,
+  type Scenario,
+} from 'faultlab';
 
 type Episode = Readonly<Record<string, unknown>>;
 
@@ -36,8 +43,10 @@ export function episodes<C extends Contract, Input extends Episode>(
   const { envelope, counts, begin, play, end } = options;
   const actions = {
     // A plan is untyped data; its inputs were drawn from the envelope.
-    episode: (cluster: Cluster, { input }: { input: Episode }) =>
-      play(cluster as Cluster<C>, input as Input),
+    episode: (cluster: Cluster, { input }: { input: Episode }) => {
+      awaitTrigger(cluster);
+      play(cluster as Cluster<C>, input as Input);
+    },
   };
   return {
     nodes: envelope.sizes[0],

@@ -1,5 +1,5 @@
 /** The swarm: stalls, crashes, lost and late calls and deleted plans, at any call and together. */
-import type { Hunt, WireMessage } from 'faultlab';
+import { type Hunt, type WireMessage, withTriggers } from 'faultlab';
 import { episodes } from '../../../labs/kit/episodes.ts';
 import { controlPlaneOf, PLANNER } from '../checks/control-plane.ts';
 import { ENVELOPE, type Episode } from '../checks/envelope.ts';
@@ -30,13 +30,13 @@ export const randomFaults = episodes<DnsRaceContract, Episode>({
 });
 
 export const hunts: readonly Hunt<DnsRaceContract>[] = [
-  {
+  withTriggers({
     id: 'H1',
     title: 'under all faults of the contract, endpoints have addresses and a recent plan',
     needs: ['F'],
     hint: 'which of the faults in the story does your code not expect?',
     ...randomFaults,
-  },
+  }),
 ];
 
 function inject(cluster: DnsCluster, episode: Episode): void {

@@ -2,7 +2,7 @@
  * Fault episodes: each injects one network fault, and begins and ends with a stable leader.
  * Episodes do not overlap, as the contract allows an election after each.
  */
-import type { Cluster } from 'faultlab';
+import { awaitTrigger, type Cluster } from 'faultlab';
 import { formatRoundedSeconds } from '../../../labs/kit/format.ts';
 import { runUntilRetry } from '../../../labs/kit/retries.ts';
 import { hintForNoSuccessor } from '../feedback/evidence.ts';
@@ -46,6 +46,7 @@ function applyTopology(
 
 /** The topology must leave the leader a majority. */
 export function keepLeader(cluster: StoreCluster, fault: Topology & { readonly seconds: number }) {
+  awaitTrigger(cluster);
   const store = storeOf(cluster);
   const fromMs = cluster.nowMs;
   applyTopology(cluster, fault, 1000 * fault.seconds);
@@ -80,6 +81,7 @@ function expectSuccessor(cluster: StoreCluster, topology: Topology, situation: s
 }
 
 export function replaceLeader(cluster: StoreCluster, { how }: { readonly how: LossOfMajority }) {
+  awaitTrigger(cluster);
   expectSuccessor(
     cluster,
     TOPOLOGIES_WITHOUT_MAJORITY[how],
@@ -125,6 +127,7 @@ export function electAfterRefusal(cluster: StoreCluster): void {
 }
 
 export function loseMessages(cluster: StoreCluster, { seconds }: { readonly seconds: number }) {
+  awaitTrigger(cluster);
   const store = storeOf(cluster);
   const fromMs = cluster.nowMs;
   store.loseMessages(1000 * seconds);

@@ -2,7 +2,7 @@
  * The hunts. The first runs random episodes. They must follow each other, and are relative to the
  * current leader, so the plan is a list of them and does not come from `swarm()`.
  */
-import { definePlan, type Hunt } from 'faultlab';
+import { definePlan, type Hunt, withTriggers } from 'faultlab';
 import { pickBySeed } from '../../../labs/kit/cases.ts';
 import { ENVELOPE, NODES } from '../checks/envelope.ts';
 import { keepLeader, loseMessages, replaceLeader } from '../checks/episodes.ts';
@@ -15,7 +15,7 @@ const EPISODES_MAX = 4;
 const { inputs } = ENVELOPE;
 
 export const hunts: readonly Hunt<PartialPartitionContract>[] = [
-  {
+  withTriggers({
     id: 'H1',
     title: 'the contract holds in any series of faults of the switch',
     needs: ['F'],
@@ -33,7 +33,7 @@ export const hunts: readonly Hunt<PartialPartitionContract>[] = [
       }),
     ),
     run: () => {},
-  },
+  }),
   {
     id: 'H2',
     title: 'whichever members die, and whoever times out first, a leader follows in time',

@@ -3,7 +3,7 @@
  * healthy site. Episodes do not overlap, as no repair could keep the contract then: a value that
  * nobody has had time to read is outdated as soon as the database stops.
  */
-import type { Cluster } from 'faultlab';
+import { awaitTrigger, type Cluster } from 'faultlab';
 import { formatRoundedSeconds } from '../../../labs/kit/format.ts';
 import { lastRepairCalls } from '../feedback/evidence.ts';
 import { monitoredSite, WINDOW_MS } from './pages.ts';
@@ -96,6 +96,7 @@ export function runEpisode(
   const site = monitoredSite(cluster);
   const { begin, end }: ValueFault = VALUE_FAULTS[valueFault];
   const forMs = 1000 * seconds;
+  awaitTrigger(cluster);
   if (end === undefined && WEB_SERVER_FAULTS.includes(concurrentFault)) {
     // The concurrent fault comes first, as `begin` may last until the repair is over.
     const untilMs = cluster.nowMs + forMs;
@@ -107,6 +108,7 @@ export function runEpisode(
     begin(cluster, site);
     // Let the cache restart, in case `begin` has just crashed it.
     cluster.run(1);
+    awaitTrigger(cluster);
     CONCURRENT_FAULTS[concurrentFault](cluster, site, forMs);
     cluster.run(forMs);
   }

@@ -2,7 +2,7 @@
  * The hunt: random episodes in each site of the envelope. They must follow each other, so the plan
  * is a list of them and does not come from `swarm()`. A run takes too long for `lab test`.
  */
-import { definePlan, type Hunt } from 'faultlab';
+import { definePlan, type Hunt, withTriggers } from 'faultlab';
 import { pickBySeed } from '../../../labs/kit/cases.ts';
 import { ENVELOPE, SITES } from '../checks/envelope.ts';
 import { expectNormalAgain, runEpisode } from '../checks/episodes.ts';
@@ -12,7 +12,7 @@ import type { CacheRepairContract } from '../checks/types.ts';
 const EPISODES_MAX = 3;
 
 export const hunts: readonly Hunt<CacheRepairContract>[] = [
-  {
+  withTriggers({
     id: 'H1',
     title: 'the contract holds in any series of troubles',
     needs: ['F'],
@@ -35,5 +35,5 @@ export const hunts: readonly Hunt<CacheRepairContract>[] = [
       })),
     ),
     run: expectNormalAgain,
-  },
+  }),
 ];

@@ -1,5 +1,5 @@
 /** The swarm: the backbone, the sites and the internet between them change, in any order. */
-import type { Hunt } from 'faultlab';
+import { type Hunt, withTriggers } from 'faultlab';
 import { episodes } from '../../../labs/kit/episodes.ts';
 import { backboneOf } from '../checks/backbone.ts';
 import { ENVELOPE, type Episode } from '../checks/envelope.ts';
@@ -22,13 +22,13 @@ export const randomFaults = episodes<BackboneContract, Episode>({
 });
 
 export const hunts: readonly Hunt<BackboneContract>[] = [
-  {
+  withTriggers({
     id: 'H1',
     title: 'whatever changes, and in any order, the right sites are found',
     needs: ['F'],
     hint: 'which of the faults in the story does your code not expect?',
     ...randomFaults,
-  },
+  }),
 ];
 
 /**

@@ -3,7 +3,7 @@
  * region. The time limits count from one disturbance, so episodes do not overlap. But a policy
  * stays blank until a later episode gives it a quota.
  */
-import type { Cluster } from 'faultlab';
+import { awaitTrigger, type Cluster } from 'faultlab';
 import { APPLIED_WITHIN_MS } from './policies.ts';
 import { monitoredRegion } from './quota-decisions.ts';
 import { crashOneTask, expectRecovery, RECOVERY_MS } from './recovery.ts';
@@ -23,6 +23,7 @@ export type PolicyWrite = { readonly row: number; readonly quota: number | 'blan
 
 function beginWrite(cluster: RegionCluster, { row, quota }: PolicyWrite): void {
   const region = monitoredRegion(cluster);
+  awaitTrigger(cluster);
   if (quota === 'blank') region.setBlank(row);
   else region.setQuota(row, quota);
 }
@@ -79,11 +80,13 @@ export function crashTasks(
 ): void {
   const region = monitoredRegion(cluster);
   cluster.run(COOLDOWN_MS);
+  awaitTrigger(cluster);
   const victims = cluster.rng.shuffle(region.activeTasks).slice(0, tasks);
   const [first, second] = victims;
   if (disturbance !== undefined) {
     region.restart(victims);
     cluster.run(disturbance.afterMs);
+    awaitTrigger(cluster);
     RECOVERY_FAULTS[disturbance.what](region, cluster);
     const untilMs = cluster.nowMs + RECOVERY_MS.afterSecondFault;
     expectRecovery(cluster, RECOVERY_MS.afterSecondFault);

@@ -2,7 +2,7 @@
  * The hunt: random writes and crashes in each region of the envelope. They must follow each other,
  * so the plan is a list of them and does not come from `swarm()`.
  */
-import { definePlan, type Hunt, type Rng } from 'faultlab';
+import { definePlan, type Hunt, type Rng, withTriggers } from 'faultlab';
 import { pickBySeed } from '../../../labs/kit/cases.ts';
 import { DEFAULT_REGION, ENVELOPE, REGIONS } from '../checks/envelope.ts';
 import {
@@ -39,7 +39,7 @@ function drawCrash(rng: Rng, region: typeof DEFAULT_REGION): CrashEpisode {
 }
 
 export const hunts: readonly Hunt<ServiceControlContract>[] = [
-  {
+  withTriggers({
     id: 'H1',
     title: 'the contract holds in any series of writes and crashes',
     needs: ['F'],
@@ -59,5 +59,5 @@ export const hunts: readonly Hunt<ServiceControlContract>[] = [
         }),
     ),
     run: (cluster) => cluster.run(PROBED_WITHIN_MS),
-  },
+  }),
 ];

@@ -2,6 +2,7 @@
  * Part F: faults in a row, each of which hits the state that the earlier ones left behind. An
  * episode that the contract does not cover in that state is left out.
  */
+import { awaitTrigger } from 'faultlab';
 import { pickBySeed } from '../../../labs/kit/cases.ts';
 import type { Episode } from '../checks/envelope.ts';
 import {
@@ -76,6 +77,7 @@ export function runEpisode(cluster: RegionCluster, episode: Episode): void {
       if (episode.hasLaggards && inRegionReplicas.length > 1) {
         regions.cutReplica(cluster.rng.pick(inRegionReplicas));
         runCheckingSplitBrain(cluster, regions, LAG_MS);
+        awaitTrigger(cluster);
       }
       crashAndExpectFailover(cluster, regions, { losesPromote });
       return;

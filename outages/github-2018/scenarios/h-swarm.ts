@@ -1,5 +1,5 @@
 /** The swarm: partitions of any length, crashes and dropped commands, in any order. */
-import type { Hunt } from 'faultlab';
+import { type Hunt, withTriggers } from 'faultlab';
 import { episodes } from '../../../labs/kit/episodes.ts';
 import { ENVELOPE, type Episode } from '../checks/envelope.ts';
 import { regionsOf } from '../checks/regions.ts';
@@ -16,11 +16,11 @@ export const randomFaults = episodes<RegionFailoverContract, Episode>({
 });
 
 export const hunts: readonly Hunt<RegionFailoverContract>[] = [
-  {
+  withTriggers({
     id: 'H1',
     title: 'whatever fails, and in any order, there is one primary, and no write is lost',
     needs: ['F'],
     hint: 'which of the faults in the story does your code not expect?',
     ...randomFaults,
-  },
+  }),
 ];
