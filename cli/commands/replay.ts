@@ -2,7 +2,7 @@
 
 import type { TraceLine } from '../../grader/grading/replay.ts';
 import { legendOf } from '../../grader/lab/load.ts';
-import { detailLines, problemLines } from '../../grader/report/terminal.ts';
+import { detailLines, diagramLines, problemLines } from '../../grader/report/terminal.ts';
 import { explainNotation } from '../../grader/results/legend.ts';
 import { exitCodeOf } from '../../grader/results/report.ts';
 import { nodeIdsFor } from '../../grader/runners/simulation/run.ts';
@@ -21,7 +21,7 @@ import { drawLaneDiagram } from '../runs/lanes.ts';
 import { describeDivergence, saveRecording } from '../runs/recording.ts';
 import { loadSavedSchedule, readSchedule } from '../runs/schedules.ts';
 import { stepThrough } from '../runs/steps.ts';
-import { filterEvents, formatOutcome, formatTrace } from '../runs/trace.ts';
+import { filterEvents, formatOutcome, formatTrace, isFiltered } from '../runs/trace.ts';
 import { UsageError } from '../terminal/errors.ts';
 import type { Ui } from '../terminal/ui.ts';
 import { findWorkspace } from '../workspace/workspace.ts';
@@ -79,7 +79,9 @@ export const command = defineCommand({
         : formatTrace(trace, options);
       if (options.step) await stepThrough(ui, filterEvents(trace, options));
       else ui.out(...lines);
-      const outcome = formatOutcome(replay, ui);
+      // The verdict comes last, so that a long diagnosis cannot push it off the screen.
+      const diagram = options.step || isFiltered(options) ? [] : result.finding?.picture;
+      const outcome = [...diagramLines(diagram).slice(1), ...formatOutcome(replay, ui)];
       const notation = explainNotation(await legendOf(run.lab), [...lines, ...outcome]);
       ui.out('', ...outcome, ...detailLines('Notation', notation, ui.style));
       if (run.shrunk && result.verdict === 'passed') ui.out(PASSES_NOW_MESSAGE);

@@ -40,6 +40,9 @@ const GAP_MARKER = '⋮';
 /** Lines are cut to this width unless --full is given. */
 const COLUMNS = 80;
 
+export const isFiltered = ({ from, until, node, follow, without }: TraceFilter): boolean =>
+  [from, until, node, follow, without].some((criterion) => criterion !== undefined);
+
 /** The events that match the filter, before any are omitted for length. */
 export function filterEvents<Line extends TraceLine>(
   trace: readonly Line[],
@@ -99,9 +102,7 @@ export function formatTrace(trace: readonly TraceLine[], filter: TraceFilter): s
     ].filter(Boolean);
     return [`None of the ${trace.length} events ${conditions.join(' and ')}.`];
   }
-  const criteria = [filter.from, filter.until, filter.node, filter.follow, filter.without];
-  const isFiltered = criteria.some((criterion) => criterion !== undefined);
-  const printsAll = full || isFiltered;
+  const printsAll = full || isFiltered(filter);
   const notableEvents = matchingEvents
     .slice(0, -TAIL_LENGTH)
     .filter((event) => NOTABLE_KINDS.has(event.kind));

@@ -146,17 +146,22 @@ export function failureLines(
   ];
 }
 
+const padWithBlankLines = (lines: readonly string[]) =>
+  lines.length > 0 ? ['', ...lines, ''] : [];
+
+/** Formats the diagram of a finding, which ends with the lab's diagnosis. */
+export const diagramLines = (diagram: readonly string[] = []) =>
+  padWithBlankLines(diagram.map((line) => `  ${line}`.trimEnd()));
+
 /** Formats what led to a finding: its diagram, its story and the chart of the run. */
 function timelineLines(
-  { picture: diagram = [], story = [] }: Finding,
+  { picture: diagram, story = [] }: Finding,
   chart: Chart | undefined,
   style: Style,
 ): string[] {
-  const padWithBlankLines = (lines: readonly string[]) =>
-    lines.length > 0 ? ['', ...lines, ''] : [];
   const events = story.map(({ atMs, text }) => `${formatBareSeconds(atMs)} ${text}`);
   return [
-    ...padWithBlankLines(diagram.map((line) => `  ${line}`.trimEnd())),
+    ...diagramLines(diagram),
     ...(events.length > 0
       ? labelLines('Story', packIntoLines(events, WIDTH - DETAIL_COLUMN), style)
       : []),
