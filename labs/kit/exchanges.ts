@@ -15,6 +15,8 @@ export interface Exchange {
   reply?: { readonly body: unknown; readonly atMs: number };
   /** Whether the request or its reply was dropped. */
   isLost?: boolean;
+  /** Whether the caller crashed before a reply arrived. */
+  isOrphaned?: boolean;
 }
 
 /** A message or reply that takes longer than this is shown with its time. */
@@ -24,7 +26,9 @@ export const LATE_THRESHOLD_MS = 150;
 export function exchangesOf(trace: Trace, matchesMethod: (method: string) => boolean): Exchange[] {
   const exchanges: Exchange[] = [];
   const byMessage = new Map<number | undefined, Exchange>();
-  for (const { atMs, kind, details } of trace) {
+  const pending = new Set<Exchange>();
+  for (const { atMs, kind, node, details } of trace) {
+    if (kind === 'crash') orphanCallsOf(node, pending);
     const { wire, message } = details;
     if (wire === undefined || !matchesMethod(wire.method)) continue;
     const { from, to, method, args, body } = wire;
@@ -32,9 +36,11 @@ export function exchangesOf(trace: Trace, matchesMethod: (method: string) => boo
     if (existing !== undefined) {
       if (kind === 'drop') existing.isLost = true;
       else existing.arrivedMs ??= atMs;
+      if (kind === 'deliver' && wire.kind === 'reply') pending.delete(existing);
     } else if (wire.kind === 'request') {
       const exchange = { atMs, from, to, method, args };
       exchanges.push(exchange);
+      pending.add(exchange);
       byMessage.set(message, exchange);
     } else {
       // A reply's `args` is the same object as that of its request.
@@ -53,16 +59,26 @@ export function exchangesOf(trace: Trace, matchesMethod: (method: string) => boo
   return exchanges;
 }
 
+function orphanCallsOf(caller: NodeId | undefined, pending: Set<Exchange>): void {
+  for (const exchange of pending) {
+    if (exchange.from !== caller) continue;
+    exchange.isOrphaned = true;
+    pending.delete(exchange);
+  }
+}
+
 /** Describes how an exchange ended: `lost`, `no reply`, `true (reply lost)`. */
 export function describeOutcome(
-  { reply, arrivedMs, isLost }: Exchange,
+  { from, reply, arrivedMs, isLost, isOrphaned }: Exchange,
   format: (body: unknown) => string = formatValue,
 ): string {
   if (arrivedMs === undefined) return isLost ? 'lost' : 'not delivered';
   if (reply === undefined) return 'no reply';
   const timeSuffix =
     reply.atMs - arrivedMs > LATE_THRESHOLD_MS ? ` at ${formatTimestamp(reply.atMs)}` : '';
-  return `${format(reply.body)}${timeSuffix}${isLost ? ' (reply lost)' : ''}`;
+  const text = `${format(reply.body)}${timeSuffix}`;
+  if (isLost) return `${text} (reply lost)`;
+  return isOrphaned ? `${text} (not received: ${from} crashed)` : text;
 }
 
 /** The timeline entry of an exchange. A late request is placed at the time of its arrival. */
@@ -108,11 +124,19 @@ export const between =
   ({ atMs }: { readonly atMs: number }) =>
     atMs >= fromMs && atMs <= untilMs;
 
-/** Whether the JSON of a value contains this whole word: `domi3` does not mention `domi`. */
-export const mentions = (value: unknown, word: string): boolean =>
-  new RegExp(`(?<!\\w)${word.replace(/\W/g, '\\$&')}${/\w$/.test(word) ? '(?!\\w)' : ''}`).test(
-    JSON.stringify(value) ?? '',
-  );
+/**
+ * Whether the JSON of a value contains this whole word: `domi3` does not mention `domi`. The word
+ * may be escaped twice, as in a command that is JSON itself. An empty word matches only `""`.
+ */
+export function mentions(value: unknown, word: string): boolean {
+  const json = JSON.stringify(value) ?? '';
+  if (word === '') return /(?<!\\)""|\\"\\"/.test(json);
+  const spellings = new Set([word, escapeAsJson(word), escapeAsJson(escapeAsJson(word))]);
+  const pattern = [...spellings].map((text) => text.replace(/\W/g, '\\$&')).join('|');
+  return new RegExp(`(?<!\\w)(${pattern})${/\w$/.test(word) ? '(?!\\w)' : ''}`).test(json);
+}
+
+const escapeAsJson = (text: string) => JSON.stringify(text).slice(1, -1);
 
 /** @deprecated Use `LATE_THRESHOLD_MS`. */
 export const LATE_MS = LATE_THRESHOLD_MS;
