@@ -18,7 +18,11 @@ import {
   envelopeProblemsOf,
   type Kill,
 } from '../../grader/authoring/clause-coverage.ts';
-import { runReference, scenariosPassedBy } from '../../grader/authoring/no-op-check.ts';
+import {
+  noOpFileNameIn,
+  runReference,
+  scenariosPassedBy,
+} from '../../grader/authoring/no-op-check.ts';
 import { buildNoOpPrograms } from '../../grader/authoring/no-op-programs.ts';
 import type { LoadedBundle } from '../../grader/bundler/loaded-bundle.ts';
 import { course } from '../../grader/lab/catalog.ts';
@@ -64,9 +68,8 @@ const FIRST_SEED = 1;
 
 /** Loads what the lab declares about no-op programs; see `grader/lab/mutant.ts`. */
 export async function loadNoOpPrograms(solution: string): Promise<NoOpPrograms> {
-  // `idle.ts` is the earlier name.
-  const file = ['no-ops.ts', 'idle.ts'].map((name) => join(solution, name)).find(existsSync);
-  if (file === undefined) return {};
+  const file = join(solution, noOpFileNameIn(solution));
+  if (!existsSync(file)) return {};
   return ((await import(pathToFileURL(file).href)) as { default: NoOpPrograms }).default;
 }
 
