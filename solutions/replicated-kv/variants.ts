@@ -391,6 +391,14 @@ const variants: readonly Variant[] = [
       },
     ],
   },
+  {
+    name: 'patient-client',
+    what: 'The client waits 1.5 s for the answer to a put, which a replaced primary never gives.',
+    edit: [
+      client('const PUT_TIMEOUT_MS = 800;', 'const PUT_TIMEOUT_MS = 1500;'),
+      primary('    for (const { done } of this.#waiting) done(false);\n', ''),
+    ],
+  },
 ];
 
 export default variants;

@@ -48,7 +48,7 @@ export const clauses: readonly SimulatedClause<ReplicatedKvContract>[] = [
   },
   {
     id: 'no-answer',
-    text: `A store that is up answers within ${seconds(ANSWER_WITHIN_MS)}. Any call of a client ends within ${seconds(CALL_WITHIN_MS)}.`,
+    text: `A store that is up answers within ${seconds(ANSWER_WITHIN_MS)}. Any call of a client ends within ${seconds(CALL_WITHIN_MS)}, by the client's clock.`,
   },
   {
     id: 'log-grows',

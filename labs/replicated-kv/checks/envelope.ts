@@ -16,6 +16,8 @@ export type ReplicaKind = 'put' | 'insert' | 'get' | 'read' | 'failing disk';
 
 export const MESSAGE_DELAY_MAX_MS = 3000;
 export const SLOWEST_FSYNC_MS = 400;
+/** Only scripted scenarios slow a clock, and only that of a client. */
+export const SLOWEST_CLOCK_RATE = 0.2;
 
 const REPLICAS = { nodeKinds: ['n'] };
 

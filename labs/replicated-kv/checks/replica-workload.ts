@@ -26,7 +26,7 @@ import { watchAcknowledgedEntries } from './acknowledgements.ts';
 import { formatPair, keyOf, toModelValue } from './keys.ts';
 import type { ReplicatedKvContract } from './types.ts';
 
-/** Every client call must end within this time, even under faults. */
+/** Every client call must end within this time by the client's clock, even under faults. */
 export const CALL_WITHIN_MS = 5000;
 /** On a fault-free network, with a primary, a put is acknowledged within this time. */
 export const PUT_WITHIN_MS = 500;
@@ -322,11 +322,12 @@ export class ReplicaWorkload {
     return `view ${epoch}: ${primary}; ${states.join('; ')}${this.#cluster.describeSilence(...this.replicas)}`;
   }
 
-  /** Waits until all calls have ended. */
-  awaitPendingCalls(): void {
+  /** Waits until all calls have ended. `clockRate` is that of the slowest caller when it called. */
+  awaitPendingCalls({ clockRate = 1 } = {}): void {
+    const withinMs = CALL_WITHIN_MS / clockRate;
     const { nowMs } = this.#cluster;
     const pendingCount = () => this.#history.pending.size + this.#pendingReads.size;
-    if (this.#cluster.runUntil(() => pendingCount() === 0, CALL_WITHIN_MS)) {
+    if (this.#cluster.runUntil(() => pendingCount() === 0, withinMs)) {
       this.#cluster.run(1);
       return;
     }
@@ -335,7 +336,7 @@ export class ReplicaWorkload {
       kind: 'liveness',
       ruleId: 'no-answer',
       rule: 'Every call of a client ends within 5 s (handout, The contract)',
-      evidence: `${pendingCount()} calls are open at ${formatSeconds(nowMs + CALL_WITHIN_MS)}, the first is ${first?.input.kind} ${first?.input.key} of ${first?.client}, since ${formatSeconds(first?.callAt ?? 0)}; ${this.describeCluster()}${first ? this.#cluster.describeSilence(first.client.split('.')[0] as NodeId) : ''}`,
+      evidence: `${pendingCount()} calls are open at ${formatSeconds(nowMs + withinMs)}, the first is ${first?.input.kind} ${first?.input.key} of ${first?.client}, since ${formatSeconds(first?.callAt ?? 0)}; ${this.describeCluster()}${first ? this.#cluster.describeSilence(first.client.split('.')[0] as NodeId) : ''}`,
       hint: 'what does this call wait for, and what ends the wait if that never comes?',
     });
   }

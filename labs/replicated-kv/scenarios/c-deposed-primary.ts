@@ -3,7 +3,7 @@
 import type { Cluster, NodeId, Scenario } from 'faultlab';
 import { pickBySeed, seedsFor } from '../../kit/cases.ts';
 import { formatSeconds } from '../../kit/format.ts';
-import { SLOWEST_FSYNC_MS } from '../checks/envelope.ts';
+import { SLOWEST_CLOCK_RATE, SLOWEST_FSYNC_MS } from '../checks/envelope.ts';
 import { expectRecovered, REPLICATION_LAG_MS } from '../checks/recovery.ts';
 import {
   CONVERGE_WITHIN_MS,
@@ -325,13 +325,13 @@ export const deposedPrimaryScenarios: readonly Scenario<ReplicatedKvContract>[] 
       // n1 still reaches the others but hears nobody. A slow clock keeps c1 from timing out.
       for (const other of [n2, n3]) cluster.cut(other, n1);
       cutLink(cluster, n1, VIEW_SERVICE);
-      cluster.clockRate(c1, 0.2);
+      cluster.clockRate(c1, SLOWEST_CLOCK_RATE);
       workload.put(c1, 'k1');
       cluster.run(50);
       const secondPrimary = awaitNextView(cluster, 1);
       workload.expectPut(c2, 'k2', `${secondPrimary} has replaced ${n1}`, FAILOVER_WITHIN_MS);
       cluster.heal();
-      workload.awaitPendingCalls();
+      workload.awaitPendingCalls({ clockRate: SLOWEST_CLOCK_RATE });
       cluster.clockRate(c1, 1);
       workload.expectPut(c2, 'k3', 'all is well again', RECOVERY_WITHIN_MS);
       workload.get(c2, 'k1');

@@ -3,6 +3,7 @@
  */
 import type { Cluster, Scenario } from 'faultlab';
 import { pickBySeed, seedsFor } from '../../kit/cases.ts';
+import { SLOWEST_CLOCK_RATE } from '../checks/envelope.ts';
 import { expectRecovered, REPLICATION_LAG_MS } from '../checks/recovery.ts';
 import {
   FAILOVER_WITHIN_MS,
@@ -183,7 +184,7 @@ function commitOverwrittenPut(cluster: Cluster<ReplicatedKvContract>): void {
   workload.expectConverged();
   cluster.partition([n1, n5, c1], [n2, n3, n4, VIEW_SERVICE, c2, c3]);
   // A slow clock keeps c1 from timing out.
-  cluster.clockRate(c1, 0.2);
+  cluster.clockRate(c1, SLOWEST_CLOCK_RATE);
   workload.put(c1, 'k2');
   const secondPrimary = awaitNextView(cluster, 1);
   cluster.cut(secondPrimary, workload.replicasExcept(n1, secondPrimary));
@@ -196,7 +197,8 @@ function commitOverwrittenPut(cluster: Cluster<ReplicatedKvContract>): void {
   cluster.isolate(c1);
   workload.expectPut(c3, 'k4', `${n1} and ${secondPrimary} are lost`, RECOVERY_WITHIN_MS);
   cluster.heal();
-  workload.awaitPendingCalls();
+  // A timer keeps the rate at which it was set.
+  workload.awaitPendingCalls({ clockRate: SLOWEST_CLOCK_RATE });
   for (const node of [n1, secondPrimary]) cluster.restart(node);
   expectRecovered(cluster);
 }
