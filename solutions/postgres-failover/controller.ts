@@ -27,9 +27,12 @@ interface Lease {
   readonly renewals: number;
   /** The end of the holder's log at its promotion. Unset while it is elected but not promoted. */
   readonly startLsn?: string;
-  /** The holder's timeline history file, which has a line for each promotion in its log. */
-  readonly history?: string;
+  /** The epochs in the holder's log, including its own. */
+  readonly timelineByEpoch?: TimelineByEpoch;
 }
+
+/** The id of the timeline on which each epoch's primary wrote. */
+type TimelineByEpoch = Readonly<Record<number, number>>;
 
 /**
  * The log position of a server that has stopped receiving in this epoch, stored under
@@ -42,6 +45,8 @@ interface EpochPromise {
   readonly lsn: string;
 }
 
+/** A log without an epoch row counts as epoch 0, on PostgreSQL's first timeline. */
+const INITIAL_TIMELINES: TimelineByEpoch = { 0: 1 };
 const NO_LEASE: Lease = { epoch: 0, holder: '', renewals: 0 };
 /** Fractions of a lease period. */
 const TICK_LEASES = 1 / 6;
@@ -49,6 +54,18 @@ const STORE_TIMEOUT_LEASES = 1 / 3;
 
 export async function control(machine: PgMachine): Promise<never> {
   return new Controller(machine).run();
+}
+
+/**
+ * Whether a log ends on a timeline of the primary: the primary has the log's last epoch, and no
+ * promotion follows that epoch in the log. History files cannot tell, because two promotions at the
+ * same LSN write the same file. An epoch has only one primary (Log Matching, Raft §5.3).
+ */
+export function endsOnTimelineOf(
+  primary: TimelineByEpoch,
+  log: { readonly logEpoch: number; readonly timeline: number },
+): boolean {
+  return primary[log.logEpoch] === log.timeline;
 }
 
 class Controller {
@@ -174,7 +191,10 @@ class Controller {
     await this.#renew({
       ...lease,
       startLsn: this.#promisedEpoch === lease.epoch ? this.#promisedLsn : row?.lsn,
-      history: await this.#timelineHistory(),
+      timelineByEpoch: {
+        ...(await this.#timelineByEpoch()),
+        [lease.epoch]: await this.#timeline(),
+      },
     });
   }
 
@@ -193,13 +213,17 @@ class Controller {
   /** Writes the first row of the epoch, and lets clients write once a standby has it. */
   async #openForWrites(epoch: number): Promise<void> {
     const { node } = this.#machine;
+    const timeline = await this.#timeline();
     const session = await node.connect();
     try {
       await session.query('SET default_transaction_read_only = off');
-      await session.query('CREATE TABLE IF NOT EXISTS epochs (epoch int PRIMARY KEY)');
+      await session.query(
+        'CREATE TABLE IF NOT EXISTS epochs (epoch int PRIMARY KEY, timeline int)',
+      );
       const existing = await session.query('SELECT FROM epochs WHERE epoch = $1', [epoch]);
       // Returns when a standby has it.
-      if (existing.rowCount === 0) await session.query('INSERT INTO epochs VALUES ($1)', [epoch]);
+      if (existing.rowCount === 0)
+        await session.query('INSERT INTO epochs VALUES ($1, $2)', [epoch, timeline]);
     } finally {
       await session.close();
     }
@@ -265,9 +289,10 @@ class Controller {
       "SELECT current_setting('primary_conninfo') AS conninfo",
     );
     if (conninfo === source) return this.#rebuildIfStalled(lease);
-    // After a promotion unknown to the primary, even a shorter log diverges and timeline ids clash.
-    if (!lease.history?.startsWith(await this.#timelineHistory())) return this.#rebuild(lease);
     const { logEpoch, lsn } = await this.#position();
+    const logEnd = { logEpoch, timeline: await this.#timeline() };
+    // Even a shorter log diverges if it ends in a promotion that the primary has not seen.
+    if (!endsOnTimelineOf(lease.timelineByEpoch ?? {}, logEnd)) return this.#rebuild(lease);
     // WAL beyond the position at which the new primary began belongs to a diverged history.
     const hasDiverged = logEpoch < lease.epoch && lsnToBytes(lsn) > lsnToBytes(lease.startLsn);
     if (hasDiverged) return this.#rebuild(lease);
@@ -333,12 +358,8 @@ class Controller {
       replayed = String(row?.replayed);
       return lsn === replayed || unchangedPolls > 20;
     });
-    const [{ has_table = false } = {}] = await node.sql(
-      "SELECT to_regclass('epochs') IS NOT NULL AS has_table",
-    );
-    if (!has_table) return { logEpoch: 0, lsn };
-    const [{ epoch = 0 } = {}] = await node.sql('SELECT max(epoch) AS epoch FROM epochs');
-    return { logEpoch: Number(epoch), lsn };
+    const epochs = Object.keys(await this.#timelineByEpoch()).map(Number);
+    return { logEpoch: Math.max(...epochs), lsn };
   }
 
   /**
@@ -368,11 +389,23 @@ class Controller {
     return row?.standby === false;
   }
 
-  async #timelineHistory(): Promise<string> {
-    const [row] = await this.#machine.node.sql<{ history: string | null }>(`
-      SELECT pg_read_file('pg_wal/' || max(name)) AS history
-      FROM pg_ls_waldir() WHERE name LIKE '%.history'`);
-    return row?.history ?? '';
+  /** The id of this server's newest timeline. The first timeline has no history file. */
+  async #timeline(): Promise<number> {
+    const [row] = await this.#machine.node.sql<{ name: string | null }>(
+      "SELECT max(name) AS name FROM pg_ls_waldir() WHERE name LIKE '%.history'",
+    );
+    return Number.parseInt(row?.name ?? '1', 16);
+  }
+
+  /** The epochs whose first row is in this server's log. */
+  async #timelineByEpoch(): Promise<TimelineByEpoch> {
+    const { node } = this.#machine;
+    const [{ has_table = false } = {}] = await node.sql(
+      "SELECT to_regclass('epochs') IS NOT NULL AS has_table",
+    );
+    const rows = has_table ? await node.sql('SELECT epoch, timeline FROM epochs') : [];
+    const entries = rows.map(({ epoch, timeline }) => [epoch, timeline]);
+    return { ...INITIAL_TIMELINES, ...Object.fromEntries(entries) };
   }
 
   /** Starts the server as a standby without a primary, whatever it was before. */

@@ -307,7 +307,7 @@ export default defineMutants([
     edit: [
       {
         file: 'controller.ts',
-        find: '!lease.history?.startsWith(await this.#timelineHistory())',
+        find: '!endsOnTimelineOf(lease.timelineByEpoch ?? {}, logEnd)',
         replace: 'false',
       },
       // The rebuild of a stalled standby would mostly hide the bug. C1 passes with this edit alone.
