@@ -3,6 +3,7 @@ import { defineMutants, mutantsIn } from 'faultlab';
 import variants from './variants.ts';
 
 const SELECT_INDEPENDENT = variants.find(({ name }) => name === 'independent')?.edit ?? [];
+const SELECT_OPERATION_BASED = variants.find(({ name }) => name === 'operation-based')?.edit ?? [];
 
 const ring = mutantsIn('ring.ts');
 const copy = mutantsIn('copy.ts');
@@ -1043,6 +1044,19 @@ return this.#copies.set(key, this.owns(key) ? copy : { ...copy, hintedAtMs });`,
         file: 'replica.ts',
         find: 'if (!this.#store.ownersOf(key).includes(node)) return;',
         replace: 'if (!this.#store.owns(key) || !this.#store.ownersOf(key).includes(node)) return;',
+      },
+    ],
+  },
+  {
+    name: 'delete-leaves-a-gap',
+    bug: 'A delete uses up a put id that no context covers, so the ranges of replaced puts never merge.',
+    killedBy: 'E1',
+    edit: [
+      ...SELECT_OPERATION_BASED,
+      {
+        file: 'alternatives/operation-based/solution.ts',
+        find: 'if (value !== null) this.#lastIds.set',
+        replace: 'this.#lastIds.set',
       },
     ],
   },

@@ -3,6 +3,7 @@
 import type { NodeId, Scenario } from 'faultlab';
 import { crashAll, restartAll } from '../../kit/faults.ts';
 import { without } from '../../kit/nodes.ts';
+import { expectShortContext } from '../checks/contexts.ts';
 import { randomScenario } from '../checks/nemesis.ts';
 import { OUTAGE_KINDS, runOutage } from '../checks/outages.ts';
 import { writeOnIsolatedPair } from '../checks/pairs.ts';
@@ -18,11 +19,12 @@ import { LONG_RUN_SEEDS, SWARM_SEEDS } from '../checks/seeds.ts';
 import { swarmFor } from '../checks/swarm.ts';
 import { expectNotStored, isStoredOn, pollUntil, TOMBSTONE_GC_RULE } from '../checks/tables.ts';
 import type { LeaderlessCluster, LeaderlessContract } from '../checks/types.ts';
-import { BOOT_MS, scriptedScenario } from '../checks/workload.ts';
+import { BOOT_MS, scriptedScenario, type Workload } from '../checks/workload.ts';
 import { ANSWER_MS, OUTAGE_MS, PROPAGATION_MS, SETTLE_MS, TOMBSTONE_GC_MS } from '../contract.ts';
 import { garbageCollection } from './e-garbage-collection.ts';
 
 const DELETE = { isDelete: true };
+const MANY_DELETES = 60;
 
 /**
  * Returns as soon as the tombstones of these keys are gone, leaving stale hints the least time to
@@ -42,10 +44,23 @@ function awaitTombstoneCollection(
   cluster.note(`the owners have forgotten ${keys.join(', ')}`);
 }
 
+/** A delete that takes a dot and records it nowhere leaves a gap in every later context. */
+function putAndDeleteRepeatedly(cluster: LeaderlessCluster, workload: Workload): void {
+  const { key, owners } = newKey(cluster);
+  cluster.note(`${key} is put and deleted ${MANY_DELETES} times, on its owners`);
+  for (let round = 0; round < MANY_DELETES; round++) {
+    const node = cluster.rng.pick(owners);
+    workload.put(node, key, 'quorum');
+    const contextFrom = workload.get(node, key, 'quorum');
+    expectShortContext(cluster, contextFrom);
+    workload.put(node, key, 'quorum', { contextFrom, ...DELETE });
+  }
+}
+
 export const deletes: readonly Scenario<LeaderlessContract>[] = [
   {
     id: 'E1',
-    title: 'a delete removes what its client had seen, and nothing else',
+    title: 'a delete removes what its client had seen and nothing else, and contexts stay short',
     points: 1,
     nodes: 5,
     hint: 'in what does a delete differ from any other put?',
@@ -75,6 +90,9 @@ export const deletes: readonly Scenario<LeaderlessContract>[] = [
       });
       cluster.partition([a, c]);
       workload.get(a, unseenKey, 'quorum');
+      cluster.heal();
+      cluster.run(SETTLE_MS);
+      putAndDeleteRepeatedly(cluster, workload);
     }),
   },
   {

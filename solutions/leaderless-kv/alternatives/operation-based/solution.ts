@@ -79,7 +79,8 @@ export class Replica {
 
   async put(key: string, value: string | null, context: string, level: Level) {
     const id = (this.#lastIds.get(key) ?? Math.floor(Math.random() * 2 ** 46)) + 1;
-    this.#lastIds.set(key, id);
+    // A delete uses up no id: no get would return it, so it would leave a gap in the ranges.
+    if (value !== null) this.#lastIds.set(key, id);
     const state = {
       values: value === null ? {} : { [id]: value },
       gone: JSON.parse(context || '[]'),
