@@ -96,6 +96,11 @@ export default defineMutants([
         find: 'isQuorum(latest.configuration, granted)',
         replace: '2 * granted.size > latest.configuration.voters.length',
       },
+      {
+        file: 'raft.ts',
+        find: 'if (!isVoter(this.#log.latest.configuration, voter)) return;',
+        replace: '',
+      },
     ],
   },
   raftMutant('learners-campaign', {
@@ -632,4 +637,16 @@ export default defineMutants([
       },
     ],
   },
+  raftMutant('late-vote-reply-deposes', {
+    bug: 'A server takes the higher term of a late vote reply, although its sender has been removed since.',
+    killedBy: 'B8',
+    find: 'if (!isVoter(this.#log.latest.configuration, voter)) return;',
+    replace: '',
+  }),
+  raftMutant('follower-heeds-late-vote-reply', {
+    bug: 'Only a leader ignores the late vote reply of a removed server. A follower takes its term, and passes it on.',
+    killedBy: 'B8',
+    find: 'if (!isVoter(this.#log.latest.configuration, voter)) return;',
+    replace: 'if (this.#leader) return;',
+  }),
 ]);

@@ -197,6 +197,8 @@ export default class Raft implements RaftNode {
     return new Promise((resolve) => {
       const count = () => isQuorum(latest.configuration, granted) && resolve();
       const onReply = (voter: NodeId, reply: RequestVoteReply) => {
+        // A late reply from a server that has since been removed must not depose the leader.
+        if (!isVoter(this.#log.latest.configuration, voter)) return;
         if (reply.term > this.#term) this.#stepDown(reply.term);
         if (reply.voteGranted) granted.add(voter);
         count();

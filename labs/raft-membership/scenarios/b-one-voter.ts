@@ -12,6 +12,7 @@ import {
 } from '../checks/interruptions/cases.ts';
 import { sendForbiddenRequests } from '../checks/interruptions/forbidden.ts';
 import { runFaultFreeChange, runInterruptedChange } from '../checks/interruptions/run.ts';
+import { LATE_VOTE_CASES, runLateVoteReply } from '../checks/late-votes.ts';
 import { PROGRESS_WITHIN_MS } from '../checks/limits.ts';
 import { operatorOf } from '../checks/operator.ts';
 import { expectStableLeader } from '../checks/stability.ts';
@@ -30,7 +31,14 @@ import type { RaftCluster, RaftContract } from '../checks/types.ts';
 import { LAG_MAX, type Members } from '../contract.ts';
 
 const INTERRUPTION_CASES = [...criticalCases(8), ...interruptionCases(SINGLE_CHANGE_KINDS, 5)];
-const REMOVAL_CASES = ['away', 'connected', 'away', 'connected', ...SINGLE_CHANGE_KINDS] as const;
+const REMOVAL_CASES = [
+  'away',
+  'connected',
+  'away',
+  'connected',
+  ...SINGLE_CHANGE_KINDS,
+  ...LATE_VOTE_CASES,
+] as const;
 /** Longer than an election timeout, against which §4.2.1 measures a learner's last round. */
 const IDLE_MS = 2500;
 
@@ -257,10 +265,12 @@ export const oneVoter: readonly Scenario<RaftContract>[] = [
     points: 4,
     nodes: SERVER_COUNT,
     seeds: seedsFor(REMOVAL_CASES),
-    hint: 'a server does not know that it is removed, and times out: who listens to it?',
+    hint: 'a server does not know that it is removed, and times out: who heeds its requests, or its late replies?',
     run(cluster) {
       const operator = operatorOf(cluster);
       const removal = pickBySeed(cluster, REMOVAL_CASES);
+      if (typeof removal === 'object' && 'delayMs' in removal)
+        return runLateVoteReply(cluster, removal);
       if (typeof removal === 'object') return runFaultFreeChange(cluster, removal);
       const removedNode = drawFollower(cluster, operator.commit());
       operator.change(
