@@ -343,6 +343,7 @@ export interface ShardServer extends StateMachine {
   status(): { readonly num: number; readonly serving: readonly Shard[] };
   /**
    * Every non-empty key that this replica stores, including those of shards that it does not serve.
+   * A shard that it serves overrides any older copy.
    */
   dump(): Readonly<Record<string, string>>;
 }

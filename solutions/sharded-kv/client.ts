@@ -68,6 +68,8 @@ export default class Client implements Kv, Operator, TimedKv, TransactionalKv {
    * because that clock may be wrong.
    */
   #maxSeen: Timestamp = 0;
+  /** The highest `clockOriginMs` with which a request was sent since the current read began. */
+  #maxOriginMs = -Infinity;
   #config = NO_CONFIG;
   #seq = 0;
 
@@ -105,14 +107,16 @@ export default class Client implements Kv, Operator, TimedKv, TransactionalKv {
    * Reads at the current time. This client's clock may be behind a writer's, so a version with a
    * slightly later timestamp may have been acknowledged already. In that case the read restarts at
    * that timestamp. The upper limit stays fixed, so the restarts end (CockroachDB's uncertainty
-   * interval). If the clock was corrected meanwhile, that limit was wrong, and the read starts over.
+   * interval). Servers check only the clock with which a request is sent. If that had jumped ahead
+   * for any request, nobody has checked the limit, and the read starts over.
    */
   async #readNow(keys: readonly string[]): Promise<Snapshot & { versions: Timestamp[] }> {
     const originMs = clockOriginMs();
+    this.#maxOriginMs = originMs;
     const until = (Date.now() + MAX_OFFSET_MS) * TICKS;
     for (let at = Math.max(this.#maxSeen, Date.now() * TICKS); ; ) {
       const { uncertain, ...read } = await this.#readAt(keys, at, until);
-      if (clockOriginMs() - originMs > MAX_OFFSET_MS) return this.#readNow(keys);
+      if (this.#maxOriginMs - originMs > MAX_OFFSET_MS) return this.#readNow(keys);
       this.#observe(at);
       if (uncertain === 0) return { at, ...read };
       at = uncertain;
@@ -272,6 +276,7 @@ export default class Client implements Kv, Operator, TimedKv, TransactionalKv {
       const shard = shardOfRequest(this.#config, operation);
       if (shard === undefined) return undefined;
       const args = { ...request, nowMs: Date.now() };
+      this.#maxOriginMs = Math.max(this.#maxOriginMs, clockOriginMs());
       const owner = this.#config.shards[shard];
       const nodes = (owner && this.#config.groups[owner]) || [];
       if (nodes.length > 0) {

@@ -1698,7 +1698,7 @@ export default defineMutants([
     edit: [
       {
         file: 'client.ts',
-        find: 'if (clockOriginMs() - originMs > MAX_OFFSET_MS)',
+        find: 'if (this.#maxOriginMs - originMs > MAX_OFFSET_MS)',
         replace: 'if (false)',
       },
     ],
@@ -1731,4 +1731,16 @@ export default defineMutants([
       "if (reply !== undefined && !(reply.ok && command.operation?.kind === 'put')) return reply;",
     ]),
   },
+  client('clock-compared-only-after-read', {
+    bug: 'A client looks for a jump of its clock only when a read ends, and misses one that is undone by then.',
+    killedBy: 'E6',
+    find: 'if (this.#maxOriginMs - originMs',
+    replace: 'if (clockOriginMs() - originMs',
+  }),
+  server('dump-revives-emptied-key', {
+    bug: 'dump drops empty keys before it merges the copies of a shard, so the value of a frozen copy shows.',
+    killedBy: 'C10',
+    find: '=> s.entries()',
+    replace: "=> s.entries().filter(([, value]) => value !== '')",
+  }),
 ]);

@@ -325,6 +325,8 @@ export default class Server implements ShardServer {
 
   dump(): { readonly [key: string]: string } {
     const frozen = [...this.#leaving.values()].map((state) => new ShardState(state));
-    return Object.fromEntries([...frozen, ...this.#shards.values()].flatMap((s) => s.entries()));
+    // A shard that has come back overrides its frozen copy, also where a key is empty now.
+    const latest = new Map([...frozen, ...this.#shards.values()].flatMap((s) => s.entries()));
+    return Object.fromEntries([...latest].filter(([, value]) => value !== ''));
   }
 }

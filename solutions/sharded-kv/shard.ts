@@ -99,9 +99,7 @@ export class ShardState {
   }
 
   entries(): [string, string][] {
-    return [...this.#keys.keys()]
-      .map((key): [string, string] => [key, this.get(key)])
-      .filter(([, value]) => value !== '');
+    return [...this.#keys.keys()].map((key) => [key, this.get(key)]);
   }
 
   /**

@@ -236,7 +236,7 @@ const variants: readonly Variant[] = [
         file: 'client.ts',
         find: 'const { at, values } = await this.#readNow(keys);',
         replace:
-          'const originMs = clockOriginMs();\n    const at = Math.max(this.#maxSeen, (Date.now() + MAX_OFFSET_MS) * TICKS);\n    this.#isWaiting = true;\n    await sleep(MAX_OFFSET_MS);\n    this.#isWaiting = false;\n    const values = await this.snapshotAt(at, keys);\n    if (clockOriginMs() - originMs > MAX_OFFSET_MS) return this.snapshot(keys);',
+          'const originMs = clockOriginMs();\n    this.#maxOriginMs = originMs;\n    const at = Math.max(this.#maxSeen, (Date.now() + MAX_OFFSET_MS) * TICKS);\n    this.#isWaiting = true;\n    await sleep(MAX_OFFSET_MS);\n    this.#isWaiting = false;\n    const values = await this.snapshotAt(at, keys);\n    if (this.#maxOriginMs - originMs > MAX_OFFSET_MS) return this.snapshot(keys);',
       },
       {
         file: 'client.ts',

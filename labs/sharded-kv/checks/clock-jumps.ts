@@ -1,8 +1,9 @@
 /** Steps in which a clock enters or leaves its bound in the middle of an operation. */
 
-import type { Cluster } from 'faultlab';
+import type { Cluster, WireMessage } from 'faultlab';
+import { isOkBody } from '../../kit/store-requests.ts';
 import { MAX_OFFSET_MS } from '../contract.ts';
-import { groupOf } from './observed-state.ts';
+import { CONTROLLERS, groupOf } from './observed-state.ts';
 import { timestampWorkload } from './timestamp-workload.ts';
 import { transactionWorkload } from './transaction-workload.ts';
 import type { ShardedKvContract } from './types.ts';
@@ -14,22 +15,37 @@ const OFFSET_MS = 4 * MAX_OFFSET_MS;
 /**
  * A snapshot begins on a clock that is behind, which is corrected at the first reply. It may be
  * rejected, so refusals must be allowed. If a retry succeeds, it must see the write before it.
+ * With `fallsBehindAgain`, the correction lasts only until a replica sends that retry's answer.
  */
-export function correctClockDuringSnapshot(cluster: Cluster<ShardedKvContract>, key: string): void {
+export function correctClockDuringSnapshot(
+  cluster: Cluster<ShardedKvContract>,
+  key: string,
+  { fallsBehindAgain = false } = {},
+): void {
   const { c1, c2 } = cluster.ids;
   const store = timestampWorkload(cluster);
   store.writeAndWait(c2, key);
   cluster.jumpClock(c1, -OFFSET_MS);
-  let hasReply = false;
-  cluster.filter(({ to }) => {
-    hasReply ||= to === c1;
-    return undefined;
-  });
+  const awaitReply = (matches: (message: WireMessage) => boolean) => {
+    let hasReply = false;
+    cluster.filter((message) => {
+      hasReply ||= message.to === c1 && matches(message);
+      return undefined;
+    });
+    cluster.runUntil(() => hasReply || !store.isBusy(c1), ANSWER_WITHIN_MS);
+    cluster.filter(undefined);
+  };
   store.snapshot(c1, [key]);
-  cluster.runUntil(() => hasReply || !store.isBusy(c1), ANSWER_WITHIN_MS);
-  cluster.filter(undefined);
+  awaitReply(() => true);
   cluster.jumpClock(c1, OFFSET_MS);
   cluster.note(`the clock of ${c1} was ${OFFSET_MS} ms behind, and is corrected in its snapshot`);
+  if (fallsBehindAgain) {
+    awaitReply(({ from, body }) => groupOf(from) !== CONTROLLERS && isOkBody(body));
+    cluster.jumpClock(c1, -OFFSET_MS);
+    cluster.note(`the clock of ${c1} falls behind again, before the answer to its retry arrives`);
+    cluster.runUntil(() => !store.isBusy(c1), MAX_OFFSET_MS);
+    cluster.jumpClock(c1, OFFSET_MS);
+  }
   store.wait(c1);
   store.expectConsistent();
 }

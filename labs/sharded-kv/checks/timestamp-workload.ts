@@ -299,7 +299,9 @@ export class TimestampWorkload {
         'snapshot-stale',
         'A snapshot shows every write that was acknowledged before it was asked for (contract, TimedKv)',
         `"${unseenWrite.value}" had been acknowledged to ${unseenWrite.client} at ${formatSeconds(unseenWrite.returnAt)}, with the time ${formatHlc(this.#cluster, unseenWrite.at)}`,
-        'how far may the clock of the writer be ahead of that of the reader?',
+        this.mayRefuse && unseenWrite.at - read.at > 2 * MAX_OFFSET_MS * TICKS
+          ? 'which reading of the clock gave this read its time, and which one did the server check?'
+          : 'how far may the clock of the writer be ahead of that of the reader?',
         unseenWrite,
       );
   }

@@ -1,10 +1,11 @@
 /** Part C: shards move between groups while clients use them. */
 
 import { type Cluster, definePlan, type NodeId, type Scenario } from 'faultlab';
+import { pickBySeed } from '../../kit/cases.ts';
 import { crashAll, cutBetween, restartAll } from '../../kit/faults.ts';
 import { without } from '../../kit/nodes.ts';
 import { expectBoundedRequestRate } from '../checks/costs.ts';
-import { expectDumped } from '../checks/dump.ts';
+import { emptyKeyOfReturnedShard, expectDumped } from '../checks/dump.ts';
 import {
   actions,
   healAllFaults,
@@ -346,7 +347,8 @@ export const migration: readonly Scenario<ShardedKvContract>[] = [
   },
   {
     id: 'C10',
-    title: 'two groups that cannot reach each other move no shard, and do so once they can',
+    title:
+      'two groups move no shard until they reach each other, and dump shows what a group holds',
     points: 1,
     nodes: { k: 3, p: 3, q: 3, c: 2 },
     seeds: SCRIPTED_SEEDS,
@@ -373,6 +375,7 @@ export const migration: readonly Scenario<ShardedKvContract>[] = [
       });
       expectDumped(cluster, key, value, 'p');
       cluster.heal();
+      if (pickBySeed(cluster, [false, true])) emptyKeyOfReturnedShard(cluster, key);
       workload.runFinalChecks();
     },
   },

@@ -374,7 +374,7 @@ export const timestamps: readonly Scenario<ShardedKvContract>[] = [
     points: 2,
     nodes: { k: 3, p: 3, q: 3, c: 3 },
     seeds: seedsFor(CLOCK_SKEW_CASES),
-    hint: 'who could notice that a clock is wrong, before anything is written by it?',
+    hint: 'who could notice that a clock is wrong, before anything is written or read by it?',
     run(cluster) {
       const { c1, c2, c3 } = cluster.ids;
       const store = timestampWorkload(cluster);
@@ -426,7 +426,8 @@ export const timestamps: readonly Scenario<ShardedKvContract>[] = [
       readAtFutureTimestamp(cluster, keys);
       if (target === 'client' && skewFactor > 0) redeliverRefusedRead(cluster, keyP);
       if (target === 'client' && skewFactor < 0) waitOutSkew(cluster, `${keyP}5`);
-      if (target === 'client') correctClockDuringSnapshot(cluster, `${keyP}6`);
+      if (target === 'client')
+        correctClockDuringSnapshot(cluster, `${keyP}6`, { fallsBehindAgain: skewFactor > 0 });
       cluster.run(500);
       store.mayRefuse = false;
       for (const client of cluster.clients) store.writeAndWait(client, cluster.rng.pick(keys));

@@ -168,10 +168,11 @@ export class GroupState {
 
   /** A shard that has come back hides its older copy in the outbox. */
   dump(): Record<string, string> {
-    return Object.fromEntries([
+    const latest = new Map([
       ...this.#outbox.flatMap(({ state }) => ShardState.parse(state).entries()),
       ...[...this.#served.values()].flatMap((state) => state.entries()),
     ]);
+    return Object.fromEntries([...latest].filter(([, value]) => value !== ''));
   }
 
   save(): string {

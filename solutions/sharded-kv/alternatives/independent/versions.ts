@@ -37,11 +37,9 @@ export class Versions {
     for (const key of this.#lists.keys()) if (!isKept(key)) this.#lists.delete(key);
   }
 
-  /** The keys that are not empty, with their values. */
+  /** All keys, emptied ones too, with their values. */
   entries(): [key: string, value: string][] {
-    return [...this.#lists.keys()]
-      .map((key): [string, string] => [key, this.latest(key)[1]])
-      .filter(([, value]) => value !== '');
+    return [...this.#lists.keys()].map((key) => [key, this.latest(key)[1]]);
   }
 
   toJSON() {
