@@ -14,6 +14,7 @@ export type OperationKind =
   | 'snapshot'
   | 'snapshotAt'
   | 'transact'
+  | 'transact on own keys'
   | 'get beside transactions'
   | 'append beside transactions'
   | 'snapshot beside transactions'
@@ -89,4 +90,13 @@ export const shortFaultEnvelope = {
   ...envelope,
   faults: { ...envelope.faults, duplication: { maxMs: 900 }, delay: { maxMs: 900 } },
   longestFaultMs: 1000,
+} satisfies Envelope<ShardInput>;
+
+/** The envelope with many clients whose transactions do not conflict, and with few kinds of faults. */
+export const failoverEnvelope = {
+  ...envelope,
+  sizes: [{ k: 3, p: 3, q: 3, c: 12 }],
+  faults: { crash: { nodeKinds: ['p', 'q'] }, loss: {}, slowDisk: envelope.faults.slowDisk },
+  longestFaultMs: 7000,
+  inputs: { kinds: [['transact on own keys']], count: [5], keyCount: [3, 4] },
 } satisfies Envelope<ShardInput>;

@@ -79,5 +79,8 @@ export function checkTimestampHistory(cluster: Cluster<ShardedKvContract>): void
 
 export function checkTransactionHistory(cluster: Cluster<ShardedKvContract>): void {
   if (transactionWorkload(cluster).hasOperations)
-    runTransactionChecks(cluster, swarmKeys(cluster, 'transacted'));
+    runTransactionChecks(cluster, [
+      ...swarmKeys(cluster, 'transacted'),
+      ...trafficOf(cluster).ownKeys,
+    ]);
 }

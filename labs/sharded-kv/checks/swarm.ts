@@ -1,8 +1,17 @@
 /** The lab's swarm, for scenarios and hunts. */
-import { type Cluster, type Envelope, type NodeId, swarm } from 'faultlab';
+import {
+  type Cluster,
+  type Envelope,
+  type NodeId,
+  type NodeIds,
+  type Rng,
+  type SwarmOptions,
+  type SwarmStep,
+  swarm,
+} from 'faultlab';
 import { clauses } from './clauses.ts';
-import { type ShardInput, shortFaultEnvelope } from './envelope.ts';
-import { CONTROLLERS, observedState } from './observed-state.ts';
+import { failoverEnvelope, type ShardInput, shortFaultEnvelope } from './envelope.ts';
+import { CONTROLLERS, groupOf, observedState } from './observed-state.ts';
 import { trafficOf } from './traffic.ts';
 import type { ShardedKvContract } from './types.ts';
 
@@ -14,7 +23,7 @@ const CLEANUP_CLAUSE_IDS = ['garbage', 'not-quiet'];
  */
 const HISTORY_CLAUSE_IDS = ['changes', 'linearizability', 'snapshots', 'serializability'];
 
-interface SwarmOptions {
+interface ShardSwarmOptions {
   readonly kinds: Envelope<ShardInput>['inputs']['kinds'];
   /** Whether garbage and traffic at rest are checked, which needs part D. */
   readonly checksCleanup?: boolean;
@@ -38,17 +47,17 @@ function groups(cluster: Cluster<ShardedKvContract>): NodeId[][] {
   ];
 }
 
-export function shardSwarm({
+function swarmOptions({
   kinds,
   checksCleanup = false,
   envelope = shortFaultEnvelope,
-}: SwarmOptions) {
+}: ShardSwarmOptions): SwarmOptions<ShardedKvContract, ShardInput> {
   const clauseIds = [
     ...PROGRESS_CLAUSE_IDS,
     ...(checksCleanup ? CLEANUP_CLAUSE_IDS : []),
     ...HISTORY_CLAUSE_IDS,
   ];
-  return swarm<ShardedKvContract, ShardInput>({
+  return {
     envelope: { ...envelope, inputs: { ...envelope.inputs, kinds } },
     clauses: clauseIds.flatMap((id) => clauses.filter((clause) => clause.id === id)),
     prepare: (cluster) => cluster.after(1, () => trafficOf(cluster).start()),
@@ -56,5 +65,53 @@ export function shardSwarm({
     targets: leaders,
     groups,
     scale: { startMs: [600], busyMs: [600, 1500], operations: [8, 20], faults: [4, 8, 16] },
+  };
+}
+
+export const shardSwarm = (options: ShardSwarmOptions) => swarm(swarmOptions(options));
+
+const FAILOVER_START_MS = 600;
+const FAILOVER_BUSY_MS = 6000;
+/** A crashed node is back so soon that its group has a majority for the next crash. */
+const DOWNTIME_MAX_MS = 300;
+
+/**
+ * These faults last for a whole run. Slow disks let a new leader act before it has applied its
+ * predecessor's entries. Loss lets one request overtake another, and keeps clients waiting.
+ */
+function backgroundFaults(ids: NodeIds): SwarmStep<ShardInput>[] {
+  const { faults, longestFaultMs } = failoverEnvelope;
+  const nodes = Object.values<NodeId>(ids).filter((id) =>
+    faults.crash.nodeKinds.includes(groupOf(id)),
+  );
+  const step = { atMs: FAILOVER_START_MS, do: 'inject', nodes, forMs: longestFaultMs } as const;
+  return [
+    { ...step, fault: 'loss', messages: { type: 'any', side: 'any', chance: 0.1 } },
+    { ...step, fault: 'slowDisk', fsyncMs: faults.slowDisk.maxMs },
+  ];
+}
+
+/** Crashes the leaders of groups again and again, while many transactions commit at once. */
+export function failoverSwarm() {
+  const { faults, inputs } = failoverEnvelope;
+  const options = swarmOptions({ kinds: inputs.kinds, envelope: failoverEnvelope });
+  const { plan: drawCrashesAndOperations } = swarm({
+    ...options,
+    envelope: {
+      ...failoverEnvelope,
+      faults: { crash: faults.crash },
+      longestFaultMs: DOWNTIME_MAX_MS,
+    },
+    scale: {
+      startMs: [FAILOVER_START_MS],
+      busyMs: [FAILOVER_BUSY_MS],
+      operations: [100],
+      faults: [10, 20],
+    },
   });
+  const plan = (rng: Rng, ids: NodeIds, seed: number) => [
+    ...backgroundFaults(ids),
+    ...(drawCrashesAndOperations(rng, ids, seed) as readonly SwarmStep<ShardInput>[]),
+  ];
+  return swarm({ ...options, plan });
 }

@@ -21,6 +21,7 @@ const KEY_POSITIONS = [
   [1, '4'],
   [9, '4'],
 ] as const;
+const SWARM_SHARDS = [...new Set(KEY_POSITIONS.map(([shard]) => shard))];
 const SPLIT_POINTS = ['3', '5', '6'];
 /** No change starts while a group lags by this many configurations, so it can catch up in time. */
 const CONFIG_LAG_MAX = 4;
@@ -44,6 +45,8 @@ class Traffic {
   readonly #clockOffsetsMs = new Map<NodeId, number>();
   /** What each plain key was last seen to hold, so that a cas often succeeds. */
   readonly #lastSeen = new Map<string, string>();
+  /** The keys that only one client writes, so that its transactions meet no conflict. */
+  readonly ownKeys = new Set<string>();
   #pendingChanges = 0;
   #isStopped = false;
 
@@ -122,6 +125,17 @@ class Traffic {
         txns.transact(
           client,
           keysOf('transacted').slice(0, rng.int(2, 3)).map(randomStepFor),
+          onComplete,
+        );
+        break;
+      }
+      case 'transact on own keys': {
+        const shards = rng.shuffle(SWARM_SHARDS).slice(0, context.keyCount);
+        const keys = shards.map((shard) => keyIn(this.#cluster, shard, `-${client}`));
+        for (const key of keys) this.ownKeys.add(key);
+        txns.transact(
+          client,
+          keys.map((key) => txns.append(key)),
           onComplete,
         );
         break;

@@ -1,6 +1,6 @@
 /**
  * The hunts of `lab hunt sharded-kv`: shards move constantly, with a few kinds of faults in each
- * run. There is a swarm for each stage of the work.
+ * run. There is a swarm for each stage of the work, and one for failovers under load.
  */
 
 import { definePlan, type Hunt } from 'faultlab';
@@ -11,7 +11,7 @@ import {
   TRANSACTION_MIXES,
 } from '../checks/envelope.ts';
 import { actions, healAllFaults, randomPlan, type ShardFault } from '../checks/nemesis.ts';
-import { shardSwarm } from '../checks/swarm.ts';
+import { failoverSwarm, shardSwarm } from '../checks/swarm.ts';
 import type { ShardedKvContract } from '../checks/types.ts';
 import { shardWorkload } from '../checks/workload.ts';
 
@@ -65,5 +65,12 @@ export const hunts: readonly Hunt<ShardedKvContract>[] = [
     needs: ['A', 'B', 'C', 'D', 'E', 'F', 'G'],
     hint: 'in which shard was the key in each configuration, and which log had it then?',
     ...shardSwarm({ kinds: envelope.inputs.kinds, checksCleanup: true, envelope }),
+  },
+  {
+    id: 'H5',
+    title: 'leaders crash while many transactions commit, with slow disks and lost messages',
+    needs: ['A', 'B', 'C', 'E', 'F'],
+    hint: 'what had the old leader put into the log, and what did the new one do before it applied that?',
+    ...failoverSwarm(),
   },
 ];
