@@ -120,17 +120,29 @@ export async function cancelReader(ctx: ScenarioContext, standby: PgServer): Pro
   ctx.note(`${standby.name}: replay has cancelled a reader, and caught up`);
 }
 
-/** Writes more WAL than the buffers of a slow link hold, so that some is not even sent. */
-export async function fillSendBuffers(ctx: ScenarioContext, standby: PgServer): Promise<void> {
-  for (let writtenMb = 0; writtenMb < BACKLOG_MB_MAX; writtenMb += 2) {
-    await writeWal(ctx, 2000);
-    const blockedSenders = await ctx.cluster.primary.sql(
-      'SELECT FROM pg_stat_replication WHERE application_name = $1 AND pg_current_wal_lsn() - sent_lsn > 4e6',
-      [standby.name],
+/**
+ * Writes more WAL than the buffers of a slow link hold, and runs `check` while some is not even
+ * sent. The kernel may enlarge the buffers meanwhile; then it writes more, and checks again.
+ */
+export async function checkWithUnsentWal(
+  ctx: ScenarioContext,
+  standby: PgServer,
+  check: () => Promise<void>,
+): Promise<void> {
+  const hasUnsentMb = async (megabytes: number) => {
+    const senders = await ctx.cluster.primary.sql(
+      'SELECT FROM pg_stat_replication WHERE application_name = $1 AND pg_current_wal_lsn() - sent_lsn > $2',
+      [standby.name, 1e6 * megabytes],
     );
-    if (blockedSenders.length > 0) break;
+    return senders.length > 0;
+  };
+  for (let writtenMb = 2; writtenMb <= BACKLOG_MB_MAX; writtenMb += 2) {
+    await writeWal(ctx, 2000);
+    if (writtenMb < BACKLOG_MB_MAX && !(await hasUnsentMb(4))) continue;
+    ctx.note(`${standby.name}: the backlog has grown to megabytes`);
+    await check();
+    if (await hasUnsentMb(1)) return;
   }
-  ctx.note(`${standby.name}: the backlog has grown to megabytes`);
 }
 
 /** Leaves a transaction open on a standby after it has read, and returns the pid of its session. */

@@ -7,8 +7,8 @@ import {
   CAUSES,
   CLUSTER,
   cancelReader,
+  checkWithUnsentWal,
   createTables,
-  fillSendBuffers,
   injectLag,
   injectLockConflict,
   LAG_TOLERANCE_BYTES,
@@ -162,8 +162,9 @@ const eachCause: ServerScenario = {
 
     const throttled = ctx.cluster.standbys.find((s) => expectedCauses.get(s) === 'slow link');
     if (throttled !== undefined) {
-      await fillSendBuffers(ctx, throttled);
-      await expectDiagnosis(ctx, new Map([[throttled, 'slow link']]));
+      await checkWithUnsentWal(ctx, throttled, () =>
+        expectDiagnosis(ctx, new Map([[throttled, 'slow link']])),
+      );
     }
 
     // Replace the replay pause with a lock conflict.
