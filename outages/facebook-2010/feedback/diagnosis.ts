@@ -140,7 +140,7 @@ function callEntry(trace: Trace, call: Exchange): TimelineEntry {
   const { atMs, from, to, method, args, reply } = call;
   const request = `${from} → ${to} ${method} ${formatValue(args)}`;
   if (reply && (method === 'set' || method === 'remove')) return { atMs, text: request };
-  const isMissed = method === 'query' && reply && !isTaken(trace, call);
+  const isMissed = method === 'query' && reply && !call.isOrphaned && !isTaken(trace, call);
   const suffix = isMissed ? `, which ${from} did not get in time` : '';
   return { atMs, text: `${request} ⇒ ${describeOutcome(call)}${suffix}` };
 }
