@@ -25,6 +25,8 @@ export interface ScenarioOutcome {
   readonly scenario: string;
   readonly seeds: number;
   readonly failures: readonly FailedSeed[];
+  /** The CPU time of these runs. It is missing if their worker died. */
+  readonly cpuMs?: number;
 }
 
 export interface BulkTask {
@@ -67,6 +69,7 @@ export async function runTask(task: BulkTask, onRun: SetCpuBudget): Promise<Scen
     const scenario = findScenario(session.lab, id);
     if (scenario === undefined) throw new Error(`${slug} has no scenario ${id}`);
     const failures: FailedSeed[] = [];
+    const startUsage = process.cpuUsage();
     let seedsRun = 0;
     for (; seedsRun < seeds && !(stopAtFailure && failures.length > 0); seedsRun++) {
       const seed = firstSeed + seedsRun;
@@ -77,13 +80,14 @@ export async function runTask(task: BulkTask, onRun: SetCpuBudget): Promise<Scen
       const { ruleId = 'undecided', evidence = result.undecided ?? '' } = result.finding ?? {};
       failures.push({ seed, verdict: result.verdict, ruleId, evidence });
     }
-    outcomes.push({ scenario: id, seeds: seedsRun, failures });
+    const { user, system } = process.cpuUsage(startUsage);
+    outcomes.push({ scenario: id, seeds: seedsRun, failures, cpuMs: (user + system) / 1000 });
   }
   return outcomes;
 }
 
 /** Runs a task in a worker, and converts a worker crash into scenario outcomes. */
-async function runTaskInWorker(
+export async function runTaskInWorker(
   task: BulkTask,
   runJob: JobRunner<BulkTask, ScenarioOutcome[]>,
   { isInNewWorker = false } = {},

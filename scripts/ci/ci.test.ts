@@ -226,8 +226,8 @@ describe('the scheduler', () => {
 test.skipIf(process.platform === 'win32').each([
   ['echo out; echo err >&2', 60_000, { status: 'passed', outputTail: 'out\nerr' }],
   ['echo why; exit 3', 60_000, { status: 'failed', outputTail: 'why' }],
-  ['echo Not reached in this time: H2', 60_000, { status: 'incomplete' }],
-  ['echo Not reached in this time: H2; exit 3', 60_000, { status: 'failed' }],
+  ['echo Skipped long test: a', 60_000, { status: 'incomplete' }],
+  ['echo Skipped long test: a; exit 3', 60_000, { status: 'failed' }],
   ['sleep 600 & wait', 50, { status: 'out of time' }],
 ])('executing `%s` gives its status', async (command, limitMs, expected) => {
   const options = { cwd: scratch, logFolder: scratch, limitMs };

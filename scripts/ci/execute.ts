@@ -32,12 +32,8 @@ function killGroup(pid: number): void {
   }
 }
 
-/**
- * `lab hunt` exits with 0 even if its time ran out before some scenarios had their turn, and so does
- * Vitest if it skipped tests.
- */
-const isIncomplete = (output: string) =>
-  /^(Not reached in this time|Skipped long test): /m.test(output);
+/** Vitest exits with 0 even if it skipped tests. */
+const isIncomplete = (output: string) => /^Skipped long test: /m.test(output);
 
 /**
  * Each job is a session. With autogrouping, Linux shares the processor equally between sessions,

@@ -218,14 +218,16 @@ function strictSuite(lab: ServerLab): Suite {
 }
 
 function huntSuite({ slug }: Lab): Suite {
-  const commandForSeed = (seed: number) =>
-    `npx lab hunt ${slug} --solution --seed ${seed} --for 40s`;
+  const command = npmCommand('hunt', `--lab ${slug} --cpu-seconds 120`);
   return {
     name: `${slug}:hunt`,
-    command: commandForSeed(1),
+    command,
     lane: 'cpu',
-    inputs: { labs: [slug] },
-    commandForSeed,
+    inputs: {
+      labs: [slug],
+      paths: ['scripts/verify/hunt.ts', 'grader/authoring/soundness-hunt.ts'],
+    },
+    commandForSeed: (firstSeed) => `${command} --first-seed ${firstSeed}`,
   };
 }
 
