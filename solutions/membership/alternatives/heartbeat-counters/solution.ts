@@ -78,8 +78,11 @@ interface Count {
 type Counts = Readonly<Record<NodeId, Count>>;
 
 interface Rpcs {
-  /** Returns the sender's counter as it was known here before. */
-  counts(counts: Counts): number;
+  /**
+   * Push-pull: a member with one working link might not be picked over it in time. `knownBeats` is
+   * the sender's counter as it was known here before.
+   */
+  counts(counts: Counts): { knownBeats: number; counts: Counts };
 }
 
 export class CountingMember implements MemberLike {
@@ -93,9 +96,9 @@ export class CountingMember implements MemberLike {
     for (const peer of node.peers)
       this.#others.set(peer, { beats: 0, hasLeft: false, state: 'alive', updatedMs });
     node.serve('counts', (counts, from) => {
-      const before = this.#others.get(from)?.beats ?? 0;
-      for (const [of, count] of Object.entries(counts)) if (of !== node.id) this.#merge(of, count);
-      return before;
+      const knownBeats = this.#others.get(from)?.beats ?? 0;
+      this.#mergeAll(counts);
+      return { knownBeats, counts: this.#allCounts() };
     });
   }
 
@@ -136,6 +139,18 @@ export class CountingMember implements MemberLike {
     };
   }
 
+  #allCounts(): Counts {
+    const counts = [...this.#others].map(([of, count]) => {
+      return [of, { beats: count.beats, hasLeft: count.hasLeft, isLast: count.state === 'dead' }];
+    });
+    return { ...Object.fromEntries(counts), [this.#node.id]: this.#own };
+  }
+
+  #mergeAll(counts: Counts): void {
+    for (const [of, count] of Object.entries(counts))
+      if (of !== this.#node.id) this.#merge(of, count);
+  }
+
   #merge(of: NodeId, { beats, hasLeft, isLast }: Count): void {
     const known = this.#others.get(of);
     if (known !== undefined && beats <= known.beats) return;
@@ -154,15 +169,15 @@ export class CountingMember implements MemberLike {
     if (other.state !== before) this.#node.emit('view', { of, state: other.state });
   }
 
-  /** Sends all counters to a member. Returns whether this member's own counter was new there. */
+  /** Exchanges all counters with a member. Returns whether this member's own counter was new there. */
   async #gossipTo(member: NodeId): Promise<boolean> {
     const { beats } = this.#own;
-    const counts = [...this.#others].map(([of, count]) => {
-      return [of, { beats: count.beats, hasLeft: count.hasLeft, isLast: count.state === 'dead' }];
-    });
-    const all = { ...Object.fromEntries(counts), [this.#node.id]: this.#own };
+    const all = this.#allCounts();
     try {
-      const knownBeats = await this.#node.call(member, 'counts', all, { timeoutMs: 800 });
+      const { knownBeats, counts } = await this.#node.call(member, 'counts', all, {
+        timeoutMs: 800,
+      });
+      this.#mergeAll(counts);
       // After a restart, the others have counted further than this incarnation has.
       if (knownBeats >= this.#own.beats) this.#own = { ...this.#own, beats: knownBeats + 1 };
       return knownBeats < beats;
