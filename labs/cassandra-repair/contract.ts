@@ -9,8 +9,8 @@ export interface Order {
 }
 
 /**
- * `saved`: every later `load` that answers finds it. `refused`: no replica has it. `unknown`: no
- * promise.
+ * `saved`: every later `load` finds the order, or returns `unavailable`. `refused`: no replica has
+ * the order. `unknown`: some replicas may have it.
  */
 export type SaveOutcome = 'saved' | 'refused' | 'unknown';
 

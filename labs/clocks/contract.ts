@@ -88,7 +88,8 @@ export interface VectorClockLike {
 /**
  * Causal broadcast (Birman, Schiper and Stephenson 1991). One instance per node, made with its
  * {@link Link} and a function `deliver(text, from)` that it calls for each message, in order. That
- * function may itself call `broadcast`: a node may answer a question while it delivers it.
+ * function may itself call `broadcast`: a node may reply to a message while delivering that
+ * message.
  */
 export interface CausalBroadcastLike {
   /**
@@ -208,6 +209,6 @@ export interface StampedEvent<Stamp> {
   readonly stamp: Stamp;
   /** The wall clock of the node, at the event. */
   readonly wallMs: number;
-  /** For an arrival: the stamp that the message carried. */
+  /** For a receive event: the stamp that the message carried. */
   readonly sent?: Stamp;
 }

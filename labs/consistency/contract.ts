@@ -37,8 +37,8 @@ export interface Operation {
 }
 
 /**
- * A fault begins at `atMs` and ends `forMs` later. None touches the links between clients and
- * nodes.
+ * A fault begins at `atMs` and ends `forMs` later. Faults never affect the links between clients
+ * and nodes.
  */
 export type Fault = { readonly atMs: number; readonly forMs: number; readonly node: NodeName } & (
   | /** All messages between the node and the two others are lost, including those in flight. */

@@ -52,7 +52,7 @@ export interface RegisterLike<State> extends Mergeable<State> {
   write(value: string): void;
   /**
    * The values that no write has replaced, in any order. There are several after concurrent writes.
-   * If some of these wrote the same value, it is there once, or once for each of them.
+   * If several of these writes have the same value, you may list it once, or once per write.
    */
   all(): readonly string[];
   /**
@@ -86,7 +86,7 @@ export const PROPAGATION_MS = 5000;
  * random peers then run into their timeouts.
  */
 export const DEGRADED_MS = 60_000;
-/** A message, or a copy of it, arrives at most this late. */
+/** A message, or a duplicate of it, arrives at most this late. */
 export const MESSAGE_DELAY_MS_MAX = 5000;
 /**
  * The most messages (requests and replies) that a node may send per second, averaged over 2 s, in a
@@ -122,8 +122,8 @@ export type GossipContext<Rpcs extends RpcMethods<Rpcs>> = NodeContext<Rpcs, Rec
 
 /**
  * A text that several people edit at the same time. Each has a replica: `new Text('t4')`.
- * Operations are plain data. A given program delivers them in causal order: each one arrives after
- * all operations that its replica knew when making it.
+ * Operations are plain data. A given program delivers them in causal order: an operation arrives
+ * after all operations that its author knew when making it.
  *
  * Positions count the characters that this replica shows: 0 is before the first one. A character is
  * what `text[i]` is, so an emoji is two. No edit is empty, and none splits an emoji.
@@ -138,8 +138,8 @@ export interface TextLike<Operation> {
   /** Deletes `count` characters from position `at` on, and returns the operation. */
   delete(at: number, count: number): Operation;
   /**
-   * Applies a remote operation; each arrives once. After a crash, a new object with the same
-   * name gets all operations that its replica had saved, also its own.
+   * Applies a remote operation; each arrives once. After a crash, a new object with the same name
+   * gets all operations that its replica had saved, including those that it made itself.
    */
   apply(operation: Operation): void;
 }
@@ -158,14 +158,13 @@ export const SYNC_MS = 5000;
 export const CHANGE_BYTES_MAX = 10_000;
 /**
  * The most bytes that all replicas may send until a newcomer has the set's 10 elements, after 800
- * others were added and removed.
+ * other elements were added and removed.
  */
 export const NEWCOMER_BYTES_MAX = 15_000;
 
 /**
- * A replicated set with its own protocol: each replica is a node, and you define the messages.
- * For what it shows, see {@link SetLike}. A crash loses the memory of a replica, and it begins with
- * nothing.
+ * A replicated set with its own protocol: each replica is a node, and you define the messages. For
+ * what it shows, see {@link SetLike}. A replica that crashes loses its memory, and restarts empty.
  */
 export interface SharedSetLike {
   add(element: string): void;
@@ -185,7 +184,10 @@ export type SharedContext<Rpcs extends RpcMethods<Rpcs>> = NodeContext<Rpcs, Rec
  * `new Names('l4', lost)`. Leaders do not crash, and no account asks for the same name twice.
  */
 export interface NamesLike<State> extends Mergeable<State> {
-  /** `'taken'` if the name has an owner here. Otherwise the account owns it from now on. */
+  /**
+   * Returns `'taken'` if this leader knows of an owner of the name. Otherwise gives the name to the
+   * account, which may still lose it in a merge.
+   */
   claim(name: string, account: string): 'given' | 'taken';
   /** The owner of each name. Leaders that know the same claims show the same owners. */
   value(): Readonly<Record<string, string>>;
@@ -193,7 +195,7 @@ export interface NamesLike<State> extends Mergeable<State> {
 
 /**
  * Tells an account that it has lost a name for good. The leader that gave out the name calls this
- * once per loss, during the merge in which it learns of another owner.
+ * once per loss, during the merge in which it learns that another account's claim wins.
  */
 export type OnNameLost = (name: string, account: string) => void;
 

@@ -1,7 +1,7 @@
 /**
  * The contract of the KV on Raft lab: what passes between clients and servers, and what your
- * classes offer. This file is given: the grader uses its own copy. It contains only types. You may
- * add RPCs, and fields to messages, in your copy.
+ * classes offer. This file is given: the grader uses its own copy. You may add RPCs, and fields to
+ * messages, in your copy, because types are erased at run time.
  */
 import type { NodeContext, NodeId } from 'faultlab/node';
 
@@ -13,7 +13,7 @@ export type Operation =
   /** Compare and set: writes `to` if the key holds `from`. */
   | { readonly kind: 'cas'; readonly key: string; readonly from: string; readonly to: string };
 
-/** What an operation gives: the value of a get, whether a cas was done, otherwise nothing. */
+/** The result: `value` for a get, `done` (whether it wrote) for a cas, otherwise empty. */
 export interface Result {
   readonly value?: string;
   readonly done?: boolean;
@@ -28,8 +28,8 @@ export interface RequestArgs {
 }
 
 /**
- * `ok` only when the operation has taken effect, once. Otherwise the client asks again, perhaps
- * another server.
+ * `ok` only when the operation has taken effect exactly once. Otherwise the client retries,
+ * possibly on another server.
  */
 export type Reply =
   | { readonly ok: true; readonly result: Result }
@@ -76,8 +76,8 @@ export interface Raft {
    */
   snapshot(index: LogIndex, data: string): void;
   /**
-   * The index that must be applied before a read; null when this node cannot know. Writes nothing
-   * to the log.
+   * The index that must be applied before a read; null if this node is not the leader, or cannot
+   * confirm such an index. Writes nothing to the log.
    */
   readIndex(): Promise<LogIndex | null>;
 }
@@ -89,7 +89,7 @@ export interface Entry {
   readonly command: string | null;
 }
 
-/** A snapshot is due after at most this many applied entries (part C). */
+/** The most entries that a server may apply between two snapshots (part C). */
 export const SNAPSHOT_EVERY = 50;
 
 /** Your server: `new Server(node, raft)` on each boot, with nothing in memory. */

@@ -1,7 +1,7 @@
 /**
  * The contract of the key-value server lab: what passes over the network, and what your classes
- * offer. This file is given: the grader uses its own copy. It contains only types. You may add
- * RPCs, and fields to messages, in your copy.
+ * offer. This file is given: the grader uses its own copy. You may add RPCs, and fields to
+ * messages, in your copy, because types are erased at run time.
  */
 import type { NodeContext, NodeId } from 'faultlab/node';
 
@@ -19,7 +19,7 @@ export type GetResult =
   | { readonly ok: true; readonly value: string; readonly version: Version }
   | { readonly ok: false; readonly error: 'no-key' };
 
-/** The server's answer to a put. `version` is the current version of the key. */
+/** The server's answer to a put. `version` is the key's version after this put. */
 export type PutReply =
   | { readonly ok: true; readonly version: Version }
   | { readonly ok: false; readonly error: PutError };

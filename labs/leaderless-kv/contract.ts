@@ -27,7 +27,10 @@ export const REPLIES_NEEDED: Readonly<Record<Level, number>> = {
 
 /** Every call resolves within this time, whether it succeeds or fails. */
 export const ANSWER_MS = 2000;
-/** After a put or a get has succeeded, owners are brought up to date within this time. */
+/**
+ * Without faults, all owners have a put within this time after it succeeds. Within this time after
+ * a get, the R owners that answered have what it returned.
+ */
 export const PROPAGATION_MS = 300;
 /** Handoff and anti-entropy have this long, once the faults are over. */
 export const SETTLE_MS = 10_000;
@@ -64,8 +67,8 @@ export type PutResult = { readonly ok: true } | { readonly ok: false; readonly e
 
 /**
  * Parts B to F: `new Replica(node, ring, storage)`, at each boot. Clients call an owner of the key.
- * At the level `sloppy` they call any node. Calls overlap, also for one key. They resolve, and
- * never reject.
+ * At the level `sloppy` they call any node. Calls may overlap, even for the same key. They resolve,
+ * and never reject.
  */
 export interface ReplicaLike {
   get(key: string, level: Level): Promise<GetResult>;
@@ -98,7 +101,7 @@ export interface Storage {
 }
 
 /**
- * A map on the disk. `get` shows a change at once. The promise resolves when the change would
+ * A map on the disk. `get` shows a change at once. `set` and `delete` resolve when the change would
  * survive a crash.
  */
 export interface Table<Row> {

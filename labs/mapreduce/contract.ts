@@ -62,8 +62,8 @@ export interface FileRpcs {
     | { readonly ok: true; readonly text: string }
     | { readonly ok: false; readonly error: 'no-file' };
   /**
-   * Puts `text` at position `at` of the file, counted in characters. Creates the file if there is
-   * none.
+   * Writes `text` at character offset `at`, overwriting what is there. Creates the file if it does
+   * not exist.
    */
   write(args: {
     readonly name: string;

@@ -60,12 +60,12 @@ export interface Refusal {
 export interface AcceptorRpcs {
   prepare(args: Prepare): Promised | Refusal;
   accept(args: Proposal): { readonly ok: true } | Refusal;
-  /** Part D. Every replica has applied the slots below this one, and has them on its disk. */
+  /** Part D. Every replica has applied all slots less than `below`, and has them on its disk. */
   forget(args: { readonly below: Slot }): null;
 }
 
 export interface Outputs {
-  /** A replica emits each slot once in a life, from slot 0 on, in order, no-ops included. */
+  /** A replica emits each slot once per boot, from slot 0 on, in order, no-ops included. */
   apply: { readonly slot: Slot; readonly value: Value };
 }
 
@@ -94,7 +94,7 @@ export interface StableStorage<Saved> {
 export interface ProposerLike {
   /**
    * Tries to get `value` chosen for slot 0, for as long as it takes. Resolves to the value that is
-   * chosen, which may be that of another proposer. It is called at most once in a life.
+   * chosen, which may be that of another proposer. It is called at most once per boot.
    */
   decide(value: string): Promise<Value>;
 }

@@ -3,7 +3,7 @@
 /**
  * Why a standby is behind.
  *
- * - `none`: it is not behind, or by less than 64 kB.
+ * - `none`: it is less than 64 kB behind.
  * - `slow link`: the WAL does not arrive as fast as it is written.
  * - `replay paused`: the WAL is there, but somebody has told the standby not to replay it.
  * - `apply delay`: the standby is configured to replay later.

@@ -5,6 +5,6 @@
  *
  * - `ok`: it is committed, with all guarantees of the cluster. It will be there after a failover.
  * - `fail`: it has not happened, and will not.
- * - `unknown`: it may have happened, or not, or on one node only.
+ * - `unknown`: it may or may not have committed, and may exist on one node only.
  */
 export type Outcome = 'ok' | 'fail' | 'unknown';

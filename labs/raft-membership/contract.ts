@@ -26,8 +26,9 @@ export interface Members {
  */
 export interface Configuration extends Members {
   /**
-   * Empty, except in joint consensus (§4.3), where a quorum is a majority of `voters` and also one of
-   * `oldVoters`. An old voter that is being demoted is among the `learners` already.
+   * Empty, except in joint consensus (§4.3), where a quorum is a majority of `voters` and a
+   * majority of `oldVoters`. A voter that is being demoted is already in `learners`, but still
+   * counts in `oldVoters`.
    */
   readonly oldVoters: readonly NodeId[];
 }
@@ -43,7 +44,7 @@ export function initialConfiguration({
   return { voters: [id, ...peers].sort().slice(0, 3), oldVoters: [], learners: [] };
 }
 
-/** A learner that lacks more committed entries than this is not ready to vote. */
+/** A learner that lacks more committed entries than this must not become a voter. */
 export const LAG_MAX = 20;
 
 export interface LogEntry {
@@ -112,8 +113,9 @@ export interface RaftRpcs {
 /** What a server reports to the grader, which plays the state machine. */
 export interface RaftOutputs {
   /**
-   * Apply this committed entry, with its configuration if it has one. Each index is reported once per
-   * life of the server, in order. After a restart, applying starts over, from a `restore` or index 1.
+   * Apply this committed entry, with its configuration if it has one. Each index is reported once
+   * per life of the server, in order. After a restart, applying starts over, from a `restore` or
+   * from index 1.
    */
   apply: LogEntry & { readonly index: LogIndex };
   /** Replace the state machine by this snapshot. `configuration` is the last one up to `index`. */
@@ -161,16 +163,18 @@ export interface RaftNode {
 
   /**
    * Requests a change to a different membership. Returns true if this server leads and has put a
-   * configuration with these voters and learners into its log. That may be a joint one, which the
-   * cluster then leaves by itself. Returns false, and changes nothing, if the handout's rules
-   * forbid the change for now. It may also refuse during a transfer. The operator asks again, and
-   * names only servers that exist, each once.
+   * configuration with these voters and learners into its log. If that configuration is joint,
+   * whoever leads once it is committed appends the final configuration, without another call.
+   * Returns false, and changes nothing, if the handout's rules forbid the change for now. It may
+   * also return false during a leadership transfer. The operator retries, and names only servers
+   * that exist, each once.
    */
   changeMembers(members: Members): boolean;
 
   /**
-   * Part E (§3.10). Returns true if this server leads, and begins to hand its leadership over to `to`,
-   * which must be another voter. It may refuse while a change or another transfer is under way.
+   * Part E (§3.10). Starts a leadership transfer to `to`, and returns true. Returns false if this
+   * server does not lead, or if `to` is not another voter. It may also return false while a change
+   * or another transfer is under way.
    */
   transferLeadership(to: NodeId): boolean;
 }

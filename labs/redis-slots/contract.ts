@@ -15,7 +15,10 @@ export type Result =
 /** More error replies than this for one command count as a redirect loop. */
 export const REFUSALS_MAX = 20;
 
-/** The key of a Redis list. It names one key per affected slot that users reported missing. */
+/**
+ * The key of a Redis list. For each affected slot, the list names one key that users reported
+ * missing.
+ */
 export const MISSING_KEYS_LIST = 'complaints';
 
 /** @deprecated Use `MISSING_KEYS_LIST`. */

@@ -57,7 +57,7 @@ export const NO_CONFIG: Config = { num: 0, shards: Array(SHARDS).fill(null), gro
  * A change that an operator requests. It creates the next configuration, unless it is impossible.
  * These changes are impossible:
  *
- * - a join or a leave without any group
+ * - a join or a leave that names no group
  * - a join that names a group which is already a member
  * - a leave that names a group which is not a member, or that names all members
  * - a move of a shard that does not exist, or to a non-member, or to the shard's current owner
@@ -107,8 +107,8 @@ export type Operation =
   | TransactionOperation;
 
 /**
- * What an operation gives: the value of a get, or whether a cas was done. In part E also times and
- * values.
+ * The result: `value` for a get, and `done` (whether it wrote) for a cas. Parts E and F add the
+ * other fields.
  */
 export interface Result {
   readonly value?: string;
@@ -132,25 +132,25 @@ export interface Result {
 
 /**
  * A time of a hybrid logical clock (Kulkarni and others, 2014): milliseconds since 1970 × TICKS,
- * plus a counter below that. So times compare as numbers.
+ * plus a counter that is less than TICKS. So times compare as numbers.
  */
 export type Timestamp = number;
 export const TICKS = 4096;
 
 /**
- * The wall clocks of any two nodes differ by at most this. A node whose clock is further off is
- * refused. The grader leaves room for late messages: clocks are within four fifths of this bound,
- * or at least four times the bound apart. They may jump at any time, even while an operation is
- * waiting on a clock.
+ * The most by which the wall clocks of two nodes may differ. Requests from a node whose clock is
+ * further off must be refused. The grader leaves room for late messages: two clocks differ either
+ * by at most four fifths of this bound, or by at least four times the bound. They may jump at any
+ * time, even while an operation is waiting on a clock.
  *
- * An impossible timestamp must be refused too, whichever node passes it on. No write gets a
+ * A timestamp from such a clock must be refused too, whichever node passes it on. No write gets a
  * timestamp that is more than twice this bound in the future.
  */
 export const MAX_OFFSET_MS = 500;
 
 /**
- * A version that was overwritten this long ago may be gone, and a read at such a time may be
- * refused.
+ * A version that was overwritten this long ago may be gone, and a read as of a time at least this
+ * old may be refused.
  */
 export const HISTORY_MS = 10_000;
 
@@ -179,14 +179,17 @@ export interface Attempt {
 export type TransactionOperation =
   /**
    * To the anchor: keep a record of the transaction, and complete it. Result: `done`, and the time
-   * `at`; `{}` while it is open.
+   * `at`; `{}` while the transaction is undecided.
    */
   | {
       readonly kind: 'begin';
       readonly attempt: Attempt;
       readonly parts: readonly TransactionPart[];
     }
-  /** To each part: lock, and promise. Result: the earliest possible time `at`, or `done: false`. */
+  /**
+   * To each part: lock the keys, and vote. Result: `at`, the earliest possible commit time, for
+   * yes; `done: false` for no.
+   */
   | { readonly kind: 'prepare'; readonly attempt: Attempt; readonly part: TransactionPart }
   /**
    * To each part, addressed by its keys: the transaction is committed at this time. Null: it is
@@ -199,8 +202,8 @@ export type TransactionOperation =
       readonly at: Timestamp | null;
     }
   /**
-   * To the anchor, from a part that has waited for a long time. Result: `done`; `{}` while it is
-   * open.
+   * To the anchor, from a part that has waited for a long time. Result: `done`; `{}` while the
+   * transaction is undecided.
    */
   | { readonly kind: 'inquire'; readonly attempt: Attempt };
 
@@ -235,7 +238,8 @@ export interface MoveArgs {
 
 /**
  * `not-leader`: ask another replica. `wrong-group`: ask the owner. `not-ready`: ask again later.
- * Part E: `clock-skew`: the clocks of the two are too far apart; `too-old`: the versions are gone.
+ * Part E: `clock-skew`: the sender's and the receiver's clocks are too far apart; `too-old`: the
+ * versions are gone.
  * Part F: `locked`: an undecided transaction holds the key.
  */
 export type Refusal = {
@@ -245,13 +249,13 @@ export type Refusal = {
 
 export interface ShardRpcs {
   /**
-   * To a controller. Answers a change with the configuration that it made, and an impossible change
-   * with the latest.
+   * To a controller. For a change, returns the configuration that the change created. For an
+   * impossible change, returns the latest configuration.
    */
   control(args: ControlArgs): { readonly ok: true; readonly config: Config } | Refusal;
   /**
-   * To a replica. `ok` only when the operation has taken effect, once, in the group that owns the
-   * key.
+   * To a replica. `ok` only when the operation has taken effect exactly once, in the group that
+   * owns the key.
    */
   request(args: RequestArgs): { readonly ok: true; readonly result: Result } | Refusal;
   /**
@@ -291,23 +295,25 @@ export type ShardContext = NodeContext<ShardRpcs, ShardOutputs>;
 
 /**
  * A replicated state machine under your class: your Raft, with the layer that you built on it in
- * the previous lab. Entries are applied in one order on all nodes of the group. `save` takes a
- * snapshot every SNAPSHOT_EVERY entries. Whoever submitted a command gets its result.
+ * the previous lab. Entries are applied in one order on all nodes of the group. The layer calls
+ * your `save` for a snapshot every SNAPSHOT_EVERY entries. Whoever submitted a command gets its
+ * result.
  */
 export interface Replicated {
   /** Whether this node believes that it leads its group. */
   readonly isLeader: boolean;
   /**
    * Puts a command (plain data) into the log. Resolves to what `apply` returned for it on this
-   * node. Resolves to null if this node does not lead, or has lost the lead meanwhile. Then the
-   * command may still be applied later, or may already have been applied. A node that is cut off
-   * finds that out only when it hears others again, so nothing urgent should wait for it.
+   * node. Resolves to null if this node does not lead, or has lost the lead meanwhile. After null,
+   * the command may still be applied later, or may already have been applied. A leader that is cut
+   * off learns that it was deposed only when it hears from other nodes again, so nothing urgent
+   * should wait for this promise.
    */
   submit(command: unknown): Promise<unknown>;
   /**
    * Resolves to true when this node leads and has applied everything that was committed before the
-   * call (ReadIndex). Resolves to false if it cannot know, which may take as long as `submit`.
-   * Writes nothing to the log.
+   * call (ReadIndex). Resolves to false if it cannot confirm this, which may take as long as
+   * `submit`. Writes nothing to the log.
    */
   sync(): Promise<boolean>;
 }
@@ -342,8 +348,8 @@ export interface ShardServer extends StateMachine {
    */
   status(): { readonly num: number; readonly serving: readonly Shard[] };
   /**
-   * Every non-empty key that this replica stores, including those of shards that it does not serve.
-   * A shard that it serves overrides any older copy.
+   * Every key with a non-empty value that this replica stores, even in shards that it does not
+   * serve. A shard that it serves overrides any older copy of that shard.
    */
   dump(): Readonly<Record<string, string>>;
 }
@@ -395,21 +401,24 @@ export interface Snapshot {
  */
 export interface TimedKv {
   /**
-   * Resolves to the time of the write. It is later than every time that this client has seen, by
-   * `putAt`, a snapshot or a transaction. A `get` gives no time, so the contract does not say
-   * whether its version counts as seen.
+   * Resolves to the timestamp of the write, which is later than every timestamp that this client
+   * has seen through `putAt`, a snapshot or a transaction. A `get` gives no time, so the contract
+   * does not say whether its version counts as seen.
    */
   putAt(key: string, value: string): Promise<Timestamp>;
   /**
-   * All keys at one time, including every write that was acknowledged, to any client, before the
-   * call.
+   * Reads the given keys as of a single timestamp. The result reflects every write that was
+   * acknowledged, to any client, before the call.
    */
   snapshot(keys: readonly string[]): Promise<Snapshot>;
-  /** All keys as they were at a time that `putAt` or `snapshot` gave, to this client or another. */
+  /** Reads the given keys as of a timestamp that `putAt` or `snapshot` returned to any client. */
   snapshotAt(at: Timestamp, keys: readonly string[]): Promise<readonly string[]>;
 }
 
-/** For a transaction that took effect: the time of all its writes, and what each step read. */
+/**
+ * For a transaction that took effect: the time of all its writes, and what each step read (null for
+ * an append).
+ */
 export interface Committed {
   readonly at: Timestamp;
   readonly values: readonly (string | null)[];

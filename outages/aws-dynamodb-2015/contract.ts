@@ -45,8 +45,9 @@ export interface ServerHandle {
   /** How often a membership is confirmed in normal operation. */
   readonly renewEveryMs: number;
   /**
-   * Asks the metadata service once, and waits `waitMs` for the answer. When it comes the membership
-   * is confirmed and the server is in service. Each request costs the metadata service CPU time.
+   * Asks the metadata service once, and waits `waitMs` for the answer. If the answer comes in time,
+   * the membership is confirmed and the server is in service. Each request costs the metadata
+   * service CPU time.
    * @throws {RpcError} no answer in time. A later answer is ignored
    */
   renew(waitMs: number): Promise<void>;

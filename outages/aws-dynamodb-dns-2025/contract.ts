@@ -40,7 +40,7 @@ export type ChangeOutcome =
   | 'no-such-plan'
   /** The endpoint has no addresses, because its plan is gone. See {@link Change.repair}. */
   | 'inconsistent'
-  /** A condition does not hold. */
+  /** `changed`: the endpoint's plan is not `ifPlan`. `fenced`: `token` is not the latest. */
   | 'changed'
   | 'fenced';
 
@@ -82,7 +82,8 @@ export interface Dns {
   change(change: Change): Promise<ChangeOutcome>;
   remove(plan: Plan, token?: number): Promise<'done' | 'fenced'>;
   /**
-   * A token, or undefined while another enactor holds the lease. An enactor renews its own lease.
+   * A token, or undefined while another enactor holds the lease. A call by the holder renews the
+   * lease and returns a new token, which fences the previous token.
    */
   lease(forMs: number): Promise<number | undefined>;
 }

@@ -87,7 +87,10 @@ export interface MemberHandle {
    * Time in ms since this member last heard from a leader other than itself; Infinity if never.
    */
   readonly leaderSilentMs: number;
-  /** On a leader: time since this peer last answered, or since the election. Elsewhere Infinity. */
+  /**
+   * On a leader: the time since this peer last answered, or since the election if it has not
+   * answered yet. On any other member: Infinity.
+   */
   answeredAgoMs(peer: NodeId): number;
   /**
    * Resolves to what `answer` of a peer's `Election` returns; undefined when nothing comes in 500
@@ -106,7 +109,10 @@ export interface MemberHandle {
  * What a member asks its `Election`. The member itself ensures safety: one vote per term, §5.4.1.
  */
 export interface Rules {
-  /** The range, in ms, from which each election timeout is drawn; a leader sends every 100 ms. */
+  /**
+   * The range, in ms, from which each election timeout is drawn. A leader sends heartbeats every
+   * 100 ms.
+   */
   readonly timeoutMs: readonly [number, number];
   /**
    * Called after an election timeout with no leader heard and no vote granted. The timer has
@@ -117,7 +123,7 @@ export interface Rules {
   shouldHandleVoteRequest?(args: RequestVoteArgs, from: NodeId): boolean;
   /** @deprecated Use `shouldHandleVoteRequest`. */
   considers?(args: RequestVoteArgs, from: NodeId): boolean;
-  /** On a leader, every 100 ms, before it sends. */
+  /** Called on a leader every 100 ms, before it sends heartbeats. */
   onHeartbeat(): void;
   /** Handles a peer's `callPeer`, which resolves to the result. */
   answer(request: unknown, from: NodeId): unknown;

@@ -66,8 +66,8 @@ export interface CacheClient {
   set(key: string, value: Value): Promise<void>;
   remove(key: string): Promise<void>;
   /**
-   * Takes a lease: true for the first caller, and false for all others until `forMs` have passed.
-   * You choose what a name means.
+   * Takes a lease: true for the first call with this name, then false for every call, even the
+   * holder's, until `forMs` have passed. You choose what a name means.
    */
   acquireLease(name: string, forMs: number): Promise<boolean>;
   /** @deprecated Use `acquireLease`. */

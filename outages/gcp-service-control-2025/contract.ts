@@ -55,7 +55,10 @@ export interface Settings {
 
 /** What is known when a task is about to start. */
 export interface Attempt {
-  /** The number of consecutive crashes or timeouts before the latest; 0 after the first failure. */
+  /**
+   * How many consecutive crashes or timeouts preceded the latest failure: 0 on the first restart, 1
+   * on the second, and so on.
+   */
   readonly failures: number;
 }
 

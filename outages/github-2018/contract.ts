@@ -97,20 +97,21 @@ export interface View {
 /** What `Failover` in `failover.ts` can do. */
 export interface Fleet {
   /**
-   * Makes a database the primary. If the old one answers, it stops first, and the new one gets up
-   * to 5 s to fetch what it lacks; otherwise the new one takes writes at once, with the writes that
-   * it has. All databases that can be reached follow it, now or later, and applications are told.
-   * False when it did not answer.
+   * Makes a database the primary. If the old primary answers, it first stops taking writes, and the
+   * new one gets up to 5 s to fetch what it lacks; otherwise the new one takes writes at once, with
+   * the writes that it has. All databases that can be reached follow it, now or later, and
+   * applications are told. Resolves to false if `name` did not answer.
    */
   promote(name: NodeId): Promise<boolean>;
   /**
-   * Saves the writes of a diverged database that the primary lacks, for operators to reconcile.
-   * Resolves to the number of writes, or to undefined when a database did not answer.
+   * Saves the writes that a diverged database has and the primary lacks, for operators to
+   * reconcile. Resolves to the number of writes, or to undefined when a database did not answer.
    */
   setAside(name: NodeId): Promise<number | undefined>;
   /**
-   * Removes from a diverged database the writes that the primary lacks, so that it can follow. They
-   * are gone, except for those that were set aside. Resolves to their number.
+   * Removes from a diverged database the writes that the primary lacks, so that it can follow the
+   * primary. They are lost unless they were set aside. Resolves to the number of writes removed, or
+   * to undefined when a database did not answer.
    */
   rejoin(name: NodeId): Promise<number | undefined>;
 }

@@ -70,17 +70,17 @@ export interface Billing {
   /** What the store says. @throws {RpcError} no answer within 1 s */
   balance(account: string): Promise<number>;
   /**
-   * Adds to a balance, or deducts from it, and resolves to the new balance. With an `id`, only
-   * once: when the store has added something under the same id before, it adds nothing, and returns
-   * the balance.
+   * Adds to a balance, or deducts from it, and resolves to the new balance. `id` is an idempotency
+   * key: if the store has already added something under this id, it adds nothing, and returns the
+   * current balance.
    * @throws {ReadOnlyError} the store does not write
    * @throws {RpcError} no answer within 1 s: it may have been added
    */
   add(account: string, amount: number, id?: string): Promise<number>;
   /**
-   * Charges the card of an account {@link RECHARGE}. Resolves to the id of the charge. With a
-   * `key`, only once: when a charge was made under the same key before, nothing is charged, and its
-   * id is returned.
+   * Charges {@link RECHARGE} to the account's card. Resolves to the id of the charge. `key` is an
+   * idempotency key: if a charge was already made under this key, nothing is charged, and the
+   * earlier charge's id is returned.
    * @throws {RpcError} no answer within 2 s: it may have been charged, or may be later
    */
   charge(account: string, key?: string): Promise<string>;
