@@ -23,7 +23,7 @@ export class QuizService {
   async generate(lab: Lab, signal: AbortSignal): Promise<BuildResult<Quiz>> {
     const { slug } = lab;
     if (!hasQuestions(lab)) throw new UsageError(`${slug} asks no questions`);
-    const sheet = await replayInWorker({ type: 'sheet', lab: slug }, signal);
+    const sheet = await replayInWorker({ type: 'questions', lab: slug }, signal);
     if (sheet.kind === 'problems') return sheet;
     this.#sheets.set(slug, sheet.value);
     return { kind: 'built', value: this.#gradeQuiz(lab, sheet.value) };

@@ -25,7 +25,7 @@ export type ReplayJob =
       readonly run: RunSelector;
       readonly command: string;
     }
-  | { readonly type: 'sheet'; readonly lab: string }
+  | { readonly type: 'questions'; readonly lab: string }
   | { readonly type: 'steeringStart'; readonly choice: StartChoice }
   | {
       readonly type: 'steeringFrame';

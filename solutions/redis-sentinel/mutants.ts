@@ -10,7 +10,10 @@ const runbook = mutantsIn('runbook.ts');
 const FENCE = "await old.command('CONFIG', 'SET', MIN_REPLICAS, cluster.servers.length);";
 const CATCH_UP = 'await catchUp(successor, old);';
 
-/** Edits that look for the entry after a write without an answer. `outcome` can use its `index`. */
+/**
+ * Edits that look for the entry after a write without an answer. `outcome` is the source of an
+ * expression, in which `index` is the position of the entry.
+ */
 const withLookup = (outcome: string) => [
   { file: 'ledger.ts', find: 'write(session, entry)', replace: 'write(session, entry, master)' },
   {

@@ -1,4 +1,7 @@
-/** What `lab steer kv-raft` offers. No clock can be trusted, so each node has its own time. */
+/**
+ * The operations and goals that a student can choose in `lab steer kv-raft`, which steps through a
+ * run by hand. Clients are `c1`…, servers `n1`…. No clock can be trusted, so each has its own time.
+ */
 import type { Steering, SteeringOperation } from 'faultlab';
 import { raftGoals } from '../../kit/raft-goals.ts';
 import type { KvInput, OperationKind } from './envelope.ts';

@@ -51,11 +51,17 @@ export function mapOutputStaysOnWorkers(): Invariant<MapReduceContract> {
   };
 }
 
-/** The random names in a value. JSON escapes are removed, or the `n` of `\n` would join a name. */
+/**
+ * The words in a value that have the form of the generated inputs: letters, then digits. JSON
+ * escapes are removed first, or the `n` of `\n` would join the next word.
+ */
 const wordsIn = (value: unknown): string[] =>
   (JSON.stringify(value) ?? '').replaceAll(/\\[nrt]/g, ' ').match(/[a-z]+\d+/g) ?? [];
 
-/** A correct reduce result requires a causal chain of messages from the worker of each map task. */
+/**
+ * A correct reduce result requires a causal chain of messages from the worker of each map task. A
+ * message counts as carrying all that its sender has on delivery, which errs towards passing.
+ */
 export function mapOutputComesFromWorkers(): Invariant<MapReduceContract> {
   /** One bit for each map task of the run. */
   const bitByMapTask = new Map<string, bigint>();

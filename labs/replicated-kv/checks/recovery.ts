@@ -20,8 +20,8 @@ const WRONG_CONTENTS = {
 const VIEW_CHANGE_MS = 500;
 
 /**
- * The view service keeps any primary that it hears, even one that reaches nobody else. So progress
- * is required only if all replicas that it hears are connected, and there are enough of them.
+ * The view service keeps a primary that still polls it, even one that reaches no follower. So
+ * progress is required only if enough replicas reach the view service, and all those are connected.
  */
 export function expectProgress(
   cluster: Cluster<ReplicatedKvContract>,
