@@ -142,7 +142,7 @@ export default defineMutants([
     replace: 'TRUE',
   }),
   mutateSpec('commits-one-by-one', {
-    bug: 'The leader commits only the next entry, so an old one blocks all behind it.',
+    bug: 'The leader commits only the next entry, so an old one blocks all later ones.',
     killedBy: 'C3',
     common: true,
     find: 'commit[l] < i',

@@ -25,7 +25,7 @@ export const clauses: readonly Clause[] = [
   {
     id: 'appends',
     when: PROTOCOL,
-    text: 'A write puts the client’s lease number behind all earlier ones in `writes`.',
+    text: 'A write appends the client’s lease number to `writes`.',
   },
   {
     id: 'new-number',

@@ -5,7 +5,7 @@ export const writesNeedLease: ModelCheck = {
   claims: ['OnlyWithLease'],
   expect: 'hold',
   ruleId: 'appends',
-  rule: 'A write puts the number of the client’s lease behind all earlier ones (contract)',
+  rule: 'A write appends the client’s lease number to writes (contract)',
   evidence: 'your specification changes writes in another way',
 };
 

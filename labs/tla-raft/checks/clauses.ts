@@ -50,7 +50,7 @@ export const clauses: readonly Clause[] = [
   {
     id: 'can-replace',
     when: LOG,
-    text: 'If the follower has another entry at `i`, it removes that and all behind it.',
+    text: 'If the follower has a different entry at `i`, it removes that entry and all later ones.',
   },
   {
     id: 'cuts-conflicts-only',

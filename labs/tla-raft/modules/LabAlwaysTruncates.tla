@@ -1,5 +1,5 @@
 ------------------------- MODULE LabAlwaysTruncates -------------------------
-\* Wrong: a follower that gets entry 1 once more removes all behind it. The first entry is never lost.
+\* Wrong: a follower that gets entry 1 once more removes all later ones. The first entry is never lost.
 EXTENDS LabSteps
 
 TruncateLog(n, l) ==

@@ -20,7 +20,7 @@ const followsLeader: ModelCheck = {
   ruleId: 'follows-leader',
   rule: 'After a change, the log of a follower is a beginning of that of the leader of its term. A leader only appends (contract)',
   evidence: 'a log changes in another way',
-  hint: 'are the two in the same term? Do they agree before entry i, and what is left behind it?',
+  hint: 'are the two in the same term? Do they agree before entry i, and what is left after it?',
 };
 
 const findsLogMismatch: ModelCheck = {
@@ -41,7 +41,7 @@ export const logs: Part<SpecificationScenario> = {
       id: 'B1',
       title: 'a follower copies its leader, and removes only what conflicts',
       points: 15,
-      hint: 'which entry must agree before entry i is taken, and what becomes of those behind it?',
+      hint: 'which entry must agree before entry i is taken, and what becomes of those after it?',
       checks: [
         {
           claims: ['NeverCopiesAll'],

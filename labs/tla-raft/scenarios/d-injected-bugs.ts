@@ -22,7 +22,7 @@ const VIOLATIONS = {
 const EVIDENCE_BY_CLAIM = {
   CanForgetVote: 'a node that has voted cannot forget its vote',
   CanVoteByLength: 'a node cannot vote for a log that is at least as long as its own',
-  CanCut: 'a follower cannot cut its log behind an entry that its leader has, too',
+  CanCut: 'a follower cannot cut its log after an entry that its leader has, too',
 };
 
 function checksFor(

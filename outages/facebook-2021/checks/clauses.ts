@@ -31,13 +31,13 @@ export const clauses: readonly Clause[] = [
   {
     id: 'withdrawal',
     when: IN_FIX,
-    text: `A minute after at most ${100 * MINORITY_SHARE} % of them are cut off, these are not found, and all others are. This alone need not hold while no question between sites is answered.`,
+    text: `A minute after at most ${100 * MINORITY_SHARE} % of them are cut off, these are not found, and all others are. This rule, and no other, is waived while all questions between sites are lost.`,
     rules: ['stranded', 'missing'],
   },
   {
     id: 'flaps',
     when: IN_FIX,
-    text: `With every tenth message lost, and nothing broken, there are at most ${WITHDRAWALS_MAX} withdrawals in 5 minutes.`,
+    text: `With one message in ten lost at random, and nothing broken, there are at most ${WITHDRAWALS_MAX} withdrawals in 5 minutes.`,
   },
   {
     id: 'calm-cost',

@@ -90,7 +90,7 @@ export function expectStableUnderLoss(cluster: BackboneCluster, backbone: Backbo
   const requestsPerSitePerS = (1000 * peerRequests) / STEADY_STATE_MS / backbone.sites.length;
   cluster.expect(withdrawals <= WITHDRAWALS_MAX, {
     ruleId: 'flaps',
-    rule: `With every tenth message lost, sites withdraw at most ${WITHDRAWALS_MAX} × in five minutes (handout, The contract)`,
+    rule: `With 10 % of messages lost, sites withdraw at most ${WITHDRAWALS_MAX} × in five minutes (handout, The contract)`,
     evidence: `sites have withdrawn ${withdrawals} × in ${formatRoundedSeconds(STEADY_STATE_MS)}, with nothing broken`,
     hint: 'how much does a site conclude from one round of probes?',
     about: { sinceMs: cluster.nowMs - STEADY_STATE_MS },
