@@ -6,6 +6,7 @@
 import { type Failure, type NodeId, StrongConvergence } from 'faultlab';
 import { formatSeconds } from '../../kit/format.ts';
 import type { Reports } from '../contract.ts';
+import { quote } from '../feedback/format.ts';
 import { drawTexts, type Frame } from '../feedback/text-diagram.ts';
 import type { CrdtCluster } from './types.ts';
 
@@ -76,10 +77,10 @@ export class TextSpecification {
       this.#fail({
         ruleId: 'elsewhere',
         rule: 'What somebody types or deletes is where they do it (contract, TextLike.insert and delete)',
-        evidence: `${node} showed "${previousText}" at ${formatSeconds(atMs)}, where somebody ${count > 0 ? `deleted ${count}` : `typed "${text}"`} at ${at}; now it shows "${actualText}", not "${expected}"`,
+        evidence: `${node} showed ${quote(previousText)} at ${formatSeconds(atMs)}, where somebody ${count > 0 ? `deleted ${count}` : `typed ${quote(text)}`} at ${at}; now it shows ${quote(actualText)}, not ${quote(expected)}`,
         hint: hasEmoji(previousText)
           ? 'an emoji takes two positions, as in text.length: how many does it take in your code?'
-          : 'which of the characters behind the same one comes first, and does this replica know all of them?',
+          : 'which of the characters typed after the same one comes first, and does this replica know all of them?',
       });
     const deleted = previousText.slice(at, at + count);
     this.#edits.set(id, {
@@ -181,12 +182,12 @@ export class TextSpecification {
     });
     const quantity = preposition === 'with' ? 'once too often' : 'once too seldom';
     const discrepancy = this.#hasRepeatedCharacter
-      ? `with "${character}" ${quantity}`
-      : `${preposition} "${character}"`;
+      ? `with ${quote(character)} ${quantity}`
+      : `${preposition} ${quote(character)}`;
     return this.#fail({
       ruleId: 'characters',
       rule: 'A text has the characters that were typed and not deleted, each once (contract, TextLike)',
-      evidence: `${node} shows "${text}" at ${formatSeconds(this.#cluster.nowMs)}, ${discrepancy}; ${details.join(', and ')}`,
+      evidence: `${node} shows ${quote(text)} at ${formatSeconds(this.#cluster.nowMs)}, ${discrepancy}; ${details.join(', and ')}`,
       hint: 'how does an edit name its characters, and does every replica find the same ones?',
     });
   }
@@ -225,7 +226,7 @@ export class TextSpecification {
     this.#fail({
       ruleId: 'sides',
       rule: 'Two characters never change sides (Attiya et al. 2016; handout, The contract)',
-      evidence: `${node} shows "${this.textOf(node)}" at ${formatSeconds(this.#cluster.nowMs)}, with "${first}" before "${second}"; ${frame?.node} showed "${frame?.text}" at ${formatSeconds(frame?.atMs ?? 0)}`,
+      evidence: `${node} shows ${quote(this.textOf(node))} at ${formatSeconds(this.#cluster.nowMs)}, with ${quote(first)} before ${quote(second)}; ${frame?.node} showed ${quote(frame?.text)} at ${formatSeconds(frame?.atMs ?? 0)}`,
       hint: 'does the order of two characters depend on what else has arrived by then?',
     });
   }
@@ -243,8 +244,8 @@ export class TextSpecification {
       this.#fail({
         ruleId: 'torn',
         rule: 'What somebody types from left to right stays together (handout, The contract)',
-        evidence: `${node} shows "${text.join('')}" at ${formatSeconds(this.#cluster.nowMs)}; ${this.#editOf(character)?.node} typed "${character}${next}" in one go, and ${this.#editOf(interleaved)?.node} had not seen that when it typed "${interleaved}"`,
-        hint: 'what does the second character of a word stand behind?',
+        evidence: `${node} shows ${quote(text.join(''))} at ${formatSeconds(this.#cluster.nowMs)}; ${this.#editOf(character)?.node} typed ${quote(`${character}${next}`)} in one go, and ${this.#editOf(interleaved)?.node} had not seen that when it typed ${quote(interleaved)}`,
+        hint: 'which character does the second one of a word follow?',
       });
     }
   }

@@ -20,9 +20,11 @@ export function formatValue(type: TypeName, replicaValue: unknown): string {
 const escapeCombiningMarks = (text: string) =>
   text.replace(/[\u0300-\u036f]/g, (mark) => `\\u0${mark.charCodeAt(0).toString(16)}`);
 
+/** Quotes a string, with escapes for line breaks, combining marks and halves of an emoji. */
+export const quote = (text = '') => escapeCombiningMarks(JSON.stringify(text));
+
 /** Quotes any string that is not a plain word, so that its boundaries are visible. */
-export const quoteIfNeeded = (text: string) =>
-  /^[a-z]\w*$/i.test(text) ? text : escapeCombiningMarks(JSON.stringify(text));
+export const quoteIfNeeded = (text: string) => (/^[a-z]\w*$/i.test(text) ? text : quote(text));
 
 function formatPlain(value: unknown): string {
   if (typeof value === 'string') return quoteIfNeeded(value);
@@ -58,8 +60,8 @@ export const outputFormatters: OutputFormattersOf<CrdtContract> = {
   lost: ({ name, account }) => `tells ${account} that it has lost ${name}`,
   delivers: (value) => `delivers ${value}`,
   edits: ({ at, text, count, shows }) =>
-    `${text === undefined ? `deletes ${count}` : `types "${text}"`} at ${at}; shows "${shows}"`,
-  applies: (value) => `hears of an edit; shows "${value.shows}"`,
+    `${text === undefined ? `deletes ${count}` : `types ${quote(text)}`} at ${at}; shows ${quote(shows)}`,
+  applies: (value) => `hears of an edit; shows ${quote(value.shows)}`,
 };
 
 /** In parts B and D, a submission may give these names to RPCs of its own. */

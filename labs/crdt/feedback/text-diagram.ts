@@ -4,6 +4,7 @@
  */
 import type { NodeId } from 'faultlab';
 import { formatSeconds } from '../../kit/format.ts';
+import { quote } from './format.ts';
 
 /** The text of a replica after a change. */
 export interface Frame {
@@ -20,7 +21,9 @@ const DETAILED_FRAMES = 3;
 export function drawTexts(nodes: readonly NodeId[], frames: readonly Frame[]): string[] {
   const isDrawn = (frame: Frame, i: number) =>
     frame.node !== frames[i + 1]?.node || i >= frames.length - DETAILED_FRAMES;
-  const visibleFrames = frames.filter(isDrawn);
+  const visibleFrames = frames
+    .filter(isDrawn)
+    .map((frame) => ({ ...frame, text: quote(frame.text).slice(1, -1) }));
   const maxLength = Math.max(
     ...visibleFrames.slice(-ROWS).map(({ text }) => text.length),
     '(empty)'.length,

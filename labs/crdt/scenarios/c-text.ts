@@ -50,7 +50,7 @@ export const text: readonly Scenario<CrdtContract>[] = [
     points: 4,
     nodes: { t: 3 },
     seeds: TEXT_SEEDS,
-    hint: 'what does the second character of a word stand behind?',
+    hint: 'which character does the second one of a word follow?',
     run(cluster) {
       const { t1, t2, t3 } = cluster.ids;
       const replicas = textChecker(cluster);
@@ -73,7 +73,7 @@ export const text: readonly Scenario<CrdtContract>[] = [
     points: 3,
     nodes: { t: 3 },
     seeds: TEXT_SEEDS,
-    hint: 'two characters stand behind the same one: which of them comes first, and who knows that?',
+    hint: 'two characters were typed after the same one: which of them comes first, and who knows that?',
     run(cluster) {
       const { t1, t2, t3 } = cluster.ids;
       const replicas = textChecker(cluster);
@@ -90,7 +90,7 @@ export const text: readonly Scenario<CrdtContract>[] = [
   },
   {
     id: 'C4',
-    title: 'what is typed behind a character stays, although another replica deletes that one',
+    title: 'what is typed after a character stays, although another replica deletes that one',
     points: 3,
     nodes: { t: 3 },
     seeds: TEXT_SEEDS,
