@@ -15,6 +15,7 @@ import { PROGRAM_OPTION, programFlag, programOptions } from '../workspace/langua
 import { formatNextSteps, suggestNextSteps } from '../workspace/next-step.ts';
 import { addOwnScenarios } from '../workspace/own-scenarios.ts';
 import {
+  countsAsScore,
   resolveLab,
   resolveReferences,
   selectScenarios,
@@ -22,6 +23,8 @@ import {
 } from '../workspace/select.ts';
 import { readState } from '../workspace/state.ts';
 import { displayPath, findWorkspace, requireWorkFolder } from '../workspace/workspace.ts';
+
+const UNSCORED_NOTICE = 'These points are not saved: some scenarios ran fewer seeds than usual.';
 
 export const command = defineCommand({
   summary: 'grade your work; without a lab, the one you worked on last',
@@ -117,8 +120,10 @@ export const command = defineCommand({
     // A student's own scenarios have no points, and no hints.
     if (firstFailure?.points)
       ui.out('', `Stuck? ${ui.command} hint ${lab.slug} ${firstFailure.id}`);
-    else if (report.verdict === 'passed')
+    else if (report.verdict === 'passed') {
+      if (!countsAsScore(lab, request)) ui.out('', UNSCORED_NOTICE);
       ui.out('', ...formatNextSteps(await suggestNextSteps(root, courseLab), ui));
+    }
     return exitCodeOf(report);
   },
 });

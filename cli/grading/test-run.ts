@@ -61,7 +61,7 @@ export async function runTest(ui: Ui, request: TestRequest): Promise<Report> {
       pendingTypeErrors && (await awaitWithTimeout(pendingTypeErrors, TYPE_CHECK_WAIT_MS));
     options.signal?.throwIfAborted();
     if (isOwnWork) {
-      updateState(root, (state) => recordReport(state, report, countsAsScore(lab, options.seeds)));
+      updateState(root, (state) => recordReport(state, report, countsAsScore(lab, options)));
       updateSavedSchedules(root, report, options.seeds);
     }
     if (output === 'json') ui.out(JSON.stringify(report, null, 2));

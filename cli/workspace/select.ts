@@ -1,7 +1,7 @@
 /** Resolves command-line arguments to labs, scenarios and seeds. Errors list the allowed values. */
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import type { SeedChoice } from '../../grader/grading/options.ts';
+import type { GradeOptions, SeedChoice } from '../../grader/grading/options.ts';
 import type { CatalogEntry } from '../../grader/lab/catalog.ts';
 import { course } from '../../grader/lab/catalog.ts';
 import {
@@ -143,13 +143,16 @@ export function selectSeeds(
   return seeds === undefined ? { mode } : { count: seeds };
 }
 
-/**
- * Whether a test counts as a score: every scenario must get at least its default number of seeds.
- */
-export function countsAsScore(lab: Lab, seeds: SeedChoice): boolean {
+/** Whether a test counts as a score: each scenario that runs must get at least its usual seeds. */
+export function countsAsScore(
+  lab: Lab,
+  { seeds, only }: Pick<GradeOptions, 'seeds' | 'only'>,
+): boolean {
   if ('mode' in seeds) return true;
   if (!('count' in seeds)) return false;
-  return scenariosOf(lab).every((scenario) => seedCounts(lab, scenario).test <= seeds.count);
+  return scenariosOf(lab)
+    .filter(({ id }) => only?.includes(id) ?? true)
+    .every((scenario) => seedCounts(lab, scenario).test <= seeds.count);
 }
 
 /** Parses `--with-reference raft` into the folders of the reference solutions, by slug. */

@@ -81,6 +81,7 @@ describe('a newcomer', LONG, () => {
 
   test('passes in one line, sees figures, and is sent along the track', async () => {
     cpSync(join(solutionFolder('payments'), 'payments.ts'), workPath('payments/payments.ts'));
+    expect(await lab('test --seed 7')).toMatch(/points are not saved.*\n\nNext: .*test payments/);
     const output = await lab('test');
     expect(output).toMatch(/^✓ Part A .*100\/100\n\nFigures to beat/);
     expect(output).toMatch(/Messages for each payment +2 +2\n/);
