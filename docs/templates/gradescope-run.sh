@@ -6,8 +6,6 @@ base=${AUTOGRADER:-/autograder}
 results=$base/results/results.json
 mkdir -p "$base/results"
 cd "$base/source/faultlab" || exit 1
-SUBMITTED_AT=$(node -p 'require(process.argv[1]).created_at' "$base/submission_metadata.json" 2> /dev/null)
-export SUBMITTED_AT
 mapfile -t options < ../options
 timeout --kill-after=10 "$((minutes * 60 - 30))" \
   node bin/lab.mjs grade "$base/submission" "${options[@]}" --report "gradescope=$results" 2>&1 | tee "$base/output"

@@ -21,7 +21,7 @@ export const GUARANTEES: Readonly<Record<Isolation, string>> = {
     'resists accidents and casual cheating: no files beyond the grader, no processes, no code from text; ' +
     'it does not keep code that breaks out of its realm off the network, or from forging a result',
   official:
-    'resists code that breaks out of its realm: it is alone in a process without files, network or ' +
+    'resists code that breaks out of its realm: it runs in processes without files, network or ' +
     'rights, and knows neither seeds nor checkers; it does not resist a hole in the kernel',
 };
 

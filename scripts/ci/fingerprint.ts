@@ -18,7 +18,7 @@ import type { Suite } from './job.ts';
 const IGNORED_FILE_PATTERN = /\.(md|txt|snap)$|\.test\.ts$|(^|\/)testdata\/|^feedback\//;
 
 /** The files beside a reference solution that list other programs. */
-const CONTRACT_FILES = ['mutants.ts', 'variants.ts', 'no-ops.ts', 'survivors.ts'];
+const CONTRACT_FILES = ['mutants.ts', 'variants.ts', 'no-ops.ts'];
 
 const hashOf = (parts: readonly string[]) =>
   createHash('sha256').update(JSON.stringify(parts)).digest('hex').slice(0, 16);

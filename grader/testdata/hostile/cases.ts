@@ -1,6 +1,6 @@
 /**
  * The catalogue of hostile and broken submissions, with the outcome that grading each must have.
- * `hostile.test.ts` runs them, and docs/instructors/running-a-course.md lists them.
+ * `hostile.test.ts` runs them, and docs/instructors/isolation.md lists them.
  */
 import { LIMITS } from '../../submission/collect.ts';
 import {
