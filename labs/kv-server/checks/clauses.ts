@@ -80,7 +80,7 @@ export const lockClauses: Clauses = [
   {
     id: 'not-told',
     when: LOCK_HEADING,
-    text: 'A client gets a lock or a lease only through an answer of the server, given after it has heard from the last holder.',
+    text: 'A client gets a lock or a lease only through an answer of the server. The server must have heard from the previous holder before it gives that answer.',
   },
   {
     id: 'lock-stuck',

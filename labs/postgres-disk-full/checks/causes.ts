@@ -68,7 +68,7 @@ export async function expectOneOfSeveralBlamed(ctx: ScenarioContext): Promise<vo
     ruleId: 'wrong-alarm',
     rule: 'There is one alarm, and it names one of the causes (handout, The contract)',
     evidence: `with the disk of n1 filled by WAL that is kept for four slots and the archive, alarms returned ${JSON.stringify(actual)}`,
-    hint: 'what do you return when several keep more than is missing?',
+    hint: 'what do you return when several retain more WAL than the shortfall?',
   });
 }
 

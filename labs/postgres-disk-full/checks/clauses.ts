@@ -54,7 +54,7 @@ export const clauses: readonly Clause[] = [
   {
     id: 'wrong-alarm',
     when: ALARMS,
-    text: 'When less than 40 % of the disk of `n1` is free, it returns one `Alarm`. The cause is whatever keeps more than is missing to 40 %: WAL kept for a slot (named in the alarm), or WAL that the archive does not take. If neither does, the cause is data.',
+    text: 'When less than 40 % of the disk of `n1` is free, it returns one `Alarm`. The shortfall is the number of bytes that must be freed to reach 40 %. The cause is a slot (named in the alarm) or the archive, if it retains more WAL than the shortfall. If several do, any of them is right. If none does, the cause is data.',
   },
   { id: 'false-alarm', when: ALARMS, text: 'Otherwise it returns none.' },
   { id: 'alarm-acts', when: ALARMS, text: 'It changes nothing.' },

@@ -17,7 +17,10 @@ export const clauses: readonly Clause[] = [
     id: 'not-left-alone',
     text: 'A node that is away on purpose is left alone: it comes back with the data that it has.',
   },
-  { id: 'not-back', text: 'It then finds what it has missed.' },
+  {
+    id: 'not-back',
+    text: 'When that node is back, the WAL that it has missed is still available.',
+  },
   {
     id: 'gap-again',
     text: `**The next outage needs no operator.** When any of the standbys is away while the primary writes ${MISSED_WAL_MB_MAX} MB, it catches up on its own afterwards.`,
@@ -25,7 +28,7 @@ export const clauses: readonly Clause[] = [
   { id: 'primary-touched', text: 'The primary is not stopped, restarted or rebuilt.' },
   {
     id: 'bystander-touched',
-    text: 'The same holds for a healthy standby, but its settings may change.',
+    text: 'A healthy standby is not stopped, restarted or rebuilt either. You may change its settings and reload them.',
   },
   {
     id: 'raw-copy',

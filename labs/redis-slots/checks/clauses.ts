@@ -21,7 +21,7 @@ export const clauses: readonly Clause[] = [
   {
     id: 'in-circles',
     when: EXECUTE,
-    text: `One command is refused at most ${REFUSALS_MAX} times, redirects included. \`TRYAGAIN\` does not last: the grader ends its move after the second one.`,
+    text: `One command is refused at most ${REFUSALS_MAX} times, redirects included. \`TRYAGAIN\` is temporary: the grader completes the migration of the slot after the second such reply.`,
   },
   {
     id: 'owner-first',

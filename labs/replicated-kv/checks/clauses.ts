@@ -150,7 +150,7 @@ export const clauses: readonly SimulatedClause<ReplicatedKvContract>[] = [
   {
     id: 'traffic',
     when: WHEN_FAULT_FREE,
-    text: `An idle cluster of three sends at most ${IDLE_REQUESTS_PER_SECOND_MAX} requests a second. A follower that lacks 10 of 40 entries is sent at most 150, until it has them.`,
+    text: `An idle cluster of three sends at most ${IDLE_REQUESTS_PER_SECOND_MAX} requests a second. A follower that lacks 10 of 40 entries is sent at most 150 entries while it catches up, repeats included.`,
     rules: ['chatter', 'sent-again'],
   },
   {

@@ -53,7 +53,7 @@ export const clauses: readonly Clause[] = [
   {
     id: 'replacement',
     when: IN_FIX,
-    text: `A primary that dies is replaced within ${formatSeconds(IN_REGION_FAILOVER_MS)} if others in its region run, and else within ${formatSeconds(CROSS_REGION_FAILOVER_MS)}. A lost \`promote\` adds ${formatSeconds(PROMOTE_RETRY_MS)}, and a cut the time that it lasts. In a cut of five minutes the West takes over, and no ${formatSeconds(WRITE_GAP_MAX_MS)} pass without a write. From ${formatSeconds(REJOIN_DEADLINE_MS - IN_REGION_FAILOVER_MS - PROMOTE_RETRY_MS)} after such a cut, no ${formatSeconds(IN_REGION_FAILOVER_MS)} do.`,
+    text: `A primary that dies is replaced within ${formatSeconds(IN_REGION_FAILOVER_MS)} if others in its region run, and else within ${formatSeconds(CROSS_REGION_FAILOVER_MS)}. A lost \`promote\` adds ${formatSeconds(PROMOTE_RETRY_MS)}, and a cut adds its own duration. In a cut of five minutes the West takes over, and writes stop for at most ${formatSeconds(WRITE_GAP_MAX_MS)} at a time. From ${formatSeconds(REJOIN_DEADLINE_MS - IN_REGION_FAILOVER_MS - PROMOTE_RETRY_MS)} after such a cut has healed, they stop for at most ${formatSeconds(IN_REGION_FAILOVER_MS)}.`,
     rules: ['no-primary', 'west-waits'],
   },
   {

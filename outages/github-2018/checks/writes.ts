@@ -88,8 +88,8 @@ export function expectWritesResume(
   cluster.expect(gapMs <= maxMs, {
     kind: 'liveness',
     ruleId: 'no-primary',
-    rule: `${situation}, there is a primary: no ${formatRoundedSeconds(maxMs)} pass without a write (handout, The contract)`,
-    evidence: `from ${formatRoundedSeconds(fromMs)} on, ${formatRoundedSeconds(gapMs)} passed without one; ${regions.promotions.length === 0 ? 'nobody was promoted' : `${regions.primary} was promoted last`}; ${[...regions.east, ...regions.west].filter((name) => cluster.isUp(name)).join(', ')} still ran`,
+    rule: `${situation}, there is a primary: writes stop for at most ${formatRoundedSeconds(maxMs)} (handout, The contract)`,
+    evidence: `from ${formatRoundedSeconds(fromMs)} on, ${formatRoundedSeconds(gapMs)} passed without a write; ${regions.promotions.length === 0 ? 'nobody was promoted' : `${regions.primary} was promoted last`}; ${[...regions.east, ...regions.west].filter((name) => cluster.isUp(name)).join(', ')} still ran`,
     hint:
       (regions.promotions.at(-1)?.atMs ?? 0) > fromMs
         ? 'how long is it from the last write of the old primary until you promote another?'
