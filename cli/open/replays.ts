@@ -19,7 +19,7 @@ const MEMORY_MB_MAX = 2048;
 
 interface ResultByJobType {
   readonly page: RunPageData;
-  readonly sheet: QuestionSheet;
+  readonly questions: QuestionSheet;
   readonly steeringStart: SteeringStart;
   readonly steeringFrame: SteeringFrame;
 }
