@@ -607,6 +607,18 @@ export default defineMutants([
     find: 'await this.#journal.add({ life: this.#incarnation });',
     replace: 'void this.#journal.add({ life: this.#incarnation });',
   }),
+  coordinator('job-used-before-durable', {
+    bug: 'Tasks of a new job are assigned before that job is durable.',
+    killedBy: 'D10',
+    find: 'await this.#journal.rewrite(',
+    replace: 'void this.#journal.rewrite(',
+  }),
+  coordinator('loser-told-before-durable', {
+    bug: 'A second attempt at a reduce task hears that it has lost before the choice is durable, and deletes its draft.',
+    killedBy: 'D10',
+    find: "    if (phase === 'reduce' && task.result) await this.#journal.sync();\n",
+    replace: '',
+  }),
   {
     name: 'throttled-record-never-flushed',
     bug: 'A map task that ends within 100 ms of the last write is only written with the next one.',

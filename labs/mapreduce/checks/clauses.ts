@@ -42,7 +42,7 @@ export const clauses: readonly SimulatedClause<MapReduceContract>[] = [
   {
     id: 'slow-job',
     when: WITHOUT_FAULTS,
-    text: 'A job is done within 1.5 × what its work takes on these workers, and 1 s.',
+    text: 'A job is done within 1 s plus 1.5 × what its work takes on these workers.',
   },
   {
     id: 'late-begin',

@@ -43,7 +43,7 @@ export const faultFreeDeadline = (
   workerCount: number,
 ): Deadline => ({
   ruleId: 'slow-job',
-  text: 'on a calm cluster, within 1.5 times what its work takes, and 1 s',
+  text: 'on a calm cluster, within 1 s plus 1.5 times what its work takes',
   withinMs: 1000 + 1.5 * Math.ceil(workMs / workerCount),
 });
 

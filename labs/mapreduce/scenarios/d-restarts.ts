@@ -7,6 +7,7 @@ import { endedTasks } from '../checks/attempts.ts';
 import { CoordinatorCrashes } from '../checks/coordinator-crashes.ts';
 import { runCrashLoop } from '../checks/crash-loop.ts';
 import { actions, randomPlan, setSweepCrashMode } from '../checks/faults.ts';
+import { FSYNC_RACES } from '../checks/fsync-races.ts';
 import { jobClient } from '../checks/job-client.ts';
 import { type LateRenameCase, runWithLateRenames } from '../checks/late-renames.ts';
 import {
@@ -157,7 +158,7 @@ export const restarts: readonly Scenario<MapReduceContract>[] = [
   {
     id: 'D2',
     title: 'a crash of the coordinator does no harm, at whichever message or disk operation',
-    points: 4,
+    points: 3,
     nodes: withWorkers(2),
     seeds: { test: 3, grade: 6 },
     sweep: ['fsync', 'write', 'send'],
@@ -282,6 +283,18 @@ export const restarts: readonly Scenario<MapReduceContract>[] = [
     run(cluster) {
       slowDownCoordinatorDisk(cluster);
       runCrashLoop(cluster);
+    },
+  },
+  {
+    id: 'D10',
+    title: 'a crash of the coordinator does no harm while workers call during its fsync',
+    points: 1,
+    nodes: withWorkers(3),
+    seeds: seedsFor(FSYNC_RACES, 4),
+    hint: 'what did a worker hear from the coordinator that the crash then erased?',
+    run(cluster) {
+      slowDownCoordinatorDisk(cluster);
+      pickBySeed(cluster, FSYNC_RACES)(cluster);
     },
   },
 ];
