@@ -80,7 +80,7 @@ export const swim: readonly Scenario<MembershipContract>[] = [
   },
   {
     id: 'B4',
-    title: 'while every tenth message is lost, only a member that crashes is declared dead',
+    title: 'while a tenth of all messages is lost, only a member that crashes is declared dead',
     points: 3,
     nodes: 10,
     seeds: SCRIPTED_SEEDS,
