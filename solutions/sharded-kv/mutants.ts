@@ -1743,4 +1743,10 @@ export default defineMutants([
     find: '=> s.entries()',
     replace: "=> s.entries().filter(([, value]) => value !== '')",
   }),
+  server('install-for-any-move', {
+    bug: 'A fetched shard is installed if it is awaited, whichever move the copy belongs to.',
+    killedBy: 'C14',
+    find: 'arrival === undefined || arrival.num !== num',
+    replace: 'arrival === undefined',
+  }),
 ]);

@@ -93,16 +93,15 @@ export function deposeAt(
 }
 
 /**
- * Makes `p` and `q` take snapshots, and cuts the power, so that they must recover from them. The
- * last two clients fill the logs. Their puts need not complete: before part D, a move may block
- * them.
+ * Makes each of `groups` take a snapshot. The last clients fill the logs, one for each group. Their
+ * puts need not complete: before part D, a move may block them.
  */
-export function restartFromSnapshots(cluster: Cluster<ShardedKvContract>): void {
+export function fillLogs(cluster: Cluster<ShardedKvContract>, groups: readonly GroupId[]): void {
   const workload = shardWorkload(cluster);
   const observed = observedState(cluster);
   const snapshotCountOf = (group: GroupId) =>
     Math.floor((observed.groups.get(group)?.index ?? 0) / SNAPSHOT_EVERY);
-  const groupsWithoutSnapshot = new Set(['p', 'q']);
+  const groupsWithoutSnapshot = new Set(groups);
   for (const [i, group] of [...groupsWithoutSnapshot].entries()) {
     const client = cluster.clients.at(-1 - i) ?? '';
     const servedShards = observed.groups.get(group)?.serving ?? [];
@@ -120,9 +119,14 @@ export function restartFromSnapshots(cluster: Cluster<ShardedKvContract>): void 
   cluster.runUntil(() => groupsWithoutSnapshot.size === 0, FILL_LOG_WITHIN_MS);
   groupsWithoutSnapshot.clear();
   cluster.run(50); // lets the snapshots reach the disks
+}
+
+/** Makes `p` and `q` take snapshots, and cuts the power, so that they must recover from them. */
+export function restartFromSnapshots(cluster: Cluster<ShardedKvContract>): void {
+  fillLogs(cluster, ['p', 'q']);
   cluster.note('p and q have filled their logs, and the power fails');
   powerFailure(cluster);
-  workload.awaitLeaders();
+  shardWorkload(cluster).awaitLeaders();
 }
 
 /**

@@ -5,19 +5,20 @@
 
 import type { Cluster, Scenario } from 'faultlab';
 import { pickBySeed, seedsFor } from '../../kit/cases.ts';
-import { cutBetween, restartAll } from '../../kit/faults.ts';
+import { crashAll, cutBetween, restartAll } from '../../kit/faults.ts';
 import { MIGRATION_MIXES } from '../checks/envelope.ts';
 import {
   awaitLateDuplicates,
   deposeAt,
   endPartition,
+  fillLogs,
   OUTAGE_MS,
   partitionAt,
   restartFromSnapshots,
   STEPS,
   withLateDuplicates,
 } from '../checks/interruptions.ts';
-import { isBetweenGroups, isConfigUpdate } from '../checks/nemesis.ts';
+import { isBetweenGroups, isConfigUpdate, isWithinGroup } from '../checks/nemesis.ts';
 import { groupOf, nodesOf, observedState } from '../checks/observed-state.ts';
 import { expectRetries } from '../checks/retries.ts';
 import { SWARM_SEEDS } from '../checks/seeds.ts';
@@ -29,6 +30,10 @@ import type { Shard } from '../contract.ts';
 const INTERRUPTIONS = ['deposed leader', 'power failure', 'deposed leader', 'outage'] as const;
 /** Time for three moves. */
 const DUPLICATE_DELAY_MS = 3000;
+/** How long a case waits for a step of a move that its faults may block. */
+const STEP_WITHIN_MS = 1000;
+/** Enough for a new leader to ask for a shard, and too little for it to step down. */
+const STALL_MS = 300;
 
 function moveToOtherGroup(cluster: Cluster<ShardedKvContract>, shard: Shard): void {
   const owner = observedState(cluster).latestConfig.shards[shard];
@@ -125,10 +130,51 @@ function confirmDuringThirdMove(cluster: Cluster<ShardedKvContract>, shard: Shar
   cluster.heal();
 }
 
+/**
+ * `q` restarts during the third move, from a snapshot that it took during the first. Its new leader
+ * acts on that snapshot before it has applied the rest of its log, and `p` may still have the copy
+ * of the first move.
+ */
+function restartDuringThirdMove(cluster: Cluster<ShardedKvContract>, shard: Shard): void {
+  const { c2 } = cluster.ids;
+  const workload = shardWorkload(cluster);
+  const { observed } = workload;
+  const isServing = (group: string) => observed.groups.get(group)?.serving.includes(shard) ?? false;
+  const hasLatestConfig = () => observed.groups.get('q')?.num === observed.latestConfig.num;
+  partitionAt(cluster, { step: 1, group: 'p' }, () => moveToOtherGroup(cluster, shard));
+  cluster.runUntil(hasLatestConfig, STEP_WITHIN_MS);
+  fillLogs(cluster, ['q']);
+  let hasArrived = false;
+  cluster.filter((message) => {
+    hasArrived ||= isServing('q');
+    const isRequestOfQ = message.kind === 'request' && groupOf(message.from) === 'q';
+    return hasArrived && isRequestOfQ && isBetweenGroups(message) ? 'drop' : undefined;
+  });
+  cluster.note('q has filled its log; once it has the shard, only its requests to p are lost');
+  cluster.runUntil(() => isServing('q'), STEP_WITHIN_MS);
+  moveToOtherGroup(cluster, shard);
+  cluster.runUntil(() => isServing('p'), STEP_WITHIN_MS);
+  // This append is missing from the copy of the first move.
+  if (!workload.isBusy(c2)) workload.append(c2, keyIn(cluster, shard));
+  cluster.runUntil(() => !workload.isBusy(c2), STEP_WITHIN_MS);
+  moveToOtherGroup(cluster, shard);
+  cluster.runUntil(hasLatestConfig, STEP_WITHIN_MS);
+  crashAll(cluster, nodesOf(cluster, 'q'));
+  restartAll(cluster, nodesOf(cluster, 'q'));
+  const leader = workload.leader('q');
+  cluster.filter((message) =>
+    isWithinGroup(message) && message.to === leader ? 'drop' : undefined,
+  );
+  cluster.note(`q has restarted; ${leader} reaches p, but commits nothing for ${STALL_MS} ms`);
+  cluster.run(STALL_MS);
+  cluster.filter(undefined);
+}
+
 const LATE_MESSAGE_CASES = [
   redeliverDuringThirdMove,
   redeliverAfterThirdMove,
   confirmDuringThirdMove,
+  restartDuringThirdMove,
 ];
 
 export const interruptedMoves: readonly Scenario<ShardedKvContract>[] = [
