@@ -75,7 +75,7 @@ const SAFETY_CLAUSES: readonly PaxosClause[] = [
   },
   {
     id: 'fresh-reads',
-    text: 'A read counts all slots that any replica had applied before it, and none that its own has not.',
+    text: 'The number of slots that `read` returns is at least what any replica had applied when it was called, and at most what its own replica has applied when it returns.',
     rules: ['stale-read', 'read-ahead'],
   },
   { id: 'rejected', text: '`decide` and `read` never reject.' },

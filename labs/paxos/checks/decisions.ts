@@ -1,7 +1,6 @@
 /** Asks proposers to decide, and checks their answers. */
 
 import { type NodeId, sortNodes } from 'faultlab';
-import { lastCallsOf } from '../../kit/calls.ts';
 import { formatSeconds } from '../../kit/format.ts';
 import { expectChosen } from './learners.ts';
 import type { PaxosCluster } from './types.ts';
@@ -37,6 +36,6 @@ export function expectDecided(cluster: PaxosCluster, ...nodes: readonly NodeId[]
     ruleId: 'no-decision',
     rule: 'A connected proposer decides within 5 s (handout, The contract)',
     evidence: `${sortNodes(undecidedProposers())} did not decide from ${formatSeconds(nowMs)} to ${formatSeconds(cluster.nowMs)}; ${describeTraffic(cluster)}${cluster.describeSilence(...undecidedProposers())}`,
-    diagram: lastCallsOf(cluster, undecidedProposers()[0]),
+    about: { nodes: undecidedProposers(), sinceMs: nowMs },
   });
 }

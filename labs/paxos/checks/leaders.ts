@@ -1,7 +1,7 @@
 /** Finds out which replica leads, and checks that there is a properly elected, stable leader. */
 
 import { type NodeId, sortNodes } from 'faultlab';
-import { lastCalls, lastCallsOf } from '../../kit/calls.ts';
+import { lastCalls } from '../../kit/calls.ts';
 import { formatSeconds } from '../../kit/format.ts';
 import { isBelow, NO_BALLOT, type ReplicaState } from '../contract.ts';
 import { formatBallot } from '../feedback/format.ts';
@@ -81,7 +81,7 @@ export function expectLeader(cluster: PaxosCluster, replicas = runningReplicas(c
       rule: 'A connected replica leads within 5 s (handout, The contract)',
       evidence: `no leader from ${formatSeconds(nowMs)} to ${formatSeconds(cluster.nowMs)}: ${describeReplicas(cluster, replicas)}; ${describeTraffic(cluster)}`,
       hint: 'when does a replica begin phase 1, with which round, and what if that fails?',
-      diagram: lastCallsOf(cluster, replicas[0]),
+      about: { nodes: replicas, sinceMs: nowMs },
     });
   expectElected(cluster, leader);
   return leader;

@@ -4,7 +4,6 @@
  */
 
 import { type Invariant, type InvariantContext, type NodeId, sortNodes } from 'faultlab';
-import { lastCalls } from '../../kit/calls.ts';
 import type { Outputs, Slot } from '../contract.ts';
 import { formatValue } from '../feedback/format.ts';
 import { historyOf } from './history.ts';
@@ -28,11 +27,7 @@ export function expectChosen(
     rule: 'Only a value that a majority has accepted in one ballot is learnt (Paxos Made Simple §2.3)',
     evidence: `${node} took ${formatValue(value)} for the value of slot ${slot}; ${explanation}`,
     hint: `which replies or messages made ${node} believe that this value is chosen for this slot?`,
-    diagram: lastCalls(context, {
-      title: `from and to ${node}`,
-      pick: ({ from, to, method }) => (from === node || to === node) && method !== 'forget',
-      rowsMax: 3,
-    }),
+    about: { nodes: [node], keys: [`${slot}`, formatValue(value)] },
   });
 }
 

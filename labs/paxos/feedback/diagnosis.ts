@@ -10,6 +10,7 @@ import {
 } from '../../kit/exchanges.ts';
 import type { AcceptorRequest, PaxosMessage } from '../checks/types.ts';
 import type { Outputs, Promised, Refusal } from '../contract.ts';
+import { firstBallots, unchosenValue } from './ballots.ts';
 import { formatReplyAbout, formatRequest } from './format.ts';
 
 const OTHER_REQUESTS_MAX = 3;
@@ -26,7 +27,21 @@ export function diagnose(run: FailedRun): Diagnosis | undefined {
   if (['promise-broken', 'accepted-not-reported', 'report-invented'].includes(ruleId))
     return contradictoryReplies(run);
   if (ruleId === 'choice-overruled') return lostSlot(run);
+  if (ruleId === 'not-chosen') return unchosenValue(run);
+  if (ruleId === 'no-decision' || ruleId === 'no-leader') return ballotsWithoutProgress(run);
   return ruleId === 'no-takeover' ? callsWithoutTakeover(run) : undefined;
+}
+
+/** Shows how the ballots ended. Without a new one, other calls may show what held replicas back. */
+function ballotsWithoutProgress(run: FailedRun): Diagnosis {
+  const { nodes, sinceMs } = run.about;
+  const moments = firstBallots(run);
+  if (moments.length === 0) return callsWithoutTakeover(run);
+  if (!moments.some(between(sinceMs))) moments.push(...callsWithoutTakeover(run).moments);
+  return {
+    title: `Ballots of ${sortNodes(nodes)}, with progress due from ${formatTimestamp(sinceMs)}`,
+    moments,
+  };
 }
 
 /** The requests that reached an acceptor. `checks/well-formed.ts` has checked their types. */

@@ -5,7 +5,7 @@
 import type { Cluster } from 'faultlab';
 import { formatRoundedSeconds, percent } from '../../../labs/kit/format.ts';
 import { isValid, type Settings } from '../contract.ts';
-import { hintForStaleValue, lastRepairCalls } from '../feedback/evidence.ts';
+import { hintForStaleValue } from '../feedback/evidence.ts';
 import { FRESH_WITHIN_MS, Site } from './site.ts';
 import type { CacheRepairContract } from './types.ts';
 
@@ -47,7 +47,7 @@ function monitorPages(cluster: SiteCluster, site: Site): void {
     if ((samples.length - 1) % SAMPLES_PER_WINDOW === 0) {
       for (const window of windowsOf(samples.slice(-2 * SAMPLES_PER_WINDOW)).reverse()) {
         expectPagesServed(cluster, site, window);
-        expectLoadWithinLimit(cluster, site, window);
+        expectLoadWithinLimit(cluster, site, window, samples);
       }
     }
     cluster.after(SAMPLE_MS, sample);
@@ -84,15 +84,33 @@ function expectPagesServed(cluster: SiteCluster, site: Site, window: Counts): vo
   });
 }
 
-function expectLoadWithinLimit(cluster: SiteCluster, site: Site, window: Counts): void {
-  if (queriesPerS(window) <= LOAD_MAX * site.capacityPerS) return;
+/** When the seconds above the limit began that lead up to the busiest second of a window. */
+function excessStartMs(samples: readonly Counts[], window: Counts, limitPerS: number): number {
+  const seconds = samples
+    .filter(({ atMs }) => atMs < window.atMs)
+    .map(({ atMs, queries }, i) => ({ atMs, queries: (samples[i + 1]?.queries ?? 0) - queries }));
+  const busiest = seconds
+    .slice(-SAMPLES_PER_WINDOW)
+    .reduce((a, b) => (b.queries > a.queries ? b : a));
+  const calm = seconds.findLast(({ atMs, queries }) => atMs < busiest.atMs && queries <= limitPerS);
+  return calm === undefined ? 0 : calm.atMs + SAMPLE_MS;
+}
+
+function expectLoadWithinLimit(
+  cluster: SiteCluster,
+  site: Site,
+  window: Counts,
+  samples: readonly Counts[],
+): void {
+  const limitPerS = LOAD_MAX * site.capacityPerS;
+  if (queriesPerS(window) <= limitPerS) return;
   cluster.fail({
     kind: 'liveness',
     ruleId: 'database-load',
     rule: `The database gets at most ${percent(LOAD_MAX)} of the queries that it can do (handout, The contract)`,
     evidence: `${describeWindow(window)} it got ${queriesPerS(window).toFixed(1)} queries a second, and can do ${site.capacityPerS}`,
     hint: 'how many web servers try to repair the same key, and how often does each of them?',
-    diagram: lastRepairCalls(cluster),
+    about: { sinceMs: excessStartMs(samples, window, limitPerS) },
   });
 }
 

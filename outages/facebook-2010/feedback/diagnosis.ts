@@ -1,6 +1,6 @@
 /**
  * Follows one key: through the web server that made a wrong page or none, and through the repairs
- * that should have brought its value into the cache.
+ * that should have brought its value into the cache. Shows how an excess of queries began.
  */
 import type { Diagnosis, FailedRun, TimelineEntry } from 'faultlab';
 import { formatTimestamp, formatValue } from '../../../labs/kit/calls.ts';
@@ -21,6 +21,9 @@ const PAGE_TIMEOUT_MS = 5000;
 const STEP_MS = 100;
 /** If the first query is later than this, the repair before it may hold the reason. */
 const PROMPT_QUERY_MS = 10_000;
+/** Queries for one key that are this close belong to one burst. */
+const BURST_GAP_MS = 1000;
+const FIRST_QUERIES_MAX = 3;
 
 type Page = WebOutputs['page'] & { readonly record: Trace[number] };
 
@@ -34,6 +37,11 @@ export function diagnose({ finding: { ruleId }, about, trace }: FailedRun): Diag
   const [key = '', version] = about.keys;
   if (ruleId === 'cache-not-filled')
     return { title: `Repairs of ${key}`, moments: repairsOf(trace, key, about.sinceMs) };
+  if (ruleId === 'database-load')
+    return {
+      title: 'The first queries of the excess',
+      moments: firstQueries(trace, about.sinceMs),
+    };
   if (!['pages-missing', 'outdated', 'invalid-used'].includes(ruleId)) return undefined;
   const pages = trace.flatMap((record) => {
     const { emitted } = record.details;
@@ -119,6 +127,42 @@ function repairsOf(trace: Trace, key: string, sinceMs: number): TimelineEntry[] 
   const text = `from now on: ${later.length} × query, ${writes.length} × set for ${key}, until ${formatTimestamp(trace.at(-1)?.atMs ?? 0)}`;
   return [...repairs, { atMs: later[0].atMs, text }];
 }
+
+/**
+ * The first queries of the burst under way at `sinceMs`, and a count of the later ones. A
+ * claim just before a query is shown, and so is the read of the cache before the first.
+ */
+function firstQueries(trace: Trace, sinceMs: number): TimelineEntry[] {
+  const calls = exchangesOf(trace, () => true);
+  const queries = calls.filter(({ method }) => method === 'query');
+  let first = queries.find(between(sinceMs));
+  if (first === undefined) return [];
+  for (const query of queries.slice(0, queries.indexOf(first)).reverse())
+    if (keyOf(query) === keyOf(first) && first.atMs - query.atMs <= BURST_GAP_MS) first = query;
+  const burst = queries.slice(queries.indexOf(first));
+  const firstOnes = burst.slice(0, FIRST_QUERIES_MAX);
+  const shown = firstOnes.flatMap((query) => {
+    const previous = calls
+      .slice(0, calls.indexOf(query))
+      .findLast(({ from }) => from === query.from);
+    if (previous === undefined || (previous.method !== 'claim' && query !== first)) return [query];
+    // A call without a reply holds up the query until its timeout.
+    const gapMaxMs = previous.reply && !previous.isLost ? STEP_MS : BURST_GAP_MS;
+    return query.atMs - previous.atMs <= gapMaxMs ? [previous, query] : [query];
+  });
+  const entries = [...new Set(shown)].map((call) => callEntry(trace, call));
+  const rest = burst.slice(FIRST_QUERIES_MAX);
+  if (rest[0] === undefined) return entries;
+  const grants = calls
+    .slice(calls.indexOf(firstOnes.at(-1) ?? first))
+    .filter(({ method, reply }) => method === 'claim' && reply?.body === true);
+  const servers = countOf(new Set(rest.map(({ from }) => from)).size, 'web server');
+  const keys = countOf(new Set(rest.map(keyOf)).size, 'key');
+  const text = `from now on: ${rest.length} × query by ${servers} for ${keys}, ${countOf(grants.length, 'claim')} granted, until ${formatTimestamp(rest.at(-1)?.atMs ?? 0)}`;
+  return [...entries, { atMs: rest[0].atMs, text }];
+}
+
+const countOf = (count: number, noun: string) => `${count} ${noun}${count === 1 ? '' : 's'}`;
 
 const isSameStep = (first: Exchange, next: Exchange) =>
   between(first.atMs, first.atMs + STEP_MS)(next);
