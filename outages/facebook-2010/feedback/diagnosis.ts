@@ -156,13 +156,13 @@ function firstQueries(trace: Trace, sinceMs: number): TimelineEntry[] {
   const grants = calls
     .slice(calls.indexOf(firstOnes.at(-1) ?? first))
     .filter(({ method, reply }) => method === 'claim' && reply?.body === true);
-  const servers = countOf(new Set(rest.map(({ from }) => from)).size, 'web server');
-  const keys = countOf(new Set(rest.map(keyOf)).size, 'key');
-  const text = `from now on: ${rest.length} × query by ${servers} for ${keys}, ${countOf(grants.length, 'claim')} granted, until ${formatTimestamp(rest.at(-1)?.atMs ?? 0)}`;
+  const servers = plural(new Set(rest.map(({ from }) => from)).size, 'web server');
+  const keys = plural(new Set(rest.map(keyOf)).size, 'key');
+  const text = `from now on: ${rest.length} × query by ${servers} for ${keys}, ${plural(grants.length, 'claim')} granted, until ${formatTimestamp(rest.at(-1)?.atMs ?? 0)}`;
   return [...entries, { atMs: rest[0].atMs, text }];
 }
 
-const countOf = (count: number, noun: string) => `${count} ${noun}${count === 1 ? '' : 's'}`;
+const plural = (count: number, noun: string) => `${count} ${noun}${count === 1 ? '' : 's'}`;
 
 const isSameStep = (first: Exchange, next: Exchange) =>
   between(first.atMs, first.atMs + STEP_MS)(next);
