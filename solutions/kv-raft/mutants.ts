@@ -1,8 +1,10 @@
 /** Known bugs of KV servers on Raft, each planted in the reference solution. */
 import { defineMutants, mutantsIn } from 'faultlab';
+import raftVariants from '../raft/variants.ts';
 import variants from './variants.ts';
 
 const SELECT_INDEPENDENT = variants.find(({ name }) => name === 'independent')?.edit ?? [];
+const OMIT_NO_OP = raftVariants.find(({ name }) => name === 'no-no-op')?.edit ?? [];
 
 const server = mutantsIn('server.ts');
 const client = mutantsIn('client.ts');
@@ -640,6 +642,12 @@ export default defineMutants([
     find: "if (args.operation.kind === 'get') return this.#read(args.operation.key);",
     replace: '',
   }),
+  {
+    name: 'read-index-without-a-no-op',
+    bug: 'Gets use readIndex, but a new leader appends no no-op, so they wait until somebody writes.',
+    killedBy: 'A1',
+    edit: OMIT_NO_OP.map((change) => ({ ...change, file: `../raft/${change.file}` })),
+  },
   server('reads-anywhere', {
     bug: 'Every server answers a get with what it has applied.',
     killedBy: 'A5',

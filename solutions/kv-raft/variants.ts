@@ -19,19 +19,19 @@ const server = (find: string, replace: string) => ({ file: 'server.ts', find, re
 
 const READ = "if (args.operation.kind === 'get') return this.#read(args.operation.key);";
 
-/** A leader learns the commit index only by committing an entry of its own term. */
-const NEEDS_NO_OP = 'reads by ReadIndex need a leader that begins its term with an entry (Part D)';
-const mayHang = Object.fromEntries(
-  'A1 A2 B7 B8 B16 C2 C4 C5 C8 D2 D3 D5 D6 D8 D9 H3 H4'.split(' ').map((id) => [id, NEEDS_NO_OP]),
-);
+const READ_BY_THE_LOG = server(READ, '');
+const BEFORE_PART_D = { D1: 'part D asks for gets that write nothing' };
 
 /** The variants of the Raft lab, applied to the Raft that this store is built on. */
 const onOtherRafts = raftVariants.map(({ name, what, edit }): Variant => {
+  const raftEdit = edit.map((change) => ({ ...change, file: `../raft/${change.file}` }));
+  if (name !== 'no-no-op') return defineVariant(`on-${name}`, what, raftEdit);
+  // ReadIndex on this Raft is a bug: after an election, a get waits until somebody writes.
   return defineVariant(
     `on-${name}`,
-    what,
-    edit.map((change) => ({ ...change, file: `../raft/${change.file}` })),
-    name === 'no-no-op' ? mayHang : {},
+    'A new leader appends no no-op, and a get is an entry like any other.',
+    [...raftEdit, READ_BY_THE_LOG],
+    BEFORE_PART_D,
   );
 });
 
@@ -63,9 +63,12 @@ const variants: readonly Variant[] = [
   defineVariant('numbers-of-the-clock', 'The numbers of requests are times, followed by a count.', [
     client('seq: ++this.#seq', 'seq: Math.floor(performance.now() * 1000) * 1000 + ++this.#seq'),
   ]),
-  defineVariant('reads-by-the-log', 'A get is an entry like any other.', [server(READ, '')], {
-    D1: 'part D asks for gets that write nothing',
-  }),
+  defineVariant(
+    'reads-by-the-log',
+    'A get is an entry like any other.',
+    [READ_BY_THE_LOG],
+    BEFORE_PART_D,
+  ),
   defineVariant('many-snapshots', 'A snapshot after every ten entries.', [
     server('index - this.#snapshotIndex >= SNAPSHOT_EVERY', 'index - this.#snapshotIndex >= 10'),
   ]),
