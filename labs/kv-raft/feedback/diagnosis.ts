@@ -3,11 +3,12 @@
  * question follows from what the code did, and not from what the scenario was written to catch.
  */
 import type { Diagnosis, FailedRun } from 'faultlab';
-import { type Exchange, mentions } from '../../kit/exchanges.ts';
+import { type Exchange, exchangesOf, mentions } from '../../kit/exchanges.ts';
 import { firstWrongStep } from '../../kit/store-causes.ts';
 import { diagnoseAnomaly, diagnoseStore, suspectCallsOf } from '../../kit/store-diagnosis.ts';
 import { isOk, requestIn, tryParseJson } from '../../kit/store-requests.ts';
 import { type ClientCall, StoreTrace } from '../../kit/store-trace.ts';
+import type { AppendEntriesArgs } from '../../raft/contract.ts';
 
 /** Rules whose violations are client-visible symptoms, which may appear long after the cause. */
 const SYMPTOM_RULE_IDS = [
@@ -25,6 +26,8 @@ export function diagnose(run: FailedRun): Diagnosis | undefined {
   const store = storeTraceOf(run);
   const { ruleId } = run.finding;
   const diagnosis = diagnoseStore(run, store);
+  if (diagnosis !== undefined && ruleId === 'no-answer')
+    return { ...diagnosis, hint: explainMissingNoOp(run, store) };
   if (!SYMPTOM_RULE_IDS.includes(ruleId)) return diagnosis;
   const suspects = suspectsOfSymptom(run, store);
   const step = firstWrongStep(store, store.calls) ?? firstWrongRead(run, store, suspects);
@@ -82,5 +85,23 @@ function explainRead({ trace }: FailedRun, store: StoreTrace, call: ClientCall) 
   const requiredIndex = store.entries.findLast(({ atMs }) => atMs <= call.atMs)?.index ?? 0;
   return store.appliedIndexAt(server, reply.atMs) < requiredIndex
     ? `${server} answered this get before it had applied entry ${requiredIndex}: what ends the wait of a get, and when is the value looked up?`
+    : undefined;
+}
+
+/** Explains a get that waits at a leader without an entry of its own term (thesis §6.4, step 1). */
+function explainMissingNoOp({ trace }: FailedRun, store: StoreTrace) {
+  const appends = exchangesOf(trace, (method) => method === 'appendEntries').map(
+    ({ from, args }) => ({ leader: from, ...(args as AppendEntriesArgs) }),
+  );
+  const lastTerm = appends.reduce((highest, { term }) => Math.max(highest, term), 0);
+  const appendsOfTerm = appends.filter(({ term }) => term === lastTerm);
+  const leader = appendsOfTerm[0]?.leader;
+  const hasOwnEntry = appendsOfTerm.some(({ entries }) => entries.at(-1)?.term === lastTerm);
+  const isGetWaiting = store.calls
+    .filter(({ method, returnAtMs }) => method === 'get' && !Number.isFinite(returnAtMs))
+    .map((call) => store.requestsOf(call).findLast(({ to }) => to === leader))
+    .some((request) => request?.arrivedMs !== undefined && request.reply === undefined);
+  return isGetWaiting && !hasOwnEntry
+    ? `${leader} has sent no entry of its term ${lastTerm}, and readIndex waits for one to commit: does a new leader of your Raft append a no-op (Raft §8)?`
     : undefined;
 }
