@@ -30,13 +30,6 @@ export { verifyHistory } from './checkers/verify.ts';
 export { checkWeak, type WeakModel, type WeakResult } from './checkers/weak/check.ts';
 export { StrongConvergence, setAnomalies, whyNotConverged } from './checkers/weak/convergence.ts';
 export { type Staleness, stalenessOf } from './checkers/weak/staleness.ts';
-export type {
-  Contract,
-  Emitted,
-  MessageFormattersOf,
-  MessageOf,
-  OutputFormattersOf,
-} from './cluster/contract.ts';
 export type { FaultStep } from './cluster/faults.ts';
 export type {
   ChartSeries,
@@ -148,6 +141,14 @@ export type { Rng } from './sim/prng.ts';
 export { awaitTrigger, withTriggers } from './swarm/sequential.ts';
 export type { SwarmStep } from './swarm/steps.ts';
 export { type SwarmOptions, swarm } from './swarm/swarm.ts';
+export type {
+  AnyContract,
+  Contract,
+  Emitted,
+  MessageFormattersOf,
+  MessageOf,
+  OutputFormattersOf,
+} from './trace/contract.ts';
 export type { Diagnosis, FailedRun, TimelineEntry } from './trace/diagnosis.ts';
 export type {
   Bar,

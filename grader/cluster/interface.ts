@@ -23,7 +23,7 @@ import type {
   MethodOf,
   ResultOfMethod,
   StateOf,
-} from './contract.ts';
+} from '../trace/contract.ts';
 import type { DeprecatedClusterMembers, DeprecatedInvariantFields } from './deprecated.ts';
 
 /**

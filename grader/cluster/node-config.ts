@@ -1,6 +1,6 @@
 import type { NodeId } from '../node.ts';
 import { kindOf } from '../sim/names.ts';
-import type { Formatter } from './contract.ts';
+import type { Formatter } from '../trace/contract.ts';
 
 /** The part of a lab's definition that a cluster needs in order to run its nodes. */
 export interface LabNodeConfig {

@@ -1,7 +1,7 @@
 /** Calls an async method of a node from a synchronous scenario, and waits for its result later. */
 import type { NodeId } from '../node.ts';
 import { seconds } from '../results/text.ts';
-import type { ArgumentsOfMethod, Contract, MethodOf, ResultOfMethod } from './contract.ts';
+import type { ArgumentsOfMethod, Contract, MethodOf, ResultOfMethod } from '../trace/contract.ts';
 import type { Cluster, RequestOutcome } from './interface.ts';
 
 /** A call that {@link beginCall} has begun. */

@@ -3,9 +3,10 @@
  * another without faults, and then one more after a fault. It earns no points. The metrics are
  * counts and virtual times, so they are the same on every machine.
  */
-import type { AnyContract, Contract } from '../cluster/contract.ts';
+
 import type { Cluster } from '../cluster/interface.ts';
 import type { NodeCounts } from '../sim/names.ts';
+import type { AnyContract, Contract } from '../trace/contract.ts';
 
 /** How a lab measures what a correct solution costs. */
 export interface Benchmark<C extends Contract = AnyContract> {

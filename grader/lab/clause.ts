@@ -3,9 +3,10 @@
  * `lab check` requires each clause to have a check and a mutant that the check kills. The handout
  * and the grader therefore cover the same rules.
  */
-import type { AnyContract, Contract } from '../cluster/contract.ts';
+
 import type { Cluster } from '../cluster/interface.ts';
 import type { NodeId } from '../node.ts';
+import type { AnyContract, Contract } from '../trace/contract.ts';
 
 /** One promise that a submission must keep. */
 export interface Clause {

@@ -2,12 +2,13 @@
  * The definition of a lab: data and a few pure functions. The grader owns all control flow. A lab
  * runs in the simulation, on real servers, or in the model checker.
  */
-import type { AnyContract, Contract, Formatter } from '../cluster/contract.ts';
+
 import type { Cluster, Invariant } from '../cluster/interface.ts';
 import type { LabNodeConfig } from '../cluster/node-config.ts';
 import type { LegendEntry } from '../results/legend.ts';
 import type { SystemName } from '../servers/systems.ts';
 import type { WireMessage } from '../sim/network.ts';
+import type { AnyContract, Contract, Formatter } from '../trace/contract.ts';
 import type { Diagnoser } from '../trace/diagnosis.ts';
 import type { StateDiagram } from '../trace/state-diagram.ts';
 import type { Benchmark } from './benchmark.ts';

@@ -4,11 +4,11 @@
  * outage becomes an ordinary {@link SimulatedLab}, so the rest of the grader needs no special case.
  */
 
-import type { AnyContract, Contract } from '../cluster/contract.ts';
 import type { Cluster } from '../cluster/interface.ts';
 import type { Failure } from '../results/failure.ts';
 import type { ScenarioContext } from '../servers/harness/scenario/context.ts';
 import { namesOf } from '../sim/names.ts';
+import type { AnyContract, Contract } from '../trace/contract.ts';
 import type { Part, SimulatedLab } from './lab.ts';
 import type { QuestionGenerator } from './question.ts';
 import type { Scenario } from './scenario.ts';

@@ -1,5 +1,5 @@
 /** The scenarios that a student writes in `work/<lab>/my.scenarios.ts`. They earn no points. */
-import type { AnyContract, Contract } from '../cluster/contract.ts';
+import type { AnyContract, Contract } from '../trace/contract.ts';
 import type { Scenario } from './scenario.ts';
 import type { SteeringScript } from './steering-script.ts';
 

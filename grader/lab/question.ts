@@ -7,6 +7,7 @@ import type { NodeId } from '../node.ts';
 import type { SeedResult } from '../results/report.ts';
 import type { NodeCounts } from '../sim/names.ts';
 import type { Rng } from '../sim/prng.ts';
+import type { AnyContract } from '../trace/contract.ts';
 import type { EventKind, TraceEvent } from '../trace/event.ts';
 import type { Scenario } from './scenario.ts';
 
@@ -70,40 +71,40 @@ export interface WhatIfChange {
 export type CausalOrder = 'before' | 'after' | 'concurrent';
 
 /** One event of a run. Students refer to it by its number: `#214`. */
-export interface RunEvent {
+export interface RunEvent<C = AnyContract> {
   /** The position of the event in the run, starting at 1. */
   readonly number: number;
   readonly atMs: number;
   readonly node: NodeId | undefined;
   readonly kind: EventKind;
   /** The event as data: `details.wire?.method`. Read this instead of parsing `text`. */
-  readonly details: TraceEvent;
+  readonly details: TraceEvent<C>;
   /** @deprecated Use `details`. */
-  readonly facts: TraceEvent;
+  readonly facts: TraceEvent<C>;
   /** A human-readable description. */
   readonly text: string;
 }
 
 /** A recorded run, with the queries that question generators need. */
-export interface RunRecord {
+export interface RunRecord<C = AnyContract> {
   readonly scenario: Scenario;
   readonly seed: number;
   readonly result: SeedResult;
-  readonly events: readonly RunEvent[];
+  readonly events: readonly RunEvent<C>[];
   readonly nodes: readonly NodeId[];
   readonly clients: readonly NodeId[];
   /** Runs the same seed again with one change. */
-  rerun(change: WhatIfChange): Promise<RunRecord>;
+  rerun(change: WhatIfChange): Promise<RunRecord<C>>;
   /** A seeded random number generator that is independent of those with other names. */
   rng(name: string): Rng;
   /** All events of one kind, optionally only those of one node. */
-  all(kind: string, node?: NodeId): RunEvent[];
+  all(kind: string, node?: NodeId): RunEvent<C>[];
   /** The `send` event of the message with this number. */
-  sendOf(message: number): RunEvent | undefined;
+  sendOf(message: number): RunEvent<C> | undefined;
   /** The first `deliver` event of a sent message, or undefined if it was lost. */
-  arrival(send: RunEvent): RunEvent | undefined;
+  arrival(send: RunEvent): RunEvent<C> | undefined;
   /** The event that the node was handling when it caused `event`. */
-  causeOf(event: RunEvent): RunEvent | undefined;
+  causeOf(event: RunEvent): RunEvent<C> | undefined;
   /** How `a` relates to `b` by happened-before, or undefined if either belongs to no node. */
   order(a: RunEvent, b: RunEvent): CausalOrder | undefined;
   /**
@@ -125,9 +126,9 @@ export interface RunRecord {
   /** @deprecated Use `rng`. */
   draw(name: string): Rng;
   /** @deprecated Use `rerun`. */
-  again(change: WhatIfChange): Promise<RunRecord>;
+  again(change: WhatIfChange): Promise<RunRecord<C>>;
   /** @deprecated Use `sendOf`. */
-  sending(message: number): RunEvent | undefined;
+  sending(message: number): RunEvent<C> | undefined;
   /** @deprecated Use `locationsOf`. */
   placesOf(event: RunEvent): readonly string[];
 }

@@ -1,5 +1,5 @@
 /** The definition of a scenario: in the simulation, on real servers, or about a specification. */
-import type { AnyContract, Contract } from '../cluster/contract.ts';
+
 import type { Cluster } from '../cluster/interface.ts';
 import type { NodeId } from '../node.ts';
 import type { DeprecatedHint } from '../results/failure.ts';
@@ -10,6 +10,7 @@ import type { ScenarioContext } from '../servers/harness/scenario/context.ts';
 import type { ServersOf, SpecOf, SystemName } from '../servers/systems.ts';
 import type { NodeCounts, NodeIds } from '../sim/names.ts';
 import type { Rng } from '../sim/prng.ts';
+import type { AnyContract, Contract } from '../trace/contract.ts';
 import type { Envelope, OperationInput } from './envelope.ts';
 import type { SteeringScript } from './steering-script.ts';
 

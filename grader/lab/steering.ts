@@ -2,9 +2,10 @@
  * What a lab declares for `lab steer`. All of it is optional: the clusters, faults and operations
  * come from the lab's swarms and their envelopes.
  */
-import type { AnyContract, Contract, MessageOf } from '../cluster/contract.ts';
+
 import type { Cluster } from '../cluster/interface.ts';
 import type { NodeId } from '../node.ts';
+import type { AnyContract, Contract, MessageOf } from '../trace/contract.ts';
 import type { OperationInput } from './envelope.ts';
 
 /** The clocks, operations and goals that `lab steer` offers. */

@@ -165,7 +165,7 @@ export function whatResultIfLost(options: LostRpcOptions): QuestionGenerator {
 }
 
 /** Returns the `call` event that belongs to a `return` event. */
-export function callOf(run: RunRecord, returnEvent: RunEvent): RunEvent | undefined {
+export function callOf<C>(run: RunRecord<C>, returnEvent: RunEvent): RunEvent<C> | undefined {
   return run
     .all('call', returnEvent.node)
     .findLast(

@@ -3,10 +3,11 @@
  * Such a step lets time pass, so it cannot run in the callback of a trigger. Instead the plan sets
  * a trigger, and the step waits for it wherever it is about to inject a fault.
  */
-import type { AnyContract, Contract } from '../cluster/contract.ts';
+
 import type { Cluster } from '../cluster/interface.ts';
 import type { Hunt } from '../lab/scenario.ts';
 import type { Rng } from '../sim/prng.ts';
+import type { AnyContract, Contract } from '../trace/contract.ts';
 import { drawSeed, drawTriggerOn } from './sampling.ts';
 import type { Trigger } from './steps.ts';
 import { Triggers } from './triggers.ts';

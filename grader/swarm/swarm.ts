@@ -2,7 +2,7 @@
  * One random scenario for any lab. It knows no protocol: it draws clusters, operations and faults
  * from the lab's envelope, and judges the run by the lab's invariants and clauses.
  */
-import type { AnyContract, Contract } from '../cluster/contract.ts';
+
 import type { Cluster } from '../cluster/interface.ts';
 import type { SimulatedClause } from '../lab/clause.ts';
 import type { Envelope, OperationInput } from '../lab/envelope.ts';
@@ -11,6 +11,7 @@ import type { Scenario } from '../lab/scenario.ts';
 import type { NodeId } from '../node.ts';
 import type { NodeIds } from '../sim/names.ts';
 import { type Rng, SeededRandom } from '../sim/prng.ts';
+import type { AnyContract, Contract } from '../trace/contract.ts';
 import { Nemesis } from './nemesis.ts';
 import { DEFAULT_SCALE, drawPlan, type SwarmScale } from './plan.ts';
 import type { InjectStep, OperateStep, SwarmStep } from './steps.ts';

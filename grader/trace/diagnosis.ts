@@ -8,15 +8,16 @@ import type { DeprecatedHint, Failure } from '../results/failure.ts';
 import type { Finding } from '../results/report.ts';
 import { collapseRepeats, sanitizeLine } from '../results/sanitize.ts';
 import { formatBareSeconds, wrap } from '../results/text.ts';
+import type { AnyContract } from './contract.ts';
 import { nodesMentionedIn, storyOf } from './story.ts';
 import type { TraceRecord } from './trace.ts';
 
 /** The input of a lab's `diagnose` function. */
-export interface FailedRun {
+export interface FailedRun<C = AnyContract> {
   readonly finding: Finding;
   /** The `about` of the failure, with its defaults filled in. */
   readonly about: Required<NonNullable<Failure['about']>>;
-  readonly trace: readonly TraceRecord[];
+  readonly trace: readonly TraceRecord<C>[];
   /** The true wall-clock time at virtual time 0. */
   readonly epochMs: number;
 }

@@ -4,14 +4,14 @@
  * there.
  */
 import type { DiskRequest } from '../sim/disk-request.ts';
-import type { WireMessage } from '../sim/network.ts';
+import type { AnyContract, CallOf, MessageOf, OutputOf, ReturnOf } from './contract.ts';
 
 /** The fields of an event about a message. Its send, deliveries and loss share one number. */
-interface MessageFields {
+interface MessageFields<C> {
   readonly message: number;
   readonly method: string;
   /** A snapshot of the message at the time of sending. */
-  readonly wire: WireMessage;
+  readonly wire: MessageOf<C>;
 }
 
 /** The fields of an event that a node causes while it handles another event. */
@@ -26,7 +26,7 @@ export interface FaultCall {
   readonly [argument: string]: unknown;
 }
 
-type EventVariant =
+type EventVariant<C> =
   | { readonly kind: 'boot' | 'restart' | 'pause' | 'timer' }
   | {
       readonly kind: 'crash';
@@ -60,11 +60,11 @@ type EventVariant =
       readonly kind: 'send';
       /** The call stack of the send, if stacks are recorded. */
       readonly stack?: { readonly stack?: string } | undefined;
-    } & MessageFields &
+    } & MessageFields<C> &
       CauseFields)
-  | ({ readonly kind: 'deliver'; readonly isCopy?: boolean } & MessageFields)
+  | ({ readonly kind: 'deliver'; readonly isCopy?: boolean } & MessageFields<C>)
   /** `why` is the cause of the loss, such as `cut` or `dropped`. */
-  | ({ readonly kind: 'drop'; readonly why: string } & MessageFields)
+  | ({ readonly kind: 'drop'; readonly why: string } & MessageFields<C>)
   | {
       readonly kind: 'drop';
       /** The request arrived, but the node has no handler for it. */
@@ -79,9 +79,7 @@ type EventVariant =
   | { readonly kind: 'work'; readonly costMs: number }
   | ({
       readonly kind: 'emit';
-      readonly emitted: {
-        readonly name: string;
-        readonly value: unknown;
+      readonly emitted: OutputOf<C> & {
         /** The lab has a formatter for this output, whose text includes a verb. */
         readonly inWords: boolean;
       };
@@ -105,18 +103,14 @@ type EventVariant =
   | {
       readonly kind: 'call';
       readonly call?: number;
-      readonly called: { readonly method: string; readonly args: readonly unknown[] };
+      readonly called: CallOf<C>;
       /** The result of a synchronous call, which has no `return` event. It is set afterwards. */
       returned?: unknown;
     }
   | ({
       readonly kind: 'return';
       readonly call: number;
-      readonly answered: {
-        readonly method: string;
-        readonly ok: boolean;
-        readonly value: unknown;
-      };
+      readonly answered: ReturnOf<C>;
     } & CauseFields)
   /** An RPC timed out. */
   | {
@@ -132,7 +126,10 @@ type WithAllFields<Event, Field extends PropertyKey> = Event extends unknown
 /**
  * An event of any kind. Fields of other kinds can be read and are undefined: `event.wire?.method`.
  */
-export type TraceEvent = WithAllFields<EventVariant, FieldOf<EventVariant>>;
+export type TraceEvent<C = AnyContract> = WithAllFields<
+  EventVariant<C>,
+  FieldOf<EventVariant<AnyContract>>
+>;
 
 export type EventKind = TraceEvent['kind'];
 

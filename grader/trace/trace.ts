@@ -3,23 +3,24 @@
  * for a replay or a story, and formatted only when it is read, because text costs more than the
  * simulation itself. Keeping a trace does not change the run.
  */
+import type { AnyContract } from './contract.ts';
 import type { EventKind, TraceEvent } from './event.ts';
 import { formatEvent, type OutputFormatters } from './format.ts';
 import { RunHash } from './hash.ts';
 
 /** One event of a trace, with its virtual time and its node. */
-export class TraceRecord {
+export class TraceRecord<C = AnyContract> {
   readonly atMs: number;
   /** The node on which it happened, or undefined for a cluster-wide event. */
   readonly node: string | undefined;
-  readonly details: TraceEvent;
+  readonly details: TraceEvent<C>;
   readonly #outputFormatters: OutputFormatters;
   #text: string | undefined;
 
   constructor(
     atMs: number,
     node: string | undefined,
-    details: TraceEvent,
+    details: TraceEvent<C>,
     outputFormatters: OutputFormatters = {},
   ) {
     this.atMs = atMs;
@@ -29,7 +30,7 @@ export class TraceRecord {
   }
 
   /** @deprecated Use `details`. */
-  get facts(): TraceEvent {
+  get facts(): TraceEvent<C> {
     return this.details;
   }
 

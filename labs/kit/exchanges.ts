@@ -1,28 +1,45 @@
 /** For diagnoses: pairs the requests in a trace with their delivery and reply, and formats them. */
-import type { FailedRun, NodeId, TimelineEntry } from 'faultlab';
+import type { AnyContract, FailedRun, MessageOf, NodeId, TimelineEntry } from 'faultlab';
 import { formatTimestamp, formatValue } from './calls.ts';
 
-export type Trace = FailedRun['trace'];
+export type Trace<C = AnyContract> = FailedRun<C>['trace'];
 
-export interface Exchange {
+export interface Exchange<Method = string, Arguments = unknown, Reply = unknown> {
   readonly atMs: number;
   readonly from: NodeId;
   readonly to: NodeId;
-  readonly method: string;
-  readonly args: unknown;
+  readonly method: Method;
+  readonly args: Arguments;
   arrivedMs?: number;
   /** The first reply. `atMs` is when it was sent. */
-  reply?: { readonly body: unknown; readonly atMs: number };
+  reply?: { readonly body: Reply; readonly atMs: number };
   /** Whether the request or its reply was dropped. */
   isLost?: boolean;
   /** Whether the caller crashed before a reply arrived. */
   isOrphaned?: boolean;
 }
 
+type RpcOf<C> = MessageOf<C>['method'];
+
+/** An exchange of a contract, discriminated by `method`. */
+export type ExchangeOf<C, Method extends RpcOf<C> = RpcOf<C>> = Method extends string
+  ? Exchange<Method, ReplyOf<C, Method>['args'], ReplyOf<C, Method>['body']>
+  : never;
+
+type ReplyOf<C, Method> = MessageOf<C> & { method: Method; kind: 'reply' };
+
 /** A message or reply that takes longer than this is shown with its time. */
 export const LATE_THRESHOLD_MS = 150;
 
 /** The exchanges of the wanted methods, oldest first. */
+export function exchangesOf<C, Method extends RpcOf<C>>(
+  trace: Trace<C>,
+  matchesMethod: (method: RpcOf<C>) => method is Method,
+): ExchangeOf<C, Method>[];
+export function exchangesOf<C>(
+  trace: Trace<C>,
+  matchesMethod: (method: RpcOf<C>) => boolean,
+): ExchangeOf<C>[];
 export function exchangesOf(trace: Trace, matchesMethod: (method: string) => boolean): Exchange[] {
   const exchanges: Exchange[] = [];
   const byMessage = new Map<number | undefined, Exchange>();

@@ -3,12 +3,13 @@
  * logs, so each is rebuilt from the entries that its node sends or accepts, and from `inspect()`.
  */
 import {
+  type AnyContract,
   type Grid,
   type GridCell,
+  type MessageOf,
   type StateDiagram,
   sortNodes,
   type TraceRecord,
-  type WireMessage,
 } from 'faultlab';
 
 const COLUMNS_MAX = 20;
@@ -34,7 +35,7 @@ interface LogStatus {
 }
 
 /** How a protocol names things. `State` is what `inspect()` returns. */
-export interface LogProtocol<State> {
+export interface LogProtocol<State, C = AnyContract> {
   /** `term` or `epoch`. */
   readonly termName: string;
   /** The role that creates entries. */
@@ -42,8 +43,8 @@ export interface LogProtocol<State> {
   /** Returns undefined for a node without a log. */
   statusOf(state: Partial<State>): LogStatus | undefined;
   /** Extracts the transfer from a message's `args`. The message may be a request or a reply. */
-  transferOf(message: WireMessage): LogTransfer | undefined;
-  isAccepted(reply: WireMessage): boolean;
+  transferOf(message: MessageOf<C>): LogTransfer | undefined;
+  isAccepted(reply: MessageOf<C>): boolean;
 }
 
 class Log<State> {
@@ -63,11 +64,11 @@ class Log<State> {
   }
 }
 
-export class LogDiagram<State> implements StateDiagram<Grid> {
+export class LogDiagram<State, C = AnyContract> implements StateDiagram<Grid> {
   readonly #protocol: LogProtocol<State>;
   readonly #logs = new Map<string, Log<State>>();
 
-  constructor(protocol: LogProtocol<State>) {
+  constructor(protocol: LogProtocol<State, C>) {
     this.#protocol = protocol;
   }
 

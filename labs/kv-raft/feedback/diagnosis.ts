@@ -8,7 +8,7 @@ import { firstWrongStep } from '../../kit/store-causes.ts';
 import { diagnoseAnomaly, diagnoseStore, suspectCallsOf } from '../../kit/store-diagnosis.ts';
 import { isOk, requestIn, tryParseJson } from '../../kit/store-requests.ts';
 import { type ClientCall, StoreTrace } from '../../kit/store-trace.ts';
-import type { AppendEntriesArgs } from '../../raft/contract.ts';
+import type { RaftRpcs } from '../../raft/contract.ts';
 
 /** Rules whose violations are client-visible symptoms, which may appear long after the cause. */
 const SYMPTOM_RULE_IDS = [
@@ -89,9 +89,9 @@ function explainRead({ trace }: FailedRun, store: StoreTrace, call: ClientCall) 
 }
 
 /** Explains a get that waits at a leader without an entry of its own term (thesis §6.4, step 1). */
-function explainMissingNoOp({ trace }: FailedRun, store: StoreTrace) {
+function explainMissingNoOp({ trace }: FailedRun<{ rpcs: RaftRpcs }>, store: StoreTrace) {
   const appends = exchangesOf(trace, (method) => method === 'appendEntries').map(
-    ({ from, args }) => ({ leader: from, ...(args as AppendEntriesArgs) }),
+    ({ from, args }) => ({ leader: from, ...args }),
   );
   const lastTerm = appends.reduce((highest, { term }) => Math.max(highest, term), 0);
   const appendsOfTerm = appends.filter(({ term }) => term === lastTerm);

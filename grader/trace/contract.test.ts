@@ -1,11 +1,14 @@
 /** The compiler checks these claims: `npm test` type-checks this file. */
 import { expectTypeOf, test } from 'vitest';
+import type { Cluster, Invariant } from '../cluster/interface.ts';
 import { defineLab } from '../lab/lab.ts';
 import { definePlan } from '../lab/plan.ts';
+import type { RunRecord } from '../lab/question.ts';
 import type { Scenario } from '../lab/scenario.ts';
 import type { WireMessage } from '../sim/network.ts';
 import type { MessageFormattersOf, OutputFormattersOf } from './contract.ts';
-import type { Cluster, Invariant } from './interface.ts';
+import type { FailedRun } from './diagnosis.ts';
+import type { TraceRecord } from './trace.ts';
 
 interface Counter {
   methods: { add(by: number): number; read(): Promise<string> };
@@ -59,13 +62,31 @@ const messageFormatters: MessageFormattersOf<Counter> = {
   push: (message) => `total ${message.args.total}`,
 };
 
+function diagnose({ trace }: FailedRun<Counter>): undefined {
+  for (const { wire, emitted, called, answered } of trace.map(({ details }) => details)) {
+    if (wire?.method === 'push') expectTypeOf(wire.args).toEqualTypeOf<{ total: number }>();
+    if (emitted?.name === 'reset') expectTypeOf(emitted.value).toBeString();
+    if (called?.method === 'add') expectTypeOf(called.args[0]).toBeNumber();
+    if (answered?.method === 'read') expectTypeOf(answered.value).toBeUnknown();
+    if (answered?.method === 'read' && answered.ok) expectTypeOf(answered.value).toBeString();
+    // @ts-expect-error: the contract has no such output
+    if (emitted?.name === 'shrank') return;
+  }
+}
+
+test('a typed run fits code that works for every lab', () => {
+  expectTypeOf<FailedRun<Counter>>().toExtend<FailedRun>();
+  expectTypeOf<RunRecord<Counter>>().toExtend<RunRecord>();
+  expectTypeOf((_run: RunRecord<Counter>) => {}).toExtend<(run: RunRecord) => void>();
+});
+
 test('a typed cluster fits code that works for every lab', () => {
   expectTypeOf<Cluster<Counter>>().toExtend<Cluster>();
   expectTypeOf<Invariant>().toExtend<Invariant<Counter>>();
   expectTypeOf<Scenario>().toExtend<Scenario<Counter>>();
 });
 
-test('a lab takes typed scenarios, invariants and formatters', () => {
+test('a lab takes typed scenarios, invariants, formatters and a diagnosis', () => {
   const lab = defineLab({
     slug: 'counter',
     title: '',
@@ -76,6 +97,7 @@ test('a lab takes typed scenarios, invariants and formatters', () => {
     methods: [],
     outputFormatters,
     messageFormatters,
+    diagnose,
     prepare: (cluster: Cluster<Counter>) => void cluster.inspect('n1')?.total,
     invariants: () => [invariant],
     parts: [{ id: 'A', title: '', scenarios: [scenario] }],
@@ -84,6 +106,8 @@ test('a lab takes typed scenarios, invariants and formatters', () => {
 });
 
 test('without a contract, values are unknown', () => {
+  expectTypeOf(({ details }: TraceRecord) => details.emitted?.value).returns.toBeUnknown();
+  expectTypeOf(({ details }: TraceRecord) => details.wire?.body).returns.toBeUnknown();
   expectTypeOf<ReturnType<Cluster['inspect']>>().toBeUnknown();
   expectTypeOf((cluster: Cluster) => cluster.invoke('n1', 'anything', 1)).returns.toBeUnknown();
   expectTypeOf<Parameters<NonNullable<Invariant['onSend']>>[0]>().toEqualTypeOf<WireMessage>();

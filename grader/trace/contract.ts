@@ -1,7 +1,7 @@
 /**
- * A lab's contract as types, so that scenarios and invariants need no casts: with
- * `Cluster<RaftContract>`, `inspect` returns a `RaftState`, and testing the name of an output or
- * the method of a message narrows its value.
+ * A lab's contract as types, so that scenarios, invariants and readers of a trace need no casts:
+ * with `Cluster<RaftContract>`, `inspect` returns a `RaftState`, and testing the name of an output
+ * or the method of a message narrows its value.
  *
  * The types say what a correct submission sends. Nothing checks them at run time, so an invariant
  * that validates shapes should stay untyped, and run first.
@@ -51,9 +51,29 @@ export type ResultOfMethod<C, M extends MethodOf<C>> = Methods<C>[M] extends (
   ? Result
   : never;
 
+/** A call of a node's method, discriminated by `method`. */
+export type CallOf<C> = {
+  [M in MethodOf<C>]: { readonly method: M; readonly args: Readonly<ArgumentsOfMethod<C, M>> };
+}[MethodOf<C>];
+
+/** How a call ended, discriminated by `method` and `ok`. Without `ok`, `value` is the error. */
+export type ReturnOf<C> = {
+  [M in MethodOf<C>]:
+    | { readonly method: M; readonly ok: true; readonly value: Awaited<ResultOfMethod<C, M>> }
+    | { readonly method: M; readonly ok: false; readonly value: unknown };
+}[MethodOf<C>];
+
 export type StateOf<C> = Member<C, 'state', unknown>;
 
 export type OutputsOf<C> = Member<C, 'outputs', Record<string, unknown>>;
+
+/** An output, discriminated by `name`. */
+export type OutputOf<C> = {
+  [Name in keyof OutputsOf<C> & string]: {
+    readonly name: Name;
+    readonly value: OutputsOf<C>[Name];
+  };
+}[keyof OutputsOf<C> & string];
 
 /** The name and the value of an output, as a discriminated union of parameter lists. */
 export type Emitted<C> = {
