@@ -7,7 +7,7 @@
 import type { Scenario } from 'faultlab';
 import { load } from '../grader/bundler/loader.ts';
 import { labFolder, ROOT } from '../grader/os/paths.ts';
-import { openLoaded } from '../grader/runners/simulation/open.ts';
+import { openBundle } from '../grader/runners/simulation/open.ts';
 import { lab, workload } from './parts/raft.ts';
 
 const submission = await load({
@@ -16,7 +16,7 @@ const submission = await load({
   given: { 'contract.ts': `${labFolder('raft')}/contract.ts` },
 });
 if (!('loaded' in submission)) throw new Error(JSON.stringify(submission.problems));
-const session = await openLoaded(lab, submission.loaded);
+const session = await openBundle(lab, submission.loaded);
 
 async function measure(scenario: Scenario, seeds: number, keepTrace = false) {
   const startUsage = process.cpuUsage();

@@ -13,7 +13,7 @@ import { readText } from './os/files.ts';
 import { solutionFolder } from './os/paths.ts';
 import { findWorkspace, stateFile } from './os/workspace.ts';
 import type { Finding } from './results/report.ts';
-import { openLoaded } from './runners/simulation/open.ts';
+import { openBundle } from './runners/simulation/open.ts';
 import { type HistoryMatchers, historyMatchers } from './store-testing/matchers.ts';
 import { loadSubmission } from './submission/load.ts';
 
@@ -40,7 +40,7 @@ export async function labAsTests(
     return;
   }
   const isDebugging = inspector.url() !== undefined;
-  const session = await openLoaded(
+  const session = await openBundle(
     lab,
     submission.loaded,
     isDebugging ? { debugging: folder } : {},

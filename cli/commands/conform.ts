@@ -8,7 +8,7 @@ import type { Conformance } from '../../grader/lab/conformance.ts';
 import { isSimulated, scenariosOf } from '../../grader/lab/lab.ts';
 import { problemLines } from '../../grader/report/terminal.ts';
 import { plural } from '../../grader/results/text.ts';
-import { openLoaded } from '../../grader/runners/simulation/open.ts';
+import { openBundle } from '../../grader/runners/simulation/open.ts';
 import { loadSubmission } from '../../grader/submission/load.ts';
 import { defineCommand } from '../command.ts';
 import { type ChosenRun, chooseRun, RUN_OPTIONS } from '../runs/choose-run.ts';
@@ -78,7 +78,7 @@ async function checkRuns(
     return 1;
   }
   const { colours, command: commandName } = ui.style;
-  const session = await openLoaded(lab, submission.loaded);
+  const session = await openBundle(lab, submission.loaded);
   const verdicts = new Set<string>();
   try {
     for (const {

@@ -7,7 +7,7 @@ import type { Mutant, NoOpPrograms } from '../lab/mutant.ts';
 import type { Scenario } from '../lab/scenario.ts';
 import { customLabFile, solutionFolder, solutionFoldersBySlug } from '../os/paths.ts';
 import type { SeedResult } from '../results/report.ts';
-import { openLoaded } from '../runners/simulation/open.ts';
+import { openBundle } from '../runners/simulation/open.ts';
 import { loadSubmission, SubmissionBuildError } from '../submission/load.ts';
 import { buildNoOpPrograms, type LoadedNoOp, type Resource } from './no-op-programs.ts';
 
@@ -46,7 +46,7 @@ export async function runReference(
       ...lab.invariants(scenario),
     ],
   };
-  const session = await openLoaded(instrumentedLab, await bundleReference(lab));
+  const session = await openBundle(instrumentedLab, await bundleReference(lab));
   for (const scenario of scenarios) {
     usedResources = new Set();
     const { result: firstSeedResult } = await session.run(scenario, 1);
@@ -62,7 +62,7 @@ export async function scenariosPassedBy(
   { bundle, isTestedBy }: LoadedNoOp,
   referenceRuns: ReferenceRuns,
 ): Promise<string[]> {
-  const session = await openLoaded(lab, bundle);
+  const session = await openBundle(lab, bundle);
   const passesAllSeeds = async (scenario: Scenario) => {
     for (let seed = 1; seed <= seedCounts(lab, scenario).test; seed++)
       if ((await session.run(scenario, seed)).result.verdict !== 'passed') return false;

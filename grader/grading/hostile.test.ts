@@ -13,7 +13,7 @@ import { loadLab } from '../lab/load.ts';
 import { type Isolation, nodeOptions } from '../os/isolation.ts';
 import { formats } from '../report/formats/index.ts';
 import type { Report } from '../results/report.ts';
-import { openLoaded } from '../runners/simulation/open.ts';
+import { openBundle } from '../runners/simulation/open.ts';
 import { withSubmissionCopy } from '../submission/copy.ts';
 import { loadSubmission } from '../submission/load.ts';
 import { CASES, ESCAPE_ATTEMPTS, type ExpectedOutcome } from '../testdata/hostile/cases.ts';
@@ -54,7 +54,7 @@ async function gradeSubmission(
 async function gradeInProcess(submission: string): Promise<Report> {
   const loaded = await loadSubmission(lab, submission);
   if ('problems' in loaded) return problemReport(lab, loaded.problems);
-  const session = await openLoaded(lab, loaded.loaded, { runTimeoutMs: 2500 });
+  const session = await openBundle(lab, loaded.loaded, { runTimeoutMs: 2500 });
   const { result } = await session.run(scenario as NonNullable<typeof scenario>, 1);
   session.close();
   const { id, title, points } = scenario as NonNullable<typeof scenario>;

@@ -4,7 +4,7 @@ import type { Envelope } from '../lab/envelope.ts';
 import type { SimulatedLab } from '../lab/lab.ts';
 import type { Steering } from '../lab/steering.ts';
 import type { SteeringStep } from '../lab/steering-script.ts';
-import { openLoaded } from '../runners/simulation/open.ts';
+import { openBundle } from '../runners/simulation/open.ts';
 import type { SimulationSession } from '../runners/simulation/session.ts';
 import { swarm } from '../swarm/swarm.ts';
 import { bundleFiles, emptyLab, nodeSource } from '../testing/run.ts';
@@ -84,7 +84,7 @@ beforeAll(async () => {
       parts: [{ id: 'A', title: 'Pings', scenarios }],
       steering,
     };
-    const session = await openLoaded(lab, bundle.loaded);
+    const session = await openBundle(lab, bundle.loaded);
     onTestFinished(() => session.close());
     return session;
   };

@@ -9,7 +9,7 @@ import type { Randomization } from '../cluster/node-config.ts';
 import type { SimulatedLab } from '../lab/lab.ts';
 import type { Scenario } from '../lab/scenario.ts';
 import type { BuildProblem } from '../results/report.ts';
-import { openLoaded } from '../runners/simulation/open.ts';
+import { openBundle } from '../runners/simulation/open.ts';
 import type { SimulationRun } from '../runners/simulation/run.ts';
 import type { SimulationSession } from '../runners/simulation/session.ts';
 import type { NodeCounts } from '../sim/names.ts';
@@ -71,7 +71,7 @@ export async function openSession(
     ...emptyLab(spec.invariants),
     ...(spec.randomize ? { randomize: spec.randomize } : {}),
   };
-  return openLoaded(lab, result.loaded);
+  return openBundle(lab, result.loaded);
 }
 
 /** Runs `spec.run` once on the submission. */

@@ -7,7 +7,7 @@ import { join } from 'node:path';
 import type { Rng } from 'faultlab';
 import { afterAll, describe, expect, test } from 'vitest';
 import { ROOT } from '../../grader/os/paths.ts';
-import { openLoaded } from '../../grader/runners/simulation/open.ts';
+import { openBundle } from '../../grader/runners/simulation/open.ts';
 import { loadSubmission } from '../../grader/submission/load.ts';
 import {
   type ExperimentHistory,
@@ -43,7 +43,7 @@ const SEEDS = Number(process.env.STORE_SEEDS ?? 40);
 
 const submission = await loadSubmission(lab, join(ROOT, 'solutions', lab.slug));
 if ('problems' in submission) throw new Error(JSON.stringify(submission.problems));
-const session = await openLoaded(lab, submission.loaded);
+const session = await openBundle(lab, submission.loaded);
 afterAll(() => session.close());
 
 const hasTransactions = ({ design }: Store) => design.kind === 'transactions';

@@ -38,7 +38,7 @@ import type { Scenario } from '../../grader/lab/scenario.ts';
 import { labFolder, ROOT } from '../../grader/os/paths.ts';
 import { failureLines } from '../../grader/report/terminal.ts';
 import type { ScenarioResult, SeedResult } from '../../grader/results/report.ts';
-import { openLoaded } from '../../grader/runners/simulation/open.ts';
+import { openBundle } from '../../grader/runners/simulation/open.ts';
 import type { SimulationSession } from '../../grader/runners/simulation/session.ts';
 import { loadSubmission } from '../../grader/submission/load.ts';
 import { createMessageTests, LONG, lazy, QUICK } from './messages.ts';
@@ -60,7 +60,7 @@ async function bundle(
 
 async function openProgram(...args: Parameters<typeof bundle>): Promise<SimulationSession> {
   const [lab] = args;
-  return openLoaded(lab, await bundle(...args));
+  return openBundle(lab, await bundle(...args));
 }
 
 /** `npm run soundness` tries more seeds. */
@@ -154,7 +154,7 @@ export async function contract(slug: string, { isCostly = false } = {}): Promise
         `the skeleton fails ${scenario.id}, with a finding`,
         quickScenarios.includes(scenario),
         async () => {
-          const result = await expectFailure(await openLoaded(lab, await skeleton()), scenario, 1);
+          const result = await expectFailure(await openBundle(lab, await skeleton()), scenario, 1);
           expect(['liveness', 'safety', 'contract']).toContain(result.finding?.kind);
           return `the skeleton\n${formatFailure(lab, scenario, result)}`;
         },

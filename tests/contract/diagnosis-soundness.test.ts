@@ -4,7 +4,7 @@ import { expect, test } from 'vitest';
 import { type SimulatedLab, scenariosOf } from '../../grader/lab/lab.ts';
 import type { Mutant } from '../../grader/lab/mutant.ts';
 import { ROOT } from '../../grader/os/paths.ts';
-import { openLoaded } from '../../grader/runners/simulation/open.ts';
+import { openBundle } from '../../grader/runners/simulation/open.ts';
 import { loadSubmission } from '../../grader/submission/load.ts';
 import type { Trace } from '../../labs/kit/exchanges.ts';
 import { changesOf, firstWrongRow } from '../../labs/leaderless-kv/feedback/rows.ts';
@@ -20,7 +20,7 @@ import { LONG } from './messages.ts';
 async function tracesOf(lab: SimulatedLab, edits: Mutant['edit']): Promise<Trace[]> {
   const submission = await loadSubmission(lab, join(ROOT, 'solutions', lab.slug), { edits });
   if ('problems' in submission) throw new Error(JSON.stringify(submission.problems));
-  const session = await openLoaded(lab, submission.loaded);
+  const session = await openBundle(lab, submission.loaded);
   const traces: Trace[] = [];
   for (const scenario of scenariosOf(lab)
     .filter(({ plan }) => plan)

@@ -5,7 +5,7 @@ import type { LoadedBundle } from '../../bundler/loaded-bundle.ts';
 import { asSimulated } from '../../lab/lab.ts';
 import { loadLab } from '../../lab/load.ts';
 import type { Scenario } from '../../lab/scenario.ts';
-import { openLoaded } from '../../runners/simulation/open.ts';
+import { openBundle } from '../../runners/simulation/open.ts';
 import type { SimulationSession } from '../../runners/simulation/session.ts';
 import { loadSubmission, SubmissionBuildError } from '../../submission/load.ts';
 import { describeWithGo } from '../../testing/go.ts';
@@ -27,7 +27,7 @@ describeWithGo('a node in Go', () => {
     const result = await loadSubmission(lab, `${import.meta.dirname}/testdata`);
     if ('problems' in result) throw new SubmissionBuildError(result.problems);
     loaded = result.loaded;
-    session = await openLoaded(lab, loaded);
+    session = await openBundle(lab, loaded);
   }, 600_000);
 
   /** Runs a behaviour on one node, before and after a restart. */
@@ -57,7 +57,7 @@ describeWithGo('a node in Go', () => {
   });
 
   test('the seed decides random numbers, select and the order of maps', async () => {
-    const first = await runBehaviour('chance', { targetSession: await openLoaded(lab, loaded) });
+    const first = await runBehaviour('chance', { targetSession: await openBundle(lab, loaded) });
     await runBehaviour('garbage');
     expect(await runBehaviour('chance')).toEqual(first);
     expect((await runBehaviour('chance', { seed: 2 })).logs).not.toEqual(first.logs);
@@ -97,7 +97,7 @@ describeWithGo('a node in Go', () => {
   });
 
   test('an endless loop is cut off, and its function is named', async () => {
-    const targetSession = await openLoaded(lab, loaded, { runTimeoutMs: 4000 });
+    const targetSession = await openBundle(lab, loaded, { runTimeoutMs: 4000 });
     expect((await runBehaviour('loop', { targetSession })).finding?.evidence).toMatch(
       /did not return, and was at func Raft\.show/,
     );

@@ -4,7 +4,7 @@ import { asSimulated } from '../../lab/lab.ts';
 import { loadLab } from '../../lab/load.ts';
 import type { Scenario } from '../../lab/scenario.ts';
 import { performJob, type WorkerResponse } from '../../runners/simulation/jobs.ts';
-import { openLoaded, openSession } from '../../runners/simulation/open.ts';
+import { openBundle, openSession } from '../../runners/simulation/open.ts';
 import { emptyLab, scenarioOf } from '../../testing/run.ts';
 import { formatEvent, parseEffect } from './lines.ts';
 import { loadProgram } from './node.ts';
@@ -101,7 +101,7 @@ describe.skipIf(process.platform === 'win32')('a process', { tags: ['long'] }, (
       cluster.invoke('n1', 'stop');
       cluster.run(500);
     };
-    const session = await openLoaded(emptyLab(), bundle.loaded);
+    const session = await openBundle(emptyLab(), bundle.loaded);
     const { result } = await session
       .run(scenarioOf({ nodes: 1, run }), 1)
       .finally(() => session.close());

@@ -3,7 +3,7 @@ import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { bundleFiles, emptyLab, nodeSource, scenarioOf } from '../../testing/run.ts';
 import { NODE_ENGINE } from './node-engine.ts';
-import { openLoaded } from './open.ts';
+import { openBundle } from './open.ts';
 import { runScenario } from './run.ts';
 import { type Interruption, type TimeLimitOptions, timeLimitsOf } from './time-limits.ts';
 
@@ -140,7 +140,7 @@ test('a time limit amid rejected promises neither aborts Node nor leaves a rejec
   const source = 'reject() { Promise.reject(1).catch(() => {}); }';
   const bundleResult = await bundleFiles(nodeSource(source));
   if ('problems' in bundleResult) throw new Error(JSON.stringify(bundleResult.problems));
-  const session = await openLoaded(emptyLab(), bundleResult.loaded, { runTimeoutMs: 30 });
+  const session = await openBundle(emptyLab(), bundleResult.loaded, { runTimeoutMs: 30 });
   let attempts = 0;
   const scenario = scenarioOf({
     nodes: 1,

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { expect, test } from 'vitest';
 import { bundleFiles, emptyLab, nodeSource, scenarioOf } from '../../testing/run.ts';
-import { openLoaded } from './open.ts';
+import { openBundle } from './open.ts';
 
 test('the scripts of a debugged run name the files of the submission', async () => {
   const result = await bundleFiles(nodeSource('async start() {}'));
@@ -20,7 +20,7 @@ test('the scripts of a debugged run name the files of the submission', async () 
     sources.push(...(JSON.parse(map) as { sources: string[] }).sources);
   });
   inspectorSession.post('Debugger.enable');
-  const session = await openLoaded(emptyLab(), result.loaded, { debugging: folder });
+  const session = await openBundle(emptyLab(), result.loaded, { debugging: folder });
   await session.run(scenarioOf({ nodes: 1, run: (cluster) => cluster.run(1) }), 1);
   session.close();
   inspectorSession.disconnect();

@@ -25,7 +25,7 @@ export function bootScript(): Promise<string> {
 }
 
 /** Opens a submission that is already bundled. */
-export async function openLoaded(
+export async function openBundle(
   lab: SimulatedLab,
   loaded: LoadedBundle,
   options: OpenOptions = {},
@@ -48,5 +48,5 @@ export async function openSession(
 ): Promise<SimulationSession> {
   const submission = await loadSubmission(lab, folder, options);
   if ('problems' in submission) throw new SubmissionBuildError(submission.problems);
-  return openLoaded(lab, submission.loaded, options);
+  return openBundle(lab, submission.loaded, options);
 }

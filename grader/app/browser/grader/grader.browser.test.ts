@@ -9,7 +9,7 @@ import { course } from '../../../lab/catalog.ts';
 import { findScenario, isSimulated, type SimulatedLab } from '../../../lab/lab.ts';
 import { hasVariations, type Scenario } from '../../../lab/scenario.ts';
 import { labFolder, solutionFolder } from '../../../os/paths.ts';
-import { openLoaded } from '../../../runners/simulation/open.ts';
+import { openBundle } from '../../../runners/simulation/open.ts';
 import { loadSubmission, type SubmissionLoadOptions } from '../../../submission/load.ts';
 import { CHROMIUM, launch, NO_CHROMIUM } from '../../../testing/chromium.ts';
 import { hostFiles, type StaticHost } from '../../../testing/static-host.ts';
@@ -88,7 +88,7 @@ describe.skipIf(skipSuffix)(
 
     /** Compares all of each result: the verdict, the trace hash, and the words of a finding. */
     async function expectSameResultsAsNode(program: Program, ids: readonly string[]) {
-      const session = await openLoaded(program.lab, await bundle(program, 'node'), {
+      const session = await openBundle(program.lab, await bundle(program, 'node'), {
         usesExtendedLimits: true,
       });
       const expected = [];
