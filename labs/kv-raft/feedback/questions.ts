@@ -20,33 +20,34 @@ import {
   whatIfLost,
 } from 'faultlab';
 import { isReturnOf } from '../../kit/store-calls.ts';
-import type { Reply, RequestArgs } from '../contract.ts';
+import type { KvRaftContract } from '../checks/types.ts';
+import type { RequestArgs } from '../contract.ts';
+
+type Run = RunRecord<KvRaftContract>;
 
 const isAppend = isReturnOf('append');
 const isGet = isReturnOf('get');
 
 /** The successful replies that were sent for the operation that `returnEvent` completes. */
-function successReplies(run: RunRecord, returnEvent: RunEvent): RunEvent[] {
+function successReplies(run: Run, returnEvent: RunEvent): RunEvent[] {
   const callEventNumber = callOf(run, returnEvent)?.number ?? 0;
   return run.all('send').filter(({ number, details: { wire } }) => {
     const isReply =
       wire?.kind === 'reply' && wire.method === 'request' && wire.to === returnEvent.node;
-    return (
-      isReply && (wire.body as Reply).ok && number > callEventNumber && number < returnEvent.number
-    );
+    return isReply && wire.body.ok && number > callEventNumber && number < returnEvent.number;
   });
 }
 
 /** Asks for the final value of a key if the client has to retry an append that took effect. */
-const exactlyOnceQuestion = question('once', async (run) => {
-  const appends = run.all('return').filter((event) => isAppend(event, run));
-  for (const append of appends) {
+const exactlyOnceQuestion = question('once', async (run: Run) => {
+  for (const append of run.all('return')) {
     const call = callOf(run, append);
-    const [key = '', value = ''] = (call?.details.called?.args ?? []) as string[];
+    if (call?.details.called?.method !== 'append') continue;
+    const [key, value] = call.details.called.args;
     const [reply, ...laterReplies] = successReplies(run, append);
     const isGetOfKey = (event: RunEvent) =>
       callOf(run, event)?.details.called?.args[0] === key && isGet(event, run);
-    if (call === undefined || reply === undefined || laterReplies.length > 0) continue;
+    if (reply === undefined || laterReplies.length > 0) continue;
     const rerun = await run.rerun({ drop: [reply.details.message ?? 0] });
     const isGetOfKeyInRerun = (event: RunEvent) =>
       callOf(rerun, event)?.details.called?.args[0] === key && isGet(event, rerun);
@@ -58,7 +59,7 @@ const exactlyOnceQuestion = question('once', async (run) => {
       !originalValue.includes(value)
     )
       continue;
-    const arrivals = rerun.all('deliver').filter(({ details: { wire } }) => {
+    const arrivals = rerun.all('deliver').filter(({ details: { wire } }: RunEvent) => {
       const args = wire?.body as Partial<RequestArgs> | undefined;
       const operation = args?.operation as { key?: string; value?: string } | undefined;
       return wire?.kind === 'request' && operation?.key === key && operation.value === value;
@@ -103,7 +104,7 @@ function entriesOf(run: RunRecord, node: NodeId): Map<number, { term: number; ev
 }
 
 /** Asks what a deposed leader may answer when another leader has overwritten its entry. */
-const deposedLeaderQuestion = question('deposed', (run) => {
+const deposedLeaderQuestion = question('deposed', (run: Run) => {
   for (const oldLeader of run.nodes) {
     for (const newLeader of run.nodes.filter((node) => node !== oldLeader)) {
       const [oldEntries, newEntries] = [entriesOf(run, oldLeader), entriesOf(run, newLeader)];
@@ -117,8 +118,8 @@ const deposedLeaderQuestion = question('deposed', (run) => {
         return wire?.method === 'request' && wire.kind === 'request' && number <= event.number;
       });
       const { wire } = request?.details ?? {};
-      if (request === undefined || wire === undefined) continue;
-      const { client, operation } = wire.body as RequestArgs;
+      if (request === undefined || wire?.kind !== 'request') continue;
+      const { client, operation } = wire.body;
       const operationText = `the ${operation.kind} of ${client}`;
       return {
         text: `${citeEvent(request)}: ${oldLeader}, leader of term ${term}, puts it at index ${index}, and no other node gets it. Later ${oldLeader} applies index ${index}. What may it then tell ${client}?`,

@@ -18,10 +18,13 @@ import {
   whatIfLost,
   whatResultIfLost,
 } from 'faultlab';
-import type { PutArgs, PutReply, PutResult, WriteArgs } from '../contract.ts';
+import type { KvServerContract } from '../checks/types.ts';
+import type { PutResult, WriteArgs } from '../contract.ts';
 
-function resultOf(event: RunEvent): PutResult | undefined {
-  return event.details.answered?.value as PutResult | undefined;
+type Run = RunRecord<KvServerContract>;
+
+function putResultOf({ details: { answered } }: RunEvent<KvServerContract>): PutResult | undefined {
+  return answered?.method === 'put' && answered.ok ? answered.value : undefined;
 }
 
 const formatAnswer = (value: unknown) => {
@@ -29,23 +32,21 @@ const formatAnswer = (value: unknown) => {
   return result.ok ? `ok, version ${result.version}` : result.error;
 };
 
-const isPut = (answer: RunEvent, run: RunRecord) =>
-  callOf(run, answer)?.details.called?.method === 'put';
+const isSuccessfulPut = (answer: RunEvent) => putResultOf(answer)?.ok === true;
 
 /** Asks what the server did with a put that resolved to `maybe`. */
-const indeterminatePutQuestion = question('maybe', (run) => {
+const indeterminatePutQuestion = question('maybe', (run: Run) => {
   const indeterminatePuts = run.all('return').flatMap((answer) => {
-    const result = resultOf(answer);
+    const result = putResultOf(answer);
     const call = callOf(run, answer);
     if (call === undefined || result?.ok !== false || result.error !== 'maybe') return [];
     const [key, value] = call.details.called?.args ?? [];
     const replies = run.all('send').filter(({ details: { wire } }) => {
-      const args = wire?.args as Partial<PutArgs> | undefined;
-      const isSamePut = args?.key === key && args?.value === value && wire?.to === call.node;
-      return wire?.kind === 'reply' && wire.method === 'put' && isSamePut;
+      if (wire?.kind !== 'reply' || wire.method !== 'put') return false;
+      return wire.args?.key === key && wire.args?.value === value && wire.to === call.node;
     });
     const successReply = replies.find(
-      ({ details }) => (details.wire?.body as PutReply | undefined)?.ok === true,
+      ({ details: { wire } }) => wire?.kind === 'reply' && wire.body?.ok === true,
     );
     return [{ answer, call, replies, successReply }];
   });
@@ -81,23 +82,22 @@ const isWrite = (event: RunEvent) =>
   event.kind === 'call' && event.details.called?.method === 'write';
 
 /** Asks what would have been written without fencing. */
-const fencingQuestion = question('fence', (run) => {
-  const writes = run.all('deliver').filter(({ details: { wire } }) => {
-    return wire?.method === 'write' && wire.kind === 'request';
+const fencingQuestion = question('fence', (run: Run) => {
+  const writes = run.all('deliver').flatMap((event) => {
+    const { wire } = event.details;
+    return wire?.method === 'write' && wire.kind === 'request' ? { event, args: wire.body } : [];
   });
-  const argsOf = ({ details }: RunEvent) => details.wire?.body as WriteArgs;
   const writtenValues = outputs<WriteArgs>(run, 'written').map(({ value }) => value.value);
-  const refusedWrites = writes.filter((event) => !writtenValues.includes(argsOf(event).value));
+  const refusedWrites = writes.filter(({ args }) => !writtenValues.includes(args.value));
   const [staleWrite] = refusedWrites;
   if (staleWrite === undefined) return undefined;
-  const formatValues = (list: readonly RunEvent[]) =>
-    list.map((event) => argsOf(event).value).join(' → ');
-  const acceptedWrites = writes.filter((event) => !refusedWrites.includes(event));
-  const writesByToken = [...writes].sort((a, b) => argsOf(a).token - argsOf(b).token);
+  const formatValues = (list: typeof writes) => list.map(({ args }) => args.value).join(' → ');
+  const acceptedWrites = writes.filter((write) => !refusedWrites.includes(write));
+  const writesByToken = [...writes].sort((a, b) => a.args.token - b.args.token);
   return {
     text: `Suppose that the storage service took every write, whatever its token, and all else in this run stayed the same. In which order would the values be written?`,
-    fact: `${citeEvent(staleWrite)} with token ${argsOf(staleWrite).token}, after a write with token ${Math.max(...acceptedWrites.filter((event) => event.number < staleWrite.number).map((event) => argsOf(event).token))}: without the fence, ${argsOf(staleWrite).value}, from a lease that was over, would overwrite it.`,
-    about: writes,
+    fact: `${citeEvent(staleWrite.event)} with token ${staleWrite.args.token}, after a write with token ${Math.max(...acceptedWrites.filter(({ event }) => event.number < staleWrite.event.number).map(({ args }) => args.token))}: without the fence, ${staleWrite.args.value}, from a lease that was over, would overwrite it.`,
+    about: writes.map(({ event }) => event),
     answer: {
       choice: formatValues(writes),
       wrong: [
@@ -132,14 +132,14 @@ export const explain: readonly QuestionSet[] = [
       whatResultIfLost({
         id: 'reply-lost',
         messageToDrop: 'reply',
-        pick: (answer, run) => isPut(answer, run) && resultOf(answer)?.ok === true,
+        pick: isSuccessfulPut,
         distractors: PLAUSIBLE_ANSWERS,
         formatResult: formatAnswer,
       }),
       whatResultIfLost({
         id: 'request-lost',
         messageToDrop: 'request',
-        pick: (answer, run) => isPut(answer, run) && resultOf(answer)?.ok === true,
+        pick: isSuccessfulPut,
         distractors: PLAUSIBLE_ANSWERS,
         formatResult: formatAnswer,
       }),

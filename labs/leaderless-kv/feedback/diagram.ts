@@ -3,9 +3,10 @@
  * else the one that was used last. The order of the nodes is the submission's own preference list.
  * Students choose the format of rows, so values are found in them by their tags.
  */
-import type { Finding, GridCell, NodeId, Ring, StateDiagram } from 'faultlab';
+import type { Finding, GridCell, NodeId, Ring, StateDiagram, TraceRecord } from 'faultlab';
 import { parseLogLine } from '../checks/tables.ts';
 import { containsTag, formatText, tagOf, tagsIn } from '../checks/texts.ts';
+import type { LeaderlessContract } from '../checks/types.ts';
 import { type GetResult, OWNERS } from '../contract.ts';
 
 const SIBLINGS_MAX = 8;
@@ -36,11 +37,12 @@ class RingDiagram implements StateDiagram<Ring> {
     this.#evidence = evidence;
   }
 
-  update({ node = '', details }: Parameters<StateDiagram['update']>[0]): boolean {
+  update({ node = '', details }: TraceRecord<LeaderlessContract>): boolean {
     const { kind, called, answered, request, fault } = details;
     if (called?.method === 'preferenceLists') return this.#onPreferenceLists(details);
     if (called !== undefined) return this.#onCall(`${node} ${details.call}`, called);
-    if (answered?.method === 'get') this.#onGet(`${node} ${details.call}`, answered.value);
+    if (answered?.method === 'get' && answered.ok)
+      this.#onGet(`${node} ${details.call}`, answered.value);
     if (request !== undefined && details.error === '') {
       const previousCells = JSON.stringify(this.#cellsOf(node));
       this.#tablesOf(node).update(request);
@@ -106,8 +108,7 @@ class RingDiagram implements StateDiagram<Ring> {
     return key === this.#key && (key !== previousKey || replacedTags.length > 0);
   }
 
-  #onGet(call: string, answer: unknown): void {
-    const result = answer as GetResult | undefined;
+  #onGet(call: string, result: GetResult | undefined): void {
     if (!result?.ok || !Array.isArray(result.values)) return;
     const tags = Array.from(result.values, (value) => tagOf(String(value)));
     this.#valuesByContext.set(`${this.#keysOfCalls.get(call)} ${result.context}`, tags);

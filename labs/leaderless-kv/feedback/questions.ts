@@ -11,10 +11,11 @@ import {
   seconds,
   whichLine,
 } from 'faultlab';
+import type { LeaderlessContract } from '../checks/types.ts';
 import type { Level } from '../contract.ts';
 
 /** The calls of one method that were answered. */
-function callsOf(run: RunRecord, method: 'get' | 'put') {
+function callsOf(run: RunRecord<LeaderlessContract>, method: 'get' | 'put') {
   const completions = new Map(
     run.all('return').map((end) => [`${end.node} ${end.details.call}`, end]),
   );
@@ -26,10 +27,9 @@ function callsOf(run: RunRecord, method: 'get' | 'put') {
       ok?: boolean;
       values?: string[];
     };
-    const [key, value] = called.args as string[];
-    return [
-      { begin, end, key, value: value ?? '', level: called.args.at(-1) as Level, ok, values },
-    ];
+    const [key, value] = called.args;
+    const level = called.method === 'get' ? called.args[1] : called.args[3];
+    return [{ begin, end, key, value: value ?? '', level, ok, values }];
   });
 }
 

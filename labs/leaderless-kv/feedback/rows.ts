@@ -8,7 +8,7 @@ import { formatTimestamp } from '../../kit/calls.ts';
 import { between, exchangesOf, mentions, type Trace } from '../../kit/exchanges.ts';
 import { parseLogLine } from '../checks/tables.ts';
 import { tagOf } from '../checks/texts.ts';
-import type { GetResult } from '../contract.ts';
+import type { LeaderlessContract } from '../checks/types.ts';
 
 /** A line that the given `storage.ts` has appended to its file. */
 export interface RowChange {
@@ -49,7 +49,7 @@ export function changesOf(trace: Trace, key: string): RowChange[] {
   });
 }
 
-function putsOf(trace: Trace, key: string): Put[] {
+function putsOf(trace: Trace<LeaderlessContract>, key: string): Put[] {
   const puts: Put[] = [];
   const keys = new Map<string, unknown>();
   const valuesByContext = new Map<unknown, readonly string[]>();
@@ -57,7 +57,7 @@ function putsOf(trace: Trace, key: string): Put[] {
     const { called, answered, call } = details;
     if (called) keys.set(`${node} ${call}`, tagOf(String(called.args[0])));
     if (keys.get(`${node} ${call}`) !== tagOf(key)) continue;
-    const result = answered?.method === 'get' ? (answered.value as GetResult) : undefined;
+    const result = answered?.method === 'get' && answered.ok ? answered.value : undefined;
     if (result?.ok) valuesByContext.set(result.context, result.values.map(tagOf));
     if (called?.method !== 'put') continue;
     const values = (called.args[2] !== '' && valuesByContext.get(called.args[2])) || [];

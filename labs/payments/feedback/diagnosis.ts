@@ -2,12 +2,13 @@
  * Tells what happened to the payment that the evidence names: its requests, charges and replies.
  */
 import type { Diagnosis, FailedRun, TraceRecord } from 'faultlab';
+import type { PaymentsContract } from '../checks/types.ts';
 import type { Payment } from '../contract.ts';
 import { formatPayment, formatRequest } from './format.ts';
 
 const EVENTS_MAX = 8;
 
-export function diagnose({ about, trace }: FailedRun): Diagnosis | undefined {
+export function diagnose({ about, trace }: FailedRun<PaymentsContract>): Diagnosis | undefined {
   const [paymentText] = about.keys;
   if (paymentText === undefined) return undefined;
   const timeline = trace
@@ -26,12 +27,12 @@ export function diagnose({ about, trace }: FailedRun): Diagnosis | undefined {
 function describeEvent({
   node,
   details,
-}: TraceRecord): { payment: Payment; text: string } | undefined {
+}: TraceRecord<PaymentsContract>): { payment: Payment; text: string } | undefined {
   const { kind, wire, called, emitted } = details;
-  if (called) return { payment: called.args[0] as Payment, text: `${node} begins pay` };
-  if (emitted) return { payment: emitted.value as Payment, text: `${node} takes the money` };
+  if (called) return { payment: called.args[0], text: `${node} begins pay` };
+  if (emitted) return { payment: emitted.value, text: `${node} takes the money` };
   if (wire === undefined || kind === 'send') return undefined;
-  const payment = wire.args as Payment;
+  const payment = wire.args;
   const message = wire.kind === 'request' ? `the request (${formatRequest(payment)})` : 'the reply';
   const text = kind === 'drop' ? `${message} to ${wire.to} is lost` : `${wire.to} gets ${message}`;
   return { payment, text };

@@ -1,6 +1,7 @@
 /** The bank's ledger, and the calls that led to it, for the page of a run. */
-import type { Grid, StateDiagram } from 'faultlab';
+import type { Grid, StateDiagram, TraceRecord } from 'faultlab';
 import { callsDiagram } from '../../kit/calls-diagram.ts';
+import type { PaymentsContract } from '../checks/types.ts';
 import { BANK, type Payment } from '../contract.ts';
 import { formatPayment, formatRequest } from './format.ts';
 
@@ -13,9 +14,9 @@ export function stateDiagram(): StateDiagram {
     formatResult: () => 'done',
   });
   return {
-    update(record) {
+    update(record: TraceRecord<PaymentsContract>) {
       const { emitted } = record.details;
-      if (emitted !== undefined) entries.push(emitted.value as Payment);
+      if (emitted !== undefined) entries.push(emitted.value);
       return calls.update(record) || emitted !== undefined;
     },
     draw: () => [drawLedger(entries), calls.draw()],

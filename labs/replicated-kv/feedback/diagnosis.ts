@@ -4,7 +4,7 @@
  */
 import type { Diagnosis, FailedRun, NodeId } from 'faultlab';
 import { between, exchangesOf, mergeRepeats, type Trace } from '../../kit/exchanges.ts';
-import type { AppendArgs, AppendReply, InstallArgs } from '../contract.ts';
+import type { ReplicatedKvContract } from '../checks/types.ts';
 import { diagnoseDisagreement } from './disagreement.ts';
 import { diagnoseFiles } from './files.ts';
 import { messageEntry } from './format.ts';
@@ -12,7 +12,11 @@ import { messageEntry } from './format.ts';
 /** State that is missing this soon after a restart was probably missing from the node's files. */
 const AFTER_RESTART_MS = 200;
 
-export function diagnose({ finding, about, trace }: FailedRun): Diagnosis | undefined {
+export function diagnose({
+  finding,
+  about,
+  trace,
+}: FailedRun<ReplicatedKvContract>): Diagnosis | undefined {
   const [node] = about.nodes;
   if (node?.startsWith('s'))
     return finding.ruleId === 'no-puts' ? diagnoseRefusal(trace, node) : diagnoseFiles(trace, node);
@@ -93,25 +97,25 @@ function diagnoseReplication(trace: Trace, node: NodeId | undefined): Diagnosis 
 }
 
 /** Finds an append that a follower accepted although its log ended before `prev`. */
-function diagnoseGap(trace: Trace, node: NodeId | undefined): Diagnosis | undefined {
+function diagnoseGap(
+  trace: Trace<ReplicatedKvContract>,
+  node: NodeId | undefined,
+): Diagnosis | undefined {
   const exchanges = exchangesOf(trace, (method) => method === 'append' || method === 'install');
   // A former primary has entries that nobody sent it.
   if (exchanges.some(({ from }) => from === node)) return undefined;
-  const acceptedExchanges = exchanges.filter(
-    ({ to, reply }) => to === node && (reply?.body as AppendReply | undefined)?.ok,
-  );
+  const acceptedExchanges = exchanges.filter(({ to, reply }) => to === node && reply?.body?.ok);
   let lastIndex = 0;
   for (const [i, { method, args }] of acceptedExchanges.entries()) {
-    const { prev, entries } = args as AppendArgs;
-    if (method === 'append' && prev.index > lastIndex)
+    if (method === 'append' && args.prev.index > lastIndex)
       return {
         title: `What ${node} had taken`,
         moments: acceptedExchanges.slice(Math.max(0, i - 1), i + 1).map(messageEntry),
-        hint: `${node} said ok to what follows index ${prev.index}, having taken only up to ${lastIndex}: what does the handler of append check about prev?`,
+        hint: `${node} said ok to what follows index ${args.prev.index}, having taken only up to ${lastIndex}: what does the handler of append check about prev?`,
       };
     lastIndex = Math.max(
       lastIndex,
-      method === 'append' ? prev.index + entries.length : (args as InstallArgs).snapshot.index,
+      method === 'append' ? args.prev.index + args.entries.length : args.snapshot.index,
     );
   }
   return undefined;

@@ -3,39 +3,39 @@
  * and the step in which each applied its entry.
  */
 import type { Diagnosis, NodeId } from 'faultlab';
-import { type Exchange, eventEntry, exchangesOf, type Trace } from '../../kit/exchanges.ts';
-import type { AppendArgs, Entry, FenceArgs, FenceReply, LogPosition, View } from '../contract.ts';
+import {
+  type Exchange,
+  type ExchangeOf,
+  eventEntry,
+  exchangesOf,
+  type Trace,
+} from '../../kit/exchanges.ts';
+import type { ReplicatedKvContract } from '../checks/types.ts';
+import type { Entry } from '../contract.ts';
 import { formatPosition, messageEntry } from './format.ts';
 
-type Event = Trace[number];
+type Event = Trace<ReplicatedKvContract>[number];
 
 const entryOf = ({ details: { emitted } }: Event) =>
-  emitted?.name === 'apply' ? (emitted.value as Entry) : undefined;
-const reportedLogEndOf = ({ reply }: Exchange) =>
-  (reply?.body as FenceReply | undefined)?.last as LogPosition;
+  emitted?.name === 'apply' ? emitted.value : undefined;
+const isDelivered = ({ arrivedMs }: Exchange) => arrivedMs !== undefined;
 
-export function diagnoseDisagreement(trace: Trace): Diagnosis | undefined {
+export function diagnoseDisagreement(trace: Trace<ReplicatedKvContract>): Diagnosis | undefined {
   const [first, second] = firstDisagreement(trace) ?? [];
   if (first === undefined || second === undefined) return undefined;
-  const deliveredExchanges = exchangesOf(trace, () => true).filter(
-    ({ arrivedMs }) => arrivedMs !== undefined,
-  );
   const views = trace.flatMap(({ atMs, details: { emitted } }) =>
-    emitted?.name === 'view' ? { atMs, ...(emitted.value as View) } : [],
+    emitted?.name === 'view' ? { atMs, ...emitted.value } : [],
   );
   const viewAt = ({ atMs }: Event) => views.findLast((view) => view.atMs <= atMs);
   const view = viewAt(second);
-  const fences = deliveredExchanges.filter(
-    ({ method, args, reply }) =>
-      method === 'fence' &&
-      (reply?.body as FenceReply | undefined)?.ok &&
-      (args as FenceArgs).epoch === view?.epoch,
-  );
+  const fences = exchangesOf(trace, (method) => method === 'fence')
+    .filter(isDelivered)
+    .filter(({ args, reply }) => reply?.body?.ok && args.epoch === view?.epoch);
+  const deliveredAppends = exchangesOf(trace, (method) => method === 'append').filter(isDelivered);
   /** The append that a follower acted on; for a primary, the last one that it sent. */
   const appendAt = ({ node, atMs }: Event) =>
-    deliveredExchanges.findLast(
+    deliveredAppends.findLast(
       (exchange) =>
-        exchange.method === 'append' &&
         (exchange.arrivedMs ?? 0) <= atMs &&
         (exchange.to === node ||
           (exchange.from === node && (exchange.reply?.atMs ?? Infinity) <= atMs)),
@@ -59,12 +59,12 @@ export function diagnoseDisagreement(trace: Trace): Diagnosis | undefined {
   };
 }
 
-function firstDisagreement(trace: Trace): [Event, Event] | undefined {
+function firstDisagreement(trace: Trace<ReplicatedKvContract>): [Event, Event] | undefined {
   const firstApplies = new Map<string, Event>();
   let isAsync = false;
   for (const event of trace) {
     const { emitted } = event.details;
-    if (emitted?.name === 'view') isAsync = (emitted.value as View).mode === 'async';
+    if (emitted?.name === 'view') isAsync = emitted.value.mode === 'async';
     const entry = entryOf(event);
     if (entry === undefined) continue;
     // In mode `async`, a later epoch may replace an entry.
@@ -80,29 +80,30 @@ const isSameEntry = (a: Entry, b: Entry) =>
   a.epoch === b.epoch && a.key === b.key && a.value === b.value;
 
 function explainWrongPrimary(
-  fences: readonly Exchange[],
+  fences: readonly ExchangeOf<ReplicatedKvContract, 'fence'>[],
   primary: NodeId | undefined,
 ): string | undefined {
-  const primaryFence = fences.find(({ to }) => to === primary);
-  if (primaryFence === undefined) return undefined;
-  const primaryLogEnd = reportedLogEndOf(primaryFence);
-  const moreUpToDateFence = fences.find(
-    (fence) =>
-      (reportedLogEndOf(fence).epoch - primaryLogEnd.epoch ||
-        reportedLogEndOf(fence).index - primaryLogEnd.index) > 0,
+  const reports = fences.flatMap(({ to, reply }) =>
+    reply ? { replica: to, last: reply.body.last } : [],
+  );
+  const primaryReport = reports.find(({ replica }) => replica === primary);
+  if (primaryReport === undefined) return undefined;
+  const primaryLogEnd = primaryReport.last;
+  const moreUpToDate = reports.find(
+    ({ last }) => (last.epoch - primaryLogEnd.epoch || last.index - primaryLogEnd.index) > 0,
   );
   return (
-    moreUpToDateFence &&
-    `${primary} was named with a log up to ${formatPosition(primaryLogEnd)}, and ${moreUpToDateFence.to} had reported ${formatPosition(reportedLogEndOf(moreUpToDateFence))}: how is the next primary chosen?`
+    moreUpToDate &&
+    `${primary} was named with a log up to ${formatPosition(primaryLogEnd)}, and ${moreUpToDate.replica} had reported ${formatPosition(moreUpToDate.last)}: how is the next primary chosen?`
   );
 }
 
 function explainFollowerDivergence(
   applyEvent: Event,
-  append: Exchange | undefined,
+  append: ExchangeOf<ReplicatedKvContract, 'append'> | undefined,
 ): string | undefined {
   if (append === undefined || append.to !== applyEvent.node) return undefined;
-  const { prev, entries } = append.args as AppendArgs;
+  const { prev, entries } = append.args;
   const entry = entryOf(applyEvent) as Entry;
   const { index } = entry;
   const lastMatchedIndex = prev.index + entries.length;

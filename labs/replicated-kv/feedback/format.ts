@@ -1,6 +1,7 @@
 /** Formats messages briefly, with the fields that determine what their receiver does. */
-import type { SimulatedLab, TimelineEntry, WireMessage } from 'faultlab';
+import type { MessageFormattersOf, SimulatedLab, TimelineEntry, WireMessage } from 'faultlab';
 import { describeOutcome, type Exchange, exchangeEntry } from '../../kit/exchanges.ts';
+import type { ReplicatedKvContract } from '../checks/types.ts';
 import type {
   AppendArgs,
   AppendReply,
@@ -20,8 +21,8 @@ export const formatPosition = ({ index, epoch }: LogPosition) => `${index}/e${ep
 /** Combines a formatter for the request with one for the reply. */
 const rpcFormatter =
   <Args, Reply>(request: (args: Args) => string, reply: (reply: Reply) => string) =>
-  ({ kind, body }: WireMessage): string =>
-    kind === 'request' ? request(body as Args) : reply(body as Reply);
+  ({ kind, body }: { kind: 'request'; body: Args } | { kind: 'reply'; body: Reply }): string =>
+    kind === 'request' ? request(body) : reply(body);
 
 const formatAppendReply = ({ ok, epoch, agreed }: AppendReply) =>
   ok ? `e${epoch} ok` : `e${epoch} refused, agreed ${formatPosition(agreed)}`;
@@ -29,7 +30,7 @@ const formatAppendReply = ({ ok, epoch, agreed }: AppendReply) =>
 const formatReadReply = (reply: GetReply | { readonly ok: false; readonly error: string }) =>
   reply.ok ? `${JSON.stringify(reply.value)}, version ${reply.version}` : reply.error;
 
-export const messageFormatters: NonNullable<SimulatedLab['messageFormatters']> = {
+export const messageFormatters: MessageFormattersOf<ReplicatedKvContract> = {
   /** `e2 prev 5/e2 +1 commit 4` */
   append: rpcFormatter(
     ({ epoch, prev, entries, commit }: AppendArgs) =>
@@ -62,8 +63,9 @@ export const messageFormatters: NonNullable<SimulatedLab['messageFormatters']> =
 /** `n4 → n3 append (e2 prev 5/e2 +1 commit 4) ⇒ e2 ok` */
 export function messageEntry(exchange: Exchange): TimelineEntry {
   const { method, args } = exchange;
+  const formatters: NonNullable<SimulatedLab['messageFormatters']> = messageFormatters;
   const format = (kind: WireMessage['kind'], body: unknown) =>
-    messageFormatters[method]?.({ kind, body } as WireMessage) ?? '…';
+    formatters[method]?.({ kind, body } as WireMessage) ?? '…';
   const outcome = describeOutcome(exchange, (body) => format('reply', body));
   return exchangeEntry(exchange, `${method} (${format('request', args)})`, outcome);
 }

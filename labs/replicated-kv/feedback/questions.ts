@@ -17,7 +17,10 @@ import {
   whatIfCrashed,
   whatResultIfLost,
 } from 'faultlab';
-import type { AppendArgs, AppendReply, Entry, PutResult, View } from '../contract.ts';
+import type { ReplicatedKvContract } from '../checks/types.ts';
+import type { Entry, PutResult } from '../contract.ts';
+
+type Run = RunRecord<ReplicatedKvContract>;
 
 const isFsync = ({ details }: RunEvent) => details.request?.kind === 'fsync';
 
@@ -66,17 +69,17 @@ interface Overwrite {
 }
 
 /** Finds where a node acknowledges an entry that overwrites one that it had sent as primary. */
-function overwritesIn(run: RunRecord): Overwrite[] {
+function overwritesIn(run: Run): Overwrite[] {
   const sentEntries = new Map<string, Entry>();
   return run.all('send').flatMap((event) => {
     const { wire } = event.details;
     if (wire?.method !== 'append') return [];
-    const { entries } = (wire.kind === 'request' ? wire.body : wire.args) as AppendArgs;
+    const { entries } = wire.kind === 'request' ? wire.body : wire.args;
     if (wire.kind === 'request') {
       for (const entry of entries) sentEntries.set(`${wire.from} ${entry.index}`, entry);
       return [];
     }
-    if ((wire.body as AppendReply).ok !== true) return [];
+    if (wire.body.ok !== true) return [];
     return entries.flatMap((newEntry) => {
       const oldEntry = sentEntries.get(`${wire.from} ${newEntry.index}`);
       const isOverwritten = oldEntry !== undefined && oldEntry.epoch !== newEntry.epoch;
@@ -128,9 +131,11 @@ const overwrittenEntryQuestion = question('replaced', (run) => {
 });
 
 /** Asks from which event a deposed primary can tell that it has been replaced. */
-const deposedPrimaryQuestion = question('deposed', (run) => {
-  const views = run.all('emit').filter(({ details }) => details.emitted?.name === 'view');
-  const [first, second] = views.map(({ details }) => details.emitted?.value as View);
+const deposedPrimaryQuestion = question('deposed', (run: Run) => {
+  const [first, second] = run.all('emit').flatMap((event) => {
+    const { emitted } = event.details;
+    return emitted?.name === 'view' ? { ...emitted.value, event } : [];
+  });
   if (first === undefined || second === undefined || first.primary === second.primary)
     return undefined;
   const { primary } = first;
@@ -140,7 +145,7 @@ const deposedPrimaryQuestion = question('deposed', (run) => {
   };
   const event = run.all('deliver', primary).find(revealsLaterEpoch);
   if (event === undefined) return undefined;
-  const viewChange = views[1] as RunEvent;
+  const viewChange = second.event;
   return {
     text: `At ${seconds(viewChange.atMs)} the view service names ${second.primary} as primary of epoch ${second.epoch}. ${primary}, the primary of epoch ${first.epoch}, does not hear of it at once. Which is the first event from which it can tell that there is a later epoch?`,
     fact: `${citeEvent(event)}: ${JSON.stringify(event.details.wire?.body)?.slice(0, 120)}.`,
@@ -150,11 +155,11 @@ const deposedPrimaryQuestion = question('deposed', (run) => {
 });
 
 /** The latency of each successful put. */
-function putLatencies(run: RunRecord): Measurement[] {
+function putLatencies(run: Run): Measurement[] {
   return run.all('return').flatMap((answer) => {
     const call = callOf(run, answer);
-    const result = answer.details.answered?.value as PutResult | undefined;
-    const isDone = isPut(answer, run) && result?.ok === true;
+    const { answered } = answer.details;
+    const isDone = answered?.method === 'put' && answered.ok && answered.value?.ok === true;
     return call && isDone ? [{ value: answer.atMs - call.atMs, about: [call, answer] }] : [];
   });
 }

@@ -1,6 +1,7 @@
 /** Shards and their groups, for the page of a run. */
-import type { GridRow, StateDiagram } from 'faultlab';
+import type { GridRow, StateDiagram, TraceRecord } from 'faultlab';
 import type { AppliedOutput } from '../checks/observed-state.ts';
+import type { ShardedKvContract } from '../checks/types.ts';
 import { SHARDS, type ShardOutputs } from '../contract.ts';
 
 const colourOf = (group: string) => group.charCodeAt(0);
@@ -13,14 +14,14 @@ export function stateDiagram(): StateDiagram {
     JSON.stringify([config?.num, [...groups.values()].map(({ num, serving }) => [num, serving])]);
 
   return {
-    update({ node = '', details: { emitted } }) {
+    update({ node = '', details: { emitted } }: TraceRecord<ShardedKvContract>) {
       if (emitted === undefined) return false;
       const previousSummary = summary();
       if (emitted.name === 'configured') {
-        const output = emitted.value as ShardOutputs['configured'];
+        const output = emitted.value;
         if (output.num >= (config?.num ?? 0)) config = output;
       } else {
-        const [group, output] = [node.charAt(0), emitted.value as AppliedOutput];
+        const [group, output] = [node.charAt(0), emitted.value];
         if (output.index >= (groups.get(group)?.index ?? 0)) groups.set(group, output);
       }
       return summary() !== previousSummary;

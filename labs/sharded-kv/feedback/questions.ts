@@ -21,9 +21,9 @@ import {
 } from 'faultlab';
 import { isReturnOf } from '../../kit/store-calls.ts';
 import { isBetweenGroups } from '../checks/nemesis.ts';
-import { type AppliedOutput, type ConfiguredOutput, groupOf } from '../checks/observed-state.ts';
+import { groupOf } from '../checks/observed-state.ts';
+import type { ShardedKvContract } from '../checks/types.ts';
 import {
-  type Committed,
   type GroupId,
   type RequestArgs,
   type Result,
@@ -34,19 +34,20 @@ import {
 } from '../contract.ts';
 import { formatSteps } from './format.ts';
 
+type Run = RunRecord<ShardedKvContract>;
+
 const isAppend = isReturnOf('append');
 const isSnapshot = isReturnOf('snapshot');
 const isPutAt = isReturnOf('putAt');
-const isTransact = isReturnOf('transact');
 
 /** The first application of each log entry in each group. */
-function firstApplyEvents(run: RunRecord): { event: RunEvent; group: GroupId; serving: Shard[] }[] {
+function firstApplyEvents(run: Run): { event: RunEvent; group: GroupId; serving: Shard[] }[] {
   const lastApplied = new Map<GroupId, number>();
   return run.all('emit').flatMap((event) => {
     const { emitted } = event.details;
     const group = groupOf(event.node as NodeId);
     if (emitted?.name !== 'applied') return [];
-    const { index, serving } = emitted.value as AppliedOutput;
+    const { index, serving } = emitted.value;
     if (index <= (lastApplied.get(group) ?? 0)) return [];
     lastApplied.set(group, index);
     return [{ event, group, serving: [...serving] }];
@@ -79,7 +80,7 @@ const unservedGap = question('nobody', (run) => {
 });
 
 /** Asks about an append whose first reply was lost and that was retried at the next owner. */
-const firstAckQuestion = question('answered-by', (run) => {
+const firstAckQuestion = question('answered-by', (run: Run) => {
   const isSuccessReply = (
     { details: { wire } }: RunEvent,
     client: NodeId | undefined,
@@ -92,8 +93,8 @@ const firstAckQuestion = question('answered-by', (run) => {
   };
   const candidates = run.all('return').flatMap((answer) => {
     const call = callOf(run, answer);
-    const [key = '', value = ''] = (call?.details.called?.args ?? []) as string[];
-    if (call === undefined || !isAppend(answer, run)) return [];
+    if (call?.details.called?.method !== 'append') return [];
+    const [key, value] = call.details.called.args;
     const replies = run.all('send').filter((send) => isSuccessReply(send, answer.node, value));
     const groups = new Set(replies.map(({ node = '' }) => groupOf(node)));
     return groups.size < 2 ? [] : [{ call, answer, key, replies }];
@@ -151,10 +152,9 @@ const snapshotTimestamp = question('which-time', (run) => {
 /**
  * Asks about a request that arrived before a split and was executed after it: log order decides.
  */
-const splitOrderQuestion = question('which-shard', (run) => {
-  const appliedOutputOf = (event: RunEvent) => event.details.emitted?.value as AppliedOutput;
+const splitOrderQuestion = question('which-shard', (run: Run) => {
   const splits = run.all('emit').flatMap(({ details: { emitted } }) => {
-    return emitted?.name === 'configured' ? (emitted.value as ConfiguredOutput).splits : [];
+    return emitted?.name === 'configured' ? emitted.value.splits : [];
   });
   const arrivals = run.all('deliver').filter(({ details: { wire } }) => wire?.kind === 'request');
   const candidates = run.all('send').flatMap((reply) => {
@@ -169,24 +169,26 @@ const splitOrderQuestion = question('which-shard', (run) => {
       );
     });
     if (arrival === undefined) return [];
-    const outputs = run
-      .all('emit', reply.node)
-      .filter((event) => event.details.emitted?.name === 'applied');
-    const outputAtArrival = outputs.findLast(({ number }) => number < arrival.number);
+    const outputs = run.all('emit', reply.node).flatMap((event) => {
+      const { emitted } = event.details;
+      return emitted?.name === 'applied' ? { event, serving: emitted.value.serving } : [];
+    });
+    const outputAtArrival = outputs.findLast(({ event }) => event.number < arrival.number);
     const outputsDuringRequest = outputs.filter(
-      (event) => event.number > arrival.number && event.number < reply.number,
+      ({ event }) => event.number > arrival.number && event.number < reply.number,
     );
-    const last = outputsDuringRequest.at(-1);
+    const last = outputsDuringRequest.at(-1)?.event;
     if (outputAtArrival === undefined || last === undefined || last.atMs < reply.atMs) return [];
-    const shards = (event: RunEvent) => appliedOutputOf(event).serving.join();
-    const split = outputsDuringRequest.find((event) => shards(event) !== shards(outputAtArrival));
-    if (split === undefined || split.atMs === last.atMs) return [];
-    const newShard = appliedOutputOf(split).serving.find(
-      (candidate) => !appliedOutputOf(outputAtArrival).serving.includes(candidate),
+    const split = outputsDuringRequest.find(
+      ({ serving }) => serving.join() !== outputAtArrival.serving.join(),
+    );
+    if (split === undefined || split.event.atMs === last.atMs) return [];
+    const newShard = split.serving.find(
+      (candidate) => !outputAtArrival.serving.includes(candidate),
     );
     const { key } = operation;
     const isInUpperHalf = splits.some(({ shard, at: from }) => shard === newShard && key >= from);
-    return isInUpperHalf ? [{ client, key, arrival, reply, split, newShard }] : [];
+    return isInUpperHalf ? [{ client, key, arrival, reply, split: split.event, newShard }] : [];
   });
   if (candidates.length === 0) return undefined;
   const { client, key, arrival, reply, split, newShard } = run.rng('which-shard').pick(candidates);
@@ -205,13 +207,14 @@ interface Transaction {
   readonly values: readonly (string | null)[];
 }
 
-const transactionsOf = (run: RunRecord): Transaction[] =>
+const transactionsOf = (run: Run): Transaction[] =>
   run.all('return').flatMap((answer) => {
     const call = callOf(run, answer);
-    if (call === undefined || !isTransact(answer, run)) return [];
-    const [steps = []] = (call.details.called?.args ?? []) as [(readonly Step[])?];
-    const { values = [] } = (answer.details.answered?.value ?? {}) as Partial<Committed>;
-    return [{ call, answer, steps, values }];
+    if (call?.details.called?.method !== 'transact') return [];
+    const [steps] = call.details.called.args;
+    const { answered } = answer.details;
+    const committed = answered?.method === 'transact' && answered.ok ? answered.value : undefined;
+    return [{ call, answer, steps, values: committed?.values ?? [] }];
   });
 
 const parseList = (value: string) => value.split('.').filter((token) => token !== '');
