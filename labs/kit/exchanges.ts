@@ -85,9 +85,9 @@ function orphanCallsOf(caller: NodeId | undefined, pending: Set<Exchange>): void
 }
 
 /** Describes how an exchange ended: `lost`, `no reply`, `true (reply lost)`. */
-export function describeOutcome(
-  { from, reply, arrivedMs, isLost, isOrphaned }: Exchange,
-  format: (body: unknown) => string = formatValue,
+export function describeOutcome<E extends Exchange>(
+  { from, reply, arrivedMs, isLost, isOrphaned }: E,
+  format: (body: NonNullable<E['reply']>['body']) => string = formatValue,
 ): string {
   if (arrivedMs === undefined) return isLost ? 'lost' : 'not delivered';
   if (reply === undefined) return 'no reply';

@@ -5,6 +5,7 @@
  */
 import {
   citeEvent,
+  outputs,
   type QuestionGenerator,
   type QuestionSet,
   question,
@@ -14,13 +15,14 @@ import {
   whatHappenedBefore,
   whatIfLost,
 } from 'faultlab';
+import type { Outputs } from '../checks/types.ts';
 import type { HlcTimestamp, StampedEvent, VectorStamp } from '../contract.ts';
 import { formatStamp, timeOfDay } from './format.ts';
 
 const isOutputNamed = (name: string) => (event: RunEvent) => event.details.emitted?.name === name;
 
-const emittedValueOf = <Value>(event: RunEvent) => event.details.emitted?.value as Value;
-const stampedEventOf = <Stamp>(event: RunEvent) => emittedValueOf<StampedEvent<Stamp>>(event);
+const stampedEventOf = <Stamp>(event: RunEvent) =>
+  event.details.emitted?.value as StampedEvent<Stamp>;
 
 /** Asks the student to compare two vector stamps, without looking at any message. */
 const concurrentQuestion: QuestionGenerator = question('concurrent', (run) => {
@@ -54,8 +56,8 @@ const concurrentQuestion: QuestionGenerator = question('concurrent', (run) => {
 
 /** Asks how long a message that arrived before its dependencies was held back. */
 const holdBackQuestion: QuestionGenerator = question('waited', (run) => {
-  const candidates = run.events.filter(isOutputNamed('delivers')).flatMap((delivery) => {
-    const { text, from } = emittedValueOf<{ text: string; from: string }>(delivery);
+  const deliveries = outputs<Outputs['delivers']>(run, 'delivers');
+  const candidates = deliveries.flatMap(({ event: delivery, value: { text, from } }) => {
     const arrival = run.all('deliver', delivery.node).find(({ details: { wire } }) => {
       const isRequest = wire?.kind === 'request' && wire.from === from;
       return isRequest && JSON.stringify([wire.body]).includes(JSON.stringify(text));
@@ -99,13 +101,11 @@ const clockSourceQuestion: QuestionGenerator = question('whose-clock', (run) => 
 
 /** Pairs of commits in a row on different nodes. */
 function consecutiveCommits(run: RunRecord): { first: Commit; second: Commit }[] {
-  const commits = run.events.filter(isOutputNamed('begins')).flatMap((beginEvent) => {
-    const { id, value } = emittedValueOf<{ id: string; value: string }>(beginEvent);
-    const isSameCommit = (event: RunEvent) => emittedValueOf<{ id: string }>(event).id === id;
-    const commitEvent = run.events.filter(isOutputNamed('commits')).find(isSameCommit);
-    if (commitEvent === undefined) return [];
-    const { at: stamp } = emittedValueOf<{ at: number }>(commitEvent);
-    return [{ beginEvent, commitEvent, at: stamp, value }];
+  const begins = outputs<Outputs['begins']>(run, 'begins');
+  const ends = outputs<Outputs['commits']>(run, 'commits');
+  const commits = begins.flatMap(({ event: beginEvent, value: { id, value } }) => {
+    const end = ends.find((each) => each.value.id === id);
+    return end ? [{ beginEvent, commitEvent: end.event, at: end.value.at, value }] : [];
   });
   return commits.flatMap((second, i) => {
     const first = commits[i - 1];

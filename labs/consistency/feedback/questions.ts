@@ -5,24 +5,22 @@
 import { callOf, type QuestionSet, question, type RunEvent, type RunRecord } from 'faultlab';
 import { type CompletedOperation, formatActions, isOk } from '../checks/history.ts';
 import { SESSION_GUARANTEES } from '../checks/stores.ts';
+import type { ConsistencyContract } from '../checks/types.ts';
 import { type Claim, checkClaim } from '../checks/verdict.ts';
-import {
-  type Action,
-  type ClientName,
-  GUARANTEES,
-  ISOLATIONS,
-  type NodeName,
-} from '../contract.ts';
+import { type ClientName, GUARANTEES, ISOLATIONS } from '../contract.ts';
 import type { Answer } from '../stores/protocol.ts';
 
 type TracedOperation = CompletedOperation & { readonly call: RunEvent; readonly event: RunEvent };
 
 /** A run performs the experiment on the suspect, then on the control, and then repeats it. */
-function historiesOf(run: RunRecord): { suspect: TracedOperation[]; control: TracedOperation[] } {
+function historiesOf(run: RunRecord<ConsistencyContract>): {
+  suspect: TracedOperation[];
+  control: TracedOperation[];
+} {
   const tracedOperations = run.all('return').flatMap((event): TracedOperation[] => {
     const call = callOf(run, event);
     if (call?.details.called?.method !== 'operation') return [];
-    const [id, node, actions] = call.details.called.args as [number, NodeName, Action[]];
+    const [id, node, actions] = call.details.called.args;
     const times = { atMs: call.atMs, calledMs: call.atMs, endedMs: event.atMs };
     return [
       {

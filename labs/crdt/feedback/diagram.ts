@@ -1,6 +1,6 @@
 /** Each replica's value before and after its last operation or merge, for the page of a run. */
-import { type GridRow, type StateDiagram, sortNodes } from 'faultlab';
-import type { Reports } from '../contract.ts';
+import { type GridRow, type StateDiagram, sortNodes, type TraceRecord } from 'faultlab';
+import type { CrdtContract } from '../checks/types.ts';
 import { formatValue } from './format.ts';
 
 export function stateDiagram(): StateDiagram {
@@ -8,14 +8,17 @@ export function stateDiagram(): StateDiagram {
   /** What each replica shows, by node and type. */
   const lastValues = new Map<string, string>();
   return {
-    update({ node = '', details: { kind, emitted } }) {
+    update({
+      node = '',
+      details: { kind, emitted },
+    }: Pick<TraceRecord<CrdtContract>, 'node' | 'details'>) {
       if (kind === 'crash') {
         for (const key of lastValues.keys()) if (key.startsWith(`${node} `)) lastValues.delete(key);
         rows.set(node, { label: node, cells: [null, { text: 'crashes', style: 'outline' }, null] });
         return true;
       }
       if (emitted?.name !== 'did' && emitted?.name !== 'merged') return false;
-      const report = emitted.value as Reports['did' | 'merged'];
+      const report = emitted.value;
       const before = lastValues.get(`${node} ${report.type}`);
       const after = formatValue(report.type, report.shows);
       lastValues.set(`${node} ${report.type}`, after);

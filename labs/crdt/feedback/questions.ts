@@ -18,6 +18,7 @@ import {
   whatIfLost,
   whichLine,
 } from 'faultlab';
+import type { CrdtContract } from '../checks/types.ts';
 import type { Reports } from '../contract.ts';
 
 const isOutputNamed = (name: keyof Reports) => (event: RunEvent) =>
@@ -37,16 +38,14 @@ function propagationTimes(run: RunRecord): Measurement[] {
 }
 
 /** The character that an edit inserted, or undefined unless it inserted exactly one. */
-function insertedCharacterOf(event: RunEvent): string | undefined {
-  const { text } = (event.details.emitted?.value ?? {}) as Partial<Reports['edits']>;
+function insertedCharacterOf({ details: { emitted } }: RunEvent<CrdtContract>): string | undefined {
+  const text = emitted?.name === 'edits' ? emitted.value?.text : undefined;
   return text?.length === 1 ? text : undefined;
 }
 
 /** Asks which edit a replica had not seen, although it happened earlier in real time. */
 const unseenEditQuestion = question('unseen', (run) => {
-  const insertions = run.events.filter(
-    (event) => isOutputNamed('edits')(event) && insertedCharacterOf(event),
-  );
+  const insertions = run.events.filter(insertedCharacterOf);
   const candidates = insertions.flatMap((event) => {
     const earlierEdits = insertions.filter(
       (other) => other.number < event.number && other.node !== event.node,

@@ -18,20 +18,23 @@ import {
   whichLine,
 } from 'faultlab';
 import { formatTask, isSameTask } from '../checks/attempts.ts';
-import { COORDINATOR, type Job, type Outputs, type TaskId } from '../contract.ts';
+import type { MapReduceContract } from '../checks/types.ts';
+import { COORDINATOR, type TaskId } from '../contract.ts';
 
-const taskEventsOf = (run: RunRecord, name: 'begins' | 'ends', node?: string) =>
-  run
-    .all('emit', node)
-    .filter(({ details }) => details.emitted?.name === name)
-    .map((event) => ({ event, ...(event.details.emitted?.value as TaskId) }));
+const taskEventsOf = (run: RunRecord<MapReduceContract>, name: 'begins' | 'ends', node?: string) =>
+  run.all('emit', node).flatMap((event) => {
+    const { emitted } = event.details;
+    return emitted?.name === name ? [{ event, ...emitted.value }] : [];
+  });
 
 const isRunCall = ({ kind, details }: RunEvent) =>
   kind === 'call' && details.called?.method === 'run';
 
 /** The jobs of a run, in their order. */
-const jobsOf = (run: RunRecord) =>
-  run.events.filter(isRunCall).map(({ details }) => details.called?.args[0] as Job);
+const jobsOf = (run: RunRecord<MapReduceContract>) =>
+  run
+    .all('call')
+    .flatMap(({ details: { called } }) => (called?.method === 'run' ? [called.args[0]] : []));
 
 /** Formats task numbers, as in `map tasks 1 and 5`. */
 function formatMapTasks(numbers: readonly number[]): string {
@@ -107,9 +110,9 @@ const pausedWorkerQuestion = question('asleep', (run) => {
   };
 });
 
-const isOutput = ({ details: { emitted } }: RunEvent, run: RunRecord) =>
+const isOutput = ({ details: { emitted } }: RunEvent<MapReduceContract>, run: RunRecord) =>
   emitted?.name === 'holds' &&
-  jobsOf(run).some(({ outputs }) => outputs.includes((emitted.value as Outputs['holds']).name));
+  jobsOf(run).some(({ outputs }) => outputs.includes(emitted.value.name));
 
 /** The time from the submission of a job until it is done. */
 function jobDurations(run: RunRecord): Measurement[] {

@@ -1,6 +1,7 @@
 /** Each member's view of every other member, for the page of a run. */
-import { type GridCell, type StateDiagram, sortNodes } from 'faultlab';
-import type { MemberOutputs, MemberState } from '../contract.ts';
+import { type GridCell, type StateDiagram, sortNodes, type TraceRecord } from 'faultlab';
+import type { MembershipContract } from '../checks/types.ts';
+import type { MemberState } from '../contract.ts';
 
 /** A larger group would not fit. */
 const MEMBERS_MAX = 12;
@@ -16,12 +17,15 @@ export function stateDiagram(): StateDiagram {
   /** The view of each member; undefined while it is down. */
   const views = new Map<string, Map<string, MemberState> | undefined>();
   return {
-    update({ node = '', details: { kind, emitted } }) {
+    update({
+      node = '',
+      details: { kind, emitted },
+    }: Pick<TraceRecord<MembershipContract>, 'node' | 'details'>) {
       if (!/^[nj]/.test(node) || views.size > MEMBERS_MAX) return false;
       if (kind === 'boot' || kind === 'restart') views.set(node, new Map());
       else if (kind === 'crash') views.set(node, undefined);
       else if (emitted?.name === 'view') {
-        const { of: subject, state } = emitted.value as MemberOutputs['view'];
+        const { of: subject, state } = emitted.value;
         views.get(node)?.set(subject, state);
       } else return false;
       return true;

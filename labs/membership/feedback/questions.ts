@@ -17,14 +17,13 @@ import {
   whatHappenedBefore,
   whichLine,
 } from 'faultlab';
-import type { MemberOutputs } from '../contract.ts';
+import type { MembershipContract } from '../checks/types.ts';
+import type { MemberState } from '../contract.ts';
 
-type View = MemberOutputs['view'];
+const viewOf = ({ details: { emitted } }: RunEvent<MembershipContract>) =>
+  emitted?.name === 'view' ? emitted.value : undefined;
 
-const viewOf = (event: RunEvent) =>
-  event.details.emitted?.name === 'view' ? (event.details.emitted.value as View) : undefined;
-
-const isReportOf = (state: View['state']) => (event: RunEvent) => viewOf(event)?.state === state;
+const isReportOf = (state: MemberState) => (event: RunEvent) => viewOf(event)?.state === state;
 
 /** Asks whether a member detected a death itself, or which member told it. */
 const gossipSourceQuestion = question('told-by', (run) => {

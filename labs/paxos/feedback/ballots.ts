@@ -9,8 +9,8 @@ import {
 import { formatValue as formatJson, formatTimestamp } from '../../kit/calls.ts';
 import { between, LATE_THRESHOLD_MS, type Trace } from '../../kit/exchanges.ts';
 import { formatRoundedSeconds } from '../../kit/format.ts';
-import type { AcceptorRequest } from '../checks/types.ts';
-import type { Outputs, Prepare, Promised, Proposal, Refusal, Slot } from '../contract.ts';
+import type { AcceptorRequest, PaxosContract } from '../checks/types.ts';
+import type { Prepare, Promised, Proposal, Refusal, Slot } from '../contract.ts';
 import { formatBallot, formatReplyAbout, formatRequest, formatValue } from './format.ts';
 
 const PHASES_MAX = 4;
@@ -79,13 +79,12 @@ function phaseEntry({ atMs, text, calls, replies }: Phase, slot?: Slot): Timelin
  * Shows what a node had heard about a slot, and the event on which it took a value as chosen.
  * `about.keys` has the slot and the formatted value.
  */
-export function unchosenValue({ about, trace }: FailedRun): Diagnosis | undefined {
+export function unchosenValue({ about, trace }: FailedRun<PaxosContract>): Diagnosis | undefined {
   const [node = '', slot, value] = [about.nodes[0], Number(about.keys[0]), about.keys[1]];
   const learning = trace.findLast(
     ({ node: learner, details: { answered, emitted } }) =>
       learner === node &&
-      (answered?.method === 'decide' ||
-        (emitted?.name === 'apply' && (emitted.value as Outputs['apply']).slot === slot)),
+      (answered?.method === 'decide' || (emitted?.name === 'apply' && emitted.value.slot === slot)),
   );
   if (learning === undefined) return undefined;
   const past = trace.slice(0, trace.indexOf(learning));
@@ -97,7 +96,7 @@ export function unchosenValue({ about, trace }: FailedRun): Diagnosis | undefine
 
   // A write to the disk may lie between a message and its effect.
   let cause = learning;
-  while (cause.details.cause !== undefined) cause = trace[cause.details.cause] as Trace[number];
+  while (cause.details.cause !== undefined) cause = trace[cause.details.cause] as typeof cause;
   const isFromReplica = cause.details.wire?.from.startsWith('r');
   const shown = phases
     .filter((phase) => phase.method === 'accept' || (phase === phases.at(-1) && !isFromReplica))

@@ -8,8 +8,8 @@ import {
   exchangesOf,
   type Trace,
 } from '../../kit/exchanges.ts';
-import type { AcceptorRequest, PaxosMessage } from '../checks/types.ts';
-import type { Outputs, Promised, Refusal } from '../contract.ts';
+import type { AcceptorRequest, PaxosContract, PaxosMessage } from '../checks/types.ts';
+import type { Promised, Refusal } from '../contract.ts';
 import { firstBallots, unchosenValue } from './ballots.ts';
 import { formatReplyAbout, formatRequest } from './format.ts';
 
@@ -96,7 +96,7 @@ function contradictoryReplies({ finding, about, trace }: FailedRun): Diagnosis {
 }
 
 /** Shows whether a replica saved a slot before the acceptors forgot it, and what it saved last. */
-function lostSlot({ about, trace }: FailedRun): Diagnosis | undefined {
+function lostSlot({ about, trace }: FailedRun<PaxosContract>): Diagnosis | undefined {
   if (about.keys.length === 0) return undefined;
   const [replica, slot] = [about.nodes[0], Number(about.keys[0])];
   const events = trace.filter(({ node }) => node === replica);
@@ -104,8 +104,7 @@ function lostSlot({ about, trace }: FailedRun): Diagnosis | undefined {
     ({ to, args }) => to.startsWith('a') && Object(args).below > slot,
   );
   const applies = events.filter(
-    ({ details: { emitted } }) =>
-      emitted?.name === 'apply' && (emitted.value as Outputs['apply']).slot === slot,
+    ({ details: { emitted } }) => emitted?.name === 'apply' && emitted.value.slot === slot,
   );
   const apply = applies.findLast(between(0, forget?.atMs));
   const crash = events.filter(between(applies.at(-1)?.atMs ?? 0)).find((e) => e.kind === 'crash');

@@ -1,9 +1,9 @@
 /**
  * A grid of slots and acceptors, for the page of a run. It shows what the acceptors have replied.
  */
-import { type GridCell, type StateDiagram, sortNodes } from 'faultlab';
+import { type GridCell, type StateDiagram, sortNodes, type TraceRecord } from 'faultlab';
 import { keyOf } from '../checks/history.ts';
-import type { PaxosMessage } from '../checks/types.ts';
+import type { PaxosContract } from '../checks/types.ts';
 import { type Ballot, isBelow, NO_BALLOT, type Proposal, type Slot } from '../contract.ts';
 import { formatBallot, formatValue } from './format.ts';
 
@@ -31,21 +31,23 @@ export function stateDiagram(): StateDiagram {
   }
 
   return {
-    update({ node = '', details: { kind, wire } }) {
+    update({
+      node = '',
+      details: { kind, wire },
+    }: Pick<TraceRecord<PaxosContract>, 'node' | 'details'>) {
       if (kind === 'boot' && node.startsWith('a'))
         acceptors.set(node, { promised: NO_BALLOT, forgottenBelow: 0, accepted: new Map() });
       const acceptor = acceptors.get(node);
       if (acceptor === undefined || kind !== 'send') return kind === 'boot';
-      const reply = wire as PaxosMessage;
-      if (reply.kind !== 'reply') return false;
-      if (reply.method === 'forget') {
-        acceptor.forgottenBelow = Math.max(acceptor.forgottenBelow, reply.args.below);
+      if (wire.kind !== 'reply') return false;
+      if (wire.method === 'forget') {
+        acceptor.forgottenBelow = Math.max(acceptor.forgottenBelow, wire.args.below);
         return true;
       }
-      if (!reply.body.ok) return false;
-      if (isBelow(acceptor.promised, reply.args.ballot)) acceptor.promised = reply.args.ballot;
-      if (reply.method === 'accept') {
-        const proposal = reply.args;
+      if (!wire.body.ok) return false;
+      if (isBelow(acceptor.promised, wire.args.ballot)) acceptor.promised = wire.args.ballot;
+      if (wire.method === 'accept') {
+        const proposal = wire.args;
         acceptor.accepted.set(proposal.slot, proposal);
         votes.set(keyOf(proposal), (votes.get(keyOf(proposal)) ?? new Set<string>()).add(node));
         lastSlot = Math.max(lastSlot, proposal.slot);

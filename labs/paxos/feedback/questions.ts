@@ -13,16 +13,16 @@ import {
   whatIfLost,
 } from 'faultlab';
 import { keyOf } from '../checks/history.ts';
-import { acceptorsIn, type Outputs, type Proposal } from '../contract.ts';
+import type { PaxosContract } from '../checks/types.ts';
+import { acceptorsIn, type Outputs } from '../contract.ts';
 import { formatProposal } from './format.ts';
 
 /** The ok replies to accept, in the order in which they were sent or delivered. */
-const acceptancesOf = (run: RunRecord, kind: 'send' | 'deliver') =>
+const acceptancesOf = (run: RunRecord<PaxosContract>, kind: 'send' | 'deliver') =>
   run.all(kind).flatMap((event) => {
     const { wire } = event.details;
-    if (wire?.kind !== 'reply' || wire.method !== 'accept' || !(wire.body as { ok: boolean })?.ok)
-      return [];
-    return [{ event, acceptor: wire.from, proposal: wire.args as Proposal }];
+    if (wire?.kind !== 'reply' || wire.method !== 'accept' || !wire.body?.ok) return [];
+    return [{ event, acceptor: wire.from, proposal: wire.args }];
   });
 
 /** The ok that first makes a majority for a proposal in this slot. */

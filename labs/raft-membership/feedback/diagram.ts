@@ -2,10 +2,11 @@
  * The logs of Raft, with the entries that hold a configuration marked, and the members that each
  * server has.
  */
-import type { Grid, GridCell, NodeId, StateDiagram } from 'faultlab';
+import type { Grid, GridCell, NodeId, StateDiagram, TraceRecord } from 'faultlab';
 import { raftDiagram } from '../../kit/raft-diagram.ts';
 import { formatConfiguration } from '../checks/configurations.ts';
-import type { AppendEntriesArgs, RaftState } from '../contract.ts';
+import type { RaftContract } from '../checks/types.ts';
+import type { RaftState } from '../contract.ts';
 
 export function membershipDiagram(): StateDiagram {
   const logDiagram = raftDiagram();
@@ -19,12 +20,12 @@ export function membershipDiagram(): StateDiagram {
   }
 
   return {
-    update(record) {
+    update(record: Pick<TraceRecord<RaftContract>, 'atMs' | 'node' | 'details'>) {
       const { node, details } = record;
       const { configuration } = (details.changes ?? {}) as Partial<RaftState>;
       if (node && configuration) configurations.set(node, formatConfiguration(configuration));
       if (details.kind === 'send' && details.wire?.method === 'appendEntries') {
-        const { prevLogIndex, entries: sentEntries } = details.wire.args as AppendEntriesArgs;
+        const { prevLogIndex, entries: sentEntries } = details.wire.args;
         for (const [i, entry] of sentEntries.entries())
           if (entry.configuration)
             entries.set(

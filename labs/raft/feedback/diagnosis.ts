@@ -6,7 +6,6 @@ import type { Diagnosis, FailedRun, NodeId } from 'faultlab';
 import { between, LATE_THRESHOLD_MS, mentions, mergeRepeats } from '../../kit/exchanges.ts';
 import { explainUnsafeReplacement } from '../../kit/files.ts';
 import { formatSeconds } from '../../kit/format.ts';
-import type { AppendEntriesArgs, AppendEntriesReply } from '../contract.ts';
 import { describeStep, type Step, stepsOf } from './steps.ts';
 import { firstSuspectStep, termOfBody } from './suspect-steps.ts';
 
@@ -217,7 +216,7 @@ function lastHandlerHint(ruleId: string, nodeSteps: readonly Step[]): string | u
   )
     return `the whole log of ${node} is in its snapshot: which last index and term does it compare with?`;
   if (request?.method !== 'appendEntries') return undefined;
-  const { term, prevLogIndex } = request.body as AppendEntriesArgs;
+  const { term, prevLogIndex } = request.body;
   const ownTerm = nodeSteps.findLast(({ changes }) => changes.term)?.changes.term ?? 0;
   if (term < ownTerm)
     return `${node} is in term ${ownTerm}, and acts on an appendEntries of term ${term}: what does the handler compare first?`;
@@ -473,9 +472,9 @@ function compactedRefusalHint(
   nodeSteps: readonly Step[],
 ): string | undefined {
   const wire = nodeSteps.findLast(isReply)?.cause.details.wire;
-  if (wire?.method !== 'appendEntries' || (wire.body as AppendEntriesReply).success)
+  if (wire?.method !== 'appendEntries' || wire.kind !== 'reply' || wire.body.success)
     return undefined;
-  const { prevLogIndex } = wire.args as AppendEntriesArgs;
+  const { prevLogIndex } = wire.args;
   const index = snapshotIndex(steps.filter(({ node }) => node === wire.from));
   return prevLogIndex < index
     ? `${wire.from} refuses what comes after index ${prevLogIndex}, which its snapshot of ${index} covers: how does it check such a prevLogIndex, and what does it tell the leader?`

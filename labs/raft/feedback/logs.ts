@@ -3,7 +3,8 @@
  * a follower holds what it confirms.
  */
 import type { NodeId, RunEvent, RunRecord } from 'faultlab';
-import type { AppendEntriesArgs, AppendEntriesReply, LogEntry, LogIndex } from '../contract.ts';
+import type { RaftContract } from '../checks/types.ts';
+import type { AppendEntriesArgs, LogEntry, LogIndex } from '../contract.ts';
 
 /** The replacement of a follower's entry by another one at the same index. */
 export interface Overwrite {
@@ -23,13 +24,13 @@ export class Logs {
   readonly overwrites: Overwrite[] = [];
 
   /** Replays the run up to `lastEventNumber`, or all of it. */
-  constructor(run: RunRecord, lastEventNumber = Number.POSITIVE_INFINITY) {
+  constructor(run: RunRecord<RaftContract>, lastEventNumber = Number.POSITIVE_INFINITY) {
     for (const event of run.all('send')) {
       if (event.number > lastEventNumber) break;
       const { wire } = event.details;
       if (wire?.method !== 'appendEntries') continue;
-      const args = (wire.kind === 'request' ? wire.body : wire.args) as AppendEntriesArgs;
-      if (wire.kind === 'reply' && (wire.body as AppendEntriesReply).success !== true) continue;
+      const args = wire.kind === 'request' ? wire.body : wire.args;
+      if (wire.kind === 'reply' && wire.body.success !== true) continue;
       args.entries.forEach((entry, i) => {
         this.#put(event, wire.from, args, { index: args.prevLogIndex + 1 + i, entry });
       });

@@ -19,7 +19,8 @@ import {
   whatIfLost,
   whichLine,
 } from 'faultlab';
-import type { LogEntry, RaftState, RequestVoteArgs, RequestVoteReply } from '../contract.ts';
+import type { RaftContract } from '../checks/types.ts';
+import type { LogEntry, RaftState } from '../contract.ts';
 import { Logs } from './logs.ts';
 
 const formatEntry = ({ term, command }: LogEntry) =>
@@ -57,15 +58,13 @@ const overwriteQuestion = question('overwritten', (run) => {
 });
 
 /** Asks why a node may vote for a candidate that lacks some of the voter's entries (§5.4.1). */
-const voteQuestion = question('voted', (run) => {
+const voteQuestion = question('voted', (run: RunRecord<RaftContract>) => {
   const grantedVotes = run.all('send').flatMap((event) => {
     const { wire } = event.details;
     const isGranted =
-      wire?.kind === 'reply' &&
-      wire.method === 'requestVote' &&
-      (wire.body as RequestVoteReply).voteGranted;
+      wire?.kind === 'reply' && wire.method === 'requestVote' && wire.body.voteGranted;
     if (!isGranted) return [];
-    const args = wire.args as RequestVoteArgs;
+    const { args } = wire;
     const logs = new Logs(run, event.number);
     const voterLastEntry = logs.lastPosition(wire.from);
     if (
@@ -176,7 +175,7 @@ const restartStateQuestion = question('remembers', (run) => {
     { ...after, term: 0, votedFor: null },
   ];
   return {
-    text: `${citeEvent(event)}. Until its power failed it was ${format(before as RaftState)}. What is it once it has read its disk, before the first message arrives?`,
+    text: `${citeEvent(event)}. Until its power failed it was ${format(before)}. What is it once it has read its disk, before the first message arrives?`,
     fact: `${node} then says: ${format(after)}. The term, the vote and the log are persistent; the role and commitIndex are not, and come back from a leader (Figure 2).`,
     about: [event],
     answer: { choice: format(after), wrong: wrongStates.map(format) },

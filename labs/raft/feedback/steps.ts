@@ -1,7 +1,14 @@
 /** Groups a trace into steps: one event on one node, with all its immediate effects. */
-import { type NodeId, sortNodes, type TimelineEntry, type WireMessage } from 'faultlab';
+import {
+  type NodeId,
+  sortNodes,
+  type TimelineEntry,
+  type TraceRecord,
+  type WireMessage,
+} from 'faultlab';
 import { formatTimestamp } from '../../kit/calls.ts';
 import { LATE_THRESHOLD_MS, type Trace } from '../../kit/exchanges.ts';
+import type { RaftContract } from '../checks/types.ts';
 import type { RaftOutputs, RaftState } from '../contract.ts';
 import { messageFormatters } from './format.ts';
 
@@ -10,10 +17,10 @@ export interface Step {
   readonly node: NodeId;
   /** The index of this step among all steps. */
   readonly position: number;
-  readonly cause: Trace[number];
+  readonly cause: TraceRecord<RaftContract>;
   /** When the message that caused this step was sent. */
   readonly sentMs: number | undefined;
-  readonly effects: Trace[number][];
+  readonly effects: TraceRecord<RaftContract>[];
   /** The fields of `inspect()` that this step changed. */
   readonly changes: Partial<RaftState>;
 }
@@ -33,7 +40,7 @@ const CAUSES = new Set([
 const EFFECTS = new Set(['send', 'emit', 'change', 'return']);
 const FIELDS = ['role', 'term', 'votedFor', 'lastLogIndex', 'commitIndex'] as const;
 
-export function stepsOf(trace: Trace): Step[] {
+export function stepsOf(trace: Trace<RaftContract>): Step[] {
   const steps: Step[] = [];
   const lastStepByNode = new Map<NodeId, Step>();
   const sentMs = new Map<number | undefined, number>();
@@ -103,10 +110,10 @@ function formatChanges({ effects, changes }: Step): string[] {
   );
 }
 
-function formatOutputs(effects: Trace): string[] {
+function formatOutputs(effects: Trace<RaftContract>): string[] {
   const indices = (name: keyof RaftOutputs) =>
     effects.flatMap(({ details: { emitted } }) =>
-      emitted?.name === name ? (emitted.value as RaftOutputs['apply']).index : [],
+      emitted?.name === name ? emitted.value.index : [],
     );
   const appliedIndices = indices('apply');
   const list =

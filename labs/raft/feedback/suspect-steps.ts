@@ -3,7 +3,7 @@
  * later on another node. The search runs only after a run has failed, and never changes a verdict.
  * The diagnosis shows the step with a hint.
  */
-import type { AppendEntriesArgs, AppendEntriesReply, RaftOutputs, RaftState } from '../contract.ts';
+import type { AppendEntriesReply, RaftState } from '../contract.ts';
 import type { Step } from './steps.ts';
 
 export interface SuspectStep {
@@ -25,9 +25,7 @@ const receivedMessageOf = ({ cause }: Step, kind: 'request' | 'reply') =>
   cause.details.wire?.kind === kind ? cause.details.wire : undefined;
 const sentMessagesOf = ({ effects }: Step) => effects.flatMap(({ details }) => details.wire ?? []);
 const appliedEntriesOf = ({ effects }: Step) =>
-  effects.flatMap(({ details: { emitted } }) =>
-    emitted?.name === 'apply' ? (emitted.value as RaftOutputs['apply']) : [],
-  );
+  effects.flatMap(({ details: { emitted } }) => (emitted?.name === 'apply' ? emitted.value : []));
 /** The reply to the step's request, if it is sent within the same step. */
 const replyTo = (step: Step) =>
   sentMessagesOf(step).find(
@@ -73,15 +71,15 @@ const checkReply: Check = (step) => {
 
 const checkSends: Check = (step) => {
   const { node, before, after } = step;
-  const requests = sentMessagesOf(step).filter(({ kind }) => kind === 'request');
-  const append = requests.find(({ method }) => method === 'appendEntries');
+  const requests = sentMessagesOf(step).filter((wire) => wire.kind === 'request');
+  const append = requests.find((wire) => wire.method === 'appendEntries');
   const isFollower = before.role === 'follower' && after.role === 'follower';
   if (append !== undefined && isFollower && termOfBody(append.body) === after.term)
     return `${node} is a follower, and sends appendEntries in term ${after.term}: what can happen between its check of the role and the call?`;
-  const vote = requests.find(({ method }) => method === 'requestVote');
+  const vote = requests.find((wire) => wire.method === 'requestVote');
   if (vote !== undefined && isFollower && termOfBody(vote.body) === after.term)
     return `${node} is a follower, and asks for votes in term ${after.term}: what did its campaign wait for, and what does it check afterwards?`;
-  const prev = (append?.body as AppendEntriesArgs | undefined)?.prevLogIndex ?? 0;
+  const prev = append?.body?.prevLogIndex ?? 0;
   return (
     prev > Math.max(before.lastLogIndex, after.lastLogIndex) &&
     `the log of ${node} ends at ${after.lastLogIndex}, and it sends what follows ${prev}: how does a reply move matchIndex and nextIndex?`

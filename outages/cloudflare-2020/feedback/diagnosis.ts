@@ -12,19 +12,18 @@ import {
   mergeRepeats,
   type Trace,
 } from '../../../labs/kit/exchanges.ts';
+import type { PartialPartitionContract } from '../checks/types.ts';
 
 /** Makes one timeline entry of all requests that a member sends at the same time. */
-function roundsOf(trace: Trace): (TimelineEntry & { node: NodeId })[] {
+function roundsOf(trace: Trace<PartialPartitionContract>): (TimelineEntry & { node: NodeId })[] {
   const rounds = new Map<string, TimelineEntry & { node: NodeId }>();
   for (const exchange of exchangesOf(trace, (method) => method === 'ask')) {
     const { atMs, from: node, to, args } = exchange;
-    const answer = describeOutcome(exchange, (body) =>
-      formatValue((body as { answer: unknown }).answer),
-    );
+    const answer = describeOutcome(exchange, (body) => formatValue(body.answer));
     const existingRound = rounds.get(`${node} ${atMs}`);
     const prefix = existingRound
       ? `${existingRound.text},`
-      : `${node} asks ${formatValue((args as { question: unknown }).question)} ⇒`;
+      : `${node} asks ${formatValue(args.question)} ⇒`;
     rounds.set(`${node} ${atMs}`, { atMs, node, text: `${prefix} ${to} ${answer}` });
   }
   return [...rounds.values()];

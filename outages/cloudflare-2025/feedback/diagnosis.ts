@@ -3,8 +3,9 @@
  * an edge loads a file, or how the rollout judges its canaries.
  */
 import type { Diagnosis, FailedRun } from 'faultlab';
-import { between, type Exchange, exchangesOf, type Trace } from '../../../labs/kit/exchanges.ts';
+import { between, type ExchangeOf, exchangesOf, type Trace } from '../../../labs/kit/exchanges.ts';
 import { FILE_EVERY_MS } from '../checks/network.ts';
+import type { FeatureFileContract } from '../checks/types.ts';
 import { FEATURES_MAX, type FeatureFile, type Health } from '../contract.ts';
 
 /** A first wave of more edges than this is not a canary. */
@@ -26,13 +27,18 @@ interface FileRollout {
   readonly healthReports: readonly (Health | undefined)[];
 }
 
-const fileOf = ({ args }: Exchange) => (args as { file?: FeatureFile }).file;
+type EdgeExchange = ExchangeOf<FeatureFileContract, 'load' | 'health'>;
+
+const fileOf = ({ args }: EdgeExchange) => args.file;
 const isUnhealthy = (health: Health | undefined) =>
   health !== undefined && (health.failed > 0 || health.passed === 0 || health.blocked === 0);
 const isBlockedBySilentCanary = ({ flaw, edgesReached, healthReports }: FileRollout) =>
   !flaw && edgesReached <= CANARIES_MAX && healthReports.includes(undefined);
 
-export function diagnose({ finding: { ruleId, atMs }, trace }: FailedRun): Diagnosis | undefined {
+export function diagnose({
+  finding: { ruleId, atMs },
+  trace,
+}: FailedRun<FeatureFileContract>): Diagnosis | undefined {
   if (ruleId !== 'wrongly-judged') return undefined;
   const exchanges = exchangesOf(trace, (method) => method === 'load' || method === 'health');
   const versions = [...new Set(exchanges.map((item) => fileOf(item)?.version ?? 0))];
@@ -42,8 +48,8 @@ export function diagnose({ finding: { ruleId, atMs }, trace }: FailedRun): Diagn
   const hasRecentRestart = trace
     .filter(between(atMs - FILE_EVERY_MS))
     .some(
-      ({ details }) =>
-        (details.emitted?.value as { error?: string } | undefined)?.error === 'restarted',
+      ({ details: { emitted } }) =>
+        emitted?.name === 'down' && emitted.value?.error === 'restarted',
     );
   // A good file that was dropped does its harm up to three files later.
   const blockedRollout = rollouts.slice(-4).findLast(isBlockedBySilentCanary);
@@ -74,22 +80,28 @@ function hintForStalledRollout(
   );
 }
 
-function rolloutOf(trace: Trace, exchanges: readonly Exchange[], version: number): FileRollout {
+function rolloutOf(
+  trace: Trace<FeatureFileContract>,
+  exchanges: readonly EdgeExchange[],
+  version: number,
+): FileRollout {
   const loads = exchanges.filter((item) => fileOf(item)?.version === version);
-  const firstLoad = loads[0] as Exchange;
+  const firstLoad = loads[0] as EdgeExchange;
   const file = fileOf(firstLoad) as FeatureFile;
   const firstWave = loads.filter(between(firstLoad.atMs, firstLoad.atMs + 1)).map(({ to }) => to);
   const healthReports = exchanges
     .filter(between(firstLoad.atMs, firstLoad.atMs + FILE_EVERY_MS - 1000))
-    .filter(({ method, to }) => method === 'health' && firstWave.includes(to))
-    .map(({ reply }) => reply?.body as Health | undefined);
+    .filter((item) => item.method === 'health')
+    .filter(({ to }) => firstWave.includes(to))
+    .map(({ reply }) => reply?.body);
   const botFeatures = trace
     .filter(between(0, firstLoad.atMs))
-    .findLast(({ details }) => details.called?.method === 'bots')?.details.called?.args[0];
+    .map(({ details }) => details.called)
+    .findLast((called) => called?.method === 'bots')?.args[0];
   const edges = [...new Set(loads.map(({ to }) => to))];
   const canaryMs =
     (loads.find(({ to }) => to === edges[CANARIES_MAX]) ?? firstLoad).atMs - firstLoad.atMs;
-  const flaw = describeFlaw(file, (botFeatures ?? []) as string[]);
+  const flaw = describeFlaw(file, botFeatures ?? []);
   return {
     atMs: firstLoad.atMs,
     file,

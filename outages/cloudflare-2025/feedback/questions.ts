@@ -5,6 +5,7 @@
  */
 import { type Cluster, question, type RunEvent, type RunRecord } from 'faultlab';
 import { FILE_EVERY_MS } from '../checks/network.ts';
+import type { FeatureFileContract } from '../checks/types.ts';
 import { FEATURES_MAX, type GeneratorOutputs } from '../contract.ts';
 
 const GENERATOR = 'g1';
@@ -16,10 +17,11 @@ interface GeneratedFile extends FileSummary {
   readonly fits: boolean;
 }
 
-function filesOf(run: RunRecord): readonly GeneratedFile[] {
-  return run.all('emit', GENERATOR).map((event) => {
-    const { value } = event.details.emitted as { value: FileSummary };
-    return { ...value, event, fits: value.features <= FEATURES_MAX };
+function filesOf(run: RunRecord<FeatureFileContract>): readonly GeneratedFile[] {
+  return run.all('emit', GENERATOR).flatMap((event) => {
+    const { emitted } = event.details;
+    if (emitted?.name !== 'made') return [];
+    return { ...emitted.value, event, fits: emitted.value.features <= FEATURES_MAX };
   });
 }
 
@@ -54,24 +56,22 @@ const firstBadShard = question('which-shard', (run) => {
   };
 });
 
-const distinctFeatures = question('different', (run) => {
+const distinctFeatures = question('different', (run: RunRecord<FeatureFileContract>) => {
   const badFile = filesOf(run).find(({ fits }) => !fits);
   if (badFile === undefined) return undefined;
   const reply = run
     .all('send')
-    .findLast(
-      ({ details, number }) =>
-        details.wire?.kind === 'reply' &&
-        details.wire.method === 'features' &&
-        number < badFile.event.number,
-    );
-  const body = reply?.details.wire?.body as readonly { name: string }[] | undefined;
-  if (reply === undefined || body === undefined) return undefined;
-  const names = new Set(body.map(({ name }) => name));
+    .flatMap((event) => {
+      const { wire } = event.details;
+      return wire?.kind === 'reply' && wire.method === 'features' ? { event, body: wire.body } : [];
+    })
+    .findLast(({ event }) => event.number < badFile.event.number);
+  if (reply?.body === undefined) return undefined;
+  const names = new Set(reply.body.map(({ name }) => name));
   return {
     text: `File ${badFile.version} has ${badFile.features} features, too many for an edge. How many different ones are there?`,
     fact: `${names.size}: as many as before. Nothing in the file is wrong; it is all there twice.`,
-    about: [reply, badFile.event],
+    about: [reply.event, badFile.event],
     answer: { number: names.size, tolerance: 0, unit: '' },
   };
 });

@@ -13,6 +13,7 @@ import {
   mergeRepeats,
   type Trace,
 } from '../../../labs/kit/exchanges.ts';
+import type { CacheRepairContract } from '../checks/types.ts';
 import { isValid, type Value, type WebOutputs } from '../contract.ts';
 
 /** This mirrors `system/web.ts`: older calls cannot belong to a page. */
@@ -33,7 +34,11 @@ const versionIn = ({ reply, isLost }: Exchange) => {
   return value && !isLost && isValid(value) ? value.version : Number.NaN;
 };
 
-export function diagnose({ finding: { ruleId }, about, trace }: FailedRun): Diagnosis | undefined {
+export function diagnose({
+  finding: { ruleId },
+  about,
+  trace,
+}: FailedRun<CacheRepairContract>): Diagnosis | undefined {
   const [key = '', version] = about.keys;
   if (ruleId === 'cache-not-filled')
     return { title: `Repairs of ${key}`, moments: repairsOf(trace, key, about.sinceMs) };
@@ -45,7 +50,7 @@ export function diagnose({ finding: { ruleId }, about, trace }: FailedRun): Diag
   if (!['pages-missing', 'outdated', 'invalid-used'].includes(ruleId)) return undefined;
   const pages = trace.flatMap((record) => {
     const { emitted } = record.details;
-    return emitted?.name === 'page' ? { ...(emitted.value as WebOutputs['page']), record } : [];
+    return emitted?.name === 'page' ? { ...emitted.value, record } : [];
   });
   const isCited = (page: Page) =>
     page.record.node === about.nodes[0] && page.key === key && `${page.value?.version}` === version;
@@ -92,7 +97,7 @@ export function diagnose({ finding: { ruleId }, about, trace }: FailedRun): Diag
     };
   const replacement = past.find(({ details: { called } }) => {
     if (called?.method !== 'publish' || called.args[0] !== key) return false;
-    const published = called.args[1] as Value;
+    const published = called.args[1];
     return isValid(published) && published.version > value.version;
   });
   const repairs = replacement ? repairsOf(past, key, replacement.atMs) : [];

@@ -4,7 +4,8 @@
  * have happened otherwise.
  */
 import { type Cluster, question, type RunEvent, type RunRecord, seconds } from 'faultlab';
-import { type CacheOutputs, isValid } from '../contract.ts';
+import type { CacheRepairContract } from '../checks/types.ts';
+import { isValid } from '../contract.ts';
 
 const DATABASE = 'd1';
 const CACHE = 'm1';
@@ -28,20 +29,20 @@ interface KeyEvents {
   readonly timeout: RunEvent;
 }
 
-/** What the cache reports of a value that was put into it, or removed. */
-const cacheChangeOf = ({ details }: RunEvent) =>
-  (details.emitted as { value: CacheOutputs['removed'] }).value;
-
-const emitEventsOf = (run: RunRecord, node: string, name: string) =>
-  run.all('emit', node).filter(({ details }) => details.emitted?.name === name);
+/** What the cache reports of the values that were put into it, or removed. */
+const cacheChangesOf = (run: RunRecord<CacheRepairContract>, name: 'filled' | 'removed') =>
+  run.all('emit', CACHE).flatMap((event) => {
+    const { emitted } = event.details;
+    return emitted?.name === name ? [{ event, ...emitted.value }] : [];
+  });
 
 function keyEventsOf(run: RunRecord): KeyEvents | undefined {
-  const removal = emitEventsOf(run, CACHE, 'removed').findLast((e) =>
-    isValid(cacheChangeOf(e).value),
-  );
-  if (removal === undefined) return undefined;
-  const { by: remover } = cacheChangeOf(removal);
-  const cacheFill = emitEventsOf(run, CACHE, 'filled').findLast((e) => e.number < removal.number);
+  const removed = cacheChangesOf(run, 'removed').findLast(({ value }) => isValid(value));
+  if (removed === undefined) return undefined;
+  const { event: removal, by: remover } = removed;
+  const cacheFill = cacheChangesOf(run, 'filled')
+    .map(({ event }) => event)
+    .findLast((e) => e.number < removal.number);
   const timeout = run
     .all('timeout', remover)
     .findLast((e) => e.number < removal.number && e.atMs > removal.atMs - LATENCY_MAX_MS);

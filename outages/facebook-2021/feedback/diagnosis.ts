@@ -5,9 +5,10 @@
 import type { Diagnosis, FailedRun, TimelineEntry } from 'faultlab';
 import { formatTimestamp } from '../../../labs/kit/calls.ts';
 import { between, eventEntry, mergeRepeats, type Trace } from '../../../labs/kit/exchanges.ts';
-import type { SiteOutputs, View } from '../contract.ts';
+import type { BackboneContract } from '../checks/types.ts';
+import type { View } from '../contract.ts';
 
-type TraceRecord = Trace[number];
+type TraceRecord = Trace<BackboneContract>[number];
 
 /** The questions of a site between two rounds of probes, however it spreads them. */
 interface Poll {
@@ -21,7 +22,7 @@ const isWithdrawal = ({ details }: TraceRecord) => details.emitted?.name === 'wi
 const isDecision = (record: TraceRecord) =>
   isWithdrawal(record) || record.details.emitted?.name === 'advertised';
 const isCutOff = (record: TraceRecord | undefined) =>
-  (record?.details.emitted?.value as SiteOutputs['reached'] | undefined)?.dataCentres === 0;
+  record?.details.emitted?.name === 'reached' && record.details.emitted.value?.dataCentres === 0;
 
 export function diagnose({ finding, about, trace }: FailedRun): Diagnosis | undefined {
   const { ruleId } = finding;
@@ -74,7 +75,7 @@ function stepsOf(site: string, trace: Trace, sinceMs: number, endMs: number): Ti
   ];
 }
 
-function pollsOf(records: Trace): Poll[] {
+function pollsOf(records: readonly TraceRecord[]): Poll[] {
   const polls: Poll[] = [];
   let hasProbed = true;
   for (const { atMs, kind, details } of records) {
@@ -86,7 +87,7 @@ function pollsOf(records: Trace): Poll[] {
       hasProbed = false;
       polls.at(-1)?.views.set(wire.to, undefined);
     } else if (kind === 'deliver' && wire.kind === 'reply')
-      polls.at(-1)?.views.set(wire.from, wire.body as View);
+      polls.at(-1)?.views.set(wire.from, wire.body);
   }
   return polls;
 }

@@ -4,6 +4,7 @@
  */
 import type { Diagnosis, FailedRun, NodeId } from 'faultlab';
 import { between, type Trace } from '../../../labs/kit/exchanges.ts';
+import type { ServiceControlContract } from '../checks/types.ts';
 
 const WINDOW_MS = 60_000;
 const IDLE_MAX_MS = 5000;
@@ -42,7 +43,10 @@ export function diagnose({ finding: { ruleId, atMs }, trace }: FailedRun): Diagn
   };
 }
 
-function startStatsOf(trace: Trace, isRecent: ReturnType<typeof between>): StartStats {
+function startStatsOf(
+  trace: Trace<ServiceControlContract>,
+  isRecent: ReturnType<typeof between>,
+): StartStats {
   const starts = { concurrentMax: 0, startCount: 0, killedCount: 0, unadmittedCount: 0, idleMs: 0 };
   const startingTasks = new Set<NodeId>();
   const grantedAtMs = new Map<NodeId, number>();
@@ -55,10 +59,7 @@ function startStatsOf(trace: Trace, isRecent: ReturnType<typeof between>): Start
       startingTasks.delete(node);
     if (emitted?.name === 'starting') startingTasks.add(node);
     if (isRecent(record)) starts.concurrentMax = Math.max(starts.concurrentMax, startingTasks.size);
-    if (
-      isRecent(record) &&
-      (emitted?.value as { reason?: string } | undefined)?.reason === 'too-slow'
-    )
+    if (isRecent(record) && emitted?.name === 'down' && emitted.value?.reason === 'too-slow')
       starts.killedCount++;
     if (emitted?.name !== 'starting') continue;
     const sinceMs = grantedAtMs.get(node);

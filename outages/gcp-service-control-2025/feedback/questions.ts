@@ -13,6 +13,7 @@ import {
   seconds,
 } from 'faultlab';
 import { CHART_MARKS } from '../checks/region.ts';
+import type { ServiceControlContract } from '../checks/types.ts';
 
 const STORE = 'd1';
 const WINDOW_MS = 10_000;
@@ -38,8 +39,8 @@ const tasksOf = (run: RunRecord) => run.nodes.filter((node) => node.startsWith('
 
 const outputEvents = (run: RunRecord, name: string, task?: string) =>
   run.all('emit', task).filter(({ details }) => details.emitted?.name === name);
-const reasonOf = ({ details }: RunEvent) =>
-  (details.emitted?.value as { readonly reason?: string } | undefined)?.reason;
+const reasonOf = ({ details: { emitted } }: RunEvent<ServiceControlContract>) =>
+  emitted?.name === 'down' ? emitted.value?.reason : undefined;
 const eventsBetween = (events: readonly RunEvent[], fromMs: number, toMs: number) =>
   events.filter(({ atMs }) => atMs >= fromMs && atMs < toMs);
 

@@ -3,6 +3,7 @@
  * trusted, how often one usage was paid for, and what would have become of the cards otherwise.
  */
 import { type Cluster, outputs, question, type RunEvent, type RunRecord, seconds } from 'faultlab';
+import type { BillingContract } from '../checks/types.ts';
 import { type GatewayOutputs, RECHARGE, type StoreOutputs } from '../contract.ts';
 
 interface ChargeEvent {
@@ -83,9 +84,9 @@ const trustedRead = question('believed', (run) => {
   };
 });
 
-/** Whether a message to the store or the gateway is about the chosen account. */
-const isAboutAccount = ({ details: { wire } }: RunEvent, { account }: KeyEvents) =>
-  (wire?.body as { readonly account?: string } | null)?.account === account;
+/** Whether a request to the store or the gateway is about the chosen account. */
+const isAboutAccount = ({ details: { wire } }: RunEvent<BillingContract>, { account }: KeyEvents) =>
+  wire?.kind === 'request' && wire.body?.account === account;
 
 const refusedCredit = question('refused-after', (run) => {
   const keyEvents = keyEventsOf(run);
