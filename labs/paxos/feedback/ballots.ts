@@ -1,132 +1,19 @@
-/** Diagnoses from what the acceptors answered: a value that was not chosen, and no progress. */
-import {
-  type Diagnosis,
-  type FailedRun,
-  type NodeId,
-  sortNodes,
-  type TimelineEntry,
-} from 'faultlab';
-import { formatValue as formatJson, formatTimestamp } from '../../kit/calls.ts';
-import { between, LATE_THRESHOLD_MS, type Trace } from '../../kit/exchanges.ts';
+/** Diagnoses a lack of progress by what became of the proposers' ballots. */
+import type { FailedRun, TimelineEntry } from 'faultlab';
+import { formatTimestamp } from '../../kit/calls.ts';
+import { between, type Trace } from '../../kit/exchanges.ts';
 import { formatRoundedSeconds } from '../../kit/format.ts';
-import type { AcceptorRequest, PaxosContract } from '../checks/types.ts';
-import type { Prepare, Promised, Proposal, Refusal, Slot } from '../contract.ts';
-import { formatBallot, formatReplyAbout, formatRequest, formatValue } from './format.ts';
+import { formatBallot } from './format.ts';
+import { listNodes, type Phase, phaseEntry, phasesOf } from './phases.ts';
 
-const PHASES_MAX = 4;
 /** A node that sends nothing for this long is shown as silent. */
 const SILENCE_MS = 1000;
-
-/** A prepare or an accept, with all its calls and the replies that reached the caller. */
-interface Phase {
-  readonly atMs: number;
-  readonly node: NodeId;
-  readonly text: string;
-  readonly method: string;
-  readonly args: Prepare | Proposal;
-  readonly calls: { readonly atMs: number; readonly to: NodeId }[];
-  readonly replies: { readonly atMs: number; readonly from: NodeId; readonly body: Reply }[];
-}
 
 /** The phases of one ballot. */
 type Attempt = [Phase, ...Phase[]];
 
-type Reply = Partial<Promised> | Refusal;
-
-/** The phases of these nodes, oldest first. `checks/well-formed.ts` has checked their types. */
-function phasesOf(trace: Trace, nodes: readonly NodeId[]): Phase[] {
-  const phases = new Map<string, Phase>();
-  for (const { atMs, kind, node = '', details } of trace) {
-    if (details.wire === undefined || !nodes.includes(node)) continue;
-    const { from, to, method, args, body } = details.wire;
-    if (method === 'forget' || !(from.startsWith('a') || to.startsWith('a'))) continue;
-    const text = formatRequest([method, args] as AcceptorRequest);
-    const phase =
-      phases.get(text) ?? ({ atMs, node, text, method, args, calls: [], replies: [] } as Phase);
-    phases.set(text, phase);
-    if (kind === 'send') phase.calls.push({ atMs, to });
-    if (kind === 'deliver') phase.replies.push({ atMs, from, body: body as Reply });
-  }
-  return [...phases.values()];
-}
-
 const isRefused = ({ replies }: Phase) => replies.some(({ body }) => body.ok === false);
 const ballotOf = ({ args }: Phase) => formatBallot(args.ballot);
-const listNodes = (nodes: readonly NodeId[]) => sortNodes(new Set(nodes)).join(',');
-
-/** `accept 3.p7 #0 lomi1 ⇒ a1 ok; a2 refused for 4.p2; a3 no reply` */
-function phaseEntry({ atMs, text, calls, replies }: Phase, slot?: Slot): TimelineEntry {
-  const outcomes = new Map<string, Map<NodeId, number>>();
-  for (const reply of replies) {
-    const outcome = formatReplyAbout(reply.body, slot);
-    const arrivals = outcomes.get(outcome) ?? new Map<NodeId, number>();
-    outcomes.set(outcome, arrivals.set(reply.from, arrivals.get(reply.from) ?? reply.atMs));
-  }
-  const parts = [...outcomes].map(([outcome, arrivals]) => {
-    const lastMs = Math.max(...arrivals.values());
-    const time =
-      lastMs - atMs > LATE_THRESHOLD_MS
-        ? ` ${arrivals.size > 1 ? 'by' : 'at'} ${formatTimestamp(lastMs)}`
-        : '';
-    return `${listNodes([...arrivals.keys()])} ${outcome}${time}`;
-  });
-  const silent = calls.map(({ to }) => to).filter((to) => !replies.some(({ from }) => from === to));
-  if (silent.length > 0) parts.push(`${listNodes(silent)} no reply`);
-  return { atMs, text: `${text} ⇒ ${parts.join('; ')}` };
-}
-
-/**
- * Shows what a node had heard about a slot, and the event on which it took a value as chosen.
- * `about.keys` has the slot and the formatted value.
- */
-export function unchosenValue({ about, trace }: FailedRun<PaxosContract>): Diagnosis | undefined {
-  const [node = '', slot, value] = [about.nodes[0], Number(about.keys[0]), about.keys[1]];
-  const learning = trace.findLast(
-    ({ node: learner, details: { answered, emitted } }) =>
-      learner === node &&
-      (answered?.method === 'decide' || (emitted?.name === 'apply' && emitted.value.slot === slot)),
-  );
-  if (learning === undefined) return undefined;
-  const past = trace.slice(0, trace.indexOf(learning));
-  const phases = phasesOf(past, [node]).filter(({ args }) =>
-    'slot' in args
-      ? args.slot === slot || (args.value !== null && formatValue(args.value) === value)
-      : args.from <= slot,
-  );
-
-  // A write to the disk may lie between a message and its effect.
-  let cause = learning;
-  while (cause.details.cause !== undefined) cause = trace[cause.details.cause] as typeof cause;
-  const isFromReplica = cause.details.wire?.from.startsWith('r');
-  const shown = phases
-    .filter((phase) => phase.method === 'accept' || (phase === phases.at(-1) && !isFromReplica))
-    .slice(-PHASES_MAX);
-  const verb = learning.kind === 'emit' ? `applies ${value} in #${slot}` : `returns ${value}`;
-  return {
-    title: `What ${node} had heard about slot ${slot}`,
-    moments: [
-      ...(cause === learning ? [] : [causeEntry(cause, phases, slot)]),
-      ...shown.map((phase) => phaseEntry(phase, slot)),
-      { atMs: learning.atMs, text: `${node} then ${verb}` },
-    ],
-  };
-}
-
-function causeEntry(record: Trace[number], phases: readonly Phase[], slot: Slot): TimelineEntry {
-  const { atMs, details } = record;
-  if (details.wire === undefined) return { atMs, text: record.text };
-  const { kind, from, to, method, args, body } = details.wire;
-  if (!from.startsWith('a') || method === 'forget') {
-    const message = kind === 'reply' ? `reply to ${method}` : method;
-    return { atMs, text: `${from} → ${to} ${message} ${formatJson(body)}` };
-  }
-  const request = formatRequest([method, args] as AcceptorRequest);
-  const isRepeat = phases
-    .find(({ text }) => text === request)
-    ?.replies.some((reply) => reply.from === from && reply.atMs < atMs);
-  const reply = formatReplyAbout(body as Reply, slot);
-  return { atMs, text: `${from} answers ${request}${isRepeat ? ' again' : ''}: ${reply}` };
-}
 
 /**
  * Shows the first ballot in use since progress was due, one more, and how the others ended. If

@@ -10,8 +10,9 @@ import {
 } from '../../kit/exchanges.ts';
 import type { AcceptorRequest, PaxosContract, PaxosMessage } from '../checks/types.ts';
 import type { Promised, Refusal } from '../contract.ts';
-import { firstBallots, unchosenValue } from './ballots.ts';
+import { firstBallots } from './ballots.ts';
 import { formatReplyAbout, formatRequest } from './format.ts';
+import { unchosenValue } from './unchosen-value.ts';
 
 const OTHER_REQUESTS_MAX = 3;
 
