@@ -7,7 +7,7 @@ import type { NodeId } from '../node.ts';
 import type { SeedResult } from '../results/report.ts';
 import type { NodeCounts } from '../sim/names.ts';
 import type { Rng } from '../sim/prng.ts';
-import type { AnyContract } from '../trace/contract.ts';
+import type { AnyContract, RecordedStateOf } from '../trace/contract.ts';
 import type { EventKind, TraceEvent } from '../trace/event.ts';
 import type { Scenario } from './scenario.ts';
 
@@ -115,9 +115,9 @@ export interface RunRecord<C = AnyContract> {
   /** The source line at a location, without its indentation. */
   sourceOf(location: string): string;
   /** All fields of a node's `inspect()` right after the event with this number. */
-  stateAfter(node: NodeId, event: number): Readonly<Record<string, unknown>> | undefined;
+  stateAfter(node: NodeId, event: number): RecordedStateOf<C> | undefined;
   /** All fields of a node's `inspect()` at a virtual time. */
-  stateAt(node: NodeId, atMs: number): Readonly<Record<string, unknown>> | undefined;
+  stateAt(node: NodeId, atMs: number): RecordedStateOf<C> | undefined;
   /**
    * The fields of `inspect()` that an event changed on its node. Empty if the node has no
    * `inspect`.

@@ -74,6 +74,12 @@ function diagnose({ trace }: FailedRun<Counter>): undefined {
   }
 }
 
+test('a recorded run has the fields of the state', () => {
+  const totalOf = (run: RunRecord<Counter>) => run.stateAt('n1', 0)?.total;
+  expectTypeOf(totalOf).returns.toEqualTypeOf<number | undefined>();
+  expectTypeOf((run: RunRecord) => run.stateAt('n1', 0)?.total).returns.toBeUnknown();
+});
+
 test('a typed run fits code that works for every lab', () => {
   expectTypeOf<FailedRun<Counter>>().toExtend<FailedRun>();
   expectTypeOf<RunRecord<Counter>>().toExtend<RunRecord>();

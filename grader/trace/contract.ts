@@ -65,6 +65,9 @@ export type ReturnOf<C> = {
 
 export type StateOf<C> = Member<C, 'state', unknown>;
 
+/** The fields of a state that a trace has recorded so far. */
+export type RecordedStateOf<C> = Readonly<Partial<Member<C, 'state', Record<string, unknown>>>>;
+
 export type OutputsOf<C> = Member<C, 'outputs', Record<string, unknown>>;
 
 /** An output, discriminated by `name`. */

@@ -8,10 +8,7 @@ export function stateDiagram(): StateDiagram {
   /** What each replica shows, by node and type. */
   const lastValues = new Map<string, string>();
   return {
-    update({
-      node = '',
-      details: { kind, emitted },
-    }: Pick<TraceRecord<CrdtContract>, 'node' | 'details'>) {
+    update({ node = '', details: { kind, emitted } }: TraceRecord<CrdtContract>) {
       if (kind === 'crash') {
         for (const key of lastValues.keys()) if (key.startsWith(`${node} `)) lastValues.delete(key);
         rows.set(node, { label: node, cells: [null, { text: 'crashes', style: 'outline' }, null] });

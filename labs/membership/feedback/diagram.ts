@@ -17,10 +17,7 @@ export function stateDiagram(): StateDiagram {
   /** The view of each member; undefined while it is down. */
   const views = new Map<string, Map<string, MemberState> | undefined>();
   return {
-    update({
-      node = '',
-      details: { kind, emitted },
-    }: Pick<TraceRecord<MembershipContract>, 'node' | 'details'>) {
+    update({ node = '', details: { kind, emitted } }: TraceRecord<MembershipContract>) {
       if (!/^[nj]/.test(node) || views.size > MEMBERS_MAX) return false;
       if (kind === 'boot' || kind === 'restart') views.set(node, new Map());
       else if (kind === 'crash') views.set(node, undefined);

@@ -31,10 +31,7 @@ export function stateDiagram(): StateDiagram {
   }
 
   return {
-    update({
-      node = '',
-      details: { kind, wire },
-    }: Pick<TraceRecord<PaxosContract>, 'node' | 'details'>) {
+    update({ node = '', details: { kind, wire } }: TraceRecord<PaxosContract>) {
       if (kind === 'boot' && node.startsWith('a'))
         acceptors.set(node, { promised: NO_BALLOT, forgottenBelow: 0, accepted: new Map() });
       const acceptor = acceptors.get(node);

@@ -20,7 +20,7 @@ export function membershipDiagram(): StateDiagram {
   }
 
   return {
-    update(record: Pick<TraceRecord<RaftContract>, 'atMs' | 'node' | 'details'>) {
+    update(record: TraceRecord<RaftContract>) {
       const { node, details } = record;
       const { configuration } = (details.changes ?? {}) as Partial<RaftState>;
       if (node && configuration) configurations.set(node, formatConfiguration(configuration));

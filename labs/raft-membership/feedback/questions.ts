@@ -13,7 +13,8 @@ import {
   whichLine,
 } from 'faultlab';
 import { formatConfiguration, isJoint, isSameConfiguration } from '../checks/configurations.ts';
-import type { Configuration, RaftState } from '../contract.ts';
+import type { RaftContract } from '../checks/types.ts';
+import type { Configuration } from '../contract.ts';
 
 const isElected = ({ details }: RunEvent) => details.role === 'leader';
 
@@ -21,10 +22,10 @@ const isConfigurationApplied = ({ details: { emitted } }: RunEvent) =>
   emitted?.name === 'apply' && 'configuration' in Object(emitted.value);
 
 /** The changes of one server's configuration, in order. */
-function configurationHistory(run: RunRecord, node: string) {
+function configurationHistory(run: RunRecord<RaftContract>, node: string) {
   const history: { event: RunEvent; configuration: Configuration }[] = [];
   for (const event of run.events.filter((candidate) => candidate.node === node)) {
-    const state = run.stateAfter(node, event.number) as Partial<RaftState> | undefined;
+    const state = run.stateAfter(node, event.number);
     // A server that has not read its disk yet has an empty log.
     const configuration = state?.lastLogIndex ? state.configuration : undefined;
     const last = history.at(-1)?.configuration;

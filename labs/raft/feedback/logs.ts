@@ -29,7 +29,7 @@ export class Logs {
       if (event.number > lastEventNumber) break;
       const { wire } = event.details;
       if (wire?.method !== 'appendEntries') continue;
-      const args = wire.kind === 'request' ? wire.body : wire.args;
+      const { args } = wire;
       if (wire.kind === 'reply' && wire.body.success !== true) continue;
       args.entries.forEach((entry, i) => {
         this.#put(event, wire.from, args, { index: args.prevLogIndex + 1 + i, entry });

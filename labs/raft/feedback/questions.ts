@@ -26,9 +26,6 @@ import { Logs } from './logs.ts';
 const formatEntry = ({ term, command }: LogEntry) =>
   `${command === null ? 'a no-op' : command} of term ${term}`;
 
-const stateAfterEvent = (run: RunRecord, node: NodeId, event: number) =>
-  run.stateAfter(node, event) as Partial<RaftState> | undefined;
-
 /** Asks why the overwrite in Figure 8 is safe (§5.4.2). */
 const overwriteQuestion = question('overwritten', (run) => {
   const { overwrites } = new Logs(run);
@@ -100,7 +97,7 @@ const voteQuestion = question('voted', (run: RunRecord<RaftContract>) => {
 const isElected = ({ details }: RunEvent) => details.role === 'leader';
 
 /** Asks which nodes claim to be leader, at a moment when the answer is least obvious. */
-const leadersQuestion = question('who-led', (run) => {
+const leadersQuestion = question('who-led', (run: RunRecord<RaftContract>) => {
   const firstMs = run.all('state').find(isElected)?.atMs ?? 0;
   const sampleTimesMs = run
     .all('state')
@@ -108,7 +105,7 @@ const leadersQuestion = question('who-led', (run) => {
     .map(({ atMs }) => atMs + 15);
   const samples = sampleTimesMs.map((ms) => {
     const leaders = run.nodes.flatMap((node) => {
-      const { role, term } = (run.stateAt(node, ms) ?? {}) as Partial<RaftState>;
+      const { role, term } = run.stateAt(node, ms) ?? {};
       return role === 'leader' ? [{ node, term }] : [];
     });
     return { ms, leaders };
@@ -139,7 +136,7 @@ const leadersQuestion = question('who-led', (run) => {
     text: `At ${seconds(ms)}, which nodes say of themselves (inspect) that they lead?`,
     fact: `At ${seconds(ms)}: ${run.nodes
       .map((node) => {
-        const { role = 'down', term = '-' } = (run.stateAt(node, ms) ?? {}) as Partial<RaftState>;
+        const { role = 'down', term = '-' } = run.stateAt(node, ms) ?? {};
         return `${node} ${role} in term ${term}`;
       })
       .join(', ')}.`,
@@ -152,13 +149,13 @@ const leadersQuestion = question('who-led', (run) => {
 });
 
 /** Asks which state survives a power failure (Figure 2, persistent and volatile state). */
-const restartStateQuestion = question('remembers', (run) => {
+const restartStateQuestion = question('remembers', (run: RunRecord<RaftContract>) => {
   const restarts = run.all('restart').flatMap((event) => {
     const node = event.node as NodeId;
     const crash = run.all('crash', node).findLast(({ number }) => number < event.number);
-    const before = crash && stateAfterEvent(run, node, crash.number - 1);
+    const before = crash && run.stateAfter(node, crash.number - 1);
     const next = run.all('deliver', node).find(({ number }) => number > event.number);
-    const after = next && stateAfterEvent(run, node, next.number - 1);
+    const after = next && run.stateAfter(node, next.number - 1);
     return before && after && next ? [{ event, node, before, after }] : [];
   });
   const restart = restarts.find(

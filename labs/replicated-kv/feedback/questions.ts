@@ -74,7 +74,7 @@ function overwritesIn(run: Run): Overwrite[] {
   return run.all('send').flatMap((event) => {
     const { wire } = event.details;
     if (wire?.method !== 'append') return [];
-    const { entries } = wire.kind === 'request' ? wire.body : wire.args;
+    const { entries } = wire.args;
     if (wire.kind === 'request') {
       for (const entry of entries) sentEntries.set(`${wire.from} ${entry.index}`, entry);
       return [];
