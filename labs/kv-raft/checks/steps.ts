@@ -9,6 +9,8 @@ import { expectConverged, runFinalChecks } from './final-checks.ts';
 import type { KvRaftContract } from './types.ts';
 import { ANSWER_WITHIN_MS, kvWorkload } from './workload.ts';
 
+const LEADER_POLL_MS = 10;
+
 /** Keys and values that a format of commands or snapshots may mangle. */
 export const EDGE_CASE_STRINGS = [
   ' two  words ',
@@ -84,6 +86,31 @@ export function warmUpClients(cluster: Cluster<KvRaftContract>): NodeId {
   workload.awaitLeader();
   for (const client of cluster.clients) workload.put(client, workload.keys[0]);
   workload.settle();
+  return workload.awaitLeader();
+}
+
+/**
+ * Stalls the followers' state machines, and calls `operate` with the leader. A follower that is
+ * elected meanwhile resumes, or no operation could end. Returns the server that leads afterwards.
+ */
+export function stallFollowersAndOperate(
+  cluster: Cluster<KvRaftContract>,
+  operate: (leader: NodeId) => void,
+): NodeId {
+  const workload = kvWorkload(cluster);
+  const leader = workload.awaitLeader();
+  const followers = without(cluster.nodes, leader);
+  for (const node of followers) cluster.invoke(node, 'stall');
+  let isOperating = true;
+  const resumeNewLeader = () => {
+    if (!isOperating) return;
+    const newLeader = workload.leader(followers);
+    if (newLeader !== undefined) cluster.invoke(newLeader, 'unstall');
+    cluster.after(LEADER_POLL_MS, resumeNewLeader);
+  };
+  resumeNewLeader();
+  operate(leader);
+  isOperating = false;
   return workload.awaitLeader();
 }
 

@@ -17,6 +17,7 @@ import {
   isSuccessReply,
   readAndFinish,
   sendLateDuplicates,
+  stallFollowersAndOperate,
   startWithLeader,
 } from '../checks/steps.ts';
 import type { KvRaftContract } from '../checks/types.ts';
@@ -42,13 +43,13 @@ function redeliverAfterNextIsApplied(cluster: Cluster<KvRaftContract>, key: stri
 function redeliverBeforeAnyIsApplied(cluster: Cluster<KvRaftContract>, key: string): void {
   const workload = kvWorkload(cluster);
   const { c1 } = cluster.ids;
-  const leader = workload.awaitLeader();
-  const followers = without(cluster.nodes, leader);
   const arrivalMs = cluster.nowMs + DUPLICATE_DELAY_MS;
-  for (const node of followers) cluster.invoke(node, 'stall');
-  sendLateDuplicates(cluster, { client: c1, leader, arrivalMs }, () =>
-    workload.appendAndWait(c1, key),
+  const leader = stallFollowersAndOperate(cluster, (firstLeader) =>
+    sendLateDuplicates(cluster, { client: c1, leader: firstLeader, arrivalMs }, () =>
+      workload.appendAndWait(c1, key),
+    ),
   );
+  const followers = without(cluster.nodes, leader);
   cluster.crash(leader);
   cluster.note(`${leader} has answered the append of ${c1}; the others are slow to apply it`);
   workload.awaitLeader(followers);

@@ -8,7 +8,13 @@ import { SLOWEST_CLOCK_RATE } from '../checks/envelope.ts';
 import { runFinalChecks } from '../checks/final-checks.ts';
 import { actions, randomPlan } from '../checks/nemesis.ts';
 import { PART_D_RANDOM_SEEDS, RACE_SEEDS, SCRIPTED_SEEDS, SWARM_SEEDS } from '../checks/seeds.ts';
-import { reboot, resetClocks, startWithLeader, warmUpClients } from '../checks/steps.ts';
+import {
+  reboot,
+  resetClocks,
+  stallFollowersAndOperate,
+  startWithLeader,
+  warmUpClients,
+} from '../checks/steps.ts';
 import { shortFaultSwarm } from '../checks/swarm.ts';
 import type { KvRaftContract } from '../checks/types.ts';
 import { ANSWER_WITHIN_MS, kvWorkload } from '../checks/workload.ts';
@@ -193,11 +199,9 @@ export const reads: readonly Scenario<KvRaftContract>[] = [
       // Slow disks delay the commit of the new leader's no-op entry.
       for (const node of cluster.nodes) cluster.disk(node, { fsyncMs: 40 });
       for (let i = 0; i < 4; i++) {
-        const leader = workload.awaitLeader();
         // The followers apply committed entries only after one of them has become leader.
+        const leader = stallFollowersAndOperate(cluster, () => workload.appendAndWait(c1, x));
         const others = without(cluster.nodes, leader);
-        for (const node of others) cluster.invoke(node, 'stall');
-        workload.appendAndWait(c1, x);
         cluster.note(`${leader} has answered the append, which the others have not executed yet`);
         cluster.crash(leader);
         // Spread the gets, so that one reaches the new leader before it knows the commit index.
