@@ -24,12 +24,19 @@ function isLostEarly(cluster: RaftCluster, { node, index, atMs }: SnapshotRecord
   return isEarly && stateMachinesOf(cluster).restoredUpTo(node) < index;
 }
 
+/** The latest snapshot that a running node must still have; index 0 if there is none. */
+const latestKeptSnapshot = (cluster: RaftCluster) =>
+  [...stateMachinesOf(cluster).latestSnapshots.values()]
+    .filter((snapshot) => cluster.isUp(snapshot.node) && !isLostEarly(cluster, snapshot))
+    .reduce((a, b) => (b.index > a.index ? b : a), { node: '', index: 0 });
+
 /** Restarts the running node with the latest snapshot, which it must then restore. */
 export function expectSnapshotDurable(cluster: RaftCluster): void {
   const machines = stateMachinesOf(cluster);
-  const { node, index } = [...machines.latestSnapshots.values()]
-    .filter((snapshot) => cluster.isUp(snapshot.node) && !isLostEarly(cluster, snapshot))
-    .reduce((a, b) => (b.index > a.index ? b : a), { node: '', index: 0 });
+  // With long election timeouts, random faults may leave no time for a snapshot.
+  if (latestKeptSnapshot(cluster).index === 0)
+    for (const node of cluster.nodes) machines.takeSnapshot(node);
+  const { node, index } = latestKeptSnapshot(cluster);
   cluster.sometimes('a node was given a snapshot', index > 0);
   if (index === 0) return;
   cluster.run(SNAPSHOT_WITHIN_MS);

@@ -1,0 +1,41 @@
+/** Runs that a correct program must pass, and that are too rare for the seeds of the deep suites. */
+import { expect, test } from 'vitest';
+import { findScenario, type SimulatedLab } from '../../grader/lab/lab.ts';
+import type { Variant } from '../../grader/lab/mutant.ts';
+import { solutionFolder } from '../../grader/os/paths.ts';
+import { openSession } from '../../grader/runners/simulation/open.ts';
+import kvRaft from '../../labs/kv-raft/lab.ts';
+import raft from '../../labs/raft/lab.ts';
+import kvRaftVariants from '../../solutions/kv-raft/variants.ts';
+import raftVariants from '../../solutions/raft/variants.ts';
+
+async function runVariant(
+  lab: SimulatedLab,
+  variants: readonly Variant[],
+  { variant, scenario, seed }: { variant: string; scenario: string; seed: number },
+) {
+  const { edit } = variants.find(({ name }) => name === variant)!;
+  const session = await openSession(lab, solutionFolder(lab.slug), { edits: edit });
+  const run = await session.run(findScenario(lab, scenario)!, seed, { keepTrace: true });
+  session.close();
+  return run;
+}
+
+test('kv-raft: D3 passes when a follower is elected while it is stalled', async () => {
+  const run = { variant: 'on-state-in-one-file', scenario: 'D3', seed: 17 };
+  const { result, trace } = await runVariant(kvRaft, kvRaftVariants, run);
+  const firstCrash = trace.findIndex(({ kind }) => kind === 'crash');
+  const elections = trace.slice(0, firstCrash).filter(({ details }) => details.role === 'leader');
+  expect(result.verdict).toBe('passed');
+  expect(new Set(elections.map(({ node }) => node)).size).toBeGreaterThan(1);
+});
+
+test('raft: D6 passes when the faults leave no snapshot', async () => {
+  const run = { variant: 'timeouts-500-1000', scenario: 'D6', seed: 73_100_005 };
+  const { result, trace } = await runVariant(raft, raftVariants, run);
+  const recovery = trace.findIndex(({ details }) => details.words?.startsWith('from here on only'));
+  const firstSnapshot = trace.findIndex(({ details }) => details.called?.method === 'snapshot');
+  expect(result.verdict).toBe('passed');
+  expect(recovery).toBeGreaterThan(0);
+  expect(firstSnapshot).toBeGreaterThan(recovery);
+});
