@@ -25,8 +25,9 @@ export interface Contract {
  * No particular contract: names are strings and values are `unknown`. It is `any` so that a typed
  * cluster can be passed to code that works for every lab.
  */
-// biome-ignore lint/suspicious/noExplicitAny: see above
-export type AnyContract = any;
+export type AnyContract =
+  // biome-ignore lint/suspicious/noExplicitAny: see above
+  any;
 
 /** One member of a contract, or `Fallback` if the contract omits it. */
 type Member<C, Name extends keyof Contract, Fallback> = unknown extends C
