@@ -506,6 +506,12 @@ export default defineMutants([
     find: 'this.#members.leave();',
     replace: 'await this.#join();\n    this.#members.leave();',
   }),
+  mutateMember('random-targets', {
+    bug: 'Whom to ping is drawn anew in each period, so a member is sometimes not pinged before a deadline.',
+    killedBy: 'C9',
+    find: 'return this.#round.pop();',
+    replace: 'return shuffled(live)[0];',
+  }),
   mutateMember('pings-a-share', {
     bug: 'Each member pings a fifth of the others in each period, which is too many in a large group.',
     killedBy: 'C7',

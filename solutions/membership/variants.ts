@@ -82,11 +82,6 @@ const variants: readonly Variant[] = [
     ],
   },
   {
-    name: 'random-targets',
-    what: 'Whom to ping is drawn each time, not taken in turn.',
-    edit: [editMember('return this.#round.pop();', 'return shuffled(live)[0];')],
-  },
-  {
     name: 'quick-suspicion',
     what: 'A suspicion times out after 4 s.',
     edit: [editMember('const SUSPECT_MS = 5000;', 'const SUSPECT_MS = 4000;')],

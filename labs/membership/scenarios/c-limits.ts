@@ -27,7 +27,7 @@ export const limitScenarios: readonly Scenario<MembershipContract>[] = [
     points: 2,
     nodes: LEAVING_GROUP_SIZE,
     sizes: [...Array.from({ length: 6 }, () => LEAVING_GROUP_SIZE), 32],
-    seeds: { test: 7, grade: 35 },
+    seeds: { test: 14, grade: 35 },
     hint: 'which running members had confirmed the news when leave resolved?',
     run(cluster) {
       const group = groupOf(cluster);
