@@ -9,6 +9,7 @@ import { expectConverged, runFinalChecks } from './final-checks.ts';
 import type { KvRaftContract } from './types.ts';
 import { ANSWER_WITHIN_MS, kvWorkload } from './workload.ts';
 
+/** How soon a stalled follower resumes once it is elected. */
 const LEADER_POLL_MS = 10;
 
 /** Keys and values that a format of commands or snapshots may mangle. */
