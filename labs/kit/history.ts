@@ -1,5 +1,5 @@
 /** Records the invocations and completions of a run as a history for the consistency checkers. */
-import type { Cluster, Operation } from 'faultlab';
+import type { Operation } from 'faultlab';
 
 /** The start of an operation. A lab may add fields of its own. */
 export interface Invocation {
@@ -8,13 +8,18 @@ export interface Invocation {
   readonly callAt: number;
 }
 
+/** A simulated cluster, the context of a scenario on servers, or a logical clock. */
+interface Clock {
+  readonly nowMs: number;
+}
+
 export class HistoryRecorder<Call extends Invocation, Output> {
-  readonly #cluster: Cluster;
+  readonly #clock: Clock;
   readonly #pending = new Set<Call>();
   readonly #completed: Operation<Call['input'], Output>[] = [];
 
-  constructor(cluster: Cluster) {
-    this.#cluster = cluster;
+  constructor(clock: Clock) {
+    this.#clock = clock;
   }
 
   /** The operations that have not ended, oldest first. */
@@ -32,18 +37,23 @@ export class HistoryRecorder<Call extends Invocation, Output> {
     return [...this.#completed, ...[...this.#pending].map(toIndeterminate)];
   }
 
+  /** Like `operations`, in order of invocation. */
+  get operationsByInvocation(): Operation<Call['input'], Output>[] {
+    return this.operations.sort((a, b) => a.callAt - b.callAt);
+  }
+
   invoke(call: Call): void {
     this.#pending.add(call);
   }
 
   /** Records that the operation returns now. It took effect (`ok`) or did not (`fail`). */
-  complete(call: Call, output: Output, outcome: 'ok' | 'fail' = 'ok'): void {
+  complete(call: Call, output: Output | undefined, outcome: 'ok' | 'fail' = 'ok'): void {
     this.#pending.delete(call);
-    this.#completed.push({ ...call, output, outcome, returnAt: this.#cluster.nowMs });
+    this.#completed.push({ ...call, output, outcome, returnAt: this.#clock.nowMs });
   }
 
   /** Records that the client has stopped waiting, and that the operation may still take effect. */
-  completeIndeterminate(call: Call, output: Output): void {
+  completeIndeterminate(call: Call, output?: Output): void {
     this.#pending.delete(call);
     this.#completed.push({ ...toIndeterminate(call), output });
   }

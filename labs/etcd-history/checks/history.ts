@@ -1,13 +1,18 @@
 /** The history of a run, and the checker's verdict on it. */
 import { kv, type Operation as Recorded, verifyHistory } from 'faultlab';
+import { HistoryRecorder, type Invocation } from '../../kit/history.ts';
 import type { Operation, Result } from '../contract.ts';
 
 type Output = Omit<Extract<Result, { outcome: 'ok' }>, 'outcome'>;
 
 export class History {
-  readonly operations: Recorded<Operation, Output>[] = [];
   /** A logical clock: only the order of invocations and completions matters. */
-  #now = 0;
+  readonly #clock = { nowMs: 0 };
+  readonly #recorder = new HistoryRecorder<Invocation & { input: Operation }, Output>(this.#clock);
+
+  get operations(): Recorded<Operation, Output>[] {
+    return this.#recorder.operationsByInvocation;
+  }
 
   /**
    * Records an operation under a unique client id. It is indeterminate while it is pending,
@@ -18,13 +23,14 @@ export class History {
     input: Operation,
     perform: () => Promise<Result>,
   ): Promise<Result> {
-    const index = this.operations.length;
-    const call = { client: `${clientPrefix}#${index + 1}`, input, callAt: ++this.#now };
-    this.operations.push({ ...call, outcome: 'unknown', returnAt: Number.POSITIVE_INFINITY });
+    const client = `${clientPrefix}#${this.operations.length + 1}`;
+    const call = { client, input, callAt: ++this.#clock.nowMs };
+    this.#recorder.invoke(call);
     const result = await perform();
     const { outcome, ...output } = result;
-    if (outcome !== 'unknown')
-      this.operations[index] = { ...call, outcome, output, returnAt: ++this.#now };
+    if (outcome === 'unknown') return result;
+    this.#clock.nowMs++;
+    this.#recorder.complete(call, output, outcome);
     return result;
   }
 

@@ -7,6 +7,7 @@ import {
   sleep,
   verifyHistory,
 } from 'faultlab';
+import { HistoryRecorder, type Invocation } from '../../kit/history.ts';
 import { COMMIT_GATE_SCHEMA, expectAccurateWhileInDoubt } from '../checks/commit-in-doubt.ts';
 import {
   expectAccurateOutcome,
@@ -44,7 +45,7 @@ async function recordHistory(
   load: WorkloadOptions,
   perform: TransactionRunner,
 ): Promise<RecordedTransaction[]> {
-  const history: RecordedTransaction[] = [];
+  const history = new HistoryRecorder<Invocation & { input: Transaction }, Transaction>(ctx);
   let next = 1;
   const client = async (name: string, number: number) => {
     let clientName = name;
@@ -56,13 +57,12 @@ async function recordHistory(
         ['r', to, null],
         ['append', to, next++],
       ];
-      const callAt = ctx.nowMs;
+      const call = { client: clientName, input, callAt: ctx.nowMs };
+      history.invoke(call);
       const result = await perform(input);
-      const isOk = Array.isArray(result);
       const outcome = outcomeOf(result);
-      const returnAt = outcome === 'unknown' ? Number.POSITIVE_INFINITY : ctx.nowMs;
-      const output = isOk ? { output: result as Transaction } : {};
-      history.push({ client: clientName, input, outcome, callAt, returnAt, ...output });
+      if (outcome === 'unknown') history.completeIndeterminate(call);
+      else history.complete(call, typeof result === 'string' ? undefined : result, outcome);
       await sleep(2);
       // After an indeterminate operation, which may still take effect, the client continues under a
       // new name.
@@ -76,9 +76,8 @@ async function recordHistory(
     'SELECT * FROM lists',
   );
   const last: Transaction = rows.map(({ key, items }) => ['r', key, items] as const);
-  const [callAt, returnAt] = [ctx.nowMs, ctx.nowMs + 1];
-  history.push({ client: 'end', input: last, output: last, outcome: 'ok', callAt, returnAt });
-  return history.sort((a, b) => a.callAt - b.callAt);
+  history.complete({ client: 'end', input: last, callAt: ctx.nowMs }, last);
+  return history.operationsByInvocation;
 }
 
 /**

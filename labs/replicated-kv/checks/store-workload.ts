@@ -3,8 +3,9 @@
  * has crashed, and records the history. Scenarios use placeholders such as `k1`, which `keyOf` maps
  * to the keys of a run.
  */
-import { type Cluster, kv, type NodeId, type Operation, randomName } from 'faultlab';
+import { type Cluster, kv, type NodeId, randomName } from 'faultlab';
 import { formatSeconds } from '../../kit/format.ts';
+import { HistoryRecorder, type Invocation } from '../../kit/history.ts';
 import type { StoreGet, StorePut } from '../contract.ts';
 import { formatPair, keyOf, numberedKeys, toModelValue } from './keys.ts';
 
@@ -21,10 +22,11 @@ type Input =
   | { readonly kind: 'get'; readonly key: string }
   | { readonly kind: 'put'; readonly key: string; readonly value: string };
 
-interface PendingCall {
-  readonly client: string;
+interface Call extends Invocation {
   readonly input: Input;
-  readonly callAt: number;
+}
+
+interface PendingCall extends Call {
   readonly onReply: (reply: StorePut | StoreGet | undefined) => void;
 }
 
@@ -34,13 +36,11 @@ interface AcknowledgedPut {
   readonly returnAt: number;
 }
 
-type CompletedOperation = Operation<Input, { readonly value?: string }>;
-
 export class StoreWorkload {
   readonly #cluster: Cluster;
   /** The pending calls of each store. A crash ends them without a result. */
   readonly #pendingCalls = new Map<NodeId, Set<PendingCall>>();
-  readonly #history: CompletedOperation[] = [];
+  readonly #history: HistoryRecorder<Call, { readonly value?: string }>;
   /** The acknowledged puts by store, key and value. */
   readonly #acknowledgedPuts = new Map<string, AcknowledgedPut>();
   /** The acknowledged put that was invoked last, by store and key. */
@@ -62,6 +62,7 @@ export class StoreWorkload {
 
   constructor(cluster: Cluster) {
     this.#cluster = cluster;
+    this.#history = new HistoryRecorder(cluster);
     for (const node of cluster.nodes) this.#pendingCalls.set(node, new Set());
     cluster.onBoot((node) => this.#abandonPendingCalls(node));
   }
@@ -141,18 +142,12 @@ export class StoreWorkload {
       else this.failedPutCount++;
     }
     const value = reply.ok && 'value' in reply ? { value: toModelValue(reply.value) } : {};
-    const { client, callAt, input } = pending;
+    const { callAt, input } = pending;
     if (input.kind === 'put' && reply.ok)
       this.#recordAcknowledged(store, input.key, input.value, callAt);
     if (reply.ok && 'value' in reply) this.#expectDurable(store, input.key, callAt, reply.value);
-    this.#history.push({
-      client,
-      callAt,
-      input: toModelInput(store, input),
-      output: value,
-      outcome: reply.ok ? 'ok' : 'unknown',
-      returnAt: reply.ok ? this.#cluster.nowMs : Number.POSITIVE_INFINITY,
-    });
+    if (reply.ok) this.#history.complete(toModelCall(store, pending), value);
+    else this.#history.completeIndeterminate(toModelCall(store, pending), value);
   }
 
   #recordAcknowledged(store: NodeId, key: string, value: string, callAt: number): void {
@@ -224,11 +219,9 @@ export class StoreWorkload {
   #abandonPendingCalls(store: NodeId): void {
     const pending = [...(this.#pendingCalls.get(store) ?? [])];
     this.#pendingCalls.set(store, new Set());
-    for (const { client, callAt, input, onReply } of pending) {
-      const storeInput = toModelInput(store, input);
-      const returnAt = Number.POSITIVE_INFINITY;
-      this.#history.push({ client, callAt, input: storeInput, outcome: 'unknown', returnAt });
-      this.#cluster.after(0, () => onReply(undefined));
+    for (const call of pending) {
+      this.#history.completeIndeterminate(toModelCall(store, call));
+      this.#cluster.after(0, () => call.onReply(undefined));
     }
   }
 
@@ -339,7 +332,7 @@ export class StoreWorkload {
 
   /** Checks that no acknowledged or observed value is lost, and that no value is invented. */
   expectLinearizable(): void {
-    this.#cluster.expectLinearizable(kv, this.#history);
+    this.#cluster.expectLinearizable(kv, this.#history.completed);
   }
 
   /** Checks that a put succeeds, since a store that acknowledges nothing is trivially durable. */
@@ -359,11 +352,11 @@ export class StoreWorkload {
 }
 
 /** All stores share one history, so each key is prefixed with its store. */
-function toModelInput(store: NodeId, input: Input): Input {
+function toModelCall(store: NodeId, { client, input, callAt }: Call): Call {
   const key = `${store} ${input.key}`;
-  return input.kind === 'get'
-    ? { ...input, key }
-    : { ...input, key, value: toModelValue(input.value) };
+  const modelInput =
+    input.kind === 'get' ? { ...input, key } : { ...input, key, value: toModelValue(input.value) };
+  return { client, input: modelInput, callAt };
 }
 
 function isValidReply(input: Input, isResolved: boolean, reply: StorePut | StoreGet): boolean {

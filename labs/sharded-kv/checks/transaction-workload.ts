@@ -5,9 +5,10 @@
  * transaction of one step.
  */
 
-import { type Cluster, type NodeId, type TransactionHistory, verifyHistory } from 'faultlab';
+import { type Cluster, type NodeId, verifyHistory } from 'faultlab';
 import { runClosedLoop } from '../../kit/clients.ts';
 import { formatSeconds } from '../../kit/format.ts';
+import { HistoryRecorder, type Invocation } from '../../kit/history.ts';
 import { type Committed, MAX_OFFSET_MS, type Step, type Timestamp } from '../contract.ts';
 import { formatSteps } from '../feedback/format.ts';
 import { describeSuspects, findingSubject } from '../feedback/suspects.ts';
@@ -22,6 +23,8 @@ const VISIBLE_WITHIN_MS = 2 * MAX_OFFSET_MS;
 type MicroOp =
   | readonly ['r', string, readonly number[] | null]
   | readonly ['append', string, number];
+
+type MicroOps = readonly MicroOp[];
 
 interface PendingTransaction extends LoggedCall {
   readonly steps: readonly Step[];
@@ -51,13 +54,19 @@ const inputOf = (step: Step): MicroOp =>
     ? ['r', step.key, null]
     : ['append', step.key, Number.parseInt(step.value, 10)];
 
+const outputOf = (input: MicroOps, values: CompletedTransaction['values']): MicroOps =>
+  input.map((microOp, i) =>
+    microOp[0] === 'r' ? ['r', microOp[1], parseList(values[i] as string)] : microOp,
+  );
+
 export class TransactionWorkload {
   /** Untyped, because methods are called by name and their results are validated at run time. */
   readonly #cluster: Cluster;
   readonly completed: CompletedTransaction[] = [];
   readonly #pending = new Map<NodeId, PendingTransaction>();
-  /** Transactions that were rejected. Each may have taken effect, at any time. */
-  readonly #rejected: PendingTransaction[] = [];
+  /** Its completed operations are those of `completed`, at the same indexes. */
+  readonly #history: HistoryRecorder<Invocation & { input: MicroOps }, MicroOps>;
+  #rejectedCount = 0;
   readonly #appendedKeys = new Set<string>();
   readonly #rejectableClients = new Set<NodeId>();
   #lastValue: number;
@@ -66,11 +75,12 @@ export class TransactionWorkload {
 
   constructor(cluster: Cluster<ShardedKvContract>) {
     this.#cluster = cluster;
+    this.#history = new HistoryRecorder(cluster);
     this.#lastValue = firstValue(cluster);
   }
 
   get hasOperations(): boolean {
-    return this.completed.length + this.#pending.size + this.#rejected.length > 0;
+    return this.completed.length + this.#history.pending.size > 0;
   }
 
   /** Whether a key holds a list of this workload's numbers. */
@@ -118,12 +128,20 @@ export class TransactionWorkload {
     const pending: PendingTransaction = { ...newCall(this.#cluster, client), steps };
     if (this.isBusy(client)) throw new Error(`${client} has an operation under way already`);
     this.#pending.set(client, pending);
+    const call = { client, input: steps.map(inputOf), callAt: pending.callAt };
+    this.#history.invoke(call);
     this.#cluster.request(client, method, args, (outcome) => {
       this.#pending.delete(client);
       const isTransaction = method === 'transact';
       if (onComplete) this.#cluster.after(0, onComplete);
       const mayReject = this.#rejectableClients.delete(client) || this.mayRefuse;
-      if (!outcome.ok && isTransaction && mayReject) return void this.#rejected.push(pending);
+      if (!outcome.ok && isTransaction && mayReject) {
+        // A rejected transaction may take effect at any time. Its client continues, so it stays
+        // pending in a session of its own.
+        this.#history.discard(call);
+        this.#history.invoke({ ...call, client: `${client}/${this.#rejectedCount++}` });
+        return;
+      }
       const values = outcome.ok ? valuesOf(outcome.value) : undefined;
       const isValid =
         values?.length === steps.length &&
@@ -143,12 +161,9 @@ export class TransactionWorkload {
         expectLogged(this.#cluster, pending, formatSteps(steps));
       const returnAt = this.#cluster.nowMs;
       const at = outcome.ok && isTransaction ? (outcome.value as Committed).at : undefined;
-      this.completed.push({
-        ...pending,
-        values: values as CompletedTransaction['values'],
-        returnAt,
-        at,
-      });
+      const results = values as CompletedTransaction['values'];
+      this.completed.push({ ...pending, values: results, returnAt, at });
+      this.#history.complete(call, outputOf(call.input, results));
     });
   }
 
@@ -251,23 +266,7 @@ export class TransactionWorkload {
   }
 
   expectSerializable(hint?: string): void {
-    // A client continues after a rejection, so exclude the rejected transaction from its session
-    // order.
-    const rejected = this.#rejected.map((call, i) => ({ ...call, client: `${call.client}/${i}` }));
-    const pending = [...this.#pending.values(), ...rejected].map(({ client, steps, callAt }) => {
-      const input = steps.map(inputOf);
-      const returnAt = Number.POSITIVE_INFINITY;
-      return { client, input, callAt, returnAt, outcome: 'unknown' as const };
-    });
-    const completedOps = this.completed.map(({ client, steps, values, callAt, returnAt }) => {
-      const input = steps.map(inputOf);
-      const output = input.map((microOp, i): MicroOp => {
-        return microOp[0] === 'r' ? ['r', microOp[1], parseList(values[i] as string)] : microOp;
-      });
-      return { client, input, output, callAt, returnAt, outcome: 'ok' as const };
-    });
-    const history: TransactionHistory = [...completedOps, ...pending];
-    const { verdict, summary, lines, evidence } = verifyHistory(history, {
+    const { verdict, summary, lines, evidence } = verifyHistory(this.#history.operations, {
       model: 'list-append',
       consistency: 'strong-session-serializable',
       width: 78,

@@ -35,13 +35,14 @@ const experiment: ServerScenario<'zookeeper'> = {
   hint: 'which server can miss a write that has succeeded, and what does it answer afterwards?',
   async run(ctx) {
     await setUp(ctx);
-    const history = recordHistory(ctx);
+    const recorder = recordHistory(ctx);
     const { links } = ctx.cluster;
     const network = ctx.createHandle('network', {
       isolate: (name: string) => links.isolate(ctx.node(name).name),
       heal: () => links.heal(),
     });
     await ctx.call('experiment', [network]);
+    const history = recorder.operationsByInvocation;
     // A history without a success is linearizable, though the checker calls it undecided.
     const verdict = history.some(({ outcome }) => outcome === 'ok')
       ? verifyHistory(history, { model: casRegister('0') }).verdict
