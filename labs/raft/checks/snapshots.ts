@@ -30,12 +30,15 @@ const latestKeptSnapshot = (cluster: RaftCluster) =>
     .filter((snapshot) => cluster.isUp(snapshot.node) && !isLostEarly(cluster, snapshot))
     .reduce((a, b) => (b.index > a.index ? b : a), { node: '', index: 0 });
 
+/** With long election timeouts, random faults may leave no time for a snapshot: takes one then. */
+export function ensureSnapshot(cluster: RaftCluster): void {
+  if (latestKeptSnapshot(cluster).index > 0) return;
+  for (const node of cluster.nodes) stateMachinesOf(cluster).takeSnapshot(node);
+}
+
 /** Restarts the running node with the latest snapshot, which it must then restore. */
 export function expectSnapshotDurable(cluster: RaftCluster): void {
   const machines = stateMachinesOf(cluster);
-  // With long election timeouts, random faults may leave no time for a snapshot.
-  if (latestKeptSnapshot(cluster).index === 0)
-    for (const node of cluster.nodes) machines.takeSnapshot(node);
   const { node, index } = latestKeptSnapshot(cluster);
   cluster.sometimes('a node was given a snapshot', index > 0);
   if (index === 0) return;

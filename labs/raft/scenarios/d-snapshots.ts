@@ -26,6 +26,7 @@ import { actions, drawPlan } from '../checks/plans/steady-load.ts';
 import { receivedStateOf } from '../checks/received-state.ts';
 import { RANDOM_PLAN_SEEDS, SCRIPTED_SEEDS, SWARM_SEEDS } from '../checks/seeds.ts';
 import {
+  ensureSnapshot,
   expectSecondSnapshotDurable,
   expectSnapshotDurable,
   SNAPSHOT_WITHIN_MS,
@@ -413,6 +414,7 @@ export const snapshots: readonly Scenario<RaftContract>[] = [
         const boundary = cluster.rng.pick(['fsync', 'write'] as const);
         cluster.crashAt(node, boundary, cluster.rng.int(1, 12));
       });
+      ensureSnapshot(cluster);
       expectSnapshotDurable(cluster);
     },
   },
@@ -433,6 +435,7 @@ export const snapshots: readonly Scenario<RaftContract>[] = [
     run(cluster) {
       const workload = workloadOf(cluster);
       workload.recover();
+      ensureSnapshot(cluster);
       expectSnapshotDurable(cluster);
     },
   },
