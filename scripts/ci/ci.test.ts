@@ -15,7 +15,12 @@ import { isServerLab, isSpecification } from '../../grader/lab/lab.ts';
 import { labFolder, ROOT } from '../../grader/os/paths.ts';
 import { legend } from '../../labs/paxos/feedback/legend.ts';
 import { executeJob } from './execute.ts';
-import { bundleLabDefinition, hashOfPath, systemsUsedBy } from './fingerprint.ts';
+import {
+  bundleLabDefinition,
+  hashOfPath,
+  importedVariantPathsOf,
+  systemsUsedBy,
+} from './fingerprint.ts';
 import type { Job, JobResult } from './job.ts';
 import { LONG_TAG } from './long-tests.ts';
 import { readPassCache, recordPass } from './pass-cache.ts';
@@ -324,6 +329,14 @@ describe('the summary', () => {
       exitCode: 0,
     });
   });
+});
+
+test('the inputs of a lab include the variants that it imports from another lab', () => {
+  expect(importedVariantPathsOf('sharded-kv')).toEqual([
+    'solutions/raft/variants.ts',
+    'solutions/raft/alternatives',
+  ]);
+  expect(importedVariantPathsOf('raft')).toEqual([]);
 });
 
 test('the inputs of a system include the systems that it imports', () => {

@@ -115,6 +115,16 @@ function programPathsOf(slug: string): string[] {
   return [`labs/${slug}/contract.ts`, skeleton, ...solution];
 }
 
+/** The variants of other labs that a lab runs as variants of its own, with their alternatives. */
+export function importedVariantPathsOf(slug: string): string[] {
+  const file = join(ROOT, 'solutions', slug, 'variants.ts');
+  const source = existsSync(file) ? readFileSync(file, 'utf8') : '';
+  return [...source.matchAll(/from '\.\.\/([\w-]+)\/variants\.ts'/g)].flatMap(([, other]) => [
+    `solutions/${other}/variants.ts`,
+    `solutions/${other}/alternatives`,
+  ]);
+}
+
 /** Reads each input once. Make a new one to see later edits. */
 export class Fingerprinter {
   readonly #hashByPath = new Map<string, string>();
@@ -155,6 +165,7 @@ export class Fingerprinter {
     const paths = [
       ...folders,
       ...(lab.uses ?? []).flatMap(programPathsOf),
+      ...importedVariantPathsOf(slug),
       ...graderPathsOf(lab, definition),
     ];
     const parts = [definition, ...paths.map((path) => this.#hashPath(path))];

@@ -1,10 +1,10 @@
 /** Known bugs of KV servers on Raft, each planted in the reference solution. */
 import { defineMutants, mutantsIn } from 'faultlab';
-import raftVariants from '../raft/variants.ts';
+import { variantsAsDependency as raftVariants } from '../raft/variants.ts';
 import variants from './variants.ts';
 
 const SELECT_INDEPENDENT = variants.find(({ name }) => name === 'independent')?.edit ?? [];
-const OMIT_NO_OP = raftVariants.find(({ name }) => name === 'no-no-op')?.edit ?? [];
+const OMIT_NO_OP = raftVariants.find(({ name }) => name === 'on-no-no-op')?.edit ?? [];
 
 const server = mutantsIn('server.ts');
 const client = mutantsIn('client.ts');
@@ -646,7 +646,7 @@ export default defineMutants([
     name: 'read-index-without-a-no-op',
     bug: 'Gets use readIndex, but a new leader appends no no-op, so they wait until somebody writes.',
     killedBy: 'A1',
-    edit: OMIT_NO_OP.map((change) => ({ ...change, file: `../raft/${change.file}` })),
+    edit: OMIT_NO_OP,
   },
   server('reads-anywhere', {
     bug: 'Every server answers a get with what it has applied.',

@@ -3,7 +3,7 @@
  * reference solution, and the reference on other correct Rafts. No scenario may fail them.
  */
 import type { Variant } from 'faultlab';
-import raftVariants from '../raft/variants.ts';
+import { variantsAsDependency as raftVariants } from '../raft/variants.ts';
 
 function defineVariant(
   name: string,
@@ -24,13 +24,12 @@ const BEFORE_PART_D = { D1: 'part D asks for gets that write nothing' };
 
 /** The variants of the Raft lab, applied to the Raft that this store is built on. */
 const onOtherRafts = raftVariants.map(({ name, what, edit }): Variant => {
-  const raftEdit = edit.map((change) => ({ ...change, file: `../raft/${change.file}` }));
-  if (name !== 'no-no-op') return defineVariant(`on-${name}`, what, raftEdit);
+  if (name !== 'on-no-no-op') return defineVariant(name, what, edit);
   // ReadIndex on this Raft is a bug: after an election, a get waits until somebody writes.
   return defineVariant(
-    `on-${name}`,
+    name,
     'A new leader appends no no-op, and a get is an entry like any other.',
-    [...raftEdit, READ_BY_THE_LOG],
+    [...edit, READ_BY_THE_LOG],
     BEFORE_PART_D,
   );
 });

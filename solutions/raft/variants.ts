@@ -137,7 +137,7 @@ const NO_PRE_VOTE = {
   E11: 'pre-vote is what part E asks for',
 };
 
-export default [
+const variants: Variant[] = [
   defineVariant(
     'no-pre-vote',
     'campaigns at once, as Figure 2 does',
@@ -605,4 +605,15 @@ export default [
       },
     ],
   },
-] satisfies Variant[];
+];
+
+export default variants;
+
+/** The variants for a lab that `uses` this one, whose edits name files from its own folder. */
+export const variantsAsDependency = variants.map(
+  ({ name, what, edit }): Variant => ({
+    name: `on-${name}`,
+    what,
+    edit: edit.map((change) => ({ ...change, file: `../raft/${change.file}` })),
+  }),
+);

@@ -3,7 +3,7 @@
  * reference solution, and the reference on other correct Rafts. No scenario may fail them.
  */
 import type { Variant } from 'faultlab';
-import raftVariants from '../raft/variants.ts';
+import { variantsAsDependency as raftVariants } from '../raft/variants.ts';
 
 function defineVariant(
   name: string,
@@ -29,12 +29,7 @@ export const READS_AT_ITS_OWN_TIME = client(
 );
 
 /** All Raft variants except the one without no-op entries, whose ReadIndex waits for a write. */
-const onOtherRafts = raftVariants
-  .filter(({ name }) => name !== 'no-no-op')
-  .map(({ name, what, edit }): Variant => {
-    const files = edit.map((change) => ({ ...change, file: `../raft/${change.file}` }));
-    return defineVariant(`on-${name}`, what, files);
-  });
+const onOtherRafts = raftVariants.filter(({ name }) => name !== 'on-no-no-op');
 
 export const INDEPENDENT = ['client.ts', 'controller.ts', 'server.ts'].map((file) => ({
   file,
