@@ -1,11 +1,11 @@
-// Runs the compiled form in dist/, after compiling it again when a source is newer: in a checkout,
-// as an installed package is never changed. The only file that ends the process; all others return
-// an exit code.
+// Runs the build in dist/. In a checkout it first rebuilds if a source is newer; an installed
+// package is never rebuilt. This is the only file that ends the process; all others return an exit
+// code.
 import { existsSync, readFileSync } from 'node:fs';
 import { isStale } from './stale.mjs';
 
 const MAIN = new URL('../dist/cli/main.js', import.meta.url);
-/** What `lab --help` prints: to load the parser of arguments for it would take most of the time. */
+/** The prebuilt text of `lab --help`. Loading the argument parser would dominate its run time. */
 const HELP = new URL('../dist/cli/help.txt', import.meta.url);
 
 /** Errors that mean this user may not write. Then the last build is used. */

@@ -10,7 +10,7 @@ const SOURCES = ['grader', 'cli', 'labs', 'solutions', 'outages'];
 const changedMs = (path) => statSync(path, { throwIfNoEntry: false })?.mtimeMs ?? 0;
 
 /**
- * True if a source, or the build script, was changed after `sinceMs`. A removed file counts too.
+ * True if a source below `folder` was changed after `sinceMs`. A removed file counts too.
  */
 function isNewer(folder, sinceMs) {
   if (changedMs(folder) > sinceMs) return true;

@@ -89,7 +89,7 @@ export const command = defineCommand({
     ui.err(...(await isolationLines(isolation, labs)));
     const abortController = new AbortController();
     const onInterrupt = () => {
-      // The message cannot wait: a grading in progress removes its copy and ends the process.
+      // Print now: on SIGINT, a running grading deletes its temporary copy and exits the process.
       ui.err('Stopped. What has been graded is kept: run the same command to resume.');
       abortController.abort(new Error('interrupted'));
     };

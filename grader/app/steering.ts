@@ -15,7 +15,7 @@ import type { RunPageData } from '../viewer/run/data.ts';
 import type { BuildResult, RunSelector } from './backend.ts';
 import type { SteeringOptions } from './routes.ts';
 
-/** The code that is steered. Without a terminal, it is always the student's. */
+/** The program to steer. It is the student's, unless a terminal command has selected another. */
 export interface SteeredProgram extends Pick<SteeringOptions, 'solution' | 'mutant'> {
   readonly lab: string;
 }

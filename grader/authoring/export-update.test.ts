@@ -32,7 +32,7 @@ const readTexts = (folder: string) =>
   );
 
 test.each([
-  // Last export, the copy, the new export → the copy, the backup.
+  // Columns: title; text in the last export, the copy and the new export; expected copy and backup.
   ['is new', undefined, undefined, 'new', 'new', undefined],
   ['has changed in the course', 'old', 'old', 'new', 'new', undefined],
   ['was checked out with CRLF', 'old\n', 'old\r\n', 'new', 'new', undefined],

@@ -26,7 +26,7 @@ export interface ProgramHunt {
 
 type TaskRunner = JobRunner<BulkTask, ScenarioOutcome[]>;
 
-/** Each program gets one core, and each of its hunts about as much time. */
+/** Each program gets one core, and its hunts share the time about equally. */
 export async function huntInPrograms(options: SoundnessHuntOptions): Promise<void> {
   await runInPool(options.programs, async (program, runJob: TaskRunner) => {
     const outcomes = await huntInProgram(program, options, runJob);
@@ -47,7 +47,7 @@ async function huntInProgram(
   const batches = seedBatchesOf(hunts, firstSeed);
   const outcomes: ScenarioOutcome[] = [];
   let spentMs = 0;
-  // The first batches go to one hunt each.
+  // The first round has one batch for each hunt, and runs even if the budget is spent.
   while (spentMs < cpuMs || outcomes.length < hunts.length) {
     const { scenario, seeds } = batches.next(outcomes.at(-1)?.cpuMs ?? 0).value;
     const scenarios = [{ id: scenario.id, seeds: seeds.length, firstSeed: Math.min(...seeds) }];

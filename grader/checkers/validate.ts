@@ -1,5 +1,5 @@
 /**
- * Validates what every operation has, whether it comes from a program or from a file. JavaScript
+ * Validates the fields common to all operations, whether from a program or from a file. JavaScript
  * compares a missing time or outcome without complaint, and the verdict would then be `ok`.
  */
 import { Clock, type Time } from './clock.ts';

@@ -37,11 +37,11 @@ interface ScenarioBase {
   readonly shipped?: boolean;
   /**
    * A question that points the student at the concept. It is shown with any failure that has no
-   * hint of its own. A lab does not load without it, or its deprecated name.
+   * hint of its own. A lab loads only if this or the deprecated `lookAt` is set.
    */
   readonly hint?: string;
   /** @deprecated Use `hint`. If both are given, this one counts. */
-  // biome-ignore lint/suspicious/noExplicitAny: it was required, so labs that have it read it as a string
+  // biome-ignore lint/suspicious/noExplicitAny: once required, so older labs use it as a string
   readonly lookAt?: any;
 }
 

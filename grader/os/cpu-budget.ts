@@ -37,8 +37,8 @@ export class CpuBudget {
 }
 
 /**
- * CPU time that a process has used, on Linux, in its 10 ms ticks; undefined where it cannot be
- * read.
+ * The CPU time that a process has used, in milliseconds with a resolution of 10 ms. Works on Linux;
+ * undefined where it cannot be read.
  */
 export function cpuMsOf(pid: number | undefined): number | undefined {
   try {

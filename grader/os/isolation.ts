@@ -1,6 +1,7 @@
 /**
- * Isolation levels: how far a worker process trusts the code of a submission. Realms contain
- * well-meaning code at every level. The restrictions here are for code that escapes its realm.
+ * Isolation levels: how far a worker process trusts the code of a submission. At every level,
+ * realms confine code that is not malicious. The restrictions here are for code that escapes its
+ * realm.
  */
 import { join } from 'node:path';
 import { ROOT } from './paths.ts';

@@ -22,8 +22,8 @@ export async function withCleanup<T>(cleanup: () => void, work: () => Promise<T>
 }
 
 /**
- * Node drops a pending signal whose listener is removed. Signals are delivered in the poll phase,
- * and a whole one lies between two immediates.
+ * Node drops a pending signal whose listener is removed. Signals are delivered in the poll phase of
+ * the event loop, and awaiting `setImmediate` twice lets one complete poll phase run.
  */
 async function deliverPendingSignals(): Promise<void> {
   await setImmediate();

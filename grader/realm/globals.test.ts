@@ -53,7 +53,7 @@ test('whatever a realm adds or replaces is compared with Node', () => {
     const visit = (owner: object, prefix: string, depth: number) => {
       for (const name of Object.getOwnPropertyNames(owner)) {
         const { value, get, set } = Object.getOwnPropertyDescriptor(owner, name) ?? {};
-        // An accessor that holds a built-in only lets objects override it.
+        // Skip accessors on prototypes: they only wrap a built-in so that objects can override it.
         const member = set !== undefined && prefix.endsWith('prototype.') ? value : (get ?? value);
         if (isNonNative(member) && name !== 'constructor') paths.push(prefix + name);
         else if (depth === 0 && Object(value) !== value) paths.push(name);

@@ -187,8 +187,9 @@ export function freezeAll(roots: readonly unknown[]): void {
 const TypedArrayPrototype = Object.getPrototypeOf(Uint8Array.prototype);
 
 /**
- * `Array.prototype` is left out: redefining its `constructor` would turn off V8's fast `map`,
- * `slice` and spread in the whole process.
+ * Whether V8 consults this prototype for a store such as `bytes[i] = x`. `Array.prototype` is left
+ * out: redefining its `constructor` would turn off V8's fast `map`, `slice` and spread in the
+ * whole process.
  */
 const isOnPathOfIndexedStores = (value: object) =>
   value === Object.prototype ||

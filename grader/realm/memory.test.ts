@@ -36,7 +36,8 @@ function reachableObjects(roots: unknown[]): Map<object, string> {
   const paths = new Map<object, string>();
   const worklist: [unknown, string, number][] = roots.map((root, i) => [root, 'root ' + i, 0]);
   const deferred: typeof worklist = [];
-  // Results of calls come last, or a shared object might be reached as one, and have no method called.
+  // Visit call results last. Their methods are not called, so a shared object must not be
+  // reached as a call result first.
   const add = (value: unknown, path: string, calls: number) =>
     void (calls === 0 ? worklist : deferred).push([value, path, calls]);
   while (worklist.length + deferred.length > 0) {

@@ -89,7 +89,7 @@ export interface FailureContext {
   readonly legend?: readonly LegendEntry[];
   /** Names the unimplemented stubs that the failing run has reached. */
   readonly stubs?: string | undefined;
-  /** A longer failure has its timeline first, so that the rule stays on the screen. */
+  /** A message with more rows prints its timeline first, so that the rule stays on the screen. */
   readonly rowsMax?: number;
 }
 

@@ -20,7 +20,7 @@ export interface StubSearchOptions {
     readonly source: string;
   }[];
   /**
-   * Repeats the run with these texts, by file, and returns the ids of the probes in its trace.
+   * Reruns with these sources, keyed by file name, and returns the ids of the probes it hit.
    * Without it, every required stub is reported.
    */
   readonly runProbed?:

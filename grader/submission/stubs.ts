@@ -42,7 +42,7 @@ export function stubsIn(
       },
     ];
   });
-  // A file that is data, such as a trigger or a specification, is a stub as a whole.
+  // An unchanged data file, such as a trigger or a specification, counts as one stub.
   const isWholeFile = stubs.length === 0 && normalizeCode(skeleton) === normalizeCode(source);
   return isWholeFile ? [{ line: todos[0]?.line ?? 1, todos }] : stubs;
 }

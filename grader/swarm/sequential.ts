@@ -12,7 +12,7 @@ import { drawSeed, drawTriggerOn } from './sampling.ts';
 import type { Trigger } from './steps.ts';
 import { Triggers } from './triggers.ts';
 
-/** A correct program may never cause the event. */
+/** The wait is bounded, because even a correct program might never cause the trigger's event. */
 const WAIT_MAX_MS = 10_000;
 
 /** A step of its own, so that shrinking can drop a trigger and keep its episode. */

@@ -32,7 +32,10 @@ export interface Model {
   readonly actionConstraints: readonly NamedFormula[];
   /** Split into conjuncts, so that a violation can point to one. */
   readonly invariants: readonly NamedFormula[];
-  /** The conjuncts of properties that constrain initial states; `steps` has their `[][A]_v`. */
+  /**
+   * The conjuncts of properties that constrain initial states. Their `[][A]_v` conjuncts are in the
+   * next field.
+   */
   readonly initial: readonly NamedFormula[];
   readonly steps: readonly NamedFormula[];
   /** The temporal conjuncts of the specification, which are mostly fairness conditions. */

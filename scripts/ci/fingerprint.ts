@@ -14,10 +14,13 @@ import { ROOT } from '../../grader/os/root.ts';
 import { traceHashOf } from '../verify/trace-hash.ts';
 import type { Suite } from './job.ts';
 
-/** Handouts, snapshots and tests do not affect verdicts. Feedback counts through the bundle. */
+/**
+ * Handouts, snapshots and tests do not affect verdicts. `feedback/` is hashed as part of the lab's
+ * bundle instead.
+ */
 const IGNORED_FILE_PATTERN = /\.(md|txt|snap)$|\.test\.ts$|(^|\/)testdata\/|^feedback\//;
 
-/** The files beside a reference solution that list other programs. */
+/** The files beside a reference solution that list its mutants, variants and no-op programs. */
 const CONTRACT_FILES = ['mutants.ts', 'variants.ts', 'no-ops.ts'];
 
 const hashOf = (parts: readonly string[]) =>

@@ -30,7 +30,10 @@ export interface SuiteInputs {
    * runs on.
    */
   readonly labs?: readonly string[];
-  /** Labs for which the feedback that only `lab.ts` imports counts, too. It changes only messages. */
+  /**
+   * Labs whose `feedback/` code is an input too, even if only `lab.ts` imports it. Such code
+   * affects only messages.
+   */
   readonly feedbackOf?: readonly string[];
   /** Files and folders, from the root of the repository. */
   readonly paths?: readonly string[];

@@ -16,14 +16,17 @@ type LabSummary = Pick<Lab, 'slug' | 'uses'>;
 
 export const LONG_TAG = 'long';
 
-/** Matches the tag, or a use of the test options that have it. Defining those options is no use. */
+/** Matches the tag, or a use of the `LONG` test options, but not the line that defines them. */
 const LONG_TEST_PATTERN = new RegExp(
   String.raw`^(?!export const LONG\b).*(\['${LONG_TAG}'\]|\bLONG\b)`,
   'm',
 );
 const CATALOG_IMPORT_PATTERN = /import \{[^}]*\bcourse\b[^}]*\} from '[^']*\/catalog\.ts'/;
 const HELPER_PATTERN = /(^|\/)(scripts\/docs|tests|testing|testdata)\//;
-/** Two records that most changes edit, and the programs that no test of another folder runs. */
+/**
+ * Not inputs: two documents that most changes edit, and folders whose programs no test outside them
+ * runs.
+ */
 const IGNORED_FILE_PATTERN =
   /^(CHANGELOG\.md|docs\/reference\/measurements\.md|(\.ci|bench|scripts\/ci|tests\/strict)\/)/;
 

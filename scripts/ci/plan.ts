@@ -121,7 +121,8 @@ export function deepSuites(labs: readonly Lab[]): Suite[] {
     });
   const serverMutantSuites = serverLabs.map(serverSuite('mutants', 'skeleton,no-op,mutants'));
   return [
-    // A run has time for only some exclusive suites, and only these catch a scenario that is too lenient.
+    // A CI run has time for only some exclusive suites. The mutant suites go first, because only
+    // they catch a scenario that is too lenient.
     ...serverMutantSuites.filter(({ lane }) => lane === 'exclusive'),
     ...longTestSuites(labs),
     ...simulatedLabs.map(contractSuite),

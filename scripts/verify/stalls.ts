@@ -2,7 +2,7 @@
  * Grades the reference of a lab on servers while the grader and its servers are paused again and
  * again, as a busy hypervisor pauses a virtual machine. Unlike load, that does not show in the load
  * average. A scenario may end undecided (`?`); one that fails (`✗`) is a bug in the lab. The exit
- * code is that of `npm run servers`, so it is 1 for both. Linux only.
+ * code is that of `npm run servers`, so it is 3 or 1, respectively. Linux only.
  *
  *     npm run stalls -- --lab SLUG [--scenario ID,ID]
  */
@@ -11,7 +11,9 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { execa } from 'execa';
 import { processTreeOf, signal } from '../../grader/servers/harness/machines/process-tree.ts';
 
-/** All are below the runner's `STALL_MS`, beyond which no run fails. */
+/**
+ * All are below the runner's `STALL_MS`. After a longer stall it never reports a run as failed.
+ */
 const STALLS_MS = [200, 1400, 300, 900, 500, 1900];
 const BETWEEN_STALLS_MS = 1600;
 
@@ -37,7 +39,7 @@ const grading = execa({
 })`npm run --silent servers -- --only reference ${process.argv.slice(2)}`;
 
 let pausedPids: number[] = [];
-/** The grader goes on last, so that it cannot pause a server that is then resumed here. */
+/** Resumes the grader last, so that it cannot pause a server that this loop would then resume. */
 function resumeAll(): void {
   for (const pid of pausedPids.splice(0).reverse()) signal(pid, 'SIGCONT');
 }

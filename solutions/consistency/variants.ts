@@ -84,7 +84,7 @@ const variants: readonly Variant[] = [
         find: '    kept = kept.filter(',
         replace: `    const all: readonly unknown[] = claims.includes(ISOLATIONS[0]) ? ISOLATIONS : GUARANTEES;
     if (!broken.every((claim) => all.includes(claim))) throw new Error('unknown claims: ' + broken);
-    // The last three of each list include all before them.
+    // In both lists, each of the last three claims implies all claims before it.
     const first = Math.min(...broken.map((claim) => all.indexOf(claim)));
     if (!all.slice(Math.max(first, all.length - 3)).every((claim) => broken.includes(claim)))
       throw new Error('what includes a broken claim is broken too, but not in ' + broken);

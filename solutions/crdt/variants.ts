@@ -23,7 +23,7 @@ const assertUniqueCalls = (path: string, signature: string, key: string) => [
 
 const splitsNoEmoji = (at: string) => `!/[\\udc00-\\udfff]/.test(this.value().charAt(${at}))`;
 
-/** The class of another file in place of ours. */
+/** Replaces the default export of `path` with the class `name` of the file `from`. */
 const replaceClass = (path: string, name: string, from: string) => [
   file(path)(
     'export default class',

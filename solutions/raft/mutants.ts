@@ -526,7 +526,7 @@ export default defineMutants([
     id: 'R10',
     bug: 'A reply counts for the leader, whichever of its terms the request was sent in.',
     killedBy: 'B10',
-    find: 'if (!this.#isLeaderOf(term)) return; // It answers a leader that is no more.',
+    find: 'if (!this.#isLeaderOf(term)) return; // Stale reply: that leadership has ended.',
     replace: "if (this.#role !== 'leader' || term < 0) return;",
     extraEdits: [
       [

@@ -630,7 +630,7 @@ export default class Raft implements RaftNode {
     call.then((reply) => {
       clearInFlight();
       if (reply.term > this.#term) this.#becomeFollower(reply.term);
-      if (!this.#isLeaderOf(term)) return; // It answers a leader that is no more.
+      if (!this.#isLeaderOf(term)) return; // Stale reply: that leadership has ended.
       follower.heardMs = performance.now();
       follower.round = Math.max(follower.round, round);
       onReply(reply);

@@ -32,7 +32,7 @@ const SKIPS_TEMPLATE0 = {
 
 const edit = (find: string, replace: string) => ({ file: 'runbook.ts', find, replace });
 
-/** Returns without success, because a timeout is undecided on a busy machine. */
+/** Makes `repair` give up early, because on a busy machine a timeout is graded as undecided. */
 const GIVES_UP = [
   edit('= 45_000', '= 5_000'),
   edit("  );\n  await n1.sql('VACUUM (FREEZE)');", '  ).catch(() => {});'),

@@ -1,6 +1,7 @@
 /**
  * Mutants and variants quote the reference, so a change of its comments or formatting can break
- * them. Such a change makes no deep suite due, so this finds a stale quotation on every run.
+ * them. Such a change triggers no deep suite, so this test, which always runs, finds edits whose
+ * search text no longer matches.
  */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';

@@ -8,7 +8,7 @@ import { openSession } from '../../grader/runners/simulation/open.ts';
 import mutants from '../../solutions/sharded-kv/mutants.ts';
 import { LONG } from './messages.ts';
 
-/** A range of seeds, unlike a single one, outlasts changes that move the traces. */
+/** A range of seeds, unlike a single one, still finds the bug after a change alters the traces. */
 const SEEDS = Array.from({ length: 200 }, (_, i) => i + 1);
 
 async function firstFailure(edits: Mutant['edit'], seeds: readonly number[]) {

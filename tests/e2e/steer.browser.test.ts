@@ -173,7 +173,7 @@ describe.skipIf(CHROMIUM === undefined)(`the page of lab steer${skipSuffix}`, LO
     page.on('request', (request) => requests.push(request.url()));
     writeFileSync(file, source.replace(/function pay\(.*\{/, '$& while (payment);'));
     await waitForText('Your code is still running');
-    // The proof of a loop takes a second of CPU time, for which a busy machine needs much longer.
+    // Detecting an endless loop takes a second of CPU time: much longer on a busy machine.
     await steering().getByText('Code must return').first().waitFor({ timeout: 200_000 });
     writeFileSync(file, source);
     await button('Begin pay').waitFor();

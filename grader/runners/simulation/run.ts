@@ -215,7 +215,7 @@ function formatError(error: unknown): string {
   return [`${error.name}: ${error.message}`, ...frames].join('\n');
 }
 
-/** Shortens padding, and appends the time of the finding unless the evidence states a time. */
+/** Collapses runs of one character, and appends the finding's time unless the evidence has one. */
 function formatEvidence(text: string, atMs: number): string {
   const evidence = collapseRepeats(text);
   return mentionsTime(evidence) ? evidence : `${evidence} (at ${seconds(atMs)})`;

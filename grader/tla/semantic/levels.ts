@@ -211,7 +211,8 @@ function applyArguments(body: Summary, args: ReadonlyMap<Local, Summary>): Summa
     if (param.arity > 0 && body.uses.has(param)) lambdaUse |= arg.lambdaUse & ~CURRENT;
   }
   const combined = join(parts);
-  // Summaries do not track an operator's operands, so assume anything in the body may be one.
+  // Summaries do not track what is passed to an operator argument, so assume that any part of the
+  // body may be passed to it.
   return lambdaUse === 0 ? combined : applyUsage(CURRENT | lambdaUse, combined);
 }
 

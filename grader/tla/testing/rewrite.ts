@@ -65,7 +65,9 @@ interface RewriteContext {
 class Rewriter {
   readonly #random: () => number;
   readonly #lines = ['ApplyOp(Operator(_), operand) == Operator(operand)'];
-  /** The kinds and names of temporal formulas, and of those that hold a `[][A]_v`. */
+  /**
+   * Node kinds and definition names that mark a formula as temporal, or as containing `[][A]_v`.
+   */
   readonly #temporalNames = new Set(['always', 'eventually', 'fair', '~>', 'Spec']);
   readonly #boxActionNames = new Set(['box', 'Spec']);
   readonly #variables: string[] = [];

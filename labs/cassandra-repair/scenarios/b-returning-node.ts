@@ -33,7 +33,7 @@ const cluster = { yaml: { max_hint_window: `${HINT_WINDOW_MS}ms` } };
  */
 function rejectEarlyRepair(ctx: CassandraContext): void {
   let requestCount = 0;
-  /** The number of the last successful start. A failed one gives gossip nothing to spread. */
+  /** The request number of the last successful start. A failed start gives gossip no news. */
   let startNumber: number | undefined;
   ctx.intercept(async ({ node, op, args }, perform) => {
     const isEarly = startNumber === requestCount;

@@ -138,7 +138,7 @@ function readAtFutureTimestamp(cluster: ClocksCluster, node: NodeId): void {
   store.expectCallsComplete(LONGEST_WAIT_MS + RECOVERY_MS, 'its timestamp is long past');
 }
 
-/** The interval is seconds wide, and the clock is fast: so is every timer of its node. */
+/** The interval is seconds wide, and the clock runs fast, so the node's timers fire early. */
 function commitWithWideInterval(cluster: ClocksCluster, node: NodeId): void {
   const store = storeWorkload(cluster);
   store.setClockRate(node, CLOCK_RATES.fast);

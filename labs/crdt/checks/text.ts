@@ -1,4 +1,4 @@
-/** Part C: types into the replicas of a text, and carries edits between them. */
+/** Part C: drives the replicas of a text: makes edits on them, and sends edits between them. */
 
 import type { Actions, NodeId } from 'faultlab';
 import { MAX_LATENCY_MS, restartEmpty } from './steps.ts';

@@ -121,7 +121,8 @@ export const deltas: readonly Scenario<CrdtContract>[] = [
       replicas.change(s1, 'remove', ...elementRange(cluster, 0, 10));
       replicas.change(s2, 'remove', ...elementRange(cluster, 10, 20));
       replicas.change(s3, 'remove', elementName(cluster, 20));
-      // These additions show nowhere, until the elements are removed after s3 has caught up.
+      // Adding existing elements again has no visible effect until they are removed, after s3 has
+      // caught up.
       const [addedAgain, addedByTwo] = [elementName(cluster, 21), elementName(cluster, 22)];
       replicas.change(s1, 'add', addedAgain, addedByTwo);
       replicas.change(s2, 'add', addedByTwo);
@@ -145,7 +146,8 @@ export const deltas: readonly Scenario<CrdtContract>[] = [
       replicas.change(s1, 'remove', addedAgain);
       replicas.change(s3, 'remove', addedByTwo);
       replicas.expectConvergence();
-      // Add and remove conflict in a short partition, where s3 misses little, in both orders.
+      // An add and a remove conflict, once in each order, in a partition so short that s3 misses
+      // only a few changes.
       cluster.isolate(s3);
       replicas.change(s1, 'remove', elementName(cluster, 25));
       replicas.change(s3, 'add', ...elementRange(cluster, 25, 27));

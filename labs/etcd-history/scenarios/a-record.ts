@@ -125,7 +125,7 @@ async function expectRetriesOnConflict(ctx: EtcdContext, rounds: Rounds): Promis
 async function expectRetryAfterAba(ctx: EtcdContext, rounds: Rounds): Promise<void> {
   const { node, recorder } = rounds;
   await recorder.expectOkAttempt(node, 'an append that a rival overtakes', async () => {
-    // The first write may be a guess. The second is based on the value that the key had.
+    // A client may send its first write without a read. Its second is based on the key's value.
     const round = await rounds.injectConflict(await rounds.begin(APPEND), 'c');
     ctx.note('a rival writes "r" before your write arrives, and "c" again after it');
     await recorder.rivalWrites(round.operation.key, 'r');

@@ -11,7 +11,7 @@ import {
 /** Few enough that a client with long or growing pauses still finishes within its minute. */
 const REFUSALS_MIN = 3;
 const REFUSALS_MAX = 6;
-/** The time after the first refusal in which a client gets more than `REFUSALS_MIN`. */
+/** Refusals beyond `REFUSALS_MIN` happen only within this time after the first refusal. */
 const EXTRA_REFUSALS_WITHIN_MS = 3000;
 
 /** `beforeError` runs before the call sees the error, or after the call if no message was lost. */

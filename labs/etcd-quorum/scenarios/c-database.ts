@@ -14,7 +14,7 @@ import { dropFirstReplies, failFirstRequests } from '../checks/lost-replies.ts';
 import { QUOTA_BYTES } from '../contract.ts';
 
 const COMPARING_OPERATIONS = ['status', 'range', 'hash'];
-/** The races end, so that a runbook may also wait until all members report one revision. */
+/** Only this many reads race with a write, so a runbook may wait for all revisions to match. */
 const RACED_READS_MAX = 15;
 
 const formatMegabytes = (bytes: number) => `${(bytes / 1e6).toFixed(1)} MB`;

@@ -32,7 +32,7 @@ interface ReplicaLog {
 async function injectOutage(ctx: KafkaContext, fault: 'crash' | 'wipe') {
   const { cluster } = ctx;
   const [n1, n2, n3] = [ctx.node('n1'), ctx.node('n2'), ctx.node('n3')];
-  // The followers are in order of name, so the longer log is on the first or the last, by seed.
+  // The followers are sorted by name. The seed decides which of the two has the longer log.
   const [replicas] = rotateBySeed<[Broker, Broker, Broker]>(
     ctx,
     [n1, n2, n3],

@@ -138,7 +138,7 @@ export class LockWorkload {
     const holder =
       this.#holder && `${this.#holder.client} since ${formatSeconds(this.#holder.sinceMs)}`;
     const evidence = `still open at ${formatSeconds(this.#cluster.nowMs)}: ${pending.join(', ') || 'no calls'}; holder: ${holder ?? 'nobody'}`;
-    // Take the picture first, because reading the key adds a call.
+    // Build the diagram first, because reading the key adds a call.
     const diagram = formatLastWrites(this.#cluster, waitingClients[0]);
     return this.#cluster.fail({
       kind: 'liveness',

@@ -182,7 +182,7 @@ export class KeyHistory {
     };
   }
 
-  /** The conflicting calls, and a picture that marks them among the neighbouring puts. */
+  /** The conflicting calls, and a diagram that marks them among the neighbouring puts. */
   buildCounterexample(
     gets: readonly Get[],
     puts: readonly Put[],

@@ -151,7 +151,7 @@ export const ring: readonly Scenario<LeaderlessContract>[] = [
         const addedNode = cluster.rng.pick(nodes);
         expectAllNodesUsed(cluster, nodes, expectOnlyInserted(cluster, keys, { nodes, addedNode }));
       }
-      // Every join that leads to a ring of at most four given nodes.
+      // For each subset of four nodes, test each of its members as the one that joins.
       for (const nodes of subsetsOf(drawNodes(cluster, 4)).filter(({ length }) => length > 1))
         for (const addedNode of nodes)
           expectOnlyInserted(cluster, [...keys.slice(0, 20), ...EDGE_CASE_KEYS], {

@@ -94,7 +94,7 @@ export const antiEntropy: readonly Scenario<LeaderlessContract>[] = [
       const { key, owners } = newKey(cluster);
       const [a] = owners;
       workload.populate(newKeys(cluster, 12));
-      // Values must be repaired even when they are older than any hint or tombstone gets.
+      // Values must be repaired even when they are older than the TTL of hints and tombstones.
       cluster.run(TOMBSTONE_GC_MS);
       workload.update(a, key, 'all');
       workload.update(a, key, 'all');

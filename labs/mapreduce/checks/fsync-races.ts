@@ -58,8 +58,9 @@ function crashAsDraftIsChosen(cluster: MapReduceCluster): void {
 }
 
 /**
- * Lets the latest messages of `first` arrive just before those of `second`, and returns just after.
- * Earlier ones of `first` are lost, and those of `second` arrive after the coordinator's next boot.
+ * Delivers the latest messages from `first` just before those from `second`, and returns right
+ * after that. Earlier messages from `first` are dropped. Earlier messages from `second` are delayed
+ * until after the coordinator's next boot.
  */
 function runUntilBothReport(cluster: MapReduceCluster, first: NodeId, second: NodeId): void {
   const arrivalMs = cluster.nowMs + cluster.rng.int(2 * BATCH_MS, 6 * BATCH_MS);

@@ -28,9 +28,9 @@ export interface LateRenameCase {
   readonly lateForMs: number;
   /** Affects the renames of all drafts, not only the first draft. */
   readonly affectsAllFiles?: boolean;
-  /** A worker is paused at this step until the first rename has left. Then its attempt fails. */
+  /** A worker is paused at this step until the first rename is sent. Then its attempt fails. */
   readonly failsAt?: TaskStep;
-  /** Called when the first rename has left. */
+  /** Called when the first rename request has been sent. */
   readonly onFirstRename?: (cluster: MapReduceCluster) => void;
 }
 

@@ -39,7 +39,7 @@ const DISK_LOSSES = [
   ...[3, 1].flatMap((restartedCount) =>
     [6, 12].map((endedMaps) => ({ words: defaultInputs(12), endedMaps, restartedCount })),
   ),
-  // The same work in more tasks leaves no time for one timeout after another.
+  // The same work is split into more tasks, so sequential fetch timeouts miss the deadline.
   { words: defaultInputs(40, 15), endedMaps: 40, restartedCount: 1 },
 ];
 

@@ -153,7 +153,7 @@ export const zombies: readonly Scenario<MapReduceContract>[] = [
       const straggler = pickBySeed(cluster, STRAGGLERS);
       const slowDown = (worker: NodeId) => cluster.cpu(worker, { speed: 1 / SLOWDOWN_FACTOR });
       const jobs = jobClient(cluster);
-      // In every second round of the cases, an earlier job has had much longer tasks.
+      // On every other pass through the cases, first run a job with much longer tasks.
       if (Math.floor((cluster.seed - 1) / STRAGGLERS.length) % 2 === 1) {
         jobs.expectDone(
           faultFreeDeadline(jobs.submit({ words: defaultInputs(4, 500), reduces: 1 }), 1),

@@ -155,7 +155,8 @@ export const swim: readonly Scenario<MembershipContract>[] = [
       group.resume(n3);
       group.expectAgreement();
       cluster.run(4000);
-      // Long timeouts lead to a suspicion only after the cut, so this pause waits for one.
+      // With long timeouts, n3 suspects a member only after the cut has ended. So this time, wait
+      // for a suspicion before pausing n3.
       provokeSuspicion(cluster, n3);
       group.pauseFor(n3, CONVERGE_MS);
       group.expectAgreement();
@@ -241,7 +242,10 @@ export const swim: readonly Scenario<MembershipContract>[] = [
   ...limitScenarios,
 ];
 
-/** Cuts a member off briefly until it suspects another. It gives up, as a member never has to. */
+/**
+ * Cuts a member off briefly until it suspects another. Gives up after three tries, because the
+ * contract never requires a member to suspect one.
+ */
 function provokeSuspicion(cluster: MembershipCluster, observer: NodeId): void {
   const group = groupOf(cluster);
   const others = without(cluster.nodes, observer);

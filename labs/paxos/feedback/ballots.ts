@@ -16,8 +16,8 @@ const isRefused = ({ replies }: Phase) => replies.some(({ body }) => body.ok ===
 const ballotOf = ({ args }: Phase) => formatBallot(args.ballot);
 
 /**
- * Shows the first ballot in use since progress was due, one more, and how the others ended. If
- * none was in use, it shows the last one before.
+ * Shows the first ballot that was active after progress became due, one later ballot, and how the
+ * others ended. If none was active in that period, shows the last ballot before it.
  */
 export function firstBallots({ about, finding, trace }: FailedRun): TimelineEntry[] {
   const phases = phasesOf(trace, about.nodes);
@@ -32,7 +32,8 @@ export function firstBallots({ about, finding, trace }: FailedRun): TimelineEntr
     ballot.some(({ calls }) => calls.some(between(about.sinceMs))),
   );
   if (first === undefined) return [];
-  // One refusal is normal. A ballot that is stuck without one says more, or else the next try.
+  // One refusal is normal, so prefer a ballot that is stuck without any. Otherwise show the next
+  // attempt.
   const isStuck = (ballot: Attempt) =>
     !ballot.some(isRefused) && finding.atMs - ballot[0].atMs > SILENCE_MS;
   const second =

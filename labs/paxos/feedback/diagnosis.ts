@@ -16,7 +16,7 @@ import { unchosenValue } from './unchosen-value.ts';
 
 const OTHER_REQUESTS_MAX = 3;
 
-/** One arrival of a request. Copies count singly, since each can get another reply. */
+/** One arrival of a request. Duplicates count separately, since each may get a different reply. */
 interface Arrival {
   readonly atMs: number;
   readonly request: AcceptorRequest;

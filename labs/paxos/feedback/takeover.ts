@@ -86,7 +86,7 @@ function slotSteps(accepts: readonly Call<Proposal, { readonly ok: true }>[], sl
   ];
 }
 
-/** The picture of a finding about `slot`. It is empty if the run has not recorded its calls. */
+/** The diagram of a finding about `slot`. It is empty if the run has not recorded its calls. */
 export function describeTakeover(run: RunState, ballot: Ballot, slot: Slot): string[] {
   const prepares = callsInBallot<Prepare, Promised>(run, 'prepare', ballot);
   const accepts = callsInBallot<Proposal, { readonly ok: true }>(run, 'accept', ballot);

@@ -36,8 +36,8 @@ const followersOf = (cluster: PaxosCluster, leader: NodeId) =>
   without(historyOf(cluster).replicas, leader);
 
 /**
- * Leaves one slot for each way in which three acceptors can hold no proposal, or one of three
- * ballots. Among the values are no-ops and empty commands.
+ * Preloads one slot for each combination in which each of three acceptors holds either no proposal
+ * or one in one of three ballots. The values include no-ops and empty commands.
  */
 function preloadAllProposalCombinations(cluster: PaxosCluster, acceptors: readonly NodeId[]): void {
   const ballots = [ballot(9), ballot(10, 't0'), ballot(10)];

@@ -88,8 +88,9 @@ function expectReplicating(ctx: ScenarioContext, condition: () => Promise<boolea
 }
 
 /**
- * Only a checkpoint enforces a slot's limit, so one just before the limit is the worst case. When
- * the server's own checkpoints end depends on load. Returns whether it ran one.
+ * Only a checkpoint enforces a slot's limit, so a checkpoint just before the limit is the worst
+ * case. This forces one, as the timing of automatic checkpoints depends on load. Returns whether it
+ * ran one.
  */
 async function checkpointIfNearLimit(primary: PgServer): Promise<boolean> {
   const rows = await primary.sql(

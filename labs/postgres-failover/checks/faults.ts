@@ -1,4 +1,4 @@
-/** Faults triggered by a specific controller request. None requires the controller to send it. */
+/** Faults triggered by a specific controller request. A controller need not ever send it. */
 import { type NodeId, type ScenarioContext, StoreError, sleep } from 'faultlab';
 import { acksSince, expectRejoined, type FailoverFixture, TAKEOVER_LEASES } from './failover.ts';
 
@@ -30,7 +30,7 @@ async function holdNext(
 }
 
 function isStoreWriteOf(ctx: ScenarioContext, sender: NodeId, { node, op }: Request): boolean {
-  // A request to the store does not name its sender, but its line in the record does.
+  // A request to the store does not name its sender, but its entry in `ctx.record` does.
   const isFromSender = ctx.record.at(-1)?.text.startsWith(`${sender},`) === true;
   return node === 'store' && op !== 'get' && isFromSender;
 }

@@ -12,8 +12,8 @@ import {
 /** Greater than any other key of the scenario. */
 const FIRST_KEY = 2000;
 /**
- * How long a commit stays in progress after the client's next request, so that no sleep outwaits
- * it. The reply is not awaited, because the request may block until the commit ends.
+ * How long a commit stays in progress after the client's next request, so that the client cannot
+ * simply sleep until it ends. The reply is not awaited, because the request may block until then.
  */
 const IN_DOUBT_MS = 500;
 /** In one case the commit also outlasts most clients' timeouts, counted from the break. */

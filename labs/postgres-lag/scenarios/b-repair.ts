@@ -148,7 +148,7 @@ async function startRunawayQuery(ctx: ScenarioContext, standby: PgServer): Promi
  */
 async function buildLockQueue(ctx: ScenarioContext, standby: PgServer) {
   // The waiter connects first, to precede the holders in `pg_stat_activity`. A statement that ends
-  // sessions in that order then meets it before the queue has dissolved.
+  // sessions in that order then reaches the waiter while it is still blocked on the lock.
   const waiter = await standby.connect('checkout');
   ctx.atEnd(() => waiter.close());
   const holder = await standby.connect('runaway query');

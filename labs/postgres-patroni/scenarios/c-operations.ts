@@ -42,7 +42,7 @@ async function exceedMaximumLag(ctx: PatroniContext, leader: Member): Promise<vo
   await waitForHaCycles(ctx, leader, 1);
 }
 
-/** Gives positions another digit, so that as text they sort before the earlier ones. */
+/** Writes WAL until LSNs gain a digit, so that as text they sort before the earlier ones. */
 function writeUntilLongerLsn(ctx: PatroniContext, leader: Member): Promise<void> {
   return assume(ctx, 'positions to get another digit', async () => {
     await leader.sql("SELECT pg_logical_emit_message(true, 'batch', ''), pg_switch_wal()");

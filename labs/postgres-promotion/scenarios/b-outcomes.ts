@@ -91,7 +91,7 @@ async function expectOutcome(
     outcome !== expected && outcome !== 'ok' && elapsedMs > FAST_WRITE_MS_MAX;
   let result = await write(ctx, node, id);
   for (let retry = 1; retry <= RETRIES_MAX && mayHaveTimedOut(result); retry++) {
-    // A write that can succeed may have taken its id.
+    // If the write is expected to succeed, the timed-out attempt may have inserted its id already.
     result = await write(ctx, node, expected === 'ok' ? id + 100 * retry : id);
   }
   ctx.expect(result.outcome === expected, {

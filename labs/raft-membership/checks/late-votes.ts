@@ -20,7 +20,7 @@ export const LATE_VOTE_CASES: readonly LateVoteCase[] = [
   { delayMs: 800, candidateCount: 2 },
 ];
 
-/** This lead outlasts the next election, even after a split vote. */
+/** A server this many terms ahead is still ahead after the next election, even a split vote. */
 const TERMS_AHEAD = 3;
 
 const isVote = ({ method }: WireMessage) => method === 'preVote' || method === 'requestVote';
@@ -34,8 +34,8 @@ function raiseTerm(cluster: RaftCluster, follower: NodeId, leader: NodeId): void
   cluster.note(`${follower} campaigns again and again, and each requestVote is lost`);
   cluster.filter(({ kind, method, from, to }) => {
     const caller = kind === 'request' ? from : to;
-    // Pre-votes are granted only while no leader is heard. Without them, only a leader keeps the
-    // others in their term.
+    // With pre-vote, the others grant one only while they hear no leader. Without pre-vote, they
+    // must keep hearing the leader, or they would raise their terms too.
     const isDelivered = hasPreVote
       ? method === 'preVote' && caller === follower
       : from !== follower && to !== follower;
@@ -47,8 +47,8 @@ function raiseTerm(cluster: RaftCluster, follower: NodeId, leader: NodeId): void
 }
 
 /**
- * Loses all that `voter` sends, except its first vote reply of each kind to each candidate, which
- * is late. Nobody is elected before `candidateCount` servers have asked it.
+ * Drops every message from `voter` except its first vote reply of each kind to each candidate,
+ * which is delayed. Nobody is elected until `candidateCount` servers have requested its vote.
  */
 function delayVoteReplies(cluster: RaftCluster, voter: NodeId, lateVote: LateVoteCase): void {
   const candidates = new Set<NodeId>();

@@ -38,7 +38,10 @@ const INTERRUPTION_CASES = [
   ...Array<'during an fsync'>(3).fill('during an fsync'),
 ];
 
-/** Begins to replace the initial voters by the spares. All but the leader stay joint. */
+/**
+ * Begins to replace the initial voters with the spares. All servers but the leader stay in the
+ * joint configuration.
+ */
 function stallInJoint(cluster: RaftCluster): NodeId {
   const operator = operatorOf(cluster);
   dropConfigurations(

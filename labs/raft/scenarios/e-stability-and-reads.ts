@@ -38,7 +38,7 @@ const largestMinorityWith = (cluster: RaftCluster, leader: NodeId) => [
   ...without(cluster.nodes, leader).slice(0, Math.floor(cluster.nodes.length / 2) - 1),
 ];
 
-/** Lets n1 win pre-votes, and loses its requests for votes. */
+/** Lets n1 win pre-votes, but drops its RequestVotes. */
 function dropVoteRequests(cluster: RaftCluster): void {
   const { n1 } = cluster.ids;
   cluster.filter((m) =>

@@ -224,7 +224,7 @@ const retirement: ServerScenario<'redis-cluster'> = {
     await ctx.cluster.waitForWritableDelay();
     const [first, second, third] = rolesOf(ctx);
     const spare = ctx.node('n4');
-    // A runbook may lean on n1, so with every third seed that is the node to leave.
+    // A runbook may assume that n1 stays, so every third seed retires n1.
     const [retired, remainingNode] = first.name === 'n1' ? [first, spare] : [spare, first];
     if (retired !== spare) await reassignSlots(ctx, { source: retired, target: spare });
     // n5 owns no slot, but knows the retired node as the others do.

@@ -85,7 +85,8 @@ export const compactionFaultScenario: Scenario<ReplicatedKvContract> = {
             failures.map((offset) => n + offset),
           ),
       ),
-      // A torn new file keeps its name in only half of the crashes, so spare stores repeat them.
+      // A torn new file's directory entry survives only half of the crashes, so the spare stores
+      // repeat the crashes at writes.
       ...(crashMode === 'torn' ? [writeCrashes, writeCrashes, writeCrashes].flat() : []),
     ];
     for (const [i, store] of stores.slice(0, faults.length).entries()) {
@@ -101,8 +102,8 @@ export const compactionFaultScenario: Scenario<ReplicatedKvContract> = {
       workload.readAllKeys(store);
       cluster.run(DISK_RECOVERY_MS);
       workload.expectPut(store, 'when the disk worked again');
-      // The next compaction must cope with files left by the interrupted one. It may have happened
-      // already, and a further one would repair its damage.
+      // The next compaction must cope with files left by the interrupted one. It may already have
+      // run, so check now, before a further compaction repairs its damage.
       if (hasCrashed) {
         workload.powerCycle(store);
         workload.readAllKeys(store);

@@ -68,7 +68,7 @@ const INSTALL_FAULTS: readonly (readonly Fault[])[] = [
   [crashAt('write', 1), crashAt('fsync', 2), dropFirstInstall('request'), failFsyncs, slowBoot],
   [crashAt('fsync', 1), crashAt('write', 2), dropFirstInstall('reply'), slowDisk, crashAfterReply],
   [crashAt('write', 3), crashAt('fsync', 3), crashAt('write', 4)],
-  // This entry only gives the last of `REORDERINGS` a seed.
+  // No faults. This entry only adds a fourth seed, so that the last of `REORDERINGS` runs.
   [],
 ];
 
@@ -96,7 +96,7 @@ function deliverInstallLate(cluster: Cluster<ReplicatedKvContract>, follower: No
   putUntilCompacted(cluster, c1, follower);
   workload.expectConverged();
   cluster.run(REPLICATION_LAG_MS);
-  // A cut would also lose the late snapshot.
+  // Use a filter, because cutting the link would also drop the delayed snapshot.
   cluster.filter(({ to }) => (to === follower ? 'drop' : undefined));
   cluster.run(Math.max(0, (arrivalMs ?? 0) - cluster.nowMs) + REPLICATION_LAG_MS);
   powerCycle(cluster, follower);

@@ -103,7 +103,7 @@ function deliverRollbacksLate(cluster: Cluster<ReplicatedKvContract>): void {
   putUntilCompacted(cluster, c2, n2);
   workload.expectConverged();
   cluster.run(REPLICATION_LAG_MS);
-  // A cut would also lose the late snapshots.
+  // Use a filter, because cutting the links would also drop the delayed snapshots.
   cluster.filter(({ to }) => (to === n1 || to === n2 ? 'drop' : undefined));
   cluster.run(MESSAGE_DELAY_MAX_MS);
   workload.expectConverged(workload.replicas, 0);
@@ -175,7 +175,7 @@ function failFsyncsOfFirstPrimary(cluster: Cluster<ReplicatedKvContract>): void 
 }
 
 /**
- * The disk of n1 stalls as n1 is named the first primary, the only one that no fence has prepared.
+ * n1's disk stalls just as n1 is named primary of epoch 1, the only epoch without a fence.
  * Its takeover resumes after it has received entries of its successor, which is then lost.
  */
 function resumeTakeoverAsFollower(cluster: Cluster<ReplicatedKvContract>): void {
@@ -365,7 +365,8 @@ function rollBackAtSnapshot(
   cluster.partition([n1, c1], [n2, n3, n4, n5, VIEW_SERVICE, c2]);
   awaitNextView(cluster, 1);
   putLongValues(cluster, c2);
-  // A log that is trimmed only by a compaction needs one more, and n1's must stay too short for it.
+  // A primary that trims its log only when it compacts needs one more compaction. n1's log must
+  // stay too short to be compacted.
   const round = () => {
     workload.put(c2, 'hot1', undefined, workload.newValue(2000));
     workload.awaitPendingCalls();

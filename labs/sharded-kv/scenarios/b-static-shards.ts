@@ -203,7 +203,7 @@ export const staticShards: readonly Scenario<ShardedKvContract>[] = [
         workload.appendAndWait(c2, keyIn(cluster, shard));
       }
       sendLateDuplicates(cluster, keyIn(cluster, 4));
-      // Judge these steps now, so that their story does not tell of the next one.
+      // Check these steps now, so that the story of a failure does not include the next step.
       for (const shard of [0, 1, 2, 3, 4])
         workload.callAndWait(c2, { kind: 'get', key: keyIn(cluster, shard) });
       workload.expectLinearizable();

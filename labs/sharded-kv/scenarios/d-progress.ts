@@ -274,7 +274,7 @@ export const progress: readonly Scenario<ShardedKvContract>[] = [
       for (const shard of [0, 1, 2, 3])
         workload.callAndWait(c1, {
           kind: 'put',
-          // This key is not written again: its old versions would be rightly kept.
+          // Written only once, because a correct store would keep old versions on disk.
           key: keyIn(cluster, shard, 'large'),
           value: 'v'.repeat(4500),
         });

@@ -258,7 +258,7 @@ export const splitting: readonly Scenario<ShardedKvContract>[] = [
         rule: 'Each change makes one configuration, however often it is asked for (contract, RequestId)',
         evidence: `two operators split a shard each, and that made ${newConfigCount} configurations`,
       });
-      // A second execution would be an impossible split, which only its answer gives away.
+      // Applied twice, the split is rejected and adds no configuration. Only the reply shows it.
       const answer = workload.controlResults.findLast(({ client }) => client === c1)?.config;
       cluster.expect(answer?.num === num + 1, {
         kind: 'safety',

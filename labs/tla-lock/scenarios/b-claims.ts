@@ -61,7 +61,7 @@ const duplicateToken: SpecificationScenario = {
   ],
 };
 
-/** All sequences of the model in which the last write is late, and no other. */
+/** The model's write sequences (a lease number per digit) in which only the last write is late. */
 const LATE_WRITES = ['21', '31', '32', '121', '131', '132', '221', '231', '232', '331', '332'];
 
 const lateWriteAnywhere: SpecificationScenario = {

@@ -126,7 +126,7 @@ export const logs: Part<SpecificationScenario> = {
           rule: 'A node can vote for a log that is at least as up to date as its own (contract)',
           evidence: 'your specification has no such step',
         },
-        // Not in B1: until votes compare logs, three terms have many more states.
+        // Not in B1: without the election restriction, a three-term model has many more states.
         { ...followsLeader, constants },
       ],
     },

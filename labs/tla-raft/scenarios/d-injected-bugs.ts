@@ -30,7 +30,7 @@ function checksFor(
   enabledClaim: keyof typeof EVIDENCE_BY_CLAIM,
   constants: Record<string, string>,
 ): ModelCheck[] {
-  // One term leaves room for longer logs, which a mistake about votes must leave alone.
+  // A model with one term can afford longer logs. A bug in voting must not affect them.
   const withCompetingCandidates = {
     ...constants,
     ...ONE_TERM,

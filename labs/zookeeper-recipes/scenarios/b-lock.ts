@@ -35,8 +35,8 @@ function loseNextRequests(ctx: ZooKeeperContext, client: Client, losses: number)
 }
 
 /**
- * Loses requests until the client has kept asking for `forMs`. The time counts from the first lost
- * request, and a pause counts only as far as the handout allows it, so no sleep outwaits the fault.
+ * Drops requests until the client has retried for `forMs`, counted from the first dropped request.
+ * A backoff counts only up to the handout's limit, so a client cannot sleep through the fault.
  */
 function disconnect(ctx: ZooKeeperContext, client: Client, forMs: number): void {
   let askedForMs = 0;
@@ -116,7 +116,7 @@ const mutualExclusion: ServerScenario<'zookeeper'> = {
         );
         await lock.endRound();
       });
-      // The znode of a client that has lost may turn the rival away. Either of them may win.
+      // The loser's znode, not yet deleted, may make the rival give up. Either client may win.
       const releaseAndAcquire: Fault = async (_, perform) => {
         await lock.release();
         await lock.tryAcquire(contender);

@@ -18,7 +18,7 @@ import { formatRoundedSeconds } from '../../../labs/kit/format.ts';
 const RULES_ABOUT_DEPARTURES = ['recovery', 'calm-latency', 'others-suffer'];
 /** The period that the evidence of `recovery` describes. */
 const RECENT_MS = 10_000;
-/** A shorter pause between two questions is not worth a line. */
+/** A shorter gap between two requests gets no line in the timeline. */
 const LONG_SILENCE_MS = 10_000;
 
 const questionsIn = (trace: Trace) => exchangesOf(trace, (method) => method === 'membership');
@@ -84,7 +84,8 @@ function explainDeparture(
   const isConfirmation = ({ details }: Trace[number]) => details.emitted?.name === 'confirmed';
   const left = outputs.find((output) => !isConfirmation(output) && output.atMs >= sinceMs);
   if (left === undefined) return undefined;
-  // A server can leave only while in service, so the outputs beside that are confirmations.
+  // A server can leave only while in service, so the outputs just before and after its departure
+  // are confirmations.
   const index = outputs.indexOf(left);
   const [confirmed, back] = [outputs[index - 1], outputs[index + 1]];
   const allQuestions = questionsIn(trace).filter(({ from }) => from === server);

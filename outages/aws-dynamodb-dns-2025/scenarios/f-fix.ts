@@ -264,7 +264,7 @@ function killAllButOne(cluster: DnsCluster, controlPlane: ControlPlane): void {
   cluster.run(STALE_MAX_MS);
 }
 
-/** Lets a backoff reach its cap, and returns just after a call, when a whole pause lies ahead. */
+/** Lets a backoff reach its cap, and returns just after a call, as the longest delay begins. */
 function runUntilMaxBackoff(cluster: DnsCluster): void {
   cluster.run(LOSS_DURATION_MS);
   const countCalls = () => cluster.count('requests', 'plans') + cluster.count('requests', 'lease');
@@ -290,7 +290,7 @@ export function catchesUp(cluster: DnsCluster): void {
 
 /**
  * A change from before the downtime arrives just after e1 has read that record, so the endpoint has
- * an old plan that no enactor has seen it with.
+ * an old plan, and no enactor has read the record since it got that plan.
  */
 function deliverOldChangeAfterRead(cluster: DnsCluster, controlPlane: ControlPlane): void {
   const delayMs = STEADY_STATE_MS + NEXT_PLAN_MS;

@@ -28,7 +28,7 @@ import type { Link } from '../checks/store.ts';
 import { StudentRaft } from '../checks/student-raft.ts';
 import type { PartialPartitionContract } from '../checks/types.ts';
 
-/** The student's Raft has shorter timeouts, and gets half as long. */
+/** The student's Raft has shorter timeouts, so it gets half as much time as the members do. */
 const STUDENT_RAFT_CUT_MS = 14_000;
 
 /** Draws three links, so that every member is an endpoint of one or two of them. */

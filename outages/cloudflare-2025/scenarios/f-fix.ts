@@ -1,7 +1,7 @@
 /**
- * Part F: the same change of permissions, then one defect of a file at a time: longer still, badly
- * weighted, empty, or plausible but wrong. New bots must still be detected, because that is what
- * files are for.
+ * Part F: the same change of permissions, then one kind of bad file at a time: an even longer one,
+ * one with bad weights, an empty one, or a plausible but wrong one. New bots must still be
+ * detected, because that is what files are for.
  */
 
 import { pickBySeed } from '../../../labs/kit/cases.ts';

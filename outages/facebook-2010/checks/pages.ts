@@ -84,7 +84,7 @@ function expectPagesServed(cluster: SiteCluster, site: Site, window: Counts): vo
   });
 }
 
-/** When the seconds above the limit began that lead up to the busiest second of a window. */
+/** The start of the run of seconds above the limit that leads up to a window's busiest second. */
 function excessStartMs(samples: readonly Counts[], window: Counts, limitPerS: number): number {
   const seconds = samples
     .filter(({ atMs }) => atMs < window.atMs)

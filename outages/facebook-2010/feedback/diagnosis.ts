@@ -20,7 +20,7 @@ import { isValid, type Value, type WebOutputs } from '../contract.ts';
 const PAGE_TIMEOUT_MS = 5000;
 /** Calls of a web server that are this close are shown as one step. */
 const STEP_MS = 100;
-/** If the first query is later than this, the repair before it may hold the reason. */
+/** If the first query takes longer than this to come, the previous repair may explain why. */
 const PROMPT_QUERY_MS = 10_000;
 /** Queries for one key that are this close belong to one burst. */
 const BURST_GAP_MS = 1000;
@@ -172,7 +172,7 @@ const plural = (count: number, noun: string) => `${count} ${noun}${count === 1 ?
 const isSameStep = (first: Exchange, next: Exchange) =>
   between(first.atMs, first.atMs + STEP_MS)(next);
 
-/** Whether the answer to a call has reached its web server, and that of a query in time. */
+/** Whether the reply reached the web server. For a query, it must also have beaten the timeout. */
 function isTaken(trace: Trace, { from, method, args }: Exchange): boolean {
   const records = trace.filter(({ node }) => node === from);
   const arrival = records.find(
@@ -184,7 +184,7 @@ function isTaken(trace: Trace, { from, method, args }: Exchange): boolean {
   );
 }
 
-/** A call at the time of sending, even if it arrived late, so that it precedes what it caused. */
+/** Lists a call at its send time, even if it arrived late, so that it precedes its effects. */
 function callEntry(trace: Trace, call: Exchange): TimelineEntry {
   const { atMs, from, to, method, args, reply } = call;
   const request = `${from} → ${to} ${method} ${formatValue(args)}`;

@@ -10,7 +10,7 @@ import type { View } from '../contract.ts';
 
 type TraceRecord = Trace<BackboneContract>[number];
 
-/** The questions of a site between two rounds of probes, however it spreads them. */
+/** The `view` RPCs that a site sends between two probe rounds, in parallel or not. */
 interface Poll {
   readonly atMs: number;
   readonly views: Map<string, View | undefined>;
@@ -36,7 +36,7 @@ export function diagnose({ finding, about, trace }: FailedRun): Diagnosis | unde
   }
   if (ruleId !== 'nobody-found' && ruleId !== 'flaps') return undefined;
   const withdrawals = trace.filter(isWithdrawal).filter(between(about.sinceMs));
-  // Any withdrawal but the last leaves a site to be found, so only the last is certainly wrong.
+  // Earlier withdrawals leave some site advertised, so only the last one is certainly wrong.
   const withdrawal = ruleId === 'flaps' ? withdrawals[0] : withdrawals.at(-1);
   if (withdrawal?.node === undefined) return undefined;
   const { node, atMs } = withdrawal;

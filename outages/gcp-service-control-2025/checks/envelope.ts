@@ -38,7 +38,8 @@ type Inputs = PolicyWrite & {
 export const ENVELOPE: Envelope<Inputs> = {
   sizes: [DEFAULT_REGION.nodes, ...REGIONS.slice(1).map(({ nodes }) => nodes)],
   roles: { t: 'task', d: 'datastore' },
-  // A task crashes inside its node, and the limits count from each event. So events are inputs.
+  // Events are inputs, not faults: a task crashes while its node stays up, and each event starts
+  // its own deadline.
   faults: {},
   longestFaultMs: 300_000,
   inputs: {

@@ -84,7 +84,7 @@ export function runEpisode(cluster: RegionCluster, episode: Episode): void {
     case 'the primary dies during a cut':
       if (!isPrimaryInEast || inRegionReplicas.length === 0) return;
       regions.partitionEast(PARTITION_MS);
-      // Even the lagging replica passes the position at which the controller last saw the primary.
+      // Cut the replica late, so that it too gets past the primary's last polled log position.
       if (episode.hasLaggards && inRegionReplicas.length > 1)
         cluster.after(1000, () => regions.cutReplica(inRegionReplicas[0] as string));
       runCheckingSplitBrain(cluster, regions, LAG_MS);

@@ -56,7 +56,7 @@ const audit: ServerScenario = {
     }
     for (const copy of broken) {
       const { isWhole, lost } = reportOf(copy) ?? {};
-      // A dump without rows may be called whole, as long as audit says that it saves nothing.
+      // A schema-only dump may be reported as whole, provided that every row is reported as lost.
       const reportsTotalLoss = empty && copy.path.endsWith('.sql') && lost === rowCount;
       ctx.expect(isWhole === false || reportsTotalLoss, {
         ruleId: 'believed',

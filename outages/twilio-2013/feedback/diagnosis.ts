@@ -50,7 +50,7 @@ function explainOvercharge(events: Trace, account: string, id: string): Diagnosi
   };
 }
 
-/** The first charge since the store had last added all that the card had paid. */
+/** The first charge after the last point at which the store had credited every charge. */
 function firstUncreditedCharge(events: Trace): Trace[number] | undefined {
   let owedAmount = 0;
   let first: Trace[number] | undefined;
@@ -86,7 +86,7 @@ function explainMissingCharge(events: Trace, account: string): Diagnosis | undef
   };
 }
 
-/** The calls and the end of the usages that were under way at these times, with all their tries. */
+/** The RPCs, with retries, and the acknowledgement of each usage in progress at these times. */
 function entriesOfUsages(events: Trace, timesMs: number[], untilMs: number): TimelineEntry[] {
   const deliveries = exchangesOf(events, (method) => method === 'usage');
   const usageAt = (ms: number) => Object(deliveries.findLast(({ atMs }) => atMs <= ms)?.args).id;
@@ -104,7 +104,7 @@ function callEntry(events: Trace, call: Exchange): TimelineEntry {
   return exchangeEntry(call, request, describeReply(events, call));
 }
 
-/** Unlike `describeOutcome`, this tells of a late reply, and needs no crash among `events`. */
+/** Unlike `describeOutcome`, this reports late replies, and `events` need not include crashes. */
 function describeReply(events: Trace, { args, reply, isLost }: Exchange): string {
   if (reply === undefined) return isLost ? 'lost' : 'no reply so far';
   const { body, atMs } = reply;

@@ -4,7 +4,7 @@ package main
 
 import "time"
 
-// appendReply lets a refusal say where to go on, so that a leader skips whole terms (end of §5.3).
+// appendReply adds a conflict index to a rejection, so a leader skips whole terms (end of §5.3).
 type appendReply struct {
 	AppendEntriesReply
 	ConflictIndex int `json:"conflictIndex,omitempty"`

@@ -33,7 +33,7 @@ func (r *Raft) becomeLeader() {
 		l.followers = append(l.followers, &progress{id: id, nextIndex: r.log.lastIndex() + 1, heardAt: time.Now()})
 	}
 	r.role, r.leadership = Leader, l
-	// Entries of earlier terms are committed only below one of this term, such as this no-op (§8).
+	// Entries of earlier terms commit only with an entry of this term, such as this no-op (§8).
 	l.noOpIndex = l.append(nil)
 	r.spawn(l.runHeartbeats)
 }

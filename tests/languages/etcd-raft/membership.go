@@ -32,7 +32,7 @@ func (c *configuration) hasVoter(name NodeID) bool {
 type membership struct {
 	latest, previous *configuration
 	latestIndex      int
-	installed        configuration // The library counts by this one.
+	installed        configuration // The one that the library uses for quorums.
 }
 
 func (s *server) initialConfiguration() *configuration {

@@ -19,7 +19,7 @@ type LogEntry struct {
 	Configuration *configuration `json:"configuration,omitempty"`
 }
 
-// header has what only the library needs of a message.
+// header holds the fields of a message that only the library needs.
 type header struct {
 	Type                       int32
 	Term, Index, LogTerm, Hint uint64 `json:",omitempty"`
@@ -38,7 +38,7 @@ func (h header) message(from, to uint64) *pb.Message {
 	}
 }
 
-// request has the fields that a receiver reads, of all RPCs.
+// request is the union of the fields that a receiver reads from any of the RPCs.
 type request struct {
 	Etcd                                header
 	LeaderID, CandidateID               NodeID
@@ -117,7 +117,8 @@ func (s *server) receive(args request) (answer reply) {
 		s.raw.Step(m)
 		s.handleReady(responses)
 		answer.Term = s.term
-		// The library answers a heartbeat at once, but in the labs each reply promises its term.
+		// The library answers a heartbeat at once, but the labs require the term of each reply
+		// to be durable.
 		s.afterSync(func() { close(synced) })
 	})
 	if <-synced; len(responses) == 0 {

@@ -1,4 +1,4 @@
-// This program lets go.etcd.io/raft, unchanged, take the labs raft and raft-membership. It adds
+// This program runs unmodified go.etcd.io/raft against the labs raft and raft-membership. It adds
 // ticks, a disk and the labs' messages, and decides nothing about elections or replication.
 // programs.ts completes it with journal.go and log.go of the reference in Go.
 

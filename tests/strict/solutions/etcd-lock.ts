@@ -4,7 +4,7 @@ import { type Copy, LOCK_KEY, type LockHandle } from '../../../labs/etcd-lock/co
 import * as reference from '../../../solutions/etcd-lock/holder.ts';
 import { precondition } from '../precondition.ts';
 
-/** Workers may be separate processes, so a handle carries its own original. */
+/** Carries a copy of the handle as it was issued, because workers may be separate processes. */
 interface StrictHandle extends LockHandle {
   readonly original?: LockHandle;
 }

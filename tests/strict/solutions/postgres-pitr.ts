@@ -7,7 +7,8 @@ const isSegment = (name: string) => /^[0-9A-F]{24}$/.test(name);
 /** Valid for the first 4 GB of WAL. */
 const segmentNumber = (name: string) => Number.parseInt(name.slice(16), 16);
 
-// No probe names the table `writes`: A2 would spend one of its races on it.
+// No probe mentions the table `writes`, because that would trigger, and use up, one of the races
+// that A2 injects.
 export async function repair(cluster: PgCluster): Promise<void> {
   await assertRoles(cluster);
   await assertCleanup(cluster.node('n1'));

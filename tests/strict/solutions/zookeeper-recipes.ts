@@ -79,7 +79,10 @@ function assertUnchanged(handle: CheckedHandle): void {
   precondition(isUnchanged, 'a lock handle is passed back unchanged', handle);
 }
 
-/** Checks the errors of one call. It adds no request, because faults strike at the n-th. */
+/**
+ * Checks the errors of one call. It sends no request of its own, because faults are injected at the
+ * n-th request.
+ */
 function checkedSession(session: Session, expected: readonly ErrorCode[]): Session {
   let wasLost = false;
   const check = (error: ZooKeeperError): never => {

@@ -76,7 +76,7 @@ function useAutomaticStart(app: App, { slug }: LabSummary, { isEnabled }: { isEn
   return error;
 }
 
-/** Tests once saves are watched, and after each. Returns whether the watcher is connected. */
+/** Tests when the file watcher connects, and after each save. Returns whether it is connected. */
 function useTestsOnSave({ backend }: App, lab: LabSummary, session: LabSession | undefined) {
   const [isConnected, setConnected] = useState(true);
   useEffect(() => {

@@ -6,7 +6,8 @@ import (
 	"syscall"
 )
 
-// Disk is one directory of files, and all that survives a crash. Every method blocks, and may fail.
+// Disk is a single directory, and the only state that survives a crash. Every method blocks, and
+// may fail.
 // A crash may keep, lose or tear whatever has not been synced.
 type Disk struct{ node *Node }
 
@@ -77,7 +78,7 @@ func (disk Disk) change(operation effect) error {
 func diskError(operation effect, status string) error {
 	cause := syscall.EIO
 	switch status {
-	case "ENOENT", "done": // A read that is done without data has found no file.
+	case "ENOENT", "done": // For a read, "done" instead of "data" means no such file.
 		cause = syscall.ENOENT
 	case "ENOSPC":
 		cause = syscall.ENOSPC

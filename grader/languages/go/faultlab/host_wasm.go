@@ -11,7 +11,8 @@ func init() {
 	time.Local = time.UTC
 	log.SetFlags(0)
 	log.SetOutput(traceWriter{})
-	// Go must notice an endless recursion before the host's stack is full, or no line is known.
+	// Go must hit its own stack limit before the host's stack overflows. Otherwise an endless
+	// recursion is reported without a source line.
 	debug.SetMaxStack(256 << 10)
 }
 

@@ -1,4 +1,4 @@
-// Package faultlab is all that a node has of the world outside: RPCs, a disk and a log. Time and
+// Package faultlab is a node's only interface to the outside: RPCs, a disk and a log. Time and
 // random numbers come from the standard library, and are virtual.
 //
 // This package is given: the grader uses its own copy.
@@ -41,7 +41,7 @@ type Node struct {
 var ErrTimeout = errors.New("no reply in time")
 
 // Serve registers the handler of an RPC. Each request gets a goroutine, so a handler may block.
-// What it returns is the reply. One that must not answer calls runtime.Goexit.
+// The handler's return value is the reply. To send no reply, the handler calls runtime.Goexit.
 func Serve[Args, Reply any](node *Node, method string, handler func(Args) Reply) {
 	if node.handlers[method] != nil {
 		panic("Serve: " + method + " has a handler already")

@@ -62,7 +62,7 @@ export interface Machine {
 /** The machines of one cluster. */
 export interface MachineGroup {
   readonly machines: readonly Machine[];
-  /** The claimed folder. A process with this path on its command line is killed with the group. */
+  /** The cluster's folder. A process with this path on its command line dies with the group. */
   readonly folder: string;
   /** A folder that all machines share, for archives and backups. */
   readonly archiveDir: string;

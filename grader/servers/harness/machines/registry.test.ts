@@ -6,7 +6,7 @@ import { expect, onTestFinished, test } from 'vitest';
 
 const REGISTRY = new URL('./registry.ts', import.meta.url);
 
-/** Claims a folder while the RAM disk is full, and asks for the state folder once it has room. */
+/** Creates a cluster folder while the RAM disk is full, then frees it and gets the state folder. */
 const OWNER_SCRIPT = `
 import fs from 'node:fs';
 import { syncBuiltinESMExports } from 'node:module';

@@ -27,7 +27,7 @@ export async function ensureTemplate(folder: string, build: Build): Promise<void
   await pending;
 }
 
-/** Builds in a claimed folder, so that Ctrl-C leaves nothing behind, and renames the result. */
+/** Builds in a cluster folder, which the reaper removes after Ctrl-C, and renames the result. */
 async function buildAtomically(target: string, build: Build): Promise<void> {
   const buildFolder = createClusterFolder();
   const staging = join(buildFolder, 'template');

@@ -95,7 +95,10 @@ export class PatroniServer extends PgServer implements PatroniNode {
     this.#isPatroniFrozen = false;
   }
 
-  /** Processes outside Patroni's tree, which machine faults miss except in a container. */
+  /**
+   * The processes outside Patroni's process tree. Killing or freezing the machine does not reach
+   * them, unless it is a container.
+   */
   #detachedPids(): number[] {
     return this.#isContainer ? [] : findPostmasterPids(this.machine);
   }

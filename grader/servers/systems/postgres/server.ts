@@ -20,7 +20,10 @@ import { openSqlSession, type SqlSession } from './sql.ts';
 const START_TIMEOUT_MS = 30_000;
 const BACKUP_TIMEOUT_MS = 120_000;
 
-/** A standby's last checkpoint may predate a failover, so WAL file names count for its timeline. */
+/**
+ * A standby's last checkpoint may predate a failover, so its timeline is also derived from the
+ * names of its WAL files.
+ */
 const STATE_QUERY = `SELECT standby, EXISTS (SELECT FROM pg_stat_wal_receiver WHERE status = 'streaming') AS streams,
   CASE WHEN standby THEN pg_last_wal_replay_lsn() ELSE pg_current_wal_lsn() END AS position,
   CASE WHEN standby THEN greatest((SELECT received_tli FROM pg_stat_wal_receiver), (pg_control_checkpoint()).timeline_id,

@@ -1,4 +1,4 @@
-/** A membership is a lease: a timer ends the service, and a missing answer does not. */
+/** A membership is a lease: the server stops serving when it expires, not when a request fails. */
 import type { Reason, ServerHandle } from './contract.ts';
 
 const TIMEOUT_MS = 6000;

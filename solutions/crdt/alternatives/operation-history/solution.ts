@@ -434,7 +434,7 @@ const isUpTo = (upTo: Readonly<Record<string, number>>, tag: Tag) =>
 
 // ── Part E ───────────────────────────────────────────────────────────────────────────────────────
 
-/** All granted claims, as `name account`. The alphabetically first account owns the name. */
+/** All granted claims, as JSON `[name, account]`. The alphabetically first account owns a name. */
 type Claims = readonly string[];
 
 export class ClaimSetNames implements NamesLike<Claims> {

@@ -72,7 +72,7 @@ async function restoreSnapshot(node: PgNode, path: string): Promise<boolean> {
   return false;
 }
 
-/** Finds damage that reads without an error. A manifest holds only until the first start. */
+/** Detects silent corruption. A backup manifest is valid only until the server first starts. */
 async function hasDamagedFiles(node: PgNode): Promise<boolean> {
   if (!(await exists(node, `${node.dataDir}/backup_label`))) return false;
   const { output } = await node.run('pg_verifybackup', '--no-parse-wal', node.dataDir);

@@ -64,7 +64,7 @@ async function isAncestor(node: PgNode, primary: PgNode): Promise<boolean> {
   if (!forkLsn || lsnToBytes(own.checkpointLsn) > lsnToBytes(forkLsn)) return false;
   const args = ['-p', `${node.dataDir}/pg_wal`, '-t', `${timeline}`, '-s', forkLsn];
   const { output } = await node.run('pg_waldump', ...args, '-r', 'Transaction', '-n', '1');
-  // The WAL has to end before any transaction does.
+  // After the fork, pg_waldump must reach the end of the WAL without a transaction record.
   return output.includes('pg_waldump: error') && !output.includes('rmgr:');
 }
 

@@ -1,5 +1,6 @@
 /**
- * A store that sends each put alone, and to all owners at once: the called node does not write first.
+ * A store that replicates single puts, not whole states, to all owners in parallel: the coordinator
+ * does not write locally first.
  * Hints are a queue of puts. Anti-entropy only pulls, and has one level of buckets.
  */
 import type { NodeId } from 'faultlab/node';

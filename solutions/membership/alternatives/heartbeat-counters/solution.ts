@@ -79,8 +79,8 @@ type Counts = Readonly<Record<NodeId, Count>>;
 
 interface Rpcs {
   /**
-   * Push-pull: a member with one working link might not be picked over it in time. `knownBeats` is
-   * the sender's counter as it was known here before.
+   * Push-pull, because with push alone, a member with one working link might not be picked in time
+   * by the peer on that link. `knownBeats` is the sender's counter as it was known here before.
    */
   counts(counts: Counts): { knownBeats: number; counts: Counts };
 }

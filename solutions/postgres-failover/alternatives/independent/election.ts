@@ -14,7 +14,7 @@ const POLLS_PER_LEASE = 8;
 const CONTACT_LEASES = 1.2;
 /** For how many lease periods the leader may be silent. */
 const EXPIRY_LEASES = 1.5;
-/** The same before the first renewal, since controllers do not start at the same moment. */
+/** Replaces `EXPIRY_LEASES` before the first renewal, as controllers start at different times. */
 const STARTUP_LEASES = 3;
 
 export interface State {

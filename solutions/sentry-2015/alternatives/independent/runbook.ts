@@ -26,7 +26,10 @@ const BLOCKING_SESSIONS = `
         AND mode NOT IN ('AccessShareLock', 'RowShareLock', 'RowExclusiveLock', 'SIReadLock')
         AND relkind IN ('r', 'm', 't') AND age(relfrozenxid) >= ${ALARM_AGE_XIDS}))`;
 
-/** Returns when every database is young again. Autovacuum does those that allow no connections. */
+/**
+ * Returns once every database has a low XID age. Autovacuum freezes those that allow no
+ * connections.
+ */
 export async function repair(cluster: PgCluster): Promise<void> {
   const node = cluster.node('n1');
   const vacuumRound = async () => {

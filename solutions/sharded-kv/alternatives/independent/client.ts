@@ -133,7 +133,7 @@ export default class Client implements Kv, Operator, TimedKv, TransactionalKv {
 
   /**
    * The first round learns the newest version of the keys. That covers every write that was
-   * acknowledged before, so a second round at its time is the last.
+   * acknowledged before, so one more read, at that version's timestamp, is enough.
    */
   async #readNow(keys: readonly string[]): Promise<View> {
     for (;;) {

@@ -11,7 +11,7 @@ export function isWithinMaxOffset({
   operation,
 }: RequestArgs): boolean {
   const aheadMs = nowMs - Date.now();
-  // A request whose client still listens has been on its way for at most REPLY_MS.
+  // A request that has not timed out has been in flight for at most REPLY_MS.
   if (aheadMs > MAX_OFFSET_MS || aheadMs < -MAX_OFFSET_MS - REPLY_MS) return false;
   const latest = Math.max(after, operation.kind === 'read' ? operation.at : 0);
   return latest <= wallTime() + MAX_OFFSET_MS * TICKS;
