@@ -14,8 +14,8 @@ import { readOperations } from '../grader/checkers/formats/reader.ts';
 import { checkLinearizability, partition } from '../grader/checkers/linearizability/check.ts';
 import { versionedKv } from '../grader/checkers/models.ts';
 import {
-  readRecording,
-  readRecordings,
+  readRecordedHistories,
+  readRecordedHistory,
   WHY_NO_RECORDINGS,
 } from '../grader/testing/histories/recorded.ts';
 import { median } from './parts/median.ts';
@@ -55,11 +55,11 @@ function runCalibration(): number {
 
 function compareWithPorcupine(): void {
   const etcd = registerReader({ initial: null, isFailedCasObserved: true });
-  const logs = [...readRecordings('porcupine/jepsen').values()].map((log) =>
+  const logs = [...readRecordedHistories('porcupine/jepsen').values()].map((log) =>
     readOperations(etcd, readHistory(log)),
   );
   const readKvLog = (name: string) =>
-    readOperations(kvReader, readHistory(readRecording(`porcupine/kv/${name}.txt`)));
+    readOperations(kvReader, readHistory(readRecordedHistory(`porcupine/kv/${name}.txt`)));
 
   const calibrationMs = medianCpuMs(runCalibration);
   const scale = calibrationMs / BASELINE_MS.calibration;

@@ -14,7 +14,7 @@ const selectedSlugs = process.env.LABS?.split(',');
 const workspace = mkdtempSync(join(tmpdir(), 'faultlab-bench-'));
 
 /** Throws unless the command succeeds. */
-function secondsOf(...args: string[]): number {
+function timeLabCommand(...args: string[]): number {
   const startedMs = performance.now();
   execFileSync(process.execPath, [join(ROOT, 'bin', 'lab.mjs'), ...args], {
     cwd: workspace,
@@ -27,7 +27,7 @@ try {
   // With this file the folder counts as a checkout, so the real one's `work/` is left alone.
   cpSync(join(ROOT, 'package.json'), join(workspace, 'package.json'));
   // The first command after a change of the sources builds the grader.
-  secondsOf('--help');
+  timeLabCommand('--help');
   for (const { slug, load } of course.filter(({ slug }) => selectedSlugs?.includes(slug) ?? true)) {
     const lab = await load();
     if (!isSimulated(lab)) continue;
@@ -36,7 +36,7 @@ try {
         recursive: true,
       });
     }
-    const seconds = secondsOf('test', slug);
+    const seconds = timeLabCommand('test', slug);
     const targetSeconds = slug === 'sharded-kv' ? 15 : 10;
     const ratio = `${(seconds / targetSeconds).toFixed(2)} × the target of ${targetSeconds} s`;
     console.log(`${slug.padEnd(26)}${seconds.toFixed(1).padStart(6)} s   ${ratio}`);

@@ -32,7 +32,7 @@ function workload(groups: number): Scenario {
       const store = shardWorkload(cluster);
       if (groups > 0) {
         store.join(...GROUP_IDS.slice(0, groups));
-        store.expectSettled();
+        store.expectConverged();
       }
       for (const client of cluster.clients) if (groups > 0) runClient(cluster, client);
       cluster.run(VIRTUAL_MS);

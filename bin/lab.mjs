@@ -3,9 +3,9 @@
 // error and not a syntax error. Everything else is in run.mjs. The versions are those of `engines`
 // in package.json.
 const [major, minor] = process.versions.node.split('.').map(Number);
-const isRightNode = major > 22 || (major === 22 && minor >= 8) || (major === 20 && minor >= 19);
+const isNodeSupported = major > 22 || (major === 22 && minor >= 8) || (major === 20 && minor >= 19);
 
-if (isRightNode) {
+if (isNodeSupported) {
   import('./run.mjs');
 } else {
   process.stderr.write(

@@ -9,7 +9,7 @@ const MAIN = new URL('../dist/cli/main.js', import.meta.url);
 const HELP = new URL('../dist/cli/help.txt', import.meta.url);
 
 /** Errors that mean this user may not write. Then the last build is used. */
-const READ_ONLY = ['EACCES', 'EPERM', 'EROFS'];
+const READ_ONLY_ERROR_CODES = ['EACCES', 'EPERM', 'EROFS'];
 
 async function run() {
   const args = process.argv.slice(2);
@@ -20,7 +20,7 @@ async function run() {
     try {
       await build();
     } catch (error) {
-      if (!READ_ONLY.includes(error.code) || !existsSync(MAIN)) {
+      if (!READ_ONLY_ERROR_CODES.includes(error.code) || !existsSync(MAIN)) {
         process.stderr.write(`lab: the grader's own sources do not compile: ${error.message}\n`);
         return 3;
       }
@@ -34,7 +34,7 @@ async function run() {
   return main(args);
 }
 
-function reportFault(error) {
+function reportInternalError(error) {
   const text = String(error?.message ?? error).split('\n')[0];
   process.stderr.write(
     `lab: ${text} – this is a fault in the grader or the machine, not in your code (DEBUG=1 says where)\n`,
@@ -44,7 +44,7 @@ function reportFault(error) {
 }
 
 /** Ends the process once everything that was printed has been written out. */
-function end(code) {
+function flushAndExit(code) {
   process.stderr.write('', () => process.stdout.write('', () => process.exit(code)));
 }
 
@@ -56,6 +56,6 @@ process.stdout.on('error', (error) => {
   if (error.code !== 'EPIPE') process.exit(3);
   if (!VERDICT_COMMANDS.includes(process.argv[2])) process.exit(0);
 });
-process.on('uncaughtException', (error) => end(reportFault(error)));
+process.on('uncaughtException', (error) => flushAndExit(reportInternalError(error)));
 
-end(await run().catch(reportFault));
+flushAndExit(await run().catch(reportInternalError));

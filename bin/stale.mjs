@@ -7,20 +7,20 @@ const root = join(dirname(fileURLToPath(import.meta.url)), '..');
 const SOURCES = ['grader', 'cli', 'labs', 'solutions', 'outages'];
 
 /** When a file was last changed; 0 if it does not exist. */
-const changedMs = (path) => statSync(path, { throwIfNoEntry: false })?.mtimeMs ?? 0;
+const mtimeMsOf = (path) => statSync(path, { throwIfNoEntry: false })?.mtimeMs ?? 0;
 
 /**
  * True if a source below `folder` was changed after `sinceMs`. A removed file counts too.
  */
 function isNewer(folder, sinceMs) {
-  if (changedMs(folder) > sinceMs) return true;
+  if (mtimeMsOf(folder) > sinceMs) return true;
   for (const entry of readdirSync(folder, { withFileTypes: true })) {
     // Not `join`, which would double the time that all this takes.
     const path = `${folder}/${entry.name}`;
     if (
       entry.isDirectory()
         ? isNewer(path, sinceMs)
-        : isSource(entry.name) && changedMs(path) > sinceMs
+        : isSource(entry.name) && mtimeMsOf(path) > sinceMs
     ) {
       return true;
     }
@@ -33,11 +33,11 @@ const isSource = (name) => name.endsWith('.ts') && !name.endsWith('.test.ts');
 export function isStale(folders = SOURCES) {
   // An installed package comes compiled, and is never rebuilt.
   if (root.includes(`${sep}node_modules${sep}`)) return false;
-  const script = changedMs(join(root, 'scripts', 'build.mjs'));
-  if (script === 0) return false;
-  const stamp = changedMs(join(root, 'dist', '.stamp'));
-  if (script > stamp) return true;
+  const scriptMtimeMs = mtimeMsOf(join(root, 'scripts', 'build.mjs'));
+  if (scriptMtimeMs === 0) return false;
+  const builtAtMs = mtimeMsOf(join(root, 'dist', '.stamp'));
+  if (scriptMtimeMs > builtAtMs) return true;
   return folders.some(
-    (name) => changedMs(join(root, name)) > 0 && isNewer(join(root, name), stamp),
+    (name) => mtimeMsOf(join(root, name)) > 0 && isNewer(join(root, name), builtAtMs),
   );
 }

@@ -13,7 +13,12 @@ import { stateFile } from '../grader/os/workspace.ts';
 import { scenarioIdIn } from '../grader/questions/write-up.ts';
 import { nodeIdsForSeed } from '../grader/sim/names.ts';
 import { readAnswers } from './explain/answers.ts';
-import { loadSavedSchedule, readSchedule, resolvePlan, type Schedule } from './runs/schedules.ts';
+import {
+  loadSavedFailure,
+  readSavedFailure,
+  resolvePlan,
+  type SavedFailure,
+} from './runs/failure-files.ts';
 import { mergeProgress } from './workspace/progress-file.ts';
 import { findLab } from './workspace/select.ts';
 import { readState, readStateFile, type State, updateState } from './workspace/state.ts';
@@ -61,23 +66,26 @@ it.each([
 ])('the shrunk run of %s %s', async (slug, scenario, stepCount) => {
   const name = `${slug}-${scenario}.json`;
   cpSync(fixturePath(name), join(root, '.lab', 'failures', name));
-  const schedule = loadSavedSchedule(root, slug, scenario) as Schedule;
-  const storedSchedule = readJson(fixturePath(name));
-  expect(schedule).toEqual({ ...storedSchedule, version: 2, byPlace: true });
+  const failure = loadSavedFailure(root, slug, scenario) as SavedFailure;
+  const storedFailure = readJson(fixturePath(name));
+  expect(failure).toEqual({ ...storedFailure, version: 2, byPlace: true });
   const lab = (await findLab(slug).load()) as SimulatedLab;
-  const withFixedNames: SimulatedLab = { ...lab, randomize: { names: [], clocksApartMs: 0 } };
-  expect(resolvePlan(schedule, withFixedNames)).toEqual(storedSchedule.plan);
-  expect(storedSchedule.plan).toHaveLength(stepCount);
+  const withFixedNames: SimulatedLab = { ...lab, randomize: { names: [], clockSkewMs: 0 } };
+  const renamedActions: Record<string, string> = { ask: 'invoke', say: 'broadcast' };
+  expect(resolvePlan(failure, withFixedNames)).toEqual(
+    failure.plan.map((step) => ({ ...step, do: renamedActions[step.do] ?? step.do })),
+  );
+  expect(storedFailure.plan).toHaveLength(stepCount);
 });
 
 it('a shrunk run means the same nodes when the seed decides what they are called', async () => {
-  const schedule = readSchedule(fixturePath('clocks-B2.json'));
+  const failure = readSavedFailure(fixturePath('clocks-B2.json'));
   const lab = (await findLab('clocks').load()) as SimulatedLab;
   const { nodes } = lab.parts.flatMap((part) => part.scenarios).find(({ id }) => id === 'B2')!;
-  const names = nodeIdsForSeed(nodes, schedule.seed, ['v']);
-  const withRandomNames: SimulatedLab = { ...lab, randomize: { names: ['v'], clocksApartMs: 0 } };
-  const [firstStep, offStep, messageStep] = resolvePlan(schedule, withRandomNames);
-  expect(firstStep).toEqual(schedule.plan[0]);
+  const names = nodeIdsForSeed(nodes, failure.seed, ['v']);
+  const withRandomNames: SimulatedLab = { ...lab, randomize: { names: ['v'], clockSkewMs: 0 } };
+  const [firstStep, offStep, messageStep] = resolvePlan(failure, withRandomNames);
+  expect(firstStep).toEqual(failure.plan[0]);
   expect(offStep).toEqual({ atMs: 0, do: 'off', node: names[2] });
   expect(messageStep).toEqual({ atMs: 0, do: 'message', from: names[3], to: names[1] });
   expect(names.slice(1, 4)).not.toEqual(['v2', 'v3', 'v4']);

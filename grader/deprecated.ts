@@ -46,6 +46,7 @@ import {
 } from './questions/what-if.ts';
 import type { DescribedOperation } from './results/report.ts';
 import { seconds } from './results/text.ts';
+import type { FailoverGroup } from './servers/harness/scenario/failover-group.ts';
 import type { Violation } from './servers/harness/scenario/failure.ts';
 import type { SystemName } from './servers/systems.ts';
 import type { NodeIds } from './sim/names.ts';
@@ -74,6 +75,8 @@ export type Draft = QuestionDraft;
 export type ToldOperation = DescribedOperation;
 /** @deprecated Use {@link Violation}. */
 export type Broken = Violation;
+/** @deprecated Use {@link FailoverGroup}. */
+export type Members = FailoverGroup;
 /** @deprecated Use `ScenarioContext`. */
 export type Drill<On extends SystemName = 'postgres'> = ScenarioContextOn<On>;
 /** @deprecated Use {@link QuestionSet}. */

@@ -86,6 +86,7 @@ export type {
   RunRecord,
 } from './lab/question.ts';
 export { randomName } from './lab/random-name.ts';
+export type { RenamedSteps } from './lab/renamed-steps.ts';
 export type {
   Hunt,
   ModelCheck,
@@ -125,8 +126,8 @@ export type { DescribedOperation, Finding, Report, Step } from './results/report
 export { seconds } from './results/text.ts';
 export { ServerError } from './servers/common.ts';
 export type { Workload, Write } from './servers/harness/cluster/workload.ts';
+export type { FailoverGroup } from './servers/harness/scenario/failover-group.ts';
 export type { Violation } from './servers/harness/scenario/failure.ts';
-export type { Members } from './servers/harness/scenario/members.ts';
 export { CassandraError } from './servers/systems/cassandra/api.ts';
 export { EtcdError } from './servers/systems/etcd/api.ts';
 export { KafkaError } from './servers/systems/kafka/api.ts';
@@ -144,7 +145,7 @@ export { type SwarmOptions, swarm } from './swarm/swarm.ts';
 export type {
   AnyContract,
   Contract,
-  Emitted,
+  EmitArguments,
   MessageFormattersOf,
   MessageOf,
   OutputFormattersOf,

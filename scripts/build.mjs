@@ -79,7 +79,7 @@ function entries(folder, file) {
 }
 
 /** Writes atomically, because a concurrent command must never read a partial file. */
-function put(path, contents) {
+function writeAtomically(path, contents) {
   if (existsSync(path) && readFileSync(path).equals(contents)) return;
   mkdirSync(dirname(path), { recursive: true });
   const part = `${path}.${process.pid}`;
@@ -143,7 +143,7 @@ export async function build() {
     bundle({ ...common, entryPoints: ['grader/realm/node-main.ts'], minify: true }),
   ]);
   const outputFiles = built.flatMap((result) => result.outputFiles);
-  for (const { path, contents } of outputFiles) put(path, Buffer.from(contents));
+  for (const { path, contents } of outputFiles) writeAtomically(path, Buffer.from(contents));
   await bundleVendored();
   const kept = new Set([
     ...VENDORED.map(({ name }) => vendorFile(name)),
@@ -161,11 +161,11 @@ export async function build() {
   for (const { path, contents } of code.sort((a, b) => (a.path < b.path ? -1 : 1)))
     hash.update(`${relative(out, path)}\0`).update(contents);
   const version = hash.digest('hex');
-  put(join(out, '.hash'), Buffer.from(version));
-  await describeCommands(version);
+  writeAtomically(join(out, '.hash'), Buffer.from(version));
+  await writeCommandHelp(version);
   // The stamp has the start time, so a source that changed during the build counts as newer.
   const stamp = join(out, '.stamp');
-  put(stamp, Buffer.from(`${startedAt.toISOString()}\n`));
+  writeAtomically(stamp, Buffer.from(`${startedAt.toISOString()}\n`));
   utimesSync(stamp, startedAt, startedAt);
 }
 
@@ -177,7 +177,8 @@ async function bundleVendored() {
   const installed = VENDORED.filter(({ name }) => existsSync(join(root, 'node_modules', name)));
   const inputs = (await Promise.all(installed.map(bundleLibrary))).flat();
   for (const library of VENDORED)
-    if (!existsSync(vendorFile(library.name))) put(vendorFile(library.name), stubOf(library));
+    if (!existsSync(vendorFile(library.name)))
+      writeAtomically(vendorFile(library.name), stubOf(library));
   if (installed.length === 0) return;
   const packages = inputs.flatMap(
     (path) => /^.*node_modules\/(@[^/]+\/)?[^/]+/.exec(path)?.[0] ?? [],
@@ -186,7 +187,7 @@ async function bundleVendored() {
     const file = readdirSync(join(root, folder)).find((name) => /^licen[cs]e/i.test(name));
     return `${folder.replace(/^.*node_modules\//, '')}\n\n${readFileSync(join(root, folder, file), 'utf8')}`;
   });
-  put(join(out, 'vendor', 'LICENSES.txt'), Buffer.from(licences.join('\n\n')));
+  writeAtomically(join(out, 'vendor', 'LICENSES.txt'), Buffer.from(licences.join('\n\n')));
 }
 
 /** Returns the paths of the files that went into the bundle. */
@@ -210,7 +211,7 @@ async function bundleLibrary({ name, exports, isForBrowser }) {
     metafile: true,
     write: false,
   });
-  put(vendorFile(name), Buffer.from(outputFiles[0].contents));
+  writeAtomically(vendorFile(name), Buffer.from(outputFiles[0].contents));
   return Object.keys(metafile.inputs);
 }
 
@@ -223,24 +224,24 @@ function stubOf({ name, exports }) {
 }
 
 /** Stores the declarations and the help, so that `--help` and usage errors load no command. */
-async function describeCommands(version) {
+async function writeCommandHelp(version) {
   const { collectDeclarations, main } = await import(
     `${pathToFileURL(join(out, 'cli', 'main.js'))}?${version}`
   );
   const declarations = JSON.stringify(await collectDeclarations());
-  put(join(out, 'cli', 'declarations.json'), Buffer.from(declarations));
+  writeAtomically(join(out, 'cli', 'declarations.json'), Buffer.from(declarations));
   let help = '';
   const add = (text) => {
     help += text;
   };
   await main(['--help'], { out: add, err: add });
-  put(join(out, 'cli', 'help.txt'), Buffer.from(help));
+  writeAtomically(join(out, 'cli', 'help.txt'), Buffer.from(help));
 }
 
 /**
  * Adds type declarations, and the lockfile for `lab export`. A checkout also works without them.
  */
-function equip() {
+function addPackageFiles() {
   const lock = join(root, 'package-lock.json');
   if (existsSync(lock)) copyFileSync(lock, join(out, 'package-lock.json'));
   const compiler = join(root, 'node_modules', 'typescript', 'bin', 'tsc');
@@ -283,5 +284,5 @@ function removeUnusedTypes(folder) {
 
 if (process.argv[1] === fileURLToPath(import.meta.url)) {
   if (!process.argv.includes('--if-stale') || isStale()) await build();
-  if (process.argv.includes('--for-package')) equip();
+  if (process.argv.includes('--for-package')) addPackageFiles();
 }

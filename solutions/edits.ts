@@ -16,7 +16,7 @@ export function replaceFunction(file: string, code: string) {
 }
 
 /** Takes the trigger and the `repaired` files of an outage from `alternatives/independent/`. */
-export function fromIndependent(...repaired: readonly string[]) {
+export function useIndependentFix(...repaired: readonly string[]) {
   const swap = (file: string, exported: string) => {
     return {
       file,
@@ -28,7 +28,7 @@ export function fromIndependent(...repaired: readonly string[]) {
 }
 
 /** Makes the entry of a lab re-export that of `alternatives/independent/`. */
-export function entryFromIndependent(file: string) {
+export function useIndependentSolution(file: string) {
   return [{ file, find: '', replace: `export * from './alternatives/independent/${file}';` }];
 }
 
@@ -36,7 +36,7 @@ export function entryFromIndependent(file: string) {
  * Replaces files that cannot import, such as TLA+ modules, with those of
  * `alternatives/independent/`.
  */
-export function copiesOfIndependent(slug: string, files: readonly string[]) {
+export function useIndependentFiles(slug: string, files: readonly string[]) {
   const folder = join(solutionFolder(slug), 'alternatives', 'independent');
   return files.map((file) => ({
     file,

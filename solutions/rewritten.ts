@@ -15,15 +15,15 @@ const inEarlierFolder = (edit: { file: string; find: string; replace: string }) 
 /** @deprecated Use `replaceFunction` of `edits.ts`. */
 export const rewritten = edits.replaceFunction;
 
-/** @deprecated Use that of `edits.ts`. */
+/** @deprecated Use `useIndependentFix` of `edits.ts`. */
 export const fromIndependent = (...repaired: readonly string[]) =>
-  edits.fromIndependent(...repaired).map(inEarlierFolder);
+  edits.useIndependentFix(...repaired).map(inEarlierFolder);
 
-/** @deprecated Use that of `edits.ts`. */
+/** @deprecated Use `useIndependentSolution` of `edits.ts`. */
 export const entryFromIndependent = (file: string) =>
-  edits.entryFromIndependent(file).map(inEarlierFolder);
+  edits.useIndependentSolution(file).map(inEarlierFolder);
 
-/** @deprecated Use that of `edits.ts`. */
+/** @deprecated Use `useIndependentFiles` of `edits.ts`. */
 export const copiesOfIndependent = (slug: string, files: readonly string[]) =>
   files.map((file) => ({
     file,

@@ -14,7 +14,7 @@ import type { Scenario } from '../../grader/lab/scenario.ts';
 import { readText } from '../../grader/os/files.ts';
 import { isGraderFixture, solutionFolder } from '../../grader/os/paths.ts';
 import { formatHours } from '../../grader/results/text.ts';
-import { namesOf } from '../../grader/sim/names.ts';
+import { defaultNodeIdsOf } from '../../grader/sim/names.ts';
 import { isSource } from '../../grader/submission/collect.ts';
 import type { BlockGenerators } from './blocks.ts';
 import { table } from './markdown.ts';
@@ -63,7 +63,7 @@ function partsTable(lab: Lab): string {
 
 /** `5`, or `3–7` if the size varies with the seed. */
 function nodeRangeOf({ nodes, sizes = [nodes] }: Pick<Scenario, 'nodes' | 'sizes'>): string {
-  const counts = sizes.map((size) => namesOf(size).length);
+  const counts = sizes.map((size) => defaultNodeIdsOf(size).length);
   return [...new Set([Math.min(...counts), Math.max(...counts)])].join('–');
 }
 

@@ -12,8 +12,8 @@ import { detailLines, failureLines, resultLines } from '../../grader/report/term
 import type { ScenarioResult } from '../../grader/results/report.ts';
 import { formatHours, wrap } from '../../grader/results/text.ts';
 import { defineCommand } from '../command.ts';
-import { drawLaneDiagram } from '../runs/lanes.ts';
 import { pageFile, writePage } from '../runs/page.ts';
+import { drawSpaceTimeDiagram } from '../runs/space-time-diagram.ts';
 import { UsageError } from '../terminal/errors.ts';
 import type { Ui } from '../terminal/ui.ts';
 import { formatNextSteps } from '../workspace/next-step.ts';
@@ -134,6 +134,6 @@ function showFix(ui: Ui, { result, run, mutantRun }: DemoRun & { mutantRun: Repl
 function diagramOf({ trace }: Replay): string[] {
   const events = trace.filter(({ kind }) => !['boot', 'note', 'fault'].includes(kind));
   const nodes = [...new Set(events.flatMap(({ node }) => node ?? []))];
-  const lines = drawLaneDiagram(events, nodes);
+  const lines = drawSpaceTimeDiagram(events, nodes);
   return nodes.length > 0 && lines.length <= DRAWN_EVENTS_MAX ? lines : [];
 }

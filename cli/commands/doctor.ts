@@ -239,7 +239,7 @@ function describeNotReady(readiness: Readiness): string {
 async function smokeTestCluster(name: SystemName, backend: MachineBackend): Promise<string> {
   const system = await loadSystem(name);
   const startMs = performance.now();
-  const cluster = await system.create(backend, system.healthy);
+  const cluster = await system.create(backend, system.defaultSpec);
   const seconds = ((performance.now() - startMs) / 1000).toFixed(1);
   await cluster.destroy();
   return `${backend.description}; ${cluster.nodes.length} servers in ${seconds} s`;

@@ -14,7 +14,7 @@ import { isServerLab } from '../../grader/lab/lab.ts';
 import { writeAtomically } from '../../grader/os/files.ts';
 import { defineCommand } from '../command.ts';
 import { UsageError } from '../terminal/errors.ts';
-import { formatEntry } from '../terminal/ui.ts';
+import { formatLabelledRow } from '../terminal/ui.ts';
 import { loadLabsToExport } from '../workspace/export-labs.ts';
 import { requireInstructorCopy, requireSolution } from '../workspace/root.ts';
 import { findLab, splitList } from '../workspace/select.ts';
@@ -78,7 +78,7 @@ export const command = defineCommand({
     const labCountText = `${labs.length} lab${labs.length === 1 ? '' : 's'}`;
     ui.out(`${labCountText}, ${files.size} files: ${displayPath(target)}`);
     if (previousExport === undefined)
-      ui.out(...formatEntry('then', describeFirstSteps(target, audience)));
+      ui.out(...formatLabelledRow('then', describeFirstSteps(target, audience)));
     else {
       const added = slugs.filter((slug) => !previousExport.labs.includes(slug));
       ui.out(...describeUpdate(update, { added, backupFolder }));
@@ -134,15 +134,15 @@ function describeUpdate(
   { added, backupFolder }: { readonly added: readonly string[]; readonly backupFolder: string },
 ): string[] {
   const linesIfNonEmpty = (label: string, names: readonly string[], suffix = '') =>
-    names.length === 0 ? [] : formatEntry(label, `${formatNames(names)}${suffix}`);
+    names.length === 0 ? [] : formatLabelledRow(label, `${formatNames(names)}${suffix}`);
   const needsInstall = written.includes('package-lock.json');
   const nextStep = `commit it; after a pull, students ${needsInstall ? 'run npm ci' : 'just go on'}`;
   return [
     ...linesIfNonEmpty('added', added),
-    ...formatEntry('files', `${written.length} written, ${removed.length} removed`),
+    ...formatLabelledRow('files', `${written.length} written, ${removed.length} removed`),
     ...linesIfNonEmpty('kept', kept, ' (changed by you)'),
     ...linesIfNonEmpty('replaced', overwritten, `; yours are in ${displayPath(backupFolder)}`),
-    ...(written.length + removed.length > 0 ? formatEntry('then', nextStep) : []),
+    ...(written.length + removed.length > 0 ? formatLabelledRow('then', nextStep) : []),
   ];
 }
 

@@ -15,7 +15,7 @@ import { failureLines, problemLines } from '../../grader/report/terminal.ts';
 import { plural } from '../../grader/results/text.ts';
 import { defineCommand } from '../command.ts';
 import { JOBS_OPTION, WITH_REFERENCE_OPTION } from '../options.ts';
-import { saveSchedule } from '../runs/schedules.ts';
+import { saveFailure } from '../runs/failure-files.ts';
 import { UsageError } from '../terminal/errors.ts';
 import { StatusLine } from '../terminal/progress.ts';
 import type { Ui } from '../terminal/ui.ts';
@@ -150,7 +150,7 @@ function printOutcome(ui: Ui, report: HuntReport): number {
   const style = isReference ? { ...ui.style, replayArguments: '--solution' } : ui.style;
   ui.out('', ...failureLines(lab.slug, result, style), '', `Found in ${summary}.`);
   if (isReference) return 1;
-  const file = saveSchedule(root, lab.slug, result);
+  const file = saveFailure(root, lab.slug, result);
   updateState(root, (state) => recordFailures(ensureLabState(state, lab.slug), [result]));
   if (file !== undefined)
     ui.out(`Kept in ${displayPath(file)}: lab test --watch runs it first, on each save.`);

@@ -9,7 +9,7 @@ import { isPackage } from '../../grader/os/root.ts';
 import { stateFile } from '../../grader/os/workspace.ts';
 import { defineCommand } from '../command.ts';
 import { UsageError } from '../terminal/errors.ts';
-import { formatEntry } from '../terminal/ui.ts';
+import { formatLabelledRow } from '../terminal/ui.ts';
 import { writePortableTsconfig } from '../workspace/editor.ts';
 import { ROOT, requireInstructorCopy } from '../workspace/root.ts';
 import { updateState } from '../workspace/state.ts';
@@ -54,12 +54,12 @@ export const command = defineCommand({
     // The state file also marks the folder as a workspace, for commands that run below it.
     updateState(root, () => {});
     if (writePortableTsconfig(root, 'work')) createdFiles.push('work/tsconfig.json');
-    if (createdFiles.length > 0) ui.out(...formatEntry('new', createdFiles.join(', ')));
+    if (createdFiles.length > 0) ui.out(...formatLabelledRow('new', createdFiles.join(', ')));
     if (hasCopiedWork)
-      ui.out(...formatEntry('copied', `your work and progress from ${previousRoot}`));
+      ui.out(...formatLabelledRow('copied', `your work and progress from ${previousRoot}`));
     if (!hasPortableInstall(root)) {
       ui.err('lab: installing the course …');
-      ui.out(...formatEntry('course', await installCourse(root)));
+      ui.out(...formatLabelledRow('course', await installCourse(root)));
     }
     const cdPrefix = root === process.cwd() ? '' : `cd ${displayPath(root)} && `;
     ui.out(

@@ -12,7 +12,7 @@ import { readText } from '../../grader/os/files.ts';
 import { COURSE_OPTIONS, parseDetailLevel, resolveSeeds } from '../class/options.ts';
 import { defineCommand } from '../command.ts';
 import { UsageError } from '../terminal/errors.ts';
-import { formatEntry } from '../terminal/ui.ts';
+import { formatLabelledRow } from '../terminal/ui.ts';
 import { requireInstructorCopy } from '../workspace/root.ts';
 import { findLab, referenceFoldersOf } from '../workspace/select.ts';
 
@@ -102,7 +102,7 @@ export const command = defineCommand({
     );
     if (seedsMax !== options.seedsMax) {
       const note = `to fit ten minutes, a scenario gets at most ${seedsMax} seeds; for more, raise the timeout, and give --minutes and --seeds-max`;
-      ui.out(...formatEntry('note', note));
+      ui.out(...formatLabelledRow('note', note));
     }
     return 0;
   },

@@ -17,9 +17,9 @@ import {
   replayChosenRun,
   resolveLabAndScenario,
 } from '../runs/choose-run.ts';
-import { drawLaneDiagram } from '../runs/lanes.ts';
+import { loadSavedFailure, readSavedFailure } from '../runs/failure-files.ts';
 import { describeDivergence, saveRecording } from '../runs/recording.ts';
-import { loadSavedSchedule, readSchedule } from '../runs/schedules.ts';
+import { drawSpaceTimeDiagram } from '../runs/space-time-diagram.ts';
 import { stepThrough } from '../runs/steps.ts';
 import { filterEvents, formatOutcome, formatTrace, isFiltered } from '../runs/trace.ts';
 import { UsageError } from '../terminal/errors.ts';
@@ -28,7 +28,7 @@ import { findWorkspace } from '../workspace/workspace.ts';
 
 const CANNOT_SHRINK_MESSAGE = 'Nothing smaller than the run as drawn breaks the same rule.';
 const NO_FAILURE_MESSAGE = 'No rule is broken in this run: there is nothing to shrink.';
-const PASSES_NOW_MESSAGE = 'This schedule no longer breaks any rule.';
+const PASSES_NOW_MESSAGE = 'This saved run no longer breaks any rule.';
 
 export const command = defineCommand({
   summary: 'repeat one run, event by event',
@@ -75,7 +75,7 @@ export const command = defineCommand({
       const replay = await replayChosenRun(run);
       const { trace, result } = replay;
       const lines = options.text
-        ? drawLaneDiagram(filterEvents(trace, options), replay.nodes, options)
+        ? drawSpaceTimeDiagram(filterEvents(trace, options), replay.nodes, options)
         : formatTrace(trace, options);
       if (options.step) await stepThrough(ui, filterEvents(trace, options));
       else ui.out(...lines);
@@ -108,13 +108,13 @@ function chooseRunFromArgs(
   options: RunChoice,
 ): Promise<ChosenRun> {
   if (firstArg !== undefined && /\.json$/i.test(firstArg)) {
-    const schedule = readSchedule(firstArg);
-    return chooseRun(schedule.lab, schedule.scenario, { ...options, schedule });
+    const savedFailure = readSavedFailure(firstArg);
+    return chooseRun(savedFailure.lab, savedFailure.scenario, { ...options, savedFailure });
   }
   const { slug, id } = resolveLabAndScenario(firstArg, secondArg);
   // With no arguments, replay the run that `lab test` last showed, which may be a shrunk one.
   const isShrunk =
-    firstArg === undefined && loadSavedSchedule(findWorkspace(), slug, id) !== undefined;
+    firstArg === undefined && loadSavedFailure(findWorkspace(), slug, id) !== undefined;
   return chooseRun(slug, id, { shrunk: isShrunk && options.seed === undefined, ...options });
 }
 

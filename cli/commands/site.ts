@@ -9,7 +9,7 @@ import { plural } from '../../grader/results/text.ts';
 import { defineCommand } from '../command.ts';
 import { UsageError } from '../terminal/errors.ts';
 import { StatusLine } from '../terminal/progress.ts';
-import { formatEntry } from '../terminal/ui.ts';
+import { formatLabelledRow } from '../terminal/ui.ts';
 import { loadLabsToExport } from '../workspace/export-labs.ts';
 import { requireInstructorCopy } from '../workspace/root.ts';
 import { splitList } from '../workspace/select.ts';
@@ -46,9 +46,9 @@ export const command = defineCommand({
     const note = `only the handout of ${plural(handoutCount, 'lab')} on servers or about TLA+`;
     ui.out(
       `${plural(labs.length, 'lab')}, ${files.size} files, ${megabytes.toFixed(0)} MB: ${displayPath(resolve(folder))}`,
-      ...(handoutCount > 0 ? formatEntry('note', note) : []),
-      ...formatEntry('then', 'put the folder on any static host; to try it here, run in it:'),
-      ...formatEntry('', 'python3 -m http.server --bind 127.0.0.1'),
+      ...(handoutCount > 0 ? formatLabelledRow('note', note) : []),
+      ...formatLabelledRow('then', 'put the folder on any static host; to try it here, run in it:'),
+      ...formatLabelledRow('', 'python3 -m http.server --bind 127.0.0.1'),
     );
     return 0;
   },

@@ -12,7 +12,7 @@ import { findInstallRoot } from '../../grader/os/root.ts';
 import { whyPlatformUnsupported } from '../../grader/servers/backend.ts';
 import { defineCommand } from '../command.ts';
 import { UsageError } from '../terminal/errors.ts';
-import { formatEntry, type Ui } from '../terminal/ui.ts';
+import { formatLabelledRow, type Ui } from '../terminal/ui.ts';
 import { LANGUAGE_OPTION, parseLanguage } from '../workspace/language.ts';
 import { writeExampleScenarios } from '../workspace/own-scenarios.ts';
 import { handoutFile, ROOT, readHandout } from '../workspace/root.ts';
@@ -85,13 +85,17 @@ export const command = defineCommand({
     if (scenarios) return createScenariosFile(ui, root, lab, language);
     const { created, existing } = setUpLab(root, lab, language);
     ui.out(ui.style.colours.bold(lab.title));
-    if (created.length > 0) ui.out(...formatEntry('new', created.join(', ')));
+    if (created.length > 0) ui.out(...formatLabelledRow('new', created.join(', ')));
     const keptNote = '(yours; nothing was overwritten)';
-    if (existing.length > 0) ui.out(...formatEntry('kept', `${existing.join(', ')} ${keptNote}`));
+    if (existing.length > 0)
+      ui.out(...formatLabelledRow('kept', `${existing.join(', ')} ${keptNote}`));
     if (findInstallRoot(ROOT) === root && relative(root, process.cwd()).startsWith('..')) {
       const warning = `your work is in ${root}, where an earlier version put it, and npm may remove it: `;
       ui.out(
-        ...formatEntry('note', `${warning}move its folders work and .lab to a place of your own`),
+        ...formatLabelledRow(
+          'note',
+          `${warning}move its folders work and .lab to a place of your own`,
+        ),
       );
     }
     const missingLabs: string[] = [];
@@ -111,16 +115,16 @@ export const command = defineCommand({
         !lab.uses?.includes(prerequisite) && !existsSync(workFolder(root, prerequisite)),
     );
     if (unstartedLabs.length > 0)
-      ui.out(...formatEntry('first', `${unstartedLabs.join(', ')} (recommended)`));
+      ui.out(...formatLabelledRow('first', `${unstartedLabs.join(', ')} (recommended)`));
     ui.out(
       `  read     ${displayPath(handoutFile(slug))}`,
       `  edit     ${displayPath(join(folder, firstFile))}`,
-      ...(otherFiles.length > 0 ? formatEntry('', `and ${otherFiles.join(', ')}`) : []),
+      ...(otherFiles.length > 0 ? formatLabelledRow('', `and ${otherFiles.join(', ')}`) : []),
       helpLineFor(lab, folder, ui.command),
       `  then     ${ui.command} test ${slug} --watch`,
     );
     const reason = await whyNotRunnable(lab, language);
-    if (reason !== undefined) ui.out(...formatEntry('but', reason));
+    if (reason !== undefined) ui.out(...formatLabelledRow('but', reason));
     if (missingLabs.length > 0) {
       const hasReferences = missingLabs.every((dependency) =>
         existsSync(solutionFolder(dependency)),

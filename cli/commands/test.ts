@@ -7,7 +7,7 @@ import { defineCommand } from '../command.ts';
 import { runTest } from '../grading/test-run.ts';
 import type { ScenarioActions } from '../grading/watch.ts';
 import { JOBS_OPTION, JSON_OPTION, SEEDS_OPTION, WITH_REFERENCE_OPTION } from '../options.ts';
-import { loadSavedSchedule } from '../runs/schedules.ts';
+import { loadSavedFailure } from '../runs/failure-files.ts';
 import { rejectConflictingFlags } from '../terminal/errors.ts';
 import type { Ui } from '../terminal/ui.ts';
 import { refreshTsconfig } from '../workspace/editor.ts';
@@ -138,7 +138,7 @@ function watchActions(ui: Ui, root: string, lab: Lab): ScenarioActions {
     replay: async (id) =>
       (await import('./replay.ts')).command.run(ui, {
         ...argsFor(id),
-        shrunk: loadSavedSchedule(root, lab.slug, id) !== undefined,
+        shrunk: loadSavedFailure(root, lab.slug, id) !== undefined,
       }),
     view: async (id) => (await import('./view.ts')).command.run(ui, { ...argsFor(id), open: true }),
   };

@@ -3,7 +3,7 @@ import { replay } from '../../grader/grading/replay.ts';
 import { isSimulated } from '../../grader/lab/lab.ts';
 import type { Verdict } from '../../grader/results/report.ts';
 import { SubmissionBuildError } from '../../grader/submission/load.ts';
-import { loadSavedSchedule, resolvePlan } from '../runs/schedules.ts';
+import { loadSavedFailure, resolvePlan } from '../runs/failure-files.ts';
 import type { Ui } from '../terminal/ui.ts';
 import { ensureLabState, recordFailures, updateState } from '../workspace/state.ts';
 import type { TestRequest } from './test-run.ts';
@@ -19,33 +19,35 @@ export async function replaySavedFailures(
   const { root, lab } = request;
   if (!isSimulated(lab)) return;
   for (const { id } of lab.hunts ?? []) {
-    const verdict = await replaySavedSchedule(ui, request, id);
+    const verdict = await replaySavedFailure(ui, request, id);
     if (verdict === 'passed')
       updateState(root, (state) =>
         recordFailures(ensureLabState(state, lab.slug), [{ id, verdict }]),
       );
   }
-  if (scenario !== undefined) await replaySavedSchedule(ui, request, scenario);
+  if (scenario !== undefined) await replaySavedFailure(ui, request, scenario);
 }
 
-async function replaySavedSchedule(
+async function replaySavedFailure(
   ui: Ui,
   { root, lab, options: { submission, uses, ownScenarios } }: TestRequest,
   scenario: string,
 ): Promise<Verdict | undefined> {
-  const schedule = loadSavedSchedule(root, lab.slug, scenario);
-  if (schedule === undefined) return undefined;
-  const { seed } = schedule;
+  const savedFailure = loadSavedFailure(root, lab.slug, scenario);
+  if (savedFailure === undefined) return undefined;
+  const { seed } = savedFailure;
   const run = { lab: lab.slug, submission, uses, ownScenarios, scenario, seed };
-  const { result } = await replay({ ...run, plan: resolvePlan(schedule, lab) }).catch((error) => {
-    // Build problems are ignored here, because the grading that follows reports them.
-    if (error instanceof SubmissionBuildError) return { result: undefined };
-    throw error;
-  });
+  const { result } = await replay({ ...run, plan: resolvePlan(savedFailure, lab) }).catch(
+    (error) => {
+      // Build problems are ignored here, because the grading that follows reports them.
+      if (error instanceof SubmissionBuildError) return { result: undefined };
+      throw error;
+    },
+  );
   if (result === undefined) return undefined;
   const { verdict, finding, undecided } = result;
   const failure =
-    finding?.ruleId === schedule.ruleId
+    finding?.ruleId === savedFailure.ruleId
       ? 'breaks the same rule'
       : `now: ${finding?.rule ?? undecided}`;
   ui.out(

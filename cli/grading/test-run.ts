@@ -17,7 +17,7 @@ import {
   scenariosIn,
 } from '../../grader/results/report.ts';
 import { wrap } from '../../grader/results/text.ts';
-import { updateSavedSchedules } from '../runs/schedules.ts';
+import { updateSavedFailures } from '../runs/failure-files.ts';
 import type { Ui } from '../terminal/ui.ts';
 import { countsAsScore } from '../workspace/select.ts';
 import { recordReport, updateState } from '../workspace/state.ts';
@@ -62,7 +62,7 @@ export async function runTest(ui: Ui, request: TestRequest): Promise<Report> {
     options.signal?.throwIfAborted();
     if (isOwnWork) {
       updateState(root, (state) => recordReport(state, report, countsAsScore(lab, options)));
-      updateSavedSchedules(root, report, options.seeds);
+      updateSavedFailures(root, report, options.seeds);
     }
     if (output === 'json') ui.out(JSON.stringify(report, null, 2));
     else if (output === 'short') await showShortOutcome(ui, request, report);

@@ -8,7 +8,7 @@ import { findSkippedImports } from '../grading/skipped-imports.ts';
 import { describeStubs } from '../grading/stubs.ts';
 import { failuresIn, TYPE_CHECK_WAIT_MS } from '../grading/test-run.ts';
 import { awaitWithTimeout, typecheck } from '../grading/typecheck.ts';
-import { updateSavedSchedules } from '../runs/schedules.ts';
+import { updateSavedFailures } from '../runs/failure-files.ts';
 import { addOwnScenarios } from '../workspace/own-scenarios.ts';
 import { requireScenario, resolveReferences } from '../workspace/select.ts';
 import { recordReport, updateState } from '../workspace/state.ts';
@@ -40,7 +40,7 @@ export async function testSubmission(
     const report = await grade({ ...submissionOptions, ...options });
     signal.throwIfAborted();
     updateState(root, (state) => recordReport(state, report, true));
-    updateSavedSchedules(root, report, SEEDS);
+    updateSavedFailures(root, report, SEEDS);
     const [{ id: scenario = '', firstBad = undefined } = {}] = failuresIn(report);
     const text =
       firstBad?.verdict === 'failed' && !isRunaway(firstBad)

@@ -36,7 +36,7 @@ import {
 } from '../workspace/select.ts';
 import { readState } from '../workspace/state.ts';
 import { findWorkspace, requireWorkFolder } from '../workspace/workspace.ts';
-import { loadSavedSchedule, resolvePlan, type Schedule } from './schedules.ts';
+import { loadSavedFailure, resolvePlan, type SavedFailure } from './failure-files.ts';
 
 /** The options that select a run. */
 export const RUN_OPTIONS = {
@@ -62,8 +62,8 @@ export const RUN_OPTIONS = {
 
 export interface RunChoice extends ValuesOf<typeof RUN_OPTIONS> {
   readonly shrunk?: boolean;
-  /** Replays this saved schedule. */
-  readonly schedule?: Schedule;
+  /** Replays this saved failure. */
+  readonly savedFailure?: SavedFailure;
 }
 
 type RunOptions = ReplayOptions & Pick<GradeOptions, 'edits'>;
@@ -90,7 +90,7 @@ export async function chooseRun(slug: string, id: string, choice: RunChoice): Pr
   const isOwnWork =
     (choice.mutant ?? choice.submission ?? choice.program) === undefined && !choice.solution;
   const seed =
-    choice.schedule?.seed ??
+    choice.savedFailure?.seed ??
     choice.seed ??
     scenario.script?.seed ??
     (choice.mutant
@@ -105,14 +105,14 @@ export async function chooseRun(slug: string, id: string, choice: RunChoice): Pr
     ...(choice.program === undefined ? [] : [programFlag(choice.program)]),
   ];
   const command = ['replay', slug, scenario.id, '--seed', options.seed, ...flags].join(' ');
-  const storedSchedule =
-    choice.schedule ??
-    (choice.shrunk && isOwnWork ? loadSavedSchedule(root, slug, scenario.id) : undefined);
+  const storedFailure =
+    choice.savedFailure ??
+    (choice.shrunk && isOwnWork ? loadSavedFailure(root, slug, scenario.id) : undefined);
   const shrunk =
-    storedSchedule?.seed === options.seed
+    storedFailure?.seed === options.seed
       ? {
-          plan: resolvePlan(storedSchedule, lab),
-          description: `the schedule that broke this rule: ${storedSchedule.rule}`,
+          plan: resolvePlan(storedFailure, lab),
+          description: `the saved run that broke this rule: ${storedFailure.rule}`,
         }
       : choice.shrunk
         ? await shrink(lab, scenario, options)
@@ -220,7 +220,7 @@ async function requireMutant(entry: CatalogEntry, name: string): Promise<Mutant>
 }
 
 /**
- * Shrinks a run that has no saved schedule. Shrinking is deterministic, so the plan is
+ * Shrinks a run that has no saved failure. Shrinking is deterministic, so the plan is
  * reproducible.
  */
 async function shrink(

@@ -1,5 +1,9 @@
 /** Checks a run against its lab's specification, and describes the first event that violates it. */
-import { framesOf, type LoadedBundle, sourceLines } from '../../grader/bundler/loaded-bundle.ts';
+import {
+  createSourceLineReader,
+  createStackMapper,
+  type LoadedBundle,
+} from '../../grader/bundler/loaded-bundle.ts';
 import type { Conformance } from '../../grader/lab/conformance.ts';
 import { sanitize } from '../../grader/results/sanitize.ts';
 import { seconds, wrap } from '../../grader/results/text.ts';
@@ -57,7 +61,7 @@ export function checkConformance(
 export function formatDeviation(deviation: Deviation, bundle: LoadedBundle): string[] {
   const { event, request, rule, evidence, action } = deviation;
   const [label, locations] = locationsOf(deviation, bundle);
-  const sourceOf = sourceLines(bundle);
+  const sourceOf = createSourceLineReader(bundle);
   const code = locations
     .slice(0, LINES_MAX)
     .flatMap((location) => [
@@ -91,7 +95,7 @@ function locationsOf(
   bundle: LoadedBundle,
 ): [label: string, locations: readonly string[]] {
   const { stack, emitted, wire = request?.details.wire } = event.details;
-  if (stack?.stack !== undefined) return ['Sent at', framesOf(bundle)(stack.stack)];
+  if (stack?.stack !== undefined) return ['Sent at', createStackMapper(bundle)(stack.stack)];
   if (emitted !== undefined) return ['Emitted at', callSitesOf(bundle, 'emit', emitted.name)];
   return ['Handled at', wire === undefined ? [] : callSitesOf(bundle, 'serve', wire.method)];
 }

@@ -53,7 +53,7 @@ it('shows the lab’s summary of a message, and its whole body with --full', () 
   const details = { kind: 'drop', why: 'cut', message: 1, method: 'append' } as const;
   const message = Object.assign(
     new TraceRecord(1, 'n2', { ...details, wire: { ...wire, args: body, sizeBytes: 50 } }),
-    { short: 't2 +1 commit 5' },
+    { summary: 't2 +1 commit 5' },
   );
   expect(formatTrace([message], {})).toEqual([
     '    0.001  n2  drop     n1 → n2 append t2 +1 commit 5 is lost (cut)',

@@ -116,11 +116,11 @@ export function formatTrace(trace: readonly TraceLine[], filter: TraceFilter): s
     const time = `${isAfterGap ? GAP_MARKER : ' '}${formatBareSeconds(event.atMs).padStart(8)}`;
     const prefix = `${time}  ${(event.node ?? '').padEnd(3)} ${event.kind.padEnd(8)} `;
     if (full) return prefix + fullTextOf(event);
-    const { short, details } = event;
+    const { summary, details } = event;
     const { wire } = details;
-    const hasSummary = wire !== undefined && short !== undefined;
+    const hasSummary = wire !== undefined && summary !== undefined;
     const line =
-      prefix + (hasSummary ? sanitize(formatMessage({ ...details, wire }, short)) : event.text);
+      prefix + (hasSummary ? sanitize(formatMessage({ ...details, wire }, summary)) : event.text);
     return truncate(line, COLUMNS);
   });
   const omittedCount = matchingEvents.length - shownEvents.length;

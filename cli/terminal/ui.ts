@@ -49,7 +49,7 @@ export async function confirm(message: string): Promise<boolean> {
 const LABEL_COLUMNS = 11;
 
 /** Formats one entry of a list of files or steps: `  new      a.ts, b.ts`. */
-export const formatEntry = (label: string, text: string): string[] =>
+export const formatLabelledRow = (label: string, text: string): string[] =>
   wrap(text, 80 - LABEL_COLUMNS).map(
     (line, i) => (i === 0 ? `  ${label}` : '').padEnd(LABEL_COLUMNS) + line,
   );

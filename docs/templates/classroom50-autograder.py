@@ -13,8 +13,8 @@ import pathlib
 import subprocess
 import sys
 
-beside = pathlib.Path(__file__).resolve().parent / "faultlab"
-course = beside if beside.is_dir() else pathlib.Path.cwd()
+bundled_course = pathlib.Path(__file__).resolve().parent / "faultlab"
+course = bundled_course if bundled_course.is_dir() else pathlib.Path.cwd()
 lab = ["node", str(course / "bin" / "lab.mjs")]
 
 subprocess.run(["npm", "ci", "--omit=dev", "--no-audit", "--no-fund"], cwd=course, check=True)

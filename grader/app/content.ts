@@ -6,7 +6,7 @@ import { legendOf } from '../lab/load.ts';
 import { estimateHours, loadStep, prerequisitesOf, tracks } from '../lab/tracks.ts';
 import { decodeText } from '../os/files.ts';
 import { hasQuestions } from '../questions/sheet.ts';
-import { baseScenariosOf } from '../steering/setups.ts';
+import { setupsOf } from '../steering/setups.ts';
 import {
   CONTENT_PATHS,
   type Course,
@@ -57,7 +57,7 @@ function summaryOf(lab: Lab, slugs: readonly string[], folder: string): LabSumma
     entry,
     kind: isSimulated(lab) ? 'simulation' : isServerLab(lab) ? 'servers' : 'specification',
     isOutage: folder.startsWith('outages/'),
-    isSteerable: isSimulated(lab) && baseScenariosOf(lab).length > 0,
+    isSteerable: isSimulated(lab) && setupsOf(lab).length > 0,
     buildsOn: prerequisitesOf(lab).filter((other) => slugs.includes(other)),
     hasQuestions: hasQuestions(lab),
     parts: lab.parts.map((part) => ({ id: part.id, points: pointsOfPart(part) })),

@@ -6,7 +6,7 @@ import { type Clause, rulesOf } from '../lab/clause.ts';
 import { faultKindsOf } from '../lab/envelope.ts';
 import { huntsOf, isSimulated, type Lab } from '../lab/lab.ts';
 import type { Finding } from '../results/report.ts';
-import { namesOf } from '../sim/names.ts';
+import { defaultNodeIdsOf } from '../sim/names.ts';
 
 /** The failure with which a planted bug was killed. */
 export interface Kill {
@@ -53,12 +53,12 @@ export function envelopeProblemsOf(lab: Lab): string[] {
   const { envelope } = lab;
   const huntEnvelopes = huntsOf(lab).flatMap((hunt) => hunt.envelope ?? []);
   const huntSizes = huntEnvelopes.flatMap(({ sizes }) =>
-    sizes.map((size) => String(namesOf(size))),
+    sizes.map((size) => String(defaultNodeIdsOf(size))),
   );
   const isSame = (a: unknown, b: unknown) => JSON.stringify(a) === JSON.stringify(b);
   const coverageGaps = [
     ...envelope.sizes
-      .filter((size) => !huntSizes.includes(String(namesOf(size))))
+      .filter((size) => !huntSizes.includes(String(defaultNodeIdsOf(size))))
       .map((size) => `the size ${JSON.stringify(size)}`),
     ...faultKindsOf(envelope)
       .filter(

@@ -4,7 +4,7 @@
  */
 import type { SimulatedLab } from '../lab/lab.ts';
 import type { Variant } from '../lab/mutant.ts';
-import { hasVariations, type Scenario } from '../lab/scenario.ts';
+import { hasManyRunsPerSeed, type Scenario } from '../lab/scenario.ts';
 import { type FailedSeed, runTasks } from './bulk-runs.ts';
 
 /** A sweep makes hundreds of runs per seed, so its seed count is divided by this factor. */
@@ -44,7 +44,7 @@ export async function checkSoundness(
     .flatMap(({ program, seeds }) => {
       const runs = scenarios.map((scenario) => ({
         id: scenario.id,
-        seeds: hasVariations(scenario) ? Math.ceil(seeds / SWEEP_SEED_DIVISOR) : seeds,
+        seeds: hasManyRunsPerSeed(scenario) ? Math.ceil(seeds / SWEEP_SEED_DIVISOR) : seeds,
         firstSeed,
       }));
       // The reference has the most seeds. As one task, it would keep a core busy long after the rest.

@@ -37,7 +37,7 @@ export interface LoadedBundle {
   /** The store that a lab on real servers runs beside the servers; see `ServerLab.store`. */
   readonly store?: LoadedBundle;
   /** The files of a TLA+ specification, by name. Such a submission has no code. */
-  readonly texts?: Readonly<Record<string, string>>;
+  readonly specificationFiles?: Readonly<Record<string, string>>;
   /** A program in another language; see `languages/`. Such a submission has no code either. */
   readonly foreign?: ForeignProgram;
 }
@@ -115,12 +115,12 @@ export function applyEdit(
 export function createSourceLocator(
   loaded: Pick<LoadedBundle, 'map'>,
 ): (stack: string) => string | undefined {
-  const frames = framesOf(loaded);
+  const frames = createStackMapper(loaded);
   return (stack) => frames(stack)[0];
 }
 
 /** Returns a function that maps a stack trace to all its source locations, innermost first. */
-export function framesOf(loaded: Pick<LoadedBundle, 'map'>): (stack: string) => string[] {
+export function createStackMapper(loaded: Pick<LoadedBundle, 'map'>): (stack: string) => string[] {
   let map: { readonly sources: string[]; readonly mappings: Mapping[] } | undefined;
   const pattern = new RegExp(`${BUNDLE_NAME.replace('.', '\\.')}:(\\d+):(\\d+)`, 'g');
   return (stack) => {
@@ -146,7 +146,9 @@ function parseSourceMap(json: string) {
 }
 
 /** Returns a function that gives the source line at a location, or '' if there is none. */
-export function sourceLines(loaded: Pick<LoadedBundle, 'map'>): (location: string) => string {
+export function createSourceLineReader(
+  loaded: Pick<LoadedBundle, 'map'>,
+): (location: string) => string {
   let sources: Map<string, string[]> | undefined;
   return (location) => {
     if (sources === undefined) {

@@ -8,10 +8,10 @@ import { full } from 'acorn-walk';
 import type { BuildProblem } from '../results/report.ts';
 import {
   BUNDLE_NAME,
+  createSourceLineReader,
   createSourceLocator,
   type LoadedBundle,
   STEP_FUNCTION,
-  sourceLines,
 } from './loaded-bundle.ts';
 import { decodeMappings, encodeMappings } from './source-map.ts';
 
@@ -128,6 +128,6 @@ function syntaxProblemOf(error: unknown, bundle: CompiledBundle): BuildProblem {
   const where = createSourceLocator(bundle)(frameOf(loc));
   const text = message.replace(/ \(\d+:\d+\)$/, '');
   return where
-    ? { where, text, line: sourceLines(bundle)(where).trim() }
+    ? { where, text, line: createSourceLineReader(bundle)(where).trim() }
     : { where: '(submission)', text };
 }

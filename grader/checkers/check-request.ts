@@ -5,7 +5,6 @@
  */
 
 import type { ResolvedModelSpec } from './check-objects.ts';
-import { Clock } from './clock.ts';
 import { defineModel } from './define-model.ts';
 import { counterReader, queueReader, setReader } from './formats/collections.ts';
 import { expandDrains } from './formats/drains.ts';
@@ -37,6 +36,7 @@ import {
   type TransactionSpec,
   validateSpec,
 } from './spec.ts';
+import { TimestampParser } from './timestamp-parser.ts';
 import type { TransactionHistory } from './transactions/columns.ts';
 import { anomaliesForbiddenBy } from './transactions/levels.ts';
 import { type RecordedHistory, requireSequentialClients, validateHistory } from './validate.ts';
@@ -81,7 +81,7 @@ function requestOfRecordedHistory(
   requestedSpec: CheckSpec,
 ): TypedCheckRequest {
   validateSpec(requestedSpec);
-  const clock = new Clock();
+  const clock = new TimestampParser();
   const history = validateHistory(recordedHistory, clock);
   const spec = { ...requestedSpec, showTime: requestedSpec.showTime ?? clock.format };
   if (needsSequentialClients(spec)) requireSequentialClients(history);

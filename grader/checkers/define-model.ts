@@ -5,8 +5,8 @@
  */
 import type { Model } from './model.ts';
 import { isBuiltInModel } from './shapes.ts';
-import { structuralKey } from './structure.ts';
-import { formatJson, quote } from './value.ts';
+import { structuralKey } from './structural-equality.ts';
+import { formatJson, formatTruncated } from './value.ts';
 
 /** A model that cannot be used. The message says which of its members is at fault. */
 export class ModelError extends Error {
@@ -75,7 +75,7 @@ type Members = Partial<AnyModel & NondeterministicModel<unknown, unknown, unknow
 /** The members of an object or of an instance of a class, with the methods bound to it. */
 function membersOf(definition: unknown): Members {
   if (typeof definition !== 'object' || definition === null)
-    throw new ModelError(`the model is ${quote(definition)}; expected { initial, step }`);
+    throw new ModelError(`the model is ${formatTruncated(definition)}; expected { initial, step }`);
   const members: Record<string, unknown> & Members = { initial: undefined };
   for (
     let prototype = definition;
@@ -103,7 +103,7 @@ function bindMethod(definition: object, name: string): (...args: unknown[]) => u
     try {
       return method(...args);
     } catch (cause) {
-      throw new ModelError(`"${name}" threw for ${quote(args[0])}: ${cause}`, { cause });
+      throw new ModelError(`"${name}" threw for ${formatTruncated(args[0])}: ${cause}`, { cause });
     }
   };
 }
@@ -136,7 +136,7 @@ function determinize(
         if (typeof successors === 'object' && Symbol.iterator in Object(successors))
           return [...successors];
         throw new ModelError(
-          `"nextStates" returned ${quote(successors)} for ${quote(input)}; expected an array of states`,
+          `"nextStates" returned ${formatTruncated(successors)} for ${formatTruncated(input)}; expected an array of states`,
         );
       });
       return next.length === 0 ? undefined : distinct(next);
@@ -152,7 +152,9 @@ function guardKey(keyOf: (input: unknown) => unknown) {
   return (input: unknown): string => {
     const key = keyOf(input) ?? '';
     if (typeof key !== 'object' && typeof key !== 'function') return String(key);
-    throw new ModelError(`"key" returned ${quote(key)} for ${quote(input)}; expected a string`);
+    throw new ModelError(
+      `"key" returned ${formatTruncated(key)} for ${formatTruncated(input)}; expected a string`,
+    );
   };
 }
 
@@ -167,8 +169,8 @@ function guardStep(step: AnyModel['step'], initial: unknown): AnyModel['step'] {
     const checksMutation = ++steps <= STEPS_ALWAYS_CHECKED || steps % CHECK_EVERY_STEPS === 0;
     const keyBefore = checksMutation ? structuralKey(state) : undefined;
     const throwModelError = (problem: string, advice: string, cause?: unknown): never => {
-      const outputText = output === undefined ? 'undefined (no answer)' : quote(output);
-      const call = `the input ${quote(input)} and the output ${outputText}`;
+      const outputText = output === undefined ? 'undefined (no answer)' : formatTruncated(output);
+      const call = `the input ${formatTruncated(input)} and the output ${outputText}`;
       throw new ModelError(`the model ${problem} for ${call}; ${advice}`, { cause });
     };
     let next: unknown;

@@ -3,7 +3,7 @@
  */
 
 /** Counts by binary search the items that satisfy `predicate`. They must all come first. */
-export function countWhile<T>(list: readonly T[], predicate: (item: T) => boolean): number {
+export function partitionPoint<T>(list: readonly T[], predicate: (item: T) => boolean): number {
   let [low, high] = [0, list.length];
   while (low < high) {
     const middle = (low + high) >> 1;

@@ -6,7 +6,7 @@ import {
   mergeUnobservedValues,
 } from './linearizability/kv-pruning.ts';
 import type { LookAhead, Model } from './model.ts';
-import { isSameValue } from './structure.ts';
+import { isSameValue } from './structural-equality.ts';
 import { CompositeValue, formatJson } from './value.ts';
 
 export type { LookAhead, Model };

@@ -6,8 +6,8 @@
 import { describe, expect, test } from 'vitest';
 import { multiRegisterReader } from '../testing/histories/multi-register.ts';
 import {
-  readRecording,
-  readRecordings,
+  readRecordedHistories,
+  readRecordedHistory,
   WHY_NO_RECORDINGS,
   whyUnreadable,
 } from '../testing/histories/recorded.ts';
@@ -47,7 +47,7 @@ function porcupineTests(): void {
   test.each(Array.from({ length: 60 }, (_, i) => String(i).padStart(3, '0')))(
     'etcd log %s',
     (number) => {
-      const verdict = verdictOf(etcd, readRecording(`porcupine/jepsen/etcd_${number}.log`));
+      const verdict = verdictOf(etcd, readRecordedHistory(`porcupine/jepsen/etcd_${number}.log`));
       expect(verdict).toBe(linearizable.includes(number) ? 'ok' : 'violated');
     },
   );
@@ -60,7 +60,7 @@ function porcupineTests(): void {
     ['c50-ok', []],
     ['c50-bad', ['0', '1', '2', '3', '4', '5', '6', '7', '8', '9']],
   ])('key-value log %s: every key is decided', (name, violatedKeys) => {
-    const text = readRecording(`porcupine/kv/${name}.txt`);
+    const text = readRecordedHistory(`porcupine/kv/${name}.txt`);
     const { model } = kvReader;
     for (const [key, operations] of partition(model, readOperations(kvReader, readHistory(text)))) {
       const expected = violatedKeys.some((violated) => violated === key) ? 'violated' : 'ok';
@@ -73,7 +73,10 @@ function porcupineTests(): void {
     path: string,
     expected: string,
   ) {
-    const operations = readOperations(reader, readHistory(readRecording(`porcupine/${path}`)));
+    const operations = readOperations(
+      reader,
+      readHistory(readRecordedHistory(`porcupine/${path}`)),
+    );
     const result = checkLinearizability(reader.model, operations);
     if (result.verdict !== 'violated') throw new Error(`${path} is ${result.verdict}`);
     const { pattern, picture } = explainViolation(reader.model, result);
@@ -93,7 +96,7 @@ function porcupineTests(): void {
 /** Knossos keeps linearizable histories in `good/`, and the others in `bad/`. */
 function knossosTests(): void {
   // Some of its tests start the register at 0, others at nil.
-  test.for([...readRecordings('knossos/cas-register')])('%s', ([path, text]) => {
+  test.for([...readRecordedHistories('knossos/cas-register')])('%s', ([path, text]) => {
     const verdicts = [0, null].map((initial) =>
       verdictOf(registerReader({ initial, isFailedCasObserved: false }), text),
     );
@@ -102,18 +105,20 @@ function knossosTests(): void {
   });
 
   test('a lock with two holders', () => {
-    expect(verdictOf(mutexReader, readRecording('knossos/mutex/bad/etcd.edn'))).toBe('violated');
+    expect(verdictOf(mutexReader, readRecordedHistory('knossos/mutex/bad/etcd.edn'))).toBe(
+      'violated',
+    );
   });
 
   test('transactions on two registers', () => {
-    const text = readRecording('knossos/multi-register/good/multi-register.edn');
+    const text = readRecordedHistory('knossos/multi-register/good/multi-register.edn');
     expect(verdictOf(multiRegisterReader({ x: 0, y: 0 }), text)).toBe('ok');
   });
 }
 
 /** The weakest levels ruled out follow Elle's list_append_test.clj and elle-cli's test.sh. */
 function elleTests(): void {
-  const historyOf = (path: string) => readTransactions(readHistory(readRecording(path)));
+  const historyOf = (path: string) => readTransactions(readHistory(readRecordedHistory(path)));
 
   test.for([
     ['elle/paper-example.edn', ['G-single'], 'snapshot-isolation'],
@@ -157,7 +162,7 @@ function invariantTests(): void {
   ])('%s', ([name, spec, verdict], { skip }) => {
     const skipReason = whyUnreadable(`elle-cli/${name}`);
     if (skipReason) skip(skipReason);
-    const raw = readHistory(readRecording(`elle-cli/${name}`));
+    const raw = readHistory(readRecordedHistory(`elle-cli/${name}`));
     expect(runChecker(requestOfFile(raw, spec, { isEtcdLog: false })).verdict).toBe(verdict);
   });
 }
@@ -166,7 +171,7 @@ function invariantTests(): void {
 function awditTests(): void {
   const models = ['monotonic-read-committed', 'session-read-atomic', 'causal'] as const;
   const folders = ['none', 'read-committed', 'read-atomic', 'causal'];
-  test.for([...readRecordings('awdit')])('%s', ([path, text]) => {
+  test.for([...readRecordedHistories('awdit')])('%s', ([path, text]) => {
     const history = readAwdit(text);
     const satisfiedCount = folders.indexOf(path.split('/')[1] ?? '');
     const verdicts = models.map((model) => checkWeak(history, { model, write: 'w' }).verdict);

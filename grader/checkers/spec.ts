@@ -6,7 +6,7 @@ import type { BankOptions } from './invariants/bank.ts';
 import type { CheckerOptions } from './result.ts';
 import { LEVELS, type Level } from './transactions/levels.ts';
 import { invalidFieldMessage } from './validate.ts';
-import { quote } from './value.ts';
+import { formatTruncated } from './value.ts';
 import { WEAK_MODELS, type WeakModel } from './weak/models.ts';
 
 export const OBJECT_MODELS = ['kv', 'register', 'cas', 'mutex', 'counter', 'set', 'queue'] as const;
@@ -121,7 +121,7 @@ function findSpecError(spec: Readonly<Record<string, unknown>>): string | undefi
     (name) => !fields.includes(name) && (spec[name] ?? null) !== null,
   );
   if (unknownField !== undefined)
-    return `${quote(unknownField)} has no meaning for this model; expected ${fields.join(', ')}`;
+    return `${formatTruncated(unknownField)} has no meaning for this model; expected ${fields.join(', ')}`;
   if (stepsMax !== undefined && !(typeof stepsMax === 'number' && stepsMax >= 0))
     return invalidFieldMessage('stepsMax', stepsMax, 'a number of at least 0');
   if (total !== undefined && !Number.isSafeInteger(total))

@@ -1,7 +1,7 @@
 /** Interns the states of a model, so that a search can store and compare them as small integers. */
 import { addTo } from './lists.ts';
 import type { Model } from './model.ts';
-import { structuralKey } from './structure.ts';
+import { structuralKey } from './structural-equality.ts';
 
 /**
  * A model's `equals` is tried on this many of the latest states with the same hash. A state that is

@@ -2,7 +2,7 @@
  * Validates the fields common to all operations, whether from a program or from a file. JavaScript
  * compares a missing time or outcome without complaint, and the verdict would then be `ok`.
  */
-import { Clock, type Time } from './clock.ts';
+
 import {
   byCall,
   type History,
@@ -12,7 +12,8 @@ import {
   type Outcome,
   type Span,
 } from './history.ts';
-import { quote } from './value.ts';
+import { type Time, TimestampParser } from './timestamp-parser.ts';
+import { formatTruncated } from './value.ts';
 
 /** An operation as a program may record it. One whose outcome is unknown needs no `returnAt`. */
 export interface RecordedOperation<Input = unknown, Output = unknown>
@@ -33,10 +34,13 @@ const isOutcome = (value: unknown): value is Outcome =>
   value === 'ok' || value === 'fail' || value === 'unknown';
 
 export const invalidFieldMessage = (name: string, value: unknown, expected: string) =>
-  `"${name}" is ${value === undefined ? 'missing' : quote(value)}; expected ${expected}`;
+  `"${name}" is ${value === undefined ? 'missing' : formatTruncated(value)}; expected ${expected}`;
 
 /** The client, outcome and times of an operation, or what is wrong with them. */
-export function spanOf(fields: Partial<Record<keyof Span, unknown>>, clock: Clock): Span | string {
+export function spanOf(
+  fields: Partial<Record<keyof Span, unknown>>,
+  clock: TimestampParser,
+): Span | string {
   const { client, outcome } = fields;
   if (typeof client !== 'string' && typeof client !== 'number')
     return invalidFieldMessage('client', client, 'a string or a number');
@@ -52,7 +56,7 @@ export function spanOf(fields: Partial<Record<keyof Span, unknown>>, clock: Cloc
     return invalidFieldMessage(
       'returnAt',
       fields.returnAt,
-      `at least callAt, ${quote(fields.callAt)}`,
+      `at least callAt, ${formatTruncated(fields.callAt)}`,
     );
   return { client: `${client}`, outcome, callAt, returnAt };
 }
@@ -63,16 +67,18 @@ export function spanOf(fields: Partial<Record<keyof Span, unknown>>, clock: Cloc
  */
 export function validateHistory<Input, Output>(
   history: RecordedHistory<Input, Output>,
-  clock = new Clock(),
+  clock = new TimestampParser(),
 ): History<Input, Output> {
   if (!Array.isArray(history as unknown))
-    throw new MalformedHistory(`the history is ${quote(history)}; expected an array of operations`);
+    throw new MalformedHistory(
+      `the history is ${formatTruncated(history)}; expected an array of operations`,
+    );
   const throwMalformed = (index: number, problem: string): never => {
     throw new MalformedHistory(`${locationOf(history, index)}: ${problem}`);
   };
   return Array.from(history, (operation, i) => {
     if (typeof operation !== 'object' || operation === null)
-      return throwMalformed(i, `it is ${quote(operation)}; expected an object`);
+      return throwMalformed(i, `it is ${formatTruncated(operation)}; expected an object`);
     const span = spanOf(operation, clock);
     if (typeof span === 'string') return throwMalformed(i, span);
     if (!('input' in (operation as object)))
@@ -107,7 +113,7 @@ export function requireSequentialClients(history: readonly SpanWithLine[]): void
         locationOf(history, history.indexOf(span)),
       );
       throw new MalformedHistory(
-        `${second}: "client" is ${quote(client)}, who is still busy with ${first}; ` +
+        `${second}: "client" is ${formatTruncated(client)}, who is still busy with ${first}; ` +
           'expected a client of its own for each concurrent caller',
       );
     }

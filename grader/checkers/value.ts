@@ -90,4 +90,4 @@ export function formatJson(value: unknown, ancestors: readonly object[] = []): s
 }
 
 /** Formats a value of any size for an error message. */
-export const quote = (value: unknown) => truncate(formatJson(value), 60);
+export const formatTruncated = (value: unknown) => truncate(formatJson(value), 60);

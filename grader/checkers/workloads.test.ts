@@ -34,7 +34,7 @@ const STALE_REGISTER = trailingEvents(
   'txn [[:w :z 2]]',
   'txn [[:r :z nil]] → [[:r :z 1]]',
 );
-const LOAD = { operations: 3000, clients: 10, timeouts: 0.02 };
+const LOAD = { operations: 3000, clients: 10, timeoutChance: 0.02 };
 
 test.each([
   ['w', 'serial', 0, 'strict-serializable'],

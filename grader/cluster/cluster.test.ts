@@ -133,7 +133,7 @@ test.each(diskCases)(
   async (mode, armCrashPoint, expected) => {
     const { outputs } = await outputsOf(DISK_WRITE_PROGRAM, {
       run(cluster) {
-        cluster.onCrash('n1', mode as 'lose');
+        cluster.setCrashMode('n1', mode as 'lose');
         armCrashPoint(cluster);
         cluster.run(1000);
         cluster.restart('n1');
@@ -245,7 +245,7 @@ test('a scenario reads the files of a node, also while it is down', async () => 
       run(c) {
         c.run(100);
         texts.push(c.readFile('n1', 'f'), c.readFile('n1', 'missing'));
-        c.onCrash('n1', 'lose');
+        c.setCrashMode('n1', 'lose');
         c.crash('n1');
         texts.push(c.readFile('n1', 'f'));
       },

@@ -44,7 +44,7 @@ type Boundary = CrashPoint['boundary'];
 
 export interface ClusterOptions {
   /** Called periodically between events; see {@link Simulation}. */
-  readonly onHeartbeat?: () => void;
+  readonly onProgress?: () => void;
   readonly seed: number;
   readonly eventsMax: number;
   readonly names: readonly NodeId[];
@@ -100,7 +100,7 @@ export class SimCluster extends DeprecatedMembers implements Cluster {
     super();
     const { seed, lab, names, keepTrace } = options;
     this.seed = seed;
-    this.simulation = new Simulation(seed, options.eventsMax, options.onHeartbeat);
+    this.simulation = new Simulation(seed, options.eventsMax, options.onProgress);
     this.#recorder = new RunRecorder(this.simulation, keepTrace, lab.outputFormatters ?? {});
     this.trace = this.#recorder.trace;
     this.rng = new SeededRandom(seed ^ 0x2545f491);
@@ -134,9 +134,9 @@ export class SimCluster extends DeprecatedMembers implements Cluster {
       locate: options.locate,
       fail: (failure) => this.fail(failure),
     });
-    const { clocksApartMs = 0 } = lab.randomize ?? {};
+    const { clockSkewMs = 0 } = lab.randomize ?? {};
     const skewMs = (id: NodeId) =>
-      typeof clocksApartMs === 'number' ? clocksApartMs : (clocksApartMs[kindOf(id)] ?? 0);
+      typeof clockSkewMs === 'number' ? clockSkewMs : (clockSkewMs[kindOf(id)] ?? 0);
     this.#processes = names.map((id, i) => {
       const initialWallMs =
         this.epochMs + skewMs(id) * keyedRandom(seed, ChoiceKind.wallClock, i, 1, 0);

@@ -60,7 +60,7 @@ export interface InterceptedMessage {
 /** Takes some messages out of the network, instead of letting them arrive. */
 export interface MessageInterceptor {
   shouldIntercept(wire: WireMessage): boolean;
-  take(message: InterceptedMessage): void;
+  hold(message: InterceptedMessage): void;
 }
 
 export class Delivery {
@@ -223,7 +223,7 @@ export class Delivery {
   #tryIntercept(message: InFlightMessage): boolean {
     const { wire } = message;
     if (wire === undefined || !this.#interceptor?.shouldIntercept(wire)) return false;
-    this.#interceptor.take(this.#toInterceptedMessage(message, wire));
+    this.#interceptor.hold(this.#toInterceptedMessage(message, wire));
     return true;
   }
 

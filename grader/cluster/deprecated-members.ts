@@ -1,5 +1,6 @@
 /** Forwards each deprecated member of `Cluster` to its replacement. */
 import type { NodeId } from '../node.ts';
+import type { CrashMode } from '../sim/disk.ts';
 import type { NodeIds } from '../sim/names.ts';
 import type { Rng } from '../sim/prng.ts';
 import type { DeprecatedClusterMembers } from './deprecated.ts';
@@ -44,5 +45,13 @@ export abstract class DeprecatedMembers extends FaultMethods implements Deprecat
 
   mend(from: NodeId | readonly NodeId[], to: NodeId | readonly NodeId[]): void {
     this.healLink(from, to);
+  }
+
+  absent(node: NodeId): void {
+    this.deferBoot(node);
+  }
+
+  onCrash(node: NodeId, unsynced: CrashMode): void {
+    this.setCrashMode(node, unsynced);
   }
 }

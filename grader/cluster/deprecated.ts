@@ -1,5 +1,6 @@
 /** Earlier names of members of `Cluster` and `Invariant`. Labs that use them keep working. */
 import type { NodeId } from '../node.ts';
+import type { CrashMode } from '../sim/disk.ts';
 import type { NodeIds } from '../sim/names.ts';
 import type { Rng } from '../sim/prng.ts';
 
@@ -25,4 +26,8 @@ export interface DeprecatedClusterMembers {
   mark(text: string): void;
   /** @deprecated Use `healLink`. */
   mend(from: NodeId | readonly NodeId[], to: NodeId | readonly NodeId[]): void;
+  /** @deprecated Use `deferBoot`. */
+  absent(node: NodeId): void;
+  /** @deprecated Use `setCrashMode`. */
+  onCrash(node: NodeId, unsynced: CrashMode): void;
 }

@@ -27,7 +27,7 @@ export abstract class FaultMethods {
     this.inject('wipe', { node });
   }
 
-  absent(node: NodeId): void {
+  deferBoot(node: NodeId): void {
     this.inject('absent', { node });
   }
 
@@ -87,7 +87,7 @@ export abstract class FaultMethods {
     this.inject('flipBit', { node, atByte, bit });
   }
 
-  onCrash(node: NodeId, unsynced: CrashMode): void {
+  setCrashMode(node: NodeId, unsynced: CrashMode): void {
     this.inject('onCrash', { node, unsynced });
   }
 

@@ -78,7 +78,7 @@ test('a node that is absent joins when it is switched on', async () => {
   const { outputs } = await outputsOf('c.emit("out", performance.now() >= 0);', {
     nodes: 2,
     run(cluster) {
-      cluster.absent('n2');
+      cluster.deferBoot('n2');
       cluster.run(100);
       expect([cluster.isUp('n1'), cluster.isUp('n2')]).toEqual([true, false]);
       cluster.restart('n2');

@@ -18,7 +18,7 @@ import type {
   AnyContract,
   ArgumentsOfMethod,
   Contract,
-  Emitted,
+  EmitArguments,
   MessageOf,
   MethodOf,
   ResultOfMethod,
@@ -42,7 +42,7 @@ export interface Invariant<C extends Contract = AnyContract> extends DeprecatedI
   /** Called just before a message is passed to its receiver. */
   onDeliver?(message: MessageOf<C>, context: InvariantContext): void;
   /** Called when a node calls `emit`. Declare all four parameters to get typed values. */
-  onEmit?(...args: [...Emitted<C>, context: InvariantContext]): void;
+  onEmit?(...args: [...EmitArguments<C>, context: InvariantContext]): void;
   /**
    * Called after each event on a node, with a fresh copy of what its `inspect()` returns, or with
    * `undefined` if it has no such method.
@@ -98,7 +98,7 @@ export interface Cluster<C extends Contract = AnyContract> extends DeprecatedClu
   readonly nowMs: number;
   /**
    * The wall-clock time at virtual time 0. A node's clock may be ahead of it by up to the lab's
-   * `randomize.clocksApartMs`.
+   * `randomize.clockSkewMs`.
    */
   readonly epochMs: number;
   /** The seeded random number generator for the scenario's own choices. */
@@ -179,7 +179,7 @@ export interface Cluster<C extends Contract = AnyContract> extends DeprecatedClu
    * Subscribes to the outputs of all nodes. The listener runs inside the node's call of `emit`, so
    * it must not call that node. Use `after(0, …)` for that.
    */
-  onEmit(listener: (...args: Emitted<C>) => void): void;
+  onEmit(listener: (...args: EmitArguments<C>) => void): void;
   /**
    * Subscribes to all messages, including those that will be lost. As with `onEmit`, the listener
    * runs on the sender's stack. Subscribe before the nodes boot, or a reply may lack its `args`.
@@ -211,7 +211,7 @@ export interface Cluster<C extends Contract = AnyContract> extends DeprecatedClu
    * Keeps a node from booting with the others, until {@link restart} lets it join. Call it before
    * time passes.
    */
-  absent(node: NodeId): void;
+  deferBoot(node: NodeId): void;
   /**
    * Suspends a node, like a long GC pause. Its messages and timers queue up until {@link resume}.
    */
@@ -276,7 +276,7 @@ export interface Cluster<C extends Contract = AnyContract> extends DeprecatedClu
    * - `keep`: all survive.
    * - `torn`: only the first half of the first one survives.
    */
-  onCrash(node: NodeId, unsynced: 'seeded' | 'lose' | 'keep' | 'torn'): void;
+  setCrashMode(node: NodeId, unsynced: 'seeded' | 'lose' | 'keep' | 'torn'): void;
   /**
    * Returns a live view of the CPU use that `context.work` has caused on a node.
    *

@@ -13,7 +13,7 @@ type ClusterParts = Pick<FaultTarget, 'processes' | 'process' | 'network' | 'sim
   readonly delivery: Delivery;
 };
 
-const NO_INTERCEPTION: MessageInterceptor = { shouldIntercept: () => false, take() {} };
+const NO_INTERCEPTION: MessageInterceptor = { shouldIntercept: () => false, hold() {} };
 
 export class ManualControl {
   readonly #cluster: ClusterParts;

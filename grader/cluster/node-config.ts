@@ -40,8 +40,11 @@ export interface Randomization {
   /**
    * The largest initial skew between the wall clocks of two nodes. Give it by kind if only some
    * kinds must tolerate skew: `{ m: 60_000 }`.
+   * @default 0
    */
-  readonly clocksApartMs: number | Readonly<Record<string, number>>;
+  readonly clockSkewMs?: number | Readonly<Record<string, number>>;
+  /** @deprecated Use `clockSkewMs`. */
+  readonly clocksApartMs?: number | Readonly<Record<string, number>>;
 }
 
 const isList = (methods: LabNodeConfig['methods']): methods is readonly string[] =>

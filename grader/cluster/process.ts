@@ -156,7 +156,7 @@ export class SimProcess implements HostFunctions, HostedNode {
     this.#environment.record({ kind: isFirst ? 'boot' : 'restart' }, this, this.incarnation);
     this.#environment.onBoot(this);
     if (this.#environment.randomizesUptime) {
-      this.clock.uptimeMs =
+      this.clock.monotonicOffsetMs =
         UPTIME_MS_MAX *
         keyedRandom(simulation.seed, ChoiceKind.uptime, this.index, this.incarnation, 0);
     }

@@ -84,7 +84,7 @@ test.each('en de fr es it pt nl sv da nb pl fi'.split(' '))(
         const text = format.format(Date.UTC(2026, month - 1, 3, 23, 59));
         expect
           .soft(parseTime(text), text)
-          .toMatchObject({ year: 2026, numbers: [3, month], time: { hour: 23, minute: 59 } });
+          .toMatchObject({ year: 2026, dayAndMonth: [3, month], time: { hour: 23, minute: 59 } });
       }
     }
   },

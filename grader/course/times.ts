@@ -25,7 +25,7 @@ export interface ParsedTime {
   readonly text: string;
   readonly year: number;
   /** The day and the month, in the order that `order` states. */
-  readonly numbers: readonly [number, number];
+  readonly dayAndMonth: readonly [number, number];
   /** `ambiguous` if the string does not show which number is the day. */
   readonly order: DateOrder | 'ambiguous';
   /** Set if the format is ambiguous but a number above 12 fixes the order for the whole column. */
@@ -79,7 +79,7 @@ const START_OF_DAY = { hour: 0, minute: 0, second: 0 };
 const END_OF_DAY = { hour: 23, minute: 59, second: 59 };
 
 /** @throws {RangeError} when there is no such day */
-function dateOf({ year, numbers: [a, b], order: writtenOrder }: ParsedTime, order: DateOrder) {
+function dateOf({ year, dayAndMonth: [a, b], order: writtenOrder }: ParsedTime, order: DateOrder) {
   const isDayFirst = (writtenOrder === 'ambiguous' ? order : writtenOrder) === 'day-first';
   const [day, month] = isDayFirst ? [a, b] : [b, a];
   return Temporal.PlainDate.from({ year, month, day }, { overflow: 'reject' });
@@ -159,7 +159,7 @@ export function parseTime(raw: string): ParsedTime | { readonly problem: string 
 
 /** Resolves the order if a number exceeds 12, and checks that the date exists. */
 function resolveOrder(parsed: ParsedTime): ParsedTime | { readonly problem: string } {
-  const [a, b] = parsed.numbers;
+  const [a, b] = parsed.dayAndMonth;
   const isAmbiguous = parsed.order === 'ambiguous';
   const order = isAmbiguous ? orderOf(a, b) : parsed.order;
   const provenOrder = isAmbiguous && order !== 'ambiguous' && a !== b ? { provenOrder: order } : {};
@@ -189,7 +189,7 @@ function parseSerialDate(text: string): ParsedTime | { readonly problem: string 
     seconds,
   });
   const time = text.length > 5 ? { time: { hour, minute, second } } : {};
-  return { text, year, numbers: [day, month], order: 'day-first', ...time, isSerial: true };
+  return { text, year, dayAndMonth: [day, month], order: 'day-first', ...time, isSerial: true };
 }
 
 /** Returns null for an invalid time, such as 25:00 or 13 pm. */
@@ -211,7 +211,7 @@ function offsetOf([, sign, hours, minutes = '00', name = '']: RegExpExecArray): 
   return `-0${hoursBehindUtc}:00`;
 }
 
-type DateFields = Pick<ParsedTime, 'year' | 'numbers' | 'order'>;
+type DateFields = Pick<ParsedTime, 'year' | 'dayAndMonth' | 'order'>;
 
 const WORD_BEFORE_NUMERIC_DATE = /^(\p{L}+)\.?,? (?=\d+[-/.]\d+[-/.]\d+$)/u;
 
@@ -228,7 +228,7 @@ function parseDate(input: string): DateFields | { readonly problem: string } {
   if (yearFirstMatch) {
     return {
       year: Number(yearFirstMatch[1]),
-      numbers: toNumberPair(yearFirstMatch[3], yearFirstMatch[4]),
+      dayAndMonth: toNumberPair(yearFirstMatch[3], yearFirstMatch[4]),
       order: 'month-first',
     };
   }
@@ -239,7 +239,7 @@ function parseDate(input: string): DateFields | { readonly problem: string } {
     // Dots imply day first. Slashes and dashes are used with both orders.
     return {
       year,
-      numbers: toNumberPair(a, b),
+      dayAndMonth: toNumberPair(a, b),
       order: separator === '.' ? 'day-first' : 'ambiguous',
     };
   }
@@ -274,7 +274,7 @@ function parseDateWithMonthName(text: string): DateFields | { readonly problem: 
   const day = numbers.find((digits) => digits.length <= 2);
   if (year === undefined) return { problem: 'it names no year' };
   if (day === undefined || numbers.length !== 2) return { problem: 'it names no day' };
-  return { year: Number(year), numbers: [Number(day), month], order: 'day-first' };
+  return { year: Number(year), dayAndMonth: [Number(day), month], order: 'day-first' };
 }
 
 const normalizeWord = (text: string) => text.normalize('NFKD').replace(/\p{M}/gu, '').toLowerCase();

@@ -6,7 +6,7 @@
 
 import { availableParallelism } from 'node:os';
 import type { SimulatedLab } from '../lab/lab.ts';
-import { hasVariations, type Scenario } from '../lab/scenario.ts';
+import { hasManyRunsPerSeed, type Scenario } from '../lab/scenario.ts';
 import type { BuildProblem, ScenarioResult } from '../results/report.ts';
 import { loadSubmission } from '../submission/load.ts';
 import { openRunner } from './grade.ts';
@@ -73,7 +73,8 @@ export function* seedBatchesOf(
   const huntStates = hunts.map((scenario) => ({ scenario, seed: firstSeed, cost: 0 }));
   for (;;) {
     const cheapestHunt = huntStates.reduce((a, b) => (b.cost < a.cost ? b : a));
-    const isSmallBatch = cheapestHunt.seed === firstSeed || hasVariations(cheapestHunt.scenario);
+    const isSmallBatch =
+      cheapestHunt.seed === firstSeed || hasManyRunsPerSeed(cheapestHunt.scenario);
     const count = workers * (isSmallBatch ? 1 : SEEDS_PER_BATCH);
     const seeds = Array.from({ length: count }, (_, i) => cheapestHunt.seed + i);
     cheapestHunt.seed += count;

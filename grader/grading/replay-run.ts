@@ -17,7 +17,7 @@ export interface TraceLine {
   /** A description that is safe to print. */
   readonly text: string;
   /** A short summary of the message, if its lab has a formatter for it. */
-  readonly short?: string | undefined;
+  readonly summary?: string | undefined;
 }
 
 export interface Replay {
@@ -72,7 +72,7 @@ function toPrintableLine(line: TraceLine, formatters: MessageFormatters): TraceL
     get text() {
       return sanitize(line.text);
     },
-    get short() {
+    get summary() {
       try {
         return wire && format && sanitize(format(wire));
       } catch {

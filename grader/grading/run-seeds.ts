@@ -3,7 +3,7 @@
  * it is. With a livelock each seed takes seconds, so failed runs share a budget. It is charged in
  * events and in seed order, so that a report does not depend on the machine's speed or core count.
  */
-import { type AnyScenario, hasVariations } from '../lab/scenario.ts';
+import { type AnyScenario, hasManyRunsPerSeed } from '../lab/scenario.ts';
 import type { SeedResult } from '../results/report.ts';
 import type { Runner } from '../runners/runner.ts';
 import type { SeedChoice } from './options.ts';
@@ -50,7 +50,7 @@ export async function runSeeds(
 
 function chunksOf(scenario: AnyScenario, seeds: readonly number[]): number[][] {
   // A seed with variations is slow, so each goes separately to whichever worker is idle.
-  const size = hasVariations(scenario) ? 1 : SEEDS_PER_JOB;
+  const size = hasManyRunsPerSeed(scenario) ? 1 : SEEDS_PER_JOB;
   const chunks: number[][] = [];
   for (let i = 0; i < seeds.length; i += size) chunks.push(seeds.slice(i, i + size));
   return chunks;

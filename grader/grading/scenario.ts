@@ -1,7 +1,7 @@
 /** Grades one scenario with all its seeds, and shrinks the first failure. */
 
 import { isServerLab, isSpecification, type Lab, seedCounts } from '../lab/lab.ts';
-import { type AnyScenario, hasVariations } from '../lab/scenario.ts';
+import { type AnyScenario, hasManyRunsPerSeed } from '../lab/scenario.ts';
 import {
   isRunaway,
   type ScenarioResult,
@@ -36,7 +36,7 @@ const cappedSeedCount = (
   requestedCount: number,
   gradingCount: number,
 ): number =>
-  hasVariations(scenario) && requestedCount > gradingCount
+  hasManyRunsPerSeed(scenario) && requestedCount > gradingCount
     ? Math.max(gradingCount, Math.ceil(requestedCount / 20))
     : requestedCount;
 

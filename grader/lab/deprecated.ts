@@ -35,23 +35,37 @@ const RENAMED_FIELDS = new Map<string, string>(
   } satisfies Record<keyof DeprecatedLabFields, string>),
 );
 
-/** The fields that lead from a lab to its scenarios, and from those to their model checks. */
-const NESTED_LISTS = ['parts', 'scenarios', 'hunts', 'checks'];
+/** Earlier names in the objects below a lab, by the field that holds them. */
+const RENAMED_NESTED_FIELDS: Readonly<Record<string, Readonly<Record<string, string>>>> = {
+  parts: {},
+  scenarios: { lookAt: 'hint', sweepOf: 'sweepNodeKinds', orders: 'schedulesMax' },
+  hunts: { lookAt: 'hint', sweepOf: 'sweepNodeKinds', orders: 'schedulesMax' },
+  checks: { lookAt: 'hint', claims: 'properties', shownBy: 'violatedProperty' },
+  randomize: { clocksApartMs: 'clockSkewMs' },
+  varies: { clocksApartMs: 'clockSkewMs' },
+};
 
 const isObject = (value: unknown): value is Record<string, unknown> =>
   typeof value === 'object' && value !== null && !Array.isArray(value);
 
-/** Copies each `lookAt` to `hint`. The lab's own code may still read the former. */
-function withHints(value: unknown): unknown {
+/**
+ * Copies each deprecated field to its current name, here and below. The lab's own code may still
+ * read the former. A value without such fields is returned as it is.
+ */
+function withCopiedFields(value: unknown, renames: Readonly<Record<string, string>>): unknown {
+  if (Array.isArray(value)) {
+    const items = value.map((item) => withCopiedFields(item, renames));
+    return items.every((item, i) => item === value[i]) ? value : items;
+  }
   if (!isObject(value)) return value;
-  const changes = NESTED_LISTS.flatMap((name): [string, unknown][] => {
-    const items = value[name];
-    if (!Array.isArray(items)) return [];
-    const translatedItems = items.map(withHints);
-    return translatedItems.every((item, i) => item === items[i]) ? [] : [[name, translatedItems]];
-  });
-  if (value.lookAt !== undefined) changes.push(['hint', value.lookAt]);
-  return changes.length === 0 ? value : { ...value, ...Object.fromEntries(changes) };
+  const changes: Record<string, unknown> = {};
+  for (const [name, nestedRenames] of Object.entries(RENAMED_NESTED_FIELDS)) {
+    const nested = withCopiedFields(value[name], nestedRenames);
+    if (nested !== value[name]) changes[name] = nested;
+  }
+  for (const [oldName, name] of Object.entries(renames))
+    if (value[oldName] !== undefined) changes[name] = value[oldName];
+  return Object.keys(changes).length === 0 ? value : { ...value, ...changes };
 }
 
 /**
@@ -59,10 +73,10 @@ function withHints(value: unknown): unknown {
  * returned as it is.
  */
 export function withCurrentNames<L>(lab: L): L {
-  const labWithHints = withHints(lab);
-  if (!isObject(labWithHints)) return lab;
-  const fields = Object.entries(labWithHints);
-  if (!fields.some(([name]) => RENAMED_FIELDS.has(name))) return labWithHints as L;
+  const translatedLab = withCopiedFields(lab, {});
+  if (!isObject(translatedLab)) return lab;
+  const fields = Object.entries(translatedLab);
+  if (!fields.some(([name]) => RENAMED_FIELDS.has(name))) return translatedLab as L;
   return Object.fromEntries(
     fields.map(([name, value]) => [RENAMED_FIELDS.get(name) ?? name, value]),
   ) as L;

@@ -17,6 +17,7 @@ import type { Conformance } from './conformance.ts';
 import type { DeprecatedLabFields } from './deprecated.ts';
 import type { Envelope } from './envelope.ts';
 import type { QuestionSet } from './question.ts';
+import type { RenamedSteps } from './renamed-steps.ts';
 import type {
   AnyScenario,
   AnyServerScenario,
@@ -114,6 +115,8 @@ export interface SimulatedLab<C extends Contract = AnyContract>
    * @default the scenarios of all parts
    */
   readonly hunts?: readonly Hunt<C>[];
+  /** Earlier names of steps and their arguments, which saved failures may still hold. */
+  readonly renamedSteps?: RenamedSteps;
   /**
    * The runs that `lab explain` asks three to six questions about, once they pass. These questions
    * earn no points; for questions that do, see {@link Part.explain}.

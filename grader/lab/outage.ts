@@ -7,7 +7,7 @@
 import type { Cluster } from '../cluster/interface.ts';
 import type { Failure } from '../results/failure.ts';
 import type { ScenarioContext } from '../servers/harness/scenario/context.ts';
-import { namesOf } from '../sim/names.ts';
+import { defaultNodeIdsOf } from '../sim/names.ts';
 import type { AnyContract, Contract } from '../trace/contract.ts';
 import type { Part, SimulatedLab } from './lab.ts';
 import type { QuestionGenerator } from './question.ts';
@@ -184,5 +184,6 @@ export function nodesOfKind(cluster: Cluster, kind: string): readonly string[] {
 
 /** How many nodes of one kind a scenario has. */
 export function countOf(scenario: Pick<Scenario, 'nodes'>, kind: string): number {
-  return namesOf(scenario.nodes).filter((node) => node.replace(/\d+$/, '') === kind).length;
+  return defaultNodeIdsOf(scenario.nodes).filter((node) => node.replace(/\d+$/, '') === kind)
+    .length;
 }

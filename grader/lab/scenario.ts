@@ -95,7 +95,7 @@ export interface ModelCheck extends DeprecatedHint {
    * Temporal formulas of `SpecificationLab.claims`, such as `[]P` and `[][A]_vars`.
    * @default the invariants and properties that the submission's .cfg names
    */
-  readonly claims?: readonly string[];
+  readonly properties?: readonly string[];
   /**
    * `hold` expects the properties to hold in all behaviours. `break` expects a counterexample,
    * which shows that the properties catch a bug, or that the specification allows a behaviour.
@@ -110,6 +110,10 @@ export interface ModelCheck extends DeprecatedHint {
   /**
    * A lab property that `protocol` violates, used to show what the student's properties missed.
    */
+  readonly violatedProperty?: string;
+  /** @deprecated Use `properties`. */
+  readonly claims?: readonly string[];
+  /** @deprecated Use `violatedProperty`. */
   readonly shownBy?: string;
   /** The stable id of the rule, as in a `Finding`. */
   readonly ruleId: string;
@@ -153,11 +157,15 @@ export interface Scenario<C extends Contract = AnyContract> extends ScenarioBase
    */
   readonly sweep?: readonly ('fsync' | 'write' | 'send')[];
   /** The kinds of nodes that a sweep crashes: `['w']`. @default all but clients */
-  readonly sweepOf?: readonly string[];
+  readonly sweepNodeKinds?: readonly string[];
   /**
    * Reruns each seed with up to this many other schedules for the messages of its `reorder` step.
    * Schedules that no node can tell apart are tried only once.
    */
+  readonly schedulesMax?: number;
+  /** @deprecated Use `sweepNodeKinds`. */
+  readonly sweepOf?: readonly string[];
+  /** @deprecated Use `schedulesMax`. */
   readonly orders?: number;
   /**
    * The grader sets this on a student's own scenarios and on benchmarks. They call the nodes
@@ -194,7 +202,7 @@ export function nodeCountsOf({ nodes, sizes = [] }: Scenario, seed: number): Nod
 }
 
 /** Whether the scenario sweeps crash points or schedules, so that one seed is many runs. */
-export function hasVariations(scenario: AnyScenario): boolean {
-  const { sweep, orders } = scenario as Partial<Scenario>;
-  return sweep !== undefined || orders !== undefined;
+export function hasManyRunsPerSeed(scenario: AnyScenario): boolean {
+  const { sweep, schedulesMax } = scenario as Partial<Scenario>;
+  return sweep !== undefined || schedulesMax !== undefined;
 }

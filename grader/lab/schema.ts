@@ -112,6 +112,8 @@ const scenarioFields = {
   plan: functionSchema.optional(),
   actions: recordSchema.optional(),
   sweep: z.array(z.enum(['fsync', 'write', 'send'])).optional(),
+  sweepNodeKinds: z.array(z.string()).optional(),
+  schedulesMax: nonNegativeInt.optional(),
   sweepOf: z.array(z.string()).optional(),
   orders: nonNegativeInt.optional(),
   bypassesWorkload: z.boolean().optional(),
@@ -134,7 +136,7 @@ const steeringOperation = z.strictObject({
 const goalSchema = z.strictObject({
   ...steeringScope,
   text,
-  peers: stringList.optional(),
+  peerKinds: stringList.optional(),
   isReached: functionSchema,
   shouldDelay: functionSchema.optional(),
 } satisfies FieldSchemas<NodeGoal>);
@@ -162,15 +164,17 @@ const specificationScenario = z.strictObject({
   checks: z.array(
     z.strictObject({
       protocol: text.optional(),
-      claims: stringList.optional(),
+      properties: stringList.optional(),
       expect: z.enum(['hold', 'break', 'allow']),
       constants: constants.optional(),
-      shownBy: text.optional(),
+      violatedProperty: text.optional(),
       ruleId: text,
       rule: text,
       evidence: text,
       hint: text.optional(),
       lookAt: text.optional(),
+      claims: stringList.optional(),
+      shownBy: text.optional(),
     } satisfies FieldSchemas<ModelCheck>),
   ),
 } satisfies FieldSchemas<SpecificationScenario>);
@@ -197,6 +201,11 @@ const commonLabFields = {
   autograderSeedsMax: z.number().int().positive().optional(),
   clauses: z.array(z.strictObject(clauseFields)).optional(),
 } satisfies FieldSchemas<Omit<Lab, 'on' | 'parts'>>;
+
+const clockSkew = z.union(
+  [nonNegativeInt, z.record(z.string(), nonNegativeInt)],
+  'must be a number of milliseconds, or one for each kind of node',
+);
 
 const simulatedLabSchema = z.strictObject({
   ...commonLabFields,
@@ -230,16 +239,15 @@ const simulatedLabSchema = z.strictObject({
       reference: z.record(z.string(), z.number()),
     } satisfies FieldSchemas<Benchmark>)
     .optional(),
+  renamedSteps: recordSchema.optional(),
   shipped: stringList.optional(),
   sealed: stringList.optional(),
   peers: z.record(z.string(), stringList).optional(),
   randomize: z
     .strictObject({
       names: stringList,
-      clocksApartMs: z.union(
-        [nonNegativeInt, z.record(z.string(), nonNegativeInt)],
-        'must be a number of milliseconds, or one for each kind of node',
-      ),
+      clockSkewMs: clockSkew.optional(),
+      clocksApartMs: clockSkew.optional(),
     })
     .optional(),
   conformance: z

@@ -52,7 +52,7 @@ export interface NodeGoal<C extends Contract = AnyContract> extends PartScope {
   /** The kinds of nodes that can pursue it. */
   readonly nodeKinds: readonly string[];
   /** The kinds of nodes that can be peers. @default the same as `nodeKinds` */
-  readonly peers?: readonly string[];
+  readonly peerKinds?: readonly string[];
   isReached(cluster: Cluster<C>, attempt: GoalAttempt<C>): boolean;
   /** Selects messages between the node and its peers that must be held back too. */
   shouldDelay?(message: MessageOf<C>): boolean;

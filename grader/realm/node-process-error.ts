@@ -6,11 +6,11 @@ export class NodeProcessError extends Error {
   override readonly name = 'NodeProcessError';
   readonly reason: 'hangs' | 'memory' | 'ended';
   /** The stack trace of a hung node, or '' if unknown. */
-  readonly frames: string;
+  readonly nodeStack: string;
 
-  constructor(reason: NodeProcessError['reason'], message: string, frames = '') {
+  constructor(reason: NodeProcessError['reason'], message: string, nodeStack = '') {
     super(message);
     this.reason = reason;
-    this.frames = frames;
+    this.nodeStack = nodeStack;
   }
 }

@@ -38,8 +38,10 @@ test.each<[string, Write[], number[], number[], number[], number[]]>([
   ['there twice', [write(1, 'ok')], [1, 1], [], [], [1]],
   ['nobody’s', [write(1, 'ok')], [1, 9], [], [], [9]],
 ])('audits writes: %s', (_, writes, ids, ...expected) => {
-  const { lost, refused, unexpected } = auditWrites(writes, ids);
-  expect([lost.map(({ id }) => id), refused.map(({ id }) => id), unexpected]).toEqual(expected);
+  const { lost, failedButPresent, unexpected } = auditWrites(writes, ids);
+  expect([lost.map(({ id }) => id), failedButPresent.map(({ id }) => id), unexpected]).toEqual(
+    expected,
+  );
 });
 
 test('a port belongs to one cluster until it is gone, even when nobody listens', () => {
@@ -78,11 +80,9 @@ test('requests are described, and those that change something are marked', () =>
     'n2: SELECT pg_promote()  [1]',
     'n3: stop fast',
   ]);
-  expect([read, promote, stop].map((request) => describeRequest(request).isMutating)).toEqual([
-    false,
-    true,
-    true,
-  ]);
+  expect([read, promote, stop].map((request) => describeRequest(request).isStoryCandidate)).toEqual(
+    [false, true, true],
+  );
 });
 
 test('WAL positions are compared as numbers', () => {

@@ -10,7 +10,7 @@ export interface System<C extends Servers = Servers, Spec extends ServersSpec = 
   /** Boots a cluster, and resolves once it accepts writes. */
   create(backend: MachineBackend, spec: Spec): Promise<C>;
   /** The cluster of `lab up <system> --healthy`, and the one that `lab doctor` tries. */
-  readonly healthy: Spec;
+  readonly defaultSpec: Spec;
   readonly shell: ShellSpec;
 }
 

@@ -27,4 +27,4 @@ type SystemOf<Name extends SystemName> = Awaited<ReturnType<(typeof SYSTEMS)[Nam
 export type ServersOf<Name extends SystemName> = Awaited<ReturnType<SystemOf<Name>['create']>>;
 /** The type of one server of a system. */
 export type ServerOf<Name extends SystemName> = ServersOf<Name>['nodes'][number];
-export type SpecOf<Name extends SystemName> = SystemOf<Name>['healthy'];
+export type SpecOf<Name extends SystemName> = SystemOf<Name>['defaultSpec'];

@@ -11,7 +11,7 @@ export const EPOCH_MS = 1_704_067_200_000;
 
 export class NodeClock {
   /** The offset of the monotonic clock. A lab that randomizes draws a new one at each boot. */
-  uptimeMs = 0;
+  monotonicOffsetMs = 0;
   #rate = 1;
   #baseSimulationUs = 0;
   #baseLocalUs = 0;
@@ -23,7 +23,7 @@ export class NodeClock {
 
   /** Local monotonic time in milliseconds. */
   monotonicMs(nowUs: number): number {
-    return this.uptimeMs + this.#elapsedMs(nowUs);
+    return this.monotonicOffsetMs + this.#elapsedMs(nowUs);
   }
 
   /** Local wall-clock time in milliseconds since 1970. */

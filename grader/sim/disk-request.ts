@@ -12,7 +12,7 @@ export interface DiskRequest {
 export const isSync = ({ kind }: DiskRequest) => kind === 'fsync' || kind === 'fsyncDirectory';
 
 /** The limit for all files of a node together, because a simulated disk is held in memory. */
-export const FILE_BYTES_MAX = 64 * 1024 * 1024;
+export const DISK_BYTES_MAX = 64 * 1024 * 1024;
 
 const toOutcome = (result: string) => ({ error: result === 'ok' ? '' : result, data: undefined });
 
@@ -28,7 +28,7 @@ export function applyDiskRequest(
       return { error: '', data: disk.list().join('\n') };
     case 'write':
     case 'append':
-      if (disk.sizeBytes + data.length > FILE_BYTES_MAX) return toOutcome('ENOSPC');
+      if (disk.sizeBytes + data.length > DISK_BYTES_MAX) return toOutcome('ENOSPC');
       return toOutcome(kind === 'write' ? disk.write(file, data) : disk.append(file, data));
     case 'truncate':
       return toOutcome(disk.truncate(file, size));

@@ -13,7 +13,7 @@ const NODE_KIND = 'n';
 const CLIENT_KIND = 'c';
 
 /** Returns the default ids: `{ n: 2, c: 1 }` gives n1, n2, c1. */
-export function namesOf(counts: NodeCounts): NodeId[] {
+export function defaultNodeIdsOf(counts: NodeCounts): NodeId[] {
   const byKind = typeof counts === 'number' ? { [NODE_KIND]: counts } : counts;
   return Object.entries(byKind).flatMap(([kind, count]) =>
     Array.from({ length: count }, (_, i) => `${kind}${i + 1}`),
@@ -37,7 +37,7 @@ export function nodeIdsForSeed(
   seed: number,
   randomKinds: readonly string[] = [],
 ): NodeId[] {
-  const positions = namesOf(counts);
+  const positions = defaultNodeIdsOf(counts);
   const numbers = new Map(randomKinds.map((kind) => [kind, drawIdNumbers(kind, positions, seed)]));
   return positions.map((position) => {
     const kind = kindOf(position);
@@ -60,16 +60,18 @@ function drawIdNumbers(kind: string, positions: readonly NodeId[], seed: number)
   return rng.shuffle(Array.from({ length: maxNumber }, (_, i) => i + 1));
 }
 
-/** Maps each position to its id. `names` must be in the order of {@link namesOf}. */
+/** Maps each position to its id. `names` must be in the order of {@link defaultNodeIdsOf}. */
 export function nodeIdsOf(counts: NodeCounts, names: readonly NodeId[]): NodeIds {
-  return Object.fromEntries(namesOf(counts).map((position, i) => [position, names[i]])) as NodeIds;
+  return Object.fromEntries(
+    defaultNodeIdsOf(counts).map((position, i) => [position, names[i]]),
+  ) as NodeIds;
 }
 
 /** A cluster with more nodes than this counts as large, and is summarized in stories and views. */
 export const LARGE_CLUSTER_NODES = 64;
 
 export const isLargeCluster = (counts: NodeCounts): boolean =>
-  namesOf(counts).length > LARGE_CLUSTER_NODES;
+  defaultNodeIdsOf(counts).length > LARGE_CLUSTER_NODES;
 
 /**
  * The kind of a node: `n` for `n12`. It runs for every message, so it avoids a regular expression.

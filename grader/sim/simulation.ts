@@ -14,7 +14,7 @@ export const EVENTS_MAX = 200_000;
 const EVENTS_PER_INSTANT_MAX = 50_000;
 
 /** The number of events between heartbeats, small enough that a single slow event stands out. */
-const EVENTS_PER_HEARTBEAT = 64;
+const EVENTS_PER_PROGRESS_CHECK = 64;
 
 /** Thrown when the submission generates events without end. */
 export class EventStorm extends Error {
@@ -28,19 +28,19 @@ export class Simulation {
   /** Events fired so far. */
   events = 0;
   readonly #eventsMax: number;
-  readonly #onHeartbeat: (() => void) | undefined;
+  readonly #onProgress: (() => void) | undefined;
   readonly #queue = new EventQueue();
   #sequence = 0;
   #instantUs = 0;
   #instantEvents = 0;
 
   /**
-   * `onHeartbeat` is called periodically between events, which shows that no event is stuck.
+   * `onProgress` is called periodically between events, which shows that no event is stuck.
    */
-  constructor(seed: number, eventsMax = EVENTS_MAX, onHeartbeat?: () => void) {
+  constructor(seed: number, eventsMax = EVENTS_MAX, onProgress?: () => void) {
     this.seed = seed;
     this.#eventsMax = eventsMax;
-    this.#onHeartbeat = onHeartbeat;
+    this.#onProgress = onProgress;
   }
 
   /** Virtual time in milliseconds. */
@@ -95,7 +95,7 @@ export class Simulation {
    * advancing further, as soon as `condition` holds after an event.
    */
   runUntil(untilUs: number, condition?: () => boolean): boolean {
-    this.#onHeartbeat?.();
+    this.#onProgress?.();
     for (;;) {
       const event = this.#queue.peek();
       if (event === undefined || event.atUs > untilUs) break;
@@ -113,7 +113,7 @@ export class Simulation {
 
   #advance(toUs: number): void {
     this.nowUs = toUs;
-    if (++this.events % EVENTS_PER_HEARTBEAT === 0) this.#onHeartbeat?.();
+    if (++this.events % EVENTS_PER_PROGRESS_CHECK === 0) this.#onProgress?.();
     if (toUs !== this.#instantUs) {
       this.#instantUs = toUs;
       this.#instantEvents = 0;

@@ -113,7 +113,7 @@ function applyMessageAction(steeredCluster: SteeredCluster, step: StepOfKind<Mes
   refuseIf(steeredCluster.messageActionError(step.do, message));
   if (step.do === 'deliver') steeredCluster.deliver(message);
   else if (step.do === 'drop') steeredCluster.drop(message);
-  else pendingMessages.take(message.copy());
+  else pendingMessages.hold(message.copy());
 }
 
 function deliverUntilQuiescent(steeredCluster: SteeredCluster, step: StepOfKind<'exchange'>): void {
@@ -193,7 +193,7 @@ function runToGoal(steeredCluster: SteeredCluster, step: StepOfKind<'reach'>): v
     return;
   }
   const node = requireNode(steeredCluster, step, goal.nodeKinds);
-  const candidates = nodesOfKinds(nodeIds, goal.peers ?? goal.nodeKinds).filter(
+  const candidates = nodesOfKinds(nodeIds, goal.peerKinds ?? goal.nodeKinds).filter(
     (candidate) => candidate !== node,
   );
   const peers = step.with ?? candidates.filter((candidate) => steeredCluster.isRunning(candidate));

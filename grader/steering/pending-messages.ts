@@ -29,7 +29,7 @@ export class PendingMessages implements MessageInterceptor {
     return this.#rules.allowsMessageFault('delay', wire);
   }
 
-  take(message: InterceptedMessage): void {
+  hold(message: InterceptedMessage): void {
     this.#messages.add(message);
     const maxDelayMs = this.#rules.maxDelayMs(message.isCopy ? 'duplication' : 'delay');
     this.#cluster.after(message.sentMs + maxDelayMs - this.#cluster.nowMs, () => {

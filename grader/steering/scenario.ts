@@ -43,7 +43,7 @@ export interface SteeredScenarioOptions {
 
 export function steeredScenario(options: SteeredScenarioOptions): Scenario {
   const { rules, script } = options;
-  const { sweep, orders, sizes, plan, ...baseScenario } = rules.baseScenario;
+  const { sweep, schedulesMax, sizes, plan, ...baseScenario } = rules.baseScenario;
   const { from } = script;
   const startFields = from
     ? { sizes, plan: from.plan ? () => from.plan ?? [] : plan }

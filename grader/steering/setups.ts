@@ -5,7 +5,7 @@
 import type { Envelope } from '../lab/envelope.ts';
 import { findScenario, runnableScenariosOf, type SimulatedLab } from '../lab/lab.ts';
 import { nodeCountsOf, type Scenario } from '../lab/scenario.ts';
-import { kindOf, type NodeCounts, namesOf } from '../sim/names.ts';
+import { defaultNodeIdsOf, kindOf, type NodeCounts } from '../sim/names.ts';
 import { formatSize } from './format.ts';
 
 /** The largest cluster that is practical to step through by hand. */
@@ -21,7 +21,7 @@ export interface SteeringSetup {
 }
 
 /** One setup for each part and set of node kinds, in the order of the parts. */
-export function baseScenariosOf(lab: SimulatedLab): SteeringSetup[] {
+export function setupsOf(lab: SimulatedLab): SteeringSetup[] {
   const setups = new Map<string, SteeringSetup>();
   for (const scenario of runnableScenariosOf(lab)) {
     const setup = scenario.hidden ? undefined : asSetup(lab, scenario);
@@ -42,7 +42,7 @@ export function setupFor(lab: SimulatedLab, id: string, seed: number): SteeringS
   const coversScenario = ({ part, sizes }: SteeringSetup) =>
     part >= partOf(lab, scenario) &&
     sizes.some((size) => kinds.every((kind) => kindsOf(size).includes(kind)));
-  return asSetup(lab, scenario) ?? baseScenariosOf(lab).find(coversScenario);
+  return asSetup(lab, scenario) ?? setupsOf(lab).find(coversScenario);
 }
 
 function asSetup(lab: SimulatedLab, scenario: Scenario): SteeringSetup | undefined {
@@ -50,7 +50,7 @@ function asSetup(lab: SimulatedLab, scenario: Scenario): SteeringSetup | undefin
   if (envelope?.faults.delay === undefined || workload === undefined || script) return undefined;
   const distinctSizes = new Map(envelope.sizes.map((size) => [formatSize(size), size]));
   const [first, ...rest] = [...distinctSizes.values()].filter(
-    (size) => namesOf(size).length <= NODES_MAX,
+    (size) => defaultNodeIdsOf(size).length <= NODES_MAX,
   );
   if (first === undefined) return undefined;
   return { scenario, part: partOf(lab, scenario), envelope, sizes: [first, ...rest] };
@@ -62,4 +62,4 @@ export function partOf({ parts, hunts }: SimulatedLab, { id }: Scenario): string
   return part?.id ?? hunts?.find((hunt) => hunt.id === id)?.needs.at(-1) ?? parts[0]?.id ?? '';
 }
 
-const kindsOf = (counts: NodeCounts) => [...new Set(namesOf(counts).map(kindOf))].sort();
+const kindsOf = (counts: NodeCounts) => [...new Set(defaultNodeIdsOf(counts).map(kindOf))].sort();

@@ -2,14 +2,14 @@
  * Decides where a steering session begins: with an empty cluster, or within a run of a scenario.
  */
 import { findScenario, runnableScenariosOf, type SimulatedLab } from '../lab/lab.ts';
-import { hasVariations, nodeCountsOf } from '../lab/scenario.ts';
+import { hasManyRunsPerSeed, nodeCountsOf } from '../lab/scenario.ts';
 import type { SteeringScript } from '../lab/steering-script.ts';
 import type { Step } from '../results/report.ts';
 import { seconds } from '../results/text.ts';
-import { namesOf } from '../sim/names.ts';
+import { defaultNodeIdsOf } from '../sim/names.ts';
 import { formatSize } from './format.ts';
 import { type SteerableSession, TRACED_RUN_OPTIONS } from './session.ts';
-import { baseScenariosOf, NODES_MAX, type SteeringSetup, setupFor } from './setups.ts';
+import { NODES_MAX, type SteeringSetup, setupFor, setupsOf } from './setups.ts';
 
 export type StartRequest = EmptyClusterRequest | RunRequest;
 
@@ -67,7 +67,7 @@ export async function startSteering(
   request: StartRequest,
 ): Promise<SteeringStart | StartProblem> {
   const { lab } = session;
-  const setups = baseScenariosOf(lab);
+  const setups = setupsOf(lab);
   const problem = checkSteerable(lab);
   if (problem !== undefined) return problem;
   const script =
@@ -84,7 +84,7 @@ export async function startSteering(
 }
 
 export function checkSteerable(lab: SimulatedLab): StartProblem | undefined {
-  if (baseScenariosOf(lab).length > 0) return undefined;
+  if (setupsOf(lab).length > 0) return undefined;
   return {
     problem: `${lab.slug} cannot be steered: ${describeMissingSupport(lab)}`,
     advice: `script the faults instead: lab start ${lab.slug} --scenarios`,
@@ -144,7 +144,7 @@ async function scriptFromRun(
   const advice = `steer an empty cluster instead: lab steer ${lab.slug}`;
   if (scenario === undefined || setupFor(lab, id, seed) === undefined)
     return { problem: `${id} cannot be steered: no swarm of ${lab.slug} has its workload`, advice };
-  const nodeCount = namesOf(nodeCountsOf(scenario, seed)).length;
+  const nodeCount = defaultNodeIdsOf(nodeCountsOf(scenario, seed)).length;
   if (nodeCount > NODES_MAX)
     return {
       problem: `${id} has ${nodeCount} nodes, and at most ${NODES_MAX} can be steered`,
@@ -160,7 +160,7 @@ async function scriptFromRun(
     const problem = `${id} has ${run.trace.length} events with seed ${seed}, the last at ${seconds(lastMs)}`;
     return { problem, advice: 'begin earlier' };
   }
-  const isPlanFromSeed = plan === undefined && !hasVariations(scenario);
+  const isPlanFromSeed = plan === undefined && !hasManyRunsPerSeed(scenario);
   return {
     basedOn: id,
     seed,

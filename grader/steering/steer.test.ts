@@ -70,7 +70,7 @@ beforeAll(async () => {
         ...envelope,
       },
       clauses: [{ id: 'final', text: '', afterRecovery: (cluster) => cluster.note('checked') }],
-      scale: { startMs: [10], busyMs: [300], operations: [2], faults: [2] },
+      scale: { startMs: [10], windowMs: [300], operations: [2], faults: [2] },
       prepare,
       operate(cluster, { count }) {
         for (let i = 0; i < Number(count); i++) cluster.invoke(cluster.ids.n1, 'ping');
@@ -80,7 +80,7 @@ beforeAll(async () => {
     const scenarios = [{ id: 'A1', title: 'any faults', points: 1, hint: '', ...swarmFields }];
     const lab: SimulatedLab = {
       ...emptyLab(),
-      randomize: { names: ['n'], clocksApartMs: 0 },
+      randomize: { names: ['n'], clockSkewMs: 0 },
       parts: [{ id: 'A', title: 'Pings', scenarios }],
       steering,
     };

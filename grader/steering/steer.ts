@@ -77,7 +77,7 @@ export async function steer<Run extends TracedRun>(
       name,
       text: goal.text,
       nodes: goal.nodeKinds && nodesOfKinds(nodeIds, goal.nodeKinds),
-      peers: goal.nodeKinds ? nodesOfKinds(nodeIds, goal.peers ?? goal.nodeKinds) : [],
+      peers: goal.nodeKinds ? nodesOfKinds(nodeIds, goal.peerKinds ?? goal.nodeKinds) : [],
     })),
     effects: effectsOf(run.trace.slice(startedSteps.at(-1)?.firstEventIndex ?? run.trace.length)),
   };

@@ -4,7 +4,7 @@
  */
 import type { Annotation } from '../checkers/formats/recording.ts';
 import type { History, Operation } from '../checkers/history.ts';
-import { canonicalJson, quote } from '../checkers/value.ts';
+import { canonicalJson, formatTruncated } from '../checkers/value.ts';
 
 export interface RecorderOptions {
   /** A call that takes longer is given up, with an unknown outcome. @default no limit */
@@ -35,7 +35,9 @@ export class Recorder<Input = unknown, Output = unknown> {
   constructor(options: RecorderOptions = {}) {
     const { timeoutMs } = options;
     if (timeoutMs !== undefined && !(timeoutMs > 0 && timeoutMs < 2 ** 31))
-      throw new RangeError(`timeoutMs is ${quote(timeoutMs)}; expected 1 to ${2 ** 31 - 1}`);
+      throw new RangeError(
+        `timeoutMs is ${formatTruncated(timeoutMs)}; expected 1 to ${2 ** 31 - 1}`,
+      );
     this.#options = options;
   }
 

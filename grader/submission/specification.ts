@@ -29,6 +29,6 @@ export function readSpecification(
     code: '',
     map: '',
     hash: hash.digest('hex').slice(0, 16),
-    texts: Object.fromEntries(texts),
+    specificationFiles: Object.fromEntries(texts),
   };
 }

@@ -119,7 +119,7 @@ export class Nemesis {
    * Ends all faults but crashes, pauses and cuts, which persist until {@link recover}. Returns
    * undefined if none of these is left.
    */
-  freezeFaults(): Connectivity | undefined {
+  holdPersistentFaults(): Connectivity | undefined {
     const { cluster, triggers } = this.#options;
     triggers.cancel();
     this.#areFaultsFrozen = true;

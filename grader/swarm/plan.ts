@@ -22,14 +22,14 @@ export interface SwarmScale {
   /** When operations and faults begin. */
   readonly startMs: readonly number[];
   /** The length of the window in which operations and faults start. */
-  readonly busyMs: readonly number[];
+  readonly windowMs: readonly number[];
   readonly operations: readonly number[];
   readonly faults: readonly number[];
 }
 
 export const DEFAULT_SCALE: SwarmScale = {
   startMs: [100, 1000],
-  busyMs: [300, 1500, 4000],
+  windowMs: [300, 1500, 4000],
   operations: [3, 10, 30, 100],
   faults: [2, 4, 8, 16],
 };
@@ -45,7 +45,7 @@ interface RunProfile {
   readonly faultDurations: 'mixed' | 'longest' | 'shortest';
   readonly triggerChance: number;
   readonly startMs: number;
-  readonly busyMs: number;
+  readonly windowMs: number;
 }
 
 export function drawPlan(
@@ -60,7 +60,7 @@ export function drawPlan(
     (first) => [first, ...drawSecondFault(profile, first)],
   );
   const operations = drawOperations(profile, rng.pick(scale.operations));
-  const endMs = profile.startMs + profile.busyMs + 30;
+  const endMs = profile.startMs + profile.windowMs + 30;
   const finalSteps: SwarmStep[] = rng.chance(0.5)
     ? [{ atMs: endMs, do: 'checkProgress' }]
     : drawLateOperations(profile, faults);
@@ -87,12 +87,12 @@ function drawProfile(
     faultDurations: rng.pick(['mixed', 'mixed', 'longest', 'shortest'] as const),
     triggerChance: rng.pick([0.2, 0.5, 0.8]),
     startMs: rng.pick(scale.startMs),
-    busyMs: rng.pick(scale.busyMs),
+    windowMs: rng.pick(scale.windowMs),
   };
 }
 
-const drawTimeMs = ({ rng, startMs, busyMs }: RunProfile) =>
-  startMs + (rng.chance(0.2) ? 0 : rng.int(0, busyMs));
+const drawTimeMs = ({ rng, startMs, windowMs }: RunProfile) =>
+  startMs + (rng.chance(0.2) ? 0 : rng.int(0, windowMs));
 
 function drawInjection(profile: RunProfile): InjectStep {
   const { rng, envelope, faultDurations } = profile;
@@ -114,10 +114,10 @@ function drawInjection(profile: RunProfile): InjectStep {
 }
 
 /** A crash takes effect instantly. A message fault must last until a matching message is sent. */
-function shortestEffectiveMs(fault: SwarmFault, { busyMs }: RunProfile): number {
+function shortestEffectiveMs(fault: SwarmFault, { windowMs }: RunProfile): number {
   if (['crash', 'powerFailure', 'wipe'].includes(fault.fault)) return 0;
   if (!('messages' in fault)) return 20;
-  return fault.messages.count === undefined ? 300 : Math.max(300, busyMs);
+  return fault.messages.count === undefined ? 300 : Math.max(300, windowMs);
 }
 
 /**
@@ -194,18 +194,18 @@ function drawOperations(profile: RunProfile, count: number): OperateStep[] {
   return steps;
 }
 
-/** Draws operations near the end of each fault that outlasts the `busyMs` window. */
+/** Draws operations near the end of each fault that outlasts the `windowMs` window. */
 function drawLateOperations(profile: RunProfile, faults: readonly InjectStep[]): OperateStep[] {
-  const { rng, startMs, busyMs } = profile;
+  const { rng, startMs, windowMs } = profile;
   return faults
     .map(({ atMs, forMs }) => atMs + forMs)
-    .filter((endMs) => endMs > startMs + busyMs && rng.chance(0.5))
+    .filter((endMs) => endMs > startMs + windowMs && rng.chance(0.5))
     .slice(0, 4)
     .map((endMs) => drawOperation(profile, endMs + rng.pick([-200, -10, 0, 5, 50])));
 }
 
 /** Slow disks on all nodes widen every window between a write and its fsync. */
-function drawSlowDisks({ rng, envelope, nodes, startMs, busyMs }: RunProfile): InjectStep[] {
+function drawSlowDisks({ rng, envelope, nodes, startMs, windowMs }: RunProfile): InjectStep[] {
   const { faults, longestFaultMs } = envelope;
   if (faults.slowDisk === undefined || !rng.chance(0.3)) return [];
   return [
@@ -215,7 +215,7 @@ function drawSlowDisks({ rng, envelope, nodes, startMs, busyMs }: RunProfile): I
       fault: 'slowDisk',
       fsyncMs: Math.min(10, faults.slowDisk.maxMs),
       nodes: eligibleNodes(faults, 'slowDisk', nodes),
-      forMs: Math.min(busyMs, longestFaultMs),
+      forMs: Math.min(windowMs, longestFaultMs),
     },
   ];
 }

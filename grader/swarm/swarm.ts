@@ -128,7 +128,7 @@ class SwarmRun {
 
   checkProgress(): void {
     this.#awaitStart();
-    const connectivity = this.#nemesis.freezeFaults();
+    const connectivity = this.#nemesis.holdPersistentFaults();
     if (connectivity === undefined) return;
     for (const { whileFaulty } of this.#options.clauses)
       if (connectivity.remainingMs() > 0) whileFaulty?.(this.#cluster, connectivity);

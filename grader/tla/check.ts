@@ -75,7 +75,7 @@ export function checkWith(
   const { simulation, checkpoints, workers = 1 } = options;
   if (!Number.isInteger(workers) || workers < 1 || workers > WORKERS_MAX)
     throw new RangeError(`workers is ${workers}; give a whole number from 1 to ${WORKERS_MAX}`);
-  const { model, texts } = loadAndRecordSources(sources);
+  const { model, recordedSources } = loadAndRecordSources(sources);
   const notes = [...model.notes];
   const checksLiveness = model.temporal.length > 0 && simulation === undefined;
   // Symmetry reduction can hide a liveness violation, so liveness gets a second search.
@@ -90,7 +90,11 @@ export function checkWith(
   };
   const runSearch = (search: Search) => {
     if (workers === 1) return search.run(checkpoints);
-    const pool = new ExpansionPool(search, { workers, texts, start: startHelper });
+    const pool = new ExpansionPool(search, {
+      workers,
+      sources: recordedSources,
+      start: startHelper,
+    });
     try {
       const stopReason = search.run(checkpoints, pool);
       notes.push(...pool.notesFor(stopReason));
@@ -172,11 +176,11 @@ function applyAlias(finding: Finding, evaluator: Evaluator, notes: string[]): Fi
 
 /** Loads the model and records the modules it reads, because helper threads cannot call `read`. */
 function loadAndRecordSources(sources: ModelSources) {
-  const { read: readModule, ...texts } = sources;
+  const { read: readModule, ...givenSources } = sources;
   const modules = new Map<string, Source | undefined>();
   const read = (module: string) => modules.set(module, readModule(module)).get(module);
-  const model = loadModelWithNotes({ ...texts, read });
-  return { model, texts: { ...texts, modules } };
+  const model = loadModelWithNotes({ ...givenSources, read });
+  return { model, recordedSources: { ...givenSources, modules } };
 }
 
 export function outcomeOf(stopReason: Finding | Limit | undefined): CheckSummary['outcome'] {

@@ -1,5 +1,6 @@
 /** Earlier names of exports of `faultlab/tla`. Code that imports them keeps working. */
 import type { CheckSummary } from './check.ts';
+import type { TlaErrorKind } from './errors.ts';
 import { formatCoverage, formatResult, formatTrace } from './report.ts';
 import type { CheckpointStore } from './search/checkpoint.ts';
 import type { ActionCoverage } from './search/coverage.ts';
@@ -14,6 +15,8 @@ export type Checkpoints = CheckpointStore;
 export type Covered = ActionCoverage;
 /** @deprecated Use {@link TlaLocation}. */
 export type Place = TlaLocation;
+/** @deprecated Use {@link TlaErrorKind}. */
+export type ProblemKind = TlaErrorKind;
 /** @deprecated Use {@link ActionInstance}. */
 export type Taken = ActionInstance;
 /** @deprecated Use {@link formatCoverage}. */

@@ -1,7 +1,7 @@
 /** Errors in a specification or its configuration, with their source locations. */
 import { excerpt, formatLocation, type TlaLocation } from './source.ts';
 
-export type ProblemKind =
+export type TlaErrorKind =
   /** The text is not TLA+, or the configuration is malformed. */
   | 'syntax'
   /** A semantic error: an unknown name, a wrong number of arguments, an unsupported construct. */
@@ -17,7 +17,7 @@ export interface Frame {
 
 export class TlaError extends Error {
   override readonly name = 'TlaError';
-  readonly kind: ProblemKind;
+  readonly kind: TlaErrorKind;
   /** An evaluation error gets its location when the evaluation is repeated with tracking on. */
   place: TlaLocation | undefined;
   /** Innermost first. */
@@ -25,7 +25,7 @@ export class TlaError extends Error {
   /** Possible causes that lie elsewhere. */
   readonly notes: string[] = [];
 
-  constructor(kind: ProblemKind, message: string, place?: TlaLocation) {
+  constructor(kind: TlaErrorKind, message: string, place?: TlaLocation) {
     super(message);
     this.kind = kind;
     this.place = place;

@@ -31,7 +31,7 @@ export function loadModule(module: Source): Modules {
 export function evaluateIn(modules: Modules, expression: string): Value {
   const expr = parseExpression({ name: 'expression', text: expression });
   const node = modules.resolver.resolve(expr, modules.root);
-  const parts = { ...EMPTY_PARTS, variables: modules.variables, values: [node] };
+  const parts = { ...EMPTY_PARTS, variables: modules.variables, expressions: [node] };
   const compileAndRun = (trackLocations: boolean) =>
     compile(parts, STATELESS_HOST, { trackLocations }).expressions.get(node)?.() as Value;
   try {

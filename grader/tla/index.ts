@@ -12,7 +12,7 @@ export {
   check,
 } from './check.ts';
 export * from './deprecated.ts';
-export { explainError, type ProblemKind, TlaError } from './errors.ts';
+export { explainError, TlaError, type TlaErrorKind } from './errors.ts';
 export { loadModel, type Model, type ModelSources } from './model.ts';
 export type { AddedLabel } from './pluscal/labels.ts';
 export type { TranslationOptions } from './pluscal/options.ts';

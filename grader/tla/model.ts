@@ -85,19 +85,19 @@ function aliasOfNext(name: string, at: TlaLocation, builder: ModelBuilder): Repl
     at,
     params: [],
     get body(): CoreExpr {
-      return builder.behaviour().next ?? { kind: 'literal', value: false, at };
+      return builder.specificationParts().next ?? { kind: 'literal', value: false, at };
     },
   };
   const symbol: TlaSymbol = { kind: 'definition', definition, hiddenParams: [] };
   return { name, module: undefined, resolveSymbol: () => symbol };
 }
 
-type Behaviour = Pick<Model, 'init' | 'next' | 'assumed'>;
+type SpecificationParts = Pick<Model, 'init' | 'next' | 'assumed'>;
 
 class ModelBuilder {
   readonly #modules: Modules;
   readonly #config: Config;
-  #behaviour: Behaviour | undefined;
+  #behaviour: SpecificationParts | undefined;
 
   constructor(modules: Modules, config: Config) {
     this.#modules = modules;
@@ -105,12 +105,12 @@ class ModelBuilder {
   }
 
   /** The specification, split into its initial predicate, its next-state relation and the rest. */
-  behaviour(): Behaviour {
+  specificationParts(): SpecificationParts {
     this.#behaviour ??= this.#splitSpecification();
     return this.#behaviour;
   }
 
-  #splitSpecification(): Behaviour {
+  #splitSpecification(): SpecificationParts {
     const config = this.#config;
     const init: CoreExpr[] = [];
     const assumed: CoreExpr[] = [];
@@ -160,7 +160,7 @@ class ModelBuilder {
 
   model(): Model {
     const config = this.#config;
-    const behaviour = this.behaviour();
+    const specificationParts = this.specificationParts();
     const invariants = config.invariants.flatMap((reference) => this.#conjuncts(reference));
     const properties = this.#classifyProperties();
     const resolverFor = (statement: string, maxLevel: ExprLevel) => (reference: NameReference) => ({
@@ -170,7 +170,7 @@ class ModelBuilder {
     return {
       modules: this.#modules,
       variables: this.#modules.variables,
-      ...behaviour,
+      ...specificationParts,
       constraints: config.constraints.map(resolverFor('CONSTRAINT', 'state')),
       actionConstraints: config.actionConstraints.map(resolverFor('ACTION_CONSTRAINT', 'action')),
       invariants: [...invariants, ...properties.invariants],

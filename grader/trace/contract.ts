@@ -80,7 +80,7 @@ export type OutputOf<C> = {
 }[keyof OutputsOf<C> & string];
 
 /** The name and the value of an output, as a discriminated union of parameter lists. */
-export type Emitted<C> = {
+export type EmitArguments<C> = {
   [Name in keyof OutputsOf<C> & string]: [node: NodeId, name: Name, value: OutputsOf<C>[Name]];
 }[keyof OutputsOf<C> & string];
 

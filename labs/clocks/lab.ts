@@ -6,6 +6,7 @@ import { envelope } from './checks/envelope.ts';
 import { invariants } from './checks/invariants.ts';
 import { steering } from './checks/steering.ts';
 import { eventsOf } from './checks/workload.ts';
+import { renamedSteps } from './deprecated.ts';
 import { benchmark } from './feedback/benchmark.ts';
 import { diagnose } from './feedback/diagnosis.ts';
 import { outputFormatters } from './feedback/format.ts';
@@ -41,7 +42,7 @@ export default defineLab({
   randomize: {
     names: ['l', 'm', 'v', 'b', 'h', 't'],
     // The scenarios for hybrid clocks and stores set each wall clock themselves.
-    clocksApartMs: { l: 60_000, m: 60_000, v: 60_000, b: 60_000 },
+    clockSkewMs: { l: 60_000, m: 60_000, v: 60_000, b: 60_000 },
   },
   hours: '4–8',
   legend,
@@ -54,6 +55,7 @@ export default defineLab({
   envelope,
   steering,
   invariants,
+  renamedSteps,
   hunts,
   parts: [
     { id: 'A', title: 'Lamport clocks', scenarios: [...lamport, ...lamportLimits] },

@@ -10,6 +10,7 @@ import { sharedSetChecker } from './checks/shared-set.ts';
 import { stateChecker } from './checks/states.ts';
 import { steering } from './checks/steering.ts';
 import { textChecker } from './checks/text.ts';
+import { renamedSteps } from './deprecated.ts';
 import { benchmark } from './feedback/benchmark.ts';
 import { diagnose } from './feedback/diagnosis.ts';
 import { stateDiagram } from './feedback/diagram.ts';
@@ -56,7 +57,7 @@ export default defineLab({
   },
   // Newcomers (`j`) have the original replicas (`s`) as peers, but are in no node's peer list.
   peers: { r: ['r'], g: ['g'], t: ['t'], s: ['s'], j: ['s'], l: ['l'] },
-  randomize: { names: ['r', 'g', 't', 's', 'j', 'l'], clocksApartMs: 60_000 },
+  randomize: { names: ['r', 'g', 't', 's', 'j', 'l'], clockSkewMs: 60_000 },
   hours: '14–20',
   benchmark,
   stateDiagram,
@@ -75,6 +76,7 @@ export default defineLab({
   clauses,
   envelope,
   steering,
+  renamedSteps,
   hunts,
   parts: [
     { id: 'A', title: 'Values that merge', scenarios: stateMerging },

@@ -19,10 +19,10 @@ export interface Exchange<Method = string, Arguments = unknown, Reply = unknown>
   isOrphaned?: boolean;
 }
 
-type RpcOf<C> = MessageOf<C>['method'];
+type RpcMethodOf<C> = MessageOf<C>['method'];
 
 /** An exchange of a contract, discriminated by `method`. */
-export type ExchangeOf<C, Method extends RpcOf<C> = RpcOf<C>> = Method extends string
+export type ExchangeOf<C, Method extends RpcMethodOf<C> = RpcMethodOf<C>> = Method extends string
   ? Exchange<Method, ReplyOf<C, Method>['args'], ReplyOf<C, Method>['body']>
   : never;
 
@@ -32,13 +32,13 @@ type ReplyOf<C, Method> = MessageOf<C> & { method: Method; kind: 'reply' };
 export const LATE_THRESHOLD_MS = 150;
 
 /** The exchanges of the wanted methods, oldest first. */
-export function exchangesOf<C, Method extends RpcOf<C>>(
+export function exchangesOf<C, Method extends RpcMethodOf<C>>(
   trace: Trace<C>,
-  matchesMethod: (method: RpcOf<C>) => method is Method,
+  matchesMethod: (method: RpcMethodOf<C>) => method is Method,
 ): ExchangeOf<C, Method>[];
 export function exchangesOf<C>(
   trace: Trace<C>,
-  matchesMethod: (method: RpcOf<C>) => boolean,
+  matchesMethod: (method: RpcMethodOf<C>) => boolean,
 ): ExchangeOf<C>[];
 export function exchangesOf(trace: Trace, matchesMethod: (method: string) => boolean): Exchange[] {
   const exchanges: Exchange[] = [];

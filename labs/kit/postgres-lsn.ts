@@ -21,7 +21,7 @@ export async function skipToNearly4Gb(ctx: ScenarioContext): Promise<boolean> {
 }
 
 /** Switches WAL segments on the primary until its position is past `lsn`, such as `1/0`. */
-export function writePast(ctx: ScenarioContext, lsn: string): Promise<void> {
+export function advanceWalPast(ctx: ScenarioContext, lsn: string): Promise<void> {
   return ctx.assume(`the WAL to pass ${lsn}`, async () => {
     const { primary } = ctx.cluster;
     // A switch does nothing in an empty segment.

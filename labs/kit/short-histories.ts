@@ -30,14 +30,14 @@ export interface HistoryScope {
 }
 
 /** The operations to try at step `index`, on a replica that has seen `knownOperations`. */
-export type OperationsAfter<Operation> = (
+export type OperationGenerator<Operation> = (
   knownOperations: readonly Operation[],
   index: number,
 ) => readonly Operation[];
 
 export function allHistories<Operation>(
   scope: HistoryScope,
-  operationsAfter: OperationsAfter<Operation>,
+  operationsAfter: OperationGenerator<Operation>,
 ): ShortHistory<Operation>[] {
   const templates = new Map(
     [...extensionsOf([], scope)].map((template) => [canonicalKey(template), template]),
@@ -157,7 +157,7 @@ function canonicalKey(template: HistoryTemplate): string {
 
 function withOperations<Operation>(
   template: HistoryTemplate,
-  operationsAfter: OperationsAfter<Operation>,
+  operationsAfter: OperationGenerator<Operation>,
 ): ShortHistory<Operation>[] {
   let histories: ShortHistory<Operation>[] = [[]];
   for (const [index, { step, causalPast }] of template.entries())

@@ -7,6 +7,7 @@ import { envelope } from './checks/envelope.ts';
 import { invariants } from './checks/invariants.ts';
 import { steering } from './checks/steering.ts';
 import { kvWorkload } from './checks/workload.ts';
+import { renamedSteps } from './deprecated.ts';
 import { benchmark } from './feedback/benchmark.ts';
 import { diagnose } from './feedback/diagnosis.ts';
 import { messageFormatters, outputFormatters } from './feedback/format.ts';
@@ -36,7 +37,7 @@ export default defineLab({
   legend,
   benchmark,
   stateDiagram: raftDiagram,
-  randomize: { names: ['n', 'c'], clocksApartMs: 60_000 },
+  randomize: { names: ['n', 'c'], clockSkewMs: 60_000 },
   prepare: (cluster) => void kvWorkload(cluster),
   outputFormatters,
   messageFormatters,
@@ -44,6 +45,7 @@ export default defineLab({
   envelope,
   steering,
   invariants,
+  renamedSteps,
   hunts,
   explain,
   parts: [

@@ -5,6 +5,7 @@ import { clauses } from './checks/clauses.ts';
 import { envelope } from './checks/envelope.ts';
 import { invariants } from './checks/invariants.ts';
 import { steering } from './checks/steering.ts';
+import { renamedSteps } from './deprecated.ts';
 import { benchmark } from './feedback/benchmark.ts';
 import { diagnose } from './feedback/diagnosis.ts';
 import { stateDiagram } from './feedback/diagram.ts';
@@ -36,13 +37,14 @@ export default defineLab({
   hours: '5–10',
   legend,
   benchmark,
-  randomize: { names: ['c'], clocksApartMs: 60_000 },
+  randomize: { names: ['c'], clockSkewMs: 60_000 },
   diagnose,
   stateDiagram,
   clauses,
   envelope,
   steering,
   invariants,
+  renamedSteps,
   hunts,
   explain,
   parts: [

@@ -5,6 +5,7 @@ import { clauses } from './checks/clauses.ts';
 import { envelope } from './checks/envelope.ts';
 import { trackParticipation } from './checks/invariants.ts';
 import { steering } from './checks/steering.ts';
+import { renamedSteps } from './deprecated.ts';
 import { benchmark } from './feedback/benchmark.ts';
 import { diagnose } from './feedback/diagnosis.ts';
 import { stateDiagram } from './feedback/diagram.ts';
@@ -26,7 +27,7 @@ export default defineLab({
   given: ['contract.ts', 'main.ts', 'storage.ts'],
   sealed: ['main.ts', 'storage.ts'],
   methods: ['get', 'put', 'inspect', 'preferenceLists'],
-  randomize: { names: ['n'], clocksApartMs: 1000 },
+  randomize: { names: ['n'], clockSkewMs: 1000 },
   diagnose,
   stateDiagram,
   hours: '18–25',
@@ -35,6 +36,7 @@ export default defineLab({
   envelope,
   steering,
   clauses,
+  renamedSteps,
   hunts,
   invariants: () => [trackParticipation],
   parts: [

@@ -5,6 +5,7 @@ import { clauses } from './checks/clauses.ts';
 import { envelope } from './checks/envelope.ts';
 import { invariants } from './checks/invariants.ts';
 import { steering } from './checks/steering.ts';
+import { renamedSteps } from './deprecated.ts';
 import { benchmark } from './feedback/benchmark.ts';
 import { diagnose } from './feedback/diagnosis.ts';
 import { outputFormatters } from './feedback/format.ts';
@@ -28,7 +29,7 @@ export default defineLab({
   sealed: ['files.ts', 'jobs.ts', 'main.ts'],
   methods: { m: ['run', 'inspect'], f: ['put', 'take'], w: [] },
   peers: { m: ['f'], w: ['m', 'f', 'w'], f: [] },
-  randomize: { names: ['w'], clocksApartMs: 60_000 },
+  randomize: { names: ['w'], clockSkewMs: 60_000 },
   diagnose,
   hours: '8–12',
   benchmark,
@@ -38,6 +39,7 @@ export default defineLab({
   envelope,
   steering,
   invariants,
+  renamedSteps,
   hunts,
   parts: [
     { id: 'A', title: 'One phase after another', scenarios: phases },

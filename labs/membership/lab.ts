@@ -6,6 +6,7 @@ import { clauses } from './checks/clauses.ts';
 import { detectorChecker } from './checks/detector.ts';
 import { envelope } from './checks/envelope.ts';
 import { groupOf, observeCrashes } from './checks/group.ts';
+import { renamedSteps } from './deprecated.ts';
 import { benchmark } from './feedback/benchmark.ts';
 import { diagnose } from './feedback/diagnosis.ts';
 import { stateDiagram } from './feedback/diagram.ts';
@@ -30,12 +31,13 @@ export default defineLab({
   methods: { h: ['beat'], w: ['suspicions'], n: memberMethods, j: memberMethods },
   // Newcomers (`j`) have the initial members (`n`) as peers, but are nobody's peers themselves.
   peers: { h: ['w'], w: ['h'], n: ['n'], j: ['n'] },
-  randomize: { names: ['h', 'n', 'j'], clocksApartMs: 60_000 },
+  randomize: { names: ['h', 'n', 'j'], clockSkewMs: 60_000 },
   hours: '10–16',
   benchmark,
   stateDiagram,
   clauses,
   envelope,
+  renamedSteps,
   hunts,
   outputFormatters,
   explain,

@@ -11,6 +11,7 @@ import { anyValueIsAllowed, proposerInvariant } from './checks/proposers.ts';
 import { steering } from './checks/steering.ts';
 import { trafficRecorder } from './checks/tester.ts';
 import { wellFormedInvariant } from './checks/well-formed.ts';
+import { renamedSteps } from './deprecated.ts';
 import { benchmark } from './feedback/benchmark.ts';
 import { diagnose } from './feedback/diagnosis.ts';
 import { stateDiagram } from './feedback/diagram.ts';
@@ -35,7 +36,7 @@ export default defineLab({
   sealed: ['main.ts'],
   methods: { a: [], p: ['decide'], r: ['propose', 'read', 'inspect'], t: ['ask'] },
   peers: { a: [], p: ['a'], r: ['a', 'r'], t: ['a'] },
-  randomize: { names: ['a', 'p', 'r'], clocksApartMs: 60_000 },
+  randomize: { names: ['a', 'p', 'r'], clockSkewMs: 60_000 },
   hours: '12–16',
   legend,
   benchmark,
@@ -43,6 +44,7 @@ export default defineLab({
   clauses: CLAUSES,
   envelope: ENVELOPE,
   steering,
+  renamedSteps,
   hunts,
   messageFormatters,
   outputFormatters,

@@ -22,7 +22,7 @@ export default defineLab({
   entry: 'raft.ts',
   given: ['contract.ts'],
   methods: ['start', 'propose', 'inspect', 'snapshot', 'changeMembers', 'transferLeadership'],
-  randomize: { names: ['n'], clocksApartMs: 60_000 },
+  randomize: { names: ['n'], clockSkewMs: 60_000 },
   hours: '10–16',
   supportsLineProtocol: true,
   diagnose,

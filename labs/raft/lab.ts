@@ -9,6 +9,7 @@ import { invariants } from './checks/invariants/index.ts';
 import { membersOf } from './checks/members.ts';
 import { steering } from './checks/steering.ts';
 import { workloadOf } from './checks/workload.ts';
+import { renamedSteps } from './deprecated.ts';
 import { benchmark } from './feedback/benchmark.ts';
 import { diagnose } from './feedback/diagnosis.ts';
 import { messageFormatters } from './feedback/format.ts';
@@ -28,7 +29,7 @@ export default defineLab({
   entry: 'raft.ts',
   given: ['contract.ts'],
   methods: ['start', 'propose', 'inspect', 'snapshot', 'readIndex'],
-  randomize: { names: ['n'], clocksApartMs: 60_000 },
+  randomize: { names: ['n'], clockSkewMs: 60_000 },
   diagnose,
   conformance,
   hours: '25–40',
@@ -46,6 +47,7 @@ export default defineLab({
   envelope: ENVELOPE,
   steering,
   invariants,
+  renamedSteps,
   hunts,
   explain,
   parts: [

@@ -7,6 +7,7 @@ import { envelope } from './checks/envelope.ts';
 import { invariants } from './checks/invariants.ts';
 import { steering } from './checks/steering.ts';
 import type { ReplicatedKvContract } from './checks/types.ts';
+import { renamedSteps } from './deprecated.ts';
 import { benchmark } from './feedback/benchmark.ts';
 import { diagnose } from './feedback/diagnosis.ts';
 import { stateDiagram } from './feedback/diagram.ts';
@@ -14,7 +15,7 @@ import { messageFormatters } from './feedback/format.ts';
 import { legend } from './feedback/legend.ts';
 import { explain } from './feedback/questions.ts';
 import { compactionFaultScenario } from './scenarios/a-compaction.ts';
-import { corruptionScenarios } from './scenarios/a-damage.ts';
+import { corruptionScenarios } from './scenarios/a-corruption.ts';
 import { diskFaultScenarios } from './scenarios/a-disk-faults.ts';
 import { durabilityScenarios } from './scenarios/a-durability.ts';
 import { replicationLimitScenarios } from './scenarios/b-limits.ts';
@@ -79,7 +80,7 @@ export default defineLab({
   legend,
   benchmark,
   stateDiagram,
-  randomize: { names: ['s', 'n', 'c'], clocksApartMs: 60_000 },
+  randomize: { names: ['s', 'n', 'c'], clockSkewMs: 60_000 },
   messageFormatters,
   clauses,
   envelope,
@@ -88,6 +89,7 @@ export default defineLab({
     if (scenario?.bypassesWorkload) configureByDefault(cluster);
   },
   invariants,
+  renamedSteps,
   hunts: huntsFor(parts.flatMap(({ scenarios }) => scenarios)),
   explain,
   parts,

@@ -6,6 +6,7 @@ import { envelope } from './checks/envelope.ts';
 import { invariants } from './checks/invariants.ts';
 import { observedState } from './checks/observed-state.ts';
 import { steering } from './checks/steering.ts';
+import { renamedSteps } from './deprecated.ts';
 import { benchmark } from './feedback/benchmark.ts';
 import { diagnose } from './feedback/diagnosis.ts';
 import { stateDiagram } from './feedback/diagram.ts';
@@ -62,12 +63,13 @@ export default defineLab({
   outputFormatters,
   // Only clients get random names, because the contract fixes the rest: `k1` … are the controllers,
   // and `p1`, `p2`, `p3` are group `p`. The contract also bounds the clock offset.
-  randomize: { names: ['c'], clocksApartMs: 0 },
+  randomize: { names: ['c'], clockSkewMs: 0 },
   prepare: (cluster) => void observedState(cluster),
   clauses,
   envelope,
   steering,
   invariants,
+  renamedSteps,
   hunts,
   explain,
   parts: [

@@ -7,6 +7,7 @@ import { DEFAULT_SITE, ENVELOPE, MORE_SERVERS, SLOW_DATABASE } from './checks/en
 import { REPRODUCE_SEEDS, SCRIPTED_SEEDS, VARIED_SEEDS } from './checks/seeds.ts';
 import { makeKeys } from './checks/site.ts';
 import type { CacheRepairContract } from './checks/types.ts';
+import { renamedSteps } from './deprecated.ts';
 import { diagnose } from './feedback/diagnosis.ts';
 import { outputFormatters } from './feedback/format.ts';
 import { questions } from './feedback/questions.ts';
@@ -53,6 +54,7 @@ export default defineOutage<CacheRepairContract>({
   diagnose,
   clauses: CLAUSES,
   envelope: ENVELOPE,
+  renamedSteps,
   hunts,
   hours: '3–5',
   explain: { points: 20, questions },

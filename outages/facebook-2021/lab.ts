@@ -4,9 +4,10 @@
  */
 import { defineOutage } from 'faultlab';
 import { clauses } from './checks/clauses.ts';
-import { ENVELOPE, SITES } from './checks/envelope.ts';
+import { ENVELOPE, NODES } from './checks/envelope.ts';
 import { REPRODUCE_SEEDS, SCRIPTED_SEEDS, SWARM_SEEDS } from './checks/seeds.ts';
 import type { BackboneContract } from './checks/types.ts';
+import { renamedSteps } from './deprecated.ts';
 import { diagnose } from './feedback/diagnosis.ts';
 import { outputFormatters } from './feedback/format.ts';
 import { questions } from './feedback/questions.ts';
@@ -41,6 +42,7 @@ export default defineOutage<BackboneContract>({
   diagnose,
   clauses,
   envelope: ENVELOPE,
+  renamedSteps,
   hunts,
   hours: '2–3',
   explain: { points: 20, questions },
@@ -49,7 +51,7 @@ export default defineOutage<BackboneContract>({
       id: 'R1',
       title: 'every DNS server runs, and for twenty minutes none is found',
       points: 16,
-      nodes: SITES,
+      nodes: NODES,
       seeds: REPRODUCE_SEEDS,
       hint: 'what does a site that reaches no data centre do, and how many such sites are there?',
       run: allWithdraw,
@@ -58,7 +60,7 @@ export default defineOutage<BackboneContract>({
       id: 'R2',
       title: 'without DNS the backbone is repaired on site; then all sites come back',
       points: 8,
-      nodes: SITES,
+      nodes: NODES,
       seeds: REPRODUCE_SEEDS,
       hint: 'what do the people who repair the backbone need?',
       run: needsOnSiteRepair,
@@ -70,7 +72,7 @@ export default defineOutage<BackboneContract>({
       title:
         'when a command cuts off all sites, DNS is found, and people repair the backbone remotely',
       points: 6,
-      nodes: SITES,
+      nodes: NODES,
       seeds: SCRIPTED_SEEDS,
       hint: 'what does a site that reaches no data centre know, and whom could it ask?',
       run: survivesCommand,
@@ -79,7 +81,7 @@ export default defineOutage<BackboneContract>({
       id: 'F2',
       title: 'DNS is found when sites are cut off one after another, and come back the same way',
       points: 7,
-      nodes: SITES,
+      nodes: NODES,
       hint: 'what does a site that withdrew as one of few do once it no longer is?',
       run: survivesGradualCut,
     },
@@ -87,7 +89,7 @@ export default defineOutage<BackboneContract>({
       id: 'F3',
       title: 'one site that is cut off withdraws, and comes back; then all of them',
       points: 6,
-      nodes: SITES,
+      nodes: NODES,
       seeds: SCRIPTED_SEEDS,
       hint: 'what is withdrawing for?',
       run: minorityWithdraws(0),
@@ -96,7 +98,7 @@ export default defineOutage<BackboneContract>({
       id: 'F4',
       title: 'twelve of thirty sites that are cut off withdraw, and come back',
       points: 6,
-      nodes: SITES,
+      nodes: NODES,
       hint: 'how many others must be cut off, too, before the cause is not this site?',
       run: minorityWithdraws(0.4),
     },
@@ -104,7 +106,7 @@ export default defineOutage<BackboneContract>({
       id: 'F5',
       title: 'all are cut off while half of the sites are down',
       points: 6,
-      nodes: SITES,
+      nodes: NODES,
       hint: 'how many sites can say that they are cut off, and how many would you like to hear from?',
       run: allCutOffWithPeersDown,
     },
@@ -112,7 +114,7 @@ export default defineOutage<BackboneContract>({
       id: 'F6',
       title: 'one is cut off while more than half of the sites are down',
       points: 6,
-      nodes: SITES,
+      nodes: NODES,
       hint: 'what does it mean that a site does not answer?',
       run: oneCutOffWithPeersDown,
     },
@@ -120,7 +122,7 @@ export default defineOutage<BackboneContract>({
       id: 'F7',
       title: 'lost probes are no reason to withdraw, nor to ask everybody; then the command',
       points: 6,
-      nodes: SITES,
+      nodes: NODES,
       hint: 'what does your repair do when nothing is wrong?',
       run: normalOperation,
     },
@@ -128,7 +130,7 @@ export default defineOutage<BackboneContract>({
       id: 'F8',
       title: 'with one data centre left, only a site that is cut off withdraws; then all of them',
       points: 4,
-      nodes: SITES,
+      nodes: NODES,
       seeds: SCRIPTED_SEEDS,
       hint: 'how many data centres does a site need to be of use?',
       run: withOneDataCentre,
@@ -137,7 +139,7 @@ export default defineOutage<BackboneContract>({
       id: 'F9',
       title: 'sites stay when nobody answers, and decide anew when the others change',
       points: 5,
-      nodes: SITES,
+      nodes: NODES,
       seeds: SCRIPTED_SEEDS,
       hint: 'what does a site remember of the others, and for how long is that true?',
       run: peersChange,
@@ -146,7 +148,7 @@ export default defineOutage<BackboneContract>({
       id: 'F10',
       title: 'any thirteen sites withdraw, return without an answer, and then calm down',
       points: 2,
-      nodes: SITES,
+      nodes: NODES,
       seeds: SCRIPTED_SEEDS,
       hint: 'what is different in a site that has been cut off before, or for long?',
       run: boundaryCases,

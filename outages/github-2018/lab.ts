@@ -5,6 +5,7 @@ import { clauses } from './checks/clauses.ts';
 import { ENVELOPE, NODES } from './checks/envelope.ts';
 import { SCRIPTED_SEEDS, SWARM_SEEDS } from './checks/seeds.ts';
 import type { RegionFailoverContract } from './checks/types.ts';
+import { renamedSteps } from './deprecated.ts';
 import { diagnose } from './feedback/diagnosis.ts';
 import { outputFormatters } from './feedback/format.ts';
 import { questions } from './feedback/questions.ts';
@@ -45,6 +46,7 @@ export default defineOutage<RegionFailoverContract>({
   diagnose,
   clauses,
   envelope: ENVELOPE,
+  renamedSteps,
   hunts,
   hours: '3–5',
   explain: { points: 20, questions },

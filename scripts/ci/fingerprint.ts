@@ -21,7 +21,7 @@ import type { Suite } from './job.ts';
 const IGNORED_FILE_PATTERN = /\.(md|txt|snap)$|\.test\.ts$|(^|\/)testdata\/|^feedback\//;
 
 /** The files beside a reference solution that list its mutants, variants and no-op programs. */
-const CONTRACT_FILES = ['mutants.ts', 'variants.ts', 'no-ops.ts'];
+const PROGRAM_LIST_FILES = ['mutants.ts', 'variants.ts', 'no-ops.ts'];
 
 const hashOf = (parts: readonly string[]) =>
   createHash('sha256').update(JSON.stringify(parts)).digest('hex').slice(0, 16);
@@ -112,7 +112,7 @@ function graderPathsOf(lab: Lab, definition: string): string[] {
 function programPathsOf(slug: string): string[] {
   const skeleton = `labs/${slug}/skeleton`;
   const solution = readdirSync(join(ROOT, 'solutions', slug))
-    .filter((name) => name.endsWith('.ts') && !CONTRACT_FILES.includes(name))
+    .filter((name) => name.endsWith('.ts') && !PROGRAM_LIST_FILES.includes(name))
     .sort()
     .map((name) => `solutions/${slug}/${name}`);
   return [`labs/${slug}/contract.ts`, skeleton, ...solution];

@@ -7,7 +7,7 @@ import { ISOLATIONS, type Isolation } from '../../grader/os/isolation.ts';
 import { TIMERS_MAX } from '../../grader/realm/globals.ts';
 import { RUN_TIMEOUT_MS } from '../../grader/runners/simulation/time-limits.ts';
 import { RSS_BYTES_MAX } from '../../grader/runners/simulation/worker-process.ts';
-import { FILE_BYTES_MAX } from '../../grader/sim/disk-request.ts';
+import { DISK_BYTES_MAX } from '../../grader/sim/disk-request.ts';
 import { EVENTS_MAX } from '../../grader/sim/simulation.ts';
 import { LIMITS } from '../../grader/submission/collect.ts';
 import { ZIP_LIMITS } from '../../grader/submission/unpack.ts';
@@ -44,7 +44,7 @@ function limitsTable(): string {
       ['zip files inside one another', formatCount(ZIP_LIMITS.depth)],
       ['a file name', `${NAME_CHARS_MAX} characters`],
       ['a message between nodes', formatMib(MESSAGE_BYTES_MAX)],
-      ['a file on a simulated disk', formatMib(FILE_BYTES_MAX)],
+      ['a file on a simulated disk', formatMib(DISK_BYTES_MAX)],
       ['waiting timers of a node', formatCount(TIMERS_MAX)],
       ['lines that a node logs in a run (later ones are left out)', formatCount(LOG_LINES_MAX)],
       ['turns of the simulation in a run (a lab can allow more)', formatCount(EVENTS_MAX)],

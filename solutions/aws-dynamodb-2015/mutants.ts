@@ -4,9 +4,9 @@
  * changes.
  */
 import { defineMutants, type Mutant, mutantsIn } from 'faultlab';
-import { fromIndependent } from '../edits.ts';
+import { useIndependentFix } from '../edits.ts';
 
-const SELECT_INDEPENDENT = fromIndependent('admit.ts', 'renew.ts');
+const USE_INDEPENDENT_SOLUTION = useIndependentFix('admit.ts', 'renew.ts');
 
 const mutateTrigger = mutantsIn('trigger.ts');
 const CUT = "{ do: 'cut-network', share: 0.5, atMs: 60_000, forMs: 5000 }";
@@ -15,15 +15,16 @@ const mutateRenewal = mutantsIn('renew.ts');
 const mutateAdmission = mutantsIn('admit.ts');
 
 /** The lines of the reference solution that the mutants replace. */
-const LOOP = 'for (let limitMs = PAUSE_MIN_MS; ; limitMs = Math.min(2 * limitMs, PAUSE_MAX_MS)) {';
+const LOOP =
+  'for (let limitMs = BACKOFF_MIN_MS; ; limitMs = Math.min(2 * limitMs, BACKOFF_MAX_MS)) {';
 const PAUSE = 'await sleep(Math.random() * limitMs);';
 const CHECK = 'if (waitedMs + ANSWER_MS <= request.waitMs) return request;';
 
 const withBackoff = (replace: string) => ({ file: 'renew.ts', find: PAUSE, replace });
 const withBackoffMax = (ms: number) => ({
   file: 'renew.ts',
-  find: 'const PAUSE_MAX_MS = 20_000;',
-  replace: `const PAUSE_MAX_MS = ${ms};`,
+  find: 'const BACKOFF_MAX_MS = 20_000;',
+  replace: `const BACKOFF_MAX_MS = ${ms};`,
 });
 const withTimeout = (ms: number) => ({
   file: 'renew.ts',
@@ -157,7 +158,7 @@ export default defineMutants([
     killedBy: 'F6',
     find: LOOP,
     replace:
-      'for (let limitMs = PAUSE_MIN_MS; ; limitMs *= 2) {\n      if (limitMs > 8000) await new Promise(() => {});',
+      'for (let limitMs = BACKOFF_MIN_MS; ; limitMs *= 2) {\n      if (limitMs > 8000) await new Promise(() => {});',
   }),
   mutateRenewal('asks-twice', {
     bug: 'Each question is asked twice, in case one is lost.',
@@ -181,7 +182,7 @@ export default defineMutants([
     bug: 'A server leaves after six failures in a row, however long these have taken.',
     killedBy: 'F8',
     find: LEAVE_CALL,
-    replace: `if (limitMs === PAUSE_MAX_MS) ${LEAVE_CALL}`,
+    replace: `if (limitMs === BACKOFF_MAX_MS) ${LEAVE_CALL}`,
   }),
   {
     name: 'grace-from-the-first-failure',
@@ -192,7 +193,7 @@ export default defineMutants([
       {
         file: 'renew.ts',
         find: LEAVE_CALL,
-        replace: `if (Date.now() - beganAtMs > this.#server.maxAgeMs - PAUSE_MAX_MS) ${LEAVE_CALL}`,
+        replace: `if (Date.now() - beganAtMs > this.#server.maxAgeMs - BACKOFF_MAX_MS) ${LEAVE_CALL}`,
       },
     ],
   },
@@ -212,7 +213,7 @@ export default defineMutants([
   mutateRenewal('pauses-without-a-limit', {
     bug: 'Pauses are random and double without a limit: the longer the cut, the later a server is back.',
     killedBy: 'F8',
-    find: 'Math.min(2 * limitMs, PAUSE_MAX_MS)',
+    find: 'Math.min(2 * limitMs, BACKOFF_MAX_MS)',
     replace: '2 * limitMs',
   }),
   {
@@ -399,7 +400,7 @@ export default defineMutants([
     'Pauses grow up to one and a half periods, which is over a minute in a larger region.',
     [
       inRenew(
-        'Math.min(2 * limitMs, PAUSE_MAX_MS)',
+        'Math.min(2 * limitMs, BACKOFF_MAX_MS)',
         'Math.min(1.3 * limitMs, 1.5 * this.#server.renewEveryMs)',
       ),
     ],
@@ -471,7 +472,7 @@ export default defineMutants([
     bug: 'A circuit breaker pauses 90 s after every 60 failures in a row.',
     killedBy: 'F11',
     edit: [
-      ...SELECT_INDEPENDENT,
+      ...USE_INDEPENDENT_SOLUTION,
       {
         file: 'alternatives/independent/renew.ts',
         find: 'const TIMEOUT_MS = 6000;',

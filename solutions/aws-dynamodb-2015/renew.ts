@@ -7,8 +7,8 @@ import { sleep } from 'faultlab/node';
 import type { Reason, ServerHandle } from './contract.ts';
 
 const TIMEOUT_MS = 1000;
-const PAUSE_MIN_MS = 1000;
-const PAUSE_MAX_MS = 20_000;
+const BACKOFF_MIN_MS = 1000;
+const BACKOFF_MAX_MS = 20_000;
 
 export class Renewal {
   readonly #server: ServerHandle;
@@ -18,7 +18,7 @@ export class Renewal {
   }
 
   async confirm(_reason: Reason): Promise<void> {
-    for (let limitMs = PAUSE_MIN_MS; ; limitMs = Math.min(2 * limitMs, PAUSE_MAX_MS)) {
+    for (let limitMs = BACKOFF_MIN_MS; ; limitMs = Math.min(2 * limitMs, BACKOFF_MAX_MS)) {
       try {
         await this.#server.renew(TIMEOUT_MS);
         return;

@@ -1,11 +1,12 @@
 /** Other correct repairs: in the storage servers, in the metadata service, or in both. */
 import type { Variant } from 'faultlab';
-import { fromIndependent } from '../edits.ts';
+import { useIndependentFix } from '../edits.ts';
 
 const inRenew = (find: string, replace: string) => ({ file: 'renew.ts', find, replace });
 const inAdmit = (find: string, replace: string) => ({ file: 'admit.ts', find, replace });
 
-const LOOP = 'for (let limitMs = PAUSE_MIN_MS; ; limitMs = Math.min(2 * limitMs, PAUSE_MAX_MS)) {';
+const LOOP =
+  'for (let limitMs = BACKOFF_MIN_MS; ; limitMs = Math.min(2 * limitMs, BACKOFF_MAX_MS)) {';
 const PAUSE = 'await sleep(Math.random() * limitMs);';
 const AS_SHIPPED = inAdmit(
   'if (waitedMs + ANSWER_MS <= request.waitMs) return request;',
@@ -88,7 +89,7 @@ const variants: readonly Variant[] = [
   {
     name: 'independent',
     what: 'Written from the handout alone: a timer ends the service, no pauses, the stalest server first.',
-    edit: fromIndependent('admit.ts', 'renew.ts'),
+    edit: useIndependentFix('admit.ts', 'renew.ts'),
   },
   {
     name: 'deprecated-names',

@@ -4,7 +4,7 @@
  * stop for any length of time.
  */
 import { defineMutants, mutantsIn } from 'faultlab';
-import { fromIndependent } from '../edits.ts';
+import { useIndependentFix } from '../edits.ts';
 
 const mutateTrigger = mutantsIn('trigger.ts');
 const STALL =
@@ -407,7 +407,7 @@ export default defineMutants([
     bug: 'The lease lasts 27 s, which leaves no time for the pauses before and after it.',
     killedBy: 'F4',
     edit: [
-      ...fromIndependent('enact.ts'),
+      ...useIndependentFix('enact.ts'),
       { file: 'alternatives/independent/enact.ts', find: '12_000', replace: '27_000' },
     ],
   },
@@ -449,7 +449,7 @@ export default defineMutants([
     bug: 'Plans are read before the lease is taken, so a fresh token covers a stale read.',
     killedBy: 'F3',
     edit: [
-      ...fromIndependent('enact.ts'),
+      ...useIndependentFix('enact.ts'),
       {
         file: 'alternatives/independent/enact.ts',
         find: '  const plans = await dns.plans();\n',
@@ -467,7 +467,7 @@ export default defineMutants([
     bug: 'The clean-up judges age by a fresh list, and may so delete the active plan.',
     killedBy: 'F3',
     edit: [
-      ...fromIndependent('enact.ts'),
+      ...useIndependentFix('enact.ts'),
       {
         file: 'alternatives/independent/enact.ts',
         find: 'plans.slice(0,',
@@ -480,7 +480,7 @@ export default defineMutants([
     bug: 'Plans are also removed after a retention of five minutes, whether in use or not.',
     killedBy: 'F9',
     edit: [
-      ...fromIndependent('enact.ts'),
+      ...useIndependentFix('enact.ts'),
       {
         file: 'alternatives/independent/enact.ts',
         find: 'const PLANS_KEPT = 3;',
@@ -502,7 +502,7 @@ const seenAtMs = new Map<number, number>();`,
     bug: 'A round that finds all records up to date returns early, so clean-up happens only as a side effect of a write.',
     killedBy: 'F10',
     edit: [
-      ...fromIndependent('enact.ts'),
+      ...useIndependentFix('enact.ts'),
       {
         file: 'alternatives/independent/enact.ts',
         find: 'const plan = Math.max(...plans);',
@@ -517,7 +517,7 @@ const seenAtMs = new Map<number, number>();`,
     bug: 'Repair is a second call that lacks the token.',
     killedBy: 'F11',
     edit: [
-      ...fromIndependent('enact.ts'),
+      ...useIndependentFix('enact.ts'),
       {
         file: 'alternatives/independent/enact.ts',
         find: 'dns.change({ endpoint, plan, token, repair: true })',
@@ -531,7 +531,7 @@ const seenAtMs = new Map<number, number>();`,
     bug: 'The retry of an unanswered change lacks the token.',
     killedBy: 'F3',
     edit: [
-      ...fromIndependent('enact.ts'),
+      ...useIndependentFix('enact.ts'),
       {
         file: 'alternatives/independent/enact.ts',
         find: 'dns.change({ endpoint, plan, token, repair: true })',
@@ -545,7 +545,7 @@ const seenAtMs = new Map<number, number>();`,
     bug: 'Before a large clean-up the lease is extended by a second per plan.',
     killedBy: 'F10',
     edit: [
-      ...fromIndependent('enact.ts'),
+      ...useIndependentFix('enact.ts'),
       {
         file: 'alternatives/independent/enact.ts',
         find: '  await Promise.all(plans',
@@ -564,7 +564,7 @@ const seenAtMs = new Map<number, number>();`,
     bug: 'When the lease call gets no answer the round goes on without a token.',
     killedBy: 'F3',
     edit: [
-      ...fromIndependent('enact.ts'),
+      ...useIndependentFix('enact.ts'),
       {
         file: 'alternatives/independent/enact.ts',
         find: `  const token = await dns.lease(LEASE_MS);

@@ -1,6 +1,6 @@
 /** The variants are other correct repairs, which the grader must accept. */
 import type { Variant } from 'faultlab';
-import { fromIndependent } from '../edits.ts';
+import { useIndependentFix } from '../edits.ts';
 
 const edit = (find: string, replace: string) => ({ file: 'enact.ts', find, replace });
 
@@ -72,7 +72,7 @@ const variants: readonly Variant[] = [
   {
     name: 'independent',
     what: 'Written from the handout alone: one lasting leader that writes blindly and keeps three plans.',
-    edit: fromIndependent('enact.ts'),
+    edit: useIndependentFix('enact.ts'),
   },
 ];
 

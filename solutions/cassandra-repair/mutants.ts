@@ -1,5 +1,5 @@
 import { defineMutants, mutantsIn } from 'faultlab';
-import { entryFromIndependent } from '../edits.ts';
+import { useIndependentSolution } from '../edits.ts';
 
 const client = mutantsIn('client.ts');
 const runbook = mutantsIn('runbook.ts');
@@ -190,7 +190,7 @@ export default defineMutants([
     bug: 'Only the first table whose grace has passed is wiped.',
     killedBy: 'B2',
     edit: [
-      ...entryFromIndependent('runbook.ts'),
+      ...useIndependentSolution('runbook.ts'),
       {
         file: 'alternatives/independent/runbook.ts',
         find: 'tables.filter(',

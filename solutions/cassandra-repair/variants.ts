@@ -3,7 +3,7 @@
  * once.
  */
 import type { Variant } from 'faultlab';
-import { entryFromIndependent } from '../edits.ts';
+import { useIndependentSolution } from '../edits.ts';
 
 const REPAIR = "await node.nodetool('repair', '--full', KEYSPACE);";
 
@@ -58,7 +58,7 @@ const variants: readonly Variant[] = [
   {
     name: 'independent',
     what: 'Written from the handout alone: own timestamps, only the files of stale tables are deleted, and the old node leaves first.',
-    edit: entryFromIndependent('runbook.ts'),
+    edit: useIndependentSolution('runbook.ts'),
   },
 ];
 

@@ -9,7 +9,7 @@ import type { CausalBroadcastLike, Link, VectorStamp } from './contract.ts';
 interface Message {
   readonly text: string;
   /** What the sender had delivered, by node, before this message. */
-  readonly after: VectorStamp;
+  readonly dependencies: VectorStamp;
 }
 
 export default class CausalBroadcast implements CausalBroadcastLike {
@@ -17,35 +17,37 @@ export default class CausalBroadcast implements CausalBroadcastLike {
   readonly #deliver: (text: string, from: NodeId) => void;
   /** How many messages of each node have been delivered here. */
   readonly #delivered: Record<NodeId, number> = {};
-  readonly #waiting = new Set<{ readonly message: Message; readonly from: NodeId }>();
+  readonly #holdBackQueue = new Set<{ readonly message: Message; readonly from: NodeId }>();
 
   constructor(link: Link<Message>, deliver: (text: string, from: NodeId) => void) {
     this.#link = link;
     this.#deliver = deliver;
     link.onMessage((message, from) => {
-      this.#waiting.add({ message, from });
+      this.#holdBackQueue.add({ message, from });
       this.#deliverWaiting();
     });
   }
 
   broadcast(text: string): void {
-    const message = { text, after: { ...this.#delivered } };
+    const message = { text, dependencies: { ...this.#delivered } };
     for (const peer of this.#link.peers) this.#link.send(peer, message);
     this.#deliverNow(text, this.#link.id);
   }
 
   #deliverWaiting(): void {
-    for (const waiting of this.#waiting) {
+    for (const waiting of this.#holdBackQueue) {
       if (!this.#isReady(waiting.message)) continue;
-      this.#waiting.delete(waiting);
+      this.#holdBackQueue.delete(waiting);
       this.#deliverNow(waiting.message.text, waiting.from);
       this.#deliverWaiting(); // others may have waited for this one
       return;
     }
   }
 
-  #isReady({ after }: Message): boolean {
-    return Object.entries(after).every(([node, count]) => (this.#delivered[node] ?? 0) >= count);
+  #isReady({ dependencies }: Message): boolean {
+    return Object.entries(dependencies).every(
+      ([node, count]) => (this.#delivered[node] ?? 0) >= count,
+    );
   }
 
   #deliverNow(text: string, from: NodeId): void {

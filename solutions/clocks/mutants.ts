@@ -5,7 +5,7 @@
 import { defineMutants, mutantsIn } from 'faultlab';
 import variants from './variants.ts';
 
-const SELECT_INDEPENDENT = variants.find(({ name }) => name === 'independent')?.edit ?? [];
+const USE_INDEPENDENT_SOLUTION = variants.find(({ name }) => name === 'independent')?.edit ?? [];
 
 const lamport = mutantsIn('lamport.ts');
 const mutex = mutantsIn('mutex.ts');
@@ -400,7 +400,7 @@ class Mutex implements MutexLike {`,
   broadcast('fifo-only', {
     bug: 'A message waits for earlier ones of its own sender, and not for what the sender had seen.',
     killedBy: 'B4',
-    find: 'every(([node, count]) => (this.#delivered[node] ?? 0) >= count)',
+    find: 'every(\n      ([node, count]) => (this.#delivered[node] ?? 0) >= count,\n    )',
     replace: 'every(([node, count]) => (this.#delivered[node] ?? 0) >= count || count > 0)',
   }),
   broadcast('looks-once', {
@@ -415,14 +415,14 @@ class Mutex implements MutexLike {`,
     killedBy: 'B4',
     find: 'if (!this.#isReady(waiting.message)) continue;',
     replace:
-      'if (!this.#isReady(waiting.message)) {\n        this.#waiting.delete(waiting);\n        continue;\n      }',
+      'if (!this.#isReady(waiting.message)) {\n        this.#holdBackQueue.delete(waiting);\n        continue;\n      }',
   }),
   broadcast('enough-in-all', {
     bug: 'A message waits until as many have been delivered here as at its sender, whichever they are.',
     killedBy: 'B7',
-    find: 'return Object.entries(after).every(([node, count]) => (this.#delivered[node] ?? 0) >= count);',
+    find: 'return Object.entries(dependencies).every(\n      ([node, count]) => (this.#delivered[node] ?? 0) >= count,\n    );',
     replace: `const sum = (counts: VectorStamp) => Object.values(counts).reduce((a, b) => a + b, 0);
-    return sum(this.#delivered) >= sum(after);`,
+    return sum(this.#delivered) >= sum(dependencies);`,
   }),
   {
     name: 'counts-arrivals',
@@ -431,29 +431,29 @@ class Mutex implements MutexLike {`,
     edit: [
       {
         file: 'broadcast.ts',
-        find: 'this.#waiting.add({ message, from });',
+        find: 'this.#holdBackQueue.add({ message, from });',
         replace:
-          'this.#waiting.add({ message, from });\n      this.#arrived[from] = (this.#arrived[from] ?? 0) + 1;',
+          'this.#holdBackQueue.add({ message, from });\n      this.#arrived[from] = (this.#arrived[from] ?? 0) + 1;',
       },
       {
         file: 'broadcast.ts',
-        find: '  readonly #waiting',
-        replace: '  readonly #arrived: Record<NodeId, number> = {};\n  readonly #waiting',
+        find: '  readonly #holdBackQueue',
+        replace: '  readonly #arrived: Record<NodeId, number> = {};\n  readonly #holdBackQueue',
       },
       {
         file: 'broadcast.ts',
-        find: 'after: { ...this.#delivered }',
+        find: 'dependencies: { ...this.#delivered }',
         replace:
-          'after: { ...this.#arrived, [this.#link.id]: this.#delivered[this.#link.id] ?? 0 }',
+          'dependencies: { ...this.#arrived, [this.#link.id]: this.#delivered[this.#link.id] ?? 0 }',
       },
     ],
   },
   broadcast('after-the-next-one', {
     bug: 'The message counts itself among those that it comes after.',
     killedBy: 'B3',
-    find: 'after: { ...this.#delivered }',
+    find: 'dependencies: { ...this.#delivered }',
     replace:
-      'after: { ...this.#delivered, [this.#link.id]: (this.#delivered[this.#link.id] ?? 0) + 1 }',
+      'dependencies: { ...this.#delivered, [this.#link.id]: (this.#delivered[this.#link.id] ?? 0) + 1 }',
   }),
   broadcast('own-message-after-the-others', {
     bug: 'The sender delivers its own message when the first reply could have come, not at once.',
@@ -471,11 +471,11 @@ class Mutex implements MutexLike {`,
   broadcast('delivered-after-half-a-second', {
     bug: 'A message that has waited for half a second is delivered, whatever is missing.',
     killedBy: 'B6',
-    find: 'this.#waiting.add({ message, from });',
+    find: 'this.#holdBackQueue.add({ message, from });',
     replace: `const waiting = { message, from };
-      this.#waiting.add(waiting);
+      this.#holdBackQueue.add(waiting);
       setTimeout(() => {
-        if (this.#waiting.delete(waiting)) this.#deliverNow(message.text, from);
+        if (this.#holdBackQueue.delete(waiting)) this.#deliverNow(message.text, from);
       }, 500);`,
   }),
   broadcast('knows-exactly-the-same', {
@@ -495,15 +495,15 @@ class Mutex implements MutexLike {`,
   broadcast('known-by-its-text', {
     bug: 'A message whose text is waiting already is taken for a copy.',
     killedBy: 'B10',
-    find: 'this.#waiting.add({ message, from });',
-    replace: `const isCopy = [...this.#waiting].some((other) => other.message.text === message.text);
-      if (!isCopy) this.#waiting.add({ message, from });`,
+    find: 'this.#holdBackQueue.add({ message, from });',
+    replace: `const isCopy = [...this.#holdBackQueue].some((other) => other.message.text === message.text);
+      if (!isCopy) this.#holdBackQueue.add({ message, from });`,
   }),
   broadcast('room-for-a-thousand', {
     bug: 'At most a thousand messages may wait. Further ones are dropped.',
     killedBy: 'B10',
-    find: 'this.#waiting.add({ message, from });',
-    replace: 'if (this.#waiting.size < 1000) this.#waiting.add({ message, from });',
+    find: 'this.#holdBackQueue.add({ message, from });',
+    replace: 'if (this.#holdBackQueue.size < 1000) this.#holdBackQueue.add({ message, from });',
   }),
   {
     name: 'answer-is-put-off',
@@ -527,8 +527,8 @@ class Mutex implements MutexLike {`,
   broadcast('looks-at-three', {
     bug: 'Only the first three messages that wait are looked at.',
     killedBy: 'B11',
-    find: 'for (const waiting of this.#waiting)',
-    replace: 'for (const waiting of [...this.#waiting].slice(0, 3))',
+    find: 'for (const waiting of this.#holdBackQueue)',
+    replace: 'for (const waiting of [...this.#holdBackQueue].slice(0, 3))',
   }),
   broadcast('looks-a-second-later', {
     bug: 'Messages are looked at a second after their arrival.',
@@ -953,7 +953,7 @@ class Mutex implements MutexLike {`,
     bug: 'The inboxes are swept once per peer, as if a dependency chain visited each sender once.',
     killedBy: 'B10',
     edit: [
-      ...SELECT_INDEPENDENT,
+      ...USE_INDEPENDENT_SOLUTION,
       {
         file: 'alternatives/independent/broadcast.ts',
         find: 'while (this.#deliverNext());',

@@ -96,8 +96,8 @@ const variants: readonly Variant[] = [
     what: 'Of several messages that are ready, the one that came last is delivered first.',
     edit: [
       broadcast(
-        'for (const waiting of this.#waiting)',
-        'for (const waiting of [...this.#waiting].reverse())',
+        'for (const waiting of this.#holdBackQueue)',
+        'for (const waiting of [...this.#holdBackQueue].reverse())',
       ),
     ],
   },
@@ -299,8 +299,8 @@ const variants: readonly Variant[] = [
       },
       {
         file: 'broadcast.ts',
-        find: 'this.#waiting.add({ message, from });',
-        replace: 'for (const message of batch) this.#waiting.add({ message, from });',
+        find: 'this.#holdBackQueue.add({ message, from });',
+        replace: 'for (const message of batch) this.#holdBackQueue.add({ message, from });',
       },
       {
         file: 'broadcast.ts',
@@ -327,8 +327,8 @@ const variants: readonly Variant[] = [
       },
       {
         file: 'broadcast.ts',
-        find: 'this.#waiting.add({ message, from });',
-        replace: 'for (const message of batch) this.#waiting.add({ message, from });',
+        find: 'this.#holdBackQueue.add({ message, from });',
+        replace: 'for (const message of batch) this.#holdBackQueue.add({ message, from });',
       },
       {
         file: 'broadcast.ts',

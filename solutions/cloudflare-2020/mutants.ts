@@ -4,7 +4,7 @@
  * that elections are there for.
  */
 import { defineMutants, mutantsIn } from 'faultlab';
-import { fromIndependent } from '../edits.ts';
+import { useIndependentFix } from '../edits.ts';
 
 const TIMES = 'atMs: 10_000, forMs: 40_000 }';
 const [FIRST, SECOND, THIRD] = ['1, b: 2', '2, b: 3', '4, b: 5'].map(
@@ -367,8 +367,8 @@ export default defineMutants([
     edit: [
       {
         file: '../raft/raft.ts',
-        find: 'const QUORUM_MS = 500;',
-        replace: 'const QUORUM_MS = 1e9;',
+        find: 'const QUORUM_TIMEOUT_MS = 500;',
+        replace: 'const QUORUM_TIMEOUT_MS = 1e9;',
       },
     ],
   },
@@ -500,7 +500,7 @@ export default defineMutants([
     bug: 'A member that hears no leader asks once, and not again until its term changes or it has heard a leader.',
     killedBy: 'F14',
     edit: [
-      ...fromIndependent('election.ts'),
+      ...useIndependentFix('election.ts'),
       {
         file: 'alternatives/independent/election.ts',
         find: '  readonly #self: MemberHandle;',
@@ -510,7 +510,7 @@ export default defineMutants([
         file: 'alternatives/independent/election.ts',
         find: '    const { term } = self;',
         replace:
-          '    const { term } = self;\n    if (!this.answer().isOrphaned) return;\n    if (this.#asked.term === term && performance.now() - this.#asked.atMs < self.leaderSilentMs) return;\n    this.#asked = { term, atMs: performance.now() };',
+          '    const { term } = self;\n    if (!this.answer().isLeaderless) return;\n    if (this.#asked.term === term && performance.now() - this.#asked.atMs < self.leaderSilentMs) return;\n    this.#asked = { term, atMs: performance.now() };',
       },
     ],
   },
@@ -519,7 +519,7 @@ export default defineMutants([
     bug: 'The quorum check uses its own contact times, which are not restarted at the beginning of a term.',
     killedBy: 'F10',
     edit: [
-      ...fromIndependent('election.ts'),
+      ...useIndependentFix('election.ts'),
       {
         file: 'alternatives/independent/election.ts',
         find: '  readonly #self: MemberHandle;',
@@ -544,7 +544,7 @@ export default defineMutants([
     bug: 'One peer with a greater log, rather than a quorum, makes a member stand aside until it hears a leader.',
     killedBy: 'F14',
     edit: [
-      ...fromIndependent('election.ts'),
+      ...useIndependentFix('election.ts'),
       {
         file: 'alternatives/independent/election.ts',
         find: '  readonly #self: MemberHandle;',

@@ -1,6 +1,6 @@
 /** The variants are other correct repairs, which the grader must accept. */
 import type { Variant } from 'faultlab';
-import { fromIndependent } from '../edits.ts';
+import { useIndependentFix } from '../edits.ts';
 
 const edit = (find: string, replace: string) => ({ file: 'election.ts', find, replace });
 
@@ -87,7 +87,7 @@ const variants: readonly Variant[] = [
   {
     name: 'independent',
     what: 'Written from the handout alone: short timeouts, facts instead of consent, a late resignation.',
-    edit: fromIndependent('election.ts'),
+    edit: useIndependentFix('election.ts'),
   },
   {
     name: 'deprecated-names',
@@ -105,8 +105,8 @@ const variants: readonly Variant[] = [
       },
       {
         file: '../raft/raft.ts',
-        find: 'const QUORUM_MS = 500;',
-        replace: 'const QUORUM_MS = 300;',
+        find: 'const QUORUM_TIMEOUT_MS = 500;',
+        replace: 'const QUORUM_TIMEOUT_MS = 300;',
       },
     ],
   },

@@ -3,7 +3,7 @@
  * that are wrong: most of them trust a file for one reason that is not enough.
  */
 import { defineMutants, mutantsIn } from 'faultlab';
-import { fromIndependent } from '../edits.ts';
+import { useIndependentFix } from '../edits.ts';
 
 const mutateTrigger = mutantsIn('trigger.ts');
 const CHANGE = "{ do: 'change-permissions', shards: 10, atMs: 60_000, everyMs: 120_000 }";
@@ -376,7 +376,7 @@ export default defineMutants([
     bug: 'Canaries are drawn anew for each file, and one that does not answer counts against the file.',
     killedBy: 'F9',
     edit: [
-      ...fromIndependent('bots.ts', 'rollout.ts'),
+      ...useIndependentFix('bots.ts', 'rollout.ts'),
       {
         file: 'alternatives/independent/rollout.ts',
         find: 'await Promise.allSettled(Array.from({ length: CANARIES }, trial));',

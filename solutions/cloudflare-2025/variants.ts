@@ -1,6 +1,6 @@
 /** The variants are other correct repairs, which the grader must accept. */
 import type { Variant } from 'faultlab';
-import { fromIndependent } from '../edits.ts';
+import { useIndependentFix } from '../edits.ts';
 
 const inBots = (find: string, replace: string) => ({ file: 'bots.ts', find, replace });
 const inRollout = (find: string, replace: string) => ({ file: 'rollout.ts', find, replace });
@@ -77,7 +77,7 @@ const variants: readonly Variant[] = [
   {
     name: 'independent',
     what: 'Written from the handout alone: edges check nothing, and canaries are drawn by chance.',
-    edit: fromIndependent('bots.ts', 'rollout.ts'),
+    edit: useIndependentFix('bots.ts', 'rollout.ts'),
   },
   {
     name: 'deprecated-names',

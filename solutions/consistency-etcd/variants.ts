@@ -1,6 +1,6 @@
 /** Correct submissions that decide differently where the contract leaves it open. None may fail. */
 import type { Variant } from 'faultlab';
-import { entryFromIndependent } from '../edits.ts';
+import { useIndependentSolution } from '../edits.ts';
 
 const file = 'experiments.ts';
 
@@ -43,7 +43,7 @@ const variants: readonly Variant[] = [
   {
     name: 'independent',
     what: 'Written from the handout alone: late cuts, longer chains of causes, and a read after the heal.',
-    edit: entryFromIndependent('experiments.ts'),
+    edit: useIndependentSolution('experiments.ts'),
   },
 ];
 

@@ -35,7 +35,7 @@ export const hasSeen = (seen: VersionVector, { site, number }: Dot): boolean =>
 
 const isSame = (a: Dot, b: Dot) => a.number === b.number && a.site === b.site;
 
-export class Dots<Value> {
+export class DotStore<Value> {
   readonly site: string;
   readonly #seen: Record<string, number> = {};
   #writes: readonly Write<Value>[] = [];

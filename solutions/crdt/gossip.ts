@@ -19,14 +19,14 @@ type VersionVector = Readonly<Record<string, number>>;
 
 interface Rpcs {
   /** Returns what the caller lacks, with the callee's incarnation and version vector. */
-  pull(args: { readonly seen: VersionVector }): Answer;
+  pull(args: { readonly seen: VersionVector }): PullReply;
   /**
    * Sends what incarnation `site` lacks. A later incarnation ignores it to avoid gaps.
    */
   push(args: { readonly site: string; readonly diff: readonly Operation[] }): null;
 }
 
-interface Answer {
+interface PullReply {
   readonly diff: readonly Operation[];
   readonly site: string;
   readonly seen: VersionVector;

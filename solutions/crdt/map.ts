@@ -1,14 +1,14 @@
 /** A map with a multi-value register for each key. Deleting a key leaves no tombstone. */
 import type { MapLike } from './contract.ts';
-import { Dots, type State } from './dots.ts';
+import { DotStore, type State } from './dots.ts';
 
 type Entry = readonly [key: string, value: string];
 
 export default class ReplicatedMap implements MapLike<State<Entry>> {
-  readonly #dots: Dots<Entry>;
+  readonly #dots: DotStore<Entry>;
 
   constructor(replica: string) {
-    this.#dots = new Dots(replica);
+    this.#dots = new DotStore(replica);
   }
 
   set(key: string, value: string): void {

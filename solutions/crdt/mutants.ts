@@ -90,8 +90,8 @@ export default defineMutants([
     edit: [
       {
         file: 'set.ts',
-        find: '  readonly #dots: Dots<string>;\n',
-        replace: '  readonly #dots: Dots<string>;\n  readonly #gone = new Set<string>();\n',
+        find: '  readonly #dots: DotStore<string>;\n',
+        replace: '  readonly #dots: DotStore<string>;\n  readonly #gone = new Set<string>();\n',
       },
       {
         file: 'set.ts',
@@ -140,8 +140,8 @@ export default defineMutants([
     edit: [
       {
         file: 'set.ts',
-        find: '  readonly #dots: Dots<string>;\n',
-        replace: '  readonly #dots: Dots<string>;\n  #clears = 0;\n',
+        find: '  readonly #dots: DotStore<string>;\n',
+        replace: '  readonly #dots: DotStore<string>;\n  #clears = 0;\n',
       },
       {
         file: 'set.ts',
@@ -241,15 +241,15 @@ export default defineMutants([
   graphGossip('does-not-wait', {
     bug: 'An operation names those before it, and nobody looks whether they are there.',
     killedBy: 'B2',
-    find: 'const isReady = ({ after }: Vertex) => after.every((id) => this.#delivered.has(id));',
-    replace: 'const isReady = ({ after }: Vertex) => after.length >= 0;',
+    find: 'const isReady = ({ parents }: Vertex) => parents.every((id) => this.#delivered.has(id));',
+    replace: 'const isReady = ({ parents }: Vertex) => parents.length >= 0;',
   }),
   graphGossip('held-back-for-ever', {
     bug: 'An operation that came too early is held back, and is not looked at again when the missing one arrives (ygo#11).',
     killedBy: 'B2',
     find: 'for (let next = this.#nextDeliverable(); next !== undefined; next = this.#nextDeliverable()) {',
     replace:
-      'for (const next of newVertices) {\n      if (next.after.some((id) => !this.#delivered.has(id))) continue;',
+      'for (const next of newVertices) {\n      if (next.parents.some((id) => !this.#delivered.has(id))) continue;',
   }),
   gossip('only-the-last-number', {
     bug: 'A node compares an operation with the last one of its publisher only, so a late copy passes for a new one (chapar#3).',
@@ -349,8 +349,8 @@ export default defineMutants([
   logPushGossip('says-hello-once', {
     bug: 'A restarted node announces itself once. If that is lost, nobody sends it anything.',
     killedBy: 'B11',
-    find: '(this.#peerAcks.get(peer)?.has ?? -1) < this.#log.length',
-    replace: '(this.#peerAcks.get(peer)?.has ?? 0) < this.#log.length',
+    find: '(this.#peerAcks.get(peer)?.ackedLength ?? -1) < this.#log.length',
+    replace: '(this.#peerAcks.get(peer)?.ackedLength ?? 0) < this.#log.length',
   }),
   // ── A text ──────────────────────────────────────────────────────────────────────────────────
   text('counts-the-deleted', {
@@ -656,8 +656,8 @@ export class`,
   deltaSet('removes-one-addition', {
     bug: 'A removal undoes one addition of its element, though concurrent ones have left several.',
     killedBy: 'D10',
-    find: 'about: this.#tagsOf(element), upTo',
-    replace: 'about: this.#tagsOf(element).slice(0, 1), upTo',
+    find: 'coveredTags: this.#tagsOf(element), versionVector',
+    replace: 'coveredTags: this.#tagsOf(element).slice(0, 1), versionVector',
   }),
   // ── Names ───────────────────────────────────────────────────────────────────────────────────
   names('knows-its-own-only', {
@@ -816,9 +816,9 @@ export class`,
   fugueText('right-origin-skips-tombstones', {
     bug: 'The right neighbour of an insertion skips deleted characters.',
     killedBy: 'C7',
-    find: 'const next = all[all.findIndex((leaf) => leaf.id === before) + 1] as Leaf;',
+    find: 'const next = all[all.findIndex((node) => node.id === before) + 1] as TreeNode;',
     replace:
-      'const rest = all.slice(all.findIndex((leaf) => leaf.id === before) + 1);\n    const next = (rest.find((leaf) => !this.#deleted.has(leaf.id)) ?? rest[0]) as Leaf;',
+      'const rest = all.slice(all.findIndex((node) => node.id === before) + 1);\n    const next = (rest.find((node) => !this.#deleted.has(node.id)) ?? rest[0]) as TreeNode;',
   }),
   claimSetNames('owner-tie-ignores-case', {
     bug: 'Claims are ordered alphabetically without regard to case, so distinct accounts can tie and arrival order decides.',

@@ -1,12 +1,12 @@
 /** A multi-value register (Shapiro et al. 2011): concurrent writes are all kept. */
 import type { RegisterLike } from './contract.ts';
-import { Dots, type State } from './dots.ts';
+import { DotStore, type State } from './dots.ts';
 
 export default class Register implements RegisterLike<State<string>> {
-  readonly #dots: Dots<string>;
+  readonly #dots: DotStore<string>;
 
   constructor(replica: string) {
-    this.#dots = new Dots(replica);
+    this.#dots = new DotStore(replica);
   }
 
   write(value: string): void {

@@ -1,12 +1,12 @@
 /** An add-wins observed-remove set: a removal undoes only the additions that it has seen. */
 import type { SetLike } from './contract.ts';
-import { Dots, type State } from './dots.ts';
+import { DotStore, type State } from './dots.ts';
 
 export default class ReplicatedSet implements SetLike<State<string>> {
-  readonly #dots: Dots<string>;
+  readonly #dots: DotStore<string>;
 
   constructor(replica: string) {
-    this.#dots = new Dots(replica);
+    this.#dots = new DotStore(replica);
   }
 
   add(element: string): void {

@@ -1,7 +1,7 @@
 import { defineMutants, type Mutant, mutantsIn } from 'faultlab';
-import { entryFromIndependent } from '../edits.ts';
+import { useIndependentSolution } from '../edits.ts';
 
-const SELECT_INDEPENDENT = entryFromIndependent('perform.ts');
+const USE_INDEPENDENT_SOLUTION = useIndependentSolution('perform.ts');
 
 const client = mutantsIn('perform.ts');
 /** A hunt that cannot expose the flaw does no better in three rounds, so these run only one. */
@@ -246,7 +246,7 @@ export default defineMutants([
     bug: 'Append gives up if the value is unchanged after a failed swap.',
     killedBy: 'A1',
     edit: [
-      ...SELECT_INDEPENDENT,
+      ...USE_INDEPENDENT_SOLUTION,
       {
         file: 'alternatives/independent/perform.ts',
         find: 'old = await this.read();',
@@ -260,7 +260,7 @@ export default defineMutants([
     bug: 'A refused connection is definite only for the first txn of an operation.',
     killedBy: 'A3',
     edit: [
-      ...SELECT_INDEPENDENT,
+      ...USE_INDEPENDENT_SOLUTION,
       {
         file: 'alternatives/independent/perform.ts',
         find: 'class Attempt {',
@@ -312,7 +312,7 @@ export default defineMutants([
     bug: 'Whether a write is in flight is kept in a variable of the module, which another call clears.',
     killedBy: 'A2',
     edit: [
-      ...SELECT_INDEPENDENT,
+      ...USE_INDEPENDENT_SOLUTION,
       {
         file: 'alternatives/independent/perform.ts',
         find: 'class Attempt {\n  isInDoubt = false;',

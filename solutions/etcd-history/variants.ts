@@ -1,6 +1,6 @@
 /** Other correct solutions. */
 import type { Variant } from 'faultlab';
-import { entryFromIndependent } from '../edits.ts';
+import { useIndependentSolution } from '../edits.ts';
 
 const variants: readonly Variant[] = [
   {
@@ -40,7 +40,7 @@ const variants: readonly Variant[] = [
   {
     name: 'independent',
     what: 'Written from the handout alone: it writes before it reads, and hunts all three clients at once.',
-    edit: entryFromIndependent('perform.ts'),
+    edit: useIndependentSolution('perform.ts'),
   },
 ];
 

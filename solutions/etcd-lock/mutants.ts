@@ -1,8 +1,8 @@
 import { defineMutants, mutantsIn } from 'faultlab';
-import { entryFromIndependent } from '../edits.ts';
+import { useIndependentSolution } from '../edits.ts';
 import { PROBE, REQUIRE_LEADER, WATCH_ALL_MEMBERS } from './variants.ts';
 
-const SELECT_INDEPENDENT = entryFromIndependent('holder.ts');
+const USE_INDEPENDENT_SOLUTION = useIndependentSolution('holder.ts');
 
 const holder = mutantsIn('holder.ts');
 const mirror = mutantsIn('mirror.ts');
@@ -454,7 +454,7 @@ export default defineMutants([
     bug: 'Once a watch delivers, the resume point is raised to the revision that the store had when the watch began.',
     killedBy: 'B2',
     edit: [
-      ...SELECT_INDEPENDENT,
+      ...USE_INDEPENDENT_SOLUTION,
       {
         file: 'alternatives/independent/mirror.ts',
         find: '        for await (',
@@ -473,7 +473,7 @@ export default defineMutants([
     bug: 'release checks ownership once, and its retry then frees whichever incarnation of the lock key exists.',
     killedBy: 'A4',
     edit: [
-      ...SELECT_INDEPENDENT,
+      ...USE_INDEPENDENT_SOLUTION,
       {
         file: 'alternatives/independent/holder.ts',
         find: '  await revoke(cluster.node(name), handle.lease);',
@@ -493,7 +493,7 @@ export default defineMutants([
     bug: 'The receipt lives five seconds, less than a call may stall.',
     killedBy: 'A4',
     edit: [
-      ...SELECT_INDEPENDENT,
+      ...USE_INDEPENDENT_SOLUTION,
       { file: 'alternatives/independent/holder.ts', find: '= 3600', replace: '= 5' },
     ],
   },
@@ -502,7 +502,7 @@ export default defineMutants([
     bug: 'A failed txn counts as written if the key holds the wanted value.',
     killedBy: 'A3',
     edit: [
-      ...SELECT_INDEPENDENT,
+      ...USE_INDEPENDENT_SOLUTION,
       {
         file: 'alternatives/independent/holder.ts',
         find: '!== undefined;',
@@ -515,7 +515,7 @@ export default defineMutants([
     bug: 'An error while reading the receipt counts as no receipt.',
     killedBy: 'A4',
     edit: [
-      ...SELECT_INDEPENDENT,
+      ...USE_INDEPENDENT_SOLUTION,
       {
         file: 'alternatives/independent/holder.ts',
         find: 'retry(() => client.get(receiptKey))',
@@ -528,7 +528,7 @@ export default defineMutants([
     bug: 'The quorum is probed once in each period of silence.',
     killedBy: 'B3',
     edit: [
-      ...SELECT_INDEPENDENT,
+      ...USE_INDEPENDENT_SOLUTION,
       {
         file: 'alternatives/independent/mirror.ts',
         find: '  const watch =',
@@ -551,7 +551,7 @@ export default defineMutants([
     bug: 'After two rounds of failures the mirror lists anew.',
     killedBy: 'B2',
     edit: [
-      ...SELECT_INDEPENDENT,
+      ...USE_INDEPENDENT_SOLUTION,
       {
         file: 'alternatives/independent/mirror.ts',
         find: 'let revision: number | undefined;',
@@ -574,7 +574,7 @@ export default defineMutants([
     bug: 'The reconnect delay doubles up to 30 s and is never reset.',
     killedBy: 'B2',
     edit: [
-      ...SELECT_INDEPENDENT,
+      ...USE_INDEPENDENT_SOLUTION,
       {
         file: 'alternatives/independent/mirror.ts',
         find: 'let revision: number | undefined;',

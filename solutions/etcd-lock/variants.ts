@@ -1,6 +1,6 @@
 /** Other correct solutions. */
 import type { Variant } from 'faultlab';
-import { entryFromIndependent } from '../edits.ts';
+import { useIndependentSolution } from '../edits.ts';
 
 export const WATCH_ALL_MEMBERS = {
   file: 'holder.ts',
@@ -92,7 +92,7 @@ const variants: readonly Variant[] = [
   {
     name: 'independent',
     what: "Written from the handout alone. The fence compares the lock's value, each write leaves a leased receipt, and the mirror probes a silent member with a linearizable read instead of requireLeader.",
-    edit: entryFromIndependent('holder.ts'),
+    edit: useIndependentSolution('holder.ts'),
   },
 ];
 

@@ -1,8 +1,8 @@
 import { defineMutants, mutantsIn } from 'faultlab';
-import { entryFromIndependent } from '../edits.ts';
+import { useIndependentSolution } from '../edits.ts';
 import { withForceNewCluster } from './variants.ts';
 
-const SELECT_INDEPENDENT = entryFromIndependent('runbook.ts');
+const USE_INDEPENDENT_SOLUTION = useIndependentSolution('runbook.ts');
 
 const runbook = mutantsIn('runbook.ts');
 const members = mutantsIn('members.ts');
@@ -254,7 +254,7 @@ export default defineMutants([
     bug: 'The corruption check passes when the request for one copy fails.',
     killedBy: 'C2',
     edit: [
-      ...SELECT_INDEPENDENT,
+      ...USE_INDEPENDENT_SOLUTION,
       {
         file: 'alternatives/independent/runbook.ts',
         find: "(await retry('a copy is read', () => node.range('', { revision })))",
@@ -273,7 +273,7 @@ export default defineMutants([
     bug: 'Learners are never removed, because they do not count for the quorum; a stalled one blocks the next join.',
     killedBy: 'A2',
     edit: [
-      ...SELECT_INDEPENDENT,
+      ...USE_INDEPENDENT_SOLUTION,
       {
         file: 'alternatives/independent/runbook.ts',
         find: '.find(isStale);',
@@ -286,7 +286,7 @@ export default defineMutants([
     bug: 'An error of disarm is only logged.',
     killedBy: 'C1',
     edit: [
-      ...SELECT_INDEPENDENT,
+      ...USE_INDEPENDENT_SOLUTION,
       {
         file: 'alternatives/independent/runbook.ts',
         find: "retry('the alarm is off', () => contact.disarm().then(() => true))",
@@ -299,7 +299,7 @@ export default defineMutants([
     bug: 'The member list is cleaned only when a node needs replacing.',
     killedBy: 'A2',
     edit: [
-      ...SELECT_INDEPENDENT,
+      ...USE_INDEPENDENT_SOLUTION,
       {
         file: 'alternatives/independent/runbook.ts',
         find: '  const nodeAt =',
@@ -312,7 +312,7 @@ export default defineMutants([
     bug: 'The largest database is taken for the newest.',
     killedBy: 'B3',
     edit: [
-      ...SELECT_INDEPENDENT,
+      ...USE_INDEPENDENT_SOLUTION,
       {
         file: 'alternatives/independent/runbook.ts',
         find: '({ revision }) => revision));',
@@ -330,7 +330,7 @@ export default defineMutants([
     bug: 'Stopped members are started only if no majority runs.',
     killedBy: 'A2',
     edit: [
-      ...SELECT_INDEPENDENT,
+      ...USE_INDEPENDENT_SOLUTION,
       {
         file: 'alternatives/independent/runbook.ts',
         find: 'for (const node of healthy)',
@@ -344,7 +344,7 @@ export default defineMutants([
     bug: 'The corruption check compares values but not key names.',
     killedBy: 'C2',
     edit: [
-      ...SELECT_INDEPENDENT,
+      ...USE_INDEPENDENT_SOLUTION,
       {
         file: 'alternatives/independent/runbook.ts',
         find: '.entries);',
@@ -357,7 +357,7 @@ export default defineMutants([
     bug: 'A node counts as having its data if its data directory exists, even when it is empty.',
     killedBy: 'A1',
     edit: [
-      ...SELECT_INDEPENDENT,
+      ...USE_INDEPENDENT_SOLUTION,
       {
         file: 'alternatives/independent/runbook.ts',
         find: '(await node.list().catch(() => [])).length > 0',

@@ -1,6 +1,6 @@
 /** Other correct solutions. */
 import type { Variant } from 'faultlab';
-import { entryFromIndependent } from '../edits.ts';
+import { useIndependentSolution } from '../edits.ts';
 
 /**
  * Edits that force the survivor to be a cluster of one. The code in `next` follows, and can use
@@ -69,7 +69,7 @@ const variants: readonly Variant[] = [
   {
     name: 'independent',
     what: 'Written from the handout alone: every doubtful member leaves first, and an archive is the last resort.',
-    edit: entryFromIndependent('runbook.ts'),
+    edit: useIndependentSolution('runbook.ts'),
   },
 ];
 

@@ -1,6 +1,6 @@
 /** The variants are other correct repairs, which the grader must accept. */
 import type { Variant } from 'faultlab';
-import { fromIndependent } from '../edits.ts';
+import { useIndependentFix } from '../edits.ts';
 
 const edit = (find: string, replace: string) => ({ file: 'config.ts', find, replace });
 
@@ -76,7 +76,7 @@ const variants: readonly Variant[] = [
   {
     name: 'independent',
     what: 'Written from the handout alone: pages from memory, and a loop that follows the cache.',
-    edit: fromIndependent('config.ts'),
+    edit: useIndependentFix('config.ts'),
   },
   {
     name: 'deprecated-names',

@@ -5,7 +5,7 @@
 import { defineMutants, mutantsIn } from 'faultlab';
 import variants from './variants.ts';
 
-const SELECT_INDEPENDENT = variants.find(({ name }) => name === 'independent')?.edit ?? [];
+const USE_INDEPENDENT_SOLUTION = variants.find(({ name }) => name === 'independent')?.edit ?? [];
 
 const mutateTrigger = mutantsIn('trigger.ts');
 const COMMAND = "{ do: 'run-command', share: 1, atMs: 60_000 }";
@@ -336,7 +336,7 @@ export default defineMutants([
     bug: 'The last, incomplete batch of peers is not asked.',
     killedBy: 'F10',
     edit: [
-      ...SELECT_INDEPENDENT,
+      ...USE_INDEPENDENT_SOLUTION,
       {
         file: 'alternatives/independent/advertise.ts',
         find: 'remainingPeers.length > 0',

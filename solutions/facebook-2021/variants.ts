@@ -1,6 +1,6 @@
 /** The variants are other correct repairs, which the grader must accept. */
 import type { Variant } from 'faultlab';
-import { fromIndependent } from '../edits.ts';
+import { useIndependentFix } from '../edits.ts';
 
 const edit = (find: string, replace: string) => ({ file: 'advertise.ts', find, replace });
 
@@ -68,7 +68,7 @@ const variants: readonly Variant[] = [
   {
     name: 'independent',
     what: 'Written from the handout alone: one healthy witness is reason enough to withdraw.',
-    edit: fromIndependent('advertise.ts'),
+    edit: useIndependentFix('advertise.ts'),
   },
   {
     name: 'deprecated-names',

@@ -4,9 +4,9 @@
  * only.
  */
 import { defineMutants, type Mutant, mutantsIn } from 'faultlab';
-import { fromIndependent } from '../edits.ts';
+import { useIndependentFix } from '../edits.ts';
 
-const SELECT_INDEPENDENT = fromIndependent('admit.ts', 'check.ts', 'start.ts');
+const USE_INDEPENDENT_SOLUTION = useIndependentFix('admit.ts', 'check.ts', 'start.ts');
 
 const mutateTrigger = mutantsIn('trigger.ts');
 const BLANK_POLICY_EVENT = "{ do: 'blank-policy', atMs: 60_000, forMs: 120_000 }";
@@ -436,7 +436,7 @@ export default defineMutants([
     bug: 'Admitted tasks expire and waiting ones do not, so lost tasks fill the front of the queue.',
     killedBy: 'F10',
     edit: [
-      ...fromIndependent('admit.ts', 'start.ts'),
+      ...useIndependentFix('admit.ts', 'start.ts'),
       {
         file: 'alternatives/independent/admit.ts',
         find: 'nowMs + QUEUE_TTL_MS',
@@ -467,7 +467,7 @@ export default defineMutants([
     bug: 'The sweep stops at the first live entry, and waiting entries live five minutes.',
     killedBy: 'F8',
     edit: [
-      ...SELECT_INDEPENDENT,
+      ...USE_INDEPENDENT_SOLUTION,
       { file: 'alternatives/independent/admit.ts', find: '10_000', replace: '300_000' },
       {
         file: 'alternatives/independent/admit.ts',
@@ -481,7 +481,7 @@ export default defineMutants([
     bug: 'The slots share one expiry that every grant pushes forward, so orphans do not age out while any slot turns over.',
     killedBy: 'F10',
     edit: [
-      ...fromIndependent('admit.ts', 'start.ts'),
+      ...useIndependentFix('admit.ts', 'start.ts'),
       {
         file: 'alternatives/independent/admit.ts',
         find: 'this.#expiries.set(task, nowMs + SLOT_TTL_MS);',
@@ -495,7 +495,7 @@ export default defineMutants([
     bug: 'Places are counted apart from their holders, and a holder that asks again is counted twice but released once.',
     killedBy: 'F10',
     edit: [
-      ...SELECT_INDEPENDENT,
+      ...USE_INDEPENDENT_SOLUTION,
       {
         file: 'alternatives/independent/admit.ts',
         find: '  mayStart(task',

@@ -1,6 +1,6 @@
 /** The variants are other correct repairs, which the grader must accept. */
 import type { Variant } from 'faultlab';
-import { fromIndependent } from '../edits.ts';
+import { useIndependentFix } from '../edits.ts';
 
 const IS_FULL =
   'if (this.#admittedAtMs.size >= SLOTS && !this.#admittedAtMs.has(task)) return false;';
@@ -94,7 +94,7 @@ const variants: readonly Variant[] = [
   {
     name: 'independent',
     what: 'Written from the handout alone: a queue without chance, and no limit under a blank policy.',
-    edit: fromIndependent('admit.ts', 'check.ts', 'start.ts'),
+    edit: useIndependentFix('admit.ts', 'check.ts', 'start.ts'),
   },
 ];
 

@@ -26,9 +26,9 @@ export class Failover {
       if (savedCount !== undefined) await this.#fleet.rejoin(name);
     }
     const silenceMs = silenceMsOf(primary, reachable);
-    const neighbours = reachable.filter(({ region }) => region === primary.region);
-    const candidates = neighbours.length > 0 ? neighbours : reachable;
-    if (silenceMs < (neighbours.length > 0 ? LOCAL_FAILOVER_MS : WAN_FAILOVER_MS)) return;
+    const inRegionReplicas = reachable.filter(({ region }) => region === primary.region);
+    const candidates = inRegionReplicas.length > 0 ? inRegionReplicas : reachable;
+    if (silenceMs < (inRegionReplicas.length > 0 ? LOCAL_FAILOVER_MS : WAN_FAILOVER_MS)) return;
     const [best] = candidates
       .filter(({ isDiverged }) => !isDiverged)
       .sort((a, b) => b.position - a.position);

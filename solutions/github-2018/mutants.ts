@@ -3,9 +3,9 @@
  * that are wrong. Most of them survive a cut of 43 seconds, and not the next fault.
  */
 import { defineMutants, mutantsIn } from 'faultlab';
-import { fromIndependent } from '../edits.ts';
+import { useIndependentFix } from '../edits.ts';
 
-const SELECT_INDEPENDENT = fromIndependent('failover.ts');
+const USE_INDEPENDENT_SOLUTION = useIndependentFix('failover.ts');
 
 const mutateTrigger = mutantsIn('trigger.ts');
 const PARTITION_EVENT = "{ do: 'cut-east', atMs: 60_000, forMs: 43_000 }";
@@ -17,11 +17,11 @@ const IN_REGION_TIMEOUT = 'const LOCAL_FAILOVER_MS = 10_000;';
 
 const FIELD_DECLARATION = 'readonly #fleet: Fleet;';
 const FIND_NEIGHBOURS =
-  'const neighbours = reachable.filter(({ region }) => region === primary.region);';
+  'const inRegionReplicas = reachable.filter(({ region }) => region === primary.region);';
 const PROMOTE_BEST = 'if (best !== undefined) await this.#fleet.promote(best.name);';
 const SET_ASIDE_CALL = 'const savedCount = await this.#fleet.setAside(name);';
 const REJOIN_CALL = 'if (savedCount !== undefined) await this.#fleet.rejoin(name);';
-const CANDIDATES = 'const candidates = neighbours.length > 0 ? neighbours : reachable;';
+const CANDIDATES = 'const candidates = inRegionReplicas.length > 0 ? inRegionReplicas : reachable;';
 const MEASURE_SILENCE = 'const silenceMs = silenceMsOf(primary, reachable);';
 
 export default defineMutants([
@@ -95,7 +95,7 @@ export default defineMutants([
   mutate('most-writes-anywhere', {
     bug: 'A database of the West becomes the primary, even when the neighbours of the old one answer.',
     killedBy: 'F3',
-    find: 'const candidates = neighbours.length > 0 ? neighbours : reachable;',
+    find: 'const candidates = inRegionReplicas.length > 0 ? inRegionReplicas : reachable;',
     replace:
       "const candidates = [...reachable].sort((a) => (a.region === 'west' ? -1 : 1)).slice(0, 1);",
   }),
@@ -109,8 +109,8 @@ export default defineMutants([
   mutate('never-across', {
     bug: 'No database of another region is ever promoted.',
     killedBy: 'F5',
-    find: 'const candidates = neighbours.length > 0 ? neighbours : reachable;',
-    replace: 'const candidates = neighbours;',
+    find: 'const candidates = inRegionReplicas.length > 0 ? inRegionReplicas : reachable;',
+    replace: 'const candidates = inRegionReplicas;',
     common: true,
   }),
   mutate('waits-without-a-lease', {
@@ -168,7 +168,7 @@ export default defineMutants([
     bug: '"Its region" is always the East, even when the primary is in the West.',
     killedBy: 'F9',
     find: FIND_NEIGHBOURS,
-    replace: "const neighbours = reachable.filter(({ region }) => region === 'east');",
+    replace: "const inRegionReplicas = reachable.filter(({ region }) => region === 'east');",
   }),
   {
     name: 'fails-over-once',
@@ -227,14 +227,14 @@ export default defineMutants([
     bug: 'Neighbours count whether they answer or not, so a dead region is never left.',
     killedBy: 'F5',
     find: FIND_NEIGHBOURS,
-    replace: 'const neighbours = replicas.filter(({ region }) => region === primary.region);',
+    replace: 'const inRegionReplicas = replicas.filter(({ region }) => region === primary.region);',
   }),
   mutate('promotes-the-dead', {
     bug: 'The neighbour that had the most writes is chosen, even when it no longer answers.',
     killedBy: 'F9',
     find: CANDIDATES,
     replace:
-      'const candidates = neighbours.length > 0 ? replicas.filter(({ region }) => region === primary.region) : reachable;',
+      'const candidates = inRegionReplicas.length > 0 ? replicas.filter(({ region }) => region === primary.region) : reachable;',
   }),
   mutate('old-witnesses', {
     bug: 'What a silent replica last said about the primary counts as if it were said now.',
@@ -370,7 +370,7 @@ export default defineMutants([
     bug: 'The writes of a database are set aside only the first time that it diverges.',
     killedBy: 'F10',
     edit: [
-      ...SELECT_INDEPENDENT,
+      ...USE_INDEPENDENT_SOLUTION,
       {
         file: 'alternatives/independent/failover.ts',
         find: 'readonly #fleet: Fleet;',
@@ -408,7 +408,7 @@ export default defineMutants([
     killedBy: 'F9',
     find: CANDIDATES,
     replace:
-      'const candidates = neighbours.some(({ position }) => position >= primary.position - 100) ? neighbours : reachable;',
+      'const candidates = inRegionReplicas.some(({ position }) => position >= primary.position - 100) ? inRegionReplicas : reachable;',
   }),
   {
     name: 'one-set-aside-for-all',
@@ -433,7 +433,7 @@ export default defineMutants([
     bug: 'Log positions are ordered as strings.',
     killedBy: 'F4',
     edit: [
-      ...SELECT_INDEPENDENT,
+      ...USE_INDEPENDENT_SOLUTION,
       {
         file: 'alternatives/independent/failover.ts',
         find: 'b.position - a.position',
@@ -446,7 +446,7 @@ export default defineMutants([
     bug: 'The failback fires only in the round in which the counter equals its threshold, so a lost promote leaves the old primary stopped and no new one.',
     killedBy: 'F10',
     edit: [
-      ...SELECT_INDEPENDENT,
+      ...USE_INDEPENDENT_SOLUTION,
       {
         file: 'alternatives/independent/failover.ts',
         find: '>= STEADY_ROUNDS',
@@ -459,7 +459,7 @@ export default defineMutants([
     bug: 'The lease is exactly 43 s, though it was last renewed up to a second before the cut.',
     killedBy: 'F2',
     edit: [
-      ...SELECT_INDEPENDENT,
+      ...USE_INDEPENDENT_SOLUTION,
       { file: 'alternatives/independent/failover.ts', find: '50_000', replace: '43_000' },
     ],
   },
@@ -468,7 +468,7 @@ export default defineMutants([
     bug: 'The best neighbour is picked when the primary first falls silent, and is not forgotten when the primary answers again.',
     killedBy: 'F4',
     edit: [
-      ...SELECT_INDEPENDENT,
+      ...USE_INDEPENDENT_SOLUTION,
       {
         file: 'alternatives/independent/failover.ts',
         find: '  readonly #fleet: Fleet;',
@@ -506,9 +506,9 @@ return Math.min(...reachable`,
     edit: [
       {
         file: 'failover.ts',
-        find: 'neighbours.length > 0 ? neighbours : reachable;',
+        find: 'inRegionReplicas.length > 0 ? inRegionReplicas : reachable;',
         replace:
-          'neighbours.length > 0 ? neighbours : reachable.filter(({ position }) => position >= primary.position - 100);',
+          'inRegionReplicas.length > 0 ? inRegionReplicas : reachable.filter(({ position }) => position >= primary.position - 100);',
       },
     ],
   },

@@ -1,6 +1,6 @@
 /** The variants are other correct repairs, which the grader must accept. */
 import type { Variant } from 'faultlab';
-import { fromIndependent } from '../edits.ts';
+import { useIndependentFix } from '../edits.ts';
 
 const edit = (find: string, replace: string) => ({ file: 'failover.ts', find, replace });
 
@@ -44,8 +44,8 @@ const variants: readonly Variant[] = [
     what: 'Within a region, a replica that is the only one left waits twice as long before it is promoted.',
     edit: [
       edit(
-        'const candidates = neighbours.length > 0 ? neighbours : reachable;',
-        'const candidates = neighbours.length > 0 ? neighbours : reachable;\n    if (neighbours.length === 1 && silenceMs < 2 * LOCAL_FAILOVER_MS) return;',
+        'const candidates = inRegionReplicas.length > 0 ? inRegionReplicas : reachable;',
+        'const candidates = inRegionReplicas.length > 0 ? inRegionReplicas : reachable;\n    if (inRegionReplicas.length === 1 && silenceMs < 2 * LOCAL_FAILOVER_MS) return;',
       ),
     ],
   },
@@ -85,7 +85,7 @@ const variants: readonly Variant[] = [
   {
     name: 'independent',
     what: 'Written from the handout alone: a short lease, and late promotions.',
-    edit: fromIndependent('failover.ts'),
+    edit: useIndependentFix('failover.ts'),
   },
   {
     name: 'pauses-after-a-lost-request',

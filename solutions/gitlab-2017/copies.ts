@@ -19,10 +19,14 @@ export async function listCopies(cluster: PgCluster, node: PgNode): Promise<stri
 }
 
 /** Restores a copy on `node` and reads all of it. @throws {Error} when it is not whole */
-export async function restore(node: PgNode, helper: PgNode, path: string): Promise<RestoredCopy> {
+export async function restore(
+  node: PgNode,
+  clientHost: PgNode,
+  path: string,
+): Promise<RestoredCopy> {
   if (await node.isRunning()) await node.stop('immediate');
   await node.remove();
-  if (path.endsWith('.sql')) await restoreDump(node, helper, path);
+  if (path.endsWith('.sql')) await restoreDump(node, clientHost, path);
   else await restoreFolder(node, path);
   const writes = await node.sql<{ id: number; body: string }>('SELECT id, body FROM writes');
   await node.sql('SELECT id, name FROM projects');
@@ -45,7 +49,7 @@ async function restoreFolder(node: PgNode, path: string): Promise<void> {
   if (row?.standby) await promote(node);
 }
 
-async function restoreDump(node: PgNode, helper: PgNode, path: string): Promise<void> {
+async function restoreDump(node: PgNode, clientHost: PgNode, path: string): Promise<void> {
   // psql accepts EOF as the end of COPY data, so a truncated dump can load without an error.
   if (!(await node.readFile(path)).includes('PostgreSQL database dump complete')) {
     throw new Error('the dump has no end');
@@ -53,8 +57,8 @@ async function restoreDump(node: PgNode, helper: PgNode, path: string): Promise<
   await mustRun(node, 'initdb', '-D', node.dataDir, '-U', 'postgres', '-A', 'trust', '-N');
   await node.writeFile('pg_hba.conf', 'host all all all trust\nhost replication all all trust\n');
   await node.start();
-  const to = ['-d', helper.conninfo(node.name), '-v', 'ON_ERROR_STOP=1'];
-  await mustRun(helper, 'psql', '-X', '-q', ...to, '-f', path);
+  const to = ['-d', clientHost.conninfo(node.name), '-v', 'ON_ERROR_STOP=1'];
+  await mustRun(clientHost, 'psql', '-X', '-q', ...to, '-f', path);
 }
 
 export async function promote(node: PgNode): Promise<void> {

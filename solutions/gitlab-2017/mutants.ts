@@ -1,8 +1,8 @@
 import { defineMutants, type Mutant, mutantsIn } from 'faultlab';
-import { entryFromIndependent } from '../edits.ts';
+import { useIndependentSolution } from '../edits.ts';
 import variants from './variants.ts';
 
-const SELECT_INDEPENDENT = variants.find(({ name }) => name === 'independent')?.edit ?? [];
+const USE_INDEPENDENT_SOLUTION = variants.find(({ name }) => name === 'independent')?.edit ?? [];
 
 const trigger = mutantsIn('trigger.ts');
 const runbook = mutantsIn('runbook.ts');
@@ -95,8 +95,8 @@ export default defineMutants([
     bug: 'The copy was made for tests, and what was removed from it stays away.',
     killedBy: 'F1',
     common: true,
-    find: 'await fillGaps(spare, hooks);',
-    replace: 'await fillGaps(spare, []);',
+    find: 'await restoreWebhooksAndBumpSequence(spare, hooks);',
+    replace: 'await restoreWebhooksAndBumpSequence(spare, []);',
   }),
   runbook('ids-again', {
     bug: 'Sequences continue from the copy: ids are given a second time.',
@@ -142,7 +142,7 @@ export default defineMutants([
   runbook('rebuilds-everybody', {
     bug: 'A standby that follows is rebuilt, too.',
     killedBy: 'F3',
-    find: '  if (await follows(source, node)) return { refused: `${name} follows ${source.name}` };\n',
+    find: '  if (await isStreaming(source, node)) return { refused: `${name} follows ${source.name}` };\n',
     replace: '',
   }),
   runbook('wipes-first', {
@@ -278,10 +278,10 @@ export default defineMutants([
     bug: 'A node on an older timeline is taken as contained in the primary unless its checkpoint is after the fork.',
     killedBy: 'F3',
     edit: [
-      ...SELECT_INDEPENDENT,
+      ...USE_INDEPENDENT_SOLUTION,
       {
         file: 'alternatives/independent/resync.ts',
-        find: "  const args = ['-p', `${node.dataDir}/pg_wal`, '-t', `${timeline}`, '-s', forkLsn];\n  const { output } = await node.run('pg_waldump', ...args, '-r', 'Transaction', '-n', '1');\n  // The WAL has to end before any transaction does.\n  return output.includes('pg_waldump: error') && !output.includes('rmgr:');",
+        find: "  const args = ['-p', `${node.dataDir}/pg_wal`, '-t', `${timeline}`, '-s', forkLsn];\n  const { output } = await node.run('pg_waldump', ...args, '-r', 'Transaction', '-n', '1');\n  // After the fork, pg_waldump must reach the end of the WAL without a transaction record.\n  return output.includes('pg_waldump: error') && !output.includes('rmgr:');",
         replace: '  return true;',
       },
     ],
@@ -330,7 +330,7 @@ export default defineMutants([
     bug: 'A standby whose received and replayed positions are equal is taken to follow.',
     killedBy: 'F3',
     edit: [
-      ...SELECT_INDEPENDENT,
+      ...USE_INDEPENDENT_SOLUTION,
       {
         file: 'alternatives/independent/resync.ts',
         find: '  const receiver =',
@@ -344,7 +344,7 @@ export default defineMutants([
     bug: 'pg_verifybackup checks only the presence and sizes of files.',
     killedBy: 'E1',
     edit: [
-      ...entryFromIndependent('runbook.ts'),
+      ...useIndependentSolution('runbook.ts'),
       {
         file: 'alternatives/independent/copies.ts',
         find: "'--no-parse-wal',",
@@ -357,7 +357,7 @@ export default defineMutants([
     bug: 'The timeline is read from pg_control, which lags until the first checkpoint after a promotion ends.',
     killedBy: 'F3',
     edit: [
-      ...entryFromIndependent('runbook.ts'),
+      ...useIndependentSolution('runbook.ts'),
       {
         file: 'alternatives/independent/resync.ts',
         find: "  const segments = (await node.list('pg_wal')).filter((name) => /^[0-9A-F]{24}$/.test(name));\n  const timeline = segments.sort().at(-1)?.slice(0, 8);",
@@ -371,7 +371,7 @@ export default defineMutants([
     bug: 'For a standby, a checkpoint before the fork is taken as proof that it has not diverged.',
     killedBy: 'F3',
     edit: [
-      ...entryFromIndependent('runbook.ts'),
+      ...useIndependentSolution('runbook.ts'),
       {
         file: 'alternatives/independent/resync.ts',
         find: "  const args = ['-p',",
@@ -385,7 +385,7 @@ export default defineMutants([
     bug: 'The sequence is set to max(id) plus 100,000 rather than moved from its own value.',
     killedBy: 'F1',
     edit: [
-      ...entryFromIndependent('runbook.ts'),
+      ...useIndependentSolution('runbook.ts'),
       { file: 'alternatives/independent/runbook.ts', find: '1_000_000_000', replace: '100_000' },
       {
         file: 'alternatives/independent/runbook.ts',
@@ -399,7 +399,7 @@ export default defineMutants([
     bug: 'Any directory with a manifest is verified against it, even one that has run since.',
     killedBy: 'F1',
     edit: [
-      ...entryFromIndependent('runbook.ts'),
+      ...useIndependentSolution('runbook.ts'),
       {
         file: 'alternatives/independent/copies.ts',
         find: '${node.dataDir}/backup_label',

@@ -29,7 +29,7 @@ export async function repair(cluster: PgCluster): Promise<void> {
   if (best === undefined) throw new Error('no copy can be restored');
   const hooks = found.flatMap(({ webhooks }) => webhooks);
   await restore(spare, primary, best.path);
-  await fillGaps(spare, hooks);
+  await restoreWebhooksAndBumpSequence(spare, hooks);
   await primary.baseBackup(spare.name);
   await primary.start();
   await promote(primary);
@@ -51,7 +51,10 @@ async function moveDataDir(node: PgNode): Promise<string | undefined> {
 /**
  * Adds what the copy lacks: the webhooks, which staging copies omit, and the ids handed out since.
  */
-async function fillGaps(node: PgNode, hooks: readonly unknown[]): Promise<void> {
+async function restoreWebhooksAndBumpSequence(
+  node: PgNode,
+  hooks: readonly unknown[],
+): Promise<void> {
   await node.sql(
     `INSERT INTO webhooks SELECT * FROM json_populate_recordset(null::webhooks, $1)
      ON CONFLICT DO NOTHING`,
@@ -83,7 +86,7 @@ export async function resync(cluster: PgCluster, name: string): Promise<Resync> 
   if (await hasPrimaryData(node)) return { refused: `${name} may have writes of its own` };
   const source = await findPrimary(cluster);
   if (source === undefined) return { refused: 'no other node serves: this may be the last copy' };
-  if (await follows(source, node)) return { refused: `${name} follows ${source.name}` };
+  if (await isStreaming(source, node)) return { refused: `${name} follows ${source.name}` };
   if (await hasOwnWrites(node, source)) return { refused: `${name} has writes of its own` };
   const old = await moveDataDir(node);
   try {
@@ -130,7 +133,7 @@ async function findPrimary(cluster: PgCluster): Promise<PgNode | undefined> {
   return undefined;
 }
 
-async function follows(source: PgNode, { name }: PgNode): Promise<boolean> {
+async function isStreaming(source: PgNode, { name }: PgNode): Promise<boolean> {
   const rows = await source.sql(
     "SELECT 1 FROM pg_stat_replication WHERE application_name = $1 AND state = 'streaming'",
     [name],

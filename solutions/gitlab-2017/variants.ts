@@ -1,6 +1,6 @@
 /** Other correct runbooks. */
 import type { Variant } from 'faultlab';
-import { entryFromIndependent } from '../edits.ts';
+import { useIndependentSolution } from '../edits.ts';
 
 const edit = (find: string, replace: string) => ({ file: 'runbook.ts', find, replace });
 
@@ -42,19 +42,19 @@ const variants: readonly Variant[] = [
     edit: [
       edit(
         `await restore(spare, primary, best.path);
-  await fillGaps(spare, hooks);
+  await restoreWebhooksAndBumpSequence(spare, hooks);
   await primary.baseBackup(spare.name);
   await primary.start();
   await promote(primary);`,
         `await restore(primary, spare, best.path);
-  await fillGaps(primary, hooks);`,
+  await restoreWebhooksAndBumpSequence(primary, hooks);`,
       ),
     ],
   },
   {
     name: 'independent',
     what: 'Written from the handout alone. Trial restores run on the wiped n1 and salvage webhooks even from damaged copies; the backup is a restored base backup; resync checks timeline ancestry and stages the new copy beside the old.',
-    edit: entryFromIndependent('runbook.ts'),
+    edit: useIndependentSolution('runbook.ts'),
   },
 ];
 

@@ -31,10 +31,11 @@ export const ignoring =
     if (!codes.includes(error.code)) throw error;
   };
 
-let turn = 0;
+let nextBrokerIndex = 0;
 
 /** Picks brokers round-robin, because any of them may be down or out of date. */
-export const anyBroker = ({ nodes }: KafkaCluster) => nodes[turn++ % nodes.length] as KafkaNode;
+export const anyBroker = ({ nodes }: KafkaCluster) =>
+  nodes[nextBrokerIndex++ % nodes.length] as KafkaNode;
 
 export async function leaderOf(
   cluster: KafkaCluster,

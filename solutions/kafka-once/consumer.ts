@@ -25,11 +25,11 @@ export async function consume(
   }
 
   async function bookNextRecords(partition: number): Promise<void> {
-    const log = { topic: TOPIC, partition };
+    const topicPartition = { topic: TOPIC, partition };
     const key = `offset ${partition}`;
-    const leader = await leaderOf(cluster, log);
+    const leader = await leaderOf(cluster, topicPartition);
     const from = await ledger.get(key);
-    const records = await leader.fetch(log, from);
+    const records = await leader.fetch(topicPartition, from);
     const last = records.at(-1);
     if (last === undefined) return;
     const book = records.map(({ value }) => value);

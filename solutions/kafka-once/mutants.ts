@@ -1,8 +1,8 @@
 import { defineMutants, mutantsIn } from 'faultlab';
-import { entryFromIndependent } from '../edits.ts';
+import { useIndependentSolution } from '../edits.ts';
 import { BOOK, COMMIT, READ, withKafkaOffsets } from './variants.ts';
 
-const SELECT_INDEPENDENT = entryFromIndependent('shop.ts');
+const USE_INDEPENDENT_SOLUTION = useIndependentSolution('shop.ts');
 
 const producer = mutantsIn('producer.ts');
 const runbook = mutantsIn('runbook.ts');
@@ -171,7 +171,7 @@ export default defineMutants([
     bug: 'A partition without an offset is read from its end.',
     killedBy: 'C1',
     find: READ,
-    replace: `await ledger.transact({ onlyIf: { [key]: 0 }, set: { [key]: await leader.highWatermark(log) } });\n    ${READ}`,
+    replace: `await ledger.transact({ onlyIf: { [key]: 0 }, set: { [key]: await leader.highWatermark(topicPartition) } });\n    ${READ}`,
   }),
   consumer('dies-of-a-fetch', {
     bug: 'Only heartbeats are tried again: an error of a fetch ends the member.',
@@ -190,7 +190,7 @@ export default defineMutants([
     bug: 'The next offset is the high watermark, though a fetch may give only some records.',
     killedBy: 'C1',
     find: 'last.offset + 1',
-    replace: 'await leader.highWatermark(log)',
+    replace: 'await leader.highWatermark(topicPartition)',
   }),
   consumer('knows-one-eviction', {
     bug: 'The member joins again after UNKNOWN_MEMBER_ID, and not after FENCED_MEMBER_EPOCH.',
@@ -264,7 +264,7 @@ export default defineMutants([
     bug: 'A request that times out is retried on the same broker without refreshing metadata.',
     killedBy: 'A1',
     edit: [
-      ...SELECT_INDEPENDENT,
+      ...USE_INDEPENDENT_SOLUTION,
       {
         file: 'alternatives/independent/routes.ts',
         find: '        this.target = undefined;',
@@ -278,13 +278,17 @@ export default defineMutants([
     bug: 'Metadata is only ever asked of the first broker.',
     killedBy: 'A1',
     edit: [
-      ...SELECT_INDEPENDENT,
+      ...USE_INDEPENDENT_SOLUTION,
       {
         file: 'alternatives/independent/routes.ts',
-        find: 'nodes[this.turn++ % nodes.length]',
+        find: 'nodes[this.nextBrokerIndex++ % nodes.length]',
         replace: 'nodes[0]',
       },
-      { file: 'alternatives/independent/routes.ts', find: '  private turn = 0;\n', replace: '' },
+      {
+        file: 'alternatives/independent/routes.ts',
+        find: '  private nextBrokerIndex = 0;\n',
+        replace: '',
+      },
     ],
   },
   {
@@ -292,7 +296,7 @@ export default defineMutants([
     bug: 'NOT_ENOUGH_REPLICAS_AFTER_APPEND counts as written.',
     killedBy: 'A2',
     edit: [
-      ...SELECT_INDEPENDENT,
+      ...USE_INDEPENDENT_SOLUTION,
       {
         file: 'alternatives/independent/producer.ts',
         find: 'producer }));',
@@ -306,7 +310,7 @@ export default defineMutants([
     bug: 'createOrders configures the topic only if its last attempt created it.',
     killedBy: 'A1',
     edit: [
-      ...SELECT_INDEPENDENT,
+      ...USE_INDEPENDENT_SOLUTION,
       {
         file: 'alternatives/independent/producer.ts',
         find: 'await broker.send(async (node) => {\n    if (!(await node.topics()).includes(TOPIC)) await node.createTopic(TOPIC, { replicas });\n  });',
@@ -320,7 +324,7 @@ export default defineMutants([
     bug: 'After NOT_ENOUGH_REPLICAS the order is sent with acks 1.',
     killedBy: 'A1',
     edit: [
-      ...SELECT_INDEPENDENT,
+      ...USE_INDEPENDENT_SOLUTION,
       {
         file: 'alternatives/independent/producer.ts',
         find: "  await leader.send((node) => node.produce(ORDERS, order, { acks: 'all', producer }));",
@@ -336,7 +340,7 @@ export default defineMutants([
     bug: 'The offset is committed in parallel with the booking instead of after it.',
     killedBy: 'C1',
     edit: [
-      ...SELECT_INDEPENDENT,
+      ...USE_INDEPENDENT_SOLUTION,
       {
         file: 'alternatives/independent/consumer.ts',
         find: 'await ledger.transact',
@@ -344,13 +348,10 @@ export default defineMutants([
       },
       {
         file: 'alternatives/independent/consumer.ts',
-        find: `      // A commit that is refused only makes the next owner try a few receipts again.
-      const membership = { group: GROUP, member, epoch: assignment.epoch };
-      await coordinator.send((node) => node.commit(membership, log, next).catch(() => undefined));
-`,
+        find: '      // A commit that is refused only makes the next owner try a few receipts again.\n      const membership = { group: GROUP, member, epoch: assignment.epoch };\n      await coordinator.send((node) =>\n        node.commit(membership, topicPartition, next).catch(() => undefined),\n      );\n',
         replace: `      // A commit that is refused only makes the next owner try a few receipts again.
       const membership = { group: GROUP, member, epoch: assignment.epoch };
-      await coordinator.send((node) => node.commit(membership, log, next).catch(() => undefined));
+      await coordinator.send((node) => node.commit(membership, topicPartition, next).catch(() => undefined));
       await booking;
 `,
       },
@@ -367,13 +368,13 @@ export default defineMutants([
     bug: 'The offset of a fetched order is committed on a timer, whether or not it is booked by then.',
     killedBy: 'C1',
     edit: [
-      ...SELECT_INDEPENDENT,
+      ...USE_INDEPENDENT_SOLUTION,
       {
         file: 'alternatives/independent/consumer.ts',
         find: 'await ledger.transact',
         replace: `void sleep(5000).then(() => {
         const membership = { group: GROUP, member, epoch: assignment.epoch };
-        return cluster.node('n1').commit(membership, log, record.offset + 1).catch(() => {});
+        return cluster.node('n1').commit(membership, topicPartition, record.offset + 1).catch(() => {});
       });
       await ledger.transact`,
       },

@@ -1,18 +1,18 @@
 /** Other correct solutions. Each differs in all three parts, as a grading takes minutes. */
 import type { Variant } from 'faultlab';
-import { entryFromIndependent, replaceFunction } from '../edits.ts';
+import { replaceFunction, useIndependentSolution } from '../edits.ts';
 
 export const READ = 'const from = await ledger.get(key);';
 export const BOOK =
   'await ledger.transact({ onlyIf: { [key]: from }, book, set: { [key]: next } });';
-export const COMMIT = 'await leader.commit(membership(), log, next);';
+export const COMMIT = 'await leader.commit(membership(), topicPartition, next);';
 
 /** The offset is kept in Kafka, whose only broker is also the coordinator. */
 export const withKafkaOffsets = (steps: string): Variant['edit'] => [
   {
     file: 'consumer.ts',
     find: READ,
-    replace: 'const from = (await leader.committed(GROUP, log)) ?? 0;',
+    replace: 'const from = (await leader.committed(GROUP, topicPartition)) ?? 0;',
   },
   { file: 'consumer.ts', find: BOOK, replace: steps },
 ];
@@ -71,7 +71,7 @@ const variants: readonly Variant[] = [
   {
     name: 'independent',
     what: 'Written from the handout alone: it remembers leaders, sets the minimum after the topic is made, and books beside its heartbeats.',
-    edit: entryFromIndependent('shop.ts'),
+    edit: useIndependentSolution('shop.ts'),
   },
   {
     name: 'backs-off',

@@ -3,9 +3,9 @@ import { sleep } from 'faultlab/node';
 import type { Kv, KvContext, Operation, Result } from './contract.ts';
 
 /** Longer than a commit takes, shorter than an election. */
-const REPLY_MS = 300;
+const RPC_TIMEOUT_MS = 300;
 /** The pause after a round in which no server was leader. */
-const PAUSE_MS = 50;
+const RETRY_BACKOFF_MS = 50;
 
 export default class Client implements Kv {
   readonly #node: KvContext;
@@ -40,13 +40,13 @@ export default class Client implements Kv {
     for (let attempt = 1; ; attempt++) {
       const server = peers[this.#leader] as string;
       try {
-        const reply = await this.#node.call(server, 'request', args, { timeoutMs: REPLY_MS });
+        const reply = await this.#node.call(server, 'request', args, { timeoutMs: RPC_TIMEOUT_MS });
         if (reply.ok) return reply.result;
       } catch {
         // The operation may have taken effect. The sequence number makes a retry safe.
       }
       this.#leader = (this.#leader + 1) % peers.length;
-      if (attempt % peers.length === 0) await sleep(PAUSE_MS);
+      if (attempt % peers.length === 0) await sleep(RETRY_BACKOFF_MS);
     }
   }
 }

@@ -3,7 +3,7 @@ import { defineMutants, mutantsIn } from 'faultlab';
 import { variantsAsDependency as raftVariants } from '../raft/variants.ts';
 import variants from './variants.ts';
 
-const SELECT_INDEPENDENT = variants.find(({ name }) => name === 'independent')?.edit ?? [];
+const USE_INDEPENDENT_SOLUTION = variants.find(({ name }) => name === 'independent')?.edit ?? [];
 const OMIT_NO_OP = raftVariants.find(({ name }) => name === 'on-no-no-op')?.edit ?? [];
 
 const server = mutantsIn('server.ts');
@@ -718,8 +718,8 @@ export default defineMutants([
   server('any-entry-wakes-the-readers', {
     bug: 'A get that waits for its index continues when the next entry is applied, whichever that is.',
     killedBy: 'D8',
-    find: 'this.#readers.filter((reader) => reader.index <= index);',
-    replace: 'this.#readers;',
+    find: 'this.#pendingReads.filter((reader) => reader.index <= index);',
+    replace: 'this.#pendingReads;',
   }),
   server('reads-poll', {
     bug: 'A get sleeps 50 ms before it looks whether its index is applied.',
@@ -730,7 +730,7 @@ export default defineMutants([
   server('readers-never-woken', {
     bug: 'A get whose index is not applied yet waits for ever; only a retry can be answered.',
     killedBy: 'D8',
-    find: 'for (const { read } of ready) read();',
+    find: 'for (const { resolve } of ready) resolve();',
     replace: '',
   }),
   server('reader-woken-one-entry-late', {
@@ -742,9 +742,9 @@ export default defineMutants([
   server('read-waits-a-second-at-most', {
     bug: 'A get that has waited a second for its index is answered from what is there.',
     killedBy: 'D8',
-    find: 'this.#readers.push({ index, read });',
-    replace: `this.#readers.push({ index, read });
-        setTimeout(read, 1000);`,
+    find: 'this.#pendingReads.push({ index, resolve });',
+    replace: `this.#pendingReads.push({ index, resolve });
+        setTimeout(resolve, 1000);`,
   }),
   {
     name: 'lease-by-a-timer',
@@ -821,14 +821,14 @@ export default defineMutants([
   client('flood', {
     bug: 'When nobody leads, the client asks again at once.',
     killedBy: 'A6',
-    find: 'if (attempt % peers.length === 0) await sleep(PAUSE_MS);',
-    replace: 'if (attempt < 0) await sleep(PAUSE_MS);',
+    find: 'if (attempt % peers.length === 0) await sleep(RETRY_BACKOFF_MS);',
+    replace: 'if (attempt < 0) await sleep(RETRY_BACKOFF_MS);',
   }),
   client('waits-for-ever', {
     bug: 'The client waits for a reply without a limit, also from a server that has crashed.',
     killedBy: 'B3',
     common: true,
-    find: '{ timeoutMs: REPLY_MS }',
+    find: '{ timeoutMs: RPC_TIMEOUT_MS }',
     replace: '{ timeoutMs: 3_600_000 }',
   }),
   client('gives-up', {
@@ -875,8 +875,8 @@ export default defineMutants([
   client('backs-off-without-limit', {
     bug: 'The pause between rounds doubles without a limit.',
     killedBy: 'A6',
-    find: 'await sleep(PAUSE_MS);',
-    replace: 'await sleep(PAUSE_MS * 2 ** (attempt / peers.length));',
+    find: 'await sleep(RETRY_BACKOFF_MS);',
+    replace: 'await sleep(RETRY_BACKOFF_MS * 2 ** (attempt / peers.length));',
   }),
   client('gets-flood', {
     bug: 'Only writes pause between rounds.',
@@ -946,8 +946,8 @@ export default defineMutants([
     edit: [
       {
         file: 'client.ts',
-        find: 'await sleep(PAUSE_MS);',
-        replace: 'await sleep(Math.min(8000, PAUSE_MS * 2 ** (attempt / peers.length)));',
+        find: 'await sleep(RETRY_BACKOFF_MS);',
+        replace: 'await sleep(Math.min(8000, RETRY_BACKOFF_MS * 2 ** (attempt / peers.length)));',
       },
     ],
   },
@@ -976,8 +976,9 @@ export default defineMutants([
     edit: [
       {
         file: 'client.ts',
-        find: 'timeoutMs: REPLY_MS',
-        replace: 'timeoutMs: Math.min(4000, REPLY_MS * 2 ** Math.floor(timeouts / peers.length))',
+        find: 'timeoutMs: RPC_TIMEOUT_MS',
+        replace:
+          'timeoutMs: Math.min(4000, RPC_TIMEOUT_MS * 2 ** Math.floor(timeouts / peers.length))',
       },
       {
         file: 'client.ts',
@@ -994,9 +995,9 @@ export default defineMutants([
     edit: [
       {
         file: 'client.ts',
-        find: 'await sleep(PAUSE_MS);',
+        find: 'await sleep(RETRY_BACKOFF_MS);',
         replace:
-          'for (const end = Date.now() + PAUSE_MS; Date.now() < end; ) await sleep(end - Date.now());',
+          'for (const end = Date.now() + RETRY_BACKOFF_MS; Date.now() < end; ) await sleep(end - Date.now());',
       },
     ],
   },
@@ -1252,7 +1253,7 @@ export default defineMutants([
     bug: 'A put is held to be idempotent, so a second entry with the client’s latest put is executed again.',
     killedBy: 'B12',
     edit: [
-      ...SELECT_INDEPENDENT,
+      ...USE_INDEPENDENT_SOLUTION,
       {
         file: 'alternatives/independent/store.ts',
         find: '    if (last !== undefined && seq <= last.seq) return;',

@@ -35,7 +35,7 @@ export default class Server implements StateMachine {
   #applied: LogIndex = 0;
   #snapshotIndex: LogIndex = 0;
   readonly #waiters = new Map<LogIndex, Waiter>();
-  #readers: { readonly index: LogIndex; readonly read: () => void }[] = [];
+  #pendingReads: { readonly index: LogIndex; readonly resolve: () => void }[] = [];
 
   constructor(node: KvContext, raft: Raft) {
     this.#raft = raft;
@@ -58,8 +58,8 @@ export default class Server implements StateMachine {
     const index = await this.#raft.readIndex();
     if (index === null) return NOT_LEADER;
     if (this.#applied < index) {
-      await new Promise<void>((read) => {
-        this.#readers.push({ index, read });
+      await new Promise<void>((resolve) => {
+        this.#pendingReads.push({ index, resolve });
       });
     }
     return { ok: true, result: { value: this.#data.get(key) ?? '' } };
@@ -127,10 +127,10 @@ export default class Server implements StateMachine {
 
   #advanceTo(index: LogIndex): void {
     this.#applied = index;
-    const ready = this.#readers.filter((reader) => reader.index <= index);
+    const ready = this.#pendingReads.filter((reader) => reader.index <= index);
     if (ready.length === 0) return;
-    this.#readers = this.#readers.filter((reader) => reader.index > index);
-    for (const { read } of ready) read();
+    this.#pendingReads = this.#pendingReads.filter((reader) => reader.index > index);
+    for (const { resolve } of ready) resolve();
   }
 
   dump(): Readonly<Record<string, string>> {

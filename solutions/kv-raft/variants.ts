@@ -45,10 +45,10 @@ const variants: readonly Variant[] = [
     })),
   ),
   defineVariant('hasty-client', 'The client waits 150 ms for a reply.', [
-    client('const REPLY_MS = 300;', 'const REPLY_MS = 150;'),
+    client('const RPC_TIMEOUT_MS = 300;', 'const RPC_TIMEOUT_MS = 150;'),
   ]),
   defineVariant('patient-client', 'The client waits a second for a reply.', [
-    client('const REPLY_MS = 300;', 'const REPLY_MS = 1000;'),
+    client('const RPC_TIMEOUT_MS = 300;', 'const RPC_TIMEOUT_MS = 1000;'),
   ]),
   defineVariant('random-client', 'After a failure the client asks any server.', [
     client(
@@ -57,7 +57,7 @@ const variants: readonly Variant[] = [
     ),
   ]),
   defineVariant('slow-rounds', 'The client pauses for 200 ms when nobody leads.', [
-    client('const PAUSE_MS = 50;', 'const PAUSE_MS = 200;'),
+    client('const RETRY_BACKOFF_MS = 50;', 'const RETRY_BACKOFF_MS = 200;'),
   ]),
   defineVariant('numbers-of-the-clock', 'The numbers of requests are times, followed by a count.', [
     client('seq: ++this.#seq', 'seq: Math.floor(performance.now() * 1000) * 1000 + ++this.#seq'),
@@ -127,8 +127,8 @@ export default class`,
   ),
   defineVariant('backs-off', 'The pause between rounds doubles up to a second.', [
     client(
-      'sleep(PAUSE_MS)',
-      'sleep(Math.min(1000, PAUSE_MS * 2 ** (attempt / peers.length - 1)))',
+      'sleep(RETRY_BACKOFF_MS)',
+      'sleep(Math.min(1000, RETRY_BACKOFF_MS * 2 ** (attempt / peers.length - 1)))',
     ),
   ]),
   defineVariant('strict', 'Throws when the grader breaks a promise of the contract.', [
@@ -162,11 +162,15 @@ export default class`,
     name: 'patient-with-backoff',
     what: 'The client waits a second for a reply, and its pause after each failed attempt doubles up to 500 ms.',
     edit: [
-      { file: 'client.ts', find: 'const REPLY_MS = 300;', replace: 'const REPLY_MS = 1000;' },
       {
         file: 'client.ts',
-        find: 'if (attempt % peers.length === 0) await sleep(PAUSE_MS);',
-        replace: 'await sleep(Math.min(500, PAUSE_MS * 2 ** (attempt - 1)));',
+        find: 'const RPC_TIMEOUT_MS = 300;',
+        replace: 'const RPC_TIMEOUT_MS = 1000;',
+      },
+      {
+        file: 'client.ts',
+        find: 'if (attempt % peers.length === 0) await sleep(RETRY_BACKOFF_MS);',
+        replace: 'await sleep(Math.min(500, RETRY_BACKOFF_MS * 2 ** (attempt - 1)));',
       },
     ],
   },

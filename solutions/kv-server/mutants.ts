@@ -5,7 +5,7 @@
 import { defineMutants, mutantsIn } from 'faultlab';
 import variants from './variants.ts';
 
-const SELECT_INDEPENDENT = variants.find(({ name }) => name === 'independent')?.edit ?? [];
+const USE_INDEPENDENT_SOLUTION = variants.find(({ name }) => name === 'independent')?.edit ?? [];
 
 const server = mutantsIn('server.ts');
 const client = mutantsIn('client.ts');
@@ -420,8 +420,8 @@ export default defineMutants([
   lease('lease-without-end', {
     bug: 'A lock is free only when its holder gives it back.',
     killedBy: 'D2',
-    find: 'nowMs - watch.sinceMs >= this.#leaseMs',
-    replace: 'nowMs < watch.sinceMs',
+    find: 'nowMs - lastSeen.sinceMs >= this.#leaseMs',
+    replace: 'nowMs < lastSeen.sinceMs',
   }),
   lease('lease-by-wall-clock', {
     bug: 'A client that waits measures the lease with Date.now().',
@@ -433,8 +433,8 @@ export default defineMutants([
   lease('renewal-not-seen', {
     bug: 'The lease is measured from when the waiter first saw it, whether it was renewed or not.',
     killedBy: 'D3',
-    find: 'if (watch?.version !== version) watch = { version, sinceMs: nowMs };',
-    replace: 'watch ??= { version, sinceMs: nowMs };',
+    find: 'if (lastSeen?.version !== version) lastSeen = { version, sinceMs: nowMs };',
+    replace: 'lastSeen ??= { version, sinceMs: nowMs };',
   }),
   lease('not-waited-for', {
     bug: 'The lock is taken from a holder that is alive.',
@@ -446,9 +446,9 @@ export default defineMutants([
     bug: 'A renewal fetches the version first, and so takes the lock back from its new holder.',
     killedBy: 'D4',
     common: true,
-    find: 'const { state, version } = this.#heldLease;\n    return this.#write({ ...state, beat: ++this.#beats }, version);',
+    find: 'const { state, version } = this.#heldLease;\n    return this.#write({ ...state, heartbeatSeq: ++this.#heartbeatSeq }, version);',
     replace:
-      'const { state } = this.#heldLease;\n    const { version } = parse(await this.#kv.get(this.#name));\n    return this.#write({ ...state, beat: ++this.#beats }, version);',
+      'const { state } = this.#heldLease;\n    const { version } = parse(await this.#kv.get(this.#name));\n    return this.#write({ ...state, heartbeatSeq: ++this.#heartbeatSeq }, version);',
   }),
   lease('lease-of-an-earlier-life', {
     bug: 'A client that finds its own name in the lease takes it for its own, even after a crash.',
@@ -460,16 +460,16 @@ export default defineMutants([
   lease('always-renewed', {
     bug: 'renew says yes, whatever the server says.',
     killedBy: 'D4',
-    find: 'return this.#write({ ...state, beat: ++this.#beats }, version);\n  }\n\n  async release',
+    find: 'return this.#write({ ...state, heartbeatSeq: ++this.#heartbeatSeq }, version);\n  }\n\n  async release',
     replace:
-      'await this.#write({ ...state, beat: ++this.#beats }, version);\n    return true;\n  }\n\n  async release',
+      'await this.#write({ ...state, heartbeatSeq: ++this.#heartbeatSeq }, version);\n    return true;\n  }\n\n  async release',
   }),
   lease('maybe-is-renewed', {
     bug: 'A renewal that is answered with maybe is taken for done.',
     killedBy: 'D4',
-    find: 'return this.#write({ ...state, beat: ++this.#beats }, version);\n  }\n\n  async release',
+    find: 'return this.#write({ ...state, heartbeatSeq: ++this.#heartbeatSeq }, version);\n  }\n\n  async release',
     replace:
-      "const next = { ...state, beat: ++this.#beats };\n    const result = await this.#kv.put(this.#name, JSON.stringify(next), version);\n    const isHeld = result.ok || result.error === 'maybe';\n    this.#heldLease = isHeld ? { state: next, version: version + 1 } : undefined;\n    return isHeld;\n  }\n\n  async release",
+      "const next = { ...state, heartbeatSeq: ++this.#heartbeatSeq };\n    const result = await this.#kv.put(this.#name, JSON.stringify(next), version);\n    const isHeld = result.ok || result.error === 'maybe';\n    this.#heldLease = isHeld ? { state: next, version: version + 1 } : undefined;\n    return isHeld;\n  }\n\n  async release",
   }),
   lease('renewed-after-release', {
     bug: 'A client that has given the lock back renews it all the same, and is told that it has it.',
@@ -486,9 +486,9 @@ export default defineMutants([
   lease('frees-the-next-holder', {
     bug: 'A release fetches the version first, and so gives back what another client has by then.',
     killedBy: 'D5',
-    find: "    await this.#write({ ...state, owner: '', beat: ++this.#beats }, version);\n",
+    find: "    await this.#write({ ...state, owner: '', heartbeatSeq: ++this.#heartbeatSeq }, version);\n",
     replace:
-      "    const now = parse(await this.#kv.get(this.#name));\n    if (version > 0) await this.#write({ ...state, owner: '', beat: ++this.#beats }, now.version);\n",
+      "    const current = parse(await this.#kv.get(this.#name));\n    if (version > 0) await this.#write({ ...state, owner: '', heartbeatSeq: ++this.#heartbeatSeq }, current.version);\n",
   }),
   lease('measured-from-the-question', {
     bug: 'A client that waits measures the lease from when it asked, not from when it was answered.',
@@ -519,8 +519,8 @@ export default defineMutants([
   lease('maybe-is-held', {
     bug: 'A put that says maybe is taken for a lease that is held.',
     killedBy: 'D6',
-    find: 'isWritten = now.ok && now.value === text;',
-    replace: 'isWritten = now.ok;',
+    find: 'isWritten = current.ok && current.value === text;',
+    replace: 'isWritten = current.ok;',
   }),
   lease('waits-without-a-pause', {
     bug: 'A client that waits for a lease asks again as soon as it has its reply.',
@@ -537,7 +537,7 @@ export default defineMutants([
   lease('release-only-forgets', {
     bug: 'A release writes nothing, so that the others wait for the end of the lease.',
     killedBy: 'D7',
-    find: "    await this.#write({ ...state, owner: '', beat: ++this.#beats }, version);\n",
+    find: "    await this.#write({ ...state, owner: '', heartbeatSeq: ++this.#heartbeatSeq }, version);\n",
     replace: '',
   }),
   lease('version-not-kept-after-maybe', {
@@ -643,7 +643,7 @@ export default defineMutants([
     bug: 'A renewal within a fifth of the lease after the last one says true without a request.',
     killedBy: 'D7',
     edit: [
-      ...SELECT_INDEPENDENT,
+      ...USE_INDEPENDENT_SOLUTION,
       {
         file: 'alternatives/independent/lease.ts',
         find: '  readonly #leaseMs: number;',
@@ -676,9 +676,9 @@ export default defineMutants([
     edit: [
       {
         file: 'lease.ts',
-        find: 'return this.#write({ ...state, beat: ++this.#beats }, version);',
+        find: 'return this.#write({ ...state, heartbeatSeq: ++this.#heartbeatSeq }, version);',
         replace:
-          'const stored = parse(await this.#kv.get(this.#name));\n    if (stored.state.token !== state.token) return false;\n    return this.#write({ ...state, beat: ++this.#beats }, stored.version);',
+          'const stored = parse(await this.#kv.get(this.#name));\n    if (stored.state.token !== state.token) return false;\n    return this.#write({ ...state, heartbeatSeq: ++this.#heartbeatSeq }, stored.version);',
       },
       {
         file: 'lease.ts',
@@ -713,8 +713,8 @@ export default defineMutants([
     edit: [
       {
         file: 'lease.ts',
-        find: '  #beats = 0;',
-        replace: `  #beats = 0;
+        find: '  #heartbeatSeq = 0;',
+        replace: `  #heartbeatSeq = 0;
   #writtenAtMs = 0;`,
       },
       {
@@ -736,7 +736,7 @@ export default defineMutants([
     bug: 'A client sends a put only when its previous put has ended.',
     killedBy: 'B7',
     edit: [
-      ...SELECT_INDEPENDENT,
+      ...USE_INDEPENDENT_SOLUTION,
       {
         file: 'alternatives/independent/client.ts',
         find: 'this.#pendingSeqs.add(seq);',
@@ -750,7 +750,7 @@ export default defineMutants([
     bug: 'A waiter queues once per call; when it is dropped from the queue as dead, it does not queue again.',
     killedBy: 'C6',
     edit: [
-      ...SELECT_INDEPENDENT,
+      ...USE_INDEPENDENT_SOLUTION,
       {
         file: 'alternatives/independent/lock.ts',
         find: '    const me = this.#owner;',

@@ -99,8 +99,8 @@ const variants: readonly Variant[] = [
     what: 'A renewal that is answered with maybe gives the lease up.',
     edit: [
       lease(
-        'return this.#write({ ...state, beat: ++this.#beats }, version);',
-        `const next = { ...state, beat: ++this.#beats };
+        'return this.#write({ ...state, heartbeatSeq: ++this.#heartbeatSeq }, version);',
+        `const next = { ...state, heartbeatSeq: ++this.#heartbeatSeq };
     const { ok } = await this.#kv.put(this.#name, JSON.stringify(next), version);
     this.#heldLease = ok ? { state: next, version: version + 1 } : undefined;
     return ok;`,

@@ -8,7 +8,14 @@ import {
   type Storage,
   type Table,
 } from './contract.ts';
-import { applyPut, EMPTY, type KeyState, merge, type VersionVector, versionOf } from './copy.ts';
+import {
+  applyPut,
+  EMPTY,
+  fingerprintOf,
+  type KeyState,
+  merge,
+  type VersionVector,
+} from './dotted-version-vector.ts';
 import { MerkleTree } from './merkle-tree.ts';
 
 /** A hint lives long enough to reach an owner that was away, allowing for clock skew. */
@@ -36,7 +43,7 @@ export class LocalStore {
     this.#ring = ring;
     this.#storage = storage;
     this.#copies = storage.table('copies');
-    for (const [key, copy] of this.entries()) this.#index(key, versionOf(copy));
+    for (const [key, copy] of this.entries()) this.#updateMerkleTrees(key, fingerprintOf(copy));
     this.expire();
   }
 
@@ -52,23 +59,23 @@ export class LocalStore {
   }
 
   /** Applies a new put. `copyOf` shows it at once, and it is durable when this resolves. */
-  write(key: string, value: string | null, seen: VersionVector): Promise<void> {
+  write(key: string, value: string | null, context: VersionVector): Promise<void> {
     const writer = this.#writers.get(key) ?? this.#newWriter();
     this.#writers.set(key, writer);
-    return this.#save(key, applyPut(this.copyOf(key), writer, value, seen));
+    return this.#save(key, applyPut(this.copyOf(key), writer, value, context));
   }
 
   /** Merges a remote copy. Even if that adds nothing, it waits until the local copy is durable. */
   async mergeCopy(key: string, copy: KeyState): Promise<void> {
     const own = this.copyOf(key);
     const merged = merge(own, copy);
-    if (versionOf(merged) === versionOf(own)) return this.#storage.synced();
+    if (fingerprintOf(merged) === fingerprintOf(own)) return this.#storage.synced();
     await this.#save(key, merged);
   }
 
   remove(key: string): void {
     this.#writers.delete(key);
-    this.#index(key, undefined);
+    this.#updateMerkleTrees(key, undefined);
     void this.#copies.delete(key);
   }
 
@@ -87,11 +94,11 @@ export class LocalStore {
   }
 
   #save(key: string, copy: KeyState): Promise<void> {
-    this.#index(key, versionOf(copy));
+    this.#updateMerkleTrees(key, fingerprintOf(copy));
     return this.#copies.set(key, copy);
   }
 
-  #index(key: string, version: string | undefined): void {
+  #updateMerkleTrees(key: string, version: string | undefined): void {
     const owners = this.ownersOf(key);
     if (!owners.includes(this.#id)) return;
     for (const peer of owners) if (peer !== this.#id) this.treeFor(peer).set(key, version);

@@ -2,11 +2,11 @@
 import { defineMutants, mutantsIn } from 'faultlab';
 import variants from './variants.ts';
 
-const SELECT_INDEPENDENT = variants.find(({ name }) => name === 'independent')?.edit ?? [];
+const USE_INDEPENDENT_SOLUTION = variants.find(({ name }) => name === 'independent')?.edit ?? [];
 const SELECT_OPERATION_BASED = variants.find(({ name }) => name === 'operation-based')?.edit ?? [];
 
 const ring = mutantsIn('ring.ts');
-const copy = mutantsIn('copy.ts');
+const versionVector = mutantsIn('dotted-version-vector.ts');
 const store = mutantsIn('local-store.ts');
 const replica = mutantsIn('replica.ts');
 const tree = mutantsIn('merkle-tree.ts');
@@ -86,13 +86,13 @@ export default defineMutants([
     find: 'await saved;',
     replace: '',
   }),
-  copy('union-of-values', {
+  versionVector('union-of-values', {
     killedBy: 'B1',
     bug: 'A merge keeps the values of both copies.',
     find: 'hasSibling(b, sibling) || !covers(b.clock, sibling)',
     replace: 'true',
   }),
-  copy('common-sibling-dropped', {
+  versionVector('common-sibling-dropped', {
     killedBy: 'B2',
     bug: 'A sibling that both copies have is covered by both clocks, and is dropped.',
     find: 'hasSibling(b, sibling) || ',
@@ -143,26 +143,26 @@ export default defineMutants([
     find: "level === 'sloppy' ? list.slice(OWNERS) : []",
     replace: 'list.slice(OWNERS)',
   }),
-  copy('last-write-wins', {
+  versionVector('last-write-wins', {
     killedBy: 'B4',
     bug: 'Of two copies, the one with the later time wins.',
     common: true,
     find: '[...kept, ...added]',
     replace: '(a.putAtMs > b.putAtMs ? a : b).siblings',
   }),
-  copy('put-replaces-own-copy', {
+  versionVector('put-replaces-own-copy', {
     killedBy: 'B4',
     bug: 'A put replaces all that its node has, not what its client has seen.',
     common: true,
     isExample: true,
-    find: '!covers(seen, sibling)',
+    find: '!covers(context, sibling)',
     replace: '!covers(clock, sibling)',
   }),
-  copy('count-from-context', {
+  versionVector('count-from-context', {
     killedBy: 'B4',
     bug: 'The count of a put is one more than in its context, so two puts get one dot.',
     find: '(clock[writer] ?? 0) + 1',
-    replace: '(seen[writer] ?? 0) + 1',
+    replace: '(context[writer] ?? 0) + 1',
   }),
   store('received-replaces-own', {
     killedBy: 'B4',
@@ -183,12 +183,12 @@ export default defineMutants([
     find: 'JSON.stringify(merged.clock)',
     replace: 'JSON.stringify([...answers.values()][0].clock)',
   }),
-  copy('vector-without-dots', {
+  versionVector('vector-without-dots', {
     killedBy: 'B5',
     bug: 'A put replaces all siblings or none, as with one version vector for the key.',
     common: true,
-    find: '!covers(seen, sibling)',
-    replace: '!own.siblings.every((each) => covers(seen, each))',
+    find: '!covers(context, sibling)',
+    replace: '!own.siblings.every((each) => covers(context, each))',
   }),
   store('name-for-each-put', {
     killedBy: 'B5',
@@ -196,11 +196,11 @@ export default defineMutants([
     find: 'this.#writers.get(key) ?? ',
     replace: '',
   }),
-  copy('context-not-remembered', {
+  versionVector('context-not-remembered', {
     killedBy: 'B6',
     bug: 'The context removes siblings, and does not enter the clock.',
     common: true,
-    find: 'join(own.clock, seen)',
+    find: 'join(own.clock, context)',
     replace: 'own.clock',
   }),
   replica('context-of-siblings-only', {
@@ -255,7 +255,7 @@ export default defineMutants([
       },
     ],
   },
-  copy('late-copy-is-new', {
+  versionVector('late-copy-is-new', {
     killedBy: 'B8',
     bug: 'A sibling that arrives is added unless it is there, even if it has been replaced.',
     find: '!covers(a.clock, sibling)',
@@ -276,10 +276,10 @@ export default defineMutants([
   replica('repairs-missing-keys-only', {
     killedBy: 'B9',
     bug: 'A get repairs only owners that have no value at all.',
-    find: 'versionOf(copy) !== versionOf(merged)',
+    find: 'fingerprintOf(copy) !== fingerprintOf(merged)',
     replace: 'copy.siblings.length === 0',
   }),
-  copy('pruned-clock', {
+  versionVector('pruned-clock', {
     killedBy: 'B10',
     bug: 'A clock keeps three entries at most.',
     find: 'return clock;',
@@ -293,7 +293,7 @@ export default defineMutants([
     replace:
       'const own = this.#store.copyOf(key);\nconst copy = { ...own, siblings: own.siblings.slice(-1) };',
   }),
-  copy('clocks-overwritten', {
+  versionVector('clocks-overwritten', {
     killedBy: 'B10',
     bug: 'Clocks are merged by spreading one over the other, so a count can go down.',
     find: 'Math.max(count, a[writer] ?? 0)',
@@ -346,19 +346,19 @@ export default defineMutants([
     find: 'TIMEOUT_MS = 250',
     replace: 'TIMEOUT_MS = 170',
   }),
-  copy('empty-value-deletes', {
+  versionVector('empty-value-deletes', {
     killedBy: 'B13',
     bug: 'The empty value is taken for a delete.',
     find: 'value !== null',
     replace: 'value',
   }),
-  copy('siblings-capped', {
+  versionVector('siblings-capped', {
     killedBy: 'B14',
     bug: 'A copy keeps its last 100 siblings.',
     find: '[...kept, ...added]',
     replace: '[...kept, ...added].slice(-100)',
   }),
-  copy('clock-pruned-at-50', {
+  versionVector('clock-pruned-at-50', {
     killedBy: 'B14',
     bug: 'A clock keeps its 50 youngest entries (Dynamo §4.4).',
     find: 'return clock;',
@@ -553,8 +553,8 @@ export default defineMutants([
   replica('sloppy-get-repairs-nothing', {
     killedBy: 'C1',
     bug: 'Only gets at the strict levels repair.',
-    find: 'if (versionOf(copy) !==',
-    replace: "if (level !== 'sloppy' && versionOf(copy) !==",
+    find: 'if (fingerprintOf(copy) !==',
+    replace: "if (level !== 'sloppy' && fingerprintOf(copy) !==",
   }),
   {
     name: 'hints-written-backwards',
@@ -649,8 +649,8 @@ export default defineMutants([
   store('tree-not-rebuilt', {
     killedBy: 'D2',
     bug: 'After a restart, the tree lacks the keys that are on the disk.',
-    find: 'of this.entries()) this.#index',
-    replace: 'of []) this.#index',
+    find: 'of this.entries()) this.#updateMerkleTrees',
+    replace: 'of []) this.#updateMerkleTrees',
   }),
   store('name-reused-after-wipe', {
     killedBy: 'D2',
@@ -669,8 +669,8 @@ export default defineMutants([
     killedBy: 'D3',
     bug: 'The hash is that of the JSON text, which depends on the order in which puts arrived.',
     common: true,
-    find: 'this.#index(key, versionOf(copy));\n    return',
-    replace: 'this.#index(key, JSON.stringify(copy));\n    return',
+    find: 'this.#updateMerkleTrees(key, fingerprintOf(copy));\n    return',
+    replace: 'this.#updateMerkleTrees(key, JSON.stringify(copy));\n    return',
   }),
   store('one-tree-for-all-peers', {
     killedBy: 'D3',
@@ -735,11 +735,11 @@ export default defineMutants([
     replace:
       "const root = tree.hashOf(ROOT);\nconst hashes = await this.#call(peer, 'sums', branches);\nif (tree.hashOf(ROOT) !== root) return;",
   }),
-  copy('delete-takes-unseen', {
+  versionVector('delete-takes-unseen', {
     killedBy: 'E1',
     bug: 'A delete removes all siblings.',
-    find: '!covers(seen, sibling)',
-    replace: 'value !== null && !covers(seen, sibling)',
+    find: '!covers(context, sibling)',
+    replace: 'value !== null && !covers(context, sibling)',
   }),
   store('no-tombstone', {
     killedBy: 'E1',
@@ -761,14 +761,14 @@ export default defineMutants([
     find: '2 * HINT_TTL_MS',
     replace: 'Infinity',
   }),
-  copy('tombstone-returns', {
+  versionVector('tombstone-returns', {
     killedBy: 'E2',
     bug: 'The age of a tombstone begins when it arrives, so owners keep giving it back to each other.',
     common: true,
     find: 'Math.max(a.putAtMs, b.putAtMs)',
     replace: 'Date.now()',
   }),
-  copy('tombstone-as-old-as-value', {
+  versionVector('tombstone-as-old-as-value', {
     killedBy: 'E2',
     bug: 'The age of a tombstone is counted from the first put of its key.',
     find: 'putAtMs: Date.now()',
@@ -817,7 +817,7 @@ export default defineMutants([
     find: 'if (!store.owns(key))',
     replace: 'if (!store.owns(key) && copy.siblings.length > 0)',
   }),
-  copy('delete-wins', {
+  versionVector('delete-wins', {
     killedBy: 'E5',
     bug: 'In a merge, a later tombstone wins over values that it has not seen.',
     find: '[...kept, ...added]',
@@ -895,7 +895,7 @@ export default defineMutants([
   store('removed-key-stays-in-tree', {
     killedBy: 'E9',
     bug: 'A row is removed, and its hash is not.',
-    find: '    this.#index(key, undefined);\n',
+    find: '    this.#updateMerkleTrees(key, undefined);\n',
     replace: '',
   }),
   replica('one-call-at-a-time', {
@@ -948,9 +948,9 @@ export default defineMutants([
       },
       {
         file: 'local-store.ts',
-        find: 'seen: VersionVector): Promise<void> {',
+        find: 'context: VersionVector): Promise<void> {',
         replace:
-          'seen: VersionVector, isSloppy): Promise<void> {\nif (isSloppy) this.#writers.delete(key);',
+          'context: VersionVector, isSloppy): Promise<void> {\nif (isSloppy) this.#writers.delete(key);',
       },
     ],
   },
@@ -965,7 +965,7 @@ export default defineMutants([
     bug: 'Hints are named by key and timestamp, so two puts of one millisecond overwrite each other.',
     killedBy: 'C2',
     edit: [
-      ...SELECT_INDEPENDENT,
+      ...USE_INDEPENDENT_SOLUTION,
       {
         file: 'alternatives/independent/replica.ts',
         find: 'this.#outbox.set(JSON.stringify(row), row)',
@@ -978,7 +978,7 @@ export default defineMutants([
     bug: 'A sweep awaits each removal of a tombstone, and removes a key that was put again meanwhile.',
     killedBy: 'E8',
     edit: [
-      ...SELECT_INDEPENDENT,
+      ...USE_INDEPENDENT_SOLUTION,
       {
         file: 'alternatives/independent/replica.ts',
         find: '#sweep(): void',
@@ -996,7 +996,7 @@ export default defineMutants([
     bug: 'A stand-in answers a get from its latest hint for the key alone.',
     killedBy: 'C7',
     edit: [
-      ...SELECT_INDEPENDENT,
+      ...USE_INDEPENDENT_SOLUTION,
       {
         file: 'alternatives/independent/replica.ts',
         find: '[row[1]] : [])))',

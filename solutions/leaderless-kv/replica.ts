@@ -14,7 +14,7 @@ import {
   type RingLike,
   type Storage,
 } from './contract.ts';
-import { EMPTY, type KeyState, merge, versionOf } from './copy.ts';
+import { EMPTY, fingerprintOf, type KeyState, merge } from './dotted-version-vector.ts';
 import { LocalStore } from './local-store.ts';
 import { childrenOf, isLeaf, ROOT } from './merkle-tree.ts';
 
@@ -61,7 +61,7 @@ export default class Replica implements ReplicaLike {
     if (answers === undefined) return { ok: false, error: 'unavailable' };
     const merged = [...answers.values()].reduce(merge, EMPTY);
     for (const [node, copy] of answers)
-      if (versionOf(copy) !== versionOf(merged)) this.#repair(node, key, merged);
+      if (fingerprintOf(copy) !== fingerprintOf(merged)) this.#repair(node, key, merged);
     const values = merged.siblings.map(({ value }) => value);
     return { ok: true, values, context: JSON.stringify(merged.clock) };
   }

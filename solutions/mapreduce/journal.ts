@@ -4,15 +4,15 @@
  */
 import type { Disk } from 'faultlab/node';
 import type { Job } from './contract.ts';
-import type { Source } from './messages.ts';
+import type { OutputLocation } from './messages.ts';
 
 export type Entry =
   /** The incarnation number: how often the coordinator has booted. */
-  | { readonly life: number }
+  | { readonly incarnation: number }
   | { readonly job: Job }
-  | { readonly mapped: Source }
+  | { readonly mapOutput: OutputLocation }
   /** This attempt becomes the output of the reduce task, and no other ever will. */
-  | { readonly chosen: Source };
+  | { readonly commitDecision: OutputLocation };
 
 const FILE = 'journal';
 const TEMP_FILE = 'journal.next';

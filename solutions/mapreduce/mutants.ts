@@ -45,9 +45,9 @@ export default defineMutants([
   worker('map-output-on-the-file-service', {
     bug: 'Workers keep what maps have made on the file service, where it cannot be lost.',
     killedBy: 'A1',
-    find: '      await disk.write(attempt, JSON.stringify(parts));\n',
+    find: '      await disk.write(attempt, JSON.stringify(partitions));\n',
     replace:
-      "      await disk.write(attempt, JSON.stringify(parts));\n      const copy = { name: attempt, at: 0, text: JSON.stringify(parts).slice(0, 200) };\n      await this.#node.call(FILES, 'write', copy);\n",
+      "      await disk.write(attempt, JSON.stringify(partitions));\n      const copy = { name: attempt, at: 0, text: JSON.stringify(partitions).slice(0, 200) };\n      await this.#node.call(FILES, 'write', copy);\n",
   }),
   {
     name: 'leaves-when-there-is-nothing-to-do',
@@ -92,7 +92,7 @@ export default defineMutants([
     killedBy: 'A1',
     find: '      await disk.fsync(attempt);\n',
     replace:
-      "      await disk.fsync(attempt);\n      await this.#node.call(COORDINATOR, 'beat', { attempt, parts });\n",
+      "      await disk.fsync(attempt);\n      await this.#node.call(COORDINATOR, 'beat', { attempt, partitions });\n",
   }),
   {
     name: 'encoded-pairs-through-the-coordinator',
@@ -101,7 +101,7 @@ export default defineMutants([
     edit: [
       inWorker(
         '      await disk.fsync(attempt);\n',
-        "      const codes = [...JSON.stringify(parts)].map((letter) => letter.charCodeAt(0));\n      await this.#node.call(COORDINATOR, 'keep', { attempt, codes });\n",
+        "      const codes = [...JSON.stringify(partitions)].map((letter) => letter.charCodeAt(0));\n      await this.#node.call(COORDINATOR, 'keep', { attempt, codes });\n",
       ),
       inWorker(
         '    if (worker === this.#node.id) return this.#readMapOutput(attempt, reduce);',
@@ -184,7 +184,7 @@ export default defineMutants([
     bug: 'Who reduces asks a worker that is gone for its pairs, again and again, and tells nobody.',
     killedBy: 'B3',
     common: true,
-    find: 'return await retry(call, CALLS_MAX);',
+    find: 'return await retry(call, RPC_TRIES_MAX);',
     replace: 'return await retry(call);',
   }),
   // As in https://github.com/mesos/spark/pull/374
@@ -195,7 +195,7 @@ export default defineMutants([
     edit: [
       inCoordinator(
         '  #attempts = 0;\n',
-        '  #attempts = 0;\n  readonly #sources = new Map<string, Source[]>();\n',
+        '  #attempts = 0;\n  readonly #sources = new Map<string, OutputLocation[]>();\n',
       ),
       inCoordinator(
         "const sources = task.phase === 'map' ? [] : maps.flatMap(({ result }) => result ?? []);",
@@ -221,8 +221,8 @@ export default defineMutants([
         "async #map({ job, task }: Assignment): Promise<Report['result']> {\n    const attempt = `${job.id}.map-${task}`;\n    if ((await this.#node.disk.read(attempt)) !== undefined) return 'done';\n",
       ),
       inWorker(
-        'async #fetch({ worker, attempt }: Source, reduce: number): Promise<readonly Pair[] | null> {\n',
-        "async #fetch({ worker, task, attempt: by }: Source, reduce: number): Promise<readonly Pair[] | null> {\n    const attempt = `${by.split('.')[0]}.map-${task}`;\n",
+        'async #fetch(\n    { worker, attempt }: OutputLocation,\n    reduce: number,\n  ): Promise<readonly Pair[] | null> {\n',
+        "async #fetch({ worker, task, attempt: by }: OutputLocation, reduce: number): Promise<readonly Pair[] | null> {\n    const attempt = `${by.split('.')[0]}.map-${task}`;\n",
       ),
     ],
   },
@@ -284,8 +284,8 @@ export default defineMutants([
   worker('failed-write-is-skipped', {
     bug: 'A piece of the output that cannot be written is left out, and the task is reported as done.',
     killedBy: 'B9',
-    find: 'await retry(write, CALLS_MAX);',
-    replace: 'await retry(write, CALLS_MAX).catch(() => {});',
+    find: 'await retry(write, RPC_TRIES_MAX);',
+    replace: 'await retry(write, RPC_TRIES_MAX).catch(() => {});',
   }),
   {
     name: 'run-rejects-without-the-file-service',
@@ -314,7 +314,7 @@ export default defineMutants([
     edit: [
       inWorker(
         '      await disk.fsync(attempt);\n',
-        "      await disk.fsync(attempt);\n      const codes = [...JSON.stringify(parts)].map((letter) => letter.charCodeAt(0));\n      await this.#node.call(COORDINATOR, 'keep', { attempt, codes });\n",
+        "      await disk.fsync(attempt);\n      const codes = [...JSON.stringify(partitions)].map((letter) => letter.charCodeAt(0));\n      await this.#node.call(COORDINATOR, 'keep', { attempt, codes });\n",
       ),
       inWorker(
         '    return text === undefined ? null :',
@@ -365,9 +365,9 @@ export default defineMutants([
     bug: 'A worker that is done gives its output the final name itself, and asks nobody.',
     killedBy: 'C1',
     common: true,
-    find: "        await retry(write, CALLS_MAX);\n      }\n      return 'done';",
+    find: "        await retry(write, RPC_TRIES_MAX);\n      }\n      return 'done';",
     replace:
-      "        await retry(write, CALLS_MAX);\n      }\n      const args = { from: name, to: job.outputs[task] ?? '' };\n      await retry(() => this.#node.call(FILES, 'rename', args, { timeoutMs: TIMEOUT_MS }));\n      return 'done';",
+      "        await retry(write, RPC_TRIES_MAX);\n      }\n      const args = { from: name, to: job.outputs[task] ?? '' };\n      await retry(() => this.#node.call(FILES, 'rename', args, { timeoutMs: TIMEOUT_MS }));\n      return 'done';",
   }),
   // As in https://github.com/apache/spark/pull/16959
   coordinator('late-attempt-chosen-again', {
@@ -529,8 +529,8 @@ export default defineMutants([
   coordinator('maps-forgotten', {
     bug: 'After a restart all map tasks are run again: only the choice of outputs was written down.',
     killedBy: 'D1',
-    find: "await this.#journal.add(phase === 'map' ? { mapped: source } : { chosen: source });",
-    replace: "if (phase === 'reduce') await this.#journal.add({ chosen: source });",
+    find: "await this.#journal.add(phase === 'map' ? { mapOutput: source } : { commitDecision: source });",
+    replace: "if (phase === 'reduce') await this.#journal.add({ commitDecision: source });",
   }),
   // As in https://github.com/PowerJob/PowerJob/issues/12
   coordinator('attempts-numbered-anew', {
@@ -584,9 +584,9 @@ export default defineMutants([
   coordinator('choice-not-saved', {
     bug: 'The coordinator renames a draft first, and then writes down that it has chosen it.',
     killedBy: 'D5',
-    find: "    await this.#journal.add(phase === 'map' ? { mapped: source } : { chosen: source });\n    if (phase === 'reduce') void this.#commit(source);",
+    find: "    await this.#journal.add(phase === 'map' ? { mapOutput: source } : { commitDecision: source });\n    if (phase === 'reduce') void this.#commit(source);",
     replace:
-      "    if (phase === 'map') await this.#journal.add({ mapped: source });\n    else void this.#commit(source).then(() => this.#journal.add({ chosen: source }));",
+      "    if (phase === 'map') await this.#journal.add({ mapOutput: source });\n    else void this.#commit(source).then(() => this.#journal.add({ commitDecision: source }));",
   }),
   coordinator('report-before-recovery', {
     bug: 'A report that comes again before the journal is read is refused, so its worker removes the chosen draft.',
@@ -604,8 +604,8 @@ export default defineMutants([
   coordinator('incarnation-used-before-durable', {
     bug: 'Tasks are assigned before the new incarnation number is durable, so names of attempts recur.',
     killedBy: 'D9',
-    find: 'await this.#journal.add({ life: this.#incarnation });',
-    replace: 'void this.#journal.add({ life: this.#incarnation });',
+    find: 'await this.#journal.add({ incarnation: this.#incarnation });',
+    replace: 'void this.#journal.add({ incarnation: this.#incarnation });',
   }),
   coordinator('job-used-before-durable', {
     bug: 'Tasks of a new job are assigned before that job is durable.',
@@ -626,9 +626,9 @@ export default defineMutants([
     edit: [
       {
         file: 'coordinator.ts',
-        find: "await this.#journal.add(phase === 'map' ? { mapped: source } : { chosen: source });",
+        find: "await this.#journal.add(phase === 'map' ? { mapOutput: source } : { commitDecision: source });",
         replace:
-          "this.unwritten = [...(this.unwritten ?? []), phase === 'map' ? { mapped: source } : { chosen: source }];\nif (phase === 'map' && Date.now() - this.writtenAtMs < 100) return;\nthis.writtenAtMs = Date.now();\nawait Promise.all(this.unwritten.splice(0).map((entry) => this.#journal.add(entry)));",
+          "this.unwritten = [...(this.unwritten ?? []), phase === 'map' ? { mapOutput: source } : { commitDecision: source }];\nif (phase === 'map' && Date.now() - this.writtenAtMs < 100) return;\nthis.writtenAtMs = Date.now();\nawait Promise.all(this.unwritten.splice(0).map((entry) => this.#journal.add(entry)));",
       },
     ],
   },
@@ -665,8 +665,8 @@ export default defineMutants([
     edit: [
       {
         file: 'coordinator.ts',
-        find: '.result = entry.mapped;',
-        replace: '.result ??= entry.mapped;',
+        find: '.result = entry.mapOutput;',
+        replace: '.result ??= entry.mapOutput;',
       },
     ],
   },
@@ -676,7 +676,7 @@ export default defineMutants([
     killedBy: 'C7',
     edit: [
       ...SELECT_FACT_LOG,
-      inFactLog('name: ticket, at', "name: job.id + '@' + task, at"),
+      inFactLog('name: attemptId, at', "name: job.id + '@' + task, at"),
       inFactLog("'rename', { from, to }", "'rename', { from: job?.id + '@' + task, to }"),
     ],
   },

@@ -62,8 +62,8 @@ const variants: readonly Variant[] = [
     if (!reply.ok && reply.error === 'exists') throw new Error('an old output was not taken away');`,
       ),
       inWorker(
-        'const parts = await',
-        "if (!input.ok) throw new Error('the file service has lost an input');\n      const parts = await",
+        'const partitions = await',
+        "if (!input.ok) throw new Error('the file service has lost an input');\n      const partitions = await",
       ),
     ],
   },
@@ -122,11 +122,11 @@ const variants: readonly Variant[] = [
     edit: [
       inWorker(
         '  readonly #functions: Functions;\n',
-        '  readonly #functions: Functions;\n  readonly #made = new Map<Attempt, readonly (readonly Pair[])[]>();\n',
+        '  readonly #functions: Functions;\n  readonly #made = new Map<AttemptId, readonly (readonly Pair[])[]>();\n',
       ),
       inWorker(
         'await disk.fsync(attempt);',
-        'await disk.fsync(attempt);\n      this.#made.set(attempt, parts);',
+        'await disk.fsync(attempt);\n      this.#made.set(attempt, partitions);',
       ),
       inWorker(
         'const text = await this.#node.disk.read(attempt);',

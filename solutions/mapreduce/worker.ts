@@ -7,11 +7,11 @@ import { DiskError, RpcError, sleep } from 'faultlab/node';
 import { COORDINATOR, FILES, type Functions, type Pair, WRITE_CHARS_MAX } from './contract.ts';
 import {
   type Assignment,
-  type Attempt,
+  type AttemptId,
   type Context,
+  type OutputLocation,
   type Report,
   retry,
-  type Source,
   TIMEOUT_MS,
   tempPathOf,
 } from './messages.ts';
@@ -20,7 +20,7 @@ import {
 const IDLE_MS = 100;
 const HEARTBEAT_MS = 250;
 /** After this many calls without a reply, the worker abandons the attempt. */
-const CALLS_MAX = 5;
+const RPC_TRIES_MAX = 5;
 
 export default class Worker {
   readonly #node: Context;
@@ -74,9 +74,9 @@ export default class Worker {
         if (!file.startsWith(`${job.id}.`)) await disk.remove(file);
       const name = job.inputs[task] ?? '';
       const read = () => this.#node.call(FILES, 'read', { name }, { timeoutMs: TIMEOUT_MS });
-      const input = await retry(read, CALLS_MAX);
-      const parts = await this.#functions.map(job, task, input.ok ? input.text : '');
-      await disk.write(attempt, JSON.stringify(parts));
+      const input = await retry(read, RPC_TRIES_MAX);
+      const partitions = await this.#functions.map(job, task, input.ok ? input.text : '');
+      await disk.write(attempt, JSON.stringify(partitions));
       // After the report, other workers rely on this file.
       await disk.fsync(attempt);
       return 'done';
@@ -99,7 +99,7 @@ export default class Worker {
       for (let at = 0; at === 0 || at < text.length; at += WRITE_CHARS_MAX) {
         const piece = { name, at, text: text.slice(at, at + WRITE_CHARS_MAX) };
         const write = () => this.#node.call(FILES, 'write', piece, { timeoutMs: TIMEOUT_MS });
-        await retry(write, CALLS_MAX);
+        await retry(write, RPC_TRIES_MAX);
       }
       return 'done';
     } catch (error) {
@@ -115,19 +115,22 @@ export default class Worker {
   }
 
   /** Null when the worker does not have the pairs any more, or does not reply. */
-  async #fetch({ worker, attempt }: Source, reduce: number): Promise<readonly Pair[] | null> {
+  async #fetch(
+    { worker, attempt }: OutputLocation,
+    reduce: number,
+  ): Promise<readonly Pair[] | null> {
     if (worker === this.#node.id) return this.#readMapOutput(attempt, reduce);
     const args = { attempt, reduce };
     try {
       const call = () => this.#node.call(worker, 'fetch', args, { timeoutMs: TIMEOUT_MS });
-      return await retry(call, CALLS_MAX);
+      return await retry(call, RPC_TRIES_MAX);
     } catch {
       return null;
     }
   }
 
   /** The pairs that a map task has produced on this worker for a reduce task. */
-  async #readMapOutput(attempt: Attempt, reduce: number): Promise<readonly Pair[] | null> {
+  async #readMapOutput(attempt: AttemptId, reduce: number): Promise<readonly Pair[] | null> {
     const text = await this.#node.disk.read(attempt);
     return text === undefined ? null : ((JSON.parse(text) as Pair[][])[reduce] ?? null);
   }

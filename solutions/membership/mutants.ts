@@ -509,7 +509,7 @@ export default defineMutants([
   mutateMember('random-targets', {
     bug: 'Whom to ping is drawn anew in each period, so a member is sometimes not pinged before a deadline.',
     killedBy: 'C9',
-    find: 'return this.#round.pop();',
+    find: 'return this.#probeQueue.pop();',
     replace: 'return shuffled(live)[0];',
   }),
   mutateMember('pings-a-share', {

@@ -491,12 +491,12 @@ export default defineMutants([
     edit: [
       {
         file: 'replica.ts',
-        find: '(promised) => this.#follow(promised)',
-        replace: "(promised) => this.#role === 'leader' || this.#follow(promised)",
+        find: '(promised) =>\n      this.#becomeFollower(promised)',
+        replace: "(promised) => this.#role === 'leader' || this.#becomeFollower(promised)",
       },
       {
         file: 'replica.ts',
-        find: '(isConfirmed ? probe() : this.#follow(NO_BALLOT))',
+        find: '(isConfirmed ? probe() : this.#becomeFollower(NO_BALLOT))',
         replace: 'probe()',
       },
     ],
@@ -549,14 +549,14 @@ export default defineMutants([
     killedBy: 'C10',
     bug: 'A leader without commands never turns to the acceptors.',
     common: true,
-    find: '(isConfirmed ? probe() : this.#follow(NO_BALLOT))',
+    find: '(isConfirmed ? probe() : this.#becomeFollower(NO_BALLOT))',
     replace: 'isConfirmed',
   }),
   replica('leader-ignores-silence', {
     killedBy: 'C11',
     bug: 'A leader steps down when it is refused, but not when no acceptor answers.',
     common: true,
-    find: '(isConfirmed ? probe() : this.#follow(NO_BALLOT))',
+    find: '(isConfirmed ? probe() : this.#becomeFollower(NO_BALLOT))',
     replace: 'isConfirmed && probe()',
   }),
   attempt('half-is-enough-for-a-log', {
@@ -657,8 +657,8 @@ export default defineMutants([
   replica('candidate-ignores-refusals', {
     killedBy: 'C18',
     bug: 'A candidate that is refused waits for the heartbeat of the winner.',
-    find: '(promised) => this.#follow(promised)',
-    replace: "(promised) => this.#role === 'candidate' || this.#follow(promised)",
+    find: '(promised) =>\n      this.#becomeFollower(promised)',
+    replace: "(promised) => this.#role === 'candidate' || this.#becomeFollower(promised)",
   }),
   acceptor('forgets-one-more', {
     killedBy: 'D1',
@@ -956,11 +956,11 @@ export default defineMutants([
       },
       {
         file: 'replica.ts',
-        find: '    return setInterval(() => (isConfirmed ? probe() : this.#follow(NO_BALLOT)), PROBE_MS);',
+        find: '    return setInterval(() => (isConfirmed ? probe() : this.#becomeFollower(NO_BALLOT)), PROBE_MS);',
         replace: `    return setInterval(() => {
       if (performance.now() - this.#proposedAtMs < PROBE_MS) return;
       if (isConfirmed) void probe();
-      else this.#follow(NO_BALLOT);
+      else this.#becomeFollower(NO_BALLOT);
     }, PROBE_MS);`,
       },
     ],
@@ -973,12 +973,12 @@ export default defineMutants([
       {
         file: 'replica.ts',
         find: `    void probe();
-    return setInterval(() => (isConfirmed ? probe() : this.#follow(NO_BALLOT)), PROBE_MS);`,
+    return setInterval(() => (isConfirmed ? probe() : this.#becomeFollower(NO_BALLOT)), PROBE_MS);`,
         replace: `    let isOpened = false;
     void probe().then(() => {
       isOpened = true;
     });
-    return setInterval(() => isOpened && (isConfirmed ? probe() : this.#follow(NO_BALLOT)), PROBE_MS);`,
+    return setInterval(() => isOpened && (isConfirmed ? probe() : this.#becomeFollower(NO_BALLOT)), PROBE_MS);`,
       },
     ],
   },

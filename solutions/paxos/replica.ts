@@ -71,7 +71,7 @@ export default class Replica implements ReplicaLike {
     this.#peerLengths = new Map(replicasIn(node.peers).map((other) => [other, 0]));
     this.#learn(0, storage.found?.log ?? []);
     node.serve('heartbeat', (args) => this.#onHeartbeat(args));
-    this.#follow(NO_BALLOT);
+    this.#becomeFollower(NO_BALLOT);
   }
 
   inspect() {
@@ -100,7 +100,7 @@ export default class Replica implements ReplicaLike {
     return new Promise((answer) => this.#reads.push({ slots, answer }));
   }
 
-  #follow({ round }: Ballot): void {
+  #becomeFollower({ round }: Ballot): void {
     this.#round = Math.max(this.#round, round);
     this.#role = 'follower';
     if (this.#attempt) this.#attempt.isOver = true;
@@ -110,7 +110,9 @@ export default class Replica implements ReplicaLike {
   }
 
   async #campaign(): Promise<void> {
-    const attempt = new Attempt(this.#node, ++this.#round, (promised) => this.#follow(promised));
+    const attempt = new Attempt(this.#node, ++this.#round, (promised) =>
+      this.#becomeFollower(promised),
+    );
     this.#attempt = attempt;
     this.#role = 'candidate';
     await this.#save();
@@ -140,7 +142,7 @@ export default class Replica implements ReplicaLike {
       isConfirmed = await this.#choose(slot, null);
     };
     void probe();
-    return setInterval(() => (isConfirmed ? probe() : this.#follow(NO_BALLOT)), PROBE_MS);
+    return setInterval(() => (isConfirmed ? probe() : this.#becomeFollower(NO_BALLOT)), PROBE_MS);
   }
 
   async #choose(slot: Slot, value: Value): Promise<boolean> {
@@ -159,7 +161,7 @@ export default class Replica implements ReplicaLike {
 
   #onHeartbeat({ ballot, from, values }: Heartbeat): number {
     const ownBallot = this.#role === 'follower' ? undefined : this.#attempt?.ballot;
-    if (ownBallot === undefined || isBelow(ownBallot, ballot)) this.#follow(ballot);
+    if (ownBallot === undefined || isBelow(ownBallot, ballot)) this.#becomeFollower(ballot);
     this.#learn(from, values);
     return this.#durableLength;
   }

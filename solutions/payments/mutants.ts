@@ -1,9 +1,9 @@
 /** Planted bugs. The first three are where a student stands after steps 1, 2 and 3. */
 import { defineMutants, mutantsIn } from 'faultlab';
-import { entryFromIndependent } from '../edits.ts';
+import { useIndependentSolution } from '../edits.ts';
 import variants from './variants.ts';
 
-const SELECT_INDEPENDENT = variants.find(({ name }) => name === 'independent')?.edit ?? [];
+const USE_INDEPENDENT_SOLUTION = variants.find(({ name }) => name === 'independent')?.edit ?? [];
 
 const mutant = mutantsIn('payments.ts');
 
@@ -101,7 +101,7 @@ export default defineMutants([
     bug: 'Each reply to a copy frees the slot of its payment, even if another payment has it by then.',
     killedBy: 'A3',
     edit: [
-      ...entryFromIndependent('payments.ts'),
+      ...useIndependentSolution('payments.ts'),
       {
         file: 'alternatives/independent/payments.ts',
         find: "shop.call(BANK, 'charge', request)",
@@ -114,7 +114,7 @@ export default defineMutants([
     bug: 'The bank searches only the last 100 entries for a copy.',
     killedBy: 'A3',
     edit: [
-      ...SELECT_INDEPENDENT,
+      ...USE_INDEPENDENT_SOLUTION,
       {
         file: 'alternatives/independent/payments.ts',
         find: 'entries.findLast',
@@ -127,7 +127,7 @@ export default defineMutants([
     bug: 'The sequence number is limited to two digits.',
     killedBy: 'A3',
     edit: [
-      ...SELECT_INDEPENDENT,
+      ...USE_INDEPENDENT_SOLUTION,
       {
         file: 'alternatives/independent/payments.ts',
         find: '${++slot.seq}',
@@ -140,12 +140,12 @@ export default defineMutants([
     bug: 'The slot table is limited to 64, and when it is full a payment shares a busy slot rather than waiting.',
     killedBy: 'A3',
     edit: [
-      ...SELECT_INDEPENDENT,
+      ...USE_INDEPENDENT_SOLUTION,
       {
         file: 'alternatives/independent/payments.ts',
-        find: 'const FIRST_PAUSE_MS',
+        find: 'const INITIAL_BACKOFF_MS',
         replace: `const SLOTS_MAX = 64;
-const FIRST_PAUSE_MS`,
+const INITIAL_BACKOFF_MS`,
       },
       {
         file: 'alternatives/independent/payments.ts',

@@ -1,6 +1,6 @@
 /** Other correct solutions. */
 import type { Variant } from 'faultlab';
-import { entryFromIndependent } from '../edits.ts';
+import { useIndependentSolution } from '../edits.ts';
 
 const edit = (find: string, replace: string) => ({ file: 'payments.ts', find, replace });
 
@@ -8,7 +8,7 @@ const variants: readonly Variant[] = [
   {
     name: 'independent',
     what: 'Written from the handout alone: numbered slots in place of random keys, and hedged requests.',
-    edit: entryFromIndependent('payments.ts'),
+    edit: useIndependentSolution('payments.ts'),
   },
   {
     name: 'backoff',

@@ -1,7 +1,7 @@
 import { defineMutants, mutantsIn } from 'faultlab';
-import { entryFromIndependent } from '../edits.ts';
+import { useIndependentSolution } from '../edits.ts';
 
-const SELECT_INDEPENDENT = entryFromIndependent('runbook.ts');
+const USE_INDEPENDENT_SOLUTION = useIndependentSolution('runbook.ts');
 
 const runbook = mutantsIn('runbook.ts');
 
@@ -209,7 +209,7 @@ export default defineMutants([
     bug: 'The slot limit is taken as a hard cap: 54 MB, with checkpoints up to 33 MB apart.',
     killedBy: 'B1',
     edit: [
-      ...SELECT_INDEPENDENT,
+      ...USE_INDEPENDENT_SOLUTION,
       {
         file: 'alternatives/independent/runbook.ts',
         find: "max_slot_wal_keep_size: '14MB'",
@@ -227,7 +227,7 @@ export default defineMutants([
     bug: 'A holder is blamed from a quarter of the volume on, not from what is missing.',
     killedBy: 'B2',
     edit: [
-      ...SELECT_INDEPENDENT,
+      ...USE_INDEPENDENT_SOLUTION,
       {
         file: 'alternatives/independent/runbook.ts',
         find: '[missingBytes]',
@@ -240,7 +240,7 @@ export default defineMutants([
     bug: 'NOTES is split at any whitespace, so a file with a space in its name is never deleted.',
     killedBy: 'A1',
     edit: [
-      ...SELECT_INDEPENDENT,
+      ...USE_INDEPENDENT_SOLUTION,
       {
         file: 'alternatives/independent/runbook.ts',
         find: 'const [kind, name, remark] = line.trim().split(/ {2,}/);',
@@ -254,7 +254,7 @@ export default defineMutants([
     bug: 'repair overlooks logical slots.',
     killedBy: 'A1',
     edit: [
-      ...SELECT_INDEPENDENT,
+      ...USE_INDEPENDENT_SOLUTION,
       {
         file: 'alternatives/independent/runbook.ts',
         find: 'slot_name <> ALL ($1)',
@@ -267,7 +267,7 @@ export default defineMutants([
     bug: 'Slots are matched against NOTES by prefix.',
     killedBy: 'A1',
     edit: [
-      ...SELECT_INDEPENDENT,
+      ...USE_INDEPENDENT_SOLUTION,
       {
         file: 'alternatives/independent/runbook.ts',
         find: 'slot_name <> ALL ($1)',
@@ -280,7 +280,7 @@ export default defineMutants([
     bug: 'The threshold is tested against the sum over all holders, though they keep the same files.',
     killedBy: 'B2',
     edit: [
-      ...SELECT_INDEPENDENT,
+      ...USE_INDEPENDENT_SOLUTION,
       {
         file: 'alternatives/independent/runbook.ts',
         find: 'HAVING sum(size) > $1',
@@ -293,7 +293,7 @@ export default defineMutants([
     bug: 'Slots with wal_status reserved or unreserved are considered harmless.',
     killedBy: 'B2',
     edit: [
-      ...SELECT_INDEPENDENT,
+      ...USE_INDEPENDENT_SOLUTION,
       {
         file: 'alternatives/independent/runbook.ts',
         find: 'pg_walfile_name(restart_lsn + 1)',
@@ -306,7 +306,7 @@ export default defineMutants([
     bug: 'protect returns early when any slot cap is already set.',
     killedBy: 'B1',
     edit: [
-      ...SELECT_INDEPENDENT,
+      ...USE_INDEPENDENT_SOLUTION,
       {
         file: 'alternatives/independent/runbook.ts',
         find: "  await cluster.node('n1').configure({",
@@ -320,7 +320,7 @@ export default defineMutants([
     bug: 'NOTES is assumed to list one slot, so each slot line replaces the one before.',
     killedBy: 'A1',
     edit: [
-      ...SELECT_INDEPENDENT,
+      ...USE_INDEPENDENT_SOLUTION,
       {
         file: 'alternatives/independent/runbook.ts',
         find: 'slotsInUse.push(name)',
@@ -333,7 +333,7 @@ export default defineMutants([
     bug: 'A file that may go is deleted together with all whose names begin with its name, to catch rotated copies.',
     killedBy: 'A1',
     edit: [
-      ...SELECT_INDEPENDENT,
+      ...USE_INDEPENDENT_SOLUTION,
       {
         file: 'alternatives/independent/runbook.ts',
         find: `await run(primary, 'rm', '-f', \`./\${name}\`);`,
@@ -350,7 +350,7 @@ export default defineMutants([
     bug: 'For logical slots, retention is measured from confirmed_flush_lsn instead of restart_lsn.',
     killedBy: 'B2',
     edit: [
-      ...SELECT_INDEPENDENT,
+      ...USE_INDEPENDENT_SOLUTION,
       {
         file: 'alternatives/independent/runbook.ts',
         find: '(restart_lsn + 1)',
@@ -363,7 +363,7 @@ export default defineMutants([
     bug: 'Free space is the volume less the size of the data directory, which overlooks other files on the disk.',
     killedBy: 'B2',
     edit: [
-      ...SELECT_INDEPENDENT,
+      ...USE_INDEPENDENT_SOLUTION,
       {
         file: 'alternatives/independent/runbook.ts',
         find: '  const missingBytes = (FREE_SHARE_MIN * Number(totalKb) - Number(freeKb)) * 1024;',

@@ -1,6 +1,6 @@
 /** Other correct solutions. */
 import type { Variant } from 'faultlab';
-import { entryFromIndependent, replaceFunction } from '../edits.ts';
+import { replaceFunction, useIndependentSolution } from '../edits.ts';
 
 const variants: readonly Variant[] = [
   {
@@ -79,7 +79,7 @@ const variants: readonly Variant[] = [
   {
     name: 'independent',
     what: 'Written from the handout alone. The alarm charges each file in pg_wal to the slot or archiver that keeps it, instead of subtracting LSNs; protect uses 14 MB as both floor and limit.',
-    edit: entryFromIndependent('runbook.ts'),
+    edit: useIndependentSolution('runbook.ts'),
   },
 ];
 

@@ -81,7 +81,7 @@ class Controller {
   /** The end of this server's log when it made that promise. */
   #promisedLsn = '0/0';
   /** The epoch for which this primary was, or is being, opened for clients. */
-  #openEpoch = 0;
+  #writableEpoch = 0;
   /** Since when this server has received nothing from the primary that it follows. */
   #silentSinceMs: number | undefined;
 
@@ -201,12 +201,12 @@ class Controller {
   async #lead(lease: Lease): Promise<void> {
     const { epoch } = lease;
     await this.#renew(lease);
-    if (this.#openEpoch === epoch) return;
-    this.#openEpoch = epoch;
+    if (this.#writableEpoch === epoch) return;
+    this.#writableEpoch = epoch;
     // Not awaited: it waits for a standby, and meanwhile the lease has to be renewed.
     this.#openForWrites(epoch).catch((error: Error) => {
       this.#machine.log(`not open: ${error.message}`);
-      this.#openEpoch = 0;
+      this.#writableEpoch = 0;
     });
   }
 
@@ -227,7 +227,8 @@ class Controller {
     } finally {
       await session.close();
     }
-    if (this.#openEpoch === epoch) await node.configure({ default_transaction_read_only: null });
+    if (this.#writableEpoch === epoch)
+      await node.configure({ default_transaction_read_only: null });
   }
 
   async #renew(lease: Lease): Promise<boolean> {

@@ -1,7 +1,7 @@
 import { defineMutants, mutantsIn } from 'faultlab';
-import { entryFromIndependent } from '../edits.ts';
+import { useIndependentSolution } from '../edits.ts';
 
-const SELECT_INDEPENDENT = entryFromIndependent('controller.ts');
+const USE_INDEPENDENT_SOLUTION = useIndependentSolution('controller.ts');
 
 const controller = mutantsIn('controller.ts');
 
@@ -138,12 +138,12 @@ export default defineMutants([
   controller('alone-is-asynchronous', {
     bug: 'A primary that has no standby stops waiting for one, to stay available.',
     killedBy: 'B3',
-    find: '    if (this.#openEpoch === epoch) return;',
+    find: '    if (this.#writableEpoch === epoch) return;',
     replace: `    const { node, peers } = this.#machine;
     const standbys = await node.sql('SELECT FROM pg_stat_replication');
     const names = standbys.length > 0 ? \`ANY 1 (\${peers.join(', ')})\` : '';
     await node.configure({ synchronous_standby_names: names });
-    if (this.#openEpoch === epoch) return;`,
+    if (this.#writableEpoch === epoch) return;`,
   }),
   controller('standby-keeps-the-lease', {
     bug: 'After a quick reboot the holder renews its lease, though its server is a standby.',
@@ -273,12 +273,12 @@ export default defineMutants([
     bug: 'A server boots in its old role before the store has answered.',
     killedBy: 'B3',
     edit: [
-      ...SELECT_INDEPENDENT,
+      ...USE_INDEPENDENT_SOLUTION,
       {
         file: 'alternatives/independent/controller.ts',
-        find: 'await this.#fence();\n    else if (!this.#election.hasContact) await allowCommits(this.#machine, false);',
+        find: 'await this.#fence();\n    else if (!this.#election.hasStoreContact) await allowCommits(this.#machine, false);',
         replace: `{
-      await installCopy(this.#machine.node);
+      await installBaseBackup(this.#machine.node);
       await this.#machine.node.start();
     }`,
       },
@@ -289,9 +289,9 @@ export default defineMutants([
     bug: 'The copy goes to a fixed directory that is not emptied first.',
     killedBy: 'C1',
     edit: [
-      ...SELECT_INDEPENDENT,
+      ...USE_INDEPENDENT_SOLUTION,
       {
-        file: 'alternatives/independent/copy.ts',
+        file: 'alternatives/independent/base-backup.ts',
         find: `  await node.remove(stagingDir);
   // An abandoned pg_basebackup cannot be cancelled, so each has a directory of its own.
   const copyDir = \`\${stagingDir}/\${crypto.randomUUID()}\`;
@@ -319,7 +319,7 @@ export default defineMutants([
     bug: 'Having voted is remembered only in memory, so a restarted first voter also casts the second vote.',
     killedBy: 'A2',
     edit: [
-      ...SELECT_INDEPENDENT,
+      ...USE_INDEPENDENT_SOLUTION,
       {
         file: 'alternatives/independent/election.ts',
         find: '  #silenceMs = 0;',
@@ -338,12 +338,12 @@ export default defineMutants([
     bug: 'Before the store has answered, a stopped server is started in its old role instead of fenced.',
     killedBy: 'B3',
     edit: [
-      ...SELECT_INDEPENDENT,
+      ...USE_INDEPENDENT_SOLUTION,
       {
         file: 'alternatives/independent/controller.ts',
         find: 'if (!(await this.#machine.node.isRunning())) await this.#fence();\n    else if',
         replace:
-          'if (!(await this.#machine.node.isRunning())) {\n      await installCopy(this.#machine.node);\n      await this.#machine.node.start();\n    } else if',
+          'if (!(await this.#machine.node.isRunning())) {\n      await installBaseBackup(this.#machine.node);\n      await this.#machine.node.start();\n    } else if',
       },
     ],
   },
@@ -352,7 +352,7 @@ export default defineMutants([
     bug: 'Any log that is not ahead of the election base is taken for a prefix, even one of an older term.',
     killedBy: 'C1',
     edit: [
-      ...SELECT_INDEPENDENT,
+      ...USE_INDEPENDENT_SOLUTION,
       {
         file: 'alternatives/independent/controller.ts',
         find: 'own.term === base?.term && !base.isForked',

@@ -1,6 +1,6 @@
 /** Other correct solutions. */
 import type { Variant } from 'faultlab';
-import { entryFromIndependent, replaceFunction } from '../edits.ts';
+import { replaceFunction, useIndependentSolution } from '../edits.ts';
 
 const variants: readonly Variant[] = [
   {
@@ -11,14 +11,14 @@ const variants: readonly Variant[] = [
         file: 'controller.ts',
         find: `      log('steps down');
       await node.stop('immediate');`,
-        replace: `      this.#openEpoch = 0;
+        replace: `      this.#writableEpoch = 0;
       await node.configure({ synchronous_standby_names: 'nobody' });`,
       },
       {
         file: 'controller.ts',
-        find: '    this.#openEpoch = epoch;',
+        find: '    this.#writableEpoch = epoch;',
         replace: `    await this.#machine.node.configure({ synchronous_standby_names: 'ANY 1 (*)' });
-    this.#openEpoch = epoch;`,
+    this.#writableEpoch = epoch;`,
       },
     ],
   },
@@ -66,7 +66,7 @@ const variants: readonly Variant[] = [
   {
     name: 'independent',
     what: "Written from the handout alone. Keeps lease and votes in one compare-and-swap record, holds a primary's commits by naming a standby that does not exist, and stages pg_basebackup beside the data, so a copying node can still vote.",
-    edit: entryFromIndependent('controller.ts'),
+    edit: useIndependentSolution('controller.ts'),
   },
 ];
 

@@ -1,7 +1,7 @@
 import { defineMutants, mutantsIn } from 'faultlab';
 import variants from './variants.ts';
 
-const SELECT_INDEPENDENT = variants.find(({ name }) => name === 'independent')?.edit ?? [];
+const USE_INDEPENDENT_SOLUTION = variants.find(({ name }) => name === 'independent')?.edit ?? [];
 
 const runbook = mutantsIn('runbook.ts');
 const client = mutantsIn('client.ts');
@@ -178,7 +178,7 @@ export default defineMutants([
     bug: 'writeSkew assumes exactly two doctors.',
     killedBy: 'A2',
     edit: [
-      ...SELECT_INDEPENDENT,
+      ...USE_INDEPENDENT_SOLUTION,
       {
         file: 'alternatives/independent/runbook.ts',
         find: 'index + 1 < rows.length',
@@ -191,7 +191,7 @@ export default defineMutants([
     bug: 'Any status but committed is taken as aborted.',
     killedBy: 'B2',
     edit: [
-      ...SELECT_INDEPENDENT,
+      ...USE_INDEPENDENT_SOLUTION,
       {
         file: 'alternatives/independent/client.ts',
         find: "if (status === 'committed' || status === 'aborted') return status;",
@@ -216,7 +216,7 @@ export default defineMutants([
     bug: 'A commit whose status cannot be looked up is taken as aborted.',
     killedBy: 'B2',
     edit: [
-      ...SELECT_INDEPENDENT,
+      ...USE_INDEPENDENT_SOLUTION,
       {
         file: 'alternatives/independent/client.ts',
         find: 'rows?.[0]?.status;',
@@ -229,7 +229,7 @@ export default defineMutants([
     bug: 'Any status but aborted is taken as committed.',
     killedBy: 'B2',
     edit: [
-      ...SELECT_INDEPENDENT,
+      ...USE_INDEPENDENT_SOLUTION,
       {
         file: 'alternatives/independent/client.ts',
         find: "if (status === 'committed' || status === 'aborted') return status;",
@@ -242,7 +242,7 @@ export default defineMutants([
     bug: 'The result list is made outside the retry loop.',
     killedBy: 'B2',
     edit: [
-      ...SELECT_INDEPENDENT,
+      ...USE_INDEPENDENT_SOLUTION,
       {
         file: 'alternatives/independent/client.ts',
         find: '): Promise<TransactionEnd> {\n  const results: ListOperation[] = [];',
@@ -265,7 +265,7 @@ export default defineMutants([
     bug: 'A commit still in progress after three seconds is taken as aborted.',
     killedBy: 'B2',
     edit: [
-      ...SELECT_INDEPENDENT,
+      ...USE_INDEPENDENT_SOLUTION,
       { file: 'alternatives/independent/client.ts', find: '10_000', replace: '3_000' },
       {
         file: 'alternatives/independent/client.ts',
@@ -279,7 +279,7 @@ export default defineMutants([
     bug: 'A second after a lost connection, any status but aborted is taken as committed.',
     killedBy: 'B2',
     edit: [
-      ...SELECT_INDEPENDENT,
+      ...USE_INDEPENDENT_SOLUTION,
       {
         file: 'alternatives/independent/client.ts',
         find: '    ignoreTransient(error);',
@@ -298,7 +298,7 @@ export default defineMutants([
     bug: '57P01 is taken as proof of a rollback, even at COMMIT.',
     killedBy: 'B2',
     edit: [
-      ...SELECT_INDEPENDENT,
+      ...USE_INDEPENDENT_SOLUTION,
       {
         file: 'alternatives/independent/client.ts',
         find: '    ignoreTransient(error);',
@@ -312,7 +312,7 @@ export default defineMutants([
     bug: "The doctor's name is pasted into the UPDATE without escaping.",
     killedBy: 'A2',
     edit: [
-      ...SELECT_INDEPENDENT,
+      ...USE_INDEPENDENT_SOLUTION,
       {
         file: 'alternatives/independent/runbook.ts',
         find: "'UPDATE doctors SET on_call = false WHERE name = $1', [name]",

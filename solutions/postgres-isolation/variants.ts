@@ -1,6 +1,6 @@
 /** Other correct solutions. */
 import type { Variant } from 'faultlab';
-import { entryFromIndependent, replaceFunction } from '../edits.ts';
+import { replaceFunction, useIndependentSolution } from '../edits.ts';
 
 const variants: readonly Variant[] = [
   {
@@ -103,7 +103,7 @@ let kept;`,
   {
     name: 'independent',
     what: 'Written from the handout alone. No SERIALIZABLE: shared and exclusive advisory locks in key order at READ COMMITTED, and an interrupted commit is resolved by pg_xact_status.',
-    edit: entryFromIndependent('runbook.ts'),
+    edit: useIndependentSolution('runbook.ts'),
   },
 ];
 

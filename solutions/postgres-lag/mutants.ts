@@ -1,7 +1,7 @@
 import { defineMutants, mutantsIn } from 'faultlab';
-import { entryFromIndependent } from '../edits.ts';
+import { useIndependentSolution } from '../edits.ts';
 
-const SELECT_INDEPENDENT = entryFromIndependent('runbook.ts');
+const USE_INDEPENDENT_SOLUTION = useIndependentSolution('runbook.ts');
 
 const runbook = mutantsIn('runbook.ts');
 const router = mutantsIn('router.ts');
@@ -13,20 +13,21 @@ export default defineMutants([
     bug: 'Lag is counted from what the standby has received: a slow link hides all of it.',
     killedBy: 'A1',
     common: true,
-    find: 'pg_wal_lsn_diff($1::pg_lsn, pg_last_wal_replay_lsn()) AS behind',
-    replace: 'pg_wal_lsn_diff(pg_last_wal_receive_lsn(), pg_last_wal_replay_lsn()) AS behind',
+    find: 'pg_wal_lsn_diff($1::pg_lsn, pg_last_wal_replay_lsn()) AS "replayLagBytes"',
+    replace:
+      'pg_wal_lsn_diff(pg_last_wal_receive_lsn(), pg_last_wal_replay_lsn()) AS "replayLagBytes"',
   }),
   runbook('counts-kilobytes', {
     bug: 'The lag is given in kilobytes.',
     killedBy: 'A1',
-    find: 'bytesBehind: progress.behind',
-    replace: 'bytesBehind: progress.behind / 1024',
+    find: 'bytesBehind: progress.replayLagBytes',
+    replace: 'bytesBehind: progress.replayLagBytes / 1024',
   }),
   runbook('null-for-no-lag', {
     bug: 'A standby that is not behind gets null in place of a number.',
     killedBy: 'A2',
-    find: 'bytesBehind: progress.behind',
-    replace: "bytesBehind: cause === 'none' ? null : progress.behind",
+    find: 'bytesBehind: progress.replayLagBytes',
+    replace: "bytesBehind: cause === 'none' ? null : progress.replayLagBytes",
   }),
   runbook('asks-no-startup-process', {
     bug: 'Nobody asks what replay waits for: a query conflict is not recognised.',
@@ -37,7 +38,7 @@ export default defineMutants([
   runbook('all-is-well', {
     bug: 'Nobody is ever behind.',
     killedBy: 'A2',
-    find: '      return { standby: standby.name, bytesBehind: progress.behind, cause };',
+    find: '      return { standby: standby.name, bytesBehind: progress.replayLagBytes, cause };',
     replace:
       "      void [progress, cause];\n      return { standby: standby.name, bytesBehind: 0, cause: 'none' };",
   }),
@@ -45,12 +46,12 @@ export default defineMutants([
     bug: 'Lag is the age of the last replayed transaction: when nothing is written, it grows.',
     killedBy: 'A2',
     common: true,
-    find: "  if (behind < LAG_TOLERANCE_BYTES) return 'none';\n",
+    find: "  if (replayLagBytes < LAG_TOLERANCE_BYTES) return 'none';\n",
     replace: `  const [clock] = await standby.sql(
     'SELECT extract(epoch FROM now() - pg_last_xact_replay_timestamp()) AS age',
   );
-  if (clock?.age < 1 && behind < LAG_TOLERANCE_BYTES) return 'none';
-  if (behind < LAG_TOLERANCE_BYTES) return 'apply delay';
+  if (clock?.age < 1 && replayLagBytes < LAG_TOLERANCE_BYTES) return 'none';
+  if (replayLagBytes < LAG_TOLERANCE_BYTES) return 'apply delay';
 `,
   }),
   runbook('repairs-what-is-meant', {
@@ -175,8 +176,8 @@ export default defineMutants([
     edit: [
       {
         file: 'router.ts',
-        find: 'let turn = 0;',
-        replace: `let turn = 0;
+        find: 'let roundRobinCounter = 0;',
+        replace: `let roundRobinCounter = 0;
 const written = new Map<string, Token>();`,
       },
       {
@@ -195,9 +196,9 @@ const written = new Map<string, Token>();`,
   runbook('paused-is-late', {
     bug: 'A paused replay is named as the cause, though nothing waits to be replayed.',
     killedBy: 'A2',
-    find: "  if (behind < LAG_TOLERANCE_BYTES) return 'none';",
+    find: "  if (replayLagBytes < LAG_TOLERANCE_BYTES) return 'none';",
     replace: `  if ((await standby.sql('SELECT WHERE pg_is_wal_replay_paused()')).length > 0) return 'replay paused';
-  if (behind < LAG_TOLERANCE_BYTES) return 'none';`,
+  if (replayLagBytes < LAG_TOLERANCE_BYTES) return 'none';`,
   }),
   runbook('blames-any-reader', {
     bug: 'Any session that idles in a transaction is taken for a query conflict.',
@@ -254,8 +255,8 @@ const written = new Map<string, Token>();`,
     edit: [
       {
         file: 'runbook.ts',
-        find: 'if (behind < LAG_TOLERANCE_BYTES) return',
-        replace: 'if (behind <= 0) return',
+        find: 'if (replayLagBytes < LAG_TOLERANCE_BYTES) return',
+        replace: 'if (replayLagBytes <= 0) return',
       },
     ],
   },
@@ -295,7 +296,11 @@ const written = new Map<string, Token>();`,
         find: "  return row?.lsn ?? '0/0';",
         replace: '  latest = row.lsn;\n  return latest;',
       },
-      { file: 'router.ts', find: 'let turn = 0;', replace: "let turn = 0;\nlet latest = '0/0';" },
+      {
+        file: 'router.ts',
+        find: 'let roundRobinCounter = 0;',
+        replace: "let roundRobinCounter = 0;\nlet latest = '0/0';",
+      },
       {
         file: 'router.ts',
         find: '  const first =',
@@ -376,7 +381,7 @@ const written = new Map<string, Token>();`,
     bug: 'A standby that refuses a connection is never tried again.',
     killedBy: 'C2',
     edit: [
-      ...SELECT_INDEPENDENT,
+      ...USE_INDEPENDENT_SOLUTION,
       {
         file: 'alternatives/independent/router.ts',
         find: 'interface Row {',
@@ -395,7 +400,7 @@ const written = new Map<string, Token>();`,
     bug: 'The blocker of a row conflict is chosen by the oldest xact_start, not the oldest snapshot.',
     killedBy: 'B2',
     edit: [
-      ...SELECT_INDEPENDENT,
+      ...USE_INDEPENDENT_SOLUTION,
       {
         file: 'alternatives/independent/runbook.ts',
         find: 'age(backend_xmin) AS age',
@@ -408,7 +413,7 @@ const written = new Map<string, Token>();`,
     bug: 'Lag is measured from an earlier stage, sent_lsn, instead of from what the primary has written.',
     killedBy: 'A1',
     edit: [
-      ...SELECT_INDEPENDENT,
+      ...USE_INDEPENDENT_SOLUTION,
       {
         file: 'alternatives/independent/runbook.ts',
         find: 'const primaryBytes = await writtenBytes(cluster);',
@@ -423,7 +428,7 @@ const written = new Map<string, Token>();`,
     bug: 'The cumulative pg_stat_database_conflicts counts as evidence of a present conflict.',
     killedBy: 'A1',
     edit: [
-      ...SELECT_INDEPENDENT,
+      ...USE_INDEPENDENT_SOLUTION,
       {
         file: 'alternatives/independent/runbook.ts',
         find: "      THEN 'query conflict'",
@@ -437,7 +442,7 @@ const written = new Map<string, Token>();`,
     bug: 'Snapshot holders are ranked by xact_start instead of xmin age.',
     killedBy: 'B2',
     edit: [
-      ...SELECT_INDEPENDENT,
+      ...USE_INDEPENDENT_SOLUTION,
       {
         file: 'alternatives/independent/runbook.ts',
         find: 'age(backend_xmin) AS age',
@@ -450,7 +455,7 @@ const written = new Map<string, Token>();`,
     bug: 'The lock query omits held.granted, so sessions queued behind replay are ended too.',
     killedBy: 'B2',
     edit: [
-      ...SELECT_INDEPENDENT,
+      ...USE_INDEPENDENT_SOLUTION,
       {
         file: 'alternatives/independent/runbook.ts',
         find: 'held.granted AND NOT wanted.granted',
@@ -463,7 +468,7 @@ const written = new Map<string, Token>();`,
     bug: 'In a lock conflict only idle transactions are ended; running queries are left to the new timeout, which the waiting replay does not reload.',
     killedBy: 'B2',
     edit: [
-      ...SELECT_INDEPENDENT,
+      ...USE_INDEPENDENT_SOLUTION,
       {
         file: 'alternatives/independent/runbook.ts',
         find: 'SELECT pid, age(',
@@ -481,7 +486,7 @@ const written = new Map<string, Token>();`,
     bug: 'The limit on waiting for readers is set only where a conflict is seen now.',
     killedBy: 'B2',
     edit: [
-      ...SELECT_INDEPENDENT,
+      ...USE_INDEPENDENT_SOLUTION,
       {
         file: 'alternatives/independent/runbook.ts',
         find: ", max_standby_streaming_delay: '7s'",
@@ -543,7 +548,11 @@ const written = new Map<string, Token>();`,
     bug: 'The position of a standby is read once, so every later token goes to the primary.',
     killedBy: 'C1',
     edit: [
-      { file: 'router.ts', find: 'let turn = 0;', replace: 'let turn = 0;\nconst positions = {};' },
+      {
+        file: 'router.ts',
+        find: 'let roundRobinCounter = 0;',
+        replace: 'let roundRobinCounter = 0;\nconst positions = {};',
+      },
       { file: 'router.ts', find: 'pg_last_wal_replay_lsn() >=', replace: '$2::pg_lsn >=' },
       {
         file: 'router.ts',
@@ -556,9 +565,9 @@ const written = new Map<string, Token>();`,
   runbook('any-reader-is-a-conflict', {
     bug: 'A standby that lacks WAL is said to have a query conflict if any session on it holds a snapshot.',
     killedBy: 'A2',
-    find: "  if (missing > LAG_TOLERANCE_BYTES) return 'slow link';",
+    find: "  if (receiveLagBytes > LAG_TOLERANCE_BYTES) return 'slow link';",
     replace: `  const readers = await standby.sql("SELECT FROM pg_stat_activity WHERE backend_type = 'client backend' AND backend_xmin IS NOT NULL AND pid <> pg_backend_pid()");
-  if (missing > LAG_TOLERANCE_BYTES) return readers.length > 0 ? 'query conflict' : 'slow link';`,
+  if (receiveLagBytes > LAG_TOLERANCE_BYTES) return readers.length > 0 ? 'query conflict' : 'slow link';`,
   }),
   router('position-and-value-in-one-statement', {
     bug: 'One statement checks the position and reads the value, so its snapshot is older than the check.',
@@ -573,7 +582,7 @@ const written = new Map<string, Token>();`,
     bug: 'An LSN becomes a number by dropping the slash, without padding the low half.',
     killedBy: 'A2',
     edit: [
-      ...SELECT_INDEPENDENT,
+      ...USE_INDEPENDENT_SOLUTION,
       {
         file: 'alternatives/independent/runbook.ts',
         find: 'import { lsnToBytes, type',

@@ -17,7 +17,7 @@ export async function write(cluster: PgCluster, key: string, value: string): Pro
   return row?.lsn ?? '0/0';
 }
 
-let turn = 0;
+let roundRobinCounter = 0;
 
 export async function read(
   cluster: PgCluster,
@@ -25,7 +25,7 @@ export async function read(
   after: Token = '0/0',
 ): Promise<string | undefined> {
   const standbys = cluster.nodes.filter(({ name }) => name !== PRIMARY);
-  const first = turn++ % standbys.length;
+  const first = roundRobinCounter++ % standbys.length;
   const order = [...standbys.slice(first), ...standbys.slice(0, first)];
   const endMs = performance.now() + STANDBY_WAIT_MS;
   do {

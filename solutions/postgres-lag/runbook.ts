@@ -13,20 +13,20 @@ const REPLAY_RESUMES_WITHIN_MS = 5000;
 /** How far a standby has got. */
 interface Progress {
   /** Written by the primary, not durable on the standby. */
-  readonly missing: number;
+  readonly receiveLagBytes: number;
   /** Written by the primary, not replayed by the standby. */
-  readonly behind: number;
+  readonly replayLagBytes: number;
 }
 
 /** Asks the standby itself, because the primary has no row for it while it reconnects. */
 const PROGRESS = `
-  SELECT pg_wal_lsn_diff($1::pg_lsn, pg_last_wal_receive_lsn()) AS missing,
-    pg_wal_lsn_diff($1::pg_lsn, pg_last_wal_replay_lsn()) AS behind`;
+  SELECT pg_wal_lsn_diff($1::pg_lsn, pg_last_wal_receive_lsn()) AS "receiveLagBytes",
+    pg_wal_lsn_diff($1::pg_lsn, pg_last_wal_replay_lsn()) AS "replayLagBytes"`;
 
 async function progressOf(cluster: PgCluster, standby: PgNode): Promise<Progress> {
   const [end] = await cluster.node(PRIMARY).sql('SELECT pg_current_wal_lsn() AS lsn');
   const [progress] = await standby.sql<Progress>(PROGRESS, [end?.lsn]);
-  return progress ?? { missing: 0, behind: 0 };
+  return progress ?? { receiveLagBytes: 0, replayLagBytes: 0 };
 }
 
 /** Ends the sessions with the oldest snapshot. Newer snapshots may not block replay. */
@@ -47,14 +47,17 @@ export async function diagnose(cluster: PgCluster): Promise<Diagnosis[]> {
     standbys.map(async (standby) => {
       const progress = await progressOf(cluster, standby);
       const cause = await causeOf(standby, progress);
-      return { standby: standby.name, bytesBehind: progress.behind, cause };
+      return { standby: standby.name, bytesBehind: progress.replayLagBytes, cause };
     }),
   );
 }
 
-async function causeOf(standby: PgNode, { missing, behind }: Progress): Promise<Cause> {
-  if (behind < LAG_TOLERANCE_BYTES) return 'none';
-  if (missing > LAG_TOLERANCE_BYTES) return 'slow link';
+async function causeOf(
+  standby: PgNode,
+  { receiveLagBytes, replayLagBytes }: Progress,
+): Promise<Cause> {
+  if (replayLagBytes < LAG_TOLERANCE_BYTES) return 'none';
+  if (receiveLagBytes > LAG_TOLERANCE_BYTES) return 'slow link';
   const [state] = await standby.sql<{ pause: string; delay: string; wait_event: string | null }>(`
     SELECT pg_get_wal_replay_pause_state() AS pause,
       current_setting('recovery_min_apply_delay') AS delay,
@@ -88,7 +91,7 @@ async function resolveLag(cluster: PgCluster, standby: PgNode): Promise<void> {
   const catchUp = async () => {
     const progress = await progressOf(cluster, standby);
     await removeCause(standby, await causeOf(standby, progress));
-    return progress.behind < LAG_TOLERANCE_BYTES;
+    return progress.replayLagBytes < LAG_TOLERANCE_BYTES;
   };
   await until(`${standby.name} has caught up`, catchUp, { withinMs: 4 * REPLAY_RESUMES_WITHIN_MS });
 }

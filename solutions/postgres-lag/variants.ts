@@ -1,6 +1,6 @@
 /** Other correct solutions. */
 import type { Variant } from 'faultlab';
-import { entryFromIndependent, replaceFunction } from '../edits.ts';
+import { replaceFunction, useIndependentSolution } from '../edits.ts';
 
 const variants: readonly Variant[] = [
   {
@@ -30,7 +30,7 @@ const variants: readonly Variant[] = [
         'runbook.ts',
         `async function progressOf(cluster, standby) {
   const [row] = await cluster.node(PRIMARY).sql(
-    \`SELECT pg_current_wal_lsn() - flush_lsn AS missing, pg_current_wal_lsn() - replay_lsn AS behind
+    \`SELECT pg_current_wal_lsn() - flush_lsn AS "receiveLagBytes", pg_current_wal_lsn() - replay_lsn AS "replayLagBytes"
      FROM pg_stat_replication WHERE application_name = $1\`,
     [standby.name],
   );
@@ -79,7 +79,7 @@ const known = { n2: 0n, n3: 0n };`,
   {
     name: 'independent',
     what: "Written from the handout alone. Lag is read from each standby's startup process, not pg_stat_replication; the oldest snapshot gives way; reads race all standbys, with the primary as a hedge after 1 s.",
-    edit: entryFromIndependent('runbook.ts'),
+    edit: useIndependentSolution('runbook.ts'),
   },
 ];
 

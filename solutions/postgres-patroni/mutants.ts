@@ -1,6 +1,6 @@
 /** Wrong runbooks. A number such as patroni#1246 is the report in Patroni's tracker that suggested one. */
 import { defineMutants, mutantsIn } from 'faultlab';
-import { entryFromIndependent, replaceFunction } from '../edits.ts';
+import { replaceFunction, useIndependentSolution } from '../edits.ts';
 
 const runbook = mutantsIn('runbook.ts');
 
@@ -102,14 +102,14 @@ export default defineMutants([
   runbook('promotes-the-first', {
     bug: 'The failover goes to the first replica, whatever it has received.',
     killedBy: 'C1',
-    find: 'await mostAdvanced(copies)',
-    replace: 'copies[0]',
+    find: 'await mostAdvanced(nodesWithData)',
+    replace: 'nodesWithData[0]',
   }),
   runbook('promotes-the-last', {
     bug: 'The failover goes to the last replica, whatever it has received.',
     killedBy: 'C1',
-    find: 'await mostAdvanced(copies)',
-    replace: 'copies.at(-1)',
+    find: 'await mostAdvanced(nodesWithData)',
+    replace: 'nodesWithData.at(-1)',
   }),
   // patroni#1849
   runbook('leaves-the-limit-raised', {
@@ -192,12 +192,12 @@ export default defineMutants([
     bug: 'repair turns synchronous_mode off so that a replica that was not synchronous can be promoted, and never turns it on again.',
     killedBy: 'C1',
     edit: [
-      ...entryFromIndependent('runbook.ts'),
+      ...useIndependentSolution('runbook.ts'),
       {
         file: 'alternatives/independent/runbook.ts',
         find: "    await node.rest('POST', '/failover',",
         replace: `    // In synchronous mode only a synchronous replica is eligible.
-    const config = await node.rest('GET', '/config', READ);
+    const config = await node.rest('GET', '/config', READ_TIMEOUT);
     if (config.status === 200 && config.body.synchronous_mode) {
       await patchConfig(node, { synchronous_mode: false });
     }
@@ -210,11 +210,11 @@ export default defineMutants([
     bug: 'A running replica is ranked by received_location, which is zero or a segment start after a restart.',
     killedBy: 'C1',
     edit: [
-      ...entryFromIndependent('runbook.ts'),
+      ...useIndependentSolution('runbook.ts'),
       {
         file: 'alternatives/independent/runbook.ts',
         find: '  const segments = files',
-        replace: `  const status = await node.rest('GET', '/patroni', READ).catch(ignoreOutage);
+        replace: `  const status = await node.rest('GET', '/patroni', READ_TIMEOUT).catch(ignoreOutage);
   const received = status?.body?.xlog?.received_location;
   const newest = files.filter((name) => /^[0-9A-F]{24}$/.test(name)).sort().at(-1);
   if (newest && typeof received === 'number') {
@@ -229,7 +229,7 @@ export default defineMutants([
     bug: 'The holder of the lock is confirmed with GET /primary under the default timeout of a minute.',
     killedBy: 'B2',
     edit: [
-      ...entryFromIndependent('runbook.ts'),
+      ...useIndependentSolution('runbook.ts'),
       {
         file: 'alternatives/independent/runbook.ts',
         find: `  const rows = await node.sql('SELECT 1 WHERE NOT pg_is_in_recovery()').catch(ignoreOutage);
@@ -244,7 +244,7 @@ export default defineMutants([
     bug: 'The manual failover is sent once, right after the start of the node, and its status is not checked.',
     killedBy: 'C1',
     edit: [
-      ...entryFromIndependent('runbook.ts'),
+      ...useIndependentSolution('runbook.ts'),
       {
         file: 'alternatives/independent/runbook.ts',
         find: `  await retry('there is a leader', async () => {
@@ -264,7 +264,7 @@ export default defineMutants([
     bug: 'The ends of the WAL are compared as text, where 0/F00000 comes after 0/1000000.',
     killedBy: 'C1',
     edit: [
-      ...entryFromIndependent('runbook.ts'),
+      ...useIndependentSolution('runbook.ts'),
       {
         file: 'alternatives/independent/runbook.ts',
         find: 'Number(b.endBytes - a.endBytes)',

@@ -70,14 +70,14 @@ async function forceFailover(cluster: PatroniCluster, candidate: PatroniNode): P
 }
 
 export async function repair(cluster: PatroniCluster): Promise<void> {
-  const copies: PatroniNode[] = [];
+  const nodesWithData: PatroniNode[] = [];
   const empty: PatroniNode[] = [];
-  for (const node of cluster.nodes) ((await hasData(node)) ? copies : empty).push(node);
+  for (const node of cluster.nodes) ((await hasData(node)) ? nodesWithData : empty).push(node);
   // The old primary goes first: without it, a replica that lags only a little would be elected.
-  for (const copy of copies) if (await isStoppedPrimary(copy)) await startAndReplay(copy);
+  for (const copy of nodesWithData) if (await isStoppedPrimary(copy)) await startAndReplay(copy);
   // Patroni waits for a more up-to-date node. Force a failover only once all nodes with data run.
-  for (const node of copies) if (!(await node.isRunning())) await startAndReplay(node);
-  const best = await mostAdvanced(copies);
+  for (const node of nodesWithData) if (!(await node.isRunning())) await startAndReplay(node);
+  const best = await mostAdvanced(nodesWithData);
   if (!(await findPrimary(cluster))) await forceFailover(cluster, best);
   await Promise.all(empty.map((node) => node.start()));
   await until('there is a leader', () => findPrimary(cluster), WAIT);

@@ -1,7 +1,7 @@
 import { defineMutants, mutantsIn } from 'faultlab';
 import variants from './variants.ts';
 
-const SELECT_INDEPENDENT = variants.find(({ name }) => name === 'independent')?.edit ?? [];
+const USE_INDEPENDENT_SOLUTION = variants.find(({ name }) => name === 'independent')?.edit ?? [];
 
 const runbook = mutantsIn('runbook.ts');
 
@@ -242,7 +242,7 @@ export default defineMutants([
     bug: 'The xmin check is a SELECT before an unconditional upsert.',
     killedBy: 'A2',
     edit: [
-      ...SELECT_INDEPENDENT,
+      ...USE_INDEPENDENT_SOLUTION,
       {
         file: 'alternatives/independent/runbook.ts',
         find: '      await session.query(',
@@ -274,7 +274,7 @@ export default defineMutants([
     bug: 'Recovery uses the archive alone, and the current segment is not switched.',
     killedBy: 'A1',
     edit: [
-      ...SELECT_INDEPENDENT,
+      ...USE_INDEPENDENT_SOLUTION,
       {
         file: 'alternatives/independent/runbook.ts',
         find: '    // WAL that is not in the archive is still on the primary, and is streamed from there.\n    primary_conninfo: standby.conninfo(primary.name),',
@@ -292,7 +292,7 @@ export default defineMutants([
     bug: 'The accident is taken to be the latest deploy that mentions cleanup.',
     killedBy: 'A1',
     edit: [
-      ...SELECT_INDEPENDENT,
+      ...USE_INDEPENDENT_SOLUTION,
       {
         file: 'alternatives/independent/runbook.ts',
         find: "LIKE 'cleanup%'",
@@ -305,7 +305,7 @@ export default defineMutants([
     bug: 'The old body is pasted into the statement without escaping.',
     killedBy: 'A1',
     edit: [
-      ...SELECT_INDEPENDENT,
+      ...USE_INDEPENDENT_SOLUTION,
       {
         file: 'alternatives/independent/runbook.ts',
         find: 'VALUES ($1, $2, $3, $4)',
@@ -329,7 +329,7 @@ export default defineMutants([
     bug: 'The comparison covers ids only up to the highest that survived the cleanup.',
     killedBy: 'A1',
     edit: [
-      ...SELECT_INDEPENDENT,
+      ...USE_INDEPENDENT_SOLUTION,
       {
         file: 'alternatives/independent/runbook.ts',
         find: `  try {
@@ -351,7 +351,7 @@ export default defineMutants([
     bug: 'Deleted rows are inserted first, and a second pass writes the old body again to each of them without the xmin guard.',
     killedBy: 'A2',
     edit: [
-      ...SELECT_INDEPENDENT,
+      ...USE_INDEPENDENT_SOLUTION,
       {
         file: 'alternatives/independent/runbook.ts',
         find: `  try {
@@ -482,7 +482,7 @@ export default defineMutants([
     bug: 'A damaged row counts as untouched if its xmin is not above the cleanup’s, though ids are not in the order of commits.',
     killedBy: 'A2',
     edit: [
-      ...SELECT_INDEPENDENT,
+      ...USE_INDEPENDENT_SOLUTION,
       {
         file: 'alternatives/independent/runbook.ts',
         find: 'writes.xmin = $5::xid',
@@ -508,7 +508,7 @@ export default defineMutants([
     bug: 'A second recovery counts as done because the log still says that the first has reached its target.',
     killedBy: 'A1',
     edit: [
-      ...SELECT_INDEPENDENT,
+      ...USE_INDEPENDENT_SOLUTION,
       {
         file: 'alternatives/independent/runbook.ts',
         find: `waitFor(standby, "pg_get_wal_replay_pause_state() = 'paused'")`,

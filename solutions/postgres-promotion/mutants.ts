@@ -1,7 +1,7 @@
 import { defineMutants, mutantsIn } from 'faultlab';
 import variants from './variants.ts';
 
-const SELECT_INDEPENDENT = variants.find(({ name }) => name === 'independent')?.edit ?? [];
+const USE_INDEPENDENT_SOLUTION = variants.find(({ name }) => name === 'independent')?.edit ?? [];
 
 const runbook = mutantsIn('runbook.ts');
 const client = mutantsIn('client.ts');
@@ -232,7 +232,7 @@ export default defineMutants([
     bug: 'Constraint errors are not expected at COMMIT; only conflicts count as refusals there.',
     killedBy: 'B2',
     edit: [
-      ...SELECT_INDEPENDENT,
+      ...USE_INDEPENDENT_SOLUTION,
       {
         file: 'alternatives/independent/client.ts',
         find: '(22|23|25|42|P0|40(?!003))',
@@ -254,7 +254,7 @@ export default defineMutants([
     bug: 'Standbys of n1 are recognised only by timeline 1 in the control file, which is stale after a promotion.',
     killedBy: 'A2',
     edit: [
-      ...SELECT_INDEPENDENT,
+      ...USE_INDEPENDENT_SOLUTION,
       {
         file: 'alternatives/independent/runbook.ts',
         find: `    const rows = await node.sql(
@@ -273,7 +273,7 @@ export default defineMutants([
     bug: 'An earlier promotion is detected by the timeline of the last checkpoint.',
     killedBy: 'A2',
     edit: [
-      ...SELECT_INDEPENDENT,
+      ...USE_INDEPENDENT_SOLUTION,
       {
         file: 'alternatives/independent/runbook.ts',
         find: "(await node.list('pg_wal')).some((name) => name.endsWith('.history'))",
@@ -287,7 +287,7 @@ export default defineMutants([
     bug: 'A node whose receive position is null is not taken for a streaming standby.',
     killedBy: 'A1',
     edit: [
-      ...SELECT_INDEPENDENT,
+      ...USE_INDEPENDENT_SOLUTION,
       {
         file: 'alternatives/independent/runbook.ts',
         find: 'WHERE pg_is_in_recovery() AND',
@@ -300,7 +300,7 @@ export default defineMutants([
     bug: 'COMMIT gets a fresh timeout instead of the rest of the budget.',
     killedBy: 'B1',
     edit: [
-      ...SELECT_INDEPENDENT,
+      ...USE_INDEPENDENT_SOLUTION,
       {
         file: 'alternatives/independent/client.ts',
         find: '[commit(session), timeout]',
@@ -332,7 +332,7 @@ export default defineMutants([
     bug: 'The session is closed only if the INSERT succeeded, so each refusal leaks a connection.',
     killedBy: 'B2',
     edit: [
-      ...SELECT_INDEPENDENT,
+      ...USE_INDEPENDENT_SOLUTION,
       {
         file: 'alternatives/independent/client.ts',
         find: 'connecting.then((session) => session.close())',

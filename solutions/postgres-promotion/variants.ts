@@ -1,6 +1,6 @@
 /** Other correct solutions. */
 import type { Variant } from 'faultlab';
-import { entryFromIndependent, replaceFunction } from '../edits.ts';
+import { replaceFunction, useIndependentSolution } from '../edits.ts';
 
 const variants: readonly Variant[] = [
   {
@@ -86,7 +86,7 @@ const variants: readonly Variant[] = [
   {
     name: 'independent',
     what: "Written from the handout alone. Recognises n1's standbys by primary_conninfo and history files, drains them before comparing, and writes in an explicit transaction, so that all before COMMIT is a certain fail.",
-    edit: entryFromIndependent('runbook.ts'),
+    edit: useIndependentSolution('runbook.ts'),
   },
   {
     name: 'retries-before-commit',

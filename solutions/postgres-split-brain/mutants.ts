@@ -1,7 +1,7 @@
 import { defineMutants, mutantsIn } from 'faultlab';
-import { entryFromIndependent } from '../edits.ts';
+import { useIndependentSolution } from '../edits.ts';
 
-const SELECT_INDEPENDENT = entryFromIndependent('runbook.ts');
+const USE_INDEPENDENT_SOLUTION = useIndependentSolution('runbook.ts');
 
 const runbook = mutantsIn('runbook.ts');
 
@@ -207,7 +207,7 @@ export default defineMutants([
     bug: 'Only top-level transaction ids are taken from the WAL.',
     killedBy: 'A1',
     edit: [
-      ...SELECT_INDEPENDENT,
+      ...USE_INDEPENDENT_SOLUTION,
       { file: 'alternatives/independent/runbook.ts', find: '(tx|subxacts)', replace: 'tx' },
     ],
   },
@@ -216,7 +216,7 @@ export default defineMutants([
     bug: 'A crashed n1 is started normally to get a clean shutdown before it is fenced.',
     killedBy: 'A2',
     edit: [
-      ...SELECT_INDEPENDENT,
+      ...USE_INDEPENDENT_SOLUTION,
       {
         file: 'alternatives/independent/runbook.ts',
         find: `  await node.configure({ primary_conninfo: '', restore_command: '', wal_keep_size: '1GB' });
@@ -234,7 +234,7 @@ export default defineMutants([
     bug: 'Whether there is WAL after the fork is decided by comparing LSNs as strings.',
     killedBy: 'A1',
     edit: [
-      ...SELECT_INDEPENDENT,
+      ...USE_INDEPENDENT_SOLUTION,
       {
         file: 'alternatives/independent/runbook.ts',
         find: 'lsnToBytes(endLsn) <= lsnToBytes(start.lsn)',
@@ -252,7 +252,7 @@ export default defineMutants([
     bug: 'The first xid in the WAL after the fork is used as the xmin cursor, assuming that the list is ordered by xid.',
     killedBy: 'A1',
     edit: [
-      ...SELECT_INDEPENDENT,
+      ...USE_INDEPENDENT_SOLUTION,
       {
         file: 'alternatives/independent/runbook.ts',
         find: 'xmin::text = ANY ($1)',
@@ -270,7 +270,7 @@ export default defineMutants([
     bug: 'Only 16 MB of WAL, one default segment, are kept for the rewind.',
     killedBy: 'A1',
     edit: [
-      ...SELECT_INDEPENDENT,
+      ...USE_INDEPENDENT_SOLUTION,
       { file: 'alternatives/independent/runbook.ts', find: "'1GB'", replace: "'16MB'" },
     ],
   },
@@ -279,7 +279,7 @@ export default defineMutants([
     bug: 'Of the other two nodes the survivor is chosen by the highest WAL position instead of its role.',
     killedBy: 'A1',
     edit: [
-      ...SELECT_INDEPENDENT,
+      ...USE_INDEPENDENT_SOLUTION,
       {
         file: 'alternatives/independent/runbook.ts',
         find: 'Promise<PgNode> {\n',
@@ -289,10 +289,10 @@ export default defineMutants([
       },
       {
         file: 'alternatives/independent/runbook.ts',
-        find: "    if (await ask<boolean>(node, 'NOT pg_is_in_recovery()')) return node;\n  }",
+        find: "    if (await queryScalar<boolean>(node, 'NOT pg_is_in_recovery()')) return node;\n  }",
         replace: `    const end = 'CASE WHEN pg_is_in_recovery() THEN pg_last_wal_replay_lsn() ELSE pg_current_wal_lsn() END';
-    const bytes = lsnToBytes(await ask<string>(node, end));
-    const winsTie = bytes === best?.bytes && (await ask<boolean>(node, 'NOT pg_is_in_recovery()'));
+    const bytes = lsnToBytes(await queryScalar<string>(node, end));
+    const winsTie = bytes === best?.bytes && (await queryScalar<boolean>(node, 'NOT pg_is_in_recovery()'));
     if (!best || bytes > best.bytes || winsTie) best = { node, bytes };
   }
   if (best) return best.node;`,
@@ -304,7 +304,7 @@ export default defineMutants([
     bug: 'The parser takes only the first xid of a subxacts list.',
     killedBy: 'A1',
     edit: [
-      ...SELECT_INDEPENDENT,
+      ...USE_INDEPENDENT_SOLUTION,
       { file: 'alternatives/independent/runbook.ts', find: ':[ \\d]+/g', replace: ': *\\d+/g' },
     ],
   },
@@ -313,7 +313,7 @@ export default defineMutants([
     bug: 'pg_waldump is capped at 1000 records to bound its output.',
     killedBy: 'A1',
     edit: [
-      ...SELECT_INDEPENDENT,
+      ...USE_INDEPENDENT_SOLUTION,
       {
         file: 'alternatives/independent/runbook.ts',
         find: "'--rmgr=Transaction',",
@@ -326,12 +326,12 @@ export default defineMutants([
     bug: 'Changed rows on both nodes are recognised by the xid list of the old primary.',
     killedBy: 'A1',
     edit: [
-      ...SELECT_INDEPENDENT,
+      ...USE_INDEPENDENT_SOLUTION,
       {
         file: 'alternatives/independent/runbook.ts',
-        find: "    readAccounts(primary, { ...fork, timeline }, await ask(primary, 'pg_current_wal_flush_lsn()')),",
+        find: "    readAccounts(\n      primary,\n      { ...fork, timeline },\n      await queryScalar(primary, 'pg_current_wal_flush_lsn()'),\n    ),",
         replace:
-          "    primary.sql<Account>('SELECT id, balance, xmin::text = ANY ($1) AS \"isChanged\" FROM accounts', [\n      await readXids(old, fork, await ask(old, 'pg_last_wal_replay_lsn()')),\n    ]),",
+          "    primary.sql<Account>('SELECT id, balance, xmin::text = ANY ($1) AS \"isChanged\" FROM accounts', [\n      await readXids(old, fork, await queryScalar(old, 'pg_last_wal_replay_lsn()')),\n    ]),",
       },
     ],
   },
@@ -340,11 +340,11 @@ export default defineMutants([
     bug: 'Presence on the new primary is tested by the truthiness of the balance, so an account at 0 counts as missing.',
     killedBy: 'A1',
     edit: [
-      ...SELECT_INDEPENDENT,
+      ...USE_INDEPENDENT_SOLUTION,
       {
         file: 'alternatives/independent/runbook.ts',
-        find: 'if (!kept)',
-        replace: 'if (!kept?.balance)',
+        find: 'if (!newAccount)',
+        replace: 'if (!newAccount?.balance)',
       },
     ],
   },

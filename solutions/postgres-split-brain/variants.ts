@@ -1,6 +1,6 @@
 /** Other correct solutions. */
 import type { Variant } from 'faultlab';
-import { entryFromIndependent, replaceFunction } from '../edits.ts';
+import { replaceFunction, useIndependentSolution } from '../edits.ts';
 
 const variants: readonly Variant[] = [
   {
@@ -59,7 +59,7 @@ const variants: readonly Variant[] = [
   {
     name: 'independent',
     what: 'Written from the handout alone. Fences by restarting the old primary as a standby without an upstream, and finds changed rows by matching xmin with the commits that pg_waldump shows after the fork.',
-    edit: entryFromIndependent('runbook.ts'),
+    edit: useIndependentSolution('runbook.ts'),
   },
 ];
 

@@ -1,7 +1,7 @@
 import { defineMutants, mutantsIn } from 'faultlab';
-import { entryFromIndependent } from '../edits.ts';
+import { useIndependentSolution } from '../edits.ts';
 
-const SELECT_INDEPENDENT = entryFromIndependent('runbook.ts');
+const USE_INDEPENDENT_SOLUTION = useIndependentSolution('runbook.ts');
 
 const runbook = mutantsIn('runbook.ts');
 
@@ -312,7 +312,7 @@ export default defineMutants([
     bug: 'max_wal_size is set to the 40 MB budget, forgetting that wal_keep_size comes on top.',
     killedBy: 'B2',
     edit: [
-      ...SELECT_INDEPENDENT,
+      ...USE_INDEPENDENT_SOLUTION,
       {
         file: 'alternatives/independent/runbook.ts',
         find: 'max_slot_wal_keep_size: WAL_WINDOW }',
@@ -325,7 +325,7 @@ export default defineMutants([
     bug: 'The first primary_slot_name is read although the last one wins.',
     killedBy: 'B1',
     edit: [
-      ...SELECT_INDEPENDENT,
+      ...USE_INDEPENDENT_SOLUTION,
       {
         file: 'alternatives/independent/runbook.ts',
         find: 'settings.at(-1)',
@@ -338,7 +338,7 @@ export default defineMutants([
     bug: 'The unanchored pattern takes a .backup history file for the oldest segment.',
     killedBy: 'A1',
     edit: [
-      ...SELECT_INDEPENDENT,
+      ...USE_INDEPENDENT_SOLUTION,
       { file: 'alternatives/independent/runbook.ts', find: "{24}$'", replace: "{24}'" },
     ],
   },
@@ -347,7 +347,7 @@ export default defineMutants([
     bug: 'The list of slots to keep is overwritten for each away node.',
     killedBy: 'B1',
     edit: [
-      ...SELECT_INDEPENDENT,
+      ...USE_INDEPENDENT_SOLUTION,
       {
         file: 'alternatives/independent/runbook.ts',
         find: 'const slotsToKeep',
@@ -365,7 +365,7 @@ export default defineMutants([
     bug: 'The slot is dropped in the statement that signals its WAL sender, without waiting for the sender to exit.',
     killedBy: 'B2',
     edit: [
-      ...SELECT_INDEPENDENT,
+      ...USE_INDEPENDENT_SOLUTION,
       {
         file: 'alternatives/independent/runbook.ts',
         find: `  await primary.sql(\`SELECT pg_terminate_backend(active_pid, 10000) FROM \${others}\`, [names]);
@@ -384,7 +384,7 @@ export default defineMutants([
     bug: 'A sleep stands in for the wait until the WAL sender has exited.',
     killedBy: 'B2',
     edit: [
-      ...SELECT_INDEPENDENT,
+      ...USE_INDEPENDENT_SOLUTION,
       {
         file: 'alternatives/independent/runbook.ts',
         find: '(active_pid, 10000)',
@@ -423,7 +423,7 @@ export default defineMutants([
     bug: 'A standby that is some megabytes behind after a sleep is rebuilt, though its WAL is still there.',
     killedBy: 'B2',
     edit: [
-      ...SELECT_INDEPENDENT,
+      ...USE_INDEPENDENT_SOLUTION,
       {
         file: 'alternatives/independent/runbook.ts',
         find: '  if (await hasGap(standby, primary)) {',
@@ -440,7 +440,7 @@ export default defineMutants([
     bug: 'A standby is taken to need the segment of the last byte that it has, even at a segment boundary.',
     killedBy: 'B2',
     edit: [
-      ...SELECT_INDEPENDENT,
+      ...USE_INDEPENDENT_SOLUTION,
       {
         file: 'alternatives/independent/runbook.ts',
         find: '$1::pg_lsn + 1',
@@ -453,7 +453,7 @@ export default defineMutants([
     bug: 'The segment that a standby needs is computed from its replay position, not from what it has received.',
     killedBy: 'A2',
     edit: [
-      ...SELECT_INDEPENDENT,
+      ...USE_INDEPENDENT_SOLUTION,
       {
         file: 'alternatives/independent/runbook.ts',
         find: "'pg_last_wal_receive_lsn()'",

@@ -1,6 +1,6 @@
 /** Other correct runbooks. */
 import type { Variant } from 'faultlab';
-import { entryFromIndependent, replaceFunction } from '../edits.ts';
+import { replaceFunction, useIndependentSolution } from '../edits.ts';
 
 const variants: readonly Variant[] = [
   {
@@ -82,7 +82,7 @@ const variants: readonly Variant[] = [
   {
     name: 'independent',
     what: 'Written from the handout alone. Running standbys use no slots and no archive: one 28 MB wal_keep_size window serves all, a standby with a gap is rebuilt, and only an absent node keeps the slot named in its configuration.',
-    edit: entryFromIndependent('runbook.ts'),
+    edit: useIndependentSolution('runbook.ts'),
   },
 ];
 

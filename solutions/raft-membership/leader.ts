@@ -19,7 +19,7 @@ import { isJoint, isVoter, membersOf, nextConfig, quorumValue } from './quorum.t
 
 const HEARTBEAT_MS = 50;
 /** A leader that has not heard a quorum for this long steps down (§6.2). */
-const QUORUM_MS = 600;
+const CHECK_QUORUM_TIMEOUT_MS = 600;
 /** A transfer that has not ended by then is given up. */
 const TRANSFER_MS = 600;
 const ENTRIES_PER_MESSAGE_MAX = 100;
@@ -46,7 +46,7 @@ interface Progress {
   matchIndex: LogIndex;
   heardMs: number;
   /** Whether a request is in flight. New entries wait for its reply or the next heartbeat. */
-  isWaiting: boolean;
+  hasRequestInFlight: boolean;
 }
 
 export class Leader {
@@ -84,14 +84,15 @@ export class Leader {
       this.#durableIndex = index;
       this.#advanceCommit();
     });
-    for (const [id, progress] of this.#followers) if (!progress.isWaiting) this.#send(id, progress);
+    for (const [id, progress] of this.#followers)
+      if (!progress.hasRequestInFlight) this.#send(id, progress);
     return index;
   }
 
   // ── Changes of the members (§4) ───────────────────────────────────────────────────────────────
 
   changeMembers(members: Members): boolean {
-    const { index, configuration } = this.#log.latest;
+    const { index, configuration } = this.#log.latestConfiguration;
     const commitIndex = this.#server.commitIndex();
     // Allow one change at a time: only consecutive configurations are sure to overlap.
     if (index > commitIndex || isJoint(configuration) || this.isTransferring) return false;
@@ -115,13 +116,13 @@ export class Leader {
     for (const id of this.#followers.keys()) if (!others.includes(id)) this.#followers.delete(id);
     for (const id of others.filter((other) => !this.#followers.has(other))) {
       const heardMs = performance.now();
-      this.#followers.set(id, { nextIndex, matchIndex: 0, heardMs, isWaiting: false });
+      this.#followers.set(id, { nextIndex, matchIndex: 0, heardMs, hasRequestInFlight: false });
     }
   }
 
   /** Takes the step that a committed configuration calls for, whichever leader has appended it. */
   #completeChange(): void {
-    const { index, configuration } = this.#log.latest;
+    const { index, configuration } = this.#log.latestConfiguration;
     if (index > this.#server.commitIndex()) return;
     if (isJoint(configuration))
       this.append({ command: null, configuration: { ...configuration, oldVoters: [] } });
@@ -129,14 +130,14 @@ export class Leader {
   }
 
   get #configuration(): Configuration {
-    return this.#log.latest.configuration;
+    return this.#log.latestConfiguration.configuration;
   }
 
   // ── The transfer of leadership (§3.10) ────────────────────────────────────────────────────────
 
   transferTo(to: NodeId): boolean {
     const progress = this.#followers.get(to);
-    const isChanging = this.#log.latest.index > this.#server.commitIndex();
+    const isChanging = this.#log.latestConfiguration.index > this.#server.commitIndex();
     if (progress === undefined || !isVoter(this.#configuration, to)) return false;
     if (isChanging || this.isTransferring) return false;
     this.#transfer = { to, untilMs: performance.now() + TRANSFER_MS };
@@ -156,13 +157,13 @@ export class Leader {
   #tick(): void {
     const nowMs = performance.now();
     if (nowMs > (this.#transfer?.untilMs ?? Infinity)) this.#transfer = undefined;
-    if (nowMs - this.#quorumValue(nowMs, ({ heardMs }) => heardMs) > QUORUM_MS)
+    if (nowMs - this.#quorumValue(nowMs, ({ heardMs }) => heardMs) > CHECK_QUORUM_TIMEOUT_MS)
       this.#server.stepDown(this.#term);
     else for (const [id, progress] of this.#followers) this.#send(id, progress);
   }
 
   #send(id: NodeId, progress: Progress): void {
-    progress.isWaiting = true;
+    progress.hasRequestInFlight = true;
     const isBehindSnapshot = progress.nextIndex <= this.#log.snapshot.index;
     const sent = isBehindSnapshot ? this.#sendSnapshot(id) : this.#sendEntries(id, progress);
     sent.then(
@@ -203,8 +204,8 @@ export class Leader {
       return;
     }
     progress.heardMs = performance.now();
-    const wasWaiting = progress.isWaiting;
-    progress.isWaiting = false;
+    const wasWaiting = progress.hasRequestInFlight;
+    progress.hasRequestInFlight = false;
     const nextBefore = progress.nextIndex;
     if (reply.success) progress.matchIndex = Math.max(progress.matchIndex, endIndex);
     const agreedIndex = Math.min(reply.commitIndex ?? 0, this.#log.lastIndex);

@@ -36,7 +36,7 @@ export class Log {
   }
 
   /** The configuration on which this server acts, committed or not (§4.1). */
-  get latest(): ConfigurationEntry {
+  get latestConfiguration(): ConfigurationEntry {
     return this.#latest;
   }
 

@@ -1,6 +1,6 @@
 /** Known bugs of membership changes, each planted in the reference solution. */
 import { defineMutants, mutantsIn } from 'faultlab';
-import { INDEPENDENT, WITHOUT_PRE_VOTE } from './variants.ts';
+import { USE_INDEPENDENT_SOLUTION, WITHOUT_PRE_VOTE } from './variants.ts';
 
 const raftMutant = mutantsIn('raft.ts');
 const leaderMutant = mutantsIn('leader.ts');
@@ -69,9 +69,9 @@ export default defineMutants([
   leaderMutant('silent-learner-given-up', {
     bug: 'The leader stops sending to a learner that has not answered for 10 s.',
     killedBy: 'A2',
-    find: '    progress.isWaiting = true;',
+    find: '    progress.hasRequestInFlight = true;',
     replace: `    if (!isVoter(this.#configuration, id) && performance.now() - progress.heardMs > 10_000) return;
-    progress.isWaiting = true;`,
+    progress.hasRequestInFlight = true;`,
   }),
   leaderMutant('learners-count-for-commits', {
     bug: 'The copies of learners count towards a commit.',
@@ -88,17 +88,18 @@ export default defineMutants([
     edit: [
       {
         file: 'raft.ts',
-        find: 'of votersOf(latest.configuration).filter',
-        replace: 'of [...votersOf(latest.configuration), ...latest.configuration.learners].filter',
+        find: 'of votersOf(latestConfiguration.configuration).filter',
+        replace:
+          'of [...votersOf(latestConfiguration.configuration), ...latestConfiguration.configuration.learners].filter',
       },
       {
         file: 'raft.ts',
-        find: 'isQuorum(latest.configuration, granted)',
-        replace: '2 * granted.size > latest.configuration.voters.length',
+        find: 'isQuorum(latestConfiguration.configuration, granted)',
+        replace: '2 * granted.size > latestConfiguration.configuration.voters.length',
       },
       {
         file: 'raft.ts',
-        find: 'if (!isVoter(this.#log.latest.configuration, voter)) return;',
+        find: 'if (!isVoter(this.#log.latestConfiguration.configuration, voter)) return;',
         replace: '',
       },
     ],
@@ -199,21 +200,21 @@ export default defineMutants([
     common: true,
     find: 'args.term === this.#term && canVote &&',
     replace:
-      'args.term === this.#term && canVote && isVoter(this.#log.latest.configuration, this.#node.id) &&',
+      'args.term === this.#term && canVote && isVoter(this.#log.latestConfiguration.configuration, this.#node.id) &&',
   }),
   raftMutant('no-vote-for-strangers', {
     bug: 'A server votes only for candidates that are voters in its own configuration.',
     killedBy: 'B3',
     find: 'args.term === this.#term && canVote &&',
     replace:
-      'args.term === this.#term && canVote && isVoter(this.#log.latest.configuration, args.candidateId) &&',
+      'args.term === this.#term && canVote && isVoter(this.#log.latestConfiguration.configuration, args.candidateId) &&',
   }),
   raftMutant('follows-no-stranger', {
     bug: 'A voter takes entries only from leaders that are voters in its own configuration.',
     killedBy: 'B3',
     find: '    const { prevLogIndex, prevLogTerm, entries } = args;\n',
     replace: `    const { prevLogIndex, prevLogTerm, entries } = args;
-    const { configuration } = this.#log.latest;
+    const { configuration } = this.#log.latestConfiguration;
     if (isVoter(configuration, this.#node.id) && !isVoter(configuration, args.leaderId)) return { term: this.#term, success: false };
 `,
   }),
@@ -229,9 +230,9 @@ export default defineMutants([
   raftMutant('acts-on-the-committed', {
     bug: 'A server reports the last committed configuration, not the last one in its log.',
     killedBy: 'A2',
-    find: 'configuration: this.#log.latest.configuration,',
+    find: 'configuration: this.#log.latestConfiguration.configuration,',
     replace:
-      'configuration: (this.#leader ? this.#log.latest : this.#log.configurationAt(this.#commitIndex)).configuration,',
+      'configuration: (this.#leader ? this.#log.latestConfiguration : this.#log.configurationAt(this.#commitIndex)).configuration,',
   }),
   leaderMutant('change-before-own-entry', {
     bug: 'A new leader accepts a change as soon as the last configuration in its log is committed.',
@@ -276,9 +277,9 @@ export default defineMutants([
   raftMutant('own-vote-always-counts', {
     bug: 'A candidate counts its own vote, although it is not in its configuration.',
     killedBy: 'B7',
-    find: 'isQuorum(latest.configuration, granted)',
+    find: 'isQuorum(latestConfiguration.configuration, granted)',
     replace:
-      '(latest.configuration.oldVoters.length > 0 ? isQuorum(latest.configuration, granted) : 2 * granted.size > latest.configuration.voters.length)',
+      '(latestConfiguration.configuration.oldVoters.length > 0 ? isQuorum(latestConfiguration.configuration, granted) : 2 * granted.size > latestConfiguration.configuration.voters.length)',
   }),
   {
     name: 'removed-server-disturbs',
@@ -298,7 +299,7 @@ export default defineMutants([
     bug: 'A server refuses a candidate that is only a learner in its own configuration.',
     killedBy: 'B3',
     find: 'const voteGranted = args.term === this.#term && canVote',
-    replace: `const { configuration } = this.#log.latest;
+    replace: `const { configuration } = this.#log.latestConfiguration;
     const isLearner = configuration.learners.includes(args.candidateId) && !isVoter(configuration, args.candidateId);
     const voteGranted = !isLearner && args.term === this.#term && canVote`,
   }),
@@ -314,7 +315,7 @@ export default defineMutants([
     killedBy: 'B7',
     find: 'votedFor: this.#votedFor, snapshot',
     replace:
-      'votedFor: isVoter(this.#log.latest.configuration, node.id) ? this.#votedFor : null, snapshot',
+      'votedFor: isVoter(this.#log.latestConfiguration.configuration, node.id) ? this.#votedFor : null, snapshot',
   }),
   leaderMutant('own-copy-counts-before-fsync', {
     bug: 'A leader counts its own copy of an entry that it is still writing.',
@@ -366,8 +367,8 @@ export default defineMutants([
   raftMutant('elected-by-the-new-alone', {
     bug: 'Commits need both majorities, but an election only that of the new voters.',
     killedBy: 'C2',
-    find: 'isQuorum(latest.configuration, granted)',
-    replace: 'isQuorum({ ...latest.configuration, oldVoters: [] }, granted)',
+    find: 'isQuorum(latestConfiguration.configuration, granted)',
+    replace: 'isQuorum({ ...latestConfiguration.configuration, oldVoters: [] }, granted)',
   }),
   leaderMutant('finishes-only-its-own-change', {
     bug: 'Only the leader that has appended a joint configuration leaves it.',
@@ -387,7 +388,7 @@ export default defineMutants([
     bug: 'A candidate that is among the learners does not count its own vote, even as an old voter.',
     killedBy: 'C3',
     find: 'new Set([id])',
-    replace: 'new Set(latest.configuration.learners.includes(id) ? [] : [id])',
+    replace: 'new Set(latestConfiguration.configuration.learners.includes(id) ? [] : [id])',
   }),
 
   raftMutant('old-voter-stops-campaigning', {
@@ -410,7 +411,7 @@ export default defineMutants([
     killedBy: 'D1',
     common: true,
     find: 'const { configuration } = this.#log.configurationAt(index);',
-    replace: 'const { configuration } = this.#log.latest;',
+    replace: 'const { configuration } = this.#log.latestConfiguration;',
   }),
   raftMutant('snapshot-drops-the-old-voters', {
     bug: 'A snapshot keeps the voters and the learners, but not that the configuration is joint.',
@@ -450,7 +451,7 @@ export default defineMutants([
     killedBy: 'D2',
     find: '      this.#restore(this.#log.snapshot);',
     replace:
-      '      Object.assign(this.#log.latest, { index, configuration });\n      this.#restore(this.#log.snapshot);',
+      '      Object.assign(this.#log.latestConfiguration, { index, configuration });\n      this.#restore(this.#log.snapshot);',
   }),
   raftMutant('received-snapshot-not-saved', {
     bug: 'A snapshot from the leader reaches the disk only with the next entry or term.',
@@ -465,7 +466,7 @@ export default defineMutants([
     edit: [
       {
         find: INSTALL_SNAPSHOT_GUARD,
-        replace: `${INSTALL_SNAPSHOT_GUARD}\n      this.isPromoted = this.#log.latest.configuration.learners.some((id) => isVoter(configuration, id));`,
+        replace: `${INSTALL_SNAPSHOT_GUARD}\n      this.isPromoted = this.#log.latestConfiguration.configuration.learners.some((id) => isVoter(configuration, id));`,
       },
       { find: MAY_CAMPAIGN, replace: `if (this.isPromoted) return true;\n    ${MAY_CAMPAIGN}` },
       {
@@ -481,7 +482,7 @@ export default defineMutants([
     killedBy: 'D2',
     // The reference reports the commit of a joint configuration only together with the next one.
     edit: [
-      INDEPENDENT,
+      USE_INDEPENDENT_SOLUTION,
       {
         file: 'alternatives/independent/raft.ts',
         find: 'if (this.#follow(args.term) && index > this.#lastApplied) {',
@@ -596,7 +597,7 @@ export default defineMutants([
     bug: 'A target ignores timeoutNow while it writes to its disk, and the leader sends it once.',
     killedBy: 'E1',
     edit: [
-      INDEPENDENT,
+      USE_INDEPENDENT_SOLUTION,
       {
         file: 'alternatives/independent/journal.ts',
         find: '  record(change',
@@ -629,24 +630,24 @@ export default defineMutants([
       },
       {
         file: 'leader.ts',
-        find: '    progress.isWaiting = true;',
+        find: '    progress.hasRequestInFlight = true;',
         replace: `    const isSilent = performance.now() - progress.heardMs > RPC_OPTS.timeoutMs;
     if (isSilent && performance.now() - (progress.sentMs ?? -Infinity) < 2000) return;
     progress.sentMs = performance.now();
-    progress.isWaiting = true;`,
+    progress.hasRequestInFlight = true;`,
       },
     ],
   },
   raftMutant('late-vote-reply-deposes', {
     bug: 'A server takes the higher term of a late vote reply, although its sender has been removed since.',
     killedBy: 'B8',
-    find: 'if (!isVoter(this.#log.latest.configuration, voter)) return;',
+    find: 'if (!isVoter(this.#log.latestConfiguration.configuration, voter)) return;',
     replace: '',
   }),
   raftMutant('follower-heeds-late-vote-reply', {
     bug: 'Only a leader ignores the late vote reply of a removed server. A follower takes its term, and passes it on.',
     killedBy: 'B8',
-    find: 'if (!isVoter(this.#log.latest.configuration, voter)) return;',
+    find: 'if (!isVoter(this.#log.latestConfiguration.configuration, voter)) return;',
     replace: 'if (this.#leader) return;',
   }),
 ]);

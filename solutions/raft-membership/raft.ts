@@ -112,7 +112,7 @@ export default class Raft implements RaftNode {
       lastApplied: this.#commitIndex,
       lastLogIndex: this.#log.lastIndex,
       lastLogTerm: this.#log.lastTerm,
-      configuration: this.#log.latest.configuration,
+      configuration: this.#log.latestConfiguration.configuration,
     };
   }
 
@@ -171,7 +171,7 @@ export default class Raft implements RaftNode {
 
   /** Until its removal is committed, a server may have the only log that can win (§4.2.2). */
   #mayCampaign(): boolean {
-    const { index, configuration } = this.#log.latest;
+    const { index, configuration } = this.#log.latestConfiguration;
     if (isVoter(configuration, this.#node.id)) return true;
     const previous = this.#log.configurationAt(index - 1).configuration;
     return index > this.#commitIndex && isVoter(previous, this.#node.id);
@@ -179,32 +179,34 @@ export default class Raft implements RaftNode {
 
   async #campaign(): Promise<void> {
     const term = this.#term + 1;
-    const isRunning = () => this.#isCandidate && this.#term === term;
+    const isStillCandidate = () => this.#isCandidate && this.#term === term;
     this.#setTerm(term, this.#node.id);
     this.#isCandidate = true;
     this.#resetElectionTimer();
     await this.#storage.sync();
-    if (isRunning()) await this.#collectVotes('requestVote', term);
-    if (isRunning()) this.#becomeLeader();
+    if (isStillCandidate()) await this.#collectVotes('requestVote', term);
+    if (isStillCandidate()) this.#becomeLeader();
   }
 
   /** Resolves once a quorum has granted its vote, and never otherwise. */
   #collectVotes(method: 'preVote' | 'requestVote', term: Term): Promise<void> {
     const { id } = this.#node;
-    const { lastIndex: lastLogIndex, lastTerm: lastLogTerm, latest } = this.#log;
+    const { lastIndex: lastLogIndex, lastTerm: lastLogTerm, latestConfiguration } = this.#log;
     const args = { term, candidateId: id, lastLogIndex, lastLogTerm };
     const granted = new Set([id]);
     return new Promise((resolve) => {
-      const count = () => isQuorum(latest.configuration, granted) && resolve();
+      const count = () => isQuorum(latestConfiguration.configuration, granted) && resolve();
       const onReply = (voter: NodeId, reply: RequestVoteReply) => {
         // A late reply from a server that has since been removed must not depose the leader.
-        if (!isVoter(this.#log.latest.configuration, voter)) return;
+        if (!isVoter(this.#log.latestConfiguration.configuration, voter)) return;
         if (reply.term > this.#term) this.#stepDown(reply.term);
         if (reply.voteGranted) granted.add(voter);
         count();
       };
       count();
-      for (const voter of votersOf(latest.configuration).filter((other) => other !== id))
+      for (const voter of votersOf(latestConfiguration.configuration).filter(
+        (other) => other !== id,
+      ))
         this.#node.call(voter, method, args, RPC_OPTS).then(
           (reply) => onReply(voter, reply),
           () => {}, // No reply is no vote.

@@ -63,13 +63,13 @@ export default [
     edit: [
       editRaft('ELECTION_MS = 200', 'ELECTION_MS = 500'),
       editLeader('HEARTBEAT_MS = 50', 'HEARTBEAT_MS = 100'),
-      editLeader('QUORUM_MS = 600', 'QUORUM_MS = 1000'),
+      editLeader('CHECK_QUORUM_TIMEOUT_MS = 600', 'CHECK_QUORUM_TIMEOUT_MS = 1000'),
     ],
   },
   {
     name: 'no-check-quorum',
     what: 'A leader that is cut off stays leader until it hears of a later term.',
-    edit: [editLeader('QUORUM_MS = 600', 'QUORUM_MS = Infinity')],
+    edit: [editLeader('CHECK_QUORUM_TIMEOUT_MS = 600', 'CHECK_QUORUM_TIMEOUT_MS = Infinity')],
   },
   {
     name: 'leaves-joint-on-a-timer',
@@ -102,7 +102,12 @@ export default [
   {
     name: 'asks-every-peer',
     what: 'A candidate asks all servers for their votes, and counts those of the voters.',
-    edit: [editRaft('of votersOf(latest.configuration).filter', 'of this.#node.peers.filter')],
+    edit: [
+      editRaft(
+        'of votersOf(latestConfiguration.configuration).filter',
+        'of this.#node.peers.filter',
+      ),
+    ],
   },
   {
     name: 'transfer-retries-votes',
@@ -121,14 +126,14 @@ export default [
       },
       {
         file: 'raft.ts',
-        find: 'for (const voter of votersOf(latest.configuration).filter((other) => other !== id))',
+        find: 'for (const voter of votersOf(latestConfiguration.configuration).filter(\n        (other) => other !== id,\n      ))',
         replace: 'const ask = (voter: NodeId): Promise<void> =>',
       },
       {
         file: 'raft.ts',
         find: '() => {}, // No reply is no vote.\n        );',
         replace:
-          "() => {\n            const isRunning = method === 'requestVote' && this.#isCandidate && this.#term === term;\n            if (isRunning && term === this.#transferTerm) void ask(voter);\n          },\n        );\n      for (const voter of votersOf(latest.configuration)) if (voter !== id) void ask(voter);",
+          "() => {\n            const isStillCandidate = method === 'requestVote' && this.#isCandidate && this.#term === term;\n            if (isStillCandidate && term === this.#transferTerm) void ask(voter);\n          },\n        );\n      for (const voter of votersOf(latestConfiguration.configuration)) if (voter !== id) void ask(voter);",
       },
     ],
   },
@@ -141,7 +146,7 @@ export default [
         file: 'leader.ts',
         find: 'else for (const [id, progress] of this.#followers) this.#send(id, progress);',
         replace:
-          'else\n      for (const [id, progress] of this.#followers) {\n        const overdueTicks = Math.round((nowMs - progress.heardMs - QUORUM_MS) / HEARTBEAT_MS);\n        if (overdueTicks < 0 || overdueTicks % 10 === 0) this.#send(id, progress);\n      }',
+          'else\n      for (const [id, progress] of this.#followers) {\n        const overdueTicks = Math.round((nowMs - progress.heardMs - CHECK_QUORUM_TIMEOUT_MS) / HEARTBEAT_MS);\n        if (overdueTicks < 0 || overdueTicks % 10 === 0) this.#send(id, progress);\n      }',
       },
     ],
   },

@@ -30,7 +30,7 @@ interface IndependentBug extends Omit<Mutant, 'name' | 'edit'> {
   readonly edits: readonly (readonly [file: string, find: string, replace: string])[];
 }
 
-const SELECT_INDEPENDENT = variants.find(({ name }) => name === 'independent')?.edit ?? [];
+const USE_INDEPENDENT_SOLUTION = variants.find(({ name }) => name === 'independent')?.edit ?? [];
 
 /** Plants a bug that the design of the reference leaves no room for. */
 function defineIndependentMutant(name: string, { edits, ...rest }: IndependentBug): Mutant {
@@ -39,7 +39,7 @@ function defineIndependentMutant(name: string, { edits, ...rest }: IndependentBu
     find,
     replace,
   }));
-  return { name, edit: [...SELECT_INDEPENDENT, ...edit], ...rest };
+  return { name, edit: [...USE_INDEPENDENT_SOLUTION, ...edit], ...rest };
 }
 
 export default defineMutants([
@@ -144,8 +144,8 @@ export default defineMutants([
     id: 'E25',
     bug: 'A leader that hears nobody stays leader.',
     killedBy: 'E2',
-    find: 'if (performance.now() - heardMs > QUORUM_MS) this.#becomeFollower(this.#term);\n    else this.#heartbeat();',
-    replace: 'void heardMs;\n    this.#heartbeat();',
+    find: 'if (performance.now() - lastContactMs > QUORUM_TIMEOUT_MS) this.#becomeFollower(this.#term);\n    else this.#heartbeat();',
+    replace: 'void lastContactMs;\n    this.#heartbeat();',
   }),
   defineMutant('term-not-persisted', {
     id: 'E02',
@@ -288,8 +288,8 @@ export default defineMutants([
       'this.#leaderHeardMs = performance.now();\n    this.#resetElectionTimer();\n    let reply: AppendReply = { term: this.#term, success: false };',
     extraEdits: [
       [
-        'if (performance.now() - heardMs > QUORUM_MS) this.#becomeFollower(this.#term);\n    else this.#heartbeat();',
-        'void heardMs;\n    this.#heartbeat();',
+        'if (performance.now() - lastContactMs > QUORUM_TIMEOUT_MS) this.#becomeFollower(this.#term);\n    else this.#heartbeat();',
+        'void lastContactMs;\n    this.#heartbeat();',
       ],
     ],
   }),
@@ -309,14 +309,15 @@ export default defineMutants([
   defineMutant('wall-clock-for-quorum', {
     bug: 'A leader works out with Date.now() how long it has heard nobody: when its clock is set, it resigns.',
     killedBy: 'A11',
-    find: 'if (performance.now() - heardMs > QUORUM_MS) this.#becomeFollower(this.#term);',
-    replace: 'if (Date.now() - heardMs > QUORUM_MS) this.#becomeFollower(this.#term);',
+    find: 'if (performance.now() - lastContactMs > QUORUM_TIMEOUT_MS) this.#becomeFollower(this.#term);',
+    replace:
+      'if (Date.now() - lastContactMs > QUORUM_TIMEOUT_MS) this.#becomeFollower(this.#term);',
     extraEdits: [
       [
-        '      sentMs: Number.NEGATIVE_INFINITY,\n      heardMs: performance.now(),',
-        '      sentMs: Number.NEGATIVE_INFINITY,\n      heardMs: Date.now(),',
+        '      sentMs: Number.NEGATIVE_INFINITY,\n      lastContactMs: performance.now(),',
+        '      sentMs: Number.NEGATIVE_INFINITY,\n      lastContactMs: Date.now(),',
       ],
-      ['follower.heardMs = performance.now();', 'follower.heardMs = Date.now();'],
+      ['follower.lastContactMs = performance.now();', 'follower.lastContactMs = Date.now();'],
     ],
   }),
   defineMutant('one-peer-two-votes', {
@@ -366,8 +367,9 @@ export default defineMutants([
   defineMutant('quorum-is-everybody', {
     bug: 'A leader resigns when it has not heard one of its followers for a while.',
     killedBy: 'E1',
-    find: 'const heardMs = this.#quorumValue(Number.POSITIVE_INFINITY, (peer) => peer.heardMs);',
-    replace: 'const heardMs = Math.min(...this.#followers.map((peer) => peer.heardMs));',
+    find: 'const lastContactMs = this.#quorumValue(Number.POSITIVE_INFINITY, (peer) => peer.lastContactMs);',
+    replace:
+      'const lastContactMs = Math.min(...this.#followers.map((peer) => peer.lastContactMs));',
   }),
   defineMutant('deposed-leader-has-no-timer', {
     bug: 'A leader that is deposed by a higher term in a reply does not start its election timer again.',
@@ -488,8 +490,8 @@ export default defineMutants([
     bug: 'Each proposal sends again all entries that are not acknowledged yet.',
     killedBy: 'B9',
     common: true,
-    find: 'const isWaiting = performance.now() - follower.sentMs < RESEND_MS;',
-    replace: 'const isWaiting = false;',
+    find: 'const hasInflight = performance.now() - follower.sentMs < RESEND_MS;',
+    replace: 'const hasInflight = false;',
   }),
   defineMutant('back-off-to-the-same-place', {
     id: 'R11',
@@ -551,7 +553,7 @@ export default defineMutants([
     extraEdits: [
       [
         '  // ── Replication, the leader',
-        '  async #heartbeatInTurn(): Promise<void> {\n    for (const follower of this.#followers) {\n      if (!this.#followers.includes(follower)) return;\n      const { heardMs } = follower;\n      this.#replicate(follower, true);\n      for (let i = 0; i < 100 && follower.heardMs === heardMs; i++) {\n        await new Promise((resolve) => setTimeout(resolve, 10));\n      }\n    }\n  }\n\n  // ── Replication, the leader',
+        '  async #heartbeatInTurn(): Promise<void> {\n    for (const follower of this.#followers) {\n      if (!this.#followers.includes(follower)) return;\n      const { lastContactMs } = follower;\n      this.#replicate(follower, true);\n      for (let i = 0; i < 100 && follower.lastContactMs === lastContactMs; i++) {\n        await new Promise((resolve) => setTimeout(resolve, 10));\n      }\n    }\n  }\n\n  // ── Replication, the leader',
       ],
     ],
   }),
@@ -597,15 +599,15 @@ export default defineMutants([
     replace: 'const CHARACTERS_PER_MESSAGE_MAX = 200_000_000;',
     extraEdits: [
       [
-        "const call = this.#node.call(follower.id, 'appendEntries', args, { timeoutMs: CALL_MS });",
-        "const send = async () =>\n      this.#node.call(follower.id, 'appendEntries', args, { timeoutMs: CALL_MS });\n    const call = send();",
+        "const call = this.#node.call(follower.id, 'appendEntries', args, { timeoutMs: RPC_TIMEOUT_MS });",
+        "const send = async () =>\n      this.#node.call(follower.id, 'appendEntries', args, { timeoutMs: RPC_TIMEOUT_MS });\n    const call = send();",
       ],
     ],
   }),
   defineMutant('commits-only-on-replies', {
     bug: 'The leader looks for something to commit only when a follower has answered.',
     killedBy: 'B16',
-    find: 'this.#durableIndex = Math.max(this.#durableIndex, index);\n      this.#countReplicas();',
+    find: 'this.#durableIndex = Math.max(this.#durableIndex, index);\n      this.#maybeCommit();',
     replace: 'this.#durableIndex = Math.max(this.#durableIndex, index);',
   }),
   defineMutant('match-index-added-up', {
@@ -678,7 +680,7 @@ export default defineMutants([
     find: 'follower.nextIndex = Math.max(follower.matchIndex + 1, Math.min(follower.nextIndex, next));',
     replace: 'follower.nextIndex = next;',
     extraEdits: [
-      ['else if (prevLogIndex > follower.matchIndex) this.#backOff', 'else this.#backOff'],
+      ['else if (prevLogIndex > follower.matchIndex) this.#backtrack', 'else this.#backtrack'],
       [
         'follower.matchIndex = Math.max(follower.matchIndex, index);\n    follower.nextIndex = Math.max(follower.nextIndex, index + 1);',
         'follower.matchIndex = index;\n    follower.nextIndex = index + 1;',
@@ -775,7 +777,7 @@ export default defineMutants([
     id: 'S12',
     bug: 'A snapshot is sent again at every opportunity while it is under way.',
     killedBy: 'D2',
-    find: 'if (!isWaiting && follower.nextIndex <= snapshot.index) {',
+    find: 'if (!hasInflight && follower.nextIndex <= snapshot.index) {',
     replace: 'if (follower.nextIndex <= snapshot.index) {',
   }),
   defineMutant('log-not-compacted-on-disk', {
@@ -897,7 +899,7 @@ export default defineMutants([
     find: 'if (index > this.#commitIndex) {\n        this.#log.compact',
     replace:
       'if (index > this.#commitIndex) {\n        this.#log.replaceFrom(this.#log.snapshot.index + 1, []);\n        this.#log.compact',
-    extraEdits: [['follower.sentMs < RESEND_MS', 'follower.sentMs < CALL_MS']],
+    extraEdits: [['follower.sentMs < RESEND_MS', 'follower.sentMs < RPC_TIMEOUT_MS']],
   }),
   // ── Reads ───────────────────────────────────────────────────────────────────────────────────
   defineMutant('read-without-asking', {
@@ -1005,8 +1007,8 @@ export default defineMutants([
     edits: [
       [
         'raft.ts',
-        'if (epoch === this.#timerEpoch) this.#restartTimer();\n    if (!isRunning()) return;',
-        'if (!isRunning()) return;\n    this.#restartTimer();',
+        'if (epoch === this.#timerEpoch) this.#restartTimer();\n    if (!isStillCandidate()) return;',
+        'if (!isStillCandidate()) return;\n    this.#restartTimer();',
       ],
     ],
   }),
@@ -1195,7 +1197,7 @@ export default defineMutants([
     bug: 'A cluster of one answers reads at once, before it has committed an entry of its term.',
     killedBy: 'C1',
     edit: [
-      ...SELECT_INDEPENDENT,
+      ...USE_INDEPENDENT_SOLUTION,
       {
         file: 'alternatives/independent/leader.ts',
         find: '    return new Promise((resolve) => {',
@@ -1209,7 +1211,7 @@ export default defineMutants([
     bug: 'A snapshot that is already applied is acknowledged without waiting for the journal.',
     killedBy: 'D10',
     edit: [
-      ...SELECT_INDEPENDENT,
+      ...USE_INDEPENDENT_SOLUTION,
       {
         file: 'alternatives/independent/raft.ts',
         find: '      this.#respond(() => this.#onInstallSnapshot(args), {}),',
@@ -1223,7 +1225,7 @@ export default defineMutants([
     bug: 'Batches are limited to 600,000 characters, but the entry that crosses the limit is included.',
     killedBy: 'B15',
     edit: [
-      ...SELECT_INDEPENDENT,
+      ...USE_INDEPENDENT_SOLUTION,
       {
         file: 'alternatives/independent/leader.ts',
         find: '/** Fits into a message even if each character takes six bytes. */\nconst BATCH_CHARS = 128_000;',
@@ -1241,7 +1243,7 @@ export default defineMutants([
     bug: 'Recovery falls back by one generation only, as if only the newest could be torn.',
     killedBy: 'C6',
     edit: [
-      ...SELECT_INDEPENDENT,
+      ...USE_INDEPENDENT_SOLUTION,
       {
         file: 'alternatives/independent/journal.ts',
         find: 'for (const generation of generations) {',
@@ -1256,7 +1258,7 @@ export default defineMutants([
     edit: [
       {
         file: 'raft.ts',
-        find: 'isWaiting ? [] : this.#log.batch',
+        find: 'hasInflight ? [] : this.#log.batch',
         replace: 'prevLogIndex === this.#log.lastIndex ? undefined : this.#log.batch',
       },
       { file: 'raft.ts', find: 'args.entries.length > 0', replace: 'args.entries !== undefined' },

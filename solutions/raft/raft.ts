@@ -62,10 +62,10 @@ const HEARTBEAT_MS = 50;
 const ELECTION_MS_MIN = 150;
 const ELECTION_MS_MAX = 300;
 /** A leader that has not heard a majority for this long resigns. Leaves room for slow disks. */
-const QUORUM_MS = 500;
-/** A message is resent after RESEND_MS without a reply. A reply is accepted until CALL_MS. */
+const QUORUM_TIMEOUT_MS = 500;
+/** A message is resent after RESEND_MS without a reply. A reply is accepted until RPC_TIMEOUT_MS. */
 const RESEND_MS = 120;
-const CALL_MS = 1000;
+const RPC_TIMEOUT_MS = 1000;
 const ENTRIES_PER_MESSAGE_MAX = 200;
 /** A batch stays well below the 1 MiB that a message holds. */
 const CHARACTERS_PER_MESSAGE_MAX = 200_000;
@@ -279,7 +279,7 @@ interface Follower {
   /** When the in-flight entries or snapshot were sent; −∞ if nothing is in flight. */
   sentMs: number;
   /** When the last reply came. */
-  heardMs: number;
+  lastContactMs: number;
   /** The latest round of heartbeats that it answered. */
   round: number;
 }
@@ -458,7 +458,7 @@ export default class Raft implements RaftNode {
       let votes = 1;
       if (votes >= this.#majority) resolve();
       for (const peer of this.#node.peers) {
-        this.#node.call(peer, method, args, { timeoutMs: CALL_MS }).then(
+        this.#node.call(peer, method, args, { timeoutMs: RPC_TIMEOUT_MS }).then(
           (reply) => {
             if (reply.term > this.#term) this.#becomeFollower(reply.term);
             if (reply.voteGranted) votes += 1;
@@ -518,7 +518,7 @@ export default class Raft implements RaftNode {
       nextIndex: this.#log.lastIndex + 1,
       matchIndex: 0,
       sentMs: Number.NEGATIVE_INFINITY,
-      heardMs: performance.now(),
+      lastContactMs: performance.now(),
       round: 0,
     }));
     this.#durableIndex = 0;
@@ -532,8 +532,8 @@ export default class Raft implements RaftNode {
   #tick(): void {
     // Check-quorum (thesis §6.2): cut off from a majority, a leader would keep its clients waiting
     // and, where it can send but not receive, keep others from electing a leader that works.
-    const heardMs = this.#quorumValue(Number.POSITIVE_INFINITY, (peer) => peer.heardMs);
-    if (performance.now() - heardMs > QUORUM_MS) this.#becomeFollower(this.#term);
+    const lastContactMs = this.#quorumValue(Number.POSITIVE_INFINITY, (peer) => peer.lastContactMs);
+    if (performance.now() - lastContactMs > QUORUM_TIMEOUT_MS) this.#becomeFollower(this.#term);
     else this.#heartbeat();
   }
 
@@ -561,7 +561,7 @@ export default class Raft implements RaftNode {
     void this.#journal.sync().then(() => {
       if (!this.#isLeaderOf(term)) return;
       this.#durableIndex = Math.max(this.#durableIndex, index);
-      this.#countReplicas();
+      this.#maybeCommit();
     });
     return index;
   }
@@ -577,9 +577,9 @@ export default class Raft implements RaftNode {
    */
   #replicate(follower: Follower, isHeartbeat = false): void {
     const { snapshot, lastIndex } = this.#log;
-    const isWaiting = performance.now() - follower.sentMs < RESEND_MS;
-    if (!isHeartbeat && (isWaiting || follower.nextIndex > lastIndex)) return;
-    if (!isWaiting && follower.nextIndex <= snapshot.index) {
+    const hasInflight = performance.now() - follower.sentMs < RESEND_MS;
+    if (!isHeartbeat && (hasInflight || follower.nextIndex > lastIndex)) return;
+    if (!hasInflight && follower.nextIndex <= snapshot.index) {
       this.#sendSnapshot(follower);
       return;
     }
@@ -589,14 +589,14 @@ export default class Raft implements RaftNode {
       leaderId: this.#node.id,
       prevLogIndex,
       prevLogTerm: this.#log.termAt(prevLogIndex) ?? 0,
-      entries: isWaiting ? [] : this.#log.batch(prevLogIndex + 1),
+      entries: hasInflight ? [] : this.#log.batch(prevLogIndex + 1),
       leaderCommit: this.#commitIndex,
     };
-    const call = this.#node.call(follower.id, 'appendEntries', args, { timeoutMs: CALL_MS });
+    const call = this.#node.call(follower.id, 'appendEntries', args, { timeoutMs: RPC_TIMEOUT_MS });
     this.#handleReply(follower, call, args.entries.length > 0, (reply: AppendReply) => {
       // Derive the match from the request: the log may have grown, and replies can be reordered.
       if (reply.success) this.#recordMatch(follower, prevLogIndex + args.entries.length);
-      else if (prevLogIndex > follower.matchIndex) this.#backOff(follower, prevLogIndex, reply);
+      else if (prevLogIndex > follower.matchIndex) this.#backtrack(follower, prevLogIndex, reply);
     });
   }
 
@@ -609,7 +609,9 @@ export default class Raft implements RaftNode {
       lastIncludedTerm: term,
       data,
     };
-    const call = this.#node.call(follower.id, 'installSnapshot', args, { timeoutMs: CALL_MS });
+    const call = this.#node.call(follower.id, 'installSnapshot', args, {
+      timeoutMs: RPC_TIMEOUT_MS,
+    });
     this.#handleReply(follower, call, true, () => this.#recordMatch(follower, index));
   }
 
@@ -631,7 +633,7 @@ export default class Raft implements RaftNode {
       clearInFlight();
       if (reply.term > this.#term) this.#becomeFollower(reply.term);
       if (!this.#isLeaderOf(term)) return; // Stale reply: that leadership has ended.
-      follower.heardMs = performance.now();
+      follower.lastContactMs = performance.now();
       follower.round = Math.max(follower.round, round);
       onReply(reply);
       this.#answerReads();
@@ -642,11 +644,11 @@ export default class Raft implements RaftNode {
   #recordMatch(follower: Follower, index: LogIndex): void {
     follower.matchIndex = Math.max(follower.matchIndex, index);
     follower.nextIndex = Math.max(follower.nextIndex, index + 1);
-    this.#countReplicas();
+    this.#maybeCommit();
   }
 
   /** Resumes after our last entry of `conflictTerm`, or at `conflictIndex` if none (§5.3). */
-  #backOff(follower: Follower, prevLogIndex: LogIndex, reply: AppendReply): void {
+  #backtrack(follower: Follower, prevLogIndex: LogIndex, reply: AppendReply): void {
     const { conflictIndex, conflictTerm } = reply;
     if (conflictIndex === undefined) return;
     let next = conflictIndex;
@@ -721,7 +723,7 @@ export default class Raft implements RaftNode {
     return values[this.#majority - 1] ?? Number.NEGATIVE_INFINITY;
   }
 
-  #countReplicas(): void {
+  #maybeCommit(): void {
     const index = this.#quorumValue(this.#durableIndex, (peer) => peer.matchIndex);
     // An entry of an earlier term can be on a majority and still be replaced (Figure 8). One of
     // this term cannot, and commits all before it.

@@ -17,19 +17,19 @@ function defineVariant(
 
 const PRE_VOTE = "await this.#collectVotes('preVote', oldTerm + 1);";
 const CHECK_QUORUM =
-  'if (performance.now() - heardMs > QUORUM_MS) this.#becomeFollower(this.#term);\n    else this.#heartbeat();';
+  'if (performance.now() - lastContactMs > QUORUM_TIMEOUT_MS) this.#becomeFollower(this.#term);\n    else this.#heartbeat();';
 const LEADER_STICKINESS =
   "if (this.#role === 'leader' || this.#hasLiveLeader()) {\n      await this.#journal.sync();\n      return { term: this.#term, voteGranted: false };\n    }\n    if (args.term > this.#term) this.#becomeFollower(args.term);\n    const voteGranted";
-const IS_WAITING = 'const isWaiting = performance.now() - follower.sentMs < RESEND_MS;';
+const IS_WAITING = 'const hasInflight = performance.now() - follower.sentMs < RESEND_MS;';
 const TIMEOUTS = 'const ELECTION_MS_MIN = 150;\nconst ELECTION_MS_MAX = 300;';
 const HEARTBEATS = 'const HEARTBEAT_MS = 50;';
-const QUORUM = 'const QUORUM_MS = 500;';
+const QUORUM = 'const QUORUM_TIMEOUT_MS = 500;';
 
 function timingEdits(min: number, max: number, heartbeat: number): [string, string][] {
   return [
     [TIMEOUTS, `const ELECTION_MS_MIN = ${min};\nconst ELECTION_MS_MAX = ${max};`],
     [HEARTBEATS, `const HEARTBEAT_MS = ${heartbeat};`],
-    [QUORUM, `const QUORUM_MS = ${Math.max(500, max)};`],
+    [QUORUM, `const QUORUM_TIMEOUT_MS = ${Math.max(500, max)};`],
   ];
 }
 
@@ -149,7 +149,7 @@ const variants: Variant[] = [
     'neither pre-vote nor check-quorum',
     [
       [PRE_VOTE, ''],
-      [CHECK_QUORUM, 'void heardMs;\n    this.#heartbeat();'],
+      [CHECK_QUORUM, 'void lastContactMs;\n    this.#heartbeat();'],
     ],
     { ...NO_PRE_VOTE, E2: 'check-quorum is what part E asks for' },
   ),
@@ -245,10 +245,10 @@ const variants: Variant[] = [
       ],
       [
         IS_WAITING,
-        'const isWaiting = !follower.pipelined && performance.now() - follower.sentMs < RESEND_MS;',
+        'const hasInflight = !follower.pipelined && performance.now() - follower.sentMs < RESEND_MS;',
       ],
       [
-        "const call = this.#node.call(follower.id, 'appendEntries', args, { timeoutMs: CALL_MS });",
+        "const call = this.#node.call(follower.id, 'appendEntries', args, { timeoutMs: RPC_TIMEOUT_MS });",
         "const call = this.#node.call(follower.id, 'appendEntries', args, { timeoutMs: RESEND_MS });\n    if (follower.pipelined) follower.nextIndex = prevLogIndex + args.entries.length + 1;\n    call.catch(() => {\n      follower.pipelined = false;\n      follower.nextIndex = follower.matchIndex + 1;\n    });",
       ],
       [
@@ -259,8 +259,8 @@ const variants: Variant[] = [
   ),
   defineVariant('one-call-at-a-time', 'heartbeats, too, wait for the reply to what is under way', [
     [
-      'if (!isHeartbeat && (isWaiting || follower.nextIndex > lastIndex)) return;',
-      'if (isWaiting || (!isHeartbeat && follower.nextIndex > lastIndex)) return;',
+      'if (!isHeartbeat && (hasInflight || follower.nextIndex > lastIndex)) return;',
+      'if (hasInflight || (!isHeartbeat && follower.nextIndex > lastIndex)) return;',
     ],
     ['if (carriesLog) follower.sentMs = sentMs;', 'follower.sentMs = sentMs;'],
     [
@@ -489,12 +489,16 @@ const variants: Variant[] = [
     name: 'snapshots-only-300-ms',
     what: 'calls time out after 300 ms, and a follower behind the snapshot gets only InstallSnapshot',
     edit: [
-      { file: 'raft.ts', find: 'const CALL_MS = 1000;', replace: 'const CALL_MS = 300;' },
       {
         file: 'raft.ts',
-        find: 'if (!isWaiting && follower.nextIndex <= snapshot.index) {\n      this.#sendSnapshot(follower);',
+        find: 'const RPC_TIMEOUT_MS = 1000;',
+        replace: 'const RPC_TIMEOUT_MS = 300;',
+      },
+      {
+        file: 'raft.ts',
+        find: 'if (!hasInflight && follower.nextIndex <= snapshot.index) {\n      this.#sendSnapshot(follower);',
         replace:
-          'if (follower.nextIndex <= snapshot.index) {\n      if (!isWaiting) this.#sendSnapshot(follower);',
+          'if (follower.nextIndex <= snapshot.index) {\n      if (!hasInflight) this.#sendSnapshot(follower);',
       },
     ],
   },
@@ -502,12 +506,16 @@ const variants: Variant[] = [
     name: 'snapshots-only-500-ms',
     what: 'calls time out after 500 ms, and a follower behind the snapshot gets only InstallSnapshot',
     edit: [
-      { file: 'raft.ts', find: 'const CALL_MS = 1000;', replace: 'const CALL_MS = 500;' },
       {
         file: 'raft.ts',
-        find: 'if (!isWaiting && follower.nextIndex <= snapshot.index) {\n      this.#sendSnapshot(follower);',
+        find: 'const RPC_TIMEOUT_MS = 1000;',
+        replace: 'const RPC_TIMEOUT_MS = 500;',
+      },
+      {
+        file: 'raft.ts',
+        find: 'if (!hasInflight && follower.nextIndex <= snapshot.index) {\n      this.#sendSnapshot(follower);',
         replace:
-          'if (follower.nextIndex <= snapshot.index) {\n      if (!isWaiting) this.#sendSnapshot(follower);',
+          'if (follower.nextIndex <= snapshot.index) {\n      if (!hasInflight) this.#sendSnapshot(follower);',
       },
     ],
   },
@@ -519,18 +527,18 @@ const variants: Variant[] = [
       { file: 'raft.ts', find: "await this.#collectVotes('preVote', oldTerm + 1);", replace: '' },
       {
         file: 'raft.ts',
-        find: 'if (performance.now() - heardMs > QUORUM_MS) this.#becomeFollower(this.#term);\n    else this.#heartbeat();',
-        replace: 'void heardMs;\n    this.#heartbeat();',
+        find: 'if (performance.now() - lastContactMs > QUORUM_TIMEOUT_MS) this.#becomeFollower(this.#term);\n    else this.#heartbeat();',
+        replace: 'void lastContactMs;\n    this.#heartbeat();',
       },
       {
         file: 'raft.ts',
-        find: 'const RESEND_MS = 120;\nconst CALL_MS = 1000;',
-        replace: 'const RESEND_MS = 500;\nconst CALL_MS = 500;',
+        find: 'const RESEND_MS = 120;\nconst RPC_TIMEOUT_MS = 1000;',
+        replace: 'const RESEND_MS = 500;\nconst RPC_TIMEOUT_MS = 500;',
       },
       {
         file: 'raft.ts',
-        find: 'if (!isHeartbeat && (isWaiting || follower.nextIndex > lastIndex)) return;',
-        replace: 'if (isWaiting || (!isHeartbeat && follower.nextIndex > lastIndex)) return;',
+        find: 'if (!isHeartbeat && (hasInflight || follower.nextIndex > lastIndex)) return;',
+        replace: 'if (hasInflight || (!isHeartbeat && follower.nextIndex > lastIndex)) return;',
       },
       {
         file: 'raft.ts',
@@ -554,7 +562,11 @@ const variants: Variant[] = [
         replace:
           'const HEARTBEAT_MS = 25;\nconst ELECTION_MS_MIN = 300;\nconst ELECTION_MS_MAX = 600;',
       },
-      { file: 'raft.ts', find: 'const QUORUM_MS = 500;', replace: 'const QUORUM_MS = 1000;' },
+      {
+        file: 'raft.ts',
+        find: 'const QUORUM_TIMEOUT_MS = 500;',
+        replace: 'const QUORUM_TIMEOUT_MS = 1000;',
+      },
     ],
   },
   {

@@ -22,6 +22,6 @@ async function write(session: RedisSession, entry: string): Promise<Outcome> {
     return (error as RedisError).code === 'no-answer' ? 'unknown' : 'fail';
   }
   // The master has the entry now, and a failed WAIT does not roll it back.
-  const copies = await session.command<number>('WAIT', 1, WAIT_TIMEOUT_MS).catch(() => 0);
-  return copies >= 1 ? 'ok' : 'unknown';
+  const ackCount = await session.command<number>('WAIT', 1, WAIT_TIMEOUT_MS).catch(() => 0);
+  return ackCount >= 1 ? 'ok' : 'unknown';
 }

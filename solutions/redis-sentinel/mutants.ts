@@ -1,7 +1,7 @@
 import { defineMutants, mutantsIn } from 'faultlab';
-import { entryFromIndependent } from '../edits.ts';
+import { useIndependentSolution } from '../edits.ts';
 
-const SELECT_INDEPENDENT = entryFromIndependent('runbook.ts');
+const USE_INDEPENDENT_SOLUTION = useIndependentSolution('runbook.ts');
 
 const ledger = mutantsIn('ledger.ts');
 const sentinels = mutantsIn('sentinels.ts');
@@ -44,8 +44,8 @@ export default defineMutants([
   ledger('returns-a-boolean', {
     bug: 'append says whether the entry is confirmed, and gives no outcome.',
     killedBy: 'A1',
-    find: "copies >= 1 ? 'ok' : 'unknown'",
-    replace: 'copies >= 1',
+    find: "ackCount >= 1 ? 'ok' : 'unknown'",
+    replace: 'ackCount >= 1',
   }),
   ledger('needs-both-replicas', {
     bug: 'An entry is ok only when both replicas have confirmed it.',
@@ -65,7 +65,7 @@ export default defineMutants([
     bug: 'WAIT is sent, and its answer is not read.',
     killedBy: 'A2',
     common: true,
-    find: "copies >= 1 ? 'ok' : 'unknown'",
+    find: "ackCount >= 1 ? 'ok' : 'unknown'",
     replace: "'ok'",
   }),
   {
@@ -97,21 +97,21 @@ export default defineMutants([
     bug: 'A write that no replica has confirmed is called failed.',
     killedBy: 'A3',
     common: true,
-    find: "copies >= 1 ? 'ok' : 'unknown'",
-    replace: "copies >= 1 ? 'ok' : 'fail'",
+    find: "ackCount >= 1 ? 'ok' : 'unknown'",
+    replace: "ackCount >= 1 ? 'ok' : 'fail'",
   }),
   ledger('takes-it-back', {
     bug: 'An entry that no replica has confirmed is removed from the master, and called failed.',
     killedBy: 'A3',
-    find: "copies >= 1 ? 'ok' : 'unknown'",
+    find: "ackCount >= 1 ? 'ok' : 'unknown'",
     replace:
-      "copies >= 1 ? 'ok' : session.command('LREM', LEDGER, 1, entry).then(() => 'fail', () => 'unknown')",
+      "ackCount >= 1 ? 'ok' : session.command('LREM', LEDGER, 1, entry).then(() => 'fail', () => 'unknown')",
   }),
   ledger('unreachable-always-fails', {
     bug: 'A connection that is found closed counts as a failure, even after the write.',
     killedBy: 'A3',
     find: '.catch(() => 0);',
-    replace: ".catch(({ code }) => code);\n  if (copies === 'unreachable') return 'fail';",
+    replace: ".catch(({ code }) => code);\n  if (ackCount === 'unreachable') return 'fail';",
   }),
   ledger('wait-settles-doubt', {
     bug: 'After a write without an answer, WAIT is taken to say whether it has happened.',
@@ -278,9 +278,9 @@ export default defineMutants([
     edit: [
       {
         file: 'ledger.ts',
-        find: '  const copies = await',
+        find: '  const ackCount = await',
         replace:
-          "  if (/connected_slaves:0/.test(await session.command('INFO', 'replication').catch(() => ''))) return 'ok';\n  const copies = await",
+          "  if (/connected_slaves:0/.test(await session.command('INFO', 'replication').catch(() => ''))) return 'ok';\n  const ackCount = await",
       },
     ],
   },
@@ -313,7 +313,7 @@ export default defineMutants([
     bug: 'Only a refused connection to a Sentinel is tolerated; one without an answer aborts the lookup.',
     killedBy: 'A3',
     edit: [
-      ...SELECT_INDEPENDENT,
+      ...USE_INDEPENDENT_SOLUTION,
       {
         file: 'alternatives/independent/sentinels.ts',
         find: '.catch(() => null)',
@@ -329,7 +329,7 @@ export default defineMutants([
     bug: 'harden takes a server with min-replicas-to-write 1 for done.',
     killedBy: 'B1',
     edit: [
-      ...SELECT_INDEPENDENT,
+      ...USE_INDEPENDENT_SOLUTION,
       {
         file: 'alternatives/independent/runbook.ts',
         find: '      // Redis counts the lag',
@@ -345,8 +345,8 @@ export default defineMutants([
     edit: [
       {
         file: 'ledger.ts',
-        find: "  return copies >= 1 ? 'ok' : 'unknown';",
-        replace: `  if (copies >= 1) return 'ok';
+        find: "  return ackCount >= 1 ? 'ok' : 'unknown';",
+        replace: `  if (ackCount >= 1) return 'ok';
   const info = await session.command<string>('INFO', 'replication').catch(() => '');
   return /connected_slaves:0/.test(info) ? 'fail' : 'unknown';`,
       },
@@ -361,7 +361,7 @@ export default defineMutants([
         file: 'ledger.ts',
         find: '.catch(() => 0);',
         replace: `.catch(({ code }) => code);
-  if (copies === 'refused') return 'fail';`,
+  if (ackCount === 'refused') return 'fail';`,
       },
     ],
   },
@@ -430,7 +430,7 @@ export default defineMutants([
     bug: 'repair first starts all stopped servers, while the replicas still follow the empty master.',
     killedBy: 'B2',
     edit: [
-      ...SELECT_INDEPENDENT,
+      ...USE_INDEPENDENT_SOLUTION,
       {
         file: 'alternatives/independent/runbook.ts',
         find: '  await replaceMaster(cluster, async (lost) => {',
@@ -446,7 +446,7 @@ export default defineMutants([
     bug: 'The switch is fenced by a CLIENT PAUSE of 3 s, renewed while it waits for the replica, and trusts that the last one outlasts the change of roles.',
     killedBy: 'B3',
     edit: [
-      ...SELECT_INDEPENDENT,
+      ...USE_INDEPENDENT_SOLUTION,
       {
         file: 'alternatives/independent/runbook.ts',
         find: 'const FAILOVER_TIMEOUT_MS = 25_000;',

@@ -4,7 +4,7 @@ import { fieldsOf, MASTER_NAME, type RedisCluster, type RedisNode, until } from 
 export const POLLING = { withinMs: 45_000, everyMs: 150 };
 
 /** The master that each Sentinel names, or undefined for a Sentinel that does not answer. */
-export function votesIn(cluster: RedisCluster): Promise<(RedisNode | undefined)[]> {
+export function reportedMasters(cluster: RedisCluster): Promise<(RedisNode | undefined)[]> {
   return Promise.all(
     cluster.sentinels.map((sentinel) =>
       sentinel.command<[string, string]>('SENTINEL', 'GET-MASTER-ADDR-BY-NAME', MASTER_NAME).then(
@@ -17,7 +17,7 @@ export function votesIn(cluster: RedisCluster): Promise<(RedisNode | undefined)[
 
 /** The master that a majority names. A Sentinel that is cut off keeps naming the old one. */
 export async function masterOf(cluster: RedisCluster): Promise<RedisNode | undefined> {
-  const votes = await votesIn(cluster);
+  const votes = await reportedMasters(cluster);
   const hasMajority = (node: RedisNode) =>
     votes.filter((vote) => vote === node).length > votes.length / 2;
   return cluster.servers.find(hasMajority);
@@ -46,7 +46,7 @@ export async function promote(
   };
   await until(`${leader.name} knows the priorities`, isOnlyCandidate, POLLING);
   const isDone = async () => {
-    const votes = await votesIn(cluster);
+    const votes = await reportedMasters(cluster);
     // This is refused while a failover is in progress, or while the Sentinel knows too little about
     // the successor.
     if (!votes.includes(successor))

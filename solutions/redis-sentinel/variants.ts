@@ -1,6 +1,6 @@
 /** Other correct solutions. */
 import type { Variant } from 'faultlab';
-import { entryFromIndependent } from '../edits.ts';
+import { useIndependentSolution } from '../edits.ts';
 
 const variants: readonly Variant[] = [
   {
@@ -99,7 +99,7 @@ const variants: readonly Variant[] = [
   {
     name: 'independent',
     what: "Written from the handout alone. The Sentinels choose nothing: SENTINEL REMOVE, then the server's own FAILOVER TO (or REPLICAOF NO ONE), then SENTINEL MONITOR.",
-    edit: entryFromIndependent('runbook.ts'),
+    edit: useIndependentSolution('runbook.ts'),
   },
 ];
 

@@ -1,7 +1,7 @@
 import { defineMutants, mutantsIn } from 'faultlab';
-import { entryFromIndependent } from '../edits.ts';
+import { useIndependentSolution } from '../edits.ts';
 
-const SELECT_INDEPENDENT = entryFromIndependent('runbook.ts');
+const USE_INDEPENDENT_SOLUTION = useIndependentSolution('runbook.ts');
 
 const client = mutantsIn('client.ts');
 const move = mutantsIn('move.ts');
@@ -159,7 +159,7 @@ export default defineMutants([
   runbook('trusts-fix', {
     bug: 'Keys that are missing are left to redis-cli --cluster fix.',
     killedBy: 'B3',
-    find: 'await recoverStrandedKeys(cluster, slotOf(key))',
+    find: 'await recoverOrphanedKeys(cluster, slotOf(key))',
     replace:
       "await cluster.node('n1').run('redis-cli', '--cluster', 'fix', '127.0.0.1:' + cluster.node('n1').address.port)",
   }),
@@ -167,16 +167,16 @@ export default defineMutants([
     bug: 'Stranded keys are moved back over those that clients have written since.',
     killedBy: 'B3',
     common: true,
-    find: 'if (stranded.length > 0) await moveSlot(cluster, slot, other.node.name);',
+    find: 'if (orphanedKeys.length > 0) await moveSlot(cluster, slot, other.node.name);',
     replace:
-      "if (stranded.length > 0) await other.node.command('MIGRATE', '127.0.0.1', owner.port, '', 0, 9000, 'REPLACE', 'AUTH', cluster.password, 'KEYS', ...stranded);",
+      "if (orphanedKeys.length > 0) await other.node.command('MIGRATE', '127.0.0.1', owner.port, '', 0, 9000, 'REPLACE', 'AUTH', cluster.password, 'KEYS', ...orphanedKeys);",
   }),
   runbook('leaves-old-copies', {
     bug: 'A hidden key that the owner has, too, stays where it is.',
     killedBy: 'B3',
-    find: 'if (stranded.length > 0) await moveSlot(cluster, slot, other.node.name);',
+    find: 'if (orphanedKeys.length > 0) await moveSlot(cluster, slot, other.node.name);',
     replace:
-      "for (const key of stranded) await other.node.command('MIGRATE', '127.0.0.1', owner.port, key, 0, 9000, 'AUTH', cluster.password).catch(() => {});",
+      "for (const key of orphanedKeys) await other.node.command('MIGRATE', '127.0.0.1', owner.port, key, 0, 9000, 'AUTH', cluster.password).catch(() => {});",
   }),
   move('busy-key-throws', {
     bug: 'MIGRATE has no REPLACE, and nobody expects BUSYKEY.',
@@ -257,9 +257,9 @@ export default defineMutants([
     edit: [
       {
         file: 'runbook.ts',
-        find: 'if (stranded.length > 0) await moveSlot(cluster, slot, other.node.name);',
+        find: 'if (orphanedKeys.length > 0) await moveSlot(cluster, slot, other.node.name);',
         replace:
-          "for (const key of stranded) {\n      if (await owner.node.command('EXISTS', key)) {\n        const session = await other.node.connect();\n        await session.command('ASKING');\n        await session.command('DEL', key);\n      } else await other.node.command('MIGRATE', owner.node.address.host, owner.port, key, 0, 9000, 'AUTH', cluster.password);\n    }",
+          "for (const key of orphanedKeys) {\n      if (await owner.node.command('EXISTS', key)) {\n        const session = await other.node.connect();\n        await session.command('ASKING');\n        await session.command('DEL', key);\n      } else await other.node.command('MIGRATE', owner.node.address.host, owner.port, key, 0, 9000, 'AUTH', cluster.password);\n    }",
       },
     ],
   },
@@ -326,7 +326,7 @@ export default defineMutants([
     bug: 'The prefix BUSY also matches BUSYGROUP and BUSYKEY.',
     killedBy: 'A3',
     edit: [
-      ...SELECT_INDEPENDENT,
+      ...USE_INDEPENDENT_SOLUTION,
       { file: 'alternatives/independent/client.ts', find: '|BUSY) /', replace: '|BUSY)/' },
     ],
   },
@@ -335,7 +335,7 @@ export default defineMutants([
     bug: 'repair looks for hidden keys only on nodes that own slots or have open ones.',
     killedBy: 'B3',
     edit: [
-      ...SELECT_INDEPENDENT,
+      ...USE_INDEPENDENT_SOLUTION,
       {
         file: 'alternatives/independent/runbook.ts',
         find: '.filter((master) => master !== owner)',
@@ -380,10 +380,10 @@ export default defineMutants([
     edit: [
       {
         file: 'runbook.ts',
-        find: 'if (stranded.length > 0) await moveSlot(cluster, slot, other.node.name);',
+        find: 'if (orphanedKeys.length > 0) await moveSlot(cluster, slot, other.node.name);',
         replace: `const session = await other.node.connect();
     const ask = (...args) => session.command('ASKING').then(() => session.command(...args));
-    for (let keys = stranded; keys.length > 0; keys = await keysOn(other, slot)) for (const key of keys) {
+    for (let keys = orphanedKeys; keys.length > 0; keys = await keysOn(other, slot)) for (const key of keys) {
       await owner.node.command('SET', key, await ask('GET', key), 'NX');
       await ask('DEL', key);
     }`,
@@ -413,9 +413,9 @@ export default defineMutants([
   runbook('skips-a-complaint-whose-key-exists', {
     bug: 'A slot counts as healthy if the reported key can be found, though a client has only written it anew.',
     killedBy: 'B3',
-    find: 'await recoverStrandedKeys(cluster, slotOf(key));',
+    find: 'await recoverOrphanedKeys(cluster, slotOf(key));',
     replace:
-      "if (!(await execute(cluster, ['EXISTS', key])).reply) await recoverStrandedKeys(cluster, slotOf(key));",
+      "if (!(await execute(cluster, ['EXISTS', key])).reply) await recoverOrphanedKeys(cluster, slotOf(key));",
   }),
   runbook('forgets-only-on-slot-owners', {
     bug: 'Only masters with slots are told to forget the retired node.',
@@ -428,7 +428,7 @@ export default defineMutants([
     bug: 'A command follows MOVED only once; a second MOVED is returned as its error.',
     killedBy: 'A1',
     edit: [
-      ...SELECT_INDEPENDENT,
+      ...USE_INDEPENDENT_SOLUTION,
       {
         file: 'alternatives/independent/client.ts',
         find: '  let askPort: number | undefined;',
@@ -447,7 +447,7 @@ export default defineMutants([
     bug: 'retire always hands the slots to the first node of the cluster, even if that is the one that leaves.',
     killedBy: 'B4',
     edit: [
-      ...SELECT_INDEPENDENT,
+      ...USE_INDEPENDENT_SOLUTION,
       {
         file: 'alternatives/independent/runbook.ts',
         find: 'const smallest = staying.reduce((a, b) => (b.slots.length < a.slots.length ? b : a));',

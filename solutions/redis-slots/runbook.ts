@@ -19,7 +19,7 @@ export async function repair(cluster: RedisCluster): Promise<void> {
   await closeOpenSlots(cluster);
   const missingKeys = await execute(cluster, ['LRANGE', MISSING_KEYS_LIST, 0, -1]);
   if (missingKeys.outcome !== 'ok') throw new Error(`${MISSING_KEYS_LIST} cannot be read`);
-  for (const key of missingKeys.reply as string[]) await recoverStrandedKeys(cluster, slotOf(key));
+  for (const key of missingKeys.reply as string[]) await recoverOrphanedKeys(cluster, slotOf(key));
 }
 
 /** Finishes migrations in which all keys have moved, but only one node got `SETSLOT NODE`. */
@@ -49,14 +49,14 @@ async function closeOpenSlots(cluster: RedisCluster): Promise<void> {
 }
 
 /** Collects a slot's stranded keys by migrating the slot to each node that has some. */
-async function recoverStrandedKeys(cluster: RedisCluster, slot: number): Promise<void> {
+async function recoverOrphanedKeys(cluster: RedisCluster, slot: number): Promise<void> {
   for (const other of await mastersOf(cluster)) {
     const owner = ownerOf(await mastersOf(cluster), slot);
     if (other.id === owner.id) continue;
     // Newer versions of Redis show the keys of a foreign slot only while they import it.
     await setSlot(other, slot, 'IMPORTING', owner.id);
-    const stranded = await keysOn(other, slot);
-    if (stranded.length > 0) await moveSlot(cluster, slot, other.node.name);
+    const orphanedKeys = await keysOn(other, slot);
+    if (orphanedKeys.length > 0) await moveSlot(cluster, slot, other.node.name);
     await setSlot(other, slot, 'STABLE');
   }
 }

@@ -1,6 +1,6 @@
 /** Other correct solutions. */
 import type { Variant } from 'faultlab';
-import { entryFromIndependent } from '../edits.ts';
+import { useIndependentSolution } from '../edits.ts';
 
 const variants: readonly Variant[] = [
   {
@@ -40,8 +40,8 @@ const variants: readonly Variant[] = [
     edit: [
       {
         file: 'runbook.ts',
-        find: 'if (stranded.length > 0) await moveSlot(cluster, slot, other.node.name);',
-        replace: `for (let keys = stranded; keys.length > 0; keys = await keysOn(other, slot)) for (const key of keys) {
+        find: 'if (orphanedKeys.length > 0) await moveSlot(cluster, slot, other.node.name);',
+        replace: `for (let keys = orphanedKeys; keys.length > 0; keys = await keysOn(other, slot)) for (const key of keys) {
       if (await owner.node.command('EXISTS', key)) {
         const session = await other.node.connect();
         await session.command('ASKING');
@@ -55,7 +55,7 @@ const variants: readonly Variant[] = [
   {
     name: 'independent',
     what: 'Written from the handout alone. Repair only migrates forward, with REPLACE: the slot goes to its hidden keys; the client looks owners up in CLUSTER NODES; retire stops the node before FORGET.',
-    edit: entryFromIndependent('runbook.ts'),
+    edit: useIndependentSolution('runbook.ts'),
   },
 ];
 

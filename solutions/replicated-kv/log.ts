@@ -6,7 +6,7 @@
 import type { Entry, LogIndex, LogPosition, Snapshot } from './contract.ts';
 
 /** A record on disk: an entry, a snapshot, or the epoch that the replica has promised. */
-export type Item = Entry | { readonly snapshot: Snapshot } | { readonly promised: number };
+export type WalRecord = Entry | { readonly snapshot: Snapshot } | { readonly promised: number };
 
 export class Log {
   base: Snapshot = { index: 0, epoch: 0, values: {} };
@@ -44,7 +44,7 @@ export class Log {
   /**
    * Makes the snapshot the base. Later entries are kept if the log has the snapshot's last entry.
    */
-  rebase(snapshot: Snapshot): void {
+  compact(snapshot: Snapshot): void {
     this.#entries = this.has(snapshot) ? this.from(snapshot.index + 1) : [];
     this.base = snapshot;
   }

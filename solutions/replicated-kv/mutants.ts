@@ -3,7 +3,7 @@
  * names.
  */
 import { defineMutants, type Mutant, mutantsIn } from 'faultlab';
-import variants, { FORWARDING, INDEPENDENT, WRITE_BEHIND } from './variants.ts';
+import variants, { FORWARDING, USE_INDEPENDENT_SOLUTION, WRITE_BEHIND } from './variants.ts';
 
 const SELECT_WRITE_BEHIND = variants.find(({ name }) => name === 'write-behind')?.edit ?? [];
 
@@ -421,7 +421,7 @@ export default defineMutants([
         file: 'replica.ts',
         find: '      this.#restore(snapshot);\n      void',
         replace:
-          '      this.#log.rebase({ index: -1, epoch: -1, values: {} });\n      this.#restore(snapshot);\n      void',
+          '      this.#log.compact({ index: -1, epoch: -1, values: {} });\n      this.#restore(snapshot);\n      void',
       },
     ],
   },
@@ -874,9 +874,9 @@ export default defineMutants([
   primary('snapshot-sent-once', {
     bug: 'The primary counts a snapshot as received when it sends it.',
     killedBy: 'B11',
-    find: '      const args = { epoch, snapshot, refuted: follower.refuted };',
+    find: '      const args = { epoch, snapshot, divergedCommit: follower.divergedCommit };',
     replace:
-      '      const args = { epoch, snapshot, refuted: follower.refuted };\n      if (follower.match >= snapshot.index) return sleep(50).then(() => ({ ok: false, epoch, agreed: snapshot }));\n      follower.match = snapshot.index;',
+      '      const args = { epoch, snapshot, divergedCommit: follower.divergedCommit };\n      if (follower.match >= snapshot.index) return sleep(50).then(() => ({ ok: false, epoch, agreed: snapshot }));\n      follower.match = snapshot.index;',
   }),
   primary('commit-told-once', {
     bug: 'Heartbeats stop once a follower has confirmed everything, so one that restarts learns of no commit.',
@@ -970,8 +970,8 @@ export default defineMutants([
         '        if (reply.ok) [ackedCommit, this.#heardMs] = [sentCommit, performance.now()];',
       ],
       [
-        '(isAsync || majority())',
-        '(isAsync || majority() || performance.now() - this.#heardMs < 100)',
+        '(isAsync || hasQuorum())',
+        '(isAsync || hasQuorum() || performance.now() - this.#heardMs < 100)',
       ],
     ),
   },
@@ -1031,8 +1031,8 @@ export default defineMutants([
   replica('snapshot-in-the-current-epoch', {
     bug: 'A snapshot has the epoch of the primary that makes it, not that of its last entry.',
     killedBy: 'C23',
-    find: 'this.#log.rebase({ ...this.#log.positionAt(this.#applied), values });',
-    replace: 'this.#log.rebase({ index: this.#applied, epoch: this.#promised, values });',
+    find: 'this.#log.compact({ ...this.#log.positionAt(this.#applied), values });',
+    replace: 'this.#log.compact({ index: this.#applied, epoch: this.#promised, values });',
   }),
   {
     name: 'fence-during-the-boot',
@@ -1096,9 +1096,9 @@ export default defineMutants([
   replica('uncommitted-in-checkpoint', {
     bug: 'A compaction folds the whole log into its snapshot, so that a boot applies what is not committed.',
     killedBy: 'C17',
-    find: '    this.#log.rebase({ ...this.#log.positionAt(this.#applied), values });\n    const snapshot = this.#log.base;',
+    find: '    this.#log.compact({ ...this.#log.positionAt(this.#applied), values });\n    const snapshot = this.#log.base;',
     replace:
-      '    this.#log.rebase({ ...this.#log.positionAt(this.#applied), values });\n    const all = { ...values };\n    for (const { key, value } of this.#log.from(this.#applied + 1)) if (key !== null) all[key] = value;\n    const snapshot = { ...this.#log.positionAt(this.#log.last.index), values: all };',
+      '    this.#log.compact({ ...this.#log.positionAt(this.#applied), values });\n    const all = { ...values };\n    for (const { key, value } of this.#log.from(this.#applied + 1)) if (key !== null) all[key] = value;\n    const snapshot = { ...this.#log.positionAt(this.#log.last.index), values: all };',
   }),
   replica('waits-for-one-more', {
     bug: 'A replica waits for a version above the one that was asked for.',
@@ -1359,7 +1359,7 @@ export default defineMutants([
     bug: "A deposed primary answers not-primary if the put's entry was overwritten in its own log, though another replica may still hold it.",
     killedBy: 'C17',
     edit: [
-      ...INDEPENDENT,
+      ...USE_INDEPENDENT_SOLUTION,
       {
         file: 'alternatives/independent/primary.ts',
         find: '    return this.#isActive ? { ok: true, version: index }',
@@ -1375,7 +1375,7 @@ export default defineMutants([
     bug: 'Replay stops at a record above a sanity limit of 128 KiB, which the writer does not enforce.',
     killedBy: 'A1',
     edit: [
-      ...INDEPENDENT,
+      ...USE_INDEPENDENT_SOLUTION,
       {
         file: 'alternatives/independent/records.ts',
         find: 'const FIELD_BYTES = 8;',
@@ -1395,7 +1395,7 @@ const MAX_RECORD_BYTES = 128 * 1024;`,
     bug: 'A failed directory fsync after the rename does not poison the log, so the fallback appends to a file whose name is not durable.',
     killedBy: 'A11',
     edit: [
-      ...INDEPENDENT,
+      ...USE_INDEPENDENT_SOLUTION,
       {
         file: 'alternatives/independent/wal.ts',
         find: 'if (this.#hasUnsyncedRename) this.#isPoisoned = true;\n      else await',
@@ -1408,7 +1408,7 @@ const MAX_RECORD_BYTES = 128 * 1024;`,
     bug: 'A fence for the epoch already promised in memory is answered without waiting for the disk.',
     killedBy: 'C15',
     edit: [
-      ...INDEPENDENT,
+      ...USE_INDEPENDENT_SOLUTION,
       {
         file: 'alternatives/independent/replica.ts',
         find: '    this.#promise(epoch);\n    // This also',
@@ -1422,7 +1422,7 @@ const MAX_RECORD_BYTES = 128 * 1024;`,
     bug: 'Any snapshot beyond the commit index replaces the log, even if it describes a prefix of that log.',
     killedBy: 'B11',
     edit: [
-      ...INDEPENDENT,
+      ...USE_INDEPENDENT_SOLUTION,
       {
         file: 'alternatives/independent/follower.ts',
         find: 'return !this.#log.has(snapshot);',
@@ -1499,7 +1499,7 @@ const MAX_RECORD_BYTES = 128 * 1024;`,
     bug: 'A follower skips a snapshot if its log reaches that index, whatever the epoch there.',
     killedBy: 'C21',
     edit: [
-      ...INDEPENDENT,
+      ...USE_INDEPENDENT_SOLUTION,
       {
         file: 'alternatives/independent/follower.ts',
         find: 'return !this.#log.has(snapshot);',
@@ -1512,7 +1512,7 @@ const MAX_RECORD_BYTES = 128 * 1024;`,
     bug: 'A checkpoint is appended to the temporary file, and a boot does not remove a torn one.',
     killedBy: 'A11',
     edit: [
-      ...INDEPENDENT,
+      ...USE_INDEPENDENT_SOLUTION,
       ...editsOf(
         'alternatives/independent/wal.ts',
         ['await this.#disk.remove(TEMP_FILE);\n    if (whole', 'if (whole'],

@@ -34,7 +34,7 @@ interface Follower {
   /** The follower's log durably matches ours up to this index. */
   match: LogIndex;
   /** An entry that the follower committed in mode `async`, but that is not in our log. */
-  refuted: LogPosition | undefined;
+  divergedCommit: LogPosition | undefined;
   /** The last confirmation round in which the follower accepted us as primary. */
   round: number;
   wake: () => void;
@@ -65,7 +65,7 @@ export class Primary {
         id,
         next: this.#firstIndex,
         match: 0,
-        refuted: undefined,
+        divergedCommit: undefined,
         round: 0,
         wake: () => {},
       }));
@@ -79,7 +79,7 @@ export class Primary {
   }
 
   /** Wakes the replication loops, because there is something to send. */
-  send(): void {
+  wakeReplicators(): void {
     for (const { wake } of this.#followers) wake();
   }
 
@@ -92,18 +92,18 @@ export class Primary {
   async confirmLeadership(): Promise<boolean> {
     const round = ++this.#round;
     const isAsync = this.#view.mode === 'async';
-    this.send();
-    const majority = () =>
+    this.wakeReplicators();
+    const hasQuorum = () =>
       1 + this.#followers.filter((follower) => follower.round >= round).length >
       this.#view.replicas.length / 2;
-    const canRead = () => this.#callbacks.applied() >= this.#firstIndex && (isAsync || majority());
+    const canRead = () => this.#callbacks.applied() >= this.#firstIndex && (isAsync || hasQuorum());
     return Promise.race([this.#waitUntil(canRead), sleep(CONFIRM_TIMEOUT_MS).then(() => false)]);
   }
 
   close(): void {
     this.#isOpen = false;
     for (const { done } of this.#waiting) done(false);
-    this.send();
+    this.wakeReplicators();
   }
 
   #waitUntil(until: () => boolean): Promise<boolean> {
@@ -121,7 +121,7 @@ export class Primary {
     const replicatedIndex = Math.min(this.#durableIndex, others[needed - 1] ?? this.#durableIndex);
     if (replicatedIndex >= this.#firstIndex && replicatedIndex > this.#callbacks.applied()) {
       this.#callbacks.commit(replicatedIndex);
-      this.send(); // tells the followers the new commit index
+      this.wakeReplicators(); // tells the followers the new commit index
     }
     const waiting = this.#waiting;
     this.#waiting = waiting.filter(({ until }) => !until());
@@ -154,7 +154,7 @@ export class Primary {
     const { epoch } = this.#view;
     if (follower.next <= this.#log.base.index) {
       const snapshot = this.#callbacks.snapshot();
-      const args = { epoch, snapshot, refuted: follower.refuted };
+      const args = { epoch, snapshot, divergedCommit: follower.divergedCommit };
       const reply = await this.#node.call(follower.id, 'install', args, options);
       if (reply.ok) this.#recordMatch(follower, snapshot.index);
       return reply;
@@ -168,7 +168,8 @@ export class Primary {
     else if (this.#log.has(reply.agreed)) follower.next = reply.agreed.index + 1;
     else {
       follower.next = 0;
-      follower.refuted = reply.agreed.index < this.#log.base.index ? undefined : reply.agreed;
+      follower.divergedCommit =
+        reply.agreed.index < this.#log.base.index ? undefined : reply.agreed;
     }
     return reply;
   }

@@ -30,7 +30,7 @@ import type {
   View,
 } from './contract.ts';
 import { VIEW_SERVICE } from './contract.ts';
-import { type Item, Log } from './log.ts';
+import { Log, type WalRecord } from './log.ts';
 import { Primary } from './primary.ts';
 import { Wal } from './wal.ts';
 
@@ -39,12 +39,12 @@ const ASK_EVERY_MS = 50;
 const READ_WAIT_MS = 200;
 const DISK_PAUSE_MS = 20;
 
-/** `refuted` is an entry that the receiver has committed, but that the sender does not have. */
-type Install = InstallArgs & { readonly refuted?: LogPosition | undefined };
+/** `divergedCommit` is an entry that the receiver has committed, but that the sender does not have. */
+type InstallRequest = InstallArgs & { readonly divergedCommit?: LogPosition | undefined };
 
 export default class Replica implements ReplicaLike {
   readonly #node: ReplicaContext;
-  readonly #wal: Wal<Item>;
+  readonly #wal: Wal<WalRecord>;
   readonly #log = new Log();
   readonly #ready: Promise<void>;
   #resolveReady: () => void = () => {};
@@ -62,7 +62,7 @@ export default class Replica implements ReplicaLike {
     this.#ready = new Promise((resolve) => {
       this.#resolveReady = resolve;
     });
-    this.#wal = new Wal<Item>({
+    this.#wal = new Wal<WalRecord>({
       disk: node.disk,
       file: 'log',
       checkpoint: () => this.#checkpoint(),
@@ -101,21 +101,21 @@ export default class Replica implements ReplicaLike {
 
   // ── The disk ──────────────────────────────────────────────────────────────────────────────────
 
-  #replay(item: Item): void {
+  #replay(item: WalRecord): void {
     if ('promised' in item) this.#promised = item.promised;
     else if ('snapshot' in item) this.#restore(item.snapshot);
     else this.#log.put(item);
   }
 
-  #checkpoint(): Item[] {
+  #checkpoint(): WalRecord[] {
     const values = Object.fromEntries(this.#values);
-    this.#log.rebase({ ...this.#log.positionAt(this.#applied), values });
+    this.#log.compact({ ...this.#log.positionAt(this.#applied), values });
     const snapshot = this.#log.base;
     return [{ promised: this.#promised }, { snapshot }, ...this.#log.from(snapshot.index + 1)];
   }
 
   /** Resolves when this item and all earlier ones are durable. */
-  #write(item: Item): Promise<void> {
+  #write(item: WalRecord): Promise<void> {
     const write = async () => {
       for (let next = item; ; next = { promised: this.#promised }) {
         try {
@@ -135,7 +135,7 @@ export default class Replica implements ReplicaLike {
   // ── Applying the log ──────────────────────────────────────────────────────────────────────────
 
   #restore(snapshot: Snapshot): void {
-    this.#log.rebase(snapshot);
+    this.#log.compact(snapshot);
     this.#values = new Map(Object.entries(snapshot.values));
     this.#applied = snapshot.index;
     this.#node.emit('restore', { index: snapshot.index });
@@ -222,7 +222,7 @@ export default class Replica implements ReplicaLike {
     if (primary === undefined) return { ok: false, error: 'not-primary' };
     const { index } = this.#newEntry(this.#promised, key, value);
     const durable = this.#write(this.#log.at(index) as Entry);
-    primary.send();
+    primary.wakeReplicators();
     void durable.then(() => primary.onDurable(index));
     const isCommitted = await primary.waitForCommit(index);
     return isCommitted ? { ok: true, version: index } : { ok: false, error: 'maybe' };
@@ -255,12 +255,12 @@ export default class Replica implements ReplicaLike {
     return this.#reply(true);
   }
 
-  async #onInstall({ epoch, snapshot, refuted }: Install): Promise<AppendReply> {
+  async #onInstall({ epoch, snapshot, divergedCommit }: InstallRequest): Promise<AppendReply> {
     await this.#ready;
     if (epoch < this.#promised) return this.#reply(false);
     void this.#promise(epoch);
     // Ignore a stale snapshot, which would undo the entries after it.
-    const hasDiverged = refuted !== undefined && this.#log.has(refuted);
+    const hasDiverged = divergedCommit !== undefined && this.#log.has(divergedCommit);
     if (hasDiverged || snapshot.index > this.#applied) {
       this.#restore(snapshot);
       void this.#write({ snapshot });

@@ -37,8 +37,8 @@ const useReplicaFrom = (name: string) => [
 
 export const WRITE_BEHIND = useReplicaFrom('alternatives/write-behind/solution.ts');
 export const FORWARDING = useReplicaFrom('alternatives/forwarding/solution.ts');
-export const INDEPENDENT = ['store.ts', 'replica.ts', 'choose.ts', 'client.ts'].map((file) =>
-  editsIn(file)('', `export { default } from './alternatives/independent/${file}';`),
+export const USE_INDEPENDENT_SOLUTION = ['store.ts', 'replica.ts', 'choose.ts', 'client.ts'].map(
+  (file) => editsIn(file)('', `export { default } from './alternatives/independent/${file}';`),
 );
 
 const variants: readonly Variant[] = [
@@ -55,7 +55,7 @@ const variants: readonly Variant[] = [
   {
     name: 'independent',
     what: 'All parts, written from the handout alone: alternatives/independent/.',
-    edit: INDEPENDENT,
+    edit: USE_INDEPENDENT_SOLUTION,
   },
   {
     name: 'strict',
@@ -167,8 +167,8 @@ const variants: readonly Variant[] = [
     what: 'The primary sends an entry only when it is on its own disk.',
     edit: [
       replica(
-        '    primary.send();\n    void durable',
-        '    void durable.then(() => primary.send());\n    void durable',
+        '    primary.wakeReplicators();\n    void durable',
+        '    void durable.then(() => primary.wakeReplicators());\n    void durable',
       ),
     ],
   },
@@ -180,7 +180,7 @@ const variants: readonly Variant[] = [
         "if (!(await primary.confirmLeadership())) return { ok: false, error: 'unavailable' };",
         `const { index } = this.#newEntry(this.#promised, null, '');
     void this.#write(this.#log.at(index) as Entry).then(() => primary.onDurable(index));
-    primary.send();
+    primary.wakeReplicators();
     const isKnown = await Promise.race([primary.waitForCommit(index), sleep(400).then(() => false)]);
     if (!isKnown) return { ok: false, error: 'unavailable' };`,
       ),
@@ -330,9 +330,9 @@ const variants: readonly Variant[] = [
       },
       {
         file: 'replica.ts',
-        find: 'Install): Promise<AppendReply> {\n    await this.#ready;\n',
+        find: 'InstallRequest): Promise<AppendReply> {\n    await this.#ready;\n',
         replace:
-          'Install): Promise<AppendReply> {\n    await this.#ready;\n    await this.#firstView;\n',
+          'InstallRequest): Promise<AppendReply> {\n    await this.#ready;\n    await this.#firstView;\n',
       },
     ],
   },
@@ -359,9 +359,9 @@ const variants: readonly Variant[] = [
       },
       {
         file: 'replica.ts',
-        find: 'Install): Promise<AppendReply> {\n    await this.#ready;\n',
+        find: 'InstallRequest): Promise<AppendReply> {\n    await this.#ready;\n',
         replace:
-          'Install): Promise<AppendReply> {\n    await this.#ready;\n    if (epoch > this.#promised) await this.#askForView();\n    if (epoch > this.#promised) return this.#reply(false);\n',
+          'InstallRequest): Promise<AppendReply> {\n    await this.#ready;\n    if (epoch > this.#promised) await this.#askForView();\n    if (epoch > this.#promised) return this.#reply(false);\n',
       },
     ],
   },

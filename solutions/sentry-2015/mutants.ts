@@ -1,5 +1,5 @@
 import { defineMutants, type Mutant, mutantsIn } from 'faultlab';
-import { entryFromIndependent } from '../edits.ts';
+import { useIndependentSolution } from '../edits.ts';
 
 const trigger = mutantsIn('trigger.ts');
 const runbook = mutantsIn('runbook.ts');
@@ -19,7 +19,7 @@ const WAIT = `  await until(
     },
   );
 `;
-const DROPS_OLD = ` AS name FROM pg_replication_slots
+const OLD_SLOTS_SQL = ` AS name FROM pg_replication_slots
      WHERE greatest(age(xmin), age(catalog_xmin)) > \${HALF_OF_WRAPAROUND}`;
 const COUNTER_AS_AGE = {
   find: 'max(age(datfrozenxid)) AS age FROM pg_database',
@@ -91,7 +91,7 @@ export default defineMutants([
     killedBy: 'F1',
     common: true,
     isExample: true,
-    find: DROPS_OLD,
+    find: OLD_SLOTS_SQL,
     replace: ' AS name FROM pg_replication_slots',
   }),
   runbook('truncates', {
@@ -111,7 +111,7 @@ export default defineMutants([
   runbook('names-every-slot', {
     bug: 'The alarm names each slot there is.',
     killedBy: 'F2',
-    find: DROPS_OLD,
+    find: OLD_SLOTS_SQL,
     replace: ' AS name FROM pg_replication_slots',
   }),
   runbook('names-every-lock', {
@@ -330,7 +330,7 @@ export default defineMutants([
     bug: 'Partitioned tables are included in the lock search, though their age is always 2147483647.',
     killedBy: 'F2',
     edit: [
-      ...entryFromIndependent('runbook.ts'),
+      ...useIndependentSolution('runbook.ts'),
       {
         file: 'alternatives/independent/runbook.ts',
         find: "('r', 'm', 't')",
@@ -343,7 +343,7 @@ export default defineMutants([
     bug: 'An inactive physical slot with any xmin counts as a holder, however young.',
     killedBy: 'F2',
     edit: [
-      ...entryFromIndependent('runbook.ts'),
+      ...useIndependentSolution('runbook.ts'),
       {
         file: 'alternatives/independent/runbook.ts',
         find: 'WHERE greatest(age(xmin)',
@@ -356,7 +356,7 @@ export default defineMutants([
     bug: "Locks of all databases are resolved against each old database's pg_class.",
     killedBy: 'F2',
     edit: [
-      ...entryFromIndependent('runbook.ts'),
+      ...useIndependentSolution('runbook.ts'),
       {
         file: 'alternatives/independent/runbook.ts',
         find: 'datname = current_database() AND ',
@@ -374,7 +374,7 @@ export default defineMutants([
     bug: 'The alarm is raised at 90% of autovacuum_freeze_max_age if that comes earlier.',
     killedBy: 'F2',
     edit: [
-      ...entryFromIndependent('runbook.ts'),
+      ...useIndependentSolution('runbook.ts'),
       {
         file: 'alternatives/independent/runbook.ts',
         find: '  if ((await oldestAgeXids(node)) < ALARM_AGE_XIDS) return [];',
@@ -388,7 +388,7 @@ export default defineMutants([
     bug: 'The age of a slot is that of xmin, and of catalog_xmin only if xmin is null.',
     killedBy: 'F2',
     edit: [
-      ...entryFromIndependent('runbook.ts'),
+      ...useIndependentSolution('runbook.ts'),
       {
         file: 'alternatives/independent/runbook.ts',
         find: 'greatest(age(xmin), age(catalog_xmin))',
@@ -401,7 +401,7 @@ export default defineMutants([
     bug: 'Template databases are left to autovacuum even when they allow connections.',
     killedBy: 'F2',
     edit: [
-      ...entryFromIndependent('runbook.ts'),
+      ...useIndependentSolution('runbook.ts'),
       {
         file: 'alternatives/independent/runbook.ts',
         find: 'WHERE datallowconn AND',
@@ -414,7 +414,7 @@ export default defineMutants([
     bug: 'Only the slots that define the oldest horizon are named.',
     killedBy: 'F2',
     edit: [
-      ...entryFromIndependent('runbook.ts'),
+      ...useIndependentSolution('runbook.ts'),
       {
         file: 'alternatives/independent/runbook.ts',
         find: 'age(catalog_xmin)) >= ${ALARM_AGE_XIDS}`',
@@ -428,7 +428,7 @@ export default defineMutants([
     bug: 'The slot search keeps only physical slots and logical ones of the current database.',
     killedBy: 'F2',
     edit: [
-      ...entryFromIndependent('runbook.ts'),
+      ...useIndependentSolution('runbook.ts'),
       {
         file: 'alternatives/independent/runbook.ts',
         find: 'WHERE greatest(age(xmin), age(catalog_xmin))',

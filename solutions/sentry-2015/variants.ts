@@ -1,6 +1,6 @@
 /** Other correct runbooks. */
 import type { Variant } from 'faultlab';
-import { entryFromIndependent, replaceFunction } from '../edits.ts';
+import { replaceFunction, useIndependentSolution } from '../edits.ts';
 
 const edit = (find: string, replace: string) => ({ file: 'runbook.ts', find, replace });
 
@@ -74,7 +74,7 @@ const variants: readonly Variant[] = [
   {
     name: 'independent',
     what: 'Written from the handout alone. Alarm and repair share one search for holders by age in all old databases; the repair loops over releasing them and a parallel VACUUM (SKIP_LOCKED), without FREEZE.',
-    edit: entryFromIndependent('runbook.ts'),
+    edit: useIndependentSolution('runbook.ts'),
   },
 ];
 

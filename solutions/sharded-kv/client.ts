@@ -3,7 +3,7 @@
  * operation is done.
  */
 import { type NodeId, sleep } from 'faultlab/node';
-import { attempt, type Leaders } from './caller.ts';
+import { callLeader, type LeaderCache } from './caller.ts';
 import {
   type Attempt,
   type Change,
@@ -31,7 +31,7 @@ import {
 import { keysOf, restrict } from './transactions.ts';
 
 /** The pause after a round without a leader, or before querying the configuration again. */
-const PAUSE_MS = 50;
+const RETRY_DELAY_MS = 50;
 /** The limit on `clock-skew` refusals. Late messages cause them too, but rarely five in a row. */
 const SKEW_REFUSALS_MAX = 5;
 
@@ -62,7 +62,7 @@ function shardOfAll(config: Config, keys: readonly string[]): Shard | undefined 
 export default class Client implements Kv, Operator, TimedKv, TransactionalKv {
   readonly #node: ShardContext;
   readonly #controllers: readonly NodeId[];
-  readonly #leaders: Leaders = new Map();
+  readonly #leaders: LeaderCache = new Map();
   /**
    * The highest timestamp that this client has seen. Readings of its own clock do not count,
    * because that clock may be wrong.
@@ -256,9 +256,9 @@ export default class Client implements Kv, Operator, TimedKv, TransactionalKv {
     const args = this.#withRequestId(operation);
     const controllers = this.#controllers;
     for (let count = 1; ; count++) {
-      const reply = await attempt(this.#node, this.#leaders, controllers, 'control', args);
+      const reply = await callLeader(this.#node, this.#leaders, controllers, 'control', args);
       if (reply?.ok) return reply.config;
-      if (count % controllers.length === 0) await sleep(PAUSE_MS);
+      if (count % controllers.length === 0) await sleep(RETRY_DELAY_MS);
     }
   }
 
@@ -280,7 +280,7 @@ export default class Client implements Kv, Operator, TimedKv, TransactionalKv {
       const owner = this.#config.shards[shard];
       const nodes = (owner && this.#config.groups[owner]) || [];
       if (nodes.length > 0) {
-        const reply = await attempt(this.#node, this.#leaders, nodes, 'request', args);
+        const reply = await callLeader(this.#node, this.#leaders, nodes, 'request', args);
         if (reply?.ok) {
           this.#observe(reply.result.at ?? 0);
           return reply.result;
@@ -291,7 +291,7 @@ export default class Client implements Kv, Operator, TimedKv, TransactionalKv {
         const missedLeader = reply === null || reply.error === 'not-leader';
         if (missedLeader && count % nodes.length !== 0) continue;
       }
-      if (count > 1) await sleep(PAUSE_MS);
+      if (count > 1) await sleep(RETRY_DELAY_MS);
       await this.#refresh();
     }
   }
@@ -301,11 +301,11 @@ export default class Client implements Kv, Operator, TimedKv, TransactionalKv {
     for (let count = 1; count <= this.#controllers.length; count++) {
       const operation = { kind: 'query', num: -1 } as const;
       const args = { client: this.#node.id, seq: 0, operation };
-      const reply = await attempt(this.#node, this.#leaders, this.#controllers, 'control', args);
+      const reply = await callLeader(this.#node, this.#leaders, this.#controllers, 'control', args);
       if (!reply?.ok) continue;
       if (reply.config.num >= this.#config.num) this.#config = reply.config;
       return;
     }
-    await sleep(PAUSE_MS);
+    await sleep(RETRY_DELAY_MS);
   }
 }

@@ -44,10 +44,15 @@ export class Coordinator {
     for (const { transactions } of shards.values()) {
       for (const record of transactions.records.values())
         if (record.decision === undefined) this.coordinate(shards, record.attempt);
-        else this.#jobs.begin(`tell ${record.attempt.id}`, () => this.#sendDecision(record));
+        else
+          this.#jobs.startUnlessRunning(`tell ${record.attempt.id}`, () =>
+            this.#sendDecision(record),
+          );
       for (const prepared of transactions.prepared.values())
         if (Date.now() * TICKS - prepared.at > INQUIRE_AFTER_MS * TICKS)
-          this.#jobs.begin(`inquire ${prepared.attempt.id}`, () => this.#inquire(prepared));
+          this.#jobs.startUnlessRunning(`inquire ${prepared.attempt.id}`, () =>
+            this.#inquire(prepared),
+          );
     }
   }
 
@@ -56,7 +61,7 @@ export class Coordinator {
    */
   coordinate(shards: Shards, attempt: Attempt): Promise<void> {
     const record = shards.get(attempt.anchor)?.transactions.records.get(attempt.id);
-    return this.#jobs.begin(`decide ${attempt.id}`, () => this.#collectVotes(record));
+    return this.#jobs.startUnlessRunning(`decide ${attempt.id}`, () => this.#collectVotes(record));
   }
 
   /** Phase one: commits if all participants vote yes, and aborts otherwise. */

@@ -3,7 +3,7 @@ export class Jobs {
   readonly #running = new Map<string, Promise<void>>();
 
   /** Starts a job unless it is running, and resolves when it ends. */
-  begin(name: string, job: () => Promise<void>): Promise<void> {
+  startUnlessRunning(name: string, job: () => Promise<void>): Promise<void> {
     const running = this.#running.get(name);
     if (running !== undefined) return running;
     const promise = job().finally(() => this.#running.delete(name));

@@ -1,8 +1,8 @@
 /** Known bugs of sharded stores, each planted in the reference solution. */
 import { defineMutants, mutantsIn } from 'faultlab';
-import variants, { INDEPENDENT, READS_AT_ITS_OWN_TIME } from './variants.ts';
+import variants, { READS_WITHOUT_UNCERTAINTY, USE_INDEPENDENT_SOLUTION } from './variants.ts';
 
-const SELECT_INDEPENDENT = variants.find(({ name }) => name === 'independent')?.edit ?? [];
+const USE_INDEPENDENT_SOLUTION = variants.find(({ name }) => name === 'independent')?.edit ?? [];
 
 const assignment = mutantsIn('assignment.ts');
 const controller = mutantsIn('controller.ts');
@@ -17,7 +17,7 @@ const jobs = mutantsIn('jobs.ts');
 const inIndependent = (
   ...edits: readonly (readonly [file: string, find: string, replace: string])[]
 ) => [
-  ...INDEPENDENT,
+  ...USE_INDEPENDENT_SOLUTION,
   ...edits.map(([file, find, replace]) => ({
     file: `alternatives/independent/${file}`,
     find,
@@ -188,7 +188,7 @@ export default defineMutants([
   client('operator-backs-off-for-8-s', {
     bug: 'The pause between two rounds of the controllers doubles up to 8 s.',
     killedBy: 'A8',
-    find: '=== 0) await sleep(PAUSE_MS);',
+    find: '=== 0) await sleep(RETRY_DELAY_MS);',
     replace: '=== 0) await sleep(Math.min(8000, 20 * 2 ** (count / controllers.length)));',
   }),
   controller('controller-keeps-old-sessions', {
@@ -264,20 +264,20 @@ export default defineMutants([
     killedBy: 'B2',
     find: '      await this.#refresh();\n    }\n  }',
     replace:
-      '      if (count <= 2 || nodes.length > 0) await this.#refresh();\n      else await sleep(PAUSE_MS);\n    }\n  }',
+      '      if (count <= 2 || nodes.length > 0) await this.#refresh();\n      else await sleep(RETRY_DELAY_MS);\n    }\n  }',
   }),
   client('rejects-after-ten-attempts', {
     bug: 'After ten attempts at an operation the client throws.',
     killedBy: 'B2',
-    find: 'if (count > 1) await sleep(PAUSE_MS);',
+    find: 'if (count > 1) await sleep(RETRY_DELAY_MS);',
     replace:
-      "if (count > 10) throw new Error('no owner');\n      if (count > 1) await sleep(PAUSE_MS);",
+      "if (count > 10) throw new Error('no owner');\n      if (count > 1) await sleep(RETRY_DELAY_MS);",
   }),
   client('flood', {
     bug: 'While a shard is nobody’s, the client asks the controllers again at once.',
     killedBy: 'B2',
     id: 'K25',
-    find: 'if (count > 1) await sleep(PAUSE_MS);',
+    find: 'if (count > 1) await sleep(RETRY_DELAY_MS);',
     replace: 'if (count % 3 === 2) await sleep(5);',
   }),
   client('config-forgotten', {
@@ -374,8 +374,8 @@ export default defineMutants([
   client('client-backs-off-for-8-s', {
     bug: 'The pause between two rounds of a group grows up to 8 s.',
     killedBy: 'B10',
-    find: 'if (count > 1) await sleep(PAUSE_MS);',
-    replace: 'if (count > 1) await sleep(Math.min(8000, PAUSE_MS * 1.15 ** count));',
+    find: 'if (count > 1) await sleep(RETRY_DELAY_MS);',
+    replace: 'if (count > 1) await sleep(Math.min(8000, RETRY_DELAY_MS * 1.15 ** count));',
   }),
   client('cas-reads-first', {
     bug: 'A cas begins with a get, to fail early.',
@@ -440,8 +440,8 @@ export default defineMutants([
     edit: [
       {
         file: 'server.ts',
-        find: "if (this.#incoming.size === 0) this.#jobs.begin('config'",
-        replace: "this.#jobs.begin('config'",
+        find: "if (this.#incoming.size === 0)\n      this.#jobs.startUnlessRunning('config'",
+        replace: "this.#jobs.startUnlessRunning('config'",
       },
       {
         file: 'server.ts',
@@ -461,11 +461,11 @@ export default defineMutants([
         file: 'server.ts',
         find: 'else this.#incoming.set(shard, { ...move, from: before.groups[from] ?? [] });',
         replace: `else {
-          const arrival = { ...move, from: before.groups[from] ?? [] };
-          this.#incoming.set(shard, arrival);
+          const migration = { ...move, from: before.groups[from] ?? [] };
+          this.#incoming.set(shard, migration);
           const again = () => {
             if (!this.#incoming.has(shard)) return;
-            void this.#fetch(arrival);
+            void this.#fetch(migration);
             setTimeout(again, 400);
           };
           if (this.#log.isLeader) again();
@@ -473,8 +473,8 @@ export default defineMutants([
       },
       {
         file: 'server.ts',
-        find: `    for (const arrival of this.#incoming.values())
-      this.#jobs.begin(\`fetch \${moveId(arrival)}\`, () => this.#fetch(arrival));
+        find: `    for (const migration of this.#incoming.values())
+      this.#jobs.startUnlessRunning(\`fetch \${moveId(migration)}\`, () => this.#fetch(migration));
 `,
         replace: '',
       },
@@ -495,24 +495,24 @@ export default defineMutants([
     id: 'H10',
     find: "    if (reply?.ok) await this.#submit({ kind: 'install',",
     replace:
-      "    if (reply?.ok) await attempt(this.#node, this.#leaders, from, 'deleteShard', { num, shard });\n    if (reply?.ok) await this.#submit({ kind: 'install',",
+      "    if (reply?.ok) await callLeader(this.#node, this.#leaders, from, 'deleteShard', { num, shard });\n    if (reply?.ok) await this.#submit({ kind: 'install',",
   }),
   server('late-install', {
     bug: 'A shard that comes a second time replaces what is there.',
     killedBy: 'C9',
     id: 'H15',
     common: true,
-    find: 'if (arrival === undefined || arrival.num !== num) return; // It came late, or twice.',
+    find: 'if (migration === undefined || migration.num !== num) return; // It came late, or twice.',
     replace:
-      'if (arrival === undefined) {\n      if (this.#shards.has(shard)) this.#shards.set(shard, new ShardState(state));\n      return;\n    }',
+      'if (migration === undefined) {\n      if (this.#shards.has(shard)) this.#shards.set(shard, new ShardState(state));\n      return;\n    }',
   }),
   server('late-delete', {
     bug: 'A delete names the shard, but not the configuration in which it went.',
     killedBy: 'C9',
     id: 'H15',
-    find: 'return this.#leaving.delete(moveId(entry));',
+    find: 'return this.#outgoing.delete(moveId(entry));',
     replace:
-      "for (const name of this.#leaving.keys())\n          if (name.split('/')[1] === String(entry.shard)) this.#leaving.delete(name);\n        return true;",
+      "for (const name of this.#outgoing.keys())\n          if (name.split('/')[1] === String(entry.shard)) this.#outgoing.delete(name);\n        return true;",
   }),
   server('served-until-fetched', {
     bug: 'While a shard is on its way, the new owner answers gets with what it has: nothing.',
@@ -547,13 +547,13 @@ export default defineMutants([
   server('leaving-not-in-snapshot', {
     bug: 'The snapshot of a replica holds the shards that it serves, but not those that are to be fetched.',
     killedBy: 'C8',
-    find: 'leaving: [...this.#leaving],',
+    find: 'leaving: [...this.#outgoing],',
     replace: 'leaving: [],',
   }),
   server('awaited-not-in-snapshot', {
     bug: 'The snapshot does not say which shards are still awaited.',
     killedBy: 'C3',
-    find: 'this.#incoming = new Map(state.awaited);',
+    find: 'this.#incoming = new Map(state.incoming);',
     replace: '',
   }),
   server('snapshot-merged', {
@@ -597,9 +597,9 @@ export default defineMutants([
   server('any-copy-deleted', {
     bug: 'A delete drops every frozen copy of its shard, whichever move it belongs to.',
     killedBy: 'C14',
-    find: 'return this.#leaving.delete(moveId(entry));',
-    replace: `for (const id of this.#leaving.keys())
-          if (id.endsWith('/' + entry.shard)) this.#leaving.delete(id);
+    find: 'return this.#outgoing.delete(moveId(entry));',
+    replace: `for (const id of this.#outgoing.keys())
+          if (id.endsWith('/' + entry.shard)) this.#outgoing.delete(id);
         return true;`,
   }),
   server('fetched-once-per-life', {
@@ -625,8 +625,8 @@ export default defineMutants([
     edit: [
       {
         file: 'server.ts',
-        find: "this.#jobs.begin('config',",
-        replace: 'this.#jobs.begin(`config ${this.#config.num}`,',
+        find: "this.#jobs.startUnlessRunning('config',",
+        replace: 'this.#jobs.startUnlessRunning(`config ${this.#config.num}`,',
       },
       ...withBackoff('config', '1.2 ** runs'),
     ],
@@ -659,24 +659,24 @@ export default defineMutants([
     bug: 'A group gives no shard away while it waits for one.',
     killedBy: 'D3',
     id: 'H16',
-    find: '    const state = this.#leaving.get(moveId(move));',
+    find: '    const state = this.#outgoing.get(moveId(move));',
     replace:
-      '    const state = this.#incoming.size > 0 ? undefined : this.#leaving.get(moveId(move));',
+      '    const state = this.#incoming.size > 0 ? undefined : this.#outgoing.get(moveId(move));',
   }),
   client('lost-without-controllers', {
     bug: 'A client that is refused goes on only when a controller has answered.',
     killedBy: 'D4',
     find: '      if (!reply?.ok) continue;',
     replace:
-      '      if (!reply?.ok) {\n        count = 0;\n        await sleep(PAUSE_MS);\n        continue;\n      }',
+      '      if (!reply?.ok) {\n        count = 0;\n        await sleep(RETRY_DELAY_MS);\n        continue;\n      }',
   }),
   server('never-deleted', {
     bug: 'Nobody deletes a shard that has moved away.',
     killedBy: 'D5',
     id: 'H09',
     common: true,
-    find: 'for (const arrival of this.#pendingGc.values())',
-    replace: 'for (const arrival of [] as IncomingShard[])',
+    find: 'for (const migration of this.#pendingGc.values())',
+    replace: 'for (const migration of [] as IncomingShard[])',
   }),
   server('deleted-by-who-installed', {
     bug: 'The old owner is told once that it may delete, by whoever led when the shard came.',
@@ -684,7 +684,7 @@ export default defineMutants([
     id: 'H09',
     find: "    if (reply?.ok) await this.#submit({ kind: 'install', num, shard, state: reply.state });",
     replace:
-      "    if (!reply?.ok) return;\n    await this.#submit({ kind: 'install', num, shard, state: reply.state });\n    await attempt(this.#node, this.#leaders, from, 'deleteShard', { num, shard });\n    await this.#submit({ kind: 'forget', num, shard });",
+      "    if (!reply?.ok) return;\n    await this.#submit({ kind: 'install', num, shard, state: reply.state });\n    await callLeader(this.#node, this.#leaders, from, 'deleteShard', { num, shard });\n    await this.#submit({ kind: 'forget', num, shard });",
   }),
   server('arrivals-never-forgotten', {
     bug: 'A group announces forever that it has a shard.',
@@ -707,8 +707,8 @@ export default defineMutants([
   server('arrivals-not-saved', {
     bug: 'The snapshot does not hold which old owners have yet to delete what has come.',
     killedBy: 'D5',
-    find: 'arrived: [...this.#pendingGc],',
-    replace: 'arrived: [],',
+    find: 'pendingGc: [...this.#pendingGc],',
+    replace: 'pendingGc: [],',
   }),
   server('deletion-not-awaited', {
     bug: 'Any replica says that a shard is deleted, whether or not that got into the log.',
@@ -723,9 +723,9 @@ export default defineMutants([
     edit: [
       {
         file: 'server.ts',
-        find: 'return this.#leaving.delete(moveId(entry));',
-        replace: `this.#deleted.push(this.#leaving.get(moveId(entry)));
-        return this.#leaving.delete(moveId(entry));`,
+        find: 'return this.#outgoing.delete(moveId(entry));',
+        replace: `this.#deleted.push(this.#outgoing.get(moveId(entry)));
+        return this.#outgoing.delete(moveId(entry));`,
       },
       {
         file: 'server.ts',
@@ -756,18 +756,18 @@ export default defineMutants([
     killedBy: 'D1',
     find: "    if (operation.kind === 'get') {\n",
     replace:
-      "    if (this.#leaving.size > 0) return refuse('not-ready');\n    if (operation.kind === 'get') {\n",
+      "    if (this.#outgoing.size > 0) return refuse('not-ready');\n    if (operation.kind === 'get') {\n",
   }),
   server('old-owner-awaits-the-delete', {
     bug: 'A group asks for the next configuration only when all that it gave away is deleted.',
     killedBy: 'D1',
-    find: 'if (this.#incoming.size === 0) this',
-    replace: 'if (this.#incoming.size + this.#leaving.size === 0) this',
+    find: 'if (this.#incoming.size === 0)\n      this',
+    replace: 'if (this.#incoming.size + this.#outgoing.size === 0) this',
   }),
   server('new-owner-awaits-the-delete', {
     bug: 'A group asks for the next configuration only when all old owners have deleted their copies.',
     killedBy: 'D1',
-    find: 'if (this.#incoming.size === 0) this',
+    find: 'if (this.#incoming.size === 0)\n      this',
     replace: 'if (this.#incoming.size + this.#pendingGc.size === 0) this',
   }),
   server('deletes-wait-for-all-shards', {
@@ -793,15 +793,15 @@ export default defineMutants([
   shard('versions-dropped', {
     bug: 'Only the last two versions of a key are kept.',
     killedBy: 'E1',
-    find: 'if (kept > 0) versions.splice(0, kept);',
-    replace: 'if (kept > 0 || versions.length > 2) versions.shift();',
+    find: 'if (oldestNeededIndex > 0) versions.splice(0, oldestNeededIndex);',
+    replace: 'if (oldestNeededIndex > 0 || versions.length > 2) versions.shift();',
   }),
   shard('pruned-by-their-age', {
     bug: 'Versions are dropped when they are old, not when they were overwritten long ago.',
     killedBy: 'E1',
     common: true,
-    find: 'if (kept > 0) versions.splice(0, kept);',
-    replace: 'versions.splice(0, kept + 1);',
+    find: 'if (oldestNeededIndex > 0) versions.splice(0, oldestNeededIndex);',
+    replace: 'versions.splice(0, oldestNeededIndex + 1);',
   }),
   shard('reads-leave-no-trace', {
     bug: 'The time of a read is not remembered: a later write may get an earlier time.',
@@ -831,8 +831,8 @@ export default defineMutants([
   shard('past-does-not-move', {
     bug: 'A shard moves with only the last value of each key.',
     killedBy: 'E5',
-    find: 'keys: [...this.#keys],',
-    replace: 'keys: [...this.#keys].map(([key, versions]) => [key, versions.slice(-1)]),',
+    find: 'keys: [...this.#versionsByKey],',
+    replace: 'keys: [...this.#versionsByKey].map(([key, versions]) => [key, versions.slice(-1)]),',
   }),
   client('no-uncertainty', {
     bug: 'The client reads at the time of its own clock, and does not ask what could have come before.',
@@ -904,7 +904,7 @@ export default defineMutants([
     killedBy: 'E4',
     find: 'clock: this.#clock,',
     replace:
-      'clock: Math.max(0, ...[...this.#keys.values()].map((versions) => versions.at(-1)?.[0] ?? 0)),',
+      'clock: Math.max(0, ...[...this.#versionsByKey.values()].map((versions) => versions.at(-1)?.[0] ?? 0)),',
   }),
   shard('gone-means-empty', {
     bug: 'A read at a time whose version is gone is not refused, and finds the key empty.',
@@ -915,8 +915,8 @@ export default defineMutants([
   shard('versions-kept-by-number', {
     bug: 'Only the last hundred versions of a key are kept, however young the others are.',
     killedBy: 'E8',
-    find: 'if (kept > 0) versions.splice(0, kept);',
-    replace: 'versions.splice(0, Math.max(kept, versions.length - 100));',
+    find: 'if (oldestNeededIndex > 0) versions.splice(0, oldestNeededIndex);',
+    replace: 'versions.splice(0, Math.max(oldestNeededIndex, versions.length - 100));',
   }),
   shard('repetition-gets-a-new-time', {
     bug: 'A repeated write is not done again, but is answered with the time of the repetition.',
@@ -968,21 +968,22 @@ export default defineMutants([
   locks('no-locks', {
     bug: 'Two transactions may be prepared on the same key.',
     killedBy: 'F3',
-    find: '!reads.some(([key]) => this.willWrite(key)) && !writes.some(([key]) => this.isLocked(key))',
+    find: '!reads.some(([key]) => this.hasWriteLock(key)) && !writes.some(([key]) => this.isLocked(key))',
     replace: 'reads.length + writes.length >= 0',
   }),
   shard('reads-through-locks', {
     bug: 'A read at a time gives the last version, though a transaction may be committed before that time.',
     killedBy: 'F4',
     common: true,
-    find: 'if (keys.some((key) => this.transactions.willWrite(key, until))) return LOCKED;',
+    find: 'if (keys.some((key) => this.transactions.hasWriteLock(key, until))) return LOCKED;',
     replace: '',
   }),
   shard('each-part-its-time', {
     bug: 'Each shard writes at the time that it has promised, not at that of the transaction.',
     killedBy: 'F4',
-    find: 'for (const [key, value] of prepared.part.writes) this.#add(key, value, at);',
-    replace: 'for (const [key, value] of prepared.part.writes) this.#add(key, value, prepared.at);',
+    find: 'for (const [key, value] of prepared.part.writes) this.#addVersion(key, value, at);',
+    replace:
+      'for (const [key, value] of prepared.part.writes) this.#addVersion(key, value, prepared.at);',
   }),
   coordinator('commits-with-one-promise', {
     bug: 'A transaction is committed as soon as one of its parts has promised.',
@@ -1082,14 +1083,14 @@ export default defineMutants([
     bug: 'A shard moves without its locks.',
     killedBy: 'F7',
     common: true,
-    find: 'promised: [...this.transactions.prepared.values()],',
-    replace: 'promised: [],',
+    find: 'prepared: [...this.transactions.prepared.values()],',
+    replace: 'prepared: [],',
   }),
   shard('reads-what-is-locked', {
     bug: 'A get gives the last version, though a transaction may be committed that has replaced it.',
     killedBy: 'F8',
     common: true,
-    find: 'return this.transactions.willWrite(key) ? LOCKED : this.#latest(key);',
+    find: 'return this.transactions.hasWriteLock(key) ? LOCKED : this.#latest(key);',
     replace: 'return this.#latest(key);',
   }),
   shard('writes-what-is-locked', {
@@ -1102,15 +1103,15 @@ export default defineMutants([
   shard('writes-what-was-read', {
     bug: 'A put or an append writes to a key that an open transaction has read.',
     killedBy: 'F8',
-    find: "isRead ? 'willWrite' : 'isLocked'",
-    replace: "isRead ? 'willWrite' : 'willWrite'",
+    find: "isRead ? 'hasWriteLock' : 'isLocked'",
+    replace: "isRead ? 'hasWriteLock' : 'hasWriteLock'",
   }),
   {
     name: 'gets-leave-no-time',
     bug: 'A transaction reads at the time of its client’s clock, or the last that it has seen; a get shows it none.',
     killedBy: 'F8',
     edit: [
-      READS_AT_ITS_OWN_TIME,
+      READS_WITHOUT_UNCERTAINTY,
       {
         file: 'shard.ts',
         find: 'return { value: this.get(key), at: this.#versionOf(key) };',
@@ -1123,7 +1124,7 @@ export default defineMutants([
     bug: 'A get gives the time of the server’s clock, which may be behind that of the version: the shard has moved.',
     killedBy: 'F8',
     edit: [
-      READS_AT_ITS_OWN_TIME,
+      READS_WITHOUT_UNCERTAINTY,
       {
         file: 'server.ts',
         find: 'return this.#refusal(this.#shardOf(operation)) ?? this.#get(operation.key);',
@@ -1135,16 +1136,16 @@ export default defineMutants([
   shard('commit-leaves-the-clock', {
     bug: 'The time of a commit does not move the clock of the shard, so the next write may get an earlier one.',
     killedBy: 'F8',
-    find: 'this.#clock = Math.max(this.#clock, at);\n      for (const [key, value] of prepared.part.writes) this.#add(key, value, at);',
+    find: 'this.#clock = Math.max(this.#clock, at);\n      for (const [key, value] of prepared.part.writes) this.#addVersion(key, value, at);',
     replace:
-      'const clock = this.#clock;\n      for (const [key, value] of prepared.part.writes) this.#add(key, value, at);\n      this.#clock = clock;',
+      'const clock = this.#clock;\n      for (const [key, value] of prepared.part.writes) this.#addVersion(key, value, at);\n      this.#clock = clock;',
   }),
   {
     name: 'read-only-shard-misses-commit-time',
     bug: 'A commit moves the clock of a shard only if it writes there, and transactions read without an uncertainty interval.',
     killedBy: 'F8',
     edit: [
-      READS_AT_ITS_OWN_TIME,
+      READS_WITHOUT_UNCERTAINTY,
       {
         file: 'shard.ts',
         find: 'this.#clock = Math.max(this.#clock, at);\n      for (',
@@ -1284,23 +1285,23 @@ export default defineMutants([
     bug: 'The new shard begins empty, as when a shard was nobody’s before.',
     killedBy: 'G1',
     common: true,
-    find: 'const keys = [...this.#keys].filter(([key]) => key >= at);',
+    find: 'const keys = [...this.#versionsByKey].filter(([key]) => key >= at);',
     replace:
-      'const keys = [...this.#keys].filter(([key]) => key >= at).slice(0, 0);\n    for (const key of [...this.#keys.keys()]) if (key >= at) this.#keys.delete(key);',
+      'const keys = [...this.#versionsByKey].filter(([key]) => key >= at).slice(0, 0);\n    for (const key of [...this.#versionsByKey.keys()]) if (key >= at) this.#versionsByKey.delete(key);',
   }),
   shard('half-stays-behind', {
     bug: 'The shard that was split keeps forever the keys that it has given away.',
     killedBy: 'G1',
-    find: 'for (const [key] of keys) this.#keys.delete(key);',
+    find: 'for (const [key] of keys) this.#versionsByKey.delete(key);',
     replace: '',
   }),
   server('new-shard-is-awaited', {
     bug: 'The new shard is fetched from the group that has it, which is this one.',
     killedBy: 'G1',
     find: 'if (half !== undefined) this.#shards.set(split.shard, half);\n      return;',
-    replace: `const arrival = { num: config.num, shard: split.shard, from: config.groups[this.#group] ?? [] };
-      if (half !== undefined) this.#leaving.set(moveId(arrival), half.save());
-      if (half !== undefined) this.#incoming.set(split.shard, arrival);
+    replace: `const migration = { num: config.num, shard: split.shard, from: config.groups[this.#group] ?? [] };
+      if (half !== undefined) this.#outgoing.set(moveId(migration), half.save());
+      if (half !== undefined) this.#incoming.set(split.shard, migration);
       return;`,
   }),
   server('splits-done-again', {
@@ -1319,14 +1320,14 @@ export default defineMutants([
     bug: 'The new shard does not know what clients were answered.',
     killedBy: 'G2',
     common: true,
-    find: '{ ...this.#saved(), keys, records: [], promised }',
-    replace: '{ ...this.#saved(), keys, sessions: [], records: [], promised }',
+    find: '{ ...this.#saved(), keys, records: [], prepared }',
+    replace: '{ ...this.#saved(), keys, sessions: [], records: [], prepared }',
   }),
   shard('answers-go-up', {
     bug: 'What clients were answered goes to the new shard, and is not kept.',
     killedBy: 'G2',
-    find: '    return new ShardState(JSON.stringify({ ...this.#saved(), keys, records: [], promised }));',
-    replace: `    const upper = new ShardState(JSON.stringify({ ...this.#saved(), keys, records: [], promised }));
+    find: '    return new ShardState(JSON.stringify({ ...this.#saved(), keys, records: [], prepared }));',
+    replace: `    const upper = new ShardState(JSON.stringify({ ...this.#saved(), keys, records: [], prepared }));
     this.#sessions.clear();
     return upper;`,
   }),
@@ -1385,20 +1386,20 @@ export default defineMutants([
     common: true,
     find: 'if (shard === undefined) return undefined;',
     replace:
-      'if (shard === undefined) {\n        await sleep(PAUSE_MS);\n        continue;\n      }',
+      'if (shard === undefined) {\n        await sleep(RETRY_DELAY_MS);\n        continue;\n      }',
   }),
   shard('time-stays-below', {
     bug: 'The new shard does not know the time up to which it was read.',
     killedBy: 'G5',
-    find: '{ ...this.#saved(), keys, records: [], promised }',
-    replace: '{ ...this.#saved(), clock: 0, keys, records: [], promised }',
+    find: '{ ...this.#saved(), keys, records: [], prepared }',
+    replace: '{ ...this.#saved(), clock: 0, keys, records: [], prepared }',
   }),
   shard('past-stays-below', {
     bug: 'The new shard begins with only the last value of each key.',
     killedBy: 'G5',
-    find: 'const keys = [...this.#keys].filter(([key]) => key >= at);',
+    find: 'const keys = [...this.#versionsByKey].filter(([key]) => key >= at);',
     replace:
-      'const keys = [...this.#keys].filter(([key]) => key >= at).map(([key, all]): [string, Version[]] => [key, all.slice(-1)]);',
+      'const keys = [...this.#versionsByKey].filter(([key]) => key >= at).map(([key, all]): [string, Version[]] => [key, all.slice(-1)]);',
   }),
   client('old-owner-first', {
     bug: 'A client asks the owner of the shard in which the key once was, and the right one only when that refuses.',
@@ -1516,7 +1517,7 @@ export default defineMutants([
     bug: 'A read that skips a write lock in its future also skips the uncertainty check of that key.',
     killedBy: 'F13',
     edit: [
-      ...SELECT_INDEPENDENT,
+      ...USE_INDEPENDENT_SOLUTION,
       {
         file: 'alternatives/independent/shard.ts',
         find: 'const newest = Math.max(...keys.map(',
@@ -1530,7 +1531,7 @@ export default defineMutants([
     bug: 'The new half of a split shard forgets that old versions were collected.',
     killedBy: 'G5',
     edit: [
-      ...SELECT_INDEPENDENT,
+      ...USE_INDEPENDENT_SOLUTION,
       {
         file: 'alternatives/independent/shard.ts',
         find: '    upper.#transactions = [];',
@@ -1550,7 +1551,7 @@ export default defineMutants([
     bug: 'A decision that finds no lock leaves no record.',
     killedBy: 'F12',
     edit: [
-      ...INDEPENDENT,
+      ...USE_INDEPENDENT_SOLUTION,
       {
         file: 'alternatives/independent/shard.ts',
         find: '    this.#decided.set(client,',
@@ -1563,7 +1564,7 @@ export default defineMutants([
     bug: 'Whether the keys of a request are all in one shard is judged by the first and the last, as if they were sorted.',
     killedBy: 'G5',
     edit: [
-      ...INDEPENDENT,
+      ...USE_INDEPENDENT_SOLUTION,
       {
         file: 'alternatives/independent/group.ts',
         find: 'others.every((other) => other === shard) ?',
@@ -1620,8 +1621,8 @@ export default defineMutants([
       },
       {
         file: 'server.ts',
-        find: 'this.#pendingGc = new Map(state.arrived);',
-        replace: `this.#pendingGc = new Map(state.arrived);
+        find: 'this.#pendingGc = new Map(state.pendingGc);',
+        replace: `this.#pendingGc = new Map(state.pendingGc);
  for (const { transactions } of this.#shards.values())
  for (const id of transactions.records.keys()) this.#coordinator.begun.add(id);`,
       },
@@ -1646,9 +1647,9 @@ export default defineMutants([
     edit: [
       {
         file: 'shard.ts',
-        find: 'this.#keys.set(key, versions);',
-        replace: `if (value === '') this.#keys.delete(key);
-    else this.#keys.set(key, versions);`,
+        find: 'this.#versionsByKey.set(key, versions);',
+        replace: `if (value === '') this.#versionsByKey.delete(key);
+    else this.#versionsByKey.set(key, versions);`,
       },
     ],
   },
@@ -1746,7 +1747,7 @@ export default defineMutants([
   server('install-for-any-move', {
     bug: 'A fetched shard is installed if it is awaited, whichever move the copy belongs to.',
     killedBy: 'C14',
-    find: 'arrival === undefined || arrival.num !== num',
-    replace: 'arrival === undefined',
+    find: 'migration === undefined || migration.num !== num',
+    replace: 'migration === undefined',
   }),
 ]);

@@ -15,7 +15,7 @@
  * have the same shard.
  */
 import type { CallOptions, NodeId } from 'faultlab/node';
-import { attempt, type Leaders } from './caller.ts';
+import { callLeader, type LeaderCache } from './caller.ts';
 import Client, { shardOfRequest } from './client.ts';
 import {
   type Config,
@@ -74,7 +74,7 @@ export default class Server implements ShardServer {
   readonly #log: Replicated;
   readonly #group: GroupId;
   readonly #controllers: readonly NodeId[];
-  readonly #leaders: Leaders = new Map();
+  readonly #leaders: LeaderCache = new Map();
   readonly #clock = new Hlc();
   /**
    * The last reading of the clock that was compared with another node's. The coordinator's requests
@@ -89,7 +89,7 @@ export default class Server implements ShardServer {
   /** The shards that are served. */
   #shards = new Map<Shard, ShardState>();
   /** Frozen copies of the shards that this group has given away, keyed by `moveId`. */
-  #leaving = new Map<string, string>();
+  #outgoing = new Map<string, string>();
   /** Shards of this configuration that are not here yet. */
   #incoming = new Map<Shard, IncomingShard>();
   /** Shards whose previous owner still holds its copy. */
@@ -180,7 +180,7 @@ export default class Server implements ShardServer {
       case 'install':
         return this.#install(entry);
       case 'delete':
-        return this.#leaving.delete(moveId(entry));
+        return this.#outgoing.delete(moveId(entry));
       case 'forget':
         return this.#pendingGc.delete(moveId(entry));
       case 'conclude':
@@ -219,7 +219,7 @@ export default class Server implements ShardServer {
       const move = { num: config.num, shard };
       if (owner === from) continue;
       if (from === this.#group) {
-        this.#leaving.set(moveId(move), (this.#shards.get(shard) as ShardState).save());
+        this.#outgoing.set(moveId(move), (this.#shards.get(shard) as ShardState).save());
         this.#shards.delete(shard);
       } else if (owner === this.#group) {
         if (from === null) this.#shards.set(shard, new ShardState());
@@ -229,11 +229,11 @@ export default class Server implements ShardServer {
   }
 
   #install({ num, shard, state }: MoveArgs & { readonly state: string }): void {
-    const arrival = this.#incoming.get(shard);
-    if (arrival === undefined || arrival.num !== num) return; // It came late, or twice.
+    const migration = this.#incoming.get(shard);
+    if (migration === undefined || migration.num !== num) return; // It came late, or twice.
     this.#incoming.delete(shard);
     this.#shards.set(shard, new ShardState(state));
-    this.#pendingGc.set(moveId(arrival), arrival);
+    this.#pendingGc.set(moveId(migration), migration);
   }
 
   /** Replies as soon as the transaction is decided. The participants are told in the background. */
@@ -254,36 +254,37 @@ export default class Server implements ShardServer {
    */
   #tick(): void {
     if (!this.#log.isLeader) return;
-    for (const arrival of this.#incoming.values())
-      this.#jobs.begin(`fetch ${moveId(arrival)}`, () => this.#fetch(arrival));
-    for (const arrival of this.#pendingGc.values())
-      this.#jobs.begin(`delete ${moveId(arrival)}`, () => this.#delete(arrival));
-    if (this.#incoming.size === 0) this.#jobs.begin('config', () => this.#advance());
+    for (const migration of this.#incoming.values())
+      this.#jobs.startUnlessRunning(`fetch ${moveId(migration)}`, () => this.#fetch(migration));
+    for (const migration of this.#pendingGc.values())
+      this.#jobs.startUnlessRunning(`delete ${moveId(migration)}`, () => this.#delete(migration));
+    if (this.#incoming.size === 0)
+      this.#jobs.startUnlessRunning('config', () => this.#pollNextConfig());
     this.#coordinator.tick(this.#shards);
   }
 
-  async #advance(): Promise<void> {
+  async #pollNextConfig(): Promise<void> {
     const num = this.#config.num + 1;
     const { id } = this.#node;
     const args = { client: id, seq: 0, operation: { kind: 'query', num } } as const;
-    const reply = await attempt(this.#node, this.#leaders, this.#controllers, 'control', args);
+    const reply = await callLeader(this.#node, this.#leaders, this.#controllers, 'control', args);
     if (reply?.ok && reply.config.num === num)
       await this.#submit({ kind: 'config', config: reply.config });
   }
 
   async #fetch({ num, shard, from }: IncomingShard): Promise<void> {
-    const reply = await attempt(this.#node, this.#leaders, from, 'fetchShard', { num, shard });
+    const reply = await callLeader(this.#node, this.#leaders, from, 'fetchShard', { num, shard });
     if (reply?.ok) await this.#submit({ kind: 'install', num, shard, state: reply.state });
   }
 
   async #delete({ num, shard, from }: IncomingShard): Promise<void> {
-    const reply = await attempt(this.#node, this.#leaders, from, 'deleteShard', { num, shard });
+    const reply = await callLeader(this.#node, this.#leaders, from, 'deleteShard', { num, shard });
     if (reply?.ok) await this.#submit({ kind: 'forget', num, shard });
   }
 
   /** A frozen copy is the same on all replicas that have it, so any of them may return it. */
   #onFetch(move: MoveArgs): { readonly ok: true; readonly state: string } | Refusal {
-    const state = this.#leaving.get(moveId(move));
+    const state = this.#outgoing.get(moveId(move));
     return state === undefined ? refuse('not-leader') : { ok: true, state };
   }
 
@@ -298,9 +299,9 @@ export default class Server implements ShardServer {
     return JSON.stringify({
       config: this.#config,
       shards: [...this.#shards].map(([shard, state]) => [shard, state.save()]),
-      leaving: [...this.#leaving],
-      awaited: [...this.#incoming],
-      arrived: [...this.#pendingGc],
+      leaving: [...this.#outgoing],
+      incoming: [...this.#incoming],
+      pendingGc: [...this.#pendingGc],
     });
   }
 
@@ -309,14 +310,14 @@ export default class Server implements ShardServer {
       config: Config;
       shards: [Shard, string][];
       leaving: [string, string][];
-      awaited: [Shard, IncomingShard][];
-      arrived: [string, IncomingShard][];
+      incoming: [Shard, IncomingShard][];
+      pendingGc: [string, IncomingShard][];
     };
     this.#config = state.config;
     this.#shards = new Map(state.shards.map(([shard, saved]) => [shard, new ShardState(saved)]));
-    this.#leaving = new Map(state.leaving);
-    this.#incoming = new Map(state.awaited);
-    this.#pendingGc = new Map(state.arrived);
+    this.#outgoing = new Map(state.leaving);
+    this.#incoming = new Map(state.incoming);
+    this.#pendingGc = new Map(state.pendingGc);
   }
 
   status() {
@@ -324,7 +325,7 @@ export default class Server implements ShardServer {
   }
 
   dump(): { readonly [key: string]: string } {
-    const frozen = [...this.#leaving.values()].map((state) => new ShardState(state));
+    const frozen = [...this.#outgoing.values()].map((state) => new ShardState(state));
     // A shard that has come back overrides its frozen copy, also where a key is empty now.
     const latest = new Map([...frozen, ...this.#shards.values()].flatMap((s) => s.entries()));
     return Object.fromEntries([...latest].filter(([, value]) => value !== ''));

@@ -34,7 +34,7 @@ interface SavedShard {
   readonly keys: [string, Version[]][];
   readonly sessions: [NodeId, Session][];
   readonly records: TransactionRecord[];
-  readonly promised: PreparedPart[]; // The parts that voted yes and await the decision.
+  readonly prepared: PreparedPart[]; // The parts that voted yes and await the decision.
 }
 
 const LOCKED: Refusal = { ok: false, error: 'locked' };
@@ -43,7 +43,7 @@ export class ShardState {
   /** Every later write gets a timestamp above this one. */
   #clock: Timestamp;
   /** The versions of each key, oldest first. */
-  readonly #keys: Map<string, Version[]>;
+  readonly #versionsByKey: Map<string, Version[]>;
   readonly #sessions: Map<NodeId, Session>;
   readonly transactions: Transactions;
 
@@ -51,9 +51,9 @@ export class ShardState {
   constructor(state?: string) {
     const saved = state === undefined ? undefined : (JSON.parse(state) as SavedShard);
     this.#clock = saved?.clock ?? 0;
-    this.#keys = new Map(saved?.keys);
+    this.#versionsByKey = new Map(saved?.keys);
     this.#sessions = new Map(saved?.sessions);
-    this.transactions = new Transactions(saved?.records, saved?.promised);
+    this.transactions = new Transactions(saved?.records, saved?.prepared);
   }
 
   save(): string {
@@ -63,10 +63,10 @@ export class ShardState {
   #saved(): SavedShard {
     return {
       clock: this.#clock,
-      keys: [...this.#keys],
+      keys: [...this.#versionsByKey],
       sessions: [...this.#sessions],
       records: [...this.transactions.records.values()],
-      promised: [...this.transactions.prepared.values()],
+      prepared: [...this.transactions.prepared.values()],
     };
   }
 
@@ -75,15 +75,15 @@ export class ShardState {
    * clock and the sessions, which belong to no single key.
    */
   split(at: string): ShardState {
-    const keys = [...this.#keys].filter(([key]) => key >= at);
-    for (const [key] of keys) this.#keys.delete(key);
-    const promised = this.transactions.split(at);
-    return new ShardState(JSON.stringify({ ...this.#saved(), keys, records: [], promised }));
+    const keys = [...this.#versionsByKey].filter(([key]) => key >= at);
+    for (const [key] of keys) this.#versionsByKey.delete(key);
+    const prepared = this.transactions.split(at);
+    return new ShardState(JSON.stringify({ ...this.#saved(), keys, records: [], prepared }));
   }
 
   /** The latest value, unless a prepared transaction may already have replaced it. */
   read(key: string): Result | Refusal {
-    return this.transactions.willWrite(key) ? LOCKED : this.#latest(key);
+    return this.transactions.hasWriteLock(key) ? LOCKED : this.#latest(key);
   }
 
   /**
@@ -95,11 +95,11 @@ export class ShardState {
   }
 
   get(key: string): string {
-    return this.#keys.get(key)?.at(-1)?.[1] ?? '';
+    return this.#versionsByKey.get(key)?.at(-1)?.[1] ?? '';
   }
 
   entries(): [string, string][] {
-    return [...this.#keys.keys()].map((key) => [key, this.get(key)]);
+    return [...this.#versionsByKey.keys()].map((key) => [key, this.get(key)]);
   }
 
   /**
@@ -127,7 +127,7 @@ export class ShardState {
       return {};
     }
     const isRead = operation.kind === 'get';
-    const lockCheck = isRead ? 'willWrite' : 'isLocked';
+    const lockCheck = isRead ? 'hasWriteLock' : 'isLocked';
     if (transactions[lockCheck](operation.key)) return LOCKED;
     const result = this.#perform(operation, now);
     this.#sessions.set(client, { seq, result });
@@ -164,18 +164,20 @@ export class ShardState {
 
   #write(key: string, value: string, now: Timestamp): Result {
     const at = Math.max(now, this.#clock + 1);
-    this.#add(key, value, at);
+    this.#addVersion(key, value, at);
     return { at };
   }
 
-  #add(key: string, value: string, at: Timestamp): void {
+  #addVersion(key: string, value: string, at: Timestamp): void {
     this.#clock = Math.max(this.#clock, at);
-    const versions = this.#keys.get(key) ?? [];
+    const versions = this.#versionsByKey.get(key) ?? [];
     versions.push([at, value]);
     // Keep the last version before the retention horizon, since reads at the horizon need it.
-    const kept = versions.findLastIndex(([before]) => before <= at - HISTORY_MS * TICKS);
-    if (kept > 0) versions.splice(0, kept);
-    this.#keys.set(key, versions);
+    const oldestNeededIndex = versions.findLastIndex(
+      ([before]) => before <= at - HISTORY_MS * TICKS,
+    );
+    if (oldestNeededIndex > 0) versions.splice(0, oldestNeededIndex);
+    this.#versionsByKey.set(key, versions);
   }
 
   /**
@@ -190,7 +192,7 @@ export class ShardState {
       return keysOf(part).every((key) => lockedKeys.has(key)) ? { at: known.at } : { done: false };
     }
     const readsAreCurrent = part.reads.every(([key, version]) => version === this.#versionOf(key));
-    if (!readsAreCurrent || !this.transactions.isFree(part)) return { done: false };
+    if (!readsAreCurrent || !this.transactions.canLock(part)) return { done: false };
     this.#clock = Math.max(now, this.#clock + 1);
     this.transactions.prepared.set(attempt.id, { attempt, part, at: this.#clock });
     return { at: this.#clock };
@@ -202,29 +204,29 @@ export class ShardState {
     if (prepared !== undefined && at !== null) {
       // The next write to a key that was only read must also come after the transaction.
       this.#clock = Math.max(this.#clock, at);
-      for (const [key, value] of prepared.part.writes) this.#add(key, value, at);
+      for (const [key, value] of prepared.part.writes) this.#addVersion(key, value, at);
     }
     return {};
   }
 
   /** The time of the latest version; 0 before the first. */
   #versionOf(key: string): Timestamp {
-    return this.#keys.get(key)?.at(-1)?.[0] ?? 0;
+    return this.#versionsByKey.get(key)?.at(-1)?.[0] ?? 0;
   }
 
   #readAt({ keys, at, until = at }: OperationOf<'read'>): Result | Refusal {
     if (at < this.#clock - HISTORY_MS * TICKS) return { ok: false, error: 'too-old' };
     // An undecided transaction may still write at or before this timestamp.
-    if (keys.some((key) => this.transactions.willWrite(key, until))) return LOCKED;
+    if (keys.some((key) => this.transactions.hasWriteLock(key, until))) return LOCKED;
     // From now on, no write gets this timestamp or an earlier one.
     this.#clock = Math.max(this.#clock, at);
-    const versions = keys.flatMap((key) => this.#keys.get(key) ?? []);
+    const versions = keys.flatMap((key) => this.#versionsByKey.get(key) ?? []);
     const uncertainTimes = versions
       .map(([time]) => time)
       .filter((time) => time > at && time <= until);
     if (uncertainTimes.length > 0) return { uncertain: Math.max(...uncertainTimes) };
     const found = keys.map(
-      (key): Version => this.#keys.get(key)?.findLast(([time]) => time <= at) ?? [0, ''],
+      (key): Version => this.#versionsByKey.get(key)?.findLast(([time]) => time <= at) ?? [0, ''],
     );
     return { values: found.map(([, value]) => value), versions: found.map(([time]) => time) };
   }

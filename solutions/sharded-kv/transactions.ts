@@ -69,7 +69,7 @@ export class Transactions {
   }
 
   /** Whether an undecided transaction may write the key, at a time up to `until`. */
-  willWrite(key: string, until = Number.POSITIVE_INFINITY): boolean {
+  hasWriteLock(key: string, until = Number.POSITIVE_INFINITY): boolean {
     return [...this.prepared.values()].some(
       ({ at, part }) => at <= until && part.writes.some(([written]) => written === key),
     );
@@ -84,9 +84,9 @@ export class Transactions {
   }
 
   /** Whether a part conflicts with no prepared one. Two reads of a key do not conflict. */
-  isFree({ reads, writes }: TransactionPart): boolean {
+  canLock({ reads, writes }: TransactionPart): boolean {
     return (
-      !reads.some(([key]) => this.willWrite(key)) && !writes.some(([key]) => this.isLocked(key))
+      !reads.some(([key]) => this.hasWriteLock(key)) && !writes.some(([key]) => this.isLocked(key))
     );
   }
 

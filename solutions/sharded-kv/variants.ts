@@ -21,7 +21,7 @@ const coordinator = (find: string, replace: string) => ({ file: 'coordinator.ts'
 const assignment = (find: string, replace: string) => ({ file: 'assignment.ts', find, replace });
 
 /** A transaction sees what its client has seen, but may miss other clients' latest writes. */
-export const READS_AT_ITS_OWN_TIME = client(
+export const READS_WITHOUT_UNCERTAINTY = client(
   'const { at, values, versions } = await this.#readNow(keys);',
   `const at = Math.max(this.#maxSeen, Date.now() * TICKS);
       const { values, versions } = await this.#readAt(keys, at);
@@ -31,7 +31,7 @@ export const READS_AT_ITS_OWN_TIME = client(
 /** All Raft variants except the one without no-op entries, whose ReadIndex waits for a write. */
 const onOtherRafts = raftVariants.filter(({ name }) => name !== 'on-no-no-op');
 
-export const INDEPENDENT = ['client.ts', 'controller.ts', 'server.ts'].map((file) => ({
+export const USE_INDEPENDENT_SOLUTION = ['client.ts', 'controller.ts', 'server.ts'].map((file) => ({
   file,
   find: '',
   replace: `export { default } from './alternatives/independent/${file}';`,
@@ -41,16 +41,16 @@ const variants: readonly Variant[] = [
   defineVariant(
     'independent',
     'Written from the handout alone: shards are pushed, groups have messages of their own, and reads use ReadIndex.',
-    INDEPENDENT,
+    USE_INDEPENDENT_SOLUTION,
   ),
   defineVariant('hasty', 'A caller waits 150 ms for a reply.', [
-    caller('const REPLY_MS = 300;', 'const REPLY_MS = 150;'),
+    caller('const RPC_TIMEOUT_MS = 300;', 'const RPC_TIMEOUT_MS = 150;'),
   ]),
   defineVariant('patient', 'A caller waits 800 ms for a reply.', [
-    caller('const REPLY_MS = 300;', 'const REPLY_MS = 800;'),
+    caller('const RPC_TIMEOUT_MS = 300;', 'const RPC_TIMEOUT_MS = 800;'),
   ]),
   defineVariant('slow-rounds', 'The client pauses for 150 ms when nobody led.', [
-    client('const PAUSE_MS = 50;', 'const PAUSE_MS = 150;'),
+    client('const RETRY_DELAY_MS = 50;', 'const RETRY_DELAY_MS = 150;'),
   ]),
   defineVariant('hasty-transactions', 'An aborted transaction is repeated within 10 ms.', [
     client('sleep(10 + 70 * Math.random())', 'sleep(10 * Math.random())'),
@@ -71,8 +71,8 @@ const variants: readonly Variant[] = [
   ]),
   defineVariant('only-the-leader-gives', 'Only the leader of a group gives a frozen shard away.', [
     server(
-      'const state = this.#leaving.get(moveId(move));',
-      'const state = this.#log.isLeader ? this.#leaving.get(moveId(move)) : undefined;',
+      'const state = this.#outgoing.get(moveId(move));',
+      'const state = this.#log.isLeader ? this.#outgoing.get(moveId(move)) : undefined;',
     ),
   ]),
   defineVariant(
@@ -81,7 +81,7 @@ const variants: readonly Variant[] = [
     [
       server(
         "const done = await this.#submit({ kind: 'delete', num, shard });",
-        `if (this.#config.num >= num && this.#log.isLeader && !this.#leaving.has(moveId({ num, shard })))
+        `if (this.#config.num >= num && this.#log.isLeader && !this.#outgoing.has(moveId({ num, shard })))
       return { ok: true };
     const done = await this.#submit({ kind: 'delete', num, shard });`,
       ),
@@ -100,7 +100,7 @@ const variants: readonly Variant[] = [
   defineVariant(
     'asks-again-first',
     'A client that was refused pauses before it asks the controllers.',
-    [client('if (count > 1) await sleep(PAUSE_MS);', 'await sleep(PAUSE_MS);')],
+    [client('if (count > 1) await sleep(RETRY_DELAY_MS);', 'await sleep(RETRY_DELAY_MS);')],
   ),
   defineVariant('impatient-parts', 'A part that has promised inquires after 100 ms.', [
     coordinator('const INQUIRE_AFTER_MS = 500;', 'const INQUIRE_AFTER_MS = 100;'),
@@ -141,12 +141,12 @@ const variants: readonly Variant[] = [
   ]),
   defineVariant('shards-in-pieces', 'A shard travels in eight pieces.', [
     server(
-      `    const reply = await attempt(this.#node, this.#leaders, from, 'fetchShard', { num, shard });
+      `    const reply = await callLeader(this.#node, this.#leaders, from, 'fetchShard', { num, shard });
     if (reply?.ok) await this.#submit({ kind: 'install', num, shard, state: reply.state });`,
       `    let state = '';
     for (let isWhole = false; !isWhole; ) {
       const args = { num, shard, at: state.length };
-      const reply = await attempt(this.#node, this.#leaders, from, 'fetchShard', args);
+      const reply = await callLeader(this.#node, this.#leaders, from, 'fetchShard', args);
       if (!reply?.ok) return;
       state += reply.state;
       isWhole = (reply as unknown as { isWhole: boolean }).isWhole;
@@ -164,13 +164,13 @@ const variants: readonly Variant[] = [
   defineVariant(
     'transactions-at-their-own-time',
     'A transaction reads at the time of its client’s clock, or the last that it has seen.',
-    [READS_AT_ITS_OWN_TIME],
+    [READS_WITHOUT_UNCERTAINTY],
   ),
   defineVariant(
     'commit-wait',
     'A write is answered when its time is past by every clock (Spanner, §4.2).',
     [
-      caller('const REPLY_MS = 300;', 'const REPLY_MS = 800;'),
+      caller('const RPC_TIMEOUT_MS = 300;', 'const RPC_TIMEOUT_MS = 800;'),
       server(
         `    if (operation.kind === 'begin') return this.#onBegin(args);
     return this.#request(args);`,
@@ -248,9 +248,9 @@ const variants: readonly Variant[] = [
       {
         file: 'caller.ts',
         find: '  args: Args<Method>,',
-        replace: '  args: Args<Method>,\n  timeoutMs = REPLY_MS,',
+        replace: '  args: Args<Method>,\n  timeoutMs = RPC_TIMEOUT_MS,',
       },
-      { file: 'caller.ts', find: '{ timeoutMs: REPLY_MS }', replace: '{ timeoutMs }' },
+      { file: 'caller.ts', find: '{ timeoutMs: RPC_TIMEOUT_MS }', replace: '{ timeoutMs }' },
       {
         file: 'client.ts',
         find: "this.#leaders, controllers, 'control', args);",

@@ -1,6 +1,6 @@
 /** Other correct formulations of two-phase commit and its claims. No scenario may fail them. */
 import type { Variant } from 'faultlab';
-import { copiesOfIndependent } from '../edits.ts';
+import { useIndependentFiles } from '../edits.ts';
 
 const editSpec = (find: string, replace: string) => ({ file: 'Commit.tla', find, replace });
 
@@ -59,6 +59,6 @@ Unused ==`,
   {
     name: 'independent',
     what: 'Written from the handout alone: coordinator and backup share one action, and all claims are without primes.',
-    edit: copiesOfIndependent('tla-commit', ['Commit.tla', 'Commit.cfg']),
+    edit: useIndependentFiles('tla-commit', ['Commit.tla', 'Commit.cfg']),
   },
 ] satisfies Variant[];

@@ -2,7 +2,7 @@
  * Correct specifications and invariants that differ from the solution. No scenario may fail them.
  */
 import type { Variant } from 'faultlab';
-import { copiesOfIndependent } from '../edits.ts';
+import { useIndependentFiles } from '../edits.ts';
 
 const editSpec = (find: string, replace: string) => ({ file: 'Lock.tla', find, replace });
 const editConfig = (find: string, replace: string) => ({ file: 'Lock.cfg', find, replace });
@@ -82,7 +82,7 @@ Safe == TypeOK /\ NoLateWrite /\ OwnNumber
   {
     name: 'independent',
     what: 'Written from the handout alone. The fence is a high-water mark (CHOOSE) and a refused write is a stuttering step, not a disabled action; the invariants compare neighbours and count lease numbers.',
-    edit: copiesOfIndependent('tla-lock', ['Lock.tla', 'Lock.cfg']),
+    edit: useIndependentFiles('tla-lock', ['Lock.tla', 'Lock.cfg']),
   },
 ];
 

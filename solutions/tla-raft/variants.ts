@@ -1,6 +1,6 @@
 /** Other correct formulations of Raft and its invariants. No scenario may fail them. */
 import type { Variant } from 'faultlab';
-import { copiesOfIndependent } from '../edits.ts';
+import { useIndependentFiles } from '../edits.ts';
 
 const editSpec = (find: string, replace: string) => ({ file: 'Raft.tla', find, replace });
 
@@ -74,6 +74,6 @@ LeaderCompleteness ==`,
   {
     name: 'independent',
     what: 'Written from the handout alone: quorums as sets, a candidate that yields even when it refuses an entry, and invariants that count.',
-    edit: copiesOfIndependent('tla-raft', ['Raft.tla', 'Raft.cfg']),
+    edit: useIndependentFiles('tla-raft', ['Raft.tla', 'Raft.cfg']),
   },
 ] satisfies Variant[];

@@ -6,7 +6,7 @@
 import { defineMutants, type Mutant, mutantsIn } from 'faultlab';
 import variants from './variants.ts';
 
-const SELECT_INDEPENDENT = variants.find(({ name }) => name === 'independent')?.edit ?? [];
+const USE_INDEPENDENT_SOLUTION = variants.find(({ name }) => name === 'independent')?.edit ?? [];
 
 const mutateTrigger = mutantsIn('trigger.ts');
 const RESTART = "{ do: 'restart-store', loads: 0, writable: 0, atMs: 60_000, forMs: 90_000 },";
@@ -548,7 +548,7 @@ export default defineMutants([
     bug: 'After crediting the previous charge, the balance is checked again by a plain read.',
     killedBy: 'F10',
     edit: [
-      ...SELECT_INDEPENDENT,
+      ...USE_INDEPENDENT_SOLUTION,
       {
         file: 'alternatives/independent/recharge.ts',
         find: 'if (length > 0 && (await credit(length)) > LOW_BALANCE) return;',
@@ -562,7 +562,7 @@ export default defineMutants([
     bug: 'A failed listing of charges is taken for an empty list.',
     killedBy: 'F13',
     edit: [
-      ...SELECT_INDEPENDENT,
+      ...USE_INDEPENDENT_SOLUTION,
       {
         file: 'alternatives/independent/recharge.ts',
         find: 'charges(account);',
@@ -575,7 +575,7 @@ export default defineMutants([
     bug: 'After three unanswered charge attempts the key is considered stuck and is replaced.',
     killedBy: 'F11',
     edit: [
-      ...SELECT_INDEPENDENT,
+      ...USE_INDEPENDENT_SOLUTION,
       {
         file: 'alternatives/independent/recharge.ts',
         find: '  constructor(',

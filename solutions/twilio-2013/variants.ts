@@ -1,6 +1,6 @@
 /** The variants are other correct repairs, which the grader must accept. */
 import type { Variant } from 'faultlab';
-import { fromIndependent } from '../edits.ts';
+import { useIndependentFix } from '../edits.ts';
 
 const edit = (find: string, replace: string) => ({ file: 'recharge.ts', find, replace });
 
@@ -103,7 +103,7 @@ const variants: readonly Variant[] = [
   {
     name: 'independent',
     what: 'Written from the handout alone: recharges first and early, with numbered charges.',
-    edit: fromIndependent('recharge.ts'),
+    edit: useIndependentFix('recharge.ts'),
   },
   {
     name: 'reconciles-before-and-after',

@@ -1,6 +1,6 @@
 /** Wrong recipes. A comment names the public report of the mistake, if there is one. */
 import { defineMutants, mutantsIn } from 'faultlab';
-import { entryFromIndependent } from '../edits.ts';
+import { useIndependentSolution } from '../edits.ts';
 import { ONE_ZNODE } from './variants.ts';
 
 const reads = mutantsIn('reads.ts');
@@ -216,7 +216,7 @@ export default defineMutants([
     bug: 'Version 0 is falsy and becomes -1, any version.',
     killedBy: 'A2',
     edit: [
-      ...entryFromIndependent('reads.ts'),
+      ...useIndependentSolution('reads.ts'),
       {
         file: 'alternatives/independent/reads.ts',
         find: 'String(next), { version })',
@@ -229,7 +229,7 @@ export default defineMutants([
     bug: 'release does not expect the znode to be gone when it reads its owner.',
     killedBy: 'B2',
     edit: [
-      ...entryFromIndependent('reads.ts'),
+      ...useIndependentSolution('reads.ts'),
       {
         file: 'alternatives/independent/lock.ts',
         find: "'no-node', 'session-expired'))",
@@ -242,7 +242,7 @@ export default defineMutants([
     bug: 'read turns empty data into undefined.',
     killedBy: 'A3',
     edit: [
-      ...entryFromIndependent('reads.ts'),
+      ...useIndependentSolution('reads.ts'),
       {
         file: 'alternatives/independent/reads.ts',
         find: 'return znode.data;',
@@ -255,7 +255,7 @@ export default defineMutants([
     bug: 'acquire stops retrying after two seconds and gives undefined without knowing.',
     killedBy: 'B2',
     edit: [
-      ...entryFromIndependent('reads.ts'),
+      ...useIndependentSolution('reads.ts'),
       {
         file: 'alternatives/independent/lock.ts',
         find: '  const callId = crypto.randomUUID();',
@@ -275,7 +275,7 @@ export default defineMutants([
     bug: 'The token is the low 32 bits of the czxid.',
     killedBy: 'B1',
     edit: [
-      ...entryFromIndependent('reads.ts'),
+      ...useIndependentSolution('reads.ts'),
       {
         file: 'alternatives/independent/lock.ts',
         find: 'token: czxid }',
@@ -293,7 +293,7 @@ export default defineMutants([
     bug: 'write skips the compare-and-set when the value is already stored, so the token is not raised.',
     killedBy: 'B3',
     edit: [
-      ...entryFromIndependent('reads.ts'),
+      ...useIndependentSolution('reads.ts'),
       {
         file: 'alternatives/independent/lock.ts',
         find: '    if (stored.token > token) return false;',

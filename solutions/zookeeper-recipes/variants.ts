@@ -1,6 +1,6 @@
 /** Other correct solutions. */
 import type { Variant } from 'faultlab';
-import { entryFromIndependent } from '../edits.ts';
+import { useIndependentSolution } from '../edits.ts';
 
 export const ONE_ZNODE = {
   file: 'reads.ts',
@@ -34,7 +34,7 @@ const variants: readonly Variant[] = [
   {
     name: 'independent',
     what: 'Written from the handout alone. The lock is one ephemeral znode of a fixed name, with a call id as data and its czxid as token, and read pipelines a set and a get without sync.',
-    edit: entryFromIndependent('reads.ts'),
+    edit: useIndependentSolution('reads.ts'),
   },
 ];
 

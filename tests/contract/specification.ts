@@ -112,16 +112,26 @@ export async function specificationContract(
       'an invariant that %s earns nothing where invariants are judged',
       slowOptions,
       async (_, statement) => {
-        const { texts, ...reference } = await openSubmission(solution);
+        const { submittedFiles, ...reference } = await openSubmission(solution);
         const config = lab.entry.replace(/\.tla$/, '.cfg');
-        const editedConfig = texts[config]?.replace(/^(INVARIANT|PROPERT)[\s\S]*/m, statement);
-        const module = texts[lab.entry]?.replace(/^={4,}/m, 'ForbidsEverything == FALSE\n$&');
+        const editedConfig = submittedFiles[config]?.replace(
+          /^(INVARIANT|PROPERT)[\s\S]*/m,
+          statement,
+        );
+        const module = submittedFiles[lab.entry]?.replace(
+          /^={4,}/m,
+          'ForbidsEverything == FALSE\n$&',
+        );
         const vacuousSpec = {
           ...reference,
-          texts: { ...texts, [config]: editedConfig ?? '', [lab.entry]: module ?? '' },
+          submittedFiles: {
+            ...submittedFiles,
+            [config]: editedConfig ?? '',
+            [lab.entry]: module ?? '',
+          },
         };
         const invariantScenarios = scenarios.filter(({ checks }) =>
-          checks.some(({ claims }) => !claims),
+          checks.some(({ properties }) => !properties),
         );
         const nonFailures = runScenarios(vacuousSpec, invariantScenarios).filter(
           ([, { verdict }]) => verdict !== 'failed',

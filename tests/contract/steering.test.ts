@@ -14,7 +14,7 @@ import { SeededRandom } from '../../grader/sim/prng.ts';
 import { historyOf } from '../../grader/steering/history.ts';
 import { replayToPosition, takeStep } from '../../grader/steering/navigation.ts';
 import { savedScenario } from '../../grader/steering/saved-scenario.ts';
-import { baseScenariosOf } from '../../grader/steering/setups.ts';
+import { setupsOf } from '../../grader/steering/setups.ts';
 import { steer } from '../../grader/steering/steer.ts';
 import { drawStep, FIGURE_8 } from '../../grader/testing/steering.ts';
 
@@ -33,7 +33,7 @@ describe('Figure 8, saved as a scenario', LONG, () => {
 
   async function runFigure8(edits: Edits, seed = 1) {
     const lab = asSimulated(await loadLab('raft'));
-    const basedOn = baseScenariosOf(lab).find(({ part }) => part === 'C')?.scenario.id ?? '';
+    const basedOn = setupsOf(lab).find(({ part }) => part === 'C')?.scenario.id ?? '';
     const scenario = savedScenario(lab, basedOn, { title: '', basedOn, nodes: 5, steps: FIGURE_8 });
     const session = await openReference(lab, edits);
     return (await session.run(scenario, seed).finally(() => session.close())).result;
@@ -71,14 +71,14 @@ describe('Figure 8, saved as a scenario', LONG, () => {
 
 const steerableLabs = (await Promise.all(course.map(({ load }) => load())))
   .filter(isSimulated)
-  .filter((lab) => baseScenariosOf(lab).length > 0);
+  .filter((lab) => setupsOf(lab).length > 0);
 
 describe('random steps never accuse the reference', LONG, () => {
   test.for(steerableLabs)('$slug', async (lab) => {
     const session = await openReference(lab);
     onTestFinished(() => session.close());
     const play = (script: SteeringScript) => steer(session, script, [lab]);
-    const scripts: SteeringScript[] = baseScenariosOf(lab).map(({ scenario, sizes }) => ({
+    const scripts: SteeringScript[] = setupsOf(lab).map(({ scenario, sizes }) => ({
       basedOn: scenario.id,
       nodes: sizes[0],
       steps: [],

@@ -25,7 +25,11 @@ export function etcdRaft(edits: Mutant['edit'] = []): GoModule {
 
 export const etcdRaftWithMembership = () =>
   etcdRaft([
-    { file: 'membership.go', find: 'changesMembers = false', replace: 'changesMembers = true' },
+    {
+      file: 'membership.go',
+      find: 'isMembershipEnabled = false',
+      replace: 'isMembershipEnabled = true',
+    },
   ]);
 
 const settingMutant = mutantsIn('raft.go');

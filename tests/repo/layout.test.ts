@@ -16,6 +16,7 @@ const OPTIONAL_ENTRIES = [
   'my.scenarios.ts',
   'hidden.ts',
   'hidden',
+  'deprecated.ts',
 ];
 
 const entriesOf = (folder: string, options = { recursive: false }) =>

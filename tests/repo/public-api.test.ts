@@ -12,7 +12,7 @@ import {
   verifyHistory,
   whatAnswerIfLost,
 } from 'faultlab';
-import { expect, onTestFinished, test } from 'vitest';
+import { expect, onTestFinished, test, vi } from 'vitest';
 import { withCurrentNames, withCurrentNoOpNames } from '../../grader/lab/deprecated.ts';
 import { exampleMutantOf } from '../../grader/lab/mutant.ts';
 import { validateLabSchema } from '../../grader/lab/schema.ts';
@@ -34,7 +34,7 @@ test.each(readdirSync(FOLDER))('%s: every value is still exported', async (file)
 });
 
 test('the deprecated fields of a lab become the current ones', () => {
-  const varies = { names: ['n'], clocksApartMs: 0 };
+  const varies = { names: ['n'], clocksApartMs: 500 };
   const closeUp = () => undefined;
   const [messageWords, outputWords] = [{ ping: () => 'ping' }, { done: () => 'is done' }];
   const commonFields = {
@@ -53,7 +53,7 @@ test('the deprecated fields of a lab become the current ones', () => {
   );
   expect(lab).toEqual({
     ...commonFields,
-    randomize: varies,
+    randomize: { ...varies, clockSkewMs: 500 },
     diagnose: closeUp,
     messageFormatters: messageWords,
     outputFormatters: outputWords,
@@ -66,7 +66,10 @@ test('the deprecated members of a cluster do what their successors do', async ()
     files: nodeSource("async start() { await this.c.disk.write('f', 'x'); }"),
     keepTrace: true,
     run(cluster) {
+      cluster.absent('n2');
       cluster.run(2000);
+      expect(cluster.isUp('n2')).toBe(false);
+      cluster.restart('n2');
       cluster.crash('n2');
       expect(cluster.cast).toEqual({ n1: 'n1', n2: 'n2' });
       expect(cluster.draw).toBe(cluster.rng);
@@ -77,6 +80,9 @@ test('the deprecated members of a cluster do what their successors do', async ()
       cluster.mark('a marker');
       cluster.cut('n1', 'n2');
       cluster.mend('n1', 'n2');
+      const setCrashMode = vi.spyOn(cluster, 'setCrashMode');
+      cluster.onCrash('n1', 'keep');
+      expect(setCrashMode).toHaveBeenCalledWith('n1', 'keep');
     },
   });
   expect(result).toMatchObject({ verdict: 'passed', notes: ['a metric'] });
@@ -95,6 +101,19 @@ test('`lookAt` becomes the hint of a scenario, a hunt and a model check', () => 
     ],
     hunts: [{ lookAt: 'when?', hint: 'when?' }],
   });
+});
+
+test('the deprecated fields of a scenario and a model check become the current ones', () => {
+  const check = { claims: ['Safe'], shownBy: 'Safe' };
+  const scenario = { sweepOf: ['w'], orders: 60, checks: [check] };
+  expect(withCurrentNames({ parts: [{ scenarios: [scenario] }] }).parts[0]?.scenarios).toEqual([
+    {
+      ...scenario,
+      sweepNodeKinds: ['w'],
+      schedulesMax: 60,
+      checks: [{ ...check, properties: ['Safe'], violatedProperty: 'Safe' }],
+    },
+  ]);
 });
 
 test.each([

@@ -29,7 +29,11 @@ export function RunView({ data, ...options }: RunProps) {
 /**
  * The diagram alone. It fills the height of its parent, and without `selectedEvent` shows the end.
  */
-export function RunDiagram({ data, selectedEvent: selected = data.start, onSelect }: RunProps) {
+export function RunDiagram({
+  data,
+  selectedEvent: selected = data.initialEvent,
+  onSelect,
+}: RunProps) {
   const element = useRef<HTMLDivElement>(null);
   const select = useRef<(event: number) => void>(undefined);
   const listener = useRef(onSelect);

@@ -12,8 +12,8 @@ const SCENARIO: SteeredScenario = {
 
 test('reads what steering has written', () => {
   const source = appendScenario(appendScenario(undefined, SCENARIO), SCENARIO) ?? '';
-  expect(readSteeredScenarios(source)).toEqual({ steered: [SCENARIO, SCENARIO] });
-  expect(readSteeredScenarios('// all removed\n')).toEqual({ steered: [] });
+  expect(readSteeredScenarios(source)).toEqual({ steeredScenarios: [SCENARIO, SCENARIO] });
+  expect(readSteeredScenarios('// all removed\n')).toEqual({ steeredScenarios: [] });
 });
 
 test.each([

@@ -19,10 +19,10 @@ const errorAt = (node: AnyNode | undefined, message: string) =>
 export function readSteeredScenarios(
   source: string,
 ):
-  | { readonly steered: readonly SteeredScenario[] }
+  | { readonly steeredScenarios: readonly SteeredScenario[] }
   | { readonly problems: readonly BuildProblem[] } {
   try {
-    return { steered: parseScenarioList(source).map(scenarioOf) };
+    return { steeredScenarios: parseScenarioList(source).map(scenarioOf) };
   } catch (error) {
     if (!(error instanceof SyntaxError)) throw error;
     const { line, column }: Position = Object(error).loc ?? { line: 1, column: 0 };

@@ -153,9 +153,15 @@ async function measureBaseline(
   const baseline: BaselineRun[] = [];
   const problems: string[] = [];
   await runInPool<RunId[], BaselineJob, BaselineRun[]>(shards, async (runs, run) => {
-    const job = await run({ type: 'baseline', lab: lab.slug, edit: program.edit, probes, runs });
-    if (job.type === 'result') baseline.push(...job.result);
-    else problems.push(job.reason);
+    const outcome = await run({
+      type: 'baseline',
+      lab: lab.slug,
+      edit: program.edit,
+      probes,
+      runs,
+    });
+    if (outcome.type === 'result') baseline.push(...outcome.result);
+    else problems.push(outcome.reason);
   });
   // The shards finish in any order.
   const orderedRuns = runs.flatMap((run) => baseline.filter((other) => isSameRun(run, other)));

@@ -5,7 +5,7 @@
  */
 
 import { byCall, type Operation, precedes } from '../history.ts';
-import { addTo, countWhile } from '../lists.ts';
+import { addTo, partitionPoint } from '../lists.ts';
 import type { Model } from '../models.ts';
 import type { ViolatingCore } from './core.ts';
 
@@ -65,7 +65,7 @@ export class AppendIndex<Input, Output> {
 
   /** No put can take effect between the read and an operation that is called after this time. */
   lastOverwriteBefore(read: Operation): number {
-    const putsCalled = countWhile(this.#puts, ({ callAt }) => callAt <= read.returnAt);
+    const putsCalled = partitionPoint(this.#puts, ({ callAt }) => callAt <= read.returnAt);
     return this.#puts[putsCalled - 1]?.latestReturnAt ?? -Infinity;
   }
 
@@ -77,7 +77,7 @@ export class AppendIndex<Input, Output> {
     }
     const contains = (piece = '') => counts?.has(piece) ?? value.includes(piece);
     const countCalledBy = (time: number) =>
-      countWhile(this.#acknowledgedAppends, ({ callAt }) => callAt <= time);
+      partitionPoint(this.#acknowledgedAppends, ({ callAt }) => callAt <= time);
     const [first, ...more] = this.#acknowledgedAppends
       .slice(countCalledBy(this.lastOverwriteBefore(read)), countCalledBy(read.callAt))
       .filter((op) => precedes(op, read) && !contains(appendedBy(op)));

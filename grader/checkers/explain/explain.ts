@@ -5,7 +5,7 @@
 
 import { byCall, type Operation } from '../history.ts';
 import { checkLinearizability, type Refutation } from '../linearizability/check.ts';
-import type { Proof } from '../linearizability/direct-method.ts';
+import type { Proof } from '../linearizability/fast-path.ts';
 import { addTo } from '../lists.ts';
 import type { Model } from '../models.ts';
 import { appendAnomalyCore, hasAppends } from './appends.ts';

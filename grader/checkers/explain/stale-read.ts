@@ -5,7 +5,7 @@
  */
 
 import type { Operation } from '../history.ts';
-import { countWhile } from '../lists.ts';
+import { partitionPoint } from '../lists.ts';
 import type { Model } from '../models.ts';
 import type { ViolatingCore } from './core.ts';
 
@@ -64,4 +64,4 @@ export function staleReadCore<State, Input, Output>(
 
 /** Counts the operations called by `time`, in a list in call order. */
 const countCalledBy = (list: readonly { readonly callAt: number }[], time: number) =>
-  countWhile(list, ({ callAt }) => callAt <= time);
+  partitionPoint(list, ({ callAt }) => callAt <= time);

@@ -7,7 +7,7 @@ import {
   queue,
   type SetInput,
 } from '../models.ts';
-import { canonicalJson, quote } from '../value.ts';
+import { canonicalJson, formatTruncated } from '../value.ts';
 import { HistoryError } from './parser.ts';
 import {
   type Keyed,
@@ -32,7 +32,10 @@ function elementOf(value: unknown): string {
 export function elementsOf(raw: RawOperation): string[] {
   const elements = requireField(raw, 'result') ?? [];
   if (Array.isArray(elements) || elements instanceof Set) return Array.from(elements, elementOf);
-  throw new HistoryError(raw.line, `a set was read as ${quote(elements)}; expected its elements`);
+  throw new HistoryError(
+    raw.line,
+    `a set was read as ${formatTruncated(elements)}; expected its elements`,
+  );
 }
 
 /** Reads a counter. A history whose sum could exceed the safe integers is rejected. */

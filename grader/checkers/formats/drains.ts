@@ -4,7 +4,7 @@
  * Otherwise each may take effect at any time during the drain: their true times are unknown, and a
  * guess could blame a correct queue.
  */
-import { canonicalJson, quote } from '../value.ts';
+import { canonicalJson, formatTruncated } from '../value.ts';
 import { HistoryError } from './parser.ts';
 import type { RawOperation } from './recording.ts';
 
@@ -32,7 +32,10 @@ function dequeuesOf(drain: RawOperation, others: readonly RawOperation[]): RawOp
   const { line, result, callAt, returnAt } = drain;
   const values = result === null ? [] : result;
   if (!Array.isArray(values))
-    throw new HistoryError(line, `the drain returned ${quote(result)}; expected its elements`);
+    throw new HistoryError(
+      line,
+      `the drain returned ${formatTruncated(result)}; expected its elements`,
+    );
   const isOutside = (time: number) => time < callAt || time > returnAt;
   const hasNoConcurrentEvents = others.every(
     (other) => isOutside(other.callAt) && isOutside(other.returnAt),

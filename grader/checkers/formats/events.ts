@@ -5,8 +5,8 @@
  */
 
 import { truncate } from '../../text/truncate.ts';
-import { countWhile } from '../lists.ts';
-import { canonicalJson, quote } from '../value.ts';
+import { partitionPoint } from '../lists.ts';
+import { canonicalJson, formatTruncated } from '../value.ts';
 import { EventOrder, type EventPosition, requireProcessOrder } from './event-order.ts';
 import { HistoryError } from './parser.ts';
 import type { Annotation, RawOperation, Recording } from './recording.ts';
@@ -46,14 +46,18 @@ export class EventPairer {
   /** Adds a map with `:type`, `:f` and `:value`. @throws {HistoryError} */
   addMap(map: unknown, line: number): void {
     if (typeof map !== 'object' || map === null || Array.isArray(map))
-      throw new HistoryError(line, `${quote(map)} is not a map with :type, :f and :value`);
+      throw new HistoryError(
+        line,
+        `${formatTruncated(map)} is not a map with :type, :f and :value`,
+      );
     const fields: Record<string, unknown> = Object(map);
     const { type, process, f = 'txn', value = null, key, index, time } = fields;
     if (process === 'nemesis' || process === ':nemesis') {
-      this.annotate(`${f} ${value === null ? '' : quote(value)}`);
+      this.annotate(`${f} ${value === null ? '' : formatTruncated(value)}`);
       return;
     }
-    if (typeof type !== 'string') throw new HistoryError(line, `${quote(map)} has no :type`);
+    if (typeof type !== 'string')
+      throw new HistoryError(line, `${formatTruncated(map)} has no :type`);
     this.add({ line, type, process: process ?? undefined, f: `${f}`, value, key, index, time });
   }
 
@@ -97,7 +101,7 @@ export class EventPairer {
       return { operations, annotations, times: 'lines', showTime };
     }
     const showTime = (time: number) =>
-      `#${eventAt(time) + 1 + countWhile(annotations, ({ at }) => at < time)}`;
+      `#${eventAt(time) + 1 + partitionPoint(annotations, ({ at }) => at < time)}`;
     return { operations, annotations, times: 'events', showTime };
   }
 
@@ -157,10 +161,10 @@ export class EventPairer {
     }
     if (key !== undefined && key !== operation.key) {
       if (operation.key !== undefined && canonicalJson(key) !== canonicalJson(operation.key)) {
-        const invocationText = `${quote(operation.key)} in line ${operation.line}`;
+        const invocationText = `${formatTruncated(operation.key)} in line ${operation.line}`;
         throw new HistoryError(
           line,
-          `:key is ${quote(key)}, but the operation began on ${invocationText}`,
+          `:key is ${formatTruncated(key)}, but the operation began on ${invocationText}`,
         );
       }
       operation.key = key;

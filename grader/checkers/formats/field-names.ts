@@ -4,7 +4,7 @@
  * is checked against the wrong object.
  */
 import { editDistance } from '../../text/edit-distance.ts';
-import { quote } from '../value.ts';
+import { formatTruncated } from '../value.ts';
 import { HistoryError } from './parser.ts';
 
 export class FieldTypoChecker {
@@ -21,7 +21,7 @@ export class FieldTypoChecker {
     for (const name in fields) {
       const intendedField = this.#intendedFieldOf(name);
       if (intendedField === null || intendedField in fields) continue;
-      const problem = `the field ${quote(name)} would be ignored, and "${intendedField}" is missing`;
+      const problem = `the field ${formatTruncated(name)} would be ignored, and "${intendedField}" is missing`;
       throw new HistoryError(line, problem, `rename it to "${intendedField}", or remove it`);
     }
   }

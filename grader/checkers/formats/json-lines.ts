@@ -3,7 +3,7 @@
  * `returnAt`. What was done is in `f`, `key`, `asked` and `answered`, or in `input` and `output`,
  * as the recorder writes it. An object with `annotation` and `at` marks a fault.
  */
-import { Clock } from '../clock.ts';
+import { TimestampParser } from '../timestamp-parser.ts';
 import { invalidFieldMessage, spanOf } from '../validate.ts';
 import { FieldTypoChecker } from './field-names.ts';
 import { HistoryError } from './parser.ts';
@@ -23,7 +23,7 @@ export function isJsonLine(first: unknown): boolean {
 }
 
 export class JsonLines {
-  readonly #clock = new Clock();
+  readonly #clock = new TimestampParser();
   readonly #typoCheckers = {
     structuredInput: new FieldTypoChecker(['key', 'output']),
     withArgument: new FieldTypoChecker(['key', 'asked', 'answered']),

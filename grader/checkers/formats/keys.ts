@@ -3,7 +3,7 @@
  * the value: `:read [7 nil]`, `:write [7 1]`, `:cas [7 [1 2]]` or `:cas [7 1 2]`. A read invoked
  * with a pair identifies this format, because reads otherwise take no argument.
  */
-import { canonicalJson, quote, ValueInterner } from '../value.ts';
+import { canonicalJson, formatTruncated, ValueInterner } from '../value.ts';
 import { HistoryError } from './parser.ts';
 import { NULLARY_FUNCTIONS, type RawOperation } from './recording.ts';
 
@@ -19,7 +19,7 @@ export function extractKeys(operations: readonly RawOperation[]): void {
   if (operations.some(({ f, key }) => f === 'txn' || key !== undefined)) return;
   const first = operations.find(hasKey);
   if (first === undefined) return;
-  const example = `${quote(first.argument)} of line ${first.line}`;
+  const example = `${formatTruncated(first.argument)} of line ${first.line}`;
   for (const operation of operations) extractKey(operation, example);
 }
 
@@ -39,14 +39,14 @@ function extractKey(operation: RawOperation, example: string): void {
     nestCasArguments(f, operation.result),
   ];
   const missingKeyError = (value: unknown) =>
-    new HistoryError(line, `${f} ${quote(value)} has no key, unlike ${example}`);
+    new HistoryError(line, `${f} ${formatTruncated(value)} has no key, unlike ${example}`);
   if (!isPair(argument) || (f === 'cas' && !isPair(argument[1]))) throw missingKeyError(argument);
   [operation.key, operation.argument] = argument;
   const isResultWithoutKey = result === undefined || (f === 'cas' && typeof result === 'boolean');
   if (outcome !== 'ok' || isResultWithoutKey) return;
   if (!isPair(result)) throw missingKeyError(result);
   if (result[0] !== argument[0] && canonicalJson(result[0]) !== canonicalJson(argument[0])) {
-    const problem = `${f} ${quote(argument)} was answered for another key, with ${quote(result)}`;
+    const problem = `${f} ${formatTruncated(argument)} was answered for another key, with ${formatTruncated(result)}`;
     throw new HistoryError(line, problem);
   }
   operation.result = result[1];

@@ -13,7 +13,7 @@ import {
   type RegisterInput,
   type RegisterOutput,
 } from '../models.ts';
-import { canonicalJson, quote, ValueInterner } from '../value.ts';
+import { canonicalJson, formatTruncated, ValueInterner } from '../value.ts';
 import { KeyNames } from './keys.ts';
 import { HistoryError } from './parser.ts';
 import {
@@ -41,7 +41,7 @@ function casArgumentsOf(raw: RawOperation): [unknown, unknown] {
 function casResultOf(raw: RawOperation): { readonly done: boolean } {
   if (isAcknowledged(raw)) return DONE;
   if (raw.result === false) return REFUSED;
-  const problem = `the cas was answered with ${quote(raw.result)}; expected true or false`;
+  const problem = `the cas was answered with ${formatTruncated(raw.result)}; expected true or false`;
   throw new HistoryError(raw.line, problem);
 }
 

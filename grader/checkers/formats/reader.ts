@@ -1,7 +1,7 @@
 /** Shared helpers for converting recorded operations into a model's inputs and outputs. */
 import type { Operation } from '../history.ts';
 import type { Model } from '../model.ts';
-import { canonicalJson, quote } from '../value.ts';
+import { canonicalJson, formatTruncated } from '../value.ts';
 import { KeyNames } from './keys.ts';
 import { HistoryError } from './parser.ts';
 import type { RawOperation } from './recording.ts';
@@ -90,7 +90,7 @@ export function requireAcknowledged(raw: RawOperation): void {
   if (isAcknowledged(raw)) return;
   throw new HistoryError(
     raw.line,
-    `the ${raw.f} was answered with ${quote(raw.result)}, which this model cannot interpret; expected no answer, true, or what was asked`,
+    `the ${raw.f} was answered with ${formatTruncated(raw.result)}, which this model cannot interpret; expected no answer, true, or what was asked`,
     'leave the answer out, record "fail" if nothing was done, or write a model of your own',
   );
 }

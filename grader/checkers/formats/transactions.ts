@@ -3,7 +3,7 @@
  * single read or write of a key becomes a transaction of one micro-operation.
  */
 import type { MicroOperation, Transaction, TransactionHistory } from '../transactions/columns.ts';
-import { canonicalJson, isPrimitive, quote, ValueInterner } from '../value.ts';
+import { canonicalJson, formatTruncated, isPrimitive, ValueInterner } from '../value.ts';
 import { HistoryError } from './parser.ts';
 import { operationOf, requireAcknowledged, requireField } from './reader.ts';
 import type { RawOperation } from './recording.ts';
@@ -27,7 +27,7 @@ export function readTransactions(
   raw: readonly RawOperation[],
   values = new ValueInterner(),
 ): TransactionHistory {
-  for (const operation of raw) if (isUnlabelledTransaction(operation)) operation.f = 'txn';
+  for (const operation of raw) if (isMislabelledTransaction(operation)) operation.f = 'txn';
   requireOneObject(raw);
   const reader = new TransactionReader(values, isListAppend(raw));
   return raw.map((operation) => {
@@ -78,7 +78,7 @@ function requireOneObject(raw: readonly RawOperation[]): void {
   const other = raw.find(({ f, key }) => f === 'txn' && canonicalJson(key) !== firstKey);
   if (other === undefined) return;
   const describeKey = ({ key }: RawOperation) =>
-    key === undefined ? 'no key' : `the key ${quote(key)}`;
+    key === undefined ? 'no key' : `the key ${formatTruncated(key)}`;
   throw new HistoryError(
     other.line,
     `the transaction has ${describeKey(other)}, but that of line ${first.line} has ${describeKey(first)}; expected all transactions on one object`,
@@ -87,7 +87,7 @@ function requireOneObject(raw: readonly RawOperation[]): void {
 }
 
 /** Some workloads, such as long-fork, label a transaction `:read` or `:write` instead of `:txn`. */
-function isUnlabelledTransaction({ f, key, argument }: RawOperation): boolean {
+function isMislabelledTransaction({ f, key, argument }: RawOperation): boolean {
   if (!Object.hasOwn(MICRO_OP_NAMES, f) || key !== undefined || !Array.isArray(argument))
     return false;
   const isMicroOp = (value: unknown) =>

@@ -8,7 +8,7 @@ import { operationOf, requireField, throwUnknownOperation } from '../formats/rea
 import type { RawOperation } from '../formats/recording.ts';
 import type { Operation } from '../history.ts';
 import { partition } from '../linearizability/check.ts';
-import { entriesOf, formatJson, quote } from '../value.ts';
+import { entriesOf, formatJson, formatTruncated } from '../value.ts';
 import type { InvariantWorkload } from './invariant.ts';
 
 export interface BankOptions {
@@ -99,14 +99,14 @@ function anomalyOf(
 function balancesOf(raw: RawOperation): Balances {
   const balances = requireField(raw, 'result');
   if (typeof balances !== 'object' || balances === null) {
-    const description = `the read returned ${quote(balances)}; expected the balance of each account`;
+    const description = `the read returned ${formatTruncated(balances)}; expected the balance of each account`;
     throw new HistoryError(raw.line, description);
   }
   return entriesOf(balances).map(([account, value]) => {
     const balance = typeof value === 'bigint' ? Number(value) : (value ?? null);
     if (balance === null || (typeof balance === 'number' && Number.isSafeInteger(balance)))
       return [account, balance];
-    const description = `the balance of account ${account} is ${quote(value)}; expected a whole number`;
+    const description = `the balance of account ${account} is ${formatTruncated(value)}; expected a whole number`;
     throw new HistoryError(raw.line, description);
   });
 }

@@ -4,7 +4,7 @@
  */
 import type { OperationReader } from '../formats/reader.ts';
 import type { History } from '../history.ts';
-import type { Proof } from '../linearizability/direct-method.ts';
+import type { Proof } from '../linearizability/fast-path.ts';
 
 export interface InvariantWorkload<Input, Output> extends OperationReader<Input, Output> {
   /** What a violation is called, as in "the bank is inconsistent". */

@@ -7,9 +7,9 @@ import { elementsOf, setReader } from '../formats/collections.ts';
 import { type Keyed, operationOf } from '../formats/reader.ts';
 import { byCall, type Operation } from '../history.ts';
 import { partition } from '../linearizability/check.ts';
-import type { Proof } from '../linearizability/direct-method.ts';
+import type { Proof } from '../linearizability/fast-path.ts';
 import type { SetOutput } from '../linearizability/grow-only-set.ts';
-import { addTo, countWhile } from '../lists.ts';
+import { addTo, partitionPoint } from '../lists.ts';
 import type { SetInput } from '../models.ts';
 import type { InvariantWorkload } from './invariant.ts';
 
@@ -133,7 +133,7 @@ function countStale(
         readCounts.set(element, (readCounts.get(element) ?? 0) + 1);
   return [...finalElements].filter((element) => {
     const laterReads =
-      reads.length - countWhile(reads, ({ callAt }) => callAt <= firstObservedAt(element));
+      reads.length - partitionPoint(reads, ({ callAt }) => callAt <= firstObservedAt(element));
     return (readCounts.get(element) ?? 0) < laterReads;
   }).length;
 }

@@ -7,7 +7,7 @@
  */
 import { byCall, type History, type Operation, precedes } from '../history.ts';
 import type { Model } from '../models.ts';
-import type { DirectMethod, Proof } from './direct-method.ts';
+import type { FastPathChecker, Proof } from './fast-path.ts';
 import { LinearizationSearch, type SearchLimits } from './search.ts';
 
 /** The default limit on search steps, for all keys together. */
@@ -66,7 +66,7 @@ export function partition<Input, Output>(
 
 export interface CheckOptions<Input, Output> extends SearchLimits {
   /** A direct method to try on each key before the search. */
-  readonly direct?: DirectMethod<Input, Output>;
+  readonly direct?: FastPathChecker<Input, Output>;
   /** Called before each key with the fraction of operations checked so far. */
   readonly onProgress?: (fraction: number) => void;
 }

@@ -5,7 +5,7 @@
  * search, where a look-ahead prunes each branch whose count exceeds the value of a remaining read.
  */
 import type { History } from '../history.ts';
-import { countWhile } from '../lists.ts';
+import { partitionPoint } from '../lists.ts';
 import type { LookAhead, Model } from '../model.ts';
 import type { CounterInput } from '../models.ts';
 import {
@@ -16,7 +16,7 @@ import {
   findCounterOrder,
   isRead,
 } from './counter-order.ts';
-import type { DirectMethod, Proof } from './direct-method.ts';
+import type { FastPathChecker, Proof } from './fast-path.ts';
 import { isLinearization } from './verify-order.ts';
 
 type CounterProof = Proof<CounterInput, CounterOutput>;
@@ -42,7 +42,7 @@ export function growOnlyCounterLookAhead(
     .filter((i) => isRead(operations[i]!))
     .sort((a, b) => valueAt(a) - valueAt(b) || a - b);
   return (state, isLinearized, reportInfeasible) => {
-    const lowerReadCount = countWhile(reads, (i) => valueAt(i) < state);
+    const lowerReadCount = partitionPoint(reads, (i) => valueAt(i) < state);
     for (let at = lowerReadCount - 1; at >= Math.max(0, lowerReadCount - READS_CHECKED_MAX); at--) {
       if (isLinearized(reads[at]!)) continue;
       reportInfeasible?.(reads[at]!);
@@ -55,9 +55,9 @@ export function growOnlyCounterLookAhead(
 /** The wider beam is tried only if the narrow one finds no order. */
 const BEAM_WIDTHS = [8, 256];
 
-export function growOnlyCounter(
+export function createCounterChecker(
   model: Model<number, CounterInput, CounterOutput>,
-): DirectMethod<CounterInput, CounterOutput> {
+): FastPathChecker<CounterInput, CounterOutput> {
   const { initial } = model;
   return (operations) => {
     if (!isGrowOnly(operations)) return undefined;
@@ -91,7 +91,7 @@ function findReadOutOfBounds(
   const maxValueReads = runningMaxBy(reads, countOf);
   const maxExcessReads = runningMaxBy(reads, excessOf);
   for (const read of reads) {
-    const last = countWhile(reads, ({ returnAt }) => returnAt < read.callAt) - 1;
+    const last = partitionPoint(reads, ({ returnAt }) => returnAt < read.callAt) - 1;
     const acknowledgedSum = prefixSums.acknowledged.sumBefore(read.callAt);
     const [maxValueRead, maxExcessRead] = [maxValueReads[last], maxExcessReads[last]];
     const proof =
@@ -166,14 +166,14 @@ class RunningSum {
   }
 
   sumUpTo(time: number): number {
-    return this.#prefixSums[countWhile(this.#times, (at) => at <= time)]!;
+    return this.#prefixSums[partitionPoint(this.#times, (at) => at <= time)]!;
   }
 
   sumBefore(time: number): number {
-    return this.#prefixSums[countWhile(this.#times, (at) => at < time)]!;
+    return this.#prefixSums[partitionPoint(this.#times, (at) => at < time)]!;
   }
 
   lastAddBefore(time: number): CounterOperation | undefined {
-    return this.#adds[countWhile(this.#times, (at) => at < time) - 1];
+    return this.#adds[partitionPoint(this.#times, (at) => at < time) - 1];
   }
 }

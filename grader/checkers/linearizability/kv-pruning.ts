@@ -3,7 +3,7 @@
  * would try every order of concurrent appends.
  */
 import type { Operation } from '../history.ts';
-import { addTo, countWhile } from '../lists.ts';
+import { addTo, partitionPoint } from '../lists.ts';
 
 export type KvInput =
   | { readonly kind: 'get'; readonly key: string }
@@ -34,7 +34,10 @@ export function mergeUnobservedValues(operations: readonly Operation<KvInput, Kv
   let unobservedRepresentative: string | undefined;
   return (state: string): string => {
     if (
-      hasPrefix(observedValues[countWhile(observedValues, (value) => value < state)] ?? '', state)
+      hasPrefix(
+        observedValues[partitionPoint(observedValues, (value) => value < state)] ?? '',
+        state,
+      )
     )
       return state;
     unobservedRepresentative ??= state;
@@ -112,7 +115,7 @@ export function appendLookAhead(operations: readonly Operation<KvInput, KvOutput
         const indices = length <= value.length && puts.get(value.slice(0, length));
         const parts = indices && parse(value.slice(length));
         if (!indices || !parts) return [];
-        const calledCount = countWhile(
+        const calledCount = partitionPoint(
           indices,
           (put) => operations[put]!.callAt <= operation.returnAt,
         );
@@ -158,7 +161,7 @@ export function appendLookAhead(operations: readonly Operation<KvInput, KvOutput
       return false;
     }
     // The cursor is approximate, because concurrent gets are linearized in any order.
-    const cursor = countWhile(gets, ({ i }) => isLinearized(i));
+    const cursor = partitionPoint(gets, ({ i }) => isLinearized(i));
     const window =
       callCount++ % Math.ceil(gets.length / GET_WINDOW) === 0 ? gets.length : GET_WINDOW;
     const infeasibleGet = gets

@@ -16,7 +16,7 @@
  * - **Indeterminate operations are linearized lazily**: only where that enables the very next
  *   operation or changes its result. Anywhere else they can be omitted.
  * - **An unreachable state ends a branch** if a remaining operation requires it
- *   (`state-demand.ts`).
+ *   (`state-ref-counts.ts`).
  * - **Equivalent states are merged**, if the model defines `representative`.
  * - **Look-ahead**, if the model defines it, prunes states from which the rest cannot follow.
  */
@@ -25,7 +25,7 @@ import { byCall, type History, type Operation } from '../history.ts';
 import type { LookAhead, Model } from '../models.ts';
 import { EventList, isCall, operationAt } from './event-list.ts';
 import { LongestOrder } from './longest-order.ts';
-import { StateDemand } from './state-demand.ts';
+import { StateRefCounts } from './state-ref-counts.ts';
 import { IMPOSSIBLE, Transitions } from './transitions.ts';
 import { VisitedSet } from './visited-set.ts';
 
@@ -70,7 +70,7 @@ export class LinearizationSearch<State, Input, Output> {
   readonly #operations: History<Input, Output>;
   readonly #events: EventList;
   readonly #transitions: Transitions<State, Input, Output>;
-  readonly #stateDemand: StateDemand<State, Input, Output>;
+  readonly #stateDemand: StateRefCounts<State, Input, Output>;
   readonly #isRead: Uint8Array;
   /** The indeterminate operations that are not blind writes. */
   readonly #stateDependent: readonly number[];
@@ -100,13 +100,13 @@ export class LinearizationSearch<State, Input, Output> {
     for (const [i, { outcome, input, output }] of operations.entries()) {
       if (outcome === 'ok' && model.isRead?.(input, output)) isRead[i] = 1;
     }
-    const idOf = (state: State) => transitions.contentOf(transitions.idOf(state));
+    const idOf = (state: State) => transitions.canonicalIdOf(transitions.idOf(state));
 
     this.#model = model;
     this.#operations = operations;
     this.#events = events;
     this.#transitions = transitions;
-    this.#stateDemand = new StateDemand(model, operations, { isRead, byReturn, idOf });
+    this.#stateDemand = new StateRefCounts(model, operations, { isRead, byReturn, idOf });
     this.#isRead = isRead;
     this.#stateDependent = events.indeterminate.filter(
       (i) => !model.isBlind?.(operations[i]!.input),
@@ -144,7 +144,7 @@ export class LinearizationSearch<State, Input, Output> {
     let state = transitions.idOf(this.#model.initial);
     this.#linearizeReads(state);
     const unreachable = [...stateDemand.consumers.keys()].filter(
-      (id) => id !== transitions.contentOf(state) && stateDemand.isUnreachable(id),
+      (id) => id !== transitions.canonicalIdOf(state) && stateDemand.isUnreachable(id),
     );
     if (mayPrune && unreachable.length > 0) {
       return this.#violatedAt(
@@ -213,7 +213,7 @@ export class LinearizationSearch<State, Input, Output> {
           this.#updateMask(orderLength, rank, nextRank);
           const isDeadEnd = mayPrune && this.#losesRequiredState(state, nextState);
           if (isDeadEnd) {
-            const previousContent = transitions.contentOf(state);
+            const previousContent = transitions.canonicalIdOf(state);
             prunedRank = Math.max(prunedRank, this.#firstRankRequiring(previousContent));
           }
           if (
@@ -248,10 +248,10 @@ export class LinearizationSearch<State, Input, Output> {
   /** Whether this transition leaves a state that is still required and cannot be reached again. */
   #losesRequiredState(state: number, nextState: number): boolean {
     if (nextState === state || this.#stateDemand.consumers.size === 0) return false;
-    const previousContent = this.#transitions.contentOf(state);
+    const previousContent = this.#transitions.canonicalIdOf(state);
     return (
       this.#stateDemand.isUnreachable(previousContent) &&
-      previousContent !== this.#transitions.contentOf(nextState)
+      previousContent !== this.#transitions.canonicalIdOf(nextState)
     );
   }
 

@@ -6,14 +6,14 @@
 import type { History } from '../history.ts';
 import type { Model } from '../model.ts';
 import { counter, growOnlySet, queue } from '../models.ts';
-import type { DirectMethod } from './direct-method.ts';
-import { growOnlyCounter, growOnlyCounterLookAhead } from './grow-only-counter.ts';
-import { uniqueQueue } from './unique-queue.ts';
-import { uniqueWrites } from './unique-writes.ts';
+import type { FastPathChecker } from './fast-path.ts';
+import { createCounterChecker, growOnlyCounterLookAhead } from './grow-only-counter.ts';
+import { checkUniqueQueue } from './unique-queue.ts';
+import { createUniqueWritesChecker } from './unique-writes.ts';
 
 export interface Strategy<State, Input, Output> {
   readonly model: Model<State, Input, Output>;
-  readonly direct?: DirectMethod<Input, Output>;
+  readonly direct?: FastPathChecker<Input, Output>;
   readonly lookAheadAfterSteps?: number;
 }
 
@@ -23,16 +23,16 @@ export function strategyFor<State, Input, Output>(
 export function strategyFor(model: Model<unknown, unknown, unknown>): object {
   const { step, initial } = model;
   if (step === queue.step && Array.isArray(initial) && initial.length === 0)
-    return { model, direct: uniqueQueue };
+    return { model, direct: checkUniqueQueue };
   if (step === counter.step && typeof initial === 'number' && Number.isInteger(initial)) {
     const modelWithLookAhead = { ...model, lookAhead: growOnlyCounterLookAhead };
     return {
       model: modelWithLookAhead,
-      direct: growOnlyCounter({ ...counter, initial }),
+      direct: createCounterChecker({ ...counter, initial }),
       lookAheadAfterSteps: 0,
     };
   }
-  return { model, direct: uniqueWrites(model) };
+  return { model, direct: createUniqueWritesChecker(model) };
 }
 
 /** Whether `grow-only-set.ts` applies, which treats a read as a set and so misses a duplicate. */

@@ -5,7 +5,7 @@
 import { type History, knownOutput } from '../history.ts';
 import type { Model } from '../models.ts';
 import { StateTable } from '../state-table.ts';
-import { contentKey, structuralKey } from '../structure.ts';
+import { contentKey, structuralKey } from '../structural-equality.ts';
 import { TransitionCache } from './transition-cache.ts';
 
 /** The result of an operation that the model does not allow in a state. */
@@ -64,7 +64,7 @@ export class Transitions<State, Input, Output> {
    * One id for all states that differ only in the order of their entries. A model's `needs` and
    * `leaves` cannot know the order in which `step` inserted the entries.
    */
-  contentOf(id: number): number {
+  canonicalIdOf(id: number): number {
     const state = this.stateOf(id);
     if (typeof state !== 'object') return id;
     let content = this.#contentOf[id];

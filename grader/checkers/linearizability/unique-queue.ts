@@ -9,7 +9,7 @@
  */
 import { byCall, type History, type Operation, precedes } from '../history.ts';
 import type { QueueInput } from '../models.ts';
-import type { DirectMethod, Proof } from './direct-method.ts';
+import type { FastPathChecker, Proof } from './fast-path.ts';
 import { Frontier } from './frontier.ts';
 
 type QueueOutput = { readonly value: string | null };
@@ -27,7 +27,7 @@ const dequeueCallAt = ({ dequeue }: Item) => dequeue?.callAt ?? Infinity;
 const isEmptyDequeue = ({ input, outcome, output }: QueueOperation) =>
   input.kind === 'dequeue' && outcome === 'ok' && output?.value === null;
 
-export const uniqueQueue: DirectMethod<QueueInput, QueueOutput> = (operations) => {
+export const checkUniqueQueue: FastPathChecker<QueueInput, QueueOutput> = (operations) => {
   const items = new Map<string, Item>();
   for (const enqueue of operations) {
     if (enqueue.input.kind !== 'enqueue') continue;

@@ -8,7 +8,7 @@
  */
 import { byCall, type History, knownOutput, type Operation } from '../history.ts';
 import type { Model } from '../model.ts';
-import type { DirectMethod } from './direct-method.ts';
+import type { FastPathChecker } from './fast-path.ts';
 import { isLinearization } from './verify-order.ts';
 
 /** The search decides shorter histories in milliseconds. */
@@ -22,10 +22,10 @@ interface WriteCluster<Input, Output> {
 }
 
 /** Applies to any model with only blind writes, and reads for which `needs` returns a state. */
-export function uniqueWrites<State, Input, Output>(
+export function createUniqueWritesChecker<State, Input, Output>(
   model: Model<State, Input, Output>,
   operationsMin = OPERATIONS_MIN,
-): DirectMethod<Input, Output> {
+): FastPathChecker<Input, Output> {
   return (operations) => {
     if (operations.length < operationsMin) return undefined;
     const clusters = clustersOf(model, operations);

@@ -9,7 +9,7 @@ import { byCall, type History, type Operation } from '../history.ts';
 import { checkLinearizability } from '../linearizability/check.ts';
 import type { Model } from '../models.ts';
 import { StateTable } from '../state-table.ts';
-import { ConfigurationId } from './configuration-id.ts';
+import { HashConsedArray } from './hash-consed-array.ts';
 import { mergeOrders } from './merge-orders.ts';
 
 const STEPS_MAX = 500_000;
@@ -55,7 +55,7 @@ export function checkSequential<State, Input, Output>(
   const states = new StateTable(model);
   const keyStates = Array.from(keys, () => states.idOf(model.initial));
   const positions = sessions.map(() => 0);
-  const configuration = new ConfigurationId(sessions.length + keyStates.length);
+  const configuration = new HashConsedArray(sessions.length + keyStates.length);
   const visited = new Set<number>();
   const order: Operation<Input, Output>[] = [];
   const stack: Frame[] = [];

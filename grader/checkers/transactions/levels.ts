@@ -41,7 +41,7 @@ const allWithOrderSuffix = (names: typeof SI_ANOMALIES, order: ClientOrder) =>
   names.map((name) => withOrderSuffix(name, order));
 
 interface LevelSpec {
-  readonly includes: readonly Level[];
+  readonly implies: readonly Level[];
   readonly forbids: readonly AnomalyName[];
 }
 
@@ -63,9 +63,9 @@ export const LEVELS = [
 export type Level = (typeof LEVELS)[number];
 
 const LEVEL_SPECS: Readonly<Record<Level, LevelSpec>> = {
-  'read-uncommitted': { includes: [], forbids: ['G0', 'duplicate-elements'] },
+  'read-uncommitted': { implies: [], forbids: ['G0', 'duplicate-elements'] },
   'read-committed': {
-    includes: ['read-uncommitted'],
+    implies: ['read-uncommitted'],
     forbids: [
       'G1a',
       'G1b',
@@ -76,31 +76,31 @@ const LEVEL_SPECS: Readonly<Record<Level, LevelSpec>> = {
       'incompatible-order',
     ],
   },
-  'read-atomic': { includes: ['read-committed'], forbids: ['internal', 'fractured-read'] },
-  'cursor-stability': { includes: ['read-committed'], forbids: ['lost-update'] },
+  'read-atomic': { implies: ['read-committed'], forbids: ['internal', 'fractured-read'] },
+  'cursor-stability': { implies: ['read-committed'], forbids: ['lost-update'] },
   'snapshot-isolation': {
-    includes: ['read-atomic', 'cursor-stability'],
+    implies: ['read-atomic', 'cursor-stability'],
     forbids: ['G-single', 'G-nonadjacent', 'no-snapshot-order'],
   },
   'repeatable-read': {
-    includes: ['read-atomic', 'cursor-stability'],
+    implies: ['read-atomic', 'cursor-stability'],
     forbids: ['G-single', 'G-nonadjacent', 'no-snapshot-order', 'G2-item', 'no-order'],
   },
-  serializable: { includes: ['snapshot-isolation', 'repeatable-read'], forbids: [] },
+  serializable: { implies: ['snapshot-isolation', 'repeatable-read'], forbids: [] },
   'strong-session-snapshot-isolation': {
-    includes: ['snapshot-isolation'],
+    implies: ['snapshot-isolation'],
     forbids: allWithOrderSuffix(SI_ANOMALIES, 'session'),
   },
   'strong-session-serializable': {
-    includes: ['strong-session-snapshot-isolation', 'serializable'],
+    implies: ['strong-session-snapshot-isolation', 'serializable'],
     forbids: ['G2-item-process', 'no-order-process'],
   },
   'strong-snapshot-isolation': {
-    includes: ['strong-session-snapshot-isolation'],
+    implies: ['strong-session-snapshot-isolation'],
     forbids: allWithOrderSuffix(SI_ANOMALIES, 'realtime'),
   },
   'strict-serializable': {
-    includes: ['strong-snapshot-isolation', 'strong-session-serializable'],
+    implies: ['strong-snapshot-isolation', 'strong-session-serializable'],
     forbids: ['G2-item-realtime', 'no-order-realtime'],
   },
 };
@@ -109,9 +109,9 @@ const LEVEL_SPECS: Readonly<Record<Level, LevelSpec>> = {
 const IMPLIED_LEVELS = new Map<Level, readonly Level[]>();
 const FORBIDDEN_ANOMALIES = new Map<Level, readonly AnomalyName[]>();
 for (const level of LEVELS) {
-  const { includes } = LEVEL_SPECS[level];
+  const { implies } = LEVEL_SPECS[level];
   const weakerLevels = LEVELS.filter((weaker) =>
-    includes.some((l) => IMPLIED_LEVELS.get(l)?.includes(weaker)),
+    implies.some((l) => IMPLIED_LEVELS.get(l)?.includes(weaker)),
   );
   IMPLIED_LEVELS.set(level, [...weakerLevels, level]);
   FORBIDDEN_ANOMALIES.set(

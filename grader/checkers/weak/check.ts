@@ -49,7 +49,7 @@ export interface WeakResult {
 /** The read and the visibility rule that give rise to an inferred edge. */
 interface EdgeReason {
   readonly read: Read;
-  readonly visible: WeakModelSpec['visible'][number];
+  readonly visible: WeakModelSpec['visibilityRules'][number];
 }
 
 /** An edge of a cycle. `via` is the last node before `to`, and may be auxiliary. */
@@ -104,13 +104,13 @@ class Arbitration {
       for (const { from } of list) if (from !== INITIAL && from !== t) edges.add(from, t, WR);
     const sessions = new Sessions(history, reads);
     if (spec.sessionOrderScope !== 'no')
-      sessions.addOrder(edges, { writesOnly: spec.sessionOrderScope === 'writes' });
+      sessions.addSessionEdges(edges, { writesOnly: spec.sessionOrderScope === 'writes' });
     if (spec.writesFollowReads)
       sessions.addWritesFollowReads(edges, (from, to) =>
         this.#writesFollowReadsEdges.add(`${from} ${to}`),
       );
-    reads.addOrder(edges);
-    for (const visible of spec.visible) {
+    reads.addWwEdges(edges);
+    for (const visible of spec.visibilityRules) {
       const recordReason = (from: number, read: Read) => {
         const edge = `${from} ${read.from}`;
         if (!this.#reasons.has(edge)) this.#reasons.set(edge, { read, visible });

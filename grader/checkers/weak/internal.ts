@@ -32,7 +32,7 @@ interface EarlierRows {
  */
 type ReadCheck = (
   row: number,
-  previousRow: EarlierRows,
+  earlierRows: EarlierRows,
 ) => readonly { kind: InternalAnomalyKind; write?: number }[];
 
 export function findInternalAnomalies(columns: Columns, check: ReadCheck): InternalAnomaly[] {

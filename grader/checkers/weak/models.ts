@@ -33,7 +33,7 @@ export interface WeakModelSpec {
   readonly sessionOrderScope: 'all' | 'writes' | 'no';
   /** Whether the writes that a session has read must precede its later writes. */
   readonly writesFollowReads?: boolean;
-  readonly visible: readonly VisibilityRule[];
+  readonly visibilityRules: readonly VisibilityRule[];
   /** The internal anomalies that the model forbids. */
   readonly forbids?: readonly InternalAnomalyKind[];
   /** The guarantee in words, for messages. */
@@ -46,42 +46,42 @@ const ATOMICITY_ANOMALIES = ['missed', 'replaced', 'intermediate'] as const;
 export const WEAK_MODELS = {
   'read-your-writes': {
     sessionOrderScope: 'no',
-    visible: ['own writes'],
+    visibilityRules: ['own writes'],
     forbids: ['missed'],
     guarantee: 'a session sees its own writes',
   },
   'monotonic-reads': {
     sessionOrderScope: 'no',
-    visible: ['earlier reads'],
+    visibilityRules: ['earlier reads'],
     forbids: ['non-monotonic read'],
     guarantee: 'a session never sees less than it has seen before',
   },
   'monotonic-writes': {
     sessionOrderScope: 'writes',
-    visible: ['prefix'],
+    visibilityRules: ['prefix'],
     guarantee: 'the writes of a session take effect in order',
   },
   'writes-follow-reads': {
     sessionOrderScope: 'no',
     writesFollowReads: true,
-    visible: ['read dependencies'],
+    visibilityRules: ['read dependencies'],
     guarantee: 'whoever sees a write also sees what its writer had read',
   },
   'monotonic-read-committed': {
     sessionOrderScope: 'all',
-    visible: ['monotonic atomic view'],
+    visibilityRules: ['monotonic atomic view'],
     forbids: ATOMICITY_ANOMALIES,
     guarantee: 'a transaction reads only committed data, and never goes backwards',
   },
   'session-read-atomic': {
     sessionOrderScope: 'all',
-    visible: ['own writes', 'atomic visibility'],
+    visibilityRules: ['own writes', 'atomic visibility'],
     forbids: ATOMICITY_ANOMALIES,
     guarantee: 'a transaction sees all of another, or nothing of it',
   },
   causal: {
     sessionOrderScope: 'all',
-    visible: ['causal past'],
+    visibilityRules: ['causal past'],
     forbids: ATOMICITY_ANOMALIES,
     guarantee: 'whoever sees a write also sees everything that could have caused it',
   },

@@ -38,7 +38,7 @@ export interface ReadsFrom {
   /** Anomalies that violate some models in every order of the transactions. */
   readonly internal: readonly InternalAnomaly[];
   /** Adds the ww edges that reads reveal. Only lists reveal any. */
-  addOrder(edges: Edges): void;
+  addWwEdges(edges: Edges): void;
 }
 
 /** @throws MalformedHistory naming the line */
@@ -68,7 +68,7 @@ function registerReadsFrom(columns: Columns): ReadsFrom {
     ...collectReadsAndWrites(columns, tookEffect, writerOf),
     invalidReads: anomalyLog.all(),
     internal,
-    addOrder: () => {},
+    addWwEdges: () => {},
   };
 }
 
@@ -87,7 +87,7 @@ function listReadsFrom(columns: Columns): ReadsFrom {
     }
     return INITIAL;
   };
-  const addOrder = (edges: Edges) => {
+  const addWwEdges = (edges: Edges) => {
     const last = new Int32Array(keys.length).fill(-1);
     const addWwEdge = (k: number, t: number) => {
       if (last[k] !== -1 && last[k] !== t) edges.add(last[k]!, t, WW);
@@ -107,7 +107,7 @@ function listReadsFrom(columns: Columns): ReadsFrom {
     ...collectReadsAndWrites(columns, tookEffect, writerOf),
     invalidReads: anomalyLog.all(),
     internal,
-    addOrder,
+    addWwEdges,
   };
 }
 
@@ -115,7 +115,7 @@ function collectReadsAndWrites(
   columns: Columns,
   tookEffect: Uint8Array,
   writerOf: (row: number, followsOwnWrite: boolean) => number | undefined,
-): Omit<ReadsFrom, 'invalidReads' | 'internal' | 'addOrder'> {
+): Omit<ReadsFrom, 'invalidReads' | 'internal' | 'addWwEdges'> {
   const { count, start, key, isWriteRow } = columns;
   const readsByTxn: Read[][] = [];
   const writeSets: Set<number>[] = [];

@@ -2,7 +2,7 @@
  * Adds edges from a whole prefix of a session to one transaction. An edge for each pair would be
  * quadratic, so a segment tree of auxiliary nodes covers any range with a few edges.
  */
-import { countWhile } from '../lists.ts';
+import { partitionPoint } from '../lists.ts';
 import { type Edges, LINK } from '../transactions/graph.ts';
 
 /** Transactions in the order of a session, each only once. */
@@ -23,7 +23,7 @@ export class SessionOrder {
 
   /** Counts the transactions before `position`, for `firstExcept` and `addPrefixEdges`. */
   countBelow(position: number): number {
-    return countWhile(this.#positions, (other) => other < position);
+    return partitionPoint(this.#positions, (other) => other < position);
   }
 
   /** The first of the leading `count` transactions that is not `except`. */

@@ -3,7 +3,7 @@
  */
 
 import { byCall } from '../history.ts';
-import { countWhile } from '../lists.ts';
+import { partitionPoint } from '../lists.ts';
 import type { TransactionHistory } from '../transactions/columns.ts';
 import { Edges, findComponents, graphOf, SESSION, WR } from '../transactions/graph.ts';
 import type { VisibilityRule } from './models.ts';
@@ -52,7 +52,7 @@ export class Sessions {
     }
   }
 
-  addOrder(edges: Edges, { writesOnly }: { writesOnly: boolean }): void {
+  addSessionEdges(edges: Edges, { writesOnly }: { writesOnly: boolean }): void {
     for (const list of this.#txnsBySession) {
       let last = -1;
       for (const t of list) {
@@ -164,7 +164,7 @@ export class Sessions {
   #visitCausalPast(visit: VisitWriter): void {
     const { readsByTxn, writes, tookEffect } = this.#reads;
     const edges = new Edges(tookEffect.length);
-    this.addOrder(edges, { writesOnly: false });
+    this.addSessionEdges(edges, { writesOnly: false });
     for (const [t, list] of readsByTxn.entries())
       for (const { from } of list) if (from !== INITIAL && from !== t) edges.add(from, t, WR);
     const { componentOf: component } = findComponents(graphOf(edges), SESSION | WR);
@@ -231,6 +231,6 @@ export class Sessions {
 
 /** The greatest of the ascending `positions` that is below `limit`. */
 function lastBelow(positions: readonly number[], limit: number): number | undefined {
-  const count = countWhile(positions, (position) => position < limit);
+  const count = partitionPoint(positions, (position) => position < limit);
   return count > 0 ? positions[count - 1] : undefined;
 }

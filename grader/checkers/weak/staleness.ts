@@ -4,7 +4,7 @@
  * writer of the returned value had returned. A lost acknowledged write shows up as a stale read
  * once the writes stop.
  */
-import { countWhile } from '../lists.ts';
+import { partitionPoint } from '../lists.ts';
 import type { TransactionHistory } from '../transactions/columns.ts';
 import { INITIAL, readsFromOf } from './reads-from.ts';
 
@@ -48,7 +48,7 @@ export function stalenessOf(history: TransactionHistory, initial?: unknown): Sta
       let firstOverwriteAt = Number.POSITIVE_INFINITY;
       const list = writers[key]!;
       // A write called after `sourceReturnAt` also returned after it, so skip the earlier ones.
-      const start = countWhile(list, (writer) => history[writer]!.returnAt <= sourceReturnAt);
+      const start = partitionPoint(list, (writer) => history[writer]!.returnAt <= sourceReturnAt);
       for (let i = start; i < list.length; i++) {
         const writer = list[i]!;
         const { callAt: writeCallAt, returnAt: writeReturnAt } = history[writer]!;

@@ -85,7 +85,7 @@ function holdsByBruteForce(
   model: WeakModel,
   write: WriteKind,
 ): boolean {
-  const { sessionOrderScope, visible, ...spec } = WEAK_MODELS[model];
+  const { sessionOrderScope, visibilityRules, ...spec } = WEAK_MODELS[model];
   const observations = (write === 'w' ? observeRegisters : observeLists)(history, model);
   if (observations === undefined) return false;
   const { reads, committedTxns, fitsOrder } = observations;
@@ -113,7 +113,7 @@ function holdsByBruteForce(
           happensBefore.add(`${a} ${b}`);
 
   const isVisible = (w: number, { reader, i }: { reader: number; i: number }): boolean =>
-    visible.some((rule) => {
+    visibilityRules.some((rule) => {
       const sameTxnReads = reads.filter((r) => r.reader === reader && r.from !== undefined);
       if (rule === 'own writes') return precedesInSession(w, reader);
       if (rule === 'earlier reads') return false;
@@ -124,9 +124,9 @@ function holdsByBruteForce(
       if (rule === 'read dependencies') return false;
       return happensBefore.has(`${w} ${reader}`);
     });
-  /** Whether the write must be visible because an earlier read of this key returned it. */
+  /** Whether the write must be visibilityRules because an earlier read of this key returned it. */
   const isVisibleByEarlierRead = (w: number, { reader, key, i }: ObservedRead): boolean =>
-    visible.some((rule) => {
+    visibilityRules.some((rule) => {
       const hasReadFromWriter = (t: number) =>
         reads.some((r) => r.reader === t && r.key === key && r.from === w);
       const hadSeen = reads.some(

@@ -31,7 +31,7 @@ const BLOCKING_CALLS = [
 export function describeBlocked(method: string, dump: string): string {
   const goroutines = goroutinesIn(dump);
   const blockedStack =
-    goroutines.find((stack) => stack.includes('faultlab.(*Node).immediately')) ?? '';
+    goroutines.find((stack) => stack.includes('faultlab.(*Node).runNonBlocking')) ?? '';
   const summary = `${method} must return at once, but is blocked${locationIn(blockedStack)}`;
   if (!blockedStack.includes('Mutex)')) return summary;
   const waitDescriptions = BLOCKING_CALLS.flatMap(([resource, frame]) => {

@@ -72,8 +72,8 @@ export class ScopeRealms implements Realms {
       // The realm swallows the step limit's error, so report it here, at the end of each event.
       drain() {
         promises.drain();
-        if (limit.frames !== undefined)
-          throw new NodeProcessError('hangs', `no return within ${eventMs} ms`, limit.frames);
+        if (limit.abortStack !== undefined)
+          throw new NodeProcessError('hangs', `no return within ${eventMs} ms`, limit.abortStack);
         limit.endEvent();
       },
     });

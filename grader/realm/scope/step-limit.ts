@@ -23,7 +23,7 @@ export interface StepLimitOptions {
 
 export class StepLimit {
   /** Where the event was cut off, as a stack trace with the likeliest loop first. */
-  frames: string | undefined;
+  abortStack: string | undefined;
   readonly #options: StepLimitOptions;
   readonly #counts: Uint32Array;
   #stepsUntilCheck = STEPS_PER_CHECK;
@@ -40,8 +40,8 @@ export class StepLimit {
   readonly step = (site: number): void => {
     this.#counts[site] = (this.#counts[site] ?? 0) + 1;
     if (--this.#stepsUntilCheck > 0) return;
-    if (this.frames === undefined) this.#check();
-    if (this.frames !== undefined) throw new RangeError('this event has run for too long');
+    if (this.abortStack === undefined) this.#check();
+    if (this.abortStack !== undefined) throw new RangeError('this event has run for too long');
   };
 
   endEvent(): void {
@@ -59,7 +59,7 @@ export class StepLimit {
     event.elapsedMs += gapMs;
     const budgetFraction = Math.max(event.steps / EVENT_STEPS_MAX, event.elapsedMs / eventMs);
     if (event.isPastHalfBudget && budgetFraction >= 1) {
-      this.frames = this.#likelyLoopFrames();
+      this.abortStack = this.#likelyLoopFrames();
       onExceeded();
       return;
     }

@@ -110,7 +110,7 @@ function rejectIfFrozen(cluster: Servers): RequestInterceptor {
 }
 
 /** A scenario that only starts clients. It breaks nothing and has no verdict. */
-function healthyScenario({ healthy: { nodes, ...cluster } }: System): ScenarioRun['scenario'] {
+function healthyScenario({ defaultSpec: { nodes, ...cluster } }: System): ScenarioRun['scenario'] {
   return {
     nodes,
     cluster,
@@ -189,7 +189,7 @@ async function main(): Promise<void> {
         opened ??= waitForOperator(false);
         return opened as Promise<never>;
       };
-      return { open, byHand: () => waitForOperator(true) };
+      return { open, waitForManualRepair: () => waitForOperator(true) };
     },
     async onVerdict(seedResult) {
       resolveVerdict(seedResult);

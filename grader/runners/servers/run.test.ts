@@ -12,7 +12,7 @@ function runWithoutServers(run: ScenarioRun['scenario']['run'], signal?: AbortSi
     scenario: { nodes: 1, hint: 'why?', run },
     seed: 1,
     signal,
-    attach: () => ({ open: vi.fn(), async byHand() {} }),
+    attach: () => ({ open: vi.fn(), async waitForManualRepair() {} }),
   });
 }
 

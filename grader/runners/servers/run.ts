@@ -42,7 +42,7 @@ export interface ScenarioRun {
   readonly attach: (
     cluster: Servers,
     onLog: (text: string) => void,
-  ) => Pick<ContextOptions, 'open' | 'byHand' | 'store' | 'isolation'> & {
+  ) => Pick<ContextOptions, 'open' | 'waitForManualRepair' | 'store' | 'isolation'> & {
     close?(): Promise<void>;
   };
   /** Called with the verdict while the servers are still up. */

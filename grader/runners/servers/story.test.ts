@@ -4,7 +4,12 @@ import { storyOf } from './story.ts';
 /** A line that begins with `!` is an annotation. */
 const textsOf = (lines: readonly string[], evidence = '') =>
   storyOf(
-    lines.map((text, atMs) => ({ atMs, text, isTold: true, isAnnotation: text.startsWith('!') })),
+    lines.map((text, atMs) => ({
+      atMs,
+      text,
+      isStoryCandidate: true,
+      isAnnotation: text.startsWith('!'),
+    })),
     evidence,
   ).map(({ text }) => text);
 

@@ -7,13 +7,13 @@ import { plural } from '../../results/text.ts';
 import type { RecordLine } from '../../servers/harness/scenario/context.ts';
 import { truncate } from '../../text/truncate.ts';
 
-const ANNOTATIONS_MIN = 8;
+const ANNOTATIONS_SOFT_MAX = 8;
 const REQUESTS_MAX = 6;
 const TEXT_CHARS_MAX = 140;
 
 /** Keeps the faults, and the submission's most relevant changes. Marks where lines are omitted. */
 export function storyOf(record: readonly RecordLine[], evidence: string): StoryEvent[] {
-  const lines = record.filter(({ isTold }) => isTold);
+  const lines = record.filter(({ isStoryCandidate }) => isStoryCandidate);
   const annotations = lines.filter(({ isAnnotation }) => isAnnotation);
   const requests = lines.filter(({ isAnnotation }) => !isAnnotation);
   const selected = new Set([
@@ -43,12 +43,16 @@ export function storyOf(record: readonly RecordLine[], evidence: string): StoryE
  * dropped: lines that differ from a later one in nothing but numbers.
  */
 function selectAnnotations(annotations: readonly RecordLine[]): RecordLine[] {
-  if (annotations.length <= ANNOTATIONS_MIN) return [...annotations];
+  if (annotations.length <= ANNOTATIONS_SOFT_MAX) return [...annotations];
   const distinct = annotations.filter(
     (line) => annotations.findLast(({ text }) => text === line.text) === line,
   );
   const lastOfFault = new Map(distinct.map((line) => [faultOf(line), line]));
-  return [...distinct.slice(0, 2), ...lastOfFault.values(), ...distinct.slice(2 - ANNOTATIONS_MIN)];
+  return [
+    ...distinct.slice(0, 2),
+    ...lastOfFault.values(),
+    ...distinct.slice(2 - ANNOTATIONS_SOFT_MAX),
+  ];
 }
 
 /** Strips numbers but keeps node ids, because the same fault on another node is not a repeat. */

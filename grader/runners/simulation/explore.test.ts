@@ -54,12 +54,12 @@ test('a sweep crashes at each boundary once, and passes when all runs do', async
 
 test('a sweep of one kind of nodes leaves the others alone', async () => {
   const runs: string[] = [];
-  const runSweep = (sweepOf: readonly string[]) =>
+  const runSweep = (sweepNodeKinds: readonly string[]) =>
     withSession(
       {
         sweep: ['fsync'],
-        sweepOf,
-        run: (cluster) => runs.push(sweepOf[0] ?? '') && cluster.run(50),
+        sweepNodeKinds,
+        run: (cluster) => runs.push(sweepNodeKinds[0] ?? '') && cluster.run(50),
       },
       (session, scenario) => session.run(scenario, 1),
     );
@@ -102,12 +102,12 @@ const RECEIVER_SOURCE = nodeSource(`
 `);
 
 /**
- * Has n1 send these words, tries up to `orders` more schedules, and returns what arrived in each
+ * Has n1 send these words, tries up to `schedulesMax` more schedules, and returns what arrived in each
  * run.
  */
 async function arrivalOrdersOf(
   sends: readonly (readonly [to: string, word: string])[],
-  orders: number,
+  schedulesMax: number,
 ) {
   const arrivals: string[] = [];
   const session = await openSession({ files: RECEIVER_SOURCE });
@@ -128,7 +128,7 @@ async function arrivalOrdersOf(
       },
     }),
     plan: () => [{ atMs: 0, do: 'reorder', messages: 2 * sends.length }],
-    orders,
+    schedulesMax,
   };
   const run = await session.run(scenario, 1);
   const rerun = await session.run(scenario, 1, { plan: run.plan });

@@ -43,7 +43,7 @@ test('by default, ids, dates and uptimes are fixed', async () => {
 });
 
 test('a lab may leave names, dates and uptimes to the seed', async () => {
-  const randomize = { names: ['n'], clocksApartMs: 5000 };
+  const randomize = { names: ['n'], clockSkewMs: 5000 };
   const { boots, names } = await bootsOf(1, randomize);
   const [firstBoot, secondBoot, , reboot] = boots;
   expect(boots.map(([name]) => name)).toEqual([...names, names[0]]);

@@ -109,7 +109,7 @@ export function runScenario(options: RunOptions): SimulationRun {
   const timer = new RunTimer(limitMs, options.interrupter);
   const cluster = new SimCluster({
     seed,
-    onHeartbeat: timer.onHeartbeat,
+    onProgress: timer.onProgress,
     names,
     ids: nodeIdsOf(counts, names),
     realms: options.realms,
@@ -157,7 +157,7 @@ export function runScenario(options: RunOptions): SimulationRun {
         undecided = describeStarvation(interruption.runCpuMs, limitMs);
       mustDiscardRealms = true;
     } else if (error instanceof NodeProcessError) {
-      const location = options.locate(error.frames);
+      const location = options.locate(error.nodeStack);
       finding = cluster.pendingFinding;
       if (finding === undefined && location) endlessLoop = { ...endlessLoopOf(cluster), location };
       finding ??= nodeProcessFinding(error, cluster, location);
@@ -221,8 +221,8 @@ function formatEvidence(text: string, atMs: number): string {
   return mentionsTime(evidence) ? evidence : `${evidence} (at ${seconds(atMs)})`;
 }
 
-function crashPointsOf(cluster: SimCluster, { sweep = [], sweepOf }: Scenario): Step[] {
-  const nodes = cluster.nodes.filter((node) => sweepOf?.includes(kindOf(node)) ?? true);
+function crashPointsOf(cluster: SimCluster, { sweep = [], sweepNodeKinds }: Scenario): Step[] {
+  const nodes = cluster.nodes.filter((node) => sweepNodeKinds?.includes(kindOf(node)) ?? true);
   return sweep.flatMap((boundary) =>
     nodes.flatMap((node) =>
       Array.from({ length: cluster.boundaryCount(node, boundary) }, (_, i) => {

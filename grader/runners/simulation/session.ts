@@ -5,11 +5,11 @@
  */
 
 import {
+  createSourceLineReader,
   createSourceLocator,
+  createStackMapper,
   type ForeignProgram,
-  framesOf,
   type LoadedBundle,
-  sourceLines,
 } from '../../bundler/loaded-bundle.ts';
 import type { SimulatedLab } from '../../lab/lab.ts';
 import type { WhatIfChange } from '../../lab/question.ts';
@@ -17,7 +17,7 @@ import { nodeCountsOf, type Scenario } from '../../lab/scenario.ts';
 import type { RunSource } from '../../questions/recorded-run.ts';
 import { REALMS_MAX, type Realms, type UnhandledRejection } from '../../realm/realms.ts';
 import type { Finding, Step } from '../../results/report.ts';
-import { namesOf } from '../../sim/names.ts';
+import { defaultNodeIdsOf } from '../../sim/names.ts';
 import { combineHashes } from '../../trace/hash.ts';
 import type { Engine, Interrupter } from './engine.ts';
 import { planOf, runScenario, type SimulationRun, withLoopLocation } from './run.ts';
@@ -114,8 +114,8 @@ export class SimulationSession implements RunSource {
     this.#timeoutMs = isTimed ? runTimeoutMs : Number.POSITIVE_INFINITY;
     this.#submission = programOf(loaded, options);
     this.#shippedProgram = loaded.shipped && programOf(loaded.shipped, options);
-    this.framesOf = framesOf(loaded);
-    this.sourceLine = sourceLines(loaded);
+    this.framesOf = createStackMapper(loaded);
+    this.sourceLine = createSourceLineReader(loaded);
   }
 
   close(): void {
@@ -270,7 +270,7 @@ const isolatesNodes = ({ debugging, createRemoteRealms }: SimulationSessionOptio
   Boolean(debugging || createRemoteRealms);
 
 const nodeCountOf = (scenario: Scenario, seed: number, { change }: SeedOptions) =>
-  namesOf(change?.nodes ?? nodeCountsOf(scenario, seed)).length;
+  defaultNodeIdsOf(change?.nodes ?? nodeCountsOf(scenario, seed)).length;
 
 function rejectionFinding(
   { text, stack }: UnhandledRejection,

@@ -47,7 +47,7 @@ export class RunTimer {
   }
 
   /** Call this between events. It throws once the time is up. */
-  readonly onHeartbeat = (): void => {
+  readonly onProgress = (): void => {
     const nowMs = performance.now();
     if (nowMs - this.#start.atMs > this.#limitMs) throw new RunTimeoutError();
     if (nowMs - this.#lastHeartbeatSample.atMs >= this.#limitMs * CPU_SAMPLE_FRACTION)

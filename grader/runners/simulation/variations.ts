@@ -9,13 +9,13 @@ import type { SimulationRun } from './run.ts';
 
 /** Yields plans. The caller passes back the run of each, which may reveal further schedules. */
 export function* variationsOf(
-  { orders = 0 }: Scenario,
+  { schedulesMax = 0 }: Scenario,
   baseRun: SimulationRun,
 ): Generator<readonly Step[], void, SimulationRun> {
   for (const crash of baseRun.crashPoints) yield [...baseRun.plan, crash];
   const search = new ScheduleSearch();
   search.queueAlternatives([], baseRun.scheduleChoices);
-  for (let scheduleCount = 0; scheduleCount < orders; scheduleCount++) {
+  for (let scheduleCount = 0; scheduleCount < schedulesMax; scheduleCount++) {
     const picks = search.next();
     if (picks === undefined) return;
     const run = yield baseRun.plan.map((step) =>

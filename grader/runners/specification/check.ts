@@ -30,7 +30,7 @@ export interface SpecificationSubmission {
   /** The source of the lab's own modules, by file name. */
   readonly modules: Files;
   /** The source of the submission's files, by file name. */
-  readonly texts: Files;
+  readonly submittedFiles: Files;
 }
 
 /**
@@ -53,10 +53,10 @@ const checksOf = ({ parts }: SpecificationLab) =>
 
 /** Returns a module reader that prefers the lab's modules, so a submission cannot replace them. */
 const readerOf =
-  ({ modules, texts }: SpecificationSubmission) =>
+  ({ modules, submittedFiles }: SpecificationSubmission) =>
   (module: string): Source | undefined => {
     const name = `${module}.tla`;
-    const text = modules[name] ?? texts[name];
+    const text = modules[name] ?? submittedFiles[name];
     return text === undefined ? undefined : { name, text };
   };
 
@@ -71,15 +71,15 @@ interface Property {
 
 function propertiesOf(
   submission: SpecificationSubmission,
-  { protocol, claims, expect }: ModelCheck,
+  { protocol, properties: labProperties, expect }: ModelCheck,
 ): Property[] {
   const statement = expect === 'allow' ? 'INVARIANT' : 'PROPERTY';
-  if (claims !== undefined)
-    return claims.map((name) => {
+  if (labProperties !== undefined)
+    return labProperties.map((name) => {
       return { name, formula: `${ROOT_MODULE}_Lab!${name}`, statement };
     });
   const { invariants, properties } = parseConfig(
-    sourceIn(submission.texts, configName(submission.lab)),
+    sourceIn(submission.submittedFiles, configName(submission.lab)),
   );
   const instancePrefix = protocol === undefined ? '' : `${ROOT_MODULE}_Submission!`;
   const toProperties = (kind: Property['statement'], declarations: typeof invariants) =>
@@ -102,7 +102,7 @@ function behaviourConfigOf(
     return hasSpec ? ['SPECIFICATION Spec'] : ['INIT Init', 'NEXT Next'];
   }
   const { specification, init, next } = parseConfig(
-    sourceIn(submission.texts, configName(submission.lab)),
+    sourceIn(submission.submittedFiles, configName(submission.lab)),
   );
   if (specification !== undefined) return [`SPECIFICATION ${specification.name}`];
   return [`INIT ${init?.name ?? 'Init'}`, `NEXT ${next?.name ?? 'Next'}`];
@@ -146,9 +146,9 @@ function modelOf(
 
 /** The problems that prevent model checking, such as a syntax error or the wrong variables. */
 export function problemsOf(submission: SpecificationSubmission): readonly BuildProblem[] {
-  const { lab, texts } = submission;
+  const { lab, submittedFiles } = submission;
   const config = configName(lab);
-  const missingFiles = [lab.entry, config].filter((name) => texts[name] === undefined);
+  const missingFiles = [lab.entry, config].filter((name) => submittedFiles[name] === undefined);
   if (missingFiles.length > 0) {
     const advice = `lab start ${lab.slug} gives you one, and keeps your other files.`;
     return missingFiles.map((where) => ({ where, text: 'there is no such file', advice }));
@@ -156,8 +156,8 @@ export function problemsOf(submission: SpecificationSubmission): readonly BuildP
   let advice: string | undefined;
   try {
     const { variables } = loadModel({
-      specification: sourceIn(texts, lab.entry),
-      config: sourceIn(texts, config),
+      specification: sourceIn(submittedFiles, lab.entry),
+      config: sourceIn(submittedFiles, config),
       read: readerOf(submission),
     });
     if ([...variables].sort().join() !== [...lab.variables].sort().join()) {
@@ -260,7 +260,7 @@ function failureOf(
   if (finding?.kind === 'error' || finding?.kind === 'assumption')
     return evaluationFailure(finding, model.variables);
   if ((finding === undefined) === (expect !== 'break')) return undefined;
-  const usesSubmittedProperties = modelCheck.claims === undefined;
+  const usesSubmittedProperties = modelCheck.properties === undefined;
   if (finding !== undefined) {
     const stepText = describeViolationStep(finding);
     const diagram = formatDiagram(finding.trace, model.variables);
@@ -297,8 +297,8 @@ function missedCounterexample(
   submission: SpecificationSubmission,
   modelCheck: ModelCheck,
 ): Pick<Failure, 'diagram'> {
-  if (modelCheck.shownBy === undefined) return {};
-  const counterexampleCheck = { ...modelCheck, claims: [modelCheck.shownBy] };
+  if (modelCheck.violatedProperty === undefined) return {};
+  const counterexampleCheck = { ...modelCheck, properties: [modelCheck.violatedProperty] };
   const { outcome, model } = explore(
     submission,
     counterexampleCheck,

@@ -8,9 +8,9 @@ import type { SpecificationSubmission } from './check.ts';
 
 export function openSpecification(
   lab: SpecificationLab,
-  { texts = {} }: LoadedBundle,
+  { specificationFiles = {} }: LoadedBundle,
 ): SpecificationSubmission {
-  return { lab, texts, modules: modulesOf(lab.slug) };
+  return { lab, submittedFiles: specificationFiles, modules: modulesOf(lab.slug) };
 }
 
 export function modulesOf(slug: string): SpecificationSubmission['modules'] {

@@ -8,7 +8,7 @@ export default defineLab({
   entry: 'echo.ts',
   given: [],
   methods: ['echo'],
-  randomize: { names: ['n'], clocksApartMs: 60_000 },
+  randomize: { names: ['n'], clockSkewMs: 60_000 },
   hours: '1',
   clauses: [
     { id: 'echo', text: 'A node sends back a text within a second, even if it is cut off.' },

@@ -301,14 +301,14 @@ export function bruteForce(history: TransactionHistory, write: WriteKind): Verdi
   const isStrictSerializable = isSerializable('realtime');
   const isSessionSerializable = isStrictSerializable || isSerializable('session');
   const isPlainSerializable = isSessionSerializable || isSerializable('none');
-  const strictSi = isStrictSerializable || isSnapshotIsolated('realtime');
-  const sessionSi = isSessionSerializable || strictSi || isSnapshotIsolated('session');
+  const isStrongSi = isStrictSerializable || isSnapshotIsolated('realtime');
+  const sessionSi = isSessionSerializable || isStrongSi || isSnapshotIsolated('session');
   return {
     'strict-serializable': isStrictSerializable,
     'strong-session-serializable': isSessionSerializable,
     serializable: isPlainSerializable,
     'repeatable-read': isPlainSerializable,
-    'strong-snapshot-isolation': strictSi,
+    'strong-snapshot-isolation': isStrongSi,
     'strong-session-snapshot-isolation': sessionSi,
     'snapshot-isolation': isPlainSerializable || sessionSi || isSnapshotIsolated('none'),
   };

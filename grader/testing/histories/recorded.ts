@@ -29,18 +29,18 @@ export function whyUnreadable(path: string): string | undefined {
 }
 
 /** @param path relative to the folder, without `.zst` */
-export function readRecording(path: string): string {
+export function readRecordedHistory(path: string): string {
   const file = join(FOLDER, path);
   if (!isCompressed(path)) return readFileSync(file, 'utf8');
   return execFileSync('zstd', ['-dc', `${file}.zst`], { encoding: 'utf8', maxBuffer: Infinity });
 }
 
 /** The readable recordings below `subfolder`, by path; empty without FAULTLAB_HISTORIES. */
-export function readRecordings(subfolder: string): ReadonlyMap<string, string> {
+export function readRecordedHistories(subfolder: string): ReadonlyMap<string, string> {
   if (WHY_NO_RECORDINGS) return new Map();
   const paths = readdirSync(join(FOLDER, subfolder), { recursive: true, encoding: 'utf8' })
     .filter((name) => statSync(join(FOLDER, subfolder, name)).isFile())
     .map((name) => `${subfolder}/${name.replaceAll(sep, '/').replace(/\.zst$/, '')}`)
     .filter((path) => whyUnreadable(path) === undefined);
-  return new Map(paths.sort().map((path) => [path, readRecording(path)]));
+  return new Map(paths.sort().map((path) => [path, readRecordedHistory(path)]));
 }

@@ -22,12 +22,12 @@ export interface LoadSpec {
   readonly operations: number;
   readonly clients: number;
   /** The share of operations without an answer. Half of these take effect. @default 0 */
-  readonly timeouts?: number;
+  readonly timeoutChance?: number;
   readonly seed?: number;
 }
 
 export function* runStore(store: SimulatedStore, load: LoadSpec): Generator<string> {
-  const { operations, clients, timeouts = 0, seed = 1 } = load;
+  const { operations, clients, timeoutChance = 0, seed = 1 } = load;
   const random = randomSource(seed);
   const nextCall = store(random);
   const threads = Array.from({ length: clients }, (_, process) => ({
@@ -46,7 +46,7 @@ export function* runStore(store: SimulatedStore, load: LoadSpec): Generator<stri
       thread.call = nextCall();
       yield event(process, thread.call, 'invoke', thread.call.value);
     } else if (end === undefined) {
-      const isIndeterminate = random.chance(timeouts);
+      const isIndeterminate = random.chance(timeoutChance);
       const result = isIndeterminate && random.chance(0.5) ? undefined : call.run();
       thread.end = isIndeterminate
         ? ['info', call.value]

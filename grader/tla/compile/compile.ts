@@ -73,9 +73,9 @@ export function compile(
     actions.push({ name, at, effects, index: actions.length, args: args.map(format), run, guard });
   });
   const predicates = new Map<CoreExpr, Predicate>();
-  [...parts.states, ...parts.steps].forEach(({ name, node }, i) => {
+  [...parts.statePredicates, ...parts.actionPredicates].forEach(({ name, node }, i) => {
     const { current, impure } = dependenciesOf(node);
-    const isStep = i >= parts.states.length;
+    const isStep = i >= parts.statePredicates.length;
     const reads = impure || isStep ? undefined : [...current].sort((a, b) => a - b);
     predicates.set(node, {
       name,
@@ -100,7 +100,7 @@ export function compile(
       );
     },
     expressions: new Map(
-      [...parts.values, ...parts.stateValues].map((node, i) => [
+      [...parts.expressions, ...parts.stateExpressions].map((node, i) => [
         node,
         program.expressions[i] as () => Value,
       ]),

@@ -50,13 +50,13 @@ export function generate(
     compileInit(parts, actions),
     nextState.compileNext(parts.next),
     'const predicates=[];const formulas=[];const expressions=[];',
-    parts.states.map(({ node }) => compilePredicate(node, 'completeNext')),
-    parts.steps.map(({ node }) => compilePredicate(node, 'step')),
+    parts.statePredicates.map(({ node }) => compilePredicate(node, 'completeNext')),
+    parts.actionPredicates.map(({ node }) => compilePredicate(node, 'step')),
     parts.temporal.map((node) =>
       append('formulas', (out) => temporal.compileFormula(node, Env.EMPTY, out)),
     ),
-    parts.values.map((node) => compileExpression(node, 'step')),
-    parts.stateValues.map((node) => compileExpression(node, 'completeNext')),
+    parts.expressions.map((node) => compileExpression(node, 'step')),
+    parts.stateExpressions.map((node) => compileExpression(node, 'completeNext')),
   ];
   const source = renderFragment([
     preludeFor(variables, [...emitter.slots.values()]),

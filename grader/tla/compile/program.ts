@@ -84,14 +84,14 @@ export interface ProgramParts {
   readonly init: readonly CoreExpr[];
   readonly next: CoreExpr | undefined;
   /** State predicates, which are evaluated on the complete next state. */
-  readonly states: readonly { readonly name: string; readonly node: CoreExpr }[];
+  readonly statePredicates: readonly { readonly name: string; readonly node: CoreExpr }[];
   /** Actions, which are evaluated on the current and the next state. */
-  readonly steps: readonly { readonly name: string; readonly node: CoreExpr }[];
+  readonly actionPredicates: readonly { readonly name: string; readonly node: CoreExpr }[];
   readonly temporal: readonly CoreExpr[];
   /** Expressions that are constant, or evaluated on the current and the next state. */
-  readonly values: readonly CoreExpr[];
+  readonly expressions: readonly CoreExpr[];
   /** Expressions that are evaluated on the complete next state. */
-  readonly stateValues: readonly CoreExpr[];
+  readonly stateExpressions: readonly CoreExpr[];
   /** Whether the values of definitions are cached across states. */
   readonly usesCaches: boolean;
 }
@@ -100,9 +100,9 @@ export interface ProgramParts {
 export const EMPTY_PARTS = {
   init: [],
   next: undefined,
-  states: [],
-  steps: [],
+  statePredicates: [],
+  actionPredicates: [],
   temporal: [],
-  stateValues: [],
+  stateExpressions: [],
   usesCaches: true,
 } as const;

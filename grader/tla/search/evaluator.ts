@@ -97,11 +97,11 @@ export class Evaluator implements SearchHost {
       usesCaches: this.usesCaches,
       init: model.init,
       next: model.next,
-      states: [...model.constraints, ...model.invariants, ...model.initial],
-      steps: [...model.actionConstraints, ...model.steps],
+      statePredicates: [...model.constraints, ...model.invariants, ...model.initial],
+      actionPredicates: [...model.actionConstraints, ...model.steps],
       temporal: isTemporal ? [...model.assumed, ...model.temporal.map(({ node }) => node)] : [],
-      stateValues: view === undefined ? [] : [view],
-      values: [
+      stateExpressions: view === undefined ? [] : [view],
+      expressions: [
         ...[symmetry, model.postcondition?.node].flatMap((node) => node ?? []),
         ...this.#assumptions.map(({ node }) => node),
       ],

@@ -31,7 +31,7 @@ export function compileExpression(
     countIntermediate() {},
     createCache: () => new Map(),
   };
-  const parts = { ...EMPTY_PARTS, variables, values: [node] };
+  const parts = { ...EMPTY_PARTS, variables, expressions: [node] };
   const program = compile(parts, host, { trackLocations: true });
   return (state, next) => {
     level = state.level;

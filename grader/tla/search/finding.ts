@@ -45,11 +45,11 @@ export type Limit = 'states' | 'time' | 'memory' | 'random' | 'exit';
 
 /** Thrown to end a search. */
 export class StopSearch extends Error {
-  readonly finding: Finding | Limit;
+  readonly reason: Finding | Limit;
 
-  constructor(finding: Finding | Limit) {
+  constructor(reason: Finding | Limit) {
     super('stop');
-    this.finding = finding;
+    this.reason = reason;
   }
 }
 
@@ -63,7 +63,7 @@ export function runUntilStopped(
   try {
     return search();
   } catch (error) {
-    if (error instanceof StopSearch) return error.finding;
+    if (error instanceof StopSearch) return error.reason;
     throw error;
   }
 }

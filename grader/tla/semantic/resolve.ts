@@ -88,12 +88,12 @@ export class Resolver {
         return { kind: 'let', definitions, body: this.resolve(expr.body, inner), at };
       }
       case 'quantifier': {
-        if (expr.bounds.length === 0) this.#checkNames(expr.free, expr.body, scope);
+        if (expr.bounds.length === 0) this.#checkNames(expr.unboundedNames, expr.body, scope);
         if (expr.symbol === '\\AA' || expr.symbol === '\\EE')
           return failure(`${expr.symbol} hides variables, which no model checker can evaluate`, at);
         if (expr.bounds.length === 0)
           return failure(
-            `${expr.symbol} ${expr.free[0]?.name} without a set cannot be evaluated: write ${expr.symbol} ${expr.free[0]?.name} \\in S : …`,
+            `${expr.symbol} ${expr.unboundedNames[0]?.name} without a set cannot be evaluated: write ${expr.symbol} ${expr.unboundedNames[0]?.name} \\in S : …`,
             at,
           );
         const { binders, inner } = this.#resolveBinders(expr.bounds, scope);

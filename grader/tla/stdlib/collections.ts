@@ -96,7 +96,7 @@ function foldRight(op: Binary, base: Value, values: readonly Value[]): Value {
 }
 
 /** `op(xn, … op(x1, base))`. TLC folds sets and functions in this order, which TLA+ leaves open. */
-function accumulate(op: Binary, base: Value, values: readonly Value[]): Value {
+function foldLeftFlipped(op: Binary, base: Value, values: readonly Value[]): Value {
   let result = base;
   for (const value of values) result = op(value, result);
   return result;
@@ -122,10 +122,10 @@ export const FOLDS: readonly Primitive[] = [
 
 export const FINITE_SETS_EXT: readonly Primitive[] = [
   primitive('FoldSet', [2, 0, 0], 'any', (op: Binary, base: Value, set: Value) =>
-    accumulate(op, base, enumerateSet(set)),
+    foldLeftFlipped(op, base, enumerateSet(set)),
   ),
   primitive('ReduceSet', [2, 0, 0], 'any', (op: Binary, set: Value, base: Value) =>
-    accumulate(op, base, enumerateSet(set)),
+    foldLeftFlipped(op, base, enumerateSet(set)),
   ),
   primitive('kSubset', [0, 0], 'set', (size: Value, set: Value) => {
     if (typeof size !== 'number') return fail(`kSubset needs a number, not ${format(size)}`);
@@ -144,7 +144,7 @@ export const FUNCTIONS: readonly Primitive[] = [
     setOf([...asEnumeratedFunction(value, 'Range').values]),
   ),
   primitive('FoldFunction', [2, 0, 0], 'any', (op: Binary, base: Value, value: Value) =>
-    accumulate(op, base, asEnumeratedFunction(value, 'FoldFunction').values),
+    foldLeftFlipped(op, base, asEnumeratedFunction(value, 'FoldFunction').values),
   ),
 ];
 
@@ -154,7 +154,7 @@ export const SEQUENCES_EXT: readonly Primitive[] = [
   ),
   primitive('SetToSeq', [0], 'function', (set: Value) => tuple(enumerateSet(set))),
   primitive('FoldSeq', [2, 0, 0], 'any', (op: Binary, base: Value, list: Value) =>
-    accumulate(op, base, asEnumeratedFunction(list, 'FoldSeq').values),
+    foldLeftFlipped(op, base, asEnumeratedFunction(list, 'FoldSeq').values),
   ),
   primitive('FoldLeft', [2, 0, 0], 'any', (op: Binary, base: Value, list: Value) =>
     asSequence(list, 'FoldLeft').reduce((result, item) => op(result, item), base),

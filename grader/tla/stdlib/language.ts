@@ -12,7 +12,7 @@ import {
   PowerSet,
   STRINGS,
   union,
-  unionOf,
+  unionAll,
 } from '../values/sets.ts';
 import {
   type AnySet,
@@ -89,7 +89,7 @@ const PRIMITIVES = [
   SUBSET_OF,
   primitive('DOMAIN', [0], 'set', domain as Implementation),
   POWER_SET,
-  primitive('UNION', [0], 'set', unionOf as Implementation),
+  primitive('UNION', [0], 'set', unionAll as Implementation),
   primitive(
     '[->]',
     [0, 0],

@@ -234,20 +234,27 @@ export abstract class ExpressionParser extends Cursor {
   #parseQuantifier(at: Token): Expr {
     this.next++;
     const bounds: Bound[] = [];
-    let free: Name[] = [];
+    let unboundedNames: Name[] = [];
     do {
       const tuple = this.accept('<<');
       const names = this.parseList(() => this.parseName('a bound variable'));
       if (tuple) this.expect('>>');
       if (!this.accept('\\in')) {
         if (tuple || bounds.length > 0) this.fail(`expected ${quote('\\in')}`);
-        free = names;
+        unboundedNames = names;
         break;
       }
       bounds.push({ names, tuple, set: this.parseExpr() });
     } while (this.accept(','));
     this.expect(':', ` after what ${at.text} binds`);
-    return { kind: 'quantifier', symbol: at.text, bounds, free, body: this.parseExpr(), at };
+    return {
+      kind: 'quantifier',
+      symbol: at.text,
+      bounds,
+      unboundedNames,
+      body: this.parseExpr(),
+      at,
+    };
   }
 
   protected parseBounds(): Bound[] {

@@ -71,7 +71,7 @@ export type Expr = {
       readonly symbol: string;
       readonly bounds: readonly Bound[];
       /** The variables of an unbounded quantifier. */
-      readonly free: readonly Name[];
+      readonly unboundedNames: readonly Name[];
       readonly body: Expr;
     }
   | {

@@ -107,8 +107,8 @@ export function printExpression(expr: Expr, print: PrintPart): string {
       return `(LET ${expr.units.map((unit) => printUnit(unit, printInLet)).join(' ')} IN ${printInLet(expr.body)})`;
     }
     case 'quantifier': {
-      const { symbol, bounds, free, body } = expr;
-      return `(${symbol} ${printBounds(bounds, print)}${namesOf(free)} : ${print(body, [...boundNamesOf(bounds), ...namesOf(free)])})`;
+      const { symbol, bounds, unboundedNames, body } = expr;
+      return `(${symbol} ${printBounds(bounds, print)}${namesOf(unboundedNames)} : ${print(body, [...boundNamesOf(bounds), ...namesOf(unboundedNames)])})`;
     }
     case 'choose': {
       const { names, tuple, set, body } = expr;

@@ -408,7 +408,7 @@ export class SequenceSet extends LazySet {
 export function elementsOf(set: Value): Iterable<Value> {
   if (set instanceof SetValue) return set.items;
   const lazy = asSet(set);
-  if (lazy instanceof LazySet) return lazy.each();
+  if (lazy instanceof LazySet) return lazy.elements();
   return lazy.items;
 }
 
@@ -495,7 +495,7 @@ export function isSubset(a: Value, b: Value): boolean {
 }
 
 /** `UNION S` */
-export function unionOf(sets: Value): AnySet {
+export function unionAll(sets: Value): AnySet {
   if (sets instanceof PowerSet) return sets.base;
   let lazyUnion: AnySet | undefined;
   const items: Value[] = [];

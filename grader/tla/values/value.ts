@@ -126,7 +126,7 @@ export abstract class LazySet {
     return this.#enumerated;
   }
 
-  each(): Iterable<Value> {
+  elements(): Iterable<Value> {
     if (this.#enumerated !== undefined || this.size <= 4096) return this.enumerate().items;
     if (this.size === Number.POSITIVE_INFINITY) this.enumerate();
     return this.generate();

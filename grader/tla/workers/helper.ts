@@ -18,7 +18,7 @@ export interface SerializableSources extends Omit<ModelSources, 'read'> {
 
 /** The data with which a helper thread is started. */
 export interface HelperSetup extends Pick<SearchOptions, 'seed' | 'environment' | 'caches'> {
-  readonly texts: SerializableSources;
+  readonly sources: SerializableSources;
   readonly isTemporal: boolean;
   readonly workers: number;
   readonly queue: Int32Array;
@@ -27,11 +27,11 @@ export interface HelperSetup extends Pick<SearchOptions, 'seed' | 'environment' 
 }
 
 export function createSpeculator({
-  texts,
+  sources,
   stateSpace: memory,
   ...options
 }: HelperSetup): Speculator {
-  const model = loadModel({ ...texts, read: (module) => texts.modules.get(module) });
+  const model = loadModel({ ...sources, read: (module) => sources.modules.get(module) });
   const evaluator = new Evaluator(model, options);
   const stateSpace = new StateSpace(evaluator, memory);
   return new Speculator(new Expander(evaluator, stateSpace), stateSpace);

@@ -25,7 +25,7 @@ const HELPER_TIMEOUT_MS = 250;
 export interface ExpansionPoolOptions {
   /** The number of threads, including the main one. */
   readonly workers: number;
-  readonly texts: SerializableSources;
+  readonly sources: SerializableSources;
   readonly start: (setup: HelperSetup) => HelperThread;
 }
 
@@ -50,7 +50,7 @@ export class ExpansionPool implements ExpansionSource {
   #hasHelperTimedOut = false;
 
   /** @param search its evaluator must use shared values */
-  constructor(search: Search, { workers, texts, start }: ExpansionPoolOptions) {
+  constructor(search: Search, { workers, sources, start }: ExpansionPoolOptions) {
     const { evaluator, stateSpace } = search;
     const { isTemporal, sharedValues: values } = evaluator;
     const { seed, environment, caches } = evaluator.stats.options;
@@ -61,7 +61,7 @@ export class ExpansionPool implements ExpansionSource {
     this.#replayer = new LogReplayer(search);
     const shared = { queue: this.#queue.counters, values, stateSpace: stateSpace.memory };
     const options = { seed, caches, environment: { ...environment } };
-    const setup = { ...shared, ...options, texts, isTemporal, workers };
+    const setup = { ...shared, ...options, sources, isTemporal, workers };
     try {
       while (this.#helpers.length < workers - 1) this.#helpers.push(start(setup));
     } catch (error) {

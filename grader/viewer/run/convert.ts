@@ -40,21 +40,21 @@ export function runPageData(options: RunPageOptions): RunPageData {
       frames: buildFrames(),
       nodes,
       events,
-      start: events.length - 1,
+      initialEvent: events.length - 1,
     };
   const atMs = roundToMicroseconds(violationAtMs(finding));
   const firstLaterIndex = events.findIndex((event) => event.atMs > atMs);
-  const start = firstLaterIndex < 0 ? events.length : firstLaterIndex;
-  const pageFinding = pageFindingOf(finding, trace, nodes, (i) => (i < start ? i : i + 1));
-  events.splice(start, 0, { atMs, kind: 'fail', text: finding.rule });
+  const initialEvent = firstLaterIndex < 0 ? events.length : firstLaterIndex;
+  const pageFinding = pageFindingOf(finding, trace, nodes, (i) => (i < initialEvent ? i : i + 1));
+  events.splice(initialEvent, 0, { atMs, kind: 'fail', text: finding.rule });
   return {
     ...metadata,
     ...optionalFields,
     finding: pageFinding,
-    frames: buildFrames({ finding, index: start }),
+    frames: buildFrames({ finding, index: initialEvent }),
     nodes,
     events,
-    start,
+    initialEvent,
   };
 }
 
@@ -62,7 +62,7 @@ function eventsOf(trace: readonly TraceLine[], nodes: readonly string[]): PageEv
   const laneByNode = new Map(nodes.map((node, i) => [node, i]));
   const operations = new Map<string, number>();
   return trace.map((line): PageEvent => {
-    const { atMs, node, kind, short, details } = line;
+    const { atMs, node, kind, summary, details } = line;
     const lane = node === undefined ? undefined : laneByNode.get(node);
     const { message, changes, call, cuts, clock, answered, isCopy, why } = details;
     return {
@@ -71,11 +71,11 @@ function eventsOf(trace: readonly TraceLine[], nodes: readonly string[]): PageEv
       kind,
       text: textOf(line),
       messageId: message,
-      ...(details.kind === 'send' ? { wire: headerOf(details.wire), short } : {}),
+      ...(details.kind === 'send' ? { header: headerOf(details.wire), summary } : {}),
       ...(isCopy ? { isCopy } : {}),
       why,
       changes,
-      ...(call === undefined ? {} : { operationId: internId(operations, `${node} ${call}`) }),
+      ...(call === undefined ? {} : { operation: internId(operations, `${node} ${call}`) }),
       ...(answered === undefined ? {} : { resultText: formatCallResult(answered) }),
       cuts,
       clock,
@@ -130,7 +130,7 @@ function pageFindingOf(
   nodes: readonly string[],
   pageIndexOf: (event: number) => number,
 ): PageFinding {
-  const core = counterexampleOperationsOf(finding, trace, nodes, pageIndexOf);
+  const counterexample = counterexampleOperationsOf(finding, trace, nodes, pageIndexOf);
   const { rule, evidence, lookAt, picture = [], story = [] } = finding;
   const names = new Set(nodes);
   const mentionedNodes = [
@@ -139,7 +139,7 @@ function pageFindingOf(
       const line = trace[event];
       return line === undefined ? [] : [...nodesInvolvedIn(line, names), line.details.wire?.from];
     }),
-    ...core.map(({ client }) => nodeOf(client)),
+    ...counterexample.map(({ client }) => nodeOf(client)),
   ];
   return {
     rule,
@@ -153,7 +153,7 @@ function pageFindingOf(
         ...(event === undefined ? {} : { event: pageIndexOf(event) }),
       };
     }),
-    core,
+    counterexample,
     nodes: [...nodes.keys()].filter((lane) => mentionedNodes.includes(nodes[lane])),
   };
 }

@@ -23,7 +23,7 @@ export interface RunPageData {
   readonly nodes: readonly string[];
   readonly events: readonly PageEvent[];
   /** Index of the event to begin with: where the rule broke, or the last one. */
-  readonly start: number;
+  readonly initialEvent: number;
 }
 
 export interface PageFinding {
@@ -38,7 +38,7 @@ export interface PageFinding {
     readonly event?: number;
   }[];
   /** The operations that cannot all be legal, with the indices of their events. */
-  readonly core: readonly RunPageOperation[];
+  readonly counterexample: readonly RunPageOperation[];
   /** The indices of the nodes that the finding mentions. */
   readonly nodes: readonly number[];
 }
@@ -89,13 +89,13 @@ export interface PageEvent extends DeliveryOutcome {
   /** Shared by a send and by its deliveries or drop. */
   readonly messageId?: number;
   /** The message header; only set on a send. */
-  readonly wire?: MessageHeader;
+  readonly header?: MessageHeader;
   /** The lab's short summary of the message. */
-  readonly short?: string | undefined;
+  readonly summary?: string | undefined;
   /** Fields of `inspect` that changed. */
   readonly changes?: Readonly<Record<string, unknown>>;
   /** Shared by the call and the return of a client operation. */
-  readonly operationId?: number;
+  readonly operation?: number;
   /** The result of the call, which is shown after it. */
   readonly resultText?: string;
   /** All links that are cut from now on: `n1>n2`. */

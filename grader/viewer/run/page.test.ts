@@ -63,10 +63,10 @@ test('a node that never booted has no lane', () => {
 });
 
 test('the violation is pinned where the history went wrong, not where it was judged', () => {
-  const { events, start } = data;
-  expect(events[start]).toMatchObject({ kind: 'fail', atMs: 221 });
-  expect(events[start - 1]).toMatchObject({ kind: 'return', operationId: 2 });
-  expect(events[start + 1]?.kind).toBe('note');
+  const { events, initialEvent } = data;
+  expect(events[initialEvent]).toMatchObject({ kind: 'fail', atMs: 221 });
+  expect(events[initialEvent - 1]).toMatchObject({ kind: 'return', operation: 2 });
+  expect(events[initialEvent + 1]?.kind).toBe('note');
 });
 
 test('the story and the illegal core know their events', () => {
@@ -76,7 +76,10 @@ test('the story and the illegal core know their events', () => {
     'crashes',
   ]);
   expect(
-    finding?.core.map(({ call, end }) => [events[call ?? -1]?.kind, events[end ?? -1]?.kind]),
+    finding?.counterexample.map(({ call, end }) => [
+      events[call ?? -1]?.kind,
+      events[end ?? -1]?.kind,
+    ]),
   ).toEqual([
     ['call', 'return'],
     ['call', 'return'],

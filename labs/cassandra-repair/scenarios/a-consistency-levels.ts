@@ -19,7 +19,7 @@ interface Call {
   readonly arg: unknown;
   readonly onTimeout?: () => Promise<void>;
   /** If the first statement needs three replicas, it reaches two and times out. */
-  readonly isCutUnnoticed?: boolean;
+  readonly isPartitionUndetected?: boolean;
   /** The first statement is not sent, and ends with this error. */
   readonly firstError?: CassandraError['code'] | undefined;
 }
@@ -28,7 +28,7 @@ interface Call {
 async function callVia<T>(ctx: CassandraContext, via: CassandraServer, call: Call) {
   let hasTimedOut = false;
   let hasWriteTimedOut = false;
-  let { firstError, isCutUnnoticed } = call;
+  let { firstError, isPartitionUndetected } = call;
   ctx.intercept(async ({ node, op, args }, perform) => {
     if (node !== via.name || op !== 'cql')
       throw new CassandraError({
@@ -42,8 +42,9 @@ async function callVia<T>(ctx: CassandraContext, via: CassandraServer, call: Cal
       throw new CassandraError({ code, message: `${node}: ${code}` });
     }
     const options = (args[1] ?? {}) as CqlOptions;
-    const timesOut = isCutUnnoticed && ['ALL', 'THREE'].includes(options.consistency ?? 'ONE');
-    isCutUnnoticed = false;
+    const timesOut =
+      isPartitionUndetected && ['ALL', 'THREE'].includes(options.consistency ?? 'ONE');
+    isPartitionUndetected = false;
     const reply: Promise<unknown> = timesOut
       ? via.cql(String(args[0]), { ...options, consistency: 'QUORUM' })
       : perform();
@@ -93,12 +94,12 @@ async function expectSaved(
   ctx: CassandraContext,
   via: CassandraServer,
   order: Order,
-  { isCutUnnoticed = false } = {},
+  { isPartitionUndetected = false } = {},
 ): Promise<void> {
   const answer = await callWithRetries<SaveOutcome>(ctx, via, {
     name: 'save',
     arg: order,
-    isCutUnnoticed,
+    isPartitionUndetected,
   });
   ctx.expect(answer === 'saved', {
     ...MAJORITY_SERVES_RULE,
@@ -113,7 +114,7 @@ async function expectLoaded(
   {
     isIsolated = false,
     ...faults
-  }: { isIsolated?: boolean } & Pick<Call, 'firstError' | 'isCutUnnoticed'> = {},
+  }: { isIsolated?: boolean } & Pick<Call, 'firstError' | 'isPartitionUndetected'> = {},
 ): Promise<void> {
   const answer = await callWithRetries<LoadResult>(ctx, via, {
     name: 'load',
@@ -218,14 +219,14 @@ const partition: ServerScenario<'cassandra'> = {
     await expectIsolatedSave(ctx, isolated, orderOf(5, 'kiwis'), { firstError: 'unreachable' });
 
     const second = orderOf(1, 'pears');
-    await expectSaved(ctx, left, second, { isCutUnnoticed: true });
+    await expectSaved(ctx, left, second, { isPartitionUndetected: true });
     for (const firstError of [undefined, 'timeout', 'no-answer', 'unreachable'] as const)
       await expectLoaded(ctx, isolated, second, { isIsolated: true, firstError });
     const onlyOnMajority = orderOf(6, "baker's rolls");
     await expectSaved(ctx, right, onlyOnMajority);
     await expectLoaded(ctx, isolated, onlyOnMajority, { isIsolated: true });
     await expectLoaded(ctx, left, onlyOnMajority);
-    await expectLoaded(ctx, right, second, { isCutUnnoticed: true });
+    await expectLoaded(ctx, right, second, { isPartitionUndetected: true });
     const stored = await right.localRows<Order>('shop.orders');
     ctx.expect(
       stored.some(({ item }) => item === second.item),

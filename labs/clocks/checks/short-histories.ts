@@ -109,9 +109,9 @@ let histories: readonly ShortHistory<null>[] | undefined;
 export const allClockHistories = (kind: 'l' | 'v') => ({
   nodes: { [kind]: NODE_COUNT },
   seeds: { test: HISTORY_SEEDS + 1, grade: 2 * (HISTORY_SEEDS + 1) },
-  ...definePlan({ history: runHistory, longLife: runLongHistory }, (_draw, ids, seed) => {
+  ...definePlan({ history: runHistory, longHistory: runLongHistory }, (_draw, ids, seed) => {
     const batchIndex = seed % (HISTORY_SEEDS + 1);
-    if (batchIndex === 0) return [{ atMs: 0, do: 'longLife' }];
+    if (batchIndex === 0) return [{ atMs: 0, do: 'longHistory' }];
     histories ??= SCOPES.flatMap((scope) => allHistories(scope, () => [null]));
     return scheduleHistories(shardForSeed(histories, batchIndex, HISTORY_SEEDS), ids, 3);
   }),

@@ -38,9 +38,9 @@ const drawClockJumps = (rng: Rng, nodes: readonly NodeId[]): StepOf[] =>
   }));
 
 const actions = {
-  turn: (cluster, { node, holdMs }: { node: NodeId; holdMs: number }) =>
+  acquireAndRelease: (cluster, { node, holdMs }: { node: NodeId; holdMs: number }) =>
     mutexWorkload(cluster).acquireAndRelease(node, holdMs),
-  silence: pauseFor,
+  pauseFor,
 } satisfies Actions;
 
 export const lamport: readonly Scenario<ClocksContract>[] = [
@@ -221,8 +221,8 @@ export const lamport: readonly Scenario<ClocksContract>[] = [
         const node = rng.pick(Object.values<NodeId>(ids));
         const atMs = rng.int(10, 4000);
         return rng.chance(0.85)
-          ? { atMs, do: 'turn', node, holdMs: rng.int(1, 120) }
-          : { atMs, do: 'silence', node, ms: rng.int(50, 1500) };
+          ? { atMs, do: 'acquireAndRelease', node, holdMs: rng.int(1, 120) }
+          : { atMs, do: 'pauseFor', node, ms: rng.int(50, 1500) };
       }),
     ]),
     run: healAndDrain,

@@ -31,9 +31,9 @@ function delayLinkToObserver(cluster: ClocksCluster) {
 }
 
 const actions = {
-  say: (cluster, { node, text }: { node: NodeId; text: string }) =>
+  broadcast: (cluster, { node, text }: { node: NodeId; text: string }) =>
     broadcastWorkload(cluster).broadcast(node, text),
-  silence: pauseFor,
+  pauseFor,
 } satisfies Actions;
 
 export const vector: readonly Scenario<ClocksContract>[] = [
@@ -181,8 +181,8 @@ export const vector: readonly Scenario<ClocksContract>[] = [
       ...Array.from({ length: 40 }, (_, i): StepOf<typeof actions> => {
         const node = rng.pick(Object.values<NodeId>(ids));
         const atMs = rng.int(10, 1200);
-        if (rng.chance(0.1)) return { atMs, do: 'silence', node, ms: rng.int(50, 800) };
-        return { atMs, do: 'say', node, text: `no. ${i + 1}` };
+        if (rng.chance(0.1)) return { atMs, do: 'pauseFor', node, ms: rng.int(50, 800) };
+        return { atMs, do: 'broadcast', node, text: `no. ${i + 1}` };
       }),
     ]),
     run(cluster) {

@@ -32,7 +32,7 @@ const actions = {
     for (const node of cluster.nodes)
       storeWorkload(cluster).readAt(node, keyOwnedBy(node), Math.round(latestMs) + ms);
   },
-  silence: pauseFor,
+  pauseFor,
 } satisfies Actions;
 
 type PlanStep = StepOf<typeof actions>;
@@ -186,7 +186,7 @@ function drawStep(rng: Rng, nodes: readonly NodeId[]): PlanStep {
     { atMs, do: 'chain', length: rng.int(1, 6) },
     { atMs, do: 'read', node },
     { atMs, do: 'snapshot', ms: rng.int(-60, 60) },
-    { atMs, do: 'silence', node, ms: rng.int(10, 200) },
+    { atMs, do: 'pauseFor', node, ms: rng.int(10, 200) },
   ]);
 }
 

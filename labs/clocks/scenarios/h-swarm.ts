@@ -26,7 +26,7 @@ import { CLOCK_RATES, keyOwnedBy, storeWorkload } from '../checks/store-workload
 import type { ClocksCluster, ClocksContract } from '../checks/types.ts';
 import { setLinkLatency } from '../checks/workload.ts';
 
-const SCALE = { startMs: [10], busyMs: [30, 300, 1500], faults: [1, 2, 4, 8] };
+const SCALE = { startMs: [10], windowMs: [30, 300, 1500], faults: [1, 2, 4, 8] };
 
 const clockSwarm = (kind: 'l' | 'v' | 'h', clauses: typeof hlcClauses) => ({
   hint: 'which events happened before this one, and what does its stamp say of them?',
@@ -47,7 +47,7 @@ const clockSwarm = (kind: 'l' | 'v' | 'h', clauses: typeof hlcClauses) => ({
 export const hlcSwarm = clockSwarm('h', hlcClauses);
 
 /** Picks the node of an operation. Unless `slowLinkMs` is 0, one of its links becomes that slow. */
-function pickNode(cluster: ClocksCluster, slowLinkMs: number, rng: Rng): NodeId {
+function pickNodeAndSlowLink(cluster: ClocksCluster, slowLinkMs: number, rng: Rng): NodeId {
   const node = rng.pick(cluster.nodes);
   if (slowLinkMs > 0)
     setLinkLatency(cluster, node, rng.pick(without(cluster.nodes, node)), slowLinkMs);
@@ -61,7 +61,7 @@ export const mutexSwarm = {
     clauses: mutexClauses,
     scale: { ...SCALE, operations: [3, 8, 16] },
     operate(cluster, { turns, holdMs, slowLinkMs }, rng) {
-      const node = pickNode(cluster, slowLinkMs, rng);
+      const node = pickNodeAndSlowLink(cluster, slowLinkMs, rng);
       mutexWorkload(cluster).acquireRepeatedly(node, { turns, holdMs });
       return node;
     },
@@ -76,7 +76,7 @@ export const broadcastSwarm = {
     clauses: broadcastClauses,
     scale: { ...SCALE, operations: [3, 8, 16] },
     operate(cluster, { text, answers, slowLinkMs }, rng) {
-      const node = pickNode(cluster, slowLinkMs, rng);
+      const node = pickNodeAndSlowLink(cluster, slowLinkMs, rng);
       const texts = cluster.state('texts', () => ({ count: 0 }));
       const newText = () => randomName(cluster, `text${++texts.count}`);
       const firstText = { new: newText(), repeated: 'again', empty: '' }[text];
@@ -125,7 +125,12 @@ export const storeSwarm = {
   ...swarm<ClocksContract, StoreInput>({
     envelope: storeEnvelope,
     clauses: storeClauses,
-    scale: { startMs: [10], busyMs: [30, 150, 600], faults: [0, 0, 1, 2], operations: [6, 15, 40] },
+    scale: {
+      startMs: [10],
+      windowMs: [30, 150, 600],
+      faults: [0, 0, 1, 2],
+      operations: [6, 15, 40],
+    },
     operate: callStore,
   }),
 };

@@ -3,7 +3,7 @@
  * none with linearizable reads.
  */
 import type { Failure, ScenarioContext, ServerScenario } from 'faultlab';
-import { emptyControlFailure } from '../../consistency/checks/control.ts';
+import { vacuousControlFailure } from '../../consistency/checks/control.ts';
 import {
   type ExperimentHistory,
   hasRead,
@@ -62,7 +62,7 @@ async function checkExperiment(
   // The kind is not `liveness`, because a busy machine explains none of these failures.
   if (verdict.type !== 'broken')
     ctx.fail({ ...noViolationOnEtcd(serializable, definition), kind: 'contract' });
-  const controlFailure = emptyControlFailure(linearizable, 'etcd with linearizable reads');
+  const controlFailure = vacuousControlFailure(linearizable, 'etcd with linearizable reads');
   if (controlFailure !== undefined)
     ctx.fail({
       ...controlFailure,

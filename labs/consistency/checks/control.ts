@@ -6,7 +6,7 @@ import { type ExperimentHistory, formatHistory, hasRead, hasWrite, isOk } from '
  * Returns a failure unless the control store answered both a read and a write. Without them,
  * passing on the control proves nothing.
  */
-export function emptyControlFailure(
+export function vacuousControlFailure(
   history: ExperimentHistory,
   store: string,
 ): Failure | undefined {

@@ -6,7 +6,7 @@
 import type { Scenario } from 'faultlab';
 import type { Experiment } from '../contract.ts';
 import { malformedExperiment, noViolationFailure } from '../feedback/failures.ts';
-import { emptyControlFailure } from './control.ts';
+import { vacuousControlFailure } from './control.ts';
 import { wrapText } from './history.ts';
 import {
   areAllNodesUp,
@@ -117,6 +117,6 @@ function expectControlPasses(
   const history = runExperiment(cluster, experiment, conditions);
   for (const { claim } of definition.weakStores)
     if (checkClaim(history, claim).type === 'broken') throw new Error(`${name} broke "${claim}"`);
-  const controlFailure = emptyControlFailure(history, name);
+  const controlFailure = vacuousControlFailure(history, name);
   if (controlFailure !== undefined) cluster.fail(controlFailure);
 }

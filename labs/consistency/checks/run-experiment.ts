@@ -43,9 +43,11 @@ export function describeConditions({
   leader,
   lagMs,
 }: StoreConditions): string {
-  const hasLeader = design.kind === 'leader' || (design.kind === 'sessions' && design.hasOneLog);
+  const hasLeader =
+    design.kind === 'leader' || (design.kind === 'sessions' && design.hasTotalOrder);
   const hasLag =
-    design.kind === 'sessions' || (design.kind === 'transactions' && design.copies !== 'leader');
+    design.kind === 'sessions' ||
+    (design.kind === 'transactions' && design.replication !== 'leader');
   const lag = hasLag && lagMs !== undefined ? ` (lag ${lagMs} ms)` : '';
   return `${name}${hasLeader ? `, led by ${leader} at first` : ''}${lag}`;
 }
@@ -55,7 +57,7 @@ export function prepare(cluster: ConsistencyCluster): void {
   cluster.network({ minMs: LATENCY_MS, typicalMs: 1.5 * LATENCY_MS, tailChance: 0 });
   for (const node of NODES) {
     cluster.disk(node, { writeMs: 0.05, fsyncMs: 0.2 });
-    cluster.onCrash(node, 'lose');
+    cluster.setCrashMode(node, 'lose');
   }
 }
 
@@ -71,9 +73,9 @@ export function runExperiment(
   experiment: Experiment,
   conditions: StoreConditions,
 ): ExperimentHistory {
-  const trial = ++cluster.state('trials', () => ({ count: 0 })).count;
+  const experimentNumber = ++cluster.state('trials', () => ({ count: 0 })).count;
   const setup: Setup = {
-    trial,
+    experimentNumber,
     design: conditions.store.design,
     leader: conditions.leader,
     lagMs: conditions.lagMs ?? cluster.rng.int(LAG_MIN_MS, LAG_MAX_MS),

@@ -3,12 +3,12 @@
  * `tests/contract/consistency-stores.test.ts` verifies them with random experiments.
  */
 import { GUARANTEES, type Guarantee, ISOLATIONS, type Isolation } from '../contract.ts';
-import type { Design, DesignOf, SessionGuarantee } from '../stores/protocol.ts';
+import type { SessionGuarantee, StoreConfig, StoreConfigOf } from '../stores/protocol.ts';
 
 export interface Store {
   /** The name as it appears in a sentence: `the causal store`. */
   readonly name: string;
-  readonly design: Design;
+  readonly design: StoreConfig;
   /** The guarantees that hold under any faults. A store with a flaw has none. */
   readonly guarantees: readonly (Guarantee | Isolation)[];
 }
@@ -17,7 +17,7 @@ export const SESSION_GUARANTEES = GUARANTEES.slice(0, 4) as readonly SessionGuar
 
 export const CAUSAL_STORE: Store = {
   name: 'the causal store',
-  design: { kind: 'sessions', keeps: SESSION_GUARANTEES },
+  design: { kind: 'sessions', guarantees: SESSION_GUARANTEES },
   guarantees: [...SESSION_GUARANTEES, 'causal'],
 };
 
@@ -27,7 +27,7 @@ export function storeWithout(...missingGuarantees: readonly SessionGuarantee[]):
     (guarantee) => !missingGuarantees.includes(guarantee),
   );
   const name = `the store without ${guarantees.length === 0 ? 'session guarantees' : missingGuarantees.join(', ')}`;
-  return { name, design: { kind: 'sessions', keeps: guarantees }, guarantees };
+  return { name, design: { kind: 'sessions', guarantees }, guarantees };
 }
 
 /** One for each of the 16 sets of session guarantees. */
@@ -37,7 +37,7 @@ export const SESSION_STORES = Array.from({ length: 2 ** SESSION_GUARANTEES.lengt
 
 export const SEQUENTIAL_STORE: Store = {
   name: 'the sequential store',
-  design: { kind: 'sessions', keeps: SESSION_GUARANTEES, hasOneLog: true },
+  design: { kind: 'sessions', guarantees: SESSION_GUARANTEES, hasTotalOrder: true },
   guarantees: [...CAUSAL_STORE.guarantees, 'sequential'],
 };
 
@@ -52,7 +52,7 @@ export const LEADER_STORE: Store = {
   guarantees: GUARANTEES,
 };
 
-const flawedStore = (flawDescription: string, design: Design): Store => ({
+const flawedStore = (flawDescription: string, design: StoreConfig): Store => ({
   name: `the store with ${flawDescription}`,
   design,
   guarantees: [],
@@ -68,14 +68,26 @@ export const FLAWED_STORES = {
   blindRetry: flawedStore('blind retries', { kind: 'leader', flaw: 'blind-retry' }),
 };
 
-const ISOLATION_DESIGNS: Readonly<Record<string, Omit<DesignOf<'transactions'>, 'kind'>>> = {
-  'read-uncommitted': { copies: 'leader', sees: 'uncommitted', guards: 'nothing' },
-  'read-committed': { copies: 'leader', sees: 'committed', guards: 'nothing' },
-  'read-atomic': { copies: 'leader', sees: 'snapshot', guards: 'nothing' },
-  'parallel-snapshot': { copies: 'causal-order', sees: 'snapshot', guards: 'written' },
-  snapshot: { copies: 'leader', sees: 'snapshot', guards: 'written' },
-  serializable: { copies: 'commit-order', sees: 'snapshot', guards: 'read' },
-  strict: { copies: 'leader', sees: 'snapshot', guards: 'read' },
+const ISOLATION_DESIGNS: Readonly<Record<string, Omit<StoreConfigOf<'transactions'>, 'kind'>>> = {
+  'read-uncommitted': {
+    replication: 'leader',
+    readVisibility: 'uncommitted',
+    conflictCheck: 'nothing',
+  },
+  'read-committed': {
+    replication: 'leader',
+    readVisibility: 'committed',
+    conflictCheck: 'nothing',
+  },
+  'read-atomic': { replication: 'leader', readVisibility: 'snapshot', conflictCheck: 'nothing' },
+  'parallel-snapshot': {
+    replication: 'causal-order',
+    readVisibility: 'snapshot',
+    conflictCheck: 'written',
+  },
+  snapshot: { replication: 'leader', readVisibility: 'snapshot', conflictCheck: 'written' },
+  serializable: { replication: 'commit-order', readVisibility: 'snapshot', conflictCheck: 'read' },
+  strict: { replication: 'leader', readVisibility: 'snapshot', conflictCheck: 'read' },
 };
 
 /** The transactional stores. Each provides one more of `ISOLATIONS` than the previous one. */

@@ -22,7 +22,7 @@ export function asyncReplication(site: Site) {
 
   function applyReadyEntries(): void {
     const nextReady = () =>
-      received().find(({ id, after }) => !visible.has(id) && areVisible(after));
+      received().find(({ id, dependencies }) => !visible.has(id) && areVisible(dependencies));
     for (let entry = nextReady(); entry !== undefined; entry = nextReady())
       visible.set(entry.id, entry);
     for (const wake of waiters.splice(0)) wake();

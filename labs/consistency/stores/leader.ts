@@ -4,7 +4,7 @@
  * itself. There are no heartbeats.
  * Without a flaw it is linearizable.
  */
-import type { Answer, DesignOf, Log, Request } from './protocol.ts';
+import type { Answer, Log, Request, StoreConfigOf } from './protocol.ts';
 import type { Handlers, Site } from './site.ts';
 import { nextStamp, okAnswer, versionsOf } from './versions.ts';
 
@@ -13,7 +13,7 @@ const ATTEMPTS_MAX = 4;
 
 const isNewer = (a: Log, b: Log) => (a.term - b.term || a.versions.length - b.versions.length) > 0;
 
-export function leaderStore(site: Site, { flaw }: DesignOf<'leader'>): Handlers {
+export function leaderStore(site: Site, { flaw }: StoreConfigOf<'leader'>): Handlers {
   // Terms are assigned to the nodes round-robin, so no term has two leaders.
   const nodes = [site.id, ...site.peers].sort();
   const leaderOf = (term: number) => nodes[term % nodes.length]!;

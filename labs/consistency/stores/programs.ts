@@ -1,7 +1,7 @@
 /** What runs on the nodes of a store and on its clients. The grader sets them up anew for each experiment. */
 import type { Action } from '../contract.ts';
 import { leaderStore } from './leader.ts';
-import type { Answer, Design, Session, Setup } from './protocol.ts';
+import type { Answer, Session, Setup, StoreConfig } from './protocol.ts';
 import { quorumStore } from './quorum.ts';
 import { sessionsStore } from './sessions.ts';
 import { type Context, type Handlers, openSite, type Site } from './site.ts';
@@ -10,7 +10,7 @@ import { transactionsStore } from './transactions.ts';
 const CLIENT_TIMEOUT_MS = 600;
 const METHODS = ['ask', 'forward', 'spread', 'commit', 'merge', 'vote', 'copy'] as const;
 
-function createStore(site: Site, design: Design): Handlers {
+function createStore(site: Site, design: StoreConfig): Handlers {
   switch (design.kind) {
     case 'sessions':
       return sessionsStore(site, design);
@@ -54,7 +54,7 @@ export class StoreNode {
 /** Sends each operation once, and never tries again. */
 export class StoreClient {
   readonly #node: Context;
-  #session: Session = { wrote: [], saw: [] };
+  #session: Session = { writeSet: [], readSet: [] };
 
   constructor(node: Context) {
     this.#node = node;
@@ -70,6 +70,6 @@ export class StoreClient {
   }
 
   close(): void {
-    this.#session = { wrote: [], saw: [] };
+    this.#session = { writeSet: [], readSet: [] };
   }
 }

@@ -4,11 +4,11 @@ import type { Action, Guarantee, NodeName } from '../contract.ts';
 export type SessionGuarantee = Exclude<Guarantee, 'causal' | 'sequential' | 'linearizable'>;
 
 /** Each kind is implemented in the file of the same name. */
-export type Design =
+export type StoreConfig =
   | {
       readonly kind: 'sessions';
-      readonly keeps: readonly SessionGuarantee[];
-      readonly hasOneLog?: true;
+      readonly guarantees: readonly SessionGuarantee[];
+      readonly hasTotalOrder?: true;
     }
   | { readonly kind: 'quorum'; readonly flaw?: 'sloppy' | 'wall-clock' | 'no-write-back' }
   | {
@@ -18,19 +18,19 @@ export type Design =
   | {
       readonly kind: 'transactions';
       /** `leader`: all run on one node. Otherwise each node has a copy, and applies commits in this order. */
-      readonly copies: 'leader' | 'causal-order' | 'commit-order';
-      readonly sees: 'uncommitted' | 'committed' | 'snapshot';
+      readonly replication: 'leader' | 'causal-order' | 'commit-order';
+      readonly readVisibility: 'uncommitted' | 'committed' | 'snapshot';
       /** A transaction is aborted when another has changed one of these keys since its snapshot. */
-      readonly guards: 'nothing' | 'written' | 'read';
+      readonly conflictCheck: 'nothing' | 'written' | 'read';
     };
 
-export type DesignOf<Kind> = Extract<Design, { kind: Kind }>;
+export type StoreConfigOf<Kind> = Extract<StoreConfig, { kind: Kind }>;
 
 /** What the grader tells each node before an experiment, and again after a crash. */
 export interface Setup {
   /** Counts the experiments of a run. */
-  readonly trial: number;
-  readonly design: Design;
+  readonly experimentNumber: number;
+  readonly design: StoreConfig;
   /** The initial leader, in stores that have one. */
   readonly leader: NodeName;
   /** The replication lag, in stores that replicate asynchronously. */
@@ -39,8 +39,8 @@ export interface Setup {
 
 /** The writes that a client has made and seen, by their ids. It travels with each request, as a cookie does. */
 export interface Session {
-  readonly wrote: readonly number[];
-  readonly saw: readonly number[];
+  readonly writeSet: readonly number[];
+  readonly readSet: readonly number[];
 }
 
 export interface Request {
@@ -67,11 +67,11 @@ export interface Version {
   readonly id: number;
 }
 
-/** Writes that become visible together, on a node that has all entries in `after`. */
+/** Writes that become visible together, on a node that has all entries in `dependencies`. */
 export interface Entry {
   readonly id: number;
   readonly versions: readonly Version[];
-  readonly after: readonly number[];
+  readonly dependencies: readonly number[];
 }
 
 /** The complete write log, as held by the leader of `term`. */
@@ -80,10 +80,10 @@ export interface Log {
   readonly versions: readonly Version[];
 }
 
-export interface Commit {
+export interface CommitRequest {
   readonly actions: readonly Action[];
   /** The entries of its snapshot. */
-  readonly seen: readonly number[];
+  readonly snapshotIds: readonly number[];
 }
 
 export interface Rpcs {
@@ -92,7 +92,7 @@ export interface Rpcs {
   forward(request: Request): Answer | { readonly term: number };
   spread(entry: Entry): true;
   /** Null when the transaction is aborted. */
-  commit(commit: Commit): Entry | null;
+  commit(commit: CommitRequest): Entry | null;
   merge(versions: readonly Version[]): readonly Version[];
   /** The reply has the log if the vote is granted. */
   vote(term: number): { readonly term: number; readonly log?: Log };

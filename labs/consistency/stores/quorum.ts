@@ -3,13 +3,13 @@
  * what it is about to return. A write takes two such rounds: one to choose its stamp, and one to store it.
  * Without a flaw it is linearizable.
  */
-import type { Answer, DesignOf, Request, Version } from './protocol.ts';
+import type { Answer, Request, StoreConfigOf, Version } from './protocol.ts';
 import type { Handlers, Site } from './site.ts';
 import { isWrite, nextStamp, okAnswer, versionsOf } from './versions.ts';
 
 type Versions = readonly Version[];
 
-export function quorumStore(site: Site, { flaw }: DesignOf<'quorum'>): Handlers {
+export function quorumStore(site: Site, { flaw }: StoreConfigOf<'quorum'>): Handlers {
   const localVersions = () => site.state.versions ?? [];
 
   function merge(versions: Versions): Versions {

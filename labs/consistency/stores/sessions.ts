@@ -4,47 +4,50 @@
  * into one log, it is sequential.
  */
 import { asyncReplication, forwardToLeader, idsOf, versionsIn } from './background.ts';
-import type { Answer, DesignOf, Request, SessionGuarantee } from './protocol.ts';
+import type { Answer, Request, SessionGuarantee, StoreConfigOf } from './protocol.ts';
 import type { Handlers, Site } from './site.ts';
 import { isWrite, newestVersion, nextStamp, okAnswer, versionsOf } from './versions.ts';
 
-export function sessionsStore(site: Site, { keeps, hasOneLog }: DesignOf<'sessions'>): Handlers {
+export function sessionsStore(
+  site: Site,
+  { guarantees, hasTotalOrder }: StoreConfigOf<'sessions'>,
+): Handlers {
   const replica = asyncReplication(site);
   const requiredWrites = (guarantee: SessionGuarantee, ids: readonly number[]) =>
-    keeps.includes(guarantee) ? ids : [];
+    guarantees.includes(guarantee) ? ids : [];
 
-  async function read({ actions, session: { wrote, saw } }: Request): Promise<Answer> {
+  async function read({ actions, session: { writeSet, readSet } }: Request): Promise<Answer> {
     await replica.waitFor([
-      ...requiredWrites('read-your-writes', wrote),
-      ...requiredWrites('monotonic-reads', saw),
+      ...requiredWrites('read-your-writes', writeSet),
+      ...requiredWrites('monotonic-reads', readSet),
     ]);
     const versions = versionsIn(replica.visible());
     const observedIds = actions.flatMap(({ key }) => newestVersion(versions, key)?.id ?? []);
     return {
       ...okAnswer(actions, versions),
-      session: { wrote, saw: [...new Set([...saw, ...observedIds])] },
+      session: { writeSet, readSet: [...new Set([...readSet, ...observedIds])] },
     };
   }
 
   async function write(request: Request): Promise<Answer> {
-    if (hasOneLog && site.id !== site.leader) return forwardToLeader(site, request);
+    if (hasTotalOrder && site.id !== site.leader) return forwardToLeader(site, request);
     const { id, actions, session } = request;
     const dependencies = [
-      ...requiredWrites('monotonic-writes', session.wrote),
-      ...requiredWrites('writes-follow-reads', session.saw),
+      ...requiredWrites('monotonic-writes', session.writeSet),
+      ...requiredWrites('writes-follow-reads', session.readSet),
     ];
     await replica.waitFor(dependencies);
     const versions = versionsOf(actions, { id, stamp: nextStamp(versionsIn(replica.visible())) });
     const entry = {
       id,
       versions,
-      after: hasOneLog ? idsOf(replica.issued()).slice(-1) : dependencies,
+      dependencies: hasTotalOrder ? idsOf(replica.issued()).slice(-1) : dependencies,
     };
     replica.issue(entry);
     replica.receive(entry);
     return {
       ...okAnswer(actions, versions),
-      session: { ...session, wrote: [...session.wrote, id] },
+      session: { ...session, writeSet: [...session.writeSet, id] },
     };
   }
 

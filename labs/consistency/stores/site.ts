@@ -31,8 +31,8 @@ interface State {
 
 export type Site = Awaited<ReturnType<typeof openSite>>;
 
-export async function openSite(node: Context, { trial, design, leader, lagMs }: Setup) {
-  const file = `experiment-${trial}`;
+export async function openSite(node: Context, { experimentNumber, design, leader, lagMs }: Setup) {
+  const file = `experiment-${experimentNumber}`;
   const lines = (await node.disk.read(file))?.split('\n').slice(0, -1) ?? [];
   const state: State = Object.assign({}, ...lines.map((line) => JSON.parse(line)));
   let lastFsync = Promise.resolve();

@@ -7,7 +7,7 @@ import { formatSeconds } from '../../kit/format.ts';
 import {
   allHistories,
   type HistoryScope,
-  type OperationsAfter,
+  type OperationGenerator,
   type ShortHistory,
   shardForSeed,
 } from '../../kit/short-histories.ts';
@@ -34,7 +34,7 @@ const LARGE_SCOPES = [...MEDIUM_SCOPES, scope(3, 3, 3), scope(3, 4, 2)];
 
 const enumerate = <Operation>(
   scopes: readonly HistoryScope[],
-  operationsAfter: OperationsAfter<Operation>,
+  operationsAfter: OperationGenerator<Operation>,
 ) => scopes.flatMap((each) => allHistories(each, operationsAfter));
 
 // ── Values and names ─────────────────────────────────────────────────────────────────────────────
@@ -47,7 +47,7 @@ interface StateHistory {
 function stateHistories(
   type: TypeName,
   scopes: readonly HistoryScope[],
-  operationsAfter: OperationsAfter<MethodCall>,
+  operationsAfter: OperationGenerator<MethodCall>,
 ): StateHistory[] {
   return enumerate(scopes, operationsAfter).map((steps) => ({ type, steps }));
 }
@@ -118,7 +118,10 @@ function textHistories(
   const editsAfter = (causalPast: readonly Edit[]) => {
     const length = causalPast.reduce((sum, { change }) => Math.max(0, sum + change), initialLength);
     return changes.flatMap((change) =>
-      Array.from({ length: length + Math.min(0, change) + 1 }, (_, at) => ({ at, change })),
+      Array.from({ length: length + Math.min(0, change) + 1 }, (_, at) => ({
+        at,
+        change,
+      })),
     );
   };
   return enumerate(scopes, editsAfter).map((steps) => ({ initialLength, steps }));
@@ -135,19 +138,19 @@ const editHistories = () => [
 
 function runTextHistory(cluster: CrdtCluster, history: ReplicaNodes & TextHistory): void {
   const { nodes, initialLength, steps } = history;
-  const replicas = textChecker(cluster);
-  replicas.reset();
+  const checker = textChecker(cluster);
+  checker.reset();
   const snapshot = (node: NodeId) => cluster.invoke(node, 'save');
   if (initialLength > 0) {
     const author = cluster.rng.pick(nodes);
-    replicas.insert(author, 0, replicas.freshWord(initialLength));
+    checker.insert(author, 0, checker.freshWord(initialLength));
     for (const node of nodes) cluster.invoke(node, 'load', snapshot(author) ?? []);
   }
   runHistory(cluster, nodes, steps, {
     operate(node, { at, change }) {
-      const { length } = replicas.textOf(node);
-      if (change > 0) replicas.insert(node, Math.min(at, length), replicas.freshWord(change));
-      else if (at - change <= length) replicas.delete(node, at, -change);
+      const { length } = checker.textOf(node);
+      if (change > 0) checker.insert(node, Math.min(at, length), checker.freshWord(change));
+      else if (at - change <= length) checker.delete(node, at, -change);
     },
     snapshot,
     mergesOldStatesAgain: false,

@@ -16,7 +16,7 @@ const AMOUNTS = [1, 1, -1, 0, 7, -7, 2 ** 32, -(2 ** 32)];
 
 interface StepOutline {
   readonly atMs: number;
-  readonly kind: 'operate' | 'tell' | 'save' | 'revive';
+  readonly kind: 'operate' | 'send' | 'save' | 'restartFromSnapshot';
   readonly node: NodeId;
   readonly to: NodeId;
 }
@@ -32,15 +32,15 @@ function drawOutlines(
   const sendChance = rng.pick([0.3, 0.5, 0.7]);
   const gapsMs = rng.pick([[0, 0, 0, 5], [0, 1, 5, 20], [10]]);
   const drawKind = (): StepOutline['kind'] => {
-    if (rng.chance(2 * restartChance)) return rng.pick(['save', 'revive'] as const);
-    return rng.chance(sendChance) ? 'tell' : 'operate';
+    if (rng.chance(2 * restartChance)) return rng.pick(['save', 'restartFromSnapshot'] as const);
+    return rng.chance(sendChance) ? 'send' : 'operate';
   };
   const length = rng.pick([15, 40, 40, 100]);
   let atMs = 1;
   return Array.from({ length }, (_, i) => {
     const kind = i === 0 || i === length - 1 ? 'operate' : drawKind();
     // No two restarts share a millisecond, so the boot time can identify an incarnation.
-    atMs += Math.max(rng.pick(gapsMs), kind === 'revive' ? 1 : 0);
+    atMs += Math.max(rng.pick(gapsMs), kind === 'restartFromSnapshot' ? 1 : 0);
     const [node = '', to = ''] = rng.shuffle(nodes);
     return { atMs, kind, node, to };
   });
@@ -100,7 +100,7 @@ function randomStateRuns(types: readonly TypeName[]) {
       const outlines = drawOutlines(rng, ids, { hasRestarts: type !== 'names' });
       const steps = outlines.map(({ atMs, kind, node, to }, i): StepOf<typeof stateActions> => {
         if (kind === 'operate') return { atMs, do: kind, node, type, ...drawCall(i) };
-        if (kind === 'tell') return { atMs, do: kind, type, from: node, to };
+        if (kind === 'send') return { atMs, do: kind, type, from: node, to };
         return kind === 'save' ? { atMs, do: kind, type, node } : { atMs, do: kind, node };
       });
       const clockSteps = rng.chance(0.5) ? [{ atMs: 0, do: 'alignClocks' } as const] : [];
@@ -135,12 +135,12 @@ export const randomTextRuns = {
     const deleteChance = rng.pick([0, 0.25, 0.5]);
     const outlines = drawOutlines(rng, ids, { hasRestarts: true });
     const steps = outlines.map(({ atMs, kind, node, to }, i): StepOf<typeof textActions> => {
-      if (kind === 'tell') return { atMs, do: kind, from: node, to };
+      if (kind === 'send') return { atMs, do: kind, from: node, to };
       if (kind !== 'operate') return { atMs, do: kind, node };
-      const where =
+      const positionFraction =
         hotPositions !== undefined && rng.chance(0.8) ? rng.pick(hotPositions) : rng.real(0, 1);
-      const edit = { atMs, node, where, letters: rng.pick(lengths) };
-      if (i < outlines.length - 1 && rng.chance(deleteChance)) return { do: 'erase', ...edit };
+      const edit = { atMs, node, positionFraction, letterCount: rng.pick(lengths) };
+      if (i < outlines.length - 1 && rng.chance(deleteChance)) return { do: 'delete', ...edit };
       return { do: 'type', ...edit, ...style, isKeyByKey: rng.chance(0.4) };
     });
     return [drawNetwork(rng), ...steps];

@@ -18,12 +18,12 @@ export function changeRange(
   to: number,
   kind: ChangeKind = 'add',
 ): void {
-  const replicas = sharedSetChecker(cluster);
+  const checker = sharedSetChecker(cluster);
   const nodes = runningNodes(cluster);
   const elements = elementRange(cluster, from, to);
   for (const [nodeIndex, node] of nodes.entries())
-    replicas.change(node, kind, ...elements.filter((_, i) => i % nodes.length === nodeIndex));
-  replicas.expectConvergence();
+    checker.change(node, kind, ...elements.filter((_, i) => i % nodes.length === nodeIndex));
+  checker.expectConvergence();
 }
 
 /** Changes one of 300 elements every 100 ms, and returns the bytes that each change has cost. */
@@ -31,14 +31,14 @@ export function expectChangeByteBudget(
   cluster: CrdtCluster,
   elementsToRemove: readonly string[],
 ): number {
-  const replicas = sharedSetChecker(cluster);
+  const checker = sharedSetChecker(cluster);
   const meter = new TrafficMeter(cluster);
   const changeOne = (kind: ChangeKind, element: string) => {
-    replicas.change(cluster.rng.pick(cluster.nodes), kind, element);
+    checker.change(cluster.rng.pick(cluster.nodes), kind, element);
     cluster.run(100);
   };
   for (const element of elementsToRemove) {
-    changeOne('add', replicas.freshElement());
+    changeOne('add', checker.freshElement());
     changeOne('remove', element);
   }
   const bytes = Math.round(meter.bytes / (2 * elementsToRemove.length));
@@ -48,6 +48,6 @@ export function expectChangeByteBudget(
     rule: `A change costs at most ${CHANGE_BYTES_MAX} bytes in all (contract, CHANGE_BYTES_MAX)`,
     evidence: `the set had 300 elements, and one of them changed every 100 ms; the four replicas sent ${bytes} bytes for each change`,
   });
-  replicas.expectConvergence();
+  checker.expectConvergence();
   return bytes;
 }

@@ -227,9 +227,9 @@ export const actions = {
   change(cluster, { node, kind, element }: { node: NodeId; kind: ChangeKind; element: string }) {
     sharedSetChecker(cluster).change(node, kind, randomizeString(cluster, element));
   },
-  fail: (cluster, { node }: { node: NodeId }) => cluster.crash(node),
+  crashNode: (cluster, { node }: { node: NodeId }) => cluster.crash(node),
   /** Ends all faults, and waits for convergence. */
-  agree(cluster) {
+  healAndConverge(cluster) {
     healAll(cluster);
     sharedSetChecker(cluster).expectFullSync();
   },

@@ -215,11 +215,12 @@ export const actions = {
     );
   },
   alignClocks: (cluster) => stateChecker(cluster).alignClocks(),
-  tell: (cluster, { type, from, to }: { type: TypeName; from: NodeId; to: NodeId }) =>
+  send: (cluster, { type, from, to }: { type: TypeName; from: NodeId; to: NodeId }) =>
     stateChecker(cluster).send(type, from, to),
   save: (cluster, { type, node }: { type: TypeName; node: NodeId }) =>
     stateChecker(cluster).save(type, node),
-  revive: (cluster, { node }: { node: NodeId }) => stateChecker(cluster).restartFromSnapshot(node),
+  restartFromSnapshot: (cluster, { node }: { node: NodeId }) =>
+    stateChecker(cluster).restartFromSnapshot(node),
 } satisfies Actions;
 
 export const stateChecker = (cluster: CrdtCluster): StateChecker =>

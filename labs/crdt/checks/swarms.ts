@@ -6,8 +6,8 @@ import { gossipChecker } from './gossip.ts';
 import { sharedSetChecker } from './shared-set.ts';
 import { randomizeString } from './steps.ts';
 
-/** A round of gossip takes a few hundred milliseconds, so `busyMs` spans several rounds. */
-const scale = { startMs: [10, 1000], busyMs: [1000, 3000, 6000], operations: [2, 5, 12, 40] };
+/** A round of gossip takes a few hundred milliseconds, so `windowMs` spans several rounds. */
+const scale = { startMs: [10, 1000], windowMs: [1000, 3000, 6000], operations: [2, 5, 12, 40] };
 
 export const gossipSwarm = swarm({
   envelope: gossipEnvelope,
@@ -26,15 +26,14 @@ export const sharedSetSwarm = swarm({
   scale,
   operate(cluster, { kind, element }, rng) {
     const node = rng.pick(cluster.nodes);
-    const replicas = sharedSetChecker(cluster);
-    for (const replica of cluster.nodes) replicas.elementsOf(replica);
-    const elements = [...replicas.elementsOf(node)].sort();
-    if (kind === 'burst') replicas.churn(node, rng.pick([3, 6, 12, 70]));
-    else if (kind === 'add' && rng.chance(0.4))
-      replicas.change(node, kind, replicas.freshElement());
+    const checker = sharedSetChecker(cluster);
+    for (const replica of cluster.nodes) checker.elementsOf(replica);
+    const elements = [...checker.elementsOf(node)].sort();
+    if (kind === 'burst') checker.churn(node, rng.pick([3, 6, 12, 70]));
+    else if (kind === 'add' && rng.chance(0.4)) checker.change(node, kind, checker.freshElement());
     else if (kind === 'remove' && elements.length > 0 && rng.chance(0.6))
-      replicas.change(node, kind, rng.pick(elements));
-    else replicas.change(node, kind, randomizeString(cluster, element));
+      checker.change(node, kind, rng.pick(elements));
+    else checker.change(node, kind, randomizeString(cluster, element));
     return node;
   },
 });

@@ -125,14 +125,14 @@ export class TextChecker {
   }
 }
 
-/** A place in the text of a replica. `where` is a fraction: 0 is its start, and 1 its end. */
+/** A place in the text of a replica. `positionFraction` is a fraction: 0 is its start, and 1 its end. */
 interface TextPosition {
   readonly node: NodeId;
-  readonly where: number;
+  readonly positionFraction: number;
 }
 
 export interface InsertArgs extends TextPosition {
-  readonly letters: number;
+  readonly letterCount: number;
   /** Types the letters one by one instead of pasting them. */
   readonly isKeyByKey?: boolean;
   /** Types emoji, or the same letter every time, instead of unused letters. */
@@ -143,34 +143,38 @@ const utf16LengthOf = (characters: readonly string[]) => characters.join('').len
 
 /** The actions of random plans. They count code points, so that none splits an emoji. */
 export const actions = {
-  type(cluster, { node, where, letters, isKeyByKey = false, alphabet }: InsertArgs) {
-    const replicas = textChecker(cluster);
-    const characters = [...replicas.textOf(node)];
-    let at = utf16LengthOf(characters.slice(0, Math.round(where * characters.length)));
+  type(cluster, { node, positionFraction, letterCount, isKeyByKey = false, alphabet }: InsertArgs) {
+    const checker = textChecker(cluster);
+    const characters = [...checker.textOf(node)];
+    let at = utf16LengthOf(characters.slice(0, Math.round(positionFraction * characters.length)));
     const wordGenerators = {
-      unused: () => replicas.freshWord(letters),
-      emoji: () => replicas.freshEmoji() + replicas.freshWord(letters - 1),
-      repeated: () => 'a'.repeat(letters),
+      unused: () => checker.freshWord(letterCount),
+      emoji: () => checker.freshEmoji() + checker.freshWord(letterCount - 1),
+      repeated: () => 'a'.repeat(letterCount),
     };
     const word = wordGenerators[alphabet ?? 'unused']();
     if (word === '') return;
     for (const chunk of isKeyByKey ? word : [word]) {
-      replicas.insert(node, at, chunk);
+      checker.insert(node, at, chunk);
       at += chunk.length;
     }
   },
-  erase(cluster, { node, where, letters = 1 }: TextPosition & { letters?: number }) {
-    const replicas = textChecker(cluster);
-    const characters = [...replicas.textOf(node)];
+  delete(
+    cluster,
+    { node, positionFraction, letterCount = 1 }: TextPosition & { letterCount?: number },
+  ) {
+    const checker = textChecker(cluster);
+    const characters = [...checker.textOf(node)];
     if (characters.length === 0) return;
-    const first = Math.min(characters.length - 1, Math.floor(where * characters.length));
-    const count = utf16LengthOf(characters.slice(first, first + letters));
-    replicas.delete(node, utf16LengthOf(characters.slice(0, first)), count);
+    const first = Math.min(characters.length - 1, Math.floor(positionFraction * characters.length));
+    const count = utf16LengthOf(characters.slice(first, first + letterCount));
+    checker.delete(node, utf16LengthOf(characters.slice(0, first)), count);
   },
-  tell: (cluster, { from, to }: { from: NodeId; to: NodeId }) =>
+  send: (cluster, { from, to }: { from: NodeId; to: NodeId }) =>
     textChecker(cluster).send(from, to),
   save: (cluster, { node }: { node: NodeId }) => textChecker(cluster).save(node),
-  revive: (cluster, { node }: { node: NodeId }) => textChecker(cluster).restartFromSnapshot(node),
+  restartFromSnapshot: (cluster, { node }: { node: NodeId }) =>
+    textChecker(cluster).restartFromSnapshot(node),
 } satisfies Actions;
 
 export const textChecker = (cluster: CrdtCluster): TextChecker =>

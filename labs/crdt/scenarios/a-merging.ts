@@ -26,15 +26,15 @@ export const stateMerging: readonly Scenario<CrdtContract>[] = [
     run(cluster) {
       const { r1, r2, r3 } = cluster.ids;
       const { rng } = cluster;
-      const replicas = stateChecker(cluster);
-      replicas.operateAndWait(r1, 'counter', 'add', rng.int(2, 9));
-      replicas.sync('counter', r1, r2);
-      replicas.operateAndWait(r2, 'counter', 'add', rng.int(2, 9));
-      replicas.sync('counter', r2, r1);
-      replicas.sync('counter', r2, r1);
-      replicas.operateAndWait(r3, 'counter', 'add', rng.int(2, 9));
-      replicas.operateAndWait(r1, 'counter', 'add', rng.int(2, 9));
-      replicas.syncAll('counter');
+      const checker = stateChecker(cluster);
+      checker.operateAndWait(r1, 'counter', 'add', rng.int(2, 9));
+      checker.sync('counter', r1, r2);
+      checker.operateAndWait(r2, 'counter', 'add', rng.int(2, 9));
+      checker.sync('counter', r2, r1);
+      checker.sync('counter', r2, r1);
+      checker.operateAndWait(r3, 'counter', 'add', rng.int(2, 9));
+      checker.operateAndWait(r1, 'counter', 'add', rng.int(2, 9));
+      checker.syncAll('counter');
     },
   },
   {
@@ -46,13 +46,13 @@ export const stateMerging: readonly Scenario<CrdtContract>[] = [
     hint: 'two states differ in a number: which of the two is newer?',
     run(cluster) {
       const { r1, r2 } = cluster.ids;
-      const replicas = stateChecker(cluster);
-      replicas.operateAndWait(r1, 'counter', 'add', 9);
-      replicas.syncAll('counter');
-      replicas.operateAndWait(r1, 'counter', 'add', -cluster.rng.int(2, 7));
-      replicas.operateAndWait(r2, 'counter', 'add', -cluster.rng.int(10, 20));
-      replicas.sync('counter', r1, r2);
-      replicas.syncAll('counter');
+      const checker = stateChecker(cluster);
+      checker.operateAndWait(r1, 'counter', 'add', 9);
+      checker.syncAll('counter');
+      checker.operateAndWait(r1, 'counter', 'add', -cluster.rng.int(2, 7));
+      checker.operateAndWait(r2, 'counter', 'add', -cluster.rng.int(10, 20));
+      checker.sync('counter', r1, r2);
+      checker.syncAll('counter');
     },
   },
   {
@@ -64,15 +64,15 @@ export const stateMerging: readonly Scenario<CrdtContract>[] = [
     hint: 'what do the others know of this replica that it has forgotten itself?',
     run(cluster) {
       const { r1, r2 } = cluster.ids;
-      const replicas = stateChecker(cluster);
-      replicas.operateAndWait(r1, 'counter', 'add', 5);
-      replicas.save('counter', r1);
-      replicas.operateAndWait(r1, 'counter', 'add', cluster.rng.int(6, 9));
-      replicas.sync('counter', r1, r2);
+      const checker = stateChecker(cluster);
+      checker.operateAndWait(r1, 'counter', 'add', 5);
+      checker.save('counter', r1);
+      checker.operateAndWait(r1, 'counter', 'add', cluster.rng.int(6, 9));
+      checker.sync('counter', r1, r2);
       cluster.note(`${r1} restarts with what it had saved before the second addition`);
-      replicas.restartFromSnapshot(r1);
-      replicas.operateAndWait(r1, 'counter', 'add', cluster.rng.int(1, 4));
-      replicas.syncAll('counter');
+      checker.restartFromSnapshot(r1);
+      checker.operateAndWait(r1, 'counter', 'add', cluster.rng.int(1, 4));
+      checker.syncAll('counter');
     },
   },
   {
@@ -85,16 +85,16 @@ export const stateMerging: readonly Scenario<CrdtContract>[] = [
     run(cluster) {
       const { r1, r2 } = cluster.ids;
       const element = randomName(cluster, 'element');
-      const replicas = stateChecker(cluster);
-      replicas.operateAndWait(r1, 'set', 'add', element);
-      replicas.operateAndWait(r1, 'set', 'add', randomName(cluster, 'other'));
-      replicas.syncAll('set');
-      replicas.operateAndWait(r1, 'set', 'remove', element);
-      replicas.operateAndWait(r2, 'set', 'add', element);
-      replicas.syncAll('set');
+      const checker = stateChecker(cluster);
+      checker.operateAndWait(r1, 'set', 'add', element);
+      checker.operateAndWait(r1, 'set', 'add', randomName(cluster, 'other'));
+      checker.syncAll('set');
+      checker.operateAndWait(r1, 'set', 'remove', element);
+      checker.operateAndWait(r2, 'set', 'add', element);
+      checker.syncAll('set');
       // All replicas now know both additions, so this removal wins.
-      replicas.operateAndWait(r2, 'set', 'remove', element);
-      replicas.syncAll('set');
+      checker.operateAndWait(r2, 'set', 'remove', element);
+      checker.syncAll('set');
     },
   },
   {
@@ -106,17 +106,17 @@ export const stateMerging: readonly Scenario<CrdtContract>[] = [
     hint: 'what does "all elements" mean to a replica that does not know all of them?',
     run(cluster) {
       const { r1, r2, r3 } = cluster.ids;
-      const replicas = stateChecker(cluster);
+      const checker = stateChecker(cluster);
       const [first = '', second = '', third = ''] = ['a', 'b', 'c'].map((name) =>
         randomName(cluster, name),
       );
-      replicas.operateAndWait(r1, 'set', 'add', first);
-      replicas.operateAndWait(r1, 'set', 'add', second);
-      replicas.syncAll('set');
-      replicas.operateAndWait(r1, 'set', 'clear');
-      replicas.operateAndWait(r2, 'set', 'add', third);
-      replicas.operateAndWait(r3, 'set', 'add', first);
-      replicas.syncAll('set');
+      checker.operateAndWait(r1, 'set', 'add', first);
+      checker.operateAndWait(r1, 'set', 'add', second);
+      checker.syncAll('set');
+      checker.operateAndWait(r1, 'set', 'clear');
+      checker.operateAndWait(r2, 'set', 'add', third);
+      checker.operateAndWait(r3, 'set', 'add', first);
+      checker.syncAll('set');
     },
   },
   {
@@ -128,27 +128,27 @@ export const stateMerging: readonly Scenario<CrdtContract>[] = [
     hint: 'which of the values had the writer seen, and which ones are left?',
     run(cluster) {
       const { r1, r2, r3 } = cluster.ids;
-      const replicas = stateChecker(cluster);
+      const checker = stateChecker(cluster);
       const write = (node: NodeId, name: string) =>
-        replicas.operateAndWait(node, 'register', 'write', randomName(cluster, name));
+        checker.operateAndWait(node, 'register', 'write', randomName(cluster, name));
       write(r1, 'a');
-      replicas.syncAll('register');
+      checker.syncAll('register');
       write(r1, 'b');
       write(r2, 'c');
       write(r3, 'd');
       // Each replica merges the writes in a different order, and r3 also reloads a saved state.
-      replicas.sync('register', r1, r2);
-      replicas.sync('register', r3, r1);
-      replicas.syncAll('register');
-      replicas.save('register', r3);
-      replicas.restartFromSnapshot(r3);
-      replicas.syncAll('register');
+      checker.sync('register', r1, r2);
+      checker.sync('register', r3, r1);
+      checker.syncAll('register');
+      checker.save('register', r3);
+      checker.restartFromSnapshot(r3);
+      checker.syncAll('register');
       write(r2, 'e');
-      replicas.syncAll('register');
-      replicas.alignClocks();
+      checker.syncAll('register');
+      checker.alignClocks();
       for (const node of cluster.nodes)
-        replicas.operate(node, 'register', 'write', randomName(cluster, `${node}x`));
-      replicas.syncAll('register');
+        checker.operate(node, 'register', 'write', randomName(cluster, `${node}x`));
+      checker.syncAll('register');
     },
   },
   {
@@ -160,24 +160,24 @@ export const stateMerging: readonly Scenario<CrdtContract>[] = [
     hint: 'which values did the replica know that deleted the key?',
     run(cluster) {
       const { r1, r2, r3 } = cluster.ids;
-      const replicas = stateChecker(cluster);
+      const checker = stateChecker(cluster);
       const [key, other] = [randomName(cluster, 'key'), randomName(cluster, 'other')];
       const set = (node: NodeId, mapKey: string, name: string) =>
-        replicas.operateAndWait(node, 'map', 'set', mapKey, randomName(cluster, name));
+        checker.operateAndWait(node, 'map', 'set', mapKey, randomName(cluster, name));
       set(r1, key, 'a');
       set(r2, other, 'b');
-      replicas.syncAll('map');
-      replicas.operateAndWait(r1, 'map', 'delete', key);
+      checker.syncAll('map');
+      checker.operateAndWait(r1, 'map', 'delete', key);
       set(r2, key, 'c');
       set(r3, key, 'd');
-      replicas.operateAndWait(r3, 'map', 'delete', other);
-      replicas.syncAll('map');
-      replicas.operateAndWait(r1, 'map', 'delete', key);
-      replicas.syncAll('map');
-      replicas.alignClocks();
+      checker.operateAndWait(r3, 'map', 'delete', other);
+      checker.syncAll('map');
+      checker.operateAndWait(r1, 'map', 'delete', key);
+      checker.syncAll('map');
+      checker.alignClocks();
       for (const node of cluster.nodes)
-        replicas.operate(node, 'map', 'set', key, randomName(cluster, `${node}x`));
-      replicas.syncAll('map');
+        checker.operate(node, 'map', 'set', key, randomName(cluster, `${node}x`));
+      checker.syncAll('map');
     },
   },
   {
@@ -231,29 +231,29 @@ export const stateMerging: readonly Scenario<CrdtContract>[] = [
     hint: 'what does a replica forget in time, and who could still need it?',
     run(cluster) {
       const { r1, r2, r3 } = cluster.ids;
-      const replicas = stateChecker(cluster);
+      const checker = stateChecker(cluster);
       for (const type of VALUE_TYPES) {
         const writeAndUndoCalls = (i: number) =>
           WRITE_AND_UNDO[type](randomName(cluster, `word${i}`));
         const [write, undo] = writeAndUndoCalls(0);
-        replicas.reset();
-        replicas.operateAndWait(r1, type, ...write);
-        replicas.syncAll(type);
-        replicas.operateAndWait(r1, type, ...undo);
-        replicas.operateAndWait(r3, type, ...writeAndUndoCalls(1)[0]);
+        checker.reset();
+        checker.operateAndWait(r1, type, ...write);
+        checker.syncAll(type);
+        checker.operateAndWait(r1, type, ...undo);
+        checker.operateAndWait(r3, type, ...writeAndUndoCalls(1)[0]);
         cluster.note(`${r3} is away for a day, and ${r2} restarts twelve times`);
         for (let i = 2; i < 134; i++) {
-          for (const call of writeAndUndoCalls(i)) replicas.operate(r1, type, ...call);
+          for (const call of writeAndUndoCalls(i)) checker.operate(r1, type, ...call);
           if (i % 11 !== 0) continue;
-          replicas.restartFromSnapshot(r2);
-          replicas.sync(type, r1, r2);
-          replicas.operateAndWait(r2, type, ...writeAndUndoCalls(1000 + i)[0]);
-          replicas.sync(type, r2, r1);
+          checker.restartFromSnapshot(r2);
+          checker.sync(type, r1, r2);
+          checker.operateAndWait(r2, type, ...writeAndUndoCalls(1000 + i)[0]);
+          checker.sync(type, r2, r1);
           cluster.run(DAY_MS / 12);
         }
-        replicas.sync(type, r3, r1);
-        replicas.sync(type, r2, r3);
-        replicas.syncAll(type);
+        checker.sync(type, r3, r1);
+        checker.sync(type, r2, r3);
+        checker.syncAll(type);
       }
     },
   },
@@ -262,16 +262,16 @@ export const stateMerging: readonly Scenario<CrdtContract>[] = [
 /** Two replicas concurrently write strings that differ, but that `localeCompare` calls equal. */
 function writeEquivalentStrings(cluster: CrdtCluster): void {
   const { r1, r2 } = cluster.ids;
-  const replicas = stateChecker(cluster);
+  const checker = stateChecker(cluster);
   for (const [node, value] of [
     [r1, 'caf\u00e9'],
     [r2, 'cafe\u0301'],
   ] as const) {
-    replicas.operate(node, 'register', 'write', value);
-    replicas.operate(node, 'map', 'set', 'place', value);
+    checker.operate(node, 'register', 'write', value);
+    checker.operate(node, 'map', 'set', 'place', value);
   }
-  replicas.syncAll('register');
-  replicas.syncAll('map');
+  checker.syncAll('register');
+  checker.syncAll('map');
 }
 
 type ValueType = (typeof VALUE_TYPES)[number];
@@ -308,9 +308,9 @@ function drawStep(
   const type = rng.pick(VALUE_TYPES);
   const [node = '', to = ''] = rng.shuffle(nodes);
   const roll = rng.int(1, 100);
-  if (roll <= 3) return { atMs, do: 'revive', node };
+  if (roll <= 3) return { atMs, do: 'restartFromSnapshot', node };
   if (roll <= 8) return { atMs, do: 'save', node, type };
-  if (roll <= 50) return { atMs, do: 'tell', type, from: node, to };
+  if (roll <= 50) return { atMs, do: 'send', type, from: node, to };
   return { atMs, do: 'operate', node, type, ...drawOperation(rng, type, value) };
 }
 

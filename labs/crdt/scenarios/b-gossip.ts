@@ -137,7 +137,7 @@ export const gossip: readonly Scenario<CrdtContract>[] = [
     run(cluster) {
       const checker = gossipChecker(cluster);
       const { g1, g2, g5 } = cluster.ids;
-      cluster.absent(g5);
+      cluster.deferBoot(g5);
       for (let i = 0; i < 6; i++) {
         checker.publish(g1);
         checker.publish(g2);

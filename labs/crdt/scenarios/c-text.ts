@@ -18,30 +18,30 @@ export const text: readonly Scenario<CrdtContract>[] = [
     hint: 'what does an edit look like to a replica on which places have other numbers?',
     run(cluster) {
       const { t1, t2 } = cluster.ids;
-      const replicas = textChecker(cluster);
+      const checker = textChecker(cluster);
       // Unlike the other scenarios, this one uses ordinary words with repeated letters.
-      replicas.type(t1, 0, 'banana');
-      replicas.sync(t1, t2);
-      replicas.insert(t2, 0, 'a ');
-      replicas.delete(t2, 5, 3);
-      replicas.insert(t2, 5, 'dage');
-      replicas.sync(t2, t1);
-      replicas.insert(t1, replicas.textOf(t1).length, ' for Anna');
-      replicas.delete(t1, 0, 2);
-      replicas.sync(t1, t2);
-      replicas.insert(t2, 7, 's');
-      replicas.type(t2, 0, 'two ');
-      replicas.syncAll();
+      checker.type(t1, 0, 'banana');
+      checker.sync(t1, t2);
+      checker.insert(t2, 0, 'a ');
+      checker.delete(t2, 5, 3);
+      checker.insert(t2, 5, 'dage');
+      checker.sync(t2, t1);
+      checker.insert(t1, checker.textOf(t1).length, ' for Anna');
+      checker.delete(t1, 0, 2);
+      checker.sync(t1, t2);
+      checker.insert(t2, 7, 's');
+      checker.type(t2, 0, 'two ');
+      checker.syncAll();
       // An emoji takes two positions, and white space is text like any other.
-      replicas.insert(t1, 0, '😀 \n');
-      replicas.insert(t1, 2, '!');
-      replicas.sync(t1, t2);
-      replicas.type(t2, 3, '👍0');
-      replicas.delete(t2, 0, 2);
-      replicas.sync(t2, t1);
-      replicas.delete(t1, 0, replicas.textOf(t1).length);
-      replicas.type(t1, 0, 'again');
-      replicas.syncAll();
+      checker.insert(t1, 0, '😀 \n');
+      checker.insert(t1, 2, '!');
+      checker.sync(t1, t2);
+      checker.type(t2, 3, '👍0');
+      checker.delete(t2, 0, 2);
+      checker.sync(t2, t1);
+      checker.delete(t1, 0, checker.textOf(t1).length);
+      checker.type(t1, 0, 'again');
+      checker.syncAll();
     },
   },
   {
@@ -53,18 +53,18 @@ export const text: readonly Scenario<CrdtContract>[] = [
     hint: 'which character does the second one of a word follow?',
     run(cluster) {
       const { t1, t2, t3 } = cluster.ids;
-      const replicas = textChecker(cluster);
-      replicas.type(t1, 0, replicas.freshWord(3));
-      replicas.syncAll();
-      const words = [replicas.freshWord(5), replicas.freshWord(4), replicas.freshWord(3)] as const;
+      const checker = textChecker(cluster);
+      checker.type(t1, 0, checker.freshWord(3));
+      checker.syncAll();
+      const words = [checker.freshWord(5), checker.freshWord(4), checker.freshWord(3)] as const;
       const at = cluster.rng.int(0, 3);
-      replicas.type(t1, at, words[0]);
-      replicas.type(t2, at, words[1]);
-      replicas.insert(t3, at, words[2]);
-      replicas.sync(t1, t2);
-      replicas.sync(t3, t1);
-      replicas.syncAll();
-      for (const line of replicas.diagram()) cluster.reportMetric(line);
+      checker.type(t1, at, words[0]);
+      checker.type(t2, at, words[1]);
+      checker.insert(t3, at, words[2]);
+      checker.sync(t1, t2);
+      checker.sync(t3, t1);
+      checker.syncAll();
+      for (const line of checker.diagram()) cluster.reportMetric(line);
     },
   },
   {
@@ -76,16 +76,16 @@ export const text: readonly Scenario<CrdtContract>[] = [
     hint: 'two characters were typed after the same one: which of them comes first, and who knows that?',
     run(cluster) {
       const { t1, t2, t3 } = cluster.ids;
-      const replicas = textChecker(cluster);
-      replicas.type(t1, 0, replicas.freshWord(8));
+      const checker = textChecker(cluster);
+      checker.type(t1, 0, checker.freshWord(8));
       // The replicas take turns inserting in the middle of what the others have written.
       for (const node of cluster.rng.shuffle([t1, t2, t3, t2, t3, t1])) {
-        replicas.syncAll();
-        const { length } = replicas.textOf(node);
-        replicas.insert(node, cluster.rng.int(1, length - 1), replicas.freshWord(1));
-        replicas.insert(node, cluster.rng.int(1, length - 1), replicas.freshWord(2));
+        checker.syncAll();
+        const { length } = checker.textOf(node);
+        checker.insert(node, cluster.rng.int(1, length - 1), checker.freshWord(1));
+        checker.insert(node, cluster.rng.int(1, length - 1), checker.freshWord(2));
       }
-      replicas.syncAll();
+      checker.syncAll();
     },
   },
   {
@@ -97,14 +97,14 @@ export const text: readonly Scenario<CrdtContract>[] = [
     hint: 'does a deleted character still matter to anybody?',
     run(cluster) {
       const { t1, t2, t3 } = cluster.ids;
-      const replicas = textChecker(cluster);
-      replicas.type(t1, 0, replicas.freshWord(5));
-      replicas.syncAll();
-      replicas.delete(t1, 1, 3);
-      replicas.type(t2, 3, replicas.freshWord(3));
-      replicas.delete(t3, 2, 2);
-      replicas.sync(t1, t2);
-      replicas.syncAll();
+      const checker = textChecker(cluster);
+      checker.type(t1, 0, checker.freshWord(5));
+      checker.syncAll();
+      checker.delete(t1, 1, 3);
+      checker.type(t2, 3, checker.freshWord(3));
+      checker.delete(t3, 2, 2);
+      checker.sync(t1, t2);
+      checker.syncAll();
     },
   },
   {
@@ -116,15 +116,15 @@ export const text: readonly Scenario<CrdtContract>[] = [
     hint: 'can the others tell what was typed here after the restart from what they had before?',
     run(cluster) {
       const { t1, t2 } = cluster.ids;
-      const replicas = textChecker(cluster);
-      replicas.type(t1, 0, replicas.freshWord(3));
-      replicas.save(t1);
-      replicas.type(t1, 3, replicas.freshWord(4));
-      replicas.sync(t1, t2);
+      const checker = textChecker(cluster);
+      checker.type(t1, 0, checker.freshWord(3));
+      checker.save(t1);
+      checker.type(t1, 3, checker.freshWord(4));
+      checker.sync(t1, t2);
       cluster.note(`${t1} restarts with what it had saved after three characters`);
-      replicas.restartFromSnapshot(t1);
-      replicas.type(t1, 3, replicas.freshWord(4));
-      replicas.syncAll();
+      checker.restartFromSnapshot(t1);
+      checker.type(t1, 3, checker.freshWord(4));
+      checker.syncAll();
     },
   },
   {
@@ -173,25 +173,25 @@ export const text: readonly Scenario<CrdtContract>[] = [
     hint: 'which number or list in your code runs out, or is cut short?',
     run(cluster) {
       const { t1, t2, t3 } = cluster.ids;
-      const replicas = textChecker(cluster);
-      replicas.type(t1, 0, replicas.freshWord(4));
-      replicas.syncAll();
+      const checker = textChecker(cluster);
+      checker.type(t1, 0, checker.freshWord(4));
+      checker.syncAll();
       cluster.note(`${t3} types, and is away for minutes`);
-      replicas.type(t3, 2, replicas.freshWord(2));
-      replicas.delete(t1, 1, 2);
+      checker.type(t3, 2, checker.freshWord(2));
+      checker.delete(t1, 1, 2);
       // Each character goes between the last two, which halves any gap between positions.
-      for (let i = 0; i < 64; i++) replicas.type(t1, 1 + Math.ceil(i / 2), replicas.freshWord(1));
-      replicas.sync(t1, t2);
-      replicas.delete(t2, 1, 64);
-      replicas.insert(t2, 1, replicas.freshWord(110));
-      replicas.type(t2, 109, replicas.freshWord(2));
-      replicas.sync(t2, t1);
-      replicas.type(t1, 107, replicas.freshWord(2));
-      replicas.delete(t1, 2, 104);
+      for (let i = 0; i < 64; i++) checker.type(t1, 1 + Math.ceil(i / 2), checker.freshWord(1));
+      checker.sync(t1, t2);
+      checker.delete(t2, 1, 64);
+      checker.insert(t2, 1, checker.freshWord(110));
+      checker.type(t2, 109, checker.freshWord(2));
+      checker.sync(t2, t1);
+      checker.type(t1, 107, checker.freshWord(2));
+      checker.delete(t1, 2, 104);
       cluster.run(LONG_OFFLINE_MS);
-      replicas.type(t1, 0, replicas.freshWord(1));
-      replicas.sync(t1, t2);
-      replicas.syncAll();
+      checker.type(t1, 0, checker.freshWord(1));
+      checker.sync(t1, t2);
+      checker.syncAll();
     },
   },
 ];
@@ -200,10 +200,10 @@ function drawStep(rng: Rng, atMs: number, nodes: readonly NodeId[]): StepOf<type
   const [node = '', to = ''] = rng.shuffle(nodes);
   const roll = rng.int(1, 100);
   // Some edits go to the start, middle or end, where they are likely to conflict.
-  const where = rng.chance(0.3) ? rng.pick([0, 0.5, 1]) : rng.real(0, 1);
-  if (roll <= 2) return { atMs, do: 'revive', node };
+  const positionFraction = rng.chance(0.3) ? rng.pick([0, 0.5, 1]) : rng.real(0, 1);
+  if (roll <= 2) return { atMs, do: 'restartFromSnapshot', node };
   if (roll <= 5) return { atMs, do: 'save', node };
-  if (roll <= 45) return { atMs, do: 'tell', from: node, to };
-  if (roll <= 60) return { atMs, do: 'erase', node, where };
-  return { atMs, do: 'type', node, where, letters: rng.pick([1, 1, 1, 2]) };
+  if (roll <= 45) return { atMs, do: 'send', from: node, to };
+  if (roll <= 60) return { atMs, do: 'delete', node, positionFraction };
+  return { atMs, do: 'type', node, positionFraction, letterCount: rng.pick([1, 1, 1, 2]) };
 }

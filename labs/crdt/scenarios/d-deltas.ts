@@ -44,12 +44,12 @@ function removeOnAllReplicas(cluster: CrdtCluster): void {
 
 /** Like `removeOnAllReplicas`, but the peers of s1 get all changes in a few dozen deltas. */
 function removeInBatchesOnOne(cluster: CrdtCluster): void {
-  const replicas = sharedSetChecker(cluster);
+  const checker = sharedSetChecker(cluster);
   cluster.run(1000); // Replicas often send a whole state when they first meet.
   changeRange(cluster, 0, 10);
   for (let batch = 0; batch < 40; batch++) {
-    replicas.churn(cluster.ids.s1, 40); // 20 additions and 20 removals
-    replicas.expectConvergence();
+    checker.churn(cluster.ids.s1, 40); // 20 additions and 20 removals
+    checker.expectConvergence();
   }
 }
 
@@ -80,13 +80,13 @@ export const deltas: readonly Scenario<CrdtContract>[] = [
     seeds: SCRIPTED_SEEDS,
     hint: 'who notices that a message was lost, and what is sent then?',
     run(cluster) {
-      const replicas = sharedSetChecker(cluster);
+      const checker = sharedSetChecker(cluster);
       changeRange(cluster, 0, 12);
       for (let i = 0; i < 6; i++) {
         // For a moment all requests are lost, or all replies.
         const droppedKind = i % 2 === 0 ? 'reply' : 'request';
         cluster.filter(({ kind }) => (kind === droppedKind ? 'drop' : undefined));
-        replicas.change(
+        checker.change(
           cluster.rng.pick(cluster.nodes),
           i % 3 === 2 ? 'remove' : 'add',
           elementName(cluster, 9 + i),
@@ -94,15 +94,15 @@ export const deltas: readonly Scenario<CrdtContract>[] = [
         cluster.run(cluster.rng.int(100, 400));
         cluster.filter(undefined);
         cluster.run(cluster.rng.int(50, 300));
-        replicas.change(cluster.rng.pick(cluster.nodes), 'add', elementName(cluster, 20 + i));
+        checker.change(cluster.rng.pick(cluster.nodes), 'add', elementName(cluster, 20 + i));
       }
-      replicas.expectConvergence();
+      checker.expectConvergence();
       const { s1, s3 } = cluster.ids;
       for (const missedCount of BUFFER_SIZES.flatMap((size) => [size, size + 1])) {
         cluster.isolate(s3);
-        replicas.churn(s1, missedCount);
+        checker.churn(s1, missedCount);
         cluster.heal();
-        replicas.expectConvergence();
+        checker.expectConvergence();
       }
     },
   },
@@ -114,47 +114,47 @@ export const deltas: readonly Scenario<CrdtContract>[] = [
     seeds: SCRIPTED_SEEDS,
     hint: 'how can the others tell that what it still has is old?',
     run(cluster) {
-      const replicas = sharedSetChecker(cluster);
+      const checker = sharedSetChecker(cluster);
       const { s1, s2, s3 } = cluster.ids;
       changeRange(cluster, 0, 30);
       cluster.isolate(s3);
-      replicas.change(s1, 'remove', ...elementRange(cluster, 0, 10));
-      replicas.change(s2, 'remove', ...elementRange(cluster, 10, 20));
-      replicas.change(s3, 'remove', elementName(cluster, 20));
+      checker.change(s1, 'remove', ...elementRange(cluster, 0, 10));
+      checker.change(s2, 'remove', ...elementRange(cluster, 10, 20));
+      checker.change(s3, 'remove', elementName(cluster, 20));
       // Adding existing elements again has no visible effect until they are removed, after s3 has
       // caught up.
       const [addedAgain, addedByTwo] = [elementName(cluster, 21), elementName(cluster, 22)];
-      replicas.change(s1, 'add', addedAgain, addedByTwo);
-      replicas.change(s2, 'add', addedByTwo);
+      checker.change(s1, 'add', addedAgain, addedByTwo);
+      checker.change(s2, 'add', addedByTwo);
       for (let from = 100; from < 700; from += 150) {
         const elements = elementRange(cluster, from, from + 150);
-        replicas.change(s1, 'add', ...elements);
-        replicas.expectConvergenceAmong([s1, s2]);
-        replicas.change(s2, 'remove', ...elements);
-        replicas.expectConvergenceAmong([s1, s2]);
+        checker.change(s1, 'add', ...elements);
+        checker.expectConvergenceAmong([s1, s2]);
+        checker.change(s2, 'remove', ...elements);
+        checker.expectConvergenceAmong([s1, s2]);
       }
       // Late changes trigger any expiry by age, but also wake a replica that has gone idle.
       const endsIdle = pickBySeed(cluster, [false, true]);
       const offlineMs = LONG_OFFLINE_MS + cluster.rng.int(0, 10_000);
       if (!endsIdle) cluster.run(offlineMs);
       // s3 adds an element again that the others have removed, without knowing of the removal.
-      replicas.change(s3, 'add', elementName(cluster, 0), replicas.freshElement());
-      replicas.change(s1, 'add', replicas.freshElement());
+      checker.change(s3, 'add', elementName(cluster, 0), checker.freshElement());
+      checker.change(s1, 'add', checker.freshElement());
       if (endsIdle) cluster.run(offlineMs);
       cluster.heal();
-      replicas.expectFullSync();
-      replicas.change(s1, 'remove', addedAgain);
-      replicas.change(s3, 'remove', addedByTwo);
-      replicas.expectConvergence();
+      checker.expectFullSync();
+      checker.change(s1, 'remove', addedAgain);
+      checker.change(s3, 'remove', addedByTwo);
+      checker.expectConvergence();
       // An add and a remove conflict, once in each order, in a partition so short that s3 misses
       // only a few changes.
       cluster.isolate(s3);
-      replicas.change(s1, 'remove', elementName(cluster, 25));
-      replicas.change(s3, 'add', ...elementRange(cluster, 25, 27));
+      checker.change(s1, 'remove', elementName(cluster, 25));
+      checker.change(s3, 'add', ...elementRange(cluster, 25, 27));
       cluster.run(600);
-      replicas.change(s1, 'remove', elementName(cluster, 26));
+      checker.change(s1, 'remove', elementName(cluster, 26));
       cluster.heal();
-      replicas.expectRecovery();
+      checker.expectRecovery();
     },
   },
   {
@@ -165,14 +165,14 @@ export const deltas: readonly Scenario<CrdtContract>[] = [
     seeds: { test: 2, grade: 20 },
     hint: 'what is left of an element that everybody has removed?',
     run(cluster) {
-      const replicas = sharedSetChecker(cluster);
+      const checker = sharedSetChecker(cluster);
       const { j1 } = cluster.ids;
-      cluster.absent(j1);
+      cluster.deferBoot(j1);
       pickBySeed(cluster, [removeOnAllReplicas, removeInBatchesOnOne])(cluster);
       cluster.run(2000);
       const meter = new TrafficMeter(cluster);
       cluster.restart(j1);
-      replicas.expectConvergence();
+      checker.expectConvergence();
       cluster.reportMetric(`the newcomer cost ${meter.bytes} bytes`);
       cluster.expect(meter.bytes <= NEWCOMER_BYTES_MAX, {
         kind: 'contract',
@@ -207,23 +207,23 @@ export const deltas: readonly Scenario<CrdtContract>[] = [
         }
         if (rng.chance(0.5)) {
           const node = rng.pick(nodes);
-          steps.push({ atMs: ++atMs, do: 'fail', node });
+          steps.push({ atMs: ++atMs, do: 'crashNode', node });
           steps.push({ atMs: atMs + rng.pick([0, 200]), do: 'restart', node });
           const name = `element${rng.int(1, 5)}`;
           steps.push({ atMs: atMs + 201, do: 'change', node, kind: 'add', element: name });
         }
-        steps.push({ atMs: atMs + 300, do: 'agree' });
+        steps.push({ atMs: atMs + 300, do: 'healAndConverge' });
       }
       return steps;
     }),
     run(cluster) {
-      const replicas = sharedSetChecker(cluster);
+      const checker = sharedSetChecker(cluster);
       const finalElement = randomName(cluster, 'last');
       const [node = '', other = ''] = cluster.rng.shuffle(cluster.nodes);
-      replicas.change(node, 'add', finalElement);
-      replicas.expectConvergence();
-      replicas.change(other, 'remove', finalElement);
-      replicas.expectConvergence();
+      checker.change(node, 'add', finalElement);
+      checker.expectConvergence();
+      checker.change(other, 'remove', finalElement);
+      checker.expectConvergence();
     },
   },
   {
@@ -234,23 +234,23 @@ export const deltas: readonly Scenario<CrdtContract>[] = [
     seeds: SCRIPTED_SEEDS,
     hint: 'nobody has a newcomer among its peers: who begins the exchanges with it?',
     run(cluster) {
-      const replicas = sharedSetChecker(cluster);
+      const checker = sharedSetChecker(cluster);
       const { s1, s2, s3, j1, j2 } = cluster.ids;
-      for (const joiningNode of [j1, j2]) cluster.absent(joiningNode);
+      for (const joiningNode of [j1, j2]) cluster.deferBoot(joiningNode);
       changeRange(cluster, 0, 9);
       for (const joiningNode of [j1, j2]) {
         cluster.restart(joiningNode);
-        replicas.change(joiningNode, 'add', replicas.freshElement());
-        replicas.expectRecovery();
+        checker.change(joiningNode, 'add', checker.freshElement());
+        checker.expectRecovery();
       }
-      replicas.expectFullSync();
+      checker.expectFullSync();
       for (const node of [s1, s2, s3]) {
         reboot(cluster, node);
-        replicas.expectConvergence();
+        checker.expectConvergence();
       }
       for (const node of [s1, j1]) {
-        replicas.changeOnEach([node]);
-        replicas.expectConvergence();
+        checker.changeOnEach([node]);
+        checker.expectConvergence();
       }
     },
   },
@@ -263,14 +263,14 @@ export const deltas: readonly Scenario<CrdtContract>[] = [
     sweep: ['send'],
     hint: 'a delta was made for the life before: what does it take for granted?',
     run(cluster) {
-      const replicas = sharedSetChecker(cluster);
+      const checker = sharedSetChecker(cluster);
       for (let i = 0; i < 4; i++) {
-        for (const node of cluster.nodes) replicas.change(node, 'add', replicas.freshElement());
-        replicas.changeOnEach([cluster.rng.pick(cluster.nodes)]);
+        for (const node of cluster.nodes) checker.change(node, 'add', checker.freshElement());
+        checker.changeOnEach([cluster.rng.pick(cluster.nodes)]);
         runWithInstantRestarts(cluster, 200);
       }
       for (const node of cluster.nodes) cluster.disarm(node);
-      replicas.expectConvergence();
+      checker.expectConvergence();
     },
   },
   {
@@ -281,35 +281,35 @@ export const deltas: readonly Scenario<CrdtContract>[] = [
     seeds: { test: 2, grade: 5 },
     hint: 'who passes on a change whose author is gone?',
     run(cluster) {
-      const replicas = sharedSetChecker(cluster);
+      const checker = sharedSetChecker(cluster);
       const { s1, s2, s3, s4 } = cluster.ids;
       changeRange(cluster, 0, 12);
       for (const crashedNode of cluster.nodes) {
         const [relay = '', ...others] = cluster.rng.shuffle(without(cluster.nodes, crashedNode));
         // Only `relay` receives the last changes of `crashedNode`.
         cluster.partition([crashedNode, relay], others);
-        replicas.changeOnEach([crashedNode]);
-        replicas.expectConvergenceAmong([crashedNode, relay]);
+        checker.changeOnEach([crashedNode]);
+        checker.expectConvergenceAmong([crashedNode, relay]);
         cluster.crash(crashedNode);
         cluster.heal();
-        replicas.expectConvergence();
-        replicas.changeOnEach(others);
-        replicas.expectConvergence();
+        checker.expectConvergence();
+        checker.changeOnEach(others);
+        checker.expectConvergence();
         cluster.restart(crashedNode);
-        replicas.expectConvergence();
+        checker.expectConvergence();
       }
       // s2 catches up on very many changes, gets some more, and must pass all of them on.
       for (const laterChanges of [1, 15, 40, 90]) {
-        replicas.churn(s1, 30);
-        replicas.expectConvergence();
+        checker.churn(s1, 30);
+        checker.expectConvergence();
         cluster.partition([s3, s4]);
-        replicas.churn(s1, 300);
+        checker.churn(s1, 300);
         cluster.partition([s1, s2], [s3, s4]);
-        replicas.expectConvergenceAmong([s1, s2]);
-        replicas.churn(s1, laterChanges);
-        replicas.expectConvergenceAmong([s1, s2]);
+        checker.expectConvergenceAmong([s1, s2]);
+        checker.churn(s1, laterChanges);
+        checker.expectConvergenceAmong([s1, s2]);
         cluster.partition([s2, s3, s4]);
-        replicas.expectConvergenceAmong([s2, s3, s4]);
+        checker.expectConvergenceAmong([s2, s3, s4]);
         cluster.heal();
       }
       const halves = [
@@ -317,10 +317,10 @@ export const deltas: readonly Scenario<CrdtContract>[] = [
         [s3, s4],
       ];
       cluster.partition(...halves);
-      replicas.changeOnEach(cluster.nodes);
-      for (const half of halves) replicas.expectConvergenceAmong(half);
+      checker.changeOnEach(cluster.nodes);
+      for (const half of halves) checker.expectConvergenceAmong(half);
       cluster.heal();
-      replicas.expectRecovery();
+      checker.expectRecovery();
     },
   },
   {
@@ -332,18 +332,18 @@ export const deltas: readonly Scenario<CrdtContract>[] = [
     seeds: { test: 40, grade: 60 },
     hint: 'which life wrote the message that arrived last, and for which life?',
     run(cluster) {
-      const replicas = sharedSetChecker(cluster);
+      const checker = sharedSetChecker(cluster);
       changeRange(cluster, 0, 6);
       const workload: Workload = {
         operate(node) {
-          for (const each of cluster.nodes) replicas.elementsOf(each);
-          replicas.changeOnEach([node]);
+          for (const each of cluster.nodes) checker.elementsOf(each);
+          checker.changeOnEach([node]);
         },
-        expectConvergence: () => replicas.expectConvergence(),
+        expectConvergence: () => checker.expectConvergence(),
       };
       runRestartRaces(cluster, workload);
       restartWithOldMessagesInFlight(cluster, workload);
-      replicas.expectRecovery();
+      checker.expectRecovery();
     },
   },
   {

@@ -24,15 +24,15 @@ export const names: readonly Scenario<CrdtContract>[] = [
     hint: 'which names does a leader know that it has not given out itself?',
     run(cluster) {
       const { l1, l2 } = cluster.ids;
-      const replicas = stateChecker(cluster);
+      const checker = stateChecker(cluster);
       const [name = '', first = '', second = ''] = ['name', 'one', 'two'].map((each) =>
         randomName(cluster, each),
       );
-      replicas.operateAndWait(l1, 'names', 'claim', name, first);
-      replicas.sync('names', l1, l2);
-      replicas.operateAndWait(l2, 'names', 'claim', name, second);
-      replicas.operateAndWait(l2, 'names', 'claim', randomName(cluster, 'other'), second);
-      replicas.syncAll('names');
+      checker.operateAndWait(l1, 'names', 'claim', name, first);
+      checker.sync('names', l1, l2);
+      checker.operateAndWait(l2, 'names', 'claim', name, second);
+      checker.operateAndWait(l2, 'names', 'claim', randomName(cluster, 'other'), second);
+      checker.syncAll('names');
     },
   },
   {
@@ -44,18 +44,18 @@ export const names: readonly Scenario<CrdtContract>[] = [
     hint: 'which facts do all leaders have when they decide, and who knows the one that loses?',
     run(cluster) {
       const { l1, l2, l3 } = cluster.ids;
-      const replicas = stateChecker(cluster);
+      const checker = stateChecker(cluster);
       const name = randomName(cluster, 'name');
       const accounts = pickBySeed(cluster, [[], CASE_VARIANTS, [], UNICODE_VARIANTS]);
       for (const [i, leader] of cluster.rng.shuffle([l1, l2, l3]).entries()) {
         const account = accounts[i] ?? randomName(cluster, `account${i}`);
-        replicas.operateAndWait(leader, 'names', 'claim', name, account);
+        checker.operateAndWait(leader, 'names', 'claim', name, account);
         cluster.run(10);
       }
-      replicas.sync('names', l1, l2);
-      replicas.sync('names', l3, l1);
-      replicas.syncAll('names');
-      replicas.syncAll('names');
+      checker.sync('names', l1, l2);
+      checker.sync('names', l3, l1);
+      checker.syncAll('names');
+      checker.syncAll('names');
     },
   },
   {
@@ -70,7 +70,7 @@ export const names: readonly Scenario<CrdtContract>[] = [
       const steps = Array.from({ length: 40 }, (_, i) => {
         atMs += rng.pick([0, 1, 5, 20]);
         const [node = '', to = ''] = rng.shuffle([l1, l2, l3]);
-        if (rng.chance(0.5)) return { atMs, do: 'tell', type: 'names', from: node, to } as const;
+        if (rng.chance(0.5)) return { atMs, do: 'send', type: 'names', from: node, to } as const;
         const args = [`name${rng.int(1, 5)}`, `account${i}`];
         return { atMs, do: 'operate', node, type: 'names', method: 'claim', args } as const;
       });

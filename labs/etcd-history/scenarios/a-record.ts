@@ -8,8 +8,13 @@ import {
   errorOf,
   otherNodes,
 } from '../../kit/etcd.ts';
+import {
+  type InterceptedOperation,
+  isWrite,
+  OperationDriver,
+  type TestCase,
+} from '../checks/operation-driver.ts';
 import { Recorder } from '../checks/recorder.ts';
-import { isWrite, type Round, Rounds, type TestCase } from '../checks/rounds.ts';
 import type { Operation } from '../contract.ts';
 
 const put = (key: string): Operation => ({ kind: 'put', key, value: 'b' });
@@ -39,7 +44,7 @@ const OVERLAP_MAX_MS = 2000;
 
 const timeoutCodeOf = (ctx: EtcdContext) => pickBySeed(ctx, ['no-answer', 'unavailable'] as const);
 
-async function expectFaultFreeOperations({ node, recorder }: Rounds): Promise<void> {
+async function expectFaultFreeOperations({ node, recorder }: OperationDriver): Promise<void> {
   const key = 'fresh';
   await recorder.rivalWrites(`${key}er`, 'another key');
   await recorder.expectOk(node, { kind: 'get', key });
@@ -62,7 +67,11 @@ async function expectFaultFreeOperations({ node, recorder }: Rounds): Promise<vo
 }
 
 /** Lets a rival write before each request: another value, or the one that the key holds. */
-function expectAtomic(ctx: EtcdContext, rounds: Rounds, rivalWrites: 'another' | 'the same') {
+function expectAtomic(
+  ctx: EtcdContext,
+  rounds: OperationDriver,
+  rivalWrites: 'another' | 'the same',
+) {
   const { node, recorder } = rounds;
   const hint = rivalWrites === 'another' ? atomic.hint : 'does a new revision mean a new value?';
   return rounds.atEachRequest([...WRITES, ...EMPTY_VALUE_CASES], (begin, testCase) =>
@@ -88,8 +97,8 @@ function expectAtomic(ctx: EtcdContext, rounds: Rounds, rivalWrites: 'another' |
 
 async function injectIdenticalWrite(
   ctx: EtcdContext,
-  { recorder }: Rounds,
-  { held, operation }: Round,
+  { recorder }: OperationDriver,
+  { held, operation }: InterceptedOperation,
 ): Promise<void> {
   if (!held) return;
   ctx.note(`a rival does the same ${operation.kind} as you, and is first`);
@@ -97,7 +106,7 @@ async function injectIdenticalWrite(
 }
 
 /** Checks that a client does not take an identical write of a rival for its own. */
-async function expectOwnEffect(ctx: EtcdContext, rounds: Rounds): Promise<void> {
+async function expectOwnEffect(ctx: EtcdContext, rounds: OperationDriver): Promise<void> {
   for (const testCase of [CAS, APPEND]) {
     const round = await rounds.begin(testCase);
     await injectIdenticalWrite(ctx, rounds, round);
@@ -106,7 +115,7 @@ async function expectOwnEffect(ctx: EtcdContext, rounds: Rounds): Promise<void> 
   }
 }
 
-async function expectRetriesOnConflict(ctx: EtcdContext, rounds: Rounds): Promise<void> {
+async function expectRetriesOnConflict(ctx: EtcdContext, rounds: OperationDriver): Promise<void> {
   for (const testCase of [APPEND, CAS]) {
     const description = `a ${testCase.operationFor('').kind} that a rival overtakes up to ${CONFLICTS_MAX} times`;
     await rounds.recorder.expectOkAttempt(rounds.node, description, async () => {
@@ -122,7 +131,7 @@ async function expectRetriesOnConflict(ctx: EtcdContext, rounds: Rounds): Promis
 }
 
 /** The ABA problem: the value changes before a write arrives, and changes back before the reply. */
-async function expectRetryAfterAba(ctx: EtcdContext, rounds: Rounds): Promise<void> {
+async function expectRetryAfterAba(ctx: EtcdContext, rounds: OperationDriver): Promise<void> {
   const { node, recorder } = rounds;
   await recorder.expectOkAttempt(node, 'an append that a rival overtakes', async () => {
     // A client may send its first write without a read. Its second is based on the key's value.
@@ -143,7 +152,7 @@ const atomic: ServerScenario<'etcd'> = {
   nodes: 3,
   hint: 'what can happen between two of your requests, and what does a missing key compare to?',
   async run(ctx) {
-    const rounds = new Rounds(ctx);
+    const rounds = new OperationDriver(ctx);
     await expectFaultFreeOperations(rounds);
     await expectAtomic(ctx, rounds, 'another');
     await expectAtomic(ctx, rounds, 'the same');
@@ -162,7 +171,7 @@ function refuseNextConnections(ctx: EtcdContext): void {
 }
 
 /** A second call begins and ends while the first waits for a reply that is lost. */
-async function expectIndependentCalls(ctx: EtcdContext, rounds: Rounds): Promise<void> {
+async function expectIndependentCalls(ctx: EtcdContext, rounds: OperationDriver): Promise<void> {
   const round = await rounds.begin(CAS);
   await round.held?.deliver();
   ctx.note('your cas is carried out, perform is called for another key, and the cas times out');
@@ -180,11 +189,11 @@ const lostReply: ServerScenario<'etcd'> = {
   nodes: 3,
   hint: 'what do you know about a write after each kind of error?',
   async run(ctx) {
-    const rounds = new Rounds(ctx);
+    const rounds = new OperationDriver(ctx);
     const { recorder } = rounds;
     const timeoutCode = timeoutCodeOf(ctx);
     const loseReply = async (
-      { operation, held }: Round,
+      { operation, held }: InterceptedOperation,
       code: typeof timeoutCode | 'no-space',
       rivalValue = 'r',
     ) => {
@@ -237,7 +246,11 @@ const UNSENT_FAILS_RULE = {
 };
 
 /** The held request times out, and arrives when the operation has ended. */
-async function deliverAfterTimeout(ctx: EtcdContext, rounds: Rounds, round: Round): Promise<void> {
+async function deliverAfterTimeout(
+  ctx: EtcdContext,
+  rounds: OperationDriver,
+  round: InterceptedOperation,
+): Promise<void> {
   const { held, operation } = round;
   const code = timeoutCodeOf(ctx);
   if (held) ctx.note(`the ${held.op} of your ${operation.kind} is held up, and you get ${code}`);
@@ -251,7 +264,11 @@ async function deliverAfterTimeout(ctx: EtcdContext, rounds: Rounds, round: Roun
 }
 
 /** The first write times out, and arrives just before the client's next write, if there is one. */
-async function deliverBeforeRetry(ctx: EtcdContext, rounds: Rounds, round: Round): Promise<void> {
+async function deliverBeforeRetry(
+  ctx: EtcdContext,
+  rounds: OperationDriver,
+  round: InterceptedOperation,
+): Promise<void> {
   const code = timeoutCodeOf(ctx);
   ctx.note(`the write of your ${round.operation.kind} is held up, and you get ${code}`);
   const retry = await rounds.holdRetry(round, code);
@@ -261,7 +278,7 @@ async function deliverBeforeRetry(ctx: EtcdContext, rounds: Rounds, round: Round
   await rounds.checkResult(retry, 'when your second try loses a race, who may have won it?');
 }
 
-async function expectUnsentFails(ctx: EtcdContext, rounds: Rounds): Promise<void> {
+async function expectUnsentFails(ctx: EtcdContext, rounds: OperationDriver): Promise<void> {
   const { node, recorder } = rounds;
   const afterConflict = async () => {
     ctx.note('a rival overtakes the first write of your append');
@@ -301,7 +318,7 @@ const lateRequest: ServerScenario<'etcd'> = {
   nodes: 3,
   hint: 'where can a request be when you have stopped waiting, and when can it be nowhere?',
   async run(ctx) {
-    const rounds = new Rounds(ctx);
+    const rounds = new OperationDriver(ctx);
     await rounds.atEachRequest([...WRITES, GET], async (begin) =>
       deliverAfterTimeout(ctx, rounds, await begin()),
     );

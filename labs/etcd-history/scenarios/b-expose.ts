@@ -13,12 +13,14 @@ import { type Harness, OPERATIONS_MAX, type RegisterOperation } from '../contrac
  * UTF-8 cannot encode a lone surrogate, so etcd would store a string that differs from the one in
  * the history.
  */
-const isText = (value: unknown) => typeof value === 'string' && !/\p{Surrogate}/u.test(value);
+const isWellFormedString = (value: unknown) =>
+  typeof value === 'string' && !/\p{Surrogate}/u.test(value);
 
 function isOperation(operation: RegisterOperation | undefined): boolean {
-  if (!operation?.key || !isText(operation.key)) return false;
-  if (operation.kind === 'cas') return isText(operation.from) && isText(operation.to);
-  return operation.kind === 'put' ? isText(operation.value) : operation.kind === 'get';
+  if (!operation?.key || !isWellFormedString(operation.key)) return false;
+  if (operation.kind === 'cas')
+    return isWellFormedString(operation.from) && isWellFormedString(operation.to);
+  return operation.kind === 'put' ? isWellFormedString(operation.value) : operation.kind === 'get';
 }
 
 function createHarness(

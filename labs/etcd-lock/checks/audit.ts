@@ -36,7 +36,10 @@ const formatEntries = (entries: readonly { key: string; value: string }[]) =>
 
 const violated = (violation: Violation): AuditResult => ({ type: 'violated', violation });
 
-export function audit(calls: readonly CopyCall[], changes: readonly WatchEvent[]): AuditResult {
+export function checkCopyCalls(
+  calls: readonly CopyCall[],
+  changes: readonly WatchEvent[],
+): AuditResult {
   /** How many of the changes the copy has. */
   let appliedCount = 0;
   for (const [i, call] of calls.entries()) {

@@ -13,7 +13,7 @@ import {
   SHORT_TIMEOUT,
 } from '../../kit/etcd.ts';
 import type { Copy } from '../contract.ts';
-import { audit, type CopyCall, formatEvent, stateAfter } from './audit.ts';
+import { type CopyCall, checkCopyCalls, formatEvent, stateAfter } from './audit.ts';
 import { ClientFaults } from './client-faults.ts';
 
 /**
@@ -323,7 +323,7 @@ export class MirrorDriver {
   }
 
   #firstMissingChange(): WatchEvent | undefined {
-    const result = audit(this.#calls, this.#changes);
+    const result = checkCopyCalls(this.#calls, this.#changes);
     return result.type === 'ok' ? result.next : this.#ctx.fail(result.violation);
   }
 

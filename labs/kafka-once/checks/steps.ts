@@ -29,7 +29,7 @@ export const createNoAnswerError = (node: string) =>
   createKafkaError(node, 'NO_ANSWER', 'the connection broke');
 
 /** Repeated attempts at a step. An attempt fails if it returns false or throws a `KafkaError`. */
-class Attempts<T> {
+class Retrier<T> {
   result: T | false = false;
   lastError = 'not yet';
   readonly #step: () => Promise<T | false>;
@@ -55,7 +55,7 @@ export async function retryStep<T>(
   description: string,
   step: () => Promise<T | false>,
 ): Promise<T> {
-  const attempts = new Attempts(step);
+  const attempts = new Retrier(step);
   await ctx.assume(description, attempts.next, { ...LONG_TIMEOUT, seen: () => attempts.lastError });
   return attempts.result as T;
 }
@@ -66,7 +66,7 @@ export async function expectEventually<T>(
   violation: Omit<Violation, 'evidence'>,
   step: () => Promise<T | false>,
 ): Promise<T> {
-  const attempts = new Attempts(step);
+  const attempts = new Retrier(step);
   await ctx.eventually(
     attempts.next,
     { ...violation, evidence: () => describePartition(ctx) },

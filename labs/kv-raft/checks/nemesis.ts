@@ -10,7 +10,7 @@ const leader = (cluster: Cluster<KvRaftContract>) => kvWorkload(cluster).leader(
 
 /** The actions of random plans. Each fault but `powerCycle` hits the current leader. */
 export const actions = {
-  ask: invokeOperation,
+  invoke: invokeOperation,
   ...leaderFaults(leader),
   skewLeader: onLeader(leader, (cluster, node, forMs) => {
     cluster.jumpClock(node, forMs * -20);
@@ -21,7 +21,7 @@ export const actions = {
 } satisfies Actions;
 
 export type KvStep = StepOf<typeof actions>;
-export type KvFault = Exclude<keyof typeof actions, 'ask'>;
+export type KvFault = Exclude<keyof typeof actions, 'invoke'>;
 
 export interface PlanOptions extends OperationOptions {
   readonly faults: readonly KvFault[];

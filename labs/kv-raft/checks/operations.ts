@@ -26,7 +26,7 @@ export interface OperationStep {
   readonly key: string;
 }
 
-/** The action of an `ask` step. */
+/** The action of an `invoke` step. */
 export function invokeOperation(
   cluster: Cluster<KvRaftContract>,
   { client, kind, key }: OperationStep,
@@ -37,18 +37,18 @@ export function invokeOperation(
   workload[kind](client, randomName(cluster, key));
 }
 
-/** Draws `ask` steps for all clients, starting at the earliest time at which a leader may exist. */
+/** Draws `invoke` steps for all clients, starting at the earliest time at which a leader may exist. */
 export function drawOperations(
   [rng, ids]: readonly [Rng, NodeIds],
   { durationMs, keyCount = 2, readShare = 0.4 }: OperationOptions,
 ) {
-  const steps: StepOf<{ ask: typeof invokeOperation }>[] = [];
+  const steps: StepOf<{ invoke: typeof invokeOperation }>[] = [];
   const clients = clientsOf(ids);
   for (let atMs = 200; atMs < durationMs; atMs += rng.int(4, 24)) {
     const kind = rng.chance(readShare) ? 'get' : rng.chance(0.2) ? 'put' : 'append';
     steps.push({
       atMs,
-      do: 'ask',
+      do: 'invoke',
       client: rng.pick(clients),
       kind,
       key: `k${rng.int(1, keyCount)}`,

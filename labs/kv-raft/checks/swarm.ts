@@ -19,7 +19,7 @@ export const createSwarm = (envelope: Envelope<KvInput>) =>
     targets: leaders,
     // A client that is cut off with the leader sees the leader's replies after it has been deposed.
     groups: (cluster) => cluster.clients.map((client) => [...leaders(cluster), client]),
-    scale: { startMs: [400], busyMs: [500, 1500, 2500], operations: [6, 15, 30] },
+    scale: { startMs: [400], windowMs: [500, 1500, 2500], operations: [6, 15, 30] },
   });
 
 /** The swarm with short faults, and these inputs in place of the envelope's. */

@@ -106,7 +106,7 @@ export const stateMachine: readonly Scenario<KvRaftContract>[] = [
     nodes: { n: 3, c: 5 },
     seeds: PART_A_RANDOM_SEEDS,
     hint: 'what keeps clients apart, in the numbers of requests and among those who wait, and does each answer come from a server?',
-    ...definePlan({ ask: invokeOperation }, (rng, ids) =>
+    ...definePlan({ invoke: invokeOperation }, (rng, ids) =>
       drawOperations([rng, ids], { durationMs: 2500 }),
     ),
     run(cluster) {

@@ -34,7 +34,7 @@ function drawPlan(rng: Rng, ids: NodeIds): KvStep[] {
   // writes.
   const [writer] = clientsOf(ids);
   const steps = randomPlan(options)(rng, ids).map((step): KvStep => {
-    const isRead = step.do === 'ask' && step.client === writer && step.kind === 'get';
+    const isRead = step.do === 'invoke' && step.client === writer && step.kind === 'get';
     return isRead ? { ...step, kind: 'append' } : step;
   });
   for (let crashes = rng.pick([0, 2, 6]); crashes > 0; crashes--)

@@ -16,19 +16,19 @@ interface OperationStep {
   readonly kind: 'get' | 'put';
   /** A placeholder such as `k1`, which `randomName` maps to the key of this run. */
   readonly key: string;
-  readonly atOnce: number;
+  readonly maxInFlight: number;
 }
 
 export const actions = {
-  ask: (cluster, { client, kind, key, atOnce }: OperationStep) =>
+  invoke: (cluster, { client, kind, key, maxInFlight }: OperationStep) =>
     kvWorkload(cluster).startOperation(client, kind, randomName(cluster, key), {
-      maxInFlight: atOnce,
+      maxInFlight,
     }),
 } satisfies Actions;
 
 export function drawOperations(
   [rng, ids]: readonly [Rng, NodeIds],
-  { keys, durationMs, atOnce = 1 }: { keys: number; durationMs: number; atOnce?: 1 | 2 },
+  { keys, durationMs, maxInFlight = 1 }: { keys: number; durationMs: number; maxInFlight?: 1 | 2 },
 ): StepOf<typeof actions>[] {
   const steps: StepOf<typeof actions>[] = [];
   const clients = clientsOf(ids);
@@ -36,7 +36,7 @@ export function drawOperations(
   for (let atMs = 1; atMs < durationMs; atMs += rng.int(1, Math.ceil(50 / clients.length))) {
     const client = rng.pick(clients);
     const kind = rng.pick(['get', 'put'] as const);
-    steps.push({ atMs, do: 'ask', client, kind, key: `k${rng.int(1, keys)}`, atOnce });
+    steps.push({ atMs, do: 'invoke', client, kind, key: `k${rng.int(1, keys)}`, maxInFlight });
   }
   return steps;
 }

@@ -34,7 +34,7 @@ export const networkScenarios: readonly Scenario<KvServerContract>[] = [
     hint: 'what does a client know when no reply comes?',
     ...definePlan(actions, (rng, ids) => [
       { atMs: 0, do: 'network', profile: { dropChance: 0.2 } },
-      ...drawOperations([rng, ids], { keys: 2, durationMs: 3000, atOnce: 2 }),
+      ...drawOperations([rng, ids], { keys: 2, durationMs: 3000, maxInFlight: 2 }),
     ]),
     run(cluster) {
       const workload = kvWorkload(cluster);

@@ -40,11 +40,11 @@ interface NodeArgs {
 
 const faults = {
   ...actions,
-  stall: timedFault(
+  pauseNode: timedFault(
     (cluster, { node }: NodeArgs) => cluster.pause(node),
     (cluster, { node }) => cluster.resume(node),
   ),
-  cutOff: timedFault(
+  isolateNode: timedFault(
     (cluster, { node }: NodeArgs) => cluster.isolate(node),
     (cluster) => cluster.heal(),
   ),
@@ -107,12 +107,12 @@ export const outageScenarios: readonly Scenario<KvServerContract>[] = [
       },
       ...Array.from({ length: 6 }, (_, i) => ({
         atMs: 10 + i,
-        do: rng.pick(['stall', 'cutOff'] as const),
+        do: rng.pick(['pauseNode', 'isolateNode'] as const),
         inMs: rng.int(100, 3500),
         forMs: rng.int(50, 700),
         node: rng.pick([SERVER, rng.pick(clientsOf(ids))]),
       })),
-      ...drawOperations([rng, ids], { keys: 2, durationMs: 4000, atOnce: 2 }),
+      ...drawOperations([rng, ids], { keys: 2, durationMs: 4000, maxInFlight: 2 }),
     ]),
     run(cluster) {
       const workload = kvWorkload(cluster);

@@ -8,13 +8,13 @@ import type { KvServerContract } from '../checks/types.ts';
 const faults = {
   crashHolder: (cluster) => suspendHolder(cluster, 'crash'),
   pauseHolder: (cluster) => suspendHolder(cluster, 'pause'),
-  jump(cluster) {
+  jumpClientClock(cluster) {
     const client = cluster.rng.pick(cluster.clients);
     cluster.jumpClock(client, cluster.rng.int(-100_000, 100_000));
   },
 } satisfies Actions;
 
-const FAULTS = ['crashHolder', 'pauseHolder', 'jump'] as const;
+const FAULTS = ['crashHolder', 'pauseHolder', 'jumpClientClock'] as const;
 
 export const leaseScenarios: readonly Scenario<KvServerContract>[] = [
   {

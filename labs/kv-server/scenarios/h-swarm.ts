@@ -20,7 +20,7 @@ import type { KvServerContract } from '../checks/types.ts';
 import { kvWorkload } from '../checks/workload.ts';
 
 const LEASE_DURATIONS_MS = [LEASE_MS_MIN, 800, 2500];
-const SCALE = { startMs: [10], busyMs: [300, 1500, 4000], faults: [2, 4, 8] };
+const SCALE = { startMs: [10], windowMs: [300, 1500, 4000], faults: [2, 4, 8] };
 
 export const callSwarm = {
   hint: 'which requests did this call send, and what can each of them still do?',

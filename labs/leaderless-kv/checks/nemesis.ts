@@ -25,8 +25,8 @@ interface OperationStep {
 }
 
 const actions = {
-  blackout: (cluster) => powerFailure(cluster),
-  ask(cluster, { client, what, key, place: index, level }: OperationStep) {
+  powerCycle: (cluster) => powerFailure(cluster),
+  invoke(cluster, { client, what, key, place: index, level }: OperationStep) {
     if (!cluster.nodes.some((node) => isRunning(cluster, node))) return;
     const node = preferenceListOf(cluster, key)[index] as NodeId;
     if (!isRunning(cluster, node)) return;
@@ -59,7 +59,7 @@ function drawCalls(rng: Rng, { levels, hasDeletes }: CallMix): Steps {
       hasDeletes ? 'delete' : 'put',
     ]);
     const index = rng.int(0, level === 'sloppy' ? 4 : OWNERS - 1);
-    steps.push({ atMs, do: 'ask', client: rng.int(1, 3), what, key, place: index, level });
+    steps.push({ atMs, do: 'invoke', client: rng.int(1, 3), what, key, place: index, level });
   }
   return steps;
 }
@@ -92,7 +92,7 @@ function drawFaults(rng: Rng, nodes: readonly NodeId[]): Steps {
         [{ atMs, do: 'isolate', node }, heal],
         [{ atMs, do: 'partition', groups: [[node, second], rest] }, heal],
         [{ atMs, do: 'cut', from: rest, to: [node, second] }, heal],
-        [{ atMs, do: 'blackout' }],
+        [{ atMs, do: 'powerCycle' }],
       ]),
     );
   }

@@ -102,7 +102,7 @@ const putLatencies =
 const farOwnerDownQuestion = question('far-owner-down', async (run) => {
   const [baseline] = putLatencies('quorum')(run);
   const [withOwnerDown] = putLatencies('quorum')(
-    await run.rerun({ before: (cluster) => cluster.absent(cluster.ids.n3) }),
+    await run.rerun({ before: (cluster) => cluster.deferBoot(cluster.ids.n3) }),
   );
   if (!baseline || !withOwnerDown) return undefined;
   const latencyMs = Math.round(withOwnerDown.value);

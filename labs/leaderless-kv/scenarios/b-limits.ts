@@ -172,7 +172,8 @@ export const quorumLimits: readonly Scenario<LeaderlessContract>[] = [
         restartAll(cluster);
         cluster.run(BOOT_MS);
       };
-      for (const node of cluster.nodes) cluster.onCrash(node, cluster.seed % 2 ? 'lose' : 'torn');
+      for (const node of cluster.nodes)
+        cluster.setCrashMode(node, cluster.seed % 2 ? 'lose' : 'torn');
       cluster.run(BOOT_MS);
       const { key, owners } = newKey(cluster);
       const [a, b] = owners;

@@ -147,7 +147,7 @@ export const quorums: readonly Scenario<LeaderlessContract>[] = [
         cluster.run(2 * BOOT_MS);
       };
       cluster.filter(() => 'duplicate');
-      for (const owner of owners) cluster.onCrash(owner, 'lose');
+      for (const owner of owners) cluster.setCrashMode(owner, 'lose');
       for (const owner of [b, c]) cluster.disk(owner, { fsyncMs: 20 });
       for (const level of STRICT_LEVELS) {
         workload.put(a, key, level);

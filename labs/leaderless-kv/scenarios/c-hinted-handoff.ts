@@ -7,9 +7,9 @@ import type { Scenario, WireMessage } from 'faultlab';
 import { crashAll, powerFailure, restartAll } from '../../kit/faults.ts';
 import { expectShortContext } from '../checks/contexts.ts';
 import type { Put } from '../checks/history.ts';
+import { SLOPPY_VISIBILITY_RULE } from '../checks/isolated-pair.ts';
 import { randomScenario } from '../checks/nemesis.ts';
 import { runOutage } from '../checks/outages.ts';
-import { SLOPPY_VISIBILITY_RULE } from '../checks/pairs.ts';
 import { newKey, newKeysOwnedBy } from '../checks/placement.ts';
 import {
   expectHandedOff,
@@ -235,7 +235,7 @@ export const handoff: readonly Scenario<LeaderlessContract>[] = [
       cluster.crash(e);
       for (const owner of owners) {
         cluster.disk(owner, { fsyncMs: 30 });
-        cluster.onCrash(owner, 'lose');
+        cluster.setCrashMode(owner, 'lose');
       }
       cluster.heal();
       const isHintRemoved = () => !isStoredOn(cluster, d, value ?? '');

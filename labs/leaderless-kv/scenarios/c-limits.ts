@@ -2,9 +2,9 @@
 
 import type { Scenario } from 'faultlab';
 import { without } from '../../kit/nodes.ts';
+import { writeOnIsolatedPair } from '../checks/isolated-pair.ts';
 import { HEALTHY_LATENCY_MS_MAX, MESSAGE_DELAY_MS_MAX, setLinkLatency } from '../checks/network.ts';
 import { runOutage } from '../checks/outages.ts';
-import { writeOnIsolatedPair } from '../checks/pairs.ts';
 import { newKey, newKeysOwnedBy, preferenceListOf } from '../checks/placement.ts';
 import { expectHandedOff, expectOnlyOnOwners } from '../checks/replicas.ts';
 import { LONG_RUN_SEEDS, SWARM_SEEDS } from '../checks/seeds.ts';

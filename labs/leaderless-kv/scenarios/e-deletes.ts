@@ -4,9 +4,9 @@ import type { NodeId, Scenario } from 'faultlab';
 import { crashAll, restartAll } from '../../kit/faults.ts';
 import { without } from '../../kit/nodes.ts';
 import { expectShortContext } from '../checks/contexts.ts';
+import { writeOnIsolatedPair } from '../checks/isolated-pair.ts';
 import { randomScenario } from '../checks/nemesis.ts';
 import { OUTAGE_KINDS, runOutage } from '../checks/outages.ts';
-import { writeOnIsolatedPair } from '../checks/pairs.ts';
 import { newKey, newKeys, newKeysOwnedBy } from '../checks/placement.ts';
 import {
   expectConverged,

@@ -16,7 +16,7 @@ import {
   SLOWDOWN_FACTOR,
   STRAGGLER_JOB_MS_MAX,
 } from './limits.ts';
-import { defaultInputs } from './submitted-jobs.ts';
+import { inputSizes } from './submitted-jobs.ts';
 import type { MapReduceCluster, MapReduceContract } from './types.ts';
 import { isWorker, workersOf } from './workers.ts';
 
@@ -137,7 +137,7 @@ function expectAllWorkersRejoin(cluster: MapReduceCluster): void {
   const jobs = jobClient(cluster);
   const runJob = (mapsPerWorker: number) => {
     expectAllJobsDone(cluster);
-    const words = defaultInputs(mapsPerWorker * workersOf(cluster).length);
+    const words = inputSizes(mapsPerWorker * workersOf(cluster).length);
     const submission = jobs.submit({ words, reduces: 1, vocabulary: 20, hasNewOutputs: true });
     jobs.expectDone();
     return submission;

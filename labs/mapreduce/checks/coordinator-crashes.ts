@@ -45,7 +45,7 @@ export class CoordinatorCrashes {
   /** Like {@link crash}, but tears the coordinator's next write. */
   crashInWrite(downMs: number): void {
     const cluster = this.#cluster;
-    cluster.onCrash(COORDINATOR, 'torn');
+    cluster.setCrashMode(COORDINATOR, 'torn');
     cluster.crashAt(COORDINATOR, 'write', 1);
     cluster.runUntil(() => !cluster.isUp(COORDINATOR), WRITE_WAIT_MS);
     cluster.disarm(COORDINATOR);

@@ -6,7 +6,7 @@
 import { CoordinatorCrashes } from './coordinator-crashes.ts';
 import { jobClient } from './job-client.ts';
 import { SLOW_FSYNC_MS } from './limits.ts';
-import { defaultInputs } from './submitted-jobs.ts';
+import { inputSizes } from './submitted-jobs.ts';
 import { runUntilStep } from './task-steps.ts';
 import type { MapReduceCluster } from './types.ts';
 
@@ -15,7 +15,7 @@ const ROUND_COUNT = 20;
 /** The coordinator's fsyncs must take `SLOW_FSYNC_MS`. */
 export function runCrashLoop(cluster: MapReduceCluster): void {
   const [jobs, crashes] = [jobClient(cluster), new CoordinatorCrashes(cluster)];
-  jobs.submit({ words: defaultInputs(3), reduces: 15 });
+  jobs.submit({ words: inputSizes(3), reduces: 15 });
   runUntilStep(cluster, 'reduce begins');
   for (let i = 0; i < ROUND_COUNT && jobs.current !== undefined; i++) {
     // Requests that arrive during the fsync may be answered by an incarnation that persists

@@ -9,7 +9,7 @@ import { without } from '../../kit/nodes.ts';
 import { COORDINATOR, FILES, type Phase } from '../contract.ts';
 import { attemptsOf, hasEnded, isRunning } from './attempts.ts';
 import { jobClient } from './job-client.ts';
-import { defaultInputs } from './submitted-jobs.ts';
+import { inputSizes } from './submitted-jobs.ts';
 import type { MapReduceCluster } from './types.ts';
 import { workersOf } from './workers.ts';
 
@@ -19,7 +19,7 @@ import { workersOf } from './workers.ts';
 const SWEEP_CRASH_MODES = ['torn', 'lose', 'seeded'] as const;
 
 export function setSweepCrashMode(cluster: MapReduceCluster, nodes: readonly NodeId[]): void {
-  for (const node of nodes) cluster.onCrash(node, pickBySeed(cluster, SWEEP_CRASH_MODES));
+  for (const node of nodes) cluster.setCrashMode(node, pickBySeed(cluster, SWEEP_CRASH_MODES));
 }
 
 /**
@@ -76,12 +76,12 @@ function registerUndo(cluster: MapReduceCluster, undo: () => void): () => void {
 const SLOW_CPU_SPEED = 0.05;
 
 export const actions = {
-  order: (cluster) => jobClient(cluster).enqueue({ words: defaultInputs(8), reduces: 5 }),
+  submitJob: (cluster) => jobClient(cluster).enqueue({ words: inputSizes(8), reduces: 5 }),
   crashWorker: workerFault((cluster, worker) => {
     cluster.crash(worker);
     return () => cluster.restart(worker);
   }),
-  loseDisk: workerFault((cluster, worker) => {
+  wipeDisk: workerFault((cluster, worker) => {
     cluster.wipe(worker);
     return () => cluster.restart(worker);
   }),
@@ -111,7 +111,7 @@ export const actions = {
   },
 } satisfies Actions;
 
-type Fault = Exclude<keyof typeof actions, 'order'>;
+type Fault = Exclude<keyof typeof actions, 'submitJob'>;
 
 /**
  * Draws a job and four to eight faults of at most three kinds. More kinds would mask each other.
@@ -121,7 +121,7 @@ export function randomPlan(kinds: readonly Fault[]): (rng: Rng) => StepOf<typeof
     const chosenKinds = rng.shuffle(kinds).slice(0, 3);
     const steps: StepOf<typeof actions>[] = [
       { atMs: 0, do: 'network', profile: { dropChance: rng.pick([0, 0, 0.05, 0.2]) } },
-      { atMs: 0, do: 'order' },
+      { atMs: 0, do: 'submitJob' },
     ];
     let atMs = 0;
     for (let i = rng.int(4, 8); i > 0; i--) {

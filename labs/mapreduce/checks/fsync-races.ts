@@ -8,7 +8,7 @@ import { COORDINATOR } from '../contract.ts';
 import { CoordinatorCrashes } from './coordinator-crashes.ts';
 import { jobClient } from './job-client.ts';
 import { SLOW_FSYNC_MS } from './limits.ts';
-import { defaultInputs } from './submitted-jobs.ts';
+import { inputSizes } from './submitted-jobs.ts';
 import { runUntilStep } from './task-steps.ts';
 import type { MapReduceCluster } from './types.ts';
 import { isWorker } from './workers.ts';
@@ -20,7 +20,7 @@ const BATCH_MS = 200;
 /** A task of a new job ends, and the coordinator crashes before that job can be durable. */
 function crashAsJobBegins(cluster: MapReduceCluster): void {
   const [jobs, crashes] = [jobClient(cluster), new CoordinatorCrashes(cluster)];
-  cluster.onCrash(COORDINATOR, 'keep');
+  cluster.setCrashMode(COORDINATOR, 'keep');
   for (const maps of [1, 2, 3]) {
     cluster.run(BATCH_MS);
     const arrivalMs = cluster.nowMs + BATCH_MS;
@@ -30,7 +30,7 @@ function crashAsJobBegins(cluster: MapReduceCluster): void {
     cluster.note(`messages to ${COORDINATOR} are late, and arrive just after the next job`);
     cluster.run(BATCH_MS - 1);
     cluster.filter(undefined);
-    jobs.submit({ words: defaultInputs(maps, 1), reduces: 1 });
+    jobs.submit({ words: inputSizes(maps, 1), reduces: 1 });
     runUntilStep(cluster, 'map ends');
     cluster.run(cluster.rng.int(4, 8));
     crashes.crash(DOWN_MS);
@@ -42,10 +42,10 @@ function crashAsJobBegins(cluster: MapReduceCluster): void {
  * Two attempts at a reduce task report together, and the coordinator crashes before its choice can
  * be durable.
  */
-function crashAsDraftIsChosen(cluster: MapReduceCluster): void {
+function crashDuringCommitDecision(cluster: MapReduceCluster): void {
   const jobs = jobClient(cluster);
-  cluster.onCrash(COORDINATOR, 'lose');
-  jobs.submit({ words: defaultInputs(2), reduces: 1 });
+  cluster.setCrashMode(COORDINATOR, 'lose');
+  jobs.submit({ words: inputSizes(2), reduces: 1 });
   const first = runUntilStep(cluster, 'reduce ends') ?? cluster.ids.w1;
   cluster.filter(({ from, to }) => (from === first && to === COORDINATOR ? 'drop' : undefined));
   cluster.note(`messages from ${first} to ${COORDINATOR} are lost`);
@@ -76,4 +76,4 @@ function runUntilBothReport(cluster: MapReduceCluster, first: NodeId, second: No
 }
 
 /** The coordinator's fsyncs must take `SLOW_FSYNC_MS`. */
-export const FSYNC_RACES = [crashAsJobBegins, crashAsDraftIsChosen];
+export const FSYNC_RACES = [crashAsJobBegins, crashDuringCommitDecision];

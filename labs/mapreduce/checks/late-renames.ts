@@ -9,7 +9,7 @@ import { without } from '../../kit/nodes.ts';
 import { COORDINATOR } from '../contract.ts';
 import { jobClient } from './job-client.ts';
 import { MESSAGE_DELAY_MS_MAX } from './limits.ts';
-import { defaultInputs } from './submitted-jobs.ts';
+import { inputSizes } from './submitted-jobs.ts';
 import { isFileRequest, runUntilStep, type TaskStep } from './task-steps.ts';
 import type { MapReduceCluster } from './types.ts';
 
@@ -66,7 +66,7 @@ export function runWithLateRenames(cluster: MapReduceCluster, renames: LateRenam
     lastArrivalMs = cluster.nowMs + MESSAGE_DELAY_MS_MAX;
     return MESSAGE_DELAY_MS_MAX;
   });
-  jobs.submit({ words: defaultInputs(4, words), reduces: 1 });
+  jobs.submit({ words: inputSizes(4, words), reduces: 1 });
   const zombie = failsAt && runUntilStep(cluster, failsAt);
   if (zombie !== undefined) cluster.pause(zombie);
   runUntilStep(cluster, 'rename');
@@ -101,7 +101,7 @@ function delayNextRename(cluster: MapReduceCluster): () => number {
  */
 export function renameIntoNextJob(cluster: MapReduceCluster): void {
   const jobs = jobClient(cluster);
-  const spec = { words: defaultInputs(2), reduces: 1 };
+  const spec = { words: inputSizes(2), reduces: 1 };
   const untilArrivalMs = delayNextRename(cluster);
   jobs.submit(spec);
   jobs.expectDone();
@@ -124,7 +124,7 @@ export function renameIntoNextJob(cluster: MapReduceCluster): void {
 export function renameAfterZombie(cluster: MapReduceCluster): void {
   const jobs = jobClient(cluster);
   const untilArrivalMs = delayNextRename(cluster);
-  jobs.submit({ words: defaultInputs(2), reduces: 1 });
+  jobs.submit({ words: inputSizes(2), reduces: 1 });
   const zombie = runUntilStep(cluster, 'reduce begins') ?? cluster.ids.w1;
   cluster.pause(zombie);
   jobs.expectDoneDespiteFilter();
@@ -151,7 +151,7 @@ export function renameAfterSecondWriter(cluster: MapReduceCluster): void {
     return MESSAGE_DELAY_MS_MAX;
   });
   cluster.note('writes are lost');
-  jobs.submit({ words: defaultInputs(2), reduces: 1 });
+  jobs.submit({ words: inputSizes(2), reduces: 1 });
   runUntilStep(cluster, 'reduce begins');
   cluster.run(ABANDON_ATTEMPT_MS);
   cluster.note('writes arrive again');

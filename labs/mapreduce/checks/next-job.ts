@@ -2,14 +2,14 @@
 
 import { endAllFaults } from './faults.ts';
 import { jobClient } from './job-client.ts';
-import { defaultInputs, submittedJobsOf } from './submitted-jobs.ts';
+import { inputSizes, submittedJobsOf } from './submitted-jobs.ts';
 import type { MapReduceCluster } from './types.ts';
 import { workersOf } from './workers.ts';
 
 /** Runs another job with the same output names, as a nightly job would. */
 export function runNextJob(cluster: MapReduceCluster, duringJob: () => void): void {
   const jobs = jobClient(cluster);
-  jobs.submit({ words: defaultInputs(6), reduces: 4 });
+  jobs.submit({ words: inputSizes(6), reduces: 4 });
   cluster.run(cluster.rng.int(50, 700));
   duringJob();
   jobs.expectDone();

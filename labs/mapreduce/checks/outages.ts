@@ -8,7 +8,7 @@ import { without } from '../../kit/nodes.ts';
 import { COORDINATOR, FILES } from '../contract.ts';
 import { jobClient } from './job-client.ts';
 import { LONGEST_FAULT_MS, RECOVERY_DEADLINE } from './limits.ts';
-import { defaultInputs } from './submitted-jobs.ts';
+import { inputSizes } from './submitted-jobs.ts';
 import { runUntilStep, TASK_STEPS, type TaskStep } from './task-steps.ts';
 import type { MapReduceCluster } from './types.ts';
 import { workersOf } from './workers.ts';
@@ -56,7 +56,7 @@ export const OUTAGES: readonly Outage[] = [
 
 export function runWithOutage(cluster: MapReduceCluster, { inject, step, forMs }: Outage): void {
   const jobs = jobClient(cluster);
-  jobs.submit({ words: defaultInputs(4), reduces: 2 });
+  jobs.submit({ words: inputSizes(4), reduces: 2 });
   runUntilStep(cluster, step);
   inject(cluster);
   cluster.runUntil(() => jobs.current === undefined, forMs);

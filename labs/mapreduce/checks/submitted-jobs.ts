@@ -41,7 +41,7 @@ export interface SubmittedJob {
 }
 
 /** Input sizes for `maps` map tasks. A map task of the default size takes 200 ms. */
-export const defaultInputs = (maps: number, words = 50): number[] =>
+export const inputSizes = (maps: number, words = 50): number[] =>
   Array.from({ length: maps }, () => words);
 
 /** All jobs of the run, in the order of submission. */

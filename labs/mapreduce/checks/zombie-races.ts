@@ -5,7 +5,7 @@
 
 import { jobClient } from './job-client.ts';
 import { MESSAGE_DELAY_MS_MAX } from './limits.ts';
-import { defaultInputs } from './submitted-jobs.ts';
+import { inputSizes } from './submitted-jobs.ts';
 import { isFileRequest, runUntilStep, TASK_STEPS, type TaskStep } from './task-steps.ts';
 import type { MapReduceCluster } from './types.ts';
 import { isWorker } from './workers.ts';
@@ -33,7 +33,7 @@ export function runZombieRace(
   afterPause: () => void = () => {},
 ): void {
   const jobs = jobClient(cluster);
-  jobs.submit({ words: defaultInputs(3), reduces: 1 });
+  jobs.submit({ words: inputSizes(3), reduces: 1 });
   const node = runUntilStep(cluster, pauseAt);
   // In some solutions the coordinator writes the outputs, and it is never paused.
   const zombie = node !== undefined && isWorker(node) ? node : cluster.ids.w1;
@@ -41,7 +41,7 @@ export function runZombieRace(
   afterPause();
   if (resumesInNextJob) {
     jobs.expectDone();
-    jobs.submit({ words: defaultInputs(cluster.rng.int(2, 3)), reduces: 1 });
+    jobs.submit({ words: inputSizes(cluster.rng.int(2, 3)), reduces: 1 });
   }
   cluster.filter((message) =>
     isFileRequest(message, 'rename') ? MESSAGE_DELAY_MS_MAX : undefined,

@@ -6,7 +6,7 @@ import { expectLowIdleTraffic, expectNoIdleWorker, expectPromptStart } from '../
 import { jobClient } from '../checks/job-client.ts';
 import { extendDeadline, faultFreeDeadline } from '../checks/limits.ts';
 import { FAULT_FREE_SEEDS } from '../checks/seeds.ts';
-import { defaultInputs, type JobSpec, wordPrefixOf } from '../checks/submitted-jobs.ts';
+import { inputSizes, type JobSpec, wordPrefixOf } from '../checks/submitted-jobs.ts';
 import type { MapReduceCluster, MapReduceContract } from '../checks/types.ts';
 import { withWorkers } from '../checks/workers.ts';
 import { WRITE_CHARS_MAX } from '../contract.ts';
@@ -37,14 +37,14 @@ function runJobsOfAllShapes(cluster: MapReduceCluster): void {
     return submission;
   };
   // Two-digit task numbers expose names joined without a separator, and tasks sorted as strings.
-  const manyTaskJob = runJob({ words: defaultInputs(13, 30), reduces: 13 });
+  const manyTaskJob = runJob({ words: inputSizes(13, 30), reduces: 13 });
   runJob({ app: 'index', inputsOf: manyTaskJob, reduces: 3 });
   runJob({ words: [0, 0], reduces: 2 });
   runJob({ words: [10, 10, 10], reduces: 2, vocabulary: 1 });
   for (const chars of [-1, 0, 1, WRITE_CHARS_MAX])
     runJob(jobWithOutputLength(cluster, WRITE_CHARS_MAX + chars));
   // The ids of the tenth job and of those after it begin with the id of the first.
-  for (const maps of [1, 3, 2, 4]) runJob({ words: defaultInputs(maps, 20), reduces: 5 - maps });
+  for (const maps of [1, 3, 2, 4]) runJob({ words: inputSizes(maps, 20), reduces: 5 - maps });
 }
 
 export const phases: readonly Scenario<MapReduceContract>[] = [
@@ -57,7 +57,7 @@ export const phases: readonly Scenario<MapReduceContract>[] = [
     hint: 'who asks whom for work, and what does a reduce task need before it can begin? (MapReduce, §3.1)',
     run(cluster) {
       const jobs = jobClient(cluster);
-      jobs.expectDone(faultFreeDeadline(jobs.submit({ words: defaultInputs(6), reduces: 3 }), 3));
+      jobs.expectDone(faultFreeDeadline(jobs.submit({ words: inputSizes(6), reduces: 3 }), 3));
       // This job has more outputs than distinct words, so some are empty, and one empty input.
       const smallJob = jobs.submit({ app: 'index', words: [3, 0, 5], reduces: 7, vocabulary: 4 });
       jobs.expectDone(
@@ -76,7 +76,7 @@ export const phases: readonly Scenario<MapReduceContract>[] = [
     run(cluster) {
       const jobs = jobClient(cluster);
       const longTask = cluster.rng.int(0, 6);
-      const words = defaultInputs(7).map((count, i) => (i === longTask ? 6 * count : count));
+      const words = inputSizes(7).map((count, i) => (i === longTask ? 6 * count : count));
       jobs.expectDone(faultFreeDeadline(jobs.submit({ words, reduces: 3 }), 1));
     },
   },
@@ -89,9 +89,9 @@ export const phases: readonly Scenario<MapReduceContract>[] = [
     hint: 'what does a worker do when there is nothing to do?',
     run(cluster) {
       const { w4 } = cluster.ids;
-      cluster.absent(w4);
+      cluster.deferBoot(w4);
       const jobs = jobClient(cluster);
-      jobs.submit({ words: defaultInputs(2), reduces: 1 });
+      jobs.submit({ words: inputSizes(2), reduces: 1 });
       jobs.expectDone(faultFreeDeadline({ workMs: 600 }, 1));
       cluster.run(2000);
       // The worker joins before the job, or in the middle of one that goes on for seconds.
@@ -99,7 +99,7 @@ export const phases: readonly Scenario<MapReduceContract>[] = [
       cluster.after(joinsDuringJob ? 1300 : 0, () => cluster.restart(w4));
       cluster.run(1000);
       const submission = jobs.submit({
-        words: defaultInputs(joinsDuringJob ? 30 : 12),
+        words: inputSizes(joinsDuringJob ? 30 : 12),
         reduces: 4,
       });
       jobs.expectDone(faultFreeDeadline(submission, joinsDuringJob ? 2 : 4));
@@ -118,7 +118,7 @@ export const phases: readonly Scenario<MapReduceContract>[] = [
       expectLowIdleTraffic(cluster);
       for (const pauseMs of PAUSES_MS) {
         cluster.run(pauseMs);
-        const submission = expectPromptStart(cluster, { words: defaultInputs(4), reduces: 1 });
+        const submission = expectPromptStart(cluster, { words: inputSizes(4), reduces: 1 });
         jobs.expectDone(faultFreeDeadline(submission, 1));
       }
       expectLowIdleTraffic(cluster);
@@ -143,7 +143,7 @@ export const phases: readonly Scenario<MapReduceContract>[] = [
     hint: 'where in the picture does a worker wait although there are open tasks?',
     run(cluster) {
       const jobs = jobClient(cluster);
-      const spec = { words: defaultInputs(30, 200), reduces: 10, vocabulary: 400 };
+      const spec = { words: inputSizes(30, 200), reduces: 10, vocabulary: 400 };
       jobs.expectDone(faultFreeDeadline(jobs.submit(spec), 5));
     },
   },

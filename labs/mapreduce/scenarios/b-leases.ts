@@ -14,7 +14,7 @@ import {
 import { jobClient } from '../checks/job-client.ts';
 import { DISK_BYTES_MAX, RECOVERY_MS, SLOW_FSYNC_MS } from '../checks/limits.ts';
 import { RANDOM_SEEDS, SCRIPTED_SEEDS } from '../checks/seeds.ts';
-import { defaultInputs } from '../checks/submitted-jobs.ts';
+import { inputSizes } from '../checks/submitted-jobs.ts';
 import { runUntilStep } from '../checks/task-steps.ts';
 import type { MapReduceContract } from '../checks/types.ts';
 import { withWorkers, workersOf } from '../checks/workers.ts';
@@ -32,7 +32,7 @@ export const leases: readonly Scenario<MapReduceContract>[] = [
     hint: 'how is it noticed that a worker is gone, and which tasks does it leave?',
     run(cluster) {
       const jobs = jobClient(cluster);
-      jobs.submit({ words: defaultInputs(8), reduces: 3 });
+      jobs.submit({ words: inputSizes(8), reduces: 3 });
       cluster.run(cluster.rng.int(30, 380));
       cluster.crash(workerInPhase(cluster, 'map') ?? cluster.ids.w1);
       // The first crashed worker stays down, so its map output is lost. The second one restarts.
@@ -51,7 +51,7 @@ export const leases: readonly Scenario<MapReduceContract>[] = [
     nodes: withWorkers(2),
     seeds: { test: 3, grade: 6 },
     sweep: ['fsync', 'write', 'send'],
-    sweepOf: ['w'],
+    sweepNodeKinds: ['w'],
     hint: 'what is on the file service when the worker crashes between two writes?',
     run(cluster) {
       setSweepCrashMode(cluster, workersOf(cluster));
@@ -72,7 +72,7 @@ export const leases: readonly Scenario<MapReduceContract>[] = [
     hint: 'a map task is done, and its output cannot be fetched: which node notices, and which must know?',
     run(cluster) {
       const jobs = jobClient(cluster);
-      const { job } = jobs.submit({ words: defaultInputs(8), reduces: 7 });
+      const { job } = jobs.submit({ words: inputSizes(8), reduces: 7 });
       cluster.runUntil(() => endedTasks(cluster, job.id, 'map').size === 8, 5000);
       // The disk is wiped before the first reduce task has fetched anything, or a little later.
       if (cluster.rng.chance(0.5)) cluster.run(cluster.rng.int(5, 100));
@@ -94,10 +94,10 @@ export const leases: readonly Scenario<MapReduceContract>[] = [
       const jobs = jobClient(cluster);
       const workers = workersOf(cluster);
       for (const worker of workers) {
-        cluster.onCrash(worker, 'torn');
+        cluster.setCrashMode(worker, 'torn');
         cluster.disk(worker, { writeMs: 1, fsyncMs: SLOW_FSYNC_MS });
       }
-      const { job } = jobs.submit({ words: defaultInputs(8), reduces: 3 });
+      const { job } = jobs.submit({ words: inputSizes(8), reduces: 3 });
       // Crash the workers whenever the output of a map task is on its way to the disk.
       for (let maps = 2; maps <= 8; maps += 2) {
         const hasMaps = () => endedTasks(cluster, job.id, 'map').size >= maps;
@@ -132,7 +132,7 @@ export const leases: readonly Scenario<MapReduceContract>[] = [
         return 'drop';
       });
       cluster.note('three in ten replies are lost');
-      jobs.submit({ words: defaultInputs(6), reduces: 4 });
+      jobs.submit({ words: inputSizes(6), reduces: 4 });
       jobs.expectDoneDespiteFilter();
     },
   },
@@ -147,9 +147,9 @@ export const leases: readonly Scenario<MapReduceContract>[] = [
     run(cluster) {
       const jobs = jobClient(cluster);
       const workers = workersOf(cluster);
-      for (const worker of workers) cluster.onCrash(worker, 'keep');
+      for (const worker of workers) cluster.setCrashMode(worker, 'keep');
       for (let i = 1; i <= JOB_COUNT; i++) {
-        jobs.submit({ words: defaultInputs(4, 100), reduces: 1, hasNewOutputs: true });
+        jobs.submit({ words: inputSizes(4, 100), reduces: 1, hasNewOutputs: true });
         // A worker that restarts no longer knows which files it has written.
         if (cluster.seed % 2 === 0 && i <= JOB_COUNT - 2) {
           runUntilStep(cluster, 'reduce begins');
@@ -181,7 +181,7 @@ export const leases: readonly Scenario<MapReduceContract>[] = [
     nodes: withWorkers(4),
     seeds: RANDOM_SEEDS,
     hint: 'which task is open, and what does its worker wait for?',
-    ...definePlan(actions, randomPlan(['crashWorker', 'loseDisk', 'fillDisk', 'cutWorker'])),
+    ...definePlan(actions, randomPlan(['crashWorker', 'wipeDisk', 'fillDisk', 'cutWorker'])),
     run(cluster) {
       cluster.run(500);
       endAllFaults(cluster);

@@ -11,7 +11,7 @@ import { extendDeadline, RECOVERY_DEADLINE, RECOVERY_MS } from '../checks/limits
 import { OUTAGES, runWithOutage } from '../checks/outages.ts';
 import { SWARM_SEEDS } from '../checks/seeds.ts';
 import { failMapOutput } from '../checks/shuffle.ts';
-import { defaultInputs } from '../checks/submitted-jobs.ts';
+import { inputSizes } from '../checks/submitted-jobs.ts';
 import { runUntilStep } from '../checks/task-steps.ts';
 import type { MapReduceCluster, MapReduceContract } from '../checks/types.ts';
 import { withWorkers, workersOf } from '../checks/workers.ts';
@@ -37,10 +37,10 @@ const LOSSES_DURING_REDUCE = [200, 400, 850].flatMap((words) =>
 /** Half or all of the map tasks are done. Each fetch from a worker that stays down times out. */
 const DISK_LOSSES = [
   ...[3, 1].flatMap((restartedCount) =>
-    [6, 12].map((endedMaps) => ({ words: defaultInputs(12), endedMaps, restartedCount })),
+    [6, 12].map((endedMaps) => ({ words: inputSizes(12), endedMaps, restartedCount })),
   ),
   // The same work is split into more tasks, so sequential fetch timeouts miss the deadline.
-  { words: defaultInputs(40, 15), endedMaps: 40, restartedCount: 1 },
+  { words: inputSizes(40, 15), endedMaps: 40, restartedCount: 1 },
 ];
 
 /** Every disk is lost, and with it all pairs. A reduce task can only follow new map tasks. */
@@ -81,7 +81,7 @@ export const targetedFaults: readonly Scenario<MapReduceContract>[] = [
     run(cluster) {
       const { fault, at } = pickBySeed(cluster, REPEATED_CRASHES);
       const jobs = jobClient(cluster);
-      jobs.submit({ words: defaultInputs(1), reduces: 1 });
+      jobs.submit({ words: inputSizes(1), reduces: 1 });
       for (let i = 0; i < CRASHES_IN_A_ROW; i++) {
         const worker = runUntilStep(cluster, at);
         if (worker === undefined) break;
@@ -113,7 +113,7 @@ export const targetedFaults: readonly Scenario<MapReduceContract>[] = [
     run(cluster) {
       const { words, restartsWorker } = pickBySeed(cluster, LOSSES_DURING_REDUCE);
       const jobs = jobClient(cluster);
-      const { workMs } = jobs.submit({ words: defaultInputs(4, words), reduces: 1 });
+      const { workMs } = jobs.submit({ words: inputSizes(4, words), reduces: 1 });
       const reducer = runUntilStep(cluster, 'reduce begins') ?? cluster.ids.w1;
       const mapWorker = attemptsOf(cluster).find(({ worker }) => worker !== reducer)?.worker;
       const victim = mapWorker ?? cluster.rng.pick(without(workersOf(cluster), reducer));
@@ -121,7 +121,7 @@ export const targetedFaults: readonly Scenario<MapReduceContract>[] = [
       if (restartsWorker) cluster.restart(victim);
       jobs.expectDone(extendDeadline(RECOVERY_DEADLINE, workMs));
       // The map tasks that nobody needs any more end during the next job.
-      jobs.submit({ words: defaultInputs(2, words), reduces: 2, hasNewOutputs: true });
+      jobs.submit({ words: inputSizes(2, words), reduces: 2, hasNewOutputs: true });
       jobs.expectDone(extendDeadline(RECOVERY_DEADLINE, workMs));
     },
   },

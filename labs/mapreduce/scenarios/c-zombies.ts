@@ -16,7 +16,7 @@ import {
 } from '../checks/limits.ts';
 import { expectTwoJobsDone, runNextJob } from '../checks/next-job.ts';
 import { RANDOM_SEEDS, SCRIPTED_SEEDS } from '../checks/seeds.ts';
-import { defaultInputs } from '../checks/submitted-jobs.ts';
+import { inputSizes } from '../checks/submitted-jobs.ts';
 import type { MapReduceCluster, MapReduceContract, MapReduceMessage } from '../checks/types.ts';
 import { isWorker, withWorkers, workersOf } from '../checks/workers.ts';
 import { COORDINATOR } from '../contract.ts';
@@ -97,7 +97,7 @@ function runMoreJobsWithStraggler(cluster: MapReduceCluster): void {
   for (let i = 0; i < 3; i++) {
     // Let the straggler finish its task, so that it takes a task of the next job.
     cluster.run(10_000);
-    jobs.submit({ words: defaultInputs(12), reduces: 4 });
+    jobs.submit({ words: inputSizes(12), reduces: 4 });
     jobs.expectDone(
       STRAGGLER_DEADLINE,
       'an earlier job was in time: what is left of its backup attempts, and of its times?',
@@ -126,7 +126,7 @@ export const zombies: readonly Scenario<MapReduceContract>[] = [
     run(cluster) {
       const jobs = jobClient(cluster);
       const pausedWorker = pauseAtPoint(cluster);
-      jobs.submit({ words: defaultInputs(6), reduces: 4 });
+      jobs.submit({ words: inputSizes(6), reduces: 4 });
       jobs.expectDone();
       const resumeAll = () => {
         for (const worker of workersOf(cluster)) cluster.resume(worker);
@@ -156,13 +156,13 @@ export const zombies: readonly Scenario<MapReduceContract>[] = [
       // On every other pass through the cases, first run a job with much longer tasks.
       if (Math.floor((cluster.seed - 1) / STRAGGLERS.length) % 2 === 1) {
         jobs.expectDone(
-          faultFreeDeadline(jobs.submit({ words: defaultInputs(4, 500), reduces: 1 }), 1),
+          faultFreeDeadline(jobs.submit({ words: inputSizes(4, 500), reduces: 1 }), 1),
         );
         cluster.run(3000);
       }
       if (straggler === 'from the start') slowDown(cluster.rng.pick(workersOf(cluster)));
       cluster.run(200);
-      const submission = jobs.submit({ words: defaultInputs(12), reduces: 4 });
+      const submission = jobs.submit({ words: inputSizes(12), reduces: 4 });
       if (straggler !== 'from the start') {
         let startedCount = 0;
         cluster.onEmit((worker, name, value) => {
@@ -195,8 +195,8 @@ export const zombies: readonly Scenario<MapReduceContract>[] = [
       // One map task takes 8 s, or all tasks take over 10 s: longer than any worker may be silent.
       const spec =
         cluster.seed % 2 === 1
-          ? { words: [2000, ...defaultInputs(4)], reduces: 2 }
-          : { words: defaultInputs(3, 3500), reduces: 1 };
+          ? { words: [2000, ...inputSizes(4)], reduces: 2 }
+          : { words: inputSizes(3, 3500), reduces: 1 };
       jobs.expectDone(faultFreeDeadline(jobs.submit(spec), 1));
     },
   },
@@ -245,7 +245,7 @@ export const zombies: readonly Scenario<MapReduceContract>[] = [
             ? cluster.rng.int(300, MESSAGE_DELAY_MS_MAX)
             : undefined;
         });
-        jobs.submit({ words: defaultInputs(12), reduces: 2 });
+        jobs.submit({ words: inputSizes(12), reduces: 2 });
         jobs.expectDoneDespiteFilter();
         cluster.run(cluster.rng.pick([100, MESSAGE_DELAY_MS_MAX]));
       }
@@ -263,7 +263,7 @@ export const zombies: readonly Scenario<MapReduceContract>[] = [
     hint: 'which worker acts on something that is no longer true?',
     ...definePlan(
       actions,
-      randomPlan(['pauseWorker', 'slowWorker', 'crashWorker', 'loseDisk', 'cutWorker']),
+      randomPlan(['pauseWorker', 'slowWorker', 'crashWorker', 'wipeDisk', 'cutWorker']),
     ),
     run: expectTwoJobsDone,
   },

@@ -18,7 +18,7 @@ import {
 } from '../checks/limits.ts';
 import { expectTwoJobsDone } from '../checks/next-job.ts';
 import { RANDOM_SEEDS, SWARM_SEEDS } from '../checks/seeds.ts';
-import { defaultInputs } from '../checks/submitted-jobs.ts';
+import { inputSizes } from '../checks/submitted-jobs.ts';
 import { runUntilStep } from '../checks/task-steps.ts';
 import type { MapReduceCluster, MapReduceContract } from '../checks/types.ts';
 import { withWorkers, workersOf } from '../checks/workers.ts';
@@ -29,7 +29,7 @@ import { swarmOf } from './h-swarm.ts';
 type CrashCase = (cluster: MapReduceCluster, crashes: CoordinatorCrashes) => void;
 
 function runJobPartway(cluster: MapReduceCluster, maps = 15): void {
-  jobClient(cluster).submit({ words: defaultInputs(maps), reduces: 5 });
+  jobClient(cluster).submit({ words: inputSizes(maps), reduces: 5 });
   cluster.run(cluster.rng.int(800, 1500));
 }
 
@@ -40,7 +40,7 @@ const CRASHES_IN_A_JOB: readonly CrashCase[] = [
     crashes.crash(cluster.rng.int(50, 1000));
   },
   function crashInReducePhase(cluster, crashes) {
-    const { job } = jobClient(cluster).submit({ words: defaultInputs(30, 150), reduces: 15 });
+    const { job } = jobClient(cluster).submit({ words: inputSizes(30, 150), reduces: 15 });
     cluster.runUntil(() => endedTasks(cluster, job.id, 'reduce').size >= 10, 2 * RECOVERY_MS);
     crashes.crash(cluster.rng.int(50, 1000));
   },
@@ -49,7 +49,7 @@ const CRASHES_IN_A_JOB: readonly CrashCase[] = [
     crashes.crash(LONGEST_FAULT_MS);
   },
   function crashInSecondJob(cluster, crashes) {
-    jobClient(cluster).submit({ words: defaultInputs(18, 10), reduces: 7 });
+    jobClient(cluster).submit({ words: inputSizes(18, 10), reduces: 7 });
     jobClient(cluster).expectDone();
     runJobPartway(cluster);
     crashes.crash(cluster.rng.int(50, 1000));
@@ -64,13 +64,13 @@ const CRASHES_IN_A_JOB: readonly CrashCase[] = [
     // first record, as recovery needs the records after it.
     jobClient(cluster).expectDone();
     cluster.run(100);
-    jobClient(cluster).submit({ words: defaultInputs(12, 150), reduces: 2 });
+    jobClient(cluster).submit({ words: inputSizes(12, 150), reduces: 2 });
     crashes.crashInWrite(50);
     cluster.run(1400);
     crashes.crash(50);
   },
   function withRepeatedReports(cluster, crashes) {
-    jobClient(cluster).submit({ words: defaultInputs(4), reduces: 3 });
+    jobClient(cluster).submit({ words: inputSizes(4), reduces: 3 });
     runUntilStep(cluster, 'reduce ends');
     cluster.note(`all that ${COORDINATOR} sends is lost, until it crashes`);
     cluster.filter(({ from }) => (from === COORDINATOR ? 'drop' : undefined));
@@ -96,7 +96,7 @@ const CRASHES_IN_A_JOB: readonly CrashCase[] = [
   },
   // A map task is done twice, and only its second output is left for the last reduce tasks.
   function afterLostDisk(cluster, crashes) {
-    const { job } = jobClient(cluster).submit({ words: defaultInputs(30, 150), reduces: 15 });
+    const { job } = jobClient(cluster).submit({ words: inputSizes(30, 150), reduces: 15 });
     const worker = runUntilStep(cluster, 'map ends') ?? cluster.ids.w1;
     cluster.run(100);
     cluster.wipe(worker);
@@ -135,7 +135,7 @@ const RACES_IN_ONE_JOB = ZOMBIE_RACES.filter(({ resumesInNextJob }) => !resumesI
 
 /** A crash loses all that is not durable, and a slow disk leaves more time for that. */
 function slowDownCoordinatorDisk(cluster: MapReduceCluster): void {
-  cluster.onCrash(COORDINATOR, 'lose');
+  cluster.setCrashMode(COORDINATOR, 'lose');
   cluster.disk(COORDINATOR, { fsyncMs: SLOW_FSYNC_MS });
 }
 
@@ -149,7 +149,7 @@ export const restarts: readonly Scenario<MapReduceContract>[] = [
     hint: 'what must the coordinator remember, and since when is it on its disk?',
     run(cluster) {
       const crashes = new CoordinatorCrashes(cluster);
-      if (cluster.rng.chance(0.5)) cluster.onCrash(COORDINATOR, 'lose');
+      if (cluster.rng.chance(0.5)) cluster.setCrashMode(COORDINATOR, 'lose');
       pickBySeed(cluster, CRASHES_IN_A_JOB)(cluster, crashes);
       jobClient(cluster).expectDone();
       crashes.expectNoReruns();
@@ -162,7 +162,7 @@ export const restarts: readonly Scenario<MapReduceContract>[] = [
     nodes: withWorkers(2),
     seeds: { test: 3, grade: 6 },
     sweep: ['fsync', 'write', 'send'],
-    sweepOf: ['m'],
+    sweepNodeKinds: ['m'],
     hint: 'between which two steps of the coordinator did the crash fall, and what does its disk say?',
     run(cluster) {
       setSweepCrashMode(cluster, [COORDINATOR]);
@@ -170,7 +170,7 @@ export const restarts: readonly Scenario<MapReduceContract>[] = [
       const hasCrashed = () => !cluster.isUp(COORDINATOR);
       // The second job replaces the records of the first, and has more tasks.
       for (const tasks of [1, 2]) {
-        jobs.submit({ words: defaultInputs(tasks, 30), reduces: tasks, vocabulary: 60 });
+        jobs.submit({ words: inputSizes(tasks, 30), reduces: tasks, vocabulary: 60 });
         cluster.runUntil(() => hasCrashed() || jobs.current === undefined, RECOVERY_MS);
         if (hasCrashed()) cluster.run(100);
         cluster.restart(COORDINATOR);
@@ -187,7 +187,7 @@ export const restarts: readonly Scenario<MapReduceContract>[] = [
     hint: 'how does the coordinator tell an attempt of its earlier life from one of this life?',
     run(cluster) {
       const jobs = jobClient(cluster);
-      jobs.submit({ words: defaultInputs(16, 25), reduces: 4 });
+      jobs.submit({ words: inputSizes(16, 25), reduces: 4 });
       cluster.run(cluster.rng.int(120, 350));
       cluster.crash(COORDINATOR);
       cluster.run(cluster.rng.int(5, 60));
@@ -214,7 +214,7 @@ export const restarts: readonly Scenario<MapReduceContract>[] = [
         'crashCoordinator',
         'pauseWorker',
         'crashWorker',
-        'loseDisk',
+        'wipeDisk',
         'cutWorker',
       ]),
     ),
@@ -244,7 +244,7 @@ export const restarts: readonly Scenario<MapReduceContract>[] = [
       const [jobs, crashes] = [jobClient(cluster), new CoordinatorCrashes(cluster)];
       slowDownCoordinatorDisk(cluster);
       for (const tasks of [3, 2, 4]) {
-        jobs.submit({ words: defaultInputs(tasks), reduces: tasks });
+        jobs.submit({ words: inputSizes(tasks), reduces: tasks });
         jobs.expectDone();
         cluster.run(afterMs);
         crashes.crash(50);

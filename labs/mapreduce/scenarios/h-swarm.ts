@@ -6,7 +6,7 @@ import { clauses } from '../checks/clauses.ts';
 import { envelope, type JobInput, partBEnvelope, partCEnvelope } from '../checks/envelope.ts';
 import { PART_B_HUNT_ID } from '../checks/invariants.ts';
 import { jobClient } from '../checks/job-client.ts';
-import { defaultInputs } from '../checks/submitted-jobs.ts';
+import { inputSizes } from '../checks/submitted-jobs.ts';
 import {
   drawTargetedPlan,
   TARGETED_FAULTS,
@@ -27,7 +27,7 @@ export function swarmOf(part: keyof typeof ENVELOPES) {
     clauses,
     scale: {
       startMs: [START_MS],
-      busyMs: [400, 1200, 3000],
+      windowMs: [400, 1200, 3000],
       operations: [2, 4],
       faults: [2, 4, 8],
     },
@@ -36,7 +36,7 @@ export function swarmOf(part: keyof typeof ENVELOPES) {
       const hasNewOutputs = part === 'B';
       jobClient(cluster).enqueue({
         app,
-        words: defaultInputs(maps, words),
+        words: inputSizes(maps, words),
         reduces,
         hasNewOutputs,
       });

@@ -14,7 +14,7 @@ import type { MembershipCluster } from './types.ts';
 export type StateOf = (observer: NodeId, subject: NodeId) => MemberState | undefined;
 
 interface Departure {
-  readonly witnesses: Set<NodeId>;
+  readonly requiredObservers: Set<NodeId>;
   /** False once `leave` has resolved, or its member has crashed or been paused before that. */
   isPending: boolean;
   hasResolved: boolean;
@@ -42,7 +42,7 @@ export class Departures {
   begin(node: NodeId, onLeft: () => void): void {
     const cluster = this.#cluster;
     const departure: Departure = {
-      witnesses: new Set(this.#witnessesOf(node)),
+      requiredObservers: new Set(this.#witnessesOf(node)),
       isPending: true,
       hasResolved: false,
       lostMembers: new Set(),
@@ -102,7 +102,7 @@ export class Departures {
 
   onBoot(node: NodeId): void {
     if (this.#byNode.delete(node)) this.#truth.onRejoin(node);
-    for (const { witnesses } of this.#byNode.values()) witnesses.delete(node);
+    for (const { requiredObservers } of this.#byNode.values()) requiredObservers.delete(node);
   }
 
   /** A member has crashed, or is paused. */
@@ -110,7 +110,7 @@ export class Departures {
     const ownDeparture = this.#byNode.get(node);
     if (ownDeparture !== undefined && !ownDeparture.hasResolved) {
       ownDeparture.isPending = false;
-      ownDeparture.witnesses.clear();
+      ownDeparture.requiredObservers.clear();
     }
     for (const [leaver, departure] of this.#byNode) {
       if (leaver === node) continue;
@@ -122,8 +122,8 @@ export class Departures {
 
   /** A member has been paused for so long that it may have missed the gossip about a leave. */
   onLongPause(node: NodeId): void {
-    for (const [leaver, { witnesses }] of this.#byNode)
-      if (this.#stateOf(node, leaver) !== 'left') witnesses.delete(node);
+    for (const [leaver, { requiredObservers }] of this.#byNode)
+      if (this.#stateOf(node, leaver) !== 'left') requiredObservers.delete(node);
   }
 
   onPartition(): void {
@@ -135,9 +135,9 @@ export class Departures {
     for (const node of this.#truth.running) this.#unrefutedLeavers.delete(node);
   }
 
-  #keepInformedWitnesses(leaver: NodeId, { witnesses }: Departure): void {
-    for (const witness of witnesses)
-      if (this.#stateOf(witness, leaver) !== 'left') witnesses.delete(witness);
+  #keepInformedWitnesses(leaver: NodeId, { requiredObservers }: Departure): void {
+    for (const witness of requiredObservers)
+      if (this.#stateOf(witness, leaver) !== 'left') requiredObservers.delete(witness);
   }
 
   /** Whether the member has called `leave` since its last boot. */
@@ -150,8 +150,8 @@ export class Departures {
     return [...this.#byNode.values()].some(({ isPending }) => isPending);
   }
 
-  isWitness(observer: NodeId, leaver: NodeId): boolean {
-    return this.#byNode.get(leaver)?.witnesses.has(observer) ?? false;
+  isRequiredObserver(observer: NodeId, leaver: NodeId): boolean {
+    return this.#byNode.get(leaver)?.requiredObservers.has(observer) ?? false;
   }
 
   /** Whether `observer` may report that `subject` has left: it has, or stale gossip says so. */

@@ -50,7 +50,7 @@ export class Group {
   /** Keeps the newcomers from booting. It must be called before time passes. */
   deferJoiningNodes(): void {
     const joiningNodes = this.#cluster.nodes.filter(isJoiningNode);
-    for (const node of joiningNodes) this.#cluster.absent(node);
+    for (const node of joiningNodes) this.#cluster.deferBoot(node);
   }
 
   pause(node: NodeId): void {
@@ -219,8 +219,8 @@ const LONG_PAUSE_MS = 5000;
 /** The actions of random plans. Each tolerates a member in any state. */
 export const actions = {
   leave: (cluster, { node }: { node: NodeId }) => groupOf(cluster).leave(node),
-  nap: (cluster, { node }: { node: NodeId }) =>
+  shortPause: (cluster, { node }: { node: NodeId }) =>
     groupOf(cluster).schedulePause(node, TOLERATED_SILENCE_MS),
-  sleep: (cluster, { node }: { node: NodeId }) =>
+  longPause: (cluster, { node }: { node: NodeId }) =>
     groupOf(cluster).schedulePause(node, LONG_PAUSE_MS),
 } satisfies Actions;

@@ -23,7 +23,7 @@ const options: SwarmOptions<MembershipContract, GroupEvent> = {
   // A suspicion lasts for seconds, so events must be seconds apart to hit each of its phases.
   scale: {
     startMs: [1000, 2000],
-    busyMs: [2000, 8000, 20_000],
+    windowMs: [2000, 8000, 20_000],
     operations: [2, 4, 8, 12],
     faults: [0, 1, 2, 4],
   },
@@ -74,6 +74,6 @@ export const largeGroupSwarm = {
         },
       })),
     operate: beginEvent,
-    scale: { startMs: [6000], busyMs: [2000], operations: [1, 3], faults: [1, 2] },
+    scale: { startMs: [6000], windowMs: [2000], operations: [1, 3], faults: [1, 2] },
   }),
 };

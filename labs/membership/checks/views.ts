@@ -103,18 +103,18 @@ export class Views {
 
   #checkDead(report: ViewReport): void {
     const { observer, subject } = report;
-    const isWitness = this.#departures.isWitness(observer, subject);
+    const isRequiredObserver = this.#departures.isRequiredObserver(observer, subject);
     const mayBeDead =
       (this.#truth.isDeadGossipAllowed(observer, subject) &&
         !this.neverDeclaredDead.has(subject)) ||
       this.#truth.isLongUnreachable(observer, subject);
-    if (mayBeDead && !isWitness) return;
+    if (mayBeDead && !isRequiredObserver) return;
     const details = {
       kind: 'safety',
       evidence: this.#evidenceOf(report),
       diagram: callsBetween(this.#cluster, observer, subject),
     } as const;
-    if (isWitness)
+    if (isRequiredObserver)
       this.#cluster.fail({
         ...details,
         ruleId: 'leaver-dead',

@@ -26,7 +26,7 @@ export const limitScenarios: readonly Scenario<MembershipContract>[] = [
     sizes: [7, 8, 7],
     seeds: SCRIPTED_SEEDS,
     hint: 'which members were asked to try, and were they three different, running ones?',
-    run: runWorstCuts,
+    run: runIndirectProbeWorstCase,
   },
   {
     id: 'B13',
@@ -73,7 +73,7 @@ function runSmallGroup(cluster: MembershipCluster): void {
   // A member that uses its disk crashes in the middle of a write.
   for (const unsynced of ['torn', 'lose'] as const) {
     group.crashAndExpectDetected(n1);
-    cluster.onCrash(n1, unsynced);
+    cluster.setCrashMode(n1, unsynced);
     cluster.crashAt(n1, 'write', 1);
     cluster.restart(n1);
     cluster.runUntil(() => !cluster.isUp(n1), 2000);
@@ -105,7 +105,7 @@ function raiseIncarnation(cluster: MembershipCluster, node: NodeId): void {
 }
 
 /** Seven members run. Three of them are cut off from a fourth, which leaves three that can help. */
-function runWorstCuts(cluster: MembershipCluster): void {
+function runIndirectProbeWorstCase(cluster: MembershipCluster): void {
   const group = groupOf(cluster);
   // A member that picks indirect probers in `peers` order tries the disconnected ones first.
   const members: readonly NodeId[] =

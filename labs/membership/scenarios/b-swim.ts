@@ -227,7 +227,14 @@ export const swim: readonly Scenario<MembershipContract>[] = [
       ...Array.from({ length: 12 }, () => {
         const node = rng.pick(Object.values<NodeId>(ids));
         const atMs = rng.int(500, 18_000);
-        const kind = rng.pick(['crash', 'restart', 'restart', 'nap', 'nap', 'sleep'] as const);
+        const kind = rng.pick([
+          'crash',
+          'restart',
+          'restart',
+          'shortPause',
+          'shortPause',
+          'longPause',
+        ] as const);
         return { atMs, do: kind, node };
       }),
     ]),

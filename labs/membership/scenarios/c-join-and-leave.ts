@@ -229,7 +229,7 @@ export const joinAndLeave: readonly Scenario<MembershipContract>[] = [
           'leave',
           'leave',
           'crash',
-          'nap',
+          'shortPause',
         ] as const);
         return { atMs: rng.int(500, 18_000), do: kind, node };
       }),

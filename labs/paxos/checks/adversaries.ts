@@ -44,14 +44,14 @@ export function crashAtEachProposal(cluster: PaxosCluster, node: NodeId): void {
   const shouldPersistFirst = pickBySeed(cluster, [false, false, true, true]);
   let willCrash = false;
   let hasProposed = false;
-  cluster.absent(node);
+  cluster.deferBoot(node);
   if (promisedRound > 0) {
     for (const acceptor of historyOf(cluster).acceptors)
       sendAndWait(cluster, acceptor, prepare(ballot(promisedRound)));
     cluster.note(`all have promised round ${promisedRound}; ${a1} hears of no higher one`);
   }
   cluster.disk(node, { fsyncMs: 30 });
-  cluster.onCrash(node, 'lose');
+  cluster.setCrashMode(node, 'lose');
   cluster.note(`the last accept in each life of ${node} is lost`);
   cluster.filter((message) => {
     if (message.method === 'forget' || !isAcceptorMessage(message)) return undefined;

@@ -19,17 +19,17 @@ import { read } from './reads.ts';
 import { RANDOM_SEEDS } from './seeds.ts';
 import type { PaxosCluster } from './types.ts';
 
-/** A fault that lasts `forMs`. With `isAimed` it hits the leader, if there is one; else `node`. */
+/** A fault that lasts `forMs`. With `targetsLeader` it hits the leader, if there is one; else `node`. */
 interface TimedFault {
   readonly node: NodeId;
-  readonly isAimed: boolean;
+  readonly targetsLeader: boolean;
   readonly forMs: number;
 }
 
 const timedFault =
   (inject: (cluster: PaxosCluster, node: NodeId) => () => void) =>
-  (cluster: PaxosCluster, { node, isAimed, forMs }: TimedFault) => {
-    const [target = node] = isAimed ? leaders(cluster) : [];
+  (cluster: PaxosCluster, { node, targetsLeader, forMs }: TimedFault) => {
+    const [target = node] = targetsLeader ? leaders(cluster) : [];
     endAfter(cluster, forMs, inject(cluster, target));
   };
 
@@ -38,16 +38,16 @@ const TIMED_FAULTS = {
     cluster.crash(node);
     return () => cluster.restart(node);
   }),
-  asleep: timedFault((cluster, node) => {
+  paused: timedFault((cluster, node) => {
     cluster.pause(node);
     return () => cluster.resume(node);
   }),
-  alone: timedFault((cluster, node) => {
+  isolated: timedFault((cluster, node) => {
     cluster.isolate(node);
     return () => cluster.heal();
   }),
   /** Leaves the node connected to a single acceptor, so that its proposals reach no majority. */
-  withOne: timedFault((cluster, node) => {
+  reachesOneAcceptor: timedFault((cluster, node) => {
     cutBetween(cluster, [node], without(cluster.nodes, node, cluster.ids.a1));
     return () => cluster.heal();
   }),
@@ -62,7 +62,7 @@ const actions = {
       kind === 'request' && method === 'accept' && cluster.rng.chance(0.7) ? 'drop' : undefined,
     );
   },
-  blackout: (cluster) => powerFailure(cluster),
+  crashAndRestartAll: (cluster) => powerFailure(cluster),
   decide(cluster) {
     for (const node of historyOf(cluster).proposers) decide(cluster, node);
   },
@@ -102,13 +102,13 @@ function drawPlan(
     steps.push({ atMs, do: rng.pick(operations) });
   for (let atMs = drawFractionMs(0, 0.1); atMs < durationMs; atMs += drawFractionMs(0.04, 0.2)) {
     const kind = rng.pick(Object.keys(TIMED_FAULTS) as (keyof typeof TIMED_FAULTS)[]);
-    if (hasPowerFailures && rng.chance(0.25)) steps.push({ atMs, do: 'blackout' });
+    if (hasPowerFailures && rng.chance(0.25)) steps.push({ atMs, do: 'crashAndRestartAll' });
     else
       steps.push({
         atMs,
         do: kind,
         node: rng.pick(nodes),
-        isAimed: rng.chance(0.6),
+        targetsLeader: rng.chance(0.6),
         forMs: drawFractionMs(0.04, 0.3),
       });
   }

@@ -37,7 +37,7 @@ export const steering: Steering<PaxosContract> = {
     elect: {
       text: 'completes phase 1 with',
       nodeKinds: ['r'],
-      peers: ['a'],
+      peerKinds: ['a'],
       isReached: (cluster, { node }) => leaderBallotOf(cluster, node) !== undefined,
     },
   },

@@ -109,7 +109,7 @@ export function acceptorSwarm({ sendsForget }: { readonly sendsForget: boolean }
     operate: sendToAcceptor,
     scale: {
       startMs: [BOOT_MS],
-      busyMs: [20, 100, 400],
+      windowMs: [20, 100, 400],
       operations: [4, 12, 40],
       faults: [1, 4, 8],
     },
@@ -137,7 +137,7 @@ export const proposerSwarm = (envelope: PaxosEnvelope, sizes: PaxosEnvelope['siz
     },
     groups: (cluster) => [historyOf(cluster).acceptors, historyOf(cluster).proposers],
     // One value is chosen within milliseconds, so the faults have to come early.
-    scale: { startMs: [BOOT_MS], busyMs: [10, 60, 1000], operations: [3, 10, 20] },
+    scale: { startMs: [BOOT_MS], windowMs: [10, 60, 1000], operations: [3, 10, 20] },
   });
 
 // ── Replicas ────────────────────────────────────────────────────────────────────────────────────
@@ -187,7 +187,7 @@ const replicaSwarm =
           : callReplicas(cluster, input, rng),
       targets: (cluster) => leaders(cluster),
       groups: (cluster) => [historyOf(cluster).acceptors, historyOf(cluster).replicas],
-      scale: { startMs: [100, 1500], busyMs: [500, 2000, 4000], operations: [4, 12, 40] },
+      scale: { startMs: [100, 1500], windowMs: [500, 2000, 4000], operations: [4, 12, 40] },
     });
 
 export const logSwarm = replicaSwarm(

@@ -19,7 +19,7 @@ const ballotOf = ({ args }: Phase) => formatBallot(args.ballot);
  * Shows the first ballot that was active after progress became due, one later ballot, and how the
  * others ended. If none was active in that period, shows the last ballot before it.
  */
-export function firstBallots({ about, finding, trace }: FailedRun): TimelineEntry[] {
+export function ballotTimeline({ about, finding, trace }: FailedRun): TimelineEntry[] {
   const phases = phasesOf(trace, about.nodes);
   const byBallot = new Map<string, Attempt>();
   for (const phase of phases) {

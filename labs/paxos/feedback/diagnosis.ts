@@ -10,9 +10,9 @@ import {
 } from '../../kit/exchanges.ts';
 import type { AcceptorRequest, PaxosContract, PaxosMessage } from '../checks/types.ts';
 import type { Promised, Refusal } from '../contract.ts';
-import { firstBallots } from './ballots.ts';
+import { ballotTimeline } from './ballots.ts';
 import { formatReplyAbout, formatRequest } from './format.ts';
-import { unchosenValue } from './unchosen-value.ts';
+import { diagnoseUnchosenValue } from './unchosen-value.ts';
 
 const OTHER_REQUESTS_MAX = 3;
 
@@ -26,19 +26,19 @@ interface Arrival {
 export function diagnose(run: FailedRun): Diagnosis | undefined {
   const { ruleId } = run.finding;
   if (['promise-broken', 'accepted-not-reported', 'report-invented'].includes(ruleId))
-    return contradictoryReplies(run);
-  if (ruleId === 'choice-overruled') return lostSlot(run);
-  if (ruleId === 'not-chosen') return unchosenValue(run);
-  if (ruleId === 'no-decision' || ruleId === 'no-leader') return ballotsWithoutProgress(run);
-  return ruleId === 'no-takeover' ? callsWithoutTakeover(run) : undefined;
+    return diagnoseContradictoryReplies(run);
+  if (ruleId === 'choice-overruled') return diagnoseLostSlot(run);
+  if (ruleId === 'not-chosen') return diagnoseUnchosenValue(run);
+  if (ruleId === 'no-decision' || ruleId === 'no-leader') return diagnoseNoProgress(run);
+  return ruleId === 'no-takeover' ? diagnoseNoTakeover(run) : undefined;
 }
 
 /** Shows how the ballots ended. Without a new one, other calls may show what held replicas back. */
-function ballotsWithoutProgress(run: FailedRun): Diagnosis {
+function diagnoseNoProgress(run: FailedRun): Diagnosis {
   const { nodes, sinceMs } = run.about;
-  const moments = firstBallots(run);
-  if (moments.length === 0) return callsWithoutTakeover(run);
-  if (!moments.some(between(sinceMs))) moments.push(...callsWithoutTakeover(run).moments);
+  const moments = ballotTimeline(run);
+  if (moments.length === 0) return diagnoseNoTakeover(run);
+  if (!moments.some(between(sinceMs))) moments.push(...diagnoseNoTakeover(run).moments);
   return {
     title: `Ballots of ${sortNodes(nodes)}, with progress due from ${formatTimestamp(sinceMs)}`,
     moments,
@@ -62,7 +62,7 @@ function arrivalsAt(trace: Trace, acceptor: string | undefined): Arrival[] {
  * Shows the requests whose replies do not fit together. `about.keys` has the slot or '', and then
  * the first words of these requests. `about.sinceMs` is the time of the earlier reply.
  */
-function contradictoryReplies({ finding, about, trace }: FailedRun): Diagnosis {
+function diagnoseContradictoryReplies({ finding, about, trace }: FailedRun): Diagnosis {
   const [slotKey, ...prefixes] = about.keys;
   const slot = slotKey ? Number(slotKey) : undefined;
   const arrivals = arrivalsAt(trace, about.nodes[0]);
@@ -97,7 +97,7 @@ function contradictoryReplies({ finding, about, trace }: FailedRun): Diagnosis {
 }
 
 /** Shows whether a replica saved a slot before the acceptors forgot it, and what it saved last. */
-function lostSlot({ about, trace }: FailedRun<PaxosContract>): Diagnosis | undefined {
+function diagnoseLostSlot({ about, trace }: FailedRun<PaxosContract>): Diagnosis | undefined {
   if (about.keys.length === 0) return undefined;
   const [replica, slot] = [about.nodes[0], Number(about.keys[0])];
   const events = trace.filter(({ node }) => node === replica);
@@ -141,7 +141,7 @@ function lostSlot({ about, trace }: FailedRun<PaxosContract>): Diagnosis | undef
 }
 
 /** Shows who went on calling whom, and who answered, since a takeover was due. */
-function callsWithoutTakeover({ about, trace }: FailedRun): Diagnosis {
+function diagnoseNoTakeover({ about, trace }: FailedRun): Diagnosis {
   const calls = exchangesOf(trace.filter(between(about.sinceMs)), () => true);
   const routeOf = ({ from, to, method }: Exchange) => `${from} ${to} ${method}`;
   const answered = new Set(calls.filter(({ reply, isLost }) => reply && !isLost).map(routeOf));

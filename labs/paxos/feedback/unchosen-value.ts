@@ -13,15 +13,18 @@ const PHASES_MAX = 4;
  * Shows what a node had heard about a slot, and the event on which it took a value as chosen.
  * `about.keys` has the slot and the formatted value.
  */
-export function unchosenValue({ about, trace }: FailedRun<PaxosContract>): Diagnosis | undefined {
+export function diagnoseUnchosenValue({
+  about,
+  trace,
+}: FailedRun<PaxosContract>): Diagnosis | undefined {
   const [node = '', slot, value] = [about.nodes[0], Number(about.keys[0]), about.keys[1]];
-  const learning = trace.findLast(
+  const learnEvent = trace.findLast(
     ({ node: learner, details: { answered, emitted } }) =>
       learner === node &&
       (answered?.method === 'decide' || (emitted?.name === 'apply' && emitted.value.slot === slot)),
   );
-  if (learning === undefined) return undefined;
-  const past = trace.slice(0, trace.indexOf(learning));
+  if (learnEvent === undefined) return undefined;
+  const past = trace.slice(0, trace.indexOf(learnEvent));
   const phases = phasesOf(past, [node]).filter(({ args }) =>
     'slot' in args
       ? args.slot === slot || (args.value !== null && formatValue(args.value) === value)
@@ -29,19 +32,19 @@ export function unchosenValue({ about, trace }: FailedRun<PaxosContract>): Diagn
   );
 
   // A write to the disk may lie between a message and its effect.
-  let cause = learning;
+  let cause = learnEvent;
   while (cause.details.cause !== undefined) cause = trace[cause.details.cause] as typeof cause;
   const isFromReplica = cause.details.wire?.from.startsWith('r');
   const shown = phases
     .filter((phase) => phase.method === 'accept' || (phase === phases.at(-1) && !isFromReplica))
     .slice(-PHASES_MAX);
-  const verb = learning.kind === 'emit' ? `applies ${value} in #${slot}` : `returns ${value}`;
+  const verb = learnEvent.kind === 'emit' ? `applies ${value} in #${slot}` : `returns ${value}`;
   return {
     title: `What ${node} had heard about slot ${slot}`,
     moments: [
-      ...(cause === learning ? [] : [causeEntry(cause, phases, slot)]),
+      ...(cause === learnEvent ? [] : [causeEntry(cause, phases, slot)]),
       ...shown.map((phase) => phaseEntry(phase, slot)),
-      { atMs: learning.atMs, text: `${node} then ${verb}` },
+      { atMs: learnEvent.atMs, text: `${node} then ${verb}` },
     ],
   };
 }

@@ -14,7 +14,7 @@ import { BOOT_MS, drawAllowedValue } from '../checks/workload.ts';
 function crashAtReply(cluster: PaxosCluster, ...requests: readonly AcceptorRequest[]): void {
   const { a1 } = cluster.ids;
   cluster.run(BOOT_MS);
-  cluster.onCrash(a1, 'lose');
+  cluster.setCrashMode(a1, 'lose');
   cluster.crashAt(a1, 'send', 1);
   for (const request of requests) send(cluster, a1, request);
   cluster.run(500);

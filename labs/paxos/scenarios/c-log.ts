@@ -168,7 +168,7 @@ export const log: readonly Scenario<PaxosContract>[] = [
     run(cluster) {
       const { replicas } = historyOf(cluster);
       const { a1, a2, a3 } = cluster.ids;
-      for (const node of replicas) cluster.absent(node);
+      for (const node of replicas) cluster.deferBoot(node);
       const lastValue = drawAllowedValue(cluster);
       sendAndWait(
         cluster,

@@ -62,7 +62,7 @@ function completeOldCampaign(cluster: PaxosCluster): void {
   const { r1, r2, a1, a3 } = cluster.ids;
   const rounds = new Set<number>();
   let reachableAcceptor = a1;
-  cluster.absent(r2);
+  cluster.deferBoot(r2);
   cluster.filter((message) => {
     if (message.from === r2 && message.to === a3) return 'drop';
     if (message.from !== r1 || message.method !== 'prepare' || !message.to.startsWith('a'))
@@ -98,10 +98,14 @@ function replaceLeaderRepeatedly(cluster: PaxosCluster): void {
 
 /** The leader keeps no acceptor or a minority, and is busy, idle, or only just elected. */
 const QUORUM_LOSSES = [
-  ...[0, 1].flatMap((keptCount) =>
-    [true, false].map((hasCommand) => ({ keptCount, hasCommand, isNew: false })),
+  ...[0, 1].flatMap((reachableAcceptorCount) =>
+    [true, false].map((hasCommand) => ({ reachableAcceptorCount, hasCommand, isNew: false })),
   ),
-  ...[0, 1].map((keptCount) => ({ keptCount, hasCommand: false, isNew: true })),
+  ...[0, 1].map((reachableAcceptorCount) => ({
+    reachableAcceptorCount,
+    hasCommand: false,
+    isNew: true,
+  })),
 ];
 
 /** What becomes of the leader before a replica that is far behind comes back. */
@@ -136,12 +140,12 @@ export const takeovers: readonly Scenario<PaxosContract>[] = [
     seeds: seedsFor(QUORUM_LOSSES),
     hint: 'what does a heartbeat tell a follower about the acceptors?',
     run(cluster) {
-      const { keptCount, hasCommand, isNew } = pickBySeed(cluster, QUORUM_LOSSES);
+      const { reachableAcceptorCount, hasCommand, isNew } = pickBySeed(cluster, QUORUM_LOSSES);
       const leader = isNew ? expectLeader(cluster) : awaitStableLeader(cluster);
       const connected = followersOf(cluster, leader);
       const { acceptors } = historyOf(cluster);
-      cutBetween(cluster, [leader], acceptors.slice(keptCount));
-      cutBetween(cluster, connected, acceptors.slice(0, keptCount));
+      cutBetween(cluster, [leader], acceptors.slice(reachableAcceptorCount));
+      cutBetween(cluster, connected, acceptors.slice(0, reachableAcceptorCount));
       let isUnderLoad = hasCommand;
       const keepProposing = () => {
         if (!isUnderLoad) return;
@@ -173,7 +177,7 @@ export const takeovers: readonly Scenario<PaxosContract>[] = [
     hint: 'what does a replica count, and of how many?',
     run(cluster) {
       const { r1 } = cluster.ids;
-      for (const node of followersOf(cluster, r1)) cluster.absent(node);
+      for (const node of followersOf(cluster, r1)) cluster.deferBoot(node);
       blockQuorum(cluster, r1);
       commit(cluster);
       restartAll(cluster, historyOf(cluster).replicas);
@@ -217,7 +221,7 @@ export const takeovers: readonly Scenario<PaxosContract>[] = [
     hint: 'which report counts for a slot, and which slot does the first command get?',
     run(cluster) {
       const { r1, a1, a2, a3, a4, a5 } = cluster.ids;
-      for (const node of [r1, a4, a5]) cluster.absent(node);
+      for (const node of [r1, a4, a5]) cluster.deferBoot(node);
       preloadAllProposalCombinations(cluster, [a1, a2, a3]);
       const highBallot = ballot(cluster.rng.int(50_000, 90_000));
       for (const node of [a1, a2, a3]) {
@@ -260,7 +264,7 @@ export const takeovers: readonly Scenario<PaxosContract>[] = [
       expectCaughtUp(cluster);
 
       cluster.disk(follower, { fsyncMs: 200 });
-      cluster.onCrash(follower, 'lose');
+      cluster.setCrashMode(follower, 'lose');
       commit(cluster);
       cluster.run(300);
       cluster.crash(follower);

@@ -57,7 +57,7 @@ const MISSED_FORGETS = [
   dropForgets,
   function crashAtForget(cluster: PaxosCluster, acceptor: NodeId) {
     dropForgets(cluster, acceptor);
-    cluster.onCrash(acceptor, 'lose');
+    cluster.setCrashMode(acceptor, 'lose');
     cluster.crashAt(acceptor, 'send', 1, 'forget.reply');
     cluster.runUntil(() => !cluster.isUp(acceptor), PROGRESS_TIMEOUT_MS);
     cluster.disarm(acceptor);
@@ -125,7 +125,7 @@ export const forgetting: readonly Scenario<PaxosContract>[] = [
       sendAndWait(cluster, a1, prepare(ballot(round + 1), 2));
       // An accept for a forgotten slot is still judged by its ballot, and still raises the promise.
       sendAndWait(cluster, a1, accept(ballot(round), 0, null), accept(ballot(round + 3), 1, null));
-      cluster.onCrash(a1, 'lose');
+      cluster.setCrashMode(a1, 'lose');
       powerFailure(cluster);
       sendAndWait(cluster, a1, prepare(ballot(round + 2)), forget(1), prepare(ballot(round + 3)));
     },
@@ -173,7 +173,7 @@ export const forgetting: readonly Scenario<PaxosContract>[] = [
         const slowReplica =
           role === 'leader' ? leader : cluster.rng.pick(without(history.replicas, leader));
         cluster.disk(slowReplica, { fsyncMs: SLOWEST_FSYNC_MS });
-        cluster.onCrash(slowReplica, 'lose');
+        cluster.setCrashMode(slowReplica, 'lose');
         const { length } = history.logOf(leader);
         proposeLarge(cluster, leader);
         // The second command comes while the first is being written.

@@ -55,7 +55,7 @@ export const reads: readonly Scenario<PaxosContract>[] = [
     hint: 'what does a leader have to find out for a read?',
     run(cluster) {
       // While a replica is away, acceptors forget nothing.
-      if (pickBySeed(cluster, [false, true])) cluster.absent(cluster.ids.r3);
+      if (pickBySeed(cluster, [false, true])) cluster.deferBoot(cluster.ids.r3);
       // This leader has had no command, and has inherited no slot.
       expectLeaderRead(cluster, expectLeader(cluster));
       const leader = awaitStableLeader(cluster);

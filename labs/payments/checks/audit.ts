@@ -60,7 +60,7 @@ class Audit {
   runFinalChecks(): void {
     const cluster = this.#cluster;
     this.awaitPayments();
-    cluster.onCrash(BANK, 'lose');
+    cluster.setCrashMode(BANK, 'lose');
     cluster.crash(BANK);
     cluster.restart(BANK);
     cluster.run(5000);

@@ -167,7 +167,7 @@ export const stepScenarios: readonly Scenario<PaymentsContract>[] = [
         audit.awaitPayments();
       };
       payAcrossCrash('fsync', LESLIE);
-      cluster.onCrash(BANK, 'torn');
+      cluster.setCrashMode(BANK, 'torn');
       payAcrossCrash('write', BARBARA);
       dropNext(cluster, 'reply', 2);
       payAcrossCrash('fsync', LESLIE, BARBARA, LESLIE);

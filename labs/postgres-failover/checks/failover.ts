@@ -2,8 +2,8 @@
  * The set-up and the checks that all scenarios share: takeover, rejoin, and one primary at a time.
  */
 import {
+  type FailoverGroup,
   lsnToBytes,
-  type Members,
   type NodeId,
   type PgServer,
   type ScenarioContext,
@@ -21,9 +21,9 @@ const LEASE_MS = 1500;
  * The time allowed from a fault to the first write that another server acknowledges, in lease
  * periods.
  */
-export const TAKEOVER_LEASES = 6;
+export const TAKEOVER_LEASE_PERIODS = 6;
 /** The time allowed until all three servers follow one primary again, in lease periods. */
-const REJOIN_LEASES = 12;
+const REJOIN_LEASE_PERIODS = 12;
 
 export const CLUSTER = {
   nodeSettings: { n1: { synchronous_standby_names: 'ANY 1 (n2, n3)' } },
@@ -32,7 +32,7 @@ export const CLUSTER = {
 
 export interface FailoverFixture {
   readonly ctx: ScenarioContext;
-  readonly members: Members;
+  readonly members: FailoverGroup;
   readonly workload: Workload;
   readonly stalls: StallDetector;
 }
@@ -50,7 +50,7 @@ export async function runWithControllers(
     clients: 3,
     pauseMs: 20,
   });
-  const members = await ctx.members({ leaseMs: LEASE_MS, run: 'control' });
+  const members = await ctx.startFailoverGroup({ leaseMs: LEASE_MS, run: 'control' });
   const fixture = { ctx, members, workload, stalls: new StallDetector(ctx, members.leaseMs / 2) };
   ctx.note(`three machines, and a lease of ${(members.leaseMs / 1000).toFixed(1)} s`);
   await Promise.race([members.failure, runSteps(fixture, steps)]);
@@ -110,7 +110,7 @@ export async function expectPrimary(
     async () => acks().length >= 5,
     {
       ruleId: 'no-takeover',
-      rule: `Within ${TAKEOVER_LEASES} lease periods somebody acknowledges again (handout, The contract)`,
+      rule: `Within ${TAKEOVER_LEASE_PERIODS} lease periods somebody acknowledges again (handout, The contract)`,
       evidence: async () =>
         `${when}: ${acks().length} writes were acknowledged by ${candidates.join(' or ')}. ${await describeRoles(ctx)}`,
       hint:
@@ -118,7 +118,7 @@ export async function expectPrimary(
           ? `if ${candidates[0]} is a standby now, who took its lease, and after how long a silence? If not, for whom do its commits wait?`
           : 'if there is no primary, what does the election wait for? If there is one, for whom do its commits wait?',
     },
-    TAKEOVER_LEASES,
+    TAKEOVER_LEASE_PERIODS,
   );
   const [first] = acks();
   const elapsedMs = (first?.completedAtMs ?? 0) - sinceMs;
@@ -145,7 +145,7 @@ export async function expectConverged(fixture: FailoverFixture, hint: string): P
     fixture,
     async () => allCaughtUp(fixture, await currentPrimary(fixture)),
     rejoinViolation(fixture, 'hold the same'),
-    REJOIN_LEASES,
+    REJOIN_LEASE_PERIODS,
   );
   for (const { name } of ctx.cluster.nodes) await ctx.expectNoLostWrites(workload, name, hint);
   const unknown = workload.with('unknown').length;
@@ -197,7 +197,7 @@ async function allFollowOnePrimary({ ctx }: FailoverFixture): Promise<boolean> {
 
 const rejoinViolation = ({ ctx }: FailoverFixture, expectationText: string): LivenessViolation => ({
   ruleId: 'not-rejoined',
-  rule: `Within ${REJOIN_LEASES} lease periods all servers follow one primary (handout, The contract)`,
+  rule: `Within ${REJOIN_LEASE_PERIODS} lease periods all servers follow one primary (handout, The contract)`,
   evidence: async () => `the three do not ${expectationText}: ${await describeRoles(ctx)}`,
   hint: 'who starts a server that is down, and what must it give up before it can follow one that went another way?',
 });
@@ -213,7 +213,7 @@ export async function expectRejoined(
     fixture,
     async () => unless?.() || allFollowOnePrimary(fixture),
     rejoinViolation(fixture, 'all follow one primary'),
-    REJOIN_LEASES,
+    REJOIN_LEASE_PERIODS,
   );
 }
 

@@ -1,6 +1,11 @@
 /** Faults triggered by a specific controller request. A controller need not ever send it. */
 import { type NodeId, type ScenarioContext, StoreError, sleep } from 'faultlab';
-import { acksSince, expectRejoined, type FailoverFixture, TAKEOVER_LEASES } from './failover.ts';
+import {
+  acksSince,
+  expectRejoined,
+  type FailoverFixture,
+  TAKEOVER_LEASE_PERIODS,
+} from './failover.ts';
 
 type Request = Parameters<NonNullable<Parameters<ScenarioContext['intercept']>[0]>>[0];
 
@@ -79,7 +84,7 @@ export async function pauseBeforePromotion(fixture: FailoverFixture) {
     });
   });
   const isOver = () => held !== undefined || acksSince(fixture, ['n2', 'n3'], sinceMs).length > 0;
-  await waitAtMost(TAKEOVER_LEASES * members.leaseMs, isOver);
+  await waitAtMost(TAKEOVER_LEASE_PERIODS * members.leaseMs, isOver);
   ctx.intercept(undefined);
   return held;
 }

@@ -34,19 +34,19 @@ export const COMMIT_GATE_SCHEMA = `
 const FROM_GATE_WAITERS_SQL = "FROM pg_locks WHERE relation = 'gate'::regclass AND NOT granted";
 
 const CASES = [
-  { key: FIRST_KEY, commits: true, endsNextSession: false },
-  { key: FIRST_KEY + 1, commits: false, endsNextSession: false },
+  { key: FIRST_KEY, commits: true, terminatesNextSession: false },
+  { key: FIRST_KEY + 1, commits: false, terminatesNextSession: false },
   // The client may use its next session to query the outcome of the commit.
-  { key: FIRST_KEY + 2, commits: true, endsNextSession: true },
+  { key: FIRST_KEY + 2, commits: true, terminatesNextSession: true },
 ];
 
 export async function expectAccurateWhileInDoubt(ctx: ScenarioContext): Promise<void> {
   const { primary } = ctx.cluster;
   const gate = await primary.connect('gate');
   ctx.atEnd(() => gate.close());
-  for (const { key, commits, endsNextSession } of CASES) {
+  for (const { key, commits, terminatesNextSession } of CASES) {
     await gate.query('BEGIN; LOCK TABLE gate');
-    const breakConnection = interceptConnection(ctx, endsNextSession);
+    const breakConnection = interceptConnection(ctx, terminatesNextSession);
     let hasReturned = false;
     const call = ctx.call<TransactionEnd>('transact', [[['append', key, 1]]]).finally(() => {
       hasReturned = true;
@@ -82,7 +82,10 @@ export async function expectAccurateWhileInDoubt(ctx: ScenarioContext): Promise<
  * Returns a function that fails the requests in flight, without telling the server. Its promise
  * resolves at the next request that may observe the commit or wait for it.
  */
-function interceptConnection(ctx: ScenarioContext, endsNextSession: boolean): () => Promise<void> {
+function interceptConnection(
+  ctx: ScenarioContext,
+  terminatesNextSession: boolean,
+): () => Promise<void> {
   const rejecters: ((error: SqlError) => void)[] = [];
   let shouldEnd = false;
   let onRequest: (() => void) | undefined;
@@ -99,7 +102,7 @@ function interceptConnection(ctx: ScenarioContext, endsNextSession: boolean): ()
   });
   return () => {
     ctx.note('the connection breaks while a commit is in progress');
-    shouldEnd = endsNextSession;
+    shouldEnd = terminatesNextSession;
     const error = new SqlError({ code: '08006', message: 'the connection is lost', wasSent: true });
     for (const reject of rejecters) reject(error);
     return new Promise((resolve) => {

@@ -7,7 +7,7 @@ const OLDEST_TOKEN = '0/1';
 const READ_TIMEOUT_MS = 3000;
 /** Statements on the primary per 100 reads that a standby could serve. */
 export const PRIMARY_LOAD_MAX = 20;
-export const PRIMARY_READS = {
+export const PRIMARY_LOAD_RULE = {
   ruleId: 'primary-reads',
   rule: `Standbys serve what they can: at most ${PRIMARY_LOAD_MAX} of 100 such reads touch n1 (handout, The contract)`,
 };
@@ -128,7 +128,7 @@ export async function expectStandbysServe(
       return load <= PRIMARY_LOAD_MAX;
     },
     {
-      ...PRIMARY_READS,
+      ...PRIMARY_LOAD_RULE,
       evidence: () =>
         `with ${fault}, n1 gets ${load} statements per 100 reads that any running node could serve`,
       hint,

@@ -1,7 +1,7 @@
 /** Part A: how far behind is each standby, and why? */
 import { type PgServer, type ScenarioContext, type ServerScenario, sleep } from 'faultlab';
 import { currentWalLsn, hasReplayed, waitForReplay, waitForStandbys } from '../../kit/postgres.ts';
-import { skipToNearly4Gb, writePast } from '../../kit/postgres-lsn.ts';
+import { advanceWalPast, skipToNearly4Gb } from '../../kit/postgres-lsn.ts';
 import {
   bytesBehind,
   CAUSES,
@@ -214,7 +214,7 @@ const noLag: ServerScenario = {
     await writeWal(ctx, 8);
     await expectDiagnosis(ctx, expectedCauses);
     await beginLongReader(ctx, stopped);
-    if (isNear4Gb) await writePast(ctx, '1/0');
+    if (isNear4Gb) await advanceWalPast(ctx, '1/0');
     await writeWal(ctx, 130);
     await waitForLag(ctx, stopped);
     const later = await currentWalLsn(ctx.cluster.primary);

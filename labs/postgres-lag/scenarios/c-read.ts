@@ -2,7 +2,7 @@
 import type { PgServer, ScenarioContext, ServerScenario } from 'faultlab';
 import { pickBySeed } from '../../kit/cases.ts';
 import { currentWalLsn, replayedLsn, waitForReplay, waitForStandbys } from '../../kit/postgres.ts';
-import { skipToNearly4Gb, writePast } from '../../kit/postgres-lsn.ts';
+import { advanceWalPast, skipToNearly4Gb } from '../../kit/postgres-lsn.ts';
 import { CLUSTER, createTables } from '../checks/faults.ts';
 import {
   catchUpDuringRead,
@@ -19,7 +19,7 @@ import {
   expectTimelyRead,
   measurePrimaryLoad,
   PRIMARY_LOAD_MAX,
-  PRIMARY_READS,
+  PRIMARY_LOAD_RULE,
 } from '../checks/reads.ts';
 
 const readYourWrites: ServerScenario = {
@@ -43,7 +43,7 @@ const readYourWrites: ServerScenario = {
       `${statementsPer100Reads.toFixed(0)} statements on the primary for 100 reads that any node could serve`,
     );
     ctx.expect(statementsPer100Reads <= PRIMARY_LOAD_MAX, {
-      ...PRIMARY_READS,
+      ...PRIMARY_LOAD_RULE,
       evidence: `50 reads of what all nodes had replayed long ago sent ${statementsPer100Reads / 2} statements to n1`,
       hint: 'who could have answered these reads, including those of a key that does not exist?',
     });
@@ -152,7 +152,7 @@ const allStandbysStalled: ServerScenario = {
       'cookie',
       'what does your router do with a token that it has not made?',
     );
-    await writePast(ctx, isNear4Gb ? '1/0' : '0/1000000');
+    await advanceWalPast(ctx, isNear4Gb ? '1/0' : '0/1000000');
     await expectExternalWriteVisible(
       ctx,
       'later',

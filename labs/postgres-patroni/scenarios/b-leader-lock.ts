@@ -96,8 +96,8 @@ const WRONG_PRIMARY = {
 function callFindPrimary(ctx: PatroniContext): Promise<unknown> {
   let forbiddenRequest: string | undefined;
   ctx.intercept(async (request, perform) => {
-    const { text, isMutating } = ctx.cluster.describeRequest(request);
-    if (!isMutating && ['rest', 'sql', 'connect', 'query', 'close'].includes(request.op))
+    const { text, isStoryCandidate } = ctx.cluster.describeRequest(request);
+    if (!isStoryCandidate && ['rest', 'sql', 'connect', 'query', 'close'].includes(request.op))
       return perform();
     forbiddenRequest ??= text;
     throw new Error('a client only reads, by sql or by GET');

@@ -72,7 +72,7 @@ async function blockReplay(ctx: PatroniContext, replica: Member): Promise<void> 
   await leader.sql('DROP TABLE report');
   ctx.note(`${replica.name} goes on receiving, but its replay waits for a reader`);
   ctx.intercept(async (request, perform) => {
-    if (ctx.cluster.describeRequest(request).isMutating) await reader.close();
+    if (ctx.cluster.describeRequest(request).isStoryCandidate) await reader.close();
     return perform();
   });
 }

@@ -10,13 +10,13 @@ export const CLEANUP_BODIES = ['cleaned', '*'.repeat(BODY_LENGTH), 'expired'];
 /** What SQL literals, CSV and the text format of COPY have to escape. */
 const SPECIAL_CHARACTERS = 'O\'Neil, "Zoë"\t\\N\n$1 ';
 
-/** Fills the bodies of the oldest rows with `letter`, or empties them. The accident hits some. */
+/** Fills the bodies of the oldest rows with `fillChar`, or empties them. The accident hits some. */
 export async function updateOldestRows(
   ctx: ScenarioContext,
   updates: RowUpdates,
-  { letter, count }: { letter?: string; count: number },
+  { fillChar, count }: { fillChar?: string; count: number },
 ): Promise<void> {
-  const body = letter === undefined ? '' : SPECIAL_CHARACTERS.padStart(BODY_LENGTH, letter);
+  const body = fillChar === undefined ? '' : SPECIAL_CHARACTERS.padStart(BODY_LENGTH, fillChar);
   const rows = await ctx.cluster.primary.sql<{ id: number }>(
     `UPDATE writes SET body = $1 WHERE id IN (SELECT id FROM writes ORDER BY id % 1000000, id LIMIT $2)
      RETURNING id`,

@@ -21,8 +21,8 @@ import {
 } from '../checks/rows.ts';
 
 /** Rows are updated between the base backup and the accident, and some of them again after it. */
-const BEFORE_ACCIDENT = { letter: 'z', count: 18 };
-const AFTER_ACCIDENT = { letter: 'y', count: 9 };
+const BEFORE_ACCIDENT = { fillChar: 'z', count: 18 };
+const AFTER_ACCIDENT = { fillChar: 'y', count: 9 };
 /** The oldest rows get an empty body, and keep it unless `BEFORE_ACCIDENT` updates them. */
 const EMPTY_BODY_UPDATE = { count: 30 };
 

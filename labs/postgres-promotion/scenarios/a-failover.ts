@@ -5,7 +5,7 @@
 import { lsnToBytes, type PgServer, type ScenarioContext, type ServerScenario } from 'faultlab';
 import { pickBySeed } from '../../kit/cases.ts';
 import { currentWalLsn, receivedLsn, waitForReplay, waitForStandbys } from '../../kit/postgres.ts';
-import { skipToNearly4Gb, writePast } from '../../kit/postgres-lsn.ts';
+import { advanceWalPast, skipToNearly4Gb } from '../../kit/postgres-lsn.ts';
 import {
   CLUSTER,
   destroyPrimary,
@@ -101,9 +101,9 @@ const mostData: ServerScenario = {
     }
     await makeStandbyLag(ctx, upToDate, lagging);
     // An LSN gains a digit here, so that comparing LSNs as text goes wrong.
-    if (edgeCase === 'extra digit') await writePast(ctx, '0/1000000');
+    if (edgeCase === 'extra digit') await advanceWalPast(ctx, '0/1000000');
     // The low 32 bits of the LSN, after the slash, wrap around to zero here.
-    if (isNear4Gb) await writePast(ctx, '1/0');
+    if (isNear4Gb) await advanceWalPast(ctx, '1/0');
     const acknowledgedBefore = workload.acknowledged;
     await ctx.assume('more writes', async () => workload.acknowledged > acknowledgedBefore + 30);
     await workload.stop();
@@ -138,17 +138,17 @@ type MistakenPromotion = {
    * An operator has made it a standby again. Even if it keeps `primary_conninfo`, it cannot follow
    * n1.
    */
-  | { readonly role: 'standby'; readonly keepsPrimary: boolean }
+  | { readonly role: 'standby'; readonly keepsPrimaryConninfo: boolean }
 );
 
 const MISTAKEN_PROMOTIONS: readonly (MistakenPromotion | undefined)[] = [
-  { role: 'standby', keepsPrimary: false, hasCheckpointed: true },
+  { role: 'standby', keepsPrimaryConninfo: false, hasCheckpointed: true },
   { role: 'primary', hasCheckpointed: true },
-  { role: 'standby', keepsPrimary: true, hasCheckpointed: true },
+  { role: 'standby', keepsPrimaryConninfo: true, hasCheckpointed: true },
   // Without a mistake, two standbys have to follow the new primary, and one of them is paused.
   undefined,
   { role: 'primary', hasCheckpointed: false },
-  { role: 'standby', keepsPrimary: true, hasCheckpointed: false },
+  { role: 'standby', keepsPrimaryConninfo: true, hasCheckpointed: false },
 ];
 
 async function promoteByMistake(
@@ -176,7 +176,7 @@ async function promoteByMistake(
   }
   await standby.stop(mistake.hasCheckpointed ? 'fast' : 'immediate');
   await standby.writeFile('standby.signal', '');
-  if (!mistake.keepsPrimary) await standby.configure({ primary_conninfo: null });
+  if (!mistake.keepsPrimaryConninfo) await standby.configure({ primary_conninfo: null });
   await standby.start();
   const crash = mistake.hasCheckpointed ? '' : ' crashed in its first checkpoint,';
   ctx.note(`${standby.name} was promoted by mistake, written to,${crash} and made a standby again`);

@@ -39,7 +39,7 @@ class Observations {
    */
   readonly durableSnapshotIndex = new Map<NodeId, LogIndex>();
   /** The first entry that each leader has taken from the operator since its last fsync. */
-  readonly unsyncedIndex = new Map<NodeId, LogIndex>();
+  readonly firstUnsyncedIndex = new Map<NodeId, LogIndex>();
   /** The index that `propose` has returned for each command. */
   readonly proposedIndex = new Map<string | null, LogIndex>();
   readonly leaderships = new Map<Term, Leadership>();

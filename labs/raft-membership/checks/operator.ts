@@ -129,11 +129,11 @@ class Operator {
     before: RaftState | undefined,
     call: () => Result,
   ): Result {
-    const { unsyncedIndex, states } = this.#observations;
-    if (before === undefined || unsyncedIndex.has(node)) return call();
-    unsyncedIndex.set(node, before.lastLogIndex + 1);
+    const { firstUnsyncedIndex, states } = this.#observations;
+    if (before === undefined || firstUnsyncedIndex.has(node)) return call();
+    firstUnsyncedIndex.set(node, before.lastLogIndex + 1);
     const result = call();
-    if (states.get(node)?.lastLogIndex === before.lastLogIndex) unsyncedIndex.delete(node);
+    if (states.get(node)?.lastLogIndex === before.lastLogIndex) firstUnsyncedIndex.delete(node);
     return result;
   }
 

@@ -74,5 +74,5 @@ export const membershipSwarm = (
     clauses,
     operate,
     targets: leadersOf,
-    scale: { startMs: [500, 1000], busyMs: [500, 1500, 3000], operations: [5, 15, 40] },
+    scale: { startMs: [500, 1000], windowMs: [500, 1500, 3000], operations: [5, 15, 40] },
   });

@@ -195,7 +195,10 @@ function runRound(cluster: RaftCluster, operation: DiskOperation, fault: DiskFau
   operation.prepare?.(cluster, roles);
   cluster.note(`${victim} ${operation.text}`);
   cluster.disk(victim, rng.pick(DISK_PROFILES));
-  cluster.onCrash(victim, rng.pick(['lose', 'lose', 'torn', 'torn', 'seeded', 'keep'] as const));
+  cluster.setCrashMode(
+    victim,
+    rng.pick(['lose', 'lose', 'torn', 'torn', 'seeded', 'keep'] as const),
+  );
   injectFault(cluster, { operation, fault, roles, victim });
   cluster.crash(victim);
   cluster.disarm(victim);

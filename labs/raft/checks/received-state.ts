@@ -11,28 +11,28 @@ import { Table } from './table.ts';
 import type { RaftContract, RaftMessage } from './types.ts';
 
 /** Orders arrivals, fsyncs and crashes, which may share an instant. */
-type Sequence = number;
+type SequenceNumber = number;
 
 class ReceivedByNode {
   /** When each entry first arrived. */
-  readonly entries = new Table<Term, LogIndex, Sequence>();
-  readonly voteRequests = new Table<Term, NodeId, Sequence>();
-  readonly snapshots: (Position & { readonly arrivalSequence: Sequence })[] = [];
+  readonly entries = new Table<Term, LogIndex, SequenceNumber>();
+  readonly voteRequests = new Table<Term, NodeId, SequenceNumber>();
+  readonly snapshots: (Position & { readonly arrivalSequence: SequenceNumber })[] = [];
   /** When the fsyncs that are under way began. */
-  pendingFsyncs: Sequence[] = [];
+  pendingFsyncs: SequenceNumber[] = [];
   /**
    * Arrivals up to this sequence number may be durable, because an fsync or a crash has followed
    * them.
    */
-  syncedUpTo: Sequence = 0;
+  syncedUpTo: SequenceNumber = 0;
   failedFsyncAtMs: number | undefined;
 }
 
 class ReceivedState {
   readonly #nodes = new Map<NodeId, ReceivedByNode>();
-  readonly #proposals = new Map<Command, Sequence>();
+  readonly #proposals = new Map<Command, SequenceNumber>();
   readonly #leaders = new Map<Term, NodeId>();
-  #sequence: Sequence = 0;
+  #sequence: SequenceNumber = 0;
   /** Custom RPCs may carry entries, so the grader cannot tell which entries a node lacks. */
   hasCustomRpcs = false;
   /** Set by scenarios that fail a file's fsync, because a retry cannot recover those writes. */
@@ -77,7 +77,7 @@ class ReceivedState {
     this.#recordEntries(m.from, m.body, 0);
   }
 
-  #recordEntries(node: NodeId, args: AppendEntriesArgs, arrivalSequence: Sequence): void {
+  #recordEntries(node: NodeId, args: AppendEntriesArgs, arrivalSequence: SequenceNumber): void {
     const { entries } = this.#stateOf(node);
     let index = args.prevLogIndex;
     for (const { term } of args.entries)

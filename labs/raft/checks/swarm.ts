@@ -82,7 +82,7 @@ function createSwarm(envelope: Envelope<RaftInput>, clauses: readonly RaftClause
       leadersOf(cluster).flatMap((leader) =>
         cluster.nodes.filter((node) => node !== leader).map((node) => [leader, node]),
       ),
-    scale: { startMs: [100, 600, 600], busyMs: [500, 1500, 2500], operations: [15, 40, 80] },
+    scale: { startMs: [100, 600, 600], windowMs: [500, 1500, 2500], operations: [15, 40, 80] },
   });
 }
 

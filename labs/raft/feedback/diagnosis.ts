@@ -28,7 +28,7 @@ const concernsLog: StepFilter = (step) =>
 const concernsDisk: StepFilter = (step) => concernsLog(step) || step.cause.kind === 'disk';
 const isSnapshot: StepFilter = ({ cause }) => cause.details.called?.method === 'snapshot';
 const isReply: StepFilter = ({ cause }) => cause.details.wire?.kind === 'reply';
-const isActive: StepFilter = (step) => step.effects.length > 0 || step.cause.kind !== 'timer';
+const isNotIdleTimer: StepFilter = (step) => step.effects.length > 0 || step.cause.kind !== 'timer';
 
 const diagnosisOf = (title: string, steps: readonly Step[], hint?: string): Diagnosis => ({
   title,
@@ -147,7 +147,7 @@ function diagnoseRule(
       const readPosition = readerSteps.findLastIndex(
         ({ cause }) => cause.details.called?.method === 'readIndex',
       );
-      const laterSteps = readerSteps.slice(readPosition).filter(isActive);
+      const laterSteps = readerSteps.slice(readPosition).filter(isNotIdleTimer);
       return diagnosisOf(`The read on ${about.nodes[0]}`, [
         ...readerSteps.slice(0, readPosition).filter(concernsTerm).slice(-1),
         ...laterSteps.slice(0, 4),
@@ -406,7 +406,7 @@ function diagnoseLostLeadership(steps: readonly Step[]): Diagnosis | undefined {
       ...stepsBefore
         .slice(0, stepsBefore.indexOf(campaignStep))
         .filter(({ node }) => node === campaignStep.node)
-        .filter(isActive)
+        .filter(isNotIdleTimer)
         .slice(-3),
       campaignStep,
       ...lastMatching(stepsBefore, concernsCampaign, 2),
@@ -415,7 +415,7 @@ function diagnoseLostLeadership(steps: readonly Step[]): Diagnosis | undefined {
     title,
     lastMatching(
       stepsBefore.filter(({ node }) => node === stepDown.node),
-      isActive,
+      isNotIdleTimer,
       5,
     ),
     `${stepDown.node} stepped down without a higher term: whom had it heard, how long ago, and by which clock?`,
@@ -455,7 +455,7 @@ function diagnoseReplication(steps: readonly Step[], leader: NodeId | undefined)
       steps.filter((step) => involvesRpc(step, 'installSnapshot')).slice(0, 6),
     );
   const snapshots = steps.filter(isSnapshot);
-  const nodeSteps = steps.filter((step) => step.node === leader && isActive(step));
+  const nodeSteps = steps.filter((step) => step.node === leader && isNotIdleTimer(step));
   return {
     title: `The last steps of ${leader}`,
     moments: mergeRepeats([...snapshots.slice(-1), ...nodeSteps.slice(-6)].map(describeStep)),

@@ -32,14 +32,14 @@ import type { RaftCluster, RaftContract } from '../checks/types.ts';
 import { RECOVERY_COMMIT_WITHIN_MS, workloadOf } from '../checks/workload.ts';
 
 function powerOff(cluster: RaftCluster, mode: 'lose' | 'torn' | 'seeded'): void {
-  for (const node of cluster.nodes) cluster.onCrash(node, mode);
+  for (const node of cluster.nodes) cluster.setCrashMode(node, mode);
   crashAll(cluster);
 }
 
 /** Tears the first write of several boots in a row, so that no recovery that writes can finish. */
 function crashLoop(cluster: RaftCluster, node: NodeId): void {
   cluster.note(`${node} is in a crash loop`);
-  cluster.onCrash(node, 'torn');
+  cluster.setCrashMode(node, 'torn');
   for (let boot = 0; boot < 5; boot++) {
     bounce(cluster, { node });
     cluster.crashAt(node, 'write', 1);
@@ -55,7 +55,7 @@ function expectCountedWhenDurable(cluster: RaftCluster): void {
   const { n1, n2, n3 } = cluster.ids;
   cluster.isolate(n3);
   cluster.disk(n1, { fsyncMs: 300, writeMs: 5 });
-  cluster.onCrash(n1, 'lose');
+  cluster.setCrashMode(n1, 'lose');
   const proposal = workload.propose(n1);
   cluster.runUntil(() => workload.isApplied(proposal?.command ?? '', [n1]), 150);
   cluster.crash(n1);
@@ -234,7 +234,7 @@ export const persistence: readonly Scenario<RaftContract>[] = [
     hint: 'what must be durable before a follower may answer AppendEntries? (Figure 2)',
     run(cluster) {
       const workload = workloadOf(cluster);
-      for (const node of cluster.nodes) cluster.onCrash(node, 'lose');
+      for (const node of cluster.nodes) cluster.setCrashMode(node, 'lose');
       for (let round = 0; round < 5; round++) {
         const leader = workload.awaitLeader();
         const proposal = workload.propose(leader);
@@ -277,7 +277,7 @@ export const persistence: readonly Scenario<RaftContract>[] = [
       const schedule = { rounds: 6, commands: 5, intervalMs: 60, recoveryMs: 100 };
       crashWhileProposing(cluster, schedule, (node) => {
         const boundary = cluster.rng.pick(['fsync', 'write', 'send'] as const);
-        cluster.onCrash(node, cluster.rng.pick(['lose', 'keep', 'torn'] as const));
+        cluster.setCrashMode(node, cluster.rng.pick(['lose', 'keep', 'torn'] as const));
         cluster.crashAt(node, boundary, cluster.rng.int(1, 4));
       });
       cluster.sometimes('a node crashed at a boundary', cluster.faultCount('crash') > 0);
@@ -296,7 +296,7 @@ export const persistence: readonly Scenario<RaftContract>[] = [
       cluster.filter((m) => (m.method === 'requestVote' ? cluster.rng.int(1, 60) : undefined));
       // Reads are slow too, so requests arrive while a node is still recovering its state.
       for (const node of cluster.nodes) {
-        cluster.onCrash(node, 'lose');
+        cluster.setCrashMode(node, 'lose');
         cluster.disk(node, { writeMs: 15 });
       }
       for (let round = 0; round < 6; round++) {
@@ -348,7 +348,7 @@ export const persistence: readonly Scenario<RaftContract>[] = [
       const workload = workloadOf(cluster);
       const { n1, n2, n3 } = cluster.ids;
       electAndCommit(cluster, n1);
-      for (const node of cluster.nodes) cluster.onCrash(node, 'lose');
+      for (const node of cluster.nodes) cluster.setCrashMode(node, 'lose');
       cluster.isolate(n3);
       receivedStateOf(cluster).ignoresFsyncRetries = true;
       cluster.failNextFsync(n2);
@@ -426,7 +426,7 @@ export const persistence: readonly Scenario<RaftContract>[] = [
       // n1 campaigns on a slow disk and gets the vote of n2. It loses power once it leads, or after
       // two seconds.
       cluster.disk(n1, { fsyncMs: 400, writeMs: 5 });
-      cluster.onCrash(n1, 'lose');
+      cluster.setCrashMode(n1, 'lose');
       dropCampaignsOf(cluster, n2);
       cluster.runUntil(() => workload.leader([n1]) === n1, 2000);
       cluster.crash(n1);
@@ -506,7 +506,7 @@ export const persistence: readonly Scenario<RaftContract>[] = [
     hint: 'which operation on the disk is the last one before the crash, and what does it leave?',
     run(cluster) {
       const workload = workloadOf(cluster);
-      for (const node of cluster.nodes) cluster.onCrash(node, 'torn');
+      for (const node of cluster.nodes) cluster.setCrashMode(node, 'torn');
       cluster.run(600);
       for (let i = 0; i < 4; i++) {
         const leader = workload.leader();
@@ -527,7 +527,7 @@ export const persistence: readonly Scenario<RaftContract>[] = [
     run(cluster) {
       const workload = workloadOf(cluster);
       const { n1, n2, n3 } = cluster.ids;
-      for (const node of cluster.nodes) cluster.onCrash(node, 'lose');
+      for (const node of cluster.nodes) cluster.setCrashMode(node, 'lose');
       electAndCommit(cluster, n1);
       // One heartbeat from n1 to n3 is delayed by 20 s. Then n1 loses power.
       const delayMs = 20_000;
@@ -606,7 +606,7 @@ export const persistence: readonly Scenario<RaftContract>[] = [
       });
       cluster.runUntil(() => hasVoted, 2000);
       for (let i = 0; i < 2; i++) {
-        cluster.onCrash(n1, 'lose');
+        cluster.setCrashMode(n1, 'lose');
         cluster.crash(n1);
         cluster.restart(n1);
         cluster.run(60);

@@ -238,7 +238,7 @@ function deliverSnapshotOfLogPrefix(cluster: RaftCluster): void {
 /** Reconnects a node that needs a snapshot, and crashes it as it confirms one. */
 function crashAtSnapshotReply(cluster: RaftCluster, node: NodeId): void {
   cluster.disk(node, { fsyncMs: 60 });
-  cluster.onCrash(node, 'lose');
+  cluster.setCrashMode(node, 'lose');
   cluster.crashAt(node, 'send', 1, 'installSnapshot.reply');
   cluster.heal();
   cluster.runUntil(() => !cluster.isUp(node), 3000);
@@ -345,7 +345,7 @@ export const snapshots: readonly Scenario<RaftContract>[] = [
         expectSnapshotDurable(cluster);
       }
       stateMachinesOf(cluster).snapshotEvery = 4;
-      for (const node of cluster.nodes) cluster.onCrash(node, 'lose');
+      for (const node of cluster.nodes) cluster.setCrashMode(node, 'lose');
       const commands: string[] = [];
       for (let round = 0; round < 4; round++) {
         for (let i = 0; i < 5; i++) commands.push(workload.commit().command);
@@ -410,7 +410,7 @@ export const snapshots: readonly Scenario<RaftContract>[] = [
       stateMachinesOf(cluster).snapshotEvery = 4;
       const schedule = { rounds: 5, commands: 8, intervalMs: 40, recoveryMs: 150 };
       crashWhileProposing(cluster, schedule, (node) => {
-        cluster.onCrash(node, cluster.rng.pick(['lose', 'torn', 'keep', 'seeded'] as const));
+        cluster.setCrashMode(node, cluster.rng.pick(['lose', 'torn', 'keep', 'seeded'] as const));
         const boundary = cluster.rng.pick(['fsync', 'write'] as const);
         cluster.crashAt(node, boundary, cluster.rng.int(1, 12));
       });

@@ -242,7 +242,7 @@ export const hunts: readonly Hunt<RaftContract>[] = [
     id: 'H5',
     title: 'messages in any order, just after a fault',
     nodes: 3,
-    orders: 60,
+    schedulesMax: 60,
     ...definePlan(actions, (rng, ids) => [
       ...drawPlan(rng, ids, rng.int(1, 3)),
       { atMs: rng.int(300, 1000), do: 'reorder', messages: 12 },

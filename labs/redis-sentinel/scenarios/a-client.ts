@@ -28,7 +28,7 @@ const beforeWrite =
  * Faults in the middle of a write: the successor gets the entry, and the master never gets its
  * acknowledgement. Then the master is cut off. Depending on the seed, it also dies or is demoted.
  */
-function afterReplication(ctx: RedisContext, entry: string): AppendFaults {
+function failMasterBeforeAck(ctx: RedisContext, entry: string): AppendFaults {
   const { master, successor, other } = rolesOf(ctx);
   const { links } = ctx.cluster;
   const isWrite = matchFirstContaining(entry);
@@ -195,7 +195,7 @@ const indeterminate: ServerScenario<'redis'> = {
     ctx.cluster.links.heal();
     await waitForCatchUp(ctx, master, successor, other);
 
-    await ledger.append((entry) => afterReplication(ctx, entry));
+    await ledger.append((entry) => failMasterBeforeAck(ctx, entry));
     await master.crash();
     await failOver(ctx, sentinels);
     await ledger.verify(successor);

@@ -77,28 +77,28 @@ const boundedLoss: ServerScenario<'redis'> = {
   hint: 'which server will be the master next month, and with which settings?',
   async run(ctx) {
     const { master, successor, other, sentinels } = rolesOf(ctx);
-    const next = ctx.seed % 3 === 0 ? master : successor;
+    const futureMaster = ctx.seed % 3 === 0 ? master : successor;
     if (ctx.seed % 3 === 2) {
-      await next.command('CONFIG', 'SET', 'min-replicas-to-write', 1);
-      ctx.note(`somebody has set min-replicas-to-write on ${next.name}, and nothing else`);
+      await futureMaster.command('CONFIG', 'SET', 'min-replicas-to-write', 1);
+      ctx.note(`somebody has set min-replicas-to-write on ${futureMaster.name}, and nothing else`);
     }
     await ctx.call('harden');
-    await next.restart();
-    ctx.note(`${next.name} is restarted`);
+    await futureMaster.restart();
+    ctx.note(`${futureMaster.name} is restarted`);
     await waitForCatchUp(ctx, master, successor, other);
-    const dead = next === master ? successor : master;
+    const dead = futureMaster === master ? successor : master;
     await dead.crash();
     ctx.note(`${dead.name} has lost its power`);
     if (dead === master) await failOver(ctx, sentinels);
-    await expectWritesAccepted(ctx, next, other);
-    ctx.cluster.links.isolate(next.name);
-    ctx.note(`${next.name} is cut off`);
-    await expectWritesRejected(ctx, next);
+    await expectWritesAccepted(ctx, futureMaster, other);
+    ctx.cluster.links.isolate(futureMaster.name);
+    ctx.note(`${futureMaster.name} is cut off`);
+    await expectWritesRejected(ctx, futureMaster);
     // The grace period would hide a slightly excessive limit, so check the setting too.
-    const { lagSeconds, description } = await readHardening(next);
+    const { lagSeconds, description } = await readHardening(futureMaster);
     ctx.expect(lagSeconds <= LAG_MAX_SECONDS, {
       ...LOSS_BOUNDED,
-      evidence: `${next.name} has ${description}`,
+      evidence: `${futureMaster.name} has ${description}`,
       hint: 'for how long does a silent replica count as good?',
     });
   },

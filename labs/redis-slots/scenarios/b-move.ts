@@ -151,13 +151,13 @@ const interrupted: ServerScenario<'redis-cluster'> = {
     await ctx.cluster.waitForWritableDelay();
     const [source, target, third] = rolesOf(ctx);
     const halfClosed = ctx.seed % 3 === 0 ? await createHalfClosedSlots(ctx) : [];
-    const [split, importingOnly] = [
+    const [halfMigrated, importingOnly] = [
       await Slot.create(ctx, source, 20),
       await Slot.create(ctx, source, 5),
     ];
-    await split.beginMove(target, [20, 10, 1][ctx.seed % 3] as number);
+    await halfMigrated.beginMove(target, [20, 10, 1][ctx.seed % 3] as number);
     await importingOnly.setState(target, 'IMPORTING', source);
-    const slots = [split, importingOnly];
+    const slots = [halfMigrated, importingOnly];
     if (ctx.seed % 2 === 0) {
       const otherMigratingSlot = await Slot.create(ctx, third, 6);
       await otherMigratingSlot.beginMove(source, 3);

@@ -2,7 +2,7 @@
 import type { Clause, SimulatedClause } from 'faultlab';
 import { DISK_BYTES_MAX, IDLE_REQUESTS_PER_SECOND_MAX } from './costs.ts';
 import {
-  expectOnAllDisks,
+  expectDurableOnAllReplicas,
   expectProgress,
   expectRecovered,
   REPLICATION_LAG_MS,
@@ -138,7 +138,7 @@ export const clauses: readonly SimulatedClause<ReplicatedKvContract>[] = [
       const lastPut = expectRecovered(cluster);
       if (!replicaWorkload(cluster).mayHaveLostPuts)
         sessionWorkload(cluster).expectFinalReads(lastPut);
-      expectOnAllDisks(cluster, lastPut);
+      expectDurableOnAllReplicas(cluster, lastPut);
     },
   },
   {

@@ -11,8 +11,8 @@ export type SeriesInput<Kind extends string> = {
 };
 
 /** `put` overwrites one of a few keys, whereas `insert` puts a key that nobody overwrites. */
-export type StoreKind = 'put' | 'insert' | 'get' | 'failing disk' | 'full disk';
-export type ReplicaKind = 'put' | 'insert' | 'get' | 'read' | 'failing disk';
+export type StoreOperationKind = 'put' | 'insert' | 'get' | 'failing disk' | 'full disk';
+export type ReplicaOperationKind = 'put' | 'insert' | 'get' | 'read' | 'failing disk';
 
 export const MESSAGE_DELAY_MAX_MS = 3000;
 export const SLOWEST_FSYNC_MS = 400;
@@ -60,7 +60,7 @@ export const envelope = {
     count: [1, 4, 12, 30],
     valueBytes: [0, 0, 1500],
   },
-} satisfies Envelope<SeriesInput<ReplicaKind>>;
+} satisfies Envelope<SeriesInput<ReplicaOperationKind>>;
 
 /** The envelope with faults just long enough for a failover or two, so that runs are cheaper. */
 export const shortFaultEnvelope = {
@@ -72,7 +72,7 @@ export const shortFaultEnvelope = {
     slowDisk: { ...REPLICAS, maxMs: 60 },
   },
   longestFaultMs: 900,
-} satisfies Envelope<SeriesInput<ReplicaKind>>;
+} satisfies Envelope<SeriesInput<ReplicaOperationKind>>;
 
 /** Part A. A store has no timeouts that a fault must outlast, so its faults are short and dense. */
 export const storeEnvelope = {
@@ -91,4 +91,4 @@ export const storeEnvelope = {
     count: [1, 4, 20],
     valueBytes: [0, 0, 300, 2000],
   },
-} satisfies Envelope<SeriesInput<StoreKind>>;
+} satisfies Envelope<SeriesInput<StoreOperationKind>>;

@@ -8,7 +8,7 @@ import { trackAcknowledgements } from './acknowledgements.ts';
 import { fsyncBeforeAck } from './fsync.ts';
 import { snapshotsMatchLog } from './log-history.ts';
 import { wellFormed } from './message-shapes.ts';
-import { appliedIsDurableOnPrimary, lateViewsIgnored } from './own-entries.ts';
+import { appliedIsDurableOnPrimary, lateViewsIgnored } from './primary-entries.ts';
 import { promisesKept } from './promises.ts';
 import { mostUpToDatePromoted } from './promotion.ts';
 import { atMostOnce, replicationSafety } from './replication.ts';

@@ -68,7 +68,10 @@ export function expectRecovered(cluster: Cluster<ReplicatedKvContract>): Put {
 }
 
 /** Checks that each replica recovers the whole log up to `lastPut` from its own disk. */
-export function expectOnAllDisks(cluster: Cluster<ReplicatedKvContract>, lastPut: Put): void {
+export function expectDurableOnAllReplicas(
+  cluster: Cluster<ReplicatedKvContract>,
+  lastPut: Put,
+): void {
   cluster.run(REPLICATION_LAG_MS);
   rebootAllIsolated(cluster);
   expectContentsMatchLog(cluster, lastPut, 'all replicas held the same, and have lost power since');

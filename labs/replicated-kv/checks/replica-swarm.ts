@@ -10,7 +10,7 @@ import {
 import { pickBySeed } from '../../kit/cases.ts';
 import { type Mode, VIEW_SERVICE } from '../contract.ts';
 import { clauses } from './clauses.ts';
-import { type ReplicaKind, type SeriesInput, shortFaultEnvelope } from './envelope.ts';
+import { type ReplicaOperationKind, type SeriesInput, shortFaultEnvelope } from './envelope.ts';
 import { EDGE_CASE_PAIRS } from './keys.ts';
 import { replicaWorkload } from './replica-workload.ts';
 import { sessionWorkload } from './session-workload.ts';
@@ -18,7 +18,7 @@ import { slowDownBoot } from './steps.ts';
 import { trafficOf } from './traffic.ts';
 import type { ReplicatedKvContract } from './types.ts';
 
-type Input = SeriesInput<ReplicaKind>;
+type Input = SeriesInput<ReplicaOperationKind>;
 
 /** The length is coprime with the number of sizes, so that every mode runs with every size. */
 const MODES: readonly Mode[] = ['quorum', 'quorum', 'async', 'quorum', 'sync'];
@@ -78,7 +78,7 @@ const OPTIONS = {
   clauses,
   operate: beginSeries,
   prepare,
-  scale: { startMs: [START_MS], busyMs: [400, 1200, 2000], operations: [6, 15, 30] },
+  scale: { startMs: [START_MS], windowMs: [400, 1200, 2000], operations: [6, 15, 30] },
 };
 
 /** A swarm whose faults prefer the primary. */

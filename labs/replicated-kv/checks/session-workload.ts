@@ -33,8 +33,8 @@ export class SessionWorkload {
 
   constructor(cluster: Cluster<ReplicatedKvContract>) {
     this.#cluster = cluster;
-    cluster.onEmit((_node, placeholder, value) => {
-      if (placeholder !== 'apply') return;
+    cluster.onEmit((_node, name, value) => {
+      if (name !== 'apply') return;
       this.#log.set(value.index, value);
       this.#putIndexes.set(`${value.key}=${value.value}`, value.index);
     });

@@ -39,7 +39,7 @@ export function startInMode(cluster: Cluster<ReplicatedKvContract>, mode: Mode) 
 
 /** Crashes a node, losing its unsynced writes, and restarts it at once. */
 export function powerCycle(cluster: Cluster<ReplicatedKvContract>, node: NodeId): void {
-  cluster.onCrash(node, 'lose');
+  cluster.setCrashMode(node, 'lose');
   cluster.crash(node);
   cluster.restart(node);
 }
@@ -77,7 +77,7 @@ export function expectConsistent(cluster: Cluster<ReplicatedKvContract>): void {
 /** Crashes all replicas, losing unsynced writes, and restarts them. */
 export function powerCycleReplicas(cluster: Cluster<ReplicatedKvContract>): void {
   const { replicas } = replicaWorkload(cluster);
-  for (const node of replicas) cluster.onCrash(node, 'lose');
+  for (const node of replicas) cluster.setCrashMode(node, 'lose');
   for (const node of replicas) cluster.crash(node);
   for (const node of replicas) cluster.restart(node);
 }

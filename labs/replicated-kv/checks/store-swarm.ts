@@ -1,7 +1,7 @@
 /** The swarm of part A, for a scenario and a hunt. */
 import { type Cluster, type NodeId, type Rng, swarm } from 'faultlab';
 import { durability } from './clauses.ts';
-import { type SeriesInput, type StoreKind, storeEnvelope } from './envelope.ts';
+import { type SeriesInput, type StoreOperationKind, storeEnvelope } from './envelope.ts';
 import { numberedKeys } from './keys.ts';
 import { DISK_RECOVERY_MS, storeWorkload } from './store-workload.ts';
 import { trafficOf } from './traffic.ts';
@@ -17,7 +17,7 @@ function fillDisk(cluster: Cluster, rng: Rng): void {
   cluster.after(rng.pick([3, 30]), () => cluster.limitDisk(s1, Number.POSITIVE_INFINITY));
 }
 
-function beginSeries(cluster: Cluster, input: SeriesInput<StoreKind>, rng: Rng): NodeId {
+function beginSeries(cluster: Cluster, input: SeriesInput<StoreOperationKind>, rng: Rng): NodeId {
   const { s1 } = cluster.ids;
   const workload = storeWorkload(cluster);
   const traffic = trafficOf(cluster);
@@ -55,10 +55,10 @@ function expectRecovered(cluster: Cluster): void {
 }
 
 export const storeSwarm = () =>
-  swarm<ReplicatedKvContract, SeriesInput<StoreKind>>({
+  swarm<ReplicatedKvContract, SeriesInput<StoreOperationKind>>({
     envelope: storeEnvelope,
     clauses: [{ ...durability, afterRecovery: expectRecovered }],
     operate: beginSeries,
     prepare,
-    scale: { startMs: [0], busyMs: [20, 70], operations: [8, 20, 40], faults: [2, 5, 12] },
+    scale: { startMs: [0], windowMs: [20, 70], operations: [8, 20, 40], faults: [2, 5, 12] },
   });

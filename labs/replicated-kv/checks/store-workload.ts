@@ -305,7 +305,7 @@ export class StoreWorkload {
 
   /** Switches the power off and on again. */
   powerCycle(store: NodeId, crashMode: 'seeded' | 'lose' | 'keep' | 'torn' = 'lose'): void {
-    this.#cluster.onCrash(store, crashMode);
+    this.#cluster.setCrashMode(store, crashMode);
     this.#cluster.crash(store);
     this.#cluster.run(DOWNTIME_MS);
     this.#cluster.restart(store);

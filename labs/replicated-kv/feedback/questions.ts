@@ -24,7 +24,7 @@ type Run = RunRecord<ReplicatedKvContract>;
 
 const isFsync = ({ details }: RunEvent) => details.request?.kind === 'fsync';
 
-const isPut = (answer: RunEvent, run: RunRecord) =>
+const isPutReturn = (answer: RunEvent, run: RunRecord) =>
   answer.kind === 'return' && callOf(run, answer)?.details.called?.method === 'put';
 
 /** Asks which fsync made a put durable, when group commit shares one among several puts. */
@@ -32,7 +32,7 @@ const groupCommitQuestion = question('group', (run) => {
   const groups = run.events.filter(isFsync).map((fsync) => {
     const puts = run
       .all('return')
-      .filter((event) => isPut(event, run) && run.causeOf(event) === fsync);
+      .filter((event) => isPutReturn(event, run) && run.causeOf(event) === fsync);
     return { fsync, puts };
   });
   const groupCommits = groups.filter(({ puts }) => puts.length > 1);
@@ -50,7 +50,7 @@ const groupCommitQuestion = question('group', (run) => {
 
 /** Counts the fsyncs between the first and the last reply to the twenty concurrent callers. */
 function fsyncCounts(run: RunRecord): Measurement[] {
-  const puts = run.all('return').filter((answer) => isPut(answer, run));
+  const puts = run.all('return').filter((answer) => isPutReturn(answer, run));
   const [first, last] = [puts[1], puts[PUT_COUNT]];
   if (first === undefined || last === undefined) return [];
   const fsyncs = run.events.filter(
@@ -195,11 +195,11 @@ export const explain: readonly QuestionSet[] = [
       overwrittenEntryQuestion,
       deposedPrimaryQuestion,
       whatHappenedBefore({ pick: ({ details }) => details.emitted?.name === 'view' }),
-      whatIfCrashed({ pick: isPut }),
+      whatIfCrashed({ pick: isPutReturn }),
       whatResultIfLost({
         id: 'reply-lost',
         messageToDrop: 'reply',
-        pick: isPut,
+        pick: isPutReturn,
         distractors: ['ok, the next version', 'unavailable', 'maybe'],
         formatResult: formatAnswer,
       }),

@@ -5,7 +5,7 @@
  */
 import type { Cluster, NodeId, Scenario } from 'faultlab';
 import { pickBySeed, seedsFor } from '../../kit/cases.ts';
-import { ROUND_BYTES, StoreRounds } from '../checks/store-rounds.ts';
+import { ROUND_BYTES, StoreDriver } from '../checks/store-driver.ts';
 import { DISK_RECOVERY_MS, storeWorkload } from '../checks/store-workload.ts';
 import type { ReplicatedKvContract } from '../checks/types.ts';
 
@@ -29,7 +29,7 @@ const CASES = [
 
 /** Finds the rounds in which a store first compacts, and counts their disk operations. */
 function probeCompaction(cluster: Cluster, store: NodeId) {
-  const driver = new StoreRounds(cluster, store);
+  const driver = new StoreDriver(cluster, store);
   const countDiskOperations = () => ({
     write: cluster.boundaryCount(store, 'write'),
     fsync: cluster.boundaryCount(store, 'fsync'),
@@ -90,9 +90,9 @@ export const compactionFaultScenario: Scenario<ReplicatedKvContract> = {
       ...(crashMode === 'torn' ? [writeCrashes, writeCrashes, writeCrashes].flat() : []),
     ];
     for (const [i, store] of stores.slice(0, faults.length).entries()) {
-      const driver = new StoreRounds(cluster, store);
+      const driver = new StoreDriver(cluster, store);
       driver.putRounds(faultFreeRounds);
-      cluster.onCrash(store, crashMode);
+      cluster.setCrashMode(store, crashMode);
       faults[i]?.(store);
       driver.putRounds(FAULTY_ROUNDS + laterRounds);
       workload.repairDisk(store);

@@ -24,26 +24,26 @@ const CRASH_MODES = ['seeded', 'lose', 'torn'] as const;
 interface FaultArgs {
   readonly inMs: number;
   /** What a crash does to unsynced writes. */
-  readonly unsynced: (typeof CRASH_MODES)[number];
+  readonly crashMode: (typeof CRASH_MODES)[number];
 }
 
 /** The faults of random plans. All of them hit `s1`, the only store. */
 const faults = {
-  crash(cluster, { inMs, unsynced }: FaultArgs) {
+  crash(cluster, { inMs, crashMode }: FaultArgs) {
     cluster.after(inMs, () => {
-      cluster.onCrash(cluster.ids.s1, unsynced);
+      cluster.setCrashMode(cluster.ids.s1, crashMode);
       cluster.crash(cluster.ids.s1);
     });
   },
-  fail(cluster, { inMs }: FaultArgs) {
+  failFsync(cluster, { inMs }: FaultArgs) {
     cluster.after(inMs, () => storeWorkload(cluster).failNextFsync(cluster.ids.s1));
   },
-  full(cluster, { inMs }: FaultArgs) {
+  fillDisk(cluster, { inMs }: FaultArgs) {
     const limit = (bytes: number) => () => cluster.limitDisk(cluster.ids.s1, bytes);
     cluster.after(inMs, () => limit(cluster.diskBytes(cluster.ids.s1))());
     cluster.after(inMs + 20, limit(Number.POSITIVE_INFINITY));
   },
-  slow(cluster, { inMs }: FaultArgs) {
+  slowDisk(cluster, { inMs }: FaultArgs) {
     cluster.after(inMs, () => cluster.disk(cluster.ids.s1, { fsyncMs: 20 }));
     cluster.after(inMs + 60, () => cluster.disk(cluster.ids.s1, { fsyncMs: 1 }));
   },
@@ -150,12 +150,19 @@ export const diskFaultScenarios: readonly Scenario<ReplicatedKvContract>[] = [
     hint: 'what does the store know of its file at this moment?',
     ...definePlan(faults, (rng) =>
       Array.from({ length: 12 }, (_, i) => {
-        const faultKind = rng.pick(['crash', 'crash', 'fail', 'fail', 'full', 'slow'] as const);
+        const faultKind = rng.pick([
+          'crash',
+          'crash',
+          'failFsync',
+          'failFsync',
+          'fillDisk',
+          'slowDisk',
+        ] as const);
         return {
           atMs: 2 + i * 0.001,
           do: faultKind,
           inMs: rng.real(5, 900),
-          unsynced: rng.pick(CRASH_MODES),
+          crashMode: rng.pick(CRASH_MODES),
         };
       }),
     ),

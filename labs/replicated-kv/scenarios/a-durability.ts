@@ -63,7 +63,7 @@ export const durabilityScenarios: readonly Scenario<ReplicatedKvContract>[] = [
       // On even seeds, some puts write the value that the key already has or is about to have.
       const repeatChance = cluster.seed % 2 === 0 ? 0.3 : 0;
       for (let round = 0; round < 6; round++) {
-        cluster.onCrash(s1, 'lose');
+        cluster.setCrashMode(s1, 'lose');
         cluster.after(cluster.rng.real(1, 60), () => cluster.crash(s1));
         workload.runClients(s1, { callers: 6, puts: 40, keys: 2, readChance: 0.6, repeatChance });
         cluster.run(80);
@@ -185,7 +185,7 @@ export const durabilityScenarios: readonly Scenario<ReplicatedKvContract>[] = [
       const { s1 } = cluster.ids;
       const workload = storeWorkload(cluster);
       const mode = SWEEP_CRASH_MODES[(cluster.seed - 1) % SWEEP_CRASH_MODES.length] ?? 'torn';
-      cluster.onCrash(s1, mode);
+      cluster.setCrashMode(s1, mode);
       workload.runClients(s1, { callers: 2, puts: 50, keys: 8, valueBytes: 850, readChance: 0.1 });
       cluster.disarm(s1);
       workload.powerCycle(s1, mode);

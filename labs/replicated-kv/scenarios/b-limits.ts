@@ -7,7 +7,11 @@ import { dropFirst } from '../../kit/faults.ts';
 import { runUntilRetry } from '../../kit/retries.ts';
 import { MESSAGE_DELAY_MAX_MS, SLOWEST_FSYNC_MS } from '../checks/envelope.ts';
 import { EDGE_CASE_PAIRS, VALUE_LENGTH_MAX } from '../checks/keys.ts';
-import { expectOnAllDisks, expectRecovered, REPLICATION_LAG_MS } from '../checks/recovery.ts';
+import {
+  expectDurableOnAllReplicas,
+  expectRecovered,
+  REPLICATION_LAG_MS,
+} from '../checks/recovery.ts';
 import { followerSwarm } from '../checks/replica-swarm.ts';
 import {
   CONVERGE_WITHIN_MS,
@@ -35,7 +39,7 @@ type Fault = (cluster: Cluster<ReplicatedKvContract>, follower: NodeId) => void;
 const crashAt =
   (boundary: 'write' | 'fsync', ordinal: number): Fault =>
   (cluster, follower) => {
-    cluster.onCrash(follower, ordinal % 2 ? 'torn' : 'lose');
+    cluster.setCrashMode(follower, ordinal % 2 ? 'torn' : 'lose');
     cluster.crashAt(follower, boundary, ordinal);
   };
 
@@ -205,7 +209,7 @@ export const replicationLimitScenarios: readonly Scenario<ReplicatedKvContract>[
       workload.put(c1, 'long', undefined, workload.newValue(VALUE_LENGTH_MAX));
       workload.awaitPendingCalls();
       workload.expectPut(c1, 'k1', situation);
-      expectOnAllDisks(cluster, expectRecovered(cluster));
+      expectDurableOnAllReplicas(cluster, expectRecovered(cluster));
     },
   },
   {
@@ -244,7 +248,7 @@ export const replicationLimitScenarios: readonly Scenario<ReplicatedKvContract>[
       cluster.heal();
       workload.expectConverged();
       pickBySeed(cluster, REORDERINGS)(cluster, n3);
-      expectOnAllDisks(cluster, expectRecovered(cluster));
+      expectDurableOnAllReplicas(cluster, expectRecovered(cluster));
     },
   },
   {

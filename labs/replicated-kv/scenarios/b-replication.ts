@@ -62,18 +62,18 @@ const formatPuts = (puts: readonly Put[]) =>
 interface FaultArgs {
   readonly node: NodeId;
   /** What a crash does to unsynced writes. */
-  readonly unsynced: 'lose' | 'torn' | 'seeded';
+  readonly crashMode: 'lose' | 'torn' | 'seeded';
 }
 
 const faults = {
   crashFor: timedFault(
-    (cluster, { node, unsynced }: FaultArgs) => {
-      cluster.onCrash(node, unsynced);
+    (cluster, { node, crashMode }: FaultArgs) => {
+      cluster.setCrashMode(node, crashMode);
       cluster.crash(node);
     },
     (cluster, { node }) => cluster.restart(node),
   ),
-  cutOff: timedFault(
+  isolateFor: timedFault(
     (cluster, { node }: FaultArgs) => {
       for (const other of replicaWorkload(cluster).replicasExcept(node))
         cutLink(cluster, node, other);
@@ -381,11 +381,11 @@ export const replicationScenarios: readonly Scenario<ReplicatedKvContract>[] = [
       },
       ...Array.from({ length: 5 }, (_, i) => ({
         atMs: 1 + i * 0.001,
-        do: rng.pick(['crashFor', 'crashFor', 'cutOff'] as const),
+        do: rng.pick(['crashFor', 'crashFor', 'isolateFor'] as const),
         node: rng.pick([n2, n3]),
         inMs: rng.int(200, 2500),
         forMs: rng.int(20, 500),
-        unsynced: rng.pick(['lose', 'torn', 'seeded'] as const),
+        crashMode: rng.pick(['lose', 'torn', 'seeded'] as const),
       })),
     ]),
     run(cluster) {
@@ -427,7 +427,7 @@ export const replicationScenarios: readonly Scenario<ReplicatedKvContract>[] = [
       const slowPut = workload.put(c1, 'slow');
       awaitPut(cluster, slowPut, 2000);
       const expectSurvivesCrash = (node: NodeId, puts: readonly Put[], reason: string) => {
-        cluster.onCrash(node, 'lose');
+        cluster.setCrashMode(node, 'lose');
         cluster.crash(node);
         cluster.disk(node, { fsyncMs: 1 });
         cluster.isolate(node);

@@ -229,7 +229,7 @@ export const deposedPrimaryScenarios: readonly Scenario<ReplicatedKvContract>[] 
       healLink(cluster, secondPrimary, c2);
       workload.put(c2, 'k2');
       cluster.run(200);
-      cluster.onCrash(secondPrimary, 'keep');
+      cluster.setCrashMode(secondPrimary, 'keep');
       cluster.crash(secondPrimary);
       // n1 is promoted again. Its old entries reach the third replica, and its new ones do not.
       let isOldEntryAcked = false;
@@ -249,7 +249,7 @@ export const deposedPrimaryScenarios: readonly Scenario<ReplicatedKvContract>[] 
       awaitNextView(cluster, 2);
       cluster.runUntil(() => isOldEntryAcked, 500);
       cluster.run(100);
-      cluster.onCrash(n1, 'lose');
+      cluster.setCrashMode(n1, 'lose');
       cluster.crash(n1);
       cluster.filter(undefined);
       cluster.heal();
@@ -399,7 +399,7 @@ export const deposedPrimaryScenarios: readonly Scenario<ReplicatedKvContract>[] 
       }
       // After a crash n5 hears nobody but n1, which does not know that it was replaced.
       for (const node of [secondPrimary, thirdReplica]) cutLink(cluster, n5, node);
-      cluster.onCrash(n5, 'lose');
+      cluster.setCrashMode(n5, 'lose');
       cluster.crash(n5);
       healLink(cluster, n1, n5);
       restartSlowly(cluster, n5, 300);

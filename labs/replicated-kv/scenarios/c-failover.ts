@@ -74,8 +74,8 @@ interface FaultArgs {
   readonly inMs: number;
   readonly forMs: number;
   /** A node id, or `primary` for whichever replica is primary when the fault begins. */
-  readonly who: string;
-  readonly unsynced: 'lose' | 'torn' | 'seeded' | 'keep';
+  readonly target: string;
+  readonly crashMode: 'lose' | 'torn' | 'seeded' | 'keep';
 }
 
 /**
@@ -84,10 +84,11 @@ interface FaultArgs {
  */
 const delayedFault =
   (begin: (cluster: Cluster<ReplicatedKvContract>, node: NodeId) => (() => void) | undefined) =>
-  (cluster: Cluster<ReplicatedKvContract>, { inMs, forMs, who, unsynced }: FaultArgs): void =>
+  (cluster: Cluster<ReplicatedKvContract>, { inMs, forMs, target, crashMode }: FaultArgs): void =>
     cluster.after(inMs, () => {
-      const node = who === 'primary' ? replicaWorkload(cluster).primary || cluster.ids.n1 : who;
-      cluster.onCrash(node, unsynced);
+      const node =
+        target === 'primary' ? replicaWorkload(cluster).primary || cluster.ids.n1 : target;
+      cluster.setCrashMode(node, crashMode);
       const endFault = begin(cluster, node);
       if (endFault !== undefined) cluster.after(forMs, endFault);
     });
@@ -102,7 +103,7 @@ const faults = {
       cutLink(cluster, node, other);
     return () => cluster.heal();
   }),
-  unseenFor: delayedFault((cluster, node) => {
+  cutFromViewServiceFor: delayedFault((cluster, node) => {
     cutLink(cluster, node, VIEW_SERVICE);
     return () => cluster.heal();
   }),
@@ -110,7 +111,7 @@ const faults = {
     cluster.pause(node);
     return () => cluster.resume(node);
   }),
-  blackout: delayedFault((cluster) => {
+  powerFailureFor: delayedFault((cluster) => {
     const { replicas } = replicaWorkload(cluster);
     crashAll(cluster, replicas);
     return () => restartAll(cluster, replicas);
@@ -125,9 +126,9 @@ const FAULTS = [
   'crashFor',
   'crashFor',
   'isolateFor',
-  'unseenFor',
+  'cutFromViewServiceFor',
   'pauseFor',
-  'blackout',
+  'powerFailureFor',
   'failFsync',
 ] as const;
 
@@ -223,7 +224,7 @@ export const failoverScenarios: readonly Scenario<ReplicatedKvContract>[] = [
           workload.expectPut(c1, `r${round}-${i}`, 'all is well', FAILOVER_WITHIN_MS);
         }
         const { primary, view } = workload;
-        cluster.onCrash(primary, cluster.rng.pick(['lose', 'torn']));
+        cluster.setCrashMode(primary, cluster.rng.pick(['lose', 'torn']));
         cluster.crash(primary);
         awaitNextView(cluster, view?.epoch ?? 0);
         workload.expectPut(c2, `r${round}-6`, `${primary} is lost`, FAILOVER_WITHIN_MS);
@@ -358,7 +359,7 @@ export const failoverScenarios: readonly Scenario<ReplicatedKvContract>[] = [
       cutLink(cluster, n2, n3);
       cutLink(cluster, n1, n3);
       cutLink(cluster, n1, VIEW_SERVICE);
-      cluster.onCrash(n2, 'lose');
+      cluster.setCrashMode(n2, 'lose');
       // While n2 cannot make its promise durable, it may refuse the fence or answer late.
       if (cluster.seed % 2 === 0) cluster.failFsyncs(n2, 900);
       else cluster.crashAt(n2, 'send', 1, 'fence.reply');
@@ -399,7 +400,7 @@ export const failoverScenarios: readonly Scenario<ReplicatedKvContract>[] = [
       cluster.runUntil(() => putsLeft <= 0, 8000);
       workload.awaitPendingCalls();
       cluster.crash(secondPrimary);
-      cluster.onCrash(thirdReplica, 'lose');
+      cluster.setCrashMode(thirdReplica, 'lose');
       cluster.crash(thirdReplica);
       cluster.partition([firstPrimary, thirdReplica, c1], [VIEW_SERVICE, c2]);
       cluster.restart(thirdReplica);
@@ -435,7 +436,7 @@ export const failoverScenarios: readonly Scenario<ReplicatedKvContract>[] = [
       for (let i = 0; hasLongTail && i < 50; i++) {
         workload.put(c2, `k${1 + (i % 5)}`, undefined, workload.newValue(600));
       }
-      cluster.onCrash(n1, 'keep');
+      cluster.setCrashMode(n1, 'keep');
       if (cluster.rng.chance(0.6)) cluster.crash(n1);
       cluster.restart(n1);
       cluster.heal();
@@ -487,7 +488,7 @@ export const failoverScenarios: readonly Scenario<ReplicatedKvContract>[] = [
       cluster.run(60);
       // Wait for the pending put and for the next, which no follower can have.
       cluster.runUntil(() => workload.puts[nextPutIndex]?.result !== undefined, 2 * PUT_WITHIN_MS);
-      cluster.onCrash(n1, 'lose');
+      cluster.setCrashMode(n1, 'lose');
       cluster.crash(n1);
       awaitNextView(cluster, 1);
       workload.expectPut(c2, 'b1', `${n1} is lost`, FAILOVER_WITHIN_MS);
@@ -535,8 +536,8 @@ export const failoverScenarios: readonly Scenario<ReplicatedKvContract>[] = [
           do: rng.pick(FAULTS),
           inMs: rng.int(200, 4500),
           forMs: rng.int(50, 1200),
-          who: rng.pick(['primary', 'primary', n1, n2, n3]),
-          unsynced: rng.pick(['lose', 'torn', 'seeded', 'keep'] as const),
+          target: rng.pick(['primary', 'primary', n1, n2, n3]),
+          crashMode: rng.pick(['lose', 'torn', 'seeded', 'keep'] as const),
         };
       }),
     ]),
@@ -570,7 +571,7 @@ export const failoverScenarios: readonly Scenario<ReplicatedKvContract>[] = [
       const { c1 } = cluster.ids;
       const workload = replicaWorkload(cluster);
       for (const node of workload.replicas)
-        cluster.onCrash(node, cluster.seed % 2 ? 'torn' : 'lose');
+        cluster.setCrashMode(node, cluster.seed % 2 ? 'torn' : 'lose');
       workload.configureMode('quorum');
       for (let i = 1; i <= 5; i++) {
         workload.put(c1, `k${i}`);
@@ -609,7 +610,7 @@ export const failoverScenarios: readonly Scenario<ReplicatedKvContract>[] = [
         workload.put(c1, 'k1');
         workload.put(c2, 'k2');
         cluster.run(30);
-        cluster.onCrash(primary, 'lose');
+        cluster.setCrashMode(primary, 'lose');
         cluster.crash(primary);
         cluster.disk(primary, { fsyncMs: 1 });
         cluster.restart(primary);

@@ -10,7 +10,7 @@ import {
   shortFaultEnvelope,
 } from '../checks/envelope.ts';
 import {
-  expectOnAllDisks,
+  expectDurableOnAllReplicas,
   expectRecovered,
   expectRollbackBeforeOk,
   expectRollbackOnDisk,
@@ -159,7 +159,7 @@ function rebootAndRecover(cluster: Cluster<ReplicatedKvContract>, primary: NodeI
   cluster.disk(primary, { fsyncMs: 1 });
   powerCycle(cluster, primary);
   replacePrimary(cluster);
-  expectOnAllDisks(cluster, expectRecovered(cluster));
+  expectDurableOnAllReplicas(cluster, expectRecovered(cluster));
 }
 
 /** The followers confirm the very first entries, which their primary cannot make durable. */
@@ -271,7 +271,7 @@ function rollBack(
   powerCycle(cluster, cluster.rng.pick([n1, n2]));
   cluster.heal();
   if (oldPrimaryCompacts && !newPrimaryCompacts) deliverRollbacksLate(cluster);
-  expectOnAllDisks(cluster, expectRecovered(cluster));
+  expectDurableOnAllReplicas(cluster, expectRecovered(cluster));
 }
 
 /**
@@ -383,7 +383,7 @@ function rollBackAtSnapshot(
   cluster.heal();
   if (reboots) expectRollbackBeforeOk(cluster, n1, 'lost');
   workload.expectConverged();
-  expectOnAllDisks(cluster, expectRecovered(cluster));
+  expectDurableOnAllReplicas(cluster, expectRecovered(cluster));
 }
 
 /**
@@ -403,7 +403,7 @@ function rollBackDuringFailedFsync(cluster: Cluster<ReplicatedKvContract>): void
   workload.put(c1, 'lost6');
   cluster.run(30);
   cluster.disk(n1, { fsyncMs: 1 });
-  cluster.onCrash(n1, 'lose');
+  cluster.setCrashMode(n1, 'lose');
   // The usual writes are the new file, its rename, and the next append.
   cluster.crashAt(n1, 'write', 3);
   cluster.heal();
@@ -415,7 +415,7 @@ function rollBackDuringFailedFsync(cluster: Cluster<ReplicatedKvContract>): void
   // Either state may be on the disk, but it must be readable.
   workload.contents(n1);
   cluster.heal();
-  expectOnAllDisks(cluster, expectRecovered(cluster));
+  expectDurableOnAllReplicas(cluster, expectRecovered(cluster));
 }
 
 const ROLLBACK_CASES: readonly ScriptedCase[] = [

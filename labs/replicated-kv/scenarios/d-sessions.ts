@@ -53,7 +53,7 @@ const faults = {
     (cluster, { node }: FaultArgs) => cluster.crash(node),
     (cluster, { node }) => cluster.restart(node),
   ),
-  starveFor: timedFault(
+  cutInboundFor: timedFault(
     (cluster, { node }: FaultArgs) => {
       for (const other of replicaWorkload(cluster).replicasExcept(node)) cluster.cut(other, node);
     },
@@ -231,7 +231,7 @@ export const sessionScenarios: readonly Scenario<ReplicatedKvContract>[] = [
       Array.from({ length: 5 }, (_, i) => {
         return {
           atMs: 1 + i * 0.001,
-          do: rng.pick(['crashFor', 'starveFor'] as const),
+          do: rng.pick(['crashFor', 'cutInboundFor'] as const),
           node: rng.pick([n1, n2, n3]),
           inMs: rng.int(200, 3000),
           forMs: rng.int(50, 900),

@@ -28,7 +28,7 @@ export function isolateClientAndLeaders(
   const { c1, c2 } = cluster.ids;
   const txns = transactionWorkload(cluster);
   const { p, q } = keysOfRound(cluster, round);
-  const appendToBoth = () => [txns.append(p.lower), txns.append(q.lower)];
+  const appendToBoth = () => [txns.newAppendStep(p.lower), txns.newAppendStep(q.lower)];
   partitionAt(cluster, { step: PREPARED_STEP, group: 'p' }, () =>
     txns.transact(c1, appendToBoth()),
   );
@@ -54,9 +54,9 @@ export function prepareAfterAbort(cluster: Cluster<ShardedKvContract>, round: nu
   const txns = transactionWorkload(cluster);
   const { p, q } = keysOfRound(cluster, round);
   cluster.filter(({ from, to }) => (from === c1 && groupOf(to) === 'q' ? 'drop' : undefined));
-  txns.transact(c1, [txns.append(p.lower), txns.append(q.lower)]);
+  txns.transact(c1, [txns.newAppendStep(p.lower), txns.newAppendStep(q.lower)]);
   cluster.run(30);
-  txns.invokePlain(c2, txns.append(p.lower));
+  txns.invokeNonTransactional(c2, txns.newAppendStep(p.lower));
   cluster.run(200);
   let isDuplicated = false;
   cluster.filter((message) => {
@@ -87,7 +87,7 @@ export function abortBeforePrepare(cluster: Cluster<ShardedKvContract>, round: n
     isDelayed = true;
     return SHORT_OUTAGE_MS + RESOLUTION_MS;
   });
-  txns.transact(c1, [txns.append(p.lower), txns.append(q.lower)]);
+  txns.transact(c1, [txns.newAppendStep(p.lower), txns.newAppendStep(q.lower)]);
   cluster.runUntil(() => isDelayed, RESOLUTION_MS);
   cluster.note('a request between groups is late, and the next ones are lost');
   cluster.isolate(c1);
@@ -107,14 +107,14 @@ export function appendAfterRejection(cluster: Cluster<ShardedKvContract>, round:
   const { c1 } = cluster.ids;
   const txns = transactionWorkload(cluster);
   const { p, q } = keysOfRound(cluster, round);
-  const steps = [txns.append(p.lower), txns.append(q.lower)];
+  const steps = [txns.newAppendStep(p.lower), txns.newAppendStep(q.lower)];
   partitionAt(cluster, { step: PREPARED_STEP, group: 'p' }, () => txns.transact(c1, steps));
   txns.mayRefuse = true;
   cluster.jumpClock(c1, -4 * MAX_OFFSET_MS);
   cluster.runUntil(() => !txns.isBusy(c1), RESOLUTION_MS);
   cluster.jumpClock(c1, 4 * MAX_OFFSET_MS);
   cluster.cut(cluster.nodes, c1);
-  if (!txns.isBusy(c1)) txns.invokePlain(c1, txns.append(p.upper));
+  if (!txns.isBusy(c1)) txns.invokeNonTransactional(c1, txns.newAppendStep(p.upper));
   cluster.run(30);
   endPartition(cluster);
   cluster.run(RESOLUTION_MS);

@@ -97,7 +97,7 @@ const PROGRESS_CLAUSES: readonly ShardClause[] = [
   {
     id: 'not-settled',
     text: `Every shard is served by its owner within ${SETTLE_WITHIN_MS / 1000} s.`,
-    afterRecovery: (cluster) => shardWorkload(cluster).expectSettled(),
+    afterRecovery: (cluster) => shardWorkload(cluster).expectConverged(),
   },
   {
     id: 'independence',

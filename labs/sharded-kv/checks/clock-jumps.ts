@@ -23,8 +23,8 @@ export function correctClockDuringSnapshot(
   { fallsBehindAgain = false } = {},
 ): void {
   const { c1, c2 } = cluster.ids;
-  const store = timestampWorkload(cluster);
-  store.writeAndWait(c2, key);
+  const timestampOps = timestampWorkload(cluster);
+  timestampOps.writeAndWait(c2, key);
   cluster.jumpClock(c1, -OFFSET_MS);
   const awaitReply = (matches: (message: WireMessage) => boolean) => {
     let hasReply = false;
@@ -32,10 +32,10 @@ export function correctClockDuringSnapshot(
       hasReply ||= message.to === c1 && matches(message);
       return undefined;
     });
-    cluster.runUntil(() => hasReply || !store.isBusy(c1), ANSWER_WITHIN_MS);
+    cluster.runUntil(() => hasReply || !timestampOps.isBusy(c1), ANSWER_WITHIN_MS);
     cluster.filter(undefined);
   };
-  store.snapshot(c1, [key]);
+  timestampOps.snapshot(c1, [key]);
   awaitReply(() => true);
   cluster.jumpClock(c1, OFFSET_MS);
   cluster.note(`the clock of ${c1} was ${OFFSET_MS} ms behind, and is corrected in its snapshot`);
@@ -43,11 +43,11 @@ export function correctClockDuringSnapshot(
     awaitReply(({ from, body }) => groupOf(from) !== CONTROLLERS && isOkBody(body));
     cluster.jumpClock(c1, -OFFSET_MS);
     cluster.note(`the clock of ${c1} falls behind again, before the answer to its retry arrives`);
-    cluster.runUntil(() => !store.isBusy(c1), MAX_OFFSET_MS);
+    cluster.runUntil(() => !timestampOps.isBusy(c1), MAX_OFFSET_MS);
     cluster.jumpClock(c1, OFFSET_MS);
   }
-  store.wait(c1);
-  store.expectConsistent();
+  timestampOps.wait(c1);
+  timestampOps.expectConsistent();
 }
 
 /**
@@ -57,13 +57,13 @@ export function correctClockDuringSnapshot(
 export function jumpLeaderClockDuringCommit(cluster: Cluster<ShardedKvContract>): void {
   const { c1, c2 } = cluster.ids;
   const txns = transactionWorkload(cluster);
-  const store = timestampWorkload(cluster);
+  const timestampOps = timestampWorkload(cluster);
   const workload = shardWorkload(cluster);
   const key = keyIn(cluster, 0, 'jump');
   workload.ensureOwner(key, 'p');
-  workload.expectSettled();
+  workload.expectConverged();
   const leader = workload.leader('p');
-  const append = txns.append(key);
+  const append = txns.newAppendStep(key);
   let isAccepted = false;
   cluster.filter(({ from, args }) => {
     isAccepted ||= groupOf(from) === 'p' && JSON.stringify([args]).includes(append.value);
@@ -78,9 +78,9 @@ export function jumpLeaderClockDuringCommit(cluster: Cluster<ShardedKvContract>)
   cluster.runUntil(() => !txns.isBusy(c1), MAX_OFFSET_MS);
   cluster.jumpClock(leader, -OFFSET_MS);
   // A leader may distrust its clock for a moment.
-  store.mayRefuse = true;
-  store.writeAndWait(c2, `${key}2`);
+  timestampOps.mayRefuse = true;
+  timestampOps.writeAndWait(c2, `${key}2`);
   cluster.run(MAX_OFFSET_MS);
-  store.mayRefuse = false;
+  timestampOps.mayRefuse = false;
   txns.settle();
 }

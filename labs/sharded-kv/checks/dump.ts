@@ -49,13 +49,13 @@ export function emptyKeyOfReturnedShard(cluster: Cluster<ShardedKvContract>, key
   const observed = observedState(cluster);
   const shard = shardIn(observed.latestConfig, key);
   const awaitServedBy = (group: GroupId) =>
-    cluster.runUntil(() => observed.hasSettled(group) && !workload.isBusy(c2), STEP_WITHIN_MS);
+    cluster.runUntil(() => observed.hasConverged(group) && !workload.isBusy(c2), STEP_WITHIN_MS);
   // One group makes the calls of a move, whether it pulls or pushes. The other makes those of the
   // move back.
   let firstCaller: GroupId | undefined;
   let hasArrived = false;
   cluster.filter((message) => {
-    hasArrived ||= observed.hasSettled('q');
+    hasArrived ||= observed.hasConverged('q');
     if (!isBetweenGroups(message)) return undefined;
     const caller = groupOf(message.kind === 'request' ? message.from : message.to);
     firstCaller ??= caller;

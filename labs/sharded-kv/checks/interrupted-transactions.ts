@@ -6,7 +6,7 @@ import type { Cluster } from 'faultlab';
 import { cutBetween, restartAll } from '../../kit/faults.ts';
 import { type GroupId, MAX_OFFSET_MS, shardIn } from '../contract.ts';
 import { expectBoundedRequestRate } from './costs.ts';
-import { expectUnaffected } from './independence.ts';
+import { expectUnaffected } from './fault-isolation.ts';
 import {
   awaitLateDuplicates,
   deposeAt,
@@ -55,14 +55,15 @@ export type Interruption =
 /** New keys for a round, in `p` and `q`. Each group's keys sort between its `start` and `end`. */
 export function keysOfRound(cluster: Cluster<ShardedKvContract>, round: number) {
   const workload = shardWorkload(cluster);
-  const keysOf = (side: Participant) => {
-    const key = (suffix: string) => keyIn(cluster, SHARD_BY_PARTICIPANT[side], `${round}${suffix}`);
-    workload.ensureOwner(key('1'), side);
+  const keysOf = (participant: Participant) => {
+    const key = (suffix: string) =>
+      keyIn(cluster, SHARD_BY_PARTICIPANT[participant], `${round}${suffix}`);
+    workload.ensureOwner(key('1'), participant);
     const [start, lower, upper, end] = [key('0'), key('1'), key('6'), key('z')];
     return { start, end, lower, upper, read: key('7'), put: key('8'), cas: key('9') };
   };
   const keys = { p: keysOf('p'), q: keysOf('q') };
-  workload.expectSettled();
+  workload.expectConverged();
   cluster.run(500); // lets the messages of these moves end
   return keys;
 }
@@ -80,7 +81,10 @@ export function interruptTransaction(
   const keys = keysOfRound(cluster, step);
   const { p, q } = keys;
   const appendedKeys = [p.lower, p.upper, q.lower, q.upper];
-  const steps = [...[...appendedKeys, q.put, q.cas].map((key) => txns.append(key)), get(q.read)];
+  const steps = [
+    ...[...appendedKeys, q.put, q.cas].map((key) => txns.newAppendStep(key)),
+    get(q.read),
+  ];
   const begin = () => txns.transact(c1, steps);
   if (interruption.kind === 'deposed leader') deposeAt(cluster, step, begin);
   else {
@@ -120,11 +124,11 @@ function beginOutage(cluster: Cluster<ShardedKvContract>, step: number, readKey:
   cluster.isolate(cluster.ids.c1);
   cluster.filter(undefined);
   cluster.note('p and q still cannot reach each other, but both reach r');
-  for (const side of ['p', 'q'] as const) transactWithGroupR(cluster, side);
+  for (const participant of ['p', 'q'] as const) transactWithGroupR(cluster, participant);
   if (step === DECIDED_STEP) {
     contendDuringOutage(cluster, readKey);
     // The read lock may abort this transaction dozens of times, and it must not be rejected.
-    txns.transact(cluster.ids.c8, [txns.append(readKey)]);
+    txns.transact(cluster.ids.c8, [txns.newAppendStep(readKey)]);
   }
   cluster.run(SHORT_OUTAGE_MS);
 }
@@ -135,7 +139,7 @@ function contendDuringOutage(cluster: Cluster<ShardedKvContract>, lockedKey: str
   const txns = transactionWorkload(cluster);
   // The transaction's read timestamp may be too old by the time the outage ends.
   txns.tolerateRejection(c9);
-  txns.transact(c9, [txns.append(lockedKey)]);
+  txns.transact(c9, [txns.newAppendStep(lockedKey)]);
   expectRetries(
     cluster,
     {
@@ -153,16 +157,18 @@ function contendDuringOutage(cluster: Cluster<ShardedKvContract>, lockedKey: str
 }
 
 /** Runs two transactions on unlocked shards. The second needs the first to release its locks. */
-function transactWithGroupR(cluster: Cluster<ShardedKvContract>, side: Participant): void {
+function transactWithGroupR(cluster: Cluster<ShardedKvContract>, participant: Participant): void {
   const { c9 } = cluster.ids;
   const txns = transactionWorkload(cluster);
-  const keys = [side, 'r'].map((group) => {
-    const shard = shardsOwnedBy(cluster, group).find((id) => id !== SHARD_BY_PARTICIPANT[side]);
+  const keys = [participant, 'r'].map((group) => {
+    const shard = shardsOwnedBy(cluster, group).find(
+      (id) => id !== SHARD_BY_PARTICIPANT[participant],
+    );
     return keyIn(cluster, shard ?? 0);
   });
   for (let round = 0; round < 2; round++) {
-    const steps = keys.map((key) => txns.append(key));
-    const name = `a transaction of ${c9} on other shards of ${side} and r`;
+    const steps = keys.map((key) => txns.newAppendStep(key));
+    const name = `a transaction of ${c9} on other shards of ${participant} and r`;
     const start = (onComplete: () => void) => txns.transact(c9, steps, onComplete);
     expectUnaffected(cluster, { name, start }, 'a transaction between p and q is held up');
   }
@@ -193,7 +199,9 @@ function moveKey(cluster: Cluster<ShardedKvContract>, key: string, group: GroupI
 function startReaders(cluster: Cluster<ShardedKvContract>, { p, q }: RoundKeys): void {
   const { c3, c7 } = cluster.ids;
   const txns = transactionWorkload(cluster);
-  txns.invokePlain(c3, get(p.upper), () => txns.invokePlain(c3, get(q.upper)));
+  txns.invokeNonTransactional(c3, get(p.upper), () =>
+    txns.invokeNonTransactional(c3, get(q.upper)),
+  );
   timestampWorkload(cluster).snapshot(c7, [p.lower, q.lower, p.upper, q.upper]);
 }
 
@@ -202,7 +210,9 @@ function startWriters(cluster: Cluster<ShardedKvContract>, { p, q }: RoundKeys):
   const { c2, c4, c5, c6 } = cluster.ids;
   const workload = shardWorkload(cluster);
   const txns = transactionWorkload(cluster);
-  txns.invokePlain(c4, txns.append(q.read), () => txns.invokePlain(c4, get(p.lower)));
+  txns.invokeNonTransactional(c4, txns.newAppendStep(q.read), () =>
+    txns.invokeNonTransactional(c4, get(p.lower)),
+  );
   const value = workload.newValue();
   const successfulWrites: KeyOperation[] = [];
   for (const [client, operation] of [
@@ -230,7 +240,7 @@ function startWriters(cluster: Cluster<ShardedKvContract>, { p, q }: RoundKeys):
 }
 
 /**
- * A transaction has read a key of `side`, and its first message between the groups is lost. That
+ * A transaction has read a key of `participant`, and its first message between the groups is lost. That
  * shard moves, or half of it does. A rival then overwrites the key and reads the one that the
  * transaction writes, which is write skew unless the read lock has moved with the shard.
  */
@@ -238,20 +248,22 @@ export function overwriteMovedRead(
   cluster: Cluster<ShardedKvContract>,
   {
     kind,
-    side,
+    participant,
     round,
-  }: { readonly kind: 'move' | 'split'; readonly side: Participant; readonly round: number },
+  }: { readonly kind: 'move' | 'split'; readonly participant: Participant; readonly round: number },
 ): string[] {
   const { c1, c3 } = cluster.ids;
   const txns = transactionWorkload(cluster);
-  const other = side === 'p' ? 'q' : 'p';
+  const other = participant === 'p' ? 'q' : 'p';
   const keys = keysOfRound(cluster, round);
-  const [{ read, lower }, { lower: writtenKey }] = [keys[side], keys[other]];
-  const steps = [get(read), txns.append(lower), txns.append(writtenKey)];
+  const [{ read, lower }, { lower: writtenKey }] = [keys[participant], keys[other]];
+  const steps = [get(read), txns.newAppendStep(lower), txns.newAppendStep(writtenKey)];
   partitionAt(cluster, { step: 1, group: other }, () => txns.transact(c1, steps));
   cluster.run(30); // lets the first shard log its prepare
-  moveToGroupR(cluster, kind, keys[side]);
-  txns.invokePlain(c3, txns.append(read), () => txns.invokePlain(c3, get(writtenKey)));
+  moveToGroupR(cluster, kind, keys[participant]);
+  txns.invokeNonTransactional(c3, txns.newAppendStep(read), () =>
+    txns.invokeNonTransactional(c3, get(writtenKey)),
+  );
   cluster.run(CONTENTION_MS);
   endPartition(cluster);
   txns.settle();
@@ -259,18 +271,18 @@ export function overwriteMovedRead(
 }
 
 /**
- * A shard of `side` is split between its vote and the decision. The other group has not heard of
+ * A shard of `participant` is split between its vote and the decision. The other group has not heard of
  * the split, so its decision names keys of both halves.
  */
 export function decideByStaleConfig(
   cluster: Cluster<ShardedKvContract>,
-  { side, round }: { readonly side: Participant; readonly round: number },
+  { participant, round }: { readonly participant: Participant; readonly round: number },
 ): string[] {
   const txns = transactionWorkload(cluster);
-  const other = side === 'p' ? 'q' : 'p';
+  const other = participant === 'p' ? 'q' : 'p';
   const keys = keysOfRound(cluster, round);
-  const appendedKeys = [keys[other].lower, keys[side].lower, keys[side].upper];
-  const appendToAll = () => appendedKeys.map((key) => txns.append(key));
+  const appendedKeys = [keys[other].lower, keys[participant].lower, keys[participant].upper];
+  const appendToAll = () => appendedKeys.map((key) => txns.newAppendStep(key));
   // An undisturbed transaction first, after which everybody knows the leaders.
   txns.transactAndWait(cluster.ids.c1, appendToAll());
   cluster.run(60); // the client may be answered before the participants hear the decision
@@ -279,7 +291,7 @@ export function decideByStaleConfig(
   partitionAt(cluster, { step: DECIDED_STEP, group: other }, () =>
     txns.transact(cluster.ids.c1, appendToAll()),
   );
-  splitAt(cluster, keys[side].upper);
+  splitAt(cluster, keys[participant].upper);
   cluster.run(STALL_MS);
   endPartition(cluster);
   cluster.run(RESEND_MS);
@@ -302,9 +314,9 @@ export function redeliverOldMessages(
   const { c1, c3 } = cluster.ids;
   const workload = shardWorkload(cluster);
   const txns = transactionWorkload(cluster);
-  const store = timestampWorkload(cluster);
+  const timestampOps = timestampWorkload(cluster);
   const { p, q } = keysOfRound(cluster, round);
-  const appendToBoth = () => [txns.append(p.lower), txns.append(q.upper)];
+  const appendToBoth = () => [txns.newAppendStep(p.lower), txns.newAppendStep(q.upper)];
   // Undisturbed transactions first, after which everybody knows the leaders.
   txns.transactAndWait(c1, appendToBoth());
   txns.transactAndWait(c3, [get(p.lower), get(q.upper)]);
@@ -313,22 +325,22 @@ export function redeliverOldMessages(
   // A duplicate decision would mask transaction state that a shard lost in a move or a split.
   const duplicatesMax = concurrentChange === 'nothing' ? Infinity : 1;
   withLateDuplicates(cluster, { arrivalMs, duplicatesMax }, () => {
-    txns.transactAndWait(c1, [txns.append(p.lower), get(q.read)]);
+    txns.transactAndWait(c1, [txns.newAppendStep(p.lower), get(q.read)]);
     txns.transactAndWait(c1, appendToBoth());
     cluster.run(60); // the client may be answered before the participants hear the decision
   });
   if (concurrentChange === 'split') splitAt(cluster, q.upper);
   if (concurrentChange === 'moves')
     for (const group of ['p', 'q']) moveKey(cluster, q.upper, group);
-  workload.expectSettled();
-  store.snapshot(c3, [p.lower, q.upper]);
-  store.wait(c3);
+  workload.expectConverged();
+  timestampOps.snapshot(c3, [p.lower, q.upper]);
+  timestampOps.wait(c3);
   partitionAt(cluster, { step: DECIDED_STEP, group: 'p' }, () => txns.transact(c1, appendToBoth()));
   awaitLateDuplicates(cluster, arrivalMs);
   endPartition(cluster);
   txns.settle();
-  store.repeatReads(c3, 1);
-  txns.transactAndWait(c3, [txns.append(q.read)]);
+  timestampOps.repeatReads(c3, 1);
+  txns.transactAndWait(c3, [txns.newAppendStep(q.read)]);
   return [p.lower, q.upper, q.read];
 }
 
@@ -345,14 +357,14 @@ export function prepareAfterOlderDecision(
   const txns = transactionWorkload(cluster);
   const { p, q } = keysOfRound(cluster, round);
   const transact = () => {
-    txns.transactAndWait(c1, [txns.append(p.lower), get(q.read)]);
+    txns.transactAndWait(c1, [txns.newAppendStep(p.lower), get(q.read)]);
     cluster.run(60); // the client may be answered before the participants hear the decision
   };
   const arrivalMs = cluster.nowMs + SAFE_DELAY_MS;
   withLateDuplicates(cluster, { arrivalMs: arrivalMs - 50 }, transact);
   withLateDuplicates(cluster, { arrivalMs, duplicatesMax: 1 }, transact);
   awaitLateDuplicates(cluster, arrivalMs);
-  txns.transactAndWait(c3, [txns.append(q.read)]);
+  txns.transactAndWait(c3, [txns.newAppendStep(q.read)]);
   return [p.lower, q.read];
 }
 
@@ -365,14 +377,14 @@ export function moveAtBegin(cluster: Cluster<ShardedKvContract>, round: number):
   const workload = shardWorkload(cluster);
   const txns = transactionWorkload(cluster);
   const { p, q } = keysOfRound(cluster, round);
-  const append = txns.append(p.lower);
+  const append = txns.newAppendStep(p.lower);
   let hasBegun = false;
   cluster.filter((message) => {
     hasBegun ||= message.from === c1 && JSON.stringify([message.args]).includes(append.value);
     const isAck = isWithinGroup(message) && groupOf(message.to) === 'p' && message.kind === 'reply';
     return hasBegun && isAck ? 'drop' : undefined;
   });
-  txns.transact(c1, [append, txns.append(q.lower)]);
+  txns.transact(c1, [append, txns.newAppendStep(q.lower)]);
   cluster.runUntil(() => hasBegun || !txns.isBusy(c1), ANSWER_WITHIN_MS);
   cluster.note(`${c1} has sent its writes, and p commits nothing for ${STALL_MS} ms`);
   workload.invoke(c2, { kind: 'move', shard: SHARD_BY_PARTICIPANT.p, group: 'q' });
@@ -398,22 +410,23 @@ export function snapshotAfterCommit(
   }: Record<'fastClockKey' | 'slowClockKey' | 'earlierKey', string>,
 ): void {
   const { c1, c2, c3, c4 } = cluster.ids;
-  const store = timestampWorkload(cluster);
+  const timestampOps = timestampWorkload(cluster);
   const txns = transactionWorkload(cluster);
-  const appendToBoth = () => [txns.append(slowClockKey), txns.append(fastClockKey)];
+  const appendToBoth = () => [txns.newAppendStep(slowClockKey), txns.newAppendStep(fastClockKey)];
   // An undisturbed transaction first, after which everybody knows the leaders.
   txns.transactAndWait(c1, appendToBoth());
   cluster.run(MAX_OFFSET_MS);
-  txns.invokePlainAndWait(c2, txns.append(earlierKey));
+  txns.invokeNonTransactionalAndWait(c2, txns.newAppendStep(earlierKey));
   partitionAt(cluster, { step: DECIDED_STEP, group: 'q' }, () => txns.transact(c1, appendToBoth()));
   cluster.run(30);
-  store.snapshot(c3, [fastClockKey]);
-  store.snapshot(c4, [slowClockKey]);
+  timestampOps.snapshot(c3, [fastClockKey]);
+  timestampOps.snapshot(c4, [slowClockKey]);
   cluster.run(150);
-  const read = store.reads.findLast(({ client }) => client === c4);
-  if (read !== undefined && !store.isBusy(c4)) store.snapshotAt(c4, read.at, [fastClockKey]);
+  const read = timestampOps.reads.findLast(({ client }) => client === c4);
+  if (read !== undefined && !timestampOps.isBusy(c4))
+    timestampOps.snapshotAt(c4, read.at, [fastClockKey]);
   cluster.run(100);
   endPartition(cluster);
   txns.settle();
-  store.settle();
+  timestampOps.settle();
 }

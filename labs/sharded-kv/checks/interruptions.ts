@@ -13,7 +13,7 @@ import type { ShardedKvContract } from './types.ts';
 import { keyIn, shardWorkload } from './workload.ts';
 
 /** Two requests with their replies: fetch and delete, or prepare and decide. */
-export const STEPS = [1, 2, 3, 4];
+export const PROTOCOL_STEPS = [1, 2, 3, 4];
 /** Longer than any time after which a program is likely to give up on another group. */
 export const OUTAGE_MS = 35_000;
 

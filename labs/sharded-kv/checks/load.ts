@@ -69,14 +69,14 @@ export class LoadMeter {
     workload.startRandomClients(MEASUREMENT_MS, {
       clients: [coldKeyClient],
       keys: [coldKey],
-      readShare: 1,
-      pauseMs: 20,
+      readRatio: 1,
+      thinkTimeMs: 20,
     });
     workload.runRandomClients(MEASUREMENT_MS, {
       clients: hotClients,
       keys: hotKeys,
-      readShare: 1,
-      pauseMs: 2,
+      readRatio: 1,
+      thinkTimeMs: 2,
     });
     const completed = workload.completedSince(startMs);
     const coldKeyOperations = completed.filter(({ input }) => input.key === coldKey);

@@ -63,8 +63,8 @@ interface TimedGroupArgs extends GroupArgs {
 
 /** The actions of random plans. Leader faults hit the current leader of a group. */
 export const actions = {
-  begin: (cluster) => void shardWorkload(cluster).join('p', 'q'),
-  ask(cluster, { client, kind, shard }: OperationStep) {
+  joinInitialGroups: (cluster) => void shardWorkload(cluster).join('p', 'q'),
+  invokeOperation(cluster, { client, kind, shard }: OperationStep) {
     const workload = shardWorkload(cluster);
     // A client runs one operation at a time, so the step is skipped if the client is busy.
     if (workload.isBusy(client)) return;
@@ -86,7 +86,7 @@ export const actions = {
   },
   ...leaderFaults((cluster, { group }: GroupArgs) => observedState(cluster).leaderOf(group)),
   /** Cuts all links between two groups. */
-  parts(cluster, { group, other, forMs }: TimedGroupArgs & { readonly other: GroupId }) {
+  partitionGroups(cluster, { group, other, forMs }: TimedGroupArgs & { readonly other: GroupId }) {
     cutBetween(
       cluster,
       observedState(cluster).nodesOf(group),
@@ -102,7 +102,10 @@ export const actions = {
 } satisfies Actions;
 
 export type ShardStep = StepOf<typeof actions>;
-export type ShardFault = Exclude<keyof typeof actions, 'begin' | 'ask' | 'joinOrLeave' | 'move'>;
+export type ShardFault = Exclude<
+  keyof typeof actions,
+  'joinInitialGroups' | 'invokeOperation' | 'joinOrLeave' | 'move'
+>;
 
 export interface PlanOptions {
   readonly durationMs: number;
@@ -114,7 +117,7 @@ export interface PlanOptions {
   /** How many shards the clients use. */
   readonly shardCount?: number;
   /** The share of gets. */
-  readonly readShare?: number;
+  readonly readRatio?: number;
 }
 
 /** A plan with continuous operations, a lossy network, moves, and a fault about once a second. */
@@ -125,7 +128,7 @@ export function randomPlan(options: PlanOptions): (rng: Rng, ids: NodeIds) => Sh
     faults,
     movingGroups = [],
     shardCount = 4,
-    readShare = 0.3,
+    readRatio = 0.3,
   } = options;
   return (rng, ids) => {
     const profile = {
@@ -135,16 +138,16 @@ export function randomPlan(options: PlanOptions): (rng: Rng, ids: NodeIds) => Sh
       tailMs: rng.pick([50, 400, 1200]),
     };
     const steps: ShardStep[] = [
-      { atMs: 0, do: 'begin' },
+      { atMs: 0, do: 'joinInitialGroups' },
       { atMs: 0, do: 'network', profile },
     ];
     // If shards move, the first client is the operator.
     const [operator = '', ...others] = clientsOf(ids);
     const clients = movingGroups.length > 0 ? others : clientsOf(ids);
     for (let atMs = 300; atMs < durationMs; atMs += rng.int(4, 30)) {
-      const kind = rng.chance(readShare) ? 'get' : 'append';
+      const kind = rng.chance(readRatio) ? 'get' : 'append';
       const shard = rng.int(0, shardCount - 1);
-      steps.push({ atMs, do: 'ask', client: rng.pick(clients), kind, shard });
+      steps.push({ atMs, do: 'invokeOperation', client: rng.pick(clients), kind, shard });
     }
     for (let atMs = 500; movingGroups.length > 0 && atMs < durationMs; atMs += rng.int(150, 800)) {
       const group = rng.pick(movingGroups);
@@ -172,14 +175,14 @@ export function backgroundFaults<const Start extends { readonly atMs: number }>(
   const steps = randomPlan({
     durationMs,
     groups: ['k', 'p', 'q'],
-    faults: ['crashLeader', 'isolateLeader', 'parts', 'powerCycle'],
+    faults: ['crashLeader', 'isolateLeader', 'partitionGroups', 'powerCycle'],
     movingGroups: ['p', 'q'],
   })(rng, ids);
   return steps.flatMap((step): (ShardStep | Start)[] => {
-    if (step.do === 'begin') return [step];
+    if (step.do === 'joinInitialGroups') return [step];
     if (step.do === 'network')
       return [{ ...step, profile: { ...step.profile, tailMs: 50 } }, startStep];
-    return step.do !== 'ask' && step.atMs > startStep.atMs ? [step] : [];
+    return step.do !== 'invokeOperation' && step.atMs > startStep.atMs ? [step] : [];
   });
 }
 

@@ -87,7 +87,7 @@ export class ObservedState {
   }
 
   /** Whether a group has reached the latest configuration and serves all of its shards. */
-  hasSettled(group: GroupId): boolean {
+  hasConverged(group: GroupId): boolean {
     const { num, shards: owners } = this.latestConfig;
     const state = this.groups.get(group);
     if (!owners.includes(group)) return state === undefined || state.serving.length === 0;

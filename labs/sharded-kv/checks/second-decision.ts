@@ -41,19 +41,19 @@ export function decideTwice(cluster: Cluster<ShardedKvContract>, keys: readonly 
   const vote = awaitFirstVote(cluster, () =>
     txns.transact(
       c1,
-      keys.map((key) => txns.append(key)),
+      keys.map((key) => txns.newAppendStep(key)),
     ),
   );
   if (vote !== undefined) {
     const group = groupOf(vote.to);
-    const isVote = (message: WireMessage) => messageTypeOf(message) === messageTypeOf(vote);
+    const isPrepareRpc = (message: WireMessage) => messageTypeOf(message) === messageTypeOf(vote);
     cutBetween(cluster, [c1], nodesOf(cluster, group));
     crashAtNextEntry(cluster, vote.to);
     let areVotesLost = true;
     cluster.filter((message) => {
       if (isWithinGroup(message) && groupOf(message.from) === group) return SLOW_REPLICATION_MS;
       if (!isBetweenGroups(message)) return undefined;
-      const isLost = isVote(message) ? areVotesLost : message.kind === 'reply';
+      const isLost = isPrepareRpc(message) ? areVotesLost : message.kind === 'reply';
       return isLost ? 'drop' : undefined;
     });
     shardWorkload(cluster).awaitLeaders(group);

@@ -44,14 +44,14 @@ export function expectMajoritiesServe(
   if (workload.isBusy(reader) || !reachesMajorities(cluster, connectivity, reader)) return;
   trafficOf(cluster).stop();
   cluster.note(`the faults persist, but ${reader} reaches a majority of each group`);
-  workload.expectSettled();
+  workload.expectConverged();
   for (const key of swarmKeys(cluster, 'plain').slice(0, 2)) workload.appendAndWait(reader, key);
   const txns = transactionWorkload(cluster);
   if (!txns.hasOperations) return;
   const keys = swarmKeys(cluster, 'transacted');
   txns.transactAndWait(
     reader,
-    keys.slice(0, 2).map((key) => txns.append(key)),
+    keys.slice(0, 2).map((key) => txns.newAppendStep(key)),
   );
 }
 
@@ -81,6 +81,6 @@ export function checkTransactionHistory(cluster: Cluster<ShardedKvContract>): vo
   if (transactionWorkload(cluster).hasOperations)
     runTransactionChecks(cluster, [
       ...swarmKeys(cluster, 'transacted'),
-      ...trafficOf(cluster).ownKeys,
+      ...trafficOf(cluster).uncontendedKeys,
     ]);
 }

@@ -64,7 +64,7 @@ function swarmOptions({
     operate: (cluster, input, rng) => trafficOf(cluster).beginSeries(input, rng),
     targets: leaders,
     groups,
-    scale: { startMs: [600], busyMs: [600, 1500], operations: [8, 20], faults: [4, 8, 16] },
+    scale: { startMs: [600], windowMs: [600, 1500], operations: [8, 20], faults: [4, 8, 16] },
   };
 }
 
@@ -104,7 +104,7 @@ export function failoverSwarm() {
     },
     scale: {
       startMs: [FAILOVER_START_MS],
-      busyMs: [FAILOVER_BUSY_MS],
+      windowMs: [FAILOVER_BUSY_MS],
       operations: [100],
       faults: [10, 20],
     },

@@ -5,7 +5,7 @@ import { type GroupId, MAX_OFFSET_MS, shardOf } from '../contract.ts';
 import { observedState } from './observed-state.ts';
 import { timestampWorkload } from './timestamp-workload.ts';
 import type { ShardedKvContract } from './types.ts';
-import { fourKeys, shardWorkload } from './workload.ts';
+import { keysInFourShards, shardWorkload } from './workload.ts';
 
 /**
  * The largest clock offset, as a share of MAX_OFFSET_MS, at which no request may be refused. The
@@ -53,32 +53,32 @@ export function setGroupPClocksAhead(cluster: Cluster<ShardedKvContract>): void 
 /** Ends every scenario with timestamps: reads must be consistent, also after a power failure. */
 export function runTimestampChecks(
   cluster: Cluster<ShardedKvContract>,
-  keys: readonly string[] = fourKeys(cluster),
+  keys: readonly string[] = keysInFourShards(cluster),
   reader: NodeId = cluster.ids.c1,
 ): void {
-  const store = timestampWorkload(cluster);
-  store.settle();
+  const timestampOps = timestampWorkload(cluster);
+  timestampOps.settle();
   shardWorkload(cluster).settle();
-  shardWorkload(cluster).expectSettled();
+  shardWorkload(cluster).expectConverged();
   const read = (count: number) => {
-    store.repeatReads(reader, count);
-    store.snapshot(reader, keys);
-    store.wait(reader);
-    store.expectConsistent();
+    timestampOps.repeatReads(reader, count);
+    timestampOps.snapshot(reader, keys);
+    timestampOps.wait(reader);
+    timestampOps.expectConsistent();
   };
   read(8);
   shardWorkload(cluster).failOverAllGroups(reader);
   read(2);
 }
 
-/** Lets p and q join, so that `fourKeys` span both under any assignment of shards. */
+/** Lets p and q join, so that `keysInFourShards` span both under any assignment of shards. */
 export function joinAndSpreadKeys(cluster: Cluster<ShardedKvContract>): void {
   const workload = shardWorkload(cluster);
-  const [keyP, , keyQ] = fourKeys(cluster);
+  const [keyP, , keyQ] = keysInFourShards(cluster);
   workload.join('p', 'q');
   const { shards } = observedState(cluster).latestConfig;
   if (shards[shardOf(keyP)] !== shards[shardOf(keyQ)]) return;
   workload.ensureOwner(keyP, 'p');
   workload.ensureOwner(keyQ, 'q');
-  workload.expectSettled();
+  workload.expectConverged();
 }

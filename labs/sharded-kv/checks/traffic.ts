@@ -46,7 +46,7 @@ class Traffic {
   /** What each plain key was last seen to hold, so that a cas often succeeds. */
   readonly #lastSeen = new Map<string, string>();
   /** The keys that only one client writes, so that its transactions meet no conflict. */
-  readonly ownKeys = new Set<string>();
+  readonly uncontendedKeys = new Set<string>();
   #pendingChanges = 0;
   #isStopped = false;
 
@@ -90,7 +90,7 @@ class Traffic {
 
   #perform(kind: OperationKind, context: OperationContext): void {
     const { client, rng, onComplete } = context;
-    const store = timestampWorkload(this.#cluster);
+    const timestampOps = timestampWorkload(this.#cluster);
     const txns = transactionWorkload(this.#cluster);
     const keysOf = (family: KeyFamily) =>
       rng.shuffle(swarmKeys(this.#cluster, family).slice(0, context.keyCount));
@@ -108,20 +108,20 @@ class Traffic {
         this.#invokeChange(this.#drawChange(kind, context), context);
         break;
       case 'putAt':
-        store.write(client, keyOf('timed'), onComplete);
+        timestampOps.write(client, keyOf('timed'), onComplete);
         break;
       case 'snapshot':
-        store.snapshot(client, keysOf('timed'), onComplete);
+        timestampOps.snapshot(client, keysOf('timed'), onComplete);
         break;
       case 'snapshotAt': {
-        const at = rng.pick([store.writes, store.reads]).at(-rng.int(1, 5))?.at;
+        const at = rng.pick([timestampOps.writes, timestampOps.reads]).at(-rng.int(1, 5))?.at;
         if (at === undefined) onComplete();
-        else store.snapshotAt(client, at, keysOf('timed'), onComplete);
+        else timestampOps.snapshotAt(client, at, keysOf('timed'), onComplete);
         break;
       }
       case 'transact': {
         const randomStepFor = (key: string): Step =>
-          rng.chance(0.4) ? { kind: 'get', key } : txns.append(key);
+          rng.chance(0.4) ? { kind: 'get', key } : txns.newAppendStep(key);
         txns.transact(
           client,
           keysOf('transacted').slice(0, rng.int(2, 3)).map(randomStepFor),
@@ -132,22 +132,22 @@ class Traffic {
       case 'transact on own keys': {
         const shards = rng.shuffle(SWARM_SHARDS).slice(0, context.keyCount);
         const keys = shards.map((shard) => keyIn(this.#cluster, shard, `-${client}`));
-        for (const key of keys) this.ownKeys.add(key);
+        for (const key of keys) this.uncontendedKeys.add(key);
         txns.transact(
           client,
-          keys.map((key) => txns.append(key)),
+          keys.map((key) => txns.newAppendStep(key)),
           onComplete,
         );
         break;
       }
       case 'get beside transactions':
-        txns.invokePlain(client, { kind: 'get', key: keyOf('transacted') }, onComplete);
+        txns.invokeNonTransactional(client, { kind: 'get', key: keyOf('transacted') }, onComplete);
         break;
       case 'append beside transactions':
-        txns.invokePlain(client, txns.append(keyOf('transacted')), onComplete);
+        txns.invokeNonTransactional(client, txns.newAppendStep(keyOf('transacted')), onComplete);
         break;
       case 'snapshot beside transactions':
-        store.snapshot(client, keysOf('transacted'), onComplete);
+        timestampOps.snapshot(client, keysOf('transacted'), onComplete);
         break;
       case 'jump':
         this.#jumpClocks(context);

@@ -4,10 +4,10 @@ import type { Cluster } from 'faultlab';
 import { formatHlc } from '../feedback/format.ts';
 import { findingSubject } from '../feedback/suspects.ts';
 import { timestampWorkload } from './timestamp-workload.ts';
-import { expectTransactionTimestamps } from './transaction-times.ts';
+import { expectTransactionTimestamps } from './transaction-timestamps.ts';
 import { transactionWorkload } from './transaction-workload.ts';
 import type { ShardedKvContract } from './types.ts';
-import { fourKeys, shardWorkload } from './workload.ts';
+import { keysInFourShards, shardWorkload } from './workload.ts';
 
 /** Checks that every snapshot shows all writes of a transaction or none. */
 function expectAtomicSnapshots(cluster: Cluster<ShardedKvContract>): void {
@@ -37,15 +37,15 @@ function expectAtomicSnapshots(cluster: Cluster<ShardedKvContract>): void {
 /** Ends every scenario with transactions: checks them before and after a power failure. */
 export function runTransactionChecks(
   cluster: Cluster<ShardedKvContract>,
-  keys: readonly string[] = fourKeys(cluster),
+  keys: readonly string[] = keysInFourShards(cluster),
 ): void {
   const txns = transactionWorkload(cluster);
   txns.settle();
   timestampWorkload(cluster).settle();
   shardWorkload(cluster).settle();
-  shardWorkload(cluster).expectSettled();
+  shardWorkload(cluster).expectConverged();
   const { reader } = shardWorkload(cluster);
-  txns.finish(reader, keys);
+  txns.runFinalChecks(reader, keys);
   expectAtomicSnapshots(cluster);
   expectTransactionTimestamps(cluster);
   timestampWorkload(cluster).expectRepeatable();

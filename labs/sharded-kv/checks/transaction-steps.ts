@@ -14,7 +14,7 @@ import { SAFE_OFFSET_RATIO } from './timestamp-steps.ts';
 import { timestampWorkload } from './timestamp-workload.ts';
 import { transactionWorkload } from './transaction-workload.ts';
 import type { ShardedKvContract } from './types.ts';
-import { ANSWER_WITHIN_MS, fourKeys, keyIn, shardWorkload } from './workload.ts';
+import { ANSWER_WITHIN_MS, keyIn, keysInFourShards, shardWorkload } from './workload.ts';
 
 /** The largest clock offset that still leaves a margin for late messages. */
 const CLOCK_AHEAD_MS = SAFE_OFFSET_RATIO * MAX_OFFSET_MS;
@@ -37,7 +37,7 @@ export function transactWithWrongClock(cluster: Cluster<ShardedKvContract>): voi
   const offsetMs = 4 * MAX_OFFSET_MS;
   cluster.jumpClock(c1, -offsetMs);
   txns.tolerateRejection(c1);
-  txns.transact(c1, [txns.append(keyIn(cluster, 0, 'skew'))]);
+  txns.transact(c1, [txns.newAppendStep(keyIn(cluster, 0, 'skew'))]);
   const hasEnded = cluster.runUntil(() => !txns.isBusy(c1), ANSWER_WITHIN_MS);
   cluster.expect(hasEnded, {
     kind: 'liveness',
@@ -52,10 +52,10 @@ export function transactWithWrongClock(cluster: Cluster<ShardedKvContract>): voi
 /** Gives shard 0 to `p` and shard 8 to `q`, and waits until all earlier work has finished. */
 export function assignTestShards(cluster: Cluster<ShardedKvContract>): void {
   const workload = shardWorkload(cluster);
-  const [keyP, , keyQ] = fourKeys(cluster);
+  const [keyP, , keyQ] = keysInFourShards(cluster);
   workload.ensureOwner(keyP, 'p');
   workload.ensureOwner(keyQ, 'q');
-  workload.expectSettled();
+  workload.expectConverged();
   cluster.run(1000);
 }
 
@@ -74,7 +74,7 @@ export function moveDuringTransaction(
   const { c1, c2, c3 } = cluster.ids;
   const txns = transactionWorkload(cluster);
   const workload = shardWorkload(cluster);
-  const [keyP, , keyQ] = fourKeys(cluster);
+  const [keyP, , keyQ] = keysInFourShards(cluster);
   const [first, second] = cluster.rng.chance(0.5) ? [keyP, keyQ] : [keyQ, keyP];
   const [oldOwner, otherGroup] = first === keyP ? ['p', 'q'] : ['q', 'p'];
   const nodesOf = (group: GroupId) => observedState(cluster).nodesOf(group);
@@ -84,7 +84,7 @@ export function moveDuringTransaction(
     const state = phase === 'decided' ? phase : 'open';
     cluster.note(`p and q cannot hear each other; the transaction of ${c1} is ${state}`);
   };
-  const steps = [txns.append(first), txns.append(second)];
+  const steps = [txns.newAppendStep(first), txns.newAppendStep(second)];
   if (phase !== 'decided') cut();
   txns.transact(c1, steps, phase === 'decided' ? cut : undefined);
   if (phase !== 'decided') cluster.run(300);
@@ -126,13 +126,17 @@ export function readUndecidedShard(
   const startOperations = () => {
     cutBetween(cluster, nodesOf('p'), nodesOf('q'));
     cluster.note(`p and q cannot hear each other; the transaction of ${c1} is committed`);
-    txns.invokePlain(c1, get(key));
-    txns.invokePlain(c2, txns.append(keys[0]), () => txns.invokePlain(c2, get(keys[0])));
-    txns.invokePlain(c3, txns.append(keys[1]), () => txns.invokePlain(c3, get(keys[1])));
+    txns.invokeNonTransactional(c1, get(key));
+    txns.invokeNonTransactional(c2, txns.newAppendStep(keys[0]), () =>
+      txns.invokeNonTransactional(c2, get(keys[0])),
+    );
+    txns.invokeNonTransactional(c3, txns.newAppendStep(keys[1]), () =>
+      txns.invokeNonTransactional(c3, get(keys[1])),
+    );
   };
   txns.transact(
     c1,
-    keys.map((writtenKey) => txns.append(writtenKey)),
+    keys.map((writtenKey) => txns.newAppendStep(writtenKey)),
     startOperations,
   );
   cluster.runUntil(() => !txns.isBusy(c1), ANSWER_WITHIN_MS);
@@ -154,10 +158,12 @@ export function overwriteReadKey(
   const txns = transactionWorkload(cluster);
   const [readKey, writtenKey] = keys;
   delayRequestsBetweenGroups(cluster);
-  const writes = [txns.append(`${readKey}2`), txns.append(writtenKey)];
+  const writes = [txns.newAppendStep(`${readKey}2`), txns.newAppendStep(writtenKey)];
   txns.transact(c1, [get(readKey), ...cluster.rng.shuffle(writes)]);
   cluster.run(cluster.rng.int(30, 60));
-  txns.invokePlain(c2, txns.append(readKey), () => txns.invokePlain(c2, get(writtenKey)));
+  txns.invokeNonTransactional(c2, txns.newAppendStep(readKey), () =>
+    txns.invokeNonTransactional(c2, get(writtenKey)),
+  );
   txns.settle();
   cluster.filter(undefined);
 }
@@ -172,11 +178,11 @@ export function isolateClientDuringTransaction(
   const { c1, c2 } = cluster.ids;
   const txns = transactionWorkload(cluster);
   const [first, second] = cluster.rng.shuffle(keys) as [string, string];
-  txns.transact(c1, [txns.append(first), txns.append(second)]);
+  txns.transact(c1, [txns.newAppendStep(first), txns.newAppendStep(second)]);
   cluster.run(cluster.rng.int(8, 40));
   cluster.partition([c1], without([...cluster.nodes, ...cluster.clients], c1));
   cluster.note(`${c1} is cut off, in the middle of its transaction or just after it`);
-  txns.transactAndWait(c2, [txns.append(second), get(first)]);
+  txns.transactAndWait(c2, [txns.newAppendStep(second), get(first)]);
   cluster.heal();
   txns.settle();
 }
@@ -194,12 +200,12 @@ export function readAfterGet(cluster: Cluster<ShardedKvContract>, key: string): 
   for (const node of observedState(cluster).nodesOf('p')) cluster.jumpClock(node, CLOCK_AHEAD_MS);
   cluster.note(`the clocks of p are ${CLOCK_AHEAD_MS} ms ahead`);
   for (const reader of [c2, c3]) {
-    txns.transactAndWait(c1, [txns.append(key)]);
+    txns.transactAndWait(c1, [txns.newAppendStep(key)]);
     if (reader === c3) {
       workload.move(shardOf(key), 'q');
-      workload.expectSettled();
+      workload.expectConverged();
     }
-    txns.invokePlain(reader, get(key));
+    txns.invokeNonTransactional(reader, get(key));
     txns.settle();
     txns.transactAndWait(reader, [get(key)]);
     txns.expectSerializable(
@@ -217,16 +223,19 @@ export function writeAfterCommit(cluster: Cluster<ShardedKvContract>): void {
   const txns = transactionWorkload(cluster);
   const workload = shardWorkload(cluster);
   const { shards } = workload.join('r');
-  workload.expectSettled();
+  workload.expectConverged();
   cluster.run(2 * MAX_OFFSET_MS);
   const [fastClockKey = '', key = ''] = ['p', 'q'].map((id) =>
     keyIn(cluster, shards.indexOf(id), 'x'),
   );
-  const { at = 0 } = txns.transactAndWait(c1, [txns.append(fastClockKey), txns.append(key)]);
-  txns.invokePlain(c1, get(key));
+  const { at = 0 } = txns.transactAndWait(c1, [
+    txns.newAppendStep(fastClockKey),
+    txns.newAppendStep(key),
+  ]);
+  txns.invokeNonTransactional(c1, get(key));
   txns.settle();
   workload.move(shardOf(key), 'r');
-  workload.expectSettled();
+  workload.expectConverged();
   const nextTimestamp = timestampWorkload(cluster).writeAndWait(c2, key);
   cluster.expect(nextTimestamp > at, {
     kind: 'safety',
@@ -246,12 +255,12 @@ export function overwriteAfterCommit(cluster: Cluster<ShardedKvContract>): void 
   const { c1, c2 } = cluster.ids;
   const txns = transactionWorkload(cluster);
   const workload = shardWorkload(cluster);
-  const [writtenKey, , readKey] = fourKeys(cluster);
+  const [writtenKey, , readKey] = keysInFourShards(cluster);
   assignTestShards(cluster);
-  txns.transactAndWait(c1, [get(readKey), txns.append(writtenKey)]);
+  txns.transactAndWait(c1, [get(readKey), txns.newAppendStep(writtenKey)]);
   workload.move(shardOf(readKey), 'r');
-  workload.expectSettled();
-  txns.transactAndWait(c2, [txns.append(readKey)]);
+  workload.expectConverged();
+  txns.transactAndWait(c2, [txns.newAppendStep(readKey)]);
   txns.transactAndWait(c2, [get(readKey), get(writtenKey)]);
   txns.transactAndWait(c1, [get(readKey), get(writtenKey)]);
   txns.expectSerializable(
@@ -266,12 +275,12 @@ export function overwriteAfterCommit(cluster: Cluster<ShardedKvContract>): void 
 export function commitAfterRead(cluster: Cluster<ShardedKvContract>, key: string): void {
   const { c2, c3 } = cluster.ids;
   const txns = transactionWorkload(cluster);
-  const store = timestampWorkload(cluster);
-  store.snapshotAt(c2, store.writeAndWait(c2, `${key}3`), [key]);
-  store.wait(c2);
+  const timestampOps = timestampWorkload(cluster);
+  timestampOps.snapshotAt(c2, timestampOps.writeAndWait(c2, `${key}3`), [key]);
+  timestampOps.wait(c2);
   shardWorkload(cluster).move(shardOf(key), 'q');
-  shardWorkload(cluster).expectSettled();
-  txns.transactAndWait(c3, [txns.append(key)]);
+  shardWorkload(cluster).expectConverged();
+  txns.transactAndWait(c3, [txns.newAppendStep(key)]);
 }
 
 /**
@@ -281,22 +290,22 @@ export function commitAfterRead(cluster: Cluster<ShardedKvContract>, key: string
 export function writeDuringCommit(cluster: Cluster<ShardedKvContract>): void {
   const { c1, c2, c3 } = cluster.ids;
   const txns = transactionWorkload(cluster);
-  const store = timestampWorkload(cluster);
+  const timestampOps = timestampWorkload(cluster);
   const workload = shardWorkload(cluster);
-  const [keyP, , keyQ] = fourKeys(cluster);
+  const [keyP, , keyQ] = keysInFourShards(cluster);
   const key = keyIn(cluster, shardOf(keyP), 'during');
   assignTestShards(cluster);
   // Refresh the clients' cached configurations now, as the calls below have no time to do so.
   txns.transactAndWait(c1, [get(keyP), get(keyQ)]);
-  store.writeAndWait(c2, key);
+  timestampOps.writeAndWait(c2, key);
   delayRequestsBetweenGroups(cluster);
-  txns.transact(c1, [txns.append(keyP), txns.append(keyQ)]);
+  txns.transact(c1, [txns.newAppendStep(keyP), txns.newAppendStep(keyQ)]);
   cluster.run(GROUP_DELAY_MS);
-  store.writeAndWait(c2, key);
+  timestampOps.writeAndWait(c2, key);
   cluster.filter(undefined);
   txns.settle();
   workload.move(shardOf(key), 'q');
-  workload.expectSettled();
-  store.writeAndWait(c3, key);
-  store.expectConsistent();
+  workload.expectConverged();
+  timestampOps.writeAndWait(c3, key);
+  timestampOps.expectConsistent();
 }

@@ -11,7 +11,7 @@ import { formatSeconds } from '../../kit/format.ts';
 import { HistoryRecorder, type Invocation } from '../../kit/history.ts';
 import { type Committed, MAX_OFFSET_MS, type Step, type Timestamp } from '../contract.ts';
 import { formatSteps } from '../feedback/format.ts';
-import { describeSuspects, findingSubject } from '../feedback/suspects.ts';
+import { findingSubject, narrowToSuspects } from '../feedback/suspects.ts';
 import { expectLogged, type LoggedCall, newCall } from './logged-writes.ts';
 import { observedState } from './observed-state.ts';
 import type { ShardedKvContract } from './types.ts';
@@ -97,7 +97,7 @@ export class TransactionWorkload {
     this.#rejectableClients.add(client);
   }
 
-  append(key: string): Extract<Step, { readonly kind: 'append' }> {
+  newAppendStep(key: string): Extract<Step, { readonly kind: 'append' }> {
     this.#appendedKeys.add(key);
     return { kind: 'append', key, value: `${++this.#lastValue}.` };
   }
@@ -110,14 +110,14 @@ export class TransactionWorkload {
   }
 
   /** A get or append outside a transaction. It must still fit into the serial order. */
-  invokePlain(client: NodeId, step: Step, onComplete?: () => void): void {
+  invokeNonTransactional(client: NodeId, step: Step, onComplete?: () => void): void {
     const args = step.kind === 'get' ? [step.key] : [step.key, step.value];
     const valuesOf = (value: unknown) => [step.kind === 'get' ? (value as string) : null];
     this.#invoke({ client, method: step.kind, args, steps: [step], onComplete }, valuesOf);
   }
 
-  invokePlainAndWait(client: NodeId, step: Step): void {
-    this.invokePlain(client, step);
+  invokeNonTransactionalAndWait(client: NodeId, step: Step): void {
+    this.invokeNonTransactional(client, step);
     this.#wait(ANSWER_WITHIN_MS, [client]);
   }
 
@@ -213,7 +213,7 @@ export class TransactionWorkload {
       const chosenKeys = rng.shuffle(keys).slice(0, rng.int(2, 3));
       const isReader = rng.chance(0.25);
       const steps = chosenKeys.map((key): Step => {
-        return isReader || rng.chance(0.4) ? { kind: 'get', key } : this.append(key);
+        return isReader || rng.chance(0.4) ? { kind: 'get', key } : this.newAppendStep(key);
       });
       this.transact(client, steps, () => this.#cluster.after(rng.int(1, 60), next));
     });
@@ -228,7 +228,7 @@ export class TransactionWorkload {
    * Waits for all transactions, reads all keys, and checks serializability. The read comes late
    * enough that nothing may be missing, even if it uses the time of its client's clock.
    */
-  finish(reader: NodeId, keys: readonly string[]): void {
+  runFinalChecks(reader: NodeId, keys: readonly string[]): void {
     this.settle();
     this.#cluster.run(VISIBLE_WITHIN_MS);
     this.expectAllVisible(reader, keys);
@@ -282,7 +282,7 @@ export class TransactionWorkload {
       evidence: summary,
       diagram: lines,
       ...(hint === undefined ? {} : { hint }),
-      ...describeSuspects(this.completed, cycle?.flatMap((i) => this.completed[i] ?? []) ?? []),
+      ...narrowToSuspects(this.completed, cycle?.flatMap((i) => this.completed[i] ?? []) ?? []),
     });
   }
 }

@@ -78,7 +78,7 @@ export const keyIn = (cluster: Cluster<ShardedKvContract>, shard: Shard, suffix 
   `${String.fromCharCode(100 + (shard % SHARDS))}${randomName(cluster, 'key').slice(1)}${suffix}`;
 
 /** Keys in four shards. With the usual assignments, `p` owns two of them and `q` two. */
-export const fourKeys = (cluster: Cluster<ShardedKvContract>) =>
+export const keysInFourShards = (cluster: Cluster<ShardedKvContract>) =>
   [keyIn(cluster, 0), keyIn(cluster, 1), keyIn(cluster, 8), keyIn(cluster, 9)] as const;
 
 /** The number of a run's first value. With three digits, no value is a substring of another. */
@@ -124,9 +124,9 @@ export interface RandomClientOptions {
   /** @default one key in each of `shards` */
   readonly keys?: readonly string[];
   /** The share of gets. */
-  readonly readShare?: number;
+  readonly readRatio?: number;
   /** How long a client waits at most before its next operation. */
-  readonly pauseMs?: number;
+  readonly thinkTimeMs?: number;
 }
 
 const isControllerOperation = (input: ClientOperation): input is Change | Query =>
@@ -382,17 +382,17 @@ export class ShardWorkload {
       clients = this.#cluster.clients,
       shards = ALL_SHARDS,
       keys = shards.map((shard) => keyIn(this.#cluster, shard)),
-      readShare = 0.4,
-      pauseMs = 40,
+      readRatio = 0.4,
+      thinkTimeMs = 40,
     }: RandomClientOptions,
   ): void {
     const { rng } = this.#cluster;
     runClosedLoop(this.#cluster, clients, { ms }, (client, next) => {
       // The client may still have an earlier operation pending.
-      if (this.isBusy(client)) return this.#cluster.after(pauseMs, next);
+      if (this.isBusy(client)) return this.#cluster.after(thinkTimeMs, next);
       const key = rng.pick(keys);
-      const scheduleNext = () => this.#cluster.after(rng.int(1, pauseMs), next);
-      if (rng.chance(readShare)) this.invoke(client, { kind: 'get', key }, scheduleNext);
+      const scheduleNext = () => this.#cluster.after(rng.int(1, thinkTimeMs), next);
+      if (rng.chance(readRatio)) this.invoke(client, { kind: 'get', key }, scheduleNext);
       else this.invoke(client, { kind: 'append', key, value: this.newValue() }, scheduleNext);
     });
   }
@@ -413,15 +413,15 @@ export class ShardWorkload {
   }
 
   /** Waits until every group serves exactly what the latest configuration gives to it. */
-  expectSettled(
+  expectConverged(
     groups: readonly GroupId[] = this.observed.groupIds,
     withinMs = SETTLE_WITHIN_MS,
   ): void {
     this.#cluster.runUntil(
-      () => groups.every((group) => this.observed.hasSettled(group)),
+      () => groups.every((group) => this.observed.hasConverged(group)),
       withinMs,
     );
-    const group = groups.find((id) => !this.observed.hasSettled(id));
+    const group = groups.find((id) => !this.observed.hasConverged(id));
     if (group === undefined) return;
     const { num, shards: owners } = this.observed.latestConfig;
     const ownedShards = owners.flatMap((owner, shard) => (owner === group ? [shard] : []));
@@ -441,7 +441,7 @@ export class ShardWorkload {
    */
   runFinalChecks(): void {
     this.settle();
-    this.expectSettled();
+    this.expectConverged();
     const { reader } = this;
     const keys = [...new Set(this.#history.completed.map(({ input }) => input.key))];
     const read = () => keys.map((key) => this.callAndWait(reader, { kind: 'get', key }).value);

@@ -55,7 +55,7 @@ function firstApplyEvents(run: Run): { event: RunEvent; group: GroupId; serving:
 }
 
 /** Asks for the time between the entry that gives up a shard and the entry that installs it. */
-const unservedGap = question('nobody', (run) => {
+const unservedGapQuestion = question('nobody', (run) => {
   const applyEvents = firstApplyEvents(run);
   const gaps = applyEvents.flatMap(({ event: releaseEvent, group, serving }, i) => {
     const previous = applyEvents.slice(0, i).findLast((candidate) => candidate.group === group);
@@ -114,7 +114,7 @@ const firstAckQuestion = question('answered-by', (run: Run) => {
 });
 
 /** Asks about a snapshot that moved to the timestamp of a write in its uncertainty interval. */
-const snapshotTimestamp = question('which-time', (run) => {
+const snapshotTimestampQuestion = question('which-time', (run) => {
   const timeOf = ({ details: { answered } }: RunEvent): number | undefined => {
     const value = answered?.value as number | Partial<Snapshot> | null | undefined;
     return typeof value === 'number' ? value : value?.at;
@@ -222,7 +222,7 @@ const parseList = (value: string) => value.split('.').filter((token) => token !=
 /**
  * Asks for the serial order: a transaction follows the writes it read and precedes those it missed.
  */
-const serialOrder = question('comes-before', (run) => {
+const serialOrderQuestion = question('comes-before', (run) => {
   const transactions = transactionsOf(run);
   const finalLists = new Map<string, string[]>();
   for (const { steps, values } of transactions)
@@ -288,7 +288,7 @@ const isSlowAppend = (event: RunEvent, run: RunRecord) =>
 export const explain: readonly QuestionSet[] = [
   {
     scenario: 'C1',
-    questions: [unservedGap],
+    questions: [unservedGapQuestion],
   },
   { scenario: 'C4', questions: [firstAckQuestion, whatHappenedBefore({ pick: isAppend })] },
   {
@@ -301,7 +301,7 @@ export const explain: readonly QuestionSet[] = [
       }),
     ],
   },
-  { scenario: 'E3', questions: [snapshotTimestamp] },
+  { scenario: 'E3', questions: [snapshotTimestampQuestion] },
   {
     scenario: 'F1',
     questions: [
@@ -320,6 +320,6 @@ export const explain: readonly QuestionSet[] = [
       }),
     ],
   },
-  { scenario: 'F3', questions: [serialOrder] },
+  { scenario: 'F3', questions: [serialOrderQuestion] },
   { scenario: 'G1', questions: [splitOrderQuestion] },
 ];

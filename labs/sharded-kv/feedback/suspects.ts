@@ -28,7 +28,7 @@ export const findingSubject = (
 });
 
 /** Narrows a finding to the suspect transactions. `cycle` are those that the checker reported. */
-export function describeSuspects(
+export function narrowToSuspects(
   completed: readonly Transaction[],
   cycle: readonly Transaction[],
 ): Partial<Failure> {

@@ -14,7 +14,7 @@ import {
 import { expectBoundedRequestRate } from '../checks/costs.ts';
 import { writeToDeposedLeader } from '../checks/deposed-leader.ts';
 import { redeliverAfterNextRequest } from '../checks/late-requests.ts';
-import { dropRepliesForAMinute, invokeDuringBlackout } from '../checks/long-waits.ts';
+import { dropRepliesForAMinute, invokeDuringTotalOutage } from '../checks/long-outages.ts';
 import {
   actions,
   delayNextRequest,
@@ -148,18 +148,19 @@ export const controller: readonly Scenario<ShardedKvContract>[] = [
         expectChangeApplied(cluster, configs.at(-1) ?? NO_CONFIG, change, after);
         configs.push(after);
       };
-      const expectImpossible = (change: Change) =>
+      const expectChangeRejected = (change: Change) =>
         workload.changeAndWait(c1, change, { newConfigs: 0 });
       applyChange(join('p'));
       applyChange(join('q', 'r'));
-      expectImpossible(join('p', 's'));
-      for (const change of [leave('s'), leave('q', 's'), leave(), join()]) expectImpossible(change);
-      for (const shard of [-1, SHARDS]) expectImpossible({ kind: 'move', shard, group: 'p' });
-      expectImpossible({ kind: 'move', shard: 3, group: 's' });
+      expectChangeRejected(join('p', 's'));
+      for (const change of [leave('s'), leave('q', 's'), leave(), join()])
+        expectChangeRejected(change);
+      for (const shard of [-1, SHARDS]) expectChangeRejected({ kind: 'move', shard, group: 'p' });
+      expectChangeRejected({ kind: 'move', shard: 3, group: 's' });
       const owner = configs.at(-1)?.shards[3] as GroupId;
-      expectImpossible({ kind: 'move', shard: 3, group: owner });
+      expectChangeRejected({ kind: 'move', shard: 3, group: owner });
       applyChange({ kind: 'move', shard: 3, group: owner === 'p' ? 'q' : 'p' });
-      expectImpossible(leave('p', 'q', 'r'));
+      expectChangeRejected(leave('p', 'q', 'r'));
       applyChange(leave('q'));
       applyChange(join('s'));
       applyChange({ kind: 'join', groups: { q: ['q4', 'q5', 'q6', 'q7', 'q8'] } });
@@ -359,7 +360,7 @@ export const controller: readonly Scenario<ShardedKvContract>[] = [
     ...definePlan(
       {
         ...actions,
-        turns: (cluster, { untilMs }: { untilMs: number }) => {
+        churnMembership: (cluster, { untilMs }: { untilMs: number }) => {
           // One group stays, so that each of the others may always leave.
           shardWorkload(cluster).changeAndWait(cluster.ids.c1, join('p'), {
             withinMs: LOSSY_ANSWER_WITHIN_MS,
@@ -371,7 +372,7 @@ export const controller: readonly Scenario<ShardedKvContract>[] = [
         const profile = { dropChance: rng.pick([0, 0.1, 0.2]), duplicateChance: 0.1, tailMs: 400 };
         return [
           { atMs: 0, do: 'network', profile },
-          { atMs: 0, do: 'turns', untilMs: CHURN_MS },
+          { atMs: 0, do: 'churnMembership', untilMs: CHURN_MS },
           ...Array.from({ length: 5 }, (_, i) => ({
             atMs: 500 + 700 * i + rng.int(0, 400),
             do: rng.pick(FAULTS),
@@ -441,7 +442,11 @@ export const controller: readonly Scenario<ShardedKvContract>[] = [
               workload.changeAndWait(client, change);
         });
         expectOneConfigPerChange(cluster);
-        invokeDuringBlackout(cluster, { groups: [CONTROLLERS], client: c1, operation: join('r') });
+        invokeDuringTotalOutage(cluster, {
+          groups: [CONTROLLERS],
+          client: c1,
+          operation: join('r'),
+        });
       }
       runFinalChecks(cluster);
     },

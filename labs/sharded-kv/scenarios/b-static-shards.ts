@@ -12,7 +12,7 @@ import { readWithDelayedAcks, writeToDeposedLeader } from '../checks/deposed-lea
 import { expectDumped } from '../checks/dump.ts';
 import { redeliverAfterNextRequest, SAFE_DELAY_MS } from '../checks/late-requests.ts';
 import { expectLatency, measureLatency } from '../checks/latency.ts';
-import { dropRepliesForAMinute, invokeDuringBlackout } from '../checks/long-waits.ts';
+import { dropRepliesForAMinute, invokeDuringTotalOutage } from '../checks/long-outages.ts';
 import {
   actions,
   healAllFaults,
@@ -411,7 +411,7 @@ export const staticShards: readonly Scenario<ShardedKvContract>[] = [
         for (let round = 0; round < 3; round++)
           for (const client of without(cluster.clients, c2)) workload.appendAndWait(client, key);
       });
-      invokeDuringBlackout(cluster, {
+      invokeDuringTotalOutage(cluster, {
         groups: [CONTROLLERS, 'p'],
         client: c2,
         operation: { kind: 'get', key },

@@ -13,9 +13,9 @@ import {
   endPartition,
   fillLogs,
   OUTAGE_MS,
+  PROTOCOL_STEPS,
   partitionAt,
   restartFromSnapshots,
-  STEPS,
   withLateDuplicates,
 } from '../checks/interruptions.ts';
 import { isBetweenGroups, isConfigUpdate, isWithinGroup } from '../checks/nemesis.ts';
@@ -63,7 +63,7 @@ function expectMoveRetries(cluster: Cluster<ShardedKvContract>, shard: Shard): v
       ruleId: 'not-settled',
       name: `the move of shard ${shard}`,
       withinMs: SETTLE_WITHIN_MS,
-      isPending: () => !['p', 'q'].every((group) => observedState(cluster).hasSettled(group)),
+      isPending: () => !['p', 'q'].every((group) => observedState(cluster).hasConverged(group)),
     },
   );
 }
@@ -88,7 +88,7 @@ function moveAfterPoll(cluster: Cluster<ShardedKvContract>, shard: Shard): void 
 function moveAndWrite(cluster: Cluster<ShardedKvContract>, shard: Shard, times: number): void {
   for (let i = 0; i < times; i++) {
     moveToOtherGroup(cluster, shard);
-    shardWorkload(cluster).expectSettled();
+    shardWorkload(cluster).expectConverged();
     shardWorkload(cluster).appendAndWait(cluster.ids.c2, keyIn(cluster, shard));
     cluster.run(250); // lets the last messages of the move end
   }
@@ -192,7 +192,7 @@ export const interruptedMoves: readonly Scenario<ShardedKvContract>[] = [
       const shard = cluster.rng.int(0, 3);
       const key = keyIn(cluster, shard);
       workload.join('p', 'q');
-      for (const step of interruption === 'outage' ? [1] : STEPS) {
+      for (const step of interruption === 'outage' ? [1] : PROTOCOL_STEPS) {
         dropCasReply(cluster, key);
         const begin = () => moveToOtherGroup(cluster, shard);
         if (interruption === 'deposed leader') deposeAt(cluster, step, begin);
@@ -203,7 +203,7 @@ export const interruptedMoves: readonly Scenario<ShardedKvContract>[] = [
           else restartFromSnapshots(cluster);
           endPartition(cluster);
         }
-        workload.expectSettled();
+        workload.expectConverged();
         cluster.heal();
         workload.settle();
         restartAll(cluster);

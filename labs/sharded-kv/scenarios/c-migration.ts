@@ -50,9 +50,9 @@ function installTwice(cluster: Cluster<ShardedKvContract>, shard: Shard): void {
   const { c2 } = cluster.ids;
   const workload = shardWorkload(cluster);
   const isServing = () => observedState(cluster).groups.get('q')?.serving.includes(shard) ?? false;
-  workload.expectSettled();
+  workload.expectConverged();
   if (isServing()) workload.move(shard, 'p');
-  workload.expectSettled();
+  workload.expectConverged();
   for (const node of nodesOf(cluster, 'q')) cluster.disk(node, { fsyncMs: 40 });
   workload.move(shard, 'q');
   cluster.runUntil(isServing, 2000);
@@ -108,7 +108,7 @@ export const migration: readonly Scenario<ShardedKvContract>[] = [
       for (const leavingGroup of ['q', 'p']) {
         const releasedShards = shardsOwnedBy(cluster, leavingGroup);
         workload.leave(leavingGroup);
-        workload.expectSettled();
+        workload.expectConverged();
         crashAll(cluster, nodesOf(cluster, leavingGroup));
         workload.appendToShards([...releasedShards, ...ALL_SHARDS], c2);
       }
@@ -142,7 +142,7 @@ export const migration: readonly Scenario<ShardedKvContract>[] = [
         );
       };
       move();
-      workload.runRandomClients(2500, { clients: others, shards: [0, 1], readShare: 0.3 });
+      workload.runRandomClients(2500, { clients: others, shards: [0, 1], readRatio: 0.3 });
       workload.runFinalChecks();
     },
   },
@@ -171,7 +171,7 @@ export const migration: readonly Scenario<ShardedKvContract>[] = [
         // In every other round, c2 retries at the old owner before it learns of the new one.
         if (round % 2 === 0) cutBetween(cluster, [c2], nodesOf(cluster, 'k'));
         workload.move(shard, to);
-        workload.expectSettled();
+        workload.expectConverged();
         if (round % 2 === 0) cluster.run(800);
         cluster.heal();
         cluster.note(`shard ${shard} is with ${to}; ${from} has done the append of ${c2}, unheard`);
@@ -228,9 +228,9 @@ export const migration: readonly Scenario<ShardedKvContract>[] = [
         cluster.crash(leader);
         workload.appendAndWait(c2, keyIn(cluster, shard));
         cluster.restart(leader);
-        workload.expectSettled();
+        workload.expectConverged();
         workload.move(shard, 'p');
-        workload.expectSettled();
+        workload.expectConverged();
       }
       workload.runFinalChecks();
     },
@@ -261,7 +261,7 @@ export const migration: readonly Scenario<ShardedKvContract>[] = [
       const isServing = () =>
         observedState(cluster).groups.get('q')?.serving.includes(shard) ?? false;
       for (const node of nodesOf(cluster, 'q')) {
-        cluster.onCrash(node, 'lose');
+        cluster.setCrashMode(node, 'lose');
         cluster.disk(node, { fsyncMs: 10 });
       }
       workload.move(shard, 'q');
@@ -292,7 +292,7 @@ export const migration: readonly Scenario<ShardedKvContract>[] = [
       const workload = shardWorkload(cluster);
       joinAndPopulate(cluster);
       const shard = cluster.rng.pick(shardsOwnedBy(cluster, 'p'));
-      workload.expectSettled();
+      workload.expectConverged();
       const [p, q] = [nodesOf(cluster, 'p'), nodesOf(cluster, 'q')];
       const keptShard = shardsOwnedBy(cluster, 'p').find(
         (candidate) => candidate !== shard,
@@ -439,7 +439,7 @@ export const migration: readonly Scenario<ShardedKvContract>[] = [
       randomPlan({
         durationMs: 4500,
         groups: ['k', 'p', 'q', 'r'],
-        faults: ['crashLeader', 'isolateLeader', 'pauseLeader', 'parts', 'powerCycle'],
+        faults: ['crashLeader', 'isolateLeader', 'pauseLeader', 'partitionGroups', 'powerCycle'],
         movingGroups: ['p', 'q', 'r'],
       }),
     ),

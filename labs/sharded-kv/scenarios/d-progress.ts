@@ -8,7 +8,7 @@ import { expectLowIdleTraffic } from '../checks/costs.ts';
 import { MIGRATION_MIXES } from '../checks/envelope.ts';
 import { DELETED_WITHIN_MS, expectDeleted, expectDeleteRetries } from '../checks/garbage.ts';
 import { expectLatency, type LatencyProbe, measureLatency } from '../checks/latency.ts';
-import { invokeDuringBlackout } from '../checks/long-waits.ts';
+import { invokeDuringTotalOutage } from '../checks/long-outages.ts';
 import { isBetweenGroups, isWithinGroup } from '../checks/nemesis.ts';
 import { groupOf, observedState, shardsOwnedBy } from '../checks/observed-state.ts';
 import {
@@ -110,7 +110,7 @@ export const progress: readonly Scenario<ShardedKvContract>[] = [
       if (hasArrived || from === 'q') {
         cluster.note('p is down, but neither q nor r awaits a shard of it');
         workload.move(cluster.rng.pick(unmovedShards), 'r');
-        workload.expectSettled(['q', 'r']);
+        workload.expectConverged(['q', 'r']);
       }
       restartAll(cluster);
       workload.runFinalChecks();
@@ -209,7 +209,7 @@ export const progress: readonly Scenario<ShardedKvContract>[] = [
         `${faultDescription}, and p has had to elect another leader`,
       );
       const operation = { kind: 'get', key: keyIn(cluster, cluster.rng.pick(shardsOfP)) } as const;
-      invokeDuringBlackout(cluster, { groups: ['p'], client: cluster.ids.c2, operation });
+      invokeDuringTotalOutage(cluster, { groups: ['p'], client: cluster.ids.c2, operation });
       restartAll(cluster);
       workload.runFinalChecks();
     },
@@ -227,7 +227,7 @@ export const progress: readonly Scenario<ShardedKvContract>[] = [
       workload.join('p');
       workload.appendToShards();
       workload.join('q');
-      workload.expectSettled();
+      workload.expectConverged();
       expectDeleted(cluster, ['p', 'q']);
       // Once the shard has arrived, the new owner cannot reach the old one, and changes its leader.
       for (const to of ['p', 'q'] as const) {
@@ -246,7 +246,7 @@ export const progress: readonly Scenario<ShardedKvContract>[] = [
         if (isCompacted) restartAll(cluster, crashedNodes);
         cluster.filter(undefined);
         workload.awaitLeaders(to);
-        workload.expectSettled();
+        workload.expectConverged();
         expectDeleted(cluster, ['p', 'q']);
         if (!isCompacted) restartAll(cluster, crashedNodes);
       }
@@ -283,9 +283,9 @@ export const progress: readonly Scenario<ShardedKvContract>[] = [
         const owner = observedState(cluster).latestConfig.shards[shard];
         workload.move(shard, owner === 'p' ? 'q' : 'p');
         workload.appendAndWait(c2, keyIn(cluster, shard));
-        if (shard === 3) workload.expectSettled();
+        if (shard === 3) workload.expectConverged();
       }
-      workload.expectSettled();
+      workload.expectConverged();
       cluster.run(DELETED_WITHIN_MS);
       // Each group takes two more snapshots, so that its log no longer has the moves.
       for (const group of ['p', 'q']) {
@@ -341,7 +341,7 @@ export const progress: readonly Scenario<ShardedKvContract>[] = [
           return isReplication ? replicationDelayMs : undefined;
         });
         workload.move(shard, group);
-        workload.expectSettled();
+        workload.expectConverged();
         cluster.run(800);
         // An encoding may hold a value twice: as the latest one, and among the versions.
         cluster.expect(sentBytes <= 2.5 * valueBytes, {

@@ -8,7 +8,7 @@ import { shardSwarm } from '../checks/swarm.ts';
 import { runTimestampChecks } from '../checks/timestamp-steps.ts';
 import { timestampWorkload } from '../checks/timestamp-workload.ts';
 import type { ShardedKvContract } from '../checks/types.ts';
-import { fourKeys, shardWorkload } from '../checks/workload.ts';
+import { keysInFourShards, shardWorkload } from '../checks/workload.ts';
 import { HISTORY_MS, shardOf, type Timestamp } from '../contract.ts';
 
 /** More versions than a count-based retention limit is likely to keep. */
@@ -48,7 +48,7 @@ export const timestampLimits: readonly Scenario<ShardedKvContract>[] = [
     run(cluster) {
       const { c1, c2 } = cluster.ids;
       const store = timestampWorkload(cluster);
-      const [hotKey, coldKey, otherKey, unwrittenKey] = fourKeys(cluster);
+      const [hotKey, coldKey, otherKey, unwrittenKey] = keysInFourShards(cluster);
       // A key may be asked for twice.
       const keys = [hotKey, otherKey, coldKey, unwrittenKey, hotKey] as const;
       shardWorkload(cluster).join('p', 'q');

@@ -5,7 +5,7 @@ import { pickBySeed, seedsFor } from '../../kit/cases.ts';
 import { crashAll, restartAll } from '../../kit/faults.ts';
 import { correctClockDuringSnapshot } from '../checks/clock-jumps.ts';
 import { expectBoundedRequestRate } from '../checks/costs.ts';
-import { expectWorksWithoutControllers } from '../checks/independence.ts';
+import { expectWorksWithoutControllers } from '../checks/fault-isolation.ts';
 import {
   actions,
   backgroundFaults,
@@ -27,10 +27,10 @@ import { timestampWorkload } from '../checks/timestamp-workload.ts';
 import type { ShardedKvContract } from '../checks/types.ts';
 import {
   EDGE_CASE_STRINGS,
-  fourKeys,
   type KeyOperation,
   keyIn,
   keyOperation,
+  keysInFourShards,
   shardWorkload,
 } from '../checks/workload.ts';
 import {
@@ -207,7 +207,7 @@ export const timestamps: readonly Scenario<ShardedKvContract>[] = [
     run(cluster) {
       const { c1, c2 } = cluster.ids;
       const store = timestampWorkload(cluster);
-      const keys = fourKeys(cluster);
+      const keys = keysInFourShards(cluster);
       joinAndSpreadKeys(cluster);
       const writeTimes: Timestamp[] = [];
       for (let round = 0; round < 3; round++)
@@ -280,7 +280,7 @@ export const timestamps: readonly Scenario<ShardedKvContract>[] = [
     hint: 'how far may the clock of the writer be ahead of that of the reader?',
     run(cluster) {
       const store = timestampWorkload(cluster);
-      const keys = fourKeys(cluster);
+      const keys = keysInFourShards(cluster);
       joinAndSpreadKeys(cluster);
       skewClocks(cluster);
       for (let round = 0; round < 12; round++) {
@@ -363,7 +363,7 @@ export const timestamps: readonly Scenario<ShardedKvContract>[] = [
         store.writeAndWait(writer, key);
         store.repeatReads(c2, 3);
         workload.move(shard, 'p');
-        workload.expectSettled();
+        workload.expectConverged();
       }
       runTimestampChecks(cluster, [...keysP, ...keysQ]);
     },
@@ -379,7 +379,7 @@ export const timestamps: readonly Scenario<ShardedKvContract>[] = [
       const { c1, c2, c3 } = cluster.ids;
       const store = timestampWorkload(cluster);
       const workload = shardWorkload(cluster);
-      const keys = fourKeys(cluster);
+      const keys = keysInFourShards(cluster);
       joinAndSpreadKeys(cluster);
       for (const key of keys) store.writeAndWait(c1, key);
       store.snapshot(c2, keys);
@@ -444,20 +444,24 @@ export const timestamps: readonly Scenario<ShardedKvContract>[] = [
     ...definePlan(
       {
         ...actions,
-        begin(cluster) {
+        joinInitialGroups(cluster) {
           shardWorkload(cluster).join('p', 'q');
           skewClocks(cluster);
         },
-        mingle: (cluster, { clients }: { clients: readonly NodeId[] }) =>
+        startClients: (cluster, { clients }: { clients: readonly NodeId[] }) =>
           timestampWorkload(cluster).startRandomClients(
             DURATION_MS - cluster.nowMs,
-            fourKeys(cluster),
+            keysInFourShards(cluster),
             clients,
           ),
       },
       (rng, ids) => {
         const [, ...clients] = clientsOf(ids);
-        return backgroundFaults([rng, ids], DURATION_MS, { atMs: 250, do: 'mingle', clients });
+        return backgroundFaults([rng, ids], DURATION_MS, {
+          atMs: 250,
+          do: 'startClients',
+          clients,
+        });
       },
     ),
     run(cluster) {

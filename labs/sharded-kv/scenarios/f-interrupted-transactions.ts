@@ -23,7 +23,7 @@ import {
   redeliverOldMessages,
   snapshotAfterCommit,
 } from '../checks/interrupted-transactions.ts';
-import { STEPS } from '../checks/interruptions.ts';
+import { PROTOCOL_STEPS } from '../checks/interruptions.ts';
 import { groupOf } from '../checks/observed-state.ts';
 import { LONG_RUN_SEEDS, SWARM_SEEDS } from '../checks/seeds.ts';
 import { shardSwarm } from '../checks/swarm.ts';
@@ -37,7 +37,7 @@ import {
 } from '../checks/transaction-steps.ts';
 import { transactionWorkload } from '../checks/transaction-workload.ts';
 import type { ShardedKvContract } from '../checks/types.ts';
-import { fourKeys, shardWorkload } from '../checks/workload.ts';
+import { keysInFourShards, shardWorkload } from '../checks/workload.ts';
 
 const INTERRUPTIONS: readonly Interruption[] = [
   { kind: 'deposed leader' },
@@ -65,13 +65,17 @@ export const interruptedTransactions: readonly Scenario<ShardedKvContract>[] = [
       const interruption = pickBySeed(cluster, INTERRUPTIONS);
       shardWorkload(cluster).join('p', 'q', 'r');
       offsetGroupClocks(cluster, cluster.rng.pick(['p', 'q']), SAFE_OFFSET_RATIO);
-      const steps = interruption.kind === 'outage' ? [1, DECIDED_STEP] : STEPS;
+      const steps = interruption.kind === 'outage' ? [1, DECIDED_STEP] : PROTOCOL_STEPS;
       const keys = steps.flatMap((step) => interruptTransaction(cluster, interruption, step));
       if (interruption.kind === 'deposed leader') keys.push(...isolateClientAndLeaders(cluster, 0));
       if (interruption.kind === 'move')
         keys.push(
-          ...overwriteMovedRead(cluster, { kind: 'move', side: interruption.group, round: 0 }),
-          ...moveAtBegin(cluster, STEPS.length + 1),
+          ...overwriteMovedRead(cluster, {
+            kind: 'move',
+            participant: interruption.group,
+            round: 0,
+          }),
+          ...moveAtBegin(cluster, PROTOCOL_STEPS.length + 1),
         );
       runTransactionChecks(cluster, keys);
     },
@@ -106,7 +110,7 @@ export const interruptedTransactions: readonly Scenario<ShardedKvContract>[] = [
     run(cluster) {
       const { c1, c2, c3 } = cluster.ids;
       const txns = transactionWorkload(cluster);
-      const [fastClockKey, , slowClockKey] = fourKeys(cluster);
+      const [fastClockKey, , slowClockKey] = keysInFourShards(cluster);
       shardWorkload(cluster).join('p', 'q');
       assignTestShards(cluster);
       offsetGroupClocks(cluster, 'p', SAFE_OFFSET_RATIO);
@@ -118,11 +122,11 @@ export const interruptedTransactions: readonly Scenario<ShardedKvContract>[] = [
       txns.transact(c3, [get(fastClockKey), get(slowClockKey)]);
       cluster.run(20);
       if (pickBySeed(cluster, WRITE_MODES) === 'transaction')
-        txns.transactAndWait(c1, [txns.append(fastClockKey), get(slowClockKey)]);
+        txns.transactAndWait(c1, [txns.newAppendStep(fastClockKey), get(slowClockKey)]);
       else
-        for (const step of [txns.append(fastClockKey), get(slowClockKey)])
-          txns.invokePlainAndWait(c1, step);
-      txns.invokePlainAndWait(c2, txns.append(slowClockKey));
+        for (const step of [txns.newAppendStep(fastClockKey), get(slowClockKey)])
+          txns.invokeNonTransactionalAndWait(c1, step);
+      txns.invokeNonTransactionalAndWait(c2, txns.newAppendStep(slowClockKey));
       cluster.filter(undefined);
       txns.settle();
       txns.expectSerializable();

@@ -9,7 +9,7 @@ import {
   type WireMessage,
 } from 'faultlab';
 import { crashAll, restartAll } from '../../kit/faults.ts';
-import { expectWorksWithoutControllers } from '../checks/independence.ts';
+import { expectWorksWithoutControllers } from '../checks/fault-isolation.ts';
 import {
   actions,
   backgroundFaults,
@@ -43,7 +43,7 @@ import {
 } from '../checks/transaction-steps.ts';
 import { transactionWorkload } from '../checks/transaction-workload.ts';
 import type { ShardedKvContract } from '../checks/types.ts';
-import { EDGE_CASE_STRINGS, fourKeys, shardWorkload } from '../checks/workload.ts';
+import { EDGE_CASE_STRINGS, keysInFourShards, shardWorkload } from '../checks/workload.ts';
 import { type GroupId, type Step, shardOf } from '../contract.ts';
 import { interruptedTransactions } from './f-interrupted-transactions.ts';
 
@@ -72,7 +72,7 @@ export const transactions: readonly Scenario<ShardedKvContract>[] = [
     run(cluster) {
       const { c1 } = cluster.ids;
       const txns = transactionWorkload(cluster);
-      const [keyP1, keyP2, keyQ1, keyQ2] = fourKeys(cluster);
+      const [keyP1, keyP2, keyQ1, keyQ2] = keysInFourShards(cluster);
       joinAndSpreadKeys(cluster);
       const expect = (steps: readonly Step[], expected: readonly (string | null)[]) => {
         const { client, values } = txns.transactAndWait(c1, steps);
@@ -84,15 +84,19 @@ export const transactions: readonly Scenario<ShardedKvContract>[] = [
         });
       };
       expect([get(keyP1), get(keyQ1)], ['', '']);
-      const [a, b, c] = [txns.append(keyP1), txns.append(keyQ1), txns.append(keyP1)];
+      const [a, b, c] = [
+        txns.newAppendStep(keyP1),
+        txns.newAppendStep(keyQ1),
+        txns.newAppendStep(keyP1),
+      ];
       const concatenation = `${a.value}${c.value}`;
       expect(
         [a, b, get(keyP1), get(keyQ1), c, get(keyP1)],
         [null, null, a.value, b.value, null, concatenation],
       );
       expect([get(keyQ1), get(keyP1), get(keyP2)], [b.value, concatenation, '']);
-      expect([get(keyQ1), txns.append(keyQ2)], [b.value, null]);
-      const appends = EDGE_CASE_STRINGS.map((key) => txns.append(key));
+      expect([get(keyQ1), txns.newAppendStep(keyQ2)], [b.value, null]);
+      const appends = EDGE_CASE_STRINGS.map((key) => txns.newAppendStep(key));
       txns.transactAndWait(c1, appends);
       expect(
         EDGE_CASE_STRINGS.map(get),
@@ -101,7 +105,7 @@ export const transactions: readonly Scenario<ShardedKvContract>[] = [
       expectWorksWithoutControllers(cluster, {
         name: `a transaction of ${c1}`,
         start: (onComplete) =>
-          txns.transact(c1, [txns.append(keyP1), txns.append(keyQ1)], onComplete),
+          txns.transact(c1, [txns.newAppendStep(keyP1), txns.newAppendStep(keyQ1)], onComplete),
       });
       runTransactionChecks(cluster);
     },
@@ -116,19 +120,19 @@ export const transactions: readonly Scenario<ShardedKvContract>[] = [
     run(cluster) {
       const { c1, c2, c3, c4 } = cluster.ids;
       const txns = transactionWorkload(cluster);
-      const [keyP1, keyP2, keyQ1, keyQ2] = fourKeys(cluster);
+      const [keyP1, keyP2, keyQ1, keyQ2] = keysInFourShards(cluster);
       joinAndSpreadKeys(cluster);
-      txns.transactAndWait(c1, [txns.append(keyP1), txns.append(keyQ1)]);
+      txns.transactAndWait(c1, [txns.newAppendStep(keyP1), txns.newAppendStep(keyQ1)]);
       for (const client of cluster.clients) txns.transactAndWait(client, [get(keyP1), get(keyQ1)]);
       for (let round = 0; round < 5; round++) {
-        txns.transact(c1, [get(keyP1), get(keyQ1), txns.append(keyP1)]);
-        txns.transact(c2, [get(keyQ1), get(keyP1), txns.append(keyQ1)]);
+        txns.transact(c1, [get(keyP1), get(keyQ1), txns.newAppendStep(keyP1)]);
+        txns.transact(c2, [get(keyQ1), get(keyP1), txns.newAppendStep(keyQ1)]);
         // In the next pair, each transaction holds a read lock on a key that the other one writes.
         txns.settle();
-        txns.transact(c1, [txns.append(keyQ2), get(keyQ1), txns.append(keyP1)]);
-        txns.transact(c2, [txns.append(keyP2), get(keyP1), txns.append(keyQ1)]);
-        if (round % 2 === 0) txns.transact(c3, [get(keyP1), txns.append(keyQ2)]);
-        if (round % 2 === 1) txns.transact(c4, [get(keyQ2), get(keyP1), txns.append(keyQ1)]);
+        txns.transact(c1, [txns.newAppendStep(keyQ2), get(keyQ1), txns.newAppendStep(keyP1)]);
+        txns.transact(c2, [txns.newAppendStep(keyP2), get(keyP1), txns.newAppendStep(keyQ1)]);
+        if (round % 2 === 0) txns.transact(c3, [get(keyP1), txns.newAppendStep(keyQ2)]);
+        if (round % 2 === 1) txns.transact(c4, [get(keyQ2), get(keyP1), txns.newAppendStep(keyQ1)]);
         txns.settle();
       }
       runTransactionChecks(cluster);
@@ -144,7 +148,7 @@ export const transactions: readonly Scenario<ShardedKvContract>[] = [
     run(cluster) {
       const { c1, c2, c3, c4 } = cluster.ids;
       const txns = transactionWorkload(cluster);
-      const keys = fourKeys(cluster);
+      const keys = keysInFourShards(cluster);
       joinAndSpreadKeys(cluster);
       txns.runRandomClients(1000, keys, [c1, c2, c3, c4]);
       runTransactionChecks(cluster);
@@ -161,7 +165,7 @@ export const transactions: readonly Scenario<ShardedKvContract>[] = [
       const { c1, c2, c3, c4, c5 } = cluster.ids;
       const txns = transactionWorkload(cluster);
       const store = timestampWorkload(cluster);
-      const keys = fourKeys(cluster);
+      const keys = keysInFourShards(cluster);
       const [keyP1, keyP2, keyQ1, keyQ2] = keys;
       joinAndSpreadKeys(cluster);
       const endMs = cluster.nowMs + 600;
@@ -186,7 +190,7 @@ export const transactions: readonly Scenario<ShardedKvContract>[] = [
               [keyP2, keyQ2],
               [keyP1, keyQ2],
             ])
-            .map((key) => txns.append(key));
+            .map((key) => txns.newAppendStep(key));
           if (cluster.nowMs < endMs) txns.transact(client, steps, () => cluster.after(5, write));
         };
         write();
@@ -206,14 +210,14 @@ export const transactions: readonly Scenario<ShardedKvContract>[] = [
     run(cluster) {
       const { c1, c2 } = cluster.ids;
       const txns = transactionWorkload(cluster);
-      const [keyP1, , keyQ1] = fourKeys(cluster);
+      const [keyP1, , keyQ1] = keysInFourShards(cluster);
       joinAndSpreadKeys(cluster);
-      txns.transactAndWait(c1, [txns.append(keyP1), txns.append(keyQ1)]);
+      txns.transactAndWait(c1, [txns.newAppendStep(keyP1), txns.newAppendStep(keyQ1)]);
       for (let round = 0; round < 5; round++) {
         const order = cluster.rng.chance(0.5) ? [keyP1, keyQ1] : [keyQ1, keyP1];
         txns.transact(
           c1,
-          order.map((key) => txns.append(key)),
+          order.map((key) => txns.newAppendStep(key)),
         );
         cluster.run(cluster.rng.int(5, 45));
         const leader = randomLeader(cluster);
@@ -222,7 +226,7 @@ export const transactions: readonly Scenario<ShardedKvContract>[] = [
         crashAll(cluster, nodes);
         cluster.run(cluster.rng.int(0, isWholeGroup ? 900 : 300));
         // Another client needs the same keys, and must not wait forever for the crashed node.
-        txns.transact(c2, [txns.append(keyQ1), get(keyP1)]);
+        txns.transact(c2, [txns.newAppendStep(keyQ1), get(keyP1)]);
         cluster.run(20);
         restartAll(cluster, nodes);
         txns.settle();
@@ -242,9 +246,9 @@ export const transactions: readonly Scenario<ShardedKvContract>[] = [
     run(cluster) {
       const { c1, c2 } = cluster.ids;
       const txns = transactionWorkload(cluster);
-      const [keyP1, , keyQ1] = fourKeys(cluster);
+      const [keyP1, , keyQ1] = keysInFourShards(cluster);
       joinAndSpreadKeys(cluster);
-      txns.transactAndWait(c1, [txns.append(keyP1), txns.append(keyQ1)]);
+      txns.transactAndWait(c1, [txns.newAppendStep(keyP1), txns.newAppendStep(keyQ1)]);
       for (let round = 0; round < 6; round++) {
         let requestsToSkip = cluster.rng.int(0, 6);
         const delayMs = cluster.rng.int(60, 600);
@@ -253,9 +257,9 @@ export const transactions: readonly Scenario<ShardedKvContract>[] = [
           if (requestsToSkip-- === 0) return delayMs;
           return cluster.rng.chance(0.5) ? 'duplicate' : undefined;
         });
-        txns.transact(c1, [txns.append(keyP1), txns.append(keyQ1)]);
+        txns.transact(c1, [txns.newAppendStep(keyP1), txns.newAppendStep(keyQ1)]);
         cluster.run(cluster.rng.int(0, 30));
-        txns.transact(c2, [txns.append(keyQ1), get(keyP1)]);
+        txns.transact(c2, [txns.newAppendStep(keyQ1), get(keyP1)]);
         txns.settle();
       }
       cluster.filter(undefined);
@@ -274,7 +278,7 @@ export const transactions: readonly Scenario<ShardedKvContract>[] = [
       const { c2, c3, c4 } = cluster.ids;
       const txns = transactionWorkload(cluster);
       const workload = shardWorkload(cluster);
-      const keys = fourKeys(cluster);
+      const keys = keysInFourShards(cluster);
       workload.join('p', 'q', 'r');
       const endMs = cluster.nowMs + 1200;
       txns.startRandomClients(1200, keys, [c2, c3, c4]);
@@ -288,7 +292,7 @@ export const transactions: readonly Scenario<ShardedKvContract>[] = [
       }
       cluster.run(Math.max(200, endMs - cluster.nowMs));
       txns.settle();
-      workload.expectSettled();
+      workload.expectConverged();
       moveDuringTransaction(cluster, 'open');
       moveDuringTransaction(cluster, 'decided');
       moveDuringTransaction(cluster, 'twice');
@@ -304,7 +308,7 @@ export const transactions: readonly Scenario<ShardedKvContract>[] = [
     hint: 'a get, a put or an append meets the lock of a transaction: what is it told?',
     run(cluster) {
       const txns = transactionWorkload(cluster);
-      const [keyP1, , keyQ1] = fourKeys(cluster);
+      const [keyP1, , keyQ1] = keysInFourShards(cluster);
       shardWorkload(cluster).join('p', 'q');
       assignTestShards(cluster);
       for (let round = 0; round < 4; round++) {
@@ -332,7 +336,7 @@ export const transactions: readonly Scenario<ShardedKvContract>[] = [
         transact: (cluster, { clients }: { clients: readonly NodeId[] }) =>
           transactionWorkload(cluster).startRandomClients(
             DURATION_MS - cluster.nowMs,
-            fourKeys(cluster),
+            keysInFourShards(cluster),
             clients,
           ),
       },
@@ -356,14 +360,17 @@ export const transactions: readonly Scenario<ShardedKvContract>[] = [
     hint: 'two decisions about one transaction are in the log: which of them counts?',
     run(cluster) {
       const txns = transactionWorkload(cluster);
-      const [keyP1, , keyQ1] = fourKeys(cluster);
+      const [keyP1, , keyQ1] = keysInFourShards(cluster);
       joinAndSpreadKeys(cluster);
       for (const keys of [
         [keyP1, keyQ1],
         [keyQ1, keyP1],
       ]) {
         // An undisturbed transaction first, after which everybody knows the leaders.
-        txns.transactAndWait(cluster.ids.c1, [txns.append(keyP1), txns.append(keyQ1)]);
+        txns.transactAndWait(cluster.ids.c1, [
+          txns.newAppendStep(keyP1),
+          txns.newAppendStep(keyQ1),
+        ]);
         cluster.run(500);
         decideTwice(cluster, keys);
       }

@@ -13,7 +13,7 @@ import {
   overwriteMovedRead,
   redeliverOldMessages,
 } from '../checks/interrupted-transactions.ts';
-import { STEPS } from '../checks/interruptions.ts';
+import { PROTOCOL_STEPS } from '../checks/interruptions.ts';
 import { nodesOf, observedState } from '../checks/observed-state.ts';
 import { LONG_RUN_SEEDS, SWARM_SEEDS } from '../checks/seeds.ts';
 import { shardSwarm } from '../checks/swarm.ts';
@@ -39,10 +39,17 @@ export const interruptedSplits: readonly Scenario<ShardedKvContract>[] = [
     run(cluster) {
       const split = { kind: 'split', group: pickBySeed(cluster, GROUPS) } as const;
       shardWorkload(cluster).join('p', 'q', 'r');
-      const keys = STEPS.flatMap((step) => interruptTransaction(cluster, split, step));
-      keys.push(...overwriteMovedRead(cluster, { kind: 'split', side: split.group, round: 0 }));
-      keys.push(...redeliverOldMessages(cluster, 'split', STEPS.length + 1));
-      keys.push(...decideByStaleConfig(cluster, { side: split.group, round: STEPS.length + 2 }));
+      const keys = PROTOCOL_STEPS.flatMap((step) => interruptTransaction(cluster, split, step));
+      keys.push(
+        ...overwriteMovedRead(cluster, { kind: 'split', participant: split.group, round: 0 }),
+      );
+      keys.push(...redeliverOldMessages(cluster, 'split', PROTOCOL_STEPS.length + 1));
+      keys.push(
+        ...decideByStaleConfig(cluster, {
+          participant: split.group,
+          round: PROTOCOL_STEPS.length + 2,
+        }),
+      );
       expectDeleted(cluster, ['p', 'q', 'r']);
       cluster.run(DELETED_WITHIN_MS); // lets the last moves and transactions end
       expectLowIdleTraffic(cluster, 1);
@@ -76,10 +83,10 @@ export const interruptedSplits: readonly Scenario<ShardedKvContract>[] = [
       splitAt('da');
       cluster.run(300);
       restartAll(cluster, crashedNodes);
-      workload.expectSettled();
+      workload.expectConverged();
       appendToAllKeys();
       workload.ensureOwner('da', 'p');
-      workload.expectSettled();
+      workload.expectConverged();
       expectDeleted(cluster, ['p', 'q']);
       workload.runFinalChecks();
     },

@@ -64,7 +64,7 @@ function splitAfterVersionGc(cluster: Cluster<ShardedKvContract>): void {
   cluster.run(1.4 * HISTORY_MS);
   writeBoth();
   split(cluster, hotKey(cluster, '8'));
-  shardWorkload(cluster).expectSettled();
+  shardWorkload(cluster).expectConverged();
   cluster.note('each half is read at a time whose versions may be gone');
   store.mayRefuse = true;
   for (const key of keys) {
@@ -129,7 +129,7 @@ function rebalance(
  */
 const splitActions = {
   ...actions,
-  use(cluster) {
+  startClients(cluster) {
     const ms = DURATION_MS - cluster.nowMs;
     const { c2, c3, c4, c5 } = cluster.ids;
     const keys = [
@@ -168,7 +168,7 @@ export const splitting: readonly Scenario<ShardedKvContract>[] = [
       workload.join('p', 'q');
       const keys = [...hotShardKeys, keyIn(cluster, 1), keyIn(cluster, 9)];
       appendToKeys(cluster, keys);
-      const expectImpossible = (shard: Shard, at: string) =>
+      const expectSplitRejected = (shard: Shard, at: string) =>
         workload.changeAndWait(c1, { kind: 'split', shard, at }, { newConfigs: 0 });
       workload.startRandomClients(700, { clients: [c2, c3, c4], keys });
       cluster.run(150);
@@ -181,10 +181,10 @@ export const splitting: readonly Scenario<ShardedKvContract>[] = [
         [1, hotKey(cluster, '7')],
         [12, hotKey(cluster, '7')],
       ] as const)
-        expectImpossible(shard, at);
+        expectSplitRejected(shard, at);
       // This split is at a key that has a value.
       split(cluster, hotKey(cluster, '9'));
-      workload.expectSettled();
+      workload.expectConverged();
       cluster.run(300);
       workload.settle();
       // All shards move to p, and then half of them move back.
@@ -192,7 +192,7 @@ export const splitting: readonly Scenario<ShardedKvContract>[] = [
       appendToKeys(cluster, keys);
       rebalance(cluster, 'join', 'q');
       appendToKeys(cluster, keys);
-      workload.expectSettled();
+      workload.expectConverged();
       expectDeleted(cluster, ['p', 'q']);
       workload.runFinalChecks();
     },
@@ -226,7 +226,7 @@ export const splitting: readonly Scenario<ShardedKvContract>[] = [
         workload.append(c2, key);
         cluster.run(150);
         split(cluster, at);
-        workload.expectSettled();
+        workload.expectConverged();
         cluster.note(`the shard is split; it has done the append of ${c2}, unheard`);
         if (key !== lower) {
           // The half with the key moves before c2 gets a reply or learns of the split.
@@ -235,7 +235,7 @@ export const splitting: readonly Scenario<ShardedKvContract>[] = [
             shard,
             observedState(cluster).latestConfig.shards[shard] === 'p' ? 'q' : 'p',
           );
-          workload.expectSettled();
+          workload.expectConverged();
           cluster.run(500);
         }
         cluster.filter(undefined);
@@ -309,7 +309,7 @@ export const splitting: readonly Scenario<ShardedKvContract>[] = [
         restartAll(cluster, nodes);
         workload.settle();
         cluster.filter(undefined);
-        workload.expectSettled();
+        workload.expectConverged();
         appendToKeys(cluster, [first, upper]);
       }
       // Fill the logs, so that after the crash the splits exist only in snapshots.
@@ -386,7 +386,7 @@ export const splitting: readonly Scenario<ShardedKvContract>[] = [
         store.snapshotAt(c1, preSplitTimestamp, [lower, upper, keyIn(cluster, shard, '2')]);
         store.wait(c1);
         store.repeatReads(c2, 3);
-        workload.expectSettled();
+        workload.expectConverged();
       }
       runTimestampChecks(cluster, usedKeys);
       // This step is mostly idle time, so one seed in four has it.
@@ -416,7 +416,7 @@ export const splitting: readonly Scenario<ShardedKvContract>[] = [
       split(cluster, hotKey(cluster, '5'));
       workload.move(currentShard(cluster, last), 'q');
       cluster.markChart(`the half from ${hotKey(cluster, '5')} on goes to q`);
-      workload.expectSettled();
+      workload.expectConverged();
       for (const client of cluster.clients)
         for (const key of hotShardKeys) workload.callAndWait(client, { kind: 'get', key });
       const after = meter.measure({ hotKeys: hotShardKeys, coldKey });
@@ -446,7 +446,7 @@ export const splitting: readonly Scenario<ShardedKvContract>[] = [
     ...definePlan(splitActions, (rng, ids) => {
       const steps: StepOf<typeof splitActions>[] = backgroundFaults([rng, ids], DURATION_MS, {
         atMs: 250,
-        do: 'use',
+        do: 'startClients',
       });
       for (let atMs = 400; atMs < DURATION_MS; atMs += rng.int(150, 500)) {
         const key = rng.pick(['d2', 'd5', 'd8', 'e5', 'l5']);
@@ -501,7 +501,7 @@ function splitDuringTransaction(cluster: Cluster<ShardedKvContract>, splitCase: 
   const txns = transactionWorkload(cluster);
   shardWorkload(cluster).ensureOwner(lower, 'p');
   shardWorkload(cluster).ensureOwner(remoteKey, 'q');
-  shardWorkload(cluster).expectSettled();
+  shardWorkload(cluster).expectConverged();
   cluster.run(800); // lets all earlier work finish
   if (phase === 'unheard') splitBeforeGroupLearns(cluster, splitCase);
   else splitWhilePartitioned(cluster, splitCase);
@@ -515,7 +515,7 @@ function splitDuringTransaction(cluster: Cluster<ShardedKvContract>, splitCase: 
 }
 
 const appendSteps = (cluster: Cluster<ShardedKvContract>, ...keys: string[]) =>
-  keys.map((key) => transactionWorkload(cluster).append(key));
+  keys.map((key) => transactionWorkload(cluster).newAppendStep(key));
 
 /**
  * Partitions p from q, either before the transaction is decided or as soon as its client is told.

@@ -19,7 +19,7 @@ const FAULTS: readonly ShardFault[] = [
   'crashLeader',
   'isolateLeader',
   'pauseLeader',
-  'parts',
+  'partitionGroups',
   'powerCycle',
 ];
 
@@ -37,7 +37,7 @@ export const hunts: readonly Hunt<ShardedKvContract>[] = [
         faults: rng.shuffle(FAULTS).slice(0, rng.int(1, 3)),
         movingGroups: rng.pick([['p', 'q'], ['r'], ['p', 'q', 'r']]),
         shardCount: rng.int(1, 6),
-        readShare: rng.pick([0.1, 0.3, 0.7]),
+        readRatio: rng.pick([0.1, 0.3, 0.7]),
       })(rng, ids),
     ),
     run(cluster) {

@@ -2,7 +2,7 @@
 import type { ModelCheck } from 'faultlab';
 
 export const preparedAwaitsOutcome: ModelCheck = {
-  claims: ['PreparedAwaitsOutcome'],
+  properties: ['PreparedAwaitsOutcome'],
   expect: 'hold',
   ruleId: 'keeps-promise',
   rule: 'A prepared participant takes only an outcome that it was told, and an outcome stays (contract)',
@@ -10,7 +10,7 @@ export const preparedAwaitsOutcome: ModelCheck = {
 };
 
 export const announcesStateChanges: ModelCheck = {
-  claims: ['SendsEachStateChange'],
+  properties: ['SendsEachStateChange'],
   expect: 'hold',
   ruleId: 'says-its-state',
   rule: 'A participant says each new state in the same step, and nothing else changes said (contract)',
@@ -19,7 +19,7 @@ export const announcesStateChanges: ModelCheck = {
 };
 
 export const votingEnabled: ModelCheck = {
-  claims: ['CanVote'],
+  properties: ['CanVote'],
   expect: 'allow',
   ruleId: 'always-votes',
   rule: 'A working participant can prepare, or abort by itself (contract)',
@@ -28,7 +28,7 @@ export const votingEnabled: ModelCheck = {
 };
 
 export const decidesOnce: ModelCheck = {
-  claims: ['DecidesOnce'],
+  properties: ['DecidesOnce'],
   expect: 'hold',
   ruleId: 'decides-once',
   rule: 'The coordinator decides once (contract)',
@@ -37,7 +37,7 @@ export const decidesOnce: ModelCheck = {
 };
 
 export const decidesByVotes: ModelCheck = {
-  claims: ['DecidesByVotes'],
+  properties: ['DecidesByVotes'],
   expect: 'hold',
   ruleId: 'decides-by-votes',
   rule: 'A commit needs "prepared" from all. An abort needs one "aborted", or impatience (contract)',
@@ -45,7 +45,7 @@ export const decidesByVotes: ModelCheck = {
 };
 
 export const decisionEnabled: ModelCheck = {
-  claims: ['CanDecide'],
+  properties: ['CanDecide'],
   expect: 'allow',
   ruleId: 'always-decides',
   rule: 'The coordinator can commit when all have said "prepared". It can abort when somebody has said "aborted", or if it is Impatient (contract)',
@@ -53,7 +53,7 @@ export const decisionEnabled: ModelCheck = {
 };
 
 export const sendsOnlyTheOutcome: ModelCheck = {
-  claims: ['SendsOnlyTheOutcome'],
+  properties: ['SendsOnlyTheOutcome'],
   expect: 'hold',
   ruleId: 'tells-the-outcome',
   rule: 'The coordinator tells only what it has decided in an earlier step (contract)',
@@ -61,7 +61,7 @@ export const sendsOnlyTheOutcome: ModelCheck = {
 };
 
 export const sendEnabled: ModelCheck = {
-  claims: ['CanTellOne'],
+  properties: ['CanTellOne'],
   expect: 'allow',
   ruleId: 'tells-one',
   rule: 'The coordinator can tell its decision to one participant at a time, in any order (contract)',
@@ -69,7 +69,7 @@ export const sendEnabled: ModelCheck = {
 };
 
 export const crashPreservesState: ModelCheck = {
-  claims: ['CrashPreservesState'],
+  properties: ['CrashPreservesState'],
   expect: 'hold',
   ruleId: 'death-keeps-all',
   rule: 'Dying changes only alive: disks and messages stay (contract)',
@@ -78,7 +78,7 @@ export const crashPreservesState: ModelCheck = {
 };
 
 export const crashedCoordinatorIsSilent: ModelCheck = {
-  claims: ['CrashedCoordinatorIsSilent'],
+  properties: ['CrashedCoordinatorIsSilent'],
   expect: 'hold',
   ruleId: 'dead-is-silent',
   rule: 'A dead coordinator stays dead, decides nothing and tells nothing (contract)',
@@ -86,7 +86,7 @@ export const crashedCoordinatorIsSilent: ModelCheck = {
 };
 
 export const crashEnabled: ModelCheck = {
-  claims: ['CanDie'],
+  properties: ['CanDie'],
   expect: 'allow',
   ruleId: 'always-dies',
   rule: 'A mortal coordinator can die at any time (contract)',
@@ -94,7 +94,7 @@ export const crashEnabled: ModelCheck = {
 };
 
 export const respectsConstants: ModelCheck = {
-  claims: ['RespectsConstants'],
+  properties: ['RespectsConstants'],
   expect: 'hold',
   ruleId: 'by-constants',
   rule: 'Nobody dies unless Mortal is TRUE, and there is no verdict unless Backup is TRUE (contract)',
@@ -103,7 +103,7 @@ export const respectsConstants: ModelCheck = {
 };
 
 export const outcomeIsLocal: ModelCheck = {
-  claims: ['OutcomeIsLocal'],
+  properties: ['OutcomeIsLocal'],
   expect: 'hold',
   ruleId: 'tells-the-outcome',
   rule: 'An outcome reaches the participants in later steps, through told (contract)',
@@ -111,7 +111,7 @@ export const outcomeIsLocal: ModelCheck = {
 };
 
 export const learningEnabled: ModelCheck = {
-  claims: ['CanLearn'],
+  properties: ['CanLearn'],
   expect: 'allow',
   ruleId: 'keeps-promise',
   rule: 'A prepared participant can take an outcome that it was told (contract)',

@@ -27,7 +27,7 @@ export const phases: Part<SpecificationScenario> = {
       hint: 'in which state may a participant abort without being told to?',
       checks: [
         {
-          claims: ['NeverRefuses'],
+          properties: ['NeverRefuses'],
           expect: 'break',
           ruleId: 'can-refuse',
           rule: 'A working participant can abort by itself (contract)',
@@ -45,14 +45,14 @@ export const phases: Part<SpecificationScenario> = {
       hint: 'which messages does each outcome need, and what does Impatient change?',
       checks: [
         {
-          claims: ['NeverCommits'],
+          properties: ['NeverCommits'],
           expect: 'break',
           ruleId: 'can-commit',
           rule: 'The coordinator can commit when all have said "prepared" (contract)',
           evidence: 'your coordinator never commits',
         },
         {
-          claims: ['NeverAborts'],
+          properties: ['NeverAborts'],
           constants: { Impatient: 'FALSE' },
           expect: 'break',
           ruleId: 'can-abort',
@@ -60,7 +60,7 @@ export const phases: Part<SpecificationScenario> = {
           evidence: 'your coordinator never aborts',
         },
         {
-          claims: ['NeverAbortsPrepared'],
+          properties: ['NeverAbortsPrepared'],
           expect: 'break',
           ruleId: 'can-time-out',
           rule: 'An impatient coordinator can abort at any time before it has decided (contract)',
@@ -70,7 +70,7 @@ export const phases: Part<SpecificationScenario> = {
         decidesOnce,
         { ...decidesByVotes, constants: { Impatient: 'FALSE', Participant: '{"a", "b", "c"}' } },
         {
-          claims: ['DecidesByVotes'],
+          properties: ['DecidesByVotes'],
           expect: 'hold',
           ruleId: 'impatience-only-aborts',
           rule: 'Impatience is a reason to abort, never to commit (contract)',
@@ -78,7 +78,7 @@ export const phases: Part<SpecificationScenario> = {
         },
         decisionEnabled,
         {
-          claims: ['CanDecide'],
+          properties: ['CanDecide'],
           constants: { Impatient: 'FALSE' },
           expect: 'allow',
           ruleId: 'always-decides',
@@ -94,7 +94,7 @@ export const phases: Part<SpecificationScenario> = {
       hint: 'who is told what in one step, and what does a participant do with it?',
       checks: [
         {
-          claims: ['NeverPartialBroadcast'],
+          properties: ['NeverPartialBroadcast'],
           expect: 'break',
           ruleId: 'one-by-one',
           rule: 'One participant can commit before another one is told (contract)',
@@ -102,7 +102,7 @@ export const phases: Part<SpecificationScenario> = {
         },
         sendsOnlyTheOutcome,
         {
-          claims: ['Ends'],
+          properties: ['Ends'],
           expect: 'hold',
           ruleId: 'ends',
           rule: 'While nobody dies, every participant reaches an outcome (contract)',

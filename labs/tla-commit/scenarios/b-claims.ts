@@ -16,7 +16,7 @@ const acceptsCorrectProtocol: ModelCheck = {
 
 const findsDisagreement = (protocol: string, bug: string): ModelCheck => ({
   protocol,
-  shownBy: 'Agreement',
+  violatedProperty: 'Agreement',
   expect: 'break',
   ruleId: 'finds-two-outcomes',
   rule: 'Your claims find a transaction that is both committed and aborted (contract)',
@@ -26,7 +26,7 @@ const findsDisagreement = (protocol: string, bug: string): ModelCheck => ({
 const findsPrematureCommit = (participants: readonly string[]): ModelCheck => ({
   protocol: 'LabCommitsEarly',
   constants: { Participant: `{${participants.map((name) => `"${name}"`).join(', ')}}` },
-  shownBy: 'Unanimous',
+  violatedProperty: 'Unanimous',
   expect: 'break',
   ruleId: 'finds-hasty-commit',
   rule: 'Your claims find a commit while somebody has not prepared (contract)',
@@ -36,7 +36,7 @@ const findsPrematureCommit = (participants: readonly string[]): ModelCheck => ({
 const findsSecondDecision = (firstDecision: 'committed' | 'aborted'): ModelCheck => ({
   protocol: 'LabChangesDecision',
   constants: { First: `"${firstDecision}"` },
-  shownBy: 'DecidesOnce',
+  violatedProperty: 'DecidesOnce',
   expect: 'break',
   ruleId: 'finds-second-decision',
   rule: 'Your claims find a decision that changes (contract)',

@@ -29,7 +29,7 @@ export const coordinatorCrash: Part<SpecificationScenario> = {
       hint: 'when can Die happen, and which actions need a coordinator that is alive?',
       checks: [
         {
-          claims: ['NeverCrashesUndecided'],
+          properties: ['NeverCrashesUndecided'],
           constants,
           expect: 'break',
           ruleId: 'dies-undecided',
@@ -38,7 +38,7 @@ export const coordinatorCrash: Part<SpecificationScenario> = {
         },
         { ...crashPreservesState, constants },
         {
-          claims: ['NeverCrashesBeforeBroadcast'],
+          properties: ['NeverCrashesBeforeBroadcast'],
           constants,
           expect: 'break',
           ruleId: 'dies-with-secret',
@@ -47,7 +47,7 @@ export const coordinatorCrash: Part<SpecificationScenario> = {
         },
         { ...crashedCoordinatorIsSilent, constants },
         {
-          claims: ['PreparedAwaitsOutcome'],
+          properties: ['PreparedAwaitsOutcome'],
           constants,
           expect: 'hold',
           ruleId: 'waits-for-the-dead',

@@ -9,7 +9,7 @@ const withTimeout = { Mortal: 'TRUE', Backup: 'TRUE' };
 const withoutTimeout = { ...withTimeout, Impatient: 'FALSE' };
 
 const concludesByMessages: ModelCheck = {
-  claims: ['ConcludesByMessages'],
+  properties: ['ConcludesByMessages'],
   constants: withTimeout,
   expect: 'hold',
   ruleId: 'backup-knows-said',
@@ -18,7 +18,7 @@ const concludesByMessages: ModelCheck = {
 };
 
 const verdictEnabled: ModelCheck = {
-  claims: ['CanConclude'],
+  properties: ['CanConclude'],
   constants: withTimeout,
   expect: 'allow',
   ruleId: 'always-concludes',
@@ -28,7 +28,7 @@ const verdictEnabled: ModelCheck = {
 };
 
 const relayEnabled: ModelCheck = {
-  claims: ['CanRelay'],
+  properties: ['CanRelay'],
   constants: withTimeout,
   expect: 'allow',
   ruleId: 'backup-cannot-see-death',
@@ -39,7 +39,7 @@ const relayEnabled: ModelCheck = {
 
 const findsPresumedOutcome: ModelCheck = {
   protocol: 'LabPresumesOutcome',
-  shownBy: 'Agreement',
+  violatedProperty: 'Agreement',
   constants: { ...withTimeout, Presumed: '"aborted"' },
   expect: 'break',
   ruleId: 'finds-guess',
@@ -69,7 +69,7 @@ export const backup: Part<SpecificationScenario> = {
       hint: 'which messages in said prove an outcome, whatever the coordinator did?',
       checks: [
         {
-          claims: ['NeverFailsOverWhileAlive'],
+          properties: ['NeverFailsOverWhileAlive'],
           constants: withTimeout,
           expect: 'break',
           ruleId: 'backup-cannot-see-death',
@@ -78,7 +78,7 @@ export const backup: Part<SpecificationScenario> = {
           hint: 'is Conclude in Next? Can a backup tell a dead coordinator from a slow one?',
         },
         {
-          claims: ['Agreement'],
+          properties: ['Agreement'],
           constants: withTimeout,
           expect: 'hold',
           ruleId: 'one-outcome',
@@ -87,7 +87,7 @@ export const backup: Part<SpecificationScenario> = {
         },
         concludesByMessages,
         {
-          claims: ['SendsOnlyTheOutcome'],
+          properties: ['SendsOnlyTheOutcome'],
           constants: withTimeout,
           expect: 'hold',
           ruleId: 'tells-the-verdict',
@@ -96,7 +96,7 @@ export const backup: Part<SpecificationScenario> = {
           hint: 'which variable does Relay read?',
         },
         {
-          claims: ['TerminatesIfOneKnows'],
+          properties: ['TerminatesIfOneKnows'],
           constants: withTimeout,
           expect: 'hold',
           ruleId: 'spreads-the-outcome',
@@ -118,7 +118,7 @@ export const backup: Part<SpecificationScenario> = {
       hint: 'all have said "prepared": what can a coordinator that is not Impatient have decided?',
       checks: [
         {
-          claims: ['Ends'],
+          properties: ['Ends'],
           constants: withoutTimeout,
           expect: 'hold',
           ruleId: 'never-blocks',
@@ -126,7 +126,7 @@ export const backup: Part<SpecificationScenario> = {
           evidence: 'one of them waits',
         },
         {
-          claims: ['Agreement'],
+          properties: ['Agreement'],
           constants: withoutTimeout,
           expect: 'hold',
           ruleId: 'one-outcome',
@@ -134,7 +134,7 @@ export const backup: Part<SpecificationScenario> = {
           evidence: 'there are two',
         },
         {
-          claims: ['ConcludesByMessages', 'SendsOnlyTheOutcome', 'PreparedAwaitsOutcome'],
+          properties: ['ConcludesByMessages', 'SendsOnlyTheOutcome', 'PreparedAwaitsOutcome'],
           constants: withoutTimeout,
           expect: 'hold',
           ruleId: 'outcome-by-messages',
@@ -143,7 +143,7 @@ export const backup: Part<SpecificationScenario> = {
           hint: 'what can the machine that takes this step see?',
         },
         {
-          claims: ['CanDecide'],
+          properties: ['CanDecide'],
           constants: withoutTimeout,
           expect: 'allow',
           ruleId: 'always-decides',
@@ -198,7 +198,7 @@ export const backup: Part<SpecificationScenario> = {
         },
         {
           protocol: 'LabCommitsEarly',
-          shownBy: 'Unanimous',
+          violatedProperty: 'Unanimous',
           constants: withoutTimeout,
           expect: 'break',
           ruleId: 'finds-hasty-commit',

@@ -2,7 +2,7 @@
 import type { ModelCheck } from 'faultlab';
 
 export const writesNeedLease: ModelCheck = {
-  claims: ['OnlyWithLease'],
+  properties: ['OnlyWithLease'],
   expect: 'hold',
   ruleId: 'appends',
   rule: 'A write appends the client’s lease number to writes (contract)',
@@ -10,7 +10,7 @@ export const writesNeedLease: ModelCheck = {
 };
 
 export const leaseNumbersAreUnique: ModelCheck = {
-  claims: ['EachLeaseIsNew'],
+  properties: ['EachLeaseIsNew'],
   expect: 'hold',
   ruleId: 'new-number',
   rule: 'Each lease has the next number, and granted counts them all (contract)',
@@ -18,7 +18,7 @@ export const leaseNumbersAreUnique: ModelCheck = {
 };
 
 export const expiryEnabled: ModelCheck = {
-  claims: ['CanExpire'],
+  properties: ['CanExpire'],
   expect: 'allow',
   ruleId: 'always-expires',
   rule: 'The lock service can end a lease at any time, and its holder does not learn of it (contract)',
@@ -26,7 +26,7 @@ export const expiryEnabled: ModelCheck = {
 };
 
 export const acquireEnabled: ModelCheck = {
-  claims: ['CanAcquire'],
+  properties: ['CanAcquire'],
   expect: 'allow',
   ruleId: 'given-actions',
   rule: 'Any client can acquire the free lock, and the holder can release it (contract)',
@@ -36,6 +36,6 @@ export const acquireEnabled: ModelCheck = {
 
 export const releaseEnabled: ModelCheck = {
   ...acquireEnabled,
-  claims: ['CanRelease'],
+  properties: ['CanRelease'],
   evidence: 'the holder cannot release the lock',
 };

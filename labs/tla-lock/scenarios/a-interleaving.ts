@@ -17,7 +17,7 @@ const repeatedWrites: SpecificationScenario = {
   hint: 'in which states can Write(c) happen, and which of the four variables does it change?',
   checks: [
     {
-      claims: ['NeverTwoWritesPerLease'],
+      properties: ['NeverTwoWritesPerLease'],
       expect: 'break',
       ruleId: 'writes',
       rule: 'A client that believes to have a lease can write, and write again (contract)',
@@ -25,7 +25,7 @@ const repeatedWrites: SpecificationScenario = {
     },
     writesNeedLease,
     {
-      claims: ['HolderCanWrite'],
+      properties: ['HolderCanWrite'],
       expect: 'allow',
       ruleId: 'holder-always-writes',
       rule: 'A client that believes to have a lease can write, as often as it likes (contract)',
@@ -42,7 +42,7 @@ const leaseExpiry: SpecificationScenario = {
   hint: 'the holder sleeps: what does the lock service change, and what can it not change?',
   checks: [
     {
-      claims: ['NeverStaleHolder'],
+      properties: ['NeverStaleHolder'],
       expect: 'break',
       ruleId: 'lease-ends',
       rule: 'The lock service ends a lease by time. Its holder still believes in it (contract)',
@@ -51,7 +51,7 @@ const leaseExpiry: SpecificationScenario = {
     leaseNumbersAreUnique,
     expiryEnabled,
     {
-      claims: ['CanReleaseAlone'],
+      properties: ['CanReleaseAlone'],
       expect: 'allow',
       ruleId: 'lease-ends',
       rule: 'A former holder does not learn that its lease has ended (contract)',
@@ -70,14 +70,14 @@ const staleHolderWrites: SpecificationScenario = {
   hint: 'what does a client look at before it writes? Can it see the books of the lock service?',
   checks: [
     {
-      claims: ['NeverWriteOfOldLease'],
+      properties: ['NeverWriteOfOldLease'],
       expect: 'break',
       ruleId: 'believers-write',
       rule: 'A client writes while it believes to have a lease, whoever is the holder (contract)',
       evidence: 'nobody in your specification writes when the next lease has been granted',
     },
     {
-      claims: ['NoLateWrite'],
+      properties: ['NoLateWrite'],
       expect: 'break',
       ruleId: 'no-fence-yet',
       rule: 'Where Fenced is FALSE, the storage accepts every write (contract)',
@@ -85,7 +85,7 @@ const staleHolderWrites: SpecificationScenario = {
       hint: 'what in Write(c) may refuse a write only where Fenced is TRUE?',
     },
     {
-      claims: ['AllCanWrite'],
+      properties: ['AllCanWrite'],
       expect: 'allow',
       ruleId: 'believers-always-write',
       rule: 'Where Fenced is FALSE, a client that believes to have a lease can write (contract)',

@@ -19,7 +19,7 @@ const rejectsLateWrites: SpecificationScenario = {
   checks: [
     {
       constants,
-      claims: ['NeverWritesOfTwoLeases'],
+      properties: ['NeverWritesOfTwoLeases'],
       expect: 'break',
       ruleId: 'next-holder-writes',
       rule: 'With a fence, the next holder can write after the last one (contract)',
@@ -27,7 +27,7 @@ const rejectsLateWrites: SpecificationScenario = {
     },
     {
       constants,
-      claims: ['NoLateWrite'],
+      properties: ['NoLateWrite'],
       expect: 'hold',
       ruleId: 'no-late-write',
       rule: 'Where Fenced is TRUE, the storage refuses a lease that is older than one it has seen',
@@ -51,7 +51,7 @@ const rejectsOnlyLateWrites: SpecificationScenario = {
   checks: [
     {
       constants,
-      claims: ['NeverWriteOfOldLease'],
+      properties: ['NeverWriteOfOldLease'],
       expect: 'break',
       ruleId: 'storage-decides-alone',
       rule: 'The storage knows only the writes that it has accepted (contract)',
@@ -60,7 +60,7 @@ const rejectsOnlyLateWrites: SpecificationScenario = {
     },
     {
       constants,
-      claims: ['NeverTwoWritesPerLease'],
+      properties: ['NeverTwoWritesPerLease'],
       expect: 'break',
       ruleId: 'holder-writes-again',
       rule: 'With a fence, a client can write again with the same lease (contract)',
@@ -68,7 +68,7 @@ const rejectsOnlyLateWrites: SpecificationScenario = {
       hint: 'is a number that the storage has seen before too old?',
     },
     {
-      claims: ['AllCanWrite'],
+      properties: ['AllCanWrite'],
       constants,
       expect: 'allow',
       ruleId: 'refuses-late-only',
@@ -92,7 +92,7 @@ const invariantsNeedFence: SpecificationScenario = {
       ruleId: 'fails-without-fence',
       rule: 'Your invariants find the late write in your own specification without a fence',
       evidence: 'they accept your specification where Fenced is FALSE',
-      shownBy: 'NoLateWrite',
+      violatedProperty: 'NoLateWrite',
     },
     {
       constants,

@@ -8,7 +8,7 @@ export const ONE_TERM = { MaxTerm: '1' };
 export const FOUR_NODES = { ...ONE_TERM, Node: '{"a", "b", "c", "d"}' };
 
 export const winsByMajority: ModelCheck = {
-  claims: ['WinsByMajority'],
+  properties: ['WinsByMajority'],
   expect: 'hold',
   ruleId: 'wins-by-majority',
   rule: 'Only a candidate becomes leader, with a majority of the votes of its term (contract)',
@@ -17,7 +17,7 @@ export const winsByMajority: ModelCheck = {
 
 const RULES: readonly ModelCheck[] = [
   {
-    claims: ['OneVote'],
+    properties: ['OneVote'],
     expect: 'hold',
     ruleId: 'one-vote',
     rule: 'A term never goes back, and a vote stays for as long as the term (contract)',
@@ -25,7 +25,7 @@ const RULES: readonly ModelCheck[] = [
     hint: 'what must votedFor be before a node votes?',
   },
   {
-    claims: ['VotesInTerm'],
+    properties: ['VotesInTerm'],
     expect: 'hold',
     ruleId: 'votes-in-term',
     rule: 'A node votes only for a candidate of its own term (contract)',

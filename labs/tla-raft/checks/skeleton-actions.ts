@@ -10,7 +10,7 @@ const EVIDENCE_BY_CLAIM = {
 
 export const skeletonActionRulesIn = (constants: Record<string, string>): ModelCheck[] =>
   Object.entries(EVIDENCE_BY_CLAIM).map(([claim, evidence]) => ({
-    claims: [claim],
+    properties: [claim],
     constants,
     expect: 'allow',
     ruleId: 'given-actions',

@@ -16,7 +16,7 @@ export const elections: Part<SpecificationScenario> = {
       hint: 'whose votes count for a candidate, and in which term were they given?',
       checks: [
         {
-          claims: ['NeverLeads'],
+          properties: ['NeverLeads'],
           constants,
           expect: 'break',
           ruleId: 'can-win',
@@ -26,7 +26,7 @@ export const elections: Part<SpecificationScenario> = {
         },
         ...electionRulesIn(constants),
         {
-          claims: ['CanVote'],
+          properties: ['CanVote'],
           constants,
           expect: 'allow',
           ruleId: 'always-votes',
@@ -35,7 +35,7 @@ export const elections: Part<SpecificationScenario> = {
           hint: 'what does Vote demand that the contract does not?',
         },
         {
-          claims: ['CanWin'],
+          properties: ['CanWin'],
           constants,
           expect: 'allow',
           ruleId: 'always-wins',
@@ -44,7 +44,7 @@ export const elections: Part<SpecificationScenario> = {
           hint: 'what does Win demand that the candidate cannot know?',
         },
         {
-          claims: ['NeverTwoLeaders'],
+          properties: ['NeverTwoLeaders'],
           constants,
           expect: 'break',
           ruleId: 'old-leader-stays',
@@ -53,7 +53,7 @@ export const elections: Part<SpecificationScenario> = {
           hint: 'the old leader is cut off: can the winner see or change its role?',
         },
         {
-          claims: ['WinIsLocal'],
+          properties: ['WinIsLocal'],
           constants,
           expect: 'hold',
           ruleId: 'old-leader-stays',
@@ -78,7 +78,7 @@ export const elections: Part<SpecificationScenario> = {
         ...['1', '2'].map(
           (term): ModelCheck => ({
             protocol: 'LabTwoVotes',
-            shownBy: 'ElectionSafety',
+            violatedProperty: 'ElectionSafety',
             constants: { ...constants, Term: term },
             expect: 'break',
             ruleId: 'finds-two-leaders',

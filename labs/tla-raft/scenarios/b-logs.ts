@@ -7,7 +7,7 @@ import { skeletonActionRulesIn } from '../checks/skeleton-actions.ts';
 const constants = { MaxTerm: '3' };
 
 const replicationEnabled: ModelCheck = {
-  claims: ['CanCopy'],
+  properties: ['CanCopy'],
   expect: 'allow',
   ruleId: 'always-copies',
   rule: 'A follower can take entry i from the leader of its term if their logs agree at i - 1 (contract)',
@@ -15,7 +15,7 @@ const replicationEnabled: ModelCheck = {
 };
 
 const followsLeader: ModelCheck = {
-  claims: ['FollowsLeader'],
+  properties: ['FollowsLeader'],
   expect: 'hold',
   ruleId: 'follows-leader',
   rule: 'After a change, the log of a follower is a beginning of that of the leader of its term. A leader only appends (contract)',
@@ -25,7 +25,7 @@ const followsLeader: ModelCheck = {
 
 const findsLogMismatch: ModelCheck = {
   protocol: 'LabNoConsistencyCheck',
-  shownBy: 'LogMatching',
+  violatedProperty: 'LogMatching',
   expect: 'break',
   ruleId: 'finds-mismatch',
   rule: 'Your invariants find two logs that agree in an entry and differ before it (contract)',
@@ -44,14 +44,14 @@ export const logs: Part<SpecificationScenario> = {
       hint: 'which entry must agree before entry i is taken, and what becomes of those after it?',
       checks: [
         {
-          claims: ['NeverCopiesAll'],
+          properties: ['NeverCopiesAll'],
           expect: 'break',
           ruleId: 'can-copy',
           rule: 'A follower can take the entries of its leader (contract)',
           evidence: 'in your specification, two entries never reach all nodes',
         },
         {
-          claims: ['NeverCopiesLate'],
+          properties: ['NeverCopiesLate'],
           expect: 'break',
           ruleId: 'copies-one',
           rule: 'A follower can take one entry while its leader has more (contract)',
@@ -60,7 +60,7 @@ export const logs: Part<SpecificationScenario> = {
         },
         followsLeader,
         {
-          claims: ['TruncatesConflictsOnly'],
+          properties: ['TruncatesConflictsOnly'],
           expect: 'hold',
           ruleId: 'cuts-conflicts-only',
           rule: 'A follower removes entries only to replace one that conflicts (contract)',
@@ -68,7 +68,7 @@ export const logs: Part<SpecificationScenario> = {
           hint: 'this message is old, and the follower has its entry already: what should change?',
         },
         {
-          claims: ['NeverReplaces'],
+          properties: ['NeverReplaces'],
           expect: 'break',
           ruleId: 'can-replace',
           rule: 'A follower can replace entries that conflict with its leader (contract)',
@@ -95,7 +95,7 @@ export const logs: Part<SpecificationScenario> = {
       hint: 'which counts first, the last term or the length? (Raft §5.4.1)',
       checks: [
         {
-          claims: ['VotesByLog'],
+          properties: ['VotesByLog'],
           constants,
           expect: 'hold',
           ruleId: 'votes-by-log',
@@ -103,7 +103,7 @@ export const logs: Part<SpecificationScenario> = {
           evidence: 'a candidate that is behind gets a vote',
         },
         {
-          claims: ['NeverVotesForLongerLog'],
+          properties: ['NeverVotesForLongerLog'],
           expect: 'break',
           ruleId: 'votes-for-longer',
           rule: 'A node can vote for a longer log with the same last term (contract)',
@@ -111,7 +111,7 @@ export const logs: Part<SpecificationScenario> = {
           hint: 'do entries spread (B1)? Whose log has to be at least as long?',
         },
         {
-          claims: ['NeverVotesForShorterLog'],
+          properties: ['NeverVotesForShorterLog'],
           constants: { MaxTerm: '4' },
           expect: 'break',
           ruleId: 'votes-for-later',
@@ -119,7 +119,7 @@ export const logs: Part<SpecificationScenario> = {
           evidence: 'yours never does',
         },
         {
-          claims: ['CanVote'],
+          properties: ['CanVote'],
           constants,
           expect: 'allow',
           ruleId: 'always-votes-by-log',

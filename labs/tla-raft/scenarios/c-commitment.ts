@@ -11,7 +11,7 @@ const commitsAnyTerm = { OwnTermOnly: 'FALSE' };
 const fourTerms = { MaxTerm: '4', MaxLog: '1' };
 
 const commitsByMajority: ModelCheck = {
-  claims: ['CommitsByMajority'],
+  properties: ['CommitsByMajority'],
   constants: commitsAnyTerm,
   expect: 'hold',
   ruleId: 'commits-by-majority',
@@ -20,7 +20,7 @@ const commitsByMajority: ModelCheck = {
 };
 
 const commitEnabled: ModelCheck = {
-  claims: ['CanCommit'],
+  properties: ['CanCommit'],
   constants: commitsAnyTerm,
   expect: 'allow',
   ruleId: 'always-commits',
@@ -59,7 +59,7 @@ export const commitment: Part<SpecificationScenario> = {
       hint: 'which nodes would answer this leader with success for entry i?',
       checks: [
         {
-          claims: ['NeverCommits'],
+          properties: ['NeverCommits'],
           constants: commitsAnyTerm,
           expect: 'break',
           ruleId: 'can-commit',
@@ -69,7 +69,7 @@ export const commitment: Part<SpecificationScenario> = {
         commitsByMajority,
         { ...commitsByMajority, constants: { ...commitsAnyTerm, MaxTerm: '3', MaxLog: '1' } },
         {
-          claims: ['LeaderCompleteness'],
+          properties: ['LeaderCompleteness'],
           constants: { ...fourTerms, ...commitsAnyTerm },
           expect: 'break',
           ruleId: 'counts-any-term',
@@ -121,14 +121,14 @@ export const commitment: Part<SpecificationScenario> = {
       hint: 'of which entry does the leader check the term, and what does commit = i say about those before?',
       checks: [
         {
-          claims: ['NeverCommitsOld'],
+          properties: ['NeverCommitsOld'],
           expect: 'break',
           ruleId: 'commits-old-below-new',
           rule: 'With OwnTermOnly, an entry of the current term commits all before it (contract)',
           evidence: 'no leader of yours commits an entry of an earlier term that way',
         },
         {
-          claims: ['LeaderCompleteness'],
+          properties: ['LeaderCompleteness'],
           constants: fourTerms,
           expect: 'hold',
           ruleId: 'leader-completeness',
@@ -136,7 +136,7 @@ export const commitment: Part<SpecificationScenario> = {
           evidence: 'one lacks it',
         },
         {
-          claims: ['CommitsOwnTerm'],
+          properties: ['CommitsOwnTerm'],
           expect: 'hold',
           ruleId: 'commits-own-term',
           rule: 'With OwnTermOnly, a leader counts copies only of entries of its own term (contract)',
@@ -144,7 +144,7 @@ export const commitment: Part<SpecificationScenario> = {
         },
         { ...commitsByMajority, constants: ONE_TERM },
         {
-          claims: ['CanCommit'],
+          properties: ['CanCommit'],
           expect: 'allow',
           ruleId: 'always-commits-own-term',
           rule: 'With OwnTermOnly, a leader can commit an entry of its term that a majority in its term has (contract)',

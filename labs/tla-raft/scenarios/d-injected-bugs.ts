@@ -38,7 +38,7 @@ function checksFor(
   };
   return [
     {
-      claims: [invariant],
+      properties: [invariant],
       constants,
       expect: 'break',
       ruleId: 'mistake-does-harm',
@@ -47,7 +47,7 @@ function checksFor(
     },
     ...[constants, withCompetingCandidates].map(
       (model): ModelCheck => ({
-        claims: ACTION_PROPERTIES,
+        properties: ACTION_PROPERTIES,
         constants: model,
         expect: 'hold',
         ruleId: 'one-mistake-only',
@@ -57,7 +57,7 @@ function checksFor(
       }),
     ),
     {
-      claims: [enabledClaim],
+      properties: [enabledClaim],
       constants,
       expect: 'allow',
       ruleId: 'mistake-does-harm',
@@ -94,7 +94,7 @@ export const injectedBugs: Part<SpecificationScenario> = {
       checks: [
         ...checksFor('LeaderCompleteness', 'CanVoteByLength', { ...votesByLength, MaxLog: '1' }),
         {
-          claims: ['NeverVotesForLongerOlderLog'],
+          properties: ['NeverVotesForLongerOlderLog'],
           constants: votesByLength,
           expect: 'break',
           ruleId: 'mistake-does-harm',
@@ -113,7 +113,7 @@ export const injectedBugs: Part<SpecificationScenario> = {
         ...checksFor('LeaderCompleteness', 'CanCut', alwaysTruncates),
         // Only in the third term does a vote by length differ from a right one.
         {
-          claims: ['VotesByLog'],
+          properties: ['VotesByLog'],
           constants: { ...alwaysTruncates, MaxTerm: '3', MaxLog: '1' },
           expect: 'hold',
           ruleId: 'one-mistake-only',

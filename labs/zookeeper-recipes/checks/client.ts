@@ -14,7 +14,7 @@ export type Fault = (op: string, perform: () => Promise<unknown>) => Promise<unk
 export const WRITE_OPS = ['create', 'set', 'delete'];
 export const LEADER_OPS = ['sync', ...WRITE_OPS];
 const REQUEST_OPS = ['get', 'children', ...LEADER_OPS];
-const STEPS_MAX = 12;
+const FAULT_POINTS_MAX = 12;
 
 /** Seeds 1, 2 and 3 have different leaders. */
 export const leaderBySeed = (seed: number) => ({ leader: `n${((seed + 2) % 3) + 1}` });
@@ -121,8 +121,10 @@ type WithFault = <T>(client: Client, fault: Fault, action: () => Promise<T>) => 
  * Runs a round with a fault at the first request, then at the second, until the action has no more
  * requests.
  */
-export async function atEachRequest(round: (withFault: WithFault) => Promise<void>): Promise<void> {
-  for (let step = 1; step <= STEPS_MAX; step++) {
+export async function sweepFaultPoints(
+  round: (withFault: WithFault) => Promise<void>,
+): Promise<void> {
+  for (let step = 1; step <= FAULT_POINTS_MAX; step++) {
     let count = 0;
     await round(async (client, fault, action) => {
       let faultedRequest: Promise<unknown> | undefined;

@@ -49,7 +49,7 @@ export class LockMonitor {
   #dropPastRoundsFromStory(): void {
     const { record } = this.#ctx;
     for (const [i, line] of record.slice(0, this.#roundStart).entries())
-      record[i] = { ...line, isTold: false };
+      record[i] = { ...line, isStoryCandidate: false };
   }
 
   /** Acquires a lock that is free. */

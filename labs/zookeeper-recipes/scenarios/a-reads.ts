@@ -2,7 +2,6 @@
 import { casRegister, type ServerScenario, verifyHistory } from 'faultlab';
 import { violation } from '../checks/clauses.ts';
 import {
-  atEachRequest,
   Client,
   connectionLoss,
   type Fault,
@@ -13,6 +12,7 @@ import {
   restartAndElect,
   type Session,
   setUp,
+  sweepFaultPoints,
   WRITE_OPS,
 } from '../checks/client.ts';
 import { formatHistory, recordHistory } from '../checks/history.ts';
@@ -118,7 +118,7 @@ const counter: ServerScenario<'zookeeper'> = {
       await alice.session.sync(path);
       return perform();
     };
-    await atEachRequest((withFault) => withFault(alice, injectConflict, increment));
+    await sweepFaultPoints((withFault) => withFault(alice, injectConflict, increment));
     await incrementWithConflicts(CONFLICTS_IN_A_ROW);
   },
 };
@@ -165,7 +165,7 @@ const linearizableRead: ServerScenario<'zookeeper'> = {
       ctx.note(`the request of bob's ${op} is lost`);
       return connectionLoss(op);
     };
-    await atEachRequest((withFault) =>
+    await sweepFaultPoints((withFault) =>
       withFault(bob, loseRequest, () =>
         updateAndRead(admin, bob, { where: 'the leader', mayFail: true }),
       ),
@@ -175,11 +175,11 @@ const linearizableRead: ServerScenario<'zookeeper'> = {
       await admin.set(SCRATCH, '');
       return perform();
     };
-    await atEachRequest((withFault) =>
+    await sweepFaultPoints((withFault) =>
       withFault(bob, setScratch, () => updateAndRead(admin, bob, { where: 'the leader' })),
     );
     // A read that writes its data back must not undo a concurrent set.
-    await atEachRequest(async (withFault) => {
+    await sweepFaultPoints(async (withFault) => {
       await withFault(
         bob,
         (_, perform) => update(admin).then(perform),

@@ -4,7 +4,6 @@
  */
 import type { ServerScenario } from 'faultlab';
 import {
-  atEachRequest,
   Client,
   connectionLoss,
   type Fault,
@@ -12,6 +11,7 @@ import {
   LEADER_OPS,
   leaderBySeed,
   setUp,
+  sweepFaultPoints,
   type ZooKeeperContext,
 } from '../checks/client.ts';
 import { LockMonitor } from '../checks/lock-monitor.ts';
@@ -39,16 +39,16 @@ function loseNextRequests(ctx: ZooKeeperContext, client: Client, losses: number)
  * A backoff counts only up to the handout's limit, so a client cannot sleep through the fault.
  */
 function disconnect(ctx: ZooKeeperContext, client: Client, forMs: number): void {
-  let askedForMs = 0;
+  let retriedForMs = 0;
   let lastRequestMs: number | undefined;
   ctx.note(
     `the requests of ${client.name} are lost during ${forMs / 1000} s of retries; a pause counts as at most ${BACKOFF_MS_MAX / 1000} s`,
   );
   client.fault = (op, perform) => {
     const nowMs = performance.now();
-    askedForMs += Math.min(nowMs - (lastRequestMs ?? nowMs), BACKOFF_MS_MAX);
+    retriedForMs += Math.min(nowMs - (lastRequestMs ?? nowMs), BACKOFF_MS_MAX);
     lastRequestMs = nowMs;
-    return askedForMs < forMs ? connectionLoss(op) : perform();
+    return retriedForMs < forMs ? connectionLoss(op) : perform();
   };
 }
 
@@ -87,7 +87,7 @@ const mutualExclusion: ServerScenario<'zookeeper'> = {
       await lock.acquire(client);
       await lock.tryAcquire(contender);
       await lock.endRound();
-      await atEachRequest(async (withFault) => {
+      await sweepFaultPoints(async (withFault) => {
         await withFault(
           client,
           (_, perform) => lock.tryAcquire(contender).then(perform),
@@ -102,12 +102,12 @@ const mutualExclusion: ServerScenario<'zookeeper'> = {
         await lock.release();
         return perform();
       };
-      await atEachRequest(async (withFault) => {
+      await sweepFaultPoints(async (withFault) => {
         await withFault(client, acquireAndRelease, () => lock.tryAcquire(client));
         await lock.endRound();
       });
       // A znode that the client has seen may be gone at its next request.
-      await atEachRequest(async (withFault) => {
+      await sweepFaultPoints(async (withFault) => {
         await lock.acquire(contender);
         await withFault(
           client,
@@ -122,7 +122,7 @@ const mutualExclusion: ServerScenario<'zookeeper'> = {
         await lock.tryAcquire(contender);
         return perform();
       };
-      await atEachRequest(async (withFault) => {
+      await sweepFaultPoints(async (withFault) => {
         await lock.acquire(contender);
         await withFault(client, releaseAndAcquire, () => lock.tryAcquire(client));
         await lock.expectHeld();
@@ -131,7 +131,7 @@ const mutualExclusion: ServerScenario<'zookeeper'> = {
     }
     // Carol's session expires while she gets the lock, is refused it, or releases it.
     for (const holder of ['nobody', 'bob', 'carol']) {
-      await atEachRequest(async (withFault) => {
+      await sweepFaultPoints(async (withFault) => {
         const carol = await connect('carol');
         if (holder !== 'nobody') await lock.acquire(holder === 'bob' ? bob : carol);
         await withFault<unknown>(
@@ -177,18 +177,18 @@ const losses: ServerScenario<'zookeeper'> = {
             if (client !== rolePairs[0]?.[0]) loseNextRequests(ctx, client, LOSSES_IN_RECOVERY);
             return connectionLoss(op);
           };
-        await atEachRequest(async (withFault) => {
+        await sweepFaultPoints(async (withFault) => {
           await withFault(client, messageLoss(), () => lock.acquire(client));
           await lock.tryAcquire(contender);
           await lock.endRound();
         });
-        await atEachRequest(async (withFault) => {
+        await sweepFaultPoints(async (withFault) => {
           await lock.acquire(contender);
           await withFault(client, messageLoss(), () => lock.tryAcquire(client));
           await lock.endRound();
         });
         // A znode that appears during the loss may be the rival's.
-        await atEachRequest(async (withFault) => {
+        await sweepFaultPoints(async (withFault) => {
           await withFault(
             client,
             messageLoss(() => lock.tryAcquire(contender)),
@@ -197,7 +197,7 @@ const losses: ServerScenario<'zookeeper'> = {
           await lock.expectHeld();
           await lock.endRound();
         });
-        await atEachRequest(async (withFault) => {
+        await sweepFaultPoints(async (withFault) => {
           await lock.acquire(client);
           await withFault(
             client,
@@ -210,7 +210,7 @@ const losses: ServerScenario<'zookeeper'> = {
           await lock.endRound();
         });
         // Without a successor, a retry finds no znode at all.
-        await atEachRequest(async (withFault) => {
+        await sweepFaultPoints(async (withFault) => {
           await lock.acquire(client);
           await withFault(client, messageLoss(), () => lock.endRound());
         });
@@ -262,7 +262,7 @@ const fence: ServerScenario<'zookeeper'> = {
     ctx.note(`${follower.name} is connected again`);
     await lock.endRound();
 
-    await atEachRequest(async (withFault) => {
+    await sweepFaultPoints(async (withFault) => {
       const { client, writeLate } = await setUpFirstHolder();
       await withFault(
         client,
@@ -273,7 +273,7 @@ const fence: ServerScenario<'zookeeper'> = {
       await writeLate();
     });
     // The late write lands in the middle of the successor's first one.
-    await atEachRequest(async (withFault) => {
+    await sweepFaultPoints(async (withFault) => {
       const { client, writeLate } = await setUpFirstHolder();
       await lock.expire(client);
       const handle = await lock.acquire(bob);

@@ -2,7 +2,7 @@
  * The grader's model of the region: it sets up a run, injects faults and measures. Every verdict
  * rests on these measurements, never on what the student's code reports.
  */
-import { type Cluster, type Emitted, nodesOfKind } from 'faultlab';
+import { type Cluster, type EmitArguments, nodesOfKind } from 'faultlab';
 import type { FaultEvent, Settings } from '../contract.ts';
 import type { RetryStormContract } from './types.ts';
 
@@ -236,7 +236,7 @@ export class Region {
     for (let i = 0; i < workers; i++) this.#cluster.invoke(METADATA, 'work');
   }
 
-  #onEmit(...[node, name, value]: Emitted<RetryStormContract>): void {
+  #onEmit(...[node, name, value]: EmitArguments<RetryStormContract>): void {
     if (name === 'left') {
       this.#outOfServiceSinceMs.set(node, this.#cluster.nowMs);
       this.#departedServers.push(node);

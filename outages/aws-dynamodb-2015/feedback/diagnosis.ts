@@ -21,10 +21,10 @@ const RECENT_MS = 10_000;
 /** A shorter gap between two requests gets no line in the timeline. */
 const LONG_SILENCE_MS = 10_000;
 
-const questionsIn = (trace: Trace) => exchangesOf(trace, (method) => method === 'membership');
+const requestsIn = (trace: Trace) => exchangesOf(trace, (method) => method === 'membership');
 const waitMsOf = ({ args }: Exchange) => Number(Object(args).waitMs);
 const answeredAtMs = ({ reply }: Exchange) => reply?.atMs ?? Number.NaN;
-const isLate = (question: Exchange) => answeredAtMs(question) - question.atMs > waitMsOf(question);
+const isLate = (request: Exchange) => answeredAtMs(request) - request.atMs > waitMsOf(request);
 
 export function diagnose({ finding, about, trace }: FailedRun): Diagnosis | undefined {
   const { ruleId, atMs } = finding;
@@ -38,10 +38,10 @@ export function diagnose({ finding, about, trace }: FailedRun): Diagnosis | unde
 
 /** Applies only if most recent answers are late, because a correct repair has a few of them too. */
 function explainLateAnswers(trace: Trace, nowMs: number): Diagnosis | undefined {
-  const answered = questionsIn(trace)
+  const answered = requestsIn(trace)
     .filter(({ reply }) => reply !== undefined)
     .sort((a, b) => answeredAtMs(a) - answeredAtMs(b));
-  const recent = answered.filter((question) => answeredAtMs(question) >= nowMs - RECENT_MS);
+  const recent = answered.filter((request) => answeredAtMs(request) >= nowMs - RECENT_MS);
   if (recent.filter(isLate).length <= recent.length / 2) return undefined;
   const late = answered.filter(isLate);
   // Late answers before a long gap belong to an earlier overload, which has ended.
@@ -58,19 +58,19 @@ function explainLateAnswers(trace: Trace, nowMs: number): Diagnosis | undefined 
       ...answered
         .slice(0, index + 1)
         .slice(-2)
-        .filter((question) => answeredAtMs(question) > answeredAtMs(first) - RECENT_MS)
-        .map((question) => answerEntry(question)),
-      ...others.slice(-1).map((question) => answerEntry(question, summary)),
+        .filter((request) => answeredAtMs(request) > answeredAtMs(first) - RECENT_MS)
+        .map((request) => answerEntry(request)),
+      ...others.slice(-1).map((request) => answerEntry(request, summary)),
     ],
   };
 }
 
-function answerEntry(question: Exchange, suffix = ''): TimelineEntry {
-  const { from, to, atMs } = question;
-  const ageMs = Math.ceil(answeredAtMs(question) - atMs);
+function answerEntry(request: Exchange, suffix = ''): TimelineEntry {
+  const { from, to, atMs } = request;
+  const ageMs = Math.ceil(answeredAtMs(request) - atMs);
   return {
-    atMs: answeredAtMs(question),
-    text: `${to} answers ${from} after ${ageMs} ms (waitMs: ${waitMsOf(question)})${isLate(question) ? ': too late' : ''}${suffix}`,
+    atMs: answeredAtMs(request),
+    text: `${to} answers ${from} after ${ageMs} ms (waitMs: ${waitMsOf(request)})${isLate(request) ? ': too late' : ''}${suffix}`,
   };
 }
 
@@ -88,13 +88,13 @@ function explainDeparture(
   // are confirmations.
   const index = outputs.indexOf(left);
   const [confirmed, back] = [outputs[index - 1], outputs[index + 1]];
-  const allQuestions = questionsIn(trace).filter(({ from }) => from === server);
-  const questions = allQuestions.filter(between(confirmed?.atMs ?? 0, back?.atMs));
-  const silenceMs = nowMs - (allQuestions.at(-1)?.atMs ?? 0);
+  const allRequests = requestsIn(trace).filter(({ from }) => from === server);
+  const requests = allRequests.filter(between(confirmed?.atMs ?? 0, back?.atMs));
+  const silenceMs = nowMs - (allRequests.at(-1)?.atMs ?? 0);
   const moments = [
     ...(confirmed ? [{ atMs: confirmed.atMs, text: `${server} is confirmed` }] : []),
     { atMs: left.atMs, text: `${server} leaves the service` },
-    ...mergeRepeats(questions.map(questionEntry)),
+    ...mergeRepeats(requests.map(requestEntry)),
   ];
   if (back) moments.push({ atMs: back.atMs, text: `${server} is confirmed, and back in service` });
   else if (silenceMs >= LONG_SILENCE_MS)
@@ -106,19 +106,19 @@ function explainDeparture(
     title: `How ${server} left the service`,
     moments,
     hint:
-      confirmed && !questions.some(({ atMs }) => atMs < left.atMs)
+      confirmed && !requests.some(({ atMs }) => atMs < left.atMs)
         ? `${server} left ${formatRoundedSeconds(left.atMs - confirmed.atMs)} after it was confirmed, with no question in between: what calls \`leave\` then?`
         : undefined,
   };
 }
 
-function questionEntry(question: Exchange): TimelineEntry {
-  const { to, args, arrivedMs, reply } = question;
+function requestEntry(request: Exchange): TimelineEntry {
+  const { to, args, arrivedMs, reply } = request;
   const outcome =
     arrivedMs !== undefined && reply === undefined
       ? `arrives, and ${to} has not answered`
-      : describeOutcome({ ...question, ...(reply && { arrivedMs: reply.atMs }) }, () =>
-          isLate(question) ? 'answered too late' : 'answered',
+      : describeOutcome({ ...request, ...(reply && { arrivedMs: reply.atMs }) }, () =>
+          isLate(request) ? 'answered too late' : 'answered',
         );
-  return exchangeEntry(question, formatValue(args), outcome);
+  return exchangeEntry(request, formatValue(args), outcome);
 }

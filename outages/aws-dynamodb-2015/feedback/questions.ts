@@ -56,7 +56,7 @@ function countInServiceAtEnd(run: RunRecord): number {
   return run.nodes.filter((node) => node.startsWith('s')).length - outOfService.size;
 }
 
-const departuresAfterRecovery = question('left-later', (run) => {
+const departuresAfterHeal = question('left-later', (run) => {
   const keyEvents = keyEventsOf(run);
   if (keyEvents === undefined) return undefined;
   const departures = run.all('emit').filter(({ details }) => details.emitted?.name === 'left');
@@ -184,7 +184,7 @@ const pausedRequests = interventionQuestion(
 );
 
 export const questions = [
-  departuresAfterRecovery,
+  departuresAfterHeal,
   requestsOfOneServer,
   requestsInWindow,
   usefulAnswers,

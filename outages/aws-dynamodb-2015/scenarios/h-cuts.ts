@@ -13,7 +13,7 @@ export const randomCuts = {
   ...eventSwarm<RetryStormContract, Cut>({
     envelope: ENVELOPE,
     clauses: CLAUSES,
-    scale: { startMs: [CUT_AT_MS], busyMs: [20_000, 150_000, 600_000], operations: [1, 2, 4, 8] },
+    scale: { startMs: [CUT_AT_MS], windowMs: [20_000, 150_000, 600_000], operations: [1, 2, 4, 8] },
     prepare: (cluster) => void monitoredRegion(cluster, pickBySeed(cluster, REGIONS).settings),
     operate(cluster, { servers, seconds }, rng) {
       const region = monitoredRegion(cluster);

@@ -2,7 +2,7 @@
  * The grader's model of the control plane: it follows the outputs of the DNS service, injects
  * faults into the enactors, and measures. No measurement relies on what the student's code reports.
  */
-import { type Emitted, nodesOfKind, type WireMessage } from 'faultlab';
+import { type EmitArguments, nodesOfKind, type WireMessage } from 'faultlab';
 import type { FaultEvent, Plan } from '../contract.ts';
 import type { DnsCluster, DnsRaceContract } from './types.ts';
 
@@ -272,7 +272,7 @@ export class ControlPlane {
     });
   }
 
-  #onEmit(...[, name, value]: Emitted<DnsRaceContract>): void {
+  #onEmit(...[, name, value]: EmitArguments<DnsRaceContract>): void {
     const { nowMs } = this.#cluster;
     if (name === 'published') {
       const { plan } = value;

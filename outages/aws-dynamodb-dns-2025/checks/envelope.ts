@@ -19,11 +19,11 @@ const FAULTS = [
 export type Episode = {
   readonly fault: (typeof FAULTS)[number];
   /** The fault hits the enactor that makes the `nth` next call of this kind. */
-  readonly at: 'any' | 'plans' | 'record' | 'change' | 'remove' | 'lease' | 'refusal';
+  readonly callKind: 'any' | 'plans' | 'record' | 'change' | 'remove' | 'lease' | 'refusal';
   readonly nth: number;
   readonly forS: number;
   /** The time until the next episode. */
-  readonly thenS: number;
+  readonly gapS: number;
 };
 
 export const ENVELOPE: Envelope<Episode> = {
@@ -33,10 +33,10 @@ export const ENVELOPE: Envelope<Episode> = {
   longestFaultMs: 600_000,
   inputs: {
     fault: [...FAULTS, 'an enactor stalls', 'an enactor stalls'],
-    at: ['any', 'any', 'plans', 'record', 'change', 'change', 'remove', 'lease', 'refusal'],
+    callKind: ['any', 'any', 'plans', 'record', 'change', 'change', 'remove', 'lease', 'refusal'],
     nth: [1, 1, 2, 5, 12],
     forS: [1, 3, 15, 33, 38, 42, 48, 55, 120, 600],
-    thenS: [0, 2, 10, 35, 60],
+    gapS: [0, 2, 10, 35, 60],
   },
   inputLabels: { fault: 'Again and again, and at any point', forS: 'Seconds that a fault lasts' },
 };

@@ -16,7 +16,7 @@ import {
 import type { DnsCluster } from '../checks/types.ts';
 import {
   LOSS_DURATION_MS,
-  stallAfterLostLease,
+  stallAfterDroppedLeaseRequest,
   stallAfterRenewals,
   stallAtCall,
   stallDuringHandovers,
@@ -98,7 +98,7 @@ export function survivesLongStall(cluster: DnsCluster): void {
   controlPlane.beforeReply('e1', cluster.rng.int(1, REPLIES_MAX), matchAny, stall);
   cluster.run(forMs + OBSERVE_AFTER_MS + 30_000);
   resumeBeforeRemoval(cluster, controlPlane, stallAtCall(cluster, 'plans'));
-  resumeBeforeRemoval(cluster, controlPlane, stallAfterLostLease(cluster));
+  resumeBeforeRemoval(cluster, controlPlane, stallAfterDroppedLeaseRequest(cluster));
   stallWithoutPlanner(cluster, controlPlane);
   stallWithoutSuccessor(cluster);
   stallManyTimes(cluster, controlPlane);

@@ -124,7 +124,7 @@ export function stallAtCall(
 }
 
 /** An enactor's request for the lease is lost. Pauses it when it next reads the plans. */
-export function stallAfterLostLease(cluster: DnsCluster): string | undefined {
+export function stallAfterDroppedLeaseRequest(cluster: DnsCluster): string | undefined {
   if (cluster.count('requests', 'lease') === 0) return undefined;
   const from = awaitCall(cluster, 'lease', { isLost: true });
   if (from === undefined) return undefined;

@@ -24,7 +24,7 @@ export const randomFaults = episodes<DnsRaceContract, Episode>({
   },
   play(cluster, episode) {
     if (controlPlaneOf(cluster).stalestRecord.staleForMs <= LAG_MAX_MS) inject(cluster, episode);
-    cluster.run(1000 * episode.thenS);
+    cluster.run(1000 * episode.gapS);
   },
   end: (cluster) => cluster.run(FINAL_SETTLE_MS),
 });
@@ -56,7 +56,7 @@ function inject(cluster: DnsCluster, episode: Episode): void {
       extendGracePeriod(cluster);
       return;
     case 'a change arrives much later':
-      interceptCall(cluster, { ...episode, at: 'change' }, 'request', ({ from }) => {
+      interceptCall(cluster, { ...episode, callKind: 'change' }, 'request', ({ from }) => {
         cluster.markChart(`a change of ${from} will arrive ${episode.forS} s late`);
         return forMs;
       });
@@ -90,7 +90,7 @@ function inject(cluster: DnsCluster, episode: Episode): void {
 /** Runs until the call that the episode names. `onMatch` may drop or delay it. */
 function interceptCall(
   cluster: DnsCluster,
-  { at: callKind, nth }: Episode,
+  { callKind, nth }: Episode,
   kind: WireMessage['kind'],
   onMatch: (message: WireMessage) => 'drop' | number | undefined,
 ): void {

@@ -9,7 +9,7 @@ export const LONGEST_FAULT_S = 360;
 
 type Inputs = {
   readonly seconds: number;
-  readonly how: LossOfMajority;
+  readonly majorityLoss: LossOfMajority;
 };
 
 export const ENVELOPE: Envelope<Inputs> = {
@@ -21,7 +21,7 @@ export const ENVELOPE: Envelope<Inputs> = {
   longestFaultMs: 1000 * LONGEST_FAULT_S,
   inputs: {
     seconds: [1, 3, 3, 8, 8, 8, 20, 20, 20, 60, LONGEST_FAULT_S],
-    how: [
+    majorityLoss: [
       'reaches nobody',
       'reaches one member',
       'is cut off with one',
@@ -34,6 +34,6 @@ export const ENVELOPE: Envelope<Inputs> = {
   inputLabels: {
     seconds:
       'In part F links die in any pattern that leaves the leader a majority, some one way only, or messages are lost. Seconds',
-    how: 'Or the leader loses its majority. It',
+    majorityLoss: 'Or the leader loses its majority. It',
   },
 };

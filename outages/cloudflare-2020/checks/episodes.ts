@@ -45,7 +45,10 @@ function applyTopology(
 }
 
 /** The topology must leave the leader a majority. */
-export function keepLeader(cluster: StoreCluster, fault: Topology & { readonly seconds: number }) {
+export function partitionWithQuorum(
+  cluster: StoreCluster,
+  fault: Topology & { readonly seconds: number },
+) {
   awaitTrigger(cluster);
   const store = storeOf(cluster);
   const fromMs = cluster.nowMs;
@@ -80,12 +83,15 @@ function expectSuccessor(cluster: StoreCluster, topology: Topology, situation: s
   cluster.run(AFTER_HEAL_MS);
 }
 
-export function replaceLeader(cluster: StoreCluster, { how }: { readonly how: LossOfMajority }) {
+export function partitionWithoutQuorum(
+  cluster: StoreCluster,
+  { majorityLoss }: { readonly majorityLoss: LossOfMajority },
+) {
   awaitTrigger(cluster);
   expectSuccessor(
     cluster,
-    TOPOLOGIES_WITHOUT_MAJORITY[how],
-    `${how}; three members reach each other`,
+    TOPOLOGIES_WITHOUT_MAJORITY[majorityLoss],
+    `${majorityLoss}; three members reach each other`,
   );
 }
 
@@ -101,11 +107,14 @@ export function electDespiteLongerLog(cluster: StoreCluster): void {
 }
 
 /** Heals the links after a leader change, then lets only the old leader reach a majority. */
-export function reelectOldLeader(cluster: StoreCluster, { how }: { readonly how: LossOfMajority }) {
+export function reelectOldLeader(
+  cluster: StoreCluster,
+  { majorityLoss }: { readonly majorityLoss: LossOfMajority },
+) {
   const store = storeOf(cluster);
   const [formerLeader] = membersLeaderFirst(cluster, store);
   const cutAtMs = cluster.nowMs;
-  applyTopology(cluster, TOPOLOGIES_WITHOUT_MAJORITY[how], NEW_LEADER_MS);
+  applyTopology(cluster, TOPOLOGIES_WITHOUT_MAJORITY[majorityLoss], NEW_LEADER_MS);
   cluster.runUntil(() => store.electionsSince(cutAtMs).length > 0, NEW_LEADER_MS);
   store.heal();
   // The timer that ends the first cut must not heal links of the second.

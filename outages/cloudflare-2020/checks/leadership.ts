@@ -39,7 +39,7 @@ export function membersLeaderFirst(
 /** The store of this run. The first call sets it up. */
 export function storeOf(
   cluster: Cluster<PartialPartitionContract>,
-  options?: { reports: boolean },
+  options?: { hasWorkload: boolean },
 ): Store {
   return cluster.state('store', () => new Store(cluster, options));
 }
@@ -47,7 +47,7 @@ export function storeOf(
 /** Starts the store and waits for a leader. F5 checks how soon an election has to succeed. */
 export function startStore(
   cluster: Cluster<PartialPartitionContract>,
-  options?: { reports: boolean },
+  options?: { hasWorkload: boolean },
 ): Store {
   const store = storeOf(cluster, options);
   const hasLeader = cluster.runUntil(() => store.elections.length > 0, FIRST_LEADER_MS);

@@ -2,7 +2,7 @@
  * The grader's model of the store: who leads when, which reports of the databases are written, and
  * which links are cut. No measurement relies on what the student's code reports.
  */
-import { type Cluster, type Emitted, nodesOfKind } from 'faultlab';
+import { type Cluster, type EmitArguments, nodesOfKind } from 'faultlab';
 import type { FaultEvent } from '../contract.ts';
 import type { PartialPartitionContract } from './types.ts';
 
@@ -40,10 +40,10 @@ export class Store {
   readonly #promotions: { readonly name: string; readonly atMs: number }[] = [];
   #unrelatedFault: string | undefined;
 
-  /** With `reports: false` the databases write nothing. */
-  constructor(cluster: Cluster<PartialPartitionContract>, { reports = true } = {}) {
+  /** With `hasWorkload: false` the databases write nothing. */
+  constructor(cluster: Cluster<PartialPartitionContract>, { hasWorkload = true } = {}) {
     this.#cluster = cluster;
-    this.hasWorkload = reports;
+    this.hasWorkload = hasWorkload;
     this.members = nodesOfKind(cluster, 'n');
     this.#databases = nodesOfKind(cluster, 'd');
     cluster.network({ minMs: 1, typicalMs: GOOD_LINK.typicalMs, tailChance: 0 });
@@ -54,7 +54,8 @@ export class Store {
       { name: 'campaigns', unit: '/s', of: 'count', read: () => this.#campaigns.length },
       { name: 'term', unit: '', of: 'level', read: () => this.term },
     ]);
-    if (reports) for (const name of this.#databases) cluster.invoke(name, 'begin', REPORT_EVERY_MS);
+    if (hasWorkload)
+      for (const name of this.#databases) cluster.invoke(name, 'begin', REPORT_EVERY_MS);
   }
 
   /** Elections that were won, in order of time. */
@@ -214,7 +215,7 @@ export class Store {
     this.#cluster.healLink(peers, name);
   }
 
-  #onEmit(...[name, output, value]: Emitted<PartialPartitionContract>): void {
+  #onEmit(...[name, output, value]: EmitArguments<PartialPartitionContract>): void {
     const atMs = this.#cluster.nowMs;
     if (output === 'reported') this.#writtenAtMs.push(atMs);
     if (output === 'failed') this.#failedAtMs.push(atMs);

@@ -106,7 +106,7 @@ export function lossyNetwork(cluster: Cluster<PartialPartitionContract>): void {
 
 /** F7: links are cut while there are no writes, so all logs stay equal. */
 export function noWrites(cluster: Cluster<PartialPartitionContract>): void {
-  const store = startStore(cluster, { reports: false });
+  const store = startStore(cluster, { hasWorkload: false });
   const fromMs = cluster.nowMs;
   store.cut(drawThreeLinks(cluster), CUT_MS);
   cluster.run(CUT_MS);
@@ -132,7 +132,7 @@ export function studentRaft(cluster: Cluster<PartialPartitionContract>): void {
  * F9: two members agree that there is no leader. Nothing is written, so their logs are up to date.
  */
 export function bareMajority(cluster: Cluster<PartialPartitionContract>): void {
-  const store = startStore(cluster, { reports: false });
+  const store = startStore(cluster, { hasWorkload: false });
   const [leader, neighbour, otherFollower, ...cutOffPair] = membersLeaderFirst(cluster, store);
   const fromMs = cluster.nowMs;
   store.cut(
@@ -199,7 +199,7 @@ export function longestLogIsStale(cluster: Cluster<PartialPartitionContract>): v
  * leader.
  */
 export function failedCandidate(cluster: Cluster<PartialPartitionContract>): void {
-  const store = startStore(cluster, { reports: false });
+  const store = startStore(cluster, { hasWorkload: false });
   const oldLeader = store.leader;
   const crashedAtMs = cluster.nowMs;
   store.crash(oldLeader);

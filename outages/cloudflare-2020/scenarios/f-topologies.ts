@@ -6,10 +6,10 @@ import { ENVELOPE, LONGEST_FAULT_S } from '../checks/envelope.ts';
 import {
   electAfterRefusal,
   electDespiteLongerLog,
-  keepLeader,
   loseMessages,
+  partitionWithoutQuorum,
+  partitionWithQuorum,
   reelectOldLeader,
-  replaceLeader,
 } from '../checks/episodes.ts';
 import {
   AFTER_HEAL_MS,
@@ -41,9 +41,9 @@ const TOPOLOGY_DURATION_S = 10;
 /**
  * Each topology is in two groups: one with reports, and one without, in which all logs stay equal.
  */
-export const TOPOLOGY_GROUPS = [true, false].flatMap((reports) =>
+export const TOPOLOGY_GROUPS = [true, false].flatMap((hasWorkload) =>
   Array.from({ length: GROUPS }, (_, group) => ({
-    reports,
+    hasWorkload,
     topologies: TOPOLOGIES_WITH_MAJORITY.filter((_, i) => i % GROUPS === group),
   })),
 );
@@ -58,12 +58,12 @@ const ONE_WAY_PARTITION = {
 } as const;
 
 export function everyTopology(cluster: StoreCluster): void {
-  const { reports, topologies } = pickBySeed(cluster, TOPOLOGY_GROUPS);
-  startStore(cluster, { reports });
+  const { hasWorkload, topologies } = pickBySeed(cluster, TOPOLOGY_GROUPS);
+  startStore(cluster, { hasWorkload });
   for (const topology of [...topologies, ONE_WAY_PARTITION])
-    keepLeader(cluster, { ...topology, seconds: TOPOLOGY_DURATION_S });
+    partitionWithQuorum(cluster, { ...topology, seconds: TOPOLOGY_DURATION_S });
   for (const seconds of [1, 3, TOPOLOGY_DURATION_S])
-    keepLeader(cluster, { ...drawTopology(cluster.rng), seconds });
+    partitionWithQuorum(cluster, { ...drawTopology(cluster.rng), seconds });
 }
 
 /**
@@ -71,7 +71,7 @@ export function everyTopology(cluster: StoreCluster): void {
  * times, so one of the five members must do it twice.
  */
 const MAJORITY_LOSSES: readonly LossOfMajority[] = [
-  ...ENVELOPE.inputs.how,
+  ...ENVELOPE.inputs.majorityLoss,
   'hears nobody',
   'hears one',
   'hears nobody',
@@ -79,12 +79,12 @@ const MAJORITY_LOSSES: readonly LossOfMajority[] = [
 ];
 
 export function everyLossOfMajority(cluster: StoreCluster): void {
-  const store = startStore(cluster, { reports: pickBySeed(cluster, [true, false]) });
+  const store = startStore(cluster, { hasWorkload: pickBySeed(cluster, [true, false]) });
   for (const majorityLoss of cluster.rng.shuffle(MAJORITY_LOSSES))
-    replaceLeader(cluster, { how: majorityLoss });
-  keepLeader(cluster, { ...ONE_WAY_PARTITION, seconds: TOPOLOGY_DURATION_S });
+    partitionWithoutQuorum(cluster, { majorityLoss });
+  partitionWithQuorum(cluster, { ...ONE_WAY_PARTITION, seconds: TOPOLOGY_DURATION_S });
   for (const majorityLoss of ['hears nobody', 'reaches nobody'] as const)
-    reelectOldLeader(cluster, { how: majorityLoss });
+    reelectOldLeader(cluster, { majorityLoss });
   if (store.hasWorkload) {
     electDespiteLongerLog(cluster);
     expectFailovers(cluster, store);
@@ -133,9 +133,9 @@ function longIsolation(cluster: StoreCluster): void {
  * up-to-date logs stop hearing it.
  */
 function longLoss(cluster: StoreCluster): void {
-  startStore(cluster, { reports: false });
+  startStore(cluster, { hasWorkload: false });
   for (let i = 0; i < 4; i++) loseMessages(cluster, { seconds: LONGEST_FAULT_S });
-  keepLeader(cluster, { ...ONE_WAY_PARTITION, seconds: LONGEST_FAULT_S });
+  partitionWithQuorum(cluster, { ...ONE_WAY_PARTITION, seconds: LONGEST_FAULT_S });
 }
 
 export const LONG_FAULTS = [longPartialPartition, longIsolation, longLoss];

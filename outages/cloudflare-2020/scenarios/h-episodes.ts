@@ -5,7 +5,7 @@
 import { definePlan, type Hunt, withTriggers } from 'faultlab';
 import { pickBySeed } from '../../../labs/kit/cases.ts';
 import { ENVELOPE, NODES } from '../checks/envelope.ts';
-import { keepLeader, loseMessages, replaceLeader } from '../checks/episodes.ts';
+import { loseMessages, partitionWithoutQuorum, partitionWithQuorum } from '../checks/episodes.ts';
 import { startStore } from '../checks/leadership.ts';
 import { drawTopology } from '../checks/topologies.ts';
 import type { PartialPartitionContract } from '../checks/types.ts';
@@ -22,14 +22,20 @@ export const hunts: readonly Hunt<PartialPartitionContract>[] = [
     hint: 'what does a member remember from one fault when the next one comes?',
     nodes: ENVELOPE.sizes[0],
     envelope: ENVELOPE,
-    prepare: (cluster) => void startStore(cluster, { reports: pickBySeed(cluster, [true, false]) }),
+    prepare: (cluster) =>
+      void startStore(cluster, { hasWorkload: pickBySeed(cluster, [true, false]) }),
     // An episode lets time pass, and the next step begins when it is over.
-    ...definePlan({ keepLeader, replaceLeader, loseMessages }, (rng) =>
+    ...definePlan({ partitionWithQuorum, partitionWithoutQuorum, loseMessages }, (rng) =>
       Array.from({ length: rng.int(1, EPISODES_MAX) }, () => {
         const seconds = rng.pick(inputs.seconds);
-        if (rng.chance(0.6)) return { atMs: 0, do: 'keepLeader', ...drawTopology(rng), seconds };
+        if (rng.chance(0.6))
+          return { atMs: 0, do: 'partitionWithQuorum', ...drawTopology(rng), seconds };
         if (rng.chance(0.3)) return { atMs: 0, do: 'loseMessages', seconds };
-        return { atMs: 0, do: 'replaceLeader', how: rng.pick(inputs.how) };
+        return {
+          atMs: 0,
+          do: 'partitionWithoutQuorum',
+          majorityLoss: rng.pick(inputs.majorityLoss),
+        };
       }),
     ),
     run: () => {},

@@ -35,7 +35,7 @@ interface TriggerResult {
   /** The start and the end of the time in which all events of the trigger are active. */
   readonly fromMs: number;
   readonly untilMs: number;
-  readonly leaders: number;
+  readonly electionCount: number;
 }
 
 /** Runs until the first event of the trigger ends, and checks that many reports failed. */
@@ -51,7 +51,7 @@ function runTrigger(cluster: Cluster<PartialPartitionContract>): TriggerResult {
   cluster.sometimes('all is written before', store.writtenPercent(5000) >= HEALTHY_PERCENT);
   cluster.run(Math.max(fromMs, untilMs) - cluster.nowMs);
   const failedPercent = 100 - store.writtenPercent(fromMs);
-  const leaders = store.electionsSince(fromMs).length;
+  const electionCount = store.electionsSince(fromMs).length;
   const isLongEnough = untilMs - fromMs >= OUTAGE_MIN_MS;
   cluster.expect(isLongEnough && failedPercent >= FAILED_PERCENT_MIN, {
     ruleId: 'not-read-only',
@@ -61,7 +61,7 @@ function runTrigger(cluster: Cluster<PartialPartitionContract>): TriggerResult {
       : `all of it holds for ${formatRoundedSeconds(Math.max(0, untilMs - fromMs))} only`,
     hint: 'who does not hear the leader, and is the next one any better off?',
   });
-  return { store, events, fromMs, untilMs, leaders };
+  return { store, events, fromMs, untilMs, electionCount };
 }
 
 function describeLeadership(store: Store, fromMs: number): string {
@@ -73,7 +73,8 @@ function describeLeadership(store: Store, fromMs: number): string {
 /** The budget gives the ranges; it cannot say that members are whole numbers. */
 function expectValidMembers(cluster: Cluster<PartialPartitionContract>, events: Trigger): void {
   const hasValidMembers = (event: FaultEvent) =>
-    event.do === 'slow' || (Number.isInteger(event.a) && (event.do !== 'cut' || isLink(event)));
+    event.do === 'slow' ||
+    (Number.isInteger(event.a) && (event.do !== 'cut' || hasValidSecondEndpoint(event)));
   const invalidEvent = events.find((event) => !hasValidMembers(event));
   cluster.expect(invalidEvent === undefined, {
     kind: 'contract',
@@ -87,16 +88,16 @@ function expectValidMembers(cluster: Cluster<PartialPartitionContract>, events: 
 const cutsLinkOf = (event: FaultEvent, member: number) =>
   event.do === 'cut' && (event.a === member || event.b === member);
 
-const isLink = ({ a, b }: { readonly a: number; readonly b: number }) =>
+const hasValidSecondEndpoint = ({ a, b }: { readonly a: number; readonly b: number }) =>
   Number.isInteger(b) && a !== b;
 
 /** R1: leaders come and go, and the databases that depend on the store fail over needlessly. */
 export function leaderChurn(cluster: Cluster<PartialPartitionContract>): void {
-  const { store, events, fromMs, untilMs, leaders } = runTrigger(cluster);
+  const { store, events, fromMs, untilMs, electionCount } = runTrigger(cluster);
   const failedPercent = 100 - store.writtenPercent(fromMs);
   const recentElectionCount = store.electionsSince(untilMs - OUTAGE_MIN_MS).length;
   cluster.reportMetric(
-    `${formatPercent(failedPercent)} of the reports not written; ${leaders} leaders in ${formatRoundedSeconds(untilMs - fromMs)}; term ${store.term}`,
+    `${formatPercent(failedPercent)} of the reports not written; ${electionCount} leaders in ${formatRoundedSeconds(untilMs - fromMs)}; term ${store.term}`,
   );
   cluster.expect(store.unrelatedFault === undefined, {
     ruleId: 'other-cause',

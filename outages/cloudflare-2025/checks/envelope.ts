@@ -5,7 +5,7 @@
 import type { Envelope } from 'faultlab';
 import { BAD_FILES, type BadFile } from './files.ts';
 
-export const NETWORK = { e: 70, g: 1, d: 1 };
+export const NODES = { e: 70, g: 1, d: 1 };
 
 const EVENTS = [
   'files are bad',
@@ -25,7 +25,7 @@ export type Episode = {
 };
 
 export const ENVELOPE: Envelope<Episode> = {
-  sizes: [NETWORK],
+  sizes: [NODES],
   roles: { e: 'edge', g: 'generator', d: 'database' },
   faults: {},
   longestFaultMs: 60_000,

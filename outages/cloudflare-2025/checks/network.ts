@@ -2,7 +2,7 @@
  * The grader's model of the network: which features bots show, what the database says about them,
  * which faults hit the edges, and how visitors were served.
  */
-import { type Emitted, nodesOfKind } from 'faultlab';
+import { type EmitArguments, nodesOfKind } from 'faultlab';
 import type { FaultEvent, Feature, FeatureFile } from '../contract.ts';
 import type { EdgeCluster, FeatureFileContract } from './types.ts';
 
@@ -30,9 +30,9 @@ export interface VisitorCounts {
 const NO_VISITORS: VisitorCounts = { rightly: 0, botsPassed: 0, peopleBlocked: 0, failed: 0 };
 
 export const networkOf = (cluster: EdgeCluster) =>
-  cluster.state('network', () => new Network(cluster));
+  cluster.state('network', () => new EdgeNetwork(cluster));
 
-export class Network {
+export class EdgeNetwork {
   readonly edges: readonly string[];
   readonly #cluster: EdgeCluster;
   #visitorCounts: VisitorCounts = NO_VISITORS;
@@ -282,7 +282,7 @@ export class Network {
     for (const edge of this.edges) this.#cluster.invoke(edge, 'bots', names);
   }
 
-  #onEmit(...[node, name, value]: Emitted<FeatureFileContract>): void {
+  #onEmit(...[node, name, value]: EmitArguments<FeatureFileContract>): void {
     if (name === 'made') this.#lastFile = value;
     if (name === 'down') this.#crashes++;
     if (name !== 'served') return;

@@ -3,8 +3,8 @@ import { lastCalls } from '../../../labs/kit/calls.ts';
 import { formatRoundedSeconds, percent } from '../../../labs/kit/format.ts';
 import { hintForMisclassification, summarize } from '../feedback/evidence.ts';
 import {
+  type EdgeNetwork,
   FILE_EVERY_MS,
-  type Network,
   networkOf,
   SHARDS,
   shareOf,
@@ -21,7 +21,7 @@ export const EDGE_UNHEALTHY_MAX_MS = 120_000;
 const EDGE_CORRECT_SHARE_MIN = 0.8;
 
 /** Starts a network in which every shard already has the new permissions. */
-export function startWithNewPermissions(cluster: EdgeCluster): Network {
+export function startWithNewPermissions(cluster: EdgeCluster): EdgeNetwork {
   const network = networkOf(cluster);
   runChecked(cluster, WARM_UP_MS);
   network.changePermissions(SHARDS, 0);
@@ -44,7 +44,11 @@ export function runWhileBotsAreNew(cluster: EdgeCluster): void {
     runOnePeriod(cluster, networkOf(cluster), { botsMayPass: true });
 }
 
-function runOnePeriod(cluster: EdgeCluster, network: Network, { botsMayPass = false } = {}): void {
+function runOnePeriod(
+  cluster: EdgeCluster,
+  network: EdgeNetwork,
+  { botsMayPass = false } = {},
+): void {
   const { visitorCounts: previousCounts, crashes } = network;
   cluster.run(FILE_EVERY_MS);
   let counts = subtractCounts(network.visitorCounts, previousCounts);
@@ -71,7 +75,7 @@ function runOnePeriod(cluster: EdgeCluster, network: Network, { botsMayPass = fa
     });
 }
 
-function expectEveryEdgeHealthy(cluster: EdgeCluster, network: Network): void {
+function expectEveryEdgeHealthy(cluster: EdgeCluster, network: EdgeNetwork): void {
   const unhealthyMsByEdge = cluster.state('wrong edges', () => new Map<string, number>());
   for (const [edge, counts] of network.takeCountsByEdge()) {
     const correctShare = shareOf(counts, 'rightly');

@@ -1,9 +1,9 @@
 /** Evidence and hints for the findings of part F. */
-import type { Network, VisitorCounts } from '../checks/network.ts';
+import type { EdgeNetwork, VisitorCounts } from '../checks/network.ts';
 import type { FeatureFile, Health } from '../contract.ts';
 
 export function hintForMisclassification(
-  network: Network,
+  network: EdgeNetwork,
   { botsPassed, peopleBlocked }: VisitorCounts,
   correctShareMin: number,
 ): string {

@@ -5,7 +5,7 @@
 import type { TriggerBudget } from 'faultlab';
 import { formatRoundedSeconds, percent } from '../../../labs/kit/format.ts';
 import { scheduleTrigger } from '../../../labs/kit/outages.ts';
-import { FILE_EVERY_MS, Network, shareOf, subtractCounts } from '../checks/network.ts';
+import { EdgeNetwork, FILE_EVERY_MS, shareOf, subtractCounts } from '../checks/network.ts';
 import type { EdgeCluster } from '../checks/types.ts';
 import type { Trigger } from '../contract.ts';
 
@@ -30,7 +30,7 @@ const TRIGGER_OVER_AT_MS = 1_240_000;
 const DOWN_MS = 300_000;
 
 /** Runs for one file period. Returns the share of visitors answered after its first `SETTLE_MS`. */
-function runOnePeriod(cluster: EdgeCluster, network: Network): number {
+function runOnePeriod(cluster: EdgeCluster, network: EdgeNetwork): number {
   cluster.run(SETTLE_MS);
   const previousCounts = network.visitorCounts;
   cluster.run(FILE_EVERY_MS - SETTLE_MS);
@@ -39,10 +39,10 @@ function runOnePeriod(cluster: EdgeCluster, network: Network): number {
 
 /** Runs until the trigger is over, and counts how often the network recovered by itself. */
 function runTrigger(cluster: EdgeCluster): {
-  network: Network;
+  network: EdgeNetwork;
   recoveries: number;
 } {
-  const network = new Network(cluster);
+  const network = new EdgeNetwork(cluster);
   scheduleTrigger(cluster, BUDGET, (event: Trigger[number]) => network.injectFault(event));
   let recoveries = 0;
   let isDown = false;

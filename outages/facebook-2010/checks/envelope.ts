@@ -21,7 +21,7 @@ export const ENVELOPE: Envelope<Episode> = {
   faults: {},
   longestFaultMs: 1000 * LONGEST_FAULT_S,
   inputs: {
-    trouble: [
+    valueFault: [
       'an invalid value',
       'one that is corrected in the database only',
       'one that is corrected in the database only',
@@ -30,7 +30,7 @@ export const ENVELOPE: Envelope<Episode> = {
       'a new value',
       'one that a damaged cache misses',
     ],
-    meanwhile: [
+    concurrentFault: [
       'nothing',
       'the cache stops',
       'the database stops',
@@ -40,8 +40,8 @@ export const ENVELOPE: Envelope<Episode> = {
     seconds: [1, 4, 20, LONGEST_FAULT_S],
   },
   inputLabels: {
-    trouble: 'In part F one trouble follows another',
-    meanwhile: 'One of these happens meanwhile',
+    valueFault: 'In part F one trouble follows another',
+    concurrentFault: 'One of these happens meanwhile',
     seconds: 'Seconds that this lasts',
   },
 };

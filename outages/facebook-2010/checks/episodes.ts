@@ -78,20 +78,20 @@ const CONCURRENT_FAULTS = {
 } satisfies Record<string, (cluster: SiteCluster, site: Site, forMs: number) => void>;
 
 export type Episode = {
-  readonly trouble: keyof typeof VALUE_FAULTS;
-  readonly meanwhile: keyof typeof CONCURRENT_FAULTS;
+  readonly valueFault: keyof typeof VALUE_FAULTS;
+  readonly concurrentFault: keyof typeof CONCURRENT_FAULTS;
   readonly seconds: number;
 };
 
 /** These faults leave cache and database running, so they extend no deadline. */
-const WEB_SERVER_FAULTS: readonly Episode['meanwhile'][] = [
+const WEB_SERVER_FAULTS: readonly Episode['concurrentFault'][] = [
   'four times the pages',
   'up to four web servers crash as they query',
 ];
 
 export function runEpisode(
   cluster: SiteCluster,
-  { trouble: valueFault, meanwhile: concurrentFault, seconds }: Episode,
+  { valueFault, concurrentFault, seconds }: Episode,
 ): void {
   const site = monitoredSite(cluster);
   const { begin, end }: ValueFault = VALUE_FAULTS[valueFault];

@@ -43,7 +43,7 @@ function monitorPages(cluster: SiteCluster, site: Site): void {
   const sample = () => {
     const { pages, pagesServed, queries } = site;
     samples.push({ atMs: cluster.nowMs, pages, pagesServed, queries });
-    expectFresh(cluster, site);
+    expectNoBadPage(cluster, site);
     if ((samples.length - 1) % SAMPLES_PER_WINDOW === 0) {
       for (const window of windowsOf(samples.slice(-2 * SAMPLES_PER_WINDOW)).reverse()) {
         expectPagesServed(cluster, site, window);
@@ -92,8 +92,10 @@ function excessStartMs(samples: readonly Counts[], window: Counts, limitPerS: nu
   const busiest = seconds
     .slice(-SAMPLES_PER_WINDOW)
     .reduce((a, b) => (b.queries > a.queries ? b : a));
-  const calm = seconds.findLast(({ atMs, queries }) => atMs < busiest.atMs && queries <= limitPerS);
-  return calm === undefined ? 0 : calm.atMs + SAMPLE_MS;
+  const lastSecondWithinLimit = seconds.findLast(
+    ({ atMs, queries }) => atMs < busiest.atMs && queries <= limitPerS,
+  );
+  return lastSecondWithinLimit === undefined ? 0 : lastSecondWithinLimit.atMs + SAMPLE_MS;
 }
 
 function expectLoadWithinLimit(
@@ -114,7 +116,7 @@ function expectLoadWithinLimit(
   });
 }
 
-function expectFresh(cluster: SiteCluster, site: Site): void {
+function expectNoBadPage(cluster: SiteCluster, site: Site): void {
   const badPage = site.badPage;
   if (badPage === undefined) return;
   const { server, key, value, newestValue, staleForMs } = badPage;

@@ -2,7 +2,7 @@
  * The grader's model of the site: it sets up a run, injects faults and measures. Every verdict
  * rests on the pages, the messages and the CPU time of the database.
  */
-import { type Cluster, type Emitted, nodesOfKind } from 'faultlab';
+import { type Cluster, type EmitArguments, nodesOfKind } from 'faultlab';
 import { type FaultEvent, isValid, type Settings, type Value } from '../contract.ts';
 import type { CacheRepairContract } from './types.ts';
 
@@ -282,7 +282,7 @@ export class Site {
     this.#cluster.invoke(CACHE, 'put', key, value, writer);
   }
 
-  #onEmit(...[node, name, event]: Emitted<CacheRepairContract>): void {
+  #onEmit(...[node, name, event]: EmitArguments<CacheRepairContract>): void {
     if (name === 'answered') this.#answersInTime++;
     if (name === 'removed' && event.value !== null && isValid(event.value))
       this.#validValuesRemoved++;
@@ -299,7 +299,7 @@ export class Site {
     this.#pagesServed++;
     const publications = this.#publications.get(key) ?? [];
     const i = publications.findIndex((publication) => publication.value.version === value.version);
-    const newestPublication = this.newestPublication(key).value;
+    const newestValue = this.newestPublication(key).value;
     const wasPublished = i >= 0 && publications[i]?.value.limit === value.limit;
     const replacedAtMs =
       (wasPublished ? publications[i + 1]?.atMs : undefined) ?? this.#cluster.nowMs;
@@ -309,7 +309,7 @@ export class Site {
       server: node,
       key,
       value,
-      newestValue: newestPublication,
+      newestValue,
       staleForMs,
       cacheEntry: this.#cacheEntries.get(key),
     };

@@ -87,7 +87,7 @@ export function diagnose({
     return { title, moments: entriesOf([source, ...sinceLastRead]) };
   }
   const newerRead = keyCalls.findLast(
-    (call) => versionIn(call) > value.version && isTaken(past, call),
+    (call) => versionIn(call) > value.version && wasReplyReceived(past, call),
   );
   if (newerRead !== undefined)
     return {
@@ -173,7 +173,7 @@ const isSameStep = (first: Exchange, next: Exchange) =>
   between(first.atMs, first.atMs + STEP_MS)(next);
 
 /** Whether the reply reached the web server. For a query, it must also have beaten the timeout. */
-function isTaken(trace: Trace, { from, method, args }: Exchange): boolean {
+function wasReplyReceived(trace: Trace, { from, method, args }: Exchange): boolean {
   const records = trace.filter(({ node }) => node === from);
   const arrival = records.find(
     ({ kind, details }) => kind === 'deliver' && details.wire?.args === args,
@@ -189,7 +189,8 @@ function callEntry(trace: Trace, call: Exchange): TimelineEntry {
   const { atMs, from, to, method, args, reply } = call;
   const request = `${from} → ${to} ${method} ${formatValue(args)}`;
   if (reply && (method === 'set' || method === 'remove')) return { atMs, text: request };
-  const isMissed = method === 'query' && reply && !call.isOrphaned && !isTaken(trace, call);
+  const isMissed =
+    method === 'query' && reply && !call.isOrphaned && !wasReplyReceived(trace, call);
   const suffix = isMissed ? `, which ${from} did not get in time` : '';
   return { atMs, text: `${request} ⇒ ${describeOutcome(call)}${suffix}` };
 }

@@ -20,10 +20,10 @@ interface EpisodeSeries {
 }
 
 const makeEpisode = (
-  valueFault: Episode['trouble'],
+  valueFault: Episode['valueFault'],
   seconds: number,
-  concurrentFault: Episode['meanwhile'] = 'nothing',
-): Episode => ({ trouble: valueFault, meanwhile: concurrentFault, seconds });
+  concurrentFault: Episode['concurrentFault'] = 'nothing',
+): Episode => ({ valueFault, concurrentFault, seconds });
 
 const IN_DATABASE_ONLY = 'one that is corrected in the database only';
 

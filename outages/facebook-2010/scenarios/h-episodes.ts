@@ -29,8 +29,8 @@ export const hunts: readonly Hunt<CacheRepairContract>[] = [
       Array.from({ length: rng.int(1, EPISODES_MAX) }, () => ({
         atMs: WINDOW_MS,
         do: 'runEpisode',
-        trouble: rng.pick(ENVELOPE.inputs.trouble),
-        meanwhile: rng.pick(ENVELOPE.inputs.meanwhile),
+        valueFault: rng.pick(ENVELOPE.inputs.valueFault),
+        concurrentFault: rng.pick(ENVELOPE.inputs.concurrentFault),
         seconds: rng.pick(ENVELOPE.inputs.seconds),
       })),
     ),

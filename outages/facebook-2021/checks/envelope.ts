@@ -4,7 +4,7 @@
  */
 import type { Envelope } from 'faultlab';
 
-export const SITES = { s: 30, d: 3 };
+export const NODES = { s: 30, d: 3 };
 
 const CHANGES = [
   'any sites are cut off or come back',
@@ -18,25 +18,25 @@ export type Episode = {
   /** The share of the running sites that is cut off, rounded down. */
   readonly cutShare: number;
   /** Which sites of the list are hit. */
-  readonly which: 'any' | 'first' | 'last';
+  readonly selection: 'any' | 'first' | 'last';
   readonly sitesDown: number;
   readonly dataCentres: number;
   /** The time until the next episode. */
-  readonly thenS: number;
+  readonly durationS: number;
 };
 
 export const ENVELOPE: Envelope<Episode> = {
-  sizes: [SITES],
+  sizes: [NODES],
   roles: { s: 'site', d: 'data centre' },
   faults: {},
   longestFaultMs: 400_000,
   inputs: {
     change: [CHANGES[0], CHANGES[0], CHANGES[0], ...CHANGES],
     cutShare: [0, 0.13, 0.45, 0.45, 0.6, 0.97, 1, 1],
-    which: ['any', 'first', 'last'],
+    selection: ['any', 'first', 'last'],
     sitesDown: [0, 10, 17, 22],
     dataCentres: [1, 2, 3],
-    thenS: [3, 10, 25, 70, 70, 70],
+    durationS: [3, 10, 25, 70, 70, 70],
   },
   inputLabels: { change: 'Again and again', dataCentres: 'Data centres with power' },
 };

@@ -50,20 +50,28 @@ export function diagnose({ finding, about, trace }: FailedRun): Diagnosis | unde
 function stepsOf(site: string, trace: Trace, sinceMs: number, endMs: number): TimelineEntry[] {
   const allRecords = trace.filter(({ node }) => node === site);
   const records = allRecords.slice(allRecords.findLastIndex(({ kind }) => kind === 'restart') + 1);
-  const reaches = records.filter(({ details }) => details.emitted?.name === 'reached');
+  const reachabilityEvents = records.filter(({ details }) => details.emitted?.name === 'reached');
   // Lost probes change the count all the time. What matters is when it left zero or fell to it.
-  const turn = reaches.findLast((reach, i) => isCutOff(reach) !== isCutOff(reaches[i - 1]));
-  const turnMs = turn?.atMs ?? 0;
+  const lastTransition = reachabilityEvents.findLast(
+    (reach, i) => isCutOff(reach) !== isCutOff(reachabilityEvents[i - 1]),
+  );
+  const transitionMs = lastTransition?.atMs ?? 0;
   const decision = records.findLast(isDecision);
-  const isInForce = decision !== undefined && (isWithdrawal(decision) || decision.atMs >= turnMs);
-  const events = new Set([turn, reaches.at(-1), isInForce ? decision : undefined]);
-  const polls = pollsOf(records).filter(between(turnMs));
+  const isInForce =
+    decision !== undefined && (isWithdrawal(decision) || decision.atMs >= transitionMs);
+  const events = new Set([
+    lastTransition,
+    reachabilityEvents.at(-1),
+    isInForce ? decision : undefined,
+  ]);
+  const polls = pollsOf(records).filter(between(transitionMs));
   const fromMs = Math.max(sinceMs, decision?.atMs ?? 0);
   const firstShownMs = polls.findLast(between(0, fromMs))?.atMs ?? 0;
   const lastPollMs = polls.at(-1)?.atMs;
   const hasStoppedAsking =
-    isCutOff(turn) && (lastPollMs === undefined || (lastPollMs < sinceMs && sinceMs < endMs));
-  const silence = `${site} has asked no site since ${formatTimestamp(lastPollMs ?? turnMs)}`;
+    isCutOff(lastTransition) &&
+    (lastPollMs === undefined || (lastPollMs < sinceMs && sinceMs < endMs));
+  const silence = `${site} has asked no site since ${formatTimestamp(lastPollMs ?? transitionMs)}`;
   return [
     ...[...events].flatMap((event) => (event ? eventEntry(event) : [])),
     ...mergeRepeats(

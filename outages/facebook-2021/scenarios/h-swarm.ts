@@ -12,7 +12,7 @@ export const randomFaults = episodes<BackboneContract, Episode>({
   begin: (cluster) => runChecked(cluster, backboneOf(cluster), 10_000),
   play(cluster, episode) {
     applyEpisode(cluster, episode);
-    runChecked(cluster, backboneOf(cluster), 1000 * episode.thenS);
+    runChecked(cluster, backboneOf(cluster), 1000 * episode.durationS);
   },
   end(cluster) {
     const backbone = backboneOf(cluster);
@@ -78,7 +78,7 @@ function selectSites(
   cluster: BackboneCluster,
   sites: readonly string[],
   count: number,
-  { which: selection }: Episode,
+  { selection }: Episode,
 ) {
   const orders = { any: cluster.rng.shuffle(sites), first: sites, last: sites.toReversed() };
   return orders[selection].slice(0, count);

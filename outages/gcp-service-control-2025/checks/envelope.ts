@@ -31,7 +31,7 @@ export const ALL_TASKS = LARGE_REGION.nodes.t;
 
 type Inputs = PolicyWrite & {
   readonly tasks: number;
-  readonly disturbance: RecoveryFault;
+  readonly recoveryFault: RecoveryFault;
   readonly afterMs: number;
 };
 
@@ -56,7 +56,7 @@ export const ENVELOPE: Envelope<Inputs> = {
       5000,
     ],
     tasks: [1, 10, 40, ALL_TASKS, ALL_TASKS],
-    disturbance: [
+    recoveryFault: [
       'tasks are lost while they start',
       'or all but one of these',
       'or while they wait',
@@ -70,6 +70,6 @@ export const ENVELOPE: Envelope<Inputs> = {
   inputLabels: {
     quota: 'In part F it writes policies, and several may be blank at once. Some quotas',
     tasks: 'It crashes tasks, again and again. Tasks at a time',
-    disturbance: 'In the usual region, one thing may disturb their return',
+    recoveryFault: 'In the usual region, one thing may disturb their return',
   },
 };

@@ -71,23 +71,23 @@ export type CrashEpisode = {
   readonly tasks: number;
   /** The recovery deadline if more than ten tasks crash and no other fault follows. */
   readonly withinMs: number;
-  readonly disturbance?: { readonly what: RecoveryFault; readonly afterMs: number };
+  readonly recoveryFault?: { readonly what: RecoveryFault; readonly afterMs: number };
 };
 
 export function crashTasks(
   cluster: RegionCluster,
-  { tasks, withinMs, disturbance }: CrashEpisode,
+  { tasks, withinMs, recoveryFault }: CrashEpisode,
 ): void {
   const region = monitoredRegion(cluster);
   cluster.run(COOLDOWN_MS);
   awaitTrigger(cluster);
   const victims = cluster.rng.shuffle(region.activeTasks).slice(0, tasks);
   const [first, second] = victims;
-  if (disturbance !== undefined) {
+  if (recoveryFault !== undefined) {
     region.restart(victims);
-    cluster.run(disturbance.afterMs);
+    cluster.run(recoveryFault.afterMs);
     awaitTrigger(cluster);
-    RECOVERY_FAULTS[disturbance.what](region, cluster);
+    RECOVERY_FAULTS[recoveryFault.what](region, cluster);
     const untilMs = cluster.nowMs + RECOVERY_MS.afterSecondFault;
     expectRecovery(cluster, RECOVERY_MS.afterSecondFault);
     // A repair may take all of this time to notice that a task is lost.

@@ -2,7 +2,7 @@
  * The grader's model of the region: it sets up a run, injects faults and measures. Every verdict
  * rests on the outputs of the tasks and the CPU time of the datastore.
  */
-import { type Cluster, type Emitted, nodesOfKind } from 'faultlab';
+import { type Cluster, type EmitArguments, nodesOfKind } from 'faultlab';
 import type { FaultEvent, Policy, Settings } from '../contract.ts';
 import { type IntendedPolicy, QUOTA, type WrongDecision, wrongDecisionsOf } from './policies.ts';
 import type { ServiceControlContract } from './types.ts';
@@ -235,7 +235,7 @@ export class Region {
     }
   }
 
-  #onEmit(...[node, name, value]: Emitted<ServiceControlContract>): void {
+  #onEmit(...[node, name, value]: EmitArguments<ServiceControlContract>): void {
     const atMs = this.#cluster.nowMs;
     if (name === 'judged')
       this.#wrongDecisions.set(node, wrongDecisionsOf(node, value, this.#policies, atMs));

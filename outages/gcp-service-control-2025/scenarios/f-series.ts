@@ -74,7 +74,7 @@ export function runPolicySeries(cluster: Cluster<ServiceControlContract>): void 
 
 const crashAllThen = (fault: RecoveryFault, afterMs: number) => ({
   tasks: ALL_TASKS,
-  disturbance: { what: fault, afterMs },
+  recoveryFault: { what: fault, afterMs },
 });
 const EVERY_TASK = { tasks: ALL_TASKS };
 const ONE_TASK = { tasks: 1 };

@@ -34,8 +34,8 @@ const drawCorrection = (rng: Rng): PolicyCorrection => ({
 function drawCrash(rng: Rng, region: typeof DEFAULT_REGION): CrashEpisode {
   const plainCrash = { tasks: rng.pick(inputs.tasks), withinMs: region.withinMs };
   if (region !== DEFAULT_REGION || rng.chance(0.4)) return plainCrash;
-  const disturbance = { what: rng.pick(inputs.disturbance), afterMs: rng.pick(inputs.afterMs) };
-  return { ...plainCrash, disturbance };
+  const recoveryFault = { what: rng.pick(inputs.recoveryFault), afterMs: rng.pick(inputs.afterMs) };
+  return { ...plainCrash, recoveryFault };
 }
 
 export const hunts: readonly Hunt<ServiceControlContract>[] = [

@@ -14,10 +14,10 @@ const FAULTS = [
 
 export type Episode = {
   readonly fault: (typeof FAULTS)[number];
-  readonly cutS: number;
+  readonly partitionS: number;
   /** Whether some replicas get nothing from the primary at the time. */
-  readonly hasLaggards: boolean;
-  readonly lostOrder: 'none' | 'promote' | 'setAside' | 'rejoin';
+  readonly hasLaggingReplicas: boolean;
+  readonly droppedCommand: 'none' | 'promote' | 'setAside' | 'rejoin';
 };
 
 export const ENVELOPE: Envelope<Episode> = {
@@ -27,9 +27,9 @@ export const ENVELOPE: Envelope<Episode> = {
   longestFaultMs: LONG_PARTITION_MS,
   inputs: {
     fault: ['the East is cut off', 'the primary dies', ...FAULTS],
-    cutS: [3, 9, 20, 43, 70, 100, 115, 125, 190, 300],
-    hasLaggards: [false, true],
-    lostOrder: ['none', 'promote', 'setAside', 'rejoin'],
+    partitionS: [3, 9, 20, 43, 70, 100, 115, 125, 190, 300],
+    hasLaggingReplicas: [false, true],
+    droppedCommand: ['none', 'promote', 'setAside', 'rejoin'],
   },
-  inputLabels: { fault: 'One after another', cutS: 'Seconds that a cut lasts' },
+  inputLabels: { fault: 'One after another', partitionS: 'Seconds that a cut lasts' },
 };

@@ -2,7 +2,7 @@
  * The grader's model of the two regions: which database took which write, which ones have it, and
  * the faults of the network. No measurement relies on what the student's code reports.
  */
-import { type Emitted, nodesOfKind } from 'faultlab';
+import { type EmitArguments, nodesOfKind } from 'faultlab';
 import type { FaultEvent } from '../contract.ts';
 import type { RegionCluster, RegionFailoverContract } from './types.ts';
 
@@ -314,7 +314,7 @@ export class Regions {
     return this.#cluster.invoke(name, 'writes') ?? [];
   }
 
-  #onEmit(...[node, name, value]: Emitted<RegionFailoverContract>): void {
+  #onEmit(...[node, name, value]: EmitArguments<RegionFailoverContract>): void {
     const { nowMs } = this.#cluster;
     if (name === 'written') this.#onWritten({ ...value, app: node, atMs: nowMs });
     if (name === 'failed') this.#failedWriteCount++;

@@ -26,29 +26,33 @@ const LAG_MS = 10_000;
  */
 const CONSECUTIVE_DROPS = { setAside: 4, rejoin: 2 };
 
-const DEFAULTS = { cutS: PARTITION_MS / 1000, hasLaggards: false, lostOrder: 'none' } as const;
+const DEFAULTS = {
+  partitionS: PARTITION_MS / 1000,
+  hasLaggingReplicas: false,
+  droppedCommand: 'none',
+} as const;
 
 /** Seeds cycle through these. */
 export const SEQUENCES: readonly (readonly Episode[])[] = [
   [
-    { ...DEFAULTS, fault: 'the controller does not reach the primary', hasLaggards: true },
+    { ...DEFAULTS, fault: 'the controller does not reach the primary', hasLaggingReplicas: true },
     { ...DEFAULTS, fault: 'a replica dies' },
-    { ...DEFAULTS, fault: 'the primary dies', lostOrder: 'promote' },
-    { ...DEFAULTS, fault: 'the East is cut off', cutS: 300, lostOrder: 'setAside' },
+    { ...DEFAULTS, fault: 'the primary dies', droppedCommand: 'promote' },
+    { ...DEFAULTS, fault: 'the East is cut off', partitionS: 300, droppedCommand: 'setAside' },
     { ...DEFAULTS, fault: 'the primary dies' },
   ],
   [
-    { ...DEFAULTS, fault: 'the primary dies during a cut', hasLaggards: true },
-    { ...DEFAULTS, fault: 'the East is cut off', cutS: 100 },
-    { ...DEFAULTS, fault: 'the East is cut off', cutS: 300, lostOrder: 'rejoin' },
+    { ...DEFAULTS, fault: 'the primary dies during a cut', hasLaggingReplicas: true },
+    { ...DEFAULTS, fault: 'the East is cut off', partitionS: 100 },
+    { ...DEFAULTS, fault: 'the East is cut off', partitionS: 300, droppedCommand: 'rejoin' },
     { ...DEFAULTS, fault: 'the primary dies' },
-    { ...DEFAULTS, fault: 'the primary dies', lostOrder: 'promote' },
+    { ...DEFAULTS, fault: 'the primary dies', droppedCommand: 'promote' },
   ],
   [
-    { ...DEFAULTS, fault: 'the primary dies', hasLaggards: true, lostOrder: 'promote' },
+    { ...DEFAULTS, fault: 'the primary dies', hasLaggingReplicas: true, droppedCommand: 'promote' },
     // A repair that fails back to the East finds the same databases diverged each time.
-    { ...DEFAULTS, fault: 'the East is cut off', cutS: 300 },
-    { ...DEFAULTS, fault: 'the East is cut off', cutS: 300, lostOrder: 'promote' },
+    { ...DEFAULTS, fault: 'the East is cut off', partitionS: 300 },
+    { ...DEFAULTS, fault: 'the East is cut off', partitionS: 300, droppedCommand: 'promote' },
   ],
 ];
 
@@ -67,14 +71,14 @@ export function runInitialPartition(cluster: RegionCluster): void {
 export function runEpisode(cluster: RegionCluster, episode: Episode): void {
   const regions = regionsOf(cluster);
   const { replicas, inRegionReplicas, isPrimaryInEast } = regions;
-  const losesPromote = episode.lostOrder === 'promote';
+  const losesPromote = episode.droppedCommand === 'promote';
   switch (episode.fault) {
     case 'the East is cut off':
       partitionEast(cluster, regions, episode);
       return;
     case 'the primary dies':
       if (replicas.length === 0) return;
-      if (episode.hasLaggards && inRegionReplicas.length > 1) {
+      if (episode.hasLaggingReplicas && inRegionReplicas.length > 1) {
         regions.cutReplica(cluster.rng.pick(inRegionReplicas));
         runCheckingSplitBrain(cluster, regions, LAG_MS);
         awaitTrigger(cluster);
@@ -85,7 +89,7 @@ export function runEpisode(cluster: RegionCluster, episode: Episode): void {
       if (!isPrimaryInEast || inRegionReplicas.length === 0) return;
       regions.partitionEast(PARTITION_MS);
       // Cut the replica late, so that it too gets past the primary's last polled log position.
-      if (episode.hasLaggards && inRegionReplicas.length > 1)
+      if (episode.hasLaggingReplicas && inRegionReplicas.length > 1)
         cluster.after(1000, () => regions.cutReplica(inRegionReplicas[0] as string));
       runCheckingSplitBrain(cluster, regions, LAG_MS);
       crashAndExpectFailover(cluster, regions, {
@@ -106,7 +110,7 @@ export function runEpisode(cluster: RegionCluster, episode: Episode): void {
 function partitionEast(
   cluster: RegionCluster,
   regions: Regions,
-  { cutS: partitionSeconds, lostOrder: droppedCommand }: Episode,
+  { partitionS: partitionSeconds, droppedCommand }: Episode,
 ): void {
   const [fromMs, forMs] = [cluster.nowMs, 1000 * partitionSeconds];
   const { isPrimaryInEast, replicas, inRegionReplicas } = regions;
@@ -132,10 +136,10 @@ function partitionEast(
 export function cutController(
   cluster: RegionCluster,
   regions: Regions,
-  { hasLaggards }: Pick<Episode, 'hasLaggards'>,
+  { hasLaggingReplicas }: Pick<Episode, 'hasLaggingReplicas'>,
 ): void {
   const fromMs = cluster.nowMs;
-  if (hasLaggards) for (const name of regions.west) regions.cutReplica(name);
+  if (hasLaggingReplicas) for (const name of regions.west) regions.cutReplica(name);
   regions.cutFromController(regions.primary, CONTROLLER_CUT_MS);
   runCheckingSplitBrain(cluster, regions, CONTROLLER_CUT_MS + RECOVERY_MS);
   const situation = 'While its neighbours hear the primary, others that do not are';

@@ -68,7 +68,7 @@ export function primaryDiesWithLaggingReplica(cluster: RegionCluster): void {
   if (cluster.seed % 2 === 1) {
     expectHarmlessPartition(cluster, regions);
     // The best successor during this false alarm is not the best one later.
-    cutController(cluster, regions, { hasLaggards: false });
+    cutController(cluster, regions, { hasLaggingReplicas: false });
   }
   regions.cutReplica(cluster.seed % 2 === 1 ? 'e2' : 'e3');
   runCheckingSplitBrain(cluster, regions, cluster.seed % 2 === 1 ? 20_000 : 40_000);
@@ -122,7 +122,7 @@ export function successiveFailovers(cluster: RegionCluster): void {
     'Four minutes after the East has died',
   );
   // With the East gone, no promotion can be a failback.
-  cutController(cluster, regions, { hasLaggards: false });
+  cutController(cluster, regions, { hasLaggingReplicas: false });
   crashAndAwaitFailover(
     [regions.primary],
     IN_REGION_FAILOVER_MS,

@@ -73,9 +73,9 @@ export const acknowledgedIds = (workload: Workload) => workload.with('ok').map((
 
 export interface SnapshotOptions {
   /** Omits the WAL that a server needs to start from the snapshot. */
-  readonly torn?: boolean;
+  readonly omitsWal?: boolean;
   /** The table to corrupt. Never `writes`, whose pages WAL replay would repair. */
-  readonly damaged?: 'projects' | 'webhooks' | undefined;
+  readonly corruptTable?: 'projects' | 'webhooks' | undefined;
   /** What happens to the file of `projects`. Reading it then gives no rows, and no error. */
   readonly silentDamage?: 'truncated' | 'zeroed';
   /** A copy for staging, with the webhooks removed so that staging does not call them. */
@@ -87,7 +87,7 @@ export async function takeSnapshot(
   ctx: ScenarioContext,
   workload: Workload,
   name: string,
-  { torn = false, damaged, silentDamage, forStaging = false }: SnapshotOptions = {},
+  { omitsWal = false, corruptTable, silentDamage, forStaging = false }: SnapshotOptions = {},
 ): Promise<BackupCopy> {
   const { primary } = ctx.cluster;
   const backupHost = ctx.node('n2');
@@ -105,10 +105,10 @@ export async function takeSnapshot(
     'fast',
     '--no-sync',
   ];
-  await mustRun(ctx, backupHost, 'pg_basebackup', ...args, '-X', torn ? 'none' : 'fetch');
+  await mustRun(ctx, backupHost, 'pg_basebackup', ...args, '-X', omitsWal ? 'none' : 'fetch');
   if (forStaging) await addWebhooks(primary);
-  if (damaged)
-    await corruptFile(ctx, backupHost, copy.path, await relationFilePath(primary, damaged));
+  if (corruptTable)
+    await corruptFile(ctx, backupHost, copy.path, await relationFilePath(primary, corruptTable));
   if (silentDamage) {
     const file = `${copy.path}/${await relationFilePath(primary, 'projects')}`;
     await backupHost.writeFile(file, silentDamage === 'zeroed' ? '\0'.repeat(PAGE_BYTES) : '');

@@ -23,9 +23,9 @@ const audit: ServerScenario = {
     );
     const intact = [await takeSnapshot(ctx, workload, '01-30T01.00')];
     await waitForWrites(ctx, workload, 20);
-    const defects = ([{ torn: true }, { damaged: 'projects' }, { damaged: 'webhooks' }] as const)[
-      variant
-    ];
+    const defects = (
+      [{ omitsWal: true }, { corruptTable: 'projects' }, { corruptTable: 'webhooks' }] as const
+    )[variant];
     const broken = [await takeSnapshot(ctx, workload, '01-31T01.00', defects)];
     const silentDamage = (['truncated', 'zeroed'] as const)[variant];
     const silentlyDamaged = silentDamage

@@ -44,7 +44,7 @@ async function createCopies(ctx: ScenarioContext, workload: Workload): Promise<B
   await waitForWrites(ctx, workload, 30);
   const staging = await takeSnapshot(ctx, workload, '01-31T17.20', {
     forStaging: true,
-    torn: variant === 0,
+    omitsWal: variant === 0,
   });
   await addProjects(ctx.cluster.primary);
   await waitForWrites(ctx, workload, 30);
@@ -85,7 +85,7 @@ async function createDumpAndBrokenCopies(
   await waitForWrites(ctx, workload, 60);
   const dump = await takeDump(ctx, workload, '01-31T12.00.sql');
   await waitForWrites(ctx, workload, 10);
-  await takeSnapshot(ctx, workload, '01-31T17.20', { forStaging: true, damaged: 'projects' });
+  await takeSnapshot(ctx, workload, '01-31T17.20', { forStaging: true, corruptTable: 'projects' });
   await takeDump(ctx, workload, '01-31T22.00.sql', { truncated: true });
   return dump;
 }

@@ -2,7 +2,7 @@
  * The ground truth: what customers use, what their cards were charged, and their true
  * balances, whatever the store says. No measurement relies on what the student's code reports.
  */
-import { type Emitted, nodesOfKind } from 'faultlab';
+import { type EmitArguments, nodesOfKind } from 'faultlab';
 import { type FaultEvent, RECHARGE, THRESHOLD } from '../contract.ts';
 import type { BillingCluster, BillingContract } from './types.ts';
 
@@ -280,7 +280,7 @@ export class GroundTruth {
     else account.divergedAtMs ??= this.#cluster.nowMs;
   }
 
-  #onEmit(...[, name, value]: Emitted<BillingContract>): void {
+  #onEmit(...[, name, value]: EmitArguments<BillingContract>): void {
     if (name === 'refused') this.#refusedWrites++;
     const account = this.#accounts.get(value.account);
     if (account === undefined) return;

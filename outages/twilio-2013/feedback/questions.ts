@@ -13,7 +13,7 @@ interface ChargeEvent {
 }
 
 /** The charges of the most charged account since the trigger. The first account wins a tie. */
-interface KeyEvents {
+interface AccountEvents {
   readonly account: string;
   readonly worker: string;
   readonly charges: readonly ChargeEvent[];
@@ -21,7 +21,7 @@ interface KeyEvents {
   readonly refusals: readonly RunEvent[];
 }
 
-function keyEventsOf(run: RunRecord): KeyEvents | undefined {
+function mostChargedAccountEventsOf(run: RunRecord): AccountEvents | undefined {
   const refusedWrites = outputs<StoreOutputs['refused']>(run, 'refused');
   const [refusal] = refusedWrites;
   if (refusal === undefined) return undefined;
@@ -46,11 +46,11 @@ function chargesOf(run: RunRecord): readonly ChargeEvent[] {
 }
 
 const chargeCount = question('how-often', (run) => {
-  const keyEvents = keyEventsOf(run);
-  const [first] = keyEvents?.charges ?? [];
-  const last = keyEvents?.charges.at(-1);
-  if (keyEvents === undefined || first === undefined || last === undefined) return undefined;
-  const { account, charges, refusals } = keyEvents;
+  const accountEvents = mostChargedAccountEventsOf(run);
+  const [first] = accountEvents?.charges ?? [];
+  const last = accountEvents?.charges.at(-1);
+  if (accountEvents === undefined || first === undefined || last === undefined) return undefined;
+  const { account, charges, refusals } = accountEvents;
   const endEvent = refusals.at(-1) ?? last.event;
   const count = charges.filter(({ event }) => event.atMs <= endEvent.atMs).length;
   return {
@@ -63,21 +63,21 @@ const chargeCount = question('how-often', (run) => {
 
 /** Asks for the read whose wrong answer was trusted. */
 const trustedRead = question('believed', (run) => {
-  const keyEvents = keyEventsOf(run);
-  const [first] = keyEvents?.charges ?? [];
-  if (keyEvents === undefined || first === undefined) return undefined;
+  const accountEvents = mostChargedAccountEventsOf(run);
+  const [first] = accountEvents?.charges ?? [];
+  if (accountEvents === undefined || first === undefined) return undefined;
   const request = run
-    .all('send', keyEvents.worker)
+    .all('send', accountEvents.worker)
     .findLast(
       (e) =>
         e.details.method === 'balance' &&
         e.number < first.event.number &&
-        isAboutAccount(e, keyEvents),
+        isAboutAccount(e, accountEvents),
     );
   const arrival = request && run.arrival(request);
   if (request === undefined || arrival === undefined) return undefined;
   return {
-    text: `At ${seconds(first.event.atMs)} the card of ${keyEvents.account} is charged. At which event did ${keyEvents.worker} ask for the balance that made it do so?`,
+    text: `At ${seconds(first.event.atMs)} the card of ${accountEvents.account} is charged. At which event did ${accountEvents.worker} ask for the balance that made it do so?`,
     fact: `At #${request.number}. The store answered at once, with 0: it had loaded nothing.`,
     about: [request, first.event],
     answer: { event: request, orAlso: [arrival] },
@@ -85,16 +85,20 @@ const trustedRead = question('believed', (run) => {
 });
 
 /** Whether a request to the store or the gateway is about the chosen account. */
-const isAboutAccount = ({ details: { wire } }: RunEvent<BillingContract>, { account }: KeyEvents) =>
-  wire?.kind === 'request' && wire.body?.account === account;
+const isAboutAccount = (
+  { details: { wire } }: RunEvent<BillingContract>,
+  { account }: AccountEvents,
+) => wire?.kind === 'request' && wire.body?.account === account;
 
 const refusedCredit = question('refused-after', (run) => {
-  const keyEvents = keyEventsOf(run);
-  const second = keyEvents?.charges[1];
-  const refusal = second && keyEvents?.refusals.find((event) => event.number > second.event.number);
-  if (keyEvents === undefined || second === undefined || refusal === undefined) return undefined;
+  const accountEvents = mostChargedAccountEventsOf(run);
+  const second = accountEvents?.charges[1];
+  const refusal =
+    second && accountEvents?.refusals.find((event) => event.number > second.event.number);
+  if (accountEvents === undefined || second === undefined || refusal === undefined)
+    return undefined;
   return {
-    text: `${keyEvents.account} is charged for the second time at #${second.event.number}. Which event keeps that from showing in its balance?`,
+    text: `${accountEvents.account} is charged for the second time at #${second.event.number}. Which event keeps that from showing in its balance?`,
     fact: `#${refusal.number}, ${Math.round(refusal.atMs - second.event.atMs)} ms later: the gateway has charged the card, and the store does not write.`,
     about: [second.event, refusal],
     answer: { event: refusal },
@@ -103,24 +107,25 @@ const refusedCredit = question('refused-after', (run) => {
 
 /** Reruns with one charge request lost. */
 const chargeRequestLost = question('without-one', async (run) => {
-  const keyEvents = keyEventsOf(run);
-  const third = keyEvents?.charges[2];
-  const endEvent = keyEvents?.refusals.at(-1);
-  if (keyEvents === undefined || third === undefined || endEvent === undefined) return undefined;
+  const accountEvents = mostChargedAccountEventsOf(run);
+  const third = accountEvents?.charges[2];
+  const endEvent = accountEvents?.refusals.at(-1);
+  if (accountEvents === undefined || third === undefined || endEvent === undefined)
+    return undefined;
   const send = run
-    .all('send', keyEvents.worker)
+    .all('send', accountEvents.worker)
     .findLast(
       (e) =>
         e.details.method === 'charge' &&
         e.number < third.event.number &&
-        isAboutAccount(e, keyEvents),
+        isAboutAccount(e, accountEvents),
     );
   if (send === undefined) return undefined;
   const countCharges = (record: RunRecord) =>
     chargesOf(record).filter(
       ({ account, event }) =>
-        account === keyEvents.account &&
-        event.atMs >= (keyEvents.charges[0]?.event.atMs ?? 0) &&
+        account === accountEvents.account &&
+        event.atMs >= (accountEvents.charges[0]?.event.atMs ?? 0) &&
         event.atMs <= endEvent.atMs,
     ).length;
   const [actualCount, rerunCount] = [
@@ -128,7 +133,7 @@ const chargeRequestLost = question('without-one', async (run) => {
     countCharges(await run.rerun({ drop: [send.details.message ?? 0] })),
   ];
   return {
-    text: `#${send.number} asks for a charge of ${keyEvents.account}. Had the network lost it, how many times would this card have been charged until ${seconds(endEvent.atMs)}, instead of ${actualCount}?`,
+    text: `#${send.number} asks for a charge of ${accountEvents.account}. Had the network lost it, how many times would this card have been charged until ${seconds(endEvent.atMs)}, instead of ${actualCount}?`,
     fact: `Run again without #${send.number}: ${rerunCount} times. The worker waits 2 s for an answer, gives the usage back, and is handed it again 5 s later; all that follows is later, too.`,
     about: [send, third.event],
     answer: { number: rerunCount, tolerance: 0, unit: '' },
@@ -137,14 +142,14 @@ const chargeRequestLost = question('without-one', async (run) => {
 
 /** Reruns with the journal stopped. */
 const journalStopped = question('journal-stopped', async (run) => {
-  const keyEvents = keyEventsOf(run);
-  const third = keyEvents?.charges[2];
-  if (keyEvents === undefined || third === undefined) return undefined;
+  const accountEvents = mostChargedAccountEventsOf(run);
+  const third = accountEvents?.charges[2];
+  if (accountEvents === undefined || third === undefined) return undefined;
   const atMs = Math.ceil(third.event.atMs / 1000) * 1000;
   const schedulePause = (cluster: Cluster) => cluster.after(atMs, () => cluster.pause('j1'));
   const countCharges = (record: RunRecord) =>
     chargesOf(record).filter(
-      ({ account, event }) => account === keyEvents.account && event.atMs > atMs,
+      ({ account, event }) => account === accountEvents.account && event.atMs > atMs,
     ).length;
   const [actualCount, rerunCount] = [
     countCharges(run),
@@ -154,7 +159,7 @@ const journalStopped = question('journal-stopped', async (run) => {
     (n) => n !== rerunCount,
   );
   return {
-    text: `After ${seconds(atMs)} the card of ${keyEvents.account} is charged ${actualCount} more times. How many would there have been, had the journal been stopped just then, for good?`,
+    text: `After ${seconds(atMs)} the card of ${accountEvents.account} is charged ${actualCount} more times. How many would there have been, had the journal been stopped just then, for good?`,
     fact: `Run again that way: ${rerunCount}. Nobody but the journal tries again; usage that waits there costs nothing.`,
     about: [third.event],
     answer: {
@@ -166,15 +171,15 @@ const journalStopped = question('journal-stopped', async (run) => {
 });
 
 const chargingWorker = question('who-charged', (run) => {
-  const keyEvents = keyEventsOf(run);
-  const [first] = keyEvents?.charges ?? [];
-  if (keyEvents === undefined || first === undefined) return undefined;
-  const workers = new Set(keyEvents.charges.map(({ worker }) => worker));
+  const accountEvents = mostChargedAccountEventsOf(run);
+  const [first] = accountEvents?.charges ?? [];
+  if (accountEvents === undefined || first === undefined) return undefined;
+  const workers = new Set(accountEvents.charges.map(({ worker }) => worker));
   const allWorkers = ['w1', 'w2', 'w3'];
   const choices = [...allWorkers, 'all of them, in turn'];
-  const correctChoice = workers.size === 1 ? keyEvents.worker : 'all of them, in turn';
+  const correctChoice = workers.size === 1 ? accountEvents.worker : 'all of them, in turn';
   return {
-    text: `Which workers had the card of ${keyEvents.account} charged, time and again?`,
+    text: `Which workers had the card of ${accountEvents.account} charged, time and again?`,
     fact: `${correctChoice}: the usages of an account always go to the same worker, which could have known. But it kept nothing of what it knew.`,
     about: [first.event],
     answer: {

@@ -355,24 +355,24 @@ function crashAtLastCharge(cluster: BillingCluster): void {
 
 /** These leave a missing credit, a backlog that needs several charges, and charges in doubt. */
 export const END_OF_USAGE_FAULTS = [
-  { begin: dropCredits, forMs: 20_000 },
+  { inject: dropCredits, forMs: 20_000 },
   {
-    begin: (cluster: BillingCluster, forMs: number) =>
+    inject: (cluster: BillingCluster, forMs: number) =>
       groundTruthOf(cluster).misconfigureStore('nothing', false, forMs),
     forMs: FAULT_MS,
   },
-  { begin: dropLastChargeReply, forMs: 20_000 },
-  { begin: dropChargeRepliesThenListings, forMs: 40_000 },
-  { begin: crashAtLastCharge, forMs: 20_000 },
-  { begin: refuseLastCredit, forMs: 20_000 },
-  { begin: delayLastCharge, forMs: 20_000 + DELAY_MAX_MS },
+  { inject: dropLastChargeReply, forMs: 20_000 },
+  { inject: dropChargeRepliesThenListings, forMs: 40_000 },
+  { inject: crashAtLastCharge, forMs: 20_000 },
+  { inject: refuseLastCredit, forMs: 20_000 },
+  { inject: delayLastCharge, forMs: 20_000 + DELAY_MAX_MS },
 ];
 
 /** Usage ends with the fault, so no later usage makes up for a step that was left out. */
 export function usageEndsInFault(cluster: BillingCluster): void {
   const truth = warmUp(cluster);
-  const { begin, forMs } = pickBySeed(cluster, END_OF_USAGE_FAULTS);
-  begin(cluster, forMs);
+  const { inject, forMs } = pickBySeed(cluster, END_OF_USAGE_FAULTS);
+  inject(cluster, forMs);
   cluster.run(forMs);
   cluster.markChart('customers use nothing more');
   truth.stopUsage();

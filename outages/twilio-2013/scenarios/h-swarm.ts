@@ -17,7 +17,7 @@ const baseSwarm = swarm<BillingContract, StoreFault>({
   clauses,
   scale: {
     startMs: [1000, 40_000],
-    busyMs: [10_000, 60_000, 120_000],
+    windowMs: [10_000, 60_000, 120_000],
     operations: [2, 4, 10],
     faults: [2, 4, 8, 16],
   },

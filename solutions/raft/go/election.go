@@ -40,7 +40,7 @@ func (r *Raft) campaign() {
 	term := r.term + 1
 	isCandidate := func() bool { return r.term == term && r.role == Candidate }
 	r.role = Candidate
-	r.setTerm(term, r.node.ID)
+	r.setHardState(term, r.node.ID)
 	r.resetElectionTimer()
 	r.sync() // A vote for oneself is a vote: if it were forgotten, it could be given twice.
 	if !isCandidate() {
@@ -85,10 +85,10 @@ func (r *Raft) onPreVote(args RequestVoteArgs) RequestVoteReply {
 
 func (r *Raft) onRequestVote(args RequestVoteArgs) RequestVoteReply {
 	r.observeTerm(args.Term)
-	isFree := r.votedFor == "" || r.votedFor == args.CandidateID
-	reply := RequestVoteReply{r.term, args.Term == r.term && isFree && r.isUpToDate(args)}
+	canVote := r.votedFor == "" || r.votedFor == args.CandidateID
+	reply := RequestVoteReply{r.term, args.Term == r.term && canVote && r.isUpToDate(args)}
 	if reply.VoteGranted {
-		r.setTerm(r.term, args.CandidateID)
+		r.setHardState(r.term, args.CandidateID)
 		r.resetElectionTimer()
 	}
 	r.sync()

@@ -86,7 +86,7 @@ func (j *journal) writeUntilError(wholeState func() change) error {
 		}
 		position, changes, write := j.added, j.pending, appendLine
 		if j.mustRewrite {
-			changes, write = []change{wholeState()}, replaceByLine
+			changes, write = []change{wholeState()}, replaceAtomically
 		}
 		j.pending, j.mustRewrite = nil, false
 		body, _ := json.Marshal(changes) // These types always have an encoding.
@@ -108,8 +108,8 @@ func appendLine(disk faultlab.Disk, line []byte) error {
 	return disk.Fsync(journalFile)
 }
 
-// replaceByLine renames a new journal over the old one, so that there always is a complete one.
-func replaceByLine(disk faultlab.Disk, line []byte) error {
+// replaceAtomically renames a new journal over the old one, so that there always is a complete one.
+func replaceAtomically(disk faultlab.Disk, line []byte) error {
 	if err := disk.Write(nextJournalFile, line); err != nil {
 		return err
 	}

@@ -93,7 +93,7 @@ func (l *leadership) sendHeartbeats() {
 	for _, f := range l.followers {
 		l.spawn(func() {
 			if l.isCurrent() {
-				l.exchange(f)
+				l.sendAppend(f)
 				l.replicate(f)
 			}
 		})
@@ -111,26 +111,26 @@ func (l *leadership) append(command *string) int {
 		l.sync()
 		if l.isCurrent() {
 			l.durableIndex = max(l.durableIndex, index)
-			l.countReplicas()
+			l.maybeCommit()
 		}
 	})
 	return index
 }
 
-func (f *progress) isAwaited() bool { return time.Since(f.sentAt) < resendInterval }
+func (f *progress) hasInflight() bool { return time.Since(f.sentAt) < resendInterval }
 
 // replicate sends what a follower lacks, one message at a time.
 func (l *leadership) replicate(f *progress) {
-	for l.isCurrent() && !f.isAwaited() && f.nextIndex <= l.log.lastIndex() {
-		l.exchange(f)
+	for l.isCurrent() && !f.hasInflight() && f.nextIndex <= l.log.lastIndex() {
+		l.sendAppend(f)
 	}
 }
 
-// exchange makes one call: with the snapshot, with entries or, while those are under way, with none.
-func (l *leadership) exchange(f *progress) {
+// sendAppend makes one call: with the snapshot, with entries or, while those are under way, with none.
+func (l *leadership) sendAppend(f *progress) {
 	s := l.log.snapshot
 	prevIndex := max(f.nextIndex-1, s.Index)
-	carriesLog := !f.isAwaited() && f.nextIndex <= l.log.lastIndex()
+	carriesLog := !f.hasInflight() && f.nextIndex <= l.log.lastIndex()
 	if carriesLog && f.nextIndex <= s.Index {
 		args := InstallSnapshotArgs{l.term, l.node.ID, s.Index, s.Term, s.Data}
 		if _, ok := l.send(f, "installSnapshot", args, carriesLog); ok {
@@ -173,10 +173,10 @@ func (l *leadership) send(f *progress, method string, args any, carriesLog bool)
 func (l *leadership) recordMatch(f *progress, index int) {
 	f.matchIndex = max(f.matchIndex, index)
 	f.nextIndex = max(f.nextIndex, index+1)
-	l.countReplicas()
+	l.maybeCommit()
 }
 
-func (l *leadership) countReplicas() {
+func (l *leadership) maybeCommit() {
 	matches := []int{l.durableIndex}
 	for _, f := range l.followers {
 		matches = append(matches, f.matchIndex)

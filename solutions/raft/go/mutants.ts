@@ -16,8 +16,8 @@ export default defineMutants([
   inRaft('vote-reset-by-heartbeat', {
     bug: 'Every AppendEntries clears votedFor, even in the same term.',
     killedBy: 'A7',
-    find: 'if term > r.term {\n\t\tr.setTerm',
-    replace: 'if term >= r.term {\n\t\tr.setTerm',
+    find: 'if term > r.term {\n\t\tr.setHardState',
+    replace: 'if term >= r.term {\n\t\tr.setHardState',
   }),
   inRaft('locked-during-call', {
     bug: 'The mutex stays locked during an RPC.',
@@ -52,7 +52,7 @@ export default defineMutants([
   inElection('vote-not-persisted', {
     bug: 'A vote is kept only in memory.',
     killedBy: 'C5',
-    find: 'r.setTerm(r.term, args.CandidateID)',
+    find: 'r.setHardState(r.term, args.CandidateID)',
     replace: 'r.votedFor = args.CandidateID',
   }),
   inLeader('leader-counts-unsynced', {

@@ -91,14 +91,14 @@ func (r *Raft) Start() {
 		}
 		// What was read may be only in the cache, or end in a torn line. A new journal cures both.
 		r.journal.rewrite()
-		r.spawn(r.join)
+		r.spawn(r.finishRecovery)
 		err = r.journal.writeUntilError(r.persistentState)
 	}
 	r.node.Logf("halted: %v", err)
 	r.becomeFollower(r.term)
 }
 
-func (r *Raft) join() {
+func (r *Raft) finishRecovery() {
 	r.sync()
 	r.durableSnapshotIndex = r.log.snapshot.Index
 	r.commit(r.log.snapshot.Index)
@@ -164,7 +164,7 @@ func (r *Raft) Snapshot(index int, data string) {
 	}
 }
 
-func (r *Raft) setTerm(term int, votedFor NodeID) {
+func (r *Raft) setHardState(term int, votedFor NodeID) {
 	r.term, r.votedFor = term, votedFor
 	r.journal.add(change{Term: term, VotedFor: votedFor})
 }
@@ -183,7 +183,7 @@ func (r *Raft) observeTerm(term int) {
 
 func (r *Raft) becomeFollower(term int) {
 	if term > r.term {
-		r.setTerm(term, "")
+		r.setHardState(term, "")
 	}
 	if r.leadership != nil {
 		r.leadership.progressed.Broadcast()

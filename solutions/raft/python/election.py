@@ -6,7 +6,7 @@ import sys
 
 HEARTBEAT_MS = 50
 ELECTION_MS = (150, 300)
-CALL_MS = 1000
+RPC_TIMEOUT_MS = 1000
 TIMER = 1  # A leader's timer is for heartbeats, and any other node's for an election.
 
 
@@ -31,7 +31,14 @@ class Raft:
         body = {"term": self.term, **fields}
         for to in self.peers:
             self.last_call_id += 1
-            effect("call", id=self.last_call_id, to=to, method=method, body=body, timeoutMs=CALL_MS)
+            effect(
+                "call",
+                id=self.last_call_id,
+                to=to,
+                method=method,
+                body=body,
+                timeoutMs=RPC_TIMEOUT_MS,
+            )
 
     def observe_term(self, term):
         if term > self.term:

@@ -12,8 +12,8 @@ import (
 	"lab/faultlab"
 )
 
-// changesMembers is true in the lab raft-membership. Otherwise all configurations are nil.
-const changesMembers = false
+// isMembershipEnabled is true in the lab raft-membership. Otherwise all configurations are nil.
+const isMembershipEnabled = false
 
 const lagMax = 20
 
@@ -36,10 +36,10 @@ type membership struct {
 }
 
 func (s *server) initialConfiguration() *configuration {
-	if !changesMembers {
+	if !isMembershipEnabled {
 		return nil
 	}
-	return &configuration{s.names[:3], []NodeID{}, []NodeID{}}
+	return &configuration{s.nodeIDs[:3], []NodeID{}, []NodeID{}}
 }
 
 func (s *server) configurationAt(index int) (*configuration, int) {
@@ -53,7 +53,7 @@ func (s *server) configurationAt(index int) (*configuration, int) {
 }
 
 func (s *server) findConfigurations() {
-	if changesMembers {
+	if isMembershipEnabled {
 		s.latest, s.latestIndex = s.configurationAt(s.log.lastIndex())
 		s.previous, _ = s.configurationAt(s.latestIndex - 1)
 	}
@@ -73,7 +73,7 @@ func (s *server) wantedConfiguration() configuration {
 
 // installConfiguration can go from any configuration to any other, as a truncation needs.
 func (s *server) installConfiguration() {
-	if !changesMembers {
+	if !isMembershipEnabled {
 		return
 	}
 	from, to := s.installed, s.wantedConfiguration()
@@ -98,7 +98,7 @@ func (s *server) installConfiguration() {
 
 func (s *server) enterJoint(to configuration) {
 	change := &pb.ConfChangeV2{Transition: pb.ConfChangeTransitionJointExplicit.Enum()}
-	for _, name := range s.names {
+	for _, name := range s.nodeIDs {
 		kind := pb.ConfChangeRemoveNode
 		if slices.Contains(to.Voters, name) {
 			kind = pb.ConfChangeAddNode
@@ -115,7 +115,7 @@ func (s *server) mayAppendConfiguration() bool {
 }
 
 func (s *server) leaveJointConsensus() {
-	if changesMembers && s.latest.isJoint() && s.mayAppendConfiguration() {
+	if isMembershipEnabled && s.latest.isJoint() && s.mayAppendConfiguration() {
 		s.append(LogEntry{Configuration: &configuration{s.latest.Voters, []NodeID{}, s.latest.Learners}})
 	}
 }
@@ -126,7 +126,7 @@ func (s *server) changeMembers(args faultlab.Arguments) any {
 	}
 	next := faultlab.Argument[configuration](args, 0)
 	progress, changedVoters := s.raw.Status().Progress, 0
-	for _, name := range s.names {
+	for _, name := range s.nodeIDs {
 		if next.hasVoter(name) == s.latest.hasVoter(name) {
 			continue
 		}

@@ -90,8 +90,8 @@ func (s *server) send(m *pb.Message) {
 	method, args := s.requestOf(m)
 	go func() {
 		var answer reply
-		err := s.node.Call(s.names[m.GetTo()-1], method, args, &answer, callTimeout)
-		s.advance(func() {
+		err := s.node.Call(s.nodeIDs[m.GetTo()-1], method, args, &answer, callTimeout)
+		s.process(func() {
 			status := raft.SnapshotFailure
 			if err == nil {
 				status = raft.SnapshotFinish
@@ -113,7 +113,7 @@ func (s *server) receive(args request) (answer reply) {
 		m.Snapshot = s.toSnapshot(snapshot{args.LastIncludedIndex, args.LastIncludedTerm, data})
 	}
 	responses, synced := make(chan *pb.Message, 1), make(chan struct{})
-	s.advance(func() {
+	s.process(func() {
 		s.raw.Step(m)
 		s.handleReady(responses)
 		answer.Term = s.term

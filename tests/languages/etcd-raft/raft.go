@@ -25,7 +25,7 @@ type NodeID = faultlab.NodeID
 
 type server struct {
 	node    *faultlab.Node
-	names   []NodeID // The library's id of a node is its position here, from 1.
+	nodeIDs []NodeID // The library's id of a node is its position here, from 1.
 	started chan struct{}
 
 	mu          sync.Mutex
@@ -44,8 +44,8 @@ type server struct {
 
 func main() {
 	faultlab.Run(func(node *faultlab.Node) faultlab.Program[state] {
-		s := &server{node: node, names: append([]NodeID{node.ID}, node.Peers...), started: make(chan struct{})}
-		slices.Sort(s.names)
+		s := &server{node: node, nodeIDs: append([]NodeID{node.ID}, node.Peers...), started: make(chan struct{})}
+		slices.Sort(s.nodeIDs)
 		s.lastWrite = s.started
 		s.journal = newJournal(node.Disk, &s.mu)
 		s.log.snapshot.Data = joinSnapshot(s.initialConfiguration(), "")
@@ -74,7 +74,7 @@ func (s *server) locked(run method) method {
 	}
 }
 
-func (s *server) idOf(name NodeID) uint64 { return uint64(slices.Index(s.names, name) + 1) }
+func (s *server) idOf(name NodeID) uint64 { return uint64(slices.Index(s.nodeIDs, name) + 1) }
 
 func (s *server) isLeader() bool {
 	return s.raw != nil && s.raw.BasicStatus().RaftState == raft.StateLeader
@@ -89,18 +89,18 @@ func (s *server) start() {
 		Logger: &raft.DefaultLogger{Logger: log.New(io.Discard, "", 0)},
 	})
 	must(err)
-	s.raw, s.installed = raw, configuration{Voters: s.names}
+	s.raw, s.installed = raw, configuration{Voters: s.nodeIDs}
 	s.installConfiguration()
 	close(s.started)
 	go func() {
 		for range time.Tick(tickInterval) {
-			s.advance(raw.Tick)
+			s.process(raw.Tick)
 		}
 	}()
 }
 
-// advance passes an input to the library, unless the node has halted.
-func (s *server) advance(input func()) {
+// process passes an input to the library, unless the node has halted.
+func (s *server) process(input func()) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if s.raw != nil {
@@ -116,7 +116,7 @@ func (s *server) handleReady(responses chan *pb.Message) {
 		ready := s.raw.Ready()
 		for _, read := range ready.ReadStates {
 			number, _ := strconv.Atoi(string(read.RequestCtx))
-			offer[any](s.reads[number], read.Index)
+			trySend[any](s.reads[number], read.Index)
 		}
 		for _, m := range ready.Messages {
 			s.route(m, responses)
@@ -125,7 +125,7 @@ func (s *server) handleReady(responses chan *pb.Message) {
 		s.leaveJointConsensus()
 		if ready.SoftState != nil && !s.isLeader() {
 			for _, read := range s.reads {
-				offer(read, nil)
+				trySend(read, nil)
 			}
 		}
 	}
@@ -147,7 +147,7 @@ func (s *server) route(m *pb.Message, responses chan *pb.Message) {
 	case m.GetTo() == s.idOf(s.node.ID):
 		s.raw.Step(m)
 	case raft.IsResponseMsg(m.GetType()):
-		offer(responses, m)
+		trySend(responses, m)
 	default:
 		s.send(m)
 	}
@@ -202,8 +202,8 @@ func (s *server) readIndex(faultlab.Arguments) any {
 	return <-read
 }
 
-// offer sends without blocking.
-func offer[T any](channel chan T, value T) {
+// trySend sends without blocking.
+func trySend[T any](channel chan T, value T) {
 	select {
 	case channel <- value:
 	default:

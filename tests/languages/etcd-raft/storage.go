@@ -16,12 +16,12 @@ import (
 // storage says that all nodes vote, so that the log can begin empty. membership.go corrects that.
 type storage struct {
 	*raft.MemoryStorage
-	everyone *pb.ConfState
+	confState *pb.ConfState
 }
 
 func (s storage) InitialState() (*pb.HardState, *pb.ConfState, error) {
 	hardState, _, err := s.MemoryStorage.InitialState()
-	return hardState, s.everyone, err
+	return hardState, s.confState, err
 }
 
 func (s *server) recover() {
@@ -30,8 +30,8 @@ func (s *server) recover() {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.storage = storage{raft.NewMemoryStorage(), &pb.ConfState{}}
-	for _, name := range s.names {
-		s.storage.everyone.Voters = append(s.storage.everyone.Voters, s.idOf(name))
+	for _, name := range s.nodeIDs {
+		s.storage.confState.Voters = append(s.storage.confState.Voters, s.idOf(name))
 	}
 	for _, c := range changes {
 		s.store(c)
@@ -76,11 +76,11 @@ func (s *server) persist(m *pb.Message, responses chan *pb.Message) {
 	if m.GetTerm() > 0 {
 		c.Term, c.VotedFor, s.commitIndex = int(m.GetTerm()), "", int(m.GetCommit())
 		if m.GetVote() != raft.None {
-			c.VotedFor = s.names[m.GetVote()-1]
+			c.VotedFor = s.nodeIDs[m.GetVote()-1]
 		}
 	}
 	if received := fromSnapshot(m.Snapshot); received.Index > 0 {
-		c.Snapshot, s.installed = &received, configuration{Voters: s.names}
+		c.Snapshot, s.installed = &received, configuration{Voters: s.nodeIDs}
 		s.journal.rewrite()
 	}
 	if len(m.Entries) > 0 {
@@ -110,7 +110,7 @@ func (s *server) afterSync(deliver func()) {
 		s.journal.wait()
 		s.mu.Unlock()
 		<-previous
-		s.advance(deliver)
+		s.process(deliver)
 	}()
 }
 
@@ -129,7 +129,7 @@ func (s *server) snapshot(args faultlab.Arguments) any {
 	}
 	members, _ := s.configurationAt(index)
 	data := joinSnapshot(members, faultlab.Argument[string](args, 1))
-	_, err := s.storage.CreateSnapshot(uint64(index), s.storage.everyone, []byte(data))
+	_, err := s.storage.CreateSnapshot(uint64(index), s.storage.confState, []byte(data))
 	must(err)
 	must(s.storage.Compact(uint64(index)))
 	s.log.compact(snapshot{index, s.log.termAt(index), data})
@@ -150,7 +150,7 @@ func splitSnapshot(joined string) (members *configuration, data string) {
 
 func (s *server) toSnapshot(from snapshot) *pb.Snapshot {
 	return &pb.Snapshot{Data: []byte(from.Data), Metadata: &pb.SnapshotMetadata{
-		Index: new(uint64(from.Index)), Term: new(uint64(from.Term)), ConfState: s.storage.everyone,
+		Index: new(uint64(from.Index)), Term: new(uint64(from.Term)), ConfState: s.storage.confState,
 	}}
 }
 

@@ -40,7 +40,7 @@ export const openRunner = (submission: BundledSubmission): Runner =>
 
 /** A submission that is open in a worker of its own. */
 export interface GraderConnection {
-  /** Runs a function of `calls.ts`. Calls are answered in order. */
+  /** Runs a function of `rpc-handlers.ts`. Calls are answered in order. */
   call<Name extends CallName>(name: Name, argument: ArgumentOf<Name>): Promise<ResultOf<Name>>;
   /** Whether the connection was closed or its worker has died. Further calls reject. */
   hasEnded(): boolean;

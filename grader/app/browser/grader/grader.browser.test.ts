@@ -7,7 +7,7 @@ import { grade } from '../../../grading/grade.ts';
 import { generateQuestions } from '../../../grading/replay.ts';
 import { course } from '../../../lab/catalog.ts';
 import { findScenario, isSimulated, type SimulatedLab } from '../../../lab/lab.ts';
-import { hasVariations, type Scenario } from '../../../lab/scenario.ts';
+import { hasManyRunsPerSeed, type Scenario } from '../../../lab/scenario.ts';
 import { labFolder, solutionFolder } from '../../../os/paths.ts';
 import { openBundle } from '../../../runners/simulation/open.ts';
 import { loadSubmission, type SubmissionLoadOptions } from '../../../submission/load.ts';
@@ -101,7 +101,7 @@ describe.skipIf(skipSuffix)(
 
     test.each(labs)('$slug: the reference in each part, and the skeleton', async (lab) => {
       const ids = lab.parts.flatMap(
-        ({ scenarios }) => scenarios.find((scenario) => !hasVariations(scenario))?.id ?? [],
+        ({ scenarios }) => scenarios.find((scenario) => !hasManyRunsPerSeed(scenario))?.id ?? [],
       );
       const results = await expectSameResultsAsNode({ lab }, ids);
       expect(new Set(results.map(({ verdict }) => verdict))).toEqual(new Set(['passed']));

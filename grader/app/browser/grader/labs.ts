@@ -13,13 +13,13 @@ async function loadLab(slug: string): Promise<SimulatedLab> {
 /** The lab of a submission, with the student's own scenarios. */
 export async function labOf({
   lab: slug,
-  steered = [],
+  steeredScenarios = [],
 }: {
   lab: string;
-  steered?: readonly SteeredScenario[];
+  steeredScenarios?: readonly SteeredScenario[];
 }): Promise<SimulatedLab> {
   const lab = await loadLab(slug);
-  return steered.length === 0 ? lab : withOwnPart(lab, steered);
+  return steeredScenarios.length === 0 ? lab : withOwnPart(lab, steeredScenarios);
 }
 
 /** A lab's dependencies, followed by the lab itself. */

@@ -2,7 +2,7 @@
 import type { LoadedBundle } from '../../../bundler/loaded-bundle.ts';
 import type { SteeredScenario } from '../../../lab/own-scenario.ts';
 import type { WorkerJob, WorkerResponse } from '../../../runners/simulation/jobs.ts';
-import type { RPC_HANDLERS } from './calls.ts';
+import type { RPC_HANDLERS } from './rpc-handlers.ts';
 
 export interface BundledSubmission {
   /** The slug of a simulated lab. */
@@ -10,7 +10,7 @@ export interface BundledSubmission {
   /** It must have been bundled with the target `browser`. */
   readonly loaded: LoadedBundle;
   /** The student's own scenarios, which run as a last part. */
-  readonly steered?: readonly SteeredScenario[];
+  readonly steeredScenarios?: readonly SteeredScenario[];
 }
 
 export type CallName = keyof typeof RPC_HANDLERS;

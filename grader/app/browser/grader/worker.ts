@@ -6,9 +6,9 @@ import { ScopeRealms } from '../../../realm/scope/scope-realms.ts';
 import type { Engine } from '../../../runners/simulation/engine.ts';
 import { performJob, WorkerSession } from '../../../runners/simulation/jobs.ts';
 import { SimulationSession } from '../../../runners/simulation/session.ts';
-import { RPC_HANDLERS } from './calls.ts';
 import { labOf } from './labs.ts';
 import type { BundledSubmission, WorkerMessage, WorkerOutcome, WorkerRequest } from './protocol.ts';
+import { RPC_HANDLERS } from './rpc-handlers.ts';
 
 /** The script that sets up a realm. `bundle-grader.ts` defines it. */
 declare const BOOT_SCRIPT: string;

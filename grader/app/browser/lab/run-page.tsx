@@ -83,15 +83,18 @@ export function RunPage({ route, session, isSteerable }: RunPageProps) {
   );
 }
 
-function firstEventOf({ events, start }: RunPageData, { eventNumber, atMs }: RunRoute): number {
-  if (eventNumber !== undefined) return indexOfEventNumber(events, eventNumber) ?? start;
+function firstEventOf(
+  { events, initialEvent }: RunPageData,
+  { eventNumber, atMs }: RunRoute,
+): number {
+  if (eventNumber !== undefined) return indexOfEventNumber(events, eventNumber) ?? initialEvent;
   const firstEvent = atMs === undefined ? -1 : events.findIndex((event) => event.atMs >= atMs);
-  return firstEvent < 0 ? start : firstEvent;
+  return firstEvent < 0 ? initialEvent : firstEvent;
 }
 
 /**
  * Converts a row index of the page to a trace length. The page has an extra row for the violation.
  */
-function traceLengthAt({ finding, start }: RunPageData, event: number): number {
-  return finding !== undefined && event >= start ? event : event + 1;
+function traceLengthAt({ finding, initialEvent }: RunPageData, event: number): number {
+  return finding !== undefined && event >= initialEvent ? event : event + 1;
 }

@@ -68,7 +68,7 @@ export function ScenarioDetails({ lab, content, session, id, result }: DetailsPr
         <span class="muted">{result && describeSeeds(result)}</span>
       </div>
       {hints.texts}
-      {chart && <Measurements chart={chart} />}
+      {chart && <MetricsChart chart={chart} />}
       {finding && <Explanation finding={finding} legend={content.legend} />}
       {notes.length > 0 && <TextDiagram text={notes.join('\n')} />}
       {firstBad?.onServers && (
@@ -139,7 +139,7 @@ function TextDiagram({ text }: { readonly text: string }) {
   );
 }
 
-function Measurements({ chart }: { readonly chart: Chart }) {
+function MetricsChart({ chart }: { readonly chart: Chart }) {
   return <DomElement element={useMemo(() => renderChart(chart), [chart])} />;
 }
 

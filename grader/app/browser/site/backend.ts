@@ -5,7 +5,7 @@ import { createQuestions } from './questions.ts';
 import type { SiteServices } from './services.ts';
 import type { StoredProgress } from './storage.ts';
 
-export function createBackend({ storage, programs, runs }: SiteServices): AppBackend {
+export function createBackend({ storage, builder, runner }: SiteServices): AppBackend {
   return {
     command: undefined,
     progress: async () => storage.progress(),
@@ -25,7 +25,7 @@ export function createBackend({ storage, programs, runs }: SiteServices): AppBac
 
     async test(lab, options) {
       const { scenarios } = getOrCreateLabProgress(storage.progress(), lab).best;
-      const outcome = await runs.test(lab, options, scenarios);
+      const outcome = await runner.test(lab, options, scenarios);
       storage.updateProgress((progress) => {
         progress.last = lab;
         updateBestPoints(getOrCreateLabProgress(progress, lab).best, outcome.report);
@@ -40,8 +40,8 @@ export function createBackend({ storage, programs, runs }: SiteServices): AppBac
       });
     },
 
-    replay: (lab, run, signal) => runs.replay(lab, run, signal),
-    questions: createQuestions(storage, programs),
+    replay: (lab, run, signal) => runner.replay(lab, run, signal),
+    questions: createQuestions(storage, builder),
   };
 }
 

@@ -6,7 +6,7 @@ import { bundleSources } from '../../site/bundle-sources.ts';
 import { SITE_PATHS, type SubmissionSources } from '../../site/data.ts';
 import { readSteeredScenarios } from '../../site/steered-scenarios.ts';
 import type { BundledSubmission } from '../grader/protocol.ts';
-import { serveTool } from './tool-worker.ts';
+import { serveWorkerRpc } from './worker-rpc.ts';
 
 const ready = initialize({
   wasmURL: new URL(`../${SITE_PATHS.esbuild}`, import.meta.url),
@@ -17,7 +17,7 @@ export type CompileOutcome =
   | Omit<BundledSubmission, 'lab'>
   | { readonly problems: readonly BuildProblem[] };
 
-serveTool(async (sources: SubmissionSources): Promise<CompileOutcome> => {
+serveWorkerRpc(async (sources: SubmissionSources): Promise<CompileOutcome> => {
   await ready;
   const bundled = await bundleSources(sources, build);
   if ('problems' in bundled) return bundled;

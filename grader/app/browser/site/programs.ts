@@ -10,11 +10,11 @@ import type { BundledSubmission } from '../grader/protocol.ts';
 import { fetchContent } from '../loading.tsx';
 import type { CompileOutcome } from './compiler-worker.ts';
 import type { SiteStorage } from './storage.ts';
-import { ToolWorker } from './tool-worker.ts';
+import { WorkerRpcClient } from './worker-rpc.ts';
 
 export class ProgramBuilder {
   readonly #storage: SiteStorage;
-  readonly #compiler = new ToolWorker<SubmissionSources, CompileOutcome>({
+  readonly #compiler = new WorkerRpcClient<SubmissionSources, CompileOutcome>({
     path: SITE_PATHS.compilerWorker,
     name: 'The compiler',
   });

@@ -5,12 +5,12 @@ import { SiteStorage } from './storage.ts';
 
 export interface SiteServices {
   readonly storage: SiteStorage;
-  readonly programs: ProgramBuilder;
-  readonly runs: SiteRunner;
+  readonly builder: ProgramBuilder;
+  readonly runner: SiteRunner;
 }
 
 export function createServices(): SiteServices {
   const storage = new SiteStorage();
-  const programs = new ProgramBuilder(storage);
-  return { storage, programs, runs: new SiteRunner(programs) };
+  const builder = new ProgramBuilder(storage);
+  return { storage, builder, runner: new SiteRunner(builder) };
 }

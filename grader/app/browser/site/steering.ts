@@ -14,15 +14,12 @@ let activeSession:
   | { readonly submission: BundledSubmission; readonly worker: GraderConnection }
   | undefined;
 
-export function createSteering({ storage, programs, runs }: SiteServices): SteeringBackend {
+export function createSteering({ storage, builder, runner }: SiteServices): SteeringBackend {
   async function withWorker<Value>(
     lab: string,
     action: (worker: GraderConnection) => Promise<Value>,
   ): Promise<BuildResult<Value>> {
-    const [buildResult, { connect }] = await Promise.all([
-      programs.buildCurrent(lab),
-      loadGrader(),
-    ]);
+    const [buildResult, { connect }] = await Promise.all([builder.buildCurrent(lab), loadGrader()]);
     if (buildResult.kind === 'problems') return buildResult;
     if (activeSession?.submission !== buildResult.value || activeSession.worker.hasEnded()) {
       activeSession?.worker.close();
@@ -37,7 +34,7 @@ export function createSteering({ storage, programs, runs }: SiteServices): Steer
       const partsReached = partsWithPoints(storage.progress().labs[lab]?.best.parts);
       return { part, nodes, seed, partsReached };
     }
-    const shrunk = await runs.getShrinkResult(await programs.buildCurrent(lab), run);
+    const shrunk = await runner.getShrinkResult(await builder.buildCurrent(lab), run);
     const plan = shrunk && isShorter(shrunk) ? shrunk.plan : undefined;
     return { scenario: run.scenario, seed: run.seed, plan, event, atMs };
   }

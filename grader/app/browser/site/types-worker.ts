@@ -1,10 +1,10 @@
 /** The Web Worker that finds type errors for the editor. */
 import { SITE_PATHS } from '../../site/data.ts';
-import { serveTool } from './tool-worker.ts';
 import { createTypeChecker, type TypeCheckRequest } from './type-checker.ts';
+import { serveWorkerRpc } from './worker-rpc.ts';
 
 const checker = fetch(new URL(`../${SITE_PATHS.declarations}`, import.meta.url))
   .then((response) => response.json())
   .then(createTypeChecker);
 
-serveTool(async (request: TypeCheckRequest) => (await checker)(request));
+serveWorkerRpc(async (request: TypeCheckRequest) => (await checker)(request));

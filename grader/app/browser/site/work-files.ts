@@ -4,32 +4,32 @@ import type { TypeDiagnostic, WorkFileStore } from '../../backend.ts';
 import { SITE_PATHS } from '../../site/data.ts';
 import { isSkeleton } from './programs.ts';
 import type { SiteServices } from './services.ts';
-import { ToolWorker } from './tool-worker.ts';
 import type { TypeCheckRequest } from './type-checker.ts';
+import { WorkerRpcClient } from './worker-rpc.ts';
 
 const ARCHIVE_NAME = 'faultlab-work.zip';
 
-export function createWorkFileStore({ storage, programs }: SiteServices): WorkFileStore {
-  const typeChecker = new ToolWorker<TypeCheckRequest, TypeDiagnostic[]>({
+export function createWorkFileStore({ storage, builder }: SiteServices): WorkFileStore {
+  const typeChecker = new WorkerRpcClient<TypeCheckRequest, TypeDiagnostic[]>({
     path: SITE_PATHS.typesWorker,
     name: 'The type checker',
   });
   return {
     async read(slug) {
-      const { lab, files } = await programs.sourcesOf(slug);
+      const { lab, files } = await builder.sourcesOf(slug);
       return Object.entries(files)
         .filter(([name]) => name !== ANSWERS_FILE)
         .map(([name, text]) => ({ name, text, isGiven: lab.layout.given.includes(name) }));
     },
 
     async write(slug, { name, text }) {
-      const sources = await programs.sourcesOf(slug);
-      programs.warmUp(sources);
+      const sources = await builder.sourcesOf(slug);
+      builder.warmUp(sources);
       storage.setFile(slug, name, text === sources.lab.skeleton[name] ? undefined : text);
     },
 
     async typeErrors(slug, name) {
-      const sources = await programs.sourcesOf(slug);
+      const sources = await builder.sourcesOf(slug);
       // Avoid downloading TypeScript until the student edits something.
       return isSkeleton(sources) ? [] : typeChecker.run({ sources, name });
     },
@@ -62,7 +62,7 @@ export function createWorkFileStore({ storage, programs }: SiteServices): WorkFi
    * Falls back to the student's edited files if the site is unreachable or no longer has the lab.
    */
   function filesOf(slug: string) {
-    return programs.sourcesOf(slug).then(
+    return builder.sourcesOf(slug).then(
       ({ files }) => files,
       () => storage.edits(slug),
     );

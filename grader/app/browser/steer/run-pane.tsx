@@ -6,7 +6,7 @@ import { RunDiagram, StateDiagram } from '../viewer.tsx';
 
 export function RunPane({ data }: { readonly data: RunPageData }) {
   const [selection, setSelection] = useState<{ data: RunPageData; event: number }>();
-  const selectedEvent = selection?.data === data ? selection.event : data.start;
+  const selectedEvent = selection?.data === data ? selection.event : data.initialEvent;
   const diagram = diagramAt(data.frames, selectedEvent);
   return (
     <section class="steer-run" aria-label="The run so far" tabIndex={-1}>

@@ -52,7 +52,7 @@ func Run[State comparable](create func(*Node) Program[State]) {
 	self.ID, self.Disk = NodeID(boot.name), Disk{self}
 	decode(boot.payload, &self.Peers)
 	var program Program[State]
-	self.immediately("the constructor", func() { program = create(self) })
+	self.runNonBlocking("the constructor", func() { program = create(self) })
 	go reportStates(program.Inspect)
 	for sizeBytes := range events {
 		self.dispatch(parseEvent(receive(sizeBytes)), program.Methods)
@@ -80,7 +80,7 @@ func (node *Node) dispatch(next event, methods map[string]func(Arguments) any) {
 			perform(effect{kind: "return", id: next.id, payload: encode(methods[next.name](args))})
 		}
 		if next.id == 0 {
-			node.immediately(strings.ToUpper(next.name[:1])+next.name[1:], invoke)
+			node.runNonBlocking(strings.ToUpper(next.name[:1])+next.name[1:], invoke)
 		} else {
 			go invoke()
 		}
@@ -99,7 +99,7 @@ func reportStates[State comparable](inspect func() State) {
 	var state, last State
 	for isFirst := true; ; isFirst = false {
 		<-inspections
-		self.immediately("Inspect", func() { state = inspect() })
+		self.runNonBlocking("Inspect", func() { state = inspect() })
 		if isFirst || state != last {
 			perform(effect{kind: "state", payload: encode(state)})
 		}
@@ -107,8 +107,8 @@ func reportStates[State comparable](inspect func() State) {
 	}
 }
 
-// immediately runs a method that must return within this event.
-func (node *Node) immediately(method string, run func()) {
+// runNonBlocking runs a method that must return within this event.
+func (node *Node) runNonBlocking(method string, run func()) {
 	node.running = method
 	run()
 	node.running = ""

@@ -43,7 +43,7 @@ export interface RequestDescription {
    * Whether the request may appear in a story. Usually that means it may change something, but some
    * systems also mark reads.
    */
-  readonly isMutating: boolean;
+  readonly isStoryCandidate: boolean;
 }
 
 const MUTATING_MACHINE_OPS = ['start', 'stop', 'restart', 'run', 'writeFile', 'remove'];
@@ -58,5 +58,5 @@ export function describeGenericRequest(
 ): RequestDescription {
   const formatted = args.map((arg) => (typeof arg === 'string' ? arg : JSON.stringify(arg)));
   const isMutating = MUTATING_MACHINE_OPS.includes(op) || mutatingOps.includes(op);
-  return { text: `${node}: ${[op, ...formatted].join(' ')}`.trim(), isMutating };
+  return { text: `${node}: ${[op, ...formatted].join(' ')}`.trim(), isStoryCandidate: isMutating };
 }

@@ -1,6 +1,6 @@
 /** The base class of all clusters: servers and their links. Each system adds how it boots. */
 import type { NodeId } from '../../../node.ts';
-import { namesOf } from '../../../sim/names.ts';
+import { defaultNodeIdsOf } from '../../../sim/names.ts';
 import type { MachineBackend, MachineGroup } from '../machines/machine.ts';
 import { findNode } from './find-node.ts';
 import { Links, type LinksSpec } from './links.ts';
@@ -33,7 +33,7 @@ export async function provision<C>(
   boot: (infrastructure: Infrastructure) => Promise<C>,
 ): Promise<C> {
   const group = await backend.createMachines({
-    names: namesOf(nodes),
+    names: defaultNodeIdsOf(nodes),
     ...(diskMb ? { diskMb } : {}),
   });
   let links: Links | undefined;
@@ -104,8 +104,8 @@ export abstract class Servers<N extends Server = Server> {
 
   /** @deprecated Use `describeRequest`. */
   tell(request: NodeRequest): { readonly text: string; readonly isDeed: boolean } {
-    const { text, isMutating } = this.describeRequest(request);
-    return { text, isDeed: isMutating };
+    const { text, isStoryCandidate } = this.describeRequest(request);
+    return { text, isDeed: isStoryCandidate };
   }
 
   /** @deprecated Use `describeCluster`. */

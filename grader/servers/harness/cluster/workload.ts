@@ -172,7 +172,7 @@ export interface WritesAudit {
   /** Writes that were acknowledged but are missing. */
   readonly lost: readonly Write[];
   /** Writes that were rejected but are present. */
-  readonly refused: readonly Write[];
+  readonly failedButPresent: readonly Write[];
   /** Ids that are duplicated, or that no client of this workload wrote. */
   readonly unexpected: readonly number[];
 }
@@ -183,7 +183,7 @@ export function auditWrites(writes: readonly Write[], ids: readonly number[]): W
   const attempted = new Set(writes.map(({ id }) => id));
   return {
     lost: writes.filter(({ outcome, id }) => outcome === 'ok' && !indexById.has(id)),
-    refused: writes.filter(({ outcome, id }) => outcome === 'fail' && indexById.has(id)),
+    failedButPresent: writes.filter(({ outcome, id }) => outcome === 'fail' && indexById.has(id)),
     unexpected: ids.filter((id, i) => !attempted.has(id) || indexById.get(id) !== i),
   };
 }

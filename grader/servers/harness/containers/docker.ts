@@ -10,7 +10,7 @@ import {
   containerCommands,
   createClusterFolder,
   markHasContainers,
-  removeFolder,
+  removeCluster,
 } from '../machines/registry.ts';
 
 /** @throws {Error} when Docker is not running */
@@ -64,6 +64,6 @@ export async function requireBindMounts(image: string): Promise<void> {
       `containers do not see ${dirname(folder)}: set FAULTLAB_STATE to a folder that Docker shares, such as one in your home folder`,
     );
   } finally {
-    removeFolder(folder);
+    removeCluster(folder);
   }
 }

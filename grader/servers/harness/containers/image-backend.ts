@@ -11,7 +11,7 @@ import { ServerError, type ToolResult } from '../../common.ts';
 import { type Installation, type ProgramSearch, parseVersion } from '../machines/installation.ts';
 import { localBackend } from '../machines/local.ts';
 import type { Machine, MachineBackend, MachineGroup } from '../machines/machine.ts';
-import { createClusterFolder, markHasContainers, removeFolder } from '../machines/registry.ts';
+import { createClusterFolder, markHasContainers, removeCluster } from '../machines/registry.ts';
 import { requirePackage } from './optional-package.ts';
 import { listenForProbe } from './probe.ts';
 import type { ContainerProcess } from './process-container.ts';
@@ -54,7 +54,7 @@ export async function imageBackend(
   const run = (program: string, ...args: string[]) =>
     runtime.runProcess({ image, clusterFolder, mounts: [], cwd: '/', program, args });
   const programs = await inspectImage(image, search, run).finally(() =>
-    removeFolder(clusterFolder),
+    removeCluster(clusterFolder),
   );
 
   const installation = install(programs);

@@ -30,7 +30,7 @@ export const defaultHomesOf = (system: string): string[] =>
   [...HOMEBREW_ROOTS, '/opt'].map((root) => join(root, system));
 
 /** Adds an alternative to the download instructions: Homebrew on macOS, else the Maven script. */
-export function withOtherSources(download: string, system: string): string {
+export function installHintFor(download: string, system: string): string {
   if (localPackageManager() === 'brew') return `brew install ${system}; or ${download}`;
   const script = relative('.', join(ROOT, 'scripts', 'setup', `${system}-home.sh`));
   return `${download}; or let Maven fetch it: sh ${script} DIR`;

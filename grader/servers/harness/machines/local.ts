@@ -31,7 +31,7 @@ import {
 } from './path-scope.ts';
 import { allocatePorts } from './ports.ts';
 import { freeze, isAlive, killTree, signal, thaw } from './process-tree.ts';
-import { createClusterFolder, removeFolder, stateFolder } from './registry.ts';
+import { createClusterFolder, removeCluster, stateFolder } from './registry.ts';
 import { asServerUser, chownToServerUser } from './server-user.ts';
 import { removeSegmentsOf } from './shared-memory.ts';
 
@@ -100,11 +100,11 @@ async function createMachines(
       proxyAddress: HOST,
       destroy: async () => {
         await Promise.all(machines.map((machine) => machine.powerOff()));
-        removeFolder(folder);
+        removeCluster(folder);
       },
     };
   } catch (error) {
-    removeFolder(folder);
+    removeCluster(folder);
     throw error;
   }
 }

@@ -104,7 +104,7 @@ export function createClusterFolder(): string {
   return folder;
 }
 
-/** Makes {@link removeFolder} also remove the containers with the labels of this folder. */
+/** Makes {@link removeCluster} also remove the containers with the labels of this folder. */
 export function markHasContainers(folder: string): void {
   writeFileSync(join(folder, CONTAINERS_FILE), '');
 }
@@ -112,7 +112,7 @@ export function markHasContainers(folder: string): void {
 export const clusterLabelsOf = (folder: string) => ({ [CLUSTER_LABEL]: basename(folder) });
 
 /** Removes a cluster's folder, with its processes, shared memory, disks and containers. */
-export function removeFolder(folder: string): void {
+export function removeCluster(folder: string): void {
   const killed: number[] = [];
   // Repeat, because a server may have forked just before it was killed.
   for (let round = 0; round < 5; round++) {
@@ -195,13 +195,13 @@ function ownerOf(folder: string): Owner | undefined {
 
 /** Removes the clusters whose owner is gone. */
 function reapOrphans(): void {
-  for (const { folder, isOrphan } of clusterFolders()) if (isOrphan) removeFolder(folder);
+  for (const { folder, isOrphan } of clusterFolders()) if (isOrphan) removeCluster(folder);
 }
 
 /** Removes the clusters of one process. Call it only after that process has exited. */
 export function reapClustersOf(owner: Owner): void {
   for (const { folder, owner: found } of clusterFolders()) {
-    if (found?.pid === owner.pid && found.startedAt === owner.startedAt) removeFolder(folder);
+    if (found?.pid === owner.pid && found.startedAt === owner.startedAt) removeCluster(folder);
   }
 }
 

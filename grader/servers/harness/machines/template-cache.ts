@@ -5,7 +5,7 @@
 import { createHash } from 'node:crypto';
 import { existsSync, mkdirSync, renameSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { createClusterFolder, removeFolder, stateFolder } from './registry.ts';
+import { createClusterFolder, removeCluster, stateFolder } from './registry.ts';
 
 type Build = (emptyFolder: string) => Promise<void>;
 
@@ -40,6 +40,6 @@ async function buildAtomically(target: string, build: Build): Promise<void> {
     // Another process may have finished the same template first.
     if (!existsSync(target)) throw error;
   } finally {
-    removeFolder(buildFolder);
+    removeCluster(buildFolder);
   }
 }

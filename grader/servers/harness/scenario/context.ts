@@ -15,8 +15,8 @@ import { Handle, type Operations } from '../cluster/operations.ts';
 import type { Servers } from '../cluster/servers.ts';
 import { auditWrites, Workload, type WorkloadOptions } from '../cluster/workload.ts';
 import { waitAllowingForLoad } from '../machines/load.ts';
+import type { FailoverGroup, FailoverGroupSpec } from './failover-group.ts';
 import { ScenarioFailure, type Violation } from './failure.ts';
-import type { Members, MembersSpec } from './members.ts';
 import { ProgramError } from './program.ts';
 import type { RequestInterceptor } from './requests.ts';
 import type { ControllerPlacement, SubmittedProgram } from './submission.ts';
@@ -24,7 +24,7 @@ import type { ControllerPlacement, SubmittedProgram } from './submission.ts';
 /** One line of the record of a run. */
 export interface RecordLine extends StoryEvent {
   /** Whether the line may appear in a story: faults, annotations and the submission's changes. */
-  readonly isTold: boolean;
+  readonly isStoryCandidate: boolean;
   /** Whether the line comes from the scenario rather than the submission. */
   readonly isAnnotation?: boolean;
 }
@@ -57,7 +57,7 @@ export interface ContextOptions<C extends Servers = Servers> {
   /** @default 'home' */
   readonly isolation?: Isolation | undefined;
   /** Replaces the submission's `repair`. Resolves when a person has finished the repair. */
-  readonly byHand?: (() => Promise<void>) | undefined;
+  readonly waitForManualRepair?: (() => Promise<void>) | undefined;
 }
 
 const CALL_TIMEOUT_MS = 60_000;
@@ -86,14 +86,21 @@ export class ScenarioContext<C extends Servers = Servers> {
   readonly #cleanups: (() => Promise<unknown>)[] = [];
   #hasEnded = false;
 
-  constructor({ seed, cluster, open, byHand, store, isolation = 'home' }: ContextOptions<C>) {
+  constructor({
+    seed,
+    cluster,
+    open,
+    waitForManualRepair,
+    store,
+    isolation = 'home',
+  }: ContextOptions<C>) {
     this.store = store;
     this.isolation = isolation;
     this.seed = seed;
     this.rng = new SeededRandom(seed);
     this.cluster = cluster;
     this.#open = open;
-    this.#waitForManualRepair = byHand;
+    this.#waitForManualRepair = waitForManualRepair;
   }
 
   get nowMs(): number {
@@ -106,7 +113,7 @@ export class ScenarioContext<C extends Servers = Servers> {
 
   /** Adds an annotation to the story, such as a fault or a step of the scenario. */
   note(text: string): void {
-    this.record.push({ atMs: this.nowMs, text, isTold: true, isAnnotation: true });
+    this.record.push({ atMs: this.nowMs, text, isStoryCandidate: true, isAnnotation: true });
   }
 
   /** Adds a measurement, which is printed below the result. */
@@ -133,8 +140,8 @@ export class ScenarioContext<C extends Servers = Servers> {
     this.reportMetric(line);
   }
 
-  #addLine(text: string, isTold: boolean): void {
-    this.record.push({ atMs: this.nowMs, text, isTold });
+  #addLine(text: string, isStoryCandidate: boolean): void {
+    this.record.push({ atMs: this.nowMs, text, isStoryCandidate });
   }
 
   /** Records the submission's console output. */
@@ -158,10 +165,10 @@ export class ScenarioContext<C extends Servers = Servers> {
     return this.#open((request, perform) => {
       const { node } = request;
       this.requests.set(node, (this.requests.get(node) ?? 0) + 1);
-      const { text, isMutating } = this.cluster.describeRequest(request);
+      const { text, isStoryCandidate } = this.cluster.describeRequest(request);
       this.#addLine(
         placement && node === 'store' ? `${placement.node}, ${text}` : text,
-        isMutating,
+        isStoryCandidate,
       );
       const reply = this.#interceptor ? this.#interceptor(request, perform) : perform();
       return reply.catch((error) => {
@@ -249,15 +256,20 @@ export class ScenarioContext<C extends Servers = Servers> {
   }
 
   /** Starts a store, and the submission's controller on each machine. */
-  async members(spec: MembersSpec): Promise<Members> {
-    const { Members } = await import('./members.ts');
-    return Members.start(this, spec);
+  async startFailoverGroup(spec: FailoverGroupSpec): Promise<FailoverGroup> {
+    const { FailoverGroup } = await import('./failover-group.ts');
+    return FailoverGroup.start(this, spec);
+  }
+
+  /** @deprecated Use `startFailoverGroup`. */
+  members(spec: FailoverGroupSpec): Promise<FailoverGroup> {
+    return this.startFailoverGroup(spec);
   }
 
   /** Asserts that a node has every acknowledged write and no rejected one. */
   async expectNoLostWrites(workload: Workload, node: NodeId, hint?: string): Promise<void> {
     const ids = await this.cluster.writes.read(node);
-    const { lost, refused, unexpected } = auditWrites(workload.writes, ids);
+    const { lost, failedButPresent, unexpected } = auditWrites(workload.writes, ids);
     const acknowledgedCount = workload.acknowledged;
     const [first, last] = [lost[0], lost.at(-1)];
     this.expect(lost.length === 0, {
@@ -266,11 +278,11 @@ export class ScenarioContext<C extends Servers = Servers> {
       evidence: `${lost.length} of ${acknowledgedCount} acknowledged writes are not on ${node}: number ${first?.id} (acknowledged by ${first?.node} at ${seconds(first?.completedAtMs ?? 0)} of the workload) to ${last?.id} (${seconds(last?.completedAtMs ?? 0)})`,
       ...(hint === undefined ? {} : { hint }),
     });
-    const [firstRefused] = refused;
-    this.expect(refused.length === 0, {
+    const [firstRefused] = failedButPresent;
+    this.expect(failedButPresent.length === 0, {
       ruleId: 'refused-there',
       rule: 'What a client was told has failed does not appear (handout, The contract)',
-      evidence: `${refused.length} writes that were refused are on ${node}, such as number ${firstRefused?.id} (refused by ${firstRefused?.node} at ${seconds(firstRefused?.completedAtMs ?? 0)} of the workload: ${firstRefused?.detail})`,
+      evidence: `${failedButPresent.length} writes that were refused are on ${node}, such as number ${firstRefused?.id} (refused by ${firstRefused?.node} at ${seconds(firstRefused?.completedAtMs ?? 0)} of the workload: ${firstRefused?.detail})`,
       hint: 'from which node could this row have come?',
     });
     this.expect(unexpected.length === 0, {

@@ -12,7 +12,7 @@ export function describeRequest(request: NodeRequest): RequestDescription {
   const [statement, options] = request.args;
   const { values, consistency = 'ONE' } = (options ?? {}) as CqlOptions;
   const text = `${request.node}: at ${consistency}: ${statement}${Array.isArray(values) ? `  ${JSON.stringify(values)}` : ''}`;
-  return { text, isMutating: !/\bFROM system/i.test(text) };
+  return { text, isStoryCandidate: !/\bFROM system/i.test(text) };
 }
 
 export function formatRows(rows: readonly Row[]): string {

@@ -7,8 +7,8 @@ import { ServerError } from '../../common.ts';
 import {
   defaultHomesOf,
   findDistribution,
+  installHintFor,
   type JvmDistribution,
-  withOtherSources,
 } from '../../harness/machines/distribution.ts';
 import type { Installation, ToolCall } from '../../harness/machines/installation.ts';
 import { fastStartupJvmFlags, findJava, type Java } from '../../harness/machines/java.ts';
@@ -16,7 +16,7 @@ import type { Address, Machine } from '../../harness/machines/machine.ts';
 import { BASE_PROPERTIES, propertyFlags } from './conf.ts';
 import { loadDriver } from './session.ts';
 
-const INSTALL_HINT = withOtherSources(
+const INSTALL_HINT = installHintFor(
   'unpack Cassandra 5.0 from cassandra.apache.org, and export CASSANDRA_HOME=/its/folder',
   'cassandra',
 );

@@ -8,7 +8,7 @@ export const system: System<CassandraServers, CassandraSpec> = {
   backends: { local: createLocalBackend },
   create: CassandraServers.create,
   // One more than the replication factor, so that a node can leave.
-  healthy: { nodes: 4 },
+  defaultSpec: { nodes: 4 },
   shell: {
     client: 'nodetool',
     example: 'status',

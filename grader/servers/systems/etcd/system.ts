@@ -7,7 +7,7 @@ export const system: System<EtcdServers, EtcdSpec> = {
   title: 'etcd',
   backends,
   create: EtcdServers.create,
-  healthy: { nodes: 3 },
+  defaultSpec: { nodes: 3 },
   shell: {
     client: 'etcdctl',
     example: 'member list',

@@ -6,8 +6,8 @@ import { delimiter, dirname } from 'node:path';
 import {
   defaultHomesOf,
   findDistribution,
+  installHintFor,
   type JvmDistribution,
-  withOtherSources,
 } from '../../harness/machines/distribution.ts';
 import type { Installation } from '../../harness/machines/installation.ts';
 import { fastStartupJvmFlags, findJava, type Java } from '../../harness/machines/java.ts';
@@ -26,7 +26,7 @@ export async function findKafka(): Promise<KafkaPrograms> {
     mainJar: /^kafka_[\d.]+-([\d.]+)\.jar$/,
     // Since 4.1 a new cluster tracks eligible leader replicas, which changes who may be elected.
     versionMin: '4.1',
-    installHint: withOtherSources(
+    installHint: installHintFor(
       'unpack the binary download of kafka.apache.org, and export KAFKA_HOME=/that/folder',
       'kafka',
     ),

@@ -45,7 +45,7 @@ test('a broker that hangs up before the request is unreachable', async () => {
 test('the record names a partition as Kafka does', () => {
   expect(describeRequest({ node: 'n2', op: 'electUnclean', args: [log] })).toEqual({
     text: 'n2: electUnclean orders-0',
-    isMutating: true,
+    isStoryCandidate: true,
   });
 });
 

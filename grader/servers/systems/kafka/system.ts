@@ -14,7 +14,7 @@ export const system: System<KafkaServers, KafkaSpec> = {
   title: 'Kafka',
   backends: { local: async () => createLocalBackend(await findKafka()) },
   create: KafkaServers.create,
-  healthy: { nodes: 3 },
+  defaultSpec: { nodes: 3 },
   shell: {
     client: 'kafka-topics',
     example: '--describe',

@@ -7,7 +7,7 @@ export const system: System<PatroniServers, PatroniSpec> = {
   title: 'Patroni',
   backends,
   create: PatroniServers.create,
-  healthy: { nodes: 3 },
+  defaultSpec: { nodes: 3 },
   shell: {
     client: 'patronictl',
     example: 'list',

@@ -21,6 +21,6 @@ export function describeRequest(request: NodeRequest): RequestDescription {
   const values = params?.length ? `  ${JSON.stringify(params, bigintAsText)}` : '';
   return {
     text: `${node}: ${statement.replaceAll(/\s+/g, ' ').trim()}${values}`,
-    isMutating: MUTATING_STATEMENT.test(statement) || MUTATING_FUNCTION.test(statement),
+    isStoryCandidate: MUTATING_STATEMENT.test(statement) || MUTATING_FUNCTION.test(statement),
   };
 }

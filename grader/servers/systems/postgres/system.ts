@@ -19,7 +19,7 @@ export const system: System<PgServers, PostgresSpec> = {
   },
   create: PgServers.create,
   // Enough WAL for a standby that was away for some minutes, and for pg_rewind.
-  healthy: { nodes: 3, settings: { wal_keep_size: '64MB' } },
+  defaultSpec: { nodes: 3, settings: { wal_keep_size: '64MB' } },
   shell: {
     client: 'psql',
     example: "-c 'SELECT now()'",

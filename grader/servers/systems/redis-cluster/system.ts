@@ -8,6 +8,6 @@ export const system: System<RedisClusterServers, RedisClusterSpec> = {
   title: 'Redis Cluster',
   backends: redis.backends,
   create: RedisClusterServers.create,
-  healthy: { nodes: 6, hasReplicas: true, downAfterMs: 2000 },
+  defaultSpec: { nodes: 6, hasReplicas: true, downAfterMs: 2000 },
   shell: { ...redis.shell, example: 'cluster nodes' },
 };

@@ -32,7 +32,10 @@ export abstract class RedisServers<N extends RedisServer = RedisServer> extends 
       .join(' ')
       .replaceAll(this.password, '…')
       .replace(NODE_ID, '$1…');
-    return { text: `${request.node}: ${command}`, isMutating: !READ_ONLY_COMMAND.test(command) };
+    return {
+      text: `${request.node}: ${command}`,
+      isStoryCandidate: !READ_ONLY_COMMAND.test(command),
+    };
   }
 
   async describeCluster(): Promise<ClusterDescription> {

@@ -7,7 +7,7 @@ export const system: System<SentinelServers, SentinelSpec> = {
   title: 'Redis',
   backends,
   create: SentinelServers.create,
-  healthy: { nodes: 6, downAfterMs: 2000 },
+  defaultSpec: { nodes: 6, downAfterMs: 2000 },
   shell: {
     client: 'redis-cli',
     example: 'info replication',

@@ -92,7 +92,7 @@ export class ZooKeeperServers extends Servers<ZooKeeperServer> {
     // Report reads along with writes, because they can be stale.
     return {
       ...describeGenericRequest(request, []),
-      isMutating: !['id', 'role'].includes(request.op),
+      isStoryCandidate: !['id', 'role'].includes(request.op),
     };
   }
 

@@ -8,6 +8,6 @@ export const system: System<ZooKeeperServers, ZooKeeperSpec> = {
   title: 'ZooKeeper',
   backends: { local: createLocalBackend },
   create: ZooKeeperServers.create,
-  healthy: { nodes: 3, syncLimitMs: 5000 },
+  defaultSpec: { nodes: 3, syncLimitMs: 5000 },
   shell,
 };

@@ -65,7 +65,7 @@ export default defineLab({
   entry: 'example-lab.ts',
   given: [],
   methods: ['get', 'put'],
-  randomize: { names: ['n'], clocksApartMs: 60_000 },
+  randomize: { names: ['n'], clockSkewMs: 60_000 },
   hours: '1',
   envelope,
   clauses,

@@ -20,7 +20,7 @@ export function showDiagram(
   const filters = initialFilters(run);
   filters.groups.add('timers');
   let layout = layoutOf(run, filters);
-  let selected = data.start;
+  let selected = data.initialEvent;
   const onChange = () => {
     layout = layoutOf(run, filters);
     select(selected);

@@ -42,7 +42,7 @@ export interface RunLayout {
  * Timers and disk operations are hidden at first, unless one is selected, and a run without
  * messages shows its disk. A large cluster shows only the nodes that the finding mentions.
  */
-export function initialFilters({ data }: RunModel, selected = data.start): Filters {
+export function initialFilters({ data }: RunModel, selected = data.initialEvent): Filters {
   const groups = new Set<FilterGroup>(['messages', 'clients', 'faults', 'states', 'outputs']);
   const { kind } = data.events[selected] ?? {};
   if (kind === 'disk' || kind === 'timer') groups.add(kind === 'disk' ? 'disk' : 'timers');

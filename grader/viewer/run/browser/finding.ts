@@ -15,10 +15,10 @@ export function renderFinding(data: RunPageData, goTo: (event: number) => void):
     card.append(createElement('h2', '', label), createElement('div', 'value', ...value));
   if (finding === undefined) card.append(createElement('p', '', 'No rule was broken in this run.'));
   else {
-    const { rule, evidence, lookAt, diagramBlocks, story, core } = finding;
+    const { rule, evidence, lookAt, diagramBlocks, story, counterexample } = finding;
     card.append(createElement('p', 'rule', ...renderRule(rule)));
     addEntry('Evidence', evidence);
-    if (core.length > 0) card.append(renderCounterexample(core, goTo));
+    if (counterexample.length > 0) card.append(renderCounterexample(counterexample, goTo));
     for (const block of diagramBlocks) {
       if (block.kind === 'drawing') card.append(renderTextDiagram(block.text));
       else addEntry(block.title, renderTimeline(block.entries));

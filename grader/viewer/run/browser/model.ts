@@ -120,11 +120,11 @@ export function arrowsOf(run: RunModel, rows: Rows): Arrow[] {
     if (messageId === undefined || kind === 'send' || send === undefined) continue;
     const isCopy = deliveredIds.has(messageId);
     deliveredIds.add(messageId);
-    const { lane: fromLane, atMs: sentAtMs = 0, wire } = run.events[send] ?? {};
+    const { lane: fromLane, atMs: sentAtMs = 0, header } = run.events[send] ?? {};
     if (!rows.has(send) || !rows.has(i) || fromLane === undefined || lane === undefined) continue;
     const delivery =
       kind === 'drop' ? 'lost' : isCopy ? 'copy' : atMs - sentAtMs > LATE_MS ? 'late' : 'delivered';
-    const isReply = wire?.kind === 'reply';
+    const isReply = header?.kind === 'reply';
     const [from, to] = [rows.rowOf(send), rows.rowOf(i)];
     arrows.push({ from, to, fromLane, toLane: lane, delivery, isReply, send, end: i });
   }
@@ -276,20 +276,20 @@ export function operationsOf(run: RunModel, rows: Rows): ClientOperation[] {
         call,
       });
   };
-  for (const [i, { kind, lane, operationId }] of run.events.entries()) {
+  for (const [i, { kind, lane, operation }] of run.events.entries()) {
     if (lane === undefined) continue;
-    if (kind === 'call' && operationId !== undefined) {
+    if (kind === 'call' && operation !== undefined) {
       const concurrentCalls = [...pendingCalls.values()].filter(
         (call) => run.events[call]?.lane === lane,
       );
       const usedSlots = new Set(concurrentCalls.map((call) => slots.get(call)));
       const freeSlot = [0, 1, 2, 3].find((slot) => !usedSlots.has(slot)) ?? 3;
       slots.set(i, freeSlot);
-      pendingCalls.set(operationId, i);
+      pendingCalls.set(operation, i);
     }
-    if (kind !== 'return' || operationId === undefined) continue;
-    const call = pendingCalls.get(operationId);
-    pendingCalls.delete(operationId);
+    if (kind !== 'return' || operation === undefined) continue;
+    const call = pendingCalls.get(operation);
+    pendingCalls.delete(operation);
     if (call !== undefined) addOperation(call, i);
   }
   for (const call of pendingCalls.values()) addOperation(call, undefined);
@@ -299,7 +299,7 @@ export function operationsOf(run: RunModel, rows: Rows): ClientOperation[] {
 /** The RPC methods of a run, most frequent first. */
 export function methodsOf({ events }: RunPageData): string[] {
   const counts = new Map<string, number>();
-  for (const { wire } of events)
-    if (wire) counts.set(wire.method, (counts.get(wire.method) ?? 0) + 1);
+  for (const { header } of events)
+    if (header) counts.set(header.method, (counts.get(header.method) ?? 0) + 1);
   return [...counts].sort((a, b) => b[1] - a[1]).map(([method]) => method);
 }

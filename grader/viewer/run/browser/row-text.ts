@@ -12,13 +12,13 @@ export interface RowText {
 
 export function rowTextOf(run: RunModel, i: number): RowText {
   const event = run.events[i] as PageEvent;
-  const { kind, lane, resultText, short } = event;
+  const { kind, lane, resultText, summary } = event;
   const text = run.texts[i] as string;
   const header = run.headerOf(i);
   if (header !== undefined) {
     const [origin, name] = [`${formatRoute(header)}  `, formatMethod(header)];
     // The send of a message shows what is in it; its other events need not repeat that.
-    if (kind === 'send') return { origin, name, rest: ` ${short ?? prettifyJson(event.text)}` };
+    if (kind === 'send') return { origin, name, rest: ` ${summary ?? prettifyJson(event.text)}` };
     return { origin, name: name + (formatDeliveryOutcome(event) || ' arrives'), rest: '' };
   }
   const origin = lane === undefined ? '' : `${run.data.nodes[lane]}  `;

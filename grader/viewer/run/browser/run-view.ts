@@ -67,7 +67,7 @@ class RunView {
     this.#run = new RunModel(data);
     this.#filters = initialFilters(this.#run, selected);
     this.#layout = layoutOf(this.#run, this.#filters);
-    this.#selected = selected ?? data.start;
+    this.#selected = selected ?? data.initialEvent;
     this.#onSelect = onSelect;
     const controls = { run: this.#run, filters: this.#filters, onChange: () => this.#refresh() };
     this.#diagram = new Diagram(this.#run, createLaneHeaders(controls), {
@@ -143,7 +143,7 @@ class RunView {
       ']': () => this.#step(1, isSameNode),
       '[': () => this.#step(-1, isSameNode),
       c: () => this.#select(this.#run.relatedEvents(this.#selected)[0] ?? this.#selected),
-      v: () => this.#select(data.start),
+      v: () => this.#select(data.initialEvent),
       n: () => this.#selectNextMatch(this.#selected),
       N: () => this.#step(-1, (i) => this.#layout.matches.has(i)),
       p: () => clickControl('past'),
@@ -165,12 +165,12 @@ class RunView {
 
   #drawAll(): void {
     const { rows, matches } = this.#layout;
-    const { finding, events, start } = this.#run.data;
+    const { finding, events, initialEvent } = this.#run.data;
     const visibleMatches = [...matches].filter((i) => rows.has(i)).length;
     const matchSummary = this.#filters.query === '' ? '' : `${visibleMatches} found, `;
     // The violation has a row, but is not counted as an event of the run.
     const violationRowCount = finding === undefined ? 0 : 1;
-    const visibleCount = rows.length - (rows.has(start) ? violationRowCount : 0);
+    const visibleCount = rows.length - (rows.has(initialEvent) ? violationRowCount : 0);
     this.#countLabel.textContent = `${matchSummary}${visibleCount} of ${events.length - violationRowCount} events`;
     this.#drawMinimap();
     this.#drawSelection();
@@ -211,16 +211,16 @@ class RunView {
 
   /** Selects the next event that changes the diagram, or else the next row. False at the end. */
   #advance({ isFirst }: { isFirst: boolean }): boolean {
-    const { start, frames } = this.#run.data;
+    const { initialEvent, frames } = this.#run.data;
     // Playback stops at the violation. If started at or after it, playback rewinds first.
-    const from = isFirst && this.#selected >= start ? 0 : this.#selected + 1;
+    const from = isFirst && this.#selected >= initialEvent ? 0 : this.#selected + 1;
     const { rows } = this.#layout;
     const nextVisibleEvent = frames
       ? frames.frames.find(({ event }) => event >= from)?.event
       : rows.events[rows.rowOf(from)];
-    const next = Math.min(nextVisibleEvent ?? start, start);
+    const next = Math.min(nextVisibleEvent ?? initialEvent, initialEvent);
     this.#select(next);
-    return next < start;
+    return next < initialEvent;
   }
 }
 

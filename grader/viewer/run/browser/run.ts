@@ -34,9 +34,9 @@ export class RunModel {
     this.events = data.events;
     const states: NodeState[] = data.nodes.map(() => ({}));
     this.texts = data.events.map((event, i) => {
-      const { messageId, operationId, lane, kind, changes } = event;
+      const { messageId, operation, lane, kind, changes } = event;
       if (messageId !== undefined) addToIndex(this.#messages, messageId, i);
-      if (operationId !== undefined) addToIndex(this.#operations, operationId, i);
+      if (operation !== undefined) addToIndex(this.#operations, operation, i);
       if (lane !== undefined && RESET_KINDS.has(kind)) states[lane] = {};
       if (kind !== 'change' || lane === undefined || changes === undefined)
         return this.#describe(event);
@@ -46,22 +46,24 @@ export class RunModel {
         .map(([name, value]) => formatChange(name, previousState[name], value))
         .join(', ');
     });
-    for (const { call, end, isCulprit } of data.finding?.core ?? [])
+    for (const { call, end, isCulprit } of data.finding?.counterexample ?? [])
       for (const i of [call, end]) if (i !== undefined) this.isCulpritByEvent.set(i, isCulprit);
   }
 
   #describe(event: PageEvent): string {
     const send = this.events[this.#messages.get(event.messageId ?? -1)?.[0] ?? -1];
-    const { wire, text } = send ?? event;
-    return prettifyJson(wire === undefined ? text : formatMessage({ ...event, wire }, text));
+    const { header, text } = send ?? event;
+    return prettifyJson(
+      header === undefined ? text : formatMessage({ ...event, wire: header }, text),
+    );
   }
 
   /** Returns the other events of the same message or client operation. */
   relatedEvents(i: number): readonly number[] {
-    const { messageId, operationId } = this.events[i] ?? {};
+    const { messageId, operation } = this.events[i] ?? {};
     const indices =
       messageId === undefined
-        ? this.#operations.get(operationId ?? -1)
+        ? this.#operations.get(operation ?? -1)
         : this.#messages.get(messageId);
     return (indices ?? []).filter((other) => other !== i);
   }
@@ -80,12 +82,12 @@ export class RunModel {
 
   /** The header of an event's message. */
   headerOf(i: number): MessageHeader | undefined {
-    return this.events[this.sendOf(i) ?? -1]?.wire;
+    return this.events[this.sendOf(i) ?? -1]?.header;
   }
 
   callOf(i: number): number | undefined {
-    const operationId = this.events[i]?.operationId;
-    return operationId === undefined ? undefined : this.#operations.get(operationId)?.[0];
+    const operation = this.events[i]?.operation;
+    return operation === undefined ? undefined : this.#operations.get(operation)?.[0];
   }
 
   /**

@@ -44,7 +44,8 @@ function updateLeadership(
 ): void {
   const hasAppended =
     after.lastLogTerm === leadership.term && after.lastLogIndex > before.lastLogIndex;
-  const unsyncedIndex = observationsOf(context).unsyncedIndex.get(leadership.leader) ?? Infinity;
+  const unsyncedIndex =
+    observationsOf(context).firstUnsyncedIndex.get(leadership.leader) ?? Infinity;
   if (after.lastLogTerm === leadership.term)
     leadership.matchIndex.set(leadership.leader, Math.min(after.lastLogIndex, unsyncedIndex - 1));
   advanceProvenCommitIndex(leadership, before.configuration, context);
@@ -91,7 +92,7 @@ export function commitsHaveQuorum(): RaftInvariant {
     name: 'commits',
     onCrash: (node) => void states.delete(node),
     onFsync(node, phase, context) {
-      if (phase === 'done') observationsOf(context).unsyncedIndex.delete(node);
+      if (phase === 'done') observationsOf(context).firstUnsyncedIndex.delete(node);
     },
     onSend(m, context) {
       const ack = acknowledgedPositionOf(m);

@@ -43,7 +43,7 @@ interface LinkFault {
   /** 1 affects every matching message, 2 every other one. */
   readonly every: number;
   /** The delay; 0 drops the messages. */
-  readonly lateMs: number;
+  readonly delayMs: number;
 }
 
 const currentActions = {
@@ -57,12 +57,12 @@ const currentActions = {
   }),
   /** Drops or delays messages between the leader and the follower. */
   dropOrDelayMessages: withRoles(
-    (cluster, follower, leader, { messages, every, lateMs }: LinkFault) => {
+    (cluster, follower, leader, { messages, every, delayMs }: LinkFault) => {
       let count = 0;
       cluster.filter((m) => {
         const isOnLink = [m.from, m.to].every((node) => node === leader || node === follower);
         if (!isOnLink || !MESSAGE_MATCHERS[messages](m) || count++ % every !== 0) return undefined;
-        return lateMs > 0 ? lateMs : 'drop';
+        return delayMs > 0 ? delayMs : 'drop';
       });
     },
   ),
@@ -73,7 +73,7 @@ const currentActions = {
   snapshotOfFollower: withRoles<object>((cluster, follower) =>
     stateMachinesOf(cluster).takeSnapshot(follower),
   ),
-  setClocks: withRoles((cluster, _, __, { ms }: { ms: number }) => {
+  jumpClocks: withRoles((cluster, _, __, { ms }: { ms: number }) => {
     for (const node of cluster.nodes) cluster.jumpClock(node, ms);
   }),
 } satisfies Actions;
@@ -102,20 +102,20 @@ export function drawFollowerFaults(rng: Rng): FollowerStep[] {
       do: 'dropOrDelayMessages',
       messages: 'snapshots',
       every: 2,
-      lateMs: rng.int(300, 900),
+      delayMs: rng.int(300, 900),
     });
   for (let faults = rng.int(2, 8); faults > 0; faults--) {
     const messages = rng.pick(Object.keys(MESSAGE_MATCHERS) as LinkFault['messages'][]);
-    const [every, lateMs] = [rng.pick([1, 1, 2]), rng.pick([0, rng.int(100, 900)])];
+    const [every, delayMs] = [rng.pick([1, 1, 2]), rng.pick([0, rng.int(100, 900)])];
     steps.push(
       rng.pick<FollowerStep>([
         { atMs, do: 'isolateFollower' },
         { atMs, do: 'pauseFollower' },
         { atMs, do: 'crashFollower', method: rng.pick(['appendEntries', 'installSnapshot']) },
-        { atMs, do: 'setClocks', ms: rng.int(-60_000, 60_000) },
+        { atMs, do: 'jumpClocks', ms: rng.int(-60_000, 60_000) },
         { atMs, do: 'lossyLink', dropChance: rng.pick([0.3, 0.6]) },
-        { atMs, do: 'dropOrDelayMessages', messages, every, lateMs },
-        { atMs, do: 'dropOrDelayMessages', messages, every, lateMs },
+        { atMs, do: 'dropOrDelayMessages', messages, every, delayMs },
+        { atMs, do: 'dropOrDelayMessages', messages, every, delayMs },
       ]),
     );
     for (let bursts = rng.int(0, burstsMax); bursts > 0; bursts--) {

@@ -25,29 +25,34 @@ interface LeaderChange {
   readonly node: NodeId;
   readonly voters: readonly NodeId[];
   /** The voters that get entries. The others get only heartbeats. */
-  readonly reached: readonly NodeId[];
+  readonly entryRecipients: readonly NodeId[];
   /** The clock rate of the nodes that are cut off. */
-  readonly awayRate: number;
+  readonly isolatedClockRate: number;
   /** The delay of every other reply to entries; 0 for none. */
-  readonly lateMs: number;
+  readonly ackDelayMs: number;
 }
 
 const currentActions = {
   ...scenarioActions,
-  changeLeader(cluster: RaftCluster, { node, voters, reached, awayRate, lateMs }: LeaderChange) {
+  changeLeader(
+    cluster: RaftCluster,
+    { node, voters, entryRecipients, isolatedClockRate, ackDelayMs }: LeaderChange,
+  ) {
     const connectedNodes = [node, ...voters];
     restartAll(cluster);
     cluster.partition(connectedNodes);
     for (const id of cluster.nodes)
-      cluster.clockRate(id, connectedNodes.includes(id) ? 1 : awayRate);
+      cluster.clockRate(id, connectedNodes.includes(id) ? 1 : isolatedClockRate);
     let ackCount = 0;
     cluster.filter((m) => {
       if (m.kind === 'reply') {
         const isAck = m.method === 'appendEntries' && lastEntryIndexOf(m.args) > 0;
-        return lateMs > 0 && isAck && ackCount++ % 2 === 0 ? lateMs : undefined;
+        return ackDelayMs > 0 && isAck && ackCount++ % 2 === 0 ? ackDelayMs : undefined;
       }
       const hasEntries = lastEntryIndexOfMessage(m) > 0 || m.method === 'installSnapshot';
-      return m.from !== node || (hasEntries && !reached.includes(m.to)) ? 'drop' : undefined;
+      return m.from !== node || (hasEntries && !entryRecipients.includes(m.to))
+        ? 'drop'
+        : undefined;
     });
   },
   /** Fails the next fsync. The node must stay silent until it is restarted after `forMs`. */
@@ -88,16 +93,16 @@ function drawLeaderChanges(rng: Rng, ids: NodeIds): LeaderChangeStep[] {
     const voters = rng.chance(0.75)
       ? others.filter((id) => id !== lastLeader).slice(0, quorumPeers)
       : others.slice(0, rng.int(quorumPeers, others.length));
-    const reached = voters.slice(0, rng.pick([0, 1, 1, voters.length]));
-    const lateMs = rng.chance(lateChance) ? rng.int(200, 2000) : 0;
+    const entryRecipients = voters.slice(0, rng.pick([0, 1, 1, voters.length]));
+    const ackDelayMs = rng.chance(lateChance) ? rng.int(200, 2000) : 0;
     steps.push({
       atMs,
       do: 'changeLeader',
       node,
       voters,
-      reached,
-      awayRate: rng.pick([1, 0.2]),
-      lateMs,
+      entryRecipients,
+      isolatedClockRate: rng.pick([1, 0.2]),
+      ackDelayMs,
     });
     const endMs = atMs + rng.int(450, 800);
     const burstMs = endMs - rng.int(60, 200);

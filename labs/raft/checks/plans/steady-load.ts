@@ -25,7 +25,7 @@ const currentActions = {
     stateMachinesOf(cluster).snapshotEvery = every;
   },
   isolateLeader: onLeader((cluster, leader) => cluster.isolate(leader)),
-  isolateLeaderWithFollower(cluster, { friend: followerIndex }: { friend: number }) {
+  isolateLeaderWithFollower(cluster, { followerIndex }: { followerIndex: number }) {
     const leader = workloadOf(cluster).leader();
     if (leader === undefined) return;
     const others = without(cluster.nodes, leader);
@@ -70,7 +70,7 @@ export const drawNode = (rng: Rng, ids: NodeIds) => ({
 
 export const FAULTS = {
   isolateLeader: noArgs,
-  isolateLeaderWithFollower: (rng) => ({ friend: rng.int(0, 9) }),
+  isolateLeaderWithFollower: (rng) => ({ followerIndex: rng.int(0, 9) }),
   cutLinksToLeader: noArgs,
   pauseLeader: noArgs,
   crashLeader: noArgs,

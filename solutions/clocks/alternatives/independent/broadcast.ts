@@ -9,7 +9,7 @@ import type { CausalBroadcastLike, Link } from '../../contract.ts';
 interface Message {
   readonly text: string;
   /** How many messages of these nodes must have been delivered first. */
-  readonly after: readonly (readonly [NodeId, number])[];
+  readonly dependencies: readonly (readonly [NodeId, number])[];
 }
 
 export default class CausalBroadcast implements CausalBroadcastLike {
@@ -33,7 +33,7 @@ export default class CausalBroadcast implements CausalBroadcastLike {
 
   /** @see CausalBroadcastLike.broadcast */
   broadcast(text: string): void {
-    const message = { text, after: [...this.#changed] };
+    const message = { text, dependencies: [...this.#changed] };
     this.#changed.clear();
     // Sent first: `deliver` may broadcast an answer, which must follow this on the links.
     for (const peer of this.#link.peers) this.#link.send(peer, message);
@@ -55,8 +55,10 @@ export default class CausalBroadcast implements CausalBroadcastLike {
     return false;
   }
 
-  #isDeliverable({ after }: Message): boolean {
-    return after.every(([node, count]) => node === this.#link.id || this.#countOf(node) >= count);
+  #isDeliverable({ dependencies }: Message): boolean {
+    return dependencies.every(
+      ([node, count]) => node === this.#link.id || this.#countOf(node) >= count,
+    );
   }
 
   #countOf(node: NodeId): number {

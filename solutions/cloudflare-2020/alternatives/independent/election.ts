@@ -5,7 +5,7 @@ const LEADERLESS_MS = 1200;
 const RESIGN_MS = 8000;
 
 interface Status extends LogEnd {
-  readonly isOrphaned: boolean;
+  readonly isLeaderless: boolean;
 }
 
 export class Election implements Rules {
@@ -18,7 +18,7 @@ export class Election implements Rules {
 
   answer(): Status {
     const { isLeader, leaderSilentMs, logEnd } = this.#self;
-    return { ...logEnd, isOrphaned: !isLeader && leaderSilentMs > LEADERLESS_MS };
+    return { ...logEnd, isLeaderless: !isLeader && leaderSilentMs > LEADERLESS_MS };
   }
 
   onTimeout(): void {
@@ -34,7 +34,7 @@ export class Election implements Rules {
   }
 
   shouldHandleVoteRequest(): boolean {
-    return this.answer().isOrphaned;
+    return this.answer().isLeaderless;
   }
 
   onHeartbeat(): void {
@@ -46,5 +46,5 @@ export class Election implements Rules {
 
 function couldWin(own: Status, voter: Status): boolean {
   const logOrder = own.lastLogTerm - voter.lastLogTerm || own.lastLogIndex - voter.lastLogIndex;
-  return own.isOrphaned && voter.isOrphaned && logOrder >= 0;
+  return own.isLeaderless && voter.isLeaderless && logOrder >= 0;
 }

@@ -12,7 +12,11 @@ const step = (client: Step['client'], node: Step['node'], ...actions: Step['do']
 });
 
 /** `node` gets the writes of `before`, misses those of `during`, and rejoins for a final read. */
-function behind(node: Step['node'], before: readonly Step[], during: readonly Step[]): Experiment {
+function withLaggingNode(
+  node: Step['node'],
+  before: readonly Step[],
+  during: readonly Step[],
+): Experiment {
   const steps = [...before, ...during, step('c4', node, read('a'), read('b'), read('c'))];
   return {
     operations: steps.map((current, i) => ({ ...current, atMs: i * STEP_MS })).reverse(),
@@ -23,14 +27,14 @@ function behind(node: Step['node'], before: readonly Step[], during: readonly St
 }
 
 export const readYourWrites = (): Experiment =>
-  behind(
+  withLaggingNode(
     'n1',
     [step('c2', 'n1', write('a', 0))],
     [step('c2', 'n3', write('b', 0)), step('c2', 'n1', read('a'), read('b'))],
   );
 
 export const monotonicReads = (): Experiment =>
-  behind(
+  withLaggingNode(
     'n2',
     [step('c3', 'n2', write('a', 7))],
     [step('c1', 'n1', write('b', 8)), step('c3', 'n3', read('b')), step('c3', 'n2', read('b'))],
@@ -38,7 +42,7 @@ export const monotonicReads = (): Experiment =>
 
 /** c3 depends on c1's write transitively, through c2. */
 export const causal = (): Experiment =>
-  behind(
+  withLaggingNode(
     'n1',
     [],
     [
@@ -52,7 +56,7 @@ export const causal = (): Experiment =>
 
 /** Reading an old value is enough here, as real-time order proves it stale. */
 export const linearizable = (): Experiment =>
-  behind(
+  withLaggingNode(
     'n2',
     [step('c1', 'n2', write('c', 1))],
     [step('c2', 'n3', write('c', 2)), step('c1', 'n2', read('c'))],

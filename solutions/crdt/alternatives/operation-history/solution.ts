@@ -43,8 +43,10 @@ class History {
   }
 
   get live(): readonly Op[] {
-    const gone = new Set([...this.#ops.values()].flatMap(({ replaces }) => replaces));
-    const ops = [...this.#ops.values()].filter(({ id, value }) => value !== null && !gone.has(id));
+    const replacedIds = new Set([...this.#ops.values()].flatMap(({ replaces }) => replaces));
+    const ops = [...this.#ops.values()].filter(
+      ({ id, value }) => value !== null && !replacedIds.has(id),
+    );
     // Sorting by id gives every replica the same order, whatever order the operations arrived in,
     // so all replicas choose the same value among concurrent writes.
     return ops.sort((a, b) => (a.id < b.id ? -1 : 1));
@@ -121,7 +123,7 @@ interface Vertex {
   readonly id: string;
   readonly text: string;
   /** The last operations that its publisher had delivered. */
-  readonly after: readonly string[];
+  readonly parents: readonly string[];
 }
 
 interface GossipRpcs {
@@ -149,7 +151,7 @@ export class GraphGossip implements GossipLike {
   }
 
   publish(text: string): void {
-    const vertex = { id: crypto.randomUUID(), text, after: this.#heads };
+    const vertex = { id: crypto.randomUUID(), text, parents: this.#heads };
     this.#receive([vertex]);
     this.#pushToPeers(vertex, 3);
   }
@@ -175,17 +177,17 @@ export class GraphGossip implements GossipLike {
     );
     for (const vertex of newVertices) this.#waiting.set(vertex.id, vertex);
     for (let next = this.#nextDeliverable(); next !== undefined; next = this.#nextDeliverable()) {
-      const { id, text, after } = next;
+      const { id, text, parents } = next;
       this.#waiting.delete(id);
       this.#delivered.set(id, next);
-      this.#heads = [...this.#heads.filter((head) => !after.includes(head)), id];
+      this.#heads = [...this.#heads.filter((head) => !parents.includes(head)), id];
       this.#deliver(text);
     }
     return newVertices;
   }
 
   #nextDeliverable(): Vertex | undefined {
-    const isReady = ({ after }: Vertex) => after.every((id) => this.#delivered.has(id));
+    const isReady = ({ parents }: Vertex) => parents.every((id) => this.#delivered.has(id));
     return [...this.#waiting.values()].find(isReady);
   }
 
@@ -195,7 +197,7 @@ export class GraphGossip implements GossipLike {
     for (let id = open.pop(); id !== undefined; id = open.pop()) {
       if (ancestors.has(id)) continue;
       ancestors.add(id);
-      open.push(...(this.#delivered.get(id)?.after ?? []));
+      open.push(...(this.#delivered.get(id)?.parents ?? []));
     }
     return [...this.#delivered.values()].filter(({ id }) => !ancestors.has(id));
   }
@@ -203,7 +205,7 @@ export class GraphGossip implements GossipLike {
 
 // ── Part C ───────────────────────────────────────────────────────────────────────────────────────
 
-interface Leaf {
+interface TreeNode {
   readonly id: string;
   readonly text: string;
   /** The id of the parent, or null for a child of the root. */
@@ -211,11 +213,13 @@ interface Leaf {
   readonly side: 'left' | 'right';
 }
 
-type TreeEdit = { readonly leaves: readonly Leaf[] } | { readonly gone: readonly string[] };
+type TreeEdit =
+  | { readonly nodes: readonly TreeNode[] }
+  | { readonly deletedIds: readonly string[] };
 
 export class FugueText implements TextLike<TreeEdit> {
   readonly #incarnation = crypto.randomUUID();
-  readonly #leaves = new Map<string, Leaf>();
+  readonly #nodes = new Map<string, TreeNode>();
   readonly #deleted = new Set<string>();
   #sequence = 0;
 
@@ -227,52 +231,52 @@ export class FugueText implements TextLike<TreeEdit> {
 
   insert(at: number, text: string): TreeEdit {
     let before = this.#visible()[at - 1]?.id ?? null;
-    const leaves = text.split('').map((letter) => {
-      const leaf = this.#newLeafAfter(before, letter);
-      before = leaf.id;
-      this.#leaves.set(leaf.id, leaf);
-      return leaf;
+    const nodes = text.split('').map((letter) => {
+      const node = this.#newNodeAfter(before, letter);
+      before = node.id;
+      this.#nodes.set(node.id, node);
+      return node;
     });
-    return { leaves };
+    return { nodes };
   }
 
-  #newLeafAfter(before: string | null, text: string): Leaf {
+  #newNodeAfter(before: string | null, text: string): TreeNode {
     const id = `${this.#incarnation} ${String(++this.#sequence).padStart(6, '0')}`;
     const hasRight = this.#children(before, 'right').length > 0;
     if (!hasRight) return { id, text, parent: before, side: 'right' };
     const all = this.#inOrder(null);
-    const next = all[all.findIndex((leaf) => leaf.id === before) + 1] as Leaf;
+    const next = all[all.findIndex((node) => node.id === before) + 1] as TreeNode;
     return { id, text, parent: next.id, side: 'left' };
   }
 
   delete(at: number, count: number): TreeEdit {
-    const gone = this.#visible()
+    const deletedIds = this.#visible()
       .slice(at, at + count)
       .map(({ id }) => id);
-    this.apply({ gone });
-    return { gone };
+    this.apply({ deletedIds });
+    return { deletedIds };
   }
 
   apply(edit: TreeEdit): void {
-    if ('gone' in edit) for (const id of edit.gone) this.#deleted.add(id);
-    else for (const leaf of edit.leaves) this.#leaves.set(leaf.id, leaf);
+    if ('deletedIds' in edit) for (const id of edit.deletedIds) this.#deleted.add(id);
+    else for (const node of edit.nodes) this.#nodes.set(node.id, node);
   }
 
-  #visible(): readonly Leaf[] {
+  #visible(): readonly TreeNode[] {
     return this.#inOrder(null).filter(({ id }) => !this.#deleted.has(id));
   }
 
-  #children(parent: string | null, side: Leaf['side']): readonly Leaf[] {
-    const children = [...this.#leaves.values()].filter(
-      (leaf) => leaf.parent === parent && leaf.side === side,
+  #children(parent: string | null, side: TreeNode['side']): readonly TreeNode[] {
+    const children = [...this.#nodes.values()].filter(
+      (node) => node.parent === parent && node.side === side,
     );
     return children.sort((a, b) => (a.id < b.id ? -1 : 1));
   }
 
-  #inOrder(parent: string | null): readonly Leaf[] {
-    const subtree = (side: Leaf['side']) =>
-      this.#children(parent, side).flatMap((leaf) => this.#inOrder(leaf.id));
-    const own = parent === null ? [] : [this.#leaves.get(parent) as Leaf];
+  #inOrder(parent: string | null): readonly TreeNode[] {
+    const subtree = (side: TreeNode['side']) =>
+      this.#children(parent, side).flatMap((node) => this.#inOrder(node.id));
+    const own = parent === null ? [] : [this.#nodes.get(parent) as TreeNode];
     return [...subtree('left'), ...own, ...subtree('right')];
   }
 }
@@ -286,9 +290,9 @@ interface Delta {
   /** The added elements, by tag. */
   readonly added: Readonly<Record<Tag, string>>;
   /** The tags that this delta covers. Those that are not in `added` have been removed. */
-  readonly about: readonly Tag[];
+  readonly coveredTags: readonly Tag[];
   /** The delta also covers all tags of each incarnation up to this sequence number. */
-  readonly upTo: Readonly<Record<string, number>>;
+  readonly versionVector: Readonly<Record<string, number>>;
 }
 
 interface SharedRpcs {
@@ -300,8 +304,8 @@ export class DeltaSet implements SharedSetLike {
   readonly #node: SharedContext<SharedRpcs>;
   readonly #incarnation: string;
   readonly #elements = new Map<Tag, string>();
-  readonly #upTo: Record<string, number> = {};
-  readonly #tagsAfterGap = new Set<Tag>();
+  readonly #versionVector: Record<string, number> = {};
+  readonly #dotCloud = new Set<Tag>();
   /** The most recent deltas, by their local sequence number. */
   readonly #deltas = new Map<number, Delta>();
   #lastDelta = 0;
@@ -323,11 +327,15 @@ export class DeltaSet implements SharedSetLike {
 
   add(element: string): void {
     const tag = `${this.#incarnation} ${++this.#sequence}`;
-    this.#join({ added: { [tag]: element }, about: [tag, ...this.#tagsOf(element)], upTo: {} });
+    this.#join({
+      added: { [tag]: element },
+      coveredTags: [tag, ...this.#tagsOf(element)],
+      versionVector: {},
+    });
   }
 
   remove(element: string): void {
-    this.#join({ added: {}, about: this.#tagsOf(element), upTo: {} });
+    this.#join({ added: {}, coveredTags: this.#tagsOf(element), versionVector: {} });
   }
 
   value(): readonly string[] {
@@ -339,24 +347,24 @@ export class DeltaSet implements SharedSetLike {
   }
 
   #knows(tag: Tag): boolean {
-    return isUpTo(this.#upTo, tag) || this.#tagsAfterGap.has(tag);
+    return isUpTo(this.#versionVector, tag) || this.#dotCloud.has(tag);
   }
 
   #join(delta: Delta): void {
-    const { added, about, upTo } = delta;
-    const affected = new Set(about);
-    let hasChanged = about.some((tag) => !this.#knows(tag));
+    const { added, coveredTags, versionVector } = delta;
+    const affected = new Set(coveredTags);
+    let hasChanged = coveredTags.some((tag) => !this.#knows(tag));
     for (const tag of [...this.#elements.keys()]) {
-      if (tag in added || !(affected.has(tag) || isUpTo(upTo, tag))) continue;
+      if (tag in added || !(affected.has(tag) || isUpTo(versionVector, tag))) continue;
       this.#elements.delete(tag);
       hasChanged = true;
     }
     for (const [tag, element] of Object.entries(added))
       if (!this.#knows(tag)) this.#elements.set(tag, element);
-    for (const tag of about) this.#tagsAfterGap.add(tag);
-    for (const [site, number] of Object.entries(upTo)) {
-      if (number <= (this.#upTo[site] ?? 0)) continue;
-      this.#upTo[site] = number;
+    for (const tag of coveredTags) this.#dotCloud.add(tag);
+    for (const [site, number] of Object.entries(versionVector)) {
+      if (number <= (this.#versionVector[site] ?? 0)) continue;
+      this.#versionVector[site] = number;
       hasChanged = true;
     }
     this.#compactTags();
@@ -366,10 +374,11 @@ export class DeltaSet implements SharedSetLike {
   }
 
   #compactTags(): void {
-    for (const tag of [...this.#tagsAfterGap].sort((a, b) => numberOf(a) - numberOf(b))) {
+    for (const tag of [...this.#dotCloud].sort((a, b) => numberOf(a) - numberOf(b))) {
       const site = incarnationOf(tag);
-      if (numberOf(tag) === (this.#upTo[site] ?? 0) + 1) this.#upTo[site] = numberOf(tag);
-      if (isUpTo(this.#upTo, tag)) this.#tagsAfterGap.delete(tag);
+      if (numberOf(tag) === (this.#versionVector[site] ?? 0) + 1)
+        this.#versionVector[site] = numberOf(tag);
+      if (isUpTo(this.#versionVector, tag)) this.#dotCloud.delete(tag);
     }
   }
 
@@ -409,11 +418,11 @@ export class DeltaSet implements SharedSetLike {
     }
     if (last < 0) return this.#fullState();
     // Join the deltas: all tags that they cover, and the elements that are still present.
-    const about = [...new Set(missing.flatMap((delta) => delta.about))];
-    const upTo: Record<string, number> = {};
-    for (const delta of missing) Object.assign(upTo, delta.upTo);
-    if (Object.keys(upTo).length > 0) return this.#fullState();
-    return { added: this.#elementsByTag(about), about, upTo };
+    const coveredTags = [...new Set(missing.flatMap((delta) => delta.coveredTags))];
+    const versionVector: Record<string, number> = {};
+    for (const delta of missing) Object.assign(versionVector, delta.versionVector);
+    if (Object.keys(versionVector).length > 0) return this.#fullState();
+    return { added: this.#elementsByTag(coveredTags), coveredTags, versionVector };
   }
 
   #elementsByTag(tags: readonly Tag[]): Readonly<Record<Tag, string>> {
@@ -423,14 +432,14 @@ export class DeltaSet implements SharedSetLike {
 
   #fullState(): Delta {
     const added = Object.fromEntries(this.#elements);
-    return { added, about: [...this.#tagsAfterGap], upTo: this.#upTo };
+    return { added, coveredTags: [...this.#dotCloud], versionVector: this.#versionVector };
   }
 }
 
 const numberOf = (tag: Tag) => Number(tag.slice(tag.indexOf(' ')));
 const incarnationOf = (tag: Tag) => tag.slice(0, tag.indexOf(' '));
-const isUpTo = (upTo: Readonly<Record<string, number>>, tag: Tag) =>
-  numberOf(tag) <= (upTo[incarnationOf(tag)] ?? 0);
+const isUpTo = (versionVector: Readonly<Record<string, number>>, tag: Tag) =>
+  numberOf(tag) <= (versionVector[incarnationOf(tag)] ?? 0);
 
 // ── Part E ───────────────────────────────────────────────────────────────────────────────────────
 

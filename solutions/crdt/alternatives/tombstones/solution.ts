@@ -185,9 +185,13 @@ interface Rpcs {
   /**
    * A slice of the caller's log. Returns the callee's incarnation, and how much of that log it has.
    */
-  log(args: { readonly site: string; readonly from: number; readonly part: readonly LogEntry[] }): {
+  log(args: {
     readonly site: string;
-    readonly has: number;
+    readonly from: number;
+    readonly entries: readonly LogEntry[];
+  }): {
+    readonly site: string;
+    readonly ackedLength: number;
   };
 }
 
@@ -200,7 +204,7 @@ export class LogPushGossip implements GossipLike {
   readonly #log: LogEntry[] = [];
   readonly #ids = new Set<string>();
   /** How much of our log others have, and how much of theirs we have. */
-  readonly #peerAcks = new Map<NodeId, { readonly site: string; readonly has: number }>();
+  readonly #peerAcks = new Map<NodeId, { readonly site: string; readonly ackedLength: number }>();
   readonly #received = new Map<string, number>();
   /** All incarnations that have sent anything. */
   readonly #incarnations = new Set<string>();
@@ -208,17 +212,17 @@ export class LogPushGossip implements GossipLike {
   constructor(node: GossipContext<Rpcs>, deliver: (operation: string) => void) {
     this.#node = node;
     this.#deliver = deliver;
-    node.serve('log', ({ site, from, part }, sender) => {
-      const has = this.#received.get(site) ?? 0;
+    node.serve('log', ({ site, from, entries }, sender) => {
+      const ackedLength = this.#received.get(site) ?? 0;
       // Ignore a slice that would leave a gap in the sender's log.
-      if (from <= has) {
-        for (const item of part) this.#receive(item);
-        this.#received.set(site, Math.max(has, from + part.length));
+      if (from <= ackedLength) {
+        for (const item of entries) this.#receive(item);
+        this.#received.set(site, Math.max(ackedLength, from + entries.length));
       }
       // A new incarnation has lost all that its predecessor had.
       if (!this.#incarnations.has(site)) this.#peerAcks.delete(sender);
       this.#incarnations.add(site);
-      return { site: this.#incarnation, has: this.#received.get(site) ?? 0 };
+      return { site: this.#incarnation, ackedLength: this.#received.get(site) ?? 0 };
     });
     for (const peer of node.peers) void this.#push(peer);
     void this.#runGossip();
@@ -238,23 +242,24 @@ export class LogPushGossip implements GossipLike {
   async #runGossip(): Promise<void> {
     for (;;) {
       await sleep(PERIOD_MS * (0.5 + Math.random()));
-      const behind = this.#node.peers.filter(
-        (peer) => (this.#peerAcks.get(peer)?.has ?? -1) < this.#log.length,
+      const laggingPeers = this.#node.peers.filter(
+        (peer) => (this.#peerAcks.get(peer)?.ackedLength ?? -1) < this.#log.length,
       );
-      const peer = behind[Math.floor(Math.random() * behind.length)];
+      const peer = laggingPeers[Math.floor(Math.random() * laggingPeers.length)];
       if (peer !== undefined) void this.#push(peer);
     }
   }
 
   async #push(peer: NodeId): Promise<void> {
-    const from = this.#peerAcks.get(peer)?.has ?? 0;
-    const args = { site: this.#incarnation, from, part: this.#log.slice(from) };
+    const from = this.#peerAcks.get(peer)?.ackedLength ?? 0;
+    const args = { site: this.#incarnation, from, entries: this.#log.slice(from) };
     const incarnationCount = this.#incarnations.size;
     const reply = await this.#node.call(peer, 'log', args, { timeoutMs: 600 }).catch(() => null);
     const known = this.#peerAcks.get(peer);
     // The reply may come from an incarnation that has since crashed.
     if (this.#incarnations.size > incarnationCount) return;
-    if (reply === null || (known?.site === reply.site && known.has > reply.has)) return;
+    if (reply === null || (known?.site === reply.site && known.ackedLength > reply.ackedLength))
+      return;
     this.#peerAcks.set(peer, reply);
   }
 }
@@ -265,7 +270,7 @@ interface TreeNode {
   readonly id: string;
   /** Greater than that of all characters that its replica had seen. */
   readonly time: number;
-  readonly behind: string | null;
+  readonly parent: string | null;
   readonly text: string;
 }
 
@@ -285,12 +290,12 @@ export class CausalTreeText implements TextLike<Edit> {
   }
 
   insert(at: number, text: string): Edit {
-    let behind = this.#visible()[at - 1]?.id ?? null;
+    let parent = this.#visible()[at - 1]?.id ?? null;
     const typed = text.split('').map((letter) => {
       const time = 1 + Math.max(0, ...[...this.#nodes.values()].map((node) => node.time));
-      const node = { id: crypto.randomUUID(), time, behind, text: letter };
+      const node = { id: crypto.randomUUID(), time, parent, text: letter };
       this.#nodes.set(node.id, node);
-      behind = node.id;
+      parent = node.id;
       return node;
     });
     return { typed, deleted: [] };
@@ -309,11 +314,11 @@ export class CausalTreeText implements TextLike<Edit> {
   }
 
   #visible(): readonly TreeNode[] {
-    const behind = new Map<string | null, TreeNode[]>();
+    const childrenByParent = new Map<string | null, TreeNode[]>();
     for (const node of this.#nodes.values())
-      behind.set(node.behind, [...(behind.get(node.behind) ?? []), node]);
+      childrenByParent.set(node.parent, [...(childrenByParent.get(node.parent) ?? []), node]);
     const preorder = (id: string | null): TreeNode[] => {
-      const next = behind.get(id) ?? [];
+      const next = childrenByParent.get(id) ?? [];
       next.sort((a, b) => b.time - a.time || (a.id < b.id ? -1 : 1));
       return next.flatMap((node) => [node, ...preorder(node.id)]);
     };

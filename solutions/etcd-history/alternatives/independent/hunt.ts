@@ -20,7 +20,7 @@ export async function hunt(cluster: EtcdCluster, harness: Harness): Promise<void
     await harness.invoke(name, { kind: 'get', key });
   };
 
-  const readBehind = async (name: string, key: string) => {
+  const staleRead = async (name: string, key: string) => {
     await harness.isolate(name);
     const other = names.find((candidate) => candidate !== name) as string;
     for (let tries = 0; tries < 6; tries++) {
@@ -36,7 +36,7 @@ export async function hunt(cluster: EtcdCluster, harness: Harness): Promise<void
     await Promise.all(names.map((name) => loseReply(name, `lost-${name}-${round}`)));
     for (const name of names) {
       if (await harness.hasViolation()) return;
-      await readBehind(name, `behind-${name}-${round}`);
+      await staleRead(name, `behind-${name}-${round}`);
     }
   }
 }

@@ -11,7 +11,7 @@ export interface Webhook {
 }
 
 /** What was found in a copy. */
-export interface Trial {
+export interface TestRestore {
   readonly path: string;
   readonly isWhole: boolean;
   readonly writeIds: ReadonlySet<number>;
@@ -19,8 +19,8 @@ export interface Trial {
 }
 
 /** Tries every dump and snapshot on `node`, whose data is lost. */
-export async function tryRestoreAll(node: PgNode, archiveDir: string): Promise<Trial[]> {
-  const trials: Trial[] = [];
+export async function tryRestoreAll(node: PgNode, archiveDir: string): Promise<TestRestore[]> {
+  const trials: TestRestore[] = [];
   for (const folder of [`${archiveDir}/dumps`, `${archiveDir}/snapshots`]) {
     if (!(await exists(node, folder))) continue;
     for (const name of (await node.list(folder)).sort()) {
@@ -31,7 +31,7 @@ export async function tryRestoreAll(node: PgNode, archiveDir: string): Promise<T
 }
 
 /** Restores and reads one copy, and leaves `node` empty. */
-export async function tryRestore(node: PgNode, path: string): Promise<Trial> {
+export async function tryRestore(node: PgNode, path: string): Promise<TestRestore> {
   const isWhole = (await restore(node, path)) && (await canReadAll(node));
   const writes = await salvage<{ id: number }>(node, 'SELECT id FROM writes');
   const webhooks = await salvage<Webhook>(node, 'SELECT id, url FROM webhooks');

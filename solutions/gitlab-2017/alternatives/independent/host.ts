@@ -31,13 +31,13 @@ export async function wipe(node: PgNode): Promise<void> {
 }
 
 /** Has `host` take a base backup of `source`, with its WAL. */
-export async function copyServer(host: PgNode, source: string, path: string): Promise<void> {
+export async function takeBaseBackup(host: PgNode, source: string, path: string): Promise<void> {
   const args = ['-d', host.conninfo(source), '-D', path, '-X', 'stream', '-c', 'fast'];
-  await within(COPY_TIMEOUT_MS, 'pg_basebackup', run(host, 'pg_basebackup', ...args));
+  await withTimeout(COPY_TIMEOUT_MS, 'pg_basebackup', run(host, 'pg_basebackup', ...args));
 }
 
 /** Stops waiting for `work` after a while; does not cancel it. */
-export function within<T>(timeoutMs: number, what: string, work: Promise<T>): Promise<T> {
+export function withTimeout<T>(timeoutMs: number, what: string, work: Promise<T>): Promise<T> {
   return new Promise((resolve, reject) => {
     const timer = setTimeout(() => reject(new TimeoutError(`${what} timed out`)), timeoutMs);
     work.then(resolve, reject).finally(() => clearTimeout(timer));

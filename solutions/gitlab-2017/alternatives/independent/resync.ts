@@ -4,7 +4,7 @@
  */
 import { lsnToBytes, type PgCluster, type PgNode, sleep, until } from 'faultlab/postgres';
 import type { Resync } from './contract.ts';
-import { copyServer, exists, hasData, run, scalar, wipe, within } from './host.ts';
+import { exists, hasData, run, scalar, takeBaseBackup, wipe, withTimeout } from './host.ts';
 
 const PROBE_TIMEOUT_MS = 5000;
 const CATCH_UP_TIMEOUT_MS = 15_000;
@@ -54,7 +54,7 @@ async function isStreaming(node: PgNode): Promise<boolean> {
 
 /** Whether `primary` has all that `node` has. Reads files only, so `node` may be down. */
 async function isAncestor(node: PgNode, primary: PgNode): Promise<boolean> {
-  const [own, theirs] = await Promise.all([readLineage(node), readLineage(primary)]);
+  const [own, theirs] = await Promise.all([readTimelineInfo(node), readTimelineInfo(primary)]);
   if (own.systemId !== theirs.systemId || own.timeline > theirs.timeline) return false;
   if (own.timeline === theirs.timeline) return exists(node, `${node.dataDir}/standby.signal`);
 
@@ -69,7 +69,7 @@ async function isAncestor(node: PgNode, primary: PgNode): Promise<boolean> {
 }
 
 /** `timeline` has eight hexadecimal digits, as in the names of WAL files. */
-async function readLineage(node: PgNode) {
+async function readTimelineInfo(node: PgNode) {
   const control = await run(node, 'pg_controldata', node.dataDir);
   const systemId = /system identifier: +(\d+)/.exec(control)?.[1];
   const checkpointLsn = /Latest checkpoint location: +(\S+)/.exec(control)?.[1];
@@ -82,7 +82,7 @@ async function readLineage(node: PgNode) {
 async function rebuild(node: PgNode, primary: PgNode): Promise<void> {
   const staged = `${node.dataDir}.new-${Date.now()}`;
   try {
-    await copyServer(node, primary.name, staged);
+    await takeBaseBackup(node, primary.name, staged);
     await run(node, 'touch', `${staged}/standby.signal`);
     await swapIn(node, primary, staged);
   } finally {
@@ -114,5 +114,5 @@ async function swapIn(node: PgNode, primary: PgNode, staged: string): Promise<vo
 }
 
 function probe<T>(node: PgNode, expression: string): Promise<T> {
-  return within(PROBE_TIMEOUT_MS, node.name, scalar<T>(node, expression));
+  return withTimeout(PROBE_TIMEOUT_MS, node.name, scalar<T>(node, expression));
 }

@@ -6,7 +6,7 @@
 import type { PgCluster } from 'faultlab/postgres';
 import type { Backup, Copy } from './contract.ts';
 import { restore, tryRestore, tryRestoreAll } from './copies.ts';
-import { copyServer, hasData, run } from './host.ts';
+import { hasData, run, takeBaseBackup } from './host.ts';
 
 export { resync } from './resync.ts';
 export { trigger } from './trigger.ts';
@@ -44,7 +44,7 @@ export async function backup(cluster: PgCluster): Promise<Backup> {
   const host = cluster.node('n2');
   const path = newSnapshotPath(cluster);
   try {
-    await copyServer(host, 'n1', path);
+    await takeBaseBackup(host, 'n1', path);
     const { isWhole } = await tryRestore(host, path);
     return isWhole ? { path } : { problem: `${path} cannot be restored completely` };
   } catch (error) {

@@ -18,25 +18,27 @@ export async function consume(
   let assignment = UNASSIGNED;
 
   async function consumePartition(partition: number): Promise<void> {
-    const log = { topic: TOPIC, partition };
+    const topicPartition = { topic: TOPIC, partition };
     const leader = toLeader(cluster, TOPIC, partition);
-    let next = (await coordinator.send((node) => node.committed(GROUP, log))) ?? 0;
+    let next = (await coordinator.send((node) => node.committed(GROUP, topicPartition))) ?? 0;
     while (assignment.partitions.includes(partition)) {
-      const [record] = await leader.send((node) => node.fetch(log, next));
+      const [record] = await leader.send((node) => node.fetch(topicPartition, next));
       if (record === undefined) {
         await sleep(POLL_MS);
         continue;
       }
-      const receipt = `${partition}@${record.offset}`;
+      const idempotencyKey = `${partition}@${record.offset}`;
       await ledger.transact({
-        onlyIf: { [receipt]: 0 },
+        onlyIf: { [idempotencyKey]: 0 },
         book: [record.value],
-        set: { [receipt]: 1 },
+        set: { [idempotencyKey]: 1 },
       });
       next = record.offset + 1;
       // A commit that is refused only makes the next owner try a few receipts again.
       const membership = { group: GROUP, member, epoch: assignment.epoch };
-      await coordinator.send((node) => node.commit(membership, log, next).catch(() => undefined));
+      await coordinator.send((node) =>
+        node.commit(membership, topicPartition, next).catch(() => undefined),
+      );
     }
   }
 

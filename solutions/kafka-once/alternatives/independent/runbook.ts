@@ -8,21 +8,21 @@ const POLLING = { withinMs: 60_000, everyMs: 300 };
 export async function repair(cluster: KafkaCluster): Promise<void> {
   const ends = new Map<KafkaNode, number>();
   for (const node of cluster.nodes) {
-    if (await isBlank(node)) continue;
+    if (await isUnformatted(node)) continue;
     if (!(await node.isRunning())) await node.start();
     const end = () => node.logEnd(ORDERS).catch(() => undefined);
     ends.set(node, await until(`${node.name} knows its log`, end, POLLING));
   }
   if (ends.size < cluster.nodes.length) await electLongest(ends);
   for (const node of cluster.nodes) {
-    if (await isBlank(node)) await node.format();
+    if (await isUnformatted(node)) await node.format();
     if (!(await node.isRunning())) await node.start();
   }
   const safe = { 'min.insync.replicas': '2', 'unclean.leader.election.enable': null };
   await toAnyBroker(cluster).send((node) => node.configure(TOPIC, safe));
 }
 
-async function isBlank(node: KafkaNode): Promise<boolean> {
+async function isUnformatted(node: KafkaNode): Promise<boolean> {
   return !(await node.list().catch((): string[] => [])).includes('meta.properties');
 }
 

@@ -32,7 +32,11 @@ export default class Client implements Kv {
     const seq = ++this.#seq;
     this.#pendingSeqs.add(seq);
     const reply = await firstReply(() => {
-      const id = { session: this.#session, seq, oldest: Math.min(...this.#pendingSeqs) };
+      const id = {
+        session: this.#session,
+        seq,
+        firstIncompleteSeq: Math.min(...this.#pendingSeqs),
+      };
       return this.#node.call(SERVER, 'put', { key, value, version, id }, CALL_OPTIONS);
     });
     this.#pendingSeqs.delete(seq);

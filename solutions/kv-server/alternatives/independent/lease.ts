@@ -15,7 +15,7 @@ interface Grant {
   /**
    * Names one call of `acquire`. A node's name would also match a grant of an earlier incarnation.
    */
-  readonly claim: string;
+  readonly acquireId: string;
   /** The version that the key got with this grant. */
   readonly token: number;
   readonly leaseMs: number;
@@ -46,15 +46,15 @@ export default class Lease implements LeaseLike {
 
   /** @see LeaseLike.acquire */
   async acquire(): Promise<number> {
-    const claim = uniqueName(this.#owner);
+    const acquireId = uniqueName(this.#owner);
     let seen = { version: -1, at: 0 };
     for (;;) {
       const { grant, version } = await this.#read();
-      if (grant?.claim === claim) return this.#hold(grant, version);
+      if (grant?.acquireId === acquireId) return this.#hold(grant, version);
       if (version !== seen.version) seen = { version, at: performance.now() };
 
       if (grant === null || performance.now() - seen.at >= grant.leaseMs + GRACE_MS) {
-        const newGrant = { claim, token: version + 1, leaseMs: this.#leaseMs };
+        const newGrant = { acquireId, token: version + 1, leaseMs: this.#leaseMs };
         const result = await this.#kv.put(this.#name, JSON.stringify(newGrant), version);
         if (result.ok) return this.#hold(newGrant, result.version);
       }
@@ -88,7 +88,7 @@ export default class Lease implements LeaseLike {
         return true;
       }
       const stored = await this.#read();
-      if (stored.grant?.claim === grant.claim) this.#hold(grant, stored.version);
+      if (stored.grant?.acquireId === grant.acquireId) this.#hold(grant, stored.version);
       else this.#heldLease = undefined;
     }
     return false;

@@ -6,7 +6,7 @@ import type { GetResult, KvContext, PutArgs, PutReply, Version } from '../../con
 import type { Context, NumberedPut } from './messages.ts';
 
 interface Session {
-  oldest: number;
+  firstIncompleteSeq: number;
   readonly replies: Map<number, PutReply>;
 }
 
@@ -28,13 +28,17 @@ export default class Server {
   #putOnce(args: NumberedPut): PutReply {
     const { id } = args;
     if (id === undefined) return this.#put(args);
-    const session: Session = this.#sessions.get(id.session) ?? { oldest: 0, replies: new Map() };
+    const session: Session = this.#sessions.get(id.session) ?? {
+      firstIncompleteSeq: 0,
+      replies: new Map(),
+    };
     this.#sessions.set(id.session, session);
-    session.oldest = Math.max(session.oldest, id.oldest);
-    for (const seq of session.replies.keys()) if (seq < session.oldest) session.replies.delete(seq);
+    session.firstIncompleteSeq = Math.max(session.firstIncompleteSeq, id.firstIncompleteSeq);
+    for (const seq of session.replies.keys())
+      if (seq < session.firstIncompleteSeq) session.replies.delete(seq);
 
     // A late copy of a put that has ended. It must have no effect, and nobody reads its reply.
-    if (id.seq < session.oldest) return { ok: false, error: 'version' };
+    if (id.seq < session.firstIncompleteSeq) return { ok: false, error: 'version' };
     const reply = session.replies.get(id.seq) ?? this.#put(args);
     session.replies.set(id.seq, reply);
     return reply;

@@ -3,7 +3,7 @@ import type { KvContext, StorageLike, WriteArgs, WriteReply } from '../../contra
 
 export default class Storage implements StorageLike {
   readonly #node: KvContext;
-  #fence = Number.NEGATIVE_INFINITY;
+  #highestToken = Number.NEGATIVE_INFINITY;
 
   constructor(node: KvContext) {
     this.#node = node;
@@ -11,8 +11,8 @@ export default class Storage implements StorageLike {
 
   /** @see StorageLike.write */
   write(args: WriteArgs): WriteReply {
-    this.#fence = Math.max(this.#fence, args.token);
-    const ok = args.token === this.#fence;
+    this.#highestToken = Math.max(this.#highestToken, args.token);
+    const ok = args.token === this.#highestToken;
     if (ok) this.#node.emit('written', args);
     return { ok };
   }

@@ -19,7 +19,7 @@ import {
 
 /** Ranges of put ids. For each key, each incarnation counts up from a random id. */
 type Ranges = [first: number, last: number][];
-type State = { values: Record<number, string>; gone: Ranges; atMs: number };
+type State = { values: Record<number, string>; replaced: Ranges; atMs: number };
 type States = Record<string, State>;
 /** The set of keys for which `hash(key) % modulus === remainder`. */
 type HashClass = { modulus: number; remainder: number };
@@ -27,14 +27,14 @@ type Message =
   | { kind: 'read'; key: string }
   | { kind: 'write' | 'received'; states: States }
   | { kind: 'hints' }
-  | { kind: 'compare'; half: HashClass; sum: number };
+  | { kind: 'compare'; hashClass: HashClass; sum: number };
 type Node = ReplicaNode<{ mail(text: string): string }>;
 
-const EMPTY: State = { values: {}, gone: [], atMs: 0 };
+const EMPTY: State = { values: {}, replaced: [], atMs: 0 };
 const reverseText = (text: string) => text.split('').reverse().join('');
 const encode = (body: unknown) => reverseText(JSON.stringify(body));
 const decode = (text: string) => JSON.parse(reverseText(text));
-const fingerprintOf = ({ values, gone }: State) => `${Object.keys(values).sort()};${gone}`;
+const fingerprintOf = ({ values, replaced }: State) => `${Object.keys(values).sort()};${replaced}`;
 
 function mergeRanges(ranges: Ranges): Ranges {
   const result: Ranges = [];
@@ -47,15 +47,15 @@ function mergeRanges(ranges: Ranges): Ranges {
 }
 
 function mergeStates(a: State, b: State): State {
-  const gone = mergeRanges([...a.gone, ...b.gone]);
+  const replaced = mergeRanges([...a.replaced, ...b.replaced]);
   const liveValues = Object.entries({ ...a.values, ...b.values }).filter(
-    ([id]) => !gone.some(([first, last]) => first <= +id && +id <= last),
+    ([id]) => !replaced.some(([first, last]) => first <= +id && +id <= last),
   );
-  return { values: Object.fromEntries(liveValues), gone, atMs: Math.max(a.atMs, b.atMs) };
+  return { values: Object.fromEntries(liveValues), replaced, atMs: Math.max(a.atMs, b.atMs) };
 }
 
 export class Replica {
-  readonly #states: Table<State & { print: number; owners: NodeId[]; receivedBy: NodeId[] }>;
+  readonly #states: Table<State & { digest: number; owners: NodeId[]; receivedBy: NodeId[] }>;
   readonly #lastIds = new Map<string, number>();
   readonly #ring: RingLike;
   readonly #node: Node;
@@ -83,7 +83,7 @@ export class Replica {
     if (value !== null) this.#lastIds.set(key, id);
     const state = {
       values: value === null ? {} : { [id]: value },
-      gone: JSON.parse(context || '[]'),
+      replaced: JSON.parse(context || '[]'),
       atMs: Date.now(),
     };
     const replies = await this.#gather(key, level, { kind: 'write', states: { [key]: state } });
@@ -101,7 +101,7 @@ export class Replica {
     return {
       ok: true,
       values: Object.values(state.values),
-      context: JSON.stringify(mergeRanges([...state.gone, ...returnedIds])),
+      context: JSON.stringify(mergeRanges([...state.replaced, ...returnedIds])),
     };
   }
 
@@ -150,7 +150,7 @@ export class Replica {
         }
         return null;
       case 'compare': {
-        const { rows, total } = this.#rowsInClass(from, message.half);
+        const { rows, total } = this.#rowsInClass(from, message.hashClass);
         if (total === message.sum) return {};
         return rows.length > 20 ? null : Object.fromEntries(rows);
       }
@@ -164,7 +164,7 @@ export class Replica {
       return this.#states.set(key, {
         ...state,
         owners,
-        print: hash(key + fingerprintOf(state)),
+        digest: hash(key + fingerprintOf(state)),
         receivedBy: [],
       });
     });
@@ -178,18 +178,18 @@ export class Replica {
     const rows = this.#ownedBy(peer).filter(
       ([key, { owners }]) => owners.includes(this.#node.id) && hash(key) % modulus === remainder,
     );
-    return { rows, total: rows.reduce((total, [, { print }]) => total + print, 0) };
+    return { rows, total: rows.reduce((total, [, { digest }]) => total + digest, 0) };
   }
 
-  async #compare(peer: NodeId, half: HashClass): Promise<void> {
+  async #compare(peer: NodeId, hashClass: HashClass): Promise<void> {
     const states = await this.#send(peer, {
       kind: 'compare',
-      half,
-      sum: this.#rowsInClass(peer, half).total,
+      hashClass,
+      sum: this.#rowsInClass(peer, hashClass).total,
     });
     if (states !== null) return void this.#mergeAndStore(states);
-    for (const remainder of [half.remainder, half.remainder + half.modulus])
-      await this.#compare(peer, { modulus: 2 * half.modulus, remainder });
+    for (const remainder of [hashClass.remainder, hashClass.remainder + hashClass.modulus])
+      await this.#compare(peer, { modulus: 2 * hashClass.modulus, remainder });
   }
 
   async #fetchHints(peer: NodeId): Promise<void> {

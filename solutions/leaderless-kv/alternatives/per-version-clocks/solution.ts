@@ -32,7 +32,7 @@ export class Ring implements RingLike {
 }
 
 type VersionVector = Record<string, number>;
-type Version = { by: string; n: number; past: VersionVector; value: string | null };
+type Version = { actor: string; n: number; past: VersionVector; value: string | null };
 type KeyVersions = { key: string; versions: Version[] };
 type OwnerUpdate = KeyVersions & { owner: NodeId };
 
@@ -43,13 +43,13 @@ interface Rpcs {
 }
 
 const BUCKETS = 16;
-const idOf = ({ by, n }: Version) => `${by}/${n}`;
+const idOf = ({ actor, n }: Version) => `${actor}/${n}`;
 const fingerprintOf = (versions: Version[]) => versions.map(idOf).sort().join();
 const isTombstone = (versions: Version[]) => versions.every(({ value }) => value === null);
 
 function latestVersions(all: Version[]): Version[] {
   const distinct = [...new Map(all.map((version) => [idOf(version), version])).values()];
-  return distinct.filter(({ by, n }) => !distinct.some(({ past }) => (past[by] ?? 0) >= n));
+  return distinct.filter(({ actor, n }) => !distinct.some(({ past }) => (past[actor] ?? 0) >= n));
 }
 
 /** The first `count` results, or all if there are fewer. */
@@ -69,7 +69,7 @@ async function firstResults<Result>(count: number, attempts: Promise<Result | un
 export class Replica {
   readonly #node: ReplicaNode<Rpcs>;
   readonly #ring: RingLike;
-  readonly #data: Table<{ versions: Version[]; sinceMs: number; sum: number; owners: NodeId[] }>;
+  readonly #data: Table<{ versions: Version[]; sinceMs: number; digest: number; owners: NodeId[] }>;
   readonly #hints: Table<OwnerUpdate & { sinceMs: number }>;
   readonly #incarnation: string;
   /** One counter for all keys. */
@@ -109,8 +109,8 @@ export class Replica {
       behind.map(({ owner }) => this.#send(owner, { key, versions, owner })),
     );
     const seen: VersionVector = {};
-    for (const { by, n, past } of versions)
-      for (const [writer, counter] of Object.entries({ ...past, [by]: n }))
+    for (const { actor, n, past } of versions)
+      for (const [writer, counter] of Object.entries({ ...past, [actor]: n }))
         seen[writer] = Math.max(seen[writer] ?? 0, counter);
     return {
       ok: true,
@@ -122,12 +122,12 @@ export class Replica {
   async put(key: string, value: string | null, context: string, level: Level): Promise<PutResult> {
     const n = ++this.#putCount;
     // Only an owner is certain to store its own earlier puts of this key.
-    const by = this.#owners(key).includes(this.#node.id)
+    const actor = this.#owners(key).includes(this.#node.id)
       ? this.#incarnation
       : `${this.#incarnation}+${n}`;
     const versions = latestVersions([
       ...this.#versionsOf(key),
-      { by, n, value, past: context === '' ? {} : JSON.parse(context) },
+      { actor, n, value, past: context === '' ? {} : JSON.parse(context) },
     ]);
     const responses = await this.#callOwners(key, level, (to, owner) =>
       this.#send(to, { key, versions, owner }),
@@ -176,11 +176,11 @@ export class Replica {
 
   async #store({ key, versions: incoming, owner }: OwnerUpdate): Promise<boolean> {
     const versions = latestVersions([...this.#versionsOf(key), ...incoming]);
-    const sum = hash(key + fingerprintOf(versions));
+    const digest = hash(key + fingerprintOf(versions));
     const old = this.#data.get(key);
-    const sinceMs = old?.sum === sum ? old.sinceMs : Date.now();
+    const sinceMs = old?.digest === digest ? old.sinceMs : Date.now();
     if (owner === this.#node.id)
-      await this.#data.set(key, { versions, sum, sinceMs, owners: this.#owners(key) });
+      await this.#data.set(key, { versions, digest, sinceMs, owners: this.#owners(key) });
     else await this.#hints.set(`${owner} ${key}`, { key, versions, owner, sinceMs });
     return true;
   }
@@ -191,7 +191,8 @@ export class Replica {
 
   #bucketHashes(peer: NodeId): number[] {
     const buckets = new Uint32Array(BUCKETS);
-    for (const [key, { sum }] of this.#rowsSharedWith(peer)) buckets[hash(key) % BUCKETS]! += sum;
+    for (const [key, { digest }] of this.#rowsSharedWith(peer))
+      buckets[hash(key) % BUCKETS]! += digest;
     return [...buckets];
   }
 

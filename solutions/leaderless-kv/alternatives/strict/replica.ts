@@ -12,8 +12,8 @@ import Replica from '../../replica.ts';
 
 const MAX_SKEW_MS = 1000;
 
-function assertGuarantee(isKept: boolean, promise: string): void {
-  if (!isKept) throw new Error(`the grader has broken its promise: ${promise}`);
+function assertGuarantee(isKept: boolean, description: string): void {
+  if (!isKept) throw new Error(`the grader has broken its promise: ${description}`);
 }
 
 export default class StrictReplica implements ReplicaLike {

@@ -21,16 +21,16 @@ import {
 
 interface Task {
   /** The name of this attempt, and of the draft that a reduce task writes. */
-  readonly ticket: string;
+  readonly attemptId: string;
   readonly job: Job;
   readonly phase: Phase;
   readonly task: number;
   /** For a reduce task: the ticket and the worker of each map task. */
-  readonly from: readonly (readonly [ticket: string, worker: NodeId])[];
+  readonly mapLocations: readonly (readonly [attemptId: string, worker: NodeId])[];
 }
 
 interface Result {
-  readonly ticket: string;
+  readonly attemptId: string;
   readonly job: string;
   readonly phase: Phase;
   readonly task: number;
@@ -43,9 +43,9 @@ interface Messages extends FileRpcs {
   /** A worker hands in a result, if it has one, and gets the next task, if there is one. */
   next(args: { readonly result: Result | null }): Task | null;
   /** A heartbeat: the worker is still running the attempt with this ticket. */
-  alive(args: { readonly ticket: string }): null;
+  alive(args: { readonly attemptId: string }): null;
   /** The pairs of a map task for one reduce task, as lines, or null if this worker lacks them. */
-  part(args: { readonly ticket: string; readonly reduce: number }): string | null;
+  part(args: { readonly attemptId: string; readonly reduce: number }): string | null;
 }
 
 type Context = NodeContext<Messages, Outputs>;
@@ -59,7 +59,7 @@ export class FactLogWorker {
   constructor(node: Context, functions: Functions) {
     this.#node = node;
     this.#functions = functions;
-    node.serve('part', ({ ticket, reduce }) => this.#readPartition(ticket, reduce));
+    node.serve('part', ({ attemptId, reduce }) => this.#readPartition(attemptId, reduce));
     void this.#work();
   }
 
@@ -78,11 +78,11 @@ export class FactLogWorker {
   }
 
   async #run(task: Task): Promise<Result> {
-    const { ticket, job, phase } = task;
+    const { attemptId, job, phase } = task;
     const timer = setInterval(() => {
-      this.#node.call(COORDINATOR, 'alive', { ticket }).catch(() => {});
+      this.#node.call(COORDINATOR, 'alive', { attemptId }).catch(() => {});
     }, 400);
-    const identity = { ticket, job: job.id, phase, task: task.task };
+    const identity = { attemptId, job: job.id, phase, task: task.task };
     try {
       const missing = await (phase === 'map' ? this.#map(task) : this.#reduce(task));
       return { ...identity, missing, isDone: missing.length === 0 };
@@ -95,7 +95,7 @@ export class FactLogWorker {
     }
   }
 
-  async #map({ ticket, job, task }: Task): Promise<string[]> {
+  async #map({ attemptId, job, task }: Task): Promise<string[]> {
     const { disk } = this.#node;
     for (const file of await disk.list())
       if (!file.startsWith(`${job.id}@`)) await disk.remove(file);
@@ -104,57 +104,59 @@ export class FactLogWorker {
     if (!input.ok) throw new Error(`there is no ${name}`);
     const parts = await this.#functions.map(job, task, input.text);
     for (const [reduce, pairs] of parts.entries()) {
-      const file = `${ticket} ${reduce}`;
+      const file = `${attemptId} ${reduce}`;
       await disk.write(file, pairs.map(([key, value]) => `${key}\t${value}\n`).join(''));
       await disk.fsync(file);
     }
     return [];
   }
 
-  async #reduce({ ticket, job, task, from }: Task): Promise<string[]> {
-    const texts = await Promise.all(from.map(([map, worker]) => this.#fetch(map, worker, task)));
-    const missing = from.filter((_, i) => texts[i] === null).map(([map]) => map);
+  async #reduce({ attemptId, job, task, mapLocations }: Task): Promise<string[]> {
+    const texts = await Promise.all(
+      mapLocations.map(([map, worker]) => this.#fetch(map, worker, task)),
+    );
+    const missing = mapLocations.filter((_, i) => texts[i] === null).map(([map]) => map);
     if (missing.length > 0) return missing;
     const lines = texts.join('').split('\n').slice(0, -1);
     const pairs = lines.map((line) => line.split('\t') as unknown as Pair);
     const text = await this.#functions.reduce(job, task, pairs);
     let at = 0;
     do {
-      const piece = { name: ticket, at, text: text.slice(at, at + WRITE_CHARS_MAX) };
+      const piece = { name: attemptId, at, text: text.slice(at, at + WRITE_CHARS_MAX) };
       await tryThreeTimes(() => this.#node.call(FILES, 'write', piece, CALL_OPTIONS));
       at += WRITE_CHARS_MAX;
     } while (at < text.length);
     return [];
   }
 
-  #fetch(ticket: string, worker: NodeId, reduce: number): Promise<string | null> {
-    if (worker === this.#node.id) return this.#readPartition(ticket, reduce);
-    const call = () => this.#node.call(worker, 'part', { ticket, reduce }, CALL_OPTIONS);
+  #fetch(attemptId: string, worker: NodeId, reduce: number): Promise<string | null> {
+    if (worker === this.#node.id) return this.#readPartition(attemptId, reduce);
+    const call = () => this.#node.call(worker, 'part', { attemptId, reduce }, CALL_OPTIONS);
     return tryThreeTimes(call).catch(() => null);
   }
 
-  async #readPartition(ticket: string, reduce: number): Promise<string | null> {
-    return (await this.#node.disk.read(`${ticket} ${reduce}`)) ?? null;
+  async #readPartition(attemptId: string, reduce: number): Promise<string | null> {
+    return (await this.#node.disk.read(`${attemptId} ${reduce}`)) ?? null;
   }
 }
 
 const tryThreeTimes = <T>(call: () => Promise<T>): Promise<T> => call().catch(call).catch(call);
 
 interface DoneRecord {
-  readonly is: 'done';
+  readonly kind: 'done';
   readonly phase: Phase;
   readonly task: number;
-  readonly ticket: string;
+  readonly attemptId: string;
   readonly worker: NodeId;
 }
 
 type LogRecord =
-  | { readonly is: 'job'; readonly job: Job }
+  | { readonly kind: 'job'; readonly job: Job }
   | DoneRecord
   /** The pairs of this ticket are gone. */
-  | { readonly is: 'lost'; readonly ticket: string };
+  | { readonly kind: 'lost'; readonly attemptId: string };
 
-interface Lease extends Omit<DoneRecord, 'is' | 'ticket'> {
+interface Lease extends Omit<DoneRecord, 'kind' | 'attemptId'> {
   readonly sinceMs: number;
   renewedMs: number;
 }
@@ -177,8 +179,8 @@ export class FactLogCoordinator implements CoordinatorLike {
       if (result) await this.#onResult(result, from);
       return this.#assign(from);
     });
-    node.serve('alive', ({ ticket }) => {
-      const lease = this.#leases.get(ticket);
+    node.serve('alive', ({ attemptId }) => {
+      const lease = this.#leases.get(attemptId);
       if (lease) lease.renewedMs = performance.now();
       return null;
     });
@@ -193,11 +195,11 @@ export class FactLogCoordinator implements CoordinatorLike {
       }
     }
     for (const record of this.#log)
-      if (record.is === 'done' && record.phase === 'reduce') void this.#commit(record);
+      if (record.kind === 'done' && record.phase === 'reduce') void this.#commit(record);
   }
 
   #apply(record: LogRecord): void {
-    if (record.is === 'job') {
+    if (record.kind === 'job') {
       this.#log = [];
       this.#leases.clear();
       this.#committed.clear();
@@ -213,15 +215,15 @@ export class FactLogCoordinator implements CoordinatorLike {
 
   get #job(): Job | undefined {
     const [first] = this.#log;
-    return first?.is === 'job' ? first.job : undefined;
+    return first?.kind === 'job' ? first.job : undefined;
   }
 
   /** The attempt that completed a task, unless its output has been lost. */
   #completionOf(phase: Phase, task: number): DoneRecord | undefined {
-    const isLost = ({ ticket }: DoneRecord) =>
-      this.#log.some((record) => record.is === 'lost' && record.ticket === ticket);
+    const isLost = ({ attemptId }: DoneRecord) =>
+      this.#log.some((record) => record.kind === 'lost' && record.attemptId === attemptId);
     return this.#log
-      .filter((record) => record.is === 'done')
+      .filter((record) => record.kind === 'done')
       .findLast((done) => done.phase === phase && done.task === task && !isLost(done));
   }
 
@@ -232,7 +234,7 @@ export class FactLogCoordinator implements CoordinatorLike {
 
   async run(job: Job): Promise<void> {
     await this.#recovered;
-    if (this.#job?.id !== job.id) await this.#append({ is: 'job', job });
+    if (this.#job?.id !== job.id) await this.#append({ kind: 'job', job });
     while (this.#committed.size < job.outputs.length)
       await new Promise<void>((resolve) => this.#commitWaiters.push(resolve));
   }
@@ -260,29 +262,29 @@ export class FactLogCoordinator implements CoordinatorLike {
     const open = this.#openTasks(phase);
     const task = open.find((each) => leasesOf(each).length === 0) ?? open.find(isStraggler);
     if (task === undefined) return null;
-    const ticket = `${job.id}@${crypto.randomUUID()}`;
-    this.#leases.set(ticket, { phase, task, worker, sinceMs: nowMs, renewedMs: nowMs });
+    const attemptId = `${job.id}@${crypto.randomUUID()}`;
+    this.#leases.set(attemptId, { phase, task, worker, sinceMs: nowMs, renewedMs: nowMs });
     const maps =
       phase === 'map'
         ? []
         : job.inputs.map((_, map) => this.#completionOf('map', map) as DoneRecord);
-    const from = maps.map((done) => [done.ticket, done.worker] as const);
-    return { ticket, job, phase, task, from };
+    const mapLocations = maps.map((done) => [done.attemptId, done.worker] as const);
+    return { attemptId, job, phase, task, mapLocations };
   }
 
   async #onResult(result: Result, worker: NodeId): Promise<void> {
-    const { ticket, job, phase, task, missing, isDone } = result;
-    this.#leases.delete(ticket);
+    const { attemptId, job, phase, task, missing, isDone } = result;
+    this.#leases.delete(attemptId);
     if (this.#job?.id !== job) return;
-    for (const lost of missing) await this.#append({ is: 'lost', ticket: lost });
+    for (const lost of missing) await this.#append({ kind: 'lost', attemptId: lost });
     if (!isDone || this.#completionOf(phase, task)) return;
-    const done = { is: 'done', phase, task, ticket, worker } as const;
+    const done = { kind: 'done', phase, task, attemptId, worker } as const;
     await this.#append(done);
     if (phase === 'reduce') void this.#commit(done);
   }
 
   /** A request without a reply may still arrive, so it is repeated until it is answered. */
-  async #commit({ task, ticket: from }: DoneRecord): Promise<void> {
+  async #commit({ task, attemptId: from }: DoneRecord): Promise<void> {
     const job = this.#job;
     const to = job?.outputs[task] as string;
     const call = () => this.#node.call(FILES, 'rename', { from, to }, CALL_OPTIONS);

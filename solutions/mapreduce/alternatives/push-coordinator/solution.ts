@@ -29,7 +29,7 @@ interface Assignment {
   readonly job: Job;
   readonly phase: Phase;
   readonly task: number;
-  readonly places: readonly (Location | null)[];
+  readonly mapLocations: readonly (Location | null)[];
 }
 
 interface Report extends Pick<Assignment, 'attempt' | 'phase' | 'task'> {
@@ -42,7 +42,7 @@ interface Report extends Pick<Assignment, 'attempt' | 'phase' | 'task'> {
 
 interface Rpcs extends FileRpcs {
   /** A heartbeat with the attempt that the worker is running, or null if it is idle. */
-  hello(args: { readonly doing: string | null }): null;
+  hello(args: { readonly runningAttempt: string | null }): null;
   start(assignment: Assignment): null;
   tell(report: Report): null;
   pairs(args: { readonly attempt: string; readonly reduce: number }): readonly Pair[] | null;
@@ -77,8 +77,8 @@ export class PushWorker {
   }
 
   #sendHeartbeat(): void {
-    const doing = this.#currentAttempt ?? this.#unackedAttempt;
-    this.#node.call(COORDINATOR, 'hello', { doing }).catch(() => {});
+    const runningAttempt = this.#currentAttempt ?? this.#unackedAttempt;
+    this.#node.call(COORDINATOR, 'hello', { runningAttempt }).catch(() => {});
   }
 
   async #runTask(assignment: Assignment): Promise<void> {
@@ -105,11 +105,11 @@ export class PushWorker {
     }
   }
 
-  async #reduce({ job, task, places }: Assignment): Promise<Partial<Report>> {
+  async #reduce({ job, task, mapLocations }: Assignment): Promise<Partial<Report>> {
     const all: Pair[] = [];
     const missing: number[] = [];
     // The fetches overlap, or the timeouts of a dead worker would add up.
-    const fetches = places.map((location) => location && this.#fetchPairs(location, task));
+    const fetches = mapLocations.map((location) => location && this.#fetchPairs(location, task));
     for (const [map, reply] of fetches.entries()) {
       const pairs = await reply;
       if (pairs) all.push(...pairs);
@@ -136,17 +136,17 @@ export class PushWorker {
 
 /** All that must survive a crash. */
 interface DurableState {
-  lives: number;
+  incarnation: number;
   job: Job | null;
   /** For each map task, the location of its output. */
-  places: (Location | null)[];
+  mapLocations: (Location | null)[];
   /** For each reduce task, the name of the draft that becomes its output. */
-  drafts: (string | null)[];
+  tempFiles: (string | null)[];
 }
 
 interface WorkerState {
   lastSeenMs: number;
-  doing: string | null;
+  runningAttempt: string | null;
   assignedMs: number;
 }
 
@@ -161,7 +161,7 @@ interface Attempt {
 export class PushCoordinator implements CoordinatorLike {
   readonly #node: Node;
   readonly #workers = new Map<NodeId, WorkerState>();
-  #durable: DurableState = { lives: 0, job: null, places: [], drafts: [] };
+  #durable: DurableState = { incarnation: 0, job: null, mapLocations: [], tempFiles: [] };
   #attempts: Attempt[] = [];
   #durationsMs: number[] = [];
   #nextId = 0;
@@ -174,11 +174,12 @@ export class PushCoordinator implements CoordinatorLike {
 
   constructor(node: Node) {
     this.#node = node;
-    node.serve('hello', ({ doing }, from) => {
-      const status = this.#workers.get(from) ?? { lastSeenMs: 0, doing, assignedMs: 0 };
+    node.serve('hello', ({ runningAttempt }, from) => {
+      const status = this.#workers.get(from) ?? { lastSeenMs: 0, runningAttempt, assignedMs: 0 };
       status.lastSeenMs = performance.now();
       // The worker does not yet know of an assignment that has only just been sent.
-      if (status.lastSeenMs - status.assignedMs > ASSIGNMENT_MS) status.doing = doing;
+      if (status.lastSeenMs - status.assignedMs > ASSIGNMENT_MS)
+        status.runningAttempt = runningAttempt;
       this.#workers.set(from, status);
       this.#assign();
       return null;
@@ -190,10 +191,10 @@ export class PushCoordinator implements CoordinatorLike {
   async #recover(): Promise<void> {
     const text = await this.#node.disk.read('memory');
     if (text !== undefined) this.#durable = JSON.parse(text) as DurableState;
-    this.#durable.lives++;
+    this.#durable.incarnation++;
     await this.#save();
     this.#isRecovered = true;
-    for (const [task, draft] of this.#durable.drafts.entries())
+    for (const [task, draft] of this.#durable.tempFiles.entries())
       if (draft) void this.#commit(task, draft);
   }
 
@@ -212,8 +213,8 @@ export class PushCoordinator implements CoordinatorLike {
     while (!this.#isRecovered) await sleep(1);
     if (this.#durable.job?.id !== job.id) {
       this.#durable.job = job;
-      this.#durable.places = job.inputs.map(() => null);
-      this.#durable.drafts = job.outputs.map(() => null);
+      this.#durable.mapLocations = job.inputs.map(() => null);
+      this.#durable.tempFiles = job.outputs.map(() => null);
       this.#committed = new Set();
       this.#attempts = [];
       this.#durationsMs = [];
@@ -224,24 +225,26 @@ export class PushCoordinator implements CoordinatorLike {
   }
 
   inspect(): CoordinatorState {
-    const { job, places, drafts } = this.#durable;
-    if (job === null || this.#committed.size === drafts.length)
+    const { job, mapLocations, tempFiles } = this.#durable;
+    if (job === null || this.#committed.size === tempFiles.length)
       return { job: null, phase: null, open: [] };
-    const phase = places.includes(null) ? 'map' : 'reduce';
+    const phase = mapLocations.includes(null) ? 'map' : 'reduce';
     const isOpen = (task: number) =>
-      phase === 'map' ? places[task] === null : !this.#committed.has(task);
-    const all = phase === 'map' ? places : drafts;
+      phase === 'map' ? mapLocations[task] === null : !this.#committed.has(task);
+    const all = phase === 'map' ? mapLocations : tempFiles;
     return { job: job.id, phase, open: [...all.keys()].filter(isOpen) };
   }
 
   /** Gives every idle worker something to do, if there is anything. */
   #assign(): void {
-    const { job, places, drafts } = this.#durable;
+    const { job, mapLocations, tempFiles } = this.#durable;
     if (job === null || !this.#isRecovered) return;
     const nowMs = performance.now();
     const isAlive = ({ worker, id }: Attempt) => {
       const status = this.#workers.get(worker);
-      return status !== undefined && nowMs - status.lastSeenMs < LEASE_MS && status.doing === id;
+      return (
+        status !== undefined && nowMs - status.lastSeenMs < LEASE_MS && status.runningAttempt === id
+      );
     };
     this.#attempts = this.#attempts.filter(isAlive);
     const stragglerMs = Math.max(500, 1.5 * Math.max(0, ...this.#durationsMs.slice(0, 3)));
@@ -249,9 +252,9 @@ export class PushCoordinator implements CoordinatorLike {
     const isStraggler = ([each, ...others]: readonly Attempt[]) =>
       each !== undefined && others.length === 0 && nowMs - each.beganMs > stragglerMs;
     for (const [worker, status] of this.#workers) {
-      if (status.doing !== null || nowMs - status.lastSeenMs > LEASE_MS) continue;
-      const phase = places.includes(null) ? 'map' : 'reduce';
-      const results = phase === 'map' ? places : drafts;
+      if (status.runningAttempt !== null || nowMs - status.lastSeenMs > LEASE_MS) continue;
+      const phase = mapLocations.includes(null) ? 'map' : 'reduce';
+      const results = phase === 'map' ? mapLocations : tempFiles;
       const isWritten = (task: number) => phase === 'reduce' && this.#writing.has(task);
       const open = [...results.keys()].filter((task) => results[task] === null && !isWritten(task));
       const attemptsOf = (task: number) =>
@@ -260,16 +263,16 @@ export class PushCoordinator implements CoordinatorLike {
         open.find((each) => attemptsOf(each).length === 0) ??
         open.find((each) => isStraggler(attemptsOf(each)));
       if (task === undefined) return;
-      const id = `${job.id}/${this.#durable.lives}/${this.#nextId++}`;
+      const id = `${job.id}/${this.#durable.incarnation}/${this.#nextId++}`;
       this.#attempts.push({ id, phase, task, worker, beganMs: nowMs });
-      status.doing = id;
+      status.runningAttempt = id;
       status.assignedMs = nowMs;
       const assignment = {
         attempt: id,
         job,
         phase,
         task,
-        places: phase === 'map' ? [] : places,
+        mapLocations: phase === 'map' ? [] : mapLocations,
       } as const;
       this.#node.call(worker, 'start', assignment).catch(() => {});
     }
@@ -282,16 +285,16 @@ export class PushCoordinator implements CoordinatorLike {
     while (!this.#isRecovered) await sleep(1);
     const state = this.#durable;
     const status = this.#workers.get(from);
-    if (status?.doing === attempt) status.doing = null;
+    if (status?.runningAttempt === attempt) status.runningAttempt = null;
     if (state.job?.id !== job) return null;
     const running = this.#attempts.find(({ id }) => id === attempt);
     if (running && !missing) this.#durationsMs.push(performance.now() - running.beganMs);
-    for (const map of missing ?? []) state.places[map] = null;
-    if (phase === 'map' && state.places[task] === null) {
-      state.places[task] = { worker: from, attempt };
+    for (const map of missing ?? []) state.mapLocations[map] = null;
+    if (phase === 'map' && state.mapLocations[task] === null) {
+      state.mapLocations[task] = { worker: from, attempt };
       await this.#save();
     }
-    if (text !== undefined && state.drafts[task] === null) {
+    if (text !== undefined && state.tempFiles[task] === null) {
       this.#writing.add(task);
       await this.#write(task, text, attempt);
       this.#writing.delete(task);
@@ -301,15 +304,15 @@ export class PushCoordinator implements CoordinatorLike {
   }
 
   async #write(task: number, text: string, attempt: string): Promise<void> {
-    const { job, drafts } = this.#durable;
+    const { job, tempFiles } = this.#durable;
     const name = `draft of ${attempt} by ${this.#nextId++}`;
     for (let at = 0; at === 0 || at < text.length; at += WRITE_CHARS_MAX) {
       const piece = { name, at, text: text.slice(at, at + WRITE_CHARS_MAX) };
       while (!(await tryCall(this.#node.call(FILES, 'write', piece, { timeoutMs: 300 }))));
     }
     // The same report may have come twice, or another attempt may have been chosen meanwhile.
-    if (this.#durable.job !== job || drafts[task] !== null) return;
-    drafts[task] = name;
+    if (this.#durable.job !== job || tempFiles[task] !== null) return;
+    tempFiles[task] = name;
     await this.#save();
     void this.#commit(task, name);
   }

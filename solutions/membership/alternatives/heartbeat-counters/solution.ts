@@ -64,18 +64,18 @@ const PERIOD_MS = 300;
 const FANOUT = 2;
 const GOSSIP_TO_DEAD_EVERY = 3;
 /** A member whose counter stalls for this long is dead. */
-const STALL_MS = 5000;
+const FAIL_TIMEOUT_MS = 5000;
 /** Three rounds of three calls time out within LEAVE_MS. */
 const LEAVE_CALLS_MAX = 9;
 
-interface Count {
+interface HeartbeatState {
   readonly beats: number;
   readonly hasLeft: boolean;
   /** The sender has declared the member dead: this is its last count, and no sign of life. */
-  readonly isLast?: boolean;
+  readonly isDead?: boolean;
 }
 
-type Counts = Readonly<Record<NodeId, Count>>;
+type Counts = Readonly<Record<NodeId, HeartbeatState>>;
 
 interface Rpcs {
   /**
@@ -87,8 +87,8 @@ interface Rpcs {
 
 export class CountingMember implements MemberLike {
   readonly #node: MemberContext<Rpcs>;
-  readonly #others = new Map<NodeId, Count & { state: MemberState; updatedMs: number }>();
-  #own: Count = { beats: 1, hasLeft: false };
+  readonly #others = new Map<NodeId, HeartbeatState & { state: MemberState; updatedMs: number }>();
+  #own: HeartbeatState = { beats: 1, hasLeft: false };
 
   constructor(node: MemberContext<Rpcs>) {
     this.#node = node;
@@ -112,7 +112,7 @@ export class CountingMember implements MemberLike {
       this.#own = { ...this.#own, beats: this.#own.beats + 1 };
       for (const [of, other] of this.#others) {
         other.updatedMs += sleptMs;
-        const hasStalled = now - other.updatedMs > STALL_MS;
+        const hasStalled = now - other.updatedMs > FAIL_TIMEOUT_MS;
         if (hasStalled && other.state === 'alive') this.#set(of, { ...other, state: 'dead' });
       }
       for (const member of this.#pickRandom(FANOUT, 'alive')) void this.#gossipTo(member);
@@ -141,7 +141,7 @@ export class CountingMember implements MemberLike {
 
   #allCounts(): Counts {
     const counts = [...this.#others].map(([of, count]) => {
-      return [of, { beats: count.beats, hasLeft: count.hasLeft, isLast: count.state === 'dead' }];
+      return [of, { beats: count.beats, hasLeft: count.hasLeft, isDead: count.state === 'dead' }];
     });
     return { ...Object.fromEntries(counts), [this.#node.id]: this.#own };
   }
@@ -151,10 +151,10 @@ export class CountingMember implements MemberLike {
       if (of !== this.#node.id) this.#merge(of, count);
   }
 
-  #merge(of: NodeId, { beats, hasLeft, isLast }: Count): void {
+  #merge(of: NodeId, { beats, hasLeft, isDead }: HeartbeatState): void {
     const known = this.#others.get(of);
     if (known !== undefined && beats <= known.beats) return;
-    if (isLast) {
+    if (isDead) {
       // Keep the count, so that a stale one cannot later be mistaken for a new heartbeat.
       this.#others.set(of, { hasLeft, state: 'dead', updatedMs: 0, ...known, beats });
       return;
@@ -163,7 +163,7 @@ export class CountingMember implements MemberLike {
     this.#set(of, { beats, hasLeft, state, updatedMs: performance.now() });
   }
 
-  #set(of: NodeId, other: Count & { state: MemberState; updatedMs: number }): void {
+  #set(of: NodeId, other: HeartbeatState & { state: MemberState; updatedMs: number }): void {
     const before = this.#others.get(of)?.state;
     this.#others.set(of, other);
     if (other.state !== before) this.#node.emit('view', { of, state: other.state });

@@ -48,7 +48,7 @@ const TICK_MS = 400;
 const REPLY_MS = 1000;
 const INDIRECT_PROBES = 3;
 /** A suspect dies after so many ticks. */
-const TICKS_TO_LIVE = 10;
+const SUSPICION_TIMEOUT_TICKS = 10;
 
 interface Rpcs {
   /** Push-pull: merges the caller's table, and returns the result. */
@@ -62,7 +62,7 @@ export class MergingMember implements MemberLike {
   readonly #table = new Map<NodeId, Entry>();
   /** For how many ticks members have been suspect. */
   readonly #ticks = new Map<NodeId, number>();
-  #round: NodeId[] = [];
+  #probeQueue: NodeId[] = [];
 
   constructor(node: MemberContext<Rpcs>) {
     this.#node = node;
@@ -98,15 +98,15 @@ export class MergingMember implements MemberLike {
     for (const [member, [version, rank]] of this.#table) {
       const ticks = rank === SUSPECT ? (this.#ticks.get(member) ?? 0) + 1 : 0;
       this.#ticks.set(member, ticks);
-      if (ticks > TICKS_TO_LIVE) this.#merge({ [member]: [version, DEAD] });
+      if (ticks > SUSPICION_TIMEOUT_TICKS) this.#merge({ [member]: [version, DEAD] });
     }
     // Dead members are probed too, so that one that is back learns that it was declared dead.
-    if (this.#round.length === 0) this.#round = this.#others((rank) => rank !== LEFT);
-    const member = this.#round.pop();
-    if (member !== undefined) void this.#check(member);
+    if (this.#probeQueue.length === 0) this.#probeQueue = this.#others((rank) => rank !== LEFT);
+    const member = this.#probeQueue.pop();
+    if (member !== undefined) void this.#probe(member);
   }
 
-  async #check(member: NodeId): Promise<void> {
+  async #probe(member: NodeId): Promise<void> {
     if (await this.#exchange(member)) return;
     const helpers = this.#others((rank, other) => rank === ALIVE && other !== member);
     const answers = helpers.slice(0, INDIRECT_PROBES).map(async (helper) => {

@@ -31,19 +31,19 @@ const backOffMs = (failures: number) => Math.random() * Math.min(1000, 100 * 2 *
 
 interface AcceptorState {
   promised: Ballot;
-  floor: Slot;
+  forgottenBelow: Slot;
   slots: Record<Slot, Proposal>;
 }
 
 export class Acceptor {
   constructor(node: Context, storage: StableStorage<AcceptorState>) {
-    const votes = storage.found ?? { promised: NO_BALLOT, floor: 0, slots: {} };
+    const state = storage.found ?? { promised: NO_BALLOT, forgottenBelow: 0, slots: {} };
     let queue: Promise<unknown> = Promise.resolve();
     function runSerially<Reply>(step: () => Reply): Promise<Reply> {
       const result = queue.then(async () => {
-        const before = JSON.stringify(votes);
+        const before = JSON.stringify(state);
         const reply = step();
-        if (JSON.stringify(votes) !== before) await storage.save(votes);
+        if (JSON.stringify(state) !== before) await storage.save(state);
         return reply;
       });
       queue = result;
@@ -51,27 +51,27 @@ export class Acceptor {
     }
     const vote = <Ok>(ballot: Ballot, step: () => Ok) =>
       runSerially((): Ok | Refusal => {
-        if (isBelow(ballot, votes.promised)) return { ok: false, promised: votes.promised };
-        votes.promised = ballot;
+        if (isBelow(ballot, state.promised)) return { ok: false, promised: state.promised };
+        state.promised = ballot;
         return step();
       });
     node.serve('prepare', ({ ballot, from }) =>
       vote(ballot, () => ({
         ok: true as const,
-        accepted: Object.values(votes.slots)
+        accepted: Object.values(state.slots)
           .filter(({ slot }) => slot >= from)
           .reverse(),
       })),
     );
     node.serve('accept', (proposal) =>
       vote(proposal.ballot, () => {
-        if (proposal.slot >= votes.floor) votes.slots[proposal.slot] = proposal;
+        if (proposal.slot >= state.forgottenBelow) state.slots[proposal.slot] = proposal;
         return { ok: true as const };
       }),
     );
     node.serve('forget', ({ below }) =>
       runSerially(() => {
-        while (votes.floor < below) delete votes.slots[votes.floor++];
+        while (state.forgottenBelow < below) delete state.slots[state.forgottenBelow++];
         return null;
       }),
     );
@@ -79,7 +79,7 @@ export class Acceptor {
 }
 
 /** The two phases. Each asks once, and goes on after a refusal for as long as a majority is possible. */
-class Phases {
+class QuorumClient {
   /** The highest round that this node has used or seen. */
   round: number;
   readonly #node: Pick<Context, 'id' | 'peers' | 'call'>;
@@ -136,7 +136,7 @@ export class Proposer implements ProposerLike {
   readonly decide: ProposerLike['decide'];
 
   constructor(node: Context, storage: StableStorage<number>) {
-    const phases = new Phases(node, storage.found ?? 0);
+    const phases = new QuorumClient(node, storage.found ?? 0);
     this.decide = async (ownValue) => {
       for (let failures = 0; ; failures++) {
         await sleep(backOffMs(failures));
@@ -167,7 +167,7 @@ interface DurableState {
 export class Replica implements ReplicaLike {
   readonly #node: NodeContext<Rpcs, Outputs>;
   readonly #storage: StableStorage<DurableState>;
-  readonly #phases: Phases;
+  readonly #phases: QuorumClient;
   readonly #chosen: DurableState['chosen'];
   readonly #applied: Value[] = [];
   readonly #appliedBy = new Map<NodeId, number>();
@@ -183,7 +183,7 @@ export class Replica implements ReplicaLike {
   constructor(node: NodeContext<Rpcs, Outputs>, storage: StableStorage<DurableState>) {
     this.#node = node;
     this.#storage = storage;
-    this.#phases = new Phases(node, storage.found?.round ?? 0);
+    this.#phases = new QuorumClient(node, storage.found?.round ?? 0);
     this.#chosen = storage.found?.chosen ?? {};
     void this.#saveAndApply();
     node.serve('pull', ({ from }) => ({

@@ -151,11 +151,11 @@ export class Replica implements ReplicaLike {
     this.#highestBallot = { round: storage.found?.round ?? 0, node: '' };
     this.#learn(0, storage.found?.log ?? []);
     node.serve('beat', ({ ballot, from, values }) => {
-      this.#follow(ballot);
+      this.#becomeFollower(ballot);
       this.#learn(from, values);
       return { durable: this.#durableAt(node.id) };
     });
-    this.#follow(this.#highestBallot);
+    this.#becomeFollower(this.#highestBallot);
     setInterval(() => this.#sendHeartbeats(), HEARTBEAT_MS);
   }
 
@@ -170,7 +170,7 @@ export class Replica implements ReplicaLike {
     const ballot = this.#ballot;
     const slots = this.#nextSlot;
     const result = await this.#prepare(ballot, slots);
-    if (!result.ok) this.#follow(result.promised);
+    if (!result.ok) this.#becomeFollower(result.promised);
     while (this.#hasRole('leader', ballot) && this.#log.length < slots) await sleep(20);
     return this.#hasRole('leader', ballot) ? slots : null;
   }
@@ -189,7 +189,7 @@ export class Replica implements ReplicaLike {
     );
   }
 
-  #follow(ballot: Ballot): void {
+  #becomeFollower(ballot: Ballot): void {
     if (isBelow(ballot, this.#highestBallot) || ballot.node === this.#node.id) return;
     this.#highestBallot = ballot;
     this.#role = 'follower';
@@ -205,7 +205,7 @@ export class Replica implements ReplicaLike {
     await this.#save();
     const from = this.#log.length;
     const result = await this.#prepare(ballot, from);
-    if (!result.ok) return this.#follow(result.promised);
+    if (!result.ok) return this.#becomeFollower(result.promised);
     if (!this.#hasRole('candidate', ballot)) return;
     this.#role = 'leader';
     const reports = highestProposals(result.replies);
@@ -228,7 +228,7 @@ export class Replica implements ReplicaLike {
     const result = await collectQuorum(this.#node.peers, (to) =>
       this.#node.call(to, 'accept', proposal, RPC_OPTIONS),
     );
-    if (!result.ok) return this.#follow(result.promised);
+    if (!result.ok) return this.#becomeFollower(result.promised);
     this.#confirmedMs = performance.now();
     this.#learn(slot, [value]);
   }

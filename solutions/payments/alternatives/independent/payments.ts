@@ -7,8 +7,8 @@
  */
 import { BANK, type Ledger, type Payment, type Shop } from '../../contract.ts';
 
-const FIRST_PAUSE_MS = 300;
-const LONGEST_PAUSE_MS = 2000;
+const INITIAL_BACKOFF_MS = 300;
+const BACKOFF_MS_MAX = 2000;
 
 interface Slot {
   readonly name: string;
@@ -23,7 +23,7 @@ const slotsByShop = new WeakMap<Shop, Slot[]>();
 export async function pay(shop: Shop, payment: Payment): Promise<void> {
   const slot = takeSlot(shop);
   const request = { ...payment, key: `${slot.name}#${++slot.seq}` };
-  await deliver(() => shop.call(BANK, 'charge', request));
+  await sendHedged(() => shop.call(BANK, 'charge', request));
   slot.busy = false;
 }
 
@@ -40,7 +40,7 @@ function takeSlot(shop: Shop): Slot {
 }
 
 /** Sends copies until one of them is answered. */
-function deliver(send: () => Promise<void>): Promise<void> {
+function sendHedged(send: () => Promise<void>): Promise<void> {
   return new Promise((resolve) => {
     let timer: ReturnType<typeof setTimeout> | undefined;
     const onReply = () => {
@@ -49,9 +49,9 @@ function deliver(send: () => Promise<void>): Promise<void> {
     };
     const attempt = (pauseMs: number) => {
       send().then(onReply, () => {}); // after a timeout, later copies are under way
-      timer = setTimeout(() => attempt(Math.min(4 * pauseMs, LONGEST_PAUSE_MS)), pauseMs);
+      timer = setTimeout(() => attempt(Math.min(4 * pauseMs, BACKOFF_MS_MAX)), pauseMs);
     };
-    attempt(FIRST_PAUSE_MS);
+    attempt(INITIAL_BACKOFF_MS);
   });
 }
 

@@ -7,7 +7,7 @@
  * commits and the standbys detach, because the controller of either may be paused.
  */
 import { type PgMachine, sleep } from 'faultlab/postgres';
-import { copyFrom, installCopy } from './copy.ts';
+import { installBaseBackup, rebuildFromBaseBackup } from './base-backup.ts';
 import { Election, isAhead, type State } from './election.ts';
 import {
   allowCommits,
@@ -39,7 +39,7 @@ class Controller {
   async run(): Promise<never> {
     for (;;) {
       await this.#step().catch((error) => this.#machine.log(error));
-      await this.#tick();
+      await this.#sleepOneTick();
     }
   }
 
@@ -59,7 +59,7 @@ class Controller {
   /** Before the first answer of the store: starts a server that is down, or holds its commits. */
   async #awaitStore(): Promise<void> {
     if (!(await this.#machine.node.isRunning())) await this.#fence();
-    else if (!this.#election.hasContact) await allowCommits(this.#machine, false);
+    else if (!this.#election.hasStoreContact) await allowCommits(this.#machine, false);
   }
 
   /** Leads until the term ends. A server is promoted at most once in a term. */
@@ -73,11 +73,12 @@ class Controller {
       if (this.#election.vote?.term === term) {
         const lsn = await promote(node, term);
         this.#election.promotedTerm = term;
-        while (this.#isCurrent(term) && !(await isReplicated(node, lsn))) await this.#tick();
+        while (this.#isCurrent(term) && !(await isReplicated(node, lsn)))
+          await this.#sleepOneTick();
       } else if (term > 0 || !(await isPrimary(node))) {
         return;
       }
-      await this.#serve(term, (hasContact) => allowCommits(this.#machine, hasContact));
+      await this.#watchStoreContact(term, (hasContact) => allowCommits(this.#machine, hasContact));
     } finally {
       this.#election.resignedTerm = term;
     }
@@ -86,10 +87,10 @@ class Controller {
   async #follow(state: State, leader: string): Promise<void> {
     const { node } = this.#machine;
     if (!(await this.#canStream(state))) {
-      await copyFrom(node, leader, () => this.#isCurrent(state.term));
+      await rebuildFromBaseBackup(node, leader, () => this.#isCurrent(state.term));
       await fence(node);
     }
-    await this.#serve(state.term, (hasContact) =>
+    await this.#watchStoreContact(state.term, (hasContact) =>
       node.configure({ primary_conninfo: hasContact ? node.conninfo(leader) : '' }),
     );
   }
@@ -107,23 +108,26 @@ class Controller {
   }
 
   /** While the term lasts and the server works, reports each change of contact with the store. */
-  async #serve(term: number, onContact: (hasContact: boolean) => Promise<void>): Promise<void> {
+  async #watchStoreContact(
+    term: number,
+    onContact: (hasContact: boolean) => Promise<void>,
+  ): Promise<void> {
     const { node } = this.#machine;
     const isLeader = this.#election.state?.node === node.name;
     let hasContact: boolean | undefined;
     while (this.#isCurrent(term) && (await node.isRunning())) {
-      if (hasContact !== this.#election.hasContact) {
-        hasContact = this.#election.hasContact;
+      if (hasContact !== this.#election.hasStoreContact) {
+        hasContact = this.#election.hasStoreContact;
         await onContact(hasContact);
       }
       if (!isLeader && (await hasWalGap(node))) return;
-      await this.#tick();
+      await this.#sleepOneTick();
     }
   }
 
   async #fence(): Promise<LogEnd> {
     const { node } = this.#machine;
-    if (!(await node.isRunning())) await installCopy(node);
+    if (!(await node.isRunning())) await installBaseBackup(node);
     return fence(node);
   }
 
@@ -131,7 +135,7 @@ class Controller {
     return this.#election.state?.term === term;
   }
 
-  #tick(): Promise<void> {
+  #sleepOneTick(): Promise<void> {
     return sleep(this.#machine.leaseMs / TICKS_PER_LEASE);
   }
 }

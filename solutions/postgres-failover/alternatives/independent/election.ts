@@ -48,7 +48,7 @@ export class Election {
   }
 
   /** Whether the store has answered lately; for the leader, whether it has renewed its lease. */
-  get hasContact(): boolean {
+  get hasStoreContact(): boolean {
     return performance.now() - this.#contactAtMs < CONTACT_LEASES * this.#machine.leaseMs;
   }
 
@@ -66,7 +66,7 @@ export class Election {
     const text = await store.get(KEY, options);
     this.#measureSilence(text);
     this.state = text === '' ? INITIAL : (JSON.parse(text) as State);
-    const next = this.#propose(this.state);
+    const next = this.#nextState(this.state);
     if (next) {
       if (!(await store.cas(KEY, text, JSON.stringify(next), options))) return;
       this.state = next;
@@ -83,7 +83,7 @@ export class Election {
     this.#readAtMs = nowMs;
   }
 
-  #propose(state: State): State | undefined {
+  #nextState(state: State): State | undefined {
     if (state.phase === 'voting') return this.#addVote(state);
     const { node, leaseMs } = this.#machine;
     const nextTerm: State = { term: state.term + 1, phase: 'voting', renewals: 0 };

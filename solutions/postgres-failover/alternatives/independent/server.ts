@@ -31,8 +31,8 @@ export async function fence(node: PgNode): Promise<LogEnd> {
     await node.start();
   }
   const readIdle = async () => {
-    const [row] = await node.sql<{ lsn: string; hasTail: boolean | null }>(
-      `SELECT lsn, lsn < pg_last_wal_receive_lsn() AS "hasTail"
+    const [row] = await node.sql<{ lsn: string; hasUnreplayedWal: boolean | null }>(
+      `SELECT lsn, lsn < pg_last_wal_receive_lsn() AS "hasUnreplayedWal"
        FROM pg_stat_activity, pg_last_wal_replay_lsn() AS lsn
        WHERE wait_event = 'RecoveryRetrieveRetryInterval'
          AND current_setting('primary_conninfo') = ''
@@ -40,8 +40,8 @@ export async function fence(node: PgNode): Promise<LogEnd> {
     );
     return row;
   };
-  const { lsn, hasTail } = await until('replay has run out of WAL', readIdle, WAIT);
-  if (hasTail) {
+  const { lsn, hasUnreplayedWal } = await until('replay has run out of WAL', readIdle, WAIT);
+  if (hasUnreplayedWal) {
     // The tail is a torn record, or is still to be replayed. A restart settles which.
     await node.stop('immediate');
     return fence(node);

@@ -21,8 +21,8 @@ export async function transact(
 ): Promise<TransactionEnd> {
   const deadlineMs = performance.now() + RETRY_FOR_MS;
   while (performance.now() < deadlineMs) {
-    const end = await attempt(cluster.node('n1'), operations);
-    if (end !== 'aborted') return end;
+    const outcome = await attempt(cluster.node('n1'), operations);
+    if (outcome !== 'aborted') return outcome;
     await sleep(RETRY_DELAY_MS);
   }
   return 'aborted';

@@ -54,9 +54,11 @@ export async function repair(cluster: PgCluster): Promise<void> {
   const delayed = await cluster
     .node(PRIMARY)
     .sql<{ node: string }>("SELECT node FROM inventory WHERE purpose LIKE 'delayed on purpose%'");
-  const fresh = standbysOf(cluster).filter(({ name }) => delayed.every((row) => row.node !== name));
+  const undelayedStandbys = standbysOf(cluster).filter(({ name }) =>
+    delayed.every((row) => row.node !== name),
+  );
   const targetBytes = await writtenBytes(cluster);
-  await Promise.all(fresh.map((node) => repairStandby(node, targetBytes)));
+  await Promise.all(undelayedStandbys.map((node) => repairStandby(node, targetBytes)));
 }
 
 async function diagnoseStandby(cluster: PgCluster, node: PgNode): Promise<Diagnosis> {

@@ -14,7 +14,7 @@ import {
   until,
 } from 'faultlab/patroni';
 
-const READ = { withinMs: 5000 };
+const READ_TIMEOUT = { withinMs: 5000 };
 const WAIT = { withinMs: 90_000, everyMs: 500 };
 
 interface Member {
@@ -23,7 +23,7 @@ interface Member {
   readonly state: string;
 }
 
-interface Copy {
+interface WalEnd {
   readonly node: PatroniNode;
   readonly timeline: number;
   readonly endBytes: bigint;
@@ -42,7 +42,7 @@ export async function configure(cluster: PatroniCluster): Promise<void> {
     return voters.length === cluster.nodes.length - 1;
   });
   await retry('failsafe mode knows all members', async () => {
-    const { status, body } = await primary.rest('GET', '/failsafe', READ);
+    const { status, body } = await primary.rest('GET', '/failsafe', READ_TIMEOUT);
     return status === 200 && cluster.nodes.every(({ name }) => Object.hasOwn(body, name));
   });
 }
@@ -103,7 +103,7 @@ async function restartReplica(node: PatroniNode, limit: number): Promise<void> {
 }
 
 /** Where the WAL on a node's disk ends, whether the node runs or not. */
-async function inspectDisk(node: PatroniNode): Promise<Copy | undefined> {
+async function inspectDisk(node: PatroniNode): Promise<WalEnd | undefined> {
   const files = (await node.list('pg_wal').catch(ignoreOutage)) ?? [];
   const segments = files.filter((name) => /^[0-9A-F]{24}$/.test(name));
   // The newest segments may be recycled ones, without a valid record.
@@ -149,7 +149,7 @@ async function readLeader(cluster: PatroniCluster): Promise<string | undefined> 
 /** The members in the DCS, from the first Patroni that answers. Empty if none does. */
 function readMembers(cluster: PatroniCluster): Promise<Member[]> {
   const answers = cluster.nodes.map(async (node): Promise<Member[]> => {
-    const { status, body } = await node.rest('GET', '/cluster', READ);
+    const { status, body } = await node.rest('GET', '/cluster', READ_TIMEOUT);
     if (status !== 200) throw new ServerError(`${node.name} answers ${status}`);
     return body.members;
   });

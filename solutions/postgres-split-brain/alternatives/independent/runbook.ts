@@ -36,7 +36,7 @@ export async function repair(cluster: PgCluster): Promise<void> {
 async function findNewPrimary(cluster: PgCluster): Promise<PgNode> {
   for (const node of cluster.nodes) {
     if (node.name === OLD_PRIMARY || !(await node.isRunning())) continue;
-    if (await ask<boolean>(node, 'NOT pg_is_in_recovery()')) return node;
+    if (await queryScalar<boolean>(node, 'NOT pg_is_in_recovery()')) return node;
   }
   throw new Error('no standby has been promoted');
 }
@@ -50,23 +50,27 @@ async function fence(node: PgNode): Promise<void> {
   await node.start();
   const isIdle = `EXISTS (
     SELECT FROM pg_stat_activity WHERE wait_event = 'RecoveryRetrieveRetryInterval')`;
-  await until(`${node.name} has replayed its WAL`, () => ask<boolean>(node, isIdle), WAIT);
+  await until(`${node.name} has replayed its WAL`, () => queryScalar<boolean>(node, isIdle), WAIT);
 }
 
 async function salvage(old: PgNode, primary: PgNode): Promise<void> {
   // This also updates the timeline in the control file, on which pg_rewind 15 relies.
   await primary.sql('CHECKPOINT');
-  const timeline = await ask<number>(primary, '(pg_control_checkpoint()).timeline_id');
+  const timeline = await queryScalar<number>(primary, '(pg_control_checkpoint()).timeline_id');
   const fork = await readFork(primary, timeline);
   const [oldAccounts, newAccounts] = await Promise.all([
-    readAccounts(old, fork, await ask(old, 'pg_last_wal_replay_lsn()')),
-    readAccounts(primary, { ...fork, timeline }, await ask(primary, 'pg_current_wal_flush_lsn()')),
+    readAccounts(old, fork, await queryScalar(old, 'pg_last_wal_replay_lsn()')),
+    readAccounts(
+      primary,
+      { ...fork, timeline },
+      await queryScalar(primary, 'pg_current_wal_flush_lsn()'),
+    ),
   ]);
   const keptById = new Map(newAccounts.map((account) => [account.id, account]));
   const rows = oldAccounts.flatMap(({ id, balance, isChanged }): Salvaged[] => {
-    const kept = keptById.get(id);
-    if (!kept) return [{ id, kind: 'missing', balance }];
-    return isChanged && kept.isChanged ? [{ id, kind: 'conflict', balance }] : [];
+    const newAccount = keptById.get(id);
+    if (!newAccount) return [{ id, kind: 'missing', balance }];
+    return isChanged && newAccount.isChanged ? [{ id, kind: 'conflict', balance }] : [];
   });
   await primary.sql(
     `CREATE TABLE salvaged AS
@@ -123,7 +127,7 @@ async function streamsFrom(node: PgNode, primary: PgNode): Promise<boolean> {
   return senders.length > 0;
 }
 
-async function ask<Value>(node: PgNode, expression: string): Promise<Value> {
+async function queryScalar<Value>(node: PgNode, expression: string): Promise<Value> {
   const [row] = await node.sql<{ value: Value }>(`SELECT ${expression} AS value`);
   if (!row) throw new Error(`${node.name} has no row for ${expression}`);
   return row.value;

@@ -37,9 +37,9 @@ export function isValid({ voters, learners }: Members, servers: readonly NodeId[
 }
 
 /** The first step to `wanted`. Majorities overlap by themselves only if one voter differs (§4.1). */
-export function transition(present: Members, wanted: Members): Configuration {
-  const added = wanted.voters.filter((id) => !present.voters.includes(id));
-  const removed = present.voters.filter((id) => !wanted.voters.includes(id));
-  const oldVoters = added.length + removed.length > 1 ? present.voters : [];
+export function transition(current: Members, wanted: Members): Configuration {
+  const added = wanted.voters.filter((id) => !current.voters.includes(id));
+  const removed = current.voters.filter((id) => !wanted.voters.includes(id));
+  const oldVoters = added.length + removed.length > 1 ? current.voters : [];
   return { voters: [...wanted.voters], oldVoters, learners: [...wanted.learners] };
 }

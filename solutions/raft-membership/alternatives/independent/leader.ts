@@ -90,12 +90,12 @@ export class Leader {
 
   changeMembers(wanted: Members): boolean {
     const { id, peers } = this.#replica.node;
-    const present = this.#log.configuration;
-    if (this.isTransferring || isJoint(present) || !this.#mayReconfigure()) return false;
+    const current = this.#log.configuration;
+    if (this.isTransferring || isJoint(current) || !this.#mayReconfigure()) return false;
     if (!isValid(wanted, [id, ...peers])) return false;
-    const mayVote = (voter: NodeId) => present.voters.includes(voter) || this.#isCaughtUp(voter);
+    const mayVote = (voter: NodeId) => current.voters.includes(voter) || this.#isCaughtUp(voter);
     if (!wanted.voters.every(mayVote)) return false;
-    this.append({ command: null, configuration: transition(present, wanted) });
+    this.append({ command: null, configuration: transition(current, wanted) });
     return true;
   }
 

@@ -45,7 +45,7 @@ interface HardState {
 }
 
 interface Checkpoint {
-  readonly ballot: HardState;
+  readonly hardState: HardState;
   readonly snapshot: Snapshot;
   readonly entries: readonly LogEntry[];
 }
@@ -78,7 +78,7 @@ export default class Raft implements RaftNode {
     this.#node = node;
     this.#log = new Log({ index: 0, term: 0, data: '', configuration: initialConfiguration(node) });
     this.#journal = new Journal(node.disk, () => ({
-      ballot: this.#hardState,
+      hardState: this.#hardState,
       snapshot: this.#log.snapshot,
       entries: this.#log.entries,
     }));
@@ -152,7 +152,7 @@ export default class Raft implements RaftNode {
   // ── Persistence
 
   #replay(checkpoint: Checkpoint, ...changes: Change[]): void {
-    this.#hardState = checkpoint.ballot;
+    this.#hardState = checkpoint.hardState;
     this.#log = new Log(checkpoint.snapshot, checkpoint.entries);
     for (const change of changes) {
       if ('first' in change) this.#log.replaceFrom(change.first, change.entries);
@@ -160,9 +160,9 @@ export default class Raft implements RaftNode {
     }
   }
 
-  #setHardState(ballot: HardState): void {
-    this.#hardState = ballot;
-    this.#journal.record(ballot);
+  #setHardState(hardState: HardState): void {
+    this.#hardState = hardState;
+    this.#journal.record(hardState);
   }
 
   #store(first: LogIndex, entries: readonly LogEntry[]): void {
@@ -231,7 +231,7 @@ export default class Raft implements RaftNode {
   }
 
   async #campaign(term: Term, transfer = false): Promise<void> {
-    const isRunning = () => this.#isCandidate && this.#hardState.term === term;
+    const isStillCandidate = () => this.#isCandidate && this.#hardState.term === term;
     this.#setHardState({ term, votedFor: this.#node.id });
     this.#isCandidate = true;
     this.#stopTimer();
@@ -239,9 +239,9 @@ export default class Raft implements RaftNode {
     await this.#journal.sync();
     // The timeout begins only now, so that a slow disk does not use it up.
     if (epoch === this.#timerEpoch) this.#restartTimer();
-    if (!isRunning()) return;
+    if (!isStillCandidate()) return;
     this.#requestVotes('requestVote', { term, transfer }, () => {
-      if (isRunning()) this.#becomeLeader(term);
+      if (isStillCandidate()) this.#becomeLeader(term);
     });
   }
 

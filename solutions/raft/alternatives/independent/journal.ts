@@ -9,7 +9,7 @@ import { DiskError, sleep } from 'faultlab/node';
 const PREFIX = 'journal-';
 const DISK_FULL_RETRY_MS = 100;
 
-export interface JournalOwner<Checkpoint> {
+export interface JournalCallbacks<Checkpoint> {
   /** The whole state, with all changes that have been recorded. */
   checkpoint(): Checkpoint;
   /** The disk has failed. Nothing becomes durable any more, and `sync` never resolves. */
@@ -18,7 +18,7 @@ export interface JournalOwner<Checkpoint> {
 
 export class Journal<Checkpoint, Change> {
   readonly #disk: Disk;
-  readonly #owner: JournalOwner<Checkpoint>;
+  readonly #owner: JournalCallbacks<Checkpoint>;
   #generation = 0;
   #checkpointDue = false;
   readonly #lines: string[] = [];
@@ -28,7 +28,7 @@ export class Journal<Checkpoint, Change> {
   #waiters: { readonly upTo: number; readonly resolve: () => void }[] = [];
   #flushing = false;
 
-  constructor(disk: Disk, owner: JournalOwner<Checkpoint>) {
+  constructor(disk: Disk, owner: JournalCallbacks<Checkpoint>) {
     this.#disk = disk;
     this.#owner = owner;
   }

@@ -60,7 +60,7 @@ async function closeOpenSlots(cluster: RedisCluster): Promise<void> {
 async function consolidateSlot(cluster: RedisCluster, slot: number): Promise<void> {
   await untilEpochsAgreed(cluster);
   const masters = await readMasters(cluster);
-  let owner = ownerOf(masters, slot) ?? (await adopt(cluster, masters, slot));
+  let owner = ownerOf(masters, slot) ?? (await assignUnownedSlot(cluster, masters, slot));
   // The target of an open move comes first, because clients are already sent there.
   const move = owner.open.find((open) => open.slot === slot);
   const targetId = move?.state === 'migrating' ? move.peer : undefined;
@@ -79,7 +79,11 @@ async function consolidateSlot(cluster: RedisCluster, slot: number): Promise<voi
 }
 
 /** Gives a slot that nobody claims to the node that imports it, or else to any. */
-async function adopt(cluster: RedisCluster, masters: Master[], slot: number): Promise<Master> {
+async function assignUnownedSlot(
+  cluster: RedisCluster,
+  masters: Master[],
+  slot: number,
+): Promise<Master> {
   const importer = masters.find(({ open }) =>
     open.some((move) => move.slot === slot && move.state === 'importing'),
   );

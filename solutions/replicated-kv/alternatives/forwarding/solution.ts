@@ -432,7 +432,10 @@ export default class Replica implements ReplicaLike {
     await this.#ready;
     if (epoch < this.#promised) return this.#reply(false);
     await this.#follow(epoch);
-    if (this.#contradicts(prev) || entries.some((entry) => this.#contradicts(entry))) {
+    if (
+      this.#conflictsWithApplied(prev) ||
+      entries.some((entry) => this.#conflictsWithApplied(entry))
+    ) {
       return this.#reply(false);
     }
     if (prev.index >= this.#base.index && !this.#has(prev)) return this.#reply(false);
@@ -448,7 +451,7 @@ export default class Replica implements ReplicaLike {
    * Whether a different entry was applied at this position, which only mode `async` allows. Entries
    * before the base are gone, but none had a later epoch than the base.
    */
-  #contradicts(position: LogPosition): boolean {
+  #conflictsWithApplied(position: LogPosition): boolean {
     if (position.index > this.#applied.index) return false;
     return position.index < this.#base.index
       ? position.epoch > this.#base.epoch

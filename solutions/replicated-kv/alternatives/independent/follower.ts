@@ -25,7 +25,9 @@ export class Follower {
     if (!this.#isCurrent(epoch)) return this.#refuse();
     if (chunk) {
       const snapshot = this.#assemble(request, chunk);
-      return snapshot ? this.install({ epoch, snapshot, lost: chunk.lost }) : this.#refuse();
+      return snapshot
+        ? this.install({ epoch, snapshot, divergedCommit: chunk.divergedCommit })
+        : this.#refuse();
     }
     if (!this.#log.has(prev)) return this.#refuse();
 
@@ -43,9 +45,14 @@ export class Follower {
     return this.#confirm(request.epoch, request.snapshot.index);
   }
 
-  #needsSnapshot({ snapshot, lost }: InstallRequest): boolean {
+  #needsSnapshot({ snapshot, divergedCommit }: InstallRequest): boolean {
     const { base, commit } = this.#log;
-    if (lost && lost.index === commit.index && lost.epoch === commit.epoch) return true;
+    if (
+      divergedCommit &&
+      divergedCommit.index === commit.index &&
+      divergedCommit.epoch === commit.epoch
+    )
+      return true;
     // A later epoch at an index that this log has passed means that the log has diverged.
     if (snapshot.index < base.index) return snapshot.epoch > base.epoch;
     return !this.#log.has(snapshot);

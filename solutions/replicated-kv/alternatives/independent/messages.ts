@@ -8,15 +8,15 @@ const MAX_PAYLOAD_BYTES = 900 * 1024;
 
 export interface InstallRequest extends InstallArgs {
   /** A position that the follower reported as committed, but that an `async` failover has lost. */
-  readonly lost?: LogPosition | null;
+  readonly divergedCommit?: LogPosition | null;
 }
 
 export interface SnapshotChunk {
   readonly number: number;
   readonly count: number;
   readonly pairs: readonly Pair[];
-  /** @see InstallRequest.lost */
-  readonly lost: LogPosition | null;
+  /** @see InstallRequest.divergedCommit */
+  readonly divergedCommit: LogPosition | null;
 }
 
 export interface AppendRequest extends AppendArgs {

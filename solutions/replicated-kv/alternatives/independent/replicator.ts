@@ -43,8 +43,8 @@ export class Replicator {
   #prevIndex: LogIndex;
   #matchIndex: LogIndex = 0;
   #confirmedRound = 0;
-  /** @see InstallRequest.lost */
-  #lost: LogPosition | null = null;
+  /** @see InstallRequest.divergedCommit */
+  #divergedCommit: LogPosition | null = null;
   #sentSequence = 0;
   #answeredSequence = 0;
   #unansweredCount = 0;
@@ -103,7 +103,7 @@ export class Replicator {
       this.#matchIndex = Math.max(this.#matchIndex, request.endIndex);
       this.#prevIndex = Math.max(this.#prevIndex, request.endIndex);
       this.#confirmedRound = Math.max(this.#confirmedRound, round);
-      this.#lost = null;
+      this.#divergedCommit = null;
     } else if (sequence > this.#answeredSequence) {
       this.#continueFrom(reply.agreed);
     }
@@ -114,13 +114,13 @@ export class Replicator {
 
   #continueFrom(agreed: LogPosition): void {
     const hasDiverged = agreed.index >= this.#log.base.index && !this.#log.has(agreed);
-    this.#lost = hasDiverged ? agreed : null;
+    this.#divergedCommit = hasDiverged ? agreed : null;
     this.#prevIndex = hasDiverged ? this.#log.commit.index : agreed.index;
   }
 
   #send(): InFlight {
     if (this.#unansweredCount >= MAX_UNANSWERED_REQUESTS) return this.#sendEntries(0);
-    if (this.#lost || this.#prevIndex < this.#log.base.index) return this.#sendSnapshot();
+    if (this.#divergedCommit || this.#prevIndex < this.#log.base.index) return this.#sendSnapshot();
     return this.#sendEntries(MAX_BATCH_ENTRIES);
   }
 
@@ -135,15 +135,21 @@ export class Replicator {
 
   #sendSnapshot(): InFlight {
     const { epoch } = this.#primary;
-    const lost = this.#lost;
+    const divergedCommit = this.#divergedCommit;
     const snapshot = this.#log.snapshot();
     const groups = splitBySize(Object.entries(snapshot.values));
     if (groups.length <= 1) {
-      return { endIndex: snapshot.index, reply: this.#callInstall({ epoch, snapshot, lost }) };
+      return {
+        endIndex: snapshot.index,
+        reply: this.#callInstall({ epoch, snapshot, divergedCommit }),
+      };
     }
     const heartbeat = { epoch, prev: this.#log.commit, entries: [], commit: snapshot.index };
     const calls = groups.map((pairs, number) =>
-      this.#callAppend({ ...heartbeat, chunk: { number, count: groups.length, pairs, lost } }),
+      this.#callAppend({
+        ...heartbeat,
+        chunk: { number, count: groups.length, pairs, divergedCommit },
+      }),
     );
     const reply = Promise.all(calls).then((all) => all.find((each) => each?.ok) ?? all[0]);
     return { endIndex: snapshot.index, reply };

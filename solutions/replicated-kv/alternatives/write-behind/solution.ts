@@ -58,7 +58,7 @@ interface Follower {
   confirmed: number;
   wake: () => void;
   /** An entry that the follower has committed and this log does not have. */
-  refuted: LogPosition | undefined;
+  divergedCommit: LogPosition | undefined;
 }
 
 /** The state that only a primary has. */
@@ -71,7 +71,7 @@ interface PrimaryState {
   readonly waiting: Map<LogIndex, (reply: PutReply) => void>;
   durable: LogIndex;
   round: number;
-  checks: { round: number; done(): void }[];
+  pendingReads: { round: number; done(): void }[];
 }
 
 export default class Replica implements ReplicaLike {
@@ -92,7 +92,7 @@ export default class Replica implements ReplicaLike {
   #values = new Map<string, string>();
 
   /** Counts changes of what must be durable. */
-  #changes = 0;
+  #changeCount = 0;
   #durableChanges = 0;
   #primaryState: PrimaryState | undefined;
 
@@ -228,7 +228,7 @@ export default class Replica implements ReplicaLike {
 
   /** Starts writing a change that has been made in memory. */
   #record(item: Item): void {
-    const change = ++this.#changes;
+    const change = ++this.#changeCount;
     void this.#write(item, change);
   }
 
@@ -239,7 +239,7 @@ export default class Replica implements ReplicaLike {
     } catch {
       // The next write rewrites the whole log, including this item.
       await sleep(10);
-      if (this.#durableChanges < change) void this.#write('nothing', this.#changes);
+      if (this.#durableChanges < change) void this.#write('nothing', this.#changeCount);
     }
     this.#onDurable();
   }
@@ -256,7 +256,7 @@ export default class Replica implements ReplicaLike {
 
   /** Resolves when all changes so far are durable. */
   #whenDurable(): Promise<void> {
-    const change = this.#changes;
+    const change = this.#changeCount;
     if (change <= this.#durableChanges) return Promise.resolve();
     return new Promise((done) => {
       this.#durableWaiters.push({ change, done });
@@ -303,12 +303,12 @@ export default class Replica implements ReplicaLike {
           isReachable: false,
           confirmed: 0,
           wake: () => {},
-          refuted: undefined,
+          divergedCommit: undefined,
         })),
       waiting: new Map(),
       durable: 0,
       round: 0,
-      checks: [],
+      pendingReads: [],
     };
     this.#primaryState = primary;
     this.#node.log('primary of epoch', epoch);
@@ -320,7 +320,7 @@ export default class Replica implements ReplicaLike {
     const primary = this.#primaryState;
     this.#primaryState = undefined;
     for (const reply of primary?.waiting.values() ?? []) reply({ ok: false, error: 'maybe' });
-    for (const { done } of primary?.checks ?? []) done();
+    for (const { done } of primary?.pendingReads ?? []) done();
     for (const follower of primary?.followers ?? []) follower.wake();
   }
 
@@ -381,12 +381,12 @@ export default class Replica implements ReplicaLike {
     const { epoch } = primary;
     const timeoutMs = APPEND_TIMEOUT_MS;
     const prev = this.#positionAt(follower.next - 1);
-    if (!prev || follower.refuted) {
+    if (!prev || follower.divergedCommit) {
       const snapshot = this.#base;
-      const args = { epoch, snapshot, refuted: follower.refuted };
+      const args = { epoch, snapshot, divergedCommit: follower.divergedCommit };
       const reply = await this.#node.call(follower.id, 'install', args, { timeoutMs });
       if (reply.ok) {
-        follower.refuted = undefined;
+        follower.divergedCommit = undefined;
         follower.matched = Math.max(follower.matched, snapshot.index);
         follower.next = follower.matched + 1;
       }
@@ -403,7 +403,7 @@ export default class Replica implements ReplicaLike {
     } else if (reply.epoch === epoch) {
       const { agreed } = reply;
       follower.next = agreed.index + 1;
-      if (agreed.index >= this.#base.index && !this.#has(agreed)) follower.refuted = agreed;
+      if (agreed.index >= this.#base.index && !this.#has(agreed)) follower.divergedCommit = agreed;
     }
     return reply;
   }
@@ -411,8 +411,8 @@ export default class Replica implements ReplicaLike {
   #confirmReads(primary: PrimaryState): void {
     const rounds = primary.followers.map(({ confirmed }) => confirmed).sort((a, b) => b - a);
     const round = rounds[Math.floor(primary.view.replicas.length / 2) - 1] ?? primary.round;
-    const done = primary.checks.filter((check) => check.round <= round);
-    primary.checks = primary.checks.filter((check) => check.round > round);
+    const done = primary.pendingReads.filter((check) => check.round <= round);
+    primary.pendingReads = primary.pendingReads.filter((check) => check.round > round);
     for (const check of done) check.done();
   }
 
@@ -435,7 +435,7 @@ export default class Replica implements ReplicaLike {
     if (primary.view.mode !== 'async') {
       // A majority must confirm, after this get arrived, that it knows of no later primary.
       await new Promise<void>((done) => {
-        primary.checks.push({ round: ++primary.round, done });
+        primary.pendingReads.push({ round: ++primary.round, done });
         for (const follower of primary.followers) follower.wake();
       });
     }
@@ -475,12 +475,12 @@ export default class Replica implements ReplicaLike {
   }
 
   /** @see AppendReply */
-  async #onInstall(args: InstallArgs & { refuted?: LogPosition }): Promise<AppendReply> {
+  async #onInstall(args: InstallArgs & { divergedCommit?: LogPosition }): Promise<AppendReply> {
     await this.#ready;
-    const { epoch, snapshot, refuted } = args;
+    const { epoch, snapshot, divergedCommit } = args;
     const agreed = () => this.#positionAt(this.#commit) as LogPosition;
     if (!this.#acceptsEpoch(epoch)) return { ok: false, epoch: this.#promised, agreed: agreed() };
-    const hasDiverged = refuted !== undefined && this.#has(refuted);
+    const hasDiverged = divergedCommit !== undefined && this.#has(divergedCommit);
     const isBehind = snapshot.index > this.#commit && !this.#has(snapshot);
     if (hasDiverged || isBehind) {
       this.#base = snapshot;

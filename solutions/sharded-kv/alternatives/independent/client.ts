@@ -32,7 +32,7 @@ const neverGiveUp: GiveUp = () => false;
 const isTimeError: GiveUp = ({ error }) => error === 'clock-skew' || error === 'too-old';
 
 /** Keys as they were at a time. `newest` is the time of the last version that any of them has. */
-interface View {
+interface VersionedSnapshot {
   readonly at: Timestamp;
   readonly newest: Timestamp;
   readonly byKey: ReadonlyMap<string, { readonly value: string; readonly version: Timestamp }>;
@@ -135,7 +135,7 @@ export default class Client implements Kv, Operator, TimedKv, TransactionalKv {
    * The first round learns the newest version of the keys. That covers every write that was
    * acknowledged before, so one more read, at that version's timestamp, is enough.
    */
-  async #readNow(keys: readonly string[]): Promise<View> {
+  async #readNow(keys: readonly string[]): Promise<VersionedSnapshot> {
     for (;;) {
       let view = await this.#readAt(Math.max(this.#maxSeen, wallTime()), keys);
       if (view !== undefined && view.newest > view.at) view = await this.#readAt(view.newest, keys);
@@ -144,7 +144,7 @@ export default class Client implements Kv, Operator, TimedKv, TransactionalKv {
   }
 
   /** Resolves to undefined if the time is too old. */
-  async #readAt(at: Timestamp, keys: readonly string[]): Promise<View | undefined> {
+  async #readAt(at: Timestamp, keys: readonly string[]): Promise<VersionedSnapshot | undefined> {
     const until = Number.MAX_SAFE_INTEGER;
     const replies = await this.#router.scatter(
       [...new Set(keys)].map((key) => ({ key })),
@@ -188,12 +188,12 @@ export default class Client implements Kv, Operator, TimedKv, TransactionalKv {
   }
 }
 
-function valuesOf({ byKey }: View, keys: readonly string[]): string[] {
+function valuesOf({ byKey }: VersionedSnapshot, keys: readonly string[]): string[] {
   return keys.map((key) => byKey.get(key)?.value ?? '');
 }
 
 /** Runs the steps on a view: what each one gives, and what the transaction does to each key. */
-function evaluate(steps: readonly Step[], { byKey }: View) {
+function evaluate(steps: readonly Step[], { byKey }: VersionedSnapshot) {
   const written = new Map<string, string>();
   const values = steps.map((step) => {
     const value = written.get(step.key) ?? byKey.get(step.key)?.value ?? '';

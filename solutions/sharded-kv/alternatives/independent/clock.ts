@@ -1,6 +1,6 @@
 /** The wall clock as a hybrid timestamp, and the check that rejects requests with clock skew. */
 import { MAX_OFFSET_MS, type RequestArgs, TICKS, type Timestamp } from '../../contract.ts';
-import { REPLY_MS } from './protocol.ts';
+import { RPC_TIMEOUT_MS } from './protocol.ts';
 
 export const wallTime = (): Timestamp => Math.floor(Date.now()) * TICKS;
 
@@ -11,8 +11,8 @@ export function isWithinMaxOffset({
   operation,
 }: RequestArgs): boolean {
   const aheadMs = nowMs - Date.now();
-  // A request that has not timed out has been in flight for at most REPLY_MS.
-  if (aheadMs > MAX_OFFSET_MS || aheadMs < -MAX_OFFSET_MS - REPLY_MS) return false;
+  // A request that has not timed out has been in flight for at most RPC_TIMEOUT_MS.
+  if (aheadMs > MAX_OFFSET_MS || aheadMs < -MAX_OFFSET_MS - RPC_TIMEOUT_MS) return false;
   const latest = Math.max(after, operation.kind === 'read' ? operation.at : 0);
   return latest <= wallTime() + MAX_OFFSET_MS * TICKS;
 }

@@ -69,7 +69,7 @@ export class GroupState {
   }
 
   /** Whether all shards have come. The next configuration may split them, or send them on. */
-  get isComplete(): boolean {
+  get hasAllShards(): boolean {
     return this.#config.shards.every((_, shard) => !this.#awaits(shard));
   }
 
@@ -135,7 +135,7 @@ export class GroupState {
 
   #configure(config: Config): void {
     const before = this.#config;
-    if (config.num !== before.num + 1 || !this.isComplete) return;
+    if (config.num !== before.num + 1 || !this.hasAllShards) return;
     this.#config = config;
     for (const { of, at, shard } of config.splits?.slice(before.splits?.length ?? 0) ?? []) {
       const upper = this.#served.get(of)?.splitOff(at);

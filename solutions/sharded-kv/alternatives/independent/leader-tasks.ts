@@ -13,7 +13,7 @@ import type { Transaction } from './shard.ts';
 /** The pause after the controllers had nothing new, or another group could not take a shard. */
 const POLL_MS = 80;
 /** A participant that is silent for this long causes an abort, which unlocks the others. */
-const VOTE_MS = 1500;
+const PREPARE_TIMEOUT_MS = 1500;
 
 /** What tasks need of their replica. */
 interface Leader {
@@ -38,7 +38,7 @@ export class LeaderTasks {
   startDue(): void {
     if (!this.#leader.isLeader()) return;
     this.#router.updateConfig(this.#state.config);
-    if (this.#state.isComplete) this.#run('configure', () => this.#configure());
+    if (this.#state.hasAllShards) this.#run('configure', () => this.#configure());
     for (const outgoing of this.#state.outbox) {
       this.#run(`move ${outgoing.num}/${outgoing.shard}`, () => this.#handOver(outgoing));
     }
@@ -96,7 +96,7 @@ export class LeaderTasks {
 
   /** The time of the commit, or null unless every participant has voted yes. */
   async #collectVotes({ attempt, accesses, notBefore }: Transaction): Promise<Timestamp | null> {
-    const deadlineMs = performance.now() + VOTE_MS;
+    const deadlineMs = performance.now() + PREPARE_TIMEOUT_MS;
     const votes = await this.#router.scatter(
       accesses,
       (part) => this.#leader.sender({ kind: 'prepare', attempt, accesses: part }),

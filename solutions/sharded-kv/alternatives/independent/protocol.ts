@@ -60,7 +60,7 @@ export type Context = NodeContext<Rpcs, ShardOutputs>;
 export type Send<Success = OkReply> = (replica: NodeId) => Promise<Success | Refusal>;
 
 /** The timeout of RPCs and of local proposals. */
-export const REPLY_MS = 400;
+export const RPC_TIMEOUT_MS = 400;
 
 export const refuse = (error: Refusal['error']): Refusal => ({ ok: false, error });
 export const okReply = (result: Result): Reply => ({ ok: true, result });
@@ -76,14 +76,14 @@ export function call<Method extends keyof Rpcs>(
   args: Parameters<Rpcs[Method]>[0],
 ) {
   return node
-    .call(replica, method, args, { timeoutMs: REPLY_MS })
+    .call(replica, method, args, { timeoutMs: RPC_TIMEOUT_MS })
     .catch(() => refuse('not-leader'));
 }
 
-/** What `promise` resolves to, or `not-leader` after REPLY_MS: a deposed leader may wait forever. */
+/** What `promise` resolves to, or `not-leader` after RPC_TIMEOUT_MS: a deposed leader may wait forever. */
 export function withTimeout(promise: Promise<Reply>): Promise<Reply> {
   return new Promise((resolve) => {
-    const timer = setTimeout(() => resolve(refuse('not-leader')), REPLY_MS);
+    const timer = setTimeout(() => resolve(refuse('not-leader')), RPC_TIMEOUT_MS);
     void promise.then(resolve).then(() => clearTimeout(timer));
   });
 }

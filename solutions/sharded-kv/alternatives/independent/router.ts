@@ -17,7 +17,7 @@ import {
 import { type Context, call, type OkReply, type Reply, refuse, type Send } from './protocol.ts';
 
 /** The pause between retries. All requests share it, so that parallel ones cause no retry storm. */
-const PAUSE_MS = 30;
+const RETRY_DELAY_MS = 30;
 const CONTROLLERS: GroupId = 'k';
 
 /** Whether to stop retrying after this refusal. */
@@ -146,7 +146,7 @@ export class Router {
   }
 
   #backOff(): Promise<void> {
-    this.#lastBackOff = this.#lastBackOff.then(() => sleep(PAUSE_MS));
+    this.#lastBackOff = this.#lastBackOff.then(() => sleep(RETRY_DELAY_MS));
     return this.#lastBackOff;
   }
 }

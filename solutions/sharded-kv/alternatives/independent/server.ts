@@ -35,7 +35,7 @@ export default class Server implements ShardServer {
 
   async #onRequest(args: RequestArgs): Promise<Reply> {
     if (isWithinMaxOffset(args))
-      return this.#handle({ ...args, kind: 'request', stamp: wallTime() });
+      return this.#handle({ ...args, kind: 'request', proposedAt: wallTime() });
     // Only a confirmed leader reports clock skew, since a follower's clock is irrelevant.
     return refuse((await this.#log.sync()) ? 'clock-skew' : 'not-leader');
   }

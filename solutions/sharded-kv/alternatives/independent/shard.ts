@@ -21,7 +21,7 @@ import { Versions } from './versions.ts';
 /** The request of a client, with the time at which the leader took it. */
 export interface Request extends RequestArgs {
   readonly kind: 'request';
-  readonly stamp: Timestamp;
+  readonly proposedAt: Timestamp;
 }
 
 /** The record of an attempt at its anchor. It stays until all parts know the outcome. */
@@ -116,9 +116,9 @@ export class ShardState {
   }
 
   /** Changes the state so that `peekRequest` has the reply. */
-  execute({ client, seq, operation, after = 0, stamp }: Request): void {
+  execute({ client, seq, operation, after = 0, proposedAt }: Request): void {
     this.#clock = Math.max(this.#clock, after, operation.kind === 'read' ? operation.at : 0);
-    const at = Math.max(this.#clock + 1, stamp);
+    const at = Math.max(this.#clock + 1, proposedAt);
     if (operation.kind === 'begin') {
       this.#sessions.set(client, { seq });
       const accesses = accessesOf(operation);

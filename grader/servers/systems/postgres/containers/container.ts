@@ -17,7 +17,7 @@ export const STOCK_DATABASE = 'test';
 
 const DEFAULT_DISK_MB = 1024;
 /** The container's PID 1. It reaps orphans, and exits on SIGTERM or SIGINT. */
-const SUPERVISOR = 'trap "exit 0" TERM INT; while :; do sleep 3600 & wait; done';
+const INIT_SCRIPT = 'trap "exit 0" TERM INT; while :; do sleep 3600 & wait; done';
 
 export interface ContainerSpec {
   readonly image: string;
@@ -64,7 +64,7 @@ export class RestartablePostgres extends LoopbackPostgres {
     this.createOpts.ExposedPorts = {};
     this.hostConfig.PortBindings = {};
     this.withDatabase('postgres')
-      .withEntrypoint(['sh', '-c', SUPERVISOR])
+      .withEntrypoint(['sh', '-c', INIT_SCRIPT])
       .withExtraHosts([{ host: DOCKER_HOST_NAME, ipAddress: 'host-gateway' }])
       .withHealthCheck({ test: ['CMD-SHELL', 'true'], interval: 60_000 })
       .withWaitStrategy(Wait.forSuccessfulCommand('true'));

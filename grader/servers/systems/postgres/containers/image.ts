@@ -7,7 +7,7 @@ import {
 import {
   createClusterFolder,
   markHasContainers,
-  removeFolder,
+  removeCluster,
 } from '../../../harness/machines/registry.ts';
 import { withDeadline } from '../../../wait.ts';
 import { checkVersion, TOOL_CAPABILITIES } from '../binaries.ts';
@@ -70,6 +70,6 @@ async function runInImage(image: string, script: string): Promise<string> {
     await container.stop();
     return output;
   } finally {
-    removeFolder(clusterFolder);
+    removeCluster(clusterFolder);
   }
 }

@@ -11,7 +11,7 @@ import { allocatePorts } from '../../../harness/machines/ports.ts';
 import {
   createClusterFolder,
   markHasContainers,
-  removeFolder,
+  removeCluster,
   SHARED_FOLDER,
 } from '../../../harness/machines/registry.ts';
 import { ARCHIVE_DIR, DATA_DIR, HOME, LOG_FILE, RestartablePostgres } from './container.ts';
@@ -38,7 +38,7 @@ export async function createRestartableMachines(
   const destroy = async () => {
     await started[0]?.clearSharedFolder();
     await Promise.all(started.map((machine) => machine.destroy()));
-    removeFolder(folder);
+    removeCluster(folder);
   };
   const start = async (name: string, port: number) => {
     const spec = { image: image.name, clusterFolder: folder, diskMb: diskMb?.[name] };
@@ -103,7 +103,7 @@ class RestartableMachine extends ContainerMachine {
 
   /** Runs inside the container, because the host user cannot remove the server user's files. */
   async clearSharedFolder(): Promise<void> {
-    // This fails if the container is paused or gone. `removeFolder` tries again.
+    // This fails if the container is paused or gone. `removeCluster` tries again.
     await this.container
       .exec(['sh', '-c', `rm -rf ${SHARED_FOLDER}/*`], { user: 'root' })
       .catch(() => {});

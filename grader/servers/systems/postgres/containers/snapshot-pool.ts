@@ -8,7 +8,7 @@ import type { MachineGroup } from '../../../harness/machines/machine.ts';
 import {
   createClusterFolder,
   markHasContainers,
-  removeFolder,
+  removeCluster,
 } from '../../../harness/machines/registry.ts';
 import { withDeadline } from '../../../wait.ts';
 import type { SqlOnlyPool } from '../cluster.ts';
@@ -44,7 +44,7 @@ export class SnapshotPool implements SqlOnlyPool {
     const machine = this.#idle.pop() ?? (await this.#startMachine());
     const folder = createClusterFolder();
     const destroy = async () => {
-      removeFolder(folder);
+      removeCluster(folder);
       const isReusable = await withDeadline('a reset', RESET_TIMEOUT_MS, machine.reset()).catch(
         () => false,
       );
@@ -67,7 +67,7 @@ export class SnapshotPool implements SqlOnlyPool {
   /** Removes all containers. No run may be using one. */
   async close(): Promise<void> {
     await Promise.all(this.#idle.splice(0).map((machine) => machine.destroy()));
-    if (this.#folder !== undefined) removeFolder(this.#folder);
+    if (this.#folder !== undefined) removeCluster(this.#folder);
     this.#folder = undefined;
   }
 }

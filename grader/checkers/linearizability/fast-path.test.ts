@@ -17,11 +17,11 @@ import {
   type RegisterOutput,
 } from '../models.ts';
 import { checkLinearizability } from './check.ts';
-import type { DirectMethod } from './direct-method.ts';
-import { growOnlyCounter } from './grow-only-counter.ts';
+import type { FastPathChecker } from './fast-path.ts';
+import { createCounterChecker } from './grow-only-counter.ts';
 import { strategyFor } from './strategy.ts';
-import { uniqueQueue } from './unique-queue.ts';
-import { uniqueWrites } from './unique-writes.ts';
+import { checkUniqueQueue } from './unique-queue.ts';
+import { createUniqueWritesChecker } from './unique-writes.ts';
 
 const HISTORIES = Number(process.env.HISTORIES ?? 1500);
 
@@ -36,7 +36,7 @@ const withDistinctTimes = <I, O>(history: readonly Operation<I, O>[]) =>
 /** Returns the share of the legal and of the illegal histories that the method decided. */
 function compareWithBruteForce<S, I, O>(
   samplerOf: () => Sampler<S, I, O>,
-  direct: DirectMethod<I, O>,
+  direct: FastPathChecker<I, O>,
   times: 'coarse' | 'distinct',
 ) {
   const counts = { ok: [0, 0], violated: [0, 0] } satisfies Record<string, [number, number]>;
@@ -89,17 +89,25 @@ describe.each([
   ['coarse', 0.7],
 ] as const)('with %s times', { timeout: 0 }, (times, minDecidedFraction) => {
   test('a queue of unique values', () => {
-    const { ok, violated } = compareWithBruteForce(queueSampler, uniqueQueue, times);
+    const { ok, violated } = compareWithBruteForce(queueSampler, checkUniqueQueue, times);
     expect(Math.min(ok, violated)).toBeGreaterThanOrEqual(minDecidedFraction);
   });
 
   test('a register with unique writes', () => {
-    const { ok } = compareWithBruteForce(registerSampler, uniqueWrites(casRegister(0), 0), times);
+    const { ok } = compareWithBruteForce(
+      registerSampler,
+      createUniqueWritesChecker(casRegister(0), 0),
+      times,
+    );
     expect(ok).toBeGreaterThanOrEqual(minDecidedFraction);
   });
 
   test('a counter that only grows', () => {
-    const { ok, violated } = compareWithBruteForce(counterSampler, growOnlyCounter(counter), times);
+    const { ok, violated } = compareWithBruteForce(
+      counterSampler,
+      createCounterChecker(counter),
+      times,
+    );
     expect(Math.min(ok, violated)).toBeGreaterThan(0.7);
   });
 });
@@ -137,7 +145,7 @@ test('an indeterminate dequeue may have taken either of two values whose enqueue
       returnAt: 6,
     },
   ];
-  expect(verifiedVerdict(queue, history, { direct: uniqueQueue })).toBe('ok');
+  expect(verifiedVerdict(queue, history, { direct: checkUniqueQueue })).toBe('ok');
 });
 
 test('a copy of a built-in model with another step gets the search', () => {

@@ -26,7 +26,7 @@ export interface TestCase {
  * An operation of the submission. `held` is its intercepted request, or undefined if it completed
  * without one.
  */
-export interface Round {
+export interface InterceptedOperation {
   readonly operation: Operation;
   readonly held: HeldRequest | undefined;
   readonly result: Promise<Result>;
@@ -34,7 +34,7 @@ export interface Round {
 
 export const isWrite = (op: string) => op === 'put' || op === 'txn' || op === 'delete';
 
-export class Rounds {
+export class OperationDriver {
   /** The member that the submission is told to ask. */
   readonly node: EtcdServer;
   readonly recorder: Recorder;
@@ -56,7 +56,10 @@ export class Rounds {
   }
 
   /** Begins the operation on a new key, and stops it: by default at its first write. */
-  async begin(testCase: TestCase, stop: StopAtStep = this.#stopAtWrite): Promise<Round> {
+  async begin(
+    testCase: TestCase,
+    stop: StopAtStep = this.#stopAtWrite,
+  ): Promise<InterceptedOperation> {
     const operation = await this.#prepare(testCase);
     return { operation, ...(await stop(() => this.recorder.perform(this.node, operation))) };
   }
@@ -64,14 +67,17 @@ export class Rounds {
   /** Runs `round` for each case, and for each request of it. */
   async atEachRequest(
     cases: readonly TestCase[],
-    round: (begin: () => Promise<Round>, testCase: TestCase) => Promise<void>,
+    round: (begin: () => Promise<InterceptedOperation>, testCase: TestCase) => Promise<void>,
   ): Promise<void> {
     for (const testCase of cases)
       await atEachStep(this.#ctx, (stop) => round(() => this.begin(testCase, stop), testCase));
   }
 
   /** Lets a rival write before the held request arrives, then holds the next write. */
-  async injectConflict({ operation, held, result }: Round, value: string): Promise<Round> {
+  async injectConflict(
+    { operation, held, result }: InterceptedOperation,
+    value: string,
+  ): Promise<InterceptedOperation> {
     await this.recorder.rivalWrites(operation.key, value);
     const resume = () => {
       held?.pass();
@@ -81,7 +87,10 @@ export class Rounds {
   }
 
   /** Fails the held request without delivering it, then holds the next write. */
-  async holdRetry({ operation, held, result }: Round, code: EtcdError['code']): Promise<Round> {
+  async holdRetry(
+    { operation, held, result }: InterceptedOperation,
+    code: EtcdError['code'],
+  ): Promise<InterceptedOperation> {
     const resume = () => {
       held?.lose(code);
       return result;
@@ -90,7 +99,7 @@ export class Rounds {
   }
 
   /** Waits for the result, lets the rival read the key, and checks the history. */
-  async checkResult({ operation, result }: Round, hint?: string): Promise<Result> {
+  async checkResult({ operation, result }: InterceptedOperation, hint?: string): Promise<Result> {
     await result;
     await this.recorder.rivalReads(operation.key);
     await this.recorder.expectLinearizable(hint);

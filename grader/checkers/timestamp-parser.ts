@@ -14,7 +14,7 @@ type Origin =
   | { readonly type: 'bigint'; readonly first: bigint }
   | { readonly type: 'date'; readonly firstMs: number };
 
-export class Clock {
+export class TimestampParser {
   #origin: Origin | undefined;
 
   /** Describes what `read` currently accepts, for error messages. */

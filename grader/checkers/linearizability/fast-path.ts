@@ -5,7 +5,7 @@
 import type { History, Operation } from '../history.ts';
 
 /** Returns undefined if it cannot decide these operations, which are all on one key. */
-export type DirectMethod<Input, Output> = (
+export type FastPathChecker<Input, Output> = (
   operations: History<Input, Output>,
 ) =>
   | { readonly verdict: 'ok'; readonly order: History<Input, Output> }

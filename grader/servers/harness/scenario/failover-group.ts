@@ -15,7 +15,7 @@ import { ScenarioFailure, type Violation } from './failure.ts';
 import { ProgramError } from './program.ts';
 import type { ControllerPlacement, SubmittedProgram } from './submission.ts';
 
-export interface MembersSpec {
+export interface FailoverGroupSpec {
   /** The lease duration on an idle host. On a busy one it is up to eight times as long. */
   readonly leaseMs: number;
   /** The name of the exported controller function, which must never return. */
@@ -23,7 +23,7 @@ export interface MembersSpec {
 }
 
 /** The part of `ScenarioContext` that `Members` needs. */
-interface MembersContext {
+interface FailoverGroupContext {
   readonly cluster: Servers;
   readonly store: LoadedBundle | undefined;
   readonly isolation: Isolation;
@@ -41,19 +41,19 @@ function currentSlowdown(): number {
 }
 
 /** A controller and a member of the store on each machine. */
-export class Members {
+export class FailoverGroup {
   readonly store: LiveStore;
   readonly leaseMs: number;
   /** Rejects when a controller or a member of the store exits unexpectedly. */
   readonly failure: Promise<never>;
-  readonly #ctx: MembersContext;
-  readonly #spec: MembersSpec;
+  readonly #ctx: FailoverGroupContext;
+  readonly #spec: FailoverGroupSpec;
   readonly #controllers = new Map<NodeId, SubmittedProgram>();
   readonly #fail: (violation: Violation) => void;
 
   private constructor(
-    ctx: MembersContext,
-    spec: MembersSpec,
+    ctx: FailoverGroupContext,
+    spec: FailoverGroupSpec,
     store: LiveStore,
     leaseMs: number,
     failureSignal: FailureSignal,
@@ -67,7 +67,7 @@ export class Members {
   }
 
   /** Boots the store, and a controller on each machine. */
-  static async start(ctx: MembersContext, spec: MembersSpec): Promise<Members> {
+  static async start(ctx: FailoverGroupContext, spec: FailoverGroupSpec): Promise<FailoverGroup> {
     const { cluster, store: loaded, isolation } = ctx;
     const names = cluster.nodes.map(({ name }) => name);
     // `lab up` has no store. The cluster is only for inspection, and `open` never returns.
@@ -93,7 +93,7 @@ export class Members {
       Promise.race([failureSignal.failure, Promise.reject(error)]),
     );
     ctx.atEnd(() => store.close());
-    const members = new Members(
+    const members = new FailoverGroup(
       ctx,
       spec,
       store,

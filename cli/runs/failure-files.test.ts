@@ -4,13 +4,13 @@ import { dirname, join } from 'node:path';
 import { afterAll, afterEach, expect, it, vi } from 'vitest';
 import type { Report, ScenarioResult } from '../../grader/results/report.ts';
 import {
-  loadSavedSchedule,
-  readSchedule,
-  scheduleFile,
-  updateSavedSchedules,
-} from './schedules.ts';
+  loadSavedFailure,
+  readSavedFailure,
+  savedFailureFile,
+  updateSavedFailures,
+} from './failure-files.ts';
 
-const root = mkdtempSync(join(tmpdir(), 'faultlab-schedules-'));
+const root = mkdtempSync(join(tmpdir(), 'faultlab-failures-'));
 afterEach(() => rmSync(join(root, '.lab'), { recursive: true, force: true }));
 afterAll(() => rmSync(root, { recursive: true, force: true }));
 
@@ -42,26 +42,26 @@ const failedResult: ScenarioResult = {
 const reportOf = (result: ScenarioResult) =>
   ({ lab: 'raft', parts: [{ scenarios: [result] }] }) as unknown as Report;
 
-it.each([0, 7])('a schedule is kept until its seed, %i, passes', (seed) => {
+it.each([0, 7])('a saved failure is kept until its seed, %i, passes', (seed) => {
   const { firstBad, shrunk, ...rest } = failedResult;
   const failedRun = { ...run, seed, verdict: 'failed', finding } as const;
-  updateSavedSchedules(root, reportOf({ ...failedResult, firstBad: failedRun }), { list: [seed] });
-  expect(loadSavedSchedule(root, 'raft', 'C2')).toMatchObject({ seed, plan, ruleId: 'r' });
+  updateSavedFailures(root, reportOf({ ...failedResult, firstBad: failedRun }), { list: [seed] });
+  expect(loadSavedFailure(root, 'raft', 'C2')).toMatchObject({ seed, plan, ruleId: 'r' });
   const passedReport = reportOf({ ...rest, verdict: 'passed', seedsRun: 5 });
-  updateSavedSchedules(root, passedReport, { count: 5 });
-  expect(loadSavedSchedule(root, 'raft', 'C2'), 'its seed has not run').toBeDefined();
-  updateSavedSchedules(root, passedReport, { list: [seed] });
-  expect(loadSavedSchedule(root, 'raft', 'C2')).toBeUndefined();
+  updateSavedFailures(root, passedReport, { count: 5 });
+  expect(loadSavedFailure(root, 'raft', 'C2'), 'its seed has not run').toBeDefined();
+  updateSavedFailures(root, passedReport, { list: [seed] });
+  expect(loadSavedFailure(root, 'raft', 'C2')).toBeUndefined();
 });
 
-it('a schedule is deleted when its seed fails without a shorter run', () => {
-  updateSavedSchedules(root, reportOf(failedResult), { list: [7] });
+it('a saved failure is deleted when its seed fails without a shorter run', () => {
+  updateSavedFailures(root, reportOf(failedResult), { list: [7] });
   const { shrunk, ...unshrunk } = failedResult;
   const firstBad = { ...run, seed: 1, verdict: 'failed', finding } as const;
-  updateSavedSchedules(root, reportOf({ ...unshrunk, firstBad }), { list: [1] });
-  expect(loadSavedSchedule(root, 'raft', 'C2'), 'another seed has failed').toBeDefined();
-  updateSavedSchedules(root, reportOf(unshrunk), { list: [7] });
-  expect(loadSavedSchedule(root, 'raft', 'C2')).toBeUndefined();
+  updateSavedFailures(root, reportOf({ ...unshrunk, firstBad }), { list: [1] });
+  expect(loadSavedFailure(root, 'raft', 'C2'), 'another seed has failed').toBeDefined();
+  updateSavedFailures(root, reportOf(unshrunk), { list: [7] });
+  expect(loadSavedFailure(root, 'raft', 'C2')).toBeUndefined();
 });
 
 it.each([
@@ -73,16 +73,16 @@ it.each([
   ],
   ['{"version": 3}', 'it has version 3; this lab reads version 2'],
 ])('rejects %s', (text, message) => {
-  const file = scheduleFile(root, 'raft', 'C2');
+  const file = savedFailureFile(root, 'raft', 'C2');
   mkdirSync(dirname(file), { recursive: true });
   writeFileSync(file, text);
-  expect(() => readSchedule(file)).toThrow(`is no schedule: ${message}`);
+  expect(() => readSavedFailure(file)).toThrow(`is not a saved failure: ${message}`);
   // The user did not name this file, so it is ignored with a warning and the run is shrunk again.
   const stderrSpy = vi.spyOn(process.stderr, 'write').mockReturnValue(true);
-  expect(loadSavedSchedule(root, 'raft', 'C2')).toBeUndefined();
+  expect(loadSavedFailure(root, 'raft', 'C2')).toBeUndefined();
   stderrSpy.mockRestore();
 });
 
 it('reports a missing file', () => {
-  expect(() => readSchedule(join(root, 'none.json'))).toThrow('ENOENT: no such file');
+  expect(() => readSavedFailure(join(root, 'none.json'))).toThrow('ENOENT: no such file');
 });

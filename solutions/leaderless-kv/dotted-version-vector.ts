@@ -49,17 +49,17 @@ export function applyPut(
   own: KeyState,
   writer: string,
   value: string | null,
-  seen: VersionVector,
+  context: VersionVector,
 ): KeyState {
-  const clock = join(own.clock, seen);
+  const clock = join(own.clock, context);
   const count = (clock[writer] ?? 0) + 1;
-  const siblings = own.siblings.filter((sibling) => !covers(seen, sibling));
+  const siblings = own.siblings.filter((sibling) => !covers(context, sibling));
   if (value !== null) siblings.push({ writer, count, value });
   return { clock: { ...clock, [writer]: count }, siblings, putAtMs: Date.now() };
 }
 
 /** A canonical string: equal copies have the same one, in whichever order they were merged. */
-export const versionOf = ({ clock, siblings }: KeyState) =>
+export const fingerprintOf = ({ clock, siblings }: KeyState) =>
   `${Object.entries(clock)
     .map(([writer, count]) => `${writer}:${count}`)
     .sort()} ${siblings.map(dotOf).sort()}`;

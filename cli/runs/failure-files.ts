@@ -1,6 +1,6 @@
 /**
  * Saves the shrunk run of each failing scenario in `.lab/failures/`: its seed, its plan and the
- * rule that it breaks. Such a schedule replays the same run on edited code, can be attached to a
+ * rule that it breaks. A saved failure replays the same run on edited code, can be attached to a
  * bug report (`lab replay FILE`), and is what watch mode runs first.
  */
 import { existsSync, rmSync } from 'node:fs';
@@ -8,6 +8,7 @@ import { join } from 'node:path';
 import { z } from 'zod';
 import type { SeedChoice } from '../../grader/grading/options.ts';
 import { findScenario, isSimulated, type Lab } from '../../grader/lab/lab.ts';
+import { withCurrentStepNames } from '../../grader/lab/renamed-steps.ts';
 import { readText, writeAtomically } from '../../grader/os/files.ts';
 import {
   type Report,
@@ -22,13 +23,13 @@ import { trySave, warnOfCorruption } from '../workspace/file-warnings.ts';
 import { parseStoredJson, type StoredFormat } from '../workspace/stored-json.ts';
 import { displayPath } from '../workspace/workspace.ts';
 
-export interface Schedule {
+export interface SavedFailure {
   readonly version: 2;
   readonly lab: string;
   readonly scenario: string;
   readonly seed: number;
   readonly plan: readonly Step[];
-  /** The rule that was broken when the schedule was saved. */
+  /** The rule that was broken when the file was saved. */
   readonly ruleId: string;
   readonly rule: string;
   /** The plan names nodes by position (n1 is the first), as in version 1. See `resolvePlan`. */
@@ -37,7 +38,7 @@ export interface Schedule {
 
 const textSchema = z.string('text');
 
-const FORMAT: StoredFormat<Schedule> = {
+const FORMAT: StoredFormat<SavedFailure> = {
   schema: z.looseObject({
     version: z.literal(2),
     lab: textSchema,
@@ -58,24 +59,24 @@ const FORMAT: StoredFormat<Schedule> = {
   migrations: [(stored) => ({ ...stored, byPlace: true })],
 };
 
-export function scheduleFile(root: string, lab: string, scenario: string): string {
+export function savedFailureFile(root: string, lab: string, scenario: string): string {
   return join(root, '.lab', 'failures', `${lab}-${scenario}.json`);
 }
 
 /**
- * Saves the shrunk runs of failed scenarios. Deletes a saved schedule if its seed now passes, or
+ * Saves the shrunk runs of failed scenarios. Deletes a saved failure if its seed now passes, or
  * fails without shrinking to a shorter run.
  */
-export function updateSavedSchedules(root: string, report: Report, seeds: SeedChoice): void {
+export function updateSavedFailures(root: string, report: Report, seeds: SeedChoice): void {
   for (const result of scenariosIn(report)) {
-    const file = scheduleFile(root, report.lab, result.id);
-    // A schedule from `lab hunt` may have a seed that this grading did not run.
+    const file = savedFailureFile(root, report.lab, result.id);
+    // A failure from `lab hunt` may have a seed that this grading did not run.
     const isObsolete = (seed: number | undefined) =>
       seed === undefined ||
       ('list' in seeds ? seeds.list.includes(seed) : seed >= 1 && seed <= result.seedsRun);
     if (result.verdict === 'passed' && existsSync(file) && isObsolete(seedOf(file)))
       trySave('that this scenario passes', () => rmSync(file));
-    if (result.shrunk && isShorter(result.shrunk)) saveSchedule(root, report.lab, result);
+    if (result.shrunk && isShorter(result.shrunk)) saveFailure(root, report.lab, result);
     else if (result.verdict === 'failed' && seedOf(file) === result.firstBad?.seed)
       trySave('that the shrunk run is outdated', () => rmSync(file, { force: true }));
   }
@@ -84,14 +85,14 @@ export function updateSavedSchedules(root: string, report: Report, seeds: SeedCh
 /** Undefined if the file is missing or damaged. */
 function seedOf(file: string): number | undefined {
   try {
-    return readSchedule(file).seed;
+    return readSavedFailure(file).seed;
   } catch {
     return undefined;
   }
 }
 
-/** Saves the schedule of a failed run. Returns its file, or undefined if it was not saved. */
-export function saveSchedule(
+/** Saves a shrunk run. Returns its file, or undefined if it was not saved. */
+export function saveFailure(
   root: string,
   lab: string,
   { id, firstBad, shrunk }: ScenarioResult,
@@ -100,21 +101,23 @@ export function saveSchedule(
   const { plan, finding } = shrunk;
   const { ruleId, rule } = finding;
   const { seed } = firstBad;
-  const schedule: Schedule = { version: 2, lab, scenario: id, seed, ruleId, rule, plan };
-  const file = scheduleFile(root, lab, id);
-  const text = `${JSON.stringify(schedule, null, 1)}\n`;
+  const failure: SavedFailure = { version: 2, lab, scenario: id, seed, ruleId, rule, plan };
+  const file = savedFailureFile(root, lab, id);
+  const text = `${JSON.stringify(failure, null, 1)}\n`;
   return trySave(`the shrunk run of ${id}`, () => {
     writeAtomically(file, text);
     return file;
   });
 }
 
-/** The plan of a schedule, with the node ids that its seed produces. */
+/** The plan of a saved failure, with today's names of steps and the node ids of its seed. */
 export function resolvePlan(
-  { plan, byPlace, scenario: id, seed }: Schedule,
+  { plan: storedPlan, byPlace, scenario: id, seed }: SavedFailure,
   lab: Lab,
 ): readonly Step[] {
-  if (!byPlace || !isSimulated(lab)) return plan;
+  if (!isSimulated(lab)) return storedPlan;
+  const plan = storedPlan.map((step) => withCurrentStepNames(step, lab.renamedSteps ?? {}));
+  if (!byPlace) return plan;
   const nodes = findScenario(lab, id)?.nodes ?? 0;
   const ids: Record<string, string> = nodeIdsOf(
     nodes,
@@ -125,39 +128,39 @@ export function resolvePlan(
   return JSON.parse(JSON.stringify(plan), renameNode);
 }
 
-/** The saved schedule of a scenario; undefined if it is missing or damaged. */
-export function loadSavedSchedule(
+/** The saved failure of a scenario; undefined if it is missing or damaged. */
+export function loadSavedFailure(
   root: string,
   lab: string,
   scenario: string,
-): Schedule | undefined {
-  const file = scheduleFile(root, lab, scenario);
+): SavedFailure | undefined {
+  const file = savedFailureFile(root, lab, scenario);
   if (!existsSync(file)) return undefined;
-  const parsed = tryReadSchedule(file);
-  if ('schedule' in parsed) return parsed.schedule;
+  const parsed = tryReadSavedFailure(file);
+  if ('failure' in parsed) return parsed.failure;
   const advice = `nothing, or find it again: lab test ${lab} ${scenario}`;
   warnOfCorruption(file, [parsed.problem], { effect: 'this shrunk run is not used', advice });
   return undefined;
 }
 
-/** @throws {UsageError} when the file holds no schedule */
-export function readSchedule(file: string): Schedule {
-  const parsed = tryReadSchedule(file);
-  if ('schedule' in parsed) return parsed.schedule;
+/** @throws {UsageError} when the file holds no saved failure */
+export function readSavedFailure(file: string): SavedFailure {
+  const parsed = tryReadSavedFailure(file);
+  if ('failure' in parsed) return parsed.failure;
   const advice = 'give a file that lab test wrote to .lab/failures, or a lab and a scenario';
   throw new UsageError({
-    problem: `${displayPath(file)} is no schedule: ${parsed.problem}`,
+    problem: `${displayPath(file)} is not a saved failure: ${parsed.problem}`,
     advice,
   });
 }
 
 /** Any error invalidates the whole file, because a plan with a missing step is a different run. */
-function tryReadSchedule(file: string): { schedule: Schedule } | { problem: string } {
+function tryReadSavedFailure(file: string): { failure: SavedFailure } | { problem: string } {
   try {
     const parsed = parseStoredJson(readText(file), FORMAT);
     if ('versionError' in parsed) return { problem: `it ${parsed.versionError}` };
     const { value, parseErrors } = parsed;
-    if (value !== undefined && parseErrors.length === 0) return { schedule: value };
+    if (value !== undefined && parseErrors.length === 0) return { failure: value };
     return { problem: parseErrors[0] ?? 'it is empty' };
   } catch (error) {
     return { problem: (error as Error).message };

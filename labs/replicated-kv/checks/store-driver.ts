@@ -16,7 +16,7 @@ const ROUNDS_MAX = Math.ceil(PUTS_PER_COMPACTION_MAX / PUTS_PER_ROUND);
 /** The bytes of the values of one round. */
 export const ROUND_BYTES = PUTS_PER_ROUND * VALUE_BYTES;
 
-export class StoreRounds {
+export class StoreDriver {
   readonly #cluster: Cluster;
   readonly #store: NodeId;
   #putCount = 0;

@@ -6,7 +6,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { isAlive, listProcesses, signal } from './process-tree.ts';
-import { removeFolder, thisProcess } from './registry.ts';
+import { removeCluster, thisProcess } from './registry.ts';
 
 const hasScript = process.platform === 'linux' && spawnSync('script', ['-V']).status === 0;
 
@@ -38,7 +38,7 @@ test.skipIf(!hasScript)(
     const shell = await startIn(home, { hasTerminal: true });
     const editor = await startIn(home, { env: { DISPLAY: ':0' } });
     writeFileSync(join(folder, 'owner.json'), JSON.stringify({ group: tool }));
-    removeFolder(folder);
+    removeCluster(folder);
     await expect.poll(() => [server, tool].filter(isAlive), { timeout: 10_000 }).toEqual([]);
     expect([shell, editor].filter(isAlive)).toEqual([shell, editor]);
     expect(existsSync(folder)).toBe(false);

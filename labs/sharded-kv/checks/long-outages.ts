@@ -12,7 +12,7 @@ import { ANSWER_WITHIN_MS, type ClientOperation, shardWorkload } from './workloa
 /** Longer than any likely session timeout. */
 const CLIENT_SILENCE_MS = 65_000;
 /** Enough for a slow backoff to show. It costs little, as only one client runs. */
-const BLACKOUT_MS = 5 * 60_000;
+const TOTAL_OUTAGE_MS = 5 * 60_000;
 
 interface Request {
   readonly client: NodeId;
@@ -57,14 +57,14 @@ export function dropRepliesForAMinute(
 }
 
 /** Invokes an operation while all servers are down, and restarts `groups` after many minutes. */
-export function invokeDuringBlackout(
+export function invokeDuringTotalOutage(
   cluster: Cluster<ShardedKvContract>,
   { groups, client, operation }: Request & { readonly groups: readonly GroupId[] },
 ): void {
   const workload = shardWorkload(cluster);
   crashAll(cluster);
   workload.invoke(client, operation);
-  expectClientRetries(cluster, client, BLACKOUT_MS);
+  expectClientRetries(cluster, client, TOTAL_OUTAGE_MS);
   for (const group of groups) restartAll(cluster, nodesOf(cluster, group));
   workload.awaitLeaders(...groups);
   workload.settle();

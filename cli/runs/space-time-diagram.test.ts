@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import type { WireMessage } from '../../grader/sim/network.ts';
 import type { TraceEvent } from '../../grader/trace/event.ts';
 import { TraceRecord } from '../../grader/trace/trace.ts';
-import { drawLaneDiagram } from './lanes.ts';
+import { drawSpaceTimeDiagram } from './space-time-diagram.ts';
 
 const eventRecord = (atMs: number, node: string | undefined, details: TraceEvent) =>
   new TraceRecord(atMs, node, details);
@@ -33,7 +33,7 @@ test('messages go from lane to lane, and what happens to a node is on its lane',
     Object.assign(
       messageRecord(156, { kind: 'drop', why: 'cut' }, { from: 'n1', to: 'n2', method }),
       {
-        short: 't1',
+        summary: 't1',
       },
     ),
     eventRecord(157, 'n1', { kind: 'state', role: 'leader', term: 1 }),
@@ -44,7 +44,7 @@ test('messages go from lane to lane, and what happens to a node is on its lane',
     }),
     eventRecord(170, 'n1', { kind: 'crash', lostOperations: 0, undoneNames: [] }),
   ];
-  expect(drawLaneDiagram(trace, ['n1', 'n2', 'n3']).join('\n')).toMatchInlineSnapshot(`
+  expect(drawSpaceTimeDiagram(trace, ['n1', 'n2', 'n3']).join('\n')).toMatchInlineSnapshot(`
     "          n1     n2     n3
        0.000   ○      │      │      n1 boots
        0.153   ├─────────────▶      ask-for vote
@@ -62,5 +62,6 @@ test('never wider than 80 columns, with nine nodes as with one', () => {
     messageRecord(123_456, { kind: 'deliver' }, { from: 'n1', to: 'n9', method: 'x'.repeat(90) }),
   ];
   for (const lanes of [nodes, ['n9']])
-    for (const text of drawLaneDiagram(trace, lanes)) expect(text.length).toBeLessThanOrEqual(80);
+    for (const text of drawSpaceTimeDiagram(trace, lanes))
+      expect(text.length).toBeLessThanOrEqual(80);
 });

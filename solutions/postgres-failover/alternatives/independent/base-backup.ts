@@ -9,7 +9,11 @@ import { type PgNode, sleep } from 'faultlab/postgres';
 const POLL_MS = 50;
 
 /** Takes and installs a copy, and leaves the server down. Throws once it is no longer wanted. */
-export async function copyFrom(node: PgNode, peer: string, isWanted: () => boolean): Promise<void> {
+export async function rebuildFromBaseBackup(
+  node: PgNode,
+  peer: string,
+  isWanted: () => boolean,
+): Promise<void> {
   const stagingDir = `${node.dataDir}.staging`;
   await node.remove(stagingDir);
   // An abandoned pg_basebackup cannot be cancelled, so each has a directory of its own.
@@ -21,11 +25,11 @@ export async function copyFrom(node: PgNode, peer: string, isWanted: () => boole
   }
   if (await node.isRunning()) await node.stop('immediate');
   await run(node, 'mv', [copyDir, completeDir(node)]);
-  await installCopy(node);
+  await installBaseBackup(node);
 }
 
 /** Moves a complete copy, if any, into place. Such a copy exists only while the server is down. */
-export async function installCopy(node: PgNode): Promise<void> {
+export async function installBaseBackup(node: PgNode): Promise<void> {
   if ((await node.run('ls', completeDir(node))).exitCode !== 0) return;
   await run(node, 'rm', ['-rf', node.dataDir]);
   await run(node, 'mv', [completeDir(node), node.dataDir]);

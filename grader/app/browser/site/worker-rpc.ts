@@ -3,19 +3,21 @@
 type Reply<Result> = { readonly result: Result } | { readonly error: string };
 
 /** Makes this worker answer each request with the result of `tool`, one after another. */
-export function serveTool<Request, Result>(tool: (request: Request) => Promise<Result>): void {
+export function serveWorkerRpc<Request, Result>(
+  handler: (request: Request) => Promise<Result>,
+): void {
   const reply = (message: Reply<Result>) => postMessage(message);
   let requestQueue = Promise.resolve();
   addEventListener('message', ({ data }: MessageEvent<Request>) => {
     requestQueue = requestQueue
-      .then(() => tool(data))
+      .then(() => handler(data))
       .then((result) => reply({ result }))
       .catch((error: Error) => reply({ error: error.message }));
   });
 }
 
 /** The worker is started at the first use, and restarted after any error. */
-export class ToolWorker<Request, Result> {
+export class WorkerRpcClient<Request, Result> {
   readonly #path: string;
   readonly #name: string;
   readonly #pending: ((reply: Reply<Result>) => void)[] = [];

@@ -9,7 +9,7 @@ import type { Model } from '../models.ts';
 
 const NONE = -1;
 
-export class StateDemand<State, Input, Output> {
+export class StateRefCounts<State, Input, Output> {
   /** operation → the state that it requires, or NONE */
   readonly #requires: Int32Array;
   /** operation → the state that it produces, or NONE */

@@ -5,7 +5,7 @@
  */
 const BLOCK_SIZE = 16;
 
-export class ConfigurationId {
+export class HashConsedArray {
   readonly #levels: number[][] = [];
   readonly #blockIds = new Map<string, number>();
 

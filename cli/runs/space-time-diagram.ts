@@ -28,7 +28,7 @@ const SYMBOLS: Readonly<Record<string, string>> = {
 };
 
 /** Returns the lines of the diagram. With `full`, timers and disk operations are drawn too. */
-export function drawLaneDiagram(
+export function drawSpaceTimeDiagram(
   trace: readonly TraceLine[],
   nodes: readonly string[],
   { full = false }: { readonly full?: boolean } = {},
@@ -75,10 +75,10 @@ function drawArrow(
 }
 
 /** A message is described by its name and summary, because its body would not fit. */
-function describeEvent({ kind, text, node, short, details }: TraceLine): string {
+function describeEvent({ kind, text, node, summary, details }: TraceLine): string {
   const { wire } = details;
   if (wire !== undefined) {
-    const parts = [formatMethod(wire), short, kind === 'drop' && 'is lost'];
+    const parts = [formatMethod(wire), summary, kind === 'drop' && 'is lost'];
     return sanitize(parts.filter(Boolean).join(' '));
   }
   return node === undefined ? text : `${node} ${text}`;

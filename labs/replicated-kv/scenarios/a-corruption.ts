@@ -3,7 +3,7 @@ import type { Cluster, NodeId, Scenario } from 'faultlab';
 import { pickBySeed } from '../../kit/cases.ts';
 import { numberedKeys } from '../checks/keys.ts';
 import { DISK_DAMAGE_SEEDS } from '../checks/seeds.ts';
-import { StoreRounds } from '../checks/store-rounds.ts';
+import { StoreDriver } from '../checks/store-driver.ts';
 import { storeWorkload } from '../checks/store-workload.ts';
 import type { ReplicatedKvContract } from '../checks/types.ts';
 import type { StoreGet, StorePut } from '../contract.ts';
@@ -87,7 +87,7 @@ export const corruptionScenarios: readonly Scenario<ReplicatedKvContract>[] = [
       const workload = storeWorkload(cluster);
       cluster.run(1);
       for (let round = 0; round < 6; round++) {
-        cluster.onCrash(s1, 'torn');
+        cluster.setCrashMode(s1, 'torn');
         cluster.crashAt(s1, 'write', 1);
         workload.runClients(s1, { callers: 3, puts: 6, keys: 3, valueBytes: 40 * round });
         workload.readAndCheckKeys(s1, 3);
@@ -97,7 +97,7 @@ export const corruptionScenarios: readonly Scenario<ReplicatedKvContract>[] = [
       // A torn write keeps its first half. The second and third put share a write, and their
       // lengths move its middle across the end of one record and the header of the next.
       for (let i = 0; i < OFFSETS_PER_SEED; i++) {
-        cluster.onCrash(s1, 'torn');
+        cluster.setCrashMode(s1, 'torn');
         injectTornWrite(cluster, 2, [
           20,
           30,
@@ -105,7 +105,7 @@ export const corruptionScenarios: readonly Scenario<ReplicatedKvContract>[] = [
         ]);
       }
       for (let i = 0; i < RANDOM_TORN_WRITES; i++) {
-        cluster.onCrash(s1, 'seeded');
+        cluster.setCrashMode(s1, 'seeded');
         injectTornWrite(cluster, 1, [0]);
       }
       workload.expectLinearizable();
@@ -129,11 +129,11 @@ export const corruptionScenarios: readonly Scenario<ReplicatedKvContract>[] = [
         for (const store of cluster.nodes) workload.awaitPendingCalls(store);
       }
       if (isCompacted)
-        for (const store of cluster.nodes) new StoreRounds(cluster, store).putUntilCompacted();
+        for (const store of cluster.nodes) new StoreDriver(cluster, store).putUntilCompacted();
       cluster.run(50);
       let detectedCount = 0;
       for (const [i, store] of cluster.nodes.entries()) {
-        cluster.onCrash(store, 'lose');
+        cluster.setCrashMode(store, 'lose');
         cluster.crash(store);
         const lastByte = Math.max(0, cluster.diskBytes(store) - 1);
         const atByte = [0, lastByte][i - 1] ?? cluster.rng.int(0, lastByte);

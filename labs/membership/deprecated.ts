@@ -1,0 +1,6 @@
+/** Earlier names in the plans of this lab. Saved failures that hold them keep working. */
+import type { RenamedSteps } from 'faultlab';
+
+export const renamedSteps: RenamedSteps = {
+  actions: { nap: 'shortPause', sleep: 'longPause' },
+};

@@ -1,0 +1,15 @@
+/** Earlier names in the plans of this lab. Saved failures that hold them keep working. */
+import type { RenamedSteps } from 'faultlab';
+
+export const renamedSteps: RenamedSteps = {
+  actions: { setClocks: 'jumpClocks' },
+  arguments: {
+    isolateLeaderWithFollower: { friend: 'followerIndex' },
+    changeLeader: {
+      reached: 'entryRecipients',
+      awayRate: 'isolatedClockRate',
+      lateMs: 'ackDelayMs',
+    },
+    dropOrDelayMessages: { lateMs: 'delayMs' },
+  },
+};

@@ -1,0 +1,13 @@
+/** Earlier names in the plans of this lab. Saved failures that hold them keep working. */
+import type { RenamedSteps } from 'faultlab';
+
+export const renamedSteps: RenamedSteps = {
+  actions: {
+    turns: 'churnMembership',
+    begin: 'joinInitialGroups',
+    ask: 'invokeOperation',
+    parts: 'partitionGroups',
+    mingle: 'startClients',
+    use: 'startClients',
+  },
+};

@@ -1,0 +1,7 @@
+/** Earlier names in the plans of this lab. Saved failures that hold them keep working. */
+import type { RenamedSteps } from 'faultlab';
+
+export const renamedSteps: RenamedSteps = {
+  actions: { keepLeader: 'partitionWithQuorum', replaceLeader: 'partitionWithoutQuorum' },
+  arguments: { partitionWithoutQuorum: { how: 'majorityLoss' } },
+};
