@@ -126,11 +126,12 @@ export class ResultLog {
   constructor(file: string) {
     makeFolders(dirname(file));
     this.#handle = openSync(file, 'a');
-    const completeLength = readFileSync(file, 'utf8').lastIndexOf('\n') + 1;
-    ftruncateSync(
-      this.#handle,
-      Buffer.byteLength(readFileSync(file, 'utf8').slice(0, completeLength)),
-    );
+    const bytes = readFileSync(file);
+    const lastLineStart = bytes.lastIndexOf('\n') + 1;
+    const lastLine = tryParseJson(bytes.toString('utf8', lastLineStart));
+    // `readResults` accepts a whole result without its newline, so only a torn one may be cut off.
+    if (resultLineSchema.safeParse(lastLine).success) writeSync(this.#handle, '\n');
+    else ftruncateSync(this.#handle, lastLineStart);
   }
 
   /** Writes fields in schema order, so that equal results are equal byte for byte. */
