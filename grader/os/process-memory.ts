@@ -5,7 +5,6 @@
 import { execFile } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 
-const PAGE_BYTES = 4096;
 const BYTES_PER_KB = 1024;
 
 interface ProcessInfo {
@@ -81,12 +80,13 @@ function readProc(path: string): string | undefined {
 let hasProc: boolean | undefined;
 
 function isProcReadable(): boolean {
-  hasProc ??= readProc('self/statm') !== undefined;
+  hasProc ??= readProc('self/status') !== undefined;
   return hasProc;
 }
 
+/** `status` counts kilobytes. `statm` counts pages, whose size depends on the kernel. */
 const readRssBytes = (pid: number | string) =>
-  Number(readProc(`${pid}/statm`)?.split(' ')[1] ?? 0) * PAGE_BYTES;
+  Number(/^VmRSS:\s*(\d+)/m.exec(readProc(`${pid}/status`) ?? '')?.[1] ?? 0) * BYTES_PER_KB;
 
 /**
  * Returns a function that reads the resident bytes of a process, or 0 if it cannot. It ignores

@@ -27,7 +27,7 @@ const { workerData: { memory, callMs, realTimeMs = ${REAL_TIME_FACTOR} * callMs,
 const { readFileSync } = require('node:fs');
 const shared = new Int32Array(memory);
 const rssBytesOf = (pid) => {
-  try { return Number(readFileSync('/proc/' + pid + '/statm', 'utf8').split(' ')[1]) * 4096; }
+  try { return parseInt(readFileSync('/proc/' + pid + '/status', 'utf8').split('VmRSS:')[1] ?? 0, 10) * 1024; }
   catch { return 0; }
 };
 // The resolution is 10 ms. Where /proc is not available, real time is used instead.
