@@ -91,6 +91,9 @@ test('the past of an event is all that happened before it', () => {
 test.each([
   ['{"term":4,"entries":[{"a":1}],"name":"x"}', '{term: 4, entries: [{a: 1}], name: "x"}'],
   ['"a, b"', '"a, b"'],
+  ['["a,b","c"]', '["a,b", "c"]'],
+  ['{"text":"{\\"k\\":1,2}"}', '{text: "{\\"k\\":1,2}"}'],
+  ['[1,"cut,off', '[1, "cut,off'],
 ])('%s is read as %s', (json, text) => {
   expect(prettifyJson(json)).toBe(text);
 });

@@ -162,9 +162,13 @@ function formatChange(name: string, previous: unknown, value: unknown): string {
     : `${name} ${formatValue(previous)} → ${formatValue(value)}`;
 }
 
-/** Makes JSON easier to read: unquotes keys, and adds spaces after commas. */
+/** Makes JSON easier to read: unquotes keys, and adds spaces after commas. Strings stay as they are. */
 export function prettifyJson(text: string): string {
-  return text.replaceAll(/"([A-Za-z_]\w*)":/g, '$1: ').replaceAll(/,(?=["{[\w])/g, ', ');
+  // A string of a truncated text may lack its closing quote.
+  return text.replaceAll(/"([A-Za-z_]\w*)":|"(?:[^"\\]|\\.)*"?|,(?=["{[\w])/g, (token, key) => {
+    if (key !== undefined) return `${key}: `;
+    return token === ',' ? ', ' : token;
+  });
 }
 
 function formatValue(value: unknown): string {
