@@ -27,9 +27,11 @@ export function applyDiskRequest(
     case 'list':
       return { error: '', data: disk.list().join('\n') };
     case 'write':
-    case 'append':
-      if (disk.sizeBytes + data.length > DISK_BYTES_MAX) return toOutcome('ENOSPC');
+    case 'append': {
+      const replacedBytes = kind === 'write' ? (disk.read(file)?.length ?? 0) : 0;
+      if (disk.sizeBytes - replacedBytes + data.length > DISK_BYTES_MAX) return toOutcome('ENOSPC');
       return toOutcome(kind === 'write' ? disk.write(file, data) : disk.append(file, data));
+    }
     case 'truncate':
       return toOutcome(disk.truncate(file, size));
     case 'fsync':

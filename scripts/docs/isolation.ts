@@ -44,7 +44,7 @@ function limitsTable(): string {
       ['zip files inside one another', formatCount(ZIP_LIMITS.depth)],
       ['a file name', `${NAME_CHARS_MAX} characters`],
       ['a message between nodes', formatMib(MESSAGE_BYTES_MAX)],
-      ['a file on a simulated disk', formatMib(DISK_BYTES_MAX)],
+      ['all files on a node’s simulated disk', formatMib(DISK_BYTES_MAX)],
       ['waiting timers of a node', formatCount(TIMERS_MAX)],
       ['lines that a node logs in a run (later ones are left out)', formatCount(LOG_LINES_MAX)],
       ['turns of the simulation in a run (a lab can allow more)', formatCount(EVENTS_MAX)],

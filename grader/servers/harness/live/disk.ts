@@ -50,8 +50,11 @@ export class FolderDisk implements Disk {
     this.#enqueue(file, (path) => writeFile(path, data));
   append = (file: string, data: string | Uint8Array) =>
     this.#enqueue(file, (path) => appendFile(path, data));
+  /** Never extends the file, as in the simulation. */
   truncate = (file: string, sizeBytes: number) =>
-    this.#enqueue(file, (path) => truncate(path, sizeBytes));
+    this.#enqueue(file, async (path) =>
+      truncate(path, Math.min(sizeBytes, (await stat(path)).size)),
+    );
   remove = (file: string) => this.#enqueue(file, (path) => rm(path, { force: true }));
   rename = (from: string, to: string) =>
     this.#enqueue(from, (path) => rename(path, join(this.#folder, encodeURIComponent(to))));

@@ -116,6 +116,7 @@ test('FolderDisk implements the operations of a disk', async () => {
   expect(await disk.list()).toEqual(['b/c']);
   expect(await disk.read('b/c')).toBe('one two');
   await disk.truncate('b/c', 3);
+  await disk.truncate('b/c', 10);
   expect(await disk.readBytes('b/c')).toEqual(new TextEncoder().encode('one'));
   await disk.remove('b/c');
   await expect(disk.fsync('b/c')).rejects.toMatchObject({ code: 'ENOENT' });
