@@ -30,7 +30,7 @@ writeHistory('bad.txt', logWithRead(2));
 writeHistory('other.txt', 'Dear diary');
 
 /**
- * Forty concurrent writes and a final read. Most orders fail only at that read, so the search is
+ * Forty concurrent updates and a final read. Most orders fail only at that read, so the search is
  * slow.
  */
 const casEvents = (type: string) =>

@@ -30,7 +30,7 @@ test('without a read, it is not claimed that nothing is lost', () => {
   );
 });
 
-test('a loss is still shown when losses not checked, and once when all nodes agree', () => {
+test('a loss is shown even if losses are not checked, and only once if all nodes agree', () => {
   const summaryOf = (losses: Pick<WriteStats, 'lost' | 'lastLostCount'>) =>
     formatStatus({ nodes, tally: { ...counts, ...losses } }).join(' ');
   expect(summaryOf({ lost: [], lastLostCount: 166 })).toContain('(166 LOST when last read)');

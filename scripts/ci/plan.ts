@@ -226,7 +226,11 @@ function huntSuite({ slug }: Lab): Suite {
     lane: 'cpu',
     inputs: {
       labs: [slug],
-      paths: ['scripts/verify/hunt.ts', 'grader/authoring/soundness-hunt.ts'],
+      paths: [
+        'scripts/verify/hunt.ts',
+        'grader/authoring/soundness-hunt.ts',
+        'grader/authoring/bulk-runs.ts',
+      ],
     },
     commandForSeed: (firstSeed) => `${command} --first-seed ${firstSeed}`,
   };

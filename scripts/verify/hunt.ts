@@ -6,14 +6,12 @@
  *
  * `--variant` selects among all correct programs of the lab.
  */
-import { existsSync } from 'node:fs';
-import { join } from 'node:path';
+import { alternativesOf } from '../../grader/authoring/alternatives.ts';
 import { describeFailure, REFERENCE } from '../../grader/authoring/soundness.ts';
 import { huntInPrograms } from '../../grader/authoring/soundness-hunt.ts';
 import { course } from '../../grader/lab/catalog.ts';
 import { isSimulated } from '../../grader/lab/lab.ts';
 import type { Variant } from '../../grader/lab/mutant.ts';
-import { solutionFolder } from '../../grader/os/paths.ts';
 import { plural } from '../../grader/results/text.ts';
 import { parseOptions, parseWholeNumber, selectNames } from '../options.ts';
 
@@ -27,9 +25,7 @@ const cpuMs = 1000 * parseWholeNumber('cpu-seconds', options['cpu-seconds']);
 const firstSeed = parseWholeNumber('first-seed', options['first-seed']);
 
 function selectPrograms(slug: string, variants: readonly Variant[]): Variant[] {
-  const isAlternative = ({ name }: Variant) =>
-    existsSync(join(solutionFolder(slug), 'alternatives', name));
-  if (options.variant === undefined) return [REFERENCE, ...variants.filter(isAlternative)];
+  if (options.variant === undefined) return [REFERENCE, ...alternativesOf(slug, variants)];
   const programs = [REFERENCE, ...variants];
   const knownNames = programs.map(({ name }) => name);
   const names = selectNames('variant', knownNames, options.variant);

@@ -8,14 +8,12 @@
  * `--variant NAME,NAME` runs only these; `--alternatives` only the reference and the independent
  * solutions.
  */
-import { existsSync } from 'node:fs';
-import { join } from 'node:path';
 import { ProgressLine } from '../../cli/terminal/progress.ts';
+import { alternativesOf } from '../../grader/authoring/alternatives.ts';
 import { checkSoundness, describeFailure, REFERENCE } from '../../grader/authoring/soundness.ts';
 import { course } from '../../grader/lab/catalog.ts';
 import { isSimulated, runnableScenariosOf, type SimulatedLab } from '../../grader/lab/lab.ts';
 import type { Variant } from '../../grader/lab/mutant.ts';
-import { solutionFolder } from '../../grader/os/paths.ts';
 import { parseOptions, parseWholeNumber, selectNames } from '../options.ts';
 
 const options = parseOptions('soundness', {
@@ -32,11 +30,9 @@ const variantSeeds = parseWholeNumber('seeds', options.seeds);
 const referenceSeeds = parseWholeNumber('reference', options.reference);
 
 function selectPrograms({ slug }: SimulatedLab, variants: readonly Variant[]): Variant[] {
-  const isAlternative = ({ name }: Variant) =>
-    existsSync(join(solutionFolder(slug), 'alternatives', name));
   const programs = [
     REFERENCE,
-    ...(options.alternatives ? variants.filter(isAlternative) : variants),
+    ...(options.alternatives ? alternativesOf(slug, variants) : variants),
   ];
   const names = selectNames(
     'variant',

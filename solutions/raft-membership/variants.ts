@@ -8,7 +8,7 @@ const [editRaft, editLeader, editQuorum] = [
   editIn('quorum.ts'),
 ];
 
-export const INDEPENDENT = editRaft(
+export const USE_INDEPENDENT_SOLUTION = editRaft(
   '',
   "export { default } from './alternatives/independent/raft.ts';",
 );
@@ -42,7 +42,7 @@ export default [
   {
     name: 'independent',
     what: 'Written from the handout alone, on a Raft that pipelines its batches and keeps a journal.',
-    edit: [INDEPENDENT],
+    edit: [USE_INDEPENDENT_SOLUTION],
   },
   {
     name: 'sticky-voters',

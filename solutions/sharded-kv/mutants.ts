@@ -1,8 +1,6 @@
 /** Known bugs of sharded stores, each planted in the reference solution. */
 import { defineMutants, mutantsIn } from 'faultlab';
-import variants, { READS_WITHOUT_UNCERTAINTY, USE_INDEPENDENT_SOLUTION } from './variants.ts';
-
-const USE_INDEPENDENT_SOLUTION = variants.find(({ name }) => name === 'independent')?.edit ?? [];
+import { READS_WITHOUT_UNCERTAINTY, USE_INDEPENDENT_SOLUTION } from './variants.ts';
 
 const assignment = mutantsIn('assignment.ts');
 const controller = mutantsIn('controller.ts');

@@ -1,11 +1,10 @@
 /** The correct programs of a lab that can be mutated, and the files of each that a student writes. */
-import { existsSync } from 'node:fs';
-import { join } from 'node:path';
 import type { SimulatedLab } from '../../lab/lab.ts';
 import { loadSolutionList } from '../../lab/load.ts';
 import type { Variant } from '../../lab/mutant.ts';
 import { solutionFolder } from '../../os/paths.ts';
 import { loadSubmission, SubmissionBuildError } from '../../submission/load.ts';
+import { alternativesOf } from '../alternatives.ts';
 import type { SourceFile } from './mutations.ts';
 
 export interface CorrectProgram extends Omit<Variant, 'what'> {
@@ -21,9 +20,9 @@ export async function loadCorrectPrograms(lab: SimulatedLab): Promise<CorrectPro
   const programs: CorrectProgram[] = [
     { name: 'reference', edit: [], files: await bundledFiles(lab, [], isStudentFile) },
   ];
-  for (const variant of await loadSolutionList<Variant>(lab.slug, 'variants')) {
+  const variants = await loadSolutionList<Variant>(lab.slug, 'variants');
+  for (const variant of alternativesOf(lab.slug, variants)) {
     const folder = `alternatives/${variant.name}/`;
-    if (!existsSync(join(solutionFolder(lab.slug), folder))) continue;
     const isInFolder = (file: string) =>
       file.startsWith(folder) && isStudentFile(file.slice(folder.length));
     programs.push({ ...variant, files: await bundledFiles(lab, variant.edit, isInFolder) });
