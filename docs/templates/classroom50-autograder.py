@@ -4,8 +4,8 @@
 With `lab export faultlab --for-grading` beside this file, in the same bundle, hidden parts are graded, and students
 cannot change what grades them. Without it, the copy in their repository is used.
 
-The runner reads result.json, and takes any exit code but 0 for a fault of the grader. `lab grade` keeps to that
-when it writes this format, whether a submission passed or failed.
+The runner reads result.json, and treats any non-zero exit code as a grader error. So `lab grade`
+exits with 0 when it writes this format, whether the submission passed or failed.
 """
 
 import os

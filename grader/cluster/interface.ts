@@ -248,7 +248,7 @@ export interface Cluster<C extends Contract = AnyContract> extends DeprecatedClu
   /**
    * Delivers the next `messages` messages one at a time. Each entry of `picks` selects one of the
    * pending messages, where 0 is the oldest. When `picks` runs out, the oldest goes first.
-   * `Scenario.orders` explores other schedules.
+   * `Scenario.schedulesMax` explores other schedules.
    */
   reorder(messages: number, picks?: readonly number[]): void;
 

@@ -7,7 +7,10 @@ import type { Step } from '../results/report.ts';
 export interface RenamedSteps {
   /** The current name of each action, by its earlier name. */
   readonly actions?: Readonly<Record<string, string>>;
-  /** For each action, by its current name: the same for its arguments, also those in `input`. */
+  /**
+   * For each action (by its current name), maps earlier argument names to current ones. This also
+   * applies to the fields of `input`.
+   */
   readonly arguments?: Readonly<Record<string, Readonly<Record<string, string>>>>;
 }
 

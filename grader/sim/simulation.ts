@@ -13,7 +13,10 @@ export const EVENTS_MAX = 200_000;
 /** A run with more events than this in one virtual microsecond fails as an event storm. */
 const EVENTS_PER_INSTANT_MAX = 50_000;
 
-/** The number of events between heartbeats, small enough that a single slow event stands out. */
+/**
+ * The number of events between calls of `onProgress`, small enough that a single slow event stands
+ * out.
+ */
 const EVENTS_PER_PROGRESS_CHECK = 64;
 
 /** Thrown when the submission generates events without end. */

@@ -150,7 +150,7 @@ async function scriptFromRun(
       problem: `${id} has ${nodeCount} nodes, and at most ${NODES_MAX} can be steered`,
       advice,
     };
-  // The run may be a variation of the seed, so continue from the plan that it actually used.
+  // In a sweep one seed has many runs, so continue from the plan that this run actually used.
   const run = await session.run(scenario, seed, { ...TRACED_RUN_OPTIONS, ...(plan && { plan }) });
   if (run.result.virtualMs === 0)
     return { problem: `no time passes in ${id}, so nothing is left to choose`, advice };

@@ -33,8 +33,8 @@ export interface Model {
   /** Split into conjuncts, so that a violation can point to one. */
   readonly invariants: readonly NamedFormula[];
   /**
-   * The conjuncts of properties that constrain initial states. Their `[][A]_v` conjuncts are in the
-   * next field.
+   * The conjuncts of properties that constrain initial states. Their `[][A]_v` conjuncts are in
+   * `steps`.
    */
   readonly initial: readonly NamedFormula[];
   readonly steps: readonly NamedFormula[];

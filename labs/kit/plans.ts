@@ -1,7 +1,7 @@
 /** Draws the random arguments of plan steps from a table with one generator per kind of step. */
 import type { NodeIds, Rng } from 'faultlab';
 
-/** The generator for each kind of step: `{ pause: (draw, ids) => ({ node: … }) }`. */
+/** The generator for each kind of step: `{ pause: (rng, ids) => ({ node: … }) }`. */
 export type StepGenerators = Readonly<Record<string, (rng: Rng, ids: NodeIds) => object>>;
 
 type GeneratedStep<Generators extends StepGenerators> = {

@@ -31,7 +31,7 @@ const withTimeout = (ms: number) => ({
   find: 'const TIMEOUT_MS = 1000;',
   replace: `const TIMEOUT_MS = ${ms};`,
 });
-/** As shipped: every question is answered, however old. */
+/** As shipped: every request is answered, however old. */
 const noLoadShedding = {
   file: 'admit.ts',
   find: CHECK,

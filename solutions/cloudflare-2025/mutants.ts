@@ -1,6 +1,6 @@
 /**
  * The mutants are triggers that resemble this outage without reproducing it, and plausible repairs
- * that are wrong: most of them trust a file for one reason that is not enough.
+ * that are wrong: most of them accept a file after a single, insufficient check.
  */
 import { defineMutants, mutantsIn } from 'faultlab';
 import { useIndependentFix } from '../edits.ts';

@@ -48,7 +48,7 @@ async function closeOpenSlots(cluster: RedisCluster): Promise<void> {
   }
 }
 
-/** Collects a slot's stranded keys by migrating the slot to each node that has some. */
+/** Collects a slot's orphaned keys by migrating the slot to each node that has some. */
 async function recoverOrphanedKeys(cluster: RedisCluster, slot: number): Promise<void> {
   for (const other of await mastersOf(cluster)) {
     const owner = ownerOf(await mastersOf(cluster), slot);

@@ -89,8 +89,8 @@ export default defineMutants([
     find: 'ephemeral: true',
     replace: 'ephemeral: false',
   }),
-  // github.com/samuel/go-zookeeper/issues/207 asks for it;
-  // github.com/zk-ruby/zk/issues/34 has the reset.
+  // github.com/samuel/go-zookeeper/issues/207 asks for the sequence number as a token;
+  // github.com/zk-ruby/zk/issues/34 reports that the sequence number is reset.
   lock('sequence-as-token', {
     bug: 'The token is the sequence number, which begins anew with the parent.',
     killedBy: 'B1',

@@ -24,7 +24,7 @@ export class Transitions<State, Input, Output> {
   readonly #representative: ((state: State) => State) | undefined;
   readonly #states: StateTable<State>;
   readonly #contentIds = new Map<string, number>();
-  /** state → its content id, computed lazily */
+  /** state → its canonical id, computed lazily */
   readonly #contentOf: number[] = [];
   readonly #cache = new TransitionCache();
 

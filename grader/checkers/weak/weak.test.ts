@@ -124,7 +124,7 @@ function holdsByBruteForce(
       if (rule === 'read dependencies') return false;
       return happensBefore.has(`${w} ${reader}`);
     });
-  /** Whether the write must be visibilityRules because an earlier read of this key returned it. */
+  /** Whether the write must be visible because an earlier read of this key returned it. */
   const isVisibleByEarlierRead = (w: number, { reader, key, i }: ObservedRead): boolean =>
     visibilityRules.some((rule) => {
       const hasReadFromWriter = (t: number) =>

@@ -145,7 +145,7 @@ test('a time limit amid rejected promises neither aborts Node nor leaves a rejec
   const scenario = scenarioOf({
     nodes: 1,
     run(cluster) {
-      // `invoke` triggers no heartbeat, so only the timeout of V8 can end this loop.
+      // `invoke` never calls `onProgress`, so only the timeout of V8 can end this loop.
       if (++attempts % 2 === 1) for (;;) cluster.invoke('n1', 'reject');
     },
   });

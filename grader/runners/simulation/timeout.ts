@@ -12,7 +12,7 @@ import type { Interruption } from './time-limits.ts';
 const GRACE_FACTOR = 1.125;
 
 /**
- * The CPU sampling interval, as a fraction of the time limit. Sampling at every heartbeat would
+ * The CPU sampling interval, as a fraction of the time limit. Sampling in every `onProgress` would
  * take a tenth of the run time.
  */
 const CPU_SAMPLE_FRACTION = 0.01;

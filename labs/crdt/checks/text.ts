@@ -125,7 +125,7 @@ export class TextChecker {
   }
 }
 
-/** A place in the text of a replica. `positionFraction` is a fraction: 0 is its start, and 1 its end. */
+/** A position in a replica's text, as a fraction of its length: 0 is the start, and 1 the end. */
 interface TextPosition {
   readonly node: NodeId;
   readonly positionFraction: number;

@@ -69,7 +69,7 @@ function flawScenario(
     nodes: 3,
     async run(ctx) {
       const { nodes } = ctx.cluster;
-      // Every second scenario counts from the end, so that two seeds reach all three nodes.
+      // Even-numbered scenarios reverse the node list, so that two seeds cover all three nodes.
       const isEven = Number(description.id.slice(1)) % 2 === 0;
       const flawedNode = pickBySeed(ctx, isEven ? nodes.toReversed() : nodes);
       const history = new History();

@@ -218,7 +218,7 @@ export const stateMachine: readonly Scenario<KvRaftContract>[] = [
       workload.put(c2, y);
       workload.invoke(c3, operationOf(cluster, 'failing cas', z));
       expectBoundedRequestRate(cluster);
-      // The first seed has no jump, which would distract from other causes.
+      // The first seed omits the clock jump, so that it does not distract from other bugs.
       for (const client of pickBySeed(cluster, [[], cluster.clients]))
         cluster.jumpClock(client, -LONGEST_CLOCK_JUMP_MS);
       // A client must outlast refusals and silence, and still ask often enough afterwards.

@@ -31,7 +31,7 @@ const OUTAGE_CASES = [false, true].flatMap((isLong) =>
 
 /** Half a second each way, with just enough jitter to reorder messages. */
 const SLOW_NETWORK = { minMs: 500, typicalMs: 505, tailChance: 0 };
-/** So many round trips in a row take longer than a call may on that network. */
+/** If a client serialised this many calls, the last would miss its deadline on that network. */
 const OVERLAPPING_CALLS = 11;
 
 interface NodeArgs {

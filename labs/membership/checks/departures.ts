@@ -1,6 +1,6 @@
 /**
  * Tracks the calls of `leave`: whether each resolves in time, and which members must have heard of
- * it. Those are its witnesses, and may not declare the member dead.
+ * it. Those are its required observers, and may not declare the member dead.
  */
 import type { NodeId } from 'faultlab';
 import { formatSeconds } from '../../kit/format.ts';
@@ -75,7 +75,7 @@ export class Departures {
     });
   }
 
-  /** A member has no witnesses if the group does not know its current incarnation. */
+  /** A member has no required observers if the group does not know its current incarnation. */
   #witnessesOf(node: NodeId): NodeId[] {
     const truth = this.#truth;
     const others = truth.running.filter((other) => other !== node && !this.#byNode.has(other));

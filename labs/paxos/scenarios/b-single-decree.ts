@@ -36,7 +36,10 @@ const BALLOT_PAIRS = [
  */
 const REPLY_POSITIONS = [1, 0, 2] as const;
 
-/** The step is repeated, because a random back-off can outlast the call that is refused late. */
+/**
+ * How often `deliverRefusalLate` runs. Once is not enough: during a long random back-off, the call
+ * may time out before its late refusal arrives.
+ */
 const LATE_REFUSAL_COUNT = 8;
 /** A message of the proposer takes this long, so that the tester can overtake it. */
 const PROPOSER_LATENCY_MS = 3;

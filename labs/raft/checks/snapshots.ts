@@ -30,7 +30,10 @@ const latestKeptSnapshot = (cluster: RaftCluster) =>
     .filter((snapshot) => cluster.isUp(snapshot.node) && !isLostEarly(cluster, snapshot))
     .reduce((a, b) => (b.index > a.index ? b : a), { node: '', index: 0 });
 
-/** With long election timeouts, random faults may leave no time for a snapshot: takes one then. */
+/**
+ * Takes a snapshot if there is none. With long election timeouts, random faults may leave no time
+ * for one.
+ */
 export function ensureSnapshot(cluster: RaftCluster): void {
   if (latestKeptSnapshot(cluster).index > 0) return;
   for (const node of cluster.nodes) stateMachinesOf(cluster).takeSnapshot(node);

@@ -19,7 +19,7 @@ import { MISSING_KEYS_LIST } from '../contract.ts';
 
 /** More keys than a runbook is likely to ask for at once. */
 const MANY_KEYS = 1000;
-/** One stranded key is a list, which `GET` and `SET` cannot copy. */
+/** One orphaned key is a list, which `GET` and `SET` cannot copy. */
 const LIST_ITEMS = ['tea', 'milk'];
 
 async function expectMoved(

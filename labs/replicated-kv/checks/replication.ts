@@ -95,7 +95,7 @@ class ReplicationInvariant implements Invariant<ReplicatedKvContract> {
   #checkPut({ from, args, body }: ReplyOf<'put'>, context: InvariantContext): void {
     const { key, value } = args;
     const entry = body.ok ? logHistory(context).entryOf(args, body.version) : undefined;
-    if (entry === undefined) return; // `acknowledged` reports a mismatched entry
+    if (entry === undefined) return; // The rule `acknowledged` reports a mismatched entry.
     const primary = this.#primaries.get(entry.epoch);
     const followersWithEntry = this.#replicas.filter(
       (node) => node !== primary && this.#hasEntry(node, entry),

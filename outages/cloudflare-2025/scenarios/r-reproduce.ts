@@ -23,7 +23,7 @@ export const BUDGET: TriggerBudget = {
 
 const DOWN_SHARE = 0.05;
 const UP_SHARE = 0.95;
-/** After a file, edges have this long to load it, or to start with it. */
+/** After a file is generated, edges have this long to load it, or to restart with it. */
 const SETTLE_MS = 5000;
 /** By this time the longest trigger has ended, and two more files have been generated. */
 const TRIGGER_OVER_AT_MS = 1_240_000;

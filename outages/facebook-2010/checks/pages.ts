@@ -84,7 +84,10 @@ function expectPagesServed(cluster: SiteCluster, site: Site, window: Counts): vo
   });
 }
 
-/** The start of the run of seconds above the limit that leads up to a window's busiest second. */
+/**
+ * When the overload began: the first of the consecutive seconds above the limit that lead up to
+ * the window's busiest second.
+ */
 function excessStartMs(samples: readonly Counts[], window: Counts, limitPerS: number): number {
   const seconds = samples
     .filter(({ atMs }) => atMs < window.atMs)

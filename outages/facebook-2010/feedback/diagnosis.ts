@@ -108,7 +108,7 @@ export function diagnose({
   return { title, moments: hasRead ? [...otherSteps, ...ownSteps] : ownSteps };
 }
 
-/** The first repair of a key since `sinceMs`, and the one before it if that was not prompt. */
+/** The first repair of a key since `sinceMs`. If it was late or missing, also the previous one. */
 function repairsOf(trace: Trace, key: string, sinceMs: number): TimelineEntry[] {
   const calls = exchangesOf(trace, (method) => method !== 'get');
   const queries = calls.filter((call) => call.method === 'query' && keyOf(call) === key);

@@ -217,7 +217,8 @@ export function boundaryCases(cluster: BackboneCluster): void {
 
 /**
  * Finds sites that poll less often while nothing changes, whether they have withdrawn or stayed.
- * With six sites running, two that return late are more than a quarter.
+ * Only six sites run, so two that advertise again too late exceed the quarter of the sites that
+ * may stay withdrawn.
  */
 function changeAfterPolls(cluster: BackboneCluster, backbone: Backbone): void {
   const { runningSites } = backbone;

@@ -2,7 +2,7 @@
 
 type Reply<Result> = { readonly result: Result } | { readonly error: string };
 
-/** Makes this worker answer each request with the result of `tool`, one after another. */
+/** Makes this worker answer each request with the result of `handler`, one after another. */
 export function serveWorkerRpc<Request, Result>(
   handler: (request: Request) => Promise<Result>,
 ): void {

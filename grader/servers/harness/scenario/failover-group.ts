@@ -22,7 +22,7 @@ export interface FailoverGroupSpec {
   readonly run: string;
 }
 
-/** The part of `ScenarioContext` that `Members` needs. */
+/** The part of `ScenarioContext` that `FailoverGroup` needs. */
 interface FailoverGroupContext {
   readonly cluster: Servers;
   readonly store: LoadedBundle | undefined;

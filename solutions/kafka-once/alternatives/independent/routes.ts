@@ -16,7 +16,7 @@ export class Route {
     this.lookUp = lookUp;
   }
 
-  /** Repeats the request until it is answered, or fails with one of the `nonRetriableCodes` codes. */
+  /** Repeats the request until it is answered, or fails with one of `nonRetriableCodes`. */
   async send<T>(
     request: (node: KafkaNode) => Promise<T>,
     ...nonRetriableCodes: string[]

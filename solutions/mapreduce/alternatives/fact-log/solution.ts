@@ -1,8 +1,7 @@
 /**
  * An alternative solution, written from the handout alone. A worker returns a result and gets its
  * next task with each request. It stores pairs as lines, in one file per reduce task. The
- * coordinator keeps a log of facts and derives everything else from it. Attempts have random names,
- * called tickets.
+ * coordinator keeps a log of facts and derives everything else from it. Attempts have random ids.
  */
 import { type NodeContext, type NodeId, sleep } from 'faultlab/node';
 import {
@@ -25,7 +24,7 @@ interface Task {
   readonly job: Job;
   readonly phase: Phase;
   readonly task: number;
-  /** For a reduce task: the ticket and the worker of each map task. */
+  /** For a reduce task: the attempt id and the worker of each map task. */
   readonly mapLocations: readonly (readonly [attemptId: string, worker: NodeId])[];
 }
 
@@ -34,7 +33,7 @@ interface Result {
   readonly job: string;
   readonly phase: Phase;
   readonly task: number;
-  /** Tickets whose pairs were not there. */
+  /** The ids of the map attempts whose pairs could not be fetched. */
   readonly missing: readonly string[];
   readonly isDone: boolean;
 }
@@ -42,7 +41,7 @@ interface Result {
 interface Messages extends FileRpcs {
   /** A worker hands in a result, if it has one, and gets the next task, if there is one. */
   next(args: { readonly result: Result | null }): Task | null;
-  /** A heartbeat: the worker is still running the attempt with this ticket. */
+  /** A heartbeat: the worker is still running this attempt. */
   alive(args: { readonly attemptId: string }): null;
   /** The pairs of a map task for one reduce task, as lines, or null if this worker lacks them. */
   part(args: { readonly attemptId: string; readonly reduce: number }): string | null;
@@ -153,7 +152,7 @@ interface DoneRecord {
 type LogRecord =
   | { readonly kind: 'job'; readonly job: Job }
   | DoneRecord
-  /** The pairs of this ticket are gone. */
+  /** The pairs of this map attempt are gone. */
   | { readonly kind: 'lost'; readonly attemptId: string };
 
 interface Lease extends Omit<DoneRecord, 'kind' | 'attemptId'> {

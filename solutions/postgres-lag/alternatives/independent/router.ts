@@ -46,7 +46,7 @@ export async function read(
     race.isOver ? [] : cluster.node(PRIMARY).sql<Row>(SELECT, [key]),
   );
   try {
-    // An error of a standby is ignored. One of the primary ends the read.
+    // A standby's error is ignored, but an error from the primary fails the read.
     const [row] = await Promise.race([fromPrimary, Promise.any([fromPrimary, ...fromStandbys])]);
     return row?.value;
   } finally {

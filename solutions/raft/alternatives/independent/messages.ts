@@ -15,7 +15,7 @@ export interface AppendArgs extends AppendEntriesArgs {
 }
 
 export interface AppendReply extends AppendEntriesReply {
-  /** With a rejection: the follower's last entry that the leader may have, too. */
+  /** Set on a rejection: the last entry of the follower's log that may match the leader's. */
   readonly hint?: { readonly index: LogIndex; readonly term: Term };
 }
 

@@ -192,7 +192,7 @@ function valuesOf({ byKey }: VersionedSnapshot, keys: readonly string[]): string
   return keys.map((key) => byKey.get(key)?.value ?? '');
 }
 
-/** Runs the steps on a view: what each one gives, and what the transaction does to each key. */
+/** Runs the steps on a snapshot. Returns each step's result, and the access to each key. */
 function evaluate(steps: readonly Step[], { byKey }: VersionedSnapshot) {
   const written = new Map<string, string>();
   const values = steps.map((step) => {

@@ -97,7 +97,7 @@ class RestartableMachine extends ContainerMachine {
   }
 
   async powerOff(): Promise<void> {
-    // In the container, `kill -1` hits all other processes of the server's user at once.
+    // In the container, pid -1 signals all other processes of the server's user at once.
     await this.shell(`kill -KILL -1; rm -f ${POSTMASTER_PID_FILE} ${LAUNCHED_PID_FILE}`);
   }
 
