@@ -29,10 +29,10 @@ function workload(groups: number): Scenario {
     nodes: nodeCounts(groups),
     hint: '',
     run(cluster) {
-      const store = shardWorkload(cluster);
+      const kvWorkload = shardWorkload(cluster);
       if (groups > 0) {
-        store.join(...GROUP_IDS.slice(0, groups));
-        store.expectConverged();
+        kvWorkload.join(...GROUP_IDS.slice(0, groups));
+        kvWorkload.expectConverged();
       }
       for (const client of cluster.clients) if (groups > 0) runClient(cluster, client);
       cluster.run(VIRTUAL_MS);
@@ -42,13 +42,14 @@ function workload(groups: number): Scenario {
 
 /** Reads and writes short values on a few keys, so that no key or group grows over time. */
 function runClient(cluster: Cluster, client: NodeId): void {
-  const store = shardWorkload(cluster);
+  const kvWorkload = shardWorkload(cluster);
   const invokeNext = () => {
     if (cluster.nowMs >= VIRTUAL_MS) return;
     const key = keyIn(cluster, cluster.rng.pick(ALL_SHARDS));
     const scheduleNext = () => cluster.after(cluster.rng.int(5, 35), invokeNext);
-    if (cluster.rng.chance(0.5)) store.invoke(client, { kind: 'get', key }, scheduleNext);
-    else store.invoke(client, { kind: 'put', key, value: store.newValue() }, scheduleNext);
+    if (cluster.rng.chance(0.5)) kvWorkload.invoke(client, { kind: 'get', key }, scheduleNext);
+    else
+      kvWorkload.invoke(client, { kind: 'put', key, value: kvWorkload.newValue() }, scheduleNext);
   };
   cluster.after(cluster.rng.int(0, 20), invokeNext);
 }

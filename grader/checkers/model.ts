@@ -65,11 +65,15 @@ export interface Model<State, Input, Output> {
 
 /**
  * Returns false if the remaining operations cannot be linearized from `state`. `isLinearized(i)`
- * says which ones already are. It may pass an impossible operation to `blame`; the explanation
+ * says which ones already are. It may pass an impossible operation to `reportInfeasible`; the explanation
  * starts there.
  */
 export type LookAhead<State> = Callback<
-  [state: State, isLinearized: (operation: number) => boolean, blame?: (operation: number) => void],
+  [
+    state: State,
+    isLinearized: (operation: number) => boolean,
+    reportInfeasible?: (operation: number) => void,
+  ],
   boolean
 >;
 

@@ -102,7 +102,7 @@ function allowedFieldsOf(model: unknown): readonly string[] {
  */
 export function validateSpec(spec: CheckSpec): void {
   const problem = findSpecError(Object(spec));
-  if (problem !== undefined) throw new TypeError(`in the claim, ${problem}`);
+  if (problem !== undefined) throw new TypeError(`in the spec, ${problem}`);
 }
 
 function findSpecError(spec: Readonly<Record<string, unknown>>): string | undefined {

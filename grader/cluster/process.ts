@@ -190,9 +190,9 @@ export class SimProcess implements HostFunctions, HostedNode {
     for (const request of this.diskQueue.clear())
       if (this.crashMode !== 'lose') applyInFlightRequest(this.disk, request);
     this.cpu.clear();
-    const incarnation = this.incarnation * 64;
+    const randomKey = this.incarnation * 64;
     const { lostOperations, undoneNames } = this.disk.crash(this.crashMode, (n) =>
-      keyedRandom(simulation.seed, ChoiceKind.tornWrite, this.index, incarnation, n),
+      keyedRandom(simulation.seed, ChoiceKind.tornWrite, this.index, randomKey, n),
     );
     this.#environment.record({ kind: 'crash', lostOperations, undoneNames }, this, lostOperations);
     this.#environment.onCrash(this);

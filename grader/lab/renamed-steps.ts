@@ -4,6 +4,7 @@
  */
 import type { Step } from '../results/report.ts';
 
+/** The earlier names in the plans of a lab. */
 export interface RenamedSteps {
   /** The current name of each action, by its earlier name. */
   readonly actions?: Readonly<Record<string, string>>;

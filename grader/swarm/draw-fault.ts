@@ -58,15 +58,15 @@ const GENERATORS: { readonly [Kind in FaultKind]: (context: FaultContext<Kind>) 
     others: drawOtherSide(rng, allNodes),
     direction: rng.pick(['inbound', 'outbound'] as const),
   }),
-  loss: ({ rng }) => ({ fault: 'loss', messages: drawSelector(rng, [0.05, 0.3, 0.7]) }),
+  loss: ({ rng }) => ({ fault: 'loss', messages: drawMessageFilter(rng, [0.05, 0.3, 0.7]) }),
   duplication: ({ rng, limits }) => ({
     fault: 'duplication',
-    messages: drawSelector(rng, [0.2, 1]),
+    messages: drawMessageFilter(rng, [0.2, 1]),
     delayMs: Math.max(1, drawUpTo(rng, limits.maxMs)),
   }),
   delay: ({ rng, limits }) => ({
     fault: 'delay',
-    messages: drawSelector(rng, [0.1, 0.5, 1]),
+    messages: drawMessageFilter(rng, [0.1, 0.5, 1]),
     delayMs: Math.max(Math.min(20, limits.maxMs), drawUpTo(rng, limits.maxMs)),
   }),
   slowDisk: ({ rng, limits }) => ({
@@ -112,7 +112,7 @@ function drawOtherSide(rng: Rng, allNodes: readonly NodeId[]): readonly NodeId[]
 }
 
 /** A share of all messages, or all messages of one type or node, or the first few of those. */
-function drawSelector(rng: Rng, chances: readonly number[]): MessageFilter {
+function drawMessageFilter(rng: Rng, chances: readonly number[]): MessageFilter {
   if (rng.chance(0.4)) return { type: 'any', side: 'any', chance: rng.pick(chances) };
   const type = rng.chance(0.8) ? 'some' : 'any';
   const side = rng.pick(type === 'any' ? SIDES.slice(0, 2) : SIDES);

@@ -76,29 +76,30 @@ export class MessageFaults {
     affectedTypes: Set<string>,
   ): FilterRule {
     const { cluster, limits, triggers } = this.#options;
-    const { messages: selector, seed = 0 } = step;
+    const { messages: messageFilter, seed = 0 } = step;
     const restriction = limits[step.fault]?.only;
     const rng = new SeededRandom(seed);
-    let remainingCount = selector.count ?? Number.POSITIVE_INFINITY;
+    let remainingCount = messageFilter.count ?? Number.POSITIVE_INFINITY;
     const hasType = (type: string) =>
-      selector.type === 'some'
+      messageFilter.type === 'some'
         ? triggers.messageTypes.isChosen(type, seed)
-        : selector.type === 'any' || selector.type === type;
+        : messageFilter.type === 'any' || messageFilter.type === type;
     return (message, type) => {
       if (remainingCount === 0 || !hasType(type) || restriction?.matches(message) === false)
         return undefined;
-      if (selector.side !== 'any' && !nodes.includes(message[selector.side])) return undefined;
-      if (!rng.chance(selector.chance)) return undefined;
+      if (messageFilter.side !== 'any' && !nodes.includes(message[messageFilter.side]))
+        return undefined;
+      if (!rng.chance(messageFilter.chance)) return undefined;
       remainingCount--;
       // Annotate the trace only when the fault affects a message, which keeps stories short.
-      const affectedType = selector.type === 'any' ? (restriction?.text ?? 'messages') : type;
+      const affectedType = messageFilter.type === 'any' ? (restriction?.text ?? 'messages') : type;
       if (!affectedTypes.has(affectedType))
         cluster.note(`${describeMessages(step, affectedType, nodes)}: ${describeEffect(step)}`);
       affectedTypes.add(affectedType);
       if (step.fault === 'loss') return 'drop';
       // Randomize the delays, because equal delays would not reorder the messages.
       const delayMs = this.#recordDelay(
-        selector.chance < 1 ? rng.real(1, step.delayMs) : step.delayMs,
+        messageFilter.chance < 1 ? rng.real(1, step.delayMs) : step.delayMs,
       );
       const { from: source, to: receiver } = message;
       triggers.publish({ kind: 'delayedMessage', source, receiver, name: type });

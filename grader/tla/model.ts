@@ -97,7 +97,7 @@ type SpecificationParts = Pick<Model, 'init' | 'next' | 'assumed'>;
 class ModelBuilder {
   readonly #modules: Modules;
   readonly #config: Config;
-  #behaviour: SpecificationParts | undefined;
+  #specificationParts: SpecificationParts | undefined;
 
   constructor(modules: Modules, config: Config) {
     this.#modules = modules;
@@ -106,8 +106,8 @@ class ModelBuilder {
 
   /** The specification, split into its initial predicate, its next-state relation and the rest. */
   specificationParts(): SpecificationParts {
-    this.#behaviour ??= this.#splitSpecification();
-    return this.#behaviour;
+    this.#specificationParts ??= this.#splitSpecification();
+    return this.#specificationParts;
   }
 
   #splitSpecification(): SpecificationParts {

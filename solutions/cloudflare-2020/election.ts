@@ -42,8 +42,8 @@ export class Election implements Rules {
   }
 
   /** Whether this member would vote for the one that asks. */
-  answer(question: unknown): boolean {
-    return !this.#hasLiveLeader() && this.#self.isUpToDate(question as LogEnd);
+  answer(request: unknown): boolean {
+    return !this.#hasLiveLeader() && this.#self.isUpToDate(request as LogEnd);
   }
 
   #hasLiveLeader(): boolean {

@@ -16,7 +16,7 @@ const mutate = mutantsIn('election.ts');
 const CAMPAIGN = 'const { term, majority, logEnd, peers } = this.#self;';
 const VOTE_FILTER_BODY = 'return true;\n  }\n\n  onHeartbeat';
 const RESIGN = 'if (activePeers.length + 1 < majority) this.#self.resign();';
-const WOULD_VOTE = 'return !this.#hasLiveLeader() && this.#self.isUpToDate(question as LogEnd);';
+const WOULD_VOTE = 'return !this.#hasLiveLeader() && this.#self.isUpToDate(request as LogEnd);';
 const TIMEOUT = '= [1000, 2000];';
 const CAMPAIGN_AT_ONCE = `this.#self.campaign();\n    if (this.#self.term > 0) return;\n    ${CAMPAIGN}`;
 
@@ -130,7 +130,7 @@ export default defineMutants([
     bug: 'A member that is asked whether it would vote says yes, though it hears the leader and its log is newer.',
     killedBy: 'F1',
     find: WOULD_VOTE,
-    replace: 'return question !== undefined;',
+    replace: 'return request !== undefined;',
   }),
   {
     name: 'pre-vote-alone',
@@ -184,7 +184,7 @@ export default defineMutants([
     bug: 'A member that is asked only compares the logs, and ignores that it hears the leader.',
     killedBy: 'F7',
     find: WOULD_VOTE,
-    replace: 'return this.#self.isUpToDate(question as LogEnd);',
+    replace: 'return this.#self.isUpToDate(request as LogEnd);',
     common: true,
   }),
   mutate('forgets-its-own-vote', {
@@ -257,14 +257,14 @@ export default defineMutants([
     killedBy: 'F5',
     find: WOULD_VOTE,
     replace:
-      'return !this.#hasLiveLeader() && (this.#self.term === 0 || (question as LogEnd).lastLogIndex > this.#self.logEnd.lastLogIndex);',
+      'return !this.#hasLiveLeader() && (this.#self.term === 0 || (request as LogEnd).lastLogIndex > this.#self.logEnd.lastLogIndex);',
   }),
   mutate('compares-lengths', {
     bug: 'A member that is asked compares the lengths of the logs, and not their last terms.',
     killedBy: 'F11',
     find: WOULD_VOTE,
     replace:
-      'return !this.#hasLiveLeader() && (question as LogEnd).lastLogIndex >= this.#self.logEnd.lastLogIndex;',
+      'return !this.#hasLiveLeader() && (request as LogEnd).lastLogIndex >= this.#self.logEnd.lastLogIndex;',
   }),
   {
     name: 'asks-once-a-term',
@@ -439,7 +439,7 @@ export default defineMutants([
     killedBy: 'F11',
     edit: [
       edit('callPeer(peer, logEnd)', 'callPeer(peer, { ...logEnd, term })'),
-      edit(WOULD_VOTE, `if (question.term !== this.#self.term) return false;\n${WOULD_VOTE}`),
+      edit(WOULD_VOTE, `if (request.term !== this.#self.term) return false;\n${WOULD_VOTE}`),
     ],
   },
   {
@@ -465,9 +465,9 @@ export default defineMutants([
     edit: [
       {
         file: 'election.ts',
-        find: 'answer(question: unknown): boolean {',
+        find: 'answer(request: unknown): boolean {',
         replace:
-          'readonly #askedAtMs = new Map<string, number>();\nanswer(question: unknown, from: string): boolean {\nthis.#askedAtMs.set(from, Date.now());',
+          'readonly #askedAtMs = new Map<string, number>();\nanswer(request: unknown, from: string): boolean {\nthis.#askedAtMs.set(from, Date.now());',
       },
       {
         file: 'election.ts',

@@ -6,7 +6,7 @@ const edit = (find: string, replace: string) => ({ file: 'election.ts', find, re
 
 const CAMPAIGN = 'const { term, majority, logEnd, peers } = this.#self;';
 const VOTE_FILTER_BODY = 'return true;\n  }\n\n  onHeartbeat';
-const WOULD_VOTE = 'return !this.#hasLiveLeader() && this.#self.isUpToDate(question as LogEnd);';
+const WOULD_VOTE = 'return !this.#hasLiveLeader() && this.#self.isUpToDate(request as LogEnd);';
 
 const FIELD_DECLARATION = 'readonly #self: MemberHandle;';
 const RESIGN = 'if (activePeers.length + 1 < majority) this.#self.resign();';
@@ -28,7 +28,7 @@ const variants: readonly Variant[] = [
   {
     name: 'asks-for-the-leader',
     what: 'Members ask each other only whether they hear a leader, and leave the logs to the vote.',
-    edit: [edit(WOULD_VOTE, 'return question !== undefined && !this.#hasLiveLeader();')],
+    edit: [edit(WOULD_VOTE, 'return request !== undefined && !this.#hasLiveLeader();')],
   },
   {
     name: 'other-times',

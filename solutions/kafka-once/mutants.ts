@@ -348,8 +348,8 @@ export default defineMutants([
       },
       {
         file: 'alternatives/independent/consumer.ts',
-        find: '      // A commit that is refused only makes the next owner try a few receipts again.\n      const membership = { group: GROUP, member, epoch: assignment.epoch };\n      await coordinator.send((node) =>\n        node.commit(membership, topicPartition, next).catch(() => undefined),\n      );\n',
-        replace: `      // A commit that is refused only makes the next owner try a few receipts again.
+        find: '      // A commit that is refused only makes the next owner try a few orders again.\n      const membership = { group: GROUP, member, epoch: assignment.epoch };\n      await coordinator.send((node) =>\n        node.commit(membership, topicPartition, next).catch(() => undefined),\n      );\n',
+        replace: `      // A commit that is refused only makes the next owner try a few orders again.
       const membership = { group: GROUP, member, epoch: assignment.epoch };
       await coordinator.send((node) => node.commit(membership, topicPartition, next).catch(() => undefined));
       await booking;

@@ -204,14 +204,14 @@ export class Leader {
       return;
     }
     progress.heardMs = performance.now();
-    const wasWaiting = progress.hasRequestInFlight;
+    const hadRequestInFlight = progress.hasRequestInFlight;
     progress.hasRequestInFlight = false;
     const nextBefore = progress.nextIndex;
     if (reply.success) progress.matchIndex = Math.max(progress.matchIndex, endIndex);
     const agreedIndex = Math.min(reply.commitIndex ?? 0, this.#log.lastIndex);
     progress.nextIndex = Math.max(progress.matchIndex, agreedIndex) + 1;
     // Send only if `nextIndex` moved, or each duplicate reply would start another request chain.
-    const hasMoved = wasWaiting && progress.nextIndex !== nextBefore;
+    const hasMoved = hadRequestInFlight && progress.nextIndex !== nextBefore;
     if (hasMoved && progress.nextIndex <= this.#log.lastIndex) this.#send(id, progress);
     this.#continueTransfer(id, progress);
     this.#advanceCommit();

@@ -20,7 +20,7 @@ const CHECK_QUORUM =
   'if (performance.now() - lastContactMs > QUORUM_TIMEOUT_MS) this.#becomeFollower(this.#term);\n    else this.#heartbeat();';
 const LEADER_STICKINESS =
   "if (this.#role === 'leader' || this.#hasLiveLeader()) {\n      await this.#journal.sync();\n      return { term: this.#term, voteGranted: false };\n    }\n    if (args.term > this.#term) this.#becomeFollower(args.term);\n    const voteGranted";
-const IS_WAITING = 'const hasInflight = performance.now() - follower.sentMs < RESEND_MS;';
+const HAS_INFLIGHT = 'const hasInflight = performance.now() - follower.sentMs < RESEND_MS;';
 const TIMEOUTS = 'const ELECTION_MS_MIN = 150;\nconst ELECTION_MS_MAX = 300;';
 const HEARTBEATS = 'const HEARTBEAT_MS = 50;';
 const QUORUM = 'const QUORUM_TIMEOUT_MS = 500;';
@@ -244,7 +244,7 @@ const variants: Variant[] = [
         '  round: number;\n  pipelined?: boolean;\n}\n\ninterface Read',
       ],
       [
-        IS_WAITING,
+        HAS_INFLIGHT,
         'const hasInflight = !follower.pipelined && performance.now() - follower.sentMs < RESEND_MS;',
       ],
       [

@@ -164,7 +164,7 @@ export default defineMutants([
       "await cluster.node('n1').run('redis-cli', '--cluster', 'fix', '127.0.0.1:' + cluster.node('n1').address.port)",
   }),
   runbook('old-copy-wins', {
-    bug: 'Stranded keys are moved back over those that clients have written since.',
+    bug: 'Orphaned keys are moved back over those that clients have written since.',
     killedBy: 'B3',
     common: true,
     find: 'if (orphanedKeys.length > 0) await moveSlot(cluster, slot, other.node.name);',
@@ -252,7 +252,7 @@ export default defineMutants([
   },
   {
     name: 'one-batch-comes-back',
-    bug: 'Only the first hundred stranded keys are moved back to the owner.',
+    bug: 'Only the first hundred orphaned keys are moved back to the owner.',
     killedBy: 'B3',
     edit: [
       {
@@ -272,7 +272,7 @@ export default defineMutants([
     ],
   },
   runbook('searches-one-node', {
-    bug: 'The search for stranded keys ends at the first node that has some.',
+    bug: 'The search for orphaned keys ends at the first node that has some.',
     killedBy: 'B3',
     find: '> 0) await moveSlot(',
     replace: '> 0) return moveSlot(',
@@ -375,7 +375,7 @@ export default defineMutants([
   },
   {
     name: 'copies-only-strings',
-    bug: 'Stranded keys are copied back by GET and SET NX, which works only for strings.',
+    bug: 'Orphaned keys are copied back by GET and SET NX, which works only for strings.',
     killedBy: 'B3',
     edit: [
       {

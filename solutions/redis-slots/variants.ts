@@ -36,7 +36,7 @@ const variants: readonly Variant[] = [
   },
   {
     name: 'moves-back',
-    what: 'Stranded keys go back to the owner, unless it has them. The client begins at the last node.',
+    what: 'Orphaned keys go back to the owner, unless it has them. The client begins at the last node.',
     edit: [
       {
         file: 'runbook.ts',

@@ -3,9 +3,7 @@
  * names.
  */
 import { defineMutants, type Mutant, mutantsIn } from 'faultlab';
-import variants, { FORWARDING, USE_INDEPENDENT_SOLUTION, WRITE_BEHIND } from './variants.ts';
-
-const SELECT_WRITE_BEHIND = variants.find(({ name }) => name === 'write-behind')?.edit ?? [];
+import { FORWARDING, USE_INDEPENDENT_SOLUTION, WRITE_BEHIND } from './variants.ts';
 
 const records = mutantsIn('records.ts');
 const wal = mutantsIn('wal.ts');
@@ -1326,7 +1324,7 @@ export default defineMutants([
     bug: 'Replay of a snapshot record keeps earlier entries above its index, though the install had discarded them.',
     killedBy: 'C21',
     edit: [
-      ...SELECT_WRITE_BEHIND,
+      ...WRITE_BEHIND,
       {
         file: 'alternatives/write-behind/solution.ts',
         find: '        this.#log = [];\n        commit = item.base.index;',
@@ -1340,7 +1338,7 @@ export default defineMutants([
     bug: 'A get reads its value first, and checks only afterwards that an entry of this epoch is committed.',
     killedBy: 'C16',
     edit: [
-      ...SELECT_WRITE_BEHIND,
+      ...WRITE_BEHIND,
       {
         file: 'alternatives/write-behind/solution.ts',
         find: "    if (primary.view.mode !== 'async') {",

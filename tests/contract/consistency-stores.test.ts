@@ -46,7 +46,7 @@ if ('problems' in submission) throw new Error(JSON.stringify(submission.problems
 const session = await openBundle(lab, submission.loaded);
 afterAll(() => session.close());
 
-const hasTransactions = ({ design }: Store) => design.kind === 'transactions';
+const hasTransactions = ({ config }: Store) => config.kind === 'transactions';
 
 function randomFault(rng: Rng, spanMs: number): Fault {
   const [node = 'n1', to = 'n2'] = rng.shuffle(NODES);

@@ -89,8 +89,8 @@ async function firstFailure(session: SimulationSession, scenario: Scenario, coun
 /** Formats a failing run as a student sees it, before shrinking. */
 function formatFailure(lab: Lab, scenario: Scenario, result: SeedResult): string {
   const lines = failureLines(lab.slug, scenarioResultOf(scenario, result), STYLE);
-  const hint = `${scenario.id} ${result.finding?.ruleId}`;
-  expect(result.finding?.lookAt, `${hint} asks no question`).toContain('?');
+  const label = `${scenario.id} ${result.finding?.ruleId}`;
+  expect(result.finding?.lookAt, `${label} asks no question`).toContain('?');
   expect(lines.slice(0, -1).filter((line) => line.length > 80)).toEqual([]);
   return lines.join('\n');
 }
@@ -230,8 +230,8 @@ function testReferenceAndNoOps(
       const expectedIds = Object.keys(expectedPasses).filter(
         (id) => !otherScenarios.some((other) => other.id === id),
       );
-      const hint = `scenarios that it passes, and those that solutions/${lab.slug}/no-ops.ts lists; does a "never" lack its "but then it does"?`;
-      expect(passedIds, hint).toEqual(expectedIds);
+      const label = `scenarios that it passes, and those that solutions/${lab.slug}/no-ops.ts lists; does a "never" lack its "but then it does"?`;
+      expect(passedIds, label).toEqual(expectedIds);
     });
   }
 }

@@ -85,7 +85,7 @@ export function explainViolation<State, Input, Output>(
   return { ...match, legalIf, core: displayedCore, picture: drawTimeline(context, displayedCore) };
 }
 
-/** Formats the proof of a direct method. */
+/** Formats the proof of a fast path. */
 export function explainProof<Input, Output>(
   format: OperationFormat<Input, Output>,
   { pattern, culprit, witnesses, sentence }: Proof<Input, Output>,

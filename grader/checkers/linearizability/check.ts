@@ -27,7 +27,7 @@ export interface Refutation<Input, Output> {
    */
   readonly stuckOperation: Operation<Input, Output>;
   readonly steps: number;
-  /** A direct method explains its own verdict. */
+  /** A fast path explains its own verdict. */
   readonly proof?: Proof<Input, Output>;
 }
 
@@ -65,8 +65,8 @@ export function partition<Input, Output>(
 }
 
 export interface CheckOptions<Input, Output> extends SearchLimits {
-  /** A direct method to try on each key before the search. */
-  readonly direct?: FastPathChecker<Input, Output>;
+  /** A fast path to try on each key before the search. */
+  readonly fastPath?: FastPathChecker<Input, Output>;
   /** Called before each key with the fraction of operations checked so far. */
   readonly onProgress?: (fraction: number) => void;
 }
@@ -87,13 +87,13 @@ export function checkLinearizability<State, Input, Output>(
   for (const [key, operations] of partitions) {
     options.onProgress?.(checkedCount / history.length);
     checkedCount += operations.length;
-    const direct = options.direct?.(operations);
-    if (direct?.verdict === 'violated') {
-      const { proof } = direct;
+    const fastPathResult = options.fastPath?.(operations);
+    if (fastPathResult?.verdict === 'violated') {
+      const { proof } = fastPathResult;
       return { verdict: 'violated', key, operations, stuckOperation: proof.culprit, steps, proof };
     }
-    if (direct?.verdict === 'ok') {
-      orders.set(key, direct.order);
+    if (fastPathResult?.verdict === 'ok') {
+      orders.set(key, fastPathResult.order);
       continue;
     }
     const order = serialOrderOf(operations);

@@ -1,4 +1,4 @@
-/** Each direct method nearly always gives a verdict, and agrees with brute force when it does. */
+/** Each fast path nearly always gives a verdict, and agrees with brute force when it does. */
 import { describe, expect, test } from 'vitest';
 import {
   isLinearizableByBruteForce,
@@ -36,7 +36,7 @@ const withDistinctTimes = <I, O>(history: readonly Operation<I, O>[]) =>
 /** Returns the share of the legal and of the illegal histories that the method decided. */
 function compareWithBruteForce<S, I, O>(
   samplerOf: () => Sampler<S, I, O>,
-  direct: FastPathChecker<I, O>,
+  fastPath: FastPathChecker<I, O>,
   times: 'coarse' | 'distinct',
 ) {
   const counts = { ok: [0, 0], violated: [0, 0] } satisfies Record<string, [number, number]>;
@@ -46,10 +46,10 @@ function compareWithBruteForce<S, I, O>(
     const history = times === 'coarse' ? sampled : withDistinctTimes(sampled);
     const expected = isLinearizableByBruteForce(sampler.model, history) ? 'ok' : 'violated';
     const { model, lookAheadAfterSteps } = strategyFor(sampler.model);
-    for (const options of [{ direct }, { lookAheadAfterSteps }])
+    for (const options of [{ fastPath }, { lookAheadAfterSteps }])
       if (verifiedVerdict(model, history, options) !== expected)
         throw new Error(`seed ${seed} is ${expected}`);
-    counts[expected][0] += direct(history) === undefined ? 0 : 1;
+    counts[expected][0] += fastPath(history) === undefined ? 0 : 1;
     counts[expected][1]++;
   }
   expect(Math.min(counts.ok[1], counts.violated[1])).toBeGreaterThan(HISTORIES / 20);
@@ -145,7 +145,7 @@ test('an indeterminate dequeue may have taken either of two values whose enqueue
       returnAt: 6,
     },
   ];
-  expect(verifiedVerdict(queue, history, { direct: checkUniqueQueue })).toBe('ok');
+  expect(verifiedVerdict(queue, history, { fastPath: checkUniqueQueue })).toBe('ok');
 });
 
 test('a copy of a built-in model with another step gets the search', () => {

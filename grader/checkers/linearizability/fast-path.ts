@@ -1,5 +1,5 @@
 /**
- * A direct method decides linearizability for one kind of object without a search, in O(n log n).
+ * A fast path decides linearizability for one kind of object without a search, in O(n log n).
  * It may fall back to the search, for example if values are not unique, but its verdicts are exact.
  */
 import type { History, Operation } from '../history.ts';

@@ -138,13 +138,13 @@ export class LinearizationSearch<State, Input, Output> {
   }: Required<SearchLimits>): History<Input, Output> | 'violated' | 'undecided' {
     const events = this.#events;
     const transitions = this.#transitions;
-    const stateDemand = this.#stateDemand;
+    const stateRefCounts = this.#stateDemand;
     const mayPrune = lookAheadAfterSteps < Number.POSITIVE_INFINITY;
 
     let state = transitions.idOf(this.#model.initial);
     this.#linearizeReads(state);
-    const unreachable = [...stateDemand.consumers.keys()].filter(
-      (id) => id !== transitions.canonicalIdOf(state) && stateDemand.isUnreachable(id),
+    const unreachable = [...stateRefCounts.consumers.keys()].filter(
+      (id) => id !== transitions.canonicalIdOf(state) && stateRefCounts.isUnreachable(id),
     );
     if (mayPrune && unreachable.length > 0) {
       return this.#violatedAt(
@@ -213,8 +213,8 @@ export class LinearizationSearch<State, Input, Output> {
           this.#updateMask(orderLength, rank, nextRank);
           const isDeadEnd = mayPrune && this.#losesRequiredState(state, nextState);
           if (isDeadEnd) {
-            const previousContent = transitions.canonicalIdOf(state);
-            prunedRank = Math.max(prunedRank, this.#firstRankRequiring(previousContent));
+            const previousCanonicalId = transitions.canonicalIdOf(state);
+            prunedRank = Math.max(prunedRank, this.#firstRankRequiring(previousCanonicalId));
           }
           if (
             !isDeadEnd &&
@@ -248,10 +248,10 @@ export class LinearizationSearch<State, Input, Output> {
   /** Whether this transition leaves a state that is still required and cannot be reached again. */
   #losesRequiredState(state: number, nextState: number): boolean {
     if (nextState === state || this.#stateDemand.consumers.size === 0) return false;
-    const previousContent = this.#transitions.canonicalIdOf(state);
+    const previousCanonicalId = this.#transitions.canonicalIdOf(state);
     return (
-      this.#stateDemand.isUnreachable(previousContent) &&
-      previousContent !== this.#transitions.canonicalIdOf(nextState)
+      this.#stateDemand.isUnreachable(previousCanonicalId) &&
+      previousCanonicalId !== this.#transitions.canonicalIdOf(nextState)
     );
   }
 

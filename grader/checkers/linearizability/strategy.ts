@@ -1,5 +1,5 @@
 /**
- * Chooses how to check a model. A direct method is right only for the exact behaviour that it was
+ * Chooses how to check a model. A fast path is right only for the exact behaviour that it was
  * written for, so a built-in model is recognised by its `step`: a copy with another `step`, such as
  * a bounded queue, gets the search.
  */
@@ -13,7 +13,7 @@ import { createUniqueWritesChecker } from './unique-writes.ts';
 
 export interface Strategy<State, Input, Output> {
   readonly model: Model<State, Input, Output>;
-  readonly direct?: FastPathChecker<Input, Output>;
+  readonly fastPath?: FastPathChecker<Input, Output>;
   readonly lookAheadAfterSteps?: number;
 }
 
@@ -23,16 +23,16 @@ export function strategyFor<State, Input, Output>(
 export function strategyFor(model: Model<unknown, unknown, unknown>): object {
   const { step, initial } = model;
   if (step === queue.step && Array.isArray(initial) && initial.length === 0)
-    return { model, direct: checkUniqueQueue };
+    return { model, fastPath: checkUniqueQueue };
   if (step === counter.step && typeof initial === 'number' && Number.isInteger(initial)) {
     const modelWithLookAhead = { ...model, lookAhead: growOnlyCounterLookAhead };
     return {
       model: modelWithLookAhead,
-      direct: createCounterChecker({ ...counter, initial }),
+      fastPath: createCounterChecker({ ...counter, initial }),
       lookAheadAfterSteps: 0,
     };
   }
-  return { model, direct: createUniqueWritesChecker(model) };
+  return { model, fastPath: createUniqueWritesChecker(model) };
 }
 
 /** Whether `grow-only-set.ts` applies, which treats a read as a set and so misses a duplicate. */

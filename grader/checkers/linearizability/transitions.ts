@@ -23,9 +23,9 @@ export class Transitions<State, Input, Output> {
   readonly #operations: History<Input, Output>;
   readonly #representative: ((state: State) => State) | undefined;
   readonly #states: StateTable<State>;
-  readonly #contentIds = new Map<string, number>();
+  readonly #canonicalIdByKey = new Map<string, number>();
   /** state → its canonical id, computed lazily */
-  readonly #contentOf: number[] = [];
+  readonly #canonicalIds: number[] = [];
   readonly #cache = new TransitionCache();
 
   /** @param byReturn the indices of all operations, in return order */
@@ -67,14 +67,14 @@ export class Transitions<State, Input, Output> {
   canonicalIdOf(id: number): number {
     const state = this.stateOf(id);
     if (typeof state !== 'object') return id;
-    let content = this.#contentOf[id];
-    if (content === undefined) {
+    let canonicalId = this.#canonicalIds[id];
+    if (canonicalId === undefined) {
       const key = contentKey(state);
-      content = this.#contentIds.get(key) ?? id;
-      this.#contentIds.set(key, content);
-      this.#contentOf[id] = content;
+      canonicalId = this.#canonicalIdByKey.get(key) ?? id;
+      this.#canonicalIdByKey.set(key, canonicalId);
+      this.#canonicalIds[id] = canonicalId;
     }
-    return content;
+    return canonicalId;
   }
 
   stateOf(id: number): State {

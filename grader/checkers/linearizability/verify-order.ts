@@ -1,4 +1,4 @@
-/** Verifies the order built by a direct method, so that a bug there cannot cause a false pass. */
+/** Verifies the order built by a fast path, so that a bug there cannot cause a false pass. */
 import { byCall, type History, knownOutput, type Operation } from '../history.ts';
 import type { Model } from '../model.ts';
 

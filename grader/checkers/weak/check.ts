@@ -49,7 +49,7 @@ export interface WeakResult {
 /** The read and the visibility rule that give rise to an inferred edge. */
 interface EdgeReason {
   readonly read: Read;
-  readonly visible: WeakModelSpec['visibilityRules'][number];
+  readonly rule: WeakModelSpec['visibilityRules'][number];
 }
 
 /** An edge of a cycle. `via` is the last node before `to`, and may be auxiliary. */
@@ -110,15 +110,15 @@ class Arbitration {
         this.#writesFollowReadsEdges.add(`${from} ${to}`),
       );
     reads.addWwEdges(edges);
-    for (const visible of spec.visibilityRules) {
+    for (const rule of spec.visibilityRules) {
       const recordReason = (from: number, read: Read) => {
         const edge = `${from} ${read.from}`;
-        if (!this.#reasons.has(edge)) this.#reasons.set(edge, { read, visible });
+        if (!this.#reasons.has(edge)) this.#reasons.set(edge, { read, rule });
       };
       const recordMissedWrite = (writer: number | undefined, read: Read) => {
-        if (writer !== undefined) this.missedWrite ??= { writer, reason: { read, visible } };
+        if (writer !== undefined) this.missedWrite ??= { writer, reason: { read, rule } };
       };
-      sessions.visitVisibleWriters(visible, {
+      sessions.visitVisibleWriters(rule, {
         visitWriter: (writer, read) => {
           if (writer === read.from || writer === read.reader) return;
           if (read.from === INITIAL) recordMissedWrite(writer, read);
@@ -164,10 +164,10 @@ class Arbitration {
   }
 
   describeMissedWrite({ writer, reason }: { writer: number; reason: EdgeReason }): string[] {
-    const { read, visible } = reason;
+    const { read, rule } = reason;
     return [
       `${this.#name(read.reader)} read ${this.#key(read)} as nothing, although ` +
-        `${this.#name(writer)} had written it: ${this.#describeVisibility(writer, read, visible)}.`,
+        `${this.#name(writer)} had written it: ${this.#describeVisibility(writer, read, rule)}.`,
     ];
   }
 
@@ -175,10 +175,10 @@ class Arbitration {
     const conjunction = index === 0 ? '' : 'But ';
     const reason = this.#reasons.get(`${via} ${to}`);
     if (reason !== undefined) {
-      const { read, visible } = reason;
+      const { read, rule } = reason;
       return (
         `${conjunction}${this.#name(read.reader)} read ${this.#key(read)} from ${this.#name(to)}, ` +
-        `so ${this.#name(from)} must be older: ${this.#describeVisibility(from, read, visible)}.`
+        `so ${this.#name(from)} must be older: ${this.#describeVisibility(from, read, rule)}.`
       );
     }
     const { kind, from: tails, to: heads, length } = this.#edges;
@@ -193,10 +193,10 @@ class Arbitration {
     return `${conjunction}reads show what ${this.#name(from)} wrote before what ${this.#name(to)} wrote.`;
   }
 
-  #describeVisibility(writer: number, { reader }: Read, visible: EdgeReason['visible']): string {
+  #describeVisibility(writer: number, { reader }: Read, rule: EdgeReason['rule']): string {
     const client = this.#history[reader]!.client;
     const session = this.#history[writer]!.client;
-    const descriptions: Readonly<Record<EdgeReason['visible'], string>> = {
+    const descriptions: Readonly<Record<EdgeReason['rule'], string>> = {
       'own writes': `it is client ${client}'s own`,
       'earlier reads': `client ${client} had read it before`,
       'monotonic atomic view': 'the same transaction had read from it before',
@@ -205,7 +205,7 @@ class Arbitration {
       'read dependencies': 'its reader wrote something that the same transaction reads',
       'causal past': 'it is in the causal past of that read',
     };
-    return descriptions[visible];
+    return descriptions[rule];
   }
 
   #name(t: number): string {

@@ -32,13 +32,13 @@ export class RunTimer {
   readonly #limitMs: number;
   readonly #interrupter: Interrupter | undefined;
   readonly #start: TimeSample;
-  #lastHeartbeatSample: TimeSample;
+  #lastProgressSample: TimeSample;
 
   constructor(limitMs: number, interrupter: Interrupter | undefined) {
     this.#limitMs = limitMs;
     this.#interrupter = interrupter;
     this.#start = this.#sample();
-    this.#lastHeartbeatSample = this.#start;
+    this.#lastProgressSample = this.#start;
   }
 
   /** The real time after which V8 interrupts the run. */
@@ -50,8 +50,8 @@ export class RunTimer {
   readonly onProgress = (): void => {
     const nowMs = performance.now();
     if (nowMs - this.#start.atMs > this.#limitMs) throw new RunTimeoutError();
-    if (nowMs - this.#lastHeartbeatSample.atMs >= this.#limitMs * CPU_SAMPLE_FRACTION)
-      this.#lastHeartbeatSample = this.#sample();
+    if (nowMs - this.#lastProgressSample.atMs >= this.#limitMs * CPU_SAMPLE_FRACTION)
+      this.#lastProgressSample = this.#sample();
   };
 
   /** @throws {Error} for which {@link isTimeout} holds, at the time limit */
@@ -62,7 +62,7 @@ export class RunTimer {
 
   interruptionAt(eventKey: string | undefined): Interruption {
     const now = this.#sample();
-    const [start, last] = [this.#start, this.#lastHeartbeatSample];
+    const [start, last] = [this.#start, this.#lastProgressSample];
     const eventMs = now.atMs - last.atMs;
     // The CPU time of a process includes its other threads, so it can exceed the real time.
     return {

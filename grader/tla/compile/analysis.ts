@@ -20,7 +20,7 @@ export class Analysis {
 
   /** Whether the definition can reach itself. */
   isRecursive(definition: Definition): boolean {
-    return !definition.isPlainLet && this.#reachableFrom(definition).has(definition);
+    return !definition.isNonRecursiveLet && this.#reachableFrom(definition).has(definition);
   }
 
   /** Whether a definition is constant except for random operators. TLC evaluates it once. */

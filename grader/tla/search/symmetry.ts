@@ -178,13 +178,13 @@ export class Symmetry {
       let minHash = 0;
       let tieCount = 0;
       for (let j = 0; j < count; j++) {
-        const image = mappers[j] as PermutationMapper;
-        const imageHash = image.hash(row[i] as number);
+        const mapper = mappers[j] as PermutationMapper;
+        const imageHash = mapper.hash(row[i] as number);
         if (tieCount === 0 || imageHash < minHash) {
           minHash = imageHash;
           tieCount = 0;
         }
-        if (imageHash === minHash) candidates[tieCount++] = image;
+        if (imageHash === minHash) candidates[tieCount++] = mapper;
       }
       count = tieCount;
     }

@@ -51,7 +51,7 @@ export interface Definition {
   /**
    * Set for a LET definition without RECURSIVE. It can recur only in a new evaluation of the LET.
    */
-  readonly isPlainLet?: boolean | undefined;
+  readonly isNonRecursiveLet?: boolean | undefined;
   /** Resolved lazily. */
   readonly body: CoreExpr;
 }

@@ -61,7 +61,7 @@ class LazyDefinition implements Definition {
   readonly at: TlaLocation;
   readonly params: readonly Local[];
   readonly variableOf: InstanceId | undefined;
-  isPlainLet = false;
+  isNonRecursiveLet = false;
   readonly #resolve: () => CoreExpr;
   #body: CoreExpr | undefined;
 
@@ -436,7 +436,7 @@ export class Modules {
       if (unit.kind === 'instance') this.#declareInstance(unit, scope, [], order);
       else if (unit.kind === 'definition') {
         const definition = this.#define(unit, scope, [], order, recursive.get(unit.name));
-        definition.isPlainLet = !recursive.has(unit.name);
+        definition.isNonRecursiveLet = !recursive.has(unit.name);
         definitions.push(definition);
       }
     });

@@ -126,8 +126,15 @@ class Substitution {
     const captured = [...dependenciesOfBody(definition).locals];
     if (!captured.some((local) => this.#args.has(local) || this.#renamed.has(local)))
       return definition;
-    const { name, at, params, variableOf, isPlainLet, body } = definition;
-    const copied = { name, at, variableOf, isPlainLet, params: params.map(this.#bind), body };
+    const { name, at, params, variableOf, isNonRecursiveLet, body } = definition;
+    const copied = {
+      name,
+      at,
+      variableOf,
+      isNonRecursiveLet,
+      params: params.map(this.#bind),
+      body,
+    };
     // Register the copy first, because its body may be recursive.
     this.#definitions.set(definition, copied);
     copied.body = this.copy(body);

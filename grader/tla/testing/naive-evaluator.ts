@@ -257,7 +257,7 @@ export function evaluateNaively(expr: Expr, scope: Scope): NaiveValue {
     case 'old':
       return (scope.get('@') as Thunk)();
     default:
-      return fail(`the plain evaluator knows no ${expr.kind}`);
+      return fail(`the naive evaluator knows no ${expr.kind}`);
   }
 }
 

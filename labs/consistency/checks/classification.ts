@@ -69,7 +69,7 @@ export function expectClassified(
   conditions: StoreConditions,
 ): void {
   const { store } = conditions;
-  const hasTransactions = store.design.kind === 'transactions';
+  const hasTransactions = store.config.kind === 'transactions';
   const budget = { operationsMax: 64, faultsMax: hasTransactions ? 0 : 10, hasTransactions };
   const name = describeConditions(conditions);
   const storyFromMs = cluster.nowMs;

@@ -39,15 +39,15 @@ export const leaderFor = (index: number): NodeName => NODES[index % NODES.length
 
 /** `the causal store (lag 200 ms)`: the store, with those conditions that matter to it. */
 export function describeConditions({
-  store: { name, design },
+  store: { name, config },
   leader,
   lagMs,
 }: StoreConditions): string {
   const hasLeader =
-    design.kind === 'leader' || (design.kind === 'sessions' && design.hasTotalOrder);
+    config.kind === 'leader' || (config.kind === 'sessions' && config.hasTotalOrder);
   const hasLag =
-    design.kind === 'sessions' ||
-    (design.kind === 'transactions' && design.replication !== 'leader');
+    config.kind === 'sessions' ||
+    (config.kind === 'transactions' && config.replication !== 'leader');
   const lag = hasLag && lagMs !== undefined ? ` (lag ${lagMs} ms)` : '';
   return `${name}${hasLeader ? `, led by ${leader} at first` : ''}${lag}`;
 }
@@ -76,7 +76,7 @@ export function runExperiment(
   const experimentNumber = ++cluster.state('trials', () => ({ count: 0 })).count;
   const setup: Setup = {
     experimentNumber,
-    design: conditions.store.design,
+    config: conditions.store.config,
     leader: conditions.leader,
     lagMs: conditions.lagMs ?? cluster.rng.int(LAG_MIN_MS, LAG_MAX_MS),
   };

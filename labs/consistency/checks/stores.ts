@@ -8,7 +8,7 @@ import type { SessionGuarantee, StoreConfig, StoreConfigOf } from '../stores/pro
 export interface Store {
   /** The name as it appears in a sentence: `the causal store`. */
   readonly name: string;
-  readonly design: StoreConfig;
+  readonly config: StoreConfig;
   /** The guarantees that hold under any faults. A store with a flaw has none. */
   readonly guarantees: readonly (Guarantee | Isolation)[];
 }
@@ -17,7 +17,7 @@ export const SESSION_GUARANTEES = GUARANTEES.slice(0, 4) as readonly SessionGuar
 
 export const CAUSAL_STORE: Store = {
   name: 'the causal store',
-  design: { kind: 'sessions', guarantees: SESSION_GUARANTEES },
+  config: { kind: 'sessions', guarantees: SESSION_GUARANTEES },
   guarantees: [...SESSION_GUARANTEES, 'causal'],
 };
 
@@ -27,7 +27,7 @@ export function storeWithout(...missingGuarantees: readonly SessionGuarantee[]):
     (guarantee) => !missingGuarantees.includes(guarantee),
   );
   const name = `the store without ${guarantees.length === 0 ? 'session guarantees' : missingGuarantees.join(', ')}`;
-  return { name, design: { kind: 'sessions', guarantees }, guarantees };
+  return { name, config: { kind: 'sessions', guarantees }, guarantees };
 }
 
 /** One for each of the 16 sets of session guarantees. */
@@ -37,24 +37,24 @@ export const SESSION_STORES = Array.from({ length: 2 ** SESSION_GUARANTEES.lengt
 
 export const SEQUENTIAL_STORE: Store = {
   name: 'the sequential store',
-  design: { kind: 'sessions', guarantees: SESSION_GUARANTEES, hasTotalOrder: true },
+  config: { kind: 'sessions', guarantees: SESSION_GUARANTEES, hasTotalOrder: true },
   guarantees: [...CAUSAL_STORE.guarantees, 'sequential'],
 };
 
 export const QUORUM_STORE: Store = {
   name: 'the sound quorum store',
-  design: { kind: 'quorum' },
+  config: { kind: 'quorum' },
   guarantees: GUARANTEES,
 };
 export const LEADER_STORE: Store = {
   name: 'the sound leader store',
-  design: { kind: 'leader' },
+  config: { kind: 'leader' },
   guarantees: GUARANTEES,
 };
 
-const flawedStore = (flawDescription: string, design: StoreConfig): Store => ({
+const flawedStore = (flawDescription: string, config: StoreConfig): Store => ({
   name: `the store with ${flawDescription}`,
-  design,
+  config,
   guarantees: [],
 });
 
@@ -68,7 +68,7 @@ export const FLAWED_STORES = {
   blindRetry: flawedStore('blind retries', { kind: 'leader', flaw: 'blind-retry' }),
 };
 
-const ISOLATION_DESIGNS: Readonly<Record<string, Omit<StoreConfigOf<'transactions'>, 'kind'>>> = {
+const ISOLATION_CONFIGS: Readonly<Record<string, Omit<StoreConfigOf<'transactions'>, 'kind'>>> = {
   'read-uncommitted': {
     replication: 'leader',
     readVisibility: 'uncommitted',
@@ -91,10 +91,10 @@ const ISOLATION_DESIGNS: Readonly<Record<string, Omit<StoreConfigOf<'transaction
 };
 
 /** The transactional stores. Each provides one more of `ISOLATIONS` than the previous one. */
-export const TRANSACTIONAL_STORES = Object.entries(ISOLATION_DESIGNS).map(
-  ([name, design], i): Store => ({
+export const TRANSACTIONAL_STORES = Object.entries(ISOLATION_CONFIGS).map(
+  ([name, config], i): Store => ({
     name: `the ${name} store`,
-    design: { kind: 'transactions', ...design },
+    config: { kind: 'transactions', ...config },
     guarantees: ISOLATIONS.slice(0, i),
   }),
 );

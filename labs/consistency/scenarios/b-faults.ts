@@ -14,7 +14,7 @@ function setupForFlaw(experiment: keyof typeof FLAWED_STORES, claim: Claim) {
     experiment,
     budget,
     weakStores: [{ store, claim }],
-    control: store.design.kind === 'quorum' ? QUORUM_STORE : LEADER_STORE,
+    control: store.config.kind === 'quorum' ? QUORUM_STORE : LEADER_STORE,
   };
 }
 

@@ -10,16 +10,16 @@ import { transactionsStore } from './transactions.ts';
 const CLIENT_TIMEOUT_MS = 600;
 const METHODS = ['ask', 'forward', 'spread', 'commit', 'merge', 'vote', 'copy'] as const;
 
-function createStore(site: Site, design: StoreConfig): Handlers {
-  switch (design.kind) {
+function createStore(site: Site, config: StoreConfig): Handlers {
+  switch (config.kind) {
     case 'sessions':
-      return sessionsStore(site, design);
+      return sessionsStore(site, config);
     case 'quorum':
-      return quorumStore(site, design);
+      return quorumStore(site, config);
     case 'leader':
-      return leaderStore(site, design);
+      return leaderStore(site, config);
     case 'transactions':
-      return transactionsStore(site, design);
+      return transactionsStore(site, config);
   }
 }
 
@@ -42,7 +42,7 @@ export class StoreNode {
   open(setup: Setup): void {
     this.#store = openSite(this.#node, setup).then((site) => ({
       site,
-      handlers: createStore(site, setup.design),
+      handlers: createStore(site, setup.config),
     }));
   }
 

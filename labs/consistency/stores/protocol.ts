@@ -30,7 +30,7 @@ export type StoreConfigOf<Kind> = Extract<StoreConfig, { kind: Kind }>;
 export interface Setup {
   /** Counts the experiments of a run. */
   readonly experimentNumber: number;
-  readonly design: StoreConfig;
+  readonly config: StoreConfig;
   /** The initial leader, in stores that have one. */
   readonly leader: NodeName;
   /** The replication lag, in stores that replicate asynchronously. */

@@ -31,7 +31,7 @@ interface State {
 
 export type Site = Awaited<ReturnType<typeof openSite>>;
 
-export async function openSite(node: Context, { experimentNumber, design, leader, lagMs }: Setup) {
+export async function openSite(node: Context, { experimentNumber, config, leader, lagMs }: Setup) {
   const file = `experiment-${experimentNumber}`;
   const lines = (await node.disk.read(file))?.split('\n').slice(0, -1) ?? [];
   const state: State = Object.assign({}, ...lines.map((line) => JSON.parse(line)));
@@ -43,7 +43,7 @@ export async function openSite(node: Context, { experimentNumber, design, leader
     Object.assign(state, change);
     const sync = () => node.disk.fsync(file);
     void node.disk.append(file, `${JSON.stringify(change)}\n`);
-    if (design.kind === 'leader' && design.flaw === 'late-fsync')
+    if (config.kind === 'leader' && config.flaw === 'late-fsync')
       void sleep(LATE_FSYNC_MS).then(sync);
     else lastFsync = sync();
   }

@@ -69,12 +69,12 @@ async function expectFaultFreeOperations({ node, recorder }: OperationDriver): P
 /** Lets a rival write before each request: another value, or the one that the key holds. */
 function expectAtomic(
   ctx: EtcdContext,
-  rounds: OperationDriver,
+  driver: OperationDriver,
   rivalWrites: 'another' | 'the same',
 ) {
-  const { node, recorder } = rounds;
+  const { node, recorder } = driver;
   const hint = rivalWrites === 'another' ? atomic.hint : 'does a new revision mean a new value?';
-  return rounds.atEachRequest([...WRITES, ...EMPTY_VALUE_CASES], (begin, testCase) =>
+  return driver.atEachRequest([...WRITES, ...EMPTY_VALUE_CASES], (begin, testCase) =>
     recorder.expectOkAttempt(
       node,
       `a ${testCase.operationFor('').kind} that a rival overtakes`,
@@ -89,7 +89,7 @@ function expectAtomic(
           await recorder.rivalWrites(operation.key, value);
           held.pass();
         }
-        return rounds.checkResult(round, hint);
+        return driver.checkResult(round, hint);
       },
     ),
   );
@@ -106,42 +106,42 @@ async function injectIdenticalWrite(
 }
 
 /** Checks that a client does not take an identical write of a rival for its own. */
-async function expectOwnEffect(ctx: EtcdContext, rounds: OperationDriver): Promise<void> {
+async function expectOwnEffect(ctx: EtcdContext, driver: OperationDriver): Promise<void> {
   for (const testCase of [CAS, APPEND]) {
-    const round = await rounds.begin(testCase);
-    await injectIdenticalWrite(ctx, rounds, round);
+    const round = await driver.begin(testCase);
+    await injectIdenticalWrite(ctx, driver, round);
     round.held?.pass();
-    await rounds.checkResult(round, 'the key holds your new value: who has written it?');
+    await driver.checkResult(round, 'the key holds your new value: who has written it?');
   }
 }
 
-async function expectRetriesOnConflict(ctx: EtcdContext, rounds: OperationDriver): Promise<void> {
+async function expectRetriesOnConflict(ctx: EtcdContext, driver: OperationDriver): Promise<void> {
   for (const testCase of [APPEND, CAS]) {
     const description = `a ${testCase.operationFor('').kind} that a rival overtakes up to ${CONFLICTS_MAX} times`;
-    await rounds.recorder.expectOkAttempt(rounds.node, description, async () => {
-      let round = await rounds.begin(testCase);
+    await driver.recorder.expectOkAttempt(driver.node, description, async () => {
+      let round = await driver.begin(testCase);
       ctx.note(`a rival writes to ${round.operation.key} before each of your writes`);
       const endMs = ctx.nowMs + CONFLICT_WINDOW_MS;
       for (let i = 0; round.held && i < CONFLICTS_MAX && ctx.nowMs < endMs; i++)
-        round = await rounds.injectConflict(round, testCase === CAS ? 'a' : `r${i}`);
+        round = await driver.injectConflict(round, testCase === CAS ? 'a' : `r${i}`);
       round.held?.pass();
-      return rounds.checkResult(round, 'what does your client say when it has lost many races?');
+      return driver.checkResult(round, 'what does your client say when it has lost many races?');
     });
   }
 }
 
 /** The ABA problem: the value changes before a write arrives, and changes back before the reply. */
-async function expectRetryAfterAba(ctx: EtcdContext, rounds: OperationDriver): Promise<void> {
-  const { node, recorder } = rounds;
+async function expectRetryAfterAba(ctx: EtcdContext, driver: OperationDriver): Promise<void> {
+  const { node, recorder } = driver;
   await recorder.expectOkAttempt(node, 'an append that a rival overtakes', async () => {
     // A client may send its first write without a read. Its second is based on the key's value.
-    const round = await rounds.injectConflict(await rounds.begin(APPEND), 'c');
+    const round = await driver.injectConflict(await driver.begin(APPEND), 'c');
     ctx.note('a rival writes "r" before your write arrives, and "c" again after it');
     await recorder.rivalWrites(round.operation.key, 'r');
     await round.held?.deliver();
     await recorder.rivalWrites(round.operation.key, 'c');
     round.held?.pass();
-    return rounds.checkResult(round, 'does the same value mean that nobody has written?');
+    return driver.checkResult(round, 'does the same value mean that nobody has written?');
   });
 }
 
@@ -152,13 +152,13 @@ const atomic: ServerScenario<'etcd'> = {
   nodes: 3,
   hint: 'what can happen between two of your requests, and what does a missing key compare to?',
   async run(ctx) {
-    const rounds = new OperationDriver(ctx);
-    await expectFaultFreeOperations(rounds);
-    await expectAtomic(ctx, rounds, 'another');
-    await expectAtomic(ctx, rounds, 'the same');
-    await expectOwnEffect(ctx, rounds);
-    await expectRetriesOnConflict(ctx, rounds);
-    await expectRetryAfterAba(ctx, rounds);
+    const driver = new OperationDriver(ctx);
+    await expectFaultFreeOperations(driver);
+    await expectAtomic(ctx, driver, 'another');
+    await expectAtomic(ctx, driver, 'the same');
+    await expectOwnEffect(ctx, driver);
+    await expectRetriesOnConflict(ctx, driver);
+    await expectRetryAfterAba(ctx, driver);
   },
 };
 
@@ -171,15 +171,15 @@ function refuseNextConnections(ctx: EtcdContext): void {
 }
 
 /** A second call begins and ends while the first waits for a reply that is lost. */
-async function expectIndependentCalls(ctx: EtcdContext, rounds: OperationDriver): Promise<void> {
-  const round = await rounds.begin(CAS);
+async function expectIndependentCalls(ctx: EtcdContext, driver: OperationDriver): Promise<void> {
+  const round = await driver.begin(CAS);
   await round.held?.deliver();
   ctx.note('your cas is carried out, perform is called for another key, and the cas times out');
-  const second = rounds.recorder.perform(rounds.node, append('other'));
+  const second = driver.recorder.perform(driver.node, append('other'));
   await Promise.race([second, sleep(OVERLAP_MAX_MS)]);
   round.held?.lose(timeoutCodeOf(ctx));
   await Promise.all([round.result, second]);
-  await rounds.checkResult(round, 'which variables do two open calls of perform share?');
+  await driver.checkResult(round, 'which variables do two open calls of perform share?');
 }
 
 const lostReply: ServerScenario<'etcd'> = {
@@ -189,8 +189,8 @@ const lostReply: ServerScenario<'etcd'> = {
   nodes: 3,
   hint: 'what do you know about a write after each kind of error?',
   async run(ctx) {
-    const rounds = new OperationDriver(ctx);
-    const { recorder } = rounds;
+    const driver = new OperationDriver(ctx);
+    const { recorder } = driver;
     const timeoutCode = timeoutCodeOf(ctx);
     const loseReply = async (
       { operation, held }: InterceptedOperation,
@@ -206,36 +206,36 @@ const lostReply: ServerScenario<'etcd'> = {
     };
     for (const code of [timeoutCode, 'no-space'] as const) {
       for (const testCase of [...WRITES, ...EMPTY_VALUE_CASES]) {
-        const round = await rounds.begin(testCase);
+        const round = await driver.begin(testCase);
         await loseReply(round, code);
-        await rounds.checkResult(round, lostReply.hint);
+        await driver.checkResult(round, lostReply.hint);
       }
     }
     for (const testCase of WRITES) {
-      const round = await rounds.begin(testCase);
+      const round = await driver.begin(testCase);
       await loseReply(round, timeoutCode, testCase.initialValue);
-      await rounds.checkResult(round, 'does the old value show that your write has not happened?');
+      await driver.checkResult(round, 'does the old value show that your write has not happened?');
     }
-    await expectIndependentCalls(ctx, rounds);
+    await expectIndependentCalls(ctx, driver);
     for (const testCase of WRITES) {
-      const secondTry = await rounds.injectConflict(
-        await rounds.begin(testCase),
+      const secondTry = await driver.injectConflict(
+        await driver.begin(testCase),
         testCase === CAS ? 'a' : 'c',
       );
       await loseReply(secondTry, timeoutCode);
-      await rounds.checkResult(secondTry, lostReply.hint);
+      await driver.checkResult(secondTry, lostReply.hint);
     }
     for (const testCase of WRITES) {
-      const round = await rounds.begin(testCase);
+      const round = await driver.begin(testCase);
       await loseReply(round, timeoutCode);
       refuseNextConnections(ctx);
-      await rounds.checkResult(
+      await driver.checkResult(
         round,
         'what does the error of a later request say about an earlier one?',
       );
     }
     allowOnly(ctx, CLIENT_OPERATIONS);
-    await rounds.expectOk(WRITES);
+    await driver.expectOk(WRITES);
   },
 };
 
@@ -248,43 +248,43 @@ const UNSENT_FAILS_RULE = {
 /** The held request times out, and arrives when the operation has ended. */
 async function deliverAfterTimeout(
   ctx: EtcdContext,
-  rounds: OperationDriver,
+  driver: OperationDriver,
   round: InterceptedOperation,
 ): Promise<void> {
   const { held, operation } = round;
   const code = timeoutCodeOf(ctx);
   if (held) ctx.note(`the ${held.op} of your ${operation.kind} is held up, and you get ${code}`);
   held?.lose(code);
-  await rounds.checkResult(round, lateRequest.hint);
+  await driver.checkResult(round, lateRequest.hint);
   if (!held || !isWrite(held.op)) return;
-  if (operation.kind === 'put') await rounds.recorder.rivalWrites(operation.key, 'r');
+  if (operation.kind === 'put') await driver.recorder.rivalWrites(operation.key, 'r');
   ctx.note('now it arrives');
   await held.deliver();
-  await rounds.checkResult(round, lateRequest.hint);
+  await driver.checkResult(round, lateRequest.hint);
 }
 
 /** The first write times out, and arrives just before the client's next write, if there is one. */
 async function deliverBeforeRetry(
   ctx: EtcdContext,
-  rounds: OperationDriver,
+  driver: OperationDriver,
   round: InterceptedOperation,
 ): Promise<void> {
   const code = timeoutCodeOf(ctx);
   ctx.note(`the write of your ${round.operation.kind} is held up, and you get ${code}`);
-  const retry = await rounds.holdRetry(round, code);
+  const retry = await driver.holdRetry(round, code);
   ctx.note(`now it arrives${retry.held ? `, just before your next ${retry.held.op}` : ''}`);
   await round.held?.deliver();
   retry.held?.pass();
-  await rounds.checkResult(retry, 'when your second try loses a race, who may have won it?');
+  await driver.checkResult(retry, 'when your second try loses a race, who may have won it?');
 }
 
-async function expectUnsentFails(ctx: EtcdContext, rounds: OperationDriver): Promise<void> {
-  const { node, recorder } = rounds;
+async function expectUnsentFails(ctx: EtcdContext, driver: OperationDriver): Promise<void> {
+  const { node, recorder } = driver;
   const afterConflict = async () => {
     ctx.note('a rival overtakes the first write of your append');
-    return rounds.injectConflict(await rounds.begin(APPEND), 'r');
+    return driver.injectConflict(await driver.begin(APPEND), 'r');
   };
-  for (const begin of [...WRITES.map((testCase) => () => rounds.begin(testCase)), afterConflict]) {
+  for (const begin of [...WRITES.map((testCase) => () => driver.begin(testCase)), afterConflict]) {
     const round = await begin();
     round.held?.lose('unreachable');
     // A retry may succeed, or be indeterminate if it coincides with an election.
@@ -293,7 +293,7 @@ async function expectUnsentFails(ctx: EtcdContext, rounds: OperationDriver): Pro
       if (isWrite(op)) writes++;
       return perform();
     });
-    const { outcome } = await rounds.checkResult(round, lateRequest.hint);
+    const { outcome } = await driver.checkResult(round, lateRequest.hint);
     ctx.expect(!round.held || writes > 0 || outcome === 'fail', {
       ...UNSENT_FAILS_RULE,
       evidence: `your ${round.operation.kind} got no connection for a write, with no other in doubt, and was called ${outcome}`,
@@ -318,19 +318,19 @@ const lateRequest: ServerScenario<'etcd'> = {
   nodes: 3,
   hint: 'where can a request be when you have stopped waiting, and when can it be nowhere?',
   async run(ctx) {
-    const rounds = new OperationDriver(ctx);
-    await rounds.atEachRequest([...WRITES, GET], async (begin) =>
-      deliverAfterTimeout(ctx, rounds, await begin()),
+    const driver = new OperationDriver(ctx);
+    await driver.atEachRequest([...WRITES, GET], async (begin) =>
+      deliverAfterTimeout(ctx, driver, await begin()),
     );
     for (const testCase of WRITES) {
-      const round = await rounds.begin(testCase);
-      await injectIdenticalWrite(ctx, rounds, round);
-      await deliverAfterTimeout(ctx, rounds, round);
+      const round = await driver.begin(testCase);
+      await injectIdenticalWrite(ctx, driver, round);
+      await deliverAfterTimeout(ctx, driver, round);
     }
     for (const testCase of [CAS, APPEND])
-      await deliverBeforeRetry(ctx, rounds, await rounds.begin(testCase));
-    await rounds.expectOk(WRITES);
-    await expectUnsentFails(ctx, rounds);
+      await deliverBeforeRetry(ctx, driver, await driver.begin(testCase));
+    await driver.expectOk(WRITES);
+    await expectUnsentFails(ctx, driver);
   },
 };
 

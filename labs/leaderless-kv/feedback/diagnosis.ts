@@ -125,12 +125,12 @@ export function diagnose(run: FailedRun): Diagnosis | undefined {
     const receivedMessages = messages.filter(
       ({ node, atMs }) => node === change.node && atMs <= change.atMs,
     );
-    const args = context.filter(between(0, change.atMs));
+    const earlierContext = context.filter(between(0, change.atMs));
     const events = [
       ...receivedMessages.slice(-2),
       ...latestChanges.map((item) => rowEvent(item, run.epochMs)),
     ];
-    return { title, moments: [...args, ...groupByNode(events)], hint };
+    return { title, moments: [...earlierContext, ...groupByNode(events)], hint };
   }
   return {
     title,

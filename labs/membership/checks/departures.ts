@@ -42,7 +42,7 @@ export class Departures {
   begin(node: NodeId, onLeft: () => void): void {
     const cluster = this.#cluster;
     const departure: Departure = {
-      requiredObservers: new Set(this.#witnessesOf(node)),
+      requiredObservers: new Set(this.#requiredObserversOf(node)),
       isPending: true,
       hasResolved: false,
       lostMembers: new Set(),
@@ -76,7 +76,7 @@ export class Departures {
   }
 
   /** A member has no required observers if the group does not know its current incarnation. */
-  #witnessesOf(node: NodeId): NodeId[] {
+  #requiredObserversOf(node: NodeId): NodeId[] {
     const truth = this.#truth;
     const others = truth.running.filter((other) => other !== node && !this.#byNode.has(other));
     const goneCount = this.#cluster.nodes.filter(
@@ -116,7 +116,8 @@ export class Departures {
       if (leaver === node) continue;
       // Gossip about a leave must survive one failure. Further failures may take out every member
       // that knew.
-      if (departure.lostMembers.add(node).size > 1) this.#keepInformedWitnesses(leaver, departure);
+      if (departure.lostMembers.add(node).size > 1)
+        this.#dropUninformedObservers(leaver, departure);
     }
   }
 
@@ -127,7 +128,8 @@ export class Departures {
   }
 
   onPartition(): void {
-    for (const [leaver, departure] of this.#byNode) this.#keepInformedWitnesses(leaver, departure);
+    for (const [leaver, departure] of this.#byNode)
+      this.#dropUninformedObservers(leaver, departure);
   }
 
   /** All agree, and no running member is suspected. */
@@ -135,9 +137,9 @@ export class Departures {
     for (const node of this.#truth.running) this.#unrefutedLeavers.delete(node);
   }
 
-  #keepInformedWitnesses(leaver: NodeId, { requiredObservers }: Departure): void {
-    for (const witness of requiredObservers)
-      if (this.#stateOf(witness, leaver) !== 'left') requiredObservers.delete(witness);
+  #dropUninformedObservers(leaver: NodeId, { requiredObservers }: Departure): void {
+    for (const observer of requiredObservers)
+      if (this.#stateOf(observer, leaver) !== 'left') requiredObservers.delete(observer);
   }
 
   /** Whether the member has called `leave` since its last boot. */

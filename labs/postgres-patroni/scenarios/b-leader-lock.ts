@@ -96,8 +96,9 @@ const WRONG_PRIMARY = {
 function callFindPrimary(ctx: PatroniContext): Promise<unknown> {
   let forbiddenRequest: string | undefined;
   ctx.intercept(async (request, perform) => {
-    const { text, isStoryCandidate } = ctx.cluster.describeRequest(request);
-    if (!isStoryCandidate && ['rest', 'sql', 'connect', 'query', 'close'].includes(request.op))
+    // On Patroni, exactly the requests that change something are candidates for a story.
+    const { text, isStoryCandidate: isMutating } = ctx.cluster.describeRequest(request);
+    if (!isMutating && ['rest', 'sql', 'connect', 'query', 'close'].includes(request.op))
       return perform();
     forbiddenRequest ??= text;
     throw new Error('a client only reads, by sql or by GET');

@@ -72,7 +72,8 @@ async function blockReplay(ctx: PatroniContext, replica: Member): Promise<void> 
   await leader.sql('DROP TABLE report');
   ctx.note(`${replica.name} goes on receiving, but its replay waits for a reader`);
   ctx.intercept(async (request, perform) => {
-    if (ctx.cluster.describeRequest(request).isStoryCandidate) await reader.close();
+    const { isStoryCandidate: isMutating } = ctx.cluster.describeRequest(request);
+    if (isMutating) await reader.close();
     return perform();
   });
 }

@@ -61,7 +61,7 @@ export function measureMode(cluster: Cluster<ReplicatedKvContract>, mode: Mode):
     cluster.run(PUT_EVERY_MS);
   }
   const ackedPuts = attemptedPuts.filter(
-    ({ result, completedAtMs: answeredAtMs }) => result?.ok && answeredAtMs <= endMs,
+    ({ result, completedAtMs }) => result?.ok && completedAtMs <= endMs,
   );
   cluster.heal();
   workload.awaitPendingCalls();

@@ -67,7 +67,7 @@ export function runTimestampChecks(
     timestampOps.expectConsistent();
   };
   read(8);
-  shardWorkload(cluster).failOverAllGroups(reader);
+  shardWorkload(cluster).expectQuorumAndFailOver(reader);
   read(2);
 }
 

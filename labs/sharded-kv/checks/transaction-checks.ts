@@ -49,6 +49,6 @@ export function runTransactionChecks(
   expectAtomicSnapshots(cluster);
   expectTransactionTimestamps(cluster);
   timestampWorkload(cluster).expectRepeatable();
-  shardWorkload(cluster).failOverAllGroups(reader);
+  shardWorkload(cluster).expectQuorumAndFailOver(reader);
   txns.expectAllVisible(reader, keys);
 }

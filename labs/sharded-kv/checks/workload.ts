@@ -447,7 +447,7 @@ export class ShardWorkload {
     const read = () => keys.map((key) => this.callAndWait(reader, { kind: 'get', key }).value);
     const valuesBefore = read();
     this.expectLinearizable();
-    this.failOverAllGroups(reader);
+    this.expectQuorumAndFailOver(reader);
     for (const [i, value] of read().entries())
       this.#cluster.expect(value === valuesBefore[i], {
         kind: 'safety',
@@ -462,7 +462,7 @@ export class ShardWorkload {
    * Checks that acknowledged writes are on a majority: isolated leaders must answer nobody. Then
    * the power fails and those leaders stay down, so that later reads cannot rely on their disks.
    */
-  failOverAllGroups(writer: NodeId): void {
+  expectQuorumAndFailOver(writer: NodeId): void {
     const { nodes, clients } = this.#cluster;
     const { groupIds } = this.observed;
     // A group of one or two nodes cannot tolerate the loss of a node.

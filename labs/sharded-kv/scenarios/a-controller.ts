@@ -44,7 +44,7 @@ const leave = (...groups: readonly GroupId[]): Change => ({ kind: 'leave', group
 function runFinalChecks(cluster: Cluster<ShardedKvContract>): void {
   expectConsistentConfigs(cluster);
   const { num: latest } = observedState(cluster).latestConfig;
-  shardWorkload(cluster).failOverAllGroups(cluster.ids.c1);
+  shardWorkload(cluster).expectQuorumAndFailOver(cluster.ids.c1);
   for (const num of [1, latest, -1])
     shardWorkload(cluster).callController(shardWorkload(cluster).reader, { kind: 'query', num });
   expectConsistentConfigs(cluster);

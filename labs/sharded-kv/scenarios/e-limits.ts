@@ -23,11 +23,11 @@ function readAroundMove(
   keys: readonly [string, ...string[]],
 ): void {
   const { c2 } = cluster.ids;
-  const store = timestampWorkload(cluster);
+  const timestampOps = timestampWorkload(cluster);
   const read = () => {
     for (const at of times) {
-      store.snapshotAt(c2, at, keys);
-      store.wait(c2);
+      timestampOps.snapshotAt(c2, at, keys);
+      timestampOps.wait(c2);
     }
   };
   read();
@@ -47,34 +47,34 @@ export const timestampLimits: readonly Scenario<ShardedKvContract>[] = [
     hint: 'which versions does a shard drop, and how does it know later that it has?',
     run(cluster) {
       const { c1, c2 } = cluster.ids;
-      const store = timestampWorkload(cluster);
+      const timestampOps = timestampWorkload(cluster);
       const [hotKey, coldKey, otherKey, unwrittenKey] = keysInFourShards(cluster);
       // A key may be asked for twice.
       const keys = [hotKey, otherKey, coldKey, unwrittenKey, hotKey] as const;
       shardWorkload(cluster).join('p', 'q');
-      const times = [coldKey, hotKey, otherKey].map((key) => store.writeAndWait(c1, key));
-      const startMs = store.writes[0]?.callAt ?? 0;
+      const times = [coldKey, hotKey, otherKey].map((key) => timestampOps.writeAndWait(c1, key));
+      const startMs = timestampOps.writes[0]?.callAt ?? 0;
       const runUntilAge = (ms: number) => cluster.run(Math.max(0, startMs + ms - cluster.nowMs));
       for (let i = 0; i < VERSION_COUNT && cluster.nowMs < startMs + WRITE_PHASE_MS; i++) {
         // Each write may make this snapshot restart.
-        if (!store.isBusy(c2)) store.snapshot(c2, [hotKey]);
-        store.writeAndWait(c1, hotKey);
+        if (!timestampOps.isBusy(c2)) timestampOps.snapshot(c2, [hotKey]);
+        timestampOps.writeAndWait(c1, hotKey);
       }
-      store.wait(c2);
+      timestampOps.wait(c2);
       readAroundMove(cluster, times, keys);
       runUntilAge(0.94 * HISTORY_MS);
-      store.write(c1, hotKey);
+      timestampOps.write(c1, hotKey);
       runUntilAge(0.95 * HISTORY_MS);
-      store.snapshotAt(c2, times[2] ?? 0, keys);
-      store.settle();
+      timestampOps.snapshotAt(c2, times[2] ?? 0, keys);
+      timestampOps.settle();
       runUntilAge(1.4 * HISTORY_MS);
-      for (const key of [hotKey, otherKey]) store.writeAndWait(c1, key);
+      for (const key of [hotKey, otherKey]) timestampOps.writeAndWait(c1, key);
       cluster.note('times are read whose versions may be gone');
-      store.mayRefuse = true;
+      timestampOps.mayRefuse = true;
       readAroundMove(cluster, times, keys);
-      store.mayRefuse = false;
+      timestampOps.mayRefuse = false;
       // All times that this client has seen are too old by now.
-      store.snapshot(c2, keys);
+      timestampOps.snapshot(c2, keys);
       runTimestampChecks(cluster);
     },
   },

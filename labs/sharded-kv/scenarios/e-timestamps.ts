@@ -102,19 +102,19 @@ function readOldVersions(
   [hotKey = '', coldKey = '', ...unchangedKeys]: readonly string[],
 ): void {
   const { c1, c2 } = cluster.ids;
-  const store = timestampWorkload(cluster);
+  const timestampOps = timestampWorkload(cluster);
   const keys = [hotKey, coldKey, ...unchangedKeys];
   cluster.run(0.6 * HISTORY_MS);
-  store.snapshot(c2, keys);
-  store.wait(c2);
-  const at = store.reads.at(-1)?.at as Timestamp;
+  timestampOps.snapshot(c2, keys);
+  timestampOps.wait(c2);
+  const at = timestampOps.reads.at(-1)?.at as Timestamp;
   cluster.run(0.15 * HISTORY_MS);
-  for (const key of [hotKey, coldKey]) store.writeAndWait(c1, key);
+  for (const key of [hotKey, coldKey]) timestampOps.writeAndWait(c1, key);
   cluster.run(0.55 * HISTORY_MS);
-  store.writeAndWait(c1, hotKey);
+  timestampOps.writeAndWait(c1, hotKey);
   cluster.note(`what was overwritten 5.5 s ago is read, as it was 7 s ago`);
-  store.snapshotAt(c2, at, keys);
-  store.wait(c2);
+  timestampOps.snapshotAt(c2, at, keys);
+  timestampOps.wait(c2);
 }
 
 /**
@@ -123,17 +123,17 @@ function readOldVersions(
  */
 function readAtFutureTimestamp(cluster: Cluster<ShardedKvContract>, keys: readonly string[]): void {
   const { c1, c2 } = cluster.ids;
-  const store = timestampWorkload(cluster);
+  const timestampOps = timestampWorkload(cluster);
   const offsetMs = cluster.rng.int(6, 40) * MAX_OFFSET_MS;
   cluster.jumpClock(c1, offsetMs);
   // The first attempt is lost, as a client may give up at the first refusal.
   cluster.isolate(c1);
-  store.snapshot(c1, keys);
+  timestampOps.snapshot(c1, keys);
   cluster.run(cluster.rng.int(5, 60));
   cluster.jumpClock(c1, -offsetMs);
   cluster.heal();
-  store.wait(c1);
-  for (const key of keys) store.writeAndWait(c2, key);
+  timestampOps.wait(c1);
+  for (const key of keys) timestampOps.writeAndWait(c2, key);
 }
 
 /**
@@ -143,14 +143,14 @@ function readAtFutureTimestamp(cluster: Cluster<ShardedKvContract>, keys: readon
  */
 function redeliverRefusedRead(cluster: Cluster<ShardedKvContract>, key: string): void {
   const { c1, c2 } = cluster.ids;
-  const store = timestampWorkload(cluster);
+  const timestampOps = timestampWorkload(cluster);
   const workload = shardWorkload(cluster);
   const offsetMs = 4 * MAX_OFFSET_MS;
   const appendedKey = `${key}3`;
   cluster.jumpClock(c1, offsetMs);
   cluster.filter(({ from }) => (from === c1 ? { duplicateAfterMs: offsetMs } : undefined));
-  store.snapshot(c1, [key]);
-  store.wait(c1);
+  timestampOps.snapshot(c1, [key]);
+  timestampOps.wait(c1);
   cluster.jumpClock(c1, -offsetMs);
   cluster.note(`the requests of the snapshot of ${c1} will arrive again, and its replies are lost`);
   cluster.filter((message) => (isSuccessReply(message) ? 'drop' : undefined));
@@ -168,18 +168,18 @@ function redeliverRefusedRead(cluster: Cluster<ShardedKvContract>, key: string):
  */
 function readEmptiedKeys(cluster: Cluster<ShardedKvContract>): void {
   const { c1, c2 } = cluster.ids;
-  const store = timestampWorkload(cluster);
+  const timestampOps = timestampWorkload(cluster);
   for (const kind of ['put', 'cas'] as const) {
     const key = keyIn(cluster, 0, kind);
-    const write = store.write(c1, key);
-    store.wait(c1);
+    const write = timestampOps.write(c1, key);
+    timestampOps.wait(c1);
     shardWorkload(cluster).callAndWait(
       c1,
       keyOperation(kind, { key, from: write.value, value: '' }),
     );
     cluster.note(`a ${kind} has emptied ${key}, which is now read as it was before`);
-    store.snapshotAt(c2, write.at ?? 0, [key]);
-    store.wait(c2);
+    timestampOps.snapshotAt(c2, write.at ?? 0, [key]);
+    timestampOps.wait(c2);
   }
 }
 
@@ -206,26 +206,26 @@ export const timestamps: readonly Scenario<ShardedKvContract>[] = [
     hint: 'which versions of a key does a shard keep, and which of them does a read at a time take?',
     run(cluster) {
       const { c1, c2 } = cluster.ids;
-      const store = timestampWorkload(cluster);
+      const timestampOps = timestampWorkload(cluster);
       const keys = keysInFourShards(cluster);
       joinAndSpreadKeys(cluster);
       const writeTimes: Timestamp[] = [];
       for (let round = 0; round < 3; round++)
-        for (const key of keys) writeTimes.push(store.writeAndWait(c1, key));
+        for (const key of keys) writeTimes.push(timestampOps.writeAndWait(c1, key));
       for (const at of cluster.rng.shuffle(writeTimes)) {
-        store.snapshotAt(c2, at, keys);
-        store.wait(c2);
+        timestampOps.snapshotAt(c2, at, keys);
+        timestampOps.wait(c2);
       }
-      store.snapshot(c2, keys);
-      store.wait(c2);
-      store.writeAndWait(c2, keys[0]);
-      for (const key of EDGE_CASE_STRINGS) store.writeAndWait(c1, key);
-      store.snapshot(c2, EDGE_CASE_STRINGS);
-      store.wait(c2);
+      timestampOps.snapshot(c2, keys);
+      timestampOps.wait(c2);
+      timestampOps.writeAndWait(c2, keys[0]);
+      for (const key of EDGE_CASE_STRINGS) timestampOps.writeAndWait(c1, key);
+      timestampOps.snapshot(c2, EDGE_CASE_STRINGS);
+      timestampOps.wait(c2);
       readEmptiedKeys(cluster);
       expectWorksWithoutControllers(cluster, {
         name: `a snapshot of ${c2}`,
-        start: (onComplete) => store.snapshot(c2, keys, onComplete),
+        start: (onComplete) => timestampOps.snapshot(c2, keys, onComplete),
       });
       // This step is mostly idle time, and has no race for further seeds to find.
       if (pickBySeed(cluster, [true, false, false])) readOldVersions(cluster, keys);
@@ -241,31 +241,31 @@ export const timestamps: readonly Scenario<ShardedKvContract>[] = [
     hint: 'what does a server that is behind do with a time that somebody else has seen?',
     run(cluster) {
       const { c1, c2 } = cluster.ids;
-      const store = timestampWorkload(cluster);
+      const timestampOps = timestampWorkload(cluster);
       shardWorkload(cluster).join('p', 'q');
       // What p writes is in the future of q, whose clock is behind, but within the bound.
       offsetGroupClocks(cluster, 'p', SAFE_OFFSET_RATIO);
       const { keysP, keysQ } = keysByGroup(cluster);
       const [keyP = '', keyQ = ''] = [keysP[0], keysQ[0]];
       for (let round = 0; round < 4; round++) {
-        store.writeAndWait(c1, keyP);
-        const at = store.writeAndWait(c1, keyQ);
-        store.snapshotAt(c2, at, [...keysP, ...keysQ]);
-        store.wait(c2);
-        store.writeAndWait(c2, keyQ);
+        timestampOps.writeAndWait(c1, keyP);
+        const at = timestampOps.writeAndWait(c1, keyQ);
+        timestampOps.snapshotAt(c2, at, [...keysP, ...keysQ]);
+        timestampOps.wait(c2);
+        timestampOps.writeAndWait(c2, keyQ);
       }
       // These reads go to one shard of p, so only the client can tell q of their times.
       const sameShardKeys = [keyP, `${keyP}2`];
       for (const method of ['snapshot', 'snapshotAt']) {
-        const at = store.writeAndWait(c1, keyP);
-        if (method === 'snapshot') store.snapshot(c2, sameShardKeys);
-        else store.snapshotAt(c2, at, sameShardKeys);
-        store.wait(c2);
-        store.writeAndWait(c2, keyQ);
+        const at = timestampOps.writeAndWait(c1, keyP);
+        if (method === 'snapshot') timestampOps.snapshot(c2, sameShardKeys);
+        else timestampOps.snapshotAt(c2, at, sameShardKeys);
+        timestampOps.wait(c2);
+        timestampOps.writeAndWait(c2, keyQ);
       }
       cluster.note(`requests of clients take ${SLOWEST_MESSAGE_MS} ms`);
       cluster.filter(({ from }) => (isClient(from) ? SLOWEST_MESSAGE_MS : undefined));
-      for (const key of [keyP, keyQ]) store.writeAndWait(c1, key);
+      for (const key of [keyP, keyQ]) timestampOps.writeAndWait(c1, key);
       cluster.filter(undefined);
       runTimestampChecks(cluster, [...keysP, ...keysQ]);
     },
@@ -279,17 +279,17 @@ export const timestamps: readonly Scenario<ShardedKvContract>[] = [
     seeds: RANDOM_SEEDS,
     hint: 'how far may the clock of the writer be ahead of that of the reader?',
     run(cluster) {
-      const store = timestampWorkload(cluster);
+      const timestampOps = timestampWorkload(cluster);
       const keys = keysInFourShards(cluster);
       joinAndSpreadKeys(cluster);
       skewClocks(cluster);
       for (let round = 0; round < 12; round++) {
         const [writer = '', reader = ''] = cluster.rng.shuffle(cluster.clients);
-        store.writeAndWait(writer, cluster.rng.pick(keys));
-        store.snapshot(reader, keys);
-        store.wait(reader);
+        timestampOps.writeAndWait(writer, cluster.rng.pick(keys));
+        timestampOps.snapshot(reader, keys);
+        timestampOps.wait(reader);
       }
-      store.runRandomClients(500, keys);
+      timestampOps.runRandomClients(500, keys);
       runTimestampChecks(cluster);
     },
   },
@@ -302,21 +302,21 @@ export const timestamps: readonly Scenario<ShardedKvContract>[] = [
     hint: 'who knows that somebody has read at this time, once another node leads?',
     run(cluster) {
       const { c1, c2, c3, c4, c5 } = cluster.ids;
-      const store = timestampWorkload(cluster);
+      const timestampOps = timestampWorkload(cluster);
       const workload = shardWorkload(cluster);
       workload.join('p', 'q');
       const { keysP } = keysByGroup(cluster);
       // c2 reads in the future of all other nodes, and later writes must get later timestamps.
       cluster.jumpClock(c2, SAFE_OFFSET_RATIO * MAX_OFFSET_MS);
       for (const [round, writer] of [c3, c4, c5].entries()) {
-        store.writeAndWait(c1, keysP[1] as string);
-        store.snapshot(c2, keysP);
-        store.wait(c2);
+        timestampOps.writeAndWait(c1, keysP[1] as string);
+        timestampOps.snapshot(c2, keysP);
+        timestampOps.wait(c2);
         const leader = workload.leader('p');
         cluster.crash(leader);
         workload.awaitLeaders('p');
-        for (const key of keysP) store.writeAndWait(writer, key);
-        store.repeatReads(c2, 2);
+        for (const key of keysP) timestampOps.writeAndWait(writer, key);
+        timestampOps.repeatReads(c2, 2);
         cluster.restart(leader);
         if (round !== 1) continue;
         crashAll(cluster, observedState(cluster).nodesOf('p'));
@@ -326,14 +326,14 @@ export const timestamps: readonly Scenario<ShardedKvContract>[] = [
       // the read.
       for (const writer of [c3, c4, c5]) {
         fillLog(cluster, keysP, (entriesLeft) => entriesLeft === 4 || entriesLeft === 5);
-        store.snapshot(c2, keysP);
-        store.wait(c2);
+        timestampOps.snapshot(c2, keysP);
+        timestampOps.wait(c2);
         fillLog(cluster, keysP, (entriesLeft) => entriesLeft > 5);
         crashAll(cluster, observedState(cluster).nodesOf('p'));
         restartAll(cluster, observedState(cluster).nodesOf('p'));
         workload.awaitLeaders('p');
-        for (const key of keysP) store.writeAndWait(writer, key);
-        store.repeatReads(c2, 2);
+        for (const key of keysP) timestampOps.writeAndWait(writer, key);
+        timestampOps.repeatReads(c2, 2);
       }
       runTimestampChecks(cluster, keysP);
     },
@@ -347,21 +347,21 @@ export const timestamps: readonly Scenario<ShardedKvContract>[] = [
     hint: 'what does a shard bring along besides the last value of each key?',
     run(cluster) {
       const { c1, c2, c3, c4, c5 } = cluster.ids;
-      const store = timestampWorkload(cluster);
+      const timestampOps = timestampWorkload(cluster);
       const workload = shardWorkload(cluster);
       workload.join('p', 'q');
       setGroupPClocksAhead(cluster);
       const { keysP, keysQ } = keysByGroup(cluster);
-      for (const key of keysQ) store.writeAndWait(c1, key);
+      for (const key of keysQ) timestampOps.writeAndWait(c1, key);
       for (const writer of [c3, c4, c5]) {
-        for (const key of keysP) store.writeAndWait(c1, key);
-        store.snapshot(c2, keysP);
-        store.wait(c2);
+        for (const key of keysP) timestampOps.writeAndWait(c1, key);
+        timestampOps.snapshot(c2, keysP);
+        timestampOps.wait(c2);
         const [key = ''] = keysP;
         const shard = shardOf(key);
         workload.move(shard, 'q');
-        store.writeAndWait(writer, key);
-        store.repeatReads(c2, 3);
+        timestampOps.writeAndWait(writer, key);
+        timestampOps.repeatReads(c2, 3);
         workload.move(shard, 'p');
         workload.expectConverged();
       }
@@ -377,33 +377,33 @@ export const timestamps: readonly Scenario<ShardedKvContract>[] = [
     hint: 'who could notice that a clock is wrong, before anything is written or read by it?',
     run(cluster) {
       const { c1, c2, c3 } = cluster.ids;
-      const store = timestampWorkload(cluster);
+      const timestampOps = timestampWorkload(cluster);
       const workload = shardWorkload(cluster);
       const keys = keysInFourShards(cluster);
       joinAndSpreadKeys(cluster);
-      for (const key of keys) store.writeAndWait(c1, key);
-      store.snapshot(c2, keys);
-      store.wait(c2);
-      store.mayRefuse = true;
+      for (const key of keys) timestampOps.writeAndWait(c1, key);
+      timestampOps.snapshot(c2, keys);
+      timestampOps.wait(c2);
+      timestampOps.mayRefuse = true;
       const { target, skewFactor } = pickBySeed(cluster, CLOCK_SKEW_CASES);
       const skewedNode = target === 'client' ? c1 : workload.leader(target);
       const offsetMs = skewFactor * MAX_OFFSET_MS;
       cluster.jumpClock(skewedNode, offsetMs);
       for (let round = 0; round < 4; round++)
         for (const client of [c1, c2, c3]) {
-          const refusedBefore = store.refusedCount;
+          const refusedBefore = timestampOps.refusedCount;
           const isWrite = cluster.rng.chance(0.6);
-          if (isWrite) store.write(client, cluster.rng.pick(keys));
-          else store.snapshot(client, keys);
-          store.wait(client);
+          if (isWrite) timestampOps.write(client, cluster.rng.pick(keys));
+          else timestampOps.snapshot(client, keys);
+          timestampOps.wait(client);
           if (isWrite && client === skewedNode)
-            cluster.expect(store.refusedCount > refusedBefore, {
+            cluster.expect(timestampOps.refusedCount > refusedBefore, {
               ...UNDETECTED_SKEW,
               evidence: `the clock of ${client} was wrong by ${offsetMs} ms, and its putAt was accepted`,
               hint: 'does a server compare the clock of a writer with its own, in both directions?',
             });
         }
-      cluster.expect(store.refusedCount > 0, {
+      cluster.expect(timestampOps.refusedCount > 0, {
         ...UNDETECTED_SKEW,
         evidence: `the clock of ${skewedNode} was wrong by ${offsetMs} ms, and none of 12 operations was refused`,
       });
@@ -422,15 +422,16 @@ export const timestamps: readonly Scenario<ShardedKvContract>[] = [
       cluster.run(500);
       cluster.jumpClock(skewedNode, -offsetMs);
       workload.settle();
-      for (const timedKey of [keyP, keyQ]) store.writeAndWait(c2, timedKey);
+      for (const timedKey of [keyP, keyQ]) timestampOps.writeAndWait(c2, timedKey);
       readAtFutureTimestamp(cluster, keys);
       if (target === 'client' && skewFactor > 0) redeliverRefusedRead(cluster, keyP);
       if (target === 'client' && skewFactor < 0) waitOutSkew(cluster, `${keyP}5`);
       if (target === 'client')
         correctClockDuringSnapshot(cluster, `${keyP}6`, { fallsBehindAgain: skewFactor > 0 });
       cluster.run(500);
-      store.mayRefuse = false;
-      for (const client of cluster.clients) store.writeAndWait(client, cluster.rng.pick(keys));
+      timestampOps.mayRefuse = false;
+      for (const client of cluster.clients)
+        timestampOps.writeAndWait(client, cluster.rng.pick(keys));
       runTimestampChecks(cluster);
     },
   },

@@ -164,7 +164,7 @@ export const transactions: readonly Scenario<ShardedKvContract>[] = [
     run(cluster) {
       const { c1, c2, c3, c4, c5 } = cluster.ids;
       const txns = transactionWorkload(cluster);
-      const store = timestampWorkload(cluster);
+      const timestampOps = timestampWorkload(cluster);
       const keys = keysInFourShards(cluster);
       const [keyP1, keyP2, keyQ1, keyQ2] = keys;
       joinAndSpreadKeys(cluster);
@@ -177,7 +177,8 @@ export const transactions: readonly Scenario<ShardedKvContract>[] = [
       );
       for (const client of [c4, c5]) {
         const read = () => {
-          if (cluster.nowMs < endMs) store.snapshot(client, keys, () => cluster.after(3, read));
+          if (cluster.nowMs < endMs)
+            timestampOps.snapshot(client, keys, () => cluster.after(3, read));
         };
         read();
       }

@@ -56,9 +56,9 @@ const currentShard = (cluster: Cluster<ShardedKvContract>, key: string): Shard =
 /** Splits a shard after old versions expire. Each half must serve them correctly or refuse. */
 function splitAfterVersionGc(cluster: Cluster<ShardedKvContract>): void {
   const { c1 } = cluster.ids;
-  const store = timestampWorkload(cluster);
+  const timestampOps = timestampWorkload(cluster);
   const keys = [hotKey(cluster, '7'), hotKey(cluster, '9')];
-  const writeBoth = () => Math.max(...keys.map((key) => store.writeAndWait(c1, key)));
+  const writeBoth = () => Math.max(...keys.map((key) => timestampOps.writeAndWait(c1, key)));
   const oldTimestamp = writeBoth();
   writeBoth();
   cluster.run(1.4 * HISTORY_MS);
@@ -66,12 +66,12 @@ function splitAfterVersionGc(cluster: Cluster<ShardedKvContract>): void {
   split(cluster, hotKey(cluster, '8'));
   shardWorkload(cluster).expectConverged();
   cluster.note('each half is read at a time whose versions may be gone');
-  store.mayRefuse = true;
+  timestampOps.mayRefuse = true;
   for (const key of keys) {
-    store.snapshotAt(c1, oldTimestamp, [key]);
-    store.wait(c1);
+    timestampOps.snapshotAt(c1, oldTimestamp, [key]);
+    timestampOps.wait(c1);
   }
-  store.expectConsistent();
+  timestampOps.expectConsistent();
 }
 
 /** Appends a value to each key, sequentially. */
@@ -364,7 +364,7 @@ export const splitting: readonly Scenario<ShardedKvContract>[] = [
     hint: 'which time has the shard reached, and which half must not go back before it?',
     run(cluster) {
       const { c1, c2, c3, c4, c5 } = cluster.ids;
-      const store = timestampWorkload(cluster);
+      const timestampOps = timestampWorkload(cluster);
       const workload = shardWorkload(cluster);
       workload.join('p', 'q');
       setGroupPClocksAhead(cluster);
@@ -375,17 +375,17 @@ export const splitting: readonly Scenario<ShardedKvContract>[] = [
           keyIn(cluster, shard, suffix),
         );
         usedKeys.push(lower, upper);
-        for (const key of [lower, upper, upper]) store.writeAndWait(c1, key);
-        const preSplitTimestamp = store.writeAndWait(c1, lower);
-        store.snapshot(c2, [lower, upper]);
-        store.wait(c2);
+        for (const key of [lower, upper, upper]) timestampOps.writeAndWait(c1, key);
+        const preSplitTimestamp = timestampOps.writeAndWait(c1, lower);
+        timestampOps.snapshot(c2, [lower, upper]);
+        timestampOps.wait(c2);
         split(cluster, at);
         if (round > 0) workload.move(currentShard(cluster, upper), 'q');
-        store.writeAndWait(writer, upper);
+        timestampOps.writeAndWait(writer, upper);
         // Only the key in the middle has left the shard.
-        store.snapshotAt(c1, preSplitTimestamp, [lower, upper, keyIn(cluster, shard, '2')]);
-        store.wait(c1);
-        store.repeatReads(c2, 3);
+        timestampOps.snapshotAt(c1, preSplitTimestamp, [lower, upper, keyIn(cluster, shard, '2')]);
+        timestampOps.wait(c1);
+        timestampOps.repeatReads(c2, 3);
         workload.expectConverged();
       }
       runTimestampChecks(cluster, usedKeys);

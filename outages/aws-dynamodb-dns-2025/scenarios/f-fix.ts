@@ -26,6 +26,7 @@ import {
 
 const WARM_UP_MS = 60_000;
 const STEADY_STATE_MS = 300_000;
+const ENACTOR_DOWNTIME_MS = 300_000;
 const OBSERVE_AFTER_MS = 30_000;
 /**
  * The time allowed for one stall, which begins within about two rounds and lasts up to eleven
@@ -293,7 +294,7 @@ export function catchesUp(cluster: DnsCluster): void {
  * an old plan, and no enactor has read the record since it got that plan.
  */
 function deliverOldChangeAfterRead(cluster: DnsCluster, controlPlane: ControlPlane): void {
-  const delayMs = STEADY_STATE_MS + NEXT_PLAN_MS;
+  const delayMs = ENACTOR_DOWNTIME_MS + NEXT_PLAN_MS;
   let endpoint: string | undefined;
   cluster.filter(({ kind, method, body }) => {
     if (kind !== 'request' || method !== 'change') return undefined;
@@ -355,8 +356,8 @@ function loseLastCleanUp(cluster: DnsCluster, controlPlane: ControlPlane): void 
 function runWithoutEnactors(cluster: DnsCluster, controlPlane: ControlPlane): void {
   cluster.markChart('all enactors are killed');
   for (const enactor of controlPlane.enactors) cluster.crash(enactor);
-  extendGracePeriod(cluster, STEADY_STATE_MS);
-  cluster.run(STEADY_STATE_MS);
+  extendGracePeriod(cluster, ENACTOR_DOWNTIME_MS);
+  cluster.run(ENACTOR_DOWNTIME_MS);
 }
 
 /** The new plan is deleted once one endpoint has it, so the others keep a very old one. */

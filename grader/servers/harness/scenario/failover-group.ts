@@ -93,7 +93,7 @@ export class FailoverGroup {
       Promise.race([failureSignal.failure, Promise.reject(error)]),
     );
     ctx.atEnd(() => store.close());
-    const members = new FailoverGroup(
+    const group = new FailoverGroup(
       ctx,
       spec,
       store,
@@ -101,8 +101,8 @@ export class FailoverGroup {
       failureSignal,
     );
     ctx.hasActed = true;
-    await Promise.all(names.map((name) => members.startController(name)));
-    return members;
+    await Promise.all(names.map((name) => group.startController(name)));
+    return group;
   }
 
   async startController(node: NodeId): Promise<void> {

@@ -20,7 +20,7 @@ const ACKS_ALL = -1;
 const LATEST_TIMESTAMP = -1n;
 const READ_UNCOMMITTED = 0;
 const REPLICA_ID = { consumer: -1, debugger: -2 };
-const CONFIG = { ofTopic: 2, set: 0, delete: 1 };
+const CONFIG = { topicResourceType: 2, set: 0, delete: 1 };
 const GROUP_KEY_TYPE = 0;
 const UNCLEAN_ELECTION = 1;
 
@@ -212,7 +212,10 @@ function createGroupClient(channel: BrokerChannel): Pick<KafkaClient, GroupMetho
 
 function createAdminClient(channel: BrokerChannel): KafkaAdmin {
   const timeoutMs = ADMIN_TIMEOUT_MS;
-  const resourceOf = (topic: string) => ({ resourceType: CONFIG.ofTopic, resourceName: topic });
+  const resourceOf = (topic: string) => ({
+    resourceType: CONFIG.topicResourceType,
+    resourceName: topic,
+  });
   return {
     topics: async () =>
       (await channel.describe()).flatMap(({ name, isInternal }) =>

@@ -1,4 +1,4 @@
-/** Part C: Kafka keeps the offsets, and the ledger a receipt for each order. Each partition has a loop of its own. */
+/** Part C: Kafka keeps the offsets, and the ledger an idempotency key for each order. Each partition has a loop of its own. */
 import { type Assignment, type KafkaCluster, KafkaError, sleep } from 'faultlab/kafka';
 import { GROUP, type Ledger, TOPIC } from './contract.ts';
 import { Route, toLeader } from './routes.ts';
@@ -34,7 +34,7 @@ export async function consume(
         set: { [idempotencyKey]: 1 },
       });
       next = record.offset + 1;
-      // A commit that is refused only makes the next owner try a few receipts again.
+      // A commit that is refused only makes the next owner try a few orders again.
       const membership = { group: GROUP, member, epoch: assignment.epoch };
       await coordinator.send((node) =>
         node.commit(membership, topicPartition, next).catch(() => undefined),

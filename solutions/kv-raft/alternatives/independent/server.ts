@@ -165,10 +165,10 @@ export default class Server implements StateMachine {
   }
 
   #compact(commandChars: number): void {
-    const backlog = this.#sinceSnapshot;
-    backlog.entries += 1;
-    backlog.chars += commandChars;
-    if (backlog.entries < SNAPSHOT_EVERY && backlog.chars < SNAPSHOT_CHARS) return;
+    const sinceSnapshot = this.#sinceSnapshot;
+    sinceSnapshot.entries += 1;
+    sinceSnapshot.chars += commandChars;
+    if (sinceSnapshot.entries < SNAPSHOT_EVERY && sinceSnapshot.chars < SNAPSHOT_CHARS) return;
     this.#sinceSnapshot = { entries: 0, chars: 0 };
     this.#raft.snapshot(this.#applied, this.#store.serialize());
   }

@@ -98,9 +98,9 @@ export default class Replica implements ReplicaLike {
 
   #nextDot(key: string) {
     const [writer, counter] = this.#lastDots.get(key) ?? [Math.random().toString(36).slice(2), 0];
-    const name = [writer, counter + 1] as const;
-    this.#lastDots.set(key, name);
-    return name;
+    const dot = [writer, counter + 1] as const;
+    this.#lastDots.set(key, dot);
+    return dot;
   }
 
   #owners(key: string) {

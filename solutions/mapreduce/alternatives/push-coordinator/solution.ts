@@ -255,8 +255,10 @@ export class PushCoordinator implements CoordinatorLike {
       if (status.runningAttempt !== null || nowMs - status.lastSeenMs > LEASE_MS) continue;
       const phase = mapLocations.includes(null) ? 'map' : 'reduce';
       const results = phase === 'map' ? mapLocations : tempFiles;
-      const isWritten = (task: number) => phase === 'reduce' && this.#writing.has(task);
-      const open = [...results.keys()].filter((task) => results[task] === null && !isWritten(task));
+      const isBeingWritten = (task: number) => phase === 'reduce' && this.#writing.has(task);
+      const open = [...results.keys()].filter(
+        (task) => results[task] === null && !isBeingWritten(task),
+      );
       const attemptsOf = (task: number) =>
         this.#attempts.filter((each) => each.phase === phase && each.task === task);
       const task =

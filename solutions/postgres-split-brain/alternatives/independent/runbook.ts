@@ -66,9 +66,9 @@ async function salvage(old: PgNode, primary: PgNode): Promise<void> {
       await queryScalar(primary, 'pg_current_wal_flush_lsn()'),
     ),
   ]);
-  const keptById = new Map(newAccounts.map((account) => [account.id, account]));
+  const newAccountsById = new Map(newAccounts.map((account) => [account.id, account]));
   const rows = oldAccounts.flatMap(({ id, balance, isChanged }): Salvaged[] => {
-    const newAccount = keptById.get(id);
+    const newAccount = newAccountsById.get(id);
     if (!newAccount) return [{ id, kind: 'missing', balance }];
     return isChanged && newAccount.isChanged ? [{ id, kind: 'conflict', balance }] : [];
   });

@@ -18,7 +18,7 @@ export interface JournalCallbacks<Checkpoint> {
 
 export class Journal<Checkpoint, Change> {
   readonly #disk: Disk;
-  readonly #owner: JournalCallbacks<Checkpoint>;
+  readonly #callbacks: JournalCallbacks<Checkpoint>;
   #generation = 0;
   #checkpointDue = false;
   readonly #lines: string[] = [];
@@ -30,7 +30,7 @@ export class Journal<Checkpoint, Change> {
 
   constructor(disk: Disk, owner: JournalCallbacks<Checkpoint>) {
     this.#disk = disk;
-    this.#owner = owner;
+    this.#callbacks = owner;
   }
 
   /**
@@ -74,7 +74,7 @@ export class Journal<Checkpoint, Change> {
       .then(() => this.#flush())
       .catch((error: unknown) => {
         if (!(error instanceof DiskError)) throw error;
-        this.#owner.onFailure(error);
+        this.#callbacks.onFailure(error);
       });
   }
 
@@ -85,7 +85,7 @@ export class Journal<Checkpoint, Change> {
       const isCheckpoint = this.#checkpointDue;
       this.#checkpointDue = false;
       if (isCheckpoint) this.#generation++;
-      await this.#appendDurably(isCheckpoint ? encode(this.#owner.checkpoint()) : changes);
+      await this.#appendDurably(isCheckpoint ? encode(this.#callbacks.checkpoint()) : changes);
 
       this.#durableCount = upTo;
       for (const waiter of this.#waiters) if (waiter.upTo <= upTo) waiter.resolve();

@@ -76,24 +76,24 @@ export default class Client implements Kv, Operator, TimedKv, TransactionalKv {
 
   /** @see TimedKv.snapshot */
   async snapshot(keys: readonly string[]): Promise<Snapshot> {
-    const view = await this.#readNow(keys);
-    return { at: view.at, values: valuesOf(view, keys) };
+    const snapshot = await this.#readNow(keys);
+    return { at: snapshot.at, values: valuesOf(snapshot, keys) };
   }
 
   /** @see TimedKv.snapshotAt */
   async snapshotAt(at: Timestamp, keys: readonly string[]): Promise<readonly string[]> {
-    const view = await this.#readAt(at, keys);
-    if (view === undefined)
+    const snapshot = await this.#readAt(at, keys);
+    if (snapshot === undefined)
       throw new Error(`The versions at ${at} are gone. Read at a later time.`);
-    return valuesOf(view, keys);
+    return valuesOf(snapshot, keys);
   }
 
   /** @see TransactionalKv.transact */
   async transact(steps: readonly Step[]): Promise<Committed> {
     for (;;) {
-      const view = await this.#readNow(steps.map(({ key }) => key));
-      const { values, accesses } = evaluate(steps, view);
-      if (steps.every(({ kind }) => kind === 'get')) return { at: view.at, values };
+      const snapshot = await this.#readNow(steps.map(({ key }) => key));
+      const { values, accesses } = evaluate(steps, snapshot);
+      if (steps.every(({ kind }) => kind === 'get')) return { at: snapshot.at, values };
       const { done, at = 0 } = await this.#commit(accesses);
       if (done) return { at, values };
       await sleep(Math.random() * BACK_OFF_MS);
@@ -137,9 +137,10 @@ export default class Client implements Kv, Operator, TimedKv, TransactionalKv {
    */
   async #readNow(keys: readonly string[]): Promise<VersionedSnapshot> {
     for (;;) {
-      let view = await this.#readAt(Math.max(this.#maxSeen, wallTime()), keys);
-      if (view !== undefined && view.newest > view.at) view = await this.#readAt(view.newest, keys);
-      if (view !== undefined) return view;
+      let snapshot = await this.#readAt(Math.max(this.#maxSeen, wallTime()), keys);
+      if (snapshot !== undefined && snapshot.newest > snapshot.at)
+        snapshot = await this.#readAt(snapshot.newest, keys);
+      if (snapshot !== undefined) return snapshot;
     }
   }
 
