@@ -5,7 +5,7 @@
 import { cpSync, existsSync, readFileSync, realpathSync, statSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import { makeFolders, readText, writeAtomically } from '../../grader/os/files.ts';
-import { isPackage } from '../../grader/os/root.ts';
+import { isFaultlabRoot } from '../../grader/os/root.ts';
 import { stateFile } from '../../grader/os/workspace.ts';
 import { defineCommand } from '../command.ts';
 import { UsageError } from '../terminal/errors.ts';
@@ -50,7 +50,7 @@ export const command = defineCommand({
       return name;
     });
     if (updateGitignore(root)) createdFiles.push('.gitignore');
-    const hasCopiedWork = isPackage(previousRoot) && copyWork(previousRoot, root);
+    const hasCopiedWork = isFaultlabRoot(previousRoot) && copyWork(previousRoot, root);
     // The state file also marks the folder as a workspace, for commands that run below it.
     updateState(root, () => {});
     if (writePortableTsconfig(root, 'work')) createdFiles.push('work/tsconfig.json');
@@ -78,7 +78,7 @@ export const command = defineCommand({
 function createRoot(folder: string): string {
   for (let ancestor = folder; ancestor !== dirname(ancestor); ancestor = dirname(ancestor)) {
     const isFile = existsSync(ancestor) && !statSync(ancestor).isDirectory();
-    if (!isFile && !isPackage(ancestor)) continue;
+    if (!isFile && !isFaultlabRoot(ancestor)) continue;
     const problem = isFile
       ? `${ancestor} is a file`
       : `${ancestor} is the course itself, whose work/ git ignores`;

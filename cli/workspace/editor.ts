@@ -3,7 +3,7 @@ import { existsSync, readFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { dirname, join, relative, sep } from 'node:path';
 import { writeAtomically } from '../../grader/os/files.ts';
-import { findInstallRoot, isPackage, ROOT } from '../../grader/os/root.ts';
+import { findInstallRoot, isFaultlabRoot, ROOT } from '../../grader/os/root.ts';
 
 const isInstalled = findInstallRoot(ROOT) !== undefined;
 
@@ -47,7 +47,7 @@ const tsconfigExtending = (base: string) => ({ extends: base, include: ['.'], ex
  * and are rewritten each time.
  */
 export function writeTsconfigs(root: string, folders: readonly string[]): void {
-  const isCheckout = isPackage(root) && existsSync(join(root, 'tsconfig.json'));
+  const isCheckout = isFaultlabRoot(root) && existsSync(join(root, 'tsconfig.json'));
   if (!isCheckout) writeJson(join(root, '.lab', 'tsconfig.json'), buildTsconfig());
   for (const folder of folders) {
     const file = join(root, folder, 'tsconfig.json');

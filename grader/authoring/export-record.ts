@@ -7,7 +7,7 @@ import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { z } from 'zod';
 import { readText } from '../os/files.ts';
-import { isPackage } from '../os/root.ts';
+import { isFaultlabRoot } from '../os/root.ts';
 import { LAB_PARENT_FOLDERS, labsIn } from '../os/workspace.ts';
 import { type Files, readSources } from './export-sources.ts';
 
@@ -41,7 +41,7 @@ export type ReadRecordResult =
 export function readRecord(folder: string): ReadRecordResult {
   const file = join(folder, RECORD_FILE);
   if (!existsSync(file)) {
-    const isOldExport = isPackage(folder) && !existsSync(join(folder, 'docs', 'templates'));
+    const isOldExport = isFaultlabRoot(folder) && !existsSync(join(folder, 'docs', 'templates'));
     return isOldExport
       ? { type: 'record', record: inferRecord(folder) }
       : { type: 'not an export' };

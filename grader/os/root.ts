@@ -6,7 +6,7 @@ import { fileURLToPath } from 'node:url';
 const moduleFolder = dirname(fileURLToPath(import.meta.url));
 
 /** Whether a folder holds this package. */
-export function isPackage(folder: string): boolean {
+export function isFaultlabRoot(folder: string): boolean {
   const file = join(folder, 'package.json');
   if (!existsSync(file)) return false;
   try {
@@ -18,7 +18,7 @@ export function isPackage(folder: string): boolean {
 
 function findRoot(startFolder: string): string {
   for (let folder = startFolder; ; folder = dirname(folder)) {
-    if (isPackage(folder)) return folder;
+    if (isFaultlabRoot(folder)) return folder;
     if (dirname(folder) === folder)
       throw new Error(`no package.json of faultlab above ${startFolder}`);
   }

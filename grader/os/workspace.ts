@@ -4,7 +4,7 @@
  */
 import { accessSync, constants, existsSync, readdirSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { findInstallRoot, isPackage, ROOT } from './root.ts';
+import { findInstallRoot, isFaultlabRoot, ROOT } from './root.ts';
 
 /** The folders that hold labs. An outage is a lab that reproduces an incident. */
 export const LAB_PARENT_FOLDERS = ['labs', 'outages'] as const;
@@ -15,7 +15,7 @@ export const LAB_PARENT_FOLDERS = ['labs', 'outages'] as const;
  */
 export function findWorkspace(cwd = process.cwd()): string {
   const startFolder = findInstallRoot(cwd) ?? cwd;
-  const checkout = findAncestor(startFolder, isPackage);
+  const checkout = findAncestor(startFolder, isFaultlabRoot);
   if (checkout !== undefined) return checkout;
   const installFolder = findInstallRoot(ROOT);
   if (installFolder === undefined) return ROOT;
