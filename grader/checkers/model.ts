@@ -65,8 +65,8 @@ export interface Model<State, Input, Output> {
 
 /**
  * Returns false if the remaining operations cannot be linearized from `state`. `isLinearized(i)`
- * says which ones already are. It may pass an impossible operation to `reportInfeasible`; the explanation
- * starts there.
+ * says which ones already are. It may pass an impossible operation to `reportInfeasible`; the
+ * explanation starts there.
  */
 export type LookAhead<State> = Callback<
   [

@@ -63,7 +63,9 @@ const ELECTION_MS_MIN = 150;
 const ELECTION_MS_MAX = 300;
 /** A leader that has not heard a majority for this long resigns. Leaves room for slow disks. */
 const QUORUM_TIMEOUT_MS = 500;
-/** A message is resent after RESEND_MS without a reply. A reply is accepted until RPC_TIMEOUT_MS. */
+/**
+ * A message is resent after RESEND_MS without a reply. A reply is accepted until RPC_TIMEOUT_MS.
+ */
 const RESEND_MS = 120;
 const RPC_TIMEOUT_MS = 1000;
 const ENTRIES_PER_MESSAGE_MAX = 200;

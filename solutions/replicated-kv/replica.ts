@@ -39,7 +39,9 @@ const ASK_EVERY_MS = 50;
 const READ_WAIT_MS = 200;
 const DISK_PAUSE_MS = 20;
 
-/** `divergedCommit` is an entry that the receiver has committed, but that the sender does not have. */
+/**
+ * `divergedCommit` is an entry that the receiver has committed, but that the sender does not have.
+ */
 type InstallRequest = InstallArgs & { readonly divergedCommit?: LogPosition | undefined };
 
 export default class Replica implements ReplicaLike {

@@ -102,8 +102,8 @@ const RECEIVER_SOURCE = nodeSource(`
 `);
 
 /**
- * Has n1 send these words, tries up to `schedulesMax` more schedules, and returns what arrived in each
- * run.
+ * Has n1 send these words, tries up to `schedulesMax` more schedules, and returns what arrived in
+ * each run.
  */
 async function arrivalOrdersOf(
   sends: readonly (readonly [to: string, word: string])[],

@@ -37,7 +37,9 @@ export function invokeOperation(
   workload[kind](client, randomName(cluster, key));
 }
 
-/** Draws `invoke` steps for all clients, starting at the earliest time at which a leader may exist. */
+/**
+ * Draws `invoke` steps for all clients, starting at the earliest time at which a leader may exist.
+ */
 export function drawOperations(
   [rng, ids]: readonly [Rng, NodeIds],
   { durationMs, keyCount = 2, readShare = 0.4 }: OperationOptions,

@@ -19,7 +19,10 @@ import { read } from './reads.ts';
 import { RANDOM_SEEDS } from './seeds.ts';
 import type { PaxosCluster } from './types.ts';
 
-/** A fault that lasts `forMs`. With `targetsLeader` it hits the leader, if there is one; else `node`. */
+/**
+ * A fault that lasts `forMs`. With `targetsLeader` it hits the leader, if there is one; else
+ * `node`.
+ */
 interface TimedFault {
   readonly node: NodeId;
   readonly targetsLeader: boolean;

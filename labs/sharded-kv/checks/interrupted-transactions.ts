@@ -240,8 +240,8 @@ function startWriters(cluster: Cluster<ShardedKvContract>, { p, q }: RoundKeys):
 }
 
 /**
- * A transaction has read a key of `participant`, and its first message between the groups is lost. That
- * shard moves, or half of it does. A rival then overwrites the key and reads the one that the
+ * A transaction has read a key of `participant`, and its first message between the groups is lost.
+ * That shard moves, or half of it does. A rival then overwrites the key and reads the one that the
  * transaction writes, which is write skew unless the read lock has moved with the shard.
  */
 export function overwriteMovedRead(
@@ -271,8 +271,8 @@ export function overwriteMovedRead(
 }
 
 /**
- * A shard of `participant` is split between its vote and the decision. The other group has not heard of
- * the split, so its decision names keys of both halves.
+ * A shard of `participant` is split between its vote and the decision. The other group has not
+ * heard of the split, so its decision names keys of both halves.
  */
 export function decideByStaleConfig(
   cluster: Cluster<ShardedKvContract>,

@@ -162,7 +162,9 @@ function formatChange(name: string, previous: unknown, value: unknown): string {
     : `${name} ${formatValue(previous)} → ${formatValue(value)}`;
 }
 
-/** Makes JSON easier to read: unquotes keys, and adds spaces after commas. Strings stay as they are. */
+/**
+ * Makes JSON easier to read: unquotes keys, and adds spaces after commas. Strings stay as they are.
+ */
 export function prettifyJson(text: string): string {
   // A string of a truncated text may lack its closing quote.
   return text.replaceAll(/"([A-Za-z_]\w*)":|"(?:[^"\\]|\\.)*"?|,(?=["{[\w])/g, (token, key) => {

@@ -1,4 +1,7 @@
-/** Part C: Kafka keeps the offsets, and the ledger an idempotency key for each order. Each partition has a loop of its own. */
+/**
+ * Part C: Kafka keeps the offsets, and the ledger an idempotency key for each order. Each partition
+ * has a loop of its own.
+ */
 import { type Assignment, type KafkaCluster, KafkaError, sleep } from 'faultlab/kafka';
 import { GROUP, type Ledger, TOPIC } from './contract.ts';
 import { Route, toLeader } from './routes.ts';

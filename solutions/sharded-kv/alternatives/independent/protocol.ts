@@ -80,7 +80,10 @@ export function call<Method extends keyof Rpcs>(
     .catch(() => refuse('not-leader'));
 }
 
-/** What `promise` resolves to, or `not-leader` after RPC_TIMEOUT_MS: a deposed leader may wait forever. */
+/**
+ * What `promise` resolves to, or `not-leader` after RPC_TIMEOUT_MS: a deposed leader may wait
+ * forever.
+ */
 export function withTimeout(promise: Promise<Reply>): Promise<Reply> {
   return new Promise((resolve) => {
     const timer = setTimeout(() => resolve(refuse('not-leader')), RPC_TIMEOUT_MS);
