@@ -88,7 +88,7 @@ describe('an exported course', LONG, () => {
 
   test('has no mutants, no variants and no other solutions', () => {
     const files = readdirSync(exportFolder(), { recursive: true, encoding: 'utf8' });
-    const secretPattern = /(^|\/)(mutants|variants)\.|alternatives|solutions\/(?!raft)/;
+    const secretPattern = /(^|\/)(mutants|variants)\.|(^|\/)alternatives(\/|$)|solutions\/(?!raft)/;
     expect(
       files.filter((file) => !file.startsWith('node_modules') && secretPattern.test(file)),
     ).toEqual([]);
