@@ -67,6 +67,17 @@ describe('the plan', () => {
     expect(affectedSuites).not.toContain('long:tests/e2e/watch.test.ts');
   });
 
+  test.each([
+    ['solutions/raft/raft.ts', ['cloudflare-2020', 'kv-raft', 'raft', 'sharded-kv']],
+    ['outages/github-2018/skeleton/failover.ts', ['github-2018']],
+    ['solutions/raft/mutants.ts', []],
+  ])('a comment in %s makes the contracts of %j due', (file, slugs) => {
+    const affectedSuites = suites
+      .filter(({ name, inputs }) => name.endsWith(':contract') && inputs.exactFiles?.includes(file))
+      .map(({ name }) => name);
+    expect(affectedSuites.sort()).toEqual(slugs.map((slug) => `${slug}:contract`));
+  });
+
   test.each(labs.filter(isSpecification))('covers $slug', ({ slug }) => {
     expect(names).toContain(`${slug}:independent`);
     expect(names).toContain(`long:tests/contract/${slug}.test.ts`);

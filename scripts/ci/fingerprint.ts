@@ -109,13 +109,13 @@ function graderPathsOf(lab: Lab, definition: string): string[] {
 }
 
 /** The code that a lab contributes to those that use it: not its scenarios, nor its mutants. */
-function programPathsOf(slug: string): string[] {
-  const skeleton = `labs/${slug}/skeleton`;
+export function programPathsOf(slug: string): string[] {
+  const folder = relative(ROOT, labFolder(slug));
   const solution = readdirSync(join(ROOT, 'solutions', slug))
     .filter((name) => name.endsWith('.ts') && !PROGRAM_LIST_FILES.includes(name))
     .sort()
     .map((name) => `solutions/${slug}/${name}`);
-  return [`labs/${slug}/contract.ts`, skeleton, ...solution];
+  return [`${folder}/contract.ts`, `${folder}/skeleton`, ...solution];
 }
 
 /** The variants of other labs that a lab runs as variants of its own, with their alternatives. */

@@ -9,7 +9,8 @@ import {
   type ServerLab,
 } from '../../grader/lab/lab.ts';
 import { ROOT } from '../../grader/os/root.ts';
-import { openRepository } from '../repository.ts';
+import { openRepository, type Repository } from '../repository.ts';
+import { programPathsOf } from './fingerprint.ts';
 import type { Job, Suite } from './job.ts';
 import { findLongTests } from './long-tests.ts';
 
@@ -107,6 +108,7 @@ const SIMULATOR_PATHS = [
 /** The deep suites, in the order in which they run: the most informative first. */
 export function deepSuites(labs: readonly Lab[]): Suite[] {
   const [simulatedLabs, serverLabs] = [labs.filter(isSimulated), labs.filter(isServerLab)];
+  const repository = openRepository();
   const serverSuite =
     (name: string, checks: string) =>
     (lab: ServerLab): Suite => ({
@@ -124,8 +126,8 @@ export function deepSuites(labs: readonly Lab[]): Suite[] {
     // A CI run has time for only some exclusive suites. The mutant suites go first, because only
     // they catch a scenario that is too lenient.
     ...serverMutantSuites.filter(({ lane }) => lane === 'exclusive'),
-    ...longTestSuites(labs),
-    ...simulatedLabs.map(contractSuite),
+    ...longTestSuites(repository, labs),
+    ...simulatedLabs.map((lab) => contractSuite(repository, lab)),
     ...simulatedLabs.map(soundnessSuite),
     ...serverLabs.map(serverSuite('variants', 'reference,variants')),
     ...serverLabs.filter((lab) => existsSync(join(ROOT, strictSolutionOf(lab)))).map(strictSuite),
@@ -146,13 +148,13 @@ const TEST_OF_ALL_SYSTEMS = 'cli/commands/down.test.ts';
 const WITH_ALL_JARS = withJars('kafka') + withJars('cassandra');
 
 /** One suite for each file with long tests that is not the contract of a simulated lab. */
-function longTestSuites(labs: readonly Lab[]): Suite[] {
+function longTestSuites(repository: Repository, labs: readonly Lab[]): Suite[] {
   const coveredFiles = labs.filter(isSimulated).map(contractTestOf);
   const vitest = [
     'bash scripts/verify/backends.sh with-images npx vitest run --tags-filter=long',
     '--reporter=default --reporter=./scripts/ci/skip-reporter.ts',
   ].join(' ');
-  return findLongTests(openRepository(), labs)
+  return findLongTests(repository, labs)
     .filter(({ file }) => !coveredFiles.includes(file))
     .map(({ file, inputs }) => ({
       name: `long:${file}`,
@@ -164,15 +166,18 @@ function longTestSuites(labs: readonly Lab[]): Suite[] {
 
 /**
  * The long tests of a lab's contract. They compare failure messages, so they depend on the
- * reporting code.
+ * reporting code. Messages cite programs by line, so a comment in a program counts too.
  */
-function contractSuite(lab: Lab): Suite {
+function contractSuite({ files }: Repository, lab: Lab): Suite {
   const tests = [
     ...['contract', 'messages'].map((name) => `tests/contract/${name}.ts`),
     ...['no-op-check', 'no-op-programs'].map((name) => `grader/authoring/${name}.ts`),
   ];
   const reportingPaths = ['grader/report/terminal.ts', 'grader/results'];
   const labFiles = [contractTestOf(lab), `solutions/${lab.slug}/messages.txt`];
+  const programPaths = [lab.slug, ...(lab.uses ?? [])].flatMap(programPathsOf);
+  const isProgramFile = (file: string) =>
+    programPaths.some((path) => file === path || file.startsWith(`${path}/`));
   return {
     name: `${lab.slug}:contract`,
     command: npmCommand('test:long', contractTestOf(lab)),
@@ -181,6 +186,7 @@ function contractSuite(lab: Lab): Suite {
       labs: [lab.slug],
       feedbackOf: [lab.slug],
       paths: [...labFiles, ...tests, ...reportingPaths, ...SIMULATOR_PATHS],
+      exactFiles: files.filter(isProgramFile),
     },
   };
 }
