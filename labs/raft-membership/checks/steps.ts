@@ -7,10 +7,6 @@ import { observationsOf } from './observations.ts';
 import { operatorOf } from './operator.ts';
 import type { RaftCluster } from './types.ts';
 
-/** Seed counts for `lab test` and for grading. */
-export const SCRIPTED_SEEDS = { test: 4, grade: 20 };
-export const SWARM_SEEDS = { test: 16, grade: 200 };
-
 /** Longer than a few election timeouts, so that whatever can go wrong in a partition does. */
 export const PARTITION_MS = 2500;
 

@@ -3,6 +3,7 @@ import type { Scenario } from 'faultlab';
 import { powerFailure } from '../../kit/faults.ts';
 import { without } from '../../kit/nodes.ts';
 import { operatorOf } from '../checks/operator.ts';
+import { SCRIPTED_SEEDS } from '../checks/seeds.ts';
 import { expectStableLeader } from '../checks/stability.ts';
 import {
   addSparesAsLearners,
@@ -10,7 +11,6 @@ import {
   isolateGroup,
   PARTITION_MS,
   prolongOutage,
-  SCRIPTED_SEEDS,
   votersOnly,
 } from '../checks/steps.ts';
 import type { RaftCluster, RaftContract } from '../checks/types.ts';

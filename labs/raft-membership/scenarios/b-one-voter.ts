@@ -15,6 +15,7 @@ import { runFaultFreeChange, runInterruptedChange } from '../checks/interruption
 import { LATE_VOTE_CASES, runLateVoteReply } from '../checks/late-votes.ts';
 import { PROGRESS_WITHIN_MS } from '../checks/limits.ts';
 import { operatorOf } from '../checks/operator.ts';
+import { SCRIPTED_SEEDS, SWARM_SEEDS } from '../checks/seeds.ts';
 import { expectStableLeader } from '../checks/stability.ts';
 import {
   addSparesAsLearners,
@@ -22,8 +23,6 @@ import {
   isolateGroup,
   leadersOf,
   PARTITION_MS,
-  SCRIPTED_SEEDS,
-  SWARM_SEEDS,
   usesPreVote,
 } from '../checks/steps.ts';
 import { membershipSwarm } from '../checks/swarm.ts';

@@ -12,7 +12,7 @@ import {
 } from '../checks/interruptions/cases.ts';
 import { runFaultFreeChange, runInterruptedChange } from '../checks/interruptions/run.ts';
 import { operatorOf } from '../checks/operator.ts';
-
+import { SWARM_SEEDS } from '../checks/seeds.ts';
 import { expectStableLeader } from '../checks/stability.ts';
 import {
   addSparesAsLearners,
@@ -22,7 +22,6 @@ import {
   isolateGroup,
   leadersOf,
   PARTITION_MS,
-  SWARM_SEEDS,
   votersOnly,
 } from '../checks/steps.ts';
 import { membershipSwarm } from '../checks/swarm.ts';

@@ -15,15 +15,9 @@ import { PROGRESS_WITHIN_MS, SNAPSHOT_WITHIN_MS } from '../checks/limits.ts';
 import { observationsOf } from '../checks/observations.ts';
 import { operatorOf } from '../checks/operator.ts';
 import { catchUpInRole, ROLE_CASES } from '../checks/roles.ts';
-
+import { SWARM_SEEDS } from '../checks/seeds.ts';
 import { awaitDurableSnapshots, expectRestored } from '../checks/stability.ts';
-import {
-  drawFollower,
-  isolateGroup,
-  PARTITION_MS,
-  SWARM_SEEDS,
-  votersOnly,
-} from '../checks/steps.ts';
+import { drawFollower, isolateGroup, PARTITION_MS, votersOnly } from '../checks/steps.ts';
 import { membershipSwarm } from '../checks/swarm.ts';
 import type { RaftCluster, RaftContract } from '../checks/types.ts';
 import { LAG_MAX } from '../contract.ts';

@@ -14,12 +14,12 @@ import { forceContestedElection } from '../checks/interruptions/faults.ts';
 import { runInterruptedChange } from '../checks/interruptions/run.ts';
 import { PROGRESS_WITHIN_MS } from '../checks/limits.ts';
 import { operatorOf } from '../checks/operator.ts';
+import { SWARM_SEEDS } from '../checks/seeds.ts';
 import { expectLeaderRetained, expectTransfer } from '../checks/stability.ts';
 import {
   addSparesAsLearners,
   drawFollower,
   prolongOutage,
-  SWARM_SEEDS,
   usesPreVote,
   votersOnly,
 } from '../checks/steps.ts';
