@@ -48,8 +48,13 @@ const REPORT_USAGE = `data:text/javascript,process.on('exit', () => {
 
 const checkHistory = (file: string, model: string) =>
   measure(process.execPath, [
-    ...['--import', REPORT_USAGE, join(ROOT, 'bin', 'lab.mjs')],
-    ...['check-history', file, '--model', model],
+    '--import',
+    REPORT_USAGE,
+    join(ROOT, 'bin', 'lab.mjs'),
+    'check-history',
+    file,
+    '--model',
+    model,
   ]);
 
 /** Returns the path of the program, or undefined without Go or its registry. */

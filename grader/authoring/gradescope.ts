@@ -53,7 +53,12 @@ export function gradescopeFiles(options: GradescopeOptions): Files {
   const { lab, uses, system, references, detail, seedSet } = options;
   const { jobs, minutes } = { ...GRADESCOPE_DEFAULTS, ...options };
   const args = [
-    ...['--lab', lab, '--detail', detail, '--jobs', jobs],
+    '--lab',
+    lab,
+    '--detail',
+    detail,
+    '--jobs',
+    jobs,
     ...(references.length > 0 ? ['--with-reference', references.join(',')] : []),
     ...(seedSet === undefined ? [] : ['--seed-set', '../seeds.json']),
   ];

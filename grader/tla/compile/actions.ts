@@ -260,7 +260,8 @@ export class ActionCompiler implements EnabledCompiler {
       '{',
       out,
       `const ${count}=${js};if(${count}>0){const ${savedMultiplicity}=multiplicity;multiplicity*=${count};`,
-      ...[continuation(status), `multiplicity=${savedMultiplicity};}}`],
+      continuation(status),
+      `multiplicity=${savedMultiplicity};}}`,
     ];
   }
 

@@ -12,9 +12,17 @@ export function javaArguments(folder: string): string[] {
   mkdirSync(join(folder, '.tlaplus'), { recursive: true });
   writeFileSync(join(folder, '.tlaplus', 'esc.txt'), 'NO_STATISTICS\n');
   return [
-    ...[`-Duser.home=${folder}`, `-Djava.io.tmpdir=${folder}`, '-Duser.language=en'],
-    ...['-cp', process.env.TLA2TOOLS_JAR ?? '', 'tlc2.TLC', '-noGenerateSpecTE'],
-    ...['-workers', '1', '-metadir', join(folder, 'states')],
+    `-Duser.home=${folder}`,
+    `-Djava.io.tmpdir=${folder}`,
+    '-Duser.language=en',
+    '-cp',
+    process.env.TLA2TOOLS_JAR ?? '',
+    'tlc2.TLC',
+    '-noGenerateSpecTE',
+    '-workers',
+    '1',
+    '-metadir',
+    join(folder, 'states'),
   ];
 }
 
