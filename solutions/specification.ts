@@ -1,4 +1,7 @@
-/** The earlier path of `tests/contract/specification.ts`, which a `solutions/<slug>.test.ts` imports. */
+/**
+ * The earlier path of `tests/contract/specification.ts`, which a `solutions/<slug>.test.ts`
+ * imports.
+ */
 export {
   /** @deprecated Use that of `tests/contract/specification.ts`. */
   specificationContract,

@@ -1,6 +1,6 @@
 /**
- * The HTTP routes that implement `AppBackend`. Each validates its input, and runs the same code as the
- * CLI.
+ * The HTTP routes that implement `AppBackend`. Each validates its input, and runs the same code as
+ * the CLI.
  */
 import { type Context, Hono } from 'hono';
 import { bodyLimit } from 'hono/body-limit';

@@ -180,7 +180,10 @@ export function selectReferences(lab: Lab, slugs: readonly string[]): Record<str
   return Object.fromEntries(usedSlugs.map((slug) => [slug, requireSolution(slug)]));
 }
 
-/** Like `referenceFoldersOf`, but remembers the option, and uses the remembered one if it is omitted. */
+/**
+ * Like `referenceFoldersOf`, but remembers the option, and uses the remembered one if it is
+ * omitted.
+ */
 export function resolveReferences(root: string, lab: Lab, option?: string): Record<string, string> {
   if (option === undefined)
     return referenceFoldersOf(lab, readState(root).labs[lab.slug]?.reference);

@@ -49,7 +49,8 @@ export interface Requirement {
 
 /**
  * Runs the checks in sequence, cheap ones first.
- * @throws {SubmissionBuildError} after reporting that the solution of a simulated lab does not build
+ * @throws {SubmissionBuildError} after reporting that the solution of a simulated lab does not
+ * build
  */
 export async function checkLab(options: LabCheckOptions): Promise<readonly Requirement[]> {
   const requirements: Requirement[] = [];

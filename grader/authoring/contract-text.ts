@@ -86,7 +86,9 @@ function describeSizes(envelope: Envelope): string {
   );
 }
 
-/** A scripted scenario may need more nodes than a swarm draws, and solutions must allow for them. */
+/**
+ * A scripted scenario may need more nodes than a swarm draws, and solutions must allow for them.
+ */
 function describeLargerSizes(envelope: Envelope, scenarioSizes: readonly NodeCounts[]): string {
   const maxOf = (sizes: readonly NodeCounts[], kind: string) =>
     Math.max(...sizes.map((size) => countsOf(size)[kind] ?? 0));

@@ -76,7 +76,10 @@ export async function scenariosPassedBy(
   return passedIds;
 }
 
-/** The name of the file in a solution's folder that declares no-op programs. `idle.ts` is deprecated. */
+/**
+ * The name of the file in a solution's folder that declares no-op programs. `idle.ts` is
+ * deprecated.
+ */
 export const noOpFileNameIn = (solution: string): string =>
   ['no-ops.ts', 'idle.ts'].find((name) => existsSync(join(solution, name))) ?? 'no-ops.ts';
 

@@ -47,7 +47,8 @@ export async function checkSoundness(
         seeds: hasManyRunsPerSeed(scenario) ? Math.ceil(seeds / SWEEP_SEED_DIVISOR) : seeds,
         firstSeed,
       }));
-      // The reference has the most seeds. As one task, it would keep a core busy long after the rest.
+      // The reference has the most seeds. As one task, it would keep a core busy long after the
+      // rest.
       const groups = program === REFERENCE ? runs.map((run) => [run]) : [runs];
       const task = { lab: lab.slug, edit: program.edit, stopAtFailure: false, program };
       return groups.map((group) => ({ ...task, scenarios: group }));

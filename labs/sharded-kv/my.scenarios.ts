@@ -1,6 +1,6 @@
 /**
- * Your own scenarios. `lab test` runs them as M1, M2 … for no points, and the lab's invariants watch
- * each run. Time passes only inside calls such as `cluster.run(ms)`.
+ * Your own scenarios. `lab test` runs them as M1, M2 … for no points, and the lab's invariants
+ * watch each run. Time passes only inside calls such as `cluster.run(ms)`.
  */
 import assert from 'node:assert/strict';
 import { beginCall, defineScenarios } from 'faultlab';

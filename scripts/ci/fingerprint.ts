@@ -1,7 +1,7 @@
 /**
- * The fingerprint of a suite is a hash of its inputs. Except in `exactFiles`, code is hashed without
- * its comments, types and formatting. The simulator is represented by the trace hashes that it
- * produces, so a simulator change that preserves those hashes invalidates no lab.
+ * The fingerprint of a suite is a hash of its inputs. Except in `exactFiles`, code is hashed
+ * without its comments, types and formatting. The simulator is represented by the trace hashes that
+ * it produces, so a simulator change that preserves those hashes invalidates no lab.
  */
 import { createHash } from 'node:crypto';
 import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs';

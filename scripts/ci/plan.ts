@@ -57,7 +57,9 @@ function alternativeJobs({ slug }: Lab): Job[] {
   }));
 }
 
-/** The servers of `postgres-lag` restart; `postgres-isolation` restores snapshots of one container. */
+/**
+ * The servers of `postgres-lag` restart; `postgres-isolation` restores snapshots of one container.
+ */
 const POSTGRES_IN_CONTAINERS = [
   'FAULTLAB_BACKEND=containers bash scripts/verify/backends.sh with-images',
   npmCommand('servers', '--lab postgres-lag,postgres-isolation --only reference --seeds 1'),

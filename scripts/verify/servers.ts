@@ -3,13 +3,15 @@
  * programs earn nothing, every mutant is killed by the scenario that it names, every clause catches
  * a mutant, and no cluster is left behind.
  *
- *     npm run servers [-- --lab SLUG --system NAME --only reference,variants,skeleton,no-op,mutants]
+ *     npm run servers [-- --lab SLUG --system NAME]
+ *                     [--only reference,variants,skeleton,no-op,mutants]
  *
  * `--mutant NAME` runs only that mutant or variant. `--repeat 20` and `--scenario A1` alone run
  * only the reference. `--seeds 1` limits the seeds of correct programs. `--jobs` is the number of
  * clusters at a time, and `--show` prints the failures that are expected, too.
  *
- * Like `lab grade`, it exits with 3 if a correct program was undecided, and nothing else went wrong.
+ * Like `lab grade`, it exits with 3 if a correct program was undecided, and nothing else went
+ * wrong.
  */
 import { join } from 'node:path';
 import { createColors } from 'picocolors';

@@ -1,7 +1,8 @@
 /**
- * A hybrid logical clock (Kulkarni, Demirbas, Madappa, Avva and Leone, "Logical Physical Clocks", 2014,
- * Figure 5): a Lamport clock that stays as close to the wall clock as causality allows. `wallMs` is the
- * highest wall-clock reading known; `logical` increases while `wallMs` stays the same.
+ * A hybrid logical clock (Kulkarni, Demirbas, Madappa, Avva and Leone, "Logical Physical Clocks",
+ * 2014, Figure 5): a Lamport clock that stays as close to the wall clock as causality allows.
+ * `wallMs` is the highest wall-clock reading known; `logical` increases while `wallMs` stays the
+ * same.
  */
 import { type HlcLike, type HlcOptions, type HlcTimestamp, LOGICAL_MAX } from './contract.ts';
 

@@ -107,7 +107,9 @@ export default class Worker {
     }
   }
 
-  /** The disk is full or broken, or the file service is out of reach. Another worker may succeed. */
+  /**
+   * The disk is full or broken, or the file service is out of reach. Another worker may succeed.
+   */
   #handleError(error: unknown): 'failed' {
     if (!(error instanceof DiskError || error instanceof RpcError)) throw error;
     this.#node.log(String(error));

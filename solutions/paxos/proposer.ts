@@ -1,4 +1,6 @@
-/** A proposer of one value (§2.2): one attempt after another, until one gets through both phases. */
+/**
+ * A proposer of one value (§2.2): one attempt after another, until one gets through both phases.
+ */
 import { sleep } from 'faultlab/node';
 import { Attempt } from './attempt.ts';
 import type { Context, ProposerLike, StableStorage, Value } from './contract.ts';

@@ -1,4 +1,6 @@
-/** Exactly-once payments: the shop retries, and the bank recognizes a retry by its idempotency key. */
+/**
+ * Exactly-once payments: the shop retries, and the bank recognizes a retry by its idempotency key.
+ */
 import { RpcError } from 'faultlab/node';
 import { BANK, type Ledger, type Payment, type Shop } from './contract.ts';
 

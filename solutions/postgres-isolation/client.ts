@@ -5,7 +5,10 @@ import type { ListOperation, TransactionEnd } from './contract.ts';
 const LEVEL = 'SERIALIZABLE';
 const ATTEMPTS_MAX = 60;
 const BACKOFF_MS_MAX = 60;
-/** serialization_failure and deadlock_detected: nothing has happened, and another attempt may succeed. */
+/**
+ * serialization_failure and deadlock_detected: nothing has happened, and another attempt may
+ * succeed.
+ */
 const RETRYABLE_CODES = ['40001', '40P01'];
 
 const APPEND = `

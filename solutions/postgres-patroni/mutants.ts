@@ -1,4 +1,7 @@
-/** Wrong runbooks. A number such as patroni#1246 is the report in Patroni's tracker that suggested one. */
+/**
+ * Wrong runbooks. A number such as patroni#1246 is the report in Patroni's tracker that suggested
+ * one.
+ */
 import { defineMutants, mutantsIn } from 'faultlab';
 import { replaceFunction, useIndependentSolution } from '../edits.ts';
 

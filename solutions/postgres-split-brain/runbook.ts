@@ -63,7 +63,9 @@ interface Account {
 
 const SELECT_ACCOUNTS = 'SELECT id, balance, xmin::text::int8 AS xid FROM accounts';
 
-/** Saves the rows that only the old primary has, and those that both have changed since the split. */
+/**
+ * Saves the rows that only the old primary has, and those that both have changed since the split.
+ */
 async function salvage(old: PgNode, newPrimary: PgNode): Promise<void> {
   const oldRows = await old.sql<Account>(SELECT_ACCOUNTS);
   const newRows = new Map(
@@ -87,7 +89,8 @@ async function salvage(old: PgNode, newPrimary: PgNode): Promise<void> {
 }
 
 async function rejoin(old: PgNode, newPrimary: PgNode): Promise<void> {
-  // pg_rewind reads the timeline from the control file, which shows a promotion only after a checkpoint.
+  // pg_rewind reads the timeline from the control file, which shows a promotion only after a
+  // checkpoint.
   await newPrimary.sql('CHECKPOINT');
   const source = `${old.conninfo(newPrimary.name)} dbname=postgres`;
   const args = ['--target-pgdata', old.dataDir, '--source-server', source];

@@ -134,7 +134,9 @@ async function replayFromArchive(cluster: PgCluster, standby: PgNode): Promise<b
   return true;
 }
 
-/** A new base backup, with a slot so that the primary keeps what this standby misses from now on. */
+/**
+ * A new base backup, with a slot so that the primary keeps what this standby misses from now on.
+ */
 async function rebuild(primary: PgNode, standby: PgNode): Promise<void> {
   const slot = await ensureSlot(standby, primary);
   await standby.stop();

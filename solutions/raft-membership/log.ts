@@ -1,6 +1,7 @@
 /**
- * The log: a snapshot, and the entries after it. The configuration is derived from these whenever they
- * change, and stored nowhere else. So it is right after a truncation, a snapshot and a restart alike.
+ * The log: a snapshot, and the entries after it. The configuration is derived from these whenever
+ * they change, and stored nowhere else. So it is right after a truncation, a snapshot and a restart
+ * alike.
  */
 import type { Configuration, LogEntry, LogIndex, RaftOutputs, Term } from './contract.ts';
 
@@ -69,7 +70,9 @@ export class Log {
     this.#latest = this.configurationAt(this.lastIndex);
   }
 
-  /** Puts a snapshot in place of what it covers. The rest stays if it follows on from the snapshot. */
+  /**
+   * Puts a snapshot in place of what it covers. The rest stays if it follows on from the snapshot.
+   */
   compact(snapshot: Snapshot): void {
     const agrees = this.termAt(snapshot.index) === snapshot.term;
     this.#entries = agrees ? this.after(snapshot.index) : [];

@@ -15,7 +15,9 @@ export const membersOf = (configuration: Configuration) => [
   ...new Set([...votersOf(configuration), ...configuration.learners]),
 ];
 
-/** The greatest value that a quorum has reached. A joint configuration needs both majorities (§4.3). */
+/**
+ * The greatest value that a quorum has reached. A joint configuration needs both majorities (§4.3).
+ */
 export function quorumValue(
   { voters, oldVoters }: Configuration,
   progressOf: (id: NodeId) => number,

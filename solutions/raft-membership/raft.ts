@@ -158,7 +158,10 @@ export default class Raft implements RaftNode {
     this.#electionTimer = setTimeout(() => void this.#onElectionTimeout(), timeoutMs);
   }
 
-  /** A server that is removed is never told, and keeps timing out. Pre-vote makes it harmless (§4.2.3). */
+  /**
+   * A server that is removed is never told, and keeps timing out. Pre-vote makes it harmless
+   * (§4.2.3).
+   */
   async #onElectionTimeout(): Promise<void> {
     this.#resetElectionTimer();
     if (!this.#mayCampaign()) return;

@@ -1,6 +1,7 @@
 /**
- * Keeps one value on the disk, by replacing a file atomically. That costs the size of the whole state
- * for each write. The reference of the lab `raft` has a journal; this lab is about something else.
+ * Keeps one value on the disk, by replacing a file atomically. That costs the size of the whole
+ * state for each write. The reference of the lab `raft` has a journal; this lab is about something
+ * else.
  */
 import type { Disk } from 'faultlab/node';
 

@@ -1,4 +1,7 @@
-/** Correct solutions that choose differently where the contract allows it. No scenario may fail them. */
+/**
+ * Correct solutions that choose differently where the contract allows it. No scenario may fail
+ * them.
+ */
 import type { Variant } from 'faultlab';
 
 const editIn = (file: string) => (find: string, replace: string) => ({ file, find, replace });
@@ -17,7 +20,9 @@ export const WITHOUT_PRE_VOTE = editRaft(
   '',
 );
 
-/** The thesis's own remedy (§4.2.3). The election of a transfer says that it may depose the leader. */
+/**
+ * The thesis's own remedy (§4.2.3). The election of a transfer says that it may depose the leader.
+ */
 const STICKY_VOTERS = [
   WITHOUT_PRE_VOTE,
   editRaft(

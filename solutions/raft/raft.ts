@@ -384,7 +384,9 @@ export default class Raft implements RaftNode {
     }
   }
 
-  /** The disk has failed. Nothing that this node says could be relied on, so it says nothing more. */
+  /**
+   * The disk has failed. Nothing that this node says could be relied on, so it says nothing more.
+   */
   #halt(error: unknown): void {
     this.#node.log('halted:', error instanceof Error ? error.message : error);
     this.#halted = true;
@@ -701,7 +703,8 @@ export default class Raft implements RaftNode {
       while (this.#log.entry(conflictIndex - 1)?.term === conflictTerm) conflictIndex -= 1;
       return { term, success: false, conflictIndex, conflictTerm };
     }
-    // Only a real conflict may cut the log: this message may be older than what was confirmed since.
+    // Only a real conflict may cut the log: this message may be older than what was confirmed
+    // since.
     const firstNew = entries.findIndex((entry, at) => {
       const index = prevLogIndex + 1 + at;
       return index > snapshot.index && this.#log.termAt(index) !== entry.term;

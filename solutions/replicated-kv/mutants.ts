@@ -19,7 +19,9 @@ type Replacement = readonly [find: string, replace: string];
 const editsOf = (file: string, ...replacements: readonly Replacement[]): Mutant['edit'] =>
   replacements.map(([find, replace]) => ({ file, find, replace }));
 
-/** Pending records follow a checkpoint that has them, and a boot skips those that meet `isCovered`. */
+/**
+ * Pending records follow a checkpoint that has them, and a boot skips those that meet `isCovered`.
+ */
 const repeatsPendingRecords = (isCovered: string) => [
   ...editsOf('replica.ts', ['checkpointCoversPending: true,', '']),
   ...editsOf('log.ts', [

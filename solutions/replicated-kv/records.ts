@@ -1,8 +1,9 @@
 /**
- * Record framing. A record is `length, checksum of the length, checksum of the payload, payload`, the
- * first three as 8 hexadecimal digits. A crash can only cut the last record short, so:
+ * Record framing. A record is `length, checksum of the length, checksum of the payload, payload`,
+ * the first three as 8 hexadecimal digits. A crash can only cut the last record short, so:
  *
- * - fewer bytes than a header, or a good header with fewer bytes after it than it says: a torn tail;
+ * - fewer bytes than a header, or a good header with fewer bytes after it than it says: a torn
+ *   tail;
  * - a header or payload that is complete but does not match its checksum: bit rot.
  *
  * The length needs a checksum of its own. Without one, a corrupt length that has grown looks

@@ -1,6 +1,7 @@
 /**
  * Correct implementations that choose differently where the contract allows it: edits of the
- * reference solution, two alternative replicas and an independent solution. No scenario may fail them.
+ * reference solution, two alternative replicas and an independent solution. No scenario may fail
+ * them.
  */
 import type { Variant } from 'faultlab';
 

@@ -1,4 +1,6 @@
-/** Runs that a correct program must pass, and that are too rare for the seeds of the deep suites. */
+/**
+ * Runs that a correct program must pass, and that are too rare for the seeds of the deep suites.
+ */
 import { expect, test } from 'vitest';
 import { findScenario, type SimulatedLab } from '../../grader/lab/lab.ts';
 import type { Variant } from '../../grader/lab/mutant.ts';

@@ -1,4 +1,6 @@
-/** The correct programs of a lab that can be mutated, and the files of each that a student writes. */
+/**
+ * The correct programs of a lab that can be mutated, and the files of each that a student writes.
+ */
 import type { SimulatedLab } from '../../lab/lab.ts';
 import { loadSolutionList } from '../../lab/load.ts';
 import type { Variant } from '../../lab/mutant.ts';

@@ -153,7 +153,9 @@ export function randomHistory(seed: number, write: WriteKind): TransactionHistor
   return history;
 }
 
-/** A random history in which one committed write, if there is any, was invoked with another value. */
+/**
+ * A random history in which one committed write, if there is any, was invoked with another value.
+ */
 export function changedWriteHistory(
   seed: number,
   write: WriteKind,

@@ -22,7 +22,8 @@ export default class CausalBroadcast implements CausalBroadcastLike {
 
   /** @see CausalBroadcastLike.broadcast */
   broadcast(text: string): void {
-    // TODO(B): send it to all peers, with what they need to order it correctly, and deliver it here.
+    // TODO(B): send it to all peers, with what they need to order it correctly, and deliver it
+    // here.
     void [text, this.#link];
   }
 

@@ -29,7 +29,9 @@ export default class LamportClock implements LamportClockLike {
   }
 }
 
-/** Below 0 if a comes before b in the total order, above 0 if it comes after, 0 for the same stamp. */
+/**
+ * Below 0 if a comes before b in the total order, above 0 if it comes after, 0 for the same stamp.
+ */
 export function compareLamport(a: LamportStamp, b: LamportStamp): number {
   // TODO(A): the same order on all nodes; never 0 for two different events.
   return a.time - b.time;

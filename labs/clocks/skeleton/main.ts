@@ -1,8 +1,8 @@
 /**
- * What runs on which node. The letter of the node says it: `l1` has a Lamport clock, `m1` a mutex, `v1`
- * a vector clock, `b1` a causal broadcast, `h1` a hybrid logical clock, `t1` a store with an interval
- * clock. This file is given: the grader uses its own copy and calls the methods of these programs.
- * There is nothing to do here.
+ * What runs on which node. The letter of the node says it: `l1` has a Lamport clock, `m1` a mutex,
+ * `v1` a vector clock, `b1` a causal broadcast, `h1` a hybrid logical clock, `t1` a store with an
+ * interval clock. This file is given: the grader uses its own copy and calls the methods of these
+ * programs. There is nothing to do here.
  */
 import type { NodeContext, NodeId } from 'faultlab/node';
 import CausalBroadcast from './broadcast.ts';

@@ -1,7 +1,7 @@
 /**
  * Your store, whose timestamps are in the order of real time: Corbett et al., "Spanner: Google's
- * Globally-Distributed Database" (2012), §3 and §4.1.2. Nodes do not talk to each other. All that they
- * share is that their interval clocks are correct.
+ * Globally-Distributed Database" (2012), §3 and §4.1.2. Nodes do not talk to each other. All that
+ * they share is that their interval clocks are correct.
  */
 import { sleep } from 'faultlab/node';
 import type { IntervalClock, StoreLike, Version } from './contract.ts';

@@ -1,4 +1,6 @@
-/** Experiments on a real etcd, yours to write. Each is named after the guarantee that it must break. */
+/**
+ * Experiments on a real etcd, yours to write. Each is named after the guarantee that it must break.
+ */
 import { type Experiment, read, write } from './contract.ts';
 
 /** A worked example: two members carry on without the third. It exposes no violation. */

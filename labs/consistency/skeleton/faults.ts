@@ -1,7 +1,9 @@
 /** Part B: experiments with faults, yours to write. Each is named after the flaw of its store. */
 import { type Experiment, read, write } from './contract.ts';
 
-/** A worked example: the write is made while n3 is slow and cannot hear n1. It convicts no store. */
+/**
+ * A worked example: the write is made while n3 is slow and cannot hear n1. It convicts no store.
+ */
 const example: Experiment = {
   operations: [
     { atMs: 100, client: 'c1', node: 'n2', do: [write('x', 1)] },

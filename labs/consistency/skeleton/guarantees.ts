@@ -1,4 +1,7 @@
-/** Part A: experiments without faults, yours to write. Each is named after the guarantee that its store lacks. */
+/**
+ * Part A: experiments without faults, yours to write. Each is named after the guarantee that its
+ * store lacks.
+ */
 import { type Experiment, read, write } from './contract.ts';
 
 /** A worked example. It is well formed, and convicts no store. */

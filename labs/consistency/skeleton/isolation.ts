@@ -1,4 +1,7 @@
-/** Part C: experiments with transactions, yours to write. Each is named after the anomaly that its store allows. */
+/**
+ * Part C: experiments with transactions, yours to write. Each is named after the anomaly that its
+ * store allows.
+ */
 import { type Experiment, read, write } from './contract.ts';
 
 /** A worked example. It is well formed, and convicts no store. */

@@ -1,4 +1,7 @@
-/** Your code runs on the node `o1`, which has no link to the store. This file is given. You do not change it. */
+/**
+ * Your code runs on the node `o1`, which has no link to the store. This file is given. You do not
+ * change it.
+ */
 import './stores/seal.ts';
 import type { NodeContext } from 'faultlab/node';
 import { audit, classify, classifyIsolation } from './classify.ts';

@@ -1,4 +1,7 @@
-/** What runs on the nodes of a store and on its clients. The grader sets them up anew for each experiment. */
+/**
+ * What runs on the nodes of a store and on its clients. The grader sets them up anew for each
+ * experiment.
+ */
 import type { Action } from '../contract.ts';
 import { leaderStore } from './leader.ts';
 import type { Answer, Session, Setup, StoreConfig } from './protocol.ts';

@@ -17,7 +17,10 @@ export type StoreConfig =
     }
   | {
       readonly kind: 'transactions';
-      /** `leader`: all run on one node. Otherwise each node has a copy, and applies commits in this order. */
+      /**
+       * `leader`: all run on one node. Otherwise each node has a copy, and applies commits in this
+       * order.
+       */
       readonly replication: 'leader' | 'causal-order' | 'commit-order';
       readonly readVisibility: 'uncommitted' | 'committed' | 'snapshot';
       /** A transaction is aborted when another has changed one of these keys since its snapshot. */
@@ -37,7 +40,10 @@ export interface Setup {
   readonly lagMs: number;
 }
 
-/** The writes that a client has made and seen, by their ids. It travels with each request, as a cookie does. */
+/**
+ * The writes that a client has made and seen, by their ids. It travels with each request, as a
+ * cookie does.
+ */
 export interface Session {
   readonly writeSet: readonly number[];
   readonly readSet: readonly number[];

@@ -1,7 +1,7 @@
 /**
- * A store without a leader: each operation goes to a majority. A read first makes sure that a majority has exactly
- * what it is about to return. A write takes two such rounds: one to choose its stamp, and one to store it.
- * Without a flaw it is linearizable.
+ * A store without a leader: each operation goes to a majority. A read first makes sure that a
+ * majority has exactly what it is about to return. A write takes two such rounds: one to choose its
+ * stamp, and one to store it. Without a flaw it is linearizable.
  */
 import type { Answer, Request, StoreConfigOf, Version } from './protocol.ts';
 import type { Handlers, Site } from './site.ts';

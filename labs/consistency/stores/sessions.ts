@@ -1,7 +1,7 @@
 /**
- * A store whose nodes answer from their own copies. It keeps a session guarantee by waiting until the node has the
- * writes that the guarantee is about (Terry et al. 1994). With all four it is causal. If one node also puts all writes
- * into one log, it is sequential.
+ * A store whose nodes answer from their own copies. It keeps a session guarantee by waiting until
+ * the node has the writes that the guarantee is about (Terry et al. 1994). With all four it is
+ * causal. If one node also puts all writes into one log, it is sequential.
  */
 import { asyncReplication, forwardToLeader, idsOf, versionsIn } from './background.ts';
 import type { Answer, Request, SessionGuarantee, StoreConfigOf } from './protocol.ts';

@@ -1,6 +1,6 @@
 /**
- * A store with transactions. It takes no locks: a transaction runs, and then the leader commits or aborts it.
- * Its design says where a transaction runs, what it sees, and which conflicts abort it.
+ * A store with transactions. It takes no locks: a transaction runs, and then the leader commits or
+ * aborts it. Its design says where a transaction runs, what it sees, and which conflicts abort it.
  */
 import { sleep } from 'faultlab/node';
 import { asyncReplication, forwardToLeader, idsOf, versionsIn } from './background.ts';

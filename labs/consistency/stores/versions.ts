@@ -1,4 +1,7 @@
-/** Which version of a key wins: the same rule in all stores. They differ in where the stamps come from. */
+/**
+ * Which version of a key wins: the same rule in all stores. They differ in where the stamps come
+ * from.
+ */
 import type { Action } from '../contract.ts';
 import type { Version } from './protocol.ts';
 

@@ -122,7 +122,9 @@ class StateProgram {
     return { ...snapshot, state: copyOf(snapshot.state, encode) };
   }
 
-  /** Merges a snapshot: its own after a restart, or one that the grader has kept of another node. */
+  /**
+   * Merges a snapshot: its own after a restart, or one that the grader has kept of another node.
+   */
   load(saved: Snapshot, from = this.#node.id): void {
     this.#merge({ ...saved, state: copyOf(saved.state, decode) }, from);
   }

@@ -1,4 +1,6 @@
-/** Your client, which a program uses instead of RPCs. It repeats a request until it gets an answer. */
+/**
+ * Your client, which a program uses instead of RPCs. It repeats a request until it gets an answer.
+ */
 import type { Kv, KvContext, Operation, Result } from './contract.ts';
 
 export default class Client implements Kv {

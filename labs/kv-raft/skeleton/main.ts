@@ -1,6 +1,6 @@
 /**
- * Which program runs on which node: the nodes `n…` are servers, each with a Raft beside it, and `c…`
- * are clients. This file is given: the grader uses its own copy and calls the methods of
+ * Which program runs on which node: the nodes `n…` are servers, each with a Raft beside it, and
+ * `c…` are clients. This file is given: the grader uses its own copy and calls the methods of
  * `ClientProgram`. There is nothing to do here.
  *
  * Raft comes from `../raft/raft.ts`: yours, or the reference solution with `--with-reference raft`.

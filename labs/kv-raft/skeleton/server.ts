@@ -1,6 +1,6 @@
 /**
- * Your key-value server on a replicated log. Every server applies the same commands in the same order,
- * so all servers reach the same state (Raft §2).
+ * Your key-value server on a replicated log. Every server applies the same commands in the same
+ * order, so all servers reach the same state (Raft §2).
  */
 import type {
   Entry,
@@ -21,8 +21,8 @@ export default class Server implements StateMachine {
   constructor(node: KvContext, raft: Raft) {
     this.#node = node;
     this.#raft = raft;
-    // A handler is called once for each request that arrives. The value that its promise resolves to is
-    // the reply.
+    // A handler is called once for each request that arrives. The value that its promise resolves
+    // to is the reply.
     node.serve('request', (args) => this.#onRequest(args));
   }
 

@@ -11,8 +11,8 @@ export default class Client implements Kv {
 
   /** @see Kv.get */
   async get(key: string): Promise<GetResult> {
-    // A worked example of a call. It rejects with RpcError when no reply comes within 200 ms. Then the
-    // request may be lost, the reply may be lost, or one of them is late.
+    // A worked example of a call. It rejects with RpcError when no reply comes within 200 ms. Then
+    // the request may be lost, the reply may be lost, or one of them is late.
     try {
       return await this.#node.call(SERVER, 'get', { key }, { timeoutMs: 200 });
     } catch {

@@ -1,6 +1,6 @@
 /**
- * Which program runs on which node: `n1` is the server, `s1` the storage service of part D, and `c…`
- * are clients. This file is given: the grader uses its own copy and calls the methods of
+ * Which program runs on which node: `n1` is the server, `s1` the storage service of part D, and
+ * `c…` are clients. This file is given: the grader uses its own copy and calls the methods of
  * `ClientProgram`. There is nothing to do here.
  */
 import Client from './client.ts';

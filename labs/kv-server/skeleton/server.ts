@@ -1,6 +1,6 @@
 /**
- * Your key-value server. `contract.ts` says exactly what it answers. It keeps everything in memory. In
- * this lab it is sometimes slow and hard to reach, but it never crashes.
+ * Your key-value server. `contract.ts` says exactly what it answers. It keeps everything in memory.
+ * In this lab it is sometimes slow and hard to reach, but it never crashes.
  */
 import type { GetArgs, GetResult, KvContext, PutArgs, PutReply } from './contract.ts';
 

@@ -83,7 +83,10 @@ function expectTiesBroken(cluster: LeaderlessCluster, keys: readonly string[]): 
   }
 }
 
-/** Compares the ring of `nodes` with the one that lacks `addedNode`. Returns the lists of the former. */
+/**
+ * Compares the ring of `nodes` with the one that lacks `addedNode`. Returns the lists of the
+ * former.
+ */
 function expectOnlyInserted(
   cluster: LeaderlessCluster,
   keys: readonly string[],

@@ -1,4 +1,7 @@
-/** What runs on each node: your replica, once its tables have been read. This file is given. You do not change it. */
+/**
+ * What runs on each node: your replica, once its tables have been read. This file is given. You do
+ * not change it.
+ */
 import type { NodeContext, NodeId } from 'faultlab/node';
 import type { ReplicaLike, RingLike } from './contract.ts';
 import Replica from './replica.ts';

@@ -63,8 +63,9 @@ export default class Replica implements ReplicaLike {
   }
 
   /**
-   * A worked example of calls to several nodes at once; delete it when you have seen it work. A node cannot call
-   * itself. `call` rejects when no reply comes in time, and then the handler may have run or not.
+   * A worked example of calls to several nodes at once; delete it when you have seen it work. A
+   * node cannot call itself. `call` rejects when no reply comes in time, and then the handler may
+   * have run or not.
    */
   async #greetOwners(key: string): Promise<void> {
     const owners = this.#ring.preferenceList(key).slice(0, OWNERS);

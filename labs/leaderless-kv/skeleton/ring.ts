@@ -12,7 +12,8 @@ export default class Ring implements RingLike {
 
   /** @see RingLike.preferenceList */
   preferenceList(key: string): readonly NodeId[] {
-    // TODO(A): each node gets a fair share of the keys, and a new node moves only the keys that it takes.
+    // TODO(A): each node gets a fair share of the keys, and a new node moves only the keys that it
+    // takes.
     void key;
     return this.#nodes;
   }

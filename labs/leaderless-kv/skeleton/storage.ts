@@ -1,4 +1,7 @@
-/** Tables on the disk, as a log with one change in each line. This file is given. You do not change it. */
+/**
+ * Tables on the disk, as a log with one change in each line. This file is given. You do not change
+ * it.
+ */
 import type { Disk } from 'faultlab/node';
 import type { Storage, Table } from './contract.ts';
 

@@ -74,7 +74,9 @@ function diagnoseSharedFile(trace: Trace): Diagnosis | undefined {
   };
 }
 
-/** Explains a file that a worker removed before the coordinator crashed, and that it then needed. */
+/**
+ * Explains a file that a worker removed before the coordinator crashed, and that it then needed.
+ */
 function diagnoseRemovedFile(trace: Trace): Diagnosis | undefined {
   const exchanges = exchangesOf(trace, () => true).filter(({ reply }) => reply);
   const rename = exchanges.findLast(({ method }) => method === 'rename');

@@ -1,5 +1,6 @@
 /**
- * The file service, with the inputs and the outputs of jobs. This file is given; `contract.ts` describes the requests.
+ * The file service, with the inputs and the outputs of jobs. This file is given; `contract.ts`
+ * describes the requests.
  */
 import type { NodeContext } from 'faultlab/node';
 import { type FileRpcs, type Outputs, WRITE_CHARS_MAX } from './contract.ts';

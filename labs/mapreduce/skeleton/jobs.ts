@@ -1,7 +1,7 @@
 /**
- * The functions of the jobs: what a user of MapReduce would write. This file is given. A function takes time in
- * proportion to its input, and reports to the grader when it runs. The grader compares each output with a sequential
- * run of the same functions.
+ * The functions of the jobs: what a user of MapReduce would write. This file is given. A function
+ * takes time in proportion to its input, and reports to the grader when it runs. The grader
+ * compares each output with a sequential run of the same functions.
  */
 import type { NodeContext } from 'faultlab/node';
 import type { Functions, Job, Outputs, Pair, Phase } from './contract.ts';

@@ -1,6 +1,6 @@
 /**
- * Which class runs on which node: the coordinator on `m1`, the file service on `f1`, workers on `w…`. This file is
- * given. You do not change it.
+ * Which class runs on which node: the coordinator on `m1`, the file service on `f1`, workers on
+ * `w…`. This file is given. You do not change it.
  */
 
 import Coordinator from './coordinator.ts';

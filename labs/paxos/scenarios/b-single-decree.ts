@@ -45,8 +45,8 @@ const LATE_REFUSAL_COUNT = 8;
 const PROPOSER_LATENCY_MS = 3;
 
 /**
- * Holds back a refusal of p1's first ballot until a later one is refused in phase 2. If p1 takes its
- * next round from the late refusal, it uses that later ballot again, and finds another value.
+ * Holds back a refusal of p1's first ballot until a later one is refused in phase 2. If p1 takes
+ * its next round from the late refusal, it uses that later ballot again, and finds another value.
  * Nothing is chosen, and p1 restarts in the end.
  */
 function deliverRefusalLate(cluster: PaxosCluster): void {

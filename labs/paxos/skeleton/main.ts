@@ -1,6 +1,6 @@
 /**
- * Which class runs on which node. Each is made once its storage has been read. This file is given. You do not change
- * it.
+ * Which class runs on which node. Each is made once its storage has been read. This file is given.
+ * You do not change it.
  */
 import type { Disk, NodeId } from 'faultlab/node';
 import Acceptor from './acceptor.ts';
@@ -55,7 +55,10 @@ class ReplicaProgram extends Program {
   inspect = () => this.#replica?.inspect() ?? { role: 'follower', ballot: NO_BALLOT };
 }
 
-/** The grader's own node, `t1`. It tests acceptors, and plays proposers that were there before yours. */
+/**
+ * The grader's own node, `t1`. It tests acceptors, and plays proposers that were there before
+ * yours.
+ */
 class Tester extends Program {
   ask = (to: NodeId, method: keyof AcceptorRpcs, args: never) => this.node.call(to, method, args);
 }

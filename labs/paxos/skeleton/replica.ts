@@ -28,7 +28,8 @@ export default class Replica implements ReplicaLike {
       },
       100 + 100 * Math.random(),
     );
-    // TODO(C): one replica leads, and each applies what is chosen: node.emit('apply', { slot, value }).
+    // TODO(C): one replica leads, and each applies what is chosen: node.emit('apply', { slot, value
+    // }).
     // TODO(D): a lagging replica catches up, and acceptors forget slots that all replicas have.
   }
 

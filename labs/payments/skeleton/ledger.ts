@@ -1,4 +1,7 @@
-/** The format of the ledger on the bank's disk: one payment on each line, as JSON. This file is given. */
+/**
+ * The format of the ledger on the bank's disk: one payment on each line, as JSON. This file is
+ * given.
+ */
 import type { Payment } from './contract.ts';
 
 export const LEDGER_FILE = 'ledger';

@@ -1,9 +1,9 @@
 /**
  * A controller for one machine of three. You write this.
  *
- * The grader starts one on each machine, in a process of its own. It sees its own server, the store,
- * and the names of the other machines; everything it can do is in `faultlab/postgres` (`PgMachine`).
- * The contract is in the handout.
+ * The grader starts one on each machine, in a process of its own. It sees its own server, the
+ * store, and the names of the other machines; everything it can do is in `faultlab/postgres`
+ * (`PgMachine`). The contract is in the handout.
  */
 import { type PgMachine, sleep } from 'faultlab/postgres';
 

@@ -11,7 +11,9 @@ export async function write(cluster: PgCluster, key: string, value: string): Pro
   return '0/0';
 }
 
-/** Reads a value that is at least as new as `after`, from a standby when one can give it in time. */
+/**
+ * Reads a value that is at least as new as `after`, from a standby when one can give it in time.
+ */
 export async function read(
   cluster: PgCluster,
   key: string,

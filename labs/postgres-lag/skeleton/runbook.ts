@@ -1,8 +1,8 @@
 /**
  * Replication lag: measure it, fix it, and read consistently despite it. You write this.
  *
- * `n1` is the primary, `n2` and `n3` are its standbys. Everything you can do is in `faultlab/postgres`.
- * The contract is in the handout.
+ * `n1` is the primary, `n2` and `n3` are its standbys. Everything you can do is in
+ * `faultlab/postgres`. The contract is in the handout.
  */
 import type { PgCluster } from 'faultlab/postgres';
 import type { Diagnosis } from './contract.ts';
@@ -11,7 +11,8 @@ export { read, write } from './router.ts';
 
 /** Reports how far behind each standby is, and why. Changes nothing. */
 export async function diagnose(cluster: PgCluster): Promise<Diagnosis[]> {
-  // This is how to ask a server. PostgreSQL's manual explains the columns, under pg_stat_replication.
+  // This is how to ask a server. PostgreSQL's manual explains the columns, under
+  // pg_stat_replication.
   const rows = await cluster
     .node('n1')
     .sql<{ standby: string; state: string }>(

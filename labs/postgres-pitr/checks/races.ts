@@ -83,8 +83,8 @@ export async function updateRowsDuringRepair(
 }
 
 /**
- * Updates one of these rows, and commits once `concurrentRequest` has ended or waits for the row. Returns the
- * error if the update is rejected.
+ * Updates one of these rows, and commits once `concurrentRequest` has ended or waits for the row.
+ * Returns the error if the update is rejected.
  */
 async function updateOneOf(
   ctx: ScenarioContext,

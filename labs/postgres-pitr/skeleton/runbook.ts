@@ -6,7 +6,9 @@
  */
 import type { PgCluster } from 'faultlab/postgres';
 
-/** Brings back into `n1` what the accident deleted or changed, while clients continue to work there. */
+/**
+ * Brings back into `n1` what the accident deleted or changed, while clients continue to work there.
+ */
 export async function repair(cluster: PgCluster): Promise<void> {
   const primary = cluster.node('n1');
   cluster.log(await primary.sql('SELECT * FROM deploys'));
@@ -21,7 +23,9 @@ export async function backup(cluster: PgCluster): Promise<void> {
   void cluster;
 }
 
-/** Both disks are lost. Builds a server from the backup and the archive; returns the node's name. */
+/**
+ * Both disks are lost. Builds a server from the backup and the archive; returns the node's name.
+ */
 export async function restore(cluster: PgCluster): Promise<string> {
   // TODO(B): on which node do you restore, and how far do you replay the WAL?
   void cluster;

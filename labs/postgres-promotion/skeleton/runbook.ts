@@ -25,8 +25,8 @@ export async function failover(cluster: PgCluster): Promise<string> {
 }
 
 /**
- * Sets the cluster up so that a commit is on two nodes before it is acknowledged, and so that writes
- * continue when any one standby is away.
+ * Sets the cluster up so that a commit is on two nodes before it is acknowledged, and so that
+ * writes continue when any one standby is away.
  */
 export async function makeDurable(cluster: PgCluster): Promise<void> {
   // TODO(C): which standbys does a commit wait for?

@@ -1,8 +1,8 @@
 /**
  * Split brain. Salvage the rows that only the old primary has, then rejoin it. You write this.
  *
- * The table `inventory` and the servers say which nodes are primaries, and which one stays. Everything
- * you can do is in `faultlab/postgres`. The contract is in the handout.
+ * The table `inventory` and the servers say which nodes are primaries, and which one stays.
+ * Everything you can do is in `faultlab/postgres`. The contract is in the handout.
  */
 import type { PgCluster } from 'faultlab/postgres';
 
@@ -16,6 +16,7 @@ export async function repair(cluster: PgCluster): Promise<void> {
     cluster.log(node.name, row);
   }
   // TODO(A): fence the old primary, so that it accepts no more writes.
-  // TODO(A): what does it have that the new one lacks? Save that in the table `salvaged` of the new one.
+  // TODO(A): what does it have that the new one lacks? Save that in the table `salvaged` of the new
+  // one.
   // TODO(B): make it a standby of the new one, without copying all that it has.
 }

@@ -13,8 +13,8 @@ const MANUAL_LAG_MS = 60_000;
 const CATCH_UP_TIMEOUT_MS = 5000;
 
 /**
- * Stalls a standby's stream at a segment boundary, and moves the `orphans` there. After a checkpoint
- * the standby needs the first byte of the oldest segment. No client may write meanwhile.
+ * Stalls a standby's stream at a segment boundary, and moves the `orphans` there. After a
+ * checkpoint the standby needs the first byte of the oldest segment. No client may write meanwhile.
  */
 export async function startLag(
   ctx: ScenarioContext,

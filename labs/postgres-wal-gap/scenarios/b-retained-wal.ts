@@ -109,7 +109,9 @@ async function expectUntouched(ctx: ScenarioContext, offline: PgServer): Promise
   });
 }
 
-/** Checks that no new slot keeps WAL without a reader. `online` is the only standby that is left. */
+/**
+ * Checks that no new slot keeps WAL without a reader. `online` is the only standby that is left.
+ */
 async function expectNoNewOrphan(ctx: ScenarioContext, online: PgServer): Promise<void> {
   let orphan: string | undefined;
   const hasNoOrphan = async () => {

@@ -41,7 +41,9 @@ function stepsOf(trace: readonly TraceRecord[]) {
 /** Translates the events of one node between a boot and the next crash. */
 class Incarnation {
   readonly #node: string;
-  /** Unanswered requests, oldest first. Ids are reused, so repeated heartbeats are equal actions. */
+  /**
+   * Unanswered requests, oldest first. Ids are reused, so repeated heartbeats are equal actions.
+   */
   readonly #pendingRequests: { id: number; key: string; arrival: TraceRecord }[] = [];
   /** Until its first positive reply, the node may still be reading its log from the disk. */
   #hasAcknowledged = false;

@@ -1,7 +1,7 @@
 /**
  * Your Raft. The algorithm is in "In Search of an Understandable Consensus Algorithm (Extended
- * Version)"; keep Figure 2 beside you. `contract.ts` says exactly what the grader expects. The handout
- * says what to do in which order.
+ * Version)"; keep Figure 2 beside you. `contract.ts` says exactly what the grader expects. The
+ * handout says what to do in which order.
  *
  * You may add fields, classes, files, RPCs, and fields of messages. Only the methods below, and the
  * messages of the contract, are fixed. `// TODO(A)` marks what part A needs, and so on.

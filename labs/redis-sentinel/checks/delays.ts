@@ -13,7 +13,9 @@ const DELAY_MAX_MS = 5000;
 /** A replica tries to reach its master once a second. */
 const RESYNC_MS = 3000;
 
-/** A `before` hook: a short `CLIENT PAUSE` ends, and the client writes, before a demotion arrives. */
+/**
+ * A `before` hook: a short `CLIENT PAUSE` ends, and the client writes, before a demotion arrives.
+ */
 export function delayDemotion(ctx: RedisContext, master: RedisServer, workload: Workload): Hook {
   let pausedUntilMs = 0;
   return async ({ node, text }) => {

@@ -1,7 +1,8 @@
 /**
  * Makes `WAIT` behave the same in every version. As documented, it covers only the writes of its
  * own connection, so on a connection without writes it counts every replica. Redis 7.0 waits there
- * for the writes of all connections, which would pass a client that loses entries on later versions.
+ * for the writes of all connections, which would pass a client that loses entries on later
+ * versions.
  */
 import type { RedisError } from 'faultlab';
 import type { InterceptedRequest } from '../../kit/redis.ts';

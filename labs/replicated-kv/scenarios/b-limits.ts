@@ -48,7 +48,9 @@ const dropFirstInstall =
   (cluster) =>
     dropFirst(cluster, 1, (message) => message.method === 'install' && message.kind === kind);
 
-/** The failures last until the snapshot has arrived twice, wherever the primary is in its retries. */
+/**
+ * The failures last until the snapshot has arrived twice, wherever the primary is in its retries.
+ */
 const failFsyncs: Fault = (cluster, follower) => cluster.failFsyncs(follower, 600);
 
 /** The primary sends the snapshot again before the first one is durable. */

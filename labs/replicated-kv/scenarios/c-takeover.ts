@@ -153,7 +153,9 @@ function awaitMessage(
   return match;
 }
 
-/** Reboots `primary` with a disk that works. Its answer to the next fence shows what was durable. */
+/**
+ * Reboots `primary` with a disk that works. Its answer to the next fence shows what was durable.
+ */
 function rebootAndRecover(cluster: Cluster<ReplicatedKvContract>, primary: NodeId): void {
   cluster.disarm(primary);
   cluster.disk(primary, { fsyncMs: 1 });

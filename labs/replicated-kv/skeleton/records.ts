@@ -1,8 +1,9 @@
 /**
- * Your format for records in a file: each has its length and a checksum, so that a reader can tell an
- * incomplete record (a torn write) from a corrupt one (bit rot).
+ * Your format for records in a file: each has its length and a checksum, so that a reader can tell
+ * an incomplete record (a torn write) from a corrupt one (bit rot).
  *
- * A crash tears an append by leaving only its first part. It never leaves a whole record with a hole.
+ * A crash tears an append by leaving only its first part. It never leaves a whole record with a
+ * hole.
  */
 
 /** The file does not contain what was written to it. Continuing would mean guessing. */

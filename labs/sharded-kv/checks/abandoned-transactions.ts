@@ -73,8 +73,8 @@ export function prepareAfterAbort(cluster: Cluster<ShardedKvContract>, round: nu
 }
 
 /**
- * The first prepare is late and its retries are lost, so the coordinator may time out. Its abort then
- * reaches a shard that has never heard of the transaction, and the prepare follows.
+ * The first prepare is late and its retries are lost, so the coordinator may time out. Its abort
+ * then reaches a shard that has never heard of the transaction, and the prepare follows.
  */
 export function abortBeforePrepare(cluster: Cluster<ShardedKvContract>, round: number): string[] {
   const { c1 } = cluster.ids;

@@ -51,8 +51,9 @@ export function correctClockDuringSnapshot(
 }
 
 /**
- * A leader's clock jumps ahead once it has accepted a transaction on one of its own shards. No other
- * node's clock takes part in the rest of the commit, and the wrong time must not enter the shard.
+ * A leader's clock jumps ahead once it has accepted a transaction on one of its own shards. No
+ * other node's clock takes part in the rest of the commit, and the wrong time must not enter the
+ * shard.
  */
 export function jumpLeaderClockDuringCommit(cluster: Cluster<ShardedKvContract>): void {
   const { c1, c2 } = cluster.ids;

@@ -92,7 +92,9 @@ export const shortFaultEnvelope = {
   longestFaultMs: 1000,
 } satisfies Envelope<ShardInput>;
 
-/** The envelope with many clients whose transactions do not conflict, and with few kinds of faults. */
+/**
+ * The envelope with many clients whose transactions do not conflict, and with few kinds of faults.
+ */
 export const failoverEnvelope = {
   ...envelope,
   sizes: [{ k: 3, p: 3, q: 3, c: 12 }],

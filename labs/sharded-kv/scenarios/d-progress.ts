@@ -35,7 +35,9 @@ const SLOW_REPLICATION_MS = 55;
 /** Enough for 50 entries, a snapshot of ten small keys and Raft's own state, with a margin. */
 const DISK_BYTES_MAX = 60_000;
 
-/** In D1, `p` is down as the source of a move, as its destination, or before it deletes its copy. */
+/**
+ * In D1, `p` is down as the source of a move, as its destination, or before it deletes its copy.
+ */
 const STALLED_MOVES = [
   { from: 'p', to: 'q', hasArrived: false },
   { from: 'q', to: 'p', hasArrived: false },

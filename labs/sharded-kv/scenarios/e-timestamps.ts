@@ -183,7 +183,9 @@ function readEmptiedKeys(cluster: Cluster<ShardedKvContract>): void {
   }
 }
 
-/** Plain operations may wait while their clients' clocks are behind, but neither reject nor flood. */
+/**
+ * Plain operations may wait while their clients' clocks are behind, but neither reject nor flood.
+ */
 function waitOutSkew(cluster: Cluster<ShardedKvContract>, key: string): void {
   const { c1, c3 } = cluster.ids;
   const workload = shardWorkload(cluster);

@@ -1,6 +1,6 @@
 /**
- * Which group owns which shard. You write this as pure functions, so that every controller decides the
- * same.
+ * Which group owns which shard. You write this as pure functions, so that every controller decides
+ * the same.
  */
 import type { Change, Config, GroupId } from './contract.ts';
 

@@ -1,6 +1,6 @@
 /**
- * Your client, which programs and operators use instead of RPCs. It finds out which group owns a key
- * and which node leads it, and asks until it gets an answer.
+ * Your client, which programs and operators use instead of RPCs. It finds out which group owns a
+ * key and which node leads it, and asks until it gets an answer.
  */
 import type { NodeId } from 'faultlab/node';
 import {

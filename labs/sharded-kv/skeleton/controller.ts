@@ -18,15 +18,16 @@ export default class Controller implements ShardController {
   constructor(node: ShardContext, log: Replicated) {
     this.#node = node;
     this.#log = log;
-    // A handler is called once for each request that arrives. The value that its promise resolves to is
-    // the reply.
+    // A handler is called once for each request that arrives. The value that its promise resolves
+    // to is the reply.
     node.serve('control', (args) => this.#onControl(args));
   }
 
   async #onControl(
     args: ControlArgs,
   ): Promise<{ readonly ok: true; readonly config: Config } | Refusal> {
-    // A worked example: a command goes into the log, and `submit` returns what `apply` returned for it.
+    // A worked example: a command goes into the log, and `submit` returns what `apply` returned for
+    // it.
     const applied = await this.#log.submit(args);
     this.#node.log(`${args.operation.kind}: ${JSON.stringify(applied)}`); // shown by: lab replay
     // TODO(A): handle changes, and queries too. A query needs no log entry.

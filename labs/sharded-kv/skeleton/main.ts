@@ -1,8 +1,8 @@
 /**
- * Which program runs on which node: `k1` … are controllers, `c…` are clients, and every other letter is
- * a group of replicas. Each controller and replica runs a Raft with the other nodes of its letter. This
- * file is given: the grader uses its own copy and calls the methods of the programs below. There is
- * nothing to do here.
+ * Which program runs on which node: `k1` … are controllers, `c…` are clients, and every other
+ * letter is a group of replicas. Each controller and replica runs a Raft with the other nodes of
+ * its letter. This file is given: the grader uses its own copy and calls the methods of the
+ * programs below. There is nothing to do here.
  *
  * Raft comes from `../raft/raft.ts`: yours, or the reference solution with `--with-reference raft`.
  */

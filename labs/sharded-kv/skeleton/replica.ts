@@ -1,7 +1,7 @@
 /**
- * A state machine on Raft. It puts commands into the log, executes what is committed, takes snapshots,
- * and gives the result to whoever waits for it. This file is given, because it is what the lab on KV
- * and Raft was about.
+ * A state machine on Raft. It puts commands into the log, executes what is committed, takes
+ * snapshots, and gives the result to whoever waits for it. This file is given, because it is what
+ * the lab on KV and Raft was about.
  */
 import { type Replicated, SNAPSHOT_EVERY, type StateMachine } from './contract.ts';
 

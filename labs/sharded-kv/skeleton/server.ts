@@ -19,7 +19,8 @@ export default class Server implements ShardServer {
   readonly #node: ShardContext;
   readonly #log: Replicated;
   readonly #options: ServerOptions;
-  // TODO(B): the configuration, and the shards with their keys and the answers that clients were given.
+  // TODO(B): the configuration, and the shards with their keys and the answers that clients were
+  // given.
   // TODO(C): the shards that are migrating out of this group, and those migrating in. Only `apply`
   // may change any of this state.
 
@@ -56,7 +57,8 @@ export default class Server implements ShardServer {
 
   /** @see StateMachine.apply */
   apply(command: unknown): unknown {
-    // TODO(B): what kinds of commands are there? Use no clocks, no random numbers and no calls here.
+    // TODO(B): what kinds of commands are there? Use no clocks, no random numbers and no calls
+    // here.
     void command;
     return null;
   }

@@ -135,7 +135,9 @@ const RULES = [
   crashEnabled,
 ];
 
-/** All rules in one model, where they share a search. A new action or state may break any of them. */
+/**
+ * All rules in one model, where they share a search. A new action or state may break any of them.
+ */
 export const stepRulesIn = (constants: Record<string, string>): ModelCheck[] =>
   RULES.map((check) => ({
     ...check,

@@ -1,6 +1,6 @@
 /**
- * Which program runs on which node: `s1` … are storage servers, `m1` the metadata service, `o1` reads
- * your trigger.
+ * Which program runs on which node: `s1` … are storage servers, `m1` the metadata service, `o1`
+ * reads your trigger.
  */
 import { Metadata } from './system/metadata.ts';
 import { StorageServer } from './system/storage.ts';

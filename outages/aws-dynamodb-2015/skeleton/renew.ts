@@ -1,6 +1,6 @@
 /**
- * How a storage server gets its membership confirmed: as it was on 20 September 2015. You repair it in
- * part F. Part R always runs on this version.
+ * How a storage server gets its membership confirmed: as it was on 20 September 2015. You repair it
+ * in part F. Part R always runs on this version.
  */
 import { sleep } from 'faultlab/node';
 import type { Reason, ServerHandle } from './contract.ts';

@@ -35,7 +35,8 @@ export function stallDuringHandovers(cluster: DnsCluster, controlPlane: ControlP
 
 /**
  * The slowest handover: the holder stalls with a whole lease ahead of it, before it has applied a
- * plan that is already waiting. The pauses between rounds are random, so this happens several times.
+ * plan that is already waiting. The pauses between rounds are random, so this happens several
+ * times.
  */
 export function stallAfterRenewals(cluster: DnsCluster, controlPlane: ControlPlane): void {
   if (cluster.count('requests', 'lease') === 0) return;

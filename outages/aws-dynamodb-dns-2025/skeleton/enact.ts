@@ -1,6 +1,6 @@
 /**
- * What an enactor does in a round: as it was on 19 October 2025. You repair it in part F. Part R always
- * runs on this version.
+ * What an enactor does in a round: as it was on 19 October 2025. You repair it in part F. Part R
+ * always runs on this version.
  */
 import type { Dns, Plan } from './contract.ts';
 

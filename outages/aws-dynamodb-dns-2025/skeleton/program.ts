@@ -1,6 +1,6 @@
 /**
- * Which program runs on which node: `d1` is the DNS service, `p1` the planner, `e1` … enactors, `o1`
- * reads your trigger.
+ * Which program runs on which node: `d1` is the DNS service, `p1` the planner, `e1` … enactors,
+ * `o1` reads your trigger.
  */
 import { DnsService } from './system/dns.ts';
 import { EnactorProcess } from './system/enactor.ts';

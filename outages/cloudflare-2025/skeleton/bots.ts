@@ -1,6 +1,6 @@
 /**
- * How an edge tells bots from people: as it was on 18 November 2025. You repair it in part F. Part R
- * always runs on this version.
+ * How an edge tells bots from people: as it was on 18 November 2025. You repair it in part F. Part
+ * R always runs on this version.
  */
 import {
   BOT_SCORE,

@@ -1,6 +1,6 @@
 /**
- * Which program runs on which node: `e1` … are edges, `g1` is the generator, `d1` the database, `o1`
- * reads your trigger.
+ * Which program runs on which node: `e1` … are edges, `g1` is the generator, `d1` the database,
+ * `o1` reads your trigger.
  */
 import { Database } from './system/database.ts';
 import { Edge } from './system/edge.ts';

@@ -2,8 +2,8 @@
 import type { Trigger } from './contract.ts';
 
 const trigger: Trigger = [
-  // TODO(R): one change, rolled out step by step. After it the whole network fails and recovers, and at
-  // last stays down. This example changes too little:
+  // TODO(R): one change, rolled out step by step. After it the whole network fails and recovers,
+  // and at last stays down. This example changes too little:
   { do: 'change-permissions', shards: 1, atMs: 60_000, everyMs: 0 },
 ];
 

@@ -37,7 +37,9 @@ export function finishWindow(cluster: SiteCluster): void {
   cluster.run(WINDOW_MS - (cluster.nowMs % WINDOW_MS) + 1);
 }
 
-/** Windows are checked every ten seconds, latest first, so that a finding shows the full failure. */
+/**
+ * Windows are checked every ten seconds, latest first, so that a finding shows the full failure.
+ */
 function monitorPages(cluster: SiteCluster, site: Site): void {
   const samples: Counts[] = [];
   const sample = () => {

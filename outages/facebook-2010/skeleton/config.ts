@@ -1,6 +1,6 @@
 /**
- * How a web server gets a configuration value: as it was on 23 September 2010. You repair it in part F.
- * Part R always runs on this version.
+ * How a web server gets a configuration value: as it was on 23 September 2010. You repair it in
+ * part F. Part R always runs on this version.
  */
 import { type CacheClient, isValid, type Store, type Value } from './contract.ts';
 

@@ -1,6 +1,6 @@
 /**
- * Which program runs on which node: `w1` … are web servers, `m1` is the cache, `d1` the database, `o1`
- * reads your trigger.
+ * Which program runs on which node: `w1` … are web servers, `m1` is the cache, `d1` the database,
+ * `o1` reads your trigger.
  */
 import { CacheServer } from './system/cache.ts';
 import { Database } from './system/database.ts';

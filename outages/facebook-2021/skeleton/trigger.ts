@@ -2,8 +2,8 @@
 import type { Trigger } from './contract.ts';
 
 const trigger: Trigger = [
-  // TODO(R): one event, after which nobody on the internet finds a DNS server although all of them run.
-  // This example does too little:
+  // TODO(R): one event, after which nobody on the internet finds a DNS server although all of them
+  // run. This example does too little:
   { do: 'run-command', share: 0.1, atMs: 60_000 },
 ];
 

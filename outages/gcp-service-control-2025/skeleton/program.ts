@@ -1,5 +1,6 @@
 /**
- * Which program runs on which node: `t1` … are tasks, `d1` is the datastore, `o1` reads your trigger.
+ * Which program runs on which node: `t1` … are tasks, `d1` is the datastore, `o1` reads your
+ * trigger.
  */
 import { Datastore } from './system/datastore.ts';
 import { Task } from './system/task.ts';

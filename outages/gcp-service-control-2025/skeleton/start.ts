@@ -14,7 +14,9 @@ export class Start {
     this.region = region;
   }
 
-  /** Called after a crash, or a start that was too slow. The task begins to read when this resolves. */
+  /**
+   * Called after a crash, or a start that was too slow. The task begins to read when this resolves.
+   */
   async before(_attempt: Attempt): Promise<void> {
     await sleep(PAUSE_MS);
   }

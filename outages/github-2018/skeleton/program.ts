@@ -1,6 +1,6 @@
 /**
- * Which program runs on which node: `e1` … are databases in the East, `w1` … in the West, `k1` is the
- * controller, `a1` an application in the East, `a2` one in the West; `o1` reads your trigger.
+ * Which program runs on which node: `e1` … are databases in the East, `w1` … in the West, `k1` is
+ * the controller, `a1` an application in the East, `a2` one in the West; `o1` reads your trigger.
  */
 import { App } from './system/app.ts';
 import { Controller } from './system/controller.ts';

@@ -44,8 +44,8 @@ export async function resync(cluster: PgCluster, name: string): Promise<Resync> 
 }
 
 /**
- * Says of each copy in `dumps` and `snapshots` whether it can be restored, and what that would cost.
- * Called while `n1` works.
+ * Says of each copy in `dumps` and `snapshots` whether it can be restored, and what that would
+ * cost. Called while `n1` works.
  */
 export async function audit(cluster: PgCluster): Promise<Copy[]> {
   // TODO(E): which copies have you seen restored?

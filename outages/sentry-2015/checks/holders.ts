@@ -26,8 +26,9 @@ export async function holdLocks(
 }
 
 /**
- * Creates an active slot, which inherits `catalog_xmin` from an old one. No consumer can stream from
- * an old slot after `pg_resetwal`, but a temporary slot is active for as long as its session lasts.
+ * Creates an active slot, which inherits `catalog_xmin` from an old one. No consumer can stream
+ * from an old slot after `pg_resetwal`, but a temporary slot is active for as long as its session
+ * lasts.
  */
 export async function connectStuckConsumer(ctx: ScenarioContext): Promise<Holder> {
   const name = 'audit_feed';

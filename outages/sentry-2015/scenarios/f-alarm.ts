@@ -38,7 +38,9 @@ async function listSlotsAndSessions({ cluster }: ScenarioContext): Promise<strin
   return rows.map(({ what }) => what);
 }
 
-/** The sum of `relfrozenxid` over the application's tables. A vacuum that freezes one changes it. */
+/**
+ * The sum of `relfrozenxid` over the application's tables. A vacuum that freezes one changes it.
+ */
 async function sumFrozenXids({ cluster }: ScenarioContext): Promise<string | undefined> {
   const [row] = await cluster.primary.sql<{ sum: string }>(`
     SELECT sum(relfrozenxid::text::int8)::text FROM pg_class

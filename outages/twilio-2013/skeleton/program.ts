@@ -1,6 +1,6 @@
 /**
- * Which program runs on which node: `j1` is the journal of usage, `w1` … are workers, `s1` is the store
- * of balances, `g1` the payment gateway, `o1` reads your trigger.
+ * Which program runs on which node: `j1` is the journal of usage, `w1` … are workers, `s1` is the
+ * store of balances, `g1` the payment gateway, `o1` reads your trigger.
  */
 import { Gateway } from './system/gateway.ts';
 import { Journal } from './system/journal.ts';

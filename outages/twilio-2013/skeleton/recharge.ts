@@ -12,8 +12,9 @@ export class Charger {
   }
 
   /**
-   * Called for one usage of an account at a time, in the order in which they came. When this throws an
-   * `RpcError` or a `ReadOnlyError`, or the worker is restarted meanwhile, the same usage comes again.
+   * Called for one usage of an account at a time, in the order in which they came. When this throws
+   * an `RpcError` or a `ReadOnlyError`, or the worker is restarted meanwhile, the same usage comes
+   * again.
    */
   async used({ id, account, amount }: Usage): Promise<void> {
     const balance = await this.#billing.balance(account);

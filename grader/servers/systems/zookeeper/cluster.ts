@@ -40,7 +40,8 @@ export class ZooKeeperServers extends Servers<ZooKeeperServer> {
     const { leader = `n${spec.nodes}`, syncLimitMs = DAY_MS } = spec;
     return provision(backend, spec, async ({ group, links }) => {
       const { machines } = group;
-      // The intended leader gets the largest id, and `routes.electionHub` prevents a majority without it.
+      // The intended leader gets the largest id, and `routes.electionHub` prevents a majority
+      // without it.
       const machinesInIdOrder = [
         ...machines.filter(({ name }) => name !== leader),
         findNode(machines, leader),

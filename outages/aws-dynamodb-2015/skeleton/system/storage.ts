@@ -1,7 +1,7 @@
 /**
- * A storage server. It serves the partitions of its membership, which the metadata service may give to
- * another server at any time: so the server confirms the membership again and again, and also as soon
- * as its network is back. `Renewal` decides how it asks, and what it does without an answer.
+ * A storage server. It serves the partitions of its membership, which the metadata service may give
+ * to another server at any time: so the server confirms the membership again and again, and also as
+ * soon as its network is back. `Renewal` decides how it asks, and what it does without an answer.
  */
 import type { NodeId } from 'faultlab/node';
 import type { Reason, ServerHandle, Settings, StorageContext } from '../contract.ts';

@@ -1,6 +1,6 @@
 /**
- * The process of an enactor, one in each of three availability zones, independent of each other. It does
- * one round after another; `Enactor` says what a round is.
+ * The process of an enactor, one in each of three availability zones, independent of each other. It
+ * does one round after another; `Enactor` says what a round is.
  */
 import { RpcError, sleep } from 'faultlab/node';
 import type { Change, Dns, DnsClientContext, Plan } from '../contract.ts';

@@ -1,6 +1,6 @@
 /**
- * An edge: answers the requests of visitors, and blocks those of bots. `Bots` decides how it tells them
- * apart. An error there takes it down, and it starts again with the last file to arrive.
+ * An edge: answers the requests of visitors, and blocks those of bots. `Bots` decides how it tells
+ * them apart. An error there takes it down, and it starts again with the last file to arrive.
  */
 import { Bots } from '../bots.ts';
 import type {

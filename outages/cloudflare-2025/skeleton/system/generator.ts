@@ -1,6 +1,6 @@
 /**
- * The generator: every twenty seconds it asks one of the shards for the features of bots, and makes a
- * file of the answer. `Rollout` decides how that gets to the edges.
+ * The generator: every twenty seconds it asks one of the shards for the features of bots, and makes
+ * a file of the answer. `Rollout` decides how that gets to the edges.
  */
 import { type NodeId, RpcError } from 'faultlab/node';
 import type { FeatureFile, Fleet, GeneratorContext, Health } from '../contract.ts';

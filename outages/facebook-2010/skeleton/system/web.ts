@@ -1,6 +1,6 @@
 /**
- * A web server. Each page needs a configuration value; `Config` decides how it gets one. A page that
- * has none after five seconds fails.
+ * A web server. Each page needs a configuration value; `Config` decides how it gets one. A page
+ * that has none after five seconds fails.
  */
 import { RpcError, sleep } from 'faultlab/node';
 import { Config } from '../config.ts';

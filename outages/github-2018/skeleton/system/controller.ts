@@ -1,7 +1,7 @@
 /**
- * The controller: looks at all databases, keeps track of which is the primary, and tells everybody. It
- * represents a cluster of controllers that agree by consensus. Most of them are outside the data centre
- * in the East, and so is this one. `Failover` decides what to do about what it sees.
+ * The controller: looks at all databases, keeps track of which is the primary, and tells everybody.
+ * It represents a cluster of controllers that agree by consensus. Most of them are outside the data
+ * centre in the East, and so is this one. `Failover` decides what to do about what it sees.
  */
 import { RpcError, sleep } from 'faultlab/node';
 import type {

@@ -1,4 +1,6 @@
-/** One enactor leads for as long as it renews its lease. It reads no record, and writes all at once. */
+/**
+ * One enactor leads for as long as it renews its lease. It reads no record, and writes all at once.
+ */
 import type { Dns } from './contract.ts';
 
 const LEASE_MS = 12_000;

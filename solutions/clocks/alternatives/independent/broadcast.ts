@@ -1,7 +1,8 @@
 /**
- * A causal broadcast that sends differences instead of vectors (Singhal and Kshemkalyani 1992). A message
- * names only what its sender has delivered since its previous broadcast. The rest follows from the order
- * of the link, so each sender has an inbox, and only the head of an inbox can be due.
+ * A causal broadcast that sends differences instead of vectors (Singhal and Kshemkalyani 1992). A
+ * message names only what its sender has delivered since its previous broadcast. The rest follows
+ * from the order of the link, so each sender has an inbox, and only the head of an inbox can be
+ * due.
  */
 import type { NodeId } from 'faultlab/node';
 import type { CausalBroadcastLike, Link } from '../../contract.ts';

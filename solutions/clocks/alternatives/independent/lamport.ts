@@ -1,6 +1,6 @@
 /**
- * A Lamport clock that keeps the lowest time it may still give out, so its first event has time 0. Ties
- * go to the node whose name sorts last: any fixed order of the nodes will do.
+ * A Lamport clock that keeps the lowest time it may still give out, so its first event has time 0.
+ * Ties go to the node whose name sorts last: any fixed order of the nodes will do.
  */
 import type { NodeId } from 'faultlab/node';
 import type { LamportClockLike, LamportStamp } from '../../contract.ts';
@@ -25,7 +25,9 @@ export default class LamportClock implements LamportClockLike {
   }
 }
 
-/** Below 0 if a comes before b in the total order, above 0 if it comes after, 0 for the same stamp. */
+/**
+ * Below 0 if a comes before b in the total order, above 0 if it comes after, 0 for the same stamp.
+ */
 export function compareLamport(a: LamportStamp, b: LamportStamp): number {
   if (a.time !== b.time) return a.time - b.time;
   if (a.node === b.node) return 0;

@@ -1,6 +1,7 @@
 /**
- * The mutex of Ricart and Agrawala (1981). There is no queue of requests and no message for a release. A
- * node enters when all others have permitted it, and withholds its permit while its own request is first.
+ * The mutex of Ricart and Agrawala (1981). There is no queue of requests and no message for a
+ * release. A node enters when all others have permitted it, and withholds its permit while its own
+ * request is first.
  */
 import type { NodeId } from 'faultlab/node';
 import type { LamportStamp, Link, MutexLike } from '../../contract.ts';

@@ -1,8 +1,8 @@
 /**
- * A store with one queue instead of a wait in each call. Commits and reads at a timestamp are sorted
- * by their timestamps, and run when these are certainly past. So the history holds only what may be seen,
- * in order. Timestamps need not rise in the order of the calls: when the interval shrinks, a later
- * commit overtakes one that still waits.
+ * A store with one queue instead of a wait in each call. Commits and reads at a timestamp are
+ * sorted by their timestamps, and run when these are certainly past. So the history holds only what
+ * may be seen, in order. Timestamps need not rise in the order of the calls: when the interval
+ * shrinks, a later commit overtakes one that still waits.
  */
 import type { IntervalClock, StoreLike, Version } from '../../contract.ts';
 

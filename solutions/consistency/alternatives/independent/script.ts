@@ -1,4 +1,7 @@
-/** Experiments as text. The line `40 c1 n2 x y=1` says: at 40 ms, c1 asks n2 to read x and to write 1 to y. */
+/**
+ * Experiments as text. The line `40 c1 n2 x y=1` says: at 40 ms, c1 asks n2 to read x and to write
+ * 1 to y.
+ */
 import {
   type ClientName,
   type Experiment,

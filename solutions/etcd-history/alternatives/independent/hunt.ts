@@ -1,4 +1,7 @@
-/** Tries all clients at once where it can, each on a key of its own, and cuts members off only at the end. */
+/**
+ * Tries all clients at once where it can, each on a key of its own, and cuts members off only at
+ * the end.
+ */
 import type { EtcdCluster } from 'faultlab/etcd';
 import type { Harness } from './contract.ts';
 

@@ -1,4 +1,7 @@
-/** Newcomers join as learners, a lost quorum is ended by force-new-cluster, and copies are compared by their values. */
+/**
+ * Newcomers join as learners, a lost quorum is ended by force-new-cluster, and copies are compared
+ * by their values.
+ */
 import { type EtcdCluster, EtcdError, type EtcdNode, until } from 'faultlab/etcd';
 import { QUOTA_BYTES } from './contract.ts';
 

@@ -1,6 +1,6 @@
 /**
- * A client that hedges. When a server is slow to answer, it asks the next one too, but keeps listening
- * to the first. The first result from any of them ends the operation.
+ * A client that hedges. When a server is slow to answer, it asks the next one too, but keeps
+ * listening to the first. The first result from any of them ends the operation.
  */
 import { sleep } from 'faultlab/node';
 import type { Kv, KvContext, Operation, RequestArgs, Result } from '../../contract.ts';

@@ -1,4 +1,7 @@
-/** The replicated state: keys and client sessions. It depends on nothing but the requests it is given. */
+/**
+ * The replicated state: keys and client sessions. It depends on nothing but the requests it is
+ * given.
+ */
 import type { NodeId } from 'faultlab/node';
 import type { Operation, RequestArgs, Result } from '../../contract.ts';
 

@@ -1,6 +1,7 @@
 /**
- * A client that never says `maybe`. Its puts are numbered, and the server gives all copies of one the
- * same reply. So it sends copies at a steady pace, listens to all of them, and takes the first reply.
+ * A client that never says `maybe`. Its puts are numbered, and the server gives all copies of one
+ * the same reply. So it sends copies at a steady pace, listens to all of them, and takes the first
+ * reply.
  */
 import type { GetResult, Kv, KvContext, PutResult, Version } from '../../contract.ts';
 import { SERVER } from '../../contract.ts';

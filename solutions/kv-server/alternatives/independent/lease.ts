@@ -1,7 +1,7 @@
 /**
  * A lease whose key holds a grant: who has it, its token and its length. The holder remembers the
- * version, so it renews and releases with one put and no get. A waiter times the holder's silence on its
- * own monotonic clock, by the length that the holder has asked for.
+ * version, so it renews and releases with one put and no get. A waiter times the holder's silence
+ * on its own monotonic clock, by the length that the holder has asked for.
  */
 import { sleep } from 'faultlab/node';
 import type { Kv, LeaseLike, Version } from '../../contract.ts';

@@ -1,7 +1,7 @@
 /**
- * A lock with a queue: the key names the holder and those who wait, so clients take turns. The queue is
- * only a courtesy. A waiter that does not take the free lock in time, perhaps because it is cut off, is
- * passed over and has to queue again.
+ * A lock with a queue: the key names the holder and those who wait, so clients take turns. The
+ * queue is only a courtesy. A waiter that does not take the free lock in time, perhaps because it
+ * is cut off, is passed over and has to queue again.
  */
 import { sleep } from 'faultlab/node';
 import type { Kv, LockLike, Version } from '../../contract.ts';

@@ -1,6 +1,7 @@
 /**
- * A server that decides each put once. It keeps the reply until the client says that the put has ended,
- * and gives that same reply to every copy, as in RIFL (Lee et al. 2015). So no client needs `maybe`.
+ * A server that decides each put once. It keeps the reply until the client says that the put has
+ * ended, and gives that same reply to every copy, as in RIFL (Lee et al. 2015). So no client needs
+ * `maybe`.
  */
 import type { GetResult, KvContext, PutArgs, PutReply, Version } from '../../contract.ts';
 import type { Context, NumberedPut } from './messages.ts';

@@ -169,7 +169,9 @@ export class CountingMember implements MemberLike {
     if (other.state !== before) this.#node.emit('view', { of, state: other.state });
   }
 
-  /** Exchanges all counters with a member. Returns whether this member's own counter was new there. */
+  /**
+   * Exchanges all counters with a member. Returns whether this member's own counter was new there.
+   */
   async #gossipTo(member: NodeId): Promise<boolean> {
     const { beats } = this.#own;
     const all = this.#allCounts();

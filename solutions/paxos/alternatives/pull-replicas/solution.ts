@@ -78,7 +78,10 @@ export class Acceptor {
   }
 }
 
-/** The two phases. Each asks once, and goes on after a refusal for as long as a majority is possible. */
+/**
+ * The two phases. Each asks once, and goes on after a refusal for as long as a majority is
+ * possible.
+ */
 class QuorumClient {
   /** The highest round that this node has used or seen. */
   round: number;

@@ -1,9 +1,10 @@
 /**
- * Exactly once without random keys and without a set of them, by slots as in NFSv4.1 sessions. A payment
- * takes a free slot of its shop and the next number of that slot, and keeps the slot until the bank has
- * answered. So the numbers of a slot reach the ledger in order, and the bank needs only the slot's last
- * entry: a number up to that one is a copy. The bank keeps nothing in memory. The shop does not wait for
- * a timeout: it sends copies at growing intervals, and the first reply to any of them ends the payment.
+ * Exactly once without random keys and without a set of them, by slots as in NFSv4.1 sessions. A
+ * payment takes a free slot of its shop and the next number of that slot, and keeps the slot until
+ * the bank has answered. So the numbers of a slot reach the ledger in order, and the bank needs
+ * only the slot's last entry: a number up to that one is a copy. The bank keeps nothing in memory.
+ * The shop does not wait for a timeout: it sends copies at growing intervals, and the first reply
+ * to any of them ends the payment.
  */
 import { BANK, type Ledger, type Payment, type Shop } from '../../contract.ts';
 

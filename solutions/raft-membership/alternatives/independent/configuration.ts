@@ -36,7 +36,9 @@ export function isValid({ voters, learners }: Members, servers: readonly NodeId[
   return voters.length > 0 && areDistinct && ids.every((id) => servers.includes(id));
 }
 
-/** The first step to `wanted`. Majorities overlap by themselves only if one voter differs (§4.1). */
+/**
+ * The first step to `wanted`. Majorities overlap by themselves only if one voter differs (§4.1).
+ */
 export function transition(current: Members, wanted: Members): Configuration {
   const added = wanted.voters.filter((id) => !current.voters.includes(id));
   const removed = current.voters.filter((id) => !wanted.voters.includes(id));

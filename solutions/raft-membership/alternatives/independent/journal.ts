@@ -1,7 +1,8 @@
 /**
- * A write-ahead journal with group commit. A file is one generation: a checkpoint of the whole state,
- * then changes, each on a line with a checksum. Nothing is renamed or overwritten. Compaction, and each
- * boot, begin a new generation, and the newest one with an intact checkpoint counts.
+ * A write-ahead journal with group commit. A file is one generation: a checkpoint of the whole
+ * state, then changes, each on a line with a checksum. Nothing is renamed or overwritten.
+ * Compaction, and each boot, begin a new generation, and the newest one with an intact checkpoint
+ * counts.
  */
 import type { Disk } from 'faultlab/node';
 

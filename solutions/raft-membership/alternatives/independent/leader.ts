@@ -1,6 +1,6 @@
 /**
- * One term of leadership: replication, commitment, changes of members and the transfer of leadership.
- * The object lasts for that term only, and ignores replies that arrive afterwards.
+ * One term of leadership: replication, commitment, changes of members and the transfer of
+ * leadership. The object lasts for that term only, and ignores replies that arrive afterwards.
  */
 import type { NodeId } from 'faultlab/node';
 import type { LogEntry, LogIndex, Members, Term } from '../../contract.ts';
@@ -48,7 +48,9 @@ export class Leader {
   readonly #replica: Replica;
   readonly #log: Log;
   readonly #term: Term;
-  /** The index of the first entry of this term. Only from here on may replicas be counted (§3.6.2). */
+  /**
+   * The index of the first entry of this term. Only from here on may replicas be counted (§3.6.2).
+   */
   readonly #firstIndex: LogIndex;
   readonly #followers = new Map<NodeId, Progress>();
   readonly #timer: ReturnType<typeof setInterval>;
@@ -110,8 +112,8 @@ export class Leader {
   }
 
   /**
-   * Whether another configuration may follow. The last one must be committed, and so must an entry of
-   * this term: until then, a configuration of an earlier leader may still win an election.
+   * Whether another configuration may follow. The last one must be committed, and so must an entry
+   * of this term: until then, a configuration of an earlier leader may still win an election.
    */
   #mayReconfigure(): boolean {
     return this.#replica.commitIndex() >= Math.max(this.#firstIndex, this.#log.configurationIndex);

@@ -1,4 +1,6 @@
-/** The messages of the contract, with the fields that pipelining, backtracking and transfers add. */
+/**
+ * The messages of the contract, with the fields that pipelining, backtracking and transfers add.
+ */
 import type { NodeContext } from 'faultlab/node';
 import type {
   AppendEntriesArgs,

@@ -1,7 +1,7 @@
 /**
- * What a leader knows of one follower, and how much it may send there. It probes with one message at a
- * time until the logs agree, and then streams batches without waiting for their acknowledgements.
- * Time is counted in heartbeats.
+ * What a leader knows of one follower, and how much it may send there. It probes with one message
+ * at a time until the logs agree, and then streams batches without waiting for their
+ * acknowledgements. Time is counted in heartbeats.
  */
 import type { LogIndex } from '../../contract.ts';
 

@@ -205,7 +205,9 @@ export default class Raft implements RaftNode {
     this.#restartTimer();
   }
 
-  /** A voter that is being removed may have the only log that can win, until that commits (§4.2.2). */
+  /**
+   * A voter that is being removed may have the only log that can win, until that commits (§4.2.2).
+   */
   #mayCampaign(): boolean {
     const log = this.#log;
     const isVoterAt = (index: LogIndex) => votersOf(log.configurationAt(index)).has(this.#node.id);

@@ -34,7 +34,9 @@ export class Leader {
   readonly #replica: Replica;
   readonly #log: Log;
   readonly #term: Term;
-  /** The index of the first entry of this term. Only from here on may replicas be counted (§5.4.2). */
+  /**
+   * The index of the first entry of this term. Only from here on may replicas be counted (§5.4.2).
+   */
   readonly #firstIndex: LogIndex;
   readonly #followers = new Map<NodeId, Progress>();
   readonly #timer: ReturnType<typeof setInterval>;

@@ -1,6 +1,6 @@
 /**
- * A pipelined Raft. The leader streams batches without waiting for replies, and writes to its own disk
- * meanwhile. A follower lets a batch that has overtaken another wait for it. Heartbeats are
+ * A pipelined Raft. The leader streams batches without waiting for replies, and writes to its own
+ * disk meanwhile. A follower lets a batch that has overtaken another wait for it. Heartbeats are
  * separate from replication. All persistent state, snapshots included, is in one journal: a handler
  * changes memory at once, and holds back its reply until the journal has caught up.
  */

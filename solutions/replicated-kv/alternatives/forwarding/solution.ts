@@ -152,7 +152,8 @@ export default class Replica implements ReplicaLike {
     };
   }
 
-  // ── The log ─────────────────────────────────────────────────────────────────────────────────────
+  // ── The log
+  // ─────────────────────────────────────────────────────────────────────────────────────
 
   #last(): LogPosition {
     return this.#log.at(-1) ?? this.#base;
@@ -236,7 +237,8 @@ export default class Replica implements ReplicaLike {
     this.#pending = [];
   }
 
-  // ── The primary ─────────────────────────────────────────────────────────────────────────────────
+  // ── The primary
+  // ─────────────────────────────────────────────────────────────────────────────────
 
   async #askForView(): Promise<void> {
     const view = await this.#fetchView();
@@ -419,7 +421,8 @@ export default class Replica implements ReplicaLike {
     return this.#nextViewRequest;
   }
 
-  // ── The followers ───────────────────────────────────────────────────────────────────────────────
+  // ── The followers
+  // ───────────────────────────────────────────────────────────────────────────────
 
   #serially<Result>(work: () => Promise<Result>): Promise<Result> {
     const result = this.#queueTail.then(work);

@@ -2,7 +2,9 @@
 import type { NodeId } from 'faultlab/node';
 import type { Report } from '../../contract.ts';
 
-/** The replica with the most up-to-date log: the latest epoch at its end, then the highest index. */
+/**
+ * The replica with the most up-to-date log: the latest epoch at its end, then the highest index.
+ */
 export default function choose(reports: readonly Report[]): NodeId {
   const [best] = [...reports].sort(
     (a, b) => b.last.epoch - a.last.epoch || b.last.index - a.last.index,

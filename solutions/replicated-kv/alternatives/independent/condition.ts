@@ -1,4 +1,6 @@
-/** A condition variable: tasks wait for a predicate, and whoever changes its inputs notifies them. */
+/**
+ * A condition variable: tasks wait for a predicate, and whoever changes its inputs notifies them.
+ */
 export class Condition {
   readonly #checks = new Set<() => void>();
 

@@ -1,4 +1,6 @@
-/** Writes a replica's changes to its WAL in the background: in order, batched, retried on failure. */
+/**
+ * Writes a replica's changes to its WAL in the background: in order, batched, retried on failure.
+ */
 import { sleep } from 'faultlab/node';
 import { Condition } from './condition.ts';
 import type { Wal } from './wal.ts';

@@ -1,4 +1,6 @@
-/** The fields that replicas add to the contract's messages, and how data is cut to fit into them. */
+/**
+ * The fields that replicas add to the contract's messages, and how data is cut to fit into them.
+ */
 import type { AppendArgs, InstallArgs, LogPosition } from '../../contract.ts';
 import { encodedBytes } from './records.ts';
 import type { Pair } from './table.ts';

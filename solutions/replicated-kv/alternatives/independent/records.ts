@@ -1,6 +1,7 @@
 /**
- * The layout of records in a file: length, checksum of the length, checksum of the payload, payload.
- * The length has its own checksum so that a rotted length is never mistaken for a torn tail.
+ * The layout of records in a file: length, checksum of the length, checksum of the payload,
+ * payload. The length has its own checksum so that a rotted length is never mistaken for a torn
+ * tail.
  */
 import { crc32 } from '../../crc32.ts';
 

@@ -157,7 +157,9 @@ export class GroupState {
     return this.#config.shards[shard] === this.#id && !this.#served.has(shard);
   }
 
-  /** The one shard that a command is for. −1 if its keys are in several: the sender missed a split. */
+  /**
+   * The one shard that a command is for. −1 if its keys are in several: the sender missed a split.
+   */
   #targetShardOf(command: Request | Prepare | Decide): Shard {
     if (command.kind === 'request' && command.operation.kind === 'begin') {
       return command.operation.attempt.anchor;

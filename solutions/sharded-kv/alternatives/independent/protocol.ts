@@ -1,6 +1,6 @@
 /**
- * What groups send to each other, in place of the messages that the contract proposes. The old owner
- * pushes a shard, and a coordinator talks to the parts of a transaction by their keys.
+ * What groups send to each other, in place of the messages that the contract proposes. The old
+ * owner pushes a shard, and a coordinator talks to the parts of a transaction by their keys.
  */
 import type { NodeContext, NodeId } from 'faultlab/node';
 import type {

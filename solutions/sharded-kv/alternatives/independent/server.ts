@@ -1,6 +1,6 @@
 /**
- * A replica of a group. A command that changes nothing, such as most reads, a repetition or one that
- * is refused, is answered after a ReadIndex. All others go through the log.
+ * A replica of a group. A command that changes nothing, such as most reads, a repetition or one
+ * that is refused, is answered after a ReadIndex. All others go through the log.
  */
 import type { Replicated, RequestArgs, ServerOptions, ShardServer } from '../../contract.ts';
 import { isWithinMaxOffset, wallTime } from './clock.ts';

@@ -2,8 +2,9 @@
  * The state that moves with a shard: versions, its clock, client sessions, locks, and the
  * transactions that it coordinates.
  *
- * Each kind of command has two methods. `peek…` gives the reply if that takes no change, so a leader
- * can use it without the log. The other one makes the change, and is called only if `peek…` has no reply.
+ * Each kind of command has two methods. `peek…` gives the reply if that takes no change, so a
+ * leader can use it without the log. The other one makes the change, and is called only if `peek…`
+ * has no reply.
  */
 import type { NodeId } from 'faultlab/node';
 import type { Operation, RequestArgs, RequestId, Result, Timestamp } from '../../contract.ts';
