@@ -277,11 +277,11 @@ export class SimProcess implements HostFunctions, HostedNode {
     return event;
   }
 
-  inspect(mayReuseCopy = false): unknown {
+  inspect(isForTrace = false): unknown {
     if (!this.isUp) return undefined;
     const { nodeCalls } = this.#environment;
     const previousNode = this.realm.attach(this);
-    const state = this.realm.api.inspect(mayReuseCopy);
+    const state = this.realm.api.inspect(isForTrace);
     // Drain its microtasks now, or they would run in another incarnation or another node.
     if (nodeCalls.depth === 0) this.realm.drain();
     else if (previousNode !== undefined && previousNode !== this) {

@@ -1,5 +1,6 @@
 /**
- * An unchanged state is not copied again for the trace. That optimization must not be observable.
+ * A run with a trace inspects its nodes after each event, and does not copy an unchanged state
+ * again. Neither must be observable.
  */
 import { expect, test } from 'vitest';
 import { nodeSource, type RunSpec, runOnce } from '../testing/run.ts';
@@ -33,6 +34,14 @@ test.each<[string, string, string[], unknown[]]>([
   const { trace } = await runOnce({ ...steppingNode(initialState, steps), keepTrace: true });
   const changes = trace.flatMap(({ details }) => details.changes ?? []);
   expect(JSON.parse(JSON.stringify(changes))).toEqual(expected);
+});
+
+test('an inspect that draws random numbers does not make a replay differ from its run', async () => {
+  const node = steppingNode('{ get a() { return Math.random(); } }', [
+    'setTimeout(() => {}, 500 * Math.random())',
+  ]);
+  const [run, replay] = [await runOnce(node), await runOnce({ ...node, keepTrace: true })];
+  expect(replay.result.traceHash).toBe(run.result.traceHash);
 });
 
 test('an invariant that mutates a state does not affect the next one', async () => {

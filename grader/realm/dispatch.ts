@@ -96,19 +96,21 @@ export function createMethodCalls(
       }
     },
 
-    inspect(mayReuseCopy) {
+    inspect(isForTrace) {
       const { current } = nodes;
-      const { node } = current;
+      const { node, randomState } = current;
       if (typeof node.inspect !== 'function') return undefined;
       try {
         const state = node.inspect();
-        if (!mayReuseCopy) return copyResult(host, 'inspect', state);
+        if (!isForTrace) return copyResult(host, 'inspect', state);
         if (!isUnchanged(state, current.lastStateEntries))
           current.lastState = copyResult(host, 'inspect', state);
         return current.lastState;
       } catch (error) {
         reportCrash(host, 'inspect()', error);
         return undefined;
+      } finally {
+        if (isForTrace) current.randomState = randomState;
       }
     },
   };

@@ -48,8 +48,11 @@ export interface RealmApi {
   workDone(operation: number): void;
   invoke(method: string, argsJson: string): unknown;
   request(method: string, argsJson: string, token: number): void;
-  /** With `mayReuseCopy`, an unchanged state may be returned as the same copy as last time. */
-  inspect(mayReuseCopy: boolean): unknown;
+  /**
+   * `isForTrace` marks a call that a run without a trace would not make. It uses up no random
+   * numbers, and an unchanged state may be returned as the same copy as last time.
+   */
+  inspect(isForTrace: boolean): unknown;
   /**
    * Describes an error as the JSON of `{ text, stack, isFromRealm }`. The last is true if this
    * realm created the error.
