@@ -7,15 +7,18 @@ import type { MembershipCluster } from '../checks/types.ts';
 const mentions = (value: unknown, member: NodeId) =>
   JSON.stringify(value ?? null).includes(`"${member}"`);
 
-/** Reduces the lists and tables in a message to their entries about one member. */
-export const filterToMember =
-  (member: NodeId) =>
-  (value: unknown): unknown =>
-    JSON.parse(JSON.stringify(value ?? null), (_field, part) => {
-      if (Array.isArray(part))
-        return part.includes(member) ? part : part.filter((item) => mentions(item, member));
-      return part?.[member] === undefined ? part : { [member]: part[member] };
-    });
+/** Reduces the lists and tables in a message to their entries about one member, kept whole. */
+export function filterToMember(member: NodeId): (value: unknown) => unknown {
+  return function filter(value): unknown {
+    if (typeof value !== 'object' || value === null) return value ?? null;
+    if (Array.isArray(value))
+      return value.includes(member) ? value : value.filter((v) => mentions(v, member)).map(filter);
+    const fields = Object.entries(value);
+    const entry = fields.find(([key]) => key === member);
+    if (entry !== undefined) return Object.fromEntries([entry]);
+    return Object.fromEntries(fields.map(([key, field]) => [key, filter(field)]));
+  };
+}
 
 /** The last calls between a member and an observer that is wrong about it. */
 export function callsBetween(
