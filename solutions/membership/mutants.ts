@@ -650,6 +650,19 @@ else if (period % PING_DEAD_EVERY === 0 && dead.length > 0)`,
     ],
   },
   {
+    name: 'skips-peers-said-to-have-left',
+    bug: 'A member that boots stops trying its peers once it hears from somebody else that they have left.',
+    killedBy: 'C11',
+    edit: [
+      ...SELECT_TABLE_EXCHANGE,
+      {
+        file: 'alternatives/table-exchange/solution.ts',
+        find: '#hasReachedPeer = false;',
+        replace: '#hasReachedPeer = true;',
+      },
+    ],
+  },
+  {
     name: 'refutes-one-step-at-a-time',
     bug: 'A refutation increments the member’s own version instead of passing the one that it refutes, so a restarted member counts up from 0.',
     killedBy: 'B11',

@@ -27,7 +27,7 @@ export const limitScenarios: readonly Scenario<MembershipContract>[] = [
     points: 2,
     nodes: LEAVING_GROUP_SIZE,
     sizes: [...Array.from({ length: 6 }, () => LEAVING_GROUP_SIZE), 32],
-    seeds: { test: 14, grade: 35 },
+    seeds: { test: 21, grade: 35 },
     hint: 'which running members had confirmed the news when leave resolved?',
     run(cluster) {
       const group = groupOf(cluster);
@@ -62,13 +62,14 @@ export const limitScenarios: readonly Scenario<MembershipContract>[] = [
     title: 'newcomers join while their peers crash, and are members like all others',
     points: 2,
     nodes: SMALL_GROUP,
-    sizes: [SMALL_GROUP, SMALL_GROUP, SMALL_GROUP, LARGE_GROUP, REPLACED_GROUP],
-    seeds: { test: 5, grade: 15 },
+    sizes: [SMALL_GROUP, SMALL_GROUP, SMALL_GROUP, LARGE_GROUP, REPLACED_GROUP, PARTITIONED_GROUP],
+    seeds: { test: 6, grade: 18 },
     hint: 'on which single member, or single message, does the joining depend?',
     run(cluster) {
-      if (cluster.nodes.length > LARGE_GROUP.j) runJoinThroughRestartedPeer(cluster);
-      else if (cluster.nodes.filter(isJoiningNode).length === REPLACED_GROUP.j)
-        runCutAmongJoiningNodes(cluster);
+      const joiningCount = cluster.nodes.filter(isJoiningNode).length;
+      if (joiningCount === LARGE_GROUP.j) runJoinThroughRestartedPeer(cluster);
+      else if (joiningCount === REPLACED_GROUP.j) runCutAmongJoiningNodes(cluster);
+      else if (joiningCount === PARTITIONED_GROUP.j) runBootsWithStaleLeaves(cluster);
       else runJoinsUnderFaults(cluster);
     },
   },
@@ -269,4 +270,28 @@ function runCutAmongJoiningNodes(cluster: MembershipCluster): void {
   cutBetween(cluster, [j1], [j2]);
   cluster.run(40_000);
   group.crashAndExpectDetected(j2);
+}
+
+/**
+ * n1 and n2 restart apart, and each hears from a newcomer that the other has left. The newcomers do
+ * not know each other, so the group merges only if n1 or n2 still tries its peer.
+ */
+function runBootsWithStaleLeaves(cluster: MembershipCluster): void {
+  const { n1, n2, j1, j2 } = cluster.ids;
+  const group = groupOf(cluster);
+  group.deferJoiningNodes();
+  cluster.run(1000);
+  group.bootAndExpectJoined(j1);
+  group.leave(n2);
+  group.crashAndExpectDetected(n1);
+  group.partition([j1], [n1, n2, j2]);
+  group.bootAndExpectJoined(n1, n2, j2);
+  group.leave(n1);
+  group.crashAndExpectDetected(n2);
+  group.partition([n1, j1], [n2, j2]);
+  cluster.restart(n1);
+  cluster.restart(n2);
+  cluster.run(3000);
+  group.heal();
+  group.expectStableAgreement();
 }

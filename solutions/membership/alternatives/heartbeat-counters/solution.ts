@@ -119,6 +119,10 @@ export class CountingMember implements MemberLike {
       // A dead member may be only cut off.
       if (this.#own.beats % GOSSIP_TO_DEAD_EVERY === 0)
         for (const member of this.#pickRandom(1, 'dead')) void this.#gossipTo(member);
+      // A peer that is said to have left may be back, and may have heard the same of this member.
+      const leftMembers = this.#pickRandom(this.#others.size, 'left');
+      const peer = leftMembers.find((member) => this.#node.peers.includes(member));
+      if (peer !== undefined) void this.#gossipTo(peer);
     }
   }
 

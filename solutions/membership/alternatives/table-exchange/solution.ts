@@ -63,6 +63,7 @@ export class MergingMember implements MemberLike {
   /** For how many ticks members have been suspect. */
   readonly #ticks = new Map<NodeId, number>();
   #probeQueue: NodeId[] = [];
+  #hasReachedPeer = false;
 
   constructor(node: MemberContext<Rpcs>) {
     this.#node = node;
@@ -101,9 +102,17 @@ export class MergingMember implements MemberLike {
       if (ticks > SUSPICION_TIMEOUT_TICKS) this.#merge({ [member]: [version, DEAD] });
     }
     // Dead members are probed too, so that one that is back learns that it was declared dead.
-    if (this.#probeQueue.length === 0) this.#probeQueue = this.#others((rank) => rank !== LEFT);
+    if (this.#probeQueue.length === 0)
+      this.#probeQueue = this.#others(
+        (rank, other) => rank !== LEFT || this.#mayJoinThrough(other),
+      );
     const member = this.#probeQueue.pop();
     if (member !== undefined) void this.#probe(member);
+  }
+
+  /** Until a peer has answered, news that the peers have left may be stale. */
+  #mayJoinThrough(member: NodeId): boolean {
+    return !this.#hasReachedPeer && this.#node.peers.includes(member);
   }
 
   async #probe(member: NodeId): Promise<void> {
@@ -125,6 +134,7 @@ export class MergingMember implements MemberLike {
     const table = Object.fromEntries(this.#table);
     try {
       this.#merge(await this.#node.call(member, 'merge', table, { timeoutMs: REPLY_MS }));
+      this.#hasReachedPeer ||= this.#node.peers.includes(member);
       return true;
     } catch {
       return false;
