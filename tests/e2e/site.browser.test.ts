@@ -122,6 +122,8 @@ describe('lab site', LONG, () => {
     }
 
     const payments = solutionOf('payments', 'payments.ts');
+    const lineOf = (text: string) =>
+      1 + payments.split('\n').findIndex((line) => line.includes(text));
 
     test('the front page is the first lab, which is tested without any compiler', async () => {
       await page.goto(host.url);
@@ -134,7 +136,7 @@ describe('lab site', LONG, () => {
 
     test('a syntax error is named by its line, and a type error is marked', async () => {
       await save('payments.ts', payments.replace('const key =', 'const key = = '));
-      await waitForText('payments.ts:7:');
+      await waitForText(`payments.ts:${lineOf('const key =')}:`);
       await save('payments.ts', payments.replace("BANK, 'charge'", "BANK, 'chrage'"));
       await page.locator('.cm-lintRange-error', { hasText: 'chrage' }).waitFor();
     });
@@ -153,10 +155,11 @@ describe('lab site', LONG, () => {
 
     test('an endless loop is named by its line, and the page goes on', async () => {
       await save('payments.ts', payments.replace('return await shop', 'void key; // '));
-      await waitForText(/did not return, and was at payments\.ts:8:/);
+      const line = lineOf('while (true)');
+      await waitForText(`did not return, and was at payments.ts:${line}:`);
       await button('ledger.ts').click();
-      await page.getByRole('button', { name: /^payments\.ts:8:/ }).click();
-      await page.waitForSelector('.cm-focused .cm-activeLineGutter:text-is("8")');
+      await page.getByRole('button', { name: new RegExp(`^payments\\.ts:${line}:`) }).click();
+      await page.waitForSelector(`.cm-focused .cm-activeLineGutter:text-is("${line}")`);
     });
 
     test('a failure is shown as a run', async () => {
