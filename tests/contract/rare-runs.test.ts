@@ -8,8 +8,10 @@ import { solutionFolder } from '../../grader/os/paths.ts';
 import { openSession } from '../../grader/runners/simulation/open.ts';
 import kvRaft from '../../labs/kv-raft/lab.ts';
 import raft from '../../labs/raft/lab.ts';
+import shardedKv from '../../labs/sharded-kv/lab.ts';
 import kvRaftVariants from '../../solutions/kv-raft/variants.ts';
 import raftVariants from '../../solutions/raft/variants.ts';
+import shardedKvVariants from '../../solutions/sharded-kv/variants.ts';
 
 async function runVariant(
   lab: SimulatedLab,
@@ -40,4 +42,13 @@ test('raft: D6 passes when the faults leave no snapshot', async () => {
   expect(result.verdict).toBe('passed');
   expect(recovery).toBeGreaterThan(0);
   expect(firstSnapshot).toBeGreaterThan(recovery);
+});
+
+test('sharded-kv: F10 passes when slow links split one election after another', async () => {
+  const run = { variant: 'on-timeouts-300-600-beats-100', scenario: 'F10', seed: 177_000_520 };
+  const { result, trace } = await runVariant(shardedKv, shardedKvVariants, run);
+  expect(result.verdict).toBe('passed');
+  expect(trace.map(({ details }) => details.words)).toContain(
+    'the links within p are fast until it has a leader',
+  );
 });

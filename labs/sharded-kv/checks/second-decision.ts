@@ -12,7 +12,7 @@ import { isBetweenGroups, isWithinGroup } from './nemesis.ts';
 import { groupOf, nodesOf, observedState } from './observed-state.ts';
 import { transactionWorkload } from './transaction-workload.ts';
 import type { ShardedKvContract } from './types.ts';
-import { shardWorkload } from './workload.ts';
+import { ELECTION_WITHIN_MS, shardWorkload } from './workload.ts';
 
 /** Slow replication gives a new leader time to act before it has applied its predecessor's log. */
 const SLOW_REPLICATION_MS = 60;
@@ -50,13 +50,22 @@ export function decideTwice(cluster: Cluster<ShardedKvContract>, keys: readonly 
     cutBetween(cluster, [c1], nodesOf(cluster, group));
     crashAtNextEntry(cluster, vote.to);
     let areVotesLost = true;
+    let isGroupSlow = true;
     cluster.filter((message) => {
-      if (isWithinGroup(message) && groupOf(message.from) === group) return SLOW_REPLICATION_MS;
+      if (isWithinGroup(message) && groupOf(message.from) === group)
+        return isGroupSlow ? SLOW_REPLICATION_MS : undefined;
       if (!isBetweenGroups(message)) return undefined;
       const isLost = isPrepareRpc(message) ? areVotesLost : message.kind === 'reply';
       return isLost ? 'drop' : undefined;
     });
-    shardWorkload(cluster).awaitLeaders(group);
+    // Slow links split many elections (Raft §5.6), so the deadline counts only on fast ones.
+    const hasLeader = () => observedState(cluster).leaderOf(group) !== undefined;
+    if (!cluster.runUntil(hasLeader, ELECTION_WITHIN_MS)) {
+      isGroupSlow = false;
+      cluster.note(`the links within ${group} are fast until it has a leader`);
+      shardWorkload(cluster).awaitLeaders(group);
+      isGroupSlow = true;
+    }
     cluster.restart(vote.to);
     cluster.note('requests for votes are lost, and so are the replies to all others');
     cluster.run(PREPARES_LOST_MS);
