@@ -184,7 +184,7 @@ export class Agreement {
       return {
         ruleId: 'not-back',
         rule: `A member that is back is alive for all others ${deadline}`,
-        hint: 'does it know that it is regarded as dead, and how can it refute that?',
+        hint: `does it know that it is ${state === 'left' ? 'said to have left' : 'regarded as dead'}, and how can it refute that?`,
       };
     if (this.#truth.hasLeft(subject))
       return {

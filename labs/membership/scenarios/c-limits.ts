@@ -2,6 +2,7 @@
  * Part C at the limits of the contract: leaving and joining amid crashes, and very stale gossip.
  */
 import type { NodeId, Scenario } from 'faultlab';
+import { pickBySeed } from '../../kit/cases.ts';
 import { crashAll, cutBetween } from '../../kit/faults.ts';
 import { without } from '../../kit/nodes.ts';
 import { isJoiningNode } from '../checks/ground-truth.ts';
@@ -16,9 +17,16 @@ const LEAVING_GROUP_SIZE = CRASHED_AT_LEAVE_MAX + 2;
 const RESTARTED_GROUP = { n: 4, j: 3 };
 const PARTITIONED_GROUP = { n: 2, j: 2 };
 const SMALL_GROUP = { n: 5, j: 3 };
-/** In a group of this size, a newcomer cannot wait until each member has pinged it. */
-const LARGE_GROUP = { n: 2, j: 26 };
-const REPLACED_GROUP = { n: 4, j: 5 };
+
+const JOIN_CASES = [
+  { nodes: SMALL_GROUP, run: runJoinsUnderFaults },
+  { nodes: SMALL_GROUP, run: runJoinsUnderFaults },
+  { nodes: SMALL_GROUP, run: runJoinsUnderFaults },
+  // In a group of this size, a newcomer cannot wait until each member has pinged it.
+  { nodes: { n: 2, j: 26 }, run: runJoinThroughRestartedPeer },
+  { nodes: { n: 4, j: 5 }, run: runCutAmongJoiningNodes },
+  { nodes: PARTITIONED_GROUP, run: runBootsWithStaleLeaves },
+];
 
 export const limitScenarios: readonly Scenario<MembershipContract>[] = [
   {
@@ -62,16 +70,10 @@ export const limitScenarios: readonly Scenario<MembershipContract>[] = [
     title: 'newcomers join while their peers crash, and are members like all others',
     points: 2,
     nodes: SMALL_GROUP,
-    sizes: [SMALL_GROUP, SMALL_GROUP, SMALL_GROUP, LARGE_GROUP, REPLACED_GROUP, PARTITIONED_GROUP],
+    sizes: JOIN_CASES.map(({ nodes }) => nodes),
     seeds: { test: 6, grade: 18 },
     hint: 'on which single member, or single message, does the joining depend?',
-    run(cluster) {
-      const joiningCount = cluster.nodes.filter(isJoiningNode).length;
-      if (joiningCount === LARGE_GROUP.j) runJoinThroughRestartedPeer(cluster);
-      else if (joiningCount === REPLACED_GROUP.j) runCutAmongJoiningNodes(cluster);
-      else if (joiningCount === PARTITIONED_GROUP.j) runBootsWithStaleLeaves(cluster);
-      else runJoinsUnderFaults(cluster);
-    },
+    run: (cluster) => pickBySeed(cluster, JOIN_CASES).run(cluster),
   },
   {
     id: 'C12',
