@@ -6,17 +6,23 @@
 /** V8 has many string representations, so looking this method up costs more than calling it. */
 export const { charCodeAt } = String.prototype;
 
-const NON_ASCII = /[\u0080-\uffff]/;
-const isAscii = (text: string) => !NON_ASCII.test(text);
+/** ASCII is its own encoding. Copying it by character would allocate a string for each one. */
+const NON_ASCII_RUNS = /[\u0080-\uffff]+/g;
+/** How many bytes `String.fromCharCode` gets at a time. Its arguments go on the stack. */
+const CHUNK_BYTES = 1024;
 
-export function toBinary(text: string): string {
-  if (isAscii(text)) return text;
+/** Encodes UTF-8. A lone surrogate becomes U+FFFD. */
+export const toBinary = (text: string): string => text.replace(NON_ASCII_RUNS, encodeRun);
+
+/** Decodes UTF-8. Invalid sequences, such as those left by a torn write, become U+FFFD. */
+export const fromBinary = (binary: string): string => binary.replace(NON_ASCII_RUNS, decodeRun);
+
+function encodeRun(text: string): string {
   let result = '';
   for (const character of text) {
     let code = character.codePointAt(0) as number;
     if (code >= 0xd800 && code <= 0xdfff) code = 0xfffd;
-    if (code < 0x80) result += character;
-    else if (code < 0x800) result += String.fromCharCode(0xc0 | (code >> 6), 0x80 | (code & 63));
+    if (code < 0x800) result += String.fromCharCode(0xc0 | (code >> 6), 0x80 | (code & 63));
     else if (code < 0x10000) {
       result += String.fromCharCode(
         0xe0 | (code >> 12),
@@ -35,17 +41,11 @@ export function toBinary(text: string): string {
   return result;
 }
 
-/** Decodes UTF-8. Invalid sequences, such as those left by a torn write, become U+FFFD. */
-export function fromBinary(binary: string): string {
-  if (isAscii(binary)) return binary;
+function decodeRun(binary: string): string {
   let result = '';
   let i = 0;
   while (i < binary.length) {
     const first = binary.charCodeAt(i++);
-    if (first < 0x80) {
-      result += String.fromCharCode(first);
-      continue;
-    }
     const continuationBytes = first >= 0xf0 ? 3 : first >= 0xe0 ? 2 : first >= 0xc2 ? 1 : 0;
     let code = continuationBytes === 0 ? -1 : first & (0x3f >> continuationBytes);
     for (let k = 0; k < continuationBytes; k++) {
@@ -64,7 +64,12 @@ export function fromBinary(binary: string): string {
 
 export function bytesToBinary(bytes: Uint8Array): string {
   let result = '';
-  for (const byte of bytes) result += String.fromCharCode(byte);
+  for (let start = 0; start < bytes.length; start += CHUNK_BYTES)
+    result += Reflect.apply(
+      String.fromCharCode,
+      undefined,
+      bytes.subarray(start, start + CHUNK_BYTES),
+    );
   return result;
 }
 

@@ -14,7 +14,7 @@ export function nameOf(command: Command): string {
   return end < 0 ? command : command.slice(0, end);
 }
 
-/** Longer texts are ASCII, which the simulated disk handles several times faster. */
+/** Longer texts are ASCII, which V8 stores in half the memory. */
 const NON_ASCII_LENGTH_MAX = 10_000;
 
 /** Pads a text to `characters` in all. */
