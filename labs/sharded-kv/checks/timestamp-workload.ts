@@ -38,6 +38,15 @@ interface Read {
   values: readonly string[];
 }
 
+interface CallOptions {
+  readonly onComplete?: (() => void) | undefined;
+  /** Whether the call may be refused now, even though all clocks are within bounds. */
+  readonly isRefusable?: () => boolean;
+}
+
+/** A time may be refused at this age, as a shard's clock may be 2 × MAX_OFFSET_MS ahead. */
+const EXPIRY_AGE_MS = HISTORY_MS - 2 * MAX_OFFSET_MS;
+
 const formatReadValue = (value: string) => (value === '' ? 'nothing' : `"${value}"`);
 
 /** The rule and the question for a write that was wrongly refused. */
@@ -78,7 +87,7 @@ export class TimestampWorkload {
     const { callAt } = call;
     const write: Write = { client, key, value, callAt, returnAt: Number.POSITIVE_INFINITY };
     this.writes.push(write);
-    this.#invoke(client, 'putAt', [key, value], onComplete, (at) => {
+    this.#invoke(client, 'putAt', [key, value], { onComplete }, (at) => {
       this.#expectTimestamp(client, `putAt ${key}`, at);
       expectLogged(this.#cluster, call, `putAt ${key} "${value}"`);
       this.#expectNotFarFuture(client, key, at);
@@ -90,7 +99,7 @@ export class TimestampWorkload {
 
   snapshot(client: NodeId, keys: readonly string[], onComplete?: () => void): void {
     const callAt = this.#cluster.nowMs;
-    this.#invoke(client, 'snapshot', [keys], onComplete, (value) => {
+    this.#invoke(client, 'snapshot', [keys], { onComplete }, (value) => {
       const { at, values } = (value ?? {}) as Partial<Snapshot>;
       this.#expectTimestamp(client, 'snapshot', at);
       this.#expectValues(client, keys, values);
@@ -99,32 +108,39 @@ export class TimestampWorkload {
     });
   }
 
+  /** `mayExpire` is for a time that was picked at random, and may be refused as too old. */
   snapshotAt(
     client: NodeId,
     at: Timestamp,
     keys: readonly string[],
-    onComplete?: () => void,
+    { onComplete, mayExpire = false }: { onComplete?: () => void; mayExpire?: boolean } = {},
   ): void {
     const callAt = this.#cluster.nowMs;
-    this.#invoke(client, 'snapshotAt', [at, keys], onComplete, (values) => {
+    const isRefusable = () => mayExpire && this.#ageMs(at) >= EXPIRY_AGE_MS;
+    this.#invoke(client, 'snapshotAt', [at, keys], { onComplete, isRefusable }, (values) => {
       this.#expectValues(client, keys, values);
       const returnAt = this.#cluster.nowMs;
       this.reads.push({ client, keys, callAt, mustBeCurrent: false, returnAt, at, values });
     });
   }
 
+  #ageMs(at: Timestamp): number {
+    return this.#cluster.epochMs + this.#cluster.nowMs - at / TICKS;
+  }
+
   #invoke(
     client: NodeId,
     method: string,
     args: readonly unknown[],
-    onComplete: (() => void) | undefined,
+    { onComplete, isRefusable }: CallOptions,
     onSuccess: (value: unknown) => void,
   ): void {
     this.#pending.add(client);
     this.#cluster.request(client, method, args, (outcome) => {
       this.#pending.delete(client);
       if (outcome.ok) onSuccess(outcome.value);
-      else this.#recordRefusal(client, method, args, `${outcome.error}${outcome.where}`);
+      else if (!isRefusable?.())
+        this.#recordRefusal(client, method, args, `${outcome.error}${outcome.where}`);
       if (onComplete) this.#cluster.after(0, onComplete);
     });
   }
@@ -218,14 +234,18 @@ export class TimestampWorkload {
       if (rng.chance(0.5)) this.write(client, rng.pick(keys), scheduleNext);
       else if (rng.chance(0.6) || earlierWrite?.at === undefined)
         this.snapshot(client, keysToRead, scheduleNext);
-      else this.snapshotAt(client, earlierWrite.at, keysToRead, scheduleNext);
+      else
+        this.snapshotAt(client, earlierWrite.at, keysToRead, {
+          onComplete: scheduleNext,
+          mayExpire: true,
+        });
     });
   }
 
   /** Repeats the last reads at their timestamps. The results must be the same. */
   repeatReads(client: NodeId, count: number): void {
     for (const { at, keys } of this.reads.slice(-count)) {
-      if (at / TICKS < this.#cluster.epochMs + this.#cluster.nowMs - HISTORY_MS / 2) continue;
+      if (this.#ageMs(at) > HISTORY_MS / 2) continue;
       this.snapshotAt(client, at, keys);
       this.wait(client);
     }

@@ -116,7 +116,7 @@ class Traffic {
       case 'snapshotAt': {
         const at = rng.pick([timestampOps.writes, timestampOps.reads]).at(-rng.int(1, 5))?.at;
         if (at === undefined) onComplete();
-        else timestampOps.snapshotAt(client, at, keysOf('timed'), onComplete);
+        else timestampOps.snapshotAt(client, at, keysOf('timed'), { onComplete, mayExpire: true });
         break;
       }
       case 'transact': {
