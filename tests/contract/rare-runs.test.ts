@@ -52,3 +52,19 @@ test('sharded-kv: F10 passes when slow links split one election after another', 
     'the links within p are fast until it has a leader',
   );
 });
+
+test('sharded-kv: E3 passes when a random read is refused as too old', async () => {
+  const run = { variant: 'commit-wait', scenario: 'E3', seed: 2_023_000 };
+  const { result, trace } = await runVariant(shardedKv, shardedKvVariants, run);
+  expect(result.verdict).toBe('passed');
+  expect(JSON.stringify(trace)).toContain('the versions of that time are gone');
+});
+
+test('raft: E9 passes when a node is elected while replies are still late', async () => {
+  const run = { variant: 'one-call-no-pre-vote', scenario: 'E9', seed: 2_044_009 };
+  const { result, trace } = await runVariant(raft, raftVariants, run);
+  const firstLeader = trace.find(({ details }) => details.role === 'leader');
+  expect(result.verdict).toBe('passed');
+  const lateRepliesEndMs = 965;
+  expect(firstLeader?.atMs).toBeLessThan(lateRepliesEndMs);
+});

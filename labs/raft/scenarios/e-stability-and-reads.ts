@@ -56,7 +56,6 @@ function rejoinWithHigherTerm(cluster: RaftCluster): void {
   cluster.filter(undefined);
   workloadOf(cluster).commit({ nodes: [n2, n3] });
   cluster.heal();
-  workloadOf(cluster).commit();
 }
 
 /** n2 learns of a much higher term from one pre-vote reply, and the next reply says yes. */
@@ -69,6 +68,7 @@ function deliverRefusalBeforePreVote(cluster: RaftCluster): void {
   });
   cluster.runUntil(() => workloadOf(cluster).termOf(n2) > 0, 3000);
   cluster.run(100);
+  cluster.filter(undefined);
 }
 
 /** A deposed leader is refused, and is elected again before the refusal arrives. */
@@ -433,6 +433,8 @@ export const stabilityAndReads: readonly Scenario<RaftContract>[] = [
       const { n1, n2, n3 } = cluster.ids;
       if (cluster.seed % 2 === 0) rejoinWithHigherTerm(cluster);
       else deliverRefusalBeforePreVote(cluster);
+      // Another node may have led meanwhile, and n1 cannot be elected without its entries.
+      workload.commit();
       electAndCommit(cluster, n1);
       cluster.isolate(n2);
       workload.commit({ nodes: [n1, n3] });
