@@ -9,6 +9,8 @@ import { openSession } from '../../grader/runners/simulation/open.ts';
 import kvRaft from '../../labs/kv-raft/lab.ts';
 import raft from '../../labs/raft/lab.ts';
 import shardedKv from '../../labs/sharded-kv/lab.ts';
+import cloudflare2020 from '../../outages/cloudflare-2020/lab.ts';
+import cloudflare2020Variants from '../../solutions/cloudflare-2020/variants.ts';
 import kvRaftVariants from '../../solutions/kv-raft/variants.ts';
 import raftVariants from '../../solutions/raft/variants.ts';
 import shardedKvVariants from '../../solutions/sharded-kv/variants.ts';
@@ -67,4 +69,13 @@ test('raft: E9 passes when a node is elected while replies are still late', asyn
   expect(result.verdict).toBe('passed');
   const lateRepliesEndMs = 965;
   expect(firstLeader?.atMs).toBeLessThan(lateRepliesEndMs);
+});
+
+test('cloudflare-2020: F5 passes when two returning members depose one leader each', async () => {
+  const run = { variant: 'leader-stickiness', scenario: 'F5', seed: 2_004_013 };
+  const { result, trace } = await runVariant(cloudflare2020, cloudflare2020Variants, run);
+  const firstCrash = trace.findIndex(({ kind }) => kind === 'crash');
+  const elections = trace.slice(0, firstCrash).filter(({ details }) => details.role === 'leader');
+  expect(result.verdict).toBe('passed');
+  expect(elections).toHaveLength(3);
 });

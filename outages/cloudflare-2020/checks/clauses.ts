@@ -35,7 +35,7 @@ export const CLAUSES: readonly Clause[] = [
   {
     id: 'bad-return',
     when: IN_FIX,
-    text: 'In the 8 s after these links work again the leader may change, but 60 % of the reports or more are written.',
+    text: 'In the 8 s after these links work again the leader may change, but 45 % of the reports or more are written.',
   },
   {
     id: 'idle-leader',

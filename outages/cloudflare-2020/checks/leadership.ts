@@ -21,9 +21,10 @@ export const STABLE_LEADER_MS = 12_000;
 const FAILOVER_MS = 5000;
 const HEALTHY_PERCENT = 95;
 /**
- * The required share of writes is lower just after the links heal, which allows for one election.
+ * The required share of writes just after the links heal allows for two elections of 2 s each.
+ * Without pre-vote (§6), two members can return with different terms, and each deposes a leader.
  */
-const AFTER_HEAL_PERCENT = 60;
+const AFTER_HEAL_PERCENT = 45;
 export const NEW_LEADER_RULE = `${formatRoundedSeconds(NEW_LEADER_MS)} after the leader has lost its majority, somebody who has one leads (handout, The contract)`;
 
 /** The members by number: the leader first, the others in an order drawn by the seed. */
