@@ -79,3 +79,13 @@ test('cloudflare-2020: F5 passes when two returning members depose one leader ea
   expect(result.verdict).toBe('passed');
   expect(elections).toHaveLength(3);
 });
+
+test('cloudflare-2020: F15 passes when a rival times out just as the hub is elected', async () => {
+  const run = { variant: 'leader-stickiness', scenario: 'F15', seed: 3_004_004 };
+  const { result, trace } = await runVariant(cloudflare2020, cloudflare2020Variants, run);
+  const hubTerms = trace
+    .filter(({ node, details }) => node === 'n1' && details.role === 'leader')
+    .map(({ details }) => details.term);
+  expect(result.verdict).toBe('passed');
+  expect(hubTerms).toEqual([211, 214]);
+});

@@ -115,8 +115,11 @@ export function expectHubLeads(
   }
   const cutAtMs = cluster.nowMs;
   expectNewLeader(cluster, store, `only n${hub} reaches a majority`);
-  // No rival can win, so the hub has no reason to give up its first term.
-  const election = store.electionsSince(cutAtMs).find(({ name }) => name === `n${hub}`);
+  // No rival can win, so the hub has no reason to give up its first term. Only a rival that was
+  // already in a later term can force it to (§5.1).
+  const election = store
+    .electionsSince(cutAtMs)
+    .find((election) => election.name === `n${hub}` && !store.isSuperseded(election));
   if (election) expectNoElection(cluster, store, election.atMs + 1);
 }
 

@@ -9,6 +9,8 @@ import type { PartialPartitionContract } from './types.ts';
 const REPORT_EVERY_MS = 200;
 const GOOD_LINK = { typicalMs: 2, dropChance: 0 };
 const LOSSY_LINK = { typicalMs: 20, dropChance: 0.2 };
+/** The time by which the first heartbeat of a new leader has crossed a good link. */
+const FIRST_HEARTBEAT_MS = 50;
 
 interface Election {
   readonly name: string;
@@ -92,6 +94,13 @@ export class Store {
 
   electionsSince(fromMs: number): readonly Election[] {
     return this.#elections.filter(({ atMs }) => atMs >= fromMs);
+  }
+
+  /** Whether another member began a later term before it could hear of this election. */
+  isSuperseded({ name, term, atMs }: Election): boolean {
+    return this.#campaigns.some(
+      (rival) => rival.name !== name && rival.term > term && rival.atMs < atMs + FIRST_HEARTBEAT_MS,
+    );
   }
 
   firstDisruption(fromMs: number): Disruption | undefined {
