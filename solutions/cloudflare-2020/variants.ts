@@ -13,6 +13,9 @@ const RESIGN = 'if (activePeers.length + 1 < majority) this.#self.resign();';
 const COUNT_VOTE = 'if (wouldVote === true) votes++;';
 const TIMEOUT = '= [1000, 2000];';
 
+const STARVED_HUB =
+  'without pre-vote, the votes that the hub of a star grants can restart its timeout for over 15 s';
+
 const variants: readonly Variant[] = [
   {
     name: 'leader-stickiness',
@@ -24,6 +27,7 @@ const variants: readonly Variant[] = [
       ),
       edit(VOTE_FILTER_BODY, VOTE_FILTER_BODY.replace('true', '!this.#hasLiveLeader()')),
     ],
+    mayFail: { F3: STARVED_HUB, F10: STARVED_HUB, F14: STARVED_HUB, F15: STARVED_HUB },
   },
   {
     name: 'asks-for-the-leader',
