@@ -7,11 +7,13 @@ import type { Variant } from '../../grader/lab/mutant.ts';
 import { solutionFolder } from '../../grader/os/paths.ts';
 import { openSession } from '../../grader/runners/simulation/open.ts';
 import kvRaft from '../../labs/kv-raft/lab.ts';
+import membership from '../../labs/membership/lab.ts';
 import raft from '../../labs/raft/lab.ts';
 import shardedKv from '../../labs/sharded-kv/lab.ts';
 import cloudflare2020 from '../../outages/cloudflare-2020/lab.ts';
 import cloudflare2020Variants from '../../solutions/cloudflare-2020/variants.ts';
 import kvRaftVariants from '../../solutions/kv-raft/variants.ts';
+import membershipVariants from '../../solutions/membership/variants.ts';
 import raftVariants from '../../solutions/raft/variants.ts';
 import shardedKvVariants from '../../solutions/sharded-kv/variants.ts';
 
@@ -89,3 +91,12 @@ test('cloudflare-2020: F15 passes when a rival times out just as the hub is elec
   expect(result.verdict).toBe('passed');
   expect(hubTerms).toEqual([211, 214]);
 });
+
+test.each([37_964_791, 37_965_171])(
+  'membership: H2 passes with seed %i, where the only peer that answers is leaving',
+  async (seed) => {
+    const run = { variant: 'table-exchange', scenario: 'H2', seed };
+    const { result } = await runVariant(membership, membershipVariants, run);
+    expect(result.verdict).toBe('passed');
+  },
+);

@@ -63,7 +63,6 @@ export class MergingMember implements MemberLike {
   /** For how many ticks members have been suspect. */
   readonly #ticks = new Map<NodeId, number>();
   #probeQueue: NodeId[] = [];
-  #hasReachedPeer = false;
 
   constructor(node: MemberContext<Rpcs>) {
     this.#node = node;
@@ -102,17 +101,13 @@ export class MergingMember implements MemberLike {
       if (ticks > SUSPICION_TIMEOUT_TICKS) this.#merge({ [member]: [version, DEAD] });
     }
     // Dead members are probed too, so that one that is back learns that it was declared dead.
+    // So are peers that have left: if one is back, it may believe the same of this member.
     if (this.#probeQueue.length === 0)
       this.#probeQueue = this.#others(
-        (rank, other) => rank !== LEFT || this.#mayJoinThrough(other),
+        (rank, other) => rank !== LEFT || this.#node.peers.includes(other),
       );
     const member = this.#probeQueue.pop();
     if (member !== undefined) void this.#probe(member);
-  }
-
-  /** Until a peer has answered, news that the peers have left may be stale. */
-  #mayJoinThrough(member: NodeId): boolean {
-    return !this.#hasReachedPeer && this.#node.peers.includes(member);
   }
 
   async #probe(member: NodeId): Promise<void> {
@@ -134,7 +129,6 @@ export class MergingMember implements MemberLike {
     const table = Object.fromEntries(this.#table);
     try {
       this.#merge(await this.#node.call(member, 'merge', table, { timeoutMs: REPLY_MS }));
-      this.#hasReachedPeer ||= this.#node.peers.includes(member);
       return true;
     } catch {
       return false;
