@@ -663,6 +663,19 @@ else if (period % PING_DEAD_EVERY === 0 && dead.length > 0)`,
     ],
   },
   {
+    name: 'leave-announced-once',
+    bug: 'A member that leaves tells six others once, so it is declared dead if only one of them runs and that message is lost.',
+    killedBy: 'C9',
+    edit: [
+      ...SELECT_TABLE_EXCHANGE,
+      {
+        file: 'alternatives/table-exchange/solution.ts',
+        find: 'const LEAVE_ATTEMPTS = 6;',
+        replace: 'const LEAVE_ATTEMPTS = 1;',
+      },
+    ],
+  },
+  {
     name: 'refutes-one-step-at-a-time',
     bug: 'A refutation increments the member’s own version instead of passing the one that it refutes, so a restarted member counts up from 0.',
     killedBy: 'B11',

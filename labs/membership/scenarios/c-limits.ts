@@ -3,7 +3,7 @@
  */
 import type { NodeId, Scenario } from 'faultlab';
 import { pickBySeed } from '../../kit/cases.ts';
-import { crashAll, cutBetween } from '../../kit/faults.ts';
+import { crashAll, cutBetween, dropFirst } from '../../kit/faults.ts';
 import { without } from '../../kit/nodes.ts';
 import { isJoiningNode } from '../checks/ground-truth.ts';
 import { groupOf } from '../checks/group.ts';
@@ -118,6 +118,18 @@ function runLeavesUnderFaults(cluster: MembershipCluster): void {
     group.expectAgreement();
   }
   cluster.network({ dropChance: 0 });
+  expectAgreementAndRejoin();
+  // One other member is running, and the first message to it is lost.
+  const [survivor, ...crashedNodes] = rng.shuffle(without(nodes, leaver));
+  crashAll(cluster, crashedNodes);
+  dropFirst(
+    cluster,
+    1,
+    ({ from, to }) => from === leaver && to === survivor,
+    () => cluster.note(`a message from ${leaver} to ${survivor} is lost`),
+  );
+  group.leave(leaver);
+  cluster.filter(undefined);
   expectAgreementAndRejoin();
 }
 

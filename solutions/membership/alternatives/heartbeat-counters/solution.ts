@@ -65,8 +65,11 @@ const FANOUT = 2;
 const GOSSIP_TO_DEAD_EVERY = 3;
 /** A member whose counter stalls for this long is dead. */
 const FAIL_TIMEOUT_MS = 5000;
-/** Three rounds of three calls time out within LEAVE_MS. */
-const LEAVE_CALLS_MAX = 9;
+const REPLY_MS = 800;
+/** A leave goes to more members than necessary, as some may be down. */
+const LEAVE_FANOUT = 9;
+/** So many periods fit into LEAVE_MS. */
+const LEAVE_ROUNDS = 8;
 
 interface HeartbeatState {
   readonly beats: number;
@@ -128,10 +131,11 @@ export class CountingMember implements MemberLike {
 
   async leave(): Promise<void> {
     this.#own = { beats: this.#own.beats + 1, hasLeft: true };
-    const all = this.#pickRandom(LEAVE_CALLS_MAX, 'alive');
-    while (all.length > 0) {
-      const acks = await Promise.all(all.splice(0, 3).map((member) => this.#gossipTo(member)));
-      if (acks.filter(Boolean).length > 1) return;
+    const unacked = new Set(this.#pickRandom(LEAVE_FANOUT, 'alive'));
+    for (let round = 0; round < LEAVE_ROUNDS && unacked.size > 0; round++) {
+      for (const member of unacked)
+        void this.#gossipTo(member).then((hasAcked) => hasAcked && unacked.delete(member));
+      await sleep(PERIOD_MS);
     }
   }
 
@@ -181,7 +185,7 @@ export class CountingMember implements MemberLike {
     const all = this.#allCounts();
     try {
       const { knownBeats, counts } = await this.#node.call(member, 'counts', all, {
-        timeoutMs: 800,
+        timeoutMs: REPLY_MS,
       });
       this.#mergeAll(counts);
       // After a restart, the others have counted further than this incarnation has.

@@ -49,6 +49,8 @@ const REPLY_MS = 1000;
 const INDIRECT_PROBES = 3;
 /** A suspect dies after so many ticks. */
 const SUSPICION_TIMEOUT_TICKS = 10;
+/** A leave is announced once a tick until it is confirmed. So many ticks fit into LEAVE_MS. */
+const LEAVE_ATTEMPTS = 6;
 
 interface Rpcs {
   /** Push-pull: merges the caller's table, and returns the result. */
@@ -86,7 +88,11 @@ export class MergingMember implements MemberLike {
     this.#table.set(this.#node.id, [version, LEFT]);
     // Notify more members than necessary, as some may be down.
     const recipients = this.#others((rank) => rank < DEAD).slice(0, 2 * INDIRECT_PROBES);
-    await Promise.all(recipients.map((member) => this.#exchange(member)));
+    const announcements = recipients.map(async (member) => {
+      for (let attempt = 0; attempt < LEAVE_ATTEMPTS; attempt++)
+        if (await this.#exchange(member, TICK_MS)) return;
+    });
+    await Promise.all(announcements);
   }
 
   inspect() {
@@ -125,10 +131,10 @@ export class MergingMember implements MemberLike {
     if (rank === ALIVE) this.#merge({ [member]: [version, SUSPECT] });
   }
 
-  async #exchange(member: NodeId): Promise<boolean> {
+  async #exchange(member: NodeId, timeoutMs = REPLY_MS): Promise<boolean> {
     const table = Object.fromEntries(this.#table);
     try {
-      this.#merge(await this.#node.call(member, 'merge', table, { timeoutMs: REPLY_MS }));
+      this.#merge(await this.#node.call(member, 'merge', table, { timeoutMs }));
       return true;
     } catch {
       return false;
