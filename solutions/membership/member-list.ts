@@ -81,9 +81,13 @@ export class MemberList {
     const updates = [this.#own];
     const freshest = [...this.#sendsLeft].sort((a, b) => b[1] - a[1]).slice(0, PIGGYBACK_MAX);
     for (const [of, times] of freshest) {
+      const update = this.#others.get(of) as Update;
+      updates.push(update);
+      // A suspicion is piggybacked until it ends, so that it reaches a member that knows better
+      // even if most pings go to members that have crashed.
+      if (update.state === 'suspect') continue;
       if (times === 1) this.#sendsLeft.delete(of);
       else this.#sendsLeft.set(of, times - 1);
-      updates.push(this.#others.get(of) as Update);
     }
     return updates;
   }

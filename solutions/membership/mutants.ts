@@ -8,6 +8,12 @@ import variants from './variants.ts';
 const SELECT_TABLE_EXCHANGE = variants.find(({ name }) => name === 'table-exchange')?.edit ?? [];
 const SELECT_HEARTBEAT_COUNTERS =
   variants.find(({ name }) => name === 'heartbeat-counters')?.edit ?? [];
+/** Suspicions are piggybacked as often as other updates, as in the paper. */
+const LIMIT_SUSPICION_GOSSIP = {
+  file: 'member-list.ts',
+  find: "if (update.state === 'suspect') continue;",
+  replace: '',
+};
 
 const mutateDetector = mutantsIn('detector.ts');
 const mutateMember = mutantsIn('member.ts');
@@ -238,20 +244,34 @@ export default defineMutants([
     replace:
       "return PRECEDENCE[update.state] > PRECEDENCE[known.state] && known.state !== 'suspect';",
   }),
-  mutateMemberList('last-rumour-wins', {
+  {
+    name: 'last-rumour-wins',
     bug: 'The last news about a member wins, whatever its incarnation.',
     killedBy: 'C4',
     common: true,
-    find: 'if (known !== undefined && !isNewer(update, known))\n',
-    replace:
-      'if (known !== undefined && !isNewer(update, known) && update.state === known.state)\n',
-  }),
-  mutateMemberList('told-once', {
+    edit: [
+      {
+        file: 'member-list.ts',
+        find: 'if (known !== undefined && !isNewer(update, known))\n',
+        replace:
+          'if (known !== undefined && !isNewer(update, known) && update.state === known.state)\n',
+      },
+      LIMIT_SUSPICION_GOSSIP,
+    ],
+  },
+  {
+    name: 'told-once',
     bug: 'Each member passes on each piece of news once.',
     killedBy: 'B8',
-    find: '3 * Math.ceil(Math.log2(this.#others.size + 2))',
-    replace: '1',
-  }),
+    edit: [
+      {
+        file: 'member-list.ts',
+        find: '3 * Math.ceil(Math.log2(this.#others.size + 2))',
+        replace: '1',
+      },
+      LIMIT_SUSPICION_GOSSIP,
+    ],
+  },
   mutateMemberList('incarnation-by-the-wall-clock', {
     bug: 'The incarnation is the time of day, so nobody believes a member whose clock was set back.',
     killedBy: 'B5',
@@ -479,7 +499,7 @@ export default defineMutants([
   mutateMember('tombstones-not-fetched', {
     bug: 'After a partition, a member does not learn of incarnations that came and went on the other side.',
     killedBy: 'C10',
-    find: "if (before === 'dead' && state === 'alive') void this.#fetchTombstones(of);",
+    find: "if (before === 'dead' && state === 'alive') void this.#refreshTombstones(of);",
     replace: '',
   }),
   mutateMemberList('own-incarnation-falls', {
@@ -696,14 +716,13 @@ else if (period % PING_DEAD_EVERY === 0 && dead.length > 0)`,
       ...SELECT_TABLE_EXCHANGE,
       {
         file: 'alternatives/table-exchange/solution.ts',
-        find: 'const ticks = rank === SUSPECT ? (this.#ticks.get(member) ?? 0) + 1 : 0;',
-        replace:
-          'const now = performance.now() / TICK_MS;\n      if (rank !== SUSPECT || !this.#ticks.has(member)) this.#ticks.set(member, now);',
+        find: 'this.#ticks.delete(member);',
+        replace: 'this.#ticks.set(member, performance.now() / TICK_MS);',
       },
       {
         file: 'alternatives/table-exchange/solution.ts',
-        find: 'this.#ticks.set(member, ticks);',
-        replace: 'const ticks = now - (this.#ticks.get(member) ?? now);',
+        find: '(this.#ticks.get(member) ?? 0) + 1 : 0;\n      this.#ticks.set(member, ticks);',
+        replace: 'performance.now() / TICK_MS - (this.#ticks.get(member) ?? 0) : 0;',
       },
     ],
   },

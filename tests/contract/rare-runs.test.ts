@@ -100,3 +100,33 @@ test.each([37_964_791, 37_965_171])(
     expect(result.verdict).toBe('passed');
   },
 );
+
+test('membership: H2 passes when the last peers of a booting member leave', async () => {
+  const run = { variant: 'strict', scenario: 'H2', seed: 8_801_866 };
+  const { result } = await runVariant(membership, membershipVariants, run);
+  expect(result.verdict).toBe('passed');
+});
+
+test('membership: H2 passes when only a paused member hears that two others are back', async () => {
+  const run = { variant: 'strict', scenario: 'H2', seed: 8_806_063 };
+  const { result } = await runVariant(membership, membershipVariants, run);
+  expect(result.verdict).toBe('passed');
+});
+
+test('membership: H4 passes when two of the first six heartbeats are duplicates', async () => {
+  const run = { variant: 'heartbeat-counters', scenario: 'H4', seed: 8_800_492 };
+  const { result } = await runVariant(membership, membershipVariants, run);
+  expect(result.verdict).toBe('passed');
+});
+
+test('membership: H1 passes when a suspicion follows a refutation at once', async () => {
+  const run = { variant: 'table-exchange', scenario: 'H1', seed: 8_806_544 };
+  const { result } = await runVariant(membership, membershipVariants, run);
+  expect(result.verdict).toBe('passed');
+});
+
+test('membership: C9 passes when the gossip about a leave is spent on crashed members', async () => {
+  const run = { variant: 'slow-periods', scenario: 'C9', seed: 95 };
+  const { result } = await runVariant(membership, membershipVariants, run);
+  expect(result.verdict).toBe('passed');
+});

@@ -57,7 +57,7 @@ export class Agreement {
   /** Runs until all agree. `elapsedMs` of the limit have passed already. */
   expectWithin(limitMs = this.limitMs, elapsedMs = 0): void {
     const fromMs = this.#cluster.nowMs - elapsedMs;
-    const observers = this.#observers();
+    let observers = this.#observers();
     let disagreement = this.#findDisagreement(observers);
     const hasToWait = disagreement !== undefined;
     this.#runUntil(
@@ -69,8 +69,11 @@ export class Agreement {
       },
       Math.max(0, limitMs - elapsedMs),
     );
-    // A member may have become isolated meanwhile.
-    disagreement &&= this.#findDisagreement(this.#observers());
+    if (disagreement !== undefined) {
+      // A member may have become isolated meanwhile. It is exempt, and has still not joined.
+      observers = this.#observers();
+      disagreement = this.#findDisagreement(observers);
+    }
     if (disagreement !== undefined) this.#fail(disagreement, limitMs);
     if (hasToWait) this.slowestMs = Math.max(this.slowestMs, this.#cluster.nowMs - fromMs);
     for (const node of observers) this.#joiningNodes.delete(node);

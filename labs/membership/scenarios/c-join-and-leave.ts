@@ -179,7 +179,7 @@ export const joinAndLeave: readonly Scenario<MembershipContract>[] = [
     title: 'while a group grows from 8 to 64 members, the cost for each stays the same',
     points: 3,
     nodes: { n: 8, j: 56 },
-    seeds: { test: 1, grade: 5 },
+    seeds: SCRIPTED_SEEDS,
     hint: 'what does one more member cost each of the others?',
     run(cluster) {
       const group = groupOf(cluster);

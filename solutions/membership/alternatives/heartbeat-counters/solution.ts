@@ -8,7 +8,8 @@ import { type NodeId, sleep } from 'faultlab/node';
 import type { DetectorLike, MemberContext, MemberLike, MemberState } from '../../contract.ts';
 
 const WINDOW = 60;
-const SAMPLES_MIN = 5;
+/** Among fewer intervals, two duplicated heartbeats would halve the mean. */
+const SAMPLES_MIN = 9;
 const DEVIATION_MS_MIN = 100;
 /** The tolerated pause, in mean intervals. */
 const PAUSE_ALLOWED = 2.2;

@@ -149,6 +149,8 @@ export class MergingMember implements MemberLike {
       if (member === this.#node.id) this.#table.set(member, [entry[0] + 1, known?.[1] ?? ALIVE]);
       else {
         this.#table.set(member, entry);
+        // Each suspicion has its own timeout, also one that follows a refutation within a tick.
+        this.#ticks.delete(member);
         const state = STATES[entry[1]];
         if (entry[1] !== known?.[1] && state) this.#node.emit('view', { of: member, state });
       }
