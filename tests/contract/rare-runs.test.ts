@@ -101,32 +101,14 @@ test.each([37_964_791, 37_965_171])(
   },
 );
 
-test('membership: H2 passes when the last peers of a booting member leave', async () => {
-  const run = { variant: 'strict', scenario: 'H2', seed: 8_801_866 };
-  const { result } = await runVariant(membership, membershipVariants, run);
-  expect(result.verdict).toBe('passed');
-});
-
-test('membership: H2 passes when only a paused member hears that two others are back', async () => {
-  const run = { variant: 'strict', scenario: 'H2', seed: 8_806_063 };
-  const { result } = await runVariant(membership, membershipVariants, run);
-  expect(result.verdict).toBe('passed');
-});
-
-test('membership: H4 passes when two of the first six heartbeats are duplicates', async () => {
-  const run = { variant: 'heartbeat-counters', scenario: 'H4', seed: 8_800_492 };
-  const { result } = await runVariant(membership, membershipVariants, run);
-  expect(result.verdict).toBe('passed');
-});
-
-test('membership: H1 passes when a suspicion follows a refutation at once', async () => {
-  const run = { variant: 'table-exchange', scenario: 'H1', seed: 8_806_544 };
-  const { result } = await runVariant(membership, membershipVariants, run);
-  expect(result.verdict).toBe('passed');
-});
-
-test('membership: C9 passes when the gossip about a leave is spent on crashed members', async () => {
-  const run = { variant: 'slow-periods', scenario: 'C9', seed: 95 };
-  const { result } = await runVariant(membership, membershipVariants, run);
+test.each([
+  ['H2', 'the last peers of a booting member leave', 'strict', 8_801_866],
+  ['H2', 'only a paused member hears that two others are back', 'strict', 8_806_063],
+  ['H4', 'two of the first six heartbeats are duplicates', 'heartbeat-counters', 8_800_492],
+  ['H1', 'a suspicion follows a refutation at once', 'table-exchange', 8_806_544],
+  ['H1', "a suspect's turn to be probed comes late", 'table-exchange', 9_900_600],
+  ['C9', 'the gossip about a leave is spent on crashed members', 'slow-periods', 95],
+])('membership: %s passes when %s', async (scenario, _when, variant, seed) => {
+  const { result } = await runVariant(membership, membershipVariants, { variant, scenario, seed });
   expect(result.verdict).toBe('passed');
 });

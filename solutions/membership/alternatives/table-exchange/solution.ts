@@ -104,6 +104,8 @@ export class MergingMember implements MemberLike {
     for (const [member, [version, rank]] of this.#table) {
       const ticks = rank === SUSPECT ? (this.#ticks.get(member) ?? 0) + 1 : 0;
       this.#ticks.set(member, ticks);
+      // A suspect is asked directly, as its turn in the queue may come after the timeout.
+      if (ticks === SUSPICION_TIMEOUT_TICKS / 2) void this.#exchange(member);
       if (ticks > SUSPICION_TIMEOUT_TICKS) this.#merge({ [member]: [version, DEAD] });
     }
     // Dead members are probed too, so that one that is back learns that it was declared dead.
