@@ -91,6 +91,19 @@ export default [
     ],
   },
   {
+    name: 'announces-commits',
+    what: 'Sends a new commit index at once, as etcd/raft does, and not with the next heartbeat.',
+    edit: [
+      editLeader(
+        '    this.#server.commit(index);\n',
+        `    this.#server.commit(index);
+    for (const [id, progress] of this.#followers)
+      if (!progress.hasRequestInFlight) this.#send(id, progress);
+`,
+      ),
+    ],
+  },
+  {
     name: 'removed-leader-hands-over',
     what: 'A removed leader sends timeoutNow to a voter as it steps down.',
     edit: [

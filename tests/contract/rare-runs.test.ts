@@ -9,12 +9,14 @@ import { openSession } from '../../grader/runners/simulation/open.ts';
 import kvRaft from '../../labs/kv-raft/lab.ts';
 import membership from '../../labs/membership/lab.ts';
 import raft from '../../labs/raft/lab.ts';
+import raftMembership from '../../labs/raft-membership/lab.ts';
 import shardedKv from '../../labs/sharded-kv/lab.ts';
 import cloudflare2020 from '../../outages/cloudflare-2020/lab.ts';
 import cloudflare2020Variants from '../../solutions/cloudflare-2020/variants.ts';
 import kvRaftVariants from '../../solutions/kv-raft/variants.ts';
 import membershipVariants from '../../solutions/membership/variants.ts';
 import raftVariants from '../../solutions/raft/variants.ts';
+import raftMembershipVariants from '../../solutions/raft-membership/variants.ts';
 import shardedKvVariants from '../../solutions/sharded-kv/variants.ts';
 
 async function runVariant(
@@ -112,3 +114,14 @@ test.each([
   const { result } = await runVariant(membership, membershipVariants, { variant, scenario, seed });
   expect(result.verdict).toBe('passed');
 });
+
+test.each([
+  { variant: 'announces-commits', scenario: 'D3', seed: 25 },
+  { variant: 'strict', scenario: 'H2', seed: 5_501_157 },
+])(
+  'raft-membership: $scenario passes when a leader crashes as it announces a commit',
+  async (run) => {
+    const { result } = await runVariant(raftMembership, raftMembershipVariants, run);
+    expect(result.verdict).toBe('passed');
+  },
+);

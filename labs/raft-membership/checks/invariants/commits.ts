@@ -90,7 +90,14 @@ export function commitsHaveQuorum(): RaftInvariant {
   const states = new Map<NodeId, RaftState>();
   return {
     name: 'commits',
-    onCrash: (node) => void states.delete(node),
+    onCrash(node, context) {
+      const state = states.get(node);
+      states.delete(node);
+      // A leader may commit, send its commit index and crash in one event, and report no state.
+      const leadership =
+        state?.role === 'leader' && observationsOf(context).leaderships.get(state.term);
+      if (leadership) updateLeadership(leadership, { before: state, after: state }, context);
+    },
     onFsync(node, phase, context) {
       if (phase === 'done') observationsOf(context).firstUnsyncedIndex.delete(node);
     },
