@@ -107,7 +107,7 @@ test.each([
   ['H2', 'the last peers of a booting member leave', 'strict', 8_801_866],
   ['H2', 'only a paused member hears that two others are back', 'strict', 8_806_063],
   ['H4', 'two of the first six heartbeats are duplicates', 'heartbeat-counters', 8_800_492],
-  ['H1', 'a suspicion follows a refutation at once', 'table-exchange', 8_806_544],
+  ['H1', 'a suspicion follows a refutation at once', 'table-exchange', 13_015],
   ['H1', "a suspect's turn to be probed comes late", 'table-exchange', 9_900_600],
   ['C9', 'the gossip about a leave is spent on crashed members', 'slow-periods', 95],
 ])('membership: %s passes when %s', async (scenario, _when, variant, seed) => {
