@@ -103,6 +103,7 @@ export class Departures {
   onBoot(node: NodeId): void {
     if (this.#byNode.delete(node)) this.#truth.onRejoin(node);
     for (const { requiredObservers } of this.#byNode.values()) requiredObservers.delete(node);
+    if (this.#cluster.diskBytes(node) > 0) this.#allowGossipOfEarlierBoots(node);
   }
 
   /** A member has crashed, or is paused. */
@@ -125,6 +126,7 @@ export class Departures {
   onLongPause(node: NodeId): void {
     for (const [leaver, { requiredObservers }] of this.#byNode)
       if (this.#stateOf(node, leaver) !== 'left') requiredObservers.delete(node);
+    this.#allowGossipOfEarlierBoots(node);
   }
 
   onPartition(): void {
@@ -135,6 +137,15 @@ export class Departures {
   /** All agree, and no running member is suspected. */
   onConverged(): void {
     for (const node of this.#truth.running) this.#unrefutedLeavers.delete(node);
+  }
+
+  /**
+   * `source` is back, and may know a higher incarnation of a leaver than the leaver itself did after
+   * its restart. Gossip about that incarnation overrides the leave, and nobody is left to refute it.
+   */
+  #allowGossipOfEarlierBoots(source: NodeId): void {
+    for (const [leaver, { requiredObservers }] of this.#byNode)
+      if (this.#truth.hasMissedRestart(source, leaver)) requiredObservers.clear();
   }
 
   #dropUninformedObservers(leaver: NodeId, { requiredObservers }: Departure): void {

@@ -43,6 +43,7 @@ class MemberRecord {
   silentSinceMs: number | undefined = 0;
   runningSinceMs = 0;
   bootedAtMs = NEVER;
+  hasRestarted = false;
   /** When its `leave` resolved, unless it has booted since. */
   leftAtMs: number | undefined;
   /** When the members last agreed that it was running. Reset when it restarts or resumes. */
@@ -81,6 +82,7 @@ export class GroundTruth {
     if (member.bootedAtMs === NEVER && (isJoiningNode(node) || nowMs === 0))
       this.#onFirstBoot(member);
     else this.#onRunning(member, WARM_UP_MS);
+    member.hasRestarted = member.bootedAtMs !== NEVER;
     member.bootedAtMs = nowMs;
     member.leftAtMs = undefined;
   }
@@ -274,6 +276,12 @@ export class GroundTruth {
   /** Whether gossip that the member is gone can still be in flight. */
   hasDeadGossip(node: NodeId): boolean {
     return this.#cluster.nowMs < this.#recordOf(node).deadGossipUntilMs;
+  }
+
+  /** Whether the last silence of `observer` began before `subject` had restarted and warmed up. */
+  hasMissedRestart(observer: NodeId, subject: NodeId): boolean {
+    const { hasRestarted, bootedAtMs } = this.#recordOf(subject);
+    return hasRestarted && this.#recordOf(observer).silence.sinceMs < bootedAtMs + WARM_UP_MS;
   }
 
   /** Whether stale gossip explains why `observer` regards `subject` as gone. */
