@@ -28,12 +28,17 @@ const variants: readonly Variant[] = [
   },
   {
     name: 'asks-regularly',
-    what: 'Somebody asks the database for each key every fifteen seconds, even while the cache has a valid value.',
+    what: 'Somebody asks the database for each key every fifteen seconds, even while the cache has a valid value. It does not write back what was cached, which may be stale by then.',
     edit: [
       edit(
         LEASE_AND_REPAIR,
         `const isUsable = cached !== undefined && isValid(cached);
-        if (await this.#cache.acquireLease([key, isUsable].join(), isUsable ? 15_000 : LEASE_MS)) await this.#repair(key);`,
+        if (await this.#cache.acquireLease([key, isUsable].join(), isUsable ? 15_000 : LEASE_MS)) await this.#repair(key, isUsable ? cached.version : undefined);`,
+      ),
+      edit('#repair(key: string)', '#repair(key: string, cachedVersion?: number)'),
+      edit(
+        'if (!isValid(value)) return;',
+        'if (!isValid(value) || value.version === cachedVersion) return;',
       ),
     ],
   },
