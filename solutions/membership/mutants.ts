@@ -9,10 +9,16 @@ const SELECT_TABLE_EXCHANGE = variants.find(({ name }) => name === 'table-exchan
 const SELECT_HEARTBEAT_COUNTERS =
   variants.find(({ name }) => name === 'heartbeat-counters')?.edit ?? [];
 /** Suspicions are piggybacked as often as other updates, as in the paper. */
-const LIMIT_SUSPICION_GOSSIP = {
+export const LIMIT_SUSPICION_GOSSIP = {
   file: 'member-list.ts',
   find: "if (update.state === 'suspect') continue;",
   replace: '',
+};
+/** There is no ring, and a period in which dead members are pinged has no probe. */
+export const OMIT_SUCCESSOR_PROBES = {
+  file: 'member.ts',
+  find: 'period % PROBE_SUCCESSOR_EVERY === 0 ? this.#successor()',
+  replace: 'period % PING_DEAD_EVERY === 0 && dead.length > 0 ? undefined',
 };
 
 const mutateDetector = mutantsIn('detector.ts');
@@ -303,9 +309,9 @@ export default defineMutants([
     bug: 'Each member pings all others in each period.',
     killedBy: 'B8',
     common: true,
-    find: 'else void this.#probe(this.#nextTarget());',
+    find: 'void this.#probe(target);',
     replace:
-      "else for (const each of this.#members.inState('alive', 'suspect')) void this.#probe(each);",
+      "for (const each of this.#members.inState('alive', 'suspect')) void this.#probe(each);",
   }),
   mutateMember('view-without-a-name', {
     bug: 'A report calls its subject `member`, and not `of`.',
@@ -373,9 +379,8 @@ export default defineMutants([
     bug: 'Only the members of `peers` are pinged, so nobody pings newcomers.',
     killedBy: 'C1',
     common: true,
-    find: "const live = this.#members.inState('alive', 'suspect');",
-    replace:
-      "const live = this.#members\n      .inState('alive', 'suspect')\n      .filter((other) => this.#node.peers.includes(other));",
+    find: 'void this.#probe(target);',
+    replace: 'if (this.#node.peers.some((peer) => peer === target)) void this.#probe(target);',
   }),
   mutateMember('leaves-before-others-know', {
     bug: 'The next ping would say that the member leaves, but the program is switched off before it.',
@@ -529,15 +534,15 @@ export default defineMutants([
   mutateMember('random-targets', {
     bug: 'Whom to ping is drawn anew in each period, so a member is sometimes not pinged before a deadline.',
     killedBy: 'C9',
-    find: 'return this.#probeQueue.pop();',
-    replace: 'return shuffled(live)[0];',
+    find: 'void this.#probe(target);',
+    replace: "void this.#probe(shuffled(this.#members.inState('alive', 'suspect'))[0]);",
   }),
   mutateMember('pings-a-share', {
     bug: 'Each member pings a fifth of the others in each period, which is too many in a large group.',
     killedBy: 'C7',
-    find: 'else void this.#probe(this.#nextTarget());',
+    find: 'void this.#probe(target);',
     replace:
-      "else\n        for (let i = this.#members.inState('alive').length; i > 0; i -= 5) void this.#probe(this.#nextTarget());",
+      "for (let i = this.#members.inState('alive').length; i > 0; i -= 5) void this.#probe(this.#nextTarget());",
   }),
   {
     name: 'pings-only-dead-peers',
@@ -584,9 +589,12 @@ export default defineMutants([
   },
   {
     name: 'ack-timeout-always-longest',
-    bug: 'The ack timeout is always 1.5 s, so some deaths are found too late.',
+    bug: 'Members are only probed in turn, with an ack timeout of 1.5 s, so some deaths are found too late.',
     killedBy: 'B5',
-    edit: [{ file: 'member.ts', find: 'Math.min(ACK_MS_MAX,', replace: 'Math.max(ACK_MS_MAX,' }],
+    edit: [
+      OMIT_SUCCESSOR_PROBES,
+      { file: 'member.ts', find: 'Math.min(ACK_MS_MAX,', replace: 'Math.max(ACK_MS_MAX,' },
+    ],
   },
   {
     name: 'rejoin-keeps-old-deadline',

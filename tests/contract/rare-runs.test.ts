@@ -12,20 +12,34 @@ import raft from '../../labs/raft/lab.ts';
 import raftMembership from '../../labs/raft-membership/lab.ts';
 import shardedKv from '../../labs/sharded-kv/lab.ts';
 import cloudflare2020 from '../../outages/cloudflare-2020/lab.ts';
+import facebook2010 from '../../outages/facebook-2010/lab.ts';
 import cloudflare2020Variants from '../../solutions/cloudflare-2020/variants.ts';
+import facebook2010Variants from '../../solutions/facebook-2010/variants.ts';
 import kvRaftVariants from '../../solutions/kv-raft/variants.ts';
+import {
+  LIMIT_SUSPICION_GOSSIP,
+  OMIT_SUCCESSOR_PROBES,
+} from '../../solutions/membership/mutants.ts';
 import membershipVariants from '../../solutions/membership/variants.ts';
 import raftVariants from '../../solutions/raft/variants.ts';
 import raftMembershipVariants from '../../solutions/raft-membership/variants.ts';
 import shardedKvVariants from '../../solutions/sharded-kv/variants.ts';
 
+interface RareRun {
+  readonly variant: string;
+  readonly scenario: string;
+  readonly seed: number;
+  /** Edits on top of the variant's, such as another order of probes in which the seed hits. */
+  readonly edits?: Variant['edit'];
+}
+
 async function runVariant(
   lab: SimulatedLab,
   variants: readonly Variant[],
-  { variant, scenario, seed }: { variant: string; scenario: string; seed: number },
+  { variant, scenario, seed, edits = [] }: RareRun,
 ) {
   const { edit } = variants.find(({ name }) => name === variant)!;
-  const session = await openSession(lab, solutionFolder(lab.slug), { edits: edit });
+  const session = await openSession(lab, solutionFolder(lab.slug), { edits: [...edit, ...edits] });
   const run = await session.run(findScenario(lab, scenario)!, seed, { keepTrace: true });
   session.close();
   return run;
@@ -94,26 +108,92 @@ test('cloudflare-2020: F15 passes when a rival times out just as the hub is elec
   expect(hubTerms).toEqual([211, 214]);
 });
 
-test.each([37_964_791, 37_965_171])(
-  'membership: H2 passes with seed %i, where the only peer that answers is leaving',
-  async (seed) => {
-    const run = { variant: 'table-exchange', scenario: 'H2', seed };
-    const { result } = await runVariant(membership, membershipVariants, run);
-    expect(result.verdict).toBe('passed');
-  },
-);
-
-test.each([
-  ['H2', 'the last peers of a booting member leave', 'strict', 8_801_866],
-  ['H2', 'only a paused member hears that two others are back', 'strict', 8_806_063],
-  ['H4', 'two of the first six heartbeats are duplicates', 'heartbeat-counters', 8_800_492],
-  ['H1', 'a suspicion follows a refutation at once', 'table-exchange', 13_015],
-  ['H1', "a suspect's turn to be probed comes late", 'table-exchange', 9_900_600],
-  ['C9', 'the gossip about a leave is spent on crashed members', 'slow-periods', 95],
-])('membership: %s passes when %s', async (scenario, _when, variant, seed) => {
-  const { result } = await runVariant(membership, membershipVariants, { variant, scenario, seed });
+test('membership: H2 passes when a paused member brings back news of an earlier boot', async () => {
+  const run = { variant: 'strict', scenario: 'H2', seed: 3112 };
+  const { result, trace } = await runVariant(membership, membershipVariants, run);
+  const viewsOfLeaver = trace
+    .filter(({ node }) => node === 'n4')
+    .map(({ details }) => JSON.stringify(details.emitted?.value));
   expect(result.verdict).toBe('passed');
+  expect(viewsOfLeaver.join()).toMatch(/"of":"n1","state":"left".*"of":"n1","state":"dead"/);
 });
+
+test('membership: H2 passes when the last peers of a booting member leave', async () => {
+  const run = {
+    variant: 'strict',
+    scenario: 'H2',
+    seed: 8_801_866,
+    edits: [OMIT_SUCCESSOR_PROBES],
+  };
+  const { result } = await runVariant(membership, membershipVariants, run);
+  // Nothing in the trace shows the exemption, so the hash tells that this is still that run.
+  expect(result).toMatchObject({ verdict: 'passed', traceHash: 'ab0b259709cb034b' });
+});
+
+/** Each of these runs must also fail with its bug planted, or the seed no longer shows anything. */
+const RARE_BUGS = [
+  {
+    when: "nobody's turn to probe a crashed member comes for 4 s",
+    lab: membership,
+    variants: membershipVariants,
+    run: { variant: 'waits-long-always', scenario: 'B8', seed: 186_035_702 },
+    bug: OMIT_SUCCESSOR_PROBES,
+  },
+  {
+    when: 'only a paused member hears that two others are back',
+    lab: membership,
+    variants: membershipVariants,
+    run: { variant: 'strict', scenario: 'H2', seed: 8_806_063, edits: [OMIT_SUCCESSOR_PROBES] },
+    bug: {
+      file: 'member.ts',
+      find: '({ of }) => gone.includes(of)',
+      replace: '({ of, state }) => GONE.includes(state) && gone.includes(of)',
+    },
+  },
+  {
+    when: 'the gossip about a leave is spent on crashed members',
+    lab: membership,
+    variants: membershipVariants,
+    run: { variant: 'slow-periods', scenario: 'C9', seed: 95, edits: [OMIT_SUCCESSOR_PROBES] },
+    bug: LIMIT_SUSPICION_GOSSIP,
+  },
+  {
+    when: 'a member knows only of members that have left',
+    lab: membership,
+    variants: membershipVariants,
+    run: { variant: 'table-exchange', scenario: 'H2', seed: 2743 },
+    bug: {
+      file: 'alternatives/table-exchange/solution.ts',
+      find: 'rank !== LEFT || this.#node.peers.includes(other)',
+      replace: 'rank !== LEFT',
+    },
+  },
+  {
+    when: 'two of the first six heartbeats are duplicates',
+    lab: membership,
+    variants: membershipVariants,
+    run: { variant: 'heartbeat-counters', scenario: 'H4', seed: 8_800_492 },
+    bug: {
+      file: 'alternatives/heartbeat-counters/solution.ts',
+      find: 'SAMPLES_MIN = 9',
+      replace: 'SAMPLES_MIN = 5',
+    },
+  },
+  {
+    when: 'the cache is damaged while the answer to a regular query is on its way',
+    lab: facebook2010,
+    variants: facebook2010Variants,
+    run: { variant: 'asks-regularly', scenario: 'H1', seed: 41_000_004 },
+    bug: { file: 'config.ts', find: ' || value.version === cachedVersion', replace: '' },
+  },
+];
+
+for (const { when, lab, variants, run, bug } of RARE_BUGS)
+  test(`${lab.slug}: ${run.scenario} passes when ${when}`, async () => {
+    const buggyRun = { ...run, edits: [...(run.edits ?? []), bug] };
+    expect((await runVariant(lab, variants, run)).result.verdict).toBe('passed');
+    expect((await runVariant(lab, variants, buggyRun)).result.verdict).toBe('failed');
+  });
 
 test.each([
   { variant: 'announces-commits', scenario: 'D3', seed: 25 },

@@ -43,30 +43,17 @@ export const joinAndLeave: readonly Scenario<MembershipContract>[] = [
     title: 'a member that leaves is gone for all others, and is not declared dead',
     points: 3,
     nodes: { n: 8, j: 1 },
-    seeds: SCRIPTED_SEEDS,
+    sizes: [
+      { n: 8, j: 1 },
+      { n: 8, j: 1 },
+      { n: 8, j: 1 },
+      { n: 2, j: 1 },
+    ],
+    seeds: { test: 4, grade: 12 },
     hint: 'which members knew that it leaves when it was switched off?',
     run(cluster) {
-      const { n2, n4, n5, n6, n7, j1 } = cluster.ids;
-      const group = groupOf(cluster);
-      group.deferJoiningNodes();
-      cluster.run(1000);
-      // n4 crashes unnoticed just before n2 leaves, so n2 may try to notify it.
-      cluster.crash(n4);
-      group.leave(n2);
-      group.expectAgreement();
-      cluster.restart(j1);
-      group.expectAgreement();
-      group.leave(j1);
-      group.expectAgreement();
-      // n6 was paused, so it may be suspected when it leaves. It keeps running for 3 s after that.
-      group.pauseFor(n6, TOLERATED_SILENCE_MS);
-      group.leave(n6, 3000);
-      group.expectAgreement();
-      // n7 runs on for longer than the others may take to agree.
-      group.scheduleLeave(n7, 2 * CONVERGE_MS);
-      group.awaitDepartures();
-      group.expectStableAgreement();
-      group.crashAndExpectDetected(n5);
+      if (cluster.nodes.length > 3) runLeaves(cluster);
+      else runLeaveFromPair(cluster);
     },
   },
   {
@@ -243,6 +230,39 @@ export const joinAndLeave: readonly Scenario<MembershipContract>[] = [
   },
   ...limitScenarios,
 ];
+
+function runLeaves(cluster: MembershipCluster): void {
+  const { n2, n4, n5, n6, n7, j1 } = cluster.ids;
+  const group = groupOf(cluster);
+  group.deferJoiningNodes();
+  cluster.run(1000);
+  // n4 crashes unnoticed just before n2 leaves, so n2 may try to notify it.
+  cluster.crash(n4);
+  group.leave(n2);
+  group.expectAgreement();
+  cluster.restart(j1);
+  group.expectAgreement();
+  group.leave(j1);
+  group.expectAgreement();
+  // n6 was paused, so it may be suspected when it leaves. It keeps running for 3 s after that.
+  group.pauseFor(n6, TOLERATED_SILENCE_MS);
+  group.leave(n6, 3000);
+  group.expectAgreement();
+  // n7 runs on for longer than the others may take to agree.
+  group.scheduleLeave(n7, 2 * CONVERGE_MS);
+  group.awaitDepartures();
+  group.expectStableAgreement();
+  group.crashAndExpectDetected(n5);
+}
+
+/** Only one other member is there to be told, and the leaver is switched off at once. */
+function runLeaveFromPair(cluster: MembershipCluster): void {
+  const group = groupOf(cluster);
+  group.deferJoiningNodes();
+  cluster.run(WARM_UP_MS);
+  group.leave(cluster.ids.n2);
+  group.expectStableAgreement();
+}
 
 function runRejoins(cluster: MembershipCluster): void {
   const { n3, n5 } = cluster.ids;

@@ -64,7 +64,7 @@ export class MergingMember implements MemberLike {
   readonly #table = new Map<NodeId, Entry>();
   /** For how many ticks members have been suspect. */
   readonly #ticks = new Map<NodeId, number>();
-  #probeQueue: NodeId[] = [];
+  readonly #probedInRound = new Set<NodeId>();
 
   constructor(node: MemberContext<Rpcs>) {
     this.#node = node;
@@ -104,22 +104,25 @@ export class MergingMember implements MemberLike {
     for (const [member, [version, rank]] of this.#table) {
       const ticks = rank === SUSPECT ? (this.#ticks.get(member) ?? 0) + 1 : 0;
       this.#ticks.set(member, ticks);
-      // A suspect is asked directly, as its turn in the queue may come after the timeout.
+      // A suspect is asked directly, as its turn in the round may come after the timeout.
       if (ticks === SUSPICION_TIMEOUT_TICKS / 2) void this.#exchange(member);
       if (ticks > SUSPICION_TIMEOUT_TICKS) this.#merge({ [member]: [version, DEAD] });
     }
     // Dead members are probed too, so that one that is back learns that it was declared dead.
     // So are peers that have left: if one is back, it may believe the same of this member.
-    if (this.#probeQueue.length === 0)
-      this.#probeQueue = this.#others(
-        (rank, other) => rank !== LEFT || this.#node.peers.includes(other),
-      );
-    const member = this.#probeQueue.pop();
-    if (member !== undefined) void this.#probe(member);
+    const targets = this.#others(
+      (rank, other) => rank !== LEFT || this.#node.peers.includes(other),
+    );
+    // Each target has one turn in a round, also one that has joined since the round began.
+    if (targets.every((target) => this.#probedInRound.has(target))) this.#probedInRound.clear();
+    const member = targets.find((target) => !this.#probedInRound.has(target));
+    if (member === undefined) return;
+    this.#probedInRound.add(member);
+    void this.#probe(member);
   }
 
   async #probe(member: NodeId): Promise<void> {
-    if (await this.#exchange(member)) return;
+    if ((await this.#exchange(member)) || this.#rankOf(member) >= DEAD) return;
     const helpers = this.#others((rank, other) => rank === ALIVE && other !== member);
     const answers = helpers.slice(0, INDIRECT_PROBES).map(async (helper) => {
       try {
