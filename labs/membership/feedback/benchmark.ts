@@ -19,5 +19,5 @@ export const benchmark: Benchmark<MembershipContract> = {
     cluster.crash(victim);
     awaitOperation(cluster, () => pendingObservers.size === 0, CONVERGE_MS);
   },
-  reference: { messages: 401, fsyncs: 0, latencyMs: 6800 },
+  reference: { messages: 470, fsyncs: 0, latencyMs: 6397 },
 };
