@@ -21,8 +21,11 @@ const variants: readonly Variant[] = [
   },
   {
     name: 'newest-first',
-    what: 'The newest question is answered first, so that most answers find somebody waiting.',
-    edit: [inAdmit('const request = this.#queue.shift();', 'const request = this.#queue.pop();')],
+    what: 'The newest question is answered first, so that most answers find somebody waiting. A chance burst starves older ones, so a server leaves only at its second failure.',
+    edit: [
+      inAdmit('const request = this.#queue.shift();', 'const request = this.#queue.pop();'),
+      inRenew('this.#server.leave();', 'if (limitMs > BACKOFF_MIN_MS) this.#server.leave();'),
+    ],
   },
   {
     name: 'asks-by-turns',

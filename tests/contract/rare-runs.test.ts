@@ -11,8 +11,10 @@ import membership from '../../labs/membership/lab.ts';
 import raft from '../../labs/raft/lab.ts';
 import raftMembership from '../../labs/raft-membership/lab.ts';
 import shardedKv from '../../labs/sharded-kv/lab.ts';
+import awsDynamodb2015 from '../../outages/aws-dynamodb-2015/lab.ts';
 import cloudflare2020 from '../../outages/cloudflare-2020/lab.ts';
 import facebook2010 from '../../outages/facebook-2010/lab.ts';
+import awsDynamodb2015Variants from '../../solutions/aws-dynamodb-2015/variants.ts';
 import cloudflare2020Variants from '../../solutions/cloudflare-2020/variants.ts';
 import facebook2010Variants from '../../solutions/facebook-2010/variants.ts';
 import kvRaftVariants from '../../solutions/kv-raft/variants.ts';
@@ -185,6 +187,13 @@ const RARE_BUGS = [
     variants: facebook2010Variants,
     run: { variant: 'asks-regularly', scenario: 'H1', seed: 41_000_004 },
     bug: { file: 'config.ts', find: ' || value.version === cachedVersion', replace: '' },
+  },
+  {
+    when: 'eight servers happen to ask within 200 ms',
+    lab: awsDynamodb2015,
+    variants: awsDynamodb2015Variants,
+    run: { variant: 'newest-first', scenario: 'H1', seed: 42_000_696 },
+    bug: { file: 'renew.ts', find: 'if (limitMs > BACKOFF_MIN_MS) ', replace: '' },
   },
 ];
 
