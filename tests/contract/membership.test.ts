@@ -1,7 +1,8 @@
+import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { replay } from '../../grader/grading/replay.ts';
 import { asSimulated } from '../../grader/lab/lab.ts';
-import { solutionFolder } from '../../grader/os/paths.ts';
+import { labFolder, solutionFolder } from '../../grader/os/paths.ts';
 import { openSession } from '../../grader/runners/simulation/open.ts';
 import { cutBetween } from '../../labs/kit/faults.ts';
 import { groupOf } from '../../labs/membership/checks/group.ts';
@@ -68,4 +69,15 @@ test('a newcomer that joins through a restarting member learns of the whole grou
   const submission = solutionFolder('membership');
   const { result } = await replay({ lab: 'membership', submission, scenario: 'H3', seed: 98 });
   expect(result.verdict).toBe('passed');
+});
+
+test.each([
+  { scenario: 'B13', seed: 2, ruleId: 'cut-unnoticed' },
+  { scenario: 'C2', seed: 4, ruleId: 'leave-lost' },
+  { scenario: 'C5', seed: 2, ruleId: 'cut-unnoticed' },
+])('$scenario fails a member that does not notice that its only peer is gone', async (run) => {
+  const { scenario, seed, ruleId } = run;
+  const submission = join(labFolder('membership'), 'skeleton');
+  const { result } = await replay({ lab: 'membership', submission, scenario, seed });
+  expect(result.finding?.ruleId).toBe(ruleId);
 });

@@ -111,6 +111,9 @@ export class Agreement {
    * Whether a member is exempt from agreement. One that has just booted is exempt until it can
    * reach a peer. So is a newcomer whose peers have all left and returned: it need not probe them,
    * and they do not know it.
+   *
+   * A member counts as just booted until an expectation has seen it agree. A scenario must
+   * therefore expect agreement once before it takes a member's last peer away.
    */
   #isIsolated(node: NodeId, running: readonly NodeId[]): boolean {
     const peers = running.filter(

@@ -39,7 +39,7 @@ export const limitScenarios: readonly Scenario<MembershipContract>[] = [
     run(cluster) {
       const group = groupOf(cluster);
       const half = Math.floor(cluster.nodes.length / 2);
-      cluster.run(1000);
+      group.expectAgreementAfter(1000);
       group.partition(cluster.nodes.slice(0, half), cluster.nodes.slice(half));
       group.expectAgreement();
       // The smaller the group, the longer the partition that fits in the event budget of a run.

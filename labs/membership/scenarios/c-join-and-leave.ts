@@ -117,7 +117,7 @@ export const joinAndLeave: readonly Scenario<MembershipContract>[] = [
       const { j1, j2 } = cluster.ids;
       const group = groupOf(cluster);
       group.deferJoiningNodes();
-      cluster.run(1000);
+      group.expectAgreementAfter(1000);
       // j1 joins one side of a partition, which heals only after the gossip about j1 has died down.
       const half = [j1, ...cluster.nodes.slice(0, Math.floor(cluster.nodes.length / 2) - 1)];
       group.partition(half, without(cluster.nodes, ...half));
@@ -259,7 +259,7 @@ function runLeaves(cluster: MembershipCluster): void {
 function runLeaveFromPair(cluster: MembershipCluster): void {
   const group = groupOf(cluster);
   group.deferJoiningNodes();
-  cluster.run(WARM_UP_MS);
+  group.expectAgreementAfter(WARM_UP_MS);
   group.leave(cluster.ids.n2);
   group.expectStableAgreement();
 }
