@@ -51,14 +51,17 @@ test.each([
     'a Gradescope zip',
     () => gradescopeFiles({ lab: 'kv-raft', uses: slugs, references: slugs, detail: 'full' }),
   ],
-])('%s with all reference solutions has no alternatives, mutants or variants', (_, filesOf) => {
-  expect(slugs.some((slug) => existsSync(join(solutionFolder(slug), 'alternatives')))).toBe(true);
-  const solutions = [...filesOf().keys()].filter((file) => /(^|\/)solutions\//.test(file));
-  expect(solutions).toContainEqual(expect.stringContaining('solutions/raft/raft.ts'));
-  expect(solutions.filter((file) => /\/(alternatives\/|mutants\.|variants\.)/.test(file))).toEqual(
-    [],
-  );
-});
+])(
+  '%s with all reference solutions has no alternatives, mutants, variants or limits',
+  (_, filesOf) => {
+    expect(slugs.some((slug) => existsSync(join(solutionFolder(slug), 'alternatives')))).toBe(true);
+    const solutions = [...filesOf().keys()].filter((file) => /(^|\/)solutions\//.test(file));
+    expect(solutions).toContainEqual(expect.stringContaining('solutions/raft/raft.ts'));
+    expect(
+      solutions.filter((file) => /\/(alternatives\/|mutants\.|variants\.|LIMITS\.)/.test(file)),
+    ).toEqual([]);
+  },
+);
 
 test('the packages of a system come with its labs, and grading needs no development package', () => {
   const manifestOf = (systems: CourseExportOptions['systems']) =>

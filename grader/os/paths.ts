@@ -52,7 +52,7 @@ export const solutionFoldersBySlug = (slugs: readonly string[] = []): Record<str
  * `third.ts` and `independent/`.
  */
 export const isGraderFixture = (path: string): boolean =>
-  /^((mutants|variants|no-ops|idle|second|third)\.ts$|(alternatives|independent|go|python)[\\/]|[^\\/]+\.txt$)/.test(
+  /^((mutants|variants|no-ops|idle|second|third)\.ts$|(alternatives|independent|go|python)[\\/]|[^\\/]+\.txt$|LIMITS\.md$)/.test(
     path,
   );
 

@@ -66,9 +66,9 @@ describe('the package', LONG, () => {
 
   test('is small', () => expect(statSync(tarball).size).toBeLessThanOrEqual(BYTES_MAX));
 
-  test('has no alternative solutions, and only the variants that lab new copies', async () => {
+  test('has no alternative solutions or known limits, and only the variants that lab new copies', async () => {
     const files = (await runIn(tempFolder(), 'tar', ['-tzf', tarball])).split('\n');
-    expect(files.filter((file) => /\/alternatives\/|\/variants\./.test(file))).toEqual([
+    expect(files.filter((file) => /\/alternatives\/|\/(variants|LIMITS)\./.test(file))).toEqual([
       'package/grader/testdata/example-lab/solution/variants.ts',
     ]);
   });
