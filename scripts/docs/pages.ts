@@ -23,8 +23,8 @@ import { syllabusBlocks } from './syllabus.ts';
 const PAGES: Readonly<Record<string, BlockGenerators>> = {
   'README.md': { size: syllabusBlocks.size },
   'ARCHITECTURE.md': {
-    layers: () => layersTable('grader', GRADER_LAYERS),
-    'layers of the command': () => layersTable('cli', CLI_LAYERS),
+    layers: () => layersList('grader', GRADER_LAYERS),
+    'layers of the command': () => layersList('cli', CLI_LAYERS),
   },
   'docs/students/syllabus.md': syllabusBlocks,
   'docs/students/debugging.md': {
@@ -62,12 +62,13 @@ export async function generatePages(pathFilter = ''): Promise<ReadonlyMap<string
   return result.set(join(ROOT, 'docs', 'report.schema.json'), schema);
 }
 
-/** The table goes from the top down, as readers expect layers. */
-function layersTable(folder: string, layers: Readonly<Record<string, string>>): string {
-  const rows = Object.entries(layers)
+/** The list goes from the top down, as readers expect layers. */
+function layersList(folder: string, layers: Readonly<Record<string, string>>): string {
+  return Object.entries(layers)
     .filter(([name]) => name !== 'testing')
-    .map(([name, description]) => [`\`${name}/\``, description]);
-  return table([`\`${folder}/…\``, 'What'], rows.reverse());
+    .map(([name, description]) => `- \`${folder}/${name}/\`: ${description}`)
+    .reverse()
+    .join('\n');
 }
 
 function formatsTable(): string {
