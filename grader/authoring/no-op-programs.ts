@@ -93,7 +93,7 @@ function buildNoOpNodes(
   }
   const bundleEntries = Object.entries(programs).map(([behaviour, code]) => [
     behaviour,
-    { ...solution, code, sharedCode: undefined },
+    { ...solution, code },
   ]);
   return Object.fromEntries(bundleEntries);
 }

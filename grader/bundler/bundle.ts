@@ -7,7 +7,7 @@ import { existsSync, readFileSync, statSync } from 'node:fs';
 import vm from 'node:vm';
 import { type BuildFailure, build, transform } from 'esbuild';
 import type { BuildProblem } from '../results/report.ts';
-import { compile, ESBUILD_OPTIONS, NODE_API, type Toolchain } from './compile.ts';
+import { compile, ESBUILD_OPTIONS, type Toolchain } from './compile.ts';
 import {
   BUNDLE_NAME,
   type BundleResult,
@@ -15,7 +15,6 @@ import {
   type LoadedBundle,
   type LoadOptions,
 } from './loaded-bundle.ts';
-import { rewriteForSharedCode } from './shared-code.ts';
 
 /** No hand-written submission bundles to this size. */
 const CODE_CHARS_MAX = 16 * 1024 * 1024;
@@ -42,11 +41,7 @@ export async function bundle(
   const loadedBundle = { ...result.compiled, hash };
   const problem = v8SyntaxProblemOf(loadedBundle);
   if (problem !== undefined) return { problems: [problem] };
-  const { api = NODE_API, target = 'node' } = options;
-  const mayShareCode = api === NODE_API && target === 'node';
-  return {
-    loaded: { ...loadedBundle, sharedCode: mayShareCode ? rewriteForSharedCode(code) : undefined },
-  };
+  return { loaded: loadedBundle };
 }
 
 /** The source exceeds what a compiler can handle. The message completes "this file …". */

@@ -14,7 +14,7 @@ export type CompileResult =
   | { readonly compiled: Pick<LoadedBundle, 'code' | 'map' | 'stepSites' | 'ownFiles'> }
   | { readonly problems: readonly BuildProblem[] };
 
-export const NODE_API = 'faultlab/node';
+const NODE_API = 'faultlab/node';
 
 const ADVICE_BY_MODULE: Record<string, string> = {
   fs: 'A node has a simulated disk: context.disk.',

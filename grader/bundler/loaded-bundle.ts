@@ -23,8 +23,6 @@ export interface StepSite {
 export interface LoadedBundle {
   /** A JavaScript expression of the form `(require, module, exports) => …`. */
   readonly code: string;
-  /** The bundle rewritten to use shared code, if that is possible; see `bundler/shared-code.ts`. */
-  readonly sharedCode?: string | undefined;
   /** Browser bundles only. Each call of `STEP_FUNCTION` passes an index into this list. */
   readonly stepSites?: readonly StepSite[];
   readonly map: string;

@@ -44,7 +44,6 @@ class ForeignRealm implements NodeRealm {
     this.api = {
       copyStats,
       copy,
-      useSharedCode: () => {},
       select: () => {},
       workDone: () => {},
       describe: () => '{}',

@@ -19,24 +19,13 @@ import { createDeliver, createMethodCalls, reportCrash, runGuarded } from './dis
 import { installGlobals, type Timers } from './globals.ts';
 import { hardenGlobals } from './harden.ts';
 import { type Incarnation, Incarnations, nextRandom } from './incarnation.ts';
-import {
-  type BundleFactory,
-  createSharedModules,
-  defaultExportOf,
-  MODULE_INTRINSICS,
-  type ModuleLoader,
-  type SharedCodeFactory,
-} from './modules.ts';
+import { type BundleFactory, defaultExportOf, MODULE_INTRINSICS } from './modules.ts';
 import type { HostFunctions, RealmApi } from './protocol.ts';
 import { RpcTimeoutError } from './rpc-timeout-error.ts';
 import { createServices } from './services.ts';
 import { describeThrown, stackOf } from './thrown.ts';
 
-export function install(
-  rawHost: HostFunctions,
-  factory: BundleFactory,
-  sharedFactory?: SharedCodeFactory,
-): RealmApi {
+export function install(rawHost: HostFunctions, factory: BundleFactory): RealmApi {
   const host = wrapHost(rawHost);
   const timers: Timers = installGlobals({
     wallMs: host.wallMs,
@@ -54,9 +43,6 @@ export function install(
   const services = { ...createServices(host, () => nodes.current), log: timers.log };
   hardenGlobals(timers, [services, RpcTimeoutError, ...MODULE_INTRINSICS, factory]);
 
-  const freshModules: ModuleLoader = { evaluate: factory };
-  const modulesWithSharedCode = sharedFactory && createSharedModules(sharedFactory);
-  let modules = freshModules;
   const { invoke, request, inspect } = createMethodCalls(host, nodes);
 
   return {
@@ -73,19 +59,15 @@ export function install(
         isFromRealm: error instanceof Error,
       }),
 
-    useSharedCode(isEnabled) {
-      modules = (isEnabled && modulesWithSharedCode) || freshModules;
-    },
-
     select(slot) {
-      nodes.select(slot, modules);
+      nodes.select(slot);
     },
 
     boot(id, peers, methods, randomSeed) {
       const context = Object.freeze({ id, peers: Object.freeze(splitNames(peers)), ...services });
       const incarnation = nodes.begin(randomSeed);
       incarnation.timeOriginMs = host.wallMs() - host.monotonicMs();
-      return startNode(host, incarnation, { modules, context, methods });
+      return startNode(host, incarnation, { factory, context, methods });
     },
 
     fireTimer(id) {
@@ -113,7 +95,7 @@ export function install(
 }
 
 interface NodeSetup {
-  readonly modules: ModuleLoader;
+  readonly factory: BundleFactory;
   /** The argument of the node's constructor. */
   readonly context: { readonly id: NodeId };
   /** The methods that the lab requires, separated by spaces. */
@@ -138,8 +120,8 @@ function startNode(host: HostFunctions, incarnation: Incarnation, setup: NodeSet
 }
 
 /** Evaluates the submission's modules and constructs the node. Returns an error message, or ''. */
-function constructNode(incarnation: Incarnation, { modules, context, methods }: NodeSetup): string {
-  let nodeClass = defaultExportOf(modules);
+function constructNode(incarnation: Incarnation, { factory, context, methods }: NodeSetup): string {
+  let nodeClass = defaultExportOf(factory);
   incarnation.allNodesShareClass = typeof nodeClass === 'function';
   if (typeof nodeClass === 'object' && nodeClass !== null) {
     nodeClass = (nodeClass as Record<string, unknown>)[kindOf(context.id)];

@@ -163,10 +163,9 @@ function hiddenIntrinsics(): unknown[] {
   return samples.map(Object.getPrototypeOf);
 }
 
-const frozenObjects = new Set<object>();
-
 /** Freezes the roots, and everything that can be reached from them. */
-export function freezeAll(roots: readonly unknown[]): void {
+function freezeAll(roots: readonly unknown[]): void {
+  const frozenObjects = new Set<object>();
   const worklist = [...roots];
   while (worklist.length > 0) {
     const value = worklist.pop();

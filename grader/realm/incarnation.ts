@@ -4,7 +4,6 @@ import { createNullPrototypeArray, PendingMap } from '../sim/pending-map.ts';
 import { mix } from '../sim/prng.ts';
 import type { PendingDiskOperation } from './disk.ts';
 import type { TimerSet, Timers } from './globals.ts';
-import type { ModuleLoader } from './modules.ts';
 
 interface PendingCall {
   readonly peer: NodeId;
@@ -28,8 +27,6 @@ export interface Incarnation {
   randomState: number;
   /** The value of `performance.timeOrigin`. */
   timeOriginMs: number;
-  /** This incarnation's module variables for shared code, saved while another node runs. */
-  readonly moduleVariables: unknown[];
   /** The last copy of the result of `inspect()`. */
   lastState: unknown;
   /** The names and values from which `lastState` was copied, alternating. */
@@ -59,13 +56,11 @@ export class Incarnations {
     return this.current;
   }
 
-  /** Switches to another node, with its timers and its module variables. */
-  select(slot: number, modules: ModuleLoader): void {
+  /** Switches to another node, with its timers. */
+  select(slot: number): void {
     if (slot === this.#slot) return;
-    modules.save?.(this.current.moduleVariables);
     this.#slot = slot;
     this.current = this.#bySlot[slot] ?? this.#create(0);
-    modules.restore?.(this.current.moduleVariables);
     this.#timers.selectSet(this.current.timers);
   }
 
@@ -82,7 +77,6 @@ export class Incarnations {
       node: {},
       randomState: randomSeed,
       timeOriginMs: 0,
-      moduleVariables: createNullPrototypeArray(0),
       lastState: undefined,
       lastStateEntries: createNullPrototypeArray(0),
       allNodesShareClass: true,

@@ -1,9 +1,5 @@
-/**
- * Evaluates the submission's modules for an incarnation, either from scratch or with shared code
- * (`bundler/shared-code.ts`). This file runs inside the realm.
- */
+/** Evaluates the submission's modules for an incarnation. This file runs inside the realm. */
 import { DiskError, RpcError, sleep } from '../node.ts';
-import { freezeAll } from './harden.ts';
 
 type Exports = Record<string, unknown>;
 
@@ -14,32 +10,8 @@ export type BundleFactory = (
   exports: Exports,
 ) => void;
 
-/** Returns the shared value with this name. If `value` is given, it is frozen and stored first. */
-type ShareValue = (name: string, value?: unknown) => unknown;
-
-export interface ModuleLoader {
-  readonly evaluate: BundleFactory;
-  /** Saves the module variables that shared code uses and that differ between incarnations. */
-  save?(to: unknown[]): void;
-  restore?(from: readonly unknown[]): void;
-}
-
-export type SharedCodeFactory = (share: ShareValue) => ModuleLoader;
-
-export function createSharedModules(factory: SharedCodeFactory): ModuleLoader {
-  const sharedValues = new Map<string, unknown>();
-  const modules = factory((name, value) => {
-    if (value === undefined) return sharedValues.get(name);
-    freezeAll([value]);
-    sharedValues.set(name, value);
-    return value;
-  });
-  freezeAll([modules]);
-  return modules;
-}
-
 /** Evaluates the modules and returns the default export. */
-export function defaultExportOf({ evaluate }: ModuleLoader): unknown {
+export function defaultExportOf(evaluate: BundleFactory): unknown {
   const module = Object.freeze(new Module());
   evaluate(requireNodeApi, module, module.exports);
   return module.exports.default;

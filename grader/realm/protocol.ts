@@ -31,8 +31,6 @@ export interface HostFunctions {
 export interface RealmApi {
   readonly copyStats: { readonly sizeBytes: number; readonly hash: number };
   copy(value: unknown): unknown;
-  /** Sets, before a run, whether incarnations use shared code; see `bundler/shared-code.ts`. */
-  useSharedCode(isEnabled: boolean): void;
   /** Selects the node to which all later calls apply, in a realm of several nodes. */
   select(slot: number): void;
   /**

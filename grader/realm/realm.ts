@@ -7,7 +7,7 @@
  * else in the realm is frozen, so hundreds of nodes can share it without reaching each other.
  */
 import type { install } from './boot.ts';
-import type { BundleFactory, SharedCodeFactory } from './modules.ts';
+import type { BundleFactory } from './modules.ts';
 import type { HostFunctions, RealmApi } from './protocol.ts';
 
 /** A global environment in which the scripts of a realm have been evaluated. */
@@ -15,7 +15,6 @@ export interface RealmContext {
   /** The value of the boot script. */
   readonly install: typeof install;
   readonly factory: BundleFactory;
-  readonly sharedFactory?: SharedCodeFactory | undefined;
   /** Runs the microtasks of the context until there are none. */
   readonly drain: () => void;
 }
@@ -44,9 +43,9 @@ export class Realm implements NodeRealm {
   readonly drain: () => void;
   #currentNode: HostedNode | undefined;
 
-  constructor({ install, factory, sharedFactory, drain }: RealmContext) {
+  constructor({ install, factory, drain }: RealmContext) {
     this.drain = drain;
-    this.api = install(this.#createForwardingHost(), factory, sharedFactory);
+    this.api = install(this.#createForwardingHost(), factory);
   }
 
   attach(node: HostedNode): HostedNode | undefined {

@@ -97,7 +97,6 @@ export class RemoteRealm implements NodeRealm {
     this.api = {
       copyStats,
       copy,
-      useSharedCode: () => {},
       // The slot is sent with each call instead.
       select: () => {},
       boot: call('boot') as RealmApi['boot'],

@@ -9,8 +9,6 @@ export interface RealmCode {
   readonly bootCode: string;
   /** The bundle of the submission. */
   readonly code: string;
-  /** The bundle rewritten to use shared code; see `bundler/shared-code.ts`. */
-  readonly sharedCode?: string | undefined;
   /** The source map as a URL, for a debugger. */
   readonly mapUrl?: string | undefined;
 }
@@ -19,14 +17,11 @@ export interface RealmCode {
 export class RealmSource {
   readonly #boot: vm.Script;
   readonly #submission: vm.Script;
-  readonly #sharedCode: vm.Script | undefined;
 
-  constructor({ bootCode, code, sharedCode, mapUrl }: RealmCode) {
+  constructor({ bootCode, code, mapUrl }: RealmCode) {
     this.#boot = new vm.Script(bootCode, { filename: 'faultlab-boot.js' });
     const comment = mapUrl === undefined ? '' : `\n//# sourceMappingURL=${mapUrl}`;
     this.#submission = new vm.Script(code + comment, { filename: BUNDLE_NAME });
-    if (sharedCode !== undefined)
-      this.#sharedCode = new vm.Script(sharedCode, { filename: BUNDLE_NAME });
   }
 
   createContext(name: string): RealmContext {
@@ -40,7 +35,6 @@ export class RealmSource {
       drain: createDrain(context),
       install: this.#boot.runInContext(context),
       factory: this.#submission.runInContext(context),
-      sharedFactory: this.#sharedCode?.runInContext(context),
     };
   }
 }

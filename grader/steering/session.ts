@@ -5,12 +5,7 @@ import type { NodeId } from '../node.ts';
 import type { SeedResult, Step } from '../results/report.ts';
 import type { TraceRecord } from '../trace/trace.ts';
 
-/** Shared code is off, because with it every failing run would be executed twice. */
-export const TRACED_RUN_OPTIONS = {
-  keepTrace: true,
-  withoutSharedCode: true,
-  locatesEndlessLoops: true,
-};
+export const TRACED_RUN_OPTIONS = { keepTrace: true, locatesEndlessLoops: true };
 
 export interface TracedRun {
   readonly result: SeedResult;

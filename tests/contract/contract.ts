@@ -211,12 +211,11 @@ function testReferenceAndNoOps(
 
   test('the solution passes, and one seed gives one run', QUICK, async () => {
     const secondSession = await openProgram(lab, solution);
-    // The trace must be the same in a used realm, with a recorded trace, and without shared code.
+    // The trace must be the same in a used realm, and with a recorded trace.
     for (const [scenario, { firstSeedResult: first }] of [...(await referenceRuns())].reverse()) {
       expect([scenario.id, first]).toMatchObject([scenario.id, { verdict: 'passed' }]);
       const { result: secondResult } = await secondSession.run(scenario, FIRST_SEED, {
         keepTrace: true,
-        withoutSharedCode: true,
       });
       expect([scenario.id, secondResult.traceHash]).toEqual([scenario.id, first.traceHash]);
     }

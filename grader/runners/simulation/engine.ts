@@ -17,8 +17,6 @@ export interface Engine {
 
 export interface RealmsOptions {
   readonly bootCode: string;
-  /** The bundle rewritten to use shared code, if the session will use that. */
-  readonly sharedCode: string | undefined;
   /** The folder of the submission, if a debugger is attached. */
   readonly debugging: string | undefined;
 }

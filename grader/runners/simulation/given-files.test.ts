@@ -26,10 +26,7 @@ async function runWith(
   const edits = [{ file, find: before, replace: `${code}\n${before}` }];
   const scenario = scenariosOf(lab).find(({ id }) => id.startsWith(part ?? ''));
   const session = await openSession(lab, solutionFolder(lab.slug), { edits });
-  // Shared code is always frozen, but a submission can force a rerun without it.
-  const { result } = await session.run(scenario as Scenario, 1, {
-    withoutSharedCode: true,
-  });
+  const { result } = await session.run(scenario as Scenario, 1);
   session.close();
   return result;
 }

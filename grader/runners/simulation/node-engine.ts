@@ -10,9 +10,9 @@ import { sampleStacks } from '../../realm/stack-sampler.ts';
 import type { Engine } from './engine.ts';
 
 export const NODE_ENGINE: Engine = {
-  createRealms({ code, map }, { bootCode, sharedCode, debugging }) {
+  createRealms({ code, map }, { bootCode, debugging }) {
     const mapUrl = debugging && sourceMapUrlOf(map, debugging);
-    return new LocalRealms({ bootCode, code, sharedCode, mapUrl });
+    return new LocalRealms({ bootCode, code, mapUrl });
   },
   interrupter: { runWithTimeout, cpuTime, sampleStacks },
 };

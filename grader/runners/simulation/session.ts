@@ -15,13 +15,17 @@ import type { SimulatedLab } from '../../lab/lab.ts';
 import type { WhatIfChange } from '../../lab/question.ts';
 import { nodeCountsOf, type Scenario } from '../../lab/scenario.ts';
 import type { RunSource } from '../../questions/recorded-run.ts';
-import { REALMS_MAX, type Realms, type UnhandledRejection } from '../../realm/realms.ts';
+import {
+  REALMS_MAX,
+  type RealmSharing,
+  type Realms,
+  type UnhandledRejection,
+} from '../../realm/realms.ts';
 import type { Finding, Step } from '../../results/report.ts';
 import { defaultNodeIdsOf } from '../../sim/names.ts';
 import { combineHashes } from '../../trace/hash.ts';
 import type { Engine, Interrupter } from './engine.ts';
 import { planOf, runScenario, type SimulationRun, withLoopLocation } from './run.ts';
-import { type SharedCodeOptions, SharedCodePolicy } from './shared-code.ts';
 import {
   RUN_TIMEOUT_MS,
   type TimeLimit,
@@ -49,10 +53,12 @@ export interface SimulationSessionOptions extends Pick<TimeLimitOptions, 'usesEx
   readonly createRemoteRealms?: (code: string) => Realms;
 }
 
-export interface SeedOptions extends SharedCodeOptions, Pick<TimeLimitOptions, 'isKnownToLoop'> {
+export interface SeedOptions extends Pick<TimeLimitOptions, 'isKnownToLoop'> {
   /** Replaces the plan that the scenario draws. */
   readonly plan?: readonly Step[];
   readonly keepTrace?: boolean;
+  /** Records the call stack of each send. */
+  readonly keepStacks?: boolean;
   /** Finds the source location of an endless loop, which takes about a second more. */
   readonly locatesEndlessLoops?: boolean;
   /** Ends the run after this many events, if the caller has no use for a longer one. */
@@ -61,18 +67,9 @@ export interface SeedOptions extends SharedCodeOptions, Pick<TimeLimitOptions, '
   readonly change?: WhatIfChange;
 }
 
-/** What the nodes of a run share. */
-interface SharingMode {
-  /** All nodes run in one realm. */
-  readonly sharedRealm: boolean;
-  /** All incarnations share classes and functions, too. */
-  readonly sharedCode: boolean;
-}
-
 /** One bundle, and the realms that evaluate it. */
 interface Program {
   readonly realms: Realms;
-  readonly sharedCode: SharedCodePolicy;
   readonly locate: (stack: string) => string | undefined;
 }
 
@@ -169,15 +166,13 @@ export class SimulationSession implements RunSource {
    * once. The few runs in which that could be observed are repeated with a realm per node.
    */
   async #runPlan(scenario: Scenario, seed: number, options: SeedOptions): Promise<SimulationRun> {
-    const runWithSharing = (sharing: SharingMode) =>
+    const runWithSharing = (sharing: RealmSharing) =>
       this.#runWithSharing(sharing, scenario, seed, options);
     const hasTooManyNodes = nodeCountOf(scenario, seed, options) > REALMS_MAX;
-    const runIsolated = () => runWithSharing({ sharedRealm: hasTooManyNodes, sharedCode: false });
+    const runIsolated = () => runWithSharing({ sharedRealm: hasTooManyNodes });
     if (isolatesNodes(this.#options) || this.#scenariosWithNestedCalls.has(scenario))
       return runIsolated();
-    const run = await this.#programOf(scenario).sharedCode.run(options, ({ sharedCode }) =>
-      runWithSharing({ sharedRealm: true, sharedCode }),
-    );
+    const run = await runWithSharing({ sharedRealm: true });
     if (run.hasNestedCalls) this.#scenariosWithNestedCalls.add(scenario);
     // An unhandled rejection can be traced to its node only by the realm that it comes from.
     const isNodeUnknown = !hasTooManyNodes && run.result.finding?.ruleId === 'unhandled-rejection';
@@ -192,7 +187,7 @@ export class SimulationSession implements RunSource {
 
   /** The run itself is synchronous, but Node reports unhandled rejections only afterwards. */
   async #runWithSharing(
-    { sharedRealm, sharedCode }: SharingMode,
+    { sharedRealm }: RealmSharing,
     scenario: Scenario,
     seed: number,
     options: SeedOptions,
@@ -202,7 +197,6 @@ export class SimulationSession implements RunSource {
     const attempt: Attempt = (timeLimit) => {
       this.#options.onRun?.(RunTimer.hardLimitOf(timeLimit.limitMs));
       const nodeRealms = realms.acquire(nodeCountOf(scenario, seed, options), { sharedRealm });
-      nodeRealms[0]?.api.useSharedCode(sharedCode);
       const run = runScenario({
         lab: this.lab,
         scenario,
@@ -289,9 +283,7 @@ function rejectionFinding(
 
 function programOf(bundle: LoadedBundle, options: SimulationSessionOptions): Program {
   const { engine, bootCode, debugging, createRemoteRealms } = options;
-  const sharedCode = new SharedCodePolicy(bundle, { isEnabled: !isolatesNodes(options) });
   const realms =
-    createRemoteRealms?.(bundle.code) ??
-    engine.createRealms(bundle, { bootCode, sharedCode: sharedCode.source, debugging });
-  return { realms, sharedCode, locate: engine.locate ?? createSourceLocator(bundle) };
+    createRemoteRealms?.(bundle.code) ?? engine.createRealms(bundle, { bootCode, debugging });
+  return { realms, locate: engine.locate ?? createSourceLocator(bundle) };
 }

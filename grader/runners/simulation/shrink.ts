@@ -24,7 +24,7 @@ const AFFECTED_MESSAGES_MAX = 200;
 /** The fractions to which a gap between two steps is reduced, tried in this order. */
 const GAP_FRACTIONS = [0, 0.25, 0.5, 0.75];
 
-const TRACED_RUN_OPTIONS: SeedOptions = { keepTrace: true, withoutSharedCode: true };
+const TRACED_RUN_OPTIONS: SeedOptions = { keepTrace: true };
 
 /** Returns undefined if the run passes. With a budget of 0, the run is reported unshrunk. */
 export async function shrink(
@@ -152,7 +152,6 @@ class Shrinker {
     const run = await this.#session.run(this.#scenario, this.#seed, {
       plan,
       eventsMax,
-      isTentative: true,
     });
     const { finding, events, traceHash } = run.result;
     this.#eventsLeft -= events + (run.mustDiscardRealms ? SHRINK_BUDGET_EVENTS : RUN_COST_EVENTS);
