@@ -41,7 +41,6 @@ export type {
 export type { Randomization } from './cluster/node-config.ts';
 export { beginCall, type PendingCall } from './cluster/pending-call.ts';
 export { endAfter, endFaults } from './cluster/timed-faults.ts';
-export * from './deprecated.ts';
 export type { Benchmark } from './lab/benchmark.ts';
 export type { Clause, Connectivity, SimulatedClause } from './lab/clause.ts';
 export type { ActionCall, Conformance, ConformanceStep } from './lab/conformance.ts';

@@ -76,20 +76,12 @@ export async function scenariosPassedBy(
   return passedIds;
 }
 
-/**
- * The name of the file in a solution's folder that declares no-op programs. `idle.ts` is
- * deprecated.
- */
-export const noOpFileNameIn = (solution: string): string =>
-  ['no-ops.ts', 'idle.ts'].find((name) => existsSync(join(solution, name))) ?? 'no-ops.ts';
-
 /** Reports each no-op program that passes a scenario which `no-ops.ts` does not list for it. */
 export async function findUnexpectedNoOpPasses(
   lab: SimulatedLab,
   workspace: string,
 ): Promise<string[]> {
-  const folder = `solutions/${lab.slug}`;
-  const source = `${folder}/${noOpFileNameIn(join(workspace, folder))}`;
+  const source = `solutions/${lab.slug}/no-ops.ts`;
   const declaredNoOps = existsSync(join(workspace, source))
     ? await importCompiled(
         await compileModule(workspace, source),

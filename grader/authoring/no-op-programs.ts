@@ -6,7 +6,6 @@
 
 import { join } from 'node:path';
 import type { LoadedBundle } from '../bundler/loaded-bundle.ts';
-import { withCurrentNoOpNames } from '../lab/deprecated.ts';
 import type { SimulatedLab } from '../lab/lab.ts';
 import type { AnyContext, Mutant, NoOpProgram, NoOpPrograms } from '../lab/mutant.ts';
 import type { Scenario } from '../lab/scenario.ts';
@@ -43,7 +42,7 @@ export async function buildNoOpPrograms(
     ? await buildNoOpRepairs(lab, bundleSolution)
     : buildNoOpNodes(lab, labNoOps, await bundleSolution([]));
   return Object.entries(programs).map(([behaviour, programBundle]) => {
-    const { expectedPasses = {}, testedBy } = withCurrentNoOpNames(labNoOps[behaviour] ?? {});
+    const { expectedPasses = {}, testedBy } = labNoOps[behaviour] ?? {};
     const missingResource = MISSING_RESOURCE[behaviour];
     return {
       behaviour,

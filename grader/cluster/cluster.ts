@@ -22,7 +22,7 @@ import type { TraceBuffer } from '../trace/trace.ts';
 import { ChartRecorder } from './chart.ts';
 import { ClusterEnvironment } from './cluster-environment.ts';
 import { Delivery } from './delivery.ts';
-import { DeprecatedMembers } from './deprecated-members.ts';
+import { FaultMethods } from './fault-methods.ts';
 import { type ArgumentsOf, type FaultTarget, inject, type SimFaultName } from './faults.ts';
 import { linearizabilityFailureOf } from './history-failure.ts';
 import type { ChartSeries, Cluster, CpuUse, Invariant, RequestOutcome } from './interface.ts';
@@ -66,7 +66,7 @@ export interface ClusterOptions {
   readonly locate: (stack: string) => string | undefined;
 }
 
-export class SimCluster extends DeprecatedMembers implements Cluster {
+export class SimCluster extends FaultMethods implements Cluster {
   readonly seed: number;
   readonly nodes: readonly NodeId[];
   readonly clients: readonly NodeId[];

@@ -24,13 +24,12 @@ import type {
   ResultOfMethod,
   StateOf,
 } from '../trace/contract.ts';
-import type { DeprecatedClusterMembers, DeprecatedInvariantFields } from './deprecated.ts';
 
 /**
  * A safety property that is checked at every event of one run. Each hook is called synchronously at
  * its event, and ends the run by calling `context.fail`.
  */
-export interface Invariant<C extends Contract = AnyContract> extends DeprecatedInvariantFields {
+export interface Invariant<C extends Contract = AnyContract> {
   readonly name: string;
   /**
    * Marks an invariant that never fails and only collects details for a finding. It is skipped
@@ -82,7 +81,7 @@ export interface InvariantContext {
  *
  * @typeParam C the lab's {@link Contract}, which types methods, RPCs, outputs and state
  */
-export interface Cluster<C extends Contract = AnyContract> extends DeprecatedClusterMembers {
+export interface Cluster<C extends Contract = AnyContract> {
   /** The seed from which all randomness of this run is derived. */
   readonly seed: number;
   /** The ids of all nodes except clients. */

@@ -43,8 +43,6 @@ export interface Randomization {
    * @default 0
    */
   readonly clockSkewMs?: number | Readonly<Record<string, number>>;
-  /** @deprecated Use `clockSkewMs`. */
-  readonly clocksApartMs?: number | Readonly<Record<string, number>>;
 }
 
 const isList = (methods: LabNodeConfig['methods']): methods is readonly string[] =>

@@ -14,7 +14,6 @@ import type { StateDiagram } from '../trace/state-diagram.ts';
 import type { Benchmark } from './benchmark.ts';
 import type { Clause, SimulatedClause } from './clause.ts';
 import type { Conformance } from './conformance.ts';
-import type { DeprecatedLabFields } from './deprecated.ts';
 import type { Envelope } from './envelope.ts';
 import type { QuestionSet } from './question.ts';
 import type { RenamedSteps } from './renamed-steps.ts';
@@ -59,10 +58,7 @@ export interface Lab {
 }
 
 /** A lab whose nodes run in the deterministic simulation. */
-export interface SimulatedLab<C extends Contract = AnyContract>
-  extends Lab,
-    LabNodeConfig,
-    DeprecatedLabFields {
+export interface SimulatedLab<C extends Contract = AnyContract> extends Lab, LabNodeConfig {
   readonly on?: undefined;
   readonly parts: readonly Part<Scenario<C>>[];
   readonly clauses?: readonly SimulatedClause<C>[];

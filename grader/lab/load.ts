@@ -6,7 +6,6 @@ import { workspaceOf } from '../os/paths.ts';
 import { IS_COMPILED, ROOT } from '../os/root.ts';
 import { isSlug, LAB_PARENT_FOLDERS } from '../os/workspace.ts';
 import type { LegendEntry } from '../results/legend.ts';
-import { withCurrentNames } from './deprecated.ts';
 import { isSimulated, type Lab, type SimulatedLab } from './lab.ts';
 import type { WorkspaceModule } from './workspace-labs.ts';
 
@@ -15,12 +14,12 @@ import type { WorkspaceModule } from './workspace-labs.ts';
  * @throws {Error} when there is no such lab
  */
 export async function loadLab(slug: string, compiledFile?: string): Promise<Lab> {
-  if (compiledFile !== undefined) return withCurrentNames(await defaultExportOf<Lab>(compiledFile));
+  if (compiledFile !== undefined) return defaultExportOf<Lab>(compiledFile);
   const files = isSlug(slug)
     ? LAB_PARENT_FOLDERS.map((folder) => moduleFile(folder, slug, 'lab'))
     : [];
   const file = files.find((path) => existsSync(path));
-  if (file !== undefined) return withCurrentNames(await defaultExportOf<Lab>(file));
+  if (file !== undefined) return defaultExportOf<Lab>(file);
   const workspace = workspaceOf(slug);
   if (workspace === undefined) throw new Error(`there is no lab "${slug}"`);
   return loadFromWorkspace<Lab>({ workspace, slug, name: 'lab' });

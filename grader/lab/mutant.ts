@@ -3,7 +3,6 @@
  * programs, which must earn nothing.
  */
 import type { NodeContext } from '../node.ts';
-import type { DeprecatedNoOpFields } from './deprecated.ts';
 
 /**
  * The reference solution with one realistic bug planted in it. A scenario kills it by failing it.
@@ -30,8 +29,6 @@ export interface Mutant {
   readonly common?: boolean;
   /** Shows this mutant's failure message in the handout. Set it on one mutant per lab. */
   readonly isExample?: boolean;
-  /** @deprecated Use `isExample`. */
-  readonly shown?: boolean;
   /**
    * Marks an equivalent mutant, and says why it behaves like the reference. `killedBy` is then ''.
    */
@@ -40,7 +37,7 @@ export interface Mutant {
 
 /** The mutant whose failure the handout and `lab demo` show. */
 export const exampleMutantOf = (mutants: readonly Mutant[]): Mutant | undefined =>
-  mutants.find(({ isExample, shown }) => isExample ?? shown);
+  mutants.find(({ isExample }) => isExample);
 
 /** A correct solution that differs from the reference. No scenario may fail it. */
 export interface Variant {
@@ -60,7 +57,7 @@ export interface Variant {
  * is a value, or an arrow function that takes the node's context and then the arguments. The
  * function runs inside the node, so it cannot capture variables.
  */
-export interface NoOpProgram extends DeprecatedNoOpFields {
+export interface NoOpProgram {
   /** Stubs for the methods that the grader calls. */
   readonly methods?: Readonly<Record<string, unknown>>;
   /** Stubs for the RPCs that other nodes call. */
@@ -87,28 +84,13 @@ export interface SingleEditMutant extends Omit<Mutant, 'name' | 'edit'> {
   readonly replace: string;
 }
 
-/** @deprecated Use `killedBy` and `replace`. */
-interface DeprecatedSingleEditMutant extends Omit<SingleEditMutant, 'killedBy' | 'replace'> {
-  readonly by: string;
-  readonly put: string;
-}
-
 /**
  * Returns a function that declares mutants of one file:
  * `const mutant = mutantsIn('raft.ts');`
  * `mutant('no-fsync', { bug, killedBy, find, replace })`.
  */
-export function mutantsIn(
-  file: string,
-): (name: string, bug: SingleEditMutant | DeprecatedSingleEditMutant) => Mutant {
-  return (name, bug) => {
-    const { find, replace, ...rest } = 'put' in bug ? withCurrentNames(bug) : bug;
-    return { name, edit: [{ file, find, replace }], ...rest };
-  };
-}
-
-function withCurrentNames({ by, put, ...rest }: DeprecatedSingleEditMutant): SingleEditMutant {
-  return { killedBy: by, replace: put, ...rest };
+export function mutantsIn(file: string): (name: string, bug: SingleEditMutant) => Mutant {
+  return (name, { find, replace, ...rest }) => ({ name, edit: [{ file, find, replace }], ...rest });
 }
 
 /** Declares the mutants of a lab. It returns its argument unchanged, and gives it its type. */

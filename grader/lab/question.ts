@@ -79,8 +79,6 @@ export interface RunEvent<C = AnyContract> {
   readonly kind: EventKind;
   /** The event as data: `details.wire?.method`. Read this instead of parsing `text`. */
   readonly details: TraceEvent<C>;
-  /** @deprecated Use `details`. */
-  readonly facts: TraceEvent<C>;
   /** A human-readable description. */
   readonly text: string;
 }
@@ -123,12 +121,4 @@ export interface RunRecord<C = AnyContract> {
    * `inspect`.
    */
   changesBy(event: RunEvent): { field: string; before: unknown; after: unknown }[];
-  /** @deprecated Use `rng`. */
-  draw(name: string): Rng;
-  /** @deprecated Use `rerun`. */
-  again(change: WhatIfChange): Promise<RunRecord<C>>;
-  /** @deprecated Use `sendOf`. */
-  sending(message: number): RunEvent<C> | undefined;
-  /** @deprecated Use `locationsOf`. */
-  placesOf(event: RunEvent): readonly string[];
 }

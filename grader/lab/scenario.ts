@@ -2,7 +2,6 @@
 
 import type { Cluster } from '../cluster/interface.ts';
 import type { NodeId } from '../node.ts';
-import type { DeprecatedHint } from '../results/failure.ts';
 import type { Step } from '../results/report.ts';
 import type { Servers, ServersSpec } from '../servers/harness/cluster/servers.ts';
 import type { Capability } from '../servers/harness/machines/machine.ts';
@@ -37,12 +36,9 @@ interface ScenarioBase {
   readonly shipped?: boolean;
   /**
    * A question that points the student at the concept. It is shown with any failure that has no
-   * hint of its own. A lab loads only if this or the deprecated `lookAt` is set.
+   * hint of its own.
    */
-  readonly hint?: string;
-  /** @deprecated Use `hint`. If both are given, this one counts. */
-  // biome-ignore lint/suspicious/noExplicitAny: once required, so older labs use it as a string
-  readonly lookAt?: any;
+  readonly hint: string;
 }
 
 /**
@@ -88,7 +84,7 @@ export interface SpecificationScenario extends ScenarioBase {
  * from the submission: a student's specification is checked against the lab's properties, and a
  * student's properties are checked against the lab's correct and faulty protocols.
  */
-export interface ModelCheck extends DeprecatedHint {
+export interface ModelCheck {
   /** A module of the lab with `Init` and `Next`. @default the submission's specification */
   readonly protocol?: string;
   /**
@@ -111,10 +107,6 @@ export interface ModelCheck extends DeprecatedHint {
    * A lab property that `protocol` violates, used to show what the student's properties missed.
    */
   readonly violatedProperty?: string;
-  /** @deprecated Use `properties`. */
-  readonly claims?: readonly string[];
-  /** @deprecated Use `violatedProperty`. */
-  readonly shownBy?: string;
   /** The stable id of the rule, as in a `Finding`. */
   readonly ruleId: string;
   readonly rule: string;
@@ -163,10 +155,6 @@ export interface Scenario<C extends Contract = AnyContract> extends ScenarioBase
    * Schedules that no node can tell apart are tried only once.
    */
   readonly schedulesMax?: number;
-  /** @deprecated Use `sweepNodeKinds`. */
-  readonly sweepOf?: readonly string[];
-  /** @deprecated Use `schedulesMax`. */
-  readonly orders?: number;
   /**
    * The grader sets this on a student's own scenarios and on benchmarks. They call the nodes
    * directly, so `prepare` and `invariants` must skip checks that need the history of the lab's

@@ -9,7 +9,6 @@ import { SYSTEM_NAMES } from '../servers/systems.ts';
 import type { Benchmark } from './benchmark.ts';
 import type { Clause, SimulatedClause } from './clause.ts';
 import type { Conformance } from './conformance.ts';
-import type { DeprecatedLabFields } from './deprecated.ts';
 import type { Envelope, FaultLimits } from './envelope.ts';
 import type { Lab, Part, ServerLab, SimulatedLab, SpecificationLab } from './lab.ts';
 import type { Outage } from './outage.ts';
@@ -46,7 +45,6 @@ const commonScenarioFields = {
   hidden: z.boolean().optional(),
   shipped: z.boolean().optional(),
   hint: text,
-  lookAt: text.optional(),
 };
 
 const nodeCounts = z.union(
@@ -114,8 +112,6 @@ const scenarioFields = {
   sweep: z.array(z.enum(['fsync', 'write', 'send'])).optional(),
   sweepNodeKinds: z.array(z.string()).optional(),
   schedulesMax: nonNegativeInt.optional(),
-  sweepOf: z.array(z.string()).optional(),
-  orders: nonNegativeInt.optional(),
   bypassesWorkload: z.boolean().optional(),
 } satisfies FieldSchemas<Omit<Scenario, 'script'>>;
 
@@ -172,9 +168,6 @@ const specificationScenario = z.strictObject({
       rule: text,
       evidence: text,
       hint: text.optional(),
-      lookAt: text.optional(),
-      claims: stringList.optional(),
-      shownBy: text.optional(),
     } satisfies FieldSchemas<ModelCheck>),
   ),
 } satisfies FieldSchemas<SpecificationScenario>);
@@ -243,13 +236,7 @@ const simulatedLabSchema = z.strictObject({
   shipped: stringList.optional(),
   sealed: stringList.optional(),
   peers: z.record(z.string(), stringList).optional(),
-  randomize: z
-    .strictObject({
-      names: stringList,
-      clockSkewMs: clockSkew.optional(),
-      clocksApartMs: clockSkew.optional(),
-    })
-    .optional(),
+  randomize: z.strictObject({ names: stringList, clockSkewMs: clockSkew.optional() }).optional(),
   conformance: z
     .strictObject({
       lab: text,
@@ -266,7 +253,7 @@ const simulatedLabSchema = z.strictObject({
   explain: z.array(explainSchema).optional(),
   // `defineOutage` leaves this field in the lab that it returns.
   incident: z.unknown().optional(),
-} satisfies FieldSchemas<Omit<SimulatedLab, keyof DeprecatedLabFields> & Pick<Outage, 'incident'>>);
+} satisfies FieldSchemas<SimulatedLab & Pick<Outage, 'incident'>>);
 
 const serverLabSchema = z.strictObject({
   ...commonLabFields,

@@ -6,7 +6,6 @@ import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { customLabFile } from '../os/paths.ts';
 import { compileModule, importCompiled } from './compile-module.ts';
-import { withCurrentNames } from './deprecated.ts';
 import { LabLoadError } from './load-error.ts';
 import { validateLabSchema } from './schema.ts';
 
@@ -27,9 +26,7 @@ export async function loadWorkspaceModule(module: WorkspaceModule): Promise<unkn
   const source = join(folder, slug, `${name}.ts`);
   if (name !== 'lab' && !existsSync(join(workspace, source))) return [];
   const compiled = await compileModule(workspace, source);
-  const value = withCurrentNames(
-    await importCompiled(compiled, customLabFile(workspace, slug, name)),
-  );
+  const value = await importCompiled(compiled, customLabFile(workspace, slug, name));
   if (value === undefined) throw new LabLoadError(`${source} has no default export`);
   if (name !== 'lab') return value;
   const problems = validateLabSchema(value).map(({ fieldPath, unknownField, text }) => {

@@ -48,11 +48,9 @@ export const solutionFoldersBySlug = (slugs: readonly string[] = []): Record<str
 /**
  * Whether a path below a solution folder is a fixture for testing the grader, or in another
  * language, and so not part of the reference solution.
- * Labs of older workspaces keep their alternatives in `second.ts`,
- * `third.ts` and `independent/`.
  */
 export const isGraderFixture = (path: string): boolean =>
-  /^((mutants|variants|no-ops|idle|second|third)\.ts$|(alternatives|independent|go|python)[\\/]|[^\\/]+\.txt$|LIMITS\.md$)/.test(
+  /^((mutants|variants|no-ops)\.ts$|(alternatives|go|python)[\\/]|[^\\/]+\.txt$|LIMITS\.md$)/.test(
     path,
   );
 

@@ -88,16 +88,6 @@ export class RecordedRun implements RunRecord {
     return this.#rerun(change);
   }
 
-  /** @deprecated Use `rng`. */
-  draw(name: string): Rng {
-    return this.rng(name);
-  }
-
-  /** @deprecated Use `rerun`. */
-  again(change: WhatIfChange): Promise<RecordedRun> {
-    return this.rerun(change);
-  }
-
   rng(name: string): Rng {
     let seed = this.seed;
     for (const character of name) seed = Math.imul(seed ^ character.charCodeAt(0), 0x01000193);
@@ -110,11 +100,6 @@ export class RecordedRun implements RunRecord {
 
   sendOf(message: number): RunEvent | undefined {
     return this.events.find((e) => e.kind === 'send' && e.details.message === message);
-  }
-
-  /** @deprecated Use `sendOf`. */
-  sending(message: number): RunEvent | undefined {
-    return this.sendOf(message);
   }
 
   arrival(send: RunEvent): RunEvent | undefined {
@@ -138,11 +123,6 @@ export class RecordedRun implements RunRecord {
     const { given } = this.#session.lab;
     const locations = this.#session.framesOf(stack?.stack ?? '');
     return locations.filter((location) => !given.some((file) => location.startsWith(`${file}:`)));
-  }
-
-  /** @deprecated Use `locationsOf`. */
-  placesOf(event: RunEvent): readonly string[] {
-    return this.locationsOf(event);
   }
 
   sourceOf(location: string): string {
@@ -223,11 +203,6 @@ class NumberedEvent implements RunEvent {
 
   get text(): string {
     return this.#record.text;
-  }
-
-  /** @deprecated Use `details`. */
-  get facts(): TraceEvent {
-    return this.details;
   }
 
   get details(): TraceEvent {

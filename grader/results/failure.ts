@@ -4,15 +4,8 @@
  */
 import type { DescribedOperation, Finding } from './report.ts';
 
-export interface DeprecatedHint {
-  /** @deprecated Use `hint`. If both are given, this one counts. */
-  readonly lookAt?: string | undefined;
-}
-
 /** The argument of `cluster.fail`. The grader adds the time and the story. */
-export interface Failure
-  extends Pick<Finding, 'kind' | 'ruleId' | 'rule' | 'evidence' | 'core'>,
-    DeprecatedHint {
+export interface Failure extends Pick<Finding, 'kind' | 'ruleId' | 'rule' | 'evidence' | 'core'> {
   /** A diagram of the evidence, such as operations over time, in lines of at most 78 columns. */
   readonly diagram?: readonly string[];
   /** A question that points the student at the concept. @default the scenario's hint */
@@ -31,12 +24,10 @@ export interface Failure
     /** The time at which things went wrong, where the story ends. @default the time of detection */
     readonly atMs?: number;
   };
-  /** @deprecated Use `diagram`. If both are given, this one counts. */
-  readonly picture?: readonly string[];
 }
 
 /** The finding for a failure at `atMs`. It keeps `about`, which the story is made from. */
 export function findingOf(failure: Failure, atMs: number): Finding & Pick<Failure, 'about'> {
-  const { hint, diagram, lookAt = hint, picture = diagram, ...rest } = failure;
+  const { hint: lookAt, diagram: picture, ...rest } = failure;
   return { ...rest, ...(picture && { picture }), ...(lookAt !== undefined && { lookAt }), atMs };
 }

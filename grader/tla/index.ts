@@ -11,7 +11,6 @@ export {
   type Counts,
   check,
 } from './check.ts';
-export * from './deprecated.ts';
 export { explainError, TlaError, type TlaErrorKind } from './errors.ts';
 export { loadModel, type Model, type ModelSources } from './model.ts';
 export type { AddedLabel } from './pluscal/labels.ts';

@@ -38,7 +38,7 @@ test('a diagnosis without entries adds no section, but may replace the question'
   const explainedFinding = explainFinding(run, () => ({
     title: 'Calls',
     moments: [],
-    lookAt: 'who?',
+    hint: 'who?',
   }));
   expect([explainedFinding.picture, explainedFinding.lookAt]).toEqual([undefined, 'who?']);
 });

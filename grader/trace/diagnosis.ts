@@ -4,7 +4,7 @@
  * identify. Both read the trace after the run, so they cannot change a verdict.
  */
 
-import type { DeprecatedHint, Failure } from '../results/failure.ts';
+import type { Failure } from '../results/failure.ts';
 import type { Finding } from '../results/report.ts';
 import { collapseRepeats, sanitizeLine } from '../results/sanitize.ts';
 import { formatBareSeconds, wrap } from '../results/text.ts';
@@ -29,7 +29,7 @@ export interface TimelineEntry {
 }
 
 /** A short timeline of what the code did at the step that caused a failure. */
-export interface Diagnosis extends DeprecatedHint {
+export interface Diagnosis {
   /** The heading: `The last steps of n3`. */
   readonly title: string;
   /**
@@ -69,7 +69,7 @@ export function explainFinding(
   const diagnosis =
     finding.kind === 'runaway' ? undefined : tryDiagnose(diagnose, { ...run, about });
   const hasDiagnosis = diagnosis !== undefined && diagnosis.moments.length > 0;
-  const lookAt = diagnosis?.lookAt ?? diagnosis?.hint ?? finding.lookAt;
+  const lookAt = diagnosis?.hint ?? finding.lookAt;
   const story = storyOf(
     trace,
     { ...finding, atMs: about.atMs },

@@ -29,11 +29,6 @@ export class TraceRecord<C = AnyContract> {
     this.#outputFormatters = outputFormatters;
   }
 
-  /** @deprecated Use `details`. */
-  get facts(): TraceEvent<C> {
-    return this.details;
-  }
-
   get kind(): EventKind {
     return this.details.kind;
   }

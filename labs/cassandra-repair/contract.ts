@@ -23,9 +23,3 @@ export const TICKET_FILE = 'ticket.json';
 export type Ticket =
   | { readonly task: 'return'; readonly node: string; readonly awaySince: string }
   | { readonly task: 'retire'; readonly node: string; readonly newcomer: string };
-
-/** @deprecated Use {@link SaveOutcome}. */
-export type Saved = SaveOutcome;
-
-/** @deprecated Use {@link LoadResult}. */
-export type Loaded = LoadResult;

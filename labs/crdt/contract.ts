@@ -244,12 +244,3 @@ export interface Reports {
   /** An operation of another replica, or a saved one, was applied here. */
   applies: { readonly id: number; readonly shows: string };
 }
-
-/** @deprecated Use {@link PROPAGATION_MS}. */
-export const SPREAD_MS = PROPAGATION_MS;
-
-/** @deprecated Use {@link MESSAGE_DELAY_MS_MAX}. */
-export const LATEST_MESSAGE_MS = MESSAGE_DELAY_MS_MAX;
-
-/** @deprecated Use {@link OnNameLost}. */
-export type Lost = OnNameLost;

@@ -43,11 +43,4 @@ export interface Harness {
   loseReply(node: string): Promise<void>;
   /** Whether the history so far is not linearizable. */
   hasViolation(): Promise<boolean>;
-  /** @deprecated Use `invoke`. */
-  ask(node: string, operation: RegisterOperation): Promise<Result>;
-  /** @deprecated Use `hasViolation`. */
-  isConvicted(): Promise<boolean>;
 }
-
-/** @deprecated Use {@link Harness}. */
-export type Bench = Harness;

@@ -22,6 +22,3 @@ export interface Copy {
   /** Applies the next change. Each change must be applied once, in etcd's order. */
   apply(event: WatchEvent): Promise<void>;
 }
-
-/** @deprecated Use {@link LockHandle}. */
-export type Hold = LockHandle;

@@ -16,6 +16,3 @@ export function awaitOperation(cluster: Cluster, isDone: () => boolean, withinMs
   if (!cluster.runUntil(isDone, withinMs))
     abortBenchmark(cluster, `an operation had not ended after ${seconds(withinMs)}`);
 }
-
-/** @deprecated Use `abortBenchmark`. */
-export const abandonBenchmark = abortBenchmark;

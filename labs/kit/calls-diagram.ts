@@ -211,9 +211,3 @@ function removeFirst<Item>(items: Item[], matches: (item: Item) => boolean): Ite
   const index = items.findIndex(matches);
   return index < 0 ? undefined : items.splice(index, 1)[0];
 }
-
-/** @deprecated Use `callsDiagram`. */
-export const callsPicture = callsDiagram;
-
-/** @deprecated Use `CallsDiagramOptions`. */
-export type CallsPictureOptions = CallsDiagramOptions;

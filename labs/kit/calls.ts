@@ -108,15 +108,13 @@ interface LastCallsOptions {
   readonly isOneWay?: boolean;
   /** Reduces arguments and replies to the part that matters. @default the whole value */
   readonly summarize?: (value: unknown, call: Call) => unknown;
-  /** @deprecated Use `summarize`. */
-  readonly gist?: LastCallsOptions['summarize'];
 }
 
 /** Formats the last calls. A broadcast takes one row, as do repeats with the same outcome. */
 export function lastCalls(run: RunState, options: LastCallsOptions): string[] {
   if (!callLogOf(run).isRecording) return [];
   const { title, pick, rowsMax = 6, isOneWay = false } = options;
-  const summarize = options.summarize ?? options.gist ?? ((value: unknown) => value);
+  const summarize = options.summarize ?? ((value: unknown) => value);
   const formatRequest = (call: Call) => `${call.method} ${formatValue(summarize(call.args, call))}`;
   const formatReply = (call: Call) => {
     if (call.reply === undefined) return 'no reply so far';
@@ -211,10 +209,3 @@ function wrapLine(line: string): string[] {
   const end = spaceIndex > LINE_WIDTH / 4 ? spaceIndex : LINE_WIDTH;
   return [line.slice(0, end), ...wrapLine(`      ${line.slice(end).trimStart()}`)];
 }
-
-/** @deprecated Use `recordCalls`. */
-export const keepCalls = recordCalls;
-/** @deprecated Use `formatTimestamp`. */
-export const timeOf = formatTimestamp;
-/** @deprecated Use `formatValue`. */
-export const valueWords = formatValue;

@@ -6,9 +6,6 @@ export function pickBySeed<T>({ seed }: { readonly seed: number }, cases: readon
   return cases.at((seed - 1) % cases.length) as T;
 }
 
-/** @deprecated Use `pickBySeed`. */
-export const caseOf = pickBySeed;
-
 /**
  * `lab test` runs each case `rounds` times. Grading needs more runs, as its seeds may be arbitrary.
  */

@@ -78,18 +78,3 @@ export function awaitResult<Result>(
   cluster.runUntil(() => results.length > 0, withinMs);
   return results[0];
 }
-
-/** @deprecated Use `expectResolved`. */
-export const resolved = expectResolved;
-/** @deprecated Use `runClosedLoop`. */
-export const keepBusy = runClosedLoop;
-/** @deprecated Use `awaitResult`. */
-export const answerOf = awaitResult;
-
-/** @deprecated Use `expectSequentialResult`, in which `given` is `actual`. */
-export const expectAlone = (
-  cluster: Cluster,
-  operationText: string,
-  { given, expected }: { readonly given: unknown; readonly expected: unknown },
-  hint: string,
-): void => expectSequentialResult(cluster, operationText, { actual: given, expected }, hint);

@@ -154,21 +154,3 @@ export async function atEachStep(
     });
   }
 }
-
-/** @deprecated Use `EtcdContext`. */
-export type EtcdDrill = EtcdContext;
-/** @deprecated Use `SHORT_TIMEOUT`. */
-export const BRIEFLY = SHORT_TIMEOUT;
-/** @deprecated Use `retryUntilAnswered`. */
-export const surely = retryUntilAnswered;
-/** @deprecated Use `otherNodes`. */
-export const besides = otherNodes;
-/** @deprecated Use `READ_OPERATIONS`. */
-export const READS = READ_OPERATIONS;
-/** @deprecated Use `CLIENT_OPERATIONS`. */
-export const OF_CLIENTS = CLIENT_OPERATIONS;
-
-export {
-  /** @deprecated Use `pickBySeed` of `cases.ts`. */
-  pickBySeed as bySeed,
-} from './cases.ts';

@@ -154,14 +154,3 @@ export function mentions(value: unknown, word: string): boolean {
 }
 
 const escapeAsJson = (text: string) => JSON.stringify(text).slice(1, -1);
-
-/** @deprecated Use `LATE_THRESHOLD_MS`. */
-export const LATE_MS = LATE_THRESHOLD_MS;
-/** @deprecated Use `describeOutcome`. */
-export const outcomeWords = describeOutcome;
-/** @deprecated Use `exchangeEntry`. */
-export const toldExchange = exchangeEntry;
-/** @deprecated Use `eventEntry`. */
-export const toldEvent = eventEntry;
-/** @deprecated Use `mergeRepeats`. */
-export const withoutRepeats = mergeRepeats;

@@ -107,8 +107,3 @@ export const leaderFaults = <Selector>(leaderOf: LeaderOf<Selector>) => ({
     return () => cluster.heal();
   }),
 });
-
-/** @deprecated Use `healAll`. */
-export const calm = healAll;
-/** @deprecated Use `timedFault`. */
-export const forAWhile = timedFault;

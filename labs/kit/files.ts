@@ -41,6 +41,3 @@ export function explainUnsafeReplacement(
     ? `the rename of ${file} was undone by the crash: what makes a rename durable, and who went on without it?`
     : undefined;
 }
-
-/** @deprecated Use `explainUnsafeReplacement`. */
-export const unsafeReplacement = explainUnsafeReplacement;

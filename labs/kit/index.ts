@@ -28,5 +28,6 @@ export * from './retries.ts';
 export * from './short-histories.ts';
 export * from './state-machines.ts';
 export * from './store-diagnosis.ts';
+export * from './store-requests.ts';
 export * from './store-results.ts';
 export * from './store-trace.ts';

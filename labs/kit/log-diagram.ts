@@ -148,8 +148,3 @@ function cellOf<State>(log: Log<State>, { commitIndex }: LogStatus, index: numbe
   const style = index <= commitIndex ? 'solid' : 'outline';
   return { text: String(entry?.term ?? '?'), colour: entry?.term, style, detail: entry?.command };
 }
-
-/** @deprecated Use `LogDiagram`. */
-export const LogPicture = LogDiagram;
-/** @deprecated Use `LogDiagram`. */
-export type LogPicture<State> = LogDiagram<State>;

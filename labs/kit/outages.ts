@@ -55,12 +55,3 @@ export function expectGoodputCollapse(
     hint,
   });
 }
-
-/** @deprecated Use `scheduleTrigger`. */
-export const pullTrigger = scheduleTrigger;
-/** @deprecated Use `triggerEndMs`. */
-export const overAtMs = triggerEndMs;
-/** @deprecated Use `ServerLoad`. */
-export type Served = ServerLoad;
-/** @deprecated Use `expectGoodputCollapse`. */
-export const expectWorkForNobody = expectGoodputCollapse;

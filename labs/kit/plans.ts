@@ -17,6 +17,3 @@ export const drawStep = <Generators extends StepGenerators>(
   [rng, ids]: readonly [Rng, NodeIds],
 ): GeneratedStep<Generators> =>
   ({ ...step, ...generators[step.do]?.(rng, ids) }) as GeneratedStep<Generators>;
-
-/** @deprecated Use `StepGenerators`. */
-export type Draws = StepGenerators;

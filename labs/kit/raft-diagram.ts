@@ -57,6 +57,3 @@ export const raftDiagram = (): StateDiagram<Grid> =>
       return success && term === (args as RaftArgs).term;
     },
   });
-
-/** @deprecated Use `raftDiagram`. */
-export const raftPicture = raftDiagram;

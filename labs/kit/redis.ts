@@ -75,26 +75,3 @@ export function rotateBySeed<T extends readonly unknown[]>({ seed }: RedisContex
   const first = (seed - 1) % items.length;
   return [...items.slice(first), ...items.slice(0, first)] as unknown as T;
 }
-
-/** @deprecated Use `InterceptedRequest`. */
-export type Sent = InterceptedRequest;
-/** @deprecated Use `matchFirstContaining`. */
-export const firstWith = matchFirstContaining;
-/** @deprecated Use `rotateBySeed`. */
-export const inTurn = rotateBySeed;
-
-/** @deprecated Use `RequestHooks`, in which `losesAnswer` is `dropsReply`. */
-export interface Between extends Pick<RequestHooks, 'before' | 'after'> {
-  readonly losesAnswer?: RequestHooks['dropsReply'];
-}
-
-/** @deprecated Use `withRequestHooks`. */
-export function stepping<T>(ctx: RedisContext, hooks: Between, action: () => Promise<T>) {
-  // `hooks` may be an instance of a class, whose methods a spread would lose.
-  const currentHooks: RequestHooks = {
-    before: (request) => hooks.before?.(request),
-    after: (request, errorReply) => hooks.after?.(request, errorReply),
-    dropsReply: (request) => hooks.losesAnswer?.(request) ?? false,
-  };
-  return withRequestHooks(ctx, currentHooks, action);
-}

@@ -173,6 +173,3 @@ function withOperations<Operation>(
     });
   return histories;
 }
-
-/** @deprecated Use `shardForSeed`. */
-export const shareOfSeed = shardForSeed;

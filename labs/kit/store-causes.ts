@@ -238,7 +238,3 @@ export function firstWrongStep(store: StoreTrace, calls: readonly ClientCall[]) 
   );
   return steps.sort((a, b) => a.atMs - b.atMs).at(0);
 }
-
-/** @deprecated Use the `hint` of `firstWrongStep`. */
-export const causeIn = (store: StoreTrace, calls: readonly ClientCall[]): string | undefined =>
-  firstWrongStep(store, calls)?.hint;

@@ -296,6 +296,3 @@ export function diagnoseStore(run: FailedRun, store: StoreTrace): Diagnosis | un
       return undefined;
   }
 }
-
-/** @deprecated Use `suspectCallsOf`. */
-export const suspectsOf = suspectCallsOf;

@@ -143,13 +143,10 @@ export class StoreTrace {
   readonly #okReplies: Trace;
   readonly #summarize: (value: unknown) => unknown;
 
-  /** A function in place of the options is the deprecated form of `{ summarize }`. */
   constructor(
     { trace }: Pick<FailedRun, 'trace'>,
-    options: StoreTraceOptions | StoreTraceOptions['summarize'] = {},
+    { summarize = (value) => value, decode = tryParseJson }: StoreTraceOptions = {},
   ) {
-    const { summarize = (value) => value, decode = tryParseJson }: StoreTraceOptions =
-      typeof options === 'function' ? { summarize: options } : options;
     this.calls = extractCalls(trace);
     this.exchanges = exchangesOf(trace, (method) => !RAFT_METHODS.has(method));
     const requestsDeliveredBy = (atMs: number) =>
@@ -174,11 +171,6 @@ export class StoreTrace {
     return this.exchanges.filter(
       (exchange) => exchange.from === client && exchange.atMs >= atMs && exchange.atMs < returnAtMs,
     );
-  }
-
-  /** @deprecated Use `hasReceivedOk`. */
-  hasHeardOk(call: ClientCall): boolean {
-    return this.hasReceivedOk(call);
   }
 
   hasReceivedOk({ client, atMs, returnAtMs }: ClientCall): boolean {
@@ -227,17 +219,6 @@ export class StoreTrace {
     return [...new Set(replies.filter(between(fromMs)).map(({ to }) => to))];
   }
 
-  /** @deprecated Use `timeline`. */
-  told(exchanges: readonly Exchange[], entries?: readonly AppliedStep[]): TimelineEntry[] {
-    return this.timeline(exchanges, entries);
-  }
-
-  /** @deprecated Use `heartbeatResponders`. */
-  heardWords(node: NodeId, fromMs: number, untilMs: number): string {
-    const responders = this.heartbeatResponders(node, fromMs, untilMs).join(', ') || 'nobody';
-    return `its heartbeats since the get came were answered by ${responders}`;
-  }
-
   #entryOf({ args, to, arrivedMs, reply }: Exchange): AppliedStep | undefined {
     if (arrivedMs === undefined || reply === undefined) return undefined;
     return this.applied
@@ -274,23 +255,3 @@ export class StoreTrace {
     return `ok ${formatValue(rest.result ?? rest)}`.replace(/^ok \{\}$/, 'ok');
   }
 }
-
-/** @deprecated Use `ClientCall`. */
-export type Called = ClientCall;
-/** @deprecated Use `AppliedStep`. */
-export type Applied = AppliedStep;
-
-export {
-  /** @deprecated Use `ClientRequest` of `store-requests.ts`. */
-  type ClientRequest as Request,
-  /** @deprecated Use `containsRequest` of `store-requests.ts`. */
-  containsRequest as carries,
-  /** @deprecated Use `isAccepted` of `store-requests.ts`. */
-  isAccepted as isTaken,
-  /** @deprecated Use `isOk` of `store-requests.ts`. */
-  isOk,
-  /** @deprecated Use `requestIn` of `store-requests.ts`. */
-  requestIn,
-  /** @deprecated Use `tryParseJson` of `store-requests.ts`. */
-  tryParseJson as parsed,
-} from './store-requests.ts';

@@ -117,6 +117,3 @@ export interface Kv {
   /** True if the key held `from` and now holds `to`. */
   cas(key: string, from: string, to: string): Promise<boolean>;
 }
-
-/** @deprecated Use {@link AppliedState}. */
-export type Reached = AppliedState;

@@ -125,15 +125,3 @@ export function hash(text: string): number {
   bits = imul(bits ^ (bits >>> 13), 0xc2b2ae35);
   return (bits ^ (bits >>> 16)) >>> 0;
 }
-
-/** @deprecated Use {@link OUTAGE_MS}. */
-export const AWAY_MS = OUTAGE_MS;
-
-/** @deprecated Use {@link TOMBSTONE_GC_MS}. */
-export const FORGET_MS = TOMBSTONE_GC_MS;
-
-/** @deprecated Use {@link PROPAGATION_MS}. */
-export const SPREAD_MS = PROPAGATION_MS;
-
-/** @deprecated Use {@link REPLIES_NEEDED}. */
-export const NEEDED = REPLIES_NEEDED;

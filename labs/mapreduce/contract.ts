@@ -91,9 +91,6 @@ export interface TaskId {
   readonly task: number;
 }
 
-/** @deprecated Use {@link TaskId}. */
-export type Run = TaskId;
-
 /** What the given files report to the grader. Your code reports nothing. */
 export interface Outputs {
   /** A function begins on this worker. `size` counts the words or the pairs that it was given. */

@@ -88,15 +88,3 @@ export interface MemberLike {
  * has learnt.
  */
 export type MemberContext<Rpcs extends RpcMethods<Rpcs>> = NodeContext<Rpcs, MemberOutputs>;
-
-/** @deprecated Use {@link TOLERATED_SILENCE_MS}. */
-export const PATIENCE_MS = TOLERATED_SILENCE_MS;
-
-/** @deprecated Use {@link PHI_THRESHOLD}. */
-export const DEAD_AT = PHI_THRESHOLD;
-
-/** @deprecated Use {@link CONVERGE_MS}. */
-export const AGREE_MS = CONVERGE_MS;
-
-/** @deprecated Use {@link CONVERGE_PARTITIONED_MS}. */
-export const AGREE_APART_MS = CONVERGE_PARTITIONED_MS;

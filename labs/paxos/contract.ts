@@ -122,6 +122,3 @@ export interface ReplicaLike {
   /** Changes nothing. Further fields are shown in replays. */
   inspect(): ReplicaState;
 }
-
-/** @deprecated Use {@link StableStorage}. */
-export type Memory<Saved> = StableStorage<Saved>;

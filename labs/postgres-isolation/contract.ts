@@ -18,6 +18,3 @@ export type ListOperation =
  * - `unknown`: it may or may not have committed, but never twice.
  */
 export type TransactionEnd = readonly ListOperation[] | 'aborted' | 'unknown';
-
-/** @deprecated Use {@link TransactionEnd}. */
-export type Ended = TransactionEnd;

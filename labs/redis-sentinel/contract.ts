@@ -14,6 +14,3 @@ export type Outcome = 'ok' | 'fail' | 'unknown';
  * After `harden`, a master refuses writes when it has heard from no replica for longer than this.
  */
 export const LAG_MAX_SECONDS = 3;
-
-/** @deprecated Use `LAG_MAX_SECONDS`. */
-export const SILENCE_MAX_SECONDS = LAG_MAX_SECONDS;

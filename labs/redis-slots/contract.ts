@@ -20,6 +20,3 @@ export const REFUSALS_MAX = 20;
  * missing.
  */
 export const MISSING_KEYS_LIST = 'complaints';
-
-/** @deprecated Use `MISSING_KEYS_LIST`. */
-export const COMPLAINTS = MISSING_KEYS_LIST;

@@ -437,9 +437,3 @@ export interface TransactionalKv {
    */
   transact(steps: readonly Step[]): Promise<Committed>;
 }
-
-/** @deprecated Use {@link ServerOptions}. */
-export type Surroundings = ServerOptions;
-
-/** @deprecated Use {@link RequestId}. */
-export type Numbered = RequestId;

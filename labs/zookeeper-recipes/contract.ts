@@ -34,6 +34,3 @@ export interface Storage {
   /** Replaces the object if it still has this version, and says whether it did. */
   compareAndSet(version: number, next: StoredValue): Promise<boolean>;
 }
-
-/** @deprecated Use {@link LockHandle}. */
-export type Hold = LockHandle;

@@ -51,8 +51,6 @@ export interface ServerHandle {
    * @throws {RpcError} no answer in time. A later answer is ignored
    */
   renew(waitMs: number): Promise<void>;
-  /** @deprecated Use `renew`. */
-  ask(waitMs: number): Promise<void>;
   /** Takes no more requests until the membership is confirmed again. */
   leave(): void;
 }
@@ -90,12 +88,3 @@ export type FaultEvent =
 
 /** What `trigger.ts` exports. */
 export type Trigger = readonly FaultEvent[];
-
-/** @deprecated Use {@link FaultEvent}. */
-export type Disturbance = FaultEvent;
-
-/** @deprecated Use {@link MetadataRequest}. */
-export type Question = MetadataRequest;
-
-/** @deprecated Use {@link ServerHandle}. */
-export type Server = Omit<ServerHandle, 'renew'>;

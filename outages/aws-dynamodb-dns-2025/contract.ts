@@ -116,6 +116,3 @@ export type FaultEvent =
 
 /** What `trigger.ts` exports. */
 export type Trigger = readonly FaultEvent[];
-
-/** @deprecated Use {@link FaultEvent}. */
-export type Disturbance = FaultEvent;

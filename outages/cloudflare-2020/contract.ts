@@ -97,8 +97,6 @@ export interface MemberHandle {
    * ms.
    */
   callPeer(peer: NodeId, request: unknown): Promise<unknown>;
-  /** @deprecated Use `callPeer`. */
-  ask(peer: NodeId, request: unknown): Promise<unknown>;
   /** Becomes a candidate of the next term, and asks all others for their votes (§5.2). */
   campaign(): void;
   /** A leader becomes a follower, in the same term. */
@@ -121,8 +119,6 @@ export interface Rules {
   onTimeout(): void;
   /** Return false to ignore a vote request, including its term. By default all are handled. */
   shouldHandleVoteRequest?(args: RequestVoteArgs, from: NodeId): boolean;
-  /** @deprecated Use `shouldHandleVoteRequest`. */
-  considers?(args: RequestVoteArgs, from: NodeId): boolean;
   /** Called on a leader every 100 ms, before it sends heartbeats. */
   onHeartbeat(): void;
   /** Handles a peer's `callPeer`, which resolves to the result. */
@@ -151,9 +147,3 @@ export type FaultEvent =
 
 /** What `trigger.ts` exports. */
 export type Trigger = readonly FaultEvent[];
-
-/** @deprecated Use {@link MemberHandle}. */
-export type Self = Omit<MemberHandle, 'callPeer'>;
-
-/** @deprecated Use {@link FaultEvent}. */
-export type Disturbance = FaultEvent;

@@ -8,10 +8,10 @@ import { CLAUSES } from './checks/clauses.ts';
 import { ENVELOPE, NODES } from './checks/envelope.ts';
 import { LONG_RUN_SEEDS, SCRIPTED_SEEDS, TIMING_SENSITIVE_SEEDS } from './checks/seeds.ts';
 import type { PartialPartitionContract } from './checks/types.ts';
-import { renamedSteps } from './deprecated.ts';
 import { diagnose } from './feedback/diagnosis.ts';
 import { outputFormatters } from './feedback/format.ts';
 import { questions } from './feedback/questions.ts';
+import { renamedSteps } from './renamed-steps.ts';
 import {
   bareMajority,
   failedCandidate,

@@ -85,8 +85,6 @@ export type GeneratorContext = NodeContext<DatabaseRpcs & EdgeRpcs, GeneratorOut
 export interface EdgeDisk {
   readonly file: FeatureFile | undefined;
   save(file: FeatureFile): void;
-  /** @deprecated Use `save`. */
-  keep(file: FeatureFile): void;
 }
 
 /** The edges, as `Rollout` in `rollout.ts` sees them. */
@@ -120,9 +118,3 @@ export type FaultEvent =
 
 /** What `trigger.ts` exports. */
 export type Trigger = readonly FaultEvent[];
-
-/** @deprecated Use {@link EdgeDisk}. */
-export type Kept = Omit<EdgeDisk, 'save'>;
-
-/** @deprecated Use {@link FaultEvent}. */
-export type Disturbance = FaultEvent;

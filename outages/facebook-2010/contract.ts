@@ -70,8 +70,6 @@ export interface CacheClient {
    * holder's, until `forMs` have passed. You choose what a name means.
    */
   acquireLease(name: string, forMs: number): Promise<boolean>;
-  /** @deprecated Use `acquireLease`. */
-  claim(name: string, forMs: number): Promise<boolean>;
 }
 
 /** The database: it has the value that somebody entered last. */
@@ -106,9 +104,3 @@ export type FaultEvent =
 
 /** What `trigger.ts` exports. */
 export type Trigger = readonly FaultEvent[];
-
-/** @deprecated Use {@link FaultEvent}. */
-export type Disturbance = FaultEvent;
-
-/** @deprecated Use {@link CacheClient}. */
-export type Cache = Omit<CacheClient, 'acquireLease'>;

@@ -7,10 +7,10 @@ import { DEFAULT_SITE, ENVELOPE, MORE_SERVERS, SLOW_DATABASE } from './checks/en
 import { REPRODUCE_SEEDS, SCRIPTED_SEEDS, VARIED_SEEDS } from './checks/seeds.ts';
 import { makeKeys } from './checks/site.ts';
 import type { CacheRepairContract } from './checks/types.ts';
-import { renamedSteps } from './deprecated.ts';
 import { diagnose } from './feedback/diagnosis.ts';
 import { outputFormatters } from './feedback/format.ts';
 import { questions } from './feedback/questions.ts';
+import { renamedSteps } from './renamed-steps.ts';
 import {
   normalOperation,
   refillsCache,

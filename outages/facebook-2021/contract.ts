@@ -39,8 +39,6 @@ export interface SiteHandle extends View {
   readonly others: readonly NodeId[];
   /** Asks another site over the internet; undefined when there is no answer within a second. */
   getView(peer: NodeId): Promise<View | undefined>;
-  /** @deprecated Use `getView`. */
-  ask(peer: NodeId): Promise<View | undefined>;
   /** Advertises the site's routes, so that visitors are sent here. Idempotent. */
   advertise(): void;
   /** Withdraws the site's routes, so that visitors go to other sites, if any. Idempotent. */
@@ -78,9 +76,3 @@ export type FaultEvent =
 
 /** What `trigger.ts` exports. */
 export type Trigger = readonly FaultEvent[];
-
-/** @deprecated Use {@link FaultEvent}. */
-export type Disturbance = FaultEvent;
-
-/** @deprecated Use {@link SiteHandle}. */
-export type Site = Omit<SiteHandle, 'getView'>;

@@ -7,10 +7,10 @@ import { clauses } from './checks/clauses.ts';
 import { ENVELOPE, NODES } from './checks/envelope.ts';
 import { REPRODUCE_SEEDS, SCRIPTED_SEEDS, SWARM_SEEDS } from './checks/seeds.ts';
 import type { BackboneContract } from './checks/types.ts';
-import { renamedSteps } from './deprecated.ts';
 import { diagnose } from './feedback/diagnosis.ts';
 import { outputFormatters } from './feedback/format.ts';
 import { questions } from './feedback/questions.ts';
+import { renamedSteps } from './renamed-steps.ts';
 import {
   allCutOffWithPeersDown,
   boundaryCases,

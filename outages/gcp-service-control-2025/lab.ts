@@ -8,10 +8,10 @@ import { CLAUSES } from './checks/clauses.ts';
 import { DEFAULT_REGION, ENVELOPE, LARGE_REGION, SLOW_REGION } from './checks/envelope.ts';
 import { REPRODUCE_SEEDS, SCRIPTED_SEEDS } from './checks/seeds.ts';
 import type { ServiceControlContract } from './checks/types.ts';
-import { renamedSteps } from './deprecated.ts';
 import { diagnose } from './feedback/diagnosis.ts';
 import { outputFormatters } from './feedback/format.ts';
 import { questions } from './feedback/questions.ts';
+import { renamedSteps } from './renamed-steps.ts';
 import {
   blankIsCorrected,
   blankPolicy,

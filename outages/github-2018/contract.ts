@@ -129,9 +129,3 @@ export type FaultEvent =
 
 /** What `trigger.ts` exports. */
 export type Trigger = readonly FaultEvent[];
-
-/** @deprecated Use {@link DatabaseView}. */
-export type Seen = DatabaseView;
-
-/** @deprecated Use {@link FaultEvent}. */
-export type Disturbance = FaultEvent;

@@ -17,7 +17,6 @@ const TOPICS: Readonly<Record<string, readonly string[]>> = {
   Checkers: ['checkers'],
   Questions: ['questions'],
   'Real servers': ['servers'],
-  'Deprecated names': ['deprecated.ts'],
 };
 
 /** Everything in `faultlab/node`, in full, beginning with what every node uses. */
@@ -86,7 +85,6 @@ function docToMarkdown(doc: string): string {
     .replaceAll(/\s*@throws\s+\{(\w+)\}/g, '\n\nThrows `$1`:')
     .replaceAll(/\s*@typeParam\s+(\w+) +/g, '\n\n`$1`: ')
     .replaceAll(/\s*@default\s/g, ' Default: ')
-    .replaceAll(/@deprecated\s/g, '')
     .trim();
 }
 

@@ -94,11 +94,6 @@ const variants: readonly Variant[] = [
     what: 'Written from the handout alone: a timer ends the service, no pauses, the stalest server first.',
     edit: useIndependentFix('admit.ts', 'renew.ts'),
   },
-  {
-    name: 'deprecated-names',
-    what: 'Uses the deprecated names of the contract.',
-    edit: [{ file: 'renew.ts', find: '#server.renew(', replace: '#server.ask(' }],
-  },
 ];
 
 export default variants;

@@ -94,11 +94,6 @@ const variants: readonly Variant[] = [
     edit: useIndependentFix('election.ts'),
   },
   {
-    name: 'deprecated-names',
-    what: 'Uses the deprecated names of the contract.',
-    edit: [edit('.callPeer(', '.ask('), edit('shouldHandleVoteRequest(', 'considers(')],
-  },
-  {
     name: 'own-raft-resends-late',
     what: "The student's Raft resends entries after 800 ms, and its leader resigns after one election timeout.",
     edit: [

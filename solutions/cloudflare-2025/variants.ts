@@ -80,11 +80,6 @@ const variants: readonly Variant[] = [
     edit: useIndependentFix('bots.ts', 'rollout.ts'),
   },
   {
-    name: 'deprecated-names',
-    what: 'Uses the deprecated names of the contract.',
-    edit: [{ file: 'bots.ts', find: '#disk.save(', replace: '#disk.keep(' }],
-  },
-  {
     name: 'scales-the-weights',
     what: 'Duplicates are added up, the weights are scaled back to 100, and a file with few features is refused.',
     edit: [

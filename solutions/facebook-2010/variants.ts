@@ -83,11 +83,6 @@ const variants: readonly Variant[] = [
     what: 'Written from the handout alone: pages from memory, and a loop that follows the cache.',
     edit: useIndependentFix('config.ts'),
   },
-  {
-    name: 'deprecated-names',
-    what: 'Uses the deprecated names of the contract.',
-    edit: [{ file: 'config.ts', find: '.acquireLease(', replace: '.claim(' }],
-  },
 ];
 
 export default variants;

@@ -71,11 +71,6 @@ const variants: readonly Variant[] = [
     edit: useIndependentFix('advertise.ts'),
   },
   {
-    name: 'deprecated-names',
-    what: 'Uses the deprecated names of the contract.',
-    edit: [{ file: 'advertise.ts', find: '.getView(', replace: '.ask(' }],
-  },
-  {
     name: 'two-rounds-and-hold-down',
     what: 'A site withdraws after two failed rounds if another is healthy and advertised, and returns after six good ones.',
     edit: [

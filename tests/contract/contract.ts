@@ -18,11 +18,7 @@ import {
   envelopeProblemsOf,
   type Kill,
 } from '../../grader/authoring/clause-coverage.ts';
-import {
-  noOpFileNameIn,
-  runReference,
-  scenariosPassedBy,
-} from '../../grader/authoring/no-op-check.ts';
+import { runReference, scenariosPassedBy } from '../../grader/authoring/no-op-check.ts';
 import { buildNoOpPrograms } from '../../grader/authoring/no-op-programs.ts';
 import type { LoadedBundle } from '../../grader/bundler/loaded-bundle.ts';
 import { course } from '../../grader/lab/catalog.ts';
@@ -67,8 +63,8 @@ async function openProgram(...args: Parameters<typeof bundle>): Promise<Simulati
 const FIRST_SEED = 1;
 
 /** Loads what the lab declares about no-op programs; see `grader/lab/mutant.ts`. */
-export async function loadNoOpPrograms(solution: string): Promise<NoOpPrograms> {
-  const file = join(solution, noOpFileNameIn(solution));
+async function loadNoOpPrograms(solution: string): Promise<NoOpPrograms> {
+  const file = join(solution, 'no-ops.ts');
   if (!existsSync(file)) return {};
   return ((await import(pathToFileURL(file).href)) as { default: NoOpPrograms }).default;
 }

@@ -16,7 +16,7 @@ const OPTIONAL_ENTRIES = [
   'my.scenarios.ts',
   'hidden.ts',
   'hidden',
-  'deprecated.ts',
+  'renamed-steps.ts',
 ];
 
 const entriesOf = (folder: string, options = { recursive: false }) =>

@@ -7,7 +7,6 @@ import { join } from 'node:path';
 import { build } from 'esbuild';
 import { studentFiles } from '../../authoring/export.ts';
 import { compileModule, importCompiled } from '../../lab/compile-module.ts';
-import { withCurrentNames } from '../../lab/deprecated.ts';
 import { isSimulated, type Lab, type SimulatedLab, scenariosOf } from '../../lab/lab.ts';
 import { LabLoadError } from '../../lab/load-error.ts';
 import { decodeText, makeFolders, writeAtomically } from '../../os/files.ts';
@@ -69,9 +68,7 @@ async function compileLabs(exportedFiles: Files, { slugs, scratchFolder }: SiteO
     const labs: Lab[] = [];
     for (const slug of slugs) {
       const compiled = await compileModule(root, sourceOf(slug));
-      labs.push(
-        withCurrentNames((await importCompiled(compiled, join(root, `${slug}.mjs`))) as Lab),
-      );
+      labs.push((await importCompiled(compiled, join(root, `${slug}.mjs`))) as Lab);
     }
     const simulatedSlugs = labs.filter(isSimulated).map(({ slug }) => slug);
     const grader = await bundleGrader(

@@ -29,10 +29,8 @@ import { storyOf } from './story.ts';
 export interface ScenarioRun {
   readonly system: System;
   readonly backend: MachineBackend;
-  readonly scenario: Pick<
-    AnyServerScenario,
-    'nodes' | 'cluster' | 'requires' | 'byHand' | 'hint' | 'run'
-  >;
+  readonly scenario: Pick<AnyServerScenario, 'nodes' | 'cluster' | 'requires' | 'byHand' | 'run'> &
+    Partial<Pick<AnyServerScenario, 'hint'>>;
   readonly seed: number;
   /** Receives the record of every step and the servers' logs, if the run does not pass. */
   readonly recordDir?: string | undefined;

@@ -117,9 +117,7 @@ export function runScenario(options: RunOptions): SimulationRun {
     eventsMax: Math.min(lab.eventsMax ?? EVENTS_MAX, options.eventsMax ?? Number.POSITIVE_INFINITY),
     invariants: lab
       .invariants(scenario)
-      .filter(
-        (invariant) => options.keepTrace || !(invariant.isDiagnostic ?? invariant.isForReaders),
-      ),
+      .filter((invariant) => options.keepTrace || !invariant.isDiagnostic),
     keepTrace: options.keepTrace ?? false,
     keepStacks: options.keepStacks ?? false,
     ...(change.drop ? { dropped: change.drop } : {}),

@@ -49,8 +49,6 @@ export interface Config {
   readonly postcondition: NameReference | undefined;
   readonly checkDeadlock: boolean;
   readonly alias: NameReference | undefined;
-  /** @deprecated Use `alias`. */
-  readonly ignored: readonly NameReference[];
 }
 
 type Section =
@@ -240,6 +238,5 @@ export function parseConfig(file: Source): Config {
     postcondition: singleNameOf('postcondition'),
     checkDeadlock,
     alias: singleNameOf('alias'),
-    ignored: namesBySection.alias ?? [],
   };
 }

@@ -31,7 +31,7 @@ function createHarness(
   const { cluster } = ctx;
   const clientAt = (name: string) =>
     clients[cluster.nodes.indexOf(ctx.node(name))] as HarnessClient;
-  const harness: Omit<Harness, 'ask' | 'isConvicted'> = {
+  return {
     async invoke(node, operation) {
       const client = clientAt(node);
       if (!isOperation(operation))
@@ -56,7 +56,6 @@ function createHarness(
     },
     hasViolation: async () => history.check().verdict === 'violated',
   };
-  return { ...harness, ask: harness.invoke, isConvicted: harness.hasViolation };
 }
 
 function flawScenario(

@@ -1,5 +1,4 @@
 /** Loads the definitions of labs, in a page or in a worker. */
-import { withCurrentNames } from '../../../lab/deprecated.ts';
 import type { SimulatedLab } from '../../../lab/lab.ts';
 import type { SteeredScenario } from '../../../lab/own-scenario.ts';
 import { withOwnPart } from '../../../runners/simulation/own-part.ts';
@@ -7,7 +6,7 @@ import { labModuleOf } from '../../grader-files.ts';
 
 async function loadLab(slug: string): Promise<SimulatedLab> {
   const module = await import(new URL(`${labModuleOf(slug)}.js`, import.meta.url).href);
-  return withCurrentNames(module.default);
+  return module.default;
 }
 
 /** The lab of a submission, with the student's own scenarios. */

@@ -75,11 +75,6 @@ export class Links {
     return { host: this.#spec.proxyAddress, port: await this.#listen(route) };
   }
 
-  /** @deprecated Use `listenProxy`. */
-  openDoor(route: ProxyRoute): Promise<Address> {
-    return this.listenProxy(route);
-  }
-
   async #listen(route: ProxyRoute): Promise<number> {
     const listener = createServer({ pauseOnConnect: true, allowHalfOpen: true }, (socket) => {
       if (route.isOpen?.() === false) socket.destroy();
@@ -158,11 +153,6 @@ export class Links {
   /** Discards what a crashed node had sent into cut links, because its send buffers are gone. */
   dropBufferedFrom(node: NodeId): void {
     for (const connection of this.#connections) connection.dropBufferedFrom(node);
-  }
-
-  /** @deprecated Use `dropBufferedFrom`. */
-  dropHeldFrom(node: NodeId): void {
-    this.dropBufferedFrom(node);
   }
 
   #applyShapes(): void {

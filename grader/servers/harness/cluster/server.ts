@@ -64,11 +64,6 @@ export abstract class Server {
   /** A system whose client keeps connections open overrides this. */
   async closeIdleConnections(): Promise<void> {}
 
-  /** @deprecated Use `closeIdleConnections`. */
-  forget(): Promise<void> {
-    return this.closeIdleConnections();
-  }
-
   isRunning(): Promise<boolean> {
     return this.machine.isUp();
   }

@@ -96,20 +96,4 @@ export abstract class Servers<N extends Server = Server> {
     await Promise.all(this.nodes.map((node) => node.closeIdleConnections()));
     await this.#group.destroy();
   }
-
-  /** @deprecated Use `metadata`. */
-  facts(): ReturnType<this['metadata']> {
-    return this.metadata() as ReturnType<this['metadata']>;
-  }
-
-  /** @deprecated Use `describeRequest`. */
-  tell(request: NodeRequest): { readonly text: string; readonly isDeed: boolean } {
-    const { text, isStoryCandidate } = this.describeRequest(request);
-    return { text, isDeed: isStoryCandidate };
-  }
-
-  /** @deprecated Use `describeCluster`. */
-  introduce(): Promise<ClusterDescription> {
-    return this.describeCluster();
-  }
 }

@@ -25,12 +25,6 @@ export interface Write {
   detail: string;
   /** The PostgreSQL timeline on which the write was acknowledged. */
   timeline?: number;
-  /** @deprecated Use `invokedAtMs`. */
-  readonly askedAtMs: number;
-  /** @deprecated Use `completedAtMs`. */
-  readonly answeredAtMs: number;
-  /** @deprecated Use `detail`. */
-  readonly said: string;
 }
 
 export interface WorkloadOptions {
@@ -46,10 +40,10 @@ export interface WorkloadOptions {
   readonly sizeBytes?: number;
 }
 
-export type WriteResult = Pick<Write, 'outcome' | 'detail' | 'said' | 'timeline'>;
+export type WriteResult = Pick<Write, 'outcome' | 'detail' | 'timeline'>;
 
 export function writeResult(outcome: WriteOutcome, detail = 'acknowledged'): WriteResult {
-  return { outcome, detail, said: detail };
+  return { outcome, detail };
 }
 
 /** The connection of one client to one node. */
@@ -122,12 +116,6 @@ export class Workload {
         invokedAtMs: this.nowMs,
         completedAtMs: Number.POSITIVE_INFINITY,
         ...writeResult('unknown', 'no answer yet'),
-        get askedAtMs() {
-          return write.invokedAtMs;
-        },
-        get answeredAtMs() {
-          return write.completedAtMs;
-        },
       };
       this.writes.push(write);
       try {

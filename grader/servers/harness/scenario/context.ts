@@ -121,23 +121,8 @@ export class ScenarioContext<C extends Servers = Servers> {
     this.notes.push(line);
   }
 
-  /** @deprecated Use `rng`. */
-  get draw(): Rng {
-    return this.rng;
-  }
-
-  /** @deprecated Use `infrastructureError`. */
-  get trouble(): InfrastructureError | undefined {
-    return this.infrastructureError;
-  }
-
   set trouble(error: InfrastructureError | undefined) {
     this.infrastructureError = error;
-  }
-
-  /** @deprecated Use `reportMetric`. */
-  tell(line: string): void {
-    this.reportMetric(line);
   }
 
   #addLine(text: string, isStoryCandidate: boolean): void {
@@ -147,11 +132,6 @@ export class ScenarioContext<C extends Servers = Servers> {
   /** Records the submission's console output. */
   recordOutput(text: string): void {
     for (const line of text.split('\n')) this.#addLine(`runbook says: ${line}`, false);
-  }
-
-  /** @deprecated Use `recordOutput`. */
-  heard(text: string): void {
-    this.recordOutput(text);
   }
 
   /** The submission's process, which is started on first use. */
@@ -192,11 +172,6 @@ export class ScenarioContext<C extends Servers = Servers> {
   /** Wraps an argument for `call`. The submission gets a stub with these methods, all async. */
   createHandle(name: string, operations: Operations): Handle {
     return new Handle(name, operations);
-  }
-
-  /** @deprecated Use `createHandle`. */
-  lend(name: string, operations: Operations): Handle {
-    return this.createHandle(name, operations);
   }
 
   /** Calls an exported function of the submission: `fn(cluster, ...args)`. */
@@ -261,11 +236,6 @@ export class ScenarioContext<C extends Servers = Servers> {
     return FailoverGroup.start(this, spec);
   }
 
-  /** @deprecated Use `startFailoverGroup`. */
-  members(spec: FailoverGroupSpec): Promise<FailoverGroup> {
-    return this.startFailoverGroup(spec);
-  }
-
   /** Asserts that a node has every acknowledged write and no rejected one. */
   async expectNoLostWrites(workload: Workload, node: NodeId, hint?: string): Promise<void> {
     const ids = await this.cluster.writes.read(node);
@@ -291,11 +261,6 @@ export class ScenarioContext<C extends Servers = Servers> {
       evidence: `${unexpected.length} rows on ${node} are there twice, or no client of this run asked for them, such as number ${unexpected[0]}`,
       hint: 'what else has written to this table, or was it put together from two copies?',
     });
-  }
-
-  /** @deprecated Use `expectNoLostWrites`. */
-  expectKept(workload: Workload, node: NodeId, hint?: string): Promise<void> {
-    return this.expectNoLostWrites(workload, node, hint);
   }
 
   /**

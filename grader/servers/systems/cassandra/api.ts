@@ -70,8 +70,6 @@ export interface CassandraNode {
    * @throws {CassandraError}
    */
   localRows<R = Row>(table: string): Promise<R[]>;
-  /** @deprecated Use `localRows`. */
-  held<R = Row>(table: string): Promise<R[]>;
   /** Resolves to the output: `nodetool('flush', 'shop')`. @throws {ServerError} when it fails */
   nodetool(...args: readonly string[]): Promise<string>;
 

@@ -58,11 +58,6 @@ export class CassandraServers extends Servers<CassandraServer> {
     }
   }
 
-  /** @deprecated Use `waitUntilUpNormal`. */
-  settled(members?: readonly CassandraServer[]): Promise<void> {
-    return this.waitUntilUpNormal(members);
-  }
-
   /** Creates a keyspace with its tables, and waits until all running nodes have them. */
   async createKeyspace(keyspace: string, { replicas, tables }: KeyspaceSpec): Promise<void> {
     await this.changeSchema(
@@ -70,11 +65,6 @@ export class CassandraServers extends Servers<CassandraServer> {
     );
     for (const table of tables)
       await this.changeSchema(`CREATE TABLE IF NOT EXISTS ${keyspace}.${table}`);
-  }
-
-  /** @deprecated Use `createKeyspace`. */
-  define(keyspace: string, spec: KeyspaceSpec): Promise<void> {
-    return this.createKeyspace(keyspace, spec);
   }
 
   /** Changes the schema, and waits until all running nodes agree on it. */

@@ -198,11 +198,6 @@ export class CassandraServer extends Server {
       .map(({ content }) => JSON.parse(content));
   }
 
-  /** @deprecated Use `localRows`. */
-  held<R = Row>(table: string): Promise<R[]> {
-    return this.localRows(table);
-  }
-
   override async run(program: string, ...args: readonly string[]): Promise<ToolResult> {
     const { exitCode, output } = await this.machine.run(program, args.map(String), TOOL_TIMEOUT_MS);
     return { exitCode, output: exitCode === 0 ? output : stripStackTrace(output) };
@@ -222,7 +217,6 @@ export class CassandraServer extends Server {
         'cql',
         'ring',
         'localRows',
-        'held',
         'nodetool',
         'configure',
         'settings',

@@ -134,11 +134,6 @@ export class EtcdServer extends Server {
     }
   }
 
-  /** @deprecated Use `exitReason`. */
-  whyEnded(): Promise<string> {
-    return this.exitReason();
-  }
-
   configure(flags: Parameters<EtcdNode['configure']>[0]): void {
     for (const [name, value] of Object.entries(flags)) {
       if (!CONFIGURABLE_FLAGS.includes(name as Flag)) {
@@ -184,11 +179,6 @@ export class EtcdServer extends Server {
     const { exitCode, output } = await this.run(tool, ...args);
     if (exitCode === 0) return output;
     throw new ServerError(`${this.name}: ${tool}: ${output.trim().split('\n').at(-1)}`);
-  }
-
-  /** @deprecated Use `corruptFile`. */
-  damage(...args: Parameters<EtcdServer['corruptFile']>): void {
-    this.corruptFile(...args);
   }
 
   /** Corrupts a file by replacing each occurrence of `from` with `to`, of the same length. */

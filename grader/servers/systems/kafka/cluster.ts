@@ -24,8 +24,6 @@ export interface KafkaSpec extends ServersSpec {
    * @default every node has both roles
    */
   readonly hasDedicatedController?: boolean;
-  /** @deprecated Use `hasDedicatedController`. */
-  readonly hasControllerApart?: boolean;
 }
 
 export class KafkaServers extends Servers<KafkaServer> {
@@ -100,7 +98,7 @@ export class KafkaServers extends Servers<KafkaServer> {
 
 function createNodeConfigs(
   { group, links }: Infrastructure,
-  { hasControllerApart, hasDedicatedController = hasControllerApart }: KafkaSpec,
+  { hasDedicatedController }: KafkaSpec,
 ): Promise<NodeConfig[]> {
   return Promise.all(
     group.machines.map(async (machine): Promise<NodeConfig> => {

@@ -184,9 +184,6 @@ export interface SqlErrorFields {
   readonly wasSent: boolean;
 }
 
-/** @deprecated Use `SqlErrorFields`. */
-export type SqlFault = SqlErrorFields;
-
 /** Converts an LSN such as `16/B374D848` to a byte position that can be compared and subtracted. */
 export function lsnToBytes(lsn: string): bigint {
   const [high = '', low = ''] = lsn.split('/');

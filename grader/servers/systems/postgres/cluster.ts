@@ -137,11 +137,6 @@ export class PgServers extends Servers<PgServer> {
     await this.waitUntilStreaming(standbys.map(({ name }) => name));
   }
 
-  /** @deprecated Use `waitUntilStreaming`. */
-  streaming(names: readonly NodeId[], from?: PgServer, withinMs?: number): Promise<void> {
-    return this.waitUntilStreaming(names, from, withinMs);
-  }
-
   /** Waits until these nodes stream from the primary. */
   async waitUntilStreaming(
     names: readonly NodeId[],

@@ -35,9 +35,6 @@ export function parseClusterNodes(text: string): [Member, ...Member[]] {
   return members.sort((a, b) => isMyself(b) - isMyself(a)) as [Member, ...Member[]];
 }
 
-/** @deprecated Use `parseClusterNodes`. */
-export const membersIn = parseClusterNodes;
-
 function parseClusterNode(line: string): Member {
   const [id = '', address = '', flags = '', , , , epoch, , ...ranges] = line.split(' ');
   const slots: number[] = [];

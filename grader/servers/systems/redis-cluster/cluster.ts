@@ -52,11 +52,6 @@ export class RedisClusterServers extends RedisServers<ShardServer> {
     return sleep(Math.max(0, this.#bootstrappedAtMs + WRITABLE_DELAY_MS - performance.now()));
   }
 
-  /** @deprecated Use `waitForWritableDelay`. */
-  matured(): Promise<void> {
-    return this.waitForWritableDelay();
-  }
-
   /** Sends a command to `entryNode` and follows redirects, like a client. @throws {RedisError} */
   send<T extends Reply = Reply>(
     entryNode: ShardServer,

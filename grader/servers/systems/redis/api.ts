@@ -11,8 +11,6 @@ export { ServerError, sleep, TimeoutError, until } from '../../common.ts';
 export const MASTER_NAME = 'main';
 
 export type CommandArg = string | number;
-/** @deprecated Use `CommandArg`. */
-export type Word = CommandArg;
 /** A server's reply. An error inside an array, which `EXEC` can return, is `{ error }`. */
 export type Reply = string | number | null | { readonly error: string } | readonly Reply[];
 

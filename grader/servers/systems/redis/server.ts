@@ -48,11 +48,6 @@ export class RedisServer extends Server implements RedisNode {
     await this.readFile(file).catch(() => this.writeFile(file, `${lines.join('\n')}\n`));
   }
 
-  /** @deprecated Use `ensureFile`. */
-  provide(file: string, lines: readonly string[]): Promise<void> {
-    return this.ensureFile(file, lines);
-  }
-
   async launch(): Promise<void> {
     await this.ensureFile(this.configFile, this.#options.settings);
     await this.machine.launch([join(this.dataDir, this.configFile), ...this.flags]);

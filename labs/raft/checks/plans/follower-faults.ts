@@ -46,7 +46,7 @@ interface LinkFault {
   readonly delayMs: number;
 }
 
-const currentActions = {
+export const followerActions = {
   ...scenarioActions,
   isolateFollower: withRoles<object>((cluster, follower) => cluster.isolate(follower)),
   pauseFollower: withRoles<object>((cluster, follower) => cluster.pause(follower)),
@@ -77,13 +77,6 @@ const currentActions = {
     for (const node of cluster.nodes) cluster.jumpClock(node, ms);
   }),
 } satisfies Actions;
-
-/** Saved plans may still use the deprecated names. */
-export const followerActions = {
-  ...currentActions,
-  /** @deprecated Use `dropOrDelayMessages`. */
-  hinder: currentActions.dropOrDelayMessages,
-};
 
 type FollowerStep = StepOf<typeof followerActions>;
 

@@ -17,7 +17,7 @@ export function bounce(cluster: RaftCluster, { node }: NodeArgs): void {
   cluster.restart(node);
 }
 
-const currentActions = {
+export const actions = {
   ...scenarioActions,
   oneWay: (cluster, { from, to }: { from: NodeId; to: NodeId }) => cluster.cut(from, to),
   slowDisk: (cluster, { node, fsyncMs }: NodeArgs & { fsyncMs: number }) =>
@@ -50,10 +50,3 @@ const currentActions = {
   },
   restartCrashedNodes: (cluster) => restartAll(cluster),
 } satisfies Actions;
-
-/** Saved plans may still use the deprecated names. */
-export const actions = {
-  ...currentActions,
-  /** @deprecated Use `restartCrashedNodes`. */
-  revive: currentActions.restartCrashedNodes,
-};

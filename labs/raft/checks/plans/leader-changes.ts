@@ -32,7 +32,7 @@ interface LeaderChange {
   readonly ackDelayMs: number;
 }
 
-const currentActions = {
+const leadershipActions = {
   ...scenarioActions,
   changeLeader(
     cluster: RaftCluster,
@@ -64,13 +64,6 @@ const currentActions = {
     });
   },
 } satisfies Actions;
-
-/** Saved plans may still use the deprecated names. */
-const leadershipActions = {
-  ...currentActions,
-  /** @deprecated Use `changeLeader`. */
-  reign: currentActions.changeLeader,
-};
 
 type LeaderChangeStep = StepOf<typeof leadershipActions>;
 

@@ -19,7 +19,7 @@ const onLeader =
     if (leader !== undefined) inject(cluster, leader);
   };
 
-const currentActions = {
+export const actions = {
   propose: onLeader((cluster, leader) => workloadOf(cluster).propose(leader)),
   snapshots(cluster, { every }: { every: number }) {
     stateMachinesOf(cluster).snapshotEvery = every;
@@ -51,15 +51,6 @@ const currentActions = {
     }
   },
 } satisfies Actions;
-
-/** Saved plans may still use the deprecated names. */
-export const actions = {
-  ...currentActions,
-  /** @deprecated Use `isolateLeaderWithFollower`. */
-  leaderWithOne: currentActions.isolateLeaderWithFollower,
-  /** @deprecated Use `cutLinksToLeader`. */
-  deafLeader: currentActions.cutLinksToLeader,
-};
 
 export type RaftStep = StepOf<typeof actions>;
 

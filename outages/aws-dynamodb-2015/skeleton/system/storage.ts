@@ -63,11 +63,6 @@ export class StorageServer implements ServerHandle {
     this.#node.emit('confirmed', { tookMs: Math.round(performance.now() - sentAtMs) });
   }
 
-  /** @deprecated Use `renew`. */
-  ask(waitMs: number): Promise<void> {
-    return this.renew(waitMs);
-  }
-
   leave(): void {
     if (!this.#inService) return;
     this.#inService = false;

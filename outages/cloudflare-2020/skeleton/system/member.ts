@@ -106,7 +106,6 @@ export class Member {
         return performance.now() - (lastReplyAtMs ?? Number.NEGATIVE_INFINITY);
       },
       callPeer,
-      ask: callPeer, // Deprecated alias.
       campaign: () => void this.#campaign(),
       resign: () => {
         if (this.#isLeader) this.#becomeFollower(this.#term);
@@ -163,8 +162,8 @@ export class Member {
   }
 
   #onRequestVote(args: RequestVoteArgs, from: string) {
-    const shouldHandle = this.#election.shouldHandleVoteRequest ?? this.#election.considers;
-    if (shouldHandle && !shouldHandle.call(this.#election, args, from))
+    const election = this.#election;
+    if (election.shouldHandleVoteRequest && !election.shouldHandleVoteRequest(args, from))
       return { term: this.#term, voteGranted: false };
     if (args.term > this.#term) this.#becomeFollower(args.term);
     const voteGranted =

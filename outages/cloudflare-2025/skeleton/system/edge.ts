@@ -25,11 +25,6 @@ class Disk implements EdgeDisk {
   save(file: FeatureFile): void {
     this.file = file;
   }
-
-  /** @deprecated Use `save`. */
-  keep(file: FeatureFile): void {
-    this.save(file);
-  }
 }
 
 export class Edge {

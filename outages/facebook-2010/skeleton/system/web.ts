@@ -27,7 +27,6 @@ export class WebServer {
         set: (key, value) => this.#set(key, value),
         remove: (key) => this.#remove(key),
         acquireLease: (name, forMs) => this.#acquireLease(name, forMs),
-        claim: (name, forMs) => this.#acquireLease(name, forMs), // Deprecated alias.
       },
       { query: (key, waitMs) => this.#query(key, waitMs) },
     );

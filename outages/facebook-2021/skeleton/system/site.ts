@@ -47,11 +47,6 @@ export class EdgeSite implements SiteHandle {
     return this.#ignoreRpcError(this.#node.call(peer, 'view', {}, TIMEOUT));
   }
 
-  /** @deprecated Use `getView`. */
-  ask(peer: NodeId): Promise<View | undefined> {
-    return this.getView(peer);
-  }
-
   advertise(): void {
     if (this.#isAdvertised) return;
     this.#isAdvertised = true;

@@ -1,5 +1,5 @@
 import type { Scenario } from 'faultlab';
-import { caseOf } from 'faultlab/kit';
+import { pickBySeed } from 'faultlab/kit';
 
 export const repeats = (id: string, text: string, points: number): Scenario => ({
   id,
@@ -10,7 +10,7 @@ export const repeats = (id: string, text: string, points: number): Scenario => (
   hint: 'what does repeat return?',
   run(cluster) {
     cluster.run(1);
-    const answer = cluster.invoke(caseOf(cluster, cluster.nodes), 'repeat', text);
+    const answer = cluster.invoke(pickBySeed(cluster, cluster.nodes), 'repeat', text);
     cluster.expect(answer === text, {
       ruleId: 'repeats',
       rule: 'A text comes back',

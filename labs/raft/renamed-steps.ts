@@ -2,7 +2,14 @@
 import type { RenamedSteps } from 'faultlab';
 
 export const renamedSteps: RenamedSteps = {
-  actions: { setClocks: 'jumpClocks' },
+  actions: {
+    deafLeader: 'cutLinksToLeader',
+    hinder: 'dropOrDelayMessages',
+    leaderWithOne: 'isolateLeaderWithFollower',
+    reign: 'changeLeader',
+    revive: 'restartCrashedNodes',
+    setClocks: 'jumpClocks',
+  },
   arguments: {
     isolateLeaderWithFollower: { friend: 'followerIndex' },
     changeLeader: {
