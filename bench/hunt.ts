@@ -1,18 +1,16 @@
 /**
  * Measures the CPU seconds that `lab hunt` needs to find each mutant of a lab. Target: a median of
- * at most 60 s over those that the scenarios miss. `MUTANTS=rare` for those that at most one
- * scenario finds, `MUTANTS=a,b` for some by name, `LAB=kv-raft` for another lab, `LIMIT=20` to give
- * up sooner, `HUNTS=H1` to select hunts, `SEED=1000` to set the first seed.
+ * at most 60 s. `MUTANTS=a,b` for some by name, such as those for which `lab check --matrix` shows
+ * only one scenario, `LAB=kv-raft` for another lab, `LIMIT=20` to give up sooner, `HUNTS=H1` to
+ * select hunts, `SEED=1000` to set the first seed.
  */
 
-import { readFileSync } from 'node:fs';
 import { seedBatchesOf } from '../grader/grading/hunt.ts';
 import { syllabus } from '../grader/lab/catalog.ts';
 import { asSimulated, huntsOf } from '../grader/lab/lab.ts';
 import { loadLab } from '../grader/lab/load.ts';
 import { openSession } from '../grader/runners/simulation/open.ts';
 import type { SimulationSession } from '../grader/runners/simulation/session.ts';
-import { parseMatrix } from '../scripts/verify/matrix-file.ts';
 import { median } from './parts/median.ts';
 
 const { LAB = 'raft', MUTANTS, HUNTS, LIMIT = '60', SEED = '1' } = process.env;
@@ -21,15 +19,7 @@ if (entry === undefined) throw new Error(`no lab ${LAB}`);
 const lab = asSimulated(await loadLab(LAB));
 const hunts = huntsOf(lab).filter(({ id }) => HUNTS === undefined || HUNTS.split(',').includes(id));
 const mutants = (await entry.mutants()).filter(({ equivalent }) => equivalent === undefined);
-const killMatrix = parseMatrix(
-  readFileSync(`solutions/${LAB}/kill-matrix.txt`, 'utf8'),
-  mutants.map(({ name }) => name),
-);
-const selectedMutants = mutants.filter(({ name }) =>
-  MUTANTS === 'rare'
-    ? countKillingScenarios(name) <= 1
-    : (MUTANTS?.split(',').includes(name) ?? true),
-);
+const selectedMutants = mutants.filter(({ name }) => MUTANTS?.split(',').includes(name) ?? true);
 const formatSeconds = (seconds: number) =>
   Number.isFinite(seconds) ? seconds.toFixed(1) : `> ${LIMIT}`;
 const searchSeconds: number[] = [];
@@ -39,14 +29,6 @@ for (const { name, edit } of selectedMutants) {
   searchSeconds.push(seconds);
   console.log(`${name.padEnd(44)}${formatSeconds(seconds).padStart(6)} s  ${outcome}`);
   session.close();
-}
-
-/** Counts the kills in the kill matrix. A cell that was not run counts as a miss. */
-function countKillingScenarios(mutant: string): number {
-  const row = killMatrix.get(mutant);
-  if (row === undefined)
-    throw new Error(`the kill matrix lacks ${mutant}: npm run mutants -- --lab ${LAB} --update`);
-  return [...row.values()].filter((seed = 0) => seed > 0).length;
 }
 
 async function huntUntilFailure(

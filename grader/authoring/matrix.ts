@@ -9,7 +9,7 @@ import { solutionFolder, solutionFoldersBySlug } from '../os/paths.ts';
 import { truncate } from '../text/truncate.ts';
 import { runTasks, type ScenarioOutcome } from './bulk-runs.ts';
 
-/** A mutant, with its result in each scenario that was tried. */
+/** A mutant, with its result in each scenario. */
 export interface MatrixRow {
   readonly name: string;
   /** The scenario that is meant to kill the mutant. */
@@ -22,15 +22,13 @@ export interface MatrixOptions {
   readonly lab: Lab;
   /** Equivalent mutants are skipped. */
   readonly mutants: readonly Mutant[];
-  /** Each scenario gets as many seeds as the lab sets for this mode. @default 'test' */
-  readonly mode?: 'test' | 'grade';
   /** Called for each row as it completes. */
   readonly onRow?: (row: MatrixRow) => void;
 }
 
-/** Runs each mutant in every scenario. The rows are in the order of `mutants`. */
+/** Runs each mutant in every scenario, with the seeds of `lab test`. Rows keep their order. */
 export async function killMatrix(options: MatrixOptions): Promise<readonly MatrixRow[]> {
-  const { lab, mutants, mode = 'test', onRow } = options;
+  const { lab, mutants, onRow } = options;
   const killableMutants = mutants.filter(({ equivalent }) => equivalent === undefined);
   const rows = new Map<Mutant, MatrixRow>();
   const addRow = (mutant: Mutant, firstKillingSeed: MatrixRow['firstKillingSeed']) => {
@@ -40,7 +38,7 @@ export async function killMatrix(options: MatrixOptions): Promise<readonly Matri
   };
   if (isSimulated(lab)) {
     const scenarios = scenariosOf(lab).map((scenario) => {
-      return { id: scenario.id, seeds: seedCounts(lab, scenario)[mode] };
+      return { id: scenario.id, seeds: seedCounts(lab, scenario).test };
     });
     const tasks = killableMutants.map((mutant) => {
       return { lab: lab.slug, edit: mutant.edit, scenarios, stopAtFailure: true, mutant };
@@ -49,7 +47,7 @@ export async function killMatrix(options: MatrixOptions): Promise<readonly Matri
   } else {
     // Mutants run sequentially here, because a grading on real servers takes the whole machine.
     for (const mutant of killableMutants)
-      addRow(mutant, await firstKillingSeedsByGrading(lab, mutant, mode));
+      addRow(mutant, await firstKillingSeedsByGrading(lab, mutant));
   }
   return killableMutants.map((mutant) => rows.get(mutant) as MatrixRow);
 }
@@ -65,14 +63,13 @@ function firstKillingSeedsOf(outcomes: readonly ScenarioOutcome[]): MatrixRow['f
 async function firstKillingSeedsByGrading(
   lab: Lab,
   { edit }: Mutant,
-  mode: 'test' | 'grade',
 ): Promise<MatrixRow['firstKillingSeed']> {
   const report = await grade({
     lab: lab.slug,
     submission: solutionFolder(lab.slug),
     edits: edit,
     uses: solutionFoldersBySlug(lab.uses),
-    seeds: { mode },
+    seeds: { mode: 'test' },
     only: scenariosOf(lab).map(({ id }) => id),
     shouldRunBlockedParts: true,
   });
@@ -103,12 +100,9 @@ export function matrixLines(scenarios: readonly string[], rows: readonly MatrixR
     return `${truncate(row.name, nameWidth).padEnd(nameWidth)}  ${formatCells(row)}  ${row.killedBy}${isKilledByItsScenario ? '' : ' !'}`;
   });
   const totalLabel = `${'bugs found'.padEnd(nameWidth)}  `;
-  const completeRows = rows.filter((row) => scenarios.every((id) => row.firstKillingSeed.has(id)));
-  const soleKillerIds = scenarios.filter((id) =>
-    completeRows.some((row) => soleKillerOf(row) === id),
-  );
+  const soleKillerIds = scenarios.filter((id) => rows.some((row) => soleKillerOf(row) === id));
   const idsWithoutKills = scenarios.filter((id) =>
-    rows.every((row) => row.firstKillingSeed.has(id) && !row.firstKillingSeed.get(id)),
+    rows.every((row) => !row.firstKillingSeed.get(id)),
   );
   return [
     ...headerLines,
@@ -126,7 +120,6 @@ export const MATRIX_LEGEND = [
 ];
 
 function cellSymbolOf({ firstKillingSeed }: MatrixRow, scenario: string): string {
-  if (!firstKillingSeed.has(scenario)) return '-';
   const seed = firstKillingSeed.get(scenario);
   if (seed === undefined) return '?';
   return seed === 0 ? '·' : seed === 1 ? '●' : '○';
