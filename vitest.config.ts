@@ -12,7 +12,10 @@ export default defineConfig({
     // These only catch hangs: a test that is slow on a busy machine must still pass.
     testTimeout: 120_000,
     hookTimeout: 120_000,
-    tags: [{ name: 'long', description: 'left out by npm test, run by npm run test:long' }],
+    tags: [
+      { name: 'long', description: 'left out by npm test, and run by the gate' },
+      { name: 'deep', description: 'a long test that only npm run verify -- tools:tests runs' },
+    ],
     // Suggested commands are printed the same however the tests were started.
     env: { npm_command: '' },
   },

@@ -9,14 +9,13 @@ import { build } from 'esbuild';
 import { execa } from 'execa';
 import { ROOT } from '../grader/os/root.ts';
 import { SIMULATION_FLAGS } from '../grader/realm/flags.ts';
-import { selectNames } from './options.ts';
+import { selectItems } from './options.ts';
 
-const benchmarkNames = readdirSync(join(ROOT, 'bench'))
+const benchmarks = readdirSync(join(ROOT, 'bench'))
   .filter((file) => file.endsWith('.ts'))
-  .map((file) => file.slice(0, -'.ts'.length));
-const names = [
-  ...selectNames('benchmark', benchmarkNames, process.argv.slice(2).join() || undefined),
-];
+  .map((file) => ({ name: file.slice(0, -'.ts'.length) }));
+const list = process.argv.slice(2).join() || undefined;
+const names = selectItems('benchmark', benchmarks, 'name', list).map(({ name }) => name);
 
 await build({
   absWorkingDir: ROOT,

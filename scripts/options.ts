@@ -3,13 +3,18 @@
  * known ones, because a check that selects nothing would pass.
  */
 import { type ParseArgsConfig, parseArgs } from 'node:util';
+import { wrap } from '../grader/results/text.ts';
 
 type OptionsConfig = NonNullable<ParseArgsConfig['options']>;
 
-/** Parses the options of `npm run <script> -- …`. */
-export function parseOptions<const Config extends OptionsConfig>(script: string, options: Config) {
+/** Parses the arguments of `npm run <script> -- …`. */
+export function parseArguments<const Config extends OptionsConfig>(
+  script: string,
+  options: Config,
+  { allowPositionals = false } = {},
+) {
   try {
-    return parseArgs({ options }).values;
+    return parseArgs({ options, allowPositionals });
   } catch (error) {
     const usage = Object.entries(options).map(([option, { type }]) =>
       type === 'string' ? `--${option} …` : `--${option}`,
@@ -19,29 +24,27 @@ export function parseOptions<const Config extends OptionsConfig>(script: string,
   }
 }
 
-/**
- * Splits a list such as `A1,B2`, whose names must be in `knownNames`. Without a list, selects all
- * of them.
- */
-export function selectNames(
+/** The items that a list such as `A1,B2` names by their `key`. Without a list, all of them. */
+export function selectItems<Key extends string, Item extends Readonly<Record<Key, string>>>(
   kind: string,
-  knownNames: readonly string[],
+  items: readonly Item[],
+  key: Key,
   list: string | undefined,
-): ReadonlySet<string> {
+): Item[] {
+  const knownNames: string[] = items.map((item) => item[key]);
   const names = list?.split(',') ?? knownNames;
   const unknownName = names.find((name) => !knownNames.includes(name));
   if (unknownName !== undefined)
     exitWithUsage(`there is no ${kind} "${unknownName}"`, knownNames.join(', '));
-  return new Set(names);
+  return items.filter((item) => names.includes(item[key]));
 }
 
-/** Parses a count, which may be 0. */
-export function parseWholeNumber(option: string, text: string): number {
-  if (/^\d+$/.test(text)) return Number(text);
-  return exitWithUsage(`--${option} is "${text}"`, 'whole numbers');
+export function parsePositiveInteger(option: string, text: string): number {
+  if (/^[1-9]\d{0,8}$/.test(text)) return Number(text);
+  return exitWithUsage(`--${option} is "${text}"`, 'whole numbers from 1 to 999999999');
 }
 
-function exitWithUsage(problem: string, allowed: string): never {
-  console.error(`${problem}\n  allowed: ${allowed}`);
+export function exitWithUsage(problem: string, allowed: string): never {
+  console.error([problem, ...wrap(`allowed: ${allowed}`, 78)].join('\n  '));
   process.exit(2);
 }

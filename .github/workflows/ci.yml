@@ -11,23 +11,12 @@ concurrency:
 jobs:
   ci:
     runs-on: ubuntu-latest
-    timeout-minutes: 90
-    env:
-      FAULTLAB_PG_IMAGE: postgres:17-alpine
+    timeout-minutes: 60
     steps:
       - uses: actions/checkout@v7
         with:
           persist-credentials: false
-      - uses: actions/setup-node@v7
-        with:
-          node-version: "20.19"
-      # For the suites on the newest PostgreSQL.
-      - uses: mamba-org/setup-micromamba@v2
-      - run: docker pull "$FAULTLAB_PG_IMAGE"
-      - name: Install actionlint, for the test of the templates
-        run: |
-          micromamba create --yes --quiet --prefix "$RUNNER_TEMP/lint" --channel conda-forge actionlint
-          echo "$RUNNER_TEMP/lint/bin" >> "$GITHUB_PATH"
+      - uses: ./.github/actions/prepare
       - run: .ci/run
 
   newer-node:

@@ -1,11 +1,10 @@
 #!/usr/bin/env bash
-# Grades reference solutions on backends other than the local programs.
-#   bash scripts/verify/backends.sh containers|newest-postgres LAB|embedded|isolated-node-26|valkey|newest-kafka
-#   bash scripts/verify/backends.sh with-images COMMAND…    runs a command that may start containers
+# Grades reference solutions on other backends and versions than the local programs, for
+# `npm run verify`. The images come from .ci/with-tools.
 set -euo pipefail
 cd "$(dirname "$0")/../.."
 
-reference() { npm run --silent servers -- --only reference "$@"; }
+reference() { npm run --silent verify -- "$1:reference" "${@:2}"; }
 
 # Not below the checkout: root runs servers as another user, who may be unable to read that.
 newest=/var/tmp/faultlab-postgresql
@@ -14,44 +13,31 @@ install_newest() {
     '[ -x "$0/bin/postgres" ] || micromamba create --yes --quiet --prefix "$0" --channel conda-forge postgresql' "$newest"
 }
 
-# Images are made here, so no registry is needed. FAULTLAB_PG_IMAGE names one to use instead.
-use_images() {
-  exec 9>/var/tmp/faultlab-images.lock
-  flock 9
-  if [ -z "${FAULTLAB_PG_IMAGE:-}" ]; then
-    export FAULTLAB_PG_IMAGE=postgres:15-local
-    bash scripts/setup/postgres-image.sh "$FAULTLAB_PG_IMAGE" 9>&-
-  fi
-  docker image inspect stores:local >/dev/null 2>&1 || bash scripts/setup/image-of.sh stores:local \
-    "${FAULTLAB_ETCD_BIN:?}"/{etcd,etcdctl} "${FAULTLAB_REDIS_BIN:?}"/{redis-server,redis-cli}
-  exec 9>&-
-  export FAULTLAB_ETCD_IMAGE=stores:local FAULTLAB_REDIS_IMAGE=stores:local
-  # Testcontainers assumes this address inside a container. Setting it makes the check the same on every machine.
-  export TESTCONTAINERS_HOST_OVERRIDE=172.17.0.1
-}
-
 case ${1:-} in
-with-images)
-  use_images
-  exec "${@:2}"
-  ;;
 containers)
-  use_images
   export FAULTLAB_BACKEND=containers
-  reference --lab postgres-lag,postgres-isolation
-  reference --lab etcd-quorum,redis-sentinel --scenario A1
+  reference postgres-lag
+  reference postgres-isolation
+  reference etcd-quorum --scenario A1
+  reference redis-sentinel --scenario A1
+  ;;
+patroni-containers)
+  sh scripts/setup/patroni-image.sh patroni:local "${FAULTLAB_PG_IMAGE:?}"
+  # B2 suspends Patroni alone, and C1 kills, wipes and restarts nodes.
+  FAULTLAB_BACKEND=containers FAULTLAB_PATRONI_IMAGE=patroni:local reference postgres-patroni --scenario B2,C1
   ;;
 newest-postgres)
   install_newest
-  FAULTLAB_BACKEND=local FAULTLAB_PG_BIN=$newest/bin reference --lab "${2:?name a lab on PostgreSQL}"
+  FAULTLAB_BACKEND=local FAULTLAB_PG_BIN=$newest/bin reference "${2:?name a lab on PostgreSQL}"
   ;;
 valkey)
   valkey=/var/tmp/faultlab-valkey
   [ -x "$valkey/bin/redis-server" ] || micromamba create --yes --quiet --prefix "$valkey" --channel conda-forge valkey-server
   export FAULTLAB_BACKEND=local FAULTLAB_REDIS_BIN=$valkey/bin
-  reference --lab redis-slots,redis-sentinel
+  reference redis-slots
+  reference redis-sentinel
   # Versions differ in what WAIT waits for on a connection that has not written.
-  npm run --silent servers -- --lab redis-sentinel --mutant waits-elsewhere
+  npm run --silent verify -- redis-sentinel:mutants --program waits-elsewhere
   ;;
 newest-kafka)
   # This version has moved the class behind kafka-configs.
@@ -71,7 +57,7 @@ embedded)
   cp "$newest"/bin/{postgres,initdb,pg_ctl} "$package/native/bin"
   ln -sfn "$newest/lib" "$package/native/lib"
   ln -sfn "$newest/share" "$package/native/share"
-  FAULTLAB_BACKEND=embedded FAULTLAB_EMBEDDED=$PWD/.lab/embedded/here.js reference --lab postgres-lag
+  FAULTLAB_BACKEND=embedded FAULTLAB_EMBEDDED=$PWD/.lab/embedded/here.js reference postgres-lag
   ;;
 isolated-node-26)
   # Node's permission model restricts most in this version, and this lab's store needs the network and its files.
@@ -79,7 +65,7 @@ isolated-node-26)
     --lab postgres-failover --isolation course --seeds 1
   ;;
 *)
-  echo 'usage: bash scripts/verify/backends.sh containers|newest-postgres LAB|embedded|isolated-node-26|valkey|newest-kafka' >&2
+  echo 'npm run verify -- backends versions newest-postgres runs this script' >&2
   exit 2
   ;;
 esac

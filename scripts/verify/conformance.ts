@@ -15,13 +15,13 @@ import { planOf } from '../../grader/runners/simulation/run.ts';
 import { conformance as raft } from '../../labs/raft/checks/conformance.ts';
 import mutants from '../../solutions/raft/mutants.ts';
 import variants from '../../solutions/raft/variants.ts';
-import { parseOptions, parseWholeNumber, selectNames } from '../options.ts';
+import { parseArguments, parsePositiveInteger, selectItems } from '../options.ts';
 
 const SOLUTION = { lab: 'raft', submission: solutionFolder('raft') };
 /** As many seeds as `lab test` runs. */
 const MUTANT_SEEDS = 5;
 
-const options = parseOptions('ts -- scripts/verify/conformance.ts', {
+const { values: options } = parseArguments('ts -- scripts/verify/conformance.ts', {
   variant: { type: 'string' },
   seed: { type: 'string', default: '1' },
   every: { type: 'string', default: '1' },
@@ -30,16 +30,12 @@ const options = parseOptions('ts -- scripts/verify/conformance.ts', {
 
 async function checkCorrectPrograms(): Promise<void> {
   const programs = [{ name: 'reference', edit: [] }, ...variants];
-  const names = selectNames(
-    'variant',
-    programs.map(({ name }) => name),
-    options.variant,
-  );
-  const stride = Math.max(1, parseWholeNumber('every', options.every));
+  const selected = selectItems('variant', programs, 'name', options.variant);
+  const stride = parsePositiveInteger('every', options.every);
   const total = { runs: 0, steps: 0, falsePositives: 0 };
   for (const [i, { name, edit }] of programs.entries()) {
-    if (!names.has(name)) continue;
-    const seed = parseWholeNumber('seed', options.seed) + i;
+    if (!selected.some((program) => program.name === name)) continue;
+    const seed = parsePositiveInteger('seed', options.seed) + i;
     await withSession({ ...SOLUTION, edits: edit }, async (session, lab) => {
       for (const scenario of runnableScenariosOf(lab).filter(
         (_, index) => (index + seed) % stride === 0,

@@ -1,266 +1,224 @@
 /**
- * Verifies the labs on real servers: the reference and its variants pass, the skeleton and no-op
- * programs earn nothing, every mutant is killed by the scenario that it names, every clause catches
- * a mutant, and no cluster is left behind.
- *
- *     npm run servers [-- --lab SLUG --system NAME]
- *                     [--only reference,variants,skeleton,no-op,mutants]
- *
- * `--mutant NAME` runs only that mutant or variant. `--repeat 20` and `--scenario A1` alone run
- * only the reference. `--seeds 1` limits the seeds of correct programs. `--jobs` is the number of
- * clusters at a time, and `--show` prints the failures that are expected, too.
- *
- * Like `lab grade`, it exits with 3 if a correct program was undecided, and nothing else went
- * wrong.
+ * The deep checks of a lab on real servers: the reference and its variants pass, the skeleton and
+ * no-op programs earn nothing, and every wrong runbook is killed by the scenario that it names.
+ * Here a seed selects one of a few cases, so the seeds are those of `lab grade`, not fresh ones.
  */
+import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { createColors } from 'picocolors';
 import { clauseProblemsOf, type Kill } from '../../grader/authoring/clause-coverage.ts';
+import { REFERENCE } from '../../grader/authoring/soundness.ts';
 import { grade } from '../../grader/grading/grade.ts';
 import type { GradeOptions } from '../../grader/grading/options.ts';
-import { type CatalogEntry, course } from '../../grader/lab/catalog.ts';
-import { isServerLab, type ServerLab, scenariosOf } from '../../grader/lab/lab.ts';
+import type { CatalogEntry } from '../../grader/lab/catalog.ts';
+import { type ServerLab, scenariosOf } from '../../grader/lab/lab.ts';
 import type { Mutant, Variant } from '../../grader/lab/mutant.ts';
-import { labFolder, ROOT, solutionFolder } from '../../grader/os/paths.ts';
+import { labFolder, ROOT, solutionFolder, solutionFoldersBySlug } from '../../grader/os/paths.ts';
+import { Semaphore } from '../../grader/os/semaphore.ts';
 import { failureLines } from '../../grader/report/terminal.ts';
 import {
-  exitCodeOf,
   type Report,
+  scenariosIn,
   type Verdict,
   worstVerdict,
 } from '../../grader/results/report.ts';
-import { findBackend } from '../../grader/servers/backend.ts';
-import { describeCapabilities } from '../../grader/servers/harness/machines/machine.ts';
+import { concurrentClustersOf } from '../../grader/runners/servers/runner.ts';
+import { findBackend, requirementsOf } from '../../grader/servers/backend.ts';
 import { clusterFolders, thisProcess } from '../../grader/servers/harness/machines/registry.ts';
-import { SYSTEM_NAMES } from '../../grader/servers/systems.ts';
-import { parseOptions, parseWholeNumber, selectNames } from '../options.ts';
+import type { Lane } from '../jobs/job.ts';
+import { selectItems } from '../options.ts';
+import { type Check, type CheckOptions, commandCheck, npmRun } from './check.ts';
 import { withNoOpSubmissions } from './no-op.ts';
+import { runWithStalls } from './stalls.ts';
 
-const CHECKS = ['reference', 'variants', 'skeleton', 'no-op', 'mutants'];
 /** As many as `lab grade` runs on servers, unless the scenario asks for more. */
 const GRADED_SEEDS = 3;
 const STYLE = { colours: createColors(false), command: 'lab' };
 
-const options = parseOptions('servers', {
-  system: { type: 'string' },
-  lab: { type: 'string' },
-  only: { type: 'string' },
-  mutant: { type: 'string' },
-  scenario: { type: 'string' },
-  repeat: { type: 'string' },
-  seeds: { type: 'string' },
-  jobs: { type: 'string' },
-  show: { type: 'boolean', default: false },
-});
-const jobs = options.jobs === undefined ? {} : { jobs: parseWholeNumber('jobs', options.jobs) };
-const seeds =
-  options.seeds === undefined ? {} : { seeds: { count: parseWholeNumber('seeds', options.seeds) } };
-const checks = selectNames('check', CHECKS, options.only ?? impliedChecks());
+export const startsSlowly = ({ on }: ServerLab): boolean => on === 'kafka' || on === 'cassandra';
 
-function impliedChecks(): string | undefined {
-  if (options.mutant !== undefined) return 'variants,mutants';
-  return (options.repeat ?? options.scenario) === undefined ? undefined : 'reference';
-}
+/** These labs fill both cores and have tight deadlines, so other jobs would leave them undecided. */
+export const laneOf = (lab: ServerLab): Lane =>
+  startsSlowly(lab) || lab.store !== undefined ? 'exclusive' : 'servers';
 
-/** Printed again at the end, as a run prints more than a CI page keeps. */
-const problems: string[] = [];
-const verdicts: Verdict[] = [];
-
-function recordVerdict(verdict: Verdict, claim: string): void {
-  console.log(`${verdict === 'passed' ? '✓' : '✗'} ${claim}`);
-  verdicts.push(verdict);
-  if (verdict !== 'passed') problems.push(claim);
-}
-
-const assertThat = (holds: boolean, claim: string) =>
-  recordVerdict(holds ? 'passed' : 'failed', claim);
-
-const resultsOf = (report: Report) => report.parts.flatMap((part) => part.scenarios);
-const firstFindingOf = (report: Report) => resultsOf(report)[0]?.firstBad?.finding;
-
-function printFailures(report: Report): void {
-  for (const { where, text } of report.problems) console.log(`    ${where}: ${text}`);
-  for (const result of resultsOf(report)) {
-    if (result.verdict === 'passed') continue;
-    const lines = failureLines(report.lab, result, STYLE);
-    for (const line of lines) console.log(`    ${line}`);
-    if (!options.show) problems.push(...lines);
-  }
-}
-
-/** Grades the reference solution, unless `overrides` say otherwise. */
-function gradeLab(
-  { slug, uses = [] }: ServerLab,
-  overrides: Partial<GradeOptions>,
-): Promise<Report> {
-  return grade({
-    lab: slug,
-    submission: solutionFolder(slug),
-    uses: Object.fromEntries(uses.map((used) => [used, solutionFolder(used)])),
-    recordsDir: join(ROOT, '.lab', 'servers'),
-    seeds: { mode: 'grade' },
-    ...jobs,
-    ...overrides,
+export function serverChecks(lab: ServerLab, entry: CatalogEntry): Check[] {
+  const { slug } = lab;
+  const check = (
+    name: string,
+    claim: string,
+    takes: NonNullable<Check['takes']>,
+    run: (verifier: Verifier) => Promise<void>,
+  ): Check => ({
+    name: `${slug}:${name}`,
+    claim,
+    takes,
+    lane: laneOf(lab),
+    run: (options) => new Verifier(lab, options).verdictOf(run),
   });
-}
-
-async function checkCorrect(
-  lab: ServerLab,
-  { name, edit }: Pick<Variant, 'name' | 'edit'>,
-): Promise<void> {
-  const ids = scenariosOf(lab).map(({ id }) => id);
-  const only = options.scenario
-    ? { only: [...selectNames('scenario', ids, options.scenario)] }
-    : {};
-  const startMs = performance.now();
-  const report = await gradeLab(lab, { edits: edit, ...only, ...seeds });
-  const seconds = ((performance.now() - startMs) / 1000).toFixed(1);
-  recordVerdict(
-    report.verdict,
-    `${lab.slug}: ${name} scores ${report.earned}/${report.points}, ${seconds} s`,
+  const strict = commandCheck(
+    `${slug}:strict`,
+    'the scenarios keep the promises of the handout',
+    npmRun('ts', `tests/strict/verify.ts ${slug}`),
+    laneOf(lab),
   );
-  if (report.verdict !== 'passed') printFailures(report);
+  return [
+    check('mutants', 'each wrong runbook is killed', ['program', 'show'], async (verifier) =>
+      verifier.killMutants(await entry.mutants()),
+    ),
+    check('variants', 'each variant passes', ['seeds', 'scenario', 'program'], async (verifier) =>
+      verifier.passAll(await entry.variants()),
+    ),
+    check('reference', 'the reference passes', ['seeds', 'scenario'], (verifier) =>
+      verifier.passAll([REFERENCE]),
+    ),
+    check('skeleton', 'the skeleton and no-op programs earn nothing', ['show'], (verifier) =>
+      verifier.failIdlePrograms(),
+    ),
+    ...(existsSync(join(ROOT, 'tests/strict/solutions', `${slug}.ts`)) ? [strict] : []),
+    {
+      name: `${slug}:stalls`,
+      claim: 'the reference does not fail on a machine that stalls',
+      lane: 'exclusive',
+      isOnRequest: true,
+      takes: ['scenario'],
+      run: ({ scenario }) => runWithStalls(slug, scenario),
+    },
+  ];
 }
 
-async function checkSkeleton(lab: ServerLab): Promise<void> {
-  const submission = join(labFolder(lab.slug), 'skeleton');
-  const report = await gradeLab(lab, { submission, seeds: { list: [1] } });
-  for (const { id, verdict, firstBad } of resultsOf(report)) {
-    const kind = firstBad?.finding?.kind ?? firstBad?.undecided ?? '';
-    const failsCleanly = verdict === 'failed' && kind !== 'crash' && kind !== 'runaway';
-    assertThat(failsCleanly, `${lab.slug} ${id}: the skeleton fails it (${kind})`);
+const firstFindingOf = (report: Report) => scenariosIn(report)[0]?.firstBad?.finding;
+
+/** Grades programs of one lab, and prints a line for each claim about them. */
+class Verifier {
+  readonly #lab: ServerLab;
+  readonly #options: CheckOptions;
+  readonly #verdicts: Verdict[] = [];
+  /** Printed again at the end, as a run prints more than a summary keeps. */
+  readonly #problems: string[] = [];
+
+  constructor(lab: ServerLab, options: CheckOptions) {
+    this.#lab = lab;
+    this.#options = options;
   }
-  if (options.show) printFailures(report);
-}
 
-/**
- * A program that does no work earns nothing, not even in a scenario in which there is little to do.
- */
-async function checkNoOps(lab: ServerLab): Promise<void> {
-  await withNoOpSubmissions(lab, async (submission, behaviour) => {
-    const report = await gradeLab(lab, {
-      submission,
-      shouldRunBlockedParts: true,
-      seeds: { list: [1] },
+  async verdictOf(run: (verifier: Verifier) => Promise<void>): Promise<Verdict> {
+    const required = requirementsOf(scenariosOf(this.#lab));
+    const backend = await findBackend(this.#lab.on, required).catch((error: Error) => error);
+    if (backend instanceof Error) {
+      console.log(`${backend.message}\n.ci/with-tools installs all servers, and runs a command.`);
+      return 'undecided';
+    }
+    console.log(backend.description);
+    await run(this);
+    const leftovers = clusterFolders().filter(({ owner }) => owner?.pid === thisProcess().pid);
+    for (const { folder } of leftovers) this.#assert(false, `${folder} is left behind`);
+    if (this.#problems.length > 0) console.log(`\nWhat went wrong:\n${this.#problems.join('\n')}`);
+    return worstVerdict(this.#verdicts);
+  }
+
+  async passAll(programs: readonly Variant[]): Promise<void> {
+    const { program, scenario, seeds } = this.#options;
+    const only = selectItems('scenario', scenariosOf(this.#lab), 'id', scenario).map(
+      ({ id }) => id,
+    );
+    for (const { name, edit } of selectItems('program', programs, 'name', program)) {
+      const startMs = performance.now();
+      const report = await this.#grade({
+        edits: edit,
+        only,
+        seeds: seeds === undefined ? { mode: 'grade' } : { count: seeds },
+        recordsDir: join(ROOT, '.lab', 'servers'),
+      });
+      const seconds = ((performance.now() - startMs) / 1000).toFixed(1);
+      const claim = `${name} scores ${report.earned}/${report.points}, ${seconds} s`;
+      this.#record(report.verdict, claim, [report]);
+    }
+  }
+
+  /** A program that does no work earns nothing, not even where there is little to do. */
+  async failIdlePrograms(): Promise<void> {
+    const seeds = { list: [1] };
+    const submission = join(labFolder(this.#lab.slug), 'skeleton');
+    const skeleton = await this.#grade({ submission, seeds });
+    const exceptions = scenariosIn(skeleton).flatMap(({ id, verdict, firstBad }) => {
+      const kind = firstBad?.finding?.kind;
+      const failsCleanly = verdict === 'failed' && kind !== 'crash' && kind !== 'runaway';
+      return failsCleanly ? [] : `, but for ${id} (${kind ?? verdict})`;
     });
-    const passed = resultsOf(report).filter(({ verdict }) => verdict === 'passed');
-    const where = passed.length > 0 ? `, for ${passed.map(({ id }) => id).join(', ')}` : '';
-    assertThat(
-      report.earned === 0 && report.problems.length === 0,
-      `${lab.slug}: a program that ${behaviour} earns ${report.earned}/${report.points}${where}`,
+    this.#assert(
+      exceptions.length === 0 && skeleton.problems.length === 0,
+      `the skeleton fails each scenario without a crash${exceptions.join('')}`,
+      [skeleton],
     );
-    if (options.show) printFailures(report);
-  });
-}
+    await withNoOpSubmissions(this.#lab, async (submission, behaviour) => {
+      const report = await this.#grade({ submission, shouldRunBlockedParts: true, seeds });
+      const passed = scenariosIn(report).filter(({ verdict }) => verdict === 'passed');
+      const where = passed.map(({ id }) => `, in ${id}`).join('');
+      this.#assert(
+        report.earned === 0 && report.problems.length === 0,
+        `a program that ${behaviour} earns ${report.earned}/${report.points}${where}`,
+        [report],
+      );
+    });
+  }
 
-/** One report for each seed. Stops at the first finding, because most kills wait for a deadline. */
-async function gradeUntilKilled(lab: ServerLab, { edit, killedBy }: Mutant): Promise<Report[]> {
-  const scenario = scenariosOf(lab).find(({ id }) => id === killedBy);
-  const lastSeed = Math.max(GRADED_SEEDS, scenario?.seeds?.grade ?? 0);
-  const reports: Report[] = [];
-  for (let seed = 1; ; seed++) {
-    const report = await gradeLab(lab, { edits: edit, only: [killedBy], seeds: { list: [seed] } });
-    reports.push(report);
-    if (seed === lastSeed || firstFindingOf(report)) return reports;
+  async killMutants(mutants: readonly Mutant[]): Promise<void> {
+    const killable = mutants.filter(({ equivalent }) => equivalent === undefined);
+    const selected = selectItems('program', killable, 'name', this.#options.program);
+    // A mutant needs one cluster, so as many run at a time as a grading has clusters.
+    const clusters = new Semaphore(concurrentClustersOf(this.#lab));
+    const kills = await Promise.all(selected.map((m) => clusters.run(() => this.#kill(m))));
+    if (selected.length < killable.length || this.#lab.clauses === undefined) return;
+    const problems = clauseProblemsOf(this.#lab, kills.flat());
+    const claim = 'each clause catches a mutant, and each broken rule is in a clause';
+    this.#assert(problems.length === 0, [claim, ...problems].join('\n    '));
+  }
+
+  /** Tries one seed after another, because most kills wait for a deadline. */
+  async #kill({ name, edit, killedBy }: Mutant): Promise<Kill[]> {
+    const scenario = scenariosOf(this.#lab).find(({ id }) => id === killedBy);
+    const reports: Report[] = [];
+    for (let seed = 1; seed <= Math.max(GRADED_SEEDS, scenario?.seeds?.grade ?? 0); seed++) {
+      const report = await this.#grade({ edits: edit, only: [killedBy], seeds: { list: [seed] } });
+      reports.push(report);
+      const finding = firstFindingOf(report);
+      if (finding === undefined) continue;
+      const hasQuestion = finding.lookAt?.includes('?') ?? false;
+      const flaw = hasQuestion ? '' : ', but asks no question';
+      this.#assert(hasQuestion, `${killedBy} kills ${name} (${finding.ruleId})${flaw}`, [report]);
+      return [{ mutant: name, finding }];
+    }
+    const outcomes = reports.map(({ verdict }, i) => `seed ${i + 1} ${verdict}`).join(', ');
+    this.#assert(false, `${killedBy} does not kill ${name} (${outcomes})`, reports);
+    return [];
+  }
+
+  /** Grades the reference solution, unless `options` name another submission. */
+  #grade(options: Partial<GradeOptions> & Pick<GradeOptions, 'seeds'>): Promise<Report> {
+    const { slug, uses } = this.#lab;
+    const reference = { submission: solutionFolder(slug), uses: solutionFoldersBySlug(uses) };
+    return grade({ lab: slug, ...reference, ...options });
+  }
+
+  #assert(holds: boolean, claim: string, reports: readonly Report[] = []): void {
+    this.#record(holds ? 'passed' : 'failed', claim, reports);
+  }
+
+  #record(verdict: Verdict, claim: string, reports: readonly Report[]): void {
+    const holds = verdict === 'passed';
+    const details = holds && !this.#options.show ? [] : reports.flatMap(failuresIn);
+    const text = [`${MARKS[verdict]} ${claim}`, ...details].join('\n    ');
+    console.log(text);
+    this.#verdicts.push(verdict);
+    if (!holds) this.#problems.push(text);
   }
 }
 
-async function checkMutant(lab: ServerLab, mutant: Mutant): Promise<Kill | undefined> {
-  const { name, killedBy } = mutant;
-  const reports = await gradeUntilKilled(lab, mutant);
-  const finding = reports.map(firstFindingOf).at(-1);
-  const seedOutcomes = reports.map(
-    (report, i) => `seed ${i + 1} ${report.problems.length > 0 ? 'not run' : report.verdict}`,
-  );
-  const outcome = finding
-    ? `kills ${name} (${finding.ruleId})`
-    : `does not kill ${name} (${seedOutcomes.join(', ')})`;
-  assertThat(finding !== undefined, `${lab.slug} ${killedBy} ${outcome}`);
-  if (finding && !finding.lookAt?.includes('?'))
-    assertThat(false, `${name}: its finding asks a question`);
-  if (options.show || finding === undefined) reports.forEach(printFailures);
-  return finding && { mutant: name, finding };
-}
+const MARKS: Readonly<Record<Verdict, string>> = { passed: '✓', failed: '✗', undecided: '?' };
 
-function checkClauses(lab: ServerLab, kills: readonly Kill[]): void {
-  if (lab.clauses === undefined) return;
-  const clauseProblems = clauseProblemsOf(lab, kills);
-  for (const problem of clauseProblems) assertThat(false, `${lab.slug}: ${problem}`);
-  if (clauseProblems.length === 0)
-    assertThat(
-      true,
-      `${lab.slug}: each clause catches a mutant, and each broken rule is in a clause`,
-    );
-}
-
-async function checkLab(lab: ServerLab, entry: CatalogEntry): Promise<void> {
-  const [variants, mutants] = [await entry.variants(), await entry.mutants()];
-  const all = [...variants, ...mutants].map(({ name }) => name);
-  const names = selectNames('mutant or variant', all, options.mutant);
-  const repeats = checks.has('reference') ? parseWholeNumber('repeat', options.repeat ?? '1') : 0;
-  for (let i = 0; i < repeats; i++) await checkCorrect(lab, { name: 'the reference', edit: [] });
-  for (const variant of checks.has('variants') ? variants : [])
-    if (names.has(variant.name)) await checkCorrect(lab, variant);
-  if (checks.has('skeleton')) await checkSkeleton(lab);
-  if (checks.has('no-op')) await checkNoOps(lab);
-  if (!checks.has('mutants')) return;
-  const killable = mutants.filter(({ equivalent }) => equivalent === undefined);
-  const selected = killable.filter(({ name }) => names.has(name));
-  const kills: Kill[] = [];
-  for (const mutant of selected) {
-    const kill = await checkMutant(lab, mutant);
-    if (kill) kills.push(kill);
-  }
-  if (selected.length === killable.length) checkClauses(lab, kills);
-}
-
-const announcedSystems = new Set<string>();
-
-/**
- * Prints which backend runs the lab, or why none can. A skipped lab is a failure only if it was
- * explicitly selected.
- */
-async function canRun(lab: ServerLab): Promise<boolean> {
-  const skip = (reason: string, isRequired: boolean) => {
-    if (isRequired) assertThat(false, reason);
-    else console.log(reason);
-    return false;
-  };
-  const backend = await findBackend(lab.on).catch((error: Error) => error);
-  if (backend instanceof Error)
-    return skip(
-      `not on this machine: ${lab.slug}: ${backend.message}`,
-      (options.lab ?? options.system) !== undefined,
-    );
-  if (!announcedSystems.has(lab.on)) console.log(backend.description);
-  announcedSystems.add(lab.on);
-  const required = new Set(scenariosOf(lab).flatMap(({ requires = [] }) => requires));
-  const missing = describeCapabilities(
-    [...required].filter((capability) => !backend.capabilities.has(capability)),
-  );
-  return (
-    missing === '' ||
-    skip(`not on this backend: ${lab.slug} needs ${missing}`, options.lab !== undefined)
-  );
-}
-
-const labs = (await Promise.all(course.map((entry) => entry.load()))).filter(isServerLab);
-const slugs = selectNames(
-  'lab on servers',
-  labs.map(({ slug }) => slug),
-  options.lab,
-);
-const systems = selectNames('system', SYSTEM_NAMES, options.system);
-for (const entry of course) {
-  const lab = labs.find(({ slug }) => slug === entry.slug);
-  if (lab === undefined || !slugs.has(lab.slug) || !systems.has(lab.on)) continue;
-  if (await canRun(lab)) await checkLab(lab, entry);
-}
-if (announcedSystems.size === 0) assertThat(false, 'no lab was run');
-const leftovers = clusterFolders().filter(({ owner }) => owner?.pid === thisProcess().pid);
-assertThat(
-  leftovers.length === 0,
-  `no cluster is left behind (${leftovers.map(({ folder }) => folder).join(', ')})`,
-);
-if (problems.length > 0) console.log(`\nWhat went wrong:\n${problems.join('\n')}`);
-process.exit(exitCodeOf({ verdict: worstVerdict(verdicts) }));
+const failuresIn = (report: Report): string[] => [
+  ...report.problems.map(({ where, text }) => `${where}: ${text}`),
+  ...scenariosIn(report).flatMap((result) =>
+    result.verdict === 'passed' ? [] : failureLines(report.lab, result, STYLE),
+  ),
+];

@@ -103,7 +103,9 @@ describe('the templates', LONG, () => {
   test.skipIf(!isInstalled('actionlint'))('actionlint finds nothing in the workflows', async () => {
     const workflows = readdirSync(TEMPLATES).filter((name) => name.startsWith('github-'));
     const files = workflows.map((name) => join(TEMPLATES, name));
-    await run('actionlint', [...files, join(ROOT, '.github', 'workflows', 'ci.yml')], {
+    const ownFolder = join(ROOT, '.github', 'workflows');
+    const ownFiles = readdirSync(ownFolder).map((name) => join(ownFolder, name));
+    await run('actionlint', [...files, ...ownFiles], {
       cwd: ROOT,
     });
   });

@@ -1,5 +1,5 @@
 /**
- * The deep suites of programs in other languages, and the lint of their sources:
+ * The deep checks of programs in other languages, and the lint of their sources:
  * `npm run ts -- tests/languages/verify.ts <check>`. They need Go 1.26, Python 3.10 and ruff.
  */
 import { execa } from 'execa';

@@ -29,6 +29,10 @@ export interface ServersRunnerOptions {
 
 const CLUSTERS_MAX = 4;
 
+/** How many clusters of a lab this machine carries at a time. */
+export const concurrentClustersOf = ({ clustersPerCore = 1 }: ServerLab): number =>
+  Math.min(availableParallelism() * clustersPerCore, CLUSTERS_MAX);
+
 export class ServersRunner implements Runner {
   readonly #options: ServersRunnerOptions;
   readonly #closed = new AbortController();
@@ -40,8 +44,7 @@ export class ServersRunner implements Runner {
     this.#options = options;
     setMaxListeners(0, this.#closed.signal);
     const { jobs, lab } = options;
-    const capacity = availableParallelism() * (lab.clustersPerCore ?? 1);
-    this.#semaphore = new Semaphore(Math.max(1, jobs ?? Math.min(capacity, CLUSTERS_MAX)));
+    this.#semaphore = new Semaphore(Math.max(1, jobs ?? concurrentClustersOf(lab)));
   }
 
   async runSeeds(

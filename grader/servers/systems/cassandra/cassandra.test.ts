@@ -1,4 +1,4 @@
-/** Tests that need no Java. `npm run servers -- --system cassandra` covers the rest. */
+/** Tests that need no Java. `npm run verify -- cassandra-repair` covers the rest. */
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';

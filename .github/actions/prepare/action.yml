@@ -1,0 +1,17 @@
+name: prepare
+description: What .ci/with-tools needs on a runner of GitHub
+runs:
+  using: composite
+  steps:
+    - uses: actions/setup-node@v7
+      with:
+        node-version: "20.19"
+    - uses: mamba-org/setup-micromamba@v2
+    - name: Use the official image of PostgreSQL
+      shell: bash
+      run: |
+        docker pull postgres:17-alpine
+        echo FAULTLAB_PG_IMAGE=postgres:17-alpine >> "$GITHUB_ENV"
+    - name: Allow the namespaces that Ubuntu forbids, so that their tests are not skipped
+      shell: bash
+      run: sudo sysctl kernel.apparmor_restrict_unprivileged_userns=0

@@ -1,0 +1,47 @@
+# The deep checks, with fresh seeds: one job for each lab, and for each other group.
+name: verify
+on:
+  schedule:
+    - cron: "17 2 * * 1"
+  workflow_dispatch:
+
+permissions:
+  contents: read
+
+jobs:
+  groups:
+    runs-on: ubuntu-latest
+    timeout-minutes: 10
+    outputs:
+      names: ${{ steps.list.outputs.names }}
+    steps:
+      - uses: actions/checkout@v7
+        with:
+          persist-credentials: false
+      - uses: actions/setup-node@v7
+        with:
+          node-version: "20.19"
+      - run: npm ci
+      - id: list
+        shell: bash
+        run: |
+          names=$(npm run --silent verify -- --list | jq -Rnc '[inputs | scan("^[\\w-]+(?=:)")] | unique')
+          echo "names=$names" >> "$GITHUB_OUTPUT"
+
+  verify:
+    needs: groups
+    strategy:
+      fail-fast: false
+      matrix:
+        group: ${{ fromJSON(needs.groups.outputs.names) }}
+    runs-on: ubuntu-latest
+    timeout-minutes: 90
+    steps:
+      - uses: actions/checkout@v7
+        with:
+          persist-credentials: false
+      - uses: ./.github/actions/prepare
+      - run: npm ci
+      - run: .ci/with-tools npm run verify -- "$GROUP"
+        env:
+          GROUP: ${{ matrix.group }}

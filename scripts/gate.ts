@@ -1,0 +1,52 @@
+/** The gate: the jobs that every commit must pass. They are always the same, with fixed seeds. */
+import { course } from '../grader/lab/catalog.ts';
+import { isServerLab, type Lab, type ServerLab, scenariosOf } from '../grader/lab/lab.ts';
+import type { Job } from './jobs/job.ts';
+import { runAndReport } from './jobs/run.ts';
+import { NODE_VERSIONS, strictVitest } from './verify/catalog.ts';
+import { npmRun } from './verify/check.ts';
+import { laneOf, startsSlowly } from './verify/servers.ts';
+
+/** The servers of the first restart, and the second restores snapshots of one container. */
+const LABS_IN_CONTAINERS = ['postgres-lag', 'postgres-isolation'];
+
+const cpuJob = (name: string, command: string): Job => ({ name, command, lane: 'cpu' });
+
+function referenceJob(lab: ServerLab, backend: 'local' | 'containers'): Job {
+  const scenario = startsSlowly(lab) ? ` --scenario ${scenariosOf(lab)[0]?.id}` : '';
+  const command = npmRun('verify', `${lab.slug}:reference --seeds 1${scenario}`);
+  return {
+    name: `${lab.slug}:reference, ${backend}`,
+    command: `FAULTLAB_BACKEND=${backend} ${command}`,
+    lane: laneOf(lab),
+  };
+}
+
+const independentJob = ({ slug }: Lab) =>
+  cpuJob(`${slug}:independent`, npmRun('verify', `${slug}:independent`));
+
+const demoJob = (version: number) =>
+  cpuJob(`demo on Node ${version}`, `npx -y -p node@${version} node bin/lab.mjs demo raft`);
+
+const labs = await Promise.all(course.map((entry) => entry.load()));
+const serverLabs = labs.filter(isServerLab);
+// Pure simulations come first in their lane, as the real servers beside them cannot disturb them.
+await runAndReport([
+  // The README's command. It runs alone, because users are told how long it takes.
+  { name: 'npm test', command: 'npm test', lane: 'exclusive' },
+  ...serverLabs.map((lab) => referenceJob(lab, 'local')),
+  ...serverLabs
+    .filter(({ slug }) => LABS_IN_CONTAINERS.includes(slug))
+    .map((lab) => referenceJob(lab, 'containers')),
+  cpuJob('planted bugs', strictVitest('test:long', 'tests/contract/')),
+  ...labs.filter((lab) => !isServerLab(lab)).map(independentJob),
+  cpuJob('long tests', strictVitest('test:long', '--exclude="tests/contract/**"')),
+  cpuJob('long tests in a browser', strictVitest('vitest:browser', '--tags-filter=long')),
+  cpuJob(
+    'editor tests',
+    'npx vitest run --no-isolate --dir labs && npx vitest run --no-isolate --dir outages',
+  ),
+  cpuJob('lint of Go and Python', npmRun('ts', 'tests/languages/verify.ts lint')),
+  cpuJob('demo', 'npx lab demo'),
+  ...NODE_VERSIONS.map(demoJob),
+]);

@@ -1,0 +1,116 @@
+/** All deep checks, in groups: one for each lab, and a few for what the labs share. */
+import { type CatalogEntry, course } from '../../grader/lab/catalog.ts';
+import { isServerLab, isSimulated, type Lab } from '../../grader/lab/lab.ts';
+import type { Lane } from '../jobs/job.ts';
+import { type Check, commandCheck, npmRun } from './check.ts';
+import { laneOf, serverChecks } from './servers.ts';
+import { simulatedChecks } from './simulated.ts';
+import { specificationChecks } from './specifications.ts';
+
+export interface Group {
+  readonly name: string;
+  /** A function, because loading all labs takes seconds. */
+  readonly checks: () => Promise<readonly Check[]>;
+}
+
+export const NODE_VERSIONS = [22, 24, 26];
+
+/** Vitest, for which a skipped test is a failed one. */
+export const strictVitest = (script: string, args: string): string =>
+  npmRun(script, `${args} --reporter=default --reporter=./scripts/jobs/skip-reporter.ts`.trim());
+
+export function checksOf(lab: Lab, entry: CatalogEntry): Check[] {
+  if (isServerLab(lab)) return serverChecks(lab, entry);
+  const contract = commandCheck(
+    `${lab.slug}:contract`,
+    'the reference passes, and each planted bug dies',
+    npmRun('vitest', `tests/contract/${lab.slug}.test.ts`),
+  );
+  return [...(isSimulated(lab) ? simulatedChecks(lab, entry) : specificationChecks(lab)), contract];
+}
+
+type Row = readonly [name: string, claim: string, command: string, lane?: Lane];
+
+const groupOf = (name: string, rows: () => readonly Row[] | Promise<readonly Row[]>): Group => ({
+  name,
+  checks: async () => (await rows()).map(([own, ...row]) => commandCheck(`${name}:${own}`, ...row)),
+});
+
+const onBackend = (name: string, claim: string, lane: Lane = 'servers'): Row => [
+  name,
+  claim,
+  `bash scripts/verify/backends.sh ${name}`,
+  lane,
+];
+
+const inLanguage = (name: string, claim: string): Row => [
+  name,
+  claim,
+  npmRun('ts', `tests/languages/verify.ts ${name}`),
+];
+
+export const GROUPS: readonly Group[] = [
+  ...course.map((entry) => ({
+    name: entry.slug,
+    checks: async () => checksOf(await entry.load(), entry),
+  })),
+  groupOf('backends', () => [
+    onBackend('containers', 'references pass in containers'),
+    onBackend('patroni-containers', 'Patroni passes in containers'),
+    onBackend('embedded', 'a reference passes on embedded binaries'),
+  ]),
+  groupOf('versions', () => [
+    onBackend('valkey', 'the labs on Redis work on Valkey'),
+    onBackend('newest-kafka', 'a cluster of the newest Kafka comes up', 'exclusive'),
+    onBackend('isolated-node-26', 'isolation works on Node 26', 'exclusive'),
+    [
+      'traces',
+      'each version of Node gives the same traces',
+      npmRun('ts', `scripts/verify/determinism.ts ${NODE_VERSIONS.join(' ')}`),
+    ],
+  ]),
+  groupOf('newest-postgres', async () =>
+    (await Promise.all(course.map((entry) => entry.load())))
+      .filter(isServerLab)
+      .filter(({ on }) => on === 'postgres')
+      .map((lab) => [
+        lab.slug,
+        'the reference passes',
+        `bash scripts/verify/backends.sh newest-postgres ${lab.slug}`,
+        laneOf(lab),
+      ]),
+  ),
+  groupOf('languages', () => [
+    inLanguage('vet', 'go vet finds nothing'),
+    inLanguage('go', 'Raft in Go passes'),
+    inLanguage('go-mutants', 'its planted bugs die'),
+    inLanguage('python', 'the example in Python elects a leader'),
+    inLanguage('etcd', 'etcd/raft passes raft, unless it is set up unsafely'),
+    inLanguage('etcd-membership', 'etcd/raft passes raft-membership'),
+  ]),
+  groupOf('tools', () => [
+    [
+      'tests',
+      'the tests that are too slow for the gate pass',
+      strictVitest('vitest', '--tags-filter=deep'),
+      'exclusive',
+    ],
+    [
+      'checkers',
+      'the checkers agree with brute force',
+      `HISTORIES=100000 ROSTERS=400 ${npmRun('vitest', 'grader/checkers grader/course/damaged')}`,
+    ],
+    [
+      'tla',
+      'the model checker agrees with a naive one',
+      npmRun('ts', 'scripts/verify/tla-generated.ts --count 10000'),
+    ],
+    [
+      'conform',
+      'lab conform accepts each correct Raft',
+      npmRun('ts', 'scripts/verify/conformance.ts --every 4'),
+    ],
+    ['repeat', 'reports under load are equal', npmRun('bench', 'repeat')],
+    ['memory', 'a worker does not grow', npmRun('bench', 'memory')],
+  ]),
+];
