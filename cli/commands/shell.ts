@@ -165,7 +165,7 @@ async function runOperation(context: ShellContext, argv: readonly string[]): Pro
     const problem = `${op} needs a real network, and the nodes of this cluster share that of this machine`;
     throw new UsageError({
       problem,
-      advice: `use cut, or lab up ${cluster.system ?? 'postgres'} --healthy --network real`,
+      advice: `use cut, or lab up ${cluster.system} --healthy --network real`,
     });
   }
   if (isFault(op)) {
@@ -179,7 +179,7 @@ async function runOperation(context: ShellContext, argv: readonly string[]): Pro
       await injectFault(cluster, { type: 'fault', fault: op, node, others: args }),
     );
   }
-  const { shell } = await loadSystem(cluster.system ?? 'postgres');
+  const { shell } = await loadSystem(cluster.system);
   if (op === 'help') {
     const clientHelp = {
       [shell.example]: { usage: '', help: `and all else that ${shell.client} takes` },

@@ -176,21 +176,13 @@ export async function injectFault(
   cluster: RunningCluster,
   fault: Extract<DaemonRequest, { type: 'fault' }>,
 ): Promise<unknown> {
-  requireCurrentVersion(cluster);
   return unwrapReply(await sendToDaemon(cluster, fault));
 }
 
 /** Resolves to undefined if the cluster is gone. */
 export async function fetchStatus(cluster: RunningCluster): Promise<ClusterStatus | undefined> {
-  requireCurrentVersion(cluster);
   const response = await sendToDaemon(cluster, { type: 'look' }).catch(() => undefined);
   return response?.type === 'overview' ? response.overview : undefined;
-}
-
-function requireCurrentVersion({ system, lab }: RunningCluster): void {
-  if (system !== undefined) return;
-  const problem = `an older version has started this cluster of ${lab}`;
-  throw new UsageError({ problem, advice: `lab down ${lab}, then up again` });
 }
 
 function unwrapReply(response: DaemonResponse): unknown {

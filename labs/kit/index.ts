@@ -1,7 +1,6 @@
 /**
  * The helpers that labs share, imported as `faultlab/kit` by a lab outside the course. The course's
- * labs import individual files, so that changing a helper reruns only the suites of the labs that
- * use it.
+ * labs import individual files, so that each loads only what it uses.
  */
 export * from './benchmarks.ts';
 export * from './calls.ts';

@@ -23,8 +23,7 @@ export type DaemonOptions =
 
 /** Describes a running cluster. `lab up` stores it in `.lab/up/`. */
 export interface ClusterInfo {
-  /** Older versions omit it. Their daemons run PostgreSQL and know neither `fault` nor `look`. */
-  readonly system?: SystemName;
+  readonly system: SystemName;
   readonly pid: number;
   readonly socket: string;
   readonly backend: string;
@@ -35,7 +34,7 @@ export interface ClusterInfo {
     readonly about?: string;
   }[];
   readonly archiveDir: string;
-  /** The value for `PGPASSFILE`. Older versions omit it, and their servers need no password. */
+  /** The value for `PGPASSFILE`. Only PostgreSQL and Patroni have one. */
   readonly passFile?: string;
   /** Only a cluster with `--network real` has one. */
   readonly topology?: Topology | undefined;
