@@ -1,7 +1,8 @@
 /** Generates the Markdown blocks of a handout, such as its tables and sample failures. */
-import { existsSync, readdirSync } from 'node:fs';
+import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { contractText } from '../../grader/authoring/contract-text.ts';
+import { firstFailureOf } from '../../grader/authoring/first-failure.ts';
 import {
   isServerLab,
   type Lab,
@@ -13,6 +14,7 @@ import { exampleMutantOf, type Mutant } from '../../grader/lab/mutant.ts';
 import type { Scenario } from '../../grader/lab/scenario.ts';
 import { readText } from '../../grader/os/files.ts';
 import { isGraderFixture, solutionFolder } from '../../grader/os/paths.ts';
+import type { Finding } from '../../grader/results/report.ts';
 import { formatHours } from '../../grader/results/text.ts';
 import { defaultNodeIdsOf } from '../../grader/sim/names.ts';
 import { isSource } from '../../grader/submission/collect.ts';
@@ -27,7 +29,12 @@ export function handoutBlocks(lab: Lab, mutants: readonly Mutant[]): BlockGenera
     'first failure': () => firstFailureBlock(lab),
     'a failure': () => failureBlock(lab, exampleMutant),
     contract: () => contractText(lab),
-    mistakes: () => commonBugsTable(lab, mutants),
+    mistakes: () =>
+      commonBugsTable(
+        lab,
+        mutants,
+        async (mutant) => (await firstFailureOf(lab, mutant)).result.finding,
+      ),
     ...Object.fromEntries(
       lab.parts.map((part) => [`scenarios ${part.id}`, () => scenarioTable(part)]),
     ),
@@ -78,8 +85,11 @@ function scenarioTable({ scenarios }: Part): string {
 }
 
 /** Lists each common bug with its symptom (the rule that its mutant breaks), cause and hint. */
-async function commonBugsTable(lab: Lab, mutants: readonly Mutant[]): Promise<string> {
-  const messagesByMutant = readRecordedMessages(lab.slug);
+export async function commonBugsTable(
+  lab: Lab,
+  mutants: readonly Mutant[],
+  findingOf: (mutant: Mutant) => Promise<Finding>,
+): Promise<string> {
   const rows: string[][] = [];
   for (const mutant of mutants.filter(({ common }) => common)) {
     const { name, bug, killedBy } = mutant;
@@ -88,24 +98,10 @@ async function commonBugsTable(lab: Lab, mutants: readonly Mutant[]): Promise<st
     // Failure messages from real servers contain timings, so use the scenario's title instead.
     const symptom = isServerLab(lab)
       ? scenario.title
-      : extractBrokenRule(messagesByMutant.get(name) ?? (await failureBlock(lab, mutant)));
+      : withoutExplanation((await findingOf(mutant)).rule);
     rows.push([`**${killedBy}** ${symptom}`, bug, scenario.hint ?? '']);
   }
   return table([isServerLab(lab) ? 'Fails' : 'You see', 'Possible cause', 'Ask yourself'], rows);
 }
 
-/**
- * The message of each mutant in `messages.txt`. Built-in labs have that file, so their mutants need
- * not be run.
- */
-function readRecordedMessages(slug: string): ReadonlyMap<string, string> {
-  const file = join(solutionFolder(slug), 'messages.txt');
-  const messages = existsSync(file) ? readText(file).split(/^(?=\S+\n✗ )/m) : [];
-  return new Map(messages.map((text) => [text.slice(0, text.indexOf('\n')), text]));
-}
-
-/** The rule without its evidence. */
-function extractBrokenRule(message: string): string {
-  const [, rule = ''] = /^ {2}Broken rule {2}(.+(?:\n {10,}\S.*)*)/m.exec(message) ?? [];
-  return rule.replaceAll(/\s+/g, ' ').replace(/: .*/, '');
-}
+const withoutExplanation = (rule: string) => rule.replace(/: .*/, '');

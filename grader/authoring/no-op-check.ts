@@ -5,23 +5,17 @@ import { compileModule, importCompiled } from '../lab/compile-module.ts';
 import { type SimulatedLab, scenariosOf, seedCounts } from '../lab/lab.ts';
 import type { Mutant, NoOpPrograms } from '../lab/mutant.ts';
 import type { Scenario } from '../lab/scenario.ts';
-import { customLabFile, solutionFolder, solutionFoldersBySlug } from '../os/paths.ts';
+import { customLabFile } from '../os/paths.ts';
 import type { SeedResult } from '../results/report.ts';
 import { openBundle } from '../runners/simulation/open.ts';
-import { loadSubmission, SubmissionBuildError } from '../submission/load.ts';
+import { SubmissionBuildError } from '../submission/load.ts';
+import { bundleWithReferences } from './first-failure.ts';
 import { buildNoOpPrograms, type LoadedNoOp, type Resource } from './no-op-programs.ts';
 
 export type ReferenceRuns = ReadonlyMap<
   Scenario,
   { readonly firstSeedResult: SeedResult; readonly usedResources: ReadonlySet<Resource> }
 >;
-
-async function bundleReference(lab: SimulatedLab, edits: Mutant['edit'] = []) {
-  const uses = solutionFoldersBySlug(lab.uses);
-  const submission = await loadSubmission(lab, solutionFolder(lab.slug), { edits, uses });
-  if ('problems' in submission) throw new SubmissionBuildError(submission.problems);
-  return submission.loaded;
-}
 
 /** Runs the reference with seed 1, and notes whether it needed the network or its disk. */
 export async function runReference(
@@ -46,7 +40,7 @@ export async function runReference(
       ...lab.invariants(scenario),
     ],
   };
-  const session = await openBundle(instrumentedLab, await bundleReference(lab));
+  const session = await openBundle(instrumentedLab, await bundleWithReferences(lab));
   for (const scenario of scenarios) {
     usedResources = new Set();
     const { result: firstSeedResult } = await session.run(scenario, 1);
@@ -88,7 +82,7 @@ export async function findUnexpectedNoOpPasses(
         customLabFile(workspace, lab.slug, 'no-ops'),
       )
     : {};
-  const bundle = (edits: Mutant['edit']) => bundleReference(lab, edits);
+  const bundle = (edits: Mutant['edit']) => bundleWithReferences(lab, edits);
   const referenceRuns = await runReference(lab, scenariosOf(lab));
   let noOps: LoadedNoOp[];
   try {

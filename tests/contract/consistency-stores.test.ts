@@ -36,7 +36,7 @@ import {
   write,
 } from '../../labs/consistency/contract.ts';
 import lab from '../../labs/consistency/lab.ts';
-import { LONG, QUICK } from './messages.ts';
+import { LONG, QUICK } from './options.ts';
 
 const OPERATIONS = 24;
 const SEEDS = Number(process.env.STORE_SEEDS ?? 40);

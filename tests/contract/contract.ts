@@ -1,63 +1,34 @@
 /**
  * The contract tests that every simulated lab must pass: the reference passes, the skeleton fails
  * without a crash, no-op programs earn only what is listed, every mutant is killed by the scenario
- * that it names, and one seed gives one trace. `messages.txt` beside the solution is a snapshot of
- * what a student reads for each mutant and for the skeleton.
+ * that it names, and one seed gives one trace.
  *
- * For a costly lab, `npm test` runs the first scenario of each part. The other tests have the tag
- * `long`.
+ * For a costly lab, `npm test` runs the first scenario of each part, and no mutant. The other tests
+ * have the tag `long`.
  */
 
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
-import picocolors from 'picocolors';
-import { describe, expect, test } from 'vitest';
+import { describe, expect, onTestFinished, test } from 'vitest';
+import { envelopeProblemsOf } from '../../grader/authoring/clause-coverage.ts';
 import {
-  clauseProblemsOf,
-  envelopeProblemsOf,
-  type Kill,
-} from '../../grader/authoring/clause-coverage.ts';
+  asFailedRun,
+  bundleWithReferences,
+  runUntilFailure,
+} from '../../grader/authoring/first-failure.ts';
 import { runReference, scenariosPassedBy } from '../../grader/authoring/no-op-check.ts';
 import { buildNoOpPrograms } from '../../grader/authoring/no-op-programs.ts';
-import type { LoadedBundle } from '../../grader/bundler/loaded-bundle.ts';
 import { course } from '../../grader/lab/catalog.ts';
-import {
-  isSimulated,
-  type Lab,
-  pointsOfPart,
-  type SimulatedLab,
-  scenariosOf,
-} from '../../grader/lab/lab.ts';
-import type { Mutant, NoOpPrograms } from '../../grader/lab/mutant.ts';
+import { isSimulated, pointsOfPart, type SimulatedLab, scenariosOf } from '../../grader/lab/lab.ts';
+import type { NoOpPrograms } from '../../grader/lab/mutant.ts';
 import type { Scenario } from '../../grader/lab/scenario.ts';
-import { labFolder, ROOT } from '../../grader/os/paths.ts';
-import { failureLines } from '../../grader/report/terminal.ts';
-import type { ScenarioResult, SeedResult } from '../../grader/results/report.ts';
+import { labFolder, solutionFolder } from '../../grader/os/paths.ts';
 import { openBundle } from '../../grader/runners/simulation/open.ts';
-import type { SimulationSession } from '../../grader/runners/simulation/session.ts';
-import { loadSubmission } from '../../grader/submission/load.ts';
-import { createMessageTests, LONG, lazy, QUICK } from './messages.ts';
-
-const { createColors } = picocolors;
-async function bundle(
-  lab: SimulatedLab,
-  folder: string,
-  edits: Mutant['edit'] = [],
-): Promise<LoadedBundle> {
-  const dependencies = (lab.uses ?? []).map((slug) => [slug, join(ROOT, 'solutions', slug)]);
-  const submission = await loadSubmission(lab, folder, {
-    edits,
-    uses: Object.fromEntries(dependencies),
-  });
-  if ('problems' in submission) throw new Error(JSON.stringify(submission.problems));
-  return submission.loaded;
-}
-
-async function openProgram(...args: Parameters<typeof bundle>): Promise<SimulationSession> {
-  const [lab] = args;
-  return openBundle(lab, await bundle(...args));
-}
+import { memoize } from './memoize.ts';
+import { createMessageChecker, type MessageChecker } from './messages.ts';
+import { testMutants } from './mutants.ts';
+import { LONG, QUICK } from './options.ts';
 
 /** `npm run soundness` tries more seeds. */
 const FIRST_SEED = 1;
@@ -69,37 +40,6 @@ async function loadNoOpPrograms(solution: string): Promise<NoOpPrograms> {
   return ((await import(pathToFileURL(file).href)) as { default: NoOpPrograms }).default;
 }
 
-/** The first run of seeds 1 … count that does not pass, with its trace. */
-async function firstFailure(session: SimulationSession, scenario: Scenario, count: number) {
-  // A sweep is hundreds of runs, so only the failing one is run again with a trace.
-  const keepTrace = scenario.sweep === undefined;
-  for (let seed = 1; seed <= count; seed++) {
-    const { result, plan } = await session.run(scenario, seed, { keepTrace });
-    if (result.verdict === 'passed') continue;
-    if (keepTrace) return result;
-    return (await session.run(scenario, seed, { keepTrace: true, plan })).result;
-  }
-  return undefined;
-}
-
-/** Formats a failing run as a student sees it, before shrinking. */
-function formatFailure(lab: Lab, scenario: Scenario, result: SeedResult): string {
-  const lines = failureLines(lab.slug, scenarioResultOf(scenario, result), STYLE);
-  const label = `${scenario.id} ${result.finding?.ruleId}`;
-  expect(result.finding?.lookAt, `${label} asks no question`).toContain('?');
-  expect(lines.slice(0, -1).filter((line) => line.length > 80)).toEqual([]);
-  return lines.join('\n');
-}
-
-const STYLE = { colours: createColors(false), command: 'lab' };
-
-function scenarioResultOf(scenario: Scenario, firstBad: SeedResult): ScenarioResult {
-  const { id, title, points } = scenario;
-  const { verdict, virtualMs, events, chart } = firstBad;
-  const counts = { earned: 0, seedsRun: 1, seedsPassed: 0, virtualMs, events };
-  return { id, title, points, verdict, firstBad, ...counts, ...(chart ? { chart } : {}) };
-}
-
 /**
  * Declares the tests of a lab. Each lab calls this from its own file, so that labs run in parallel.
  */
@@ -109,7 +49,6 @@ export async function contract(slug: string, { isCostly = false } = {}): Promise
   const lab = await entry.load();
   // `npm run servers` tests the contract of labs on real servers.
   if (!isSimulated(lab)) throw new Error(`${slug} is on real servers`);
-  const labUnderTest = { lab, solution: join(ROOT, 'solutions', slug) };
   const mutants = await entry.mutants();
   const scenarios = lab.parts.flatMap((part) => part.scenarios);
   const quickScenarios = isCostly
@@ -117,7 +56,9 @@ export async function contract(slug: string, { isCostly = false } = {}): Promise
     : scenarios;
   const slowScenarios = scenarios.filter((scenario) => !quickScenarios.includes(scenario));
 
-  describe(slug, async () => {
+  describe(slug, () => {
+    const checkMessage = createMessageChecker(lab);
+
     test('points are whole, and sum to 100', () => {
       const points = scenarios.map((scenario) => scenario.points);
       expect(points.every(Number.isInteger)).toBe(true);
@@ -125,88 +66,32 @@ export async function contract(slug: string, { isCostly = false } = {}): Promise
       expect(new Set(scenarios.map((s) => s.id)).size).toBe(scenarios.length);
     });
 
-    const noOps = await buildNoOpPrograms(
-      lab,
-      await loadNoOpPrograms(labUnderTest.solution),
-      (edits) => bundle(lab, labUnderTest.solution, edits),
-    );
-    testReferenceAndNoOps(labUnderTest, noOps, quickScenarios);
+    test('the hunts draw everything in the envelope', () =>
+      expect(envelopeProblemsOf(lab)).toEqual([]));
+
+    testScenarios(lab, quickScenarios, checkMessage);
     if (slowScenarios.length > 0)
-      describe('the other scenarios', LONG, () =>
-        testReferenceAndNoOps(labUnderTest, noOps, slowScenarios),
-      );
+      describe('the other scenarios', LONG, () => testScenarios(lab, slowScenarios, checkMessage));
 
     test('the correct variants build; npm run soundness runs them', LONG, async () => {
-      for (const { edit } of await entry.variants()) await bundle(lab, labUnderTest.solution, edit);
+      for (const { edit } of await entry.variants()) await bundleWithReferences(lab, edit);
     });
 
-    const { testFailure, afterAllFailures, testMessageSnapshot } = createMessageTests(
-      labUnderTest.solution,
-    );
-    const kills: Kill[] = [];
-    const skeleton = lazy(() => bundle(lab, join(labFolder(slug), 'skeleton')));
-    for (const scenario of scenarios) {
-      testFailure(
-        `the skeleton fails ${scenario.id}, with a finding`,
-        quickScenarios.includes(scenario),
-        async () => {
-          const result = await expectFailure(await openBundle(lab, await skeleton()), scenario, 1);
-          expect(['liveness', 'safety', 'contract']).toContain(result.finding?.kind);
-          return `the skeleton\n${formatFailure(lab, scenario, result)}`;
-        },
-      );
-    }
-    const firstMutantOf = ({ id }: Scenario) => mutants.find(({ killedBy }) => killedBy === id);
-    const quickMutants = isCostly ? quickScenarios.map(firstMutantOf) : mutants;
-    for (const mutant of mutants) {
-      const { name, killedBy, edit, equivalent } = mutant;
-      if (equivalent !== undefined) {
-        test(`${name}, which is equivalent, builds`, async () =>
-          void (await bundle(lab, labUnderTest.solution, edit)));
-        continue;
-      }
-      testFailure(`${killedBy} kills ${name}`, quickMutants.includes(mutant), async () => {
-        const scenario = scenarios.find(({ id }) => id === killedBy);
-        if (scenario === undefined) throw new Error(`there is no scenario ${killedBy}`);
-        const session = await openProgram(lab, labUnderTest.solution, edit);
-        const result = await expectFailure(session, scenario, scenario.seeds?.test ?? 5);
-        if (result.finding !== undefined) kills.push({ mutant: name, finding: result.finding });
-        return `${name}\n${formatFailure(lab, scenario, result)}`;
-      });
-    }
-
-    testMessageSnapshot();
-    if (lab.clauses !== undefined)
-      afterAllFailures('each clause catches a mutant, and each broken rule is in a clause', () =>
-        expect([...clauseProblemsOf(lab, kills), ...envelopeProblemsOf(lab)]).toEqual([]),
-      );
+    describe('the mutants', isCostly ? LONG : QUICK, () => testMutants(lab, mutants, checkMessage));
   });
 }
 
-/** Asserts that one of the seeds fails, and returns the first failing run. Closes the session. */
-async function expectFailure(
-  session: SimulationSession,
-  scenario: Scenario,
-  seeds: number,
-): Promise<SeedResult> {
-  const result = await firstFailure(session, scenario, seeds).finally(() => session.close());
-  expect(result?.verdict).toBe('failed');
-  return result as SeedResult;
-}
-
-/** Declares that the solution passes these scenarios, and that programs that do no work do not. */
-function testReferenceAndNoOps(
-  { lab, solution }: { lab: SimulatedLab; solution: string },
-  noOps: Awaited<ReturnType<typeof buildNoOpPrograms>>,
+/** Declares that the solution passes these scenarios, and that the skeleton and no-ops do not. */
+function testScenarios(
+  lab: SimulatedLab,
   scenarios: readonly Scenario[],
+  checkMessage: MessageChecker,
 ): void {
-  const referenceRuns = lazy(() => runReference(lab, scenarios));
-  const otherScenarios = scenariosOf(lab).filter(
-    (scenario) => !scenarios.some(({ id }) => id === scenario.id),
-  );
+  const referenceRuns = memoize(() => runReference(lab, scenarios));
+  const reference = memoize(() => bundleWithReferences(lab));
 
   test('the solution passes, and one seed gives one run', QUICK, async () => {
-    const secondSession = await openProgram(lab, solution);
+    const secondSession = await openBundle(lab, await reference());
     // The trace must be the same in a used realm, and with a recorded trace.
     for (const [scenario, { firstSeedResult: first }] of [...(await referenceRuns())].reverse()) {
       expect([scenario.id, first]).toMatchObject([scenario.id, { verdict: 'passed' }]);
@@ -218,15 +103,32 @@ function testReferenceAndNoOps(
     secondSession.close();
   });
 
-  for (const noOp of noOps) {
-    const { behaviour, expectedPasses } = noOp;
-    test(`a program that ${behaviour} earns only what is listed`, QUICK, async () => {
+  test('programs that do no work earn only what is listed', QUICK, async () => {
+    const otherIds = scenariosOf(lab)
+      .map(({ id }) => id)
+      .filter((id) => !scenarios.some((scenario) => scenario.id === id));
+    const noOps = await buildNoOpPrograms(
+      lab,
+      await loadNoOpPrograms(solutionFolder(lab.slug)),
+      (edits) => (edits.length === 0 ? reference() : bundleWithReferences(lab, edits)),
+    );
+    for (const noOp of noOps) {
       const passedIds = await scenariosPassedBy(lab, noOp, await referenceRuns());
-      const expectedIds = Object.keys(expectedPasses).filter(
-        (id) => !otherScenarios.some((other) => other.id === id),
-      );
-      const label = `scenarios that it passes, and those that solutions/${lab.slug}/no-ops.ts lists; does a "never" lack its "but then it does"?`;
-      expect(passedIds, label).toEqual(expectedIds);
-    });
-  }
+      const expectedIds = Object.keys(noOp.expectedPasses).filter((id) => !otherIds.includes(id));
+      const label = `scenarios that a program that ${noOp.behaviour} passes, and those that solutions/${lab.slug}/no-ops.ts lists; does a "never" lack its "but then it does"?`;
+      expect.soft(passedIds, label).toEqual(expectedIds);
+    }
+  });
+
+  test('the skeleton fails, with a finding', QUICK, async () => {
+    const skeleton = await bundleWithReferences(lab, [], join(labFolder(lab.slug), 'skeleton'));
+    const session = await openBundle(lab, skeleton);
+    onTestFinished(() => session.close());
+    for (const scenario of scenarios) {
+      const result = await runUntilFailure(session, scenario, 1, { keepTrace: true });
+      const run = asFailedRun('the skeleton', scenario, result);
+      const { finding, text } = checkMessage('the skeleton', run);
+      expect(['liveness', 'safety', 'contract'], text).toContain(finding.kind);
+    }
+  });
 }

@@ -14,7 +14,7 @@ import { firstSuspectStep } from '../../labs/raft/feedback/suspect-steps.ts';
 import raft from '../../labs/raft/lab.ts';
 import leaderlessVariants from '../../solutions/leaderless-kv/variants.ts';
 import raftVariants from '../../solutions/raft/variants.ts';
-import { LONG } from './messages.ts';
+import { LONG } from './options.ts';
 
 /** Traces of the last two scenarios with a random plan, which have the most kinds of faults. */
 async function tracesOf(lab: SimulatedLab, edits: Mutant['edit']): Promise<Trace[]> {

@@ -13,7 +13,7 @@ import { course } from '../../grader/lab/catalog.ts';
 import { isSimulated, scenariosOf } from '../../grader/lab/lab.ts';
 import { solutionFolder } from '../../grader/os/paths.ts';
 import { type StateDiagram, shapesOf } from '../../grader/trace/state-diagram.ts';
-import { LONG } from './messages.ts';
+import { LONG } from './options.ts';
 
 const labs = (await Promise.all(course.map(({ load }) => load()))).filter(isSimulated);
 

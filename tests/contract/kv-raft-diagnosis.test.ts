@@ -9,7 +9,7 @@ import { storeTraceOf } from '../../labs/kv-raft/feedback/diagnosis.ts';
 import lab from '../../labs/kv-raft/lab.ts';
 import mutants from '../../solutions/kv-raft/mutants.ts';
 import variants from '../../solutions/kv-raft/variants.ts';
-import { LONG } from './messages.ts';
+import { LONG } from './options.ts';
 
 /** Runs the first seed of each scenario on the reference with the edits of these programs. */
 async function runScenarios(names: readonly string[], ids: readonly string[]) {

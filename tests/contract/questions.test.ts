@@ -21,6 +21,7 @@ import { RecordedRun } from '../../grader/questions/recorded-run.ts';
 import { hasQuestions } from '../../grader/questions/sheet.ts';
 import { seconds } from '../../grader/results/text.ts';
 import type { WireMessage } from '../../grader/sim/network.ts';
+import { withoutLineNumbers } from './messages.ts';
 
 const solutionOf = (slug: string) => join(ROOT, 'solutions', slug);
 
@@ -43,7 +44,7 @@ for (const entry of course) {
       expect(questions.length).toBeGreaterThanOrEqual(6);
       expect(runs.map(({ verdict }) => verdict)).toEqual(runs.map(() => 'passed'));
       for (const question of questions) expectWellFormed(question);
-      const text = questions.map(formatQuestion).join('\n');
+      const text = withoutLineNumbers(questions.map(formatQuestion).join('\n'));
       await expect(text).toMatchFileSnapshot(join(solutionOf(lab.slug), 'questions.txt'));
     });
 

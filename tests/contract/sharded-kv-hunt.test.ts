@@ -6,7 +6,7 @@ import type { Mutant } from '../../grader/lab/mutant.ts';
 import { solutionFolder } from '../../grader/os/paths.ts';
 import { openSession } from '../../grader/runners/simulation/open.ts';
 import mutants from '../../solutions/sharded-kv/mutants.ts';
-import { LONG } from './messages.ts';
+import { LONG } from './options.ts';
 
 /** A range of seeds, unlike a single one, still finds the bug after a change alters the traces. */
 const SEEDS = Array.from({ length: 200 }, (_, i) => i + 1);

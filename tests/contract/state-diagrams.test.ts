@@ -6,7 +6,7 @@ import { loadLab, loadSolutionList } from '../../grader/lab/load.ts';
 import type { Mutant } from '../../grader/lab/mutant.ts';
 import { solutionFolder } from '../../grader/os/paths.ts';
 import { type DiagramContent, shapesOf } from '../../grader/trace/state-diagram.ts';
-import { LONG } from './messages.ts';
+import { LONG } from './options.ts';
 
 async function replayWithDiagram(slug: string, scenario: string, mutant?: string) {
   const mutants = await loadSolutionList<Mutant>(slug, 'mutants');

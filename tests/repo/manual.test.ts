@@ -2,11 +2,13 @@
  * Checks that everything the docs refer to exists: files, headings, commands, options, labs,
  * scenarios and mutants.
  */
-import { describe, expect, test } from 'vitest';
+import { assert, describe, expect, test } from 'vitest';
 import { collectDeclarations } from '../../cli/declarations.ts';
+import { bundleWithReferences } from '../../grader/authoring/first-failure.ts';
 import { linksOf } from '../../grader/authoring/links.ts';
 import { course } from '../../grader/lab/catalog.ts';
-import { scenariosOf } from '../../grader/lab/lab.ts';
+import { asSimulated, findScenario } from '../../grader/lab/lab.ts';
+import { openBundle } from '../../grader/runners/simulation/open.ts';
 import { deadLinks } from '../../grader/testing/links.ts';
 import { variablesInSource } from '../../scripts/docs/environment.ts';
 import { openRepository } from '../../scripts/repository.ts';
@@ -93,6 +95,7 @@ describe('the page of concepts', () => {
 
   test.each(sections)(
     '$title shows a run that exists, and fails if it has a bug',
+    { tags: ['long'] },
     async ({ text }) => {
       const runs = [
         ...text.matchAll(
@@ -100,15 +103,17 @@ describe('the page of concepts', () => {
         ),
       ];
       expect(runs).not.toEqual([]);
-      for (const [, slug, scenario, mutant, seed = '1'] of runs) {
+      for (const [command, slug, id = '', name, seed = '1'] of runs) {
         const { load, mutants } = entryOf(slug);
-        expect(scenariosOf(await load()).map(({ id }) => id)).toContain(scenario);
-        if (mutant === undefined) continue;
-        expect((await mutants()).map(({ name }) => name)).toContain(mutant);
-        // The contract of the lab keeps these messages current, and each names its failing run.
-        const failure = new RegExp(`^${mutant}\\n✗ (\\S+) .* seed (\\d+)$`, 'm');
-        const [, ...failingRun] = failure.exec(read(`solutions/${slug}/messages.txt`)) ?? [];
-        expect(failingRun, `the scenario and seed of ${mutant}`).toEqual([scenario, seed]);
+        const lab = asSimulated(await load());
+        const scenario = findScenario(lab, id);
+        assert(scenario, `${slug} has no scenario ${id}`);
+        if (name === undefined) continue;
+        const mutant = (await mutants()).find((other) => other.name === name);
+        assert(mutant, `${slug} has no mutant ${name}`);
+        const session = await openBundle(lab, await bundleWithReferences(lab, mutant.edit));
+        const { result } = await session.run(scenario, Number(seed)).finally(() => session.close());
+        expect(result.verdict, command).toBe('failed');
       }
     },
   );

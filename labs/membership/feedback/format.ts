@@ -16,7 +16,8 @@ const VIEW_TEMPLATES: Readonly<Record<string, string>> = {
 /** `declares n3 dead`. A submission may have reported anything. */
 export function formatView(view: unknown): string {
   const { of: subject, state } = (view ?? {}) as Readonly<Record<string, unknown>>;
-  const template = typeof state === 'string' ? VIEW_TEMPLATES[state] : undefined;
+  const isComplete = typeof state === 'string' && subject !== undefined;
+  const template = isComplete ? VIEW_TEMPLATES[state] : undefined;
   return template?.replace('%', String(subject)) ?? `reports ${JSON.stringify(view)}`;
 }
 
