@@ -32,14 +32,36 @@ test('the handout shows a request that is not allowed, with the line that sent i
 });
 
 test.each([
-  ['raft D9 --solution', 0],
-  ['raft B7 --mutant up-to-date-by-length', 1],
-  ['raft B4 --mutant commits-old-term-entries', 1],
-  ['raft B8 --mutant truncates-without-conflict', 1],
-  ['raft B1 --mutant proposal-index-one-less', 1],
-  ['clocks', 2],
-])('lab conform %s', async (args, expectedCode) => {
-  const { code, text } = await runConform(`${args} --seed 1`);
-  expect(code).toBe(expectedCode);
-  expect(`\n${text}`).toMatchSnapshot();
+  ['B7', 'up-to-date-by-length', 'A node votes only for a log', 'Handled at', 'Vote'],
+  ['B4', 'commits-old-term-entries', 'A leader counts copies only', 'Emitted at', 'Apply'],
+  ['B8', 'truncates-without-conflict', 'A follower removes entries', 'Handled at', 'TruncateLog'],
+])('%s with %s takes a step that is not allowed', async (id, mutant, rule, place, action) => {
+  const run = `raft ${id} --seed 1 --mutant ${mutant}`;
+  const { code, text } = await runConform(run);
+  expect(code).toBe(1);
+  const expectedLines = [
+    `✗ ${id} +seed 1: \\d+ steps allowed, and the next is not$`,
+    '  Event +\\d\\.\\d+ s n\\d',
+    `  ${place} +raft\\.ts\\n +\\S`,
+    `  Broken rule +${rule}`,
+    '  Evidence +n\\d',
+    `  Action +${action}, labs/tla-raft/modules/LabWire\\.tla:\\d+$`,
+    `  Replay +lab replay ${run} --from \\d+ --until \\d+$`,
+  ];
+  expect(text).toMatch(new RegExp(`^${expectedLines.join('[^]*^')}`, 'm'));
+});
+
+test.each([
+  ['raft D9 --solution', 0, /^✓ D9 +seed 1: \d+ steps allowed\n$/],
+  [
+    'raft B1 --mutant proposal-index-one-less',
+    1,
+    /^\? B1 +seed 1: \d+ steps allowed, but the scenario fails\n\n.*what may happen.*\nlab test raft /,
+  ],
+  ['clocks', 2, /^lab: there is no specification for runs of "clocks"\n +allowed: raft\n +do: /],
+])('lab conform %s', async (args, code, pattern) => {
+  expect(await runConform(`${args} --seed 1`)).toEqual({
+    code,
+    text: expect.stringMatching(pattern),
+  });
 });

@@ -80,7 +80,9 @@ const wrongAnswerTo = (i: number) =>
 const savedAnswers = () => JSON.parse(readFileSync(join(folder, 'explain.json'), 'utf8'));
 
 test('the questions, as a student reads them in a pipe', async () => {
-  expect(await runExplain({ list: true })).toMatchSnapshot();
+  const text = await runExplain({ list: true });
+  // The wording of a scenario's title is its lab's business.
+  expect(text.replaceAll(/(?<=, seed 1: ).+(\n {2}[a-z].*)*/g, '<title>')).toMatchSnapshot();
   expect(existsSync(join(folder, 'explain.json'))).toBe(false);
 });
 

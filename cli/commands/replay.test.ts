@@ -15,10 +15,9 @@ async function replayFigure8(filter: { from?: number } = {}): Promise<string> {
 }
 
 test('a replay shows the diagnosis between its events and its verdict', async () => {
-  const text = await replayFigure8();
-  expect(
-    text.slice(text.indexOf('lines left out'), text.indexOf('  Trace hash')),
-  ).toMatchSnapshot();
+  expect(await replayFigure8()).toMatch(
+    /lines left out: .*\n\n {2}A step against the rules .*\n(?: {4}.*\n)+\nfailed at .*\n {2}Broken rule {2}Leader completeness/,
+  );
 });
 
 test('a filtered replay shows nothing between its events and its verdict', async () => {

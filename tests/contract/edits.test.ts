@@ -1,7 +1,6 @@
 /**
  * Mutants and variants quote the reference, so a change of its comments or formatting can break
- * them. Such a change triggers no deep suite, so this test, which always runs, finds edits whose
- * search text no longer matches.
+ * them. This test finds edits whose search text no longer matches, without running them.
  */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
