@@ -1,6 +1,6 @@
 /**
- * Tests the list of recent calls in a finding, for traffic that no mutant produces. `messages.txt`
- * of the labs has the usual cases.
+ * Tests the list of recent calls in a finding, for traffic that no mutant produces. The golden
+ * messages of the labs have the usual cases.
  */
 import type { InvariantContext, WireMessage } from 'faultlab';
 import { expect, test } from 'vitest';

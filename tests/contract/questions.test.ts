@@ -211,10 +211,14 @@ function formatQuestion({
   eventsArguments,
 }: Question): string {
   const markerFor = (key: string) => (answers.includes(key) ? '→' : ' ');
+  // The letters of source lines depend on their numbers, so such options are sorted instead.
+  const optionLines = options.some(({ text }) => withoutLineNumbers(text) !== text)
+    ? options.map(({ key, text }) => `  ${markerFor(key)} ${withoutLineNumbers(text)}`).sort()
+    : options.map(({ key, text }) => `  ${markerFor(key)} ${key}) ${text}`);
   const lines = [
     `${id}   ${answerFormat}`,
     text,
-    ...options.map((option) => `  ${markerFor(option.key)} ${option.key}) ${option.text}`),
+    ...optionLines,
     ...(options.length > 0 ? [] : [`  → ${answers.join(' or ')} ± ${tolerance}`]),
     `fact: ${fact}`,
     `look: ${eventsArguments}`,
