@@ -9,7 +9,7 @@ import {
   parseSeedSet,
   type SeedSet,
 } from '../../grader/grading/seed-set.ts';
-import { readText } from '../../grader/os/files.ts';
+import { decode, isUnicode } from '../../grader/text/decode.ts';
 import { defineCommand } from '../command.ts';
 import { UsageError } from '../terminal/errors.ts';
 import type { Ui } from '../terminal/ui.ts';
@@ -44,7 +44,7 @@ export const command = defineCommand({
       });
     }
     // The secret is always read as UTF-8: detecting its encoding could change the seeds.
-    const secret = readOrThrowUsageError(secretFile, (path) => readFileSync(path, 'utf8')).trim();
+    const secret = readOrThrowUsageError(secretFile).toString().trim();
     if (Buffer.byteLength(secret) < SECRET_BYTES_MIN) {
       const problem = `the secret in ${JSON.stringify(secretFile)} has ${Buffer.byteLength(secret)} bytes, and can be guessed`;
       throw new UsageError({
@@ -73,9 +73,10 @@ function verifyCommitment(ui: Ui, file: string, hash: string | undefined): numbe
 }
 
 function readSeedSet(file: string): SeedSet {
-  const text = readOrThrowUsageError(file, readText);
-  // A decoding error would corrupt the name, so a genuine set would fail the hash check.
-  if (text.includes('\ufffd')) {
+  const bytes = readOrThrowUsageError(file);
+  const text = decode(bytes);
+  // A wrong code page would corrupt the name, so a genuine set would fail the hash check.
+  if (!isUnicode(bytes) || text.includes('\ufffd')) {
     const problem = `${JSON.stringify(file)} is neither UTF-8 nor UTF-16`;
     throw new UsageError({ problem, advice: 'save it as UTF-8, or make it again from the secret' });
   }
@@ -87,9 +88,9 @@ function readSeedSet(file: string): SeedSet {
   }
 }
 
-function readOrThrowUsageError(file: string, reader: (file: string) => string): string {
+function readOrThrowUsageError(file: string): Buffer {
   try {
-    return reader(file);
+    return readFileSync(file);
   } catch (error) {
     const problem = `${JSON.stringify(file)} cannot be read: ${(error as Error).message}`;
     throw new UsageError({ problem, advice: 'give a file that can be read' });

@@ -736,3 +736,10 @@ test.each([
   expect(await checkWrite('nil', '2')).toMatch(/^✓ ok/);
   expect(await checkWrite('{:a 1}', '{:a 1}')).toMatch(/^✓ ok/);
 });
+
+test.each([
+  ['it is a zip archive', Buffer.from('PK\u0003\u0004\0\0\0\u0001')],
+  ['it is not a text file', Buffer.of(1, 2, 3, 0, 9, 9, 9, 9)],
+])('a binary file is refused: %s', async (problem, bytes) => {
+  expect(await check(bytes, { model: 'kv' })).toContain(`history:1: ${problem}`);
+});

@@ -5,12 +5,14 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { createGunzip } from 'node:zlib';
 import { HistoryError } from '../../grader/checkers/formats/parser.ts';
 import type { HistoryReader } from '../../grader/checkers/formats/read.ts';
+import { decodeStream } from '../../grader/text/decode.ts';
 import { UsageError } from '../terminal/errors.ts';
-import { decodeHistory } from './decode.ts';
 import { STANDARD_INPUT } from './request.ts';
 
 const CHUNK_BYTES = 1 << 16;
 const RETRY_MS = 5;
+/** A binary file has a zero among this many characters at its start. */
+const SAMPLE_CHARS = 4096;
 
 /** @throws {HistoryError | UsageError} */
 export async function readInto(
@@ -18,8 +20,21 @@ export async function readInto(
   file: string,
   onProgress: (text: string) => void,
 ): Promise<void> {
-  for await (const text of decodeHistory(gunzipIfNeeded(readChunks(file, onProgress))))
+  let isFirst = true;
+  for await (const text of decodeStream(gunzipIfNeeded(readChunks(file, onProgress)))) {
+    if (isFirst) requireText(text.slice(0, SAMPLE_CHARS));
+    isFirst = false;
     reader.push(text);
+  }
+}
+
+function requireText(start: string): void {
+  if (!start.includes('\0')) return;
+  const isZip = start.startsWith('PK\u0003\u0004');
+  throw new HistoryError(
+    1,
+    isZip ? 'it is a zip archive: unpack it first' : 'it is not a text file',
+  );
 }
 
 async function* readChunks(

@@ -1,11 +1,12 @@
 /** Adds a steered run to `work/<lab>/my.scenarios.ts`. The file is never left broken. */
+import { isUtf8 } from 'node:buffer';
 import { existsSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { type Lab, scenariosOf } from '../../grader/lab/lab.ts';
 import { OWN_SCENARIOS_FILE, type SteeredScenario } from '../../grader/lab/own-scenario.ts';
 import { writeAtomically } from '../../grader/os/files.ts';
 import { appendScenario, describeAppendFailure } from '../../grader/steering/source.ts';
-import { detectUnicode } from '../../grader/text/encoding.ts';
+import { encodingOf } from '../../grader/text/decode.ts';
 import { UsageError } from '../terminal/errors.ts';
 import { addOwnScenarios } from '../workspace/own-scenarios.ts';
 import { displayPath, requireWorkFolder } from '../workspace/workspace.ts';
@@ -25,7 +26,10 @@ export async function saveScenario(
   const path = join(requireWorkFolder(root, lab), OWN_SCENARIOS_FILE);
   const file = displayPath(path);
   const originalBytes = existsSync(path) ? readFileSync(path) : undefined;
-  if (originalBytes !== undefined && detectUnicode(originalBytes) !== 'utf-8')
+  if (
+    originalBytes !== undefined &&
+    (encodingOf(originalBytes) !== 'UTF-8' || !isUtf8(originalBytes))
+  )
     throw new UsageError({
       problem: `${file} is not in UTF-8`,
       advice: 'save it as UTF-8, and try again',

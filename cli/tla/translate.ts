@@ -1,7 +1,8 @@
 /** `lab tla translate Spec.tla`: translates the PlusCal algorithm in a file, in place. */
+import { isUtf8 } from 'node:buffer';
 import { existsSync, readFileSync } from 'node:fs';
 import { basename } from 'node:path';
-import { writeAtomically } from '../../grader/os/files.ts';
+import { readText, writeAtomically } from '../../grader/os/files.ts';
 import { explainError, TlaError, type Translation, translate } from '../../grader/tla/index.ts';
 import { UsageError } from '../terminal/errors.ts';
 import type { Ui } from '../terminal/ui.ts';
@@ -12,7 +13,10 @@ export interface TlaTranslateOptions {
 }
 
 export function tlaTranslate(ui: Ui, file: string, options: TlaTranslateOptions): number {
-  const { text, encoding } = readWithEncoding(file);
+  const bytes = readFileSync(file);
+  // The file is written back. As Latin-1, every byte that the translation does not touch is kept.
+  const encoding = isUtf8(bytes) ? 'utf8' : 'latin1';
+  const text = bytes.toString(encoding);
   const name = basename(file);
   let translation: Translation;
   try {
@@ -28,7 +32,7 @@ export function tlaTranslate(ui: Ui, file: string, options: TlaTranslateOptions)
     ui.out(`  added the label ${label} to line ${at.line}, as ${why}`);
   for (const { at, text } of warnings) ui.out(`  warning: ${name}:${at.line}: ${text}`);
   const config = file.replace(/(\.tla)?$/, '.cfg');
-  const configText = existsSync(config) ? readFileSync(config, 'utf8') : '';
+  const configText = existsSync(config) ? readText(config) : '';
   const missing = configuration.filter((line) => !hasStatement(configText, line));
   if (missing.length > 0)
     ui.out(`  ${basename(config)} needs:`, ...missing.map((line) => `      ${line}`));
@@ -40,18 +44,4 @@ function hasStatement(configText: string, line: string): boolean {
   const name = line.split(' ')[1] ?? '';
   const keywords = line.startsWith('SPECIFICATION') ? ['SPECIFICATION', 'INIT'] : [name];
   return keywords.some((word) => new RegExp(`\\b${word}\\b`).test(configText));
-}
-
-/** Reads UTF-8, or else Latin-1, so that writing the file back preserves all untouched bytes. */
-function readWithEncoding(file: string): {
-  readonly text: string;
-  readonly encoding: 'utf8' | 'latin1';
-} {
-  const bytes = readFileSync(file);
-  try {
-    const text = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true }).decode(bytes);
-    return { text, encoding: 'utf8' };
-  } catch {
-    return { text: bytes.toString('latin1'), encoding: 'latin1' };
-  }
 }

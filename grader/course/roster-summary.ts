@@ -2,11 +2,11 @@
 
 import { relative } from 'node:path';
 import type { Deadline } from './deadline.ts';
-import type { DecodedText } from './decode.ts';
 import type { RosterEntries } from './entries.ts';
 import { daysLate } from './late.ts';
 import type { LocateResult } from './locate.ts';
 import type { RosterKind } from './platforms.ts';
+import type { RosterText } from './roster-text.ts';
 import type { Student, Upload } from './student.ts';
 import { separatorName, type Table } from './table.ts';
 
@@ -36,7 +36,7 @@ export function describeFile(
   }: {
     readonly table: Table;
     readonly kind: RosterKind | undefined;
-    readonly decoded: DecodedText;
+    readonly decoded: RosterText;
     readonly rosterEntries: RosterEntries;
     readonly students: number;
   },

@@ -9,7 +9,6 @@ import { basename, dirname, resolve } from 'node:path';
 import { ZipError } from '../submission/zip.ts';
 import { readBounded } from './bounded-file.ts';
 import { deadlineOf, parseTimeCell, TimeColumn, type TimeOptions } from './deadline.ts';
-import { decode } from './decode.ts';
 import { type DownloadItem, listItems, statDownload } from './download.ts';
 import { checkName, parseEntries, type RosterEntry } from './entries.ts';
 import { groupBy } from './group-by.ts';
@@ -23,6 +22,7 @@ import {
   describeUploads,
   type SummaryLine,
 } from './roster-summary.ts';
+import { rosterTextOf } from './roster-text.ts';
 import type { Student, Upload } from './student.ts';
 import { readTable, type Table } from './table.ts';
 
@@ -113,7 +113,7 @@ async function rosterFromCsv(path: string, options: RosterOptions): Promise<Rost
       'give the CSV file that lists the students',
     );
   }
-  const decoded = decode(bytes, options.encoding);
+  const decoded = rosterTextOf(bytes, options.encoding);
   const table = readTable(decoded.text);
   const kind = detectRosterKind(table);
   const rosterEntries = parseEntries(table, kind, options.lab);

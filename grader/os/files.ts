@@ -17,7 +17,7 @@ import {
   writeFileSync,
 } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { detectUtf16 } from '../text/encoding.ts';
+import { decode } from '../text/decode.ts';
 
 /**
  * Atomically replaces the contents of `file`, creating its folder if needed. Permissions and
@@ -90,8 +90,7 @@ const reasonOf = (error: unknown) => (error as Error).message.replace(/, \w+( '.
 /** Reads a text file with `decodeText`. @throws {Error} as `readFileSync` does */
 export const readText = (file: string): string => decodeText(readFileSync(file));
 
-/** Decodes UTF-8 or UTF-16, with or without a byte-order mark, and normalises line ends to `\n`. */
+/** Decodes a text file, and normalises line ends to `\n`. */
 export function decodeText(bytes: Uint8Array): string {
-  const encoding = detectUtf16(bytes) ?? 'utf-8';
-  return new TextDecoder(encoding).decode(bytes).replaceAll(/\r\n?/g, '\n');
+  return decode(bytes).replaceAll(/\r\n?/g, '\n');
 }
