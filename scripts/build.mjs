@@ -60,6 +60,12 @@ const VENDOR_ALIASES = Object.fromEntries(
   ),
 );
 
+/**
+ * This is compiled into the code that uses it. A worker with restricted permissions needs it, and
+ * may not read the packages that are installed beside this one.
+ */
+const SOURCE_MAP_CODEC = '@jridgewell/sourcemap-codec';
+
 /** The public entry points. `exports` in package.json names the compiled form of each. */
 const API = [
   'grader/index.ts',
@@ -104,6 +110,7 @@ export async function build() {
       'faultlab/node': './grader/node.ts',
       'faultlab/kit': './labs/kit/index.ts',
       ...VENDOR_ALIASES,
+      [SOURCE_MAP_CODEC]: fileURLToPath(import.meta.resolve(SOURCE_MAP_CODEC)),
     },
     external: Object.values(VENDOR_ALIASES),
     write: false,

@@ -2,8 +2,8 @@
  * A bundled submission as plain data, the options that produce it, and the mapping from stack
  * traces back to the student's source files. `loader.ts` does the bundling.
  */
+import { decode } from '@jridgewell/sourcemap-codec';
 import type { BuildProblem } from '../results/report.ts';
-import { decodeMappings, type Mapping, mappingAt } from './source-map.ts';
 
 /** The name of the bundle in stack traces. */
 export const BUNDLE_NAME = 'submission.js';
@@ -119,20 +119,16 @@ export function createSourceLocator(
 
 /** Returns a function that maps a stack trace to all its source locations, innermost first. */
 export function createStackMapper(loaded: Pick<LoadedBundle, 'map'>): (stack: string) => string[] {
-  let map: { readonly sources: string[]; readonly mappings: Mapping[] } | undefined;
+  let map: ReturnType<typeof parseSourceMap> | undefined;
   const pattern = new RegExp(`${BUNDLE_NAME.replace('.', '\\.')}:(\\d+):(\\d+)`, 'g');
   return (stack) => {
     const locations: string[] = [];
     for (const [, line, column] of stack.matchAll(pattern)) {
       map ??= parseSourceMap(loaded.map);
-      const mapping = mappingAt(map.mappings, {
-        line: Number(line) - 1,
-        column: Number(column) - 1,
-      });
-      if (mapping === undefined) continue;
-      locations.push(
-        `${map.sources[mapping.source]}:${mapping.sourceLine + 1}:${mapping.sourceColumn + 1}`,
-      );
+      const segment = segmentAt(map.lines, Number(line) - 1, Number(column) - 1);
+      if (segment === undefined) continue;
+      const [, source, sourceLine, sourceColumn] = segment;
+      locations.push(`${map.sources[source]}:${sourceLine + 1}:${sourceColumn + 1}`);
     }
     return locations;
   };
@@ -140,7 +136,20 @@ export function createStackMapper(loaded: Pick<LoadedBundle, 'map'>): (stack: st
 
 function parseSourceMap(json: string) {
   const { sources, mappings } = JSON.parse(json) as { sources: string[]; mappings: string };
-  return { sources, mappings: decodeMappings(mappings) };
+  const lines = decode(mappings).map((line) => line.filter((segment) => segment.length !== 1));
+  return { sources, lines };
+}
+
+/** The last segment at or before a position, which may be in an earlier line. Both count from 0. */
+function segmentAt(
+  lines: ReturnType<typeof parseSourceMap>['lines'],
+  line: number,
+  column: number,
+) {
+  return (
+    lines[line]?.findLast(([start]) => start <= column) ??
+    lines.findLast((segments, i) => i < line && segments.length > 0)?.at(-1)
+  );
 }
 
 /** Returns a function that gives the source line at a location, or '' if there is none. */

@@ -3,6 +3,7 @@
  * browser cannot interrupt a script, so this is how `realm/scope/step-limit.ts` ends an endless
  * loop and finds its line. Line numbers are preserved, and the source map's columns are adjusted.
  */
+import { decode, encode } from '@jridgewell/sourcemap-codec';
 import { type AnyNode, type Position, parse } from 'acorn';
 import { full } from 'acorn-walk';
 import type { BuildProblem } from '../results/report.ts';
@@ -13,7 +14,6 @@ import {
   type LoadedBundle,
   STEP_FUNCTION,
 } from './loaded-bundle.ts';
-import { decodeMappings, encodeMappings } from './source-map.ts';
 
 type CompiledBundle = Pick<LoadedBundle, 'code' | 'map' | 'stepSites'>;
 
@@ -49,16 +49,16 @@ export function withStepCounting(
 
   const shiftColumn = createColumnShifter(insertions);
   const map = JSON.parse(bundle.map);
-  const mappings = decodeMappings(map.mappings).map((mapping) => {
-    return { ...mapping, column: shiftColumn({ ...mapping, line: mapping.line + 1 }) };
-  });
+  const lines = decode(map.mappings);
+  for (const [i, segments] of lines.entries())
+    for (const segment of segments) segment[0] = shiftColumn({ line: i + 1, column: segment[0] });
   const pieces = insertions.map(
     ({ offset, text }, i) => text + bundle.code.slice(offset, insertions[i + 1]?.offset),
   );
   return {
     compiled: {
       code: bundle.code.slice(0, insertions[0]?.offset) + pieces.join(''),
-      map: JSON.stringify({ ...map, names: [], mappings: encodeMappings(mappings) }),
+      map: JSON.stringify({ ...map, mappings: encode(lines) }),
       stepSites: sites.map(({ start, isLoop }) => {
         return { frame: frameOf({ ...start, column: shiftColumn(start) }), isLoop };
       }),

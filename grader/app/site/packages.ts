@@ -24,6 +24,7 @@ const SITE_PACKAGES = [
 
 /** The dependencies of the course that end up in a site. */
 const OTHER_BUNDLED_PACKAGES = [
+  '@jridgewell/sourcemap-codec',
   '@sveltejs/acorn-typescript',
   'acorn',
   'acorn-walk',
