@@ -7,7 +7,7 @@ import { runScriptToFrame } from '../../grader/app/steering.ts';
 import { generateQuestions } from '../../grader/grading/replay.ts';
 import { LabLoadError } from '../../grader/lab/load-error.ts';
 import type { SteeringScript } from '../../grader/lab/steering-script.ts';
-import { serveProcessJobs } from '../../grader/os/worker-process.ts';
+import { serveProcessJobs } from '../../grader/os/job-process.ts';
 import { runPageData } from '../../grader/viewer/run/convert.ts';
 import { chooseRun } from '../runs/choose-run.ts';
 import { pageOptionsOf } from '../runs/page.ts';

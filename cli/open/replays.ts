@@ -5,8 +5,9 @@
 import { join } from 'node:path';
 import type { BuildResult } from '../../grader/app/backend.ts';
 import type { SteeringFrame } from '../../grader/app/steering.ts';
+import { JobProcess } from '../../grader/os/job-process.ts';
 import { BYTES_PER_MB } from '../../grader/os/limits.ts';
-import { OUT_OF_MEMORY, WorkerProcess } from '../../grader/os/worker-process.ts';
+import { OUT_OF_MEMORY } from '../../grader/os/worker-process.ts';
 import type { QuestionSheet } from '../../grader/questions/sheet.ts';
 import { SIMULATION_FLAGS } from '../../grader/realm/flags.ts';
 import type { SteeringStart } from '../../grader/steering/start.ts';
@@ -24,14 +25,15 @@ interface ResultByJobType {
   readonly steeringFrame: SteeringFrame;
 }
 
-export type Replayer = WorkerProcess<ReplayJob, ReplayResult<unknown>>;
+export type Replayer = JobProcess<ReplayJob, ReplayResult<unknown>>;
 
 /** The process starts with its first job, and restarts after a crash. */
 export const createReplayer = (): Replayer =>
-  new WorkerProcess({
+  new JobProcess({
     file: join(ROOT, 'dist', 'cli', 'open', 'replayer.js'),
     execArgv: [`--max-old-space-size=${MEMORY_MB_MAX}`, ...SIMULATION_FLAGS],
     rssBytesMax: MEMORY_MB_MAX * BYTES_PER_MB,
+    diesWithParent: true,
     stdio: ['ignore', 'ignore', 'ignore', 'ipc'],
   });
 
@@ -52,10 +54,7 @@ export async function runReplayJob<Job extends ReplayJob>(
   worker: Replayer,
   job: Job,
 ): Promise<BuildResult<ResultByJobType[Job['type']]>> {
-  const kill = () => worker.kill();
-  process.once('exit', kill);
   const outcome = await worker.run(job);
-  process.off('exit', kill);
   if (outcome.type === 'error') throw new Error(outcome.stack);
   if (outcome.type === 'lost') {
     const exitDescription =

@@ -1,8 +1,9 @@
 /** The worker processes of bulk runs: one per core, each taking the next item when it is free. */
 import { availableParallelism } from 'node:os';
+import { JobProcess } from '../os/job-process.ts';
 import { BYTES_PER_MB } from '../os/limits.ts';
 import { BULK_WORKER_FILE } from '../os/paths.ts';
-import { CPU_LIMIT_EXCEEDED, OUT_OF_MEMORY, WorkerProcess } from '../os/worker-process.ts';
+import { CPU_LIMIT_EXCEEDED, OUT_OF_MEMORY } from '../os/worker-process.ts';
 import { SIMULATION_FLAGS } from '../realm/flags.ts';
 import * as runaways from '../runners/simulation/runaway-findings.ts';
 
@@ -41,7 +42,7 @@ export async function runInPool<Item, Job extends object, Result>(
 ): Promise<void> {
   const queue = items.values();
   const drainQueue = async () => {
-    const worker = new WorkerProcess<Job, Result>({
+    const worker = new JobProcess<Job, Result>({
       file: BULK_WORKER_FILE,
       // V8 collects garbage more eagerly when its heap has a limit. The RSS limit is reached first.
       execArgv: [

@@ -1,5 +1,5 @@
 /** The entry point of the worker processes of `bulk-pool.ts`. */
-import { serveProcessJobs } from '../os/worker-process.ts';
+import { serveProcessJobs } from '../os/job-process.ts';
 import { type BulkTask, runTask } from './bulk-runs.ts';
 import { type BaselineJob, type MutantJob, runBaseline, runMutant } from './mutation/jobs.ts';
 

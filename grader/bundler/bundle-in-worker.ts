@@ -3,19 +3,19 @@
  * build problem for that submission, and affects no other.
  */
 import { join, resolve } from 'node:path';
+import { JobProcess } from '../os/job-process.ts';
 import { ROOT } from '../os/paths.ts';
-import { WorkerProcess } from '../os/worker-process.ts';
 import type { BundleResult, LoadOptions } from './loaded-bundle.ts';
 
 /** A crash may be the machine's fault, so a submission is blamed only if it happens again. */
 const ATTEMPTS = 2;
 
-let bundler: WorkerProcess<LoadOptions, BundleResult> | undefined;
+let bundler: JobProcess<LoadOptions, BundleResult> | undefined;
 
-function createBundler(): WorkerProcess<LoadOptions, BundleResult> {
+function createBundler(): JobProcess<LoadOptions, BundleResult> {
   // The child must not inherit a debugger that is attached to the command.
   const { NODE_OPTIONS: _, ...env } = process.env;
-  return new WorkerProcess({
+  return new JobProcess({
     file: join(ROOT, 'dist', 'grader', 'bundler', 'main.js'),
     // The stack is smaller than a simulation worker's, so code that parses here also parses there.
     execArgv: ['--no-warnings', '--stack-size=800'],

@@ -17,7 +17,7 @@ import type { Runner } from '../runners/runner.ts';
 import { bootScript } from '../runners/simulation/open.ts';
 import { withOwnScenarios } from '../runners/simulation/own-scenarios.ts';
 import { WorkerPool } from '../runners/simulation/pool.ts';
-import { createProcessHost } from '../runners/simulation/worker-process.ts';
+import { createProcessHost } from '../runners/simulation/process-host.ts';
 import { loadSubmission } from '../submission/load.ts';
 import { problemReport } from './assemble.ts';
 import { gradeLoaded } from './grade-loaded.ts';

@@ -15,7 +15,7 @@ import type { ExplainJob, RunJob, ShrinkJob, WorkerJob, WorkerResponse } from '.
 import { RetryPolicy, type SeedOutcome } from './retry-policy.ts';
 import { ENDLESS_LOOP } from './runaway-findings.ts';
 
-/** Where the workers of a pool run: in processes (`worker-process.ts`), or in a browser. */
+/** Where the workers of a pool run: in processes (`process-host.ts`), or in a browser. */
 export interface WorkerHost {
   readonly workersMax: number;
   /** What a user can do if no worker starts. */

@@ -1,23 +1,25 @@
 import { execFileSync } from 'node:child_process';
 import { expect, onTestFinished, test } from 'vitest';
 import { bundleProgram } from '../testing/program.ts';
-import { type ProcessOptions, WorkerProcess } from './worker-process.ts';
+import { JobProcess, type JobProcessOptions } from './job-process.ts';
+import { CPU_LIMIT_EXCEEDED, OUT_OF_MEMORY } from './worker-process.ts';
 
 const file = bundleProgram(
-  'worker-process',
-  `import { serveProcessJobs } from './grader/os/worker-process.ts';
+  'job-process',
+  `import { serveProcessJobs } from './grader/os/job-process.ts';
   if (process.env.FAIL_TO_START) process.exit(5);
   setInterval(() => {}, 1000);
-  serveProcessJobs(async (job) => {
+  serveProcessJobs(async (job, setCpuBudget) => {
     if (job === 'throw') throw new Error('broken job');
     if (job === 'crash') process.kill(process.pid, 'SIGKILL');
     if (job === 'hang') await new Promise(() => {});
+    if (job === 'loop') for (setCpuBudget(0); ; );
     return process.pid;
   });`,
 );
 
-function startWorker(options: Partial<ProcessOptions> = {}) {
-  const worker = new WorkerProcess<string, number>({ file, execArgv: [], ...options });
+function startWorker(options: Partial<JobProcessOptions> = {}) {
+  const worker = new JobProcess<string, number>({ file, execArgv: [], ...options });
   onTestFinished(() => worker.kill());
   return worker;
 }
@@ -55,6 +57,20 @@ test('a job that hangs times out', async () => {
   expect(await worker.run('hang')).toMatchObject({ type: 'lost', cause: 'a timeout' });
 });
 
+test.each([
+  [OUT_OF_MEMORY, 'hang', { rssBytesMax: 1 }],
+  [CPU_LIMIT_EXCEEDED, 'loop', { diesWithParent: true }],
+])('a child is killed for %s', async (cause, job, options) => {
+  expect(await startWorker(options).run(job)).toMatchObject({ type: 'lost', cause });
+});
+
+test('the end of a killed child does not cost the next job', async () => {
+  const worker = startWorker();
+  await worker.run('a');
+  worker.kill();
+  expect((await worker.run('b')).type).toBe('result');
+});
+
 test('a failure to start is not blamed on the job', async () => {
   const worker = startWorker({ env: { FAIL_TO_START: '1' } });
   expect(await worker.run('a')).toEqual({ type: 'lost', during: 'start', cause: 'code 5' });
@@ -62,9 +78,9 @@ test('a failure to start is not blamed on the job', async () => {
 
 test('an idle child neither keeps its parent alive nor outlives it', async () => {
   const parent = bundleProgram(
-    'worker-process-parent',
-    `import { WorkerProcess } from './grader/os/worker-process.ts';
-    const worker = new WorkerProcess({ file: process.argv[2] });
+    'job-process-parent',
+    `import { JobProcess } from './grader/os/job-process.ts';
+    const worker = new JobProcess({ file: process.argv[2] });
     console.log(String((await worker.run('a')).result));`,
   );
   const pid = Number(execFileSync(process.execPath, [parent, file], { encoding: 'utf8' }));
