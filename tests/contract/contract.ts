@@ -30,7 +30,7 @@ import { createMessageChecker, type MessageChecker } from './messages.ts';
 import { testMutants } from './mutants.ts';
 import { LONG, QUICK } from './options.ts';
 
-/** `npm run soundness` tries more seeds. */
+/** `npm run verify` tries more seeds. */
 const FIRST_SEED = 1;
 
 /** Loads what the lab declares about no-op programs; see `grader/lab/mutant.ts`. */
@@ -47,7 +47,7 @@ export async function contract(slug: string, { isCostly = false } = {}): Promise
   const entry = course.find((candidate) => candidate.slug === slug);
   if (entry === undefined) throw new Error(`the course has no ${slug}`);
   const lab = await entry.load();
-  // `npm run servers` tests the contract of labs on real servers.
+  // `npm run verify` tests the contract of labs on real servers.
   if (!isSimulated(lab)) throw new Error(`${slug} is on real servers`);
   const mutants = await entry.mutants();
   const scenarios = lab.parts.flatMap((part) => part.scenarios);
@@ -73,7 +73,7 @@ export async function contract(slug: string, { isCostly = false } = {}): Promise
     if (slowScenarios.length > 0)
       describe('the other scenarios', LONG, () => testScenarios(lab, slowScenarios, checkMessage));
 
-    test('the correct variants build; npm run soundness runs them', LONG, async () => {
+    test('the correct variants build; npm run verify runs them', LONG, async () => {
       for (const { edit } of await entry.variants()) await bundleWithReferences(lab, edit);
     });
 

@@ -1,5 +1,5 @@
 /**
- * Runs that a correct program must pass, and that are too rare for the seeds of the deep suites.
+ * Runs that a correct program must pass, and that are too rare for the seeds of the deep checks.
  */
 import { expect, test } from 'vitest';
 import { findScenario, type SimulatedLab } from '../../grader/lab/lab.ts';
