@@ -13,7 +13,8 @@ import { listProcesses } from '../../grader/servers/harness/machines/process-tre
 import { SYSTEM_NAMES } from '../../grader/servers/systems.ts';
 import { findCluster } from '../servers/daemons.ts';
 
-const OPTIONS = { tags: ['long'], timeout: 180_000 };
+/** The gate has time for two systems. */
+const SYSTEMS_IN_THE_GATE = ['postgres', 'etcd'];
 
 async function startCluster(...upArgs: string[]) {
   const cwd = mkdtempSync(join(tmpdir(), 'faultlab-down-'));
@@ -39,13 +40,15 @@ async function startCluster(...upArgs: string[]) {
 }
 
 describe.for(SYSTEM_NAMES)('%s', async (system) => {
+  const tags = SYSTEMS_IN_THE_GATE.includes(system) ? ['long'] : ['long', 'deep'];
+  const options = { tags, timeout: 180_000 };
   const skipReason = await openBackend(system, 'local').then(
     () => undefined,
     (error: Error) => error.message,
   );
   if (skipReason !== undefined) console.warn(`skipped, no local ${system}: ${skipReason}`);
 
-  test.skipIf(skipReason)('nodes that are frozen, cut, killed or wiped end', OPTIONS, async () => {
+  test.skipIf(skipReason)('nodes that are frozen, cut, killed or wiped end', options, async () => {
     const { lab, expectDownCleansUp } = await startCluster(system, '--healthy');
     await lab('status', system);
     for (const fault of ['n1 cut', 'n1 freeze', 'n2 kill', 'n2 wipe', 'n3 freeze'])
@@ -55,14 +58,14 @@ describe.for(SYSTEM_NAMES)('%s', async (system) => {
 
   // The daemon is the same for all systems.
   if (system !== 'etcd') return;
-  test.skipIf(skipReason)('a cluster outlives half a request', OPTIONS, async () => {
+  test.skipIf(skipReason)('a cluster outlives half a request', options, async () => {
     const { lab, socket, expectDownCleansUp } = await startCluster(system, '--healthy');
     await once(connect(socket).end('{"type":').resume(), 'close');
     await lab('shell', system, 'n1', 'kill');
     await expectDownCleansUp();
   });
 
-  test.skipIf(skipReason)('a daemon that hangs ends', OPTIONS, async () => {
+  test.skipIf(skipReason)('a daemon that hangs ends', options, async () => {
     const { pid, expectDownCleansUp } = await startCluster(system, '--healthy');
     process.kill(pid, 'SIGSTOP');
     await expectDownCleansUp();

@@ -69,7 +69,7 @@ test('a busy worker does not outlive its parent', { tags: ['long'] }, async () =
 });
 
 test('a program that fills the memory fails, and costs no other task', {
-  tags: ['long'],
+  tags: ['long', 'deep'],
 }, async () => {
   const replace = 'const all = []; for (;;) all.push(new Uint8Array(1e8).fill(1));';
   const memoryHog = {
@@ -85,7 +85,7 @@ test('a program that fills the memory fails, and costs no other task', {
 });
 
 test('a loop of rejected promises, which outlasts the timeout of V8, fails', {
-  tags: ['long'],
+  tags: ['long', 'deep'],
 }, async () => {
   const replace = `const fail = async () => { throw new Error('no'); };
     export default class { start() { for (;;) void fail(); } }`;

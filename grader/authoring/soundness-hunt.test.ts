@@ -20,7 +20,7 @@ test('each hunt gets a seed, even without a budget', { tags: ['long'] }, async (
   expect(await huntIn(REFERENCE, 0)).toEqual(expected);
 });
 
-test('a budget buys more seeds', { tags: ['long'] }, async () => {
+test('a budget buys more seeds', { tags: ['long', 'deep'] }, async () => {
   const result = await huntIn(REFERENCE, 5000);
   expect(result?.seeds).toBeGreaterThan(huntIds.length);
   expect(result?.falsePositives).toEqual([]);

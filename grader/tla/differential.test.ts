@@ -20,7 +20,7 @@ function expectAgreement(firstSeed: number, endSeed: number): void {
 
 it('agrees with a naive checker on generated specifications', () => expectAgreement(0, 40));
 
-it('agrees with it on more of them', { tags: ['long'] }, () => expectAgreement(40, 1000));
+it('agrees with it on more of them', { tags: ['long', 'deep'] }, () => expectAgreement(40, 1000));
 
 const SAMPLES = [
   ...'Buffer Commit EdgeCases Instances Jugs Lease Paxos Peterson Ring'

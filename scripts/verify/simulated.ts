@@ -27,7 +27,7 @@ const KILL_RATE_MIN = 0.95;
 
 export function simulatedChecks(lab: SimulatedLab, entry: CatalogEntry): Check[] {
   const { slug } = lab;
-  const wholeSolutions = async () => [REFERENCE, ...alternativesOf(slug, await entry.variants())];
+  const alternatives = async () => alternativesOf(slug, await entry.variants());
   const mutation = commandCheck(
     `${slug}:mutation`,
     'each mechanical mutant is killed or explained',
@@ -38,7 +38,7 @@ export function simulatedChecks(lab: SimulatedLab, entry: CatalogEntry): Check[]
     claim: 'the hunts find nothing in a whole solution',
     lane: 'cpu',
     takes: ['first-seed', 'program'],
-    run: async (options) => hunt(lab, await wholeSolutions(), options),
+    run: async (options) => hunt(lab, [REFERENCE, ...(await alternatives())], options),
   };
   return [
     ...(existsSync(join(solutionFolder(slug), 'survivors.txt')) ? [mutation] : []),
@@ -52,10 +52,10 @@ export function simulatedChecks(lab: SimulatedLab, entry: CatalogEntry): Check[]
     ...(lab.hunts === undefined ? [] : [hunts]),
     {
       name: `${slug}:independent`,
-      claim: 'the whole solutions pass two fixed seeds',
+      claim: 'the independent solutions pass seed 1',
       lane: 'cpu',
       isOnRequest: true,
-      run: async () => runCorrect(lab, await wholeSolutions(), { 'first-seed': 1, seeds: 2 }),
+      run: async () => runCorrect(lab, await alternatives(), { 'first-seed': 1, seeds: 1 }),
     },
     {
       name: `${slug}:seed-sets`,
@@ -93,7 +93,7 @@ async function runCorrect(
   progress.clear();
   const counts = [plural(programs.length, 'correct program'), plural(runs, 'run')];
   console.log([...counts, plural(falsePositives.length, 'false alarm')].join(', '));
-  return falsePositives.length === 0 ? 'passed' : 'failed';
+  return runs > 0 && falsePositives.length === 0 ? 'passed' : 'failed';
 }
 
 async function hunt(

@@ -9,5 +9,7 @@ export function specificationChecks({ slug }: Lab): Check[] {
   const gradings = readdirSync(join(solutionFolder(slug), 'alternatives')).map(
     (name) => `node bin/lab.mjs grade solutions/${slug}/alternatives/${name} --lab ${slug}`,
   );
-  return [commandCheck(`${slug}:independent`, 'the whole solutions pass', gradings.join(' && '))];
+  return [
+    commandCheck(`${slug}:independent`, 'the independent solutions pass', gradings.join(' && ')),
+  ];
 }

@@ -8,7 +8,7 @@ import { beforeAll, describe, expect, test } from 'vitest';
 import { loadSolutionList } from '../../grader/lab/load.ts';
 import type { Mutant } from '../../grader/lab/mutant.ts';
 import { labFolder, solutionFolder } from '../../grader/os/paths.ts';
-import { LONG, lab, temporaryFolder } from './shell.ts';
+import { DEEP, LONG, lab, temporaryFolder } from './shell.ts';
 
 type WriteSubmission = (folder: string) => void;
 
@@ -109,7 +109,7 @@ describe('a class', LONG, () => {
 
   test('an absent student has no report', () => expect(pointsOf('absent-a')).toBeUndefined());
 
-  test('two merged shards equal the whole, byte for byte', async () => {
+  test('two merged shards equal the whole, byte for byte', DEEP, async () => {
     for (const shard of [1, 2]) await runBatch(`--out shard${shard} --shard ${shard}/2`);
     await lab('merge shard1 --roster class --out merged', { cwd: cwd(), exitCode: 2 });
     await lab('merge shard1 shard2 --roster class --out merged', { cwd: cwd() });

@@ -11,7 +11,7 @@ import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { parse } from 'yaml';
 import { ROOT } from '../../grader/os/root.ts';
 import { pointsIn, SUBMISSIONS, writeClass, writeFile, writeWorkspace } from './parrot.ts';
-import { LONG, lab, run, temporaryFolder } from './shell.ts';
+import { DEEP, lab, run, temporaryFolder } from './shell.ts';
 
 const TEMPLATES = join(ROOT, 'docs', 'templates');
 const PROGRAMS = ['sh', 'bash', 'env', 'chmod', 'mkdir', 'tee', 'timeout'];
@@ -91,7 +91,7 @@ function createSharedFolder(...names: string[]): string {
   return tempPath(...names);
 }
 
-describe.skipIf(!hasDocker)('in Docker', LONG, () => {
+describe.skipIf(!hasDocker)('in Docker', DEEP, () => {
   const instructorFolder = () => tempPath('instructor');
 
   beforeAll(async () => {
@@ -101,7 +101,7 @@ describe.skipIf(!hasDocker)('in Docker', LONG, () => {
     writeFile(tempPath('grader', 'seeds.json'), 'a secret that lies beside the course');
     await buildBaseImage([tempPath('grader'), ROOT]);
     await build(IMAGES.grader, 'grader');
-  }, LONG.timeout);
+  }, DEEP.timeout);
 
   afterAll(async () => {
     // What the containers have written belongs to their users.
@@ -195,7 +195,7 @@ describe.skipIf(!hasDocker)('in Docker', LONG, () => {
       ];
       writeFile(tempPath('gradescope', 'Dockerfile'), steps.join('\n'));
       await build(IMAGES.gradescope, 'gradescope');
-    }, LONG.timeout);
+    }, DEEP.timeout);
 
     test.each([
       ['solved', 100],

@@ -4,13 +4,13 @@ import { join } from 'node:path';
 import { beforeAll, describe, expect, test } from 'vitest';
 import { ROOT } from '../../grader/os/root.ts';
 import { openRepository } from '../../scripts/repository.ts';
-import { LONG, lab, run, temporaryFolder, withEdit } from './shell.ts';
+import { DEEP, LONG, lab, run, temporaryFolder, withEdit } from './shell.ts';
 
 const repoCopy = temporaryFolder();
 const workspace = temporaryFolder();
 const runLabInCopy = (args: string) => lab(args, { root: repoCopy(), cwd: repoCopy() });
 
-describe('a new lab in the course', LONG, () => {
+describe('a new lab in the course', DEEP, () => {
   beforeAll(async () => {
     for (const file of openRepository().files) cpSync(join(ROOT, file), join(repoCopy(), file));
     symlinkSync(join(ROOT, 'node_modules'), join(repoCopy(), 'node_modules'));
