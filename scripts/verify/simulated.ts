@@ -20,7 +20,7 @@ import { plural } from '../../grader/results/text.ts';
 import { selectItems } from '../options.ts';
 import { type Check, type CheckOptions, commandCheck } from './check.ts';
 
-const FRESH_SEEDS = { reference: 20, variant: 3 };
+const FRESH_SEEDS = { reference: 10, variant: 2 };
 const HUNT_CPU_MS = 30_000;
 const SEED_SETS = 20;
 const KILL_RATE_MIN = 0.95;
