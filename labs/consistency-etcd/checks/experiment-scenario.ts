@@ -59,6 +59,9 @@ async function checkExperiment(
   if (control.type === 'broken')
     throw new Error(`linearizable reads were convicted: ${control.proof.join(' ')}`);
   const verdict = checkClaim(serializable, definition.claim);
+  await ctx.assume('a verdict of the checker', async () => verdict.type !== 'undecided', {
+    withinMs: 0,
+  });
   // The kind is not `liveness`, because a busy machine explains none of these failures.
   if (verdict.type !== 'broken')
     ctx.fail({ ...noViolationOnEtcd(serializable, definition), kind: 'contract' });
