@@ -121,10 +121,6 @@ export class ScenarioContext<C extends Servers = Servers> {
     this.notes.push(line);
   }
 
-  set trouble(error: InfrastructureError | undefined) {
-    this.infrastructureError = error;
-  }
-
   #addLine(text: string, isStoryCandidate: boolean): void {
     this.record.push({ atMs: this.nowMs, text, isStoryCandidate });
   }
