@@ -1,6 +1,8 @@
 import { defineConfig } from 'vitest/config';
 import { SIMULATION_FLAGS } from './grader/realm/flags.ts';
 
+// The scripts of package.json let test files share processes, except `*.browser.test.ts`. Playwright
+// switches on Node's async hooks, with which a process aborts when an endless microtask is cut off.
 export default defineConfig({
   // 'faultlab' resolves to the sources here, not to the last build.
   ssr: {
