@@ -3,12 +3,16 @@ import { course } from '../grader/lab/catalog.ts';
 import { isServerLab, type Lab, type ServerLab, scenariosOf } from '../grader/lab/lab.ts';
 import type { Job } from './jobs/job.ts';
 import { runAndReport } from './jobs/run.ts';
-import { NODE_VERSIONS, strictVitest } from './verify/catalog.ts';
+import { NODE_VERSIONS, withoutSkips } from './verify/catalog.ts';
 import { npmRun } from './verify/check.ts';
 import { laneOf, startsSlowly } from './verify/servers.ts';
 
 /** The servers of the first restart, and the second restores snapshots of one container. */
 const LABS_IN_CONTAINERS = ['postgres-lag', 'postgres-isolation'];
+
+/** Each file gets a new process, because one that has simulated many labs is large and slow. */
+const CONTRACT_TESTS =
+  'npx vitest run --maxWorkers=100% --tags-filter="long and not deep" --dir tests/contract';
 
 const cpuJob = (name: string, command: string): Job => ({ name, command, lane: 'cpu' });
 
@@ -38,10 +42,10 @@ await runAndReport([
   ...serverLabs
     .filter(({ slug }) => LABS_IN_CONTAINERS.includes(slug))
     .map((lab) => referenceJob(lab, 'containers')),
-  cpuJob('planted bugs', strictVitest('test:long', 'tests/contract/')),
+  cpuJob('planted bugs', withoutSkips(CONTRACT_TESTS)),
   ...labs.filter((lab) => !isServerLab(lab)).map(independentJob),
-  cpuJob('long tests', strictVitest('test:long', '--exclude="tests/contract/**"')),
-  cpuJob('long tests in a browser', strictVitest('vitest:browser', '--tags-filter=long')),
+  cpuJob('long tests', withoutSkips(npmRun('test:long', '--exclude="tests/contract/**"'))),
+  cpuJob('long tests in a browser', withoutSkips(npmRun('vitest:browser', '--tags-filter=long'))),
   cpuJob(
     'editor tests',
     'npx vitest run --no-isolate --dir labs && npx vitest run --no-isolate --dir outages',

@@ -15,9 +15,9 @@ export interface Group {
 
 export const NODE_VERSIONS = [22, 24, 26];
 
-/** Vitest, for which a skipped test is a failed one. */
-export const strictVitest = (script: string, args: string): string =>
-  npmRun(script, `${args} --reporter=default --reporter=./scripts/jobs/skip-reporter.ts`.trim());
+/** Makes a command of Vitest fail if it skips a test. */
+export const withoutSkips = (command: string): string =>
+  `${command} --reporter=default --reporter=./scripts/jobs/skip-reporter.ts`;
 
 export function checksOf(lab: Lab, entry: CatalogEntry): Check[] {
   if (isServerLab(lab)) return serverChecks(lab, entry);
@@ -92,7 +92,7 @@ export const GROUPS: readonly Group[] = [
     [
       'tests',
       'the tests that are too slow for the gate pass',
-      strictVitest('vitest', '--tags-filter=deep'),
+      withoutSkips(npmRun('vitest', '--tags-filter=deep')),
       'exclusive',
     ],
     [

@@ -2,12 +2,12 @@
 import { describe, expect, test } from 'vitest';
 import { course } from '../../grader/lab/catalog.ts';
 import { ROOT } from '../../grader/os/root.ts';
-import { LONG, run } from '../../tests/e2e/shell.ts';
+import { DEEP, run } from '../../tests/e2e/shell.ts';
 
 const verify = (args: string, exitCode = 0) =>
   run('npm', ['run', '--silent', 'verify', '--', ...args.split(' ')], { cwd: ROOT, exitCode });
 
-describe('npm run verify', LONG, () => {
+describe('npm run verify', DEEP, () => {
   test('has checks for every lab', async () => {
     const groups = (await verify('--list')).match(/^[\w-]+(?=:)/gm);
     expect(groups).toEqual(expect.arrayContaining(course.map(({ slug }) => slug)));
