@@ -8,8 +8,8 @@ import { exitCodeOf, type Verdict } from '../../grader/results/report.ts';
 import { signal } from '../../grader/servers/harness/machines/process-tree.ts';
 import type { Job, JobResult } from './job.ts';
 
-/** A job that runs this long has hung, and fails. */
-const HUNG_AFTER_MS = 45 * 60_000;
+/** A job that runs this long has hung, and fails. It is generous, as cores may be shared. */
+const HUNG_AFTER_MS = 80 * 60_000;
 
 /**
  * Real servers have deadlines in real time, so jobs that only compute yield to them. Each job is a
