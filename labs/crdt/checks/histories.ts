@@ -4,6 +4,7 @@
  */
 import { definePlan, type NodeId, type NodeIds, type Rng } from 'faultlab';
 import { formatSeconds } from '../../kit/format.ts';
+import { without } from '../../kit/nodes.ts';
 import {
   allHistories,
   type HistoryScope,
@@ -12,6 +13,7 @@ import {
   shardForSeed,
 } from '../../kit/short-histories.ts';
 import type { TypeName } from '../contract.ts';
+import { replicaCountOf, withDistinctDeliveries } from './deliveries.ts';
 import { type MethodCall, methodCall, actions as stateActions, stateChecker } from './states.ts';
 import { reboot } from './steps.ts';
 import { textChecker } from './text.ts';
@@ -81,12 +83,23 @@ const nameHistories = () =>
     methodCall('claim', 'name', `account${'abcdefg'.charAt(i)}`),
   ]);
 
+/** Lets the types take turns, so that one life of a replica serves a history of each. */
+function alternateTypes(histories: readonly StateHistory[]): StateHistory[] {
+  const turns = [...Map.groupBy(histories, ({ type }) => type).values()].flatMap((ofType) => [
+    ...ofType.entries(),
+  ]);
+  return turns.sort(([a], [b]) => a - b).map(([, history]) => history);
+}
+
 function runStateHistory(
   cluster: CrdtCluster,
   { nodes, type, steps }: ReplicaNodes & StateHistory,
 ): void {
-  stateChecker(cluster).reset();
-  runHistory(cluster, nodes, steps, {
+  const replicas = replicasOf(nodes, steps);
+  const checker = stateChecker(cluster);
+  // A restart costs more than a short history, and an unused value is empty without one.
+  checker.reset(replicas.filter((node) => checker.hasUsed(node, type)));
+  runHistory(cluster, replicas, steps, {
     operate: (node, operation) => stateActions.operate(cluster, { node, type, ...operation }),
     snapshot: (node) => cluster.invoke(node, 'save', type),
     mergesOldStatesAgain: true,
@@ -124,7 +137,8 @@ function textHistories(
       })),
     );
   };
-  return enumerate(scopes, editsAfter).map((steps) => ({ initialLength, steps }));
+  const histories = withDistinctDeliveries(enumerate(scopes, editsAfter));
+  return histories.map((steps) => ({ initialLength, steps }));
 }
 
 const editHistories = () => [
@@ -137,14 +151,16 @@ const editHistories = () => [
 ];
 
 function runTextHistory(cluster: CrdtCluster, history: ReplicaNodes & TextHistory): void {
-  const { nodes, initialLength, steps } = history;
+  const { initialLength, steps } = history;
+  const nodes = replicasOf(history.nodes, steps);
   const checker = textChecker(cluster);
-  checker.reset();
+  checker.reset(nodes);
   const snapshot = (node: NodeId) => cluster.invoke(node, 'save');
   if (initialLength > 0) {
     const author = cluster.rng.pick(nodes);
     checker.insert(author, 0, checker.freshWord(initialLength));
-    for (const node of nodes) cluster.invoke(node, 'load', snapshot(author) ?? []);
+    const edits = snapshot(author) ?? [];
+    for (const node of without(nodes, author)) cluster.invoke(node, 'load', edits);
   }
   runHistory(cluster, nodes, steps, {
     operate(node, { at, change }) {
@@ -163,6 +179,10 @@ function runTextHistory(cluster: CrdtCluster, history: ReplicaNodes & TextHistor
 interface ReplicaNodes {
   readonly nodes: readonly NodeId[];
 }
+
+/** Those of the nodes that have a part in the history. */
+const replicasOf = (nodes: readonly NodeId[], steps: ShortHistory<unknown>) =>
+  nodes.slice(0, replicaCountOf(steps));
 
 interface SavedState {
   readonly owner: NodeId;
@@ -214,8 +234,7 @@ function runHistory<Operation>(
   }
   cluster.run(1);
   const lastNode = states.get(lastIndex)?.owner ?? '';
-  const replicaCount = Math.max(2, ...steps.map(({ replica }) => replica + 1));
-  for (const node of nodes.slice(0, replicaCount)) if (node !== lastNode) merge(node, lastIndex);
+  for (const node of nodes) if (node !== lastNode) merge(node, lastIndex);
   if (!mergesOldStatesAgain) return;
   for (const [index, { owner }] of states) if (owner !== lastNode) merge(lastNode, index);
 }
@@ -224,11 +243,15 @@ function runHistory<Operation>(
  * A plan that shards the histories across `seeds` consecutive seeds. They are enumerated on first
  * use, so that loading the lab stays fast.
  */
-function planBySeed<History>(listHistories: () => readonly History[], seeds: number) {
+function planBySeed<History>(
+  listHistories: () => readonly History[],
+  seeds: number,
+  arrange = (shard: readonly History[]) => shard,
+) {
   let histories: readonly History[] | undefined;
   return (rng: Rng, ids: NodeIds, seed: number) => {
     histories ??= listHistories();
-    return shardForSeed(histories, seed, seeds).map((history, i) => ({
+    return arrange(shardForSeed(histories, seed, seeds)).map((history, i) => ({
       atMs: i * HISTORY_MS,
       do: 'history' as const,
       nodes: rng.shuffle(Object.values<NodeId>(ids)),
@@ -256,7 +279,10 @@ const SEEDS = { values: 16, names: 2, texts: 30 };
 
 export const allValueHistories = {
   ...commonFields(SEEDS.values),
-  ...definePlan({ history: runStateHistory }, planBySeed(valueHistories, SEEDS.values)),
+  ...definePlan(
+    { history: runStateHistory },
+    planBySeed(valueHistories, SEEDS.values, alternateTypes),
+  ),
 };
 
 export const allNameHistories = {

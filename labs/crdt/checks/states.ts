@@ -92,10 +92,15 @@ export class StateChecker {
     );
   }
 
-  /** Begins an independent history: all replicas restart empty, and no operation was ever made. */
-  reset(): void {
+  /** Whether this life of a replica has operated on its value of this type, or merged into it. */
+  hasUsed(node: NodeId, type: TypeName): boolean {
+    return this.#knownIds.has(`${node} ${type}`);
+  }
+
+  /** Begins an independent history: these replicas restart empty, and no operation was ever made. */
+  reset(nodes = this.#cluster.nodes): void {
     if (this.#operations.size === 0) return;
-    restartEmpty(this.#cluster);
+    restartEmpty(this.#cluster, nodes);
     this.#ownershipChecker = new OwnershipChecker(this.#cluster);
     this.#operations.clear();
     this.#firstObservations.clear();

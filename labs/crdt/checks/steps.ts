@@ -1,6 +1,6 @@
 /** Steps and inputs that the scenarios of several parts share. */
 import { type Cluster, type NodeId, randomName } from 'faultlab';
-import { powerFailure } from '../../kit/faults.ts';
+import { crashAll, restartAll } from '../../kit/faults.ts';
 
 /** On a fault-free network, every message arrives within this time. */
 export const MAX_LATENCY_MS = 25;
@@ -22,8 +22,9 @@ export const LONG_OFFLINE_MS = 130_000;
 /** The annotation between two independent histories of one run. */
 export const NEW_HISTORY_NOTE = 'a new history begins, with empty replicas';
 
-export function restartEmpty(cluster: Cluster): void {
-  powerFailure(cluster);
+export function restartEmpty(cluster: Cluster, nodes: readonly NodeId[]): void {
+  crashAll(cluster, nodes);
+  restartAll(cluster, nodes);
   cluster.note(NEW_HISTORY_NOTE);
 }
 

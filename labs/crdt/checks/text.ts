@@ -40,10 +40,10 @@ export class TextChecker {
     });
   }
 
-  /** Begins an independent history: all replicas restart empty, and nothing was ever typed. */
-  reset(): void {
+  /** Begins an independent history: these replicas restart empty, and nothing was ever typed. */
+  reset(nodes: readonly NodeId[]): void {
     if (this.#lastId === 0) return;
-    restartEmpty(this.#cluster);
+    restartEmpty(this.#cluster, nodes);
     this.#specification = new TextSpecification(this.#cluster);
     this.#unusedLetters = [...this.#alphabet];
     this.#snapshots.clear();
