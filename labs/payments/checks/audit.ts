@@ -21,6 +21,9 @@ class Audit {
   readonly #cluster: Cluster<PaymentsContract>;
   readonly #calls: Call[] = [];
   readonly #callsByPayment = new Map<string, readonly Call[]>();
+  readonly #chargeCounts = new Map<string, number>();
+  /** The ledger as it was when `#chargeCounts` was last brought up to date. */
+  #countedText = '';
 
   constructor(cluster: Cluster<PaymentsContract>) {
     this.#cluster = cluster;
@@ -65,13 +68,24 @@ class Audit {
     this.#checkLedger();
   }
 
+  /** How often each payment is in the ledger. If it has only grown, only the new lines are parsed. */
+  #countCharges(): ReadonlyMap<string, number> {
+    const text = this.#cluster.readFile(BANK, LEDGER_FILE) ?? '';
+    const { length } = this.#countedText;
+    const hasOnlyGrown =
+      text.slice(0, length) === this.#countedText && (text[length] ?? '\n') === '\n';
+    if (!hasOnlyGrown) this.#chargeCounts.clear();
+    for (const charge of parseLedger(hasOnlyGrown ? text.slice(length) : text)) {
+      const paymentText = formatPayment(charge);
+      this.#chargeCounts.set(paymentText, (this.#chargeCounts.get(paymentText) ?? 0) + 1);
+    }
+    this.#countedText = text;
+    return this.#chargeCounts;
+  }
+
   /** This runs for each payment of a burst, so it must take linear time. */
   #checkLedger(): void {
-    const chargeCounts = new Map<string, number>();
-    for (const charge of parseLedger(this.#cluster.readFile(BANK, LEDGER_FILE))) {
-      const paymentText = formatPayment(charge);
-      chargeCounts.set(paymentText, (chargeCounts.get(paymentText) ?? 0) + 1);
-    }
+    const chargeCounts = this.#countCharges();
     for (const paymentText of new Set([...chargeCounts.keys(), ...this.#callsByPayment.keys()])) {
       const calls = this.#callsByPayment.get(paymentText) ?? [];
       const chargeCount = chargeCounts.get(paymentText) ?? 0;

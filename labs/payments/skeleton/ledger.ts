@@ -12,7 +12,7 @@ export const formatEntry = (payment: Payment) => `\n${JSON.stringify(payment)}`;
 export function parseLedger(text = ''): Payment[] {
   return text.split('\n').flatMap((line) => {
     try {
-      return [JSON.parse(line)];
+      return line === '' ? [] : [JSON.parse(line)];
     } catch {
       return []; // A torn entry was never acknowledged.
     }
