@@ -3,6 +3,7 @@
 import { lastCalls } from '../../kit/calls.ts';
 import { formatSeconds } from '../../kit/format.ts';
 import { FILES, type TaskId } from '../contract.ts';
+import { wordsOf } from '../skeleton/jobs.ts';
 import { attemptsOfTask, formatTask, type TaskAttempt } from './attempts.ts';
 import { clauses } from './clauses.ts';
 import { diffOutput } from './output-difference.ts';
@@ -79,7 +80,7 @@ function describeWrongInput(attempt: TaskAttempt, submission: SubmittedJob): str
   const { phase, task, worker, size, startMs } = attempt;
   const [unit, expectedSize] =
     phase === 'map'
-      ? ['words', submission.texts[task]?.match(/\S+/g)?.length ?? 0]
+      ? ['words', wordsOf(submission.texts[task] ?? '').length]
       : ['pairs', pairsFor(submission, task).length];
   const input =
     size === expectedSize ? `the wrong ${unit}` : `${size} ${unit} instead of ${expectedSize}`;

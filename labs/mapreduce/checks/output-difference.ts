@@ -11,6 +11,7 @@ export interface Difference {
 /** Compares an output with the expected one, in any line order. Returns undefined if equal. */
 export function diffOutput(expected: string, text: string | undefined): Difference | undefined {
   if (text === undefined) return { description: 'is not there', isPartial: false };
+  if (text === expected) return undefined;
   const linesOf = (content: string) => content.split('\n').filter((line) => line !== '');
   const [expectedLines, actualLines] = [linesOf(expected), linesOf(text)];
   const unmatchedCounts = new Map<string, number>();

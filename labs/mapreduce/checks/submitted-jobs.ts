@@ -2,7 +2,7 @@
 
 import { randomName } from 'faultlab';
 import type { Job, Pair, Phase } from '../contract.ts';
-import { digestOf, mapped, reduced } from '../skeleton/jobs.ts';
+import { digestOf, mapped, reduced, wordsOf } from '../skeleton/jobs.ts';
 import type { MapReduceCluster, RunState } from './types.ts';
 
 export type JobSpec = InputSpec & {
@@ -68,7 +68,8 @@ export function generateJob(cluster: MapReduceCluster, spec: JobSpec): Submitted
   };
   const pairs = texts.map((text, task) => mapped(job, task, text));
   const expectedOutputs = job.outputs.map((_, task) => reduced(job, pairsFor({ pairs }, task)));
-  const words = texts.flatMap((text) => text.match(/\S+/g) ?? []);
+  const wordCount = texts.reduce((sum, text) => sum + wordsOf(text).length, 0);
+  const pairCount = pairs.flat().reduce((sum, { length }) => sum + length, 0);
   return {
     job,
     texts,
@@ -76,7 +77,7 @@ export function generateJob(cluster: MapReduceCluster, spec: JobSpec): Submitted
     expectedOutputs,
     digests: { map: pairs.map(digestOf), reduce: expectedOutputs.map(digestOf) },
     submittedMs: cluster.nowMs,
-    workMs: 4 * words.length + pairs.flat(2).length,
+    workMs: 4 * wordCount + pairCount,
   };
 }
 

@@ -27,7 +27,7 @@ const APPS: Readonly<Record<Job['app'], App>> = {
 /** The cost of each word that a map task reads, and of each pair that a reduce task gets. */
 const COST_MS = { map: 4, reduce: 1 };
 
-const wordsOf = (text: string) => text.split(/\s+/).filter((word) => word !== '');
+export const wordsOf = (text: string): string[] => text.match(/\S+/g) ?? [];
 
 function hashOf(text: string): number {
   let hash = 0;
@@ -42,9 +42,12 @@ const partitionOf = (key: string, parts: number) => hashOf(key) % parts;
 export const digestOf = (result: unknown): number => hashOf(JSON.stringify(result));
 
 /** The pairs of one input, by reduce task. */
-export function mapped({ app, inputs, outputs }: Job, task: number, text: string): Pair[][] {
+export const mapped = (job: Job, task: number, text: string): Pair[][] =>
+  mappedWords(job, task, wordsOf(text));
+
+function mappedWords({ app, inputs, outputs }: Job, task: number, words: string[]): Pair[][] {
   const parts: Pair[][] = outputs.map(() => []);
-  for (const pair of APPS[app].map(inputs[task] ?? '', wordsOf(text)))
+  for (const pair of APPS[app].map(inputs[task] ?? '', words))
     parts[partitionOf(pair[0], parts.length)]?.push(pair);
   return parts;
 }
@@ -70,7 +73,8 @@ export class JobFunctions implements Functions {
   }
 
   map(job: Job, task: number, text: string): Promise<Pair[][]> {
-    return this.#run(job, 'map', task, wordsOf(text).length, () => mapped(job, task, text));
+    const words = wordsOf(text);
+    return this.#run(job, 'map', task, words.length, () => mappedWords(job, task, words));
   }
 
   reduce(job: Job, task: number, pairs: readonly Pair[]): Promise<string> {
