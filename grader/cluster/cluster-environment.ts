@@ -125,10 +125,9 @@ export class ClusterEnvironment implements ProcessEnvironment<SimProcess> {
   }
 
   onFsync({ id }: SimProcess, phase: 'begin' | 'done' | 'failed'): void {
-    this.#options.hooks.notify((invariant, context) => {
-      if (phase === 'failed') invariant.onFsyncFailed?.(id, context);
-      else invariant.onFsync?.(id, phase, context);
-    });
+    const { hooks } = this.#options;
+    if (phase !== 'failed') hooks.notifyFsync(id, phase);
+    else hooks.notify((invariant, context) => invariant.onFsyncFailed?.(id, context));
   }
 
   onCrash({ id }: SimProcess): void {

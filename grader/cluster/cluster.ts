@@ -220,8 +220,12 @@ export class SimCluster extends FaultMethods implements Cluster {
   }
 
   state<T>(name: string, create: () => T): T {
-    if (!this.#states.has(name)) this.#states.set(name, create());
-    return this.#states.get(name) as T;
+    let state = this.#states.get(name);
+    if (state === undefined && !this.#states.has(name)) {
+      state = create();
+      this.#states.set(name, state);
+    }
+    return state as T;
   }
 
   run(ms: number): void {

@@ -131,16 +131,16 @@ export class Driver<C extends Contract = AnyContract> {
   runUntilIdle(stallMs: number, nodes?: readonly NodeId[]): Task | undefined {
     const cluster = this.#cluster;
     let progressMs = cluster.nowMs;
+    const awaitedTasks = () =>
+      nodes ? this.#tasks.filter(({ node }) => nodes.includes(node)) : this.#tasks;
     const isIdle = () => {
-      const tasks = this.#tasks.filter(({ node }) => nodes?.includes(node) ?? true);
+      const tasks = awaitedTasks();
       for (const { activeAtMs } of tasks) progressMs = Math.max(progressMs, activeAtMs);
       return tasks.length === 0;
     };
     const remainingMs = () => Math.ceil(progressMs + stallMs - cluster.nowMs);
     while (!isIdle() && remainingMs() > 0) cluster.runUntil(isIdle, remainingMs());
-    return this.#tasks
-      .filter(({ node }) => nodes?.includes(node) ?? true)
-      .sort((a, b) => a.activeAtMs - b.activeAtMs)[0];
+    return awaitedTasks().toSorted((a, b) => a.activeAtMs - b.activeAtMs)[0];
   }
 
   #advance(task: RunningTask, outcome?: RequestOutcome): void {

@@ -251,7 +251,7 @@ export class SimProcess implements HostFunctions, HostedNode {
     // Calls without arguments are not traced: scenarios use them to poll after every event.
     const event = args.length > 0 ? this.#traceCall(method, args) : undefined;
     const previousNode = this.#enter();
-    const result = this.realm.api.invoke(method, JSON.stringify(args));
+    const result = this.realm.api.invoke(method, args.length > 0 ? JSON.stringify(args) : '[]');
     if (event !== undefined) event.returned = result;
     else if (this.#environment.keepsTrace) this.#notePoll(method, result);
     this.#leave(previousNode);

@@ -37,6 +37,7 @@ export class RunHooks {
   readonly #onDeliver: readonly Hook<'onDeliver'>[];
   readonly #onState: readonly Hook<'onState'>[];
   readonly #onEmit: readonly Hook<'onEmit'>[];
+  readonly #onFsync: readonly Hook<'onFsync'>[];
   readonly #context: InvariantContext;
   /** The first exception, stored until the event is over. */
   #deferredError: unknown;
@@ -45,6 +46,7 @@ export class RunHooks {
     this.#invariants = invariants;
     this.#context = context;
     this.#onSend = invariants.flatMap((invariant) => invariant.onSend?.bind(invariant) ?? []);
+    this.#onFsync = invariants.flatMap((invariant) => invariant.onFsync?.bind(invariant) ?? []);
     this.#onDeliver = invariants.flatMap((invariant) => invariant.onDeliver?.bind(invariant) ?? []);
     this.#onState = invariants.flatMap((invariant) => invariant.onState?.bind(invariant) ?? []);
     this.#onEmit = invariants.flatMap((invariant) => invariant.onEmit?.bind(invariant) ?? []);
@@ -84,6 +86,15 @@ export class RunHooks {
     }
     try {
       for (const listener of this.emitListeners) listener(node, name, value);
+    } catch (error) {
+      this.defer(error);
+    }
+  }
+
+  notifyFsync(node: NodeId, phase: 'begin' | 'done'): void {
+    if (this.#deferredError !== undefined) return;
+    try {
+      for (const hook of this.#onFsync) hook(node, phase, this.#context);
     } catch (error) {
       this.defer(error);
     }

@@ -4,6 +4,7 @@
  * and the number stays, so related keys still look alike in messages.
  */
 import type { Cluster } from '../cluster/interface.ts';
+import { kindOf } from '../sim/names.ts';
 import { ChoiceKind, keyedBits } from '../sim/prng.ts';
 import { hashOf } from '../trace/hash.ts';
 
@@ -17,7 +18,7 @@ const VOWELS = 'aeiou';
  */
 export function randomName(cluster: Pick<Cluster, 'seed' | 'state'>, name: string): string {
   const aliasesByPrefix = cluster.state('aliases', () => new Map<string, string>());
-  const prefix = name.replace(/\d+$/, '');
+  const prefix = kindOf(name);
   let alias = aliasesByPrefix.get(prefix);
   if (alias === undefined) {
     const usedAliases = cluster.state('aliases taken', () => new Set<string>());

@@ -8,14 +8,19 @@ export const { charCodeAt } = String.prototype;
 
 /** ASCII is its own encoding. Copying it by character would allocate a string for each one. */
 const NON_ASCII_RUNS = /[\u0080-\uffff]+/g;
+const NON_ASCII = new RegExp(NON_ASCII_RUNS.source);
 /** How many bytes `String.fromCharCode` gets at a time. Its arguments go on the stack. */
 const CHUNK_BYTES = 1024;
 
 /** Encodes UTF-8. A lone surrogate becomes U+FFFD. */
-export const toBinary = (text: string): string => text.replace(NON_ASCII_RUNS, encodeRun);
+export const toBinary = (text: string): string => replaceNonAscii(text, encodeRun);
 
 /** Decodes UTF-8. Invalid sequences, such as those left by a torn write, become U+FFFD. */
-export const fromBinary = (binary: string): string => binary.replace(NON_ASCII_RUNS, decodeRun);
+export const fromBinary = (binary: string): string => replaceNonAscii(binary, decodeRun);
+
+/** Where `RegExp.prototype` is frozen, `replace` takes V8's slow path even if nothing matches. */
+const replaceNonAscii = (text: string, replaceRun: (run: string) => string) =>
+  NON_ASCII.exec(text) === null ? text : text.replace(NON_ASCII_RUNS, replaceRun);
 
 function encodeRun(text: string): string {
   let result = '';

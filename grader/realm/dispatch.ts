@@ -63,7 +63,9 @@ export function createMethodCalls(
 ): Pick<RealmApi, 'invoke' | 'request' | 'inspect'> {
   function callMethod(method: string, argsJson: string): unknown {
     const { node } = nodes.current;
-    return (node[method] as (...args: unknown[]) => unknown).apply(node, JSON.parse(argsJson));
+    // Scenarios poll after each event, and parsing would cost more than such a call.
+    const args = argsJson === '[]' ? [] : JSON.parse(argsJson);
+    return (node[method] as (...args: unknown[]) => unknown).apply(node, args);
   }
 
   function completeRequest(method: string, token: number, value: unknown): void {

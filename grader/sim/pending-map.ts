@@ -10,10 +10,11 @@ const INITIAL_SLOTS = 4;
 
 /**
  * Creates an array without a prototype. In a realm the prototypes are frozen, which makes V8 use
- * its slowest path for stores into ordinary arrays.
+ * its slowest path for stores into ordinary arrays. It is filled with `null`, because V8 would keep
+ * `undefined` in an array of doubles, and convert that on the same slow path.
  */
-export const createNullPrototypeArray = <T>(length: number): (T | undefined)[] =>
-  Object.setPrototypeOf(new Array(length).fill(undefined), null);
+export const createNullPrototypeArray = <T>(length: number): (T | null)[] =>
+  Object.setPrototypeOf(new Array(length).fill(null), null);
 
 export class PendingMap<T extends object> {
   size = 0;
@@ -33,7 +34,7 @@ export class PendingMap<T extends object> {
     let value: T | undefined;
     if (this.#ring[slot] === id) {
       value = this.#ring[slot + 1] as T;
-      this.#ring[slot] = this.#ring[slot + 1] = undefined;
+      this.#ring[slot] = this.#ring[slot + 1] = null;
     } else {
       value = this.#overflow?.get(id);
       this.#overflow?.delete(id);
@@ -49,7 +50,7 @@ export class PendingMap<T extends object> {
   #put(id: number, value: T): void {
     const ring = this.#ring;
     const slot = this.#slotOf(id);
-    if (ring[slot] !== undefined) {
+    if (ring[slot] !== null) {
       this.#overflow ??= new Map();
       this.#overflow.set(ring[slot] as number, ring[slot + 1] as T);
     }
@@ -61,6 +62,6 @@ export class PendingMap<T extends object> {
     const oldRing = this.#ring;
     this.#ring = createNullPrototypeArray(2 * oldRing.length);
     for (let slot = 0; slot < oldRing.length; slot += 2)
-      if (oldRing[slot] !== undefined) this.#put(oldRing[slot] as number, oldRing[slot + 1] as T);
+      if (oldRing[slot] !== null) this.#put(oldRing[slot] as number, oldRing[slot + 1] as T);
   }
 }

@@ -1,7 +1,8 @@
 /**
  * The event queue of the simulation, ordered by (time, sequence). It is a hand-written binary heap,
  * because the simulation spends almost all of its own time here. A cancelled event is only marked,
- * and skipped when it is popped, which is cheaper than removing it.
+ * which is cheaper than removing it. It is skipped when it is popped, or swept out when the heap is
+ * full.
  */
 
 /** Events that are cancelled together, such as all timers of a node that crashes. */
@@ -34,6 +35,11 @@ export class SimEvent {
     this.group = group;
   }
 
+  /** Whether the event will still fire. */
+  get isPending(): boolean {
+    return this.fire !== undefined && !this.group?.isCancelled;
+  }
+
   cancel(): void {
     this.fire = undefined;
     this.payload = undefined;
@@ -45,24 +51,23 @@ export class EventQueue {
   /**
    * The times of the events, parallel to the heap, so that comparisons need not load the events.
    */
-  #timesUs = new Float64Array(256);
+  #timesUs = new Float64Array(64);
 
   get size(): number {
     return this.#heap.length;
   }
 
-  /** Adds an event, whose sequence number must be higher than all earlier ones. */
   push(event: SimEvent): void {
+    if (this.#heap.length === this.#timesUs.length) this.#makeRoom();
     const heap = this.#heap;
     let i = heap.length;
-    if (i === this.#timesUs.length) this.#grow();
     const timesUs = this.#timesUs;
     const { atUs } = event;
     heap.push(event);
     while (i > 0) {
       const parent = (i - 1) >> 1;
       const parentUs = timesUs[parent] as number;
-      if (parentUs <= atUs) break;
+      if (parentUs < atUs || (parentUs === atUs && isOlder(heap[parent], event))) break;
       heap[i] = heap[parent] as SimEvent;
       timesUs[i] = parentUs;
       i = parent;
@@ -103,7 +108,7 @@ export class EventQueue {
   /** The events that will still fire, in order. */
   get pending(): SimEvent[] {
     return this.#heap
-      .filter(({ fire, group }) => fire !== undefined && !group?.isCancelled)
+      .filter((event) => event.isPending)
       .sort((a, b) => a.atUs - b.atUs || a.sequence - b.sequence);
   }
 
@@ -115,10 +120,13 @@ export class EventQueue {
     return pending.filter(matches);
   }
 
-  #grow(): void {
-    const grownTimesUs = new Float64Array(2 * this.#timesUs.length);
-    grownTimesUs.set(this.#timesUs);
-    this.#timesUs = grownTimesUs;
+  /** Most timeouts are cancelled long before they are due, and would only make the heap deep. */
+  #makeRoom(): void {
+    const events = this.#heap.filter((event) => event.isPending);
+    if (2 * events.length > this.#heap.length)
+      this.#timesUs = new Float64Array(2 * this.#heap.length);
+    this.#heap.length = 0;
+    for (const event of events) this.push(event);
   }
 }
 

@@ -25,6 +25,24 @@ describe('the event queue', () => {
     );
   });
 
+  test('sweeps out cancelled events, and keeps the order of the others', () => {
+    const queue = new EventQueue();
+    const rng = new SeededRandom(1);
+    const events = Array.from(
+      { length: 5000 },
+      (_, i) => new SimEvent(rng.int(0, 20), i, () => {}),
+    );
+    for (const event of events) {
+      queue.push(event);
+      if (rng.chance(0.95)) event.cancel();
+    }
+    expect(queue.size).toBeLessThan(1100);
+    const poppedEvents = Array.from({ length: queue.size }, () => queue.pop());
+    expect(poppedEvents.filter((event) => event?.isPending)).toEqual(
+      events.filter((event) => event.isPending).toSorted((a, b) => a.atUs - b.atUs),
+    );
+  });
+
   test('a cancelled event does not fire, and time advances exactly to the limit', () => {
     const simulation = new Simulation(1);
     const firedEvents: string[] = [];

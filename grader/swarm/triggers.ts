@@ -75,10 +75,11 @@ export class Triggers {
     const type = message.kind === 'reply' ? `${message.method}.reply` : message.method;
     this.messageTypes.add(type);
     if (this.areArmed) {
-      const event = { source: message.from, receiver: message.to, name: type };
+      const { from: source, to: receiver } = message;
       const isChosenBy = (seed: number) => this.messageTypes.isChosen(type, seed);
-      this.publish({ kind: 'message', ...event, isChosenBy });
-      if (this.messageTypes.isRare(type)) this.publish({ kind: 'rareMessage', ...event });
+      this.publish({ kind: 'message', source, receiver, name: type, isChosenBy });
+      if (this.messageTypes.isRare(type))
+        this.publish({ kind: 'rareMessage', source, receiver, name: type });
     }
     return type;
   }
