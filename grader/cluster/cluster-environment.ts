@@ -164,6 +164,11 @@ export class ClusterEnvironment implements ProcessEnvironment<SimProcess> {
     hooks.throwIfFailed();
   }
 
+  inspectionAfterStep({ index }: SimProcess): 'invariants' | 'trace' | undefined {
+    if (!this.#isObserved[index]) return undefined;
+    return this.#options.hooks.observesStates ? 'invariants' : 'trace';
+  }
+
   #inspect(process: SimProcess): unknown {
     this.#isInspectingForTrace = !this.#options.hooks.observesStates;
     // An invariant may mutate the state that it is given, so it gets a new copy each time.

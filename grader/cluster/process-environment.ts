@@ -62,6 +62,8 @@ export interface ProcessEnvironment<Process> {
   onFsync(process: Process, phase: 'begin' | 'done' | 'failed'): void;
   /** Called each time the submission's code has run and its microtasks are done. */
   afterStep(process: Process): void;
+  /** For whom `afterStep` inspects the process, if it does. */
+  inspectionAfterStep(process: Process): 'invariants' | 'trace' | undefined;
   /** The source location of a stack, as a suffix for an error: ` at raft.ts:41:7`, or ''. */
   formatLocation(stack: string): string;
   /** Notes that a limit has struck. `describe` is called only for the first. */

@@ -121,6 +121,10 @@ export class SimProcess implements HostFunctions, HostedNode {
     return this.index;
   }
 
+  get inspectionAfterStep(): HostedNode['inspectionAfterStep'] {
+    return this.#environment.inspectionAfterStep(this);
+  }
+
   /** The time that the clocks and timers follow: the cluster's, unless the node is steered. */
   get timeline(): Simulation {
     return this.#timeline;

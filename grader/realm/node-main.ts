@@ -1,119 +1,132 @@
 /**
- * The main program of a process that hosts a node of an untrusted submission. It has an ordinary
- * realm, and talks to the simulation over pipes instead of sharing memory with it.
- *
- * The node's effects are buffered, and sent in order when its event ends or when it needs an
- * answer. No virtual time passes meanwhile, so runs are identical to those in a single process.
+ * The main program of a process that hosts a node of an untrusted submission. It has ordinary realms,
+ * and talks to the simulation over pipes instead of sharing memory with it. `remote.ts` is the other
+ * end, and explains how a node runs ahead of the simulation or in lockstep with it.
  */
 
-import { FrameChannel } from './frame-channel.ts';
+import { encode, FrameChannel, type Message, NOT_PLAIN } from './frame-channel.ts';
 import type { HostFunctions } from './protocol.ts';
 import { type HostedNode, Realm } from './realm.ts';
 import { RealmSource } from './vm-context.ts';
 
-type Clocks = readonly [wallMs: number, monotonicMs: number];
-type RequestFrame = readonly [name: string, args: readonly unknown[], clocks: Clocks, slot: number];
-
 const channel = new FrameChannel(3, 4);
-let clocks: Clocks = [0, 0];
-let effects: unknown[] = [];
-const bufferEffect =
-  (name: string) =>
-  (...args: readonly unknown[]) =>
-    void effects.push([name, args]);
+const [bootCode, code] = channel.receive() as [string, string];
+const source = new RealmSource({ bootCode, code });
+const realms = new Map<unknown, Realm>();
+let realm: Realm;
+let isInLockstep = false;
+let wallMs = 0;
+let monotonicMs = 0;
+/** Whether the current call has had no effect and has read no clock. */
+let isRepeatable = true;
+/** Whether the current call repeats one whose result the simulation has used again. */
+let isRepetition = false;
 
-function sendWithEffects(frame: { value: unknown } | { hostCall: unknown }): void {
-  channel.send({ effects, ...frame });
-  effects = [];
-}
-
-/** Calls the simulation and waits for its answer. All buffered effects are sent first. */
-function callSimulation(name: string, args: readonly unknown[]): string {
-  sendWithEffects({ hostCall: [name, args] });
+/** Passes an effect to the simulation, and returns why that has refused it, or ''. */
+function perform(...effect: unknown[]): string {
+  isRepeatable = false;
+  if (isRepetition) channel.send('diverged');
+  else channel.send(...effect);
+  if (!isInLockstep) return '';
   for (;;) {
-    const frame = channel.receive();
-    if (!Array.isArray(frame)) return String((frame as { answer: unknown }).answer);
-    serveNestedCall(frame as unknown as RequestFrame);
+    const message = channel.receive();
+    if (message[0] === 'resume') {
+      [, , wallMs, monotonicMs] = message as [string, string, number, number];
+      return message[1] as string;
+    }
+    serveCall(message, true);
   }
 }
 
-/** Serves a call that the grader makes while a node is in the middle of an event. */
-function serveNestedCall([name, args, callClocks, slot]: RequestFrame): void {
-  const outerClocks = clocks;
-  clocks = callClocks;
-  const outerNode = realm.attach(hostedNodeAt(slot));
-  const value = callRealmApi(name, args);
-  // Reading a state must not run the microtasks of the interrupted event.
-  if (name !== 'inspect') realm.drain();
-  sendWithEffects({ value });
-  clocks = outerClocks;
-  if (outerNode !== undefined) realm.attach(outerNode);
+function plainCopyOf(value: unknown): unknown {
+  const plainCopy = realm.api.copy(value);
+  return realm.api.copyStats.sizeBytes === -1 ? NOT_PLAIN : plainCopy;
 }
 
-const [bootCode, code] = channel.receive() as [string, string];
-const realm = new Realm(new RealmSource({ bootCode, code }).createContext('node'));
-const copyOrNotPlainMarker = (value: unknown) => {
-  const plainCopy = realm.api.copy(value);
-  // Any function serves as the marker, because the channel encodes it as "not plain data".
-  return realm.api.copyStats.sizeBytes === -1 ? bufferEffect : plainCopy;
-};
+function readClock(ms: number): number {
+  isRepeatable = false;
+  return ms;
+}
+
 const host: HostFunctions = {
-  wallMs: () => clocks[0],
-  monotonicMs: () => clocks[1],
-  setTimer: bufferEffect('setTimer'),
-  clearTimer: bufferEffect('clearTimer'),
+  wallMs: () => readClock(wallMs),
+  monotonicMs: () => readClock(monotonicMs),
+  setTimer: (id, delayMs) => void perform('setTimer', id, delayMs),
+  clearTimer: (id) => void perform('clearTimer', id),
   send: (peer, method, args, callId, timeoutMs) =>
-    callSimulation('send', [peer, method, copyOrNotPlainMarker(args), callId, timeoutMs]),
-  reply: (token, value) => callSimulation('reply', [token, copyOrNotPlainMarker(value)]),
-  useDisk: bufferEffect('useDisk'),
-  work: bufferEffect('work'),
-  emit: bufferEffect('emit'),
-  answer: bufferEffect('answer'),
-  log: bufferEffect('log'),
+    perform('send', String(peer), String(method), plainCopyOf(args), callId, timeoutMs),
+  reply: (token, value) => perform('reply', token, plainCopyOf(value)),
+  useDisk: (...args) => void perform('useDisk', ...args),
+  work: (operation, costMs) => void perform('work', operation, costMs),
+  emit: (name, value) => void perform('emit', name, value),
+  answer: (token, ok, value, stack) => void perform('answer', token, ok, stack, value),
+  log: (text) => void perform('log', text),
   serving: () => {}, // The grader cannot see this process's stack, so it has no use for this.
-  refused: bufferEffect('refused'),
-  failed: bufferEffect('failed'),
+  refused: (text, stack) => void perform('refused', text, stack),
+  failed: (...args) => void perform('failed', ...args),
 };
 
 /** The nodes of this process: one, or all nodes of a large cluster. */
-const hostedNodes = new Map<number, HostedNode>();
-function hostedNodeAt(slot: number): HostedNode {
-  const node = hostedNodes.get(slot) ?? { host, slot };
-  hostedNodes.set(slot, node);
-  return node;
+const nodes: (HostedNode & { lastResult?: unknown })[] = [];
+
+type Call = readonly [name: string, slot: number, wallMs: number, monotonicMs: number];
+const CALL_LENGTH = 4;
+
+/** `isNested` marks a call that the simulation makes while a node is in the middle of an event. */
+function serveCall(message: Message, isNested: boolean): void {
+  const { 0: name, 1: slot } = message as Call;
+  ({ 2: wallMs, 3: monotonicMs } = message as Call);
+  nodes[slot] ??= { host, slot };
+  const node = nodes[slot];
+  const outerNode = realm.attach(node);
+  isRepeatable = true;
+  isRepetition = name === 'inspectAgain';
+  const call = realm.api[isRepetition ? 'inspect' : (name as 'invoke')] as CallableFunction;
+  const args: unknown[] = [];
+  for (let i = CALL_LENGTH; i < message.length; i++) {
+    // The channel makes objects of the host, which must not reach the submission.
+    const arg = message[i];
+    args.push(typeof arg === 'object' ? realm.api.copy(arg) : arg);
+  }
+  const value = call(...args);
+  // Reading a state must not run the microtasks of the interrupted event.
+  if (!isNested || name !== 'inspect') realm.drain();
+  if (isNested && outerNode !== undefined) realm.attach(outerNode);
+  if (!isRepetition) channel.send('return', isRepeatable, value);
+  else if (encode(value) !== encode(node.lastResult)) channel.send('diverged');
+  node.lastResult = value;
 }
 
-function callRealmApi(name: string, args: readonly unknown[]): unknown {
-  const call = realm.api[name as 'invoke'] as (...args: unknown[]) => unknown;
-  // The channel makes objects of the host, which must not reach the submission.
-  return call(...args.map((arg) => realm.api.copy(arg)));
-}
-
-let rejection: unknown;
-let isRejected = false;
+let rejections: unknown[] = [];
 process.on('unhandledRejection', (reason) => {
-  if (!isRejected) rejection = reason;
-  isRejected = true;
+  if (rejections.length === 0) rejections.push(reason);
 });
 
 /** Node reports rejections only between turns of its event loop. */
-async function takeUnhandledRejection(): Promise<unknown> {
+async function takeUnhandledRejection(): Promise<[text: string, stack: string] | null> {
   await new Promise((resolve) => setImmediate(resolve));
-  const description = isRejected ? JSON.parse(realm.api.describe(rejection)) : undefined;
-  isRejected = false;
-  return description;
+  if (rejections.length === 0) return null;
+  const { text, stack } = JSON.parse(realm.api.describe(rejections[0]));
+  rejections = [];
+  return [text, stack];
+}
+
+function serveUntilEndOfRun(): void {
+  for (;;) {
+    const message = channel.receive();
+    const name = message[0];
+    if (name === 'endRun') return;
+    if (name === 'dropRealm') realms.delete(message[1]);
+    else if (name === 'beginRun') {
+      realm = realms.get(message[1]) ?? new Realm(source.createContext('node'));
+      realms.set(message[1], realm);
+      isInLockstep = message[2] === true;
+    } else serveCall(message, false);
+  }
 }
 
 channel.send('ready');
 for (;;) {
-  const [name, args, callClocks, slot] = channel.receive() as RequestFrame;
-  if (name === 'uncaught') {
-    channel.send({ effects: [], value: await takeUnhandledRejection() });
-    continue;
-  }
-  clocks = callClocks;
-  realm.attach(hostedNodeAt(slot));
-  const value = callRealmApi(name, args);
-  realm.drain();
-  sendWithEffects({ value });
+  serveUntilEndOfRun();
+  channel.send('return', false, await takeUnhandledRejection());
 }

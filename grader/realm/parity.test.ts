@@ -7,7 +7,7 @@ import { SimulationSession } from '../runners/simulation/session.ts';
 import { bundleFiles, emptyLab, nodeSource, type RunSpec, scenarioOf } from '../testing/run.ts';
 import { hasSandbox } from '../testing/sandbox.ts';
 import { REALMS_MAX } from './realms.ts';
-import { RemoteRealms } from './remote-realms.ts';
+import { remoteRealmsFactory } from './remote-realms.ts';
 
 const bootCode = await loadBoot(BOOT_FILE);
 const CALL_MS = 5000;
@@ -17,7 +17,7 @@ beforeEach(({ skip }) => skip(!hasSandbox));
 async function openSession(classBody: string, isolation: 'home' | 'official') {
   const bundle = await bundleFiles(nodeSource(classBody));
   if ('problems' in bundle) throw new Error(JSON.stringify(bundle.problems));
-  const createRemoteRealms = (code: string) => new RemoteRealms({ bootCode, code }, CALL_MS);
+  const createRemoteRealms = remoteRealmsFactory({ bootCode, callMs: CALL_MS });
   const session = new SimulationSession({
     engine: NODE_ENGINE,
     lab: emptyLab(),
@@ -111,4 +111,85 @@ test('a node called in the event of another has its own clocks and timers', {
     },
   });
   expect(outputs.at(-1)).toBe('n2');
+});
+
+test.each([
+  ['to a stranger', "c.call('n9', 'm', 1)", 'is not a peer of n1'],
+  ['that is too large', "c.call('n2', 'm', 'x'.repeat(2 ** 20))", 'at most 1048576 are allowed'],
+  ['that is not plain data', "c.call('n2', 'm', { f() {} })", 'args.f is a function'],
+])('a message %s is refused at once', { tags: ['long'] }, async (_name, call, text) => {
+  const body = `try { ${call}; } catch (e) { c.emit('out', e.message); }`;
+  expect(await outputsOfCall(body)).toEqual([expect.stringContaining(text)]);
+});
+
+test('one event may send more than a frame holds', { tags: ['long'] }, async () => {
+  const body = `const text = 'x'.repeat(1e6);
+    const calls = Array.from({ length: 70 }, () => c.call('n2', 'm', text));
+    c.emit('out', (await Promise.all(calls)).length);`;
+  expect(await outputsOfCall(body, '() => 1')).toEqual([70]);
+});
+
+test('a listener sees the state in the middle of an event', { tags: ['long'] }, async () => {
+  const classBody = `
+    step = 0;
+    inspect() { return this.step; }
+    go() { this.step = 1; this.c.emit('go', 0); this.step = 2; }
+    report(step) { this.c.emit('out', step); }`;
+  const outputs = await outputsAtBothLevels(classBody, {
+    run(cluster) {
+      cluster.onEmit(
+        (_node, name) => name === 'go' && cluster.invoke('n2', 'report', cluster.inspect('n1')),
+      );
+      cluster.invoke('n1', 'go');
+    },
+  });
+  expect(outputs).toEqual([0, 1]);
+});
+
+test('a clock that a listener sets jumps in the middle of an event', {
+  tags: ['long'],
+}, async () => {
+  const classBody = `go() {
+    const startMs = Date.now();
+    this.c.emit('go', 0);
+    this.c.emit('out', Date.now() - startMs);
+  }`;
+  const outputs = await outputsAtBothLevels(classBody, {
+    run(cluster) {
+      cluster.onEmit((node, name) => name === 'go' && cluster.jumpClock(node, 5000));
+      cluster.invoke('n1', 'go');
+    },
+  });
+  expect(outputs).toEqual([0, 5000]);
+});
+
+test.each([
+  ['itself', 'this.count = (this.count ?? 0) + 1', [1, 2]],
+  ['the clock', 'Math.round(performance.now())', [0, 7]],
+])(
+  'a state that changes with %s is never taken for unchanged',
+  { tags: ['long'] },
+  async (_name, state, states) => {
+    const classBody = `inspect() { return ${state}; } report(states) { this.c.emit('out', states); }`;
+    const outputs = await outputsAtBothLevels(classBody, {
+      run(cluster) {
+        const first = cluster.inspect('n1');
+        cluster.run(7);
+        cluster.invoke('n2', 'report', [first, cluster.inspect('n1')]);
+      },
+    });
+    expect(outputs).toEqual([states]);
+  },
+);
+
+test('a fresh session has the same run, and leaves the first one working', {
+  tags: ['long'],
+}, async () => {
+  const session = await openSession("start() { this.c.emit('out', Math.random()); }", 'official');
+  const scenario = scenarioOf({ run: (cluster) => cluster.run(1) });
+  const { result } = await session.run(scenario, 1);
+  const freshSession = session.openFreshSession();
+  expect((await freshSession.run(scenario, 1)).result).toEqual(result);
+  freshSession.close();
+  expect((await session.run(scenario, 1)).result).toEqual(result);
 });

@@ -24,6 +24,8 @@ export interface HostedNode {
   readonly host: HostFunctions;
   /** The node's index in the realm, which is the same in all runs. */
   readonly slot: number;
+  /** Set if the host inspects the node after each of its events, and says for whom. */
+  readonly inspectionAfterStep?: 'invariants' | 'trace' | undefined;
 }
 
 /** A realm in this process ({@link Realm}) or in a separate one (`remote.ts`). */

@@ -20,6 +20,8 @@ export const REALMS_MAX = 8;
 export interface RealmSharing {
   /** All nodes run in one realm. */
   readonly sharedRealm: boolean;
+  /** Nodes in other processes wait for the simulation at each effect; see `remote.ts`. */
+  readonly isInLockstep?: boolean;
 }
 
 export interface Realms {
@@ -27,6 +29,8 @@ export interface Realms {
   acquire(count: number, sharing: RealmSharing): readonly NodeRealm[];
   /** Returns the first unhandled rejection of the last run. Call it once after each run. */
   unhandledRejection(): Promise<UnhandledRejection | undefined>;
+  /** After that: whether the run is worthless, and must be repeated in lockstep. */
+  readonly hasDiverged?: boolean;
   /** Discards the realms, so that the next run gets new ones. */
   discard(): void;
   close(): void;

@@ -1,52 +1,125 @@
-/** The realms for untrusted code: one process per node, supervised by a watchdog. */
+/**
+ * The realms for untrusted code: one process per node, supervised by a watchdog. Starting a process
+ * and warming it up costs as much as many runs, so all sessions with one bundle use the same
+ * processes, each in realms of its own.
+ */
 import type { NodeRealm } from './realm.ts';
 import type { RealmSharing, Realms, UnhandledRejection } from './realms.ts';
-import { type NodeCode, RemoteRealm } from './remote.ts';
+import { RemoteRealm, type RemoteRun } from './remote.ts';
 import { Watchdog } from './watchdog.ts';
 
 /** The memory limit of one node's process, equal to the heap limit of a worker. */
 const RSS_BYTES_MAX = 400 * 1024 * 1024;
 
-export class RemoteRealms implements Realms {
-  readonly #code: NodeCode;
-  readonly #watchdog: Watchdog;
-  #realms: RemoteRealm[] = [];
-  #isShared = false;
+export interface RemoteOptions {
+  readonly bootCode: string;
+  /** The CPU time that one call into a node may take. */
+  readonly callMs: number;
+  /** Replaces `node-main.ts`, so that tests can play a compromised process. */
+  readonly program?: string;
+}
 
-  /** `callMs` is the CPU time that one call into a node may take. */
-  constructor(code: NodeCode, callMs: number) {
+/** Returns a function that creates realms for a bundle. The last to be closed ends the processes. */
+export function remoteRealmsFactory(options: RemoteOptions): (code: string) => Realms {
+  const processesByCode = new Map<string, NodeProcesses>();
+  return (code) => {
+    const processes = processesByCode.get(code) ?? new NodeProcesses(code, options);
+    processesByCode.set(code, processes);
+    return new RemoteRealms(processes);
+  };
+}
+
+/** The processes of one bundle. */
+class NodeProcesses {
+  readonly #code: string;
+  readonly #options: RemoteOptions;
+  readonly #realmIds = new Set<number>();
+  #nextRealmId = 0;
+  #processes: RemoteRealm[] = [];
+  #watchdog: Watchdog | undefined;
+
+  constructor(code: string, options: RemoteOptions) {
     this.#code = code;
-    this.#watchdog = new Watchdog({ callMs, rssBytes: RSS_BYTES_MAX });
+    this.#options = options;
   }
 
-  acquire(count: number, { sharedRealm }: RealmSharing): readonly NodeRealm[] {
-    while (this.#realms.length < (sharedRealm ? 1 : count)) {
-      this.#realms.push(new RemoteRealm(this.#code, this.#watchdog));
+  /** The first `count` processes. Missing ones start at the same time. */
+  take(count: number): RemoteRealm[] {
+    const { bootCode, callMs, program } = this.#options;
+    this.#watchdog ??= new Watchdog({ callMs, rssBytes: RSS_BYTES_MAX });
+    const loadedCount = this.#processes.length;
+    while (this.#processes.length < count)
+      this.#processes.push(new RemoteRealm(this.#watchdog, program));
+    for (const started of this.#processes.slice(loadedCount)) started.load(bootCode, this.#code);
+    return this.#processes.slice(0, count);
+  }
+
+  openRealm(): number {
+    this.#realmIds.add(this.#nextRealmId);
+    return this.#nextRealmId++;
+  }
+
+  closeRealm(realmId: number): void {
+    this.#realmIds.delete(realmId);
+    if (this.#realmIds.size > 0) {
+      for (const remote of this.#processes) remote.dropRealm(realmId);
+      return;
     }
+    this.endAll();
+    this.#watchdog?.close();
+    this.#watchdog = undefined;
+  }
+
+  endAll(): void {
+    for (const remote of this.#processes) remote.close();
+    this.#processes = [];
+  }
+}
+
+class RemoteRealms implements Realms {
+  readonly #processes: NodeProcesses;
+  #run: RemoteRun;
+  #inUse: RemoteRealm[] = [];
+  #isShared = false;
+
+  constructor(processes: NodeProcesses) {
+    this.#processes = processes;
+    this.#run = { realmId: processes.openRealm(), isInLockstep: false, hasDiverged: false };
+  }
+
+  get hasDiverged(): boolean {
+    return this.#run.hasDiverged;
+  }
+
+  acquire(count: number, sharing: RealmSharing): readonly NodeRealm[] {
+    const { sharedRealm, isInLockstep = false } = sharing;
+    this.#run = { ...this.#run, isInLockstep, hasDiverged: false };
     this.#isShared = sharedRealm;
-    return sharedRealm
-      ? Array<RemoteRealm>(count).fill(this.#realms[0] as RemoteRealm)
-      : this.#realms;
+    this.#inUse = this.#processes.take(sharedRealm ? 1 : count);
+    for (const remote of this.#inUse) remote.beginRun(this.#run);
+    return sharedRealm ? Array(count).fill(this.#inUse[0]) : this.#inUse;
   }
 
   async unhandledRejection(): Promise<UnhandledRejection | undefined> {
-    // Ask every realm, because each keeps its rejection until it is asked.
-    const rejections = this.#realms.map((realm) => realm.unhandledRejection());
-    for (const [slot, rejection] of rejections.entries()) {
-      if (rejection === undefined) continue;
-      const { text, stack } = rejection;
-      return { slot: this.#isShared ? undefined : slot, text, stack };
+    try {
+      const rejections = this.#inUse.map((remote) => remote.endRun());
+      const slot = rejections.findIndex((rejection) => rejection !== undefined);
+      const rejection = rejections[slot];
+      return rejection && { ...rejection, slot: this.#isShared ? undefined : slot };
+    } catch (error) {
+      if (this.#run.isInLockstep) throw error;
+      // A state that was taken to be unchanged was not, or checking it has ended the process.
+      this.#run.hasDiverged = true;
+      return undefined;
     }
-    return undefined;
   }
 
   discard(): void {
-    for (const realm of this.#realms) realm.close();
-    this.#realms = [];
+    this.#inUse = [];
+    this.#processes.endAll();
   }
 
   close(): void {
-    this.discard();
-    this.#watchdog.close();
+    this.#processes.closeRealm(this.#run.realmId);
   }
 }

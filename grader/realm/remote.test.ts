@@ -11,7 +11,7 @@ import { loadSubmission } from '../submission/load.ts';
 import { ESCAPE_ATTEMPTS, SELF_DESTRUCTIVE_ATTEMPTS } from '../testdata/hostile/cases.ts';
 import { bundleFiles, emptyLab, nodeSource, scenarioOf } from '../testing/run.ts';
 import { hasOfficial, hasSandbox } from '../testing/sandbox.ts';
-import { RemoteRealms } from './remote-realms.ts';
+import { remoteRealmsFactory } from './remote-realms.ts';
 
 const bootCode = await loadBoot(BOOT_FILE);
 const CALL_MS = 1500;
@@ -28,7 +28,7 @@ function openSession(
   loaded: ConstructorParameters<typeof SimulationSession>[0]['loaded'],
   remote: boolean,
 ) {
-  const createRemoteRealms = (code: string) => new RemoteRealms({ bootCode, code }, CALL_MS);
+  const createRemoteRealms = remoteRealmsFactory({ bootCode, callMs: CALL_MS });
   const session = new SimulationSession({
     engine: NODE_ENGINE,
     lab,
@@ -76,8 +76,7 @@ async function runRemote(body: string, preamble = '', main = readFileSync(NODE_M
   if ('problems' in result) throw new Error(JSON.stringify(result.problems));
   const { loaded } = result;
   const program = `${preamble}\n${main}`;
-  const createRemoteRealms = (code: string) =>
-    new RemoteRealms({ bootCode, code, program }, CALL_MS);
+  const createRemoteRealms = remoteRealmsFactory({ bootCode, callMs: CALL_MS, program });
   const session = new SimulationSession({
     engine: NODE_ENGINE,
     lab: emptyLab(),
@@ -172,17 +171,29 @@ describe('outside its realm, a submission still cannot', () => {
   });
 
   test.each([
-    ['a timer at no time', '["setTimer", [1, "NaN"]]', 'process-ended'],
-    ['an effect of its own making', '["passed", []]', 'process-ended'],
-    ['an answer to nobody', '["answer", [99, true, 1]]', 'passed'],
+    ['a timer at no time', '["setTimer", 1, "NaN"]', 'process-ended'],
+    ['an effect of its own making', '["passed"]', 'process-ended'],
+    ['an answer to nobody', '["answer", 99, true, "", 1]', 'passed'],
+    ['an output with a prototype', '["emit", "out", {"__proto__": {}}]', 'process-ended'],
+    [
+      'a result that is nested too deep',
+      `["return", true, ${'['.repeat(99)}${']'.repeat(99)}]`,
+      'process-ended',
+    ],
+    ['an object for a text', '["log", {"toString": 1}]', 'process-ended'],
+    ['a wish to repeat each run', '["diverged"]', 'process-ended'],
     ['no effect at all', '7', 'process-ended'],
   ])('answer with %s and be believed', { timeout: 0 }, async (_name, effect, rule) => {
     const program = `import fs from 'node:fs';
       const read = (n) => { const b = Buffer.alloc(n); let at = 0; while (at < n) at += fs.readSync(3, b, at, n - at); return b; };
       const receive = () => read(read(4).readUInt32LE(0));
       const send = (text) => { const h = Buffer.alloc(4); h.writeUInt32LE(text.length); fs.writeSync(4, h); fs.writeSync(4, text); };
-      receive(); send('"ready"');
-      for (;;) { receive(); send('{"effects":[${effect}],"value":true}'); }`;
+      receive(); send('[["ready"]]');
+      for (;;) {
+        const frame = String(receive());
+        if (frame.includes('"boot"')) send('[${effect}, ["return"]]');
+        else send('[["return"]]');
+      }`;
     expect((await runRemote(EMIT_ONE, '', program)).rule).toBe(rule);
   });
 });

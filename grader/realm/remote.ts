@@ -1,7 +1,13 @@
 /**
- * The simulation's proxy for a realm in a separate process. That process has no files, no network
- * and no privileges. It knows neither the seed nor the scenario nor the checkers, and can do only
- * what any node can: send messages, use its disk and so on.
+ * The simulation's proxy for the realms of a separate process (`node-main.ts`). That process has no
+ * files, no network and no privileges. It knows neither the seed nor the scenario nor the checkers,
+ * and can do only what any node can: send messages, use its disk and so on.
+ *
+ * An event costs one exchange, because the node runs ahead: it finishes the event, and inspects its
+ * state, before the simulation performs the effects. That assumes that every message is accepted, and
+ * that no listener touches the node in the middle of its event. Likewise, a state that is asked for
+ * again is assumed to be unchanged, which the node checks later. If an assumption fails, the run has
+ * diverged. It must then be repeated in lockstep, where the node waits at each effect.
  */
 import { type ChildProcess, spawn } from 'node:child_process';
 import { closeSync, readFileSync } from 'node:fs';
@@ -11,19 +17,18 @@ import { NODE_MAIN_FILE } from '../os/paths.ts';
 import { programFiles } from '../os/program-files.ts';
 import { NOBODY, sandboxedPidOf, sandboxPrefix } from '../os/sandbox.ts';
 import { copy, copyStats } from './copy.ts';
-import { DisconnectedError, FrameChannel } from './frame-channel.ts';
+import { DisconnectedError, FrameChannel, type Message } from './frame-channel.ts';
 import { NodeProcessError } from './node-process-error.ts';
 import type { HostFunctions, RealmApi } from './protocol.ts';
 import type { HostedNode, NodeRealm } from './realm.ts';
 import type { Watchdog } from './watchdog.ts';
 
-/** The code that runs in the process of a node. */
-export interface NodeCode {
-  readonly bootCode: string;
-  /** The bundle of the submission. */
-  readonly code: string;
-  /** Replaces `node-main.ts`, so that tests can play a compromised process. */
-  readonly program?: string;
+export interface RemoteRun {
+  /** The realm of the process in which the run takes place. It is created when first named. */
+  readonly realmId: number;
+  readonly isInLockstep: boolean;
+  /** Set by the first process that diverges. The result of the run is then worthless. */
+  hasDiverged: boolean;
 }
 
 export class RemoteRealm implements NodeRealm {
@@ -32,22 +37,27 @@ export class RemoteRealm implements NodeRealm {
   readonly #channel: FrameChannel;
   readonly #watchdog: Watchdog;
   readonly #fds: readonly number[];
-  #currentNode: HostedNode | undefined;
+  #run!: RemoteRun;
+  #node!: HostedNode;
   /** The process inside the sandbox, once it has started. */
   #pid: number | undefined;
+  #isInCall = false;
+  /** The node that has been inspected after its event, until the simulation asks for the state. */
+  #inspectedAhead: HostedNode | undefined;
+  /** For each slot, the result of the last call, if that was an `inspect` that can be repeated. */
+  #states: unknown[] = [];
 
-  constructor(code: NodeCode, watchdog: Watchdog) {
+  /** Starts the process. `program` replaces its code, so that tests can play a compromised one. */
+  constructor(watchdog: Watchdog, program?: string) {
     this.#watchdog = watchdog;
-    const { child, channel, fds } = startNodeProcess(code.program);
+    const { child, channel, fds } = startNodeProcess(program);
     this.#child = child;
     this.#channel = channel;
     this.#fds = fds;
-    this.#channel.send([code.bootCode, code.code]);
-    this.#withWatchdog(() => this.#channel.receive());
     const call =
       (name: string) =>
       (...args: readonly unknown[]) =>
-        this.#call(name, args);
+        this.#withWatchdog(() => this.#call(name, args));
     this.api = {
       copyStats,
       copy,
@@ -62,27 +72,48 @@ export class RemoteRealm implements NodeRealm {
       workDone: call('workDone'),
       invoke: call('invoke'),
       request: call('request'),
-      inspect: call('inspect'),
+      inspect: (isForTrace) => this.#withWatchdog(() => this.#inspect(isForTrace)),
       describe: () => '{}',
     };
   }
 
+  /** Waits until the process has started and has compiled the scripts of its realms. */
+  load(bootCode: string, code: string): void {
+    this.#withWatchdog(() => {
+      this.#channel.send(bootCode, code);
+      this.#channel.receive();
+    });
+  }
+
+  beginRun(run: RemoteRun): void {
+    this.#run = run;
+    this.#states = [];
+    this.#withWatchdog(() => this.#channel.send('beginRun', run.realmId, run.isInLockstep));
+  }
+
+  /** Returns the unhandled rejection of the run, if there was one. */
+  endRun(): { readonly text: string; readonly stack: string } | undefined {
+    const rejection = this.#withWatchdog(() => {
+      this.#skipInspection();
+      this.#channel.send('endRun');
+      return this.#receiveResult(undefined)[2];
+    });
+    if (!Array.isArray(rejection)) return undefined;
+    return { text: String(rejection[0]), stack: String(rejection[1]) };
+  }
+
+  dropRealm(realmId: number): void {
+    this.#withWatchdog(() => this.#channel.send('dropRealm', realmId));
+  }
+
   attach(node: HostedNode): HostedNode | undefined {
-    const previous = this.#currentNode;
-    this.#currentNode = node;
+    const previous = this.#node;
+    this.#node = node;
     return previous;
   }
 
   /** The remote process drains its microtasks at the end of each call. */
   drain(): void {}
-
-  /** Returns the unhandled rejection of the last run, if there was one. */
-  unhandledRejection(): { readonly text: string; readonly stack: string } | undefined {
-    const value = this.#call('uncaught', []);
-    if (typeof value !== 'object' || value === null) return undefined;
-    const { text, stack } = value as Record<string, unknown>;
-    return { text: String(text), stack: String(stack) };
-  }
 
   close(): void {
     this.#child.kill('SIGKILL');
@@ -90,54 +121,70 @@ export class RemoteRealm implements NodeRealm {
   }
 
   #call(name: string, args: readonly unknown[]): unknown {
-    const { host, slot = 0 } = this.#currentNode ?? {};
-    const clocks = host === undefined ? [0, 0] : [host.wallMs(), host.monotonicMs()];
-    return this.#withWatchdog(() => {
-      this.#channel.send([name, args, clocks, slot]);
-      for (;;) {
-        const response = this.#channel.receive() as ResponseFrame;
-        for (const entry of listOf(response?.effects)) {
-          const [effect, values] = listOf(entry);
-          this.#performEffect(host as HostFunctions, effect, listOf(values));
-        }
-        if (response.hostCall === undefined) return response.value;
-        this.#channel.send({
-          answer: this.#serveHostCall(host as HostFunctions, listOf(response.hostCall)),
-        });
-      }
-    });
+    const node = this.#node;
+    this.#states[node.slot] = undefined;
+    this.#send(name, args);
+    const { inspectionAfterStep } = node;
+    if (inspectionAfterStep === undefined || this.#run.isInLockstep)
+      return checkedCopy(this.#receiveResult(node.host)[2]);
+    this.#send('inspect', [inspectionAfterStep === 'trace']);
+    const [, , value] = this.#receiveResult(node.host);
+    this.#inspectedAhead = node;
+    return checkedCopy(value);
   }
 
-  /**
-   * Performs an effect of the node. The other side is untrusted, so only these effects are allowed.
-   */
-  #performEffect(host: HostFunctions, effect: unknown, values: readonly unknown[]): void {
-    const [a, b, c, d, e] = values;
-    if (effect === 'setTimer') host.setTimer(checkedNumber(a), checkedNumber(b));
-    else if (effect === 'clearTimer') host.clearTimer(checkedNumber(a));
-    else if (effect === 'useDisk')
-      host.useDisk(checkedNumber(a), String(b), String(c), String(d ?? ''), checkedNumber(e ?? 0));
-    else if (effect === 'work') host.work(checkedNumber(a), checkedNumber(b));
-    else if (effect === 'answer')
-      host.answer(checkedNumber(a), b === true, copy(c), String(d ?? ''));
-    else if (effect === 'log') host.log(String(a));
-    else if (effect === 'refused') host.refused(String(a), String(b));
-    else if (effect === 'failed')
-      host.failed(a === 'contract' ? a : 'crash', String(b), String(c), String(d));
-    else if (effect !== 'emit') throw new DisconnectedError('an effect that no node has');
-    else {
-      // Copy it on this side to compute its hash, which goes into the trace hash.
-      const value = copy(b);
-      if (copyStats.sizeBytes !== -1) host.emit(String(a), value);
+  #inspect(isForTrace: boolean): unknown {
+    const node = this.#node;
+    const knownState = this.#states[node.slot];
+    if (knownState !== undefined) {
+      this.#send('inspectAgain', [isForTrace]);
+      return copy(knownState);
+    }
+    if (this.#inspectedAhead === node) this.#inspectedAhead = undefined;
+    else this.#send('inspect', [isForTrace]);
+    const [, isRepeatable, state] = this.#receiveResult(node.host);
+    if (isRepeatable === true && !this.#run.isInLockstep) this.#states[node.slot] = state;
+    return checkedCopy(state);
+  }
+
+  #send(name: string, args: readonly unknown[]): void {
+    if (this.#run.hasDiverged || (this.#isInCall && !this.#run.isInLockstep)) this.#diverge();
+    this.#skipInspection();
+    const { host, slot } = this.#node;
+    this.#channel.send(name, slot, host.wallMs(), host.monotonicMs(), ...args);
+  }
+
+  /** Nobody asks for the state of a node that has crashed in its event, or has ended the run. */
+  #skipInspection(): void {
+    if (this.#inspectedAhead === undefined) return;
+    this.#inspectedAhead = undefined;
+    while (this.#channel.receive()[0] !== 'return');
+  }
+
+  /** Performs the effects of a call, and returns the message that ends it. */
+  #receiveResult(host: HostFunctions | undefined): Message {
+    const [wallMs, monotonicMs] = [host?.wallMs(), host?.monotonicMs()];
+    const wasInCall = this.#isInCall;
+    this.#isInCall = true;
+    for (;;) {
+      const message = this.#channel.receive();
+      if (message[0] === 'return') {
+        this.#isInCall = wasInCall;
+        return message;
+      }
+      if (message[0] === 'diverged') this.#diverge();
+      if (host === undefined) throw new DisconnectedError('an effect outside of any event');
+      const problem = performEffect(host, message);
+      if (this.#run.isInLockstep)
+        this.#channel.send('resume', problem, host.wallMs(), host.monotonicMs());
+      else if (problem !== '' || host.wallMs() !== wallMs || host.monotonicMs() !== monotonicMs)
+        this.#diverge();
     }
   }
 
-  #serveHostCall(host: HostFunctions, [name, values]: readonly unknown[]): string {
-    const [a, b, c, d, e] = listOf(values);
-    if (name === 'send')
-      return host.send(String(a), String(b), c, checkedNumber(d), checkedTimeout(e));
-    if (name === 'reply') return host.reply(checkedNumber(a), b);
-    throw new DisconnectedError('a question that no node asks');
+  #diverge(): never {
+    this.#run.hasDiverged = !this.#run.isInLockstep;
+    throw new DisconnectedError('it has run ahead of the simulation');
   }
 
   /** Runs a call under the watchdog, which kills the process if it does not return. */
@@ -158,13 +205,49 @@ export class RemoteRealm implements NodeRealm {
   }
 }
 
-interface ResponseFrame {
-  readonly effects: unknown;
-  readonly hostCall?: unknown;
-  readonly value?: unknown;
+/**
+ * Performs an effect of a node, and returns why a message was refused, or ''. The node is untrusted, so
+ * only these effects are allowed.
+ */
+function performEffect(host: HostFunctions, message: Message): string {
+  const [effect, a, b, c, d, e] = message;
+  if (effect === 'send')
+    return host.send(checkedText(a), checkedText(b), c, checkedNumber(d), checkedTimeout(e));
+  if (effect === 'reply') return host.reply(checkedNumber(a), b);
+  if (effect === 'setTimer') host.setTimer(checkedNumber(a), checkedNumber(b));
+  else if (effect === 'clearTimer') host.clearTimer(checkedNumber(a));
+  else if (effect === 'useDisk')
+    host.useDisk(
+      checkedNumber(a),
+      checkedText(b),
+      checkedText(c),
+      checkedText(d ?? ''),
+      checkedNumber(e ?? 0),
+    );
+  else if (effect === 'work') host.work(checkedNumber(a), checkedNumber(b));
+  // The copy also computes the hash of the value, which goes into the hash of the run.
+  else if (effect === 'emit') host.emit(checkedText(a), checkedCopy(b));
+  else if (effect === 'answer')
+    host.answer(checkedNumber(a), b === true, checkedCopy(d), checkedText(c));
+  else if (effect === 'log') host.log(checkedText(a));
+  else if (effect === 'refused') host.refused(checkedText(a), checkedText(b));
+  else if (effect === 'failed')
+    host.failed(a === 'contract' ? a : 'crash', checkedText(b), checkedText(c), checkedText(d));
+  else throw new DisconnectedError('an effect that no node has');
+  return '';
 }
 
-const listOf = (value: unknown): readonly unknown[] => (Array.isArray(value) ? value : []);
+/** Validates a result or an output. A realm lets only plain data out. */
+function checkedCopy(value: unknown): unknown {
+  const plainCopy = copy(value);
+  if (copyStats.sizeBytes !== -1) return plainCopy;
+  throw new DisconnectedError('a value that no node sends');
+}
+
+function checkedText(value: unknown): string {
+  if (typeof value === 'string') return value;
+  throw new DisconnectedError('a text that no node sends');
+}
 
 /** Validates a time, size or id. Our own program sends only finite, non-negative numbers. */
 function checkedNumber(value: unknown): number {

@@ -103,6 +103,8 @@ export class SimulationSession implements RunSource {
   readonly #timeoutMs: number;
   /** Scenarios that call one node while another is running. They need a realm per node. */
   readonly #scenariosWithNestedCalls = new WeakSet<Scenario>();
+  /** Scenarios in which nodes in other processes must not run ahead of the simulation. */
+  #scenariosInLockstep = new WeakSet<Scenario>();
 
   constructor(options: SimulationSessionOptions) {
     const { lab, loaded } = options;
@@ -134,7 +136,9 @@ export class SimulationSession implements RunSource {
 
   /** Opens the same submission in new realms, while these stay warm. The caller closes it. */
   openFreshSession(): SimulationSession {
-    return new SimulationSession(this.#options);
+    const session = new SimulationSession(this.#options);
+    session.#scenariosInLockstep = this.#scenariosInLockstep;
+    return session;
   }
 
   /**
@@ -192,7 +196,16 @@ export class SimulationSession implements RunSource {
     const runWithSharing = (sharing: RealmSharing) =>
       this.#runWithSharing(sharing, scenario, seed, options);
     const hasTooManyNodes = nodeCountOf(scenario, seed, options) > REALMS_MAX;
-    const runIsolated = () => runWithSharing({ sharedRealm: hasTooManyNodes });
+    const runIsolated = async () => {
+      const isInLockstep = this.#scenariosInLockstep.has(scenario);
+      const run = await runWithSharing({ sharedRealm: hasTooManyNodes, isInLockstep });
+      const { realms } = this.#programOf(scenario);
+      if (!realms.hasDiverged) return run;
+      // New processes, as the old ones know what the run will bring.
+      realms.discard();
+      this.#scenariosInLockstep.add(scenario);
+      return runWithSharing({ sharedRealm: hasTooManyNodes, isInLockstep: true });
+    };
     if (isolatesNodes(this.#options) || this.#scenariosWithNestedCalls.has(scenario))
       return runIsolated();
     const run = await runWithSharing({ sharedRealm: true });
@@ -210,7 +223,7 @@ export class SimulationSession implements RunSource {
 
   /** The run itself is synchronous, but Node reports unhandled rejections only afterwards. */
   async #runWithSharing(
-    { sharedRealm }: RealmSharing,
+    sharing: RealmSharing,
     scenario: Scenario,
     seed: number,
     options: SeedOptions,
@@ -219,7 +232,7 @@ export class SimulationSession implements RunSource {
     const { interrupter } = this.#options.engine;
     const attempt: Attempt = (timeLimit) => {
       this.#options.onRun?.(RunTimer.hardLimitOf(timeLimit.limitMs));
-      const nodeRealms = realms.acquire(nodeCountOf(scenario, seed, options), { sharedRealm });
+      const nodeRealms = realms.acquire(nodeCountOf(scenario, seed, options), sharing);
       const run = runScenario({
         lab: this.lab,
         scenario,
