@@ -23,11 +23,11 @@ it('names the nearest command', async () => {
     {
       "code": 2,
       "err": "lab: there is no command "tset"; did you mean test?
-      allowed: init, track, list, progress, start, test, open, hunt, replay, view,
-               steer, conform, up, incident, shell, logs, verify, down, bench, hint,
-               explain, drill, status, diff, reset, grade, batch, exam, quiz, merge,
-               compare, new, check, figures, export, site, pack, seed-set,
-               check-history, tla, doctor, demo
+      allowed: demo, init, track, list, progress, status, doctor, start, test, open,
+               hint, replay, view, diff, reset, explain, hunt, steer, drill,
+               conform, up, incident, shell, logs, verify, down, bench, export,
+               site, seed-set, grade, batch, merge, compare, quiz, exam, pack, new,
+               check, figures, check-history, tla
       do: lab --help
     ",
       "out": "",
@@ -44,6 +44,12 @@ it('gives commands as they have to be typed', async () => {
 it('prints the same help for `lab help <command>`', async () => {
   expect((await runLab('help', 'test')).out).toBe((await runLab('test', '--help')).out);
   expect((await runLab('help', 'tset')).err).toContain('"tset"; did you mean test?');
+});
+
+it('lists the commands by what they are for', async () => {
+  const { out } = await runLab('--help');
+  expect(out).toMatch(/^Teach a class:\n(?: .*\n)* {2}batch /m);
+  expect(out).not.toContain('Commands:');
 });
 
 it('names the nearest option', async () => {

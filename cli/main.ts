@@ -8,7 +8,7 @@ import { LabLoadError } from '../grader/lab/load-error.ts';
 import { LanguageUnavailableError } from '../grader/languages/language.ts';
 import { IsolationUnavailableError } from '../grader/os/isolation.ts';
 import type { AnyCommand, Argument, CommandDeclaration, Option } from './command.ts';
-import { commands } from './commands/index.ts';
+import { commands, HELP_HEADINGS } from './commands/index.ts';
 import { loadDeclarations } from './declarations.ts';
 import { commandName } from './terminal/command-name.ts';
 import {
@@ -80,7 +80,7 @@ function buildProgram(
     .description('Distributed systems, learned by building them and watching them break.')
     .version(VERSION, '-V, --version', 'print the version')
     .helpOption('-h, --help', 'print this help')
-    .helpCommand('help [command]', 'print the help of a command')
+    .configureHelp({ subcommandTerm: (command) => command.name() })
     .enablePositionalOptions()
     .exitOverride()
     .addHelpText(
@@ -89,6 +89,8 @@ function buildProgram(
     );
   for (const [name, declaration] of Object.entries(declarations)) {
     const { summary, alias, helpFooter, passThroughOptions } = declaration;
+    const heading = HELP_HEADINGS[name];
+    if (heading !== undefined) program.commandsGroup(heading);
     const parser = program.command(name, { hidden: summary === undefined });
     if (summary !== undefined) parser.description(summary);
     if (alias !== undefined) parser.alias(alias);
@@ -104,7 +106,9 @@ function buildProgram(
       return run(name, Object.fromEntries([...args, ...Object.entries(parser.opts())]) as never);
     });
   }
-  return program;
+  return program
+    .commandsGroup('Learn more:')
+    .helpCommand('help [command]', 'print the arguments and options of a command');
 }
 
 function formatArgumentUsage(argumentName: string, { type }: Argument): string {
