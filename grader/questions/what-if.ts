@@ -69,12 +69,12 @@ export function whatIfLost(options: WhatIfOptions = {}): QuestionGenerator {
         )
           distinctOutcomes.push(outcome);
       const outcomeTexts = distinctOutcomes.map(({ text }) => text);
-      const wrongOptions = [
-        describeUnchanged(targetEvent),
-        ...outcomeTexts,
-        NEVER_OCCURS_TEXT,
-        describeTimeout(targetEvent, chosenOutcome.send),
-      ];
+      const wrongOptions = [describeUnchanged(targetEvent), ...outcomeTexts, NEVER_OCCURS_TEXT];
+      const afterTimeout = { atMs: targetEvent.atMs + ASSUMED_TIMEOUT_MS };
+      if (
+        distinctOutcomes.every(({ counterpart }) => areDistinguishable(counterpart, afterTimeout))
+      )
+        wrongOptions.push(describeTimeout(afterTimeout, chosenOutcome.send));
       return {
         text: `${citeEvent(chosenOutcome.send)}: ${formatBody(chosenOutcome.send)}. If the network had lost it, when would "${describeEvent(targetEvent)}" have come?`,
         fact: `Run again without #${chosenOutcome.send.number}: ${chosenOutcome.text}.`,
@@ -86,8 +86,10 @@ export function whatIfLost(options: WhatIfOptions = {}): QuestionGenerator {
   });
 }
 
+type Moment = Pick<RunEvent, 'atMs'>;
+
 /** Whether two outcomes are far enough apart to be distinguished by reasoning. */
-const areDistinguishable = (a: RunEvent | undefined, b: RunEvent | undefined) =>
+const areDistinguishable = (a: Moment | undefined, b: Moment | undefined) =>
   a === undefined || b === undefined || Math.abs(a.atMs - b.atMs) > OUTCOME_GAP_MS;
 const OUTCOME_GAP_MS = 20;
 
@@ -99,8 +101,9 @@ function sendsBefore(run: RunRecord, targetEvent: RunEvent): RunEvent[] {
 const NEVER_OCCURS_TEXT = 'not at all in this run';
 const describeUnchanged = (targetEvent: RunEvent) =>
   `as it did, at ${seconds(targetEvent.atMs)}: the other messages were enough`;
-const describeTimeout = ({ atMs }: RunEvent, { details: { wire } }: RunEvent) =>
-  `at ${seconds(atMs + 1000)}, set off by this: ${wire?.method} to ${wire?.kind === 'reply' ? wire.from : wire?.to} times out`;
+const ASSUMED_TIMEOUT_MS = 1000;
+const describeTimeout = ({ atMs }: Moment, { details: { wire } }: RunEvent) =>
+  `at ${seconds(atMs)}, set off by this: ${wire?.method} to ${wire?.kind === 'reply' ? wire.from : wire?.to} times out`;
 
 function describeOutcome(
   targetEvent: RunEvent,
