@@ -19,6 +19,7 @@ import { DETAIL_LEVELS, type DetailLevel } from '../../grader/report/detail.ts';
 import { sanitizeLine } from '../../grader/results/sanitize.ts';
 import { plural } from '../../grader/results/text.ts';
 import { abbreviateList } from '../../grader/submission/abbreviate.ts';
+import { shellQuote } from '../../grader/text/shell-quote.ts';
 import { truncate } from '../../grader/text/truncate.ts';
 import type { ValuesOf } from '../command.ts';
 import { UsageError } from '../terminal/errors.ts';
@@ -176,7 +177,7 @@ export async function reportBatch(ui: Ui, roster: Roster, outcome: BatchOutcome)
     ['Gradebook', gradebook ? displayPath(paths.gradebook) : 'not written'],
     ...shownRemarks.flatMap((remark) => lineIf('', remark)),
     ...lineIf('Feedback', paths.feedback && displayPath(paths.feedback)),
-    ...lineIf('Replaced', paths.replaced && `kept in ${displayPath(paths.replaced)}`),
+    ...(paths.replaced === undefined ? [] : [describeReplaced(ui, paths.replaced, options.out)]),
     ...lineIf(
       'Your edits',
       paths.overruledEdits.length > 0 &&
@@ -199,6 +200,13 @@ export async function reportBatch(ui: Ui, roster: Roster, outcome: BatchOutcome)
     ...(layouts.find(({ length }) => length <= rowsLeft) ?? [...briefList, ...briefSummary]),
   );
   return Math.max(0, ...reviewList.map(({ exitCode = 0 }) => exitCode));
+}
+
+/** A run that changes only marks, as for an extension, replaces no results to compare with. */
+function describeReplaced(ui: Ui, replaced: string, out: string): SummaryLine {
+  if (!existsSync(resultsFile(replaced))) return ['Replaced', `kept in ${displayPath(replaced)}`];
+  const folders = [replaced, out].map((folder) => shellQuote(displayPath(resolve(folder))));
+  return ['Regraded', `${ui.command} compare ${folders.join(' ')}`];
 }
 
 /** The summary and the prompt after it fit a screen of this height, whatever the class. */

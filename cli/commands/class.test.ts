@@ -202,6 +202,7 @@ describe('lab batch', () => {
     expect(readdirSync(inGrades('replaced'))).toEqual(['1']);
     expect(readFileSync(inGrades('gradebook.csv'), 'utf8')).toBe('ada,55');
     expect(readFileSync(inGrades('replaced/1/results.jsonl'), 'utf8')).toBe(log);
+    expect(outputLines.join('\n')).toMatch(/^Regraded .*lab compare\s+\S+replaced.1\s+\S*grades$/m);
   });
 
   test('names keep their bytes in the gradebook if the code page is guessed', LONG, async () => {

@@ -19,6 +19,7 @@ import { abbreviateList } from '../../grader/submission/abbreviate.ts';
 import { isSource } from '../../grader/submission/collect.ts';
 import type { SubmissionCopy } from '../../grader/submission/copy.ts';
 import { loadSubmission } from '../../grader/submission/load.ts';
+import { shellQuote } from '../../grader/text/shell-quote.ts';
 import {
   EACH_SUBMISSION_OPTIONS,
   exitCodeOfGaps,
@@ -129,6 +130,9 @@ export const command = defineCommand({
     const gapRows = [...gaps].map(
       ([reason, group]) => `${abbreviateList(group.map(({ student }) => student.name))}: ${reason}`,
     );
+    const batchArguments = [path, '--assignment', assignment.name];
+    if (options.submissions !== undefined)
+      batchArguments.push('--submissions', options.submissions);
     ui.out(
       `${sheets.length} of ${plural(students.length, 'student')} ${sheets.length === 1 ? 'has' : 'have'} a sheet`,
       ...formatRosterSummary([
@@ -141,7 +145,7 @@ export const command = defineCommand({
         ...(gapRows.length > GAP_ROWS_MAX
           ? [['', 'and more, for the reasons in the lines above'] as const]
           : []),
-        ['Then', `${ui.command} batch ${path} --assignment ${assignment.name}`],
+        ['Then', `${ui.command} batch ${batchArguments.map(shellQuote).join(' ')}`],
       ]),
     );
     return exitCodeOfGaps(outcomes);

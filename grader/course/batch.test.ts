@@ -295,6 +295,16 @@ test('what changed between two gradings, and whether somebody lost', () => {
   ]);
 });
 
+test('a waived scenario lists only the students whose points it changes', () => {
+  const resultsOf = (report: Report) =>
+    new Map([resultLineOf('ada', report)].map((line) => [keyOf(line), line]));
+  const waived = resultsOf({ ...makeReport(10), parts: [] });
+  expect(compareResults(resultsOf(makeReport(10)), waived)).toEqual([]);
+  expect(compareResults(resultsOf(makeReport(0, 'failed')), waived)).toMatchObject([
+    { before: 0, after: 10, scenarios: ['B1 failed → not run'] },
+  ]);
+});
+
 test('an undecided result has no points in grades.csv', async () => {
   const results = [resultLineOf('ada', makeReport(0, 'undecided'))];
   const { grades } = await exportClass('student\nada\n', results);

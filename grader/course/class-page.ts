@@ -8,6 +8,7 @@ import { escapeHtml, htmlLine, htmlPage } from '../report/formats/html.ts';
 import { failureLines } from '../report/terminal.ts';
 import { sanitize } from '../results/sanitize.ts';
 import { plural } from '../results/text.ts';
+import { shellQuote } from '../text/shell-quote.ts';
 import { findCopies } from './copies.ts';
 import type { Gradebook } from './gradebook.ts';
 import { gradedFolder } from './graded-files.ts';
@@ -238,12 +239,6 @@ function formatFailure(
   const replayArguments = `--submission ${shellQuote(folder)}`;
   const style = { colours: createColors(false), command, replayArguments };
   return sanitize(failureLines(lab, scenario, style).join('\n'));
-}
-
-/** Prefers double quotes, which also work on Windows, unless a shell would expand the text. */
-function shellQuote(text: string): string {
-  if (/^[\w./:@+-]+$/.test(text)) return text;
-  return /["$`!]/.test(text) ? `'${text.replaceAll("'", "'\\''")}'` : `"${text}"`;
 }
 
 function marksTable(results: readonly MarkedResult[], gradebook: Gradebook | undefined): string[] {

@@ -15,6 +15,8 @@ export interface PointsDifference {
   readonly scenarios: readonly string[];
 }
 
+const NOT_RUN = 'not run';
+
 type Results = ReadonlyMap<string, ResultLine>;
 
 /** The results whose points or verdicts differ, in the order of `before` and then of `after`. */
@@ -27,7 +29,9 @@ export function compareResults(before: Results, after: Results): readonly Points
     const [previous, current] = [lineOf(before, key, student), lineOf(after, key, student)];
     const scenarios = changedScenarios(previous?.report, current?.report);
     const points = { before: pointsOf(previous), after: pointsOf(current) };
-    if (points.before === points.after && scenarios.length === 0) return [];
+    // A scenario that was waived or added would otherwise list the whole class.
+    const hasOtherVerdict = scenarios.some((change) => !change.includes(NOT_RUN));
+    if (points.before === points.after && !hasOtherVerdict) return [];
     return [{ student, lab, ...points, scenarios }];
   });
 }
@@ -49,7 +53,7 @@ function pointsOf(line: ResultLine | undefined): Points {
 function changedScenarios(before: Report | undefined, after: Report | undefined): string[] {
   const [previous, current] = [verdictsOf(before), verdictsOf(after)];
   return [...new Set([...previous.keys(), ...current.keys()])].flatMap((id) => {
-    const [oldVerdict, newVerdict] = [previous.get(id) ?? 'not run', current.get(id) ?? 'not run'];
+    const [oldVerdict, newVerdict] = [previous.get(id) ?? NOT_RUN, current.get(id) ?? NOT_RUN];
     return oldVerdict === newVerdict ? [] : [`${id} ${oldVerdict} → ${newVerdict}`];
   });
 }

@@ -25,7 +25,8 @@ describe('a quiz', LONG, () => {
     const solution = readFileSync(join(solutionFolder('payments'), 'payments.ts'), 'utf8');
     for (const name of ['ada', 'bob'])
       write(`download/${name}/work/payments/payments.ts`, solution);
-    await run('quiz roster.csv --assignment pay --secret-file secret --count 2');
+    const source = 'roster.csv --assignment pay --submissions download';
+    expect(await run(`quiz ${source} --secret-file secret --count 2`)).toContain(`batch ${source}`);
     expect(questionsOf('ada')[0]?.seed).not.toBe(questionsOf('bob')[0]?.seed);
     for (const { seed, fact, eventFile } of questionsOf('ada')) {
       const handedOut = ['sheet.html', eventFile].map((name) =>
