@@ -10,7 +10,7 @@ import {
   recordOutcome,
 } from '../workspace/incidents.ts';
 import { allIncidents, type Candidate, inOrderOfDraw } from './draw.ts';
-import { type Review, writePostmortem } from './review.ts';
+import { formatPostmortem, type Review, writePostmortem } from './review.ts';
 
 const incidents = await allIncidents();
 const [a, b, c, d] = incidents as [Candidate, Candidate, Candidate, Candidate];
@@ -74,4 +74,17 @@ test('a postmortem never replaces another, and keeps a command of several lines 
   const [first, second] = [writePostmortem(root, review), writePostmortem(root, review)];
   expect(second).not.toBe(first);
   expect(readFileSync(first, 'utf8')).toMatch(/^ {4}.*\$ SELECT\n {4,}<b>$/m);
+});
+
+test('the postmortem of an unsolved incident claims no repair', () => {
+  const finding = { rule: 'Every node runs (CONTRACT.md)', evidence: 'n1 is down' };
+  const text = formatPostmortem({
+    ...outcomeOf(a, 0, false),
+    message: { symptom: 'Writes fail.', cause: 'n1 is gone.' },
+    result: { verdict: 'failed', finding } as Review['result'],
+    episode: { causes: [], clients: undefined },
+    commands: [],
+  });
+  expect(text).toContain('Not solved: n1 is down. Broken rule: Every node runs\n');
+  expect(text).not.toContain('repair');
 });

@@ -28,17 +28,18 @@ function describeDuration(ms: number): string {
 }
 
 function describeClients({ episode: { clients }, result }: Review): string {
+  const isSolved = result.verdict === 'passed';
   const during = clients
     ? `meanwhile ${clients.acknowledged} writes were acknowledged, ${clients.refused} refused, and ${clients.unknown} left without an answer`
-    : 'they saw the symptom until your repair took effect; no writes were counted';
-  return result.verdict === 'passed' ? `${during}; your repair has lost no data` : during;
+    : `they saw the symptom${isSolved ? ' until your repair took effect' : ''}; no writes were counted`;
+  return isSolved ? `${during}; your repair has lost no data` : during;
 }
 
 const verdictOf = ({ result: { verdict, finding, undecided } }: Review) =>
   verdict === 'passed'
     ? 'Solved'
     : finding
-      ? `Not solved: ${finding.rule.replace(' (CONTRACT.md)', '')}: ${finding.evidence}`
+      ? `Not solved: ${finding.evidence}. Broken rule: ${finding.rule.replace(' (CONTRACT.md)', '')}`
       : `Undecided: ${undecided}`;
 
 export function formatReview(ui: Ui, review: Review, postmortem: string): string[] {
@@ -95,7 +96,7 @@ export function formatPostmortem(review: Review): string {
 
 ${message.symptom}
 
-The repair took ${describeDuration(tookMs)}. Clients: ${describeClients(review)}.
+The verdict came after ${describeDuration(tookMs)}. Clients: ${describeClients(review)}.
 
 ## Timeline
 
