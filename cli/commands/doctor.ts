@@ -75,7 +75,7 @@ const CHECKS: readonly Check[] = [
     'Labs',
     async () => {
       const labs = await Promise.all(course.map(({ slug }) => findLab(slug).load()));
-      return labs.map((lab) => lab.slug).join(', ');
+      return `${labs.length} loaded`;
     },
   ],
 ];
