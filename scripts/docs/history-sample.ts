@@ -11,8 +11,8 @@ import { ROOT } from '../../grader/os/root.ts';
 export function historyBlock(): string {
   const text = readFileSync(join(ROOT, 'grader', 'checkers', 'testdata', 'write-skew.edn'), 'utf8');
   const result = checkListAppend(readTransactions(readHistory(text)), { level: 'serializable' });
-  const command =
-    'npx lab check-history grader/checkers/testdata/write-skew.edn --model list-append --consistency serializable';
+  const command = 'npx lab check-history skew.edn --model list-append --consistency serializable';
   const [first, ...rest] = describeTransactionResult(result);
-  return consoleBlock(command, [`✗ ${first}`, ...rest]);
+  // The package has no test data, so the page shows the file.
+  return consoleBlock('cat skew.edn', [text.trimEnd(), `$ ${command}`, `✗ ${first}`, ...rest]);
 }

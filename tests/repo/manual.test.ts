@@ -30,6 +30,12 @@ test('every relative link leads to a file, and to a heading in it', () => {
   expect(deadLinks(files, read)).toEqual([]);
 });
 
+test('no page names the tarball or tag of one version, or test data, which no package has', () => {
+  const pages = files.filter((file) => /^docs\/.*\.(?:md|yml|sh|py)$|^README\.md$/.test(file));
+  const outdatedPattern = /faultlab[-@#]v?\d|lab [^\n`]*testdata\//;
+  expect(pages.filter((page) => outdatedPattern.test(read(page)))).toEqual([]);
+});
+
 test('the README is short', () => {
   expect(read('README.md').trim().split(/\s+/).length).toBeLessThanOrEqual(README_WORDS_MAX);
 });
