@@ -53,9 +53,12 @@ export async function runTest(ui: Ui, request: TestRequest): Promise<Report> {
       ? undefined
       : typecheck(options.submission, typeCheck.signal, lab.given);
   try {
-    const report = await gradeAndPrint(ui, lab, options, { silent: output !== 'verbose' });
-    const typeErrors =
-      pendingTypeErrors && (await awaitWithTimeout(pendingTypeErrors, TYPE_CHECK_WAIT_MS));
+    const report = await gradeAndPrint(
+      ui,
+      lab,
+      { ...options, examinesOneFailure: output === 'short' },
+      { silent: output !== 'verbose' },
+    );
     options.signal?.throwIfAborted();
     if (isOwnWork) {
       updateState(root, (state) => recordReport(state, report, countsAsScore(lab, options)));
@@ -67,6 +70,9 @@ export async function runTest(ui: Ui, request: TestRequest): Promise<Report> {
       showOutcome(ui, report, { failuresMax: VERBOSE_FAILURES_MAX, legend: await legendOf(lab) });
     if (output !== 'json' && options.only === undefined && report.verdict === 'passed')
       await showBenchmark(ui, request);
+    const typeErrors =
+      pendingTypeErrors && (await awaitWithTimeout(pendingTypeErrors, TYPE_CHECK_WAIT_MS));
+    options.signal?.throwIfAborted();
     showTypeErrors(ui, report, typeErrors ?? [], displayPath(options.submission));
     if (isOwnWork && report.problems.length === 0)
       showSkippedImports(

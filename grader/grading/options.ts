@@ -33,6 +33,11 @@ export interface GradeOptions extends Omit<SubmissionLoadOptions, 'isUntrusted' 
   readonly only?: readonly string[];
   /** Runs a part even if a part that it needs has earned no points. */
   readonly shouldRunBlockedParts?: boolean;
+  /**
+   * For a caller that shows one failure: only the first along the learner's path gets all its seeds
+   * and is shrunk. Other simulated scenarios end at their first failure. Points are the same.
+   */
+  readonly examinesOneFailure?: boolean;
   /** Worker processes; one per core when absent. */
   readonly jobs?: number;
   /**
@@ -52,7 +57,7 @@ export interface GradeOptions extends Omit<SubmissionLoadOptions, 'isUntrusted' 
 /** The options that still matter once the submission is loaded in a runner. */
 export type RunnerGradeOptions = Pick<
   GradeOptions,
-  'seeds' | 'only' | 'shouldRunBlockedParts' | 'shrinkBudget' | 'signal' | 'onProgress'
+  | 'seeds' | 'only' | 'shouldRunBlockedParts' | 'examinesOneFailure' | 'shrinkBudget' | 'signal' | 'onProgress'
 >;
 
 export type GradingProgress =

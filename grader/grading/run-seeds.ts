@@ -6,7 +6,6 @@
 import { type AnyScenario, hasManyRunsPerSeed } from '../lab/scenario.ts';
 import type { SeedResult } from '../results/report.ts';
 import type { Runner } from '../runners/runner.ts';
-import type { SeedChoice } from './options.ts';
 
 /** Seeds are handed out in chunks, so that all cores have work until the end. */
 const SEEDS_PER_JOB = 10;
@@ -14,28 +13,30 @@ const SEEDS_PER_JOB = 10;
 export const FAILED_EVENTS_MAX = 100_000;
 
 interface RunSeedsOptions {
-  readonly choice: SeedChoice;
+  /** No seed is tried after failed runs have taken this many events; with 0, after one has failed. */
+  readonly failedEventsMax: number;
+  /** Whether the same seed must give the same run, which a grading for a course verifies. */
+  readonly shouldCheckDeterminism?: boolean;
   /** Called with the number of seeds that have just been run or skipped. */
   readonly onSeeds: (count: number) => void;
 }
 
-/** Returns the results in the order of `seeds`. The budget does not apply to user-chosen seeds. */
+/** Returns the results in the order of `seeds`. */
 export async function runSeeds(
   scenario: AnyScenario,
   seeds: readonly number[],
   runner: Runner,
-  { choice, onSeeds }: RunSeedsOptions,
+  { failedEventsMax, shouldCheckDeterminism = false, onSeeds }: RunSeedsOptions,
 ): Promise<SeedResult[]> {
-  const mode = 'mode' in choice ? choice.mode : undefined;
-  const budget = new FailureBudget(seeds, mode === undefined ? Infinity : FAILED_EVENTS_MAX);
+  const budget = new FailureBudget(seeds, failedEventsMax);
   const onSeed = (result: SeedResult) => {
     budget.record(result);
     onSeeds(1);
   };
   const runs = chunksOf(scenario, seeds).map(async (chunk, i) => {
-    // Grading for a course verifies determinism: the same seed must give the same run.
     const options = {
-      shouldCheckDeterminism: mode === 'grade' && i === 0,
+      shouldCheckDeterminism: shouldCheckDeterminism && i === 0,
+      failedEventsMax,
       onSeed,
       signal: budget.signal,
     };
@@ -78,8 +79,9 @@ class FailureBudget {
       const next = seed === undefined ? undefined : this.#resultsBySeed.get(seed);
       if (next === undefined) return;
       this.chargedResults.push(next);
-      if (next.verdict === 'failed') this.#eventsLeft -= next.events;
-      if (this.#eventsLeft < 0) this.#controller.abort();
+      if (next.verdict !== 'failed') continue;
+      this.#eventsLeft -= next.events;
+      if (this.#eventsLeft <= 0) this.#controller.abort();
     }
   }
 }

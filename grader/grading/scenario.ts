@@ -12,7 +12,7 @@ import { sanitizeDeep } from '../results/sanitize.ts';
 import type { Runner } from '../runners/runner.ts';
 import { isLargeCluster } from '../sim/names.ts';
 import type { GradeOptions, SeedChoice } from './options.ts';
-import { runSeeds } from './run-seeds.ts';
+import { FAILED_EVENTS_MAX, runSeeds } from './run-seeds.ts';
 
 /** Returns the seeds to run. Unless `choice` lists others, these are the public 1, 2, 3 … */
 export function seedsOf(lab: Lab, scenario: AnyScenario, choice: SeedChoice): readonly number[] {
@@ -41,7 +41,14 @@ const cappedSeedCount = (
     : requestedCount;
 
 /** The options of a grading that affect a single scenario. */
-export type ScenarioOptions = Pick<GradeOptions, 'seeds' | 'shrinkBudget' | 'onProgress'>;
+export type ScenarioOptions = Pick<GradeOptions, 'seeds' | 'examinesOneFailure' | 'shrinkBudget' | 'onProgress'>;
+
+/** Seeds that a user has chosen all run. */
+const failedEventsMaxOf = (choice: SeedChoice) => ('mode' in choice ? FAILED_EVENTS_MAX : Infinity);
+
+/** Whether failures are left for {@link examineFailure}. Only a simulation can go back to one. */
+export const defersFailures = (runner: Runner, { examinesOneFailure }: ScenarioOptions): boolean =>
+  examinesOneFailure === true && runner.shrink !== undefined;
 
 /** `onSeeds` is called with the number of seeds that have just been done. */
 export async function gradeScenario(
@@ -51,14 +58,20 @@ export async function gradeScenario(
   options: ScenarioOptions,
   onSeeds: (count: number) => void,
 ): Promise<ScenarioResult> {
-  const rawResults = await runSeeds(scenario, seeds, runner, { choice: options.seeds, onSeeds });
+  const isDeferred = defersFailures(runner, options);
+  const rawResults = await runSeeds(scenario, seeds, runner, {
+    failedEventsMax: isDeferred ? 0 : failedEventsMaxOf(options.seeds),
+    shouldCheckDeterminism: 'mode' in options.seeds && options.seeds.mode === 'grade',
+    onSeeds,
+  });
   const results = rawResults.map(sanitizeDeep);
   const firstBad =
     results.find((r) => r.verdict === 'failed') ?? results.find((r) => r.verdict === 'undecided');
-  const shrunk = firstBad && (await shrinkFailure(scenario, firstBad, runner, options));
+  const shrunk = firstBad && !isDeferred && (await shrinkFailure(scenario, firstBad, runner, options));
   const verdict = firstBad?.verdict ?? 'passed';
   const { id, title, points } = scenario;
-  const notes = [...(results[0]?.notes ?? []), ...skippedSeedsNote(seeds.length, results)];
+  const skipped = isDeferred && verdict === 'failed' ? [] : skippedSeedsNote(seeds.length, results);
+  const notes = [...(results[0]?.notes ?? []), ...skipped];
   const { chart, states } = firstBad ?? results[0] ?? {};
   return {
     id,
@@ -66,18 +79,49 @@ export async function gradeScenario(
     points,
     earned: verdict === 'passed' ? points : 0,
     verdict,
-    seedsRun: results.length,
-    seedsPassed: results.filter((r) => r.verdict === 'passed').length,
+    ...totalsOf(results),
     ...(scenario.hidden ? { hidden: true as const } : {}),
     ...(firstBad ? { firstBad } : {}),
     ...(shrunk ? { shrunk } : {}),
-    virtualMs: results.reduce((sum, r) => sum + r.virtualMs, 0),
-    events: results.reduce((sum, r) => sum + r.events, 0),
     ...(notes.length > 0 ? { notes } : {}),
     ...(chart ? { chart } : {}),
     ...(states === undefined ? {} : { states }),
   };
 }
+
+/** Does what was deferred: shrinks the failure, and runs the seeds after it. */
+export async function examineFailure(
+  scenario: AnyScenario,
+  seeds: readonly number[],
+  result: ScenarioResult & { readonly firstBad: SeedResult },
+  runner: Runner,
+  options: ScenarioOptions,
+): Promise<ScenarioResult> {
+  const { firstBad } = result;
+  const rest = seeds.slice(seeds.indexOf(firstBad.seed) + 1);
+  const failedEventsMax = failedEventsMaxOf(options.seeds) - firstBad.events;
+  const goesOn = failedEventsMax > 0 && !isRunaway(firstBad);
+  const [shrunk, others] = await Promise.all([
+    shrinkFailure(scenario, firstBad, runner, options),
+    runSeeds(scenario, goesOn ? rest : [], runner, { failedEventsMax, onSeeds() {} }),
+  ]);
+  const skipped = skippedSeedsNote(1 + rest.length, [firstBad, ...others]);
+  return {
+    ...result,
+    ...totalsOf(others, result),
+    ...(shrunk ? { shrunk } : {}),
+    ...(skipped.length > 0 ? { notes: [...(result.notes ?? []), ...skipped] } : {}),
+  };
+}
+
+const NO_RUNS = { seedsRun: 0, seedsPassed: 0, virtualMs: 0, events: 0 };
+
+const totalsOf = (results: readonly SeedResult[], earlier = NO_RUNS) => ({
+  seedsRun: earlier.seedsRun + results.length,
+  seedsPassed: earlier.seedsPassed + results.filter((r) => r.verdict === 'passed').length,
+  virtualMs: results.reduce((sum, r) => sum + r.virtualMs, earlier.virtualMs),
+  events: results.reduce((sum, r) => sum + r.events, earlier.events),
+});
 
 /** Shrinks a failed run. Returns undefined if the run did not fail or cannot be replayed. */
 async function shrinkFailure(

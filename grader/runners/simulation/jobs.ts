@@ -22,6 +22,8 @@ export interface RunJob extends Job {
   readonly seeds: readonly number[];
   /** Reruns the first seed in new realms, to check determinism. */
   readonly shouldCheckDeterminism: boolean;
+  /** The job ends once failed runs have taken this many events. @default no limit */
+  readonly failedEventsMax?: number | undefined;
 }
 
 export interface ShrinkJob extends Job {
@@ -138,6 +140,7 @@ export async function performJob(
     respond({ type: 'shrunk', job: job.job, shrunk });
     return;
   }
+  let eventsLeft = job.failedEventsMax ?? Infinity;
   for (const seed of job.seeds) {
     respond({ type: 'begin', job: job.job, seed });
     // A process has access to real time and randomness, so each of its seeds is run twice.
@@ -147,7 +150,8 @@ export async function performJob(
       ? await runTwice(session, scenario, seed)
       : await session.run(scenario, seed, { locatesEndlessLoops: true });
     respond({ type: 'seed', job: job.job, result, loopLocation: endlessLoop?.location });
-    if (isRunaway(result)) break;
+    if (result.verdict === 'failed') eventsLeft -= result.events;
+    if (isRunaway(result) || (result.verdict === 'failed' && eventsLeft <= 0)) break;
   }
   respond({ type: 'done', job: job.job });
 }

@@ -94,13 +94,14 @@ export class WorkerPool implements Runner {
     seeds: readonly number[],
     options: SeedRunOptions,
   ): Promise<readonly SeedResult[]> {
-    const { shouldCheckDeterminism, onSeed, signal } = options;
+    const { shouldCheckDeterminism, failedEventsMax, onSeed, signal } = options;
     const job: RunJob = {
       type: 'run',
       job: this.#nextJobId++,
       scenario,
       seeds,
       shouldCheckDeterminism,
+      failedEventsMax,
     };
     return this.#enqueue(job, onSeed, signal).then((outcome) =>
       outcome.type === 'seeds' ? outcome.results : [],
@@ -216,7 +217,7 @@ export class WorkerPool implements Runner {
   /** Records the result of the current seed. Returns false if a new worker must try it first. */
   #settleSeed(task: Task, outcome: SeedOutcome): boolean {
     const { job, earlierOutcomes } = task;
-    if (job.type !== 'run') return true;
+    if (job.type !== 'run' || task.signal?.aborted) return true;
     const result = this.#retryPolicy.finalResultOf(outcome, earlierOutcomes);
     task.earlierOutcomes = result === undefined ? [...earlierOutcomes, outcome] : [];
     if (result === undefined) return false;
@@ -232,20 +233,15 @@ export class WorkerPool implements Runner {
     return true;
   }
 
-  /** Cancels tasks whose remaining seeds are not needed. Only a kill can stop a busy worker. */
+  /**
+   * Answers the tasks whose remaining seeds are not needed. A busy worker ends its job unheard, as
+   * that takes less time than a new one needs to start and warm up.
+   */
   #cancelAbortedTasks(): void {
-    const isAborted = ({ job, signal }: Task) =>
-      signal?.aborted && job.type === 'run' && job.seeds.length > 0;
-    const cancel = ({ resolve, results }: Task) => resolve({ type: 'seeds', results });
-    for (const task of this.#taskQueue.splice(0))
-      if (isAborted(task)) cancel(task);
-      else this.#taskQueue.push(task);
-    for (const worker of this.#workers) {
-      if (worker.task === undefined || !isAborted(worker.task)) continue;
-      this.#workers.delete(worker);
-      worker.handle.kill();
-      cancel(worker.task);
-    }
+    const waiting = this.#taskQueue.splice(0);
+    this.#taskQueue.push(...waiting.filter(({ signal }) => !signal?.aborted));
+    for (const task of [...waiting, ...this.#workers.values().map((worker) => worker.task)])
+      if (task?.signal?.aborted) task.resolve({ type: 'seeds', results: task.results });
   }
 
   /** Hands the task of a worker to a new one. */
@@ -266,7 +262,7 @@ export class WorkerPool implements Runner {
 
   /** Resumes the seeds of a task whose worker has died. */
   #continueSeeds(task: Task, [seed, ...rest]: readonly number[], crash: WorkerCrash): void {
-    if (seed !== undefined) {
+    if (seed !== undefined && !task.signal?.aborted) {
       const result = resultOfCrash(seed, crash);
       const isSettled = this.#settleSeed(task, { result, isCrash: true });
       if (!isSettled || (rest.length > 0 && !isRunaway(result))) {
