@@ -61,10 +61,15 @@ const VENDOR_ALIASES = Object.fromEntries(
 );
 
 /**
- * This is compiled into the code that uses it. A worker with restricted permissions needs it, and
- * may not read the packages that are installed beside this one.
+ * These are compiled into the code that uses them, and stay dependencies for their licences and
+ * for the site. A worker with restricted permissions needs the first, and may not read the packages
+ * beside this one. The others have a hundred files, whose loading would slow down every command.
  */
-const SOURCE_MAP_CODEC = '@jridgewell/sourcemap-codec';
+const INLINED = Object.fromEntries(
+  ['@jridgewell/sourcemap-codec', 'commander', 'zod', 'jsonc-parser/lib/esm/main.js'].map(
+    (module) => [module.replace(/\/lib\/.*/, ''), fileURLToPath(import.meta.resolve(module))],
+  ),
+);
 
 /** The public entry points. `exports` in package.json names the compiled form of each. */
 const API = [
@@ -127,7 +132,7 @@ export async function build() {
       'faultlab/node': './grader/node.ts',
       'faultlab/kit': './labs/kit/index.ts',
       ...VENDOR_ALIASES,
-      [SOURCE_MAP_CODEC]: fileURLToPath(import.meta.resolve(SOURCE_MAP_CODEC)),
+      ...INLINED,
     },
     external: Object.values(VENDOR_ALIASES),
     write: false,
@@ -147,6 +152,7 @@ export async function build() {
         'grader/bundler/main.ts',
         'grader/authoring/bulk-worker.ts',
         'grader/authoring/package-lists.ts',
+        'grader/lab/overview.ts',
         'grader/servers/harness/machines/reaper.ts',
         'grader/runners/servers/worker.ts',
         'grader/runners/servers/daemon.ts',
@@ -178,6 +184,18 @@ export async function build() {
       minify: true,
       lineLimit: 1000,
     }),
+    // Each realm evaluates this script first. Its value is the function `install`.
+    bundle({
+      ...common,
+      entryPoints: ['grader/realm/boot.ts'],
+      format: 'iife',
+      globalName: 'faultlabRealm',
+      platform: 'neutral',
+      target: 'es2025',
+      charset: 'utf8',
+      banner: { js: '(function () {' },
+      footer: { js: 'return faultlabRealm.install;})()' },
+    }),
   ]);
   const outputFiles = built.flatMap((result) => result.outputFiles);
   for (const { path, contents } of outputFiles) writeAtomically(path, Buffer.from(contents));
@@ -201,6 +219,8 @@ export async function build() {
   const version = hash.digest('hex');
   writeAtomically(join(out, '.hash'), Buffer.from(version));
   await writeCommandHelp(version);
+  const overview = await import(`${pathToFileURL(join(out, 'grader/lab/overview.js'))}?${version}`);
+  writeAtomically(overview.OVERVIEWS_FILE, Buffer.from(await overview.formatOverviews()));
   // The stamp has the start time, so a source that changed during the build counts as newer.
   const stamp = join(out, '.stamp');
   writeAtomically(stamp, Buffer.from(`${startedAt.toISOString()}\n`));

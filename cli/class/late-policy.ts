@@ -4,7 +4,7 @@
  */
 import { existsSync } from 'node:fs';
 import { basename, join } from 'node:path';
-import { z } from 'zod';
+import * as z from 'zod';
 import type { LatePolicy } from '../../grader/course/late.ts';
 import type { MarkedResult } from '../../grader/course/marks.ts';
 import type { Roster } from '../../grader/course/roster.ts';

@@ -1,7 +1,7 @@
 /** `lab quiz <roster>`: makes each student's questions from their own code, and the examiner's key. */
 import { existsSync, readFileSync, rmSync } from 'node:fs';
 import { basename, join } from 'node:path';
-import { z } from 'zod';
+import * as z from 'zod';
 import { filesIn } from '../../grader/course/output-folder.ts';
 import { type QuizKey, quizKeySchema } from '../../grader/course/quiz.ts';
 import { keyPage, sheetsPage } from '../../grader/course/quiz-pages.ts';

@@ -2,7 +2,7 @@
 import { hash } from 'node:crypto';
 import { statSync } from 'node:fs';
 import { join, resolve } from 'node:path';
-import { z } from 'zod';
+import * as z from 'zod';
 import type { GradingFailure } from '../../grader/course/batch.ts';
 import type { DownloadItem } from '../../grader/course/download.ts';
 import type { Student } from '../../grader/course/student.ts';

@@ -21,7 +21,6 @@ import { recordReport, updateState } from '../workspace/state.ts';
 import { displayPath } from '../workspace/workspace.ts';
 import { gradeAndPrint, showOutcome } from './print.ts';
 import { findSkippedImports, showSkippedImports } from './skipped-imports.ts';
-import { describeStubs } from './stubs.ts';
 import { awaitWithTimeout, showTypeErrors, typecheck } from './typecheck.ts';
 
 export interface TestRequest {
@@ -97,6 +96,7 @@ async function showShortOutcome(ui: Ui, request: TestRequest, report: Report): P
   const [failure] = failuresIn(report);
   if (failure === undefined) return ui.out(...overview);
   const { id: scenario, firstBad } = failure;
+  const { describeStubs } = await import('./stubs.ts');
   const stubs =
     firstBad?.verdict === 'failed' && !isRunaway(firstBad) && options.program === undefined
       ? await describeStubs(root, lab, { ...options, scenario, seed: firstBad.seed })

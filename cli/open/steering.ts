@@ -3,7 +3,7 @@
  * warm.
  */
 import type { Context, Hono } from 'hono';
-import { z } from 'zod';
+import * as z from 'zod';
 import { SteeringRules } from '../../grader/steering/rules.ts';
 import { scriptSchema, steeredScenarioSchema } from '../../grader/steering/schema.ts';
 import { loadSteerableLab } from '../steering/program.ts';

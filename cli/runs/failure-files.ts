@@ -5,7 +5,7 @@
  */
 import { existsSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
-import { z } from 'zod';
+import * as z from 'zod';
 import type { SeedChoice } from '../../grader/grading/options.ts';
 import { findScenario, isSimulated, type Lab } from '../../grader/lab/lab.ts';
 import { withCurrentStepNames } from '../../grader/lab/renamed-steps.ts';

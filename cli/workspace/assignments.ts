@@ -1,7 +1,7 @@
 /** The assignments of `course.yml` as a student sees them: deadlines, and points so far. */
 import { loadCourse } from '../../grader/lab/course-file.ts';
 import { formatDue } from '../../grader/lab/course-text.ts';
-import { type Lab, pointsOf, scenariosOf } from '../../grader/lab/lab.ts';
+import { type LabOverview, pointsOf } from '../../grader/lab/lab.ts';
 import { loadAssignments } from '../../grader/lab/load.ts';
 import { roundPoints, sumPoints } from '../../grader/results/points.ts';
 import { wrap } from '../../grader/results/text.ts';
@@ -9,9 +9,10 @@ import type { Ui } from '../terminal/ui.ts';
 import { pointsEarned, type State } from './state.ts';
 
 /** A course may change its points, so there each scenario that has passed counts with today's. */
-export function earnedIn(lab: Lab, { labs }: State): number {
+export function earnedIn(lab: LabOverview, { labs }: State): number {
   if (lab.allParts === undefined) return pointsEarned(labs[lab.slug]);
-  return sumPoints(scenariosOf(lab).filter(({ id }) => labs[lab.slug]?.best.scenarios[id]));
+  const scenarios = lab.parts.flatMap((part) => part.scenarios);
+  return sumPoints(scenarios.filter(({ id }) => labs[lab.slug]?.best.scenarios[id]));
 }
 
 export type AssignmentRow = Awaited<ReturnType<typeof loadAssignmentRows>>[number];

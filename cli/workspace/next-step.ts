@@ -5,7 +5,13 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { course } from '../../grader/lab/catalog.ts';
-import { type Lab, type Part, pointsOfPart, scenariosOf } from '../../grader/lab/lab.ts';
+import {
+  type Lab,
+  type LabOverview,
+  type Part,
+  pointsOfPart,
+  scenariosOf,
+} from '../../grader/lab/lab.ts';
 import type { Track } from '../../grader/lab/syllabus.ts';
 import { estimateHours, type LoadedTrackStep, loadStep, tracks } from '../../grader/lab/tracks.ts';
 import { hasQuestions } from '../../grader/questions/sheet.ts';
@@ -27,7 +33,10 @@ export interface Suggestion {
 export const followedTrack = ({ track }: State): Track | undefined =>
   tracks.find(({ name }) => name === track);
 
-export const unfinishedParts = ({ labs }: State, { lab, parts }: LoadedTrackStep): Part[] =>
+export const unfinishedParts = <L extends LabOverview>(
+  { labs }: State,
+  { lab, parts }: LoadedTrackStep<L>,
+): L['parts'][number][] =>
   parts.filter((part) => (labs[lab.slug]?.best.parts[part.id] ?? 0) < pointsOfPart(part));
 
 /** All suggestions but the last are optional. Without a lab, the student is between labs. */

@@ -3,7 +3,7 @@
 import { createHash } from 'node:crypto';
 import { existsSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { dirname, join, relative } from 'node:path';
-import { z } from 'zod';
+import * as z from 'zod';
 import { SWEEP_KINDS } from '../../grader/cluster/sweeps.ts';
 import { compileModule, importCompiled } from '../../grader/lab/compile-module.ts';
 import { isSimulated, type Lab, type SimulatedLab, scenariosOf } from '../../grader/lab/lab.ts';

@@ -3,7 +3,7 @@
  * the best ever reached with the default seeds; a lucky run of fewer seeds does not count.
  */
 
-import { z } from 'zod';
+import * as z from 'zod';
 import { readText, writeAtomically } from '../../grader/os/files.ts';
 import { stateFile } from '../../grader/os/workspace.ts';
 import { type BestPoints, updateBestPoints } from '../../grader/results/best-points.ts';

@@ -1,8 +1,7 @@
 /** Formats the syllabus with the student's progress, for a terminal or as a Markdown table. */
 import { existsSync } from 'node:fs';
-import type { CatalogEntry } from '../../grader/lab/catalog.ts';
 import { course, outages, workspaceLabs } from '../../grader/lab/catalog.ts';
-import { type Lab, pointsOf, pointsOfPart } from '../../grader/lab/lab.ts';
+import { pointsOf, pointsOfPart } from '../../grader/lab/lab.ts';
 import { LabLoadError } from '../../grader/lab/load-error.ts';
 import { prerequisitesOf } from '../../grader/lab/tracks.ts';
 import { formatHours, wrap } from '../../grader/results/text.ts';
@@ -31,7 +30,9 @@ interface SyllabusRow {
 
 export async function loadSyllabusRows(root: string): Promise<SyllabusRow[]> {
   const state = readState(root);
-  const labs = await Promise.all(course.map(loadOrWarn));
+  const labs = await Promise.all(
+    course.map(({ slug, overview }) => loadOrWarn({ slug, load: overview })),
+  );
   const assignments = Map.groupBy(await loadAssignmentRows(state), ({ lab }) => lab.slug);
   return labs
     .filter((lab) => lab !== undefined)
@@ -52,7 +53,13 @@ export async function loadSyllabusRows(root: string): Promise<SyllabusRow[]> {
 }
 
 /** A custom lab that fails to load is skipped, so that the others are still listed. */
-export async function loadOrWarn({ slug, load }: CatalogEntry): Promise<Lab | undefined> {
+export async function loadOrWarn<L>({
+  slug,
+  load,
+}: {
+  readonly slug: string;
+  readonly load: () => Promise<L>;
+}): Promise<L | undefined> {
   try {
     return await load();
   } catch (error) {
@@ -92,10 +99,9 @@ export async function formatProgressMarkdown(state: State): Promise<string[]> {
   const lines = ['# Distributed systems, built and broken', ''];
   lines.push('| Lab | Points | Parts | Explained |', '| --- | --- | --- | --- |');
   for (const entry of course) {
-    const lab = await loadOrWarn(entry);
-    if (lab === undefined) continue;
-    const progress = state.labs[lab.slug];
-    if (progress === undefined) continue;
+    const progress = state.labs[entry.slug];
+    const lab = progress && (await loadOrWarn(entry));
+    if (progress === undefined || lab === undefined) continue;
     const { best, explain } = progress;
     const completedParts = lab.parts.filter(
       (part) => (best.parts[part.id] ?? 0) === pointsOfPart(part),

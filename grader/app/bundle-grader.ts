@@ -37,7 +37,7 @@ export async function bundleGrader(
     format: 'esm',
     target: 'es2025',
     minify: true,
-    define: { BOOT_SCRIPT: JSON.stringify(await bootScript()) },
+    define: { BOOT_SCRIPT: JSON.stringify(bootScript()) },
     alias: {
       faultlab: join(ROOT, 'grader', 'index.ts'),
       'faultlab/kit': join(labsRoot, 'labs', 'kit', 'index.ts'),

@@ -5,7 +5,7 @@
 import { createHash } from 'node:crypto';
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import { z } from 'zod';
+import * as z from 'zod';
 import { readText } from '../os/files.ts';
 import { isFaultlabRoot } from '../os/root.ts';
 import { LAB_PARENT_FOLDERS, labsIn } from '../os/workspace.ts';

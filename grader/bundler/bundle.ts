@@ -84,19 +84,3 @@ export async function compileFileAlone(text: string): Promise<void> {
   });
   if (result) syntaxErrorIn(`(function () {${result.code}\n})`);
 }
-
-/** Bundles `realm/boot.ts` into an expression that evaluates to its `install` function. */
-export async function bundleBoot(bootFile: string): Promise<string> {
-  const result = await build({
-    entryPoints: [bootFile],
-    bundle: true,
-    write: false,
-    format: 'iife',
-    globalName: 'faultlabRealm',
-    platform: 'neutral',
-    target: 'es2025',
-    charset: 'utf8',
-    logLevel: 'silent',
-  });
-  return `(function () {${result.outputFiles[0]?.text}\nreturn faultlabRealm.install;})()`;
-}

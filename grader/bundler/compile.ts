@@ -8,7 +8,6 @@ import type { BuildFailure, build, Message, Plugin } from 'esbuild';
 import type { BuildProblem } from '../results/report.ts';
 import { applyEdit, BUNDLE_NAME, type LoadedBundle, type LoadOptions } from './loaded-bundle.ts';
 import { resolveImport, sourceOf } from './resolve-import.ts';
-import { withStepCounting } from './step-counting.ts';
 
 export type CompileResult =
   | { readonly compiled: Pick<LoadedBundle, 'code' | 'map' | 'stepSites' | 'ownFiles'> }
@@ -157,7 +156,7 @@ export async function compile(options: LoadOptions, toolchain: Toolchain): Promi
       result.outputFiles.find((f) => f.path.endsWith(extension))?.text ?? '';
     const code = `(function (require, module, exports) {${outputText('.js')}\n})`;
     const compiled = { code, map: outputText('.map') };
-    if (isForBrowser) return withStepCounting(compiled);
+    if (isForBrowser) return (await import('./step-counting.ts')).withStepCounting(compiled);
     return { compiled: { ...compiled, ownFiles: ownFiles.sort() } };
   } catch (error) {
     const { errors } = error as BuildFailure;

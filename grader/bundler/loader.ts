@@ -1,5 +1,5 @@
 /**
- * The entry points of the bundler. They import it lazily, because esbuild is slow to load and
+ * The entry point of the bundler. It imports the rest lazily, because esbuild is slow to load and
  * simulation workers, which import this module too, never bundle anything.
  */
 import type { BundleResult, LoadOptions } from './loaded-bundle.ts';
@@ -8,9 +8,4 @@ import type { BundleResult, LoadOptions } from './loaded-bundle.ts';
 export async function load(options: LoadOptions): Promise<BundleResult> {
   if (options.isUntrusted) return (await import('./bundle-in-worker.ts')).bundleInWorker(options);
   return (await import('./supervisor.ts')).bundleSupervised(options);
-}
-
-/** Bundles `realm/boot.ts` into an expression that evaluates to its `install` function. */
-export async function loadBoot(bootFile: string): Promise<string> {
-  return (await import('./supervisor.ts')).bundleBootQueued(bootFile);
 }

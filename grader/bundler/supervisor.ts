@@ -6,13 +6,7 @@
 import { stop } from 'esbuild';
 import { memoryGaugeOfChildren } from '../os/process-memory.ts';
 import { Semaphore } from '../os/semaphore.ts';
-import {
-  bundle,
-  bundleBoot,
-  CompilerLimitError,
-  compileFileAlone,
-  type Sources,
-} from './bundle.ts';
+import { bundle, CompilerLimitError, compileFileAlone, type Sources } from './bundle.ts';
 import type { BundleResult, LoadOptions } from './loaded-bundle.ts';
 
 /** An ordinary submission needs 10 ms and 30 MB. */
@@ -27,9 +21,6 @@ const compilerLock = new Semaphore(1);
 /** Bundles a submission. Its errors are returned as problems, never thrown. */
 export const bundleSupervised = (options: LoadOptions, sources?: Sources): Promise<BundleResult> =>
   compilerLock.run(() => bundleOrFindCulprit(options, sources));
-
-export const bundleBootQueued = (file: string): Promise<string> =>
-  compilerLock.run(() => bundleBoot(file));
 
 async function bundleOrFindCulprit(options: LoadOptions, sources?: Sources): Promise<BundleResult> {
   const files = new Map<string, string>();

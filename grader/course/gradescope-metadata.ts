@@ -2,7 +2,7 @@
  * Reads who submitted each folder of a Gradescope export, and when. The folder names show neither.
  */
 import { parse } from 'yaml';
-import { z } from 'zod';
+import * as z from 'zod';
 import { decodeText } from '../os/files.ts';
 import { type DownloadItem, readItem } from './download.ts';
 import { RosterError } from './roster-error.ts';

@@ -2,7 +2,7 @@
  * Marks the answers to a quiz. The key and the answers are both the instructor's files: nothing that
  * a submission holds is read.
  */
-import { z } from 'zod';
+import * as z from 'zod';
 import { isCorrect, validateAnswerFormat } from '../questions/question.ts';
 import { roundPoints } from '../results/points.ts';
 import {

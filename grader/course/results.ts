@@ -15,7 +15,7 @@ import {
   writeFileSync,
 } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { z } from 'zod';
+import * as z from 'zod';
 import { makeFolders } from '../os/files.ts';
 import { ISOLATIONS } from '../os/isolation.ts';
 import { reportSchema } from '../report/schema.ts';

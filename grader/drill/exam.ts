@@ -5,7 +5,7 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { diffLines } from 'diff';
-import { z } from 'zod';
+import * as z from 'zod';
 import { filesIn } from '../course/output-folder.ts';
 import { buildPartResult, buildReport } from '../grading/assemble.ts';
 import { grade } from '../grading/grade.ts';

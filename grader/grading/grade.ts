@@ -87,7 +87,7 @@ export async function openRunner(
     const { openThreadRunner } = await import('../runners/specification/thread-runner.ts');
     return openThreadRunner(lab, bundle);
   }
-  const bootCode = await bootScript();
+  const bootCode = bootScript();
   const timeoutOption = runTimeoutMs ? { runTimeoutMs } : {};
   const definition = lab.compiledFile;
   const customLab = definition === undefined ? {} : { definition };

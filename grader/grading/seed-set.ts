@@ -4,7 +4,7 @@
  * Students can then verify that all of them were graded on the same seeds.
  */
 import { createHash, createHmac } from 'node:crypto';
-import { z } from 'zod';
+import * as z from 'zod';
 import { SEEDS_MAX } from './options.ts';
 
 export const SEED_SET_NAME_LENGTH_MAX = 100;

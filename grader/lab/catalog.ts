@@ -15,16 +15,18 @@ import {
   LAB_PARENT_FOLDERS,
   labsIn,
 } from '../os/workspace.ts';
-import type { Lab } from './lab.ts';
+import type { Lab, LabOverview } from './lab.ts';
 import { loadLab, loadSolutionList } from './load.ts';
 import { LabLoadError } from './load-error.ts';
 import type { Mutant, Variant } from './mutant.ts';
+import { loadOverview } from './overview.ts';
 import { SYLLABUS } from './syllabus.ts';
 
 /** A lab by name. Its modules are loaded on demand. */
 export interface CatalogEntry {
   readonly slug: string;
   readonly load: () => Promise<Lab>;
+  readonly overview: () => Promise<LabOverview>;
   /** Resolves to an empty list if the solutions are not installed. */
   readonly mutants: () => Promise<readonly Mutant[]>;
   readonly variants: () => Promise<readonly Variant[]>;
@@ -51,6 +53,10 @@ const entryOf = (slug: string): CatalogEntry => ({
   load: async () => {
     refuseNamesake(slug);
     return loadLab(slug);
+  },
+  overview: async () => {
+    refuseNamesake(slug);
+    return loadOverview(slug);
   },
   mutants: () => loadSolutionList<Mutant>(slug, 'mutants'),
   variants: () => loadSolutionList<Variant>(slug, 'variants'),

@@ -2,7 +2,7 @@
  * The shape of `course.yml`, in which an instructor describes a course. The descriptions go into
  * `docs/course.schema.json`, from which editors show them.
  */
-import { z } from 'zod';
+import * as z from 'zod';
 import { isZone } from '../text/times.ts';
 
 const text = z.string().trim().min(1, 'must not be empty');

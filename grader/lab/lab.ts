@@ -283,7 +283,7 @@ export interface Part<S extends AnyScenario = AnyScenario> {
 }
 
 /** The points of a part's scenarios and questions together. */
-export function pointsOfPart({ scenarios, explain }: Part): number {
+export function pointsOfPart({ scenarios, explain }: PartOverview): number {
   return sumPoints([...scenarios, ...(explain ? [explain] : [])]);
 }
 
@@ -303,8 +303,20 @@ export function withoutQuestionPoints(lab: Lab): Lab {
   return labForMarks;
 }
 
-export const pointsOf = (lab: Lab): number =>
+export const pointsOf = (lab: Pick<LabOverview, 'parts'>): number =>
   sumPoints(lab.parts.map((part) => ({ points: pointsOfPart(part) })));
+
+interface PartOverview {
+  readonly id: string;
+  readonly scenarios: readonly { readonly id: string; readonly points: number }[];
+  readonly explain?: { readonly points: number } | undefined;
+}
+
+/** What a list of labs needs of each; see `overview.ts`. */
+export interface LabOverview
+  extends Pick<Lab, 'slug' | 'title' | 'summary' | 'hours' | 'on' | 'uses' | 'allParts'> {
+  readonly parts: readonly PartOverview[];
+}
 
 /** What a simulated lab may leave out. */
 type Defaults = Pick<SimulatedLab, 'entry' | 'given' | 'methods' | 'invariants'>;

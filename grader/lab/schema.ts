@@ -3,7 +3,7 @@
  * ignored, or break a run much later. The signatures of functions are left to the compiler.
  */
 
-import { z } from 'zod';
+import * as z from 'zod';
 import { SWEEP_KINDS } from '../cluster/sweeps.ts';
 import type { LegendEntry } from '../results/legend.ts';
 import type { PartStep } from '../results/report.ts';

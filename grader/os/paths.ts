@@ -17,8 +17,8 @@ export const BULK_WORKER_FILE = join(ROOT, 'dist', 'grader', 'authoring', 'bulk-
 /** The program of a process that hosts one node. It is a single file, passed as a string. */
 export const NODE_MAIN_FILE = join(ROOT, 'dist', 'grader', 'realm', 'node-main.js');
 
-/** The source of the code that bootstraps a realm. */
-export const BOOT_FILE = join(ROOT, 'grader', 'realm', 'boot.ts');
+/** The script that bootstraps a realm. */
+export const BOOT_FILE = join(ROOT, 'dist', 'grader', 'realm', 'boot.js');
 
 /** The workspace that defines a custom lab; undefined for a built-in or unknown lab. */
 export function workspaceOf(slug: string): string | undefined {

@@ -1,15 +1,14 @@
 /** A program has the same result whether its nodes run in this process or in their own. */
 import { beforeEach, expect, onTestFinished, test } from 'vitest';
-import { loadBoot } from '../bundler/loader.ts';
-import { BOOT_FILE } from '../os/paths.ts';
 import { NODE_ENGINE } from '../runners/simulation/node-engine.ts';
+import { bootScript } from '../runners/simulation/open.ts';
 import { SimulationSession } from '../runners/simulation/session.ts';
 import { bundleFiles, emptyLab, nodeSource, type RunSpec, scenarioOf } from '../testing/run.ts';
 import { hasSandbox } from '../testing/sandbox.ts';
 import { REALMS_MAX } from './realms.ts';
 import { remoteRealmsFactory } from './remote-realms.ts';
 
-const bootCode = await loadBoot(BOOT_FILE);
+const bootCode = bootScript();
 const CALL_MS = 5000;
 
 beforeEach(({ skip }) => skip(!hasSandbox));

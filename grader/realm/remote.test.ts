@@ -1,11 +1,11 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeEach, describe, expect, test } from 'vitest';
-import { loadBoot } from '../bundler/loader.ts';
 import { asSimulated, type SimulatedLab } from '../lab/lab.ts';
 import { loadLab } from '../lab/load.ts';
-import { BOOT_FILE, NODE_MAIN_FILE, ROOT } from '../os/paths.ts';
+import { NODE_MAIN_FILE, ROOT } from '../os/paths.ts';
 import { NODE_ENGINE } from '../runners/simulation/node-engine.ts';
+import { bootScript } from '../runners/simulation/open.ts';
 import { SimulationSession } from '../runners/simulation/session.ts';
 import { loadSubmission } from '../submission/load.ts';
 import { ESCAPE_ATTEMPTS, SELF_DESTRUCTIVE_ATTEMPTS } from '../testdata/hostile/cases.ts';
@@ -13,7 +13,7 @@ import { bundleFiles, emptyLab, nodeSource, scenarioOf } from '../testing/run.ts
 import { hasOfficial, hasSandbox } from '../testing/sandbox.ts';
 import { remoteRealmsFactory } from './remote-realms.ts';
 
-const bootCode = await loadBoot(BOOT_FILE);
+const bootCode = bootScript();
 const CALL_MS = 1500;
 
 beforeEach(({ skip }) => skip(!hasSandbox));

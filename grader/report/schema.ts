@@ -4,7 +4,7 @@
  * new field of Report must be added here too, or type checking fails. Removing a field or changing
  * its meaning requires a new `version`.
  */
-import { z } from 'zod';
+import * as z from 'zod';
 import type { Report } from '../results/report.ts';
 
 const verdict = z.enum(['passed', 'failed', 'undecided']);

@@ -1,5 +1,5 @@
 /** Validates a script that comes from a student's file or from a request. */
-import { z } from 'zod';
+import * as z from 'zod';
 import {
   NODE_ACTIONS,
   STEP_MS_MAX,

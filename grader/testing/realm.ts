@@ -45,7 +45,7 @@ export async function openTestRealm(): Promise<TestRealm> {
     answer: throwUnsupported,
   };
   const context = createBareContext();
-  const installRealm: typeof install = vm.runInContext(await bootScript(), context);
+  const installRealm: typeof install = vm.runInContext(bootScript(), context);
   const api = installRealm(host, vm.runInContext(bundled.loaded.code, context));
   api.boot('n1', '', '', 1);
   return {

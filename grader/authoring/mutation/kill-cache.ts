@@ -4,7 +4,7 @@
  */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { z } from 'zod';
+import * as z from 'zod';
 import { writeAtomically } from '../../os/files.ts';
 import { findWorkspace } from '../../os/workspace.ts';
 import type { RunId } from './jobs.ts';

@@ -1,5 +1,5 @@
 /** Events and effects as lines of JSON; see docs/reference/line-protocol.md. */
-import { z } from 'zod';
+import * as z from 'zod';
 import { sanitizeLine } from '../../results/sanitize.ts';
 import {
   type Clocks,

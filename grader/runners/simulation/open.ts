@@ -2,8 +2,8 @@
  * Opens a submission in this process: bundles it and creates a session. The workers of a grading do
  * not use this, because they receive a finished bundle (`worker.ts`).
  */
+import { readFileSync } from 'node:fs';
 import type { LoadedBundle } from '../../bundler/loaded-bundle.ts';
-import { loadBoot } from '../../bundler/loader.ts';
 import type { SimulatedLab } from '../../lab/lab.ts';
 import { BOOT_FILE } from '../../os/paths.ts';
 import {
@@ -16,13 +16,8 @@ import { SimulationSession, type SimulationSessionOptions } from './session.ts';
 
 type OpenOptions = Omit<SimulationSessionOptions, 'lab' | 'loaded' | 'bootCode' | 'engine'>;
 
-let bootCode: Promise<string> | undefined;
-
-/** Returns the script that sets up each realm. It is bundled only once. */
-export function bootScript(): Promise<string> {
-  bootCode ??= loadBoot(BOOT_FILE);
-  return bootCode;
-}
+/** The script that sets up each realm: `realm/boot.ts`, as the build has bundled it. */
+export const bootScript = (): string => readFileSync(BOOT_FILE, 'utf8');
 
 /** Opens a submission that is already bundled. */
 export async function openBundle(
@@ -30,12 +25,11 @@ export async function openBundle(
   loaded: LoadedBundle,
   options: OpenOptions = {},
 ): Promise<SimulationSession> {
-  const bootCode = await bootScript();
   return new SimulationSession({
     ...options,
     lab,
     loaded,
-    bootCode,
+    bootCode: bootScript(),
     engine: await engineFor(loaded),
   });
 }

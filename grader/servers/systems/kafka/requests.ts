@@ -1,5 +1,5 @@
 /** Validates the arguments of a submission's requests, and formats requests for the record. */
-import { z } from 'zod';
+import * as z from 'zod';
 import { ServerError } from '../../common.ts';
 import {
   describeGenericRequest,
