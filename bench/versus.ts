@@ -2,40 +2,80 @@
  * Compares this checkout with another commit, on the same machine in one run. The two take turns,
  * and each ratio is the median over the pairs.
  * Run: COMMIT=main PAIRS=3 npm run bench -- versus
+ * ONLY is a pattern that selects rows. FAILING_RAFT is a folder with a Raft that fails, which adds a row.
  */
-import { cpSync, mkdirSync, mkdtempSync, rmSync, symlinkSync } from 'node:fs';
+import {
+  globSync,
+  mkdirSync,
+  mkdtempSync,
+  readFileSync,
+  rmSync,
+  symlinkSync,
+  writeFileSync,
+} from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { execa } from 'execa';
 import { ROOT } from '../grader/os/root.ts';
 import { median } from './parts/median.ts';
+import { timeOpen, timeWatch } from './parts/saves.ts';
 
-const { COMMIT = 'HEAD', PAIRS = '3' } = process.env;
+const { COMMIT = 'HEAD', PAIRS = '3', ONLY = '', FAILING_RAFT } = process.env;
 
-const COMMANDS = [
-  'test raft',
-  'test kv-raft',
-  'test aws-dynamodb-2015',
-  'grade work/raft --lab raft',
-] as const;
-const LABS = ['raft', 'kv-raft', 'aws-dynamodb-2015'];
+const LABS = ['payments', 'mapreduce', 'crdt', 'replicated-kv', 'raft', 'kv-raft', 'sharded-kv'];
+
+/** Measures seconds in a checkout. */
+type Timer = (root: string) => Promise<number>;
+
+const runLab = (root: string, command: string, exitCode = 0) =>
+  execa(process.execPath, ['bin/lab.mjs', ...command.split(' ')], {
+    cwd: root,
+    reject: exitCode === 0,
+  });
+
+const timeCommand =
+  (command: string, exitCode?: number): Timer =>
+  async (root) =>
+    (await runLab(root, command, exitCode)).durationMs / 1000;
+
+function putIntoWork(root: string, slug: string, folder = join(root, 'solutions', slug)): void {
+  const exclude = ['mutants.ts', 'variants.ts', 'no-ops.ts'];
+  for (const name of globSync('*.ts', { cwd: folder, exclude }))
+    writeFileSync(join(root, 'work', slug, name), readFileSync(join(folder, name)));
+}
+
+const ROWS: Record<string, Timer | undefined> = {
+  'lab list': timeCommand('list'),
+  ...Object.fromEntries(LABS.map((slug) => [`lab test ${slug}`, timeCommand(`test ${slug}`)])),
+  'lab grade on payments': timeCommand('grade work/payments --lab payments'),
+  'a save, --watch, part A passes': (root) => timeWatch(root, 'passed'),
+  'a save, --watch, a step fails': (root) => timeWatch(root, 'failed'),
+  'a save, lab open, a step fails': timeOpen,
+  'lab test raft, failing':
+    FAILING_RAFT === undefined
+      ? undefined
+      : (root) => {
+          putIntoWork(root, 'raft', FAILING_RAFT);
+          return timeCommand('test raft', 1)(root);
+        },
+};
 
 const scratch = mkdtempSync(join(tmpdir(), 'faultlab-versus-'));
 process.on('exit', () => rmSync(scratch, { recursive: true }));
 process.on('SIGINT', () => process.exit(130));
 
-const runLab = (root: string, command: string) =>
-  execa(process.execPath, ['bin/lab.mjs', ...command.split(' ')], { cwd: root });
-
-/** Copies a commit, and makes its reference solutions the student's work. */
+/** Copies and installs a commit, and makes its reference solutions the student's work. */
 async function checkOut(name: string, commit: string): Promise<string> {
   const root = join(scratch, name);
   mkdirSync(root);
   await execa('git', ['archive', commit], { cwd: ROOT }).pipe('tar', ['-x', '-C', root]);
-  symlinkSync(join(ROOT, 'node_modules'), join(root, 'node_modules'));
+  const lockfileIn = (folder: string) => readFileSync(join(folder, 'package-lock.json'), 'utf8');
+  const hasSamePackages = lockfileIn(root) === lockfileIn(ROOT);
+  if (hasSamePackages) symlinkSync(join(ROOT, 'node_modules'), join(root, 'node_modules'));
+  await execa('npm', hasSamePackages ? ['run', 'prepare'] : ['ci'], { cwd: root });
   for (const slug of LABS) {
     await runLab(root, `start ${slug}`);
-    cpSync(join(root, 'solutions', slug), join(root, 'work', slug), { recursive: true });
+    putIntoWork(root, slug);
   }
   return root;
 }
@@ -51,8 +91,8 @@ const [baselineRoot, currentRoot] = [
 ];
 
 printRow(`wall seconds, medians of ${PAIRS} pairs`, [COMMIT.slice(0, 9), 'now', 'ratio']);
-for (const command of COMMANDS) {
-  const measureSeconds = async (root: string) => (await runLab(root, command)).durationMs / 1000;
+for (const [title, measureSeconds] of Object.entries(ROWS)) {
+  if (measureSeconds === undefined || !new RegExp(ONLY).test(title)) continue;
   const pairs: (readonly [number, number, number])[] = [];
   while (pairs.length < Number(PAIRS)) {
     const [baselineSeconds, currentSeconds] = [
@@ -63,7 +103,7 @@ for (const command of COMMANDS) {
   }
   const medians = ([0, 1, 2] as const).map((i) => median(pairs.map((pair) => pair[i])));
   printRow(
-    `lab ${command}`,
+    title,
     medians.map((value) => value.toFixed(2)),
   );
 }

@@ -2,6 +2,7 @@
  * The HTTP routes that implement `AppBackend`. Each validates its input, and runs the same code as
  * the CLI.
  */
+import { setTimeout } from 'node:timers/promises';
 import { type Context, Hono } from 'hono';
 import { bodyLimit } from 'hono/body-limit';
 import { stream } from 'hono/streaming';
@@ -12,6 +13,7 @@ import { UsageError } from '../terminal/errors.ts';
 import type { Ui } from '../terminal/ui.ts';
 import { findLab } from '../workspace/select.ts';
 import { setUpLab } from '../workspace/set-up-lab.ts';
+import { POLL_MS } from '../workspace/source-hashes.ts';
 import { parseBody } from './body.ts';
 import { fetchLiveClusters } from './clusters.ts';
 import { followTrack, markHintRead, readProgress } from './progress.ts';
@@ -21,10 +23,13 @@ import { addSteeringRoutes } from './steering.ts';
 import { readSourceHashes, testSubmission } from './test-submission.ts';
 
 const BODY_BYTES_MAX = 1_000_000;
+/** How long a page waits for a save in one request. It looks at the answers in between. */
+const SAVE_WAIT_MS = 500;
 
 const nameSchema = z.string().max(200);
 const trackSchema = z.object({ name: nameSchema.optional() });
 const testSchema = z.object({ only: z.array(nameSchema).optional() });
+const saveSchema = z.object({ code: nameSchema });
 const hintSchema = z.object({ key: nameSchema, stage: z.int().min(1) });
 const runSchema = z.object({ scenario: nameSchema, seed: z.int().min(0), isShrunk: z.boolean() });
 const attemptSchema = z.object({ id: nameSchema, fingerprint: nameSchema, answer: nameSchema });
@@ -44,6 +49,13 @@ export function createApi(ui: Ui, root: string): Hono {
     return c.json(null);
   });
   api.get('/labs/:lab/sources', async (c) => c.json(readSourceHashes(root, await labOf(c))));
+  api.post('/labs/:lab/save', async (c) => {
+    const [lab, { code }] = [await labOf(c), await parseBody(c, saveSchema)];
+    const endMs = performance.now() + SAVE_WAIT_MS;
+    while (readSourceHashes(root, lab).code === code && performance.now() < endMs)
+      await setTimeout(POLL_MS);
+    return c.json(null);
+  });
   api.post('/labs/:lab/start', async (c) => {
     setUpLab(root, await labOf(c));
     return c.json(null);

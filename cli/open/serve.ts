@@ -1,5 +1,6 @@
 /** Serves the application for the workspace until the student presses Ctrl-C. */
 import { hrefOf, type Route } from '../../grader/app/routes.ts';
+import { keepWorkersReady } from '../../grader/runners/simulation/process-host.ts';
 import { openInBrowser } from '../terminal/browser.ts';
 import { UsageError } from '../terminal/errors.ts';
 import type { Ui } from '../terminal/ui.ts';
@@ -26,6 +27,7 @@ export async function serveApp(ui: Ui, { route, port = 0, open }: ServeOptions):
       problem: `--port got ${port}`,
       advice: `give a port from 1 to ${PORT_MAX}`,
     });
+  using _workers = keepWorkersReady();
   const api = createApi(ui, findWorkspace());
   const server = await startServer({ port, api, files: await buildStaticFiles() });
   const url = server.url + hrefOf(route);

@@ -11,7 +11,7 @@ import type { Lab } from '../../grader/lab/lab.ts';
 import { isSource, LIMITS } from '../../grader/submission/collect.ts';
 import { entriesIn } from '../../grader/submission/read.ts';
 
-const POLL_MS = 40;
+export const POLL_MS = 15;
 
 interface SourceFolders {
   readonly submission: string;

@@ -18,8 +18,10 @@ export interface AppBackend {
   followTrack(name: string | undefined): Promise<void>;
   /** Copies the skeleton of a lab. It never overwrites. */
   start(lab: string): Promise<void>;
-  /** Identifies the files that a test would read now. It is asked ten times a second. */
+  /** Identifies the files that a test would read now. */
   sources(lab: string): Promise<SourceHashes>;
+  /** Resolves when the hash of the code is another, or after a moment. Without it, the page polls. */
+  waitForSave?(lab: string, code: string): Promise<void>;
   /** Grades with the seeds of `lab test`, and records the points. Rejects when `signal` aborts. */
   test(lab: string, options: TestOptions): Promise<TestOutcome>;
   /** Records that the hints under `key` have been read up to `stage`, which starts at 1. */

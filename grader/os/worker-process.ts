@@ -32,7 +32,7 @@ export interface ProcessOptions
 
 export interface ProcessListeners<Message> {
   /** Not called once the child has been killed. */
-  readonly onMessage: (message: Message) => void;
+  onMessage(message: Message): void;
   /**
    * Called once. `cause` is that of the first `kill`, or else such as `SIGKILL` or `code 1`.
    * `stderr` is the end of that stream, if it is piped.
@@ -47,6 +47,7 @@ process.on('exit', () => {
 });
 
 export class WorkerProcess<Message> {
+  #listeners: ProcessListeners<Message>;
   readonly #options: ProcessOptions;
   readonly #child: ChildProcess;
   /** The process that the limits apply to. That in a sandbox is known only once it has started. */
@@ -55,8 +56,9 @@ export class WorkerProcess<Message> {
   #hasEnded = false;
   #killCause: string | undefined;
 
-  constructor(options: ProcessOptions, { onMessage, onEnd }: ProcessListeners<Message>) {
+  constructor(options: ProcessOptions, listeners: ProcessListeners<Message>) {
     const child = forkWorker(options);
+    this.#listeners = listeners;
     this.#options = options;
     this.#child = child;
     if (options.diesWithParent) dependents.add(this);
@@ -70,9 +72,12 @@ export class WorkerProcess<Message> {
       this.kill();
       this.#hasEnded = true;
       dependents.delete(this);
-      onEnd(this.#killCause ?? cause, stderr);
+      this.#listeners.onEnd(this.#killCause ?? cause, stderr);
     };
-    child.on('message', (message) => this.#isKilled || onMessage(message as Message));
+    child.on(
+      'message',
+      (message) => this.#isKilled || this.#listeners.onMessage(message as Message),
+    );
     // The programs that the child has started could keep its pipes open.
     child.on('exit', () => this.#killGroup());
     child.on('close', (code, signal) => end(signal ?? `code ${code}`));
@@ -81,6 +86,12 @@ export class WorkerProcess<Message> {
 
   get isAlive(): boolean {
     return !this.#isKilled && this.#child.connected;
+  }
+
+  /** Gives the child to a new owner. */
+  handOver(listeners: ProcessListeners<Message>): this {
+    this.#listeners = listeners;
+    return this;
   }
 
   send(message: Serializable): void {

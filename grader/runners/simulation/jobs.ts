@@ -22,8 +22,8 @@ export interface RunJob extends Job {
   readonly seeds: readonly number[];
   /** Reruns the first seed in new realms, to check determinism. */
   readonly shouldCheckDeterminism: boolean;
-  /** The job ends once failed runs have taken this many events. @default no limit */
-  readonly failedEventsMax?: number | undefined;
+  /** The job ends once failed runs have taken this many events. JSON makes Infinity null. */
+  readonly failedEventsMax?: number | null | undefined;
 }
 
 export interface ShrinkJob extends Job {

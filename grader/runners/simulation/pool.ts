@@ -35,6 +35,8 @@ export interface WorkerHandle {
   /** Kills the worker if it is over a limit. It is called at each poll while the worker is busy. */
   checkLimits?(): void;
   kill(): void;
+  /** Instead of `kill`, for an idle worker, which the host may keep for its next pool. */
+  release?(): void;
 }
 
 /** Why a worker has ended: at a limit, or for a reason that says nothing about the submission. */
@@ -142,11 +144,13 @@ export class WorkerPool implements Runner {
     return outcome.type === 'quiz' ? outcome.quiz : undefined;
   }
 
-  /** Kills all workers immediately. */
+  /** Stops all work immediately. */
   close(): void {
     this.#isClosed = true;
     clearInterval(this.#timer);
-    for (const { handle } of this.#workers) handle.kill();
+    for (const { handle, isReady, task } of this.#workers)
+      if (handle.release && isReady && task === undefined) handle.release();
+      else handle.kill();
     this.#workers.clear();
   }
 

@@ -10,6 +10,7 @@ import { graderFiles } from '../../os/program-files.ts';
 import { whyNoSandbox } from '../../os/sandbox.ts';
 import {
   CPU_LIMIT_EXCEEDED,
+  type ProcessListeners,
   type ProcessOptions,
   OUT_OF_MEMORY as RSS_LIMIT_EXCEEDED,
   WorkerProcess,
@@ -45,9 +46,34 @@ export interface ProcessHostOptions {
 export function createProcessHost(openJob: OpenJob, options: ProcessHostOptions): WorkerHost {
   const { jobs, isolation = 'home' } = options;
   return {
-    workersMax: Math.max(1, jobs || availableParallelism()),
+    workersMax: workerCountOf(jobs),
     advice: 'try: lab doctor',
     start: (listeners) => startWorker(openJob, isolation, listeners),
+  };
+}
+
+const workerCountOf = (jobs?: number) => Math.max(1, jobs || availableParallelism());
+
+/** Idle workers of the level `home`, the one that ran last at the end. */
+let spares: WorkerProcess<WorkerResponseWithRss>[] | undefined;
+/** A single step seldom has work for more. */
+const EARLY_WORKERS_MAX = 2;
+const NOBODY = { onMessage() {}, onEnd() {} };
+
+/**
+ * Starts workers for the gradings to come, and keeps them from one to the next until the result is
+ * disposed. A worker that has started, and compiled the simulator, answers a save at once. Only
+ * gradings at `home` use them, so no student's code meets what another's has left.
+ */
+export function keepWorkersReady(jobs?: number): Disposable {
+  const start = () => new WorkerProcess<WorkerResponseWithRss>(processOptionsOf('home'), NOBODY);
+  const workers = Array.from({ length: Math.min(workerCountOf(jobs), EARLY_WORKERS_MAX) }, start);
+  spares = workers;
+  return {
+    [Symbol.dispose]() {
+      spares = undefined;
+      for (const worker of workers) worker.kill();
+    },
   };
 }
 
@@ -58,8 +84,11 @@ function startWorker(
 ): WorkerHandle {
   let seedBudget = new CpuBudget(SEED_CPU_MS);
   let runBudget: CpuBudget | undefined = new CpuBudget(OPEN_CPU_MS);
-  const worker = new WorkerProcess<WorkerResponseWithRss>(processOptionsOf(openJob, isolation), {
+  let isReusable = isolation === 'home' && openJob.loaded.foreign === undefined;
+  const listeners: ProcessListeners<WorkerResponseWithRss> = {
     onMessage({ peakRssBytes, ...response }) {
+      // A worker that has grown would leave the next submission too little.
+      if (peakRssBytes > RSS_BYTES_MAX / 2) isReusable = false;
       if (peakRssBytes > RSS_BYTES_MAX) {
         worker.kill(RSS_LIMIT_EXCEEDED);
         return;
@@ -69,7 +98,11 @@ function startWorker(
       onResponse(response);
     },
     onEnd: (cause, stderr) => onCrash(crashOf(cause, stderr)),
-  });
+  };
+  const spare = isolation === 'home' ? spares?.pop() : undefined;
+  const worker = spare?.isAlive
+    ? spare.handOver(listeners)
+    : new WorkerProcess(processOptionsOf(isolation, openJob.definition), listeners);
   worker.send({ ...openJob, remote: isolation === 'official' } satisfies OpenJob);
   return {
     send(job) {
@@ -82,6 +115,10 @@ function startWorker(
       if (seedBudget.isStalled()) worker.kill(STALLED);
     },
     kill: () => worker.kill(),
+    release() {
+      if (isReusable && spares) spares.push(worker.handOver(NOBODY));
+      else worker.kill();
+    },
   };
 }
 
@@ -104,7 +141,7 @@ const HANG_CRASH: WorkerCrash = {
   },
 };
 
-function processOptionsOf({ definition }: OpenJob, isolation: Isolation): ProcessOptions {
+function processOptionsOf(isolation: Isolation, definition?: string): ProcessOptions {
   // With `official` the nodes are not in the worker, and each has a sandbox of its own.
   const files = isolation === 'course' && whyNoSandbox() === undefined ? graderFiles() : undefined;
   const labFiles = definition === undefined ? [] : [definition];

@@ -92,7 +92,11 @@ function useAutomaticStart(app: App, { slug }: LabSummary, { isEnabled }: { isEn
 }
 
 /** Follows the sources, and tests at first sight and after each save in another program. */
-function useTestsOnSave({ loadEditor }: App, lab: LabSummary, session: LabSession | undefined) {
+function useTestsOnSave(
+  { backend, loadEditor }: App,
+  lab: LabSummary,
+  session: LabSession | undefined,
+) {
   useEffect(() => {
     if (session === undefined) return;
     let isOpen = true;
@@ -109,7 +113,11 @@ function useTestsOnSave({ loadEditor }: App, lab: LabSummary, session: LabSessio
           isFirstTest = false;
           session.retest();
         }
-        await new Promise((resolve) => setTimeout(resolve, POLL_MS));
+        const code = session.code.peek();
+        const pause = () => new Promise((resolve) => setTimeout(resolve, POLL_MS));
+        if (backend.waitForSave && code !== undefined && isAttended())
+          await backend.waitForSave(lab.slug, code).catch(pause);
+        else await pause();
       }
     };
     follow();

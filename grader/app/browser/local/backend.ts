@@ -29,6 +29,7 @@ export async function connectToServer(): Promise<AppBackend> {
     followTrack: (name) => call('track', { name }),
     start: (lab) => call(`labs/${lab}/start`, {}),
     sources: (lab) => call(`labs/${lab}/sources`),
+    waitForSave: (lab, code) => call(`labs/${lab}/save`, { code }),
     test,
     markHintRead: (lab, hint) => call(`labs/${lab}/hints`, hint),
     replay: (lab, run, signal) => call(`labs/${lab}/replay`, run, signal),
