@@ -21,7 +21,7 @@ import { recordReport, updateState } from '../workspace/state.ts';
 import { displayPath } from '../workspace/workspace.ts';
 import { gradeAndPrint, showOutcome } from './print.ts';
 import { findSkippedImports, showSkippedImports } from './skipped-imports.ts';
-import { awaitWithTimeout, showTypeErrors, typecheck } from './typecheck.ts';
+import { awaitTypeErrors, showTypeErrors, typecheck } from './typecheck.ts';
 
 export interface TestRequest {
   readonly root: string;
@@ -29,10 +29,10 @@ export interface TestRequest {
   readonly lab: Lab;
   readonly options: Omit<GradeOptions, 'lab' | 'onProgress'>;
   readonly output: 'short' | 'verbose' | 'json';
+  /** Types are then checked after the verdict, as the compiler would take a core from the runs. */
+  readonly isAfterSave?: boolean;
 }
 
-/** Types are checked in parallel with grading. A slow compiler must not hold up the result. */
-export const TYPE_CHECK_WAIT_MS = 1500;
 /**
  * `--verbose` shows at most this many failures in full, because later ones are often the same bug.
  */
@@ -47,10 +47,11 @@ export async function runTest(ui: Ui, request: TestRequest): Promise<Report> {
   // `--program` does not run the workspace's code, so it records no progress.
   const isOwnWork = options.program === undefined;
   const typeCheck = new AbortController();
-  const pendingTypeErrors =
+  const checkTypes = () =>
     output === 'json' || !isOwnWork
       ? undefined
       : typecheck(options.submission, typeCheck.signal, lab.given);
+  const earlyTypeErrors = request.isAfterSave ? undefined : checkTypes();
   try {
     const report = await gradeAndPrint(
       ui,
@@ -69,10 +70,13 @@ export async function runTest(ui: Ui, request: TestRequest): Promise<Report> {
       showOutcome(ui, report, { failuresMax: VERBOSE_FAILURES_MAX, legend: await legendOf(lab) });
     if (output !== 'json' && options.only === undefined && report.verdict === 'passed')
       await showBenchmark(ui, request);
+    // Type errors often repeat a build error.
     const typeErrors =
-      pendingTypeErrors && (await awaitWithTimeout(pendingTypeErrors, TYPE_CHECK_WAIT_MS));
+      report.problems.length === 0
+        ? await awaitTypeErrors(earlyTypeErrors ?? checkTypes())
+        : undefined;
     options.signal?.throwIfAborted();
-    showTypeErrors(ui, report, typeErrors ?? [], displayPath(options.submission));
+    showTypeErrors(ui, typeErrors ?? [], displayPath(options.submission));
     if (isOwnWork && report.problems.length === 0)
       showSkippedImports(
         ui,

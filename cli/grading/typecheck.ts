@@ -6,7 +6,6 @@ import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { graderFiles } from '../../grader/os/program-files.ts';
 import { sandboxPrefix, whyNoSandbox } from '../../grader/os/sandbox.ts';
-import type { Report } from '../../grader/results/report.ts';
 import { sanitizeLine } from '../../grader/results/sanitize.ts';
 import { wrap } from '../../grader/results/text.ts';
 import type { Ui } from '../terminal/ui.ts';
@@ -16,6 +15,7 @@ import { hasCurrentDeclarations } from '../workspace/type-declarations.ts';
 import { listFiles } from '../workspace/workspace.ts';
 
 const TYPE_ERRORS_SHOWN = 8;
+const WAIT_MS = 2000;
 const UNUSED_CODE_OPTIONS = {
   noUnusedLocals: true,
   noUnusedParameters: true,
@@ -123,26 +123,19 @@ function findCompiler(folder: string): string | undefined {
   return undefined;
 }
 
-/** Resolves to the result of `check`, or to undefined if it takes longer than `waitMs`. */
-export async function awaitWithTimeout<T>(
-  check: Promise<T>,
-  waitMs: number,
-): Promise<T | undefined> {
+/** Resolves to the errors, or to undefined if the compiler is slow. It must not hold up a result. */
+export async function awaitTypeErrors(
+  check: Promise<string[] | undefined> | undefined,
+): Promise<string[] | undefined> {
   let timer: NodeJS.Timeout | undefined;
   const timeout = new Promise<undefined>((resolve) => {
-    timer = setTimeout(resolve, waitMs, undefined);
+    timer = setTimeout(resolve, WAIT_MS, undefined);
   });
   return Promise.race([check, timeout]).finally(() => clearTimeout(timer));
 }
 
-/** Prints nothing if the submission does not build, as type errors often repeat the build error. */
-export function showTypeErrors(
-  ui: Ui,
-  { problems }: Report,
-  errors: readonly string[],
-  folder: string,
-): void {
-  if (errors.length === 0 || problems.length > 0) return;
+export function showTypeErrors(ui: Ui, errors: readonly string[], folder: string): void {
+  if (errors.length === 0) return;
   ui.out('', ui.style.colours.yellow(`! type errors in ${folder} (a warning; the tests ran):`));
   for (const error of errors.slice(0, TYPE_ERRORS_SHOWN)) {
     const [first = '', ...rest] = wrap(error, 76);

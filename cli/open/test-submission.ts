@@ -14,8 +14,7 @@ import { isRunaway } from '../../grader/results/report.ts';
 import { failuresIn } from '../../grader/results/steps.ts';
 import { findSkippedImports } from '../grading/skipped-imports.ts';
 import { describeStubs } from '../grading/stubs.ts';
-import { TYPE_CHECK_WAIT_MS } from '../grading/test-run.ts';
-import { awaitWithTimeout, typecheck } from '../grading/typecheck.ts';
+import { awaitTypeErrors, typecheck } from '../grading/typecheck.ts';
 import { updateSavedFailures } from '../runs/failure-files.ts';
 import { addOwnScenarios } from '../workspace/own-scenarios.ts';
 import { requireScenario, resolveReferences } from '../workspace/select.ts';
@@ -44,7 +43,6 @@ export async function testSubmission(
   const scenarioIds = only?.map((id) => requireScenario(lab, id).id);
   const recordsFolder = displayPath(join(root, '.lab', 'servers'));
   const typeCheckController = new AbortController();
-  const pendingTypeErrors = typecheck(submission, typeCheckController.signal, lab.given);
   const finished: FinishedScenario[] = [];
   try {
     const options = {
@@ -72,7 +70,11 @@ export async function testSubmission(
       report,
       stubs,
       skippedImports: await findSkippedImports(lab, submissionOptions),
-      typeErrors: await awaitWithTimeout(pendingTypeErrors, TYPE_CHECK_WAIT_MS),
+      // The page has the verdicts by now, which the compiler would have delayed.
+      typeErrors:
+        report.problems.length > 0
+          ? undefined
+          : await awaitTypeErrors(typecheck(submission, typeCheckController.signal, lab.given)),
     };
   } finally {
     typeCheckController.abort();

@@ -22,16 +22,20 @@ export function stubsIn(
 ): Stub[] {
   const todos = todosInText(skeleton);
   if (todos.length === 0) return [];
-  const skeletonFunctions = isTypeScript ? functionsIn(skeleton) : [];
-  const studentFunctions = isTypeScript ? functionsIn(source) : [];
+  const skeletonFunctions = isTypeScript ? functionsInSkeleton(skeleton) : [];
+  const normalizedSource = normalizeCode(source);
+  // Parsing takes as long as a step's runs, so it waits until some stub may be left.
+  let studentFunctions: FunctionCode[] | undefined;
   const enclosingFunctionOf = ({ offset }: Todo) =>
     skeletonFunctions.find(({ body }) => body.start <= offset && offset < body.end);
   const stubs = skeletonFunctions.flatMap((original): Stub[] => {
     const functionTodos = todos.filter((todo) => enclosingFunctionOf(todo) === original);
+    if (functionTodos.length === 0 || !normalizedSource.includes(original.code)) return [];
+    studentFunctions ??= functionsIn(source);
     const unchangedFunction = studentFunctions.find(
       ({ name, code }) => name === original.name && code === original.code,
     );
-    if (functionTodos.length === 0 || unchangedFunction === undefined) return [];
+    if (unchangedFunction === undefined) return [];
     const line = unchangedFunction.body.loc?.start.line ?? 1;
     return [
       {
@@ -43,12 +47,26 @@ export function stubsIn(
     ];
   });
   // An unchanged data file, such as a trigger or a specification, counts as one stub.
-  const isWholeFile = stubs.length === 0 && normalizeCode(skeleton) === normalizeCode(source);
+  const isWholeFile = stubs.length === 0 && normalizeCode(skeleton) === normalizedSource;
   return isWholeFile ? [{ line: todos[0]?.line ?? 1, todos }] : stubs;
 }
 
+interface FunctionCode {
+  readonly name: string;
+  readonly body: AnyNode;
+  readonly code: string;
+}
+
+const functionsBySkeleton = new Map<string, FunctionCode[]>();
+
+function functionsInSkeleton(skeleton: string): FunctionCode[] {
+  const functions = functionsBySkeleton.get(skeleton) ?? functionsIn(skeleton);
+  functionsBySkeleton.set(skeleton, functions);
+  return functions;
+}
+
 /** The functions and methods that have a block as their body, each before those nested in it. */
-function functionsIn(source: string): { name: string; body: AnyNode; code: string }[] {
+function functionsIn(source: string): FunctionCode[] {
   try {
     return parseNodePaths(source, () => false).flatMap((path) => {
       const { node, parent } = path;
