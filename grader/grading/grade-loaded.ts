@@ -45,7 +45,10 @@ export async function gradeLoaded(
     const explanation = await Promise.race([pendingExplanation, abortPromise]);
     const report = buildReport(lab, hash, [], parts, explanation);
     if (!defersFailures(runner, options)) return report;
-    return await Promise.race([withFirstFailureExamined(report, lab, runner, options), abortPromise]);
+    return await Promise.race([
+      withFirstFailureExamined(report, lab, runner, options),
+      abortPromise,
+    ]);
   } finally {
     await runner.close();
   }

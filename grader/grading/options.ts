@@ -57,7 +57,13 @@ export interface GradeOptions extends Omit<SubmissionLoadOptions, 'isUntrusted' 
 /** The options that still matter once the submission is loaded in a runner. */
 export type RunnerGradeOptions = Pick<
   GradeOptions,
-  | 'seeds' | 'only' | 'shouldRunBlockedParts' | 'examinesOneFailure' | 'shrinkBudget' | 'signal' | 'onProgress'
+  | 'seeds'
+  | 'only'
+  | 'shouldRunBlockedParts'
+  | 'examinesOneFailure'
+  | 'shrinkBudget'
+  | 'signal'
+  | 'onProgress'
 >;
 
 export type GradingProgress =

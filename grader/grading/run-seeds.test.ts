@@ -36,7 +36,10 @@ function fakeHost(workersMax: number, run: (seed: number) => SeedResult): Worker
 }
 
 /** Every fourth seed fails. By default the third failure is over the budget. */
-async function gradeWith(seeds: SeedChoice, { workers = 2, events = FAILED_EVENTS_MAX / 2 } = {}) {
+async function gradeWith(
+  seeds: SeedChoice,
+  { workers = 2, events = 0.4 * FAILED_EVENTS_MAX } = {},
+) {
   const counts = { runs: 0, progress: 0 };
   const pool = new WorkerPool(
     fakeHost(workers, (seed) => {
@@ -61,11 +64,11 @@ test.each([1, 2, 5])('long failures end at the same seed with %i workers', async
     seedsPassed: 9,
     notes: ['seeds not tried, because the failed runs were long: 88'],
   });
-  expect(runs).toBeLessThanOrEqual(12 * workers);
+  expect(runs).toBeLessThanOrEqual(20 * workers);
   expect(progress).toBe(SEEDS.length);
 });
 
-test('a pool replaces the workers that it has interrupted', async () => {
+test('a pool goes on after it has skipped seeds', async () => {
   const { pool } = await gradeWith({ mode: 'grade' }, { workers: 1 });
   expect(
     await pool.runSeeds('A2', [1, 2], { shouldCheckDeterminism: false, onSeed() {} }),

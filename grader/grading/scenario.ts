@@ -41,7 +41,10 @@ const cappedSeedCount = (
     : requestedCount;
 
 /** The options of a grading that affect a single scenario. */
-export type ScenarioOptions = Pick<GradeOptions, 'seeds' | 'examinesOneFailure' | 'shrinkBudget' | 'onProgress'>;
+export type ScenarioOptions = Pick<
+  GradeOptions,
+  'seeds' | 'examinesOneFailure' | 'shrinkBudget' | 'onProgress'
+>;
 
 /** Seeds that a user has chosen all run. */
 const failedEventsMaxOf = (choice: SeedChoice) => ('mode' in choice ? FAILED_EVENTS_MAX : Infinity);
@@ -67,7 +70,8 @@ export async function gradeScenario(
   const results = rawResults.map(sanitizeDeep);
   const firstBad =
     results.find((r) => r.verdict === 'failed') ?? results.find((r) => r.verdict === 'undecided');
-  const shrunk = firstBad && !isDeferred && (await shrinkFailure(scenario, firstBad, runner, options));
+  const shrunk =
+    firstBad && !isDeferred && (await shrinkFailure(scenario, firstBad, runner, options));
   const verdict = firstBad?.verdict ?? 'passed';
   const { id, title, points } = scenario;
   const skipped = isDeferred && verdict === 'failed' ? [] : skippedSeedsNote(seeds.length, results);
