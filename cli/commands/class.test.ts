@@ -285,6 +285,16 @@ describe('lab grade --report', () => {
     });
   const pathOf = (name: string) => join(tempFolder, name);
 
+  test.for([
+    ['export const mine = 1;', true],
+    [readFileSync(join(solutionFolder('kv-server'), 'contract.ts'), 'utf8'), false],
+  ] as const)('only a changed given file is noted: %s', async ([text, isNoted]) => {
+    const folder = writeBrokenSubmission('ada');
+    writeFileSync(join(folder, 'contract.ts'), text);
+    await runGrade({ path: [folder] });
+    expect(outputLines.join('\n').includes('Changes in contract.ts do not count')).toBe(isNoted);
+  });
+
   test('a report that cannot be written does not prevent the others', async () => {
     writeFileSync(pathOf('file'), '');
     const report = [

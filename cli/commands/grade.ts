@@ -296,12 +296,16 @@ async function gradeSubmission(
   return redactReport(report, detail);
 }
 
+/** What a reference solution has in place of a given file. */
+const RE_EXPORT = /^export \* from '[^']+';\s*$/;
+
 /** The given files that the submission has changed. The grader uses its own copies instead. */
 function changedGivenFiles({ slug, given }: Lab, folder: string): readonly string[] {
   const readIfExists = (path: string) => (existsSync(path) ? readText(path) : undefined);
   return given.filter((name) => {
     const submittedText = readIfExists(join(folder, name));
-    return submittedText !== undefined && submittedText !== readIfExists(givenFile(slug, name));
+    if (submittedText === undefined || RE_EXPORT.test(submittedText)) return false;
+    return submittedText !== readIfExists(givenFile(slug, name));
   });
 }
 
