@@ -53,7 +53,10 @@ async function medianSeconds(saveAndWait: (mark: string) => Promise<unknown>): P
 }
 
 export async function timeWatch(root: string, verdict: 'passed' | 'failed'): Promise<number> {
-  const save = saver(root, verdict === 'failed' ? throwing : (mark) => `// ${mark}`);
+  const save = saver(
+    root,
+    verdict === 'failed' ? throwing : (mark) => `export const saved = '${mark}';`,
+  );
   save('first');
   await using lab = startLab(root, ['test', 'raft', 'A', '--watch']);
   await lab.expect(/Ctrl-C quits/);
