@@ -13,6 +13,7 @@ import { findProgram } from '../../grader/os/program-files.ts';
 import { whyNoSandbox } from '../../grader/os/sandbox.ts';
 import { wrap } from '../../grader/results/text.ts';
 import { whyPlatformUnsupported } from '../../grader/servers/backend.ts';
+import { MissingImageError } from '../../grader/servers/harness/containers/images.ts';
 import {
   describeCapabilities,
   type MachineBackend,
@@ -192,6 +193,7 @@ async function checkSystem(ui: Ui, name: SystemName): Promise<string[]> {
   const system = await loadSystem(name);
   const lines = [bold(system.title)];
   const workingBackends = new Set<string>();
+  let lacksOnlyImage = false;
   for (const [kind, openBackend] of Object.entries(system.backends)) {
     try {
       lines.push(
@@ -199,6 +201,7 @@ async function checkSystem(ui: Ui, name: SystemName): Promise<string[]> {
       );
       workingBackends.add(kind);
     } catch (error) {
+      lacksOnlyImage ||= error instanceof MissingImageError && error.fetchCommand !== undefined;
       lines.push(...formatCheck(yellow('-'), kind, (error as Error).message));
     }
   }
@@ -206,7 +209,11 @@ async function checkSystem(ui: Ui, name: SystemName): Promise<string[]> {
   for (const lab of labs.filter(isServerLab).filter(({ on }) => on === name)) {
     const readiness = await readinessOf(lab);
     const isRunnable = readiness.type === 'ready' && workingBackends.has(readiness.backend.kind);
-    const text = isRunnable ? `on ${readiness.backend.kind}` : describeNotReady(readiness);
+    const awaitsImage = lacksOnlyImage && readiness.type === 'no backend';
+    const whyNot = awaitsImage
+      ? 'in containers, once the image is here'
+      : describeNotReady(readiness);
+    const text = isRunnable ? `on ${readiness.backend.kind}` : whyNot;
     lines.push(...formatCheck(isRunnable ? green('✓') : yellow('-'), lab.slug, text));
   }
   return lines;
