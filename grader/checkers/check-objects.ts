@@ -29,6 +29,8 @@ export interface ResolvedModelSpec<State, Input, Output> extends CheckerOptions,
   readonly model: Model<State, Input, Output>;
   /** @default 'linearizable' */
   readonly consistency?: 'linearizable' | 'sequential';
+  /** See {@link strategyFor}. */
+  readonly uniqueWritesMin?: number;
 }
 
 /** The default step limit grows with the history, so that length alone never makes it undecided. */
@@ -70,7 +72,7 @@ export function checkInvariant<Input, Output>(
 
 const runLinearizabilityCheck: Checker = (history, spec) => {
   const { stepsMax, width, onProgress } = spec;
-  const { model, ...strategy } = strategyFor(spec.model);
+  const { model, ...strategy } = strategyFor(spec.model, spec.uniqueWritesMin);
   const result = checkLinearizability(model, history, { ...strategy, stepsMax, onProgress });
   const { steps } = result;
   if (result.verdict === 'ok') {

@@ -83,5 +83,6 @@ export function verifySimulatedHistory<State, Input, Output>(
   history: History<Input, Output>,
   spec: ResolvedModelSpec<State, Input, Output>,
 ): CheckerResult<ObjectEvidence<Input, Output>> {
-  return checkObjects(history, { ...spec, clients: 'interchangeable' });
+  // A grading checks thousands of short histories, for which setting up a search is most of the work.
+  return checkObjects(history, { ...spec, clients: 'interchangeable', uniqueWritesMin: 0 });
 }

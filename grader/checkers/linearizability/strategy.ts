@@ -17,10 +17,15 @@ export interface Strategy<State, Input, Output> {
   readonly lookAheadAfterSteps?: number;
 }
 
+/** @param uniqueWritesMin the fewest operations on a key for which `unique-writes.ts` is tried */
 export function strategyFor<State, Input, Output>(
   model: Model<State, Input, Output>,
+  uniqueWritesMin?: number,
 ): Strategy<State, Input, Output>;
-export function strategyFor(model: Model<unknown, unknown, unknown>): object {
+export function strategyFor(
+  model: Model<unknown, unknown, unknown>,
+  uniqueWritesMin?: number,
+): object {
   const { step, initial } = model;
   if (step === queue.step && Array.isArray(initial) && initial.length === 0)
     return { model, fastPath: checkUniqueQueue };
@@ -32,7 +37,7 @@ export function strategyFor(model: Model<unknown, unknown, unknown>): object {
       lookAheadAfterSteps: 0,
     };
   }
-  return { model, fastPath: createUniqueWritesChecker(model) };
+  return { model, fastPath: createUniqueWritesChecker(model, uniqueWritesMin) };
 }
 
 /** Whether `grow-only-set.ts` applies, which treats a read as a set and so misses a duplicate. */
