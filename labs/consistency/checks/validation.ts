@@ -39,31 +39,35 @@ const checkIsObject = checkThat(
   (value) => typeof value === 'object' && value !== null && !Array.isArray(value),
 );
 
-const objectOf =
-  (fields: FieldValidators): Validator =>
-  (value, path) => {
+function objectOf(fields: FieldValidators): Validator {
+  const names = Object.keys(fields);
+  const checkName = oneOf(names);
+  return (value, path) => {
     const input = value as Record<string, unknown>;
-    const names = Object.keys(fields);
     return (
       checkIsObject(value, path) ??
       [
-        ...Object.keys(input).map((name) => oneOf(names)(name, `a member of ${path}`)),
+        ...Object.keys(input).map((name) => checkName(name, `a member of ${path}`)),
         ...names.map((name) => fields[name]!(input[name], `${path}.${name}`)),
       ].find(Boolean)
     );
   };
+}
 
-const taggedUnion =
-  (tag: string, kinds: Readonly<Record<string, FieldValidators>>): Validator =>
-  (value, path) => {
+function taggedUnion(tag: string, kinds: Readonly<Record<string, FieldValidators>>): Validator {
+  const checkTag = oneOf(Object.keys(kinds));
+  const checks = new Map(
+    Object.entries(kinds).map(([kind, fields]) => [kind, objectOf({ [tag]: checkTag, ...fields })]),
+  );
+  return (value, path) => {
     const kind = (value as Record<string, string> | undefined)?.[tag];
-    const checkTag = oneOf(Object.keys(kinds));
     return (
       checkIsObject(value, path) ??
       checkTag(kind, `${path}.${tag}`) ??
-      objectOf({ [tag]: checkTag, ...kinds[kind!] })(value, path)
+      checks.get(kind!)!(value, path)
     );
   };
+}
 
 const listOf =
   (checkItem: Validator, min: number, max: number): Validator =>

@@ -78,12 +78,8 @@ const spanOf = ({ client, calledMs, endedMs, answer: { outcome } }: CompletedOpe
   returnAt: outcome === 'unknown' ? Number.POSITIVE_INFINITY : Number(endedMs.toFixed(1)),
 });
 
-/** Looks for a dependency cycle, which is fast and easy to explain. */
-function checkByCycle(
-  operations: readonly CompletedOperation[],
-  consistency: Level | WeakModel,
-): Verdict | undefined {
-  const history: TransactionHistory = operations.map((operation) => {
+const transactionsOf = (operations: readonly CompletedOperation[]): TransactionHistory =>
+  operations.map((operation) => {
     const microOps = (values: readonly (number | null)[]) =>
       operation.do.map((action, i) =>
         action.kind === 'write'
@@ -92,6 +88,17 @@ function checkByCycle(
       );
     return { ...spanOf(operation), input: microOps([]), output: microOps(valuesOf(operation)) };
   });
+
+/** Part D checks each history against every claim. */
+const transactionHistories = new WeakMap<readonly CompletedOperation[], TransactionHistory>();
+
+/** Looks for a dependency cycle, which is fast and easy to explain. */
+function checkByCycle(
+  operations: readonly CompletedOperation[],
+  consistency: Level | WeakModel,
+): Verdict | undefined {
+  const history = transactionHistories.get(operations) ?? transactionsOf(operations);
+  transactionHistories.set(operations, history);
   const { verdict, evidence } = verifyHistory(history, {
     model: 'rw-register',
     consistency,
