@@ -1,5 +1,6 @@
 /** Tests the enumeration of short histories, with which labs test their pure classes. */
 import { expect, test } from 'vitest';
+import { withDistinctDeliveries } from '../../labs/crdt/checks/deliveries.ts';
 import { allHistories, type ShortHistory, shardForSeed } from '../../labs/kit/short-histories.ts';
 
 /** `a:add b<0 a!0`: a adds, b merges the state after step 0, and a restarts with that state. */
@@ -40,4 +41,12 @@ test('a replica restarts with an old state or with none, and meets what it has f
 test('any consecutive seeds share out all items, each once', () => {
   const items = [0, 1, 2, 3, 4, 5, 6];
   expect([5, 6, 7].flatMap((seed) => shardForSeed(items, seed, 3)).sort()).toEqual(items);
+});
+
+test('for a text, it does not matter which of two replicas merges first', () => {
+  const histories = allHistories({ replicas: 2, operations: 3, merges: 1 }, () => ['x']);
+  const kept = withDistinctDeliveries(histories).map(format);
+  const dropped = histories.map(format).filter((history) => !kept.includes(history));
+  expect(dropped).toEqual(['a:x b:x b:x a<2']);
+  expect(kept).toContain('a:x b:x b:x b<0');
 });
