@@ -307,12 +307,15 @@ export class ReplicaWorkload {
       const contents = this.contents(node);
       return JSON.stringify(Object.entries(contents).sort());
     };
-    const findDivergent = () =>
-      nodes.find((node) => serializeContents(node) !== serializeContents(nodes[0] as NodeId));
-    while (findDivergent() !== undefined && this.#cluster.nowMs < startMs + withinMs) {
+    const findDivergent = () => {
+      const expected = serializeContents(nodes[0] as NodeId);
+      return nodes.slice(1).find((node) => serializeContents(node) !== expected);
+    };
+    let other = findDivergent();
+    while (other !== undefined && this.#cluster.nowMs < startMs + withinMs) {
       this.#cluster.run(50);
+      other = findDivergent();
     }
-    const other = findDivergent();
     if (other === undefined) return;
     this.#cluster.violate(
       clauses.notCaughtUp,

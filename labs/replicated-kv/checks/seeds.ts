@@ -2,6 +2,10 @@
 
 /** Scenarios that script their faults. */
 export const SCRIPTED_SEEDS = { test: 3, grade: 20 };
+/** Those of them that take hundreds of puts, and whose seeds pick no case. */
+export const LONG_SCRIPTED_SEEDS = { test: 2, grade: 20 };
+/** Very long values, without any fault. */
+export const LONG_VALUE_SEEDS = { test: 1, grade: 20 };
 /** Torn writes, bit rot and a full disk. */
 export const DISK_DAMAGE_SEEDS = { test: 4, grade: 30 };
 /** Crashes and failed fsyncs at random times. */
@@ -19,4 +23,4 @@ export const PART_D_SWARM_SEEDS = { test: 12, grade: 80 };
 /** A sweep runs each seed once for every crash point. */
 export const STORE_SWEEP_SEEDS = { test: 2, grade: 12 };
 /** The comparison of the three modes. */
-export const MEASUREMENT_SEEDS = { test: 2, grade: 10 };
+export const MEASUREMENT_SEEDS = { test: 1, grade: 10 };

@@ -6,7 +6,12 @@ import { formatSeconds } from '../../kit/format.ts';
 import { clauses } from '../checks/clauses.ts';
 import { expectBoundedDiskUsage } from '../checks/disk-usage.ts';
 import { EDGE_CASE_STORE_PAIRS, VALUE_LENGTH_MAX } from '../checks/keys.ts';
-import { DISK_RACE_SEEDS, SCRIPTED_SEEDS, STORE_SWEEP_SEEDS } from '../checks/seeds.ts';
+import {
+  DISK_RACE_SEEDS,
+  LONG_VALUE_SEEDS,
+  SCRIPTED_SEEDS,
+  STORE_SWEEP_SEEDS,
+} from '../checks/seeds.ts';
 import { storeWorkload } from '../checks/store-workload.ts';
 import type { ReplicatedKvContract } from '../checks/types.ts';
 
@@ -169,7 +174,7 @@ export const durabilityScenarios: readonly Scenario<ReplicatedKvContract>[] = [
     title: 'long values are kept, and do not cause a rewrite of the log after each put',
     points: 1,
     nodes: { s: 1 },
-    seeds: SCRIPTED_SEEDS,
+    seeds: LONG_VALUE_SEEDS,
     hint: 'what does your log take for granted about the length of a record?',
     run(cluster) {
       const { s1 } = cluster.ids;

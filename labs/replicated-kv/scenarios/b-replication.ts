@@ -17,7 +17,7 @@ import {
 } from '../checks/limits.ts';
 import { expectDurableOnAllReplicas, expectRecovered } from '../checks/recovery.ts';
 import { type Put, replicaWorkload } from '../checks/replica-workload.ts';
-import { PART_B_RANDOM_SEEDS, SCRIPTED_SEEDS } from '../checks/seeds.ts';
+import { LONG_SCRIPTED_SEEDS, PART_B_RANDOM_SEEDS, SCRIPTED_SEEDS } from '../checks/seeds.ts';
 import {
   awaitPut,
   cutLink,
@@ -311,7 +311,7 @@ export const replicationScenarios: readonly Scenario<ReplicatedKvContract>[] = [
     title: 'a follower that was away for too long gets a snapshot; the logs stay short',
     points: 2,
     nodes: { n: 3, v: 1, c: 8 },
-    seeds: SCRIPTED_SEEDS,
+    seeds: LONG_SCRIPTED_SEEDS,
     hint: 'what does the primary do when it has thrown away what a follower lacks?',
     run(cluster) {
       const { c1, n3 } = cluster.ids;
@@ -323,7 +323,8 @@ export const replicationScenarios: readonly Scenario<ReplicatedKvContract>[] = [
       };
       const runPutRound = (puts: number) => {
         for (const client of cluster.clients) putNext(client, puts);
-        const isIdle = () => workload.puts.every(({ result }) => result !== undefined);
+        const isIdle = () =>
+          workload.puts.findLast(({ result }) => result === undefined) === undefined;
         // A round may take longer than the time limit of one call.
         cluster.runUntil(isIdle, puts * PUT_WITHIN_MS);
         for (let i = 0; i < puts / 4; i++) workload.awaitPendingCalls();

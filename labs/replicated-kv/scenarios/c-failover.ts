@@ -9,7 +9,7 @@ import { SLOWEST_FSYNC_MS } from '../checks/envelope.ts';
 import { PUT_WITHIN_MS, RECOVERY_WITHIN_MS, REPLICATION_LAG_MS } from '../checks/limits.ts';
 import { expectRecovered } from '../checks/recovery.ts';
 import { replicaWorkload } from '../checks/replica-workload.ts';
-import { PART_C_RANDOM_SEEDS, SCRIPTED_SEEDS } from '../checks/seeds.ts';
+import { LONG_SCRIPTED_SEEDS, PART_C_RANDOM_SEEDS, SCRIPTED_SEEDS } from '../checks/seeds.ts';
 import {
   awaitNextView,
   cutLink,
@@ -391,7 +391,7 @@ export const failoverScenarios: readonly Scenario<ReplicatedKvContract>[] = [
     title: 'a promise to a new epoch survives a crash',
     points: 1,
     nodes: THREE_REPLICAS,
-    seeds: SCRIPTED_SEEDS,
+    seeds: LONG_SCRIPTED_SEEDS,
     hint: 'where is the promise when the reply to fence leaves?',
     run(cluster) {
       const { c1, c2 } = cluster.ids;
