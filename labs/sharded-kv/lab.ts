@@ -3,7 +3,7 @@
 import { defineLab, withChecks } from 'faultlab';
 import { messageFormatters } from '../raft/feedback/format.ts';
 import { clauses } from './checks/clauses.ts';
-import { floodMonitor } from './checks/costs.ts';
+import { floodMonitor, restMonitor } from './checks/costs.ts';
 import { envelope } from './checks/envelope.ts';
 import { invariants } from './checks/invariants.ts';
 import { observedState } from './checks/observed-state.ts';
@@ -71,7 +71,12 @@ export default defineLab({
   // and `p1`, `p2`, `p3` are group `p`. The contract also bounds the clock offset.
   randomize: { names: ['c'], clockSkewMs: 0 },
   prepare: (cluster) => void observedState(cluster),
-  clauses: Object.values(withChecks(clauses, { flood: { monitor: floodMonitor } })),
+  clauses: Object.values(
+    withChecks(clauses, {
+      flood: { monitor: floodMonitor },
+      notQuiet: { since: 'D7', monitor: restMonitor },
+    }),
+  ),
   envelope,
   steering,
   invariants,

@@ -268,7 +268,7 @@ export const clauses = defineClauses({
 
   flood: {
     ...HARDENING,
-    text: `A client that has to wait sends at most ${REQUESTS_PER_SECOND_MAX}  requests a second.`,
+    text: `A client that has to wait sends at most ${REQUESTS_PER_SECOND_MAX} requests a second.`,
     since: 'B5',
     hint: 'how long does a client wait before it asks the same question again?',
   },
@@ -299,7 +299,7 @@ export const clauses = defineClauses({
   },
   notQuiet: {
     ...HARDENING,
-    text: `At rest, groups and controllers send each other at most ${IDLE_MESSAGES_PER_SECOND_MAX.all} messages a second, at most ${IDLE_MESSAGES_PER_SECOND_MAX.betweenGroups} of them from group to group (D7, D9, G10).`,
+    text: `At rest, groups and controllers send each other at most ${IDLE_MESSAGES_PER_SECOND_MAX.all} messages a second, at most ${IDLE_MESSAGES_PER_SECOND_MAX.betweenGroups} of them from group to group.`,
     hint: 'which messages are sent although nothing has changed, and what should have ended them?',
   },
   skewUnnoticed: {

@@ -1,11 +1,15 @@
 /** The limits on the messages of clients and of an idle cluster. */
-import { type Cluster, limitRate } from 'faultlab';
+import { type Cluster, limitRate, type Monitor, type WireMessage } from 'faultlab';
 import { formatSeconds } from '../../kit/format.ts';
 import { sentDuring } from '../../kit/sent-messages.ts';
 import { clauses } from './clauses.ts';
-import { IDLE_MESSAGES_PER_SECOND_MAX, REQUESTS_PER_SECOND_MAX } from './limits.ts';
+import {
+  DELETED_WITHIN_MS,
+  IDLE_MESSAGES_PER_SECOND_MAX,
+  REQUESTS_PER_SECOND_MAX,
+} from './limits.ts';
 import { isBetweenGroups, isClient, isWithinGroup } from './messages.ts';
-import { CONTROLLERS, groupOf } from './observed-state.ts';
+import { CONTROLLERS, groupOf, observedState } from './observed-state.ts';
 import { swarmKeys } from './traffic.ts';
 import type { ShardedKvContract } from './types.ts';
 import { shardWorkload } from './workload.ts';
@@ -21,6 +25,32 @@ export const floodMonitor = limitRate<ShardedKvContract>({
   max: REQUESTS_PER_SECOND_MAX,
   perMs: FLOOD_WINDOW_MS,
 });
+
+/** Watches each rest: no fault, no client and no move, for as long as a deletion may take. */
+export const restMonitor: Monitor<ShardedKvContract> = (cluster, violate) => {
+  const observed = observedState(cluster);
+  const { groupIds } = observed;
+  let busyAtMs = 0;
+  cluster.onSend((message) => {
+    if (isWithinGroup(message)) return;
+    const isOfClient = isClient(message.from) || isClient(message.to);
+    if (isOfClient || !groupIds.every((group) => observed.hasConverged(group)))
+      busyAtMs = cluster.nowMs;
+  });
+  const watch = (what: string, max: number, count: (message: WireMessage) => boolean) =>
+    limitRate<ShardedKvContract>({
+      what,
+      of: 'cluster',
+      count,
+      during: () => cluster.nowMs - busyAtMs >= DELETED_WITHIN_MS,
+      afterCalmMs: DELETED_WITHIN_MS,
+      max,
+      perMs: 1000,
+    })(cluster, violate);
+  const { all, betweenGroups } = IDLE_MESSAGES_PER_SECOND_MAX;
+  watch('messages at rest', all, (message) => !isWithinGroup(message));
+  watch('messages from group to group at rest', betweenGroups, isBetweenGroups);
+};
 
 /** Checks the message rate of an idle cluster for `seconds`. */
 export function expectLowIdleTraffic(cluster: Cluster<ShardedKvContract>, seconds: number): void {
