@@ -1824,8 +1824,8 @@ export default defineMutants([
   server('dump-revives-emptied-key', {
     bug: 'dump drops empty keys before it merges the copies of a shard, so the value of a frozen copy shows.',
     killedBy: 'C10',
-    find: '=> s.entries()',
-    replace: "=> s.entries().filter(([, value]) => value !== '')",
+    find: "if (value === '') delete latest[key];",
+    replace: "if (value === '') continue;",
   }),
   server('install-for-any-move', {
     bug: 'A fetched shard is installed if it is awaited, whichever move the copy belongs to.',

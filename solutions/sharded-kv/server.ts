@@ -326,8 +326,12 @@ export default class Server implements ShardServer {
 
   dump(): { readonly [key: string]: string } {
     const frozen = [...this.#outgoing.values()].map((state) => new ShardState(state));
+    const latest: Record<string, string> = Object.create(null);
     // A shard that has come back overrides its frozen copy, also where a key is empty now.
-    const latest = new Map([...frozen, ...this.#shards.values()].flatMap((s) => s.entries()));
-    return Object.fromEntries([...latest].filter(([, value]) => value !== ''));
+    for (const shard of [...frozen, ...this.#shards.values()])
+      for (const [key, value] of shard.entries())
+        if (value === '') delete latest[key];
+        else latest[key] = value;
+    return latest;
   }
 }

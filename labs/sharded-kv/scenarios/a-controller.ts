@@ -18,7 +18,7 @@ import { dropRepliesForAMinute, invokeDuringTotalOutage } from '../checks/long-o
 import { answersTo, messagesOf } from '../checks/messages.ts';
 import { actions, healAllFaults } from '../checks/nemesis.ts';
 import { CONTROLLERS, observedState } from '../checks/observed-state.ts';
-import { RANDOM_SEEDS } from '../checks/seeds.ts';
+import { RANDOM_SEEDS, STAGED_SEEDS } from '../checks/seeds.ts';
 import type { ShardedKvContract } from '../checks/types.ts';
 import { shardWorkload } from '../checks/workload.ts';
 import { type Change, type Config, type GroupId, NO_CONFIG, SHARDS } from '../contract.ts';
@@ -213,6 +213,7 @@ export const controller: readonly Scenario<ShardedKvContract>[] = [
     title: 'the same changes give the same configurations on every controller, even after a crash',
     points: 1,
     nodes: { k: 3, c: 2 },
+    seeds: STAGED_SEEDS,
     hint: 'what decides which shard goes where, when two choices are equally good?',
     run(cluster) {
       const { c1 } = cluster.ids;
@@ -312,6 +313,7 @@ export const controller: readonly Scenario<ShardedKvContract>[] = [
     title: 'a power failure of all controllers forgets no configuration and repeats no change',
     points: 2,
     nodes: { k: 3, c: 2 },
+    seeds: STAGED_SEEDS,
     hint: 'does the snapshot hold all that a controller needs to decide as the others do?',
     run(cluster) {
       const { c1, c2 } = cluster.ids;

@@ -20,6 +20,7 @@ import {
   COSTLY_RANDOM_SEEDS,
   LONG_RUN_SEEDS,
   RANDOM_SEEDS,
+  STAGED_SEEDS,
   VERY_LONG_RUN_SEEDS,
 } from '../checks/seeds.ts';
 import type { ShardedKvContract } from '../checks/types.ts';
@@ -111,6 +112,7 @@ export const staticShards: readonly Scenario<ShardedKvContract>[] = [
     title: 'a single client sees the results of its own operations in all shards',
     points: 1,
     nodes: { k: 3, p: 3, q: 3, c: 2 },
+    seeds: STAGED_SEEDS,
     hint: 'how does a client find the group that owns a key, and how does a group know what it owns?',
     run(cluster) {
       const workload = shardWorkload(cluster);
@@ -180,6 +182,7 @@ export const staticShards: readonly Scenario<ShardedKvContract>[] = [
     title: 'an operation happens once, though its reply is lost or a copy of it is late',
     points: 1,
     nodes: { k: 3, p: 3, q: 3, c: 2 },
+    seeds: STAGED_SEEDS,
     hint: 'how does a shard know that it has done this request before?',
     run(cluster) {
       const { c1, c2 } = cluster.ids;

@@ -17,9 +17,10 @@ import { actions, healAllFaults, randomPlan } from '../checks/nemesis.ts';
 import { groupOf, nodesOf, observedState, shardsOwnedBy } from '../checks/observed-state.ts';
 import {
   COSTLY_RANDOM_SEEDS,
-  LARGEST_RACE_SEEDS,
+  LARGE_RACE_SEEDS,
   MANY_RANDOM_SEEDS,
   MEDIUM_RACE_SEEDS,
+  STAGED_SEEDS,
 } from '../checks/seeds.ts';
 import type { ShardedKvContract } from '../checks/types.ts';
 import { leaveWriteUnanswered } from '../checks/unanswered-writes.ts';
@@ -94,6 +95,7 @@ export const migration: readonly Scenario<ShardedKvContract>[] = [
     title: 'a group that leaves gives away all keys, whatever their names, and can be switched off',
     points: 1,
     nodes: { k: 3, p: 3, q: 3, r: 3, c: 2 },
+    seeds: STAGED_SEEDS,
     hint: 'what does a group that is no longer in any configuration still have to do?',
     run(cluster) {
       const { c2 } = cluster.ids;
@@ -149,6 +151,7 @@ export const migration: readonly Scenario<ShardedKvContract>[] = [
       'a write whose reply was lost keeps its one outcome, though its shard has moved meanwhile',
     points: 2,
     nodes: { k: 3, p: 3, q: 3, c: 2 },
+    seeds: STAGED_SEEDS,
     hint: 'does a shard travel with all that its next owner needs to decide as this one would?',
     run(cluster) {
       const { c1, c2 } = cluster.ids;
@@ -178,6 +181,7 @@ export const migration: readonly Scenario<ShardedKvContract>[] = [
     title: 'a group that was away goes through all the configurations that it has missed',
     points: 2,
     nodes: { k: 3, p: 3, q: 3, r: 3, c: 2 },
+    seeds: STAGED_SEEDS,
     hint: 'what happened to the shard in the configurations in between?',
     run(cluster) {
       const { c1, c2 } = cluster.ids;
@@ -202,7 +206,7 @@ export const migration: readonly Scenario<ShardedKvContract>[] = [
     title: 'a move is completed even when leaders crash in the middle of it',
     points: 2,
     nodes: { k: 3, p: 3, q: 3, c: 2 },
-    seeds: LARGEST_RACE_SEEDS,
+    seeds: LARGE_RACE_SEEDS,
     hint: 'how does a new leader know what the one before had begun?',
     run(cluster) {
       const { c2 } = cluster.ids;
@@ -273,6 +277,7 @@ export const migration: readonly Scenario<ShardedKvContract>[] = [
     title: 'a snapshot knows which shards are on their way, and which have left',
     points: 1,
     nodes: { k: 3, p: 3, q: 3, c: 2 },
+    seeds: STAGED_SEEDS,
     hint: 'which shards are in the snapshot of a replica: only those that it serves?',
     run(cluster) {
       const { c1, c2 } = cluster.ids;

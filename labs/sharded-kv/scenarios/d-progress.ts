@@ -17,7 +17,8 @@ import { groupOf, nodesOf, observedState, shardsOwnedBy } from '../checks/observ
 import {
   LONG_RUN_SEEDS,
   MEASUREMENT_SEEDS,
-  MEDIUM_RACE_SEEDS,
+  SCRIPTED_MOVE_SEEDS,
+  STAGED_SEEDS,
   SWARM_SEEDS,
 } from '../checks/seeds.ts';
 import { shardSwarm } from '../checks/swarm.ts';
@@ -154,6 +155,7 @@ export const progress: readonly Scenario<ShardedKvContract>[] = [
     title: "two groups that wait for each other's shards do not hold each other up",
     points: 1,
     nodes: { k: 3, p: 3, q: 3, c: 3 },
+    seeds: STAGED_SEEDS,
     hint: 'can a group give a shard away while it waits for one itself?',
     run(cluster) {
       const workload = shardWorkload(cluster);
@@ -177,6 +179,7 @@ export const progress: readonly Scenario<ShardedKvContract>[] = [
     title: 'without controllers all shards are served, also after an election or a long outage',
     points: 1,
     nodes: { k: 3, p: 3, q: 3, c: 4 },
+    seeds: STAGED_SEEDS,
     hint: 'what does an operation on a key need a controller for?',
     run(cluster) {
       const workload = shardWorkload(cluster);
@@ -215,7 +218,7 @@ export const progress: readonly Scenario<ShardedKvContract>[] = [
     title: 'a group that has given a shard away deletes it, even if the receiver has crashed since',
     points: 2,
     nodes: { k: 3, p: 3, q: 3, c: 2 },
-    seeds: MEDIUM_RACE_SEEDS,
+    seeds: SCRIPTED_MOVE_SEEDS,
     hint: 'who tells the old owner that it may delete, and who does when that node has crashed?',
     run(cluster) {
       const { c2 } = cluster.ids;

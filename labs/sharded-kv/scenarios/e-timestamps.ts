@@ -11,7 +11,11 @@ import { ANSWER_WITHIN_MS } from '../checks/limits.ts';
 import { answersTo } from '../checks/messages.ts';
 import { actions, backgroundFaults, healAllFaults } from '../checks/nemesis.ts';
 import { nodesOf, observedState, shardsOwnedBy } from '../checks/observed-state.ts';
-import { COSTLY_RANDOM_SEEDS, RANDOM_SEEDS, SCRIPTED_TIMESTAMP_SEEDS } from '../checks/seeds.ts';
+import {
+  COSTLY_RANDOM_SEEDS,
+  FREQUENT_RACE_SEEDS,
+  SCRIPTED_TIMESTAMP_SEEDS,
+} from '../checks/seeds.ts';
 import {
   joinAndSpreadKeys,
   offsetGroupClocks,
@@ -295,7 +299,7 @@ export const timestamps: readonly Scenario<ShardedKvContract>[] = [
       'a snapshot shows what was acknowledged before it, however wrong clocks are within the bound',
     points: 2,
     nodes: { k: 3, p: 3, q: 3, c: 4 },
-    seeds: RANDOM_SEEDS,
+    seeds: FREQUENT_RACE_SEEDS,
     hint: 'how far may the clock of the writer be ahead of that of the reader?',
     run(cluster) {
       const timestampOps = timestampWorkload(cluster);

@@ -19,11 +19,12 @@ import { groupOf, nodesOf, observedState } from '../checks/observed-state.ts';
 import { decideTwice } from '../checks/second-decision.ts';
 import {
   COSTLY_RANDOM_SEEDS,
-  LARGEST_RACE_SEEDS,
+  FREQUENT_RACE_SEEDS,
+  LARGE_RACE_SEEDS,
   LONG_RUN_SEEDS,
-  MANY_RANDOM_SEEDS,
-  RANDOM_SEEDS,
   SCRIPTED_TIMESTAMP_SEEDS,
+  SMALL_TIMESTAMP_RACE_SEEDS,
+  WIDE_RACE_SEEDS,
 } from '../checks/seeds.ts';
 import { joinAndSpreadKeys } from '../checks/timestamp-steps.ts';
 import { timestampWorkload } from '../checks/timestamp-workload.ts';
@@ -113,7 +114,7 @@ export const transactions: readonly Scenario<ShardedKvContract>[] = [
     title: 'when each of two transactions reads what the other writes, one comes first',
     points: 1,
     nodes: { k: 3, p: 3, q: 3, c: 4 },
-    seeds: SCRIPTED_TIMESTAMP_SEEDS,
+    seeds: SMALL_TIMESTAMP_RACE_SEEDS,
     hint: 'which of the things that a transaction has read may have changed before it commits?',
     run(cluster) {
       const { c1, c2, c3, c4 } = cluster.ids;
@@ -157,7 +158,7 @@ export const transactions: readonly Scenario<ShardedKvContract>[] = [
     title: 'a snapshot shows a transaction as a whole, or not at all',
     points: 1,
     nodes: { k: 3, p: 3, q: 3, c: 5 },
-    seeds: MANY_RANDOM_SEEDS,
+    seeds: FREQUENT_RACE_SEEDS,
     hint: 'what does a read at a time do with a key that an undecided transaction may write?',
     run(cluster) {
       const { c1, c2, c3, c4, c5 } = cluster.ids;
@@ -200,7 +201,7 @@ export const transactions: readonly Scenario<ShardedKvContract>[] = [
     title: 'no transaction holds a lock forever, whichever node crashes or is cut off',
     points: 1,
     nodes: { k: 3, p: 3, q: 3, c: 3 },
-    seeds: LARGEST_RACE_SEEDS,
+    seeds: LARGE_RACE_SEEDS,
     hint: 'how does a new leader know which transactions are not over?',
     run(cluster) {
       const { c1, c2 } = cluster.ids;
@@ -236,7 +237,7 @@ export const transactions: readonly Scenario<ShardedKvContract>[] = [
     title: 'messages of transactions that are over change nothing, and lock nothing',
     points: 1,
     nodes: { k: 3, p: 3, q: 3, c: 3 },
-    seeds: RANDOM_SEEDS,
+    seeds: COSTLY_RANDOM_SEEDS,
     hint: 'a request to lock comes after its transaction is over: who notices, and when?',
     run(cluster) {
       const { c1, c2 } = cluster.ids;
@@ -268,7 +269,7 @@ export const transactions: readonly Scenario<ShardedKvContract>[] = [
     title: 'a shard moves with its locks and its records',
     points: 2,
     nodes: { k: 3, p: 3, q: 3, r: 3, c: 4 },
-    seeds: LARGEST_RACE_SEEDS,
+    seeds: WIDE_RACE_SEEDS,
     hint: 'who sees through a transaction whose record has moved, and who keeps its promises?',
     run(cluster) {
       const { c2, c3, c4 } = cluster.ids;

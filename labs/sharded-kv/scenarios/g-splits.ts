@@ -13,9 +13,10 @@ import { actions, backgroundFaults, healAllFaults } from '../checks/nemesis.ts';
 import { nodesOf, observedState, shardsOwnedBy, splitsKey } from '../checks/observed-state.ts';
 import {
   COSTLY_RANDOM_SEEDS,
-  LARGE_RACE_SEEDS,
   MEASUREMENT_SEEDS,
-  SMALL_RACE_SEEDS,
+  SCRIPTED_MOVE_SEEDS,
+  STAGED_SEEDS,
+  WIDE_RACE_SEEDS,
 } from '../checks/seeds.ts';
 import { runTimestampChecks, setGroupPClocksAhead } from '../checks/timestamp-steps.ts';
 import { timestampWorkload } from '../checks/timestamp-workload.ts';
@@ -152,6 +153,7 @@ export const splitting: readonly Scenario<ShardedKvContract>[] = [
     title: 'a shard is split while it is used, its halves are shared out, and nothing is lost',
     points: 1,
     nodes: { k: 3, p: 3, q: 3, c: 4 },
+    seeds: STAGED_SEEDS,
     hint: 'which shard is a key in, for the client, for the group, and at which entry?',
     run(cluster) {
       const { c1, c2, c3, c4 } = cluster.ids;
@@ -258,7 +260,7 @@ export const splitting: readonly Scenario<ShardedKvContract>[] = [
     title: 'a split is done once, whichever node crashes during it or long after it',
     points: 1,
     nodes: { k: 3, p: 3, q: 3, c: 3 },
-    seeds: LARGE_RACE_SEEDS,
+    seeds: WIDE_RACE_SEEDS,
     hint: 'at which entry is the shard split, on each replica, and what of it is in a snapshot?',
     run(cluster) {
       const { c1, c2, c3 } = cluster.ids;
@@ -312,7 +314,7 @@ export const splitting: readonly Scenario<ShardedKvContract>[] = [
     title: 'a transaction that is in progress when its shard is split ends in both halves',
     points: 2,
     nodes: { k: 3, p: 3, q: 3, r: 3, c: 4 },
-    seeds: SMALL_RACE_SEEDS,
+    seeds: SCRIPTED_MOVE_SEEDS,
     hint: 'a promise was given about keys of both halves: who holds it now, and who tells them?',
     run(cluster) {
       const { c4 } = cluster.ids;
