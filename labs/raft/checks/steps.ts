@@ -8,6 +8,7 @@ import { formatSeconds } from '../../kit/format.ts';
 import { without } from '../../kit/nodes.ts';
 import type { AppendEntriesArgs } from '../contract.ts';
 import { clauses } from './clauses.ts';
+import { STEP_DOWN_WITHIN_MS } from './limits.ts';
 import type { RaftCluster, RaftContract, RaftMessage } from './types.ts';
 import { workloadOf } from './workload.ts';
 
@@ -38,7 +39,15 @@ export function makeLeader(
     workload.leader(connectedNodes) === node &&
     connectedNodes.every((id) => workload.termOf(id) <= workload.termOf(node));
   const otherLeader = workload.leader(others);
-  cluster.partition(connectedNodes.filter((id) => id !== otherLeader));
+  const voters = connectedNodes.filter((id) => id !== otherLeader);
+  cluster.partition(voters);
+  if (otherLeader !== undefined && 2 * voters.length <= cluster.nodes.length && !isLeader()) {
+    // Its vote is needed. By then it has resigned, or `node` has campaigned past its term.
+    cluster.clockRate(otherLeader, 1);
+    cluster.runUntil(() => workload.leader([otherLeader]) === undefined, STEP_DOWN_WITHIN_MS);
+    cluster.clockRate(otherLeader, SLOW_CLOCK_RATE);
+    cluster.partition(connectedNodes);
+  }
   const { nowMs } = cluster;
   if (!cluster.runUntil(isLeader, MAKE_LEADER_WITHIN_MS)) {
     const isElected = workload.leader(connectedNodes) === node;
