@@ -22,7 +22,8 @@ function editsOf(name: string): Edits {
 const OMISSIONS: readonly { edits: Edits; steps: readonly string[] }[] = [
   {
     edits: editsOf('entries-wait-for-the-heartbeat'),
-    steps: ['Send a command at once, and only once'],
+    // After its faults, C23 measures the latency of commits again.
+    steps: ['Send a command at once, and only once', 'Stop when fsync fails'],
   },
   { edits: editsOf('one-step-back'), steps: ['Step back a term at a time'] },
   { edits: editsOf('unlimited-messages'), steps: ['Limit the size of a message'] },
@@ -51,7 +52,7 @@ async function failedStepsOf(edits: Edits, seeds: 'test' | 'grade'): Promise<str
 
 async function expectOnlyHardeningFailed(seeds: 'test' | 'grade'): Promise<void> {
   const edits = [...WITHOUT_THE_THESIS, ...OMISSIONS.flatMap((omission) => omission.edits)];
-  const expectedSteps = OMISSIONS.flatMap(({ steps }) => steps);
+  const expectedSteps = [...new Set(OMISSIONS.flatMap(({ steps }) => steps))];
   expect((await failedStepsOf(edits, seeds)).sort()).toEqual(expectedSteps.sort());
 }
 
