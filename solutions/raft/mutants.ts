@@ -850,6 +850,19 @@ export default defineMutants([
     replace:
       "this.#log.compact({ index, term, data });\n    this.#journal.add({ kind: 'snapshot', snapshot: { index, term, data } });\n  }",
   }),
+  defineMutant('log-not-compacted-after-install', {
+    bug: 'Once a node has installed a snapshot, its own snapshots cut the log in memory only.',
+    killedBy: 'D15',
+    find: 'this.#log.compact({ index, term, data });\n    this.#journal.rewrite();\n  }',
+    replace:
+      "this.#log.compact({ index, term, data });\n    if (this.#hasInstalled) this.#journal.add({ kind: 'snapshot', snapshot: { index, term, data } });\n    else this.#journal.rewrite();\n  }\n  #hasInstalled = false;",
+    extraEdits: [
+      [
+        'this.#commitIndex = index;\n        this.#journal.rewrite();',
+        'this.#commitIndex = index;\n        this.#hasInstalled = true;\n        this.#journal.rewrite();',
+      ],
+    ],
+  }),
   defineMutant('next-index-stays-after-snapshot', {
     id: 'S13',
     bug: 'nextIndex does not move when an InstallSnapshot is answered.',

@@ -3,7 +3,9 @@ import { expect, test } from 'vitest';
 import { bundleWithReferences, firstFailureOf } from '../../grader/authoring/first-failure.ts';
 import type { Mutant } from '../../grader/lab/mutant.ts';
 import { openBundle } from '../../grader/runners/simulation/open.ts';
+import { firstFollowerOf, makeLeader } from '../../labs/raft/checks/steps.ts';
 import type { RaftCluster } from '../../labs/raft/checks/types.ts';
+import { workloadOf } from '../../labs/raft/checks/workload.ts';
 import raft from '../../labs/raft/lab.ts';
 import raftMembership from '../../labs/raft-membership/lab.ts';
 import mutants from '../../solutions/raft/mutants.ts';
@@ -58,6 +60,23 @@ test('pre-votes that arrive while a slow disk holds back the last campaign count
   expect(result).toMatchObject({ verdict: 'passed' });
 });
 
+test.for(['reference', 'one-call-no-pre-vote', 'sticky-voters'])(
+  'a script can replace a leader whose vote it needs: %s',
+  LONG,
+  async (name) => {
+    const edits = variants.find((variant) => variant.name === name)?.edit;
+    const session = await openBundle(raft, await bundleWithReferences(raft, edits));
+    const run = (cluster: RaftCluster) => {
+      const { leader } = workloadOf(cluster).commit();
+      const follower = firstFollowerOf(cluster, leader);
+      makeLeader(cluster, follower, [leader, follower]);
+    };
+    const { result } = await session.run({ id: 'B99', title: '', points: 0, nodes: 3, run }, 1);
+    session.close();
+    expect(result).toMatchObject({ verdict: 'passed' });
+  },
+);
+
 test.for([
   ['votes-counted-only-on-replies', 'B16', 'no-leader', 'count itself as the majority for a vote'],
   ['votes-counted-only-on-replies', 'C24', 'no-leader', 'count itself as the majority for a vote'],
@@ -70,6 +89,7 @@ test.for([
   ['conflicting-rest-read-at-boot', 'D5', 'conflicting-rest-kept', 'beside an old log'],
   ['reply-credited-with-newer-snapshot', 'D12', 'not-applied-everywhere', 'reply to a snapshot'],
   ['lost-snapshot-blocks-follower', 'D12', 'not-applied-everywhere', 'a snapshot sent again'],
+  ['log-not-compacted-after-install', 'D15', 'log-too-large', 'cut from the files'],
   ['snapshot-term-lost', 'D3', 'snapshot-content', 'stay together'],
 ] as const)('%s in %s breaks %s, and is asked about "%s"', LONG, async (row) => {
   const [mutant, scenario, ruleId, question] = row;

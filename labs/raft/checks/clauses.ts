@@ -241,7 +241,7 @@ export const clauses = defineClauses({
   },
   logTooLarge: {
     ...WITHOUT_FAULTS,
-    text: 'With a snapshot every ten entries, the files of a node hold at most half of the commands (D1).',
+    text: 'With a snapshot every ten entries, the files of a node hold at most half of the commands (D1, D15).',
     headline: 'The log is cut at the snapshot, in the files too.',
     kind: 'contract',
     hint: 'when is the part of the log that a snapshot replaces cut from the files?',

@@ -22,7 +22,7 @@ import {
 import { COMMIT_WITHIN_MS, STEP_DOWN_WITHIN_MS } from './limits.ts';
 import { expectReadServed, expectReadsAnswered } from './reads.ts';
 import { receivedStateOf } from './received-state.ts';
-import { expectSecondSnapshotDurable } from './snapshots.ts';
+import { expectLogCut, expectSecondSnapshotDurable, fillLog } from './snapshots.ts';
 import { bounce } from './steps.ts';
 import type { RaftCluster, RaftContract } from './types.ts';
 import { workloadOf } from './workload.ts';
@@ -67,6 +67,19 @@ export const snapshotDurability: RaftClause = {
   afterRecovery(cluster) {
     for (let i = 0; i < 2; i++) workloadOf(cluster).commit();
     expectSecondSnapshotDurable(cluster, cluster.rng.pick(cluster.nodes));
+  },
+};
+
+/** Faults must leave nothing behind that keeps a log on the disk. The load doubles a run's cost. */
+export const compaction: RaftClause = {
+  ...clauses.logTooLarge,
+  afterRecovery(cluster) {
+    if (cluster.seed % 8 !== 0) return;
+    const { leader } = workloadOf(cluster).commit();
+    const bytesBefore = Math.max(...cluster.nodes.map((node) => cluster.diskBytes(node)));
+    const proposedBytes = fillLog(cluster, leader);
+    workloadOf(cluster).commit();
+    expectLogCut(cluster, proposedBytes, bytesBefore);
   },
 };
 

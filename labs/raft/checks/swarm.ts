@@ -15,6 +15,7 @@ import {
   campaignLiveness,
   checkQuorum,
   commitLiveness,
+  compaction,
   durability,
   electionLiveness,
   failStopAfterFsyncError,
@@ -99,6 +100,7 @@ const ALL_CLAUSES = [
   stability,
   steadyState,
   thrift,
+  compaction,
   snapshotDurability,
   durability,
 ];
@@ -128,6 +130,7 @@ const snapshotSwarm = (faults: Envelope['faults']) =>
       campaignLiveness,
       electionLiveness,
       commitLiveness,
+      compaction,
       snapshotDurability,
       durability,
     ],

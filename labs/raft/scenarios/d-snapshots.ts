@@ -16,15 +16,15 @@ import {
   redeliverAllRequests,
 } from '../checks/late-requests.ts';
 import { leaderChurnScenario } from '../checks/leader-changes.ts';
-import {
-  CAMPAIGN_WITHIN_MS,
-  COMMIT_WITHIN_MS,
-  SLOW_SNAPSHOT_MS,
-  SNAPSHOT_WITHIN_MS,
-} from '../checks/limits.ts';
+import { CAMPAIGN_WITHIN_MS, COMMIT_WITHIN_MS, SLOW_SNAPSHOT_MS } from '../checks/limits.ts';
 import { lastPositionOf } from '../checks/messages.ts';
 import { receivedStateOf } from '../checks/received-state.ts';
-import { expectSecondSnapshotDurable, expectSnapshotDurable } from '../checks/snapshots.ts';
+import {
+  expectLogCut,
+  expectSecondSnapshotDurable,
+  expectSnapshotDurable,
+  fillLog,
+} from '../checks/snapshots.ts';
 import { stateMachinesOf } from '../checks/state-machines.ts';
 import {
   bounce,
@@ -250,37 +250,18 @@ export const snapshots: readonly Scenario<RaftContract>[] = [
     nodes: 3,
     run(cluster) {
       const workload = workloadOf(cluster);
-      stateMachinesOf(cluster).snapshotEvery = 10;
       const leader = workload.awaitLeader();
-      let proposedBytes = 0;
-      for (let i = 0; i < 10; i++) {
-        for (let k = 0; k < 10; k++) {
-          const command = `${workload.newCommand()} ${'x'.repeat(1000)}`;
-          workload.propose(leader, command);
-          proposedBytes += command.length;
-        }
-        cluster.run(80);
+      const proposedBytes = fillLog(cluster, leader, (round) => {
         // A node that counts only what it has written since its boot would never cut its files.
-        if (cluster.seed % 4 === 2 && i % 3 === 2)
+        if (cluster.seed % 4 === 2 && round % 3 === 2)
           bounce(cluster, firstFollowerOf(cluster, leader));
-      }
+      });
       // An older snapshot that is offered after a newer one must be ignored.
       for (const node of cluster.nodes) cluster.invoke(node, 'snapshot', 1, '[]');
       workload.commit();
       // The files must not grow while the cluster is idle, either.
       if (cluster.seed % 4 === 0) cluster.run(6000);
-      // Snapshots omit the padding of commands, so the log accounts for nearly all disk usage.
-      const maxBytes = proposedBytes / 2;
-      const isCompacted = (node: NodeId) => cluster.diskBytes(node) <= maxBytes;
-      cluster.runUntil(() => cluster.nodes.every(isCompacted), SNAPSHOT_WITHIN_MS);
-      for (const node of cluster.nodes) {
-        const size = cluster.diskBytes(node);
-        cluster.check(
-          size <= maxBytes,
-          clauses.logTooLarge,
-          `the files of ${node} hold ${size} bytes; with a snapshot every ten entries, half of the ${proposedBytes} bytes of all commands is more than enough`,
-        );
-      }
+      expectLogCut(cluster, proposedBytes);
       expectSnapshotDurable(cluster);
     },
   },
