@@ -14,7 +14,7 @@ import { formatLabelledRow } from '../terminal/ui.ts';
 import { writePortableTsconfig } from '../workspace/editor.ts';
 import { ROOT, requireInstructorCopy } from '../workspace/root.ts';
 import { updateState } from '../workspace/state.ts';
-import { hasPortableInstall, installCourse } from '../workspace/vendor.ts';
+import { courseSourceOf, hasPortableInstall, installCourse } from '../workspace/vendor.ts';
 import { displayPath, findWorkspace } from '../workspace/workspace.ts';
 
 /** Progress and saved failures are committed. The rest of `.lab/` is regenerated on demand. */
@@ -60,7 +60,10 @@ export const command = defineCommand({
       ui.out(...formatLabelledRow('copied', `your work and progress from ${previousRoot}`));
     if (!hasPortableInstall(root)) {
       ui.err('lab: installing the course …');
+      const previousSource = courseSourceOf(root);
       ui.out(...formatLabelledRow('course', await installCourse(root)));
+      if (previousSource !== undefined && previousSource !== courseSourceOf(root))
+        ui.out(...formatLabelledRow('read', 'node_modules/faultlab/CHANGELOG.md, on upgrading'));
     }
     const cdPrefix = root === process.cwd() ? '' : `cd ${displayPath(root)} && `;
     ui.out(

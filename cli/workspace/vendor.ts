@@ -19,11 +19,16 @@ const nameOf = (tarball: Buffer) =>
 const readManifest = (folder: string) =>
   JSON.parse(readFileSync(join(folder, 'package.json'), 'utf8'));
 
+/** Where the workspace's package.json gets the course from, if it has it. */
+export function courseSourceOf(root: string): string | undefined {
+  const { dependencies, devDependencies } = readManifest(root);
+  return { ...dependencies, ...devDependencies }.faultlab;
+}
+
 /** Whether the workspace has installed the running course, from a source available to clones. */
 export function hasPortableInstall(root: string): boolean {
   if (findInstallRoot(ROOT) !== root) return false;
-  const { dependencies, devDependencies } = readManifest(root);
-  const source: string | undefined = { ...dependencies, ...devDependencies }.faultlab;
+  const source = courseSourceOf(root);
   return source !== undefined && !/^file:(?!vendor\/)/.test(source);
 }
 

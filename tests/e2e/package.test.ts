@@ -198,7 +198,8 @@ describe('the package', LONG, () => {
     const git = (...args: string[]) =>
       runIn(cwd, 'git', ['-c', 'user.name=a', '-c', 'user.email=a@example.com', ...args]);
     writeFileSync(join(cwd, '.gitignore'), 'notes.txt');
-    await runIn(cwd, 'npx', ['--yes', `--package=${tarball}`, 'lab', 'init']);
+    const created = await runIn(cwd, 'npx', ['--yes', `--package=${tarball}`, 'lab', 'init']);
+    expect(created).not.toContain('CHANGELOG.md');
     await runIn(cwd, 'npx', ['lab', 'start', 'payments', '--scenarios']);
     const file = join('work', 'payments', 'payments.ts');
     const solution = readFileSync(join(ROOT, 'solutions', 'payments', 'payments.ts'), 'utf8');
@@ -218,7 +219,8 @@ describe('the package', LONG, () => {
     // The clone's installation, with a change, stands in for a newer version.
     const newer = join(clone, 'node_modules', 'faultlab');
     writeFileSync(join(newer, 'CHANGELOG.md'), 'Newer.');
-    await runIn(cwd, process.execPath, [join(newer, 'bin', 'lab.mjs'), 'init']);
+    const updated = await runIn(cwd, process.execPath, [join(newer, 'bin', 'lab.mjs'), 'init']);
+    expect(updated).toContain('node_modules/faultlab/CHANGELOG.md');
     expect(readdirSync(join(cwd, 'vendor'))).toHaveLength(1);
     expect(readdirSync(join(cwd, 'vendor'))).not.toEqual(readdirSync(join(clone, 'vendor')));
     expect(readFileSync(join(cwd, file), 'utf8')).toBe(solution);
