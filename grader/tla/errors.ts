@@ -1,4 +1,5 @@
 /** Errors in a specification or its configuration, with their source locations. */
+import { shortenMessage } from '../text/truncate.ts';
 import { excerpt, formatLocation, type TlaLocation } from './source.ts';
 
 export type TlaErrorKind =
@@ -26,7 +27,7 @@ export class TlaError extends Error {
   readonly notes: string[] = [];
 
   constructor(kind: TlaErrorKind, message: string, place?: TlaLocation) {
-    super(message);
+    super(shortenMessage(message));
     this.kind = kind;
     this.place = place;
   }
@@ -61,6 +62,19 @@ export function nestingTooDeepError(at: TlaLocation | undefined): TlaError {
     'this is nested too deeply to be evaluated: give its parts names',
     at,
   );
+}
+
+/**
+ * Runs a part of loading. A stack overflow in it becomes a `TlaError`, and an error without a place
+ * gets this one.
+ */
+export function withPlace<Result>(at: TlaLocation | undefined, load: () => Result): Result {
+  try {
+    return load();
+  } catch (error) {
+    if (error instanceof TlaError) error.place ??= at;
+    throw isStackOverflow(error) ? nestingTooDeepError(at) : error;
+  }
 }
 
 /** Converts a stack overflow to a `TlaError`, and rethrows errors of the checker itself. */

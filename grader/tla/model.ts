@@ -1,6 +1,8 @@
 /** Builds a model from a specification and its configuration: what to explore and what to check. */
-import { TlaError } from './errors.ts';
+
+import { TlaError, withPlace } from './errors.ts';
 import { type CoreExpr, type Definition, isRandom, reachableNodes } from './semantic/core.ts';
+import { spendSteps, withEffortLimit } from './semantic/effort.ts';
 import { requireLevel } from './semantic/level-check.ts';
 import { type ExprLevel, levelOf } from './semantic/levels.ts';
 import { type Assumption, Modules, type Replacement } from './semantic/modules.ts';
@@ -72,16 +74,19 @@ export function loadModel({ specification, config: text, read, nextAlias }: Mode
   const [root, ...others] = parseModules(specification);
   const config = parseConfig(text);
   if (root === undefined) throw new Error('no module');
-  const modules = new Modules([root, ...others], read, new Library());
-  const builder = new ModelBuilder(modules, config);
-  const aliases = nextAlias === undefined ? [] : [aliasOfNext(nextAlias, root.at, builder)];
-  modules.applyReplacements([...replacementsOf(config, modules.root), ...aliases]);
-  modules.requireConstantValues();
-  requireAcyclicOverrides(config, modules);
-  requireConstantOverrides(config, modules.root);
-  modules.resolveAll();
-  const model = builder.model();
-  return { ...model, randomAt: findRandomDraw(model) };
+  const build = () => {
+    const modules = new Modules([root, ...others], read, new Library());
+    const builder = new ModelBuilder(modules, config, { source: text, line: 1, column: 1 });
+    const aliases = nextAlias === undefined ? [] : [aliasOfNext(nextAlias, root.at, builder)];
+    modules.applyReplacements([...replacementsOf(config, modules.root), ...aliases]);
+    modules.requireConstantValues();
+    requireAcyclicOverrides(config, modules);
+    requireConstantOverrides(config, modules.root);
+    modules.resolveAll();
+    const model = builder.model();
+    return { ...model, randomAt: findRandomDraw(model) };
+  };
+  return withEffortLimit(() => withPlace(root.at, build));
 }
 
 function findRandomDraw(model: Omit<Model, 'randomAt'>): TlaLocation | undefined {
@@ -114,14 +119,20 @@ function aliasOfNext(name: string, at: TlaLocation, builder: ModelBuilder): Repl
   return { name, module: undefined, resolveSymbol: () => symbol };
 }
 
+/** Each conjunct of an invariant becomes a function. */
+const CONJUNCT_STEPS = 20;
+
 type SpecificationParts = Pick<Model, 'init' | 'next' | 'assumed'>;
 
 class ModelBuilder {
   readonly #modules: Modules;
   readonly #config: Config;
+  /** The place of an error about a missing statement. */
+  readonly #configStart: TlaLocation;
   #specificationParts: SpecificationParts | undefined;
 
-  constructor(modules: Modules, config: Config) {
+  constructor(modules: Modules, config: Config, configStart: TlaLocation) {
+    this.#configStart = configStart;
     this.#modules = modules;
     this.#config = config;
   }
@@ -167,7 +178,7 @@ class ModelBuilder {
         config.specification === undefined
           ? 'the configuration has to say what to check: SPECIFICATION Spec, or INIT and NEXT'
           : `${config.specification.name} has no next-state relation [][Next]_vars`,
-        config.specification?.at,
+        config.specification?.at ?? config.init?.at ?? this.#configStart,
       );
     if (init.length === 0 && this.#modules.variables.length > 0)
       throw new TlaError(
@@ -234,12 +245,15 @@ class ModelBuilder {
   }
 
   #conjuncts(reference: NameReference): NamedFormula[] {
-    const split = (node: CoreExpr): CoreExpr[] => {
-      if (node.kind === 'and') return node.items.flatMap(split);
-      if (node.kind === 'call' && node.args.length === 0) return split(node.definition.body);
-      return [node];
+    const conjuncts: CoreExpr[] = [];
+    const split = (node: CoreExpr): void => {
+      spendSteps(CONJUNCT_STEPS);
+      if (node.kind === 'and') node.items.forEach(split);
+      else if (node.kind === 'call' && node.args.length === 0) split(node.definition.body);
+      else conjuncts.push(node);
     };
-    return split(this.#resolveName(reference)).map((node) => {
+    withPlace(reference.at, () => split(this.#resolveName(reference)));
+    return conjuncts.map((node) => {
       this.#requireStatePredicate(node, reference.name, reference.at);
       return { name: reference.name, node };
     });

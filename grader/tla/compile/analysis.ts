@@ -1,4 +1,5 @@
 /** Static analyses of definitions, other than levels: recursion, strictness and cost. */
+
 import {
   type CoreExpr,
   childrenOf,
@@ -6,6 +7,7 @@ import {
   isRandom,
   type Local,
 } from '../semantic/core.ts';
+import { spendSteps } from '../semantic/effort.ts';
 import { type Callee, dependenciesOfBody, isClosedExpression } from '../semantic/levels.ts';
 
 const LOOP_KINDS = new Set<CoreExpr['kind']>(['quantifier', 'map', 'filter', 'function', 'choose']);
@@ -42,15 +44,18 @@ export class Analysis {
 
   /** Whether the definition calls one of `others`, directly or indirectly. */
   reaches(definition: Definition, others: ReadonlySet<Definition>): boolean {
-    return [...others].some((other) => this.#reachableFrom(definition).has(other));
+    return !this.#reachableFrom(definition).isDisjointFrom(others);
   }
 
   #reachableFrom(start: Definition): ReadonlySet<Definition> {
     const cached = this.#reachable.get(start);
     if (cached !== undefined) return cached;
     const reached = new Set(this.#calleesOf(start));
-    for (const definition of reached)
-      for (const callee of this.#calleesOf(definition)) reached.add(callee);
+    for (const definition of reached) {
+      const callees = this.#calleesOf(definition);
+      spendSteps(1 + callees.size);
+      for (const callee of callees) reached.add(callee);
+    }
     this.#reachable.set(start, reached);
     return reached;
   }
@@ -70,6 +75,7 @@ export class Analysis {
 
   /** Whether evaluating `node` always evaluates `target`, which may then be evaluated eagerly. */
   alwaysEvaluates(node: CoreExpr, target: Local | Definition): boolean {
+    spendSteps();
     const recurse = (part: CoreExpr) => this.alwaysEvaluates(part, target);
     switch (node.kind) {
       case 'local':

@@ -1,5 +1,7 @@
 /** Fragments of generated JavaScript, and the environment that maps TLA+ names to it. */
+
 import type { CoreExpr, Definition, Local, Type } from '../semantic/core.ts';
+import { spendSteps } from '../semantic/effort.ts';
 import type { ByNameArguments } from '../semantic/levels.ts';
 
 /** A tree of strings. An array can be extended after it is emitted, to add a declaration above. */
@@ -82,6 +84,9 @@ export type Binding =
       readonly inlineCache?: { readonly js: string; readonly mode: Mode };
     };
 
+/** To follow a link is much cheaper than to visit a node. */
+const LINK_STEPS = 1 / 16;
+
 /** An immutable environment: a linked list of bindings. */
 export class Env implements ByNameArguments {
   static readonly EMPTY = new Env();
@@ -114,8 +119,10 @@ export class Env implements ByNameArguments {
   }
 
   find(key: Local | Definition): Binding | undefined {
-    for (let env: Env | undefined = this; env !== undefined; env = env.#parent)
+    for (let env: Env | undefined = this; env !== undefined; env = env.#parent) {
+      spendSteps(LINK_STEPS);
       if (env.#key === key) return env.#binding;
+    }
     return undefined;
   }
 }

@@ -7,7 +7,7 @@ import type { TlaLocation } from '../source.ts';
 import { format } from '../values/format.ts';
 import type { Value } from '../values/value.ts';
 import type { Effects } from './effects.ts';
-import { generate } from './generate.ts';
+import { type GenerateOptions, generate } from './generate.ts';
 import type {
   Action,
   CompiledProgram,
@@ -17,6 +17,13 @@ import type {
   SearchHost,
 } from './program.ts';
 import { RUNTIME } from './runtime.ts';
+
+/**
+ * `\E x \in S : A(x)` becomes an action for each element, which takes memory before any limit of
+ * the search applies. Beyond this many, each `\E` stays one action.
+ */
+const ACTIONS_MAX = 250_000;
+const TOO_MANY_ACTIONS = Symbol('too many actions');
 
 type AddAction = (
   info: { readonly name: string; readonly at: TlaLocation; readonly effects: Effects },
@@ -45,7 +52,20 @@ export function compile(
   host: SearchHost,
   { trackLocations = false } = {},
 ): CompiledProgram {
-  const { source, constants } = generate(parts, { trackLocations });
+  try {
+    return compileWith(parts, host, { trackLocations, splitsQuantifiers: true });
+  } catch (error) {
+    if (error !== TOO_MANY_ACTIONS) throw error;
+    return compileWith(parts, host, { trackLocations, splitsQuantifiers: false });
+  }
+}
+
+function compileWith(
+  parts: ProgramParts,
+  host: SearchHost,
+  options: GenerateOptions,
+): CompiledProgram {
+  const { source, constants } = generate(parts, options);
   const incompleteStateError = (names: readonly string[], at: TlaLocation) =>
     new TlaError(
       'evaluation',
@@ -69,6 +89,7 @@ export function compile(
   const program = instantiate(RUNTIME, constants, host, parts.variables, incompleteStateError);
   const actions: Action[] = [];
   program.actions(({ name, at, effects }, args, run, guard) => {
+    if (actions.length === ACTIONS_MAX && options.splitsQuantifiers) throw TOO_MANY_ACTIONS;
     // With a spread, V8 would give each action its own hidden class.
     actions.push({ name, at, effects, index: actions.length, args: args.map(format), run, guard });
   });

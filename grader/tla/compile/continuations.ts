@@ -2,7 +2,9 @@
  * The state that is threaded through the compilation of an action: which variables are assigned so
  * far, and the continuation that generates the rest.
  */
+
 import type { InstanceId } from '../semantic/core.ts';
+import { spendSteps } from '../semantic/effort.ts';
 import type { Fragment, Mode } from './code.ts';
 import type { Emitter } from './emitter.ts';
 
@@ -22,6 +24,7 @@ export interface ActionContext {
 }
 
 function mergeStatus(a: AssignmentStatus, b: AssignmentStatus): AssignmentStatus {
+  spendSteps(a.length / 8);
   return a === b ? a : [...a].map((flag, i) => (flag === b[i] ? flag : '?')).join('');
 }
 

@@ -1,7 +1,11 @@
 /** The state of the generated program: fresh names, the constant pool and function scopes. */
 
 import type { Definition } from '../semantic/core.ts';
+import { spendSteps } from '../semantic/effort.ts';
 import type { Fragment, FunctionScope, JsExpression } from './code.ts';
+
+/** Each name stands for a statement, which V8 has yet to compile. */
+const NAME_STEPS = 20;
 
 export class Emitter {
   /** The constant pool, which the generated code receives as `constants`. */
@@ -13,6 +17,7 @@ export class Emitter {
   readonly #constantNames = new Map<unknown, string>();
 
   freshName(prefix: string): string {
+    spendSteps(NAME_STEPS);
     return `${prefix}${++this.#nameCount}`;
   }
 

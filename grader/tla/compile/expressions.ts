@@ -360,8 +360,9 @@ export class ExpressionCompiler implements ValueCompiler {
     env: Env,
     mode: Mode,
     out: Fragment[],
+    first = 0,
   ): JsExpression {
-    const [arm, ...rest] = arms;
+    const arm = arms[first];
     if (arm === undefined)
       return other === undefined
         ? { js: 'failNoCase()', type, simple: false }
@@ -369,7 +370,7 @@ export class ExpressionCompiler implements ValueCompiler {
     const test = this.compileCondition(arm.test, env, mode, out);
     const [thenCode, elseCode]: [Fragment[], Fragment[]] = [[], []];
     const thenValue = this.compileValue(arm.value, env, mode, thenCode);
-    const elseValue = this.#compileConditional(rest, other, type, env, mode, elseCode);
+    const elseValue = this.#compileConditional(arms, other, type, env, mode, elseCode, first + 1);
     if (thenCode.length + elseCode.length === 0)
       return { js: `(${test}?${thenValue.js}:${elseValue.js})`, type, simple: false };
     const js = this.#emitter.freshName('t');

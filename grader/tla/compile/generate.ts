@@ -1,6 +1,9 @@
 /** Connects the compilers and assembles the source of the program. */
 
+import { withPlace } from '../errors.ts';
 import type { CoreExpr } from '../semantic/core.ts';
+import { spendSteps, withEffortLimit } from '../semantic/effort.ts';
+import type { TlaLocation } from '../source.ts';
 import { ActionCompiler } from './actions.ts';
 import { Analysis } from './analysis.ts';
 import { AssignmentCompiler } from './assignments.ts';
@@ -18,12 +21,16 @@ import type { ProgramParts } from './program.ts';
 import { TemporalCompiler } from './temporal.ts';
 import { TypeInference } from './type-inference.ts';
 
-interface GenerateOptions {
+export interface GenerateOptions {
   readonly trackLocations: boolean;
+  readonly splitsQuantifiers: boolean;
 }
 
 /** Returns the body of the program's function, and the objects that it refers to as `constants`. */
-export function generate(
+export const generate = (parts: ProgramParts, options: GenerateOptions) =>
+  withEffortLimit(() => generateProgram(parts, options));
+
+function generateProgram(
   parts: ProgramParts,
   options: GenerateOptions,
 ): { source: string; constants: readonly unknown[] } {
@@ -37,34 +44,57 @@ export function generate(
     usesCaches,
   });
   /** Appends a function without parameters to one of the program's lists. */
-  const append = (list: string, compileBody: (out: Fragment[]) => string): Fragment => {
+  const append = (
+    list: string,
+    { at }: CoreExpr,
+    compileBody: (out: Fragment[]) => string,
+  ): Fragment => {
     const out: Fragment[] = [];
-    const js = compileBody(out);
-    return [`${list}.push(()=>{`, out, `return ${js};});\n`];
+    return render(at, () => [`${list}.push(()=>{`, out, `return ${compileBody(out)};});\n`]);
   };
   const compilePredicate = (node: CoreExpr, mode: Mode) =>
-    append('predicates', (out) => expressions.compileCondition(node, Env.EMPTY, mode, out));
+    append('predicates', node, (out) => expressions.compileCondition(node, Env.EMPTY, mode, out));
   const compileExpression = (node: CoreExpr, mode: Mode) =>
-    append('expressions', (out) => expressions.compileValue(node, Env.EMPTY, mode, out).js);
+    append('expressions', node, (out) => expressions.compileValue(node, Env.EMPTY, mode, out).js);
   const functions = [
-    compileInit(parts, actions),
-    nextState.compileNext(parts.next),
+    render(parts.init[0]?.at, () => compileInit(parts, actions)),
+    render(parts.next?.at, () => nextState.compileNext(parts.next)),
     'const predicates=[];const formulas=[];const expressions=[];',
     parts.statePredicates.map(({ node }) => compilePredicate(node, 'completeNext')),
     parts.actionPredicates.map(({ node }) => compilePredicate(node, 'step')),
     parts.temporal.map((node) =>
-      append('formulas', (out) => temporal.compileFormula(node, Env.EMPTY, out)),
+      append('formulas', node, (out) => temporal.compileFormula(node, Env.EMPTY, out)),
     ),
     parts.expressions.map((node) => compileExpression(node, 'step')),
     parts.stateExpressions.map((node) => compileExpression(node, 'completeNext')),
   ];
   const source = renderFragment([
     preludeFor(variables, [...emitter.slots.values()]),
-    emitter.globals.functions,
+    render(undefined, () => emitter.globals.functions),
     functions,
     'return {load,loadNext,clearNext,init,actions,predicates,formulas,expressions};',
   ]);
   return { source, constants: emitter.constants };
+}
+
+const [OPEN_BRACE, CLOSE_BRACE] = [123, 125];
+/** Measured: V8 reads this many characters in one more scope in the time of a step. */
+const SCOPE_CHARS_PER_STEP = 200;
+
+/** The code of one formula. V8 looks names up through all scopes, so deep code counts as effort. */
+function render(at: TlaLocation | undefined, compileFormula: () => Fragment): string {
+  return withPlace(at, () => {
+    const code = renderFragment(compileFormula());
+    let [depth, depthSum] = [0, 0];
+    for (let i = 0; i < code.length; i++) {
+      const char = code.charCodeAt(i);
+      if (char === OPEN_BRACE) depth++;
+      else if (char === CLOSE_BRACE) depth--;
+      depthSum += depth;
+    }
+    spendSteps(depthSum / SCOPE_CHARS_PER_STEP);
+    return code;
+  });
 }
 
 interface SharedSetup extends GenerateOptions {

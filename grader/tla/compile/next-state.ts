@@ -4,6 +4,7 @@
  */
 
 import { type Binder, type CoreExpr, type Definition, localsOf } from '../semantic/core.ts';
+import { spendSteps } from '../semantic/effort.ts';
 import { dependenciesOf, isClosedExpression, levelOf } from '../semantic/levels.ts';
 import type { TlaLocation } from '../source.ts';
 import type { ActionCompiler } from './actions.ts';
@@ -13,6 +14,12 @@ import { NEXT_STATE } from './continuations.ts';
 import { effectsOf, guardOf } from './effects.ts';
 import type { Emitter } from './emitter.ts';
 import type { ExpressionCompiler } from './expressions.ts';
+
+/** A subaction is kept until all are known. */
+const SPLIT_STEPS = 20;
+
+/** Each action keeps a value for each bound name, and each name at least doubles the actions. */
+const SPLIT_BINDERS_MAX = 17;
 
 interface Subaction {
   readonly definition: Definition | undefined;
@@ -32,6 +39,7 @@ interface Setup {
   readonly analysis: Analysis;
   readonly expressions: ExpressionCompiler;
   readonly actions: ActionCompiler;
+  readonly splitsQuantifiers: boolean;
 }
 
 export class NextStateCompiler {
@@ -39,6 +47,7 @@ export class NextStateCompiler {
   readonly #analysis: Analysis;
   readonly #expressions: ExpressionCompiler;
   readonly #actions: ActionCompiler;
+  readonly #splitsQuantifiers: boolean;
   readonly #subactions: Subaction[] = [];
 
   constructor(setup: Setup) {
@@ -46,6 +55,7 @@ export class NextStateCompiler {
     this.#analysis = setup.analysis;
     this.#expressions = setup.expressions;
     this.#actions = setup.actions;
+    this.#splitsQuantifiers = setup.splitsQuantifiers;
   }
 
   compileNext(node: CoreExpr | undefined): Fragment {
@@ -120,6 +130,7 @@ export class NextStateCompiler {
    * nothing to cache.
    */
   #split(subaction: Subaction): void {
+    spendSteps(SPLIT_STEPS);
     const { node, env, binders, suffix } = subaction;
     switch (node.kind) {
       case 'and': {
@@ -133,6 +144,7 @@ export class NextStateCompiler {
           this.#split({ ...subaction, node: item, at: item.at, isRoot: false });
         return;
       case 'quantifier': {
+        if (!this.#splitsQuantifiers || node.binders.length > SPLIT_BINDERS_MAX) break;
         const hasConstantSets = node.binders.every(({ pattern, set }) => {
           const { level, impure, locals } = dependenciesOf(set);
           const areLocalsBound = [...locals].every((local) => env.find(local)?.kind === 'value');

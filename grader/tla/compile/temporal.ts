@@ -31,6 +31,12 @@ export class TemporalCompiler {
   compileFormula(node: CoreExpr, env: Env, out: Fragment[]): string {
     if (levelOf(node) !== 'temporal') return this.#compileAtom(node, env, out);
     const compilePart = (part: CoreExpr) => this.compileFormula(part, env, out);
+    /** A part that occurs twice gets a name, or its code would double at each level. */
+    const compileShared = (part: CoreExpr) => {
+      const js = this.#emitter.freshName('t');
+      out.push(`const ${js}=${compilePart(part)};`);
+      return js;
+    };
     const not = (js: string) => `{kind:'not',body:${js}}`;
     const junction = (kind: string, items: readonly string[]) =>
       `{kind:'${kind}',items:[${items}]}`;
@@ -43,7 +49,7 @@ export class TemporalCompiler {
       case 'implies':
         return junction('or', [not(compilePart(node.left)), compilePart(node.right)]);
       case 'equivalent': {
-        const [left, right] = [compilePart(node.left), compilePart(node.right)];
+        const [left, right] = [compileShared(node.left), compileShared(node.right)];
         const bothTrue = junction('and', [left, right]);
         return junction('or', [bothTrue, junction('and', [not(left), not(right)])]);
       }
@@ -70,7 +76,7 @@ export class TemporalCompiler {
         return `{kind:'${node.isUniversal ? 'and' : 'or'}',items:${js}}`;
       }
       case 'if': {
-        const test = compilePart(node.test);
+        const test = compileShared(node.test);
         const [then, otherwise] = [compilePart(node.whenTrue), compilePart(node.whenFalse)];
         return junction('and', [
           junction('or', [not(test), then]),

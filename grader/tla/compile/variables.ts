@@ -1,6 +1,7 @@
 /** Recognizes expressions that denote a variable, through names, parameters and LET. */
 
 import type { CoreExpr, Definition, InstanceId } from '../semantic/core.ts';
+import { spendSteps } from '../semantic/effort.ts';
 import type { Env } from './code.ts';
 
 /**
@@ -30,6 +31,7 @@ export function resolveByNameArgument(node: CoreExpr, env: Env): Closure | undef
 function unalias(start: CoreExpr, startEnv: Env, instance?: InstanceId): Closure {
   let [node, env] = [start, startEnv];
   for (let i = 0; i < ALIASES_MAX; i++) {
+    spendSteps();
     const argument = resolveByNameArgument(node, env);
     if (argument !== undefined) ({ node, env } = argument);
     else if (node.kind === 'let') node = node.body;

@@ -195,10 +195,11 @@ export class ActionWriter {
     changed: Set<string>,
     prefix: string,
   ) {
-    const names = [...new Set(assignments.map(({ name }) => name))].sort(byCodePoint);
+    const partsByName = Map.groupBy(assignments, ({ name }) => name);
+    const names = [...partsByName.keys()].sort(byCodePoint);
     const bullet = names.length > 1 ? '/\\ ' : '';
     const lines = names.flatMap((name, index) => {
-      const parts = assignments.filter((assignment) => assignment.name === name);
+      const parts = partsByName.get(name) ?? [];
       if (!this.#context.variables.includes(name))
         throw new TlaError('meaning', `${name} is no variable of this algorithm`, at);
       if (changed.has(name))

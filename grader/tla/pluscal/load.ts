@@ -4,7 +4,7 @@ import { loadModel, type Model, type ModelSources } from '../model.ts';
 import type { Source } from '../source.ts';
 import { missingTranslationNotes, requireCurrentTranslation } from './status.ts';
 
-const COMMENT = /\(\*[\s\S]*?\*\)|\\\*.*/g;
+const COMMENT = /\(\*[\s\S]*?(?:\*\)|$)|\\\*.*/g;
 const IMPORT = /\b(?:EXTENDS|INSTANCE)\s+(\w+(?:\s*,\s*\w+)*)/g;
 
 /**

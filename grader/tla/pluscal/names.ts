@@ -4,6 +4,7 @@
  * official translator's, so both produce the same names.
  */
 import { TlaError } from '../errors.ts';
+import { NAMES_MAX } from './limits.ts';
 import { generateSnippet, namesIn, type Snippet, substitute } from './snippet.ts';
 import {
   type Algorithm,
@@ -74,6 +75,12 @@ function symbolsOf({ variables, procedures, threads }: Algorithm): PcalSymbol[] 
   const symbols: PcalSymbol[] = [];
   const isVariable = (kind: Kind) => kind.endsWith('ariable') || kind === 'Parameter';
   const add = (kind: Kind, name: string, at?: PcalLocation, routine?: Routine) => {
+    if (symbols.length === NAMES_MAX)
+      throw new TlaError(
+        'meaning',
+        `an algorithm can have ${NAMES_MAX} variables, labels, procedures and processes, and ${name} is one more`,
+        at,
+      );
     const duplicate = symbols.find(
       (symbol) =>
         symbol.name === name &&
@@ -123,15 +130,20 @@ function symbolsOf({ variables, procedures, threads }: Algorithm): PcalSymbol[] 
 }
 
 function assignUniqueNames(symbols: readonly PcalSymbol[]): void {
-  const isAmbiguous = (name: string) =>
-    symbols.filter(({ uniqueName }) => uniqueName === name).length > 1;
+  const counts = new Map<string, number>();
+  const count = (name: string, change: number) =>
+    counts.set(name, (counts.get(name) ?? 0) + change);
+  for (const { name } of symbols) count(name, 1);
   for (const [rank, kind] of KINDS.entries()) {
     if (rank === 0) continue;
     for (const symbol of symbols) {
       if (symbol.kind !== kind) continue;
       const letters = [...(symbol.routine?.name ?? '')];
-      for (let length = 0; isAmbiguous(symbol.uniqueName); length++)
+      for (let length = 0; counts.get(symbol.uniqueName) !== 1; length++) {
+        count(symbol.uniqueName, -1);
         symbol.uniqueName += length === 0 ? '_' : (letters[length - 1] ?? `${rank}`);
+        count(symbol.uniqueName, 1);
+      }
     }
   }
 }

@@ -42,10 +42,13 @@ export function parseOptions(
     );
   };
   if (statement[1] === undefined) fail('these options need parentheses, as in (-termination)');
-  const tokens = (statement[1] ?? '').split(/[\s,]+/).filter((token) => token !== '');
+  const tokens = (statement[1] ?? '')
+    .split(/[\s,]+/)
+    .filter((token) => token !== '')
+    .reverse();
   const options: { -readonly [Name in keyof TranslationOptions]: TranslationOptions[Name] } = {};
   while (tokens.length > 0) {
-    const option = tokens.shift() ?? '';
+    const option = tokens.pop() ?? '';
     const name = option.replace(/^-/, '');
     switch (name) {
       case 'wf':
@@ -62,21 +65,21 @@ export function parseOptions(
         options[name] = true;
         break;
       case 'labelRoot': {
-        const root = tokens.shift() ?? '';
+        const root = tokens.pop() ?? '';
         if (!/^[A-Za-z]\w*$/.test(root))
           fail(`labelRoot needs a name, not ${JSON.stringify(root)}`);
         options.labelRoot = root;
         break;
       }
       case 'lineWidth': {
-        const width = tokens.shift() ?? '';
+        const width = tokens.pop() ?? '';
         if (!/^\d+$/.test(width) || Number(width) < 60)
           fail(`lineWidth needs a number from 60 on, not ${JSON.stringify(width)}`);
         options.lineWidth = Number(width);
         break;
       }
       case 'version': {
-        const version = tokens.shift() ?? '';
+        const version = tokens.pop() ?? '';
         if (!(Number(version) >= OLDEST_VERSION))
           fail(`version needs a number from ${OLDEST_VERSION} on, not ${JSON.stringify(version)}`);
         break;

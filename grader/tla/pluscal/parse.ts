@@ -2,7 +2,9 @@
 import { TlaError } from '../errors.ts';
 import type { Source } from '../source.ts';
 import { lex, type Token } from '../syntax/lex.ts';
+import { NestingLimit } from '../syntax/nesting.ts';
 import type { AlgorithmSpan } from './find.ts';
+import { STATEMENT_DEPTH_MAX } from './limits.ts';
 import { EMPTY_SNIPPET, type Snippet } from './snippet.ts';
 import {
   ENDS_STATEMENTS,
@@ -56,8 +58,11 @@ function tokensUntil(source: Source, from: number, to: number) {
 
 class Parser {
   readonly #input: TokenReader;
+  readonly #nesting = new NestingLimit(STATEMENT_DEPTH_MAX);
+  readonly #braces = new NestingLimit(STATEMENT_DEPTH_MAX);
   /** Whether blocks are written with braces. */
   #usesBraces = false;
+  readonly #macroNames = new Set<string>();
   #inMacro = false;
   #hasLabels = false;
   #jumps: Algorithm['jumps'] = 'none';
@@ -76,7 +81,7 @@ class Parser {
     const variables = this.#startsVariables() ? this.#parseVariables() : [];
     const definitions = this.#input.nextIs('define') ? this.#parseDefinitions() : EMPTY_SNIPPET;
     const macros: Macro[] = [];
-    while (this.#input.nextIs('macro')) macros.push(this.#parseMacro(macros));
+    while (this.#input.nextIs('macro')) macros.push(this.#parseMacro());
     const procedures: Routine[] = [];
     while (this.#input.nextIs('procedure')) procedures.push(this.#parseProcedure());
     const threads =
@@ -177,11 +182,12 @@ class Parser {
     return snippet;
   }
 
-  #parseMacro(definedMacros: readonly Macro[]): Macro {
+  #parseMacro(): Macro {
     const at = this.#input.expect('macro');
     const name = this.#input.parseName('the name of the macro');
-    if (definedMacros.some((macro) => macro.name === name.text))
+    if (this.#macroNames.has(name.text))
       this.#input.fail(`there is a macro ${name.text} already`, name);
+    this.#macroNames.add(name.text);
     this.#input.expect('(');
     const params: string[] = [];
     if (!this.#input.nextIs(')'))
@@ -290,17 +296,16 @@ class Parser {
   #parseStatements(): Statement[] {
     const statements: Statement[] = [];
     while (!(this.#usesBraces ? this.#input.nextIs('}') : this.#input.nextIsOneOf(ENDS_STATEMENTS)))
-      statements.push(...this.#parseLabelledStatement());
+      for (const statement of this.#parseLabelledStatement()) statements.push(statement);
     if (statements.length === 0)
       this.#input.failExpected('a statement; one that does nothing is "skip"');
     return statements;
   }
 
-  #parseBlock(): Block {
-    return {
-      statements: this.#usesBraces ? this.#parseLabelledStatement() : this.#parseStatements(),
-      steps: [],
-    };
+  #parseBlock(
+    parse = () => (this.#usesBraces ? this.#parseLabelledStatement() : this.#parseStatements()),
+  ): Block {
+    return { statements: this.#nesting.descend(this.#input.peek(), parse), steps: [] };
   }
 
   /** Parses one statement, or a compound statement in braces. */
@@ -308,8 +313,8 @@ class Parser {
     const label = this.#parseLabel();
     if (!this.#usesBraces || !this.#input.nextIs('{'))
       return [{ ...this.#parseStatement(), label }];
-    this.#input.consume();
-    const [first, ...rest] = this.#parseStatements();
+    const brace = this.#input.consume();
+    const [first, ...rest] = this.#braces.descend(brace, () => this.#parseStatements());
     this.#input.expect('}');
     this.#input.expectSemicolon();
     if (label !== undefined && first?.label !== undefined)
@@ -400,7 +405,7 @@ class Parser {
         kind: 'if',
         at,
         test,
-        blocks: [whenTrue, { statements: [this.#parseIf(elsif)], steps: [] }],
+        blocks: [whenTrue, this.#parseBlock(() => [this.#parseIf(elsif)])],
       };
     if (this.#input.accept('else')) whenFalse = this.#parseBlock();
     if (!this.#usesBraces) {
@@ -450,7 +455,7 @@ class Parser {
       body = this.#parseBlock();
       this.#expectBlockEnd('with');
       this.#input.expectSemicolon();
-    } else body = { statements: [this.#parseWith(separator)], steps: [] };
+    } else body = this.#parseBlock(() => [this.#parseWith(separator)]);
     return { kind: 'with', at, name, relation, value, blocks: [body] };
   }
 

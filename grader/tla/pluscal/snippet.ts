@@ -29,7 +29,7 @@ const shiftLine = (line: Line, delta: number): SnippetToken[] =>
   line.map((token) => ({ ...token, column: token.column + delta }));
 
 function flushLeft(lines: Snippet): Snippet {
-  const margin = Math.min(...lines.flatMap(([first]) => first?.column ?? []));
+  const margin = lines.reduce((min, [first]) => Math.min(min, first?.column ?? min), Infinity);
   return lines.map((line) => shiftLine(line, -margin));
 }
 
@@ -102,7 +102,7 @@ export function concat(snippet: Snippet, next: Snippet, gap = 0): Snippet {
   const [first, ...rest] = next;
   if (last === undefined) return next;
   if (first === undefined) return snippet;
-  const end = Math.max(0, ...last.map(endOf)) + gap;
+  const end = last.reduce((max, token) => Math.max(max, endOf(token)), 0) + gap;
   const aligner = new LineAligner(next);
   for (const token of first) aligner.recordColumn(token, token.column + end);
   const lines = rest.map((line, index) => {

@@ -1,5 +1,5 @@
 /** Translates the PlusCal algorithm in a file to TLA+, exactly like the official translator. */
-import { TlaError } from '../errors.ts';
+import { TlaError, withPlace } from '../errors.ts';
 import { locationAt, type Source } from '../source.ts';
 import { algorithmChecksum, translationChecksum, withTranslatorQuirks } from './checksum.ts';
 import { type AlgorithmSpan, findAlgorithm } from './find.ts';
@@ -126,6 +126,14 @@ export function translateAlgorithm(
   span: AlgorithmSpan,
   defaults: TranslationOptions,
 ): TranslatedAlgorithm {
+  return withPlace(locationAt(source, span.start), () => runPasses(source, span, defaults));
+}
+
+function runPasses(
+  source: Source,
+  span: AlgorithmSpan,
+  defaults: TranslationOptions,
+): TranslatedAlgorithm {
   const options = parseOptions(source, defaults);
   const parsed = withFairness(withTranslatorQuirks(parseAlgorithm(source, span)), options);
   const expanded = expandMacros(parsed);
@@ -155,7 +163,7 @@ export function translateAlgorithm(
  */
 function hasPcLast({ text }: Source, { translation }: AlgorithmSpan): boolean {
   if (translation === undefined) return false;
-  const variables = /^vars == <<([^>]*)>>/m.exec(
+  const variables = /^vars == <<([^<>]*)>>/m.exec(
     text.slice(translation.bodyStart, translation.bodyEnd),
   )?.[1];
   const names = variables?.split(',').map((name) => name.trim()) ?? [];

@@ -142,9 +142,11 @@ export class Evaluator implements SearchHost {
       this.program = compile(this.#parts, this);
     } catch (error) {
       const locatedError = this.locateError(error, noop);
-      throw locatedError.place === undefined && isStackOverflow(error)
-        ? nestingTooDeepError(model.next?.at)
-        : locatedError;
+      if (locatedError.place !== undefined) throw locatedError;
+      const at = model.next?.at ?? model.assumptions[0]?.at;
+      if (isStackOverflow(error)) throw nestingTooDeepError(at);
+      locatedError.place = at;
+      throw locatedError;
     }
   }
 

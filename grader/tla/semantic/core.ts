@@ -2,8 +2,10 @@
  * The core language: a specification after name resolution, and the input of the compiler. Each
  * instance of a module has its own copy of the definitions, with its substitutions applied.
  */
+
 import type { TlaLocation } from '../source.ts';
 import type { Value } from '../values/value.ts';
+import { spendSteps } from './effort.ts';
 
 /** A bound variable or a parameter. It is identified by the object, not by its name. */
 export interface Local {
@@ -154,8 +156,11 @@ export function localsOf(pattern: Pattern): Local[] {
 export function childrenOf(
   node: CoreExpr,
 ): { readonly part: CoreExpr; readonly binds: readonly Local[] }[] {
-  const withoutBindings = (parts: readonly CoreExpr[]) =>
-    parts.map((part) => ({ part, binds: [] }));
+  spendSteps();
+  const withoutBindings = (parts: readonly CoreExpr[]) => {
+    spendSteps(parts.length);
+    return parts.map((part) => ({ part, binds: [] }));
+  };
   /** The bound variables are not in scope in the binders' sets. */
   const withBindings = (binders: readonly Binder[], body: CoreExpr) => [
     ...withoutBindings(binders.map(({ set }) => set)),

@@ -6,7 +6,9 @@
  * definition records in which states each parameter is evaluated, and a call applies that to its
  * arguments.
  */
+
 import { type CoreExpr, type CoreExprOf, childrenOf, type Definition, type Local } from './core.ts';
+import { spendSteps } from './effort.ts';
 
 export type ExprLevel = 'constant' | 'state' | 'action' | 'temporal';
 
@@ -168,6 +170,7 @@ function join(operands: readonly Summary[]): Summary {
   const uses = new Map<number | Local, UsageMask>();
   let lambdaUse = 0;
   for (const summary of nonEmpty) {
+    spendSteps(summary.uses.size);
     lambdaUse |= summary.lambdaUse;
     for (const [key, use] of summary.uses) uses.set(key, (uses.get(key) ?? 0) | use);
   }
@@ -242,6 +245,7 @@ function summaryOf(node: CoreExpr): Summary {
     );
     summaries.set(node, summary);
   }
+  spendSteps(1 + summary.uses.size);
   return summary;
 }
 

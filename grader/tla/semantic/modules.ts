@@ -2,7 +2,7 @@
  * Loads the modules of a specification and builds their scopes: EXTENDS, INSTANCE with its
  * substitutions, and the overrides of the configuration.
  */
-import { isStackOverflow, nestingTooDeepError, TlaError } from '../errors.ts';
+import { TlaError, withPlace } from '../errors.ts';
 import type { Source, TlaLocation } from '../source.ts';
 import type { Library } from '../stdlib/library.ts';
 import { PROOF_MODULES } from '../stdlib/module-sources.ts';
@@ -596,11 +596,7 @@ export class Modules {
 }
 
 function checkBody(formula: Pick<Definition, 'at' | 'body'>): void {
-  try {
-    checkLevels(formula.body);
-  } catch (error) {
-    throw isStackOverflow(error) ? nestingTooDeepError(formula.at) : error;
-  }
+  withPlace(formula.at, () => checkLevels(formula.body));
 }
 
 function bindInstanceParam({ key, name, arity }: InstanceParam, scope: Scope): Local {

@@ -1,5 +1,5 @@
 /** Turns the CONSTANTS of a configuration into replacements for names of the specification. */
-import { fail, TlaError } from '../errors.ts';
+import { fail, TlaError, withPlace } from '../errors.ts';
 import { formatLocation } from '../source.ts';
 import type { Config, ConfigValue, ConstantAssignment, Override } from '../syntax/config.ts';
 import { modelValue, string } from '../values/atoms.ts';
@@ -14,10 +14,13 @@ import type { Scope, TlaSymbol } from './scope.ts';
 /** @throws {TlaError} if an override refers to an unknown name or has the wrong arity */
 export function replacementsOf({ assignments, overrides }: Config, root: Scope): Replacement[] {
   requireAcyclicNames(overrides);
+  const tables = new Map<string, ValueMap<Value>>();
   return [
     ...assignments
       .filter(({ name }) => root.find(name)?.kind !== 'variable')
-      .map((assignment) => replacementOfAssignment(assignment, assignments)),
+      .map((assignment) =>
+        withPlace(assignment.at, () => replacementOfAssignment(assignment, tables)),
+      ),
     ...overrides.map((override) => replacementOfOverride(override, root)),
   ];
 }
@@ -26,15 +29,19 @@ export function replacementsOf({ assignments, overrides }: Config, root: Scope):
 function requireAcyclicNames(overrides: readonly Override[]): void {
   const ofRoot = overrides.filter(({ module }) => module === undefined);
   const targets = new Map(ofRoot.map(({ name, by }) => [name, by]));
+  /** Names whose chain of replacements is known to end. */
+  const ending = new Set<string>();
   for (const { name, by, at } of ofRoot) {
     const chain = new Set([by]);
-    for (const link of chain) chain.add(targets.get(link) ?? link);
+    for (const link of chain) if (!ending.has(link)) chain.add(targets.get(link) ?? link);
     if (chain.has(name))
       throw new TlaError(
         'meaning',
         `${[name, ...chain].join(' <- ')} is a cycle: replace ${name} by a definition that is not replaced in turn`,
         at,
       );
+    const last = [...chain].at(-1) ?? by;
+    if (ending.has(last) || !targets.has(last)) for (const link of chain) ending.add(link);
   }
 }
 
@@ -114,15 +121,15 @@ function constantReplacement(name: string, module: string | undefined, value: Va
   return { name, module, resolveSymbol };
 }
 
+/** @param tables the rows of each operator, such as `Cost(1) = 5`, to which this one is added */
 function replacementOfAssignment(
   { name, module, value, args }: ConstantAssignment,
-  assignments: readonly ConstantAssignment[],
+  tables: Map<string, ValueMap<Value>>,
 ): Replacement {
   if (args === undefined) return constantReplacement(name, module, configuredValue(value));
-  const table = new ValueMap<Value>();
-  for (const row of assignments)
-    if (row.name === name && row.args !== undefined)
-      table.set(tuple(row.args.map(configuredValue)), configuredValue(row.value));
+  const table = tables.get(name) ?? new ValueMap<Value>();
+  tables.set(name, table);
+  table.set(tuple(args.map(configuredValue)), configuredValue(value));
   const run = (...values: Value[]) =>
     table.get(tuple(values)) ??
     fail(`the configuration gives ${name}(${values.map(format).join(', ')}) no value`);

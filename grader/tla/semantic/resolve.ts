@@ -1,4 +1,5 @@
 /** Name resolution: translates a syntax tree to the core language. */
+
 import { TlaError } from '../errors.ts';
 import type { TlaLocation } from '../source.ts';
 import { BUILTIN_OPERATORS, type LanguageOperator } from '../stdlib/language.ts';
@@ -14,6 +15,7 @@ import {
   type Local,
   type Pattern,
 } from './core.ts';
+import { spendSteps } from './effort.ts';
 import { type InstanceParam, Scope, type TlaSymbol } from './scope.ts';
 import { selectSubexpression } from './subexpressions.ts';
 import { didYouMean, syntaxHintAt } from './suggestions.ts';
@@ -41,6 +43,7 @@ export class Resolver {
   }
 
   resolve(expr: Expr, scope: Scope): CoreExpr {
+    spendSteps(4);
     const node = this.#resolveUnlabelled(expr, scope);
     if (expr.label !== undefined) this.#labels.set(node, expr.label);
     return node;

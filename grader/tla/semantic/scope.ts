@@ -1,7 +1,9 @@
 /** Symbol tables: what each name denotes, and where it is visible. */
+
 import type { TlaLocation } from '../source.ts';
 import type { Value } from '../values/value.ts';
 import type { Definition, InstanceId, Local, Primitive } from './core.ts';
+import { spendSteps } from './effort.ts';
 
 /**
  * A parameter of `I(x) == INSTANCE M …`. Every definition of the instance takes it as a hidden
@@ -48,6 +50,9 @@ interface Entry {
   /** Whether it is a constant or variable, which an INSTANCE substitutes and does not export. */
   readonly declared: boolean;
 }
+
+/** Each INSTANCE declares all names of its module again, and they are kept. */
+const ENTRY_STEPS = 8;
 
 export class Scope {
   readonly #parent: Scope | undefined;
@@ -96,6 +101,7 @@ export class Scope {
   }
 
   add(name: string, symbol: TlaSymbol, order = -1, local = false, declared = false): void {
+    spendSteps(ENTRY_STEPS);
     this.#entries.set(name, { symbol, order, local, declared });
   }
 

@@ -1,5 +1,7 @@
 /** Capture-avoiding substitution in the core language. */
+
 import type { Binder, CoreExpr, Definition, Local, Pattern } from './core.ts';
+import { spendSteps } from './effort.ts';
 import { type Callee, dependenciesOfBody } from './levels.ts';
 
 /** The body of an operator with the arguments in place of its parameters. */
@@ -21,6 +23,7 @@ class Substitution {
   }
 
   readonly copy = (node: CoreExpr): CoreExpr => {
+    spendSteps();
     const { copy } = this;
     switch (node.kind) {
       case 'literal':

@@ -10,10 +10,16 @@ export function syntaxHintAt(name: string, { source, line, column }: TlaLocation
   return source.text.includes(`"${name}"`) ? `; did you mean "${name}"?` : '';
 }
 
+/** The distance of two names takes quadratic time. */
+const TYPED_NAME_CHARS_MAX = 60;
+
 export function didYouMean(name: string, names: readonly string[]): string {
   const caseInsensitiveMatch = names.find((other) => other.toLowerCase() === name.toLowerCase());
-  const suggestion =
-    caseInsensitiveMatch ??
-    names.find((other) => name.length > 3 && editDistance(name, other) <= 1);
+  const isOneSlipAway = (other: string) =>
+    name.length > 3 &&
+    name.length <= TYPED_NAME_CHARS_MAX &&
+    Math.abs(name.length - other.length) <= 1 &&
+    editDistance(name, other) <= 1;
+  const suggestion = caseInsensitiveMatch ?? names.find(isOneSlipAway);
   return suggestion === undefined ? '' : `; did you mean ${suggestion}?`;
 }

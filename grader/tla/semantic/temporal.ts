@@ -2,7 +2,7 @@
  * Unfolds temporal formulas, so that their meaning does not depend on how they were named. In the
  * result, no definition, parameter or LET encloses a temporal operator.
  */
-import { TlaError } from '../errors.ts';
+import { TlaError, withPlace } from '../errors.ts';
 import type { CoreExpr, CoreExprOf } from './core.ts';
 import { checkLevels } from './level-check.ts';
 import { dependenciesOf, levelOf } from './levels.ts';
@@ -16,10 +16,12 @@ const CALL_DEPTH_MAX = 100;
  * @throws {TlaError} if a temporal part cannot be checked
  */
 export function conjunctsOf(formula: CoreExpr): CoreExpr[] {
-  const unfolded = unfold(formula, 0);
-  // Substituting an action for a parameter can introduce a level error, so check again.
-  checkLevels(unfolded);
-  return split(unfolded);
+  return withPlace(formula.at, () => {
+    const unfolded = unfold(formula, 0);
+    // Substituting an action for a parameter can introduce a level error, so check again.
+    checkLevels(unfolded);
+    return split(unfolded);
+  });
 }
 
 function split(node: CoreExpr): CoreExpr[] {

@@ -72,9 +72,10 @@ export class Library {
     const nativeModules = Object.entries(NATIVES).flatMap(([module, primitives]) =>
       primitives.some((primitive) => primitive.name === name) ? [module] : [],
     );
-    const pattern = /^\w+$/.test(name) ? new RegExp(`^${name}(?:\\(.*\\))? ==`, 'm') : undefined;
+    const defines = (text: string) =>
+      text.matchAll(/^(\w+)(?:\(.*\))? ==/gm).some(([, defined]) => defined === name);
     const definingModules = Object.entries(MODULE_SOURCES).flatMap(([module, text]) =>
-      text !== undefined && pattern?.test(text) ? [module] : [],
+      text !== undefined && defines(text) ? [module] : [],
     );
     return [...new Set([...nativeModules, ...definingModules])].sort(
       (a, b) => Number(b === 'Integers') - Number(a === 'Integers'),

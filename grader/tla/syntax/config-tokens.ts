@@ -3,9 +3,10 @@ import { TlaError } from '../errors.ts';
 import { locationAt, type Source } from '../source.ts';
 
 const TOKEN =
-  /\(\*|\\\*.*|"(?:[^"\\\n]|\\.)*"|<-|=(?=\s*-\d)|ACTION-CONSTRAINTS?|\w[\w!]*|\\[a-zA-Z]+|\((?:[-+./]|\\X)\)|(?:(?!<-|\\\*)[-+*/\\^&|%$#?@!<>=:.~])+|\S/g;
+  /\(\*|\\\*.*|"(?:[^"\\\n]|\\.)*"?|<-|=(?=\s*-\d)|ACTION-CONSTRAINTS?|\w[\w!]*|\\[a-zA-Z]+|\((?:[-+./]|\\X)\)|(?:(?!<-|\\\*)[-+*/\\^&|%$#?@!<>=:.~])+|\S/g;
 const COMMENT_DELIMITER = /\(\*|\*\)/g;
-const EMBEDDED_CONFIG = /^([ \t]*-{4,}[ \t]*CONFIG[ \t]+(\w+)[ \t]*-{4,})([\s\S]*?)^[ \t]*={4,}/gm;
+const EMBEDDED_CONFIG =
+  /^([ \t]*-{4,}[ \t]*CONFIG[ \t]+(\w+)[ \t]*-{4,})([\s\S]*?)(?:^[ \t]*(====)|(?![\s\S]))/gm;
 
 /** @throws {TlaError} if a comment is never closed */
 export function configTokensOf(source: Source): { text: string; offset: number }[] {
@@ -34,7 +35,7 @@ function endOfComment(source: Source, start: number): number {
  * several, returns the one named after the file.
  */
 export function embeddedConfig({ name, text }: Source): Source | undefined {
-  const parts = [...text.matchAll(EMBEDDED_CONFIG)];
+  const parts = [...text.matchAll(EMBEDDED_CONFIG)].filter(([, , , , end]) => end !== undefined);
   const part = parts.length === 1 ? parts[0] : parts.find((match) => `${match[2]}.tla` === name);
   if (part === undefined) return undefined;
   const [, header = '', , body = ''] = part;

@@ -3,6 +3,7 @@ import { TlaError } from '../errors.ts';
 import { locationAt, type Source, type TlaLocation } from '../source.ts';
 import { configTokensOf, embeddedConfig } from './config-tokens.ts';
 import { lex } from './lex.ts';
+import { NestingLimit } from './nesting.ts';
 import { ALIASES, INFIX, POSTFIX } from './operators.ts';
 
 export type ConfigValue =
@@ -144,19 +145,30 @@ export function parseConfig(file: Source): Config {
     }
     return values;
   };
-  const parseValue = (): ConfigValue => {
-    if (accept('{')) return { set: parseValuesUntil('}') };
-    if (accept('-'))
-      return /^\d+$/.test(tokens[next]?.text ?? '')
-        ? 0 - Number(parseName('a number').name)
-        : fail('expected a number');
+  const parseNumber = (): number => {
     const text = tokens[next]?.text ?? '';
-    if (text.startsWith('"')) {
-      next++;
-      return { string: lex({ name: source.name, text })[0]?.text ?? '' };
+    if (!/^\d+$/.test(text)) fail('expected a number');
+    if (!Number.isSafeInteger(Number(text))) fail('expected an integer below 2^53');
+    next++;
+    return Number(text);
+  };
+  const parseString = (): string => {
+    const at = currentLocation();
+    try {
+      return lex({ name: source.name, text: tokens[next++]?.text ?? '' })[0]?.text ?? '';
+    } catch (error) {
+      throw error instanceof TlaError ? new TlaError('syntax', error.message, at) : error;
     }
+  };
+  const nesting = new NestingLimit();
+  const parseValue = (): ConfigValue => {
+    const at = currentLocation();
+    if (accept('{')) return { set: nesting.descend(at, () => parseValuesUntil('}')) };
+    if (accept('-')) return 0 - parseNumber();
+    const text = tokens[next]?.text ?? '';
+    if (text.startsWith('"')) return { string: parseString() };
+    if (/^\d+$/.test(text)) return parseNumber();
     const { name } = parseName('a value: a number, a string, a name or a set of them');
-    if (/^\d+$/.test(name)) return Number(name);
     return name === 'TRUE' || name === 'FALSE' ? name === 'TRUE' : { model: name };
   };
   const parseModuleQualifier = (): string | undefined => {
@@ -205,7 +217,8 @@ export function parseConfig(file: Source): Config {
         next--;
         fail(`expected a statement, such as ${Object.keys(STATEMENTS).slice(0, 4).join(', ')}`);
       }
-      namesBySection[key] = [...(namesBySection[key] ?? []), { name, at }];
+      namesBySection[key] ??= [];
+      namesBySection[key].push({ name, at });
     }
   }
   const singleNameOf = (key: Section): NameReference | undefined => {

@@ -55,7 +55,7 @@ export class Cursor {
         ? ', which is left of the list that it would belong to'
         : '';
     const error = new TlaError('syntax', `${message}, found ${found}${hint}`, at);
-    const syntaxHint = syntaxHintFor(this.tokens, this.tokens.indexOf(at));
+    const syntaxHint = syntaxHintFor(this.tokens, this.tokens.lastIndexOf(at, this.next));
     if (syntaxHint !== undefined) error.notes.push(syntaxHint);
     throw error;
   }

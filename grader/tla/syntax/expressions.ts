@@ -4,6 +4,7 @@ import { TlaError } from '../errors.ts';
 import type { TlaLocation } from '../source.ts';
 import { Cursor, matchesToken, quote } from './cursor.ts';
 import type { Token } from './lex.ts';
+import { NestingLimit } from './nesting.ts';
 import { INFIX, POSTFIX, PREFIX, type Precedence } from './operators.ts';
 import type { Bound, Expr, ExprOf, Field, Name, PathPart, Selector, Unit, Update } from './tree.ts';
 
@@ -19,9 +20,6 @@ function tighterSide(
   return isSameOperator && first.isLeftAssociative ? 'left' : undefined;
 }
 
-/** Every later pass recurses as deep as the parser, and must not overflow the stack. */
-const NESTING_MAX = 500;
-
 interface OuterOperator {
   readonly symbol: string;
   readonly precedence: Precedence;
@@ -30,24 +28,14 @@ interface OuterOperator {
 export abstract class ExpressionParser extends Cursor {
   /** Parenthesized expressions and bulleted lists, which are not flattened: `(a /\ b) /\ c`. */
   readonly #delimited = new Set<Expr>();
-  #depth = 0;
+  protected readonly nesting = new NestingLimit();
 
   /** Parses the next definition of a LET. */
   protected abstract parseDefinitions(): Unit[];
 
   /** Parses an expression up to the first operator that binds less tightly than `outer`. */
   protected parseExpr(outer?: OuterOperator): Expr {
-    if (++this.#depth > NESTING_MAX)
-      throw new TlaError(
-        'syntax',
-        `this is nested more than ${NESTING_MAX} deep: give its parts names`,
-        this.peekRaw(),
-      );
-    try {
-      return this.#parseOperations(outer);
-    } finally {
-      this.#depth--;
-    }
+    return this.nesting.descend(this.peekRaw(), () => this.#parseOperations(outer));
   }
 
   #parseOperations(outer: OuterOperator | undefined): Expr {
@@ -95,7 +83,9 @@ export abstract class ExpressionParser extends Cursor {
       | undefined;
     if (kind === undefined) return operation(at.text, [left, right], at);
     const leftItems = left.kind === kind && !this.#delimited.has(left) ? left.items : [left];
-    return { kind, items: [...leftItems, right], at: kind === 'times' ? at : left.at };
+    // `left` is dropped, and a copy of its items for each operator would take quadratic time.
+    (leftItems as Expr[]).push(right);
+    return { kind, items: leftItems, at: kind === 'times' ? at : left.at };
   }
 
   #parseOperand(): Expr {
@@ -388,7 +378,10 @@ export abstract class ExpressionParser extends Cursor {
   /** What follows the underscore of `[A]_v`: a name or something in brackets. */
   #parseSubscript(): Expr {
     const at = this.peek();
-    if (at?.kind !== 'name') return this.#parsePostfix(this.#parsePrimary(at ?? this.peekRaw()));
+    if (at?.kind !== 'name')
+      return this.nesting.descend(this.peekRaw(), () =>
+        this.#parsePostfix(this.#parsePrimary(this.peekRaw())),
+      );
     const path: PathPart[] = [];
     let { name } = this.parseName();
     while (this.accept('!')) {
@@ -412,10 +405,10 @@ export abstract class ExpressionParser extends Cursor {
         return this.#parseCase(at);
       case 'LET': {
         this.next++;
-        const units: Unit[] = [];
-        while (!this.nextIs('IN')) units.push(...this.parseDefinitions());
+        const units: Unit[][] = [];
+        while (!this.nextIs('IN')) units.push(this.parseDefinitions());
         this.expect('IN');
-        return { kind: 'let', units, body: this.parseExpr(), at };
+        return { kind: 'let', units: units.flat(), body: this.parseExpr(), at };
       }
       case 'CHOOSE': {
         this.next++;

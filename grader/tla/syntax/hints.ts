@@ -6,7 +6,9 @@ export function syntaxHintFor(tokens: readonly Token[], index: number): string |
   const [previous, token, next] = [-1, 0, 1].map((offset) => tokens[index + offset]);
   if (token === undefined) return undefined;
   const { text, line } = token;
-  const precedingOnLine = tokens.slice(0, index).filter((other) => other.line === line);
+  let lineStart = index;
+  while (tokens[lineStart - 1]?.line === line) lineStart--;
+  const precedingOnLine = tokens.slice(lineStart, index);
   if (text === '!') return next?.text === '=' ? '"not equal" is #' : '"not" is ~';
   if (text === '==' && precedingOnLine.length > 0)
     return "== only defines a name; to compare, or to say what x' is, write =";

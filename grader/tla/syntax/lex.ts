@@ -3,7 +3,7 @@
  * comment.
  */
 import { TlaError } from '../errors.ts';
-import type { Source, TlaLocation } from '../source.ts';
+import { locationAt, type Source, type TlaLocation } from '../source.ts';
 import { ALIASES, BACKSLASH_WORDS, SYMBOLS_BY_FIRST_CHARACTER, UNICODE } from './operators.ts';
 
 export type TokenKind =
@@ -61,13 +61,9 @@ export function lex(source: Source, options: LexOptions = {}): Token[] {
   const endPosition = options.to ?? text.length;
   const tokens: Token[] = [];
   let position = options.from ?? 0;
-  let line = 1;
-  let lineStart = 0;
-  for (let i = 0; i < position; i++) {
-    if (text.charCodeAt(i) !== 10) continue;
-    line++;
-    lineStart = i + 1;
-  }
+  const origin = locationAt(source, position);
+  let { line } = origin;
+  let lineStart = position - origin.column + 1;
   let lastLine = 0;
   let moduleDepth = 0;
 
@@ -76,16 +72,14 @@ export function lex(source: Source, options: LexOptions = {}): Token[] {
     line,
     column: offset - lineStart + 1,
   });
-  /** The first tab at or after the start of the current line. */
-  let nextTabOffset = text.indexOf('\t', lineStart);
+  /** The first tab that has not been counted, and the columns that those of `lastLine` have added. */
+  let nextTab = text.indexOf('\t', lineStart);
+  let tabColumns = 0;
   const indentOf = (offset: number) => {
-    if (nextTabOffset >= 0 && nextTabOffset < lineStart)
-      nextTabOffset = text.indexOf('\t', lineStart);
-    if (nextTabOffset < 0 || nextTabOffset >= offset) return offset - lineStart + 1;
-    let indent = 1;
-    for (let i = lineStart; i < offset; i++)
-      indent = text.charCodeAt(i) === 9 ? indent + 8 - ((indent - 1) % 8) : indent + 1;
-    return indent;
+    if (line !== lastLine) tabColumns = 0;
+    for (; nextTab >= 0 && nextTab < offset; nextTab = text.indexOf('\t', nextTab + 1))
+      if (nextTab >= lineStart) tabColumns += 7 - ((nextTab - lineStart + tabColumns) % 8);
+    return offset - lineStart + tabColumns + 1;
   };
   const push = (kind: TokenKind, value: string, start: number) => {
     tokens.push({
@@ -197,13 +191,13 @@ export function lex(source: Source, options: LexOptions = {}): Token[] {
       if (options.module && moduleDepth <= 0) break;
       continue;
     }
+    if (text.startsWith('WF_', position) || text.startsWith('SF_', position)) {
+      position += 3;
+      push('symbol', text.slice(start, position), start);
+      continue;
+    }
     const word = match(DECIMAL) ?? match(WORD);
     if (word !== undefined) {
-      if (/^[WS]F_./.test(word) || /^[WS]F_$/.test(word)) {
-        position += 3;
-        push('symbol', word.slice(0, 3), start);
-        continue;
-      }
       position += word.length;
       if (word === '_') push('symbol', word, start);
       else if (/^[\d.]+$/.test(word)) push('number', word, start);
@@ -245,7 +239,7 @@ export function lex(source: Source, options: LexOptions = {}): Token[] {
     if (symbol === undefined)
       throw new TlaError(
         'syntax',
-        `${JSON.stringify(backslashName ?? char)} is no symbol of TLA+`,
+        `${describeCharacter(text.codePointAt(position) ?? 0)} is no symbol of TLA+`,
         locate(position),
       );
     position += symbol.length;
@@ -255,9 +249,15 @@ export function lex(source: Source, options: LexOptions = {}): Token[] {
   return tokens;
 }
 
+/** A character beyond ASCII may be invisible, or look like another. */
+function describeCharacter(code: number): string {
+  const quoted = JSON.stringify(String.fromCodePoint(code));
+  return code < 127 ? quoted : `${quoted} (U+${code.toString(16).toUpperCase().padStart(4, '0')})`;
+}
+
 /** The offset of the next module header. Text before and between modules is ignored. */
 export function moduleStart(text: string, from: number): number | undefined {
-  const header = /-{4,}[ \t]*MODULE\b/g;
+  const header = /(?<!-)-{4,}[ \t]*MODULE\b/g;
   header.lastIndex = from;
   return header.exec(text)?.index;
 }

@@ -45,7 +45,21 @@ const PROOF_KEYWORDS = new Set('PROOF BY OBVIOUS OMITTED USE HIDE'.split(' '));
 const isInfixOnly = ({ kind, text }: Token) =>
   kind === 'symbol' && INFIX.has(text) && !['-', '/\\', '\\/'].includes(text);
 
+/** For the index of each opening bracket, that of the bracket which closes it. */
+function closersOf(tokens: readonly Token[]): Map<number, number> {
+  const closers = new Map<number, number>();
+  const open: number[] = [];
+  for (const [index, { kind, text }] of tokens.entries()) {
+    if (kind !== 'symbol') continue;
+    if (/^[([{]$/.test(text)) open.push(index);
+    else if (/^[)\]}]$/.test(text)) closers.set(open.pop() ?? -1, index);
+  }
+  return closers;
+}
+
 class Parser extends ExpressionParser {
+  #closers: ReadonlyMap<number, number> | undefined;
+
   parseSingleExpression(): Expr {
     const expr = this.parseExpr();
     if (this.peekRaw().kind !== 'eof') this.fail('expected one expression');
@@ -69,10 +83,13 @@ class Parser extends ExpressionParser {
       if (token.kind === 'eof') this.fail(`module ${name} needs ==== at its end`);
       if (token.kind === 'rule') {
         if (this.peekRaw(1).text !== 'MODULE') this.next++;
-        else units.push({ kind: 'module', module: this.parseModule(), at: token });
+        else {
+          const module = this.nesting.descend(token, () => this.parseModule());
+          units.push({ kind: 'module', module, at: token });
+        }
         continue;
       }
-      units.push(...this.#parseUnit());
+      for (const unit of this.#parseUnit()) units.push(unit);
     }
   }
 
@@ -190,14 +207,8 @@ class Parser extends ExpressionParser {
     let next = nameIndex + 1;
     const afterName = tokenAt(next);
     if (afterName?.kind === 'symbol' && (afterName.text === '(' || afterName.text === '[')) {
-      let depth = 0;
-      do {
-        const { kind, text } = tokenAt(next) ?? { kind: 'eof', text: '' };
-        if (kind === 'eof') return false;
-        if (kind === 'symbol' && /^[([{]$/.test(text)) depth++;
-        if (kind === 'symbol' && /^[)\]}]$/.test(text)) depth--;
-        next++;
-      } while (depth > 0);
+      this.#closers ??= closersOf(this.tokens);
+      next = (this.#closers.get(next) ?? this.tokens.length) + 1;
     } else if (
       afterName?.kind === 'symbol' &&
       INFIX.has(afterName.text) &&
@@ -280,26 +291,19 @@ class Parser extends ExpressionParser {
   ): Unit {
     this.expect('INSTANCE');
     const { name: module } = this.parseName('a module');
-    const substitutions: Field[] = [];
-    if (this.accept('WITH'))
-      substitutions.push(
-        ...this.parseList(() => {
-          const token = this.peekRaw();
-          if (token.kind === 'symbol') this.next++;
-          else this.parseName();
-          this.expect('<-');
-          return {
-            name: token.text,
-            at: token,
-            value: this.parseArgument(isInfixOnly(this.peekRaw())),
-          };
-        }),
-      );
-    const duplicate = substitutions.find((field, i) =>
-      substitutions.slice(0, i).some((other) => other.name === field.name),
-    );
-    if (duplicate !== undefined)
-      throw new TlaError('syntax', `${duplicate.name} is substituted twice`, duplicate.at);
+    const substituted = new Set<string>();
+    const parseSubstitution = (): Field => {
+      const token = this.peekRaw();
+      if (token.kind === 'symbol') this.next++;
+      else this.parseName();
+      if (substituted.has(token.text))
+        throw new TlaError('syntax', `${token.text} is substituted twice`, token);
+      substituted.add(token.text);
+      this.expect('<-');
+      const value = this.parseArgument(isInfixOnly(this.peekRaw()));
+      return { name: token.text, at: token, value };
+    };
+    const substitutions = this.accept('WITH') ? this.parseList(parseSubstitution) : [];
     return { kind: 'instance', name, params, module, substitutions, local, at };
   }
 }
