@@ -84,3 +84,28 @@ test.each(Object.entries(FILES))('%s spliced with random bytes', async (_, text)
     FUZZ_OPTIONS,
   );
 });
+
+test('maps in the keys of maps are refused before their text doubles at each level', () => {
+  const file = (depth: number) =>
+    `\n{:process 0 :type :invoke :f :write :value ${'{'.repeat(depth)}"a"${' 1}'.repeat(depth)}}`;
+  expect(readHistory(file(4))).toHaveLength(1);
+  expect(() => readHistory(file(40))).toThrow(
+    expect.objectContaining({ line: 2, message: 'maps are nested more than 4 deep in keys' }),
+  );
+});
+
+test('a message quotes only the ends of a long name', () => {
+  const file = `{:process ${'p'.repeat(9000)} :type :invoke :f :read}\n`.repeat(2);
+  expect(() => readHistory(file)).toThrow(/^process p+…p+ .{1,300}$/);
+});
+
+test('sets in sets are refused before their text is written hundreds of times', () => {
+  const file = (depth: number) =>
+    `{:process 0 :type :invoke :f :write :value ${'#{1 '.repeat(depth)}${'}'.repeat(depth)}}`;
+  expect(readHistory(file(16))).toHaveLength(1);
+  expect(() => readHistory(file(400))).toThrow('sets are nested more than 16 deep');
+});
+
+test('a line separator of Unicode in a value does not end an event of a log', () => {
+  expect(readHistory('0 :invoke :write "a\u2028b"')).toMatchObject([{ argument: 'a\u2028b' }]);
+});

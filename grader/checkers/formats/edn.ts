@@ -22,6 +22,11 @@ const HASH = 35;
 const OPEN_LIST = 40;
 const CLOSE_LIST = 41;
 
+/** A key becomes a string, in which the quotes of inner keys are escaped: each level doubles them. */
+const KEY_DEPTH_MAX = 4;
+/** Each set is sorted by the texts of its elements, so each level writes all inner ones again. */
+const SET_DEPTH_MAX = 16;
+
 const CLOSING_BRACKETS = {
   '(': CLOSE_LIST,
   '[': CLOSE_VECTOR,
@@ -123,6 +128,16 @@ class EdnReader extends EdnScanner {
    */
   readonly #elements: unknown[] = [];
   #elementCount = 0;
+  /** The number of keys that are being read, one inside the other. */
+  #keyDepth = 0;
+  #setDepth = 0;
+
+  override start(...args: Parameters<EdnScanner['start']>): void {
+    super.start(...args);
+    this.#elementCount = 0;
+    this.#keyDepth = 0;
+    this.#setDepth = 0;
+  }
 
   /** Like `peek`, but also skips the forms that `#_` discards. */
   peekForm(depth: number): number {
@@ -135,14 +150,12 @@ class EdnReader extends EdnScanner {
   }
 
   readForm(depth: number): unknown {
-    if (depth === 0) this.#elementCount = 0;
     this.#requireDepth(depth);
     return this.#readFormAt(this.peekForm(depth), depth);
   }
 
   /** Reads a top-level form. For a map, tagged or not, only the event fields are kept. */
   readEvent(): unknown {
-    this.#elementCount = 0;
     if (this.peek() === HASH && this.#isAtTag()) this.#skipTag();
     const char = this.peekForm(0);
     if (char !== OPEN_MAP) return this.#readFormAt(char, 0);
@@ -220,7 +233,14 @@ class EdnReader extends EdnScanner {
     this.offset++;
     for (let char = this.peekForm(depth); char !== CLOSE_MAP; char = this.peekForm(depth)) {
       if (char === END_OF_INPUT) this.throwUnexpectedEnd(line, unclosedMessage('{'));
+      if (++this.#keyDepth > KEY_DEPTH_MAX)
+        throw new HistoryError(
+          line,
+          `maps are nested more than ${KEY_DEPTH_MAX} deep in keys`,
+          'look for a "{" too many',
+        );
       const key = this.#readFormAt(char, depth + 1);
+      this.#keyDepth--;
       const next = this.peekForm(depth);
       if (next === END_OF_INPUT) this.throwUnexpectedEnd(line, unclosedMessage('{'));
       if (next === CLOSE_MAP) throw new HistoryError(line, 'a map has a key without a value');
@@ -239,7 +259,11 @@ class EdnReader extends EdnScanner {
     if (next === '#' || next === "'") return this.readAtom();
     this.offset++;
     if (next === '"') return this.readString();
-    return this.#readSequence('#{', depth)
+    if (++this.#setDepth > SET_DEPTH_MAX)
+      throw new HistoryError(this.line, `sets are nested more than ${SET_DEPTH_MAX} deep`);
+    const elements = this.#readSequence('#{', depth);
+    this.#setDepth--;
+    return elements
       .map((element) => ({ element, text: canonicalJson(element) }))
       .sort((a, b) => (a.text < b.text ? -1 : 1))
       .map(({ element }) => element);

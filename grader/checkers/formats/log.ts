@@ -8,7 +8,7 @@ import type { EventPairer } from './events.ts';
 import { HistoryError, type Parser } from './parser.ts';
 
 /** Matches `4  :ok  :cas  [1 2]  :an-error` after any logger prefix. */
-const EVENT = /(?:^|[\s:])(\d+|:[a-z][\w-]*)\s+:(invoke|ok|fail|info)\s+:?([^\s:]+)(?:\s+(.*))?$/;
+const EVENT = /(?:^|[\s:])(\d+|:[a-z][\w-]*)\s+:(invoke|ok|fail|info)\s+:?([^\s:]+)(?:\s+(.*))?$/s;
 /** Matches lines that look like events, so that a damaged event is an error and not skipped. */
 const RESEMBLES_EVENT = /:(invoke|ok|fail|info)\s+:|\bjepsen\.util\b[\s:-]*\d+\b/;
 /** Matches the start of a damaged event in `history.txt`. */

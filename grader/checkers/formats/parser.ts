@@ -1,4 +1,5 @@
 /** The interface, error type and constants of the streaming history parsers. */
+import { shortenMessage } from '../../text/truncate.ts';
 
 /** A history that cannot be read. The message says what was found and what was expected. */
 export class HistoryError extends Error {
@@ -8,7 +9,7 @@ export class HistoryError extends Error {
   readonly advice: string | undefined;
 
   constructor(line: number, message: string, advice?: string) {
-    super(message);
+    super(shortenMessage(message));
     this.line = line;
     this.advice = advice;
   }
