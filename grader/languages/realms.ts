@@ -7,6 +7,7 @@ import { copy, copyStats, describeNonPlain } from '../realm/copy.ts';
 import type { HostFunctions, RealmApi } from '../realm/protocol.ts';
 import type { HostedNode, NodeRealm } from '../realm/realm.ts';
 import type { Realms } from '../realm/realms.ts';
+import { sanitizeLine } from '../results/sanitize.ts';
 import {
   type Effect,
   type ForeignNode,
@@ -120,12 +121,17 @@ function syncResultOf(effects: readonly Effect[]): unknown {
 
 const LOG_CHARS_MAX = 2000;
 
+const nameIn = (text: string) => sanitizeLine(text, 60);
+
+const nonPlainProblem = (value: unknown, name: string) =>
+  sanitizeLine(describeNonPlain(value, name) ?? `${name} is not plain data`);
+
 /** Returns why the effect cannot be performed, or ''. */
 function performEffect(effect: Effect, host: HostFunctions): string {
   switch (effect.type) {
     case 'call': {
       const problem = host.send(effect.to, effect.method, effect.body, effect.id, effect.timeoutMs);
-      return problem && `${effect.method} cannot be sent: ${problem}`;
+      return problem && `${nameIn(effect.method)} cannot be sent: ${sanitizeLine(problem)}`;
     }
     case 'reply': {
       const problem = host.reply(effect.id, effect.body);
@@ -134,14 +140,16 @@ function performEffect(effect: Effect, host: HostFunctions): string {
     case 'emit': {
       // The host reads the hash of the value from `copyStats`.
       const value = copy(effect.value);
-      if (copyStats.sizeBytes === -1)
-        return describeNonPlain(effect.value, effect.name) ?? 'not plain data';
+      if (copyStats.sizeBytes === -1) return nonPlainProblem(effect.value, nameIn(effect.name));
       host.emit(effect.name, value);
       break;
     }
-    case 'return':
-      if (effect.id !== SYNC_CALL_ID) host.answer(effect.id, true, copy(effect.value), '');
+    case 'return': {
+      const value = copy(effect.value);
+      if (copyStats.sizeBytes === -1) return nonPlainProblem(effect.value, 'the result');
+      if (effect.id !== SYNC_CALL_ID) host.answer(effect.id, true, value, '');
       break;
+    }
     case 'setTimer':
       host.setTimer(effect.id, effect.delayMs);
       break;
@@ -160,7 +168,7 @@ function performEffect(effect: Effect, host: HostFunctions): string {
 
 /** Completes "n1, in …". */
 function activityOf(event: NodeEvent): string {
-  if (event.type === 'request') return `its handler of ${event.method}`;
+  if (event.type === 'request') return `its handler of ${nameIn(event.method)}`;
   if (event.type === 'invoke') return `${event.method}()`;
   return event.type === 'boot' ? 'its boot' : `a ${event.type} event`;
 }

@@ -7,17 +7,14 @@ import { randomUUID } from 'node:crypto';
 import { closeSync, fstatSync, openSync, readSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { StringDecoder } from 'node:string_decoder';
 import type { ProcessProgram } from '../../bundler/loaded-bundle.ts';
 import { type Fifo, openFifos } from '../../os/fifos.ts';
 import { dieWithParentPrefix } from '../../os/orphans.ts';
-import { NodeFailure } from '../protocol.ts';
 
 /** FIFOs are created in batches, because that requires spawning a process. */
 const FIFOS_PER_BATCH = 32;
 const spareFifos: Fifo[] = [];
 const readBuffer = Buffer.alloc(64 * 1024);
-const RESPONSE_MB_MAX = 32;
 const STDERR_TAIL_BYTES = 400;
 
 export class SyncChildProcess {
@@ -25,11 +22,6 @@ export class SyncChildProcess {
   readonly #stdinFd: number;
   readonly #stdoutFd: number;
   readonly #stderrFd: number;
-  readonly #decoder = new StringDecoder();
-  /** Complete unread lines, in reverse order. */
-  #lines: string[] = [];
-  #partialLine = '';
-  #responseBytes = 0;
 
   constructor({ command, cwd, env }: ProcessProgram) {
     if (spareFifos.length === 0) spareFifos.push(...openFifos(FIFOS_PER_BATCH));
@@ -54,7 +46,6 @@ export class SyncChildProcess {
   }
 
   write(line: string): void {
-    this.#responseBytes = 0;
     try {
       writeFileSync(this.#stdinFd, line);
     } catch (error) {
@@ -63,23 +54,9 @@ export class SyncChildProcess {
     }
   }
 
-  /** Returns undefined once the process has ended. @throws {NodeFailure} */
-  readLine(): string | undefined {
-    while (this.#lines.length === 0) {
-      const bytesRead = readSync(this.#stdoutFd, readBuffer);
-      if (bytesRead === 0) return undefined;
-      this.#responseBytes += bytesRead;
-      if (this.#responseBytes > RESPONSE_MB_MAX * 2 ** 20)
-        throw new NodeFailure(
-          'contract',
-          `it printed more than ${RESPONSE_MB_MAX} MB in one event`,
-        );
-      const lines = this.#decoder.write(readBuffer.subarray(0, bytesRead)).split('\n');
-      lines[0] = this.#partialLine + lines[0];
-      this.#partialLine = lines.pop() ?? '';
-      this.#lines = lines.reverse();
-    }
-    return this.#lines.pop();
+  /** Waits for output, which is valid until the next call. It is empty once the process has ended. */
+  read(): Buffer {
+    return readBuffer.subarray(0, readSync(this.#stdoutFd, readBuffer));
   }
 
   /** The end of its standard error, as one line. */

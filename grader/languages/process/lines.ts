@@ -1,4 +1,5 @@
 /** Events and effects as lines of JSON; see docs/reference/line-protocol.md. */
+import { StringDecoder } from 'node:string_decoder';
 import * as z from 'zod';
 import { sanitizeLine } from '../../results/sanitize.ts';
 import {
@@ -57,11 +58,11 @@ const LINE_SCHEMA = z.discriminatedUnion('type', [
 ]);
 
 /** Returns undefined for the line that ends an event. @throws {NodeFailure} */
-export function parseEffect(line: string): Effect | undefined {
+function parseEffect(line: string, lineNumber: number): Effect | undefined {
   const protocolError = (reason: string) =>
     new NodeFailure(
       'contract',
-      `it printed ${sanitizeLine(line, 120) || 'an empty line'}, ${reason}`,
+      `it printed ${sanitizeLine(line, 120) || 'an empty line'} in line ${lineNumber} of its answer, ${reason}`,
     );
   let json: unknown;
   try {
@@ -69,11 +70,54 @@ export function parseEffect(line: string): Effect | undefined {
   } catch {
     throw protocolError('which is not JSON; for text, print {"type":"log","text":"…"}');
   }
-  const { data: effect, error } = LINE_SCHEMA.safeParse(json);
+  const { data: effect, error } = LINE_SCHEMA.safeParse(json, {
+    error: ({ input }) => (input === undefined ? 'it is missing' : undefined),
+  });
   if (error) {
     const issues = error.issues.map(({ path, message }) => [...path, message].join(': '));
-    throw protocolError(`which is no effect of the line protocol (${issues.join('; ')})`);
+    throw protocolError(
+      `which is no effect of the line protocol (${sanitizeLine(issues.join('; '))})`,
+    );
   }
   if (effect.type === 'done') return undefined;
   return effect.type === 'disk' ? { ...effect, data: effect.to ?? atob(effect.data) } : effect;
+}
+
+const ANSWER_MB_MAX = 32;
+
+/** Reads what a program prints, however that is cut into chunks. */
+export class EffectReader {
+  readonly #readChunk: () => Buffer;
+  readonly #decoder = new StringDecoder();
+  /** Complete unread lines, in reverse order. */
+  #lines: string[] = [];
+  #partialLine = '';
+
+  /** @param readChunk waits for more output, and throws if none can come */
+  constructor(readChunk: () => Buffer) {
+    this.#readChunk = readChunk;
+  }
+
+  /** The effects of one event. @throws {NodeFailure} */
+  *readAnswer(): Generator<Effect> {
+    let answerBytes = 0;
+    for (let lineNumber = 1; ; lineNumber++) {
+      while (this.#lines.length === 0) {
+        const chunk = this.#readChunk();
+        answerBytes += chunk.length;
+        if (answerBytes > ANSWER_MB_MAX * 2 ** 20)
+          throw new NodeFailure(
+            'contract',
+            `it printed more than ${ANSWER_MB_MAX} MB in one event`,
+          );
+        const lines = this.#decoder.write(chunk).split('\n');
+        lines[0] = this.#partialLine + lines[0];
+        this.#partialLine = lines.pop() ?? '';
+        this.#lines = lines.reverse();
+      }
+      const effect = parseEffect(this.#lines.pop() ?? '', lineNumber);
+      if (effect === undefined) return;
+      yield effect;
+    }
+  }
 }

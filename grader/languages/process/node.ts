@@ -19,7 +19,7 @@ import {
   NodeFailure,
 } from '../protocol.ts';
 import { SyncChildProcess } from './child.ts';
-import { formatEvent, parseEffect } from './lines.ts';
+import { EffectReader, formatEvent } from './lines.ts';
 
 const LIMITS = { callMs: 5000, realTimeMs: 15_000, rssBytes: 1024 * 2 ** 20 };
 
@@ -28,6 +28,7 @@ let watchdog: Watchdog | undefined;
 
 export class ProcessNode implements ForeignNode {
   readonly #child: SyncChildProcess;
+  readonly #reader = new EffectReader(() => this.#readOutput());
   /** The ids of outstanding calls, used to drop duplicate and late replies. */
   readonly #pendingCallIds = new Set<number>();
   /** The ids of running timers, used to drop one that was cleared after it fell due in a pause. */
@@ -48,7 +49,7 @@ export class ProcessNode implements ForeignNode {
     watchdog.begin(this.#child.pid ?? 0);
     try {
       this.#child.write(formatEvent(event, clocks));
-      for (let effect = this.#readEffect(); effect; effect = this.#readEffect()) {
+      for (const effect of this.#reader.readAnswer()) {
         if (effect.type === 'call') this.#pendingCallIds.add(effect.id);
         if (effect.type === 'clearTimer') this.#pendingTimerIds.delete(effect.id);
         if (effect.type === 'setTimer') {
@@ -66,9 +67,9 @@ export class ProcessNode implements ForeignNode {
     this.#child.kill();
   }
 
-  #readEffect(): Effect | undefined {
-    const line = this.#child.readLine();
-    if (line !== undefined) return parseEffect(line);
+  #readOutput(): Buffer {
+    const chunk = this.#child.read();
+    if (chunk.length > 0) return chunk;
     const tail = this.#child.stderrTail();
     throw (
       watchdog?.killReason() ?? new NodeFailure('crash', `its process ended${tail && `: ${tail}`}`)

@@ -6,8 +6,21 @@ import type { Scenario } from '../../lab/scenario.ts';
 import { performJob, type WorkerResponse } from '../../runners/simulation/jobs.ts';
 import { openBundle, openSession } from '../../runners/simulation/open.ts';
 import { emptyLab, scenarioOf } from '../../testing/run.ts';
-import { formatEvent, parseEffect } from './lines.ts';
+import { EffectReader, formatEvent } from './lines.ts';
 import { loadProgram } from './node.ts';
+
+/** The first effect of a program that prints this line for ever. */
+const parseEffect = (line: string) =>
+  new EffectReader(() => Buffer.from(`${line}\n`)).readAnswer().next().value;
+
+test('an answer is read wherever its chunks end, and a refusal names its line', () => {
+  const bytes = Buffer.from(
+    '{"type":"log","text":"é"}\n{"type":"done"}\n{"type":"log","text":""}\nx\n',
+  ).values();
+  const reader = new EffectReader(() => Buffer.of(bytes.next().value ?? 10));
+  expect([...reader.readAnswer()]).toEqual([{ type: 'log', text: 'é' }]);
+  expect(() => [...reader.readAnswer()]).toThrow('it printed x in line 2 of its answer');
+});
 
 test('bytes travel as Base64, and the name of a rename as it is', () => {
   const event = { type: 'disk', id: 1, error: null, data: '\x00\xff' } as const;
@@ -28,6 +41,7 @@ test.each([
   ['', 'an empty line'],
   ['{"type":"sleep"}', 'setTimer'],
   ['{"type":"setTimer","id":1,"delayMs":-1}', '(delayMs: '],
+  ['{"type":"clearTimer"}', '(id: it is missing)'],
   ['{"type":"reply","id":1,"value":1}', 'key: "value"'],
   ['{"type":"disk","id":1,"operation":"rename","file":"a"}', 'needs "to"'],
 ])('refuses the line %j', (line, message) => expect(() => parseEffect(line)).toThrow(message));
@@ -116,11 +130,23 @@ describe.skipIf(process.platform === 'win32')('a process', { tags: ['long'] }, (
 
   test.each([
     ['echo broken >&2; exit 1', 'in propose(): its process ended: broken'],
-    ['echo debug', 'it printed debug, which is not JSON'],
+    ['echo debug', 'it printed debug in line 1 of its answer, which is not JSON'],
     ['true', 'it must return within the same event'],
     ['cat /dev/zero', 'it printed more than 32 MB'],
   ])('that does "%s" fails', async (script, evidence) => {
     expect((await resultOf(script))?.finding?.evidence).toContain(evidence);
+  });
+
+  test('that returns a value which is nested too deeply is told so', async () => {
+    const value = JSON.parse('['.repeat(99) + ']'.repeat(99));
+    const result = await resultOf(print({ type: 'return', id: 0, value }));
+    expect(result?.finding?.evidence).toContain('is nested more than 64 deep');
+  });
+
+  test('that calls a method with a long name gets a short message', async () => {
+    const method = 'ab'.repeat(5000);
+    const result = await resultOf(print({ type: 'call', id: 1, to: 'n9', method, timeoutMs: 1 }));
+    expect(result?.finding?.evidence).toMatch(/^.{1,100} cannot be sent: "n9" is not a peer/);
   });
 
   test.each([

@@ -1,8 +1,13 @@
 import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { encodeReply, parseRequest } from './redis-protocol.ts';
+import { encodeReply, RequestReader } from './redis-protocol.ts';
 
 const bytesOf = (text: string) => Buffer.from(text, 'latin1');
+const parseRequest = (bytes: Buffer) => {
+  const reader = new RequestReader();
+  reader.push(bytes);
+  return reader.next();
+};
 const word = fc.uint8Array().map((bytes) => Buffer.from(bytes).toString('latin1'));
 const words = fc.array(word, { minLength: 1 });
 
@@ -11,7 +16,7 @@ test('a request is read whatever its bytes, and each beginning of it is incomple
     fc.property(words, word, (request, following) => {
       const text = encodeReply(request);
       const parsed = parseRequest(bytesOf(text + following));
-      expect(parsed).toEqual({ type: 'request', words: request, end: text.length });
+      expect(parsed).toEqual({ type: 'request', words: request });
       for (let end = 0; end < text.length; end++)
         expect(parseRequest(bytesOf(text.slice(0, end))).type).toBe('incomplete');
     }),
@@ -29,7 +34,8 @@ test('a damaged request is refused, or is read as exactly what its bytes say', a
       const parsed = parseRequest(bytesOf(text));
       if (parsed.type !== 'request') return;
       const withoutZeros = (resp: string) => resp.replace(/([*$])0+(?=\d)/g, '$1');
-      expect(withoutZeros(text.slice(0, parsed.end))).toBe(withoutZeros(encodeReply(parsed.words)));
+      const expected = withoutZeros(encodeReply(parsed.words));
+      expect(withoutZeros(text).trimStart().slice(0, expected.length)).toBe(expected);
     }),
     { numRuns: 1000 },
   );
@@ -43,10 +49,22 @@ test.for([
   ['*1\r\n$-1\r\n', 'expected "$"'],
   ['*1\r\n:1\r\n', 'expected "$"'],
   ['*1\r\n$9999999999\r\n', 'a value may have 65536 bytes'],
-  ['*1\r\n$1\r\nabc', 'longer than its length'],
+  ['*1\r\n$1\r\nabc', 'longer than its length says (at byte 10 of the request)'],
+  ['*2\r\n$1\r\na\r\nb', 'and a length (at byte 12 of the request)'],
 ] as const)('%j is refused at once', ([text, reason]) => {
   const refusal = { type: 'refused', reason: expect.stringContaining(reason) };
   expect(parseRequest(bytesOf(text))).toEqual(refusal);
+});
+
+test('requests that arrive byte by byte are read as they become whole', () => {
+  const requests = [['get', 'a'], Array.from({ length: 1000 }, () => 'x'.repeat(100))];
+  const reader = new RequestReader();
+  const parsed = [...requests.map(encodeReply).join('\r\n')].flatMap((byte) => {
+    reader.push(bytesOf(byte));
+    const next = reader.next();
+    return next.type === 'incomplete' ? [] : next;
+  });
+  expect(parsed).toEqual(requests.map((words) => ({ type: 'request', words })));
 });
 
 test('an error cannot smuggle in a second reply', () => {

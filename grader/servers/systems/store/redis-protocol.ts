@@ -10,44 +10,94 @@ const WORDS_MAX = 1024;
 const HEADER_BYTES_MAX = 13;
 
 export type ParsedRequest =
-  | { readonly type: 'request'; readonly words: readonly string[]; readonly end: number }
+  | { readonly type: 'request'; readonly words: readonly string[] }
   | { readonly type: 'incomplete' }
   | { readonly type: 'refused'; readonly reason: string };
 
 const INCOMPLETE = { type: 'incomplete' } as const;
-const refused = (reason: string) => ({ type: 'refused', reason }) as const;
 
-/** Reads a line such as `*3` or `$12`. */
-function parseHeader(bytes: Buffer, start: number, marker: '*' | '$') {
-  const text = bytes.toString('latin1', start, start + HEADER_BYTES_MAX);
-  const [line, first, digits] = /^(.)(\d{1,10})\r\n/s.exec(text) ?? [];
-  if (line && first === marker) return { count: Number(digits), end: start + line.length };
-  const isBeginning = text === '' || (text[0] === marker && /^.(\d{1,10}\r?)?$/.test(text));
-  return isBeginning ? INCOMPLETE : refused(`expected "${marker}" and a length`);
-}
+/** Reads the requests of one connection. It reads each byte once, however small the chunks are. */
+export class RequestReader {
+  /** What has arrived and is unread, with a character for each byte. */
+  #text = '';
+  /** The bytes of the current request that have been read. */
+  #readBytes = 0;
+  #words: string[] = [];
+  /** What the headers have announced: the words of the request, and the bytes of the next word. */
+  #wordCount: number | undefined;
+  #wordBytes: number | undefined;
 
-/** Parses the request at the start of `bytes`. A limit applies as soon as a length is known. */
-export function parseRequest(bytes: Buffer): ParsedRequest {
-  const array = parseHeader(bytes, 0, '*');
-  if ('type' in array) return array;
-  if (array.count === 0 || array.count > WORDS_MAX)
-    return refused(`a request has 1 to ${WORDS_MAX} words, and this one has ${array.count}`);
-  const words: string[] = [];
-  let { end } = array;
-  while (words.length < array.count) {
-    const word = parseHeader(bytes, end, '$');
-    if ('type' in word) return word;
-    end = word.end + word.count + 2;
-    if (end > REQUEST_BYTES_MAX) {
-      const limits = `a value may have ${LIMITS.valueBytes} bytes, and a request ${REQUEST_BYTES_MAX}`;
-      return refused(`this request has at least ${end} bytes: ${limits}`);
-    }
-    if (end > bytes.length) return INCOMPLETE;
-    if (bytes.toString('latin1', end - 2, end) !== '\r\n')
-      return refused('a word is longer than its length says');
-    words.push(bytes.toString('latin1', word.end, end - 2));
+  push(chunk: Buffer): void {
+    this.#text += chunk.toString('latin1');
   }
-  return { type: 'request', words, end };
+
+  /** The next request. A limit applies as soon as a length is known. */
+  next(): ParsedRequest {
+    while (this.#words.length !== this.#wordCount) {
+      const stop =
+        this.#wordBytes === undefined ? this.#readHeader() : this.#readWord(this.#wordBytes);
+      if (stop !== undefined) return stop;
+    }
+    const words = this.#words;
+    this.#words = [];
+    this.#wordCount = undefined;
+    this.#readBytes = 0;
+    return { type: 'request', words };
+  }
+
+  /** Reads a line such as `*3` or `$12`. */
+  #readHeader(): ParsedRequest | undefined {
+    const marker = this.#wordCount === undefined ? '*' : '$';
+    // `redis-cli --pipe` sends an empty line before its last request.
+    if (marker === '*') this.#text = this.#text.replace(/^[\r\n]+/, '');
+    const text = this.#text.slice(0, HEADER_BYTES_MAX);
+    const [line, first, digits] = /^(.)(\d{1,10})\r\n/s.exec(text) ?? [];
+    if (line === undefined || first !== marker) {
+      const isBeginning = text === '' || (text[0] === marker && /^.(\d{1,10}\r?)?$/.test(text));
+      return isBeginning ? INCOMPLETE : this.#refuse(`expected "${marker}" and a length`);
+    }
+    const count = Number(digits);
+    if (marker === '*') {
+      if (count === 0 || count > WORDS_MAX)
+        return this.#refuse(`a request has 1 to ${WORDS_MAX} words, and this one has ${count}`);
+      this.#wordCount = count;
+    } else {
+      const end = this.#readBytes + line.length + count + 2;
+      if (end > REQUEST_BYTES_MAX) {
+        const limits = `a value may have ${LIMITS.valueBytes} bytes, and a request ${REQUEST_BYTES_MAX}`;
+        return this.#refuse(`this request has at least ${end} bytes: ${limits}`);
+      }
+      this.#wordBytes = count;
+    }
+    this.#take(line.length);
+    return undefined;
+  }
+
+  #readWord(wordBytes: number): ParsedRequest | undefined {
+    if (this.#text.length < wordBytes + 2) return INCOMPLETE;
+    // A slice of a string would keep its whole chunk alive, for as long as a history has the word.
+    const word = Buffer.from(this.#take(wordBytes), 'latin1').toString('latin1');
+    if (!this.#text.startsWith('\r\n'))
+      return this.#refuse('a word is longer than its length says');
+    this.#take(2);
+    this.#words.push(word);
+    this.#wordBytes = undefined;
+    return undefined;
+  }
+
+  #take(byteCount: number): string {
+    const taken = this.#text.slice(0, byteCount);
+    this.#text = this.#text.slice(byteCount);
+    this.#readBytes += byteCount;
+    return taken;
+  }
+
+  #refuse(problem: string): ParsedRequest {
+    return {
+      type: 'refused',
+      reason: `${problem} (at byte ${this.#readBytes + 1} of the request)`,
+    };
+  }
 }
 
 /** The reply as a byte string. */
@@ -65,26 +115,18 @@ export function encodeReply(reply: CommandReply): string {
 export async function serveRedis(gateway: Gateway, socket: Socket): Promise<void> {
   const send = (reply: CommandReply) =>
     new Promise((resolve) => socket.write(encodeReply(reply), 'latin1', resolve));
-  let bytes: Buffer = Buffer.alloc(0);
+  const reader = new RequestReader();
   let isOver = false;
   for await (const chunk of socket.iterator({ destroyOnReturn: false })) {
     // The rest is read and dropped. Otherwise the connection is reset, and the reply may be lost.
     if (isOver) continue;
-    bytes = bytes.length === 0 ? chunk : Buffer.concat([bytes, chunk]);
+    reader.push(chunk);
     while (!isOver && !socket.destroyed) {
-      // `redis-cli --pipe` sends an empty line before its last request.
-      if (bytes[0] === 0x0d || bytes[0] === 0x0a) {
-        bytes = bytes.subarray(1);
-        continue;
-      }
-      const parsed = parseRequest(bytes);
+      const parsed = reader.next();
       if (parsed.type === 'incomplete') break;
       isOver = parsed.type === 'refused' || parsed.words[0]?.toLowerCase() === 'quit';
       if (parsed.type === 'refused') await send({ error: `ERR Protocol error: ${parsed.reason}` });
-      else {
-        bytes = bytes.subarray(parsed.end);
-        await send(isOver ? { status: 'OK' } : await runCommand(gateway, parsed.words));
-      }
+      else await send(isOver ? { status: 'OK' } : await runCommand(gateway, parsed.words));
     }
     if (isOver) socket.end();
   }
