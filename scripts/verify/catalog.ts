@@ -77,6 +77,7 @@ export const GROUPS: readonly Group[] = [
     inLanguage('etcd', 'etcd/raft passes raft, unless it is set up unsafely'),
     inLanguage('etcd-membership', 'etcd/raft passes raft-membership'),
   ]),
+  { name: 'fuzz', checks: async () => (await import('./fuzz/fuzz.ts')).FUZZ_CHECKS },
   groupOf('tools', () => [
     [
       'tests',

@@ -10,6 +10,7 @@ export interface CheckOptions {
   /** Where fresh seeds begin. */
   readonly 'first-seed': number;
   readonly seeds?: number | undefined;
+  readonly seconds?: number | undefined;
   /** Lists, as in `A1,B2`. */
   readonly scenario?: string | undefined;
   readonly program?: string | undefined;

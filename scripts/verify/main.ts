@@ -18,6 +18,7 @@ const { values, positionals } = parseArguments(
     list: { type: 'boolean' },
     'first-seed': { type: 'string' },
     seeds: { type: 'string' },
+    seconds: { type: 'string' },
     scenario: { type: 'string' },
     program: { type: 'string' },
     show: { type: 'boolean' },
@@ -55,11 +56,12 @@ function printChecks(checks: readonly Check[]): void {
 
 async function runChecks(checks: readonly Check[]): Promise<void> {
   refuseUnreadOptions(checks);
-  const { seeds, 'first-seed': seed = `${randomInt(...FRESH_SEED_RANGE)}` } = given;
+  const { seeds, seconds, 'first-seed': seed = `${randomInt(...FRESH_SEED_RANGE)}` } = given;
   const options = {
     ...given,
     'first-seed': parsePositiveInteger('first-seed', seed),
     seeds: seeds === undefined ? undefined : parsePositiveInteger('seeds', seeds),
+    seconds: seconds === undefined ? undefined : parsePositiveInteger('seconds', seconds),
   };
   const seedOptionOf = ({ takes }: Check) =>
     takes?.includes('first-seed') ? `--first-seed ${seed}` : '';
