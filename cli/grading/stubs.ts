@@ -6,6 +6,7 @@ import { replay, type SubmissionSessionOptions } from '../../grader/grading/repl
 import { isServerLab, isSimulated, type Lab, scenariosOf } from '../../grader/lab/lab.ts';
 import { languageOf } from '../../grader/languages/language.ts';
 import { readText } from '../../grader/os/files.ts';
+import { findDrill } from '../../grader/os/workspace.ts';
 import { describeNeededStubs } from '../../grader/submission/needed-stubs.ts';
 import { probesIn } from '../../grader/submission/probes.ts';
 import { skeletonFolder } from '../workspace/root.ts';
@@ -24,6 +25,8 @@ export async function describeStubs(
   lab: Lab,
   { submission, uses, ownScenarios, scenario, seed }: FailingRun,
 ): Promise<string | undefined> {
+  // A drill's bug may be a function that is the skeleton's again, and finding it is the exercise.
+  if (findDrill(submission) !== undefined) return undefined;
   const language = languageOf(lab, submission);
   const skeletonRoot = skeletonFolder(lab.slug, language);
   const runProbed = async (texts: Readonly<Record<string, string>>) => {
