@@ -46,6 +46,13 @@ describe('a specification', () => {
     );
   });
 
+  test('whose modules each instantiate the last one twice is refused', { tags: ['long'] }, () => {
+    const twice = (i: number) =>
+      `---- MODULE S${i} ----\n${`INSTANCE S${i - 1}\n`.repeat(2)}====\n`;
+    const modules = `---- MODULE S0 ----\n====\n${copies(40, twice)}INSTANCE S40`;
+    expect(refusalOf(() => compile(modules))).toMatch(/^M.tla:1:13: this is too large to compile/);
+  });
+
   test('with a choice among billions compiles to one action, which has the first step', () => {
     const evaluator = compile("Pick == \\E n \\in 7..4000000000 : x' = n", 'INIT Init NEXT Pick');
     const [source, ...others] = evaluator.stateSourcesOf(Int32Array.of(evaluator.id(0)));

@@ -41,13 +41,17 @@ export function withTranslatorQuirks(algorithm: Algorithm): Algorithm {
   return { ...algorithm, procedures: [...procedures.slice(0, -1), annotated] };
 }
 
+const CRC_BY_BYTE = Int32Array.from({ length: 256 }, (_, byte) => {
+  let crc = byte;
+  for (let bit = 0; bit < 8; bit++) crc = crc & 1 ? (crc >>> 1) ^ 0xedb88320 : crc >>> 1;
+  return crc;
+});
+
 /** CRC-32 as in zip files. It is implemented here, because the checker also runs in a browser. */
 function checksum(text: string): string {
-  let crc = 0xffffffff;
-  for (const byte of new TextEncoder().encode(text)) {
-    crc ^= byte;
-    for (let bit = 0; bit < 8; bit++) crc = crc & 1 ? (crc >>> 1) ^ 0xedb88320 : crc >>> 1;
-  }
+  const crc = new TextEncoder()
+    .encode(text)
+    .reduce((sum, byte) => (CRC_BY_BYTE[(sum ^ byte) & 0xff] as number) ^ (sum >>> 8), -1);
   return (~crc >>> 0).toString(16);
 }
 

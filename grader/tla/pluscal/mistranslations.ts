@@ -113,23 +113,27 @@ function capturedNames({ macros, procedures, threads }: Algorithm): Mistranslati
   return captures;
 }
 
-/** The calls that a routine makes, directly or through other procedures. */
-function callsFrom(routine: Routine, { procedures }: Algorithm) {
+/** Returns a function for the calls that a routine makes, directly or through other procedures. */
+function callFinderFor({ procedures }: Algorithm) {
   const callsIn = ({ body }: Routine) =>
     flatten(body.statements).filter((statement) => statement.kind === 'call');
-  const calls = new Set(callsIn(routine));
-  for (const { name } of calls)
-    for (const procedure of procedures)
-      if (procedure.name === name) for (const call of callsIn(procedure)) calls.add(call);
-  return [...calls];
+  const callsByName = new Map(procedures.map((procedure) => [procedure.name, callsIn(procedure)]));
+  return (routine: Routine) => {
+    const calls = callsIn(routine);
+    const callees = new Set<string>();
+    for (const { name } of calls) {
+      if (!callees.has(name)) for (const call of callsByName.get(name) ?? []) calls.push(call);
+      callees.add(name);
+    }
+    return calls;
+  };
 }
 
 function lostFairness(algorithm: Algorithm): Mistranslation[] {
+  const callsFrom = callFinderFor(algorithm);
   return processesOf(algorithm).flatMap((process) => {
     if (process.fairness === 'unfair') return [];
-    const unfairCall = callsFrom(process, algorithm).find(
-      ({ name }) => !process.calls.includes(name),
-    );
+    const unfairCall = callsFrom(process).find(({ name }) => !process.calls.includes(name));
     if (unfairCall === undefined) return [];
     const text = `${unfairCall.name} is called only through a macro, so its steps are not fair, though ${process.name} is: call it outside the macro`;
     return [{ at: unfairCall.macro ?? unfairCall.at, text }];
@@ -138,10 +142,10 @@ function lostFairness(algorithm: Algorithm): Mistranslation[] {
 
 /** A tail call replaces the caller's frame, in which the parameters of an outer call are saved. */
 function lossyTailCalls(algorithm: Algorithm): Mistranslation[] {
+  const callsFrom = callFinderFor(algorithm);
   return algorithm.procedures.flatMap((procedure) => {
     const { name, params, body } = procedure;
-    const isRecursive = callsFrom(procedure, algorithm).some((call) => call.name === name);
-    if (params.length === 0 || !isRecursive) return [];
+    if (params.length === 0 || !callsFrom(procedure).some((call) => call.name === name)) return [];
     return flatten(body.statements).flatMap((call) => {
       if (call.kind !== 'call' || call.followedBy !== 'return' || call.name === name) return [];
       const text = `a call right before "return" does not restore the parameters of an outer call of ${name}: put a label before "return"`;

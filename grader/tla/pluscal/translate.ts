@@ -197,8 +197,7 @@ function withCallClosure(algorithm: Algorithm): Algorithm {
   };
   const withTransitiveCalls = <Kind extends Routine>(routine: Kind): Kind => {
     const calls = new Set(routine.calls);
-    // Iterating a Set also visits the names that are added meanwhile.
-    for (const name of calls) for (const next of reachableFrom(name)) calls.add(next);
+    for (const name of routine.calls) for (const next of reachableFrom(name)) calls.add(next);
     return { ...routine, calls: [...calls] };
   };
   return {

@@ -10,6 +10,7 @@ import { parseModules } from '../syntax/parse.ts';
 import type { DefinitionUnit, Expr, Field, InstanceUnit, Module, Unit } from '../syntax/tree.ts';
 import type { CoreExpr, Definition, InstanceId, Local } from './core.ts';
 import { describeConflict, recursivePositions, requireUndeclared } from './declarations.ts';
+import { spendSteps } from './effort.ts';
 import { checkLevels, requireLevel } from './level-check.ts';
 import { paramAritiesOf, Resolver } from './resolve.ts';
 import { type InstanceParam, Scope, type TlaSymbol } from './scope.ts';
@@ -55,6 +56,9 @@ interface Substitution {
   readonly isVariable: boolean;
   readonly definition: Pick<Definition, 'body'>;
 }
+
+/** Each INSTANCE loads its module again, and even an empty one is kept. */
+const LOAD_STEPS = 100;
 
 class LazyDefinition implements Definition {
   readonly name: string;
@@ -288,6 +292,7 @@ export class Modules {
       throw new TlaError('meaning', `module ${name} is a part of itself`, at);
     if (cached !== undefined) return cached;
     const module = this.#findModule(name, at);
+    spendSteps(LOAD_STEPS + module.units.length + context.enclosingModules.length);
     const outer = this.#enclosingModules.has(module) ? outerScope : undefined;
     const scope = new Scope(
       outer,

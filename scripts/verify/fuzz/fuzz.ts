@@ -31,7 +31,12 @@ const TARGETS: Record<Parser, readonly [subject: string, Grammar, () => samples.
 
 const DEFAULT_SECONDS = 30;
 const SHRINK_MS = 5000;
-const INPUT_LIMITS = { cpuMs: 4000, heapMb: 512, rssGrowthMb: 1024 };
+/** An algorithm is translated twice, to a text that can be fifteen times as long. */
+const limitsOf = (parser: Parser) => ({
+  cpuMs: parser === 'pluscal' ? 12_000 : 4000,
+  heapMb: 512,
+  rssGrowthMb: 1024,
+});
 /** A script or a browser has a small stack, and `lab tla` a large one. The seed picks one. */
 const STACKS_MB = [1, STACK_MB];
 const FINDS_FOLDER = join(ROOT, '.lab', 'fuzz');
@@ -49,7 +54,7 @@ async function startThreads(parser: Parser) {
     packages: 'external',
   });
   return STACKS_MB.map(
-    (stackMb) => new WorkerThread<Input, Answer>({ file, stackMb, ...INPUT_LIMITS }),
+    (stackMb) => new WorkerThread<Input, Answer>({ file, stackMb, ...limitsOf(parser) }),
   );
 }
 

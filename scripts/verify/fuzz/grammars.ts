@@ -81,6 +81,17 @@ const TLA_CHAINS = [
   ],
 );
 
+/** Modules, each of which uses the one before it. */
+const MODULE_CHAINS = ['EXTENDS S¶\nE§ == 1', 'INSTANCE S¶\nINSTANCE S¶'].map(
+  (body): Shape => [
+    /^(?=Init ==)/,
+    (_, count) => {
+      const modules = numbered(`---- MODULE S§ ----\n${body}\n====\n`, count);
+      return `---- MODULE S0 ----\n====\n${modules}INSTANCE S${count}\n`;
+    },
+  ],
+);
+
 /** Macros, each of which calls the one before it. */
 const MACRO_CHAINS = ['m¶(a)', 'm¶(a); m¶(a)', 'm¶(a + a)', 'if (a) m¶(a)'].map(
   (body): Shape => [
@@ -95,6 +106,7 @@ export const TLA: Grammar = {
     ...TLA_FORMULAS,
     ...TLA_UNITS,
     ...TLA_CHAINS,
+    ...MODULE_CHAINS,
     ...around(/(?<=EXCEPT )/, '![1] = 1, '),
     ...around(/(?<=EXCEPT !)/, '[1]'),
     ...around(/(?<=\\[EA] )/, 'i§, ', 'i§ \\in {1}, '),
