@@ -122,6 +122,13 @@ describe('an algorithm', () => {
   const macros = (count: number, body: (callee: string) => string) =>
     `macro m0(a) { print a } ${copies(count, (i) => `macro m${i}(a) { ${body(`m${i - 1}`)} } `)}{ skip }`;
 
+  test('that assigns to pc is refused at that statement', () => {
+    const text = '(* --algorithm A { {\na: pc := 1;\nb: skip } } *)';
+    expect(refusalOf(() => translate({ name: 'A.tla', text }))).toMatch(
+      /^A.tla:2:4: pc is assigned/,
+    );
+  });
+
   test.each([
     ['nested braces', '{'.repeat(9000), 'nested more than 250 deep'],
     ['nested conditions', `{ ${'if (TRUE) '.repeat(9000)}`, 'nested more than 250 deep'],

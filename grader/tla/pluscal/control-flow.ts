@@ -98,7 +98,13 @@ export class ControlFlow {
   lowerWithJump(statements: readonly Statement[], next: string): LoweredStatements {
     const lowered = this.lower(statements, next);
     if (!lowered.fallsThrough) return lowered;
-    return { ...lowered, statements: [...lowered.statements, goTo(next)], fallsThrough: false };
+    return { ...lowered, statements: this.#withJump(lowered, next), fallsThrough: false };
+  }
+
+  /** The jump has the place of the statement before it, for an error about an assignment to `pc`. */
+  #withJump({ statements }: LoweredStatements, next: string): Statement[] {
+    const { at } = statements.at(-1) ?? (this.#routine as Routine);
+    return [...statements, goTo(next, at)];
   }
 
   /** Rewrites the last statement, the only one in a step that can transfer control. */
@@ -118,7 +124,7 @@ export class ControlFlow {
     });
     switch (last.kind) {
       case 'goto':
-        return asJump([goTo(last.to)]);
+        return asJump([goTo(last.to, last.at)]);
       case 'return':
         return asJump(this.#lowerReturn(last.at));
       case 'call':
@@ -147,9 +153,7 @@ export class ControlFlow {
     const fallsThrough = branches.every((lowered) => lowered.fallsThrough);
     const blocks = branches.map((lowered) => ({
       statements:
-        lowered.fallsThrough && !fallsThrough
-          ? [...lowered.statements, goTo(next)]
-          : lowered.statements,
+        lowered.fallsThrough && !fallsThrough ? this.#withJump(lowered, next) : lowered.statements,
       steps: [],
     }));
     const rewritten = { ...statement, blocks } as Statement;
@@ -234,8 +238,6 @@ export class ControlFlow {
   }
 }
 
-const NO_LOCATION = { source: { name: '', text: '' }, line: 0, column: 0, indent: 0 };
-
 const assignmentOf = (name: string, value: Snippet): PlusCalAssignment => ({
   name,
   subscript: EMPTY_SNIPPET,
@@ -248,8 +250,7 @@ const assignStatement = (at: PcalLocation, name: string, value: string): Stateme
   assignments: [assignmentOf(name, generateSnippet(value))],
 });
 
-const goTo = (label: string, at: PcalLocation = NO_LOCATION) =>
-  assignStatement(at, 'pc', `"${label}"`);
+const goTo = (label: string, at: PcalLocation) => assignStatement(at, 'pc', `"${label}"`);
 
 const asBlock = ({ statements }: LoweredStatements): Block => ({ statements, steps: [] });
 
