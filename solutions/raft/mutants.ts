@@ -125,6 +125,11 @@ export default defineMutants([
     find: "await this.#collectVotes('requestVote', term);\n    if (this.#term !== term || this.#role !== 'candidate') return;",
     replace: "await this.#collectVotes('requestVote', term);",
   }),
+  defineIndependentMutant('votes-in-an-older-term', {
+    bug: 'A node that hears no leader grants a RequestVote of an older term.',
+    killedBy: 'A7',
+    edits: [['raft.ts', 'args.term === term && canVote', 'canVote']],
+  }),
   defineMutant('half-is-a-majority', {
     id: 'E14',
     bug: 'The majority is computed as half of the nodes.',

@@ -17,6 +17,19 @@ import { SWARMS } from '../checks/swarm.ts';
 import type { RaftCluster, RaftContract } from '../checks/types.ts';
 import { workloadOf } from '../checks/workload.ts';
 
+/** Lets a candidate's requests overtake those of its earlier terms, while nobody is elected. */
+function delayRequestsPastTerm(cluster: RaftCluster, leader: NodeId): void {
+  const candidate = firstFollowerOf(cluster, leader);
+  cluster.isolate(leader);
+  cluster.drop({ request: true, from: without(cluster.nodes, candidate) });
+  cluster.drop({ reply: 'requestVote' });
+  cluster.delay({ request: 'requestVote' }, () => cluster.rng.pick([1, 900]));
+  cluster.run(2000);
+  cluster.endMessageFaults();
+  cluster.heal();
+  workloadOf(cluster).awaitLeader();
+}
+
 /** Delays all votes, so that they reach candidates that have gone on to a later term. */
 function delayVotesPastTerm(cluster: RaftCluster, leader: NodeId): void {
   cluster.isolate(leader);
@@ -172,6 +185,7 @@ export const election: readonly Scenario<RaftContract>[] = [
       }
       cluster.network({ tailChance: 0, duplicateChance: 0 });
       const leader = workloadOf(cluster).awaitLeader();
+      if (cluster.seed % 3 === 0) delayRequestsPastTerm(cluster, leader);
       if (cluster.seed % 3 === 1) delayVotesPastTerm(cluster, leader);
       if (cluster.seed % 6 === 2) delayPreVotesPastElection(cluster, leader);
     },
