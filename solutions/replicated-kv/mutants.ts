@@ -1141,6 +1141,12 @@ export default defineMutants([
     find: 'Math.max(LOG_BYTES_MIN, GROWTH_FACTOR * this.#baseBytes)',
     replace: 'LOG_BYTES_MIN',
   }),
+  wal('size-kept-after-a-rewrite', {
+    bug: 'The size of the log is not reset when it is rewritten, so it is rewritten after each put.',
+    killedBy: 'A13',
+    find: '    this.#bytes = text.length;\n',
+    replace: '',
+  }),
   wal('rewrite-not-awaited', {
     bug: 'The next batch is written while the log is still being rewritten.',
     killedBy: 'A6',

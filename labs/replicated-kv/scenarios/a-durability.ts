@@ -181,19 +181,21 @@ export const durabilityScenarios: readonly Scenario<ReplicatedKvContract>[] = [
       const workload = storeWorkload(cluster);
       cluster.run(1);
       workload.expectPut(s1, 'on a disk without any fault');
+      const expectFewFsyncs = (situation: string) => {
+        const initialFsyncs = cluster.boundaryCount(s1, 'fsync');
+        workload.runClients(s1, { callers: 1, puts: 50, keys: 10, valueBytes: 20 });
+        const fsyncCount = cluster.boundaryCount(s1, 'fsync') - initialFsyncs;
+        const evidence = `50 puts cost ${fsyncCount} fsyncs, ${situation}`;
+        cluster.check(fsyncCount <= 75, clauses.needlessFsyncs, evidence);
+      };
+      workload.runClients(s1, { callers: 20, puts: 700, keys: 10, valueBytes: 100 });
+      expectFewFsyncs('after enough short puts to need a compaction');
       workload.put(s1, 'long', undefined, workload.newValue(VALUE_LENGTH_MAX));
       workload.put(s1, 'multibyte', undefined, workload.newValue().padEnd(VALUE_LENGTH_MAX, '€'));
       workload.awaitPendingCalls(s1);
       workload.powerCycle(s1);
       workload.readAllKeys(s1);
-      const initialFsyncs = cluster.boundaryCount(s1, 'fsync');
-      workload.runClients(s1, { callers: 1, puts: 50, keys: 10, valueBytes: 20 });
-      const fsyncCount = cluster.boundaryCount(s1, 'fsync') - initialFsyncs;
-      cluster.check(
-        fsyncCount <= 75,
-        clauses.needlessFsyncs,
-        `50 puts cost ${fsyncCount} fsyncs, while two other keys held ${VALUE_LENGTH_MAX} characters`,
-      );
+      expectFewFsyncs(`while two other keys held ${VALUE_LENGTH_MAX} characters`);
       workload.expectLinearizable();
     },
   },

@@ -35,8 +35,8 @@ const ASK_EVERY_MS = 50;
 const HEARTBEAT_MS = 50;
 const APPEND_TIMEOUT_MS = 100;
 const MAX_BATCH = 50;
-/** Committed entries that are kept for followers that are behind. */
-const RETAINED_ENTRIES = 50;
+/** Committed entries kept for followers that are behind. The log may grow to four checkpoints. */
+const RETAINED_ENTRIES = 25;
 
 type Item =
   /** An entry overwrites the one at its index and all after it. */
