@@ -4,15 +4,7 @@
  * Run: COMMIT=main PAIRS=3 npm run bench -- versus
  * ONLY is a pattern that selects rows. FAILING_RAFT is a folder with a Raft that fails, which adds a row.
  */
-import {
-  globSync,
-  mkdirSync,
-  mkdtempSync,
-  readFileSync,
-  rmSync,
-  symlinkSync,
-  writeFileSync,
-} from 'node:fs';
+import { globSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { execa } from 'execa';
@@ -69,10 +61,7 @@ async function checkOut(name: string, commit: string): Promise<string> {
   const root = join(scratch, name);
   mkdirSync(root);
   await execa('git', ['archive', commit], { cwd: ROOT }).pipe('tar', ['-x', '-C', root]);
-  const lockfileIn = (folder: string) => readFileSync(join(folder, 'package-lock.json'), 'utf8');
-  const hasSamePackages = lockfileIn(root) === lockfileIn(ROOT);
-  if (hasSamePackages) symlinkSync(join(ROOT, 'node_modules'), join(root, 'node_modules'));
-  await execa('npm', hasSamePackages ? ['run', 'prepare'] : ['ci'], { cwd: root });
+  await execa('npm', ['ci'], { cwd: root });
   for (const slug of LABS) {
     await runLab(root, `start ${slug}`);
     putIntoWork(root, slug);
