@@ -1444,6 +1444,12 @@ export default defineMutants([
     find: '      return [{ ...prepared, part: upper }];',
     replace: '      return [];',
   }),
+  locks('empty-promise-stays', {
+    bug: 'A split that takes all keys of a promise leaves an empty one behind, which no decision reaches.',
+    killedBy: 'G4',
+    find: 'if (keysOf(lower).length === 0) this.prepared.delete(attempt.id);\n      else this',
+    replace: 'this',
+  }),
   locks('locks-go-up', {
     bug: 'A promise about keys of both halves goes to the new shard with all its keys.',
     killedBy: 'G8',

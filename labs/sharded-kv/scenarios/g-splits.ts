@@ -6,7 +6,9 @@ import { crashAll, cutBetween, restartAll } from '../../kit/faults.ts';
 import { formatSeconds } from '../../kit/format.ts';
 import { expectBalanced } from '../checks/balance.ts';
 import { clauses } from '../checks/clauses.ts';
+import { expectLowIdleTraffic } from '../checks/costs.ts';
 import { expectDeleted } from '../checks/garbage.ts';
+import { DELETED_WITHIN_MS } from '../checks/limits.ts';
 import { describeLoad, formatComparison, LoadMeter } from '../checks/load.ts';
 import { answersTo, CONFIG_UPDATES } from '../checks/messages.ts';
 import { actions, backgroundFaults, healAllFaults } from '../checks/nemesis.ts';
@@ -29,6 +31,7 @@ import {
   type Config,
   type GroupId,
   HISTORY_MS,
+  SHARDS,
   type Shard,
   SNAPSHOT_EVERY,
   type Split,
@@ -331,6 +334,8 @@ export const splitting: readonly Scenario<ShardedKvContract>[] = [
         keys.push(lower, upper, remoteKey);
         splitDuringTransaction(cluster, { lower, upper, at, remoteKey, phase });
       }
+      if (pickBySeed(cluster, [true, false, false]))
+        keys.push(...splitBelowTransaction(cluster, rounds.length));
       cluster.run(1000);
       timestampWorkload(cluster).snapshot(c4, keys);
       timestampWorkload(cluster).wait(c4);
@@ -492,6 +497,19 @@ function splitDuringTransaction(cluster: Cluster<ShardedKvContract>, splitCase: 
     c3,
     [upper, lower, remoteKey].map((key): { kind: 'get'; key: string } => ({ kind: 'get', key })),
   );
+}
+
+/** The new shard takes all keys of a promise. The old one must then stop asking about it. */
+function splitBelowTransaction(cluster: Cluster<ShardedKvContract>, shard: Shard): string[] {
+  const [lower, upper, at] = ['6', '7', '5'].map((suffix) =>
+    keyIn(cluster, shard, suffix),
+  ) as SplitKeys;
+  const remoteKey = keyIn(cluster, SHARDS - 1, '1');
+  splitDuringTransaction(cluster, { lower, upper, at, remoteKey, phase: 'decided' });
+  shardWorkload(cluster).expectConverged();
+  cluster.run(DELETED_WITHIN_MS);
+  expectLowIdleTraffic(cluster, 1);
+  return [lower, upper, remoteKey];
 }
 
 const appendSteps = (cluster: Cluster<ShardedKvContract>, ...keys: string[]) =>
