@@ -27,7 +27,7 @@ export interface ClusterEnvironmentOptions {
   readonly names: readonly NodeId[];
   readonly lab: LabNodeConfig;
   readonly keepsStacks: boolean;
-  readonly stacksFromEvent: number;
+  readonly stackedEvents: readonly [first: number, last: number];
   /** Maps a stack trace from a realm to a source location: `raft.ts:41:7`. */
   readonly locate: (stack: string) => string | undefined;
   readonly fail: (failure: Failure) => never;
@@ -38,7 +38,7 @@ export class ClusterEnvironment implements ProcessEnvironment<SimProcess> {
   readonly randomizesUptime: boolean;
   readonly keepsTrace: boolean;
   readonly keepsStacks: boolean;
-  readonly stacksFromEvent: number;
+  readonly stackedEvents: readonly [first: number, last: number];
   readonly nodeCalls = { depth: 0, haveNested: false };
   readonly #options: ClusterEnvironmentOptions;
   readonly #peers = new Map<NodeId, string>();
@@ -57,7 +57,7 @@ export class ClusterEnvironment implements ProcessEnvironment<SimProcess> {
     this.randomizesUptime = lab.randomize !== undefined;
     this.keepsTrace = recorder.trace.isRecording;
     this.keepsStacks = keepsStacks;
-    this.stacksFromEvent = options.stacksFromEvent;
+    this.stackedEvents = options.stackedEvents;
     // If the lab requires `inspect`, it has no side effects and may be called just for the trace.
     // A run for a reader also tries it where it is optional. No points depend on such a run.
     const hasInspect = (id: NodeId) =>

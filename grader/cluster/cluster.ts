@@ -71,8 +71,8 @@ export interface ClusterOptions {
   readonly keepTrace: boolean;
   /** Records in the trace where the program sent, wrote or emitted something. */
   readonly keepStacks?: boolean;
-  /** Records none before this many simulation events. @default 0 */
-  readonly stacksFromEvent?: number;
+  /** The simulation events whose stacks are kept, both ends included. @default all */
+  readonly stackedEvents?: readonly [first: number, last: number] | undefined;
   readonly lineOf?: LineFinder | undefined;
   /** The numbers of messages to drop, for a what-if run. */
   readonly dropped?: readonly number[];
@@ -157,7 +157,7 @@ export class SimCluster extends FaultMethods implements Cluster {
       names,
       lab,
       keepsStacks: options.keepStacks ?? false,
-      stacksFromEvent: options.stacksFromEvent ?? 0,
+      stackedEvents: options.stackedEvents ?? [0, Infinity],
       locate: options.locate,
       fail: (failure) => this.fail(failure),
     });

@@ -83,8 +83,7 @@ export interface ProcessEnvironment<Process> {
   readonly keepsTrace: boolean;
   /** Whether the trace records where the program sent, wrote or emitted something. */
   readonly keepsStacks: boolean;
-  /** The number of simulation events before which it does not. */
-  readonly stacksFromEvent: number;
+  readonly stackedEvents: readonly [first: number, last: number];
   /** The length of the trace, which is the index of the next event. */
   readonly traceLength: number;
   onCrash(process: Process): void;

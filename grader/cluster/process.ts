@@ -104,7 +104,13 @@ export class SimProcess implements HostFunctions, HostedNode {
     this.index = index;
     this.realm = realm;
     this.#environment = environment;
-    const isStackDue = () => environment.simulation.events >= environment.stacksFromEvent;
+    const isStackDue = () => {
+      const {
+        simulation: { events },
+        stackedEvents: [first, last],
+      } = environment;
+      return first <= events && events <= last;
+    };
     this.stacks = environment.keepsStacks ? new ProgramStacks(isStackDue) : undefined;
     this.#timeline = environment.simulation;
     this.clock = new NodeClock(initialWallMs);

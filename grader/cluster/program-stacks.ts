@@ -8,7 +8,7 @@ import type { CallStack } from '../trace/event.ts';
 /** Leaves room for the frames of the realm and of given files, which come before the program's. */
 const FRAMES_MAX = 30;
 
-/** A long run keeps stacks only for this many of its last events. All would take gigabytes. */
+/** A long run keeps stacks only for this many of its events. All would take gigabytes. */
 export const STACKED_EVENTS_MAX = 10_000;
 
 export class ProgramStacks {
@@ -21,7 +21,7 @@ export class ProgramStacks {
     this.#isDue = isDue;
   }
 
-  /** The stack of the running code, unless it is too early in the run. */
+  /** The stack of the running code, unless it is too early or too late in the run. */
   capture(): CallStack | undefined {
     return this.#isDue() ? captureStack() : undefined;
   }

@@ -18,7 +18,7 @@ import { VectorClocks } from './causality.ts';
 /** What questions need from a loaded submission. `SimulationSession` implements it. */
 export interface RunSource {
   readonly lab: SimulatedLab;
-  /** Runs one seed without its variations, and keeps the trace and the stack of each send. */
+  /** Runs one seed without its variations, and keeps the trace and the stacks of early sends. */
   runTraced(scenario: Scenario, seed: number, change: WhatIfChange): Promise<TracedRun>;
   /** The source locations of a stack trace, innermost first: `raft.ts:41:7`. */
   readonly framesOf: (stack: string) => readonly string[];

@@ -49,8 +49,8 @@ export interface RunOptions {
   readonly keepTrace?: boolean;
   /** Records in the trace where the program sent, wrote or emitted something. */
   readonly keepStacks?: boolean;
-  /** Records none before this many simulation events. @default 0 */
-  readonly stacksFromEvent?: number;
+  /** The simulation events whose stacks are kept, both ends included. @default all */
+  readonly stackedEvents?: readonly [first: number, last: number] | undefined;
   readonly lineOf?: LineFinder;
   readonly change?: WhatIfChange;
   /** Lowers the lab's limit on the number of events. */
@@ -129,7 +129,7 @@ export function runScenario(options: RunOptions): SimulationRun {
       .filter((invariant) => options.keepTrace || !invariant.isDiagnostic),
     keepTrace: options.keepTrace ?? false,
     keepStacks: options.keepStacks ?? false,
-    stacksFromEvent: options.stacksFromEvent ?? 0,
+    stackedEvents: options.stackedEvents,
     ...(change.drop ? { dropped: change.drop } : {}),
     ...(change.latencyFactor === undefined ? {} : { latencyFactor: change.latencyFactor }),
     ...(change.diskFactor === undefined ? {} : { diskFactor: change.diskFactor }),

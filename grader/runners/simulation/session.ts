@@ -62,8 +62,8 @@ export interface SeedOptions extends Pick<TimeLimitOptions, 'isKnownToLoop'> {
   readonly keepTrace?: boolean;
   /** Records where the program sent, wrote or emitted something, for the lines in a diagnosis. */
   readonly keepStacks?: boolean;
-  /** Records none before this many simulation events. @default 0 */
-  readonly stacksFromEvent?: number;
+  /** The simulation events whose stacks are kept, both ends included. @default all */
+  readonly stackedEvents?: readonly [first: number, last: number] | undefined;
   /** Finds the source location of an endless loop, which takes about a second more. */
   readonly locatesEndlessLoops?: boolean;
   /** Ends the run after this many events, if the caller has no use for a longer one. */
@@ -178,14 +178,21 @@ export class SimulationSession implements RunSource {
     scenario: Scenario,
     { plan, result }: Pick<SimulationRun, 'plan' | 'result'>,
   ): Promise<SimulationRun> {
-    const stacksFromEvent = result.events - STACKED_EVENTS_MAX;
-    const options = { plan, keepTrace: true, keepStacks: true, stacksFromEvent };
+    const stackedEvents = [result.events - STACKED_EVENTS_MAX, Infinity] as const;
+    const options = { plan, keepTrace: true, keepStacks: true, stackedEvents };
     return this.run(scenario, result.seed, options);
   }
 
   runTraced(scenario: Scenario, seed: number, change: WhatIfChange): Promise<SimulationRun> {
     const plan = planOf(this.lab, scenario, seed);
-    return this.run(scenario, seed, { plan, change, keepTrace: true, keepStacks: true });
+    const stackedEvents = [0, STACKED_EVENTS_MAX] as const;
+    return this.run(scenario, seed, {
+      plan,
+      change,
+      keepTrace: true,
+      keepStacks: true,
+      stackedEvents,
+    });
   }
 
   /**
