@@ -8,6 +8,7 @@ test('the Markdown table skips labs that fail to load, with a warning', async ()
   for (const entry of course)
     vi.spyOn(entry, 'load').mockRejectedValue(new LabLoadError('lab.ts:1: syntax error'));
   const writeStderr = vi.spyOn(process.stderr, 'write').mockReturnValue(true);
-  expect(await formatProgressMarkdown({ version: 1, labs: {} })).toContain('| nothing yet | | | |');
+  const labs = { raft: { best: { lab: 0, parts: {}, scenarios: {} }, hints: {} } };
+  expect(await formatProgressMarkdown({ version: 1, labs })).toContain('| nothing yet | | | |');
   expect(writeStderr).toHaveBeenCalledWith('lab: raft is left out: lab.ts:1: syntax error\n');
 });
