@@ -1,7 +1,7 @@
 /** Tests what the lab does not cover: bad requests, passwords, and faults on both process trees. */
-import { expect, onTestFinished, test } from 'vitest';
+import { expect, onTestFinished, test, vi } from 'vitest';
 import { openBackend } from '../../backend.ts';
-import type { MachineBackend } from '../../harness/machines/machine.ts';
+import type { Machine, MachineBackend } from '../../harness/machines/machine.ts';
 import { DeadlineError, withDeadline } from '../../wait.ts';
 import { PatroniServers } from './cluster.ts';
 import { sendRequest } from './rest.ts';
@@ -41,4 +41,18 @@ test('changes need the password, and faults reach the detached PostgreSQL', {
   await node.crash();
   await expect(node.sql('SELECT 1')).rejects.toMatchObject({ wasSent: false });
   await expect(node.rest('GET', '/patroni')).rejects.toThrow('did not answer');
+});
+
+test('a Patroni that hangs after PostgreSQL has stopped is ended', {
+  tags: ['long', 'deep'],
+  timeout: 240_000,
+}, async () => {
+  const cluster = await PatroniServers.create(await openBackend('patroni', 'local'), { nodes: 1 });
+  onTestFinished(() => cluster.destroy());
+  const node = cluster.firstLeader;
+  await node.freezePatroni();
+  process.kill(Number.parseInt(await node.readFile('postmaster.pid'), 10), 'SIGINT');
+  vi.spyOn(Reflect.get(node, 'machine') as Machine, 'signalServer').mockResolvedValueOnce();
+  await node.stop();
+  expect(await node.isRunning()).toBe(false);
 });

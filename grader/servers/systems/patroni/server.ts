@@ -4,7 +4,7 @@ import { type Operations, operationsOf } from '../../harness/cluster/operations.
 import type { ServerState } from '../../harness/cluster/server.ts';
 import { freeze, killTree, thaw } from '../../harness/machines/process-tree.ts';
 import { removeSegmentsOf } from '../../harness/machines/shared-memory.ts';
-import { waitFor } from '../../wait.ts';
+import { DeadlineError, waitFor } from '../../wait.ts';
 import { PgServer, type PgServerOptions } from '../postgres/server.ts';
 import type { PatroniNode, RestMethod, RestOptions, RestResponse } from './api.ts';
 import { DCS_NODE, restAddressOf } from './conf.ts';
@@ -70,9 +70,16 @@ export class PatroniServer extends PgServer implements PatroniNode {
     });
   }
 
-  override stop(): Promise<void> {
+  /** Patroni can hang after it has stopped PostgreSQL. Like a service manager, this then kills it. */
+  override async stop(): Promise<void> {
     this.#isPatroniFrozen = false;
-    return this.stopWithSignal('SIGTERM');
+    try {
+      await this.stopWithSignal('SIGTERM');
+    } catch (error) {
+      if (!(error instanceof DeadlineError) || (await this.list()).includes('postmaster.pid'))
+        throw error;
+      await this.crash();
+    }
   }
 
   override async run(program: string, ...args: readonly string[]): Promise<ToolResult> {
