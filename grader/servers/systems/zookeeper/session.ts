@@ -39,6 +39,11 @@ const ERROR_CODES = new Map<number, ErrorCode>([
 /** This list has one entry, which gives everybody all permissions. */
 const OPEN_ACL = [1, 31, 'world', 'anyone'];
 const ANY_VERSION = -1;
+/**
+ * A request that waits is followed by pings. From 3.6.0 to 3.8.0 a server can miss that a write has
+ * been committed, until any other request wakes it (ZOOKEEPER-4537).
+ */
+const NUDGE_MS = 250;
 
 export const SESSION_TIMEOUT_MAX_MS = 3_600_000;
 export const SESSION_OPERATIONS = [
@@ -108,11 +113,12 @@ export class ZooKeeperSession implements Session {
     const [, negotiatedTimeoutMs] = [reply.int(), reply.int()];
     if (negotiatedTimeoutMs === 0) throw this.#error('resuming a session', 'session-expired');
     this.#credentials = [reply.long(), reply.buffer()];
-    const pingTimer = setInterval(
-      () => this.#request('ping').catch(() => {}),
-      negotiatedTimeoutMs / 5,
-    ).unref();
+    const pingTimer = this.#pingEvery(negotiatedTimeoutMs / 5);
     this.#socket.on('close', () => clearInterval(pingTimer));
+  }
+
+  #pingEvery(intervalMs: number): NodeJS.Timeout {
+    return setInterval(() => this.#request('ping').catch(() => {}), intervalMs).unref();
   }
 
   #error(operation: string, code: ErrorCode, detail?: string): ZooKeeperError {
@@ -139,6 +145,7 @@ export class ZooKeeperSession implements Session {
 
   async #request(op: keyof typeof OPCODES, ...fields: JuteValue[]): Promise<JuteReader> {
     const operation = [op, ...fields.slice(0, 1)].join(' ');
+    using _nudges = op === 'ping' ? undefined : this.#pingEvery(NUDGE_MS);
     const reply = await this.#exchange(operation, [this.#nextXid++, OPCODES[op], ...fields]);
     // The xid and the zxid precede the status.
     const status = reply.take(16).readInt32BE(12);
