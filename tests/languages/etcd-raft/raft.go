@@ -193,6 +193,12 @@ func (s *server) readIndex(faultlab.Arguments) any {
 	if !s.isLeader() {
 		return nil
 	}
+	// A lone voter gets the commit index at once, even the outdated one that it has recovered.
+	status := s.raw.Status()
+	term, _ := s.storage.Term(status.GetCommit())
+	if len(status.Config.Voters.IDs()) == 1 && term != status.GetTerm() {
+		return nil
+	}
 	read := make(chan any, 1)
 	s.reads = append(s.reads, read)
 	s.raw.ReadIndex([]byte(strconv.Itoa(len(s.reads) - 1)))
