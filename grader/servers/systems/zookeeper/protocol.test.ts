@@ -1,6 +1,6 @@
 /** Tests of ZooKeeper's wire format. They need no server. */
 import { once } from 'node:events';
-import { type AddressInfo, createServer } from 'node:net';
+import { type AddressInfo, createServer, type Socket } from 'node:net';
 import { expect, onTestFinished, test } from 'vitest';
 import { encodeFrame, splitFrames } from './jute.ts';
 import { stripCallbackAddress } from './peers.ts';
@@ -31,19 +31,37 @@ test('an initial message loses its address, and votes pass unchanged', () => {
   expect(stripCallbackAddress(vote)).toEqual(vote);
 });
 
-test('a write is answered by a server that sleeps until the next request', async () => {
-  await using server = createServer((socket) => {
-    let frameCount = 0;
-    const onFrame = () => {
-      frameCount++;
-      if (frameCount === 1) socket.write(encodeFrame([0, 3_600_000, 1n, '']));
-      if (frameCount === 3) socket.end(encodeFrame([1, 1n, 0]));
-    };
-    socket.on('data', splitFrames(onFrame));
+const SESSION_OPENED = encodeFrame([0, 3_600_000, 1n, '']);
+
+/** Opens a session on a server that is told of each frame, by its number among all connections. */
+async function openOn(onFrame: (number: number, first: Socket) => void) {
+  const sockets: Socket[] = [];
+  let frameCount = 0;
+  const server = createServer((socket) => {
+    sockets.push(socket);
+    socket.on(
+      'data',
+      splitFrames(() => onFrame(++frameCount, sockets[0] as Socket)),
+    );
+  });
+  onTestFinished(() => {
+    for (const socket of sockets) socket.destroy();
+    server.close();
   });
   await once(server.listen(0, '127.0.0.1'), 'listening');
   const address = { host: '127.0.0.1', port: (server.address() as AddressInfo).port };
-  const session = await ZooKeeperSession.open({ name: 'n1', address });
-  onTestFinished(() => session.disconnect());
+  return ZooKeeperSession.open({ name: 'n1', address });
+}
+
+test('a server that sleeps until the next request answers a write', async () => {
+  const session = await openOn((number, first) => {
+    if (number === 1) first.write(SESSION_OPENED);
+    if (number === 3) first.write(encodeFrame([1, 1n, 0]));
+  });
   await expect(session.set('/', '')).resolves.toBeUndefined();
+});
+
+test('a server that sleeps until the next request opens a session', async () => {
+  const session = await openOn((number, first) => number === 2 && first.write(SESSION_OPENED));
+  expect(await session.id()).toBe('0x1');
 });

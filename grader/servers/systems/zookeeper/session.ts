@@ -97,6 +97,16 @@ export class ZooKeeperSession implements Session {
     options: ZooKeeperSessionOptions,
     credentials = NEW_SESSION,
   ): Promise<ZooKeeperSession> {
+    // Opening a session is a write too, but no ping can follow it, so another session does.
+    const openAnother = async () => (await ZooKeeperSession.#open(options, NEW_SESSION)).close();
+    using _nudge = setTimeout(() => openAnother().catch(() => {}), 4 * NUDGE_MS);
+    return await ZooKeeperSession.#open(options, credentials);
+  }
+
+  static async #open(
+    options: ZooKeeperSessionOptions,
+    credentials: Credentials,
+  ): Promise<ZooKeeperSession> {
     const session = new ZooKeeperSession(options);
     await session.#handshake(credentials).catch((error) => {
       session.disconnect();
