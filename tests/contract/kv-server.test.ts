@@ -1,7 +1,10 @@
 import { expect, test } from 'vitest';
 import { firstFailureOf } from '../../grader/authoring/first-failure.ts';
+import { replay } from '../../grader/grading/replay.ts';
+import { solutionFolder } from '../../grader/os/paths.ts';
 import lab from '../../labs/kv-server/lab.ts';
 import mutants from '../../solutions/kv-server/mutants.ts';
+import variants from '../../solutions/kv-server/variants.ts';
 import { contract } from './contract.ts';
 
 await contract('kv-server');
@@ -16,4 +19,17 @@ test.each([
     ruleId: 'renewed',
     lookAt: expect.stringContaining(premise),
   });
+});
+
+test('a waiter is not stuck behind a holder who renews, but hears no reply', async () => {
+  const { edit: edits } = variants.find(({ name }) => name === 'independent')!;
+  const submission = solutionFolder(lab.slug);
+  const { result } = await replay({
+    lab: lab.slug,
+    submission,
+    edits,
+    scenario: 'H3',
+    seed: 457_431_800,
+  });
+  expect(result.verdict).toBe('passed');
 });

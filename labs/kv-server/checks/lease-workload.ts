@@ -15,7 +15,7 @@ import {
 } from 'faultlab';
 import { STORAGE } from '../contract.ts';
 import { clauses } from './clauses.ts';
-import { describeKey, formatLastWrites } from './last-puts.ts';
+import { describeKey, formatLastWrites, lastPutsOf } from './last-puts.ts';
 import { LeaseGrants } from './lease-grants.ts';
 import { ACQUIRE_WITHIN_MS, ANSWER_WITHIN_MS, LEASE_MS_MIN, TAKEOVER_GRACE_MS } from './limits.ts';
 import type { KvServerCluster, KvServerContract } from './types.ts';
@@ -170,7 +170,17 @@ export class LeaseWorkload {
     const sinceMs = this.#cluster.nowMs;
     const stallMs = ANSWER_WITHIN_MS + this.leaseMs + TAKEOVER_GRACE_MS;
     const task = driverOf(this.#cluster).runUntilIdle(stallMs, nodes);
-    if (task !== undefined) this.#failStuck(Math.max(sinceMs, task.activeAtMs), task);
+    if (task === undefined) return;
+    if (!this.#isRenewedUnheard(stallMs)) this.#failStuck(Math.max(sinceMs, task.activeAtMs), task);
+    this.awaitIdle(nodes);
+  }
+
+  /** Whether a recent renewal has reached the key, although its holder still waits for the reply. */
+  #isRenewedUnheard(withinMs: number): boolean {
+    const put = lastPutsOf(this.#cluster).get(this.#key);
+    if (put === undefined || put.atMs <= this.#cluster.nowMs - withinMs) return false;
+    const tasks = driverOf(this.#cluster).tasksOf(put.client);
+    return tasks.some(({ call }) => call?.method === 'renewLease');
   }
 
   /** The oldest call, as `c2 waited in acquire`, after the state of the lease. */
