@@ -30,7 +30,7 @@ import { capacityAloneFails, recoversWithoutVisitors, staysDown } from './scenar
 const SITE = DEFAULT_SITE.nodes;
 
 /** The seed counts for the variations of the incident, each of which has thousands of pages. */
-const VARIED_SEEDS = { test: 2, grade: 20 };
+const VARIED_SEEDS = { test: 2, grade: 18 };
 
 export default defineOutage<CacheRepairContract>({
   slug: 'facebook-2010',

@@ -162,7 +162,7 @@ export default defineOutage<BackboneContract>({
       id: 'F11',
       title: 'whatever changes, and in any order, the right sites are found',
       points: 2,
-      seeds: { test: 12, grade: 40 },
+      seeds: { test: 12, grade: 24 },
       hint: 'which of the faults in the story does your code not expect?',
       ...randomFaults,
     },

@@ -98,6 +98,7 @@ export default defineOutage<ServiceControlContract>({
       title: 'a region of 250 tasks is back within 320 s',
       points: 6,
       nodes: LARGE_REGION.nodes,
+      seeds: { test: 4, grade: 16 },
       hint: 'which constant in your repair is a number of tasks, or a time that all of them need?',
       run: recoversFromCrash(LARGE_REGION),
     },

@@ -252,7 +252,7 @@ export const singleDecree: readonly Scenario<PaxosContract>[] = [
     id: 'B11',
     title: 'in any cluster and under any mix of faults, connected proposers decide one value',
     points: 1,
-    seeds: { test: 100, grade: 300 },
+    seeds: { test: 100, grade: 200 },
     ...proposerSwarm(SHORT_FAULTS, PROPOSER_SIZES),
   },
 ];

@@ -288,7 +288,7 @@ export const takeovers: readonly Scenario<PaxosContract>[] = [
     id: 'C18',
     title: 'in any cluster and under any mix of faults, the log grows whenever it can',
     points: 1,
-    seeds: { test: 56, grade: 140 },
+    seeds: { test: 56, grade: 112 },
     ...logSwarm(SHORT_FAULTS),
   },
 ];

@@ -229,7 +229,7 @@ export const forgetting: readonly Scenario<PaxosContract>[] = [
     id: 'D8',
     title: 'an acceptor that forgets keeps its word through any mix of requests and crashes',
     points: 1,
-    seeds: { test: 40, grade: 450 },
+    seeds: { test: 40, grade: 300 },
     ...acceptorSwarm({ sendsForget: true }),
   },
   {

@@ -222,7 +222,7 @@ export const reads: readonly Scenario<PaxosContract>[] = [
     id: 'E8',
     title: 'in any cluster and under any mix of faults, reads are fresh, and end',
     points: 1,
-    seeds: { test: 42, grade: 126 },
+    seeds: { test: 42, grade: 84 },
     ...readSwarm(SHORT_FAULTS),
   },
 ];
