@@ -1,4 +1,4 @@
-/** Tests of ZooKeeper's wire format. They need no server. */
+/** Tests of ZooKeeper's wire format, and of sessions on a stand-in. They need no ZooKeeper. */
 import { once } from 'node:events';
 import { type AddressInfo, createServer, type Socket } from 'node:net';
 import { expect, onTestFinished, test } from 'vitest';
