@@ -47,7 +47,7 @@ const CHECKS: readonly Check[] = [
   [
     'Compiler',
     async () => {
-      const { transform, version } = await import('esbuild');
+      const { transform, version } = await import('../../grader/bundler/esbuild.ts');
       const { code } = await transform('const x: number = 1;', { loader: 'ts' });
       if (code.includes('number')) throw new Error('esbuild does not translate TypeScript: npm ci');
       return `esbuild ${version}`;

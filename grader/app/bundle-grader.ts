@@ -3,7 +3,8 @@
  * are modules that share chunks, so the grader is downloaded once and a lab only when it is run.
  */
 import { basename, join } from 'node:path';
-import { type BuildFailure, build, type Metafile, type Plugin } from 'esbuild';
+import type { BuildFailure, Metafile, Plugin } from 'esbuild';
+import { build } from '../bundler/esbuild.ts';
 import { LabLoadError } from '../lab/load-error.ts';
 import { ROOT } from '../os/root.ts';
 import { bootScript } from '../runners/simulation/open.ts';

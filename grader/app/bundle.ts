@@ -3,7 +3,7 @@
  * fetches the editor, the viewer and steering only when it shows them.
  */
 import { join, relative } from 'node:path';
-import { build } from 'esbuild';
+import { build } from '../bundler/esbuild.ts';
 import { ROOT } from '../os/root.ts';
 
 /** Same-origin requests only. The grader and the WebAssembly bundler need `unsafe-eval`. */

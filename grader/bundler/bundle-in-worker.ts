@@ -32,7 +32,7 @@ function createBundler(): JobProcess<BundleJob, BundleResult> {
     sandbox: whyNoSandbox() === undefined ? graderFiles() : undefined,
     // Ctrl-C must reach only the command, which may want to finish its current work.
     detached: process.platform !== 'win32',
-    // esbuild prints pages of stack traces when it crashes.
+    // V8 prints pages of stack traces when it runs out of memory.
     stdio: ['ignore', 'ignore', 'ignore', 'ipc'],
     // This is a last resort: the child enforces much lower limits on esbuild itself.
     timeoutSeconds: 60,

@@ -5,9 +5,10 @@
 import { createHash } from 'node:crypto';
 import { existsSync, readFileSync, statSync } from 'node:fs';
 import vm from 'node:vm';
-import { type BuildFailure, build, transform } from 'esbuild';
+import type { BuildFailure } from 'esbuild';
 import type { BuildProblem } from '../results/report.ts';
 import { compile, ESBUILD_OPTIONS, type Toolchain } from './compile.ts';
+import { build, transform } from './esbuild.ts';
 import {
   BUNDLE_NAME,
   type BundleResult,

@@ -1,7 +1,8 @@
 /** The entry point of the worker process that bundles untrusted submissions. */
-import { stop } from 'esbuild';
+
 import { serveProcessJobs } from '../os/job-process.ts';
 import type { BundleJob } from './bundle-in-worker.ts';
+import { stop } from './esbuild.ts';
 import { bundleSupervised } from './supervisor.ts';
 
 const bundleTexts = ({ options, texts }: BundleJob) =>

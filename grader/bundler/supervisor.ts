@@ -3,10 +3,11 @@
  * crash, hang or run out of memory. In that case esbuild is restarted, and the problem names the
  * file that it failed on.
  */
-import { stop } from 'esbuild';
+
 import { memoryGaugeOfChildren } from '../os/process-memory.ts';
 import { Semaphore } from '../os/semaphore.ts';
 import { bundle, CompilerLimitError, compileFileAlone, type Sources } from './bundle.ts';
+import { stop } from './esbuild.ts';
 import type { BundleResult, LoadOptions } from './loaded-bundle.ts';
 
 /** An ordinary submission needs 10 ms and 30 MB. */

@@ -33,7 +33,7 @@ export async function compileModule(
   source: string,
   entryText?: string,
 ): Promise<CompiledModule> {
-  const { build } = await import('esbuild');
+  const { build } = await import('../bundler/esbuild.ts');
   try {
     const result = await build({
       absWorkingDir: workspace,

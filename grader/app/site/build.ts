@@ -4,8 +4,8 @@
  */
 import { mkdtempSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
-import { build } from 'esbuild';
 import { studentFiles } from '../../authoring/export.ts';
+import { build } from '../../bundler/esbuild.ts';
 import { compileModule, importCompiled } from '../../lab/compile-module.ts';
 import { parseCourse } from '../../lab/course-parser.ts';
 import type { CourseFile } from '../../lab/course-schema.ts';

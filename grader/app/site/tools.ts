@@ -1,7 +1,7 @@
 /** Bundles a site's compiler and type checker: Web Workers that load on the first edit. */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { build } from 'esbuild';
+import { build } from '../../bundler/esbuild.ts';
 import { readText } from '../../os/files.ts';
 import { ROOT } from '../../os/root.ts';
 import { NODE_API_FILE, SITE_PATHS, type TextFiles } from './data.ts';

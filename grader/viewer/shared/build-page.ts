@@ -4,7 +4,8 @@
  */
 import { join } from 'node:path';
 import { gunzipSync, gzipSync } from 'node:zlib';
-import { build, type Format } from 'esbuild';
+import type { Format } from 'esbuild';
+import { build } from '../../bundler/esbuild.ts';
 import { ROOT } from '../../os/root.ts';
 
 export interface PageParts {
