@@ -4,8 +4,9 @@
  * its own, so that a web page can use it too.
  */
 import { dirname, join, relative, resolve, sep } from 'node:path';
-import type { BuildFailure, build, Message, Plugin } from 'esbuild';
+import type { BuildFailure, Message, Plugin } from 'esbuild';
 import type { BuildProblem } from '../results/report.ts';
+import type { build } from './esbuild.ts';
 import { applyEdit, BUNDLE_NAME, type LoadedBundle, type LoadOptions } from './loaded-bundle.ts';
 import { resolveImport, sourceOf } from './resolve-import.ts';
 
