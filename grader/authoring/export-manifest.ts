@@ -11,9 +11,16 @@ import { type Lockfile, pruneLockfile, type Versions } from './lockfile.ts';
 
 /**
  * An installed package bundles these in `dist/`. An export builds from source, so it depends on
- * them.
+ * them. Simulated labs need execa too, for Go and for `lab up`.
  */
-const BUNDLED_PACKAGES = ['@hono/node-server', '@preact/signals', 'hono', 'markdown-it', 'preact'];
+const BUNDLED_PACKAGES = [
+  '@hono/node-server',
+  '@preact/signals',
+  'execa',
+  'hono',
+  'markdown-it',
+  'preact',
+];
 
 interface SystemPackages {
   /** Grading needs these. */
@@ -23,18 +30,18 @@ interface SystemPackages {
 }
 
 const GENERIC_CONTAINER_PACKAGES: SystemPackages = {
-  forGrading: ['execa'],
+  forGrading: [],
   forDocker: ['testcontainers'],
 };
 
 const PACKAGES_BY_SYSTEM: Readonly<Record<SystemName, SystemPackages>> = {
-  postgres: { forGrading: ['execa'], forDocker: ['testcontainers', '@testcontainers/postgresql'] },
+  postgres: { forGrading: [], forDocker: ['testcontainers', '@testcontainers/postgresql'] },
   patroni: GENERIC_CONTAINER_PACKAGES,
   etcd: GENERIC_CONTAINER_PACKAGES,
   redis: GENERIC_CONTAINER_PACKAGES,
   'redis-cluster': GENERIC_CONTAINER_PACKAGES,
-  kafka: { forGrading: ['execa', 'kafka-ts'], forDocker: ['testcontainers'] },
-  cassandra: { forGrading: ['execa', 'cassandra-driver'], forDocker: ['testcontainers'] },
+  kafka: { forGrading: ['kafka-ts'], forDocker: ['testcontainers'] },
+  cassandra: { forGrading: ['cassandra-driver'], forDocker: ['testcontainers'] },
   zookeeper: GENERIC_CONTAINER_PACKAGES,
 };
 

@@ -92,11 +92,17 @@ test('the packages of a system come with its labs, and grading needs no developm
   const addedPackages = (kind: string) =>
     Object.keys(manifestWithSystems[kind]).filter((name) => !(name in baseManifest[kind]));
   expect(Object.keys(baseManifest.devDependencies)).toEqual(['typescript']);
-  expect(addedPackages('dependencies')).toEqual(['execa', 'kafka-ts']);
+  expect(addedPackages('dependencies')).toEqual(['kafka-ts']);
   expect(addedPackages('devDependencies')).toEqual([
     '@testcontainers/postgresql',
     'testcontainers',
   ]);
+});
+
+test('a copy without labs on servers can start programs, as Go and lab up must', async () => {
+  const files = await studentFiles({ labs: ['raft', 'kv-server'], references: [] });
+  expect(JSON.parse(String(files.get('package.json'))).dependencies).toHaveProperty('execa');
+  expect(String(files.get('package-lock.json'))).toContain('"node_modules/execa"');
 });
 
 test.each([

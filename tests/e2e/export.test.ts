@@ -42,8 +42,7 @@ describe('an exported course', LONG, () => {
   test('installs nothing that its labs do not need', () => {
     const installedPackages = readdirSync(join(exportFolder(), 'node_modules'));
     expect(installedPackages).toEqual(expect.arrayContaining(['esbuild', 'typescript', 'vitest']));
-    const unneededPattern =
-      /biome|codemirror|wasm$|typescript-6|playwright|testcontainers|kafka|execa/;
+    const unneededPattern = /biome|codemirror|wasm$|typescript-6|playwright|testcontainers|kafka/;
     expect(installedPackages.filter((name) => unneededPattern.test(name))).toEqual([]);
   });
 
