@@ -63,9 +63,11 @@ export function createMethodCalls(
 ): Pick<RealmApi, 'invoke' | 'request' | 'inspect'> {
   function callMethod(method: string, argsJson: string): unknown {
     const { node } = nodes.current;
+    const member = node[method];
+    if (typeof member !== 'function') throw new TypeError(`its class has no method ${method}()`);
     // Scenarios poll after each event, and parsing would cost more than such a call.
     const args = argsJson === '[]' ? [] : JSON.parse(argsJson);
-    return (node[method] as (...args: unknown[]) => unknown).apply(node, args);
+    return member.apply(node, args);
   }
 
   function completeRequest(method: string, token: number, value: unknown): void {

@@ -262,6 +262,18 @@ test('an unhandled rejection names its node, clients too', async () => {
   expect(result.finding?.evidence).toMatch(/^c1: Error: oh at node\.ts:\d+:\d+/);
 });
 
+test('a call of a method that the node lacks says so', async () => {
+  const { result } = await runOnce({
+    files: nodeSource(''),
+    run(cluster) {
+      cluster.request('n1', 'work', [], () => {});
+      cluster.run(10);
+    },
+  });
+  expect(result.finding?.ruleId).toBe('node-threw');
+  expect(result.finding?.evidence).toContain('its class has no method work()');
+});
+
 test('a call of the workload that is rejected says where the error was made', async () => {
   const output: unknown[] = [];
   await runOnce({
