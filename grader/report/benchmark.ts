@@ -13,12 +13,14 @@ export function benchmarkLines(
   ];
   const line = (label: string, solutionValue: string, referenceValue: string) =>
     `${label.padEnd(54)}${solutionValue.padStart(11)}${referenceValue.padStart(11)}`;
+  const cell = (value: number | undefined, unit: string) =>
+    value === undefined ? '-' : `${value}${unit}`;
   return [
     line('Figures to beat (simulated; no points)', 'yours', 'reference'),
     ...rows
       .filter(([, name]) => metrics[name] || reference[name])
       .map(([label, name, unit]) =>
-        line(`  ${label}`, `${metrics[name]}${unit}`, `${reference[name]}${unit}`),
+        line(`  ${label}`, cell(metrics[name], unit), cell(reference[name], unit)),
       ),
   ];
 }
