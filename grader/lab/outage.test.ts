@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest';
-import { defineOutage, type TriggerBudget, validateTrigger } from './outage.ts';
+import { nodeSource, runOnce } from '../testing/run.ts';
+import { defineOutage, nodesOfKind, type TriggerBudget, validateTrigger } from './outage.ts';
 
 const budget: TriggerBudget = {
   eventsMax: 1,
@@ -49,4 +50,16 @@ test('part R runs on the shipped files and has an operator, part F does not', ()
   expect(f1).not.toHaveProperty('shipped');
   expect(lab).toMatchObject({ entry: 'trigger.ts', shipped: ['open.ts'] });
   expect(lab.given).toEqual(['program.ts', 'contract.ts']);
+});
+
+test('the nodes of a kind are found, clients too', async () => {
+  let found: unknown;
+  await runOnce({
+    files: nodeSource(''),
+    nodes: { s: 2, client: 1 },
+    run(cluster) {
+      found = ['s', 'client'].map((kind) => nodesOfKind(cluster, kind));
+    },
+  });
+  expect(found).toEqual([['s1', 's2'], ['client1']]);
 });

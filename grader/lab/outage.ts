@@ -7,7 +7,7 @@
 import type { Cluster } from '../cluster/interface.ts';
 import type { Failure } from '../results/failure.ts';
 import type { ScenarioContext } from '../servers/harness/scenario/context.ts';
-import { defaultNodeIdsOf } from '../sim/names.ts';
+import { defaultNodeIdsOf, isClient, kindOf } from '../sim/names.ts';
 import type { AnyContract, Contract } from '../trace/contract.ts';
 import type { Part, SimulatedLab } from './lab.ts';
 import type { QuestionGenerator } from './question.ts';
@@ -184,7 +184,7 @@ const formatValue = (value: unknown) => JSON.stringify(value) ?? String(value);
 
 /** The ids of the nodes of one kind: `s1`, `s2` … */
 export function nodesOfKind(cluster: Cluster, kind: string): readonly string[] {
-  return cluster.nodes.filter((node) => node.replace(/\d+$/, '') === kind);
+  return (isClient(kind) ? cluster.clients : cluster.nodes).filter((node) => kindOf(node) === kind);
 }
 
 /** How many nodes of one kind a scenario has. */
