@@ -76,6 +76,7 @@ type RunningTask = { -readonly [Field in keyof Task]: Task[Field] } & {
   isExecuting: boolean;
 };
 
+/** Runs the sequences of clients while time passes. `driverOf` returns that of a run. */
 export class Driver<C extends Contract = AnyContract> {
   readonly #cluster: Cluster;
   #tasks: readonly RunningTask[] = [];

@@ -75,8 +75,9 @@ export interface NoOpProgram {
 export type NoOpPrograms = Readonly<Record<string, NoOpProgram>>;
 
 /** The context of a node in a {@link NoOpProgram}, with untyped RPCs and outputs. */
-// biome-ignore lint/suspicious/noExplicitAny: it must fit the contract of every lab
-export type AnyContext = NodeContext<any, any>;
+export type AnyContext =
+  // biome-ignore lint/suspicious/noExplicitAny: it must fit the contract of every lab
+  NodeContext<any, any>;
 
 /** The short form of a mutant with a single edit, which replaces `find` with `replace`. */
 export interface SingleEditMutant extends Omit<Mutant, 'name' | 'edit'> {

@@ -153,7 +153,7 @@ export function lastCalls(run: RunState, options: LastCallsOptions): string[] {
   return [...wrapLine(`Last calls ${title}:${lines.length === 0 ? emptyText : ''}`), ...lines];
 }
 
-/** The last calls that these nodes have made. */
+/** The last calls that these nodes have made, as a `diagram`. It needs {@link recordCalls}. */
 export const lastCallsOf = (run: RunState, ...nodes: readonly (NodeId | undefined)[]): string[] =>
   lastCalls(run, {
     title: `of ${sortNodes(new Set(nodes.flatMap((node) => node ?? []))).join(', ') || 'those who wait'}`,

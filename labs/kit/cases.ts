@@ -7,7 +7,8 @@ export function pickBySeed<T>({ seed }: { readonly seed: number }, cases: readon
 }
 
 /**
- * `lab test` runs each case `rounds` times. Grading needs more runs, as its seeds may be arbitrary.
+ * The `seeds` of a scenario with these cases: `lab test` runs each `rounds` times. Grading gets more
+ * runs, as its seeds may be arbitrary.
  */
 export const seedsFor = (cases: readonly unknown[], rounds = 1) => ({
   test: rounds * cases.length,

@@ -12,7 +12,7 @@ export function restartAll(cluster: Cluster, nodes: readonly NodeId[] = cluster.
   for (const node of nodes) cluster.restart(node);
 }
 
-/** Crashes all nodes, and restarts those that are not in `nodesLeftDown`. */
+/** Crashes all nodes but clients, and restarts those that are not in `nodesLeftDown`. */
 export function powerFailure(cluster: Cluster, ...nodesLeftDown: readonly NodeId[]): void {
   crashAll(cluster);
   restartAll(cluster, without(cluster.nodes, ...nodesLeftDown));
@@ -31,7 +31,10 @@ export function cutBetween(
     }
 }
 
-/** Ends all faults. `repair` undoes any lab-specific fault on a node. */
+/**
+ * Ends all faults of links and messages, and resumes and restarts all nodes but clients. A changed
+ * latency stays, and so do faults of disks and clocks, unless `repair` undoes them for each node.
+ */
 export function healAll(cluster: Cluster, repair: (node: NodeId) => void = () => {}): void {
   endFaults(cluster);
   cluster.filter(undefined);

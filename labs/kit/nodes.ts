@@ -11,7 +11,7 @@ interface RaftStatus {
   readonly term: number;
 }
 
-/** The running leader of the highest term among `nodes`. */
+/** The running leader of the highest term among `nodes`, by the `role` and `term` of `inspect()`. */
 export function leaderAmong(cluster: Cluster, nodes: readonly NodeId[]): NodeId | undefined {
   let leader: { readonly node: NodeId; readonly term: number } | undefined;
   for (const node of nodes) {

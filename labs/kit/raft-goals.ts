@@ -32,7 +32,10 @@ function isReplicatedUpTo(cluster: Cluster, attempt: GoalAttempt, index: number)
   return role === 'leader' && attempt.peers.every(hasAcked);
 }
 
-/** `kinds` are the kinds of nodes that run Raft, and `logParts` the parts that have a log. */
+/**
+ * The goals `leader`, `elect`, `replicate` and `heartbeat`. `kinds` are the kinds of nodes that run
+ * Raft, and `logParts` the parts that have a log.
+ */
 export function raftGoals(kinds: readonly string[], logParts?: readonly string[]) {
   const leader: ClusterGoal = {
     text: 'there is a leader',

@@ -5,6 +5,7 @@
 import type { Operation } from '../history.ts';
 import { addTo, partitionPoint } from '../lists.ts';
 
+/** An operation of the `kv` model: a get, put, append or cas of one key. */
 export type KvInput =
   | { readonly kind: 'get'; readonly key: string }
   | { readonly kind: 'put'; readonly key: string; readonly value: string }

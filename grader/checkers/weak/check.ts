@@ -59,7 +59,10 @@ interface CycleEdge {
   readonly to: number;
 }
 
-/** @throws MalformedHistory naming the line */
+/**
+ * Checks transactions against a session guarantee or another weak model, such as `causal`.
+ * @throws MalformedHistory naming the line
+ */
 export function checkWeak(
   history: TransactionHistory,
   { model, write, initial }: WeakOptions,

@@ -7,7 +7,7 @@
 import type { History } from '../history.ts';
 import { formatValue } from '../transactions/columns.ts';
 
-/** Compares the final states of replicas. @returns a sentence about the first two that differ */
+/** A sentence about the first two replicas whose final states differ, or undefined if none do. */
 export function whyNotConverged(states: ReadonlyMap<string, unknown>): string | undefined {
   const [first, ...others] = [...states];
   if (first === undefined) return undefined;

@@ -28,7 +28,10 @@ export interface Staleness {
   readonly timeMax: number;
 }
 
-/** @throws MalformedHistory naming the line */
+/**
+ * Finds the reads of registers that began after a newer value had been acknowledged.
+ * @throws MalformedHistory naming the line
+ */
 export function stalenessOf(history: TransactionHistory, initial?: unknown): Staleness {
   const { columns, readsByTxn, writes } = readsFromOf(history, 'w', initial);
   /** key → its acknowledged writers, by the time of the acknowledgement */
