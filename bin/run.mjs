@@ -36,8 +36,11 @@ async function run() {
 
 function reportInternalError(error) {
   const text = String(error?.message ?? error).split('\n')[0];
+  const missingPackage = /^Cannot find package '([^']+)'/.exec(text)?.[1];
   process.stderr.write(
-    `lab: ${text} – this is a fault in the grader or the machine, not in your code (DEBUG=1 says where)\n`,
+    missingPackage === undefined
+      ? `lab: ${text} – this is a fault in the grader or the machine, not in your code (DEBUG=1 says where)\n`
+      : `lab: the package ${missingPackage} is not installed\n  do: npm ci\n`,
   );
   if (process.env.DEBUG) process.stderr.write(`${error?.stack ?? error}\n`);
   return 3;

@@ -10,11 +10,21 @@ import { LONG, lab, run, temporaryFolder } from './shell.ts';
 const exportFolder = temporaryFolder();
 
 describe('an exported course', LONG, () => {
+  let outputBeforeInstall = '';
+
   beforeAll(async () => {
     const args = 'export . --labs kv-server,raft,kv-raft --keep-reference raft';
     expect(await lab(args, { cwd: exportFolder() })).toContain('3 labs');
+    const place = { root: exportFolder(), cwd: exportFolder() };
+    outputBeforeInstall = await lab('list', { ...place, exitCode: 3 });
     await run('npm', ['ci', '--no-audit', '--no-fund'], { cwd: exportFolder() });
   }, LONG.timeout);
+
+  test('asks for npm ci until its packages are installed', () => {
+    expect(outputBeforeInstall.trim()).toBe(
+      'lab: the package esbuild is not installed\n  do: npm ci',
+    );
+  });
 
   // In this order: later commands need the work that earlier ones start.
   test.each([
