@@ -14,7 +14,7 @@ import { pointsIn, SUBMISSIONS, writeClass, writeFile, writeWorkspace } from './
 import { DEEP, lab, run, temporaryFolder } from './shell.ts';
 
 const TEMPLATES = join(ROOT, 'docs', 'templates');
-const PROGRAMS = ['sh', 'bash', 'env', 'chmod', 'mkdir', 'tee', 'timeout'];
+const PROGRAMS = ['sh', 'bash', 'env', 'chmod', 'find', 'grep', 'mkdir', 'tee', 'timeout'];
 
 const hasDocker = process.platform === 'linux' && spawnSync('docker', ['info']).status === 0;
 if (!hasDocker) console.warn('skipped: Docker does not run');
@@ -59,6 +59,8 @@ async function buildBaseImage(projects: readonly string[]): Promise<void> {
   for (const [name, path] of Object.entries<string>(programs)) copy(path, `/usr/bin/${name}`);
   const libraries = await run('ldd', Object.values(programs), { cwd: tempFolder() });
   for (const library of new Set(libraries.match(/\/\S+(?= \()/g))) copy(library);
+  // Only through its cache does the loader find libraries outside its default folders.
+  copy('/etc/ld.so.cache');
   copy(dirname(dirname(realpathSync(await pathOf('npm')))), '/usr/npm');
   symlinkSync('/usr/npm/bin/npm-cli.js', join(root, 'usr', 'bin', 'npm'));
   symlinkSync('usr/bin', join(root, 'bin'));
