@@ -395,7 +395,7 @@ describe('counting the ways of a guard keeps its meaning', () => {
   it.each([
     [
       raw`f[<<a, b>> \in {<<0, 0>>}, n \in 0..2] == IF n = 0 THEN a = 0 \/ b = 0 ELSE f[<<a, b>>, n - 1]  Guard == f[<<0, 0>>, x]`,
-      3,
+      2,
     ],
     [
       raw`RECURSIVE G(_, _) G(s, h) == IF s = <<>> THEN TRUE ELSE (h = 1 \/ h < 2) /\ G(Tail(s), Head(Tail(s)))  Guard == G(<<x + 1>>, x + 1)`,

@@ -4,7 +4,7 @@
  * running the rest of the action twice.
  */
 
-import type { CoreExpr, CoreExprOf, Local } from '../semantic/core.ts';
+import type { CoreExpr } from '../semantic/core.ts';
 import { dependenciesOf } from '../semantic/levels.ts';
 import type { Analysis } from './analysis.ts';
 import type { BindingCompiler, InlinedCall } from './bindings.ts';
@@ -28,8 +28,6 @@ export class MultiplicityCompiler {
   readonly #definitions: DefinitionCompiler;
   readonly #expressions: ExpressionCompiler;
   readonly #canBranchCache = new Map<CoreExpr, boolean>();
-  /** Maps a recursive function's self-reference to the call of its definition. */
-  readonly #selfReferences = new Map<Local, CoreExprOf<'call'>>();
 
   constructor(setup: Setup) {
     this.#emitter = setup.emitter;
@@ -77,13 +75,6 @@ export class MultiplicityCompiler {
           return [node.definition.body, ...node.args].some((part) => this.#containsBranch(part));
         case 'invoke':
           return node.args.some((arg) => this.#containsBranch(arg));
-        case 'apply': {
-          const functionCall = this.#recursiveFunctionOf(node);
-          const functionNode = functionCall?.definition.body as CoreExprOf<'function'> | undefined;
-          if (functionCall === undefined || functionNode?.self === undefined) return false;
-          this.#selfReferences.set(functionNode.self, functionCall);
-          return this.#containsBranch(functionNode.body);
-        }
         default:
           return false;
       }
@@ -91,18 +82,6 @@ export class MultiplicityCompiler {
     const result = compute();
     this.#canBranchCache.set(node, result);
     return result;
-  }
-
-  /**
-   * The applied function, if it is recursive. TLC expands the body of such a function like an
-   * action, whereas it evaluates other applications.
-   */
-  #recursiveFunctionOf(node: CoreExprOf<'apply'>): CoreExprOf<'call'> | undefined {
-    const functionCall =
-      node.of.kind === 'local' ? this.#selfReferences.get(node.of.local) : node.of;
-    if (functionCall?.kind !== 'call' || functionCall.args.length > 0) return undefined;
-    const { body } = functionCall.definition;
-    return body.kind === 'function' && body.self !== undefined ? functionCall : undefined;
   }
 
   /** Compiles the number of ways in which a formula is true. */
@@ -213,37 +192,6 @@ export class MultiplicityCompiler {
           },
         );
         return `${name}(${values})`;
-      }
-      case 'apply': {
-        const functionCall = this.#recursiveFunctionOf(node);
-        if (functionCall === undefined) break;
-        const { definition } = functionCall;
-        const functionNode = definition.body as CoreExprOf<'function'>;
-        const argument = this.#expressions.compileValue(node.argument, env, mode, out).js;
-        const kind = `ways:${this.#definitions.modeFor(definition, env, mode)}`;
-        const name = this.#definitions.declareFunction(
-          definition,
-          kind,
-          env,
-          (functionName, declaringScope) => {
-            const body: Fragment[] = [];
-            const item = this.#emitter.freshName('a');
-            let inner = declaringScope === this.#emitter.globals ? Env.EMPTY : env;
-            inner = inner.with(functionNode.self as Local, {
-              kind: 'expression',
-              node: functionCall,
-              env: inner,
-            });
-            const { pattern, set } = functionNode.binder;
-            const bodyMode = this.#definitions.modeFor(definition, env, mode);
-            const domain = this.#expressions.compileValue(set, inner, bodyMode, body).js;
-            body.push(`requireInDomain(${item},${domain});`);
-            inner = this.#bindings.bindPattern(pattern, item, inner, body);
-            const js = this.compileCount(functionNode.body, inner, bodyMode, body);
-            return [`function ${functionName}(${item}){`, body, `return ${js};}`];
-          },
-        );
-        return `${name}(${argument})`;
       }
       case 'local':
       case 'invoke': {
