@@ -11,12 +11,12 @@ import { compareWithTlc, printComparisonHeader } from './parts/tlc-comparison.ts
 
 /** Folder, module and configuration. */
 const MODELS = [
-  ['Disruptor', 'Disruptor_MPMC', 'Disruptor_MPMC'],
+  ['Disruptor', 'MCDisruptor_MPMC', 'MCDisruptor_MPMC'],
   ['SlushProtocol', 'Slush', 'SlushSmall'],
   ['TeachingConcurrency', 'SimpleRegular', 'SimpleRegular'],
   ['ewd998', 'EWD998PCal', 'EWD998PCal'],
   ['MultiPaxos-SMR', 'MultiPaxos_MC', 'MultiPaxos_MC_small'],
-  ['btree', 'btree', 'btree'],
+  ['btree', 'MCbtree', 'MCbtree'],
   ['CoffeeCan', 'CoffeeCan', 'CoffeeCan1000Beans'],
   ['NanoBlockchain', 'MCNano', 'MCNanoMedium'],
   ['Bakery-Boulangerie', 'MCBakery', 'MCBakery'],

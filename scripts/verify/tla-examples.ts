@@ -38,7 +38,7 @@ const SINGLE_WORKER_DEPTHS: Readonly<Record<string, number>> = {
   'Prisoners_Single_Switch/PrisonerLightUnknown.cfg': 10,
   'SpanningTree/SpanTree.cfg': 5,
   'braf/BufferedRandomAccessFile.cfg': 10,
-  'btree/btree.cfg': 38,
+  'btree/MCbtree.cfg': 38,
   'btree/kvstore.cfg': 9,
   'byzpaxos/VoteProof.cfg': 14,
   'ewd840/EWD840.cfg': 9,
@@ -75,7 +75,8 @@ function runChecker(spec: string, config: string): readonly unknown[] {
   if (verdict === 'holds') return ['success', distinct, generated, depth];
   if (verdict !== 'violated') return [error?.message ?? verdict];
   if (kind === 'deadlock' || kind === 'assumption') return [`${kind} failure`];
-  return [kind === 'temporal' ? 'liveness failure' : 'safety failure'];
+  // The manifests follow TLC's exit code, which is the same for a step as for a behaviour.
+  return [kind === 'temporal' || kind === 'step' ? 'liveness failure' : 'safety failure'];
 }
 
 const selectedModels = readdirSync(specifications)
