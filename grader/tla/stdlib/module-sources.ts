@@ -129,8 +129,7 @@ SeqMod(a, b) == IF a % b = 0 THEN b ELSE a % b
 FoldLeftDomain(Op(_, _), base, s) == FoldLeft(Op, base, [i \in 1..Len(s) |-> i])
 FoldRightDomain(Op(_, _), s, base) == FoldRight(Op, [i \in 1..Len(s) |-> i], base)
 Zip(s, t) == LET n == IF Len(s) <= Len(t) THEN Len(s) ELSE Len(t) IN [i \in 1..n |-> <<s[i], t[i]>>]
-Interleave(s, t) == CASE Len(s) = Len(t) -> IF Len(s) = 0 THEN << <<>>, <<>> >>
-                                            ELSE FlattenSeq([i \in 1..Len(s) |-> << <<s[i]>>, <<t[i]>> >>])
+Interleave(s, t) == CASE Len(s) = Len(t) -> FlattenSeq([i \in 1..Len(s) |-> << <<s[i]>>, <<t[i]>> >>])
 SubSeqs(s) == {SubSeq(s, i + 1, j) : i, j \in 0..Len(s)}
 AllSubSeqs(s) == {FoldRight(Cons, [i \in 1..Cardinality(D) |->
                      s[CHOOSE d \in D : Cardinality({e \in D : e <= d}) = i]], <<>>) :

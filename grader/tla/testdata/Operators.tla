@@ -16,6 +16,7 @@ ASSUME Snoc(3, <<1>>) = <<1, 3>>
 ASSUME LongestCommonPrefix({"abc", "abd"}) = "ab" /\ IsPrefix("ab", "abc")
 ASSUME ReplaceAllSubSeqs("x", "aa", "aaaba") = "xaba"
 ASSUME ReplaceFirstSubSeq(<<9>>, <<1>>, <<1, 2, 1>>) = <<9, 2, 1>>
+ASSUME Interleave(<<>>, <<>>) = <<>> /\ Interleave(<<1>>, <<2>>) = << <<1>>, <<2>> >>
 
 Loop == [node |-> 1..3, edge |-> {<<1, 2>>, <<2, 1>>}]
 ASSUME Ancestors(Loop, 1) = {1, 2} /\ Descendants(Loop, 3) = {}
