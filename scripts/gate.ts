@@ -12,6 +12,8 @@ const LABS_IN_CONTAINERS = ['postgres-lag', 'postgres-isolation'];
 
 /** Each file gets a new process, because one that has simulated many labs is large and slow. */
 const CONTRACT_TESTS = 'npx vitest run --tags-filter="long and not deep" --dir tests/contract';
+/** It grades on real servers, so at the low priority of the others it can end undecided. */
+const TEST_ON_SERVERS = 'repeated-events.test.ts';
 
 const cpuJob = (name: string, command: string): Job => ({ name, command, lane: 'cpu' });
 
@@ -38,7 +40,12 @@ await runAndReport([
   ...serverLabs
     .filter(({ slug }) => LABS_IN_CONTAINERS.includes(slug))
     .map((lab) => referenceJob(lab, 'containers')),
-  cpuJob('planted bugs', withoutSkips(CONTRACT_TESTS)),
+  {
+    name: 'triggers on servers',
+    command: withoutSkips(`${CONTRACT_TESTS} ${TEST_ON_SERVERS}`),
+    lane: 'servers',
+  },
+  cpuJob('planted bugs', withoutSkips(`${CONTRACT_TESTS} --exclude="**/${TEST_ON_SERVERS}"`)),
   ...labs.filter((lab) => !isServerLab(lab)).map(independentJob),
   cpuJob('long tests', withoutSkips(npmRun('test:long', '--exclude="tests/contract/**"'))),
   cpuJob(

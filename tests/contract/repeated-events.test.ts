@@ -36,6 +36,7 @@ test.for([
       recordsDir,
     });
     const [result] = report.parts.flatMap((part) => part.scenarios);
-    expect(result?.firstBad?.finding?.ruleId ?? result?.verdict).toBe(outcome);
+    const { verdict, firstBad } = result ?? {};
+    expect(firstBad?.finding?.ruleId ?? verdict, JSON.stringify(firstBad)).toBe(outcome);
   },
 );
