@@ -1,5 +1,4 @@
 /** The entry point of the worker process that bundles untrusted submissions. */
-
 import { serveProcessJobs } from '../os/job-process.ts';
 import type { BundleJob } from './bundle-in-worker.ts';
 import { stop } from './esbuild.ts';

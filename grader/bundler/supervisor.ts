@@ -3,7 +3,6 @@
  * crash, hang or run out of memory. In that case esbuild is restarted, and the problem names the
  * file that it failed on.
  */
-
 import { memoryGaugeOfChildren } from '../os/process-memory.ts';
 import { Semaphore } from '../os/semaphore.ts';
 import { bundle, CompilerLimitError, compileFileAlone, type Sources } from './bundle.ts';
