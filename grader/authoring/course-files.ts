@@ -125,7 +125,10 @@ function addScenarioFiles(
 const writtenAssignment = (course: CourseFile, { assignment }: LoadedAssignment) =>
   course.written.assignments[course.assignments.indexOf(assignment)];
 
-/** The handouts of a copy have the paragraphs already. */
+/**
+ * The handouts of a copy have the paragraphs already. The assignments of other labs stay known, as
+ * they share the late days.
+ */
 function forGrader(course: CourseFile, assignments: readonly LoadedAssignment[]) {
   const labs = Object.entries(course.labs)
     .filter(([slug]) => assignments.some(({ lab }) => lab.slug === slug))
@@ -137,10 +140,19 @@ function forGrader(course: CourseFile, assignments: readonly LoadedAssignment[])
         hidden: hidden && nameOf(course, hidden),
       },
     ]);
+  const written = assignments.map((loaded) => writtenAssignment(course, loaded));
+  const others = [
+    ...course.written.assignments.filter((assignment) => !written.includes(assignment)),
+    ...(course.written.otherAssignments ?? []),
+  ];
   return {
     ...course.written,
     labs: Object.fromEntries(labs),
-    assignments: assignments.map((loaded) => writtenAssignment(course, loaded)),
+    assignments: written,
+    otherAssignments: others.length > 0 ? others : undefined,
+    exams: course.written.exams?.filter((_, i) =>
+      assignments.some(({ lab }) => lab.slug === course.exams[i]?.lab),
+    ),
   };
 }
 
@@ -194,6 +206,8 @@ function assignmentForStudents(course: CourseFile, loaded: LoadedAssignment) {
     hiddenPoints: pointsOfAssignment(assignment, lab).hidden || undefined,
     questions: assignment.questions,
     due: writtenAssignment(course, loaded)?.due,
+    until: writtenAssignment(course, loaded)?.until,
+    late: assignment.late,
     withReference: withReference.length > 0 ? withReference : undefined,
   };
 }

@@ -47,13 +47,19 @@ export async function loadCourse(): Promise<CourseFile | undefined> {
   return lastLoaded.course;
 }
 
-function checkSlugs({ labs, assignments, folder }: CourseFile): CourseProblem[] {
+function checkSlugs({ labs, assignments, exams, folder }: CourseFile): CourseProblem[] {
   const isLab = (slug: string) =>
     isSlug(slug) && (isBuiltInLab(slug) || customLabs(folder).includes(slug));
   return [
     ...assignments.flatMap(({ lab }, i) => {
       const text = `there is no lab ${JSON.stringify(lab)}; the README lists them`;
       return isLab(lab) ? [] : { path: ['assignments', i, 'lab'], text };
+    }),
+    ...exams.flatMap(({ lab }, i) => {
+      const text = `an exam is about a lab that is assigned, and no assignment has ${lab}`;
+      return assignments.some((other) => other.lab === lab)
+        ? []
+        : { path: ['exams', i, 'lab'], text };
     }),
     ...Object.keys(labs)
       .filter((slug) => !assignments.some(({ lab }) => lab === slug))

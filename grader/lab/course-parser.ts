@@ -4,7 +4,7 @@ import { type Document, isMap, isNode, isScalar, isSeq, LineCounter, parseDocume
 import type { z } from 'zod';
 import { editDistance } from '../text/edit-distance.ts';
 import { instantOf, parseTime } from '../text/times.ts';
-import type { CourseFile, CourseProblem, FieldPath } from './course-schema.ts';
+import type { Assignment, CourseFile, CourseProblem, FieldPath } from './course-schema.ts';
 import { courseSchema } from './course-schema.ts';
 import { LabLoadError } from './load-error.ts';
 
@@ -43,25 +43,39 @@ export function parseCourse(text: string, folder: string): CourseFile {
 
   const problems: CourseProblem[] = [];
   const fileOf = (name: string | undefined) => name && resolve(folder, name);
-  const assignments = course.assignments.map((assignment, i) => {
-    const { name } = assignment;
-    if (course.assignments.findIndex((other) => isSameName(other.name, name)) < i)
-      problems.push({
-        path: ['assignments', i, 'name'],
-        text: `two assignments are named ${name}`,
-      });
-    const due = assignment.due === undefined ? {} : parseDue(assignment.due, course.timezone);
-    if (due.problem)
-      problems.push({
-        path: ['assignments', i, 'due'],
-        text: `due is ${JSON.stringify(assignment.due)}, but ${due.problem}`,
-      });
-    return { ...assignment, due: due.iso, seedSet: fileOf(assignment.seedSet ?? course.seedSet) };
-  });
+  const names: string[] = [];
+  const withInstants = <Item extends Dated>(item: Item, path: FieldPath): Item => {
+    const complain = (field: string, text: string) =>
+      problems.push({ path: [...path, field], text });
+    if (names.some((name) => isSameName(name, item.name)))
+      complain('name', `two assignments are named ${item.name}`);
+    names.push(item.name);
+    const [due, until] = (['due', 'until'] as const).map((field) => {
+      const text = item[field];
+      const { iso, problem } = text === undefined ? {} : parseDue(text, course.timezone);
+      if (problem) complain(field, `${field} is ${JSON.stringify(text)}, but ${problem}`);
+      return iso;
+    });
+    if (until && item.due === undefined) complain('until', 'until needs a deadline: add due');
+    if (until && due && until < due) complain('until', 'until must not be before due');
+    return { ...item, due, ...(until && { until }) };
+  };
+  const assignmentsIn = (field: 'assignments' | 'otherAssignments') =>
+    course[field].map((assignment, i) => ({
+      ...withInstants(assignment, [field, i]),
+      seedSet: fileOf(assignment.seedSet ?? course.seedSet),
+    }));
+  const lists = {
+    assignments: assignmentsIn('assignments'),
+    otherAssignments: assignmentsIn('otherAssignments'),
+    exams: course.exams.map((exam, i) => withInstants(exam, ['exams', i])),
+  };
   refuse(problems);
   const written = value as CourseFile['written'];
-  return { ...course, seedSet: fileOf(course.seedSet), assignments, folder, written, refuse };
+  return { ...course, ...lists, seedSet: fileOf(course.seedSet), folder, written, refuse };
 }
+
+type Dated = Pick<Assignment, 'name' | 'due' | 'until'>;
 
 const isSameName = (a: string, b: string) => a.toLowerCase() === b.toLowerCase();
 

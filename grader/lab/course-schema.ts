@@ -23,11 +23,25 @@ const amount = z.number('must be a number').min(0, 'must not be negative');
 const percent = amount.max(100, 'must be at most 100');
 const points = z.number().positive('must be above 0').max(10_000, 'must be at most 10000');
 
+const percentPerDay = percent.describe('The deduction for each day or part of a day.');
+const percentMax = percent.describe('The most that is deducted.');
+const graceHours = amount.describe('How many hours late cost nothing.');
+
+export const DEFAULT_LATE_POLICY = { percentPerDay: 10, percentMax: 50, graceHours: 0, days: 0 };
+export type LatePolicy = Readonly<typeof DEFAULT_LATE_POLICY>;
+
 const late = z.strictObject({
-  percentPerDay: percent.default(10).describe('The deduction for each day or part of a day.'),
-  percentMax: percent.default(50).describe('The most that is deducted.'),
-  graceHours: amount.default(0).describe('How many hours late cost nothing.'),
+  percentPerDay: percentPerDay.default(DEFAULT_LATE_POLICY.percentPerDay),
+  percentMax: percentMax.default(DEFAULT_LATE_POLICY.percentMax),
+  graceHours: graceHours.default(DEFAULT_LATE_POLICY.graceHours),
   days: amount.default(0).describe('The free late days that a student has for the whole term.'),
+});
+
+const ownLate = z.strictObject({
+  percentPerDay: percentPerDay.exactOptional(),
+  percentMax: percentMax.exactOptional(),
+  graceHours: graceHours.exactOptional(),
+  days: amount.exactOptional().describe('The most late days that can be spent on it.'),
 });
 
 const labChanges = z.strictObject({
@@ -63,6 +77,8 @@ const assignment = z.strictObject({
     .optional()
     .describe('Further points, for the questions that lab quiz makes from each student’s code.'),
   due: text.optional().describe('The deadline: 2027-03-05 23:59. A date means its end.'),
+  until: text.optional().describe('The last day. Later work earns nothing.'),
+  late: ownLate.optional().describe('Where its policy for late work differs from the course’s.'),
   seedSet: text.optional().describe('Hidden seeds for this assignment alone.'),
   withReference: words
     .default([])
@@ -70,6 +86,14 @@ const assignment = z.strictObject({
   hiddenPoints: amount
     .default(0)
     .describe('Written by lab export: further points, which only the grading gives.'),
+});
+
+const exam = z.strictObject({
+  name: assignment.shape.name,
+  lab: assignment.shape.lab,
+  parts: ids.optional().describe('The parts in which the bug shows. Default: all.'),
+  points: points.describe('What a repair earns.'),
+  due: text.optional().describe('When the exam ends. Until then, no export holds the solution.'),
 });
 
 export const courseSchema = z.strictObject({
@@ -82,10 +106,19 @@ export const courseSchema = z.strictObject({
   seedSet: text.optional().describe('Hidden seeds, made by lab seed-set.'),
   labs: z.record(text.toLowerCase(), labChanges).default({}).describe('Changes to labs, by name.'),
   assignments: z.array(assignment).min(1, 'must have at least one').describe('What is handed in.'),
+  exams: z.array(exam).default([]).describe('Exams, in which students repair their own code.'),
+  otherAssignments: z
+    .array(assignment)
+    .default([])
+    .describe('Written by lab export: the assignments whose labs this copy lacks.'),
 });
 
-/** `due` is an instant in ISO 8601, and `seedSet` an absolute path, by default the course's. */
+/**
+ * `due` and `until` are instants in ISO 8601, and `seedSet` is an absolute path, by default the
+ * course's.
+ */
 export type Assignment = z.output<typeof assignment>;
+export type Exam = z.output<typeof exam>;
 
 /** The way to a field: `['assignments', 2, 'due']`. */
 export type FieldPath = readonly (string | number)[];
