@@ -121,7 +121,10 @@ export function parseDetailLevel(
  * Says what the level guarantees here. Without `labs`, those on servers are checked when graded.
  * @throws {IsolationUnavailableError} if this machine cannot provide it
  */
-export function confirmIsolation(isolation: Isolation, labs: readonly Lab[] = []): string[] {
+export async function confirmIsolation(
+  isolation: Isolation,
+  labs: readonly Lab[] = [],
+): Promise<string[]> {
   requireIsolation(isolation, { hasServers: labs.some(isServerLab) });
   return wrap(`Isolation "${isolation}": ${guaranteeOf(isolation)}.`, 80);
 }

@@ -98,7 +98,7 @@ export const command = defineCommand({
     checkGradebookOptions(path, roster, options);
     const labs = lab === undefined ? undefined : [graded?.lab ?? (await findLab(lab).load())];
     const latePolicy = latePolicyOf(roster, options);
-    ui.err(...confirmIsolation(isolation, labs));
+    ui.err(...(await confirmIsolation(isolation, labs)));
     const abortController = new AbortController();
     const onInterrupt = () => {
       // Print now: on SIGINT, a running grading deletes its temporary copy and exits the process.

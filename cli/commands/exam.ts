@@ -70,7 +70,7 @@ export const command = defineCommand({
       options.withReference ?? (await courseReferences(lab)),
     );
     const students = await loadStudents(ui, path, lab, options);
-    ui.err(...confirmIsolation(isolation, [lab]));
+    ui.err(...(await confirmIsolation(isolation, [lab])));
     const name = `exam ${basename(resolve(out))}`;
     const seedCount = Math.max(...scenarios.map((scenario) => seedCounts(lab, scenario).grade));
     const settings = {

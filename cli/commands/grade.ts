@@ -148,7 +148,7 @@ async function gradePaths(ui: Ui, paths: readonly string[], options: GradeArgs, 
       submissions.map(({ lab }) => lab),
       options.withReference,
     );
-  const guarantee = confirmIsolation(isolation, labs);
+  const guarantee = await confirmIsolation(isolation, labs);
   if (!silent) ui.err(...guarantee);
   const questions = await openQuestionMarking(options.assignment);
   const reports: Report[] = [];

@@ -82,7 +82,7 @@ export const command = defineCommand({
       options.withReference ?? assignment.withReference.join(),
     );
     const students = await loadStudents(ui, path, lab, options);
-    ui.err(...confirmIsolation(isolation, [lab]));
+    ui.err(...(await confirmIsolation(isolation, [lab])));
     const paths = quizPaths((await loadCourse())?.folder ?? '.', assignment.name);
     const seedsOf = (student: string) =>
       deriveSeedSet(secret, `quiz\0${assignment.name}\0${student}`, SEEDS_TRIED);
