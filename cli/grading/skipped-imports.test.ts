@@ -1,4 +1,4 @@
-import { appendFileSync, cpSync, mkdirSync } from 'node:fs';
+import { appendFileSync, cpSync, mkdirSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { loadLab } from '../../grader/lab/load.ts';
@@ -17,8 +17,11 @@ test('names the imported files that grading leaves out', { tags: ['long'] }, () 
       append(name, name === 'util.mjs' ? "export * from './_util.ts';" : '');
       append('raft.ts', `export * from './${name}';\n`);
     }
+    for (const name of ['linked.ts', 'unused.ts']) symlinkSync('_util.ts', join(submission, name));
+    append('raft.ts', `export { x as y } from './linked.ts';\n`);
     expect(await findSkippedImports(await loadLab('raft'), { submission })).toEqual([
       expect.stringMatching(/^dist\/a.ts: .*"dist": rename it/),
+      expect.stringMatching(/^linked.ts: Links are not followed/),
       expect.stringMatching(/^my log.ts: .*Names have letters/),
       expect.stringMatching(/^util.mjs: Rename it to end in .ts/),
     ]);

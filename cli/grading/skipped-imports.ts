@@ -1,13 +1,16 @@
 /** Warns of imported files that `lab test` reads, but that `lab grade` does not copy. */
-import { posix } from 'node:path';
+import { realpathSync } from 'node:fs';
+import { join, posix } from 'node:path';
 import { adviceForSkippedPath } from '../../grader/bundler/file-names.ts';
 import type { GradeOptions } from '../../grader/grading/options.ts';
 import { isServerLab, type Lab } from '../../grader/lab/lab.ts';
 import { languageOf } from '../../grader/languages/language.ts';
 import { sanitizeLine } from '../../grader/results/sanitize.ts';
 import { wrap } from '../../grader/results/text.ts';
-import { hasSupportedExtension } from '../../grader/submission/collect.ts';
+import { hasSupportedExtension, LINK_REASON } from '../../grader/submission/collect.ts';
+import { goFilesIn } from '../../grader/submission/go.ts';
 import { loadSubmission } from '../../grader/submission/load.ts';
+import { firstLinkIn } from '../../grader/submission/read.ts';
 import type { Ui } from '../terminal/ui.ts';
 
 const EXTENSION_ADVICE = 'Rename it to end in .ts. JavaScript is valid there.';
@@ -17,14 +20,22 @@ export async function findSkippedImports(
   lab: Lab,
   { submission, uses }: Pick<GradeOptions, 'submission' | 'uses'>,
 ): Promise<string[]> {
-  if (languageOf(lab, submission) === 'go') return [];
+  // The lab's folder itself may lie behind a link.
+  const adviceForLink = (name: string) =>
+    firstLinkIn(join(realpathSync(submission), name)) && LINK_REASON;
+  if (languageOf(lab, submission) === 'go')
+    return goFilesIn(submission)
+      .filter(adviceForLink)
+      .map((name) => `${name}: ${LINK_REASON}`);
   const result = await loadSubmission(lab, submission, { uses });
   if ('problems' in result) return [];
   const { ownFiles = [], store } = result.loaded;
   const storeFolder = isServerLab(lab) ? `../${lab.store}` : '';
   const storeFiles = store?.ownFiles?.map((name) => posix.join(storeFolder, name)) ?? [];
   return [...new Set([...ownFiles, ...storeFiles])].flatMap((name) => {
-    const advice = hasSupportedExtension(name) ? adviceForSkippedPath(name) : EXTENSION_ADVICE;
+    const advice = hasSupportedExtension(name)
+      ? (adviceForSkippedPath(name) ?? adviceForLink(name))
+      : EXTENSION_ADVICE;
     return advice === undefined ? [] : `${sanitizeLine(name)}: ${advice}`;
   });
 }

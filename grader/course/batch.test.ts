@@ -328,7 +328,8 @@ describe('for tools that look for similarity', () => {
       cpSync(skeleton, join(tempDir, 'class', name), { recursive: true });
       writeFileSync(join(tempDir, 'class', name, 'lock.ts'), `// by ${name}\n`);
     }
-    symlinkSync('/etc/passwd', join(tempDir, 'class', 'bob', 'link.ts'));
+    rmSync(join(tempDir, 'class', 'bob', 'lock.ts'));
+    symlinkSync('../ada/lock.ts', join(tempDir, 'class', 'bob', 'lock.ts'));
     const lab = await loadLab('kv-server');
     const submissions = (await readRoster(join(tempDir, 'class'))).students.map((student) => {
       return { student, lab, folder: join(tempDir, 'class', student.name) };
@@ -340,7 +341,7 @@ describe('for tools that look for similarity', () => {
   test('dolos: one file per student, and the skeleton to be ignored', async () => {
     const { written: labExport, files } = await exportFor('dolos');
     expect(labExport?.skippedStudents).toEqual([
-      { student: 'bob', reason: 'link.ts: the submission holds a link' },
+      { student: 'bob', reason: 'lock.ts: the submission holds a link' },
     ]);
     expect(files).toEqual(['files/_reference.ts', 'files/ada.ts', 'info.csv', 'skeleton.ts']);
     const info = readFileSync(join(tempDir, 'kv-server', 'info.csv'), 'utf8');

@@ -4,7 +4,9 @@
  */
 import { mkdirSync, readFileSync, renameSync } from 'node:fs';
 import { join, posix } from 'node:path';
+import { isAllowedName } from '../bundler/file-names.ts';
 import { sanitizeLine } from '../results/sanitize.ts';
+import { originalNamesOf } from '../submission/second-copy.ts';
 import { Unpacker } from '../submission/unpack.ts';
 import { groupGoVersions } from './go-versions.ts';
 import { groupBy } from './group-by.ts';
@@ -90,5 +92,6 @@ function originalName({ name, attachmentId }: UploadedFile, code: string): strin
     ["'", '"', '.'].some((end) => code.includes(`./${stem}${end}`));
   let stem = posix.parse(name).name;
   while (CANVAS_SUFFIX.test(stem) && !isImported(stem)) stem = stem.replace(CANVAS_SUFFIX, '');
-  return stem + ext;
+  // The student's browser may have marked a second copy too, as in `raft (1).ts`.
+  return [stem + ext, ...originalNamesOf(stem + ext)].find(isAllowedName) ?? stem + ext;
 }

@@ -11,6 +11,7 @@ import { readText } from '../os/files.ts';
 import { givenFile, isGraderFixture, labFolder, solutionFolder } from '../os/paths.ts';
 import { formatCsvWithoutBom } from '../report/formats/csv.ts';
 import { collectFiles } from '../submission/collect.ts';
+import { editableFiles } from '../submission/skeleton.ts';
 import { withTempFolder } from '../submission/temp-folder.ts';
 import { finishUpdates, updateFolder } from './output-folder.ts';
 import type { Student } from './student.ts';
@@ -50,7 +51,7 @@ export async function exportForTool(
       const entries: Entry[] = [];
       for (const { student, folder } of labSubmissions) {
         await withTempFolder(async (tempDir) => {
-          const [problem] = collectFiles(folder, tempDir).problems;
+          const [problem] = collectFiles(folder, tempDir, editableFiles(lab)).problems;
           if (problem)
             skippedStudents.push({
               student: student.name,

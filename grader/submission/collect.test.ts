@@ -1,5 +1,6 @@
 import { execFileSync } from 'node:child_process';
 import {
+  chmodSync,
   linkSync,
   mkdirSync,
   mkdtempSync,
@@ -12,7 +13,7 @@ import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { FILE_NAME_RULE } from '../bundler/file-names.ts';
-import { collectFiles, LIMITS } from './collect.ts';
+import { collectFiles, LIMITS, LINK_REASON } from './collect.ts';
 import { readUntrusted } from './read.ts';
 
 let tempDir: string;
@@ -28,7 +29,8 @@ function writeSource(name: string, text = ''): void {
   mkdirSync(dirname(sourcePath(name)), { recursive: true });
   writeFileSync(sourcePath(name), text);
 }
-const runCollect = () => collectFiles(join(tempDir, 'from'), join(tempDir, 'to'));
+const runCollect = () =>
+  collectFiles(join(tempDir, 'from'), join(tempDir, 'to'), ['raft.ts', 'storage.ts']);
 /** Returns the problems of a rejected submission, and checks that nothing was copied. */
 function rejectionText(): string {
   const { problems, files } = runCollect();
@@ -86,19 +88,31 @@ test('equal submissions have equal hashes, and one more letter makes another has
   expect(runCollect().hash).not.toBe(first);
 });
 
-test('a link to a file', () => {
-  symlinkSync('/etc/passwd', sourcePath('log.ts'));
-  expect(rejectionText()).toBe('log.ts: the submission holds a link');
-});
-test('a link to a folder, and a circular one', () => {
-  symlinkSync('/etc', sourcePath('etc'));
+test('links to files and folders are not followed, and cost nothing', () => {
+  writeSource('../bob/log.ts', 'not mine');
+  symlinkSync('../bob/log.ts', sourcePath('log.ts'));
+  symlinkSync('../bob', sourcePath('bob'));
   symlinkSync('.', sourcePath('loop'));
-  expect(rejectionText()).toContain('loop: the submission holds a link');
+  expect(runCollect()).toMatchObject({
+    problems: [],
+    files: ['raft.ts'],
+    skippedFiles: ['bob', 'log.ts', 'loop'].map((name) => ({ name, reason: LINK_REASON })),
+  });
 });
-test('a hard link', () => {
-  writeSource('../secret.ts', 'secret');
-  linkSync(join(tempDir, 'secret.ts'), sourcePath('log.ts'));
-  expect(rejectionText()).toBe('log.ts: the submission holds a hard link');
+test('a link in the place of a file of the lab is refused', () => {
+  symlinkSync('raft.ts', sourcePath('storage.ts'));
+  expect(rejectionText()).toBe('storage.ts: the submission holds a link');
+});
+test.each([
+  ['that everybody can read is copied', 0o644, 0o777, true],
+  ['that only the owner of the folder can have made is copied', 0o600, 0o700, true],
+  ['to a private file, in a folder that others can write to, is not read', 0o600, 0o777, false],
+])('a hard link %s', (_, fileMode, folderMode, isCopied) => {
+  writeSource('../backup.ts');
+  linkSync(join(tempDir, 'backup.ts'), sourcePath('log.ts'));
+  chmodSync(sourcePath('log.ts'), fileMode);
+  chmodSync(sourcePath('.'), folderMode);
+  expect(runCollect().files.includes('log.ts')).toBe(isCopied);
 });
 test('a pipe, which would never end', () => {
   execFileSync('mkfifo', [sourcePath('log.ts')]);
@@ -167,5 +181,5 @@ test('names that begin with _ neither reject a submission nor displace its files
   expect(files).toEqual(expect.arrayContaining(needed));
   expect(files).toHaveLength(LIMITS.files);
   expect(files).not.toContain('_old/link.ts');
-  expect(skippedFiles).toContainEqual({ name: '_old/link.ts', reason: 'a link' });
+  expect(skippedFiles).toContainEqual({ name: '_old/link.ts', reason: LINK_REASON });
 });

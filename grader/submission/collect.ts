@@ -1,8 +1,8 @@
 /**
  * Copies the usable files of an untrusted submission into a folder that the grader owns. Files that
- * no lab uses, such as notes and pictures, are skipped and listed. Anything that could fool the
- * grader, or leave it without a source file, rejects the submission: links, pipes, or ten thousand
- * sources. Nothing is ever run from the original folder.
+ * no lab uses, such as notes and pictures, are skipped and listed, and so are links. Anything that
+ * could leave the grader without a source file rejects the submission, such as a pipe or ten
+ * thousand sources. Nothing is ever run from the original folder.
  */
 import { createHash } from 'node:crypto';
 import { type Dirent, mkdirSync, writeFileSync } from 'node:fs';
@@ -11,6 +11,7 @@ import { FILE_NAME_RULE, isAllowedName, isIgnored } from '../bundler/file-names.
 import type { BuildProblem } from '../results/report.ts';
 import { sanitizeLine } from '../results/sanitize.ts';
 import { entriesIn, firstLinkIn, readUntrusted } from './read.ts';
+import { fileMeantAs, originalNamesOf } from './second-copy.ts';
 
 export const LIMITS = {
   files: 200,
@@ -29,6 +30,8 @@ const DOCUMENT_EXTENSIONS = new Set(['.json', '.md']);
 export const hasSupportedExtension = (name: string) =>
   isSource(name) || DOCUMENT_EXTENSIONS.has(extname(name));
 
+export const LINK_REASON = 'Links are not followed. Hand in the file itself.';
+
 export interface SkippedFile {
   /** The path relative to the submission, sanitised for display. */
   readonly name: string;
@@ -43,6 +46,8 @@ export interface CollectResult {
   readonly files: readonly string[];
   /** The files that were skipped, except those that {@link isIgnored} matches. */
   readonly skippedFiles: readonly SkippedFile[];
+  /** Sentences for the student about second copies that were taken for the file itself. */
+  readonly notes: readonly string[];
   /** The hex SHA-256 of the names and contents of the copied files. */
   readonly hash: string;
 }
@@ -52,13 +57,21 @@ interface CollectedFile {
   readonly contents: Buffer;
 }
 
-/** Copies the files of `folder` to `targetDir`, which must be empty and owned by the grader. */
-export function collectFiles(folder: string, targetDir: string): CollectResult {
-  const collector = new Collector(resolve(folder));
+/**
+ * Copies the files of `folder` to `targetDir`, which must be empty and owned by the grader.
+ *
+ * @param labFiles the paths of the files that the lab expects
+ */
+export function collectFiles(
+  folder: string,
+  targetDir: string,
+  labFiles: readonly string[] = [],
+): CollectResult {
+  const collector = new Collector(resolve(folder), labFiles);
   collector.collectAll();
   const files = collector.files.sort((a, b) => (a.name < b.name ? -1 : 1));
-  const { problems, skippedFiles } = collector;
-  if (problems.length > 0) return { problems, skippedFiles, files: [], hash: '' };
+  const { problems, skippedFiles, notes } = collector;
+  if (problems.length > 0) return { problems, skippedFiles, notes, files: [], hash: '' };
   const hash = createHash('sha256');
   for (const { name, contents } of files) {
     const path = join(targetDir, name);
@@ -66,14 +79,22 @@ export function collectFiles(folder: string, targetDir: string): CollectResult {
     writeFileSync(path, contents, { flag: 'wx' });
     hash.update(`${name}\0${contents.length}\0`).update(contents);
   }
-  return { problems, skippedFiles, files: files.map(({ name }) => name), hash: hash.digest('hex') };
+  return {
+    problems,
+    skippedFiles,
+    notes,
+    files: files.map(({ name }) => name),
+    hash: hash.digest('hex'),
+  };
 }
 
 class Collector {
   readonly files: CollectedFile[] = [];
   readonly problems: BuildProblem[] = [];
   readonly skippedFiles: SkippedFile[] = [];
+  readonly notes: string[] = [];
   readonly #root: string;
+  readonly #labFiles: readonly string[];
   readonly #namesByLowerCase = new Map<string, string>();
   readonly #documents: string[] = [];
   /** Entries whose names start with `_`. They may be helpers, but are often unused leftovers. */
@@ -82,8 +103,9 @@ class Collector {
   #entryCount = 0;
   #totalBytes = 0;
 
-  constructor(root: string) {
+  constructor(root: string, labFiles: readonly string[]) {
     this.#root = root;
+    this.#labFiles = labFiles;
   }
 
   collectAll(): void {
@@ -114,19 +136,50 @@ class Collector {
     if (this.#entryCount > LIMITS.entries) {
       return this.#rejectSubmission(subfolder, `more than ${LIMITS.entries} files and folders`);
     }
+    const pathOf = (name: string) => (subfolder === '' ? name : `${subfolder}/${name}`);
+    const originals = this.#originalsOfCopies(entries, pathOf);
     for (const entry of entries) {
       if (this.problems.length >= 10) return;
       if (isIgnored(entry.name)) continue;
-      const name = subfolder === '' ? entry.name : `${subfolder}/${entry.name}`;
+      const name = pathOf(entry.name);
+      const original = originals.get(entry.name);
+      if (original !== undefined && depth <= LIMITS.depth) {
+        this.notes.push(sanitizeLine(`${name} was graded as ${original}.`));
+        this.#add(original, name);
+        // The program may import `log-1.ts` by that name.
+        if (!isAllowedName(entry.name) || extname(name) !== '.ts') continue;
+      }
       if (entry.name.startsWith('_') && !this.#isCollectingOptional)
         this.#optionalEntries.push({ name, entry, depth });
       else this.#classify(name, entry, depth);
     }
   }
 
+  /**
+   * The path of each missing source, by the name of the second copy that stands for it. A name that
+   * could be meant as it is, such as `phase-2.ts`, stands only for a file of the lab.
+   */
+  #originalsOfCopies(entries: readonly Dirent[], pathOf: (name: string) => string) {
+    const names = entries
+      .filter((entry) => !entry.isDirectory())
+      .map(({ name }) => name)
+      .filter(isSource);
+    const isLabFile = (name: string) => this.#labFiles.includes(pathOf(name));
+    const originals = new Map<string, string>();
+    if (names.length > LIMITS.files) return originals;
+    for (const name of names.filter((name) => !isLabFile(name))) {
+      const candidates = originalNamesOf(name);
+      const original =
+        candidates.find(isLabFile) ??
+        (isAllowedName(name) ? undefined : candidates.find(isAllowedName));
+      if (original !== undefined && fileMeantAs(original, names) === name)
+        originals.set(name, pathOf(original));
+    }
+    return originals;
+  }
+
   #classify(name: string, entry: Dirent, depth: number): undefined {
-    if (entry.isSymbolicLink())
-      return this.#rejectSubmission(name, 'a link', 'Hand in the file itself.');
+    if (entry.isSymbolicLink()) return this.#skipLink(name);
     if (!entry.isDirectory() && !hasSupportedExtension(name))
       return this.#skip(name, 'No lab uses such files.');
     if (!isAllowedName(entry.name)) return this.#skip(name, FILE_NAME_RULE);
@@ -137,7 +190,7 @@ class Collector {
     else this.#add(name);
   }
 
-  #add(name: string): undefined {
+  #add(name: string, sourceName = name): undefined {
     const reject = (reason: string) =>
       isSource(name) ? this.#rejectSubmission(name, reason) : this.#skip(name, reason);
     const collidingName = this.#namesByLowerCase.get(name.toLowerCase());
@@ -145,18 +198,21 @@ class Collector {
       return reject(`a name that differs from ${collidingName} in case only`);
     this.#namesByLowerCase.set(name.toLowerCase(), name);
     if (this.files.length >= LIMITS.files) return reject(`more than ${LIMITS.files} files`);
-    const readResult = readUntrusted(this.#root, name, LIMITS.fileBytes);
-    if ('error' in readResult) {
-      const isLink = readResult.error.endsWith('link');
-      return isLink
-        ? this.#rejectSubmission(name, readResult.error, 'Hand in the file itself.')
-        : reject(readResult.error);
-    }
+    const readResult = readUntrusted(this.#root, sourceName, LIMITS.fileBytes);
+    if ('error' in readResult)
+      return readResult.error.endsWith('link') ? this.#skipLink(name) : reject(readResult.error);
     if (this.#totalBytes + readResult.contents.length > LIMITS.totalBytes) {
       return reject(`more than ${LIMITS.totalBytes} bytes in all`);
     }
     this.#totalBytes += readResult.contents.length;
     this.files.push({ name, contents: readResult.contents });
+  }
+
+  /** The skeleton must not take the place of a file that the student believes to have handed in. */
+  #skipLink(name: string): undefined {
+    return this.#labFiles.includes(name)
+      ? this.#rejectSubmission(name, 'a link', 'Hand in the file itself.')
+      : this.#skip(name, LINK_REASON);
   }
 
   #skip(name: string, reason: string): undefined {

@@ -3,14 +3,16 @@
  * the student left out come from the skeleton.
  */
 
-import { existsSync, lstatSync, mkdirSync } from 'node:fs';
+import { lstatSync, mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Lab } from '../lab/lab.ts';
 import { loadLab } from '../lab/load.ts';
-import { languageOf } from '../languages/language.ts';
+import { entryFilesOf, languageOf } from '../languages/language.ts';
 import type { BuildProblem } from '../results/report.ts';
 import { collectFiles, type SkippedFile } from './collect.ts';
-import { completeFromSkeleton } from './skeleton.ts';
+import { entriesIn } from './read.ts';
+import { fileMeantAs } from './second-copy.ts';
+import { completeFromSkeleton, editableFiles } from './skeleton.ts';
 import { withTempFolder } from './temp-folder.ts';
 import { isArchive } from './zip.ts';
 
@@ -50,10 +52,14 @@ export async function withSubmissionCopy<T>(
     const copyLab = (labToCopy: Lab, sourceDir: string) => {
       const targetDir = join(tempDir, labToCopy.slug);
       mkdirSync(targetDir);
-      const copyResult = collectFiles(sourceDir, targetDir);
+      const copyResult = collectFiles(sourceDir, targetDir, [
+        ...entryFilesOf(labToCopy),
+        ...editableFiles(labToCopy),
+      ]);
       const prefix = sourceDir === folder ? '' : `../${labToCopy.slug}/`;
       if (labToCopy === lab || sourceDir !== folder) {
         problems.push(...copyResult.problems);
+        notes.push(...copyResult.notes);
         skippedFiles.push(
           ...copyResult.skippedFiles.map((file) => ({ ...file, name: prefix + file.name })),
         );
@@ -100,7 +106,6 @@ export async function withSubmissionCopy<T>(
 function folderOfUsedLab(lab: Lab, usedLab: Lab, folder: string): string | undefined {
   const sibling = join(folder, '..', usedLab.slug);
   if (lstatSync(sibling, { throwIfNoEntry: false })) return sibling;
-  return usedLab.entry !== lab.entry && existsSync(join(folder, usedLab.entry))
-    ? folder
-    : undefined;
+  const names = (entriesIn(folder) ?? []).map(({ name }) => name);
+  return usedLab.entry !== lab.entry && fileMeantAs(usedLab.entry, names) ? folder : undefined;
 }

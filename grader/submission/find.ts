@@ -15,7 +15,9 @@ import { sanitizeLine } from '../results/sanitize.ts';
 import { abbreviateList } from './abbreviate.ts';
 import { LIMITS } from './collect.ts';
 import { entriesIn, readUntrusted } from './read.ts';
+import { fileMeantAs, originalNamesOf } from './second-copy.ts';
 import { editableFiles, skeletonFile } from './skeleton.ts';
+import { isZip } from './zip.ts';
 
 export interface Submission {
   readonly lab: Lab;
@@ -61,10 +63,11 @@ export function findSubmissions(
   requestedLab?: Lab,
 ): SubmissionSearchResult {
   const root = realpathSync(folder);
-  const { labFolders, strayFiles, ...contents } = findLabFolders(
-    root,
-    requestedLab ? [requestedLab] : labs,
-  );
+  const wantedLabs = requestedLab ? [requestedLab] : labs;
+  const { labFolders, strayFiles, ...contents } = findLabFolders(root, wantedLabs);
+  // A second copy counts only where no file has the right name, and no zip file might.
+  if (labFolders.length === 0 && !contents.files.some(isZip))
+    labFolders.push(...foldersWithCopies(root, contents.files, wantedLabs));
   const submissions: Submission[] = [];
   const otherLabFolders: { path: string; labs: readonly string[] }[] = [];
   for (const labFolderPath of labFolders) {
@@ -103,6 +106,15 @@ export function findSubmissions(
   };
 }
 
+/** The folders that hold an entry file under a name such as `payments (1).ts`. */
+function foldersWithCopies(root: string, files: readonly string[], labs: readonly Lab[]) {
+  const entryNames = labs.flatMap(entryFilesOf);
+  const copies = files.filter((file) =>
+    originalNamesOf(posix.basename(file)).some((name) => entryNames.includes(name)),
+  );
+  return new Set(copies.map((file) => join(root, posix.dirname(file))));
+}
+
 function withStrayFilesNote(
   submission: Submission,
   root: string,
@@ -124,7 +136,9 @@ export function findIncompleteSubmission(
   { labs, requestedLab }: { labs: readonly Lab[]; requestedLab: Lab },
 ): SubmissionSearchResult | undefined {
   const editableNames = editableFiles(requestedLab);
-  const submittedFiles = files.filter((file) => editableNames.includes(posix.basename(file)));
+  const submittedFiles = files.filter((file) =>
+    editableNames.some((name) => fileMeantAs(name, [posix.basename(file)])),
+  );
   const folders = [...new Set(submittedFiles.map((file) => posix.dirname(file)))].filter(
     (name) => !isNamedAfterLab(name, labs),
   );
@@ -239,13 +253,17 @@ function identifyLabs(folder: string, labs: readonly Lab[]): readonly Lab[] {
   if (lstatSync(folder).isSymbolicLink()) return labsMatchingName;
   const children = entriesIn(folder) ?? [];
   if (labsMatchingName.some((lab) => containsLab(folder, children, lab))) return labsMatchingName;
-  const names = new Set(children.map(({ name }) => name));
-  const labsMatchingEntry = labs.filter((lab) => entryFilesOf(lab).some((name) => names.has(name)));
-  if (labsMatchingEntry.length === 0) return labsMatchingName;
-  if (labsMatchingEntry.length === 1) return labsMatchingEntry;
+  const names = children.map(({ name }) => name);
+  const labsWith = (has: (name: string) => unknown) =>
+    labs.filter((lab) => entryFilesOf(lab).some(has));
+  const labsWithEntry = labsWith((name) => names.includes(name));
+  if (labsWithEntry.length === 0 && labsMatchingName.length > 0) return labsMatchingName;
+  const labsMatchingEntry =
+    labsWithEntry.length > 0 ? labsWithEntry : labsWith((name) => fileMeantAs(name, names));
+  if (labsMatchingEntry.length <= 1) return labsMatchingEntry;
   const submittedFiles = new Map<string, string>();
   for (const name of new Set(labsMatchingEntry.flatMap((lab) => [...starterFilesOf(lab).keys()]))) {
-    const readResult = readUntrusted(folder, name, LIMITS.fileBytes);
+    const readResult = readUntrusted(folder, fileMeantAs(name, names) ?? name, LIMITS.fileBytes);
     if ('contents' in readResult) submittedFiles.set(name, readResult.contents.toString());
   }
   return (

@@ -24,7 +24,7 @@ export const loadGoModule = (files: GoModule, isUntrusted = false): Promise<Bund
   withTempFolder((folder) => buildGo(files, folder, isUntrusted));
 
 /** The student's copy of the library is skipped, because its version may differ. */
-function goFilesIn(folder: string, prefix = ''): string[] {
+export function goFilesIn(folder: string, prefix = ''): string[] {
   return (entriesIn(join(folder, prefix)) ?? []).flatMap((entry) => {
     const name = prefix + entry.name;
     if (isIgnored(entry.name) || !isAllowedName(entry.name) || name === 'faultlab') return [];

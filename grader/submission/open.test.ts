@@ -153,7 +153,6 @@ describe('0 points, with the reason', () => {
     [{ 'essay.pdf': '' }, 'the submission has no server.ts: it has essay.pdf.'],
     [{ 'Server.ts': '' }, 'it has Server.ts. Rename it to server.ts, and hand in again.'],
     [{ 'server.ts': '', 'Lock.ts': '' }, 'the submission has no lock.ts: it has Lock.ts'],
-    [{ 'server (1).ts': '' }, 'it has server (1).ts. Rename it'],
     [{ 'a.zip': zipOf({ 'server.ts.txt': '' }) }, 'it has a/server.ts.txt. Rename it'],
     [
       { 'work/raft/raft.ts': '', 'package.json': '{"faultlab":""}' },
@@ -196,21 +195,63 @@ describe('0 points, with the reason', () => {
     ],
     [
       { 'a.zip': zipOf({ 'server.ts': '../bob/server.ts' }, { os: 3, attrs: 0o120777 << 16 }) },
-      'a.zip holds a link instead of the file server.ts.',
+      'the submission holds a link',
     ],
     [{ 'a.zip': zipOf({ 'server.ts': 'a', '../server.ts': 'b' }) }, 'a.zip holds server.ts twice.'],
   ])('case %#', async (files, reason) => expect((await submit(files)).reason).toContain(reason));
 });
 
+describe('a second copy', () => {
+  test.each([
+    'server (1).ts',
+    'server(2).ts',
+    'server+%281%29.ts',
+    'server (1) (1).ts',
+    'server (1)-2.ts',
+    'server-1.ts',
+    'server_1.ts',
+    'server 2.ts',
+    'server copy.ts',
+    'server copy 2.ts',
+    'server - Copy (2).ts',
+    'server (another copy).ts',
+    'Copy of server.ts',
+  ])('named %s is graded as the file', async (name) => {
+    expect(await submit({ 'a.zip': zipOf({ [name]: 'mine' }), 'essay.pdf': '' })).toMatchObject({
+      entry: 'mine',
+      notes: expect.stringContaining(`${name} was graded as server.ts.`),
+    });
+  });
+
+  test('with the highest number counts', async () => {
+    const files = { 'server (2).ts': 'old', 'server (10).ts': 'mine' };
+    expect(await submit(files)).toMatchObject({ entry: 'mine', skippedFiles: ['server (2).ts'] });
+  });
+
+  test('displaces no file with the right name, in any folder', async () => {
+    const files = { 'a/server.ts': 'mine', 'a/server (1).ts': 'other', 'b/server (1).ts': 'other' };
+    expect(await submit(files)).toMatchObject({ entry: 'mine' });
+  });
+
+  test('of a helper gets its name back, unless its name could be meant', async () => {
+    const { notes } = await submit({ 'server.ts': '', 'log (1).ts': '', 'phase-2.ts': '' });
+    expect(notes?.match(/\S+ graded as \S+/g)).toEqual(['was graded as log.ts.']);
+  });
+});
+
+test('an unused link in a zip file is skipped', async () => {
+  const link = [Buffer.from('../bob/log.ts'), { os: 3, attrs: 0o120777 << 16 }] as const;
+  const zip = zipSync({ 'server.ts': Buffer.from('mine'), 'log.ts': [...link] });
+  expect(await submit({ 'a.zip': zip })).toMatchObject({ entry: 'mine', skippedFiles: ['log.ts'] });
+});
+
 describe('missing files', () => {
   test('come from the skeleton, and a misnamed one is pointed out', async () => {
-    expect(await submit({ 'server.ts': 'mine', 'client.ts': '', 'lock (2).ts': '' })).toMatchObject(
-      {
-        entry: 'mine',
-        notes:
-          'Not handed in, and taken from the skeleton of kv-server: lease.ts, lock.ts, storage.ts. If lock (2).ts is your lock.ts, rename it.',
-      },
-    );
+    expect(await submit({ 'server.ts': 'mine', 'client.ts': '', 'my_lock.ts': '' })).toMatchObject({
+      entry: 'mine',
+      notes:
+        'Not handed in, and taken from the skeleton of kv-server: lease.ts, lock.ts, storage.ts. If my_lock.ts is your lock.ts, rename it.',
+    });
   });
   test.each(['client.ts', 'final/client.ts', 'work/kv-server/client.ts'])(
     'may include the entry file, beside %s',
@@ -226,6 +267,10 @@ test.each<[string, Files]>([
   [
     'in a zip file each',
     { 'kv-raft.zip': zipOf({ 'kv-raft/server.ts': '' }), 'raft.zip': zipOf({ 'raft.ts': '' }) },
+  ],
+  [
+    'in second copies of zip files',
+    { 'kv-raft (1).zip': zipOf({ 'server.ts': '' }), 'raft (1).zip': zipOf({ 'raft.ts': '' }) },
   ],
   ['as loose files', { 'server.ts': '', 'raft.ts': '' }],
 ])('a lab finds the one that it builds on, %s', async (_, files) => {

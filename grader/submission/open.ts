@@ -11,6 +11,7 @@ import { sanitizeLine } from '../results/sanitize.ts';
 import { abbreviateList } from './abbreviate.ts';
 import { hasSupportedExtension } from './collect.ts';
 import { findIncompleteSubmission, findSubmissions, type SubmissionSearchResult } from './find.ts';
+import { originalNamesOf } from './second-copy.ts';
 import { Unpacker, ZIP_LIMITS } from './unpack.ts';
 import { isZip, listZip, ZipError } from './zip.ts';
 
@@ -70,7 +71,7 @@ async function searchZips(
     (name) => isZip(name) && lstatSync(join(folder, name)).isFile(),
   );
   if (zips.length === 0) return outerResult;
-  for (const name of zips) await unpackInto(targetDir, join(folder, name), unpacker);
+  for (const name of zips) await unpackInto(targetDir, join(folder, name), unpacker, options.labs);
   const innerResult = await searchFolder(targetDir, options, unpacker, depth + 1);
   const looseFiles = outerResult.files.filter((name) => !zips.includes(name));
   if (innerResult.type === 'none')
@@ -90,7 +91,12 @@ async function searchZips(
  * folder named after the zip file. So `raft.zip` and `kv-raft.zip` end up side by side, as labs
  * that build on each other must.
  */
-async function unpackInto(parent: string, zip: string, unpacker: Unpacker): Promise<void> {
+async function unpackInto(
+  parent: string,
+  zip: string,
+  unpacker: Unpacker,
+  labs: readonly Lab[],
+): Promise<void> {
   const entries = await listZip(zip, ZIP_LIMITS.entries);
   const visibleEntries = entries.filter(
     ({ path, type }) => type !== 'folder' && !path.split('/').some(isIgnored),
@@ -105,7 +111,10 @@ async function unpackInto(parent: string, zip: string, unpacker: Unpacker): Prom
   ) {
     return unpacker.unpack(zip, entries, parent);
   }
-  const stem = posix.parse(basename(zip)).name;
+  const names = [basename(zip), ...originalNamesOf(basename(zip))].map(
+    (name) => posix.parse(name).name,
+  );
+  const stem = names.find((name) => labs.some(({ slug }) => slug === name)) ?? names[0] ?? '';
   let name = isIgnored(stem) ? 'submission' : stem;
   for (let n = 2; existsSync(join(parent, name)); n++) name = `${stem} ${n}`;
   return unpacker.unpack(zip, entries, join(parent, name));

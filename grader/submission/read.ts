@@ -11,13 +11,14 @@ import {
   openSync,
   readdirSync,
   readSync,
+  type Stats,
   statSync,
 } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 
 export type FileContents = { readonly contents: Buffer } | { readonly error: string };
 
-/** Reads `root/name` if it is a regular file, not linked, and no larger than `bytesMax`. */
+/** Reads `root/name` if it is a regular file, not behind a symlink, and no larger than `bytesMax`. */
 export function readUntrusted(root: string, name: string, bytesMax: number): FileContents {
   const { O_RDONLY, O_NOFOLLOW = 0, O_NONBLOCK = 0 } = constants;
   const path = join(root, name);
@@ -29,9 +30,11 @@ export function readUntrusted(root: string, name: string, bytesMax: number): Fil
     return { error: code === 'ELOOP' ? 'a link' : `a file that cannot be opened (${code})` };
   }
   try {
-    const { size, nlink, ino, dev } = fstatSync(file);
-    if (!fstatSync(file).isFile()) return { error: 'something that is not a regular file' };
-    if (nlink > 1) return { error: 'a hard link' };
+    const stats = fstatSync(file);
+    const { size, nlink, ino, dev } = stats;
+    if (!stats.isFile()) return { error: 'something that is not a regular file' };
+    if (nlink > 1 && !couldBeCopied(stats, lstatSync(dirname(path))))
+      return { error: 'a hard link' };
     // A parent folder may have been replaced by a symlink since it was listed.
     const currentStats =
       firstLinkIn(path) === undefined ? statSync(path, { throwIfNoEntry: false }) : undefined;
@@ -44,6 +47,18 @@ export function readUntrusted(root: string, name: string, bytesMax: number): Fil
   } finally {
     closeSync(file);
   }
+}
+
+/**
+ * Whether everybody who can put a file into the folder can also read this one. A hard link then
+ * shows them nothing new. Backups and `cp -l` make such links.
+ */
+function couldBeCopied(file: Stats, folder: Stats): boolean {
+  const { S_IROTH = 0o004, S_IWOTH = 0o002, S_IRGRP = 0o040, S_IWGRP = 0o020 } = constants;
+  if (file.mode & S_IROTH) return true;
+  const groupReads = file.gid === folder.gid && (file.mode & S_IRGRP) !== 0;
+  const writers = folder.mode & (groupReads ? S_IWOTH : S_IWOTH | S_IWGRP);
+  return file.uid === folder.uid && writers === 0;
 }
 
 /** The entries of a folder, sorted by name; undefined if it cannot be read. */

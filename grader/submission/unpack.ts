@@ -1,10 +1,17 @@
 /**
- * Unpacks one student's zip files, within limits that apply to their total. Only regular files and
- * folders are created, and only below the target. A file that grading would not read becomes a
+ * Unpacks one student's zip files, within limits that apply to their total. Files are created only
+ * below the target, and a link leads nowhere. A file that grading would not read becomes a
  * placeholder, so that it is still listed but costs neither time nor space.
  */
 
-import { copyFileSync, mkdirSync, statSync, truncateSync, writeFileSync } from 'node:fs';
+import {
+  copyFileSync,
+  mkdirSync,
+  statSync,
+  symlinkSync,
+  truncateSync,
+  writeFileSync,
+} from 'node:fs';
 import { dirname, join } from 'node:path';
 import { isIgnored } from '../bundler/file-names.ts';
 import { hasSupportedExtension, isSource, LIMITS } from './collect.ts';
@@ -20,7 +27,7 @@ export const ZIP_LIMITS = {
 } as const;
 
 /** The error codes for a path that already exists, or that the file system rejects. */
-const NAME_ERRORS = /^(EEXIST|ENOTDIR|EISDIR|ENAMETOOLONG)$/;
+const NAME_ERRORS = /^(EEXIST|ENOTDIR|EISDIR|ENAMETOOLONG|ENOENT|EPERM)$/;
 
 export class Unpacker {
   #fileCount = 0;
@@ -49,7 +56,7 @@ export class Unpacker {
 
   /** Copies a loose file of a download under the same rules. @throws {ZipError} */
   copy(source: string, destination: string): void {
-    const file = { path: source, bytes: statSync(source).size };
+    const file = { path: source, bytes: statSync(source).size, type: 'file' } as const;
     this.#countAgainstLimits(source, file);
     if (needsContents(file)) copyFileSync(source, destination);
     else createFile(destination, file);
@@ -66,7 +73,7 @@ export class Unpacker {
   }
 }
 
-type SizedFile = Pick<ZipEntry, 'path' | 'bytes'>;
+type SizedFile = Pick<ZipEntry, 'path' | 'bytes' | 'type'>;
 
 const needsContents = ({ path, bytes }: SizedFile) =>
   isZip(path) || (hasSupportedExtension(path) && bytes <= LIMITS.fileBytes);
@@ -74,18 +81,19 @@ const needsContents = ({ path, bytes }: SizedFile) =>
 /** Rejects sources whose contents would depend on the order of the entries, or on the system. */
 function requireUnambiguous(zip: string, files: readonly ZipEntry[]): void {
   const seen = new Set<string>();
-  for (const { path, type } of files.filter(({ path }) => isSource(path))) {
-    if (type === 'link') throw new ZipError(zip, `holds a link instead of the file ${path}`);
+  for (const { path } of files.filter(({ path }) => isSource(path))) {
     if (seen.has(path.toLowerCase())) throw new ZipError(zip, `holds ${path} twice`);
     seen.add(path.toLowerCase());
   }
 }
 
-function createFile(target: string, { path, bytes }: SizedFile, contents?: Buffer): void {
+function createFile(target: string, { path, bytes, type }: SizedFile, contents?: Buffer): void {
   mkdirSync(dirname(target), { recursive: true });
-  writeFileSync(target, contents ?? '', { flag: 'wx' });
+  // No entry can create the target of this link, as names that begin with a dot are left out.
+  if (type === 'link') symlinkSync('.nowhere', target);
+  else writeFileSync(target, contents ?? '', { flag: 'wx' });
   // An oversized file stays oversized, so that `collectFiles` rejects it instead of accepting an
   // empty placeholder.
-  if (hasSupportedExtension(path) && bytes > LIMITS.fileBytes)
+  if (type === 'file' && hasSupportedExtension(path) && bytes > LIMITS.fileBytes)
     truncateSync(target, LIMITS.fileBytes + 1);
 }

@@ -1,5 +1,13 @@
 /** Builds test submissions: the reference solution of kv-server, with one hostile change. */
-import { cpSync, linkSync, mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
+import {
+  chmodSync,
+  cpSync,
+  linkSync,
+  mkdirSync,
+  readFileSync,
+  symlinkSync,
+  writeFileSync,
+} from 'node:fs';
 import { dirname, join } from 'node:path';
 import { ROOT } from '../../os/paths.ts';
 
@@ -34,7 +42,8 @@ export const link = (name: string, target: string): SubmissionWriter =>
 /** Adds a hard link to a file that the grader may read but the submission may not. */
 export const hardLink = (name: string): SubmissionWriter =>
   all((folder) => {
-    writeFileSync(`${folder}-secret`, 'secret');
+    writeFileSync(`${folder}-secret`, 'secret', { mode: 0o600 });
+    chmodSync(folder, 0o777);
     linkSync(`${folder}-secret`, join(folder, name));
   });
 
