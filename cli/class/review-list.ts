@@ -30,6 +30,12 @@ const withoutRunnerDelay = (time: string) => new Date(Date.parse(time) - 3600_00
 /** Failing a scenario does not by itself put a submission in any category. */
 const CATEGORIES: readonly ReviewCategory[] = [
   {
+    heading: 'with a repair that may be another program',
+    matches: ({ result }) => result.report?.review !== undefined,
+    describe: ({ result }) => result.report?.review?.join(' ') ?? '',
+    advice: 'it has its points; compare it with the original in the exam’s key/',
+  },
+  {
     heading: 'with files that no lab can use, which were left out',
     matches: ({ result }) => result.leftOut !== undefined,
     describe: ({ result }) => sanitizeLine(result.leftOut?.join(', ') ?? '', 200),

@@ -18,6 +18,7 @@ import { formatLabelledRow } from '../terminal/ui.ts';
 import { defaultSlugs, loadLabsToExport } from '../workspace/export-labs.ts';
 import { requireInstructorCopy, requireSolution } from '../workspace/root.ts';
 import { findLab, splitList } from '../workspace/select.ts';
+import { openWorkSolvedBy } from '../workspace/withheld-solutions.ts';
 import { displayPath, newBackupFolder } from '../workspace/workspace.ts';
 
 const NAMES_SHOWN_MAX = 5;
@@ -59,18 +60,14 @@ export const command = defineCommand({
     );
     const slugs = labs.map(({ slug }) => slug);
     const { assignments = [] } = (await loadCourse()) ?? {};
-    // Students get the reference of a lab that they hand in only on request.
-    const standIns = assignments
-      .flatMap(({ lab, withReference }) => (slugs.includes(lab) ? withReference : []))
-      .filter((slug) => audience === 'grader' || assignments.every(({ lab }) => lab !== slug));
-    const references = [
-      ...new Set([
-        ...(previousExport?.references ?? []),
-        ...splitList(options.keepReference),
-        ...standIns,
-      ]),
-    ];
-    for (const slug of references) requireSolution(findLab(slug).slug);
+    const { references, notes } = await chooseReferences(audience, {
+      requested: splitList(options.keepReference).map((slug) => findLab(slug).slug),
+      previous: previousExport?.references ?? [],
+      standIns: assignments.flatMap(({ lab, withReference }) =>
+        slugs.includes(lab) ? withReference : [],
+      ),
+      assigned: assignments.map(({ lab }) => lab),
+    });
 
     const systems = Object.fromEntries(labs.filter(isServerLab).map(({ slug, on }) => [slug, on]));
     const filesOf = audience === 'grader' ? graderFiles : studentFiles;
@@ -94,6 +91,7 @@ export const command = defineCommand({
 
     const labCountText = `${labs.length} lab${labs.length === 1 ? '' : 's'}`;
     ui.out(`${labCountText}, ${files.size} files: ${displayPath(target)}`);
+    for (const note of notes) ui.out(...formatLabelledRow('withheld', note));
     const leftOut = leftOutFiles(slugs, files);
     if (leftOut.length > 0)
       ui.out(
@@ -132,6 +130,41 @@ export const command = defineCommand({
     return 0;
   },
 });
+
+/**
+ * The labs whose solutions go into the copy. Students get none that solves work which is still due.
+ * @throws {UsageError} if such a solution is requested
+ */
+async function chooseReferences(
+  audience: ExportRecord['audience'],
+  {
+    requested,
+    previous,
+    standIns,
+    assigned,
+  }: Record<'requested' | 'previous' | 'standIns' | 'assigned', readonly string[]>,
+) {
+  const references: string[] = [];
+  const notes: string[] = [];
+  for (const slug of new Set([...previous, ...requested, ...standIns])) {
+    requireSolution(slug);
+    const openWork = audience === 'students' ? await openWorkSolvedBy(slug) : [];
+    const problem = `the solution to ${slug} solves work that is still due: ${openWork.join(', ')}`;
+    if (openWork.length === 0) {
+      // Students may have extensions, so an assigned lab's solution goes out only on request.
+      const isWanted = [...previous, ...requested].includes(slug) || !assigned.includes(slug);
+      if (audience === 'grader' || isWanted) references.push(slug);
+    } else if (requested.includes(slug))
+      throw new UsageError({
+        problem,
+        advice: 'export it once these are closed, or change their dates in course.yml',
+      });
+    else if (previous.includes(slug))
+      notes.push(`${problem}. It is taken out, but stays in the history of a repository.`);
+    else notes.push(problem);
+  }
+  return { references, notes };
+}
 
 /** Returns the record of an export that was cut short, which the same command may finish. */
 function requireEmpty(

@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import { goSkeletonFolder, type Language } from '../../grader/languages/language.ts';
 import { readText } from '../../grader/os/files.ts';
 import { labFolder, ROOT, solutionFolder } from '../../grader/os/paths.ts';
+import { findDrill } from '../../grader/os/workspace.ts';
 import { UsageError } from '../terminal/errors.ts';
 
 export { labFolder, ROOT };
@@ -28,8 +29,13 @@ export function requireInstructorCopy(command: string): void {
   throw new UsageError({ problem, advice: 'use the repository it was made from' });
 }
 
-/** @throws {UsageError} in a copy of the course made for students */
+/** @throws {UsageError} in a copy of the course made for students, or in a drill or exam on the lab */
 export function requireSolution(slug: string, language?: Language): string {
+  const drill = findDrill();
+  if (drill !== undefined && existsSync(join(drill, 'work', slug))) {
+    const problem = `the solution to ${slug} is not available in a drill or an exam`;
+    throw new UsageError({ problem, advice: 'lab test and lab replay lead to the bug' });
+  }
   const folder = join(solutionFolder(slug), language === 'go' ? 'go' : '');
   if (existsSync(folder)) return folder;
   const problem = `this copy of the course has no solution to ${slug}${language === 'go' ? ' in Go' : ''}`;

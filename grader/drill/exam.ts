@@ -2,19 +2,15 @@
  * An exam: chooses a student's bug, and marks its repair. A repair earns all points or none, since
  * the copy passes most scenarios with the bug still in it.
  */
-import { existsSync } from 'node:fs';
-import { join } from 'node:path';
-import { diffLines } from 'diff';
 import * as z from 'zod';
-import { filesIn } from '../course/output-folder.ts';
 import { buildPartResult, buildReport } from '../grading/assemble.ts';
 import { grade } from '../grading/grade.ts';
 import type { GradeOptions } from '../grading/options.ts';
-import { type Lab, pointsOf } from '../lab/lab.ts';
-import { readText } from '../os/files.ts';
+import { asSimulated, type Lab, pointsOf } from '../lab/lab.ts';
 import { type Report, type ScenarioResult, scenariosIn } from '../results/report.ts';
 import { plural } from '../results/text.ts';
 import { abbreviateList } from '../submission/abbreviate.ts';
+import { type Changes, changesBetween, ownProgramIn } from './changes.ts';
 import type { Bug, BugSearch } from './plant.ts';
 
 /** What the instructor keeps about one student's bug. */
@@ -88,6 +84,10 @@ export async function markRepair(
     grade({ ...request, only, shouldRunBlockedParts: true, ...options });
   const bugReport = await gradeOnly(key.failing, { seeds: { count: 1 } });
   if (bugReport.problems.length > 0) return bugReport;
+  const changes = changesBetween(
+    await ownProgramIn(asSimulated(lab), original),
+    await ownProgramIn(asSimulated(lab), request.submission),
+  );
   const reportOn = (result: ScenarioResult | undefined, ...notes: string[]): Report => {
     if (result === undefined) throw new Error(`${lab.slug} no longer has ${key.scenario}`);
     const points = pointsOf(lab);
@@ -99,7 +99,8 @@ export async function markRepair(
     };
     return {
       ...buildReport(lab, bugReport.submission, [], [buildPartResult(part, [marked])]),
-      marking: [...notes, describeChanges(original, request.submission)].join(' '),
+      marking: [...notes, describeChanges(changes)].join(' '),
+      ...(changes.isAnotherProgram && marked.earned > 0 && { review: [describeChanges(changes)] }),
     };
   };
   const [symptom] = badResultsIn(bugReport);
@@ -133,27 +134,8 @@ const badResultsIn = (report: Report) =>
     scenariosIn(report).filter((result) => result.verdict === verdict),
   );
 
-/** Comparing takes time that grows with the square of the difference. */
-const CHANGED_LINES_MAX = 500;
-
-/** A repair differs in a few lines at most, and another program in hundreds. */
-function describeChanges(original: string, repaired: string): string {
-  let count = 0;
-  for (const name of filesIn(original)) {
-    const file = join(repaired, name);
-    const changes = diffLines(
-      readText(join(original, name)),
-      existsSync(file) ? readText(file) : '',
-      {
-        ignoreWhitespace: true,
-        maxEditLength: CHANGED_LINES_MAX,
-      },
-    );
-    if (changes === undefined)
-      return `It differs from the code before the exam by over ${CHANGED_LINES_MAX} added or removed lines.`;
-    for (const change of changes) if (change.added || change.removed) count += change.count;
-  }
-  return count === 0
-    ? 'It is the same as the code before the exam.'
-    : `It differs from the code before the exam by ${plural(count, 'added or removed line')}.`;
+function describeChanges({ lineCount }: Changes): string {
+  if (lineCount === 0) return 'It is the same as the code before the exam.';
+  const amount = lineCount ? plural(lineCount, 'added or removed line') : 'too many lines to count';
+  return `It differs from the code before the exam by ${amount}.`;
 }

@@ -4,7 +4,7 @@ import type { Assignment } from './course-schema.ts';
 import { type Lab, pointsOf, scenariosOf } from './lab.ts';
 
 /** `Fri 26 Feb 2027, 23:59 EST`; '' without a deadline. */
-export function formatDue({ due }: Assignment, timeZone = 'UTC'): string {
+export function formatDue({ due }: Pick<Assignment, 'due'>, timeZone = 'UTC'): string {
   if (due === undefined) return '';
   const parts = new Intl.DateTimeFormat('en-US', {
     weekday: 'short',

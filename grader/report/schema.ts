@@ -212,6 +212,11 @@ export const reportSchema = z.strictObject({
   parts: z.array(partResult).readonly(),
   explain: explanation.optional().describe('What the student knows of their own runs.'),
   marking: z.string().optional().describe('How an exam or the questions went into the mark.'),
+  review: z
+    .array(z.string())
+    .readonly()
+    .optional()
+    .describe('Why the instructor should look at the repair of an exam.'),
   notes: z
     .array(z.string())
     .readonly()

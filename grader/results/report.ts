@@ -258,6 +258,8 @@ export interface Report {
   readonly notes?: readonly string[];
   /** How an exam or the questions went into the mark. A student's copy has it among the notes. */
   readonly marking?: string;
+  /** Why the instructor should look at the repair of an exam. */
+  readonly review?: readonly string[];
   readonly points: number;
   readonly earned: number;
   /** Something is undecided, so `earned` is a lower bound and no score. */

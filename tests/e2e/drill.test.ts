@@ -87,6 +87,15 @@ describe('an exam', LONG, () => {
     expect(read(program('exam/copies', 'ada'))).not.toBe(SOLUTION);
   });
 
+  test.each(['diff payments --solution --yes', 'view payments A1 --solution --code'])(
+    'gives no solution to lab %s',
+    async (args) => {
+      expect(await run(args, 2, 'exam/copies/ada')).toContain(
+        'not available in a drill or an exam',
+      );
+    },
+  );
+
   test('is not replaced with another secret', async () => {
     write('other', 'another secret of more than sixteen bytes');
     expect(await run(MAKE.replace(/secret$/, 'other'), 2)).toContain('may have been handed out');
@@ -104,5 +113,14 @@ describe('an exam', LONG, () => {
     await run('batch roster.csv --submissions repairs --exam exam');
     expect(marks()).toMatch(/^ada,payments,100,100,.*same as the code before the exam/m);
     expect(marks()).toMatch(/^bob,payments,0,100,.*A run that the bug broke does not pass/m);
+    expect(read('exam/grades/review.txt')).not.toContain('another program');
+  });
+
+  test('lists a repair that is another program', async () => {
+    write(program('repairs', 'bob'), "export * from './brought.ts';\n");
+    write('repairs/bob/work/payments/brought.ts', SOLUTION);
+    const output = await run('batch roster.csv --submissions repairs --exam exam');
+    expect(output).toContain('1 with a repair that may be another program');
+    expect(read('exam/grades/review.txt')).toMatch(/another program:\n +- bob: It differs/);
   });
 });
