@@ -2,7 +2,7 @@
 import { existsSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { statDownload } from '../../grader/course/download.ts';
-import { course } from '../../grader/lab/catalog.ts';
+import { loadAllLabs } from '../../grader/lab/catalog.ts';
 import type { Lab } from '../../grader/lab/lab.ts';
 import type { BuildProblem } from '../../grader/results/report.ts';
 import { sanitizeLine, sanitizeProblem } from '../../grader/results/sanitize.ts';
@@ -50,8 +50,10 @@ export async function lookUpSubmissions(
     });
   }
   const requestedLab = slug === undefined ? undefined : await findLab(slug).load();
-  const labs = await Promise.all(course.map((entry) => entry.load()));
+  const { labs, errors } = await loadAllLabs();
   const search = await openSubmissions(path, { labs, requestedLab, scratch });
+  // The submission may be for the lab that does not load, and must not earn 0 for that.
+  if (errors[0] && requestedLab === undefined && search.type === 'none') throw errors[0];
   if (search.type === 'found') return { type: 'submissions', submissions: search.submissions };
   if (search.type === 'ambiguous') {
     const location = search.folder === '.' ? 'the submission' : sanitizeLine(search.folder);

@@ -15,7 +15,7 @@ import {
   type MatrixRow,
   matrixLines,
 } from '../../grader/authoring/matrix.ts';
-import { findUnexpectedNoOpPasses } from '../../grader/authoring/no-op-check.ts';
+import { checkNoOps } from '../../grader/authoring/no-op-check.ts';
 import { checkSoundness, describeFailure, REFERENCE } from '../../grader/authoring/soundness.ts';
 import { SEEDS_MAX } from '../../grader/grading/options.ts';
 import { type CatalogEntry, isMutantInstalled, isPackagedLab } from '../../grader/lab/catalog.ts';
@@ -163,8 +163,11 @@ export const command = defineCommand({
     const requirements = [...labRequirements, generatedBlocksResult, figuresResult ?? []].flat();
     const workspace = workspaceOf(slug);
     // Custom labs only: built-in labs have a test for this, and lack `no-ops.ts` when installed.
-    if (workspace !== undefined && isSimulated(lab))
-      for (const warning of await findUnexpectedNoOpPasses(lab, workspace)) printNote(ui, warning);
+    if (workspace !== undefined && isSimulated(lab)) {
+      const noOpResult = await checkNoOps(lab, workspace);
+      printRequirement(ui, noOpResult);
+      requirements.push(noOpResult);
+    }
     const cpuMs = await measureTestCpuMs(lab);
     if (cpuMs !== undefined)
       ui.out(`- one lab test takes ${(cpuMs / 1000).toFixed(1)} s of CPU here`);

@@ -7,7 +7,7 @@ import { SubmissionBuildError } from '../../grader/submission/load.ts';
 import { PAGE_SIGNATURE } from '../../grader/viewer/shared/page-signature.ts';
 import { defineCommand } from '../command.ts';
 import { chooseRun, RUN_OPTIONS, resolveLabAndScenario } from '../runs/choose-run.ts';
-import { pageFile, pageOptionsOf, writePage } from '../runs/page.ts';
+import { pageFile, pageOptionsOf, writePage, writePageAndCode } from '../runs/page.ts';
 import { openInBrowser } from '../terminal/browser.ts';
 import { requireReplaceable } from '../workspace/output-file.ts';
 import { displayPath } from '../workspace/workspace.ts';
@@ -26,7 +26,7 @@ export const command = defineCommand({
     submission: RUN_OPTIONS.submission,
     program: RUN_OPTIONS.program,
     out: { type: 'text', value: 'file', help: 'where to write the page (default: .lab/view/)' },
-    code: { type: 'flag', help: 'include the code even with --out, or if it is not your work' },
+    code: { type: 'flag', help: 'put the code into the page, for whoever gets it' },
     open: { type: 'negatable', help: 'do not open a browser' },
   },
   async run(ui, { lab: firstArg, scenario: secondArg, ...options }) {
@@ -41,7 +41,7 @@ export const command = defineCommand({
       const page = await pageOptionsOf(ui, run, options.code === true || isPrivate);
       const { replay } = page;
       const file = resolve(options.out ?? pageFile(slug, scenario.id, seed));
-      await writePage(file, page);
+      await (isPrivate && !options.code ? writePageAndCode : writePage)(file, page);
       const { verdict } = replay.result;
       ui.out(
         `${verdict} with seed ${seed}, ${replay.trace.length} events`,

@@ -1,5 +1,5 @@
 /** Chooses the next incident. */
-import { course } from '../../grader/lab/catalog.ts';
+import { course, loadAllLabs } from '../../grader/lab/catalog.ts';
 import { isServerLab, type ServerLab, scenariosOf } from '../../grader/lab/lab.ts';
 import type { AnyServerScenario, PagerMessage } from '../../grader/lab/scenario.ts';
 import { UsageError } from '../terminal/errors.ts';
@@ -17,7 +17,7 @@ export interface Candidate {
 
 /** The scenarios of all labs that can page somebody. */
 export async function allIncidents(): Promise<Candidate[]> {
-  const labs = (await Promise.all(course.map(({ load }) => load()))).filter(isServerLab);
+  const labs = (await loadAllLabs()).labs.filter(isServerLab);
   return labs.flatMap((lab) =>
     scenariosOf(lab)
       .filter(({ byHand, incident }) => byHand && incident !== undefined)

@@ -1,9 +1,13 @@
 /** Writes the HTML page of a run, by default to `.lab/view/`. */
 
-import { join } from 'node:path';
+import { basename, join } from 'node:path';
 import { writeAtomically } from '../../grader/os/files.ts';
 import { stateDiagramOf } from '../../grader/trace/state-table.ts';
-import { buildRunPage, type RunPageOptions } from '../../grader/viewer/run/page.ts';
+import {
+  buildRunPage,
+  buildRunPageAndCode,
+  type RunPageOptions,
+} from '../../grader/viewer/run/page.ts';
 import type { Ui } from '../terminal/ui.ts';
 import { findWorkspace } from '../workspace/workspace.ts';
 import { type ChosenRun, replayChosenRun } from './choose-run.ts';
@@ -42,4 +46,12 @@ export async function pageOptionsOf(
 
 export async function writePage(file: string, options: RunPageOptions): Promise<void> {
   writeAtomically(file, await buildRunPage(options));
+}
+
+/** Writes the code to a file of its own, so that whoever is sent the page does not get it. */
+export async function writePageAndCode(file: string, options: RunPageOptions): Promise<void> {
+  const codeFile = file.replace(/\.html$/, '.code.js');
+  const { html, script } = await buildRunPageAndCode(options, basename(codeFile));
+  writeAtomically(codeFile, script);
+  writeAtomically(file, html);
 }

@@ -9,6 +9,7 @@ import { customLabFile } from '../os/paths.ts';
 import type { SeedResult } from '../results/report.ts';
 import { openBundle } from '../runners/simulation/open.ts';
 import { SubmissionBuildError } from '../submission/load.ts';
+import type { Requirement } from './check.ts';
 import { bundleWithReferences } from './first-failure.ts';
 import { buildNoOpPrograms, type LoadedNoOp, type Resource } from './no-op-programs.ts';
 
@@ -71,10 +72,8 @@ export async function scenariosPassedBy(
 }
 
 /** Reports each no-op program that passes a scenario which `no-ops.ts` does not list for it. */
-export async function findUnexpectedNoOpPasses(
-  lab: SimulatedLab,
-  workspace: string,
-): Promise<string[]> {
+export async function checkNoOps(lab: SimulatedLab, workspace: string): Promise<Requirement> {
+  const description = 'a program that does no work earns nothing';
   const source = `solutions/${lab.slug}/no-ops.ts`;
   const declaredNoOps = existsSync(join(workspace, source))
     ? await importCompiled(
@@ -89,7 +88,10 @@ export async function findUnexpectedNoOpPasses(
     noOps = await buildNoOpPrograms(lab, (declaredNoOps ?? {}) as NoOpPrograms, bundle);
   } catch (error) {
     if (!(error instanceof SubmissionBuildError)) throw error;
-    return ['repairs that do no work were not tried: each shipped file must export a class'];
+    return {
+      description,
+      problems: ['no such repair can be built: each shipped file must export a class'],
+    };
   }
   const problems: string[] = [];
   for (const noOp of noOps) {
@@ -100,5 +102,5 @@ export async function findUnexpectedNoOpPasses(
         `a program that ${noOp.behaviour} passes ${unexpectedIds.join(', ')}: demand progress there, or give the reason in ${source}`,
       );
   }
-  return problems;
+  return { description, problems };
 }

@@ -88,3 +88,19 @@ export const workspaceLabs: readonly CatalogEntry[] = customLabs(workspace).map(
 
 /** All labs and outages, in the order of `lab list`. */
 export const course: readonly CatalogEntry[] = [...syllabus, ...outages, ...workspaceLabs];
+
+/** The labs that load, and the errors of the others: a draft must not stop the work on the rest. */
+export async function loadAllLabs(): Promise<{ labs: Lab[]; errors: LabLoadError[] }> {
+  const results = await Promise.all(
+    course.map(({ load }) =>
+      load().catch((error: unknown) => {
+        if (error instanceof LabLoadError) return error;
+        throw error;
+      }),
+    ),
+  );
+  return {
+    labs: results.flatMap((result) => (result instanceof LabLoadError ? [] : result)),
+    errors: results.filter((result) => result instanceof LabLoadError),
+  };
+}

@@ -234,8 +234,9 @@ describe('a second copy', () => {
   });
 
   test('of a helper gets its name back, unless its name could be meant', async () => {
-    const { notes } = await submit({ 'server.ts': '', 'log (1).ts': '', 'phase-2.ts': '' });
-    expect(notes?.match(/\S+ graded as \S+/g)).toEqual(['was graded as log.ts.']);
+    expect(await submit({ 'server.ts': '', 'log (1).ts': '', 'phase-2.ts': '' })).toMatchObject({
+      notes: expect.stringMatching(/^log \(1\).ts was graded as log.ts. Not handed in/),
+    });
   });
 });
 

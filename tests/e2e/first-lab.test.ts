@@ -1,10 +1,11 @@
 /**
  * Tests a student's first 15 minutes: the demo, `lab`, and the first lab, following its handout.
  */
-import { cpSync, existsSync, readFileSync, writeFileSync } from 'node:fs';
+import { cpSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { labFolder, solutionFolder } from '../../grader/os/paths.ts';
+import { embeddedDataOf } from '../../grader/viewer/shared/build-page.ts';
 import { LONG, lab as runLab, temporaryFolder } from './shell.ts';
 
 const folder = temporaryFolder();
@@ -75,7 +76,9 @@ describe('a newcomer', LONG, () => {
     edit('payments/payments.ts', CALL, `for (;;) try { return ${CALL} } catch {}`);
     expect(await lab('test A3', 1)).toContain('in the ledger twice');
     await lab('view --no-open', 1);
-    expect(existsSync(join(folder(), '.lab', 'view', 'payments-A3-1.html'))).toBe(true);
+    const viewed = (name: string) => readFileSync(join(folder(), '.lab', 'view', name), 'utf8');
+    expect(JSON.stringify(embeddedDataOf(viewed('payments-A3-1.html')))).not.toContain('for (;;)');
+    expect(viewed('payments-A3-1.code.js')).toContain('for (;;)');
     expect(await lab('hint')).toMatch(/charge is still the skeleton's[\s\S]*Hint 1 of 3/);
   });
 

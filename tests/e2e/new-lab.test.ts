@@ -108,7 +108,17 @@ describe('a lab of one’s own', LONG, () => {
     );
     expect(output).toMatch(/B1 failed with seed \d/);
     expect(output).toContain('A1 passes: points for nothing');
-    expect(output).toContain('a program that never answers passes A1');
+    expect(output).toMatch(/✗ a program that does no work[\s\S]*never answers passes A1/);
+  });
+
+  test('that does not build stops the grading of no other lab', async () => {
+    const cwd = workspace();
+    cpSync(join(ROOT, 'solutions/payments/payments.ts'), fileOf('class/ada/payments.ts'));
+    await withEdit(definition(), { find: 'hours:', replace: 'hours: (' }, async () => {
+      expect(await lab('grade class/ada --seeds 1', { cwd })).toContain('100/100');
+      await lab('batch class --lab payments --seeds 1', { cwd });
+      expect(await lab('grade solutions/two-phase', { cwd, exitCode: 2 })).toContain('lab.ts');
+    });
   });
 
   test.each([

@@ -1,4 +1,4 @@
-/** Which code the page of `lab view` holds: the learner's own, and only on a private page. */
+/** Which code the page of `lab view` holds: none, unless it is asked for. */
 import { cpSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeAll, expect, test } from 'vitest';
@@ -22,7 +22,8 @@ async function filesOnPage(args: string): Promise<string[]> {
 }
 
 test.each([
-  ['payments A1', true],
+  ['payments A1', false],
+  ['payments A1 --code', true],
   ['payments A1 --out run.html', false],
   ['payments A1 --solution', false],
   ['payments A1 --solution --code', true],
@@ -32,7 +33,7 @@ test.each([
 
 test('a page never holds the reference that stands in for an earlier lab', LONG, async () => {
   await lab('test kv-raft A1 --with-reference raft', { cwd: root() });
-  const files = await filesOnPage('kv-raft A1');
+  const files = await filesOnPage('kv-raft A1 --code');
   expect(files).toContain('server.ts');
   expect(files).not.toContain('../raft/raft.ts');
 });

@@ -1,16 +1,30 @@
 /** The page of one run. It embeds the events as data; `browser/` draws them. */
 import { buildPage } from '../shared/build-page.ts';
 import { type RunPageOptions, runPageData } from './convert.ts';
+import type { RunPageData } from './data.ts';
 
 export type { RunPageOptions };
 
 /** Returns the HTML of the page. */
-export async function buildRunPage(options: RunPageOptions): Promise<string> {
-  const data = runPageData(options);
+export const buildRunPage = (options: RunPageOptions): Promise<string> =>
+  pageOf(runPageData(options));
+
+/**
+ * A page that holds no code, so that it can be passed on. It shows the code as long as `script`
+ * lies beside it under the given name.
+ */
+export async function buildRunPageAndCode(options: RunPageOptions, scriptName: string) {
+  const { sources, ...data } = runPageData(options);
+  const script = `globalThis.faultlabSources = ${JSON.stringify(sources ?? {})};\n`;
+  return { html: await pageOf(data, scriptName), script };
+}
+
+function pageOf(data: RunPageData, companion?: string): Promise<string> {
   return buildPage({
     viewer: 'run',
     title: `${data.scenario} ${data.title}: ${data.lab}, seed ${data.seed}`,
     noscript: 'This page draws a recorded run with JavaScript; please allow it.',
     data,
+    companion,
   });
 }

@@ -18,10 +18,12 @@ export interface PageParts {
   readonly data: unknown;
   /** The entry point of a web worker. The script reads its code with `readEmbedded('worker')`. */
   readonly worker?: string;
+  /** The name of a script beside the page, which runs first if it is there. */
+  readonly companion?: string | undefined;
 }
 
 export async function buildPage(parts: PageParts): Promise<string> {
-  const { viewer, title, noscript, data, worker } = parts;
+  const { viewer, title, noscript, data, worker, companion } = parts;
   const folder = join(ROOT, 'grader', 'viewer', viewer, 'browser');
   const [styles, script, workerScript] = await Promise.all([
     bundleFile(folder, 'page.css'),
@@ -37,6 +39,7 @@ export async function buildPage(parts: PageParts): Promise<string> {
     `<noscript>${noscript}</noscript>`,
     embed('data', data),
     ...(workerScript === undefined ? [] : [embed('worker', workerScript)]),
+    ...(companion ? [`<script src="${encodeURIComponent(companion)}"></script>`] : []),
     `<script type="module">${script}</script>`,
     '</body></html>\n',
   ].join('\n');

@@ -5,7 +5,9 @@ import type { RunPageData } from '../data.ts';
 import { showRun } from './run-view.ts';
 
 const element = document.body.appendChild(createElement('main'));
-showRun(element, await readEmbedded<RunPageData>('data'));
+// A script beside the page may have set this; see `buildRunPageAndCode`.
+const { faultlabSources } = globalThis as { faultlabSources?: RunPageData['sources'] };
+showRun(element, { sources: faultlabSources, ...(await readEmbedded<RunPageData>('data')) });
 // The benchmark and the tests wait for this attribute.
 requestAnimationFrame(() => {
   document.documentElement.dataset.readyMs = String(performance.now());
