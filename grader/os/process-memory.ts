@@ -3,7 +3,8 @@
  * a program lists all processes in the background, and a reading is up to a second old.
  */
 import { execFile } from 'node:child_process';
-import { readFileSync } from 'node:fs';
+import { globSync, readFileSync } from 'node:fs';
+import { basename } from 'node:path';
 
 const BYTES_PER_KB = 1024;
 
@@ -121,6 +122,31 @@ export function memoryGaugeOfChildren(program: string): () => number {
       children.filter((child) => readProc(`${child}/comm`)?.trim() === program).map(readRssBytes),
     );
   };
+}
+
+/**
+ * Returns a function that lists a process and all its descendants, each with its resident bytes. On
+ * Windows, it finds no descendants.
+ */
+export function treeGaugeOf(root: number): () => { pid: number; bytes: number }[] {
+  const sinceMs = performance.now();
+  const childrenOf = (pid: number): number[] => {
+    if (!isProcReadable())
+      return getProcessSnapshot(sinceMs).flatMap((entry) =>
+        entry.parentPid === pid ? entry.pid : [],
+      );
+    // Each thread has its own list of children.
+    const lists = globSync(`/proc/${pid}/task/*`).map((task) =>
+      readProc(`${pid}/task/${basename(task)}/children`),
+    );
+    return lists.join(' ').match(/\d+/g)?.map(Number) ?? [];
+  };
+  const bytesOf = (pid: number) =>
+    isProcReadable()
+      ? readRssBytes(pid)
+      : (getProcessSnapshot(sinceMs).find((entry) => entry.pid === pid)?.bytes ?? 0);
+  const treeOf = (pid: number): number[] => [pid, ...childrenOf(pid).flatMap(treeOf)];
+  return () => treeOf(root).map((pid) => ({ pid, bytes: bytesOf(pid) }));
 }
 
 /** Returns a function that reads the peak RSS of this process, or 0 until it grows. */

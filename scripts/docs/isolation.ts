@@ -3,6 +3,7 @@ import { escapeCell, table } from '../../cli/authoring/markdown.ts';
 import { NAME_CHARS_MAX } from '../../grader/bundler/file-names.ts';
 import { MESSAGE_BYTES_MAX } from '../../grader/cluster/delivery.ts';
 import { LOG_LINES_MAX } from '../../grader/cluster/process.ts';
+import { BUILD_MIB_MAX, BUILD_TOOLS_MAX } from '../../grader/languages/go/build-limits.ts';
 import { ISOLATIONS, type Isolation } from '../../grader/os/isolation.ts';
 import { TIMERS_MAX } from '../../grader/realm/globals.ts';
 import { RSS_BYTES_MAX } from '../../grader/runners/simulation/process-host.ts';
@@ -49,6 +50,8 @@ function limitsTable(): string {
       ['lines that a node logs in a run (later ones are left out)', formatCount(LOG_LINES_MAX)],
       ['turns of the simulation in a run (a lab can allow more)', formatCount(EVENTS_MAX)],
       ['memory of the process that runs a submission', formatMib(RSS_BYTES_MAX)],
+      ['memory of compiling and linking Go (not measured on Windows)', `${BUILD_MIB_MAX} MiB`],
+      ['compilers and linkers of Go that run at a time', formatCount(BUILD_TOOLS_MAX)],
       ['CPU time of a run that does not return', `${RUN_TIMEOUT_MS / 1000} s`],
     ],
   );

@@ -19,6 +19,7 @@ import { programFiles } from '../../os/program-files.ts';
 import { type Sandbox, sandboxPrefix, whyNoSandbox } from '../../os/sandbox.ts';
 import type { BuildProblem } from '../../results/report.ts';
 import { LanguageUnavailableError } from '../language.ts';
+import { BUILD_MIB_MAX, BUILD_TOOLS_MAX, limitMemory } from './build-limits.ts';
 
 const MINOR_VERSION_MIN = 27;
 /** The first build also compiles the standard library. */
@@ -34,22 +35,31 @@ const ENVIRONMENT = {
   GOARCH: 'wasm',
   CGO_ENABLED: '0',
   GO111MODULE: 'on',
-  GOFLAGS: '-mod=readonly -buildvcs=false -trimpath',
+  GOFLAGS: `-mod=readonly -buildvcs=false -trimpath -p=${BUILD_TOOLS_MAX}`,
+  GOMAXPROCS: `${BUILD_TOOLS_MAX}`,
   GOTOOLCHAIN: 'local',
   GOWORK: 'off',
 };
 
 const EXECA_OPTIONS = { reject: false, timeout: BUILD_TIMEOUT_MS } as const;
 
+/** A build that is killed does not remove its temporary files, so they go with its folder. */
+const temporaryFilesIn = (folder: string) => ({ GOTMPDIR: folder });
+
 /** Runs the command `go` with the settings for WebAssembly. Never rejects. */
 export async function runGo(args: readonly string[], cwd?: string) {
   const { execa } = await import('execa');
-  return execa('go', args, { ...EXECA_OPTIONS, cwd, env: ENVIRONMENT });
+  const env = { ...ENVIRONMENT, ...(cwd && temporaryFilesIn(cwd)) };
+  return limitMemory(execa('go', args, { ...EXECA_OPTIONS, cwd, env }));
 }
 
-type RunGo = (
-  args: readonly string[],
-) => Promise<{ failed: boolean; stderr: string; exitCode?: number; shortMessage?: string }>;
+type RunGo = (args: readonly string[]) => Promise<{
+  failed: boolean;
+  stderr: string;
+  exitCode?: number;
+  shortMessage?: string;
+  isOutOfMemory: boolean;
+}>;
 
 /**
  * A `go` that sees only its installation, `folder`, and a cache that it cannot write to. The parts of
@@ -69,11 +79,13 @@ async function sandboxedGo(files: GoModule, folder: string): Promise<RunGo> {
   const env = { ...ENVIRONMENT, GOROOT: root, HOME: '/tmp' };
   const run = (sandbox: Sandbox, GOCACHE: string, args: readonly string[]) => {
     const [file, ...options] = sandboxPrefix(sandbox);
-    return execa(file, [...options, go, ...args], {
-      ...EXECA_OPTIONS,
-      env: { ...env, GOCACHE },
-      extendEnv: false,
-    });
+    return limitMemory(
+      execa(file, [...options, go, ...args], {
+        ...EXECA_OPTIONS,
+        env: { ...env, GOCACHE, ...(sandbox.cwd && temporaryFilesIn(sandbox.cwd)) },
+        extendEnv: false,
+      }),
+    );
   };
   const quoted = [...files.values()].flatMap((text) => text.match(/(?<=")[a-z][\w/]*(?=")/g) ?? []);
   const imports = [...new Set(quoted)].filter((name) => isStandardPackage(root, name));
@@ -136,7 +148,12 @@ export async function buildGo(
       ? await sandboxedGo(files, folder)
       : (args) => runGo(args, folder);
   const build = (target: string) => go(['build', '-buildmode=exe', '-o', '.wasm', target]);
-  const { failed, stderr, exitCode, shortMessage } = await build('.');
+  const { failed, stderr, exitCode, shortMessage, isOutOfMemory } = await build('.');
+  if (isOutOfMemory) {
+    const text = `compiling and linking it reached the limit of memory, ${BUILD_MIB_MAX} MiB`;
+    const advice = 'Look for a very large array or constant, and make it with make() when needed.';
+    return { problems: [{ where: WHOLE_SUBMISSION, text, advice }] };
+  }
   if (failed) {
     const output = stderr.replaceAll(folder, '.');
     const problems = problemsIn(output, files);

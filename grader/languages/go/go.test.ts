@@ -8,9 +8,10 @@ import type { Scenario } from '../../lab/scenario.ts';
 import { openBundle } from '../../runners/simulation/open.ts';
 import type { SimulationSession } from '../../runners/simulation/session.ts';
 import { loadSubmission, SubmissionBuildError } from '../../submission/load.ts';
+import { withTempFolder } from '../../submission/temp-folder.ts';
 import { describeWithGo } from '../../testing/go.ts';
 import { goSkeletonFolder } from '../language.ts';
-import { goVersion } from './build.ts';
+import { buildGo, goVersion } from './build.ts';
 
 const lab = { ...asSimulated(await loadLab('raft')), prepare: () => {}, invariants: () => [] };
 
@@ -113,4 +114,19 @@ describeWithGo('a node in Go', () => {
       problems: [{ where: expect.stringMatching(where), text: expect.stringMatching(text) }],
     });
   });
+
+  test.for([false, true])(
+    'a build that fills the memory fails (sandbox: %s)',
+    async (isUntrusted) => {
+      const program =
+        'package main\nvar Large = [900 << 20]byte{900<<20 - 1: 1}\nfunc main() { Large[len(Large[:7])]++ }\n';
+      const files = new Map([
+        ['go.mod', 'module large\ngo 1.27\n'],
+        ['main.go', program],
+      ]);
+      expect(await withTempFolder((folder) => buildGo(files, folder, isUntrusted))).toMatchObject({
+        problems: [{ text: expect.stringContaining('the limit of memory, 700 MiB') }],
+      });
+    },
+  );
 });
