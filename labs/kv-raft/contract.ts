@@ -92,6 +92,12 @@ export interface Entry {
 /** The most entries that a server may apply between two snapshots (part C). */
 export const SNAPSHOT_EVERY = 50;
 
+/**
+ * No scenario builds a state of this size, but your own store under `lab up` may. After a longer
+ * snapshot, SNAPSHOT_EVERY no longer binds: the debriefing says how long a server should wait.
+ */
+export const LARGE_SNAPSHOT_CHARACTERS = 100_000;
+
 /** Your server: `new Server(node, raft)` on each boot, with nothing in memory. */
 export interface StateMachine {
   /**

@@ -318,7 +318,7 @@ export interface Replicated {
   sync(): Promise<boolean>;
 }
 
-/** A snapshot is taken after this many entries. */
+/** A snapshot is taken after this many entries, or later if the state is very large. */
 export const SNAPSHOT_EVERY = 50;
 
 /**

@@ -448,8 +448,8 @@ export default defineMutants([
     killedBy: 'C3',
     id: 'K10',
     common: true,
-    find: 'JSON.stringify({ data: [...this.#data], sessions: [...this.#sessions] })',
-    replace: 'JSON.stringify({ data: [...this.#data], sessions: [] })',
+    find: 'sessions: [...this.#sessions]',
+    replace: 'sessions: []',
   }),
   server('sessions-kept-for-ever', {
     bug: 'Every answer is remembered under a name of its own, and none is ever forgotten.',
@@ -493,31 +493,25 @@ export default defineMutants([
     bug: 'The map of the keys is turned into JSON as it is, which gives {}.',
     killedBy: 'C2',
     common: true,
-    find: 'JSON.stringify({ data: [...this.#data], sessions: [...this.#sessions] })',
-    replace:
-      'JSON.stringify({ data: this.#data, sessions: [...this.#sessions] }).replace(\'"data":{}\', \'"data":[]\')',
+    find: 'void this.#takeSnapshot(index, { data: [...this.#data], sessions: [...this.#sessions] });',
+    replace: `const text = JSON.stringify({ data: this.#data, sessions: [...this.#sessions] });
+      this.#raft.snapshot(index, text.replace('"data":{}', '"data":[]'));`,
   }),
   server('snapshot-a-moment-later', {
     bug: 'The state is saved a moment after its index was noted, and has changed by then.',
     killedBy: 'C2',
     common: true,
-    find: `const data = JSON.stringify({ data: [...this.#data], sessions: [...this.#sessions] });
-      this.#snapshotIndex = index;
-      this.#raft.snapshot(index, data);`,
-    replace: `this.#snapshotIndex = index;
-      setTimeout(() => {
-        const data = JSON.stringify({ data: [...this.#data], sessions: [...this.#sessions] });
-        this.#raft.snapshot(index, data);
+    find: 'void this.#takeSnapshot(index, { data: [...this.#data], sessions: [...this.#sessions] });',
+    replace: `setTimeout(() => {
+        void this.#takeSnapshot(index, { data: [...this.#data], sessions: [...this.#sessions] });
       }, 30);`,
   }),
   server('answers-not-in-the-snapshot', {
     bug: 'The snapshot holds the numbers of the requests, but not what they gave.',
     killedBy: 'C3',
-    find: 'JSON.stringify({ data: [...this.#data], sessions: [...this.#sessions] })',
-    replace: `JSON.stringify({
-        data: [...this.#data],
-        sessions: [...this.#sessions].map(([client, { seq }]) => [client, { seq, result: {} }]),
-      })`,
+    find: 'sessions: [...this.#sessions]',
+    replace:
+      'sessions: [...this.#sessions].map(([client, { seq }]) => [client, { seq, result: {} }])',
   }),
   server('only-the-leader-saves', {
     bug: 'Only the server that answers somebody takes snapshots.',

@@ -2,9 +2,11 @@
  * A key-value server on a replicated log. Each request becomes an entry. Every server executes the
  * entry when Raft applies it, and the server that proposed it answers the client.
  */
+import { sleep } from 'faultlab/node';
 import {
   type Entry,
   type KvContext,
+  LARGE_SNAPSHOT_CHARACTERS,
   type LogIndex,
   type Operation,
   type Raft,
@@ -26,7 +28,15 @@ interface Waiter {
   readonly answer: (reply: Reply) => void;
 }
 
+/** What a snapshot holds. Values and sessions never change in place, so this is a frozen view. */
+interface State {
+  readonly data: readonly [string, string][];
+  readonly sessions: readonly [string, Session][];
+}
+
 const NOT_LEADER: Reply = { ok: false, error: 'not-leader' };
+/** This much of a snapshot is made at a time, which takes about a millisecond. */
+const CHARACTERS_PER_SLICE = 200_000;
 
 export default class Server implements StateMachine {
   readonly #raft: Raft;
@@ -34,6 +44,8 @@ export default class Server implements StateMachine {
   #sessions = new Map<string, Session>();
   #applied: LogIndex = 0;
   #snapshotIndex: LogIndex = 0;
+  /** By how many characters the log must still grow before another snapshot pays. */
+  #charactersToWait = 0;
   readonly #waiters = new Map<LogIndex, Waiter>();
   #pendingReads: { readonly index: LogIndex; readonly resolve: () => void }[] = [];
 
@@ -72,11 +84,34 @@ export default class Server implements StateMachine {
     this.#waiters.delete(index);
     // A different term means that another leader's entry has replaced the proposed one.
     waiter?.answer(waiter.term === term ? { ok: true, result } : NOT_LEADER);
+    this.#charactersToWait -= command?.length ?? 0;
+    if (this.#charactersToWait > 0) return;
     if (index - this.#snapshotIndex >= SNAPSHOT_EVERY) {
-      const data = JSON.stringify({ data: [...this.#data], sessions: [...this.#sessions] });
       this.#snapshotIndex = index;
-      this.#raft.snapshot(index, data);
+      void this.#takeSnapshot(index, { data: [...this.#data], sessions: [...this.#sessions] });
     }
+  }
+
+  /**
+   * A small state is saved at once. A large one becomes JSON slice by slice, and entries and
+   * heartbeats go on in between: a leader that stood still for all of it would be deposed.
+   */
+  async #takeSnapshot(index: LogIndex, { data, sessions }: State): Promise<void> {
+    this.#charactersToWait = Number.POSITIVE_INFINITY;
+    const slices: string[] = [];
+    let [start, characters] = [0, 0];
+    for (const [at, [key, value]] of data.entries()) {
+      if (characters > CHARACTERS_PER_SLICE) {
+        slices.push(itemsOf(data.slice(start, at)));
+        [start, characters] = [at, 0];
+        await sleep(0);
+      }
+      characters += key.length + value.length;
+    }
+    slices.push(itemsOf(data.slice(start)));
+    const text = `{"data":[${slices.join()}],"sessions":${JSON.stringify(sessions)}}`;
+    this.#charactersToWait = waitAfter(text);
+    this.#raft.snapshot(index, text);
   }
 
   /** A request may be in the log twice. Deduplicating here gives the same result on all servers. */
@@ -109,13 +144,11 @@ export default class Server implements StateMachine {
   }
 
   restore({ index, data }: { readonly index: LogIndex; readonly data: string }): void {
-    const snapshot = JSON.parse(data) as {
-      data: [string, string][];
-      sessions: [string, Session][];
-    };
+    const snapshot = JSON.parse(data) as State;
     this.#data = new Map(snapshot.data);
     this.#sessions = new Map(snapshot.sessions);
     this.#snapshotIndex = index;
+    this.#charactersToWait = waitAfter(data);
     this.#advanceTo(index);
     // The snapshot does not say what became of these entries, so their clients must retry.
     for (const [at, { answer }] of this.#waiters) {
@@ -136,4 +169,17 @@ export default class Server implements StateMachine {
   dump(): Readonly<Record<string, string>> {
     return Object.fromEntries([...this.#data].filter(([, value]) => value !== ''));
   }
+}
+
+/** The JSON of a list, without its brackets. */
+function itemsOf(list: readonly unknown[]): string {
+  return JSON.stringify(list).slice(1, -1);
+}
+
+/**
+ * After a large snapshot, the log must grow by as much before the next. Then a write costs the same
+ * whatever the size of the state. The random part keeps the servers from all saving at one time.
+ */
+function waitAfter(snapshot: string): number {
+  return snapshot.length > LARGE_SNAPSHOT_CHARACTERS ? snapshot.length * (1 + Math.random()) : 0;
 }

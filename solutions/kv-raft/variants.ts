@@ -71,6 +71,10 @@ const variants: readonly Variant[] = [
     [READ_BY_THE_LOG],
     BEFORE_PART_D,
   ),
+  defineVariant('snapshots-in-pieces', 'Even a small snapshot is made, saved and sent in pieces.', [
+    server('CHARACTERS_PER_SLICE = 200_000', 'CHARACTERS_PER_SLICE = 10'),
+    { file: '../raft/raft.ts', find: 'PER_PIECE = 500_000', replace: 'PER_PIECE = 150' },
+  ]),
   defineVariant('many-snapshots', 'A snapshot after every ten entries.', [
     server('index - this.#snapshotIndex >= SNAPSHOT_EVERY', 'index - this.#snapshotIndex >= 10'),
   ]),

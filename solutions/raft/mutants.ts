@@ -767,7 +767,7 @@ export default defineMutants([
     bug: 'The journal is rewritten in place: a crash in between leaves neither the old nor the new.',
     killedBy: 'D5',
     common: true,
-    find: 'await this.#disk.write(JOURNAL_NEXT, encode(this.#state()));\n          await this.#disk.fsync(JOURNAL_NEXT);\n          await this.#disk.rename(JOURNAL_NEXT, JOURNAL);\n          await this.#disk.fsyncDirectory();',
+    find: 'await this.#writeState(JOURNAL_NEXT);\n          await this.#disk.fsync(JOURNAL_NEXT);\n          await this.#disk.rename(JOURNAL_NEXT, JOURNAL);\n          await this.#disk.fsyncDirectory();',
     replace:
       'await this.#disk.write(JOURNAL, encode(this.#state()));\n          await this.#disk.fsync(JOURNAL);',
   }),

@@ -593,7 +593,7 @@ const variants: Variant[] = [
       },
       {
         file: 'raft.ts',
-        find: 'await this.#disk.write(JOURNAL_NEXT, encode(this.#state()));',
+        find: 'await this.#writeState(JOURNAL_NEXT);',
         replace:
           "this.#lineNumber = 0;\n          await this.#disk.write(JOURNAL_NEXT, '0 ' + encode(this.#state()));",
       },

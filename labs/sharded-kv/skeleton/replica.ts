@@ -28,11 +28,20 @@ interface Waiter {
   readonly done: (result: unknown) => void;
 }
 
+/** No scenario builds a state of this size, but a store under `lab up` may. */
+const LARGE_SNAPSHOT_CHARACTERS = 200_000;
+
+/** After a large snapshot, the log must grow by as much, so a write costs the same in any state. */
+const waitAfter = (snapshot: string) =>
+  snapshot.length > LARGE_SNAPSHOT_CHARACTERS ? snapshot.length * (1 + Math.random()) : 0;
+
 export class Replica implements Replicated {
   readonly #raft: Raft;
   readonly #machine: () => StateMachine;
   #applied = 0;
   #snapshotIndex = 0;
+  /** By how many characters the log must still grow before another snapshot pays. */
+  #charactersToWait = 0;
   readonly #waiters = new Map<number, Waiter>();
   #readers: { readonly index: number; readonly done: () => void }[] = [];
 
@@ -78,14 +87,18 @@ export class Replica implements Replicated {
     // A different term means that another leader has overwritten the waiter's entry.
     waiter?.done(waiter.term === term ? result : null);
     this.#failWaitersBefore(term);
-    if (index - this.#snapshotIndex < SNAPSHOT_EVERY) return;
+    this.#charactersToWait -= command?.length ?? 0;
+    if (index - this.#snapshotIndex < SNAPSHOT_EVERY || this.#charactersToWait > 0) return;
+    const data = this.#machine().save();
     this.#snapshotIndex = index;
-    this.#raft.snapshot(index, this.#machine().save());
+    this.#charactersToWait = waitAfter(data);
+    this.#raft.snapshot(index, data);
   }
 
   restore({ index, data }: { readonly index: number; readonly data: string }): void {
     this.#machine().restore(data);
     this.#snapshotIndex = index;
+    this.#charactersToWait = waitAfter(data);
     this.#advanceTo(index);
     for (const [waiterIndex, { done }] of this.#waiters) {
       if (waiterIndex > index) continue;
