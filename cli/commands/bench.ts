@@ -16,6 +16,7 @@ import type { Contender } from '../../grader/servers/bench/contender.ts';
 import { startEtcd } from '../../grader/servers/bench/etcd.ts';
 import {
   type BenchWorkload,
+  FILL_TIMEOUT_MS,
   type Measurement,
   measure,
   quantile,
@@ -99,6 +100,14 @@ export const command = defineCommand({
       const { entrants, notes } = await entrantsOf(lab, source);
       await runRounds(entrants, workload, rounds);
       const method = `${plural(clients, 'client')}, ${plural(keys, 'key')}, values of ${VALUE_BYTES} bytes; the median of ${plural(rounds, 'round')}. All processes share ${plural(availableParallelism(), 'core')}, whose load was ${load.toFixed(1)} before.`;
+      for (const entrant of entrants) {
+        const held = Math.min(...entrant.rounds.map((round) => round.keys));
+        if (held === keys) continue;
+        const seconds = FILL_TIMEOUT_MS / 1000;
+        notes.push(
+          `${entrant.name}: only ${plural(held, 'key')} were written in ${seconds} s, so it was measured with those.`,
+        );
+      }
       ui.out(...formatTable(entrants), '', ...[method, ...notes].flatMap((note) => wrap(note, 80)));
       return 0;
     } catch (error) {

@@ -12,6 +12,7 @@ import {
 import { isSystemName } from '../../grader/servers/systems.ts';
 import { truncate } from '../../grader/text/truncate.ts';
 import { defineCommand } from '../command.ts';
+import { UsageError } from '../terminal/errors.ts';
 import type { Ui } from '../terminal/ui.ts';
 import { formatAssignments, loadAssignmentRows } from '../workspace/assignments.ts';
 import { INCIDENT } from '../workspace/incidents.ts';
@@ -53,6 +54,12 @@ export const command = defineCommand({
       ? (await runningClusters(root)).find((candidate) => candidate.lab === lab.slug)
       : undefined;
     if (cluster === undefined) {
+      const folder = workFolder(root, lab.slug);
+      if (hasServers && !isServerLab(lab) && !existsSync(folder))
+        throw new UsageError({
+          problem: `${displayPath(folder)} does not exist, and no store of ${lab.slug} is up; one whose daemon was killed is gone, with its data`,
+          advice: `lab start ${lab.slug}, or lab up ${lab.slug} --solution`,
+        });
       await showProgress(ui, root, lab);
       return 0;
     }

@@ -1,6 +1,6 @@
 /** Prints the state of a running cluster as a table, once or continuously. */
 
-import { wrap } from '../../grader/results/text.ts';
+import { plural, wrap } from '../../grader/results/text.ts';
 import type { ClusterStatus } from '../../grader/runners/servers/daemon-protocol.ts';
 import { sleep } from '../../grader/servers/common.ts';
 import type { NodeHealth } from '../../grader/servers/harness/cluster/health.ts';
@@ -29,13 +29,15 @@ function formatNodes(nodes: readonly NodeHealth[]): string[] {
   );
 }
 
-function describeLosses({ lost, lastLostCount = 0 }: WriteStats): string {
+function describeLosses({ lost, lastLostCount = 0, unreadKeyCount = 0 }: WriteStats): string {
   if (lost.length === 0)
     return lastLostCount > 0 ? `${lastLostCount} LOST when last read` : 'losses not checked';
   const losses = lost.filter(({ count }) => count > 0);
   if (losses.length > 1 && lost.every(({ count }) => count === losses[0]?.count))
     return `${losses[0]?.count} LOST on each of ${losses.map(({ node }) => node).join(', ')}`;
-  return losses.map(({ node, count }) => `${count} LOST on ${node}`).join(', ') || 'none lost';
+  const texts = losses.map(({ node, count }) => `${count} LOST${node ? ` on ${node}` : ''}`);
+  if (unreadKeyCount > 0) texts.push(`${plural(unreadKeyCount, 'key')} not read back yet`);
+  return texts.join(', ') || 'none lost';
 }
 
 export function formatWriteStats(stats: WriteStats): string[] {

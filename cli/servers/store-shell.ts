@@ -8,6 +8,13 @@ import { type RunningCluster, runNodeOperation } from './daemons.ts';
 const toBytes = (text: string) => Buffer.from(text).toString('latin1');
 const toText = (bytes: string) => sanitize(Buffer.from(bytes, 'latin1').toString(), Infinity);
 
+/** @throws {Error} with the gateway's error */
+function linesOf(reply: CommandReply): string[] {
+  if (typeof reply !== 'object' || reply === null) return [toText(String(reply ?? '(nil)'))];
+  if ('error' in reply) throw new Error(toText(reply.error.replace(/^ERR /, '')));
+  return Object.values<CommandReply>(reply as Record<string, CommandReply>).flatMap(linesOf);
+}
+
 /** Resolves to the exit code. @throws {Error} with the gateway's error */
 export async function runStoreCommand(
   ui: Ui,
@@ -16,8 +23,6 @@ export async function runStoreCommand(
 ): Promise<number> {
   const args = words.map(toBytes);
   const reply = (await runNodeOperation(cluster, CLIENTS, 'command', ...args)) as CommandReply;
-  if (typeof reply !== 'object' || reply === null) ui.out(toText(String(reply ?? '(nil)')));
-  else if ('error' in reply) throw new Error(toText(reply.error.replace(/^ERR /, '')));
-  else ui.out(...('status' in reply ? [reply.status] : reply.map(toText)));
+  ui.out(...linesOf(reply));
   return 0;
 }

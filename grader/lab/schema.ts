@@ -164,11 +164,13 @@ const liveSchema = z.strictObject({
   nodes: nodeCounts,
   guarantee: z.enum(['linearizable', 'regular']).optional(),
   neverCrash: stringList.optional(),
+  haltsOnDiskError: z.boolean().optional(),
   setUp: functionSchema.optional(),
   get: functionSchema,
   put: functionSchema,
   append: functionSchema.optional(),
   cas: functionSchema.optional(),
+  remove: functionSchema.optional(),
   commands: z.record(z.string().lowercase(), liveCommand).optional(),
   row: functionSchema,
 } satisfies FieldSchemas<Live>);

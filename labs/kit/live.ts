@@ -10,6 +10,7 @@ const EMPTY = '∅';
 const withoutMarks = (stored: string) => stored.replaceAll(EMPTY, '');
 
 export const raftStore = {
+  haltsOnDiskError: true,
   async get(client, key) {
     const stored = await client.call<string>('get', key);
     return stored === '' ? null : withoutMarks(stored);
@@ -20,6 +21,13 @@ export const raftStore = {
     for (let stored = from; withoutMarks(stored) === from; stored = await client.call('get', key))
       if (await client.call<boolean>('cas', key, stored, to || EMPTY)) return true;
     return false;
+  },
+  async remove(client, key) {
+    for (;;) {
+      const stored = await client.call<string>('get', key);
+      if (stored === '') return false;
+      if (await client.call<boolean>('cas', key, stored, '')) return true;
+    }
   },
   row: ({ role, term, lastLogIndex, applied }) => ({
     role: String(role),

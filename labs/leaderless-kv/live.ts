@@ -36,7 +36,8 @@ export const live: Live = {
   get: async (client, key) => (await read(client, key)).values,
   /** Replaces all siblings that it has read. */
   async put(client, key, value) {
-    const { owner, context } = await read(client, key);
+    const { owner, context, values } = await read(client, key);
+    client.replaces(values);
     const result = await client.callNode<PutResult>(owner, 'put', key, value, context, LEVEL);
     if (!result.ok) throw new Error(`${owner} says "maybe"`);
   },

@@ -43,6 +43,10 @@ const VARIABLES: Readonly<
     description: 'the folder with `redis-server` and `redis-cli`',
     fallback: 'the PATH',
   },
+  FAULTLAB_REDIS_PY: {
+    description: 'for contributors: a Python that has the package `redis`',
+    fallback: 'its test is skipped',
+  },
   FAULTLAB_STATE: {
     description: 'the folder for the data of real servers, and for their templates',
     fallback:

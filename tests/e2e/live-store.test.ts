@@ -1,7 +1,16 @@
 /** `lab up` runs a student's own store, real clients talk to it, and `lab verify` judges it. */
-import { cpSync, existsSync, readFileSync, writeFileSync } from 'node:fs';
+import {
+  cpSync,
+  existsSync,
+  readFileSync,
+  renameSync,
+  rmSync,
+  symlinkSync,
+  writeFileSync,
+} from 'node:fs';
 import { dirname, join } from 'node:path';
-import { afterEach, beforeAll, describe, expect, test } from 'vitest';
+import { Redis } from 'ioredis';
+import { afterEach, beforeAll, describe, expect, onTestFinished, test } from 'vitest';
 import { fetchStatus, findCluster, listClusters, stopDaemon } from '../../cli/servers/daemons.ts';
 import { solutionFolder } from '../../grader/os/paths.ts';
 import { listProcesses } from '../../grader/servers/harness/machines/process-tree.ts';
@@ -18,6 +27,21 @@ const redis = (...args: string[]) => run('redis-cli', ['-p', port(), ...args], {
 const status = async () => (await fetchStatus(findCluster(folder())))!;
 const leader = async () => (await status()).nodes.find(({ takesWrites }) => takesWrites);
 const startWork = () => runLab('up kv-raft --with-reference raft --port 0');
+
+const NODES = ['n1', 'n2', 'n3'];
+const tally = async () => (await status()).tally!;
+
+async function onEachNode(...commands: string[]): Promise<void> {
+  for (const command of commands)
+    for (const node of NODES) await runLab(`shell kv-raft ${node} ${command}`);
+}
+
+/** Sets the keys `k0`, `k1` and so on. */
+async function setKeys(count: number, value: string): Promise<void> {
+  const client = new Redis(Number(port()), '127.0.0.1');
+  onTestFinished(() => client.disconnect());
+  await Promise.all(Array.from({ length: count }, (_, i) => client.set(`k${i}`, value)));
+}
 
 const hasRedisCli = findTool('redis-cli') !== undefined;
 if (!hasRedisCli) console.warn('skipped, no redis-cli');
@@ -87,13 +111,83 @@ describe.skipIf(!hasRedisCli)('your own store', LONG, () => {
     expect(page).toContain('<title>kv-raft: violated');
   });
 
+  test('keys that nobody has read since they were lost are counted, and convict', async () => {
+    const find = 'data: [...this.#data],';
+    const replace = "data: [...this.#data].filter(([key]) => !key.startsWith('k')),";
+    await withEdit(workFile('server.ts'), { find, replace }, async () => {
+      await startWork();
+      await setKeys(100, 'v');
+      const { acknowledged } = await tally();
+      await eventually(async () => (await tally()).acknowledged).toBeGreaterThan(acknowledged + 60);
+      await onEachNode('kill', 'start');
+    });
+    expect(await runLab('verify', 1)).toMatch(/✗ .*Lost: 100 acknowledged writes/s);
+    expect(await runLab('status kv-raft')).toContain('(100 LOST)');
+  });
+
+  test(
+    'a store that does not answer is undecided, and a wipe loses every write',
+    DEEP,
+    async () => {
+      await runLab('up kv-raft --solution --port 0');
+      await setKeys(20, 'v');
+      await onEachNode('wipe');
+      expect(await runLab('verify', 3)).toMatch(/\? undecided.*Read back: 0 of/s);
+      const { acknowledged } = await tally();
+      await onEachNode('start');
+      await runLab('verify');
+      // A write may have been on its way during the wipe.
+      expect((await tally()).lost[0]?.count).toBeOneOf(
+        [0, 1, 2].map((less) => acknowledged - less),
+      );
+    },
+  );
+
+  test.skipIf(!existsSync('/dev/full'))(
+    'a full disk halts a node until it is started',
+    async () => {
+      await runLab('up kv-raft --solution --port 0');
+      const pathOf = (name: string) => join(findCluster(folder()).nodes[0]?.dataDir ?? '', name);
+      await runLab('shell kv-raft n1 freeze');
+      renameSync(pathOf('journal'), pathOf('saved'));
+      for (const name of ['journal', 'journal.next']) {
+        rmSync(pathOf(name), { force: true });
+        symlinkSync('/dev/full', pathOf(name));
+      }
+      await runLab('shell kv-raft n1 heal');
+      await eventually(() => runLab('status kv-raft')).toMatch(/n1 +halted .*ENOSPC/);
+      renameSync(pathOf('saved'), pathOf('journal'));
+      expect(await runLab('shell kv-raft n1 start', 1)).toMatch(/halted: ENOSPC/);
+      rmSync(pathOf('journal.next'));
+      await runLab('shell kv-raft n1 start');
+      expect((await status()).nodes[0]).toMatchObject({ role: 'follower', remarks: [] });
+      expect(await runLab('shell kv-raft n1 start', 1)).toContain('already running');
+    },
+  );
+
+  test('a state of several pieces reaches a follower, and outlives a restart', async () => {
+    await runLab('up kv-raft --solution --port 0');
+    await runLab('shell kv-raft n3 kill');
+    // The log must outgrow several snapshots before one of them holds all keys.
+    for (const letter of 'abcd') await setKeys(60, letter.repeat(30_000));
+    const missedIndex = Number((await leader())?.figures.applied);
+    await runLab('shell kv-raft n3 start');
+    const appliedOnN3 = async () => Number((await status()).nodes[2]?.figures.applied);
+    await eventually(appliedOnN3).toBeGreaterThan(missedIndex);
+    await runLab('shell kv-raft n1 kill');
+    await setKeys(1, 'only n2 and n3 have this');
+    for (const node of ['n2', 'n3']) await runLab(`shell kv-raft ${node} kill`);
+    for (const node of ['n1', 'n3']) await runLab(`shell kv-raft ${node} start`);
+    await runLab('verify');
+  });
+
   test('a restart keeps the data and takes new code, whose errors have file and line', async () => {
     await startWork();
     await eventually(() => redis('set', 'kept', 'yes')).toBe('OK');
     const find = 'async put(key: string, value: string): Promise<void> {';
     const clientEdit = { find, replace: `${find} if (key === 'bad') throw new Error('oh');` };
     await withEdit(workFile('client.ts'), clientEdit, async () => {
-      for (const node of ['n1', 'n2', 'n3']) await runLab(`shell kv-raft ${node} kill`);
+      await onEachNode('kill');
       for (const node of ['n1', 'n2']) await runLab(`shell kv-raft ${node} start`);
     });
     await eventually(() => redis('get', 'kept')).toBe('yes');

@@ -37,6 +37,7 @@ import { commandsOf, runCommand } from '../../servers/systems/store/commands.ts'
 import { Gateway } from '../../servers/systems/store/gateway.ts';
 import { keepClustersOnDisk, openStoreBackend } from '../../servers/systems/store/installation.ts';
 import { serveGateway } from '../../servers/systems/store/port.ts';
+import { ReadBack } from '../../servers/systems/store/read-back.ts';
 import { loadSystem, type SystemName } from '../../servers/systems.ts';
 import type {
   ClusterInfo,
@@ -61,7 +62,9 @@ let verdict: Promise<SeedResult> | undefined;
 let traffic: Traffic | undefined;
 let isChecked = false;
 let endEpisode: (() => Episode) | undefined;
-let store: { readonly cluster: StoreServers; readonly gateway: Gateway } | undefined;
+let store:
+  | { readonly cluster: StoreServers; readonly gateway: Gateway; readonly readBack: ReadBack }
+  | undefined;
 const storeArrived = Promise.withResolvers<{ bundle: LoadedBundle; listener: Server }>();
 /** True once `lab up` has written the state file by which `lab down` finds this daemon. */
 let isRegistered = false;
@@ -141,12 +144,13 @@ async function handle(
       FAULTS[request.fault].inject(cluster.node(request.node), cluster, request.others);
     const reply = await replyOf(inject);
     if (reply.ok)
-      store?.cluster.recording.annotate([request.fault, request.node, ...request.others].join(' '));
+      store?.cluster.noteFault([request.fault, request.node, ...request.others].join(' '));
     return { type: 'reply', reply };
   }
   if (request.type === 'look') {
     const nodes = await healthOf(cluster);
-    const tally = await traffic?.collectStats(nodes);
+    const stats = await traffic?.collectStats(nodes);
+    const tally = stats && store ? store.cluster.completeStats(stats) : stats;
     return {
       type: 'overview',
       overview: { nodes: [...nodes, ...(store?.cluster.clients.problems() ?? [])], tally },
@@ -166,6 +170,8 @@ function interceptorOf(cluster: Servers): RequestInterceptor {
   return async ({ node, op, args }, perform) => {
     if (store && node === CLIENTS) {
       if (op === 'logTail') return store.cluster.clients.logTail(Number(args[0]));
+      if (op === 'doubtAll') return store.cluster.ledger.doubtAll();
+      if (op === 'readBackProgress') return store.readBack.progress();
       return runCommand(store.gateway, args.map(String));
     }
     // A request to a frozen node would hang for ever.
@@ -212,7 +218,9 @@ async function runStore({ store: slug, source, network }: StoreOptions): Promise
   notifyParent({ type: 'progress', text: `${slug} ${local.description}` });
   const cluster = await StoreServers.create(namespaceBackend ?? local, spec);
   try {
-    store = { cluster, gateway: new Gateway(lab.live, () => cluster.openSession()) };
+    const openSession = () => cluster.openSession();
+    const readBack = new ReadBack(cluster.ledger, openSession);
+    store = { cluster, gateway: new Gateway(lab.live, openSession), readBack };
     serveGateway(store.gateway, listener.removeAllListeners('connection'));
     traffic = await Traffic.start(cluster);
     const { port } = listener.address() as AddressInfo;
@@ -226,6 +234,7 @@ async function runStore({ store: slug, source, network }: StoreOptions): Promise
     if (!shutdown.signal.aborted) await once(shutdown.signal, 'abort');
   } finally {
     traffic?.stop();
+    store?.readBack.stop();
     await cluster.destroy();
   }
 }

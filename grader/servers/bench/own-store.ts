@@ -7,6 +7,7 @@ import type { Contender } from './contender.ts';
 export async function startOwnStore(spec: StoreSpec): Promise<Contender> {
   const cluster = await StoreServers.create(withDirectLinks(openStoreBackend()), spec);
   cluster.recording.stop('the benchmark began');
+  cluster.ledger.close();
   return {
     cluster,
     openClient() {

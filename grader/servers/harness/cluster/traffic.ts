@@ -19,8 +19,13 @@ export interface WriteStats {
   readonly acknowledged: number;
   readonly refused: number;
   readonly unknown: number;
-  /** The acknowledged writes that are missing on each writable node that answered a read. */
-  readonly lost: readonly { readonly node: NodeId; readonly count: number }[];
+  /**
+   * The acknowledged writes that are missing on each writable node that answered a read. A student's
+   * store is read as a whole, and has one count without a node.
+   */
+  readonly lost: readonly { readonly node?: NodeId; readonly count: number }[];
+  /** The keys of such a store that have not been read since the last fault. */
+  readonly unreadKeyCount?: number;
   /** If all reads fail, the number of writes missing at the last successful read. */
   readonly lastLostCount?: number;
   /** The longest time without an acknowledgement, including the current gap. */

@@ -12,6 +12,11 @@ export interface LiveClient {
   readonly nodes: readonly NodeId[];
   /** Moves a node to the end of `nodes`. A `callNode` that fails does so, too. */
   avoid(node: NodeId): void;
+  /**
+   * In a store with siblings, a put names the values that it has read, before it replaces them. Any
+   * other value that disappears counts as lost.
+   */
+  replaces(values: readonly string[]): void;
   /** Ends an operation that certainly had no effect. After any other error, that is unknown. */
   refuse(reason: string): never;
 }
@@ -44,6 +49,8 @@ export interface Live {
   readonly guarantee?: 'linearizable' | 'regular';
   /** The kinds of nodes that the contract never crashes. After such a restart nothing is promised. */
   readonly neverCrash?: readonly string[];
+  /** Whether the contract has a node fall silent when its disk fails. The table shows it as halted. */
+  readonly haltsOnDiskError?: boolean;
   /** Runs once, when the nodes have started. */
   setUp?(client: LiveClient): Promise<unknown>;
   /** Resolves to the value, to null if there is none, or to all siblings. */
@@ -52,6 +59,8 @@ export interface Live {
   append?(client: LiveClient, key: string, value: string): Promise<unknown>;
   /** Resolves to whether the key held `from`, and now holds `to`. */
   cas?(client: LiveClient, key: string, from: string, to: string): Promise<boolean>;
+  /** Resolves to whether the key had a value, in one step with removing that. */
+  remove?(client: LiveClient, key: string): Promise<boolean>;
   /** By name, in lower case. */
   readonly commands?: Readonly<Record<string, LiveCommand>>;
   /** `state` is what the node's `inspect()` returns, or empty if it has no such method. */

@@ -37,6 +37,8 @@ async function sync(path: string): Promise<void> {
 const copyOf = (data: string | Uint8Array) => (typeof data === 'string' ? data : Buffer.from(data));
 
 export class FolderDisk implements Disk {
+  /** The latest error, until the program has gone on to an fsync that succeeded. */
+  failure: string | undefined;
   readonly #folder: string;
   #queue: Promise<unknown> = Promise.resolve();
 
@@ -56,6 +58,7 @@ export class FolderDisk implements Disk {
     return done.catch((error: NodeJS.ErrnoException) => {
       const knownCodes: readonly string[] = ['ENOENT', 'ENOSPC'];
       const code = (knownCodes.includes(error.code ?? '') ? error.code : 'EIO') as DiskErrorCode;
+      if (code !== 'ENOENT') this.failure = error.message.replace(/, \w+( '.*)?$/, '');
       throw new DiskError(code, file, error.message);
     });
   }
@@ -83,6 +86,12 @@ export class FolderDisk implements Disk {
   rename = (from: string, to: string) =>
     this.#enqueue(from, (path) => renameSync(path, this.#pathOf(to)));
   list = () => this.#enqueue('', (path) => readdirSync(path).map(decodeURIComponent).sort());
-  fsync = (file: string) => this.#enqueue(file, sync);
+  fsync = (file: string) => {
+    const { failure } = this;
+    return this.#enqueue(file, async (path) => {
+      await sync(path);
+      if (this.failure === failure) this.failure = undefined;
+    });
+  };
   fsyncDirectory = () => this.#enqueue('', sync);
 }

@@ -14,7 +14,7 @@ import { clampDelay } from '../../../os/limits.ts';
 import { isClient, kindOf } from '../../../sim/names.ts';
 import { FolderDisk } from './disk.ts';
 import { report } from './output.ts';
-import type { Boot, ControlRpcs } from './protocol.ts';
+import { type Boot, type ControlRpcs, HALT_MARK } from './protocol.ts';
 import { RpcCaller, RpcServer } from './transport.ts';
 
 type Context = NodeContext<Record<string, (args: never) => unknown>, Record<string, unknown>>;
@@ -22,6 +22,8 @@ type Instance = Partial<Record<string, (...args: readonly unknown[]) => unknown>
 type Program = new (context: Context) => Instance;
 
 const ROLE_POLL_INTERVAL_MS = 50;
+/** As in the simulation, `start` may run for ever. After this long, it is taken to do so. */
+const START_MS_MAX = 500;
 
 /**
  * Slows timers and clocks by the factor `slowdown`. Messages take longer on a busy machine, and
@@ -57,8 +59,14 @@ function crash(error: unknown): void {
   report({ type: 'crashed', text }, () => process.exit(1));
 }
 
+/** This stays in memory, because the log may be on the disk that has failed. */
+let halt: string | undefined;
+
 function log(...values: unknown[]): void {
-  if (!boot.isQuiet) report({ type: 'log', text: format(...values) });
+  if (boot.isQuiet) return;
+  const text = format(...values);
+  if (text.startsWith(HALT_MARK)) halt = text.slice(HALT_MARK.length);
+  report({ type: 'log', text });
 }
 
 const server = new RpcServer();
@@ -124,6 +132,7 @@ function run(): void {
     void client.start?.();
     return client;
   };
+  let isStarting = true;
   const control: ControlRpcs = {
     $call({ client, method, args }) {
       const target = client ? clientOf(client) : node;
@@ -131,11 +140,19 @@ function run(): void {
       throw new TypeError(`${client ? 'the client' : 'the node'} has no method ${method}`);
     },
     $abandon: (id) => void clients.delete(id),
-    $inspect: () => ({ pid: process.pid, state: node?.inspect?.() ?? {} }),
+    $inspect: () => ({
+      pid: process.pid,
+      state: node?.inspect?.() ?? {},
+      isStarting,
+      halt,
+      diskFailure: disk.failure,
+    }),
   };
   for (const [method, handler] of Object.entries(control)) server.serve(method, handler);
-  // As in the simulation, `start` may run for ever.
-  void node?.start?.();
+  const started = Promise.resolve(node?.start?.()).catch(crash);
+  void Promise.race([started, sleep(START_MS_MAX)]).then(() => {
+    isStarting = false;
+  });
   if (node && !boot.isQuiet) logRoleChanges(node);
   log(`started, with pid ${process.pid}`);
   report({ type: 'booted' });

@@ -27,6 +27,20 @@ export type FromMember =
 /** Marks the line of a log that says what the submission threw, and where. */
 export const CRASH_MARK = 'crashed: ';
 
+/** With this beginning of a line in its log, a node says that it has stopped by itself, and why. */
+export const HALT_MARK = 'halted: ';
+
+export interface Inspection {
+  readonly pid: number;
+  /** What the node's `inspect()` returns. */
+  readonly state: unknown;
+  /** Whether its `start()` is probably still recovering from the disk. */
+  readonly isStarting: boolean;
+  /** The cause that it has logged after {@link HALT_MARK}. */
+  readonly halt: string | undefined;
+  readonly diskFailure: string | undefined;
+}
+
 export interface MethodCall {
   /** The client to call, which is created on first use. Without one, the node is called. */
   readonly client?: { readonly id: NodeId; readonly peers: readonly NodeId[] };
@@ -39,5 +53,5 @@ export interface ControlRpcs {
   $call(call: MethodCall): unknown;
   /** From now on, this client neither sends nor receives. */
   $abandon(client: NodeId): void;
-  $inspect(_: null): { readonly pid: number; readonly state: unknown };
+  $inspect(_: null): Inspection;
 }

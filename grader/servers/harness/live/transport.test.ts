@@ -50,3 +50,10 @@ test('a caller that speaks HTTP is turned away, and others are still served', as
   await once(socket, 'close');
   expect(await echo(1)).toBe(1);
 });
+
+test('a long message arrives although more are sent while it waits', async () => {
+  const { echo } = await startEcho();
+  const long = echo('x'.repeat(17 * 2 ** 20));
+  void echo('a heartbeat').catch(() => {});
+  expect(await long).toHaveLength(17 * 2 ** 20);
+});

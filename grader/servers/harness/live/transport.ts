@@ -19,7 +19,7 @@ export interface OutgoingCall {
 
 type Handler = (args: unknown, from: NodeId) => unknown;
 
-/** A larger backlog means the link is cut and the data stale, so the connection is replaced. */
+/** With a larger backlog, further requests are lost. What waits, such as a snapshot, gets through. */
 const UNSENT_BYTES_MAX = 16 * 2 ** 20;
 
 /** Serves RPCs. A handler that throws leaves an unhandled rejection, which crashes the member. */
@@ -72,7 +72,8 @@ export class RpcCaller {
   call(peer: NodeId, { from, method, args, timeoutMs }: OutgoingCall): Promise<unknown> {
     const id = this.#nextId++;
     const channel = this.#channelTo(peer);
-    channel.send(args === undefined ? [id, from, method] : [id, from, method, args]);
+    if (channel.socket.writableLength <= UNSENT_BYTES_MAX)
+      channel.send(args === undefined ? [id, from, method] : [id, from, method, args]);
     return new Promise((resolve, reject) => {
       const end = () => {
         clearTimeout(timer);
@@ -97,7 +98,6 @@ export class RpcCaller {
 
   #channelTo(peer: NodeId): PendingCall['channel'] {
     const open = this.#channels.get(peer);
-    if (open && open.socket.writableLength > UNSENT_BYTES_MAX) open.socket.destroy();
     if (open && !open.socket.destroyed) return open;
     const address = this.#addresses[peer];
     if (address === undefined) throw new TypeError(`there is no node ${JSON.stringify(peer)}`);

@@ -12,11 +12,13 @@ import {
   provision,
   Servers,
 } from '../../harness/cluster/servers.ts';
+import type { WriteStats } from '../../harness/cluster/traffic.ts';
 import { MemberControl } from '../../harness/live/control.ts';
 import type { Live } from '../../harness/live/declaration.ts';
 import { allocatePorts } from '../../harness/machines/ports.ts';
 import { ClientHost } from './client-host.ts';
 import { Recording } from './history.ts';
+import { Ledger } from './ledger.ts';
 import { StoreServer } from './server.ts';
 import { type Answer, Session, type SessionContext } from './session.ts';
 import { StoreWrites } from './writes.ts';
@@ -39,6 +41,7 @@ export class StoreServers extends Servers<StoreServer> {
   readonly live: Live;
   readonly writes: StoreWrites;
   readonly recording: Recording;
+  readonly ledger: Ledger;
   readonly clients: ClientHost;
   readonly #context: SessionContext;
 
@@ -51,6 +54,7 @@ export class StoreServers extends Servers<StoreServer> {
     this.#context = context;
     this.live = context.live;
     this.recording = context.recording;
+    this.ledger = context.ledger;
     this.clients = context.host;
     const readerCount = Math.min(nodes.length, READERS_MAX);
     this.writes = new StoreWrites((first) => this.openSession(first), readerCount);
@@ -75,6 +79,7 @@ export class StoreServers extends Servers<StoreServer> {
         live,
         host: new ClientHost(group.folder, { bundle, address, addresses: addressesOf(CLIENTS) }),
         recording: new Recording(),
+        ledger: new Ledger(),
         nodes: new Map(names.map((id) => [id, new MemberControl(links.address(CLIENTS, id))])),
         peers: peersOf('c1', names, spec.peers),
       };
@@ -132,6 +137,18 @@ export class StoreServers extends Servers<StoreServer> {
     return new Session(this.#context, first);
   }
 
+  /** Any write may be lost now, so all keys are read back. */
+  noteFault(text: string): void {
+    noteFault(this.#context, text);
+  }
+
+  /** The table's own clients measure the gaps. The counts are those of all clients. */
+  completeStats({ longestGapMs, isWriting }: WriteStats): WriteStats {
+    const { acknowledged, refused, unknown, lostCount, unreadKeyCount } = this.ledger.tally();
+    const lost = [{ count: lostCount }];
+    return { acknowledged, refused, unknown, lost, unreadKeyCount, longestGapMs, isWriting };
+  }
+
   metadata() {
     return {};
   }
@@ -156,11 +173,21 @@ export class StoreServers extends Servers<StoreServer> {
   }
 }
 
+function noteFault({ recording, ledger }: SessionContext, text: string): void {
+  recording.annotate(text);
+  ledger.doubtAll();
+}
+
 /** A fault outside the lab's contract ends the recording, as a correct store may break after it. */
-function noteRestart({ live, recording }: SessionContext, node: NodeId, isEmpty: boolean): void {
-  recording.annotate(`start ${node}`);
-  if (live.neverCrash?.includes(kindOf(node)))
-    recording.stop(`${node} was restarted, which this lab's contract rules out`);
-  else if (isEmpty)
-    recording.stop(`${node} came back without its data, which no lab has to survive`);
+function noteRestart(context: SessionContext, node: NodeId, isEmpty: boolean): void {
+  const { live, recording, ledger } = context;
+  noteFault(context, `start ${node}`);
+  const isRuledOut = live.neverCrash?.includes(kindOf(node));
+  if (!isRuledOut && !isEmpty) return;
+  ledger.excuseLosses();
+  recording.stop(
+    isRuledOut
+      ? `${node} was restarted, which this lab's contract rules out`
+      : `${node} came back without its data, which no lab has to survive`,
+  );
 }

@@ -1,109 +1,160 @@
-/** The commands of the gateway in the words of Redis, for `redis-cli` and for `lab shell`. */
-import type { KvInput } from '../../../checkers/models.ts';
-import type { Live } from '../../harness/live/declaration.ts';
-import { describeFailure, type Gateway, RequestError } from './gateway.ts';
+/** The commands of a store in the words of Redis, for the clients of Redis and for `lab shell`. */
+import type { Live, LiveCommand } from '../../harness/live/declaration.ts';
+import { describeFailure, type Gateway, parseInteger, RequestError } from './gateway.ts';
+import type { StoreInput, StoreOutput } from './history.ts';
+import type { Answer } from './session.ts';
 
-/** A string is a byte string. An error begins with its code: `ERR`, `REFUSED` or `UNKNOWN`. */
+/** A string is a byte string. An error begins with its code, such as `ERR`, `REFUSED` or `UNKNOWN`. */
 export type CommandReply =
   | string
-  | number
   | null
-  | readonly string[]
+  | readonly CommandReply[]
+  /** In digits, because it may have 64 bits. */
+  | { readonly integer: string }
+  | { readonly fields: Readonly<Record<string, CommandReply>> }
   | { readonly status: string }
   | { readonly error: string };
 
 interface StoreCommand {
-  readonly kind: KvInput['kind'];
   readonly usage: string;
   readonly help: string;
-  readonly inputOf: (key: string, first: string, second: string) => KvInput;
+  /** The operation of the store that it needs. */
+  readonly needs?: StoreInput['kind'];
+  run(gateway: Gateway, ...args: string[]): Promise<Answer<CommandReply>>;
 }
 
+export const OK = { status: 'OK' };
+const NAME_CHARS_MAX = 40;
+
+export const integer = (value: number | bigint) => ({ integer: `${value}` });
+
+function mapAnswer<From, To>(answer: Answer<From>, map: (output: From) => To): Answer<To> {
+  return answer.outcome === 'ok' ? { outcome: 'ok', output: map(answer.output) } : answer;
+}
+
+function replyOf({ values, done }: StoreOutput): CommandReply {
+  if (values) return values.length > 1 ? values : (values[0] ?? null);
+  return done === undefined ? OK : integer(Number(done));
+}
+
+const perform = async (gateway: Gateway, input: StoreInput, toReply = replyOf) =>
+  mapAnswer(await gateway.perform(input), toReply);
+
+const increment = async (gateway: Gateway, key: string, by: bigint) =>
+  mapAnswer(await gateway.increment(key, by), integer);
+
+/** Each has one key, because no store here can do something to several keys at once. */
 const STORE_COMMANDS: Readonly<Record<string, StoreCommand>> = {
   get: {
-    kind: 'get',
+    needs: 'get',
     usage: '<key>',
     help: 'reads a key',
-    inputOf: (key) => ({ kind: 'get', key }),
+    run: (gateway, key) => perform(gateway, { kind: 'get', key }),
+  },
+  exists: {
+    needs: 'get',
+    usage: '<key>',
+    help: '1 if the key has a value',
+    run: (gateway, key) =>
+      perform(gateway, { kind: 'get', key }, ({ values }) => integer(values?.length ? 1 : 0)),
   },
   set: {
-    kind: 'put',
+    needs: 'put',
     usage: '<key> <value>',
     help: 'writes a key',
-    inputOf: (key, value) => ({ kind: 'put', key, value }),
+    run: (gateway, key, value) => perform(gateway, { kind: 'put', key, value }),
   },
   append: {
-    kind: 'append',
+    needs: 'append',
     usage: '<key> <value>',
     help: 'adds to the end of a value',
-    inputOf: (key, value) => ({ kind: 'append', key, value }),
+    run: (gateway, key, value) => perform(gateway, { kind: 'append', key, value }),
   },
   cas: {
-    kind: 'cas',
+    needs: 'cas',
     usage: '<key> <from> <to>',
     help: 'writes a key if it holds <from>; 1 if it did',
-    inputOf: (key, from, to) => ({ kind: 'cas', key, from, to }),
+    run: (gateway, key, from, to) => perform(gateway, { kind: 'cas', key, from, to }),
+  },
+  del: {
+    needs: 'remove',
+    usage: '<key>',
+    help: 'removes a value; 1 if there was one',
+    run: (gateway, key) => perform(gateway, { kind: 'remove', key }),
+  },
+  incr: {
+    needs: 'cas',
+    usage: '<key>',
+    help: 'adds 1 to a number',
+    run: (gateway, key) => increment(gateway, key, 1n),
+  },
+  decr: {
+    needs: 'cas',
+    usage: '<key>',
+    help: 'subtracts 1 from a number',
+    run: (gateway, key) => increment(gateway, key, -1n),
+  },
+  incrby: {
+    needs: 'cas',
+    usage: '<key> <amount>',
+    help: 'adds to a number',
+    run: (gateway, key, amount) => increment(gateway, key, parseInteger(amount, 'the amount')),
+  },
+  decrby: {
+    needs: 'cas',
+    usage: '<key> <amount>',
+    help: 'subtracts from a number',
+    run: (gateway, key, amount) => increment(gateway, key, -parseInteger(amount, 'the amount')),
   },
 };
 
-const OK = { status: 'OK' };
-const NAME_CHARS_MAX = 40;
+const fromLab = (command: LiveCommand): StoreCommand => ({
+  usage: command.usage,
+  help: command.help,
+  run: (gateway, ...args) =>
+    gateway.withSession((session) => session.run((client) => command.run(client, ...args))),
+});
 
 /** The commands that this store has, by name. */
-export function commandsOf(live: Live): Record<string, { usage: string; help: string }> {
-  const offered = Object.entries(STORE_COMMANDS).filter(([, { kind }]) => live[kind]);
-  const all = [...offered, ...Object.entries(live.commands ?? {})];
-  return Object.fromEntries(all.map(([name, { usage, help }]) => [name, { usage, help }]));
+export function commandsOf(live: Live): Record<string, StoreCommand> {
+  return Object.fromEntries([
+    ...Object.entries(STORE_COMMANDS).filter(([, { needs }]) => needs && live[needs]),
+    ...Object.entries(live.commands ?? {}).map(([name, own]) => [name, fromLab(own)]),
+  ]);
 }
 
-/** What the tools of Redis ask of any server. */
-function answerLocally(name: string, args: readonly string[]): CommandReply | undefined {
-  if (name === 'ping') return args[0] ?? { status: 'PONG' };
-  if (name === 'echo') return args[0] ?? '';
-  if (name === 'config' && args[0]?.toLowerCase() === 'get') return [args[1] ?? '', ''];
-  return undefined;
-}
-
-/** Never rejects. */
-export async function runCommand(
+/**
+ * Checks a command, and returns the function that runs it.
+ * @throws {RequestError}, as does that function
+ */
+export function prepareCommand(
   gateway: Gateway,
   [word = '', ...args]: readonly string[],
-): Promise<CommandReply> {
+): () => Promise<CommandReply> {
   const name = word.toLowerCase();
-  try {
-    return answerLocally(name, args) ?? (await askStore(gateway, name, args));
-  } catch (error) {
-    return { error: `ERR ${(error as Error).message}` };
-  }
-}
-
-async function askStore(
-  gateway: Gateway,
-  name: string,
-  args: readonly string[],
-): Promise<CommandReply> {
+  if (name === 'ping') return async () => args[0] ?? { status: 'PONG' };
+  if (name === 'echo') return async () => args[0] ?? '';
   const commands = commandsOf(gateway.live);
-  if (!Object.hasOwn(commands, name)) {
+  const command = Object.hasOwn(commands, name) ? commands[name] : undefined;
+  if (command === undefined) {
     const known = Object.keys(commands).join(', ');
     const quoted = JSON.stringify(name.slice(0, NAME_CHARS_MAX));
     throw new RequestError(`unknown command ${quoted}: this store has ${known}`);
   }
-  const usage = commands[name]?.usage ?? '';
+  const { usage, needs } = command;
   if (args.length !== usage.split('<').length - 1)
     throw new RequestError(`${name} takes ${usage || 'nothing'}, and got ${args.length} arguments`);
-  const [key = '', first = '', second = ''] = args;
-  const own = gateway.live.commands?.[name];
-  const input = own ? undefined : STORE_COMMANDS[name]?.inputOf(key, first, second);
-  const answer = input
-    ? await gateway.perform(input)
-    : await gateway.withSession((session) =>
-        session.run(async (client) => ({ values: [await own!.run(client, ...args)] })),
-      );
-  if (answer.outcome !== 'ok') {
+  return async () => {
+    const answer = await command.run(gateway, ...args);
+    if (answer.outcome === 'ok') return answer.output;
     const code = answer.outcome === 'fail' ? 'REFUSED' : 'UNKNOWN';
-    return { error: `${code} ${describeFailure(answer, name === 'get')}` };
-  }
-  const { values } = answer.output;
-  if (values) return values.length > 1 ? values : (values[0] ?? null);
-  return 'done' in answer.output ? Number(answer.output.done) : OK;
+    return { error: `${code} ${describeFailure(answer, needs === 'get')}` };
+  };
+}
+
+export const errorReplyOf = ({ message }: Error): CommandReply => ({ error: `ERR ${message}` });
+
+/** Never rejects. */
+export function runCommand(gateway: Gateway, words: readonly string[]): Promise<CommandReply> {
+  return Promise.try(() => prepareCommand(gateway, words)()).catch(errorReplyOf);
 }

@@ -6,7 +6,9 @@ import type { KvInput } from '../../../checkers/models.ts';
 const OPERATIONS_MAX = 500_000;
 const DATA_MB_MAX = 32;
 
-/** `values` is for a get: none, one, or several siblings. `done` is for a cas. */
+export type StoreInput = KvInput | { readonly kind: 'remove'; readonly key: string };
+
+/** `values` is for a get: none, one, or several siblings. `done` is for a cas and a remove. */
 export interface StoreOutput {
   readonly values?: readonly string[];
   readonly done?: boolean;
@@ -15,7 +17,7 @@ export interface StoreOutput {
 /** Times are milliseconds since the start. An operation without `returnAt` is still running. */
 export interface RecordedOperation {
   readonly client: string;
-  readonly input: KvInput;
+  readonly input: StoreInput;
   readonly callAt: number;
   outcome: Outcome;
   output?: StoreOutput;
@@ -40,13 +42,21 @@ export class Recording implements StoreHistory {
     return performance.now() - this.#startMs;
   }
 
-  /** Records a call, and returns the function that records its outcome. */
-  begin(client: string, input: KvInput): (outcome: Outcome, output?: StoreOutput) => void {
+  /**
+   * Records a call, and returns the function that records its outcome. Only a get may be recorded
+   * after it has begun, with its time by `performance.now()`.
+   */
+  begin(
+    client: string,
+    input: StoreInput,
+    beganMs = performance.now(),
+  ): (outcome: Outcome, output?: StoreOutput) => void {
     if (this.operations.length >= OPERATIONS_MAX)
       this.stop(`it had reached ${OPERATIONS_MAX.toLocaleString('en')} operations`);
     this.#count(Object.values(input));
     if (this.end) return () => {};
-    const operation: RecordedOperation = { client, input, callAt: this.#nowMs, outcome: 'unknown' };
+    const callAt = beganMs - this.#startMs;
+    const operation: RecordedOperation = { client, input, callAt, outcome: 'unknown' };
     this.operations.push(operation);
     return (outcome, output) => {
       this.#count(output?.values ?? []);

@@ -1,7 +1,8 @@
 /** The gateway for `curl`: the key is in the path, and the value is the body. */
 import type { IncomingMessage, RequestListener } from 'node:http';
-import type { KvInput } from '../../../checkers/models.ts';
+import type { Socket } from 'node:net';
 import { describeFailure, type Gateway, LIMITS, RequestError } from './gateway.ts';
+import type { StoreInput } from './history.ts';
 
 interface HttpReply {
   readonly status: number;
@@ -10,10 +11,11 @@ interface HttpReply {
 }
 
 const KEY_PREFIX = '/kv/';
-const USAGE = `GET  /kv/KEY            reads a key
-PUT  /kv/KEY            writes the body to it
-PUT  /kv/KEY?from=OLD   writes it if the key holds OLD
-POST /kv/KEY?append     adds the body to its end`;
+const USAGE = `GET    /kv/KEY            reads a key
+PUT    /kv/KEY            writes the body to it
+PUT    /kv/KEY?from=OLD   writes it if the key holds OLD
+POST   /kv/KEY?append     adds the body to its end
+DELETE /kv/KEY            removes its value`;
 
 /** A value must never be shown as a page, nor be loaded by one. */
 const HEADERS = {
@@ -53,13 +55,14 @@ async function readBody(request: IncomingMessage): Promise<string> {
   return body;
 }
 
-async function inputOf(request: IncomingMessage): Promise<KvInput> {
+async function inputOf(request: IncomingMessage): Promise<StoreInput> {
   const { method, url = '' } = request;
   const [, path = '', query = ''] = /^([^?]*)\??(.*)$/s.exec(url) ?? [];
   const key = unescapeBytes(path.slice(KEY_PREFIX.length));
   const [, from] = /^from=([^&]*)$/.exec(query) ?? [];
   if (path.startsWith(KEY_PREFIX)) {
     if (method === 'GET' && query === '') return { kind: 'get', key };
+    if (method === 'DELETE' && query === '') return { kind: 'remove', key };
     if (method === 'PUT' && query === '')
       return { kind: 'put', key, value: await readBody(request) };
     if (method === 'PUT' && from !== undefined) {
@@ -83,19 +86,32 @@ async function answer(gateway: Gateway, request: IncomingMessage): Promise<HttpR
     return message(status, `${code} ${describeFailure(result, input.kind === 'get')}`);
   }
   const { values, done } = result.output;
-  if (done === false) return message(412, 'the key holds another value');
-  if (values === undefined) return message(200, 'OK');
-  const [value, ...siblings] = values;
+  if (done === false && input.kind === 'cas') return message(412, 'the key holds another value');
+  if (values === undefined && done !== false) return message(200, 'OK');
+  const [value, ...siblings] = values ?? [];
   if (value === undefined) return message(404, 'this key has no value');
   if (siblings.length === 0) return { status: 200, body: value };
   // One value on each line, so only these characters need escaping.
-  const escaped = values.map((text) => text.replace(/[%\n]/g, encodeURIComponent));
+  const escaped = [value, ...siblings].map((text) => text.replace(/[%\n]/g, encodeURIComponent));
   return { status: 300, body: `${escaped.join('\n')}\n` };
 }
 
+/** Node hands over pipelined requests at once, so each waits here for the one before it. */
 export function createHttpListener(gateway: Gateway): RequestListener {
+  const queues = new WeakMap<Socket, { last: Promise<unknown>; length: number }>();
+  const answerInTurn = async (request: IncomingMessage): Promise<HttpReply> => {
+    const queue = queues.get(request.socket) ?? { last: Promise.resolve(), length: 0 };
+    queues.set(request.socket, queue);
+    if (queue.length >= LIMITS.pipelinedRequests)
+      throw new RequestError(`the limit is ${LIMITS.pipelinedRequests} requests in a pipeline`);
+    const run = () => answer(gateway, request).finally(() => queue.length--);
+    const reply = queue.last.then(run, run);
+    queue.last = reply;
+    queue.length += 1;
+    return reply;
+  };
   return async (request, response) => {
-    const { status, body } = await answer(gateway, request).catch((error: Error) =>
+    const { status, body } = await answerInTurn(request).catch((error: Error) =>
       message(error instanceof RequestError && error.isTooLarge ? 413 : 400, error.message),
     );
     request.resume();

@@ -64,3 +64,19 @@ test('a reply after the end of the recording is not judged', () => {
   complete('ok', { values: ['b'] });
   expect(verdictOf(recording.operations)).toBe('ok');
 });
+
+test('a loss that the history does not show is a violation', () => {
+  const history = [put('a', 0, 2), put('b', 1, 3), get(['b'], 4, 5)];
+  const loss = { key: 'k', values: ['b'], missedCount: 1 };
+  expect([verdictOf(history, 'regular'), verdictOf(history, 'regular', loss)]).toEqual([
+    'ok',
+    'violated',
+  ]);
+});
+
+test('a value that comes back after its removal is a violation', () => {
+  const input = { kind: 'remove', key: 'k' } as const;
+  const remove = { ...put('', 2, 3), input, output: { done: true } };
+  expect(verdictOf([put('a', 0, 1), remove, get([], 4, 5)])).toBe('ok');
+  expect(verdictOf([put('a', 0, 1), remove, get(['a'], 4, 5)])).toBe('violated');
+});

@@ -4,9 +4,13 @@ import type { Operation } from '../../../checkers/history.ts';
 import { type KvInput, type KvOutput, kv, type Model } from '../../../checkers/models.ts';
 import type { CheckerResult, Evidence } from '../../../checkers/result.ts';
 import { runChecker } from '../../../checkers/verify.ts';
-import { plural, seconds } from '../../../results/text.ts';
+import { plural, seconds, wrap } from '../../../results/text.ts';
+import { truncate } from '../../../text/truncate.ts';
 import type { Live } from '../../harness/live/declaration.ts';
-import type { RecordedOperation } from './history.ts';
+import type { RecordedOperation, StoreOutput } from './history.ts';
+import type { Loss } from './ledger.ts';
+
+const QUOTED_CHARS_MAX = 40;
 
 type KvOperation = Operation<KvInput, KvOutput>;
 
@@ -15,22 +19,22 @@ export interface Judgement {
   readonly checkerResult: CheckerResult<Evidence>;
 }
 
+/** The model knows a key without a value as one that holds the empty string. */
+function withoutRemove({ input, output }: RecordedOperation) {
+  if (input.kind !== 'remove') return { input, output };
+  const { key } = input;
+  return output?.done === false
+    ? { input: { kind: 'get', key } as const, output: { values: [] } }
+    : { input: { kind: 'put', key, value: '' } as const, output: {} };
+}
+
 /** A get with siblings becomes one get for each of them. What constrains nothing is left out. */
-function toOperations({
-  client,
-  input,
-  outcome,
-  output,
-  ...times
-}: RecordedOperation): KvOperation[] {
+function toOperations(recorded: RecordedOperation): KvOperation[] {
+  const { client, outcome, callAt, returnAt = Infinity } = recorded;
+  const { input, output }: { input: KvInput; output?: StoreOutput | undefined } =
+    withoutRemove(recorded);
   if (outcome === 'fail' || (outcome === 'unknown' && input.kind === 'get')) return [];
-  const operation = {
-    client,
-    input,
-    outcome,
-    callAt: times.callAt,
-    returnAt: times.returnAt ?? Infinity,
-  };
+  const operation = { client, input, outcome, callAt, returnAt };
   if (outcome === 'unknown') return [operation];
   if (output?.values === undefined) return [{ ...operation, output: output ?? {} }];
   const values = output.values.length === 0 ? [''] : [...new Set(output.values)];
@@ -83,12 +87,35 @@ function judgeRegular(history: readonly KvOperation[]): Judgement {
   return { request, checkerResult: { ...runChecker(request), verdict: 'violated', summary } };
 }
 
+/** What the history cannot show: a lost sibling, a lost empty value, or a loss after its end. */
+function judgeLoss(history: readonly KvOperation[], { key, values, missedCount }: Loss): Judgement {
+  const quote = (text: string) => JSON.stringify(truncate(text, QUOTED_CHARS_MAX));
+  const result = values.map(quote).join(' and ') || 'no value';
+  const sentence = `A get of ${quote(key)} returned ${result}. It missed ${plural(missedCount, 'write')} that had been acknowledged before it began, and that no later write had replaced.`;
+  return {
+    request: requestOf(history.filter(({ input }) => input.key === key)),
+    checkerResult: {
+      verdict: 'violated',
+      summary: 'violated: an acknowledged write is lost.',
+      lines: wrap(sentence, 78).map((line) => `  ${line}`),
+      evidence: { type: 'no-order' },
+    },
+  };
+}
+
+function judgeLinearizable(history: readonly KvOperation[]): Judgement {
+  const request = requestOf(history);
+  return { request, checkerResult: runChecker(request) };
+}
+
+/** `loss` is the first that the ledger has found. */
 export function judgeHistory(
   recorded: readonly RecordedOperation[],
   guarantee: Live['guarantee'] = 'linearizable',
+  loss?: Loss,
 ): Judgement {
-  const history = recorded.flatMap(toOperations);
-  if (guarantee === 'regular') return judgeRegular(history);
-  const request = requestOf(history);
-  return { request, checkerResult: runChecker(request) };
+  const history = recorded.flatMap(toOperations).sort((a, b) => a.callAt - b.callAt);
+  const judgement = guarantee === 'regular' ? judgeRegular(history) : judgeLinearizable(history);
+  const isExplained = loss === undefined || judgement.checkerResult.verdict === 'violated';
+  return isExplained ? judgement : judgeLoss(history, loss);
 }

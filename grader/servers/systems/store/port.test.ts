@@ -1,42 +1,21 @@
 /** The gateway over real sockets, in front of a store that is a map. */
 import { once } from 'node:events';
 import { request } from 'node:http';
-import { type AddressInfo, connect } from 'node:net';
+import { connect } from 'node:net';
 import { buffer } from 'node:stream/consumers';
-import { afterAll, beforeEach, expect, test } from 'vitest';
-import type { Live } from '../../harness/live/declaration.ts';
-import { Gateway, LIMITS } from './gateway.ts';
-import { Recording } from './history.ts';
-import { openPort, serveGateway } from './port.ts';
+import { expect, test } from 'vitest';
+import { serveMapStore } from '../../../testing/map-store.ts';
+import { LIMITS } from './gateway.ts';
 import { encodeReply } from './redis-protocol.ts';
-import { Session, type SessionContext } from './session.ts';
 
 const ALL_BYTES = String.fromCharCode(...Array(256).keys());
 
-const data = new Map<string, string>();
-const live: Live = {
-  nodes: 1,
-  get: async (_, key) => (key === 'siblings' ? ['a\n', 'b'] : (data.get(key) ?? null)),
-  async put(client, key, value) {
-    if (key === 'refused') client.refuse('no primary');
-    if (key === 'unknown') throw new Error('maybe');
-    data.set(key, value);
-  },
-  cas: async (_, key, from, to) => data.get(key) === from && Boolean(data.set(key, to)),
-  row: () => ({ role: 'map', takesWrites: true }),
-};
-const host = { generation: 0 } as SessionContext['host'];
-const context = { live, host, recording: new Recording(), nodes: new Map(), peers: [] };
-const listener = await openPort(0);
-const { address, port } = listener.address() as AddressInfo;
-serveGateway(new Gateway(live, () => new Session(context)), listener);
-
-beforeEach(() => data.clear());
-afterAll(() => void listener.close());
+const { data, address, port } = await serveMapStore();
 
 const exchange = async (text: string) =>
   (await buffer(connect(port, address).end(text, 'latin1'))).toString('latin1');
-const redis = (...requests: string[][]) => exchange(requests.map(encodeReply).join(''));
+const redis = (...requests: string[][]) =>
+  exchange(requests.map((words) => encodeReply(words)).join(''));
 
 async function http(method: string, path: string, body = '', headers = {}) {
   const sent = request({ host: address, port, method, path, headers, agent: false });
@@ -80,7 +59,9 @@ test('all siblings are returned', async () => {
 
 test('what the store cannot do gets an error that says so, and has no effect', async () => {
   const tooLong = 'x'.repeat(LIMITS.valueBytes + 1);
-  expect(await redis(['constructor'])).toContain('"constructor": this store has get, set, cas');
+  expect(await redis(['constructor'])).toContain(
+    '"constructor": this store has get, exists, set, cas',
+  );
   expect(await redis(['set', 'k', 'v', 'EX', '1'])).toContain('set takes <key> <value>');
   expect(await redis(['set', '', 'v'])).toContain('a key cannot be empty');
   expect(await redis(['set', 'k', tooLong])).toContain('the limit is 65536');
@@ -108,4 +89,62 @@ test('a command of Redis in the body of an HTTP request is not run', async () =>
   const body = encodeReply(['set', 'k', 'v']);
   expect(await exchange(`POST / HTTP/1.1\r\nhost: localhost\r\n\r\n${body}`)).toMatch(/^HTTP/);
   expect(data.size).toBe(0);
+});
+
+test('a command of Redis after a path of any length is not run', async () => {
+  for (const length of [10, 100_000, 1_000_000]) {
+    const head = `POST /${'x'.repeat(length)} HTTP/1.1\r\nhost: localhost\r\n\r\n`;
+    await exchange(`${head}set k v\r\n`).catch(() => 'the connection is reset');
+  }
+  expect(data.size).toBe(0);
+});
+
+test('a line in what begins as TLS is not run', async () => {
+  expect(await exchange('\x16\x03\x01\r\nset k v\r\n')).toMatch(/^HTTP\/1.1 400/);
+  expect(data.size).toBe(0);
+});
+
+test('a command may be a line of words', async () => {
+  const replies = await exchange(`SET k "a b\\n\\x00"\r\n\r\nget 'k'\nPING\r\n`);
+  expect(replies).toBe('+OK\r\n$5\r\na b\n\0\r\n+PONG\r\n');
+});
+
+test('pipelined requests of HTTP take effect in their order', async () => {
+  const pairOf = (value: number) =>
+    `PUT /kv/k HTTP/1.1\r\nhost: localhost\r\ncontent-length: 1\r\n\r\n${value}GET /kv/k HTTP/1.1\r\nhost: localhost\r\n\r\n`;
+  const replies = await exchange([1, 2, 3].map(pairOf).join(''));
+  expect(replies.match(/(?<=\r\n\r\n)(OK|\d)/g)?.join()).toBe('OK,1,OK,2,OK,3');
+});
+
+test.for([
+  ['two commands', 'multi\nset a 1\nset b 2\nexec\n'],
+  ['an unknown command', 'multi\nlpush a 1\nset b 2\nexec\n'],
+  ['a watch', 'watch a\nmulti\nset a 1\nexec\n'],
+] as const)('a transaction with %s is refused, and applies nothing', async ([, text]) => {
+  expect(await exchange(`${text}set after 1\n`)).toMatch(/-EXECABORT nothing was.*\r\n\+OK\r\n$/);
+  expect([...data.keys()]).toEqual(['after']);
+});
+
+test('a transaction that is discarded or never ended applies nothing', async () => {
+  await exchange('multi\nset a 1\ndiscard\nmulti\nset b 1\n');
+  expect(data.size).toBe(0);
+});
+
+test('increments from many connections are all counted, each once', async () => {
+  const replies = await Promise.all(Array.from({ length: 20 }, () => redis(['incr', 'n'])));
+  expect([new Set(replies).size, data.get('n')]).toEqual([20, '20']);
+});
+
+test('what is no number, or would overflow, is not incremented', async () => {
+  data.set('text', '1x').set('large', `${2n ** 63n - 1n}`);
+  expect(await redis(['incr', 'text'])).toContain('the value is not an integer');
+  expect(await redis(['incr', 'large'])).toContain('the result is not an integer');
+  expect(await redis(['decr', 'large'])).toBe(`:${2n ** 63n - 2n}\r\n`);
+});
+
+test('a value is removed by either protocol, which says whether there was one', async () => {
+  data.set('a', '1').set('b', '1');
+  expect(await redis(['del', 'a'], ['del', 'a'], ['exists', 'a'])).toBe(':1\r\n:0\r\n:0\r\n');
+  expect(await http('DELETE', '/kv/b')).toBe('200 OK\n');
+  expect(await http('DELETE', '/kv/b')).toMatch(/^404 /);
 });

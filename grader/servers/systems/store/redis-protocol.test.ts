@@ -32,10 +32,11 @@ test('a damaged request is refused, or is read as exactly what its bytes say', a
       const at = position % whole.length;
       const text = whole.slice(0, at) + inserted + whole.slice(at + removed);
       const parsed = parseRequest(bytesOf(text));
-      if (parsed.type !== 'request') return;
+      // Without its first byte, it is a line of words.
+      if (parsed.type !== 'request' || !text.startsWith('*')) return;
       const withoutZeros = (resp: string) => resp.replace(/([*$])0+(?=\d)/g, '$1');
       const expected = withoutZeros(encodeReply(parsed.words));
-      expect(withoutZeros(text).trimStart().slice(0, expected.length)).toBe(expected);
+      expect(withoutZeros(text).slice(0, expected.length)).toBe(expected);
     }),
     { numRuns: 1000 },
   );
@@ -50,6 +51,8 @@ test.for([
   ['*1\r\n:1\r\n', 'expected "$"'],
   ['*1\r\n$9999999999\r\n', 'a value may have 65536 bytes'],
   ['*1\r\n$1\r\nabc', 'longer than its length says (at byte 10 of the request)'],
+  ['set k "v\r\n', 'quotes of this line are unbalanced'],
+  ['set k "v"w\r\n', 'quotes of this line are unbalanced'],
   ['*2\r\n$1\r\na\r\nb', 'and a length (at byte 12 of the request)'],
 ] as const)('%j is refused at once', ([text, reason]) => {
   const refusal = { type: 'refused', reason: expect.stringContaining(reason) };
@@ -59,7 +62,7 @@ test.for([
 test('requests that arrive byte by byte are read as they become whole', () => {
   const requests = [['get', 'a'], Array.from({ length: 1000 }, () => 'x'.repeat(100))];
   const reader = new RequestReader();
-  const parsed = [...requests.map(encodeReply).join('\r\n')].flatMap((byte) => {
+  const parsed = [...requests.map((words) => encodeReply(words)).join('\r\n')].flatMap((byte) => {
     reader.push(bytesOf(byte));
     const next = reader.next();
     return next.type === 'incomplete' ? [] : next;
@@ -69,4 +72,20 @@ test('requests that arrive byte by byte are read as they become whole', () => {
 
 test('an error cannot smuggle in a second reply', () => {
   expect(encodeReply({ error: 'ERR a\r\n+OK' })).toBe('-ERR a??+OK\r\n');
+});
+
+test('a line is read as its words, whatever their bytes', async () => {
+  const quote = (text: string) => `"${bytesOf(text).toString('hex').replace(/../g, '\\x$&')}"`;
+  await fc.assert(
+    fc.property(words, (request) => {
+      const line = `\r\n ${request.map(quote).join(' \t')} \r\n`;
+      expect(parseRequest(bytesOf(line))).toEqual({ type: 'request', words: request });
+    }),
+    { numRuns: 30 },
+  );
+});
+
+test('a line is refused as soon as it is too long', () => {
+  const refusal = { type: 'refused', reason: expect.stringContaining('may have 262144 bytes') };
+  expect(parseRequest(Buffer.alloc(262_145, 'x'))).toEqual(refusal);
 });

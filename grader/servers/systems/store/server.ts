@@ -8,7 +8,7 @@ import { type Operations, operationsOf } from '../../harness/cluster/operations.
 import { MACHINE_OPERATIONS, Server, type ServerState } from '../../harness/cluster/server.ts';
 import { MemberControl } from '../../harness/live/control.ts';
 import type { Live } from '../../harness/live/declaration.ts';
-import { type Boot, CRASH_MARK } from '../../harness/live/protocol.ts';
+import { type Boot, CRASH_MARK, type Inspection } from '../../harness/live/protocol.ts';
 import type { Machine } from '../../harness/machines/machine.ts';
 import { waitFor } from '../../wait.ts';
 
@@ -35,8 +35,16 @@ export class StoreServer extends Server {
     this.#control = new MemberControl(machine.address);
   }
 
+  /** A node that has halted is as good as down, so its process is replaced. */
   async launch(): Promise<void> {
-    if (await this.isRunning()) throw new ServerError(`${this.name} is already running`);
+    if (await this.isRunning()) {
+      const cause = await this.#inspect().then(
+        (found) => this.#whyHalted(found),
+        () => undefined,
+      );
+      if (cause === undefined) throw new ServerError(`${this.name} is already running`);
+      await this.stop();
+    }
     const { dataDir, address } = this.machine;
     const isEmpty = mkdirSync(dataDir, { recursive: true }) !== undefined;
     const boot: Boot = { ...(await this.#options.prepareBoot(isEmpty)), address, dataDir };
@@ -47,9 +55,14 @@ export class StoreServer extends Server {
 
   async ready(): Promise<void> {
     const isResponding = async () => {
-      if (await this.isRunning()) return this.#inspect().catch(() => false);
-      const reason = (await this.whyDown()) ?? `did not start: ${await this.logTail(3)}`;
-      throw new ServerError(`${this.name} ${reason}`);
+      if (!(await this.isRunning())) {
+        const reason = (await this.whyDown()) ?? `did not start: ${await this.logTail(3)}`;
+        throw new ServerError(`${this.name} ${reason}`);
+      }
+      const inspection = await this.#inspect().catch(() => undefined);
+      const cause = inspection && this.#whyHalted(inspection);
+      if (cause !== undefined) throw new ServerError(`${this.name} started, and halted: ${cause}`);
+      return inspection?.isStarting === false;
     };
     await waitFor(`${this.name} to start`, isResponding, {
       withinMs: START_TIMEOUT_MS,
@@ -71,16 +84,22 @@ export class StoreServer extends Server {
   }
 
   async state(): Promise<ServerState> {
-    const { pid, state } = await this.#inspect();
+    const inspection = await this.#inspect();
+    const { pid, state, diskFailure } = inspection;
+    const cause = this.#whyHalted(inspection);
     const { role, takesWrites, figures = {} } = this.#options.live.row(Object(state), this.name);
     const cellOf = (value: unknown) => sanitizeLine(String(value ?? '-'), CELL_CHARS_MAX);
     const cells = Object.entries(figures).map(([name, value]) => [name, cellOf(value)]);
-    return {
-      role: cellOf(role),
-      takesWrites,
-      figures: { pid, ...Object.fromEntries(cells) },
-      remarks: [],
-    };
+    const row = { figures: { pid, ...Object.fromEntries(cells) } };
+    if (cause !== undefined)
+      return { ...row, role: 'halted', takesWrites: false, remarks: [cause] };
+    const remarks = diskFailure === undefined ? [] : [`its disk fails: ${diskFailure}`];
+    return { ...row, role: cellOf(role), takesWrites, remarks };
+  }
+
+  #whyHalted({ halt, diskFailure }: Inspection): string | undefined {
+    const cause = (this.#options.live.haltsOnDiskError ? diskFailure : undefined) ?? halt;
+    return cause === undefined ? undefined : sanitizeLine(cause);
   }
 
   #inspect() {

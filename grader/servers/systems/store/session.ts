@@ -1,10 +1,10 @@
 /** One caller of a store. It performs an operation as the lab declares, in time, and records it. */
-import type { KvInput } from '../../../checkers/models.ts';
 import type { NodeId } from '../../../node.ts';
 import type { MemberControl } from '../../harness/live/control.ts';
 import type { Live, LiveClient } from '../../harness/live/declaration.ts';
 import type { ClientHost } from './client-host.ts';
-import type { Recording, StoreOutput } from './history.ts';
+import type { Recording, StoreInput, StoreOutput } from './history.ts';
+import type { Ledger, PendingWrite } from './ledger.ts';
 
 export const OPERATION_TIMEOUT_MS = 5000;
 /** Leaves time to try another node. */
@@ -19,6 +19,7 @@ export interface SessionContext {
   readonly live: Live;
   readonly host: ClientHost;
   readonly recording: Recording;
+  readonly ledger: Ledger;
   /** The connection to each node, over the clients' link. */
   readonly nodes: ReadonlyMap<NodeId, MemberControl>;
   /** The peers of a client. */
@@ -51,24 +52,42 @@ export class Session {
   }
 
   /** Never rejects. */
-  async perform(input: KvInput, withinMs = OPERATION_TIMEOUT_MS): Promise<Answer> {
-    const complete = this.#context.recording.begin(this.#id, input);
-    const answer = await this.run(
-      (client) => dispatch(this.#context.live, client, input),
-      withinMs,
-    );
-    complete(answer.outcome, answer.outcome === 'ok' ? answer.output : undefined);
+  async perform(input: StoreInput, withinMs = OPERATION_TIMEOUT_MS): Promise<Answer> {
+    const { live, recording, ledger } = this.#context;
+    const beganMs = performance.now();
+    const complete = recording.begin(this.#id, input);
+    const write = input.kind === 'get' ? undefined : ledger.beginWrite(input);
+    const answer = await this.run((client) => dispatch(live, client, input), withinMs, write);
+    const output = answer.outcome === 'ok' ? answer.output : undefined;
+    complete(answer.outcome, output);
+    write?.complete(answer.outcome, output);
+    if (output?.values) ledger.noteRead(input.key, output.values, beganMs);
     return answer;
+  }
+
+  /**
+   * Reads a key for the ledger, and resolves to whether that has succeeded. The history gets only a
+   * result that says something new, so that reading a large store back does not fill it.
+   */
+  async readBack(key: string, withinMs = OPERATION_TIMEOUT_MS): Promise<boolean> {
+    const { live, recording, ledger } = this.#context;
+    const [id, beganMs, input] = [this.#id, performance.now(), { kind: 'get', key } as const];
+    const answer = await this.run((client) => dispatch(live, client, input), withinMs);
+    if (answer.outcome !== 'ok') return false;
+    const isPlain = ledger.noteRead(key, answer.output.values ?? [], beganMs);
+    if (!isPlain) recording.begin(id, input, beganMs)('ok', answer.output);
+    return true;
   }
 
   /** Runs an action of the lab's declaration without recording it. Never rejects. */
   async run<Output>(
     action: (client: LiveClient) => Promise<Output>,
     withinMs = OPERATION_TIMEOUT_MS,
+    write?: PendingWrite,
   ): Promise<Answer<Output>> {
     const deadlineMs = performance.now() + withinMs;
     try {
-      return { outcome: 'ok', output: await action(this.#clientUntil(deadlineMs)) };
+      return { outcome: 'ok', output: await action(this.#clientUntil(deadlineMs, write)) };
     } catch (error) {
       if (error instanceof Refusal) return { outcome: 'fail', reason: error.message };
       const isLate = performance.now() >= deadlineMs - 1;
@@ -77,7 +96,7 @@ export class Session {
     }
   }
 
-  #clientUntil(deadlineMs: number): LiveClient {
+  #clientUntil(deadlineMs: number, write: PendingWrite | undefined): LiveClient {
     const { host, nodes } = this.#context;
     const leftMs = () => {
       const ms = Math.ceil(deadlineMs - performance.now());
@@ -93,6 +112,7 @@ export class Session {
         return session.#nodes;
       },
       avoid,
+      replaces: (values) => write?.replace(values),
       call: async (method, ...args) => {
         const client = { id: this.#id, peers: this.#nodes };
         try {
@@ -121,7 +141,7 @@ export class Session {
   }
 }
 
-async function dispatch(live: Live, client: LiveClient, input: KvInput): Promise<StoreOutput> {
+async function dispatch(live: Live, client: LiveClient, input: StoreInput): Promise<StoreOutput> {
   const { kind, key } = input;
   if (kind === 'get') {
     const result: unknown = await live.get(client, key);
@@ -130,6 +150,7 @@ async function dispatch(live: Live, client: LiveClient, input: KvInput): Promise
     throw new Error(`the result of a get is ${JSON.stringify(result)}, and not a string`);
   }
   if (live[kind] === undefined) client.refuse(`this store has no ${kind}`);
+  if (kind === 'remove') return { done: (await live.remove?.(client, key)) === true };
   if (kind === 'cas')
     return { done: (await live.cas?.(client, key, input.from, input.to)) === true };
   await live[kind]?.(client, key, input.value);

@@ -10,19 +10,15 @@ import type { Session } from './session.ts';
 /** The first character of a key may decide its shard. */
 const KEY_INITIALS = 'abcdefghij';
 const READ_PAUSE_MS = 100;
-/** Less than a workload waits for a write. */
+/** Together, these are less than a workload waits for a write. */
+const READ_BACK_TIMEOUT_MS = 400;
 const TIMEOUT_MS = 2500;
 
 export class StoreWrites implements WriteStore {
   readonly #openSession: (first: number) => Session;
   readonly #readerCount: number;
   readonly #sessions = new Map<number, Session>();
-  /** For each key, the last write that was acknowledged. */
-  readonly #latest = new Map<string, number>();
-  /** Acknowledged writes, except those that their last read has missed. */
-  readonly #stored = new Set<number>();
-  /** These may take effect at any time, even after a later write. */
-  readonly #unknown = new Set<number>();
+  readonly #keys = new Set<string>();
   #isStopped = false;
 
   constructor(openSession: (first: number) => Session, readerCount: number) {
@@ -38,19 +34,18 @@ export class StoreWrites implements WriteStore {
     const session = this.#sessions.get(client) ?? this.#openSession(0);
     this.#sessions.set(client, session);
     const write = async ({ id }: { readonly id: number }) => {
-      const key = `${KEY_INITIALS[id % KEY_INITIALS.length]}-traffic-${client}`;
+      const usual = `${KEY_INITIALS[id % KEY_INITIALS.length]}-traffic-${client}`;
+      this.#keys.add(usual);
+      // Overwriting a key without having read it would hide the loss of its earlier writes.
+      const key = (await session.readBack(usual, READ_BACK_TIMEOUT_MS)) ? usual : `${usual}-${id}`;
       const answer = await session.perform({ kind: 'put', key, value: `${id}` }, TIMEOUT_MS);
-      if (answer.outcome === 'unknown') this.#unknown.add(id);
-      if (answer.outcome !== 'ok') return writeResult(answer.outcome, answer.reason);
-      this.#latest.set(key, id);
-      this.#stored.add(id);
-      return writeResult('ok');
+      return writeResult(answer.outcome, answer.outcome === 'ok' ? undefined : answer.reason);
     };
     return { write, isLost: () => false, close: async () => {} };
   }
 
   async read(): Promise<number[]> {
-    return [...this.#stored];
+    throw new Error('a store is not read by node: its ledger counts the losses');
   }
 
   stop(): void {
@@ -61,14 +56,8 @@ export class StoreWrites implements WriteStore {
     const session = this.#openSession(reader);
     for (let turn = reader * 7; !this.#isStopped; turn++) {
       await sleep(READ_PAUSE_MS);
-      const entry = [...this.#latest][turn % this.#latest.size];
-      if (entry === undefined) continue;
-      const [key, latest] = entry;
-      const answer = await session.perform({ kind: 'get', key }, TIMEOUT_MS);
-      if (answer.outcome !== 'ok') continue;
-      const ids = (answer.output.values ?? []).map(Number);
-      if (ids.some((id) => id >= latest || this.#unknown.has(id))) this.#stored.add(latest);
-      else this.#stored.delete(latest);
+      const key = [...this.#keys][turn % this.#keys.size];
+      if (key !== undefined) await session.perform({ kind: 'get', key }, TIMEOUT_MS);
     }
   }
 }
