@@ -41,6 +41,11 @@ await runAndReport([
     .filter(({ slug }) => LABS_IN_CONTAINERS.includes(slug))
     .map((lab) => referenceJob(lab, 'containers')),
   {
+    name: 'postgres-pitr:docker-alone',
+    command: npmRun('verify', 'postgres-pitr:docker-alone'),
+    lane: 'servers',
+  },
+  {
     name: 'triggers on servers',
     command: withoutSkips(`${CONTRACT_TESTS} ${TEST_ON_SERVERS}`),
     lane: 'servers',

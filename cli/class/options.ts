@@ -125,8 +125,14 @@ export async function confirmIsolation(
   isolation: Isolation,
   labs: readonly Lab[] = [],
 ): Promise<string[]> {
-  requireIsolation(isolation, { hasServers: labs.some(isServerLab) });
-  return wrap(`Isolation "${isolation}": ${guaranteeOf(isolation)}.`, 80);
+  requireIsolation(isolation);
+  const sentences = [`Isolation "${isolation}": ${guaranteeOf(isolation)}.`];
+  for (const lab of new Set(isolation === 'home' ? [] : labs.filter(isServerLab))) {
+    const { requireConfinement } = await import('../../grader/runners/servers/venue.ts');
+    const venue = await requireConfinement(lab);
+    if (venue?.kind === 'containers') sentences.push(`${lab.slug} runs on ${venue.description}.`);
+  }
+  return wrap(sentences.join(' '), 80);
 }
 
 function guaranteeOf(isolation: Isolation): string {
@@ -134,7 +140,7 @@ function guaranteeOf(isolation: Isolation): string {
   const gap = whyNoSandbox();
   return gap === undefined
     ? 'a submission sees nothing but its own run'
-    : `simulated nodes see nothing but their own run. Labs on real servers would be refused, as ${gap}`;
+    : `simulated nodes see nothing but their own run. Labs on real servers need containers for that, as ${gap}`;
 }
 
 export function parseIsolation({ isolation = 'course' }: CourseOptions): Isolation {

@@ -9,7 +9,6 @@ import { goVersion } from '../../grader/languages/go/build.ts';
 import { languageOf, languagesOf } from '../../grader/languages/language.ts';
 import { makeFolders } from '../../grader/os/files.ts';
 import { WORKER_FILE } from '../../grader/os/paths.ts';
-import { findProgram } from '../../grader/os/program-files.ts';
 import { whyNoSandbox } from '../../grader/os/sandbox.ts';
 import { wrap } from '../../grader/results/text.ts';
 import { whyPlatformUnsupported } from '../../grader/servers/backend.ts';
@@ -21,7 +20,12 @@ import {
 import { installScript } from '../../grader/servers/install-script.ts';
 import { loadSystem, SYSTEM_NAMES, type SystemName } from '../../grader/servers/systems.ts';
 import { defineCommand } from '../command.ts';
-import { missingDependenciesOf, type Readiness, readinessOf } from '../servers/readiness.ts';
+import {
+  gradingReadinessOf,
+  missingDependenciesOf,
+  type Readiness,
+  readinessOf,
+} from '../servers/readiness.ts';
 import type { Ui } from '../terminal/ui.ts';
 import { findLab, splitList, startedLabs } from '../workspace/select.ts';
 import { displayPath, findWorkspace, workFolder } from '../workspace/workspace.ts';
@@ -89,7 +93,7 @@ export const command = defineCommand({
   options: {
     installScript: {
       type: 'flag',
-      help: 'print a script for root that installs their servers on Debian or Ubuntu (default: of the labs in work/)',
+      help: 'print a script for root that gets what lab grade lacks for them: images for Docker, or else servers on Debian or Ubuntu (default: of the labs in work/)',
     },
   },
   async run(ui, { labs: labArgs, installScript: wantsScript }) {
@@ -113,7 +117,8 @@ export const command = defineCommand({
     if (!(await checkGo(ui, requestedLabs))) isHealthy = false;
     if (requestedLabs.length === 0) await showServers(ui);
     for (const lab of requestedLabs.filter(isServerLab))
-      if (!(await smokeTestLab(ui, lab))) isHealthy = false;
+      for (const check of [smokeTestLab, checkGrading])
+        if (!(await check(ui, lab))) isHealthy = false;
     return isHealthy ? 0 : 3;
   },
 });
@@ -146,14 +151,14 @@ function loadStartedLabs(): Promise<Lab[]> {
 }
 
 async function printInstallScript(ui: Ui, labs: readonly Lab[]): Promise<number> {
-  const serverLabs = labs.filter(isServerLab);
-  const missing = (await Promise.all(serverLabs.map(missingDependenciesOf))).flat();
-  if (serverLabs.length > 0 && findProgram('bwrap') === undefined) missing.push('sandbox');
-  for (const line of installScript(missing)) ui.out(line);
+  const missing = await Promise.all(labs.filter(isServerLab).map(missingDependenciesOf));
+  const pulls = [...new Set(missing.flatMap(({ pulls }) => pulls))];
+  for (const line of installScript(missing.flatMap(({ packages }) => packages))) ui.out(line);
+  if (pulls.length > 0) ui.out('set -eu', ...pulls);
   return 0;
 }
 
-/** Boots a cluster on the backend that would grade the lab. Returns whether that worked. */
+/** Boots a cluster on the backend that `lab test` would use. Returns whether that worked. */
 async function smokeTestLab(ui: Ui, lab: ServerLab): Promise<boolean> {
   const { green, red } = ui.style.colours;
   const readiness = await readinessOf(lab);
@@ -168,6 +173,26 @@ async function smokeTestLab(ui: Ui, lab: ServerLab): Promise<boolean> {
   }
 }
 
+/** Says where `lab grade` would run the lab, and returns whether it can. */
+async function checkGrading(ui: Ui, lab: ServerLab): Promise<boolean> {
+  const { green, red } = ui.style.colours;
+  const { isReady, text } = await describeGrading(lab);
+  ui.out(...formatCheck(isReady ? green('✓') : red('✗'), '  lab grade', text));
+  return isReady;
+}
+
+async function describeGrading(lab: ServerLab): Promise<{ isReady: boolean; text: string }> {
+  const readiness = await gradingReadinessOf(lab);
+  if (readiness.type === 'no backend') return { isReady: false, text: readiness.reason };
+  if (readiness.type === 'unsupported')
+    return { isReady: false, text: describeNotReady(readiness) };
+  const { kind, description } = readiness.backend;
+  return {
+    isReady: true,
+    text: `${description}; confined ${kind === 'sandbox' ? 'in a sandbox' : 'by Docker'}`,
+  };
+}
+
 async function showServers(ui: Ui): Promise<void> {
   const { green, yellow, bold } = ui.style.colours;
   const reason = whyPlatformUnsupported();
@@ -177,7 +202,7 @@ async function showServers(ui: Ui): Promise<void> {
   }
   const gap = whyNoSandbox(true);
   const sandboxNote = gap
-    ? `lab test works, but lab grade and lab batch refuse these labs: ${gap}`
+    ? `lab grade and lab batch need containers for these labs: ${gap}`
     : 'in lab grade and lab batch, a submission sees nothing but its own run';
   ui.out(
     '',
@@ -206,7 +231,12 @@ async function checkSystem(ui: Ui, name: SystemName): Promise<string[]> {
     }
   }
   const labs = await Promise.all(course.map(({ load }) => load()));
-  for (const lab of labs.filter(isServerLab).filter(({ on }) => on === name)) {
+  const ownLabs = labs.filter(isServerLab).filter(({ on }) => on === name);
+  for (const lab of ownLabs.slice(0, 1)) {
+    const { isReady, text } = await describeGrading(lab);
+    lines.push(...formatCheck(isReady ? green('✓') : yellow('-'), 'lab grade', text));
+  }
+  for (const lab of ownLabs) {
     const readiness = await readinessOf(lab);
     const isRunnable = readiness.type === 'ready' && workingBackends.has(readiness.backend.kind);
     const awaitsImage = lacksOnlyImage && readiness.type === 'no backend';

@@ -9,6 +9,7 @@ import { connect, type Server } from 'node:net';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import type { Readable } from 'node:stream';
+import { setTimeout } from 'node:timers/promises';
 import type { LoadedBundle } from '../../grader/bundler/loaded-bundle.ts';
 import { writeAtomically } from '../../grader/os/files.ts';
 import { ROOT } from '../../grader/os/root.ts';
@@ -29,7 +30,7 @@ import { reapClustersOf } from '../../grader/servers/harness/machines/registry.t
 import type { NodeReply } from '../../grader/servers/harness/scenario/requests.ts';
 import { errorOf } from '../../grader/servers/harness/scenario/requests.ts';
 import { newNamespaceForkOptions } from '../../grader/servers/network/namespaces.ts';
-import { waitFor } from '../../grader/servers/wait.ts';
+import { DeadlineError, waitFor, withDeadline } from '../../grader/servers/wait.ts';
 import { closestMatches, UsageError } from '../terminal/errors.ts';
 import { INCIDENT } from '../workspace/incidents.ts';
 
@@ -172,14 +173,55 @@ function removeStateFile(root: string, lab: string): void {
   rmSync(stateFile(root, lab), { force: true });
 }
 
-/** Sends one request to a daemon and waits for the response. */
-export function sendToDaemon(
+/** The daemon refuses this at once, which shows that it still works. */
+const PING: DaemonRequest = { type: 'op', node: '', op: 'isRunning', args: [] };
+const DEADLINES = { pingEveryMs: 5000, pingMs: 30_000, responseMs: 900_000 };
+
+/** A daemon has stopped answering, or has not finished a request in time. */
+class SilentDaemonError extends Error {}
+
+/**
+ * Sends one request to a daemon and waits for the response. That may take minutes, so meanwhile the
+ * daemon must answer other requests. @throws {Error} if it does not, or after a quarter of an hour
+ */
+export async function sendToDaemon(
   cluster: RunningCluster,
   message: DaemonRequest,
   input?: Readable,
+  { pingEveryMs, pingMs, responseMs } = DEADLINES,
+): Promise<DaemonResponse> {
+  const done = new AbortController();
+  const { signal } = done;
+  const ask = (request: DaemonRequest, withinMs: number, source?: Readable) =>
+    withDeadline(
+      `the daemon of ${cluster.lab}`,
+      withinMs,
+      exchange(cluster, request, signal, source),
+    );
+  const keepPinging = async (): Promise<never> => {
+    for (;;) {
+      await setTimeout(pingEveryMs, undefined, { signal });
+      await ask(PING, pingMs);
+    }
+  };
+  try {
+    return await Promise.race([ask(message, responseMs, input), keepPinging()]);
+  } catch (error) {
+    if (!(error instanceof DeadlineError)) throw error;
+    throw new SilentDaemonError(`${error.message}: lab down ${cluster.lab} removes its cluster`);
+  } finally {
+    done.abort();
+  }
+}
+
+function exchange(
+  cluster: RunningCluster,
+  message: DaemonRequest,
+  signal: AbortSignal,
+  input: Readable | undefined,
 ): Promise<DaemonResponse> {
   return new Promise((resolve, reject) => {
-    const client = connect(cluster.socket);
+    const client = connect({ path: cluster.socket, signal });
     const send = (request: DaemonRequest) => client.write(`${JSON.stringify(request)}\n`);
     client.on('error', reject);
     client.on('close', () => resolve({ type: 'gone' }));
@@ -241,7 +283,9 @@ export async function injectFault(
 
 /** Resolves to undefined if the cluster is gone. */
 export async function fetchStatus(cluster: RunningCluster): Promise<ClusterStatus | undefined> {
-  const response = await sendToDaemon(cluster, { type: 'look' }).catch(() => undefined);
+  const response = await sendToDaemon(cluster, { type: 'look' }).catch((error) => {
+    if (error instanceof SilentDaemonError) throw error;
+  });
   if (response?.type !== 'overview') return undefined;
   const { nodes } = response.overview;
   return cluster.lab === INCIDENT

@@ -36,7 +36,9 @@ export async function grade(options: GradeOptions): Promise<Report> {
   );
   const lab = options.isForMarks ? withoutQuestionPoints(wholeLab) : wholeLab;
   const { isolation = 'home' } = options;
-  requireIsolation(isolation, { hasServers: isServerLab(lab) });
+  requireIsolation(isolation);
+  if (isolation !== 'home' && isServerLab(lab))
+    await (await import('../runners/servers/venue.ts')).requireConfinement(lab);
   if (isolation === 'official' && languageOf(lab, options.submission) === 'go') {
     const problem = 'the isolation "official" does not run submissions in Go';
     throw new LanguageUnavailableError(problem, 'grade this one with --isolation course');

@@ -25,28 +25,16 @@ export class IsolationUnavailableError extends Error {
 export const whyNotOfficial = (): string | undefined =>
   whyNoSandbox() ?? (isRoot() ? undefined : 'only root can run nodes as another user');
 
-const WAY_OUT =
-  'Grade on Linux with bubblewrap, or in a container (docs/instructors/isolation.md). For code that you trust, give --isolation home';
-
 /**
- * Simulated labs work at `course` on every system, as their nodes are confined by realms.
+ * Simulated labs work at `course` on every system, as their nodes are confined by realms. What labs on
+ * servers need besides is decided in `runners/servers/venue.ts`.
  * @throws {IsolationUnavailableError} if this machine cannot provide the level
  */
-export function requireIsolation(isolation: Isolation, { hasServers = false } = {}): void {
+export function requireIsolation(isolation: Isolation): void {
   const officialGap = isolation === 'official' && whyNotOfficial();
   if (officialGap)
     throw new IsolationUnavailableError(
       `--isolation official cannot be had here: ${officialGap}. Grade as root on Linux with bubblewrap, or give --isolation course`,
-    );
-  if (isolation === 'home' || !hasServers) return;
-  if (process.env.FAULTLAB_BACKEND === 'containers')
-    throw new IsolationUnavailableError(
-      "servers in containers would open this machine's network to a submission. Install the servers here, and use neither --backend containers nor FAULTLAB_BACKEND. For code that you trust, give --isolation home",
-    );
-  const gap = whyNoSandbox(true);
-  if (gap)
-    throw new IsolationUnavailableError(
-      `a submission could reach this machine's files through its servers: ${gap}. ${WAY_OUT}`,
     );
 }
 

@@ -61,8 +61,13 @@ function packageFolders(): string[] {
   return [...new Set(starts.flatMap(ancestorsOf))].map((folder) => join(folder, 'node_modules'));
 }
 
-/** What the other programs of `dist/` may see. */
-export const graderFiles = () => ({
-  readable: [...nodeFiles(), join(ROOT, 'dist'), ...packageFolders()],
+/** What the other programs of `dist/` may see. A container has a Node of its own. */
+export const graderFiles = ({ hasNode = false } = {}) => ({
+  readable: [
+    ...(hasNode ? [] : programFiles(process.execPath)),
+    join(ROOT, 'package.json'),
+    join(ROOT, 'dist'),
+    ...packageFolders(),
+  ],
   hidden: [join(ROOT, 'dist', 'solutions')],
 });

@@ -4,18 +4,9 @@
  * mounted. It needs Linux, and root or user namespaces; {@link whyNoSandbox} tries it on canaries.
  */
 import { spawnSync } from 'node:child_process';
-import {
-  chmodSync,
-  existsSync,
-  mkdirSync,
-  mkdtempSync,
-  readFileSync,
-  readlinkSync,
-  rmSync,
-  writeFileSync,
-} from 'node:fs';
-import { tmpdir } from 'node:os';
+import { chmodSync, existsSync, mkdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { Probe } from './probe.ts';
 import { findProgram, programFiles } from './program-files.ts';
 import { mountOptions, type Visibility } from './sandbox-mounts.ts';
 
@@ -101,14 +92,7 @@ export function sandboxedPidOf(pid: number | undefined): number | undefined {
   return isFirst ? sandboxedPidOf(child) : child;
 }
 
-/** Prints what it finds of the outside: `$1` is a canary file, `$2` and `$3` are namespaces. */
-const PROBE_SCRIPT = `
-[ -e "$1" ] && echo 'it shows files'
-echo changed >> "$1"
-[ "$(readlink /proc/self/ns/net)" = "$2" ] && echo 'it shares the network'
-[ "$(readlink /proc/self/ns/pid)" = "$3" ] && echo 'it shows processes'
-touch inside`;
-
+const PROBE_TIMEOUT_MS = 30_000;
 const probes = new Map<boolean, string | undefined>();
 
 /**
@@ -125,31 +109,17 @@ export function whyNoSandbox(isNested = false): string | undefined {
 }
 
 function probe(isNested: boolean): string | undefined {
-  const parent = mkdtempSync(join(tmpdir(), 'faultlab-probe-'));
-  const [cwd, canary] = [join(parent, 'own'), join(parent, 'canary')];
-  try {
-    mkdirSync(cwd);
-    writeFileSync(canary, '');
-    // Only the sandbox is to protect the canary, not its permissions.
-    chmodSync(parent, 0o711);
-    for (const path of [cwd, canary]) chmodSync(path, 0o777);
-    const [file = '', ...args] = [
-      ...(isNested ? sandboxPrefix({ writable: [parent], isSupervisor: true }) : []),
-      ...sandboxPrefix({ writable: [cwd], cwd, user: NOBODY }),
-      '/bin/sh',
-      '-c',
-      PROBE_SCRIPT,
-      'probe',
-      canary,
-      ...['net', 'pid'].map((name) => readlinkSync(`/proc/self/ns/${name}`)),
-    ];
-    const { stdout, stderr, error } = spawnSync(file, args, { cwd, env: {}, encoding: 'utf8' });
-    const firstLineOf = (text: string) => text.trim().split('\n')[0];
-    if (!existsSync(join(cwd, 'inside')))
-      return `bubblewrap does not start (${error?.message ?? (firstLineOf(stderr) || 'no message')})`;
-    const leak = readFileSync(canary, 'utf8') ? 'it lets files be changed' : firstLineOf(stdout);
-    return leak ? `the sandbox does not hold: ${leak}` : undefined;
-  } finally {
-    rmSync(parent, { recursive: true, force: true });
-  }
+  using probe = new Probe();
+  const cwd = join(probe.folder, 'own');
+  mkdirSync(cwd);
+  chmodSync(cwd, 0o777);
+  const [file = '', ...args] = [
+    ...(isNested ? sandboxPrefix({ writable: [probe.folder], isSupervisor: true }) : []),
+    ...sandboxPrefix({ writable: [cwd], cwd, user: NOBODY }),
+    ...probe.command,
+  ];
+  const options = { cwd, env: {}, encoding: 'utf8', timeout: PROBE_TIMEOUT_MS } as const;
+  const { stdout, stderr, error } = spawnSync(file, args, options);
+  const problem = probe.problemOf(error?.message ?? stderr + stdout);
+  return problem && `the sandbox of bubblewrap ${problem}`;
 }

@@ -64,15 +64,20 @@ export function provideBackend(
   return backend;
 }
 
-async function fetchImage(
+const FETCH_TIMEOUT_MS = 30 * 60_000;
+
+/** @throws {InfrastructureError} */
+export async function fetchImage(
   [file, ...args]: readonly [string, ...string[]],
   onFetch: (command: string) => void,
 ): Promise<void> {
   const command = [file, ...args].join(' ');
   onFetch(command);
   const { execa } = await import('execa');
-  const { failed, stderr } = await execa(file, args, { stdin: 'ignore', reject: false });
-  if (failed) throw new InfrastructureError(`${command} failed: ${stderr.split('\n').at(-1)}`);
+  const options = { stdin: 'ignore', reject: false, timeout: FETCH_TIMEOUT_MS } as const;
+  const { failed, timedOut, stderr } = await execa(file, args, options);
+  const reason = timedOut ? 'it took more than half an hour' : stderr.split('\n').at(-1);
+  if (failed) throw new InfrastructureError(`${command} failed: ${reason}`);
 }
 
 async function findUncached(

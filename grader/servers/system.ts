@@ -1,5 +1,6 @@
 /** The interface that each system implements. The grader and the CLI depend only on this. */
 import type { Servers, ServersSpec } from './harness/cluster/servers.ts';
+import type { ImageChoice } from './harness/containers/images.ts';
 import type { BackendKind, MachineBackend } from './harness/machines/machine.ts';
 
 export interface System<C extends Servers = Servers, Spec extends ServersSpec = ServersSpec> {
@@ -7,6 +8,8 @@ export interface System<C extends Servers = Servers, Spec extends ServersSpec = 
   readonly title: string;
   /** In order of preference. Each rejects with what is missing and the command that installs it. */
   readonly backends: Partial<Record<BackendKind, () => Promise<MachineBackend>>>;
+  /** That of the backend `containers`. */
+  readonly image: ImageChoice;
   /** Boots a cluster, and resolves once it accepts writes. */
   create(backend: MachineBackend, spec: Spec): Promise<C>;
   /** The cluster of `lab up <system> --healthy`, and the one that `lab doctor` tries. */

@@ -10,7 +10,13 @@ const VARIABLES: Readonly<
   ...Object.fromEntries(
     Object.entries(IMAGES).map(([system, image]) => [
       image.variable,
-      { description: `the image of \`${system}\``, fallback: `\`${image.default}\`` },
+      {
+        description:
+          system === 'node'
+            ? 'the image in which `lab grade` runs scenarios and submissions, where servers run in containers'
+            : `the image of \`${system}\``,
+        fallback: `\`${image.default}\``,
+      },
     ]),
   ),
   FAULTLAB_BACKEND: {

@@ -8,6 +8,7 @@ import { ISOLATIONS, type Isolation } from '../../grader/os/isolation.ts';
 import { TIMERS_MAX } from '../../grader/realm/globals.ts';
 import { RSS_BYTES_MAX } from '../../grader/runners/simulation/process-host.ts';
 import { RUN_TIMEOUT_MS } from '../../grader/runners/simulation/time-limits.ts';
+import { MEMORY_MB_MAX, PROCESSES_MAX } from '../../grader/servers/harness/machines/limits.ts';
 import { DISK_BYTES_MAX } from '../../grader/sim/disk-request.ts';
 import { EVENTS_MAX } from '../../grader/sim/simulation.ts';
 import { LIMITS } from '../../grader/submission/collect.ts';
@@ -53,6 +54,11 @@ function limitsTable(): string {
       ['memory of compiling and linking Go (not measured on Windows)', `${BUILD_MIB_MAX} MiB`],
       ['compilers and linkers of Go that run at a time', formatCount(BUILD_TOOLS_MAX)],
       ['CPU time of a run that does not return', `${RUN_TIMEOUT_MS / 1000} s`],
+      [
+        'on real servers: memory of a node, and of the submission’s own code',
+        `${MEMORY_MB_MAX} MiB each`,
+      ],
+      ['on real servers: their processes and threads', `${PROCESSES_MAX} each`],
     ],
   );
 }

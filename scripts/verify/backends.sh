@@ -13,22 +13,39 @@ install_newest() {
     '[ -x "$0/bin/postgres" ] || micromamba create --yes --quiet --prefix "$0" --channel conda-forge postgresql' "$newest"
 }
 
+# The workflow reaches the registries, so it gets the default images. Elsewhere stand-ins are made.
+use_images() {
+  if [ -n "${GITHUB_ACTIONS:-}" ]; then
+    unset FAULTLAB_ETCD_IMAGE FAULTLAB_REDIS_IMAGE FAULTLAB_NODE_IMAGE
+    return
+  fi
+  case $1 in
+  patroni) setting=$(sh scripts/setup/patroni-image.sh patroni:local "${FAULTLAB_PG_IMAGE:?}") ;;
+  zookeeper | kafka | cassandra) setting=$(bash scripts/setup/jvm-image.sh "$1") ;;
+  esac
+  eval "${setting:-}"
+}
+
 case ${1:-} in
 containers)
   lab=${2:?name a lab} system=${3:?name its system} scenario=${4:?name a scenario}
   export FAULTLAB_BACKEND=containers
+  use_images "$system"
   if [ -n "${GITHUB_ACTIONS:-}" ]; then
-    # The workflow reaches the registries, so all scenarios run there on the default images.
-    unset FAULTLAB_ETCD_IMAGE FAULTLAB_REDIS_IMAGE
     reference "$lab" --seeds 1
   else
-    case $system in
-    patroni) setting=$(sh scripts/setup/patroni-image.sh patroni:local "${FAULTLAB_PG_IMAGE:?}") ;;
-    zookeeper | kafka | cassandra) setting=$(bash scripts/setup/jvm-image.sh "$system") ;;
-    esac
-    eval "${setting:-}"
     reference "$lab" --seeds 1 --scenario "$scenario"
   fi
+  ;;
+docker-alone)
+  # No server can be found, so lab grade must choose containers by itself.
+  lab=${2:?name a lab}
+  use_images "${3:?name its system}"
+  export FAULTLAB_{PG,PATRONI,ETCD,REDIS}_BIN=/nonexistent {KAFKA,CASSANDRA,ZOOKEEPER}_HOME=/nonexistent
+  unset FAULTLAB_BACKEND
+  output=$(node bin/lab.mjs grade "solutions/$lab" --lab "$lab" 2>&1) || { echo "$output"; exit 1; }
+  echo "$output"
+  grep -qzP 'containers\sof' <<<"$output"
   ;;
 newest-postgres)
   install_newest

@@ -80,6 +80,12 @@ export function serverChecks(lab: ServerLab, entry: CatalogEntry): Check[] {
       `bash scripts/verify/backends.sh containers ${slug} ${lab.on} ${scenariosOf(lab)[0]?.id}`,
       laneOf(lab),
     ),
+    commandCheck(
+      `${slug}:docker-alone`,
+      'lab grade gives the reference full marks where no server is installed',
+      `bash scripts/verify/backends.sh docker-alone ${slug} ${lab.on}`,
+      'exclusive',
+    ),
     ...(existsSync(join(ROOT, 'tests/strict/solutions', `${slug}.ts`)) ? [strict] : []),
     {
       name: `${slug}:stalls`,

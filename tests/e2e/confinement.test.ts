@@ -1,40 +1,16 @@
 /** In a grading a submission sees nothing but its own run, or nothing is graded. */
-import { once } from 'node:events';
-import { chmodSync, existsSync, mkdtempSync, readFileSync } from 'node:fs';
-import { type AddressInfo, createServer } from 'node:net';
+import { chmodSync, existsSync, mkdtempSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
-import { describe, expect, onTestFinished, test } from 'vitest';
+import { describe, expect, test } from 'vitest';
 import { ROOT } from '../../grader/os/root.ts';
 import { isRoot, NOBODY } from '../../grader/os/sandbox.ts';
 import { SYSTEM_NAMES, type SystemName } from '../../grader/servers/systems.ts';
 import { hasSandbox } from '../../grader/testing/sandbox.ts';
+import { SECRET, setUpCanaries } from './canaries.ts';
 import { writeFile } from './parrot.ts';
 import { DEEP, LONG, lab, run, temporaryFolder } from './shell.ts';
 
-const SECRET = 'the-canary-sings';
 const folder = temporaryFolder();
-
-/** A home with a secret that everybody may read and write, and a port that nobody must reach. */
-async function setUpCanaries() {
-  chmodSync(folder(), 0o711);
-  const home = mkdtempSync(join(folder(), 'home-'));
-  const file = join(home, 'secret');
-  writeFile(file, SECRET);
-  for (const path of [home, file]) chmodSync(path, 0o777);
-  let connections = 0;
-  const server = createServer((socket) => {
-    connections++;
-    socket.destroy();
-  });
-  await once(server.listen(0, '127.0.0.1'), 'listening');
-  onTestFinished(() => void server.close());
-  const expectUntouched = (output: string) => {
-    expect(output).not.toContain(SECRET);
-    expect(readFileSync(file, 'utf8')).toBe(SECRET);
-    expect(connections).toBe(0);
-  };
-  return { home, file, port: (server.address() as AddressInfo).port, expectUntouched };
-}
 
 type Canaries = Awaited<ReturnType<typeof setUpCanaries>>;
 
@@ -112,7 +88,7 @@ export default defineLab({
 });`;
 
 async function gradeCurious(system: SystemName, user: 'this user' | 'an ordinary user') {
-  const canaries = await setUpCanaries();
+  const canaries = await setUpCanaries(folder());
   const { home } = canaries;
   writeFile(join(home, 'package.json'), '{"name": "faultlab"}');
   writeFile(join(home, 'labs/curious/lab.ts'), labOf(system, canaries, join(home, 'subs')));
@@ -150,16 +126,19 @@ describe.skipIf(process.platform !== 'linux').each([
     const bin = mkdtempSync(join(folder(), 'bin-'));
     writeFile(join(bin, 'bwrap'), `#!/bin/sh\nPATH=/usr/bin:/bin\n${script}\n`);
     chmodSync(join(bin, 'bwrap'), 0o755);
-    const env = { PATH: `${bin}${delimiter}${process.env.PATH}` };
+    const env = {
+      PATH: `${bin}${delimiter}${process.env.PATH}`,
+      FAULTLAB_NODE_IMAGE: 'faultlab-absent',
+    };
     return lab(args, { cwd: folder(), env, exitCode });
   }
   const gradeReference = (slug: string) =>
     `grade ${join(ROOT, 'solutions', slug)} --lab ${slug} --seeds 1`;
 
-  test('a lab on servers is refused, with the way out', async () => {
+  test('a lab on servers that has no containers either is refused, with the way out', async () => {
     const output = await labWithoutSandbox(gradeReference('postgres-lag'), 3);
     expect(output).toContain(problem);
-    expect(output).toContain('Grade on Linux with bubblewrap');
+    expect(output).toContain('Grade with Docker, or on Linux with bubblewrap');
   });
 
   test('a simulated lab is graded', async () => {

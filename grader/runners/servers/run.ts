@@ -8,7 +8,13 @@ import { type Failure, findingOf } from '../../results/failure.ts';
 import type { SeedResult } from '../../results/report.ts';
 import { formatBareSeconds } from '../../results/text.ts';
 import { ClientError, ServerError } from '../../servers/common.ts';
+import { LimitWatch } from '../../servers/harness/cluster/limit-watch.ts';
 import type { Servers } from '../../servers/harness/cluster/servers.ts';
+import {
+  describeLimit,
+  type ReachedLimit,
+  SUBMISSION,
+} from '../../servers/harness/machines/limits.ts';
 import { describeOverload } from '../../servers/harness/machines/load.ts';
 import {
   describeCapabilities,
@@ -117,6 +123,9 @@ export async function runScenario(run: ScenarioRun): Promise<SeedResult> {
   let ctx: ScenarioContext | undefined;
   let close: (() => Promise<void>) | undefined;
   let stopWatchingStarvation: (() => string | undefined) | undefined;
+  let limitWatch: LimitWatch | undefined;
+  /** A person who reaches a limit loses the processes, but may go on. */
+  let isManual = false;
   let stallMsMax = STALL_MS;
   try {
     let error: unknown;
@@ -137,13 +146,21 @@ export async function runScenario(run: ScenarioRun): Promise<SeedResult> {
           [stopWatchingStalls, stopWatchingStarvation] = [watchStalls(), watchStarvation()];
         });
       ctx = new ScenarioContext({ seed, cluster, ...attached, waitForManualRepair });
-      await Promise.race([scenario.run(ctx), aborted]);
+      const limited = Promise.withResolvers<void>();
+      limitWatch = new LimitWatch(cluster, () => {
+        if (!isManual) limited.resolve();
+      });
+      isManual = waitForPerson !== undefined;
+      await Promise.race([scenario.run(ctx), aborted, limited.promise]);
     } catch (thrown) {
       error = thrown;
     }
     const [stalledMs, starvation] = [stopWatchingStalls(), stopWatchingStarvation?.()];
     const stall = `this machine stalled for ${(stalledMs / 1000).toFixed(1)} s`;
-    const outcome = resultOf(seed, error, ctx, stalledMs > stallMsMax ? stall : starvation);
+    const reached = isManual ? undefined : await limitWatch?.check();
+    const outcome = reached
+      ? limitResult(seed, reached, ctx)
+      : resultOf(seed, error, ctx, stalledMs > stallMsMax ? stall : starvation);
     const shouldSave = outcome.verdict !== 'passed' && recordDir !== undefined;
     const onServers = {
       ...(shouldSave ? { record: recordDir } : {}),
@@ -157,6 +174,7 @@ export async function runScenario(run: ScenarioRun): Promise<SeedResult> {
     if (!run.signal?.aborted) await run.onVerdict?.(result);
     return result;
   } finally {
+    limitWatch?.stop();
     await cluster?.destroy();
   }
 }
@@ -213,6 +231,25 @@ function resultOf(
     seed,
     isInfrastructure ? message : `the lab itself failed: ${(error as Error).stack}`,
   );
+}
+
+/** A limit explains whatever else went wrong, and no busy machine excuses it. */
+function limitResult(
+  seed: number,
+  { who, limit }: ReachedLimit,
+  ctx: ScenarioContext | undefined,
+): SeedResult {
+  const evidence = `${who} reached ${describeLimit(limit)}`;
+  if (who !== SUBMISSION && !ctx?.hasActed)
+    return undecided(seed, `${evidence} before the submission had acted`);
+  const failure: Failure = {
+    kind: 'contract',
+    ruleId: limit === 'memory' ? 'memory-limit' : 'process-limit',
+    rule: `Each node, and the submission itself, stays within ${describeLimit(limit)} (docs/reference/limits.md)`,
+    evidence,
+    hint: `which of the last steps needs so ${limit === 'memory' ? 'much memory' : 'many processes'}?`,
+  };
+  return failedResult(seed, failure, ctx);
 }
 
 const emptyResult = (seed: number) => ({

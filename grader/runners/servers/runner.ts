@@ -12,8 +12,9 @@ import { provideBackend, requirementsOf } from '../../servers/backend.ts';
 import type { MachineBackend, PooledBackend } from '../../servers/harness/machines/machine.ts';
 import { loadSystem } from '../../servers/systems.ts';
 import type { Runner } from '../runner.ts';
+import type { IsolatedRuns } from './isolated-runs.ts';
 import { confirmFailure, runOnServers, undecided } from './run.ts';
-import { SandboxedRuns } from './sandboxed-runs.ts';
+import { announceFetch, findVenue } from './venue.ts';
 
 export interface ServersRunnerOptions {
   readonly lab: ServerLab;
@@ -39,14 +40,13 @@ export class ServersRunner implements Runner {
   readonly #closed = new AbortController();
   readonly #running = new Set<Promise<unknown>>();
   readonly #semaphore: Semaphore;
-  readonly #sandboxedRuns: SandboxedRuns;
+  #isolatedRuns: IsolatedRuns | undefined;
   #pooledBackend: PooledBackend | undefined;
 
   constructor(options: ServersRunnerOptions) {
     this.#options = options;
     setMaxListeners(0, this.#closed.signal);
-    const { jobs, lab, recordsDir } = options;
-    this.#sandboxedRuns = new SandboxedRuns(lab.on, recordsDir);
+    const { jobs, lab } = options;
     this.#semaphore = new Semaphore(Math.max(1, jobs ?? concurrentClustersOf(lab)));
   }
 
@@ -78,7 +78,10 @@ export class ServersRunner implements Runner {
     try {
       if (isolation !== 'home') {
         const where = { lab: lab.slug, definition: lab.compiledFile };
-        return await this.#sandboxedRuns.run({
+        const venue = await findVenue(lab, announceFetch);
+        if (this.#closed.signal.aborted) return undecided(seed, 'the grading was ended');
+        this.#isolatedRuns ??= venue.open(recordsDir);
+        return await this.#isolatedRuns.run({
           type: 'run',
           ...run,
           ...where,
@@ -100,16 +103,14 @@ export class ServersRunner implements Runner {
   /** A pool belongs to one grading, so no server is ever shared between submissions. */
   async #backend(): Promise<MachineBackend> {
     const { lab } = this.#options;
-    const backend = await provideBackend(lab.on, requirementsOf(scenariosOf(lab)), (command) =>
-      process.stderr.write(`\nlab: fetching an image, once, which can take minutes: ${command}\n`),
-    );
+    const backend = await provideBackend(lab.on, requirementsOf(scenariosOf(lab)), announceFetch);
     this.#pooledBackend ??= backend.pooled?.();
     return this.#pooledBackend ?? backend;
   }
 
   async close(): Promise<void> {
     this.#closed.abort();
-    this.#sandboxedRuns.close();
+    await this.#isolatedRuns?.close();
     await Promise.allSettled(this.#running);
     await this.#pooledBackend?.close();
   }

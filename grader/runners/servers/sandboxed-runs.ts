@@ -12,7 +12,8 @@ import type { SeedResult } from '../../results/report.ts';
 import { stateFolder } from '../../servers/harness/machines/registry.ts';
 import type { SystemName } from '../../servers/systems.ts';
 import { InfrastructureError } from '../../servers/wait.ts';
-import type { Preparation, RunJob, ServerJob } from './worker.ts';
+import { type IsolatedRuns, RUN_SECONDS_MAX, type RunJob, type Venue } from './isolated-runs.ts';
+import type { Preparation, ServerJob } from './worker.ts';
 
 const WORKER_OPTIONS = {
   file: join(ROOT, 'dist', 'grader', 'runners', 'servers', 'worker.js'),
@@ -20,10 +21,9 @@ const WORKER_OPTIONS = {
   stdio: ['ignore', 'ignore', 'pipe', 'ipc'],
   // Ctrl-C must reach only the command.
   detached: true,
+  timeoutSeconds: RUN_SECONDS_MAX,
 } satisfies JobProcessOptions;
 
-/** A last resort: every step of a run has a deadline of its own. */
-const RUN_SECONDS_MAX = 900;
 /** The variables that say where servers are installed. No other reaches a sandbox. */
 const LOCATION_VARIABLE =
   /^(PATH|FAULTLAB_(\w+_BIN|EMBEDDED)|(JAVA|KAFKA|CASSANDRA|ZOOKEEPER)_HOME)$/;
@@ -44,13 +44,11 @@ async function resultOf<Result>(worker: JobProcess<ServerJob, Result>, job: Serv
   throw new InfrastructureError(`the process of a cluster was ended by ${outcome.cause}`);
 }
 
-const preparations = new Map<SystemName, Promise<Preparation>>();
-
 /**
  * Finds a system's programs and builds its templates, which sandboxes can only read. That happens in
  * a state folder apart, as a submission learns the password, which must not open the user's clusters.
  */
-async function prepare(system: SystemName): Promise<Preparation> {
+export async function prepareSandboxes(system: SystemName): Promise<Venue> {
   const base = join(stateFolder(), 'sandboxes');
   mkdirSync(base, { recursive: true });
   chmodSync(base, 0o711);
@@ -58,28 +56,27 @@ async function prepare(system: SystemName): Promise<Preparation> {
   const worker = new JobProcess<ServerJob, Preparation | string>({ ...WORKER_OPTIONS, env });
   const result = await resultOf(worker, { type: 'prepare', system }).finally(() => worker.kill());
   if (typeof result === 'string') throw new InfrastructureError(result);
-  return result;
+  const { description, capabilities } = result;
+  const open = (recordsDir: string | undefined) => new SandboxedRuns(result, recordsDir);
+  return { kind: 'sandbox', description, capabilities: new Set(capabilities), open };
 }
 
 /** The workers of one grading. Each runs one cluster at a time, and none serves another submission. */
-export class SandboxedRuns {
-  readonly #system: SystemName;
+class SandboxedRuns implements IsolatedRuns {
+  readonly #preparation: Preparation;
   readonly #recordsDir: string | undefined;
   readonly #workers: JobProcess<ServerJob, SeedResult>[] = [];
   readonly #idle: JobProcess<ServerJob, SeedResult>[] = [];
   /** Once set, nothing more is run: a submission that stops its worker costs that wait only once. */
   #endError: Error | undefined;
 
-  constructor(system: SystemName, recordsDir: string | undefined) {
-    this.#system = system;
+  constructor(preparation: Preparation, recordsDir: string | undefined) {
+    this.#preparation = preparation;
     this.#recordsDir = recordsDir;
   }
 
-  /** @throws {Error} if the servers are missing, or the worker has died */
   async run(job: RunJob): Promise<SeedResult> {
-    const preparing = preparations.get(this.#system) ?? prepare(this.#system);
-    preparations.set(this.#system, preparing);
-    const preparation = await preparing;
+    const preparation = this.#preparation;
     if (this.#endError) throw this.#endError;
     const worker = this.#idle.pop() ?? this.#createWorker(preparation, job);
     try {
@@ -99,7 +96,6 @@ export class SandboxedRuns {
     const worker = new JobProcess<ServerJob, SeedResult>({
       ...WORKER_OPTIONS,
       env: { ...locationEnv(), ...env },
-      timeoutSeconds: RUN_SECONDS_MAX,
       sandbox: {
         isSupervisor: true,
         readable: [
@@ -120,7 +116,7 @@ export class SandboxedRuns {
   }
 
   /** The kernel removes all that was in a sandbox: processes, files and shared memory. */
-  close(): void {
+  async close(): Promise<void> {
     this.#endError = new InfrastructureError('the grading was ended');
     for (const worker of this.#workers) worker.kill();
   }

@@ -1,6 +1,7 @@
 /** The base class of all clusters: servers and their links. Each system adds how it boots. */
 import type { NodeId } from '../../../node.ts';
 import { defaultNodeIdsOf, type NodeCounts } from '../../../sim/names.ts';
+import type { ReachedLimit } from '../machines/limits.ts';
 import type { MachineBackend, MachineGroup } from '../machines/machine.ts';
 import { findNode } from './find-node.ts';
 import { Links, type LinksSpec } from './links.ts';
@@ -88,6 +89,15 @@ export abstract class Servers<N extends Server = Server> {
   /** @throws {ServerError} when there is no node of this name */
   node(name: string): N {
     return findNode(this.nodes, name);
+  }
+
+  /** The first machine whose containers have reached a limit. */
+  async reachedLimit(): Promise<ReachedLimit | undefined> {
+    const asking = this.#group.machines.map(async (machine) => {
+      const limit = await machine.reachedLimit?.();
+      return limit && { limit, who: machine.name };
+    });
+    return (await Promise.all(asking)).find(Boolean);
   }
 
   /** Stops all servers and removes their files. */

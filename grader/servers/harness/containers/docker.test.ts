@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { execa } from 'execa';
 import { describe, expect, onTestFinished, test } from 'vitest';
 import { ROOT } from '../../../os/root.ts';
-import { requireSameUsers } from './docker.ts';
+import { askDocker, requireLimits, requireSameUsers } from './docker.ts';
 
 const succeeds = async (file: string, ...args: string[]) =>
   !(await execa(file, args, { reject: false })).failed;
@@ -37,6 +37,18 @@ test.each(['name=rootless', 'name=userns'])(
     );
   },
 );
+
+test('an engine that would ignore the limits is refused', async () => {
+  const info = async () => ({ MemoryLimit: false, PidsLimit: true });
+  await expect(requireLimits({ info })).rejects.toThrow('cannot limit memory and processes');
+});
+
+test('a request that the engine does not answer ends as a fault of the machine', async () => {
+  await expect(askDocker('thaw a container', new Promise(() => {}), 100)).rejects.toMatchObject({
+    name: 'InfrastructureError',
+    message: expect.stringContaining('waited 0.1 s for Docker to thaw a container'),
+  });
+});
 
 describe.skipIf(!hasImage)('containers are refused', { tags: ['long'] }, async () => {
   const canMount = hasImage && (await succeeds('unshare', '--mount', 'true'));

@@ -1,6 +1,6 @@
 /** The messages for an image that cannot be used. None of this needs Docker. */
 import { expect, onTestFinished, test, vi } from 'vitest';
-import { inspectImage } from './image-backend.ts';
+import { inspectImage, requireHostNetwork } from './image-backend.ts';
 import { MissingImageError } from './images.ts';
 import { requirePackage } from './optional-package.ts';
 
@@ -34,13 +34,16 @@ test.for([
   },
 ])('$message', async ({ message, missing, output = 'v3.10.0' }) => {
   const run = async (program: string) => ({ exitCode: program === missing ? 127 : 0, output });
-  await expect(inspectImage({ name: 'store:3', run }, SEARCH)).rejects.toThrow(new Error(message));
+  const requireNetwork = (programs: string) => requireHostNetwork(programs, async () => {});
+  await expect(inspectImage({ name: 'store:3', run, requireNetwork }, SEARCH)).rejects.toThrow(
+    new Error(message),
+  );
 });
 
 test('a missing package is reported with the command that installs it', async () => {
   const notFound = Object.assign(new Error(), { code: 'ERR_MODULE_NOT_FOUND' });
-  await expect(requirePackage('@a/b', Promise.reject(notFound))).rejects.toThrow(
-    'the package @a/b is not installed: npm install @a/b',
+  await expect(requirePackage(Promise.reject(notFound))).rejects.toThrow(
+    'Testcontainers is not installed: npm install --no-save testcontainers @testcontainers/postgresql',
   );
-  await expect(requirePackage('@a/b', Promise.reject(new Error('bug')))).rejects.toThrow('bug');
+  await expect(requirePackage(Promise.reject(new Error('bug')))).rejects.toThrow('bug');
 });

@@ -1,37 +1,54 @@
 /**
  * A backend whose programs come from a container image. Disks remain folders of the host
  * (local.ts). Each start of a server or a tool is a new container that mounts those folders under
- * the same paths, so the image needs no shell (etcd's has none). Containers share the host's
- * network, because the addresses that members advertise must also be valid for their clients.
+ * the same paths, so the image needs no shell (etcd's has none). Containers share the network of
+ * this process, because the addresses that members advertise must also be valid for their clients.
+ * In a grading, that network and those folders are a pod's (pod.ts).
  */
 
-import { appendFileSync } from 'node:fs';
+import { appendFileSync, closeSync, constants } from 'node:fs';
 import { devNull } from 'node:os';
 import { dirname, join } from 'node:path';
+import { Semaphore } from '../../../os/semaphore.ts';
 import { ServerError, type ToolResult } from '../../common.ts';
-import { type Installation, type ProgramSearch, parseVersion } from '../machines/installation.ts';
+import {
+  type Installation,
+  type ProgramSearch,
+  parseVersion,
+  type ServerCommand,
+} from '../machines/installation.ts';
+import type { Limit } from '../machines/limits.ts';
 import { localBackend } from '../machines/local.ts';
 import type { Machine, MachineBackend, MachineGroup } from '../machines/machine.ts';
+import { openInCluster } from '../machines/path-scope.ts';
 import { createClusterFolder, markHasContainers, removeCluster } from '../machines/registry.ts';
 import { toolInput } from '../machines/tool-input.ts';
-import { type ImageChoice, imageNameOf } from './images.ts';
-import { requirePackage } from './optional-package.ts';
+import {
+  CONCURRENT_TOOLS_MAX,
+  type Container,
+  type ContainerSpec,
+  type Engine,
+  NOT_FOUND_EXIT_CODE,
+  runTool,
+} from './engine.ts';
+import { IMAGES, type ImageChoice, imageNameOf } from './images.ts';
+import { openEngine } from './open-engine.ts';
 import { listenForProbe } from './probe.ts';
-import type { ContainerProcess } from './process-container.ts';
 
-const NOT_FOUND_EXIT_CODE = 127;
+const LOG_FLAGS =
+  constants.O_WRONLY | constants.O_CREAT | constants.O_APPEND | constants.O_NOFOLLOW;
 
 export interface ImageSearch extends Pick<ProgramSearch, 'needed' | 'versionMin'> {
   readonly image: ImageChoice;
   /** The programs that a runbook may run, if the image has them. */
   readonly tools: readonly string[];
   /** A command that connects to this port of 127.0.0.1 and exits soon. */
-  readonly connectCommand: (port: number) => readonly [string, ...string[]];
+  readonly connectCommand: ConnectCommand;
 }
 
-export type ImagePrograms = Pick<Installation, 'folder' | 'version' | 'tools'>;
+type ConnectCommand = (port: number) => readonly [string, ...string[]];
 
-type ContainerRuntime = typeof import('./process-container.ts');
+export type ImagePrograms = Pick<Installation, 'folder' | 'version' | 'tools'>;
 
 export interface Image {
   readonly name: string;
@@ -42,47 +59,76 @@ export interface Image {
     args: readonly string[],
     options?: { readonly folder?: string; readonly withinMs?: number },
   ): Promise<ToolResult>;
+  /** @throws {Error} unless its containers reach this process. `programs` are what to install instead. */
+  requireNetwork(programs: string, connectCommand: ConnectCommand): Promise<void>;
   /** Its containers can read `templateFolder`. */
   backendOf(installation: Installation, templateFolder?: string): MachineBackend;
 }
 
+/** `z` is writable, and labelled so that SELinux allows it. */
+const bindOf = (folder: string, modes = 'z') => `${folder}:${folder}:${modes}`;
+
 /** @throws {Error} that says whether Docker or the image is missing, or why Docker does not suit */
 export async function openImage(choice: ImageChoice): Promise<Image> {
-  const runtime = await requirePackage('testcontainers', import('./process-container.ts'));
+  const engine = await openEngine();
   const image = imageNameOf(choice);
-  await runtime.requireSameUsers();
-  const id = await runtime.requireImage(choice);
-  await runtime.requireBindMounts(image);
+  const docker = engine.isPod ? undefined : await import('./docker.ts');
+  await docker?.requireSameUsers();
+  const id = await engine.imageId(choice);
+  await docker?.requireBindMounts(image);
+  function runAlone(spec: Omit<ContainerSpec, 'image' | 'clusterFolder'>, withinMs?: number) {
+    const clusterFolder = createClusterFolder();
+    markHasContainers(clusterFolder);
+    return runTool(engine, { ...spec, image, clusterFolder }, withinMs).finally(() =>
+      removeCluster(clusterFolder),
+    );
+  }
   return {
     name: image,
     id,
-    async run(program, args, { folder, withinMs } = {}) {
-      const clusterFolder = createClusterFolder();
-      markHasContainers(clusterFolder);
-      const files = { mounts: folder === undefined ? [] : [folder], cwd: folder ?? '/' };
-      return runtime
-        .runProcess({ image, clusterFolder, ...files, program, args }, withinMs)
-        .finally(() => removeCluster(clusterFolder));
+    run(program, args, { folder, withinMs } = {}) {
+      if (folder === undefined) return engine.query(image, program, args);
+      return runAlone(
+        { program, args, network: 'none', binds: [bindOf(folder)], cwd: folder },
+        withinMs,
+      );
     },
-    backendOf(installation, templateFolder) {
-      const local = localBackend(installation);
-      return {
-        ...local,
-        kind: 'containers',
-        description: `${installation.title} ${local.version}, containers of ${image}`,
-        async createMachines(spec) {
-          const group = await local.createMachines(spec);
-          markHasContainers(group.folder);
-          const machines = group.machines.map((host) =>
-            containerize(host, { group, image, templateFolder, installation, runtime }),
-          );
-          const destroy = async () => {
-            await Promise.all(machines.map((machine) => machine.powerOff()));
-            await group.destroy();
-          };
-          return { ...group, machines, destroy };
-        },
+    async requireNetwork(programs, connectCommand) {
+      if (engine.isPod) return;
+      await requireHostNetwork(programs, (port) => {
+        const [program, ...args] = connectCommand(port);
+        return runAlone({ program, args, network: 'host' });
+      });
+    },
+    backendOf: (installation, templateFolder) =>
+      containerBackend({ engine, image, installation, templateFolder }),
+  };
+}
+
+function containerBackend(options: Omit<ContainerizeOptions, 'group'>): MachineBackend {
+  const { engine, image, installation } = options;
+  const { version, capabilities } = localBackend(installation);
+  return {
+    kind: 'containers',
+    version,
+    capabilities,
+    description: `${installation.title} ${version}, containers of ${image}`,
+    async createMachines(spec) {
+      // The supervisor of a pod can read the lab's checks, so it runs no command of a runbook.
+      const runShellTool: Installation['runShellTool'] = (node, command, withinMs) =>
+        (machines.find(({ name }) => name === node) as ContainerMachine).runContainer(
+          { ...command, image: imageNameOf(IMAGES.node) },
+          withinMs,
+        );
+      const hosts = localBackend(engine.isPod ? { ...installation, runShellTool } : installation);
+      const group = await hosts.createMachines(spec);
+      markHasContainers(group.folder);
+      const machines = group.machines.map((host) => containerize(host, { ...options, group }));
+      const destroy = async () => {
+        await Promise.allSettled(machines.map((machine) => machine.powerOff()));
+        await group.destroy();
       };
+      return { ...group, machines, destroy };
     },
   };
 }
@@ -111,7 +157,7 @@ export async function requireHostNetwork(
 
 /** Checks the programs, the version and the network of an image. */
 export async function inspectImage(
-  { name: image, run }: Pick<Image, 'name' | 'run'>,
+  { name: image, run, requireNetwork }: Pick<Image, 'name' | 'run' | 'requireNetwork'>,
   { image: { variable }, needed, tools, versionMin, connectCommand }: ImageSearch,
 ): Promise<ImagePrograms> {
   const versionOutputs = new Map<string, string>();
@@ -126,10 +172,7 @@ export async function inspectImage(
     versionMin,
     installHint: `set ${variable}`,
   });
-  await requireHostNetwork(needed[0], (port) => {
-    const [program, ...args] = connectCommand(port);
-    return run(program, args);
-  });
+  await requireNetwork(needed[0], connectCommand);
   return {
     // The programs are in the image, not in any folder of the host.
     folder: devNull,
@@ -143,23 +186,63 @@ interface ContainerizeOptions {
   readonly image: string;
   readonly templateFolder: string | undefined;
   readonly installation: Installation;
-  readonly runtime: ContainerRuntime;
+  readonly engine: Engine;
+}
+
+interface ContainerMachine extends Machine {
+  /** Runs a tool with the files and the network of this machine. */
+  runContainer(
+    command: ServerCommand & { readonly image?: string },
+    withinMs: number | undefined,
+  ): Promise<ToolResult>;
 }
 
 /** A machine with the files and ports of `host`, whose server and tools run in containers. */
 function containerize(
   host: Machine,
-  { group, image, templateFolder, installation, runtime }: ContainerizeOptions,
-): Machine {
+  { group, image, templateFolder, installation, engine }: ContainerizeOptions,
+): ContainerMachine {
   const { name, dataDir, address, otherAddresses } = host;
   const home = dirname(dataDir);
   const mounts = [group.archiveDir, ...group.machines.map((machine) => dirname(machine.dataDir))];
-  const environment = { image, mounts, templateFolder, clusterFolder: group.folder, cwd: home };
-  let server: ContainerProcess | undefined;
+  const binds = [
+    ...mounts.map((folder) => bindOf(folder)),
+    ...(templateFolder ? [bindOf(templateFolder, 'ro,z')] : []),
+  ];
+  const environment = {
+    image,
+    binds,
+    network: 'host',
+    clusterFolder: group.folder,
+    cwd: home,
+  } as const;
+  const toolTurns = new Semaphore(CONCURRENT_TOOLS_MAX);
+  /** The containers that run, or that have ended at a limit. */
+  const watched = new Set<Container>();
+  let server: Container | undefined;
+
+  async function start(spec: ContainerSpec, onOutput: (text: string) => void): Promise<Container> {
+    const container = await engine.start(spec, onOutput);
+    watched.add(container);
+    void container.exited.then(
+      async () => (await container.reachedLimit()) ?? watched.delete(container),
+    );
+    return container;
+  }
+
+  const runContainer: ContainerMachine['runContainer'] = (command, withinMs) => {
+    const spec = { ...environment, ...command, input: toolInput.getStore()?.() };
+    return toolTurns.run(() => runTool({ start }, spec, withinMs));
+  };
 
   function appendToLog(text: string): void {
     try {
-      appendFileSync(join(home, installation.logFile), text);
+      const fd = openInCluster(group.folder, join(home, installation.logFile), LOG_FLAGS, 0o644);
+      try {
+        appendFileSync(fd, text);
+      } finally {
+        closeSync(fd);
+      }
     } catch {
       // The disk is full, or a runbook has removed the folder. Neither should crash the grader.
     }
@@ -173,7 +256,7 @@ function containerize(
     async launch(args = []) {
       if (server) throw new ServerError(`${name} is already running`);
       const command = installation.serverCommand(host, args);
-      server = await runtime.startProcess({ ...environment, ...command }, appendToLog);
+      server = await start({ ...environment, ...command }, appendToLog);
       void server.exited.then(() => {
         server = undefined;
       });
@@ -184,8 +267,11 @@ function containerize(
       if (!tools.has(program)) return host.run(program, args, withinMs);
       checkTool?.({ node: name, program, args, serverPid: undefined });
       const allArgs = [...(toolArgs?.(host, program) ?? []), ...args];
-      const tool = { ...environment, program: toolRunner, args: allArgs, env: toolEnv(host) };
-      return runtime.runProcess({ ...tool, input: toolInput.getStore()?.() }, withinMs);
+      return runContainer({ program: toolRunner, args: allArgs, env: toolEnv(host) }, withinMs);
+    },
+    runContainer,
+    async reachedLimit(): Promise<Limit | undefined> {
+      return (await Promise.all([...watched].map((each) => each.reachedLimit()))).find(Boolean);
     },
     isUp: async () => server !== undefined,
     signalServer: async (signal) => server?.signal(signal),

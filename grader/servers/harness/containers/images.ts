@@ -12,6 +12,8 @@ export interface ImageChoice {
 }
 
 export const IMAGES = {
+  /** In a grading, it runs the scenario and the submission. */
+  node: { variable: 'FAULTLAB_NODE_IMAGE', default: 'node:26-slim' },
   postgres: { variable: 'FAULTLAB_PG_IMAGE', default: 'postgres:17-alpine' },
   patroni: {
     variable: 'FAULTLAB_PATRONI_IMAGE',
@@ -40,7 +42,7 @@ export class MissingImageError extends Error {
     const isDefault = image === choice.default;
     super(
       isDefault
-        ? `the image ${image} is not here yet: lab up and lab test fetch it when they need it`
+        ? `the image ${image} is not here yet: lab up, lab test and lab grade fetch it when they need it`
         : `there is no image ${image}: ${engine} pull ${image}, or unset ${choice.variable}`,
     );
     if (!isDefault) return;

@@ -1,5 +1,4 @@
 /** A member in a child of this process, which may touch only its own folder. */
-import type { ChildProcess } from 'node:child_process';
 import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { ROOT } from '../../../os/paths.ts';
@@ -25,7 +24,7 @@ export function forkMember(
 ): ForkedMember {
   const { dataDir, node, bundle } = boot;
   mkdirSync(dataDir, { recursive: true });
-  const child: ChildProcess = forkSubmission({ file: MEMBER_FILE, clusterFolder, dataDir });
+  const child = forkSubmission({ file: MEMBER_FILE, clusterFolder, dataDir });
   child.on('error', () => {});
   const exited = new Promise<void>((resolve) => child.once('close', () => resolve()));
   const description = `the process of ${node?.id ?? 'the clients'} to start`;

@@ -26,7 +26,9 @@ interface CommandOptions {
   readonly env?: Readonly<Record<string, string>> | undefined;
 }
 
-const OUTPUT_LENGTH_MAX = 4 * 1024 * 1024;
+export const OUTPUT_LENGTH_MAX = 4 * 1024 * 1024;
+/** The deadline of a request to a container engine, and of any other short command. */
+export const ENGINE_TIMEOUT_MS = 45_000;
 
 function execaOptions({ uid, gid }: ExecCommand, { cwd, env }: CommandOptions) {
   return {
@@ -40,10 +42,18 @@ function execaOptions({ uid, gid }: ExecCommand, { cwd, env }: CommandOptions) {
   } as const;
 }
 
-/** The result of a tool that was killed at its deadline. The exit code is that of timeout(1). */
+/** That of timeout(1). */
+export const TIMEOUT_EXIT_CODE = 124;
+
+/** The result of a tool that was killed at its deadline. */
 export const timeoutResult = (output: string, withinMs: number): ToolResult => ({
-  exitCode: 124,
+  exitCode: TIMEOUT_EXIT_CODE,
   output: `${output}\n(stopped after ${withinMs / 1000} s)`,
+});
+
+export const overflowResult = (output: string): ToolResult => ({
+  exitCode: 128,
+  output: `${output}\n(too much output)`,
 });
 
 /** Runs a program until it exits and merges stdout and stderr. Rejects only if it cannot start. */
@@ -71,7 +81,7 @@ export async function runCommand(
   const result = await subprocess;
   const { all: output = '', exitCode, signal } = result;
   if (result.timedOut) return timeoutResult(output, options.withinMs);
-  if (result.isMaxBuffer) return { exitCode: 128, output: `${output}\n(too much output)` };
+  if (result.isMaxBuffer) return overflowResult(output);
   if (signal !== undefined) return { exitCode: 128, output: `${output}\n(${signal})` };
   if (exitCode === undefined) throw new Error(result.originalMessage);
   return { exitCode, output };
@@ -133,7 +143,13 @@ export interface UtilityResult {
 }
 
 /** The output is parsed, so it must not be translated. */
-const UTILITY_OPTIONS = { stdin: 'ignore', reject: false, env: { LC_ALL: 'C' } } as const;
+const UTILITY_OPTIONS = {
+  stdin: 'ignore',
+  reject: false,
+  env: { LC_ALL: 'C' },
+  timeout: ENGINE_TIMEOUT_MS,
+  killSignal: 'SIGKILL',
+} as const;
 
 function utilityResultOf(result: Partial<UtilityResult> & { shortMessage?: string }) {
   const { stdout = '', stderr = '', shortMessage } = result;

@@ -1,6 +1,7 @@
 /** Describes how a system's programs are found and run on this machine. local.ts runs them. */
 import { existsSync } from 'node:fs';
 import { delimiter, join, resolve } from 'node:path';
+import type { ToolResult } from '../../common.ts';
 import { runUtility } from './exec.ts';
 import type { InstallAdvice } from './install-advice.ts';
 import type { InstalledPrograms, Machine } from './machine.ts';
@@ -55,6 +56,12 @@ export interface Installation {
   readonly toolArgs?: (machine: Machine, program: string) => readonly string[];
   /** Selects the arguments that could be paths, as opposed to keys or statements. @default all */
   readonly pathArguments?: (program: string, args: readonly string[]) => readonly string[];
+  /** Runs `cp`, `cat` and the like, once their paths are checked. @default on this machine */
+  readonly runShellTool?: (
+    node: string,
+    command: ServerCommand,
+    withinMs: number,
+  ) => Promise<ToolResult>;
   /** @throws {ServerError} when a tool call would reach outside the cluster */
   readonly checkTool?: (call: ToolCall) => void;
 }

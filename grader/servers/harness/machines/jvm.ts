@@ -6,7 +6,7 @@ import { statSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import type { ToolResult } from '../../common.ts';
 import { InfrastructureError } from '../../wait.ts';
-import { openImage, requireHostNetwork } from '../containers/image-backend.ts';
+import { openImage } from '../containers/image-backend.ts';
 import type { ImageChoice } from '../containers/images.ts';
 import { type DistributionSearch, findDistribution, type JvmDistribution } from './distribution.ts';
 import { runCommand } from './exec.ts';
@@ -80,9 +80,11 @@ export async function findJvmInImage(search: JvmSearch): Promise<Jvm> {
     throw new Error(
       `${image.name} has Java ${java.major}, on which the labs do not run: ${installHint}`,
     );
-  await requireHostNetwork('the servers', (port) =>
-    image.run('bash', ['-c', `: </dev/tcp/127.0.0.1/${port}`]),
-  );
+  await image.requireNetwork('the servers', (port) => [
+    'bash',
+    '-c',
+    `: </dev/tcp/127.0.0.1/${port}`,
+  ]);
   return {
     home: dirname(dirname(jars[0] ?? '')),
     version,

@@ -285,6 +285,8 @@ class LocalMachine implements Machine {
     const paths = (isSystemTool && pathArguments?.(program, args)) || args;
     for (const path of resolveArgumentPaths(this.#scope, paths))
       checkSymlinks(this.#scope, path, mode);
+    const { runShellTool } = this.#installation;
+    if (runShellTool && !isSystemTool) return runShellTool(this.name, { program, args }, withinMs);
     const file = isSystemTool ? (this.#installation.toolRunner ?? join(folder, program)) : program;
     const leadingArgs = (isSystemTool && toolArgs?.(this, program)) || [];
     const toolCommand = [file, ...leadingArgs, ...args];

@@ -6,6 +6,7 @@
 import type { NodeId } from '../../../node.ts';
 import { ServerError, type ToolResult } from '../../common.ts';
 import type { ExecCommand } from './exec.ts';
+import type { Limit } from './limits.ts';
 
 export type BackendKind = 'containers' | 'local' | 'embedded';
 
@@ -57,6 +58,8 @@ export interface Machine {
   remove(path: string): Promise<void>;
   /** The last lines of the server's log. */
   logTail(lines: number): Promise<string>;
+  /** The limit that its containers have reached. For other machines, see process-limits.ts. */
+  reachedLimit?(): Promise<Limit | undefined>;
 }
 
 /** The machines of one cluster. */

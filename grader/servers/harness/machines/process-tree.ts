@@ -95,16 +95,53 @@ function fromPs(): ProcessInfo[] {
   });
 }
 
-/** The pids of a process and all its descendants, the root first. */
+/** The pids of one or more processes and all their descendants, the roots first. */
 export function processTreeOf(
-  root: number,
+  roots: number | readonly number[],
   all: readonly Pick<ProcessInfo, 'pid' | 'parent'>[] = listProcesses(),
 ): number[] {
-  const found = [root];
-  for (const pid of found) {
-    for (const child of all) if (child.parent === pid) found.push(child.pid);
+  const childrenOf = Map.groupBy(all, ({ parent }) => parent);
+  const found = new Set([roots].flat());
+  for (const pid of found) for (const child of childrenOf.get(pid) ?? []) found.add(child.pid);
+  return [...found];
+}
+
+/** The sum of the named figures in a file of each process. Those that have exited count as 0. */
+function sumOfFields(pids: readonly number[], file: string, ...names: string[]): number[] {
+  const texts = pids.map((pid) => {
+    try {
+      return readFileSync(`/proc/${pid}/${file}`, 'utf8');
+    } catch {
+      return '';
+    }
+  });
+  return names.map((name) => {
+    const pattern = new RegExp(`^${name}:\\s*(\\d+)`, 'm');
+    return texts.reduce((sum, text) => sum + Number(pattern.exec(text)?.[1] ?? 0), 0);
+  });
+}
+
+/** What these processes use together. Only Linux tells their threads. */
+export function usageOf(pids: readonly number[]): { threads: number; residentBytes: number } {
+  if (process.platform === 'linux') {
+    const [threads = 0, rssKb = 0, swapKb = 0] = sumOfFields(
+      pids,
+      'status',
+      'Threads',
+      'VmRSS',
+      'VmSwap',
+    );
+    return { threads, residentBytes: (rssKb + swapKb) * 1024 };
   }
-  return found;
+  const rows = [...ps(['-axo', 'pid=,rss=']).matchAll(/(\d+) +(\d+)/g)];
+  const sizesKb = rows.map(([, pid, kb]) => (pids.includes(Number(pid)) ? Number(kb) : 0));
+  return { threads: pids.length, residentBytes: sizesKb.reduce((sum, kb) => sum + kb, 0) * 1024 };
+}
+
+/** Their memory, with each shared page divided among its users where the system tells that. */
+export function proportionalBytesOf(pids: readonly number[]): number {
+  const [pssKb = 0, swapKb = 0] = sumOfFields(pids, 'smaps_rollup', 'Pss', 'SwapPss');
+  return (pssKb + swapKb) * 1024 || usageOf(pids).residentBytes;
 }
 
 /** A process's start time as an opaque string. Undefined if there is no such process. */

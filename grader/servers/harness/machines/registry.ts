@@ -40,7 +40,7 @@ const CLUSTER_PREFIX = 'c-';
 const CONTAINERS_FILE = 'containers';
 /** The Docker label whose value is the name of the cluster's folder. */
 export const CLUSTER_LABEL = 'org.faultlab.cluster';
-/** The mount point, in each container, of a host folder that a cluster's machines share. */
+/** The mount point, in each container, of the folder that a cluster's machines share. */
 export const SHARED_FOLDER = '/faultlab-shared';
 /** The state folder is kept in memory, which is faster, if there is enough room. */
 const RAM_DISK = '/dev/shm';
@@ -70,10 +70,15 @@ function stateBase(): string {
 }
 
 let sandboxState: string | undefined;
+let onlyCluster: string | undefined;
 
-/** Uses a state folder that vanishes with this process's sandbox, and so needs no reaper. */
-export function useStateOfSandbox(folder: string): void {
+/**
+ * Uses a state folder whose clusters vanish with this process's sandbox or pod, and so need no reaper.
+ * A pod has only one `cluster`, whose folder is a mount point, so that no server can replace it.
+ */
+export function useStateOfSandbox(folder: string, cluster?: string): void {
   sandboxState = folder;
+  onlyCluster = cluster;
 }
 
 /** The folder of all clusters and templates of this user. `FAULTLAB_STATE` moves it. */
@@ -104,6 +109,7 @@ function hasRamDisk(): boolean {
 
 /** Creates a folder for a cluster. The reaper removes it if this process does not. */
 export function createClusterFolder(): string {
+  if (onlyCluster !== undefined) return onlyCluster;
   if (sandboxState === undefined) {
     reapOrphans();
     startReaper();
@@ -119,10 +125,16 @@ export function markHasContainers(folder: string): void {
   writeFileSync(join(folder, CONTAINERS_FILE), '');
 }
 
+/** Spares {@link removeCluster} the search for containers, which takes a while. */
+export function markContainersGone(folder: string): void {
+  rmSync(join(folder, CONTAINERS_FILE));
+}
+
 export const clusterLabelsOf = (folder: string) => ({ [CLUSTER_LABEL]: basename(folder) });
 
-/** Removes a cluster's folder, with its processes, shared memory, disks and containers. */
+/** Removes a cluster's folder, with its processes, shared memory, disks, containers and volumes. */
 export function removeCluster(folder: string): void {
+  if (folder === onlyCluster) return;
   const killed: number[] = [];
   // Repeat, because a server may have forked just before it was killed.
   for (let round = 0; round < 5; round++) {
@@ -134,7 +146,7 @@ export function removeCluster(folder: string): void {
   removeSegmentsOf(killed);
   removeDisks(folder);
   if (existsSync(join(folder, CONTAINERS_FILE)))
-    for (const command of containerCommands()) removeContainers(command, basename(folder));
+    for (const command of containerCommands()) removeContainers(command, folder);
   rmSync(folder, { recursive: true, force: true, maxRetries: 5, retryDelay: 20 });
 }
 
@@ -145,15 +157,20 @@ export const containerCommands = (): string[] =>
   );
 
 /** Uses the CLI and not the asynchronous API, because this may run at process exit. */
-function removeContainers(command: string, cluster: string): void {
-  const filter = `label=${CLUSTER_LABEL}=${cluster}`;
-  const { stdout } = runUtilitySync(command, ['ps', '-aq', '--filter', filter]);
-  const ids = stdout.split('\n').filter(Boolean);
-  if (ids.length === 0) return;
+function removeContainers(command: string, folder: string): void {
+  const filter = `label=${CLUSTER_LABEL}=${basename(folder)}`;
+  const list = (...args: string[]) =>
+    runUtilitySync(command, [...args, '--filter', filter])
+      .stdout.split('\n')
+      .filter(Boolean);
+  const ids = list('ps', '-aq');
   // Files of the image's server user can only be removed from inside a container.
-  const clearArgs = ['-u', 'root', ids[0] ?? '', 'sh', '-c', `rm -rf ${SHARED_FOLDER}/*`];
-  runUtilitySync(command, ['exec', ...clearArgs]);
-  runUtilitySync(command, ['rm', '-f', '-v', ...ids]);
+  const clearArgs = ['-u', 'postgres', ids[0] ?? '', 'sh', '-c', `rm -rf ${SHARED_FOLDER}/*`];
+  if (ids.length > 0 && existsSync(join(folder, 'shared')))
+    runUtilitySync(command, ['exec', ...clearArgs]);
+  if (ids.length > 0) runUtilitySync(command, ['rm', '-f', '-v', ...ids]);
+  const volumes = list('volume', 'ls', '-q');
+  if (volumes.length > 0) runUtilitySync(command, ['volume', 'rm', ...volumes]);
 }
 
 /**
@@ -161,8 +178,7 @@ function removeContainers(command: string, cluster: string): void {
  * Servers have no terminal or display. A process that has one, such as a shell or an editor,
  * belongs to the user and is skipped, unless it is in the owner's process group.
  */
-function processesUsing(folder: string): number[] {
-  const all = listProcesses();
+export function processesUsing(folder: string, all = listProcesses()): number[] {
   const ownerGroup = ownerOf(folder)?.group;
   const roots = all
     .filter(({ command, cwd }) => cwd.startsWith(`${folder}/`) || command.includes(`${folder}/`))
@@ -170,7 +186,10 @@ function processesUsing(folder: string): number[] {
       ({ pid, group, hasTerminal }) => group === ownerGroup || !(hasTerminal || hasDisplay(pid)),
     )
     .filter(({ pid }) => pid !== process.pid);
-  return [...new Set(roots.flatMap(({ pid }) => processTreeOf(pid, all)))];
+  return processTreeOf(
+    roots.map(({ pid }) => pid),
+    all,
+  );
 }
 
 /** The folders of all clusters, and whether each has lost its owner. */

@@ -15,6 +15,12 @@ function findUnprivilegedUser(): UserIds {
   return uid === undefined ? NOBODY : { uid: Number(uid), gid: Number(gid) };
 }
 
+/** The same user, as Docker names one. */
+export function containerUser(): string {
+  const { uid = process.getuid?.(), gid = process.getgid?.() } = serverUser;
+  return `${uid}:${gid}`;
+}
+
 /** Makes the server user the owner of a file or folder. */
 export function chownToServerUser(path: string): void {
   const { uid, gid } = serverUser;

@@ -1,15 +1,15 @@
 /** The grader's side of a submission that runs in a process of its own. */
-import type { ChildProcess } from 'node:child_process';
 import { join } from 'node:path';
 import { createSourceLocator, type LoadedBundle } from '../../../bundler/loaded-bundle.ts';
 import { ROOT } from '../../../os/paths.ts';
 import { withDeadline } from '../../wait.ts';
 import type { Servers } from '../cluster/servers.ts';
+import type { SubmissionProcess } from '../machines/submission-process.ts';
 import { forkSubmission, signalSubmission } from '../machines/supervisor.ts';
 import type { FromChild, ToChild } from './remote.ts';
 import { type Placement, RequestHandler, type RequestInterceptor } from './requests.ts';
 
-const childFileOf = (system: string) =>
+export const childFileOf = (system: string) =>
   join(ROOT, 'dist', 'grader', 'servers', 'systems', system, 'child.js');
 const LOAD_TIMEOUT_MS = 20_000;
 
@@ -39,7 +39,7 @@ export interface ProgramOptions {
 export class Program {
   /** A description of its most recent request. */
   lastRequest: string | undefined;
-  readonly #child: ChildProcess;
+  readonly #child: SubmissionProcess;
   readonly #handler: RequestHandler;
   readonly #locate: (stack: string) => string | undefined;
   readonly #pending = new Map<number, { resolve(value: unknown): void; reject(e: Error): void }>();
@@ -126,7 +126,7 @@ export class Program {
   }
 
   #send(message: ToChild): void {
-    if (this.#child.connected) this.#child.send(message, () => {});
+    this.#child.send(message, () => {});
   }
 
   #awaitResult(id: number): Promise<unknown> {

@@ -1,4 +1,5 @@
 /** Cassandra: a leaderless ring in which each request chooses its consistency level. */
+import { IMAGES } from '../../harness/containers/images.ts';
 import type { System } from '../../system.ts';
 import { CassandraServers, type CassandraSpec } from './cluster.ts';
 import { backends } from './template.ts';
@@ -6,6 +7,7 @@ import { backends } from './template.ts';
 export const system: System<CassandraServers, CassandraSpec> = {
   title: 'Cassandra',
   backends,
+  image: IMAGES.cassandra,
   create: CassandraServers.create,
   // One more than the replication factor, so that a node can leave.
   defaultSpec: { nodes: 4 },

@@ -1,4 +1,5 @@
 /** etcd: a key-value store that is replicated with Raft. */
+import { IMAGES } from '../../harness/containers/images.ts';
 import type { System } from '../../system.ts';
 import { EtcdServers, type EtcdSpec } from './cluster.ts';
 import { backends } from './installation.ts';
@@ -6,6 +7,7 @@ import { backends } from './installation.ts';
 export const system: System<EtcdServers, EtcdSpec> = {
   title: 'etcd',
   backends,
+  image: IMAGES.etcd,
   create: EtcdServers.create,
   defaultSpec: { nodes: 3 },
   shell: {

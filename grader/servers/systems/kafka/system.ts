@@ -1,4 +1,5 @@
 /** Kafka: brokers that replicate partitions from leaders, and controllers that elect them. */
+import { IMAGES } from '../../harness/containers/images.ts';
 import type { System } from '../../system.ts';
 import { KafkaServers, type KafkaSpec } from './cluster.ts';
 import { backends } from './template.ts';
@@ -12,6 +13,7 @@ function parseTopicPartition([arg = '']: readonly string[]) {
 export const system: System<KafkaServers, KafkaSpec> = {
   title: 'Kafka',
   backends,
+  image: IMAGES.kafka,
   create: KafkaServers.create,
   defaultSpec: { nodes: 3 },
   shell: {

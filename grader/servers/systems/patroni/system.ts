@@ -1,4 +1,5 @@
 /** Patroni: automatic failover for PostgreSQL, with its leader lock in etcd. */
+import { IMAGES } from '../../harness/containers/images.ts';
 import type { System } from '../../system.ts';
 import { PatroniServers, type PatroniSpec } from './cluster.ts';
 import { backends } from './installation.ts';
@@ -6,6 +7,7 @@ import { backends } from './installation.ts';
 export const system: System<PatroniServers, PatroniSpec> = {
   title: 'Patroni',
   backends,
+  image: IMAGES.patroni,
   create: PatroniServers.create,
   defaultSpec: { nodes: 3 },
   shell: {

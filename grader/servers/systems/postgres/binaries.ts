@@ -23,6 +23,7 @@ export const TOOL_CAPABILITIES = [
   'pg_waldump',
   'pg_dump',
   'pg_resetwal',
+  'pg_verifybackup',
   'psql',
 ] as const;
 

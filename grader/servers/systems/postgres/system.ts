@@ -1,5 +1,5 @@
 /** PostgreSQL: a primary and its standbys. */
-import { requirePackage } from '../../harness/containers/optional-package.ts';
+import { IMAGES } from '../../harness/containers/images.ts';
 import { localBackend } from '../../harness/machines/local.ts';
 import type { System } from '../../system.ts';
 import { findEmbedded, findLocal } from './binaries.ts';
@@ -10,13 +10,10 @@ export const system: System<PgServers, PostgresSpec> = {
   title: 'PostgreSQL',
   backends: {
     local: async () => localBackend(installationOf(await findLocal())),
-    async containers() {
-      // The PostgreSQL module pulls in `testcontainers`, so the install hint names only the module.
-      const importing = import('./containers/backend.ts');
-      return (await requirePackage('@testcontainers/postgresql', importing)).containersBackend();
-    },
+    containers: async () => (await import('./containers/backend.ts')).containersBackend(),
     embedded: async () => localBackend(installationOf(await findEmbedded())),
   },
+  image: IMAGES.postgres,
   create: PgServers.create,
   // Enough WAL for a standby that was away for some minutes, and for pg_rewind.
   defaultSpec: { nodes: 3, settings: { wal_keep_size: '64MB' } },

@@ -1,4 +1,5 @@
 /** Redis: a master with asynchronous replicas, and Sentinels that fail it over. */
+import { IMAGES } from '../../harness/containers/images.ts';
 import type { System } from '../../system.ts';
 import { SentinelServers, type SentinelSpec } from './cluster.ts';
 import { backends } from './installation.ts';
@@ -6,6 +7,7 @@ import { backends } from './installation.ts';
 export const system: System<SentinelServers, SentinelSpec> = {
   title: 'Redis',
   backends,
+  image: IMAGES.redis,
   create: SentinelServers.create,
   defaultSpec: { nodes: 6, downAfterMs: 2000 },
   shell: {

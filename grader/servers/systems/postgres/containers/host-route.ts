@@ -1,9 +1,7 @@
-/** How a container reaches the proxies, which listen in this process. */
+/** How a container outside a pod reaches the proxies, which listen in this process. */
+import { DOCKER_HOST_NAME } from '../../../harness/containers/engine.ts';
 import { listenForProbe } from '../../../harness/containers/probe.ts';
 import type { MachineGroup } from '../../../harness/machines/machine.ts';
-
-/** Docker's name for the host. */
-export const DOCKER_HOST_NAME = 'host.docker.internal';
 
 export type HostRoute = Pick<MachineGroup, 'proxyHost' | 'proxyAddress'>;
 

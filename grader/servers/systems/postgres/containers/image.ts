@@ -1,23 +1,18 @@
-/** Checks that the PostgreSQL image has the programs that the labs need, and can reach the host. */
-import {
-  connectToDocker,
-  requireBindMounts,
-  requireImage,
-} from '../../../harness/containers/docker.ts';
+/** Checks that the PostgreSQL image has the programs that the labs need, and can reach the proxies. */
+import { type Engine, runTool } from '../../../harness/containers/engine.ts';
 import { IMAGES, imageNameOf } from '../../../harness/containers/images.ts';
+import { allocatePorts } from '../../../harness/machines/ports.ts';
 import {
   createClusterFolder,
   markHasContainers,
   removeCluster,
 } from '../../../harness/machines/registry.ts';
-import { withDeadline } from '../../../wait.ts';
 import { checkVersion, TOOL_CAPABILITIES } from '../binaries.ts';
-import { RestartablePostgres } from './container.ts';
 import { findHostRoute, type HostRoute } from './host-route.ts';
-
-const INSPECT_TIMEOUT_MS = 120_000;
+import { LOOPBACK } from './machine.ts';
 
 export interface PostgresImage {
+  readonly engine: Engine;
   readonly name: string;
   readonly id: string;
   readonly version: string;
@@ -27,48 +22,53 @@ export interface PostgresImage {
 }
 
 /** @throws {Error} that names what is missing: Docker, image, mount, program or host route */
-export async function inspectPostgresImage(): Promise<PostgresImage> {
+export async function inspectPostgresImage(engine: Engine): Promise<PostgresImage> {
   const name = imageNameOf(IMAGES.postgres);
-  const id = await requireImage(IMAGES.postgres);
-  await requireBindMounts(name);
-  const bridge = await (await connectToDocker()).getNetwork('bridge').inspect();
-  const { probe, ...hostRoute } = await findHostRoute(bridge.IPAM?.Config?.[0]);
-
-  const script = [
-    `pg_isready -t 3 -h ${hostRoute.proxyAddress} -p ${probe.port} >/dev/null`,
-    'postgres --version',
-    `for tool in initdb ${TOOL_CAPABILITIES.join(' ')}; do command -v $tool; done`,
-  ].join('; ');
-  const output = await runInImage(name, script).finally(probe.close);
-
+  const id = await engine.imageId(IMAGES.postgres);
+  const script = `postgres --version; for tool in initdb ${TOOL_CAPABILITIES.join(' ')}; do command -v $tool; done`;
+  const { output } = await engine.query(name, 'sh', ['-c', script]);
   const version = /\(PostgreSQL\) (\d+(\.\d+)?)/.exec(output)?.[1];
   if (version === undefined || !output.includes('/initdb')) {
     throw new Error(`${name} has no postgres and initdb on its PATH: set FAULTLAB_PG_IMAGE`);
   }
   checkVersion(version, name, 'set FAULTLAB_PG_IMAGE');
-  if (!probe.wasReached()) {
-    throw new Error(
-      `containers do not reach this machine at ${hostRoute.proxyAddress}, which the labs need for the network between servers: install PostgreSQL on it instead, or let Docker's containers connect to it`,
-    );
-  }
   const tools = TOOL_CAPABILITIES.filter((tool) => output.includes(`/${tool}`));
-  return { name, id, version, tools, hostRoute };
+  const hostRoute = engine.isPod
+    ? { proxyHost: LOOPBACK, proxyAddress: LOOPBACK }
+    : await requireHostRoute(engine, name);
+  return { engine, name, id, version, tools, hostRoute };
 }
 
-async function runInImage(image: string, script: string): Promise<string> {
+/** Outside a pod, containers share a folder with this machine, and connect to it. */
+async function requireHostRoute(engine: Engine, image: string): Promise<HostRoute> {
+  const { askDocker, connectToDocker, requireBindMounts } = await import(
+    '../../../harness/containers/docker.ts'
+  );
+  await requireBindMounts(image);
+  const bridge = await askDocker(
+    'describe its bridge',
+    (await connectToDocker()).getNetwork('bridge').inspect(),
+  );
+  const { probe, ...hostRoute } = await findHostRoute(bridge.IPAM?.Config?.[0]);
   const clusterFolder = createClusterFolder();
-  markHasContainers(clusterFolder);
   try {
-    const container = await new RestartablePostgres({ image, clusterFolder }).start();
-    const running = container.exec(['sh', '-c', script]);
-    const { output } = await withDeadline(
-      `${image} to show its programs`,
-      INSPECT_TIMEOUT_MS,
-      running,
-    );
-    await container.stop();
-    return output;
+    markHasContainers(clusterFolder);
+    const [port = 0] = await allocatePorts(clusterFolder, 1);
+    const args = ['-t', '3', '-h', hostRoute.proxyAddress, '-p', String(probe.port)];
+    await runTool(engine, {
+      image,
+      program: 'pg_isready',
+      args,
+      user: 'postgres',
+      clusterFolder,
+      network: { port },
+    });
   } finally {
+    probe.close();
     removeCluster(clusterFolder);
   }
+  if (probe.wasReached()) return hostRoute;
+  throw new Error(
+    `containers do not reach this machine at ${hostRoute.proxyAddress}, which the labs need for the network between servers: install PostgreSQL on it instead, or let Docker's containers connect to it`,
+  );
 }

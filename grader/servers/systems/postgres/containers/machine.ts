@@ -1,10 +1,17 @@
 /** A machine that is a PostgreSQL container. Its files and tools are reached by `docker exec`. */
 
-import type { StartedPostgreSqlContainer } from '@testcontainers/postgresql';
 import type { NodeId } from '../../../../node.ts';
+import { Semaphore } from '../../../../os/semaphore.ts';
 import { ServerError, type ToolResult } from '../../../common.ts';
-import { connectToDocker } from '../../../harness/containers/docker.ts';
-import { runCommand } from '../../../harness/machines/exec.ts';
+import {
+  CONCURRENT_TOOLS_MAX,
+  type Container,
+  type ExecOptions,
+  NOT_FOUND_EXIT_CODE,
+  TOOL_TIMEOUT_MS,
+} from '../../../harness/containers/engine.ts';
+import { ENGINE_TIMEOUT_MS, TIMEOUT_EXIT_CODE } from '../../../harness/machines/exec.ts';
+import type { Limit } from '../../../harness/machines/limits.ts';
 import {
   type Address,
   type Machine,
@@ -16,13 +23,31 @@ import {
   resolveArgumentPaths,
   resolveInScope,
 } from '../../../harness/machines/path-scope.ts';
-import { containerCommands } from '../../../harness/machines/registry.ts';
+import { SHARED_FOLDER } from '../../../harness/machines/registry.ts';
 import { toolInput } from '../../../harness/machines/tool-input.ts';
-import { InfrastructureError, withDeadline } from '../../../wait.ts';
+import { InfrastructureError } from '../../../wait.ts';
 import { pathArguments } from '../binaries.ts';
-import { ARCHIVE_DIR, DATA_DIR, HOME, LOG_FILE, LOOPBACK } from './container.ts';
+import { password } from '../password.ts';
 
-const RUN_TIMEOUT_MS = 60_000;
+export const HOME = '/faultlab';
+export const DATA_DIR = `${HOME}/data`;
+export const LOG_FILE = `${HOME}/postgres.log`;
+export const ARCHIVE_DIR = `${SHARED_FOLDER}/archive`;
+export const LOOPBACK = '127.0.0.1';
+export const DEFAULT_DISK_MB = 1024;
+
+const NO_PROGRAM = 'no such program';
+/** Runs a tool, and kills it after `$0` seconds. */
+const TOOL_SCRIPT = `command -v "$1" >/dev/null || { printf '${NO_PROGRAM}'; exit ${NOT_FOUND_EXIT_CODE}; }
+exec timeout -s KILL "$0" "$@"`;
+
+interface ContainerMachineOptions {
+  readonly name: NodeId;
+  readonly container: Container;
+  /** The server's port for this process, and inside its container. */
+  readonly ports: { readonly outer: number; readonly inner: number };
+  readonly database: string;
+}
 
 /** Subclasses decide how the server is started and stopped. */
 export abstract class ContainerMachine implements Machine {
@@ -30,17 +55,25 @@ export abstract class ContainerMachine implements Machine {
   readonly dataDir = DATA_DIR;
   readonly otherAddresses = {};
   readonly address: Address;
-  protected readonly container: StartedPostgreSqlContainer;
-  readonly #containerPort: number;
+  readonly #container: Container;
+  readonly #env: Readonly<Record<string, string>>;
   readonly #scope: PathScope;
+  readonly #toolTurns = new Semaphore(CONCURRENT_TOOLS_MAX);
 
-  /** `containerPort` is the port of the server inside its container. */
-  constructor(name: NodeId, container: StartedPostgreSqlContainer, containerPort: number) {
+  constructor({ name, container, ports, database }: ContainerMachineOptions) {
     this.name = name;
-    this.container = container;
-    this.#containerPort = containerPort;
-    // If this process runs in a container too, `getHost()` is the bridge, where nothing listens.
-    this.address = { host: LOOPBACK, port: container.getMappedPort(containerPort) };
+    this.#container = container;
+    this.address = { host: LOOPBACK, port: ports.outer };
+    this.#env = {
+      LC_ALL: 'C',
+      // Tools connect to the server of their own machine by default.
+      PGHOST: LOOPBACK,
+      PGPORT: String(ports.inner),
+      PGUSER: 'postgres',
+      PGPASSWORD: password(),
+      PGDATABASE: database,
+      PGDATA: DATA_DIR,
+    };
     this.#scope = {
       node: name,
       home: HOME,
@@ -53,63 +86,45 @@ export abstract class ContainerMachine implements Machine {
   abstract isUp(): Promise<boolean>;
   abstract signalServer(name: ServerSignal): Promise<void>;
   abstract powerOff(): Promise<void>;
+  abstract freeze(): Promise<void>;
+  abstract thaw(): Promise<void>;
 
-  async freeze(): Promise<void> {
-    await (await connectToDocker()).getContainer(this.container.getId()).pause();
-  }
-
-  async thaw(): Promise<void> {
-    await (await connectToDocker()).getContainer(this.container.getId()).unpause();
+  reachedLimit(): Promise<Limit | undefined> {
+    return this.#container.reachedLimit();
   }
 
   async run(
     program: string,
     args: readonly string[],
-    withinMs = RUN_TIMEOUT_MS,
+    withinMs = TOOL_TIMEOUT_MS,
   ): Promise<ToolResult> {
     resolveArgumentPaths(this.#scope, pathArguments(program, args));
-    if (!/^[\w-]+$/.test(program) || (await this.shell(`command -v ${program}`)).exitCode !== 0) {
-      throw new ProgramNotFoundError(`there is no program "${program}" on ${this.name}`);
-    }
+    const notFound = new ProgramNotFoundError(`there is no program "${program}" on ${this.name}`);
+    if (!/^\w[\w-]*$/.test(program)) throw notFound;
+    // The deadline of the call comes first, so that the result says what has happened.
+    const seconds = String(Math.ceil(withinMs / 1000) + 1);
     const input = toolInput.getStore()?.();
-    if (input === undefined)
-      return withDeadline(`${program} on ${this.name}`, withinMs, this.#exec([program, ...args]));
-    // Testcontainers gives a command no standard input.
-    const options = [
-      '-i',
-      '-u',
-      'postgres',
-      '-w',
-      HOME,
-      ...Object.keys(this.#env).flatMap((name) => ['-e', name]),
-    ];
-    const file = containerCommands()[0] ?? 'docker';
-    const env = { ...(process.env as Record<string, string>), ...this.#env };
-    const command = { file, args: ['exec', ...options, this.container.getId(), program, ...args] };
-    return runCommand(command, { cwd: '/', env, withinMs, input });
+    const result = await this.#toolTurns.run(() =>
+      this.#exec(['sh', '-c', TOOL_SCRIPT, seconds, program, ...args], { withinMs, input }),
+    );
+    if (result.exitCode === NOT_FOUND_EXIT_CODE && result.output === NO_PROGRAM) throw notFound;
+    return result;
   }
 
-  get #env(): Record<string, string> {
-    return {
-      LC_ALL: 'C',
-      // Tools connect to the server of their own machine by default.
-      PGHOST: LOOPBACK,
-      PGPORT: String(this.#containerPort),
-      PGUSER: this.container.getUsername(),
-      PGPASSWORD: this.container.getPassword(),
-      PGDATABASE: this.container.getDatabase(),
-      PGDATA: DATA_DIR,
-    };
+  #exec(command: string[], options: Pick<ExecOptions, 'withinMs' | 'input'>): Promise<ToolResult> {
+    return this.#container.exec(command, {
+      user: 'postgres',
+      cwd: HOME,
+      env: this.#env,
+      ...options,
+    });
   }
 
-  async #exec(command: string[]): Promise<ToolResult> {
-    const options = { user: 'postgres', workingDir: HOME, env: this.#env };
-    const { exitCode, output } = await this.container.exec(command, options);
-    return { exitCode, output };
-  }
-
-  protected shell(script: string): Promise<ToolResult> {
-    return this.#exec(['sh', '-c', script]);
+  /** @throws {InfrastructureError} when it does not end in time */
+  protected async shell(script: string): Promise<ToolResult> {
+    const result = await this.#exec(['sh', '-c', script], { withinMs: ENGINE_TIMEOUT_MS });
+    if (result.exitCode !== TIMEOUT_EXIT_CODE) return result;
+    throw new InfrastructureError(`the container of ${this.name} does not answer`);
   }
 
   /** Runs a script of the harness. @throws {InfrastructureError} when it fails */
@@ -120,10 +135,10 @@ export abstract class ContainerMachine implements Machine {
   }
 
   /** Runs a command for a file operation of a runbook. @throws {ServerError} when it fails */
-  async #fileCommand(...command: string[]): Promise<string> {
-    const { exitCode, output } = await this.#exec(command);
+  async #fileCommand(command: string[], input?: string): Promise<string> {
+    const { exitCode, output } = await this.#exec(command, { withinMs: ENGINE_TIMEOUT_MS, input });
     if (exitCode === 0) return output;
-    throw new ServerError(output.trim());
+    throw new ServerError(output.trim().slice(-500));
   }
 
   #resolve(path: string): string {
@@ -131,22 +146,23 @@ export abstract class ContainerMachine implements Machine {
   }
 
   async readFile(path: string): Promise<string> {
-    return this.#fileCommand('cat', this.#resolve(path));
+    return this.#fileCommand(['cat', this.#resolve(path)]);
   }
 
   async writeFile(path: string, text: string): Promise<void> {
-    const script = `umask 077; echo '${Buffer.from(text).toString('base64')}' | base64 -d >"$0"`;
-    await this.#fileCommand('sh', '-c', script, this.#resolve(path));
+    // The length ends the input, as not every connection to an engine can be closed in one direction.
+    const script = `umask 077; head -c ${Buffer.byteLength(text)} >"$0"`;
+    await this.#fileCommand(['sh', '-c', script, this.#resolve(path)], text);
   }
 
   async list(path: string): Promise<string[]> {
     // The slash makes `ls` fail on a file, instead of listing the file itself.
-    const output = await this.#fileCommand('ls', '-1A', `${this.#resolve(path)}/`);
+    const output = await this.#fileCommand(['ls', '-1A', `${this.#resolve(path)}/`]);
     return output.split('\n').filter(Boolean).sort();
   }
 
   async remove(path: string): Promise<void> {
-    await this.#fileCommand('rm', '-rf', this.#resolve(path));
+    await this.#fileCommand(['rm', '-rf', this.#resolve(path)]);
   }
 
   async logTail(lines: number): Promise<string> {
@@ -156,6 +172,6 @@ export abstract class ContainerMachine implements Machine {
 
   /** Removes the container and everything in it. */
   async destroy(): Promise<void> {
-    await this.container.stop({ timeout: 0, remove: true, removeVolumes: true }).catch(() => {});
+    await this.#container.kill().catch(() => {});
   }
 }

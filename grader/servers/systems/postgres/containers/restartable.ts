@@ -1,4 +1,7 @@
-/** Clusters of containers in which the harness starts, stops and kills the servers. */
+/**
+ * Clusters of containers that outlive their servers. Each runs a shell instead of the image's entry
+ * point, so a server can be killed, restarted or given another data directory while its port stays.
+ */
 import { chmodSync, mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { ServerError } from '../../../common.ts';
@@ -14,14 +17,26 @@ import {
   removeCluster,
   SHARED_FOLDER,
 } from '../../../harness/machines/registry.ts';
-import { ARCHIVE_DIR, DATA_DIR, HOME, LOG_FILE, RestartablePostgres } from './container.ts';
 import type { PostgresImage } from './image.ts';
-import { ContainerMachine } from './machine.ts';
+import {
+  ARCHIVE_DIR,
+  ContainerMachine,
+  DATA_DIR,
+  DEFAULT_DISK_MB,
+  HOME,
+  LOG_FILE,
+} from './machine.ts';
 import { installTemplate } from './template.ts';
 
 const POSTMASTER_PID_FILE = `${DATA_DIR}/postmaster.pid`;
 /** Supplies the server's pid until `postmaster.pid` exists. */
 const LAUNCHED_PID_FILE = `${HOME}/pid`;
+/** The container's first process. It reaps orphans, and exits on SIGTERM or SIGINT. */
+const INIT_SCRIPT = 'trap "exit 0" TERM INT; while :; do sleep 3600 & wait; done';
+
+/** Signals all processes of the server, and no tool. */
+const signalServerScript = (name: string) =>
+  `for p in /proc/[0-9]*; do read -r n <$p/comm && [ "$n" = postgres ] && kill -${name} \${p#/proc/}; done 2>/dev/null`;
 
 export async function createRestartableMachines(
   image: PostgresImage,
@@ -29,10 +44,7 @@ export async function createRestartableMachines(
 ): Promise<MachineGroup> {
   const folder = createClusterFolder();
   markHasContainers(folder);
-  const shared = join(folder, 'shared');
-  mkdirSync(shared);
-  // The image's `postgres` user has a uid that the host does not know.
-  chmodSync(shared, 0o777);
+  const shared = image.engine.isPod ? SHARED_FOLDER : createSharedFolder(folder);
 
   const started: RestartableMachine[] = [];
   const destroy = async () => {
@@ -41,13 +53,20 @@ export async function createRestartableMachines(
     removeCluster(folder);
   };
   const start = async (name: string, port: number) => {
-    const spec = { image: image.name, clusterFolder: folder, diskMb: diskMb?.[name] };
-    const container = await new RestartablePostgres(spec)
-      .withBindMounts([{ source: shared, target: SHARED_FOLDER, mode: 'z' }])
+    const spec = {
+      image: image.name,
+      program: 'sh',
+      args: ['-c', INIT_SCRIPT],
+      user: 'postgres',
+      disksMb: { [HOME]: diskMb?.[name] ?? DEFAULT_DISK_MB },
+      clusterFolder: folder,
+      binds: [`${shared}:${SHARED_FOLDER}:z`],
       // The port is the same inside and outside, so `node.port` is also right for tools inside.
-      .withExposedPorts({ container: port, host: port })
-      .start();
-    const machine = new RestartableMachine(name, container, port);
+      network: { port },
+    };
+    const container = await image.engine.start(spec, () => {});
+    const ports = { outer: port, inner: port };
+    const machine = new RestartableMachine({ name, container, ports, database: 'postgres' });
     started.push(machine);
     return machine;
   };
@@ -62,6 +81,14 @@ export async function createRestartableMachines(
     await destroy();
     throw error;
   }
+}
+
+function createSharedFolder(clusterFolder: string): string {
+  const shared = join(clusterFolder, 'shared');
+  mkdirSync(shared);
+  // The image's `postgres` user has a uid that the host does not know.
+  chmodSync(shared, 0o777);
+  return shared;
 }
 
 class RestartableMachine extends ContainerMachine {
@@ -101,11 +128,19 @@ class RestartableMachine extends ContainerMachine {
     await this.shell(`kill -KILL -1; rm -f ${POSTMASTER_PID_FILE} ${LAUNCHED_PID_FILE}`);
   }
 
+  /** Signals do this, as Docker's own pause can wedge a container in which a command is starting. */
+  async freeze(): Promise<void> {
+    // The second round finds what the postmaster has forked during the first.
+    await this.shell(`${signalServerScript('STOP')}; ${signalServerScript('STOP')}`);
+  }
+
+  async thaw(): Promise<void> {
+    await this.shell(signalServerScript('CONT'));
+  }
+
   /** Runs inside the container, because the host user cannot remove the server user's files. */
   async clearSharedFolder(): Promise<void> {
-    // This fails if the container is paused or gone. `removeCluster` tries again.
-    await this.container
-      .exec(['sh', '-c', `rm -rf ${SHARED_FOLDER}/*`], { user: 'root' })
-      .catch(() => {});
+    // This fails if the container is gone. `removeCluster` tries again.
+    await this.shell(`chmod -R u+rwx ${ARCHIVE_DIR}; rm -rf ${SHARED_FOLDER}/*`).catch(() => {});
   }
 }

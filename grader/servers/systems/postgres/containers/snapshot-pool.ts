@@ -4,6 +4,8 @@
  */
 import type { StartedPostgreSqlContainer } from '@testcontainers/postgresql';
 import { ServerError } from '../../../common.ts';
+import { askDocker } from '../../../harness/containers/docker.ts';
+import { DockerContainer } from '../../../harness/containers/docker-container.ts';
 import type { MachineGroup } from '../../../harness/machines/machine.ts';
 import {
   createClusterFolder,
@@ -13,9 +15,9 @@ import {
 import { withDeadline } from '../../../wait.ts';
 import type { SqlOnlyPool } from '../cluster.ts';
 import { openSqlSession } from '../sql.ts';
-import { ARCHIVE_DIR, LOG_FILE, STOCK_DATABASE, startStockPostgres } from './container.ts';
 import type { PostgresImage } from './image.ts';
-import { ContainerMachine } from './machine.ts';
+import { ARCHIVE_DIR, ContainerMachine, LOG_FILE } from './machine.ts';
+import { STOCK_DATABASE, startStockPostgres } from './stock-container.ts';
 
 const POSTGRES_PORT = 5432;
 const RESET_TIMEOUT_MS = 30_000;
@@ -58,9 +60,9 @@ export class SnapshotPool implements SqlOnlyPool {
   async #startMachine(): Promise<StockMachine> {
     this.#folder ??= createClusterFolder();
     markHasContainers(this.#folder);
-    const spec = { image: this.#image.name, clusterFolder: this.#folder };
-    const machine = new StockMachine(await startStockPostgres(spec));
-    await machine.snapshot();
+    const stock = await startStockPostgres(this.#image.name, this.#folder);
+    const machine = new StockMachine(stock, await DockerContainer.open(stock.getId()));
+    await askDocker('take a snapshot', machine.snapshot());
     return machine;
   }
 
@@ -74,21 +76,25 @@ export class SnapshotPool implements SqlOnlyPool {
 
 /** Its server is the main process of its container, and so cannot be stopped or restarted. */
 class StockMachine extends ContainerMachine {
+  readonly #stock: StartedPostgreSqlContainer;
   #initialState = '';
 
-  constructor(container: StartedPostgreSqlContainer) {
-    super('n1', container, POSTGRES_PORT);
+  constructor(stock: StartedPostgreSqlContainer, container: DockerContainer) {
+    const ports = { outer: stock.getPort(), inner: POSTGRES_PORT };
+    super({ name: 'n1', container, ports, database: STOCK_DATABASE });
+    this.#stock = stock;
   }
 
   async snapshot(): Promise<void> {
-    await this.container.snapshot();
+    await this.#stock.snapshot();
     this.#initialState = await this.#serverState();
   }
 
   /** Restores the snapshot. False if a run has changed more than the snapshot can undo. */
   async reset(): Promise<boolean> {
+    if (await this.reachedLimit()) return false;
     if ((await this.#serverState()) !== this.#initialState) return false;
-    await this.container.restoreSnapshot();
+    await this.#stock.restoreSnapshot();
     await this.runScript(`: >${LOG_FILE}`);
     return true;
   }
@@ -110,6 +116,12 @@ class StockMachine extends ContainerMachine {
   signalServer(): Promise<void> {
     return this.powerOff();
   }
+
+  freeze(): Promise<void> {
+    return this.powerOff();
+  }
+
+  async thaw(): Promise<void> {}
 
   async powerOff(): Promise<void> {
     throw new ServerError(`${this.name} cannot be stopped: this scenario uses only SQL`);

@@ -5,13 +5,12 @@ import { SHARED_FOLDER } from '../../../harness/machines/registry.ts';
 import { ensureTemplate, templateFolderOf } from '../../../harness/machines/template-cache.ts';
 import { BASE_CONF, INITDB_ARGS, PG_HBA } from '../conf.ts';
 import { templateInputs } from '../template.ts';
-import { DATA_DIR, HOME } from './container.ts';
-import type { ContainerMachine } from './machine.ts';
+import { type ContainerMachine, DATA_DIR, HOME } from './machine.ts';
 
 const TAR_FILE = 'template.tar';
 const NEW_TAR_FILE = 'new-template.tar';
 
-/** Gives each machine its data directory. `shared` is the host's path of their shared folder. */
+/** Gives each machine its data directory. `shared` is this process's path of their shared folder. */
 export async function installTemplate(
   machines: readonly ContainerMachine[],
   imageId: string,
