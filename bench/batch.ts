@@ -11,12 +11,12 @@ import { join } from 'node:path';
 import { applyEdit } from '../grader/bundler/loaded-bundle.ts';
 import { gradeBatch } from '../grader/course/batch.ts';
 import { exportBatch } from '../grader/course/export.ts';
-import { computeMarks } from '../grader/course/marks.ts';
 import { readRoster } from '../grader/course/roster.ts';
 import { grade } from '../grader/grading/grade.ts';
 import { asSimulated } from '../grader/lab/lab.ts';
 import { loadLab } from '../grader/lab/load.ts';
 import { labFolder, ROOT } from '../grader/os/paths.ts';
+import { marksOf } from '../grader/testing/marks.ts';
 import mutants from '../solutions/kv-server/mutants.ts';
 
 const LAB = 'kv-server';
@@ -91,7 +91,7 @@ try {
       isolation: 'course',
       jobs: JOBS,
     });
-    const marks = computeMarks(students, results);
+    const marks = marksOf(students, results);
     exportBatch({
       out: outputFolder,
       columns: table.header,

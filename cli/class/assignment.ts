@@ -3,14 +3,15 @@
  * on the command line still wins.
  */
 import { createHash } from 'node:crypto';
-import { existsSync, readdirSync, readFileSync } from 'node:fs';
+import { readdirSync, readFileSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
-import { EXTENSIONS_FILE, type ExtensionList } from '../../grader/course/extension-list.ts';
+import { rulesOf, type Work, worksOf } from '../../grader/course/works.ts';
 import { loadCourse } from '../../grader/lab/course-file.ts';
 import type { CourseFile } from '../../grader/lab/course-schema.ts';
 import type { Lab } from '../../grader/lab/lab.ts';
 import { UsageError } from '../terminal/errors.ts';
 import { findAssignment, findLab } from '../workspace/select.ts';
+import type { PlaceInTerm } from './term.ts';
 
 export const ASSIGNMENT_OPTION = {
   type: 'text',
@@ -19,75 +20,70 @@ export const ASSIGNMENT_OPTION = {
 } as const;
 
 export interface GradedAssignment {
-  readonly name: string;
   /** The lab as this assignment counts it. */
   readonly lab: Lab;
-  /** Whether no other assignment has this lab, so that a platform may call it by the lab's name. */
-  readonly isWholeLab: boolean;
   /** Changes with everything in the course that the points depend on. */
   readonly hash: string;
-  readonly lateDayBudget: number;
-  /** The folders of the results of the other assignments. */
-  readonly otherFolders: readonly string[];
 }
 
-interface TypedOptions {
+type TypedOptions = PlaceInTerm['typed'] & {
   readonly assignment?: string;
   readonly lab?: string;
   readonly out: string;
-  readonly due?: string;
   readonly timezone?: string;
-  readonly seeds?: number;
   readonly seedSet?: string;
-}
-
-export type WithAssignment<Options> = Options & {
-  readonly graded?: GradedAssignment;
-  readonly extensionList?: ExtensionList;
 };
 
-/** Each assignment has its own folder in `--out`. @throws {UsageError} */
+export type WithAssignment<Options> = Options & {
+  readonly place?: PlaceInTerm;
+  /** Missing for an exam, whose own folder says what counts. */
+  readonly graded?: GradedAssignment;
+  /** Set if a roster would not call the assignment by the name of its lab. */
+  readonly title?: string;
+};
+
+/** Whether no other assignment has this lab, so that a platform may call it by the lab's name. */
+export const isWholeLab = ({ assignments }: CourseFile, { lab, isExam }: Work): boolean =>
+  !isExam && assignments.filter((other) => other.lab === lab).length <= 1;
+
+/** Each assignment and each exam has its own folder in `--out`. @throws {UsageError} */
 export async function withAssignment<Options extends TypedOptions>(
   options: Options,
 ): Promise<WithAssignment<Options>> {
   const course = await loadCourse();
   const name = options.assignment ?? (course && assignmentMeant(course, options.lab));
   if (name === undefined) return options;
-  const { assignment, lab } = await findAssignment(name);
-  if (course === undefined) return options;
-  if (options.lab !== undefined && findLab(options.lab).slug !== lab.slug) {
-    const problem = `the assignment ${assignment.name} is about ${lab.slug}, not ${options.lab}`;
+  const exam =
+    course &&
+    worksOf(course).find((work) => work.isExam && work.name.toLowerCase() === name.toLowerCase());
+  const assigned = exam ? undefined : await findAssignment(name);
+  const work: Work | undefined = exam ?? assigned?.assignment;
+  if (course === undefined || work === undefined) return options;
+  if (options.lab !== undefined && findLab(options.lab).slug !== work.lab) {
+    const problem = `the assignment ${work.name} is about ${work.lab}, not ${options.lab}`;
     throw new UsageError({ problem, advice: 'leave --lab out' });
   }
-  const { days, ...late } = course.late;
-  const { due, seedSet, withReference } = assignment;
+  const { due, graceHours } = rulesOf(course, work) ?? {};
+  const { seedSet, withReference = [] } = assigned?.assignment ?? {};
   const { timezone } = course;
-  const names = course.assignments.map((other) => other.name);
-  const file = join(course.folder, EXTENSIONS_FILE);
+  const typed = Object.entries(options).filter(
+    ([key, value]) => TYPED_OPTIONS.includes(key) && value !== undefined,
+  );
   return {
-    ...late,
     ...(timezone && { timezone }),
-    ...(due && { due: options.timezone ? due : localTimeOf(due, timezone) }),
-    ...(seedSet && options.seeds === undefined && { seedSet }),
+    ...(due && { due: options.timezone ? due : localTimeOf(due, timezone), graceHours }),
+    ...(seedSet && { seedSet }),
     ...(withReference.length > 0 && { withReference: withReference.join() }),
     ...options,
-    lab: lab.slug,
-    out: join(options.out, assignment.name),
-    graded: {
-      name: assignment.name,
-      lab,
-      isWholeLab: course.assignments.filter((other) => other.lab === lab.slug).length === 1,
-      hash: hashOf(lab, course),
-      lateDayBudget: days,
-      otherFolders: names
-        .filter((other) => other !== assignment.name)
-        .map((other) => join(options.out, other)),
-    },
-    ...(existsSync(file) && {
-      extensionList: { file, assignment: assignment.name, assignments: names },
-    }),
+    lab: work.lab,
+    out: join(options.out, work.name),
+    place: { course, work, root: options.out, typed: Object.fromEntries(typed) },
+    ...(!isWholeLab(course, work) && { title: work.name }),
+    ...(assigned && { graded: { lab: assigned.lab, hash: hashOf(assigned.lab, course) } }),
   };
 }
+
+const TYPED_OPTIONS = ['due', 'graceHours', 'percentPerDay', 'percentMax', 'column'];
 
 /** A lab that the course does not assign is graded as it was shipped. */
 function assignmentMeant({ assignments }: CourseFile, slug: string | undefined) {

@@ -9,6 +9,7 @@ import { readRoster } from '../../grader/course/roster.ts';
 import { problemReport } from '../../grader/grading/assemble.ts';
 import { loadLab } from '../../grader/lab/load.ts';
 import { reportBatch } from './batch-report.ts';
+import { OpenTerm } from './term.ts';
 
 test('a class of 3,000 ends with a summary that fits the screen', { tags: ['long'] }, async () => {
   const folder = mkdtempSync(join(tmpdir(), 'summary-'));
@@ -43,7 +44,12 @@ test('a class of 3,000 ends with a summary that fits the screen', { tags: ['long
   const ui = { out: print, err: print, interactive: false, style, command: 'lab' };
   const out = join(folder, 'grades');
   expect(
-    await reportBatch(ui, roster, { students: roster.students, results, options: { out } }),
+    await reportBatch(ui, roster, {
+      students: roster.students,
+      results,
+      options: { out },
+      openTerm: await OpenTerm.open({}),
+    }),
   ).toBe(3);
   expect(lines.reduce((rows, { length }) => rows + Math.ceil(length / 80), 0)).toBeLessThan(24);
   const review = readFileSync(join(out, 'review.txt'), 'utf8');

@@ -1,21 +1,17 @@
 /** Writes the tables and pages of a batch to `--out`, and prints a summary. */
 import { existsSync, statSync } from 'node:fs';
-import { dirname, join, resolve } from 'node:path';
-import { uneditedVersion } from '../../grader/course/edits.ts';
-import { EXPORTED_NAMES, exportBatch } from '../../grader/course/export.ts';
-import { type Gradebook, gradebookOf } from '../../grader/course/gradebook.ts';
+import { join, resolve } from 'node:path';
+import { EXPORTED_NAMES } from '../../grader/course/export.ts';
 import { GRADED_FILES_FOLDER } from '../../grader/course/graded-files.ts';
-import { type ColumnChoice, findMarkColumn } from '../../grader/course/mark-columns.ts';
-import { computeMarks, type MarkedResult } from '../../grader/course/marks.ts';
-import { contentsOf, type FileChanges, filesIn } from '../../grader/course/output-folder.ts';
-import { type ResultLine, readResults, resultsFile } from '../../grader/course/results.ts';
+import type { MarkedResult } from '../../grader/course/marks.ts';
+import { type FileChanges, filesIn, finishUpdates } from '../../grader/course/output-folder.ts';
+import { type ResultLine, resultsFile } from '../../grader/course/results.ts';
 import type { Roster } from '../../grader/course/roster.ts';
-import { RosterError } from '../../grader/course/roster-error.ts';
 import type { SummaryLine } from '../../grader/course/roster-summary.ts';
+import { formatStoredRoster, STORED_ROSTER_FILE } from '../../grader/course/stored-roster.ts';
 import type { Student } from '../../grader/course/student.ts';
-import { course } from '../../grader/lab/catalog.ts';
-import { readText } from '../../grader/os/files.ts';
-import { DETAIL_LEVELS, type DetailLevel } from '../../grader/report/detail.ts';
+import { markTerm } from '../../grader/course/term.ts';
+import { countedIn } from '../../grader/course/works.ts';
 import { sanitizeLine } from '../../grader/results/sanitize.ts';
 import { plural } from '../../grader/results/text.ts';
 import { abbreviateList } from '../../grader/submission/abbreviate.ts';
@@ -23,21 +19,18 @@ import { shellQuote } from '../../grader/text/shell-quote.ts';
 import { truncate } from '../../grader/text/truncate.ts';
 import type { ValuesOf } from '../command.ts';
 import { UsageError } from '../terminal/errors.ts';
+import { withUsageErrors } from '../terminal/table-errors.ts';
 import type { Ui } from '../terminal/ui.ts';
-import { VERSION } from '../version.ts';
 import { displayPath } from '../workspace/workspace.ts';
-import { ASSIGNMENT_OPTION, type WithAssignment } from './assignment.ts';
-import {
-  describeLateWork,
-  formatLateDays,
-  LATE_DAYS_FILE,
-  LATE_OPTIONS,
-  latePolicyOf,
-} from './late-policy.ts';
+import { ASSIGNMENT_OPTION, isWholeLab, type WithAssignment } from './assignment.ts';
+import { parseColumnChoices, writeAssignment } from './assignment-files.ts';
 import { COURSE_OPTIONS, parseDetailLevel } from './options.ts';
-import { markQuestions } from './quiz-folder.ts';
-import { formatReviewList, reviewListOf } from './review-list.ts';
+import { loadResults, storedDetail } from './results-folder.ts';
+import { exitCodeOfResult, formatReviewList } from './review-list.ts';
 import { formatRosterSummary, ROSTER_OPTIONS } from './roster.ts';
+import { inputsOf, withCoursePoints } from './stored-term.ts';
+import type { OpenTerm } from './term.ts';
+import { reportTerm } from './term-report.ts';
 
 /** The options that affect the grade tables, shared by `lab batch` and `lab merge`. */
 export const GRADEBOOK_OPTIONS = {
@@ -50,23 +43,34 @@ export const GRADEBOOK_OPTIONS = {
     help: 'the column of the roster that takes the marks, may be repeated',
   },
   ...ROSTER_OPTIONS,
-  ...LATE_OPTIONS,
+  percentPerDay: {
+    type: 'count',
+    value: 'n',
+    min: 0,
+    help: 'percent deducted for each day late (default: 10)',
+  },
+  percentMax: {
+    type: 'count',
+    value: 'n',
+    min: 0,
+    help: 'the most percent that are deducted (default: 50)',
+  },
 } as const;
 
 type GradebookOptions = WithAssignment<ValuesOf<typeof GRADEBOOK_OPTIONS>>;
 
 /** Validates the gradebook options before anything is graded. */
-export function checkGradebookOptions(
+export async function checkGradebookOptions(
   path: string,
   roster: Roster,
   options: GradebookOptions,
-): void {
+): Promise<void> {
   parseDetailLevel(options);
-  parseColumnOptions(roster, options);
+  await withUsageErrors(async () => parseColumnChoices(roster, options.column));
   const { out } = options;
   const advice = 'give another folder with --out';
-  const paths = [...Object.values(EXPORTED_NAMES), GRADED_FILES_FOLDER, LATE_DAYS_FILE].map(
-    (name) => join(out, name),
+  const paths = [...Object.values(EXPORTED_NAMES), GRADED_FILES_FOLDER].map((name) =>
+    join(out, name),
   );
   if (paths.some((file) => resolve(file) === resolve(path))) {
     const problem = `the roster ${JSON.stringify(path)} would be replaced by the results`;
@@ -85,36 +89,11 @@ export function checkGradebookOptions(
 /** A merge that ran out of space leaves empty folders. */
 const isFileless = (path: string) => statSync(path).isDirectory() && filesIn(path).length === 0;
 
-/** Parses `--column "Lab 3"` and `--column "raft=Lab 3"`. @throws {UsageError} */
-function parseColumnOptions(roster: Roster, { column = [] }: GradebookOptions): ColumnChoice[] {
-  try {
-    return column.map((text) => {
-      const lab = course.find(({ slug }) => text.startsWith(`${slug}=`))?.slug;
-      if (lab === undefined) return { header: findMarkColumn(roster, text) };
-      return { lab, header: findMarkColumn(roster, text.slice(lab.length + 1)) };
-    });
-  } catch (error) {
-    if (!(error instanceof RosterError)) throw error;
-    throw new UsageError({ problem: error.message, advice: error.advice ?? '' });
-  }
-}
-
-/** A shard is named by its folder, or by the log in it. */
-const logOf = (path: string) => (path.endsWith('.jsonl') ? path : resultsFile(path));
-
-/** The strictest `--detail` that these folders were last written with, if that was not `full`. */
-export function storedDetail(folders: readonly string[]): DetailLevel | undefined {
-  const files = folders
-    .map((folder) => join(dirname(logOf(folder)), EXPORTED_NAMES.detail))
-    .filter(existsSync);
-  const levels = files.map((file) => readText(file).trim());
-  return DETAIL_LEVELS.findLast((level) => level !== 'full' && levels.includes(level));
-}
-
 interface BatchOutcome {
   readonly students: readonly Student[];
   readonly results: readonly ResultLine[];
   readonly options: GradebookOptions;
+  readonly openTerm: OpenTerm;
   /** Further files, which change together with the tables. */
   readonly otherFiles?: FileChanges;
 }
@@ -123,66 +102,71 @@ interface BatchOutcome {
  * Writes the tables and pages, lists who needs attention and what to do, and returns the exit code.
  */
 export async function reportBatch(ui: Ui, roster: Roster, outcome: BatchOutcome): Promise<number> {
-  const { students, options, otherFiles = [] } = outcome;
-  const questions = await markQuestions(outcome.results, options.graded?.name, roster.students);
-  const detail = parseDetailLevel({
-    ...options,
-    detail: options.detail ?? storedDetail([options.out]),
-  });
-  const latePolicy = latePolicyOf(roster, options);
-  const markedResults = computeMarks(students, questions.results, latePolicy);
-  const { gradebook, remarks } = tryBuildGradebook(roster, markedResults, outcome);
-  const reviewList = reviewListOf(markedResults, latePolicy);
+  const { students, options, openTerm, otherFiles = [] } = outcome;
+  const { out, place } = options;
+  const { command } = ui;
+  const isShard = students.length < roster.students.length;
+  if (isShard && openTerm.sharesLateDays) return reportShard(ui, outcome);
+  const questions = await withCoursePoints(outcome.results, place?.work, roster.students);
+  const term = openTerm.with(roster, questions.results);
+  const marks = await withUsageErrors(async () => markTerm(term));
+  const markedResults = marks.results.get(openTerm.name) ?? [];
   const unmatchedUploads =
     roster.location?.type === 'found' ? roster.location.folder.unmatched : [];
-  const unmatchedNames = unmatchedUploads
-    .filter(({ platform }) => platform)
-    .map(({ name }) => name);
-  const lateLines = describeLateWork(markedResults, latePolicy, options);
-  const review = [
-    ...formatReviewList(reviewList, 'whole'),
-    ...(unmatchedNames.length > 0
-      ? [`Nobody’s: ${abbreviateList(unmatchedNames, Number.POSITIVE_INFINITY)}`]
-      : []),
-    ...remarks,
-  ];
-  const paths = await exportBatch({
+  const unmatched = unmatchedUploads.filter(({ platform }) => platform).map(({ name }) => name);
+  const storedRoster =
+    place && !isShard
+      ? formatStoredRoster({
+          ...roster,
+          version: 1,
+          unmatched,
+          options: openTerm.typedOptions(roster),
+          counted: countedIn(place.course, place.work),
+          inputs: inputsOf(place.course, openTerm.lists, openTerm.name, questions.answersFile),
+        })
+      : undefined;
+  const { paths, gradebook, remarks, reviewList } = await writeAssignment({
+    out,
+    roster,
+    markedResults,
+    assignment: place && { name: openTerm.name, isWholeLab: isWholeLab(place.course, place.work) },
+    column: options.column,
+    unmatched,
+    detail: parseDetailLevel({ ...options, detail: options.detail ?? storedDetail([out]) }),
+    command,
+    isShard,
     otherFiles: new Map([
       ...otherFiles,
-      [EXPORTED_NAMES.detail, detail === 'full' ? undefined : `${detail}\n`],
-      [EXPORTED_NAMES.review, `${review.join('\n')}\n`],
-      [LATE_DAYS_FILE, formatLateDays(markedResults, latePolicy)],
+      [STORED_ROSTER_FILE, storedRoster],
+      // Faultlab 1.0 recorded late days here, and the record would no longer be true.
+      ['late-days.json', undefined],
     ]),
-    out: options.out,
-    columns: roster.table.header,
-    kind: roster.kind,
-    markedResults,
-    gradebook,
-    detail,
-    version: VERSION,
-    command: ui.command,
   });
+  const termLines =
+    place && !isShard ? await reportTerm({ place, openTerm, term, marks, command }) : [];
   const gradedResults = markedResults.filter(({ result }) => result.report !== undefined);
   const counts = `${plural(gradedResults.length, 'submission')} of ${plural(students.length, 'student')}`;
   const lineIf = (label: string, text: string | false | undefined): SummaryLine[] =>
     text ? [[label, text]] : [];
   const summaryWith = (shownRemarks: readonly string[]): SummaryLine[] => [
-    ...lineIf(
-      'Nobody’s',
-      unmatchedNames.length > 0 && `${abbreviateList(unmatchedNames, 6)} (not graded)`,
-    ),
-    ...lateLines,
+    ...lineIf('Nobody’s', unmatched.length > 0 && `${abbreviateList(unmatched, 6)} (not graded)`),
+    ...lineIf('Late', describeLateWork(markedResults)),
     ...lineIf('Questions', questions.summary),
     ['Page', displayPath(paths.page)],
     ['Gradebook', gradebook ? displayPath(paths.gradebook) : 'not written'],
     ...shownRemarks.flatMap((remark) => lineIf('', remark)),
-    ...lineIf('Feedback', paths.feedback && displayPath(paths.feedback)),
+    ...lineIf(
+      'Feedback',
+      paths.feedback &&
+        displayPath(paths.feedback) + (roster.kind?.modifiedHeader ? MOODLE_ORDER : ''),
+    ),
     ...(paths.replaced === undefined ? [] : [describeReplaced(ui, paths.replaced, options.out)]),
     ...lineIf(
       'Your edits',
       paths.overruledEdits.length > 0 &&
         `gave way to the regrade in ${abbreviateList(paths.overruledEdits)}`,
     ),
+    ...termLines,
   ];
   const heading = `${counts} graded; grades: ${displayPath(paths.grades)}`;
   const more = lineIf('In full', displayPath(join(options.out, EXPORTED_NAMES.review)));
@@ -202,7 +186,30 @@ export async function reportBatch(ui: Ui, roster: Roster, outcome: BatchOutcome)
   return Math.max(0, ...reviewList.map(({ exitCode = 0 }) => exitCode));
 }
 
-/** A run that changes only marks, as for an extension, replaces no results to compare with. */
+/** Moodle dates each mark when it takes feedback, and then skips the older rows of a worksheet. */
+const MOODLE_ORDER = '; upload it after the gradebook, or Moodle skips the marks';
+
+/** Late days depend on the rest of the term, which the machine of a shard need not have. */
+function reportShard(ui: Ui, { students, results, options }: BatchOutcome): number {
+  finishUpdates(options.out);
+  const counts = `${plural(results.filter(({ report }) => report).length, 'submission')} of ${plural(students.length, 'student')}`;
+  ui.out(
+    `${counts} graded: ${displayPath(resultsFile(options.out))}`,
+    'This is a shard. lab merge spends the late days, and writes the marks.',
+  );
+  return Math.max(0, ...results.map(exitCodeOfResult));
+}
+
+/** Says what the roster could not: who is late by their commits, and what the late days have paid. */
+function describeLateWork(markedResults: readonly MarkedResult[]): string | undefined {
+  const marks = markedResults.flatMap(({ mark }) => mark ?? []);
+  const hasLateDays = marks.some(({ lateDays }) => lateDays);
+  if (!hasLateDays && !markedResults.some(({ result }) => result.commit)) return undefined;
+  const paying = marks.filter(({ penaltyPercent }) => penaltyPercent > 0);
+  const covered = marks.filter(({ lateDays }) => lateDays?.used);
+  return `${paying.length} with a deduction${hasLateDays ? `; ${covered.length} used late days` : ''}`;
+}
+
 function describeReplaced(ui: Ui, replaced: string, out: string): SummaryLine {
   if (!existsSync(resultsFile(replaced))) return ['Replaced', `kept in ${displayPath(replaced)}`];
   const folders = [replaced, out].map((folder) => shellQuote(displayPath(resolve(folder))));
@@ -211,46 +218,3 @@ function describeReplaced(ui: Ui, replaced: string, out: string): SummaryLine {
 
 /** The summary and the prompt after it fit a screen of this height, whatever the class. */
 const SCREEN_ROWS = 24;
-
-/** Makes the gradebook, or says why not. The grades are written in either case. */
-function tryBuildGradebook(
-  roster: Roster,
-  markedResults: readonly MarkedResult[],
-  { students, options }: BatchOutcome,
-): { gradebook?: Gradebook; remarks: readonly string[] } {
-  if (students.length < roster.students.length) {
-    return { remarks: ['this is a shard; lab merge writes it for the whole class'] };
-  }
-  if (markedResults.every(({ result }) => result.report === undefined))
-    return { remarks: ['nobody has a mark'] };
-  try {
-    const { out, graded } = options;
-    const name = EXPORTED_NAMES.gradebook;
-    const bytes = uneditedVersion(out, name) ?? contentsOf(join(out, name));
-    const gradebook = gradebookOf(roster, markedResults, parseColumnOptions(roster, options), {
-      assignment: graded,
-      earlier: bytes && { bytes, now: new Date() },
-    });
-    return { gradebook, remarks: gradebook.remarks };
-  } catch (error) {
-    if (!(error instanceof RosterError)) throw error;
-    return { remarks: [error.message, `do: ${error.advice}`] };
-  }
-}
-
-/** Reads the results of a batch, given its output folder or its results file. */
-export function loadResults(path: string) {
-  const file = logOf(path);
-  if (!existsSync(file)) {
-    const problem = `there is no ${displayPath(resolve(file))}`;
-    throw new UsageError({ problem, advice: 'give the --out folder of a batch' });
-  }
-  try {
-    return readResults(file);
-  } catch (error) {
-    throw new UsageError({
-      problem: (error as Error).message,
-      advice: 'take that line out, or use another folder',
-    });
-  }
-}

@@ -1,20 +1,31 @@
 /** Makes something for each student of a class from their own code, as exams and quizzes do. */
+import { existsSync, mkdtempSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
+import { join } from 'node:path';
 import { flattenUsageMessage } from '../../grader/course/missing-points.ts';
+import { RepositoryError } from '../../grader/course/repository.ts';
+import { resultsFile } from '../../grader/course/results.ts';
 import type { Student } from '../../grader/course/student.ts';
+import { uploadOf, type Version } from '../../grader/course/versions.ts';
+import { worksOf } from '../../grader/course/works.ts';
 import { loadCourse } from '../../grader/lab/course-file.ts';
+import type { CourseFile } from '../../grader/lab/course-schema.ts';
 import type { Lab } from '../../grader/lab/lab.ts';
 import { describeProblem } from '../../grader/report/formats/format.ts';
 import type { BuildProblem } from '../../grader/results/report.ts';
 import { sanitizeLine } from '../../grader/results/sanitize.ts';
 import { type SubmissionCopy, withSubmissionCopy } from '../../grader/submission/copy.ts';
 import { withTempFolder } from '../../grader/submission/temp-folder.ts';
+import { shellQuote } from '../../grader/text/shell-quote.ts';
 import { truncate } from '../../grader/text/truncate.ts';
 import type { ValuesOf } from '../command.ts';
 import { UsageError } from '../terminal/errors.ts';
 import type { Ui } from '../terminal/ui.ts';
+import { type WithAssignment, withAssignment } from './assignment.ts';
+import { markedVersionsOf } from './marked-versions.ts';
 import { COURSE_OPTIONS } from './options.ts';
-import { formatRosterSummary, loadRoster, ROSTER_OPTIONS, requireSubmissions } from './roster.ts';
+import { readClass } from './read-class.ts';
+import { ROSTER_OPTIONS, requireSubmissions } from './roster.ts';
 import { findStudentSubmissions } from './student-submissions.ts';
 
 export const ROSTER_ARGUMENT = {
@@ -34,6 +45,12 @@ export const EACH_SUBMISSION_OPTIONS = {
     value: 'path',
     help: 'the download, as a folder or zip file (default: beside the roster)',
   },
+  grades: {
+    type: 'text',
+    value: 'folder',
+    default: 'grades',
+    help: 'the --out folder of lab batch, which says which commit was marked',
+  },
   withReference: { type: 'text', value: 'labs', help: 'use the reference solution of these labs' },
   isolation: COURSE_OPTIONS.isolation,
   timezone: ROSTER_OPTIONS.timezone,
@@ -49,17 +66,48 @@ export const EACH_SUBMISSION_OPTIONS = {
 
 type Options = ValuesOf<typeof EACH_SUBMISSION_OPTIONS>;
 
-/** Reads a roster, and says what was found. */
-export async function loadStudents(ui: Ui, path: string, lab: Lab, options: Options) {
+/**
+ * Reads a roster, says what was found, and gives each student the version of their work that was
+ * marked.
+ *
+ * @param assignment by default the latest of the lab that has been graded, or else that was due
+ */
+export async function loadStudents(
+  ui: Ui,
+  path: string,
+  lab: Lab,
+  { grades, ...givenOptions }: Options,
+  assignment?: string,
+): Promise<ReadonlyMap<Student, Version>> {
+  const name = assignment ?? latestAssignment(await loadCourse(), lab, grades);
+  const typed = { ...givenOptions, lab: lab.slug, out: grades };
+  const options: WithAssignment<typeof typed> = name
+    ? await withAssignment({ ...typed, assignment: name })
+    : typed;
   const timezone = options.timezone ?? (await loadCourse())?.timezone;
-  const roster = await loadRoster(path, {
+  const { roster, termsOf } = await readClass(ui, path, {
     ...options,
     ...(timezone && { timezone }),
-    lab: lab.slug,
   });
-  ui.err(...formatRosterSummary([...roster.summary, ...roster.uploadSummary]));
   requireSubmissions(path, roster);
-  return roster.students;
+  const source =
+    givenOptions.submissions === undefined ? [] : ['--submissions', givenOptions.submissions];
+  const words = [path, ...source, ...(name ? ['--assignment', name] : ['--lab', lab.slug])];
+  return markedVersionsOf(roster.students, {
+    lab,
+    folder: options.out,
+    termsOf,
+    command: `${ui.command} batch ${words.map(shellQuote).join(' ')}`,
+  });
+}
+
+function latestAssignment(course: CourseFile | undefined, { slug }: Lab, grades: string) {
+  const works = (course ? worksOf(course) : []).filter(
+    ({ lab, isExam }) => lab === slug && !isExam,
+  );
+  const graded = works.findLast(({ name }) => existsSync(resultsFile(join(grades, name))));
+  return (graded ?? works.findLast(({ due }) => due && Date.parse(due) < Date.now()) ?? works[0])
+    ?.name;
 }
 
 /** Why nothing was made for a student. Repeating the command may help if the machine was at fault. */
@@ -91,19 +139,19 @@ export type Outcome<T> = { readonly student: Student } & (
 /** Prints a line for each student, and returns the outcomes in the order of the roster. */
 export async function makeForEach<T extends object>(
   ui: Ui,
-  students: readonly Student[],
+  students: ReadonlyMap<Student, Version>,
   maker: Maker<T>,
 ): Promise<Outcome<T>[]> {
   const outcomes: Outcome<T>[] = [];
-  const queue = students.entries();
+  const queue = [...students].entries();
   let doneCount = 0;
   const drainQueue = async () => {
-    for (const [i, student] of queue) {
+    for (const [i, [student, version]] of queue) {
       const stored = maker.stored(student);
-      const made = stored ?? (await makeFor(student, maker));
+      const made = stored ?? (await makeFor(student, version, maker));
       outcomes[i] = 'reason' in made ? { student, gap: made } : { student, made };
       const line = [
-        `${++doneCount}/${students.length}`.padStart(9),
+        `${++doneCount}/${students.size}`.padStart(9),
         sanitizeLine(student.name),
         'reason' in made ? made.reason : maker.describe(made),
         ...(stored ? ['(as before)'] : []),
@@ -115,9 +163,15 @@ export async function makeForEach<T extends object>(
   return outcomes;
 }
 
-function makeFor<T>(student: Student, { lab, references, make }: Maker<T>): Promise<T | Gap> {
+function makeFor<T>(
+  student: Student,
+  version: Version,
+  { lab, references, make }: Maker<T>,
+): Promise<T | Gap> {
   return withTempFolder(async (scratch): Promise<T | Gap> => {
-    const found = await findStudentSubmissions(student, { lab: lab.slug, scratch });
+    const upload = await uploadOf(version, scratch);
+    const options = { lab: lab.slug, scratch: mkdtempSync(join(scratch, 'files-')) };
+    const found = await findStudentSubmissions({ upload }, options);
     if ('trouble' in found) return { reason: flattenUsageMessage(found.trouble) };
     const [submission] = found;
     if (submission === undefined) return { reason: 'nothing was handed in' };
@@ -127,6 +181,7 @@ function makeFor<T>(student: Student, { lab, references, make }: Maker<T>): Prom
     );
   }).catch((error: Error) => {
     if (error instanceof UsageError) throw error;
+    if (error instanceof RepositoryError) return { reason: `the repository ${error.message}` };
     return { reason: flattenUsageMessage(error.message), isMachineFault: true };
   });
 }

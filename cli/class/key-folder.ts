@@ -11,14 +11,18 @@ export const writeJsonFile = (file: string, value: unknown): void =>
   writeAtomically(file, `${JSON.stringify(value, null, 2)}\n`);
 
 /** Undefined if there is no such file. @throws {UsageError} if it is damaged */
-export function readKeyFile<T>(file: string, schema: z.ZodType<T>): T | undefined {
+export function readKeyFile<T>(
+  file: string,
+  schema: z.ZodType<T>,
+  advice = 'restore it, or remove it and make it again with the same secret and submissions',
+): T | undefined {
   if (!existsSync(file)) return undefined;
   try {
     return schema.parse(JSON.parse(readText(file)));
   } catch {
     throw new UsageError({
       problem: `${displayPath(resolve(file))} is damaged, or from a later version`,
-      advice: 'restore it, or remove it and make it again with the same secret and submissions',
+      advice,
     });
   }
 }

@@ -37,13 +37,12 @@ export const COURSE_OPTIONS = {
 
 export type CourseOptions = ValuesOf<typeof COURSE_OPTIONS>;
 
-/** The options, with the seed set of `course.yml` where they choose no seeds. */
+/** The options, with the seed set of `course.yml` unless they name another. */
 export function withCourseSeeds<Options extends CourseOptions>(
   options: Options,
   seedSet: string | undefined,
 ): Options {
-  const hasSeeds = options.seeds !== undefined || options.seedSet !== undefined;
-  return hasSeeds || seedSet === undefined ? options : { ...options, seedSet };
+  return seedSet === undefined ? options : { seedSet, ...options };
 }
 
 /**
@@ -69,7 +68,8 @@ function customLabsHash(): string {
 
 /** Returns a short id for the choice of seeds, which is stored with each result. */
 export function seedChoiceId(seeds: SeedChoice): string {
-  if ('from' in seeds) return commitmentOf({ version: 1, name: '-', seeds: [...seeds.from] });
+  if ('from' in seeds)
+    return commitmentOf({ version: 1, name: '-', seeds: seeds.from.slice(0, seeds.countMax) });
   if ('list' in seeds) return seeds.list.join(',');
   return 'count' in seeds ? String(seeds.count) : seeds.mode;
 }
@@ -79,18 +79,16 @@ export const isSeedSetId = (id: string) => /^[0-9a-f]{64}$/.test(id);
 
 const SEED_SET_BYTES_MAX = 16 * 1024 * 1024;
 
+/** With a seed set, `--seeds` takes fewer of its seeds, and never the public ones. */
 export function resolveSeeds(options: CourseOptions): SeedChoice {
   const { seedSet } = options;
   if (seedSet === undefined) return selectSeeds('grade', options);
-  if (options.seeds !== undefined) {
-    const problem = '--seeds and --seed-set do not go together';
-    throw new UsageError({ problem, advice: 'choose one of them' });
-  }
   try {
     const bytes = readBounded(seedSet, SEED_SET_BYTES_MAX);
     if (bytes === undefined)
       throw new Error(`it is larger than ${SEED_SET_BYTES_MAX / 2 ** 20} MiB`);
-    return { mode: 'grade', from: parseSeedSet(decodeText(bytes)).seeds };
+    const from = parseSeedSet(decodeText(bytes)).seeds;
+    return { mode: 'grade', from, ...(options.seeds !== undefined && { countMax: options.seeds }) };
   } catch (error) {
     const problem = `${JSON.stringify(seedSet)} is not a seed set: ${(error as Error).message}`;
     throw new UsageError({

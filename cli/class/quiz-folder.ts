@@ -3,10 +3,10 @@ import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { readBounded } from '../../grader/course/bounded-file.ts';
 import { answersIn, quizKeySchema, readAnswer, withQuiz } from '../../grader/course/quiz.ts';
-import type { ResultLine } from '../../grader/course/results.ts';
+import { mapReports, type ResultLine } from '../../grader/course/results.ts';
 import { RosterError } from '../../grader/course/roster-error.ts';
 import { rosterTextOf } from '../../grader/course/roster-text.ts';
-import type { Student } from '../../grader/course/student.ts';
+import type { ListedStudent } from '../../grader/course/student.ts';
 import { readTable } from '../../grader/course/table.ts';
 import { loadCourse } from '../../grader/lab/course-file.ts';
 import { loadDefinition } from '../../grader/lab/load.ts';
@@ -38,6 +38,8 @@ interface QuestionMarking {
   apply(report: Report, student: string | undefined): Promise<Report>;
   /** What the instructor should know about the reports so far. */
   remarks(): string[];
+  /** Set if it has answers. */
+  readonly answersFile?: string;
 }
 
 /**
@@ -49,7 +51,9 @@ export async function openQuestionMarking(
   names: readonly string[] = [],
 ): Promise<QuestionMarking> {
   const course = await loadCourse();
-  const assignment = course?.assignments.find(({ name }) => name === assignmentName);
+  const assignment = [...(course?.assignments ?? []), ...(course?.otherAssignments ?? [])].find(
+    ({ name }) => name === assignmentName,
+  );
   const points = assignment?.questions;
   if (course === undefined || assignment === undefined || points === undefined)
     return { apply: noteSelfStudy, remarks: () => [] };
@@ -69,10 +73,12 @@ export async function openQuestionMarking(
       remarks: () => [`left out of the marks: ${advice}`],
     };
   }
-  const gaps = new Map<string, string[]>();
-  const note = (gap: string, text: string) => gaps.set(gap, [...(gaps.get(gap) ?? []), text]);
-  let count = 0;
+  // A student may have several versions, and is named once.
+  const gaps = new Map<string, Set<string>>();
+  const note = (gap: string, text: string) => gaps.getOrInsert(gap, new Set()).add(text);
+  const marked = new Set<string>();
   return {
+    answersFile: paths.answers,
     async apply(report, student) {
       if (student === undefined) return leaveOut(report, 'no student is named');
       const key = readKeyFile(paths.keyOf(student), quizKeySchema);
@@ -81,15 +87,15 @@ export async function openQuestionMarking(
         return leaveOut(report, 'none were made for a student of this name');
       if (key === undefined) note('no sheet', student);
       else if (given === undefined) note('no answers', student);
-      else count++;
+      else marked.add(student);
       for (const [i, question] of key?.questions.entries() ?? [])
         if (given?.[i] && readAnswer(question, given[i]) === undefined)
           note('wrong, as not in the form asked for', `${student} q${i + 1}`);
       return withQuiz(report, { points, key, answers: given });
     },
     remarks: () => [
-      `marked for ${plural(count, 'student')}, out of ${plural(points, 'point')}`,
-      ...[...gaps].map(([gap, texts]) => `${gap}: ${abbreviateList(texts)}`),
+      `marked for ${plural(marked.size, 'student')}, out of ${plural(points, 'point')}`,
+      ...[...gaps].map(([gap, texts]) => `${gap}: ${abbreviateList([...texts])}`),
     ],
   };
 }
@@ -98,18 +104,16 @@ export async function openQuestionMarking(
 export async function markQuestions(
   codeResults: readonly ResultLine[],
   assignmentName: string | undefined,
-  students: readonly Student[],
-): Promise<{ results: ResultLine[]; summary: string }> {
+  students: readonly ListedStudent[],
+): Promise<{ results: ResultLine[]; summary: string; answersFile: string | undefined }> {
   const marking = await openQuestionMarking(
     assignmentName,
     students.map(({ name }) => name),
   );
   const results: ResultLine[] = [];
   for (const line of codeResults)
-    results.push(
-      line.report ? { ...line, report: await marking.apply(line.report, line.student) } : line,
-    );
-  return { results, summary: marking.remarks().join('; ') };
+    results.push(await mapReports(line, (report) => marking.apply(report, line.student)));
+  return { results, summary: marking.remarks().join('; '), answersFile: marking.answersFile };
 }
 
 const questionPointsBySlug = new Map<string, Promise<boolean>>();

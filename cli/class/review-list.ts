@@ -5,18 +5,19 @@
  */
 import { findCopies } from '../../grader/course/copies.ts';
 import { groupBy } from '../../grader/course/group-by.ts';
-import { applyLatePenalty, type LatePolicy } from '../../grader/course/late.ts';
-import { formatInstant, type MarkedResult } from '../../grader/course/marks.ts';
+import { chargedDaysMax, daysLate, isAfterLastDay } from '../../grader/course/late.ts';
+import { describeTime, type MarkedResult } from '../../grader/course/marks.ts';
 import { describeMissingPoints } from '../../grader/course/missing-points.ts';
+import type { GradedVersion } from '../../grader/course/results.ts';
 import { hasUndecided } from '../../grader/grading/assemble.ts';
 import { sanitizeLine } from '../../grader/results/sanitize.ts';
-import { wrap } from '../../grader/results/text.ts';
+import { plural, wrap } from '../../grader/results/text.ts';
 import { abbreviateList } from '../../grader/submission/abbreviate.ts';
 import { truncate } from '../../grader/text/truncate.ts';
 
 interface ReviewCategory {
   readonly heading: string;
-  readonly matches: (result: MarkedResult, policy?: LatePolicy) => boolean;
+  readonly matches: (result: MarkedResult, team: readonly MarkedResult[]) => boolean;
   /** @default why points are missing */
   readonly describe?: (result: MarkedResult) => string;
   readonly advice?: string;
@@ -26,6 +27,22 @@ interface ReviewCategory {
 
 /** A runner tags a push when it starts, and at a deadline it may have to wait. */
 const withoutRunnerDelay = (time: string) => new Date(Date.parse(time) - 3600_000).toISOString();
+
+function describeReadings({ terms, mark, otherReading }: MarkedResult): string {
+  const { commit, points = 0, lateDays = 0 } = otherReading ?? {};
+  const outcome = (points = 0, lateDays = 0) =>
+    `${plural(points, 'point')}${lateDays > 0 ? ` for ${plural(lateDays, 'late day')}` : ''}`;
+  return [
+    `commit ${commit?.id.slice(0, 7)} counts as of ${describeTime(terms, commit?.at ?? '')}: ${outcome(mark?.points, mark?.lateDays?.used)}.`,
+    `As of ${describeTime(terms, commit?.otherAt ?? '')}: ${outcome(points, lateDays)}.`,
+  ].join(' ');
+}
+
+/** 2 if the instructor must resolve something, and 3 if the grader or the machine is at fault. */
+export function exitCodeOfResult({ report, cause = 'submission' }: GradedVersion): number {
+  if (report) return hasUndecided(report) ? 3 : 0;
+  return { absent: 0, submission: 2, grader: 3 }[cause];
+}
 
 /** Failing a scenario does not by itself put a submission in any category. */
 const CATEGORIES: readonly ReviewCategory[] = [
@@ -47,20 +64,64 @@ const CATEGORIES: readonly ReviewCategory[] = [
   },
   {
     heading: 'marked as late by Canvas, which gives no time',
-    matches: ({ student }) => student.isMarkedLate === true && student.submittedAt === undefined,
+    matches: ({ result, at }) => result.isMarkedLate === true && at === undefined,
     describe: () => 'nothing is deducted',
     advice: 'leave it to the late policy of Canvas, or add a column submitted_at',
   },
   {
     heading: 'pushed later than the date of the commit says',
-    matches: ({ student, result: { commit }, mark }, policy) =>
+    matches: ({ terms, result: { commit }, mark }) =>
       commit?.pushedAt !== undefined &&
       mark !== undefined &&
-      applyLatePenalty(0, { ...student, submittedAt: withoutRunnerDelay(commit.pushedAt) }, policy)
-        .daysLate > mark.daysLate,
-    describe: ({ result: { commit } }) =>
-      `dated ${formatInstant(commit?.at ?? '')}, first seen ${formatInstant(commit?.pushedAt ?? '')}`,
+      daysLate(terms, withoutRunnerDelay(commit.pushedAt)) > mark.daysLate,
+    describe: ({ terms, result: { commit } }) =>
+      `dated ${describeTime(terms, commit?.at ?? '')}, first seen ${describeTime(terms, commit?.pushedAt ?? '')}`,
     advice: 'the date counts; to count another time, add a column submitted_at',
+  },
+  {
+    heading: 'with dates that contradict each other, as after a rebase',
+    matches: ({ otherReading }) => otherReading !== undefined,
+    describe: describeReadings,
+    advice: 'if the other date is right, set that mark in adjustments.csv',
+  },
+  {
+    heading: 'handed in after the last day',
+    matches: ({ terms, at, mark }) => mark?.penaltyPercent === 100 && isAfterLastDay(terms, at),
+    describe: () => 'this earns nothing',
+  },
+  {
+    heading: 'later than the policy tells apart',
+    matches: ({ terms, at, mark }) =>
+      terms !== undefined &&
+      mark !== undefined &&
+      mark.penaltyPercent > 0 &&
+      mark.daysLate > chargedDaysMax(terms) + (mark.lateDays?.used ?? 0) &&
+      !isAfterLastDay(terms, at),
+    describe: ({ mark }) =>
+      `${plural(mark?.daysLate ?? 0, 'day')} late, ${mark?.penaltyPercent} % off`,
+    advice: 'to accept no such work, give the assignment a last day: until',
+  },
+  {
+    heading: 'in a team with uploads that differ',
+    matches: ({ result, otherVersions }) =>
+      otherVersions.some((other) => other.result.uploadName !== result.uploadName),
+    describe: ({ result }) =>
+      `${sanitizeLine(result.uploadName ?? '')} gives the best mark, and counts`,
+    advice: 'to count another, name it in a column dir',
+  },
+  {
+    heading: 'late without the extension that a teammate has',
+    matches: ({ mark, terms }, team) =>
+      Boolean(mark?.daysLate) &&
+      team.some((other) => (other.terms?.deadlineMs ?? 0) > (terms?.deadlineMs ?? 0)),
+    describe: ({ student }) => `in team ${sanitizeLine(student.team ?? '')}`,
+    advice: 'to extend it for all, write the team into extensions.csv',
+  },
+  {
+    heading: 'whose commit was chosen under another deadline or policy',
+    matches: ({ isOutdated }) => isOutdated === true,
+    describe: () => 'a better one may not have been graded',
+    advice: 'grade this assignment again, with its download',
   },
   {
     heading: 'with 0 points, as nothing could be run',
@@ -95,11 +156,15 @@ interface ReviewSection extends Pick<ReviewCategory, 'heading' | 'advice' | 'exi
 }
 
 /** The categories that have anybody in them. */
-export function reviewListOf(
-  markedResults: readonly MarkedResult[],
-  policy?: LatePolicy,
-): ReviewSection[] {
-  const copies = findCopies(markedResults.map(({ result }) => result));
+export function reviewListOf(allResults: readonly MarkedResult[]): ReviewSection[] {
+  // The staff has looked at a student whose mark it has set.
+  const markedResults = allResults.filter(({ adjustments }) =>
+    adjustments.every(({ mark }) => mark === undefined),
+  );
+  const teams = groupBy(allResults, ({ student }) =>
+    student.team === undefined ? [] : [student.team],
+  );
+  const copies = findCopies(allResults.map(({ result }) => result));
   const hasSeveralLabs = new Set(copies.map(({ lab }) => lab)).size > 1;
   const sections: ReviewSection[] = [
     {
@@ -110,7 +175,9 @@ export function reviewListOf(
       ]),
     },
     ...CATEGORIES.map(({ matches, describe, ...category }) => {
-      const members = markedResults.filter((entry) => matches(entry, policy));
+      const members = markedResults.filter((entry) =>
+        matches(entry, teams.get(entry.student.team ?? '') ?? []),
+      );
       const groups = groupBy(members, (member) => [
         describe?.(member) ?? describeMissingPoints(member.result),
       ]);

@@ -6,17 +6,16 @@ import {
   type Roster,
   readRoster,
 } from '../../grader/course/roster.ts';
-import { RosterError } from '../../grader/course/roster-error.ts';
 import type { SummaryLine } from '../../grader/course/roster-summary.ts';
-import type { Student } from '../../grader/course/student.ts';
+import { type HandIn, handInsOf } from '../../grader/course/student.ts';
 import { sanitizeLine } from '../../grader/results/sanitize.ts';
 import { wrap, wrapIndented } from '../../grader/results/text.ts';
 import { abbreviateList } from '../../grader/submission/abbreviate.ts';
 import { type DateOrder, isZone } from '../../grader/text/times.ts';
 import type { ValuesOf } from '../command.ts';
 import { closestMatches, UsageError } from '../terminal/errors.ts';
+import { withUsageErrors } from '../terminal/table-errors.ts';
 import { displayPath } from '../workspace/workspace.ts';
-import type { GradedAssignment } from './assignment.ts';
 
 /** The options that control how a roster is read. */
 export const ROSTER_OPTIONS = {
@@ -49,15 +48,17 @@ export const ROSTER_OPTIONS = {
 } as const;
 
 type RosterOptions = ValuesOf<typeof ROSTER_OPTIONS> &
-  Pick<ReadOptions, 'lab' | 'submissions' | 'storedMatches' | 'extensionList'> & {
-    readonly graded?: GradedAssignment;
+  Pick<
+    ReadOptions,
+    'lab' | 'submissions' | 'storedMatches' | 'teamList' | 'extended' | 'ignoresTeams'
+  > & {
+    /** The name under which the roster may have the times of an assignment. @default the lab */
+    readonly title?: string | undefined;
   };
 
 /** @throws {UsageError} if the roster is unreadable, or ambiguous in a way that affects grades */
 export async function loadRoster(path: string, options: RosterOptions): Promise<Roster> {
-  const { timezone, graded, ...choices } = options;
-  // A roster with a time for each assignment has several for a lab with several deadlines.
-  const lab = graded && !graded.isWholeLab ? graded.name : options.lab;
+  const { timezone, title: lab = options.lab, ...choices } = options;
   if (timezone !== undefined && !isZone(timezone)) {
     const zones = Intl.supportedValuesOf('timeZone');
     const city = timezone.split('/').at(-1)?.replaceAll(' ', '_') ?? '';
@@ -71,23 +72,13 @@ export async function loadRoster(path: string, options: RosterOptions): Promise<
     });
   }
   const dateOrder = parseDateOrder(options.dateOrder);
-  try {
-    return await readRoster(path, { ...choices, lab, timezone, dateOrder });
-  } catch (error) {
-    if (!(error instanceof RosterError)) throw error;
-    const problem = error.message.startsWith('--')
-      ? error.message
-      : `${error.file ?? `the roster ${JSON.stringify(path)}`}: ${error.message}`;
-    const advice =
-      error.advice ??
-      'give a folder with one folder per student, or a CSV file with a column student';
-    throw new UsageError({ problem, advice });
-  }
+  const read = () => readRoster(path, { ...choices, lab, timezone, dateOrder });
+  return withUsageErrors(read, `the roster ${JSON.stringify(path)}`);
 }
 
 const DATE_ORDERS = ['day-first', 'month-first'] as const;
 
-function parseDateOrder(text: string | undefined): DateOrder | undefined {
+export function parseDateOrder(text: string | undefined): DateOrder | undefined {
   const order = DATE_ORDERS.find((candidate) => candidate === text);
   if (order !== undefined || text === undefined) return order;
   const problem = `--date-order got ${JSON.stringify(text)}`;
@@ -115,9 +106,9 @@ export function requireSubmissions(path: string, { students, location }: Roster)
       advice: 'name the one that counts with --submissions',
     });
   }
-  const hasSubmission = ({ upload }: Student) =>
+  const hasSubmission = ({ upload }: HandIn) =>
     upload.type === 'explicit-path' ? existsSync(upload.path) : upload.type !== 'none';
-  if (students.some(hasSubmission)) return;
+  if (students.flatMap(handInsOf).some(hasSubmission)) return;
   const firstUpload = students[0]?.upload;
   const folderDescriptions = (location?.type === 'not-found' ? location.folders : []).map(
     describeSearchedFolder,

@@ -31,7 +31,7 @@ const needsReviewFailure = (reason: string): GradingFailure => ({
 
 /** Returns a student's submissions, or why there are none. An exception is the grader's fault. */
 export async function findStudentSubmissions(
-  { upload }: Student,
+  { upload }: Pick<Student, 'upload'>,
   options: { lab?: string | undefined; scratch: string },
 ): Promise<readonly FoundSubmission[] | GradingFailure> {
   const extraction = await resolveSubmissionFolder(upload, options.scratch);

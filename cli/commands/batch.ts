@@ -2,17 +2,17 @@
  * `lab batch <roster>`: grades a whole class. Results are saved as they come, so it can be resumed.
  */
 import { gradeBatch, type RegradeOptions } from '../../grader/course/batch.ts';
-import type { LatePolicy } from '../../grader/course/late.ts';
-import { formatMark, markOf } from '../../grader/course/marks.ts';
+import { deduct, penaltiesOf, type Terms } from '../../grader/course/late.ts';
 import { describeMissingPoints } from '../../grader/course/missing-points.ts';
 import { NO_LAB, type ResultLine } from '../../grader/course/results.ts';
 import { shardOf } from '../../grader/course/roster.ts';
 import type { Student } from '../../grader/course/student.ts';
+import { hasUndecided } from '../../grader/grading/assemble.ts';
+import type { Report } from '../../grader/results/report.ts';
 import { sanitizeLine } from '../../grader/results/sanitize.ts';
 import { truncate } from '../../grader/text/truncate.ts';
 import { type WithAssignment, withAssignment } from '../class/assignment.ts';
 import { checkGradebookOptions, GRADEBOOK_OPTIONS, reportBatch } from '../class/batch-report.ts';
-import { latePolicyOf } from '../class/late-policy.ts';
 import {
   COURSE_OPTIONS,
   confirmIsolation,
@@ -21,10 +21,11 @@ import {
   resolveSeeds,
   seedChoiceId,
 } from '../class/options.ts';
-import { formatRosterSummary, loadRoster, requireSubmissions } from '../class/roster.ts';
+import { readClass } from '../class/read-class.ts';
+import { requireSubmissions } from '../class/roster.ts';
 import { exportForSimilarityTool, findStudentSubmissions } from '../class/student-submissions.ts';
 import { defineCommand } from '../command.ts';
-import { openExam } from '../drill/exam-folder.ts';
+import { type ExamOptions, examFolderOf, openExam } from '../drill/exam-folder.ts';
 import { BACKEND_OPTION, useBackend } from '../options.ts';
 import { closestMatches, UsageError } from '../terminal/errors.ts';
 import type { Ui } from '../terminal/ui.ts';
@@ -76,16 +77,14 @@ export const command = defineCommand({
     },
   },
   async run(ui, { roster: path, ...givenOptions }) {
-    const exam =
-      givenOptions.exam === undefined ? undefined : await openExam(givenOptions.exam, givenOptions);
-    const options: WithAssignment<typeof givenOptions> = exam
-      ? { ...givenOptions, ...exam.options }
-      : await withAssignment(givenOptions);
-    const roster = await loadRoster(path, options);
+    const { exam, options } = await withExamOrAssignment(givenOptions);
+    const { openTerm, roster, termsOf } = await readClass(ui, path, {
+      ...options,
+      ignoresTeams: exam !== undefined,
+    });
     const allStudents = roster.students;
     const students = options.shard ? shardOf(allStudents, parseShard(options.shard)) : allStudents;
     const { lab, jobs, out, graded } = options;
-    ui.err(...formatRosterSummary([...roster.summary, ...roster.uploadSummary]));
     requireSubmissions(path, roster);
     if (options.exportFor !== undefined)
       return exportForSimilarityTool(ui, students, { ...options, exportFor: options.exportFor });
@@ -95,9 +94,9 @@ export const command = defineCommand({
     const references = splitList(options.withReference).filter((slug) => slug !== 'none');
     for (const slug of references) findLab(slug);
     const redo = parseRedo(allStudents, options.redo);
-    checkGradebookOptions(path, roster, options);
+    await checkGradebookOptions(path, roster, options);
+    await openTerm.requireEarlierWork(roster, ui.command);
     const labs = lab === undefined ? undefined : [graded?.lab ?? (await findLab(lab).load())];
-    const latePolicy = latePolicyOf(roster, options);
     ui.err(...(await confirmIsolation(isolation, labs)));
     const abortController = new AbortController();
     const onInterrupt = () => {
@@ -119,8 +118,7 @@ export const command = defineCommand({
           }));
         },
         lab: labs?.[0],
-        latePolicy,
-        references,
+        termsOf,
         out,
         seeds,
         conditions: {
@@ -133,9 +131,9 @@ export const command = defineCommand({
         isolation,
         jobs,
         signal: abortController.signal,
-        onResult: createProgressPrinter(ui, students, latePolicy),
+        onResult: createProgressPrinter(ui, students, termsOf),
       });
-      return await reportBatch(ui, roster, { students, results, options });
+      return await reportBatch(ui, roster, { students, results, options, openTerm });
     } catch (error) {
       if (!abortController.signal.aborted) throw error;
       return 3;
@@ -145,14 +143,29 @@ export const command = defineCommand({
   },
 });
 
+/** An exam is named by its folder, or as an assignment if `course.yml` has it. */
+async function withExamOrAssignment<
+  Options extends ExamOptions & Parameters<typeof withAssignment>[0],
+>(typed: Options & { readonly exam?: string }) {
+  const isOfCourse = typed.exam === undefined || typed.assignment !== undefined;
+  const options: WithAssignment<typeof typed> = isOfCourse ? await withAssignment(typed) : typed;
+  const { place } = options;
+  const folder =
+    typed.exam ?? (place?.work.isExam ? examFolderOf(place.course, place.work.name) : undefined);
+  if (folder === undefined) return { options };
+  const { assignment, ...withoutAssignment } = typed;
+  const exam = await openExam(folder, place?.work.isExam ? withoutAssignment : typed);
+  return { exam, options: { ...options, ...exam.options, ...(place && { out: options.out }) } };
+}
+
 /** Further students with nothing to run appear only in the list at the end. */
 const UNRUN_LINES_MAX = 20;
 
-/** Prints a line for each result. The total grows when a student turns out to have several labs. */
+/** Prints the points of each result. The total grows when a student turns out to have several labs. */
 function createProgressPrinter(
   ui: Ui,
   students: readonly Student[],
-  latePolicy: LatePolicy | undefined,
+  termsOf: (student: Student) => Terms | undefined,
 ) {
   const studentsByName = new Map(students.map((student) => [student.name, student]));
   const pendingStudents = new Set(studentsByName.keys());
@@ -160,7 +173,8 @@ function createProgressPrinter(
   let unrunCount = 0;
   return (result: ResultLine, isReused: boolean) => {
     const student = studentsByName.get(result.student);
-    const mark = student && markOf(student, result, latePolicy);
+    const { report, commit, timedBy = result.student } = result;
+    const at = commit?.at ?? studentsByName.get(timedBy)?.submittedAt;
     pendingStudents.delete(result.student);
     doneCount++;
     const wasRun = result.report?.problems.length === 0;
@@ -169,14 +183,24 @@ function createProgressPrinter(
       `${doneCount}/${doneCount + pendingStudents.size}`.padStart(9),
       sanitizeLine(result.student),
       result.lab === NO_LAB ? '' : result.lab,
-      mark ? formatMark(mark) : '',
-      mark?.penaltyPercent || mark?.lateDays?.used ? '(late)' : '',
+      report && student && !hasUndecided(report)
+        ? formatPoints(report, penaltiesOf(termsOf(student), at))
+        : '',
       isReused ? '(as before)' : '',
       describeMissingPoints(result),
     ];
     const line = parts.filter(Boolean).join('  ');
     ui.err(truncate(line, 80));
   };
+}
+
+/** What lateness costs is not known yet if late days could pay for it. */
+function formatPoints(
+  { earned, points }: Report,
+  [percent = 0, ...withLateDays]: readonly number[],
+) {
+  if (withLateDays.length > 0) return `${earned}/${points}  (before lateness)`;
+  return `${deduct(earned, percent)}/${points}${percent > 0 ? '  (late)' : ''}`;
 }
 
 function parseShard(text: string): { index: number; count: number } {

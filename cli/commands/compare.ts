@@ -3,19 +3,21 @@
  * of a class.
  */
 import { compareResults, hasRegressions } from '../../grader/course/compare.ts';
-import { loadResults } from '../class/batch-report.ts';
+import { loadGrading } from '../class/results-folder.ts';
 import { defineCommand } from '../command.ts';
 
 export const command = defineCommand({
-  summary: 'compare two gradings of a class: who gained or lost points, and in which scenario',
+  summary: 'compare two gradings of a class: whose mark has changed, and in which scenario',
   arguments: {
     before: { type: 'required', help: 'the --out folder of a batch' },
     after: { type: 'required' },
   },
   async run(ui, { before, after }) {
-    const changes = compareResults(loadResults(before), loadResults(after));
-    for (const { student, lab, before, after, scenarios } of changes) {
-      ui.out(`${student}  ${lab}  ${before} → ${after}`);
+    const changes = compareResults(await loadGrading(before), await loadGrading(after));
+    for (const { student, lab, before, after, marks, scenarios } of changes) {
+      const points = `${before} → ${after}`;
+      const change = marks ? `${marks.join(' → ')}  (points of the grader: ${points})` : points;
+      ui.out(`${student}  ${lab}  ${change}`);
       ui.out(...scenarios.map((change) => `    ${change}`));
     }
     if (changes.length === 0) ui.out('No difference.');

@@ -14,6 +14,7 @@ import { quickScenarios } from '../../grader/drill/trial.ts';
 import { hasUndecided } from '../../grader/grading/assemble.ts';
 import { grade } from '../../grader/grading/grade.ts';
 import { deriveSeedSet } from '../../grader/grading/seed-set.ts';
+import { loadCourse } from '../../grader/lab/course-file.ts';
 import { type SimulatedLab, seedCounts } from '../../grader/lab/lab.ts';
 import type { Scenario } from '../../grader/lab/scenario.ts';
 import { languageOf } from '../../grader/languages/language.ts';
@@ -42,8 +43,9 @@ import { formatRosterSummary } from '../class/roster.ts';
 import { readSecret } from '../class/secret.ts';
 import { defineCommand } from '../command.ts';
 import { warningCounter, writeCopy } from '../drill/copy.ts';
-import { examPaths, examSchema, uploadIdOf } from '../drill/exam-folder.ts';
+import { examFolderOf, examPaths, examSchema, uploadIdOf } from '../drill/exam-folder.ts';
 import { GO_PROBLEM, PART_OPTION, selectDrill } from '../drill/select.ts';
+import { rejectConflictingFlags, UsageError } from '../terminal/errors.ts';
 import type { Ui } from '../terminal/ui.ts';
 import { courseReferences, findLab, referenceFoldersOf, splitList } from '../workspace/select.ts';
 
@@ -51,17 +53,25 @@ export const command = defineCommand({
   summary: 'plant a bug in each student’s own code, for a supervised exam',
   arguments: { roster: ROSTER_ARGUMENT },
   options: {
-    lab: { type: 'text', value: 'lab', isRequired: true, help: 'the lab of the submissions' },
+    assignment: {
+      type: 'text',
+      value: 'name',
+      help: 'an exam of course.yml, which has its lab and parts',
+    },
+    lab: { type: 'text', value: 'lab', help: 'the lab of the submissions' },
     part: PART_OPTION,
     out: {
       type: 'text',
       value: 'folder',
-      default: 'exam',
-      help: 'for the copies and the key; another name gives other bugs',
+      help: 'for the copies and the key; another name gives other bugs (default: exam)',
     },
     ...EACH_SUBMISSION_OPTIONS,
   },
-  async run(ui, { roster: path, out, ...options }) {
+  async run(ui, { roster: path, ...givenOptions }) {
+    const { out, assignment, ...options } = {
+      ...givenOptions,
+      ...(await describedExam(givenOptions)),
+    };
     const { lab, scenarios } = selectDrill(await findLab(options.lab).load(), options.part);
     const secret = readSecret(options.secretFile);
     const isolation = parseIsolation(options);
@@ -92,10 +102,31 @@ export const command = defineCommand({
       describe: ({ spread }) => `spread ${formatPercent(spread)}`,
     });
     writeAtomically(paths.table, formatCsv([KEY_HEADER, ...outcomes.map(keyRowOf)]));
-    printSummary(ui, out, outcomes);
+    printSummary(ui, out, outcomes, assignment ? `--assignment ${assignment}` : `--exam ${out}`);
     return exitCodeOfGaps(outcomes);
   },
 });
+
+type ExamChoice = Partial<Record<'assignment' | 'lab' | 'part' | 'out', string>>;
+
+/** The lab, the parts and the folder, from `course.yml` if an exam of it is named. */
+async function describedExam({ assignment: name, lab, part, out }: ExamChoice) {
+  const course = await loadCourse();
+  if (name === undefined && lab !== undefined) return { lab, out: out ?? 'exam' };
+  const exam = course?.exams.find((exam) => exam.name.toLowerCase() === name?.toLowerCase());
+  if (course === undefined || exam === undefined) {
+    throw new UsageError({
+      problem:
+        name === undefined ? 'no lab is named' : `course.yml has no exam ${JSON.stringify(name)}`,
+      allowed: course?.exams.map((exam) => exam.name) ?? [],
+      advice: 'give --lab, or --assignment with the name of an item of exams in course.yml',
+    });
+  }
+  for (const [flag, value] of Object.entries({ lab, part, out }))
+    rejectConflictingFlags(['--assignment', value !== undefined && `--${flag}`]);
+  const parts = exam.parts && { part: exam.parts.join() };
+  return { assignment: exam.name, lab: exam.lab, ...parts, out: examFolderOf(course, exam.name) };
+}
 
 interface Exam {
   readonly lab: SimulatedLab;
@@ -199,7 +230,12 @@ function keyRowOf({ student, made: key, gap }: Outcome<ExamKey>): (string | numb
   return [...names, file, line, ...change, scenario, seed, rule, spread.toFixed(2), note];
 }
 
-function printSummary(ui: Ui, out: string, outcomes: readonly Outcome<ExamKey>[]): void {
+function printSummary(
+  ui: Ui,
+  out: string,
+  outcomes: readonly Outcome<ExamKey>[],
+  option: string,
+): void {
   const paths = examPaths(out);
   const namesOf = (some: typeof outcomes) =>
     abbreviateList(
@@ -216,10 +252,7 @@ function printSummary(ui: Ui, out: string, outcomes: readonly Outcome<ExamKey>[]
     spreads.length > 0 && ['Spread', `the bugs fail ${range.join(' to ')} of the scenarios`],
     outliers.length > 0 && ['', `outside ${BAND}: ${namesOf(outliers)}`],
     gaps.length > 0 && ['No copy', `${namesOf(gaps)}; the key says why`],
-    spreads.length > 0 && [
-      'Then',
-      `${ui.command} batch ROSTER --submissions REPAIRS --exam ${out}`,
-    ],
+    spreads.length > 0 && ['Then', `${ui.command} batch ROSTER --submissions REPAIRS ${option}`],
   ] satisfies (false | [string, string])[];
   ui.out(
     `${spreads.length} of ${plural(outcomes.length, 'student')} ${spreads.length === 1 ? 'has' : 'have'} a copy with a bug`,

@@ -1,5 +1,5 @@
 /** `lab export <folder>`: writes a copy of the course without solutions, or adds labs to one. */
-import { existsSync, statSync } from 'node:fs';
+import { existsSync, readFileSync, statSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { graderFiles, leftOutFiles, studentFiles } from '../../grader/authoring/export.ts';
 import {
@@ -7,13 +7,16 @@ import {
   RECORD_FILE,
   readRecord,
 } from '../../grader/authoring/export-record.ts';
+import type { Files } from '../../grader/authoring/export-sources.ts';
 import { type UpdatePlan, updateFolder } from '../../grader/authoring/export-update.ts';
+import { findTermFile, TERM_FILE_KINDS } from '../../grader/course/term-files.ts';
 import { loadCourse } from '../../grader/lab/course-file.ts';
 import { isServerLab } from '../../grader/lab/lab.ts';
 import { isEmptyFolder } from '../../grader/os/replace-files.ts';
 import { withPlaybacks } from '../../grader/viewer/figure/playback.ts';
 import { defineCommand } from '../command.ts';
 import { UsageError } from '../terminal/errors.ts';
+import { withUsageErrors } from '../terminal/table-errors.ts';
 import { formatLabelledRow } from '../terminal/ui.ts';
 import { defaultSlugs, loadLabsToExport } from '../workspace/export-labs.ts';
 import { requireInstructorCopy, requireSolution } from '../workspace/root.ts';
@@ -72,7 +75,8 @@ export const command = defineCommand({
     const systems = Object.fromEntries(labs.filter(isServerLab).map(({ slug, on }) => [slug, on]));
     const filesOf = audience === 'grader' ? graderFiles : studentFiles;
     const courseFiles = await filesOf({ labs: slugs, references, systems });
-    const files = audience === 'students' ? await withPlaybacks(courseFiles) : courseFiles;
+    const files =
+      audience === 'students' ? await withPlaybacks(courseFiles) : await withTermFiles(courseFiles);
     const backupFolder = newBackupFolder(target, 'export');
     const update = await updateFolder(files, {
       folder: target,
@@ -228,4 +232,16 @@ function describeUpdate(
 function formatNames(names: readonly string[]): string {
   const omittedCount = names.length - NAMES_SHOWN_MAX;
   return `${names.slice(0, NAMES_SHOWN_MAX).join(', ')}${omittedCount > 0 ? ` and ${omittedCount} more` : ''}`;
+}
+
+/** A copy that grades needs the extensions and the other lists, or it would give other marks. */
+async function withTermFiles(files: Files): Promise<Files> {
+  const course = await loadCourse();
+  const found = await withUsageErrors(async () =>
+    TERM_FILE_KINDS.flatMap((kind) => {
+      const file = course && findTermFile(course.folder, kind);
+      return file ? [[`${kind}.csv`, readFileSync(file)] as const] : [];
+    }),
+  );
+  return new Map([...files, ...found]);
 }

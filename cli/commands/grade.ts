@@ -28,6 +28,7 @@ import { withSubmissionCopy } from '../../grader/submission/copy.ts';
 import type { InvalidSubmission } from '../../grader/submission/errors.ts';
 import type { Submission } from '../../grader/submission/find.ts';
 import { withTempFolder } from '../../grader/submission/temp-folder.ts';
+import { openLatePolicy } from '../class/autograder.ts';
 import { dueWorkIn } from '../class/due-work.ts';
 import {
   COURSE_OPTIONS,
@@ -86,6 +87,11 @@ const OPTIONS = {
     help: 'write a file, may be repeated: json, junit, gradescope, classroom50, github, ctrf, markdown, csv, html',
   },
   student: { type: 'text', value: 'name', help: 'the name of the student, for the report files' },
+  latePolicy: {
+    type: 'text',
+    value: 'file',
+    help: 'on Gradescope: deduct for lateness, as lab pack has written it down',
+  },
   onlyDue: { type: 'flag', help: 'fail only for work that is begun, and due by course.yml' },
   json: JSON_OPTION,
   jobs: JOBS_OPTION,
@@ -151,7 +157,9 @@ async function gradePaths(ui: Ui, paths: readonly string[], options: GradeArgs, 
   const guarantee = await confirmIsolation(isolation, labs);
   if (!silent) ui.err(...guarantee);
   const questions = await openQuestionMarking(options.assignment);
+  const applyLatePolicy = options.latePolicy && openLatePolicy(options.latePolicy, paths[0] ?? '');
   const reports: Report[] = [];
+  const scores: number[] = [];
   const stopToken = process.env.GITHUB_ACTIONS === 'true' ? randomUUID() : undefined;
   if (stopToken && !silent) ui.out(...withCommandsStopped([], stopToken).slice(0, 1));
   for (const submission of submissions) {
@@ -164,12 +172,17 @@ async function gradePaths(ui: Ui, paths: readonly string[], options: GradeArgs, 
       silent,
     });
     const marked = await questions.apply(codeReport, options.student);
-    const report = withNotes(marked, [marked.notes ?? [], marked.marking ?? []].flat());
+    const noted = withNotes(marked, [marked.notes ?? [], marked.marking ?? []].flat());
+    const { report, score } = applyLatePolicy ? applyLatePolicy(noted) : { report: noted };
+    if (score !== undefined) scores.push(score);
     if (!silent) await showReport(ui, submission.lab, report);
     reports.push(report);
   }
   if (stopToken && !silent) ui.out(...withCommandsStopped([], stopToken).slice(1));
-  const metadata = reportMetadataOf(ui, options, submissions);
+  const metadata = {
+    ...reportMetadataOf(ui, options, submissions),
+    ...(scores.length > 0 && { score: scores.reduce((a, b) => a + b) }),
+  };
   const begunReports = reports.filter((_, i) => !submissions[i]?.isNotBegun);
   const dueWork = options.onlyDue && (await dueWorkIn(begunReports, options.assignment));
   if (stopToken && !silent)

@@ -9,16 +9,11 @@ import {
   resultsFile,
 } from '../../grader/course/results.ts';
 import { withAssignment } from '../class/assignment.ts';
-import {
-  checkGradebookOptions,
-  GRADEBOOK_OPTIONS,
-  loadResults,
-  reportBatch,
-  storedDetail,
-} from '../class/batch-report.ts';
+import { checkGradebookOptions, GRADEBOOK_OPTIONS, reportBatch } from '../class/batch-report.ts';
 import { requireSameConditions } from '../class/conditions.ts';
 import { isSeedSetId, parseDetailLevel } from '../class/options.ts';
-import { formatRosterSummary, loadRoster } from '../class/roster.ts';
+import { readClass } from '../class/read-class.ts';
+import { loadResults, storedDetail } from '../class/results-folder.ts';
 import { defineCommand } from '../command.ts';
 import { UsageError } from '../terminal/errors.ts';
 import { displayPath } from '../workspace/workspace.ts';
@@ -43,7 +38,7 @@ export const command = defineCommand({
   async run(ui, { folders: typedFolders, ...typedOptions }) {
     const options = await withAssignment(typedOptions);
     const folders = typedFolders.map((folder) => {
-      const folderOfAssignment = join(folder, options.graded?.name ?? '');
+      const folderOfAssignment = join(folder, options.place?.work.name ?? '');
       return existsSync(resultsFile(folderOfAssignment)) ? folderOfAssignment : folder;
     });
     const results = mergeResults(folders);
@@ -51,10 +46,14 @@ export const command = defineCommand({
     const chosenDetail = options.detail ?? storedDetail([...folders, options.out]);
     const detail = parseDetailLevel({ ...options, detail: chosenDetail }, hasHiddenSeeds);
     const storedMatches = new Map(results.map((result) => [result.student, result]));
-    const roster = await loadRoster(options.roster, { ...options, storedMatches });
+    const { openTerm, roster } = await readClass(ui, options.roster, {
+      ...options,
+      storedMatches,
+      ignoresTeams: options.place?.work.isExam === true,
+    });
     const { students } = roster;
-    ui.err(...formatRosterSummary(roster.summary));
-    checkGradebookOptions(options.roster, roster, options);
+    await checkGradebookOptions(options.roster, roster, options);
+    await openTerm.requireEarlierWork(roster, ui.command);
     const missingStudents = students.filter(({ name }) => !storedMatches.has(name));
     if (missingStudents.length > 0) {
       const names = missingStudents.slice(0, 5).map(({ name }) => name);
@@ -72,6 +71,7 @@ export const command = defineCommand({
       students,
       results,
       options: { ...options, detail },
+      openTerm,
       otherFiles,
     });
   },

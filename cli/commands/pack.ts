@@ -10,6 +10,7 @@ import { parseSeedSet, type SeedSet } from '../../grader/grading/seed-set.ts';
 import { loadCourse } from '../../grader/lab/course-file.ts';
 import { isServerLab } from '../../grader/lab/lab.ts';
 import { readText, writeAtomically } from '../../grader/os/files.ts';
+import { packLatePolicy } from '../class/autograder.ts';
 import {
   COURSE_OPTIONS,
   parseDetailLevel,
@@ -45,6 +46,12 @@ export const command = defineCommand({
       type: 'text',
       value: 'labs',
       help: 'use the reference solution of these labs',
+    },
+    grades: {
+      type: 'text',
+      value: 'folder',
+      default: 'grades',
+      help: 'the marks so far, which say how many late days are left',
     },
     seedSet: COURSE_OPTIONS.seedSet,
     seedsMax: {
@@ -102,7 +109,13 @@ export const command = defineCommand({
       referenceFoldersOf(lab, options.withReference ?? (await courseReferences(lab))),
     );
     const { seedSet, jobs, minutes, seedsMax = lab.autograderSeedsMax } = options;
+    const candidates = assigned
+      ? [assigned.assignment]
+      : (course?.assignments.filter((other) => other.lab === slug) ?? []);
+    const [only] = candidates.length === 1 ? candidates : [];
+    const latePolicy = course && only && (await packLatePolicy(course, only, options.grades));
     const files = await gradescopeFiles({
+      latePolicy: latePolicy && JSON.stringify(latePolicy),
       lab: slug,
       assignment: lab.assignment,
       uses: lab.uses ?? [],
@@ -123,6 +136,14 @@ export const command = defineCommand({
     ui.out(
       `${zipPath}: ${files.size} files, ${(bytes.length / 1024).toFixed(0)} KB; upload it as is`,
     );
+    if (latePolicy?.ungraded.length) {
+      const note = `it spends no late days, as ${options.grades} has no marks of ${latePolicy.ungraded.join(', ')} yet; pack it again once it has, or take the marks from lab batch`;
+      ui.out(...formatLabelledRow('note', note));
+    }
+    if (only === undefined && candidates.some(({ due }) => due)) {
+      const note = `it deducts nothing for lateness, as ${slug} has several deadlines; for that, name an assignment, such as ${candidates[0]?.name}`;
+      ui.out(...formatLabelledRow('note', note));
+    }
     if (seedsMax !== options.seedsMax) {
       const note = `to fit ten minutes, a scenario gets at most ${seedsMax} seeds; for more, raise the timeout, and give --minutes and --seeds-max`;
       ui.out(...formatLabelledRow('note', note));

@@ -81,7 +81,7 @@ export const command = defineCommand({
       lab,
       options.withReference ?? assignment.withReference.join(),
     );
-    const students = await loadStudents(ui, path, lab, options);
+    const students = await loadStudents(ui, path, lab, options, assignment.name);
     ui.err(...(await confirmIsolation(isolation, [lab])));
     const paths = quizPaths((await loadCourse())?.folder ?? '.', assignment.name);
     const seedsOf = (student: string) =>
@@ -120,7 +120,11 @@ export const command = defineCommand({
     writeAtomically(paths.keyPage, keyPage(title, sheets));
     if (!existsSync(paths.answers)) {
       const columns = Array.from({ length: count }, (_, i) => `q${i + 1}`);
-      const rows = students.map(({ name, fullName }) => [name, fullName, ...columns.map(() => '')]);
+      const rows = [...students.keys()].map(({ name, fullName }) => [
+        name,
+        fullName,
+        ...columns.map(() => ''),
+      ]);
       writeAtomically(paths.answers, formatCsv([['student', 'name', ...columns], ...rows]));
     }
     const gaps = Map.groupBy(
@@ -134,7 +138,7 @@ export const command = defineCommand({
     if (options.submissions !== undefined)
       batchArguments.push('--submissions', options.submissions);
     ui.out(
-      `${sheets.length} of ${plural(students.length, 'student')} ${sheets.length === 1 ? 'has' : 'have'} a sheet`,
+      `${sheets.length} of ${plural(students.size, 'student')} ${sheets.length === 1 ? 'has' : 'have'} a sheet`,
       ...formatRosterSummary([
         ['Print', `${displayPath(paths.allSheets)}; each one, with code and events, is in sheets/`],
         ['Key', `${displayPath(paths.keyPage)}: keep it to yourself, like key/`],

@@ -1,6 +1,7 @@
 /** A term with `lab batch`: assignments of course.yml, repositories, late days, regrades, feedback. */
 import { execFileSync } from 'node:child_process';
 import {
+  cpSync,
   existsSync,
   mkdirSync,
   mkdtempSync,
@@ -61,7 +62,12 @@ function repository(login: string, versions: Files) {
   const git = (args: string[], date = '') =>
     execFileSync('git', ['-c', 'user.name=a', '-c', 'user.email=a@example.com', ...args], {
       cwd: join(root, folder),
-      env: { PATH: process.env.PATH, TZ: 'America/New_York', GIT_COMMITTER_DATE: date },
+      env: {
+        PATH: process.env.PATH,
+        TZ: 'America/New_York',
+        GIT_COMMITTER_DATE: date,
+        GIT_AUTHOR_DATE: date,
+      },
     });
   write({ 'README.md': '' }, folder);
   git(['init', '--quiet', '--initial-branch=main']);
@@ -98,11 +104,11 @@ describe('a term in repositories', LONG, () => {
     expect(column('grades/one/gradebook.csv', 'one')).toEqual(['40', '32', '20', '40']);
     expect(column('grades/one/grades.csv', 'part_A')).toEqual(['40', '40', '40', '40']);
     expect(output).toMatch(
-      /1 pushed later than the date of the commit says:\s+- di: dated 2020-03-01 17:00/,
+      /1 pushed later than the date of the commit says:\s+- di: dated Sun 1 Mar 2020, 12:00 EST/,
     );
     expect(output).toMatch(/ada, bob, cy, di: 100 % of a reference solution/);
     expect(read('grades/one/feedback/ds-labs-bob.md')).toMatch(
-      /32\/40 points\n\n> Graded: commit \w{7} of 2020-03-03 14:00 UTC\.\n\n> 2 days late: 20 % off/,
+      /32\/40 points.*> Graded: commit \w{7} of Tue 3 Mar 2020, 09:00 EST.*> 2 days late: 20 % off/s,
     );
     expect(read('download/ds-labs-ada/work/payments/payments.ts')).toBe(BROKEN);
 
@@ -111,24 +117,70 @@ describe('a term in repositories', LONG, () => {
     expect(read('grades/one/results.jsonl')).toBe(log);
   });
 
-  test('late days last for the term, and an extension gives them back', async () => {
-    write({ ...courseWith('days: 3'), ...classroomRoster('ada') });
+  test('an extension gives late days back to a later assignment, without grading that again', async () => {
+    write({
+      ...courseWith('days: 3', '2020-03-01 23:59', '2020-03-01 23:59'),
+      ...classroomRoster('ada'),
+    });
     repository('ada', { '2020-03-03 09:00': SOLVED });
     await gradeAssignment('one');
-    expect(table('grades/one/grades.csv')).toMatchObject([{ final: '40', late_days_used: '2' }]);
-
-    write(courseWith('days: 3', '2020-03-01 23:59', '2020-02-29 23:59'));
-    await gradeAssignment('two');
-    expect(table('grades/two/grades.csv')).toMatchObject([
-      { days_late: '3', late_days_used: '1', final: '48' },
+    expect(await gradeAssignment('two')).toContain('gradebook.csv again, for ada (40 → 36)');
+    expect(table('grades/totals.csv')).toMatchObject([
+      { one: '36', two: '60', late_days_left: '0' },
     ]);
 
-    write({ 'extensions.csv': 'Student;Assignment;Days;Until\nADA@example.edu;One;;2020-03-03\n' });
-    expect(await gradeAssignment('one')).toMatch(
-      /grade later assignments again, as late days went back to ada/,
-    );
+    write({ 'Extensions.csv': 'Student;Assignment;Days;Until\nADA@example.edu;Two;;2020-03-03\n' });
     await gradeAssignment('two');
-    expect(table('grades/two/grades.csv')).toMatchObject([{ late_days_used: '3', final: '60' }]);
+    expect(column('grades/one/gradebook.csv', 'one')).toEqual(['40']);
+    expect(table('grades/totals.csv')).toMatchObject([{ total: '100', late_days_left: '1' }]);
+
+    rmSync(join(root, 'Extensions.csv'));
+    expect(await gradeAssignment('one', 2)).toContain(
+      'two were made with extensions.csv, which is missing',
+    );
+  });
+
+  test('the command stops for an earlier assignment that is missing or out of date', async () => {
+    write({ ...courseWith('days: 1'), ...classroomRoster('ada') });
+    repository('ada', { '2020-03-09 09:00': SOLVED });
+    expect(await gradeAssignment('two', 2)).toContain(
+      'depend on one, of which grades has no marks',
+    );
+    await gradeAssignment('one');
+    write({ 'extensions.csv': 'student,assignment,days\nada,one,1\n' });
+    expect(await gradeAssignment('two', 2)).toContain(
+      'the deadline or the policy has changed for ada',
+    );
+  });
+
+  test('a quiz waits until it is known which commit counts', async () => {
+    const course = courseWith('')['course.yml'].replace('points: 40', '$&, questions: 4');
+    write({
+      ...courseWith(''),
+      'course.yml': course,
+      ...classroomRoster('ada'),
+      secret: 'more than sixteen bytes',
+    });
+    repository('ada', { '2020-03-01 09:00': SOLVED, '2020-03-02 09:00': BROKEN });
+    expect(await run('quiz roster.csv --assignment one --secret-file secret', 2)).toContain(
+      'batch roster.csv --assignment one',
+    );
+  });
+
+  test('--seeds takes fewer of the hidden seeds, and shows no more of a failure', async () => {
+    const seeds = '{"version":1,"name":"x","seeds":[71717,5,33]}';
+    const course = `${courseWith('')['course.yml']}seedSet: seeds.json`;
+    write({
+      ...courseWith(''),
+      'course.yml': course,
+      'seeds.json': seeds,
+      ...classroomRoster('ada'),
+    });
+    repository('ada', { '2020-03-01 09:00': UNSOLVED });
+    await gradeAssignment('one');
+    expect(read('grades/one/results.jsonl')).toContain('"seedsRun":1,');
+    expect(read('grades/one/results.jsonl')).toContain('"seed":71717');
+    expect(read('grades/one/students/ada/payments.json')).not.toContain('71717');
   });
 
   test('shards are merged by the assignment, with the commits that they have chosen', async () => {
@@ -145,6 +197,40 @@ describe('a term in repositories', LONG, () => {
     expect(await run('batch roster.csv --lab payments', 2)).toContain('--assignment two');
   });
 });
+
+test(
+  'a folder of Faultlab 1.0 keeps its marks and late days until it is graded again',
+  LONG,
+  async () => {
+    const rosterWith = (ada: string, bob: string) => ({
+      'roster.csv': `student,submitted_at\nada,${ada}\nbob,${bob}\n`,
+    });
+    write({
+      ...courseWith('days: 3'),
+      'download/ada/payments.ts': SOLVED,
+      'download/bob/payments.ts': SOLVED,
+    });
+    cpSync(
+      join(import.meta.dirname, '../testdata/version-1/grades-one'),
+      join(root, 'grades/one'),
+      { recursive: true },
+    );
+    write(rosterWith('2020-04-04 09:00', '2020-04-04 09:00'));
+    await gradeAssignment('two');
+    expect(table('grades/totals.csv')).toMatchObject([
+      { one: '40', two: '48' },
+      { one: '40', two: '54' },
+    ]);
+
+    // Bob handed in during the last minute, which used to cost a day.
+    write(rosterWith('2020-03-03 09:00', '2020-03-01 23:59:30'));
+    await gradeAssignment('one');
+    expect(await run('compare grades/one/replaced/1 grades/one', 1)).toMatch(
+      /^ada {2}payments {2}40 → 32 /,
+    );
+    expect(column('grades/totals.csv', 'total')).toEqual(['92', '100']);
+  },
+);
 
 describe('a term on Moodle', LONG, () => {
   const worksheet = `Identifier,Full name,Email address,Grade,Maximum Grade,Last modified (submission),Last modified (grade),Feedback comments

@@ -9,10 +9,12 @@ import type { Student } from '../../grader/course/student.ts';
 import { examKeySchema, markRepair } from '../../grader/drill/exam.ts';
 import type { GradeOptions, SeedChoice } from '../../grader/grading/options.ts';
 import { loadCourse } from '../../grader/lab/course-file.ts';
+import type { CourseFile } from '../../grader/lab/course-schema.ts';
 import { withoutQuestionPoints } from '../../grader/lab/lab.ts';
 import { readKeyFile } from '../class/key-folder.ts';
 import { rejectConflictingFlags, UsageError } from '../terminal/errors.ts';
 import { findLab, selectReferences } from '../workspace/select.ts';
+import { displayPath } from '../workspace/workspace.ts';
 
 export const examSchema = z.object({
   version: z.literal(1),
@@ -22,6 +24,10 @@ export const examSchema = z.object({
   /** The hidden seeds that repairs are marked with. */
   seeds: z.array(z.int()).min(1),
 });
+
+/** Where an exam of `course.yml` is kept. */
+export const examFolderOf = (course: CourseFile, name: string) =>
+  displayPath(join(course.folder, 'exams', name));
 
 export const examPaths = (out: string) => ({
   settings: join(out, 'exam.json'),
@@ -48,7 +54,7 @@ export function uploadIdOf({ upload }: Student): string {
   return hash('sha256', JSON.stringify(versions)).slice(0, 16);
 }
 
-type BatchOptions = {
+export type ExamOptions = {
   readonly out: string;
   readonly detail?: string;
   readonly timezone?: string;
@@ -57,7 +63,7 @@ type BatchOptions = {
 };
 
 /** What a batch needs to mark the repairs. @throws {UsageError} if the folder holds no exam */
-export async function openExam(folder: string, options: BatchOptions) {
+export async function openExam(folder: string, options: ExamOptions) {
   const decided = ['lab', 'assignment', 'seeds', 'seedSet', 'withReference'] as const;
   for (const name of decided.filter((name) => options[name] !== undefined))
     rejectConflictingFlags(['--exam', `--${name.replace(/[A-Z]/, '-$&').toLowerCase()}`]);

@@ -1,6 +1,6 @@
 /** The assignments of `course.yml` as a student sees them: deadlines, and points so far. */
 import { loadCourse } from '../../grader/lab/course-file.ts';
-import { formatDue } from '../../grader/lab/course-text.ts';
+import { describeOwnPolicy, formatDue } from '../../grader/lab/course-text.ts';
 import { type LabOverview, pointsOf } from '../../grader/lab/lab.ts';
 import { loadAssignments } from '../../grader/lab/load.ts';
 import { roundPoints, sumPoints } from '../../grader/results/points.ts';
@@ -64,7 +64,8 @@ export async function formatCourse(state: State, ui: Ui): Promise<string[]> {
   const sentences = [
     percentPerDay > 0 && `Late work loses ${percentPerDay}% a day, at most ${percentMax}%.`,
     graceHours > 0 && `Up to ${graceHours} h late cost nothing.`,
-    days > 0 && `Free late days for the term: ${days}.`,
+    days > 0 && `Free late days for the term: ${days}. They go where they save the most points.`,
+    ...course.assignments.map((assignment) => describeOwnPolicy(course, assignment)),
   ].filter(Boolean);
   const rows = await loadAssignmentRows(state);
   const hasPolicy = sentences.length > 0 && rows.some(({ due }) => due);

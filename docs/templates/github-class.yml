@@ -8,6 +8,8 @@ on:
         description: The assignment, if the course has a course.yml
 permissions:
   contents: read
+# Each run builds on the marks that the one before has committed.
+concurrency: class
 env:
   # The labs on real servers whose systems the runners get.
   LABS: ""
@@ -31,6 +33,8 @@ jobs:
         run: xargs npx lab doctor --install-script <<< "$LABS" | sudo sh
       - name: Allow the namespaces of sandboxes, which Ubuntu forbids
         run: test ! -e /proc/sys/kernel/apparmor_restrict_unprivileged_userns || sudo sysctl kernel.apparmor_restrict_unprivileged_userns=0
+      # A shard hands on only its own results.
+      - run: rm -rf grades
       - run: npx lab batch submissions --shard ${{ matrix.shard }}/8 --out grades ${ASSIGNMENT:+--assignment "$ASSIGNMENT"}
       # A student who could not be graded makes the step before fail, and costs nobody else anything.
       - if: ${{ !cancelled() }}
@@ -40,8 +44,11 @@ jobs:
     needs: part
     if: ${{ !cancelled() && github.event.repository.private }}
     runs-on: ubuntu-latest
+    permissions:
+      contents: write
     steps:
       - uses: actions/checkout@v7
+        with: { ref: "${{ github.ref }}" }
       - uses: actions/setup-node@v7
         with: { node-version: 26, cache: npm }
       - run: npm ci
@@ -51,4 +58,12 @@ jobs:
       - run: npx lab merge parts/* --roster submissions --out grades ${ASSIGNMENT:+--assignment "$ASSIGNMENT"}
       - if: ${{ !cancelled() }}
         uses: actions/upload-artifact@v7
-        with: { name: grades, path: grades }
+        with: { name: grades, path: grades, include-hidden-files: true }
+      - name: Commit the marks, as later assignments need their late days
+        if: ${{ !cancelled() }}
+        run: |
+          if [ -z "$ASSIGNMENT" ] || [ ! -d grades ]; then exit 0; fi
+          git config user.name Faultlab && git config user.email faultlab@localhost
+          git add grades
+          git diff --cached --quiet || git commit --quiet --message "Grade $ASSIGNMENT"
+          git pull --quiet --rebase && git push --quiet

@@ -1,6 +1,6 @@
 /** Rewrites the pages of a lab for a course: its deadlines, points and paragraphs. */
 import type { CourseFile } from '../lab/course-schema.ts';
-import { formatDue, pointsOfAssignment } from '../lab/course-text.ts';
+import { describeOwnPolicy, formatDue, pointsOfAssignment } from '../lab/course-text.ts';
 import { allPartsOf, scenariosOf } from '../lab/lab.ts';
 import type { LoadedAssignment } from '../lab/load.ts';
 import { headingOf, stepsOf } from '../results/steps.ts';
@@ -97,6 +97,7 @@ function scheduleOf(course: CourseFile, assignments: readonly LoadedAssignment[]
   const waived = open.filter(({ id }) => course.labs[lab.slug]?.waive.includes(id));
   return [
     ['| Assignment | Parts | Points | Due |', '| --- | --- | --- | --- |', ...rows].join('\n'),
+    ...assignments.map(({ assignment }) => describeOwnPolicy(course, assignment)),
     'Where this page names other points, this table holds.',
     waived.length > 0 && `Your course waives ${waived.map(({ id }) => id).join(', ')}.`,
   ]

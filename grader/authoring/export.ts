@@ -4,6 +4,7 @@
  * alternatives or tests of the grader, or a reference solution that was not asked for.
  */
 
+import { TERM_FILE_KINDS } from '../course/term-files.ts';
 import { loadCourse } from '../lab/course-file.ts';
 import { isHiddenPath } from '../lab/hidden.ts';
 import { allPartsOf, scenariosOf } from '../lab/lab.ts';
@@ -56,7 +57,10 @@ export async function graderFiles(options: CourseExportOptions): Promise<Files> 
     'README.md': graderReadme(options.labs),
     Dockerfile: renderTemplate('Dockerfile'),
     '.dockerignore':
-      readTemplate('dockerignore') + courseFiles.map((name) => `!${name}\n`).join(''),
+      readTemplate('dockerignore') +
+      [...courseFiles, ...TERM_FILE_KINDS.map((kind) => `${kind}.csv`)]
+        .map((name) => `!${name}\n`)
+        .join(''),
     '.github/workflows/class.yml': renderTemplate('github-class.yml'),
   });
 }

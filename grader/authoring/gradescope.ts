@@ -43,6 +43,8 @@ export interface GradescopeOptions {
   readonly detail: string;
   /** The contents of a seed set file. If omitted, the public seeds are used. */
   readonly seedSet?: string | undefined;
+  /** The policy for late work, as JSON. Without it, nothing is deducted. */
+  readonly latePolicy?: string | undefined;
   /** Worker processes, or clusters at a time. */
   readonly jobs?: number;
   /** The autograder's timeout, as it is set on the platform. */
@@ -51,7 +53,7 @@ export interface GradescopeOptions {
 
 /** Returns the contents of each file, by its path in the zip archive. */
 export async function gradescopeFiles(options: GradescopeOptions): Promise<Files> {
-  const { lab, uses, system, references, detail, seedSet } = options;
+  const { lab, uses, system, references, detail, seedSet, latePolicy } = options;
   const { jobs, minutes } = { ...GRADESCOPE_DEFAULTS, ...options };
   const args = [
     '--lab',
@@ -63,12 +65,14 @@ export async function gradescopeFiles(options: GradescopeOptions): Promise<Files
     jobs,
     ...(references.length > 0 ? ['--with-reference', references.join(',')] : []),
     ...(seedSet === undefined ? [] : ['--seed-set', '../seeds.json']),
+    ...(latePolicy === undefined ? [] : ['--late-policy', '../late-policy.json']),
   ];
   const scripts = {
     'setup.sh': readTemplate('gradescope-setup.sh').replace(/^lab=.*/m, `lab=${lab}`),
     run_autograder: readTemplate('gradescope-run.sh').replace(/^minutes=.*/m, `minutes=${minutes}`),
     options: `${args.join('\n')}\n`,
     ...(seedSet === undefined ? {} : { 'seeds.json': seedSet }),
+    ...(latePolicy === undefined ? {} : { 'late-policy.json': latePolicy }),
   };
   const grader = await graderFiles({
     labs: [...uses, lab],

@@ -17,11 +17,11 @@ import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { loadLab } from '../lab/load.ts';
 import { labFolder } from '../os/paths.ts';
 import type { Report } from '../results/report.ts';
+import { marksOf } from '../testing/marks.ts';
 import { type GradingFailure, gradeBatch } from './batch.ts';
 import { compareResults, hasRegressions } from './compare.ts';
 import { exportBatch } from './export.ts';
-import { applyLatePenalty, type LatePolicy } from './late.ts';
-import { computeMarks } from './marks.ts';
+import type { LateRules } from './late.ts';
 import { describeMissingPoints } from './missing-points.ts';
 import { keyOf, type ResultLine, ResultLog, readResults, resultsFile } from './results.ts';
 import { readRoster, shardOf } from './roster.ts';
@@ -39,9 +39,9 @@ async function rosterOf(csv: string) {
 }
 
 /** Writes the files of a batch with these results. */
-async function exportClass(csv: string, results: readonly ResultLine[], latePolicy?: LatePolicy) {
+async function exportClass(csv: string, results: readonly ResultLine[], latePolicy?: LateRules) {
   const { students, table } = await rosterOf(csv);
-  const markedResults = computeMarks(students, results, latePolicy);
+  const markedResults = marksOf(students, results, latePolicy);
   return exportBatch({
     out: tempDir,
     columns: table.header,
@@ -57,23 +57,6 @@ test('shards are disjoint, and add up to all', () => {
   const shards = [1, 2, 3].map((index) => shardOf(items, { index, count: 3 }));
   expect(shards.flat().sort()).toEqual(items);
   expect(shards.map((shard) => shard.length)).toEqual([4, 3, 3]);
-});
-
-describe('lateness', () => {
-  const policy = { due: '2026-12-01T12:00:00Z', graceHours: 2, percentPerDay: 10, percentMax: 35 };
-  const penaltyAt = (submittedAt: string, extensionDays = 0) =>
-    applyLatePenalty(80, { submittedAt, extensionDays }, policy);
-  test.each([
-    ['in time', '2026-12-01T12:00:00Z', 0, 0, 80],
-    ['within grace', '2026-12-01T14:00:00Z', 0, 0, 80],
-    ['a second after it', '2026-12-01T14:00:01Z', 0, 1, 72],
-    ['a day and a bit', '2026-12-02T13:00:00Z', 0, 2, 64],
-    ['never more than the maximum', '2027-01-01T00:00:00Z', 0, 31, 52],
-    ['with an extension', '2026-12-02T13:00:00Z', 1, 0, 80],
-    ['in another time zone', '2026-12-01T13:00:00+01:00', 0, 0, 80],
-  ])('%s', (_name, submissionTime, extension, daysLate, points) => {
-    expect(penaltyAt(submissionTime, extension)).toMatchObject({ daysLate, points });
-  });
 });
 
 const makeReport = (earned: number, verdict: Report['verdict'] = 'passed'): Report => ({
@@ -240,6 +223,7 @@ test('grades, scenarios, pages and an index, with the columns of the roster', as
   const results = [resultLineOf('ada', makeReport(10)), resultLineOf('bob')];
   const latePolicy = {
     due: '2026-12-01T12:00:00Z',
+    zone: 'UTC',
     graceHours: 0,
     percentPerDay: 10,
     percentMax: 50,
@@ -247,7 +231,7 @@ test('grades, scenarios, pages and an index, with the columns of the roster', as
   const { grades } = await exportClass(csv, results, latePolicy);
   expect(readFileSync(grades, 'utf8')).toMatchInlineSnapshot(`
     "student,section,submitted_at,lab,earned,points,verdict,days_late,percent_taken,final,files,trouble,notes,part_B
-    ada,'=1,2026-12-02T13:00:00Z,raft,10,10,passed,2,20,8,f00,,2 days late: 20 % off the 10 points earned.,10
+    ada,'=1,2026-12-02T13:00:00Z,raft,10,10,passed,2,20,8,f00,,"Deadline: Tue 1 Dec 2026, 12:00 UTC. Graded: the upload of Wed 2 Dec 2026, 13:00 UTC (2 days late). 2 days late: 20 % off the 10 points earned.",10
     bob,2,,,,0,not graded,,,,f00,nothing there; x,,
     "
   `);
@@ -274,7 +258,9 @@ test('a table has a byte-order mark for Excel only if it is not pure ASCII', asy
 });
 
 test('what changed between two gradings, and whether somebody lost', () => {
-  const byStudent = (...lines: ResultLine[]) => new Map(lines.map((line) => [keyOf(line), line]));
+  const byStudent = (...lines: ResultLine[]) => ({
+    results: new Map(lines.map((line) => [keyOf(line), line])),
+  });
   const before = byStudent(
     resultLineOf('ada', makeReport(10)),
     resultLineOf('bob', makeReport(10)),
@@ -296,8 +282,9 @@ test('what changed between two gradings, and whether somebody lost', () => {
 });
 
 test('a waived scenario lists only the students whose points it changes', () => {
-  const resultsOf = (report: Report) =>
-    new Map([resultLineOf('ada', report)].map((line) => [keyOf(line), line]));
+  const resultsOf = (report: Report) => ({
+    results: new Map([resultLineOf('ada', report)].map((line) => [keyOf(line), line])),
+  });
   const waived = resultsOf({ ...makeReport(10), parts: [] });
   expect(compareResults(resultsOf(makeReport(10)), waived)).toEqual([]);
   expect(compareResults(resultsOf(makeReport(0, 'failed')), waived)).toMatchObject([
@@ -315,7 +302,7 @@ test.each([
   resultLineOf('ada', makeReport(0, 'undecided')),
   { ...resultLineOf('ada'), cause: 'grader' as const },
 ])('a result without a verdict is no loss of points', (line) => {
-  const resultsOf = (result: ResultLine) => new Map([[keyOf(result), result]]);
+  const resultsOf = (result: ResultLine) => ({ results: new Map([[keyOf(result), result]]) });
   const changes = compareResults(resultsOf(resultLineOf('ada', makeReport(10))), resultsOf(line));
   expect(changes).toMatchObject([{ before: 10, after: 'undecided' }]);
   expect(hasRegressions(changes)).toBe(false);

@@ -5,35 +5,27 @@
 
 import { existsSync, mkdtempSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
-import { basename, join, relative } from 'node:path';
+import { join } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import { hasUndecided, problemReport } from '../grading/assemble.ts';
 import { grade } from '../grading/grade.ts';
 import type { GradeOptions } from '../grading/options.ts';
-import { type Lab, withoutQuestionPoints } from '../lab/lab.ts';
+import { type Lab, pointsOf, withoutQuestionPoints } from '../lab/lab.ts';
 import { ISOLATIONS } from '../os/isolation.ts';
 import { withNotes } from '../report/formats/format.ts';
-
 import type { Report } from '../results/report.ts';
 import { type SubmissionCopy, withSubmissionCopy } from '../submission/copy.ts';
 import type { InvalidSubmission } from '../submission/errors.ts';
 import type { Submission } from '../submission/find.ts';
 import { withTempFolder } from '../submission/temp-folder.ts';
-import { CommitChoice } from './commit-choice.ts';
 import { fingerprintsOf } from './copies.ts';
-import { gradedFilesOf, gradedFolder } from './graded-files.ts';
-import { applyLatePenalty, commitsToGrade, type LatePolicy } from './late.ts';
-import { type FileChanges, hasKeptCopy, keepCopy, updateFolder } from './output-folder.ts';
-import {
-  type Commit,
-  commitsOf,
-  isShallow,
-  RepositoryError,
-  repositoryOf,
-  writeCommit,
-} from './repository.ts';
+import { filesToKeep, keptFolder, replaceKeptFiles } from './graded-files.ts';
+import { deduct, penaltiesOf, type Terms } from './late.ts';
+import { hasKeptCopy, keepCopy, updateFolder } from './output-folder.ts';
+import { RepositoryError } from './repository.ts';
 import {
   type FailureCause,
+  type GradedVersion,
   type GradingInputs,
   keyOf,
   NO_LAB,
@@ -43,8 +35,17 @@ import {
   readResults,
   resultsFile,
   SKIPPED_FILES_MAX,
+  versionsIn,
 } from './results.ts';
-import type { Student, Upload } from './student.ts';
+import { type Student, uploadNameOf } from './student.ts';
+import {
+  isAtLeastAsGood,
+  termsId,
+  timeOf,
+  uploadOf,
+  type Version,
+  versionsToGrade,
+} from './versions.ts';
 
 export type SubmissionToGrade =
   /** `references` are the reference solutions that replace this lab's dependencies. */
@@ -73,9 +74,7 @@ export interface BatchOptions {
   /** The only lab that is graded, as its assignment counts it. */
   readonly lab?: Lab | undefined;
   /** Chooses among the commits of a repository. Without it, the checked-out files are graded. */
-  readonly latePolicy?: LatePolicy | undefined;
-  /** The labs for which a reference solution stands in. */
-  readonly references?: readonly string[];
+  readonly termsOf?: (student: Student) => Terms | undefined;
   readonly out: string;
   readonly seeds: GradeOptions['seeds'];
   /** The conditions that the results depend on, besides the files. */
@@ -123,29 +122,40 @@ const failureOf = (error: Error): GradingFailure =>
     ? { cause: 'submission', trouble: `the repository ${error.message}; clone it again, in full` }
     : { cause: 'grader', trouble: error.message };
 
-type Outcome = Omit<ResultLine, 'version' | 'student' | 'conditions'> & {
-  readonly conditions?: GradingInputs;
+/** What the grading of one version has given for one lab. */
+interface Outcome extends Version {
+  readonly fields: Partial<
+    Pick<ResultLine, 'conditions' | 'leftOut' | 'fingerprints' | 'report' | 'cause' | 'trouble'>
+  >;
+  readonly lab: string;
   readonly isReused?: boolean;
-  /** The changes to `graded-files/`, if this outcome counts. */
-  readonly files?: FileChanges;
-};
-
-/** Whether the points of an outcome are known. */
-const isDecided = (outcome: Outcome): outcome is Outcome & { report: Report } =>
-  outcome.report !== undefined && !hasUndecided(outcome.report);
-
-function uploadNameOf(upload: Upload): string | undefined {
-  if (upload.type === 'explicit-path') return relative('.', upload.path);
-  if (upload.type === 'folder') return upload.item.name;
-  const files = upload.type === 'files' ? upload.files : [];
-  return files.toSorted((a, b) => (b.attachmentId ?? 0) - (a.attachmentId ?? 0))[0]?.item.name;
+  /** For `graded-files/`. */
+  readonly files?: ReadonlyMap<string, Buffer>;
 }
 
-/** The grading of one of several commits. */
-interface Attempt {
-  readonly isHopeless: (lab: string) => boolean;
-  /** The reports of the other commits, by lab and files. Most commits change another lab. */
-  readonly reports: Map<string, Report>;
+/** Undefined unless the points are known. */
+const earnedBy = ({ fields: { report } }: Outcome) =>
+  report === undefined || hasUndecided(report) ? undefined : report.earned;
+
+/** Whether a version with these points could not give a better mark than one of the others. */
+const isHopeless = (version: Version, points: number, others: readonly Outcome[], terms?: Terms) =>
+  others.some((other) => {
+    const earned = earnedBy(other);
+    return (
+      earned !== undefined &&
+      isAtLeastAsGood({ ...other, points: earned }, { ...version, points }, terms)
+    );
+  });
+
+/** First comes one that is undecided, or else the best without late days. */
+function inOrderOfLine(outcomes: readonly Outcome[], terms: Terms | undefined): Outcome[] {
+  const markOf = (outcome: Outcome) => {
+    const [percent = 0] = penaltiesOf(terms, timeOf(outcome));
+    const earned = earnedBy(outcome);
+    return earned === undefined ? Number.POSITIVE_INFINITY : deduct(earned, percent);
+  };
+  const first = outcomes.reduce((a, b) => (markOf(b) > markOf(a) ? b : a));
+  return [first, ...outcomes.filter((outcome) => outcome !== first)];
 }
 
 class Batch {
@@ -153,6 +163,8 @@ class Batch {
   readonly #options: BatchOptions;
   readonly #previousResults: ReadonlyMap<string, ResultLine>;
   readonly #log: ResultLog;
+  /** By team or student, lab and files. Members share a grading, and most commits change no file. */
+  readonly #reports = new Map<string, Promise<Report>>();
 
   constructor(options: BatchOptions) {
     this.#options = options;
@@ -166,149 +178,125 @@ class Batch {
   }
 
   async gradeStudent(student: Student, scratch: string): Promise<void> {
-    const { latePolicy, out, signal } = this.#options;
-    const repository = student.hasCommits && repositoryOf(student.upload);
-    const outcomes =
-      repository && latePolicy
-        ? this.#gradeRepository(student, repository, latePolicy, scratch)
-        : this.#gradeFiles(student, scratch);
-    for await (const { files = new Map(), ...outcome } of outcomes) {
-      if ('trouble' in outcome && signal?.aborted) return;
-      const failure = await updateFolder(out, files).catch(failureOf);
-      this.#record(student, failure ? { lab: outcome.lab, ...failure } : outcome);
-    }
-  }
-
-  async *#gradeFiles(
-    student: Student,
-    scratch: string,
-    attempt?: Attempt,
-  ): AsyncGenerator<Outcome> {
-    const submissions = await this.#options.submissionsOf(student, scratch).catch(failureOf);
-    if ('trouble' in submissions) return yield { lab: NO_LAB, ...submissions };
-    for (const submission of submissions) {
-      const lab = submission.lab.slug;
-      if (attempt?.isHopeless(lab)) continue;
-      yield { lab, ...(await this.#gradeOne(student, submission, attempt).catch(failureOf)) };
-    }
-  }
-
-  /** For each lab, the commit counts that gives the best mark, and of equal ones the earliest. */
-  async *#gradeRepository(
-    student: Student,
-    repository: string,
-    policy: LatePolicy,
-    scratch: string,
-  ): AsyncGenerator<Outcome> {
-    try {
-      const commits = commitsToGrade(await commitsOf(repository), student, policy);
-      const latenessOf = (points: number, { at }: Commit) =>
-        applyLatePenalty(points, { ...student, submittedAt: at }, policy);
-      const [earliest] = commits;
-      if (earliest === undefined) return yield* this.#gradeFiles(student, scratch);
-      if (isShallow(repository) && latenessOf(1, earliest).daysLate > 0)
-        throw new RepositoryError('is shallow, and lacks the commits before the deadline');
-      const choice = new CommitChoice<Outcome>(
-        commits,
-        (points, commit) => latenessOf(points, commit).points,
-        this.#reusableResult(student),
+    const { termsOf, out, signal } = this.#options;
+    const terms = termsOf?.(student);
+    const failedWith = (error: Error, lab = NO_LAB): Outcome[] => [
+      { handIn: student, lab, fields: failureOf(error) },
+    ];
+    const outcomes = await this.#gradeVersions(student, terms, scratch).catch(failedWith);
+    for (const [lab, ofLab] of Map.groupBy(outcomes, (outcome) => outcome.lab)) {
+      if (signal?.aborted && ofLab.some(({ fields }) => fields.trouble)) return;
+      const ordered = inOrderOfLine(ofLab, terms);
+      const line = this.#lineOf(student, ordered, terms);
+      const graded = ordered.filter(({ files }) => files);
+      const isReused = graded.length > 0 && graded.every((outcome) => outcome.isReused);
+      // A result that stays changes nothing, not even files that the instructor has edited since.
+      const isKept =
+        isReused && this.#isStored(line) && existsSync(join(out, keptFolder(student.name, lab)));
+      const files = versionsIn(line).flatMap((version, i) => {
+        const { files } = ordered[i] ?? {};
+        return files && !isKept ? [[version, files] as const] : [];
+      });
+      await updateFolder(out, replaceKeptFiles(out, files)).then(
+        () => this.#record(line, isReused),
+        (error) => this.#record(this.#lineOf(student, failedWith(error, lab), terms), false),
       );
-      const reports = new Map<string, Report>();
-      let failure: Outcome | undefined;
-      for (const commit of commits) {
-        const isHopeless = (lab: string) => choice.isHopeless(lab, commit);
-        if (this.#options.lab && isHopeless(this.#options.lab.slug)) continue;
-        const folder = mkdtempSync(join(scratch, 'commit-'));
-        const path = join(folder, basename(repository));
-        await writeCommit(repository, commit, path);
-        const version = { ...student, upload: { type: 'explicit-path', path } } as const;
-        const unpacked = mkdtempSync(join(folder, 'scratch-'));
-        for await (const outcome of this.#gradeFiles(version, unpacked, { isHopeless, reports })) {
-          if (outcome.lab === NO_LAB && outcome.cause !== 'grader') failure = outcome;
-          else if (outcome.lab === NO_LAB) return yield outcome;
-          else choice.add(outcome, commit, isDecided(outcome));
-        }
-      }
-      const chosen = choice.chosen();
-      yield* chosen.length > 0 || failure === undefined ? chosen : [failure];
-    } catch (error) {
-      yield { lab: NO_LAB, ...failureOf(error as Error) };
     }
   }
 
-  /** The stored result, unless the grader, the seeds or the assignment have changed. */
-  #reusableResult({ name }: Student): ResultLine | undefined {
-    const { lab, references: wanted = [] } = this.#options;
-    const previous = lab && this.#previousResults.get(keyOf({ student: name, lab: lab.slug }));
-    if (!previous) return undefined;
-    const references = wanted.filter((slug) => lab.uses?.includes(slug));
-    const conditions = this.#conditionsFor(previous.conditions.files, references);
-    return this.#canReuse(previous, conditions) ? previous : undefined;
+  /** Grades each version that could give the best mark. */
+  async #gradeVersions(student: Student, terms: Terms | undefined, scratch: string) {
+    const { lab: onlyLab, submissionsOf } = this.#options;
+    const labs = onlyLab && [onlyLab.slug, ...(onlyLab.uses ?? [])];
+    const outcomes: Outcome[] = [];
+    const othersOf = ({ slug }: Lab) => outcomes.filter(({ lab }) => lab === slug);
+    const canWin = (version: Version, lab: Lab) =>
+      !isHopeless(version, pointsOf(withoutQuestionPoints(lab)), othersOf(lab), terms);
+    let lastFailure: Outcome | undefined;
+    for (const version of await versionsToGrade(student, terms, labs)) {
+      if (onlyLab && !canWin(version, onlyLab)) continue;
+      const upload = await uploadOf(version, scratch);
+      const submissions = await submissionsOf(
+        { ...student, upload },
+        mkdtempSync(join(scratch, 'version-')),
+      );
+      if ('trouble' in submissions) {
+        lastFailure = { ...version, lab: NO_LAB, fields: submissions };
+        // Many commits lack the lab. But an upload that cannot be read might have counted.
+        if (submissions.cause === 'absent' || version.commit) continue;
+        return [lastFailure];
+      }
+      for (const submission of submissions.filter(({ lab }) => canWin(version, onlyLab ?? lab))) {
+        const graded = await this.#gradeOne(student, submission).catch((error) => ({
+          fields: failureOf(error),
+        }));
+        const outcome: Outcome = { ...version, lab: submission.lab.slug, ...graded };
+        const sameFiles = othersOf(submission.lab).filter(
+          ({ fields }) => fields.conditions?.files === outcome.fields.conditions?.files,
+        );
+        const earned = earnedBy(outcome);
+        if (earned === undefined || !isHopeless(version, earned, sameFiles, terms))
+          outcomes.push(outcome);
+      }
+    }
+    return outcomes.length > 0 || lastFailure === undefined ? outcomes : [lastFailure];
   }
 
   async #gradeOne(
     student: Student,
     submission: SubmissionToGrade,
-    attempt?: Attempt,
-  ): Promise<Omit<Outcome, 'lab'>> {
+  ): Promise<Pick<Outcome, 'fields' | 'isReused' | 'files'>> {
     const { notes = [] } = submission;
     const lab = withoutQuestionPoints(this.#options.lab ?? submission.lab);
-    if ('problem' in submission) {
-      return { report: withNotes(problemReport(lab, [submission.problem]), notes) };
-    }
+    if ('problem' in submission)
+      return { fields: { report: withNotes(problemReport(lab, [submission.problem]), notes) } };
     const { folder, references } = submission;
     return withSubmissionCopy(lab, folder, references, async (copy) => {
-      const { report, ...rest } = await this.#gradeCopy(
-        student,
-        lab,
-        copy,
-        Object.keys(references),
-        attempt,
-      );
-      const { out } = this.#options;
-      // A reused result changes nothing, not even files that the instructor has edited since.
-      const isKept = rest.isReused && existsSync(gradedFolder(out, student.name, lab.slug));
+      const {
+        report,
+        conditions,
+        isReused = false,
+      } = await this.#gradeCopy(student, lab, copy, Object.keys(references));
       const skippedNames = copy.skippedFiles.slice(0, SKIPPED_FILES_MAX).map(({ name }) => name);
       const fingerprints = fingerprintsOf(lab, copy.folder);
-      return {
-        ...rest,
+      const fields = {
+        conditions,
         report: withNotes(report, [...notes, ...copy.notes]),
         ...(skippedNames.length > 0 ? { leftOut: skippedNames } : {}),
         ...(fingerprints && { fingerprints }),
-        ...(!isKept && { files: gradedFilesOf(out, { student: student.name, lab, copy, report }) }),
       };
+      return { fields, isReused, files: filesToKeep(lab, copy, report) };
     });
   }
 
-  async #gradeCopy(
-    student: Student,
-    lab: Lab,
-    copy: SubmissionCopy,
-    references: string[],
-    attempt?: Attempt,
-  ) {
-    const { seeds, isolation, grade: mark = grade } = this.#options;
+  async #gradeCopy(student: Student, lab: Lab, copy: SubmissionCopy, references: string[]) {
+    const { seeds, isolation, grade: mark } = this.#options;
     // Each grading leaves a listener on its signal, and Node warns above ten. So derive a signal.
     const signal = this.#options.signal && AbortSignal.any([this.#options.signal]);
     const conditions = this.#conditionsFor(copy.hash, references);
     if (copy.problems.length > 0) return { conditions, report: problemReport(lab, copy.problems) };
-    const previous = this.#previousResults.get(keyOf({ student: student.name, lab: lab.slug }));
-    if (previous?.report && this.#canReuse(previous, conditions)) {
+    const line = this.#previousResults.get(keyOf({ student: student.name, lab: lab.slug }));
+    const previous =
+      line && versionsIn(line).find((version) => this.#canReuse(version, conditions));
+    if (previous?.report)
       return { conditions: previous.conditions, report: previous.report, isReused: true };
-    }
     const request = {
       lab: lab.slug,
       assignment: lab.assignment,
       submission: copy.folder,
       uses: copy.uses,
       jobs: 1,
+      seeds,
+      isolation,
+      signal,
+      isForMarks: true,
     };
-    const key = `${lab.slug} ${copy.hash}`;
-    const report =
-      attempt?.reports.get(key) ??
-      (await mark({ ...request, seeds, isolation, signal, isForMarks: true }, student));
-    attempt?.reports.set(key, report);
-    return { conditions, report };
+    if (mark) return { conditions, report: await mark(request, student) };
+    const key = JSON.stringify([student.team ?? [student.name], lab.slug, copy.hash]);
+    return {
+      conditions,
+      report: await this.#reports.getOrInsertComputed(key, () => grade(request)),
+    };
   }
 
   #conditionsFor(files: string, references: readonly string[] = []): GradingInputs {
@@ -321,7 +309,7 @@ class Batch {
     };
   }
 
-  #canReuse({ student, report, conditions: old }: ResultLine, current: GradingInputs): boolean {
+  #canReuse({ student, report, conditions: old }: GradedVersion, current: GradingInputs): boolean {
     const { regrade } = this.#options;
     if (report === undefined || regrade.students.includes(student)) return false;
     if (regrade.failed && report.earned < report.points) return false;
@@ -334,19 +322,37 @@ class Batch {
     );
   }
 
-  #record({ name, upload, platformTime, isMarkedLate }: Student, outcome: Outcome): void {
-    const { conditions = this.#conditionsFor(''), isReused = false, ...rest } = outcome;
-    const uploadName = uploadNameOf(upload);
-    const line: ResultLine = {
+  #lineOf(student: Student, outcomes: readonly Outcome[], terms: Terms | undefined): ResultLine {
+    const [main, ...otherVersions] = outcomes.map(({ handIn, commit, fields }) => {
+      const { upload, timedBy, isMarkedLate } = handIn;
+      const uploadName = uploadNameOf(upload);
+      return {
+        conditions: this.#conditionsFor(''),
+        ...fields,
+        ...(uploadName && { uploadName }),
+        ...(timedBy && { timedBy }),
+        ...(isMarkedLate && { isMarkedLate }),
+        ...(commit && { commit }),
+      };
+    });
+    const { name, team, platformTime, teamHandIns = [] } = student;
+    const hasChoice = teamHandIns.length > 1 || outcomes.some(({ commit }) => commit);
+    return {
       version: 1,
       student: name,
-      conditions,
-      ...rest,
-      ...(uploadName ? { uploadName } : {}),
-      ...(platformTime ? { platformTime } : {}),
-      ...(isMarkedLate ? { isMarkedLate } : {}),
+      lab: outcomes[0]?.lab ?? NO_LAB,
+      ...(main as NonNullable<typeof main>),
+      ...(platformTime && { platformTime }),
+      ...(team && { team }),
+      ...(otherVersions.length > 0 && { otherVersions }),
+      ...(hasChoice && { terms: termsId(terms) }),
     };
-    if (!isDeepStrictEqual(line, this.#previousResults.get(keyOf(line)))) this.#save(line);
+  }
+
+  #isStored = (line: ResultLine) => isDeepStrictEqual(line, this.#previousResults.get(keyOf(line)));
+
+  #record(line: ResultLine, isReused: boolean): void {
+    if (!this.#isStored(line)) this.#save(line);
     this.results.push(line);
     this.#options.onResult?.(line, isReused);
   }

@@ -13,7 +13,7 @@ import { findCopies } from './copies.ts';
 import type { Gradebook } from './gradebook.ts';
 import { gradedFolder } from './graded-files.ts';
 import { groupBy } from './group-by.ts';
-import { describeLateness, formatMark, type MarkedResult } from './marks.ts';
+import { describeAdjustment, describeLateness, formatMark, type MarkedResult } from './marks.ts';
 import { describeMissingPoints } from './missing-points.ts';
 import { keyOf, NO_LAB } from './results.ts';
 import {
@@ -27,7 +27,7 @@ import {
   scenarioStatistics,
   studentsIn,
 } from './statistics.ts';
-import type { Student } from './student.ts';
+import type { ListedStudent } from './student.ts';
 
 interface ClassPageOptions {
   readonly out: string;
@@ -61,7 +61,7 @@ summary .number { min-width: 4.5rem; }
 td.remarks { font-size: .85rem; min-width: 18rem; }
 `;
 
-const nameOf = ({ name, fullName }: Student) => fullName || name;
+const nameOf = ({ name, fullName }: ListedStudent) => fullName || name;
 
 export function classPage(options: ClassPageOptions): string {
   const markedResults = options.markedResults.toSorted((a, b) =>
@@ -91,8 +91,12 @@ export function classPage(options: ClassPageOptions): string {
 function withoutMarkSection(results: readonly MarkedResult[]): string[] {
   if (results.length === 0) return [];
   const items = [
-    ...groupBy(results, ({ result }) => [
-      result.cause === 'absent' ? 'nothing was handed in' : describeMissingPoints(result),
+    ...groupBy(results, ({ result, isExcused }) => [
+      isExcused
+        ? 'excused'
+        : result.cause === 'absent'
+          ? 'nothing was handed in'
+          : describeMissingPoints(result),
     ]),
   ].map(([reason, group]) =>
     foldIfLong(group.length, htmlLine(reason), [
@@ -232,10 +236,10 @@ function rankingSection(
 /** The failure as the terminal shows it, with a command that replays it on the student's code. */
 function formatFailure(
   lab: string,
-  { student, scenario }: StudentScenarioResult,
+  { result, scenario }: StudentScenarioResult,
   { out, command }: ClassPageOptions,
 ): string {
-  const folder = gradedFolder(out, student.name, lab).replaceAll('\\', '/');
+  const folder = gradedFolder(out, result).replaceAll('\\', '/');
   const replayArguments = `--submission ${shellQuote(folder)}`;
   const style = { colours: createColors(false), command, replayArguments };
   return sanitize(failureLines(lab, scenario, style).join('\n'));
@@ -261,6 +265,7 @@ function marksTable(results: readonly MarkedResult[], gradebook: Gradebook | und
     const login = student.fullName && student.fullName !== student.name ? student.name : '';
     const remarks = [
       describeLateness(entry),
+      ...entry.adjustments.map(describeAdjustment),
       ...(result.report?.notes ?? []),
       result.report?.marking ?? '',
       describeMissingPoints(result),

@@ -51,7 +51,7 @@ const HEADER_NAMES: Readonly<Record<ColumnRole, string>> = {
     'sobrenome, achternaam',
   submission: 'submission id',
   repository: 'student repository name',
-  group: 'group, group name, team, gruppe, groupe, grupo, gruppo, groep',
+  group: 'group, group name, team, team name, gruppe, groupe, grupo, gruppo, groep',
   dir: 'dir, directory, folder, ordner, verzeichnis',
   submittedAt:
     'submitted at, submitted on, submission time, submission date, submission timestamp, last modified submission, handed in at, ' +

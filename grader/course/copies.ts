@@ -130,7 +130,7 @@ export interface Copies {
   readonly finding: string;
 }
 
-/** The members of a team share one upload, which is no copy. */
+/** The members of a team share their code, which is no copy. */
 export function findCopies(results: readonly ResultLine[]): Copies[] {
   return [...groupBy(results, ({ lab }) => [lab])].flatMap(([lab, labResults]) => {
     const namesOf = (group: readonly ResultLine[]) => group.map(({ student }) => student);
@@ -145,7 +145,8 @@ export function findCopies(results: readonly ResultLine[]): Copies[] {
       ]),
     ].filter(
       ([, group]) =>
-        new Set(group.map(({ uploadName, student }) => uploadName ?? student)).size > 1,
+        new Set(group.map(({ team, uploadName, student }) => team ?? uploadName ?? student)).size >
+        1,
     );
     const byStudents = groupBy(sharedFiles, ([, group]) => [namesOf(group).join('\n')]);
     const ofEachOther = [...byStudents.values()].map((files) => {

@@ -15,7 +15,7 @@ import {
   type ParsedTime,
   parseTime,
 } from '../text/times.ts';
-import { DAY_MS, daysLate } from './late.ts';
+import { daysLate, deadlineWith, type Extension, longestOf } from './late.ts';
 import { RosterError } from './roster-error.ts';
 
 export interface TimeOptions {
@@ -31,6 +31,8 @@ export interface Deadline {
   readonly graceHours: number;
   /** ISO 8601. */
   readonly iso: string;
+  /** The zone in which its days are counted. */
+  readonly zone: string;
 }
 
 /** @throws {RosterError} if `due` is not a time */
@@ -44,7 +46,8 @@ export function deadlineOf({
   if (due === undefined) return undefined;
   const cell = parseTimeCell('--due', due);
   const times = new TimeColumn([cell], options);
-  return { cell, times, graceHours, iso: new Date(times.instantOf(cell)).toISOString() };
+  const zone = options.timezone ?? cell.parsed.offset ?? 'UTC';
+  return { cell, times, graceHours, zone, iso: new Date(times.instantOf(cell)).toISOString() };
 }
 
 /** A time with its location for messages, such as `line 3: submitted_at`. */
@@ -73,7 +76,7 @@ export interface Extensions {
 interface TimedSubmission {
   readonly name: string;
   readonly time?: TimeCell | undefined;
-  readonly hasCommits?: true;
+  readonly hasCommits?: true | undefined;
   readonly extensionDays: number;
   readonly extensions?: Extensions;
 }
@@ -132,16 +135,23 @@ export class TimeColumn {
     return instantOf(cell.parsed, this.#interpretations[0] as Interpretation);
   }
 
-  /**
-   * Returns a function from the deadline to the days of extension: the roster's number, or the days
-   * until its latest date, whichever is more.
-   */
+  /** The only instant that a cell can mean. @throws {RosterError} if `decision` is ambiguous */
+  onlyInstantOf(cell: TimeCell, decision: string): number {
+    const instants = this.#interpretations.map((each) => instantOf(cell.parsed, each));
+    this.#rejectIfAmbiguous(cell, findRelevantAmbiguity(this.#interpretations, instants), decision);
+    return this.instantOf(cell);
+  }
+
+  /** The roster's days of extension, and the latest of its dates. */
   extensionOf(
     { extensionDays, extensions }: TimedSubmission,
     interpretation = this.#interpretations[0] as Interpretation,
-  ): (dueMs: number) => number {
-    const dates = (extensions?.dates ?? []).map(({ parsed }) => instantOf(parsed, interpretation));
-    return (dueMs) => Math.max(extensionDays, (Math.max(...dates) - dueMs) / DAY_MS);
+  ): Extension {
+    const dates = (extensions?.dates ?? []).map(({ parsed }) => ({
+      extensionDays: 0,
+      extendedUntil: new Date(instantOf(parsed, interpretation)).toISOString(),
+    }));
+    return longestOf([{ extensionDays }, ...dates]);
   }
 
   /**
@@ -160,12 +170,11 @@ export class TimeColumn {
       if (cell === undefined) continue;
       // One row for each interpretation of the roster, one column for each of the deadline.
       const lateness = this.#interpretations.map((interpretation) => {
-        const submittedMs = instantOf(cell.parsed, interpretation);
-        const extensionDaysAfter = this.extensionOf(submission, interpretation);
-        return dueInstants.map((dueMs) => {
-          const extensionDays = extensionDaysAfter(dueMs);
-          return daysLate({ submittedMs, dueMs, extensionDays, graceHours: due.graceHours });
-        });
+        const at = new Date(instantOf(cell.parsed, interpretation)).toISOString();
+        const extension = this.extensionOf(submission, interpretation);
+        return dueInstants.map((dueMs) =>
+          daysLate({ ...due, deadlineMs: deadlineWith(dueMs, extension, due.zone) }, at),
+        );
       });
       const decision = `how late ${name} is`;
       for (const results of lateness) {
@@ -191,18 +200,8 @@ export class TimeColumn {
   /** A commit may have any time, so every ambiguity of its deadline matters. */
   #requireOneDeadline({ name, extensions }: TimedSubmission, due: Deadline): void {
     const decision = `which commit of ${name} counts`;
-    const cells = [
-      [due.times, due.cell] as const,
-      ...(extensions?.dates ?? []).map((cell) => [this, cell] as const),
-    ];
-    for (const [column, cell] of cells) {
-      const instants = column.#interpretations.map((each) => instantOf(cell.parsed, each));
-      column.#rejectIfAmbiguous(
-        cell,
-        findRelevantAmbiguity(column.#interpretations, instants),
-        decision,
-      );
-    }
+    due.times.onlyInstantOf(due.cell, decision);
+    for (const cell of extensions?.dates ?? []) this.onlyInstantOf(cell, decision);
     const [unreadable] = extensions?.unreadable ?? [];
     if (unreadable !== undefined) throw unreadableExtensionError(unreadable, decision);
   }

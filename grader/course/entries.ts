@@ -6,7 +6,7 @@ import { parseTime } from '../text/times.ts';
 import { type ColumnRole, classifyHeader, normalizeHeader } from './columns.ts';
 import { type Extensions, parseTimeCell, type TimeCell } from './deadline.ts';
 import { extensionsIn, isDeadlineHeader } from './extensions.ts';
-import { foldCase, normalizeName, type QualifiedId, type StudentKeys } from './keys.ts';
+import { foldCase, type QualifiedId, type StudentKeys } from './keys.ts';
 import type { RosterKind } from './platforms.ts';
 import { RosterError } from './roster-error.ts';
 import type { Table, TableRow } from './table.ts';
@@ -33,6 +33,8 @@ export interface RosterEntries {
   /** The headers that identify a student. `usedHeaders` has the other known ones. */
   readonly identifyingHeaders: readonly string[];
   readonly usedHeaders: readonly string[];
+  /** The header of the column that names teams. */
+  readonly teamHeader: string | undefined;
   /** Time columns of several assignments, if it is unknown which one applies. */
   readonly ambiguousTimeColumns: readonly string[];
   /** Unrecognised columns that hold times, if no submission time column was recognised. */
@@ -88,9 +90,10 @@ export function parseEntries(table: Table, kind?: RosterKind, lab?: string): Ros
     entries,
     skippedRows,
     identifyingHeaders: identifiers.flatMap((role) => columns.headersOf(role)),
-    usedHeaders: (['dir', 'submittedAt', 'extensionDays'] as const).flatMap((role) =>
+    usedHeaders: (['group', 'dir', 'submittedAt', 'extensionDays'] as const).flatMap((role) =>
       columns.headersOf(role),
     ),
+    teamHeader: columns.headersOf('group')[0],
     ambiguousTimeColumns: columns.ambiguousTimeColumns,
     possibleTimeColumns:
       columns.headersOf('submittedAt').length > 0 ? [] : timeLikeColumnsIn(table),
@@ -132,6 +135,9 @@ class RosterColumns {
       this.#indices.set('last', this.#indicesOf('name'));
       this.#indices.delete('name');
     }
+    // Beside a column of teams, one of groups has tutorials or sections.
+    const teams = this.#indicesOf('group').filter((i) => /team/i.test(header[i] ?? ''));
+    if (teams.length > 0) this.#indices.set('group', teams);
     const roles = IDENTIFYING_ROLES.flatMap((role) => this.#indicesOf(role).map(() => role));
     this.soleNameRole = roles.find((role) => roles.length === 1 && !NON_NAME_ROLES.includes(role));
     const times = timeColumnsFor(header, this.#indicesOf('submittedAt'), lab);
@@ -317,15 +323,14 @@ function studentKeysOf(name: string, row: TableRow, columns: RosterColumns): Stu
     return number === undefined ? [] : [`${kind}:${number}`];
   };
   const login = row.cells[columns.githubIndex];
-  const group = normalizeName(get('group'));
   return {
     name,
     platform: columns.kind?.platform,
+    team: get('group'),
     // Team ids come first, so that all members match their upload by the same id.
     ids: [
       ...platformIds('submission', get('submission')),
       ...columns.getAll(row, ['repository']).map((id): QualifiedId => `repository:${id}`),
-      ...(group ? [`group:${group}` as const] : []),
       ...(login ? [`github:${foldCase(login)}` as const] : []),
       ...personalIds.map((id): QualifiedId => `personal:${id}`),
       ...platformIds('moodle', get('identifier')),

@@ -4,24 +4,31 @@
  * regenerated.
  */
 
+import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { scoreOf } from '../grading/assemble.ts';
 import { type DetailLevel, redactReport } from '../report/detail.ts';
 import { formatCsv } from '../report/formats/csv.ts';
 import { formatPrettyJson, withNotes } from '../report/formats/format.ts';
 import { html } from '../report/formats/html.ts';
-import { markdown } from '../report/formats/markdown.ts';
 import { classPage } from './class-page.ts';
 import { EditableFiles, UNEDITED_FOLDER } from './edits.ts';
 import { FEEDBACK_NAMES, type Feedback, feedbackComments, feedbackZip } from './feedback.ts';
 import type { Gradebook } from './gradebook.ts';
 import { groupBy } from './group-by.ts';
-import { applyLatePenalty } from './late.ts';
-import { describeCommit, describeLateness, formatMark, type MarkedResult } from './marks.ts';
+import { explainMark, formatMark, type Mark, type MarkedResult } from './marks.ts';
 import { describeMissingPoints } from './missing-points.ts';
-import { type FileChanges, filesIn, finishUpdates, updateFolder } from './output-folder.ts';
+import {
+  contentsOf,
+  type FileChanges,
+  filesIn,
+  finishUpdates,
+  hasKeptCopy,
+  keepCopy,
+  updateFolder,
+} from './output-folder.ts';
 import type { RosterKind } from './platforms.ts';
-import { NO_LAB } from './results.ts';
+import { NO_LAB, RESULTS_FILE } from './results.ts';
 import { scenarioStatistics } from './statistics.ts';
 
 export interface MarksExportOptions {
@@ -74,6 +81,7 @@ export async function exportBatch(options: MarksExportOptions) {
     files.set(name, comments.get(name));
   files.set(EXPORTED_NAMES.grades, gradesCsv(options));
   const zip = feedbackZip(feedback, kind);
+  keepForComparing(out, files.changes.get(EXPORTED_NAMES.grades));
   const changes: FileChanges = new Map([
     ...otherFiles,
     ...files.changes,
@@ -93,12 +101,20 @@ export async function exportBatch(options: MarksExportOptions) {
   };
 }
 
+/** `lab compare` needs the results and the marks, also if only one of them is replaced. */
+function keepForComparing(out: string, grades: Buffer | undefined): void {
+  const oldGrades = contentsOf(join(out, EXPORTED_NAMES.grades));
+  const isSame = grades && oldGrades?.equals(grades) && !hasKeptCopy(out, RESULTS_FILE);
+  if (oldGrades === undefined || isSame) return;
+  for (const name of [RESULTS_FILE, EXPORTED_NAMES.grades])
+    if (existsSync(join(out, name)) && !hasKeptCopy(out, name)) keepCopy(out, name);
+}
+
 /** The notes shown beside a mark, for the student and the instructor alike. */
 function notesFor(markedResult: MarkedResult, gradebook: Gradebook | undefined): string[] {
   const gradebookMark = gradebook?.differingMarks.get(markedResult);
   return [
-    describeCommit(markedResult.result),
-    describeLateness(markedResult),
+    ...explainMark(markedResult),
     gradebookMark === undefined ? '' : `In the gradebook: ${gradebookMark}.`,
     ...(markedResult.result.report?.notes ?? []),
     markedResult.result.report?.marking ?? '',
@@ -112,7 +128,7 @@ function addStudentFiles(
   markedResult: MarkedResult,
   labs: readonly string[],
 ): Feedback[] {
-  const { student, result, mark } = markedResult;
+  const { student, result, mark, isExcused } = markedResult;
   const addFiles = (lab: string, json?: string, page?: string) => {
     const stem = join(EXPORTED_NAMES.students, student.name, lab);
     files.changes.set(`${stem}.json`, json === undefined ? undefined : Buffer.from(json));
@@ -122,21 +138,27 @@ function addStudentFiles(
     for (const lab of result.lab === NO_LAB ? labs : [result.lab]) addFiles(lab);
     return [];
   }
-  const report = withNotes(redactReport(result.report, detail), notesFor(markedResult, gradebook));
-  const metadata = {
-    version,
-    command,
+  const notes = notesFor(markedResult, gradebook);
+  const report = redactReport(result.report, detail);
+  const render: Feedback['render'] = (format, heading, shownNotes) =>
+    format.write([withNotes(report, shownNotes)], { version, command, ...heading });
+  const heading = {
     student: student.fullName || student.name,
-    mark: mark ? `${formatMark(mark)} points` : 'no mark yet',
+    mark: mark ? `${formatMark(mark)} points` : isExcused ? 'excused' : 'no mark yet',
   };
-  const page = addFiles(result.lab, formatPrettyJson(report), html.write([report], metadata));
-  return mark && page
-    ? [{ markedResult, page, markdown: () => markdown.write([report], metadata) }]
-    : [];
+  const json = formatPrettyJson(withNotes(report, notes));
+  const page = addFiles(result.lab, json, render(html, heading, notes));
+  return mark && page ? [{ markedResult, page, heading, notes, render }] : [];
 }
 
+const NOTHING: Mark = { points: 0, maxPoints: 0, daysLate: 0, penaltyPercent: 0 };
+
 /** The roster's columns followed by ours, with one row for each result line. */
-function gradesCsv({ columns, markedResults, gradebook }: MarksExportOptions): string {
+export function gradesCsv({
+  columns,
+  markedResults,
+  gradebook,
+}: Pick<MarksExportOptions, 'columns' | 'markedResults' | 'gradebook'>): string {
   const reports = markedResults.flatMap(({ result }) => result.report ?? []);
   const partIds = [...new Set(reports.flatMap(({ parts }) => parts.map(({ id }) => id)))];
   const hasLateDays = markedResults.some(({ mark }) => mark?.lateDays);
@@ -145,8 +167,8 @@ function gradesCsv({ columns, markedResults, gradebook }: MarksExportOptions): s
     const { student, result } = entry;
     const { lab, report, conditions, cause } = result;
     // Nothing submitted is 0 points. Any other missing mark is pending, and gets empty cells.
-    const mark = cause === 'absent' ? applyLatePenalty(0, student, undefined) : entry.mark;
-    const score = report ? scoreOf(report) : mark?.points;
+    const mark = entry.mark ?? (cause === 'absent' ? NOTHING : undefined);
+    const score = report ? scoreOf(report) : cause === 'absent' ? 0 : undefined;
     return [
       ...columns.map((column) => student.columns[column] ?? ''),
       lab === NO_LAB ? '' : lab,
@@ -155,7 +177,7 @@ function gradesCsv({ columns, markedResults, gradebook }: MarksExportOptions): s
       report && score === undefined ? 'undecided' : (report?.verdict ?? 'not graded'),
       mark?.daysLate ?? '',
       mark?.penaltyPercent ?? '',
-      mark?.points ?? '',
+      entry.isExcused ? 'EX' : (mark?.points ?? ''),
       conditions.files.slice(0, 16),
       describeMissingPoints(result),
       notesFor(entry, gradebook).join(' '),

@@ -4,10 +4,10 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, test } from 'vitest';
 import type { Report, ScenarioResult, Verdict } from '../results/report.ts';
+import { marksOf } from '../testing/marks.ts';
 import { classPage } from './class-page.ts';
 import { gradebookOf } from './gradebook.ts';
 import { type ColumnChoice, findMarkColumn, parsePoints } from './mark-columns.ts';
-import { computeMarks } from './marks.ts';
 import type { ResultLine } from './results.ts';
 import { readRoster } from './roster.ts';
 
@@ -62,8 +62,8 @@ async function loadClass(csv: string, results: readonly ResultLine[]) {
   writeFileSync(join(tempDir, 'roster.csv'), csv);
   const due = '2026-12-01T23:59:00Z';
   const roster = await readRoster(join(tempDir, 'roster.csv'), { due, timezone: 'UTC' });
-  const latePolicy = { due, graceHours: 0, percentPerDay: 10, percentMax: 50 };
-  return { roster, markedResults: computeMarks(roster.students, results, latePolicy) };
+  const latePolicy = { due, zone: 'UTC', graceHours: 0, percentPerDay: 10, percentMax: 50 };
+  return { roster, markedResults: marksOf(roster.students, results, latePolicy) };
 }
 
 async function buildGradebook(

@@ -22,8 +22,8 @@ import {
 import type { MarkedResult } from './marks.ts';
 import { type EarlierGradebook, worksheetCells } from './moodle.ts';
 import { NO_LAB } from './results.ts';
-import type { Roster } from './roster.ts';
-import type { Student } from './student.ts';
+import type { ListedRoster } from './roster.ts';
+import type { ListedStudent } from './student.ts';
 
 export interface Gradebook {
   /** The CSV file. */
@@ -35,7 +35,7 @@ export interface Gradebook {
 }
 
 interface Cell {
-  readonly student: Student;
+  readonly student: ListedStudent;
   readonly results: readonly MarkedResult[];
   readonly oldValue: string;
   readonly newValue: string;
@@ -51,7 +51,7 @@ interface GradebookContext {
 
 /** @throws {RosterError} if the user has to choose a column */
 export function gradebookOf(
-  roster: Roster,
+  roster: ListedRoster,
   markedResults: readonly MarkedResult[],
   choices: readonly ColumnChoice[] = [],
   { assignment, earlier }: GradebookContext = {},
@@ -81,7 +81,7 @@ export function gradebookOf(
 }
 
 /** A guessed code page may be wrong. Written back in it, each name has the bytes that it came with. */
-const bytesOf = (csv: string, { guessedEncoding }: Roster) =>
+const bytesOf = (csv: string, { guessedEncoding }: ListedRoster) =>
   guessedEncoding ? encode(csv.replace(/^\ufeff/, ''), guessedEncoding) : Buffer.from(csv);
 
 function labsIn(markedResults: readonly MarkedResult[]): GradedLab[] {
@@ -93,23 +93,26 @@ function labsIn(markedResults: readonly MarkedResult[]): GradedLab[] {
 const pointsOf = ({ labs }: MarkColumn) => labs.reduce((sum, { points }) => sum + points, 0);
 
 function cellOf(
-  { kind }: Roster,
+  { kind }: ListedRoster,
   column: MarkColumn,
-  student: Student,
+  student: ListedStudent,
   studentResults: readonly MarkedResult[],
 ): Cell {
-  const results = studentResults.filter(({ result: { lab, cause } }) =>
-    lab === NO_LAB ? cause !== 'absent' : column.labs.some(({ slug }) => slug === lab),
+  const results = studentResults.filter(({ result: { lab, cause }, mark }) =>
+    lab === NO_LAB ? cause !== 'absent' || mark : column.labs.some(({ slug }) => slug === lab),
   );
   const marks = results.flatMap(({ mark }) => mark ?? []);
   const sum = marks.reduce((total, { points }) => total + points, 0);
   const hasAllMarks = marks.length > 0 && marks.length === results.length;
   const scaledMark = Math.round((100 * sum * column.maximum) / (pointsOf(column) || 1)) / 100;
   const oldValue = student.columns[column.header] ?? '';
-  // A student who is excused stays excused, whatever was submitted.
-  const isKept =
-    kind?.platform === 'canvas' && oldValue !== '' && (!hasAllMarks || /^ex$/i.test(oldValue));
-  const newValue = isKept ? oldValue : hasAllMarks ? String(scaledMark) : '';
+  const isCanvas = kind?.platform === 'canvas';
+  // Only Canvas has a word for a student who is excused.
+  const excusal = isCanvas && studentResults.some(({ isExcused }) => isExcused) ? 'EX' : '';
+  const ourValue = hasAllMarks ? String(scaledMark) : excusal;
+  // A student who is excused there stays excused, whatever was submitted.
+  const isKept = isCanvas && oldValue !== '' && (ourValue === '' || /^ex$/i.test(oldValue));
+  const newValue = isKept ? oldValue : ourValue;
   return { student, results, oldValue, newValue, isKept };
 }
 
@@ -128,8 +131,8 @@ const CANVAS_STUDENT_COLUMNS = [
 const escapeCell = (cell: string) => (cell === '-' ? cell : escapeFormula(cell));
 
 function rowsOf(
-  roster: Roster,
-  students: readonly Student[],
+  roster: ListedRoster,
+  students: readonly ListedStudent[],
   columns: readonly FilledColumn[],
   earlier: EarlierGradebook | undefined,
 ) {
@@ -172,7 +175,7 @@ function rowsOf(
   ];
 }
 
-function describeColumn({ kind }: Roster, column: FilledColumn): string[] {
+function describeColumn({ kind }: ListedRoster, column: FilledColumn): string[] {
   const { header, labs, maximum, isNew, cells } = column;
   const count = cells.filter(({ newValue, isKept }) => newValue !== '' && !isKept).length;
   const formatCells = (subset: readonly Cell[], describe: (cell: Cell) => string) =>

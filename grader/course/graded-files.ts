@@ -12,31 +12,46 @@ import { type FileChanges, filesIn } from './output-folder.ts';
 
 export const GRADED_FILES_FOLDER = 'graded-files';
 
-/** The labs that a submission builds on lie next to this folder, as they do in `work/`. */
-export const gradedFolder = (out: string, student: string, lab: string) =>
-  join(out, GRADED_FILES_FOLDER, lab, student, lab);
+interface VersionName {
+  readonly student: string;
+  readonly lab: string;
+  readonly conditions: { readonly files: string };
+  readonly isOther?: true;
+}
 
-/** The files to keep of this grading, in place of those of an earlier one. */
-export function gradedFilesOf(
-  out: string,
-  {
-    student,
-    lab,
-    copy,
-    report,
-  }: { student: string; lab: Lab; copy: SubmissionCopy; report: Report },
-): FileChanges {
-  const parent = join(gradedFolder('', student, lab.slug), '..');
-  const files = new Map<string, Buffer | undefined>(
-    filesIn(join(out, parent)).map((name) => [join(parent, name), undefined]),
-  );
+/** Holds all that is kept of a student's work on a lab. */
+export const keptFolder = (student: string, lab: string) => join(GRADED_FILES_FOLDER, lab, student);
+
+const parentOf = ({ student, lab, conditions, isOther }: VersionName) =>
+  join(keptFolder(student, lab), isOther ? `version-${conditions.files.slice(0, 8)}` : '');
+
+/** The labs that a submission builds on lie next to this folder, as they do in `work/`. */
+export const gradedFolder = (out: string, version: VersionName) =>
+  join(out, parentOf(version), version.lab);
+
+/** The files that are worth keeping of a grading, by their paths from the folder of all labs. */
+export function filesToKeep(lab: Lab, copy: SubmissionCopy, report: Report): Map<string, Buffer> {
+  const files = new Map<string, Buffer>();
   if (report.verdict !== 'failed' || report.problems.length > 0) return files;
   for (const [slug, sourceDir] of Object.entries({ ...copy.uses, [lab.slug]: copy.folder })) {
     const isStudentCode = sourceDir === join(copy.folder, '..', slug);
     for (const name of filesIn(sourceDir).filter((name) => isStudentCode || !isGraderFixture(name)))
-      files.set(join(parent, slug, name), readFileSync(join(sourceDir, name)));
+      files.set(join(slug, name), readFileSync(join(sourceDir, name)));
   }
   return files;
+}
+
+/** The changes that put the files of these versions in place of those of an earlier grading. */
+export function replaceKeptFiles(
+  out: string,
+  versions: readonly (readonly [VersionName, ReadonlyMap<string, Buffer>])[],
+): FileChanges {
+  const changes = new Map<string, Buffer | undefined>();
+  for (const folder of new Set(versions.map(([{ student, lab }]) => keptFolder(student, lab))))
+    for (const name of filesIn(join(out, folder))) changes.set(join(folder, name), undefined);
+  for (const [version, files] of versions)
+    for (const [name, contents] of files) changes.set(join(parentOf(version), name), contents);
+  return changes;
 }
 
 /** The files that a shard has kept, for the merged results. */

@@ -6,7 +6,7 @@ import { ZipError } from '../submission/zip.ts';
 import { canList, type DownloadItem, isUnpackedFrom, listItems } from './download.ts';
 import { readGradescopeMetadata } from './gradescope-metadata.ts';
 import type { QualifiedId, StudentKeys } from './keys.ts';
-import { type Matches, matchStudents } from './matching.ts';
+import { idsIn, type Matches, matchStudents } from './matching.ts';
 import { groupIntoUploads } from './uploads.ts';
 
 /** A folder or zip file that was searched. */
@@ -50,7 +50,7 @@ export async function locateUploads(
   base: DownloadItem,
   { isExplicit, roster }: LocateOptions,
 ): Promise<LocateResult> {
-  const rosterIds = new Set(students.flatMap(({ ids }) => ids));
+  const rosterIds = idsIn(students);
   const search = async (parent: DownloadItem): Promise<SearchedFolder> => {
     const items = (await listItems(parent)).filter(({ path }) => path !== roster);
     const matches = matchStudents(students, await listUploads(items, rosterIds));
@@ -117,7 +117,7 @@ async function searchThroughWrappers(
     return hasMatches(folder) ? folder : outermost;
   } catch (error) {
     if (!(error instanceof ZipError)) throw error;
-    const emptyResult = { byStudent: new Map(), unmatched: [], items: [] };
+    const emptyResult = { byStudent: new Map(), byTeam: new Map(), unmatched: [], items: [] };
     return { ...emptyResult, path: error.file, openError: error.message };
   }
 }

@@ -4,7 +4,7 @@
  */
 import { classifyHeader, normalizeHeader, subjectOf } from './columns.ts';
 import { CANVAS_ASSIGNMENT } from './platforms.ts';
-import type { Roster } from './roster.ts';
+import type { ListedRoster } from './roster.ts';
 import { RosterError } from './roster-error.ts';
 
 export interface GradedLab {
@@ -33,7 +33,7 @@ export interface MarkColumn {
   readonly isNew: boolean;
 }
 
-type RosterSheet = Pick<Roster, 'table' | 'kind' | 'students'>;
+type RosterSheet = Pick<ListedRoster, 'table' | 'kind' | 'students'>;
 
 /** Finds a column by its header or its Canvas assignment title. @throws {RosterError} */
 export function findMarkColumn(sheet: RosterSheet, name: string): string {

@@ -3,7 +3,7 @@
  * two students is assigned to neither, unless they are a team.
  */
 import { groupBy } from './group-by.ts';
-import { foldCase, isTeamId, normalizeName, type StudentKeys } from './keys.ts';
+import { foldCase, isTeamId, normalizeName, type StudentKeys, teamIdOf } from './keys.ts';
 import type { ParsedUpload } from './uploads.ts';
 
 export type UploadMatch = Pick<
@@ -14,6 +14,8 @@ export type UploadMatch = Pick<
 export interface Matches {
   /** By the keys of a roster row, as a student may have several. Unmatched rows are missing. */
   readonly byStudent: ReadonlyMap<StudentKeys, UploadMatch>;
+  /** The uploads under the name of each team, by `teamIdOf`. */
+  readonly byTeam: ReadonlyMap<string, readonly UploadMatch[]>;
   /** The uploads that match no student. */
   readonly unmatched: readonly ParsedUpload[];
 }
@@ -35,20 +37,47 @@ export function matchStudents(
   const candidatesOf = candidateFinder(uploads);
   const candidates = new Map(students.map((student) => [student, candidatesOf(student)]));
   const byTarget = groupBy([...candidates.values()].flat(), ({ target }) => [target]);
+  const teamsOf = ({ ids }: ParsedUpload) => ids.filter((id) => id.startsWith('group:'));
+  const teamOfStudent = new Map(students.map(({ name, team }) => [name, teamIdOf(team)]));
+  // An upload under the name of a team may also have the name or the id of somebody else.
+  const ownerDoubt = (upload: ParsedUpload) => {
+    const [team] = teamsOf(upload);
+    const other = byTarget.get(upload)?.find(({ student }) => teamOfStudent.get(student) !== team);
+    return team && other && `${upload.name} could be that of a team, or of ${other.student}`;
+  };
+  const matchOf = (upload: ParsedUpload, reason: string | undefined): UploadMatch =>
+    reason ? { upload: { type: 'unclear', reason } } : upload;
+  const byTeam = new Map<string, UploadMatch[]>(
+    [...groupBy(uploads, teamsOf)].map(([team, ofTeam]) => [
+      team,
+      ofTeam.map((upload) => matchOf(upload, ownerDoubt(upload))),
+    ]),
+  );
   const byStudent = new Map<StudentKeys, UploadMatch>();
   for (const [student, studentCandidates] of candidates) {
     const [candidate] = studentCandidates;
-    if (candidate === undefined) continue;
+    if (candidate === undefined) {
+      const [ofTeam] = byTeam.get(teamIdOf(student.team) ?? '') ?? [];
+      if (ofTeam) byStudent.set(student, ofTeam);
+      continue;
+    }
     const { target } = candidate;
     const conflict = byTarget.get(target)?.find((other) => conflictsWith(candidate, other));
     const reason =
       studentCandidates.length > 1
         ? `could be ${studentCandidates.map((match) => match.target.name).join(' or ')}`
         : conflict && `${target.name} could also be that of ${conflict.student}`;
-    byStudent.set(student, reason ? { upload: { type: 'unclear', reason } } : target);
+    byStudent.set(student, matchOf(target, reason ?? ownerDoubt(target)));
   }
-  return { byStudent, unmatched: uploads.filter((upload) => !byTarget.has(upload)) };
+  const unmatched = uploads.filter(
+    (upload) => !byTarget.has(upload) && teamsOf(upload).length === 0,
+  );
+  return { byStudent, byTeam, unmatched };
 }
+
+/** All that can identify an upload of these students. */
+export const idsIn = (students: readonly StudentKeys[]) =>
+  new Set(students.flatMap(({ ids, team }) => [ids, teamIdOf(team) ?? []].flat()));
 
 function conflictsWith(candidate: Candidate, other: Candidate): boolean {
   if (other.student === candidate.student || other.rank > candidate.rank) return false;

@@ -10,9 +10,10 @@ import { parse } from 'csv-parse/sync';
 import { decode } from '../text/decode.ts';
 import { normalizeHeader } from './columns.ts';
 import { parsePoints } from './mark-columns.ts';
-import { describeLateness, formatMark, type MarkedResult } from './marks.ts';
-import type { Roster } from './roster.ts';
-import type { Student } from './student.ts';
+import { describeAdjustment, describeLateness, formatMark, type MarkedResult } from './marks.ts';
+import { NO_LAB } from './results.ts';
+import type { ListedRoster } from './roster.ts';
+import type { ListedStudent } from './student.ts';
 
 export interface EarlierGradebook {
   readonly bytes: Buffer;
@@ -26,7 +27,7 @@ const formatTime = (time: Date) => `${time.toISOString().slice(0, 19)}+00:00`;
 const OUR_TIME = /^[\d-]{10}T[\d:]{8}\+00:00$/;
 
 /** Returns a function that gives a student's changed cells, by header. */
-export function worksheetCells({ kind, table, savedAt }: Roster, earlier?: EarlierGradebook) {
+export function worksheetCells({ kind, table, savedAt }: ListedRoster, earlier?: EarlierGradebook) {
   const { participantHeader = '', modifiedHeader = '', assignment } = kind ?? {};
   const markHeader = assignment?.mark ?? '';
   // The columns of feedback follow that time.
@@ -34,7 +35,7 @@ export function worksheetCells({ kind, table, savedAt }: Roster, earlier?: Earli
     .slice(table.header.indexOf(modifiedHeader) + 1)
     .find((name) => /feedback|[ck]omm?ent|opmerking|retroaliment/i.test(name));
   const earlierRows = new Map(rowsOf(earlier).map((row) => [row[participantHeader], row]));
-  return (student: Student, mark: string, results: readonly MarkedResult[]) => {
+  return (student: ListedStudent, mark: string, results: readonly MarkedResult[]) => {
     const cells = new Map<string, string>();
     if (mark === '' || modifiedHeader === '') return cells;
     const { columns } = student;
@@ -66,12 +67,18 @@ export function worksheetCells({ kind, table, savedAt }: Roster, earlier?: Earli
 }
 
 function commentOn(markedResult: MarkedResult): string {
-  const { mark, result } = markedResult;
+  const { mark, result, adjustments } = markedResult;
   const parts = (result.report?.parts ?? []).map(
     ({ id, earned, points }) => `${id} ${earned}/${points}`,
   );
-  const points = `${result.lab} ${formatMark(mark)}${parts.length > 1 ? ` (${parts.join(', ')})` : ''}.`;
-  return [points, describeLateness(markedResult)].filter(Boolean).join(' ');
+  const points = `${result.lab === NO_LAB ? '' : `${result.lab} `}${formatMark(mark)}${parts.length > 1 ? ` (${parts.join(', ')})` : ''}.`;
+  const sentences = [
+    points,
+    describeLateness(markedResult),
+    ...adjustments.map(describeAdjustment),
+  ];
+  // A bracket in a reason would end the comment early.
+  return sentences.filter(Boolean).join(' ').replaceAll('[', '(').replaceAll(']', ')');
 }
 
 function rowsOf(earlier: EarlierGradebook | undefined): Record<string, string | undefined>[] {

@@ -19,9 +19,9 @@ import { withTempFolder } from '../submission/temp-folder.ts';
 /** Contents by path, relative to the folder. `undefined` says that there is to be no such file. */
 export type FileChanges = ReadonlyMap<string, string | Buffer | undefined>;
 
-const REPLACED = 'replaced';
+export const REPLACED_FOLDER = 'replaced';
 /** Collects what a command replaces until it ends, so that a resumed command adds to it. */
-const UNFINISHED = join(REPLACED, 'unfinished');
+const UNFINISHED = join(REPLACED_FOLDER, 'unfinished');
 
 export const contentsOf = (file: string) => (existsSync(file) ? readFileSync(file) : undefined);
 
@@ -76,8 +76,8 @@ export function keepCopy(out: string, name: string): void {
 /** Ends a command. Returns the folder with what it has replaced, if it has replaced anything. */
 export function finishUpdates(out: string): string | undefined {
   if (!existsSync(join(out, UNFINISHED))) return undefined;
-  const numbers = readdirSync(join(out, REPLACED)).map((name) => Number(name) || 0);
-  const folder = join(out, REPLACED, String(Math.max(...numbers) + 1));
+  const numbers = readdirSync(join(out, REPLACED_FOLDER)).map((name) => Number(name) || 0);
+  const folder = join(out, REPLACED_FOLDER, String(Math.max(...numbers) + 1));
   renameSync(join(out, UNFINISHED), folder);
   return folder;
 }

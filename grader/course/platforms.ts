@@ -22,7 +22,7 @@ export interface RosterKind {
   readonly roleHeader?: string | undefined;
 }
 
-export function detectRosterKind(table: Table): RosterKind | undefined {
+export function detectRosterKind(table: Pick<Table, 'header' | 'rows'>): RosterKind | undefined {
   const byName = new Map(table.header.map((header) => [normalizeHeader(header), header]));
   const hasHeaders = (...names: string[]) => names.every((name) => byName.has(name));
   const assignmentFields = (markName: string, maximumName: string) => {
@@ -80,7 +80,7 @@ const MOODLE_WORKSHEET = 'a Moodle grading worksheet';
  * column in parentheses, as `Last modified (grade)` does, and the maximum is in the column after
  * the mark.
  */
-function detectWorksheet({ header, rows }: Table): RosterKind | undefined {
+function detectWorksheet({ header, rows }: Pick<Table, 'header' | 'rows'>): RosterKind | undefined {
   const parenthesizedNameOf = (name: string) => {
     const [, text] = /\((.+)\)$/.exec(name.normalize('NFKC')) ?? [];
     return text && normalizeHeader(text);

@@ -8,18 +8,11 @@ import { existsSync, mkdirSync, symlinkSync, truncateSync, writeFileSync } from 
 import { dirname, join } from 'node:path';
 import { promisify } from 'node:util';
 import { isIgnored } from '../bundler/file-names.ts';
-import { hasSupportedExtension, LIMITS } from '../submission/collect.ts';
+import { hasSupportedExtension, isSource, LIMITS } from '../submission/collect.ts';
 import { ZIP_LIMITS } from '../submission/unpack.ts';
 import { isZip } from '../submission/zip.ts';
+import type { Commit, GitCommit } from './history.ts';
 import type { Upload } from './student.ts';
-
-export interface Commit {
-  readonly id: string;
-  /** The committer's date, ISO 8601. The student's own machine has written it. */
-  readonly at: string;
-  /** When Classroom 50 first saw the commit, if it has tagged it. */
-  readonly pushedAt?: string | undefined;
-}
 
 /** A clone that cannot be used. The message is worded to follow "the repository". */
 export class RepositoryError extends Error {
@@ -58,20 +51,57 @@ async function git(repository: string, args: readonly string[], input = ''): Pro
 const linesOf = (output: Buffer) => output.toString().split('\n').filter(Boolean);
 
 /**
- * The states that the checked-out branch has had, newest first. The commits of a merged branch are
- * not among them: they arrived with the merge.
+ * All commits of the checked-out branch, through any parent, each before its parents.
+ *
+ * @param labs the labs whose files are graded; all if it is not known
  * @throws {RepositoryError}
  */
-export async function commitsOf(repository: string): Promise<Commit[]> {
-  const args = ['--first-parent', '--timestamp', '--ignore-missing', 'HEAD', '--'];
-  const lines = linesOf(await git(repository, ['rev-list', ...args]));
-  const pushTimes = await pushTimesOf(repository);
-  return lines.map((line) => {
-    const [seconds, id = ''] = line.split(' ');
-    const at = new Date(Math.min(Number(seconds), LAST_SECOND) * 1000).toISOString();
-    const pushedAt = pushTimes.get(id);
-    return { id, at, ...(pushedAt && { pushedAt }) };
-  });
+export async function historyOf(
+  repository: string,
+  labs?: readonly string[],
+): Promise<GitCommit[]> {
+  const format = ['--no-commit-header', '--format=%H,%at,%ct,%P'];
+  const args = ['rev-list', '--topo-order', ...format, '--ignore-missing', 'HEAD', '--'];
+  const commits = linesOf(await git(repository, args)).map((line) => line.split(','));
+  const [pushTimes, changedPaths] = await Promise.all([
+    pushTimesOf(repository),
+    changedPathsOf(
+      repository,
+      commits.map(([id = '']) => id),
+    ),
+  ]);
+  const hasWorkFolder = changedPaths
+    .values()
+    .some((paths) => paths.some((path) => path.startsWith('work/')));
+  const isWork = (path: string) =>
+    hasWorkFolder
+      ? isSource(path) &&
+        (labs?.map((lab) => `work/${lab}/`) ?? ['work/']).some((folder) => path.startsWith(folder))
+      : (isSource(path) || isZip(path)) && !COURSE_FOLDER.test(path);
+  const millisecondsOf = (seconds = '') => 1000 * Math.min(Number(seconds) || 0, LAST_SECOND);
+  return commits.map(([id = '', authored, committed, parents = '']) => ({
+    id,
+    parents: parents.split(' ').filter(Boolean),
+    authoredMs: millisecondsOf(authored),
+    committedMs: millisecondsOf(committed),
+    changesWork: changedPaths.get(id)?.some(isWork) ?? false,
+    pushedAt: pushTimes.get(id),
+  }));
+}
+
+/** The paths that each commit changes. A merge changes what it takes from none of its parents. */
+async function changedPathsOf(repository: string, ids: readonly string[]) {
+  const args = ['diff-tree', '--stdin', '--root', '-r', '-c', '--name-only', '--no-renames', '-z'];
+  const output = await git(repository, args, ids.map((id) => `${id}\n`).join(''));
+  const pathsById = new Map(ids.map((id) => [id, [] as string[]]));
+  let paths: string[] = [];
+  // Each id is followed by its paths.
+  for (const word of output.toString().split('\0')) {
+    const next = pathsById.get(word);
+    if (next) paths = next;
+    else paths.push(word);
+  }
+  return pathsById;
 }
 
 const LAST_SECOND = Date.UTC(9999, 11, 31) / 1000;

@@ -19,8 +19,10 @@ import * as z from 'zod';
 import { makeFolders } from '../os/files.ts';
 import { ISOLATIONS } from '../os/isolation.ts';
 import { reportSchema } from '../report/schema.ts';
+import type { Report } from '../results/report.ts';
 import { entriesIn } from '../submission/read.ts';
 import { GRADED_FILES_FOLDER } from './graded-files.ts';
+import { REPLACED_FOLDER } from './output-folder.ts';
 
 /** The inputs of a result: equal conditions and equal files give an equal report. */
 const gradingInputsSchema = z.strictObject({
@@ -41,27 +43,28 @@ const gradingInputsSchema = z.strictObject({
  * be identified. `grader`: the grader or the machine failed.
  */
 const causeSchema = z.enum(['absent', 'submission', 'grader']);
-const resultLineSchema = z.strictObject({
-  version: z.literal(1),
-  student: z.string(),
-  lab: z.string(),
+/** What is known about one version of a student's work. */
+const versionFields = {
   conditions: gradingInputsSchema,
   /** The message that explains why nothing was graded. */
   trouble: z.string().optional(),
   cause: causeSchema.optional(),
   /** The names of the first few submitted files that no lab can use. */
   leftOut: z.array(z.string()).optional(),
-  /** Upload metadata, stored because `lab merge` has no access to the download. */
-  platformTime: z.string().optional(),
   isMarkedLate: z.literal(true).optional(),
-  /** The folder or file in the download. The members of a team have the same. */
+  /** The folder or file in the download. */
   uploadName: z.string().optional(),
+  /** The teammate whose row of the roster says when it was handed in. */
+  timedBy: z.string().optional(),
   /** The commit that was graded, if it was chosen by the deadline. */
   commit: z
-    .strictObject({ id: z.string(), at: z.string(), pushedAt: z.string().optional() })
+    .strictObject({
+      id: z.string(),
+      at: z.string(),
+      otherAt: z.string().optional(),
+      pushedAt: z.string().optional(),
+    })
     .optional(),
-  /** What the other commits that were tried have earned, by id. */
-  otherCommits: z.record(z.string(), z.number()).optional(),
   fingerprints: z
     .strictObject({
       files: z.record(z.string(), z.string()),
@@ -69,6 +72,22 @@ const resultLineSchema = z.strictObject({
     })
     .optional(),
   report: reportSchema.optional(),
+};
+const resultLineSchema = z.strictObject({
+  version: z.literal(1),
+  student: z.string(),
+  lab: z.string(),
+  /** These two are stored because `lab merge` has no access to the download. */
+  platformTime: z.string().optional(),
+  team: z.string().optional(),
+  /** The version that is undecided, or else the best one without late days. */
+  ...versionFields,
+  /** Further commits and uploads. Late days can make one of them count. */
+  otherVersions: z.array(z.strictObject(versionFields)).optional(),
+  /** Identifies the deadline and the policy by which the versions were chosen. */
+  terms: z.string().optional(),
+  /** Only earlier releases wrote this: the points of the commits that did not count. */
+  otherCommits: z.record(z.string(), z.number()).optional(),
 });
 
 export const SKIPPED_FILES_MAX = 20;
@@ -80,6 +99,26 @@ export type GradingInputs = z.infer<typeof gradingInputsSchema>;
 export type FailureCause = z.infer<typeof causeSchema>;
 export type ResultLine = z.infer<typeof resultLineSchema>;
 
+/** A line about only one version. `isOther` is set unless that is the line's own. */
+export type GradedVersion = Omit<ResultLine, 'otherVersions'> & { readonly isOther?: true };
+
+export function versionsIn({ otherVersions = [], ...line }: ResultLine): GradedVersion[] {
+  const { version, student, lab, team } = line;
+  const common = { version, student, lab, ...(team && { team }), isOther: true } as const;
+  return [line, ...otherVersions.map((other) => ({ ...common, ...other }))];
+}
+
+/** The line with another report for each of its versions. */
+export async function mapReports(
+  line: ResultLine,
+  change: (report: Report) => Report | Promise<Report>,
+): Promise<ResultLine> {
+  const changed = async <T extends Pick<ResultLine, 'report'>>(version: T) =>
+    version.report ? { ...version, report: await change(version.report) } : version;
+  const otherVersions = line.otherVersions && (await Promise.all(line.otherVersions.map(changed)));
+  return { ...(await changed(line)), ...(otherVersions && { otherVersions }) };
+}
+
 export const RESULTS_FILE = 'results.jsonl';
 /** How every line that `ResultLog` writes begins. */
 const LINE_START = '{"version":1,"student":';
@@ -88,7 +127,9 @@ export const resultsFile = (out: string) => join(out, RESULTS_FILE);
 
 /** Whether batches wrote this folder: one, or one for each assignment of a term. */
 export function isResultsFolder(folder: string): boolean {
-  const folders = (entriesIn(folder) ?? []).filter((entry) => entry.isDirectory());
+  const folders = (entriesIn(folder) ?? []).filter(
+    (entry) => entry.isDirectory() && entry.name !== REPLACED_FOLDER,
+  );
   const isOfAssignment = ({ name }: { name: string }) =>
     fileStartsWith(resultsFile(join(folder, name)), LINE_START);
   return isFolderOfBatch(folder) || (folders.length > 0 && folders.every(isOfAssignment));

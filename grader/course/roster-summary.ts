@@ -1,14 +1,15 @@
 /** Summarises how a roster was read, so that the instructor can check it before grading. */
 
 import { relative } from 'node:path';
+import { formatTime } from '../lab/course-text.ts';
 import { plural } from '../results/text.ts';
 import type { Deadline } from './deadline.ts';
 import type { RosterEntries } from './entries.ts';
-import { daysLate } from './late.ts';
+import { daysLate, type Terms } from './late.ts';
 import type { LocateResult } from './locate.ts';
 import type { RosterKind } from './platforms.ts';
 import type { RosterText } from './roster-text.ts';
-import type { Student, Upload } from './student.ts';
+import { type HandIn, handInsOf, type Student, type Upload } from './student.ts';
 import { separatorName, type Table } from './table.ts';
 
 /** A label and its text, such as `['Times', '02.12.2026 00:30 is 2 December 2026, 00:30']`. */
@@ -66,43 +67,45 @@ export function describeFile(
   ]);
 }
 
+/** @param termsOf the deadline of a student, with all extensions */
 export function describeDeadline(
-  deadline: Deadline | undefined,
+  deadline: Deadline,
   students: readonly Student[],
+  termsOf: (student: Student) => Terms | undefined,
 ): readonly SummaryLine[] {
-  if (deadline === undefined) return [];
-  const { graceHours, iso } = deadline;
-  const timedStudents = students.filter(({ submittedAt }) => submittedAt !== undefined);
-  const lateStudents = timedStudents.filter(({ submittedAt = '', extensionDays }) => {
-    const times = { submittedMs: Date.parse(submittedAt), dueMs: Date.parse(iso) };
-    return daysLate({ ...times, extensionDays, graceHours }) > 0;
-  });
-  const repositoryCount = students.filter(({ hasCommits }) => hasCommits).length;
-  const lateNames = abbreviateList(lateStudents.map(({ name }) => name));
+  const namesOf = (some: readonly Student[]) => abbreviateList(some.map(({ name }) => name));
+  const withHandIn = (matches: (handIn: HandIn) => unknown) =>
+    students.filter((student) => handInsOf(student).some(matches));
+  const timed = withHandIn(({ submittedAt }) => submittedAt);
+  const committing = withHandIn(({ hasCommits }) => hasCommits);
+  const dated = withHandIn(({ submittedAt, hasCommits }) => submittedAt ?? hasCommits);
+  const untimed = withHandIn(
+    ({ upload, submittedAt, hasCommits }) => upload.type !== 'none' && !submittedAt && !hasCommits,
+  );
+  const late = timed.filter((student) =>
+    handInsOf(student).every(({ submittedAt }) => daysLate(termsOf(student), submittedAt) > 0),
+  );
   const latenessText =
     [
-      timedStudents.length > 0 &&
-        `${lateStudents.length} of ${timedStudents.length} handed in late${lateNames && `: ${lateNames}`}`,
-      repositoryCount > 0 && `the dates of commits count for ${plural(repositoryCount, 'student')}`,
+      timed.length > 0 &&
+        `${late.length} of ${timed.length} handed in late${late.length > 0 ? `: ${namesOf(late)}` : ''}`,
+      committing.length > 0 &&
+        `the dates of commits count for ${plural(committing.length, 'student')}`,
     ]
       .filter(Boolean)
       .join('; ') || 'nobody counts as late, as there is no time of any hand-in';
-  const extensions = students.flatMap(({ name, extensionDays, submittedAt, hasCommits }) =>
-    extensionDays > 0 && (submittedAt || hasCommits)
-      ? `${name} by ${plural(Number(extensionDays.toFixed(2)), 'day')}`
-      : [],
-  );
-  const graceText = graceHours > 0 ? `, and ${graceHours} hours of grace` : '';
-  const untimedStudents = students.filter(
-    ({ upload, submittedAt, hasCommits }) => upload.type !== 'none' && !submittedAt && !hasCommits,
-  );
-  const names = abbreviateList(untimedStudents.map(({ name }) => name));
+  const extensions = dated.flatMap((student) => {
+    const { deadlineMs = 0, zone } = termsOf(student) ?? {};
+    const isExtended = deadlineMs > Date.parse(deadline.iso);
+    return isExtended ? `${student.name} (${formatTime(deadlineMs, zone)})` : [];
+  });
+  const graceText = deadline.graceHours > 0 ? `, and ${deadline.graceHours} hours of grace` : '';
   return dropEmptyLines([
     ['Deadline', `${deadline.times.description}${graceText}; ${latenessText}`],
     ['Extended', abbreviateList(extensions)],
     [
       'No time',
-      names && timedStudents.length + repositoryCount > 0 ? `${names}: counted as on time` : '',
+      untimed.length > 0 && dated.length > 0 ? `${namesOf(untimed)}: counted as on time` : '',
     ],
   ]);
 }
@@ -124,7 +127,9 @@ export function describeUploads(
   ];
   const searchedStudents = students.filter(({ upload }) => upload.type !== 'explicit-path');
   const namesByUploadType = (...types: Upload['type'][]) =>
-    searchedStudents.filter(({ upload }) => types.includes(upload.type)).map(({ name }) => name);
+    searchedStudents
+      .filter((student) => handInsOf(student).some(({ upload }) => types.includes(upload.type)))
+      .map(({ name }) => name);
   const ambiguities = searchedStudents.flatMap(({ name, upload }) =>
     upload.type === 'unclear' ? `${name}: ${upload.reason}` : [],
   );

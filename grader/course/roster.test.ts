@@ -7,7 +7,8 @@ import { dirname, join, relative, sep } from 'node:path';
 import { zipSync } from 'fflate';
 import iconv from 'iconv-lite';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
-import { applyLatePenalty } from './late.ts';
+import { deadlineSummaryOf } from '../testing/marks.ts';
+import { daysLate, termsOf } from './late.ts';
 import { ResultLog, resultsFile } from './results.ts';
 import { type RosterOptions, readRoster } from './roster.ts';
 import type { Student } from './student.ts';
@@ -21,7 +22,7 @@ afterEach(() => rmSync(tempDir, { recursive: true, force: true }));
 async function readCsv(csv: string | Buffer, options: RosterOptions = {}) {
   writeFileSync(join(tempDir, 'roster.csv'), csv);
   const roster = await readRoster(join(tempDir, 'roster.csv'), options);
-  const summary = [...roster.summary, ...roster.uploadSummary]
+  const summary = [...roster.summary, ...deadlineSummaryOf(roster), ...roster.uploadSummary]
     .map((line) => line.join(': '))
     .join('\n');
   return { ...roster, summary };
@@ -350,7 +351,8 @@ describe('an extension', () => {
     const csv = `Identifier,Full name,${column},Grade,Maximum Grade,Last modified (submission),Last modified (grade),Feedback comments
 Participant 7,Al One,"${cell}",,20.00,"Friday, 4 December 2026, 9:00 PM","9 December 2026, 9:00 AM","until: 9 December 2026, 9:00 AM"`;
     const { students } = await readCsv(csv, { due: policy.due, timezone: 'Europe/Berlin' });
-    return applyLatePenalty(20, students[0] as Student, policy).daysLate;
+    const [student] = students as [Student];
+    return daysLate(termsOf({ ...policy, zone: 'Europe/Berlin' }, student), student.submittedAt);
   }
 
   test.each([

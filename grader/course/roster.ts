@@ -8,25 +8,28 @@ import { existsSync, statSync } from 'node:fs';
 import { basename, dirname, resolve } from 'node:path';
 import { ZipError } from '../submission/zip.ts';
 import { readBounded } from './bounded-file.ts';
-import { deadlineOf, parseTimeCell, TimeColumn, type TimeOptions } from './deadline.ts';
+import {
+  type Deadline,
+  deadlineOf,
+  parseTimeCell,
+  TimeColumn,
+  type TimeOptions,
+} from './deadline.ts';
 import { type DownloadItem, listItems, statDownload } from './download.ts';
 import { checkName, parseEntries, type RosterEntry } from './entries.ts';
-import { type ExtensionList, withListedExtensions } from './extension-list.ts';
 import { groupBy } from './group-by.ts';
+import { foldCase, type StudentKeys } from './keys.ts';
 import { type LocateResult, listUploads, locateUploads } from './locate.ts';
-import type { UploadMatch } from './matching.ts';
+import { idsIn, type Matches, matchStudents, type UploadMatch } from './matching.ts';
+import { keysOf } from './people.ts';
 import { detectRosterKind, type RosterKind } from './platforms.ts';
 import { repositoryOf } from './repository.ts';
 import { RosterError } from './roster-error.ts';
-import {
-  describeDeadline,
-  describeFile,
-  describeUploads,
-  type SummaryLine,
-} from './roster-summary.ts';
+import { describeFile, describeUploads, type SummaryLine } from './roster-summary.ts';
 import { rosterTextOf } from './roster-text.ts';
-import type { Student, Upload } from './student.ts';
+import type { HandIn, ListedStudent, Student, Upload } from './student.ts';
 import { readTable, type Table } from './table.ts';
+import { NO_TEAMS, shareWithinTeams, type TeamList, withListedTeams } from './teams.ts';
 
 /** A gradebook of 10,000 students and 200 assignments is smaller. */
 export const ROSTER_BYTES_MAX = 16 * 1024 * 1024;
@@ -42,7 +45,12 @@ export interface RosterOptions extends TimeOptions {
   readonly submissions?: string | undefined;
   /** Upload metadata saved by an earlier batch, by student name. It replaces the download. */
   readonly storedMatches?: ReadonlyMap<string, Omit<Match, 'upload'>>;
-  readonly extensionList?: ExtensionList | undefined;
+  /** Takes the place of the roster's own teams. */
+  readonly teamList?: TeamList | undefined;
+  /** Each student has only their own upload, as in an exam. */
+  readonly ignoresTeams?: boolean;
+  /** Those to whom a list gives an extension. It settles one in the roster that cannot be read. */
+  readonly extended?: readonly string[];
   /** The deadline as typed. Lateness must not depend on how an ambiguous time is read. */
   readonly due?: string | undefined;
   /** @default 0 */
@@ -51,25 +59,29 @@ export interface RosterOptions extends TimeOptions {
   readonly lab?: string | undefined;
 }
 
-/** An earlier batch knows whether it has graded a commit. */
-type Match = UploadMatch & { readonly commit?: unknown };
+/** An earlier batch knows the team, and whether it has graded a commit. */
+type Match = UploadMatch & { readonly commit?: unknown; readonly team?: string | undefined };
 
-export interface Roster {
-  /** The students, sorted by name so that shards and reruns see the same order. */
-  readonly students: readonly Student[];
+/** What the files of a batch need of a roster. */
+export interface ListedRoster {
+  readonly students: readonly ListedStudent[];
   readonly table: Pick<Table, 'header' | 'rows'>;
   readonly kind?: RosterKind | undefined;
   /** The code page of the file, if it had to be guessed. */
   readonly guessedEncoding?: string | undefined;
   /** When the file was last written, which is when it was downloaded. */
-  readonly savedAt?: Date;
+  readonly savedAt?: Date | undefined;
+}
+
+export interface Roster extends ListedRoster {
+  /** The students, sorted by name so that shards and reruns see the same order. */
+  readonly students: readonly Student[];
   readonly summary: readonly SummaryLine[];
   /** The summary of where the uploads were found, and which are missing. */
   readonly uploadSummary: readonly SummaryLine[];
   /** Where the uploads were searched for, if they were. */
   readonly location?: LocateResult | undefined;
-  /** ISO 8601. */
-  readonly due?: string | undefined;
+  readonly deadline?: Deadline | undefined;
 }
 
 /** @throws {RosterError} */
@@ -92,29 +104,66 @@ async function rosterFromDownload(download: DownloadItem, options: RosterOptions
     const [upload] = await listUploads(items);
     if (upload?.platform === undefined) items = await listItems(firstItem);
   }
-  const uploads = await listUploads(items);
+  // The list of teams names students who have no upload of their own.
+  const teamList = (!options.ignoresTeams && options.teamList) || NO_TEAMS;
+  const members = [
+    ...new Map(teamList.memberships.map(({ who }) => [foldCase(who), who])).values(),
+  ];
+  const listed = withListedTeams(members.map(entryNamed), teamList);
+  const keys = listed.map((entry) => entry.keys);
+  const uploads = await listUploads(items, idsIn(keys));
   if (uploads.length === 0) throw new RosterError('it lists nobody');
+  const matches = matchStudents(keys, uploads);
   const header = ['student', ...(uploads.some(({ platform }) => platform) ? ['name'] : [])];
-  const students = uploads.map(({ name, platform, aliases, ...match }, i) => {
-    checkName(name, 'folder');
-    const fullName = platform === undefined ? '' : aliases.join(', ');
-    const columns = { student: name, name: fullName };
-    const entry = { name, fullName, line: i + 1, extensionDays: 0, columns };
-    return withMatch(entry, { ...match, ...(platform && { platform }) });
-  });
-  const timedRoster = applyTimes(students, options);
+  const entries = [
+    ...listed.map((entry) =>
+      withMatch(entry, matches.byStudent.get(entry.keys) ?? { upload: { type: 'none' } }),
+    ),
+    ...matches.unmatched.map(({ name, aliases, ...match }) => {
+      const fullName = match.platform === undefined ? '' : aliases.join(', ');
+      return withMatch(
+        { ...entryNamed(name), fullName, columns: { student: name, name: fullName } },
+        match,
+      );
+    }),
+  ].map((entry, i) => ({ ...entry, line: i + 1 }));
+  const timedRoster = applyTimes(entries, options);
+  const teams = shareWithinTeams(timedRoster.students, teamUploadsIn(matches));
   const noun = uploads.every(({ upload }) => upload.type === 'folder') ? 'folders' : 'hand-ins';
+  const owners = members.length > 0 ? 'of students and teams' : 'one for each student';
   return {
-    students: timedRoster.students,
+    students: teams.students,
     table: { header, rows: [] },
     summary: [
-      ['Roster', `the ${students.length} ${noun} in ${download.name}, one for each student`],
+      ['Roster', `the ${uploads.length} ${noun} in ${download.name}, ${owners}`],
+      ...teams.summary,
       ...timedRoster.summary,
     ],
     uploadSummary: [],
-    due: timedRoster.due,
+    deadline: timedRoster.deadline,
   };
 }
+
+/** A student of whom only a name is known. @throws {RosterError} */
+function entryNamed(name: string) {
+  checkName(name, 'folder');
+  const keys: StudentKeys = {
+    name,
+    ids: [`personal:${name}`, `github:${foldCase(name)}`],
+    aliases: [name],
+  };
+  return {
+    name,
+    fullName: '',
+    line: 0,
+    extensionDays: 0,
+    columns: { student: name, name: '' },
+    keys,
+  };
+}
+
+const teamUploadsIn = (matches: Matches | undefined) => (teamId: string) =>
+  (matches?.byTeam.get(teamId) ?? []).map(handInOf);
 
 const MISREAD_REASON = 'no hand-in has this name, which may be misread without --encoding';
 
@@ -137,16 +186,19 @@ async function rosterFromCsv(path: string, options: RosterOptions): Promise<Rost
       `${options.lab === undefined ? 'name the lab with --lab, or ' : ''}take out the columns of other assignments`,
     );
   }
-  const location = options.storedMatches
-    ? undefined
-    : await locateDownload(path, rosterEntries.entries, options);
-  const matches = location?.type === 'found' ? location.folder.byStudent : undefined;
+  const teamList = options.ignoresTeams ? NO_TEAMS : options.teamList;
+  const listed = teamList
+    ? withListedTeams(rosterEntries.entries, teamList)
+    : rosterEntries.entries;
+  const location = options.storedMatches ? undefined : await locateDownload(path, listed, options);
+  const matches = location?.type === 'found' ? location.folder : undefined;
   // If the code page is guessed wrongly, a student's upload is among those that match nobody.
   const mayBeMisread =
     decoded.ambiguousWord !== undefined &&
     location?.type === 'found' &&
     location.folder.unmatched.length > 0;
-  const entries = rosterEntries.entries.map(({ dir, keys, ...entry }) => {
+  const entries = listed.map(({ dir, ...entry }) => {
+    const { keys } = entry;
     const isMisread =
       mayBeMisread && /[^\0-\x7f]/.test([keys.name, ...keys.ids, ...keys.aliases].join());
     const upload: Upload = dir
@@ -154,15 +206,19 @@ async function rosterFromCsv(path: string, options: RosterOptions): Promise<Rost
       : isMisread
         ? { type: 'unclear', reason: MISREAD_REASON }
         : { type: 'none' };
-    const match = matches?.get(keys) ?? { ...options.storedMatches?.get(entry.name), upload };
+    const match = matches?.byStudent.get(keys) ?? {
+      ...options.storedMatches?.get(entry.name),
+      upload,
+    };
     // A student may have resubmitted since the roster was exported, so prefer the upload's time.
     const isOutdated = kind?.platform === 'gradescope' && match.platformTime !== undefined;
     return withMatch(isOutdated ? { ...entry, time: undefined } : entry, match);
   });
-  const { students, summary, due } = applyTimes(
-    entries,
-    options,
-    rosterEntries.possibleTimeColumns,
+  const timedRoster = applyTimes(entries, options, rosterEntries.possibleTimeColumns);
+  const { students, summary } = shareWithinTeams(
+    timedRoster.students,
+    teamUploadsIn(matches),
+    teamList ? undefined : rosterEntries.teamHeader,
   );
   return {
     students,
@@ -179,10 +235,11 @@ async function rosterFromCsv(path: string, options: RosterOptions): Promise<Rost
         students: students.length,
       }),
       ...summary,
+      ...timedRoster.summary,
     ],
     uploadSummary: describeUploads(students, location, dirname(resolve(path))),
     location,
-    due,
+    deadline: timedRoster.deadline,
   };
 }
 
@@ -210,23 +267,26 @@ const resolveStudentDir = (roster: string, dir: string) =>
 
 type MatchedEntry = Omit<Student, 'submittedAt'> & Pick<RosterEntry, 'time' | 'extensions'>;
 
+function handInOf({ upload, isMarkedLate, platform, commit }: Match): HandIn {
+  // An upload to a platform may contain a repository, but its time is that of the upload.
+  const hasCommits = commit !== undefined || (!platform && repositoryOf(upload));
+  return { upload, ...(hasCommits && { hasCommits: true }), ...(isMarkedLate && { isMarkedLate }) };
+}
+
 /** Adds the upload, and uses the platform's timestamp if the roster has none. */
-function withMatch(
-  entry: Omit<RosterEntry, 'dir' | 'keys'>,
-  { upload, platformTime, isMarkedLate, platform, commit }: Match,
-): MatchedEntry {
+function withMatch({ keys, ...entry }: Omit<RosterEntry, 'dir'>, match: Match): MatchedEntry {
+  const { platformTime } = match;
   const time =
     entry.time ??
     (platformTime ? parseTimeCell(`the submission of ${entry.name}`, platformTime) : undefined);
-  // An upload to a platform may contain a repository, but its time is that of the upload.
-  const hasCommits = !time && (commit !== undefined || (!platform && repositoryOf(upload)));
+  const { hasCommits, ...handIn } = handInOf(match);
   return {
     ...entry,
-    ...(hasCommits ? { hasCommits: true } : {}),
-    upload,
+    ...handIn,
+    ...(hasCommits && !time && { hasCommits }),
+    team: match.team ?? keys.team,
     time,
     ...(platformTime ? { platformTime } : {}),
-    ...(isMarkedLate ? { isMarkedLate } : {}),
   };
 }
 
@@ -236,10 +296,12 @@ function applyTimes(
   options: RosterOptions,
   possibleTimeColumns: readonly string[] = [],
 ) {
-  const { extensionList } = options;
-  const entries = extensionList
-    ? withListedExtensions(rosterEntries, extensionList)
-    : rosterEntries;
+  const extended = new Set(options.extended?.map(foldCase));
+  const entries = rosterEntries.map((entry) =>
+    entry.extensions?.unreadable.length && keysOf(entry).some((key) => extended.has(key))
+      ? { ...entry, extensions: { ...entry.extensions, unreadable: [] } }
+      : entry,
+  );
   const times = new TimeColumn(
     [
       ...entries.flatMap(({ time }) => time ?? []),
@@ -265,10 +327,9 @@ function applyTimes(
   const students = latest
     .map((entry): Student => {
       const { time, extensions, ...student } = entry;
-      if (time === undefined && !student.hasCommits) return student;
       return {
         ...student,
-        ...(deadline && { extensionDays: times.extensionOf(entry)(Date.parse(deadline.iso)) }),
+        ...(deadline && times.extensionOf(entry)),
         ...(time && { submittedAt: new Date(times.instantOf(time)).toISOString() }),
       };
     })
@@ -276,9 +337,8 @@ function applyTimes(
   const summary: SummaryLine[] = [
     ...(duplicates.length > 0 ? [['Twice', duplicates.join('; ')] as const] : []),
     ...(times.description ? [['Times', times.description] as const] : []),
-    ...describeDeadline(deadline, students),
   ];
-  return { students, summary, due: deadline?.iso };
+  return { students, summary, deadline };
 }
 
 /** Keeps the latest submission of each student. @throws {RosterError} if that is ambiguous */

@@ -2,7 +2,7 @@
 import { type ScenarioResult, scenariosIn } from '../results/report.ts';
 import { groupBy } from './group-by.ts';
 import type { MarkedResult } from './marks.ts';
-import type { Student } from './student.ts';
+import type { ListedStudent } from './student.ts';
 
 export interface MarkDistribution {
   readonly count: number;
@@ -38,18 +38,25 @@ export function distributionOf(results: readonly MarkedResult[]): MarkDistributi
 }
 
 export interface StudentScenarioResult {
-  readonly student: Student;
+  readonly student: ListedStudent;
+  readonly result: MarkedResult['result'];
   readonly scenario: ScenarioResult;
   /** The points of the whole submission. */
   readonly earned: number;
 }
 
 const scenarioResultsIn = (results: readonly MarkedResult[]): StudentScenarioResult[] =>
-  results.flatMap(({ student, result: { report } }) =>
-    report
-      ? scenariosIn(report).map((scenario) => ({ student, scenario, earned: report.earned }))
-      : [],
-  );
+  results.flatMap(({ student, result }) => {
+    const { report } = result;
+    return report
+      ? scenariosIn(report).map((scenario) => ({
+          student,
+          result,
+          scenario,
+          earned: report.earned,
+        }))
+      : [];
+  });
 
 const isFailed = ({ scenario }: StudentScenarioResult) => scenario.verdict === 'failed';
 

@@ -1,26 +1,44 @@
-import type { DownloadItem } from './download.ts';
-
 /** One student of a class, as the roster and the download describe them. */
-export interface Student {
+import { relative } from 'node:path';
+import type { DownloadItem } from './download.ts';
+import type { Extension } from './late.ts';
+
+/** What the roster says about a student. It is stored with the results, unlike the download. */
+export interface ListedStudent extends Extension {
   /** Unique, and safe as a file name. */
   readonly name: string;
   /** The personal name, for pages; '' if the roster has none. */
   readonly fullName: string;
   /** The line number in the roster. The gradebook keeps this order. */
   readonly line: number;
-  readonly upload: Upload;
   /** ISO 8601. */
-  readonly submittedAt?: string;
-  /** The raw submission time from the download, if any. */
-  readonly platformTime?: string;
-  /** Canvas says that an upload was late, but not by how much. */
-  readonly isMarkedLate?: true;
-  /** Only the commits of a repository say when the work was done. */
-  readonly hasCommits?: true;
-  readonly extensionDays: number;
+  readonly submittedAt?: string | undefined;
+  /** The name of the team, or else that of the upload which its members share. */
+  readonly team?: string | undefined;
   /** All columns of the roster, for the export. */
   readonly columns: Readonly<Record<string, string>>;
 }
+
+export interface HandIn {
+  readonly upload: Upload;
+  /** ISO 8601. */
+  readonly submittedAt?: string | undefined;
+  /** The teammate from whose row of the roster that time is. */
+  readonly timedBy?: string | undefined;
+  /** Canvas says that an upload was late, but not by how much. */
+  readonly isMarkedLate?: true | undefined;
+  /** Only the commits of a repository say when the work was done. */
+  readonly hasCommits?: true | undefined;
+}
+
+export interface Student extends ListedStudent, HandIn {
+  /** The raw submission time from the download, if any. */
+  readonly platformTime?: string;
+  /** All that the team has handed in. It takes the place of the student's own hand-in. */
+  readonly teamHandIns?: readonly HandIn[];
+}
+
+export const handInsOf = (student: Student): readonly HandIn[] => student.teamHandIns ?? [student];
 
 export type Upload =
   | { readonly type: 'none' }
@@ -38,4 +56,12 @@ export interface UploadedFile {
   readonly name: string;
   /** Canvas numbers uploads in the order of their arrival. */
   readonly attachmentId?: number | undefined;
+}
+
+/** The folder in the download, or the latest of the files. */
+export function uploadNameOf(upload: Upload): string | undefined {
+  if (upload.type === 'explicit-path') return relative('.', upload.path);
+  if (upload.type === 'folder') return upload.item.name;
+  const files = upload.type === 'files' ? upload.files : [];
+  return files.toSorted((a, b) => (b.attachmentId ?? 0) - (a.attachmentId ?? 0))[0]?.item.name;
 }

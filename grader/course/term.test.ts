@@ -1,252 +1,440 @@
-/** The parts of a term that need no grading: commits, late days, extensions, edits and copies. */
-import { execFileSync } from 'node:child_process';
-import {
-  existsSync,
-  lstatSync,
-  mkdirSync,
-  mkdtempSync,
-  readFileSync,
-  rmSync,
-  symlinkSync,
-  writeFileSync,
-} from 'node:fs';
-import { tmpdir } from 'node:os';
-import { dirname, join } from 'node:path';
-import { afterEach, beforeEach, describe, expect, test } from 'vitest';
-import { loadLab } from '../lab/load.ts';
-import { labFolder, solutionFolder } from '../os/paths.ts';
-import { encode } from '../text/decode.ts';
-import { findCopies, fingerprintsOf } from './copies.ts';
-import { EditableFiles } from './edits.ts';
-import { applyLatePenalty, commitsToGrade, type LatePolicy } from './late.ts';
-import { updateFolder } from './output-folder.ts';
-import { commitsOf, writeCommit } from './repository.ts';
+/** The marks of a term: worked examples, and the laws that hold for every term. */
+import * as fc from 'fast-check';
+import { describe, expect, test } from 'vitest';
+import type { Report } from '../results/report.ts';
+import type { LateRules } from './late.ts';
+import { explainMark } from './marks.ts';
 import type { ResultLine } from './results.ts';
-import { readRoster } from './roster.ts';
-import { rosterTextOf } from './roster-text.ts';
+import type { ListedStudent } from './student.ts';
+import { markTerm } from './term.ts';
+import type { GradedWork, Term } from './term-inputs.ts';
+import { NO_LISTS, type TermLists } from './term-lists.ts';
+import { totalsCsv } from './totals.ts';
 
-let root: string;
-beforeEach(() => {
-  root = mkdtempSync(join(tmpdir(), 'term-'));
+const ZONE = 'America/Chicago';
+const chicago = (time: string) =>
+  new Date(Temporal.PlainDateTime.from(time).toZonedDateTime(ZONE).epochMilliseconds).toISOString();
+
+const rulesOf = (due: string, rest: Partial<LateRules> = {}): LateRules => ({
+  due: chicago(due),
+  zone: ZONE,
+  graceHours: 0,
+  percentPerDay: 10,
+  percentMax: 50,
+  ...rest,
 });
-afterEach(() => rmSync(root, { recursive: true, force: true }));
 
-function write(name: string, text: string): string {
-  mkdirSync(dirname(join(root, name)), { recursive: true });
-  writeFileSync(join(root, name), text);
-  return join(root, name);
+const studentOf = (name: string, rest: Partial<ListedStudent> = {}): ListedStudent => ({
+  name,
+  fullName: '',
+  line: 0,
+  extensionDays: 0,
+  columns: {},
+  ...rest,
+});
+
+type HandIn = readonly [at: string, earned: number];
+
+function lineOf(student: string, points: number, handIns: readonly HandIn[]): ResultLine {
+  const conditions = { files: '', grader: '', seeds: '' };
+  const [main, ...otherVersions] = handIns.map(([at, earned], i) => {
+    const report: Report = {
+      version: 1,
+      lab: 'x',
+      labTitle: '',
+      submission: '',
+      problems: [],
+      parts: [],
+      points,
+      earned,
+      verdict: earned === points ? 'passed' : 'failed',
+    };
+    return { conditions, report, commit: { id: `c${i}`, at } };
+  });
+  if (main === undefined) return { version: 1, student, lab: '-', conditions, cause: 'absent' };
+  return { version: 1, student, lab: 'x', ...main, otherVersions };
 }
 
-const POLICY: LatePolicy = {
-  due: '2027-03-01T12:00:00Z',
-  graceHours: 0,
-  percentPerDay: 25,
-  percentMax: 50,
-};
-const withBudget = (policy: LatePolicy, used: number) => ({
-  ...policy,
-  lateDays: { budget: 3, usedElsewhere: new Map([['ada', used]]) },
+/** An assignment of Ada alone. Times are on the wall clock of Chicago. */
+const workOf = (
+  name: string,
+  points: number,
+  rules: LateRules,
+  ...handIns: HandIn[]
+): GradedWork => ({
+  name,
+  rules,
+  students: [studentOf('ada')],
+  results: [
+    lineOf(
+      'ada',
+      points,
+      handIns.map(([at, earned]) => [chicago(at), earned]),
+    ),
+  ],
 });
-const ADA = { name: 'ada', extensionDays: 0 };
-const march = (day: number, hour = 10) => `2027-03-0${day}T${hour}:00:00Z`;
+
+const termOf = (
+  assignments: readonly GradedWork[],
+  lateDays = 0,
+  lists: Partial<TermLists> = {},
+): Term => ({
+  lateDays,
+  assignments,
+  lists: { ...NO_LISTS, ...lists },
+});
+
+const resultsIn = (term: Term) => [...markTerm(term).results.values()].flat();
+const pointsIn = (term: Term) => resultsIn(term).map(({ mark }) => mark?.points);
+const ROW = { file: 'list.csv', line: 2, who: 'ada' };
+
+describe('lateness follows the wall clock', () => {
+  test.each([
+    ['in the last minute', '2026-09-11T23:59', '2026-09-11T23:59:59', {}, 0, 100],
+    ['in the minute after it', '2026-09-11T23:59', '2026-09-12T00:00', {}, 1, 90],
+    ['in the last minute of a late day', '2026-09-11T23:59', '2026-09-12T23:59:30', {}, 1, 90],
+    ['on a day of 25 hours', '2026-10-31T23:59', '2026-11-01T23:30', {}, 1, 90],
+    ['just after a day of 23 hours', '2027-03-13T23:59', '2027-03-15T00:10', {}, 2, 80],
+    [
+      'in the last minute of grace',
+      '2026-09-11T12:00',
+      '2026-09-11T14:00:30',
+      { graceHours: 2 },
+      0,
+      100,
+    ],
+    ['after grace', '2026-09-11T12:00', '2026-09-11T14:01', { graceHours: 2 }, 1, 90],
+    ['months later', '2026-09-11T23:59', '2027-01-05T10:00', {}, 116, 50],
+    [
+      'on the last day',
+      '2026-09-11T23:59',
+      '2026-09-13T23:59:30',
+      { until: chicago('2026-09-13T23:59') },
+      2,
+      80,
+    ],
+    [
+      'after the last day',
+      '2026-09-11T23:59',
+      '2026-09-14T00:00',
+      { until: chicago('2026-09-13T23:59') },
+      3,
+      0,
+    ],
+  ])('%s', (_, due, at, rules, daysLate, points) => {
+    const [result] = resultsIn(termOf([workOf('one', 100, rulesOf(due, rules), [at, 100])]));
+    expect(result?.mark).toMatchObject({ daysLate, points });
+  });
+
+  test('an extension of a day ends at the same time of day, also when the clocks change', () => {
+    const work = workOf('one', 100, rulesOf('2026-10-31T23:59'), ['2026-11-01T23:30', 100]);
+    expect(pointsIn(termOf([work], 0, { grants: [{ ...ROW, extensionDays: 1 }] }))).toEqual([100]);
+  });
+
+  test('an extension beyond the last day moves it', () => {
+    const rules = rulesOf('2026-09-11T23:59', { until: chicago('2026-09-12T23:59') });
+    const work = workOf('one', 100, rules, ['2026-09-14T20:00', 100]);
+    expect(pointsIn(termOf([work], 0, { grants: [{ ...ROW, extensionDays: 3 }] }))).toEqual([100]);
+  });
+});
 
 describe('late days', () => {
-  test.each([
-    ['cover lateness', 80, 3, 0, { points: 80, lateDays: { used: 2, left: 1 } }],
-    ['leave the rest to the percentage', 80, 3, 2, { points: 60, lateDays: { used: 1, left: 0 } }],
-    ['are not spent on no points', 0, 3, 0, { points: 0, lateDays: { used: 0, left: 3 } }],
-    [
-      'are not spent if the most is deducted anyway',
-      80,
-      9,
-      0,
-      { points: 40, lateDays: { used: 0, left: 3 } },
-    ],
-  ])('%s', (_, earned, day, used, expected) => {
-    const handIn = { ...ADA, submittedAt: march(day) };
-    expect(applyLatePenalty(earned, handIn, withBudget(POLICY, used))).toMatchObject(expected);
+  const ONE = rulesOf('2026-09-11T23:59');
+  const TWO = rulesOf('2026-10-31T23:59');
+  const mended = workOf('one', 10, ONE, ['2026-09-11T10:00', 4], ['2026-09-13T10:00', 10]);
+  const lateTwo = workOf('two', 100, TWO, ['2026-11-02T10:00', 100]);
+  const spentIn = (term: Term) => resultsIn(term).map(({ mark }) => mark?.lateDays?.used);
+
+  test('are spent on an early assignment while no other needs them', () =>
+    expect(pointsIn(termOf([mended], 2))).toEqual([10]));
+
+  test('move to a later assignment where they save more', () => {
+    const term = termOf([mended, lateTwo], 2);
+    expect([pointsIn(term), spentIn(term)]).toEqual([
+      [8, 100],
+      [0, 2],
+    ]);
+  });
+
+  test('stay with the earlier assignment if they save the same', () =>
+    expect(
+      spentIn(termOf([workOf('one', 100, ONE, ['2026-09-13T10:00', 100]), lateTwo], 2)),
+    ).toEqual([2, 0]));
+
+  test('are not spent on no points, or where the most is deducted anyway', () => {
+    const works = [
+      workOf('one', 10, ONE, ['2026-09-12T10:00', 0]),
+      workOf('two', 10, TWO, ['2026-11-20T10:00', 10]),
+    ];
+    expect(spentIn(termOf(works, 2))).toEqual([0, 0]);
+  });
+
+  test('keep to the limit of an assignment', () =>
+    expect(pointsIn(termOf([{ ...lateTwo, rules: { ...TWO, lateDaysMax: 1 } }], 2))).toEqual([90]));
+
+  test('that a settled assignment has spent are gone', () => {
+    const settled = new Map([['ada', { points: 10, maxPoints: 10, lateDays: 1 }]]);
+    expect(pointsIn(termOf([{ ...mended, settled }, lateTwo], 2))).toEqual([90]);
+  });
+
+  test('can be added for one student', () => {
+    const adjustments = [{ ...ROW, lateDays: 2, reason: 'ill' }];
+    expect(pointsIn(termOf([mended, lateTwo], 2, { adjustments }))).toEqual([10, 100]);
+  });
+
+  test('are explained with every version that was graded', () => {
+    const adjustments = [{ ...ROW, assignment: 'one', add: 1, reason: 'found a typo' }];
+    expect(resultsIn(termOf([mended, lateTwo], 2, { adjustments })).map(explainMark)[0]).toEqual([
+      'Deadline: Fri 11 Sep 2026, 23:59 CDT.',
+      'Graded: commit c1 of Sun 13 Sep 2026, 10:00 CDT (2 days late).',
+      'Also graded: commit c0 of Fri 11 Sep 2026, 10:00 CDT (on time), with 4 points before lateness.',
+      '2 days late: 20 % off the 10 points earned.',
+      'Late days go where they save the most points: 2 on two; 0 left.',
+      'The staff has added 1 point: found a typo.',
+    ]);
+  });
+
+  describe('belong to a person', () => {
+    const renamed = (work: GradedWork, name: string, columns = {}): GradedWork => ({
+      ...work,
+      students: [studentOf(name, { columns })],
+      results: work.results.map((line) => ({ ...line, student: name })),
+    });
+    const lateOne = workOf('one', 200, ONE, ['2026-09-13T10:00', 200]);
+    const email = { email: 'ada@example.edu' };
+
+    test.each([
+      [
+        'a number that has lost its zeros',
+        [renamed(lateOne, '00412'), renamed(lateTwo, '412')],
+        '412 is new in two; 00412 is gone',
+      ],
+      [
+        'another login with the same address',
+        [renamed(mended, 'al', email), renamed(lateTwo, 'ab', email)],
+        'ab is new in two; al is gone',
+      ],
+      [
+        'a newcomer after a spender has gone',
+        [lateOne, renamed(lateTwo, 'bo')],
+        'ada is gone there, and has spent late days',
+      ],
+    ])('%s stops the marking', (_, works, message) =>
+      expect(() => markTerm(termOf(works, 2))).toThrow(message),
+    );
+
+    test.each([
+      ['a former login carries them over', { who: 'bo', formerly: 'ADA' }, 80],
+      ['a student without another login keeps them apart', { who: 'ada', formerly: '' }, 100],
+    ])('%s', (_, login, points) => {
+      const term = termOf([lateOne, renamed(lateTwo, 'bo')], 2, { logins: [{ ...ROW, ...login }] });
+      expect(pointsIn(term)).toEqual([200, points]);
+    });
+
+    test('a roster that calls them by another of their columns carries them over', () =>
+      expect(
+        pointsIn(termOf([renamed(lateOne, 'ada', email), renamed(lateTwo, email.email)], 2)),
+      ).toEqual([200, 80]));
   });
 });
 
-describe('the commits to grade', () => {
-  const timesOf = (times: string[], policy = POLICY) =>
-    commitsToGrade(
-      times.toReversed().map((at) => ({ at })),
-      ADA,
-      policy,
-    ).map(({ at }) => at);
-  const times = [march(1), march(1, 11), march(1, 13), march(2), march(3), march(4), march(9)];
+describe('the lists', () => {
+  const rules = rulesOf('2026-09-11T23:59');
+  const students = [
+    studentOf('ada', { team: 'The Quorum' }),
+    studentOf('bo', { team: 'The Quorum' }),
+    studentOf('cy'),
+  ];
+  const results = students.map(({ name }) =>
+    lineOf(name, 10, name === 'cy' ? [] : [[chicago('2026-09-12T10:00'), 10]]),
+  );
+  const withLists = (lists: Partial<TermLists>) =>
+    termOf([{ name: 'one', rules, students, results }], 0, lists);
+  const adjustment = { ...ROW, assignment: 'one', reason: 'because' };
 
-  test('are the last at each percentage', () =>
-    expect(timesOf(times)).toEqual([march(1, 11), march(2), march(9)]));
-  test('are also the last for each late day', () =>
-    expect(timesOf(times, withBudget(POLICY, 1))).toEqual([
-      march(1, 11),
-      march(2),
-      march(3),
-      march(4),
-      march(9),
-    ]));
+  test.each([
+    ['ada', [10, 9]],
+    ['the quorum', [10, 10]],
+    ['team of bo', [10, 10]],
+  ])('an extension for %s gives %j', (who, points) =>
+    expect(
+      pointsIn(withLists({ grants: [{ ...ROW, who, extensionDays: 1 }] })).slice(0, 2),
+    ).toEqual(points),
+  );
+
+  test('a row about nobody stops the marking', () =>
+    expect(() =>
+      markTerm(withLists({ grants: [{ ...ROW, who: 'adda', extensionDays: 1 }] })),
+    ).toThrow('line 2: "adda" is not in the roster'));
+
+  test('two marks for one student stop the marking', () => {
+    const adjustments = [
+      { ...adjustment, mark: 1 },
+      { ...adjustment, line: 3, mark: 2 },
+    ];
+    expect(() => markTerm(withLists({ adjustments }))).toThrow(
+      'line 3: line 2 sets the mark of ada',
+    );
+  });
+
+  test('adjustments add, set and excuse, also without a hand-in, and the totals follow', () => {
+    const term = withLists({
+      adjustments: [
+        { ...adjustment, add: -20 },
+        { ...adjustment, who: 'bo', mark: 'excused' },
+        { ...adjustment, who: 'cy', mark: 7 },
+        { ...adjustment, who: 'cy', add: 0.5 },
+      ],
+    });
+    expect(totalsCsv(term, markTerm(term), []).trim().split(/\r?\n/)).toEqual([
+      'student,name,one,total,out_of',
+      'ada,,0,0,10',
+      'bo,,EX,0,0',
+      'cy,,7.5,7.5,10',
+    ]);
+  });
 });
 
-describe('a repository', () => {
-  const git = (command: string, date = march(1), folder = 'ada') =>
-    execFileSync(
-      'git',
-      ['-c', 'user.name=a', '-c', 'user.email=a@example.com', ...command.split(' ')],
-      {
-        cwd: join(root, folder),
-        env: { PATH: process.env.PATH, GIT_COMMITTER_DATE: date },
-        stdio: 'pipe',
+describe('in every term', () => {
+  const HOUR_MS = 3_600_000;
+  const handIn = fc.record({
+    hoursLate: fc.integer({ min: -48, max: 200 }),
+    percent: fc.integer({ min: 0, max: 100 }),
+  });
+  const assignment = fc.record({
+    points: fc.integer({ min: 1, max: 100 }),
+    graceHours: fc.constantFrom(0, 2, 30),
+    percentPerDay: fc.constantFrom(0, 10, 25, 100),
+    percentMax: fc.constantFrom(35, 50, 100),
+    lateDaysMax: fc.constantFrom(undefined, 0, 1),
+    lastHours: fc.constantFrom(undefined, 0, 72),
+    extensionDays: fc.constantFrom(0, 0, 1, 1.5),
+    add: fc.constantFrom(0, 0, -5, 2),
+    handIns: fc.array(handIn, { maxLength: 3 }),
+  });
+  const plans = fc.record({
+    budget: fc.nat(4),
+    works: fc.array(assignment, { minLength: 1, maxLength: 4 }),
+  });
+  type Plan = typeof plans extends fc.Arbitrary<infer T> ? T : never;
+  const SEEDED = { seed: 1, numRuns: 300 };
+
+  /** The deadlines lie around the change of the clocks in autumn. */
+  function termFrom({ budget, works }: Plan): Term {
+    const assignments = works.map(
+      ({ points, lastHours, extensionDays, handIns, add, ...policy }, i) => {
+        const rules = rulesOf(`2026-10-${25 + 2 * i}T23:59`, policy);
+        const timeAt = (hours: number) =>
+          new Date(Date.parse(rules.due) + hours * HOUR_MS).toISOString();
+        const versions = handIns.map(
+          ({ hoursLate, percent }): HandIn => [timeAt(hoursLate), (points * percent) / 100],
+        );
+        return {
+          name: `a${i}`,
+          rules: { ...rules, until: lastHours === undefined ? undefined : timeAt(lastHours) },
+          students: [studentOf('ada', { extensionDays })],
+          results: [lineOf('ada', points, versions)],
+        };
       },
     );
-  const commit = (name: string, date: string) => {
-    write(`ada/${name}`, date);
-    git('add .');
-    git('commit --message=work', date);
-  };
-  beforeEach(() => {
-    mkdirSync(join(root, 'ada'));
-    git('init --initial-branch=main');
+    const adjustments = works.map(({ add }, i) => ({
+      ...ROW,
+      assignment: `a${i}`,
+      add,
+      reason: 'x',
+    }));
+    return termOf(assignments, budget, { adjustments });
+  }
+  const hundredthsOf = (term: Term) =>
+    pointsIn(term).reduce((sum: number, points = 0) => sum + Math.round(100 * points), 0);
+  const totalOf = (plan: Plan) => hundredthsOf(termFrom(plan));
+  const changing = (
+    plan: Plan,
+    index: number,
+    change: (work: Plan['works'][number]) => Partial<Plan['works'][number]>,
+  ) => ({
+    ...plan,
+    works: plan.works.map((work, i) =>
+      i === index % plan.works.length ? { ...work, ...change(work) } : work,
+    ),
   });
 
-  test('has no commits at first', async () =>
-    expect(await commitsOf(join(root, 'ada'))).toEqual([]));
+  test('another hand-in never lowers the total', () =>
+    fc.assert(
+      fc.property(
+        plans,
+        fc.nat(),
+        handIn,
+        (plan, i, more) =>
+          totalOf(changing(plan, i, ({ handIns }) => ({ handIns: [...handIns, more] }))) >=
+          totalOf(plan),
+      ),
+      SEEDED,
+    ));
 
-  test('has the work of a branch from its merge on', async () => {
-    commit('a.ts', march(1));
-    git('switch --create side');
-    commit('b.ts', march(2));
-    git('switch main');
-    git('merge --no-ff side --message=merge', march(5));
-    const commits = await commitsOf(join(root, 'ada'));
-    expect(commits.map(({ at }) => Date.parse(at))).toEqual([march(5), march(1)].map(Date.parse));
-  });
-
-  test('is read without the programs that it configures, and a link leads nowhere', async () => {
-    write('ada/.gitattributes', '* filter=x export-ignore\n');
-    symlinkSync(write('canary.ts', 'secret'), join(root, 'ada', 'link.ts'));
-    commit('über uns/a.ts', march(1));
-    const touch = `touch ${join(root, 'ran')}`;
-    writeFileSync(
-      join(root, 'ada/.git/config'),
-      `[core]\nfsmonitor = ${touch}\n[filter "x"]\nsmudge = ${touch}\n`,
-      { flag: 'a' },
-    );
-    for (const each of await commitsOf(join(root, 'ada')))
-      await writeCommit(join(root, 'ada'), each, join(root, 'out'));
-    expect(readFileSync(join(root, 'out/über uns/a.ts'), 'utf8')).toBe(march(1));
-    expect(lstatSync(join(root, 'out/link.ts')).isSymbolicLink()).toBe(true);
-    expect(['ran', 'out/link.ts'].filter((name) => existsSync(join(root, name)))).toEqual([]);
-  });
-
-  test('needs a deadline with a time zone', async () => {
-    await expect(readRoster(root, { due: '2027-03-01 23:59' })).rejects.toThrow(
-      'which commit of ada counts',
-    );
-  });
-
-  test('does not date an upload to a platform', async () => {
-    mkdirSync(join(root, 'Bo_8_assignsubmission_file/.git'), { recursive: true });
-    const { students } = await readRoster(root, { due: march(1) });
-    expect(students.map(({ hasCommits }) => hasCommits)).toEqual([undefined, true]);
-  });
-});
-
-describe('a list of extensions', () => {
-  const daysOf = async (list: string) => {
-    const roster = write(
-      'roster.csv',
-      `student,name,submitted_at\nada,Ada L,${march(5)}\nbob,Bob M,${march(5)}\n`,
-    );
-    const extensionList = {
-      file: write('extensions.csv', list),
-      assignment: 'one',
-      assignments: ['one', 'two'],
-    };
-    const { students } = await readRoster(roster, {
-      due: march(1),
-      timezone: 'UTC',
-      extensionList,
-    });
-    return students.map(({ extensionDays }) => extensionDays);
-  };
-  const HEADER = 'student,assignment,days,until\n';
-
-  test.each([
-    [`${HEADER}ada,one,2\nbob,two,5\n`, [2, 0]],
-    [`${HEADER}Bob M,ALL,1\nbob,one,,${march(4)}\n`, [0, 3]],
-    ['Login;Assignment;Extension Days\r\nADA;One;1,5\r\n', [1.5, 0]],
-    [HEADER, [0, 0]],
-  ])('%j', async (list, days) => expect(await daysOf(list)).toEqual(days));
-
-  test.each([
-    [`${HEADER}adda,one,2\n`, 'line 2: "adda" is not in the roster'],
-    [`${HEADER}ada,uno,2\n`, 'line 2: there is no assignment "uno"'],
-    [`${HEADER}ada,one,two days\n`, 'line 2 needs a student, and a number'],
-    [`${HEADER}ada,one,,02/03/2027\n`, 'which may be'],
-  ])('%j is refused', (list, message) => expect(daysOf(list)).rejects.toThrow(message));
-});
-
-describe('an edited file', () => {
-  const regrade = async (first: string, edited: string, second: string) => {
-    const writeVersion = async (text: string) => {
-      const files = new EditableFiles(root);
-      files.set('a.csv', text.replaceAll(' ', '\n'));
-      await updateFolder(root, files.changes);
-      return files.conflicts;
-    };
-    await writeVersion(first);
-    write('a.csv', edited.replaceAll(' ', '\n'));
-    const conflicts = await writeVersion(second);
-    return [readFileSync(join(root, 'a.csv'), 'utf8').replaceAll('\n', ' '), conflicts.length];
-  };
-
-  test.each([
-    ['keeps an edit beside a change', 'a b c', 'a B c', 'a b C', 'a B C', 0],
-    ['keeps added and removed lines', 'a b c', 'x a c y', 'A b c', 'x A c y', 0],
-    ['is not edited by other line ends', 'a b c', 'a\r b\r c', 'a B c', 'a B c', 0],
-    ['gives way on the same line, and says so', 'a b c', 'x a 1 c', 'a 2 c', 'x a 2 c', 1],
-  ])('%s', async (_, first, edited, second, ...expected) =>
-    expect(await regrade(first, edited, second)).toEqual(expected),
-  );
-});
-
-describe('copies', async () => {
-  const raft = await loadLab('raft');
-  const reference = readFileSync(join(solutionFolder('raft'), 'raft.ts'), 'utf8');
-  const skeleton = readFileSync(join(labFolder('raft'), 'skeleton', 'raft.ts'), 'utf8');
-  // Reversed lines are no program, but they are code that no reference has.
-  const own = reference
-    .split('\n')
-    .filter((line) => !/[*/`]/.test(line))
-    .reverse()
-    .join('\n');
-  const disguise = (code: string) =>
-    `// Mine.\n${code.replaceAll('term', 'epoch').replaceAll(';\n', '\n\n')}`;
-  const findingsIn = (codes: Record<string, string>, uploadName?: string) =>
-    findCopies(
-      Object.entries(codes).map(([student, code]): ResultLine => {
-        const fingerprints = fingerprintsOf(raft, dirname(write(`${student}/raft.ts`, code)));
-        const conditions = { files: '', grader: '', seeds: '' };
-        return { version: 1, student, lab: 'raft', conditions, fingerprints, uploadName };
+  test('earlier work never lowers the total', () =>
+    fc.assert(
+      fc.property(plans, fc.nat(), fc.nat(100), (plan, i, hours) => {
+        const earlier = changing(plan, i, ({ handIns }) => ({
+          handIns: handIns.map((one) => ({ ...one, hoursLate: one.hoursLate - hours })),
+        }));
+        return totalOf(earlier) >= totalOf(plan);
       }),
-    ).map(({ students, finding }) => `${students}: ${finding}`);
+      SEEDED,
+    ));
 
-  test('other names, comments and layout hide nothing', () =>
-    expect(findingsIn({ ada: own, bob: disguise(own), cy: disguise(reference) })).toEqual([
-      'cy: 100 % of a reference solution',
-      'ada,bob: the same code in raft.ts',
-    ]));
-  test('the skeleton is no copy', () =>
-    expect(findingsIn({ ada: skeleton, bob: skeleton })).toEqual([]));
-  test('a team’s upload is no copy', () =>
-    expect(findingsIn({ ada: own, bob: own }, 'team-1')).toEqual([]));
-});
+  test('a longer extension or a further late day never lowers the total', () =>
+    fc.assert(
+      fc.property(plans, fc.nat(), (plan, i) => {
+        const extended = changing(
+          plan,
+          i,
+          ({ extensionDays }) => ({ extensionDays: extensionDays + 1 }) as never,
+        );
+        return (
+          Math.min(totalOf(extended), totalOf({ ...plan, budget: plan.budget + 1 })) >=
+          totalOf(plan)
+        );
+      }),
+      SEEDED,
+    ));
 
-test.each(['Mac Roman', 'Windows-1252'])('one name is enough to recognise %s', (encoding) => {
-  const names =
-    'José Jörg MÜLLER Núñez Díaz Lluís Émile Åsa Søren Gonçalves Zoë Weiß O’Brien Ángel Raúl';
-  const rosters = names.split(' ').map((name) => `student,name\nada,${name}\n`);
-  expect(rosters.map((text) => rosterTextOf(encode(text, encoding)).text)).toEqual(rosters);
+  test('no more late days are spent than exist, in all or in one assignment', () =>
+    fc.assert(
+      fc.property(plans, (plan) => {
+        const spent = resultsIn(termFrom(plan)).map(({ mark }) => mark?.lateDays?.used ?? 0);
+        const isWithinLimit = (days: number, i: number) =>
+          days <= (plan.works[i]?.lateDaysMax ?? days);
+        return spent.reduce((a, b) => a + b) <= plan.budget && spent.every(isWithinLimit);
+      }),
+      SEEDED,
+    ));
+
+  test('no other way to share out the late days gives a higher total', () =>
+    fc.assert(
+      fc.property(plans, (plan) => {
+        const { assignments, lists } = termFrom(plan);
+        const bestOf = ([first, ...rest]: readonly GradedWork[], budget: number): number =>
+          first === undefined
+            ? 0
+            : Math.max(
+                ...Array.from(
+                  { length: budget + 1 },
+                  (_, days) =>
+                    hundredthsOf(termOf([first], days, lists)) + bestOf(rest, budget - days),
+                ),
+              );
+        return totalOf(plan) === bestOf(assignments, plan.budget);
+      }),
+      { ...SEEDED, numRuns: 100 },
+    ));
+
+  test('the order in which the versions were graded changes no mark', () =>
+    fc.assert(
+      fc.property(plans, (plan) => {
+        const works = plan.works.map((work) => ({ ...work, handIns: work.handIns.toReversed() }));
+        expect(pointsIn(termFrom({ ...plan, works }))).toEqual(pointsIn(termFrom(plan)));
+      }),
+      SEEDED,
+    ));
 });

@@ -3,6 +3,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
+import { deadlineSummaryOf } from '../testing/marks.ts';
 import { instantOf, interpretationsOf, parseTime } from '../text/times.ts';
 import { type RosterOptions, readRoster } from './roster.ts';
 
@@ -103,7 +104,7 @@ describe('an ambiguous time is rejected only if lateness depends on it', () => {
   ): Promise<string> {
     const rows = cells.map((cell, i) => `s${i + 1};${cell}\n`);
     writeFileSync(join(tempDir, 'roster.csv'), `student;submitted_at\n${rows.join('')}`);
-    const { summary } = await readRoster(join(tempDir, 'roster.csv'), options);
+    const summary = deadlineSummaryOf(await readRoster(join(tempDir, 'roster.csv'), options));
     return (
       summary
         .find(([label]) => label === 'Deadline')?.[1]
@@ -152,7 +153,11 @@ describe('an ambiguous time is rejected only if lateness depends on it', () => {
       { due, timezone },
       'which may be 2 December 2026, 12:00 or 12 February 2026, 12:00; how late s1 is',
     ],
-    [['2026-12-01'], { due, timezone }, 'is "2026-12-01", without a time of day'],
+    [
+      ['2026-12-01'],
+      { due: '2026-12-01T12:00Z', timezone },
+      'is "2026-12-01", without a time of day',
+    ],
     [
       ['2026-12-01T22:00:00Z'],
       { due: '2026-12-01 23:59' },

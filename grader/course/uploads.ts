@@ -12,7 +12,7 @@ import { isArchive } from '../submission/zip.ts';
 import type { DownloadItem } from './download.ts';
 import type { GradescopeSubmission } from './gradescope-metadata.ts';
 import { groupBy } from './group-by.ts';
-import { foldCase, normalizeName, type Platform, type QualifiedId } from './keys.ts';
+import { foldCase, normalizeName, type Platform, type QualifiedId, teamIdOf } from './keys.ts';
 import type { Upload, UploadedFile } from './student.ts';
 
 /** An upload with the owner information parsed from its file names. */
@@ -64,8 +64,8 @@ function parseItem(
   { rosterIds, gradescope }: NamingContext,
 ): ParsedItem | undefined {
   const groupIdsOf = (name: string): QualifiedId[] => {
-    const id: QualifiedId = `group:${normalizeName(name)}`;
-    return rosterIds.has(id) ? [id] : [];
+    const id = teamIdOf(name);
+    return id && rosterIds.has(id) ? [id] : [];
   };
   const [, person, moodleId, plugin, fileName = ''] = MOODLE_FILE_NAME.exec(item.name) ?? [];
   if (person !== undefined) {
@@ -98,7 +98,8 @@ function parseItem(
   const file = { item, owner, name: item.name };
   const [, submissionId] = GRADESCOPE_FOLDER_NAME.exec(owner) ?? [];
   if (submissionId === undefined) {
-    return { ...file, ids: [`personal:${owner}`, `repository:${owner}`], aliases: [owner] };
+    const ids = [...groupIdsOf(owner), `personal:${owner}`, `repository:${owner}`] as const;
+    return { ...file, ids, aliases: [owner] };
   }
   const { submitters = [], createdAt } = gradescope.get(owner) ?? {};
   const personalIds = submitters.flatMap(({ sid, email }) => [sid, email].filter(Boolean));
@@ -175,8 +176,8 @@ function withClassroomIds(uploads: readonly ParsedUpload[], rosterIds: ReadonlyS
       const id = ids.find((candidate) => rosterIds.has(candidate));
       return id === undefined ? [] : { prefix: name.slice(0, index + 1), id };
     });
-  const hasGitHubLogins = [...rosterIds].some((id) => id.startsWith('github:'));
-  const parses = hasGitHubLogins ? uploads.flatMap(parsesOf) : [];
+  const hasSuffixes = [...rosterIds].some((id) => /^(github|group):/.test(id));
+  const parses = hasSuffixes ? uploads.flatMap(parsesOf) : [];
   const bareCount = uploads.filter(({ name }) => rosterIds.has(`github:${foldCase(name)}`)).length;
   const byPrefix = [...groupBy(parses, ({ prefix }) => [prefix])].filter(
     ([, matches]) => matches.length > bareCount,

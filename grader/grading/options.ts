@@ -12,8 +12,8 @@ export const SEEDS_MAX = 100_000;
  */
 export type SeedChoice =
   | { readonly mode: 'test' | 'grade' }
-  /** The first seeds of this list, up to the scenario's seed count for grading. */
-  | { readonly mode: 'grade'; readonly from: readonly number[] }
+  /** The first seeds of this list, up to the scenario's seed count for grading, or to `countMax`. */
+  | { readonly mode: 'grade'; readonly from: readonly number[]; readonly countMax?: number }
   | { readonly count: number }
   | { readonly list: readonly number[] };
 

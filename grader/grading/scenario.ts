@@ -21,8 +21,10 @@ export function seedsOf(lab: Lab, scenario: AnyScenario, choice: SeedChoice): re
   if ('script' in scenario && scenario.script?.seed !== undefined) return [scenario.script.seed];
   const seeds = seedCounts(lab, scenario);
   // On real servers each public seed selects different faults, and random seeds would miss some.
-  if ('from' in choice)
-    return isServerLab(lab) ? publicSeeds(seeds.grade) : choice.from.slice(0, seeds.grade);
+  if ('from' in choice) {
+    const count = Math.min(seeds.grade, choice.countMax ?? seeds.grade);
+    return isServerLab(lab) ? publicSeeds(count) : choice.from.slice(0, count);
+  }
   const count =
     'count' in choice ? cappedSeedCount(scenario, choice.count, seeds.grade) : seeds[choice.mode];
   return publicSeeds(count);

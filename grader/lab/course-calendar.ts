@@ -3,7 +3,6 @@
  * and a deadline includes its last minute. Times are milliseconds since 1970.
  */
 /// <reference lib="esnext.temporal" />
-import type { Assignment, CourseFile, LatePolicy } from './course-schema.ts';
 
 const MINUTE_MS = 60_000;
 export const HOUR_MS = 60 * MINUTE_MS;
@@ -26,29 +25,4 @@ export function daysAfter(timeMs: number, deadlineMs: number, zone: string): num
   let days = Math.max(1, Math.floor((timeMs - deadlineMs) / DAY_MS) - 1);
   while (isAfter(timeMs, addDays(deadlineMs, days, zone))) days++;
   return days;
-}
-
-/** The policy of an assignment. `days` are the most that a student can spend on it. */
-export function policyOf({ late }: CourseFile, assignment: Pick<Assignment, 'late'>): LatePolicy {
-  const policy = { ...late, ...assignment.late };
-  return { ...policy, days: Math.min(late.days, policy.days) };
-}
-
-/**
- * The assignments and exams on a lab for which work is still due: until the last day, or without
- * one for as long as grace and late days make lateness free. Extensions are not known here.
- * `closesMs` is missing if there is no deadline.
- */
-export function openWorkOn(course: CourseFile, lab: string, nowMs: number) {
-  const closingOf = ({ due, until, late }: Pick<Assignment, 'due' | 'until' | 'late'>) => {
-    if (until !== undefined) return Date.parse(until);
-    if (due === undefined) return undefined;
-    const { days, graceHours } = policyOf(course, { late });
-    const dueMs = Date.parse(due);
-    return Math.max(dueMs + graceHours * HOUR_MS, addDays(dueMs, days, course.timezone ?? 'UTC'));
-  };
-  return [...course.assignments, ...course.exams.map((exam) => ({ ...exam, until: exam.due }))]
-    .filter((work) => work.lab === lab)
-    .map((work) => ({ name: work.name, closesMs: closingOf(work) }))
-    .filter(({ closesMs }) => closesMs === undefined || !isAfter(nowMs, closesMs));
 }

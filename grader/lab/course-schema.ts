@@ -27,8 +27,7 @@ const percentPerDay = percent.describe('The deduction for each day or part of a 
 const percentMax = percent.describe('The most that is deducted.');
 const graceHours = amount.describe('How many hours late cost nothing.');
 
-export const DEFAULT_LATE_POLICY = { percentPerDay: 10, percentMax: 50, graceHours: 0, days: 0 };
-export type LatePolicy = Readonly<typeof DEFAULT_LATE_POLICY>;
+export const DEFAULT_LATE_POLICY = { percentPerDay: 10, percentMax: 50, graceHours: 0 };
 
 const late = z.strictObject({
   percentPerDay: percentPerDay.default(DEFAULT_LATE_POLICY.percentPerDay),

@@ -11,7 +11,7 @@ import {
 } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { unzipSync } from 'fflate';
-import { beforeAll, describe, expect, test } from 'vitest';
+import { beforeAll, describe, expect, onTestFinished, test } from 'vitest';
 import { ROOT, solutionFolder } from '../../grader/os/paths.ts';
 import { LONG, lab, run, temporaryFolder } from './shell.ts';
 
@@ -32,19 +32,23 @@ async function autograde(
   return JSON.parse(readFileSync(join(tempFolder(), 'results', 'results.json'), 'utf8'));
 }
 
+/** Packs an autograder, and unpacks it as the platform does. */
+async function install(name: string): Promise<void> {
+  await lab(`pack gradescope ${name} --out ${name}.zip`, { cwd: tempFolder() });
+  const source = join(tempFolder(), 'source');
+  rmSync(source, { recursive: true, force: true });
+  for (const [file, contents] of Object.entries(
+    unzipSync(readFileSync(join(tempFolder(), `${name}.zip`))),
+  )) {
+    mkdirSync(dirname(join(source, file)), { recursive: true });
+    writeFileSync(join(source, file), contents);
+  }
+  chmodSync(join(source, 'run_autograder'), 0o755);
+  symlinkSync(join(ROOT, 'node_modules'), join(source, 'faultlab', 'node_modules'));
+}
+
 describe('the Gradescope autograder', LONG, () => {
-  beforeAll(async () => {
-    await lab('pack gradescope kv-server --out pack.zip', { cwd: tempFolder() });
-    const source = join(tempFolder(), 'source');
-    for (const [name, contents] of Object.entries(
-      unzipSync(readFileSync(join(tempFolder(), 'pack.zip'))),
-    )) {
-      mkdirSync(dirname(join(source, name)), { recursive: true });
-      writeFileSync(join(source, name), contents);
-    }
-    chmodSync(join(source, 'run_autograder'), 0o755);
-    symlinkSync(join(ROOT, 'node_modules'), join(source, 'faultlab', 'node_modules'));
-  });
+  beforeAll(() => install('kv-server'));
 
   test('gives the reference all points', async () => {
     const { score } = await autograde((folder) =>
@@ -92,6 +96,29 @@ describe('the Gradescope autograder', LONG, () => {
   test('names the file that is missing', async () => {
     const result = await autograde((folder) => writeFileSync(join(folder, 'notes.md'), 'sorry'));
     expect(result).toMatchObject({ score: 0, output: expect.stringContaining('has no server.ts') });
+  });
+});
+
+test('the autograder of an assignment deducts for lateness', LONG, async () => {
+  const files = {
+    'package.json': '{"name": "faultlab"}',
+    'course.yml':
+      'timezone: UTC\nlate: { days: 1 }\nassignments: [{ name: one, lab: payments, points: 10, due: 2027-03-01 }]',
+    'extensions.csv': 'student,assignment,days\nada,one,1',
+    'submission_metadata.json':
+      '{"created_at": "2027-03-05T04:00:00.5-08:00", "users": [{"email": "ada@example.edu"}]}',
+  };
+  for (const [name, text] of Object.entries(files)) {
+    writeFileSync(join(tempFolder(), name), text);
+    onTestFinished(() => rmSync(join(tempFolder(), name)));
+  }
+  await install('one');
+  const result = await autograde((folder) =>
+    cpSync(join(solutionFolder('payments'), 'payments.ts'), join(folder, 'payments.ts')),
+  );
+  expect(result).toMatchObject({
+    score: 8,
+    output: expect.stringContaining('3 days late: 1 late day used'),
   });
 });
 

@@ -13,6 +13,8 @@ import { failureLines, problemLines, type Style } from '../terminal.ts';
 
 /** Metadata that platforms need and a Report does not contain. */
 export interface ReportMetadata {
+  /** The points after lateness, for a platform that records them. @default those earned */
+  readonly score?: number;
   /** The version of this grader. */
   readonly version: string;
   /** How students call the command: `npx lab`. */

@@ -24,7 +24,7 @@ export const gradescope: ReportFormat = {
     const summary = `Graded by Faultlab ${metadata.version}.`;
     const problems = reports.flatMap((report) => describeProblem(report) ?? []);
     return formatPrettyJson({
-      score: scoreOf(...reports),
+      score: metadata.score ?? scoreOf(...reports),
       output: [...problems, ...notesOf(reports), summary].join('\n'),
       output_format: 'text',
       visibility: 'visible',
