@@ -56,5 +56,5 @@ jobs:
         if: runner.os == 'macOS'
         run: |
           brew install postgresql@17
-          npx lab doctor postgres-lag
+          npx lab doctor --isolation home postgres-lag
           npx lab grade solutions/postgres-lag --lab postgres-lag --seeds 1 --isolation home

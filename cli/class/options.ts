@@ -141,7 +141,9 @@ function guaranteeOf(isolation: Isolation): string {
     : `simulated nodes see nothing but their own run. Labs on real servers need containers for that, as ${gap}`;
 }
 
-export function parseIsolation({ isolation = 'course' }: CourseOptions): Isolation {
+export function parseIsolation({
+  isolation = 'course',
+}: Pick<CourseOptions, 'isolation'>): Isolation {
   const level = ISOLATIONS.find((candidate) => candidate === isolation);
   if (level) return level;
   const problem = `--isolation got ${JSON.stringify(isolation)}`;

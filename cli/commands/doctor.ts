@@ -19,6 +19,7 @@ import {
 } from '../../grader/servers/harness/machines/machine.ts';
 import { installScript } from '../../grader/servers/install-script.ts';
 import { loadSystem, SYSTEM_NAMES, type SystemName } from '../../grader/servers/systems.ts';
+import { parseIsolation } from '../class/options.ts';
 import { defineCommand } from '../command.ts';
 import {
   gradingReadinessOf,
@@ -91,12 +92,19 @@ export const command = defineCommand({
     labs: { type: 'zeroOrMore', help: 'try only these, and fail if one cannot run here' },
   },
   options: {
+    isolation: {
+      type: 'text',
+      value: 'level',
+      help: 'home: do not ask whether lab grade can confine the servers of these labs (default: course)',
+    },
     installScript: {
       type: 'flag',
       help: 'print a script for root that gets what lab grade lacks for them: images for Docker, or else servers on Debian or Ubuntu (default: of the labs in work/)',
     },
   },
-  async run(ui, { labs: labArgs, installScript: wantsScript }) {
+  async run(ui, { labs: labArgs, installScript: wantsScript, isolation }) {
+    const labChecks =
+      parseIsolation({ isolation }) === 'home' ? [smokeTestLab] : [smokeTestLab, checkGrading];
     const requestedLabs = await Promise.all(
       labArgs.flatMap(splitList).map((slug) => findLab(slug).load()),
     );
@@ -117,8 +125,7 @@ export const command = defineCommand({
     if (!(await checkGo(ui, requestedLabs))) isHealthy = false;
     if (requestedLabs.length === 0) await showServers(ui);
     for (const lab of requestedLabs.filter(isServerLab))
-      for (const check of [smokeTestLab, checkGrading])
-        if (!(await check(ui, lab))) isHealthy = false;
+      for (const check of labChecks) if (!(await check(ui, lab))) isHealthy = false;
     return isHealthy ? 0 : 3;
   },
 });

@@ -13,4 +13,5 @@ if [[ ! $(node --version 2> /dev/null) =~ ^v(2[6-9]|[3-9][0-9])\. ]]; then
 fi
 npm ci --omit=dev
 node bin/lab.mjs doctor --install-script "$lab" | sh
-node bin/lab.mjs doctor "$lab"
+# A sandbox may be refused while an image is built, and allowed where it runs.
+node bin/lab.mjs doctor --isolation home "$lab"

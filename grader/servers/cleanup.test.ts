@@ -58,9 +58,11 @@ const processesUsing = (folder: string) =>
   listProcesses().filter(({ command, cwd }) => `${command} ${cwd}`.includes(`${folder}/`));
 
 /** Ids of the containers of a cluster, running or not. */
-function containersOf(folder: string): string[] {
+const containersOf = (folder: string) => listOf(['ps', '-aq'], folder);
+
+function listOf(command: readonly string[], folder: string): string[] {
   const filter = `label=${CLUSTER_LABEL}=${basename(folder)}`;
-  const { stdout } = spawnSync('docker', ['ps', '-aq', '--filter', filter], { encoding: 'utf8' });
+  const { stdout } = spawnSync('docker', [...command, '--filter', filter], { encoding: 'utf8' });
   return stdout.split('\n').filter(Boolean);
 }
 
@@ -122,6 +124,27 @@ test.skipIf(await skipReason('containers')).each(SIGNALS)(
       withinMs: 60_000,
     });
     expect(processesUsing(folder)).toEqual([]);
+  },
+);
+
+test.skipIf(!process.env.FAULTLAB_NODE_IMAGE || (await skipReason('containers')))(
+  'after SIGKILL of the grader no container or volume of a pod is left',
+  { tags: ['long'], timeout: 300_000 },
+  async () => {
+    const child = spawnGrading('containers', 'postgres-lag');
+    const findPod = () =>
+      clusterFolders().find(
+        ({ owner, folder }) => owner?.pid === child.pid && containersOf(folder).length >= 4,
+      );
+    const { folder } = await waitFor('the servers of a pod', findPod, {
+      withinMs: 180_000,
+      everyMs: 200,
+    });
+    const volumes = () => listOf(['volume', 'ls', '-q'], folder);
+    expect(volumes()).toHaveLength(2);
+    child.kill('SIGKILL');
+    await waitFor('the reaper', () => !existsSync(folder), { withinMs: 100_000 });
+    expect([...containersOf(folder), ...volumes()]).toEqual([]);
   },
 );
 

@@ -112,6 +112,22 @@ const GREEDY = {
   processes: `await shell('for i in $(seq 700); do sleep 30 & done; sleep 3').catch(() => {});`,
 };
 
+test.for([
+  { where: 'in containers', env: NO_POSTGRES, isAvailable: hasImages },
+  { where: 'in a sandbox', env: {}, isAvailable: hasSandbox },
+])(
+  '$where, a runbook cannot fill the grader with answers',
+  DEEP,
+  async ({ env, isAvailable }, { skip }) => {
+    skip(!isAvailable);
+    const answers = `await n1.sql("SELECT repeat('a', 1000000) FROM generate_series(1, 2500)");`;
+    const { findings } = await findingsOf({ answers }, '', env);
+    expect(findings.answers?.evidence).toBe(
+      'the answers to the submission reached the memory limit of 1024 MiB',
+    );
+  },
+);
+
 describe.each([
   ['in containers', '', NO_POSTGRES, hasImages, LONG],
   ['in a sandbox', '--backend local', {}, hasSandbox, LONG],

@@ -12,11 +12,13 @@ import { IMAGES } from '../../servers/harness/containers/images.ts';
 import { LAUNCHER_FILE } from '../../servers/harness/containers/launcher-client.ts';
 import { Pod } from '../../servers/harness/containers/pod.ts';
 import { MEMBER_FILE } from '../../servers/harness/live/forked-member.ts';
+import { ANSWERS } from '../../servers/harness/machines/limits.ts';
 import { childFileOf } from '../../servers/harness/scenario/program.ts';
 import type { SystemName } from '../../servers/systems.ts';
 import { InfrastructureError, withDeadline } from '../../servers/wait.ts';
 import { type IsolatedRuns, RUN_SECONDS_MAX, type RunJob, type Venue } from './isolated-runs.ts';
 import type { PodJob, PodPreparation, PodResult } from './pod-worker.ts';
+import { limitResult } from './run.ts';
 
 const WORKER_FILE = join(ROOT, 'dist', 'grader', 'runners', 'servers', 'pod-worker.js');
 
@@ -33,7 +35,8 @@ function openPod(system: SystemName, job: PodJob): Pod {
     file: WORKER_FILE,
     env: { ...Object.fromEntries(images), FAULTLAB_BACKEND: 'containers' },
     readable: [...readable, sources, ...definition].filter((path) => existsSync(path)),
-    hidden: hidden.filter((path) => existsSync(path)),
+    // An installed course lies in a folder of packages, with all its sources.
+    hidden: [...hidden, join(ROOT, 'solutions')].filter((path) => existsSync(path)),
     submissionFiles: [LAUNCHER_FILE, childFileOf(system), MEMBER_FILE, join(ROOT, 'package.json')],
     canWriteCache: job.type === 'prepare',
   });
@@ -81,6 +84,10 @@ class PodRuns implements IsolatedRuns {
     this.#pods.add(pod);
     try {
       return saveRecord((await resultOf(pod, job)) as PodResult, job.recordDir);
+    } catch (error) {
+      const limit = await pod.reachedLimit();
+      if (limit) return limitResult(job.seed, { limit, who: ANSWERS });
+      throw error;
     } finally {
       await pod.close();
       this.#pods.delete(pod);

@@ -11,6 +11,7 @@ import { ClientError, ServerError } from '../../servers/common.ts';
 import { LimitWatch } from '../../servers/harness/cluster/limit-watch.ts';
 import type { Servers } from '../../servers/harness/cluster/servers.ts';
 import {
+  ANSWERS,
   describeLimit,
   type ReachedLimit,
   SUBMISSION,
@@ -147,10 +148,8 @@ export async function runScenario(run: ScenarioRun): Promise<SeedResult> {
         });
       ctx = new ScenarioContext({ seed, cluster, ...attached, waitForManualRepair });
       const limited = Promise.withResolvers<void>();
-      limitWatch = new LimitWatch(cluster, () => {
-        if (!isManual) limited.resolve();
-      });
       isManual = waitForPerson !== undefined;
+      limitWatch = new LimitWatch(cluster, () => isManual || limited.resolve());
       await Promise.race([scenario.run(ctx), aborted, limited.promise]);
     } catch (thrown) {
       error = thrown;
@@ -234,13 +233,13 @@ function resultOf(
 }
 
 /** A limit explains whatever else went wrong, and no busy machine excuses it. */
-function limitResult(
+export function limitResult(
   seed: number,
   { who, limit }: ReachedLimit,
-  ctx: ScenarioContext | undefined,
+  ctx?: ScenarioContext,
 ): SeedResult {
   const evidence = `${who} reached ${describeLimit(limit)}`;
-  if (who !== SUBMISSION && !ctx?.hasActed)
+  if (![SUBMISSION, ANSWERS].includes(who) && !ctx?.hasActed)
     return undecided(seed, `${evidence} before the submission had acted`);
   const failure: Failure = {
     kind: 'contract',
@@ -305,6 +304,7 @@ async function saveRecord(
   const end = finding ? `${finding.rule}\n${finding.evidence}` : (reason ?? '');
   writeFileSync(join(folder, 'record.txt'), `${lines.join('\n')}\n\n${end}\n`);
   for (const node of cluster?.nodes ?? []) {
-    writeFileSync(join(folder, `${node.name}.log`), `${await node.logTail(SAVED_LOG_LINES)}\n`);
+    const log = await node.logTail(SAVED_LOG_LINES).catch(({ message }: Error) => `(${message})`);
+    writeFileSync(join(folder, `${node.name}.log`), `${log}\n`);
   }
 }

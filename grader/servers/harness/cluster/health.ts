@@ -1,6 +1,7 @@
 /** The health of a cluster's nodes, for `lab status` and for clients that look for a leader. */
 import type { NodeId } from '../../../node.ts';
 import { withDeadline } from '../../wait.ts';
+import { describeLimit } from '../machines/limits.ts';
 import { CLIENTS } from './links.ts';
 import type { Server, ServerState } from './server.ts';
 import type { Servers } from './servers.ts';
@@ -22,7 +23,8 @@ export function healthOf({ nodes, links }: Servers): Promise<NodeHealth[]> {
         (endpoint) => links.isCut(name, endpoint) || links.isCut(endpoint, name),
       );
       const linkRemarks = cut.length > 0 ? [`cut from ${cut.join(', ')}`] : [];
-      return { ...state, name, remarks: [...state.remarks, ...linkRemarks] };
+      const limits = node.reachedLimit ? [`has reached ${describeLimit(node.reachedLimit)}`] : [];
+      return { ...state, name, remarks: [...state.remarks, ...linkRemarks, ...limits] };
     }),
   );
 }

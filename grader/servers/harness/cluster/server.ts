@@ -3,6 +3,7 @@ import { isAbsolute, posix } from 'node:path';
 import type { NodeId } from '../../../node.ts';
 import { ServerError, type ToolResult } from '../../common.ts';
 import { waitFor } from '../../wait.ts';
+import type { Limit } from '../machines/limits.ts';
 import type { Machine, ServerSignal } from '../machines/machine.ts';
 import type { Links } from './links.ts';
 import type { Operations } from './operations.ts';
@@ -42,6 +43,8 @@ export abstract class Server {
   readonly dataDir: string;
   protected readonly machine: Machine;
   protected readonly links: Links;
+  /** The last limit that its machine has reached. */
+  reachedLimit: Limit | undefined;
   #isPaused = false;
 
   constructor(machine: Machine, links: Links) {

@@ -94,7 +94,7 @@ async function start(spec: ContainerSpec, onOutput: (text: string) => void): Pro
   await connectToDocker();
   let starter: ProcessContainer | undefined;
   try {
-    const volumes = Object.keys((await inspectImage(spec.image)).Config.Volumes ?? {});
+    const volumes = Object.keys((await inspectImage(spec.image)).Config?.Volumes ?? {});
     starter = new ProcessContainer(spec, volumes, onOutput);
     await askDocker('start a container', starter.start());
     return (starter.container as DockerContainer).removeAtExit(starter.outputEnded);

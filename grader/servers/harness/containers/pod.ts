@@ -10,7 +10,7 @@ import { PassThrough } from 'node:stream';
 import { Probe } from '../../../os/probe.ts';
 import type { ToolResult } from '../../common.ts';
 import { InfrastructureError } from '../../wait.ts';
-import { describeLimit } from '../machines/limits.ts';
+import { type Limit, MEMORY_MB_MAX } from '../machines/limits.ts';
 import {
   clusterLabelsOf,
   createClusterFolder,
@@ -85,6 +85,11 @@ export class Pod {
     return this.#rpc.call('work', job);
   }
 
+  /** The limit that the supervisor itself has reached. */
+  async reachedLimit(): Promise<Limit | undefined> {
+    return (await this.#supervisor).reachedLimit();
+  }
+
   /** Tries whether it confines a server. @throws {Error} that says why not */
   async probe(): Promise<void> {
     const image = imageNameOf(IMAGES.node);
@@ -150,7 +155,8 @@ export class Pod {
     const spec = {
       ...common,
       program: 'node',
-      args: ['--no-warnings', file],
+      // The limit of the container comes before that of the heap, as only that one is reported.
+      args: ['--no-warnings', `--max-old-space-size=${2 * MEMORY_MB_MAX}`, file],
       env,
       binds: [...binds, ...readable.map(readOnly)],
       disksMb: Object.fromEntries(hidden.map((folder) => [folder, 1])),
@@ -161,8 +167,6 @@ export class Pod {
 
   async #describeEnd(supervisor: Container): Promise<string> {
     const exitCode = await supervisor.exited;
-    const limit = await supervisor.reachedLimit();
-    if (limit) return `the grader's container has reached ${describeLimit(limit)}`;
     const { strayText } = this.#rpc;
     if (/Cannot find module|EACCES/.test(strayText))
       return `a container cannot read ${this.#spec.file}: keep the course in a folder that Docker shares, and that all users may read`;

@@ -10,9 +10,12 @@ export type Limit = 'memory' | 'processes';
 /** The {@link ReachedLimit.who} of the processes that belong to no node. */
 export const SUBMISSION = 'the submission';
 
+/** That of a supervisor, which grows only by the answers that a submission asks for, and by its output. */
+export const ANSWERS = 'the answers to the submission';
+
 export interface ReachedLimit {
   readonly limit: Limit;
-  /** The name of a node, or {@link SUBMISSION}. */
+  /** The name of a node, or one of the constants above. */
   readonly who: string;
 }
 

@@ -1,5 +1,6 @@
 /** A machine that is a PostgreSQL container. Its files and tools are reached by `docker exec`. */
 
+import { randomUUID } from 'node:crypto';
 import type { NodeId } from '../../../../node.ts';
 import { Semaphore } from '../../../../os/semaphore.ts';
 import { ServerError, type ToolResult } from '../../../common.ts';
@@ -37,9 +38,12 @@ export const LOOPBACK = '127.0.0.1';
 export const DEFAULT_DISK_MB = 1024;
 
 const NO_PROGRAM = 'no such program';
-/** Runs a tool, and kills it after `$0` seconds. */
 const TOOL_SCRIPT = `command -v "$1" >/dev/null || { printf '${NO_PROGRAM}'; exit ${NOT_FOUND_EXIT_CODE}; }
-exec timeout -s KILL "$0" "$@"`;
+export "$0"; exec "$@"`;
+
+/** Docker cannot end a command, so a tool has a variable by which all its processes are found. */
+const killTaggedScript = (tag: string) =>
+  `for p in /proc/[0-9]*; do grep -q ${tag} $p/environ && kill -KILL \${p#/proc/}; done 2>/dev/null`;
 
 interface ContainerMachineOptions {
   readonly name: NodeId;
@@ -101,13 +105,13 @@ export abstract class ContainerMachine implements Machine {
     resolveArgumentPaths(this.#scope, pathArguments(program, args));
     const notFound = new ProgramNotFoundError(`there is no program "${program}" on ${this.name}`);
     if (!/^\w[\w-]*$/.test(program)) throw notFound;
-    // The deadline of the call comes first, so that the result says what has happened.
-    const seconds = String(Math.ceil(withinMs / 1000) + 1);
+    const tag = `TOOL=${randomUUID()}`;
     const input = toolInput.getStore()?.();
     const result = await this.#toolTurns.run(() =>
-      this.#exec(['sh', '-c', TOOL_SCRIPT, seconds, program, ...args], { withinMs, input }),
+      this.#exec(['sh', '-c', TOOL_SCRIPT, tag, program, ...args], { withinMs, input }),
     );
     if (result.exitCode === NOT_FOUND_EXIT_CODE && result.output === NO_PROGRAM) throw notFound;
+    if (result.exitCode === TIMEOUT_EXIT_CODE) await this.shell(killTaggedScript(tag));
     return result;
   }
 

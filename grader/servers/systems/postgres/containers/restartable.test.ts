@@ -1,5 +1,5 @@
 /** Faults and tools on PostgreSQL's containers. Skipped without Docker and a PostgreSQL image. */
-import { afterAll, describe, expect, test } from 'vitest';
+import { afterAll, describe, expect, onTestFinished, test } from 'vitest';
 import { openBackend } from '../../../backend.ts';
 import { PgServers } from '../cluster.ts';
 
@@ -23,6 +23,16 @@ describe.skipIf(!backend)('a node in a container', { tags: ['long'], timeout: 30
       await node.resume();
     }
     expect(await node.sql('SELECT 1 AS one')).toEqual([{ one: 1 }]);
+  });
+
+  test('kills a tool at its deadline', async () => {
+    const group = await (backend ?? expect.unreachable()).createMachines({ names: ['n1'] });
+    onTestFinished(() => group.destroy(), 120_000);
+    const [machine = expect.unreachable()] = group.machines;
+    expect(await machine.run('sh', ['-c', 'tail -f data/PG_VERSION'], 3000)).toMatchObject({
+      exitCode: 124,
+    });
+    expect((await machine.run('ps', ['-eo', 'comm'])).output).not.toContain('tail');
   });
 
   test('takes a file that is too long for a command line', async () => {
