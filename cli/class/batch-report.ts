@@ -119,6 +119,7 @@ export async function reportBatch(ui: Ui, roster: Roster, outcome: BatchOutcome)
       ? formatStoredRoster({
           ...roster,
           version: 1,
+          students: [...roster.students, ...openTerm.formerStudents(roster)],
           unmatched,
           options: openTerm.typedOptions(roster),
           counted: countedIn(place.course, place.work),

@@ -54,6 +54,8 @@ export interface StoredWork extends GradedWork {
   readonly folder: string;
   /** Missing if the marks are settled. */
   readonly roster?: StoredRoster & ListedRoster;
+  /** The files beside `course.yml` that its present marks were made with. */
+  readonly earlierInputs?: readonly string[];
   /** Why it must be graded again, if it must. */
   readonly staleness?: string | undefined;
 }
@@ -71,7 +73,6 @@ export async function readStoredWork(
   const advice = `remove it, and grade ${name} again`;
   const stored = readKeyFile(join(folder, STORED_ROSTER_FILE), storedRosterSchema, advice);
   if (stored === undefined) return readSettledWork(lists, work, folder);
-  requireInputs(course, name, stored.inputs);
   const { students, table, options } = stored;
   const lines = [...loadResults(folder).values()];
   const { results, answersFile } = await withCoursePoints(lines, work, students);
@@ -87,6 +88,7 @@ export async function readStoredWork(
     results,
     rules: rulesOf(course, work, options),
     roster: { ...stored, inputs, kind: detectRosterKind(table) },
+    earlierInputs: stored.inputs,
     staleness: isStale ? 'course.yml counts other scenarios or points now' : undefined,
   };
 }
@@ -108,8 +110,11 @@ function readSettledWork(lists: TermLists, work: Work, folder: string): StoredWo
 }
 
 /** Without one of these files, marks that have gone out would be replaced by wrong ones. */
-function requireInputs({ folder }: CourseFile, name: string, inputs: readonly string[]): void {
-  const missing = inputs.find((file) => {
+export function requireInputs(
+  { folder }: CourseFile,
+  { name, earlierInputs = [] }: StoredWork,
+): void {
+  const missing = earlierInputs.find((file) => {
     const kind = basename(file, '.csv');
     const isList = kind === 'extensions' || kind === 'adjustments';
     return isList ? !findTermFile(folder, kind) : !existsSync(join(folder, file));

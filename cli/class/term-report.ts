@@ -50,7 +50,7 @@ async function rewrite(
   if (roster === undefined) return [];
   const files = {
     out: folder,
-    roster,
+    roster: { ...roster, students: roster.students.filter(({ isFormer }) => !isFormer) },
     markedResults: marks.results.get(name) ?? [],
     assignment: { name, isWholeLab: isWholeLab(place.course, work) },
     column: roster.options.column,

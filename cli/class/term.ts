@@ -2,14 +2,15 @@
  * The term in which a class is graded: the lists beside `course.yml`, and the other assignments in
  * `grades/`. Without a course, it consists of the one grading.
  */
-import { resolve } from 'node:path';
+import { existsSync } from 'node:fs';
+import { join, resolve } from 'node:path';
 import { enrol } from '../../grader/course/enrolment.ts';
 import { foldCase } from '../../grader/course/keys.ts';
 import type { LateRules, Terms } from '../../grader/course/late.ts';
-import { keysOf } from '../../grader/course/people.ts';
+import { formerStudents, keysOf } from '../../grader/course/people.ts';
 import type { ResultLine } from '../../grader/course/results.ts';
 import type { Roster, RosterOptions } from '../../grader/course/roster.ts';
-import type { StoredRoster } from '../../grader/course/stored-roster.ts';
+import { STORED_ROSTER_FILE, type StoredRoster } from '../../grader/course/stored-roster.ts';
 import type { ListedStudent } from '../../grader/course/student.ts';
 import { markTerm, type TermMarks } from '../../grader/course/term.ts';
 import type { GradedWork, Term } from '../../grader/course/term-inputs.ts';
@@ -26,7 +27,7 @@ import { UsageError } from '../terminal/errors.ts';
 import { withUsageErrors } from '../terminal/table-errors.ts';
 import { displayPath } from '../workspace/workspace.ts';
 import { parseDateOrder } from './roster.ts';
-import { readStoredWork, type StoredWork } from './stored-term.ts';
+import { readStoredWork, requireInputs, type StoredWork } from './stored-term.ts';
 
 /** Where an assignment stands in its course. */
 export interface PlaceInTerm {
@@ -56,10 +57,14 @@ export class OpenTerm {
   readonly others: readonly StoredWork[];
   readonly #options: TermOptions;
 
-  private constructor(options: TermOptions, lists: TermLists, others: readonly StoredWork[]) {
+  /** What the last grading of this assignment has left. */
+  readonly #previous: StoredWork | undefined;
+
+  private constructor(options: TermOptions, lists: TermLists, stored: readonly StoredWork[]) {
     this.#options = options;
     this.lists = lists;
-    this.others = others;
+    this.others = stored.filter(({ name }) => name !== this.name);
+    this.#previous = stored.find(({ name }) => name === this.name);
   }
 
   /** @throws {UsageError} if a list or a stored grading cannot be read */
@@ -68,12 +73,16 @@ export class OpenTerm {
       if (options.place === undefined) return new OpenTerm(options, NO_LISTS, []);
       const { course, work, root } = options.place;
       const lists = readTermLists(course, parseDateOrder(options.dateOrder));
-      const others: StoredWork[] = [];
-      for (const other of worksOf(course).filter(({ name }) => name !== work.name)) {
-        const stored = await readStoredWork(course, lists, other, root);
-        if (stored) others.push(stored);
+      const all: StoredWork[] = [];
+      for (const each of worksOf(course)) {
+        const isOwn = each.name === work.name;
+        // Grading again is the cure for a damaged table of marks, so this one's is not read.
+        if (isOwn && !existsSync(join(root, each.name, STORED_ROSTER_FILE))) continue;
+        const stored = await readStoredWork(course, lists, each, root);
+        if (stored && !isOwn) requireInputs(course, stored);
+        if (stored) all.push(stored);
       }
-      return new OpenTerm(options, lists, others);
+      return new OpenTerm(options, lists, all);
     });
   }
 
@@ -145,12 +154,36 @@ export class OpenTerm {
     );
   }
 
+  /** Those who had work in this assignment's last grading, and whom this roster lacks. */
+  formerStudents(roster: Pick<Roster, 'students'>): ListedStudent[] {
+    const { students = [], results = [] } = this.#previous ?? {};
+    const graded = new Set(results.flatMap(({ student, report }) => (report ? student : [])));
+    return formerStudents(
+      students.filter(({ name }) => graded.has(name)),
+      roster.students,
+    );
+  }
+
   /** The inputs of the marks: the stored assignments, and this one if it is given. */
   with(roster?: Pick<Roster, 'students' | 'deadline'>, results: readonly ResultLine[] = []): Term {
     const { course } = this.#options.place ?? {};
     const order = course ? worksOf(course).map(({ name }) => name) : [];
+    const former = roster ? this.formerStudents(roster) : [];
+    const formerNames = new Set(former.map(({ name }) => name));
+    const formerResults =
+      this.#previous?.results.filter(({ student }) => formerNames.has(student)) ?? [];
     const own: GradedWork[] = roster
-      ? [{ name: this.name, rules: this.#rulesOf(roster), students: roster.students, results }]
+      ? [
+          {
+            name: this.name,
+            rules: this.#rulesOf(roster),
+            students: [...roster.students, ...former],
+            results: [
+              ...results.filter(({ student }) => !formerNames.has(student)),
+              ...formerResults,
+            ],
+          },
+        ]
       : [];
     const assignments = [...this.others, ...own].sort(
       (a, b) => order.indexOf(a.name) - order.indexOf(b.name),

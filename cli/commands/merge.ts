@@ -6,6 +6,7 @@ import {
   formatResultLine,
   RESULTS_FILE,
   type ResultLine,
+  readResults,
   resultsFile,
 } from '../../grader/course/results.ts';
 import { withAssignment } from '../class/assignment.ts';
@@ -63,8 +64,12 @@ export const command = defineCommand({
     const names = new Set(students.map(({ name }) => name));
     requireSameConditions(results.filter(({ student }) => names.has(student)));
     requireSameAssignment(options.out, results);
+    const formerNames = new Set(openTerm.formerStudents(roster).map(({ name }) => name));
+    const formerLines = [...readResults(resultsFile(options.out)).values()].filter(
+      ({ student }) => formerNames.has(student) && !storedMatches.has(student),
+    );
     const otherFiles = new Map<string, string | Buffer>([
-      [RESULTS_FILE, results.map(formatResultLine).join('')],
+      [RESULTS_FILE, [...results, ...formerLines].map(formatResultLine).join('')],
       ...folders.flatMap(gradedFilesIn),
     ]);
     return reportBatch(ui, roster, {

@@ -153,6 +153,17 @@ describe('a term in repositories', LONG, () => {
     );
   });
 
+  test('a regrade with a part of the roster leaves the marks and late days of the rest', async () => {
+    write({ ...courseWith('days: 2'), ...classroomRoster('ada', 'bob') });
+    repository('ada', { '2020-03-03 09:00': SOLVED });
+    repository('bob', { '2020-03-01 09:00': SOLVED });
+    await gradeAssignment('one');
+    write(classroomRoster('bob'));
+    await gradeAssignment('one');
+    expect(column('grades/one/gradebook.csv', 'username')).toEqual(['bob']);
+    expect(table('grades/totals.csv')[0]).toMatchObject({ one: '40', late_days_used: '2' });
+  });
+
   test('a quiz waits until it is known which commit counts', async () => {
     const course = courseWith('')['course.yml'].replace('points: 40', '$&, questions: 4');
     write({

@@ -93,6 +93,7 @@ export function peopleIn(rosters: readonly NamedRoster[], logins: readonly Login
         people.push(person);
       }
       const twin = person.rows.get(assignment);
+      if (twin && student.isFormer) continue;
       if (twin) {
         const problem = `${twin.name} and ${student.name} are one student, but ${assignment} has both`;
         throw new RosterError(
@@ -137,9 +138,31 @@ function currentLogins(logins: readonly Login[]): (login: string) => string {
   };
 }
 
+/** The assignments whose latest roster has this person. */
+export const rostersWith = ({ rows }: Person): string[] =>
+  [...rows].flatMap(([assignment, { isFormer }]) => (isFormer ? [] : assignment));
+
 /** Two people who are never in one roster may be one, unless the instructor has said otherwise. */
 export const mayBeOne = (earlier: Person, later: Person): boolean =>
-  !earlier.isConfirmed && ![...later.rows.keys()].some((name) => earlier.rows.has(name));
+  !earlier.isConfirmed && new Set(rostersWith(earlier)).isDisjointFrom(new Set(rostersWith(later)));
+
+/**
+ * Those of an assignment's earlier roster whom its new one lacks. They may have left, or the new
+ * roster may be of a few who are graded again, and then the marks and late days of the rest must stay.
+ */
+export function formerStudents(
+  earlier: readonly ListedStudent[],
+  current: readonly Named[],
+): ListedStudent[] {
+  const names = new Set(current.map(({ name }) => foldCase(name)));
+  const keys = new Set(current.flatMap((student) => keysOf(student, false)));
+  return earlier
+    .filter(
+      (student) =>
+        !keys.has(foldCase(student.name)) && !keysOf(student, false).some((key) => names.has(key)),
+    )
+    .map((student) => ({ ...student, isFormer: true }));
+}
 
 const PAIRS_SHOWN_MAX = 8;
 

@@ -20,6 +20,7 @@ export const storedRosterSchema = z.object({
         extensionDays: z.number().min(0),
         extendedUntil: z.iso.datetime().optional(),
         team: z.string().optional(),
+        isFormer: z.literal(true).optional(),
         columns: z.record(z.string(), z.string()),
       }),
     )

@@ -15,6 +15,8 @@ export interface ListedStudent extends Extension {
   readonly submittedAt?: string | undefined;
   /** The name of the team, or else that of the upload which its members share. */
   readonly team?: string | undefined;
+  /** Only an earlier roster of this assignment has the student. Their work still counts in the term. */
+  readonly isFormer?: true | undefined;
   /** All columns of the roster, for the export. */
   readonly columns: Readonly<Record<string, string>>;
 }

@@ -9,7 +9,7 @@ import { type Enrolment, enrol, type Seat } from './enrolment.ts';
 import { daysLate, deduct, penaltiesOf } from './late.ts';
 import { type Offer, spendLateDays } from './late-days.ts';
 import type { Mark, MarkedResult, TimedVersion } from './marks.ts';
-import { changedLoginError, mayBeOne, type Person } from './people.ts';
+import { changedLoginError, mayBeOne, type Person, rostersWith } from './people.ts';
 import { type ResultLine, versionsIn } from './results.ts';
 import type { GradedWork, Term } from './term-inputs.ts';
 import { termsId } from './versions.ts';
@@ -22,7 +22,7 @@ export interface StudentTotal {
 }
 
 export interface TermMarks {
-  /** By assignment, in the order of its students. */
+  /** By assignment, in the order of its roster. Former students are only in the totals. */
   readonly results: ReadonlyMap<string, readonly MarkedResult[]>;
   readonly totals: readonly StudentTotal[];
 }
@@ -34,7 +34,7 @@ export function markTerm(term: Term): TermMarks {
   const totals = marked.map(({ total }) => total);
   requireKnownSpenders(totals, works.size);
   const bySeat = Map.groupBy(
-    marked.flatMap(({ results }) => results),
+    marked.flatMap(({ results }) => results).filter(({ student }) => !student.isFormer),
     ({ assignment, student }) => `${assignment}\t${student.name}`,
   );
   const results = term.assignments.map(({ name, students }) => {
@@ -129,10 +129,7 @@ function markStudent(
       ...seat,
       ...version,
       mark: mark && budget > 0 ? { ...mark, lateDays: { used: choice.lateDays, left } } : mark,
-      teammates: (seat.student.team === undefined
-        ? []
-        : (work.teams.get(seat.student.team) ?? [])
-      ).map(({ name }) => name),
+      teammates: work.teams.get(seat.student.team ?? '')?.map(({ name }) => name) ?? [],
       otherVersions: versions.filter((candidate) => candidate !== version),
       spending,
       ...(isOtherMark &&
@@ -195,7 +192,7 @@ function choicesOf(
 
 /** A student who is gone with spent late days may be back under a new login, with a full budget. */
 function requireKnownSpenders(totals: readonly StudentTotal[], rosterCount: number): void {
-  const sometimesAbsent = totals.filter(({ person }) => person.rows.size < rosterCount);
+  const sometimesAbsent = totals.filter(({ person }) => rostersWith(person).length < rosterCount);
   const pairs = sometimesAbsent.flatMap(({ person, lateDays }, i) => {
     const candidates = lateDays.used > 0 ? sometimesAbsent.slice(i + 1) : [];
     const later = candidates.find((other) => mayBeOne(person, other.person));
