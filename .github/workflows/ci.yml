@@ -19,16 +19,36 @@ jobs:
       - uses: ./.github/actions/prepare
       - run: .ci/run
 
-  # The tests build the Dockerfile on a stand-in, as they have no registry. This has the real base.
+  # The tests build the Dockerfile on a stand-in, as they have no registry. This has the real base,
+  # and the servers of all labs.
   image:
     runs-on: ubuntu-latest
-    timeout-minutes: 15
+    timeout-minutes: 30
     steps:
       - uses: actions/checkout@v7
         with:
           persist-credentials: false
-      - run: docker build -t faultlab -f docs/templates/Dockerfile .
+      - uses: actions/setup-node@v7
+        with:
+          node-version: "26"
+      - run: npm ci
+      - run: npx lab export "$RUNNER_TEMP/grader" --for-grading --keep-reference payments
+      - run: docker build -t faultlab "$RUNNER_TEMP/grader"
       - run: docker run --rm --network none faultlab grade solutions/payments --lab payments
+
+  # What a student's workflow relies on: Docker and the official images, with Ubuntu's rules as they are.
+  containers:
+    runs-on: ubuntu-latest
+    timeout-minutes: 20
+    steps:
+      - uses: actions/checkout@v7
+        with:
+          persist-credentials: false
+      - uses: actions/setup-node@v7
+        with:
+          node-version: "26"
+      - run: npm ci
+      - run: npx lab grade solutions/postgres-lag --lab postgres-lag --seeds 1
 
   other-systems:
     strategy:

@@ -3,6 +3,7 @@ import { existsSync } from 'node:fs';
 import { type Zippable, zipSync } from 'fflate';
 import {
   GRADESCOPE_DEFAULTS,
+  GRADESCOPE_MINUTES_MAX,
   gradescopeFiles,
   whyNotOnGradescope,
 } from '../../grader/authoring/gradescope.ts';
@@ -72,6 +73,7 @@ export const command = defineCommand({
       type: 'count',
       value: 'count',
       min: 1,
+      max: GRADESCOPE_MINUTES_MAX,
       default: GRADESCOPE_DEFAULTS.minutes,
       help: 'the timeout that is set on the platform',
     },

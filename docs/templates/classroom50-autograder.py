@@ -14,6 +14,7 @@ import pathlib
 import re
 import subprocess
 import sys
+import tempfile
 
 bundled_course = pathlib.Path(__file__).resolve().parent / "faultlab"
 course = bundled_course if bundled_course.is_dir() else pathlib.Path.cwd()
@@ -21,7 +22,18 @@ if any(bundled_course.glob("*/*/hidden*")) and (bundled_course / "Dockerfile").e
     sys.exit("This public bundle has hidden parts. Withdraw it, and export without --for-grading.")
 lab = ["node", str(course / "bin" / "lab.mjs")]
 
-subprocess.run(["npm", "ci", "--omit=dev", "--no-audit", "--no-fund"], cwd=course, check=True)
+# The runner has an older Node, unless the assignment's runtime says "node": "26".
+version = subprocess.run(["node", "--version"], stdout=subprocess.PIPE, check=True).stdout
+if int(version[1:].split(b".")[0]) < 26:
+    prefix = tempfile.mkdtemp()
+    subprocess.run(
+        ["npx", "--yes", "n@10", "26"], env={**os.environ, "N_PREFIX": prefix}, check=True
+    )
+    os.environ["PATH"] = os.pathsep.join([os.path.join(prefix, "bin"), os.environ["PATH"]])
+# A copy with a lab on servers has Testcontainers among its packages for development.
+has_servers = '"testcontainers"' in (course / "package.json").read_text("utf-8")
+omit = [] if has_servers else ["--omit=dev"]
+subprocess.run(["npm", "ci", *omit, "--no-audit", "--no-fund"], cwd=course, check=True)
 # lab replaces only its own reports, and the student's checkout may have files of these names.
 for name in ("result.json", "release-body.md"):
     pathlib.Path(name).unlink(missing_ok=True)
@@ -30,10 +42,6 @@ script = subprocess.run(
 ).stdout
 if script:
     subprocess.run(["sh"] if os.geteuid() == 0 else ["sudo", "sh"], input=script, check=True)
-# Ubuntu forbids the namespaces in which labs on real servers run.
-if os.path.exists("/proc/sys/kernel/apparmor_restrict_unprivileged_userns"):
-    setting = "kernel.apparmor_restrict_unprivileged_userns=0"
-    subprocess.run(["sudo", "sysctl", setting], check=False)
 reports = ["--report", "classroom50", "--report", "markdown=release-body.md"]
 # An assignment of course.yml that has the platform's name for this one decides what counts.
 slug, course_file = os.environ.get("ASSIGNMENT", ""), course / "course.yml"

@@ -11,7 +11,7 @@ permissions:
 # Each run builds on the marks that the one before has committed.
 concurrency: class
 env:
-  # The labs on real servers whose systems the runners get.
+  # The labs on real servers whose images the runners fetch for Testcontainers.
   LABS: ""
   ASSIGNMENT: ${{ inputs.assignment }}
 jobs:
@@ -28,11 +28,9 @@ jobs:
       - uses: actions/setup-node@v7
         with: { node-version: 26, cache: npm }
       - run: npm ci
-      - name: Install servers
+      - name: Fetch the images of servers
         shell: bash
         run: xargs npx lab doctor --install-script <<< "$LABS" | sudo sh
-      - name: Allow the namespaces of sandboxes, which Ubuntu forbids
-        run: test ! -e /proc/sys/kernel/apparmor_restrict_unprivileged_userns || sudo sysctl kernel.apparmor_restrict_unprivileged_userns=0
       # A shard hands on only its own results.
       - run: rm -rf grades
       - run: npx lab batch submissions --shard ${{ matrix.shard }}/8 --out grades ${ASSIGNMENT:+--assignment "$ASSIGNMENT"}

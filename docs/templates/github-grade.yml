@@ -16,11 +16,16 @@ jobs:
           cache: npm
       - run: rm -f summary.md junit.xml report.json # of this checkout: lab replaces only its own reports
       - run: npm ci
-      - name: Install the servers that the labs in work/ need
+      - name: Install Testcontainers, if it is missing and work/ has a lab on servers
+        shell: bash
+        run: |
+          count=$(npx lab list --json | jq 'map(select(.started and .on != "simulation" and .on != "specification")) | length')
+          if [ "$count" != 0 ] && [ ! -d node_modules/testcontainers ]; then
+            npm install --no-save testcontainers@12 @testcontainers/postgresql@12
+          fi
+      - name: Fetch the images of those servers
         shell: bash
         run: npx lab doctor --install-script | sudo sh
-      - name: Allow the namespaces of sandboxes, which Ubuntu forbids
-        run: test ! -e /proc/sys/kernel/apparmor_restrict_unprivileged_userns || sudo sysctl kernel.apparmor_restrict_unprivileged_userns=0
       - run: npx lab grade . --only-due --report github=summary.md --report junit --report json
       - if: always()
         run: test -f summary.md && cat summary.md >> "$GITHUB_STEP_SUMMARY"

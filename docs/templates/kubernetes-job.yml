@@ -1,8 +1,7 @@
-# A class in 8 parts on a cluster: an Indexed Job whose pods share a volume. The claim `class`
-# must be ReadWriteMany, and hold roster.csv and the submissions. The image is that of the Dockerfile.
-# Afterwards, in that volume:
-#   lab merge grades/[0-7] --roster roster.csv --out grades/all
-# With a course.yml, add --assignment to the command.
+# Grades a class on a cluster. The claim `class` holds roster.csv and the submissions, and gets
+# grades/. The image is that of the Dockerfile. With a course.yml, add --assignment to the arguments.
+# Make the claim ReadWriteOnce, with a file system such as ext4. Shared volumes such as NFS ignore
+# fsGroup, and a pod with `hostUsers: false` cannot mount NFS.
 # Labs on real servers run in sandboxes. For those, the pod needs `hostUsers: false`, and the container
 # `procMount: Unmasked` and profiles for seccomp and AppArmor that allow user namespaces.
 apiVersion: batch/v1
@@ -10,10 +9,14 @@ kind: Job
 metadata:
   name: grade
 spec:
-  completionMode: Indexed
-  completions: 8
-  parallelism: 8
-  backoffLimitPerIndex: 2
+  # A new pod goes on where the last one stopped.
+  backoffLimit: 2
+  podReplacementPolicy: Failed
+  podFailurePolicy:
+    rules:
+      # The log names what is wrong with the roster or an upload. To begin again would not help.
+      - action: FailJob
+        onExitCodes: { operator: In, values: [2] }
   template:
     spec:
       restartPolicy: Never
@@ -27,16 +30,10 @@ spec:
         - name: lab
           # The image has the hidden parts. Push it to a private registry, and name it here.
           image: faultlab
-          command: ["sh", "-c"]
-          args:
-            # A student who could not be graded (2, 3) is named in the log; to begin again would not help.
-            - >-
-              node bin/lab.mjs batch /class/roster.csv --shard $((JOB_COMPLETION_INDEX + 1))/8
-              --jobs 2 --out /class/grades/$JOB_COMPLETION_INDEX;
-              find /class/grades/$JOB_COMPLETION_INDEX -name grades.csv | grep -q .
+          args: [batch, /class/roster.csv, --jobs, "8", --out, /class/grades]
           resources:
-            requests: { cpu: "2", memory: 2Gi }
-            limits: { memory: 3Gi }
+            requests: { cpu: "8", memory: 8Gi }
+            limits: { memory: 12Gi }
           securityContext:
             allowPrivilegeEscalation: false
             readOnlyRootFilesystem: true

@@ -9,6 +9,8 @@ import { graderFiles } from './export.ts';
 import { type Files, readTemplate } from './export-sources.ts';
 
 export const GRADESCOPE_DEFAULTS = { jobs: 1, minutes: 10 };
+/** The longest timeout that the platform offers. */
+export const GRADESCOPE_MINUTES_MAX = 40;
 
 const ETCD_TOO_OLD = 'its Ubuntu has an etcd that is too old';
 const REDIS_TOO_OLD = 'its Ubuntu has a Redis that is too old';

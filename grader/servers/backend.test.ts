@@ -33,21 +33,24 @@ test('without a working backend, the problem of each is named', async () => {
 });
 
 /** Runs the script with stand-ins for all programs, and returns their calls. */
-function callsOf(wanted: readonly Installable[], postgresCandidate = '15+248'): string[] {
+function callsOf(wanted: readonly Installable[], candidate = '15+248'): string[] {
   const bin = mkdtempSync(join(tmpdir(), 'faultlab-install-'));
   onTestFinished(() => rmSync(bin, { recursive: true }));
   const programs = {
     // It reads its input, as the real one may.
     'apt-get': 'read -r _ || true; echo "$*"',
-    'apt-cache': `echo "  Candidate: ${postgresCandidate}"`,
+    'apt-cache': `echo "  Candidate: ${candidate}"`,
     sed: 'PATH=/usr/bin:/bin exec sed "$@"',
     'add-repository': 'echo repository',
+    grep: 'test "$2" = ID=debian || PATH=/usr/bin:/bin exec grep "$@"',
+    sh: '',
   };
   for (const [name, body] of Object.entries(programs))
     writeFileSync(join(bin, name), `#!/bin/sh\n${body}\n`, { mode: 0o755 });
   const input = installScript(wanted)
     .join('\n')
-    .replace(/\S+apt\.postgresql\.org\.sh/, 'add-repository');
+    .replace(/\S+apt\.postgresql\.org\.sh/, 'add-repository')
+    .replaceAll(/ > \/etc\/apt\/\S+/g, '');
   const output = execFileSync('/bin/sh', { input, env: { PATH: bin }, encoding: 'utf8' });
   return output.replaceAll(' --yes --no-install-recommends', '').split('\n').filter(Boolean);
 }
@@ -64,4 +67,11 @@ test('the script installs each system once, and does nothing if none is wanted',
 
 test('where the distribution has PostgreSQL 14, the script adds the repository of its makers', () => {
   expect(callsOf(['postgres'], '14+238').slice(-2)).toEqual(['repository', 'install postgresql']);
+});
+
+test('only a Debian without Java 17 gets it from Debian 12', () => {
+  expect(callsOf(['cassandra'], '(none)').join()).toMatch(
+    /openjdk-17-\*.*debian bookworm main.*update,install openjdk-17-jre-headless/,
+  );
+  expect(callsOf(['cassandra'], '17.0.21').join()).not.toContain('bookworm');
 });

@@ -19,6 +19,17 @@ const fetchJars = (system: string) => `sh ${setupScript(`${system}-home.sh`)} /o
 
 const REDIS_STEPS = ['add redis-server'];
 
+/** Cassandra 5 runs on no newer Java. The negative priority keeps all other packages of Debian 12 out. */
+const JAVA_17_STEPS = [
+  `if grep -qx ID=debian /etc/os-release && ! apt-cache policy openjdk-17-jre-headless | grep -q 'Candidate: [0-9]'; then`,
+  '  # Debian 13 has no Java 17, so it comes from Debian 12.',
+  "  printf 'Package: %s\\nPin: release n=bookworm*\\nPin-Priority: %s\\n\\n' 'openjdk-17-*' 500 '*' -1 > /etc/apt/preferences.d/faultlab-java",
+  "  printf 'deb http://deb.debian.org/%s main\\n' 'debian bookworm' 'debian-security bookworm-security' > /etc/apt/sources.list.d/faultlab-java.list",
+  '  apt-get update',
+  'fi',
+  'add openjdk-17-jre-headless',
+];
+
 const STEPS: Readonly<Record<Installable, readonly string[]>> = {
   postgres: [
     `major=$(apt-cache policy postgresql | sed -n 's/^ *Candidate: \\([0-9]*\\).*/\\1/p')`,
@@ -44,7 +55,7 @@ const STEPS: Readonly<Record<Installable, readonly string[]>> = {
     'add maven',
     fetchJars('kafka'),
   ],
-  cassandra: ['add openjdk-17-jre-headless maven', fetchJars('cassandra')],
+  cassandra: [...JAVA_17_STEPS, 'add maven', fetchJars('cassandra')],
   zookeeper: ['add openjdk-17-jre-headless || add default-jre-headless', 'add libzookeeper-java'],
 };
 

@@ -137,12 +137,11 @@ describe.skipIf(!hasDocker)('in Docker', DEEP, () => {
     expect(pointsIn(tempPath('one-machine', 'grades'))).toEqual({ ada: 100, bob: 60 });
   });
 
-  test('the pods of kubernetes-job.yml grade a class, and its last command merges them', async () => {
+  test('the pod of kubernetes-job.yml grades a class', async () => {
     const manifest = readFileSync(join(TEMPLATES, 'kubernetes-job.yml'), 'utf8');
-    const { completions, template } = parse(manifest).spec;
+    const { template } = parse(manifest).spec;
     const { securityContext, containers, volumes } = template.spec;
-    const [{ command, args, resources, volumeMounts, securityContext: containerSecurity }] =
-      containers;
+    const [{ args, resources, volumeMounts, securityContext: containerSecurity }] = containers;
     const volume = createSharedFolder('class');
     writeClass(volume);
     writeFile(join(volume, 'roster.csv'), 'student\nada\nbob\n');
@@ -156,16 +155,9 @@ describe.skipIf(!hasDocker)('in Docker', DEEP, () => {
       `--cap-drop=${containerSecurity.capabilities.drop}`,
       `--memory=${resources.limits.memory.replace('Gi', 'g')}`,
       ...volumeMounts.map(mountOf),
-      `--entrypoint=${command[0]}`,
     ];
-    for (let index = 0; index < completions; index++) {
-      const pod = [...options, `--env=JOB_COMPLETION_INDEX=${index}`, IMAGES.grader];
-      await docker('run', '--rm', '--network=none', ...pod, ...command.slice(1), ...args);
-    }
-    const [, merge = ''] = /^# +lab (merge .*)/m.exec(manifest) ?? [];
-    const script = `cd /class && node /faultlab/bin/lab.mjs ${merge}`;
-    await docker('run', '--rm', ...options, IMAGES.grader, '-c', script);
-    expect(pointsIn(join(volume, 'grades', 'all'))).toEqual({ ada: 100, bob: 60 });
+    await docker('run', '--rm', '--network=none', ...options, IMAGES.grader, ...args);
+    expect(pointsIn(join(volume, 'grades'))).toEqual({ ada: 100, bob: 60 });
   });
 
   test('the Dockerfile also builds in a checkout', async () => {

@@ -134,6 +134,23 @@ describe('the templates', LONG, () => {
     expect(read(tempPath('step-summary.md'))).toContain('60/60 points');
   });
 
+  test.each([
+    ['postgres-lag', true],
+    ['payments', false],
+  ])('github-grade.yml installs Testcontainers for %s: %s', async (slug, isInstalled) => {
+    const { steps } = (parse(read(TEMPLATES, 'github-grade.yml')) as Workflow).jobs.grade ?? {};
+    const step = steps?.find((candidate) => candidate.run?.includes('testcontainers'));
+    const cwd = writeWorkspace(tempPath(slug));
+    symlinkSync(join(ROOT, 'bin'), join(cwd, 'bin'));
+    await lab(`start ${slug}`, { cwd });
+    const script = `npm() { echo "npm $*"; }\n${step?.run}`;
+    const output = await run('bash', ['-eo', 'pipefail', '-c', script], {
+      cwd,
+      env: platformEnv(),
+    });
+    expect(output.includes('npm install --no-save testcontainers')).toBe(isInstalled);
+  });
+
   test('github-pages.yml builds the site where its next step uploads it from', async () => {
     const workflow: Workflow = parse(read(TEMPLATES, 'github-pages.yml'));
     const env = { ...workflow.env, LABS: 'parrot', RUNNER_TEMP: tempPath('runner') };
@@ -244,6 +261,24 @@ describe('the templates', LONG, () => {
         'max-score': 60,
       });
       expect(existsSync(join(studentsFolder(), 'release-body.md'))).toBe(true);
+    },
+  );
+
+  test.skipIf(!isInstalled('python3'))(
+    'classroom50-autograder.py replaces an old Node',
+    async () => {
+      const commands = {
+        node: 'echo v24.24.0',
+        npx: `test "$*" = '--yes n@10 26' && mkdir "$N_PREFIX/bin" && ln -s '${process.execPath}' "$N_PREFIX/bin"`,
+      };
+      for (const [name, body] of Object.entries(commands)) {
+        writeFile(tempPath('old', name), `#!/bin/sh\n${body}\n`);
+        chmodSync(tempPath('old', name), 0o755);
+      }
+      const PATH = `${tempPath('old')}${delimiter}${platformEnv().PATH}`;
+      const env = { ...CLASSROOM_ENV, PATH, TMPDIR: tempPath('old') };
+      await run('python3', [tempPath('bundle', 'autograder.py')], { cwd: studentsFolder(), env });
+      expect(JSON.parse(read(studentsFolder(), 'result.json'))).toMatchObject({ score: 60 });
     },
   );
 });
