@@ -36,6 +36,8 @@ export interface QuestionDraft {
   /** The relevant events. They determine the time range of the suggested `--events` command. */
   readonly about: readonly RunEvent[];
   readonly answer: DraftAnswer;
+  /** What a quiz lets the student type instead, if the options would give the answer away. */
+  readonly typedAnswer?: DraftAnswer | undefined;
 }
 
 /** The correct answer. Its shape determines the kind of question. */
@@ -43,9 +45,14 @@ export type DraftAnswer =
   /**
    * Multiple choice. The first three distinct entries of `wrong` become the other options, so put
    * the most plausible first. With fewer than two, the question is skipped. The options are
-   * shuffled, or sorted if `inOrder` is set.
+   * shuffled, or sorted if `inOrder` is set. A quiz draws from all of `wrong` and of `spare`.
    */
-  | { readonly choice: string; readonly wrong: readonly string[]; readonly inOrder?: boolean }
+  | {
+      readonly choice: string;
+      readonly wrong: readonly string[];
+      readonly spare?: readonly string[];
+      readonly inOrder?: boolean;
+    }
   /** A number, which may be off by up to `tolerance`. */
   | { readonly number: number; readonly tolerance: number; readonly unit: string }
   /** An event, which the student names by its number. `orAlso` lists equally correct ones. */
@@ -95,6 +102,12 @@ export interface RunRecord<C = AnyContract> {
   rerun(change: WhatIfChange): Promise<RunRecord<C>>;
   /** A seeded random number generator that is independent of those with other names. */
   rng(name: string): Rng;
+  /**
+   * Narrows down what a question could be about. `lab explain` gets all items in their order, and a
+   * quiz gets `count` random ones, so that its questions differ.
+   * @param count one by default
+   */
+  sample<T>(items: readonly T[], count?: number): T[];
   /** All events of one kind, optionally only those of one node. */
   all(kind: string, node?: NodeId): RunEvent<C>[];
   /** The `send` event of the message with this number. */

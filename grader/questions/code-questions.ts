@@ -92,6 +92,7 @@ function draftCallSiteQuestion(
 /** A shorter causal chain is obvious, and a longer one is tedious to follow. */
 const CHAIN_LENGTH_MIN = 6;
 const CHAIN_LENGTH_MAX = 14;
+const ENDS_SAMPLED = 100;
 
 /** The kinds of events that start a causal chain. */
 const ROOT_KINDS = new Set(['timer', 'call', 'boot', 'restart', 'timeout']);
@@ -122,19 +123,22 @@ export function whatCaused({
   readonly pick?: (event: RunEvent, run: RunRecord) => boolean;
 } = {}): QuestionGenerator {
   return question('began', (run) => {
-    const chains = run.events
-      .filter((event) => pick(event, run))
+    const ends = run.events.filter((event) => pick(event, run));
+    const chains = run
+      .sample(ends, ENDS_SAMPLED)
       .map((event) => causalChainOf(run, event))
       .filter(({ length }) => length >= CHAIN_LENGTH_MIN && length <= CHAIN_LENGTH_MAX)
       .filter(([root]) => ROOT_KINDS.has(root?.kind ?? ''));
     if (chains.length === 0) return undefined;
-    const longestChains = [...chains].sort((a, b) => b.length - a.length).slice(0, 3);
+    const longestChains = run
+      .sample(chains, 10)
+      .sort((a, b) => b.length - a.length)
+      .slice(0, 3);
     const chain = run.rng('began').pick(longestChains);
     const [root, end] = [chain[0] as RunEvent, chain.at(-1) as RunEvent];
-    const otherCandidates = run.events
+    const otherRoots = run.events
       .filter((e) => ROOT_KINDS.has(e.kind) && e.number < end.number && e.number !== root.number)
-      .filter((e) => !chain.includes(e) && e.atMs !== root.atMs)
-      .slice(-12);
+      .filter((e) => !chain.includes(e) && e.atMs !== root.atMs);
     const intermediateCount = chain.length - 2;
     return {
       text: `${citeEvent(end)}. What set this off? Go back step by step, over ${intermediateCount} events: to what the node was busy with when it did this, to the sending of that, and so on.`,
@@ -145,11 +149,24 @@ export function whatCaused({
       about: [root, end],
       answer: {
         choice: citeEvent(root),
-        wrong: lastPerNodeAndKind(otherCandidates).map(citeEvent),
+        wrong: lastPerNodeAndKind(otherRoots.slice(-12)).map(citeEvent),
+        spare: nearestTo(root, otherRoots).map(citeEvent),
       },
+      // The latest timer or call would be the obvious guess.
+      typedAnswer: otherRoots.some(({ number }) => number > root.number)
+        ? { event: root }
+        : undefined,
     };
   });
 }
+
+const NEAREST_MAX = 30;
+
+/** The events that are nearest to one, before or after it. */
+export const nearestTo = ({ number }: RunEvent, events: readonly RunEvent[]): RunEvent[] =>
+  events
+    .toSorted((a, b) => Math.abs(a.number - number) - Math.abs(b.number - number))
+    .slice(0, NEAREST_MAX);
 
 /** The last event of each node and kind, latest first. */
 export function lastPerNodeAndKind(events: readonly RunEvent[]): RunEvent[] {

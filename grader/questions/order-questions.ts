@@ -1,7 +1,8 @@
 /** Questions about happened-before, and about the effect of a message on its receiver. */
 import type { QuestionGenerator, RunEvent, RunRecord } from '../lab/question.ts';
 import { truncate } from '../text/truncate.ts';
-import { lastPerNodeAndKind } from './code-questions.ts';
+import { VectorClocks } from './causality.ts';
+import { lastPerNodeAndKind, nearestTo } from './code-questions.ts';
 import { citeEvent, formatBody } from './format.ts';
 import { type DraftWithLegacyAnswer, question } from './question.ts';
 
@@ -21,8 +22,9 @@ export function whatHappenedBefore({
   readonly pick?: (event: RunEvent, run: RunRecord) => boolean;
 } = {}): QuestionGenerator {
   return question('before', (run): DraftWithLegacyAnswer | undefined => {
-    const candidates = run.events
-      .filter((target) => target.node !== undefined && pick(target, run))
+    const targets = run.events.filter((target) => target.node !== undefined && pick(target, run));
+    const candidates = run
+      .sample(targets)
       .flatMap((target) => {
         const earlierEvents = run.events.filter(
           (e) => e.number < target.number && e.node !== target.node && NOTABLE_KINDS.has(e.kind),
@@ -48,13 +50,55 @@ export function whatHappenedBefore({
     const lastByRank = new Map(predecessors.map((e) => [rankOf(e), e]));
     const before = run.rng(`before ${target.number}`).pick([...lastByRank.values()]);
     const wrong = concurrent.map(citeEvent);
+    const spare = nearestTo(
+      before,
+      earlierEvents.filter((e) => run.order(e, target) === 'concurrent'),
+    ).map(citeEvent);
     return {
       text: `Which of these events happened before ${citeEvent(target)}, in Lamport's sense: which could have influenced it, through messages and the order of events on each node? By the clock, all are earlier.`,
       fact: `Only #${before.number} leads to #${target.number} by way of messages. The others are concurrent with it: nothing from any of them had reached ${target.node}.`,
       about: [before, ...concurrent, target],
-      answer: { choice: citeEvent(before), wrong },
+      answer: { choice: citeEvent(before), wrong, spare },
       legacyAnswer: { choice: citeEvent(oldest), wrong, inOrder: true },
     };
+  });
+}
+
+const TARGETS_SAMPLED = 60;
+/** A longer stretch of the run does not fit on a sheet. */
+const KNOWN_SPAN_EVENTS_MAX = 60;
+
+/**
+ * Asks for the last event of another node that happened before a target event. It is never simply
+ * the last message that this node has sent.
+ */
+export function whatWasKnown(): QuestionGenerator {
+  return question('known', (run) => {
+    for (const target of run.sample(run.events, TARGETS_SAMPLED)) {
+      if (target.node === undefined || !NOTABLE_KINDS.has(target.kind)) continue;
+      const span = run.events.slice(
+        Math.max(0, target.number - KNOWN_SPAN_EVENTS_MAX),
+        target.number,
+      );
+      // `run.order` would compute the clocks of the whole run.
+      const clocks = new VectorClocks(
+        span.map(({ node, kind, details: { message } }) => ({ node, kind, message })),
+      );
+      const sends = span.filter(({ kind, node }) => kind === 'send' && node !== target.node);
+      for (const [node, own] of Map.groupBy(sends, ({ node }) => node)) {
+        const known = own.findLast(
+          (send) => clocks.order(span.indexOf(send), span.length - 1) === 'before',
+        );
+        if (known === undefined || known === own.at(-1)) continue;
+        return {
+          text: `${citeEvent(target)}. Which is the last event of ${node} that happened before this, in Lamport's sense: the last that could have influenced it, through messages and the order of events on each node?`,
+          fact: `${citeEvent(known)} leads to #${target.number} by way of messages. Nothing that ${node} sent later had reached ${target.node}.`,
+          about: [known, target],
+          answer: { event: known },
+        };
+      }
+    }
+    return undefined;
   });
 }
 
@@ -81,13 +125,11 @@ export function whatChanged({
   readonly fields?: readonly string[];
 } = {}): QuestionGenerator {
   return question('changed', (run) => {
-    const arrivals = run
-      .all('deliver')
-      .filter((event) => pick(event, run))
-      .map((event) => {
-        const changes = describeChanges(run, event, fields);
-        return { event, count: changes.length, description: changes.join(', ') || NO_CHANGE_TEXT };
-      });
+    const deliveries = run.all('deliver').filter((event) => pick(event, run));
+    const arrivals = run.sample(deliveries, ARRIVALS_SAMPLED).map((event) => {
+      const changes = describeChanges(run, event, fields);
+      return { event, count: changes.length, description: changes.join(', ') || NO_CHANGE_TEXT };
+    });
     const maxChangeCount = Math.max(0, ...arrivals.map(({ count }) => count));
     if (maxChangeCount === 0) return undefined;
     const candidates = arrivals.filter(({ count }) => count === maxChangeCount);
@@ -104,6 +146,28 @@ export function whatChanged({
   });
 }
 
+/** A larger number is mostly a time or an id, which nobody can work out. */
+const VALUE_MAX = 1000;
+
+/** Asks for a number in the receiver's `inspect()` that the arrival of a message has changed. */
+export function whatValue(): QuestionGenerator {
+  return question('value', (run) => {
+    for (const event of run.sample(run.all('deliver'), ARRIVALS_SAMPLED)) {
+      for (const { field, before, after } of run.changesBy(event)) {
+        if (typeof after !== 'number' || !Number.isInteger(after) || after > VALUE_MAX) continue;
+        return {
+          text: `${citeEvent(event)}: ${formatBody(event)}. What does ${event.node} give as its ${field} (inspect) once it is done with this?`,
+          fact: `At ${event.node}, #${event.number} changed ${field} from ${formatValue(before)} to ${after}.`,
+          about: [event],
+          answer: { number: after, tolerance: 0, unit: '' },
+        };
+      }
+    }
+    return undefined;
+  });
+}
+
+const ARRIVALS_SAMPLED = 60;
 const NO_CHANGE_TEXT = 'nothing';
 const distance = (a: RunEvent, b: RunEvent) => Math.abs(a.number - b.number);
 

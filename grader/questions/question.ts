@@ -86,19 +86,22 @@ export function question(id: string, make: QuestionGenerator['make']): QuestionG
   return { id, make };
 }
 
-const OPTIONS_MAX = 4;
-const DISTRACTORS_MIN = 2;
+export const OPTIONS_MAX = 4;
+export const DISTRACTORS_MIN = 2;
 /** A call may start one line away from the line that has the function's name. */
 const LINE_TOLERANCE = 1;
 /** The margin that is shown before and after the events of a question. */
 const MARGIN_MS = 5;
 
-export const questionIdOf = ({ scenario }: RunRecord, { id }: QuestionGenerator) =>
+/** What a question needs to know of its run. */
+export type RunName = Pick<RunRecord, 'scenario' | 'seed'>;
+
+export const questionIdOf = ({ scenario }: RunName, { id }: QuestionGenerator) =>
   `${scenario.id}.${id}`;
 
 /** Turns a draft into a question. Returns undefined if it has too few wrong options. */
 export function buildQuestion(
-  run: RunRecord,
+  run: RunName,
   generator: QuestionGenerator,
   draft: DraftWithLegacyAnswer,
 ): Question | undefined {
@@ -204,7 +207,7 @@ function timeRangeOf(events: readonly RunEvent[]): TimeRange | undefined {
   return { fromMs, untilMs: Math.ceil(Math.max(...timesMs) + MARGIN_MS) };
 }
 
-const eventsArgumentsOf = ({ scenario }: RunRecord, range: TimeRange | undefined) =>
+const eventsArgumentsOf = ({ scenario }: RunName, range: TimeRange | undefined) =>
   range ? `${scenario.id} --from ${range.fromMs} --until ${range.untilMs}` : scenario.id;
 
 /** Returns why an answer is malformed, or undefined if it can be checked. */

@@ -6,16 +6,18 @@ import { findScenario, type SimulatedLab } from '../lab/lab.ts';
 import type { QuestionSet, RunEvent } from '../lab/question.ts';
 import { sanitizeLine } from '../results/sanitize.ts';
 import { formatBareSeconds } from '../results/text.ts';
+import { type Rng, SeededRandom } from '../sim/prng.ts';
 import { truncate } from '../text/truncate.ts';
-import { defaultQuestionSets } from './default-questions.ts';
-import type { Question } from './question.ts';
+import { readyMadeFor, scriptedScenariosOf } from './default-questions.ts';
+import { type Question, questionIdOf } from './question.ts';
 import { RecordedRun, type RunSource } from './recorded-run.ts';
-import { askAbout, questionSetsOf } from './sheet.ts';
+import { questionSetsOf } from './sheet.ts';
+import { unguessableQuestions } from './unguessable.ts';
 
 export interface QuizRequest {
   /** Questions are only about these scenarios. */
   readonly scenarios: readonly string[];
-  /** Each is tried if those before it give too few questions. */
+  /** The student's secret seeds, from which those of the runs follow. */
   readonly seeds: readonly number[];
   readonly count: number;
 }
@@ -38,95 +40,113 @@ export interface QuizQuestion extends Question {
 const PRINTED_EVENTS_MAX = 70;
 const EVENT_CHARS_MAX = 200;
 
+/** Each scenario is run with this many secret seeds, which shows the answers that recur. */
+const RUNS_PER_SCENARIO = 6;
+/** After scenarios with this many events, a sheet repeats a kind of question, which saves time. */
+const EVENTS_FOR_MORE_KINDS = 1000;
+const EVENTS_FOR_SECOND_KIND = 10_000;
+/** Ready-made questions are tried on at most this many scenarios. */
+const FURTHER_SCENARIOS_MAX = 8;
+
 /** Up to `count` questions, in the order of the scenarios. The result is deterministic. */
 export async function buildQuiz(
   session: RunSource,
   lab: SimulatedLab,
   { scenarios, seeds, count }: QuizRequest,
 ): Promise<Quiz> {
-  const record = ({ scenario: id }: QuestionSet, seed: number) => {
+  const record = (id: string, seed: number) => {
     const scenario = findScenario(lab, id);
     if (scenario === undefined) throw new Error(`${lab.slug} has no scenario ${id}`);
     return RecordedRun.record(session, scenario, seed);
   };
-  const candidates: Candidate[] = [];
-  const eventFiles = new Map<string, string>();
-  const practised = new Map<QuestionSet, string[]>();
-  const addQuestions = async (set: QuestionSet, seed: number) => {
-    if (!practised.has(set)) {
-      const { questions } = await askAbout(await record(set, set.seed ?? 1), set);
-      practised.set(set, questions.map(contentOf));
+  const streams = seeds.map((seed) => new SeededRandom(seed));
+  const rng = new SeededRandom(seeds.reduce((a, b) => a ^ b, 0));
+  // `lab explain` gives its verdicts on the public run, so its answers count as known.
+  async function* runsOf(publicRun: RecordedRun) {
+    yield publicRun;
+    for (let i = 0; i < RUNS_PER_SCENARIO; i++) {
+      const seed = (streams[i % streams.length] ?? rng).int(0, 0x7fffffff);
+      yield Object.assign(await record(publicRun.scenario.id, seed), { sampler: rng });
     }
-    const run = await record(set, seed);
-    const eventFile = `events-${set.scenario}-${seeds.indexOf(seed) + 1}.txt`;
-    eventFiles.set(eventFile, `${run.events.map(formatEvent).join('\n')}\n`);
-    for (const question of (await askAbout(run, set)).questions) {
-      // `lab explain` has given its verdict on this one.
-      if (practised.get(set)?.includes(contentOf(question))) continue;
-      if (candidates.some((other) => other.question.id === question.id)) continue;
-      const events = printedEventsOf(run, question);
-      candidates.push({
-        question: { ...question, title: run.scenario.title, events, eventFile },
-        lot: run.rng(question.id).real(0, 1),
-      });
-    }
-  };
-  const setsByPreference = quizSetsOf(lab, scenarios);
-  for (const seed of seeds)
-    for (const sets of setsByPreference)
-      if (candidates.length < count) for (const set of sets) await addQuestions(set, seed);
+  }
+  const candidates: Question[] = [];
+  const ownIds = new Set<string>();
+  let eventCount = 0;
+  for (const { scenario, seed = 1, questions } of quizSetsOf(lab, scenarios, rng)) {
+    const kindCount = new Set(candidates.map(kindOf)).size;
+    const eventsMax = kindCount > 1 ? EVENTS_FOR_MORE_KINDS : EVENTS_FOR_SECOND_KIND;
+    if (kindCount >= count || (candidates.length >= count && eventCount > eventsMax)) break;
+    const publicRun = await record(scenario, seed);
+    eventCount += publicRun.events.length;
+    for (const own of questions) ownIds.add(questionIdOf(publicRun, own));
+    const readyMade = readyMadeFor(publicRun).filter(({ id }) => !ownIds.has(`${scenario}.${id}`));
+    const found = await unguessableQuestions(runsOf(publicRun), [...questions, ...readyMade], rng);
+    candidates.push(...found.filter((question) => question.seed !== seed));
+  }
 
-  const questions = draw(candidates, count).sort(
+  const drawn = draw(rng.shuffle(candidates), count, ownIds).sort(
     (a, b) => scenarios.indexOf(a.scenario) - scenarios.indexOf(b.scenario),
   );
-  const isUsed = ([name]: [string, string]) => questions.some((q) => q.eventFile === name);
-  return { questions, eventFiles: Object.fromEntries(eventFiles.entries().filter(isUsed)) };
+  const questions: QuizQuestion[] = [];
+  const eventFiles: Record<string, string> = {};
+  for (const ofRun of Map.groupBy(drawn, ({ seed }) => seed).values()) {
+    const [{ scenario, seed }] = ofRun as [Question];
+    const run = await record(scenario, seed);
+    const eventFile = `events-${scenario}-${Object.keys(eventFiles).length + 1}.txt`;
+    eventFiles[eventFile] = `${run.events.map(formatEvent).join('\n')}\n`;
+    for (const question of ofRun) {
+      const events = printedEventsOf(run, question, rng);
+      questions.push({ ...question, title: run.scenario.title, events, eventFile });
+    }
+  }
+  return { questions, eventFiles };
 }
 
-/** The lab's own questions about these scenarios, and then the ready-made ones about two more. */
-function quizSetsOf(lab: SimulatedLab, ids: readonly string[]): QuestionSet[][] {
+/** The lab's own sets about these scenarios, and then empty ones about some others. */
+function quizSetsOf(lab: SimulatedLab, ids: readonly string[], rng: Rng): QuestionSet[] {
   const ownSets = questionSetsOf(lab).filter(({ scenario }) => ids.includes(scenario));
-  const isFree = (id: string) => ids.includes(id) && !ownSets.some((set) => set.scenario === id);
-  const parts = lab.parts.map((part) => ({
-    ...part,
-    scenarios: part.scenarios.filter(({ id }) => isFree(id)),
-  }));
-  return [ownSets, defaultQuestionSets({ ...lab, parts })];
+  const further = scriptedScenariosOf(lab)
+    .filter((id) => ids.includes(id) && !ownSets.some(({ scenario }) => scenario === id))
+    .map((scenario) => ({ scenario, questions: [] }));
+  return [...rng.shuffle(ownSets), ...rng.shuffle(further).slice(0, FURTHER_SCENARIOS_MAX)];
 }
 
-interface Candidate {
-  readonly question: QuizQuestion;
-  /** From 0 to 1. */
-  readonly lot: number;
-}
+const kindOf = ({ id, scenario }: Question) => id.slice(scenario.length);
 
-/** Draws by lot. It prefers what paper is enough for, and then a kind that is not yet drawn. */
-function draw(candidates: readonly Candidate[], count: number): QuizQuestion[] {
-  const kindOf = ({ id, scenario }: Question) => id.slice(scenario.length);
-  const drawn: QuizQuestion[] = [];
-  const rankOf = ({ question, lot }: Candidate) => {
-    // A number is mostly counted over the whole run.
-    const needsFile = question.events.length === 0 || question.kind === 'number';
-    const isRepeat = drawn.some((other) => kindOf(other) === kindOf(question));
-    return 2 * Number(needsFile) + Number(isRepeat) + lot;
-  };
+/** Prefers a kind that is not drawn yet, then the lab's own questions, then a run that is drawn. */
+function draw(
+  candidates: readonly Question[],
+  count: number,
+  ownIds: ReadonlySet<string>,
+): Question[] {
+  const drawn: Question[] = [];
+  const rankOf = (question: Question) =>
+    4 * drawn.filter((other) => kindOf(other) === kindOf(question)).length +
+    2 * Number(!ownIds.has(question.id)) +
+    Number(!drawn.some(({ seed }) => seed === question.seed));
   const rest = [...candidates];
   while (drawn.length < count) {
     const next = rest.sort((a, b) => rankOf(a) - rankOf(b)).shift();
     if (next === undefined) break;
-    drawn.push(next.question);
+    drawn.push(next);
   }
   return drawn;
 }
 
-/** A question and its answer, whatever the order of the options. */
-const contentOf = ({ text, options, answers }: Question) =>
-  JSON.stringify([text, options.find(({ key }) => answers.includes(key))?.text ?? answers]);
-
-function printedEventsOf({ events }: RecordedRun, { timeRange }: Question): string[] {
-  const { fromMs = 0, untilMs = Number.POSITIVE_INFINITY } = timeRange ?? {};
-  const inRange = events.filter(({ atMs }) => atMs >= fromMs && atMs <= untilMs);
-  return inRange.length > PRINTED_EVENTS_MAX ? [] : inRange.map(formatEvent);
+/**
+ * The events of a question's time and those that its options cite. The page is filled up on both
+ * sides by lot, or its first line would often be the answer.
+ */
+function printedEventsOf({ events }: RecordedRun, question: Question, rng: Rng): string[] {
+  const { fromMs = 0, untilMs = Number.POSITIVE_INFINITY } = question.timeRange ?? {};
+  const cited = question.options.flatMap(({ text }) => /^#(\d+)/.exec(text)?.[1] ?? []).map(Number);
+  const isNeeded = ({ atMs, number }: RunEvent) =>
+    (atMs >= fromMs && atMs <= untilMs) || cited.includes(number);
+  const [first, last] = [events.findIndex(isNeeded), events.findLastIndex(isNeeded)];
+  const freeLines = PRINTED_EVENTS_MAX - (last - first + 1);
+  if (freeLines < 0) return [];
+  const start = Math.max(0, first - rng.int(0, freeLines));
+  return events.slice(start, start + PRINTED_EVENTS_MAX).map(formatEvent);
 }
 
 function formatEvent({ number, atMs, node = '', kind, text }: RunEvent): string {

@@ -46,6 +46,11 @@ export class RecordedRun implements RunRecord {
   readonly #eventNumbers: readonly number[];
   readonly #rerun: (change: WhatIfChange) => Promise<RecordedRun>;
   #vectorClocks: VectorClocks | undefined;
+  #sendsByMessage: Map<number | undefined, RunEvent[]> | undefined;
+  /** Draws the samples of a quiz. */
+  sampler: Rng | undefined;
+  /** How many samples and reruns have been asked of this run. */
+  readonly counts = { samples: 0, reruns: 0 };
 
   private constructor(
     session: RunSource,
@@ -85,7 +90,17 @@ export class RecordedRun implements RunRecord {
   }
 
   rerun(change: WhatIfChange): Promise<RecordedRun> {
+    this.counts.reruns++;
     return this.#rerun(change);
+  }
+
+  sample<T>(items: readonly T[], count = 1): T[] {
+    this.counts.samples++;
+    if (this.sampler === undefined) return [...items];
+    const indexes = new Set<number>();
+    while (indexes.size < Math.min(count, items.length))
+      indexes.add(this.sampler.int(0, items.length - 1));
+    return [...indexes].map((index) => items[index] as T);
   }
 
   rng(name: string): Rng {
@@ -99,7 +114,8 @@ export class RecordedRun implements RunRecord {
   }
 
   sendOf(message: number): RunEvent | undefined {
-    return this.events.find((e) => e.kind === 'send' && e.details.message === message);
+    this.#sendsByMessage ??= Map.groupBy(this.all('send'), ({ details }) => details.message);
+    return this.#sendsByMessage.get(message)?.[0];
   }
 
   arrival(send: RunEvent): RunEvent | undefined {

@@ -45,14 +45,16 @@ export function whatIfLost(options: WhatIfOptions = {}): QuestionGenerator {
       const sends = sendsBefore(run, targetEvent).filter(
         (send) => run.arrival(send) !== undefined && messages(send, run),
       );
-      const outcomes: { send: RunEvent; counterpart: RunEvent | undefined; text: string }[] = [];
+      const outcomes: Outcome[] = [];
       for (const send of sends.slice(-DROP_CANDIDATES_MAX)) {
         const rerun = await run.rerun({ drop: [send.details.message ?? 0] });
         const counterpart = target.find(rerun);
+        const root = counterpart && causalChainOf(rerun, counterpart)[0];
         outcomes.push({
           send,
           counterpart,
-          text: describeOutcome(targetEvent, rerun, counterpart),
+          root,
+          text: describeOutcome(targetEvent, counterpart, root),
         });
       }
       const [chosenOutcome] = outcomes.filter(
@@ -79,11 +81,34 @@ export function whatIfLost(options: WhatIfOptions = {}): QuestionGenerator {
         text: `${citeEvent(chosenOutcome.send)}: ${formatBody(chosenOutcome.send)}. If the network had lost it, when would "${describeEvent(targetEvent)}" have come?`,
         fact: `Run again without #${chosenOutcome.send.number}: ${chosenOutcome.text}.`,
         about: [chosenOutcome.send, targetEvent],
-        answer: { choice: chosenOutcome.text, wrong: wrongOptions },
+        answer: {
+          choice: chosenOutcome.text,
+          wrong: wrongOptions,
+          spare: withOtherTimeouts(chosenOutcome),
+        },
       };
     }
     return undefined;
   });
+}
+
+/** What becomes of an event when the message of `send` is lost. */
+interface Outcome {
+  readonly send: RunEvent;
+  readonly counterpart: RunEvent | undefined;
+  /** What sets the counterpart off. */
+  readonly root: RunEvent | undefined;
+  readonly text: string;
+}
+
+const TIMEOUT_FACTORS = [1 / 8, 1 / 4, 1 / 2, 2, 3, 4];
+
+/** An outcome that follows a timeout, as it would be if the program waited for another time. */
+function withOtherTimeouts({ send, counterpart, root }: Outcome): string[] {
+  if (counterpart === undefined || root?.kind !== 'timeout') return [];
+  return TIMEOUT_FACTORS.map((factor) => (factor - 1) * (root.atMs - send.atMs))
+    .filter((shiftMs) => Math.abs(shiftMs) > OUTCOME_GAP_MS)
+    .map((shiftMs) => describeDelayed(counterpart, root, shiftMs));
 }
 
 type Moment = Pick<RunEvent, 'atMs'>;
@@ -107,15 +132,17 @@ const describeTimeout = ({ atMs }: Moment, { details: { wire } }: RunEvent) =>
 
 function describeOutcome(
   targetEvent: RunEvent,
-  rerun: RunRecord,
   counterpart: RunEvent | undefined,
+  root: RunEvent | undefined,
 ): string {
-  if (counterpart === undefined) return NEVER_OCCURS_TEXT;
+  if (counterpart === undefined || root === undefined) return NEVER_OCCURS_TEXT;
   if (Math.abs(counterpart.atMs - targetEvent.atMs) < UNCHANGED_WITHIN_MS)
     return describeUnchanged(targetEvent);
-  const root = causalChainOf(rerun, counterpart)[0] as RunEvent;
-  return `at ${seconds(counterpart.atMs)}, set off by this: ${describeEvent(root)} at ${seconds(root.atMs)}`;
+  return describeDelayed(counterpart, root, 0);
 }
+
+const describeDelayed = ({ atMs }: Moment, root: RunEvent, shiftMs: number) =>
+  `at ${seconds(atMs + shiftMs)}, set off by this: ${describeEvent(root)} at ${seconds(root.atMs + shiftMs)}`;
 
 export interface LostRpcOptions {
   readonly id: string;
@@ -289,7 +316,7 @@ export function predictMetric(metric: PredictedMetric): QuestionGenerator {
       if (counterpart === undefined) return [];
       return [{ about, before: Math.round(value), after: Math.round(counterpart.value) }];
     });
-    const pair = pairs.find(({ before, after }) => isExpectedChange(before, after));
+    const [pair] = run.sample(pairs.filter(({ before, after }) => isExpectedChange(before, after)));
     if (pair === undefined) return undefined;
     const { before, after, about } = pair;
     return {

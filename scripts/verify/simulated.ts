@@ -15,10 +15,12 @@ import {
 } from '../../grader/lab/lab.ts';
 import type { Mutant, Variant } from '../../grader/lab/mutant.ts';
 import { solutionFolder } from '../../grader/os/paths.ts';
+import { hasQuestions } from '../../grader/questions/sheet.ts';
 import type { Verdict } from '../../grader/results/report.ts';
 import { plural } from '../../grader/results/text.ts';
 import { selectItems } from '../options.ts';
 import { type Check, type CheckOptions, commandCheck } from './check.ts';
+import { quizCheck } from './quiz.ts';
 
 const FRESH_SEEDS = { reference: 10, variant: 2 };
 const HUNT_CPU_MS = 30_000;
@@ -50,6 +52,7 @@ export function simulatedChecks(lab: SimulatedLab, entry: CatalogEntry): Check[]
       run: async (options) => runCorrect(lab, [REFERENCE, ...(await entry.variants())], options),
     },
     ...(lab.hunts === undefined ? [] : [hunts]),
+    ...(hasQuestions(lab) ? [quizCheck(lab)] : []),
     {
       name: `${slug}:independent`,
       claim: 'the independent solutions pass seed 1',

@@ -16,6 +16,8 @@ import { CHART_MARKS } from '../checks/region.ts';
 const METADATA = 'm1';
 /** Requests and replies are counted over a window of this length. */
 const WINDOW_MS = 10_000;
+/** A quiz counts over a longer window, so that its answers differ. */
+const WINDOW_LENGTHS_MS = Array.from({ length: 40 }, (_, i) => WINDOW_MS + 1000 * i);
 const MINUTE_MS = 60_000;
 
 interface KeyEvents {
@@ -95,13 +97,14 @@ const requestsInWindow = question('asked', (run) => {
   const keyEvents = keyEventsOf(run);
   if (keyEvents === undefined) return undefined;
   const fromMs = windowStartMs(keyEvents);
-  const count = eventsInWindow(requestsOf(run), fromMs, WINDOW_MS).length;
+  const [lengthMs = WINDOW_MS] = run.sample(WINDOW_LENGTHS_MS);
+  const count = eventsInWindow(requestsOf(run), fromMs, lengthMs).length;
   const baselineCount =
     requestsOf(run).filter(({ atMs }) => atMs >= 30_000 && atMs < 60_000).length / 3;
   const [first] = eventsInWindow(requestsOf(run), fromMs, WINDOW_MS);
   if (first === undefined) return undefined;
   return {
-    text: `From ${seconds(fromMs)} to ${seconds(fromMs + WINDOW_MS)} nothing was broken. How many questions did all servers together ask in these ten seconds?`,
+    text: `From ${seconds(fromMs)} to ${seconds(fromMs + lengthMs)} nothing was broken. How many questions did all servers together ask in ${lengthMs === WINDOW_MS ? 'these ten seconds' : 'that time'}?`,
     fact: `${count}. Before the disturbance it was ${baselineCount.toFixed(0)} in ten seconds, and ${METADATA} can answer 167.`,
     about: [first],
     answer: { number: count, tolerance: 10, unit: '' },

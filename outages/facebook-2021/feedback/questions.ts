@@ -62,15 +62,19 @@ const lostProbes = question('grounds', (run) => {
 
 const sitesRemaining = question('how-many', (run) => {
   const allWithdrawals = withdrawalsOf(run);
-  const medianWithdrawal = allWithdrawals[Math.floor(allWithdrawals.length / 2)];
+  const middle = Math.floor(allWithdrawals.length / 2);
+  const [withdrawal] = run.sample([
+    ...allWithdrawals.slice(middle),
+    ...allWithdrawals.slice(0, middle),
+  ]);
   const sites = run.nodes.filter((node) => node.startsWith('s'));
-  if (medianWithdrawal === undefined) return undefined;
+  if (withdrawal === undefined) return undefined;
   const advertisedCount =
-    sites.length - allWithdrawals.filter((e) => e.number < medianWithdrawal.number).length;
+    sites.length - allWithdrawals.filter((e) => e.number < withdrawal.number).length;
   return {
-    text: `${medianWithdrawal.node} withdraws at #${medianWithdrawal.number}. How many sites were found on the internet just before?`,
-    fact: `${advertisedCount}, and not one of them reached a data centre. ${medianWithdrawal.node} could have asked them: the way between sites is the internet, which was well.`,
-    about: [medianWithdrawal],
+    text: `${withdrawal.node} withdraws at #${withdrawal.number}. How many sites were found on the internet just before?`,
+    fact: `${advertisedCount}, and not one of them reached a data centre. ${withdrawal.node} could have asked them: the way between sites is the internet, which was well.`,
+    about: [withdrawal],
     answer: { number: advertisedCount, tolerance: 0, unit: '' },
   };
 });

@@ -17,6 +17,8 @@ import type { ServiceControlContract } from '../checks/types.ts';
 
 const STORE = 'd1';
 const WINDOW_MS = 10_000;
+/** A quiz counts over a longer window, so that its answers differ. */
+const WINDOW_LENGTHS_MS = Array.from({ length: 40 }, (_, i) => WINDOW_MS + 1000 * i);
 const MINUTE_MS = 60_000;
 
 interface KeyEvents {
@@ -115,11 +117,12 @@ const rowsServed = question('answered', (run) => {
   const keyEvents = keyEventsOf(run);
   const fromMs = keyEvents && windowStartMs(keyEvents);
   const readReplies = run.all('send', STORE).filter(isReadReply);
-  const rows = fromMs === undefined ? [] : eventsBetween(readReplies, fromMs, fromMs + WINDOW_MS);
+  const [lengthMs = WINDOW_MS] = run.sample(WINDOW_LENGTHS_MS);
+  const rows = fromMs === undefined ? [] : eventsBetween(readReplies, fromMs, fromMs + lengthMs);
   const [first] = rows;
   if (keyEvents === undefined || fromMs === undefined || first === undefined) return undefined;
   return {
-    text: `How many rows did ${STORE} give out from ${seconds(fromMs)} to ${seconds(fromMs + WINDOW_MS)}, a minute after the data was good again?`,
+    text: `How many rows did ${STORE} give out from ${seconds(fromMs)} to ${seconds(fromMs + lengthMs)}, a minute after the data was good again?`,
     fact: `${rows.length}: five CPUs, and 0.2 s for each row. It did all that it could.`,
     about: [first],
     answer: { number: rows.length, tolerance: 5, unit: 'rows' },

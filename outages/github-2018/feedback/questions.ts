@@ -55,13 +55,16 @@ const splitBrainWrites = question('both-took', (run) => {
   const keyEvents = keyEventsOf(run);
   if (keyEvents === undefined) return undefined;
   const { firstNewWrite, lastOldWrite, writes, newPrimary } = keyEvents;
+  const [newWrite = firstNewWrite] = run.sample(
+    writes.filter(({ by, event }) => by === newPrimary && event.number < lastOldWrite.event.number),
+  );
   const eastWriteCount = writes.filter(
-    ({ by, event }) => by === 'e1' && event.number > firstNewWrite.event.number,
+    ({ by, event }) => by === 'e1' && event.number > newWrite.event.number,
   ).length;
   return {
-    text: `${newPrimary} took its first write at ${seconds(firstNewWrite.event.atMs)}. How many writes did e1 take from then on?`,
+    text: `${newPrimary} took ${newWrite === firstNewWrite ? 'its first write' : `the write #${newWrite.event.number}`} at ${seconds(newWrite.event.atMs)}. How many writes did e1 take from then on?`,
     fact: `${eastWriteCount}, the last of them at ${seconds(lastOldWrite.event.atMs)}. Each of them is acknowledged, and is in no log of the West.`,
-    about: [firstNewWrite.event, lastOldWrite.event],
+    about: [newWrite.event, lastOldWrite.event],
     answer: { number: eastWriteCount, tolerance: 0, unit: '' },
   };
 });
