@@ -30,6 +30,8 @@ export interface AssignmentFiles {
   readonly detail: DetailLevel;
   readonly command: string;
   readonly isShard?: boolean;
+  /** The first lines of `review.txt`. */
+  readonly notices?: readonly string[];
   /** Further files, which change together with the tables. */
   readonly otherFiles: FileChanges;
 }
@@ -61,6 +63,7 @@ export async function writeAssignment(files: AssignmentFiles) {
   const { gradebook, remarks } = tryBuildGradebook(files);
   const reviewList = reviewListOf(markedResults);
   const review = [
+    ...(files.notices ?? []),
     ...formatReviewList(reviewList, 'whole'),
     ...(unmatched.length > 0
       ? [`Nobody’s: ${abbreviateList(unmatched, Number.POSITIVE_INFINITY)}`]

@@ -107,13 +107,22 @@ export async function reportBatch(ui: Ui, roster: Roster, outcome: BatchOutcome)
   const { command } = ui;
   const isShard = students.length < roster.students.length;
   if (isShard && openTerm.sharesLateDays) return reportShard(ui, outcome);
-  const questions = await withCoursePoints(outcome.results, place?.work, roster.students);
+  const questions = await withCoursePoints(
+    outcome.results,
+    place?.work,
+    roster.students,
+    openTerm.lists,
+  );
   const term = openTerm.with(roster, questions.results);
   const marks = await withUsageErrors(async () => markTerm(term));
   const markedResults = marks.results.get(openTerm.name) ?? [];
   const unmatchedUploads =
     roster.location?.type === 'found' ? roster.location.folder.unmatched : [];
-  const unmatched = unmatchedUploads.filter(({ platform }) => platform).map(({ name }) => name);
+  // Any folder may be the work of a student who seems to have none.
+  const isAnyAbsent = markedResults.some(({ result }) => result.cause === 'absent');
+  const unmatched = unmatchedUploads
+    .filter(({ platform }) => platform || isAnyAbsent)
+    .map(({ name }) => name);
   const storedRoster =
     place && !isShard
       ? formatStoredRoster({

@@ -2,12 +2,14 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { readBounded } from '../../grader/course/bounded-file.ts';
+import { namesAmong } from '../../grader/course/people.ts';
 import { answersIn, quizKeySchema, readAnswer, withQuiz } from '../../grader/course/quiz.ts';
 import { mapReports, type ResultLine } from '../../grader/course/results.ts';
 import { RosterError } from '../../grader/course/roster-error.ts';
 import { rosterTextOf } from '../../grader/course/roster-text.ts';
 import type { ListedStudent } from '../../grader/course/student.ts';
 import { readTable } from '../../grader/course/table.ts';
+import type { Login } from '../../grader/course/term-lists.ts';
 import { loadCourse } from '../../grader/lab/course-file.ts';
 import { loadDefinition } from '../../grader/lab/load.ts';
 import type { Report } from '../../grader/results/report.ts';
@@ -43,13 +45,15 @@ interface QuestionMarking {
 }
 
 /**
- * @param names the students of the roster, if there is one
+ * @param students those of the roster, if there is one
  * @throws {UsageError} if the table of answers cannot be read without doubt
  */
 export async function openQuestionMarking(
   assignmentName: string | undefined,
-  names: readonly string[] = [],
+  students: readonly ListedStudent[] = [],
+  logins: readonly Login[] = [],
 ): Promise<QuestionMarking> {
+  const names = students.map(({ name }) => name);
   const course = await loadCourse();
   const assignment = [...(course?.assignments ?? []), ...(course?.otherAssignments ?? [])].find(
     ({ name }) => name === assignmentName,
@@ -59,6 +63,7 @@ export async function openQuestionMarking(
     return { apply: noteSelfStudy, remarks: () => [] };
   const paths = quizPaths(course.folder, assignment.name);
   const examined = (entriesIn(paths.keys) ?? []).map(({ name }) => name);
+  const sheetNameOf = namesAmong(examined, students, logins);
   const answers = readAnswers(paths.answers, [...new Set([...names, ...examined])]);
   const leaveOut = (report: Report, reason: string) => ({
     ...report,
@@ -81,8 +86,8 @@ export async function openQuestionMarking(
     answersFile: paths.answers,
     async apply(report, student) {
       if (student === undefined) return leaveOut(report, 'no student is named');
-      const key = readKeyFile(paths.keyOf(student), quizKeySchema);
-      const given = answers.get(student);
+      const key = readKeyFile(paths.keyOf(sheetNameOf(student)), quizKeySchema);
+      const given = answers.get(sheetNameOf(student)) ?? answers.get(student);
       if (key === undefined && !names.includes(student))
         return leaveOut(report, 'none were made for a student of this name');
       if (key === undefined) note('no sheet', student);
@@ -105,11 +110,9 @@ export async function markQuestions(
   codeResults: readonly ResultLine[],
   assignmentName: string | undefined,
   students: readonly ListedStudent[],
+  logins: readonly Login[],
 ): Promise<{ results: ResultLine[]; summary: string; answersFile: string | undefined }> {
-  const marking = await openQuestionMarking(
-    assignmentName,
-    students.map(({ name }) => name),
-  );
+  const marking = await openQuestionMarking(assignmentName, students, logins);
   const results: ResultLine[] = [];
   for (const line of codeResults)
     results.push(await mapReports(line, (report) => marking.apply(report, line.student)));

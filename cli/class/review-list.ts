@@ -86,7 +86,8 @@ const CATEGORIES: readonly ReviewCategory[] = [
   },
   {
     heading: 'handed in after the last day',
-    matches: ({ terms, at, mark }) => mark?.penaltyPercent === 100 && isAfterLastDay(terms, at),
+    matches: ({ terms, at, mark, isCutOff }) =>
+      isCutOff ? mark?.points === 0 : mark?.penaltyPercent === 100 && isAfterLastDay(terms, at),
     describe: () => 'this earns nothing',
   },
   {

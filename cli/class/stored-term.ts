@@ -28,9 +28,11 @@ export async function withCoursePoints(
   lines: readonly ResultLine[],
   work: Work | undefined,
   students: readonly ListedStudent[],
+  { logins }: TermLists,
 ): Promise<{ results: ResultLine[]; summary?: string; answersFile?: string | undefined }> {
   const { isExam, points } = work ?? {};
-  if (!isExam || typeof points !== 'number') return markQuestions(lines, work?.name, students);
+  if (!isExam || typeof points !== 'number')
+    return markQuestions(lines, work?.name, students, logins);
   const results = lines.map((line) => mapReports(line, (report) => scaleReport(report, points)));
   return { results: await Promise.all(results) };
 }
@@ -75,7 +77,7 @@ export async function readStoredWork(
   if (stored === undefined) return readSettledWork(lists, work, folder);
   const { students, table, options } = stored;
   const lines = [...loadResults(folder).values()];
-  const { results, answersFile } = await withCoursePoints(lines, work, students);
+  const { results, answersFile } = await withCoursePoints(lines, work, students, lists);
   const inputs = inputsOf(course, lists, name, answersFile);
   // A copy for grading lacks the waivers of the labs that it lacks.
   const isKnown = !course.otherAssignments.some((other) => other.name === name);

@@ -3,9 +3,11 @@
  * assignment in which something has changed, as when late days have moved to a later one.
  */
 import { join, resolve } from 'node:path';
-import { compareResults } from '../../grader/course/compare.ts';
+import { UNEDITED_FOLDER } from '../../grader/course/edits.ts';
+import { finalOf, type MarkedResult } from '../../grader/course/marks.ts';
 import { finishUpdates, updateFolder } from '../../grader/course/output-folder.ts';
 import type { SummaryLine } from '../../grader/course/roster-summary.ts';
+import { readStoredMarks } from '../../grader/course/stored-marks.ts';
 import { formatStoredRoster, STORED_ROSTER_FILE } from '../../grader/course/stored-roster.ts';
 import type { TermMarks } from '../../grader/course/term.ts';
 import type { Term } from '../../grader/course/term-inputs.ts';
@@ -14,7 +16,7 @@ import { abbreviateList } from '../../grader/submission/abbreviate.ts';
 import { displayPath } from '../workspace/workspace.ts';
 import { isWholeLab } from './assignment.ts';
 import { hasNewMarks, writeAssignment } from './assignment-files.ts';
-import { loadGrading, storedDetail } from './results-folder.ts';
+import { storedDetail } from './results-folder.ts';
 import type { StoredWork } from './stored-term.ts';
 import type { OpenTerm, PlaceInTerm } from './term.ts';
 
@@ -60,24 +62,33 @@ async function rewrite(
     otherFiles: new Map([[STORED_ROSTER_FILE, formatStoredRoster(roster)]]),
   };
   if (!hasNewMarks(files)) return [];
-  const { paths } = await writeAssignment(files);
-  const differences = paths.replaced
-    ? compareResults(await loadGrading(paths.replaced), await loadGrading(folder))
-    : [];
-  const texts = differences.flatMap(
-    ({ student, before, after, marks: [from, to] = [before, after] }) =>
-      from === to ? [] : `${student} (${from} → ${to})`,
-  );
+  // The notice goes into the folder with the marks, so that an interruption cannot lose it.
+  const changes = changedMarks(folder, files.markedResults);
+  const notice = `Changed while ${place.work.name} was graded, so import the gradebook again: ${changes.join(', ')}`;
+  const { paths } = await writeAssignment({
+    ...files,
+    notices: changes.length > 0 ? [notice] : [],
+  });
   const edits = paths.overruledEdits.map((file) => join(name, file));
   return [
-    ...(texts.length > 0
+    ...(changes.length > 0
       ? [
           [
             'Changed',
-            `import ${displayPath(paths.gradebook)} again, for ${abbreviateList(texts, 4)}`,
+            `import ${displayPath(paths.gradebook)} again, for ${abbreviateList(changes, 4)}`,
           ] as const,
         ]
       : []),
     ...(edits.length > 0 ? [['Your edits', `gave way in ${abbreviateList(edits)}`] as const] : []),
   ];
+}
+
+/** The students whose mark is not the one that was last written, each as `ada (10 → 8)`. */
+function changedMarks(folder: string, markedResults: readonly MarkedResult[]): string[] {
+  const stored = readStoredMarks(join(folder, UNEDITED_FOLDER)) ?? [];
+  const earlier = new Map(stored.map(({ student, points }) => [student.name, points]));
+  return markedResults.flatMap((entry) => {
+    const [from, to] = [earlier.get(entry.student.name), finalOf(entry)];
+    return from === to ? [] : `${entry.student.name} (${from ?? 'none'} → ${to ?? 'none'})`;
+  });
 }

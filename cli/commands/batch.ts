@@ -4,9 +4,12 @@
 import { gradeBatch, type RegradeOptions } from '../../grader/course/batch.ts';
 import { deduct, penaltiesOf, type Terms } from '../../grader/course/late.ts';
 import { describeMissingPoints } from '../../grader/course/missing-points.ts';
+import { namesAmong } from '../../grader/course/people.ts';
 import { NO_LAB, type ResultLine } from '../../grader/course/results.ts';
 import { shardOf } from '../../grader/course/roster.ts';
+import { scaleReport } from '../../grader/course/scale-report.ts';
 import type { Student } from '../../grader/course/student.ts';
+import type { Work } from '../../grader/course/works.ts';
 import { hasUndecided } from '../../grader/grading/assemble.ts';
 import type { Report } from '../../grader/results/report.ts';
 import { sanitizeLine } from '../../grader/results/sanitize.ts';
@@ -98,6 +101,8 @@ export const command = defineCommand({
     await openTerm.requireEarlierWork(roster, ui.command);
     const labs = lab === undefined ? undefined : [graded?.lab ?? (await findLab(lab).load())];
     ui.err(...(await confirmIsolation(isolation, labs)));
+    const examNameOf = namesAmong(exam?.names ?? [], allStudents, openTerm.lists.logins);
+    const inExam = (student: Student) => ({ ...student, name: examNameOf(student.name) });
     const abortController = new AbortController();
     const onInterrupt = () => {
       // Print now: on SIGINT, a running grading deletes its temporary copy and exits the process.
@@ -110,7 +115,8 @@ export const command = defineCommand({
         students,
         submissionsOf: async (student, scratch) => {
           const submissions =
-            exam?.refusalOf(student) ?? (await findStudentSubmissions(student, { lab, scratch }));
+            exam?.refusalOf(inExam(student)) ??
+            (await findStudentSubmissions(student, { lab, scratch }));
           if ('trouble' in submissions) return submissions;
           return submissions.map((submission) => ({
             ...submission,
@@ -127,11 +133,11 @@ export const command = defineCommand({
           ...(graded && { assignment: graded.hash }),
         },
         regrade: redo,
-        grade: exam?.grade,
+        grade: exam && ((request, student) => exam.grade(request, inExam(student))),
         isolation,
         jobs,
         signal: abortController.signal,
-        onResult: createProgressPrinter(ui, students, termsOf),
+        onResult: createProgressPrinter(ui, students, termsOf, exam && options.place?.work.points),
       });
       return await reportBatch(ui, roster, { students, results, options, openTerm });
     } catch (error) {
@@ -154,7 +160,11 @@ async function withExamOrAssignment<
     typed.exam ?? (place?.work.isExam ? examFolderOf(place.course, place.work.name) : undefined);
   if (folder === undefined) return { options };
   const { assignment, ...withoutAssignment } = typed;
-  const exam = await openExam(folder, place?.work.isExam ? withoutAssignment : typed);
+  const exam = await openExam(
+    folder,
+    place?.work.isExam ? withoutAssignment : typed,
+    typed.exam ? '--exam' : `the exam ${assignment}`,
+  );
   return { exam, options: { ...options, ...exam.options, ...(place && { out: options.out }) } };
 }
 
@@ -166,6 +176,7 @@ function createProgressPrinter(
   ui: Ui,
   students: readonly Student[],
   termsOf: (student: Student) => Terms | undefined,
+  examPoints: Work['points'],
 ) {
   const studentsByName = new Map(students.map((student) => [student.name, student]));
   const pendingStudents = new Set(studentsByName.keys());
@@ -173,7 +184,11 @@ function createProgressPrinter(
   let unrunCount = 0;
   return (result: ResultLine, isReused: boolean) => {
     const student = studentsByName.get(result.student);
-    const { report, commit, timedBy = result.student } = result;
+    const { commit, timedBy = result.student } = result;
+    const report =
+      result.report && typeof examPoints === 'number'
+        ? scaleReport(result.report, examPoints)
+        : result.report;
     const at = commit?.at ?? studentsByName.get(timedBy)?.submittedAt;
     pendingStudents.delete(result.student);
     doneCount++;

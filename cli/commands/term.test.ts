@@ -164,6 +164,13 @@ describe('a term in repositories', LONG, () => {
     expect(table('grades/totals.csv')[0]).toMatchObject({ one: '40', late_days_used: '2' });
   });
 
+  test('a student is told that work after the last day was not graded', async () => {
+    write({ ...courseWith('', '2020-03-01, until: 2020-03-02'), ...classroomRoster('ada') });
+    repository('ada', { '2020-02-01 09:00': BROKEN, '2020-03-03 09:00': SOLVED });
+    expect(await gradeAssignment('one')).toMatch(/1 handed in after the last day:\s+- ada/);
+    expect(read('grades/one/students/ada/payments.html')).toContain('Commits after the last day');
+  });
+
   test('a quiz waits until it is known which commit counts', async () => {
     const course = courseWith('')['course.yml'].replace('points: 40', '$&, questions: 4');
     write({
@@ -251,6 +258,23 @@ Participant 8,Bo Two,b@x.example,,20.00,"Sunday, 1 March 2020, 9:00 AM",-,Come a
   const uploads = (code: string) => ({
     'download/Al One_7_assignsubmission_file/payments.ts': code,
     'download/Bo Two_8_assignsubmission_file/payments.ts': BROKEN,
+  });
+
+  test('a student without a hand-in learns why they are excused, and the marks can be compared', async () => {
+    const adjustments = 'student,assignment,mark,reason\nCy Three,one,excused,in hospital\n';
+    const roster = `${worksheet}Participant 9,Cy Three,c@x.example,,20.00,-,-,\n`;
+    write({
+      ...courseWith(''),
+      'roster.csv': roster,
+      'adjustments.csv': adjustments,
+      ...uploads(SOLVED),
+    });
+    await gradeAssignment('one');
+    expect(column('grades/one/gradebook.csv', 'Feedback comments')[2]).toBe(
+      '[Grader: Excused: in hospital.]',
+    );
+    expect(read('grades/one/students/c@x.example/payments.html')).toContain('in hospital');
+    expect(await run('compare grades/one grades/one')).toContain('No difference');
   });
 
   test('a regrade has a new time only where it changes a mark, and keeps edits', async () => {

@@ -11,6 +11,7 @@ import type { GradeOptions, SeedChoice } from '../../grader/grading/options.ts';
 import { loadCourse } from '../../grader/lab/course-file.ts';
 import type { CourseFile } from '../../grader/lab/course-schema.ts';
 import { withoutQuestionPoints } from '../../grader/lab/lab.ts';
+import { entriesIn } from '../../grader/submission/read.ts';
 import { readKeyFile } from '../class/key-folder.ts';
 import { rejectConflictingFlags, UsageError } from '../terminal/errors.ts';
 import { findLab, selectReferences } from '../workspace/select.ts';
@@ -32,6 +33,7 @@ export const examFolderOf = (course: CourseFile, name: string) =>
 export const examPaths = (out: string) => ({
   settings: join(out, 'exam.json'),
   table: join(out, 'key.csv'),
+  keys: join(out, 'key'),
   copies: join(out, 'copies'),
   grades: join(out, 'grades'),
   copyOf: ({ name }: Student) => join(out, 'copies', name),
@@ -63,10 +65,10 @@ export type ExamOptions = {
 };
 
 /** What a batch needs to mark the repairs. @throws {UsageError} if the folder holds no exam */
-export async function openExam(folder: string, options: ExamOptions) {
+export async function openExam(folder: string, options: ExamOptions, label: string) {
   const decided = ['lab', 'assignment', 'seeds', 'seedSet', 'withReference'] as const;
   for (const name of decided.filter((name) => options[name] !== undefined))
-    rejectConflictingFlags(['--exam', `--${name.replace(/[A-Z]/, '-$&').toLowerCase()}`]);
+    rejectConflictingFlags([label, `--${name.replace(/[A-Z]/, '-$&').toLowerCase()}`]);
   const paths = examPaths(resolve(folder));
   const exam = readKeyFile(paths.settings, examSchema);
   if (exam === undefined) {
@@ -88,6 +90,8 @@ export async function openExam(folder: string, options: ExamOptions) {
       out: options.out === 'grades' ? examPaths(folder).grades : options.out,
     },
     seeds,
+    /** The students who have got a copy. */
+    names: (entriesIn(paths.keys) ?? []).map(({ name }) => name),
     /** Why this student's upload is not marked, if it is not. */
     refusalOf(student: Student): GradingFailure | undefined {
       if (student.upload.type === 'none') return undefined;

@@ -20,7 +20,7 @@ import type { Submission } from '../submission/find.ts';
 import { withTempFolder } from '../submission/temp-folder.ts';
 import { fingerprintsOf } from './copies.ts';
 import { filesToKeep, keptFolder, replaceKeptFiles } from './graded-files.ts';
-import { deduct, penaltiesOf, type Terms } from './late.ts';
+import { deduct, isAfterLastDay, penaltiesOf, type Terms } from './late.ts';
 import { hasKeptCopy, keepCopy, updateFolder } from './output-folder.ts';
 import { RepositoryError } from './repository.ts';
 import {
@@ -129,6 +129,7 @@ interface Outcome extends Version {
   >;
   readonly lab: string;
   readonly isReused?: boolean;
+  readonly hasLaterWork?: boolean;
   /** For `graded-files/`. */
   readonly files?: ReadonlyMap<string, Buffer>;
 }
@@ -213,7 +214,9 @@ class Batch {
     const canWin = (version: Version, lab: Lab) =>
       !isHopeless(version, pointsOf(withoutQuestionPoints(lab)), othersOf(lab), terms);
     let lastFailure: Outcome | undefined;
-    for (const version of await versionsToGrade(student, terms, labs)) {
+    const versions = await versionsToGrade(student, terms, labs);
+    const isTooLate = ({ commit }: Version) => isAfterLastDay(terms, commit?.at);
+    for (const version of versions) {
       if (onlyLab && !canWin(version, onlyLab)) continue;
       const upload = await uploadOf(version, scratch);
       const submissions = await submissionsOf(
@@ -230,7 +233,12 @@ class Batch {
         const graded = await this.#gradeOne(student, submission).catch((error) => ({
           fields: failureOf(error),
         }));
-        const outcome: Outcome = { ...version, lab: submission.lab.slug, ...graded };
+        const outcome: Outcome = {
+          ...version,
+          lab: submission.lab.slug,
+          ...graded,
+          hasLaterWork: !isTooLate(version) && versions.some(isTooLate),
+        };
         const sameFiles = othersOf(submission.lab).filter(
           ({ fields }) => fields.conditions?.files === outcome.fields.conditions?.files,
         );
@@ -345,6 +353,7 @@ class Batch {
       ...(platformTime && { platformTime }),
       ...(team && { team }),
       ...(otherVersions.length > 0 && { otherVersions }),
+      ...(outcomes[0]?.hasLaterWork && { hasLaterWork: true }),
       ...(hasChoice && { terms: termsId(terms) }),
     };
   }

@@ -122,9 +122,10 @@ class RosterColumns {
   constructor(header: readonly string[], kind?: RosterKind, lab?: string) {
     this.header = header;
     this.kind = kind;
-    this.githubIndex = header
-      .map(normalizeHeader)
-      .indexOf(kind?.githubLoginHeader ?? 'github username');
+    const titles = header.map(normalizeHeader);
+    this.githubIndex = titles.indexOf(
+      titles.includes('github username') ? 'github username' : 'username',
+    );
     for (const [i, name] of header.entries()) {
       // In some languages, a worksheet calls its participants' column `ID`.
       const role = name === kind?.participantHeader ? 'identifier' : classifyHeader(name)?.role;

@@ -11,6 +11,7 @@ import { type DetailLevel, redactReport } from '../report/detail.ts';
 import { formatCsv } from '../report/formats/csv.ts';
 import { formatPrettyJson, withNotes } from '../report/formats/format.ts';
 import { html } from '../report/formats/html.ts';
+import type { Report } from '../results/report.ts';
 import { classPage } from './class-page.ts';
 import { EditableFiles, UNEDITED_FOLDER } from './edits.ts';
 import { FEEDBACK_NAMES, type Feedback, feedbackComments, feedbackZip } from './feedback.ts';
@@ -71,7 +72,10 @@ export async function exportBatch(options: MarksExportOptions) {
   const files = new EditableFiles(out);
   // A stale gradebook is removed, so that nobody imports it by mistake.
   files.set(EXPORTED_NAMES.gradebook, gradebook?.bytes);
-  const feedback = markedResults.flatMap((entry) => addStudentFiles(files, options, entry, labs));
+  const blankReport = blankReportOf(markedResults);
+  const feedback = markedResults.flatMap((entry) =>
+    addStudentFiles(files, options, entry, labs, blankReport),
+  );
   const comments = feedbackComments(feedback, kind);
   const oldComments = filesIn(join(out, UNEDITED_FOLDER, FEEDBACK_NAMES.folder));
   for (const name of new Set([
@@ -127,28 +131,46 @@ function addStudentFiles(
   { detail, command, version, gradebook }: MarksExportOptions,
   markedResult: MarkedResult,
   labs: readonly string[],
+  blankReport: Report | undefined,
 ): Feedback[] {
-  const { student, result, mark, isExcused } = markedResult;
+  const { student, result, mark, isExcused, adjustments } = markedResult;
   const addFiles = (lab: string, json?: string, page?: string) => {
     const stem = join(EXPORTED_NAMES.students, student.name, lab);
     files.changes.set(`${stem}.json`, json === undefined ? undefined : Buffer.from(json));
     return files.set(`${stem}.html`, page);
   };
-  if (result.report === undefined) {
+  const graded =
+    result.report ?? (adjustments.some(({ assignment }) => assignment) ? blankReport : undefined);
+  if (result.report === undefined)
     for (const lab of result.lab === NO_LAB ? labs : [result.lab]) addFiles(lab);
-    return [];
-  }
-  const notes = notesFor(markedResult, gradebook);
-  const report = redactReport(result.report, detail);
-  const render: Feedback['render'] = (format, heading, shownNotes) =>
-    format.write([withNotes(report, shownNotes)], { version, command, ...heading });
-  const heading = {
+  if (graded === undefined) return [];
+  const report = withNotes(redactReport(graded, detail), notesFor(markedResult, gradebook));
+  const metadata = {
+    version,
+    command,
     student: student.fullName || student.name,
     mark: mark ? `${formatMark(mark)} points` : isExcused ? 'excused' : 'no mark yet',
   };
-  const json = formatPrettyJson(withNotes(report, notes));
-  const page = addFiles(result.lab, json, render(html, heading, notes));
-  return mark && page ? [{ markedResult, page, heading, notes, render }] : [];
+  const page = addFiles(report.lab, formatPrettyJson(report), html.write([report], metadata));
+  return (mark || isExcused) && page ? [{ markedResult, page, report, metadata }] : [];
+}
+
+/** For a student who has no report, but an adjustment whose reason they should see. */
+function blankReportOf(markedResults: readonly MarkedResult[]): Report | undefined {
+  const report = markedResults.find(({ result }) => result.report)?.result.report;
+  if (report === undefined) return undefined;
+  const { version, lab, labTitle, points } = report;
+  return {
+    version,
+    lab,
+    labTitle,
+    points,
+    submission: '',
+    problems: [],
+    parts: [],
+    earned: 0,
+    verdict: 'failed',
+  };
 }
 
 const NOTHING: Mark = { points: 0, maxPoints: 0, daysLate: 0, penaltyPercent: 0 };

@@ -98,8 +98,10 @@ function cellOf(
   student: ListedStudent,
   studentResults: readonly MarkedResult[],
 ): Cell {
-  const results = studentResults.filter(({ result: { lab, cause }, mark }) =>
-    lab === NO_LAB ? cause !== 'absent' || mark : column.labs.some(({ slug }) => slug === lab),
+  const results = studentResults.filter(({ result: { lab, cause }, mark, isExcused }) =>
+    lab === NO_LAB
+      ? cause !== 'absent' || mark || isExcused
+      : column.labs.some(({ slug }) => slug === lab),
   );
   const marks = results.flatMap(({ mark }) => mark ?? []);
   const sum = marks.reduce((total, { points }) => total + points, 0);

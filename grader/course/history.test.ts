@@ -95,11 +95,12 @@ describe('the hand-ins of a straight history', () => {
       march(20),
     ]));
 
-  test('end with the last day', async () =>
+  test('end with the last day, and the newest commit after it', async () =>
     expect(await handIns({ rules: { ...RULES, until: march(12, 12) } })).toEqual([
       march(10),
       march(11),
       march(12),
+      march(20),
     ]));
 });
 

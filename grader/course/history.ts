@@ -71,8 +71,8 @@ function tipsOf(history: readonly DatedCommit[], exists: (commit: DatedCommit) =
 }
 
 /**
- * The newest commits at each cutoff, in both readings of their dates, oldest first. If all came
- * after the last cutoff, the newest of all stands for them.
+ * The newest commits at each cutoff, in both readings of their dates, oldest first. The newest of all
+ * stands for the work that came after the last cutoff.
  *
  * @param history each commit before its parents
  */
@@ -85,8 +85,11 @@ export function commitsAt(history: readonly GitCommit[], cutoffsMs: readonly num
       ),
     ),
   );
+  const lastMs = Math.max(...cutoffsMs);
+  const hasLaterWork = dated.some(({ changesWork, atMs }) => changesWork && isAfter(atMs, lastMs));
+  if (dated[0] && (hasLaterWork || tips.size === 0)) tips.add(dated[0]);
   const isoOf = (timeMs: number) => new Date(timeMs).toISOString();
-  return (tips.size > 0 ? [...tips] : dated.slice(0, 1))
+  return [...tips]
     .sort((a, b) => a.atMs - b.atMs)
     .map(({ id, atMs, otherMs, pushedAt }) => ({
       id,

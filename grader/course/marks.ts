@@ -40,7 +40,17 @@ export interface MarkedResult extends Seat, TimedVersion {
   };
   /** The versions were chosen under another deadline, so a better one may not have been graded. */
   readonly isOutdated?: true;
+  /** Points are missing, and the student has gone on with the lab after the last day. */
+  readonly isCutOff?: true;
 }
+
+/** Nothing handed in is 0 points. Any other missing mark is pending. */
+export const finalOf = ({
+  mark,
+  result,
+  isExcused,
+}: MarkedResult): number | 'excused' | undefined =>
+  isExcused ? 'excused' : (mark?.points ?? (result.cause === 'absent' ? 0 : undefined));
 
 export const formatMark = (mark: Mark | undefined) =>
   mark ? `${mark.points}/${mark.maxPoints}` : '–';
@@ -108,20 +118,35 @@ function describeSpending({ assignment, mark, spending }: MarkedResult): string 
   return `Late days go where they save the most points: ${places}; ${mark.lateDays.left} left.`;
 }
 
+const describeTeam = ({ student, teammates }: MarkedResult) =>
+  `Your team, ${student.team}, is ${teammates.join(', ')}.`;
+
+/** What was graded, without anything that is one member's own, such as a deadline. */
+export function explainHandIn(entry: MarkedResult): string[] {
+  const time = entry.at ? ` of ${formatTime(entry.at, entry.terms?.zone)}` : '';
+  return [
+    describeTeam(entry),
+    `Graded: ${describeVersion({ ...entry, terms: undefined }, entry)}${time}.`,
+  ];
+}
+
 /** How a mark came about, from the hand-in to the last adjustment. */
 export function explainMark(entry: MarkedResult): string[] {
-  const { student, result, at, terms, teammates, otherVersions, otherReading, adjustments } = entry;
+  const { result, at, terms, teammates, otherVersions, otherReading, adjustments } = entry;
   const isTeam = teammates.length > 1;
   const others = otherVersions.map(
     (other) =>
       `Also graded: ${describeVersion(entry, other)}, with ${plural(other.result.report?.earned ?? 0, 'point')} before lateness.`,
   );
   return [
-    isTeam && `Your team, ${student.team}, is ${teammates.join(', ')}.`,
+    isTeam && describeTeam(entry),
     result.report && terms && at && describeDeadline(terms),
     result.report && (isTeam || (terms && at)) && `Graded: ${describeVersion(entry, entry)}.`,
     terms && otherReading && describeOtherReading(terms, otherReading.commit),
     ...others,
+    terms &&
+      entry.isCutOff &&
+      `Commits after the last day, ${formatTime(terms.lastMs, terms.zone)}, were not graded.`,
     describeLateness(entry),
     describeSpending(entry),
     ...adjustments.map(describeAdjustment),

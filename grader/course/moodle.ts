@@ -37,7 +37,8 @@ export function worksheetCells({ kind, table, savedAt }: ListedRoster, earlier?:
   const earlierRows = new Map(rowsOf(earlier).map((row) => [row[participantHeader], row]));
   return (student: ListedStudent, mark: string, results: readonly MarkedResult[]) => {
     const cells = new Map<string, string>();
-    if (mark === '' || modifiedHeader === '') return cells;
+    const isExcused = results.some((result) => result.isExcused);
+    if ((mark === '' && !isExcused) || modifiedHeader === '') return cells;
     const { columns } = student;
     if (commentHeader !== undefined) {
       const staffComment = (columns[commentHeader] ?? '').replace(OUR_COMMENT, '');
@@ -46,6 +47,7 @@ export function worksheetCells({ kind, table, savedAt }: ListedRoster, earlier?:
         `${staffComment} [Grader: ${results.map(commentOn).join(' ')}]`.trim(),
       );
     }
+    if (isExcused) return cells;
     const row = earlierRows.get(columns[participantHeader]);
     const isOtherMark = (cell = '') => /\d/.test(cell) && parsePoints(cell) !== Number(mark);
     // Moodle cannot read the dates that it writes in other languages, and skips their rows.
@@ -73,7 +75,7 @@ function commentOn(markedResult: MarkedResult): string {
   );
   const points = `${result.lab === NO_LAB ? '' : `${result.lab} `}${formatMark(mark)}${parts.length > 1 ? ` (${parts.join(', ')})` : ''}.`;
   const sentences = [
-    points,
+    mark ? points : '',
     describeLateness(markedResult),
     ...adjustments.map(describeAdjustment),
   ];

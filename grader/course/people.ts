@@ -2,6 +2,7 @@
  * Recognises a student in the rosters of a whole term. Late days and totals belong to a person, so
  * a login that seems to have changed is never taken for a new student. It does no I/O.
  */
+import { wrapIndented } from '../results/text.ts';
 import { classifyHeader } from './columns.ts';
 import { groupBy } from './group-by.ts';
 import { foldCase } from './keys.ts';
@@ -56,7 +57,7 @@ export interface Person {
   readonly keys: Set<string>;
   /** The student in each roster that has them, by the name of the assignment, in its order. */
   readonly rows: Map<string, ListedStudent>;
-  /** Whether the instructor has said which logins are this person's. */
+  /** Whether the instructor has said that no newcomer is this person. */
   isConfirmed: boolean;
 }
 
@@ -68,31 +69,32 @@ interface NamedRoster {
 /** @throws {RosterError} if a new student has a name, number or address of one who is gone */
 export function peopleIn(rosters: readonly NamedRoster[], logins: readonly Login[]): Person[] {
   const loginOf = currentLogins(logins);
-  const confirmed = new Set(logins.map(({ who }) => loginOf(who)));
+  const confirmed = new Set(logins.flatMap(({ who, formerly }) => (formerly ? [] : loginOf(who))));
+  const loginsOf = loginFinder(logins);
   const byLogin = new Map<string, Person>();
   const people: Person[] = [];
   for (const { name: assignment, students } of rosters) {
     const present = new Set(students.map(({ name }) => byLogin.get(loginOf(name))));
-    const absent = groupBy(
-      people.filter((person) => !present.has(person)),
-      ({ keys }) => [...keys],
-    );
+    const byKey = groupBy(people, ({ keys }) => [...keys]);
     for (const student of students) {
       const login = loginOf(student.name);
       // Another platform's roster may call the same student by another of their columns.
-      const [match, ...others] = new Set([
-        ...(absent.get(foldCase(student.name)) ?? []),
+      const candidates = [
+        ...loginsOf(student.name).flatMap((name) => byKey.get(name) ?? []),
         ...keysOf(student, false).flatMap(
-          (key) => absent.get(key)?.filter(({ name }) => foldCase(name) === key) ?? [],
+          (key) => byKey.get(key)?.filter(({ name }) => foldCase(name) === key) ?? [],
         ),
-      ]);
-      const isMatch = match && others.length === 0 && !match.rows.has(assignment);
-      let person = byLogin.get(login) ?? (isMatch ? match : undefined);
+      ];
+      const isFree = (person: Person) =>
+        student.isFormer || !(present.has(person) || person.rows.has(assignment));
+      const [match, ...others] = new Set(candidates.filter(isFree));
+      let person = byLogin.get(login) ?? (others.length === 0 ? match : undefined);
       if (person === undefined) {
         person = { name: '', keys: new Set(), rows: new Map(), isConfirmed: false };
         people.push(person);
       }
       const twin = person.rows.get(assignment);
+      byLogin.set(login, person);
       if (twin && student.isFormer) continue;
       if (twin) {
         const problem = `${twin.name} and ${student.name} are one student, but ${assignment} has both`;
@@ -102,7 +104,6 @@ export function peopleIn(rosters: readonly NamedRoster[], logins: readonly Login
           'logins.csv',
         );
       }
-      byLogin.set(login, person);
       person.name = student.name;
       person.isConfirmed ||= confirmed.has(login);
       person.rows.set(assignment, student);
@@ -136,6 +137,49 @@ function currentLogins(logins: readonly Login[]): (login: string) => string {
     // In a cycle, every link must lead to the same login.
     return next.has(last) ? ([...chain].filter((link) => next.has(link)).sort()[0] ?? last) : last;
   };
+}
+
+/** Returns a function that gives all logins which a student has had, in lower case. */
+function loginFinder(logins: readonly Login[]): (name: string) => string[] {
+  const loginOf = currentLogins(logins);
+  const all = logins
+    .flatMap(({ who, formerly }) => [who, formerly])
+    .filter(Boolean)
+    .map(foldCase);
+  const byLogin = Map.groupBy(all, loginOf);
+  return (name) => [foldCase(name), ...(byLogin.get(loginOf(name)) ?? [])];
+}
+
+/**
+ * The name under which a quiz or an exam knows each student, by their name in the roster. It may
+ * have been made with another platform's roster, or before a login changed.
+ */
+export function namesAmong(
+  known: readonly string[],
+  students: readonly Named[],
+  logins: readonly Login[],
+): (name: string) => string {
+  const loginsOf = loginFinder(logins);
+  const ownNames = new Set(students.map(({ name }) => name));
+  const free = new Map(
+    known.filter((name) => !ownNames.has(name)).map((name) => [foldCase(name), name]),
+  );
+  const claims = groupBy(
+    students.filter(({ name }) => !known.includes(name)),
+    (student) => [
+      ...new Set(
+        [...loginsOf(student.name), ...keysOf(student, false)].flatMap(
+          (key) => free.get(key) ?? [],
+        ),
+      ),
+    ],
+  );
+  const names = new Map(
+    [...claims].flatMap(([name, [student, other]]) =>
+      student && !other ? [[student.name, name]] : [],
+    ),
+  );
+  return (name) => names.get(name) ?? name;
 }
 
 /** The assignments whose latest roster has this person. */
@@ -174,7 +218,8 @@ export function changedLoginError(
   const pairs = [...new Map(allPairs)];
   const lines = pairs.slice(0, PAIRS_SHOWN_MAX).map(([earlier, later]) => {
     const [assignment] = later.rows.keys();
-    return `  ${later.name} is new in ${assignment}; ${earlier.name} is gone there, and ${clue}`;
+    const text = `${later.name} is new in ${assignment}; ${earlier.name} is gone there, and ${clue}`;
+    return wrapIndented(text, 80).join('\n');
   });
   const more =
     pairs.length > PAIRS_SHOWN_MAX ? [`  and ${pairs.length - PAIRS_SHOWN_MAX} more`] : [];

@@ -16,8 +16,6 @@ export interface RosterKind {
   readonly participantHeader?: string;
   /** For a Moodle worksheet: the header of the time at which the mark last changed. */
   readonly modifiedHeader?: string | undefined;
-  /** The normalised header of the GitHub logins. @default 'github username' */
-  readonly githubLoginHeader?: string;
   /** The header of the column that tells students from staff. */
   readonly roleHeader?: string | undefined;
 }
@@ -60,7 +58,6 @@ export function detectRosterKind(table: Pick<Table, 'header' | 'rows'>): RosterK
     return {
       description: 'a Classroom 50 roster',
       platform: 'classroom',
-      githubLoginHeader: 'username',
       roleHeader: hasHeaders('github id') ? byName.get('role') : undefined,
     };
   }

@@ -160,3 +160,17 @@ export function withQuiz(report: Report, { points, key, answers }: QuizResult): 
     verdict: report.verdict === 'undecided' ? 'undecided' : worstVerdict([report.verdict, verdict]),
   };
 }
+
+/** The report on the code alone. */
+export function withoutQuiz({ marking, explain, ...report }: Report): Report {
+  const quiz = explain?.isQuiz ? report.parts.at(-1) : undefined;
+  if (quiz === undefined) return report;
+  const parts = report.parts.slice(0, -1);
+  return {
+    ...report,
+    parts,
+    points: roundPoints(report.points - quiz.points),
+    earned: roundPoints(report.earned - quiz.earned),
+    verdict: worstVerdict(parts.map(({ verdict }) => (verdict === 'blocked' ? 'failed' : verdict))),
+  };
+}

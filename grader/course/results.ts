@@ -84,6 +84,8 @@ const resultLineSchema = z.strictObject({
   ...versionFields,
   /** Further commits and uploads. Late days can make one of them count. */
   otherVersions: z.array(z.strictObject(versionFields)).optional(),
+  /** Work after the last day was passed over. */
+  hasLaterWork: z.literal(true).optional(),
   /** Identifies the deadline and the policy by which the versions were chosen. */
   terms: z.string().optional(),
   /** Only earlier releases wrote this: the points of the commits that did not count. */

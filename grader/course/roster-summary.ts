@@ -99,7 +99,8 @@ export function describeDeadline(
     const isExtended = deadlineMs > Date.parse(deadline.iso);
     return isExtended ? `${student.name} (${formatTime(deadlineMs, zone)})` : [];
   });
-  const graceText = deadline.graceHours > 0 ? `, and ${deadline.graceHours} hours of grace` : '';
+  const graceText =
+    deadline.graceHours > 0 ? `, and ${plural(deadline.graceHours, 'hour')} of grace` : '';
   return dropEmptyLines([
     ['Deadline', `${deadline.times.description}${graceText}; ${latenessText}`],
     ['Extended', abbreviateList(extensions)],

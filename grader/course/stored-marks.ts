@@ -1,5 +1,6 @@
 /** Reads the marks that a batch has given, from its `grades.csv`. */
 import { join } from 'node:path';
+import { classifyHeader } from './columns.ts';
 import { parseEntries } from './entries.ts';
 import { EXPORTED_NAMES } from './export.ts';
 import { parsePoints } from './mark-columns.ts';
@@ -31,7 +32,17 @@ export function readStoredMarks(folder: string): StoredMark[] | undefined {
     const names = table.header.map((name) => name.replace(/ \(\d+\)$/, ''));
     const start = names.findLastIndex((name, i) => name === 'lab' && names[i + 1] === 'earned');
     if (start < 0) throw new RosterError('it lacks the columns lab and earned');
-    const roster = { ...table, header: table.header.slice(0, start) };
+    // Only who a row is about matters here, and its other cells may be escaped or edited.
+    const isTiming = (i: number) =>
+      /^(submittedAt|extensionDays)$/.test(classifyHeader(table.header[i] ?? '')?.role ?? '');
+    const roster = {
+      ...table,
+      header: table.header.slice(0, start),
+      rows: table.rows.map(({ line, cells }) => ({
+        line,
+        cells: cells.map((cell, i) => (isTiming(i) ? '' : cell.replace(/^'(?=[-=+@])/, ''))),
+      })),
+    };
     const rows = new Map(table.rows.map(({ line, cells }) => [line, cells]));
     return parseEntries(roster, detectRosterKind(roster)).entries.map((entry) => {
       const { name, fullName, line, columns } = entry;

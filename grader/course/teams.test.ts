@@ -126,37 +126,60 @@ test('a list of teams that names nobody is refused', () =>
   ));
 
 describe('feedback on Moodle', () => {
-  async function feedbackFor(uploads: readonly string[]) {
+  const report = {
+    version: 1,
+    lab: 'x',
+    labTitle: '',
+    submission: '',
+    problems: [],
+    parts: [],
+    points: 1,
+    earned: 1,
+    verdict: 'passed',
+  } as const;
+
+  /** The names that each file has a private note on, by its number. */
+  async function feedbackFor(uploads: readonly string[], withoutFeedback = '') {
     const { students, kind } = await readClass(MOODLE, uploads);
     const conditions = { files: '', grader: '', seeds: '' };
     const lines = students.map((student) => {
       const uploadName = uploadNameOf(handInsOf(student)[0]?.upload ?? student.upload);
       return { version: 1, student: student.name, lab: 'x', conditions, uploadName } as const;
     });
-    const all = marksOf(students, lines).map((markedResult): Feedback => {
+    const all = marksOf(students, lines).flatMap((markedResult): Feedback[] => {
       const { name } = markedResult.student;
-      return {
+      const note = `private to ${name}`;
+      const metadata = { version: '0', command: 'lab' };
+      const feedback = {
         markedResult,
-        page: Buffer.from(`page of ${name}`),
-        heading: { student: name, mark: '' },
-        notes: ['for all', `only for ${name}`],
-        render: (_, { student }, notes) => `${student}: ${notes}`,
+        page: Buffer.from(note),
+        report: { ...report, notes: [note] },
+        metadata,
       };
+      return name === withoutFeedback ? [] : [feedback];
     });
     const files = Object.entries(unzipSync(feedbackZip(all, kind) ?? Buffer.alloc(0)));
+    const ownerOf = (bytes: Uint8Array) =>
+      /private to (\w+)/.exec(Buffer.from(bytes).toString())?.[1] ?? 'nobody';
     return Object.fromEntries(
-      files.map(([name, bytes]) => [/\d+/.exec(name)?.[0], Buffer.from(bytes).toString()]),
+      files.map(([name, bytes]) => [/\d+/.exec(name)?.[0], ownerOf(bytes)]),
     );
   }
 
+  const TEAM_UPLOADS = ['Team A_10_assignsubmission_file', 'Team B_11_assignsubmission_file'];
+
   test('has the number of the team, and nothing that is one member’s own', async () =>
-    expect(
-      await feedbackFor(['Team A_10_assignsubmission_file', 'Team B_11_assignsubmission_file']),
-    ).toEqual({ 10: 'ivy, jon: for all', 11: 'page of mia' }));
+    expect(await feedbackFor(TEAM_UPLOADS)).toEqual({ 10: 'nobody', 11: 'mia' }));
+
+  test('has nothing of a member’s own if the other has no mark', async () =>
+    expect(await feedbackFor(TEAM_UPLOADS, 'jon')).toMatchObject({ 10: 'nobody' }));
+
+  test('uses no participant’s number where teams hand in', async () =>
+    expect(await feedbackFor(TEAM_UPLOADS.slice(0, 1))).toEqual({ 10: 'nobody' }));
 
   test('has the number of each member if they hand in as themselves', async () =>
     expect(await feedbackFor(['Ivy A_11_assignsubmission_file'])).toMatchObject({
-      11: 'page of ivy',
-      12: 'page of jon',
+      11: 'ivy',
+      12: 'jon',
     }));
 });

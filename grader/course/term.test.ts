@@ -4,6 +4,7 @@ import { describe, expect, test } from 'vitest';
 import type { Report } from '../results/report.ts';
 import type { LateRules } from './late.ts';
 import { explainMark } from './marks.ts';
+import { namesAmong } from './people.ts';
 import type { ResultLine } from './results.ts';
 import type { ListedStudent } from './student.ts';
 import { markTerm } from './term.ts';
@@ -229,6 +230,30 @@ describe('late days', () => {
     ])('%s', (_, login, points) => {
       const term = termOf([lateOne, renamed(lateTwo, 'bo')], 2, { logins: [{ ...ROW, ...login }] });
       expect(pointsIn(term)).toEqual([200, points]);
+    });
+
+    test('a former login links every roster that had it in any column', () => {
+      const works = [
+        renamed(lateOne, 'ada', { sid: '00410' }),
+        renamed(lateTwo, '410'),
+        { ...renamed(mended, '00410'), name: 'exam' },
+      ];
+      const { totals } = markTerm(
+        termOf(works, 2, { logins: [{ ...ROW, who: '410', formerly: '00410' }] }),
+      );
+      expect(totals.map(({ marks }) => [...marks.values()])).toEqual([[200, 80, 8]]);
+    });
+
+    test('an exam finds them under another column, or under a former login', () => {
+      const students = [
+        studentOf('ada', { columns: { sid: '7' } }),
+        studentOf('bo'),
+        studentOf('cy'),
+      ];
+      const nameOf = namesAmong(['7', 'robert', 'cy'], students, [
+        { ...ROW, who: 'bo', formerly: 'robert' },
+      ]);
+      expect(students.map(({ name }) => nameOf(name))).toEqual(['7', 'robert', 'cy']);
     });
 
     test('a roster that calls them by another of their columns carries them over', () =>

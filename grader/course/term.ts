@@ -8,7 +8,7 @@ import { roundPoints } from '../results/points.ts';
 import { type Enrolment, enrol, type Seat } from './enrolment.ts';
 import { daysLate, deduct, penaltiesOf } from './late.ts';
 import { type Offer, spendLateDays } from './late-days.ts';
-import type { Mark, MarkedResult, TimedVersion } from './marks.ts';
+import { finalOf, type Mark, type MarkedResult, type TimedVersion } from './marks.ts';
 import { changedLoginError, mayBeOne, type Person, rostersWith } from './people.ts';
 import { type ResultLine, versionsIn } from './results.ts';
 import type { GradedWork, Term } from './term-inputs.ts';
@@ -140,12 +140,14 @@ function markStudent(
             lateDays: other.lateDays,
           },
         }),
+      ...(line.hasLaterWork && version.result.report?.verdict !== 'passed' && { isCutOff: true }),
       ...(line.terms && line.terms !== termsId(seat.terms) && !isBest && { isOutdated: true }),
     };
   });
   const marks = places.map(({ seat, work, settled }) => {
-    const own = results.filter(({ assignment }) => assignment === seat.assignment);
-    return [seat.assignment, work.settled ? settled?.points : totalOf(own)] as const;
+    const own = results.find(({ assignment }) => assignment === seat.assignment);
+    const final = own && !own.isOutdated ? finalOf(own) : undefined;
+    return [seat.assignment, work.settled ? settled?.points : final] as const;
   });
   return { results, total: { person, marks: new Map(marks), lateDays: { used, left } } };
 }
@@ -154,15 +156,6 @@ const sum = (numbers: readonly number[]) => numbers.reduce((a, b) => a + b, 0);
 
 const hasOtherReading = ({ versions }: Item) =>
   versions.some(({ result }) => result.commit?.otherAt);
-
-/** Nothing handed in is 0 points. Any other missing mark is pending. */
-function totalOf(results: readonly MarkedResult[]): number | 'excused' | undefined {
-  if (results.some(({ isExcused }) => isExcused)) return 'excused';
-  const isPending = ({ mark, result, isOutdated }: MarkedResult) =>
-    isOutdated || (mark === undefined && result.cause !== 'absent');
-  if (results.length === 0 || results.some(isPending)) return undefined;
-  return roundPoints(sum(results.map(({ mark }) => mark?.points ?? 0)));
-}
 
 /** Each version with each number of late days, the oldest version first. */
 function choicesOf(
