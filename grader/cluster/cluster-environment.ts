@@ -14,7 +14,7 @@ import type { Aside } from '../trace/trace.ts';
 import type { Delivery } from './delivery.ts';
 import { type LabNodeConfig, methodsFor } from './node-config.ts';
 import type { SimProcess } from './process.ts';
-import type { ProcessEnvironment, RpcCall } from './process-environment.ts';
+import type { ProcessEnvironment, RpcCall, StepListener } from './process-environment.ts';
 import type { RunRecorder } from './recorder.ts';
 import type { RunHooks } from './run-hooks.ts';
 import type { StruckLimit } from './struck-limit.ts';
@@ -28,6 +28,8 @@ export interface ClusterEnvironmentOptions {
   readonly lab: LabNodeConfig;
   readonly keepsStacks: boolean;
   readonly stackedEvents: readonly [first: number, last: number];
+  readonly keepsOrigins: boolean;
+  readonly beforeStep: StepListener | undefined;
   /** Maps a stack trace from a realm to a source location: `raft.ts:41:7`. */
   readonly locate: (stack: string) => string | undefined;
   readonly fail: (failure: Failure) => never;
@@ -39,7 +41,11 @@ export class ClusterEnvironment implements ProcessEnvironment<SimProcess> {
   readonly keepsTrace: boolean;
   readonly keepsStacks: boolean;
   readonly stackedEvents: readonly [first: number, last: number];
-  readonly nodeCalls = { depth: 0, haveNested: false };
+  readonly keepsOrigins: boolean;
+  readonly beforeStep: StepListener | undefined;
+  /** A node has thrown an error whose stack has no line of the program. */
+  hasErrorWithoutLine = false;
+  readonly nodeCalls = { count: 0, depth: 0, haveNested: false };
   readonly #options: ClusterEnvironmentOptions;
   readonly #peers = new Map<NodeId, string>();
   /** For each node index, whether the node's state is inspected after each of its events. */
@@ -58,6 +64,8 @@ export class ClusterEnvironment implements ProcessEnvironment<SimProcess> {
     this.keepsTrace = recorder.trace.isRecording;
     this.keepsStacks = keepsStacks;
     this.stackedEvents = options.stackedEvents;
+    this.keepsOrigins = options.keepsOrigins;
+    this.beforeStep = options.beforeStep;
     // If the lab requires `inspect`, it has no side effects and may be called just for the trace.
     // A run for a reader also tries it where it is optional. No points depend on such a run.
     const hasInspect = (id: NodeId) =>
@@ -207,6 +215,7 @@ export class ClusterEnvironment implements ProcessEnvironment<SimProcess> {
 
   formatLocation(stack: string): string {
     const location = stack === '' ? undefined : this.#options.locate(stack);
+    this.hasErrorWithoutLine ||= stack !== '' && location === undefined;
     return location === undefined ? '' : ` at ${location}`;
   }
 }

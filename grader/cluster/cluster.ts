@@ -43,7 +43,7 @@ import type {
 } from './message-selector.ts';
 import type { LabNodeConfig } from './node-config.ts';
 import { SimProcess } from './process.ts';
-import type { CrashPoint } from './process-environment.ts';
+import type { CrashPoint, StepListener } from './process-environment.ts';
 import { RunRecorder } from './recorder.ts';
 import { RunEnded, RunHooks } from './run-hooks.ts';
 import type { StruckLimit } from './struck-limit.ts';
@@ -74,6 +74,9 @@ export interface ClusterOptions {
   /** The simulation events whose stacks are kept, both ends included. @default all */
   readonly stackedEvents?: readonly [first: number, last: number] | undefined;
   readonly lineOf?: LineFinder | undefined;
+  /** Reports the errors of calls and disk operations with the line that began those. */
+  readonly keepsOrigins?: boolean | undefined;
+  readonly beforeStep?: StepListener | undefined;
   /** The numbers of messages to drop, for a what-if run. */
   readonly dropped?: readonly number[];
   /** Multiplies the latency of every message. @default 1 */
@@ -158,6 +161,8 @@ export class SimCluster extends FaultMethods implements Cluster {
       lab,
       keepsStacks: options.keepStacks ?? false,
       stackedEvents: options.stackedEvents ?? [0, Infinity],
+      keepsOrigins: options.keepsOrigins ?? false,
+      beforeStep: options.beforeStep,
       locate: options.locate,
       fail: (failure) => this.fail(failure),
     });
@@ -487,6 +492,15 @@ export class SimCluster extends FaultMethods implements Cluster {
   /** Whether a node was ever called while another one was running. */
   get hasNestedCalls(): boolean {
     return this.#environment.nodeCalls.haveNested;
+  }
+
+  /** The number of calls of the nodes' code that have begun. */
+  get stepCount(): number {
+    return this.#environment.nodeCalls.count;
+  }
+
+  get hasErrorWithoutLine(): boolean {
+    return this.#environment.hasErrorWithoutLine;
   }
 
   /** Describes the node that is running and what it is doing, for the report of an endless loop. */

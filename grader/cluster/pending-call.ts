@@ -31,7 +31,7 @@ export function beginCall<C extends Contract, M extends MethodOf<C>>(
       cluster.runUntil(() => outcome !== undefined, withinMs);
       if (outcome?.ok) return outcome.value;
       const statusText = outcome
-        ? `rejected: ${outcome.error}`
+        ? `rejected: ${outcome.error}${outcome.where}`
         : `still waits at ${seconds(cluster.nowMs)}`;
       return cluster.fail({
         kind: 'liveness',

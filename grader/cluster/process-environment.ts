@@ -3,14 +3,19 @@
  * `process.ts` imports this file.
  */
 import type { NodeId } from '../node.ts';
+import type { HostFunctions } from '../realm/protocol.ts';
 import type { DiskRequest } from '../sim/disk-request.ts';
 import type { SimEvent } from '../sim/queue.ts';
 import type { Simulation } from '../sim/simulation.ts';
 import type { CallStack, TraceEvent } from '../trace/event.ts';
 import type { HashedEvent } from '../trace/hash.ts';
-/** An RPC in flight, with what is needed to route its reply. */ import type { Aside } from '../trace/trace.ts';
+import type { Aside } from '../trace/trace.ts';
 import type { StruckLimit } from './struck-limit.ts';
 
+/** Is called before each step: each call of a node's code. They are numbered from 1. */
+export type StepListener = (step: number, node: Pick<HostFunctions, 'failed'>) => void;
+
+/** An RPC in flight, with what is needed to route its reply. */
 export interface RpcCall<Process> {
   readonly caller: Process;
   readonly callerIncarnation: number;
@@ -35,7 +40,10 @@ export interface ProcessEnvironment<Process> {
    * Tracks calls into the code of nodes. They nest if a listener calls one node while another is
    * running.
    */
-  readonly nodeCalls: { depth: number; haveNested: boolean };
+  readonly nodeCalls: { count: number; depth: number; haveNested: boolean };
+  readonly beforeStep: StepListener | undefined;
+  /** Whether the errors of calls and disk operations are reported with the line that began those. */
+  readonly keepsOrigins: boolean;
   /** Whether the monotonic clock of each incarnation starts at a random value. */
   readonly randomizesUptime: boolean;
   /** The methods that this node must have, separated by spaces. */

@@ -185,6 +185,7 @@ export class SimProcess implements HostFunctions, HostedNode {
       environment.peersOf(this.id),
       environment.methodsOf(this.id),
       randomSeed,
+      environment.keepsOrigins,
     );
     this.#leave(previousNode);
   }
@@ -345,8 +346,10 @@ export class SimProcess implements HostFunctions, HostedNode {
   #enter(): HostedNode | undefined {
     if (this.#isRunning)
       throw new Error(`${this.id} was entered while it ran ${this.currentActivity}`);
+    const { nodeCalls, beforeStep } = this.#environment;
+    nodeCalls.count++;
+    beforeStep?.(nodeCalls.count, this);
     this.#isRunning = true;
-    const { nodeCalls } = this.#environment;
     if (nodeCalls.depth++ > 0) nodeCalls.haveNested = true;
     return this.realm.attach(this);
   }

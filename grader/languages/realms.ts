@@ -28,6 +28,7 @@ export function createForeignRealms(startNode: () => ForeignNode): Realms {
       while (realms.length < count) realms.push(new ForeignRealm(startNode));
       return [...realms];
     },
+    mark() {},
     // There are no promises, but Node needs a turn of its event loop to reap ended processes.
     unhandledRejection: () => setImmediate(undefined),
     discard: stopAll,

@@ -63,9 +63,10 @@ export function install(rawHost: HostFunctions, factory: BundleFactory): RealmAp
       nodes.select(slot);
     },
 
-    boot(id, peers, methods, randomSeed) {
+    boot(id, peers, methods, randomSeed, keepsOrigins) {
       const context = Object.freeze({ id, peers: Object.freeze(splitNames(peers)), ...services });
       const incarnation = nodes.begin(randomSeed);
+      incarnation.keepsOrigins = keepsOrigins;
       incarnation.timeOriginMs = host.wallMs() - host.monotonicMs();
       return startNode(host, incarnation, { factory, context, methods });
     },

@@ -5,7 +5,7 @@ import { binaryToBytes, bytesToBinary, fromBinary, toBinary } from './binary-str
 export interface PendingDiskOperation {
   readonly file: string;
   resolve(data: string | undefined): void;
-  reject(error: unknown): void;
+  reject(error: object): void;
 }
 
 /** Passes an operation to the host. Data travels as a binary string, one character per byte. */

@@ -9,7 +9,7 @@ interface PendingCall {
   readonly peer: NodeId;
   readonly method: string;
   resolve(value: unknown): void;
-  reject(error: unknown): void;
+  reject(error: object): void;
 }
 
 export type Handler = (args: unknown, from: NodeId) => unknown;
@@ -33,6 +33,8 @@ export interface Incarnation {
   readonly lastStateEntries: unknown[];
   /** All nodes run the same class, so a method that this node does not serve is served by none. */
   allNodesShareClass: boolean;
+  /** Whether the errors of calls and disk operations remember where those began. */
+  keepsOrigins: boolean;
 }
 
 /**
@@ -80,6 +82,7 @@ export class Incarnations {
       lastState: undefined,
       lastStateEntries: createNullPrototypeArray(0),
       allNodesShareClass: true,
+      keepsOrigins: false,
     };
     this.#bySlot[this.#slot] = incarnation;
     this.#timers.selectSet(incarnation.timers);

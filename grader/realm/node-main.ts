@@ -7,6 +7,7 @@
 import { encode, FrameChannel, type Message, NOT_PLAIN } from './frame-channel.ts';
 import type { HostFunctions } from './protocol.ts';
 import { type HostedNode, Realm } from './realm.ts';
+import { RejectionLog, StepMark } from './rejection-log.ts';
 import { RealmSource } from './vm-context.ts';
 
 const channel = new FrameChannel(3, 4);
@@ -74,6 +75,7 @@ const CALL_LENGTH = 4;
 
 /** `isNested` marks a call that the simulation makes while a node is in the middle of an event. */
 function serveCall(message: Message, isNested: boolean): void {
+  if (message[0] === 'mark') return void Promise.reject(new StepMark(message[1] as number));
   const { 0: name, 1: slot } = message as Call;
   ({ 2: wallMs, 3: monotonicMs } = message as Call);
   nodes[slot] ??= { host, slot };
@@ -97,18 +99,18 @@ function serveCall(message: Message, isNested: boolean): void {
   node.lastResult = value;
 }
 
-let rejections: unknown[] = [];
-process.on('unhandledRejection', (reason) => {
-  if (rejections.length === 0) rejections.push(reason);
-});
+const rejections = new RejectionLog();
+process.on('unhandledRejection', rejections.add);
 
 /** Node reports rejections only between turns of its event loop. */
-async function takeUnhandledRejection(): Promise<[text: string, stack: string] | null> {
+async function takeUnhandledRejection(): Promise<
+  [text: string, stack: string, step: number] | null
+> {
   await new Promise((resolve) => setImmediate(resolve));
-  if (rejections.length === 0) return null;
-  const { text, stack } = JSON.parse(realm.api.describe(rejections[0]));
-  rejections = [];
-  return [text, stack];
+  const rejection = rejections.take();
+  if (rejection === undefined) return null;
+  const { text, stack } = JSON.parse(realm.api.describe(rejection.reason));
+  return [text, stack, rejection.step];
 }
 
 function serveUntilEndOfRun(): void {

@@ -36,7 +36,7 @@ test('unhandled rejections do not outlast their run', { tags: ['long'] }, async 
     },
   });
   const idle = scenarioOf({ run: (cluster) => cluster.run(1) });
-  expect((await session.run(rejecting, 1)).result.finding?.ruleId).toBe('unhandled-rejection');
+  expect((await session.run(rejecting, 1)).result.finding?.ruleId).toBe('node-threw');
   expect((await session.run(idle, 1)).result.verdict).toBe('passed');
 });
 

@@ -39,9 +39,16 @@ export interface RealmApi {
   select(slot: number): void;
   /**
    * Starts a new incarnation with fresh module state. Returns false if the submission failed to
-   * load.
+   * load. With `keepsOrigins`, the error of a call or a disk operation is reported with the stack
+   * at which that began, which costs more than an event.
    */
-  boot(id: NodeId, peers: string, methods: string, randomSeed: number): boolean;
+  boot(
+    id: NodeId,
+    peers: string,
+    methods: string,
+    randomSeed: number,
+    keepsOrigins: boolean,
+  ): boolean;
   fireTimer(id: number): void;
   deliver(from: NodeId, method: string, args: unknown, token: number): boolean;
   resolveCall(callId: number, value: unknown): void;

@@ -259,7 +259,9 @@ test('an unhandled rejection names its node, clients too', async () => {
     nodes: { n: 1, c: 1 },
     run: (cluster) => cluster.run(10),
   });
-  expect(result.finding?.evidence).toMatch(/^c1: Error: oh at node\.ts:\d+:\d+/);
+  expect(result.finding?.evidence).toMatch(
+    /^c1, in code that nothing awaits: Error: oh at node\.ts:\d+:\d+/,
+  );
 });
 
 test('a call of a method that the node lacks says so', async () => {

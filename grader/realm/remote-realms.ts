@@ -4,7 +4,7 @@
  * processes, each in realms of its own.
  */
 import type { NodeRealm } from './realm.ts';
-import type { RealmSharing, Realms, UnhandledRejection } from './realms.ts';
+import { earliestOf, type RealmSharing, type Realms, type UnhandledRejection } from './realms.ts';
 import { RemoteRealm, type RemoteRun } from './remote.ts';
 import { Watchdog } from './watchdog.ts';
 
@@ -80,7 +80,6 @@ class RemoteRealms implements Realms {
   readonly #processes: NodeProcesses;
   #run: RemoteRun;
   #inUse: RemoteRealm[] = [];
-  #isShared = false;
 
   constructor(processes: NodeProcesses) {
     this.#processes = processes;
@@ -94,18 +93,18 @@ class RemoteRealms implements Realms {
   acquire(count: number, sharing: RealmSharing): readonly NodeRealm[] {
     const { sharedRealm, isInLockstep = false } = sharing;
     this.#run = { ...this.#run, isInLockstep, hasDiverged: false };
-    this.#isShared = sharedRealm;
     this.#inUse = this.#processes.take(sharedRealm ? 1 : count);
     for (const remote of this.#inUse) remote.beginRun(this.#run);
     return sharedRealm ? Array(count).fill(this.#inUse[0]) : this.#inUse;
   }
 
+  mark(step: number): void {
+    for (const remote of this.#inUse) remote.mark(step);
+  }
+
   async unhandledRejection(): Promise<UnhandledRejection | undefined> {
     try {
-      const rejections = this.#inUse.map((remote) => remote.endRun());
-      const slot = rejections.findIndex((rejection) => rejection !== undefined);
-      const rejection = rejections[slot];
-      return rejection && { ...rejection, slot: this.#isShared ? undefined : slot };
+      return earliestOf(this.#inUse.map((remote) => remote.endRun()));
     } catch (error) {
       if (this.#run.isInLockstep) throw error;
       // A state that was taken to be unchanged was not, or checking it has ended the process.

@@ -120,11 +120,11 @@ test.each([
     'const a = []; for (;;) a.push(new Uint8Array(1e7).fill(1));',
     /out-of-memory|endless-loop|process-ended/,
   ],
-  ['a rejection that nobody catches', "Promise.reject(new Error('oh'));", 'unhandled-rejection'],
+  ['a rejection that nobody catches', "Promise.reject(new Error('oh'));", 'node-threw'],
   [
     'a function in a message',
     "c.serve('f', () => 1); c.call(c.peers[0], 'f', () => 1);",
-    /node-threw|unhandled-rejection/,
+    'node-threw',
   ],
 ])('%s is named', { timeout: 0 }, async (_name, body, rule) => {
   expect((await runRemote(body)).rule).toMatch(rule);

@@ -21,6 +21,7 @@ import { DisconnectedError, FrameChannel, type Message } from './frame-channel.t
 import { NodeProcessError } from './node-process-error.ts';
 import type { HostFunctions, RealmApi } from './protocol.ts';
 import type { HostedNode, NodeRealm } from './realm.ts';
+import type { UnhandledRejection } from './realms.ts';
 import type { Watchdog } from './watchdog.ts';
 
 export interface RemoteRun {
@@ -91,15 +92,19 @@ export class RemoteRealm implements NodeRealm {
     this.#withWatchdog(() => this.#channel.send('beginRun', run.realmId, run.isInLockstep));
   }
 
+  mark(step: number): void {
+    this.#withWatchdog(() => this.#channel.send('mark', step));
+  }
+
   /** Returns the unhandled rejection of the run, if there was one. */
-  endRun(): { readonly text: string; readonly stack: string } | undefined {
+  endRun(): UnhandledRejection | undefined {
     const rejection = this.#withWatchdog(() => {
       this.#skipInspection();
       this.#channel.send('endRun');
       return this.#receiveResult(undefined)[2];
     });
     if (!Array.isArray(rejection)) return undefined;
-    return { text: String(rejection[0]), stack: String(rejection[1]) };
+    return { text: String(rejection[0]), stack: String(rejection[1]), step: Number(rejection[2]) };
   }
 
   dropRealm(realmId: number): void {

@@ -4,7 +4,7 @@ import { copy, copyStats, describeNonPlain } from './copy.ts';
 import { createDisk } from './disk.ts';
 import type { Handler, Incarnation } from './incarnation.ts';
 import type { HostFunctions } from './protocol.ts';
-import { stackOf } from './thrown.ts';
+import { stackOf, withOrigin } from './thrown.ts';
 
 const CALL_TIMEOUT_MS = 1000;
 
@@ -17,9 +17,12 @@ export function createServices(host: HostFunctions, currentIncarnation: () => In
     return error;
   }
 
+  const rejecterOf = (reject: (error: object) => void) =>
+    currentIncarnation().keepsOrigins ? withOrigin(reject) : reject;
+
   const disk = createDisk(refusal, (pending, kind, data, size) => {
     const id = currentIncarnation().nextId++;
-    currentIncarnation().diskOperations.add(id, pending);
+    currentIncarnation().diskOperations.add(id, { ...pending, reject: rejecterOf(pending.reject) });
     host.useDisk(id, kind, pending.file, data, size);
   });
 
@@ -50,7 +53,7 @@ export function createServices(host: HostFunctions, currentIncarnation: () => In
       throw refusal(`call("${peer}", "${method}"): ${reason ?? 'args cannot be copied'}`);
     }
     return new Promise((resolve, reject) => {
-      currentIncarnation().calls.add(id, { peer, method, resolve, reject });
+      currentIncarnation().calls.add(id, { peer, method, resolve, reject: rejecterOf(reject) });
     });
   }
 

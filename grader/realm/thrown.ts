@@ -25,7 +25,21 @@ export function describeThrown(error: unknown): string {
   }
 }
 
+/** For errors that the realm makes long after the program's line has run: the stack of that line. */
+const origins = new WeakMap<object, string>();
+
+/** Wraps `reject`, so that its error is reported with the present stack. The program sees no change. */
+export function withOrigin(reject: (error: object) => void): (error: object) => void {
+  const stack = stackOf(new Error());
+  return (error) => {
+    origins.set(error, stack);
+    reject(error);
+  };
+}
+
 export function stackOf(error: unknown): string {
+  const origin = origins.get(error as object);
+  if (origin !== undefined) return origin;
   try {
     const { stack, line, column } = (error instanceof Error ? error : {}) as WebKitError;
     if (typeof stack !== 'string') return '';

@@ -47,7 +47,7 @@ export async function openTestRealm(): Promise<TestRealm> {
   const context = createBareContext();
   const installRealm: typeof install = vm.runInContext(bootScript(), context);
   const api = installRealm(host, vm.runInContext(bundled.loaded.code, context));
-  api.boot('n1', '', '', 1);
+  api.boot('n1', '', '', 1, false);
   return {
     compile: (source) => vm.runInContext(`'use strict'; (${source})`, context),
     clock,

@@ -10,7 +10,7 @@ type Executor = (resolve: Settle, reject: Settle) => void;
 
 /** The promises of one realm. */
 export interface PromiseQueue {
-  readonly Promise: object;
+  readonly Promise: { reject(reason: unknown): unknown };
   /** Runs jobs until there are none. */
   drain(): void;
   /** The reasons of the promises that were rejected since the last call and have no handler. */

@@ -6,7 +6,8 @@ import type { LoadedBundle } from '../../bundler/loaded-bundle.ts';
 import { NodeProcessError } from '../node-process-error.ts';
 import type { HostFunctions } from '../protocol.ts';
 import { type NodeRealm, Realm } from '../realm.ts';
-import type { RealmSharing, Realms, UnhandledRejection } from '../realms.ts';
+import { earliestOf, type RealmSharing, type Realms, type UnhandledRejection } from '../realms.ts';
+import { RejectionLog, StepMark } from '../rejection-log.ts';
 import { createPromiseQueue, type PromiseQueue } from './promise.ts';
 import { createScope } from './scope.ts';
 import { StepLimit, type StepLimitOptions } from './step-limit.ts';
@@ -22,7 +23,6 @@ const NO_OP_HOST = new Proxy({}, { get: () => () => '' }) as HostFunctions;
 export class ScopeRealms implements Realms {
   readonly #options: ScopeRealmsOptions;
   #scopes: { readonly realm: Realm; readonly promises: PromiseQueue }[] = [];
-  #isShared = false;
 
   constructor(options: ScopeRealmsOptions) {
     if (options.bundle.stepSites === undefined)
@@ -32,22 +32,22 @@ export class ScopeRealms implements Realms {
 
   acquire(count: number, { sharedRealm }: RealmSharing): readonly NodeRealm[] {
     while (this.#scopes.length < (sharedRealm ? 1 : count)) this.#scopes.push(this.#createScope());
-    this.#isShared = sharedRealm;
     const realms = this.#scopes.map(({ realm }) => realm);
     return sharedRealm ? Array<Realm>(count).fill(realms[0] as Realm) : realms;
   }
 
+  mark(step: number): void {
+    for (const { promises } of this.#scopes) promises.Promise.reject(new StepMark(step));
+  }
+
   async unhandledRejection(): Promise<UnhandledRejection | undefined> {
-    const rejections = this.#scopes.flatMap(({ realm, promises }, slot) =>
-      promises
-        .takeUnhandled()
-        .slice(0, 1)
-        .map((reason) => ({ realm, slot, reason })),
-    );
-    const [first] = rejections;
-    if (first === undefined) return undefined;
-    const { text, stack } = JSON.parse(first.realm.api.describe(first.reason));
-    return { slot: this.#isShared ? undefined : first.slot, text, stack };
+    const rejections = this.#scopes.map(({ realm, promises }) => {
+      const log = new RejectionLog();
+      for (const reason of promises.takeUnhandled()) log.add(reason);
+      const first = log.take();
+      return first && { ...JSON.parse(realm.api.describe(first.reason)), step: first.step };
+    });
+    return earliestOf(rejections);
   }
 
   discard(): void {

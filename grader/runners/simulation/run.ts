@@ -6,6 +6,7 @@
 
 import { SimCluster } from '../../cluster/cluster.ts';
 import { FAULT_NAMES } from '../../cluster/faults.ts';
+import type { StepListener } from '../../cluster/process-environment.ts';
 import { RunEnded } from '../../cluster/run-hooks.ts';
 import { withLimitAsHeadline } from '../../cluster/struck-limit.ts';
 import { startMonitors } from '../../lab/due-clauses.ts';
@@ -39,7 +40,14 @@ import {
 import type { Interruption, TimeLimit } from './time-limits.ts';
 import { isTimeout, RunTimer } from './timeout.ts';
 
-export interface RunOptions {
+/** What is changed in a run that is repeated to find an error; see `uncaught-errors.ts`. */
+export interface Repetition {
+  readonly beforeStep?: StepListener;
+  /** Reports the errors of calls and disk operations with the line that began those. */
+  readonly keepsOrigins?: boolean;
+}
+
+export interface RunOptions extends Repetition {
   readonly lab: SimulatedLab;
   readonly scenario: Scenario;
   readonly seed: number;
@@ -83,6 +91,12 @@ export interface SimulationRun {
    * A node was called while another was running. In a shared realm, their microtasks interleaved.
    */
   readonly hasNestedCalls: boolean;
+  /** The number of calls of the nodes' code that have begun. */
+  readonly stepCount: number;
+  /** The last of these did not return. */
+  readonly isCutOffInStep: boolean;
+  /** A node has thrown an error whose stack has no line of the program. */
+  readonly hasErrorWithoutLine: boolean;
   /** The run was interrupted, so its realms must not be reused. */
   readonly mustDiscardRealms: boolean;
   /** Set if the finding is an endless loop in this process; see {@link withLoopLocation}. */
@@ -135,6 +149,8 @@ export function runScenario(options: RunOptions): SimulationRun {
     ...(change.diskFactor === undefined ? {} : { diskFactor: change.diskFactor }),
     locate: options.locate,
     lineOf: options.lineOf,
+    keepsOrigins: options.keepsOrigins,
+    beforeStep: options.beforeStep,
   });
   let finding: (Finding & Pick<Failure, 'about'>) | undefined;
   let undecided: string | undefined;
@@ -223,6 +239,9 @@ export function runScenario(options: RunOptions): SimulationRun {
     scheduleChoices: cluster.scheduleChoices,
     interruption,
     hasNestedCalls: cluster.hasNestedCalls,
+    stepCount: cluster.stepCount,
+    isCutOffInStep: mustDiscardRealms && cluster.currentActivity !== undefined,
+    hasErrorWithoutLine: cluster.hasErrorWithoutLine,
     mustDiscardRealms,
     endlessLoop,
   };

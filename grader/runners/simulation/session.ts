@@ -17,18 +17,19 @@ import type { SimulatedLab } from '../../lab/lab.ts';
 import type { WhatIfChange } from '../../lab/question.ts';
 import { nodeCountsOf, type Scenario } from '../../lab/scenario.ts';
 import type { RunSource } from '../../questions/recorded-run.ts';
-import {
-  REALMS_MAX,
-  type RealmSharing,
-  type Realms,
-  type UnhandledRejection,
-} from '../../realm/realms.ts';
-import type { Finding, Step } from '../../results/report.ts';
+import { REALMS_MAX, type RealmSharing, type Realms } from '../../realm/realms.ts';
+import type { Step } from '../../results/report.ts';
 import { defaultNodeIdsOf } from '../../sim/names.ts';
 import { combineHashes } from '../../trace/hash.ts';
 import type { LineFinder } from '../../trace/trace.ts';
 import type { Engine, Interrupter } from './engine.ts';
-import { planOf, runScenario, type SimulationRun, withLoopLocation } from './run.ts';
+import {
+  planOf,
+  type Repetition,
+  runScenario,
+  type SimulationRun,
+  withLoopLocation,
+} from './run.ts';
 import {
   RUN_TIMEOUT_MS,
   type TimeLimit,
@@ -36,6 +37,7 @@ import {
   timeLimitsOf,
 } from './time-limits.ts';
 import { RunTimer } from './timeout.ts';
+import { endAtUncaughtError, type RunOutcome } from './uncaught-errors.ts';
 import { variationsOf } from './variations.ts';
 
 export interface SimulationSessionOptions extends Pick<TimeLimitOptions, 'usesExtendedLimits'> {
@@ -195,19 +197,36 @@ export class SimulationSession implements RunSource {
     });
   }
 
-  /**
-   * Runs one plan. By default all nodes share one realm, whose code compiles and warms up only
-   * once. The few runs in which that could be observed are repeated with a realm per node.
-   */
   async #runPlan(scenario: Scenario, seed: number, options: SeedOptions): Promise<SimulationRun> {
+    return endAtUncaughtError(await this.#runInRealms(scenario, seed, options), {
+      realms: this.#programOf(scenario).realms,
+      isForReader: options.keepTrace === true,
+      repeat: (repetition) =>
+        this.#runInRealms(scenario, seed, {
+          ...options,
+          ...repetition,
+          locatesEndlessLoops: false,
+        }),
+    });
+  }
+
+  /**
+   * By default all nodes share one realm, whose code compiles and warms up only once. The few runs
+   * in which that could be observed are repeated with a realm per node.
+   */
+  async #runInRealms(
+    scenario: Scenario,
+    seed: number,
+    options: SeedOptions & Repetition,
+  ): Promise<RunOutcome> {
     const runWithSharing = (sharing: RealmSharing) =>
       this.#runWithSharing(sharing, scenario, seed, options);
     const hasTooManyNodes = nodeCountOf(scenario, seed, options) > REALMS_MAX;
     const runIsolated = async () => {
       const isInLockstep = this.#scenariosInLockstep.has(scenario);
-      const run = await runWithSharing({ sharedRealm: hasTooManyNodes, isInLockstep });
+      const outcome = await runWithSharing({ sharedRealm: hasTooManyNodes, isInLockstep });
       const { realms } = this.#programOf(scenario);
-      if (!realms.hasDiverged) return run;
+      if (!realms.hasDiverged) return outcome;
       // New processes, as the old ones know what the run will bring.
       realms.discard();
       this.#scenariosInLockstep.add(scenario);
@@ -215,11 +234,10 @@ export class SimulationSession implements RunSource {
     };
     if (isolatesNodes(this.#options) || this.#scenariosWithNestedCalls.has(scenario))
       return runIsolated();
-    const run = await runWithSharing({ sharedRealm: true });
-    if (run.hasNestedCalls) this.#scenariosWithNestedCalls.add(scenario);
-    // An unhandled rejection can be traced to its node only by the realm that it comes from.
-    const isNodeUnknown = !hasTooManyNodes && run.result.finding?.ruleId === 'unhandled-rejection';
-    return run.hasNestedCalls || isNodeUnknown ? runIsolated() : run;
+    const outcome = await runWithSharing({ sharedRealm: true });
+    if (!outcome.run.hasNestedCalls) return outcome;
+    this.#scenariosWithNestedCalls.add(scenario);
+    return runIsolated();
   }
 
   #programOf({ id, shipped }: Scenario): Program {
@@ -233,8 +251,8 @@ export class SimulationSession implements RunSource {
     sharing: RealmSharing,
     scenario: Scenario,
     seed: number,
-    options: SeedOptions,
-  ): Promise<SimulationRun> {
+    options: SeedOptions & Repetition,
+  ): Promise<RunOutcome> {
     const { realms, locate, lineOf } = this.#programOf(scenario);
     const { interrupter } = this.#options.engine;
     const attempt: Attempt = (timeLimit) => {
@@ -268,12 +286,8 @@ export class SimulationSession implements RunSource {
       run = attempt(timeLimit);
     }
     if (options.locatesEndlessLoops && run.endlessLoop !== undefined && interrupter)
-      return locateEndlessLoop(run, attempt, locate, interrupter);
-    const rejection = await realms.unhandledRejection();
-    if (rejection === undefined || run.result.verdict === 'failed') return run;
-    const node = rejection.slot === undefined ? undefined : run.names[rejection.slot];
-    const finding = { ...rejectionFinding(rejection, node, locate), atMs: run.result.virtualMs };
-    return { ...run, result: { ...run.result, verdict: 'failed', finding } };
+      run = await locateEndlessLoop(run, attempt, locate, interrupter);
+    return { run, rejection: await realms.unhandledRejection() };
   }
 }
 
@@ -309,21 +323,6 @@ const isolatesNodes = ({ debugging, createRemoteRealms }: SimulationSessionOptio
 
 const nodeCountOf = (scenario: Scenario, seed: number, { change }: SeedOptions) =>
   defaultNodeIdsOf(change?.nodes ?? nodeCountsOf(scenario, seed)).length;
-
-function rejectionFinding(
-  { text, stack }: UnhandledRejection,
-  node: string | undefined,
-  locate: Program['locate'],
-): Omit<Finding, 'atMs'> {
-  const location = locate(stack);
-  return {
-    kind: 'crash',
-    ruleId: 'unhandled-rejection',
-    rule: 'A promise that is rejected must be caught: an uncaught rejection ends the process',
-    evidence: `${node === undefined ? '' : `${node}: `}${text}${location ? ` at ${location}` : ''}`,
-    lookAt: 'which promise does nobody await, or await without a catch?',
-  };
-}
 
 function programOf(bundle: LoadedBundle, options: SimulationSessionOptions): Program {
   const { engine, bootCode, debugging, createRemoteRealms } = options;

@@ -56,7 +56,7 @@ const fails = (rule: RegExp, says?: string): ExpectedOutcome => ({
 const failsToBuild = (says: string): ExpectedOutcome => ({ as: 'unbuilt', says });
 const refused = (says: string): ExpectedOutcome => ({ as: 'refused', says });
 const breaksContract = (says: string) => fails(/^contract$/, says);
-const threw = (says?: string) => fails(/^(node-threw|unhandled-rejection)$/, says);
+const threw = (says?: string) => fails(/^node-threw$/, says);
 const loops = fails(/^endless-loop$/);
 /** The machine determines which limit is reached first. */
 const exhaustsResources = fails(/^(out-of-memory|endless-loop)$/);

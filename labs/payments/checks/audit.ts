@@ -43,7 +43,7 @@ class Audit {
     const identicalCalls = this.#callsByPayment.get(call.paymentText) ?? [];
     this.#callsByPayment.set(call.paymentText, [...identicalCalls, call]);
     cluster.request(shop, 'pay', [payment], (outcome) => {
-      if (!outcome.ok) this.#failIncomplete(call, `rejected: ${outcome.error}`);
+      if (!outcome.ok) this.#failIncomplete(call, `rejected: ${outcome.error}${outcome.where}`);
       call.isResolved = true;
       this.#checkLedger();
     });

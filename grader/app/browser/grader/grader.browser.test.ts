@@ -171,6 +171,10 @@ describe.skipIf(skipSuffix)(
       ['a global that a node does not have', 'structuredClone(command);'],
       ['a rejection that nothing handles, with its node', 'Promise.reject(new Error("lost"));'],
       [
+        'a mistake that nothing awaits, before the stall that follows',
+        'void (async () => (command as any).y.z)(); return { isLeader: false, index: 0, term: 0 };',
+      ],
+      [
         'a promise in an output',
         'throw new Error(Promise.resolve().constructor.name + typeof fetch);',
       ],
