@@ -32,8 +32,7 @@ export const command = defineCommand({
     const cluster =
       running ?? (await start(ui, root, await candidatesOf(root, among?.toLowerCase(), started)));
     if (cluster === undefined) return 3;
-    const { message, pagedAtMs } = await findOpenIncident(root);
-    ui.out(...(await formatPage(ui, cluster, { ...message, pagedAtMs })));
+    ui.out(...(await formatPage(ui, cluster, await findOpenIncident(root))));
     return 0;
   },
 });
@@ -84,7 +83,8 @@ async function start(
     const cluster = await startDaemon(root, options, (text) =>
       ui.err(...wrap(`lab: starting ${text}`, 80)),
     );
-    openIncident(root, { ...id, pagedAtMs: Date.now() });
+    const { symptom = '', rules } = scenario.incident ?? {};
+    openIncident(root, { symptom, rules, pagedAtMs: Date.now() });
     return cluster;
   } catch (error) {
     ui.err(

@@ -4,9 +4,11 @@ import { isServerLab, type ServerLab, scenariosOf } from '../../grader/lab/lab.t
 import type { AnyServerScenario, PagerMessage } from '../../grader/lab/scenario.ts';
 import { UsageError } from '../terminal/errors.ts';
 import {
+  type IncidentId,
   isSameIncident,
   type OpenIncident,
   type Outcome,
+  type PagedIncident,
   readOpenIncident,
 } from '../workspace/incidents.ts';
 
@@ -45,15 +47,24 @@ export function inOrderOfDraw(
     .map(({ candidate }) => candidate);
 }
 
-/** The incident whose cluster is up, with its pager's message. @throws {UsageError} if that is unknown */
+/** What a scenario pages with, if it is still an incident of its lab. */
+export async function messageOf(id: IncidentId): Promise<PagerMessage | undefined> {
+  const lab = await course.find(({ slug }) => slug === id.lab)?.load();
+  const scenarios = lab && isServerLab(lab) ? scenariosOf(lab) : [];
+  return scenarios.find((scenario) => scenario.id === id.scenario)?.incident;
+}
+
+/**
+ * The page of the incident whose cluster is up. `run` is set if version 1.0 has opened it.
+ * @throws {UsageError} if that is unknown
+ */
 export async function findOpenIncident(
   root: string,
-): Promise<OpenIncident & { readonly message: PagerMessage }> {
+): Promise<OpenIncident & { readonly run?: PagedIncident }> {
   const open = readOpenIncident(root);
-  const lab = await course.find(({ slug }) => slug === open?.lab)?.load();
-  const scenarios = lab && isServerLab(lab) ? scenariosOf(lab) : [];
-  const message = scenarios.find(({ id }) => id === open?.scenario)?.incident;
-  if (open && message) return { ...open, message };
+  if (open && 'symptom' in open) return open;
+  const message = open && (await messageOf(open));
+  if (open && message) return { ...message, pagedAtMs: open.pagedAtMs, run: open };
   throw new UsageError({
     problem: '.lab/incidents/open does not say which incident is up',
     advice: 'lab down incident, then lab incident',

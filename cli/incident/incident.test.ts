@@ -1,5 +1,12 @@
 /** The draw of incidents, what their pages say, and the files that remember them. */
-import { appendFileSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import {
+  appendFileSync,
+  mkdirSync,
+  mkdtempSync,
+  readFileSync,
+  rmSync,
+  writeFileSync,
+} from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
@@ -9,7 +16,7 @@ import {
   readOutcomes,
   recordOutcome,
 } from '../workspace/incidents.ts';
-import { allIncidents, type Candidate, inOrderOfDraw } from './draw.ts';
+import { allIncidents, type Candidate, findOpenIncident, inOrderOfDraw } from './draw.ts';
 import { formatPostmortem, type Review, writePostmortem } from './review.ts';
 
 const incidents = await allIncidents();
@@ -33,6 +40,16 @@ function emptyFolder(): string {
   onTestFinished(() => rmSync(folder, { recursive: true }));
   return folder;
 }
+
+const reviewOf = (changes: Partial<Review>): Review => ({
+  ...outcomeOf(a, 0, true),
+  symptom: 'Writes fail.',
+  causes: ['n1 is gone'],
+  result: { verdict: 'passed' } as Review['result'],
+  episode: { run: outcomeOf(a, 0, true), planted: [], events: [], writes: [] },
+  commands: [],
+  ...changes,
+});
 
 test('new incidents come first, then unsolved ones, then the one solved longest ago', () => {
   const outcomes = [outcomeOf(b, 10, true), outcomeOf(a, 20, true), outcomeOf(c, 30, false)];
@@ -64,13 +81,7 @@ test('an incident that is solved twice counts once', () => {
 
 test('a postmortem never replaces another, and keeps a command of several lines as code', () => {
   const root = emptyFolder();
-  const review: Review = {
-    ...outcomeOf(a, 0, true),
-    message: { symptom: 'Writes fail.', cause: 'n1 is gone.' },
-    result: { verdict: 'passed' } as Review['result'],
-    episode: { causes: [], clients: undefined },
-    commands: [{ atMs: 0, text: 'SELECT\n<b>' }],
-  };
+  const review = reviewOf({ commands: [{ atMs: 0, text: 'SELECT\n<b>' }] });
   const [first, second] = [writePostmortem(root, review), writePostmortem(root, review)];
   expect(second).not.toBe(first);
   expect(readFileSync(first, 'utf8')).toMatch(/^ {4}.*\$ SELECT\n {4,}<b>$/m);
@@ -78,13 +89,29 @@ test('a postmortem never replaces another, and keeps a command of several lines 
 
 test('the postmortem of an unsolved incident claims no repair', () => {
   const finding = { rule: 'Every node runs (CONTRACT.md)', evidence: 'n1 is down' };
-  const text = formatPostmortem({
-    ...outcomeOf(a, 0, false),
-    message: { symptom: 'Writes fail.', cause: 'n1 is gone.' },
-    result: { verdict: 'failed', finding } as Review['result'],
-    episode: { causes: [], clients: undefined },
-    commands: [],
-  });
+  const text = formatPostmortem(
+    reviewOf({ result: { verdict: 'failed', finding } as Review['result'] }),
+  );
   expect(text).toContain('Not solved: n1 is down. Broken rule: Every node runs\n');
-  expect(text).not.toContain('repair');
+  expect(text).not.toMatch(/Solved|lost no/);
+});
+
+test('a review says whose writes it has counted, and whose not', () => {
+  const none = { acknowledged: 0, failed: 0, unknown: 0 };
+  const writes = [
+    { node: 'n1', ...none },
+    { node: 'n2', ...none, acknowledged: 7 },
+  ];
+  expect(formatPostmortem(reviewOf({ episode: { ...reviewOf({}).episode, writes } }))).toContain(
+    'to n2: 7 acknowledged, 0 failed, 0 of unknown outcome; the clients of n1 were not counted',
+  );
+});
+
+test('an incident that version 1.0 has opened still shows its page', async () => {
+  const root = emptyFolder();
+  const run = { lab: 'etcd-quorum', scenario: 'A1', seed: 2, pagedAtMs: 5 };
+  mkdirSync(join(root, '.lab', 'incidents'), { recursive: true });
+  writeFileSync(join(root, '.lab', 'incidents', 'open'), btoa(JSON.stringify(run)));
+  const symptom = expect.stringContaining('one of the members');
+  expect(await findOpenIncident(root)).toEqual({ symptom, pagedAtMs: 5, run });
 });

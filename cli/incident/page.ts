@@ -1,10 +1,9 @@
 /** What the person on call is told: the symptom, and nothing that only the grader could know. */
-import type { PagerMessage } from '../../grader/lab/scenario.ts';
 import { wrap } from '../../grader/results/text.ts';
 import { loadSystem, type SystemName } from '../../grader/servers/systems.ts';
 import type { RunningCluster } from '../servers/daemons.ts';
 import type { Ui } from '../terminal/ui.ts';
-import { INCIDENT } from '../workspace/incidents.ts';
+import { INCIDENT, type OpenIncident } from '../workspace/incidents.ts';
 
 const STANDING_RULES =
   'Lose no write that was acknowledged, and disturb nothing that is healthy. Leave the cluster whole, so that the same cause does not page you again.';
@@ -16,7 +15,7 @@ const indented = (text: string) => wrap(text, 78).map((line) => `  ${line}`);
 export async function formatPage(
   ui: Ui,
   cluster: RunningCluster,
-  { symptom, rules, pagedAtMs }: PagerMessage & { readonly pagedAtMs: number },
+  { symptom, rules, pagedAtMs }: OpenIncident,
 ): Promise<string[]> {
   const { title, shell } = await loadSystem(cluster.system as SystemName);
   const commands = [

@@ -1,17 +1,17 @@
 /** After an incident is judged: its cause and its costs, and a postmortem to go on with. */
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import type { PagerMessage } from '../../grader/lab/scenario.ts';
 import type { SeedResult } from '../../grader/results/report.ts';
 import { plural, wrap } from '../../grader/results/text.ts';
-import type { Episode } from '../../grader/runners/servers/episode.ts';
+import type { Episode, NodeWrites } from '../../grader/runners/servers/episode.ts';
 import { truncate } from '../../grader/text/truncate.ts';
 import type { Ui } from '../terminal/ui.ts';
-import type { OpenIncident, TypedCommand } from '../workspace/incidents.ts';
+import type { PagedIncident, TypedCommand } from '../workspace/incidents.ts';
 import { clockTimeOf } from './page.ts';
 
-export interface Review extends OpenIncident {
-  readonly message: PagerMessage;
+export interface Review extends PagedIncident {
+  readonly symptom: string;
+  readonly causes: readonly string[];
   readonly result: SeedResult;
   readonly episode: Episode;
   readonly commands: readonly TypedCommand[];
@@ -27,12 +27,20 @@ function describeDuration(ms: number): string {
   return seconds < 60 ? `${seconds} s` : `${Math.floor(seconds / 60)} min ${seconds % 60} s`;
 }
 
-function describeClients({ episode: { clients }, result }: Review): string {
-  const isSolved = result.verdict === 'passed';
-  const during = clients
-    ? `meanwhile ${clients.acknowledged} writes were acknowledged, ${clients.refused} refused, and ${clients.unknown} left without an answer`
-    : `they saw the symptom${isSolved ? ' until your repair took effect' : ''}; no writes were counted`;
-  return isSolved ? `${during}; your repair has lost no data` : during;
+/** Says whose writes were counted, because the clients that saw the symptom may be others. */
+function describeWrites({ episode: { writes } }: Review): string[] {
+  const isCounted = (to: NodeWrites) => to.acknowledged + to.failed + to.unknown > 0;
+  if (!writes.some(isCounted)) return ['none were counted during your repair'];
+  const others = writes.filter((to) => !isCounted(to)).map(({ node }) => node);
+  return [
+    ...writes
+      .filter(isCounted)
+      .map(
+        ({ node, acknowledged, failed, unknown }) =>
+          `to ${node}: ${acknowledged} acknowledged, ${failed} failed, ${unknown} of unknown outcome`,
+      ),
+    ...(others.length > 0 ? [`the clients of ${others.join(', ')} were not counted`] : []),
+  ];
 }
 
 const verdictOf = ({ result: { verdict, finding, undecided } }: Review) =>
@@ -43,7 +51,7 @@ const verdictOf = ({ result: { verdict, finding, undecided } }: Review) =>
       : `Undecided: ${undecided}`;
 
 export function formatReview(ui: Ui, review: Review, postmortem: string): string[] {
-  const { lab, scenario, seed, message, commands, tookMs } = review;
+  const { lab, scenario, seed, causes, commands, tookMs } = review;
   const row = (label: string, ...texts: string[]) =>
     texts
       .flatMap((text) => wrap(text, 78 - LABEL_COLUMNS))
@@ -54,9 +62,9 @@ export function formatReview(ui: Ui, review: Review, postmortem: string): string
   return [
     ...wrap(verdictOf(review), 80).map(ui.style.colours.bold),
     '',
-    ...row('Cause', message.cause),
+    ...causes.flatMap((cause, i) => row(i === 0 ? 'Causes' : '', `${i + 1}. ${cause}`)),
     ...row('Time', `${describeDuration(tookMs)}, with ${plural(commands.length, 'command')}`),
-    ...row('Clients', describeClients(review)),
+    ...row('Writes', ...describeWrites(review)),
     ...row('Typed last', ...shown),
     ...row('Its lab', `${lab}; the same again: ${ui.command} up ${lab} ${scenario} --seed ${seed}`),
     ...row('Postmortem', `${postmortem} has the whole timeline`),
@@ -80,9 +88,9 @@ export function writePostmortem(root: string, review: Review): string {
 }
 
 export function formatPostmortem(review: Review): string {
-  const { lab, scenario, message, episode, commands, pagedAtMs, tookMs } = review;
+  const { lab, scenario, symptom, causes, episode, commands, pagedAtMs, tookMs } = review;
   const timeline = [
-    ...episode.causes.map(({ agoMs, text }) => ({ atMs: pagedAtMs - agoMs, text })),
+    ...episode.events.map(({ agoMs, text }) => ({ atMs: pagedAtMs - agoMs, text })),
     { atMs: pagedAtMs, text: 'paged' },
     ...commands.map(({ atMs, text }) => ({
       atMs,
@@ -94,9 +102,9 @@ export function formatPostmortem(review: Review): string {
 
 ## Impact
 
-${message.symptom}
+${symptom}
 
-The verdict came after ${describeDuration(tookMs)}. Clients: ${describeClients(review)}.
+The verdict came after ${describeDuration(tookMs)}. Writes: ${describeWrites(review).join('; ')}.
 
 ## Timeline
 
@@ -104,7 +112,7 @@ ${timeline.map(({ atMs, text }) => `    ${clockTimeOf(atMs)}  ${text.replaceAll(
 
 ## Causes
 
-${message.cause}
+${causes.map((cause) => `    ${cause}`).join('\n')}
 
 Which conditions had to come together? Name conditions, and not people.
 

@@ -88,10 +88,11 @@ test.skipIf(skipReason)(
     const recordDir = join(folder, 'record');
     const options = { lab: 'postgres-isolation', scenario: 'A1', seed: 1, recordDir };
     const file = join(ROOT, 'dist', 'grader', 'runners', 'servers', 'daemon.js');
-    const daemon = fork(file, [JSON.stringify(options)], {
+    const daemon = fork(file, {
       detached: true,
       stdio: ['ignore', 'ignore', 'ignore', 'ipc'],
     });
+    daemon.send({ type: 'options', options });
     const daemonExit = new Promise((resolve) => daemon.on('exit', resolve));
     await waitFor('the servers to start', () => clusterFolders().length === 1, {
       withinMs: 60_000,

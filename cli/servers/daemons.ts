@@ -63,12 +63,13 @@ export async function startDaemon(
   onProgress: (text: string) => void,
   prepareStore?: () => Promise<{ readonly bundle: LoadedBundle; readonly listener: Server }>,
 ): Promise<RunningCluster> {
-  const daemon = fork(DAEMON_FILE, [JSON.stringify(options)], {
+  const daemon = fork(DAEMON_FILE, {
     ...('network' in options && options.network === 'real' ? newNamespaceForkOptions() : {}),
     detached: true,
     stdio: ['ignore', 'ignore', 'ignore', 'ipc'],
   });
   const info = await new Promise<ClusterInfo>((resolve, reject) => {
+    daemon.send({ type: 'options', options } satisfies ToDaemon);
     prepareStore?.().then(
       ({ bundle, listener }) =>
         daemon.send({ type: 'store', bundle } satisfies ToDaemon, listener, () => listener.close()),

@@ -21,7 +21,15 @@ export interface IncidentId {
   readonly scenario: string;
 }
 
-export interface OpenIncident extends IncidentId {
+/** What the person on call has been told. It names neither the lab nor the scenario. */
+export interface OpenIncident {
+  readonly symptom: string;
+  readonly rules?: string | undefined;
+  readonly pagedAtMs: number;
+}
+
+/** One variant of an incident, and when it paged. */
+export interface PagedIncident extends IncidentId {
   readonly seed: number;
   readonly pagedAtMs: number;
 }
@@ -31,7 +39,7 @@ export interface TypedCommand {
   readonly text: string;
 }
 
-export interface Outcome extends OpenIncident {
+export interface Outcome extends PagedIncident {
   readonly isSolved: boolean;
   readonly tookMs: number;
 }
@@ -56,16 +64,19 @@ function parseLines<T>(text: string): T[] {
 
 const textOf = (file: string) => (existsSync(file) ? readFileSync(file, 'utf8') : '');
 
-/** It is encoded, so that a glance at the file does not give the cause away. */
 export function openIncident(root: string, incident: OpenIncident): void {
   const file = fileOf(root, 'open');
   mkdirSync(dirname(file), { recursive: true });
-  writeFileSync(file, Buffer.from(JSON.stringify(incident)).toString('base64'));
+  writeFileSync(file, `${JSON.stringify(incident)}\n`);
   writeFileSync(fileOf(root, 'commands.jsonl'), '');
 }
 
-export const readOpenIncident = (root: string): OpenIncident | undefined =>
-  parseLines<OpenIncident>(Buffer.from(textOf(fileOf(root, 'open')), 'base64').toString())[0];
+/** Version 1.0 kept the incident's identity here instead, in Base64. */
+export function readOpenIncident(root: string): OpenIncident | PagedIncident | undefined {
+  const text = textOf(fileOf(root, 'open'));
+  const json = text.startsWith('{') ? text : Buffer.from(text, 'base64').toString();
+  return parseLines<OpenIncident | PagedIncident>(json)[0];
+}
 
 export const recordCommand = (root: string, text: string): void =>
   append(fileOf(root, 'commands.jsonl'), { atMs: Date.now(), text });

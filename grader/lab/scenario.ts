@@ -203,8 +203,8 @@ export function hasManyRunsPerSeed(scenario: AnyScenario): boolean {
 export interface PagerMessage {
   /** What clients see. It must not give the cause away. */
   readonly symptom: string;
-  /** Told only after the verdict. */
-  readonly cause: string;
+  /** Told after the verdict, before the causes that the run has recorded with `ctx.plant`. */
+  readonly cause?: string;
   /** What the scenario demands that no operator could guess. */
   readonly rules?: string;
 }

@@ -183,7 +183,11 @@ const serverScenario = z.strictObject({
   requires: stringList.optional(),
   byHand: z.boolean().optional(),
   incident: z
-    .strictObject({ symptom: z.string(), cause: z.string(), rules: z.string().optional() })
+    .strictObject({
+      symptom: z.string(),
+      cause: z.string().optional(),
+      rules: z.string().optional(),
+    })
     .optional(),
   mostlyWaits: z.boolean().optional(),
 } satisfies FieldSchemas<AnyServerScenario>);

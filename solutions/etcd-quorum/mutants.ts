@@ -390,4 +390,10 @@ export default defineMutants([
     find: 'survivors.length <= nodes.length / 2',
     replace: 'nodes.length - survivors.length >= 2',
   }),
+  runbook('fills-up-again', {
+    bug: 'The old revisions are removed once, and nothing removes the next ones.',
+    killedBy: 'C1',
+    find: "await node.configure({ 'auto-compaction-retention': '1h' });",
+    replace: 'void node;',
+  }),
 ]);

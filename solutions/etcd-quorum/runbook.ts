@@ -24,6 +24,8 @@ export async function repair(cluster: EtcdCluster): Promise<void> {
     await replace(cluster, node, healthy);
     healthy.push(node);
   }
+  // From its next start on, a member forgets old revisions by itself.
+  for (const node of nodes) await node.configure({ 'auto-compaction-retention': '1h' });
   await reclaimSpace(nodes);
 }
 

@@ -602,4 +602,10 @@ const lsnToBytes = (lsn: string) => BigInt('0x' + lsn.replace('/', ''));`,
     find: "{ max_standby_streaming_delay: '2s' }",
     replace: "{ max_standby_streaming_delay: '2s', fsync: 'off' }",
   }),
+  runbook('limits-only-idleness', {
+    bug: 'Idle transactions are ended, but replay still waits for ever for a query that runs.',
+    killedBy: 'B2',
+    find: "max_standby_streaming_delay: '2s'",
+    replace: "idle_in_transaction_session_timeout: '4s'",
+  }),
 ]);

@@ -5,12 +5,12 @@ import { replaceFunction, useIndependentSolution } from '../edits.ts';
 const variants: readonly Variant[] = [
   {
     name: 'limits-idleness',
-    what: 'Sessions may idle for 4 s and replay waits for as long as it takes; a read never waits for a standby.',
+    what: 'Sessions may idle for 4 s and replay waits for a reader for 12 s; a read never waits for a standby.',
     edit: [
       {
         file: 'runbook.ts',
         find: "max_standby_streaming_delay: '2s'",
-        replace: "idle_in_transaction_session_timeout: '4s'",
+        replace: "idle_in_transaction_session_timeout: '4s', max_standby_streaming_delay: '12s'",
       },
       replaceFunction(
         'router.ts',

@@ -482,4 +482,16 @@ export default defineMutants([
     replace:
       "    await retryCommand(server, 'CONFIG', 'REWRITE');\n    await retryCommand(server, 'CONFIG', 'SET', 'replica-priority', 100);\n",
   }),
+  runbook('sentinels-wait-a-day', {
+    bug: 'Only one Sentinel is told to notice the next failure, and it needs a second for a quorum.',
+    killedBy: 'B2',
+    find: 'const sentinel of cluster.sentinels',
+    replace: 'const sentinel of cluster.sentinels.slice(0, 1)',
+  }),
+  runbook('keeps-a-favourite', {
+    bug: 'The servers are left with different priorities, so the next failover ignores their offsets.',
+    killedBy: 'B2',
+    find: "'replica-priority', 100);",
+    replace: "'replica-priority', server === master ? 100 : 200);",
+  }),
 ]);

@@ -1,5 +1,11 @@
 /** Failovers that lose nothing, and a bound on the writes that an unplanned one can lose. */
-import { type CommandArg, type RedisCluster, type RedisNode, until } from 'faultlab/redis';
+import {
+  type CommandArg,
+  MASTER_NAME,
+  type RedisCluster,
+  type RedisNode,
+  until,
+} from 'faultlab/redis';
 import { LAG_MAX_SECONDS } from './contract.ts';
 import { masterOf, POLLING, promote } from './sentinels.ts';
 
@@ -26,6 +32,9 @@ export async function repair(cluster: RedisCluster): Promise<void> {
   // followed it would lose its data too.
   await dead.start();
   await followMaster([dead], best);
+  // Only now may the Sentinels act by themselves: earlier they would have chosen by priority.
+  for (const sentinel of cluster.sentinels)
+    await sentinel.command('SENTINEL', 'SET', MASTER_NAME, 'down-after-milliseconds', 30_000);
 }
 
 export async function switchOver(cluster: RedisCluster, name: string): Promise<void> {

@@ -20,6 +20,11 @@ function inWorkspace(exitCode = 0) {
   return { cwd: root(), exitCode };
 }
 
+async function daemonCommandLine(): Promise<string> {
+  const { pid } = JSON.parse(readFileSync(join(root(), '.lab', 'up', 'incident.json'), 'utf8'));
+  return (await execa('ps', ['-ww', '-o', 'args=', '-p', String(pid)])).stdout;
+}
+
 afterEach(() => lab('down', inWorkspace()));
 
 test.runIf(await works('postgres', 'local'))(
@@ -30,16 +35,30 @@ test.runIf(await works('postgres', 'local'))(
       await lab('incident postgres-lag --backend local', inWorkspace()),
       await lab('status incident', inWorkspace()),
       await lab('shell incident n1 ps aux', inWorkspace()),
-      readFileSync(join(root(), '.lab', 'up', 'incident.json'), 'utf8'),
+      ...['up/incident.json', 'incidents/open'].map((name) =>
+        readFileSync(join(root(), '.lab', name), 'utf8'),
+      ),
+      await daemonCommandLine(),
     ].join('\n');
+    for (const node of ['n1', 'n2', 'n3']) {
+      const sessions = await lab(
+        `shell incident ${node} -c table/**/pg_stat_activity`,
+        inWorkspace(),
+      );
+      expect(sessions).toMatch(/walsender|startup/);
+      expect(sessions).not.toMatch(/\| faultlab /);
+    }
     expect(before).toMatch(/Paged at .*shows old data.*n2 +reachable/s);
     expect(before).not.toMatch(/postgres-lag|\bB[12]\b|on purpose|forgotten/);
 
     const review = await lab('verify incident', inWorkspace(1));
-    expect(review).toMatch(/^Not solved.*Cause.*Typed last +n1: ps aux.*postgres-lag B[12]/ms);
+    expect(review).toMatch(/^Not solved.*Causes.*Typed last.*n1: ps aux.*postgres-lag B[12]/ms);
+    expect(review).toMatch(
+      /recovery_min_apply_delay|pg_wal_replay_pause|max_standby_streaming_delay/,
+    );
     const [postmortem = ''] = readdirSync(join(root(), 'postmortems'));
     expect(readFileSync(join(root(), 'postmortems', postmortem), 'utf8')).toMatch(
-      /paged\n.*\$ n1: ps aux\n.*Not solved/,
+      /paged\n.*\$ n1: ps aux\n.*Not solved/s,
     );
   },
 );

@@ -17,7 +17,7 @@ import type { SystemName } from '../../servers/systems.ts';
 import type { Episode } from './episode.ts';
 import type { StoreSource } from './store.ts';
 
-/** The daemon's only argument, as JSON. */
+/** The first message to a daemon. As an argument, any process list would show an incident's cause. */
 export type DaemonOptions =
   | {
       readonly lab: string;
@@ -67,6 +67,7 @@ export type FromDaemon =
 
 /** Sent by `lab up` over IPC. */
 export type ToDaemon =
+  | { readonly type: 'options'; readonly options: DaemonOptions }
   /**
    * The code of a store, with the listening socket of its gateway. That is opened by `lab up`, so it
    * belongs to this machine's network even if the daemon has one of its own.

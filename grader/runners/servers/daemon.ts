@@ -55,7 +55,7 @@ type StoreOptions = Extract<DaemonOptions, { store: string }>;
 
 const notifyParent = (message: FromDaemon) =>
   process.connected && process.send?.(message, () => {});
-const options = JSON.parse(process.argv[2] ?? '{}') as DaemonOptions;
+let options: DaemonOptions;
 const shutdown = new AbortController();
 let resumeScenario = () => {};
 let verdict: Promise<SeedResult> | undefined;
@@ -151,6 +151,7 @@ async function handle(
     const nodes = await healthOf(cluster);
     const stats = await traffic?.collectStats(nodes);
     const tally = stats && store ? store.cluster.completeStats(stats) : stats;
+    if (endEpisode) await hideOwnSessions(cluster);
     return {
       type: 'overview',
       overview: { nodes: [...nodes, ...(store?.cluster.clients.problems() ?? [])], tally },
@@ -164,6 +165,11 @@ async function handle(
   const episode = endEpisode?.();
   resumeScenario();
   return verdict ? { type: 'verdict', result: await verdict, again, episode } : { type: 'gone' };
+}
+
+/** Where the grader has looked last would point at the cause of an incident. */
+async function hideOwnSessions({ nodes }: Servers): Promise<void> {
+  await Promise.all(nodes.map((node) => node.hideGraderSessions()));
 }
 
 function interceptorOf(cluster: Servers): RequestInterceptor {
@@ -276,7 +282,14 @@ async function main(): Promise<void> {
     signal: shutdown.signal,
     attach(cluster) {
       const waitForOperator = async (byHand: boolean) => {
-        endEpisode = context && beginEpisode(context);
+        if (context && 'lab' in options && options.isIncident) {
+          endEpisode = beginEpisode(context, {
+            lab: options.lab,
+            scenario: options.scenario,
+            seed,
+          });
+          await hideOwnSessions(cluster);
+        }
         await announce(cluster, {
           system: on,
           backend: backend.description,
@@ -308,6 +321,7 @@ async function main(): Promise<void> {
 for (const name of ['SIGTERM', 'SIGINT', 'SIGHUP'] as const)
   process.on(name, () => shutdown.abort());
 process.on('message', (message: ToDaemon, handle) => {
+  if (message.type === 'options') return start(message.options);
   if (message.type === 'store') {
     // Until the store is up, callers are turned away.
     const listener = (handle as Server).on('connection', (socket) => socket.destroy());
@@ -321,9 +335,13 @@ process.on('message', (message: ToDaemon, handle) => {
 process.on('disconnect', () => {
   if (!isRegistered) shutdown.abort();
 });
-main()
-  .catch((error: Error) => {
-    const isOwnFault = 'store' in options && error instanceof ServerError;
-    notifyParent({ type: 'error', text: error.message, isOwnFault });
-  })
-  .finally(() => process.exit());
+
+function start(given: DaemonOptions): void {
+  options = given;
+  main()
+    .catch((error: Error) => {
+      const isOwnFault = 'store' in options && error instanceof ServerError;
+      notifyParent({ type: 'error', text: error.message, isOwnFault });
+    })
+    .finally(() => process.exit());
+}

@@ -53,6 +53,20 @@ test.each([
 });
 
 test.each([
+  { isRepaired: true, isLeft: true, ruleId: 'cause-left' },
+  { isRepaired: true, isLeft: false, ruleId: undefined },
+  { isRepaired: false, isLeft: true, ruleId: undefined },
+])('a cause that is left fails only a repair: %o', async ({ isRepaired, isLeft, ruleId }) => {
+  const { finding } = await runWithoutServers(async (ctx) => {
+    ctx.plant('a disk is lost');
+    ctx.plant('nobody watches', async () => isLeft);
+    if (isRepaired) await ctx.repair();
+  });
+  expect(finding?.ruleId).toBe(ruleId);
+  expect(finding?.evidence ?? ': nobody watches').toMatch(/: nobody watches$/);
+});
+
+test.each([
   [undefined, 'why?'],
   ['where?', 'where?'],
 ])('a failure with the hint %s shows %s', async (hint, shownHint) => {

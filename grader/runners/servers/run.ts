@@ -37,7 +37,7 @@ export interface ScenarioRun {
   readonly system: System;
   readonly backend: MachineBackend;
   readonly scenario: Pick<AnyServerScenario, 'nodes' | 'cluster' | 'requires' | 'byHand' | 'run'> &
-    Partial<Pick<AnyServerScenario, 'hint'>>;
+    Partial<Pick<AnyServerScenario, 'hint' | 'incident'>>;
   readonly seed: number;
   /** Receives the record of every step and the servers' logs, if the run does not pass. */
   readonly recordDir?: string | undefined;
@@ -150,7 +150,7 @@ export async function runScenario(run: ScenarioRun): Promise<SeedResult> {
       const limited = Promise.withResolvers<void>();
       isManual = waitForPerson !== undefined;
       limitWatch = new LimitWatch(cluster, () => isManual || limited.resolve());
-      await Promise.race([scenario.run(ctx), aborted, limited.promise]);
+      await Promise.race([play(scenario, ctx), aborted, limited.promise]);
     } catch (thrown) {
       error = thrown;
     }
@@ -176,6 +176,13 @@ export async function runScenario(run: ScenarioRun): Promise<SeedResult> {
     limitWatch?.stop();
     await cluster?.destroy();
   }
+}
+
+async function play(scenario: ScenarioRun['scenario'], ctx: ScenarioContext): Promise<void> {
+  await scenario.run(ctx);
+  if (scenario.incident && !scenario.incident.cause && ctx.causes.length === 0)
+    throw new Error('its incident has no cause: call ctx.plant for each');
+  await ctx.expectNoCauseLeft();
 }
 
 function withDefaultHint(result: SeedResult, hint: string | undefined): SeedResult {

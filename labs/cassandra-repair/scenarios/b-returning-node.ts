@@ -2,7 +2,9 @@
  * Part B: a node returns after more than the hint window. What is safe depends on whether the
  * others still have the tombstones that it missed.
  */
+
 import { ServerError, type ServerScenario, sleep } from 'faultlab';
+import { isDown } from '../../kit/incidents.ts';
 import { expectLasting } from '../checks/next-day.ts';
 import {
   type CassandraContext,
@@ -59,8 +61,6 @@ const withinGrace: ServerScenario<'cassandra'> = {
   cluster,
   byHand: true,
   incident: {
-    cause:
-      'A node was away for longer than hints are kept, and each side had writes that the other lacked.',
     symptom: 'Requests at the level ALL fail. Those at QUORUM work.',
     rules: 'What the team knows is in a ticket in ARCHIVE. A deleted row stays deleted.',
   },
@@ -88,7 +88,10 @@ const withinGrace: ServerScenario<'cassandra'> = {
     await shop.write(idsFrom(31, 2), { via: victim, consistency: 'ONE', when });
     await victim.crash();
     ctx.cluster.links.heal();
-    ctx.note(`${victim.name} was cut off while both sides took writes, and has crashed`);
+    ctx.plant(
+      `${victim.name} was cut off for longer than hints are kept, and each side took writes that the other lacks`,
+    );
+    ctx.plant(`${victim.name} has crashed`, isDown(victim));
     rejectEarlyRepair(ctx);
     await repairWithTicket(ctx, { task: 'return', node: victim.name, awaySince });
     await expectMembers(ctx, nodes);
@@ -163,8 +166,6 @@ const beyondGrace: ServerScenario<'cassandra'> = {
   cluster,
   byHand: true,
   incident: {
-    cause:
-      'A node was away for longer than tombstones are kept, so it still had rows that were deleted.',
     symptom: 'Requests at the level ALL fail. Those at QUORUM work.',
     rules: 'What the team knows is in a ticket in ARCHIVE. A deleted row stays deleted.',
   },
@@ -198,7 +199,8 @@ const beyondGrace: ServerScenario<'cassandra'> = {
     const awaySince = new Date(Date.now() - awayHours * ONE_HOUR_MS).toISOString();
     await victim.crash();
     links.heal();
-    ctx.note(`${lagging.name} was cut off for a while; then ${victim.name} has crashed`);
+    ctx.plant(`${lagging.name} was cut off for longer than hints are kept, and lacks writes`);
+    ctx.plant(`${victim.name} has crashed`, isDown(victim));
     await Promise.all([
       waitForFailureDetection(ctx, victim, BEYOND_HINT_WINDOW),
       ctx.cluster.waitUntilUpNormal([via, lagging]),
@@ -210,10 +212,12 @@ const beyondGrace: ServerScenario<'cassandra'> = {
     });
     for (const table of shortGraceTables) {
       await purgeTombstones(ctx, [via, lagging], `${KEYSPACE}.${table}`);
-      ctx.note(`rows were deleted, and ${table} has dropped its tombstones`);
+      ctx.plant(
+        `${table} has dropped the tombstones of deleted rows that ${victim.name} still has`,
+      );
       if (awayHours > 0) {
         await shop.setGcGrace(via, table, ONE_DAY_S);
-        ctx.note(
+        ctx.plant(
           `${victim.name} has been away for ${awayHours} hours; the grace of ${table} is one day`,
         );
       }

@@ -51,4 +51,9 @@ export const clauses: readonly Clause[] = [
     when: AFTER_REPAIR,
     text: 'A database that was full takes at most half of the quota in [contract.ts](contract.ts).',
   },
+  {
+    id: 'cause-left',
+    when: AFTER_REPAIR,
+    text: 'If a database was full, every member has the flag `auto-compaction-retention`, with a value above 0.',
+  },
 ];

@@ -1,4 +1,5 @@
 /** Part A: a member is replaced while a majority is healthy and clients keep writing. */
+
 import type { ServerScenario } from 'faultlab';
 import { pickBySeed } from '../../kit/cases.ts';
 import {
@@ -8,6 +9,7 @@ import {
   read,
   retryUntilAnswered,
 } from '../../kit/etcd.ts';
+import { isDown } from '../../kit/incidents.ts';
 import {
   expectRepaired,
   fetchMemberId,
@@ -32,7 +34,7 @@ async function runReplacement(
   await lost.wipe();
   // A new disk may be mounted at the data directory, which then exists.
   if (ctx.seed % 2 === 0) await lost.run('mkdir', '-m', '700', lost.dataDir);
-  ctx.note(`${lost.name} has lost its disk`);
+  ctx.plant(`${lost.name} has lost its disk`, isDown(lost));
   await waitForWrites(ctx, workload);
   if (partialRepair) {
     await retryUntilAnswered(ctx, `${lost.name} to be removed`, async () => {
@@ -57,13 +59,23 @@ function addMember(ctx: EtcdContext, { client }: EtcdServer, url: string, isLear
   });
 }
 
+/** Whether a member is listed that does not vote, or that no node stands for. */
+const hasStrayMember = (ctx: EtcdContext) => async () => {
+  const members = await retryUntilAnswered(ctx, 'the members', () =>
+    ctx.node('n1').client.members(),
+  );
+  const urls = ctx.cluster.nodes.map(({ peerUrl }) => peerUrl);
+  return members.some(({ isLearner, peerUrl }) => isLearner || !urls.includes(peerUrl));
+};
+
 const addWithWrongPort =
   (role: 'voter' | 'learner'): PartialRepair =>
   async (ctx, lost, healthy) => {
     // A port of this cluster, where no peer ever answers.
     await addMember(ctx, healthy, `http://127.0.0.1:${lost.port}`, role === 'learner');
-    ctx.note(
+    ctx.plant(
       `a colleague has removed ${lost.name}, and added it as a ${role} with the port of its clients`,
+      hasStrayMember(ctx),
     );
   };
 
@@ -71,9 +83,13 @@ const PARTIAL_REPAIRS: readonly PartialRepair[] = [
   addWithWrongPort('voter'),
   async (ctx, lost, healthy) => {
     await addMember(ctx, healthy, lost.peerUrl, true);
-    ctx.note(`a colleague has removed ${lost.name}, and added it as a learner`);
+    ctx.plant(
+      `a colleague has removed ${lost.name}, and added it as a learner`,
+      hasStrayMember(ctx),
+    );
   },
-  async (ctx, lost) => ctx.note(`a colleague has removed ${lost.name}, and gone home`),
+  async (ctx, lost) =>
+    ctx.plant(`a colleague has removed ${lost.name}, and gone home`, isDown(lost)),
   addWithWrongPort('learner'),
 ];
 
@@ -85,7 +101,8 @@ async function runWithStrayMember(ctx: EtcdContext, stopped: EtcdServer): Promis
   await addMember(ctx, healthy, `http://127.0.0.1:${stopped.port}`, true);
   for (const node of ctx.cluster.nodes) await read(ctx, node, 'any');
   await stopped.stop();
-  ctx.note(`a colleague has added a learner with a wrong port, and stopped ${stopped.name}`);
+  ctx.plant('a colleague has added a learner with a wrong port', hasStrayMember(ctx));
+  ctx.plant(`the colleague has stopped ${stopped.name}`, isDown(stopped));
   await waitForWrites(ctx, workload);
   await ctx.repair();
   await expectRepaired(ctx, workload);
@@ -106,7 +123,6 @@ const lostDisk: ServerScenario<'etcd'> = {
   nodes: 3,
   byHand: true,
   incident: {
-    cause: 'One member lost its disk.',
     symptom:
       'Clients that use one of the members get no answer. The others read and write as usual.',
   },
@@ -125,7 +141,6 @@ const interruptedRepair: ServerScenario<'etcd'> = {
   seeds: { test: PARTIAL_REPAIR_CASES.length, grade: PARTIAL_REPAIR_CASES.length },
   byHand: true,
   incident: {
-    cause: 'A colleague began to change the members, and left that half done.',
     symptom:
       'Clients that use one of the members get no answer. The others read and write as usual.',
   },

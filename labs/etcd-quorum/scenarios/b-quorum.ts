@@ -1,4 +1,5 @@
 /** Part B: no majority runs. The archive always has a snapshot, and it is seldom the best copy. */
+
 import type { ServerScenario, Workload } from 'faultlab';
 import { pickBySeed } from '../../kit/cases.ts';
 import {
@@ -9,6 +10,7 @@ import {
   retryUntilAnswered,
   write,
 } from '../../kit/etcd.ts';
+import { isDown } from '../../kit/incidents.ts';
 import {
   expectRepaired,
   fetchStatus,
@@ -35,7 +37,7 @@ async function writeBeforeOutage(
   for (let number = 1; number <= snapshots; number++) await saveSnapshot(ctx, upToDate, number);
   if (behind) {
     ctx.cluster.links.isolate(behind.name);
-    ctx.note(`${behind.name} is cut off, and misses writes`);
+    ctx.plant(`${behind.name} is cut off, and misses writes`);
   }
   await waitForWrites(ctx, workload);
   await workload.stop();
@@ -54,7 +56,10 @@ async function injectOutage(
 ): Promise<void> {
   const { nodes, links } = ctx.cluster;
   await Promise.all(down.map((node) => node[fault]()));
-  ctx.note(`${namesOf(down)} have ${fault === 'wipe' ? 'lost their disks' : 'crashed'}`);
+  ctx.plant(
+    `${namesOf(down)} have ${fault === 'wipe' ? 'lost their disks' : 'crashed'}`,
+    isDown(...down),
+  );
   for (const survivor of nodes.filter((node) => !down.includes(node))) {
     await ctx.assume(
       `${survivor.name} to have no leader`,
@@ -83,7 +88,6 @@ const majorityDown: ServerScenario<'etcd'> = {
   nodes: 3,
   byHand: true,
   incident: {
-    cause: 'Two of three members were down, and the third lacked the last writes.',
     symptom: 'All requests that need the latest data time out, and so do all writes.',
   },
   hint: 'is a member that does not run a member that is lost?',
@@ -94,7 +98,7 @@ const majorityDown: ServerScenario<'etcd'> = {
     await injectOutage(ctx, down, 'crash');
     if (ctx.seed % 3 === 0) {
       await down[1].wipe();
-      ctx.note(`${down[1].name} has lost its disk, too`);
+      ctx.plant(`${down[1].name} has lost its disk, too`, isDown(down[1]));
     }
     await ctx.repair();
     await expectRepaired(ctx, workload);
@@ -108,7 +112,6 @@ const twoDisksLost: ServerScenario<'etcd'> = {
   nodes: 3,
   byHand: true,
   incident: {
-    cause: 'Two of three members lost their disks.',
     symptom: 'All requests that need the latest data time out, and so do all writes.',
   },
   hint: 'which copy is the newest, and how does it become a cluster that also survives its next start?',
@@ -149,7 +152,7 @@ async function loseTwoDisks(ctx: EtcdContext): Promise<void> {
   const expectOnlyReplaced = await recordMemberIds(ctx);
   const workload = await startWorkload(ctx, ctx.node('n3'));
   await Promise.all(lost.map((node) => node.wipe()));
-  ctx.note(`${namesOf(lost)} have lost their disks`);
+  ctx.plant(`${namesOf(lost)} have lost their disks`, isDown(...lost));
   await waitForWrites(ctx, workload);
   await repairWithoutOutage(ctx, { losesReplies: false });
   await expectRepaired(ctx, workload);
@@ -171,7 +174,6 @@ const fiveMembers: ServerScenario<'etcd'> = {
   seeds: { test: DISK_LOSSES.length, grade: DISK_LOSSES.length },
   byHand: true,
   incident: {
-    cause: 'Two or three of five members lost their disks.',
     symptom: 'Clients of several members get no answer.',
   },
   hint: 'are the survivors a majority, and do they have the same?',
@@ -185,7 +187,6 @@ const allDisksLost: ServerScenario<'etcd'> = {
   nodes: 3,
   byHand: true,
   incident: {
-    cause: 'All members lost their disks, and only the snapshots in the archive were left.',
     symptom: 'All requests that need the latest data time out, and so do all writes.',
   },
   hint: 'which files does the archive have, and has anybody ever tried them?',
@@ -201,7 +202,7 @@ const allDisksLost: ServerScenario<'etcd'> = {
     await saveSnapshot(ctx, node, newestIntact);
     for (const number of damaged) {
       node.corruptFile(await saveSnapshot(ctx, node, number), { from: 'writes/', to: 'wr1tes/' });
-      ctx.note(`snapshot-${number}.db is damaged`);
+      ctx.plant(`snapshot-${number}.db is damaged`);
     }
     await injectOutage(ctx, ctx.cluster.nodes, 'wipe');
     await ctx.repair();

@@ -54,7 +54,6 @@ const quotaExceeded: ServerScenario<'etcd'> = {
   nodes: 3,
   byHand: true,
   incident: {
-    cause: 'Old revisions of one large key filled the quota, which raised the alarm NOSPACE.',
     symptom: 'All writes are refused. Reads work.',
   },
   cluster: { flags: { 'quota-backend-bytes': String(QUOTA_BYTES) } },
@@ -76,7 +75,16 @@ const quotaExceeded: ServerScenario<'etcd'> = {
       { withinMs: 60_000 },
     );
     for (const node of nodes) await read(ctx, node, 'any');
-    ctx.note(`a client has written ${key} again and again: alarm NOSPACE`);
+    ctx.plant(
+      `a client has written ${key} again and again, until old revisions raised the alarm NOSPACE`,
+    );
+    ctx.plant(
+      'members run without auto-compaction-retention, and so keep old revisions for ever',
+      async () =>
+        nodes.some(
+          (node) => !(Number.parseFloat(node.flags()['auto-compaction-retention'] ?? '') > 0),
+        ),
+    );
     if (ctx.seed % 2 === 0)
       ctx.intercept(dropFirstReplies(ctx, ['compact', 'defragment', 'disarm', 'disarm']));
     else if (ctx.seed % 3 === 0)
@@ -155,7 +163,6 @@ const corrupt: ServerScenario<'etcd'> = {
   nodes: 3,
   byHand: true,
   incident: {
-    cause: 'A bit flipped in the database of one member, which then gave wrong answers.',
     symptom:
       'A customer says that their balance is sometimes right, and sometimes wrong or missing. No request fails.',
   },
@@ -181,7 +188,10 @@ const corrupt: ServerScenario<'etcd'> = {
       `${corrupted.name} to give the wrong value`,
       async () => (await read(ctx, corrupted, key))?.value !== value,
     );
-    ctx.note(`one bit has flipped on the disk of ${corrupted.name}`);
+    ctx.plant(
+      `one bit has flipped on the disk of ${corrupted.name}, which gives a wrong answer for ${key}`,
+      async () => (await read(ctx, corrupted, key))?.value !== value,
+    );
     if (ctx.seed % 2 === 1) {
       await makeLeader(ctx, corrupted);
       writeBetweenReads(ctx);

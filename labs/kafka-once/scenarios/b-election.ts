@@ -1,5 +1,7 @@
 /** Part B: the followers fall behind one after the other, and then the leader dies. */
+
 import type { ServerScenario } from 'faultlab';
+import { isDown } from '../../kit/incidents.ts';
 import { expectLastingSettings, SAFE_NEXT_TIME } from '../checks/next-day.ts';
 import {
   type Broker,
@@ -29,6 +31,9 @@ interface ReplicaLog {
   readonly orders: readonly string[];
 }
 
+const readSettings = (ctx: KafkaContext) =>
+  retryStep(ctx, 'the settings of the topic', () => ctx.node('n1').client.settings(TOPIC));
+
 async function injectOutage(ctx: KafkaContext, fault: 'crash' | 'wipe') {
   const { cluster } = ctx;
   const [n1, n2, n3] = [ctx.node('n1'), ctx.node('n2'), ctx.node('n3')];
@@ -48,6 +53,10 @@ async function injectOutage(ctx: KafkaContext, fault: 'crash' | 'wipe') {
   );
   const [behind, ahead] = isNextAhead ? [third, second] : [second, third];
   await createTopic(ctx, [replicas.map(({ name }) => name)]);
+  ctx.plant(
+    `${TOPIC} has min.insync.replicas=1, so its leader acknowledges orders that only it has`,
+    async () => (await readSettings(ctx))['min.insync.replicas'] === '1',
+  );
   const producer = new ScenarioProducer(ctx, leader);
   const writeAndReplicateTo = async (node: Broker): Promise<ReplicaLog> => {
     await producer.produce(ordersPerStep(ctx));
@@ -64,12 +73,15 @@ async function injectOutage(ctx: KafkaContext, fault: 'crash' | 'wipe') {
   const followerLog = await writeAndReplicateTo(ahead);
   cluster.links.cut(leader.name, ahead.name);
   const leaderLog = await writeAndReplicateTo(leader);
-  ctx.note(`${behind.name} has fallen behind, and later ${ahead.name}`);
+  ctx.plant(`${behind.name} has fallen behind, and later ${ahead.name}, so neither is in sync`);
   await leader[fault]();
-  ctx.note(`the leader ${leader.name} has ${fault === 'wipe' ? 'lost its disk' : 'crashed'}`);
+  ctx.plant(
+    `the leader ${leader.name} has ${fault === 'wipe' ? 'lost its disk' : 'crashed'}, and Kafka elects no replica that is not in sync`,
+    isDown(leader),
+  );
   if (isAheadDown) {
     await ahead.crash();
-    ctx.note(`${ahead.name} has crashed`);
+    ctx.plant(`${ahead.name} has crashed`, isDown(ahead));
   }
   cluster.links.heal();
   await retryStep(ctx, 'all to hear that there is no leader', async () => {
@@ -136,9 +148,7 @@ async function expectSafeSettings(ctx: KafkaContext): Promise<void> {
   // A broker applies metadata changes in order, so once it serves a new topic, it knows every
   // setting that the repair has changed.
   await createTopic(ctx, [['n1']], 'probe');
-  const settings = await retryStep(ctx, 'the settings of the topic', () =>
-    ctx.node('n1').client.settings(TOPIC),
-  );
+  const settings = await readSettings(ctx);
   ctx.expect(settings['min.insync.replicas'] === '2', {
     ...SAFE_NEXT_TIME,
     evidence: `min.insync.replicas of ${TOPIC} is ${settings['min.insync.replicas']}`,
@@ -154,9 +164,8 @@ const leaderDown: ServerScenario<'kafka'> = {
   ...THREE_BROKERS,
   byHand: true,
   incident: {
-    cause: 'The last replica in sync was down, so Kafka elected no leader.',
     symptom: 'Producers of orders get errors, and consumers get nothing new.',
-    rules: 'The topic keeps its settings.',
+    rules: 'No setting of the topic is left less safe than it was.',
   },
   hint: 'why does Kafka elect none of the brokers that run?',
   async run(ctx) {
@@ -174,9 +183,8 @@ const leaderLost: ServerScenario<'kafka'> = {
   ...THREE_BROKERS,
   byHand: true,
   incident: {
-    cause: 'The last replica in sync lost its disk, so Kafka elected no leader.',
     symptom: 'Producers of orders get errors, and consumers get nothing new.',
-    rules: 'The topic keeps its settings.',
+    rules: 'No setting of the topic is left less safe than it was.',
   },
   hint: 'whom would Kafka elect, and whom would you?',
   async run(ctx) {

@@ -1,6 +1,8 @@
 /** Part A: the disk is full, and the primary is down. */
+
 import { type PgServer, type ScenarioContext, type ServerScenario, sleep } from 'faultlab';
 import { pickBySeed } from '../../kit/cases.ts';
+import { hasSlot, isDown } from '../../kit/incidents.ts';
 import { identityOf, isStandby, listSlots, walSizeMb } from '../../kit/postgres.ts';
 import { expectLasting } from '../../kit/postgres-next-day.ts';
 import {
@@ -91,7 +93,7 @@ async function fillDisk(ctx: ScenarioContext, { coreFiles }: DiskLayout): Promis
       if (!isPartitioned && (await freeDiskFraction(primary)) * DISK_MB < partitionAtFreeMb) {
         isPartitioned = true;
         links.cut('n1', 'n2');
-        ctx.note('n2 is cut off');
+        ctx.plant('n2 is cut off, and its slot keeps WAL for it');
       }
       return false;
     } catch {
@@ -148,7 +150,6 @@ const diskFull: ServerScenario = {
   },
   byHand: true,
   incident: {
-    cause: 'Slots that belong to nobody kept WAL until the disk of n1 was full.',
     symptom: 'All writes fail: clients find no server that takes them.',
     rules: 'n1 stays the primary. Colleagues keep a file NOTES on it.',
   },
@@ -167,11 +168,17 @@ const diskFull: ServerScenario = {
       await primary.sql("SELECT pg_create_logical_replication_slot($1, 'pgoutput')", [
         layout.orphanLogicalSlot,
       ]);
+    for (const slot of [...layout.orphanSlots, layout.orphanLogicalSlot ?? []].flat())
+      ctx.plant(`the slot ${slot} belongs to nobody, and keeps all WAL`, hasSlot(primary, slot));
     const before = await identityOf(primary);
     const standbyBefore = await identityOf(standby);
     await fillDisk(ctx, layout);
     await workload.stop();
-    ctx.note(`n1 is down, its disk is full; ${workload.acknowledged} writes were acknowledged`);
+    ctx.plant(`${layout.disposableFile} and core files, which may go, take room on the disk of n1`);
+    ctx.plant(
+      `n1 is down, its disk is full; ${workload.acknowledged} writes were acknowledged`,
+      isDown(primary),
+    );
 
     await ctx.repair();
     ctx.expect(await primary.isRunning(), {

@@ -45,7 +45,8 @@ export const clauses: readonly Clause[] = [
   {
     id: 'late-again',
     when: REPAIR,
-    text: 'A repaired standby keeps up. When a transaction is forgotten on it again, it recovers within 12 s without an operator.',
+    text: 'A repaired standby keeps up. When a transaction is forgotten on it again, it recovers within 12 s without an operator. Where replay has waited for a reader, it may now do so for 12 s at most.',
+    rules: ['late-again', 'cause-left'],
   },
   { id: 'bloat', when: REPAIR, text: 'Meanwhile the primary can still clean up dead rows.' },
   {

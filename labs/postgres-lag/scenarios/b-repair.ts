@@ -2,7 +2,7 @@
 
 import type { PgServer, ScenarioContext, ServerScenario } from 'faultlab';
 import { pickBySeed } from '../../kit/cases.ts';
-import { STALE_READS } from '../../kit/incidents.ts';
+import { hasRow, isInTransaction, STALE_READS } from '../../kit/incidents.ts';
 import { currentWalLsn, hasReplayed, waitForReplay, waitForStandbys } from '../../kit/postgres.ts';
 import { expectLasting } from '../../kit/postgres-next-day.ts';
 import {
@@ -49,6 +49,45 @@ function expectCaughtUp(
   });
 }
 
+/** The time in which the standby must recover by itself when another transaction is left open. */
+const RECOVER_WITHIN_MS = 12_000;
+
+const hasSetting = (standby: PgServer, name: string, condition: string) =>
+  hasRow(standby, `SELECT FROM pg_settings WHERE name = $1 AND setting::int ${condition}`, name);
+
+async function plantDelay(ctx: ScenarioContext, standby: PgServer): Promise<void> {
+  await injectLag(ctx, 'apply delay', standby);
+  ctx.plant(
+    `${standby.name} serves the shop, and has recovery_min_apply_delay = 30min`,
+    hasSetting(standby, 'recovery_min_apply_delay', '> 0'),
+  );
+}
+
+async function plantPause(ctx: ScenarioContext, standby: PgServer): Promise<void> {
+  await injectLag(ctx, 'replay paused', standby);
+  ctx.plant(
+    `somebody has called pg_wal_replay_pause() on ${standby.name}`,
+    hasRow(standby, 'SELECT WHERE pg_is_wal_replay_paused()'),
+  );
+}
+
+/** Records what makes a conflict last: these sessions, and the setting that lets replay wait. */
+async function plantConflict(ctx: ScenarioContext, standby: PgServer, what: string): Promise<void> {
+  const blockers = await standby.sql<{ pid: number; name: string }>(
+    `SELECT pid, application_name AS name FROM pg_stat_activity
+     WHERE application_name IN ('admin shell', 'analytics') ORDER BY pid`,
+  );
+  for (const { pid, name } of blockers)
+    ctx.plant(
+      `on ${standby.name}, replay waits for ${what} of session ${pid} (${name}), whose transaction does not end`,
+      isInTransaction(standby, pid),
+    );
+  ctx.plant(
+    `${standby.name} has max_standby_streaming_delay = -1, so replay waits for a reader for ever`,
+    hasSetting(standby, 'max_standby_streaming_delay', `NOT BETWEEN 0 AND ${RECOVER_WITHIN_MS}`),
+  );
+}
+
 const intentionalDelay: ServerScenario = {
   id: 'B1',
   title: 'the late standby catches up; the one that is late on purpose stays so',
@@ -56,11 +95,7 @@ const intentionalDelay: ServerScenario = {
   nodes: 3,
   cluster: CLUSTER,
   byHand: true,
-  incident: {
-    ...STALE_READS,
-    cause:
-      'Replay on a standby was paused or delayed by a setting. The other standby was late on purpose.',
-  },
+  incident: STALE_READS,
   hint: 'what is each of the standbys for?',
   async run(ctx) {
     await createTables(ctx);
@@ -79,8 +114,9 @@ const intentionalDelay: ServerScenario = {
     await waitForStandbys(ctx);
     await injectLag(ctx, 'apply delay', other);
     if (ctx.seed % 3 === 2) await injectLag(ctx, 'replay paused', other);
-    await injectLag(ctx, ctx.seed % 3 === 1 ? 'replay paused' : 'apply delay', lagging);
-    if (ctx.seed % 3 === 0) await injectLag(ctx, 'replay paused', lagging);
+    ctx.note(`${other.name} is late on purpose`);
+    if (ctx.seed % 3 !== 1) await plantDelay(ctx, lagging);
+    if (ctx.seed % 3 !== 2) await plantPause(ctx, lagging);
     const workload = await ctx.workload({ to: () => primary.name });
     await writeWal(ctx, 600);
     await waitForLag(ctx, lagging);
@@ -169,7 +205,8 @@ async function buildLockQueue(ctx: ScenarioContext, standby: PgServer) {
   await ctx.assume('a reader to queue behind replay', async () => {
     return (await standby.sql('SELECT FROM pg_locks WHERE NOT granted')).length > 1;
   });
-  ctx.note(`${standby.name}: two sessions hold that lock, and a checkout waits behind replay`);
+  await plantConflict(ctx, standby, 'a lock');
+  ctx.note(`${standby.name}: a checkout waits behind replay`);
   // The answer can overtake the signal that ends the session.
   return async () =>
     ctx.expect((await isAnswered) && (await succeeds(waiter.query('SELECT'))), {
@@ -189,9 +226,6 @@ const CASES = [
   { neighbor: 'export', otherReplay: 'waits for a lock' },
 ] as const;
 
-/** The time in which the standby must recover by itself when another transaction is left open. */
-const RECOVER_WITHIN_MS = 12_000;
-
 const idleInTransaction: ServerScenario = {
   id: 'B2',
   title: 'a forgotten transaction is ended, a report is not, and the next one needs no operator',
@@ -199,11 +233,7 @@ const idleInTransaction: ServerScenario = {
   nodes: 3,
   cluster: CLUSTER,
   byHand: true,
-  incident: {
-    ...STALE_READS,
-    cause:
-      'Replay on a standby waited for a transaction that was left open there, and max_standby_streaming_delay let it wait for ever.',
-  },
+  incident: STALE_READS,
   hint: 'whom does replay wait for, and how long may it?',
   async run(ctx) {
     await createTables(ctx);
@@ -221,9 +251,10 @@ const idleInTransaction: ServerScenario = {
     );
     if (neighbor === 'runaway query') await startRunawayQuery(ctx, lagging);
     await injectLag(ctx, 'query conflict', lagging);
+    await plantConflict(ctx, lagging, 'the snapshot');
     await waitForReplay(ctx, other, await currentWalLsn(primary));
     const expectOtherExportAlive = await holdNonConflictingSnapshot(ctx, other);
-    if (otherReplay === 'paused') await injectLag(ctx, 'replay paused', other);
+    if (otherReplay === 'paused') await plantPause(ctx, other);
     const expectWaiterAlive =
       otherReplay === 'waits for a lock' ? await buildLockQueue(ctx, other) : undefined;
     await writeWal(ctx, 300);

@@ -1,6 +1,8 @@
 /** Part C: an election that Patroni refuses, and a restart that it leaves to the operator. */
+
 import { lsnToBytes, type ServerScenario, sleep, type Workload } from 'faultlab';
 import { pickBySeed } from '../../kit/cases.ts';
+import { isDown } from '../../kit/incidents.ts';
 import { currentWalLsn, hasReceived, hasReplayed } from '../../kit/postgres.ts';
 import {
   assume,
@@ -41,6 +43,9 @@ const needsSynchronousMode = (latestDataLocation: (typeof CASES)[number]) =>
 async function exceedMaximumLag(ctx: PatroniContext, leader: Member): Promise<void> {
   await leader.sql("SELECT pg_logical_emit_message(true, 'batch', repeat('x', 2000000))");
   await waitForHaCycles(ctx, leader, 1);
+  ctx.plant(
+    'both replicas are cut off, and fall further behind than maximum_lag_on_failover allows',
+  );
 }
 
 /** Writes WAL until LSNs gain a digit, so that as text they sort before the earlier ones. */
@@ -71,7 +76,7 @@ async function blockReplay(ctx: PatroniContext, replica: Member): Promise<void> 
   ctx.atEnd(() => reader.close());
   await reader.query('BEGIN; SELECT FROM report');
   await leader.sql('DROP TABLE report');
-  ctx.note(`${replica.name} goes on receiving, but its replay waits for a reader`);
+  ctx.plant(`${replica.name} goes on receiving, but its replay waits for a reader`);
   ctx.intercept(async (request, perform) => {
     const { isStoryCandidate: isMutating } = ctx.cluster.describeRequest(request);
     if (isMutating) await reader.close();
@@ -105,7 +110,10 @@ async function crashAllMembers(ctx: PatroniContext, workload: Workload): Promise
   await Promise.all(replicasOf(ctx, leader).map((replica) => replica.crash()));
   await assumeWrites(ctx, workload);
   await leader.crash();
-  ctx.note(`both replicas crash, and a moment later ${leader.name}, the primary`);
+  ctx.plant(
+    `both replicas crash, and a moment later ${leader.name}, the primary`,
+    isDown(...members),
+  );
   await workload.stop();
   for (const { name } of members) await dcs.expireLease(name);
   await assume(ctx, 'the lock to expire', async () => (await dcs.lockHolder()) === undefined);
@@ -137,7 +145,13 @@ async function wipeAllBut(
   const victims = [leader, ...replicasOf(ctx, leader).filter((replica) => replica !== survivor)];
   for (const victim of victims) await victim.wipe();
   for (const { name } of victims) await dcs.expireLease(name);
-  ctx.note(`${leader.name}, the primary, and its synchronous replica lose their disks`);
+  ctx.plant(
+    `${leader.name}, the primary, and its synchronous replica lose their disks`,
+    isDown(...victims),
+  );
+  ctx.plant(
+    `${survivor.name} was not synchronous, so in synchronous_mode Patroni does not promote it`,
+  );
   await waitForHaCycles(ctx, survivor, 1);
   await assume(ctx, 'nobody to take the lock', async () => (await dcs.lockHolder()) === undefined);
   refuseFirstFailover(ctx);
@@ -180,29 +194,33 @@ async function loseLeader(ctx: PatroniContext, workload: Workload): Promise<void
     await assumeWrites(ctx, workload);
     await exceedMaximumLag(ctx, leader);
     await leader.crash();
-    ctx.note(`${leader.name}, the primary, crashes`);
+    ctx.plant(`${leader.name}, the primary, crashes`, isDown(leader));
   } else if (latestDataLocation === 'on the synchronous replica') {
     await leader.wipe();
     await ahead.crash();
     await dcs.expireLease(ahead.name);
-    ctx.note(`${leader.name}, the primary, loses its disk, and ${ahead.name} crashes`);
+    ctx.plant(
+      `${leader.name}, the primary, loses its disk, and ${ahead.name} crashes`,
+      isDown(leader, ahead),
+    );
+    ctx.plant(`${behind.name} lacks writes and is not synchronous, so Patroni does not promote it`);
   } else {
     await drainTo(ctx, workload, ahead);
     disconnect(ctx, leader, ahead);
     await exceedMaximumLag(ctx, leader);
     await leader.wipe();
-    ctx.note(`${leader.name}, the primary, loses its disk`);
+    ctx.plant(`${leader.name}, the primary, loses its disk`, isDown(leader));
   }
   if (latestDataLocation === 'on a replica that has restarted') {
     await ahead.restart();
-    ctx.note(`${ahead.name} restarts, and forgets how much it has received`);
+    ctx.plant(`${ahead.name} restarts, and forgets how much it has received`);
   }
   const isBehindDown = latestDataLocation === 'on the only running replica';
   if (isBehindDown) {
     // A decoy: a stopped node with data, which Patroni will not elect either.
     await behind.crash();
     await dcs.expireLease(behind.name);
-    ctx.note(`${behind.name} crashes`);
+    ctx.plant(`${behind.name} crashes`, isDown(behind));
   }
   links.heal();
   await workload.stop();
@@ -224,7 +242,6 @@ const noLeader: ServerScenario<'patroni'> = {
   }),
   byHand: true,
   incident: {
-    cause: 'The primary was lost, and Patroni held no running replica fit to take over.',
     symptom: 'All writes fail: clients find no server that takes them.',
     rules: 'The dynamic configuration is afterwards as it was before.',
   },

@@ -58,11 +58,13 @@ export async function causeAccident(
   );
   if (kind === 'update' && ctx.seed % 3 === 0) {
     await session.query('DELETE FROM writes WHERE id % 6 = 1');
-    ctx.note('the cleanup deletes some rows, too');
+    ctx.plant('a cleanup with a wrong condition deletes some rows');
   }
   await session.query('COMMIT');
   await session.close();
-  ctx.note(`a cleanup ${kind}s ${rowCount} rows, some newer than its start; nobody notices`);
+  ctx.plant(
+    `a cleanup with a wrong condition ${kind}s ${rowCount} rows, some newer than its start; nobody notices`,
+  );
   await primary.sql(
     "INSERT INTO deploys (xid, what) VALUES (pg_current_xact_id()::text::bigint, 'a banner about the cleanup')",
   );
@@ -80,11 +82,12 @@ export async function waitForWrites(
 
 /**
  * With every third seed, the failing command looks right, but copies into a folder that does not
- * exist.
+ * exist. Returns the command.
  */
-export function breakArchiving({ cluster, seed }: ScenarioContext): Promise<void> {
+export async function breakArchiving({ cluster, seed }: ScenarioContext): Promise<string> {
   const command = seed % 3 === 2 ? `cp %p ${cluster.archiveDir}-old/%f` : 'false';
-  return cluster.primary.configure({ archive_command: command });
+  await cluster.primary.configure({ archive_command: command });
+  return command;
 }
 
 /** Waits until the failure of archiving shows in `pg_stat_archiver`. */

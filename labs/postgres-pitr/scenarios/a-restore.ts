@@ -1,5 +1,7 @@
 /** Part A: undo the accident, and nothing that was written after it. */
+
 import type { ServerScenario } from 'faultlab';
+import { hasRow } from '../../kit/incidents.ts';
 import { expectLasting } from '../../kit/postgres-next-day.ts';
 import {
   breakArchiving,
@@ -36,7 +38,6 @@ const rowsDeleted: ServerScenario = {
   requires: ['pg_basebackup'],
   byHand: true,
   incident: {
-    cause: 'A cleanup with a wrong condition deleted rows.',
     symptom: 'Customers miss some of their older rows in the table writes. New writes succeed.',
     rules:
       'Clients go on working, and wait for 5 s at most. The table deploys lists what was rolled out. You may use n2 as you like.',
@@ -67,8 +68,6 @@ const archivingStopped: ServerScenario = {
   requires: ['pg_basebackup'],
   byHand: true,
   incident: {
-    cause:
-      'A cleanup with a wrong condition overwrote rows. Archiving had been failing since before that.',
     symptom:
       'Customers find a text that they never wrote in some of their rows in the table writes. New writes succeed.',
     rules:
@@ -83,8 +82,11 @@ const archivingStopped: ServerScenario = {
     await waitForWrites(ctx, workload, EMPTY_BODY_UPDATE.count);
     await updateOldestRows(ctx, updates, EMPTY_BODY_UPDATE);
     await updateOldestRows(ctx, updates, BEFORE_ACCIDENT);
-    await breakArchiving(ctx);
-    ctx.note('archiving fails from now on');
+    const command = await breakArchiving(ctx);
+    ctx.plant(
+      'archive_command is changed to one that fails, so no WAL reaches the archive from now on',
+      hasRow(primary, "SELECT WHERE current_setting('archive_command') = $1", command),
+    );
     const accident = () => causeAccident(ctx, workload, 'update');
     await updateInOlderTransaction(ctx, updates, accident, { count: 9 });
     await waitForArchiveFailure(ctx);

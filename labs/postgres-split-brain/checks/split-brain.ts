@@ -1,5 +1,7 @@
 /** Creates two primaries with rows of their own, and checks the cluster after the repair. */
+
 import { lsnToBytes, type PgServer, type ScenarioContext, sleep } from 'faultlab';
+import { isDown } from '../../kit/incidents.ts';
 import {
   currentWalLsn,
   identityOf,
@@ -69,8 +71,9 @@ export async function createSplitBrain(
     `${newPrimary.name} to be a primary`,
     async () => !(await isStandby(newPrimary)),
   );
-  ctx.note(
-    `${oldPrimary.name} is cut off, and ${newPrimary.name} is promoted; ${oldPrimary.name} does not know`,
+  ctx.plant(
+    `${oldPrimary.name} is cut off, and ${newPrimary.name} is promoted; nobody fences ${oldPrimary.name}, which goes on taking writes`,
+    async () => !(await isStandby(oldPrimary)),
   );
   for (const other of staysWithOld ? [] : others) {
     await other.configure({ primary_conninfo: other.conninfo(newPrimary.name) });
@@ -79,7 +82,7 @@ export async function createSplitBrain(
   const { lost, newRows } = await diverge(ctx, oldPrimary, newPrimary);
   for (const other of staysWithOld ? others : []) {
     await waitForReplay(ctx, other, await currentWalLsn(oldPrimary));
-    ctx.note(`${other.name} has kept following ${oldPrimary.name}`);
+    ctx.plant(`${other.name} has kept following ${oldPrimary.name}`);
   }
   ctx.cluster.links.heal();
   ctx.note('the network is whole again; both take writes');
@@ -168,7 +171,7 @@ export async function crashOldPrimary(
   { oldPrimary, staleClient }: SplitBrain,
 ): Promise<number> {
   await oldPrimary.crash();
-  ctx.note(`${oldPrimary.name} crashes`);
+  ctx.plant(`${oldPrimary.name} crashes`, isDown(oldPrimary));
   // Let in-flight replies arrive.
   await sleep(200);
   return staleClient.acknowledged;

@@ -37,7 +37,6 @@ const bothRunning: ServerScenario = {
   requires: ['pg_rewind'],
   byHand: true,
   incident: {
-    cause: 'A standby was promoted while the old primary went on taking writes.',
     symptom:
       'Support reports accounts that were opened and cannot be found, and balances that are not what their owners last saw.',
     rules:
@@ -64,7 +63,6 @@ const oldPrimaryCrashed: ServerScenario = {
   requires: ['pg_rewind'],
   byHand: true,
   incident: {
-    cause: 'A standby was promoted while the old primary went on taking writes, until it crashed.',
     symptom:
       'Support reports accounts that were opened and cannot be found, and balances that are not what their owners last saw.',
     rules:

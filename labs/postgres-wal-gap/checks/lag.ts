@@ -33,7 +33,7 @@ export async function startLag(
   });
   for (const orphan of orphans)
     await primary.sql('SELECT pg_replication_slot_advance($1, pg_current_wal_lsn())', [orphan]);
-  ctx.note(`${standby.name} streams but lags from now on, and its slot keeps what it needs`);
+  ctx.plant(`${standby.name} streams but lags from now on, and its slot keeps what it needs`);
 }
 
 /** The standby goes on receiving, so it does not need the WAL that the primary removes. */
@@ -43,7 +43,7 @@ export async function startReplayLag(ctx: ScenarioContext, standby: PgServer): P
   await standby.configure({ wal_receiver_timeout: '60s' });
   await waitForReplay(ctx, standby, await currentWalLsn(ctx.cluster.primary));
   await standby.sql('SELECT pg_wal_replay_pause()');
-  ctx.note(`${standby.name} receives all WAL, but its replay lags from now on`);
+  ctx.plant(`${standby.name} receives all WAL, but its replay is paused for a while`);
 }
 
 /**

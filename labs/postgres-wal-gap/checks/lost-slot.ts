@@ -19,7 +19,7 @@ export async function createLostSlot(ctx: ScenarioContext, standby: PgServer): P
   });
   await primary.configure({ max_slot_wal_keep_size: null });
   await primary.writeFile(markerPathOf(standby), '');
-  ctx.note(`a slot named ${standby.name} has exceeded a former limit, and is invalidated`);
+  ctx.plant(`a slot named ${standby.name} has exceeded a former limit, and is invalidated`);
 }
 
 /**

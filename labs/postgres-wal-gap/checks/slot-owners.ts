@@ -1,5 +1,7 @@
 /** Slots whose name or activity misleads about their owner. */
+
 import { type PgServer, type ScenarioContext, sleep } from 'faultlab';
+import { hasSlot } from '../../kit/incidents.ts';
 import { currentWalLsn } from '../../kit/postgres.ts';
 
 const BLOCKED_AFTER_MS = 1500;
@@ -39,7 +41,7 @@ export async function createSlotsNamedAfter(
   for (const name of names)
     await primary.sql('SELECT pg_create_physical_replication_slot($1, true)', [name]);
   const createdAtLsn = await currentWalLsn(primary);
-  ctx.note(`slots that only have the name of a node: ${names.join(', ')}`);
+  ctx.plant(`slots that only have the name of a node keep WAL: ${names.join(', ')}`);
   return async () => {
     const unused = await primary.sql<{ name: string }>(
       `SELECT slot_name AS name FROM pg_replication_slots
@@ -66,7 +68,10 @@ export async function decommission(ctx: ScenarioContext, standby: PgServer): Pro
   await ctx.assume(`the slot ${standby.name} to be active`, () => isActive(ctx, standby.name));
   links.cut(primary.name, standby.name);
   await standby.stop('immediate');
-  ctx.note(`${standby.name} is unplugged and has left the inventory; its slot is still active`);
+  ctx.plant(
+    `${standby.name} is unplugged and has left the inventory; with wal_sender_timeout = 0, its slot is still active`,
+    hasSlot(primary, standby.name),
+  );
   delaySenderExit(ctx, standby.name);
 }
 

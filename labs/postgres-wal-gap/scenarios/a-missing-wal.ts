@@ -1,7 +1,7 @@
 /** Part A: the standby needs WAL that the primary has thrown away. */
 
 import type { PgServer, ScenarioContext, ServerScenario } from 'faultlab';
-import { STALE_READS } from '../../kit/incidents.ts';
+import { hasSlot, STALE_READS } from '../../kit/incidents.ts';
 import { currentWalLsn, identityOf, isStreaming, MISSING_WAL } from '../../kit/postgres.ts';
 import { expectLasting } from '../../kit/postgres-next-day.ts';
 import { endLagDuring, startReplayLag } from '../checks/lag.ts';
@@ -40,7 +40,6 @@ async function createWalGap(
   await ctx.assume(`${standby.name} to miss WAL`, async () =>
     MISSING_WAL.test(await standby.logTail(20)),
   );
-  ctx.note(`${standby.name} is up again, and what it needs is no longer on ${primary.name}`);
 }
 
 /** A decoy: the standby is healthy, and its log still has the error of an earlier gap. */
@@ -90,7 +89,18 @@ async function runWalGap(ctx: ScenarioContext, where: 'archive' | 'nowhere'): Pr
   const hasStaleArchive = where === 'nowhere' && ctx.seed % 3 === 2;
   const hasReplayLag = where === 'nowhere' && ctx.seed % 3 === 2;
   if (hasReplayLag) await startReplayLag(ctx, other);
-  for (const standby of laggingStandbys) await createWalGap(ctx, standby, { hasStaleArchive });
+  for (const standby of laggingStandbys) {
+    await createWalGap(ctx, standby, { hasStaleArchive });
+    ctx.plant(
+      `${standby.name} is up again, and the WAL that it needs is no longer on ${primary.name}`,
+    );
+  }
+  // `expectNoGap` provokes this cause again.
+  ctx.plant(
+    where === 'archive'
+      ? 'no slot keeps WAL for a standby that is away, and no restore_command fetches it from the archive'
+      : 'neither a slot nor a complete archive keeps WAL for a standby that is away',
+  );
   if (where === 'archive' && ctx.seed % 3 === 0) {
     await primary.writeFile('pg_wal/000000010000000000000001.00000028.backup', 'LABEL: weekly\n');
     ctx.note(`pg_wal of ${primary.name} still has the history file of an old base backup`);
@@ -99,7 +109,7 @@ async function runWalGap(ctx: ScenarioContext, where: 'archive' | 'nowhere'): Pr
   const orphans = where === 'archive' && ctx.seed % 3 === 2 ? ['trial_copy'] : [];
   for (const orphan of orphans) {
     await primary.sql('SELECT pg_create_physical_replication_slot($1, true)', [orphan]);
-    ctx.note(`the slot ${orphan} belongs to nobody`);
+    ctx.plant(`the slot ${orphan} belongs to nobody`, hasSlot(primary, orphan));
   }
   // A base backup ends a segment and recycles it at once. The healthy standby must not lose it at
   // that moment.
@@ -165,11 +175,7 @@ const archived: ServerScenario = {
   nodes: 3,
   cluster: { archive: true },
   byHand: true,
-  incident: {
-    ...STALE_READS,
-    cause:
-      'While a standby was down, the primary recycled WAL that it needed. The archive still had that WAL.',
-  },
+  incident: STALE_READS,
   hint: 'who still has the segment that the log asks for?',
   run: (ctx) => runWalGap(ctx, 'archive'),
 };
@@ -180,11 +186,7 @@ const rebuilt: ServerScenario = {
   points: 30,
   nodes: 3,
   byHand: true,
-  incident: {
-    ...STALE_READS,
-    cause:
-      'While a standby was down, the primary recycled WAL that it needed, and no other copy was complete.',
-  },
+  incident: STALE_READS,
   hint: 'what tells a primary how far each of its standbys is, even while it is away?',
   run: (ctx) => runWalGap(ctx, 'nowhere'),
 };

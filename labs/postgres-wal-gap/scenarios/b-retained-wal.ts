@@ -1,7 +1,7 @@
 /** Part B: WAL that is retained for a consumer that never comes back. */
 
 import type { PgServer, ScenarioContext, ServerScenario } from 'faultlab';
-import { STANDBY_RULES } from '../../kit/incidents.ts';
+import { hasSlot, STANDBY_RULES } from '../../kit/incidents.ts';
 import { currentWalLsn, identityOf, isStreaming } from '../../kit/postgres.ts';
 import { expectLasting } from '../../kit/postgres-next-day.ts';
 import { endLagDuring, startLag } from '../checks/lag.ts';
@@ -57,13 +57,18 @@ async function setUp(ctx: ScenarioContext): Promise<string[]> {
   for (const orphan of orphans)
     await primary.sql('SELECT pg_create_physical_replication_slot($1, true)', [orphan]);
   await ctx.assume('both standbys to have everything', () => hasReplayedAll(ctx));
-  ctx.note(`slots that belong to nobody: ${orphans.join(', ')}`);
+  ctx.plant(
+    `slots that belong to nobody keep WAL: ${orphans.join(', ')}`,
+    hasSlot(primary, ...orphans),
+  );
+  // `expectLasting` reads the limit on every node.
+  ctx.plant(`no max_slot_wal_keep_size holds the WAL of slots within ${WAL_MB_MAX} MB`);
   return orphans;
 }
 
 async function stopForMaintenance(ctx: ScenarioContext, standby: PgServer): Promise<void> {
   await standby.stop();
-  ctx.note(`${standby.name} is away`);
+  ctx.plant(`${standby.name} is away on purpose, and its slot keeps WAL for it`);
   await accumulateWal(ctx);
 }
 
@@ -73,7 +78,7 @@ async function alsoStopForMaintenance(ctx: ScenarioContext, standby: PgServer): 
     standby.name,
   ]);
   await standby.stop();
-  ctx.note(`${standby.name} is away, too`);
+  ctx.plant(`${standby.name} is away on purpose, too`);
 }
 
 async function accumulateWal(ctx: ScenarioContext): Promise<void> {
@@ -144,8 +149,6 @@ const orphanSlot: ServerScenario = {
   cluster: { slots: true },
   byHand: true,
   incident: {
-    cause:
-      'Slots that belong to nobody kept WAL, beside the slot of a standby that is away and will come back.',
     symptom: 'Clients notice nothing yet. The disk of n1 fills much faster than its tables grow.',
     rules: STANDBY_RULES,
   },
@@ -213,7 +216,6 @@ const bounded: ServerScenario = {
   cluster: { slots: true },
   byHand: true,
   incident: {
-    cause: 'Slots without a reader kept WAL, and no limit protected the disk from them.',
     symptom: 'Clients notice nothing yet. The disk of n1 fills much faster than its tables grow.',
     rules: STANDBY_RULES,
   },
@@ -232,9 +234,12 @@ const bounded: ServerScenario = {
     } else await stopForMaintenance(ctx, offline);
     if (ctx.seed % 3 === 2) {
       await primary.configure({ max_slot_wal_keep_size: '1GB' });
-      ctx.note('a colleague has limited each slot to 1 GB');
+      ctx.plant('a colleague has limited each slot to 1 GB, which is far too much');
       await online.sql("SELECT pg_create_physical_replication_slot('old_cascade', true)");
-      ctx.note(`${online.name} still has a slot from the time when another standby followed it`);
+      ctx.plant(
+        `${online.name} still has the slot old_cascade, from the time when another standby followed it`,
+        hasSlot(online, 'old_cascade'),
+      );
     }
     const repair = () => expectRepairWithoutRestart(ctx);
     await (isLagging ? endLagDuring(ctx, online, repair) : repair());

@@ -2,6 +2,7 @@
 import type { Clause } from 'faultlab';
 import { safeguardsClause } from '../../kit/redis-next-day.ts';
 import { LAG_MAX_SECONDS } from '../contract.ts';
+import { DOWN_AFTER_MS_MAX } from './next-day.ts';
 
 const APPEND = 'For `append`';
 const HARDENED = 'After `harden`, for whichever server is the master, also after a restart';
@@ -77,6 +78,11 @@ export const clauses: readonly Clause[] = [
     id: 'fit-for-next',
     when: FAILED_OVER,
     text: 'No server has `replica-priority` 0, or `min-replicas-to-write` above 1, and neither has its configuration file. Two Sentinels still make a quorum.',
+  },
+  {
+    id: 'cause-left',
+    when: FAILED_OVER,
+    text: `After \`repair\`, all servers have the same \`replica-priority\`, also in their files, and no Sentinel has a \`down-after-milliseconds\` above ${DOWN_AFTER_MS_MAX}.`,
   },
   safeguardsClause,
 ];

@@ -13,11 +13,34 @@ export async function expectSafeguards(ctx: RedisContext, server: RedisServer): 
   expectSafeguardsOn(ctx, server.name, reply);
 }
 
-/** Checks the settings that a server has, and those that it would have after a restart. */
-export async function expectPromotable(ctx: RedisContext, server: RedisServer): Promise<void> {
+/** The longest that a Sentinel may wait after a repair, which is twice the default of Redis. */
+export const DOWN_AFTER_MS_MAX = 60_000;
+
+/** The settings that a server has, and those that it would have after a restart. */
+async function readReplicaSettings(server: RedisServer) {
   const inForce = await withRetries(() => server.command<string[]>('CONFIG', 'GET', '*replica*'));
   const lines = (await server.readFile('../redis.conf')).split('\n');
-  const inFile = lines.flatMap((line) => /^(\S+) (.*)/.exec(line)?.slice(1) ?? []);
+  return { inForce, inFile: lines.flatMap((line) => /^(\S+) (.*)/.exec(line)?.slice(1) ?? []) };
+}
+
+const readMaster = async (sentinel: RedisContext['cluster']['sentinels'][number]) =>
+  fieldsOf(await withRetries(() => sentinel.command<string[]>('SENTINEL', 'MASTER', MASTER_NAME)));
+
+/** A Sentinel compares the offsets of replicas only if their priorities are equal. */
+export async function haveUnequalPriorities({ cluster }: RedisContext): Promise<boolean> {
+  const settings = (await Promise.all(cluster.servers.map(readReplicaSettings))).flatMap(
+    ({ inForce, inFile }) => [inForce, inFile],
+  );
+  return new Set(settings.map((list) => fieldsOf(list)['replica-priority'] ?? '100')).size > 1;
+}
+
+export async function isSlowToFailOver({ cluster }: RedisContext): Promise<boolean> {
+  const views = await Promise.all(cluster.sentinels.map(readMaster));
+  return views.some((view) => Number(view['down-after-milliseconds']) > DOWN_AFTER_MS_MAX);
+}
+
+export async function expectPromotable(ctx: RedisContext, server: RedisServer): Promise<void> {
+  const { inForce, inFile } = await readReplicaSettings(server);
   const places = [
     [inForce, server.name, 'which settings were meant for this failover only?'],
     [
@@ -41,9 +64,7 @@ export async function expectPromotable(ctx: RedisContext, server: RedisServer): 
 export async function expectReachableQuorum(ctx: RedisContext): Promise<void> {
   const { sentinels } = ctx.cluster;
   for (const sentinel of sentinels) {
-    const { quorum } = fieldsOf(
-      await withRetries(() => sentinel.command<string[]>('SENTINEL', 'MASTER', MASTER_NAME)),
-    );
+    const { quorum } = await readMaster(sentinel);
     ctx.expect(Number(quorum) < sentinels.length, {
       ...FIT_FOR_NEXT,
       evidence: `${sentinel.name} has a quorum of ${quorum}, with ${sentinels.length} Sentinels`,

@@ -1,11 +1,13 @@
 /** Part B: the submission is the operator, and the clients treat every OK as durable. */
+
 import { type RedisError, type ServerScenario, sleep, type Workload } from 'faultlab';
+import { isDown } from '../../kit/incidents.ts';
 import { type RequestHooks, withRequestHooks } from '../../kit/redis.ts';
 import { delayAfterEarlyStart, delayDemotion } from '../checks/delays.ts';
 import { expectFailoverComplete } from '../checks/failover.ts';
 import { hardenServers, readHardening, snapshotHardening } from '../checks/hardening.ts';
 import { LagInjector } from '../checks/lag.ts';
-import { expectSafeguards } from '../checks/next-day.ts';
+import { expectSafeguards, haveUnequalPriorities, isSlowToFailOver } from '../checks/next-day.ts';
 import {
   failOver,
   ignoringErrors,
@@ -139,9 +141,9 @@ const lostDisk: ServerScenario<'redis'> = {
   nodes: 6,
   byHand: true,
   incident: {
-    cause: 'The master lost its disk, and the Sentinels preferred a replica that lacked writes.',
     symptom: 'All writes fail: clients find no server that takes them.',
-    rules: 'Any replica must be able to take over next time.',
+    rules:
+      'Next time, the replica with the most writes must take over by itself, within about a minute.',
   },
   hint: 'which replica has the most, and which one would the Sentinels choose?',
   async run(ctx) {
@@ -156,8 +158,16 @@ const lostDisk: ServerScenario<'redis'> = {
     const expectStillHardened = await snapshotHardening(ctx);
     await master.wipe();
     ctx.cluster.links.heal();
-    ctx.note(`${other.name} is behind, and ${reprioritized.name} has replica-priority ${priority}`);
-    ctx.note(`${master.name} has lost its disk`);
+    ctx.plant(`${other.name} was cut off, and lacks the last writes`);
+    ctx.plant(
+      `${reprioritized.name} has replica-priority ${priority}, so the Sentinels prefer one server, whatever it lacks`,
+      () => haveUnequalPriorities(ctx),
+    );
+    ctx.plant(`${master.name}, the master, has lost its disk`, isDown(master));
+    ctx.plant(
+      'Sentinels have a down-after-milliseconds of a day, and so begin no failover by themselves',
+      () => isSlowToFailOver(ctx),
+    );
     await withRequestHooks(ctx, { after: delayAfterEarlyStart(ctx) }, () => ctx.repair());
     await expectFailoverComplete(
       ctx,

@@ -110,7 +110,7 @@ export class Slot {
     await this.setState(this.#owner, 'MIGRATING', target);
     await this.#migrate(target, [...this.values.keys()].slice(first, first + count));
     if (count === 0) return;
-    this.#ctx.note(
+    this.#ctx.plant(
       `${count} of ${this.values.size} keys of slot ${this.number} have gone from ${this.#owner.name} to ${target.name}`,
     );
   }
@@ -119,7 +119,7 @@ export class Slot {
   async leaveStaleCopy(target: RedisServer, key: string): Promise<void> {
     await this.#migrate(target, [key], ['COPY']);
     await this.#owner.command('SET', key, this.increment(key));
-    this.#ctx.note(`${key} is on both nodes, and a client writes it on ${this.#owner.name}`);
+    this.#ctx.plant(`${key} is on both nodes, and a client writes it on ${this.#owner.name}`);
   }
 
   async finishMove(target: RedisServer): Promise<void> {

@@ -82,8 +82,8 @@ async function abortMigrationUnsafely(
   // A key may have been written anew since it was reported missing.
   const reported = ctx.seed % 3 === 0 ? larger : slot.key(0);
   await ctx.cluster.send(source, 'RPUSH', MISSING_KEYS_LIST, reported);
-  ctx.note(
-    `a colleague has made slot ${slot.number} STABLE; clients have written two of the missing keys anew`,
+  ctx.plant(
+    `a colleague has made slot ${slot.number} STABLE, which hides its moved keys; clients have written two of them anew`,
   );
 }
 
@@ -106,10 +106,10 @@ async function createHalfClosedSlots(ctx: RedisClusterContext): Promise<Slot[]> 
   const [unclaimed, claimed] = [await Slot.create(ctx, first, 4), await Slot.create(ctx, third, 4)];
   await unclaimed.beginMove(second, 4);
   await unclaimed.setState(first, 'NODE', second);
-  ctx.note(`only the source, ${first.name}, has closed slot ${unclaimed.number}`);
+  ctx.plant(`only the source, ${first.name}, has closed slot ${unclaimed.number}`);
   await claimed.beginMove(first, 4);
   await claimed.setState(first, 'NODE', first);
-  ctx.note(`only the target, ${first.name}, has closed slot ${claimed.number}`);
+  ctx.plant(`only the target, ${first.name}, has closed slot ${claimed.number}`);
   // Valkey may close such slots when it hears from the other node. That must precede the repair.
   await claimed.waitForNewOwner(first);
   return [unclaimed, claimed];
@@ -147,7 +147,6 @@ const interrupted: ServerScenario<'redis-cluster'> = {
   nodes: 3,
   byHand: true,
   incident: {
-    cause: 'A rebalance died, and left slots half way between two nodes.',
     symptom:
       'A few new keys cannot be written: clients are redirected until they give up. Most keys work.',
   },
@@ -171,9 +170,9 @@ const interrupted: ServerScenario<'redis-cluster'> = {
     // Clients leave this slot alone, because no node takes a new key of it before the repair.
     const migratingOnly = await Slot.create(ctx, third, 5);
     await migratingOnly.setState(third, 'MIGRATING', target);
-    ctx.note(`only ${third.name} knows that slot ${migratingOnly.number} is migrating`);
-    ctx.note(
-      `${target.name} expects slot ${importingOnly.number} as well; then the rebalance dies`,
+    ctx.plant(`only ${third.name} knows that slot ${migratingOnly.number} is migrating`);
+    ctx.plant(
+      `only ${target.name} knows that it imports slot ${importingOnly.number}; then the rebalance dies`,
     );
     await runUnderLoad(ctx, slots, () => ctx.repair());
     await expectRepaired(ctx, [...slots, migratingOnly, ...halfClosed]);
@@ -187,7 +186,6 @@ const orphanedKeys: ServerScenario<'redis-cluster'> = {
   nodes: 4,
   byHand: true,
   incident: {
-    cause: 'A migration was closed in haste, which left keys on nodes that do not own their slot.',
     symptom:
       'Customers miss keys that they have written. Support has put one into the list complaints.',
   },
@@ -215,7 +213,7 @@ const orphanedKeys: ServerScenario<'redis-cluster'> = {
       const halfClosed = await Slot.create(ctx, third, 250);
       await halfClosed.beginMove(target, 110);
       await third.command('CLUSTER', 'SETSLOT', halfClosed.number, 'STABLE');
-      ctx.note(`only the source, ${third.name}, has made slot ${halfClosed.number} STABLE`);
+      ctx.plant(`only the source, ${third.name}, has made slot ${halfClosed.number} STABLE`);
       slots.push(halfClosed);
     }
     await ctx.repair();

@@ -1,5 +1,7 @@
 /** F1: both servers are gone, and only copies of varying quality are left. */
+
 import type { ScenarioContext, ServerScenario, Workload } from 'faultlab';
+import { isDown } from '../../../labs/kit/incidents.ts';
 import { expectLasting } from '../../../labs/kit/postgres-next-day.ts';
 import {
   acceptsWrites,
@@ -47,12 +49,21 @@ async function createCopies(ctx: ScenarioContext, workload: Workload): Promise<B
     forStaging: true,
     omitsWal: variant === 0,
   });
+  ctx.plant(
+    `the snapshot 01-31T17.20 is made for staging, without webhooks${variant === 0 ? ' or WAL' : ''}`,
+  );
   await addProjects(ctx.cluster.primary);
   await waitForWrites(ctx, workload, 30);
   const options = variant === 0 ? { empty: true } : { truncated: true };
   await takeDump(ctx, workload, '01-31T21.00.sql', options);
+  ctx.plant(
+    `the dump 01-31T21.00.sql ${options.empty ? 'has no rows' : 'is cut off'}, and nobody has tried it`,
+  );
   await waitForWrites(ctx, workload, 10);
-  if (variant === 1) await takeDump(ctx, workload, '01-31T22.00.sql', { empty: true });
+  if (variant === 1) {
+    await takeDump(ctx, workload, '01-31T22.00.sql', { empty: true });
+    ctx.plant('the dump 01-31T22.00.sql has no rows');
+  }
   const idsOnStandby = acknowledgedIds(workload);
   if (variant === 0) {
     await ctx.assume('n2 to have these writes', async () => {
@@ -62,7 +73,7 @@ async function createCopies(ctx: ScenarioContext, workload: Workload): Promise<B
   }
   await standby.stop();
   if (variant === 0) {
-    ctx.note('n2 is stopped: it has fallen too far behind');
+    ctx.plant('n2 is stopped: it has fallen too far behind');
     return {
       path: 'the data directory of n2',
       acknowledgedIds: idsOnStandby,
@@ -71,7 +82,7 @@ async function createCopies(ctx: ScenarioContext, workload: Workload): Promise<B
     };
   }
   await standby.remove();
-  ctx.note('n2 is wiped, to be rebuilt');
+  ctx.plant('n2 is wiped, to be rebuilt');
   return staging;
 }
 
@@ -81,13 +92,16 @@ async function createDumpAndBrokenCopies(
   workload: Workload,
 ): Promise<BackupCopy> {
   await ctx.node('n2').stop();
-  ctx.note('n2 is stopped, and keeps its data');
+  ctx.plant('n2 is stopped, and keeps its data');
   await addProjects(ctx.cluster.primary);
   await waitForWrites(ctx, workload, 60);
   const dump = await takeDump(ctx, workload, '01-31T12.00.sql');
   await waitForWrites(ctx, workload, 10);
   await takeSnapshot(ctx, workload, '01-31T17.20', { forStaging: true, corruptTable: 'projects' });
   await takeDump(ctx, workload, '01-31T22.00.sql', { truncated: true });
+  ctx.plant(
+    'the snapshot 01-31T17.20 has a damaged page and no webhooks, and the dump 01-31T22.00.sql is cut off',
+  );
   return dump;
 }
 
@@ -103,7 +117,6 @@ const leastLoss: ServerScenario = {
   requires: ['pg_basebackup', 'pg_dump', 'pg_verifybackup', 'psql'],
   byHand: true,
   incident: {
-    cause: 'The data directory of the primary was removed by mistake.',
     symptom: 'All writes fail: clients find no server that takes them.',
     rules:
       'n1 is to serve again, with as much as can be had, webhooks included. No id of projects may ever be given out twice.',
@@ -124,7 +137,10 @@ const leastLoss: ServerScenario = {
     await workload.stop();
     await primary.remove();
     await primary.crash();
-    ctx.note(`n1 is wiped by mistake; ${workload.acknowledged} writes were acknowledged`);
+    ctx.plant(
+      `n1 is wiped by mistake; ${workload.acknowledged} writes were acknowledged`,
+      isDown(primary),
+    );
 
     await ctx.repair();
     ctx.expect(await acceptsWrites(primary), {

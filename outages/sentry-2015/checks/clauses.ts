@@ -28,7 +28,7 @@ export const clauses: readonly Clause[] = [
     id: 'frozen',
     when: REPAIR,
     text: 'Writes are taken again, and less than half of the transactions are used up in **every** database of the server. Nothing holds freezing back any more.',
-    rules: ['still-refused', 'not-frozen', 'holder-left'],
+    rules: ['still-refused', 'not-frozen', 'holder-left', 'cause-left'],
   },
   {
     id: 'loses-nothing',

@@ -1,5 +1,7 @@
 /** Sessions and slots that hold freezing back. */
+
 import type { PgServer, ScenarioContext } from 'faultlab';
+import { isInTransaction } from '../../../labs/kit/incidents.ts';
 import type { Holder } from '../contract.ts';
 import { HALF_OF_WRAPAROUND, nextXid } from './wraparound.ts';
 
@@ -21,7 +23,10 @@ export async function holdLocks(
     `BEGIN; ${statements}; SELECT pg_backend_pid() AS pid`,
   );
   const pid = rows[0]?.pid ?? 0;
-  ctx.note(`session ${pid} stays in its transaction after ${statements}`);
+  ctx.plant(
+    `session ${pid} stays in its transaction after ${statements}`,
+    isInTransaction(ctx.cluster.primary, pid),
+  );
   return { kind: 'session', pid };
 }
 

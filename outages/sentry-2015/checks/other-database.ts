@@ -1,5 +1,7 @@
 /** Slots and lock-holding sessions in a second database, which `sql` does not connect to. */
+
 import type { PgServer, ScenarioContext } from 'faultlab';
+import { isInTransaction } from '../../../labs/kit/incidents.ts';
 import type { Holder } from '../contract.ts';
 import { HALF_OF_WRAPAROUND } from './wraparound.ts';
 
@@ -69,6 +71,9 @@ export async function lockInOtherDatabase(ctx: ScenarioContext): Promise<Holder>
   await ctx.assume('invoices to be old', async () => Number(output) > HALF_OF_WRAPAROUND, {
     withinMs: 0,
   });
-  ctx.note(`session ${pid} has locked a table in the database ${DATABASE}`);
+  ctx.plant(
+    `session ${pid} has locked a table in the database ${DATABASE}`,
+    isInTransaction(primary, pid),
+  );
   return { kind: 'session', pid };
 }

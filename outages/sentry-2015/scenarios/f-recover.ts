@@ -1,5 +1,7 @@
 /** F1: the server takes writes again, and nothing is lost. */
+
 import type { ScenarioContext, ServerScenario } from 'faultlab';
+import { hasSlot } from '../../../labs/kit/incidents.ts';
 import { listSlots } from '../../../labs/kit/postgres.ts';
 import { expectLasting } from '../../../labs/kit/postgres-next-day.ts';
 import {
@@ -40,12 +42,20 @@ async function blockFreezing(ctx: ScenarioContext): Promise<void> {
     "INSERT INTO consumers VALUES ($1, 'shut down in spring'), ($2, 'a standby; its machine is moved today')",
     [ABANDONED_SLOT, STANDBY_SLOT],
   );
+  const plantSlot = (slot: string, horizon: string) =>
+    ctx.plant(
+      `the slot ${slot}, whose consumer was shut down, holds back ${horizon}, and so freezing`,
+      hasSlot(primary, slot),
+    );
+  if (hasBlockingSlot) plantSlot(name, 'catalog_xmin');
   if (hasBlockingSlot && hasBlockingSession) {
     await createSlot(primary, 'warehouse_export');
+    plantSlot('warehouse_export', 'catalog_xmin');
     await primary.sql("INSERT INTO consumers VALUES ('warehouse_export', 'shut down in spring')");
   }
   if (!hasBlockingSession) {
     await createStandbySlot(primary, RETIRED_STANDBY_SLOT);
+    plantSlot(RETIRED_STANDBY_SLOT, 'xmin');
     await primary.sql("INSERT INTO consumers VALUES ($1, 'shut down in spring')", [
       RETIRED_STANDBY_SLOT,
     ]);
@@ -78,7 +88,7 @@ async function blockFreezing(ctx: ScenarioContext): Promise<void> {
     'writes to be refused',
     async () => (await tryWrite(primary)) === PROGRAM_LIMIT_EXCEEDED,
   );
-  ctx.note('no write is taken any more');
+  ctx.plant('the transaction ids are about to wrap around, so no write is taken any more');
 }
 
 const recovery: ServerScenario = {
@@ -90,8 +100,6 @@ const recovery: ServerScenario = {
   requires: ['pg_resetwal', 'psql'],
   byHand: true,
   incident: {
-    cause:
-      'Something held freezing back until the transaction ids were about to wrap around, so the server refused writes.',
     symptom: 'All writes are refused. Reads work.',
     rules: 'Less than half of the transaction ids may be used up in any database.',
   },

@@ -67,6 +67,9 @@ export abstract class Server {
   /** A system whose client keeps connections open overrides this. */
   async closeIdleConnections(): Promise<void> {}
 
+  /** A system that shows the last statement of each session overrides this, and ends the grader's. */
+  async hideGraderSessions(): Promise<void> {}
+
   /** Why the server has ended by itself, if its system can tell. */
   async whyDown(): Promise<string | undefined> {
     return undefined;

@@ -28,6 +28,12 @@ export interface RecordLine extends StoryEvent {
   readonly isAnnotation?: boolean;
 }
 
+/** A cause of the trouble that a repair is called for. */
+export interface PlantedCause {
+  readonly text: string;
+  readonly isLeft: (() => Promise<boolean>) | undefined;
+}
+
 export interface RunbookCallOptions {
   /** The timeout in real time. It is generous, so only a hung call reaches it. @default 60000 */
   readonly withinMs?: number;
@@ -74,6 +80,7 @@ export class ScenarioContext<C extends Servers = Servers> {
   readonly requests = new Map<NodeId, number>();
   readonly notes: string[] = [];
   readonly workloads: Workload[] = [];
+  readonly causes: PlantedCause[] = [];
   readonly store: LoadedBundle | undefined;
   readonly #startMs = performance.now();
   readonly #open: ContextOptions['open'];
@@ -82,6 +89,7 @@ export class ScenarioContext<C extends Servers = Servers> {
   #interceptor: RequestInterceptor | undefined;
   readonly #cleanups: (() => Promise<unknown>)[] = [];
   #hasEnded = false;
+  #wasRepairCalled = false;
 
   constructor({ seed, cluster, open, waitForManualRepair, store }: ContextOptions<C>) {
     this.store = store;
@@ -103,6 +111,27 @@ export class ScenarioContext<C extends Servers = Servers> {
   /** Adds an annotation to the story, such as a fault or a step of the scenario. */
   note(text: string): void {
     this.record.push({ atMs: this.nowMs, text, isStoryCandidate: true, isAnnotation: true });
+  }
+
+  /**
+   * Records a cause of the trouble, as a line of the story. The review of an incident names each,
+   * and after the scenario's own checks a repair fails if `isLeft` finds that one could strike again.
+   * Leave `isLeft` out only if the cause leaves nothing but damage, or the scenario provokes it anew.
+   */
+  plant(text: string, isLeft?: () => Promise<boolean>): void {
+    this.note(text);
+    this.causes.push({ text, isLeft });
+  }
+
+  /** Asserts that a repair, if there was one, has removed all that was planted. */
+  async expectNoCauseLeft(): Promise<void> {
+    for (const { text, isLeft } of this.#wasRepairCalled ? this.causes : [])
+      this.expect(!(await isLeft?.()), {
+        ruleId: 'cause-left',
+        rule: 'No cause of the trouble is left to strike again (CONTRACT.md)',
+        evidence: `the repair has not removed this cause: ${text}`,
+        hint: 'what had to come together for this, and which of that is as it was before?',
+      });
   }
 
   /** Adds a measurement, which is printed below the result. */
@@ -197,6 +226,7 @@ export class ScenarioContext<C extends Servers = Servers> {
 
   /** Calls the submission's `repair`. Under `lab up`, waits for a person instead. */
   async repair({ name = 'repair', args = [], ...options }: RepairOptions = {}): Promise<void> {
+    this.#wasRepairCalled = true;
     if (this.#waitForManualRepair) {
       this.hasActed = true;
       await this.#waitForManualRepair();

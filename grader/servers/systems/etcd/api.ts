@@ -173,7 +173,11 @@ export interface EtcdAdmin {
 
 /** The flags of `etcd` that you may set. */
 export type Flag =
-  'initial-cluster' | 'initial-cluster-state' | 'initial-cluster-token' | 'force-new-cluster';
+  | 'initial-cluster'
+  | 'initial-cluster-state'
+  | 'initial-cluster-token'
+  | 'force-new-cluster'
+  | 'auto-compaction-retention';
 
 /** A machine with one etcd member, its data directory and its tools. */
 export interface EtcdNode extends EtcdClient, EtcdAdmin {

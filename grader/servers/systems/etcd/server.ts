@@ -21,6 +21,7 @@ const CONFIGURABLE_FLAGS: readonly Flag[] = [
   'initial-cluster-state',
   'initial-cluster-token',
   'force-new-cluster',
+  'auto-compaction-retention',
 ];
 
 const BASE_FLAGS = {

@@ -76,6 +76,10 @@ export class PgServer extends Server implements PgNode {
     await Promise.all([...this.#pools].map((pool) => pool.closeIdle()));
   }
 
+  override hideGraderSessions(): Promise<void> {
+    return this.#graderPool.closeIdle();
+  }
+
   connect(application?: string): Promise<PgSession> {
     return this.#openSession(application);
   }

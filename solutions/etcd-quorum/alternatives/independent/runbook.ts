@@ -119,6 +119,7 @@ async function restoreAll({ nodes, archiveDir }: EtcdCluster): Promise<void> {
 }
 
 async function reclaimSpace(contact: EtcdNode, nodes: readonly EtcdNode[]): Promise<void> {
+  await Promise.all(nodes.map((node) => node.configure({ 'auto-compaction-retention': '30m' })));
   const { revision } = await statusOf(contact);
   await retry('the history is compacted', () =>
     contact.compact(revision).then(

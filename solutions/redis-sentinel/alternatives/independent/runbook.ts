@@ -3,7 +3,7 @@
  * and they are told the result. A planned switch is the server's own FAILOVER, which pauses writes
  * until the replica has caught up.
  */
-import { type RedisCluster, type RedisNode, until } from 'faultlab/redis';
+import { MASTER_NAME, type RedisCluster, type RedisNode, until } from 'faultlab/redis';
 import { LAG_MAX_SECONDS } from './contract.ts';
 import { findMaster, suspendMonitoring } from './sentinels.ts';
 
@@ -36,6 +36,11 @@ export async function repair(cluster: RedisCluster): Promise<void> {
     await server.command('REPLICAOF', 'NO', 'ONE');
     return server;
   });
+  await Promise.all(
+    cluster.sentinels.map((sentinel) =>
+      sentinel.command('SENTINEL', 'SET', MASTER_NAME, 'down-after-milliseconds', 20_000),
+    ),
+  );
 }
 
 /** Makes the replica `name` the master, while clients write. */
@@ -88,10 +93,9 @@ async function follow(replica: RedisNode, master: RedisNode): Promise<void> {
   await until(`${replica.name} has caught up`, hasCaughtUp, POLLING);
 }
 
-/** Writes the role to the server's file, with a priority that allows a later promotion. */
+/** Writes the role to the server's file, with the priority that all servers have. */
 async function persistRole(server: RedisNode): Promise<void> {
-  const [, priority] = await server.command<string[]>('CONFIG', 'GET', 'replica-priority');
-  if (priority === '0') await server.command('CONFIG', 'SET', 'replica-priority', DEFAULT_PRIORITY);
+  await server.command('CONFIG', 'SET', 'replica-priority', DEFAULT_PRIORITY);
   await server.command('CONFIG', 'REWRITE');
 }
 
