@@ -7,6 +7,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { structuredPatch } from 'diff';
 import { type Bug, BugSearch, type SearchOptions } from '../../grader/drill/plant.ts';
 import { firstRunsOf, quickScenarios } from '../../grader/drill/trial.ts';
+import { type SubmissionSessionOptions, withSession } from '../../grader/grading/replay.ts';
 import type { SimulatedLab } from '../../grader/lab/lab.ts';
 import type { Scenario } from '../../grader/lab/scenario.ts';
 import { languageOf } from '../../grader/languages/language.ts';
@@ -24,6 +25,7 @@ import { rejectConflictingFlags, UsageError } from '../terminal/errors.ts';
 import { StatusLine } from '../terminal/progress.ts';
 import { formatLabelledRow, type Ui } from '../terminal/ui.ts';
 import { resolveLab, resolveReferences, splitList } from '../workspace/select.ts';
+import { standingOf } from '../workspace/standing.ts';
 import { readState } from '../workspace/state.ts';
 import {
   displayPath,
@@ -55,9 +57,6 @@ export const command = defineCommand({
     if (reveal) return showDifferences(ui, lab, folder, workFolder(drill, lab.slug));
     if (languageOf(lab, folder) === 'go')
       throw new UsageError({ problem: GO_PROBLEM, advice: `lab hunt ${lab.slug}` });
-    const { failing = {} } = readState(root).labs[lab.slug] ?? {};
-    const knownFailure = scenarios.find(({ id }) => id in failing);
-    if (knownFailure !== undefined) return refuseFailing(ui, lab, scenarios, knownFailure.id);
     const references = resolveReferences(root, lab);
     return withSubmissionCopy(lab, realpathSync(folder), references, async (copy) => {
       const submission =
@@ -66,6 +65,9 @@ export const command = defineCommand({
         ui.out(...problemLines(submission.problems, ui.style));
         return 1;
       }
+      const work = { lab: lab.slug, submission: folder, uses: references };
+      const knownFailure = await findKnownFailure(root, lab, scenarios, work);
+      if (knownFailure !== undefined) return refuseFailing(ui, lab, scenarios, knownFailure);
       const { bug, failure } = await findBug({
         lab,
         copy,
@@ -92,6 +94,28 @@ export const command = defineCommand({
     });
   },
 });
+
+/** The first scenario that failed its last test, and fails with that seed on the present code. */
+async function findKnownFailure(
+  root: string,
+  lab: SimulatedLab,
+  scenarios: readonly Scenario[],
+  work: SubmissionSessionOptions,
+): Promise<string | undefined> {
+  const state = readState(root);
+  const { failing = {} } = state.labs[lab.slug] ?? {};
+  const { fails } = standingOf(root, lab, state);
+  const suspects = scenarios.filter(({ id }) => id in failing);
+  if (suspects.length === 0) return undefined;
+  return withSession(work, async (session) => {
+    for (const scenario of suspects) {
+      if (fails(scenario.id)) return scenario.id;
+      const { result } = await session.run(scenario, failing[scenario.id]?.seed ?? 1);
+      if (result.verdict === 'failed') return scenario.id;
+    }
+    return undefined;
+  });
+}
 
 /** Takes the first bug that any core finds, while the original is checked beside them. */
 async function findBug(options: SearchOptions): Promise<{ bug?: Bug; failure?: string }> {

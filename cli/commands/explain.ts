@@ -35,6 +35,7 @@ import { rejectConflictingFlags, UsageError } from '../terminal/errors.ts';
 import type { Ui } from '../terminal/ui.ts';
 import { requireSolution } from '../workspace/root.ts';
 import { referenceFoldersOf, resolveLab, resolveReferences } from '../workspace/select.ts';
+import { hashSources } from '../workspace/source-hashes.ts';
 import { displayPath, findWorkspace, requireWorkFolder } from '../workspace/workspace.ts';
 
 interface Quiz {
@@ -42,6 +43,8 @@ interface Quiz {
   readonly root: string;
   readonly folder: string;
   readonly sheet: QuestionSheet;
+  /** The hash of the sources that the questions are about. */
+  readonly code: string;
 }
 
 const OPTIONS = {
@@ -109,11 +112,12 @@ export const command = defineCommand({
       if (options.events !== undefined) return await showEvents(ui, lab, target, options);
       const writeUp =
         options.write && !isReference ? readOrCreateWriteUp(ui, lab, submission) : undefined;
+      const code = hashSources(lab, target);
       const sheet = await withSession(target, (session) =>
         buildQuestionSheet(session, lab, writeUp),
       );
       if (options.write && !isReference) return showWriteUp(ui, lab, submission, sheet);
-      const quiz: Quiz = { lab, root, folder: submission, sheet };
+      const quiz: Quiz = { lab, root, folder: submission, sheet, code };
       if (storedAnswers === undefined) return printAnswerKey(ui, quiz);
       if (answerArgs.length > 0) return submitAnswers(ui, quiz, storedAnswers, answerArgs);
       if (options.list || !ui.interactive) return listQuestions(ui, quiz, storedAnswers);
@@ -259,8 +263,12 @@ async function promptForAnswer(question: Question): Promise<string | undefined> 
 }
 
 /** Prints the score, saves it with the progress, and returns the exit code. */
-function printScore(ui: Ui, { lab, root, folder, sheet }: Quiz, answers: AnswersFile): number {
-  const score = recordScore(root, lab.slug, gradeAnswers(sheet, answers));
+function printScore(
+  ui: Ui,
+  { lab, root, folder, sheet, code }: Quiz,
+  answers: AnswersFile,
+): number {
+  const score = recordScore(root, { slug: lab.slug, code }, gradeAnswers(sheet, answers));
   if (score.asked === 0) {
     ui.out('No questions yet: they are about runs that pass.');
     return 1;

@@ -2,14 +2,13 @@
 
 import { course } from '../../grader/lab/catalog.ts';
 import { loadCourse } from '../../grader/lab/course-file.ts';
-import { pointsOf } from '../../grader/lab/lab.ts';
 import { wrap } from '../../grader/results/text.ts';
 import { defineCommand } from '../command.ts';
-import { earnedIn } from '../workspace/assignments.ts';
 import { formatTrackOverview } from '../workspace/format-tracks.ts';
 import { describeHabit, readOutcomes } from '../workspace/incidents.ts';
 import { formatNextSteps, suggestNextSteps } from '../workspace/next-step.ts';
 import { startedLabs } from '../workspace/select.ts';
+import { formatScore, standingOf } from '../workspace/standing.ts';
 import { readState } from '../workspace/state.ts';
 import { findWorkspace } from '../workspace/workspace.ts';
 
@@ -24,7 +23,7 @@ export const command = defineCommand({
     const progressLine =
       lab === undefined
         ? 'You have not started a lab yet.'
-        : `You are at ${lab.slug}, with ${earnedIn(lab, state)}/${pointsOf(lab)} points: ${lab.title}`;
+        : `You are at ${lab.slug}, with ${formatScore(standingOf(root, lab, state), ' points')}: ${lab.title}`;
     const ownCourse = await loadCourse();
     const trackLines = ownCourse ? [] : await formatTrackOverview(state, ui);
     const formatCommand = (args: string, description: string) =>

@@ -28,6 +28,7 @@ import {
   selectScenarios,
   splitList,
 } from '../workspace/select.ts';
+import { hashSources } from '../workspace/source-hashes.ts';
 import { ensureLabState, readState, recordFailures, updateState } from '../workspace/state.ts';
 import { displayPath, findWorkspace, requireWorkFolder } from '../workspace/workspace.ts';
 
@@ -86,6 +87,7 @@ export const command = defineCommand({
     const startedMs = performance.now();
     const { for: durationSeconds = Number.POSITIVE_INFINITY } = options;
     const isPastDeadline = () => performance.now() - startedMs >= durationSeconds * 1000;
+    const code = hashSources(lab, { submission, uses: references });
     const outcome = await hunt({
       lab,
       hunts,
@@ -101,7 +103,7 @@ export const command = defineCommand({
       status.clear();
       process.off('SIGINT', stop);
     });
-    return printOutcome(ui, { root, lab, hunts, outcome, startedMs, isReference });
+    return printOutcome(ui, { root, lab, hunts, outcome, startedMs, isReference, code });
   },
 });
 
@@ -112,10 +114,12 @@ interface HuntReport {
   readonly outcome: HuntOutcome;
   readonly startedMs: number;
   readonly isReference: boolean;
+  /** The hash of the sources that were hunted. */
+  readonly code: string;
 }
 
 function printOutcome(ui: Ui, report: HuntReport): number {
-  const { root, lab, hunts, outcome, startedMs, isReference } = report;
+  const { root, lab, hunts, outcome, startedMs, isReference, code } = report;
   if (outcome.type === 'build-failed') {
     ui.out(...problemLines(outcome.problems, ui.style));
     return 1;
@@ -151,7 +155,7 @@ function printOutcome(ui: Ui, report: HuntReport): number {
   ui.out('', ...failureLines(lab.slug, result, style), '', `Found in ${summary}.`);
   if (isReference) return 1;
   const file = saveFailure(root, lab.slug, result);
-  updateState(root, (state) => recordFailures(ensureLabState(state, lab.slug), [result]));
+  updateState(root, (state) => recordFailures(ensureLabState(state, lab.slug), [result], code));
   if (file !== undefined)
     ui.out(`Kept in ${displayPath(file)}: lab test --watch runs it first, on each save.`);
   return 1;

@@ -3,7 +3,6 @@ import { defineCommand } from '../command.ts';
 import { rejectConflictingFlags } from '../terminal/errors.ts';
 import { formatCourse } from '../workspace/assignments.ts';
 import { exportProgress, importProgress } from '../workspace/progress-file.ts';
-import { readState } from '../workspace/state.ts';
 import { formatProgressMarkdown, formatSyllabus, loadSyllabusRows } from '../workspace/syllabus.ts';
 import { findWorkspace } from '../workspace/workspace.ts';
 
@@ -22,8 +21,8 @@ export const command = defineCommand({
     const root = findWorkspace();
     if (options.export !== undefined) return exportProgress(ui, root, options.export);
     if (options.import !== undefined) return importProgress(ui, root, options.import);
-    const courseLines = await formatCourse(readState(root), ui);
-    if (options.markdown) ui.out(...(await formatProgressMarkdown(readState(root))));
+    const courseLines = await formatCourse(root, ui);
+    if (options.markdown) ui.out(...(await formatProgressMarkdown(root)));
     else if (options.json) ui.out(JSON.stringify(await loadSyllabusRows(root), null, 2));
     else if (courseLines.length > 0 && !options.all) ui.out(...courseLines);
     else ui.out(...formatSyllabus(await loadSyllabusRows(root), ui));

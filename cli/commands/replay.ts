@@ -17,7 +17,8 @@ import {
   replayChosenRun,
   resolveLabAndScenario,
 } from '../runs/choose-run.ts';
-import { loadSavedFailure, readSavedFailure } from '../runs/failure-files.ts';
+import { loadSavedFailure } from '../runs/failure-files.ts';
+import { ObsoleteFailureError, showObsoleteFailure } from '../runs/obsolete-failure.ts';
 import { describeDivergence, saveRecording } from '../runs/recording.ts';
 import { drawSpaceTimeDiagram } from '../runs/space-time-diagram.ts';
 import { stepThrough } from '../runs/steps.ts';
@@ -64,14 +65,9 @@ export const command = defineCommand({
     full: { type: 'flag', help: 'print every event' },
   },
   async run(ui, { lab: slug, scenario: id, ...options }) {
-    const run = await chooseRunFromArgs(slug, id, options);
-    const { seed } = run.options;
-    const nodeIds = nodeIdsFor(run.lab, run.scenario, seed);
-    if (options.node !== undefined && !nodeIds.includes(options.node)) {
-      const problem = `${run.scenario.id} has no node ${JSON.stringify(options.node)} with seed ${seed}`;
-      throw new UsageError({ problem, allowed: nodeIds, advice: 'give one of these names' });
-    }
     try {
+      const run = await chooseRunFromArgs(slug, id, options);
+      requireNode(run, options.node);
       const replay = await replayChosenRun(run);
       const { trace, result } = replay;
       const lines = options.text
@@ -94,6 +90,7 @@ export const command = defineCommand({
         compareWithLastReplay(ui, run, trace);
       return exitCodeOf(result);
     } catch (error) {
+      if (error instanceof ObsoleteFailureError) return showObsoleteFailure(ui, error);
       if (!(error instanceof SubmissionBuildError)) throw error;
       ui.out(...problemLines(error.problems, ui.style));
       return 1;
@@ -101,17 +98,21 @@ export const command = defineCommand({
   },
 });
 
+function requireNode({ lab, scenario, options: { seed } }: ChosenRun, node?: string): void {
+  const nodeIds = nodeIdsFor(lab, scenario, seed);
+  if (node === undefined || nodeIds.includes(node)) return;
+  const problem = `${scenario.id} has no node ${JSON.stringify(node)} with seed ${seed}`;
+  throw new UsageError({ problem, allowed: nodeIds, advice: 'give one of these names' });
+}
+
 /** `lab replay raft C2`, `lab replay .lab/failures/raft-C2.json`, or just `lab replay`. */
 function chooseRunFromArgs(
   firstArg: string | undefined,
   secondArg: string | undefined,
   options: RunChoice,
 ): Promise<ChosenRun> {
-  if (firstArg !== undefined && /\.json$/i.test(firstArg)) {
-    const savedFailure = readSavedFailure(firstArg);
-    return chooseRun(savedFailure.lab, savedFailure.scenario, { ...options, savedFailure });
-  }
-  const { slug, id } = resolveLabAndScenario(firstArg, secondArg);
+  const { slug, id, savedFailure } = resolveLabAndScenario(firstArg, secondArg);
+  if (savedFailure) return chooseRun(slug, id, { ...options, savedFailure });
   // With no arguments, replay the run that `lab test` last showed, which may be a shrunk one.
   const isShrunk =
     firstArg === undefined && loadSavedFailure(findWorkspace(), slug, id) !== undefined;

@@ -1,14 +1,8 @@
-/** `lab status [lab]`: the best points by part, the remaining TODOs, and the state of a cluster. */
+/** `lab status [lab]`: the points by part, the remaining TODOs, and the state of a cluster. */
 
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import {
-  isServerLab,
-  isSimulated,
-  type Lab,
-  pointsOf,
-  pointsOfPart,
-} from '../../grader/lab/lab.ts';
+import { isServerLab, isSimulated, type Lab } from '../../grader/lab/lab.ts';
 import { isSystemName } from '../../grader/servers/systems.ts';
 import { truncate } from '../../grader/text/truncate.ts';
 import { defineCommand } from '../command.ts';
@@ -19,7 +13,14 @@ import { INCIDENT } from '../workspace/incidents.ts';
 import { formatNextSteps, suggestNextSteps } from '../workspace/next-step.ts';
 import { readHandout } from '../workspace/root.ts';
 import { assignmentNamed, resolveLab, startedLabs } from '../workspace/select.ts';
-import { type LabState, pointsEarned, readState } from '../workspace/state.ts';
+import {
+  formatScore,
+  isFull,
+  type Score,
+  type Standing,
+  standingOf,
+} from '../workspace/standing.ts';
+import { readState } from '../workspace/state.ts';
 import { formatProgressMarkdown } from '../workspace/syllabus.ts';
 import { findTodos } from '../workspace/todos.ts';
 import {
@@ -43,7 +44,7 @@ export const command = defineCommand({
     if (follow || isSystemName(slug) || slug === INCIDENT)
       return showCluster(ui, root, { slug, follow });
     if (markdown) {
-      ui.out(...(await formatProgressMarkdown(readState(root))));
+      ui.out(...(await formatProgressMarkdown(root)));
       return 0;
     }
     const hasNoLab = slug === undefined && startedLabs(root).length === 0;
@@ -81,12 +82,11 @@ const runningClusters = async (root: string) =>
 async function showProgress(ui: Ui, root: string, lab: Lab): Promise<void> {
   const folder = requireWorkFolder(root, lab);
   const state = readState(root).labs[lab.slug];
+  const standing = standingOf(root, lab, readState(root));
   ui.out(ui.style.colours.bold(lab.title), '');
-  const assignments = (await loadAssignmentRows(readState(root))).filter(
-    (row) => row.lab.slug === lab.slug,
-  );
+  const assignments = (await loadAssignmentRows(root)).filter((row) => row.lab.slug === lab.slug);
   if (assignments.length > 0) ui.out(...formatAssignments(assignments, ui), '');
-  else showParts(ui, lab, state);
+  else showParts(ui, lab, standing);
 
   const todos = findTodos(folder, lab, readHandout(lab.slug)).map(
     ({ file, line, text }) => `${displayPath(join(folder, file))}:${line}  ${text}`,
@@ -97,7 +97,8 @@ async function showProgress(ui: Ui, root: string, lab: Lab): Promise<void> {
   if (state?.explain) {
     const { asked: questionCount, right: correctCount, first: firstTryCount } = state.explain;
     const summary = `${correctCount} of ${questionCount} questions answered, ${firstTryCount} at the first try`;
-    ui.out('', `Explained: ${summary}   ${ui.command} explain ${lab.slug}`);
+    const label = standing.explain ? 'Explained' : 'Explained, not retested';
+    ui.out('', `${label}: ${summary}   ${ui.command} explain ${lab.slug}`);
   }
   const lastFailure = state?.lastFailure;
   if (lastFailure) {
@@ -107,23 +108,20 @@ async function showProgress(ui: Ui, root: string, lab: Lab): Promise<void> {
           `replay ${lab.slug} ${lastFailure.scenario} --seed ${lastFailure.seed}`,
         ]
       : ['', `test ${lab.slug} ${lastFailure.scenario}`];
-    ui.out('', `Last failure: ${lastFailure.scenario}${seedNote}   ${ui.command} ${rerunCommand}`);
+    const label = `Last failure${standing.fails(lastFailure.scenario) ? '' : ', not retested'}`;
+    ui.out('', `${label}: ${lastFailure.scenario}${seedNote}   ${ui.command} ${rerunCommand}`);
   }
   ui.out('', ...formatNextSteps(await suggestNextSteps(root, lab), ui));
 }
 
-function showParts(ui: Ui, lab: Lab, state: LabState | undefined): void {
-  for (const part of lab.parts) {
-    const points = pointsOfPart(part);
-    const earnedPoints = state?.best.parts[part.id] ?? 0;
-    const mark = earnedPoints === points ? '✓' : ' ';
-    const title = `Part ${part.id}  ${part.title}`.padEnd(48);
-    ui.out(`${mark} ${title}${`${earnedPoints}/${points}`.padStart(7)}`);
+function showParts(ui: Ui, lab: Lab, standing: Standing): void {
+  const row = (mark: string, title: string, score: Score) =>
+    `${mark} ${title.padEnd(48)}${formatScore(score).padStart(7)}`;
+  for (const { id, title } of lab.parts) {
+    const score = standing.parts[id] as Score;
+    ui.out(row(isFull(score) ? '✓' : ' ', `Part ${id}  ${title}`, score));
   }
-  ui.out(
-    `  ${'Each part at its best'.padEnd(48)}${`${pointsEarned(state)}/${pointsOf(lab)}`.padStart(7)}`,
-    '',
-  );
+  ui.out(row(' ', 'Total', standing), '');
 }
 
 async function showCluster(

@@ -7,6 +7,7 @@ import { SubmissionBuildError } from '../../grader/submission/load.ts';
 import { PAGE_SIGNATURE } from '../../grader/viewer/shared/page-signature.ts';
 import { defineCommand } from '../command.ts';
 import { chooseRun, RUN_OPTIONS, resolveLabAndScenario } from '../runs/choose-run.ts';
+import { ObsoleteFailureError, showObsoleteFailure } from '../runs/obsolete-failure.ts';
 import { pageFile, pageOptionsOf, writePage, writePageAndCode } from '../runs/page.ts';
 import { openInBrowser } from '../terminal/browser.ts';
 import { requireReplaceable } from '../workspace/output-file.ts';
@@ -15,7 +16,7 @@ import { displayPath } from '../workspace/workspace.ts';
 export const command = defineCommand({
   summary: 'show one run as a page, with every message and the broken rule',
   arguments: {
-    lab: { type: 'optional', help: 'default: the lab that you worked on last' },
+    lab: { type: 'optional', help: 'the lab, or a file of .lab/failures (default: the last lab)' },
     scenario: { type: 'optional', help: 'default: the one that failed last' },
   },
   options: {
@@ -31,11 +32,17 @@ export const command = defineCommand({
   },
   async run(ui, { lab: firstArg, scenario: secondArg, ...options }) {
     if (options.out !== undefined) requireReplaceable(options.out, PAGE_SIGNATURE, '--out');
-    const { slug, id } = resolveLabAndScenario(firstArg, secondArg);
-    const run = await chooseRun(slug, id, { ...options, shrunk: options.whole !== true });
-    const { scenario } = run;
-    const { seed } = run.options;
+    const { slug, id, savedFailure } = resolveLabAndScenario(firstArg, secondArg);
     try {
+      const run = await chooseRun(
+        slug,
+        id,
+        options.whole
+          ? { seed: savedFailure?.seed, ...options }
+          : { ...options, savedFailure, shrunk: true },
+      );
+      const { scenario } = run;
+      const { seed } = run.options;
       // A page that is written elsewhere is meant for other people.
       const isPrivate = run.isOwnWork && options.out === undefined;
       const page = await pageOptionsOf(ui, run, options.code === true || isPrivate);
@@ -50,6 +57,7 @@ export const command = defineCommand({
       if (options.open && ui.interactive) openInBrowser(file);
       return exitCodeOf({ verdict });
     } catch (error) {
+      if (error instanceof ObsoleteFailureError) return showObsoleteFailure(ui, error);
       if (!(error instanceof SubmissionBuildError)) throw error;
       ui.out(...problemLines(error.problems, ui.style));
       return 1;

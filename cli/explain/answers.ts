@@ -188,10 +188,10 @@ export function formatLabelledLines(label: string, text: string, ui: Ui): string
 
 export const formatTries = (count: number) => (count === 1 ? 'at the first try' : `${count} tries`);
 
-/** Saves the score of a quiz with the lab's progress, and returns it. */
+/** Saves the score of a quiz about the sources with the hash `code`, and returns it. */
 export function recordScore(
   root: string,
-  slug: string,
+  { slug, code }: { readonly slug: string; readonly code: string },
   questions: readonly Pick<AnsweredQuestion, 'verdict' | 'tries'>[],
 ) {
   const correctAnswers = questions.filter(({ verdict }) => verdict === 'right');
@@ -201,7 +201,7 @@ export function recordScore(
     first: correctAnswers.filter(({ tries }) => tries === 1).length,
   };
   updateState(root, (state) => {
-    ensureLabState(state, slug).explain = score;
+    ensureLabState(state, slug).explain = { ...score, code };
   });
   return score;
 }

@@ -10,10 +10,12 @@ import { languageOf } from '../../grader/languages/language.ts';
 import { problemLines } from '../../grader/report/terminal.ts';
 import { exitCodeOf } from '../../grader/results/report.ts';
 import { SubmissionBuildError } from '../../grader/submission/load.ts';
+import { requireRunnable } from '../runs/choose-run.ts';
 import { UsageError } from '../terminal/errors.ts';
 import type { Ui } from '../terminal/ui.ts';
 import { requireSimulation } from '../workspace/select.ts';
 import type { LabState } from '../workspace/state.ts';
+import { findWorkspace } from '../workspace/workspace.ts';
 
 const PORT = 9229;
 
@@ -39,6 +41,7 @@ export async function inspect(
   const { lastFailure } = selection;
   const scenario = selection.scenario ?? lastFailure?.scenario ?? scenariosOf(lab)[0]?.id ?? '';
   const seed = selection.seed ?? (scenario === lastFailure?.scenario ? lastFailure.seed : 1);
+  requireRunnable(findWorkspace(), lab, scenario);
   ui.err(`lab: ${lab.slug} ${scenario} --seed ${seed}; set breakpoints in work/${lab.slug}/`);
   // The inspector is already open if VS Code started this process.
   if (inspector.url() === undefined) inspector.open(PORT, '127.0.0.1', true);

@@ -1,10 +1,12 @@
 /** Replays saved failures in watch mode, which gives a verdict long before all seeds have run. */
-import { replay } from '../../grader/grading/replay.ts';
-import { isSimulated } from '../../grader/lab/lab.ts';
+import { asSimulated, isSimulated } from '../../grader/lab/lab.ts';
 import type { Verdict } from '../../grader/results/report.ts';
 import { SubmissionBuildError } from '../../grader/submission/load.ts';
+import { replayChosenRun } from '../runs/choose-run.ts';
 import { loadSavedFailure, resolvePlan } from '../runs/failure-files.ts';
+import { ObsoleteFailureError } from '../runs/obsolete-failure.ts';
 import type { Ui } from '../terminal/ui.ts';
+import { hashSources } from '../workspace/source-hashes.ts';
 import { ensureLabState, recordFailures, updateState } from '../workspace/state.ts';
 import type { TestRequest } from './test-run.ts';
 
@@ -18,11 +20,12 @@ export async function replaySavedFailures(
 ): Promise<void> {
   const { root, lab } = request;
   if (!isSimulated(lab)) return;
+  const code = hashSources(lab, request.options);
   for (const { id } of lab.hunts ?? []) {
     const verdict = await replaySavedFailure(ui, request, id);
     if (verdict === 'passed')
       updateState(root, (state) =>
-        recordFailures(ensureLabState(state, lab.slug), [{ id, verdict }]),
+        recordFailures(ensureLabState(state, lab.slug), [{ id, verdict }], code),
       );
   }
   if (scenario !== undefined) await replaySavedFailure(ui, request, scenario);
@@ -36,14 +39,17 @@ async function replaySavedFailure(
   const savedFailure = loadSavedFailure(root, lab.slug, scenario);
   if (savedFailure === undefined) return undefined;
   const { seed } = savedFailure;
-  const run = { lab: lab.slug, submission, uses, ownScenarios, scenario, seed };
-  const { result } = await replay({ ...run, plan: resolvePlan(savedFailure, lab) }).catch(
-    (error) => {
-      // Build problems are ignored here, because the grading that follows reports them.
-      if (error instanceof SubmissionBuildError) return { result: undefined };
-      throw error;
-    },
-  );
+  const { result } = await replayChosenRun({
+    lab: asSimulated(lab),
+    options: { lab: lab.slug, submission, uses, ownScenarios, scenario, seed },
+    shrunk: { plan: resolvePlan(savedFailure, lab), description: '' },
+    savedFailure,
+  }).catch((error) => {
+    if (error instanceof ObsoleteFailureError) ui.out(error.message);
+    // Build problems are ignored here, because the grading that follows reports them.
+    else if (!(error instanceof SubmissionBuildError)) throw error;
+    return { result: undefined };
+  });
   if (result === undefined) return undefined;
   const { verdict, finding, undecided } = result;
   const failure =

@@ -8,10 +8,12 @@ import type { Lab } from '../../grader/lab/lab.ts';
 import { detailLines } from '../../grader/report/terminal.ts';
 import { wrap } from '../../grader/results/text.ts';
 import { ENDLESS_LOOP } from '../../grader/runners/simulation/runaway-findings.ts';
+import { requireRunnable } from '../runs/choose-run.ts';
 import { UsageError, wholeNumberParser } from '../terminal/errors.ts';
 import type { Ui } from '../terminal/ui.ts';
 import { addOwnScenarios } from '../workspace/own-scenarios.ts';
-import { requireScenario, resolveReferences } from '../workspace/select.ts';
+import { resolveReferences } from '../workspace/select.ts';
+import { standingOf } from '../workspace/standing.ts';
 import { ensureLabState, readState, updateState } from '../workspace/state.ts';
 import { workFolder } from '../workspace/workspace.ts';
 import { describeStubs } from './stubs.ts';
@@ -29,7 +31,7 @@ export async function showHint(
     throw new UsageError({ problem, advice: `lab test ${lab.slug}, or name a scenario` });
   }
   const { lab: labWithOwnScenarios } = await addOwnScenarios(root, lab);
-  const scenario = requireScenario(labWithOwnScenarios, id ?? lastFailure?.scenario ?? '');
+  const scenario = requireRunnable(root, labWithOwnScenarios, id ?? lastFailure?.scenario ?? '');
   const { hints: stagesRead = {}, failing: failuresByScenario = {} } =
     readState(root).labs[lab.slug] ?? {};
   const hints = hintsOf(lab);
@@ -47,6 +49,8 @@ export async function showHint(
       ? nextHint(hints, { scenario: scenario.id, ruleId, read: stagesRead })
       : hintAt(hints, scenario.id, requestedStage);
   const failure = failuresByScenario[scenario.id];
+  if (failure !== undefined && !standingOf(root, lab, readState(root)).fails(scenario.id))
+    ui.out(`${scenario.id} failed its last test; your present code is not retested.`, '');
   // Report unimplemented stubs first: until they are written, the hints would mislead.
   if (failure !== undefined)
     ui.out(...(await stubLines(ui, root, lab, { ...failure, scenario: scenario.id })));

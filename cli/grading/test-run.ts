@@ -17,6 +17,7 @@ import { updateSavedFailures } from '../runs/failure-files.ts';
 import type { Ui } from '../terminal/ui.ts';
 import { sectionOf } from '../workspace/next-step.ts';
 import { countsAsScore } from '../workspace/select.ts';
+import { hashSources } from '../workspace/source-hashes.ts';
 import { recordReport, updateState } from '../workspace/state.ts';
 import { displayPath } from '../workspace/workspace.ts';
 import { gradeAndPrint, showOutcome } from './print.ts';
@@ -46,6 +47,7 @@ export async function runTest(ui: Ui, request: TestRequest): Promise<Report> {
   const { root, lab, options, output } = request;
   // `--program` does not run the workspace's code, so it records no progress.
   const isOwnWork = options.program === undefined;
+  const code = hashSources(lab, options);
   const typeCheck = new AbortController();
   const checkTypes = () =>
     output === 'json' || !isOwnWork
@@ -61,7 +63,9 @@ export async function runTest(ui: Ui, request: TestRequest): Promise<Report> {
     );
     options.signal?.throwIfAborted();
     if (isOwnWork) {
-      updateState(root, (state) => recordReport(state, report, countsAsScore(lab, options)));
+      const isWhole = options.only === undefined;
+      const test = { code, isWhole, countsAsScore: countsAsScore(lab, options) };
+      updateState(root, (state) => recordReport(state, report, test));
       updateSavedFailures(root, report, options.seeds);
     }
     if (output === 'json') ui.out(JSON.stringify(report, null, 2));

@@ -6,15 +6,20 @@ import { validateAnswerFormat } from '../../grader/questions/question.ts';
 import { hasQuestions, type QuestionSheet } from '../../grader/questions/sheet.ts';
 import { readAnswers, recordScore, saveAttempt } from '../explain/answers.ts';
 import { UsageError } from '../terminal/errors.ts';
+import { presentCode } from '../workspace/standing.ts';
+import { readState } from '../workspace/state.ts';
 import { requireWorkFolder } from '../workspace/workspace.ts';
 import { replayInWorker } from './replays.ts';
+
+/** The questions about the sources with the hash `code`. */
+type SheetOfCode = QuestionSheet & { readonly code: string };
 
 export class QuizService {
   readonly #root: string;
   /**
    * Caches each lab's last sheet. Generating one takes many runs, too slow to repeat per answer.
    */
-  readonly #sheets = new Map<string, QuestionSheet>();
+  readonly #sheets = new Map<string, SheetOfCode>();
 
   constructor(root: string) {
     this.#root = root;
@@ -23,10 +28,12 @@ export class QuizService {
   async generate(lab: Lab, signal: AbortSignal): Promise<BuildResult<Quiz>> {
     const { slug } = lab;
     if (!hasQuestions(lab)) throw new UsageError(`${slug} asks no questions`);
-    const sheet = await replayInWorker({ type: 'questions', lab: slug }, signal);
-    if (sheet.kind === 'problems') return sheet;
-    this.#sheets.set(slug, sheet.value);
-    return { kind: 'built', value: this.#gradeQuiz(lab, sheet.value) };
+    const code = presentCode(this.#root, lab, readState(this.#root));
+    const result = await replayInWorker({ type: 'questions', lab: slug }, signal);
+    if (result.kind === 'problems') return result;
+    const sheet = { ...result.value, code };
+    this.#sheets.set(slug, sheet);
+    return { kind: 'built', value: this.#gradeQuiz(lab, sheet) };
   }
 
   /** @throws {UsageError} for a malformed answer or an outdated question; no attempt is saved */
@@ -43,9 +50,9 @@ export class QuizService {
   }
 
   /** Also records the score, which `lab status` shows. */
-  #gradeQuiz(lab: Lab, sheet: QuestionSheet): Quiz {
+  #gradeQuiz(lab: Lab, sheet: SheetOfCode): Quiz {
     const quiz = quizOf(sheet, readAnswers(requireWorkFolder(this.#root, lab), lab.slug));
-    recordScore(this.#root, lab.slug, quiz.questions);
+    recordScore(this.#root, { slug: lab.slug, code: sheet.code }, quiz.questions);
     return quiz;
   }
 }

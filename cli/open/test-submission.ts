@@ -28,7 +28,7 @@ export function readSourceHashes(root: string, lab: Lab): SourceHashes {
   const submission = workFolder(root, lab.slug);
   return {
     code: hashSources(lab, { submission, uses: resolveReferences(root, lab) }),
-    answers: hashFiles([join(submission, ANSWERS_FILE)]),
+    answers: hashFiles(submission, [join(submission, ANSWERS_FILE)]),
   };
 }
 
@@ -43,6 +43,7 @@ export async function testSubmission(
   const scenarioIds = only?.map((id) => requireScenario(lab, id).id);
   const recordsFolder = displayPath(join(root, '.lab', 'servers'));
   const typeCheckController = new AbortController();
+  const code = hashSources(lab, submissionOptions);
   const finished: FinishedScenario[] = [];
   try {
     const options = {
@@ -58,7 +59,8 @@ export async function testSubmission(
     };
     const report = await grade({ ...submissionOptions, ...options });
     signal.throwIfAborted();
-    updateState(root, (state) => recordReport(state, report, true));
+    const test = { code, isWhole: only === undefined, countsAsScore: true };
+    updateState(root, (state) => recordReport(state, report, test));
     updateSavedFailures(root, report, SEEDS);
     const [{ id: scenario = '', firstBad = undefined } = {}] = failuresIn(report);
     const text =

@@ -13,13 +13,18 @@ import {
   replay,
   type SubmissionSessionOptions,
 } from '../../grader/grading/replay.ts';
-import { type CatalogEntry, isMutantInstalled } from '../../grader/lab/catalog.ts';
-import { findScenario as findSimulatedScenario, type SimulatedLab } from '../../grader/lab/lab.ts';
+import { type CatalogEntry, course, isMutantInstalled } from '../../grader/lab/catalog.ts';
+import {
+  findScenario as findSimulatedScenario,
+  type Lab,
+  type SimulatedLab,
+} from '../../grader/lab/lab.ts';
 import type { Mutant } from '../../grader/lab/mutant.ts';
-import type { Scenario } from '../../grader/lab/scenario.ts';
+import type { AnyScenario, Scenario } from '../../grader/lab/scenario.ts';
 import { entryFilesOf, languageOf } from '../../grader/languages/language.ts';
 import { describeShrinking } from '../../grader/report/terminal.ts';
 import type { Step } from '../../grader/results/report.ts';
+import { GRADER_FAILED } from '../../grader/runners/simulation/run.ts';
 import { isShorter } from '../../grader/runners/simulation/shrink.ts';
 import type { ValuesOf } from '../command.ts';
 import { UsageError } from '../terminal/errors.ts';
@@ -33,10 +38,17 @@ import {
   requireSimulation,
   resolveLab,
   resolveReferences,
+  scenarioOrHunt,
 } from '../workspace/select.ts';
 import { readState } from '../workspace/state.ts';
 import { findWorkspace, requireWorkFolder } from '../workspace/workspace.ts';
-import { loadSavedFailure, resolvePlan, type SavedFailure } from './failure-files.ts';
+import {
+  loadSavedFailure,
+  readSavedFailure,
+  resolvePlan,
+  type SavedFailure,
+} from './failure-files.ts';
+import { ObsoleteFailureError } from './obsolete-failure.ts';
 
 /** The options that select a run. */
 export const RUN_OPTIONS = {
@@ -63,7 +75,7 @@ export const RUN_OPTIONS = {
 export interface RunChoice extends ValuesOf<typeof RUN_OPTIONS> {
   readonly shrunk?: boolean;
   /** Replays this saved failure. */
-  readonly savedFailure?: SavedFailure;
+  readonly savedFailure?: SavedFailure | undefined;
 }
 
 type RunOptions = ReplayOptions & Pick<GradeOptions, 'edits'>;
@@ -74,6 +86,8 @@ export interface ChosenRun {
   readonly options: RunOptions;
   /** The plan to run instead of the generated one, and a description of what it leaves out. */
   readonly shrunk?: { readonly plan: readonly Step[]; readonly description: string };
+  /** The file that the plan comes from. */
+  readonly savedFailure?: SavedFailure | undefined;
   /** The program is the one in the student's work folder. */
   readonly isOwnWork: boolean;
   /** The command that replays this run. */
@@ -82,10 +96,12 @@ export interface ChosenRun {
 
 /** @throws {UsageError} for a lab, scenario or mutant that does not exist */
 export async function chooseRun(slug: string, id: string, choice: RunChoice): Promise<ChosenRun> {
+  if (choice.savedFailure && !course.some((entry) => entry.slug === slug))
+    throw new ObsoleteFailureError(choice.savedFailure, undefined);
   const entry = findLab(slug);
   const root = findWorkspace();
   const { lab: anyLab, ownScenarios } = await addOwnScenarios(root, await entry.load());
-  const { id: scenarioId } = requireScenario(anyLab, id, { isSaved: !!choice.savedFailure });
+  const { id: scenarioId } = requireRunnable(root, anyLab, id, choice.savedFailure);
   const lab = requireSimulation(anyLab, () => notReplayableError(anyLab, scenarioId, choice.seed));
   const scenario = findSimulatedScenario(lab, scenarioId) as Scenario;
   const program = { ...(await chooseProgram(root, lab, choice)), ownScenarios };
@@ -110,16 +126,38 @@ export async function chooseRun(slug: string, id: string, choice: RunChoice): Pr
   const storedFailure =
     choice.savedFailure ??
     (choice.shrunk && isOwnWork ? loadSavedFailure(root, slug, scenario.id) : undefined);
-  const shrunk =
-    storedFailure?.seed === options.seed
-      ? {
-          plan: resolvePlan(storedFailure, lab),
-          description: `the saved run that broke this rule: ${storedFailure.rule}`,
-        }
-      : choice.shrunk
-        ? await shrink(lab, scenario, options)
-        : undefined;
-  return { lab, scenario, options, command, shrunk, isOwnWork };
+  const savedFailure = storedFailure?.seed === options.seed ? storedFailure : undefined;
+  const shrunk = savedFailure
+    ? {
+        plan: resolvePlan(savedFailure, lab),
+        description: `the saved run that broke this rule: ${savedFailure.rule}`,
+      }
+    : choice.shrunk
+      ? await shrink(lab, scenario, options)
+      : undefined;
+  return { lab, scenario, options, command, shrunk, savedFailure, isOwnWork };
+}
+
+/**
+ * Finds a scenario or a hunt by an id that may come from a saved failure.
+ * @throws {ObsoleteFailureError} if it is gone, but a failure of it is known
+ */
+export function requireRunnable(
+  root: string,
+  lab: Lab,
+  id: string,
+  file?: SavedFailure,
+): AnyScenario {
+  const scenario = id.toUpperCase();
+  if (scenarioOrHunt(lab, scenario) === undefined) {
+    const failing = readState(root).labs[lab.slug]?.failing?.[scenario];
+    const failure =
+      file ??
+      loadSavedFailure(root, lab.slug, scenario) ??
+      (failing && { lab: lab.slug, scenario, ruleId: '', ...failing });
+    if (failure) throw new ObsoleteFailureError(failure, lab);
+  }
+  return requireScenario(lab, id);
 }
 
 /** The student's code, the reference or a mutant. @throws {UsageError} if it does not exist */
@@ -154,12 +192,16 @@ function submissionFolder(lab: SimulatedLab, path: string | undefined): string |
 
 /**
  * Resolves the arguments of `lab replay` or `lab view`. The lab defaults to the one that was worked
- * on last, and the scenario to the one that failed last.
+ * on last, and the scenario to the one that failed last. A file of a saved failure names both.
  */
 export function resolveLabAndScenario(
   firstArg?: string,
   secondArg?: string,
-): { slug: string; id: string } {
+): { slug: string; id: string; savedFailure?: SavedFailure } {
+  if (firstArg !== undefined && /\.json$/i.test(firstArg)) {
+    const savedFailure = readSavedFailure(firstArg);
+    return { slug: savedFailure.lab, id: savedFailure.scenario, savedFailure };
+  }
   const isScenario = secondArg === undefined && /^[a-z]\d+$/i.test(firstArg ?? '');
   const root = findWorkspace();
   const { slug } = resolveLab(root, isScenario ? undefined : firstArg);
@@ -170,9 +212,20 @@ export function resolveLabAndScenario(
   throw new UsageError({ problem, advice: `add a scenario, such as A1, or run: lab test ${slug}` });
 }
 
-/** @throws {SubmissionBuildError} when it does not build */
-export function replayChosenRun({ options, shrunk }: ChosenRun): Promise<Replay> {
-  return replay({ ...options, ...(shrunk ? { plan: shrunk.plan } : {}) });
+/**
+ * @throws {SubmissionBuildError} when it does not build
+ * @throws {ObsoleteFailureError} when a saved plan has a step or a node that is no longer known
+ */
+export async function replayChosenRun(
+  run: Pick<ChosenRun, 'lab' | 'options' | 'shrunk' | 'savedFailure'>,
+): Promise<Replay> {
+  const { lab, options, shrunk, savedFailure } = run;
+  const replayed = await replay({ ...options, ...(shrunk ? { plan: shrunk.plan } : {}) });
+  const { undecided } = replayed.result;
+  if (savedFailure === undefined || !undecided?.startsWith(GRADER_FAILED)) return replayed;
+  const [, cause = undecided] = /Error: (.*?)(?:; there are.*)?$/m.exec(undecided) ?? [];
+  const reason = `${savedFailure.scenario} has changed, and its plan no longer fits (${cause})`;
+  throw new ObsoleteFailureError(savedFailure, lab, reason);
 }
 
 /** Runs on real servers are not deterministic, so they cannot be replayed. */

@@ -51,7 +51,10 @@ const FORMAT: StoredFormat<SavedFailure> = {
       ),
       'a list of steps: [{ "atMs": 5, "do": "crash", … }]',
     ),
-    ruleId: textSchema.default(''),
+    // Rejections once had a rule of their own.
+    ruleId: textSchema
+      .default('')
+      .transform((id) => (id === 'unhandled-rejection' ? 'node-threw' : id)),
     rule: textSchema.default('the file does not say which'),
     byPlace: z.boolean('true or false').optional(),
   }),

@@ -1,7 +1,7 @@
 /** Chooses the starting point of `lab steer`, from the workspace's saved failures and progress. */
 import type { SteeringStart } from '../../grader/steering/start.ts';
 import { partsWithPoints, startSteering } from '../../grader/steering/start.ts';
-import { chooseRun } from '../runs/choose-run.ts';
+import { chooseRun, replayChosenRun } from '../runs/choose-run.ts';
 import { UsageError } from '../terminal/errors.ts';
 import { readState } from '../workspace/state.ts';
 import type { ProgramCache, ProgramChoice } from './program.ts';
@@ -28,6 +28,8 @@ export async function resolveSteeringStart(
     scenario === undefined
       ? undefined
       : await chooseRun(lab, scenario, { ...choice, shrunk: choice.isShrunk });
+  // A plan that no longer fits its scenario is shown, as it cannot be steered.
+  if (run?.savedFailure) await replayChosenRun(run);
   const request = run
     ? { scenario: run.scenario.id, seed: run.options.seed, plan: run.shrunk?.plan, event, atMs }
     : { part, nodes, seed, partsReached: partsWithPoints(readState(root).labs[lab]?.best.parts) };

@@ -1,42 +1,35 @@
 /** The assignments of `course.yml` as a student sees them: deadlines, and points so far. */
 import { loadCourse } from '../../grader/lab/course-file.ts';
 import { describeOwnPolicy, formatDue } from '../../grader/lab/course-text.ts';
-import { type LabOverview, pointsOf } from '../../grader/lab/lab.ts';
 import { loadAssignments } from '../../grader/lab/load.ts';
-import { roundPoints, sumPoints } from '../../grader/results/points.ts';
+import { roundPoints } from '../../grader/results/points.ts';
 import { wrap } from '../../grader/results/text.ts';
 import type { Ui } from '../terminal/ui.ts';
-import { pointsEarned, type State } from './state.ts';
-
-/** A course may change its points, so there each scenario that has passed counts with today's. */
-export function earnedIn(lab: LabOverview, { labs }: State): number {
-  if (lab.allParts === undefined) return pointsEarned(labs[lab.slug]);
-  const scenarios = lab.parts.flatMap((part) => part.scenarios);
-  return sumPoints(scenarios.filter(({ id }) => labs[lab.slug]?.best.scenarios[id]));
-}
+import { formatScore, isFull, standingOf } from './standing.ts';
+import { readState } from './state.ts';
 
 export type AssignmentRow = Awaited<ReturnType<typeof loadAssignmentRows>>[number];
 
 /** In the order of their deadlines; none without a course. */
-export async function loadAssignmentRows(state: State) {
+export async function loadAssignmentRows(root: string) {
+  const state = readState(root);
   const timezone = (await loadCourse())?.timezone;
   const rows = (await loadAssignments()).map(({ assignment, lab }) => ({
     name: assignment.name,
     lab,
     due: assignment.due,
     dueText: formatDue(assignment, timezone),
-    earned: earnedIn(lab, state),
-    points: pointsOf(lab),
+    score: standingOf(root, lab, state),
     gradingPoints: roundPoints(assignment.hiddenPoints + (assignment.questions ?? 0)),
   }));
   return rows.toSorted((a, b) => (a.due ?? 'never').localeCompare(b.due ?? 'never'));
 }
 
 export function formatAssignments(rows: readonly AssignmentRow[], { style }: Ui): string[] {
-  const cells = rows.map(({ name, lab, dueText, earned, points, gradingPoints }) => [
+  const cells = rows.map(({ name, lab, dueText, score, gradingPoints }) => [
     name,
     `${lab.slug} ${lab.parts.map(({ id }) => id).join('')}`,
-    `${earned}/${points}${gradingPoints > 0 ? ` +${gradingPoints}` : ''}`,
+    formatScore(score, gradingPoints > 0 ? ` +${gradingPoints}` : ''),
     dueText,
   ]);
   const table = [['Assignment', 'Lab and parts', 'Points', 'Due'], ...cells];
@@ -49,7 +42,7 @@ export function formatAssignments(rows: readonly AssignmentRow[], { style }: Ui)
   );
   return [
     `  ${style.colours.bold(header)}`,
-    ...lines.map((line, i) => `${rows[i]?.earned === rows[i]?.points ? '✓' : ' '} ${line}`),
+    ...rows.map(({ score }, i) => `${isFull(score) ? '✓' : ' '} ${lines[i]}`),
     ...(rows.some((row) => row.gradingPoints > 0)
       ? ['', 'Only the grading gives the points after +, for hidden scenarios or a quiz.']
       : []),
@@ -57,7 +50,7 @@ export function formatAssignments(rows: readonly AssignmentRow[], { style }: Ui)
 }
 
 /** The name of the course, its assignments, and what late work costs. */
-export async function formatCourse(state: State, ui: Ui): Promise<string[]> {
+export async function formatCourse(root: string, ui: Ui): Promise<string[]> {
   const course = await loadCourse();
   if (course === undefined) return [];
   const { percentPerDay, percentMax, graceHours, days } = course.late;
@@ -67,7 +60,7 @@ export async function formatCourse(state: State, ui: Ui): Promise<string[]> {
     days > 0 && `Free late days for the term: ${days}. They go where they save the most points.`,
     ...course.assignments.map((assignment) => describeOwnPolicy(course, assignment)),
   ].filter(Boolean);
-  const rows = await loadAssignmentRows(state);
+  const rows = await loadAssignmentRows(root);
   const hasPolicy = sentences.length > 0 && rows.some(({ due }) => due);
   return [
     ...(course.name ? [ui.style.colours.bold(course.name), ''] : []),

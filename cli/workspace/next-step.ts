@@ -21,6 +21,7 @@ import { addAnchor } from '../../grader/text/anchor.ts';
 import type { Ui } from '../terminal/ui.ts';
 import { type AssignmentRow, loadAssignmentRows } from './assignments.ts';
 import { handoutFile, labFolder } from './root.ts';
+import { isFull, standingOf } from './standing.ts';
 import { readState, type State } from './state.ts';
 import { displayPath, workFolder } from './workspace.ts';
 
@@ -30,31 +31,44 @@ export interface Suggestion {
   readonly description: string;
 }
 
+const RETEST = 'it has passed before, but your present code is not retested';
+
 export const followedTrack = ({ track }: State): Track | undefined =>
   tracks.find(({ name }) => name === track);
 
+/** The parts that have never had all their points, or of which a scenario failed its last test. */
 export const unfinishedParts = <L extends LabOverview>(
   { labs }: State,
   { lab, parts }: LoadedTrackStep<L>,
 ): L['parts'][number][] =>
-  parts.filter((part) => (labs[lab.slug]?.best.parts[part.id] ?? 0) < pointsOfPart(part));
+  parts.filter(
+    (part) =>
+      (labs[lab.slug]?.best.parts[part.id] ?? 0) < pointsOfPart(part) ||
+      part.scenarios.some(({ id }) => labs[lab.slug]?.failing?.[id]),
+  );
 
 /** All suggestions but the last are optional. Without a lab, the student is between labs. */
 export async function suggestNextSteps(root: string, lab?: Lab): Promise<Suggestion[]> {
   const state = readState(root);
-  const assignments = await loadAssignmentRows(state);
+  const assignments = await loadAssignmentRows(root);
   if (assignments.some((row) => row.lab.slug === (lab ?? row.lab).slug))
     return [suggestAssignment(root, state, assignments, lab)];
   if (lab === undefined) return [await suggestNextLab(root)];
   const trackStep = followedTrack(state)?.steps.find((step) => step.lab === lab.slug);
   const step = await loadStep(trackStep ?? { lab: lab.slug });
   if (unfinishedParts(state, step).length > 0) return [suggestionFor(root, state, step)];
+  const { parts: scores } = standingOf(root, lab, state);
+  const changedIds = step.parts.map(({ id }) => id).filter((id) => !scores[id]?.isRetested);
+  if (changedIds.length > 0) {
+    const selection = step.parts.length < lab.parts.length ? ` ${changedIds.join(',')}` : '';
+    return [{ args: `test ${lab.slug}${selection}`, description: RETEST }];
+  }
   const coversAllParts = step.parts.length === lab.parts.length;
   const explainSuggestion = {
     args: `explain ${lab.slug}`,
     description: 'asks what happened in your own runs',
   };
-  const hasOpenQuestions = coversAllParts && hasQuestions(lab) && !hasAnsweredAll(state, lab);
+  const hasOpenQuestions = coversAllParts && hasQuestions(lab) && !hasAnsweredAll(root, state, lab);
   const debriefing = join(labFolder(lab.slug), 'debriefing.md');
   const readSuggestion = {
     args: { page: displayPath(debriefing) },
@@ -74,16 +88,20 @@ function suggestAssignment(
   assignments: readonly AssignmentRow[],
   labAtHand: Lab | undefined,
 ): Suggestion {
-  const open = assignments.filter(({ earned, points }) => earned < points);
+  const open = assignments.filter(({ score }) => !isFull(score));
   const row =
     open.find(
       ({ due, lab }) => !due || Date.parse(due) > Date.now() || lab.slug === labAtHand?.slug,
     ) ?? open[0];
   if (row === undefined) return { args: 'list', description: 'all your assignments pass' };
-  const { name, lab, dueText } = row;
+  const { name, lab, dueText, score } = row;
   const isStarted = existsSync(workFolder(root, lab.slug));
   const next = isStarted ? nextScenario(state, { lab, parts: lab.parts }) : undefined;
-  const subject = next ? describeScenario(lab, next) : lab.title;
+  const subject = next
+    ? describeScenario(lab, next)
+    : score.best === score.points
+      ? RETEST
+      : lab.title;
   return {
     args: `${isStarted ? 'test' : 'start'} ${name}`,
     description: dueText ? `${subject}; due ${dueText}` : subject,
@@ -96,8 +114,9 @@ function describeScenario(lab: Lab, { part, id }: { part: Part; id: string }): s
   return `part ${part.id}, ${title}, in ${sectionOf(lab, id) ?? displayPath(handoutFile(lab.slug))}`;
 }
 
-function hasAnsweredAll({ labs }: State, { slug }: Lab): boolean {
-  const { asked: questionCount = 0, right: correctCount } = labs[slug]?.explain ?? {};
+function hasAnsweredAll(root: string, state: State, lab: Lab): boolean {
+  const { asked: questionCount = 0, right: correctCount } =
+    standingOf(root, lab, state).explain ?? {};
   return questionCount > 0 && correctCount === questionCount;
 }
 
@@ -121,7 +140,7 @@ function suggestionFor(root: string, state: State, step: LoadedTrackStep): Sugge
       description: `each scenario of part ${uncounted.id} has passed; one run of them all earns its points`,
     };
   // Points for answers are awarded only when the whole lab is tested, so `lab test` comes last.
-  return hasAnsweredAll(state, step.lab)
+  return hasAnsweredAll(root, state, step.lab)
     ? { args: `test ${slug}`, description: 'counts the points for your answers' }
     : {
         args: `explain ${slug}`,
@@ -129,7 +148,7 @@ function suggestionFor(root: string, state: State, step: LoadedTrackStep): Sugge
       };
 }
 
-/** The first scenario on the path that is open, in a part that has never had all its points. */
+/** The first scenario on the path that is open, in a part that is unfinished. */
 function nextScenario(state: State, step: LoadedTrackStep): { part: Part; id: string } | undefined {
   const { best, failing } = state.labs[step.lab.slug] ?? {};
   const passed = scenariosOf(step).filter(

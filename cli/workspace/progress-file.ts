@@ -65,6 +65,7 @@ function mergeLabState(ours: LabState, theirs: LabState): LabState {
     .sort()[0];
   const bestQuizState = (theirs.explain?.right ?? 0) > (ours.explain?.right ?? 0) ? theirs : ours;
   return {
+    ...(theirs.tested === undefined ? {} : { tested: theirs.tested }),
     ...ours,
     ...(startedAt === undefined ? {} : { startedAt }),
     ...(bestQuizState.explain === undefined ? {} : { explain: bestQuizState.explain }),

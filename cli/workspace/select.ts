@@ -107,18 +107,14 @@ export function requireSimulation(lab: Lab, serverLabError: () => UsageError): S
   });
 }
 
+export const scenarioOrHunt = (lab: Lab, id: string): AnyScenario | undefined =>
+  [...scenariosOf(lab), ...(isSimulated(lab) ? huntsOf(lab) : [])].find((s) => s.id === id);
+
 /** Finds a scenario or a hunt by its id. */
-/** `isSaved` says that the id comes from a saved failure, so that the scenario did exist. */
-export function requireScenario(lab: Lab, id: string, { isSaved = false } = {}): AnyScenario {
+export function requireScenario(lab: Lab, id: string): AnyScenario {
   const query = id.toUpperCase();
-  const scenario =
-    scenariosOf(lab).find((s) => s.id === query) ??
-    (isSimulated(lab) ? huntsOf(lab).find((hunt) => hunt.id === query) : undefined);
+  const scenario = scenarioOrHunt(lab, query);
   if (scenario) return scenario;
-  if (isSaved || readState(findWorkspace()).labs[lab.slug]?.failing?.[query]) {
-    const problem = `a failure of ${query} was saved, but that scenario has been removed from ${lab.slug}`;
-    throw new UsageError({ problem, advice: `lab test ${lab.slug}   shows what fails now` });
-  }
   if (scenariosOf({ parts: allPartsOf(lab) }).some((s) => s.id === query))
     throw new UsageError({
       problem: `${query} of ${lab.slug} is not part of your course`,

@@ -1,11 +1,11 @@
 /**
- * Tells whether a student's files have changed, for `lab test --watch` and `lab open`. Both ask
- * again and again, because the system's notifications end when a folder is replaced, as by
- * `git checkout`, and do not cross into containers or network drives.
+ * Tells whether a student's files have changed. `lab test --watch` and `lab open` ask again and
+ * again, because the system's notifications end when a folder is replaced, as by `git checkout`,
+ * and do not cross into containers or network drives.
  */
 import { createHash, type Hash } from 'node:crypto';
 import { readFileSync, statSync } from 'node:fs';
-import { join } from 'node:path';
+import { join, relative, sep } from 'node:path';
 import { isIgnored } from '../../grader/bundler/file-names.ts';
 import type { Lab } from '../../grader/lab/lab.ts';
 import { isSource, LIMITS } from '../../grader/submission/collect.ts';
@@ -19,18 +19,24 @@ interface SourceFolders {
   readonly uses?: Readonly<Record<string, string>>;
 }
 
-/** A hash of the names and contents of all sources that a test of the lab reads. */
+/**
+ * A hash of the names and contents of all sources that a test of the lab reads. It is the same in
+ * a copy of the workspace.
+ */
 export function hashSources(
   lab: Pick<Lab, 'uses'>,
   { submission, uses = {} }: SourceFolders,
 ): string {
   const usedFolders = (lab.uses ?? []).map((slug) => uses[slug] ?? join(submission, '..', slug));
-  return hashFiles([submission, ...usedFolders].flatMap((folder) => sourcesIn(folder, 0)));
+  return [submission, ...usedFolders]
+    .map((folder) => hashFiles(folder, sourcesIn(folder, 0).sort()))
+    .reduce((a, b) => createHash('sha256').update(a).update(b).digest('hex'));
 }
 
-export function hashFiles(paths: readonly string[]): string {
+/** Hashes files by their contents, and their names within `folder`. */
+export function hashFiles(folder: string, paths: readonly string[]): string {
   const hash = createHash('sha256');
-  for (const path of paths) addFile(hash, path);
+  for (const path of paths) addFile(hash, relative(folder, path).replaceAll(sep, '/'), path);
   return hash.digest('hex');
 }
 
@@ -43,10 +49,10 @@ function sourcesIn(folder: string, depth: number): string[] {
   });
 }
 
-function addFile(hash: Hash, path: string): void {
+function addFile(hash: Hash, name: string, path: string): void {
   try {
     const stats = statSync(path);
-    hash.update(`${path}\0${stats.size}\0`);
+    hash.update(`${name}\0${stats.size}\0`);
     const isReadWhole = stats.isFile() && stats.size <= LIMITS.fileBytes;
     hash.update(isReadWhole ? readFileSync(path) : String(stats.mtimeMs));
   } catch {

@@ -16,6 +16,8 @@ import {
   updateState,
 } from './state.ts';
 
+const TEST = { code: 'c0de', countsAsScore: true, isWhole: false };
+
 let root: string;
 let stderr = '';
 beforeEach(() => {
@@ -70,8 +72,8 @@ function reportOf(id: string, verdict: Verdict, earned: number): Report {
 
 it('keeps the best score and the last failure', () => {
   const state: State = { version: 1, labs: {} };
-  recordReport(state, reportOf('A1', 'passed', 5), true);
-  recordReport(state, reportOf('A1', 'failed', 0), true);
+  recordReport(state, reportOf('A1', 'passed', 5), TEST);
+  recordReport(state, reportOf('A1', 'failed', 0), TEST);
   expect(state.labs.toy?.best).toEqual({ lab: 5, parts: { A: 5 }, scenarios: { A1: 5 } });
   expect(state.labs.toy?.lastFailure).toEqual({ scenario: 'A1', seed: 7 });
   expect(state.last).toBe('toy');
@@ -79,33 +81,33 @@ it('keeps the best score and the last failure', () => {
 
 it('a failure is forgotten when its scenario passes, not when another one does', () => {
   const state: State = { version: 1, labs: {} };
-  recordReport(state, reportOf('A1', 'failed', 0), true);
-  recordReport(state, reportOf('A2', 'passed', 5), true);
+  recordReport(state, reportOf('A1', 'failed', 0), TEST);
+  recordReport(state, reportOf('A2', 'passed', 5), TEST);
   expect(state.labs.toy?.lastFailure).toEqual({ scenario: 'A1', seed: 7 });
-  recordReport(state, reportOf('A1', 'passed', 5), true);
+  recordReport(state, reportOf('A1', 'passed', 5), TEST);
   expect(state.labs.toy?.lastFailure).toBeUndefined();
 });
 
 it('each failing scenario keeps its seed, for a replay, until it passes', () => {
   const state: State = { version: 1, labs: {} };
-  recordReport(state, reportOf('A1', 'failed', 0), true);
-  recordReport(state, reportOf('A2', 'failed', 0), true);
+  recordReport(state, reportOf('A1', 'failed', 0), TEST);
+  recordReport(state, reportOf('A2', 'failed', 0), TEST);
   expect(state.labs.toy?.failing).toEqual({ A1: { seed: 7 }, A2: { seed: 7 } });
-  recordReport(state, reportOf('A1', 'passed', 5), true);
+  recordReport(state, reportOf('A1', 'passed', 5), TEST);
   expect(state.labs.toy?.failing).toEqual({ A2: { seed: 7 } });
 });
 
 it('parts that were tested one after the other add up', () => {
   const state = readState(root);
   const report = reportOf('A1', 'passed', 5);
-  recordReport(state, report, true);
-  recordReport(state, { ...report, parts: [{ ...report.parts[0]!, id: 'B' }] }, true);
+  recordReport(state, report, TEST);
+  recordReport(state, { ...report, parts: [{ ...report.parts[0]!, id: 'B' }] }, TEST);
   expect(pointsEarned(state.labs.toy)).toBe(10);
 });
 
 it('a run with chosen seeds is no score', () => {
   const state: State = { version: 1, labs: {} };
-  recordReport(state, reportOf('A1', 'passed', 5), false);
+  recordReport(state, reportOf('A1', 'passed', 5), { ...TEST, countsAsScore: false });
   expect(state.labs.toy?.best.lab).toBe(0);
 });
 

@@ -1,6 +1,7 @@
 /**
  * Progress in `.lab/state.json`: readable, versioned, safe to copy to another machine. Scores are
- * the best ever reached with the default seeds; a lucky run of fewer seeds does not count.
+ * reached with the default seeds; a lucky run of fewer seeds does not count. Results may be about
+ * earlier code: `standing.ts` says which still hold.
  */
 
 import * as z from 'zod';
@@ -19,11 +20,20 @@ import { displayPath } from './workspace.ts';
 export interface LabState {
   startedAt?: string;
   best: BestPoints;
+  /** The results of the code that was tested last. */
+  tested?: {
+    /** The hash of its sources. */
+    code: string;
+    /** By scenario. */
+    passed: Record<string, boolean>;
+    /** By part. It is set by a test of the whole lab, after which all that is missing is blocked. */
+    pointsForAnswers?: Record<string, number>;
+  };
   /** The last value of `--with-reference`. */
   reference?: string;
   lastFailure?: { scenario: string; seed: number };
   /** `lab explain`: questions asked, answered correctly, and correctly at the first try. */
-  explain?: { asked: number; right: number; first: number };
+  explain?: { asked: number; right: number; first: number; code?: string };
   /** The last failing seed and its broken rule, by scenario. */
   failing?: Record<string, { seed: number; ruleId?: string }>;
   /** The number of hints read, keyed by scenario or by `rule <id>`. */
@@ -60,13 +70,27 @@ const labSchema = z.looseObject(
         'points: { "lab": 5, "parts": { … }, "scenarios": { … } }',
       )
       .prefault({}),
+    tested: z
+      .looseObject(
+        {
+          code: textSchema,
+          passed: z.record(
+            textSchema,
+            z.boolean('true or false'),
+            'verdicts, such as { "A1": true }',
+          ),
+          pointsForAnswers: z.record(textSchema, pointsSchema, 'points by part').optional(),
+        },
+        '{ "code": "…", "passed": { … } }',
+      )
+      .optional(),
     reference: textSchema.optional(),
     lastFailure: z
       .looseObject({ scenario: textSchema, seed: seedSchema }, '{ "scenario": "A1", "seed": 1 }')
       .optional(),
     explain: z
       .looseObject(
-        { asked: countSchema, right: countSchema, first: countSchema },
+        { asked: countSchema, right: countSchema, first: countSchema, code: textSchema.optional() },
         '{ "asked": 7, "right": 5, "first": 3 }',
       )
       .optional(),
@@ -167,11 +191,19 @@ export function pointsEarned(lab: LabState | undefined): number {
   return Math.max(best.lab, partsTotal);
 }
 
+/** The results of the code with this hash. Those of other code are dropped. */
+function resultsOf(lab: LabState, code: string): NonNullable<LabState['tested']> {
+  if (lab.tested?.code !== code) lab.tested = { code, passed: {} };
+  return lab.tested;
+}
+
 /** Records the failing scenarios with their seeds. The first one becomes `lastFailure`. */
 export function recordFailures(
   lab: LabState,
   scenarios: readonly Pick<ScenarioResult, 'id' | 'verdict' | 'firstBad' | 'shrunk'>[],
+  code: string,
 ): void {
+  const { passed } = resultsOf(lab, code);
   const firstFailure = scenarios.find((s) => s.verdict === 'failed' && s.firstBad);
   if (firstFailure?.firstBad)
     lab.lastFailure = { scenario: firstFailure.id, seed: firstFailure.firstBad.seed };
@@ -180,16 +212,35 @@ export function recordFailures(
   for (const { id, verdict, firstBad, shrunk } of scenarios) {
     delete lab.failing[id];
     if (verdict !== 'failed' || firstBad === undefined) continue;
+    passed[id] = false;
     const ruleId = (shrunk?.finding ?? firstBad.finding)?.ruleId;
     lab.failing[id] = { seed: firstBad.seed, ...(ruleId === undefined ? {} : { ruleId }) };
   }
 }
 
-/** Records the failures of a report, and raises the best scores. */
-export function recordReport(state: State, report: Report, countsAsScore: boolean): void {
+interface TestConditions {
+  /** The hash of the sources, from before the test began. */
+  readonly code: string;
+  readonly countsAsScore: boolean;
+  /** All scenarios were asked for. */
+  readonly isWhole: boolean;
+}
+
+/** Records the verdicts of a report, and raises the best scores. */
+export function recordReport(state: State, report: Report, test: TestConditions): void {
   const lab = ensureLabState(state, report.lab);
   state.last = report.lab;
   const passed = scenariosIn(report).filter(({ verdict }) => verdict === 'passed');
-  recordFailures(lab, [...failuresIn(report), ...passed]);
-  if (countsAsScore) updateBestPoints(lab.best, report);
+  recordFailures(lab, [...failuresIn(report), ...passed], test.code);
+  if (!test.countsAsScore) return;
+  updateBestPoints(lab.best, report);
+  const results = resultsOf(lab, test.code);
+  for (const { id } of passed) results.passed[id] = true;
+  if (!test.isWhole || scenariosIn(report).some(({ verdict }) => verdict === 'undecided')) return;
+  // A blocked part earns nothing, even if its scenarios have passed when they were run alone.
+  for (const id of Object.keys(results.passed))
+    results.passed[id] &&= passed.some((scenario) => scenario.id === id);
+  results.pointsForAnswers = Object.fromEntries(
+    report.parts.flatMap(({ id, explain }) => (explain ? [[id, explain.earned]] : [])),
+  );
 }

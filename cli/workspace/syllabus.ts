@@ -1,19 +1,19 @@
 /** Formats the syllabus with the student's progress, for a terminal or as a Markdown table. */
 import { existsSync } from 'node:fs';
 import { course, outages, workspaceLabs } from '../../grader/lab/catalog.ts';
-import { pointsOf, pointsOfPart } from '../../grader/lab/lab.ts';
 import { LabLoadError } from '../../grader/lab/load-error.ts';
 import { prerequisitesOf } from '../../grader/lab/tracks.ts';
 import { formatHours, wrap } from '../../grader/results/text.ts';
 import type { Ui } from '../terminal/ui.ts';
-import { type AssignmentRow, earnedIn, loadAssignmentRows } from './assignments.ts';
-import { readState, type State } from './state.ts';
+import { type AssignmentRow, loadAssignmentRows } from './assignments.ts';
+import { formatScore, isFull, type Score, standingOf } from './standing.ts';
+import { readState } from './state.ts';
 import { workFolder } from './workspace.ts';
 
 /** The width of the longest slug plus a gap. */
 const SLUG_COLUMNS = Math.max(...course.map(({ slug }) => slug.length)) + 2;
 
-interface SyllabusRow {
+interface SyllabusRow extends Score {
   readonly slug: string;
   readonly title: string;
   readonly summary: string;
@@ -22,18 +22,23 @@ interface SyllabusRow {
   readonly on: string;
   readonly buildsOn: readonly string[];
   readonly started: boolean;
-  readonly earned: number;
-  readonly points: number;
   /** Only in a course that assigns the lab. */
-  readonly assignments?: readonly Pick<AssignmentRow, 'name' | 'due' | 'earned' | 'points'>[];
+  readonly assignments?: readonly (Pick<AssignmentRow, 'name' | 'due'> & Score)[];
 }
+
+const scoreOnly = ({ earned, points, best, isRetested }: Score): Score => ({
+  earned,
+  points,
+  best,
+  isRetested,
+});
 
 export async function loadSyllabusRows(root: string): Promise<SyllabusRow[]> {
   const state = readState(root);
   const labs = await Promise.all(
     course.map(({ slug, overview }) => loadOrWarn({ slug, load: overview })),
   );
-  const assignments = Map.groupBy(await loadAssignmentRows(state), ({ lab }) => lab.slug);
+  const assignments = Map.groupBy(await loadAssignmentRows(root), ({ lab }) => lab.slug);
   return labs
     .filter((lab) => lab !== undefined)
     .map((lab) => ({
@@ -44,11 +49,10 @@ export async function loadSyllabusRows(root: string): Promise<SyllabusRow[]> {
       on: lab.on ?? 'simulation',
       buildsOn: prerequisitesOf(lab),
       started: existsSync(workFolder(root, lab.slug)),
-      earned: earnedIn(lab, state),
-      points: pointsOf(lab),
+      ...scoreOnly(standingOf(root, lab, state)),
       assignments: assignments
         .get(lab.slug)
-        ?.map(({ name, due, earned, points }) => ({ name, due, earned, points })),
+        ?.map(({ name, due, score }) => ({ name, due, ...scoreOnly(score) })),
     }));
 }
 
@@ -70,7 +74,7 @@ export async function loadOrWarn<L>({
 }
 
 const formatProgress = (row: SyllabusRow) =>
-  row.started || row.earned > 0 ? `${row.earned}/${row.points} points` : 'not started';
+  row.started || row.best > 0 ? formatScore(row, ' points') : 'not started';
 
 /** Outages and custom labs get their own headings. */
 export function formatSyllabus(rows: readonly SyllabusRow[], { style }: Ui): string[] {
@@ -79,7 +83,7 @@ export function formatSyllabus(rows: readonly SyllabusRow[], { style }: Ui): str
   )?.slug;
   const margin = ' '.repeat(SLUG_COLUMNS + 2);
   return rows.flatMap((row) => {
-    const mark = row.earned === row.points ? '✓' : row.started ? '>' : ' ';
+    const mark = isFull(row) ? '✓' : row.started ? '>' : ' ';
     const [title = '', ...titleOverflow] = wrap(row.title, 78 - margin.length);
     const summary = wrap(row.summary, 78 - margin.length);
     const details = [`${formatProgress(row)}, ${formatHours(row.hours)}`];
@@ -95,27 +99,30 @@ export function formatSyllabus(rows: readonly SyllabusRow[], { style }: Ui): str
 }
 
 /** A table of what was achieved, for a CV or a portfolio. It proves nothing on its own. */
-export async function formatProgressMarkdown(state: State): Promise<string[]> {
+export async function formatProgressMarkdown(root: string): Promise<string[]> {
+  const state = readState(root);
   const lines = ['# Distributed systems, built and broken', ''];
   lines.push('| Lab | Points | Parts | Explained |', '| --- | --- | --- | --- |');
+  let isAllRetested = true;
   for (const entry of course) {
-    const progress = state.labs[entry.slug];
-    const lab = progress && (await loadOrWarn(entry));
-    if (progress === undefined || lab === undefined) continue;
-    const { best, explain } = progress;
-    const completedParts = lab.parts.filter(
-      (part) => (best.parts[part.id] ?? 0) === pointsOfPart(part),
-    );
+    const lab = state.labs[entry.slug] && (await loadOrWarn(entry));
+    if (lab === undefined) continue;
+    const standing = standingOf(root, lab, state);
+    const { explain, references } = standing;
+    isAllRetested &&= standing.isRetested;
+    const base = references.length > 0 ? ` (on the reference ${references.join(' and ')})` : '';
+    const completedParts = lab.parts.filter(({ id }) => isFull(standing.parts[id] as Score));
     const parts = completedParts.map(({ title }) => title).join(', ') || '–';
     const answers = explain ? `${explain.right} of ${explain.asked}` : '–';
-    lines.push(
-      `| ${lab.title} | ${earnedIn(lab, state)}/${pointsOf(lab)} | ${parts} | ${answers} |`,
-    );
+    lines.push(`| ${lab.title}${base} | ${formatScore(standing)} | ${parts} | ${answers} |`);
   }
   if (lines.length === 4) lines.push('| nothing yet | | | |');
   return [
     ...lines,
     '',
-    'Graded by Faultlab, with injected faults: the same work passes anywhere with `npx lab grade`.',
+    'Tested by Faultlab, with injected faults. `npx lab test <lab>` repeats each test.',
+    ...(isAllRetested
+      ? []
+      : ['Where it says "not retested", the points are not known for the present code.']),
   ];
 }

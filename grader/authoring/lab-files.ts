@@ -8,6 +8,7 @@ import { basename, dirname, join, posix } from 'node:path';
 import { isHiddenList, isHiddenPart, isHiddenPath, withoutHiddenParts } from '../lab/hidden.ts';
 import { parseHints } from '../lab/hints.ts';
 import { isSpecification, type Lab, scenariosOf } from '../lab/lab.ts';
+import { RULE_INDEX_FILE } from '../lab/rule-index.ts';
 import { decodeText } from '../os/files.ts';
 import { courseRootOf, isGraderFixture, labFolder, ROOT } from '../os/paths.ts';
 import { loadFigures } from '../viewer/figure/figures.ts';
@@ -59,7 +60,7 @@ export async function labFiles(
   const hiddenProblems = all.addCode([inFolder('hidden.ts')], options.hasPackage);
   // These import files of a submission too, so not each of their imports is found here.
   open.addCode([
-    ...[...lab.given, 'my.scenarios.ts', `${lab.slug}.test.ts`].map(inFolder),
+    ...[...lab.given, 'my.scenarios.ts', `${lab.slug}.test.ts`, RULE_INDEX_FILE].map(inFolder),
     ...lab.given.map((name) => inFolder(`skeleton/${name}`)),
     ...startingFilesOf(lab),
   ]);

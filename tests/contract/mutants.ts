@@ -2,13 +2,15 @@
  * The tests of a lab's mutants, for simulated labs and TLA+ labs alike: each is killed by the
  * scenario that it names, the golden messages are up to date, and each clause catches one.
  */
+import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { clauseProblemsOf } from '../../grader/authoring/clause-coverage.ts';
 import { bundleWithReferences, firstFailureOf } from '../../grader/authoring/first-failure.ts';
 import type { Lab } from '../../grader/lab/lab.ts';
 import type { Mutant } from '../../grader/lab/mutant.ts';
-import { solutionFolder } from '../../grader/os/paths.ts';
+import { formatRuleIndex, RULE_INDEX_FILE } from '../../grader/lab/rule-index.ts';
+import { labFolder, solutionFolder } from '../../grader/os/paths.ts';
 import { memoize } from './memoize.ts';
 import { expectFaultsTold, goldenTextOf, type MessageChecker } from './messages.ts';
 
@@ -48,6 +50,16 @@ export function testMutants(
     const file = join(solutionFolder(lab.slug), 'messages.txt');
     await expect(goldenTextOf(await killAll())).toMatchFileSnapshot(file);
   });
+
+  const ruleIndex = join(labFolder(lab.slug), RULE_INDEX_FILE);
+  if (existsSync(ruleIndex))
+    test('the golden index of rules is unchanged', async () => {
+      const kills = (await killAll()).map(({ scenarioId, finding }) => ({
+        scenarioId,
+        ruleId: finding.laterRuleId ?? finding.ruleId,
+      }));
+      await expect(formatRuleIndex(lab, kills)).toMatchFileSnapshot(ruleIndex);
+    });
 
   if (lab.clauses !== undefined)
     test('each clause catches a mutant, and each broken rule is in a clause', async () =>

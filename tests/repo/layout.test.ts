@@ -11,6 +11,7 @@ const OPTIONAL_ENTRIES = [
   'contract.ts',
   'hints.md',
   'mistakes.md',
+  'rules.txt',
   'debriefing.md',
   'steps.ts',
   'live.ts',

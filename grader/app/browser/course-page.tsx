@@ -54,7 +54,9 @@ function NextStep({ step: { lab, status, earned, points } }: { readonly step: Co
   return (
     <section class="next-step">
       <div>
-        <p class="eyebrow">{status === 'new' ? 'Next' : `${earned} of ${points} points`}</p>
+        <p class="eyebrow">
+          {status === 'new' ? 'Next' : `Best so far: ${earned} of ${points} points`}
+        </p>
         <h2>{lab.title}</h2>
         <p class="muted">{lab.summary}</p>
       </div>

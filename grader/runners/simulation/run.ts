@@ -103,6 +103,9 @@ export interface SimulationRun {
   readonly endlessLoop: EndlessLoop | undefined;
 }
 
+/** Begins the reason of a run that is undecided because the lab's or the grader's code threw. */
+export const GRADER_FAILED = 'the grader failed';
+
 /** The plan that a random scenario draws for a seed; empty for a scripted one. */
 export function planOf(lab: SimulatedLab, scenario: Scenario, seed: number): readonly Step[] {
   if (scenario.plan === undefined) return [];
@@ -194,7 +197,7 @@ export function runScenario(options: RunOptions): SimulationRun {
       const stepText =
         currentStep &&
         ` at step ${plan.indexOf(currentStep) + 1} of the plan, ${JSON.stringify(currentStep)}`;
-      undecided = `the grader failed${stepText ?? ''}: ${formatError(error)}`;
+      undecided = `${GRADER_FAILED}${stepText ?? ''}: ${formatError(error)}`;
       mustDiscardRealms = true;
     }
   }
