@@ -4,6 +4,7 @@
  * while a follower is down, and while that catches up from a snapshot. `KEYS` and `VALUE_BYTES`
  * choose another size. Run: npm run bench -- store
  */
+import { StatusLine } from '../cli/terminal/progress.ts';
 import { loadLab } from '../grader/lab/load.ts';
 import { solutionFolder } from '../grader/os/paths.ts';
 import { buildStore, type LiveLab, storeSpecOf } from '../grader/runners/servers/store.ts';
@@ -16,8 +17,9 @@ const FEW_KEYS = 100;
 const MANY_KEYS = Number(process.env.KEYS ?? 100_000);
 const VALUE = '.'.repeat(Number(process.env.VALUE_BYTES ?? 100));
 const CLIENTS = 32;
-const TURN_MS = 1000;
-const FILL_TIMEOUT_MS = 300_000;
+/** The large store has more to write, so its turns are longer. */
+const TURN_MS = { few: 1000, many: 4000 };
+const FILL_TIMEOUT_MS = 600_000;
 const RATIO_MIN = 0.5;
 
 keepClustersOnDisk();
@@ -38,8 +40,8 @@ async function startStore(keys: number) {
     leader,
     writeCount: () => writeCount,
     newTerms: async () => Number((await leader())?.figures.term) - firstTerm,
-    write: () =>
-      runClients(clients, TURN_MS, (client) => client.put(keyAt(writeCount++ % keys), VALUE)),
+    write: (durationMs: number) =>
+      runClients(clients, durationMs, (client) => client.put(keyAt(writeCount++ % keys), VALUE)),
   };
 }
 
@@ -50,12 +52,15 @@ const printRow = (name: string, ...cells: readonly unknown[]) =>
   console.log(name.padEnd(28) + cells.map((cell) => `${cell}`.padStart(14)).join(''));
 
 async function compare(name: string, isOver: () => boolean | Promise<boolean>): Promise<void> {
+  const status = new StatusLine();
   let [turns, fewRates, manyRates] = [0, 0, 0];
   do {
     turns += 1;
-    fewRates += (await few.write()).perSecond;
-    manyRates += (await many.write()).perSecond;
+    fewRates += (await few.write(TURN_MS.few)).perSecond;
+    manyRates += (await many.write(TURN_MS.many)).perSecond;
+    status.show(() => `${name}: ${many.writeCount()} writes since the store was filled`);
   } while (!(await isOver()));
+  status.clear();
   const ratio = manyRates / fewRates;
   const newTerms = [await few.newTerms(), await many.newTerms()];
   const rates = [fewRates, manyRates].map((sum) => Math.round(sum / turns));

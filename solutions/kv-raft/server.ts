@@ -98,18 +98,18 @@ export default class Server implements StateMachine {
    */
   async #takeSnapshot(index: LogIndex, { data, sessions }: State): Promise<void> {
     this.#charactersToWait = Number.POSITIVE_INFINITY;
-    const slices: string[] = [];
+    const slices = ['{"data":['];
     let [start, characters] = [0, 0];
     for (const [at, [key, value]] of data.entries()) {
       if (characters > CHARACTERS_PER_SLICE) {
-        slices.push(itemsOf(data.slice(start, at)));
+        slices.push(itemsOf(data.slice(start, at)), ',');
         [start, characters] = [at, 0];
         await sleep(0);
       }
       characters += key.length + value.length;
     }
-    slices.push(itemsOf(data.slice(start)));
-    const text = `{"data":[${slices.join()}],"sessions":${JSON.stringify(sessions)}}`;
+    slices.push(itemsOf(data.slice(start)), `],"sessions":${JSON.stringify(sessions)}}`);
+    const text = slices.join('');
     this.#charactersToWait = waitAfter(text);
     this.#raft.snapshot(index, text);
   }

@@ -4,7 +4,9 @@
  */
 import {
   appendFileSync,
+  close,
   closeSync,
+  existsSync,
   fdatasync,
   openSync,
   readdirSync,
@@ -30,6 +32,19 @@ async function sync(path: string): Promise<void> {
     if (process.permission === undefined) await syncDescriptor(descriptor);
   } finally {
     closeSync(descriptor);
+  }
+}
+
+/**
+ * Runs an action that unlinks a file. Its blocks are freed when its last descriptor is closed, which
+ * for a long log can take longer than an election timeout, so that is left to another thread.
+ */
+function freeingLater(path: string, unlink: () => void): void {
+  const descriptor = existsSync(path) ? openSync(path, 'r') : undefined;
+  try {
+    unlink();
+  } finally {
+    if (descriptor !== undefined) close(descriptor, () => {});
   }
 }
 
@@ -82,9 +97,13 @@ export class FolderDisk implements Disk {
   /** Never extends the file, as in the simulation. */
   truncate = (file: string, sizeBytes: number) =>
     this.#enqueue(file, (path) => truncateSync(path, Math.min(sizeBytes, statSync(path).size)));
-  remove = (file: string) => this.#enqueue(file, (path) => rmSync(path, { force: true }));
+  remove = (file: string) =>
+    this.#enqueue(file, (path) => freeingLater(path, () => rmSync(path, { force: true })));
   rename = (from: string, to: string) =>
-    this.#enqueue(from, (path) => renameSync(path, this.#pathOf(to)));
+    this.#enqueue(from, (path) => {
+      const target = this.#pathOf(to);
+      freeingLater(target, () => renameSync(path, target));
+    });
   list = () => this.#enqueue('', (path) => readdirSync(path).map(decodeURIComponent).sort());
   fsync = (file: string) => {
     const { failure } = this;
