@@ -148,7 +148,9 @@ describe.skipIf(!hasRedisCli)('your own store', LONG, () => {
     async () => {
       await runLab('up kv-raft --solution --port 0');
       const pathOf = (name: string) => join(findCluster(folder()).nodes[0]?.dataDir ?? '', name);
-      await runLab('shell kv-raft n1 freeze');
+      // A follower that hears nobody leaves its files alone.
+      await runLab('shell kv-raft n1 cut');
+      await eventually(async () => (await status()).nodes[0]?.role).toBe('follower');
       renameSync(pathOf('journal'), pathOf('saved'));
       for (const name of ['journal', 'journal.next']) {
         rmSync(pathOf(name), { force: true });
