@@ -47,7 +47,10 @@ const EXECA_OPTIONS = { reject: false, timeout: BUILD_TIMEOUT_MS } as const;
 const temporaryFilesIn = (folder: string) => ({ GOTMPDIR: folder });
 
 /** Runs the command `go` with the settings for WebAssembly. Never rejects. */
-export async function runGo(args: readonly string[], cwd?: string) {
+export async function runGo(
+  args: readonly string[],
+  cwd?: string,
+): Promise<Awaited<ReturnType<RunGo>> & { stdout: string }> {
   const { execa } = await import('execa');
   const env = { ...ENVIRONMENT, ...(cwd && temporaryFilesIn(cwd)) };
   return limitMemory(execa('go', args, { ...EXECA_OPTIONS, cwd, env }));
