@@ -86,9 +86,11 @@ function firstFairQuestion(
   rng: Rng,
 ): Question | undefined {
   const usualChoices = usual.flatMap(({ answer }) => ('choice' in answer ? answer.choice : []));
+  const recurs = (draft: QuestionDraft, others: readonly QuestionDraft[]) =>
+    others.filter((known) => isRightFor(known, draft, run, generator)).length >
+    RECURRING_SHARE_MAX * others.length;
   for (const draft of drafts) {
-    const sameCount = usual.filter((known) => isRightFor(known, draft, run, generator)).length;
-    if (sameCount > RECURRING_SHARE_MAX * usual.length) continue;
+    if (recurs(draft, usual)) continue;
     if (!('choice' in draft.answer)) return buildQuestion(run, generator, draft);
     const { choice, wrong, spare = [] } = draft.answer;
     const hand = dealFairOptions(
@@ -96,11 +98,15 @@ function firstFairQuestion(
       rng,
     );
     if (hand) return buildQuestion(run, generator, { ...draft, answer: { choice, wrong: hand } });
-    if (draft.typedAnswer)
-      return buildQuestion(run, generator, { ...draft, answer: draft.typedAnswer });
+    const [typed] = asTyped(draft);
+    if (typed && !recurs(typed, usual.flatMap(asTyped)))
+      return buildQuestion(run, generator, typed);
   }
   return undefined;
 }
+
+const asTyped = (draft: QuestionDraft): QuestionDraft[] =>
+  draft.typedAnswer ? [{ ...draft, answer: draft.typedAnswer }] : [];
 
 /** Whether the answer to `known` is also right for `draft`. */
 function isRightFor(
