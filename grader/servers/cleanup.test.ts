@@ -45,10 +45,9 @@ async function startGrading(
   const child = spawnGrading(kind, lab, '--isolation', 'home');
   const folder = await waitFor(
     'servers of the grading',
-    () => {
-      const own = clusterFolders().find(({ owner }) => owner?.pid === child.pid);
-      return own && isUp(own.folder) ? own.folder : undefined;
-    },
+    () =>
+      clusterFolders().find(({ owner, folder }) => owner?.pid === child.pid && isUp(folder))
+        ?.folder,
     { withinMs: 60_000 },
   );
   return { child, folder };

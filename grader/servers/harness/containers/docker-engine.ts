@@ -70,9 +70,10 @@ class ProcessContainer extends GenericContainer {
     if (typeof network === 'string') this.withNetworkMode(network);
     else {
       this.withExposedPorts({ container: network.port, host: network.port });
-      this.withExtraHosts([{ host: DOCKER_HOST_NAME, ipAddress: 'host-gateway' }]);
       publishOnLoopback(this.hostConfig.PortBindings);
     }
+    if (network === 'bridge' || typeof network === 'object')
+      this.withExtraHosts([{ host: DOCKER_HOST_NAME, ipAddress: 'host-gateway' }]);
     // Java looks up the name of its machine, and there is nobody to ask.
     if (network === 'none') this.withHostname('localhost');
   }

@@ -27,8 +27,11 @@ export interface ContainerSpec extends ServerCommand {
   readonly clusterFolder: string;
   /** Folders or volumes, as `source:target:modes`. */
   readonly binds?: readonly string[];
-  /** With a port, it is on Docker's bridge, and the port is published on 127.0.0.1. */
-  readonly network: 'none' | 'host' | `container:${string}` | { readonly port: number };
+  /**
+   * With a port, it is on Docker's bridge, and the port is published on 127.0.0.1. That is only for
+   * a server: Testcontainers waits for the port, which a tool that has exited no longer has.
+   */
+  readonly network: 'none' | 'host' | 'bridge' | `container:${string}` | { readonly port: number };
   readonly input?: Readable | undefined;
 }
 

@@ -1,7 +1,6 @@
 /** Checks that the PostgreSQL image has the programs that the labs need, and can reach the proxies. */
 import { type Engine, runTool } from '../../../harness/containers/engine.ts';
 import { IMAGES, imageNameOf } from '../../../harness/containers/images.ts';
-import { allocatePorts } from '../../../harness/machines/ports.ts';
 import {
   createClusterFolder,
   markHasContainers,
@@ -53,7 +52,6 @@ async function requireHostRoute(engine: Engine, image: string): Promise<HostRout
   const clusterFolder = createClusterFolder();
   try {
     markHasContainers(clusterFolder);
-    const [port = 0] = await allocatePorts(clusterFolder, 1);
     const args = ['-t', '3', '-h', hostRoute.proxyAddress, '-p', String(probe.port)];
     await runTool(engine, {
       image,
@@ -61,7 +59,7 @@ async function requireHostRoute(engine: Engine, image: string): Promise<HostRout
       args,
       user: 'postgres',
       clusterFolder,
-      network: { port },
+      network: 'bridge',
     });
   } finally {
     probe.close();
