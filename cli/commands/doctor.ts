@@ -21,6 +21,7 @@ import { installScript } from '../../grader/servers/install-script.ts';
 import { loadSystem, SYSTEM_NAMES, type SystemName } from '../../grader/servers/systems.ts';
 import { parseIsolation } from '../class/options.ts';
 import { defineCommand } from '../command.ts';
+import { BACKEND_OPTION, useBackend } from '../options.ts';
 import {
   gradingReadinessOf,
   missingDependenciesOf,
@@ -97,12 +98,14 @@ export const command = defineCommand({
       value: 'level',
       help: 'home: do not ask whether lab grade can confine the servers of these labs (default: course)',
     },
+    backend: BACKEND_OPTION,
     installScript: {
       type: 'flag',
       help: 'print a script for root that gets what lab grade lacks for them: images for Docker, or else servers on Debian or Ubuntu (default: of the labs in work/)',
     },
   },
-  async run(ui, { labs: labArgs, installScript: wantsScript, isolation }) {
+  async run(ui, { labs: labArgs, installScript: wantsScript, isolation, backend }) {
+    useBackend(backend);
     const labChecks =
       parseIsolation({ isolation }) === 'home' ? [smokeTestLab] : [smokeTestLab, checkGrading];
     const requestedLabs = await Promise.all(

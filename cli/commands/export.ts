@@ -155,7 +155,7 @@ async function chooseReferences(
     const openWork = audience === 'students' ? await openWorkSolvedBy(slug) : [];
     const problem = `the solution to ${slug} solves work that is still due: ${openWork.join(', ')}`;
     if (openWork.length === 0) {
-      // Students may have extensions, so an assigned lab's solution goes out only on request.
+      // Late work may still be accepted, so an assigned lab's solution goes out only on request.
       const isWanted = [...previous, ...requested].includes(slug) || !assigned.includes(slug);
       if (audience === 'grader' || isWanted) references.push(slug);
     } else if (requested.includes(slug))

@@ -1,11 +1,14 @@
-/** `lab incident [system or lab]`: starts a broken cluster, and tells only what its clients see. */
-import { randomInt } from 'node:crypto';
 import { join } from 'node:path';
-import { seedCounts } from '../../grader/lab/lab.ts';
 import { wrap } from '../../grader/results/text.ts';
 import { findBackend, missingCapabilities } from '../../grader/servers/backend.ts';
 import { defineCommand } from '../command.ts';
-import { allIncidents, type Candidate, findOpenIncident, inOrderOfDraw } from '../incident/draw.ts';
+import {
+  allIncidents,
+  type Candidate,
+  drawSeed,
+  findOpenIncident,
+  inOrderOfDraw,
+} from '../incident/draw.ts';
 import { formatPage } from '../incident/page.ts';
 import { BACKEND_OPTION, useBackend } from '../options.ts';
 import { listClusters, type RunningCluster, startDaemon } from '../servers/daemons.ts';
@@ -40,7 +43,9 @@ export const command = defineCommand({
 /** @throws {UsageError} if there is none */
 async function candidatesOf(root: string, among?: string, started?: boolean): Promise<Candidate[]> {
   const all = await allIncidents();
-  const named = all.filter(({ lab }) => [undefined, lab.on, lab.slug].includes(among));
+  const named = all.filter(({ lab }) =>
+    [undefined, lab.on, lab.on.split('-')[0], lab.slug].includes(among),
+  );
   if (named.length === 0)
     throw new UsageError({
       problem: `${JSON.stringify(among)} is no system or lab with incidents`,
@@ -73,10 +78,11 @@ async function start(
   candidates: readonly Candidate[],
 ): Promise<RunningCluster | undefined> {
   ui.err('lab: drawing an incident …');
-  const ordered = inOrderOfDraw(candidates, readOutcomes(root));
+  const outcomes = readOutcomes(root);
+  const ordered = inOrderOfDraw(candidates, outcomes);
   // If none runs yet, starting one fetches its image, or says what to install.
   const { lab, scenario } = (await firstThatRuns(ordered)) ?? (ordered[0] as Candidate);
-  const seed = 1 + randomInt(seedCounts(lab, scenario).grade);
+  const seed = drawSeed({ lab, scenario }, outcomes);
   const id = { lab: lab.slug, scenario: scenario.id, seed };
   const options = { ...id, recordDir: join(root, '.lab', 'servers', INCIDENT), isIncident: true };
   try {

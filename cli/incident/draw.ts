@@ -1,6 +1,6 @@
 /** Chooses the next incident. */
 import { course, loadAllLabs } from '../../grader/lab/catalog.ts';
-import { isServerLab, type ServerLab, scenariosOf } from '../../grader/lab/lab.ts';
+import { isServerLab, type ServerLab, scenariosOf, seedCounts } from '../../grader/lab/lab.ts';
 import type { AnyServerScenario, PagerMessage } from '../../grader/lab/scenario.ts';
 import { UsageError } from '../terminal/errors.ts';
 import {
@@ -45,6 +45,20 @@ export function inOrderOfDraw(
   return ranked
     .toSorted((a, b) => Number(a.isSolved) - Number(b.isSolved) || a.lastMs - b.lastMs)
     .map(({ candidate }) => candidate);
+}
+
+/** A variant that the person has not met yet, or else the one that they met longest ago. */
+export function drawSeed({ lab, scenario }: Candidate, outcomes: readonly Outcome[]): number {
+  const tries = outcomes.filter((outcome) =>
+    isSameIncident(outcome, { lab: lab.slug, scenario: scenario.id }),
+  );
+  const ranked = Array.from({ length: seedCounts(lab, scenario).grade }, (_, i) => {
+    return {
+      seed: i + 1,
+      lastMs: tries.findLast(({ seed }) => seed === i + 1)?.pagedAtMs ?? Math.random(),
+    };
+  });
+  return ranked.reduce((a, b) => (b.lastMs < a.lastMs ? b : a)).seed;
 }
 
 /** What a scenario pages with, if it is still an incident of its lab. */

@@ -10,13 +10,14 @@ import {
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
+import { seedCounts } from '../../grader/lab/lab.ts';
 import {
   describeHabit,
   type Outcome,
   readOutcomes,
   recordOutcome,
 } from '../workspace/incidents.ts';
-import { allIncidents, type Candidate, findOpenIncident, inOrderOfDraw } from './draw.ts';
+import { allIncidents, type Candidate, drawSeed, findOpenIncident, inOrderOfDraw } from './draw.ts';
 import { formatPostmortem, type Review, writePostmortem } from './review.ts';
 
 const incidents = await allIncidents();
@@ -114,4 +115,15 @@ test('an incident that version 1.0 has opened still shows its page', async () =>
   writeFileSync(join(root, '.lab', 'incidents', 'open'), btoa(JSON.stringify(run)));
   const symptom = expect.stringContaining('one of the members');
   expect(await findOpenIncident(root)).toEqual({ symptom, pagedAtMs: 5, run });
+});
+
+test('no variant of an incident comes again before all have come', () => {
+  const candidate = incidents.find(
+    ({ lab, scenario }) => seedCounts(lab, scenario).grade > 2,
+  ) as Candidate;
+  const count = seedCounts(candidate.lab, candidate.scenario).grade;
+  const outcomes: Outcome[] = [];
+  for (let i = 1; i <= count; i++)
+    outcomes.push({ ...outcomeOf(candidate, i * 1000, true), seed: drawSeed(candidate, outcomes) });
+  expect(new Set(outcomes.map(({ seed }) => seed)).size).toBe(count);
 });

@@ -26,7 +26,7 @@ export async function hardenServers(ctx: RedisContext): Promise<void> {
     await server.command('CONFIG', 'SET', 'min-replicas-max-lag', LAG_MAX_SECONDS);
     await server.command('CONFIG', 'REWRITE');
   }
-  ctx.note('all servers are hardened');
+  ctx.note('all servers get min-replicas-to-write 1, so a master without a replica refuses writes');
 }
 
 /**

@@ -160,7 +160,7 @@ const lostDisk: ServerScenario<'redis'> = {
     ctx.cluster.links.heal();
     ctx.plant(`${other.name} was cut off, and lacks the last writes`);
     ctx.plant(
-      `${reprioritized.name} has replica-priority ${priority}, so the Sentinels prefer one server, whatever it lacks`,
+      `${reprioritized.name} has replica-priority ${priority}, so the Sentinels ${priority === 0 ? 'never promote it' : 'prefer it, whatever it lacks'}`,
       () => haveUnequalPriorities(ctx),
     );
     ctx.plant(`${master.name}, the master, has lost its disk`, isDown(master));

@@ -56,17 +56,19 @@ export class Gateway {
    */
   async increment(key: string, by: bigint): Promise<Answer<bigint>> {
     const deadlineMs = performance.now() + OPERATION_TIMEOUT_MS;
+    const refuse = (reason: string) =>
+      this.withSession(async (session) => session.refuseWrite(reason));
     const run = async (): Promise<Answer<bigint>> => {
       while (performance.now() < deadlineMs) {
         const read = await this.perform({ kind: 'get', key });
-        if (read.outcome !== 'ok') return { outcome: 'fail', reason: read.reason };
+        if (read.outcome !== 'ok') return refuse(read.reason);
         const [from] = read.output.values ?? [];
         const to = parseInteger(`${parseInteger(from ?? '0', 'the value') + by}`, 'the result');
         const write = await this.perform({ kind: 'cas', key, from: from ?? '', to: `${to}` });
         if (write.outcome !== 'ok') return write;
         if (write.output.done) return { outcome: 'ok', output: to };
       }
-      return { outcome: 'fail', reason: 'other writes to this key kept coming first' };
+      return refuse('other writes to this key kept coming first');
     };
     const turn = Promise.resolve(this.#increments.get(key)).then(run, run);
     this.#increments.set(key, turn);

@@ -204,6 +204,11 @@ export class Ledger {
     };
   }
 
+  /** Counts a write that was refused before any of it was sent. */
+  noteRefusal(): void {
+    if (!this.#isClosed) this.#counts.fail += 1;
+  }
+
   /**
    * Notes the result of a read. Returns whether that is plain: just what the last write left, with
    * no other write at the same time. Such a read adds nothing to a history.

@@ -79,6 +79,12 @@ export class Session {
     return true;
   }
 
+  /** Counts a write that the gateway has refused by itself. */
+  refuseWrite(reason: string): Answer<never> {
+    this.#context.ledger.noteRefusal();
+    return { outcome: 'fail', reason };
+  }
+
   /** Runs an action of the lab's declaration without recording it. Never rejects. */
   async run<Output>(
     action: (client: LiveClient) => Promise<Output>,
