@@ -61,27 +61,45 @@ export async function buildQuiz(
   };
   const streams = seeds.map((seed) => new SeededRandom(seed));
   const rng = new SeededRandom(seeds.reduce((a, b) => a ^ b, 0));
-  // `lab explain` gives its verdicts on the public run, so its answers count as known.
-  async function* runsOf(publicRun: RecordedRun) {
-    yield publicRun;
-    for (let i = 0; i < RUNS_PER_SCENARIO; i++) {
+  const secretRunsOf = (scenario: string) =>
+    Array.from({ length: RUNS_PER_SCENARIO }, (_, i) => async () => {
       const seed = (streams[i % streams.length] ?? rng).int(0, 0x7fffffff);
-      yield Object.assign(await record(publicRun.scenario.id, seed), { sampler: rng });
-    }
-  }
+      return Object.assign(await record(scenario, seed), { sampler: rng });
+    });
   const candidates: Question[] = [];
   const ownIds = new Set<string>();
   let eventCount = 0;
-  for (const { scenario, seed = 1, questions } of quizSetsOf(lab, scenarios, rng)) {
-    const kindCount = new Set(candidates.map(kindOf)).size;
-    const eventsMax = kindCount > 1 ? EVENTS_FOR_MORE_KINDS : EVENTS_FOR_SECOND_KIND;
-    if (kindCount >= count || (candidates.length >= count && eventCount > eventsMax)) break;
+  // A run is held only inside these two functions, so that it is freed before the next is made.
+  const open = async ({ scenario, seed = 1, questions }: QuestionSet) => {
     const publicRun = await record(scenario, seed);
     eventCount += publicRun.events.length;
     for (const own of questions) ownIds.add(questionIdOf(publicRun, own));
     const readyMade = readyMadeFor(publicRun).filter(({ id }) => !ownIds.has(`${scenario}.${id}`));
-    const found = await unguessableQuestions(runsOf(publicRun), [...questions, ...readyMade], rng);
-    candidates.push(...found.filter((question) => question.seed !== seed));
+    return { generators: [...questions, ...readyMade], handOver: [publicRun] };
+  };
+  const print = async (ofRun: readonly Question[], eventFile: string) => {
+    const [{ scenario, seed }] = ofRun as [Question];
+    const run = await record(scenario, seed);
+    const { title } = run.scenario;
+    return {
+      text: `${run.events.map(formatEvent).join('\n')}\n`,
+      printed: ofRun.map((question) => ({
+        ...question,
+        title,
+        events: printedEventsOf(run, question, rng),
+        eventFile,
+      })),
+    };
+  };
+  for (const set of quizSetsOf(lab, scenarios, rng)) {
+    const kindCount = new Set(candidates.map(kindOf)).size;
+    const eventsMax = kindCount > 1 ? EVENTS_FOR_MORE_KINDS : EVENTS_FOR_SECOND_KIND;
+    if (kindCount >= count || (candidates.length >= count && eventCount > eventsMax)) break;
+    const { generators, handOver } = await open(set);
+    // `lab explain` gives its verdicts on the public run, so its answers count as known.
+    const runs = [() => handOver.pop() as RecordedRun, ...secretRunsOf(set.scenario)];
+    const found = await unguessableQuestions(runs, generators, rng);
+    candidates.push(...found.filter(({ seed }) => seed !== (set.seed ?? 1)));
   }
 
   const drawn = draw(rng.shuffle(candidates), count, ownIds).sort(
@@ -90,14 +108,10 @@ export async function buildQuiz(
   const questions: QuizQuestion[] = [];
   const eventFiles: Record<string, string> = {};
   for (const ofRun of Map.groupBy(drawn, ({ seed }) => seed).values()) {
-    const [{ scenario, seed }] = ofRun as [Question];
-    const run = await record(scenario, seed);
-    const eventFile = `events-${scenario}-${Object.keys(eventFiles).length + 1}.txt`;
-    eventFiles[eventFile] = `${run.events.map(formatEvent).join('\n')}\n`;
-    for (const question of ofRun) {
-      const events = printedEventsOf(run, question, rng);
-      questions.push({ ...question, title: run.scenario.title, events, eventFile });
-    }
+    const eventFile = `events-${ofRun[0]?.scenario}-${Object.keys(eventFiles).length + 1}.txt`;
+    const { text, printed } = await print(ofRun, eventFile);
+    eventFiles[eventFile] = text;
+    questions.push(...printed);
   }
   return { questions, eventFiles };
 }

@@ -3,7 +3,7 @@
  * question is asked about several runs. One whose answer recurs is dropped, since students can pass
  * that answer on, and so is one whose options cannot be dealt fairly.
  */
-import type { QuestionDraft, QuestionGenerator } from '../lab/question.ts';
+import type { DraftAnswer, QuestionDraft, QuestionGenerator, RunEvent } from '../lab/question.ts';
 import type { Rng } from '../sim/prng.ts';
 import { dealFairOptions } from './fair-options.ts';
 import { buildQuestion, isCorrect, type Question, type RunName } from './question.ts';
@@ -27,14 +27,19 @@ interface Drafted {
   readonly drafts: readonly [QuestionDraft, ...QuestionDraft[]];
 }
 
-/** At most one question of each generator for each of the runs that pass. */
+/**
+ * At most one question of each generator for each of the runs that pass.
+ *
+ * @param runs each gives a run when it is needed, as two of an outage may fill a worker's memory
+ */
 export async function unguessableQuestions(
-  runs: AsyncIterable<RecordedRun>,
+  runs: readonly (() => RecordedRun | Promise<RecordedRun>)[],
   generators: readonly QuestionGenerator[],
   rng: Rng,
 ): Promise<Question[]> {
   const pool = new Map(generators.map((generator) => [generator, [] as Drafted[]]));
-  for await (const run of runs) {
+  const draftAbout = async (getRun: (typeof runs)[number]) => {
+    const run = await getRun();
     for (const [generator, drafted] of run.result.verdict === 'passed' ? pool : []) {
       const [first, ...rest] = await draftsOf(run, generator);
       if (first === undefined) continue;
@@ -44,8 +49,8 @@ export async function unguessableQuestions(
         !drafted.some((own) => firstFairQuestion(own, [], generator, rng));
       if (isHopeless || hasRecurringAnswer(drafted, generator)) pool.delete(generator);
     }
-    if (pool.size === 0) break;
-  }
+  };
+  for (const getRun of runs) if (pool.size > 0) await draftAbout(getRun);
   return [...pool]
     .filter(([, drafted]) => drafted.length >= RUNS_MIN)
     .flatMap(([generator, drafted]) =>
@@ -62,13 +67,27 @@ async function draftsOf(run: RecordedRun, generator: QuestionGenerator): Promise
   try {
     for (let i = 0; i < DRAFTS_PER_RUN; i++) {
       const draft = await generator.make(run);
-      if (draft !== undefined) drafts.set(draft.text, draft);
+      if (draft !== undefined) drafts.set(draft.text, withoutRun(draft));
       if (!run.sampler || run.counts.samples === samples || run.counts.reruns > reruns) break;
     }
   } catch {
     // `lab explain` reports a generator that throws. A quiz does without its question.
   }
   return [...drafts.values()];
+}
+
+/** An event keeps its whole run in memory, and a question needs only its number and its time. */
+function withoutRun({ text, fact, about, answer, typedAnswer }: QuestionDraft): QuestionDraft {
+  const bare = ({ number, atMs }: RunEvent) => ({ number, atMs }) as RunEvent;
+  const bareAnswer = (given: DraftAnswer): DraftAnswer =>
+    'event' in given ? { event: bare(given.event), orAlso: given.orAlso?.map(bare) ?? [] } : given;
+  return {
+    text,
+    fact,
+    about: about.map(bare),
+    answer: bareAnswer(answer),
+    typedAnswer: typedAnswer && bareAnswer(typedAnswer),
+  };
 }
 
 const hasRecurringAnswer = (drafted: readonly Drafted[], generator: QuestionGenerator) =>

@@ -5,7 +5,7 @@ import { describe, expect, test } from 'vitest';
 import { quizKeySchema } from '../../grader/course/quiz.ts';
 import { writeAtomically } from '../../grader/os/files.ts';
 import { solutionFolder } from '../../grader/os/paths.ts';
-import { LONG, lab, temporaryFolder } from './shell.ts';
+import { DEEP, LONG, lab, temporaryFolder } from './shell.ts';
 
 const folder = temporaryFolder();
 const read = (name: string) => readFileSync(join(folder(), name), 'utf8');
@@ -52,4 +52,15 @@ describe('a quiz', LONG, () => {
     const output = await run('grade download/ada --assignment pay --student ada --seeds 1', 1);
     expect(output).toContain('45/50');
   });
+});
+
+test('a sheet on the long runs of an outage fits the memory of a worker', DEEP, async () => {
+  write('package.json', '{"name": "faultlab"}');
+  write('course.yml', 'assignments: [{ name: outage, lab: facebook-2010, questions: 4 }]');
+  write('secret', 'a secret of more than sixteen bytes');
+  for (const name of ['config.ts', 'trigger.ts']) {
+    const text = readFileSync(join(solutionFolder('facebook-2010'), name), 'utf8');
+    write(`class/ada/work/facebook-2010/${name}`, text);
+  }
+  expect(await run('quiz class --assignment outage --secret-file secret')).toContain('4 questions');
 });
