@@ -32,6 +32,6 @@ describe('the sheets of a class with one solution', { tags: ['long'] }, () => {
 
   test('would be, if they were all the same', () => {
     const copies = sheets.map(() => [...(sheets[0] ?? [])]);
-    expect(bestBlindRule(copies).advantage).toBeGreaterThan(50);
+    expect(bestBlindRule(copies).advantage).toBeGreaterThan(ADVANTAGE_MAX);
   });
 });

@@ -130,6 +130,11 @@ labs:
       path('course/roster.csv'),
       'student,submitted_at\nada,2027-03-03 12:00\nbob,2027-02-26 12:00\n',
     );
+    expect(await instructor('batch roster.csv --assignment raft-a', 2)).toContain(
+      'depend on mapreduce, kv-server',
+    );
+    for (const name of ['mapreduce', 'kv-server'])
+      edit('course/course.yml', `name: ${name},`, '$& late: { days: 0 },');
     // Three of Ada's five days are free.
     expect(await gradeRaftA()).toEqual({ ada: 32, bob: 38.4 });
     writeFile(path('course/extensions.csv'), 'student,assignment,days\nada,raft-a,2\n');
