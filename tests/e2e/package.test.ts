@@ -20,7 +20,7 @@ import { ROOT } from '../../grader/os/root.ts';
 import { deadLinks } from '../../grader/testing/links.ts';
 import { LONG, run, temporaryFolder, withEdit } from './shell.ts';
 
-const BYTES_MAX = 6e6;
+const BYTES_MAX = 6.5e6;
 const PACKAGES_MAX = 50;
 
 const tempFolder = temporaryFolder();

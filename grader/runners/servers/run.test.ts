@@ -10,7 +10,14 @@ const VIOLATION = { ruleId: 'kept', rule: 'Writes stay', evidence: 'one is lost'
 /** Runs a scenario on a cluster without servers. */
 function runWithoutServers(run: ScenarioRun['scenario']['run'], signal?: AbortSignal) {
   return runScenario({
-    system: { create: async () => ({ async destroy() {} }) } as unknown as ScenarioRun['system'],
+    system: {
+      create: async () => ({
+        folder: '/nonexistent',
+        nodes: [],
+        async reachedLimit() {},
+        async destroy() {},
+      }),
+    } as unknown as ScenarioRun['system'],
     backend: {} as ScenarioRun['backend'],
     scenario: { nodes: 1, hint: 'why?', run },
     seed: 1,
