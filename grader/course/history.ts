@@ -27,7 +27,7 @@ export interface Commit {
 }
 
 /** More branches than this were hardly all meant as hand-ins, and each costs a grading. */
-export const TIPS_MAX = 8;
+const TIPS_MAX = 8;
 
 interface DatedCommit extends GitCommit {
   readonly atMs: number;
