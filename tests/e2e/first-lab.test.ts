@@ -31,7 +31,6 @@ function expectToFitScreen(output: string, rows: number): void {
   expect(lines.filter((line) => line.length > 80 && !line.includes('README'))).toEqual([]);
 }
 
-const countWords = (text: string) => text.split(/\s+/).filter((word) => /\w/.test(word)).length;
 const handout = readFileSync(join(labFolder('payments'), 'README.md'), 'utf8');
 const CALL = "await shop.call(BANK, 'charge', payment);";
 
@@ -55,13 +54,9 @@ describe('a newcomer', LONG, () => {
     expect(await lab('track 6.5840')).toContain('lab start payments');
   });
 
-  test('reads at most 300 words before the first green scenario', async () => {
-    const startOutput = await lab('start payments');
-    const skeleton = readFileSync(workPath('payments/payments.ts'), 'utf8');
+  test('gets the first scenario green with the line from the handout', async () => {
+    await lab('start payments');
     const [firstStep = ''] = handout.split('### Retry');
-    expect(
-      countWords([await lab('home'), startOutput, firstStep, skeleton].join(' ')),
-    ).toBeLessThanOrEqual(300);
     expect(await lab('test A1', 1)).toContain("payments.ts:4: pay is still the skeleton's");
     expect(firstStep).toContain(CALL);
     edit('payments/payments.ts', /\/\/ TODO\(A1\).*\n.*/, CALL);

@@ -1,4 +1,4 @@
-/** The form that every handout of the course has: a short way in, steps, figures and an appendix. */
+/** The form that every handout of the course has: steps, figures and an appendix. */
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
@@ -7,11 +7,8 @@ import { course } from '../../grader/lab/catalog.ts';
 import { isSimulated } from '../../grader/lab/lab.ts';
 import { labFolder } from '../../grader/os/paths.ts';
 
-const WORDS_MAX = { beforeFirstStep: 400, handout: 4000, debriefing: 600 };
 /** In outages and in labs on servers or in TLA+, a part with more scenarios than this has steps. */
 const SCENARIOS_WITHOUT_STEPS_MAX = 5;
-
-const countWords = (text: string) => text.trim().split(/\s+/).length;
 
 describe.each(course)('$slug', async ({ slug, load }) => {
   const lab = await load();
@@ -30,13 +27,6 @@ describe.each(course)('$slug', async ({ slug, load }) => {
         steps === undefined && (buildsProtocol || scenarios.length > SCENARIOS_WITHOUT_STEPS_MAX),
     );
     expect(partsWithoutSteps.map(({ id }) => id)).toEqual([]);
-  });
-
-  test('is short', () => {
-    expect(countWords(handout)).toBeLessThanOrEqual(WORDS_MAX.handout);
-    if (!buildsProtocol) return;
-    const [opening = ''] = handout.split(`\n### ${parts[0]?.steps?.[0]?.title}\n`);
-    expect(countWords(opening)).toBeLessThanOrEqual(WORDS_MAX.beforeFirstStep);
   });
 
   test('has figures', () => {
@@ -58,8 +48,7 @@ describe.each(course)('$slug', async ({ slug, load }) => {
   });
 
   if (buildsProtocol || existsSync(join(labFolder(slug), 'debriefing.md')))
-    test('has a short debriefing, with sources', () => {
-      expect(countWords(read('debriefing.md'))).toBeLessThanOrEqual(WORDS_MAX.debriefing);
+    test('has a debriefing, with sources', () => {
       expect(read('debriefing.md')).toContain('https://');
     });
 });

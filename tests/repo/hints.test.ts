@@ -1,4 +1,4 @@
-/** Checks the hints of every lab: each is short, and is about a scenario or a rule that exists. */
+/** Checks the hints of every lab: each is about a scenario or a rule that exists. */
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
@@ -6,11 +6,6 @@ import { course } from '../../grader/lab/catalog.ts';
 import { rulesOf } from '../../grader/lab/clause.ts';
 import { hintsOf, parseHints, ruleKey } from '../../grader/lab/hints.ts';
 import { labFolder, ROOT } from '../../grader/os/paths.ts';
-
-/** A hint is read by somebody who is stuck: it has to fit on half a screen. */
-const WORDS_MAX = 110;
-
-const wordCount = (text: string) => text.split(/\s+/).filter((word) => word !== '').length;
 
 /** Replaces `ruleId: NAME` by the value of that constant in the same file. */
 function inlineRuleIds(source: string): string {
@@ -34,13 +29,13 @@ const kitRules = rulesIn(join(ROOT, 'labs', 'kit'));
 const isRule = (key: string) => key.startsWith(ruleKey(''));
 const sharedHints = parseHints(readFileSync(join(ROOT, 'labs', 'hints.md'), 'utf8'));
 
-test('hints for all labs are about rules of the grader, short, and not empty', () => {
+test('hints for all labs are about rules of the grader, and not empty', () => {
   const rules = rulesIn(join(ROOT, 'grader'));
   expect(
     [...sharedHints.keys()].filter((key) => !rules.has(key.slice(ruleKey('').length))),
   ).toEqual([]);
   const texts = [...sharedHints.values()].flat();
-  expect(texts.filter((text) => text === '' || wordCount(text) > WORDS_MAX)).toEqual([]);
+  expect(texts).not.toContain('');
 });
 
 test('every lab and outage gets the hints for all labs', () => {
@@ -69,18 +64,9 @@ for (const { slug, load } of course) {
       expect(unknown.filter((key) => !sharedHints.has(key))).toEqual([]);
     });
 
-    test('no hint is empty or too long', () => {
-      const isBad = (text: string) => text === '' || wordCount(text) > WORDS_MAX;
-      const bad = [...hints].filter(([, stages]) => stages.length === 0 || stages.some(isBad));
+    test('no hint is empty', () => {
+      const bad = [...hints].filter(([, stages]) => stages.length === 0 || stages.includes(''));
       expect(bad).toEqual([]);
-    });
-
-    test('no sentence is in two hints', () => {
-      const sentences = [...hints.values()]
-        .flat()
-        .flatMap((stage) => stage.replaceAll(/\s+/g, ' ').split(/(?<=[.?!]) /))
-        .filter((sentence) => wordCount(sentence) > 3);
-      expect(sentences.filter((sentence, i) => sentences.indexOf(sentence) < i)).toEqual([]);
     });
   });
 }

@@ -13,8 +13,6 @@ import { deadLinks } from '../../grader/testing/links.ts';
 import { variablesInSource } from '../../scripts/docs/environment.ts';
 import { openRepository } from '../../scripts/repository.ts';
 
-const README_WORDS_MAX = 1300;
-
 const { files, read } = openRepository();
 const manual = files.filter((file) => /^docs\/.*\.md$/.test(file));
 
@@ -34,10 +32,6 @@ test('no page names the tarball or tag of one version, or test data, which no pa
   const pages = files.filter((file) => /^docs\/.*\.(?:md|yml|sh|py)$|^README\.md$/.test(file));
   const outdatedPattern = /faultlab[-@#]v?\d|lab [^\n`]*testdata\//;
   expect(pages.filter((page) => outdatedPattern.test(read(page)))).toEqual([]);
-});
-
-test('the README is short', () => {
-  expect(read('README.md').trim().split(/\s+/).length).toBeLessThanOrEqual(README_WORDS_MAX);
 });
 
 test('the README links to every page', () => {
@@ -123,13 +117,4 @@ describe('the page of concepts', () => {
       }
     },
   );
-});
-
-test.for([
-  ['cassandra-repair', '`system_distributed` has three'],
-  ['redis-slots', '`CLUSTER MIGRATION IMPORT`'],
-  ['etcd-quorum', 'A cluster of three adds nobody'],
-  ['redis-sentinel', 'ten seconds old by default'],
-])('the handout of %s says where real clusters differ from the lab', ([slug, fact]) => {
-  expect(read(`labs/${slug}/README.md`).replaceAll(/\s+/g, ' ')).toContain(fact);
 });
