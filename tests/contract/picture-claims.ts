@@ -5,7 +5,7 @@
 import type { Mutant } from '../../grader/lab/mutant.ts';
 import type { TraceEvent } from '../../grader/trace/event.ts';
 import type { Grid, GridRow } from '../../grader/trace/state-diagram.ts';
-import { formatBallot } from '../../labs/paxos/feedback/format.ts';
+import { formatBallot } from '../../labs/paxos/checks/format.ts';
 
 /** What the trace says about a node, apart from any picture. */
 export interface NodeTruth {

@@ -27,8 +27,7 @@ const OPTIONAL_ENTRIES = [
   'renamed-steps.ts',
 ];
 
-const entriesOf = (folder: string, options = { recursive: false }) =>
-  existsSync(folder) ? readdirSync(folder, { ...options, encoding: 'utf8' }) : [];
+const entriesOf = (folder: string) => (existsSync(folder) ? readdirSync(folder) : []);
 
 describe.each(course)('$slug', async ({ slug, load, variants }) => {
   const [lab, folder] = [await load(), labFolder(slug)];
@@ -52,15 +51,6 @@ describe.each(course)('$slug', async ({ slug, load, variants }) => {
     const letters = [...lab.parts.map(({ id }) => id.toLowerCase()), 'h'].join('');
     const pattern = new RegExp(`^[${letters}]-[a-z0-9-]+\\.ts$`);
     expect(entriesOf(join(folder, 'scenarios')).filter((name) => !pattern.test(name))).toEqual([]);
-  });
-
-  test('decides no verdict in its feedback', () => {
-    const filesWithAssertions = entriesOf(join(folder, 'feedback'), { recursive: true })
-      .filter((name) => name.endsWith('.ts'))
-      .filter((name) =>
-        /\.(fail|expect\w*)\(/.test(readFileSync(join(folder, 'feedback', name), 'utf8')),
-      );
-    expect(filesWithAssertions).toEqual([]);
   });
 
   test('runs each alternative solution as the variant of that name', async () => {

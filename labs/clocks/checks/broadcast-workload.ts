@@ -2,11 +2,11 @@
 
 import { type Connectivity, type NodeId, sortNodes } from 'faultlab';
 import { formatSeconds } from '../../kit/format.ts';
-import { messagesCarrying } from '../feedback/link-messages.ts';
 import { type BroadcastLog, broadcastLog } from './broadcast-log.ts';
 import { clauses } from './clauses.ts';
 import { SLOW_LINKS_MS } from './envelope.ts';
 import { DELIVERY_MS, RECOVERY_MS } from './limits.ts';
+import { messagesCarrying } from './link-messages.ts';
 import type { ClocksCluster } from './types.ts';
 
 export class BroadcastWorkload {

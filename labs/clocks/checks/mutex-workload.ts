@@ -2,9 +2,9 @@
 
 import type { NodeId } from 'faultlab';
 import { formatSeconds } from '../../kit/format.ts';
-import { recentMessagesOf } from '../feedback/link-messages.ts';
 import { clauses } from './clauses.ts';
 import { MESSAGES_PER_ACQUIRE_MAX, RECOVERY_MS } from './limits.ts';
+import { recentMessagesOf } from './link-messages.ts';
 import type { ClocksCluster } from './types.ts';
 
 const CONTENDED_HOLD_MS = 10;

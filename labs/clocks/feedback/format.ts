@@ -1,6 +1,7 @@
-/** Formats stamps and outputs for stories and evidence. A submission may put any value in them. */
+/** Formats outputs for stories. A submission may put any value in them. */
 
 import type { OutputFormattersOf } from 'faultlab';
+import { formatVector, timeOfDay } from '../checks/format.ts';
 import type { ClocksContract } from '../checks/types.ts';
 
 const EVENT_PHRASES: Readonly<Record<string, string>> = {
@@ -17,27 +18,6 @@ export function formatStamp(stamp: unknown): string {
   if (time !== undefined) return `time ${time}`;
   if (wallMs !== undefined) return `${timeOfDay(wallMs)}+${logical}`;
   return formatVector(stamp as Record<string, number>);
-}
-
-/** The number of vector entries that fit on a line. */
-const ENTRIES_MAX = 5;
-
-/** `{v1 2, v2 1}`. A long vector is cut down to `relevantNodes`, by default the first ones. */
-export function formatVector(
-  vector: Readonly<Record<string, number>>,
-  relevantNodes: readonly string[] = Object.keys(vector),
-): string {
-  const nodes = Object.keys(vector);
-  const isLong = nodes.length > ENTRIES_MAX;
-  const visibleNodes = isLong ? [...new Set(relevantNodes)].slice(0, ENTRIES_MAX - 1) : nodes;
-  const entries = visibleNodes.map((node) => `${node} ${vector[node] ?? 0}`);
-  return `{${[...entries, ...(isLong ? ['…'] : [])].join(', ')}}`;
-}
-
-/** Formats milliseconds since 1970 as `00:00:01.204`. */
-export function timeOfDay(ms: number): string {
-  const date = new Date(ms);
-  return Number.isNaN(date.getTime()) ? String(ms) : date.toISOString().slice(11, 23);
 }
 
 export const outputFormatters: OutputFormattersOf<ClocksContract> = {

@@ -15,9 +15,10 @@ import {
   whatHappenedBefore,
   whatIfLost,
 } from 'faultlab';
+import { timeOfDay } from '../checks/format.ts';
 import type { Outputs } from '../checks/types.ts';
 import type { HlcTimestamp, StampedEvent, VectorStamp } from '../contract.ts';
-import { formatStamp, timeOfDay } from './format.ts';
+import { formatStamp } from './format.ts';
 
 const isOutputNamed = (name: string) => (event: RunEvent) => event.details.emitted?.name === name;
 

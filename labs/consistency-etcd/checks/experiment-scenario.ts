@@ -6,6 +6,7 @@
 import { type Failure, failureOf, type ScenarioContext, type ServerScenario } from 'faultlab';
 import { clauses } from '../../consistency/checks/clauses.ts';
 import { vacuousControlFailure } from '../../consistency/checks/control.ts';
+import { noViolationFailure } from '../../consistency/checks/failures.ts';
 import {
   type ExperimentHistory,
   formatHistory,
@@ -16,7 +17,6 @@ import {
 import { NODES, validateExperiment } from '../../consistency/checks/validation.ts';
 import { checkClaim } from '../../consistency/checks/verdict.ts';
 import type { Experiment, Guarantee } from '../../consistency/contract.ts';
-import { noViolationFailure } from '../../consistency/feedback/failures.ts';
 import { staleAnswerRefused } from './clauses.ts';
 import { SESSION_POLICIES } from './clients.ts';
 import { runExperiment } from './run-experiment.ts';

@@ -5,9 +5,9 @@
 
 import type { Scenario } from 'faultlab';
 import type { Experiment } from '../contract.ts';
-import { noViolationFailure } from '../feedback/failures.ts';
 import { clauses } from './clauses.ts';
 import { vacuousControlFailure } from './control.ts';
+import { noViolationFailure } from './failures.ts';
 import { wrapText } from './history.ts';
 import {
   areAllNodesUp,

@@ -9,7 +9,6 @@ import {
   type WeakModel,
 } from 'faultlab';
 import type { Guarantee, Isolation } from '../contract.ts';
-import { proveMissedDependency, proveStaleRead } from '../feedback/proofs.ts';
 import {
   type CompletedOperation,
   type ExperimentHistory,
@@ -18,6 +17,7 @@ import {
   readsFrom,
   valuesOf,
 } from './history.ts';
+import { proveMissedDependency, proveStaleRead } from './proofs.ts';
 
 export type Claim = Guarantee | Isolation | 'no-lost-writes';
 

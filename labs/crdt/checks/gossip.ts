@@ -6,8 +6,8 @@
 import { type Actions, type NodeId, randomName } from 'faultlab';
 import { formatSeconds } from '../../kit/format.ts';
 import { DEGRADED_MS, PROPAGATION_MS } from '../contract.ts';
-import { quoteIfNeeded } from '../feedback/format.ts';
 import { clauses } from './clauses.ts';
+import { quoteIfNeeded } from './format.ts';
 import { describeGroup, runningNodes } from './groups.ts';
 import type { CrdtCluster } from './types.ts';
 

@@ -2,8 +2,8 @@
 import type { Cluster, NodeId } from 'faultlab';
 import { formatSeconds } from '../../kit/format.ts';
 import type { Reports } from '../contract.ts';
-import { formatValue, quoteIfNeeded } from '../feedback/format.ts';
 import { clauses } from './clauses.ts';
+import { formatValue, quoteIfNeeded } from './format.ts';
 import type { Observation, RecordedOperation } from './specification.ts';
 
 const isGranted = ({ answer }: RecordedOperation) => answer === 'given';

@@ -5,8 +5,8 @@
 import type { Cluster, NodeId } from 'faultlab';
 import { formatSeconds } from '../../kit/format.ts';
 import type { TypeName } from '../contract.ts';
-import { describeOperation, formatValue, quoteIfNeeded } from '../feedback/format.ts';
 import { clauses } from './clauses.ts';
+import { describeOperation, formatValue, quoteIfNeeded } from './format.ts';
 
 export const isString = (value: unknown): value is string => typeof value === 'string';
 

@@ -7,8 +7,8 @@
 import type { Actions, NodeId } from 'faultlab';
 import { formatSeconds } from '../../kit/format.ts';
 import type { Reports, TypeName } from '../contract.ts';
-import { formatValue } from '../feedback/format.ts';
 import { clauses } from './clauses.ts';
+import { formatValue } from './format.ts';
 import { OwnershipChecker } from './ownership.ts';
 import {
   conflictWinnerOf,

@@ -6,9 +6,9 @@
 import { type Failure, failureOf, type NodeId, StrongConvergence } from 'faultlab';
 import { formatSeconds } from '../../kit/format.ts';
 import type { Reports } from '../contract.ts';
-import { quote } from '../feedback/format.ts';
-import { drawTexts, type Frame } from '../feedback/text-diagram.ts';
 import { clauses } from './clauses.ts';
+import { quote } from './format.ts';
+import { drawTexts, type Frame } from './text-diagram.ts';
 import type { CrdtCluster } from './types.ts';
 
 interface Edit {

@@ -8,8 +8,8 @@ import {
   mergeRepeats,
   type Trace,
 } from '../../kit/exchanges.ts';
+import { quoteIfNeeded } from '../checks/format.ts';
 import { NEW_HISTORY_NOTE } from '../checks/steps.ts';
-import { quoteIfNeeded } from './format.ts';
 
 /** A history with no more steps than this is shown whole. */
 const SHORT_HISTORY_STEPS = 14;

@@ -10,8 +10,8 @@ import {
   sortNodes,
   type TraceRecord,
 } from 'faultlab';
+import { formatValue, quote } from '../checks/format.ts';
 import type { CrdtContract } from '../checks/types.ts';
-import { formatValue, quote } from './format.ts';
 import { Holdings } from './holdings.ts';
 
 const VALUE_CHARS_MAX = 28;

@@ -1,6 +1,6 @@
 /** Which replica has which element or operation. It draws only those on which replicas differ. */
 import { type Grid, type GridCell, sortNodes } from 'faultlab';
-import { quoteIfNeeded } from './format.ts';
+import { quoteIfNeeded } from '../checks/format.ts';
 
 const COLUMNS_MAX = 60;
 const NAME_CHARS_MAX = 14;

@@ -4,7 +4,7 @@
  */
 import { KafkaError, type ScenarioContext, type ServerOf, sleep, type Violation } from 'faultlab';
 import { ORDERS, TOPIC } from '../contract.ts';
-import { describePartition } from '../feedback/format.ts';
+import { describePartition } from './format.ts';
 
 export type KafkaContext = ScenarioContext<'kafka'>;
 export type Broker = ServerOf<'kafka'>;

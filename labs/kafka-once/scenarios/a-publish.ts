@@ -1,5 +1,6 @@
 /** Part A: faults are injected at an exact request of the producer. */
 import type { KafkaError, ServerScenario } from 'faultlab';
+import { describePartition } from '../checks/format.ts';
 import { expectLastingSettings } from '../checks/next-day.ts';
 import {
   type Broker,
@@ -17,7 +18,6 @@ import {
   THREE_BROKERS,
 } from '../checks/steps.ts';
 import { ORDERS, TOPIC } from '../contract.ts';
-import { describePartition } from '../feedback/format.ts';
 
 /**
  * The fault is injected after this long at the latest, in case the producer sees the problem and

@@ -2,9 +2,9 @@
 
 import { formatSeconds } from '../../kit/format.ts';
 import { COORDINATOR } from '../contract.ts';
-import { ganttChart } from '../feedback/gantt-chart.ts';
 import { attemptsOf, attemptsOfTask, formatTask, type TaskAttempt } from './attempts.ts';
 import { clauses } from './clauses.ts';
+import { ganttChart } from './gantt-chart.ts';
 import { DURABLE_AFTER_MS } from './limits.ts';
 import { findJob } from './submitted-jobs.ts';
 import type { MapReduceCluster } from './types.ts';

@@ -2,9 +2,9 @@
 
 import { limitRate, type NodeId } from 'faultlab';
 import { formatSeconds } from '../../kit/format.ts';
-import { ganttChart } from '../feedback/gantt-chart.ts';
 import { attemptsOf } from './attempts.ts';
 import { clauses } from './clauses.ts';
+import { ganttChart } from './gantt-chart.ts';
 import { jobClient } from './job-client.ts';
 import { EXTRA_ATTEMPTS_MAX, FIRST_TASK_MS, IDLE_REQUESTS_PER_S_MAX } from './limits.ts';
 import { type JobSpec, type SubmittedJob, submittedJobsOf } from './submitted-jobs.ts';

@@ -5,10 +5,10 @@
 
 import { formatSeconds } from '../../kit/format.ts';
 import { COORDINATOR, FILES } from '../contract.ts';
-import { ganttChart } from '../feedback/gantt-chart.ts';
 import { endedTasks } from './attempts.ts';
 import { clauses } from './clauses.ts';
 import { type Deadline, RECOVERY_DEADLINE } from './deadlines.ts';
+import { ganttChart } from './gantt-chart.ts';
 import { collectAndCheckOutputs, expectComputedByWorkers } from './job-result.ts';
 import { generateJob, type JobSpec, type SubmittedJob, submittedJobsOf } from './submitted-jobs.ts';
 import type { MapReduceCluster } from './types.ts';

@@ -7,6 +7,7 @@ import { attemptsOf, hasEnded, type TaskAttempt } from '../checks/attempts.ts';
 import { expectFewAttempts } from '../checks/costs.ts';
 import { faultFreeDeadline, STRAGGLER_DEADLINE } from '../checks/deadlines.ts';
 import { actions, randomPlan } from '../checks/faults.ts';
+import { ganttChart } from '../checks/gantt-chart.ts';
 import { jobClient } from '../checks/job-client.ts';
 import { MESSAGE_DELAY_MS_MAX, RECOVERY_MS, SLOWDOWN_FACTOR } from '../checks/limits.ts';
 import { expectTwoJobsDone, runNextJob } from '../checks/next-job.ts';
@@ -15,7 +16,6 @@ import { inputSizes } from '../checks/submitted-jobs.ts';
 import type { MapReduceCluster, MapReduceContract, MapReduceMessage } from '../checks/types.ts';
 import { isWorker, withWorkers, workersOf } from '../checks/workers.ts';
 import { COORDINATOR } from '../contract.ts';
-import { ganttChart } from '../feedback/gantt-chart.ts';
 
 /** When a worker becomes slow: before the job, or when the `nth` attempt of a phase begins. */
 const STRAGGLERS = [

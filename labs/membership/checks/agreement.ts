@@ -5,9 +5,9 @@
 import type { NodeId, Rule } from 'faultlab';
 import { formatSeconds } from '../../kit/format.ts';
 import { CONVERGE_MS, CONVERGE_PARTITIONED_MS } from '../contract.ts';
-import { callsBetween } from '../feedback/calls.ts';
-import { formatTimeLimit, formatView } from '../feedback/format.ts';
+import { callsBetween } from './calls.ts';
 import { clauses } from './clauses.ts';
+import { formatTimeLimit, formatView } from './format.ts';
 import { type GroundTruth, isJoiningNode } from './ground-truth.ts';
 import { CONCURRENT_FAILURES_MAX } from './limits.ts';
 import type { MembershipCluster } from './types.ts';

@@ -8,7 +8,7 @@ import {
   PHI_THRESHOLD,
   TOLERATED_SILENCE_MS,
 } from '../contract.ts';
-import { formatTimeLimit } from '../feedback/format.ts';
+import { formatTimeLimit } from './format.ts';
 import {
   CONCURRENT_FAILURES_MAX,
   GRADUAL_RISE,

@@ -5,7 +5,7 @@
 import { type Cluster, type Failure, failureOf, type NodeId } from 'faultlab';
 import { formatSeconds } from '../../kit/format.ts';
 import { MESSAGES_MAX } from '../contract.ts';
-import { describeTraffic } from '../feedback/calls.ts';
+import { describeTraffic } from './calls.ts';
 import { clauses } from './clauses.ts';
 import { groupOf } from './group.ts';
 import { RATE_WINDOW_MS } from './limits.ts';

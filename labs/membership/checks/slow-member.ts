@@ -2,8 +2,8 @@
 import type { NodeId } from 'faultlab';
 import { formatSeconds } from '../../kit/format.ts';
 import { without } from '../../kit/nodes.ts';
-import { formatTimeLimit } from '../feedback/format.ts';
 import { clauses } from './clauses.ts';
+import { formatTimeLimit } from './format.ts';
 import { groupOf } from './group.ts';
 import { SLOW_MEMBER } from './limits.ts';
 import type { MembershipCluster } from './types.ts';

@@ -2,10 +2,10 @@
 import type { NodeId } from 'faultlab';
 import { formatSeconds } from '../../kit/format.ts';
 import type { MemberOutputs, MemberState } from '../contract.ts';
-import { callsAbout, callsBetween } from '../feedback/calls.ts';
-import { formatView } from '../feedback/format.ts';
+import { callsAbout, callsBetween } from './calls.ts';
 import { clauses } from './clauses.ts';
 import type { Departures } from './departures.ts';
+import { formatView } from './format.ts';
 import { type GroundTruth, isJoiningNode } from './ground-truth.ts';
 import type { MembershipCluster } from './types.ts';
 

@@ -5,8 +5,8 @@
 import type { Diagnosis, FailedRun, NodeId, TimelineEntry } from 'faultlab';
 import { formatValue } from '../../kit/calls.ts';
 import { eventEntry, type Trace } from '../../kit/exchanges.ts';
+import { filterToMember } from '../checks/calls.ts';
 import { TOLERATED_SILENCE_MS } from '../contract.ts';
-import { filterToMember } from './calls.ts';
 
 type TraceRecord = Trace[number];
 

@@ -15,8 +15,8 @@ import {
   type Slot,
   type Value,
 } from '../contract.ts';
-import { formatBallot, formatProposal, formatValue } from '../feedback/format.ts';
 import { clauses } from './clauses.ts';
+import { formatBallot, formatProposal, formatValue } from './format.ts';
 import { historyOf, keyOf } from './history.ts';
 import type { PaxosContract, PaxosMessage } from './types.ts';
 

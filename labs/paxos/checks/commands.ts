@@ -2,7 +2,6 @@
 
 import { type NodeId, type Rule, sortNodes } from 'faultlab';
 import { formatSeconds } from '../../kit/format.ts';
-import { formatBallot, formatValue } from '../feedback/format.ts';
 import { clauses } from './clauses.ts';
 import {
   BURST_LATENCY_MS,
@@ -11,6 +10,7 @@ import {
   PROGRESS_TIMEOUT_MS,
   SETTLE_MS,
 } from './envelope.ts';
+import { formatBallot, formatValue } from './format.ts';
 import { historyOf } from './history.ts';
 import {
   describeReplicas,

@@ -15,7 +15,7 @@ import {
   type Slot,
   type Value,
 } from '../contract.ts';
-import { formatBallot } from '../feedback/format.ts';
+import { formatBallot } from './format.ts';
 
 export interface ChosenProposal extends Proposal {
   readonly acceptors: readonly NodeId[];

@@ -5,8 +5,8 @@
 
 import { type Invariant, type InvariantContext, type NodeId, sortNodes } from 'faultlab';
 import type { Outputs, Slot } from '../contract.ts';
-import { formatValue } from '../feedback/format.ts';
 import { clauses } from './clauses.ts';
+import { formatValue } from './format.ts';
 import { historyOf } from './history.ts';
 import type { PaxosContract } from './types.ts';
 import { isAcceptorMessage } from './well-formed.ts';

@@ -2,10 +2,10 @@
 import { driverOf, limitWait, type Monitor, withChecks } from 'faultlab';
 import { formatSeconds } from '../../kit/format.ts';
 import { isBelow } from '../contract.ts';
-import { formatBallot } from '../feedback/format.ts';
 import { clauses } from './clauses.ts';
 import { commandsOf } from './commands.ts';
 import { PROGRESS_TIMEOUT_MS, SETTLE_MS } from './envelope.ts';
+import { formatBallot } from './format.ts';
 import { historyOf } from './history.ts';
 import { describeReplicas } from './leaders.ts';
 import type { PaxosCluster, PaxosContract } from './types.ts';

@@ -6,8 +6,8 @@
 import { type Invariant, type InvariantContext, type NodeId, sortNodes } from 'faultlab';
 import { formatSeconds } from '../../kit/format.ts';
 import { type Ballot, isBelow, NO_BALLOT, type Proposal, type Value } from '../contract.ts';
-import { formatBallot, formatProposal, formatValue } from '../feedback/format.ts';
 import { clauses } from './clauses.ts';
+import { formatBallot, formatProposal, formatValue } from './format.ts';
 import { historyOf, keyOf } from './history.ts';
 import type { PaxosContract } from './types.ts';
 import { isAcceptorMessage } from './well-formed.ts';

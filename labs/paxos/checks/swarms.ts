@@ -5,7 +5,6 @@
 import { type Envelope, type NodeId, type Rng, type SimulatedClause, swarm } from 'faultlab';
 import { powerFailure } from '../../kit/faults.ts';
 import type { Slot } from '../contract.ts';
-import { formatBallot } from '../feedback/format.ts';
 import { commandsOf, propose, proposeBurst } from './commands.ts';
 import { decide } from './decisions.ts';
 import { expectCompacted } from './disks.ts';
@@ -17,6 +16,7 @@ import {
   REPLICA_SIZES,
   type ValueInput,
 } from './envelope.ts';
+import { formatBallot } from './format.ts';
 import { historyOf } from './history.ts';
 import { leaders, runningReplicas } from './leaders.ts';
 import { checked } from './progress.ts';

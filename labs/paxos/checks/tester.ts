@@ -6,8 +6,8 @@
 
 import type { Invariant, InvariantContext, NodeId } from 'faultlab';
 import type { Ballot, Slot, Value } from '../contract.ts';
-import { formatRequest } from '../feedback/format.ts';
 import { clauses } from './clauses.ts';
+import { formatRequest } from './format.ts';
 import { historyOf } from './history.ts';
 import type { AcceptorRequest, PaxosCluster, PaxosContract } from './types.ts';
 import { BOOT_MS } from './workload.ts';

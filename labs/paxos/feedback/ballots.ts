@@ -1,7 +1,7 @@
 /** Diagnoses a lack of progress by what became of the proposers' ballots. */
 import type { FailedRun, TimelineEntry } from 'faultlab';
 import { between } from '../../kit/exchanges.ts';
-import { formatBallot } from './format.ts';
+import { formatBallot } from '../checks/format.ts';
 import { listNodes, type Phase, phaseEntry, phasesOf, retryEntry, SILENCE_MS } from './phases.ts';
 
 /** The phases of one ballot. */

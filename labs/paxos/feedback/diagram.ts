@@ -9,10 +9,10 @@ import {
   type TraceRecord,
 } from 'faultlab';
 import { numberedColumns } from '../../kit/columns.ts';
+import { formatBallot, formatValue } from '../checks/format.ts';
 import { keyOf } from '../checks/history.ts';
 import type { PaxosContract } from '../checks/types.ts';
 import { type Ballot, isBelow, NO_BALLOT, type Proposal, type Slot } from '../contract.ts';
-import { formatBallot, formatValue } from './format.ts';
 
 const VALUE_CHARS_MAX = 12;
 const FORGOTTEN: GridCell = { text: '·', style: 'faint' };

@@ -4,9 +4,10 @@ import { type NodeId, sortNodes, type TimelineEntry } from 'faultlab';
 import { formatTimestamp } from '../../kit/calls.ts';
 import { LATE_THRESHOLD_MS, type Trace } from '../../kit/exchanges.ts';
 import { formatRoundedSeconds } from '../../kit/format.ts';
+import { formatBallot, formatRequest } from '../checks/format.ts';
 import type { AcceptorRequest } from '../checks/types.ts';
 import type { Prepare, Promised, Proposal, Refusal, Slot } from '../contract.ts';
-import { formatBallot, formatReplyAbout, formatRequest } from './format.ts';
+import { formatReplyAbout } from './format.ts';
 
 /** A node that sends nothing for this long is shown as silent. */
 export const SILENCE_MS = 1000;

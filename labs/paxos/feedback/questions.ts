@@ -12,10 +12,10 @@ import {
   whatHappenedBefore,
   whatIfLost,
 } from 'faultlab';
+import { formatProposal } from '../checks/format.ts';
 import { keyOf } from '../checks/history.ts';
 import type { PaxosContract } from '../checks/types.ts';
 import { acceptorsIn, type Outputs } from '../contract.ts';
-import { formatProposal } from './format.ts';
 
 /** The ok replies to accept, in the order in which they were sent or delivered. */
 const acceptancesOf = (run: RunRecord<PaxosContract>, kind: 'send' | 'deliver') =>

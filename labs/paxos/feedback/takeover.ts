@@ -4,8 +4,8 @@
  * made in these first steps, long before the log is seen to be stuck.
  */
 import type { Diagnosis, FailedRun } from 'faultlab';
+import { formatBallot } from '../checks/format.ts';
 import type { Slot } from '../contract.ts';
-import { formatBallot } from './format.ts';
 import { phaseEntry, phasesOf, retryEntry } from './phases.ts';
 
 const RANGES_MAX = 5;

@@ -17,13 +17,13 @@ import {
   PROGRESS_TIMEOUT_MS,
   PROPOSER_SIZES,
 } from '../checks/envelope.ts';
+import { formatBallot } from '../checks/format.ts';
 import { historyOf } from '../checks/history.ts';
 import { randomPlan, recover } from '../checks/plans.ts';
 import { proposerSwarm, SHORT_FAULTS } from '../checks/swarms.ts';
 import { accept, ballot, prepare, send, sendAndWait } from '../checks/tester.ts';
 import type { PaxosCluster, PaxosContract } from '../checks/types.ts';
 import { drawAllowedValue } from '../checks/workload.ts';
-import { formatBallot } from '../feedback/format.ts';
 
 /**
  * The ballots of an older and a newer proposal. Comparing only rounds, only names, or strings gets

@@ -4,9 +4,9 @@
  */
 import { type Cluster, type NodeId, seconds } from 'faultlab';
 import { BANK, type Payment } from '../contract.ts';
-import { formatPayment, formatTimes } from '../feedback/format.ts';
 import { LEDGER_FILE, parseLedger } from '../skeleton/ledger.ts';
 import { COMPLETION_TIMEOUT_MS, clauses } from './clauses.ts';
+import { formatPayment, formatTimes } from './format.ts';
 import type { PaymentsContract } from './types.ts';
 
 interface Call {

@@ -2,9 +2,10 @@
  * Tells what happened to the payment that the evidence names: its requests, charges and replies.
  */
 import type { Diagnosis, FailedRun, TraceRecord } from 'faultlab';
+import { formatPayment } from '../checks/format.ts';
 import type { PaymentsContract } from '../checks/types.ts';
 import type { Payment } from '../contract.ts';
-import { formatPayment, formatRequest } from './format.ts';
+import { formatRequest } from './format.ts';
 
 const EVENTS_MAX = 8;
 

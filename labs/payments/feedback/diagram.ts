@@ -2,9 +2,10 @@
 import type { Grid, StateDiagram, TraceRecord } from 'faultlab';
 import { callsDiagram } from '../../kit/calls-diagram.ts';
 import { numberedColumns } from '../../kit/columns.ts';
+import { formatPayment } from '../checks/format.ts';
 import type { PaymentsContract } from '../checks/types.ts';
 import { BANK, type Payment } from '../contract.ts';
-import { formatPayment, formatRequest } from './format.ts';
+import { formatRequest } from './format.ts';
 
 export function stateDiagram(): StateDiagram {
   const entries: Payment[] = [];

@@ -1,14 +1,9 @@
-/** Formats payments and their messages for traces and evidence. */
+/** Formats messages and outputs for traces. */
+
 import type { MessageFormattersOf, OutputFormattersOf } from 'faultlab';
+import { formatPayment } from '../checks/format.ts';
 import type { PaymentsContract } from '../checks/types.ts';
 import type { Payment } from '../contract.ts';
-
-/** A submission may store anything, so this accepts any value. */
-export const formatPayment = (payment?: Partial<Payment> | null) =>
-  `${payment?.customer ?? '?'}'s $${payment?.dollars ?? '?'}`;
-
-export const formatTimes = (count: number) =>
-  ['0 times', 'once', 'twice'][count] ?? `${count} times`;
 
 /** Shows the end of a long key, which varies most, even if the key is based on a counter. */
 function formatKey({ key }: Payment): string {

@@ -14,7 +14,7 @@ import {
   type Write,
 } from 'faultlab';
 import { findUnflushedCommits } from '../../kit/postgres-next-day.ts';
-import { describeRoles } from '../feedback/format.ts';
+import { describeRoles } from './format.ts';
 import { StallDetector } from './stalls.ts';
 
 const LEASE_MS = 1500;

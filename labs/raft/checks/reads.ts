@@ -3,10 +3,10 @@
 import { type NodeId, sortNodes } from 'faultlab';
 import { formatSeconds } from '../../kit/format.ts';
 import type { LogIndex, RaftState } from '../contract.ts';
-import { loneNodeHint } from '../feedback/liveness-hints.ts';
 import { clauses } from './clauses.ts';
 import { contactsOf } from './contacts.ts';
 import { READ_WITHIN_MS, REFUSE_READS_WITHIN_MS } from './limits.ts';
+import { loneNodeHint } from './liveness-hints.ts';
 import { receivedStateOf } from './received-state.ts';
 import { stateMachinesOf } from './state-machines.ts';
 import type { RaftCluster } from './types.ts';

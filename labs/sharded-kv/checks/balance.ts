@@ -2,8 +2,8 @@
 
 import type { Cluster } from 'faultlab';
 import type { Change, Config, GroupId } from '../contract.ts';
-import { formatConfig } from '../feedback/format.ts';
 import { clauses } from './clauses.ts';
+import { formatConfig } from './format.ts';
 import type { ShardedKvContract } from './types.ts';
 import { describeOperation } from './workload.ts';
 

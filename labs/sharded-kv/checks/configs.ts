@@ -3,8 +3,8 @@
 import type { Cluster } from 'faultlab';
 import { formatSeconds } from '../../kit/format.ts';
 import type { Change, Config } from '../contract.ts';
-import { formatConfig } from '../feedback/format.ts';
 import { clauses } from './clauses.ts';
+import { formatConfig } from './format.ts';
 import { splitsKey } from './observed-state.ts';
 import type { ShardedKvContract } from './types.ts';
 import { describeOperation, shardWorkload } from './workload.ts';

@@ -7,8 +7,8 @@ import type { Invariant, NodeId } from 'faultlab';
 import { formatSeconds } from '../../kit/format.ts';
 import { monotonicApply } from '../../kit/state-machines.ts';
 import type { GroupId, Shard, Split } from '../contract.ts';
-import { formatShards } from '../feedback/format.ts';
 import { clauses } from './clauses.ts';
+import { formatShards } from './format.ts';
 import { type AppliedOutput, type GroupState, groupOf } from './observed-state.ts';
 import type { ShardedKvContract } from './types.ts';
 

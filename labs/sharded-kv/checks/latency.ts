@@ -6,7 +6,7 @@
 import type { Cluster, NodeId, Rule } from 'faultlab';
 import { formatSeconds } from '../../kit/format.ts';
 import type { Shard } from '../contract.ts';
-import { formatShards } from '../feedback/format.ts';
+import { formatShards } from './format.ts';
 import { ANSWER_WITHIN_MS } from './limits.ts';
 import { observedState } from './observed-state.ts';
 import type { ShardedKvContract } from './types.ts';

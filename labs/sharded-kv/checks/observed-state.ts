@@ -12,7 +12,7 @@ import {
   type Shard,
   type ShardOutputs,
 } from '../contract.ts';
-import { formatShards } from '../feedback/format.ts';
+import { formatShards } from './format.ts';
 import type { ShardedKvContract } from './types.ts';
 
 export type AppliedOutput = ShardOutputs['applied'];

@@ -1,9 +1,9 @@
 /** The final checks of scenarios with transactions. */
 
 import type { Cluster } from 'faultlab';
-import { formatHlc } from '../feedback/format.ts';
-import { findingSubject } from '../feedback/suspects.ts';
 import { clauses } from './clauses.ts';
+import { formatHlc } from './format.ts';
+import { findingSubject } from './suspects.ts';
 import { timestampWorkload } from './timestamp-workload.ts';
 import { expectTransactionTimestamps } from './transaction-timestamps.ts';
 import { transactionWorkload } from './transaction-workload.ts';

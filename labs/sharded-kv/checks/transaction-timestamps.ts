@@ -3,9 +3,9 @@
 import type { Cluster, NodeId } from 'faultlab';
 import { formatSeconds } from '../../kit/format.ts';
 import type { Timestamp } from '../contract.ts';
-import { formatHlc } from '../feedback/format.ts';
-import { findingSubject } from '../feedback/suspects.ts';
 import { clauses } from './clauses.ts';
+import { formatHlc } from './format.ts';
+import { findingSubject } from './suspects.ts';
 import { timestampWorkload } from './timestamp-workload.ts';
 import {
   type CompletedTransaction,

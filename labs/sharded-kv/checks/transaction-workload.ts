@@ -10,12 +10,12 @@ import { runClosedLoop } from '../../kit/clients.ts';
 import { formatSeconds } from '../../kit/format.ts';
 import { HistoryRecorder, type Invocation } from '../../kit/history.ts';
 import { type Committed, MAX_OFFSET_MS, type Step, type Timestamp } from '../contract.ts';
-import { formatSteps } from '../feedback/format.ts';
-import { findingSubject, narrowToSuspects } from '../feedback/suspects.ts';
 import { clauses } from './clauses.ts';
+import { formatSteps } from './format.ts';
 import { ANSWER_WITHIN_MS } from './limits.ts';
 import { expectLogged, type LoggedCall, newCall } from './logged-writes.ts';
 import { observedState } from './observed-state.ts';
+import { findingSubject, narrowToSuspects } from './suspects.ts';
 import type { ShardedKvContract } from './types.ts';
 import { firstValue } from './workload.ts';
 

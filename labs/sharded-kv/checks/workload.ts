@@ -31,8 +31,8 @@ import {
   type Shard,
   shardIn,
 } from '../contract.ts';
-import { formatConfig } from '../feedback/format.ts';
 import { clauses } from './clauses.ts';
+import { formatConfig } from './format.ts';
 import { ANSWER_WITHIN_MS, ELECTION_WITHIN_MS, SETTLE_WITHIN_MS } from './limits.ts';
 import { expectLogged, type LoggedCall, newCall } from './logged-writes.ts';
 import { CONTROLLERS, groupOf, type ObservedState, observedState } from './observed-state.ts';

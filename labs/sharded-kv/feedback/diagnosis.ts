@@ -14,6 +14,7 @@ import {
 } from '../../kit/store-diagnosis.ts';
 import { isAccepted, requestIn, tryParseJson } from '../../kit/store-requests.ts';
 import { type AppliedStep, type ClientCall, StoreTrace } from '../../kit/store-trace.ts';
+import { formatConfig, formatHlc } from '../checks/format.ts';
 import { isClient } from '../checks/messages.ts';
 import { groupOf } from '../checks/observed-state.ts';
 import { type Config, type MoveArgs, NO_CONFIG, shardIn, TICKS } from '../contract.ts';
@@ -24,7 +25,6 @@ import {
   explainTimestampMismatch,
   explainUndeletedShard,
 } from './causes.ts';
-import { formatConfig, formatHlc } from './format.ts';
 
 /** A number within a day of the start of the run is assumed to be a timestamp. */
 const DAY_MS = 86_400_000;

@@ -20,6 +20,7 @@ import {
   whatIfLost,
 } from 'faultlab';
 import { isReturnOf } from '../../kit/store-calls.ts';
+import { formatSteps } from '../checks/format.ts';
 import { isBetweenGroups } from '../checks/messages.ts';
 import { groupOf } from '../checks/observed-state.ts';
 import type { ShardedKvContract } from '../checks/types.ts';
@@ -32,7 +33,6 @@ import {
   type Step,
   shardOf,
 } from '../contract.ts';
-import { formatSteps } from './format.ts';
 
 type Run = RunRecord<ShardedKvContract>;
 

@@ -7,6 +7,7 @@ import { formatSeconds } from '../../kit/format.ts';
 import { expectBalanced } from '../checks/balance.ts';
 import { clauses } from '../checks/clauses.ts';
 import { expectLowIdleTraffic } from '../checks/costs.ts';
+import { formatConfig } from '../checks/format.ts';
 import { expectDeleted } from '../checks/garbage.ts';
 import { DELETED_WITHIN_MS } from '../checks/limits.ts';
 import { describeLoad, formatComparison, LoadMeter } from '../checks/load.ts';
@@ -38,7 +39,6 @@ import {
   shardIn,
   shardOf,
 } from '../contract.ts';
-import { formatConfig } from '../feedback/format.ts';
 import { interruptedSplits } from './g-interrupted-splits.ts';
 
 const DURATION_MS = 2600;

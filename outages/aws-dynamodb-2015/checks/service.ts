@@ -6,9 +6,9 @@ import type { Cluster } from 'faultlab';
 import { formatRoundedSeconds, percent } from '../../../labs/kit/format.ts';
 import { checkEvery } from '../../../labs/kit/watch.ts';
 import type { Settings } from '../contract.ts';
-import { RecentLoad } from '../feedback/recent-load.ts';
 import { clauses } from './clauses.ts';
 import { RECOVERY_MS } from './limits.ts';
+import { RecentLoad } from './recent-load.ts';
 import { DEFAULT_SETTINGS, Region } from './region.ts';
 import type { RetryStormContract } from './types.ts';
 

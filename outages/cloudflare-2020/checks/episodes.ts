@@ -5,8 +5,8 @@
 import { awaitTrigger, type Cluster } from 'faultlab';
 import { formatRoundedSeconds } from '../../../labs/kit/format.ts';
 import { runUntilRetry } from '../../../labs/kit/retries.ts';
-import { hintForNoSuccessor } from '../feedback/evidence.ts';
 import { clauses } from './clauses.ts';
+import { hintForNoSuccessor } from './evidence.ts';
 import {
   expectHubLeads,
   expectNewLeader,

@@ -2,13 +2,13 @@
 import type { Cluster } from 'faultlab';
 import { formatRoundedSeconds } from '../../../labs/kit/format.ts';
 import { without } from '../../../labs/kit/nodes.ts';
+import { clauses } from './clauses.ts';
 import {
   describeElections,
   formatPercent,
   hintForDeposedLeader,
   hintForNoSuccessor,
-} from '../feedback/evidence.ts';
-import { clauses } from './clauses.ts';
+} from './evidence.ts';
 import { AFTER_HEAL_MS, AFTER_HEAL_PERCENT, HEALTHY_PERCENT } from './limits.ts';
 import { type Link, Store } from './store.ts';
 import type { PartialPartitionContract } from './types.ts';

@@ -6,6 +6,7 @@ import type { Cluster, TriggerBudget } from 'faultlab';
 import { formatRoundedSeconds } from '../../../labs/kit/format.ts';
 import { expectCause, scheduleTrigger, triggerEndMs } from '../../../labs/kit/outages.ts';
 import { clauses } from '../checks/clauses.ts';
+import { describeElections, formatPercent } from '../checks/evidence.ts';
 import {
   ELECTIONS_MIN,
   FAILED_PERCENT_MIN,
@@ -17,7 +18,6 @@ import {
 import { Store } from '../checks/store.ts';
 import type { PartialPartitionContract } from '../checks/types.ts';
 import type { FaultEvent, Trigger } from '../contract.ts';
-import { describeElections, formatPercent } from '../feedback/evidence.ts';
 
 const TIME_RANGES = { atMs: [10_000, 20_000], forMs: [0, 60_000] } as const;
 const MEMBER_RANGE = [1, 5] as const;

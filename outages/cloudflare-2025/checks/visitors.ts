@@ -1,8 +1,8 @@
 /** The checks of part F: how visitors were served, overall and per edge. */
 import { lastCalls } from '../../../labs/kit/calls.ts';
 import { formatRoundedSeconds, percent } from '../../../labs/kit/format.ts';
-import { summarize } from '../feedback/evidence.ts';
 import { clauses } from './clauses.ts';
+import { summarize } from './evidence.ts';
 import { CORRECT_SHARE_MIN, DETECTED_WITHIN_MS, EDGE_UNHEALTHY_MAX_MS } from './limits.ts';
 import {
   type EdgeNetwork,

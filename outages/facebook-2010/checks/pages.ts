@@ -6,8 +6,8 @@ import type { Cluster } from 'faultlab';
 import { formatRoundedSeconds, percent } from '../../../labs/kit/format.ts';
 import { checkEvery } from '../../../labs/kit/watch.ts';
 import { isValid, type Settings } from '../contract.ts';
-import { hintForStaleValue } from '../feedback/evidence.ts';
 import { clauses } from './clauses.ts';
+import { hintForStaleValue } from './evidence.ts';
 import { Site } from './site.ts';
 import type { CacheRepairContract } from './types.ts';
 

@@ -1,12 +1,7 @@
 /** The checks of part F, which compare the store and the cards with the ground truth. */
 import { formatRoundedSeconds } from '../../../labs/kit/format.ts';
-import {
-  aboutAccount,
-  describeTotals,
-  hintForOvercharge,
-  hintForWrongTotal,
-} from '../feedback/evidence.ts';
 import { clauses } from './clauses.ts';
+import { aboutAccount, describeTotals, hintForOvercharge, hintForWrongTotal } from './evidence.ts';
 import { groundTruthOf } from './ground-truth.ts';
 import { RECOVERY_DEADLINE_MS, SETTLE_MS } from './limits.ts';
 import { expectFewRequestsDuring } from './requests.ts';

@@ -2,9 +2,9 @@
 
 import type { Invariant, InvariantContext, NodeId } from 'faultlab';
 import { formatSeconds } from '../../../kit/format.ts';
-import { messagesCarrying } from '../../feedback/link-messages.ts';
 import { type Broadcast, broadcastLog } from '../broadcast-log.ts';
 import { clauses } from '../clauses.ts';
+import { messagesCarrying } from '../link-messages.ts';
 import type { ClocksContract, Outputs } from '../types.ts';
 
 export function broadcastRules(): Invariant<ClocksContract> {

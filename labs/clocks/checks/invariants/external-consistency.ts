@@ -3,8 +3,8 @@
 import type { Invariant, InvariantContext, NodeId } from 'faultlab';
 import { formatSeconds } from '../../../kit/format.ts';
 import type { Version } from '../../contract.ts';
-import { timeOfDay } from '../../feedback/format.ts';
 import { clauses } from '../clauses.ts';
+import { timeOfDay } from '../format.ts';
 import type { ClocksContract } from '../types.ts';
 
 interface Commit {

@@ -3,9 +3,9 @@
 import type { Invariant, InvariantContext, NodeId } from 'faultlab';
 import { formatSeconds } from '../../../kit/format.ts';
 import { type HlcTimestamp, LOGICAL_MAX } from '../../contract.ts';
-import { timeOfDay } from '../../feedback/format.ts';
 import type { Causality } from '../causality.ts';
 import { clauses } from '../clauses.ts';
+import { timeOfDay } from '../format.ts';
 import { MAX_OFFSET_MS } from '../limits.ts';
 import type { ClocksContract, Outputs } from '../types.ts';
 import {

@@ -2,9 +2,9 @@
 
 import type { Invariant, InvariantContext, NodeId, Rule } from 'faultlab';
 import type { CausalRelation, VectorStamp } from '../../contract.ts';
-import { formatVector } from '../../feedback/format.ts';
 import type { Causality } from '../causality.ts';
 import { clauses } from '../clauses.ts';
+import { formatVector } from '../format.ts';
 import type { ClocksContract } from '../types.ts';
 import { type ClockEvent, clockInvariant, describeEvent, EventLog } from './clock-events.ts';
 

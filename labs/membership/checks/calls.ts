@@ -1,7 +1,7 @@
 /** Diagrams of the calls that concern one member, or that make up one member's message rate. */
 import type { NodeId } from 'faultlab';
 import { callsOf, formatTimestamp, lastCalls } from '../../kit/calls.ts';
-import type { MembershipCluster } from '../checks/types.ts';
+import type { MembershipCluster } from './types.ts';
 
 /** Students choose their message formats, so a member can only be found in them by its name. */
 const mentions = (value: unknown, member: NodeId) =>

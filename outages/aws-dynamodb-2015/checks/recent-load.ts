@@ -1,7 +1,7 @@
 /**
  * The requests and replies of the last few seconds, which show what keeps servers out of service.
  */
-import type { Region } from '../checks/region.ts';
+import type { Region } from './region.ts';
 
 const SAMPLES_MAX = 11;
 

@@ -4,16 +4,16 @@
  */
 
 import { type Failure, failureOf, type Rule } from 'faultlab';
-import { clauses } from '../checks/clauses.ts';
+import { clauses } from './clauses.ts';
 import {
   type CompletedOperation,
   type ExperimentHistory,
   formatHistory,
   hasRead,
   isOk,
-} from '../checks/history.ts';
-import { SESSION_GUARANTEES } from '../checks/stores.ts';
-import { type Claim, checkClaim, quiescentFromMs } from '../checks/verdict.ts';
+} from './history.ts';
+import { SESSION_GUARANTEES } from './stores.ts';
+import { type Claim, checkClaim, quiescentFromMs } from './verdict.ts';
 
 /** The rule that an experiment has broken, and the fact that shows it. */
 type Cause = readonly [rule: Rule, fact: string];

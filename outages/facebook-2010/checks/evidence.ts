@@ -1,6 +1,7 @@
 /** Evidence and hints for the findings of part F. */
-import type { BadPage } from '../checks/site.ts';
+
 import { isValid } from '../contract.ts';
+import type { BadPage } from './site.ts';
 
 /** Chooses the hint by what the cache held when the page was made. */
 export function hintForStaleValue({ cacheEntry, newestValue }: BadPage): string {

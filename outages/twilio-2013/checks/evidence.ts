@@ -2,8 +2,8 @@
 import type { Cluster } from 'faultlab';
 import { callsOf } from '../../../labs/kit/calls.ts';
 import { formatRoundedSeconds } from '../../../labs/kit/format.ts';
-import type { Account, Overcharge } from '../checks/ground-truth.ts';
 import { RECHARGE } from '../contract.ts';
+import type { Account, Overcharge } from './ground-truth.ts';
 
 const accountOf = (args: unknown) => (args as { account: unknown }).account;
 

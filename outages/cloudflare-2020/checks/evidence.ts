@@ -1,6 +1,6 @@
 /** Evidence and hints for the findings of parts R and F. */
 import { formatRoundedSeconds } from '../../../labs/kit/format.ts';
-import type { Store } from '../checks/store.ts';
+import type { Store } from './store.ts';
 
 export const formatPercent = (value: number) => `${value.toFixed(0)} %`;
 

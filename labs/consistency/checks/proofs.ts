@@ -2,13 +2,7 @@
  * Step-by-step versions of two proofs that the checkers give in one sentence. They only explain a
  * verdict.
  */
-import {
-  type CompletedOperation,
-  formatActions,
-  isOk,
-  readsFrom,
-  valuesOf,
-} from '../checks/history.ts';
+import { type CompletedOperation, formatActions, isOk, readsFrom, valuesOf } from './history.ts';
 
 const describeOperation = ({ id, do: actions, answer }: CompletedOperation) =>
   `op ${id} (${formatActions(actions, answer)})`;

@@ -5,12 +5,12 @@
 
 import { formatList, type NodeId } from 'faultlab';
 import { formatSeconds } from '../../kit/format.ts';
-import { acknowledgedStateOf } from '../checks/acknowledged-state.ts';
-import { MessageHistory } from '../checks/message-history.ts';
-import { lastPositionOf } from '../checks/messages.ts';
-import type { AcceptedProposal } from '../checks/proposals.ts';
-import { stateMachinesOf } from '../checks/state-machines.ts';
-import type { RaftCluster } from '../checks/types.ts';
+import { acknowledgedStateOf } from './acknowledged-state.ts';
+import { MessageHistory } from './message-history.ts';
+import { lastPositionOf } from './messages.ts';
+import type { AcceptedProposal } from './proposals.ts';
+import { stateMachinesOf } from './state-machines.ts';
+import type { RaftCluster } from './types.ts';
 
 type Hint = string | undefined;
 

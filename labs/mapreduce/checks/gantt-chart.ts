@@ -1,8 +1,8 @@
 /** Draws the task attempts of a run as bars over time. */
 import type { Cluster } from 'faultlab';
 import { formatSeconds } from '../../kit/format.ts';
-import { attemptsOf, type TaskAttempt } from '../checks/attempts.ts';
-import { workersOf } from '../checks/workers.ts';
+import { attemptsOf, type TaskAttempt } from './attempts.ts';
+import { workersOf } from './workers.ts';
 
 /** The width of the bars. With a worker's name, a line fits into a panel of the HTML page. */
 const COLUMNS = 52;
