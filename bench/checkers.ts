@@ -1,7 +1,7 @@
 /**
- * Compares the linearizability checker with Porcupine (Go), by median CPU time. Targets: all etcd
- * logs ≤ 0.25 ×, c50-ok ≤ 0.5 ×, every key of c50-bad decided in < 200 ms, and a grading history of
- * 20,000 operations in ≤ 0.2 s. Porcupine was timed on another machine, so its times are scaled by
+ * Compares the linearizability checker with Porcupine (Go), by median CPU time. It also times a
+ * history of 20,000 operations, as a grading checks them.
+ * Porcupine was timed on another machine, so its times are scaled by
  * a fixed workload that ran on both. The comparison needs FAULTLAB_HISTORIES (see
  * grader/testing/histories/recorded.ts).
  *
@@ -74,10 +74,10 @@ function compareWithPorcupine(): void {
     `fixed work           ${calibrationMs.toFixed(0)} ms, ${scale.toFixed(2)} × the time there`,
   );
   console.log(
-    `etcd, 60 logs        ${etcdMs.toFixed(1)} ms, ${formatRatio(etcdMs, BASELINE_MS.goEtcd)}   (bar 0.25)`,
+    `etcd, 60 logs        ${etcdMs.toFixed(1)} ms, ${formatRatio(etcdMs, BASELINE_MS.goEtcd)}`,
   );
   console.log(
-    `c50-ok               ${validHistoryMs.toFixed(1)} ms, ${formatRatio(validHistoryMs, BASELINE_MS.goC50Ok)}   (bar 0.5)`,
+    `c50-ok               ${validHistoryMs.toFixed(1)} ms, ${formatRatio(validHistoryMs, BASELINE_MS.goC50Ok)}`,
   );
 
   let slowestMs = 0;
@@ -89,9 +89,7 @@ function compareWithPorcupine(): void {
       medianCpuMs(() => checkLinearizability(kvReader.model, part), 3),
     );
   }
-  console.log(
-    `c50-bad, each key    ${slowestMs.toFixed(1)} ms at most, all decided   (bar 200 ms)`,
-  );
+  console.log(`c50-bad, each key    ${slowestMs.toFixed(1)} ms at most, all decided`);
 }
 
 if (WHY_NO_RECORDINGS) console.log(`Porcupine's histories: skipped, ${WHY_NO_RECORDINGS}`);
@@ -126,4 +124,4 @@ const gradingMs = medianCpuMs(() => {
   const { verdict } = checkLinearizability(versionedKv, largeHistory);
   if (verdict !== 'ok') throw new Error(verdict);
 }, 5);
-console.log(`20,000 operations    ${gradingMs.toFixed(0)} ms   (bar 200 ms)`);
+console.log(`20,000 operations    ${gradingMs.toFixed(0)} ms`);

@@ -1,6 +1,6 @@
 /**
- * Measures the CPU seconds that `lab hunt` needs to find each mutant of a lab. Target: a median of
- * at most 60 s. `MUTANTS=a,b` for some by name, such as those for which `lab check --matrix` shows
+ * Measures the CPU seconds that `lab hunt` needs to find each mutant of a lab.
+ * `MUTANTS=a,b` for some by name, such as those for which `lab check --matrix` shows
  * only one scenario, `LAB=kv-raft` for another lab, `LIMIT=20` to give up sooner, `HUNTS=H1` to
  * select hunts, `SEED=1000` to set the first seed.
  */

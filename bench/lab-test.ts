@@ -1,6 +1,6 @@
 /**
  * Times `lab test` on the reference of each simulated lab, or of those in `LABS`, from the start
- * of the command to its exit. The targets are for two idle cores.
+ * of the command to its exit.
  */
 import { execFileSync } from 'node:child_process';
 import { cpSync, mkdtempSync, rmSync } from 'node:fs';
@@ -37,9 +37,7 @@ try {
       });
     }
     const seconds = timeLabCommand('test', slug);
-    const targetSeconds = slug === 'sharded-kv' ? 15 : 10;
-    const ratio = `${(seconds / targetSeconds).toFixed(2)} × the target of ${targetSeconds} s`;
-    console.log(`${slug.padEnd(26)}${seconds.toFixed(1).padStart(6)} s   ${ratio}`);
+    console.log(`${slug.padEnd(26)}${seconds.toFixed(1).padStart(6)} s`);
   }
 } finally {
   rmSync(workspace, { recursive: true });

@@ -1,8 +1,7 @@
 /**
- * Times `lab check-history` on a million operations, from the file to the verdict. Targets: 100
- * keys in ≤ 10 s of CPU and ≤ 600 MB, and in ≤ 0.5 × the CPU of Porcupine, which runs where Go is
- * installed; list-append in ≤ 20 s and ≤ 1 GB. `OPERATIONS` sets another length, and `ONLY` one
- * model. Memory is the peak resident size, as Linux reports it.
+ * Times `lab check-history` on a million operations, from the file to the verdict. It compares the
+ * result on 100 keys with Porcupine, if Go is installed. `OPERATIONS` sets another length, and `ONLY`
+ * selects one model. Memory is the peak resident size, as Linux reports it.
  *
  * Run: npm run bench -- long-histories
  */
@@ -78,9 +77,7 @@ const BENCHMARKS: Readonly<Record<string, () => void>> = {
     }
     const porcupineUsage = measure(porcupine, [file]);
     const ratio = (faultlabUsage.cpuSeconds / porcupineUsage.cpuSeconds).toFixed(2);
-    console.log(
-      `Porcupine      ${porcupineUsage.text}; Faultlab takes ${ratio} × its CPU   (bar 0.5)`,
-    );
+    console.log(`Porcupine      ${porcupineUsage.text}; Faultlab takes ${ratio} × its CPU`);
   },
   'list-append'() {
     const file = writeHistory(

@@ -40,5 +40,5 @@ try {
 }
 const areIdentical = countsByHash.size === 1;
 const result = areIdentical ? 'all the same' : `${countsByHash.size} different ones`;
-console.log(`${REPEATS} reports under load  ${result}   (bar: all the same)`);
+console.log(`${REPEATS} reports under load  ${result}`);
 if (!areIdentical) process.exitCode = 1;

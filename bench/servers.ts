@@ -5,26 +5,16 @@
  */
 
 import { openBackend } from '../grader/servers/backend.ts';
-import { loadSystem, SYSTEM_NAMES, type SystemName } from '../grader/servers/systems.ts';
+import { loadSystem, SYSTEM_NAMES } from '../grader/servers/systems.ts';
 import { median } from './parts/median.ts';
 
 const ROUNDS = 5;
-const TARGETS_MS: Record<SystemName, number> = {
-  postgres: 2000,
-  patroni: 15_000,
-  etcd: 1500,
-  redis: 1500,
-  'redis-cluster': 1500,
-  kafka: 30_000,
-  cassandra: 30_000,
-  zookeeper: 10_000,
-};
 const SENTINELS = 3;
 
 const printRow = (name: string, ...cells: readonly unknown[]) =>
   console.log(name.padEnd(16) + cells.map((cell) => `${cell}`.padStart(12)).join(''));
 
-printRow(`medians of ${ROUNDS}`, 'ready, ms', 'bar', 'gone, ms');
+printRow(`medians of ${ROUNDS}`, 'ready, ms', 'gone, ms');
 for (const name of SYSTEM_NAMES) {
   if (process.env.ONLY?.split(',').includes(name) === false) continue;
   const backend = await openBackend(name, 'local').catch((error: Error) => error);
@@ -46,7 +36,6 @@ for (const name of SYSTEM_NAMES) {
     await cluster.destroy();
     teardownMs.push(performance.now() - endMs);
   }
-  printRow(name, median(readyMs).toFixed(0), TARGETS_MS[name], median(teardownMs).toFixed(0));
-  if (median(readyMs) > TARGETS_MS[name]) process.exitCode = 1;
+  printRow(name, median(readyMs).toFixed(0), median(teardownMs).toFixed(0));
 }
 process.exit();

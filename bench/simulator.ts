@@ -1,6 +1,6 @@
 /**
- * Measures the throughput of the simulator. Targets: ≥ 250 k simulator events/s/core warm, ≥ 150 k
- * with full tracing; ≥ 300 simulated seconds of a 5-node Raft per CPU-second; ≤ 250 MB.
+ * Measures the throughput of the simulator. It reports events per CPU second, with and without a
+ * trace, and how much faster than real time a Raft of five nodes runs.
  *
  * Run: npm run bench -- simulator
  */
@@ -41,18 +41,12 @@ const tracedRates = await measure(heavyWorkload, Math.ceil(seeds / 2), true);
 const lowLoadRates = await measure(lightWorkload, seeds);
 const formatThousands = (n: number) => `${Math.round(n / 1000)} k`;
 const formatSpeedup = (n: number) => `${Math.round(n)} ×`;
-console.log(
-  `events/s/core              ${formatThousands(untracedRates.eventsPerSecond)}   (bar 250 k)`,
-);
-console.log(
-  `events/s/core, traced      ${formatThousands(tracedRates.eventsPerSecond)}   (bar 150 k)`,
-);
-console.log(
-  `faster than real time      ${formatSpeedup(lowLoadRates.speedup)}   (bar 300) at 10 commands/s`,
-);
+console.log(`events/s/core              ${formatThousands(untracedRates.eventsPerSecond)}`);
+console.log(`events/s/core, traced      ${formatThousands(tracedRates.eventsPerSecond)}`);
+console.log(`faster than real time      ${formatSpeedup(lowLoadRates.speedup)} at 10 commands/s`);
 console.log(
   `                           ${formatSpeedup(untracedRates.speedup)}   at 50 commands/s`,
 );
 const residentMb = Math.round(process.memoryUsage.rss() / 1e6);
-console.log(`resident memory            ${residentMb} MB   (bar 250 MB)`);
+console.log(`resident memory            ${residentMb} MB`);
 session.close();

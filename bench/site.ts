@@ -1,7 +1,7 @@
 /**
- * Measures how fast the static site loads. Targets: it needs at most 300 kB before its editor
- * loads, and shows the first verdict within 3 s of a cold load from localhost. Measured in
- * Chromium, each time in a new profile. Run: npm run bench -- site
+ * Measures how fast the static site loads. It reports the bytes that each stage needs, and the time
+ * from a cold load on localhost to the first verdict. Each visit uses Chromium with a new profile.
+ * Run: npm run bench -- site
  */
 import { readFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -16,8 +16,6 @@ import { hostFiles } from '../grader/testing/static-host.ts';
 import { median } from './parts/median.ts';
 
 const VISITS = 3;
-const TARGET_KB = 300;
-const TARGET_MS = 3000;
 
 type Site = ReadonlyMap<string, Buffer>;
 
@@ -82,14 +80,14 @@ async function main(): Promise<void> {
   const { pathsUntilVerdict = [], allPaths = [] } = visits[0] ?? {};
   const editorIndex = pathsUntilVerdict.findIndex((path) => path.startsWith('chunks/editor'));
   const rows = {
-    'before the editor loads': `${formatSize(site, pathsUntilVerdict.slice(0, editorIndex))}   (bar ${TARGET_KB} kB)`,
+    'before the editor loads': formatSize(site, pathsUntilVerdict.slice(0, editorIndex)),
     'first verdict, without the editor': formatSize(
       site,
       pathsUntilVerdict.toSpliced(editorIndex, 1),
     ),
     'first verdict, with the editor': formatSize(site, pathsUntilVerdict),
     'with compiler and type checker': formatSize(site, allPaths),
-    'cold load to the first verdict': `${formatTimes(visits.map(({ skeleton }) => skeleton))}   (bar ${TARGET_MS} ms)`,
+    'cold load to the first verdict': formatTimes(visits.map(({ skeleton }) => skeleton)),
     'first edit to its verdict': formatTimes(visits.map(({ edit }) => edit)),
   };
   for (const [name, value] of Object.entries(rows)) console.log(`${name.padEnd(36)}${value}`);

@@ -1,5 +1,5 @@
 /**
- * Times a step of `lab steer`, back or forward, with five nodes. Target: 100 ms. This includes
+ * Times a step of `lab steer`, back or forward, with five nodes. This includes
  * everything that is sent to the page: the run, its view, its events and its diagrams, as JSON.
  * Run: npm run bench -- steer
  */
@@ -11,8 +11,6 @@ import { openSession } from '../grader/runners/simulation/open.ts';
 import { startSteering } from '../grader/steering/start.ts';
 import { FIGURE_8 } from '../grader/testing/steering.ts';
 import raft from '../labs/raft/lab.ts';
-
-const TARGET_MS = 100;
 
 const lab = asSimulated(raft);
 const session = await openSession(lab, solutionFolder('raft'));
@@ -41,7 +39,7 @@ async function measure(name: string, script: SteeringScript): Promise<void> {
   timesMs.sort((a, b) => a - b);
   const [medianMs = 0, worstMs = 0] = [timesMs[timesMs.length >> 1], timesMs.at(-1)];
   console.log(
-    `${name.padEnd(24)}${String(events).padStart(6)} events   median ${medianMs.toFixed(0)} ms, worst ${worstMs.toFixed(0)} ms   (bar ${TARGET_MS} ms)`,
+    `${name.padEnd(24)}${String(events).padStart(6)} events   median ${medianMs.toFixed(0)} ms, worst ${worstMs.toFixed(0)} ms`,
   );
 }
 

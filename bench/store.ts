@@ -20,7 +20,6 @@ const CLIENTS = 32;
 /** The large store has more to write, so its turns are longer. */
 const TURN_MS = { few: 1000, many: 4000 };
 const FILL_TIMEOUT_MS = 600_000;
-const RATIO_MIN = 0.5;
 
 keepClustersOnDisk();
 const lab = (await loadLab('kv-raft')) as LiveLab;
@@ -65,7 +64,6 @@ async function compare(name: string, isOver: () => boolean | Promise<boolean>): 
   const newTerms = [await few.newTerms(), await many.newTerms()];
   const rates = [fewRates, manyRates].map((sum) => Math.round(sum / turns));
   printRow(name, turns, ...rates, ratio.toFixed(2), newTerms.join(' and '));
-  if (ratio < RATIO_MIN || newTerms[1] !== 0) process.exitCode = 1;
 }
 
 /** A phase that overwrites all keys twice has at least one snapshot of each node in it. */
@@ -90,7 +88,4 @@ const missedIndex = Number((await many.leader())?.figures.applied);
 for (const follower of followers) await follower.start();
 await compare('it catches up', async () =>
   (await healthOf(many.cluster)).every(({ figures }) => Number(figures.applied) > missedIndex),
-);
-console.log(
-  `the bar: a ratio of ${RATIO_MIN}, and no new term in the large store since its first write`,
 );

@@ -1,6 +1,6 @@
 /**
  * Compares the CPU time of `lab tla check` and TLC, on models of real projects with a depth limit.
- * Target: a ratio of at most 0.2 on each. `TLA_PROJECTS` is a folder with checkouts from GitHub,
+ * `TLA_PROJECTS` is a folder with checkouts from GitHub,
  * each at `owner/name`; `MODEL` selects models by a pattern.
  *
  *     TLA_PROJECTS=~/src npm run bench -- tla-projects
@@ -69,4 +69,3 @@ for (const [name, { path, depth, config }] of Object.entries(MODELS)) {
     rmSync(folder, { recursive: true });
   }
 }
-console.log('the bar is a ratio of 0.200 on each');

@@ -1,6 +1,6 @@
 /**
  * Compares the CPU time of `lab tla check` and TLC with one worker, on ten models of
- * tlaplus/Examples. Target: a median ratio of at most 1/6. `TLA2TOOLS_JAR` is a class path with
+ * tlaplus/Examples. `TLA2TOOLS_JAR` is a class path with
  * TLC, the community modules and TLAPS.tla.
  *
  *     TLA_EXAMPLES=~/Examples npm run bench -- tla-speed
@@ -35,4 +35,4 @@ const ratios = MODELS.map(([folder, module, name]) =>
   compareWithTlc(name, join(specifications, folder), `${module}.tla`, `${name}.cfg`),
 );
 const [lower = 0, upper = 0] = ratios.sort((a, b) => a - b).slice(MODELS.length / 2 - 1);
-console.log(`median ratio ${((lower + upper) / 2).toFixed(3)}; the bar is 0.167`);
+console.log(`median ratio ${((lower + upper) / 2).toFixed(3)}`);

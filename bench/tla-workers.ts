@@ -1,5 +1,5 @@
 /**
- * Measures the speedup of `lab tla check` with two workers over one. Target: 1.7 times. It also
+ * Measures the speedup of `lab tla check` with two workers over one. It also
  * prints the machine's upper bound: the speedup of two concurrent single-worker checks. It needs
  * two idle cores, and four minutes.
  *
@@ -79,4 +79,3 @@ for (const args of models) {
     ...values.map((value) => value.toFixed(2)),
   );
 }
-console.log('the bar is a gain of 1.70');
