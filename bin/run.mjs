@@ -1,21 +1,16 @@
 // Runs the build in dist/. In a checkout it first rebuilds if a source is newer; an installed
 // package is never rebuilt. This is the only file that ends the process; all others return an exit
 // code.
-import { existsSync, readFileSync } from 'node:fs';
+import { existsSync } from 'node:fs';
 import { isStale } from './stale.mjs';
 
 const MAIN = new URL('../dist/cli/main.js', import.meta.url);
-/** The prebuilt text of `lab --help`. Loading the argument parser would dominate its run time. */
-const HELP = new URL('../dist/cli/help.txt', import.meta.url);
 
 /** Errors that mean this user may not write. Then the last build is used. */
 const READ_ONLY_ERROR_CODES = ['EACCES', 'EPERM', 'EROFS'];
 
 async function run() {
-  const args = process.argv.slice(2);
-  const asksForHelp = args.length === 1 && args[0] === '--help';
-  // The help depends only on cli/.
-  if (asksForHelp ? isStale(['cli']) : isStale()) {
+  if (isStale()) {
     const { build } = await import('../scripts/build.mjs');
     try {
       await build();
@@ -26,12 +21,8 @@ async function run() {
       }
     }
   }
-  if (asksForHelp && existsSync(HELP)) {
-    process.stdout.write(readFileSync(HELP));
-    return 0;
-  }
   const { main } = await import(MAIN.href);
-  return main(args);
+  return main(process.argv.slice(2));
 }
 
 function reportInternalError(error) {

@@ -30,14 +30,14 @@ function isNewer(folder, sinceMs) {
 
 const isSource = (name) => name.endsWith('.ts') && !name.endsWith('.test.ts');
 
-export function isStale(folders = SOURCES) {
+export function isStale() {
   // An installed package comes compiled, and is never rebuilt.
   if (root.includes(`${sep}node_modules${sep}`)) return false;
   const scriptMtimeMs = mtimeMsOf(join(root, 'scripts', 'build.mjs'));
   if (scriptMtimeMs === 0) return false;
   const builtAtMs = mtimeMsOf(join(root, 'dist', '.stamp'));
   if (scriptMtimeMs > builtAtMs) return true;
-  return folders.some(
+  return SOURCES.some(
     (name) => mtimeMsOf(join(root, name)) > 0 && isNewer(join(root, name), builtAtMs),
   );
 }

@@ -112,6 +112,7 @@ it('says how a history is judged', async () => {
       --initial <value>      the first value of a register (default: nil)
       --total <amount>       the sum of the balances of a bank
       --allow-negative       let the balances of a bank fall below 0
+      --encoding <name>      the encoding, if it is not UTF-8: windows-1252
       --steps <count>        how many steps a search may take before it gives up
       --timeout <seconds>    time limit for each file (default: none)
       --memory <MB>          memory limit for each file (default: 70 % of all)

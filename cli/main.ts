@@ -7,6 +7,7 @@ import { CommanderError, Command as Parser } from 'commander';
 import { LabLoadError } from '../grader/lab/load-error.ts';
 import { LanguageUnavailableError } from '../grader/languages/language.ts';
 import { IsolationUnavailableError } from '../grader/os/isolation.ts';
+import { EncodingError } from '../grader/text/decode.ts';
 import type { AnyCommand, Argument, CommandDeclaration, Option } from './command.ts';
 import { commands, HELP_HEADINGS } from './commands/index.ts';
 import { loadDeclarations } from './declarations.ts';
@@ -60,7 +61,11 @@ export async function main(
       write.err(`lab: ${error.message}\n`);
       return 3;
     }
-    if (!(error instanceof UsageError || error instanceof LabLoadError)) throw error;
+    const isUsersMistake =
+      error instanceof UsageError ||
+      error instanceof LabLoadError ||
+      error instanceof EncodingError;
+    if (!isUsersMistake) throw error;
     write.err(`lab: ${withCommandName(error.message, program)}\n`);
     return 2;
   }

@@ -26,41 +26,6 @@ const root = join(dirname(fileURLToPath(import.meta.url)), '..');
 const out = join(root, 'dist');
 
 /**
- * Libraries that are bundled to `dist/vendor/`, because as dependencies they would add 30 packages
- * and 8 MB to each installation. `exports` names what is used of each of a library's modules, and
- * `imports` in package.json maps `#name` to its bundle.
- */
-const VENDORED = [
-  { name: 'execa', exports: { execa: '{ execa, execaSync }' } },
-  {
-    name: 'hono',
-    exports: {
-      hono: '{ Hono }',
-      'hono/body-limit': '{ bodyLimit }',
-      'hono/streaming': '{ stream, streamSSE }',
-      '@hono/node-server': '{ getRequestListener }',
-    },
-  },
-  { name: 'markdown-it', exports: { 'markdown-it': '{ default }' } },
-  {
-    name: 'preact',
-    isForBrowser: true,
-    exports: {
-      preact: '*',
-      'preact/hooks': '*',
-      'preact/jsx-runtime': '*',
-      '@preact/signals': '*',
-    },
-  },
-];
-const vendorFile = (name) => join(out, 'vendor', `${name}.js`);
-const VENDOR_ALIASES = Object.fromEntries(
-  VENDORED.filter(({ isForBrowser }) => !isForBrowser).flatMap(({ name, exports }) =>
-    Object.keys(exports).map((module) => [module, `#${name}`]),
-  ),
-);
-
-/**
  * These are compiled into the code that uses them, and stay dependencies for their licences and
  * for the site. A worker with restricted permissions needs the first, and may not read the packages
  * beside this one. The others have a hundred files, whose loading would slow down every command.
@@ -131,10 +96,8 @@ export async function build() {
       faultlab: './grader/index.ts',
       'faultlab/node': './grader/node.ts',
       'faultlab/kit': './labs/kit/index.ts',
-      ...VENDOR_ALIASES,
       ...INLINED,
     },
-    external: Object.values(VENDOR_ALIASES),
     write: false,
     logLevel: 'silent',
   };
@@ -202,11 +165,7 @@ export async function build() {
   const outputFiles = built.flatMap((result) => result.outputFiles);
   for (const { path, contents } of outputFiles) writeAtomically(path, Buffer.from(contents));
   writeAtomically(join(out, '.npmignore'), Buffer.from(hiddenOutputs(built[0].metafile)));
-  await bundleVendored();
-  const kept = new Set([
-    ...VENDORED.map(({ name }) => vendorFile(name)),
-    ...outputFiles.map(({ path }) => path),
-  ]);
+  const kept = new Set(outputFiles.map(({ path }) => path));
   for (const entry of readdirSync(out, { withFileTypes: true, recursive: true })) {
     const path = join(entry.parentPath, entry.name);
     // A concurrent build may remove the file first.
@@ -220,7 +179,7 @@ export async function build() {
     hash.update(`${relative(out, path)}\0`).update(contents);
   const version = hash.digest('hex');
   writeAtomically(join(out, '.hash'), Buffer.from(version));
-  await writeCommandHelp(version);
+  await writeDeclarations(version);
   const overview = await import(`${pathToFileURL(join(out, 'grader/lab/overview.js'))}?${version}`);
   writeAtomically(overview.OVERVIEWS_FILE, Buffer.from(await overview.formatOverviews()));
   // The stamp has the start time, so a source that changed during the build counts as newer.
@@ -244,73 +203,13 @@ function hiddenOutputs({ outputs }) {
     .join('');
 }
 
-/**
- * Bundles the libraries, with the licences of all that they contain. A checkout without development
- * packages keeps the last bundles, or gets ones that say what is missing.
- */
-async function bundleVendored() {
-  const installed = VENDORED.filter(({ name }) => existsSync(join(root, 'node_modules', name)));
-  const inputs = (await Promise.all(installed.map(bundleLibrary))).flat();
-  for (const library of VENDORED)
-    if (!existsSync(vendorFile(library.name)))
-      writeAtomically(vendorFile(library.name), stubOf(library));
-  if (installed.length === 0) return;
-  const packages = inputs.flatMap(
-    (path) => /^.*node_modules\/(@[^/]+\/)?[^/]+/.exec(path)?.[0] ?? [],
-  );
-  const licences = [...new Set(packages)].sort().map((folder) => {
-    const file = readdirSync(join(root, folder)).find((name) => /^licen[cs]e/i.test(name));
-    return `${folder.replace(/^.*node_modules\//, '')}\n\n${readFileSync(join(root, folder, file), 'utf8')}`;
-  });
-  writeAtomically(join(out, 'vendor', 'LICENSES.txt'), Buffer.from(licences.join('\n\n')));
-}
-
-/** Returns the paths of the files that went into the bundle. */
-async function bundleLibrary({ name, exports, isForBrowser }) {
-  const lines = Object.entries(exports).map(
-    ([module, names]) => `export ${names} from '${module}';`,
-  );
-  // Some of the packages are CommonJS.
-  const defineRequire =
-    "import { createRequire } from 'node:module'; const require = createRequire(import.meta.url);";
-  const { outputFiles, metafile } = await bundle({
-    absWorkingDir: root,
-    stdin: { contents: lines.join('\n'), resolveDir: root },
-    ...(isForBrowser
-      ? { platform: 'browser' }
-      : { platform: 'node', banner: { js: defineRequire } }),
-    bundle: true,
-    minify: true,
-    lineLimit: 1000,
-    format: 'esm',
-    metafile: true,
-    write: false,
-  });
-  writeAtomically(vendorFile(name), Buffer.from(outputFiles[0].contents));
-  return Object.keys(metafile.inputs);
-}
-
-/** A module with the library's exports, each of which throws when it is called. */
-function stubOf({ name, exports }) {
-  const error = `this needs the development package ${name}: run npm ci without --omit=dev`;
-  const names = Object.values(exports).flatMap((list) => list.match(/\w+/g) ?? []);
-  const list = names.map((each) => `missing as ${each}`).join(', ');
-  return Buffer.from(`function missing() { throw new Error('${error}'); }\nexport { ${list} };\n`);
-}
-
-/** Stores the declarations and the help, so that `--help` and usage errors load no command. */
-async function writeCommandHelp(version) {
-  const { collectDeclarations, main } = await import(
+/** Stores the declarations of the commands, so that `--help` and usage errors load no command. */
+async function writeDeclarations(version) {
+  const { collectDeclarations } = await import(
     `${pathToFileURL(join(out, 'cli', 'main.js'))}?${version}`
   );
   const declarations = JSON.stringify(await collectDeclarations());
   writeAtomically(join(out, 'cli', 'declarations.json'), Buffer.from(declarations));
-  let help = '';
-  const add = (text) => {
-    help += text;
-  };
-  await main(['--help'], { out: add, err: add });
-  writeAtomically(join(out, 'cli', 'help.txt'), Buffer.from(help));
 }
 
 /**

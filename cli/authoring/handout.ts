@@ -4,7 +4,7 @@ import { basename, join } from 'node:path';
 import type { Requirement } from '../../grader/authoring/check.ts';
 import type { Lab } from '../../grader/lab/lab.ts';
 import type { Mutant } from '../../grader/lab/mutant.ts';
-import { readText, writeAtomically } from '../../grader/os/files.ts';
+import { readExactText, writeAtomically } from '../../grader/os/files.ts';
 import { courseRootOf, labFolder } from '../../grader/os/paths.ts';
 import { findBlocks, rewriteBlocks } from './blocks.ts';
 import { handoutBlocks, LAB_PAGES } from './handout-blocks.ts';
@@ -27,7 +27,7 @@ export async function checkGeneratedBlocks(
   const rewrittenBlocks: string[] = [];
   const files = LAB_PAGES.map((name) => join(labFolder(lab.slug), name));
   for (const file of files.filter(existsSync)) {
-    const page = readText(file);
+    const page = readExactText(file);
     let newPage: string;
     try {
       newPage = await rewriteBlocks(page, handoutBlocks(lab, mutants), courseRootOf(lab.slug));

@@ -1,6 +1,5 @@
 /** Sample outputs for pages. Each comes from a real run, so it shows what a reader will see. */
 import { join } from 'node:path';
-import { createColors } from 'picocolors';
 import { grade } from '../../grader/grading/grade.ts';
 import type { SeedChoice } from '../../grader/grading/options.ts';
 import { asSimulated, findScenario, type Lab } from '../../grader/lab/lab.ts';
@@ -12,11 +11,12 @@ import { chartLines } from '../../grader/report/chart.ts';
 import { failureLines, type Style } from '../../grader/report/terminal.ts';
 import type { Report } from '../../grader/results/report.ts';
 import { openSession } from '../../grader/runners/simulation/open.ts';
+import { NO_COLOURS } from '../../grader/text/colours.ts';
 import { describeStubs } from '../grading/stubs.ts';
 import { referenceFoldersOf } from '../workspace/select.ts';
 import { codeBlock, consoleBlock } from './markdown.ts';
 
-const STYLE: Style = { colours: createColors(false), command: 'npx lab' };
+const STYLE: Style = { colours: NO_COLOURS, command: 'npx lab' };
 
 const referencesFor = (lab: Lab) => referenceFoldersOf(lab, lab.uses?.join(','));
 

@@ -2,12 +2,12 @@
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { createColors } from 'picocolors';
 import { expect, onTestFinished, test } from 'vitest';
 import type { ResultLine } from '../../grader/course/results.ts';
 import { readRoster } from '../../grader/course/roster.ts';
 import { problemReport } from '../../grader/grading/assemble.ts';
 import { loadLab } from '../../grader/lab/load.ts';
+import { NO_COLOURS } from '../../grader/text/colours.ts';
 import { reportBatch } from './batch-report.ts';
 import { OpenTerm } from './term.ts';
 
@@ -40,7 +40,7 @@ test('a class of 3,000 ends with a summary that fits the screen', { tags: ['long
   });
   const lines: string[] = [];
   const print = (...texts: string[]) => void lines.push(...texts);
-  const style = { colours: createColors(false), command: 'lab' };
+  const style = { colours: NO_COLOURS, command: 'lab' };
   const ui = { out: print, err: print, interactive: false, style, command: 'lab' };
   const out = join(folder, 'grades');
   expect(

@@ -146,7 +146,7 @@ function readAnswers(file: string, names: readonly string[]): Map<string, string
     const bytes = readBounded(file, ANSWERS_BYTES_MAX);
     if (bytes === undefined)
       throw new RosterError(`it is larger than ${ANSWERS_BYTES_MAX / 2 ** 20} MiB`);
-    return answersIn(readTable(rosterTextOf(bytes).text), names);
+    return answersIn(readTable(rosterTextOf(bytes)), names);
   } catch (error) {
     if (!(error instanceof RosterError)) throw error;
     const advice = error.advice ?? 'give a table with the columns student, q1, q2 and so on';

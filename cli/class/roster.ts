@@ -37,7 +37,7 @@ export const ROSTER_OPTIONS = {
   encoding: {
     type: 'text',
     value: 'name',
-    help: 'the encoding of the roster, if names look wrong: windows-1250',
+    help: 'the encoding of the roster: windows-1250 (default: UTF-8)',
   },
   graceHours: {
     type: 'count',

@@ -6,7 +6,7 @@ const SECRET_BYTES_MIN = 16;
 
 /** @throws {UsageError} if the file cannot be read, or the secret could be guessed */
 export function readSecret(file: string): string {
-  // The secret is always read as UTF-8: detecting its encoding could change the seeds.
+  // Any bytes will do, and reading them in another way would change the seeds.
   const secret = readOrThrowUsageError(file).toString().trim();
   if (Buffer.byteLength(secret) >= SECRET_BYTES_MIN) return secret;
   throw new UsageError({

@@ -12,11 +12,10 @@ import {
 } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
-import iconv from 'iconv-lite';
-import { createColors } from 'picocolors';
 import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
 import { labFolder, solutionFolder } from '../../grader/os/paths.ts';
 import { formats } from '../../grader/report/formats/index.ts';
+import { NO_COLOURS } from '../../grader/text/colours.ts';
 import type { Ui } from '../terminal/ui.ts';
 import { command as batch } from './batch.ts';
 import { command as grade } from './grade.ts';
@@ -30,7 +29,7 @@ const ui: Ui = {
   out: (...lines) => void outputLines.push(...lines),
   err: (...lines) => void outputLines.push(...lines),
   interactive: false,
-  style: { colours: createColors(false), command: 'lab' },
+  style: { colours: NO_COLOURS, command: 'lab' },
   command: 'lab',
 };
 beforeEach(() => {
@@ -205,16 +204,13 @@ describe('lab batch', () => {
     expect(outputLines.join('\n')).toMatch(/^Regraded .*lab compare\s+\S+replaced.1\s+\S*grades$/m);
   });
 
-  test('names keep their bytes in the gradebook if the code page is guessed', LONG, async () => {
+  test('the gradebook is UTF-8, whatever the roster is', LONG, async () => {
     writeBrokenSubmission('ada');
-    const [roster, bytes] = [
-      join(tempFolder, 'czech.csv'),
-      (text: string) => iconv.encode(text, 'windows-1250'),
-    ];
-    writeFileSync(roster, bytes('student,name\nada,Dvořák\n'));
-    await runBatch('', { roster, lab: 'kv-server' });
-    expect(readFileSync(inGrades('gradebook.csv'))).toEqual(
-      bytes('student,name,kv-server\nada,Dvořák,0\n'),
+    const roster = join(tempFolder, 'czech.csv');
+    writeFileSync(roster, 'student,name\nada,Dvo\xf8\xe1k\n', 'latin1');
+    await runBatch('', { roster, lab: 'kv-server', encoding: 'windows-1250' });
+    expect(readFileSync(inGrades('gradebook.csv'), 'utf8')).toBe(
+      '\ufeffstudent,name,kv-server\nada,Dvořák,0\n',
     );
   });
 

@@ -10,12 +10,12 @@ import {
 } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { createColors } from 'picocolors';
 import { afterAll, beforeAll, beforeEach, expect, test, vi } from 'vitest';
 import { grade } from '../../grader/grading/grade.ts';
 import { generateQuestions as questionsFor } from '../../grader/grading/replay.ts';
 import { gradeAnswers } from '../../grader/questions/answers.ts';
 import type { Question } from '../../grader/questions/question.ts';
+import { NO_COLOURS } from '../../grader/text/colours.ts';
 import type { Ui } from '../terminal/ui.ts';
 import { requireSolution } from '../workspace/root.ts';
 import { readState } from '../workspace/state.ts';
@@ -60,7 +60,7 @@ async function runExplain(
     out: (...newLines) => void lines.push(...newLines),
     err: () => {},
     interactive: false,
-    style: { colours: createColors(false), command: 'lab' },
+    style: { colours: NO_COLOURS, command: 'lab' },
     command: 'lab',
   };
   try {

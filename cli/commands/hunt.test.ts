@@ -1,8 +1,8 @@
 import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { createColors } from 'picocolors';
 import { afterAll, beforeAll, expect, test, vi } from 'vitest';
+import { NO_COLOURS } from '../../grader/text/colours.ts';
 import mutants from '../../solutions/raft/mutants.ts';
 import { chooseRun } from '../runs/choose-run.ts';
 import { requireSolution } from '../workspace/root.ts';
@@ -37,7 +37,7 @@ async function runHunt(
     out: (...newLines: string[]) => void lines.push(...newLines),
     err: () => {},
     interactive: false,
-    style: { colours: createColors(false), command: 'lab' },
+    style: { colours: NO_COLOURS, command: 'lab' },
     command: 'lab',
   };
   const code = await command.run(ui, { lab, which: selectors, jobs: 1, ...options });

@@ -4,7 +4,7 @@
  */
 import { existsSync, readdirSync, readFileSync, realpathSync, statSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
-import { makeFolders, readText, writeAtomically } from '../../grader/os/files.ts';
+import { makeFolders, readExactText, writeAtomically } from '../../grader/os/files.ts';
 import { replaceFiles } from '../../grader/os/replace-files.ts';
 import { isFaultlabRoot } from '../../grader/os/root.ts';
 import { stateFile } from '../../grader/os/workspace.ts';
@@ -98,7 +98,7 @@ function createRoot(folder: string): string {
 /** Adds the missing lines to `.gitignore`. Returns whether there were any. */
 function updateGitignore(root: string): boolean {
   const file = join(root, '.gitignore');
-  const lines = existsSync(file) ? readText(file).trimEnd().split('\n') : [];
+  const lines = existsSync(file) ? readExactText(file).trimEnd().split('\n') : [];
   const missingLines = GITIGNORE_PATTERNS.filter((line) => !lines.includes(line));
   if (missingLines.length > 0) writeAtomically(file, `${[...lines, ...missingLines].join('\n')}\n`);
   return missingLines.length > 0;

@@ -1,8 +1,8 @@
 import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { createColors } from 'picocolors';
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
+import { NO_COLOURS } from '../../grader/text/colours.ts';
 import type { Ui } from '../terminal/ui.ts';
 import { readState, type State } from '../workspace/state.ts';
 import { command as list } from './list.ts';
@@ -12,7 +12,7 @@ const ui: Ui = {
   out: () => {},
   err: () => {},
   interactive: false,
-  style: { colours: createColors(false), command: 'lab' },
+  style: { colours: NO_COLOURS, command: 'lab' },
   command: 'lab',
 };
 const best = { lab: 5, parts: { A: 5 }, scenarios: { A1: 5 } };
@@ -40,7 +40,7 @@ afterEach(() => {
 it.each([
   ['as it was exported', Buffer.from(text)],
   ['with Windows line endings', Buffer.from(text.replaceAll('\n', '\r\n'))],
-  ['saved as UTF-16', Buffer.from(`\ufeff${text}`, 'utf16le')],
+  ['with a byte-order mark', Buffer.from(`\ufeff${text}`)],
 ])('progress %s is imported without loss, and can be exported again', async (_, bytes) => {
   writeFileSync('in.json', bytes);
   expect(await list.run(ui, { import: 'in.json' })).toBe(0);
@@ -62,8 +62,10 @@ it('damage is reported, and the rest is imported', async () => {
 it.each([
   ['package.json', 'holds no progress: version is missing; allowed: 1'],
   ['later.json', 'has version 2; this lab reads version 1'],
+  ['utf-16.json', 'it is not text in UTF-8\n  do: save it as UTF-8'],
   ['nowhere.json', 'cannot be read: ENOENT'],
 ])('%s is refused, and nothing is written', async (file, message) => {
+  writeFileSync('utf-16.json', `\ufeff${text}`, 'utf16le');
   writeFileSync('later.json', '{"version": 2, "labs": {}}');
   await expect(list.run(ui, { import: file })).rejects.toThrow(message);
   expect(existsSync('.lab')).toBe(false);

@@ -10,7 +10,7 @@ import {
 import { parseSeedSet, type SeedSet } from '../../grader/grading/seed-set.ts';
 import { loadCourse } from '../../grader/lab/course-file.ts';
 import { isServerLab } from '../../grader/lab/lab.ts';
-import { readText, writeAtomically } from '../../grader/os/files.ts';
+import { readExactText, writeAtomically } from '../../grader/os/files.ts';
 import { packLatePolicy } from '../class/autograder.ts';
 import {
   COURSE_OPTIONS,
@@ -158,7 +158,7 @@ export const command = defineCommand({
  * Enforces `seedsMax` by truncating the seed set, since a scenario uses only seeds from the set.
  */
 function seedSetText(file: string | undefined, seedsMax: number | undefined): string | undefined {
-  const text = file === undefined ? undefined : readText(file);
+  const text = file === undefined ? undefined : readExactText(file);
   if (seedsMax === undefined) return text;
   const publicSeeds = Array.from({ length: PUBLIC_SEED_COUNT }, (_, i) => i + 1);
   const set: SeedSet =

@@ -1,5 +1,5 @@
-import { createColors } from 'picocolors';
 import { expect, test, vi } from 'vitest';
+import { NO_COLOURS } from '../../grader/text/colours.ts';
 import { command } from './replay.ts';
 
 vi.setConfig({ testTimeout: 120_000 });
@@ -7,7 +7,7 @@ vi.setConfig({ testTimeout: 120_000 });
 async function replayFigure8(filter: { from?: number } = {}): Promise<string> {
   const lines: string[] = [];
   const out = (...newLines: string[]) => void lines.push(...newLines);
-  const style = { colours: createColors(false), command: 'lab' };
+  const style = { colours: NO_COLOURS, command: 'lab' };
   const ui = { out, err: out, interactive: false, style, command: 'lab' };
   const run = { lab: 'raft', scenario: 'B4', seed: 1, mutant: 'commits-old-term-entries' };
   expect(await command.run(ui, { ...run, ...filter })).toBe(1);

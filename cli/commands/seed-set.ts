@@ -10,7 +10,7 @@ import {
   SEED_SET_NAME_LENGTH_MAX,
   type SeedSet,
 } from '../../grader/grading/seed-set.ts';
-import { decode, isUnicode } from '../../grader/text/decode.ts';
+import { readExactText } from '../../grader/os/files.ts';
 import { readOrThrowUsageError, readSecret } from '../class/secret.ts';
 import { defineCommand } from '../command.ts';
 import { UsageError } from '../terminal/errors.ts';
@@ -75,13 +75,7 @@ function verifyCommitment(ui: Ui, file: string, hash: string | undefined): numbe
 }
 
 function readSeedSet(file: string): SeedSet {
-  const bytes = readOrThrowUsageError(file);
-  const text = decode(bytes);
-  // A wrong code page would corrupt the name, so a genuine set would fail the hash check.
-  if (!isUnicode(bytes) || text.includes('\ufffd')) {
-    const problem = `${JSON.stringify(file)} is neither UTF-8 nor UTF-16`;
-    throw new UsageError({ problem, advice: 'save it as UTF-8, or make it again from the secret' });
-  }
+  const text = readExactText(file, readOrThrowUsageError(file));
   try {
     return parseSeedSet(text);
   } catch (error) {

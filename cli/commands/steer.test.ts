@@ -3,8 +3,8 @@ import { cpSync, mkdtempSync, readFileSync, realpathSync, rmSync, writeFileSync 
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { Readable } from 'node:stream';
-import { createColors } from 'picocolors';
 import { afterAll, beforeAll, beforeEach, describe, expect, test, vi } from 'vitest';
+import { NO_COLOURS } from '../../grader/text/colours.ts';
 import { loadSteerableLab } from '../steering/program.ts';
 import { saveScenario } from '../steering/save.ts';
 import type { Ui } from '../terminal/ui.ts';
@@ -39,7 +39,7 @@ afterAll(() => {
 /** Returns what a command prints, and last its exit code or its error. */
 async function outputOf(run: (ui: Ui) => Promise<number>): Promise<string> {
   const lines: string[] = [];
-  const style = { colours: createColors(false), command: 'lab' };
+  const style = { colours: NO_COLOURS, command: 'lab' };
   const out = (...newLines: readonly string[]) => void lines.push(...newLines);
   const exitLine = await run({ out, err() {}, interactive: false, style, command: 'lab' }).then(
     (code) => `exit ${code}`,
@@ -136,7 +136,7 @@ describe('lab steer', { tags: ['long'], timeout: 300_000 }, () => {
   });
 
   test.each([
-    ['is in UTF-16', Buffer.from('\ufeffexport default [];', 'utf16le'), 'is not in UTF-8'],
+    ['is in UTF-16', Buffer.from('\ufeffexport default [];', 'utf16le'), 'is not text in UTF-8'],
     ['has no plain list', Buffer.from('export default [];'), "do: 'begin', operation: 'pay'"],
     [
       'does not compile',

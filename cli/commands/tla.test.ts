@@ -76,8 +76,9 @@ test('an algorithm is translated in place, byte for byte', async () => {
     const algorithm =
       '(* caf\u00e9\r\n--algorithm Count variables x; begin x := 1; end algorithm *)\r\n';
     const text = `---- MODULE Count ----\r\n${algorithm}====`;
-    // In Latin-1, é is one byte.
     writeFileSync(spec, text, 'latin1');
+    await expect(runTla(spec, {}, 'translate')).rejects.toThrow('it is not text in UTF-8');
+    writeFileSync(spec, text);
     const { code, out } = await runTla(spec, {}, 'translate');
     expect(code).toBe(0);
     expect(out).toMatchInlineSnapshot(`
@@ -87,15 +88,15 @@ test('an algorithm is translated in place, byte for byte', async () => {
             SPECIFICATION Spec
             CONSTANT defaultInitValue = defaultInitValue"
     `);
-    const translatedSource = readFileSync(spec, 'latin1');
+    const translatedSource = readFileSync(spec, 'utf8');
     expect(translatedSource.replace(/\\\* BEGIN[\s\S]*END TRANSLATION\r\n/, '')).toBe(text);
     expect((await runTla(spec, {}, 'translate')).out).toContain('had this translation already');
-    expect(readFileSync(spec, 'latin1')).toBe(translatedSource);
+    expect(readFileSync(spec, 'utf8')).toBe(translatedSource);
 
     const invalidSource = text.replace('x := 1', 'x = 1');
-    writeFileSync(spec, invalidSource, 'latin1');
+    writeFileSync(spec, invalidSource);
     await expect(runTla(spec, {}, 'translate')).rejects.toThrow('Count.tla:3:');
-    expect(readFileSync(spec, 'latin1')).toBe(invalidSource);
+    expect(readFileSync(spec, 'utf8')).toBe(invalidSource);
   } finally {
     rmSync(folder, { recursive: true });
   }

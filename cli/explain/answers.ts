@@ -3,7 +3,7 @@
  */
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import { readText, writeAtomically } from '../../grader/os/files.ts';
+import { readExactText, readText, writeAtomically } from '../../grader/os/files.ts';
 import {
   ANSWERS_FILE,
   type AnswersFile,
@@ -14,6 +14,7 @@ import {
 import { type Question, validateAnswerFormat } from '../../grader/questions/question.ts';
 import type { AnsweredQuestion } from '../../grader/results/report.ts';
 import { wrap } from '../../grader/results/text.ts';
+import { EncodingError } from '../../grader/text/decode.ts';
 import { UsageError } from '../terminal/errors.ts';
 import type { Ui } from '../terminal/ui.ts';
 import { backUpCorruptFile, trySave, warnOfCorruption } from '../workspace/file-warnings.ts';
@@ -134,8 +135,9 @@ export function parseAnswer(
 export function readAnswerArgs(file: string): string[] {
   let text: string;
   try {
-    text = readText(file);
+    text = readExactText(file);
   } catch (error) {
+    if (error instanceof EncodingError) throw error;
     const problem = `${JSON.stringify(file)} cannot be read: ${(error as Error).message}`;
     throw new UsageError({ problem, advice: 'give a file with lines such as q1=b' });
   }

@@ -2,7 +2,7 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import type { SimulatedLab } from '../../grader/lab/lab.ts';
-import { readText, writeAtomically } from '../../grader/os/files.ts';
+import { readExactText, readText, writeAtomically } from '../../grader/os/files.ts';
 import type { QuestionSheet } from '../../grader/questions/sheet.ts';
 import { explainedRuns } from '../../grader/questions/sheet.ts';
 import { scenarioIdIn, WRITE_UP_FILE, writeUpTemplate } from '../../grader/questions/write-up.ts';
@@ -24,6 +24,8 @@ export function readOrCreateWriteUp(ui: Ui, lab: SimulatedLab, folder: string): 
   const text = readText(file);
   const runId = scenarioIdIn(text);
   if (runId !== undefined && ids.includes(runId)) return text;
+  // In UTF-16 no line is found, and then the encoding is the thing to mend.
+  readExactText(file);
   const problem =
     runId === undefined
       ? `${displayPath(file)} has no line such as "Run: ${ids[0]}"`

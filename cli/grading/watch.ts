@@ -9,7 +9,7 @@ import { UsageError } from '../terminal/errors.ts';
 import type { Ui } from '../terminal/ui.ts';
 import { formatNextSteps, suggestNextSteps } from '../workspace/next-step.ts';
 import { addOwnScenarios } from '../workspace/own-scenarios.ts';
-import { watchSaves } from '../workspace/source-hashes.ts';
+import { watchSaves } from '../workspace/saves.ts';
 import { displayPath } from '../workspace/workspace.ts';
 import { replaySavedFailures } from './saved-failures.ts';
 import { runTest, type TestRequest } from './test-run.ts';
@@ -58,7 +58,14 @@ class WatchSession {
       this.#reject = reject;
     });
     const { lab, options } = this.#request;
-    this.#stopWatching = watchSaves(lab, options, () => this.#test(this.#focusedScenario));
+    this.#stopWatching = watchSaves(lab, options, {
+      onSave: () => this.#test(this.#focusedScenario),
+      onError: ({ message }) =>
+        this.#ui.err(
+          `lab: saves may go unnoticed: ${message}`,
+          '  do: set CHOKIDAR_USEPOLLING=1, and start again',
+        ),
+    });
     process.once('SIGINT', this.#onSignal);
     process.once('SIGTERM', this.#onSignal);
     if (this.#ui.interactive) {

@@ -738,8 +738,18 @@ test.each([
 });
 
 test.each([
-  ['it is a zip archive', Buffer.from('PK\u0003\u0004\0\0\0\u0001')],
-  ['it is not a text file', Buffer.of(1, 2, 3, 0, 9, 9, 9, 9)],
+  [':1: it is a zip archive', Buffer.from('PK\u0003\u0004\0\0\0\u0001')],
+  [': it is not text in UTF-8', Buffer.of(1, 2, 3, 0, 9, 9, 9, 9)],
 ])('a binary file is refused: %s', async (problem, bytes) => {
-  expect(await check(bytes, { model: 'kv' })).toContain(`history:1: ${problem}`);
+  expect(await check(bytes, { model: 'kv' })).toContain(`history${problem}`);
+});
+
+test.each([
+  ['windows-1252', 'latin1'],
+  ['utf-16le', 'utf16le'],
+] as const)('a history in %s is read only with --encoding', async (encoding, nodeName) => {
+  const text = `{:process 0, :type :invoke, :f :read}\n{:process 0, :type :ok, :f :read, :value "é"}`;
+  const [bytes, model] = [Buffer.from(text, nodeName), 'register'];
+  expect(await check(bytes, { model })).toMatch(/not text in UTF-8\n.*--encoding/);
+  expect(await check(bytes, { model, encoding })).toMatch(/^✗.*"é"/s);
 });

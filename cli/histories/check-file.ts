@@ -10,6 +10,7 @@ import { type CheckSpec, isTransactionSpec } from '../../grader/checkers/spec.ts
 import { runChecker } from '../../grader/checkers/verify.ts';
 import { sanitize } from '../../grader/results/sanitize.ts';
 import { plural, wrap, wrapIndented } from '../../grader/results/text.ts';
+import { EncodingError, NAME_THE_ENCODING } from '../../grader/text/decode.ts';
 import { UsageError } from '../terminal/errors.ts';
 import { reportObjects } from './objects.ts';
 import { parseCheckOptions } from './options.ts';
@@ -54,6 +55,7 @@ async function readAndCheck(
   const { request, limitation, ...recording } = await readRequest(
     file,
     await parseCheckOptions(options),
+    options.encoding,
     onProgress,
   );
   onProgress(`checking ${plural(request.recordedCount, 'operation')}`);
@@ -86,11 +88,16 @@ async function readAndCheck(
 /**
  * The result does not retain the raw operations, which take as much memory as the converted ones.
  */
-async function readRequest(file: string, requestedSpec: CheckSpec, onProgress: OnProgress) {
+async function readRequest(
+  file: string,
+  requestedSpec: CheckSpec,
+  encoding: string | undefined,
+  onProgress: OnProgress,
+) {
   const reader = new HistoryReader(
     isTransactionSpec(requestedSpec) ? transactionCompactor() : undefined,
   );
-  await readInto(reader, file, onProgress);
+  await readInto(reader, file, encoding, onProgress);
   const { operations, showTime, times, annotations } = reader.end();
   if (operations.length === 0) {
     const problem = 'there is no operation of a client in it, so nothing can be judged';
@@ -120,6 +127,11 @@ function usageErrorOf(error: unknown, file: string, { model }: CheckHistoryOptio
     return new UsageError({
       problem: `${file}:${error.line}: ${error.message}`,
       advice: error.advice ?? advice,
+    });
+  if (error instanceof EncodingError)
+    return new UsageError({
+      problem: `${file}: ${error.message}`,
+      advice: `give a history in UTF-8, or ${NAME_THE_ENCODING}`,
     });
   if (error instanceof MalformedHistory)
     return new UsageError({ problem: `${file}: ${error.message}`, advice });

@@ -5,7 +5,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { createGunzip } from 'node:zlib';
 import { HistoryError } from '../../grader/checkers/formats/parser.ts';
 import type { HistoryReader } from '../../grader/checkers/formats/read.ts';
-import { decodeStream } from '../../grader/text/decode.ts';
+import { createDecoder, requireNoZeros } from '../../grader/text/decode.ts';
 import { UsageError } from '../terminal/errors.ts';
 import { STANDARD_INPUT } from './request.ts';
 
@@ -14,27 +14,24 @@ const RETRY_MS = 5;
 /** A binary file has a zero among this many characters at its start. */
 const SAMPLE_CHARS = 4096;
 
-/** @throws {HistoryError | UsageError} */
+/** @throws {EncodingError | HistoryError | UsageError} */
 export async function readInto(
   reader: HistoryReader,
   file: string,
+  encoding: string | undefined,
   onProgress: (text: string) => void,
 ): Promise<void> {
+  const decodePiece = createDecoder(encoding);
   let isFirst = true;
-  for await (const text of decodeStream(gunzipIfNeeded(readChunks(file, onProgress)))) {
-    if (isFirst) requireText(text.slice(0, SAMPLE_CHARS));
+  for await (const chunk of gunzipIfNeeded(readChunks(file, onProgress))) {
+    if (isFirst && chunk.toString('latin1', 0, 4) === 'PK\u0003\u0004')
+      throw new HistoryError(1, 'it is a zip archive: unpack it first');
+    const text = decodePiece(chunk, false);
+    if (isFirst) requireNoZeros(text.slice(0, SAMPLE_CHARS), encoding);
     isFirst = false;
     reader.push(text);
   }
-}
-
-function requireText(start: string): void {
-  if (!start.includes('\0')) return;
-  const isZip = start.startsWith('PK\u0003\u0004');
-  throw new HistoryError(
-    1,
-    isZip ? 'it is a zip archive: unpack it first' : 'it is not a text file',
-  );
+  reader.push(decodePiece(new Uint8Array(), true));
 }
 
 async function* readChunks(

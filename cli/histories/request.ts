@@ -20,6 +20,11 @@ export const CHECK_HISTORY_OPTIONS = {
   },
   total: { type: 'count', value: 'amount', min: 0, help: 'the sum of the balances of a bank' },
   allowNegative: { type: 'flag', help: 'let the balances of a bank fall below 0' },
+  encoding: {
+    type: 'text',
+    value: 'name',
+    help: 'the encoding, if it is not UTF-8: windows-1252',
+  },
   steps: {
     type: 'count',
     value: 'count',

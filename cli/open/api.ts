@@ -11,16 +11,16 @@ import type { TestMessage } from '../../grader/app/protocol.ts';
 import { LabLoadError } from '../../grader/lab/load-error.ts';
 import { UsageError } from '../terminal/errors.ts';
 import type { Ui } from '../terminal/ui.ts';
+import { watchSaves } from '../workspace/saves.ts';
 import { findLab } from '../workspace/select.ts';
 import { setUpLab } from '../workspace/set-up-lab.ts';
-import { POLL_MS } from '../workspace/source-hashes.ts';
 import { parseBody } from './body.ts';
 import { fetchLiveClusters } from './clusters.ts';
 import { followTrack, markHintRead, readProgress } from './progress.ts';
 import { QuizService } from './questions.ts';
 import { replayInWorker } from './replays.ts';
 import { addSteeringRoutes } from './steering.ts';
-import { readSourceHashes, testSubmission } from './test-submission.ts';
+import { readSourceHashes, sourceFoldersOf, testSubmission } from './test-submission.ts';
 
 const BODY_BYTES_MAX = 1_000_000;
 /** How long a page waits for a save in one request. It looks at the answers in between. */
@@ -51,9 +51,10 @@ export function createApi(ui: Ui, root: string): Hono {
   api.get('/labs/:lab/sources', async (c) => c.json(readSourceHashes(root, await labOf(c))));
   api.post('/labs/:lab/save', async (c) => {
     const [lab, { code }] = [await labOf(c), await parseBody(c, saveSchema)];
-    const endMs = performance.now() + SAVE_WAIT_MS;
-    while (readSourceHashes(root, lab).code === code && performance.now() < endMs)
-      await setTimeout(POLL_MS);
+    const { promise, resolve } = Promise.withResolvers<void>();
+    const folders = sourceFoldersOf(root, lab);
+    const stopWatching = watchSaves(lab, folders, { knownHash: code, onSave: resolve });
+    await Promise.race([promise, setTimeout(SAVE_WAIT_MS)]).finally(stopWatching);
     return c.json(null);
   });
   api.post('/labs/:lab/start', async (c) => {

@@ -25,12 +25,18 @@ import { displayPath, requireWorkFolder, workFolder } from '../workspace/workspa
 const SEEDS = { mode: 'test' } as const;
 
 export function readSourceHashes(root: string, lab: Lab): SourceHashes {
-  const submission = workFolder(root, lab.slug);
+  const folders = sourceFoldersOf(root, lab);
+  const { submission } = folders;
   return {
-    code: hashSources(lab, { submission, uses: resolveReferences(root, lab) }),
+    code: hashSources(lab, folders),
     answers: hashFiles(submission, [join(submission, ANSWERS_FILE)]),
   };
 }
+
+export const sourceFoldersOf = (root: string, lab: Lab) => ({
+  submission: workFolder(root, lab.slug),
+  uses: resolveReferences(root, lab),
+});
 
 export async function testSubmission(
   root: string,

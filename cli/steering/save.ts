@@ -1,12 +1,10 @@
 /** Adds a steered run to `work/<lab>/my.scenarios.ts`. The file is never left broken. */
-import { isUtf8 } from 'node:buffer';
 import { existsSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { type Lab, scenariosOf } from '../../grader/lab/lab.ts';
 import { OWN_SCENARIOS_FILE, type SteeredScenario } from '../../grader/lab/own-scenario.ts';
-import { writeAtomically } from '../../grader/os/files.ts';
+import { readExactText, writeAtomically } from '../../grader/os/files.ts';
 import { appendScenario, describeAppendFailure } from '../../grader/steering/source.ts';
-import { encodingOf } from '../../grader/text/decode.ts';
 import { UsageError } from '../terminal/errors.ts';
 import { withWorkLock } from '../workspace/lock.ts';
 import { addOwnScenarios } from '../workspace/own-scenarios.ts';
@@ -35,14 +33,8 @@ async function addScenario(
   const path = join(requireWorkFolder(root, lab), OWN_SCENARIOS_FILE);
   const file = displayPath(path);
   const originalBytes = existsSync(path) ? readFileSync(path) : undefined;
-  if (
-    originalBytes !== undefined &&
-    (encodingOf(originalBytes) !== 'UTF-8' || !isUtf8(originalBytes))
-  )
-    throw new UsageError({
-      problem: `${file} is not in UTF-8`,
-      advice: 'save it as UTF-8, and try again',
-    });
+  // The file is written back with its own mark and line ends, so its text is only checked here.
+  if (originalBytes !== undefined) readExactText(file, originalBytes);
   const source = appendScenario(originalBytes?.toString('utf8'), scenario);
   if (source === undefined) throw new UsageError(describeAppendFailure(file, scenario));
   writeAtomically(path, source);

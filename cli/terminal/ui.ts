@@ -1,7 +1,8 @@
 /** The output streams of a command, and what it may assume about its terminal. */
-import { createColors } from 'picocolors';
+import { styleText } from 'node:util';
 import type { Style } from '../../grader/report/terminal.ts';
 import { wrap } from '../../grader/results/text.ts';
+import { coloursOf } from '../../grader/text/colours.ts';
 import { commandName } from './command-name.ts';
 
 export interface Ui {
@@ -17,15 +18,13 @@ export interface Ui {
 }
 
 export function createUi(): Ui {
-  const { env, stdin, stdout } = process;
-  const usesColour =
-    !env.NO_COLOR && (Boolean(env.FORCE_COLOR) || (stdout.isTTY && env.TERM !== 'dumb'));
+  const { stdin, stdout } = process;
   const command = commandName();
   return {
     out: (...lines) => void stdout.write(lines.map((line) => `${line}\n`).join('')),
     err: (...lines) => void process.stderr.write(lines.map((line) => `${line}\n`).join('')),
     interactive: Boolean(stdin.isTTY && stdout.isTTY),
-    style: { colours: createColors(Boolean(usesColour)), command },
+    style: { colours: coloursOf((colour, text) => styleText(colour, text)), command },
     command,
   };
 }

@@ -8,7 +8,7 @@ import { tmpdir } from 'node:os';
 import { delimiter, join, resolve } from 'node:path';
 import { createInterface } from 'node:readline';
 import type { Readable } from 'node:stream';
-import { readText } from '../../grader/os/files.ts';
+import { readExactText } from '../../grader/os/files.ts';
 import { startTimeout } from '../../grader/os/limits.ts';
 import { withCleanup } from '../../grader/os/signals.ts';
 import { type CheckSummary, samplingNotes } from '../../grader/tla/check.ts';
@@ -30,7 +30,7 @@ import { isFile, readSources, type TlaSources } from './sources.ts';
 
 export function readTlcOutput(job: TlaJob, file: string): JobOutput {
   withSources(job, requireCurrentTranslations);
-  const output = isFile(file) ? outputOfTlc(job, parseMessages(readText(file))) : undefined;
+  const output = isFile(file) ? outputOfTlc(job, parseMessages(readExactText(file))) : undefined;
   if (output !== undefined) return output;
   throw new UsageError({
     problem: isFile(file)

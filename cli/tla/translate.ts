@@ -1,8 +1,7 @@
 /** `lab tla translate Spec.tla`: translates the PlusCal algorithm in a file, in place. */
-import { isUtf8 } from 'node:buffer';
 import { existsSync, readFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
-import { readText, writeAtomically } from '../../grader/os/files.ts';
+import { readExactText, readText, writeAtomically } from '../../grader/os/files.ts';
 import { explainError, TlaError, type Translation, translate } from '../../grader/tla/index.ts';
 import { UsageError } from '../terminal/errors.ts';
 import type { Ui } from '../terminal/ui.ts';
@@ -15,9 +14,9 @@ export interface TlaTranslateOptions {
 
 export function tlaTranslate(ui: Ui, file: string, options: TlaTranslateOptions): number {
   const bytes = readFileSync(file);
-  // The file is written back. As Latin-1, every byte that the translation does not touch is kept.
-  const encoding = isUtf8(bytes) ? 'utf8' : 'latin1';
-  const text = bytes.toString(encoding);
+  // The file is written back with its own mark and line ends, so its text is only checked here.
+  readExactText(file, bytes);
+  const text = bytes.toString();
   const name = basename(file);
   let translation: Translation;
   try {
@@ -31,7 +30,7 @@ export function tlaTranslate(ui: Ui, file: string, options: TlaTranslateOptions)
     ? join(newBackupFolder(findWorkspace(), basename(file, '.tla')), name)
     : undefined;
   if (backup !== undefined) writeAtomically(backup, bytes);
-  if (isChanged) writeAtomically(file, Buffer.from(translation.text, encoding));
+  if (isChanged) writeAtomically(file, translation.text);
   ui.out(isChanged ? `✓ ${name} has its translation` : `✓ ${name} had this translation already`);
   if (backup !== undefined)
     ui.out(

@@ -1,6 +1,7 @@
 /** Exports and imports progress between machines. An import keeps the best results of both. */
 import { existsSync } from 'node:fs';
-import { writeAtomically } from '../../grader/os/files.ts';
+import { readExactText, writeAtomically } from '../../grader/os/files.ts';
+import { EncodingError } from '../../grader/text/decode.ts';
 import { UsageError } from '../terminal/errors.ts';
 import type { Ui } from '../terminal/ui.ts';
 import { warnOfCorruption } from './file-warnings.ts';
@@ -40,9 +41,9 @@ export function importProgress(ui: Ui, root: string, file: string): number {
 
 function readProgressFile(file: string, advice: string): ReturnType<typeof readStateFile> {
   try {
-    return readStateFile(file);
+    return readStateFile(file, readExactText);
   } catch (error) {
-    if (error instanceof UsageError) throw error;
+    if (error instanceof UsageError || error instanceof EncodingError) throw error;
     const problem = `${JSON.stringify(file)} cannot be read: ${(error as Error).message}`;
     throw new UsageError({ problem, advice });
   }

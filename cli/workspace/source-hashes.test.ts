@@ -1,8 +1,10 @@
 import { cpSync, mkdirSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { withTempFolder } from '../../grader/submission/temp-folder.ts';
-import { hashSources, watchSaves } from './source-hashes.ts';
+import { watchSaves } from './saves.ts';
+import { hashSources } from './source-hashes.ts';
 
 const LAB = { uses: ['raft'] };
 
@@ -28,17 +30,38 @@ test.each([
   }),
 );
 
-test('saves are still reported after the folder was replaced by a copy', () =>
+test.each<[string, (folder: string) => void]>([
+  ['nothing else', () => {}],
+  ['its folder was removed', (folder) => rmSync(folder, { recursive: true })],
+  ['its folder was renamed', (folder) => renameSync(folder, `${folder}.old`)],
+  [
+    'its folder was replaced by a copy',
+    (folder) => {
+      cpSync(folder, `${folder}.new`, { recursive: true });
+      rmSync(folder, { recursive: true });
+      renameSync(`${folder}.new`, folder);
+    },
+  ],
+])('each change of a file is reported once, after %s', (_, disturb) =>
   withTempFolder(async (work) => {
-    const [submission, copy] = [join(work, 'kv-raft'), join(work, 'copy')];
-    write(join(submission, 'server.ts'), 'one');
+    const submission = join(work, 'kv-raft');
+    const file = join(submission, 'server.ts');
+    write(file, 'one');
     const onSave = vi.fn();
-    onTestFinished(watchSaves(LAB, { submission }, onSave));
-    cpSync(submission, copy, { recursive: true });
-    rmSync(submission, { recursive: true });
-    renameSync(copy, submission);
-    for (const [i, text] of ['two', 'six'].entries()) {
-      write(join(submission, 'server.ts'), text);
-      await expect.poll(() => onSave, { timeout: 20_000 }).toHaveBeenCalledTimes(i + 1);
+    const expectSaves = (count: number) =>
+      expect.poll(() => onSave, { timeout: 20_000, interval: 1 }).toHaveBeenCalledTimes(count);
+    // This hash is outdated, so the first call tells that the watcher is ready.
+    onTestFinished(watchSaves(LAB, { submission }, { knownHash: '', onSave }));
+    await expectSaves(1);
+    disturb(submission);
+    for (const [i, text] of ['two', 'six', 'ten'].entries()) {
+      write(file, text);
+      await expectSaves(i + 2);
     }
-  }));
+    write(file, 'ten');
+    await sleep(200);
+    // The lab underneath was not started when the watching began.
+    write(join(work, 'raft', 'raft.ts'), 'one');
+    await expectSaves(5);
+  }),
+);

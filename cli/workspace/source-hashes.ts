@@ -1,8 +1,4 @@
-/**
- * Tells whether a student's files have changed. `lab test --watch` and `lab open` ask again and
- * again, because the system's notifications end when a folder is replaced, as by `git checkout`,
- * and do not cross into containers or network drives.
- */
+/** Tells whether a student's files have changed, by a hash of their names and contents. */
 import { createHash, type Hash } from 'node:crypto';
 import { readFileSync, statSync } from 'node:fs';
 import { join, relative, sep } from 'node:path';
@@ -11,24 +7,29 @@ import type { Lab } from '../../grader/lab/lab.ts';
 import { isSource, LIMITS } from '../../grader/submission/collect.ts';
 import { entriesIn } from '../../grader/submission/read.ts';
 
-export const POLL_MS = 15;
-
-interface SourceFolders {
+export interface SourceFolders {
   readonly submission: string;
   /** The folders of the labs that this one builds on. The default is a sibling of `submission`. */
   readonly uses?: Readonly<Record<string, string>>;
+}
+
+/** The folder of the lab's own sources, and those of the labs that it builds on. */
+export function foldersOf(
+  lab: Pick<Lab, 'uses'>,
+  { submission, uses = {} }: SourceFolders,
+): string[] {
+  return [
+    submission,
+    ...(lab.uses ?? []).map((slug) => uses[slug] ?? join(submission, '..', slug)),
+  ];
 }
 
 /**
  * A hash of the names and contents of all sources that a test of the lab reads. It is the same in
  * a copy of the workspace.
  */
-export function hashSources(
-  lab: Pick<Lab, 'uses'>,
-  { submission, uses = {} }: SourceFolders,
-): string {
-  const usedFolders = (lab.uses ?? []).map((slug) => uses[slug] ?? join(submission, '..', slug));
-  return [submission, ...usedFolders]
+export function hashSources(lab: Pick<Lab, 'uses'>, folders: SourceFolders): string {
+  return foldersOf(lab, folders)
     .map((folder) => hashFiles(folder, sourcesIn(folder, 0).sort()))
     .reduce((a, b) => createHash('sha256').update(a).update(b).digest('hex'));
 }
@@ -58,24 +59,4 @@ function addFile(hash: Hash, name: string, path: string): void {
   } catch {
     // A file that has gone, or cannot be read, is missing for a test too.
   }
-}
-
-/** Calls `onSave` after each change of the sources. Returns a function that stops watching. */
-export function watchSaves(
-  lab: Pick<Lab, 'uses'>,
-  folders: SourceFolders,
-  onSave: () => void,
-): () => void {
-  let reported = hashSources(lab, folders);
-  let previous = reported;
-  const timer = setInterval(() => {
-    const current = hashSources(lab, folders);
-    // Editors write a file in several steps, so wait until two looks agree.
-    if (current === previous && current !== reported) {
-      reported = current;
-      onSave();
-    }
-    previous = current;
-  }, POLL_MS);
-  return () => clearInterval(timer);
 }

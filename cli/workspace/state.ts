@@ -117,8 +117,11 @@ const FORMAT: StoredFormat<State> = {
 };
 
 /** Reads the valid parts of a progress file. @throws {UsageError} if a later version wrote it */
-export function readStateFile(file: string): { state: State; parseErrors: readonly string[] } {
-  const parsed = parseStoredJson(readText(file), FORMAT);
+export function readStateFile(
+  file: string,
+  read = readText,
+): { state: State; parseErrors: readonly string[] } {
+  const parsed = parseStoredJson(read(file), FORMAT);
   if ('versionError' in parsed) {
     const advice = 'use the version of the lab that wrote it; this one leaves it as it is';
     throw new UsageError({ problem: `${displayPath(file)} ${parsed.versionError}`, advice });

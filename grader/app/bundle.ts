@@ -17,12 +17,6 @@ export const CONTENT_SECURITY_POLICY = [
   "form-action 'none'",
 ].join('; ');
 
-/**
- * The build vendors these modules into one file. An installed package has no other copy of Preact.
- */
-const PREACT_MODULES = ['preact', 'preact/hooks', 'preact/jsx-runtime', '@preact/signals'];
-const PREACT_FILE = join(ROOT, 'dist', 'vendor', 'preact.js');
-
 const ICON = `<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 16 16"><rect width="16" height="16" rx="4" fill="#0069a8"/><path d="M9.5 2.5 4.5 9h3l-1 4.5L11.5 7h-3z" fill="#fff"/></svg>`;
 
 const INDEX_HTML = `<!doctype html>
@@ -55,7 +49,6 @@ export async function bundleApp({ entry }: { entry: string }): Promise<Map<strin
     target: 'es2025',
     jsx: 'automatic',
     jsxImportSource: 'preact',
-    alias: Object.fromEntries(PREACT_MODULES.map((name) => [name, PREACT_FILE])),
     minify: true,
     write: false,
     logLevel: 'silent',

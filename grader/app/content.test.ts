@@ -55,7 +55,7 @@ describe('content', async () => {
     '[outside](../../../x.md) ![remote](https://example.org/a.png) ![local](a.png)',
   ];
   const sources = {
-    'labs/echo/README.md': Buffer.from(`\ufeff# Größe\r\n\r\n${links.join('\r\n')}`, 'utf16le'),
+    'labs/echo/README.md': Buffer.from(`\ufeff# Größe\r\n\r\n${links.join('\r\n')}`),
     'labs/echo/hints.md': Buffer.from('## A1\n### 1\nfirst\n### 2\n*second*'),
     'labs/hints.md': Buffer.from('## rule crash\nread the stack'),
     'labs/echo/contract.ts': Buffer.from('type A = B<C>;'),

@@ -9,19 +9,6 @@ import { ROOT } from '../os/root.ts';
 import type { SystemName } from '../servers/systems.ts';
 import { type Lockfile, pruneLockfile, type Versions } from './lockfile.ts';
 
-/**
- * An installed package bundles these in `dist/`. An export builds from source, so it depends on
- * them. Simulated labs need execa too, for Go and for `lab up`.
- */
-const BUNDLED_PACKAGES = [
-  '@hono/node-server',
-  '@preact/signals',
-  'execa',
-  'hono',
-  'markdown-it',
-  'preact',
-];
-
 interface SystemPackages {
   /** Grading needs these. */
   readonly forGrading: readonly string[];
@@ -67,7 +54,6 @@ export function manifestFiles({ systems, hasEditorTests }: ManifestOptions) {
   const packages = systems.map((system) => PACKAGES_BY_SYSTEM[system]);
   const dependencies = pickVersions([
     ...Object.keys(courseManifest.dependencies),
-    ...BUNDLED_PACKAGES,
     ...packages.flatMap(({ forGrading }) => forGrading),
   ]);
   const devDependencies = pickVersions([

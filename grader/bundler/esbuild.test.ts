@@ -8,7 +8,8 @@ const MODULE = pathToFileURL(join(import.meta.dirname, 'esbuild.ts')).href;
 // esbuild pings once a second, and reports a deadlock if its parent ends without an answer.
 test.concurrent.each([
   ['exits', 'process.exit()'],
-  ['is killed', `process.kill(process.pid, 'SIGKILL')`],
+  // A terminal sends the signal to the whole process group.
+  ['gets Ctrl-C', `process.kill(0, 'SIGINT')`],
 ])('a process that %s during a build leaves no stack trace', { tags: ['long'] }, async (_, end) => {
   const script = `
     import { build } from '${MODULE}';
@@ -21,6 +22,7 @@ test.concurrent.each([
     await build({ stdin: { contents: '' }, write: false, plugins: [plugin] });`;
   const result = await execa(process.execPath, ['--input-type=module'], {
     input: script,
+    detached: true,
     reject: false,
   });
   expect(result).toMatchObject({ stdout: 'building', stderr: '' });

@@ -1,26 +1,27 @@
 /**
- * esbuild, without access to the terminal. Its process inherits stderr, with no option against
- * that, and prints pages of Go stack traces there when a source crashes it, or when this process
- * ends during a build. Every error that matters also comes back as a rejection.
+ * esbuild, whose process never outlives this one. That process inherits stderr, and prints a Go
+ * stack trace there if its input is closed during a build, as after Ctrl-C. `esbuild.stop` closes
+ * the input before it sends a signal, so the process is killed first.
  */
-import childProcess, { type SpawnOptions } from 'node:child_process';
+import type { ChildProcess } from 'node:child_process';
+import { subscribe } from 'node:diagnostics_channel';
 import * as esbuild from 'esbuild';
 
-/** A call of esbuild starts its process, if there is none, before it returns. */
-function withoutStderr<Result>(call: () => Result): Result {
-  const { spawn } = childProcess;
-  childProcess.spawn = ((file: string, args: string[], options: SpawnOptions) =>
-    spawn(file, args, { ...options, stdio: ['pipe', 'pipe', 'ignore'] })) as typeof spawn;
-  try {
-    return call();
-  } finally {
-    childProcess.spawn = spawn;
-  }
+export const { build, transform, version } = esbuild;
+
+let service: ChildProcess | undefined;
+
+subscribe('child_process', (message) => {
+  const child = (message as { process: ChildProcess }).process;
+  child.once('spawn', () => {
+    if (/esbuild(\.exe)?$/.test(child.spawnfile)) service = child;
+  });
+});
+
+/** Ends all builds. The next one starts a new process. */
+export function stop(): Promise<void> {
+  service?.kill('SIGKILL');
+  return esbuild.stop();
 }
 
-export const build: typeof esbuild.build = (options) => withoutStderr(() => esbuild.build(options));
-
-export const transform: typeof esbuild.transform = (input, options) =>
-  withoutStderr(() => esbuild.transform(input, options));
-
-export { stop, version } from 'esbuild';
+process.once('exit', stop);

@@ -3,11 +3,12 @@
  * marks, what most students get wrong, and everybody's mark. It has no scripts, and withholds no
  * seed.
  */
-import { createColors } from 'picocolors';
+
 import { escapeHtml, htmlLine, htmlPage } from '../report/formats/html.ts';
 import { failureLines } from '../report/terminal.ts';
 import { sanitize } from '../results/sanitize.ts';
 import { plural } from '../results/text.ts';
+import { NO_COLOURS } from '../text/colours.ts';
 import { shellQuote } from '../text/shell-quote.ts';
 import { findCopies } from './copies.ts';
 import type { Gradebook } from './gradebook.ts';
@@ -241,7 +242,7 @@ function formatFailure(
 ): string {
   const folder = gradedFolder(out, result).replaceAll('\\', '/');
   const replayArguments = `--submission ${shellQuote(folder)}`;
-  const style = { colours: createColors(false), command, replayArguments };
+  const style = { colours: NO_COLOURS, command, replayArguments };
   return sanitize(failureLines(lab, scenario, style).join('\n'));
 }
 

@@ -57,7 +57,7 @@ describe.each([
           rosterWithRow(row.slice(0, position) + text + row.slice(position + deleteCount)),
         );
         if (students instanceof RosterError) {
-          expect(students.message).toMatch(/line [345]|not a text file/);
+          expect(students.message).toMatch(/line [345]|not text in UTF-8/);
           return;
         }
         expect(students).toEqual(expect.arrayContaining(intactStudents));

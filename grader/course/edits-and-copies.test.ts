@@ -1,16 +1,14 @@
-/** What a batch does besides marking: it keeps edits, finds copies, and reads old code pages. */
+/** What a batch does besides marking: it keeps edits, and finds copies. */
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { loadLab } from '../lab/load.ts';
 import { labFolder, solutionFolder } from '../os/paths.ts';
-import { encode } from '../text/decode.ts';
 import { findCopies, fingerprintsOf } from './copies.ts';
 import { EditableFiles } from './edits.ts';
 import { updateFolder } from './output-folder.ts';
 import type { ResultLine } from './results.ts';
-import { rosterTextOf } from './roster-text.ts';
 
 let root: string;
 beforeEach(() => {
@@ -78,11 +76,4 @@ describe('copies', async () => {
     expect(findingsIn({ ada: skeleton, bob: skeleton })).toEqual([]));
   test('a team’s upload is no copy', () =>
     expect(findingsIn({ ada: own, bob: own }, 'team-1')).toEqual([]));
-});
-
-test.each(['Mac Roman', 'Windows-1252'])('one name is enough to recognise %s', (encoding) => {
-  const names =
-    'José Jörg MÜLLER Núñez Díaz Lluís Émile Åsa Søren Gonçalves Zoë Weiß O’Brien Ángel Raúl';
-  const rosters = names.split(' ').map((name) => `student,name\nada,${name}\n`);
-  expect(rosters.map((text) => rosterTextOf(encode(text, encoding)).text)).toEqual(rosters);
 });

@@ -9,7 +9,6 @@
  */
 import { escapeFormula, formatEscapedCsv } from '../report/formats/csv.ts';
 import { abbreviateList } from '../submission/abbreviate.ts';
-import { encode } from '../text/decode.ts';
 import { normalizeHeader } from './columns.ts';
 import { groupBy } from './group-by.ts';
 import {
@@ -74,15 +73,11 @@ export function gradebookOf(
     ),
   );
   return {
-    bytes: bytesOf(formatEscapedCsv(rowsOf(roster, students, columns, earlier)), roster),
+    bytes: Buffer.from(formatEscapedCsv(rowsOf(roster, students, columns, earlier))),
     remarks: columns.flatMap((column) => describeColumn(roster, column)),
     differingMarks: new Map(differingMarks),
   };
 }
-
-/** A guessed code page may be wrong. Written back in it, each name has the bytes that it came with. */
-const bytesOf = (csv: string, { guessedEncoding }: ListedRoster) =>
-  guessedEncoding ? encode(csv.replace(/^\ufeff/, ''), guessedEncoding) : Buffer.from(csv);
 
 function labsIn(markedResults: readonly MarkedResult[]): GradedLab[] {
   const reports = markedResults.flatMap(({ result }) => result.report ?? []);

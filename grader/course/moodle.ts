@@ -7,7 +7,7 @@
  * All other rows keep theirs, and Moodle goes on protecting what the staff has entered there.
  */
 import { parse } from 'csv-parse/sync';
-import { decode } from '../text/decode.ts';
+import { decodeText } from '../os/files.ts';
 import { normalizeHeader } from './columns.ts';
 import { parsePoints } from './mark-columns.ts';
 import { describeAdjustment, describeLateness, formatMark, type MarkedResult } from './marks.ts';
@@ -85,7 +85,9 @@ function commentOn(markedResult: MarkedResult): string {
 
 function rowsOf(earlier: EarlierGradebook | undefined): Record<string, string | undefined>[] {
   try {
-    return earlier ? parse(decode(earlier.bytes), { columns: true, relaxColumnCount: true }) : [];
+    return earlier
+      ? parse(decodeText(earlier.bytes), { columns: true, relaxColumnCount: true })
+      : [];
   } catch {
     return [];
   }

@@ -8,7 +8,6 @@ import type { RosterEntries } from './entries.ts';
 import { daysLate, type Terms } from './late.ts';
 import type { LocateResult } from './locate.ts';
 import type { RosterKind } from './platforms.ts';
-import type { RosterText } from './roster-text.ts';
 import { type HandIn, handInsOf, type Student, type Upload } from './student.ts';
 import { separatorName, type Table } from './table.ts';
 
@@ -32,22 +31,18 @@ export function describeFile(
   {
     table,
     kind,
-    decoded,
+    encoding = 'UTF-8',
     rosterEntries,
     students,
   }: {
     readonly table: Table;
     readonly kind: RosterKind | undefined;
-    readonly decoded: RosterText;
+    readonly encoding: string | undefined;
     readonly rosterEntries: RosterEntries;
     readonly students: number;
   },
 ): readonly SummaryLine[] {
   const platform = kind?.description;
-  const { encoding, ambiguousWord } = decoded;
-  const encodingNote = ambiguousWord
-    ? ` – a guess: if "${ambiguousWord}" is wrong, give the right one with --encoding`
-    : '';
   const dialect = `${platform ? `${platform}, ` : ''}separated by ${separatorName(table.separator)}`;
   const copiedHeaders = table.header.filter(
     (item) => ![...rosterEntries.identifyingHeaders, ...rosterEntries.usedHeaders].includes(item),
@@ -60,7 +55,7 @@ export function describeFile(
     ...rosterEntries.skippedRows.map(({ line, reason }) => `line ${line}: ${reason}`),
   ];
   return dropEmptyLines([
-    ['Roster', `${name}: ${dialect}, in ${encoding}${encodingNote}`],
+    ['Roster', `${name}: ${dialect}, in ${encoding}`],
     ['Students', `${students}, called by ${quoteAll(rosterEntries.identifyingHeaders)}`],
     ['Columns', `${usedText}${copiedText}`.replace(/^; /, '')],
     ['Left out', abbreviateList(skippedLines)],

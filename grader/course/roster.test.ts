@@ -5,7 +5,6 @@ import { mkdirSync, mkdtempSync, rmSync, symlinkSync, truncateSync, writeFileSyn
 import { tmpdir } from 'node:os';
 import { dirname, join, relative, sep } from 'node:path';
 import { zipSync } from 'fflate';
-import iconv from 'iconv-lite';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { deadlineSummaryOf } from '../testing/marks.ts';
 import { daysLate, termsOf } from './late.ts';
@@ -50,11 +49,6 @@ describe('common CSV dialects', () => {
   const dialects: readonly (readonly [string, string | Buffer])[] = [
     ['as it is', PLAIN_CSV],
     ['a byte-order mark', `\ufeff${PLAIN_CSV}`],
-    ['UTF-16, little-endian', iconv.encode(PLAIN_CSV, 'utf-16le', { addBOM: true })],
-    ['UTF-16, big-endian', iconv.encode(PLAIN_CSV, 'utf-16be', { addBOM: true })],
-    ['UTF-16 without a mark', iconv.encode(PLAIN_CSV, 'utf-16le')],
-    ['Windows-1252', iconv.encode(PLAIN_CSV, 'windows-1252')],
-    ['Mac Roman', iconv.encode(PLAIN_CSV, 'macintosh')],
     ['Windows line ends', PLAIN_CSV.replaceAll('\n', '\r\n')],
     ['line ends of an old Mac', PLAIN_CSV.replaceAll('\n', '\r')],
     [
@@ -84,14 +78,15 @@ describe('common CSV dialects', () => {
     );
     expect(fullNameColumn?.[1]).toBe('Müller, Ada');
   });
-  test('a guessed code page is reported with a sample word, and can be overridden', async () => {
-    const czechCsv = iconv.encode('student;name\nada;Dvořák\n', 'windows-1250');
-    expect((await readCsv(czechCsv)).summary).toContain(
-      'Windows-1252 – a guess: if "Dvoøák" is wrong',
-    );
-    const { students, summary } = await readCsv(czechCsv, { encoding: 'windows-1250' });
-    expect(students[0]?.columns.name).toBe('Dvořák');
-    expect(summary).not.toContain('guess');
+  test('a code page is read only if it is named', async () => {
+    const polishCsv = Buffer.from('student;name\nada;Wa\xb3\xeasa\n', 'latin1');
+    await expect(readCsv(polishCsv)).rejects.toMatchObject({
+      message: 'it is not text in UTF-8',
+      advice: expect.stringMatching(/CSV UTF-8.*--encoding/),
+    });
+    const { students, summary } = await readCsv(polishCsv, { encoding: 'windows-1250' });
+    expect(students[0]?.columns.name).toBe('Wałęsa');
+    expect(summary).toContain('in windows-1250');
   });
   test('line numbers account for line breaks inside cells', async () => {
     const csv = 'student,note,extension_days\nada,"late\ntrain",\nbob,,x\n';
@@ -411,12 +406,6 @@ describe('Classroom 50', () => {
     makeFolders('mary-ann', 'jo-ann');
     expect(await foldersOf(CSV)).toEqual(['ann → none', 'mary-ann → mary-ann']);
   });
-});
-
-test('a student whose name may be misread is not taken for absent', async () => {
-  makeFolders('Dvořák', 'bob');
-  const csv = iconv.encode('name\nDvořák\nbob\n', 'windows-1250');
-  expect(await foldersOf(csv)).toContainEqual(expect.stringContaining('may be misread'));
 });
 
 test('a folder of folders, without archives’ leftovers and results', async () => {

@@ -35,7 +35,7 @@ import { NO_TEAMS, shareWithinTeams, type TeamList, withListedTeams } from './te
 export const ROSTER_BYTES_MAX = 16 * 1024 * 1024;
 
 export interface RosterOptions extends TimeOptions {
-  /** The encoding of the file, if it cannot be detected. */
+  /** The encoding of the file. @default UTF-8 */
   readonly encoding?: string | undefined;
   /**
    * The folder or zip file that contains the uploads.
@@ -67,8 +67,6 @@ export interface ListedRoster {
   readonly students: readonly ListedStudent[];
   readonly table: Pick<Table, 'header' | 'rows'>;
   readonly kind?: RosterKind | undefined;
-  /** The code page of the file, if it had to be guessed. */
-  readonly guessedEncoding?: string | undefined;
   /** When the file was last written, which is when it was downloaded. */
   readonly savedAt?: Date | undefined;
 }
@@ -165,8 +163,6 @@ function entryNamed(name: string) {
 const teamUploadsIn = (matches: Matches | undefined) => (teamId: string) =>
   (matches?.byTeam.get(teamId) ?? []).map(handInOf);
 
-const MISREAD_REASON = 'no hand-in has this name, which may be misread without --encoding';
-
 async function rosterFromCsv(path: string, options: RosterOptions): Promise<Roster> {
   const bytes = readBounded(path, ROSTER_BYTES_MAX);
   if (bytes === undefined) {
@@ -175,8 +171,8 @@ async function rosterFromCsv(path: string, options: RosterOptions): Promise<Rost
       'give the CSV file that lists the students',
     );
   }
-  const decoded = rosterTextOf(bytes, options.encoding);
-  const table = readTable(decoded.text);
+  const { encoding } = options;
+  const table = readTable(rosterTextOf(bytes, { encoding }));
   const kind = detectRosterKind(table);
   const rosterEntries = parseEntries(table, kind, options.lab);
   if (rosterEntries.entries.length === 0) throw new RosterError('it lists nobody');
@@ -192,20 +188,11 @@ async function rosterFromCsv(path: string, options: RosterOptions): Promise<Rost
     : rosterEntries.entries;
   const location = options.storedMatches ? undefined : await locateDownload(path, listed, options);
   const matches = location?.type === 'found' ? location.folder : undefined;
-  // If the code page is guessed wrongly, a student's upload is among those that match nobody.
-  const mayBeMisread =
-    decoded.ambiguousWord !== undefined &&
-    location?.type === 'found' &&
-    location.folder.unmatched.length > 0;
   const entries = listed.map(({ dir, ...entry }) => {
     const { keys } = entry;
-    const isMisread =
-      mayBeMisread && /[^\0-\x7f]/.test([keys.name, ...keys.ids, ...keys.aliases].join());
     const upload: Upload = dir
       ? { type: 'explicit-path', path: resolveStudentDir(path, dir) }
-      : isMisread
-        ? { type: 'unclear', reason: MISREAD_REASON }
-        : { type: 'none' };
+      : { type: 'none' };
     const match = matches?.byStudent.get(keys) ?? {
       ...options.storedMatches?.get(entry.name),
       upload,
@@ -225,12 +212,11 @@ async function rosterFromCsv(path: string, options: RosterOptions): Promise<Rost
     table,
     kind,
     savedAt: statSync(path).mtime,
-    guessedEncoding: decoded.ambiguousWord === undefined ? undefined : decoded.encoding,
     summary: [
       ...describeFile(basename(path), {
         table,
         kind,
-        decoded,
+        encoding,
         rosterEntries,
         students: students.length,
       }),

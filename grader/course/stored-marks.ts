@@ -25,9 +25,9 @@ export function readStoredMarks(folder: string): StoredMark[] | undefined {
   const file = join(folder, EXPORTED_NAMES.grades);
   const bytes = contentsOf(file);
   if (bytes === undefined) return undefined;
-  const advice = 'restore it, or grade that assignment again';
+  const advice = 'restore it as it was written, in UTF-8, or grade that assignment again';
   try {
-    const table = readTable(rosterTextOf(bytes).text);
+    const table = readTable(rosterTextOf(bytes));
     // Our columns follow the roster's, which may have the same names.
     const names = table.header.map((name) => name.replace(/ \(\d+\)$/, ''));
     const start = names.findLastIndex((name, i) => name === 'lab' && names[i + 1] === 'earned');

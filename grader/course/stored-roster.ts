@@ -29,7 +29,6 @@ export const storedRosterSchema = z.object({
     header: strings,
     rows: z.array(z.object({ line: z.int(), cells: strings })).readonly(),
   }),
-  guessedEncoding: z.string().optional(),
   savedAt: z.coerce.date().optional(),
   /** The uploads that belong to nobody. */
   unmatched: strings,

@@ -81,7 +81,7 @@ export function readTermFile<Column extends string>(
   try {
     const bytes = readBounded(path, BYTES_MAX);
     if (bytes === undefined) throw new RosterError('it is larger than 1 MiB');
-    const { text } = rosterTextOf(bytes);
+    const text = rosterTextOf(bytes);
     if (text.trim() === '') return [];
     const { header, rows } = readTable(text);
     const indexOf = (matches: (header: string) => unknown) =>

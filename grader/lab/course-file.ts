@@ -1,7 +1,7 @@
 /** Finds and loads `course.yml`. Without that file, all labs are as they were shipped. */
 import { existsSync, statSync } from 'node:fs';
 import { join } from 'node:path';
-import { readText } from '../os/files.ts';
+import { readExactText } from '../os/files.ts';
 import { ROOT } from '../os/root.ts';
 import {
   COURSE_FILE,
@@ -37,7 +37,7 @@ export async function loadCourse(): Promise<CourseFile | undefined> {
   }
   if (!stats.isFile() || stats.size > COURSE_BYTES_MAX)
     throw new LabLoadError(`${COURSE_FILE} must be a file of at most 1 MiB`);
-  const text = readText(file);
+  const text = readExactText(file);
   if (lastLoaded?.text !== text || lastLoaded.course.folder !== folder) {
     const { parseCourse } = await import('./course-parser.ts');
     const course = parseCourse(text, folder);

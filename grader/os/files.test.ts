@@ -17,7 +17,7 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { afterAll, beforeEach, expect, it } from 'vitest';
 import { bundleProgram } from '../testing/program.ts';
-import { decodeText, writeAtomically } from './files.ts';
+import { decodeText, readExactText, writeAtomically } from './files.ts';
 
 const root = mkdtempSync(join(tmpdir(), 'faultlab-files-'));
 const file = join(root, 'a', 'b', 'r.json');
@@ -106,13 +106,19 @@ it('the next write removes what a signal has left, and nothing else', () => {
 
 it.each([
   ['UTF-8 with a mark', Buffer.from('\ufeff{"a": "ä"}\n')],
-  ['UTF-16 with a mark', Buffer.from('\ufeff{"a": "ä"}\n', 'utf16le')],
-  ['UTF-16 without', Buffer.from('{"a": "ä"}\n', 'utf16le')],
-  ['big-endian UTF-16', Buffer.from('\ufeff{"a": "ä"}\n', 'utf16le').swap16()],
   ['CRLF line ends', Buffer.from('{"a": "ä"}\r\n')],
   ['CR line ends', Buffer.from('{"a": "ä"}\r')],
 ])('reads %s', (_, bytes) => {
   expect(decodeText(bytes)).toBe('{"a": "ä"}\n');
+  expect(readExactText('a.json', bytes)).toBe('{"a": "ä"}\n');
+});
+
+it('a stray byte is let through in a source, and refused where each character counts', () => {
+  const bytes = Buffer.from('// caf\xe9\nrun();', 'latin1');
+  expect(decodeText(bytes)).toBe('// caf\ufffd\nrun();');
+  expect(() => readExactText('a.yml', bytes)).toThrow(
+    'a.yml: it is not text in UTF-8\n  do: save it as UTF-8',
+  );
 });
 
 it.skipIf(process.platform === 'win32')(

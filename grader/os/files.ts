@@ -18,7 +18,7 @@ import {
   writeFileSync,
 } from 'node:fs';
 import { dirname } from 'node:path';
-import { decode } from '../text/decode.ts';
+import { decode, EncodingError } from '../text/decode.ts';
 import { claimTempPrefix } from './leftovers.ts';
 
 /** Text that is longer than any string comes in pieces. */
@@ -131,7 +131,23 @@ const reasonOf = (error: unknown) => (error as Error).message.replace(/, \w+( '.
 /** Reads a text file with `decodeText`. @throws {Error} as `readFileSync` does */
 export const readText = (file: string): string => decodeText(readFileSync(file));
 
-/** Decodes a text file, and normalises line ends to `\n`. */
-export function decodeText(bytes: Uint8Array): string {
-  return decode(bytes).replaceAll(/\r\n?/g, '\n');
+/**
+ * Decodes UTF-8, and normalises line ends to `\n`. A stray byte becomes U+FFFD, so that one in a
+ * comment costs no marks, and one in a damaged file costs only that part of it.
+ */
+export const decodeText = (bytes: Uint8Array): string =>
+  withUnixLineEnds(new TextDecoder().decode(bytes));
+
+/**
+ * Reads a file in which each character counts: settings, or a text that will be written back.
+ * @throws {EncodingError} that names the file and the remedy; otherwise as `readFileSync` does
+ */
+export function readExactText(file: string, bytes: Uint8Array = readFileSync(file)): string {
+  try {
+    return withUnixLineEnds(decode(bytes));
+  } catch (error) {
+    throw new EncodingError(`${file}: ${(error as Error).message}\n  do: save it as UTF-8`);
+  }
 }
+
+const withUnixLineEnds = (text: string) => text.replaceAll(/\r\n?/g, '\n');

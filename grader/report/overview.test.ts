@@ -1,8 +1,8 @@
-import { createColors } from 'picocolors';
 import { expect, test } from 'vitest';
 import { buildPartResult, buildReport } from '../grading/assemble.ts';
 import type { Lab, Part } from '../lab/lab.ts';
 import type { ScenarioResult } from '../results/report.ts';
+import { NO_COLOURS } from '../text/colours.ts';
 import { overviewLines } from './overview.ts';
 
 const partOf = (id: string) =>
@@ -31,7 +31,7 @@ function overviewAfter(passedIds: string, parts = ['A', 'B', 'C', 'D'].map(partO
     verdict: passedIds.includes(id) ? 'passed' : 'failed',
   });
   const results = parts.map((part) => buildPartResult(part, part.scenarios.map(resultOf)));
-  const style = { colours: createColors(false), command: 'lab' };
+  const style = { colours: NO_COLOURS, command: 'lab' };
   const lines = overviewLines(lab, buildReport(lab, '', [], results), style);
   return lines.map((line) => line.replaceAll(/(?<=\S) +/g, ' '));
 }

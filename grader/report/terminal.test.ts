@@ -1,11 +1,12 @@
-import pc from 'picocolors';
+import { styleText } from 'node:util';
 import { expect, it } from 'vitest';
 import type { Report, ScenarioResult } from '../results/report.ts';
 import { wrap } from '../results/text.ts';
 import { reportLines } from '../testing/report-lines.ts';
+import { coloursOf, NO_COLOURS } from '../text/colours.ts';
 import { failureLines, problemLines, resultLines, type Style, summaryLines } from './terminal.ts';
 
-const style: Style = { colours: pc.createColors(false), command: 'lab' };
+const style: Style = { colours: NO_COLOURS, command: 'lab' };
 const joinLines = (lines: readonly string[]) => lines.join('\n');
 
 const passedResult: ScenarioResult = {
@@ -202,7 +203,10 @@ it('the whole report fits into 80 columns', () => {
 });
 
 it('colour adds nothing but colour', () => {
-  const colouredStyle = { ...style, colours: pc.createColors(true) };
+  const colouredStyle = {
+    ...style,
+    colours: coloursOf((colour, text) => styleText(colour, text, { validateStream: false })),
+  };
   // biome-ignore lint/suspicious/noControlCharactersInRegex: escape sequences
   const plain = joinLines(reportLines(report, colouredStyle)).replace(/\u001b\[\d+m/g, '');
   expect(plain).toBe(joinLines(reportLines(report, style)));

@@ -3,7 +3,6 @@
  * without colour, which only repeats what marks and words say.
  */
 
-import type { createColors } from 'picocolors';
 import { scoreOf } from '../grading/assemble.ts';
 import { explainNotation, type LegendEntry } from '../results/legend.ts';
 import type {
@@ -19,11 +18,12 @@ import type {
 } from '../results/report.ts';
 import { formatBareSeconds, plural, wrap } from '../results/text.ts';
 import { describeDisabled, isShorter } from '../runners/simulation/shrink.ts';
+import type { Colours } from '../text/colours.ts';
 import { truncate } from '../text/truncate.ts';
 import { chartLines } from './chart.ts';
 
 export interface Style {
-  readonly colours: ReturnType<typeof createColors>;
+  readonly colours: Colours;
   /** How the command is called: `lab` or `npx lab`. */
   readonly command: string;
   /** Arguments for replay commands that select the submission, if it is not the student's own. */

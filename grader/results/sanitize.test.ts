@@ -3,7 +3,6 @@
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { createColors } from 'picocolors';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { lookUpSubmissions } from '../../cli/class/submissions.ts';
 import { buildPartResult, buildReport, problemReport } from '../grading/assemble.ts';
@@ -17,6 +16,7 @@ import type { Runner } from '../runners/runner.ts';
 import { collectFiles } from '../submission/collect.ts';
 import { loadSubmission, SubmissionBuildError } from '../submission/load.ts';
 import { reportLines } from '../testing/report-lines.ts';
+import { NO_COLOURS } from '../text/colours.ts';
 import type { Finding, SeedResult } from './report.ts';
 import { sanitize, sanitizeProblem } from './sanitize.ts';
 import { wrap } from './text.ts';
@@ -37,7 +37,7 @@ function expectHarmless(value: unknown): void {
 }
 
 const lab = asSimulated(await loadLab('kv-server'));
-const style = { colours: createColors(false), command: 'lab' };
+const style = { colours: NO_COLOURS, command: 'lab' };
 const tempDir = mkdtempSync(join(tmpdir(), 'plain-'));
 beforeAll(() => expect(MARKER).toMatch(UNSAFE_PATTERN));
 afterAll(() => rmSync(tempDir, { recursive: true }));

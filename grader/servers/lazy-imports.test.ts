@@ -40,5 +40,5 @@ test('no lab loads them', () => {
 });
 
 test('the reaper loads only execa', () => {
-  expect(slowImportsOf('grader/servers/harness/machines/reaper.js')).toEqual(['#execa']);
+  expect(slowImportsOf('grader/servers/harness/machines/reaper.js')).toEqual(['execa']);
 });

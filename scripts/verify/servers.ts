@@ -5,7 +5,6 @@
  */
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import { createColors } from 'picocolors';
 import { clauseProblemsOf, type Kill } from '../../grader/authoring/clause-coverage.ts';
 import { REFERENCE } from '../../grader/authoring/soundness.ts';
 import { grade } from '../../grader/grading/grade.ts';
@@ -25,6 +24,7 @@ import {
 import { concurrentClustersOf } from '../../grader/runners/servers/runner.ts';
 import { provideBackend, requirementsOf } from '../../grader/servers/backend.ts';
 import { clusterFolders, thisProcess } from '../../grader/servers/harness/machines/registry.ts';
+import { NO_COLOURS } from '../../grader/text/colours.ts';
 import type { Lane } from '../jobs/job.ts';
 import { selectItems } from '../options.ts';
 import { type Check, type CheckOptions, commandCheck, npmRun } from './check.ts';
@@ -33,7 +33,7 @@ import { runWithStalls } from './stalls.ts';
 
 /** As many as `lab grade` runs on servers, unless the scenario asks for more. */
 const GRADED_SEEDS = 3;
-const STYLE = { colours: createColors(false), command: 'lab' };
+const STYLE = { colours: NO_COLOURS, command: 'lab' };
 
 export const startsSlowly = ({ on }: ServerLab): boolean => on === 'kafka' || on === 'cassandra';
 

@@ -8,7 +8,6 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { build } from 'esbuild';
-import { createColors } from 'picocolors';
 import type { LoadedBundle } from '../../grader/bundler/loaded-bundle.ts';
 import { gradeLoaded } from '../../grader/grading/grade-loaded.ts';
 import { isServerLab, type ServerLab } from '../../grader/lab/lab.ts';
@@ -18,9 +17,10 @@ import { ROOT, solutionFolder } from '../../grader/os/paths.ts';
 import { failureLines } from '../../grader/report/terminal.ts';
 import { ServersRunner } from '../../grader/runners/servers/runner.ts';
 import { loadSubmission } from '../../grader/submission/load.ts';
+import { NO_COLOURS } from '../../grader/text/colours.ts';
 import { HOLDS, VIOLATED } from './precondition.ts';
 
-const STYLE = { colours: createColors(false), command: 'lab' };
+const STYLE = { colours: NO_COLOURS, command: 'lab' };
 
 /** A submission may import only its own files, so the reference is bundled into it first. */
 async function loadStrictSolution(lab: ServerLab): Promise<LoadedBundle> {

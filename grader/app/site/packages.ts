@@ -25,10 +25,12 @@ const SITE_PACKAGES = [
 /** The dependencies of the course that end up in a site. */
 const OTHER_BUNDLED_PACKAGES = [
   '@jridgewell/sourcemap-codec',
+  '@preact/signals',
   '@sveltejs/acorn-typescript',
   'acorn',
   'acorn-walk',
   'fflate',
+  'preact',
   'zod',
 ];
 
@@ -71,5 +73,5 @@ export function licenceText(): string {
     const file = readdirSync(folder).find((entry) => /^licen[cs]e/i.test(entry));
     if (file !== undefined) sections.push(`${name}\n\n${readText(join(folder, file))}`);
   }
-  return [...sections, readText(join(ROOT, 'dist', 'vendor', 'LICENSES.txt'))].join('\n\n');
+  return sections.join('\n\n');
 }

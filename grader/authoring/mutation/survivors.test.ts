@@ -11,8 +11,6 @@ const TEXT = `# Comment\nOnly memory grows.\n  # a.ts:12\n  ${KEY_A}\n\t${KEY_B}
 test.each([
   ['UTF-8', Buffer.from(TEXT)],
   ['UTF-8 with a byte-order mark and CRLF', Buffer.from(`\ufeff${TEXT.replaceAll('\n', '\r\n')}`)],
-  ['UTF-16', Buffer.from(`\ufeff${TEXT}`, 'utf16le')],
-  ['big-endian UTF-16 without a mark', Buffer.from(TEXT, 'utf16le').swap16()],
 ])('survivors share a reason, in %s', (_, bytes) => {
   expect(parseSurvivors(decodeText(bytes))).toEqual([
     { key: KEY_A, file: 'a.ts', line: 4 },

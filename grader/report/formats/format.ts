@@ -3,11 +3,11 @@
  * Nothing here reads a clock, so grading the same submission twice gives the same bytes.
  */
 
-import { createColors } from 'picocolors';
 import { hasUndecided, questionsVerdict, scoreOf } from '../../grading/assemble.ts';
 import { sumPoints } from '../../results/points.ts';
 import type { PartResult, Report, ScenarioResult } from '../../results/report.ts';
 import { sanitize, sanitizeLine } from '../../results/sanitize.ts';
+import { NO_COLOURS } from '../../text/colours.ts';
 import { explanationLines } from '../explanation.ts';
 import { failureLines, problemLines, type Style } from '../terminal.ts';
 
@@ -71,7 +71,7 @@ export interface ScenarioRow {
 
 /** Flattens reports into rows. A blocked part or a failed build is a single row. */
 export function rowsOf(reports: readonly Report[], { command }: ReportMetadata): ScenarioRow[] {
-  const style = { colours: createColors(false), command };
+  const style = { colours: NO_COLOURS, command };
   return reports.flatMap((report): ScenarioRow[] => {
     const { problems, points } = report;
     if (problems.length > 0) {
@@ -165,7 +165,7 @@ export interface ReportSection {
 }
 
 export function sectionsOf(reports: readonly Report[], metadata: ReportMetadata): ReportSection[] {
-  const style = { colours: createColors(false), command: metadata.command };
+  const style = { colours: NO_COLOURS, command: metadata.command };
   const nonPassingRows = rowsOf(reports, metadata).filter(({ text }) => text !== '');
   const explanationSections = reports.flatMap(({ lab, explain }): ReportSection[] => {
     if (explain === undefined) return [];

@@ -5,11 +5,11 @@ import { Ajv2020 } from 'ajv/dist/2020.js';
 import { parse as parseCsv } from 'csv-parse/sync';
 import { isValid as isCtrf } from 'ctrf';
 import { XMLParser, XMLValidator } from 'fast-xml-parser';
-import pc from 'picocolors';
 import { describe, expect, test } from 'vitest';
 import { decodeText } from '../../os/files.ts';
 import { ROOT } from '../../os/paths.ts';
 import type { Report, ScenarioResult } from '../../results/report.ts';
+import { NO_COLOURS } from '../../text/colours.ts';
 import { redactReport } from '../detail.ts';
 import { reportSchema } from '../schema.ts';
 import { failureLines } from '../terminal.ts';
@@ -293,7 +293,7 @@ describe('detail', () => {
   });
   test('none shows only the kind', () => {
     expect(redactedJson('none')).not.toMatch(/4711|Election/);
-    const style = { colours: pc.createColors(false), command: 'lab' };
+    const style = { colours: NO_COLOURS, command: 'lab' };
     const [part] = redactReport(report, 'none').parts;
     expect(
       failureLines('raft', part?.scenarios[1] as ScenarioResult, style),

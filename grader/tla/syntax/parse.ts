@@ -14,7 +14,9 @@ export function parseModules(source: Source): Module[] {
   if (from === undefined)
     throw new TlaError(
       'syntax',
-      'no module begins here: a specification starts with a line such as ---- MODULE Name ----',
+      source.text.includes('\0')
+        ? 'this file is not text in UTF-8: save it as UTF-8'
+        : 'no module begins here: a specification starts with a line such as ---- MODULE Name ----',
       { source, line: 1, column: 1 },
     );
   while (from !== undefined) {

@@ -1,0 +1,59 @@
+/**
+ * Notices a student's saves, for `lab test --watch` and `lab open`. chokidar says when to look, and
+ * the hash of the sources decides whether something has changed.
+ */
+import { basename, dirname, resolve, sep } from 'node:path';
+import { watch } from 'chokidar';
+import { isIgnored } from '../../grader/bundler/file-names.ts';
+import type { Lab } from '../../grader/lab/lab.ts';
+import { LIMITS } from '../../grader/submission/collect.ts';
+import { foldersOf, hashSources, type SourceFolders } from './source-hashes.ts';
+
+/** Editors write a file in several steps, so the hash waits for this long a pause. */
+const PAUSE_MS = 15;
+
+interface SaveListener {
+  /** The hash of the sources that the listener knows. @default the present one */
+  readonly knownHash?: string;
+  onSave(): void;
+  /** Gets an error of the system, such as its limit of watched files. Saves may then be missed. */
+  onError?(error: Error): void;
+}
+
+/** Calls `onSave` after each change of the sources. Returns a function that stops watching. */
+export function watchSaves(
+  lab: Pick<Lab, 'uses'>,
+  folders: SourceFolders,
+  { knownHash = hashSources(lab, folders), onSave, onError }: SaveListener,
+): () => void {
+  let timer: NodeJS.Timeout | undefined;
+  function compareSoon(): void {
+    clearTimeout(timer);
+    timer = setTimeout(() => {
+      const hash = hashSources(lab, folders);
+      if (hash === knownHash) return;
+      knownHash = hash;
+      onSave();
+    }, PAUSE_MS);
+  }
+  const roots = foldersOf(lab, folders).map((folder) => resolve(folder));
+  // The watch on a folder would follow it when it is renamed, so its parent is watched instead.
+  const parents = [...new Set(roots.map(dirname))];
+  const matters = (path: string) =>
+    [...parents, ...roots].includes(path) ||
+    (roots.some((root) => path.startsWith(root + sep)) && !isIgnored(basename(path)));
+  const watcher = watch(parents, {
+    ignored: (path) => !matters(resolve(path)),
+    depth: LIMITS.depth + 1,
+    ignoreInitial: true,
+    ignorePermissionErrors: true,
+  })
+    .on('all', compareSoon)
+    // A save during the first scan has no event.
+    .on('ready', compareSoon)
+    .on('error', (error) => onError?.(error as Error));
+  return () => {
+    clearTimeout(timer);
+    void watcher.close();
+  };
+}
