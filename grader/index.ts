@@ -152,6 +152,7 @@ export type { PgServer } from './servers/systems/postgres/server.ts';
 export { fieldsOf, MASTER_NAME, RedisError, slotOf } from './servers/systems/redis-cluster/api.ts';
 export { ZooKeeperError } from './servers/systems/zookeeper/api.ts';
 export type { ServerOf } from './servers/systems.ts';
+export type { Shadow, ShadowProbe } from './shadows/probe.ts';
 export { clientsOf, kindOf, type NodeIds, sortNodes } from './sim/names.ts';
 export type { WireMessage } from './sim/network.ts';
 export type { Rng } from './sim/prng.ts';

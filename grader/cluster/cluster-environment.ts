@@ -14,7 +14,12 @@ import type { Aside } from '../trace/trace.ts';
 import type { Delivery } from './delivery.ts';
 import { type LabNodeConfig, methodsFor } from './node-config.ts';
 import type { SimProcess } from './process.ts';
-import type { ProcessEnvironment, RpcCall, StepListener } from './process-environment.ts';
+import type {
+  NodeCalls,
+  ProcessEnvironment,
+  RpcCall,
+  StepListener,
+} from './process-environment.ts';
 import type { RunRecorder } from './recorder.ts';
 import type { RunHooks } from './run-hooks.ts';
 import type { StruckLimit } from './struck-limit.ts';
@@ -29,6 +34,7 @@ export interface ClusterEnvironmentOptions {
   readonly keepsStacks: boolean;
   readonly stackedEvents: readonly [first: number, last: number];
   readonly keepsOrigins: boolean;
+  readonly nodeCalls: NodeCalls;
   readonly beforeStep: StepListener | undefined;
   /** Maps a stack trace from a realm to a source location: `raft.ts:41:7`. */
   readonly locate: (stack: string) => string | undefined;
@@ -45,7 +51,7 @@ export class ClusterEnvironment implements ProcessEnvironment<SimProcess> {
   readonly beforeStep: StepListener | undefined;
   /** A node has thrown an error whose stack has no line of the program. */
   hasErrorWithoutLine = false;
-  readonly nodeCalls = { count: 0, depth: 0, haveNested: false };
+  readonly nodeCalls: NodeCalls;
   readonly #options: ClusterEnvironmentOptions;
   readonly #peers = new Map<NodeId, string>();
   /** For each node index, whether the node's state is inspected after each of its events. */
@@ -66,6 +72,7 @@ export class ClusterEnvironment implements ProcessEnvironment<SimProcess> {
     this.stackedEvents = options.stackedEvents;
     this.keepsOrigins = options.keepsOrigins;
     this.beforeStep = options.beforeStep;
+    this.nodeCalls = options.nodeCalls;
     // If the lab requires `inspect`, it has no side effects and may be called just for the trace.
     // A run for a reader also tries it where it is optional. No points depend on such a run.
     const hasInspect = (id: NodeId) =>
@@ -126,6 +133,7 @@ export class ClusterEnvironment implements ProcessEnvironment<SimProcess> {
     cause: number | undefined,
   ): void {
     this.#options.recorder.recordDiskOperation(process, request, error, cause);
+    for (const listener of this.#options.hooks.diskListeners) listener(process.id, request);
   }
 
   onAside(aside: Aside): void {

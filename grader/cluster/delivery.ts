@@ -75,7 +75,8 @@ export class Delivery {
   readonly #processOf: (id: NodeId) => SimProcess | undefined;
   readonly #messagesToDrop: ReadonlySet<number> | undefined;
   readonly #latencyFactor: number;
-  #messageCount = 0;
+  /** The number of the last message. */
+  messageCount = 0;
   readonly faults: MessageFaults;
   /** While this scheduler is active, it decides when messages arrive, not the network. */
   scheduler: DeliveryScheduler | undefined;
@@ -175,7 +176,7 @@ export class Delivery {
       };
     }
     const message = {
-      number: ++this.#messageCount,
+      number: ++this.messageCount,
       hash,
       wire: wireMessage,
       from,

@@ -15,6 +15,13 @@ import type { StruckLimit } from './struck-limit.ts';
 /** Is called before each step: each call of a node's code. They are numbered from 1. */
 export type StepListener = (step: number, node: Pick<HostFunctions, 'failed'>) => void;
 
+/** The calls into the code of nodes. They nest if a listener calls one node while another runs. */
+export interface NodeCalls {
+  count: number;
+  depth: number;
+  haveNested: boolean;
+}
+
 /** An RPC in flight, with what is needed to route its reply. */
 export interface RpcCall<Process> {
   readonly caller: Process;
@@ -36,11 +43,7 @@ export interface RpcCall<Process> {
 /** What a process needs from the cluster. */
 export interface ProcessEnvironment<Process> {
   readonly simulation: Simulation;
-  /**
-   * Tracks calls into the code of nodes. They nest if a listener calls one node while another is
-   * running.
-   */
-  readonly nodeCalls: { count: number; depth: number; haveNested: boolean };
+  readonly nodeCalls: NodeCalls;
   readonly beforeStep: StepListener | undefined;
   /** Whether the errors of calls and disk operations are reported with the line that began those. */
   readonly keepsOrigins: boolean;

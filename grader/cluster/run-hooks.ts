@@ -6,6 +6,7 @@
 
 import type { NodeId } from '../node.ts';
 import type { Finding } from '../results/report.ts';
+import type { DiskRequest } from '../sim/disk-request.ts';
 import type { WireMessage } from '../sim/network.ts';
 import type { Invariant, InvariantContext } from './interface.ts';
 
@@ -26,6 +27,7 @@ export class RunHooks {
   readonly emitListeners: ((node: NodeId, name: string, value: unknown) => void)[] = [];
   readonly bootListeners: ((node: NodeId) => void)[] = [];
   readonly crashListeners: ((node: NodeId) => void)[] = [];
+  readonly diskListeners: ((node: NodeId, request: DiskRequest) => void)[] = [];
   readonly eventListeners: (() => void)[] = [];
   /** Whether any invariant or listener observes messages. */
   observesMessages: boolean;

@@ -19,7 +19,7 @@ export function startMonitors(cluster: Cluster, lab: SimulatedLab, scenario: Sce
 /** @throws {Error} when `since` names no scenario of the lab */
 export function isDue(
   lab: SimulatedLab,
-  { id, since }: SimulatedClause,
+  { id, since }: Pick<SimulatedClause, 'id' | 'since'> & Partial<SimulatedClause>,
   scenario: Pick<Scenario, 'id'> & Partial<Pick<Hunt, 'needs'>>,
 ): boolean {
   if (since === undefined) return true;

@@ -10,6 +10,7 @@ import { sumPoints } from '../results/points.ts';
 import type { PartStep } from '../results/report.ts';
 import type { Live } from '../servers/harness/live/declaration.ts';
 import type { SystemName } from '../servers/systems.ts';
+import type { ShadowProbe } from '../shadows/probe.ts';
 import type { WireMessage } from '../sim/network.ts';
 import type { AnyContract, Contract, Formatter } from '../trace/contract.ts';
 import type { Diagnoser } from '../trace/failed-run.ts';
@@ -123,6 +124,8 @@ export interface SimulatedLab<C extends Contract = AnyContract> extends Lab, Lab
    * only those that the handout requires in the scenario's part or an earlier one.
    */
   readonly invariants: (scenario: Scenario<C>) => readonly Invariant<C>[];
+  /** For each role that has a disk, what to ask a copy of it that has lost power. */
+  readonly shadowProbes?: readonly ShadowProbe<C>[];
   /**
    * Random scenarios without points, which `lab hunt` runs with one seed after another.
    * @default the scenarios of all parts

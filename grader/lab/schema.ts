@@ -9,6 +9,7 @@ import type { LegendEntry } from '../results/legend.ts';
 import type { PartStep } from '../results/report.ts';
 import type { Live, LiveCommand } from '../servers/harness/live/declaration.ts';
 import { SYSTEM_NAMES } from '../servers/systems.ts';
+import type { ShadowProbe } from '../shadows/probe.ts';
 import type { Benchmark } from './benchmark.ts';
 import type { Clause, SimulatedClause } from './clause.ts';
 import type { Conformance } from './conformance.ts';
@@ -297,6 +298,15 @@ const simulatedLabSchema = z.strictObject({
   eventsMax: nonNegativeInt.optional(),
   prepare: functionSchema.optional(),
   invariants: functionSchema,
+  shadowProbes: z
+    .array(
+      z.strictObject({
+        nodeKinds: stringList,
+        since: z.union([text, stringList]).optional(),
+        watch: functionSchema,
+      } satisfies FieldSchemas<ShadowProbe>),
+    )
+    .optional(),
   hunts: z.array(huntSchema).optional(),
   explain: z.array(explainSchema).optional(),
   // `defineOutage` leaves this field in the lab that it returns.

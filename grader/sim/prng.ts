@@ -23,6 +23,7 @@ export const ChoiceKind = {
   wallClock: 13,
   alias: 14,
   messageFault: 15,
+  shadow: 20,
 } as const;
 
 /** Scrambles 32 bits (the finaliser of MurmurHash3, public domain). */

@@ -86,7 +86,7 @@ export type Asides = ReadonlyMap<number, readonly Aside[]>;
 export class TraceBuffer {
   readonly isRecording: boolean;
   readonly asides = new Map<number, Aside[]>();
-  /** The number of stored events. */
+  /** The number of events. */
   length = 0;
   readonly #outputFormatters: OutputFormatters;
   readonly #lineOf: LineFinder | undefined;
@@ -94,12 +94,23 @@ export class TraceBuffer {
   /** The time, node, factory and three values of each event, stored flat. */
   readonly #pages: unknown[][] = [];
   #page: unknown[] = [];
-  readonly #records: TraceRecord[] = [];
+  #storedCount = 0;
+  #records: TraceRecord[] = [];
+  /** The events before the first that this buffer has stored. */
+  #trunk: { readonly buffer: TraceBuffer; readonly length: number } | undefined;
 
   constructor(isRecording: boolean, outputFormatters: OutputFormatters = {}, lineOf?: LineFinder) {
     this.#lineOf = lineOf;
     this.isRecording = isRecording;
     this.#outputFormatters = outputFormatters;
+  }
+
+  /** Makes this empty buffer go on from the first `length` events of another. */
+  branchFrom(buffer: TraceBuffer, length: number): void {
+    this.#trunk = { buffer, length };
+    this.length = length;
+    for (const [index, asides] of buffer.asides)
+      if (index < length) this.asides.set(index, [...asides]);
   }
 
   /** Adds an event to the hash. */
@@ -130,7 +141,8 @@ export class TraceBuffer {
     b: B,
     c: C,
   ): void {
-    const offset = SLOTS_PER_EVENT * (this.length++ % EVENTS_PER_PAGE);
+    const offset = SLOTS_PER_EVENT * (this.#storedCount++ % EVENTS_PER_PAGE);
+    this.length++;
     if (offset === 0) {
       this.#page = new Array(SLOTS_PER_EVENT * EVENTS_PER_PAGE);
       this.#pages.push(this.#page);
@@ -145,7 +157,9 @@ export class TraceBuffer {
   }
 
   get records(): readonly TraceRecord[] {
-    for (let i = this.#records.length; i < this.length; i++) {
+    const { buffer: trunk, length: trunkLength = 0 } = this.#trunk ?? {};
+    if (trunk && this.#records.length === 0) this.#records = trunk.records.slice(0, trunkLength);
+    for (let i = this.#records.length - trunkLength; i < this.#storedCount; i++) {
       const page = this.#pages[Math.floor(i / EVENTS_PER_PAGE)] as unknown[];
       const offset = SLOTS_PER_EVENT * (i % EVENTS_PER_PAGE);
       const factory = page[offset + 2] as EventFactory<unknown, unknown, unknown>;

@@ -6,6 +6,7 @@ import { limitContexts } from './checks/contexts.ts';
 import { envelope } from './checks/envelope.ts';
 import { trackParticipation } from './checks/invariants.ts';
 import { quietAtRest } from './checks/network.ts';
+import { replicaProbe } from './checks/shadow-probe.ts';
 import { steering } from './checks/steering.ts';
 import { benchmark } from './feedback/benchmark.ts';
 import { diagnose } from './feedback/diagnosis.ts';
@@ -49,6 +50,7 @@ export default defineLab({
   renamedSteps,
   hunts,
   invariants: () => [trackParticipation],
+  shadowProbes: [replicaProbe],
   parts: [
     { id: 'A', title: 'The ring', scenarios: ring, steps: STEPS.A },
     { id: 'B', title: 'Quorums and siblings', scenarios: quorums, steps: STEPS.B },

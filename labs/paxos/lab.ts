@@ -7,6 +7,7 @@ import { historyOf } from './checks/history.ts';
 import { learnerInvariant } from './checks/learners.ts';
 import { monitoredClauses } from './checks/monitors.ts';
 import { anyValueIsAllowed, proposerInvariant } from './checks/proposers.ts';
+import { acceptorProbe, replicaProbe } from './checks/shadow-probes.ts';
 import { steering } from './checks/steering.ts';
 import { trafficRecorder } from './checks/tester.ts';
 import { wellFormedInvariant } from './checks/well-formed.ts';
@@ -43,6 +44,7 @@ export default defineLab({
   stateDiagram,
   clauses: Object.values(monitoredClauses),
   envelope: ENVELOPE,
+  shadowProbes: [acceptorProbe, replicaProbe],
   steering,
   renamedSteps,
   hunts,

@@ -2,6 +2,7 @@
 import { defineLab } from 'faultlab';
 import { clauses } from './checks/clauses.ts';
 import { envelope } from './checks/envelope.ts';
+import { bankProbe } from './checks/shadow-probe.ts';
 import { steering } from './checks/steering.ts';
 import { benchmark } from './feedback/benchmark.ts';
 import { diagnose } from './feedback/diagnosis.ts';
@@ -21,6 +22,7 @@ export default defineLab({
   hours: '0.25',
   clauses: Object.values(clauses),
   envelope,
+  shadowProbes: [bankProbe],
   steering,
   benchmark,
   stateDiagram,

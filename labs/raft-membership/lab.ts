@@ -1,5 +1,6 @@
 /** Raft that changes its members: the definition of the lab. */
 import { defineLab } from 'faultlab';
+import { raftProbe } from '../raft/checks/shadow-probe.ts';
 import { clauses } from './checks/clauses.ts';
 import { envelope } from './checks/envelope.ts';
 import { invariants } from './checks/invariants/index.ts';
@@ -34,6 +35,7 @@ export default defineLab({
   clauses: Object.values(clauses),
   envelope,
   invariants,
+  shadowProbes: [raftProbe],
   hunts,
   explain,
   parts: [

@@ -6,6 +6,7 @@ import { chatterMonitor, lagMonitor } from './checks/costs.ts';
 import { configureByDefault } from './checks/default-mode.ts';
 import { envelope } from './checks/envelope.ts';
 import { invariants } from './checks/invariants.ts';
+import { replicaProbe, storeProbe } from './checks/shadow-probes.ts';
 import { steering } from './checks/steering.ts';
 import type { ReplicatedKvContract } from './checks/types.ts';
 import { benchmark } from './feedback/benchmark.ts';
@@ -103,6 +104,7 @@ export default defineLab({
     if (scenario?.bypassesWorkload) configureByDefault(cluster);
   },
   invariants,
+  shadowProbes: [storeProbe, replicaProbe],
   renamedSteps,
   hunts: huntsFor(parts.flatMap(({ scenarios }) => scenarios)),
   explain,

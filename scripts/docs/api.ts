@@ -12,7 +12,7 @@ const GRADER_FOLDER = join(ROOT, 'grader');
 /** The headings of the exports of `faultlab`, by the folder of `grader/` that declares them. */
 const TOPICS: Readonly<Record<string, readonly string[]>> = {
   'Labs and scenarios': ['lab', 'swarm'],
-  'The simulated cluster': ['cluster', 'sim', 'node.ts'],
+  'The simulated cluster': ['cluster', 'shadows', 'sim', 'node.ts'],
   'Findings and traces': ['results', 'trace', 'text'],
   Checkers: ['checkers'],
   Questions: ['questions'],

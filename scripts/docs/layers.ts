@@ -13,6 +13,7 @@ export const GRADER_LAYERS = {
   bundler: 'turns TypeScript into code for a realm',
   realm: 'the sandbox of a node',
   cluster: 'simulated nodes, and the faults that hit them',
+  shadows: 'boots copies of disks, to find promises that a crash would lose',
   servers: 'real servers',
   lab: 'the definition and catalog of labs',
   languages: 'nodes in other languages',

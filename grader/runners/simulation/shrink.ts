@@ -8,6 +8,7 @@
  */
 import type { Scenario } from '../../lab/scenario.ts';
 import type { ShrinkResult, Step } from '../../results/report.ts';
+import { SHADOW_COST_EVENTS } from '../../shadows/moments.ts';
 import { kindOf } from '../../sim/names.ts';
 import { DISABLED_NOISE_LABELS, type LinkMessageId, type Noise } from '../../sim/network.ts';
 import type { SimulationRun } from './run.ts';
@@ -161,6 +162,7 @@ class Shrinker {
     });
     const { finding, events, traceHash } = run.result;
     this.#eventsLeft -= events + (run.mustDiscardRealms ? SHRINK_BUDGET_EVENTS : RUN_COST_EVENTS);
+    this.#eventsLeft -= run.shadowCount * SHADOW_COST_EVENTS;
     this.runs++;
     const { ruleId, laterRuleId } = this.#originalRun.result.finding ?? {};
     const breaksSameRule = finding?.ruleId === ruleId && finding?.laterRuleId === laterRuleId;

@@ -22,6 +22,12 @@ const CONTRACT_METHODS = new Set(['requestVote', 'preVote', 'appendEntries', 'in
 /** Whether the message belongs to an RPC that the submission has added. */
 export const isCustomRpc = ({ method }: RaftMessage) => !CONTRACT_METHODS.has(method);
 
+/** Whether a reply turns down a request of an older term, or a candidate. It promises nothing. */
+export const isRefusal = (m: RaftMessage) =>
+  m.kind === 'reply' &&
+  !isCustomRpc(m) &&
+  (m.body.term > m.args.term || (m.method === 'requestVote' && !m.body.voteGranted));
+
 /** The last entry that a leader's message refers to. */
 export function lastPositionOf(args: AppendEntriesArgs | InstallSnapshotArgs): Position {
   if (!('prevLogIndex' in args))

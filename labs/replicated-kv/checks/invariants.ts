@@ -112,7 +112,7 @@ export const invariants = (): Invariant<ReplicatedKvContract>[] => [
   trackAcknowledgements(),
   appliedInOrder(),
   agreement(),
-  promisesKept(),
+  promisesKept,
   mostUpToDatePromoted(),
   replicationSafety(),
   snapshotsMatchLog(),

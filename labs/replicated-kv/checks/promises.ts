@@ -36,8 +36,7 @@ const NO_PROMISE: EpochPromise = { epoch: 0, description: '', lastIndex: 0 };
 
 const putId = ({ key, value }: PutArgs) => `${key}=${value}`;
 
-class PromiseInvariant implements Invariant<ReplicatedKvContract> {
-  readonly name = 'promises';
+class Promises {
   readonly #primaries = new Map<Epoch, NodeId>();
   readonly #promises = new Map<NodeId, EpochPromise>();
   /**
@@ -52,6 +51,31 @@ class PromiseInvariant implements Invariant<ReplicatedKvContract> {
   readonly #latestFences = new Map<NodeId, ReportedLogEnd>();
   /** The latest epoch in which each replica received an append or snapshot. */
   readonly #highestEpochs = new Map<NodeId, Epoch>();
+
+  /** The highest epoch that any view, promise or request has had. */
+  get highestEpoch(): Epoch {
+    const promisedEpochs = this.#promises.values().map(({ epoch }) => epoch);
+    return Math.max(
+      0,
+      ...this.#primaries.keys(),
+      ...this.#highestEpochs.values(),
+      ...promisedEpochs,
+    );
+  }
+
+  primaryOf(epoch: Epoch): NodeId | undefined {
+    return this.#primaries.get(epoch);
+  }
+
+  promiseOf(node: NodeId): EpochPromise {
+    return this.#promises.get(node) ?? NO_PROMISE;
+  }
+
+  /** A replica's highest acknowledgement, unless a later primary may have replaced that entry. */
+  bindingAckOf(node: NodeId): ReportedLogEnd | undefined {
+    const ack = this.#latestAcks.get(node);
+    return ack && (this.#highestEpochs.get(node) ?? 0) <= ack.epoch ? ack : undefined;
+  }
 
   onEmit(...[, name, value, context]: EmitArguments): void {
     if (name !== 'view') return;
@@ -71,12 +95,11 @@ class PromiseInvariant implements Invariant<ReplicatedKvContract> {
     if (kind === 'request' && method === 'put' && !this.#putArrivals.has(putId(body)))
       this.#putArrivals.set(putId(body), {
         node: to,
-        epochPromise: this.#promises.get(to) ?? NO_PROMISE,
+        epochPromise: this.promiseOf(to),
       });
     if (kind !== 'request' || (method !== 'append' && method !== 'install')) return;
     this.#highestEpochs.set(to, Math.max(body.epoch, this.#highestEpochs.get(to) ?? 0));
-    if (!this.#promiseAtDelivery.has(body))
-      this.#promiseAtDelivery.set(body, this.#promises.get(to) ?? NO_PROMISE);
+    if (!this.#promiseAtDelivery.has(body)) this.#promiseAtDelivery.set(body, this.promiseOf(to));
   }
 
   onSend(message: Message, context: InvariantContext): void {
@@ -174,8 +197,8 @@ class PromiseInvariant implements Invariant<ReplicatedKvContract> {
       this.#latestFences.set(from, { epoch, index: last.index, atMs: context.nowMs });
     } else this.#extendPromise(from, epoch, last.index);
 
-    const ack = this.#latestAcks.get(from);
-    if (ack && (this.#highestEpochs.get(from) ?? 0) <= ack.epoch && last.index < ack.index)
+    const ack = this.bindingAckOf(from);
+    if (ack && last.index < ack.index)
       context.violate(
         clauses.fenceTooLow,
         `at ${formatSeconds(ack.atMs)} ${from} said that it had everything up to index ${ack.index}; at ${timeText} it answered the fence of epoch ${epoch} that its log ended at index ${last.index}`,
@@ -191,4 +214,12 @@ class PromiseInvariant implements Invariant<ReplicatedKvContract> {
   }
 }
 
-export const promisesKept = (): Invariant<ReplicatedKvContract> => new PromiseInvariant();
+export const promisesOf = (run: Pick<InvariantContext, 'state'>) =>
+  run.state('promises', () => new Promises());
+
+export const promisesKept: Invariant<ReplicatedKvContract> = {
+  name: 'promises',
+  onEmit: (...args) => promisesOf(args[3]).onEmit(...args),
+  onDeliver: (message, context) => promisesOf(context).onDeliver(message),
+  onSend: (message, context) => promisesOf(context).onSend(message, context),
+};

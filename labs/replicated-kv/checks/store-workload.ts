@@ -33,7 +33,18 @@ interface AcknowledgedPut {
   readonly returnAt: number;
 }
 
+export interface StorePutRecord {
+  readonly store: NodeId;
+  readonly key: string;
+  readonly value: string;
+  readonly callAtMs: number;
+  /** Infinity unless it was answered with ok. */
+  acknowledgedAtMs: number;
+}
+
 export class StoreWorkload {
+  /** All puts, in the order of their calls. */
+  readonly puts: StorePutRecord[] = [];
   readonly #cluster: Cluster;
   /** The pending calls of each store. A crash ends them without a result. */
   readonly #pendingCalls = new Map<NodeId, Set<PendingCall>>();
@@ -79,7 +90,12 @@ export class StoreWorkload {
       (this.#placeholders.get(store) ?? new Set<string>()).add(placeholder),
     );
     diskUsageOf(this.#cluster).recordPut(key, value);
-    this.#invoke(store, { kind: 'put', key, value }, [key, value], onReply);
+    const put = { store, key, value, callAtMs: this.#cluster.nowMs, acknowledgedAtMs: Infinity };
+    this.puts.push(put);
+    this.#invoke(store, { kind: 'put', key, value }, [key, value], (reply) => {
+      if (reply?.ok) put.acknowledgedAtMs = this.#cluster.nowMs;
+      onReply?.(reply);
+    });
   }
 
   get(store: NodeId, placeholder: string, onReply?: PendingCall['onReply']): void {

@@ -4,23 +4,14 @@ import { acknowledgedStatePersists } from '../../../raft/checks/invariants/ackno
 import { durableBeforeReply } from '../../../raft/checks/invariants/durability.ts';
 import { oneVotePerTerm, termsAreMonotonic } from '../../../raft/checks/invariants/elections.ts';
 import { repliesAreJustified } from '../../../raft/checks/invariants/replies.ts';
-import { isCustomRpc } from '../../../raft/checks/messages.ts';
 import { trackReceivedState } from '../../../raft/checks/received-state.ts';
-import type { RaftContract, RaftMessage } from '../../../raft/checks/types.ts';
+import type { RaftContract } from '../../../raft/checks/types.ts';
 
-const isRefusal = (m: RaftMessage) =>
-  m.kind === 'reply' &&
-  !isCustomRpc(m) &&
-  (m.body.term > m.args.term || (m.method === 'requestVote' && !m.body.voteGranted));
-
-/** In this lab the term of a refusal, and a snapshot, may reach the disk after the reply. */
-const ignoringRefusalsAndSnapshots = (
-  invariant: Invariant<RaftContract>,
-): Invariant<RaftContract> => ({
+/** In this lab a snapshot may reach the disk after the reply. */
+const ignoringSnapshots = (invariant: Invariant<RaftContract>): Invariant<RaftContract> => ({
   ...invariant,
   onSend(m, context) {
-    const isSnapshotReply = m.kind === 'reply' && m.method === 'installSnapshot';
-    if (!isRefusal(m) && !isSnapshotReply) invariant.onSend?.(m, context);
+    if (m.kind !== 'reply' || m.method !== 'installSnapshot') invariant.onSend?.(m, context);
   },
 });
 
@@ -40,6 +31,6 @@ export const baseRaftInvariants = (): Invariant[] => [
   termsAreMonotonic(),
   oneVotePerTerm(),
   durableBeforeReply(),
-  ignoringRefusalsAndSnapshots(acknowledgedStatePersists({ hasDisk: true })),
+  ignoringSnapshots(acknowledgedStatePersists({ hasDisk: true })),
   repliesAreJustified({ hasLog: true, hasPreVotes: false }),
 ];

@@ -1,0 +1,147 @@
+/**
+ * Asks a shadow for the persistent state of Figure 2: its vote, its term and its log. Then it gets one
+ * more entry and loses power again, because a bad recovery may show only in what is written after it.
+ */
+import type { NodeId, Shadow, ShadowProbe } from 'faultlab';
+import { formatSeconds } from '../../kit/format.ts';
+import type { LogEntry, LogIndex, RaftState, Term } from '../contract.ts';
+import { type AcknowledgedState, acknowledgedStateOf } from './acknowledged-state.ts';
+import { clauses } from './clauses.ts';
+import { formatCommand } from './commands.ts';
+import { formatPosition, isLeaderMessage, lastPositionOf, type Position } from './messages.ts';
+import { receivedStateOf } from './received-state.ts';
+import type { RaftCluster, RaftContract } from './types.ts';
+
+type RaftShadow = Shadow<RaftContract>;
+type Promises = Pick<AcknowledgedState, 'term' | 'vote' | 'durableEntry'>;
+
+/** What the whole run has shown about the log. The probe must not contradict it. */
+class KnownLog {
+  /** The term of the entries that were sent at an index, or null if they differ. */
+  readonly terms = new Map<LogIndex, Term | null>([[0, 0]]);
+  readonly applied = new Map<LogIndex, LogEntry>();
+
+  constructor(cluster: RaftCluster) {
+    const add = ({ index, term }: Position) =>
+      this.terms.set(index, this.terms.getOrInsert(index, term) === term ? term : null);
+    cluster.onSend((m) => {
+      if (!isLeaderMessage(m)) return;
+      if (m.method === 'installSnapshot') return void add(lastPositionOf(m.body));
+      for (const [i, { term }] of m.body.entries.entries())
+        add({ index: m.body.prevLogIndex + 1 + i, term });
+    });
+    cluster.onEmit((_, name, value) => {
+      if (name === 'apply') this.applied.set(value.index, value);
+    });
+  }
+}
+
+export const raftProbe: ShadowProbe<RaftContract> = {
+  nodeKinds: ['n'],
+  watch(cluster) {
+    const log = new KnownLog(cluster);
+    return (node) => {
+      const { term, vote, durableEntry } = acknowledgedStateOf(cluster, node);
+      const peers = cluster.nodes.filter((peer) => peer !== node);
+      const peer = peers.find((other) => other !== vote?.candidate) ?? peers[0];
+      if (peer === undefined) return undefined;
+      return (shadow) => {
+        const promises = { term, vote, durableEntry };
+        const state = expectVoteAndTerm(shadow, peer, promises);
+        if (state === undefined) return;
+        // Through an RPC of its own, a leader may have replaced entries unseen.
+        const isLogKnown = !receivedStateOf(cluster).hasCustomRpcs;
+        expectEntry(shadow, peer, promises, { state, isLogKnown });
+        if (isLogKnown) expectWritable(shadow, peer, log);
+      };
+    };
+  },
+};
+
+/** Returns the state of the shadow once it has answered, which shows that it has read its disk. */
+function expectVoteAndTerm(
+  shadow: RaftShadow,
+  rival: NodeId,
+  { term, vote }: Promises,
+): RaftState | undefined {
+  const askedTerm = vote?.term ?? Math.max(1, term.value - 1);
+  const last = { lastLogIndex: askedTerm > 1 ? 1_000_000 : 0, lastLogTerm: askedTerm - 1 };
+  const reply = shadow.call(rival, 'requestVote', { term: askedTerm, candidateId: rival, ...last });
+  const state = shadow.inspect();
+  if (reply === undefined || state === undefined) return undefined;
+  const isVoteBlank = state.term === askedTerm && state.votedFor === null;
+  if (vote && ((reply.voteGranted && vote.candidate !== rival) || isVoteBlank))
+    shadow.violate(
+      clauses.voteForgotten,
+      `it would have forgotten its vote for ${vote.candidate} in term ${vote.term}, given by ${formatSeconds(vote.atMs)}`,
+      { hint: 'where is votedFor after a crash, and is it in every file that is written anew?' },
+    );
+  if (reply.term < term.value)
+    shadow.violate(
+      clauses.termMonotonic,
+      `it would have gone back to a term below ${term.value}, which it had sent at ${formatSeconds(term.atMs)}`,
+    );
+  return state;
+}
+
+/** A node that still has an entry refuses a candidate whose log ends just before it (§5.4.1). */
+function expectEntry(
+  shadow: RaftShadow,
+  candidateId: NodeId,
+  { durableEntry: entry }: Promises,
+  { state, isLogKnown }: { readonly state: RaftState; readonly isLogKnown: boolean },
+): void {
+  if (entry === undefined || entry.index === 0) return;
+  const last = { lastLogIndex: entry.index - 1, lastLogTerm: entry.index > 1 ? entry.term : 0 };
+  const args = { term: Math.max(state.term, entry.term) + 1, candidateId, ...last };
+  const isShort = state.lastLogIndex < entry.index;
+  if (isShort || (isLogKnown && shadow.call(candidateId, 'requestVote', args)?.voteGranted))
+    shadow.violate(
+      clauses.durability,
+      `it would have lost ${formatPosition(entry)}, which it had confirmed at ${formatSeconds(entry.atMs)}: after the boot ${isShort ? `its log ends at ${state.lastLogIndex}` : 'it votes for a log without that entry'}`,
+      { about: { indices: [entry.index] } },
+    );
+}
+
+/** A new leader appends an entry. If it can, it first has the log applied, which shows its contents. */
+function expectWritable(shadow: RaftShadow, leaderId: NodeId, log: KnownLog): void {
+  const { term: lastTerm = 0, lastLogIndex: prevLogIndex = 0 } = shadow.inspect() ?? {};
+  const prevLogTerm = log.terms.get(prevLogIndex);
+  // A sole voter commits on its own, so no other leader could have written to it.
+  if (typeof prevLogTerm !== 'number' || shadow.outputs.some(({ name }) => name === 'apply'))
+    return;
+  const term = Math.max(lastTerm, prevLogTerm) + 2;
+  const leaderCommit = log.applied.get(prevLogIndex)?.term === prevLogTerm ? prevLogIndex : 0;
+  const entries = [{ term, command: null }];
+  const args = { term, leaderId, prevLogIndex, prevLogTerm, entries, leaderCommit };
+  if (!shadow.call(leaderId, 'appendEntries', args)?.success) return;
+  expectSameEntries(shadow, log);
+  shadow.reboot();
+  const index = prevLogIndex + 1;
+  const lastLog = { lastLogIndex: prevLogIndex, lastLogTerm: prevLogTerm };
+  const reply = shadow.call(leaderId, 'requestVote', { term, candidateId: leaderId, ...lastLog });
+  const lastLogIndex = shadow.inspect()?.lastLogIndex ?? index;
+  if (reply && (reply.voteGranted || lastLogIndex < index))
+    shadow.violate(
+      clauses.durability,
+      `it would have lost what it wrote next: after the boot it confirms index ${index}, and after another crash its log ends at ${lastLogIndex}`,
+      {
+        hint: 'what does start leave at the end of each file, and what is appended behind that?',
+        about: { indices: [index] },
+      },
+    );
+}
+
+function expectSameEntries(shadow: RaftShadow, log: KnownLog): void {
+  const format = ({ command, term }: LogEntry) => `${formatCommand(command)} (term ${term})`;
+  for (const { name, value } of shadow.outputs) {
+    if (name !== 'apply') continue;
+    const entry = log.applied.get(value.index) ?? value;
+    if (entry.term !== value.term || entry.command !== value.command)
+      shadow.violate(
+        clauses.durability,
+        `it would have applied ${format(value)} at index ${value.index}, where ${format(entry)} was committed`,
+        { about: { indices: [value.index] } },
+      );
+  }
+}
