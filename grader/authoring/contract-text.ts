@@ -12,13 +12,20 @@ import type { NodeCounts } from '../sim/names.ts';
 export const CONTRACT_MARKERS = ['<!-- generated: contract -->', '<!-- end -->'] as const;
 
 const COLUMNS = 120;
+const SHADOW_BOOTS =
+  'Once the handout has taught crashes, it also boots copies of a disk, as a crash at any moment would have left it, and asks each for what its node had promised.';
 
 export function contractText(lab: Lab): string {
   const clauses = statedClauses(lab.clauses ?? []);
   const preconditions = [...new Set(clauses.map(({ when }) => when))];
   return [
     ...(isSimulated(lab) && lab.envelope !== undefined
-      ? [formatSection('What the grader does', envelopeItems(lab.envelope, scenarioSizesOf(lab)))]
+      ? [
+          formatSection('What the grader does', [
+            ...envelopeItems(lab.envelope, scenarioSizesOf(lab)),
+            ...(lab.shadowProbes ? [SHADOW_BOOTS] : []),
+          ]),
+        ]
       : []),
     ...preconditions.map((when) =>
       formatSection(

@@ -50,6 +50,9 @@ const PAGES: Readonly<Record<string, BlockGenerators>> = {
     hooks: () => renderMembers('cluster/interface.ts', 'Invariant', 'Member'),
     faults: renderEnvelopeFaults,
   },
+  'docs/authors/shadow-boots.md': {
+    shadow: () => renderMembers('shadows/probe.ts', 'Shadow', '`shadow.…`'),
+  },
   'docs/reference/kit-api.md': { exports: renderKitExports },
   'docs/reference/faultlab-api.md': { exports: renderFaultlabExports },
 };

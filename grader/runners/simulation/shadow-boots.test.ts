@@ -103,7 +103,9 @@ describe.each([
     const run = await firstFailureOf(await open({ sync: '' }));
     expect(run?.result.finding).toMatchObject({
       ruleId: 'kept',
-      evidence: expect.stringMatching(/^had n2 lost power at 0\.\d+ s, it would have forgotten \d$/),
+      evidence: expect.stringMatching(
+        /^had n2 lost power at 0\.\d+ s, it would have forgotten \d$/,
+      ),
     });
   });
 
@@ -111,12 +113,23 @@ describe.each([
     const session = await open({ sync: '' });
     const { plan, result } = (await firstFailureOf(session)) ?? expect.unreachable();
     const replay = await session.run(counting(), result.seed, { plan, keepTrace: true });
-    expect(replay.result).toMatchObject({ ...result, finding: { ...result.finding, lookAt: expect.any(String) } });
+    expect(replay.result).toMatchObject({
+      ...result,
+      finding: { ...result.finding, lookAt: expect.any(String) },
+    });
     const timesMs = replay.trace.map(({ atMs }) => atMs);
     expect(timesMs).toEqual(timesMs.toSorted((a, b) => a - b));
     const kinds = replay.trace.filter(({ node }) => node === 'n2').map(({ kind }) => kind);
-    expect(kinds.slice(kinds.indexOf('crash'))).toEqual(['crash', 'restart', 'disk', 'deliver', 'send']);
-    const sent = replay.trace.flatMap(({ kind, details }) => (kind === 'send' ? details.message : []));
+    expect(kinds.slice(kinds.indexOf('crash'))).toEqual([
+      'crash',
+      'restart',
+      'disk',
+      'deliver',
+      'send',
+    ]);
+    const sent = replay.trace.flatMap(({ kind, details }) =>
+      kind === 'send' ? details.message : [],
+    );
     expect(new Set(sent).size).toBe(sent.length);
   });
 
@@ -124,23 +137,30 @@ describe.each([
     const session = await open({ sync: '' });
     const { result } = (await firstFailureOf(session)) ?? expect.unreachable();
     const shrunk = await shrink(session, counting(), result.seed);
-    const steps = shrunk?.plan.map((step) => step.do).filter((name) => name !== 'calm' && name !== 'off');
+    const steps = shrunk?.plan
+      .map((step) => step.do)
+      .filter((name) => name !== 'calm' && name !== 'off');
     expect(steps?.toSorted()).toEqual(['count', 'shadowBoot']);
   });
 
   test('a boot that throws at a torn write is named with its line', options, async () => {
-    const recover = "(text ?? '').split('\\n').filter(Boolean).map((line) => JSON.parse(line)).length";
+    const recover =
+      "(text ?? '').split('\\n').filter(Boolean).map((line) => JSON.parse(line)).length";
     const run = await firstFailureOf(await open({ recover }));
     expect(run?.result.finding).toMatchObject({
       ruleId: 'node-threw',
-      evidence: expect.stringMatching(/^had n2 lost power .* would have failed: .*SyntaxError.* at \S+\.ts:\d+/),
+      evidence: expect.stringMatching(
+        /^had n2 lost power .* would have failed: .*SyntaxError.* at \S+\.ts:\d+/,
+      ),
     });
   });
 
   test('an error that nothing awaits is found in a shadow, too', options, async () => {
     const afterBoot = 'if (text) void (async () => null.length)();';
     const run = await firstFailureOf(await open({ afterBoot }));
-    expect(run?.result.finding?.evidence).toMatch(/^had n2 lost power .* nothing awaits: TypeError/);
+    expect(run?.result.finding?.evidence).toMatch(
+      /^had n2 lost power .* nothing awaits: TypeError/,
+    );
   });
 
   test('a node whose disk was lost has no shadows', options, async () => {

@@ -1,8 +1,8 @@
 /** Asks the shadow of an acceptor for its promise and its proposals, and that of a replica for its log. */
 import type { NodeId, Shadow, ShadowProbe } from 'faultlab';
 import { type Ballot, isBelow, NO_BALLOT, type Proposal, type Slot } from '../contract.ts';
-import { formatBallot, formatProposal, formatValue } from './format.ts';
 import { clauses } from './clauses.ts';
+import { formatBallot, formatProposal, formatValue } from './format.ts';
 import { historyOf } from './history.ts';
 import type { PaxosContract } from './types.ts';
 

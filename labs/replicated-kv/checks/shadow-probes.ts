@@ -131,12 +131,22 @@ function expectContents(shadow: ReplicaShadow, last: LogPosition, history: LogHi
  * before. Now and then these are so large that it must rewrite its log, whose entries then do not show
  * its promise.
  */
-function expectWritable(shadow: ReplicaShadow, primary: NodeId, epoch: Epoch, last: LogPosition): void {
+function expectWritable(
+  shadow: ReplicaShadow,
+  primary: NodeId,
+  epoch: Epoch,
+  last: LogPosition,
+): void {
   const isLarge = shadow.rng.chance(REWRITE_CHANCE);
   const value = isLarge ? NEW_PAIR.value.padEnd(DISK_BYTES_MAX / 4, '~') : NEW_PAIR.value;
   let prev = last;
   for (let count = isLarge ? 5 : 1; count > 0; count--) {
-    const entry = { index: prev.index + 1, epoch: epoch - 1, key: NEW_PAIR.key, value: `${count} ${value}` };
+    const entry = {
+      index: prev.index + 1,
+      epoch: epoch - 1,
+      key: NEW_PAIR.key,
+      value: `${count} ${value}`,
+    };
     const args = { epoch, prev, entries: [entry], commit: entry.index };
     if (!shadow.call(primary, 'append', args)?.ok) break;
     prev = { index: entry.index, epoch: entry.epoch };
@@ -147,7 +157,11 @@ function expectWritable(shadow: ReplicaShadow, primary: NodeId, epoch: Epoch, la
     shadow.violate(
       rule,
       `it would have lost what it wrote next: after the boot it promises epoch ${epoch} and says ok to entries of epoch ${epoch - 1} up to index ${prev.index}; after another crash ${what}`,
-      { hint: isLarge ? 'what does a rewrite of the log keep, and where does it take that from?' : APPENDED_HINT },
+      {
+        hint: isLarge
+          ? 'what does a rewrite of the log keep, and where does it take that from?'
+          : APPENDED_HINT,
+      },
     );
   if (hasForgotten(shadow, primary, epoch)) fail(clauses.promiseForgotten, 'that promise is gone');
   const index = logEndOf(shadow, epoch + 1)?.index ?? prev.index;
