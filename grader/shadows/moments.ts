@@ -40,6 +40,8 @@ export interface Moment {
 export const SHADOW_COST_EVENTS = 25;
 /** The number of shadows of a run. They add about a tenth to its cost. */
 const SHADOWS = { min: 2, perEvent: 0.1 / SHADOW_COST_EVENTS, max: 24 };
+/** Only an append can leave a torn end that later writes go on from. */
+const APPEND_WEIGHT = 4;
 /** An edit or a shorter plan shifts the numbers of moments, so a step also stands for its neighbours. */
 const NEIGHBOURS_MAX = 30;
 
@@ -114,7 +116,8 @@ export class MomentSampler {
       return nth === wanted.nth ? 0 : nth;
     }
     const { seed } = this.#cluster;
-    const rank = countOfKind * keyedRandom(seed, ChoiceKind.shadow, hashOf(after), countOfKind, 0);
+    const chance = (after.startsWith('append ') ? APPEND_WEIGHT : 1) / countOfKind;
+    const rank = keyedRandom(seed, ChoiceKind.shadow, hashOf(after), countOfKind, 0) / chance;
     return rank < (this.#moments[SHADOWS.max - 1]?.rank ?? Infinity) ? rank : Infinity;
   }
 }

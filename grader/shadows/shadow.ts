@@ -20,7 +20,7 @@ import { hashOf } from '../trace/hash.ts';
 import type { Moment } from './moments.ts';
 import type { Shadow } from './probe.ts';
 
-/** A shadow that takes longer to boot or to answer is not judged. Real crashes test liveness. */
+/** How long the probe waits for a boot or an answer. */
 const WAIT_MS = 1000;
 /** A request may arrive before its handler is registered, so it is repeated. */
 const RETRY_MS = 100;

@@ -805,6 +805,13 @@ export default defineMutants([
     find: 'this.#journal.rewrite();\n    await this.#journal.sync();\n    this.#durableSnapshotIndex',
     replace: 'this.#durableSnapshotIndex',
   }),
+  defineMutant('torn-first-entry-stays', {
+    bug: 'A journal without entries is not rewritten at boot, so a torn first entry stays in it.',
+    killedBy: 'C21',
+    find: 'this.#journal.rewrite();\n    await this.#journal.sync();\n    this.#durableSnapshotIndex',
+    replace:
+      'if (this.#term === 0 || this.#log.lastIndex > 0) this.#journal.rewrite();\n    await this.#journal.sync();\n    this.#durableSnapshotIndex',
+  }),
   defineMutant('renamed-before-synced', {
     bug: 'The new journal gets its name before its content is durable.',
     killedBy: 'D3',

@@ -619,6 +619,12 @@ export default defineMutants([
     find: 'return [{ promised: this.#promised }, { snapshot }, ',
     replace: 'return [{ snapshot }, ',
   }),
+  replica('promise-from-last-entry', {
+    bug: 'A rewritten log keeps the epoch of its last entry, not the promised one.',
+    killedBy: 'C8',
+    find: 'return [{ promised: this.#promised }, { snapshot }, ',
+    replace: 'return [{ promised: this.#log.last.epoch }, { snapshot }, ',
+  }),
   replica('promise-not-kept', {
     bug: 'The promise is written, but nobody looks at it before the next boot.',
     killedBy: 'C12',

@@ -8,6 +8,7 @@ import type { LogEntry, LogIndex, RaftState, Term } from '../contract.ts';
 import { type AcknowledgedState, acknowledgedStateOf } from './acknowledged-state.ts';
 import { clauses } from './clauses.ts';
 import { formatCommand } from './commands.ts';
+import { ELECTION_WITHIN_MS } from './limits.ts';
 import { formatPosition, isLeaderMessage, lastPositionOf, type Position } from './messages.ts';
 import { receivedStateOf } from './received-state.ts';
 import type { RaftCluster, RaftContract } from './types.ts';
@@ -48,7 +49,7 @@ export const raftProbe: ShadowProbe<RaftContract> = {
       return (shadow) => {
         const promises = { term, vote, durableEntry };
         const state = expectVoteAndTerm(shadow, peer, promises);
-        if (state === undefined) return;
+        if (state === undefined) return expectAlive(shadow, peer, term.value, 'the boot');
         // Through an RPC of its own, a leader may have replaced entries unseen.
         const isLogKnown = !receivedStateOf(cluster).hasCustomRpcs;
         expectEntry(shadow, peer, promises, { state, isLogKnown });
@@ -120,6 +121,7 @@ function expectWritable(shadow: RaftShadow, leaderId: NodeId, log: KnownLog): vo
   const index = prevLogIndex + 1;
   const lastLog = { lastLogIndex: prevLogIndex, lastLogTerm: prevLogTerm };
   const reply = shadow.call(leaderId, 'requestVote', { term, candidateId: leaderId, ...lastLog });
+  if (reply === undefined) expectAlive(shadow, leaderId, term, 'one more entry and crash');
   const lastLogIndex = shadow.inspect()?.lastLogIndex ?? index;
   if (reply && (reply.voteGranted || lastLogIndex < index))
     shadow.violate(
@@ -130,6 +132,19 @@ function expectWritable(shadow: RaftShadow, leaderId: NodeId, log: KnownLog): vo
         about: { indices: [index] },
       },
     );
+}
+
+/** A node may ignore a candidate, but one that ignores a new leader too has not recovered. */
+function expectAlive(shadow: RaftShadow, leaderId: NodeId, term: Term, after: string): void {
+  const heartbeat = { leaderId, prevLogIndex: 0, prevLogTerm: 0, entries: [], leaderCommit: 0 };
+  const silentSeconds = ELECTION_WITHIN_MS / 1000;
+  for (let second = 0; second < silentSeconds; second++)
+    if (shadow.call(leaderId, 'appendEntries', { term: term + 1, ...heartbeat })) return;
+  shadow.violate(
+    clauses.durability,
+    `it would not have come back: after ${after} it answers no leader for ${silentSeconds} s`,
+    { hint: 'what does start find in its files, and what does it take for damage?' },
+  );
 }
 
 function expectSameEntries(shadow: RaftShadow, log: KnownLog): void {

@@ -62,7 +62,9 @@ function expectValue(shadow: StoreShadow, puts: readonly StorePutRecord[], atMs:
 
 function valueOn(shadow: StoreShadow, key: string): string | null | undefined {
   const outcome = shadow.request('get', key);
-  const reply = outcome?.ok ? outcome.value : undefined;
+  if (outcome === undefined)
+    shadow.violate(clauses.noAnswer, 'it would have answered no get after the boot');
+  const reply = outcome.ok ? outcome.value : undefined;
   if (reply?.ok === false)
     shadow.violate(
       clauses.notCorrupt,
@@ -111,6 +113,11 @@ function hasForgotten(shadow: ReplicaShadow, from: NodeId, promised: Epoch): boo
 
 function logEndOf(shadow: ReplicaShadow, epoch: Epoch): LogPosition | undefined {
   const reply = shadow.call(VIEW_SERVICE, 'fence', { epoch });
+  if (reply === undefined && shadow.request('contents') === undefined)
+    shadow.violate(
+      clauses.noContents,
+      'it would not have come back: after a boot it answers neither a fence nor contents()',
+    );
   return reply?.ok ? reply.last : undefined;
 }
 
