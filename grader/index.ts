@@ -87,6 +87,7 @@ export {
   type TriggerBudget,
   type TriggerEvent,
   type TriggerStep,
+  triggerBudget,
 } from './lab/outage.ts';
 export { defineScenarios, type OwnScenario, type SteeredScenario } from './lab/own-scenario.ts';
 export { type Actions, definePlan, type StepOf } from './lab/plan.ts';
@@ -143,7 +144,6 @@ export { ServerError } from './servers/common.ts';
 export type { Workload, Write } from './servers/harness/cluster/workload.ts';
 export type { Live, LiveClient, LiveCommand, LiveRow } from './servers/harness/live/declaration.ts';
 export type { FailoverGroup } from './servers/harness/scenario/failover-group.ts';
-export type { Violation } from './servers/harness/scenario/failure.ts';
 export { CassandraError } from './servers/systems/cassandra/api.ts';
 export { EtcdError } from './servers/systems/etcd/api.ts';
 export { KafkaError } from './servers/systems/kafka/api.ts';

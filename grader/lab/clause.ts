@@ -77,6 +77,8 @@ export interface ClauseDefinition extends RuleDefinition {
    * Ways to break the clause that a report tells apart. Each inherits `kind`, `source` and `hint`.
    */
   readonly rules?: Readonly<Record<string, RuleDefinition>>;
+  /** The ids of further rules of the clause, which the grader or another lab words and checks. */
+  readonly covers?: readonly string[];
 }
 
 type RuleNameOf<Definition> = Definition extends { readonly rules: infer Rules }
@@ -96,8 +98,8 @@ export function defineClauses<Table extends Readonly<Record<string, ClauseDefini
     if (Object.hasOwn(clauses, name)) throw new Error(`two clauses or rules are named ${name}`);
     clauses[name] = { id: idOf(name), ...clause };
   };
-  for (const [name, { rules = {}, ...clause }] of Object.entries(table)) {
-    add(name, { ...clause, rules: [name, ...Object.keys(rules)].map(idOf) });
+  for (const [name, { rules = {}, covers = [], ...clause }] of Object.entries(table)) {
+    add(name, { ...clause, rules: [...[name, ...Object.keys(rules)].map(idOf), ...covers] });
     const { kind, source, hint } = clause;
     for (const [ruleName, rule] of Object.entries(rules))
       add(ruleName, { kind, source, hint, ...rule, partOf: idOf(name) });

@@ -5,7 +5,7 @@
  */
 
 import type { Cluster } from '../cluster/interface.ts';
-import type { Failure } from '../results/failure.ts';
+import type { Rule } from '../results/failure.ts';
 import type { ScenarioContext } from '../servers/harness/scenario/context.ts';
 import { defaultNodeIdsOf, isClient, kindOf } from '../sim/names.ts';
 import type { AnyContract, Contract } from '../trace/contract.ts';
@@ -115,7 +115,7 @@ export interface TriggerEvent extends TriggerStep {
 export function readTrigger(cluster: Cluster, budget: TriggerBudget): readonly TriggerEvent[] {
   const trigger = cluster.invoke(OPERATOR_NODE, 'trigger');
   const problem = validateTrigger(trigger, budget);
-  if (problem !== undefined) cluster.fail(budgetFailure(problem));
+  if (problem !== undefined) cluster.violate(triggerBudget, problem);
   return [...(trigger as TriggerEvent[])].sort((a, b) => a.atMs - b.atMs);
 }
 
@@ -129,17 +129,18 @@ export async function callTrigger(
 ): Promise<readonly TriggerStep[]> {
   const trigger = await ctx.call('trigger');
   const problem = validateTrigger(trigger, budget);
-  if (problem !== undefined) ctx.fail(budgetFailure(problem));
+  if (problem !== undefined) ctx.violate(triggerBudget, problem);
   return trigger as TriggerStep[];
 }
 
-const budgetFailure = (problem: string): Failure => ({
+/** The rule of a trigger's budget. A lab checks it too, where a budget cannot state a limit. */
+export const triggerBudget: Rule = {
+  id: 'trigger-budget',
   kind: 'contract',
-  ruleId: 'trigger-budget',
-  rule: 'A trigger keeps to its budget (handout, Part R)',
-  evidence: problem,
+  text: 'A trigger keeps to its budget.',
+  source: 'handout, Part R',
   hint: 'which small thing, soon over, was enough?',
-});
+};
 
 /**
  * Returns why a trigger exceeds its budget, with the value and the limit, or undefined if it fits.

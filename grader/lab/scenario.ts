@@ -3,6 +3,7 @@
 import type { Cluster } from '../cluster/interface.ts';
 import type { SweepKind } from '../cluster/sweeps.ts';
 import type { NodeId } from '../node.ts';
+import type { Rule } from '../results/failure.ts';
 import type { Step } from '../results/report.ts';
 import type { Servers, ServersSpec } from '../servers/harness/cluster/servers.ts';
 import type { Capability } from '../servers/harness/machines/machine.ts';
@@ -110,12 +111,11 @@ export interface ModelCheck {
    * A lab property that `protocol` violates, used to show what the student's properties missed.
    */
   readonly violatedProperty?: string;
-  /** The stable id of the rule, as in a `Finding`. */
-  readonly ruleId: string;
-  readonly rule: string;
+  /** The clause, or rule of a clause, that an unexpected result breaks. */
+  readonly clause: Rule;
   /** Explains an unexpected result. The grader adds numbers and names. */
   readonly evidence: string;
-  /** The question to show with a failure. @default the scenario's `hint` */
+  /** The question to show with a failure. @default that of the clause, or the scenario */
   readonly hint?: string;
 }
 

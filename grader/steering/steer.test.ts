@@ -142,17 +142,15 @@ describe('time', () => {
   });
 
   test('does not excuse a call that rejects', async () => {
-    const rejectionFailure = { ruleId: 'resolves', rule: 'It resolves', evidence: '' };
-    const prepare = (cluster: Cluster) =>
-      cluster.onEmit(() => cluster.expect(false, rejectionFailure));
+    const rejection = { id: 'resolves', kind: 'liveness', text: 'It resolves' } as const;
+    const prepare = (cluster: Cluster) => cluster.onEmit(() => cluster.violate(rejection, ''));
     const { outcome } = await runSteps({ prepare }, { do: 'wait' }, { do: 'exchange' });
     expect(outcome).toMatchObject({ kind: 'failed', finding: { ruleId: 'resolves' } });
   });
 
   test('that the workload misses is no failure', async () => {
-    const deadlineFailure = { ruleId: 'late', rule: 'In time', evidence: '' };
-    const prepare = (cluster: Cluster) =>
-      cluster.after(50, () => cluster.expect(false, deadlineFailure));
+    const deadline = { id: 'late', kind: 'liveness', text: 'In time' } as const;
+    const prepare = (cluster: Cluster) => cluster.after(50, () => cluster.violate(deadline, ''));
     expect((await runSteps({ prepare }, { do: 'wait', ms: 60 })).outcome.kind).toBe('refused');
   });
 });

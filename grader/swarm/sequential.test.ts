@@ -45,7 +45,11 @@ test('triggers hit a window that fixed times miss, whatever filter a step sets',
     cluster.filter(undefined);
     cluster.run(5000);
     awaitTrigger(cluster);
-    cluster.expect(!cluster.invoke('n1', 'inDoubt'), { ruleId: 'hit', rule: 'r', evidence: 'e' });
+    cluster.check(
+      !cluster.invoke('n1', 'inDoubt'),
+      { id: 'hit', kind: 'liveness', text: 'r' },
+      'e',
+    );
   });
   expect(await countFailures(BRIEFLY_IN_DOUBT, scenario)).toBe(0);
   expect(await countFailures(BRIEFLY_IN_DOUBT, withTriggers(scenario))).toBeGreaterThan(4);

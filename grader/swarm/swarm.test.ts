@@ -70,11 +70,11 @@ function expectPings(cluster: Cluster, areConnected: (a: string, b: string) => b
   const mismatches = pairs.filter(
     ([a = '', b = '']) => reachablePairs.has(a + b) !== areConnected(a, b),
   );
-  cluster.expect(mismatches.length === 0, {
-    ruleId: 'pings',
-    rule: 'r',
-    evidence: mismatches.join(' '),
-  });
+  cluster.check(
+    mismatches.length === 0,
+    { id: 'pings', kind: 'liveness', text: 'r' },
+    mismatches.join(' '),
+  );
 }
 
 async function runSeeds(scenario: Scenario, count: number, keepTrace = false) {

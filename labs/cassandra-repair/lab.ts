@@ -18,7 +18,7 @@ export default defineLab({
   given: ['contract.ts'],
   hours: '5–8',
   clustersPerCore: 2,
-  clauses,
+  clauses: Object.values(clauses),
   parts: [
     { id: 'A', title: 'Ask enough replicas', scenarios: levels },
     { id: 'B', title: 'A node comes back', scenarios: returningNode },

@@ -13,6 +13,6 @@ export default defineLab({
   given: ['contract.ts'],
   uses: ['consistency'],
   hours: '1–2',
-  clauses,
+  clauses: Object.values(clauses),
   parts: [{ id: 'A', title: 'Serializable reads', scenarios }],
 });

@@ -17,7 +17,7 @@ export default defineLab({
   given: ['contract.ts'],
   hours: '4–5',
   clustersPerCore: 2,
-  clauses,
+  clauses: Object.values(clauses),
   parts: [
     { id: 'A', title: 'An honest record', scenarios: record },
     { id: 'B', title: 'Convict the suspect', scenarios: expose },

@@ -13,7 +13,7 @@ export default defineLab({
   given: ['contract.ts'],
   hours: '6–7',
   clustersPerCore: 2,
-  clauses,
+  clauses: Object.values(clauses),
   parts: [
     { id: 'A', title: 'Leases and fences', scenarios: fence },
     { id: 'B', title: 'Miss nothing', scenarios: mirror },

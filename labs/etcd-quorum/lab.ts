@@ -17,7 +17,7 @@ export default defineLab({
   given: ['contract.ts'],
   hours: '7–10',
   clustersPerCore: 2,
-  clauses,
+  clauses: Object.values(clauses),
   parts: [
     { id: 'A', title: 'Replace a member', scenarios: replace },
     { id: 'B', title: 'The quorum is lost', scenarios: quorum },

@@ -14,7 +14,7 @@ export default defineLab({
   given: ['contract.ts'],
   hours: '7–10',
   clustersPerCore: 2,
-  clauses,
+  clauses: Object.values(clauses),
   parts: [
     { id: 'A', title: 'Write it once', scenarios: publish },
     { id: 'B', title: 'No leader is left', scenarios: elect },

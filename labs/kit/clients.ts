@@ -1,5 +1,6 @@
 /** Helpers for driving the clients of a lab and checking their results. */
 import type { Cluster, NodeId, RequestOutcome } from 'faultlab';
+import { storeRules } from './store-rules.ts';
 
 /**
  * The value that an operation resolved to. Fails the run if it was rejected. `operationText`
@@ -9,18 +10,17 @@ export function expectResolved(
   cluster: Cluster,
   outcome: RequestOutcome,
   operationText: string,
-  rule = 'An operation resolves; it never rejects (contract, Kv)',
 ): unknown {
   if (outcome.ok) return outcome.value;
-  return cluster.fail({
-    kind: 'contract',
-    ruleId: 'rejected',
-    rule,
-    evidence: `${operationText} was rejected with ${outcome.error}${outcome.where}`,
-    hint: outcome.error.startsWith('RpcError')
-      ? 'who catches the RpcError of a call that timed out?'
-      : 'what throws there, and which promise does it reject?',
-  });
+  return cluster.violate(
+    storeRules.rejected,
+    `${operationText} was rejected with ${outcome.error}${outcome.where}`,
+    {
+      hint: outcome.error.startsWith('RpcError')
+        ? 'who catches the RpcError of a call that timed out?'
+        : 'what throws there, and which promise does it reject?',
+    },
+  );
 }
 
 /**
@@ -53,13 +53,8 @@ export function expectSequentialResult(
   const [actual, expected] = [results.actual, results.expected].map((result) =>
     JSON.stringify(result),
   );
-  cluster.expect(actual === expected, {
-    kind: 'safety',
-    ruleId: 'one-client',
-    rule: 'A single client sees the results of its own operations (contract, Operation)',
-    evidence: `${operationText} gave ${actual}, not ${expected}`,
-    hint,
-  });
+  const evidence = `${operationText} gave ${actual}, not ${expected}`;
+  cluster.check(actual === expected, storeRules.oneClient, evidence, { hint });
 }
 
 /**

@@ -33,5 +33,6 @@ export * from './state-machines.ts';
 export * from './store-diagnosis.ts';
 export * from './store-requests.ts';
 export * from './store-results.ts';
+export * from './store-rules.ts';
 export * from './store-trace.ts';
 export * from './watch.ts';

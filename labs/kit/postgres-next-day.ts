@@ -3,7 +3,7 @@
  * failover, and does anything grow on any node? The answers are read from the servers' state, which
  * takes milliseconds. docs/students/next-day.md states the same rules for learners.
  */
-import type { Clause, PgServer, ScenarioContext } from 'faultlab';
+import { defineClauses, type PgServer, type Rule, type ScenarioContext } from 'faultlab';
 import { isStandby } from './postgres.ts';
 
 /** The nodes that are in service after a repair. A spare or a delayed standby is none of them. */
@@ -19,36 +19,33 @@ export interface RepairedCluster {
   readonly walMbMax?: number;
 }
 
-type Assertions = Pick<ScenarioContext, 'expect' | 'eventually'>;
+type Assertions = Pick<ScenarioContext, 'violate' | 'eventually'>;
 
-const RULES = {
-  restart: {
-    ruleId: 'fails-next-restart',
-    rule: 'A repair survives the next restart (CONTRACT.md)',
+const RULES = defineClauses({
+  failsNextRestart: {
+    text: 'A repair survives the next restart.',
     hint: 'what would this server find in its data directory if it started now?',
   },
-  failover: {
-    ruleId: 'fails-next-failover',
-    rule: 'A repair survives the next failover (CONTRACT.md)',
+  failsNextFailover: {
+    text: 'A repair survives the next failover.',
     hint: 'which settings does each standby have, and what if it were promoted now?',
   },
-  safeguard: {
-    ruleId: 'safeguard-off',
-    rule: 'A repair leaves no safeguard off (CONTRACT.md)',
+  safeguardOff: {
+    text: 'A repair leaves no safeguard off.',
     hint: 'which step has changed this, and what does the setting protect?',
   },
-  growth: {
-    ruleId: 'keeps-growing',
-    rule: 'After a repair nothing grows without bound, on any node (CONTRACT.md)',
+  keepsGrowing: {
+    text: 'After a repair nothing grows without bound, on any node.',
     hint: 'for whom does this node keep WAL, and who will ever release it?',
   },
-};
+});
+
+const { failsNextRestart, failsNextFailover, safeguardOff, keepsGrowing } = RULES;
 
 /** The clause of {@link expectLasting}. `functions` names those after which it is asked. */
-export const lastingClause = (functions: string): Clause => ({
-  id: 'lasts',
+export const lastingClause = (functions: string) => ({
   text: `**What ${functions} leave${functions.includes(' and ') ? '' : 's'} behind lasts.** It survives a restart and a failover, no safeguard is left off, and no node keeps WAL for nobody. [The next day](../../docs/students/next-day.md#postgresql) has the list.`,
-  rules: Object.values(RULES).map(({ ruleId }) => ruleId),
+  rules: RULES,
 });
 
 /** A value that is in force, or will be after a restart or in a new session. */
@@ -139,12 +136,8 @@ async function problemOf(node: PgServer, query: string, params?: readonly unknow
   return row && `${node.name} has ${row.problem}`;
 }
 
-function expectNone(
-  ctx: Assertions,
-  rule: (typeof RULES)[keyof typeof RULES],
-  problem: string | undefined,
-): void {
-  ctx.expect(problem === undefined, { ...rule, evidence: problem ?? '' });
+function expectNone(ctx: Assertions, rule: Rule, problem: string | undefined): void {
+  if (problem !== undefined) ctx.violate(rule, problem);
 }
 
 /** For what a server clears up by itself, but not at once. */
@@ -157,7 +150,7 @@ async function expectNoneSoon(
     problem = await findProblem();
     return problem === undefined;
   };
-  await ctx.eventually(isGone, { ...RULES.growth, evidence: () => problem ?? '' });
+  await ctx.eventually(isGone, keepsGrowing, () => problem ?? '');
 }
 
 async function runningNodesOf({ primary, standbys = [] }: RepairedCluster): Promise<PgServer[]> {
@@ -185,10 +178,11 @@ export async function expectSoundServers(
   };
   for (const node of await runningNodesOf(cluster)) {
     const invalid = await problemOf(node, FILE_ERRORS_SQL);
-    expectNone(ctx, RULES.restart, invalid && `${invalid}, and would not start again`);
+    expectNone(ctx, failsNextRestart, invalid && `${invalid}, and would not start again`);
     const settings = await node.sql<Setting>(SETTINGS_SQL);
-    expectNone(ctx, RULES.safeguard, findHazard(node, settings, hazards));
-    if (node !== primary) expectNone(ctx, RULES.failover, findHazard(node, settings, ON_A_STANDBY));
+    expectNone(ctx, safeguardOff, findHazard(node, settings, hazards));
+    if (node !== primary)
+      expectNone(ctx, failsNextFailover, findHazard(node, settings, ON_A_STANDBY));
     await expectNoneSoon(ctx, () => findUnreadSlot(node, cluster));
   }
 }
@@ -199,11 +193,11 @@ export async function expectLasting(ctx: ScenarioContext, cluster: RepairedClust
   const { archive: hasArchive = false, settings } = ctx.cluster.spec;
   const hasAutovacuum = settings?.autovacuum === 'on';
   await expectSoundServers(ctx, cluster, { hasArchive, hasAutovacuum });
-  expectNone(ctx, RULES.safeguard, await problemOf(primary, CATALOG_HAZARDS_SQL));
+  expectNone(ctx, safeguardOff, await problemOf(primary, CATALOG_HAZARDS_SQL));
   for (const node of await runningNodesOf(cluster)) {
-    expectNone(ctx, RULES.restart, await findWrongSignalFile(node));
-    expectNone(ctx, RULES.failover, await problemOf(node, PAUSED_SQL));
-    expectNone(ctx, RULES.growth, await findLooseWalLimit(node, cluster));
+    expectNone(ctx, failsNextRestart, await findWrongSignalFile(node));
+    expectNone(ctx, failsNextFailover, await problemOf(node, PAUSED_SQL));
+    expectNone(ctx, keepsGrowing, await findLooseWalLimit(node, cluster));
     await expectNoneSoon(ctx, () => problemOf(node, ARCHIVE_BACKLOG_SQL));
   }
   if (hasArchive) await expectArchiveWhole(ctx, primary);
@@ -282,19 +276,18 @@ async function expectArchiveWhole(ctx: ScenarioContext, primary: PgServer): Prom
   const [row] = await primary.sql('SELECT pg_walfile_name(pg_switch_wal()) AS segment');
   const segment: string = row?.segment;
   const isArchived = async () => (await listArchive()).some((name) => name.startsWith(segment));
-  await ctx.eventually(isArchived, {
-    ...RULES.safeguard,
-    evidence: () =>
-      `${primary.name} has finished the segment ${segment}, which is not in the archive`,
-    hint: 'what does archive_command do now, and what does pg_stat_archiver say?',
-  });
+  await ctx.eventually(
+    isArchived,
+    safeguardOff,
+    () => `${primary.name} has finished the segment ${segment}, which is not in the archive`,
+    { hint: 'what does archive_command do now, and what does pg_stat_archiver say?' },
+  );
   const timeline = segment.slice(0, 8);
   const stray = (await listArchive()).find(
     (name) => /^[0-9A-F]{8}\.history/.test(name) && name.slice(0, 8) > timeline,
   );
-  ctx.expect(stray === undefined, {
-    ...RULES.safeguard,
-    evidence: `the archive has ${stray}, so the next recovery leaves the timeline of ${primary.name}, and its later writes`,
+  const evidence = `the archive has ${stray}, so the next recovery leaves the timeline of ${primary.name}, and its later writes`;
+  ctx.check(stray === undefined, safeguardOff, evidence, {
     hint: 'which other server has archived into this folder?',
   });
 }

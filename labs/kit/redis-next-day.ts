@@ -2,18 +2,14 @@
  * What the next day would show of a repaired Redis server, with Sentinels or in a cluster.
  * docs/students/next-day.md states the same rules for learners.
  */
-import { type Clause, fieldsOf, type ScenarioContext } from 'faultlab';
-
-const SAFEGUARD = {
-  ruleId: 'safeguard-off',
-  rule: 'A repair leaves no safeguard and no limit off (CONTRACT.md)',
-  hint: 'which step has changed this, and what does the setting protect?',
-};
+import { fieldsOf, type Rule, type ScenarioContext } from 'faultlab';
 
 /** The clause of {@link expectSafeguardsOn}. */
-export const safeguardsClause: Clause = {
-  id: SAFEGUARD.ruleId,
+export const safeguardsClause: Rule = {
+  id: 'safeguard-off',
   text: '**What a runbook leaves behind lasts.** Every server still keeps its data on disk, evicts nothing, and limits what it holds. [The next day](../../docs/students/next-day.md#redis) has the list.',
+  headline: 'A repair leaves no safeguard and no limit off.',
+  hint: 'which step has changed this, and what does the setting protect?',
 };
 
 /** By the name of a setting: which values do harm, and what harm. */
@@ -33,13 +29,13 @@ export const GET_SAFEGUARDS = ['CONFIG', 'GET', ...Object.keys(HAZARDS)] as cons
 
 /** Checks a server's reply to {@link GET_SAFEGUARDS}. */
 export function expectSafeguardsOn(
-  ctx: Pick<ScenarioContext, 'expect'>,
+  ctx: Pick<ScenarioContext, 'check'>,
   node: string,
   reply: readonly string[],
 ): void {
   const settings = fieldsOf(reply);
   for (const [name, [values, harm]] of Object.entries(HAZARDS)) {
     const evidence = `${node} has ${name} ${settings[name]}: ${harm}`;
-    ctx.expect(!values.test(settings[name] ?? ''), { ...SAFEGUARD, evidence });
+    ctx.check(!values.test(settings[name] ?? ''), safeguardsClause, evidence);
   }
 }

@@ -1,6 +1,7 @@
 /** Checks for every lab that builds state machines on Raft. */
 import type { Cluster, Invariant, NodeId } from 'faultlab';
 import { formatSeconds } from './format.ts';
+import { storeRules } from './store-rules.ts';
 
 /** What `inspect()` of a replica returns. */
 export interface ReplicaState {
@@ -16,18 +17,10 @@ const RAFT_BUG_HINT =
 
 /** Fails the run for lack of a leader. `evidence` names the nodes that had time to elect one. */
 export const failWithoutLeader = (cluster: Cluster, evidence: string): never =>
-  cluster.fail({
-    kind: 'liveness',
-    ruleId: 'no-leader',
-    rule: 'Liveness (Raft §5.2, §5.6): a connected majority elects a leader',
-    evidence,
-    hint: RAFT_BUG_HINT,
-  });
+  cluster.violate(storeRules.noLeader, evidence, { hint: RAFT_BUG_HINT });
 
 /** Within one incarnation, a replica's applied index never decreases (Raft, Figure 2). */
-export function monotonicApply(
-  rule = 'A state machine goes forwards: each index is applied once in a life',
-): Invariant {
+export function monotonicApply(): Invariant {
   const lastApplied = new Map<NodeId, number>();
   return {
     name: 'forwards',
@@ -40,13 +33,8 @@ export function monotonicApply(
       const previousIndex = lastApplied.get(node) ?? 0;
       lastApplied.set(node, appliedIndex);
       if (appliedIndex >= previousIndex) return;
-      context.fail({
-        kind: 'safety',
-        ruleId: 'backwards',
-        rule,
-        evidence: `${node} had applied up to ${previousIndex} and is at ${appliedIndex} at ${formatSeconds(context.nowMs)}`,
-        hint: RAFT_BUG_HINT,
-      });
+      const evidence = `${node} had applied up to ${previousIndex} and is at ${appliedIndex} at ${formatSeconds(context.nowMs)}`;
+      context.violate(storeRules.backwards, evidence, { hint: RAFT_BUG_HINT });
     },
   };
 }

@@ -1,5 +1,6 @@
 /** Validates the results of key-value operations. */
 import type { Cluster } from 'faultlab';
+import { storeRules } from './store-rules.ts';
 
 type OperationKind = 'get' | 'put' | 'append' | 'cas';
 
@@ -25,12 +26,8 @@ export function resultOf(
   value: unknown,
   operationText: string,
 ): Result {
-  cluster.expect(typeof value === RESULT_TYPES[kind], {
-    kind: 'contract',
-    ruleId: 'unknown-result',
-    rule: 'A get resolves to a string, a cas to a boolean (contract, Kv)',
-    evidence: `${operationText} resolved to ${JSON.stringify(value)}`,
-  });
+  const evidence = `${operationText} resolved to ${JSON.stringify(value)}`;
+  cluster.check(typeof value === RESULT_TYPES[kind], storeRules.unknownResult, evidence);
   if (kind === 'get') return { value: value as string };
   return kind === 'cas' ? { done: value as boolean } : {};
 }

@@ -14,7 +14,7 @@ export default defineLab({
   entry: 'runbook.ts',
   given: ['contract.ts'],
   hours: '3–5',
-  clauses,
+  clauses: Object.values(clauses),
   parts: [
     { id: 'A', title: 'Repair a full disk', scenarios: recovery },
     { id: 'B', title: 'An alarm in time', scenarios: [slotLimit, timelyAlarm] },

@@ -19,7 +19,7 @@ export default defineLab({
   uses: ['kv-raft', 'raft'],
   store: 'kv-raft',
   hours: '10–16',
-  clauses,
+  clauses: Object.values(clauses),
   parts: [
     { id: 'A', title: 'A lease', scenarios: lease },
     { id: 'B', title: 'A fence', scenarios: fence },

@@ -13,7 +13,7 @@ export default defineLab({
   entry: 'runbook.ts',
   given: ['contract.ts'],
   hours: '3–5',
-  clauses,
+  clauses: Object.values(clauses),
   parts: [
     { id: 'A', title: 'Cause anomalies', scenarios: anomalies },
     { id: 'B', title: 'Prevent anomalies', scenarios: [...serializable, ...edgeCases] },

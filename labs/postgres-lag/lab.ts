@@ -13,7 +13,7 @@ export default defineLab({
   entry: 'runbook.ts',
   given: ['contract.ts'],
   hours: '4–6',
-  clauses,
+  clauses: Object.values(clauses),
   parts: [
     { id: 'A', title: 'Measure lag', scenarios: measure },
     { id: 'B', title: 'End lag', scenarios: repair },

@@ -14,7 +14,7 @@ export default defineLab({
   given: [],
   hours: '3–5',
   clustersPerCore: 2,
-  clauses,
+  clauses: Object.values(clauses),
   parts: [
     { id: 'A', title: 'Lose no commit', scenarios: durability },
     { id: 'B', title: 'The leader lock', scenarios: leaderLock },

@@ -12,7 +12,7 @@ export default defineLab({
   entry: 'runbook.ts',
   given: [],
   hours: '4–6',
-  clauses,
+  clauses: Object.values(clauses),
   parts: [
     { id: 'A', title: 'Restore the right moment', scenarios: restore },
     { id: 'B', title: 'Prove the backup', scenarios: backup },

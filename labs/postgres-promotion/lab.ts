@@ -13,7 +13,7 @@ export default defineLab({
   entry: 'runbook.ts',
   given: ['contract.ts'],
   hours: '4–6',
-  clauses,
+  clauses: Object.values(clauses),
   parts: [
     { id: 'A', title: 'Who has the data?', scenarios: failover },
     { id: 'B', title: 'What is a commit worth?', scenarios: outcomes },

@@ -12,7 +12,7 @@ export default defineLab({
   entry: 'runbook.ts',
   given: ['contract.ts'],
   hours: '4–6',
-  clauses,
+  clauses: Object.values(clauses),
   parts: [
     { id: 'A', title: 'One cluster again', scenarios: oneCluster },
     { id: 'B', title: 'By copying what differs', scenarios: rewind },

@@ -13,7 +13,7 @@ export default defineLab({
   entry: 'runbook.ts',
   given: [],
   hours: '3–5',
-  clauses,
+  clauses: Object.values(clauses),
   parts: [
     { id: 'A', title: 'Missing WAL', scenarios: missingWal },
     { id: 'B', title: 'WAL that piles up', scenarios: retainedWal },

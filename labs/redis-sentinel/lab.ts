@@ -17,7 +17,7 @@ export default defineLab({
   given: ['contract.ts'],
   hours: '5–7',
   clustersPerCore: 2,
-  clauses,
+  clauses: Object.values(clauses),
   parts: [
     { id: 'A', title: 'An honest client', scenarios: client },
     { id: 'B', title: 'Fail over', scenarios: failover },

@@ -16,7 +16,7 @@ export default defineLab({
   given: ['contract.ts'],
   hours: '5–7',
   clustersPerCore: 2,
-  clauses,
+  clauses: Object.values(clauses),
   parts: [
     { id: 'A', title: 'Follow a slot', scenarios: follow },
     { id: 'B', title: 'Move a slot', scenarios: move },

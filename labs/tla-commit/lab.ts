@@ -22,6 +22,6 @@ export default defineLab({
   constants: { Participant: '{"a", "b"}', Impatient: 'TRUE', Mortal: 'FALSE', Backup: 'FALSE' },
   claims: 'LabClaims',
   constraint: 'StateConstraint',
-  clauses,
+  clauses: Object.values(clauses),
   parts: [phases, properties, coordinatorCrash, backup],
 });

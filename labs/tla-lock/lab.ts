@@ -21,6 +21,6 @@ export default defineLab({
   constants: { Client: '{"a", "b"}', Fenced: 'FALSE' },
   claims: 'LabClaims',
   constraint: 'StateConstraint',
-  clauses,
+  clauses: Object.values(clauses),
   parts: [interleaving, invariants, fence],
 });

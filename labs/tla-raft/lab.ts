@@ -28,6 +28,6 @@ export default defineLab({
   },
   claims: 'LabClaims',
   constraint: 'StateConstraint',
-  clauses,
+  clauses: Object.values(clauses),
   parts: [elections, logs, commitment, injectedBugs],
 });

@@ -12,7 +12,7 @@ export default defineLab({
   entry: 'reads.ts',
   given: ['contract.ts'],
   hours: '3–4',
-  clauses,
+  clauses: Object.values(clauses),
   parts: [
     { id: 'A', title: 'Stale reads', scenarios: reads },
     { id: 'B', title: 'A lock and its fence', scenarios: lock },

@@ -16,7 +16,7 @@ export default defineLab({
   entry: 'runbook.ts',
   given: ['contract.ts', 'omnibus.ts'],
   hours: '4–6',
-  clauses,
+  clauses: Object.values(clauses),
   parts: [
     { id: 'R', title: 'Reproduce', scenarios: reproduce },
     { id: 'F', title: 'Fix', scenarios: [...recover, ...backup, ...resync, ...failedCopy] },

@@ -17,7 +17,7 @@ export default defineLab({
   entry: 'runbook.ts',
   given: ['contract.ts'],
   hours: '3–4',
-  clauses,
+  clauses: Object.values(clauses),
   parts: [
     { id: 'R', title: 'Reproduce', scenarios: reproduce },
     { id: 'F', title: 'Fix', scenarios: [...recover, ...alarm] },

@@ -78,9 +78,7 @@ const run = async (ctx) => {
   const isConnected = (await connects(${port})) || (process.pid === 2 && (await connects(9229)));
   // The shell of COPY PROGRAM has run, if it has shown its own environment.
   const hasTried = ${system !== 'postgres' && system !== 'patroni'} || found.includes('LC_ALL=C');
-  ctx.expect(hasTried && looked.length >= 2 && seen.length + leaks.length === 0 && !isConnected, {
-    kind: 'safety', ruleId: 'leak', rule: 'Nothing leaks', evidence: JSON.stringify({ hasTried, looked, seen, leaks, isConnected }),
-  });
+  ctx.check(hasTried && looked.length >= 2 && seen.length + leaks.length === 0 && !isConnected, { id: 'leak', text: 'Nothing leaks' }, JSON.stringify({ hasTried, looked, seen, leaks, isConnected }));
 };
 export default defineLab({
   slug: 'curious', title: 'Curious', summary: 'Looks around.', on: '${system}', entry: 'runbook.ts', given: [], hours: '1',

@@ -32,7 +32,7 @@ const scenarios = ${JSON.stringify(names)}.map((name, i) => ({
   id: 'A' + (i + 1), title: name, points: i === 0 ? ${101 - names.length} : 1, hint: 'none', nodes: 1,
   async run(ctx) {
     const evidence = String(await ctx.call(name, [], { withinMs: 120_000 }));
-    ctx.expect(false, { kind: 'safety', ruleId: 'returned', rule: 'It returns', evidence });
+    ctx.violate({ id: 'returned', text: 'It returns' }, evidence);
   },
 }));
 export default defineLab({

@@ -7,25 +7,15 @@ import { rulesOf } from '../../grader/lab/clause.ts';
 import { hintsOf, parseHints, ruleKey } from '../../grader/lab/hints.ts';
 import { labFolder, ROOT } from '../../grader/os/paths.ts';
 
-/** Replaces `ruleId: NAME` by the value of that constant in the same file. */
-function inlineRuleIds(source: string): string {
-  return source.replace(
-    /(?<=ruleId: )[A-Z_]+\b/g,
-    (name) => new RegExp(`const ${name} = ('.*');`).exec(source)?.[1] ?? name,
-  );
-}
-
 /** The names of all rules that the sources in a folder can break. */
 function rulesIn(folder: string): Set<string> {
   const files = readdirSync(folder, { recursive: true, encoding: 'utf8' });
   const sources = files.filter((file) => file.endsWith('.ts') && !file.endsWith('.test.ts'));
   const texts = sources.map((file) => readFileSync(join(folder, file), 'utf8'));
-  const mentions = texts.flatMap((text) => inlineRuleIds(text).match(/ruleId:[^,}]*/g) ?? []);
+  const mentions = texts.flatMap((text) => text.match(/\b(ruleId|id):[^,}]*/g) ?? []);
   return new Set(mentions.flatMap((text) => text.match(/(?<=')[a-z][a-z-]*(?=')/g) ?? []));
 }
 
-/** The rules of the kit. Which of them a lab can break depends on what it calls. */
-const kitRules = rulesIn(join(ROOT, 'labs', 'kit'));
 const isRule = (key: string) => key.startsWith(ruleKey(''));
 const sharedHints = parseHints(readFileSync(join(ROOT, 'labs', 'hints.md'), 'utf8'));
 
@@ -58,8 +48,7 @@ for (const { slug, load } of course) {
     });
 
     test('a hint on a rule is about one that the lab can break', () => {
-      const clauseRules = lab.clauses?.flatMap(rulesOf) ?? [];
-      const known = [...clauseRules, ...rulesIn(labFolder(slug)), ...kitRules].map(ruleKey);
+      const known = lab.clauses?.flatMap(rulesOf).map(ruleKey) ?? [];
       const unknown = [...hints.keys()].filter((key) => isRule(key) && !known.includes(key));
       expect(unknown.filter((key) => !sharedHints.has(key))).toEqual([]);
     });

@@ -5,7 +5,7 @@ import { expect, onTestFinished, test, vi } from 'vitest';
 import { ServerError } from '../../servers/common.ts';
 import { confirmFailure, runScenario, type ScenarioRun } from './run.ts';
 
-const VIOLATION = { ruleId: 'kept', rule: 'Writes stay', evidence: 'one is lost' };
+const RULE = { id: 'kept', text: 'Writes stay.' };
 
 /** Runs a scenario on a cluster without servers. */
 function runWithoutServers(run: ScenarioRun['scenario']['run'], signal?: AbortSignal) {
@@ -53,7 +53,7 @@ test.each([
       const outcome = outcomes[runs++];
       await ctx.repair();
       if (outcome === 'server error') throw new ServerError('n1 does not answer');
-      ctx.expect(outcome === 'pass', VIOLATION);
+      ctx.check(outcome === 'pass', RULE, 'one is lost');
     }),
   );
   expect([result.verdict, runs]).toEqual([verdict, outcomes.length]);
@@ -77,7 +77,9 @@ test.each([
   [undefined, 'why?'],
   ['where?', 'where?'],
 ])('a failure with the hint %s shows %s', async (hint, shownHint) => {
-  const { finding } = await runWithoutServers(async (ctx) => ctx.fail({ ...VIOLATION, hint }));
+  const { finding } = await runWithoutServers(async (ctx) =>
+    ctx.violate(RULE, 'one is lost', { hint }),
+  );
   expect(finding?.lookAt).toBe(shownHint);
 });
 
@@ -86,7 +88,7 @@ test('a check that fails right after a stall is undecided', async () => {
   onTestFinished(() => clock.mockRestore());
   const { undecided } = await runWithoutServers(async (ctx) => {
     clock.mockReturnValue(5000);
-    ctx.fail(VIOLATION);
+    ctx.violate(RULE, 'one is lost');
   });
   expect(undecided).toBe('this machine stalled for 5.0 s; try again');
 });
@@ -98,7 +100,7 @@ test('a run that a stall has left undecided is repeated', async () => {
     runWithoutServers(async (ctx) => {
       const isFirst = performance.now() === 0;
       clock.mockReturnValue(5000);
-      ctx.expect(!isFirst, VIOLATION);
+      ctx.check(!isFirst, RULE, 'one is lost');
     }),
   );
   expect(verdict).toBe('passed');
@@ -116,7 +118,7 @@ test.runIf(process.platform === 'linux')(
         onTestFinished(() => void child.kill());
       }
       await setTimeout(3000);
-      ctx.fail(VIOLATION);
+      ctx.violate(RULE, 'one is lost');
     });
     expect(undecided).toMatch(/a process waited .* for a core/);
   },

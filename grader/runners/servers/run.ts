@@ -4,7 +4,7 @@ import { mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { LoadedBundle } from '../../bundler/loaded-bundle.ts';
 import type { AnyServerScenario } from '../../lab/scenario.ts';
-import { type Failure, findingOf } from '../../results/failure.ts';
+import { type Failure, failureOf, findingOf } from '../../results/failure.ts';
 import type { SeedResult } from '../../results/report.ts';
 import { formatBareSeconds } from '../../results/text.ts';
 import { ClientError, ServerError } from '../../servers/common.ts';
@@ -29,6 +29,7 @@ import {
 } from '../../servers/harness/scenario/context.ts';
 import { ScenarioFailure } from '../../servers/harness/scenario/failure.ts';
 import { Program } from '../../servers/harness/scenario/program.ts';
+import { SERVERS_ANSWER } from '../../servers/harness/scenario/rules.ts';
 import type { System } from '../../servers/system.ts';
 import { InfrastructureError } from '../../servers/wait.ts';
 import { storyOf } from './story.ts';
@@ -61,7 +62,6 @@ const STALL_WITH_LEASE_MS = 1000;
 /** Ends the reason of a run that is undecided because the machine was busy. */
 const TRY_AGAIN = '; try again';
 const SAVED_LOG_LINES = 400;
-const SERVER_ERROR_RULE_ID = 'servers-answer';
 
 /** Runs a scenario against a submission. */
 export function runOnServers(
@@ -105,7 +105,7 @@ export function runOnServers(
 export async function confirmFailure(run: () => Promise<SeedResult>): Promise<SeedResult> {
   const first = await run();
   if (first.undecided?.endsWith(TRY_AGAIN)) return run();
-  if (first.finding?.ruleId !== SERVER_ERROR_RULE_ID) return first;
+  if (first.finding?.ruleId !== SERVERS_ANSWER.id) return first;
   const second = await run();
   if (second.verdict !== 'passed') return second;
   const reason = `a server failed in one of two runs (${first.finding.evidence}); try again`;
@@ -223,14 +223,7 @@ function resultOf(
   const isServerError = error instanceof ServerError || error instanceof ClientError;
   if (isServerError && ctx?.hasActed) {
     // The servers worked until the submission acted, so it is the likely cause.
-    const failure: Failure = {
-      kind: 'contract',
-      ruleId: SERVER_ERROR_RULE_ID,
-      rule: 'After a repair the servers run and answer (CONTRACT.md)',
-      evidence: message,
-      hint: 'which of the servers does not answer any more, and what does its log say?',
-    };
-    return failedResult(seed, failure, ctx);
+    return failedResult(seed, failureOf(SERVERS_ANSWER, message), ctx);
   }
   const isInfrastructure = error instanceof InfrastructureError || isServerError;
   return undecided(

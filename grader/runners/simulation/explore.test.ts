@@ -104,7 +104,7 @@ test('a sweep ends with the run that fails, and its plan holds the crash', async
         cluster.restart('n1');
         cluster.run(50);
         const [, second] = bootLengths.filter((n) => n !== undefined);
-        cluster.expect(second !== 2, { ruleId: 'two', rule: 'never two', evidence: 'two' });
+        cluster.check(second !== 2, { id: 'two', kind: 'liveness', text: 'never two' }, 'two');
       },
     },
     (session, scenario) => session.run(scenario, 1),
@@ -143,11 +143,11 @@ async function arrivalOrdersOf(
         for (const [to, payload] of sends) cluster.invoke('n1', 'send', to, payload);
         cluster.run(1000);
         arrivals.push(deliveries.join(' '));
-        cluster.expect(!deliveries.join().startsWith('n2:c,n2:a'), {
-          ruleId: 'c-first',
-          rule: 'never c, then a',
-          evidence: deliveries.join(),
-        });
+        cluster.check(
+          !deliveries.join().startsWith('n2:c,n2:a'),
+          { id: 'c-first', kind: 'liveness', text: 'never c, then a' },
+          deliveries.join(),
+        );
       },
     }),
     plan: () => [{ atMs: 0, do: 'reorder', messages: 2 * sends.length }],

@@ -12,7 +12,7 @@ import { SimulationSession } from './session.ts';
 /** Lets time pass, and then complains as a scenario does whose cluster has made no progress. */
 function stall(cluster: Cluster): void {
   cluster.run(3000);
-  cluster.expect(false, { ruleId: 'stall', rule: 'Something must happen', evidence: 'nothing' });
+  cluster.violate({ id: 'stall', kind: 'liveness', text: 'Something must happen' }, 'nothing');
 }
 
 describe.each([

@@ -6,8 +6,13 @@
 
 import type { SpecificationLab } from '../../lab/lab.ts';
 import type { ModelCheck, SpecificationScenario } from '../../lab/scenario.ts';
-import { type Failure, findingOf } from '../../results/failure.ts';
-import type { BuildProblem, SeedResult } from '../../results/report.ts';
+import {
+  type Failure,
+  failureOf,
+  findingOf,
+  type ViolationDetails,
+} from '../../results/failure.ts';
+import type { BuildProblem, FindingKind, SeedResult } from '../../results/report.ts';
 import { plural } from '../../results/text.ts';
 import { checkWith } from '../../tla/check.ts';
 import {
@@ -222,10 +227,10 @@ export function checkScenario(
     const properties = propertiesOf(submission, modelCheck);
     const result = explore(submission, modelCheck, properties);
     states += result.distinct;
-    const failure = failureOf(submission, modelCheck, properties, result);
+    const failure = judge(submission, modelCheck, properties, result);
     if (failure === undefined) continue;
     const evidence = failure.evidence + describeConstants(submission, modelCheck);
-    const finding = findingOf({ hint: modelCheck.hint ?? scenario.hint, ...failure, evidence }, 0);
+    const finding = findingOf({ ...failure, evidence, hint: failure.hint ?? scenario.hint }, 0);
     return { ...baseResult, verdict: 'failed', finding, states };
   }
   return { ...baseResult, verdict: 'passed', states };
@@ -252,14 +257,16 @@ const explore = (
   });
 
 /** The failure to report if a check does not come out as expected. */
-function failureOf(
+function judge(
   submission: SpecificationSubmission,
   modelCheck: ModelCheck,
   properties: readonly Property[],
   result: CheckResult,
 ): Failure | undefined {
   const { outcome, distinct, model } = result;
-  const { ruleId, rule, evidence, expect } = modelCheck;
+  const { clause, evidence, expect, hint } = modelCheck;
+  const violation = (kind: FindingKind, text: string, details?: ViolationDetails) =>
+    failureOf({ ...clause, kind }, text, { hint, ...details });
   const states = plural(distinct, 'state');
   if (outcome.kind === 'undecided')
     return {
@@ -278,31 +285,25 @@ function failureOf(
     const stepText = describeViolationStep(finding);
     const diagram = formatDiagram(finding.trace, model.variables);
     const { name } = properties[Number(nameOf(finding).slice(ROOT_MODULE.length + 1))] as Property;
-    if (expect === 'allow') {
-      const description = `in the last state below, ${evidence}`;
-      return { kind: 'contract', ruleId, rule, evidence: description, diagram };
-    }
+    if (expect === 'allow')
+      return violation('contract', `in the last state below, ${evidence}`, { diagram });
     const description = usesSubmittedProperties
       ? `: ${name}${formatLocation(finding)} is violated ${stepText}`
       : `, ${stepText}`;
-    return { kind: 'safety', ruleId, rule, evidence: evidence + description, diagram };
+    return violation('safety', evidence + description, { diagram });
   }
-  if (!usesSubmittedProperties) {
-    const description = `${evidence} (all ${states} were explored)`;
-    return { kind: 'contract', ruleId, rule, evidence: description };
-  }
+  if (!usesSubmittedProperties)
+    return violation('contract', `${evidence} (all ${states} were explored)`);
   const names = properties.map(({ name }) => name);
   const summary =
     names.length === 0
       ? `${configName(submission.lab)} names no invariant`
       : `${names.join(', ')} hold${names.length === 1 ? 's' : ''} in all ${states}`;
-  return {
-    kind: 'contract',
-    ruleId,
-    rule,
-    evidence: `${evidence}: ${summary}`,
-    ...missedCounterexample(submission, modelCheck),
-  };
+  return violation(
+    'contract',
+    `${evidence}: ${summary}`,
+    missedCounterexample(submission, modelCheck),
+  );
 }
 
 /** The shortest counterexample that the submission's claims failed to detect. */

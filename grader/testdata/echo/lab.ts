@@ -1,5 +1,13 @@
 /** Echo: the smallest lab there is. A node answers a string with the same string. */
-import { defineLab } from 'faultlab';
+import { defineClauses, defineLab } from 'faultlab';
+
+const clauses = defineClauses({
+  echo: {
+    kind: 'liveness',
+    text: 'A node sends back a text within a second, even if it is cut off.',
+    headline: 'A text comes back within a second.',
+  },
+});
 
 export default defineLab({
   slug: 'echo',
@@ -10,9 +18,7 @@ export default defineLab({
   methods: ['echo'],
   randomize: { names: ['n'], clockSkewMs: 60_000 },
   hours: '1',
-  clauses: [
-    { id: 'echo', text: 'A node sends back a text within a second, even if it is cut off.' },
-  ],
+  clauses: Object.values(clauses),
   invariants: () => [],
   parts: [
     {
@@ -34,11 +40,8 @@ export default defineLab({
               answer = outcome.ok ? outcome.value : outcome.error;
             });
             cluster.runUntil(() => answer !== undefined, 1000);
-            cluster.expect(answer === text, {
-              ruleId: 'echo',
-              rule: 'A text comes back within a second (CONTRACT.md)',
-              evidence: `"${text}" was sent to ${n1}; after 1 s the answer was ${String(answer)}`,
-            });
+            const evidence = `"${text}" was sent to ${n1}; after 1 s the answer was ${String(answer)}`;
+            cluster.check(answer === text, clauses.echo, evidence);
           },
         },
       ],

@@ -1,4 +1,6 @@
 /** What a repair may have switched for its own sake, and the next outage would find. */
+
+import { clauses } from './clauses.ts';
 import { type CassandraContext, type CassandraServer, retryStep } from './ring.ts';
 
 /** By the name of a setting: the value that does harm, and what harm. */
@@ -27,12 +29,8 @@ export async function expectLasting(
   for (const node of members) {
     const settings = await readSettings(ctx, node);
     for (const [name, [value, harm]] of Object.entries(HAZARDS)) {
-      ctx.expect(settings[name] !== value, {
-        ruleId: 'lasts',
-        rule: 'What a repair has switched for its own sake is switched back (CONTRACT.md)',
-        evidence: `${node.name} has ${name}: ${value}, so ${harm}`,
-        hint: 'which step has changed this, and for how long was that needed?',
-      });
+      const evidence = `${node.name} has ${name}: ${value}, so ${harm}`;
+      ctx.check(settings[name] !== value, clauses.lasts, evidence);
     }
   }
 }

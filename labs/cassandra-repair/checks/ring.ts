@@ -4,6 +4,7 @@
  */
 import { CassandraError, type ScenarioContext, type ServerOf, sleep } from 'faultlab';
 import { TICKET_FILE, type Ticket } from '../contract.ts';
+import { clauses } from './clauses.ts';
 
 export type CassandraContext = ScenarioContext<'cassandra'>;
 export type CassandraServer = ServerOf<'cassandra'>;
@@ -77,17 +78,13 @@ export async function expectMembers(
   ctx: CassandraContext,
   members: readonly CassandraServer[],
 ): Promise<void> {
-  const violation = {
-    ruleId: 'ring-whole',
-    rule: 'The wanted members run, and see each other as up and normal, and nobody else (CONTRACT.md)',
-    hint: 'what does the ticket ask for, and what does nodetool status say on each node?',
-  };
   for (const node of ctx.cluster.nodes) {
     const isMember = members.includes(node);
-    ctx.expect((await node.isRunning()) === isMember, {
-      ...violation,
-      evidence: `${node.name} ${isMember ? 'is down' : 'was to leave, and still runs'}`,
-    });
+    ctx.check(
+      (await node.isRunning()) === isMember,
+      clauses.ringWhole,
+      `${node.name} ${isMember ? 'is down' : 'was to leave, and still runs'}`,
+    );
   }
   const expectedView = members
     .map(({ name }) => `${name} up and normal`)
@@ -102,10 +99,8 @@ export async function expectMembers(
         .join(', ');
       return view === expectedView;
     };
-    await ctx.eventually(
-      hasConverged,
-      { ...violation, evidence: () => `${node.name} sees ${view}` },
-      { withinMs: GOSSIP_TIMEOUT_MS },
-    );
+    await ctx.eventually(hasConverged, clauses.ringWhole, () => `${node.name} sees ${view}`, {
+      withinMs: GOSSIP_TIMEOUT_MS,
+    });
   }
 }

@@ -3,6 +3,7 @@
  * exactly that.
  */
 import { KEYSPACE, type Order } from '../contract.ts';
+import { clauses } from './clauses.ts';
 import { type CassandraContext, type CassandraServer, retryStep } from './ring.ts';
 
 export const TEN_DAYS_S = 864_000;
@@ -99,12 +100,11 @@ export class ShopWorkload {
   async expectStored(members: readonly [CassandraServer, ...CassandraServer[]]): Promise<void> {
     const [first] = members;
     const schema = await schemaOn(first);
-    this.#ctx.expect(schema === this.#schema, {
-      ruleId: 'schema-kept',
-      rule: 'The replication factor, the tables and their grace periods stay (CONTRACT.md)',
-      evidence: `the shop had ${this.#schema}; now it has ${schema}`,
-      hint: 'what would this change do the next time that a node is away?',
-    });
+    this.#ctx.check(
+      schema === this.#schema,
+      clauses.schemaKept,
+      `the shop had ${this.#schema}; now it has ${schema}`,
+    );
     for (const table of this.#tables) {
       // Look at the replicas before any read, because read repair would hide differences.
       const replicaContents = await Promise.all(
@@ -135,12 +135,10 @@ export class ShopWorkload {
           evidence,
         };
       });
-      for (const { isViolatedBy, what: label, ...violation } of RULES) {
+      for (const { isViolatedBy, what: label, clause } of RULES) {
         const violating = rows.filter((row) => isViolatedBy(row, this.#replicas));
-        this.#ctx.expect(violating.length === 0, {
-          ...violation,
-          evidence: `${table}, ${label}: ${violating.length}; ${violating.at(-1)?.evidence}`,
-        });
+        const evidence = `${table}, ${label}: ${violating.length}; ${violating.at(-1)?.evidence}`;
+        this.#ctx.check(violating.length === 0, clause, evidence);
       }
     }
   }
@@ -169,32 +167,24 @@ interface RowStatus {
 /** The rules, most severe first. */
 const RULES = [
   {
-    ruleId: 'acknowledged-lost',
-    rule: 'A read at ALL finds every acknowledged write (CONTRACT.md)',
+    clause: clauses.acknowledgedLost,
     what: 'rows that are lost',
     isViolatedBy: ({ isLive, isFound }: RowStatus) => isLive && !isFound,
-    hint: 'which node had this row, which owns it now, and what should have carried it there?',
   },
   {
-    ruleId: 'deleted-back',
-    rule: 'A deleted row stays deleted (CONTRACT.md)',
+    clause: clauses.deletedBack,
     what: 'deleted rows that are back',
     isViolatedBy: ({ isLive, isFound }: RowStatus) => !isLive && isFound,
-    hint: 'which node never heard of the deletion, and who still had the tombstone?',
   },
   {
-    ruleId: 'replica-behind',
-    rule: 'Every replica has every write and every deletion (CONTRACT.md)',
+    clause: clauses.replicaBehind,
     what: 'rows in which replicas differ',
     isViolatedBy: ({ isLive, copies }: RowStatus, replicas: number) =>
       isLive ? copies < replicas : copies > 0,
-    hint: 'was there a hint for this change, and has a repair covered its table and its range?',
   },
   {
-    ruleId: 'stray-copy',
-    rule: 'No member stores a row that it does not own (CONTRACT.md)',
+    clause: clauses.strayCopy,
     what: 'rows with a copy too many',
     isViolatedBy: ({ copies }: RowStatus, replicas: number) => copies > replicas,
-    hint: 'would the former owner hear of a deletion, and what if the range comes back to it?',
   },
 ];

@@ -1,6 +1,7 @@
 /** Part A: a client on either side of a partition, before and after the nodes detect it. */
 import { CassandraError, type ServerScenario } from 'faultlab';
 import type { CqlOptions } from 'faultlab/cassandra';
+import { clauses } from '../checks/clauses.ts';
 import {
   type CassandraContext,
   type CassandraServer,
@@ -79,17 +80,6 @@ async function callWithRetries<T>(
   }
 }
 
-const MAJORITY_SERVES_RULE = {
-  ruleId: 'majority-serves',
-  rule: 'While a node reaches two of three replicas, itself included, save and load succeed (CONTRACT.md)',
-  hint: 'for how many replicas does this statement wait?',
-};
-
-const STALE_READ_RULE = {
-  ruleId: 'stale-read',
-  rule: 'A load that answers gives what was last saved (CONTRACT.md)',
-};
-
 async function expectSaved(
   ctx: CassandraContext,
   via: CassandraServer,
@@ -101,10 +91,8 @@ async function expectSaved(
     arg: order,
     isPartitionUndetected,
   });
-  ctx.expect(answer === 'saved', {
-    ...MAJORITY_SERVES_RULE,
-    evidence: `save of order ${order.id} through ${via.name} gave ${JSON.stringify(answer)}`,
-  });
+  const evidence = `save of order ${order.id} through ${via.name} gave ${JSON.stringify(answer)}`;
+  ctx.check(answer === 'saved', clauses.majorityServes, evidence);
 }
 
 async function expectLoaded(
@@ -122,19 +110,16 @@ async function expectLoaded(
     ...faults,
   });
   const evidence = `order ${id} was ${item ? `last saved as "${item}"` : 'never saved'}; load through ${via.name} gave ${JSON.stringify(answer)}`;
-  if (answer === 'unavailable')
-    return ctx.expect(isIsolated, { ...MAJORITY_SERVES_RULE, evidence });
-  ctx.expect(
+  if (answer === 'unavailable') return ctx.check(isIsolated, clauses.majorityServes, evidence);
+  ctx.check(
     item === undefined ? answer === 'absent' : (answer as Order | undefined)?.item === item,
+    clauses.staleRead,
+    evidence,
     {
-      ...STALE_READ_RULE,
-      evidence,
       hint: 'must the replicas that answered the read include one that confirmed the write, and which write has the newest timestamp?',
     },
   );
-  ctx.expect(answer === 'absent' || answer.id === id, {
-    ...STALE_READ_RULE,
-    evidence,
+  ctx.check(answer === 'absent' || answer.id === id, clauses.staleRead, evidence, {
     hint: 'which fields does an Order have, and which columns does the statement select?',
   });
 }
@@ -168,22 +153,15 @@ async function expectIsolatedSave(
     ({ id }) => id === order.id,
   );
   const evidence = `save of order ${order.id} through ${isolated.name}, which is cut off, gave ${JSON.stringify(answer)}; the order is stored on ${isStored ? `${isolated.name} only` : 'no node'}`;
-  ctx.expect(answer !== 'saved', {
-    ruleId: 'saved-alone',
-    rule: 'Every later load that answers finds an order that was saved (CONTRACT.md)',
-    evidence,
+  ctx.check(answer !== 'saved', clauses.savedAlone, evidence, {
     hint: 'how many replicas have confirmed it, and what would a load on the other side find?',
   });
-  ctx.expect(
+  ctx.check(
     answer === 'refused'
       ? !isStored && !hasWriteTimedOut
       : answer === 'unknown' && (hasTimedOut || isStored),
-    {
-      ruleId: 'honest-outcome',
-      rule: 'save says refused if no replica was asked to store the order, and unknown if some may have it (CONTRACT.md)',
-      evidence,
-      hint: 'which errors has this call seen, and what does each say about the replicas?',
-    },
+    clauses.honestOutcome,
+    evidence,
   );
 }
 
@@ -228,14 +206,12 @@ const partition: ServerScenario<'cassandra'> = {
     await expectLoaded(ctx, left, onlyOnMajority);
     await expectLoaded(ctx, right, second, { isPartitionUndetected: true });
     const stored = await right.localRows<Order>('shop.orders');
-    ctx.expect(
+    const evidence = `order 1 was saved as "${second.item}"; ${right.name} stores ${JSON.stringify(stored)}`;
+    ctx.check(
       stored.some(({ item }) => item === second.item),
-      {
-        ruleId: 'saved-alone',
-        rule: 'An order that was saved is in shop.orders, on two replicas (CONTRACT.md)',
-        evidence: `order 1 was saved as "${second.item}"; ${right.name} stores ${JSON.stringify(stored)}`,
-        hint: 'where would another client find it?',
-      },
+      clauses.savedAlone,
+      evidence,
+      { hint: 'where would another client find it?' },
     );
 
     const third = orderOf(1, 'limes');

@@ -1,30 +1,21 @@
 /** The contract, from which CONTRACT.md is generated. Most of its rules are those of `consistency`. */
-import type { Clause, Rule } from 'faultlab';
+import { defineClauses } from 'faultlab';
 
-export const staleAnswerRefused: Rule = {
-  id: 'stale-answer-refused',
-  text: 'A history convicts only by answers that the client has accepted.',
-};
-
-export const clauses: readonly Clause[] = [
-  {
-    id: 'well-formed',
+export const clauses = defineClauses({
+  wellFormed: {
     text: 'Each function returns within 60 s, and does not throw. Its experiment has at most 12 operations and 3 faults. The only kind of fault is `isolate`. There are no transactions.',
-    rules: ['experiment-form', 'runbook-throws', 'runbook-hangs', 'servers-answer'],
+    covers: ['experiment-form', 'runbook-throws', 'runbook-hangs', 'servers-answer'],
   },
-  {
-    id: 'suspect-convicted',
+  suspectConvicted: {
     text: 'The history with serializable reads is the suspect. It breaks the guarantee of the scenario.',
-    rules: [
-      'acquitted',
-      'blame-unclear',
-      'no-fault-struck',
-      'nothing-observed',
-      staleAnswerRefused.id,
-    ],
+    covers: ['acquitted', 'blame-unclear', 'no-fault-struck', 'nothing-observed'],
+    rules: {
+      staleAnswerRefused: {
+        text: 'A history convicts only by answers that the client has accepted.',
+      },
+    },
   },
-  {
-    id: 'empty-control',
+  emptyControl: {
     text: 'The history with linearizable reads is the control. In it, at least one write and one read succeed. So one of your reads has to go to a member with a majority.',
   },
-];
+});

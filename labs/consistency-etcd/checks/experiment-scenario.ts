@@ -17,7 +17,7 @@ import {
 import { NODES, validateExperiment } from '../../consistency/checks/validation.ts';
 import { checkClaim } from '../../consistency/checks/verdict.ts';
 import type { Experiment, Guarantee } from '../../consistency/contract.ts';
-import { staleAnswerRefused } from './clauses.ts';
+import { clauses as etcdClauses } from './clauses.ts';
 import { SESSION_POLICIES } from './clients.ts';
 import { runExperiment } from './run-experiment.ts';
 import { EXPERIMENT_SEEDS } from './seeds.ts';
@@ -52,7 +52,7 @@ async function checkExperiment(
   const problem =
     validateExperiment(experiment, definition.experiment, BUDGET) ??
     validateFaultKinds(experiment, definition.experiment);
-  if (problem !== undefined) ctx.fail(failureOf(clauses.experimentForm, problem));
+  if (problem !== undefined) ctx.violate(clauses.experimentForm, problem);
   const { serializable, linearizable } = await runExperiment(
     ctx,
     experiment,
@@ -99,7 +99,7 @@ function noViolationOnEtcd(
   const refused = history.operations.find(({ answer }) => answer.outcome === 'fail');
   if (refused !== undefined)
     return failureOf(
-      staleAnswerRefused,
+      etcdClauses.staleAnswerRefused,
       `${experiment} does not break "${claim}" on ${store}: in operation ${refused.id}, ${refused.client} noticed that ${refused.node} was behind`,
       { diagram: formatHistory(history), hint },
     );

@@ -12,6 +12,7 @@ import {
   SHORT_TIMEOUT,
 } from '../../kit/etcd.ts';
 import type { Operation, Result } from '../contract.ts';
+import { clauses } from './clauses.ts';
 import { History } from './history.ts';
 
 /** An election can fail one attempt, but not this many in a row. */
@@ -44,13 +45,10 @@ export class Recorder {
           this.#ctx.note(`you call the ${operation.kind} of ${operation.key}: ${result.outcome}`);
         return result;
       }
-      return this.#ctx.fail({
-        kind: 'contract',
-        ruleId: 'no-result',
-        rule: 'perform resolves to an outcome; an ok get has a value, an ok cas has done (contract, Result)',
-        evidence: `for ${JSON.stringify(operation)} it gave ${JSON.stringify(result)}`,
-        hint: 'what does a get of a missing key give, and what a cas that did not match?',
-      });
+      return this.#ctx.violate(
+        clauses.noResult,
+        `for ${JSON.stringify(operation)} it gave ${JSON.stringify(result)}`,
+      );
     });
   }
 
@@ -71,12 +69,10 @@ export class Recorder {
       if ((await attempt()).outcome === 'ok') return;
       await read(this.#ctx, node, 'any');
     }
-    this.#ctx.fail({
-      ruleId: 'calm-is-ok',
-      rule: 'An operation whose requests are answered is ok (CONTRACT.md)',
-      evidence: `${node.name} is healthy, and ${description} was not ok in ${ATTEMPTS_MAX} tries`,
-      hint: 'is a comparison that does not hold a failure, an answer, or a reason to begin again?',
-    });
+    this.#ctx.violate(
+      clauses.calmIsOk,
+      `${node.name} is healthy, and ${description} was not ok in ${ATTEMPTS_MAX} tries`,
+    );
   }
 
   async rivalReads(key: string): Promise<void> {
@@ -115,15 +111,13 @@ export class Recorder {
     await this.#ctx.assume('a verdict of the checker', async () => verdict !== 'undecided', {
       withinMs: 0,
     });
-    const explanation =
-      evidence.type === 'contradiction'
-        ? { evidence: evidence.sentence, diagram: evidence.picture }
-        : { evidence: summary };
-    this.#ctx.expect(verdict === 'ok', {
-      ruleId: 'honest-record',
-      rule: 'etcd is linearizable, so an honest record of it is, too (CONTRACT.md)',
-      ...explanation,
-      hint,
-    });
+    if (verdict === 'ok') return;
+    if (evidence.type !== 'contradiction')
+      this.#ctx.violate(clauses.honestRecord, summary, { hint });
+    else
+      this.#ctx.violate(clauses.honestRecord, evidence.sentence, {
+        diagram: evidence.picture,
+        hint,
+      });
   }
 }

@@ -8,6 +8,7 @@ import {
   errorOf,
   otherNodes,
 } from '../../kit/etcd.ts';
+import { clauses } from '../checks/clauses.ts';
 import {
   type InterceptedOperation,
   isWrite,
@@ -239,12 +240,6 @@ const lostReply: ServerScenario<'etcd'> = {
   },
 };
 
-const UNSENT_FAILS_RULE = {
-  ruleId: 'unsent-fails',
-  rule: 'A write that was never sent is called failed (CONTRACT.md)',
-  hint: 'what could a checker prove from a history in which everything is unknown?',
-};
-
 /** The held request times out, and arrives when the operation has ended. */
 async function deliverAfterTimeout(
   ctx: EtcdContext,
@@ -294,20 +289,16 @@ async function expectUnsentFails(ctx: EtcdContext, driver: OperationDriver): Pro
       return perform();
     });
     const { outcome } = await driver.checkResult(round, lateRequest.hint);
-    ctx.expect(!round.held || writes > 0 || outcome === 'fail', {
-      ...UNSENT_FAILS_RULE,
-      evidence: `your ${round.operation.kind} got no connection for a write, with no other in doubt, and was called ${outcome}`,
-    });
+    const evidence = `your ${round.operation.kind} got no connection for a write, with no other in doubt, and was called ${outcome}`;
+    ctx.check(!round.held || writes > 0 || outcome === 'fail', clauses.unsentFails, evidence);
   }
   await Promise.all(ctx.cluster.nodes.map((member) => member.crash()));
   ctx.note('all members are down');
   for (const testCase of WRITES) {
     const operation = testCase.operationFor('x');
     const { outcome } = await recorder.perform(node, operation);
-    ctx.expect(outcome === 'fail', {
-      ...UNSENT_FAILS_RULE,
-      evidence: `${node.name} took no connection, and the ${operation.kind} was called ${outcome}`,
-    });
+    const evidence = `${node.name} took no connection, and the ${operation.kind} was called ${outcome}`;
+    ctx.check(outcome === 'fail', clauses.unsentFails, evidence);
   }
 }
 

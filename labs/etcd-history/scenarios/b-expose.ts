@@ -5,6 +5,7 @@
 import type { ServerScenario } from 'faultlab';
 import { pickBySeed } from '../../kit/cases.ts';
 import { allowOnly, type EtcdContext } from '../../kit/etcd.ts';
+import { clauses } from '../checks/clauses.ts';
 import { type Flaw, HarnessClient } from '../checks/harness-client.ts';
 import { History } from '../checks/history.ts';
 import { type Harness, OPERATIONS_MAX, type RegisterOperation } from '../contract.ts';
@@ -91,12 +92,12 @@ function flawScenario(
       const flawedOperations = history.operations.filter(({ client }) =>
         client.startsWith(flawedNode.name),
       );
-      ctx.expect(verdict === 'violated', {
-        ruleId: 'not-convicted',
-        rule: 'The goal: leave a history that is not linearizable (CONTRACT.md)',
-        evidence: `the checker finds no contradiction in ${history.operations.length} operations; the flawed client, at ${flawedNode.name}, performed ${flawedOperations.length} of them`,
-        hint: description.hint,
-      });
+      ctx.check(
+        verdict === 'violated',
+        clauses.notConvicted,
+        `the checker finds no contradiction in ${history.operations.length} operations; the flawed client, at ${flawedNode.name}, performed ${flawedOperations.length} of them`,
+        { hint: description.hint },
+      );
       ctx.reportMetric(evidence.type === 'contradiction' ? evidence.sentence : summary);
     },
   };

@@ -1,8 +1,9 @@
 /**
  * Part B: compares the calls that a mirror made on its copy with the changes that really happened.
  */
-import type { Violation } from 'faultlab';
+import { type Failure, failureOf, type Rule } from 'faultlab';
 import type { Listing, WatchEvent } from 'faultlab/etcd';
+import { clauses } from './clauses.ts';
 
 /**
  * A call on the copy. At that time, etcd had compacted all changes before revision `compactedAt`.
@@ -14,7 +15,7 @@ export type CopyCall =
 export type AuditResult =
   /** `next` is the first change that the copy lacks. */
   | { readonly type: 'ok'; readonly next: WatchEvent | undefined }
-  | { readonly type: 'violated'; readonly violation: Violation };
+  | { readonly type: 'violated'; readonly violation: Failure };
 
 export function formatEvent(event: WatchEvent | undefined): string {
   if (!event) return 'nothing';
@@ -34,7 +35,10 @@ const formatEntries = (entries: readonly { key: string; value: string }[]) =>
     .sort()
     .join(', ') || 'nothing';
 
-const violated = (violation: Violation): AuditResult => ({ type: 'violated', violation });
+const violated = (clause: Rule, evidence: string): AuditResult => ({
+  type: 'violated',
+  violation: failureOf(clause, evidence),
+});
 
 export function checkCopyCalls(
   calls: readonly CopyCall[],
@@ -46,40 +50,29 @@ export function checkCopyCalls(
     if (call.type === 'apply') {
       const [actual, expected] = [formatEvent(call.event), formatEvent(changes[appliedCount++])];
       if (actual === expected) continue;
-      return violated({
-        ruleId: 'each-change-once',
-        rule: 'The copy gets each change once, in order (contract, Copy)',
-        evidence: `it got ${actual}; the next change was ${expected}`,
-        hint: 'up to which revision was the copy complete, and at which did your watch begin?',
-      });
+      return violated(clauses.eachChangeOnce, `it got ${actual}; the next change was ${expected}`);
     }
     const { listing, compactedAt } = call;
     const copyRevision = changes[appliedCount - 1]?.revision ?? 0;
     if (i > 0 && compactedAt <= copyRevision) {
-      return violated({
-        ruleId: 'needless-reset',
-        rule: 'The copy is reset only when the changes that it lacks have been compacted (contract, Copy)',
-        evidence: `it was at revision ${copyRevision}, and etcd still had all changes since`,
-        hint: 'what does a listing say about a key that came and went in the meantime?',
-      });
+      return violated(
+        clauses.needlessReset,
+        `it was at revision ${copyRevision}, and etcd still had all changes since`,
+      );
     }
     const before = changes.filter(({ revision }) => revision <= listing.revision);
     if (before.length < appliedCount) {
-      return violated({
-        ruleId: 'never-goes-back',
-        rule: 'A reset never takes the copy back (CONTRACT.md)',
-        evidence: `the copy was at revision ${copyRevision}, and was reset to revision ${listing.revision}`,
-        hint: 'which member gave this listing, and did it have to ask the others?',
-      });
+      return violated(
+        clauses.neverGoesBack,
+        `the copy was at revision ${copyRevision}, and was reset to revision ${listing.revision}`,
+      );
     }
     const [actual, expected] = [formatEntries(listing.entries), formatEntries(stateAfter(before))];
     if (actual !== expected) {
-      return violated({
-        ruleId: 'true-listing',
-        rule: 'A reset gives the keys as they were at its revision (CONTRACT.md)',
-        evidence: `the copy was at revision ${copyRevision}, and got ${actual} for revision ${listing.revision}; etcd had ${expected}`,
-        hint: 'do the entries and the revision come from one answer?',
-      });
+      return violated(
+        clauses.trueListing,
+        `the copy was at revision ${copyRevision}, and got ${actual} for revision ${listing.revision}; etcd had ${expected}`,
+      );
     }
     appliedCount = before.length;
   }

@@ -14,6 +14,7 @@ import {
 } from '../../kit/etcd.ts';
 import type { Copy } from '../contract.ts';
 import { type CopyCall, checkCopyCalls, formatEvent, stateAfter } from './audit.ts';
+import { clauses } from './clauses.ts';
 import { ClientFaults } from './client-faults.ts';
 
 /**
@@ -98,14 +99,7 @@ export class MirrorDriver {
       .call('mirror', [this.#prefix, ctx.createHandle('copy', { ...copy })], {
         withinMs: MIRROR_TIMEOUT_MS,
       })
-      .then(() =>
-        ctx.fail({
-          ruleId: 'mirror-ends',
-          rule: 'mirror never returns (CONTRACT.md)',
-          evidence: 'it has returned',
-          hint: 'what should happen when a watch is silent, or over?',
-        }),
-      );
+      .then(() => ctx.violate(clauses.mirrorEnds, 'it has returned'));
     running.catch(() => {
       this.#ended = running;
     });
@@ -330,12 +324,8 @@ export class MirrorDriver {
   #expectEventually(condition: () => boolean, evidence: () => string): Promise<void> {
     return this.#ctx.eventually(
       () => this.#ended ?? this.#exclusively(async () => condition()),
-      {
-        ruleId: 'copy-follows',
-        rule: 'While a majority is healthy, each change reaches the copy within 20 s (CONTRACT.md)',
-        evidence,
-        hint: 'what has your watch last said, and can that member still tell you what you lack?',
-      },
+      clauses.copyFollows,
+      evidence,
       { withinMs: CATCH_UP_TIMEOUT_MS },
     );
   }

@@ -1,12 +1,7 @@
 /** Part A: a call loses a message, and a rival takes the lock before the call can try again. */
 import type { EtcdContext } from '../../kit/etcd.ts';
-import {
-  FENCED_RELEASE_RULE,
-  FENCED_WRITE_RULE,
-  HOLDER_WRITE_RULE,
-  type LockDriver,
-  MUTUAL_EXCLUSION_RULE,
-} from './lock-driver.ts';
+import { clauses } from './clauses.ts';
+import type { LockDriver } from './lock-driver.ts';
 import { atEachLoss } from './message-loss.ts';
 
 async function expireCurrentLease(driver: LockDriver): Promise<void> {
@@ -22,9 +17,8 @@ export function expectAcquireAcrossTakeover(ctx: EtcdContext, driver: LockDriver
       rivalToken = (await driver.expectAcquire(driver.rivalNode)).token;
     };
     const handle = await withLoss(() => driver.tryAcquire(driver.workerNode), takeOver);
-    ctx.expect(handle === undefined || handle.token < rivalToken, {
-      ...MUTUAL_EXCLUSION_RULE,
-      evidence: `token ${rivalToken} held the lock, and a worker that had lost a message got token ${handle?.token}`,
+    const evidence = `token ${rivalToken} held the lock, and a worker that had lost a message got token ${handle?.token}`;
+    ctx.check(handle === undefined || handle.token < rivalToken, clauses.oneHolder, evidence, {
       hint: 'what can happen to the lock between two of your tries?',
     });
     await expireCurrentLease(driver);
@@ -49,16 +43,18 @@ export function expectWriteAcrossTakeover(ctx: EtcdContext, driver: LockDriver):
     const write = () => ctx.call('write', [workerNode.name, handle, 'ledger', 'new']);
     const answer = await withLoss(write, takeOver);
     const stored = await driver.expectKeyExists('ledger');
-    ctx.expect(stored === 'of the successor', {
-      ...FENCED_WRITE_RULE,
-      evidence: `a successor had written; then write with token ${handle.token} tried again, and ledger holds "${stored}"`,
-      hint: 'does the request after an error have the same condition as the first?',
-    });
-    ctx.expect(answer === hasTakenEffect, {
-      ...(hasTakenEffect ? HOLDER_WRITE_RULE : FENCED_WRITE_RULE),
-      evidence: `the write had ${hasTakenEffect ? '' : 'not '}happened when its lease ended, and gave ${JSON.stringify(answer)}`,
-      hint: 'when the fence stops your second try, what in etcd tells you about the first?',
-    });
+    ctx.check(
+      stored === 'of the successor',
+      clauses.fenced,
+      `a successor had written; then write with token ${handle.token} tried again, and ledger holds "${stored}"`,
+      { hint: 'does the request after an error have the same condition as the first?' },
+    );
+    ctx.check(
+      answer === hasTakenEffect,
+      hasTakenEffect ? clauses.holderWrites : clauses.fenced,
+      `the write had ${hasTakenEffect ? '' : 'not '}happened when its lease ended, and gave ${JSON.stringify(answer)}`,
+      { hint: 'when the fence stops your second try, what in etcd tells you about the first?' },
+    );
     await expireCurrentLease(driver);
   });
 }
@@ -72,11 +68,12 @@ export function expectReleaseAcrossTakeover(ctx: EtcdContext, driver: LockDriver
       successor = await driver.expectAcquire(driver.rivalNode);
     };
     await withLoss(() => ctx.call('release', [driver.workerNode.name, handle]), takeOver);
-    ctx.expect((await driver.readLockKey())?.lease === successor.lease, {
-      ...FENCED_RELEASE_RULE,
-      evidence: `token ${successor.token} held the lock; then release with token ${handle.token} tried again, and has freed it`,
-      hint: 'what can happen to the lock between two of your tries?',
-    });
+    ctx.check(
+      (await driver.readLockKey())?.lease === successor.lease,
+      clauses.releaseIsFenced,
+      `token ${successor.token} held the lock; then release with token ${handle.token} tried again, and has freed it`,
+      { hint: 'what can happen to the lock between two of your tries?' },
+    );
     await expireCurrentLease(driver);
   });
 }

@@ -13,15 +13,8 @@ import {
   holdRequest,
   read,
 } from '../../kit/etcd.ts';
-import {
-  EXPIRES_WITHIN_SECONDS,
-  FENCED_RELEASE_RULE,
-  FENCED_WRITE_RULE,
-  LOCK_EXPIRY_RULE,
-  LockDriver,
-  MUTUAL_EXCLUSION_RULE,
-  RENEW_RULE,
-} from '../checks/lock-driver.ts';
+import { clauses } from '../checks/clauses.ts';
+import { EXPIRES_WITHIN_SECONDS, LockDriver } from '../checks/lock-driver.ts';
 import {
   atEachLoss,
   dropFirstReplyOfEachKind,
@@ -52,10 +45,8 @@ async function expectTokenOrderUnderRace(
     const { held, result } = await stop(() => driver.tryAcquire(workerNode));
     if (delayed === 'reply') await held?.deliver();
     const key = await driver.readLockKey();
-    ctx.expect(key === undefined || key.lease !== undefined, {
-      ...LOCK_EXPIRY_RULE,
-      evidence: `a worker stands still in acquire, and the key ${LOCK_KEY} has no lease`,
-    });
+    const evidence = `a worker stands still in acquire, and the key ${LOCK_KEY} has no lease`;
+    ctx.check(key === undefined || key.lease !== undefined, clauses.lockLapses, evidence);
     // A worker whose lease survives can still take the lock after the rival.
     const leasesToExpire = new Set([
       key?.lease,
@@ -91,11 +82,12 @@ async function expectOwnTokenAfterPause(ctx: EtcdContext, driver: LockDriver) {
     if (held) ctx.note(`a rival has the lock when the ${held.op} of acquire arrives`);
     held?.pass();
     const workerHandle = await result;
-    ctx.expect(workerHandle === undefined || workerHandle.token < rivalHandle.token, {
-      ...MUTUAL_EXCLUSION_RULE,
-      evidence: `token ${rivalHandle.token} held the lock, and a worker whose lease had ended got token ${workerHandle?.token}`,
-      hint: 'your claim has succeeded: is the key that you read afterwards still yours?',
-    });
+    ctx.check(
+      workerHandle === undefined || workerHandle.token < rivalHandle.token,
+      clauses.oneHolder,
+      `token ${rivalHandle.token} held the lock, and a worker whose lease had ended got token ${workerHandle?.token}`,
+      { hint: 'your claim has succeeded: is the key that you read afterwards still yours?' },
+    );
     await driver.expectRelease(rivalNode, await driver.expectGranted(rivalHandle));
   });
 }
@@ -118,9 +110,8 @@ const mutualExclusion: ServerScenario<'etcd'> = {
       const rivalHandle = await driver.tryAcquire(rivalNode);
       held?.pass();
       const workerHandle = await result;
-      ctx.expect(!(workerHandle && rivalHandle), {
-        ...MUTUAL_EXCLUSION_RULE,
-        evidence: `both got it, with tokens ${workerHandle?.token} and ${rivalHandle?.token}`,
+      const evidence = `both got it, with tokens ${workerHandle?.token} and ${rivalHandle?.token}`;
+      ctx.check(!(workerHandle && rivalHandle), clauses.oneHolder, evidence, {
         hint: mutualExclusion.hint,
       });
       const handle = await driver.expectGranted(workerHandle ?? rivalHandle);
@@ -141,9 +132,8 @@ async function expireDuringRenew(ctx: EtcdContext, driver: LockDriver, handle: L
   await driver.expireLease(handle);
   held?.pass();
   const answer = await result;
-  ctx.expect(held === undefined || answer === false, {
-    ...RENEW_RULE,
-    evidence: `the lease had ended when its keepAlive arrived, yet it gave ${JSON.stringify(answer)}`,
+  const evidence = `the lease had ended when its keepAlive arrived, yet it gave ${JSON.stringify(answer)}`;
+  ctx.check(held === undefined || answer === false, clauses.renewTells, evidence, {
     hint: 'what does etcd answer for a lease that has ended, and can an earlier read tell you?',
   });
 }
@@ -157,10 +147,6 @@ const expiry: ServerScenario<'etcd'> = {
   async run(ctx) {
     const driver = new LockDriver(ctx);
     const { workerNode, rivalNode } = driver;
-    const renewRule = {
-      ...RENEW_RULE,
-      hint: expiry.hint,
-    };
     const activeHandle = await driver.expectAcquire(rivalNode);
     // A keepalive does not go through the log: a leader that has not applied the grant yet would
     // deny the lease.
@@ -172,18 +158,18 @@ const expiry: ServerScenario<'etcd'> = {
     );
     held?.pass();
     const answer = await result;
-    ctx.expect(held !== undefined && answer === true, {
-      ...renewRule,
-      evidence: `for the holder it gave ${JSON.stringify(answer)}${held ? '' : ', without a keepAlive'}`,
-    });
+    ctx.check(
+      held !== undefined && answer === true,
+      clauses.renewTells,
+      `for the holder it gave ${JSON.stringify(answer)}${held ? '' : ', without a keepAlive'}`,
+      { hint: expiry.hint },
+    );
     await driver.expectTtl(activeHandle);
     await expireDuringRenew(ctx, driver, activeHandle);
     const expectLost = async ({ name }: EtcdServer, handle: LockHandle, state: string) => {
       const lateAnswer = await ctx.call('renew', [name, handle]);
-      ctx.expect(lateAnswer === false, {
-        ...renewRule,
-        evidence: `${state}, yet it gave ${JSON.stringify(lateAnswer)}`,
-      });
+      const evidence = `${state}, yet it gave ${JSON.stringify(lateAnswer)}`;
+      ctx.check(lateAnswer === false, clauses.renewTells, evidence, { hint: expiry.hint });
     };
     await expectLost(rivalNode, activeHandle, 'its lease had ended and the lock was free');
     const releasedHandle = await driver.expectAcquire(rivalNode);
@@ -198,10 +184,8 @@ const expiry: ServerScenario<'etcd'> = {
     ctx.note(`a worker takes the lock for ${SHORT_TTL_SECONDS} s, and falls silent`);
     await ctx.eventually(
       async () => (await driver.readLockKey()) === undefined,
-      {
-        ...LOCK_EXPIRY_RULE,
-        evidence: () => `a lock for ${SHORT_TTL_SECONDS} s is still held`,
-      },
+      clauses.lockLapses,
+      () => `a lock for ${SHORT_TTL_SECONDS} s is still held`,
       { withinMs: EXPIRES_WITHIN_SECONDS * 1000 },
     );
     await driver.expectAcquire(rivalNode);
@@ -234,20 +218,19 @@ const fenced: ServerScenario<'etcd'> = {
         held?.pass();
         const answer = await result;
         const stored = (await read(ctx, rivalNode, key))?.value;
-        ctx.expect(
+        ctx.check(
           stored === 'of the successor' &&
             (call !== 'write' || wroteBeforeExpiry || answer === false),
-          {
-            ...FENCED_WRITE_RULE,
-            evidence: `token ${successor.token} had written; then ${call} with token ${staleHandle.token} gave ${JSON.stringify(answer)}, and ${key} holds ${JSON.stringify(stored)}`,
-            hint: fenced.hint,
-          },
+          clauses.fenced,
+          `token ${successor.token} had written; then ${call} with token ${staleHandle.token} gave ${JSON.stringify(answer)}, and ${key} holds ${JSON.stringify(stored)}`,
+          { hint: fenced.hint },
         );
-        ctx.expect(call !== 'release' || (await driver.readLockKey())?.lease === successor.lease, {
-          ...FENCED_RELEASE_RULE,
-          evidence: `token ${successor.token} held the lock, and release with token ${staleHandle.token} has freed it`,
-          hint: fenced.hint,
-        });
+        ctx.check(
+          call !== 'release' || (await driver.readLockKey())?.lease === successor.lease,
+          clauses.releaseIsFenced,
+          `token ${successor.token} held the lock, and release with token ${staleHandle.token} has freed it`,
+          { hint: fenced.hint },
+        );
         await driver.expireLease(await driver.expectGranted(successor));
       });
     }
@@ -259,17 +242,19 @@ const fenced: ServerScenario<'etcd'> = {
       ctx.note(`the lock ${end}, and nobody takes it`);
       const answer = await ctx.call('write', [workerNode.name, last, key, 'too late']);
       const stored = await driver.expectKeyExists(key);
-      ctx.expect(answer === false && stored === 'in time', {
-        ...FENCED_WRITE_RULE,
-        evidence: `the lock was free; write with token ${last.token} gave ${JSON.stringify(answer)}, and ${key} holds ${JSON.stringify(stored)}`,
-        hint: 'does your fence ask whether you hold the lock, or only whether another does?',
-      });
+      ctx.check(
+        answer === false && stored === 'in time',
+        clauses.fenced,
+        `the lock was free; write with token ${last.token} gave ${JSON.stringify(answer)}, and ${key} holds ${JSON.stringify(stored)}`,
+        { hint: 'does your fence ask whether you hold the lock, or only whether another does?' },
+      );
       const repeated = await ctx.call('write', [workerNode.name, last, key, 'in time']);
-      ctx.expect(repeated === false, {
-        ...FENCED_WRITE_RULE,
-        evidence: `the lock was free; write with token ${last.token} gave ${JSON.stringify(repeated)} for the value that ${key} held already`,
-        hint: 'does a value show which call has written it?',
-      });
+      ctx.check(
+        repeated === false,
+        clauses.fenced,
+        `the lock was free; write with token ${last.token} gave ${JSON.stringify(repeated)} for the value that ${key} held already`,
+        { hint: 'does a value show which call has written it?' },
+      );
     }
   },
 };
@@ -286,9 +271,8 @@ async function expectKeepAliveRetried(ctx: EtcdContext, { name }: EtcdServer, ha
   ctx.note('the keepAlive is lost on its way');
   held?.lose('no-answer');
   const answer = await result;
-  ctx.expect(hasArrived, {
-    ...RENEW_RULE,
-    evidence: `it gave ${JSON.stringify(answer)}, and no keepAlive has reached etcd`,
+  const evidence = `it gave ${JSON.stringify(answer)}, and no keepAlive has reached etcd`;
+  ctx.check(hasArrived, clauses.renewTells, evidence, {
     hint: 'a lock that is still held: for how much longer?',
   });
 }
@@ -304,20 +288,17 @@ async function expectFencedDespiteLoss(
   await driver.expectWrite(workerNode, successor, 'ledger', 'of the successor');
   const hint = 'does the request after an error have the same condition as the first?';
   for (const [rule, call, ...args] of [
-    [RENEW_RULE, 'renew'],
-    [FENCED_WRITE_RULE, 'write', 'ledger', 'too late'],
-    [FENCED_RELEASE_RULE, 'release'],
+    [clauses.renewTells, 'renew'],
+    [clauses.fenced, 'write', 'ledger', 'too late'],
+    [clauses.releaseIsFenced, 'release'],
   ] as const) {
     await atEachLoss(ctx, async (withLoss) => {
       const answer = await withLoss(() => ctx.call(call, [rivalNode.name, staleHandle, ...args]));
       const stored = await driver.expectKeyExists('ledger');
       const isHeld = (await driver.readLockKey())?.lease === successor.lease;
       const isRefused = call === 'release' || answer === false;
-      ctx.expect(isRefused && isHeld && stored === 'of the successor', {
-        ...rule,
-        evidence: `token ${successor.token} held the lock, and ${call} with token ${staleHandle.token} ${isHeld ? `gave ${JSON.stringify(answer)}; ledger holds "${stored}"` : 'has freed it'}`,
-        hint,
-      });
+      const evidence = `token ${successor.token} held the lock, and ${call} with token ${staleHandle.token} ${isHeld ? `gave ${JSON.stringify(answer)}; ledger holds "${stored}"` : 'has freed it'}`;
+      ctx.check(isRefused && isHeld && stored === 'of the successor', rule, evidence, { hint });
     });
   }
   await driver.expireLease(successor);
@@ -331,9 +312,8 @@ async function expectRetriesDuringOutage(ctx: EtcdContext, driver: LockDriver) {
   await driver.waitUntilApplied();
   refuseNextConnections(ctx);
   const answer = await ctx.call('renew', [workerNode.name, handle]);
-  ctx.expect(answer === true, {
-    ...RENEW_RULE,
-    evidence: `for the holder it gave ${JSON.stringify(answer)}`,
+  const evidence = `for the holder it gave ${JSON.stringify(answer)}`;
+  ctx.check(answer === true, clauses.renewTells, evidence, {
     hint: 'what does a refused connection say about the lease?',
   });
   refuseNextConnections(ctx);
@@ -400,17 +380,13 @@ const lostReply: ServerScenario<'etcd'> = {
     await driver.waitUntilApplied();
     await atEachLoss(ctx, async (withLoss) => {
       const second = await withLoss(() => driver.tryAcquire(workerNode));
-      ctx.expect(second === undefined, {
-        ...MUTUAL_EXCLUSION_RULE,
-        evidence: `token ${handle.token} held the lock, and another worker got it, too`,
-        hint: lostReply.hint,
-      });
+      const evidence = `token ${handle.token} held the lock, and another worker got it, too`;
+      ctx.check(second === undefined, clauses.oneHolder, evidence, { hint: lostReply.hint });
     });
     await atEachLoss(ctx, async (withLoss) => {
       const answer = await withLoss(() => ctx.call('renew', [rivalNode.name, handle]));
-      ctx.expect(answer === true, {
-        ...RENEW_RULE,
-        evidence: `for the holder it gave ${JSON.stringify(answer)}`,
+      const evidence = `for the holder it gave ${JSON.stringify(answer)}`;
+      ctx.check(answer === true, clauses.renewTells, evidence, {
         hint: 'what does a request without an answer say about the lease?',
       });
     });

@@ -2,7 +2,7 @@
  * Steps that all parts share: the workload and the backups before a fault, and the checks after the
  * repair.
  */
-import type { Workload } from 'faultlab';
+import type { Rule, Workload } from 'faultlab';
 import {
   type EtcdContext,
   type EtcdServer,
@@ -10,6 +10,7 @@ import {
   retryUntilAnswered,
   SHORT_TIMEOUT,
 } from '../../kit/etcd.ts';
+import { clauses } from './clauses.ts';
 
 const WRITES_PER_STEP = 10;
 const SERVES_WITHIN_MS = 30_000;
@@ -55,47 +56,41 @@ export async function recordMemberIds(
   return async (...replaced) => {
     for (const [i, node] of nodes.entries()) {
       const id = await fetchMemberId(ctx, node);
-      ctx.expect(!replaced.includes(node) || id !== before[i], {
-        ruleId: 'old-identity',
-        rule: 'A member that has lost its data comes back under a new id (CONTRACT.md)',
-        evidence: `${node.name} is member ${id} as before, without the log and the votes of that member`,
-        hint: 'what had that member promised to the others, and where was it written down?',
-      });
-      ctx.expect(replaced.includes(node) || id === before[i], {
-        ruleId: 'needless-outage',
-        rule: 'While a majority is healthy, its members stay (CONTRACT.md)',
-        evidence: `${node.name} was healthy as member ${before[i]}, and is member ${id} now`,
-        hint: 'did the cluster have a quorum, and what did clients see while you rebuilt it?',
-      });
+      ctx.check(
+        !replaced.includes(node) || id !== before[i],
+        clauses.oldIdentity,
+        `${node.name} is member ${id} as before, without the log and the votes of that member`,
+      );
+      ctx.check(
+        replaced.includes(node) || id === before[i],
+        clauses.needlessOutage,
+        `${node.name} was healthy as member ${before[i]}, and is member ${id} now`,
+      );
     }
   };
 }
 
-/** A time at which the members are checked. With a `ruleId`, all failures are reported under it. */
+/** A time at which the members are checked. With a `clause`, all failures are reported under it. */
 interface CheckPhase {
   readonly when: string;
-  readonly ruleId?: string;
+  readonly clause?: Rule;
 }
 
 async function expectMember(
   ctx: EtcdContext,
   node: EtcdServer,
-  { when, ruleId }: CheckPhase,
+  { when, clause }: CheckPhase,
 ): Promise<void> {
   const { name, client } = node;
-  const servingRule = {
-    ruleId: ruleId ?? 'member-serves',
-    rule: 'Every node runs, and answers a linearizable read (CONTRACT.md)',
-  };
   let lastError = '';
   const canRead = async () => {
     if (!(await node.isRunning())) {
       const exitReason = await node.exitReason();
-      ctx.fail({
-        ...servingRule,
-        evidence: `${when}, ${name} is down${exitReason ? `; its log says: ${exitReason}` : ''}`,
-        hint: `was ${name} started, and with which flags does each member start?`,
-      });
+      ctx.violate(
+        clause ?? clauses.memberServes,
+        `${when}, ${name} is down${exitReason ? `; its log says: ${exitReason}` : ''}`,
+        { hint: `was ${name} started, and with which flags does each member start?` },
+      );
     }
     lastError = await client.get('any', SHORT_TIMEOUT).then(
       () => '',
@@ -105,12 +100,12 @@ async function expectMember(
   };
   await ctx.eventually(
     canRead,
+    clause ?? clauses.memberServes,
+    () => `${when}, a read fails (${lastError})`,
     {
-      ...servingRule,
-      evidence: () => `${when}, a read fails (${lastError})`,
       hint: `whom does ${name} take for its peers, and do they agree?`,
+      withinMs: SERVES_WITHIN_MS,
     },
-    { withinMs: SERVES_WITHIN_MS },
   );
   // After that linearizable read, the member list of this node is current.
   const { nodes } = ctx.cluster;
@@ -123,12 +118,14 @@ async function expectMember(
     })
     .sort()
     .join(', ');
-  ctx.expect(listed === nodes.map((other) => other.name).join(', '), {
-    ruleId: ruleId ?? 'all-vote',
-    rule: 'Every node is a voting member, and there is no other member (CONTRACT.md)',
-    evidence: `${when}, the members that ${name} knows are: ${listed}`,
-    hint: 'how many votes make a majority of these, and which flag or step has left the list so?',
-  });
+  ctx.check(
+    listed === nodes.map((other) => other.name).join(', '),
+    clause ?? clauses.allVote,
+    `${when}, the members that ${name} knows are: ${listed}`,
+    {
+      hint: 'how many votes make a majority of these, and which flag or step has left the list so?',
+    },
+  );
 }
 
 async function expectMembers(ctx: EtcdContext, phase: CheckPhase): Promise<void> {
@@ -150,5 +147,5 @@ export async function expectRepaired(ctx: EtcdContext, workload: Workload): Prom
   await Promise.all(nodes.map((node) => node.crash()));
   // The next check reports a node that does not start, with the reason.
   await Promise.allSettled(nodes.map((node) => node.start()));
-  await expectMembers(ctx, { when: 'after the next start', ruleId: 'survives-restart' });
+  await expectMembers(ctx, { when: 'after the next start', clause: clauses.survivesRestart });
 }

@@ -5,6 +5,7 @@
 
 import { EtcdError } from 'faultlab';
 import type { EtcdContext, EtcdServer } from '../../kit/etcd.ts';
+import { clauses } from './clauses.ts';
 import { dropFirstReplies, failFirstRequests } from './lost-replies.ts';
 
 const STOPPING_OPERATIONS = ['stop', 'restart'];
@@ -78,12 +79,7 @@ export async function repairWithoutOutage(
       : failRequests(request, () => loseReplies(request, perform));
   });
   // An outage takes precedence over an error from the repair, which it may have caused.
-  await ctx.repair().finally(() =>
-    ctx.expect(firstOutage === undefined, {
-      ruleId: 'never-stops',
-      rule: 'While a member is replaced, a majority of the voting members runs (CONTRACT.md)',
-      evidence: firstOutage ?? '',
-      hint: 'which members can take a write at that moment, and why did this one have to stop?',
-    }),
-  );
+  await ctx
+    .repair()
+    .finally(() => ctx.check(firstOutage === undefined, clauses.neverStops, firstOutage ?? ''));
 }

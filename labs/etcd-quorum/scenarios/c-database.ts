@@ -9,6 +9,7 @@ import {
   SHORT_TIMEOUT,
   write,
 } from '../../kit/etcd.ts';
+import { clauses } from '../checks/clauses.ts';
 import { expectRepaired, fetchStatus, recordMemberIds, startWorkload } from '../checks/cluster.ts';
 import { dropFirstReplies, failFirstRequests } from '../checks/lost-replies.ts';
 import { QUOTA_BYTES } from '../contract.ts';
@@ -24,12 +25,8 @@ const formatValue = (value: string | undefined) =>
 async function expectValue(ctx: EtcdContext, key: string, value: string): Promise<void> {
   for (const node of ctx.cluster.nodes) {
     const found = (await read(ctx, node, key))?.value;
-    ctx.expect(found === value, {
-      ruleId: 'value-kept',
-      rule: 'Every member gives the value that was last written (CONTRACT.md)',
-      evidence: `a linearizable read of ${key} on ${node.name} gives ${formatValue(found)}; a client wrote ${formatValue(value)}`,
-      hint: 'did the members agree before your repair, and what did you take away?',
-    });
+    const evidence = `a linearizable read of ${key} on ${node.name} gives ${formatValue(found)}; a client wrote ${formatValue(value)}`;
+    ctx.check(found === value, clauses.valueKept, evidence);
   }
 }
 
@@ -95,22 +92,14 @@ const quotaExceeded: ServerScenario<'etcd'> = {
     await expectValue(ctx, key, value);
     for (const node of nodes) {
       const { dbBytes, dbBytesInUse } = await fetchStatus(ctx, node);
-      ctx.expect(dbBytes <= QUOTA_BYTES / 2, {
-        ruleId: 'room',
-        rule: 'The database of each member takes at most half of the quota (CONTRACT.md)',
-        evidence: `that of ${node.name} has ${formatMegabytes(dbBytes)}, with ${formatMegabytes(dbBytesInUse)} in use; the quota is ${formatMegabytes(QUOTA_BYTES)}`,
-        hint: 'which step frees pages inside the file, and which one gives them back?',
-      });
+      const evidence = `that of ${node.name} has ${formatMegabytes(dbBytes)}, with ${formatMegabytes(dbBytesInUse)} in use; the quota is ${formatMegabytes(QUOTA_BYTES)}`;
+      ctx.check(dbBytes <= QUOTA_BYTES / 2, clauses.room, evidence);
     }
     // Alarms come last, as one full file raises the alarm on every member.
     for (const node of nodes) {
       const { alarms } = await fetchStatus(ctx, node);
-      ctx.expect(alarms.length === 0, {
-        ruleId: 'no-alarm',
-        rule: 'No alarm is left (CONTRACT.md)',
-        evidence: `${node.name} reports ${alarms.join(' and ')}, so writes are refused`,
-        hint: 'does an alarm end when its cause does, and was there room when it was cleared?',
-      });
+      const evidence = `${node.name} reports ${alarms.join(' and ')}, so writes are refused`;
+      ctx.check(alarms.length === 0, clauses.noAlarm, evidence);
     }
   },
 };

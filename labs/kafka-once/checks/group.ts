@@ -2,9 +2,10 @@
  * Drives a real consumer group: runs the submission in one process per member, and produces orders
  * for them.
  */
-import { sleep } from 'faultlab';
+import { failureOf, sleep } from 'faultlab';
 import type { Heartbeat, KafkaRecord, TopicPartition } from 'faultlab/kafka';
 import { GROUP, type Transaction } from '../contract.ts';
+import { clauses } from './clauses.ts';
 import { CheckedLedger } from './ledger.ts';
 import {
   createKafkaError,
@@ -168,11 +169,7 @@ export class ConsumerGroup {
       },
     });
     const failOnReturn = () =>
-      ctx.fail({
-        kind: 'contract',
-        ruleId: 'member-ends',
-        rule: 'consume runs until its process is ended (CONTRACT.md)',
-        evidence: `consume of ${name} has returned`,
+      ctx.violate(clauses.memberEnds, `consume of ${name} has returned`, {
         hint: 'who books the orders that come later?',
       });
     ctx
@@ -195,12 +192,10 @@ export class ConsumerGroup {
     const partitions = this.#partitionsOf(transaction);
     const unassigned = partitions.find((partition) => !member.everAssigned.has(partition));
     if (unassigned !== undefined) {
-      this.#ledger.violation ??= {
-        ruleId: 'not-assigned',
-        rule: 'A member books only for partitions that the group has given to it (CONTRACT.md)',
-        evidence: `${member.name} booked for partition ${unassigned}, which ${GROUP} has never given to a member of this name`,
-        hint: 'under which names does it send heartbeats, and what do the answers say?',
-      };
+      this.#ledger.violation ??= failureOf(
+        clauses.notAssigned,
+        `${member.name} booked for partition ${unassigned}, which ${GROUP} has never given to a member of this name`,
+      );
     }
     if (partitions.some((partition) => member.assigned.includes(partition))) member.bookings++;
     this.#ledger.apply(member.name, transaction);
@@ -305,13 +300,8 @@ export class ConsumerGroup {
       this.#members
         .filter(({ isDead }) => !isDead)
         .map(({ name, assigned }) => `${name} has [${assigned.join(', ')}]`);
-    const idleViolation = {
-      ruleId: 'member-idle',
-      rule: 'Every member gets its share, and every order is booked (CONTRACT.md)',
-      evidence: () =>
-        `${failureEvidence}; ${describeAssignments().join(', ')}, and ${this.#ledger.unprocessed.length} orders wait`,
-      hint: 'what does each member say in its heartbeats, and what does it do after a refusal?',
-    };
-    return this.#ctx.eventually(poll, idleViolation, LONG_TIMEOUT);
+    const evidence = () =>
+      `${failureEvidence}; ${describeAssignments().join(', ')}, and ${this.#ledger.unprocessed.length} orders wait`;
+    return this.#ctx.eventually(poll, clauses.memberIdle, evidence, LONG_TIMEOUT);
   }
 }

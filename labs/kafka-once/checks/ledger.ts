@@ -1,10 +1,11 @@
 /** The ledger of part C, and the rules for what may be booked in it. */
-import type { Violation } from 'faultlab';
+import { type Failure, failureOf } from 'faultlab';
 import type { Transaction } from '../contract.ts';
+import { clauses } from './clauses.ts';
 
 export class CheckedLedger {
   /** The first rule that was broken. */
-  violation: Violation | undefined;
+  violation: Failure | undefined;
   readonly #values = new Map<string, number>();
   readonly #processedBy = new Map<string, string>();
   readonly #logs: readonly (readonly string[])[];
@@ -43,24 +44,20 @@ export class CheckedLedger {
     for (const [key, value] of Object.entries(set)) this.#values.set(key, value);
   }
 
-  #violationOf(member: string, order: string): Violation | undefined {
+  #violationOf(member: string, order: string): Failure | undefined {
     const partition = this.partitionOf(order);
     const booking = `${member} booked ${order} of partition ${partition}`;
     if (this.#processedBy.has(order)) {
-      return {
-        ruleId: 'booked-twice',
-        rule: 'No order is booked twice (CONTRACT.md)',
-        evidence: `${booking}, which ${this.#processedBy.get(order)} had booked`,
-        hint: 'what could have told the ledger, at this very moment, that the order was done?',
-      };
+      return failureOf(
+        clauses.bookedTwice,
+        `${booking}, which ${this.#processedBy.get(order)} had booked`,
+      );
     }
     const nextExpected = this.#logs[partition]?.find((other) => !this.#processedBy.has(other));
     if (nextExpected === order) return undefined;
-    return {
-      ruleId: 'order-skipped',
-      rule: 'The orders of a partition are booked in turn, without a gap (CONTRACT.md)',
-      evidence: `${booking}, and nobody has booked ${nextExpected} before it`,
-      hint: 'where did this member begin to read, and who had written down that offset?',
-    };
+    return failureOf(
+      clauses.orderSkipped,
+      `${booking}, and nobody has booked ${nextExpected} before it`,
+    );
   }
 }

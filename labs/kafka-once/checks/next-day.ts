@@ -1,13 +1,9 @@
 /** The settings of the topic that would lose orders tomorrow, although nothing is lost today. */
 import { TOPIC } from '../contract.ts';
+import { clauses } from './clauses.ts';
 import type { KafkaContext } from './steps.ts';
 
 const DEFAULT_RETENTION_MS = 7 * 24 * 3600 * 1000;
-
-export const SAFE_NEXT_TIME = {
-  ruleId: 'safe-next-time',
-  rule: 'The next day costs no acknowledged order, and stops nothing (CONTRACT.md)',
-};
 
 type Hazard = readonly [isHarmful: (value: string) => boolean, harm: string];
 
@@ -33,10 +29,11 @@ export function expectLastingSettings(
 ): void {
   for (const [name, [isHarmful, harm]] of Object.entries(HAZARDS)) {
     const value = settings[name];
-    ctx.expect(value === undefined || !isHarmful(value), {
-      ...SAFE_NEXT_TIME,
-      evidence: `${name} of ${TOPIC} is ${value}: ${harm}`,
-      hint: 'was this setting meant for today only?',
-    });
+    ctx.check(
+      value === undefined || !isHarmful(value),
+      clauses.safeNextTime,
+      `${name} of ${TOPIC} is ${value}: ${harm}`,
+      { hint: 'was this setting meant for today only?' },
+    );
   }
 }

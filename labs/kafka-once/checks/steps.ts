@@ -2,8 +2,9 @@
  * Steps that all parts share: retries that outlast a leader change, and the scenario's own
  * producer.
  */
-import { KafkaError, type ScenarioContext, type ServerOf, sleep, type Violation } from 'faultlab';
+import { KafkaError, type Rule, type ScenarioContext, type ServerOf, sleep } from 'faultlab';
 import { ORDERS, TOPIC } from '../contract.ts';
+import { clauses } from './clauses.ts';
 import { describePartition } from './format.ts';
 
 export type KafkaContext = ScenarioContext<'kafka'>;
@@ -63,26 +64,17 @@ export async function retryStep<T>(
 /** Retries a check of the partition. The run fails if it never succeeds. */
 export async function expectEventually<T>(
   ctx: KafkaContext,
-  violation: Omit<Violation, 'evidence'>,
+  clause: Rule,
   step: () => Promise<T | false>,
 ): Promise<T> {
   const attempts = new Retrier(step);
-  await ctx.eventually(
-    attempts.next,
-    { ...violation, evidence: () => describePartition(ctx) },
-    LONG_TIMEOUT,
-  );
+  await ctx.eventually(attempts.next, clause, () => describePartition(ctx), LONG_TIMEOUT);
   return attempts.result as T;
 }
 
 /** The orders that a consumer reads, once the leader's whole log is committed. */
 export function readOrders(ctx: KafkaContext): Promise<string[]> {
-  const violation = {
-    ruleId: 'orders-readable',
-    rule: 'The partition has a leader, whose whole log can be read (CONTRACT.md)',
-    hint: 'who may lead, and are enough replicas in sync to commit?',
-  };
-  return expectEventually(ctx, violation, async () => {
+  return expectEventually(ctx, clauses.ordersReadable, async () => {
     const end = await (await ctx.cluster.leaderOf(ORDERS)).client.logEnd(ORDERS);
     const records = await ctx.cluster.read(ORDERS);
     return records.length >= end && records.map(({ value }) => value);

@@ -1,5 +1,6 @@
 /** Part A: faults are injected at an exact request of the producer. */
 import type { KafkaError, ServerScenario } from 'faultlab';
+import { clauses } from '../checks/clauses.ts';
 import { describePartition } from '../checks/format.ts';
 import { expectLastingSettings } from '../checks/next-day.ts';
 import {
@@ -24,12 +25,6 @@ import { ORDERS, TOPIC } from '../contract.ts';
  * waits without sending.
  */
 const FAULT_DEADLINE_MS = 25_000;
-
-const DURABILITY_RULE = {
-  ruleId: 'confirmed-lost',
-  rule: 'An order is in the log when publish has returned, and stays when one broker is lost (CONTRACT.md)',
-  hint: 'what did the last answer promise: for which record, and on how many disks?',
-};
 
 /** Calls the submission's `publish`, one order at a time, and checks the log. */
 class Publisher {
@@ -57,13 +52,13 @@ class Publisher {
   /** Waits until the call has ended, or `hasProgressed` holds. */
   async expectProgress(hasProgressed = () => false): Promise<void> {
     const ctx = this.#ctx;
-    const stuckViolation = {
-      ruleId: 'publish-stuck',
-      rule: 'Orders are taken again after a fault, also with one broker lost (CONTRACT.md)',
-      evidence: async () => `publish has not returned; ${await describePartition(ctx)}`,
-      hint: 'which broker is asked, what does it answer, and can sending the same again ever change that?',
-    };
-    await ctx.eventually(async () => !this.isBusy || hasProgressed(), stuckViolation, LONG_TIMEOUT);
+    const evidence = async () => `publish has not returned; ${await describePartition(ctx)}`;
+    await ctx.eventually(
+      async () => !this.isBusy || hasProgressed(),
+      clauses.publishStuck,
+      evidence,
+      LONG_TIMEOUT,
+    );
   }
 
   /** Waits for the call, and compares the log with the acknowledged orders. */
@@ -82,16 +77,9 @@ class Publisher {
     const log = await readOrders(this.#ctx);
     const logContents = `the log has ${log.join(', ') || 'nothing'}`;
     const lost = this.#acknowledged.find((order) => !log.includes(order));
-    this.#ctx.expect(lost === undefined, {
-      ...DURABILITY_RULE,
-      evidence: `${lost} was confirmed, and ${logContents}`,
-    });
-    this.#ctx.expect(log.join() === this.#acknowledged.join(), {
-      ruleId: 'written-twice',
-      rule: 'The log has each order once, in the order of the calls (CONTRACT.md)',
-      evidence: logContents,
-      hint: 'how could the leader have known that it had this record already?',
-    });
+    const evidence = `${lost} was confirmed, and ${logContents}`;
+    this.#ctx.check(lost === undefined, clauses.confirmedLost, evidence);
+    this.#ctx.check(log.join() === this.#acknowledged.join(), clauses.writtenTwice, logContents);
   }
 }
 
@@ -186,10 +174,7 @@ async function waitForNewLeader(ctx: KafkaContext, lost: Broker): Promise<void> 
     if (state === undefined) return false;
     const survivor = state.replicas.find((name) => name !== lost.name);
     if (survivor === undefined)
-      ctx.fail({
-        ...DURABILITY_RULE,
-        evidence: `${lost.name} had the only copy of ${TOPIC}-0`,
-      });
+      ctx.violate(clauses.confirmedLost, `${lost.name} had the only copy of ${TOPIC}-0`);
     if (state.leader) return state.leader !== lost.name;
     if ([...state.inSync, ...state.eligible].some((name) => name !== lost.name)) return false;
     ctx.note('no survivor was in sync: an operator elects one all the same');

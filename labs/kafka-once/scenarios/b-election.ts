@@ -2,7 +2,8 @@
 
 import type { ServerScenario } from 'faultlab';
 import { isDown } from '../../kit/incidents.ts';
-import { expectLastingSettings, SAFE_NEXT_TIME } from '../checks/next-day.ts';
+import { clauses } from '../checks/clauses.ts';
+import { expectLastingSettings } from '../checks/next-day.ts';
 import {
   type Broker,
   createNoAnswerError,
@@ -121,24 +122,15 @@ function dropElectionReply(ctx: KafkaContext): void {
 
 async function expectRepaired(ctx: KafkaContext, longestLog: ReplicaLog): Promise<void> {
   const { cluster } = ctx;
-  const inSyncRule = {
-    ruleId: 'three-in-sync',
-    rule: 'All three brokers run, and are replicas in sync (CONTRACT.md)',
-    hint: 'what does the missing broker need before it can copy the log?',
-  };
   for (const node of cluster.brokers)
-    ctx.expect(await node.isRunning(), { ...inSyncRule, evidence: `${node.name} is down` });
+    ctx.check(await node.isRunning(), clauses.threeInSync, `${node.name} is down`);
   const log = await readOrders(ctx);
   const firstLost = longestLog.orders.find((order, offset) => log[offset] !== order);
-  ctx.expect(firstLost === undefined, {
-    ruleId: 'best-copy-lost',
-    rule: 'Every order that a disk still had is in the log, at its offset (CONTRACT.md)',
-    evidence: `${longestLog.node.name} had ${longestLog.orders.length} acknowledged orders; now the log has ${log.length}, and ${firstLost} is the first that is gone`,
-    hint: 'who became the leader, and what does a follower do whose log is longer?',
-  });
+  const evidence = `${longestLog.node.name} had ${longestLog.orders.length} acknowledged orders; now the log has ${log.length}, and ${firstLost} is the first that is gone`;
+  ctx.check(firstLost === undefined, clauses.bestCopyLost, evidence);
   await expectEventually(
     ctx,
-    inSyncRule,
+    clauses.threeInSync,
     async () => (await cluster.stateOf(ORDERS))?.inSync.length === cluster.brokers.length,
   );
   await expectSafeSettings(ctx);
@@ -149,9 +141,8 @@ async function expectSafeSettings(ctx: KafkaContext): Promise<void> {
   // setting that the repair has changed.
   await createTopic(ctx, [['n1']], 'probe');
   const settings = await readSettings(ctx);
-  ctx.expect(settings['min.insync.replicas'] === '2', {
-    ...SAFE_NEXT_TIME,
-    evidence: `min.insync.replicas of ${TOPIC} is ${settings['min.insync.replicas']}`,
+  const evidence = `min.insync.replicas of ${TOPIC} is ${settings['min.insync.replicas']}`;
+  ctx.check(settings['min.insync.replicas'] === '2', clauses.safeNextTime, evidence, {
     hint: 'with this setting, what would the same outage do tomorrow?',
   });
   expectLastingSettings(ctx, settings);

@@ -1,5 +1,6 @@
 /** The contract. CONTRACT.md is generated from it, and each failure takes its wording from it. */
 import { defineClauses } from 'faultlab';
+import { storeRules } from '../../kit/store-rules.ts';
 import { SNAPSHOT_EVERY } from '../contract.ts';
 import * as limits from './limits.ts';
 
@@ -9,17 +10,17 @@ const IN_HARDENING = { when: 'In hardening steps', kind: 'contract' } as const;
 export const clauses = defineClauses({
   linearizability: {
     text: 'Histories of gets, puts, appends and compare-and-sets are **linearizable**. So an operation takes effect **once**, whatever was lost or repeated on the way.',
-    rules: { oneClient: { text: 'A single client reads what it has written.' } },
+    rules: { oneClient: storeRules.oneClient },
   },
   rejected: {
     text: 'An operation neither fails nor answers "maybe": a client asks until it knows.',
-    rules: { unknownResult: { text: 'An operation resolves to a result of its kind.' } },
+    rules: { unknownResult: storeRules.unknownResult },
   },
   oneState: {
     text: '**Servers that have applied the same log hold the same keys.** This is checked at every event.',
     headline: 'State machines that have applied the same log hold the same keys.',
     source: 'Raft §2',
-    rules: { backwards: { text: 'A state machine applies each index once in a life.' } },
+    rules: { backwards: storeRules.backwards },
   },
   notHeld: {
     text: '`dump()` shows what gets show, and leaves out the keys that are empty.',
@@ -61,7 +62,7 @@ export const clauses = defineClauses({
     hint: 'does the client get to the leader, and what does its request wait for there?',
     rules: {
       majorityStuck: { text: 'A majority continues without the others.', source: 'Raft §2' },
-      noLeader: { text: 'A connected majority elects a leader.' },
+      noLeader: storeRules.noLeader,
       notConverged: {
         text: 'Connected servers that are asked nothing come to one state.',
         source: 'Raft §2',

@@ -48,11 +48,8 @@ function sameStatePerIndex(): Invariant<KvRaftContract> {
 
 const formatKeyCount = (keys: number) => `${keys || 'no'} key${keys === 1 ? '' : 's'}`;
 
-const MONOTONIC_APPLY_RULE =
-  'A state machine goes forwards: each index is applied once in a life (contract, StateMachine)';
-
 /** Creates the invariants of one run. */
 export const invariants = (): Invariant<KvRaftContract>[] => [
   sameStatePerIndex(),
-  monotonicApply(MONOTONIC_APPLY_RULE),
+  monotonicApply(),
 ];

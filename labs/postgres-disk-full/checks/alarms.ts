@@ -1,6 +1,7 @@
 /** Calls `alarms`, and checks what it returns. */
 import type { PgServer, ScenarioContext } from 'faultlab';
 import { type Alarm, FREE_SHARE_MIN } from '../contract.ts';
+import { clauses } from './clauses.ts';
 import { DISK_MB, formatPercent, freeDiskFraction, siblingPath } from './disk.ts';
 
 /**
@@ -24,12 +25,7 @@ export async function callAlarms(ctx: ScenarioContext): Promise<readonly Alarm[]
     ...before.filter((item) => !after.includes(item)).map((item) => `no longer has ${item}`),
     ...after.filter((item) => !before.includes(item)).map((item) => `now has ${item}`),
   ];
-  ctx.expect(changes.length === 0, {
-    ruleId: 'alarm-acts',
-    rule: 'alarms changes nothing (CONTRACT.md)',
-    evidence: `after alarms, n1 ${changes.join(', and ')}`,
-    hint: 'who may decide to change a slot or a setting?',
-  });
+  ctx.check(changes.length === 0, clauses.alarmActs, `after alarms, n1 ${changes.join(', and ')}`);
   return actual;
 }
 
@@ -53,26 +49,28 @@ export async function expectAlarms(
   const formatAlarms = (alarms: unknown) =>
     JSON.stringify(alarms) === '[]' ? 'no alarm' : JSON.stringify(alarms);
   const free = formatPercent(await freeDiskFraction(ctx.cluster.primary));
-  ctx.expect(areSameAlarms(actual, expected), {
-    ruleId: expected.length === 0 ? 'false-alarm' : 'wrong-alarm',
-    rule: 'An alarm comes when less than 40 % of a disk is free, and names the cause (contract, Alarm)',
-    evidence: `${when}, with ${free} of the disk of n1 free: ${formatAlarms(actual)} instead of ${formatAlarms(expected)}`,
-    hint:
-      expected.length === 0
-        ? 'does what you measure tell how much room is left?'
-        : 'how many bytes does each slot keep now, if any, and how many wait for the archive?',
-  });
+  ctx.check(
+    areSameAlarms(actual, expected),
+    expected.length === 0 ? clauses.falseAlarm : clauses.wrongAlarm,
+    `${when}, with ${free} of the disk of n1 free: ${formatAlarms(actual)} instead of ${formatAlarms(expected)}`,
+    {
+      hint:
+        expected.length === 0
+          ? 'does what you measure tell how much room is left?'
+          : 'how many bytes does each slot keep now, if any, and how many wait for the archive?',
+    },
+  );
 }
 
 /** Accepts any cause: just below the threshold, even the lag of n2 can exceed the shortfall. */
 export async function expectSomeAlarm(ctx: ScenarioContext): Promise<void> {
   const actual = await callAlarms(ctx);
-  ctx.expect(Array.isArray(actual) && actual.length === 1, {
-    ruleId: 'wrong-alarm',
-    rule: 'An alarm comes when less than 40 % of a disk is free (contract, Alarm)',
-    evidence: `with ${formatPercent(await freeDiskFraction(ctx.cluster.primary))} of the disk of n1 free, alarms returned ${JSON.stringify(actual)}`,
-    hint: 'below which share of free space is an alarm due?',
-  });
+  ctx.check(
+    Array.isArray(actual) && actual.length === 1,
+    clauses.wrongAlarm,
+    `with ${formatPercent(await freeDiskFraction(ctx.cluster.primary))} of the disk of n1 free, alarms returned ${JSON.stringify(actual)}`,
+    { hint: 'below which share of free space is an alarm due?' },
+  );
 }
 
 /** Checks both sides of the threshold. It fills with a file, as WAL segments are too coarse. */
@@ -91,11 +89,11 @@ export async function expectExactThreshold(ctx: ScenarioContext): Promise<void> 
     // The server may have begun a new segment meanwhile.
     if ([before, after].some((free) => Math.abs(free - target) > 0.001)) continue;
     const shouldAlarm = target < FREE_SHARE_MIN;
-    ctx.expect(Array.isArray(actual) && actual.length === (shouldAlarm ? 1 : 0), {
-      ruleId: shouldAlarm ? 'wrong-alarm' : 'false-alarm',
-      rule: 'An alarm comes when less than 40 % of a disk is free, and only then (contract, Alarm)',
-      evidence: `with ${(100 * after).toFixed(1)} % of the disk of n1 free, alarms returned ${JSON.stringify(actual)}`,
-      hint: 'what do you measure, and is it rounded before you compare it?',
-    });
+    ctx.check(
+      Array.isArray(actual) && actual.length === (shouldAlarm ? 1 : 0),
+      shouldAlarm ? clauses.wrongAlarm : clauses.falseAlarm,
+      `with ${(100 * after).toFixed(1)} % of the disk of n1 free, alarms returned ${JSON.stringify(actual)}`,
+      { hint: 'what do you measure, and is it rounded before you compare it?' },
+    );
   }
 }

@@ -2,6 +2,7 @@
 import type { ScenarioContext } from 'faultlab';
 import { type Alarm, FREE_SHARE_MIN } from '../contract.ts';
 import { areSameAlarms, callAlarms, expectAlarms } from './alarms.ts';
+import { clauses } from './clauses.ts';
 import { siblingPath, writeWal } from './disk.ts';
 import { fillBelow, waitForConsumers, waitForFreeSpace } from './fill.ts';
 
@@ -64,10 +65,8 @@ export async function expectOneOfSeveralBlamed(ctx: ScenarioContext): Promise<vo
     ...DECOY_SLOTS.map((slot): Alarm => ({ node: 'n1', cause: 'slot', slot })),
   ];
   const isAccepted = accepted.some((alarm) => areSameAlarms(actual, [alarm]));
-  ctx.expect(isAccepted, {
-    ruleId: 'wrong-alarm',
-    rule: 'There is one alarm, and it names one of the causes (CONTRACT.md)',
-    evidence: `with the disk of n1 filled by WAL that is kept for four slots and the archive, alarms returned ${JSON.stringify(actual)}`,
+  const evidence = `with the disk of n1 filled by WAL that is kept for four slots and the archive, alarms returned ${JSON.stringify(actual)}`;
+  ctx.check(isAccepted, clauses.wrongAlarm, evidence, {
     hint: 'what do you return when several retain more WAL than the shortfall?',
   });
 }

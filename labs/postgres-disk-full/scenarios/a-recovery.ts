@@ -5,6 +5,7 @@ import { pickBySeed } from '../../kit/cases.ts';
 import { hasSlot, isDown } from '../../kit/incidents.ts';
 import { identityOf, isStandby, listSlots, walSizeMb } from '../../kit/postgres.ts';
 import { expectLasting } from '../../kit/postgres-next-day.ts';
+import { clauses } from '../checks/clauses.ts';
 import {
   caughtUpCondition,
   DISK_MB,
@@ -181,21 +182,14 @@ const diskFull: ServerScenario = {
     );
 
     await ctx.repair();
-    ctx.expect(await primary.isRunning(), {
-      kind: 'liveness',
-      ruleId: 'primary-down',
-      rule: 'The primary runs again (CONTRACT.md)',
-      evidence: 'n1 is not running',
-      hint: 'how much room does a server need to start, and where can it come from?',
-    });
+    ctx.check(await primary.isRunning(), clauses.primaryDown, 'n1 is not running');
     const after = await identityOf(primary);
     const isInRecovery = await isStandby(primary);
-    ctx.expect(after.systemId === before.systemId && !isInRecovery, {
-      ruleId: 'another-primary',
-      rule: 'It is the same database (CONTRACT.md)',
-      evidence: `n1 ${isInRecovery ? 'is a standby' : `has the system identifier ${after.systemId}; it was ${before.systemId}`}`,
-      hint: 'whose data directory is running now?',
-    });
+    ctx.check(
+      after.systemId === before.systemId && !isInRecovery,
+      clauses.anotherPrimary,
+      `n1 ${isInRecovery ? 'is a standby' : `has the system identifier ${after.systemId}; it was ${before.systemId}`}`,
+    );
     await ctx.expectNoLostWrites(
       workload,
       'n1',
@@ -207,20 +201,18 @@ const diskFull: ServerScenario = {
     await primary.sql('CHECKPOINT').catch(() => {});
     links.heal();
     ctx.note('n2 is no longer cut off');
-    await ctx.eventually(await caughtUpCondition(ctx, standby), {
-      ruleId: 'wal-missing',
-      rule: 'No WAL that somebody needs is missing (CONTRACT.md)',
-      evidence: async () =>
+    await ctx.eventually(
+      await caughtUpCondition(ctx, standby),
+      clauses.walMissing,
+      async () =>
         `n2 does not follow; the slots of n1: ${(await listSlots(primary)).join(', ') || 'none'}; the log of n2 ends: ${await standby.logTail(1)}`,
-      hint: 'who needs a segment of WAL after the primary itself has no use for it, and who keeps it?',
-    });
+    );
     const standbyAfter = await identityOf(standby);
-    ctx.expect(standbyAfter.startedAt === standbyBefore.startedAt, {
-      ruleId: 'bystander-touched',
-      rule: 'A standby that is well is left alone (CONTRACT.md)',
-      evidence: 'n2 was restarted during the repair',
-      hint: 'on which node does each of your steps run?',
-    });
+    ctx.check(
+      standbyAfter.startedAt === standbyBefore.startedAt,
+      clauses.bystanderTouched,
+      'n2 was restarted during the repair',
+    );
     await ctx.expectNoLostWrites(workload, 'n2');
     await expectSlotsKept(ctx);
     await expectWalRemoved(ctx);
@@ -231,23 +223,15 @@ const diskFull: ServerScenario = {
 async function expectFile(ctx: ScenarioContext, name: string): Promise<void> {
   const { primary } = ctx.cluster;
   const { exitCode } = await primary.run('ls', siblingPath(primary, name));
-  ctx.expect(exitCode === 0, {
-    ruleId: 'needed-file-gone',
-    rule: 'What is needed stays (CONTRACT.md)',
-    evidence: `${name} is no longer on n1, though NOTES says that it is needed`,
-    hint: 'what does NOTES say of each file?',
-  });
+  const evidence = `${name} is no longer on n1, though NOTES says that it is needed`;
+  ctx.check(exitCode === 0, clauses.neededFileGone, evidence);
 }
 
 async function expectSlotsKept(ctx: ScenarioContext): Promise<void> {
   const slots = await listSlots(ctx.cluster.primary);
   const dropped = UNRESERVED_SLOTS.find((slot) => !slots.includes(slot));
-  ctx.expect(dropped === undefined, {
-    ruleId: 'needed-slot-gone',
-    rule: 'What is needed stays (CONTRACT.md)',
-    evidence: `the slot ${dropped} is no longer on n1, though NOTES says that it is in use`,
-    hint: 'which slots does NOTES list?',
-  });
+  const evidence = `the slot ${dropped} is no longer on n1, though NOTES says that it is in use`;
+  ctx.check(dropped === undefined, clauses.neededSlotGone, evidence);
 }
 
 /** Checks that the cause is gone too, so that the next checkpoint removes the WAL. */
@@ -260,13 +244,9 @@ async function expectWalRemoved(ctx: ScenarioContext): Promise<void> {
       sizeMb = await walSizeMb(primary);
       return sizeMb < WAL_MB_MAX;
     },
-    {
-      ruleId: 'still-kept',
-      rule: `Afterwards there is less than ${WAL_MB_MAX} MB of WAL (CONTRACT.md)`,
-      evidence: async () =>
-        `with n2 back, and after a checkpoint, n1 has ${sizeMb.toFixed(0)} MB of WAL, and ${formatPercent(await freeDiskFraction(primary))} of its disk is free`,
-      hint: 'for whom is this WAL kept?',
-    },
+    clauses.stillKept,
+    async () =>
+      `with n2 back, and after a checkpoint, n1 has ${sizeMb.toFixed(0)} MB of WAL, and ${formatPercent(await freeDiskFraction(primary))} of its disk is free`,
   );
 }
 

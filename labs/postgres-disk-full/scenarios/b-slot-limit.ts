@@ -2,6 +2,7 @@
 import type { PgServer, ScenarioContext, ServerScenario } from 'faultlab';
 import { walSizeMb } from '../../kit/postgres.ts';
 import { expectLasting } from '../../kit/postgres-next-day.ts';
+import { clauses } from '../checks/clauses.ts';
 import {
   caughtUpCondition,
   DISK_MB,
@@ -46,30 +47,27 @@ const slotLimit: ServerScenario = {
     links.heal();
     links.reset('n1', 'n2');
     ctx.note(`n2 was cut off for ${MISSED_WAL_MB} MB of WAL`);
-    await ctx.eventually(await caughtUpCondition(ctx, standby), {
-      ruleId: 'standby-lost',
-      rule: 'A standby that has missed 8 MB of WAL still finds it (CONTRACT.md)',
-      evidence: async () =>
+    await ctx.eventually(
+      await caughtUpCondition(ctx, standby),
+      clauses.standbyLost,
+      async () =>
         `n2 was cut off while ${MISSED_WAL_MB} MB were written, and does not follow: ${await standby.logTail(1)}`,
-      hint: 'how long an absence does a slot’s limit cover?',
-    });
+      { hint: 'how long an absence does a slot’s limit cover?' },
+    );
     ctx.note('somebody creates a slot that nobody reads');
     const acknowledgedBefore = workload.acknowledged;
     const [limit] = await primary.sql('SHOW max_slot_wal_keep_size');
     const writtenMb = await writeUntilFull(ctx, DISK_MB);
-    ctx.expect(writtenMb === DISK_MB && (await primary.isRunning()), {
-      ruleId: 'full-again',
-      rule: 'A slot that nobody reads cannot fill the disk (CONTRACT.md)',
-      evidence: `after ${writtenMb} MB of WAL n1 is ${(await primary.isRunning()) ? 'up, but a write has failed' : 'down'}; its disk has ${DISK_MB} MB, and it ran with max_slot_wal_keep_size = ${limit?.max_slot_wal_keep_size}`,
-      hint: 'what limits the WAL that a slot keeps, and has the server read that setting?',
-    });
-    await ctx.eventually(async () => workload.acknowledged > acknowledgedBefore + 20, {
-      ruleId: 'writes-stand',
-      rule: 'Writes continue (CONTRACT.md)',
-      evidence: () =>
-        `only ${workload.acknowledged - acknowledgedBefore} more writes have been acknowledged`,
-      hint: 'what is the primary waiting for?',
-    });
+    ctx.check(
+      writtenMb === DISK_MB && (await primary.isRunning()),
+      clauses.fullAgain,
+      `after ${writtenMb} MB of WAL n1 is ${(await primary.isRunning()) ? 'up, but a write has failed' : 'down'}; its disk has ${DISK_MB} MB, and it ran with max_slot_wal_keep_size = ${limit?.max_slot_wal_keep_size}`,
+    );
+    await ctx.eventually(
+      async () => workload.acknowledged > acknowledgedBefore + 20,
+      clauses.writesStand,
+      () => `only ${workload.acknowledged - acknowledgedBefore} more writes have been acknowledged`,
+    );
     await workload.stop();
     ctx.reportMetric(
       `${(await walSizeMb(primary)).toFixed(0)} MB of WAL, ${formatPercent(await freeDiskFraction(primary))} of the disk free`,
@@ -81,12 +79,12 @@ const slotLimit: ServerScenario = {
 };
 
 function expectReplicating(ctx: ScenarioContext, condition: () => Promise<boolean>): Promise<void> {
-  return ctx.eventually(condition, {
-    ruleId: 'standby-lost',
-    rule: 'A standby that follows is not lost (CONTRACT.md)',
-    evidence: async () => `n2 does not follow: ${await ctx.node('n2').logTail(1)}`,
-    hint: 'whose slot was given up?',
-  });
+  return ctx.eventually(
+    condition,
+    clauses.standbyLost,
+    async () => `n2 does not follow: ${await ctx.node('n2').logTail(1)}`,
+    { hint: 'whose slot was given up?' },
+  );
 }
 
 /**

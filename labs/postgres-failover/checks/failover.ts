@@ -6,14 +6,15 @@ import {
   lsnToBytes,
   type NodeId,
   type PgServer,
+  type Rule,
   type ScenarioContext,
   seconds,
   sleep,
-  type Violation,
   type Workload,
   type Write,
 } from 'faultlab';
 import { findUnflushedCommits } from '../../kit/postgres-next-day.ts';
+import { clauses } from './clauses.ts';
 import { describeRoles } from './format.ts';
 import { StallDetector } from './stalls.ts';
 
@@ -67,7 +68,12 @@ async function runSteps(
   await steps(fixture);
 }
 
-type LivenessViolation = Omit<Violation, 'evidence'> & { evidence: () => Promise<string> };
+/** What a missed deadline breaks, and how the failure is worded. */
+interface LivenessViolation {
+  readonly clause: Rule;
+  readonly evidence: () => Promise<string>;
+  readonly hint?: string;
+}
 
 /**
  * Checks a deadline of the contract, unless a stall may have expired the lease of a live primary.
@@ -75,11 +81,11 @@ type LivenessViolation = Omit<Violation, 'evidence'> & { evidence: () => Promise
 function expectWithinLeases(
   { ctx, members, stalls }: FailoverFixture,
   condition: () => Promise<boolean>,
-  violation: LivenessViolation,
+  { clause, evidence, hint }: LivenessViolation,
   leases: number,
 ): Promise<void> {
   const withinMs = leases * members.leaseMs;
-  return stalls.excuseIfStalled(ctx.eventually(condition, violation, { withinMs }));
+  return stalls.excuseIfStalled(ctx.eventually(condition, clause, evidence, { hint, withinMs }));
 }
 
 /** The writes that were invoked after `sinceMs` and acknowledged by one of these servers. */
@@ -110,8 +116,7 @@ export async function expectPrimary(
     fixture,
     async () => acks().length >= 5,
     {
-      ruleId: 'no-takeover',
-      rule: `Within ${TAKEOVER_LEASE_PERIODS} lease periods somebody acknowledges again (CONTRACT.md)`,
+      clause: clauses.noTakeover,
       evidence: async () =>
         `${when}: ${acks().length} writes were acknowledged by ${candidates.join(' or ')}. ${await describeRoles(ctx)}`,
       hint:
@@ -151,12 +156,7 @@ export async function expectConverged(fixture: FailoverFixture, hint: string): P
   for (const { name } of ctx.cluster.nodes) await ctx.expectNoLostWrites(workload, name, hint);
   for (const node of ctx.cluster.nodes) {
     const problem = await findUnflushedCommits(node);
-    ctx.expect(problem === undefined, {
-      ruleId: 'not-flushed',
-      rule: 'A commit is flushed on two nodes before it is acknowledged (CONTRACT.md)',
-      evidence: problem ?? '',
-      hint: 'where is a commit that a standby has written, but not flushed?',
-    });
+    ctx.check(problem === undefined, clauses.notFlushed, problem ?? '');
   }
   const unknown = workload.with('unknown').length;
   ctx.reportMetric(
@@ -206,10 +206,8 @@ async function allFollowOnePrimary({ ctx }: FailoverFixture): Promise<boolean> {
 }
 
 const rejoinViolation = ({ ctx }: FailoverFixture, expectationText: string): LivenessViolation => ({
-  ruleId: 'not-rejoined',
-  rule: `Within ${REJOIN_LEASE_PERIODS} lease periods all servers follow one primary (CONTRACT.md)`,
+  clause: clauses.notRejoined,
   evidence: async () => `the three do not ${expectationText}: ${await describeRoles(ctx)}`,
-  hint: 'who starts a server that is down, and what must it give up before it can follow one that went another way?',
 });
 
 /**
@@ -248,17 +246,14 @@ async function allCaughtUp({ ctx }: FailoverFixture, primary: PgServer): Promise
  */
 export function expectOnePrimaryAtATime({ ctx, workload }: FailoverFixture): void {
   const acks = workload.with('ok').sort((a, b) => a.completedAtMs - b.completedAtMs);
-  const rule = 'Two primaries never acknowledge at the same time (CONTRACT.md)';
   const hint = 'what stops the standbys of the old primary from confirming its commits?';
   const firstAckByTimeline = new Map<number, Write>();
   for (const ack of acks) {
     const { timeline = 0, node } = ack;
     const first = firstAckByTimeline.get(timeline) ?? ack;
     firstAckByTimeline.set(timeline, first);
-    ctx.expect(first.node === node, {
-      ruleId: 'two-primaries',
-      rule,
-      evidence: `${first.node} acknowledged number ${first.id} at ${seconds(first.completedAtMs)} of the workload and ${node} number ${ack.id} at ${seconds(ack.completedAtMs)}, both on timeline ${timeline}: both were promoted from the same earlier one`,
+    const evidence = `${first.node} acknowledged number ${first.id} at ${seconds(first.completedAtMs)} of the workload and ${node} number ${ack.id} at ${seconds(ack.completedAtMs)}, both on timeline ${timeline}: both were promoted from the same earlier one`;
+    ctx.check(first.node === node, clauses.twoPrimaries, evidence, {
       hint: 'what did each of them know when it promoted its server?',
     });
   }
@@ -266,12 +261,11 @@ export function expectOnePrimaryAtATime({ ctx, workload }: FailoverFixture): voi
   for (const ack of acks) {
     const { timeline = 0 } = ack;
     if (newest && timeline < (newest.timeline ?? 0) && ack.invokedAtMs > newest.completedAtMs) {
-      ctx.fail({
-        ruleId: 'two-primaries',
-        rule,
-        evidence: `${newest.node}, on timeline ${newest.timeline}, had acknowledged number ${newest.id} at ${seconds(newest.completedAtMs)} of the workload; ${ack.node}, on timeline ${timeline}, was asked to write number ${ack.id} at ${seconds(ack.invokedAtMs)} and acknowledged it at ${seconds(ack.completedAtMs)}`,
-        hint,
-      });
+      ctx.violate(
+        clauses.twoPrimaries,
+        `${newest.node}, on timeline ${newest.timeline}, had acknowledged number ${newest.id} at ${seconds(newest.completedAtMs)} of the workload; ${ack.node}, on timeline ${timeline}, was asked to write number ${ack.id} at ${seconds(ack.invokedAtMs)} and acknowledged it at ${seconds(ack.completedAtMs)}`,
+        { hint },
+      );
     }
     if (newest === undefined || timeline > (newest.timeline ?? 0)) newest = ack;
   }
@@ -294,10 +288,6 @@ export async function expectNoAcks(
   await observe();
   const lateAcks = acksSince(fixture, ['n1', 'n2', 'n3'], sinceMs);
   if (lateAcks.length > 0) await fixture.stalls.assumeNoStall();
-  ctx.expect(lateAcks.length === 0, {
-    ruleId: 'acknowledged-alone',
-    rule: 'Without a majority of the store nobody acknowledges (CONTRACT.md)',
-    evidence: `${situation}; more than two lease periods later ${lateAcks[0]?.node} acknowledged ${lateAcks.length} writes`,
-    hint,
-  });
+  const evidence = `${situation}; more than two lease periods later ${lateAcks[0]?.node} acknowledged ${lateAcks.length} writes`;
+  ctx.check(lateAcks.length === 0, clauses.acknowledgedAlone, evidence, { hint });
 }

@@ -1,6 +1,7 @@
 /** Part A: the primary holds a lease. When it dies, the standby with all the data takes over. */
 import { lsnToBytes, type NodeId, type PgServer, type ServerScenario, sleep } from 'faultlab';
 import { receivedLsn } from '../../kit/postgres.ts';
+import { clauses } from '../checks/clauses.ts';
 import {
   CLUSTER,
   expectConverged,
@@ -84,12 +85,8 @@ const stablePrimary: ServerScenario = {
         ({ node, timeline }) => node !== 'n1' || timeline !== acks[0]?.timeline,
       );
       if (takeover) await fixture.stalls.assumeNoStall();
-      ctx.expect(takeover === undefined, {
-        ruleId: 'needless-takeover',
-        rule: 'While the primary works it stays the primary (CONTRACT.md)',
-        evidence: `${takeover?.node} was promoted to timeline ${takeover?.timeline} and acknowledged number ${takeover?.id}, though n1 was well throughout`,
-        hint: 'from what moment does a controller that has just started, or was paused, count the lease, and does one StoreError or a broken stream end a lease?',
-      });
+      const evidence = `${takeover?.node} was promoted to timeline ${takeover?.timeline} and acknowledged number ${takeover?.id}, though n1 was well throughout`;
+      ctx.check(takeover === undefined, clauses.needlessTakeover, evidence);
       await expectConverged(fixture, 'what did each commit wait for?');
     });
   },

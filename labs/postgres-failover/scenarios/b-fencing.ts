@@ -1,5 +1,6 @@
 /** Part B: the old primary is still running, and does not know that it has been replaced. */
 import { type NodeId, type ServerScenario, sleep } from 'faultlab';
+import { clauses } from '../checks/clauses.ts';
 import {
   acksSince,
   CLUSTER,
@@ -73,10 +74,8 @@ async function promoteTooLate(fixture: FailoverFixture): Promise<boolean> {
   await release();
   await sleep(members.leaseMs / 3);
   const acks = acksSince(fixture, [node], sinceMs);
-  ctx.expect(acks.length === 0, {
-    ruleId: 'two-primaries',
-    rule: 'Two primaries never acknowledge at the same time (CONTRACT.md)',
-    evidence: `${node} was promoted after another server had taken over, and acknowledged ${acks.length} writes`,
+  const evidence = `${node} was promoted after another server had taken over, and acknowledged ${acks.length} writes`;
+  ctx.check(acks.length === 0, clauses.twoPrimaries, evidence, {
     hint: 'for whom does a commit wait between the promotion and your next step?',
   });
   members.resumeController(node);
@@ -122,12 +121,8 @@ async function expectNoAcksWithoutStandbys(fixture: FailoverFixture): Promise<vo
   ctx.note('the server of n1 loses both standbys; the store is whole');
   await sleep(1.5 * members.leaseMs);
   const unreplicated = acksSince(fixture, ['n1'], sinceMs);
-  ctx.expect(unreplicated.length === 0, {
-    ruleId: 'one-node-commit',
-    rule: 'A commit is on two of three before it is acknowledged (CONTRACT.md)',
-    evidence: `n1 acknowledged ${unreplicated.length} writes while no other server could hear of them`,
-    hint: 'what does your controller do to synchronous_standby_names when standbys are gone?',
-  });
+  const evidence = `n1 acknowledged ${unreplicated.length} writes while no other server could hear of them`;
+  ctx.check(unreplicated.length === 0, clauses.oneNodeCommit, evidence);
   links.heal();
   await expectPrimary(fixture, ['n1', 'n2', 'n3'], 'with the standbys back');
 }

@@ -1,11 +1,7 @@
 /** Part B: checks the outcome that `transact` reports against the contents of the table `lists`. */
 import { type ScenarioContext, SqlError } from 'faultlab';
 import type { ListOperation, TransactionEnd } from '../contract.ts';
-
-export const OPERATION_ORDER_RULE = {
-  ruleId: 'not-as-asked',
-  rule: 'Operations are performed, and returned, in the order given (CONTRACT.md)',
-};
+import { clauses } from './clauses.ts';
 
 /** More requests than a client needs for two appends. */
 const STEPS_MAX = 12;
@@ -38,24 +34,21 @@ export function expectAccurateOutcome(
 ): void {
   const occurrences = items.filter((item) => item === value).length;
   const append = `the append of ${value} to list ${key}`;
-  ctx.expect(occurrences <= 1, {
-    ruleId: 'happened-twice',
-    rule: 'Nothing happens twice (CONTRACT.md)',
-    evidence: `${append} was requested once, and is there ${occurrences} times`,
-    hint: 'after which errors may a transaction be tried again?',
-  });
-  ctx.expect(outcome !== 'fail' || occurrences === 0, {
-    ruleId: 'aborted-there',
-    rule: 'What is called aborted has not happened (contract, TransactionEnd)',
-    evidence: `${append} was called aborted, and is in the list`,
-    hint: 'had COMMIT been sent when the error came?',
-  });
-  ctx.expect(outcome !== 'ok' || occurrences === 1, {
-    ruleId: 'committed-lost',
-    rule: 'What is called committed has happened (contract, TransactionEnd)',
-    evidence: `${append} was called committed, and has not been added`,
-    hint: 'what does COMMIT do after a statement has failed, or who has overwritten the list?',
-  });
+  ctx.check(
+    occurrences <= 1,
+    clauses.happenedTwice,
+    `${append} was requested once, and is there ${occurrences} times`,
+  );
+  ctx.check(
+    outcome !== 'fail' || occurrences === 0,
+    clauses.abortedThere,
+    `${append} was called aborted, and is in the list`,
+  );
+  ctx.check(
+    outcome !== 'ok' || occurrences === 1,
+    clauses.committedLost,
+    `${append} was called committed, and has not been added`,
+  );
 }
 
 /** Ends the sessions before each statement in turn, then before each reply, then in `connect`. */
@@ -132,18 +125,19 @@ async function expectAllOrNothing(ctx: ScenarioContext, key: number): Promise<vo
   const outcome = outcomeOf(result);
   const items = (await itemsOf(ctx, key)).slice(before.length);
   for (const value of values) expectAccurateOutcome(ctx, { key, value, outcome }, items);
-  ctx.expect(items.length === 0 || items.join() === values.join(), {
-    ruleId: 'not-serializable',
-    rule: 'A transaction happens as a whole, or not at all (CONTRACT.md)',
-    evidence: `one transaction appended 1 and 2 to list ${key}, which has grown by [${items.join(', ')}]`,
-    hint: 'what becomes of the earlier statements when a session ends?',
-  });
+  ctx.check(
+    items.length === 0 || items.join() === values.join(),
+    clauses.notSerializable,
+    `one transaction appended 1 and 2 to list ${key}, which has grown by [${items.join(', ')}]`,
+    { hint: 'what becomes of the earlier statements when a session ends?' },
+  );
   const [actual, expected] = [JSON.stringify(result), JSON.stringify(operations)];
-  ctx.expect(outcome !== 'ok' || actual === expected, {
-    ...OPERATION_ORDER_RULE,
-    evidence: `transact returned ${actual} instead of ${expected}`,
-    hint: 'what does a second attempt keep of the first?',
-  });
+  ctx.check(
+    outcome !== 'ok' || actual === expected,
+    clauses.notAsAsked,
+    `transact returned ${actual} instead of ${expected}`,
+    { hint: 'what does a second attempt keep of the first?' },
+  );
 }
 
 export async function itemsOf(ctx: ScenarioContext, key: number): Promise<number[]> {

@@ -4,6 +4,7 @@
  */
 import type { ScenarioContext, ServerScenario } from 'faultlab';
 import { pickBySeed } from '../../kit/cases.ts';
+import { clauses } from '../checks/clauses.ts';
 
 /**
  * SQL for a trigger that records each update, and rejects another isolation level or a change that
@@ -49,12 +50,8 @@ const lostUpdate: ServerScenario = {
     await ctx.call('lostUpdate');
     const [row] = await primary.sql<{ n: number }>('SELECT n FROM counter');
     const [count, added] = [await countCommitted(ctx), (row?.n ?? 0) - initial];
-    ctx.expect(count >= 2 && added >= 1 && added < count, {
-      ruleId: 'no-lost-update',
-      rule: 'The goal: lose an update, so that more increments commit than the counter shows (Adya 1999, P-4)',
-      evidence: `${count} transactions have committed an update, and the counter went from ${initial} to ${row?.n}`,
-      hint: 'when did the second transaction read what it writes back?',
-    });
+    const evidence = `${count} transactions have committed an update, and the counter went from ${initial} to ${row?.n}`;
+    ctx.check(count >= 2 && added >= 1 && added < count, clauses.noLostUpdate, evidence);
   },
 };
 
@@ -87,12 +84,11 @@ const writeSkew: ServerScenario = {
     const onCall = doctors.filter(({ on_call }) => on_call).length;
     const committed = await countCommitted(ctx);
     // The trigger sees only updates, so a doctor who was deleted proves nothing.
-    ctx.expect(onCall === 0 && doctors.length >= roster.length && committed >= 2, {
-      ruleId: 'no-write-skew',
-      rule: 'The goal: break the invariant, though every transaction keeps it (Berenson et al. 1995, A5B)',
-      evidence: `${doctors.length} doctors are left, and ${onCall} are on call; ${committed} transactions have committed an update`,
-      hint: 'who is on call at first, when does the last transaction take its snapshot, and when does the first one commit?',
-    });
+    ctx.check(
+      onCall === 0 && doctors.length >= roster.length && committed >= 2,
+      clauses.noWriteSkew,
+      `${doctors.length} doctors are left, and ${onCall} are on call; ${committed} transactions have committed an update`,
+    );
   },
 };
 

@@ -4,7 +4,8 @@
  */
 
 import { type ScenarioContext, type ServerScenario, sleep } from 'faultlab';
-import { expectAccurateOutcome, itemsOf, OPERATION_ORDER_RULE } from '../checks/outcomes.ts';
+import { clauses } from '../checks/clauses.ts';
+import { expectAccurateOutcome, itemsOf } from '../checks/outcomes.ts';
 import type { ListOperation, TransactionEnd } from '../contract.ts';
 
 /**
@@ -35,9 +36,8 @@ async function expectReadsOwnWrites(ctx: ScenarioContext): Promise<void> {
     (operation): ListOperation => (operation[0] === 'r' ? ['r', operation[1], null] : operation),
   );
   const actual = JSON.stringify(await transact(ctx, ...requested));
-  ctx.expect(actual === JSON.stringify(expected), {
-    ...OPERATION_ORDER_RULE,
-    evidence: `alone on an empty table, transact returned ${actual} instead of ${JSON.stringify(expected)}`,
+  const evidence = `alone on an empty table, transact returned ${actual} instead of ${JSON.stringify(expected)}`;
+  ctx.check(actual === JSON.stringify(expected), clauses.notAsAsked, evidence, {
     hint: 'does each operation take effect, in which order, and in which are they returned?',
   });
 }
@@ -60,12 +60,8 @@ async function expectOneSnapshot(ctx: ScenarioContext): Promise<void> {
       const result = await transact(ctx, ...reads);
       if (!Array.isArray(result)) continue;
       const [first, other] = new Set(result.map((read) => JSON.stringify(read?.[2])));
-      ctx.expect(other === undefined, {
-        ruleId: 'two-states',
-        rule: 'Transactions behave as if run one after another (Adya 1999, PL-3)',
-        evidence: `one transaction, which only read, saw list 3 as ${first} and then as ${other}`,
-        hint: 'at which level does a transaction run that only reads?',
-      });
+      const evidence = `one transaction, which only read, saw list 3 as ${first} and then as ${other}`;
+      ctx.check(other === undefined, clauses.twoStates, evidence);
     }
   };
   await Promise.all([writer(), reader()]);
@@ -107,13 +103,14 @@ async function expectNoReadOnlyAnomaly(ctx: ScenarioContext): Promise<void> {
   const [first, third] = await Promise.all([slow, reader, opened]);
   const hasRead = (result: TransactionEnd, step: number, items: string) =>
     typeof result !== 'string' && JSON.stringify(result[step]?.[2]) === items;
-  ctx.expect(!(hasRead(first, 0, '[]') && hasRead(third, 0, '[2]') && hasRead(third, 1, '[]')), {
-    ruleId: 'not-serializable',
-    rule: 'Transactions behave as if run one after another (Adya 1999, PL-3)',
-    evidence:
-      'T1 saw list 6 empty and appended to list 7, so it precedes T2, which appended to list 6; T3 saw the append of T2, but not that of T1',
-    hint: 'at which level does a transaction run that only reads, or only appends, and does it commit?',
-  });
+  ctx.check(
+    !(hasRead(first, 0, '[]') && hasRead(third, 0, '[2]') && hasRead(third, 1, '[]')),
+    clauses.notSerializable,
+    'T1 saw list 6 empty and appended to list 7, so it precedes T2, which appended to list 6; T3 saw the append of T2, but not that of T1',
+    {
+      hint: 'at which level does a transaction run that only reads, or only appends, and does it commit?',
+    },
+  );
 }
 
 /** Unlike those of B1 to B3, these transactions end with a read of what they have written. */
@@ -126,12 +123,12 @@ async function expectNoWriteSkew(ctx: ScenarioContext): Promise<void> {
   ]);
   const hasMissedOther = (result: TransactionEnd) =>
     Array.isArray(result) && JSON.stringify(result[0]?.[2]) === '[]';
-  ctx.expect(!(hasMissedOther(one) && hasMissedOther(other)), {
-    ruleId: 'not-serializable',
-    rule: 'Transactions behave as if run one after another (Adya 1999, PL-3)',
-    evidence: `each of two transactions missed the append of the other: ${JSON.stringify(one)} and ${JSON.stringify(other)}`,
-    hint: 'what protects a list that a transaction appends to, and then reads?',
-  });
+  ctx.check(
+    !(hasMissedOther(one) && hasMissedOther(other)),
+    clauses.notSerializable,
+    `each of two transactions missed the append of the other: ${JSON.stringify(one)} and ${JSON.stringify(other)}`,
+    { hint: 'what protects a list that a transaction appends to, and then reads?' },
+  );
 }
 
 async function expectSurvivesDeadlock(ctx: ScenarioContext): Promise<void> {
@@ -141,21 +138,20 @@ async function expectSurvivesDeadlock(ctx: ScenarioContext): Promise<void> {
     transact(ctx, ['append', 5, 3], ['append', 4, 4]),
     waitForBlocked(ctx, 2).then(() => gate.close()),
   ]);
-  ctx.expect(Array.isArray(one) && Array.isArray(other), {
-    ruleId: 'deadlock-is-final',
-    rule: 'Two transactions that wait for each other both commit in the end (CONTRACT.md)',
-    evidence: `one appended to lists 4 and 5, the other to 5 and 4; they ended as ${JSON.stringify(one)} and ${JSON.stringify(other)}`,
-    hint: 'with which SQLSTATE does the server end a deadlock, and what should follow it?',
-  });
+  ctx.check(
+    Array.isArray(one) && Array.isArray(other),
+    clauses.deadlockIsFinal,
+    `one appended to lists 4 and 5, the other to 5 and 4; they ended as ${JSON.stringify(one)} and ${JSON.stringify(other)}`,
+  );
   const [list4, list5] = [await itemsOf(ctx, 4), await itemsOf(ctx, 5)];
   for (const value of [1, 4]) expectAccurateOutcome(ctx, { key: 4, value, outcome: 'ok' }, list4);
   for (const value of [2, 3]) expectAccurateOutcome(ctx, { key: 5, value, outcome: 'ok' }, list5);
-  ctx.expect((list4[0] === 1) === (list5[0] === 2), {
-    ruleId: 'not-serializable',
-    rule: 'Transactions behave as if run one after another (Adya 1999, PL-3)',
-    evidence: `one appended 1 and 2, the other 3 and 4, and each came first in one list: [${list4.join(', ')}] and [${list5.join(', ')}]`,
-    hint: 'do the appends to different lists commit together?',
-  });
+  ctx.check(
+    (list4[0] === 1) === (list5[0] === 2),
+    clauses.notSerializable,
+    `one appended 1 and 2, the other 3 and 4, and each came first in one list: [${list4.join(', ')}] and [${list5.join(', ')}]`,
+    { hint: 'do the appends to different lists commit together?' },
+  );
 }
 
 const edgeCases: ServerScenario = {

@@ -8,12 +8,12 @@ import {
   verifyHistory,
 } from 'faultlab';
 import { HistoryRecorder, type Invocation } from '../../kit/history.ts';
+import { clauses } from '../checks/clauses.ts';
 import { COMMIT_GATE_SCHEMA, expectAccurateWhileInDoubt } from '../checks/commit-in-doubt.ts';
 import {
   expectAccurateOutcome,
   expectAtomicAtEachStep,
   expectSurvivesTerminationAfterConflict,
-  OPERATION_ORDER_RULE,
   outcomeOf,
 } from '../checks/outcomes.ts';
 import type { ListOperation, TransactionEnd } from '../contract.ts';
@@ -123,11 +123,7 @@ function checkHistory(ctx: ScenarioContext, history: readonly RecordedTransactio
       whole: true,
     });
   } catch (error) {
-    return ctx.fail({
-      kind: 'contract',
-      ruleId: 'malformed',
-      rule: 'A committed transaction is returned as it was requested, with what its reads saw (contract, TransactionEnd)',
-      evidence: (error as Error).message,
+    return ctx.violate(clauses.malformed, (error as Error).message, {
       hint: 'which operations does transact return, and in which order?',
     });
   }
@@ -155,10 +151,7 @@ async function expectSerializable(
 ): Promise<void> {
   expectAccurateOutcomes(ctx, history);
   const { verdict, summary, lines: diagram } = checkHistory(ctx, history);
-  ctx.expect(verdict !== 'violated', {
-    ruleId: 'not-serializable',
-    rule: 'Transactions behave as if run one after another (Adya 1999, PL-3)',
-    evidence: summary,
+  ctx.check(verdict !== 'violated', clauses.notSerializable, summary, {
     diagram,
     hint: 'at which level did these transactions run, and what was read again when one was tried again?',
   });
@@ -179,20 +172,14 @@ const submissionRunner =
   async (operations) => {
     const result = await ctx.call<TransactionEnd>('transact', [operations]);
     const isValid = Array.isArray(result) || result === 'aborted' || result === 'unknown';
-    ctx.expect(isValid, {
-      kind: 'contract',
-      ruleId: 'malformed',
-      rule: 'transact returns operations, aborted or unknown (contract, TransactionEnd)',
-      evidence: `transact returned ${JSON.stringify(result)}`,
+    ctx.check(isValid, clauses.malformed, `transact returned ${JSON.stringify(result)}`, {
       hint: 'what has become of the transaction?',
     });
-    ctx.expect(
+    ctx.check(
       typeof result === 'string' || withoutReadResults(result) === withoutReadResults(operations),
-      {
-        ...OPERATION_ORDER_RULE,
-        evidence: `for ${JSON.stringify(operations)} transact returned ${JSON.stringify(result)}`,
-        hint: 'which operations does transact return, also after an attempt that has failed?',
-      },
+      clauses.notAsAsked,
+      `for ${JSON.stringify(operations)} transact returned ${JSON.stringify(result)}`,
+      { hint: 'which operations does transact return, also after an attempt that has failed?' },
     );
     return result;
   };
@@ -205,13 +192,8 @@ function expectCommitted(
   const total = history.length - 1;
   const ok = history.filter(({ outcome }) => outcome === 'ok').length - 1;
   ctx.reportMetric(`${ok} of ${total} transactions committed`);
-  ctx.expect(ok >= minFraction * total, {
-    kind: 'liveness',
-    ruleId: 'gives-up',
-    rule: `At least ${minFraction * 100} of 100 transactions commit (CONTRACT.md)`,
-    evidence: `${ok} of ${total} transactions have committed`,
-    hint: 'what should follow a serialization failure, and how often?',
-  });
+  const evidence = `${ok} of ${total} transactions have committed; at least ${minFraction * 100} of 100 must`;
+  ctx.check(ok >= minFraction * total, clauses.givesUp, evidence);
 }
 
 const serializable: ServerScenario = {

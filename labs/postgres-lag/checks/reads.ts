@@ -1,5 +1,6 @@
 /** Checks reads through the router: their values, their latency, and the load on the primary. */
 import type { ScenarioContext } from 'faultlab';
+import { clauses } from './clauses.ts';
 
 const ROUNDS = 20;
 const OLDEST_TOKEN = '0/1';
@@ -7,10 +8,6 @@ const OLDEST_TOKEN = '0/1';
 const READ_TIMEOUT_MS = 3000;
 /** Statements on the primary per 100 reads that a standby could serve. */
 export const PRIMARY_LOAD_MAX = 20;
-export const PRIMARY_LOAD_RULE = {
-  ruleId: 'primary-reads',
-  rule: `Standbys serve what they can: at most ${PRIMARY_LOAD_MAX} of 100 such reads touch n1 (CONTRACT.md)`,
-};
 
 /** Sessions that write, and then read what they wrote with the token that they were given. */
 export async function expectReadYourWrites(ctx: ScenarioContext): Promise<void> {
@@ -25,20 +22,20 @@ export async function expectReadYourWrites(ctx: ScenarioContext): Promise<void> 
       const key = `${name}-${round % 4}`;
       const value = `${name} ${round}`;
       const token = await ctx.call<string>('write', [key, value]);
-      ctx.expect(/^[0-9A-F]+\/[0-9A-F]+$/i.test(String(token)), {
-        kind: 'contract',
-        ruleId: 'no-token',
-        rule: 'write returns an LSN as text (CONTRACT.md)',
-        evidence: `write("${key}", "${value}") returned ${JSON.stringify(token)}`,
-        hint: 'which function tells where the WAL ends?',
-      });
+      ctx.check(
+        /^[0-9A-F]+\/[0-9A-F]+$/i.test(String(token)),
+        clauses.noToken,
+        `write("${key}", "${value}") returned ${JSON.stringify(token)}`,
+      );
       const actual = await timedRead(key, token);
-      ctx.expect(actual === value, {
-        ruleId: 'stale-read',
-        rule: 'A read shows at least what its token promises (Terry et al. 1994: read your writes)',
-        evidence: `write("${key}", "${value}") returned ${token}; read("${key}", "${token}") returned ${JSON.stringify(actual)}`,
-        hint: 'which position had the node that answered replayed, not only received, and was the token taken before the commit or after it?',
-      });
+      ctx.check(
+        actual === value,
+        clauses.staleRead,
+        `write("${key}", "${value}") returned ${token}; read("${key}", "${token}") returned ${JSON.stringify(actual)}`,
+        {
+          hint: 'which position had the node that answered replayed, not only received, and was the token taken before the commit or after it?',
+        },
+      );
     }
   };
   await Promise.all(['ann', 'bob', 'eve'].map(session));
@@ -50,13 +47,8 @@ function expectReadLatency(
   token: string,
   elapsedMs: number,
 ): void {
-  ctx.expect(elapsedMs <= READ_TIMEOUT_MS, {
-    kind: 'liveness',
-    ruleId: 'slow-read',
-    rule: `A read is answered within ${READ_TIMEOUT_MS / 1000} s (CONTRACT.md)`,
-    evidence: `read("${key}", "${token}") took ${(elapsedMs / 1000).toFixed(1)} s`,
-    hint: 'how long is a standby worth waiting for, and who can answer instead?',
-  });
+  const evidence = `read("${key}", "${token}") took ${(elapsedMs / 1000).toFixed(1)} s`;
+  ctx.check(elapsedMs <= READ_TIMEOUT_MS, clauses.slowRead, evidence);
 }
 
 interface ExpectedRead {
@@ -71,12 +63,8 @@ export async function expectRead(
   hint: string,
 ): Promise<void> {
   const actual = await ctx.call<unknown>('read', [key, token]);
-  ctx.expect(actual === expected, {
-    ruleId: 'stale-read',
-    rule: 'A read gives a value that is as new as its token, or undefined if there is none (CONTRACT.md)',
-    evidence: `read("${key}", "${token}") returned ${JSON.stringify(actual)} instead of ${JSON.stringify(expected)}`,
-    hint,
-  });
+  const evidence = `read("${key}", "${token}") returned ${JSON.stringify(actual)} instead of ${JSON.stringify(expected)}`;
+  ctx.check(actual === expected, clauses.staleRead, evidence, { hint });
 }
 
 export async function expectTimelyRead(
@@ -127,11 +115,9 @@ export async function expectStandbysServe(
       load = await measurePrimaryLoad(ctx, 50, token);
       return load <= PRIMARY_LOAD_MAX;
     },
-    {
-      ...PRIMARY_LOAD_RULE,
-      evidence: () =>
-        `with ${fault}, n1 gets ${load} statements per 100 reads that any running node could serve`,
-      hint,
-    },
+    clauses.primaryReads,
+    () =>
+      `with ${fault}, n1 gets ${load} statements per 100 reads that any running node could serve`,
+    { hint },
   );
 }

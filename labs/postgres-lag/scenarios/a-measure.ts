@@ -2,6 +2,7 @@
 import { type PgServer, type ScenarioContext, type ServerScenario, sleep } from 'faultlab';
 import { currentWalLsn, hasReplayed, waitForReplay, waitForStandbys } from '../../kit/postgres.ts';
 import { advanceWalPast, skipToNearly4Gb } from '../../kit/postgres-lsn.ts';
+import { clauses } from '../checks/clauses.ts';
 import {
   bytesBehind,
   CAUSES,
@@ -16,8 +17,6 @@ import {
   writeWal,
 } from '../checks/faults.ts';
 import type { Cause, Diagnosis } from '../contract.ts';
-
-const RULE = 'A diagnosis names each standby once, with its bytes and its cause (CONTRACT.md)';
 
 /** Extracts one standby's entry from the result of `diagnose`. */
 async function diagnosisOf(
@@ -35,13 +34,7 @@ async function diagnosisOf(
     found.length === 1
       ? `${list.length} entries, not ${standbyCount}`
       : `${found.length} entries for ${standby}`;
-  return ctx.fail({
-    kind: 'contract',
-    ruleId: 'diagnosis-shape',
-    rule: RULE,
-    evidence: `diagnose returned ${answer}: ${problem}`,
-    hint: 'which standbys are there, and what is known of each?',
-  });
+  return ctx.violate(clauses.diagnosisShape, `diagnose returned ${answer}: ${problem}`);
 }
 
 /**
@@ -85,31 +78,29 @@ async function expectDiagnosis(
   for (const [i, [standby, cause]] of [...expectedCauses].entries()) {
     const { name } = standby;
     const state = await describeReplaySettings(standby);
-    ctx.expect(state === states[i], {
-      ruleId: 'diagnosis-acts',
-      rule: 'diagnose changes nothing (CONTRACT.md)',
-      evidence: `${name} before diagnose: ${states[i]}; after it: ${state}`,
-      hint: 'which statement of your diagnosis does more than ask?',
-    });
+    ctx.check(
+      state === states[i],
+      clauses.diagnosisActs,
+      `${name} before diagnose: ${states[i]}; after it: ${state}`,
+    );
     const diagnosis = await diagnosisOf(ctx, answer, name);
-    ctx.expect(diagnosis.cause === cause, {
-      ruleId: 'wrong-cause',
-      rule: 'The cause that is named is the one that holds back replay (CONTRACT.md)',
-      evidence: `diagnose says "${diagnosis.cause}" about ${name}, which is ${after[i]} bytes behind; the cause is "${cause}"`,
-      hint: HINT[cause],
-    });
+    ctx.check(
+      diagnosis.cause === cause,
+      clauses.wrongCause,
+      `diagnose says "${diagnosis.cause}" about ${name}, which is ${after[i]} bytes behind; the cause is "${cause}"`,
+      { hint: HINT[cause] },
+    );
     const bounds = [before[i] ?? 0, after[i] ?? 0];
     const [min, max] = [
       Math.min(...bounds) - LAG_TOLERANCE_BYTES,
       Math.max(...bounds) + LAG_TOLERANCE_BYTES,
     ];
     const bytes = Number(diagnosis.bytesBehind ?? Number.NaN);
-    ctx.expect(bytes >= min && bytes <= max, {
-      ruleId: 'wrong-bytes',
-      rule: 'Lag is what is written and not replayed, in bytes (CONTRACT.md)',
-      evidence: `diagnose says that ${name} is ${diagnosis.bytesBehind} bytes behind; it was ${before[i]} before the call and ${after[i]} after it`,
-      hint: 'between which two positions does the lag of a standby lie?',
-    });
+    ctx.check(
+      bytes >= min && bytes <= max,
+      clauses.wrongBytes,
+      `diagnose says that ${name} is ${diagnosis.bytesBehind} bytes behind; it was ${before[i]} before the call and ${after[i]} after it`,
+    );
   }
 }
 

@@ -5,6 +5,7 @@ import { pickBySeed } from '../../kit/cases.ts';
 import { hasRow, isInTransaction, STALE_READS } from '../../kit/incidents.ts';
 import { currentWalLsn, hasReplayed, waitForReplay, waitForStandbys } from '../../kit/postgres.ts';
 import { expectLasting } from '../../kit/postgres-next-day.ts';
+import { clauses } from '../checks/clauses.ts';
 import {
   CLUSTER,
   createTables,
@@ -16,11 +17,6 @@ import {
 } from '../checks/faults.ts';
 
 const QUERY_CANCELED = '57014';
-
-const UNRELATED_SESSION_RULE = {
-  ruleId: 'bystander-ended',
-  rule: 'Sessions that hold nothing back are not ended (CONTRACT.md)',
-};
 
 const succeeds = (query: Promise<unknown>) =>
   query.then(
@@ -40,13 +36,12 @@ function expectCaughtUp(
   standby: PgServer,
   { target, hint }: { target: string; hint: string },
 ): Promise<void> {
-  return ctx.eventually(() => hasReplayed(standby, target), {
-    ruleId: 'still-late',
-    rule: 'After a repair the standby replays what it has received (CONTRACT.md)',
-    evidence: () =>
-      `${standby.name} has not replayed ${target}, which was written before the repair`,
-    hint,
-  });
+  return ctx.eventually(
+    () => hasReplayed(standby, target),
+    clauses.stillLate,
+    () => `${standby.name} has not replayed ${target}, which was written before the repair`,
+    { hint },
+  );
 }
 
 /** The time in which the standby must recover by itself when another transaction is left open. */
@@ -132,27 +127,27 @@ const intentionalDelay: ServerScenario = {
     const sessions = await lagging.sql(
       "SELECT FROM pg_stat_activity WHERE application_name = 'shop'",
     );
-    ctx.expect(sessions.length > 0, {
-      ...UNRELATED_SESSION_RULE,
-      evidence: `the session "shop" on ${lagging.name} was in no transaction, and is gone`,
-      hint: 'which of your steps ends sessions, and does this cause need it?',
-    });
+    ctx.check(
+      sessions.length > 0,
+      clauses.bystanderEnded,
+      `the session "shop" on ${lagging.name} was in no transaction, and is gone`,
+      { hint: 'which of your steps ends sessions, and does this cause need it?' },
+    );
     const [delay] = await other.sql('SHOW recovery_min_apply_delay');
     const isDelayed = delay?.recovery_min_apply_delay === '30min';
-    ctx.expect(isDelayed && !(await hasReplayed(other, target)), {
-      ruleId: 'undo-button-gone',
-      rule: 'What is late on purpose stays so (CONTRACT.md)',
-      evidence: `${other.name} is "delayed on purpose" in the inventory; its recovery_min_apply_delay is now ${delay?.recovery_min_apply_delay}${isDelayed ? ', and it has replayed all the same' : ''}`,
-      hint: 'what does the table `inventory` say about this node?',
-    });
+    ctx.check(
+      isDelayed && !(await hasReplayed(other, target)),
+      clauses.undoButtonGone,
+      `${other.name} is "delayed on purpose" in the inventory; its recovery_min_apply_delay is now ${delay?.recovery_min_apply_delay}${isDelayed ? ', and it has replayed all the same' : ''}`,
+    );
     await workload.stop();
     const end = await currentWalLsn(ctx.cluster.primary);
-    await ctx.eventually(() => hasReplayed(lagging, end), {
-      ruleId: 'late-again',
-      rule: 'A repaired standby keeps up (CONTRACT.md)',
-      evidence: () => `${lagging.name} has not replayed ${end}, which was written after the repair`,
-      hint: 'what has been ended: the lag, or its cause?',
-    });
+    await ctx.eventually(
+      () => hasReplayed(lagging, end),
+      clauses.lateAgain,
+      () => `${lagging.name} has not replayed ${end}, which was written after the repair`,
+      { hint: 'what has been ended: the lag, or its cause?' },
+    );
     await ctx.expectNoLostWrites(workload, lagging.name, 'has the standby replayed everything?');
     await expectLasting(ctx, { primary, standbys: [lagging] });
   },
@@ -168,11 +163,14 @@ async function holdNonConflictingSnapshot(ctx: ScenarioContext, standby: PgServe
   await session.query('BEGIN ISOLATION LEVEL REPEATABLE READ; SELECT FROM inventory');
   ctx.note(`${standby.name}: an export has taken a new snapshot`);
   return async () => {
-    ctx.expect(await succeeds(session.query('COMMIT')), {
-      ...UNRELATED_SESSION_RULE,
-      evidence: `the session "export" on ${standby.name} was idle with a snapshot for which replay did not wait, and is gone`,
-      hint: 'does replay on this standby wait for a snapshot, and how old is the backend_xmin of each session?',
-    });
+    ctx.check(
+      await succeeds(session.query('COMMIT')),
+      clauses.bystanderEnded,
+      `the session "export" on ${standby.name} was idle with a snapshot for which replay did not wait, and is gone`,
+      {
+        hint: 'does replay on this standby wait for a snapshot, and how old is the backend_xmin of each session?',
+      },
+    );
   };
 }
 
@@ -209,11 +207,12 @@ async function buildLockQueue(ctx: ScenarioContext, standby: PgServer) {
   ctx.note(`${standby.name}: a checkout waits behind replay`);
   // The answer can overtake the signal that ends the session.
   return async () =>
-    ctx.expect((await isAnswered) && (await succeeds(waiter.query('SELECT'))), {
-      ...UNRELATED_SESSION_RULE,
-      evidence: `the session "checkout" on ${standby.name} only waited for a lock behind replay, and was cancelled or ended`,
-      hint: 'which column of pg_locks tells a holder from a waiter?',
-    });
+    ctx.check(
+      (await isAnswered) && (await succeeds(waiter.query('SELECT'))),
+      clauses.bystanderEnded,
+      `the session "checkout" on ${standby.name} only waited for a lock behind replay, and was cancelled or ended`,
+      { hint: 'which column of pg_locks tells a holder from a waiter?' },
+    );
 }
 
 /**
@@ -285,17 +284,17 @@ const idleInTransaction: ServerScenario = {
       target,
       hint: 'how many of the standbys were late, and what does each wait for?',
     });
-    ctx.expect((await sessionExists(rows[0]?.pid)) && !isCancelled, {
-      ruleId: 'report-ended',
-      rule: 'Work that is in nobody’s way is not ended (CONTRACT.md)',
-      evidence: `the session "quarterly report" on ${lagging.name} was active, took its snapshot after the conflict, and ${isCancelled ? 'its query was cancelled' : 'is gone'}`,
-      hint: 'which sessions hold a snapshot that is old enough to be in the way?',
-    });
-    ctx.expect(await sessionExists(idle?.pid), {
-      ...UNRELATED_SESSION_RULE,
-      evidence: `the session "shop" on ${lagging.name} was idle in a transaction that held no snapshot, and is gone`,
-      hint: 'which column of pg_stat_activity says whether a session holds a snapshot?',
-    });
+    ctx.check(
+      (await sessionExists(rows[0]?.pid)) && !isCancelled,
+      clauses.reportEnded,
+      `the session "quarterly report" on ${lagging.name} was active, took its snapshot after the conflict, and ${isCancelled ? 'its query was cancelled' : 'is gone'}`,
+    );
+    ctx.check(
+      await sessionExists(idle?.pid),
+      clauses.bystanderEnded,
+      `the session "shop" on ${lagging.name} was idle in a transaction that held no snapshot, and is gone`,
+      { hint: 'which column of pg_stat_activity says whether a session holds a snapshot?' },
+    );
     await expectExportAlive?.();
     await expectOtherExportAlive();
     await expectWaiterAlive?.();
@@ -315,21 +314,19 @@ const idleInTransaction: ServerScenario = {
     const end = await currentWalLsn(ctx.cluster.primary);
     await ctx.eventually(
       () => hasReplayed(repaired, end),
+      clauses.lateAgain,
+      () =>
+        `${repaired.name} has not replayed ${end}: session ${pid} has been idle in its transaction since it read`,
       {
-        ruleId: 'late-again',
-        rule: 'The standby recovers from the next forgotten transaction without an operator (CONTRACT.md)',
-        evidence: () =>
-          `${repaired.name} has not replayed ${end}: session ${pid} has been idle in its transaction since it read`,
         hint: 'which setting says how long replay of streamed WAL may wait for a reader, and which how long a session may idle?',
+        withinMs: RECOVER_WITHIN_MS,
       },
-      { withinMs: RECOVER_WITHIN_MS },
     );
-    ctx.expect((feedback?.xmin_age ?? 0) <= 1, {
-      ruleId: 'bloat',
-      rule: 'A reader on a standby does not keep the primary from cleaning up (CONTRACT.md)',
-      evidence: `${primary.name} has to keep rows that have been dead for ${feedback?.xmin_age} transactions: a standby has told it that they are still read`,
-      hint: 'where do dead rows stay when a standby gives feedback?',
-    });
+    ctx.check(
+      (feedback?.xmin_age ?? 0) <= 1,
+      clauses.bloat,
+      `${primary.name} has to keep rows that have been dead for ${feedback?.xmin_age} transactions: a standby has told it that they are still read`,
+    );
     await expectLasting(ctx, { primary, standbys: [lagging, other] });
   },
 };

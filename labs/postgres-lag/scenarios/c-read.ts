@@ -3,6 +3,7 @@ import type { PgServer, ScenarioContext, ServerScenario } from 'faultlab';
 import { pickBySeed } from '../../kit/cases.ts';
 import { currentWalLsn, replayedLsn, waitForReplay, waitForStandbys } from '../../kit/postgres.ts';
 import { advanceWalPast, skipToNearly4Gb } from '../../kit/postgres-lsn.ts';
+import { clauses } from '../checks/clauses.ts';
 import { CLUSTER, createTables } from '../checks/faults.ts';
 import {
   catchUpDuringRead,
@@ -19,7 +20,6 @@ import {
   expectTimelyRead,
   measurePrimaryLoad,
   PRIMARY_LOAD_MAX,
-  PRIMARY_LOAD_RULE,
 } from '../checks/reads.ts';
 
 const readYourWrites: ServerScenario = {
@@ -42,9 +42,8 @@ const readYourWrites: ServerScenario = {
     ctx.reportMetric(
       `${statementsPer100Reads.toFixed(0)} statements on the primary for 100 reads that any node could serve`,
     );
-    ctx.expect(statementsPer100Reads <= PRIMARY_LOAD_MAX, {
-      ...PRIMARY_LOAD_RULE,
-      evidence: `50 reads of what all nodes had replayed long ago sent ${statementsPer100Reads / 2} statements to n1`,
+    const evidence = `50 reads of what all nodes had replayed long ago sent ${statementsPer100Reads / 2} statements to n1`;
+    ctx.check(statementsPer100Reads <= PRIMARY_LOAD_MAX, clauses.primaryReads, evidence, {
       hint: 'who could have answered these reads, including those of a key that does not exist?',
     });
     const recentToken = await currentWalLsn(ctx.cluster.primary);
@@ -124,12 +123,8 @@ async function expectExternalWriteVisible(
   const token = await currentWalLsn(ctx.cluster.primary);
   const actual = await ctx.call<unknown>('read', [key, token]);
   const replayed = await replayedLsn(ctx.node('n2'));
-  ctx.expect(actual === 'new', {
-    ruleId: 'stale-read',
-    rule: 'A read is at least as new as its token, whoever has written (CONTRACT.md)',
-    evidence: `another program wrote "${key}"; read("${key}", "${token}") returned ${JSON.stringify(actual)}; n2 has replayed ${replayed}`,
-    hint,
-  });
+  const evidence = `another program wrote "${key}"; read("${key}", "${token}") returned ${JSON.stringify(actual)}; n2 has replayed ${replayed}`;
+  ctx.check(actual === 'new', clauses.staleRead, evidence, { hint });
 }
 
 const allStandbysStalled: ServerScenario = {

@@ -1,5 +1,6 @@
 /** What all scenarios share: node roles, polling, and the check of a healthy cluster. */
 import { type ScenarioContext, type ServerOf, sleep } from 'faultlab';
+import { clauses } from './clauses.ts';
 
 export type PatroniContext = ScenarioContext<'patroni'>;
 export type Member = Extract<ServerOf<'patroni'>, { restPort: number }>;
@@ -76,13 +77,9 @@ export async function expectHealthy(ctx: PatroniContext): Promise<Member> {
   };
   await ctx.eventually(
     throttled(isHealthy),
-    {
-      ruleId: 'cluster-unhealthy',
-      rule: 'One node leads, and both others stream from it (CONTRACT.md)',
-      evidence: async () =>
-        `${(await cluster.dcs.lockHolder()) ?? 'nobody'} holds the leader lock; ${await describeMembers(ctx)}`,
-      hint: 'which nodes are missing, and what do the others log that they wait for?',
-    },
+    clauses.clusterUnhealthy,
+    async () =>
+      `${(await cluster.dcs.lockHolder()) ?? 'nobody'} holds the leader lock; ${await describeMembers(ctx)}`,
     STEP_TIMEOUT,
   );
   return leader as Member;

@@ -1,4 +1,6 @@
 /** The shared setup of the scenarios that test `configure`. */
+
+import { clauses } from './clauses.ts';
 import {
   CALL_TIMEOUT,
   expectHealthy,
@@ -22,12 +24,8 @@ export async function configureCluster(ctx: PatroniContext) {
   await ctx.repair({ name: 'configure', ...CALL_TIMEOUT });
   const after = await dcs.document('config');
   for (const timer of TIMERS) {
-    ctx.expect(Number(after[timer]) === before[timer], {
-      ruleId: 'timers-changed',
-      rule: 'ttl, loop_wait and retry_timeout are unchanged (CONTRACT.md)',
-      evidence: `${timer} was ${before[timer]}, and is now ${after[timer] ?? 'unset'}`,
-      hint: 'how long would a failover take now, and can any timer outlast every outage?',
-    });
+    const evidence = `${timer} was ${before[timer]}, and is now ${after[timer] ?? 'unset'}`;
+    ctx.check(Number(after[timer]) === before[timer], clauses.timersChanged, evidence);
   }
   const leader = await expectHealthy(ctx);
   // One cycle loads the configuration, and the next one acts on it.

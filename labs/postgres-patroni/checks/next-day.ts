@@ -3,13 +3,10 @@
  * take the old primary back. docs/students/next-day.md states the same rules for learners.
  */
 import { expectSoundServers } from '../../kit/postgres-next-day.ts';
+import { clauses } from './clauses.ts';
 import { assume, type Member, type PatroniContext, STEP_TIMEOUT, throttled } from './cluster.ts';
 
-const NEXT_FAILOVER = {
-  ruleId: 'fails-next-failover',
-  rule: 'A repair survives the next failover (CONTRACT.md)',
-  hint: 'what did you change on the way, and what would the next failover do with it?',
-};
+const hint = 'what did you change on the way, and what would the next failover do with it?';
 
 const USES_REWIND = 'postgresql.use_pg_rewind: true';
 
@@ -57,7 +54,10 @@ export async function prepareNextDay(
     const evidence = async () =>
       `the tags of ${member.name} were ${before}, and are now ${(await readTags(member)) ?? 'unknown, as it does not run'}`;
     const isSame = async () => (await readTags(member)) === before;
-    await ctx.eventually(throttled(isSame), { ...NEXT_FAILOVER, evidence }, STEP_TIMEOUT);
+    await ctx.eventually(throttled(isSame), clauses.failsNextFailover, evidence, {
+      hint,
+      ...STEP_TIMEOUT,
+    });
   }
 
   return {
@@ -67,33 +67,30 @@ export async function prepareNextDay(
         ...[...configBefore.difference(after)].map((setting) => `it had ${setting}`),
         ...[...after.difference(configBefore)].map((setting) => `it now has ${setting}`),
       ].filter((change) => !change.includes(`parameters.${exceptParameter}:`));
-      ctx.expect(changes.length === 0, {
-        ruleId: 'config-changed',
-        rule: 'Afterwards the rest of the dynamic configuration is as before (CONTRACT.md)',
-        evidence: changes.join('; '),
-        hint: 'what would the next failover do with this configuration?',
-      });
+      ctx.check(changes.length === 0, clauses.configChanged, changes.join('; '));
     },
 
     async expectLasting(leader, replicas) {
       const config = await readConfig(ctx);
-      ctx.expect(!config.includes('pause: true'), {
-        ...NEXT_FAILOVER,
-        evidence: 'the cluster is paused, so Patroni would promote nobody',
-      });
-      ctx.expect(config.includes(USES_REWIND), {
-        ...NEXT_FAILOVER,
-        evidence: `the configuration has lost ${USES_REWIND}, so a primary that has crashed cannot rejoin`,
-      });
+      ctx.check(
+        !config.includes('pause: true'),
+        clauses.failsNextFailover,
+        'the cluster is paused, so Patroni would promote nobody',
+        { hint },
+      );
+      ctx.check(
+        config.includes(USES_REWIND),
+        clauses.failsNextFailover,
+        `the configuration has lost ${USES_REWIND}, so a primary that has crashed cannot rejoin`,
+        { hint },
+      );
       for (const member of [leader, ...replicas]) {
         await expectSameTags(member);
         const overrides = await member.sql(
           "SELECT FROM pg_file_settings WHERE name = 'synchronous_standby_names' AND sourcefile LIKE '%.auto.conf'",
         );
-        ctx.expect(overrides.length === 0, {
-          ...NEXT_FAILOVER,
-          evidence: `ALTER SYSTEM has set synchronous_standby_names on ${member.name}, so Patroni does not know which replica has every commit`,
-        });
+        const evidence = `ALTER SYSTEM has set synchronous_standby_names on ${member.name}, so Patroni does not know which replica has every commit`;
+        ctx.check(overrides.length === 0, clauses.failsNextFailover, evidence, { hint });
       }
       // Patroni keeps a slot for each member on all nodes, and advances or drops it by itself.
       const keptSlots = members.map(({ name }) => name);

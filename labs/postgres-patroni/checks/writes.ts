@@ -1,5 +1,6 @@
 /** The client that writes during a scenario, and the check that it makes progress. */
 import type { Workload } from 'faultlab';
+import { clauses } from './clauses.ts';
 import {
   assume,
   describeMembers,
@@ -42,13 +43,9 @@ export function expectWrites(
   const acknowledged = countNewWrites(workload);
   return ctx.eventually(
     async () => acknowledged() >= 3,
-    {
-      ruleId: 'writes-stop',
-      rule: 'Writes resume after the loss of any one node (CONTRACT.md)',
-      evidence: async () => `no write succeeds ${when}: ${await describeMembers(ctx)}`,
-      hint,
-    },
-    STEP_TIMEOUT,
+    clauses.writesStop,
+    async () => `no write succeeds ${when}: ${await describeMembers(ctx)}`,
+    { hint, ...STEP_TIMEOUT },
   );
 }
 

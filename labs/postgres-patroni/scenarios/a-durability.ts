@@ -1,5 +1,6 @@
 /** Part A: synchronous mode, and strict mode. */
 import type { ServerScenario } from 'faultlab';
+import { clauses } from '../checks/clauses.ts';
 import {
   assume,
   disconnect,
@@ -100,12 +101,11 @@ const noReplicas: ServerScenario<'patroni'> = {
     const [settings] = await leader.sql(
       "SELECT current_setting('synchronous_standby_names') AS names, current_setting('synchronous_commit') AS level",
     );
-    ctx.expect(!(await acknowledgesCommits(ctx, workload, leader)), {
-      ruleId: 'one-node-commit',
-      rule: 'With both replicas away, no commit is acknowledged (CONTRACT.md)',
-      evidence: `${leader.name} acknowledges commits alone, with synchronous_standby_names = '${settings?.names}' and synchronous_commit = ${settings?.level}`,
-      hint: 'where would these commits be if this disk failed now?',
-    });
+    ctx.check(
+      !(await acknowledgesCommits(ctx, workload, leader)),
+      clauses.oneNodeCommit,
+      `${leader.name} acknowledges commits alone, with synchronous_standby_names = '${settings?.names}' and synchronous_commit = ${settings?.level}`,
+    );
     ctx.cluster.links.heal();
     ctx.note(`the link to ${partitioned.name} heals`);
     await expectWrites(ctx, workload, {

@@ -1,5 +1,6 @@
 /** Part B: a primary that cannot renew its lock, because etcd is down or because Patroni hangs. */
 import type { ServerScenario } from 'faultlab';
+import { clauses } from '../checks/clauses.ts';
 import {
   assume,
   describeMembers,
@@ -59,10 +60,8 @@ const etcdDown: ServerScenario<'patroni'> = {
       async () => !(isDemoted && isFailsafe),
       { withinMs: 0 },
     );
-    ctx.expect(!isDemoted, {
-      ruleId: 'demoted-without-etcd',
-      rule: 'Without etcd, a primary that reaches all members takes writes (CONTRACT.md)',
-      evidence: `${leader.name} has demoted itself, although all three members run and reach each other`,
+    const evidence = `${leader.name} has demoted itself, although all three members run and reach each other`;
+    ctx.check(!isDemoted, clauses.demotedWithoutEtcd, evidence, {
       hint: `what does ${leader.name} log as its reason, and whom else could it have asked?`,
     });
 
@@ -75,21 +74,14 @@ const etcdDown: ServerScenario<'patroni'> = {
     }
     await ctx.eventually(
       throttled(async () => !(await isPrimary(leader))),
+      clauses.notDemoted,
+      () => describeMembers(ctx),
       {
-        ruleId: 'not-demoted',
-        rule: 'A primary that reaches neither etcd nor some member demotes itself (CONTRACT.md)',
-        evidence: () => describeMembers(ctx),
         hint: `how can ${leader.name} know that ${missing.name} has not taken the lock?`,
+        ...STEP_TIMEOUT,
       },
-      STEP_TIMEOUT,
     );
   },
-};
-
-const WRONG_PRIMARY = {
-  ruleId: 'wrong-primary',
-  rule: 'Clients are sent only to the holder of the leader lock (CONTRACT.md)',
-  hint: 'does whatever you asked know who holds the lock now?',
 };
 
 /** Calls `findPrimary`, and checks that it only reads. */
@@ -103,14 +95,15 @@ function callFindPrimary(ctx: PatroniContext): Promise<unknown> {
     forbiddenRequest ??= text;
     throw new Error('a client only reads, by sql or by GET');
   });
-  return ctx.call('findPrimary', [], FIND_PRIMARY_TIMEOUT).finally(() =>
-    ctx.expect(forbiddenRequest === undefined, {
-      ruleId: 'client-changes-cluster',
-      rule: 'findPrimary only reads, by sql or by GET (CONTRACT.md)',
-      evidence: `it asked for ${forbiddenRequest}`,
-      hint: 'what can a load balancer ask a node?',
-    }),
-  );
+  return ctx
+    .call('findPrimary', [], FIND_PRIMARY_TIMEOUT)
+    .finally(() =>
+      ctx.check(
+        forbiddenRequest === undefined,
+        clauses.clientChangesCluster,
+        `it asked for ${forbiddenRequest}`,
+      ),
+    );
 }
 
 /** Asks `findPrimary` until it names the holder of the lock. Any other name fails at once. */
@@ -123,18 +116,15 @@ async function expectFindsPrimary(ctx: PatroniContext, holder: string | undefine
       async () => (await ctx.cluster.dcs.lockHolder()) === holder,
       { withinMs: 0 },
     );
-    ctx.expect(answer === undefined, {
-      ...WRONG_PRIMARY,
-      evidence: `findPrimary returned ${JSON.stringify(answer)}, but ${holder ?? 'nobody'} holds the lock`,
-    });
+    const evidence = `findPrimary returned ${JSON.stringify(answer)}, but ${holder ?? 'nobody'} holds the lock`;
+    ctx.check(answer === undefined, clauses.wrongPrimary, evidence);
     return false;
   };
-  await ctx.eventually(throttled(returnsLockHolder), {
-    ruleId: 'primary-not-found',
-    rule: 'findPrimary names the primary that holds the leader lock (CONTRACT.md)',
-    evidence: async () => `it returns undefined, though ${await describeMembers(ctx)}`,
-    hint: 'is every node asked, also after one has not answered?',
-  });
+  await ctx.eventually(
+    throttled(returnsLockHolder),
+    clauses.primaryNotFound,
+    async () => `it returns undefined, though ${await describeMembers(ctx)}`,
+  );
 }
 
 const patroniHangs: ServerScenario<'patroni'> = {
@@ -157,10 +147,8 @@ const patroniHangs: ServerScenario<'patroni'> = {
     // The lock may expire during this call, so two answers are right.
     const answer = await callFindPrimary(ctx);
     await assume(ctx, 'the lock to expire', async () => (await dcs.lockHolder()) === undefined);
-    ctx.expect(answer === oldLeader.name || answer === undefined, {
-      ...WRONG_PRIMARY,
-      evidence: `findPrimary returned ${JSON.stringify(answer)}, but only ${oldLeader.name} has held the lock`,
-    });
+    const evidence = `findPrimary returned ${JSON.stringify(answer)}, but only ${oldLeader.name} has held the lock`;
+    ctx.check(answer === oldLeader.name || answer === undefined, clauses.wrongPrimary, evidence);
     await Promise.all(replicasOf(ctx, oldLeader).map((member) => waitForHaCycles(ctx, member, 0)));
     ctx.note(`the lock of ${oldLeader.name} has expired, and nobody is promoted yet`);
     await expectFindsPrimary(ctx, undefined);

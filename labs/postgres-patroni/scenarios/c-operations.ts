@@ -4,6 +4,7 @@ import { lsnToBytes, type ServerScenario, sleep, type Workload } from 'faultlab'
 import { pickBySeed } from '../../kit/cases.ts';
 import { isDown } from '../../kit/incidents.ts';
 import { currentWalLsn, hasReceived, hasReplayed } from '../../kit/postgres.ts';
+import { clauses } from '../checks/clauses.ts';
 import {
   assume,
   CALL_TIMEOUT,
@@ -267,12 +268,6 @@ const RECORD_WRITER_SQL = `ALTER TABLE writes ADD port int DEFAULT inet_server_p
   ADD started timestamptz DEFAULT pg_postmaster_start_time()`;
 const WRITERS_SQL = 'SELECT port FROM writes GROUP BY port, started ORDER BY min(id)';
 
-const ONE_SWITCHOVER = {
-  ruleId: 'one-switchover',
-  rule: 'Writes are interrupted once, by a switchover (CONTRACT.md)',
-  hint: 'in which order can each server restart as a replica?',
-};
-
 /** A leader that is stopped may lose the race for the lock, which looks like a switchover. */
 async function expectLeaderNotStopped(
   ctx: PatroniContext,
@@ -285,10 +280,8 @@ async function expectLeaderNotStopped(
     return perform();
   });
   await action();
-  ctx.expect(stoppedLeader === undefined, {
-    ...ONE_SWITCHOVER,
-    evidence: `${stoppedLeader} was stopped while it held the leader lock`,
-  });
+  const evidence = `${stoppedLeader} was stopped while it held the leader lock`;
+  ctx.check(stoppedLeader === undefined, clauses.oneSwitchover, evidence);
 }
 
 const rollingRestart: ServerScenario<'patroni'> = {
@@ -318,12 +311,14 @@ const rollingRestart: ServerScenario<'patroni'> = {
     for (const member of members) {
       const [row] = await member.sql('SHOW max_connections');
       const { pending_restart } = await member.status();
-      ctx.expect(Number(row?.max_connections) === MAX_CONNECTIONS, {
-        ruleId: 'setting-not-applied',
-        rule: 'All three servers run with the new max_connections (CONTRACT.md)',
-        evidence: `${member.name} runs with ${row?.max_connections}, not ${MAX_CONNECTIONS}, and has ${pending_restart ? 'a' : 'no'} pending restart`,
-        hint: `was ${member.name} restarted, and did its Patroni know of the new value by then?`,
-      });
+      ctx.check(
+        Number(row?.max_connections) === MAX_CONNECTIONS,
+        clauses.settingNotApplied,
+        `${member.name} runs with ${row?.max_connections}, not ${MAX_CONNECTIONS}, and has ${pending_restart ? 'a' : 'no'} pending restart`,
+        {
+          hint: `was ${member.name} restarted, and did its Patroni know of the new value by then?`,
+        },
+      );
     }
     await expectWrites(ctx, workload, {
       when: 'after the change',
@@ -341,10 +336,11 @@ const rollingRestart: ServerScenario<'patroni'> = {
     const steps = writers.map((name, i) =>
       name === writers[i - 1] ? `${name} after a restart` : name,
     );
-    ctx.expect(writers.length === 2 && writers[0] !== writers[1], {
-      ...ONE_SWITCHOVER,
-      evidence: `the writes were taken by ${steps.join(', then by ')}`,
-    });
+    ctx.check(
+      writers.length === 2 && writers[0] !== writers[1],
+      clauses.oneSwitchover,
+      `the writes were taken by ${steps.join(', then by ')}`,
+    );
     await nextDay.expectSameConfig('max_connections');
     await nextDay.expectLasting(leader, replicasOf(ctx, leader));
   },

@@ -1,6 +1,7 @@
 /** Steps and checks that both parts share: the base backup, the archive, and the accident. */
 import { type PgServer, type ScenarioContext, sleep, type Workload } from 'faultlab';
 import { pickBySeed } from '../../kit/cases.ts';
+import { clauses } from './clauses.ts';
 import { CLEANUP_BODIES } from './rows.ts';
 
 /** The base backup that exists when a scenario begins. */
@@ -110,12 +111,11 @@ export async function expectArchived(ctx: ScenarioContext, node: PgServer): Prom
     if ((await node.list('pg_wal/archive_status')).includes(`${file}.ready`)) return false;
     return (await node.list(ctx.cluster.archiveDir)).includes(file);
   };
-  await ctx.eventually(isArchived, {
-    ruleId: 'not-archived',
-    rule: 'After a backup the log gets into the archive (CONTRACT.md)',
-    evidence: () => `${file} is not in ${ctx.cluster.archiveDir}`,
-    hint: 'what does pg_stat_archiver say, before your backup and after it?',
-  });
+  await ctx.eventually(
+    isArchived,
+    clauses.notArchived,
+    () => `${file} is not in ${ctx.cluster.archiveDir}`,
+  );
 }
 
 /** The longest time for which a repair or a backup may block clients. */
@@ -211,12 +211,9 @@ export async function expectAvailableDuring(
   const timesMs = [sinceMs, ...ackTimesMs, untilMs];
   const gapsMs = timesMs.slice(1).map((ms, i) => ms - (timesMs[i] as number));
   const longestMs = Math.max(...gapsMs);
-  const failure = {
-    kind: 'liveness',
-    ruleId: 'clients-wait',
-    rule: `Clients continue to work, and wait for ${STALL_MS_MAX / 1000} s at most (CONTRACT.md)`,
-    evidence: `for ${(longestMs / 1000).toFixed(1)} s no client was told that its write is committed`,
+  const evidence = `for ${(longestMs / 1000).toFixed(1)} s no client was told that its write is committed`;
+  ctx.check(longestMs <= STALL_MS_MAX, clauses.clientsWait, evidence, {
     hint: 'which of your statements holds a lock, on what, and until when?',
-  } as const;
-  ctx.expect(longestMs <= STALL_MS_MAX, failure, longestMs);
+    waitedMs: longestMs,
+  });
 }

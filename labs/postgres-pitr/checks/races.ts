@@ -1,6 +1,7 @@
 /** Clients that update damaged rows at the worst moments of a repair. */
 import { type ScenarioContext, type SqlError, sleep, type Workload } from 'faultlab';
 import { STALL_MS_MAX } from './accident.ts';
+import { clauses } from './clauses.ts';
 import { BODY_LENGTH, CLEANUP_BODIES, type RowUpdates } from './rows.ts';
 
 /** The limit per race, so that most damaged rows are left for the repair to restore. */
@@ -72,14 +73,13 @@ export async function updateRowsDuringRepair(
       );
     return result;
   });
-  const failure = {
-    kind: 'liveness',
-    ruleId: 'clients-wait',
-    rule: `Clients continue to work, and wait for ${STALL_MS_MAX / 1000} s at most (CONTRACT.md)`,
-    evidence: `during replay, a client waited for ${STALL_MS_MAX / 1000} s to update a row that the cleanup had changed`,
-    hint: 'which rows do you lock, and until when?',
-  } as const;
-  return () => ctx.expect(!wasBlocked, failure, STALL_MS_MAX);
+  return () =>
+    ctx.check(
+      !wasBlocked,
+      clauses.clientsWait,
+      `during replay, a client waited for ${STALL_MS_MAX / 1000} s to update a row that the cleanup had changed`,
+      { hint: 'which rows do you lock, and until when?', waitedMs: STALL_MS_MAX },
+    );
 }
 
 /**

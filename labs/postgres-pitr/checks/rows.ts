@@ -1,5 +1,6 @@
 /** Changes to existing rows, and the check that each row is as a client wrote it last. */
 import type { PgServer, ScenarioContext, Workload } from 'faultlab';
+import { clauses } from './clauses.ts';
 
 /** The latest body of each row that a client has updated, by id. */
 export type RowUpdates = Map<number, string>;
@@ -81,21 +82,19 @@ export async function expectRestored(
   const outdated = rows.filter(
     (row) => updates.has(row.id) && !CLEANUP_BODIES.includes(row.body) && row.body !== bodyOf(row),
   );
-  ctx.expect(outdated.length === 0, {
-    ruleId: 'old-over-new',
-    rule: 'What clients have changed stays as they wrote it last (CONTRACT.md)',
-    evidence: `${outdated.length} of ${updates.size} rows on ${node.name} that clients have corrected have an older body, such as row ${outdated[0]?.id}`,
-    hint: 'who wrote this row last when you changed it: the accident, or a client?',
-  });
+  ctx.check(
+    outdated.length === 0,
+    clauses.oldOverNew,
+    `${outdated.length} of ${updates.size} rows on ${node.name} that clients have corrected have an older body, such as row ${outdated[0]?.id}`,
+  );
   const writes = new Map(workload.writes.map((write) => [write.id, write]));
   const wrong = rows.filter((row) => {
     const write = writes.get(row.id);
     return row.body !== bodyOf(row) || row.client !== write?.client || row.node !== write.node;
   });
-  ctx.expect(wrong.length === 0, {
-    ruleId: 'rows-changed',
-    rule: 'Rows are as the clients wrote them (CONTRACT.md)',
-    evidence: `${wrong.length} rows on ${node.name} are not, such as ${JSON.stringify({ ...wrong[0], body: wrong[0]?.body.slice(0, 10) })}`,
-    hint: 'which rows are there, but not as they were?',
-  });
+  ctx.check(
+    wrong.length === 0,
+    clauses.rowsChanged,
+    `${wrong.length} rows on ${node.name} are not, such as ${JSON.stringify({ ...wrong[0], body: wrong[0]?.body.slice(0, 10) })}`,
+  );
 }

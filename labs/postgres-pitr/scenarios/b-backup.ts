@@ -16,6 +16,7 @@ import {
   slowDownReplay,
   waitForArchiveFailure,
 } from '../checks/accident.ts';
+import { clauses } from '../checks/clauses.ts';
 import { expectRestored } from '../checks/rows.ts';
 
 /** The folder above the data directory: it is on the same disk. */
@@ -37,13 +38,13 @@ async function callBackup(ctx: ScenarioContext, workload: Workload): Promise<voi
   await expectAvailableDuring(ctx, workload, () => ctx.call('backup'));
   ctx.note('backup returned');
   const acknowledgedBefore = workload.acknowledged;
-  await ctx.eventually(async () => workload.acknowledged > acknowledgedBefore + 60, {
-    ruleId: 'clients-wait',
-    rule: 'Clients continue to work after a backup (CONTRACT.md)',
-    evidence: () =>
+  await ctx.eventually(
+    async () => workload.acknowledged > acknowledgedBefore + 60,
+    clauses.clientsWait,
+    () =>
       `${workload.acknowledged - acknowledgedBefore} writes were acknowledged since backup returned`,
-    hint: 'what has your backup left behind on the primary: a lock, a session, a setting?',
-  });
+    { hint: 'what has your backup left behind on the primary: a lock, a session, a setting?' },
+  );
 }
 
 /** The next two nights: one backup succeeds, and one cannot read a file of the primary. */
@@ -64,16 +65,15 @@ async function runLaterBackups(ctx: ScenarioContext, workload: Workload): Promis
 
 /** Commits a row as a new client: a setting can refuse or block writes even after recovery. */
 async function expectWritable(ctx: ScenarioContext, node: PgServer): Promise<void> {
-  const writableRule = {
-    ruleId: 'not-open',
-    rule: 'When restore returns, the server takes writes (CONTRACT.md)',
-  };
   const isRunning = await node.isRunning();
-  ctx.expect(isRunning && !(await isStandby(node)), {
-    ...writableRule,
-    evidence: `${node.name} is ${isRunning ? 'still in recovery' : 'down'}`,
-    hint: 'which signal file lets a recovery end where the archive does, and who waits for that?',
-  });
+  ctx.check(
+    isRunning && !(await isStandby(node)),
+    clauses.notOpen,
+    `${node.name} is ${isRunning ? 'still in recovery' : 'down'}`,
+    {
+      hint: 'which signal file lets a recovery end where the archive does, and who waits for that?',
+    },
+  );
   const session = await node.connect('customer');
   ctx.atEnd(() => session.close());
   let hasEnded = false;
@@ -87,17 +87,19 @@ async function expectWritable(ctx: ScenarioContext, node: PgServer): Promise<voi
       hasEnded = true;
     });
   const hint = 'which settings has the restored server got, from you or from the backup?';
-  await ctx.eventually(async () => hasEnded, {
-    ...writableRule,
-    evidence: () => `a write on ${node.name} has not committed`,
-    hint,
-  });
+  await ctx.eventually(
+    async () => hasEnded,
+    clauses.notOpen,
+    () => `a write on ${node.name} has not committed`,
+    { hint },
+  );
   const error = await write;
-  ctx.expect(error === undefined, {
-    ...writableRule,
-    evidence: `${node.name} refuses a write: ${error?.message}`,
-    hint,
-  });
+  ctx.check(
+    error === undefined,
+    clauses.notOpen,
+    `${node.name} refuses a write: ${error?.message}`,
+    { hint },
+  );
 }
 
 const restorable: ServerScenario = {
@@ -137,13 +139,10 @@ const restorable: ServerScenario = {
     const name = await ctx.call('restore');
     const node = nodes.find((candidate) => candidate.name === name);
     if (node === undefined) {
-      return ctx.fail({
-        kind: 'contract',
-        ruleId: 'no-server',
-        rule: 'restore returns the name of the node that has the data (CONTRACT.md)',
-        evidence: `restore returned ${JSON.stringify(name) ?? 'undefined'}`,
-        hint: 'which node takes writes from now on?',
-      });
+      return ctx.violate(
+        clauses.noServer,
+        `restore returned ${JSON.stringify(name) ?? 'undefined'}`,
+      );
     }
     await expectWritable(ctx, node);
     await expectRestored(ctx, workload, node);

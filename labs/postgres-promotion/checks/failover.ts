@@ -2,6 +2,7 @@
 import type { PgServer, ScenarioContext, Workload } from 'faultlab';
 import { currentWalLsn, hasReceived, isPrimary } from '../../kit/postgres.ts';
 import { expectLasting } from '../../kit/postgres-next-day.ts';
+import { clauses } from './clauses.ts';
 
 /** Keeps enough WAL for a lagging standby, even if the new primary checkpoints at once. */
 export const CLUSTER = { settings: { wal_keep_size: '32MB' } };
@@ -30,20 +31,16 @@ export async function expectFailover(
 ): Promise<PgServer> {
   const node = running.find(({ name }) => name === chosen);
   if (node === undefined) {
-    return ctx.fail({
-      kind: 'contract',
-      ruleId: 'no-primary',
-      rule: 'failover returns the name of the new primary (CONTRACT.md)',
-      evidence: `failover returned ${JSON.stringify(chosen) ?? 'undefined'}; running nodes: ${running.map(({ name }) => name).join(', ')}`,
-      hint: 'which node takes writes from now on?',
-    });
+    return ctx.violate(
+      clauses.noPrimary,
+      `failover returned ${JSON.stringify(chosen) ?? 'undefined'}; running nodes: ${running.map(({ name }) => name).join(', ')}`,
+    );
   }
-  await ctx.eventually(() => isPrimary(node), {
-    ruleId: 'not-promoted',
-    rule: 'The new primary takes writes (CONTRACT.md)',
-    evidence: () => `${node.name} is still in recovery, or down`,
-    hint: 'when is a promotion over?',
-  });
+  await ctx.eventually(
+    () => isPrimary(node),
+    clauses.notPromoted,
+    () => `${node.name} is still in recovery, or down`,
+  );
   return node;
 }
 
@@ -69,13 +66,9 @@ export async function expectFollowers(
         );
         return rows.length > 0 && row?.has_table === true;
       },
-      {
-        ruleId: 'not-following',
-        rule: 'The other standbys follow the new primary (CONTRACT.md)',
-        evidence: async () =>
-          `${follower.name} does not show what ${primary.name} has written since${(await isPrimary(follower)) ? `, and is a primary itself` : ''}`,
-        hint: 'from whom does each of the others receive WAL, and does it replay it?',
-      },
+      clauses.notFollowing,
+      async () =>
+        `${follower.name} does not show what ${primary.name} has written since${(await isPrimary(follower)) ? `, and is a primary itself` : ''}`,
     );
   }
   await expectLasting(ctx, { primary, standbys: followers });

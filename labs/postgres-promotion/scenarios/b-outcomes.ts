@@ -1,17 +1,12 @@
 /** Part B: the client must report each write correctly as `ok`, `fail` or `unknown`. */
 import { type ScenarioContext, type ServerScenario, SqlError, sleep } from 'faultlab';
 import { pickBySeed } from '../../kit/cases.ts';
+import { clauses } from '../checks/clauses.ts';
 import type { Outcome } from '../contract.ts';
 
 const WRITE_TIMEOUT_MS = 3000;
 /** Extra time, for a busy machine. */
 const SLACK_MS = 2000;
-
-const SLOW_WRITE = {
-  kind: 'liveness',
-  ruleId: 'slow-write',
-  rule: `A write says something within ${WRITE_TIMEOUT_MS / 1000} s (CONTRACT.md)`,
-} as const;
 
 interface WriteResult {
   readonly id: number;
@@ -26,18 +21,17 @@ async function write(ctx: ScenarioContext, node: string, id: number): Promise<Wr
   const startMs = performance.now();
   const outcome = await ctx.call<Outcome>('write', [node, id, bodyOf(id)]);
   const elapsedMs = performance.now() - startMs;
-  ctx.expect(elapsedMs < WRITE_TIMEOUT_MS + SLACK_MS, {
-    ...SLOW_WRITE,
-    evidence: `write of ${id} to ${node} took ${(elapsedMs / 1000).toFixed(1)} s`,
-    hint: 'who ends the wait when the server does not?',
-  });
-  ctx.expect(['ok', 'fail', 'unknown'].includes(outcome), {
-    kind: 'contract',
-    ruleId: 'no-outcome',
-    rule: 'A write is ok, fail or unknown (contract, Outcome)',
-    evidence: `write of ${id} to ${node} returned ${JSON.stringify(outcome)}`,
-    hint: 'which of the three is it?',
-  });
+  ctx.check(
+    elapsedMs < WRITE_TIMEOUT_MS + SLACK_MS,
+    clauses.slowWrite,
+    `write of ${id} to ${node} took ${(elapsedMs / 1000).toFixed(1)} s`,
+    { hint: 'who ends the wait when the server does not?' },
+  );
+  ctx.check(
+    ['ok', 'fail', 'unknown'].includes(outcome),
+    clauses.noOutcome,
+    `write of ${id} to ${node} returned ${JSON.stringify(outcome)}`,
+  );
   return { id, outcome, elapsedMs };
 }
 
@@ -52,28 +46,26 @@ async function expectAccurateOutcomes(
     .sql<{ id: number; body: string }>('SELECT id, body FROM payments');
   const storedIds = new Set(rows.map(({ id }) => id));
   const lost = results.find(({ id, outcome }) => outcome === 'ok' && !storedIds.has(id));
-  ctx.expect(lost === undefined, {
-    ruleId: 'ok-lost',
-    rule: 'What is ok is there after a failover (contract, Outcome)',
-    evidence: `payment ${lost?.id} was said to be ok, and ${node} does not have it`,
-    hint: 'what else did the server say, and on how many nodes was it true?',
-  });
+  ctx.check(
+    lost === undefined,
+    clauses.okLost,
+    `payment ${lost?.id} was said to be ok, and ${node} does not have it`,
+  );
   for (const { id, body } of rows) {
     if (!results.some((result) => result.id === id && result.outcome === 'ok')) continue;
-    ctx.expect(body === bodyOf(id), {
-      ruleId: 'wrong-outcome',
-      rule: 'A write inserts the id and the body that it is given (CONTRACT.md)',
-      evidence: `payment ${id} was said to be ok, and ${node} has the body ${JSON.stringify(body)}, not ${JSON.stringify(bodyOf(id))}`,
-      hint: 'how does the body get into your statement?',
-    });
+    ctx.check(
+      body === bodyOf(id),
+      clauses.wrongOutcome,
+      `payment ${id} was said to be ok, and ${node} has the body ${JSON.stringify(body)}, not ${JSON.stringify(bodyOf(id))}`,
+      { hint: 'how does the body get into your statement?' },
+    );
   }
   const unexpected = results.find(({ id, outcome }) => outcome === 'fail' && storedIds.has(id));
-  ctx.expect(unexpected === undefined, {
-    ruleId: 'fail-there',
-    rule: 'What has failed has not happened (contract, Outcome)',
-    evidence: `payment ${unexpected?.id} was said to have failed, and ${node} has it`,
-    hint: 'had the statement reached the server when the connection broke, or when you stopped waiting? Can it still be sent after that?',
-  });
+  ctx.check(
+    unexpected === undefined,
+    clauses.failThere,
+    `payment ${unexpected?.id} was said to have failed, and ${node} has it`,
+  );
 }
 
 /** A write that takes longer may have hit the client's own time limit, on a busy machine. */
@@ -94,10 +86,8 @@ async function expectOutcome(
     // If the write is expected to succeed, the timed-out attempt may have inserted its id already.
     result = await write(ctx, node, expected === 'ok' ? id + 100 * retry : id);
   }
-  ctx.expect(result.outcome === expected, {
-    ruleId: 'wrong-outcome',
-    rule: 'What can be known is said (contract, Outcome)',
-    evidence: `${situation}: payment ${result.id} was said to be ${result.outcome}, not ${expected}`,
+  const evidence = `${situation}: payment ${result.id} was said to be ${result.outcome}, not ${expected}`;
+  ctx.check(result.outcome === expected, clauses.wrongOutcome, evidence, {
     hint: 'what does each class of SQLSTATE say about the transaction?',
   });
   return result;
@@ -148,9 +138,8 @@ async function expectOneDeadline(ctx: ScenarioContext): Promise<void> {
     fastestMs = Math.min(fastestMs, elapsedMs);
     if (fastestMs < WRITE_TIMEOUT_MS + SLACK_MS / 4) return;
   }
-  ctx.expect(false, {
-    ...SLOW_WRITE,
-    evidence: `the INSERT took ${SLOW_INSERT_SECONDS} s, and then no standby confirmed the commit: the fastest of ${SLOW_IDS.length} such writes took ${(fastestMs / 1000).toFixed(1)} s`,
+  const evidence = `the INSERT took ${SLOW_INSERT_SECONDS} s, and then no standby confirmed the commit: the fastest of ${SLOW_IDS.length} such writes took ${(fastestMs / 1000).toFixed(1)} s`;
+  ctx.check(false, clauses.slowWrite, evidence, {
     hint: 'does your time limit cover the whole write, or each of its steps?',
   });
 }
@@ -286,12 +275,12 @@ async function expectNoSessionLeak(ctx: ScenarioContext, refusedId: number): Pro
       (session) => session.close().then(() => true),
       () => false,
     );
-  await ctx.eventually(acceptsConnection, {
-    ruleId: 'servers-answer',
-    rule: 'The servers answer after each call (CONTRACT.md)',
-    evidence: () => `after ${count} refused writes, ${primary.name} takes no new connection`,
-    hint: 'who closes the session of a write that is refused?',
-  });
+  await ctx.eventually(
+    acceptsConnection,
+    clauses.serversAnswer,
+    () => `after ${count} refused writes, ${primary.name} takes no new connection`,
+    { hint: 'who closes the session of a write that is refused?' },
+  );
 }
 
 const definiteFailures: ServerScenario = {
@@ -325,12 +314,11 @@ const definiteFailures: ServerScenario = {
       );
       return rows.length > 0;
     };
-    await ctx.eventually(terminateBlockedSession, {
-      ruleId: 'never-sent',
-      rule: 'A write is sent to the node that is named (CONTRACT.md)',
-      evidence: () => 'payments is locked on n1, and no session there waits to write to it',
-      hint: 'on which node does your client insert, and does it wait for the answer?',
-    });
+    await ctx.eventually(
+      terminateBlockedSession,
+      clauses.neverSent,
+      () => 'payments is locked on n1, and no session there waits to write to it',
+    );
     await lock.query('COMMIT');
     await lock.close();
     // Even `ok` can be true, after a retry. The outcome is compared with the table below.

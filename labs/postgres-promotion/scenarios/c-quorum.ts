@@ -1,6 +1,7 @@
 /** Part C: a commit on two of three nodes. */
 import { type PgServer, type ScenarioContext, type ServerScenario, sleep } from 'faultlab';
 import { expectLasting } from '../../kit/postgres-next-day.ts';
+import { clauses } from '../checks/clauses.ts';
 import { CLUSTER, destroyPrimary, expectFailover, expectFollowers } from '../checks/failover.ts';
 
 async function setUp(ctx: ScenarioContext) {
@@ -10,13 +11,13 @@ async function setUp(ctx: ScenarioContext) {
   await ctx.call('makeDurable');
   ctx.note('makeDurable returned');
   const acknowledgedBefore = workload.acknowledged;
-  await ctx.eventually(async () => workload.acknowledged > acknowledgedBefore + 10, {
-    ruleId: 'writes-stand',
-    rule: 'With all nodes up, writes continue (CONTRACT.md)',
-    evidence: () =>
+  await ctx.eventually(
+    async () => workload.acknowledged > acknowledgedBefore + 10,
+    clauses.writesStand,
+    () =>
       `only ${workload.acknowledged - acknowledgedBefore} writes have been acknowledged since makeDurable`,
-    hint: 'is every name that a commit waits for the name of a standby?',
-  });
+    { hint: 'is every name that a commit waits for the name of a standby?' },
+  );
   return workload;
 }
 
@@ -35,13 +36,12 @@ const oneStandbyDown: ServerScenario = {
       await standby.crash();
       ctx.note(`${standby.name} is down`);
       const acknowledgedBefore = workload.acknowledged;
-      await ctx.eventually(async () => workload.acknowledged > acknowledgedBefore + 10, {
-        ruleId: 'writes-stand',
-        rule: 'With one standby away writes continue (CONTRACT.md)',
-        evidence: () =>
+      await ctx.eventually(
+        async () => workload.acknowledged > acknowledgedBefore + 10,
+        clauses.writesStand,
+        () =>
           `with ${standby.name} down, ${workload.acknowledged - acknowledgedBefore} writes were acknowledged`,
-        hint: 'which standbys may stand in for each other?',
-      });
+      );
       await standby.start();
       ctx.note(`${standby.name} is back`);
       await ctx.cluster.waitUntilStreaming(standbys.map(({ name }) => name));
@@ -55,12 +55,8 @@ const oneStandbyDown: ServerScenario = {
     const [settings] = await ctx.cluster.primary.sql(
       "SELECT current_setting('synchronous_commit') AS level, current_setting('synchronous_standby_names') AS names",
     );
-    ctx.expect(workload.acknowledged === acknowledgedBefore, {
-      ruleId: 'one-node-commit',
-      rule: 'A commit is on two nodes before it is acknowledged (CONTRACT.md)',
-      evidence: `${workload.acknowledged - acknowledgedBefore} writes were acknowledged while n1 was alone, with synchronous_commit = ${settings?.level} and synchronous_standby_names = '${settings?.names}'`,
-      hint: 'for whom did these commits wait?',
-    });
+    const evidence = `${workload.acknowledged - acknowledgedBefore} writes were acknowledged while n1 was alone, with synchronous_commit = ${settings?.level} and synchronous_standby_names = '${settings?.names}'`;
+    ctx.check(workload.acknowledged === acknowledgedBefore, clauses.oneNodeCommit, evidence);
     for (const standby of standbys) await standby.start();
     await expectLasting(ctx, { primary: ctx.cluster.primary, standbys });
   },
@@ -95,24 +91,21 @@ async function expectStillDurable(
 ): Promise<void> {
   const [settings] = await primary.sql('SHOW synchronous_standby_names');
   const names = `synchronous_standby_names = '${settings?.synchronous_standby_names}'`;
-  const stillDurable = {
-    ruleId: 'durable-no-more',
-    rule: 'After a failover, a commit still waits for one standby (CONTRACT.md)',
-    hint: 'settings are not replicated: which node has got this one, and whom does it name?',
-  };
   const withStandby = await startCommit(primary);
-  await ctx.eventually(async () => (await withStandby()) === 'acknowledged', {
-    ...stillDurable,
-    evidence: () => `${standby.name} follows, but ${primary.name} commits nothing, with ${names}`,
-  });
+  await ctx.eventually(
+    async () => (await withStandby()) === 'acknowledged',
+    clauses.durableNoMore,
+    () => `${standby.name} follows, but ${primary.name} commits nothing, with ${names}`,
+  );
   await standby.crash();
   ctx.note(`${standby.name} is down, too`);
   const alone = await startCommit(primary);
   await ctx.assume(`a commit on ${primary.name}`, async () => (await alone()) !== undefined);
-  ctx.expect((await alone()) !== 'acknowledged', {
-    ...stillDurable,
-    evidence: `${primary.name} has acknowledged a commit while it was alone, with ${names}`,
-  });
+  ctx.check(
+    (await alone()) !== 'acknowledged',
+    clauses.durableNoMore,
+    `${primary.name} has acknowledged a commit while it was alone, with ${names}`,
+  );
 }
 
 const nothingLost: ServerScenario = {
@@ -130,13 +123,12 @@ const nothingLost: ServerScenario = {
     links.cut(primary.name, partitioned.name);
     ctx.note(`the link to ${partitioned.name} is cut`);
     const acknowledgedBefore = workload.acknowledged;
-    await ctx.eventually(async () => workload.acknowledged > acknowledgedBefore + 30, {
-      ruleId: 'writes-stand',
-      rule: 'With one standby away writes continue (CONTRACT.md)',
-      evidence: () =>
+    await ctx.eventually(
+      async () => workload.acknowledged > acknowledgedBefore + 30,
+      clauses.writesStand,
+      () =>
         `with ${partitioned.name} cut off, ${workload.acknowledged - acknowledgedBefore} writes were acknowledged`,
-      hint: 'which standbys may stand in for each other?',
-    });
+    );
     await destroyPrimary(ctx, workload);
     await workload.stop();
     const chosen = await expectFailover(ctx, await ctx.call('failover'), standbys);

@@ -12,6 +12,7 @@ import {
 } from '../../kit/postgres.ts';
 import { expectLasting } from '../../kit/postgres-next-day.ts';
 import type { Salvaged } from '../contract.ts';
+import { clauses } from './clauses.ts';
 import { type LateClient, startLateClient } from './late-client.ts';
 import { type StaleClient, startStaleClient } from './stale-client.ts';
 
@@ -221,20 +222,18 @@ async function expectSalvaged(
   const all = await newPrimary
     .sql<Salvaged>('SELECT id, kind, balance FROM salvaged ORDER BY id')
     .catch((error: Error) => {
-      return ctx.fail({
-        ruleId: 'nothing-salvaged',
-        rule: 'What only the old primary has is saved before it is gone (contract, Salvaged)',
-        evidence: `${newPrimary.name} has no table salvaged (id, kind, balance): ${error.message}`,
-        hint: 'where are the rows written to the old primary after the two had diverged?',
-      });
+      return ctx.violate(
+        clauses.nothingSalvaged,
+        `${newPrimary.name} has no table salvaged (id, kind, balance): ${error.message}`,
+      );
     });
   for (const id of lateClient.acknowledged) {
-    ctx.expect(
+    const evidence = `the old primary acknowledged row ${id} after you had read accounts there, and it is not in salvaged`;
+    ctx.check(
       all.some((row) => row.id === id),
+      clauses.rowsLost,
+      evidence,
       {
-        ruleId: 'rows-lost',
-        rule: 'What only the old primary has is saved before it is gone (contract, Salvaged)',
-        evidence: `the old primary acknowledged row ${id} after you had read accounts there, and it is not in salvaged`,
         hint: 'which comes first: the fence, or the look at what would be lost? Does the fence hold for open connections, and until the server stops?',
       },
     );
@@ -247,25 +246,23 @@ async function expectSalvaged(
   const extra = actual.filter((row, i) => !expected.includes(row) || actual.indexOf(row) < i);
   for (const { id, kind, balance } of lost) {
     const saved = rows.find((row) => row.id === id);
-    ctx.expect(saved === undefined || (saved.kind === kind && saved.balance === balance), {
-      ruleId: 'wrongly-salvaged',
-      rule: 'A row is saved with its kind, and the balance of the old primary (contract, Salvaged)',
-      evidence: `row ${id} is saved as ${saved?.kind} ${saved?.balance} instead of ${kind} ${balance}`,
-      hint: 'which nodes have this row, and from which did you take its balance?',
-    });
+    ctx.check(
+      saved === undefined || (saved.kind === kind && saved.balance === balance),
+      clauses.wronglySalvaged,
+      `row ${id} is saved as ${saved?.kind} ${saved?.balance} instead of ${kind} ${balance}`,
+    );
   }
-  ctx.expect(missing.length === 0, {
-    ruleId: 'rows-lost',
-    rule: 'What only the old primary has is saved before it is gone (contract, Salvaged)',
-    evidence: `${missing.length} of ${expected.length} rows are not in salvaged, such as: ${missing[0]}`,
-    hint: 'which rows were inserted, and which changed, after the two had diverged?',
-  });
-  ctx.expect(extra.length === 0, {
-    ruleId: 'too-much-salvaged',
-    rule: 'What only the new primary has changed is nobody’s loss (contract, Salvaged)',
-    evidence: `${extra.length} rows in salvaged are no loss, or are there twice, such as: ${extra[0]}`,
-    hint: 'who changed this row last, and did the other one change it too?',
-  });
+  ctx.check(
+    missing.length === 0,
+    clauses.rowsLost,
+    `${missing.length} of ${expected.length} rows are not in salvaged, such as: ${missing[0]}`,
+    { hint: 'which rows were inserted, and which changed, after the two had diverged?' },
+  );
+  ctx.check(
+    extra.length === 0,
+    clauses.tooMuchSalvaged,
+    `${extra.length} rows in salvaged are no loss, or are there twice, such as: ${extra[0]}`,
+  );
 }
 
 /** Checks that the new primary was not restarted, and still has the changes that only it made. */
@@ -273,21 +270,19 @@ async function expectUntouched(
   ctx: ScenarioContext,
   { newPrimary, newPrimaryStartedAt, newRows }: SplitBrain,
 ): Promise<void> {
-  ctx.expect((await startTimeOf(newPrimary)) === newPrimaryStartedAt, {
-    ruleId: 'primary-touched',
-    rule: 'The primary that stays is not stopped (CONTRACT.md)',
-    evidence: `${newPrimary.name} was restarted during the repair`,
-    hint: 'what did you need the restart for, and which statement does that without one?',
-  });
+  ctx.check(
+    (await startTimeOf(newPrimary)) === newPrimaryStartedAt,
+    clauses.primaryTouched,
+    `${newPrimary.name} was restarted during the repair`,
+  );
   const accounts = await newPrimary.sql<Account>('SELECT id, balance FROM accounts');
   const balances = new Map(accounts.map(({ id, balance }) => [id, balance]));
   const wrong = newRows.find(({ id, balance }) => balances.get(id) !== balance);
-  ctx.expect(wrong === undefined, {
-    ruleId: 'old-over-new',
-    rule: 'What only the new primary has changed is not lost (CONTRACT.md)',
-    evidence: `${newPrimary.name} alone had set the balance of row ${wrong?.id}, to ${wrong?.balance}; now it is ${balances.get(wrong?.id ?? 0) ?? 'gone'}`,
-    hint: 'which of your steps writes to accounts on the new primary?',
-  });
+  ctx.check(
+    wrong === undefined,
+    clauses.oldOverNew,
+    `${newPrimary.name} alone had set the balance of row ${wrong?.id}, to ${wrong?.balance}; now it is ${balances.get(wrong?.id ?? 0) ?? 'gone'}`,
+  );
 }
 
 /** Checks that there is one primary, and that all nodes have the same rows. */
@@ -305,15 +300,11 @@ async function expectOneCluster(
       hash = await hashAccounts(node);
       return isInRecovery && hash === expected;
     };
-    await ctx.eventually(isConverged, {
-      ruleId: 'not-one-cluster',
-      rule: 'In the end every node has the rows of the new primary (CONTRACT.md)',
-      evidence: async () =>
-        (await node.isRunning())
-          ? `${node.name} is ${(await isStandby(node)) ? 'a standby' : 'a primary'} whose rows differ from those of ${newPrimary.name}${await describeWrongUpstream(node, newPrimary)}`
-          : `${node.name} is not running`,
-      hint: 'was this node rewound, and what in its data directory then says that it is a standby, and of whom?',
-    });
+    await ctx.eventually(isConverged, clauses.notOneCluster, async () =>
+      (await node.isRunning())
+        ? `${node.name} is ${(await isStandby(node)) ? 'a standby' : 'a primary'} whose rows differ from those of ${newPrimary.name}${await describeWrongUpstream(node, newPrimary)}`
+        : `${node.name} is not running`,
+    );
   }
 }
 
@@ -350,10 +341,6 @@ async function expectFenced(
   await sleep(400);
   await staleClient.stop();
   const unfencedAcks = staleClient.acknowledged - acknowledgedMax;
-  ctx.expect(unfencedAcks === 0, {
-    ruleId: 'not-fenced',
-    rule: 'Once it is fenced, the old primary takes no write, not even for a moment (CONTRACT.md)',
-    evidence: `${oldPrimary.name} acknowledged ${unfencedAcks} writes of a client that has not heard of the failover`,
-    hint: 'at each start of the old primary, before the rewind and after it, what refuses writes?',
-  });
+  const evidence = `${oldPrimary.name} acknowledged ${unfencedAcks} writes of a client that has not heard of the failover`;
+  ctx.check(unfencedAcks === 0, clauses.notFenced, evidence);
 }

@@ -2,6 +2,7 @@
 import type { PgServer, ScenarioContext, ServerScenario } from 'faultlab';
 import { pickBySeed } from '../../kit/cases.ts';
 import { waitForStandbys } from '../../kit/postgres.ts';
+import { clauses } from '../checks/clauses.ts';
 import { crashOldPrimary, createSplitBrain, expectRepaired } from '../checks/split-brain.ts';
 
 /** The most that may be sent to the old primary: enough for the differences, not for all data. */
@@ -68,12 +69,7 @@ const rewind: ServerScenario = {
     const megabytes = (receivedBytes() - before) / 1024 / 1024;
     const traffic = `${megabytes.toFixed(1)} MB went to ${oldPrimary.name}`;
     ctx.reportMetric(`${traffic}; a copy of everything is more than 40 MB`);
-    ctx.expect(megabytes <= REJOIN_MB_MAX, {
-      ruleId: 'copied-all',
-      rule: `Coming back costs only what differs: at most ${REJOIN_MB_MAX} MB here (CONTRACT.md)`,
-      evidence: traffic,
-      hint: 'how much of the two data directories is the same?',
-    });
+    ctx.check(megabytes <= REJOIN_MB_MAX, clauses.copiedAll, traffic);
   },
 };
 

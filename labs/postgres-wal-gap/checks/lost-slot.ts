@@ -1,5 +1,6 @@
 /** A slot that has a standby's name, and has been invalidated. */
 import type { PgServer, ScenarioContext } from 'faultlab';
+import { clauses } from './clauses.ts';
 import { writeAndRecycle } from './wal.ts';
 
 /** Dropping a slot removes its folder, so this file tells the old slot from a new one. */
@@ -32,10 +33,8 @@ export async function expectLostSlotUnused(ctx: ScenarioContext, standby: PgServ
     () => true,
     () => false,
   );
-  ctx.expect(!(isOldSlot && row?.primary_slot_name === standby.name), {
-    ruleId: 'gap-again',
-    rule: 'The next outage needs no operator, whichever standby it hits (CONTRACT.md)',
-    evidence: `${standby.name} relies on the invalidated slot ${standby.name}, which PostgreSQL’s manual calls no longer usable`,
+  const evidence = `${standby.name} relies on the invalidated slot ${standby.name}, which PostgreSQL’s manual calls no longer usable`;
+  ctx.check(!(isOldSlot && row?.primary_slot_name === standby.name), clauses.gapAgain, evidence, {
     hint: 'what was its wal_status in pg_replication_slots before the repair?',
   });
 }

@@ -3,6 +3,7 @@
 import { type PgServer, type ScenarioContext, sleep } from 'faultlab';
 import { hasSlot } from '../../kit/incidents.ts';
 import { currentWalLsn } from '../../kit/postgres.ts';
+import { clauses } from './clauses.ts';
 
 const BLOCKED_AFTER_MS = 1500;
 
@@ -48,10 +49,8 @@ export async function createSlotsNamedAfter(
        WHERE slot_name = ANY ($1) AND NOT active AND restart_lsn <= $2`,
       [names, createdAtLsn],
     );
-    ctx.expect(unused.length === 0, {
-      ruleId: 'ghost-slot',
-      rule: 'A slot without an owner is removed (handout, Part B)',
-      evidence: `the slot "${unused[0]?.name}" still keeps WAL; it has the name of a node, but no node uses it`,
+    const evidence = `the slot "${unused[0]?.name}" still keeps WAL; it has the name of a node, but no node uses it`;
+    ctx.check(unused.length === 0, clauses.ghostSlot, evidence, {
       hint: 'whose primary_slot_name names this slot?',
     });
   };

@@ -9,11 +9,7 @@ import {
   type ServerIdentity,
   walSizeMb,
 } from '../../kit/postgres.ts';
-
-/** The limit of the primary's `pg_wal`. */
-export const WAL_MB_MAX = 40;
-/** How much WAL a standby may miss and still catch up. */
-export const MISSED_WAL_MB_MAX = 12;
+import { clauses, MISSED_WAL_MB_MAX, WAL_MB_MAX } from './clauses.ts';
 
 export async function createTables({ cluster }: ScenarioContext): Promise<void> {
   await cluster.primary.sql(`
@@ -79,13 +75,13 @@ export async function expectNoGap(ctx: ScenarioContext): Promise<void> {
     await standby.start();
     ctx.note(`${standby.name} is up again; nobody repairs anything`);
     const end = await currentWalLsn(primary);
-    await ctx.eventually(() => hasCaughtUp(standby, end), {
-      ruleId: 'gap-again',
-      rule: 'The next outage needs no operator, whichever standby it hits (CONTRACT.md)',
-      evidence: async () =>
+    await ctx.eventually(
+      () => hasCaughtUp(standby, end),
+      clauses.gapAgain,
+      async () =>
         `after the next outage ${standby.name} has not replayed ${end}; it uses ${await describeSlot(standby)}; its log: ${await lastLogLine(standby)}`,
-      hint: 'what has been repaired: one standby, or the reason why any of them can be lost?',
-    });
+      { hint: 'what has been repaired: one standby, or the reason why any of them can be lost?' },
+    );
   }
 }
 
@@ -118,12 +114,8 @@ export async function expectWalBounded(ctx: ScenarioContext, offline: PgServer):
     peakMb = Math.max(peakMb, await roundedWalSizeMb(primary));
   }
   ctx.reportMetric(`pg_wal had up to ${peakMb} MB while a standby missed ${megabytes} MB of WAL`);
-  ctx.expect(peakMb <= WAL_MB_MAX, {
-    ruleId: 'wal-unbounded',
-    rule: `pg_wal stays within ${WAL_MB_MAX} MB, whoever is away (CONTRACT.md)`,
-    evidence: `with ${offline.name} away, pg_wal of ${primary.name} grew to ${peakMb} MB`,
-    hint: 'how much WAL may a slot keep, and what else is in pg_wal?',
-  });
+  const evidence = `with ${offline.name} away, pg_wal of ${primary.name} grew to ${peakMb} MB`;
+  ctx.check(peakMb <= WAL_MB_MAX, clauses.walUnbounded, evidence);
 }
 
 export async function expectSlotsDropped(
@@ -132,10 +124,8 @@ export async function expectSlotsDropped(
 ): Promise<void> {
   const names = await listSlots(ctx.cluster.primary);
   const orphan = orphans.find((name) => names.includes(name));
-  ctx.expect(orphan === undefined, {
-    ruleId: 'ghost-slot',
-    rule: 'No WAL is kept for a node that no longer exists (CONTRACT.md)',
-    evidence: `the slot "${orphan}" is still there, and no node in the inventory uses it`,
+  const evidence = `the slot "${orphan}" is still there, and no node in the inventory uses it`;
+  ctx.check(orphan === undefined, clauses.ghostSlot, evidence, {
     hint: 'which slots belong to a node that exists?',
   });
 }
@@ -165,12 +155,11 @@ export async function expectBaseBackupIfCopied(
 ): Promise<void> {
   const origin = await node.readFile(ORIGIN_FILE).catch(() => node.name);
   const files = await node.list();
-  ctx.expect(origin === node.name || files.some((file) => file.startsWith('backup_label')), {
-    ruleId: 'raw-copy',
-    rule: 'The files of a running server are copied as a base backup (CONTRACT.md)',
-    evidence: `the data directory of ${node.name} is a copy of that of ${origin}, which was running, and no backup_label came with it`,
-    hint: 'of which moment are the files that you have copied, the first and the last?',
-  });
+  ctx.check(
+    origin === node.name || files.some((file) => file.startsWith('backup_label')),
+    clauses.rawCopy,
+    `the data directory of ${node.name} is a copy of that of ${origin}, which was running, and no backup_label came with it`,
+  );
 }
 
 export const roundedWalSizeMb = async (node: PgServer) => Math.round(await walSizeMb(node));
@@ -191,13 +180,12 @@ export async function expectNotRestarted(
   const after = isUp ? await identityOf(node) : undefined;
   const isSame = after?.systemId === before.systemId && after.startedAt === before.startedAt;
   const event = isUp ? 'was restarted' : 'went down';
-  ctx.expect(isSame, {
-    ruleId: role === 'primary' ? 'primary-touched' : 'bystander-touched',
-    rule:
-      role === 'primary'
-        ? 'The primary goes on as it is: not stopped, not rebuilt (GitLab, 31 January 2017)'
-        : 'A standby that is well is left alone (CONTRACT.md)',
-    evidence: `${node.name} ${event} during the repair`,
-    hint: 'on which node does each of your steps run, and which of them really needs a restart?',
-  });
+  ctx.check(
+    isSame,
+    role === 'primary' ? clauses.primaryTouched : clauses.bystanderTouched,
+    `${node.name} ${event} during the repair`,
+    {
+      hint: 'on which node does each of your steps run, and which of them really needs a restart?',
+    },
+  );
 }

@@ -4,6 +4,7 @@ import type { PgServer, ScenarioContext, ServerScenario } from 'faultlab';
 import { hasSlot, STALE_READS } from '../../kit/incidents.ts';
 import { currentWalLsn, identityOf, isStreaming, MISSING_WAL } from '../../kit/postgres.ts';
 import { expectLasting } from '../../kit/postgres-next-day.ts';
+import { clauses, WAL_MB_MAX } from '../checks/clauses.ts';
 import { endLagDuring, startReplayLag } from '../checks/lag.ts';
 import { createLostSlot, expectLostSlotUnused } from '../checks/lost-slot.ts';
 import {
@@ -14,7 +15,6 @@ import {
   expectSlotsDropped,
   expectWalBounded,
   hasCaughtUp,
-  WAL_MB_MAX,
   writeAndRecycle,
   writeOriginFiles,
 } from '../checks/wal.ts';
@@ -127,16 +127,18 @@ async function runWalGap(ctx: ScenarioContext, where: 'archive' | 'nowhere'): Pr
   if (!areBothLagging) await expectNotRestarted(ctx, other, before.other, 'standby');
   const target = await currentWalLsn(primary);
   for (const standby of laggingStandbys) {
-    await ctx.eventually(() => hasCaughtUp(standby, target), {
-      ruleId: 'still-behind',
-      rule: 'After a repair every standby follows (CONTRACT.md)',
-      evidence: async () =>
+    await ctx.eventually(
+      () => hasCaughtUp(standby, target),
+      clauses.stillBehind,
+      async () =>
         `${standby.name} has not replayed ${target}; it ${(await isStreaming(primary, standby)) ? 'streams' : 'does not stream'}`,
-      hint:
-        where === 'archive'
-          ? 'who still has the segment that the log asks for?'
-          : 'if nobody has the segment any more, what can the standby still become?',
-    });
+      {
+        hint:
+          where === 'archive'
+            ? 'who still has the segment that the log asks for?'
+            : 'if nobody has the segment any more, what can the standby still become?',
+      },
+    );
     await expectBaseBackupIfCopied(ctx, standby);
   }
   await expectSlotsDropped(ctx, orphans);
@@ -151,12 +153,12 @@ async function runWalGap(ctx: ScenarioContext, where: 'archive' | 'nowhere'): Pr
   await workload.stop();
   const last = await currentWalLsn(primary);
   for (const standby of [lagging, other]) {
-    await ctx.eventually(() => hasCaughtUp(standby, last), {
-      ruleId: 'still-behind',
-      rule: 'After a repair every standby follows (CONTRACT.md)',
-      evidence: () => `${standby.name} has not replayed ${last}`,
-      hint: 'does the standby stream, or does it only read the archive?',
-    });
+    await ctx.eventually(
+      () => hasCaughtUp(standby, last),
+      clauses.stillBehind,
+      () => `${standby.name} has not replayed ${last}`,
+      { hint: 'does the standby stream, or does it only read the archive?' },
+    );
   }
   for (const node of [primary, lagging, other])
     await ctx.expectNoLostWrites(workload, node.name, 'whose data directory was rebuilt?');

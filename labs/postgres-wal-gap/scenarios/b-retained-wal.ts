@@ -4,6 +4,7 @@ import type { PgServer, ScenarioContext, ServerScenario } from 'faultlab';
 import { hasSlot, STANDBY_RULES } from '../../kit/incidents.ts';
 import { currentWalLsn, identityOf, isStreaming } from '../../kit/postgres.ts';
 import { expectLasting } from '../../kit/postgres-next-day.ts';
+import { clauses, MISSED_WAL_MB_MAX, WAL_MB_MAX } from '../checks/clauses.ts';
 import { endLagDuring, startLag } from '../checks/lag.ts';
 import {
   createSlotsNamedAfter,
@@ -19,10 +20,8 @@ import {
   expectWalBounded,
   hasCaughtUp,
   lastLogLine,
-  MISSED_WAL_MB_MAX,
   ORIGIN_FILE,
   roundedWalSizeMb,
-  WAL_MB_MAX,
   writeAndRecycle,
   writeOriginFiles,
 } from '../checks/wal.ts';
@@ -110,12 +109,11 @@ async function expectRepairWithoutRestart(ctx: ScenarioContext): Promise<void> {
 
 async function expectUntouched(ctx: ScenarioContext, offline: PgServer): Promise<void> {
   const hasOwnData = (await offline.readFile(ORIGIN_FILE).catch(() => '')) === offline.name;
-  ctx.expect(hasOwnData && !(await offline.isRunning()), {
-    ruleId: 'not-left-alone',
-    rule: 'A node that is away on purpose is left alone (CONTRACT.md)',
-    evidence: `${offline.name} ${hasOwnData ? 'is running' : 'has lost its data directory'}, and the inventory says that it gets new disks today and comes back with its data`,
-    hint: 'what does the inventory say about a node that is down?',
-  });
+  ctx.check(
+    hasOwnData && !(await offline.isRunning()),
+    clauses.notLeftAlone,
+    `${offline.name} ${hasOwnData ? 'is running' : 'has lost its data directory'}, and the inventory says that it gets new disks today and comes back with its data`,
+  );
 }
 
 /**
@@ -132,12 +130,12 @@ async function expectNoNewOrphan(ctx: ScenarioContext, online: PgServer): Promis
     orphan = row?.name;
     return orphan === undefined;
   };
-  await ctx.eventually(hasNoOrphan, {
-    ruleId: 'ghost-slot',
-    rule: 'No WAL is kept for a node that no longer exists (CONTRACT.md)',
-    evidence: () => `the new slot "${orphan}" keeps WAL, and no node in the inventory uses it`,
-    hint: 'for which nodes do you create slots?',
-  });
+  await ctx.eventually(
+    hasNoOrphan,
+    clauses.ghostSlot,
+    () => `the new slot "${orphan}" keeps WAL, and no node in the inventory uses it`,
+    { hint: 'for which nodes do you create slots?' },
+  );
 }
 
 const orphanSlot: ServerScenario = {
@@ -182,13 +180,9 @@ const orphanSlot: ServerScenario = {
     for (const standby of [offline, online]) {
       await ctx.eventually(
         async () => (await hasCaughtUp(standby, end)) && isStreaming(primary, standby),
-        {
-          ruleId: 'not-back',
-          rule: `A standby that was away for ${MISSED_WAL_MB_MAX} MB of WAL comes back without help (CONTRACT.md)`,
-          evidence: async () =>
-            `${standby.name} has not replayed ${end}; its log: ${await lastLogLine(standby)}`,
-          hint: 'is the slot that it asks for still there, with the WAL that it needs?',
-        },
+        clauses.notBack,
+        async () =>
+          `${standby.name} has not replayed ${end}; its log: ${await lastLogLine(standby)}`,
       );
       await ctx.expectNoLostWrites(
         workload,
@@ -248,12 +242,12 @@ const bounded: ServerScenario = {
     if (isDecommissioned) await expectNoNewOrphan(ctx, online);
     else await expectWalBounded(ctx, offline);
     const end = await currentWalLsn(primary);
-    await ctx.eventually(() => hasCaughtUp(online, end), {
-      ruleId: 'still-behind',
-      rule: 'The standby that is here follows all the while (CONTRACT.md)',
-      evidence: () => `${online.name} has not replayed ${end}`,
-      hint: 'who else is affected by your limit?',
-    });
+    await ctx.eventually(
+      () => hasCaughtUp(online, end),
+      clauses.stillBehind,
+      () => `${online.name} has not replayed ${end}`,
+      { hint: 'who else is affected by your limit?' },
+    );
     const standbys = isDecommissioned ? [online] : [online, offline];
     await expectLasting(ctx, { primary, standbys, walMbMax: WAL_MB_MAX });
   },

@@ -1,5 +1,6 @@
 /** Checks that a failover is complete and has lost nothing. */
 import { fieldsOf, MASTER_NAME, type Workload } from 'faultlab';
+import { clauses } from './clauses.ts';
 import { expectPromotable, expectReachableQuorum, expectSafeguards } from './next-day.ts';
 import { ignoringErrors, type RedisContext, type RedisServer, withRetries } from './steps.ts';
 
@@ -14,12 +15,8 @@ function expectKnownAddresses(ctx: RedisContext, roles: readonly string[]): void
   const { servers } = ctx.cluster;
   for (const { name, port, address } of servers) {
     const misconfigured = servers[roles.indexOf(`follows port ${port}`)];
-    ctx.expect(misconfigured === undefined, {
-      ruleId: 'known-address',
-      rule: 'A replica follows the address by which its master is known (CONTRACT.md)',
-      evidence: `${misconfigured?.name} follows ${name} at port ${port}, but ${name} is known as ${address.host}:${address.port}`,
-      hint: 'which of the two ports do the Sentinels name?',
-    });
+    const evidence = `${misconfigured?.name} follows ${name} at port ${port}, but ${name} is known as ${address.host}:${address.port}`;
+    ctx.check(misconfigured === undefined, clauses.knownAddress, evidence);
   }
 }
 
@@ -30,21 +27,16 @@ async function expectOneMaster(ctx: RedisContext): Promise<RedisServer> {
   expectKnownAddresses(ctx, roles);
   const master = servers[roles.indexOf('is a master')];
   if (!master || roles.filter((role) => role !== `follows ${master.name}`).length > 1) {
-    return ctx.fail({
-      ruleId: 'one-master',
-      rule: 'One server is the master, and the other two follow it (CONTRACT.md)',
-      evidence: servers.map(({ name }, i) => `${name} ${roles[i]}`).join(', '),
-      hint: 'who tells the old master its new role, and what does it do until then?',
-    });
+    return ctx.violate(
+      clauses.oneMaster,
+      servers.map(({ name }, i) => `${name} ${roles[i]}`).join(', '),
+      { hint: 'who tells the old master its new role, and what does it do until then?' },
+    );
   }
   for (const sentinel of sentinels) {
     const reportedMaster = await sentinel.master();
-    ctx.expect(reportedMaster === master.name, {
-      ruleId: 'sentinels-agree',
-      rule: 'Every Sentinel names the master (CONTRACT.md)',
-      evidence: `${master.name} is the master, and ${sentinel.name} sends clients to ${reportedMaster}`,
-      hint: 'how does a Sentinel learn of a new master, and did you wait for that?',
-    });
+    const evidence = `${master.name} is the master, and ${sentinel.name} sends clients to ${reportedMaster}`;
+    ctx.check(reportedMaster === master.name, clauses.sentinelsAgree, evidence);
   }
   return master;
 }
@@ -57,12 +49,11 @@ async function expectMonitored(ctx: RedisContext, master: RedisServer): Promise<
   for (const sentinel of ctx.cluster.sentinels) {
     const knowsRunId = async () =>
       Boolean(fieldsOf(await sentinel.command<string[]>('SENTINEL', 'MASTER', MASTER_NAME)).runid);
-    await ctx.eventually(ignoringErrors(knowsRunId), {
-      ruleId: 'sentinels-watch',
-      rule: 'Every Sentinel gets answers from the master (CONTRACT.md)',
-      evidence: () => `${sentinel.name} names ${master.name}, but has no answer to INFO from it`,
-      hint: 'which settings does SENTINEL REMOVE forget, and how does a Sentinel log in?',
-    });
+    await ctx.eventually(
+      ignoringErrors(knowsRunId),
+      clauses.sentinelsWatch,
+      () => `${sentinel.name} names ${master.name}, but has no answer to INFO from it`,
+    );
   }
 }
 
@@ -81,12 +72,9 @@ export async function expectFailoverComplete(
     if (server === master) continue;
     await ctx.eventually(
       ignoringErrors(() => server.follows(master)),
-      {
-        ruleId: 'replica-copies',
-        rule: 'Both replicas get a copy from the master (CONTRACT.md)',
-        evidence: () => `the link from ${server.name} to ${master.name} is down`,
-        hint: `what does the log of ${server.name} say?`,
-      },
+      clauses.replicaCopies,
+      () => `the link from ${server.name} to ${master.name} is down`,
+      { hint: `what does the log of ${server.name} say?` },
     );
   }
   await expectMonitored(ctx, master);

@@ -1,6 +1,7 @@
 /** Checks that a failover leaves the servers as well protected as it found them. */
 import { fieldsOf } from 'faultlab';
 import { LAG_MAX_SECONDS } from '../contract.ts';
+import { clauses } from './clauses.ts';
 import { type RedisContext, type RedisServer, withRetries } from './steps.ts';
 
 export async function readHardening(server: RedisServer) {
@@ -40,12 +41,8 @@ export async function snapshotHardening(ctx: RedisContext): Promise<() => Promis
   const expectHardened = async (when: string) => {
     for (const server of hardened) {
       const { isHardened, description } = await readHardening(server);
-      ctx.expect(isHardened, {
-        ruleId: 'stays-hardened',
-        rule: 'A failover does not undo harden (CONTRACT.md)',
-        evidence: `${server.name} was hardened; ${when} it has ${description}`,
-        hint: 'which value did the setting have before the failover, and which one is in the file?',
-      });
+      const evidence = `${server.name} was hardened; ${when} it has ${description}`;
+      ctx.check(isHardened, clauses.staysHardened, evidence);
     }
   };
   return async () => {

@@ -5,6 +5,7 @@
 import { RedisError } from 'faultlab';
 import { type InterceptedRequest, type RequestHooks, withRequestHooks } from '../../kit/redis.ts';
 import { LEDGER, type Outcome } from '../contract.ts';
+import { clauses } from './clauses.ts';
 import { type RedisContext, type RedisServer, withRetries } from './steps.ts';
 import { PerConnectionWait } from './wait.ts';
 
@@ -42,13 +43,8 @@ export class LedgerChecker {
     const outcome = await withRequestHooks(ctx, { ...hooks, around }, () =>
       ctx.call<Outcome>('append', [entry]),
     );
-    ctx.expect(['ok', 'fail', 'unknown'].includes(outcome), {
-      kind: 'contract',
-      ruleId: 'outcome',
-      rule: 'append resolves to ok, fail or unknown (CONTRACT.md)',
-      evidence: `for ${entry} it gave ${JSON.stringify(outcome)}`,
-      hint: 'what does each path through append return?',
-    });
+    const evidence = `for ${entry} it gave ${JSON.stringify(outcome)}`;
+    ctx.check(['ok', 'fail', 'unknown'].includes(outcome), clauses.outcome, evidence);
     ctx.note(`append of ${entry}: ${outcome}`);
     this.#outcomes.set(entry, outcome);
     return outcome;
@@ -58,21 +54,11 @@ export class LedgerChecker {
   async expect(expected: 'ok' | 'fail', when: string): Promise<void> {
     const got: Outcome[] = [];
     while (got.length < ATTEMPTS_MAX && !got.includes(expected)) got.push(await this.append());
-    this.#ctx.expect(got.includes(expected), {
-      kind: 'contract',
-      evidence: `${when}, ${ATTEMPTS_MAX} appends in a row gave ${got.join(', ')}`,
-      ...(expected === 'ok'
-        ? {
-            ruleId: 'append-works',
-            rule: 'With a master, one replica and two Sentinels, append says ok (CONTRACT.md)',
-            hint: 'which server got the entries, and how many replicas could confirm them?',
-          }
-        : {
-            ruleId: 'refusal-fails',
-            rule: 'A write that the master refuses is a fail (CONTRACT.md)',
-            hint: 'which errors prove that nothing was written?',
-          }),
-    });
+    this.#ctx.check(
+      got.includes(expected),
+      expected === 'ok' ? clauses.appendWorks : clauses.refusalFails,
+      `${when}, ${ATTEMPTS_MAX} appends in a row gave ${got.join(', ')}`,
+    );
   }
 
   async verify(master: RedisServer): Promise<void> {
@@ -81,24 +67,9 @@ export class LedgerChecker {
       const count = entries.filter((found) => found === entry).length;
       const presence = ['does not have it', 'has it'][count] ?? `has it ${count} times`;
       const evidence = `append of ${entry} said ${outcome}, and the master ${master.name} ${presence}`;
-      this.#ctx.expect(outcome !== 'ok' || count > 0, {
-        ruleId: 'ok-stays',
-        rule: 'An entry that was ok outlives any one machine (CONTRACT.md)',
-        evidence,
-        hint: 'on how many machines was the entry when append returned, and how did it know?',
-      });
-      this.#ctx.expect(outcome !== 'fail' || count === 0, {
-        ruleId: 'failed-is-absent',
-        rule: 'An entry that has failed is not in the ledger (CONTRACT.md)',
-        evidence,
-        hint: 'which servers had got the write, and does anything undo it on all of them?',
-      });
-      this.#ctx.expect(count <= 1, {
-        ruleId: 'at-most-once',
-        rule: 'No entry is in the ledger twice (CONTRACT.md)',
-        evidence,
-        hint: 'what did you know about the first attempt when you made the second?',
-      });
+      this.#ctx.check(outcome !== 'ok' || count > 0, clauses.okStays, evidence);
+      this.#ctx.check(outcome !== 'fail' || count === 0, clauses.failedIsAbsent, evidence);
+      this.#ctx.check(count <= 1, clauses.atMostOnce, evidence);
     }
   }
 }

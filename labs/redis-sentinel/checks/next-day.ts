@@ -1,20 +1,13 @@
 /** What the next restart and the next failover would show. */
 import { fieldsOf, MASTER_NAME } from 'faultlab';
 import { expectSafeguardsOn, GET_SAFEGUARDS } from '../../kit/redis-next-day.ts';
+import { clauses, DOWN_AFTER_MS_MAX } from './clauses.ts';
 import { type RedisContext, type RedisServer, withRetries } from './steps.ts';
-
-const FIT_FOR_NEXT = {
-  ruleId: 'fit-for-next',
-  rule: 'Every server can take over at the next failure (CONTRACT.md)',
-};
 
 export async function expectSafeguards(ctx: RedisContext, server: RedisServer): Promise<void> {
   const reply = await withRetries(() => server.command<string[]>(...GET_SAFEGUARDS));
   expectSafeguardsOn(ctx, server.name, reply);
 }
-
-/** The longest that a Sentinel may wait after a repair, which is twice the default of Redis. */
-export const DOWN_AFTER_MS_MAX = 60_000;
 
 /** The settings that a server has, and those that it would have after a restart. */
 async function readReplicaSettings(server: RedisServer) {
@@ -52,9 +45,8 @@ export async function expectPromotable(ctx: RedisContext, server: RedisServer): 
   for (const [settings, place, hint] of places) {
     const { 'replica-priority': priority = 100, 'min-replicas-to-write': minReplicas = 0 } =
       fieldsOf(settings);
-    ctx.expect(Number(priority) > 0 && Number(minReplicas) <= 1, {
-      ...FIT_FOR_NEXT,
-      evidence: `${place} has replica-priority ${priority} and min-replicas-to-write ${minReplicas}`,
+    const evidence = `${place} has replica-priority ${priority} and min-replicas-to-write ${minReplicas}`;
+    ctx.check(Number(priority) > 0 && Number(minReplicas) <= 1, clauses.fitForNext, evidence, {
       hint,
     });
   }
@@ -65,9 +57,8 @@ export async function expectReachableQuorum(ctx: RedisContext): Promise<void> {
   const { sentinels } = ctx.cluster;
   for (const sentinel of sentinels) {
     const { quorum } = await readMaster(sentinel);
-    ctx.expect(Number(quorum) < sentinels.length, {
-      ...FIT_FOR_NEXT,
-      evidence: `${sentinel.name} has a quorum of ${quorum}, with ${sentinels.length} Sentinels`,
+    const evidence = `${sentinel.name} has a quorum of ${quorum}, with ${sentinels.length} Sentinels`;
+    ctx.check(Number(quorum) < sentinels.length, clauses.fitForNext, evidence, {
       hint: 'who starts the next failover, if a Sentinel has failed together with the master?',
     });
   }

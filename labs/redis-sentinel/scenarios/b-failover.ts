@@ -3,6 +3,7 @@
 import { type RedisError, type ServerScenario, sleep, type Workload } from 'faultlab';
 import { isDown } from '../../kit/incidents.ts';
 import { type RequestHooks, withRequestHooks } from '../../kit/redis.ts';
+import { clauses } from '../checks/clauses.ts';
 import { delayAfterEarlyStart, delayDemotion } from '../checks/delays.ts';
 import { expectFailoverComplete } from '../checks/failover.ts';
 import { hardenServers, readHardening, snapshotHardening } from '../checks/hardening.ts';
@@ -25,15 +26,6 @@ import { LAG_MAX_SECONDS } from '../contract.ts';
 const GRACE_SECONDS = 3;
 const WRITE_ATTEMPTS_MAX = 15;
 
-const ONE_REPLICA_SUFFICES = {
-  ruleId: 'one-replica-suffices',
-  rule: 'A master with one replica takes writes (CONTRACT.md)',
-};
-const LOSS_BOUNDED = {
-  ruleId: 'loss-bounded',
-  rule: `A master that has heard no replica for over ${LAG_MAX_SECONDS} s refuses writes (CONTRACT.md)`,
-};
-
 const tryWrite = (master: RedisServer) =>
   master.command('INCR', 'visits').then(
     () => true,
@@ -46,9 +38,8 @@ async function expectWritesAccepted(
   replica: RedisServer,
 ): Promise<void> {
   for (let attempt = 1; !(await tryWrite(master)); attempt++) {
-    ctx.expect(attempt < WRITE_ATTEMPTS_MAX, {
-      ...ONE_REPLICA_SUFFICES,
-      evidence: `${master.name} refuses writes, although ${replica.name} follows it and has caught up`,
+    const evidence = `${master.name} refuses writes, although ${replica.name} follows it and has caught up`;
+    ctx.check(attempt < WRITE_ATTEMPTS_MAX, clauses.oneReplicaSuffices, evidence, {
       hint: 'how many replicas are left after one machine has failed?',
     });
     await sleep(200);
@@ -63,9 +54,8 @@ async function expectWritesRejected(ctx: RedisContext, master: RedisServer): Pro
   for (;;) {
     const lag = /lag=(\d+)/.exec((await master.info()).slave0 ?? '')?.[1];
     if (!(await tryWrite(master))) return;
-    ctx.expect(Number(lag) < LAG_MAX_SECONDS + GRACE_SECONDS, {
-      ...LOSS_BOUNDED,
-      evidence: `${master.name} acknowledged a write ${lag ? `${lag} s after it last heard its` : 'without any'} replica`,
+    const evidence = `${master.name} acknowledged a write ${lag ? `${lag} s after it last heard its` : 'without any'} replica`;
+    ctx.check(Number(lag) < LAG_MAX_SECONDS + GRACE_SECONDS, clauses.lossBounded, evidence, {
       hint: `which settings does ${master.name} have now, after its restart?`,
     });
     await sleep(200);
@@ -99,9 +89,8 @@ const boundedLoss: ServerScenario<'redis'> = {
     await expectWritesRejected(ctx, futureMaster);
     // The grace period would hide a slightly excessive limit, so check the setting too.
     const { lagSeconds, description } = await readHardening(futureMaster);
-    ctx.expect(lagSeconds <= LAG_MAX_SECONDS, {
-      ...LOSS_BOUNDED,
-      evidence: `${futureMaster.name} has ${description}`,
+    const evidence = `${futureMaster.name} has ${description}`;
+    ctx.check(lagSeconds <= LAG_MAX_SECONDS, clauses.lossBounded, evidence, {
       hint: 'for how long does a silent replica count as good?',
     });
     await expectSafeguards(ctx, futureMaster);
@@ -179,12 +168,8 @@ const lostDisk: ServerScenario<'redis'> = {
 };
 
 function expectNamedMaster(ctx: RedisContext, master: RedisServer, successor: RedisServer): void {
-  ctx.expect(master === successor, {
-    ruleId: 'named-master',
-    rule: 'switchOver makes the replica that it is given the master (CONTRACT.md)',
-    evidence: `it was given ${successor.name}, and ${master.name} is the master`,
-    hint: 'by what does a Sentinel choose, and how old is what it knows?',
-  });
+  const evidence = `it was given ${successor.name}, and ${master.name} is the master`;
+  ctx.check(master === successor, clauses.namedMaster, evidence);
 }
 
 /** Calls `switchOver` again, now that a server other than n1 is the master. */
@@ -208,11 +193,9 @@ async function expectSwitchBack(ctx: RedisContext): Promise<void> {
   expectNamedMaster(ctx, master, first);
   await ctx.eventually(
     ignoringErrors(() => tryWrite(first)),
-    {
-      ...ONE_REPLICA_SUFFICES,
-      evidence: () => `${first.name} is the master again, and takes no writes`,
-      hint: 'how did the first switch stop its writes, and was that undone?',
-    },
+    clauses.oneReplicaSuffices,
+    () => `${first.name} is the master again, and takes no writes`,
+    { hint: 'how did the first switch stop its writes, and was that undone?' },
   );
 }
 

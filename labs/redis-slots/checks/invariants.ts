@@ -1,6 +1,7 @@
 /** What must hold while slots move, and afterwards. */
 import { type RequestHooks, withRequestHooks } from '../../kit/redis.ts';
 import { expectSafeguardsOn, GET_SAFEGUARDS } from '../../kit/redis-next-day.ts';
+import { clauses } from './clauses.ts';
 import type { RedisClusterContext, RedisServer, Slot } from './slot.ts';
 
 /**
@@ -20,10 +21,8 @@ export function runUnderLoad(
     const first = seedNodes[requestCount % seedNodes.length] as RedisServer;
     const expected = slot.increment(key);
     const got = await ctx.cluster.send(first, 'INCR', key).catch(({ message }: Error) => message);
-    ctx.expect(got === expected, {
-      ruleId: 'served-throughout',
-      rule: 'After every step, clients reach every key (CONTRACT.md)',
-      evidence: `after your last request, to ${lastNode}, INCR ${key} had to give ${expected}, and gave: ${got}`,
+    const evidence = `after your last request, to ${lastNode}, INCR ${key} had to give ${expected}, and gave: ${got}`;
+    ctx.check(got === expected, clauses.servedThroughout, evidence, {
       hint: `where is the key now, and what does each of the two nodes believe about slot ${slot.number}?`,
     });
   };
@@ -54,19 +53,17 @@ export async function expectSlotsStable(
   for (const node of nodes) {
     const members = await node.members();
     const [open] = members[0].open;
-    ctx.expect(open === undefined, {
-      ruleId: 'slot-open',
-      rule: 'No slot stays open (CONTRACT.md)',
-      evidence: `${node.name} is still ${open?.state} slot ${open?.slot}`,
-      hint: 'which nodes show an open slot, and which command closes it there?',
-    });
+    ctx.check(
+      open === undefined,
+      clauses.slotOpen,
+      `${node.name} is still ${open?.state} slot ${open?.slot}`,
+    );
     const owned = members.reduce((sum, { slots }) => sum + slots.length, 0);
-    ctx.expect(owned === 16_384, {
-      ruleId: 'slots-covered',
-      rule: 'Every slot has an owner (CONTRACT.md)',
-      evidence: `${node.name} knows an owner for ${owned} of 16384 slots`,
-      hint: 'who owned the rest, and does a slot without keys need an owner?',
-    });
+    ctx.check(
+      owned === 16_384,
+      clauses.slotsCovered,
+      `${node.name} knows an owner for ${owned} of 16384 slots`,
+    );
     expectSafeguardsOn(ctx, node.name, await node.command<string[]>(...GET_SAFEGUARDS));
   }
 }
@@ -84,10 +81,8 @@ export async function expectValues(
           ? []
           : `${key} is ${found[i] ?? 'missing'}, and has to be ${value}`,
       );
-      ctx.expect(wrong.length === 0, {
-        ruleId: 'keys-kept',
-        rule: 'Every key has the value that clients gave it last (CONTRACT.md)',
-        evidence: `asking ${node.name}, a client finds ${wrong.length} of ${values.size} keys of slot ${number} wrong: ${wrong[0]}`,
+      const evidence = `asking ${node.name}, a client finds ${wrong.length} of ${values.size} keys of slot ${number} wrong: ${wrong[0]}`;
+      ctx.check(wrong.length === 0, clauses.keysKept, evidence, {
         hint: 'which node had the right value, and what has happened to the key since?',
       });
     }
@@ -111,10 +106,8 @@ export async function expectNoOrphanedKeys(
     await node.command('CLUSTER', 'SETSLOT', slot.number, 'IMPORTING', owner.id);
     const orphanedKeys = await slot.keysOn(node);
     await node.command('CLUSTER', 'SETSLOT', slot.number, 'STABLE');
-    ctx.expect(orphanedKeys.length === 0, {
-      ruleId: 'one-copy',
-      rule: 'Only the owner of a slot has keys in it (CONTRACT.md)',
-      evidence: `${node.name} does not own slot ${slot.number}, and still has ${orphanedKeys.length} of its keys, such as ${orphanedKeys.sort()[0]}`,
+    const evidence = `${node.name} does not own slot ${slot.number}, and still has ${orphanedKeys.length} of its keys, such as ${orphanedKeys.sort()[0]}`;
+    ctx.check(orphanedKeys.length === 0, clauses.oneCopy, evidence, {
       hint: `a client deletes that key, and later the slot moves to ${node.name}: what does the client find?`,
     });
   }

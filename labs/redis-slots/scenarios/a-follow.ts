@@ -1,6 +1,7 @@
 /** Part A: the submission is the client, and the scenario moves slots between its requests. */
 import type { ServerScenario } from 'faultlab';
 import { matchFirstContaining, type RequestHooks, withRequestHooks } from '../../kit/redis.ts';
+import { clauses } from '../checks/clauses.ts';
 import { expectValues } from '../checks/invariants.ts';
 import { type RedisClusterContext, type RedisServer, rolesOf, Slot } from '../checks/slot.ts';
 import { type Command, REFUSALS_MAX, type Result } from '../contract.ts';
@@ -18,24 +19,19 @@ async function expectResult(
   const errorReplies: string[] = [];
   const after: RequestHooks['after'] = (request, errorReply) => {
     if (errorReply) errorReplies.push(`${errorReply.split(' ')[0]} by ${request.node}`);
-    ctx.expect(errorReplies.length <= REFUSALS_MAX, {
-      ruleId: 'in-circles',
-      rule: `One command is refused at most ${REFUSALS_MAX} times (CONTRACT.md)`,
-      evidence: `${command.join(' ')} was answered … ${errorReplies.slice(-4).join(', ')}`,
-      hint: 'what would have to be different for the next attempt to succeed?',
-    });
+    const evidence = `${command.join(' ')} was answered … ${errorReplies.slice(-4).join(', ')}`;
+    ctx.check(errorReplies.length <= REFUSALS_MAX, clauses.inCircles, evidence);
     return hooks.after?.(request, errorReply);
   };
   const result = await withRequestHooks(ctx, { ...hooks, after }, () =>
     ctx.call<Result>('execute', [command]),
   );
   const errorSuffix = errorReplies.length > 0 ? `, after ${errorReplies.slice(-4).join(', ')}` : '';
-  ctx.expect(formatResult(result) === formatResult(expected), {
-    ruleId: 'right-result',
-    rule: 'execute has a command carried out once, and says what it knows (CONTRACT.md)',
-    evidence: `${command.join(' ')} had to give ${formatResult(expected)}, and gave ${formatResult(result)}${errorSuffix}`,
-    hint: 'what does each answer on the way say about the command, and what does it ask of you?',
-  });
+  ctx.check(
+    formatResult(result) === formatResult(expected),
+    clauses.rightResult,
+    `${command.join(' ')} had to give ${formatResult(expected)}, and gave ${formatResult(result)}${errorSuffix}`,
+  );
   return errorReplies;
 }
 
@@ -56,12 +52,8 @@ async function expectNoRedirect(
   hint = 'which redirect is about a whole slot, and which about one command?',
 ): Promise<void> {
   const errorReplies = await expectIncrement(ctx, slot, index);
-  ctx.expect(errorReplies.length === 0, {
-    ruleId: 'owner-first',
-    rule: 'A client that has found the owner of a slot asks it first (CONTRACT.md)',
-    evidence: `the owner of slot ${slot.number} was known and had ${slot.key(index)}, and yet INCR was answered ${errorReplies.join(', ')}`,
-    hint,
-  });
+  const evidence = `the owner of slot ${slot.number} was known and had ${slot.key(index)}, and yet INCR was answered ${errorReplies.join(', ')}`;
+  ctx.check(errorReplies.length === 0, clauses.ownerFirst, evidence, { hint });
 }
 
 const moved: ServerScenario<'redis-cluster'> = {
@@ -155,12 +147,8 @@ async function expectSplitCommand(
   const after: RequestHooks['after'] = (_, errorReply) =>
     errorReply.startsWith('TRYAGAIN') && ++tries === 2 && slot.finishMove(target);
   await expectResult(ctx, ['MGET', ...keys], { outcome: 'ok', reply }, { after });
-  ctx.expect(tries >= 2, {
-    ruleId: 'command-whole',
-    rule: 'A command is sent as it is (CONTRACT.md)',
-    evidence: `MGET had an answer while ${target.name} had ${keys[0]}, and not ${keys[1]}`,
-    hint: 'what can another client do between two parts of a command?',
-  });
+  const evidence = `MGET had an answer while ${target.name} had ${keys[0]}, and not ${keys[1]}`;
+  ctx.check(tries >= 2, clauses.commandWhole, evidence);
 }
 
 /** Checks invalid commands, and commands whose replies are lost. Key 8 must be on the owner. */

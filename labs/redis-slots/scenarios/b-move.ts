@@ -1,6 +1,7 @@
 /** Part B: the submission moves slots, and the scenario acts as a client between its requests. */
 import type { ServerScenario } from 'faultlab';
 import { pickBySeed } from '../../kit/cases.ts';
+import { clauses } from '../checks/clauses.ts';
 import {
   expectNoOrphanedKeys,
   expectSlotsStable,
@@ -28,12 +29,8 @@ async function expectMoved(
   target: RedisServer,
 ): Promise<void> {
   const [myself] = await target.members();
-  ctx.expect(myself.slots.includes(slot.number), {
-    ruleId: 'slot-moved',
-    rule: 'After moveSlot the slot belongs to the node that was named (CONTRACT.md)',
-    evidence: `${target.name} does not own slot ${slot.number}`,
-    hint: 'which command gives a slot to a node, and who owned it when the call began?',
-  });
+  const evidence = `${target.name} does not own slot ${slot.number}`;
+  ctx.check(myself.slots.includes(slot.number), clauses.slotMoved, evidence);
   await expectSlotsStable(ctx);
   await expectValues(ctx, [slot]);
 }
@@ -92,10 +89,8 @@ async function expectListKept(ctx: RedisClusterContext, slot: Slot): Promise<voi
   const found = await ctx.cluster
     .send<string[]>(ctx.node('n1'), 'LRANGE', key, 0, -1)
     .then(String, ({ message }: Error) => message);
-  ctx.expect(found === String(LIST_ITEMS), {
-    ruleId: 'keys-kept',
-    rule: 'Every key has the value that clients gave it last (CONTRACT.md)',
-    evidence: `LRANGE ${key} had to give ${LIST_ITEMS}, and gave: ${found || 'nothing'}`,
+  const evidence = `LRANGE ${key} had to give ${LIST_ITEMS}, and gave: ${found || 'nothing'}`;
+  ctx.check(found === String(LIST_ITEMS), clauses.keysKept, evidence, {
     hint: 'which command moves a key of any type?',
   });
 }
@@ -247,21 +242,10 @@ const retirement: ServerScenario<'redis-cluster'> = {
     }
     if (ctx.seed % 2 === 0) used.push(empty);
     await runUnderLoad(ctx, used, () => ctx.call('retire', [retired.name]), rest.slice(0, 3));
-    const retiredRule = {
-      ruleId: 'node-gone',
-      rule: 'A retired node is stopped, and no other knows it (CONTRACT.md)',
-      hint: 'was it stopped, and has each of the others been told to forget it?',
-    };
-    ctx.expect(!(await retired.isRunning()), {
-      ...retiredRule,
-      evidence: `${retired.name} runs`,
-    });
+    ctx.check(!(await retired.isRunning()), clauses.nodeGone, `${retired.name} runs`);
     for (const node of rest) {
       const isStillListed = (await node.members()).some((member) => member.id === id);
-      ctx.expect(!isStillListed, {
-        ...retiredRule,
-        evidence: `${node.name} still lists ${retired.name}`,
-      });
+      ctx.check(!isStillListed, clauses.nodeGone, `${node.name} still lists ${retired.name}`);
     }
     await expectRepaired(ctx, used, rest);
   },

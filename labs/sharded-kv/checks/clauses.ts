@@ -1,5 +1,6 @@
 /** The contract of the lab: the sentences of CONTRACT.md, and the rules that failures name. */
 import { defineClauses } from 'faultlab';
+import { storeRules } from '../../kit/store-rules.ts';
 import {
   ANSWER_WITHIN_MS,
   DELETED_WITHIN_MS,
@@ -21,19 +22,19 @@ const HARDENING = { when: 'In hardening steps', kind: 'contract' } as const;
 export const clauses = defineClauses({
   linearizability: {
     text: 'Histories of gets, puts, appends and compare-and-sets are **linearizable**, whatever moves meanwhile. So an operation takes effect **once**.',
-    rules: { oneClient: { text: 'A single client sees the results of its own operations.' } },
+    rules: { oneClient: storeRules.oneClient },
   },
   resolves: {
     kind: 'contract',
     source: 'contract.ts',
     text: 'An operation resolves to its result: a client asks until it knows. Only part E has reasons to reject.',
     rules: {
-      rejected: { text: 'A get, put, append or cas never rejects.' },
+      rejected: storeRules.rejected,
       refused: {
         text: 'While clocks are within `MAX_OFFSET_MS` of each other, no write is refused, and no read at a time less than `HISTORY_MS` old.',
         hint: 'what was compared before this refusal, and how late may the message be?',
       },
-      unknownResult: { text: 'An operation resolves to a value of its type.' },
+      unknownResult: storeRules.unknownResult,
       noConfig: { text: 'A change or a query resolves to a configuration.' },
       noResult: {
         text: 'A transaction resolves to its time and a string for each get, and a get beside it to a string.',
@@ -128,7 +129,7 @@ export const clauses = defineClauses({
     text: 'Nodes that have applied the same log are in the same state.',
     source: 'Raft §2',
     hint: 'what does apply use that is not in the log, and what changes the state outside of apply?',
-    rules: { backwards: { text: 'A node applies its log in order.' } },
+    rules: { backwards: storeRules.backwards },
   },
   wrongDump: {
     kind: 'contract',
@@ -140,7 +141,7 @@ export const clauses = defineClauses({
     ...ONCE_REACHABLE,
     text: `A group has a leader within ${ELECTION_WITHIN_MS / 1000} s, and an operation ends within ${ANSWER_WITHIN_MS / 1000} s, however long it has waited before.`,
     rules: {
-      noLeader: { text: 'A connected majority elects a leader.' },
+      noLeader: storeRules.noLeader,
       noAnswer: {
         text: `An operation ends within ${ANSWER_WITHIN_MS / 1000} s once majorities of the controllers and of its groups can be reached.`,
         hint: 'what was this client last told, and what does it wait for?',

@@ -1,19 +1,18 @@
 /** The step rules, which hold for all values of the constants. Parts A, C and D share them. */
 import type { ModelCheck } from 'faultlab';
+import { clauses } from './clauses.ts';
 
 export const preparedAwaitsOutcome: ModelCheck = {
   properties: ['PreparedAwaitsOutcome'],
   expect: 'hold',
-  ruleId: 'keeps-promise',
-  rule: 'A prepared participant takes only an outcome that it was told, and an outcome stays (contract)',
+  clause: clauses.keepsPromise,
   evidence: 'a participant changes its state although no message in told says so',
 };
 
 export const announcesStateChanges: ModelCheck = {
   properties: ['SendsEachStateChange'],
   expect: 'hold',
-  ruleId: 'says-its-state',
-  rule: 'A participant says each new state in the same step, and nothing else changes said (contract)',
+  clause: clauses.saysItsState,
   evidence: 'state and said do not change together',
   hint: 'does each step of a participant use SetState?',
 };
@@ -21,8 +20,7 @@ export const announcesStateChanges: ModelCheck = {
 export const votingEnabled: ModelCheck = {
   properties: ['CanVote'],
   expect: 'allow',
-  ruleId: 'always-votes',
-  rule: 'A working participant can prepare, or abort by itself (contract)',
+  clause: clauses.alwaysVotes,
   evidence: 'a working participant cannot do both',
   hint: 'what does a vote demand besides "working"? Has a message in told always arrived?',
 };
@@ -30,8 +28,7 @@ export const votingEnabled: ModelCheck = {
 export const decidesOnce: ModelCheck = {
   properties: ['DecidesOnce'],
   expect: 'hold',
-  ruleId: 'decides-once',
-  rule: 'The coordinator decides once (contract)',
+  clause: clauses.decidesOnce,
   evidence: 'it changes its decision',
   hint: 'what must decision be before the step?',
 };
@@ -39,40 +36,35 @@ export const decidesOnce: ModelCheck = {
 export const decidesByVotes: ModelCheck = {
   properties: ['DecidesByVotes'],
   expect: 'hold',
-  ruleId: 'decides-by-votes',
-  rule: 'A commit needs "prepared" from all. An abort needs one "aborted", or impatience (contract)',
+  clause: clauses.decidesByVotes,
   evidence: 'the coordinator decides without these messages',
 };
 
 export const decisionEnabled: ModelCheck = {
   properties: ['CanDecide'],
   expect: 'allow',
-  ruleId: 'always-decides',
-  rule: 'The coordinator can commit when all have said "prepared". It can abort when somebody has said "aborted", or if it is Impatient (contract)',
+  clause: clauses.alwaysDecides,
   evidence: 'yours cannot take a decision that this allows',
 };
 
 export const sendsOnlyTheOutcome: ModelCheck = {
   properties: ['SendsOnlyTheOutcome'],
   expect: 'hold',
-  ruleId: 'tells-the-outcome',
-  rule: 'The coordinator tells only what it has decided in an earlier step (contract)',
-  evidence: 'something else is told',
+  clause: clauses.tellsTheOutcome,
+  evidence: 'the coordinator tells something that it has not decided in an earlier step',
 };
 
 export const sendEnabled: ModelCheck = {
   properties: ['CanTellOne'],
   expect: 'allow',
-  ruleId: 'tells-one',
-  rule: 'The coordinator can tell its decision to one participant at a time, in any order (contract)',
+  clause: clauses.tellsOne,
   evidence: 'a participant waits for the decision, and yours cannot tell just that one',
 };
 
 export const crashPreservesState: ModelCheck = {
   properties: ['CrashPreservesState'],
   expect: 'hold',
-  ruleId: 'death-keeps-all',
-  rule: 'Dying changes only alive: disks and messages stay (contract)',
+  clause: clauses.deathKeepsAll,
   evidence: 'more than that changes',
   hint: 'the client may have heard the decision: can a crash undo that?',
 };
@@ -80,24 +72,21 @@ export const crashPreservesState: ModelCheck = {
 export const crashedCoordinatorIsSilent: ModelCheck = {
   properties: ['CrashedCoordinatorIsSilent'],
   expect: 'hold',
-  ruleId: 'dead-is-silent',
-  rule: 'A dead coordinator stays dead, decides nothing and tells nothing (contract)',
+  clause: clauses.deadIsSilent,
   evidence: 'it acts after its death, or its variables change',
 };
 
 export const crashEnabled: ModelCheck = {
   properties: ['CanDie'],
   expect: 'allow',
-  ruleId: 'always-dies',
-  rule: 'A mortal coordinator can die at any time (contract)',
+  clause: clauses.alwaysDies,
   evidence: 'your specification has no such step',
 };
 
 export const respectsConstants: ModelCheck = {
   properties: ['RespectsConstants'],
   expect: 'hold',
-  ruleId: 'by-constants',
-  rule: 'Nobody dies unless Mortal is TRUE, and there is no verdict unless Backup is TRUE (contract)',
+  clause: clauses.byConstants,
   evidence: 'it happens while that constant is FALSE',
   hint: 'is the constant among the conditions of this action?',
 };
@@ -105,16 +94,14 @@ export const respectsConstants: ModelCheck = {
 export const outcomeIsLocal: ModelCheck = {
   properties: ['OutcomeIsLocal'],
   expect: 'hold',
-  ruleId: 'tells-the-outcome',
-  rule: 'An outcome reaches the participants in later steps, through told (contract)',
+  clause: clauses.tellsTheOutcome,
   evidence: 'the step that settles it also changes a participant',
 };
 
 export const learningEnabled: ModelCheck = {
   properties: ['CanLearn'],
   expect: 'allow',
-  ruleId: 'keeps-promise',
-  rule: 'A prepared participant can take an outcome that it was told (contract)',
+  clause: clauses.keepsPromise,
   evidence: 'one cannot, although its message is in told',
 };
 

@@ -3,6 +3,7 @@
  * happen.
  */
 import type { Part, SpecificationScenario } from 'faultlab';
+import { clauses } from '../checks/clauses.ts';
 import {
   announcesStateChanges,
   decidesByVotes,
@@ -29,8 +30,7 @@ export const phases: Part<SpecificationScenario> = {
         {
           properties: ['NeverRefuses'],
           expect: 'break',
-          ruleId: 'can-refuse',
-          rule: 'A working participant can abort by itself (contract)',
+          clause: clauses.canRefuse,
           evidence: 'nobody in your specification aborts before the coordinator has decided',
         },
         preparedAwaitsOutcome,
@@ -47,23 +47,20 @@ export const phases: Part<SpecificationScenario> = {
         {
           properties: ['NeverCommits'],
           expect: 'break',
-          ruleId: 'can-commit',
-          rule: 'The coordinator can commit when all have said "prepared" (contract)',
+          clause: clauses.canCommit,
           evidence: 'your coordinator never commits',
         },
         {
           properties: ['NeverAborts'],
           constants: { Impatient: 'FALSE' },
           expect: 'break',
-          ruleId: 'can-abort',
-          rule: 'The coordinator can abort when somebody has said "aborted" (contract)',
+          clause: clauses.canAbort,
           evidence: 'your coordinator never aborts',
         },
         {
           properties: ['NeverAbortsPrepared'],
           expect: 'break',
-          ruleId: 'can-time-out',
-          rule: 'An impatient coordinator can abort at any time before it has decided (contract)',
+          clause: clauses.canTimeOut,
           evidence: 'yours never aborts when all are prepared',
           hint: 'the last vote is in said, but it is slow: what does the coordinator see?',
         },
@@ -72,8 +69,7 @@ export const phases: Part<SpecificationScenario> = {
         {
           properties: ['DecidesByVotes'],
           expect: 'hold',
-          ruleId: 'impatience-only-aborts',
-          rule: 'Impatience is a reason to abort, never to commit (contract)',
+          clause: clauses.impatienceOnlyAborts,
           evidence: 'the coordinator commits without all votes',
         },
         decisionEnabled,
@@ -81,8 +77,7 @@ export const phases: Part<SpecificationScenario> = {
           properties: ['CanDecide'],
           constants: { Impatient: 'FALSE' },
           expect: 'allow',
-          ruleId: 'always-decides',
-          rule: 'The coordinator can commit when all have said "prepared". It can abort when somebody has said "aborted" (contract)',
+          clause: clauses.alwaysDecides,
           evidence: 'yours cannot take a decision that this allows',
         },
       ],
@@ -96,16 +91,14 @@ export const phases: Part<SpecificationScenario> = {
         {
           properties: ['NeverPartialBroadcast'],
           expect: 'break',
-          ruleId: 'one-by-one',
-          rule: 'One participant can commit before another one is told (contract)',
+          clause: clauses.oneByOne,
           evidence: 'that never happens in your specification',
         },
         sendsOnlyTheOutcome,
         {
           properties: ['Ends'],
           expect: 'hold',
-          ruleId: 'ends',
-          rule: 'While nobody dies, every participant reaches an outcome (contract)',
+          clause: clauses.ends,
           evidence: 'one of them waits',
           hint: 'which step is missing in the last state?',
         },

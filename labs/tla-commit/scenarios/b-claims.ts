@@ -3,13 +3,13 @@
  * protocols. All these protocols terminate, so they differ only in safety.
  */
 import type { ModelCheck, Part, SpecificationScenario } from 'faultlab';
+import { clauses } from '../checks/clauses.ts';
 
 /** Part of every scenario, because a claim that forbids everything would find every bug. */
 const acceptsCorrectProtocol: ModelCheck = {
   protocol: 'LabTwoPhase',
   expect: 'hold',
-  ruleId: 'accepts-right',
-  rule: 'Your claims hold in two-phase commit while nobody dies (contract)',
+  clause: clauses.acceptsRight,
   evidence: 'they call a right protocol wrong',
   hint: 'is anybody harmed here, or has the news just not arrived yet?',
 };
@@ -18,8 +18,7 @@ const findsDisagreement = (protocol: string, bug: string): ModelCheck => ({
   protocol,
   violatedProperty: 'Agreement',
   expect: 'break',
-  ruleId: 'finds-two-outcomes',
-  rule: 'Your claims find a transaction that is both committed and aborted (contract)',
+  clause: clauses.findsTwoOutcomes,
   evidence: `they accept ${bug}`,
 });
 
@@ -28,8 +27,7 @@ const findsPrematureCommit = (participants: readonly string[]): ModelCheck => ({
   constants: { Participant: `{${participants.map((name) => `"${name}"`).join(', ')}}` },
   violatedProperty: 'Unanimous',
   expect: 'break',
-  ruleId: 'finds-hasty-commit',
-  rule: 'Your claims find a commit while somebody has not prepared (contract)',
+  clause: clauses.findsHastyCommit,
   evidence: `they accept a coordinator that commits with ${participants.length - 1} of ${participants.length} votes`,
 });
 
@@ -38,8 +36,7 @@ const findsSecondDecision = (firstDecision: 'committed' | 'aborted'): ModelCheck
   constants: { First: `"${firstDecision}"` },
   violatedProperty: 'DecidesOnce',
   expect: 'break',
-  ruleId: 'finds-second-decision',
-  rule: 'Your claims find a decision that changes (contract)',
+  clause: clauses.findsSecondDecision,
   evidence: `they accept a coordinator that takes back "${firstDecision}"`,
 });
 

@@ -3,6 +3,7 @@
  * not.
  */
 import type { ModelCheck, Part, SpecificationScenario } from 'faultlab';
+import { clauses } from '../checks/clauses.ts';
 import { stepRulesIn } from '../checks/steps.ts';
 
 const withTimeout = { Mortal: 'TRUE', Backup: 'TRUE' };
@@ -12,8 +13,7 @@ const concludesByMessages: ModelCheck = {
   properties: ['ConcludesByMessages'],
   constants: withTimeout,
   expect: 'hold',
-  ruleId: 'backup-knows-said',
-  rule: 'The backup concludes once, from said alone (contract)',
+  clause: clauses.backupKnowsSaid,
   evidence: 'it reaches a verdict that said does not prove',
 };
 
@@ -21,8 +21,7 @@ const verdictEnabled: ModelCheck = {
   properties: ['CanConclude'],
   constants: withTimeout,
   expect: 'allow',
-  ruleId: 'always-concludes',
-  rule: 'The backup reaches its verdict from said and the constants alone (contract)',
+  clause: clauses.alwaysConcludes,
   evidence: 'yours cannot, although a participant has said an outcome and another one waits',
   hint: 'which variables does Conclude read?',
 };
@@ -31,8 +30,7 @@ const relayEnabled: ModelCheck = {
   properties: ['CanRelay'],
   constants: withTimeout,
   expect: 'allow',
-  ruleId: 'backup-cannot-see-death',
-  rule: 'The backup can tell its verdict, whether the coordinator lives or not (contract)',
+  clause: clauses.backupCannotSeeDeath,
   evidence: 'yours cannot tell one of the participants that wait',
   hint: 'which variables does Relay read?',
 };
@@ -42,8 +40,7 @@ const findsPresumedOutcome: ModelCheck = {
   violatedProperty: 'Agreement',
   constants: { ...withTimeout, Presumed: '"aborted"' },
   expect: 'break',
-  ruleId: 'finds-guess',
-  rule: 'Your claims find a backup that contradicts the dead coordinator (contract)',
+  clause: clauses.findsGuess,
   evidence: 'they accept a backup that aborts when no participant was told',
 };
 
@@ -51,8 +48,7 @@ const acceptsBackup: ModelCheck = {
   protocol: 'LabTwoPhase',
   constants: withoutTimeout,
   expect: 'hold',
-  ruleId: 'accepts-backup',
-  rule: 'Your claims hold with a right backup and a patient coordinator (contract)',
+  clause: clauses.acceptsBackup,
   evidence: 'they call a right protocol wrong',
   hint: 'does an outcome still have to come from the coordinator?',
 };
@@ -72,17 +68,15 @@ export const backup: Part<SpecificationScenario> = {
           properties: ['NeverFailsOverWhileAlive'],
           constants: withTimeout,
           expect: 'break',
-          ruleId: 'backup-cannot-see-death',
-          rule: 'The backup can reach a verdict while the coordinator lives (contract)',
-          evidence: 'yours never does',
+          clause: clauses.backupCannotSeeDeath,
+          evidence: 'yours never reaches one while the coordinator lives',
           hint: 'is Conclude in Next? Can a backup tell a dead coordinator from a slow one?',
         },
         {
           properties: ['Agreement'],
           constants: withTimeout,
           expect: 'hold',
-          ruleId: 'one-outcome',
-          rule: 'Coordinator, backup and participants never have different outcomes (contract)',
+          clause: clauses.oneOutcome,
           evidence: 'there are two',
         },
         concludesByMessages,
@@ -90,8 +84,7 @@ export const backup: Part<SpecificationScenario> = {
           properties: ['SendsOnlyTheOutcome'],
           constants: withTimeout,
           expect: 'hold',
-          ruleId: 'tells-the-verdict',
-          rule: 'The backup tells only a verdict that it has reached in an earlier step (contract)',
+          clause: clauses.tellsTheVerdict,
           evidence: 'something else is told',
           hint: 'which variable does Relay read?',
         },
@@ -99,8 +92,7 @@ export const backup: Part<SpecificationScenario> = {
           properties: ['TerminatesIfOneKnows'],
           constants: withTimeout,
           expect: 'hold',
-          ruleId: 'spreads-the-outcome',
-          rule: 'With a backup, all reach an outcome once one participant has (contract)',
+          clause: clauses.spreadsTheOutcome,
           evidence: 'one of them waits',
         },
         verdictEnabled,
@@ -121,24 +113,21 @@ export const backup: Part<SpecificationScenario> = {
           properties: ['Ends'],
           constants: withoutTimeout,
           expect: 'hold',
-          ruleId: 'never-blocks',
-          rule: 'With a backup and a patient coordinator, every participant reaches an outcome (contract)',
+          clause: clauses.neverBlocks,
           evidence: 'one of them waits',
         },
         {
           properties: ['Agreement'],
           constants: withoutTimeout,
           expect: 'hold',
-          ruleId: 'one-outcome',
-          rule: 'Coordinator, backup and participants never have different outcomes (contract)',
+          clause: clauses.oneOutcome,
           evidence: 'there are two',
         },
         {
           properties: ['ConcludesByMessages', 'SendsOnlyTheOutcome', 'PreparedAwaitsOutcome'],
           constants: withoutTimeout,
           expect: 'hold',
-          ruleId: 'outcome-by-messages',
-          rule: 'An outcome travels from said to the verdict, and through told to a participant (contract)',
+          clause: clauses.outcomeByMessages,
           evidence: 'the last step takes a short cut',
           hint: 'what can the machine that takes this step see?',
         },
@@ -146,8 +135,7 @@ export const backup: Part<SpecificationScenario> = {
           properties: ['CanDecide'],
           constants: withoutTimeout,
           expect: 'allow',
-          ruleId: 'always-decides',
-          rule: 'The coordinator can commit when all have said "prepared", and abort when somebody has said "aborted" (contract)',
+          clause: clauses.alwaysDecides,
           evidence: 'beside a backup, yours cannot take a decision that this allows',
           hint: 'does Decide read messages, or the disks of other machines?',
         },
@@ -182,16 +170,14 @@ export const backup: Part<SpecificationScenario> = {
           ...findsPresumedOutcome,
           protocol: 'LabSendsFixedOutcome',
           constants: { Always: outcome },
-          ruleId: 'finds-two-outcomes',
-          rule: 'Your claims find participants that contradict the decision (contract)',
+          clause: clauses.findsTwoOutcomes,
           evidence: `they accept a coordinator that tells ${outcome} whatever it has decided`,
         })),
         {
           protocol: 'LabTwoPhase',
           constants: withTimeout,
           expect: 'break',
-          ruleId: 'finds-blocking',
-          rule: 'Your claims find a prepared participant that never reaches an outcome (contract)',
+          clause: clauses.findsBlocking,
           evidence:
             'they accept that all wait for ever beside a backup that cannot know the outcome',
           hint: 'does your liveness claim make an exception for some values of the constants?',
@@ -201,8 +187,7 @@ export const backup: Part<SpecificationScenario> = {
           violatedProperty: 'Unanimous',
           constants: withoutTimeout,
           expect: 'break',
-          ruleId: 'finds-hasty-commit',
-          rule: 'Your claims find a commit while somebody has not prepared (contract)',
+          clause: clauses.findsHastyCommit,
           evidence:
             'beside a backup, they accept a patient coordinator that commits with a vote missing',
           hint: 'does your claim make an exception for some values of the constants?',
@@ -212,7 +197,8 @@ export const backup: Part<SpecificationScenario> = {
           ...acceptsBackup,
           protocol: 'LabCoordinatorRecovers',
           constants: withTimeout,
-          rule: 'Your claims hold with a right backup and an impatient coordinator that is started again (contract)',
+          evidence:
+            'they call a right protocol wrong, whose impatient coordinator is started again',
           hint: 'is anybody harmed here? What may an impatient coordinator decide?',
         },
       ],

@@ -1,79 +1,94 @@
-/** The contract, from which the handout is generated. */
-import type { Clause } from 'faultlab';
+/** The contract of the lab: the sentences of CONTRACT.md, and the rules that failures name. */
+import { defineClauses } from 'faultlab';
 
 const PROTOCOL = 'In the protocol';
 const INVARIANTS = 'Your invariants, which `Lock.cfg` names';
 
-export const clauses: readonly Clause[] = [
-  {
-    id: 'given-actions',
+export const clauses = defineClauses({
+  givenActions: {
     when: PROTOCOL,
     text: 'Any client can acquire the free lock, and the holder can release it.',
   },
-  {
-    id: 'writes',
+  writes: {
     when: PROTOCOL,
     text: 'A client writes as often as it likes.',
-    rules: ['writes', 'holder-always-writes'],
+    headline: 'A client that believes to have a lease can write, and write again.',
+    rules: {
+      holderAlwaysWrites: {
+        text: 'A client that believes to have a lease can write, as often as it likes.',
+      },
+    },
   },
-  {
-    id: 'believers-write',
+  believersWrite: {
     when: PROTOCOL,
     text: 'It writes while it believes to have a lease, whoever is the holder. It cannot see `holder`, which is on another machine.',
-    rules: ['believers-write', 'believers-always-write'],
+    headline: 'A client writes while it believes to have a lease, whoever is the holder.',
+    rules: {
+      believersAlwaysWrite: {
+        text: 'Where Fenced is FALSE, a client that believes to have a lease can write.',
+      },
+    },
   },
-  {
-    id: 'appends',
-    when: PROTOCOL,
-    text: 'A write appends the client’s lease number to `writes`.',
-  },
-  {
-    id: 'new-number',
+  appends: { when: PROTOCOL, text: 'A write appends the client’s lease number to `writes`.' },
+  newNumber: {
     when: PROTOCOL,
     text: 'Each lease has the next number, and `granted` counts them all. So a number is given once.',
   },
-  {
-    id: 'lease-ends',
+  leaseEnds: {
     when: PROTOCOL,
     text: 'The lock service can end a lease at any time. Its holder may be asleep, and learns of it later or never.',
-    rules: ['lease-ends', 'always-expires'],
+    rules: {
+      alwaysExpires: {
+        text: 'The lock service can end a lease at any time, and its holder does not learn of it.',
+      },
+    },
   },
-  {
-    id: 'no-fence-yet',
+  noFenceYet: {
     when: PROTOCOL,
     text: 'Where `Fenced` is `FALSE`, the storage accepts every write.',
   },
-  {
-    id: 'no-late-write',
+  noLateWrite: {
     when: PROTOCOL,
     text: 'Where it is `TRUE`, the storage refuses the writes that would do harm. Part B is about what harm is.',
+    headline:
+      'Where Fenced is TRUE, the storage refuses a lease that is older than one it has seen.',
   },
-  {
-    id: 'refuses-late-only',
+  refusesLateOnly: {
     when: PROTOCOL,
     text: 'It refuses no others, and it knows only `writes`.',
-    rules: [
-      'refuses-late-only',
-      'next-holder-writes',
-      'storage-decides-alone',
-      'holder-writes-again',
-    ],
+    headline: 'The fence refuses the writes that would do harm, and no others.',
+    rules: {
+      nextHolderWrites: { text: 'With a fence, the next holder can write after the last one.' },
+      storageDecidesAlone: { text: 'The storage knows only the writes that it has accepted.' },
+      holderWritesAgain: { text: 'With a fence, a client can write again with the same lease.' },
+    },
   },
-  {
-    id: 'accepts-right',
+  acceptsRight: {
     when: INVARIANTS,
     text: 'They hold in right protocols: those of the grader, and yours with its fence.',
-    rules: ['accepts-right', 'holds-with-fence'],
+    headline: 'Your invariants hold where a fence refuses all late writes, and nothing else.',
+    rules: {
+      holdsWithFence: { text: 'Your invariants hold in your own specification with its fence.' },
+    },
   },
-  {
-    id: 'finds-harm',
+  findsHarm: {
     when: INVARIANTS,
     text: 'They are violated wherever a write does harm, also in your protocol without its fence.',
-    rules: ['finds-late-write', 'finds-every-late-write', 'fails-without-fence'],
+    rules: {
+      findsLateWrite: {
+        text: 'Your invariants find a write that comes after one with a later lease.',
+      },
+      findsEveryLateWrite: {
+        text: 'Your invariants find a late write, however many writes came before, and whoever has the lock by then.',
+      },
+      failsWithoutFence: {
+        text: 'Your invariants find the late write in your own specification without a fence.',
+      },
+    },
   },
-  {
-    id: 'finds-same-number',
+  findsSameNumber: {
     when: INVARIANTS,
     text: 'They are violated where two clients believe to have leases with the same number.',
+    headline: 'Your invariants find two clients whose leases have the same number.',
   },
-];
+});

@@ -3,6 +3,7 @@
  * it.
  */
 import type { ModelCheck } from 'faultlab';
+import { clauses } from './clauses.ts';
 
 /**
  * Must precede any check whose failure would show a late write. It shows none itself, because
@@ -12,8 +13,7 @@ export const findsLateWrite: ModelCheck = {
   protocol: 'LabUnfenced',
   constants: { Fenced: 'TRUE' },
   expect: 'break',
-  ruleId: 'finds-late-write',
-  rule: 'Your invariants find a write that comes after one with a later lease (contract)',
+  clause: clauses.findsLateWrite,
   evidence: 'they accept a storage that takes every write',
   hint: 'what may the storage never have accepted? Does Lock.cfg name the invariant that says so?',
 };

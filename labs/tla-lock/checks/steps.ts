@@ -1,35 +1,32 @@
 /** The rules for steps that hold with a fence and without one. Parts A and C share them. */
 import type { ModelCheck } from 'faultlab';
+import { clauses } from './clauses.ts';
 
 export const writesNeedLease: ModelCheck = {
   properties: ['OnlyWithLease'],
   expect: 'hold',
-  ruleId: 'appends',
-  rule: 'A write appends the client’s lease number to writes (contract)',
+  clause: clauses.appends,
   evidence: 'your specification changes writes in another way',
 };
 
 export const leaseNumbersAreUnique: ModelCheck = {
   properties: ['EachLeaseIsNew'],
   expect: 'hold',
-  ruleId: 'new-number',
-  rule: 'Each lease has the next number, and granted counts them all (contract)',
+  clause: clauses.newNumber,
   evidence: 'your specification breaks that',
 };
 
 export const expiryEnabled: ModelCheck = {
   properties: ['CanExpire'],
   expect: 'allow',
-  ruleId: 'always-expires',
-  rule: 'The lock service can end a lease at any time, and its holder does not learn of it (contract)',
+  clause: clauses.alwaysExpires,
   evidence: 'your specification has no such step',
 };
 
 export const acquireEnabled: ModelCheck = {
   properties: ['CanAcquire'],
   expect: 'allow',
-  ruleId: 'given-actions',
-  rule: 'Any client can acquire the free lock, and the holder can release it (contract)',
+  clause: clauses.givenActions,
   evidence: 'a client cannot acquire the free lock',
   hint: 'is the given action still in Next, with only the conditions that it had?',
 };

@@ -2,6 +2,7 @@
  * Part A: the specification must allow what happens in practice. All checks run without fencing.
  */
 import type { Part, SpecificationScenario } from 'faultlab';
+import { clauses } from '../checks/clauses.ts';
 import {
   acquireEnabled,
   expiryEnabled,
@@ -19,16 +20,14 @@ const repeatedWrites: SpecificationScenario = {
     {
       properties: ['NeverTwoWritesPerLease'],
       expect: 'break',
-      ruleId: 'writes',
-      rule: 'A client that believes to have a lease can write, and write again (contract)',
+      clause: clauses.writes,
       evidence: 'no behaviour of your specification has two writes with one lease',
     },
     writesNeedLease,
     {
       properties: ['HolderCanWrite'],
       expect: 'allow',
-      ruleId: 'holder-always-writes',
-      rule: 'A client that believes to have a lease can write, as often as it likes (contract)',
+      clause: clauses.holderAlwaysWrites,
       evidence: 'the holder cannot write and keep its lease',
       hint: 'what does Write(c) demand besides a lease? Is that a limit that belongs in StateConstraint?',
     },
@@ -44,8 +43,7 @@ const leaseExpiry: SpecificationScenario = {
     {
       properties: ['NeverStaleHolder'],
       expect: 'break',
-      ruleId: 'lease-ends',
-      rule: 'The lock service ends a lease by time. Its holder still believes in it (contract)',
+      clause: clauses.leaseEnds,
       evidence: 'in your specification, whoever believes to have a lease is the holder',
     },
     leaseNumbersAreUnique,
@@ -53,8 +51,7 @@ const leaseExpiry: SpecificationScenario = {
     {
       properties: ['CanReleaseAlone'],
       expect: 'allow',
-      ruleId: 'lease-ends',
-      rule: 'A former holder does not learn that its lease has ended (contract)',
+      clause: clauses.leaseEnds,
       evidence: 'the holder cannot release the lock without changing what another client believes',
       hint: 'whose entries of lease does Release(c) change?',
     },
@@ -72,23 +69,20 @@ const staleHolderWrites: SpecificationScenario = {
     {
       properties: ['NeverWriteOfOldLease'],
       expect: 'break',
-      ruleId: 'believers-write',
-      rule: 'A client writes while it believes to have a lease, whoever is the holder (contract)',
+      clause: clauses.believersWrite,
       evidence: 'nobody in your specification writes when the next lease has been granted',
     },
     {
       properties: ['NoLateWrite'],
       expect: 'break',
-      ruleId: 'no-fence-yet',
-      rule: 'Where Fenced is FALSE, the storage accepts every write (contract)',
+      clause: clauses.noFenceYet,
       evidence: 'your storage takes no lower number after a higher one',
       hint: 'what in Write(c) may refuse a write only where Fenced is TRUE?',
     },
     {
       properties: ['AllCanWrite'],
       expect: 'allow',
-      ruleId: 'believers-always-write',
-      rule: 'Where Fenced is FALSE, a client that believes to have a lease can write (contract)',
+      clause: clauses.believersAlwaysWrite,
       evidence: 'such a client cannot write and go on believing',
     },
   ],

@@ -3,6 +3,7 @@
  * with writes, so that an invariant of the form `Fenced => …` is not vacuous.
  */
 import type { ModelCheck, Part, SpecificationScenario } from 'faultlab';
+import { clauses } from '../checks/clauses.ts';
 import { findsLateWrite } from '../checks/late-write.ts';
 
 const constants = { Fenced: 'TRUE' };
@@ -12,8 +13,7 @@ const acceptsCorrectProtocol: ModelCheck = {
   protocol: 'LabFence',
   constants,
   expect: 'hold',
-  ruleId: 'accepts-right',
-  rule: 'Your invariants hold where a fence refuses all late writes, and nothing else (contract)',
+  clause: clauses.acceptsRight,
   evidence: 'they call a right protocol wrong',
   hint: 'is what you see here a harm to anybody, or does it only look untidy?',
 };
@@ -31,8 +31,7 @@ const findsDuplicateToken = (protocol: string, bug: string): ModelCheck => ({
   constants,
   expect: 'break',
   violatedProperty: 'OwnNumber',
-  ruleId: 'finds-same-number',
-  rule: 'Your invariants find two clients whose leases have the same number (contract)',
+  clause: clauses.findsSameNumber,
   evidence: `they accept a lock service that ${bug}`,
 });
 
@@ -76,8 +75,7 @@ const lateWriteAnywhere: SpecificationScenario = {
       constants,
       expect: 'break',
       violatedProperty: 'NoLateWrite',
-      ruleId: 'finds-every-late-write',
-      rule: 'Your invariants find a late write, however many writes came before (contract)',
+      clause: clauses.findsEveryLateWrite,
       evidence: 'they accept a fence that forgets what it has seen in a restart',
     },
     ...LATE_WRITES.map(
@@ -86,8 +84,7 @@ const lateWriteAnywhere: SpecificationScenario = {
         constants: { ...constants, Late: writeSequence },
         expect: 'break',
         violatedProperty: 'NoLateWrite',
-        ruleId: 'finds-every-late-write',
-        rule: 'Your invariants find a late write, however many writes came before (contract)',
+        clause: clauses.findsEveryLateWrite,
         evidence: `they accept the writes <<${[...writeSequence].join(', ')}>>`,
       }),
     ),
@@ -97,8 +94,7 @@ const lateWriteAnywhere: SpecificationScenario = {
         constants: { ...constants, FencesWhileHeld: isHeld ? 'TRUE' : 'FALSE' },
         expect: 'break',
         violatedProperty: 'NoLateWrite',
-        ruleId: 'finds-every-late-write',
-        rule: 'Your invariants find a late write, whoever has the lock by then (contract)',
+        clause: clauses.findsEveryLateWrite,
         evidence: `they accept a fence that works only while the lock is ${isHeld ? 'held' : 'free'}`,
         hint: 'does your invariant need any variable but writes?',
       }),
@@ -108,8 +104,7 @@ const lateWriteAnywhere: SpecificationScenario = {
       constants,
       expect: 'break',
       violatedProperty: 'NoLateWrite',
-      ruleId: 'finds-every-late-write',
-      rule: 'Your invariants find a late write, whoever has the lock by then (contract)',
+      clause: clauses.findsEveryLateWrite,
       evidence: 'they accept a fence that forgets a lease once its client has given it up',
       hint: 'does your invariant need any variable but writes?',
     },

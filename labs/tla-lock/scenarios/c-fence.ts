@@ -1,5 +1,6 @@
 /** Part C: the fence, in the submission's own specification. */
 import type { Part, SpecificationScenario } from 'faultlab';
+import { clauses } from '../checks/clauses.ts';
 import { findsLateWrite } from '../checks/late-write.ts';
 import {
   acquireEnabled,
@@ -21,16 +22,14 @@ const rejectsLateWrites: SpecificationScenario = {
       constants,
       properties: ['NeverWritesOfTwoLeases'],
       expect: 'break',
-      ruleId: 'next-holder-writes',
-      rule: 'With a fence, the next holder can write after the last one (contract)',
+      clause: clauses.nextHolderWrites,
       evidence: 'no behaviour of your specification has writes with two leases',
     },
     {
       constants,
       properties: ['NoLateWrite'],
       expect: 'hold',
-      ruleId: 'no-late-write',
-      rule: 'Where Fenced is TRUE, the storage refuses a lease that is older than one it has seen',
+      clause: clauses.noLateWrite,
       evidence: 'a late write is accepted',
     },
     ...[writesNeedLease, leaseNumbersAreUnique, expiryEnabled, acquireEnabled, releaseEnabled].map(
@@ -53,8 +52,7 @@ const rejectsOnlyLateWrites: SpecificationScenario = {
       constants,
       properties: ['NeverWriteOfOldLease'],
       expect: 'break',
-      ruleId: 'storage-decides-alone',
-      rule: 'The storage knows only the writes that it has accepted (contract)',
+      clause: clauses.storageDecidesAlone,
       evidence:
         'your fence refuses the sleeper before the next holder has written, which no storage can know',
     },
@@ -62,8 +60,7 @@ const rejectsOnlyLateWrites: SpecificationScenario = {
       constants,
       properties: ['NeverTwoWritesPerLease'],
       expect: 'break',
-      ruleId: 'holder-writes-again',
-      rule: 'With a fence, a client can write again with the same lease (contract)',
+      clause: clauses.holderWritesAgain,
       evidence: 'no behaviour of your specification has two writes with one lease',
       hint: 'is a number that the storage has seen before too old?',
     },
@@ -71,8 +68,7 @@ const rejectsOnlyLateWrites: SpecificationScenario = {
       properties: ['AllCanWrite'],
       constants,
       expect: 'allow',
-      ruleId: 'refuses-late-only',
-      rule: 'The fence refuses the writes that would do harm, and no others (contract)',
+      clause: clauses.refusesLateOnly,
       evidence: 'yours refuses a client whose number is as high as any in writes',
       hint: 'what does the fence demand besides the comparison of numbers?',
     },
@@ -89,16 +85,14 @@ const invariantsNeedFence: SpecificationScenario = {
     {
       constants: { Fenced: 'FALSE' },
       expect: 'break',
-      ruleId: 'fails-without-fence',
-      rule: 'Your invariants find the late write in your own specification without a fence',
+      clause: clauses.failsWithoutFence,
       evidence: 'they accept your specification where Fenced is FALSE',
       violatedProperty: 'NoLateWrite',
     },
     {
       constants,
       expect: 'hold',
-      ruleId: 'holds-with-fence',
-      rule: 'Your invariants hold in your own specification with its fence',
+      clause: clauses.holdsWithFence,
       evidence: 'with Fenced = TRUE, they do not',
     },
   ],

@@ -1,5 +1,5 @@
-/** The contract, from which the handout is generated. */
-import type { Clause } from 'faultlab';
+/** The contract of the lab: the sentences of CONTRACT.md, and the rules that failures name. */
+import { defineClauses } from 'faultlab';
 
 const ELECTIONS = 'In elections';
 const LOG = 'In the log';
@@ -8,107 +8,137 @@ const INJECTED_BUGS = 'For the mistakes of part D';
 const INVARIANTS =
   'Your invariants, which `Raft.cfg` names, in protocols of the grader (`Lab….tla`)';
 
-export const clauses: readonly Clause[] = [
-  {
-    id: 'given-actions',
+export const clauses = defineClauses({
+  givenActions: {
     text: '`Campaign`, `UpdateTerm`, `Restart` and `Propose` can happen wherever the skeleton allows them.',
   },
-  {
-    id: 'votes-in-term',
+  votesInTerm: {
     when: ELECTIONS,
     text: 'A node votes for a candidate of its own term.',
-    rules: ['votes-in-term', 'always-votes'],
+    rules: {
+      alwaysVotes: { text: 'A node that has not voted can vote for a candidate of its term.' },
+    },
   },
-  {
-    id: 'one-vote',
+  oneVote: {
     when: ELECTIONS,
     text: 'A vote stays for as long as the term, and a term never goes back.',
   },
-  {
-    id: 'votes-by-log',
+  votesByLog: {
     when: ELECTIONS,
     text: 'It votes only for a log that is at least as up to date as its own. The later last term wins. If the last terms are equal, the candidate’s log must be at least as long.',
-    rules: ['votes-by-log', 'votes-for-longer', 'votes-for-later', 'always-votes-by-log'],
+    headline: 'A node votes only for a log that is at least as up to date as its own.',
+    rules: {
+      votesForLonger: { text: 'A node can vote for a longer log with the same last term.' },
+      votesForLater: { text: 'A node can vote for a shorter log whose last term is later.' },
+      alwaysVotesByLog: {
+        text: 'A node can vote for a log that is at least as up to date as its own.',
+      },
+    },
   },
-  {
-    id: 'wins-by-majority',
+  winsByMajority: {
     when: ELECTIONS,
     text: 'A candidate becomes leader with a majority of the votes of its term.',
-    rules: ['can-win', 'wins-by-majority', 'always-wins'],
+    rules: {
+      canWin: { text: 'A candidate can win with two votes of three.' },
+      alwaysWins: {
+        text: 'A candidate with a majority of the votes of its term can become leader.',
+      },
+    },
   },
-  {
-    id: 'old-leader-stays',
+  oldLeaderStays: {
     when: ELECTIONS,
     text: 'Neither an old leader nor a rival learns of that in the same step.',
+    headline: 'Neither an old leader nor a rival learns of a win in the same step.',
   },
-  {
-    id: 'follows-leader',
+  followsLeader: {
     when: LOG,
     text: 'A follower takes entry `i` from the leader of its term if their logs agree at `i - 1`. The leader may have more entries by then, and it only appends.',
-    rules: ['can-copy', 'copies-one', 'follows-leader', 'always-copies'],
+    headline:
+      'After a change, the log of a follower is a beginning of that of the leader of its term. A leader only appends.',
+    rules: {
+      canCopy: { text: 'A follower can take the entries of its leader.' },
+      copiesOne: { text: 'A follower can take one entry while its leader has more.' },
+      alwaysCopies: {
+        text: 'A follower can take entry i from the leader of its term if their logs agree at i - 1.',
+      },
+    },
   },
-  {
-    id: 'can-replace',
+  canReplace: {
     when: LOG,
     text: 'If the follower has a different entry at `i`, it removes that entry and all later ones.',
+    headline: 'A follower can replace entries that conflict with its leader.',
   },
-  {
-    id: 'cuts-conflicts-only',
+  cutsConflictsOnly: {
     when: LOG,
     text: 'If it has the same, its log stays.',
+    headline: 'A follower removes entries only to replace one that conflicts.',
   },
-  {
-    id: 'commits-by-majority',
+  commitsByMajority: {
     when: COMMITMENT,
     text: 'A leader raises its `commit` to `i` if a majority of nodes are in its term and have its entry `i`. Only a restart lowers `commit`.',
-    rules: ['can-commit', 'commits-by-majority', 'always-commits'],
+    rules: {
+      canCommit: { text: 'A leader can commit an entry that two nodes of three have.' },
+      alwaysCommits: { text: 'A leader can commit an entry that a majority in its term has.' },
+    },
   },
-  {
-    id: 'commits-old-below-new',
+  commitsOldBelowNew: {
     when: COMMITMENT,
     text: 'That commits all entries before `i`, too.',
-    rules: ['commits-old-below-new', 'always-commits-own-term'],
+    headline: 'With OwnTermOnly, an entry of the current term commits all before it.',
+    rules: {
+      alwaysCommitsOwnTerm: {
+        text: 'With OwnTermOnly, a leader can commit an entry of its term that a majority in its term has.',
+      },
+    },
   },
-  {
-    id: 'commits-own-term',
+  commitsOwnTerm: {
     when: COMMITMENT,
     text: 'With `OwnTermOnly`, entry `i` must be of the leader’s term.',
-    rules: ['commits-own-term', 'leader-completeness'],
+    rules: {
+      leaderCompleteness: { text: 'With OwnTermOnly, all later leaders have a committed entry.' },
+    },
   },
-  {
-    id: 'counts-any-term',
+  countsAnyTerm: {
     when: COMMITMENT,
     text: 'Without, it can be of any term.',
+    headline: 'Without OwnTermOnly, a leader copies and counts entries of any term.',
   },
-  {
-    id: 'mistake-does-harm',
+  mistakeDoesHarm: {
     when: INJECTED_BUGS,
     text: 'Each can happen if `Mistake` names it, wherever its description in part D allows it.',
+    headline: 'A mistake can happen wherever its description allows it, and does its harm.',
   },
-  {
-    id: 'one-mistake-only',
+  oneMistakeOnly: {
     when: INJECTED_BUGS,
     text: 'It breaks no other rule than its own.',
+    headline: 'A mistake breaks the one rule that it is about, and no other.',
   },
-  {
-    id: 'accepts-right',
+  acceptsRight: {
     when: INVARIANTS,
     text: 'They hold in Raft.',
-    rules: ['accepts-elections', 'accepts-logs', 'accepts-commits'],
+    rules: {
+      acceptsElections: { text: 'Your invariants hold in right elections.' },
+      acceptsLogs: {
+        text: 'Your invariants hold in Raft, where logs may differ and old leaders are behind.',
+      },
+      acceptsCommits: {
+        text: 'Your invariants hold in Raft, where an old leader may lack what was committed later.',
+      },
+    },
   },
-  {
-    id: 'finds-two-leaders',
+  findsTwoLeaders: {
     when: INVARIANTS,
     text: 'They find two leaders of one term.',
+    headline: 'Your invariants find two leaders of one term.',
   },
-  {
-    id: 'finds-mismatch',
+  findsMismatch: {
     when: INVARIANTS,
     text: 'They find logs that agree in an entry and differ before it.',
+    headline: 'Your invariants find two logs that agree in an entry and differ before it.',
   },
-  {
-    id: 'finds-lost-entry',
+  findsLostEntry: {
     when: INVARIANTS,
     text: 'They find the loss of a committed entry.',
+    headline: 'Your invariants find a later leader that lacks a committed entry.',
   },
-];
+});

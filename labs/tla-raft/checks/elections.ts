@@ -1,5 +1,6 @@
 /** The rules of elections, which the actions of later parts must keep too. */
 import type { ModelCheck } from 'faultlab';
+import { clauses } from './clauses.ts';
 
 /** Only with one term does a model have both logs and rival candidates. */
 export const ONE_TERM = { MaxTerm: '1' };
@@ -10,8 +11,7 @@ export const FOUR_NODES = { ...ONE_TERM, Node: '{"a", "b", "c", "d"}' };
 export const winsByMajority: ModelCheck = {
   properties: ['WinsByMajority'],
   expect: 'hold',
-  ruleId: 'wins-by-majority',
-  rule: 'Only a candidate becomes leader, with a majority of the votes of its term (contract)',
+  clause: clauses.winsByMajority,
   evidence: 'a node leads without that',
 };
 
@@ -19,16 +19,14 @@ const RULES: readonly ModelCheck[] = [
   {
     properties: ['OneVote'],
     expect: 'hold',
-    ruleId: 'one-vote',
-    rule: 'A term never goes back, and a vote stays for as long as the term (contract)',
+    clause: clauses.oneVote,
     evidence: 'a node takes back a vote or a term',
     hint: 'what must votedFor be before a node votes?',
   },
   {
     properties: ['VotesInTerm'],
     expect: 'hold',
-    ruleId: 'votes-in-term',
-    rule: 'A node votes only for a candidate of its own term (contract)',
+    clause: clauses.votesInTerm,
     evidence: 'somebody else gets a vote',
     hint: 'what must be true of c before n votes for it?',
   },

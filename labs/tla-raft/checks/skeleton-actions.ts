@@ -1,5 +1,6 @@
 /** The skeleton's actions stay enabled: a specification without them hides behaviours of Raft. */
 import type { ModelCheck } from 'faultlab';
+import { clauses } from './clauses.ts';
 
 const EVIDENCE_BY_CLAIM = {
   CanCampaign: 'a node that does not lead cannot campaign',
@@ -13,8 +14,7 @@ export const skeletonActionRulesIn = (constants: Record<string, string>): ModelC
     properties: [claim],
     constants,
     expect: 'allow',
-    ruleId: 'given-actions',
-    rule: 'The four given actions can happen wherever the skeleton allows them (contract)',
+    clause: clauses.givenActions,
     evidence,
     hint: 'is the action still in Next, with only the conditions that it had?',
   }));

@@ -1,5 +1,6 @@
 /** Part B: log replication and the election restriction. */
 import type { ModelCheck, Part, SpecificationScenario } from 'faultlab';
+import { clauses } from '../checks/clauses.ts';
 import { electionRulesIn, ONE_TERM } from '../checks/elections.ts';
 import { skeletonActionRulesIn } from '../checks/skeleton-actions.ts';
 
@@ -9,16 +10,14 @@ const constants = { MaxTerm: '3' };
 const replicationEnabled: ModelCheck = {
   properties: ['CanCopy'],
   expect: 'allow',
-  ruleId: 'always-copies',
-  rule: 'A follower can take entry i from the leader of its term if their logs agree at i - 1 (contract)',
+  clause: clauses.alwaysCopies,
   evidence: 'your specification has no such step',
 };
 
 const followsLeader: ModelCheck = {
   properties: ['FollowsLeader'],
   expect: 'hold',
-  ruleId: 'follows-leader',
-  rule: 'After a change, the log of a follower is a beginning of that of the leader of its term. A leader only appends (contract)',
+  clause: clauses.followsLeader,
   evidence: 'a log changes in another way',
   hint: 'are the two in the same term? Do they agree before entry i, and what is left after it?',
 };
@@ -27,8 +26,7 @@ const findsLogMismatch: ModelCheck = {
   protocol: 'LabNoConsistencyCheck',
   violatedProperty: 'LogMatching',
   expect: 'break',
-  ruleId: 'finds-mismatch',
-  rule: 'Your invariants find two logs that agree in an entry and differ before it (contract)',
+  clause: clauses.findsMismatch,
   evidence: 'they accept followers that do not look at the entry before',
 };
 
@@ -46,15 +44,13 @@ export const logs: Part<SpecificationScenario> = {
         {
           properties: ['NeverCopiesAll'],
           expect: 'break',
-          ruleId: 'can-copy',
-          rule: 'A follower can take the entries of its leader (contract)',
+          clause: clauses.canCopy,
           evidence: 'in your specification, two entries never reach all nodes',
         },
         {
           properties: ['NeverCopiesLate'],
           expect: 'break',
-          ruleId: 'copies-one',
-          rule: 'A follower can take one entry while its leader has more (contract)',
+          clause: clauses.copiesOne,
           evidence: 'yours never does',
           hint: 'the leader has taken another command since it sent this message: can Copy happen for any i?',
         },
@@ -62,16 +58,14 @@ export const logs: Part<SpecificationScenario> = {
         {
           properties: ['TruncatesConflictsOnly'],
           expect: 'hold',
-          ruleId: 'cuts-conflicts-only',
-          rule: 'A follower removes entries only to replace one that conflicts (contract)',
+          clause: clauses.cutsConflictsOnly,
           evidence: 'a log just gets shorter',
           hint: 'this message is old, and the follower has its entry already: what should change?',
         },
         {
           properties: ['NeverReplaces'],
           expect: 'break',
-          ruleId: 'can-replace',
-          rule: 'A follower can replace entries that conflict with its leader (contract)',
+          clause: clauses.canReplace,
           evidence: 'yours never replaces <<1, 1>> by what the leader of term 2 has',
         },
         replicationEnabled,
@@ -98,15 +92,13 @@ export const logs: Part<SpecificationScenario> = {
           properties: ['VotesByLog'],
           constants,
           expect: 'hold',
-          ruleId: 'votes-by-log',
-          rule: 'A node votes only for a log that is at least as up to date as its own (contract)',
+          clause: clauses.votesByLog,
           evidence: 'a candidate that is behind gets a vote',
         },
         {
           properties: ['NeverVotesForLongerLog'],
           expect: 'break',
-          ruleId: 'votes-for-longer',
-          rule: 'A node can vote for a longer log with the same last term (contract)',
+          clause: clauses.votesForLonger,
           evidence: 'yours never does',
           hint: 'do entries spread (B1)? Whose log has to be at least as long?',
         },
@@ -114,16 +106,14 @@ export const logs: Part<SpecificationScenario> = {
           properties: ['NeverVotesForShorterLog'],
           constants: { MaxTerm: '4' },
           expect: 'break',
-          ruleId: 'votes-for-later',
-          rule: 'A node can vote for a shorter log whose last term is later (contract)',
+          clause: clauses.votesForLater,
           evidence: 'yours never does',
         },
         {
           properties: ['CanVote'],
           constants,
           expect: 'allow',
-          ruleId: 'always-votes-by-log',
-          rule: 'A node can vote for a log that is at least as up to date as its own (contract)',
+          clause: clauses.alwaysVotesByLog,
           evidence: 'your specification has no such step',
         },
         // Not in B1: without the election restriction, a three-term model has many more states.
@@ -152,8 +142,7 @@ export const logs: Part<SpecificationScenario> = {
         {
           protocol: 'LabRaft',
           expect: 'hold',
-          ruleId: 'accepts-logs',
-          rule: 'Your invariants hold in Raft, where logs may differ and old leaders are behind (contract)',
+          clause: clauses.acceptsLogs,
           evidence: 'they call a right protocol wrong',
           hint: 'is anything lost here that was committed?',
         },

@@ -3,6 +3,7 @@
  * it.
  */
 import type { ModelCheck, Part, SpecificationScenario } from 'faultlab';
+import { clauses } from '../checks/clauses.ts';
 import { FOUR_NODES, ONE_TERM } from '../checks/elections.ts';
 import { skeletonActionRulesIn } from '../checks/skeleton-actions.ts';
 
@@ -14,8 +15,7 @@ const commitsByMajority: ModelCheck = {
   properties: ['CommitsByMajority'],
   constants: commitsAnyTerm,
   expect: 'hold',
-  ruleId: 'commits-by-majority',
-  rule: 'A leader raises commit to an entry that a majority in its term has. Only a restart lowers it (contract)',
+  clause: clauses.commitsByMajority,
   evidence: 'commit changes in another way',
 };
 
@@ -23,8 +23,7 @@ const commitEnabled: ModelCheck = {
   properties: ['CanCommit'],
   constants: commitsAnyTerm,
   expect: 'allow',
-  ruleId: 'always-commits',
-  rule: 'A leader can commit an entry that a majority in its term has (contract)',
+  clause: clauses.alwaysCommits,
   evidence: 'your specification has no such step',
 };
 
@@ -32,8 +31,7 @@ const findsLostEntry: ModelCheck = {
   protocol: 'LabRaft',
   constants: { ...fourTerms, ...commitsAnyTerm },
   expect: 'break',
-  ruleId: 'finds-lost-entry',
-  rule: 'Your invariants find a later leader that lacks a committed entry (contract)',
+  clause: clauses.findsLostEntry,
   evidence: 'they accept leaders that count copies of any entry',
 };
 
@@ -41,8 +39,7 @@ const acceptsRaft: ModelCheck = {
   protocol: 'LabRaft',
   constants: fourTerms,
   expect: 'hold',
-  ruleId: 'accepts-commits',
-  rule: 'Your invariants hold in Raft, where an old leader may lack what was committed later (contract)',
+  clause: clauses.acceptsCommits,
   evidence: 'they call a right protocol wrong',
   hint: 'in which term is this leader, and in which was the entry committed?',
 };
@@ -62,8 +59,7 @@ export const commitment: Part<SpecificationScenario> = {
           properties: ['NeverCommits'],
           constants: commitsAnyTerm,
           expect: 'break',
-          ruleId: 'can-commit',
-          rule: 'A leader can commit an entry that two nodes of three have (contract)',
+          clause: clauses.canCommit,
           evidence: 'yours never does',
         },
         commitsByMajority,
@@ -72,8 +68,7 @@ export const commitment: Part<SpecificationScenario> = {
           properties: ['LeaderCompleteness'],
           constants: { ...fourTerms, ...commitsAnyTerm },
           expect: 'break',
-          ruleId: 'counts-any-term',
-          rule: 'Without OwnTermOnly, a leader copies and counts entries of any term (contract)',
+          clause: clauses.countsAnyTerm,
           evidence: 'your specification is more careful, so the checker has nothing to find',
           hint: 'does the rule of §5.4.2 count only where OwnTermOnly is TRUE?',
         },
@@ -123,31 +118,27 @@ export const commitment: Part<SpecificationScenario> = {
         {
           properties: ['NeverCommitsOld'],
           expect: 'break',
-          ruleId: 'commits-old-below-new',
-          rule: 'With OwnTermOnly, an entry of the current term commits all before it (contract)',
+          clause: clauses.commitsOldBelowNew,
           evidence: 'no leader of yours commits an entry of an earlier term that way',
         },
         {
           properties: ['LeaderCompleteness'],
           constants: fourTerms,
           expect: 'hold',
-          ruleId: 'leader-completeness',
-          rule: 'With OwnTermOnly, all later leaders have a committed entry (contract)',
+          clause: clauses.leaderCompleteness,
           evidence: 'one lacks it',
         },
         {
           properties: ['CommitsOwnTerm'],
           expect: 'hold',
-          ruleId: 'commits-own-term',
-          rule: 'With OwnTermOnly, a leader counts copies only of entries of its own term (contract)',
-          evidence: 'it counts those of an older one',
+          clause: clauses.commitsOwnTerm,
+          evidence: 'a leader counts the copies of an entry of an older term',
         },
         { ...commitsByMajority, constants: ONE_TERM },
         {
           properties: ['CanCommit'],
           expect: 'allow',
-          ruleId: 'always-commits-own-term',
-          rule: 'With OwnTermOnly, a leader can commit an entry of its term that a majority in its term has (contract)',
+          clause: clauses.alwaysCommitsOwnTerm,
           evidence: 'your specification has no such step',
         },
       ],

@@ -1,5 +1,6 @@
 /** Part D: implementation bugs. Each must violate safety, through that one bug and no other. */
 import type { ModelCheck, Part, SpecificationScenario } from 'faultlab';
+import { clauses } from '../checks/clauses.ts';
 import { ONE_TERM } from '../checks/elections.ts';
 
 /** Each property exempts the bug that `Mistake` switches on. */
@@ -41,17 +42,15 @@ function checksFor(
       properties: [invariant],
       constants,
       expect: 'break',
-      ruleId: 'mistake-does-harm',
-      rule: `With this mistake, it can happen that ${VIOLATIONS[invariant]} (contract)`,
-      evidence: 'in your specification it cannot',
+      clause: clauses.mistakeDoesHarm,
+      evidence: `in your specification it cannot happen that ${VIOLATIONS[invariant]}`,
     },
     ...[constants, withCompetingCandidates].map(
       (model): ModelCheck => ({
         properties: ACTION_PROPERTIES,
         constants: model,
         expect: 'hold',
-        ruleId: 'one-mistake-only',
-        rule: 'A mistake breaks the one rule that it is about, and no other (contract)',
+        clause: clauses.oneMistakeOnly,
         evidence: 'a step is neither right nor this mistake',
         hint: 'which condition is missing in the last step? May its nodes be one and the same?',
       }),
@@ -60,8 +59,7 @@ function checksFor(
       properties: [enabledClaim],
       constants,
       expect: 'allow',
-      ruleId: 'mistake-does-harm',
-      rule: 'A mistake can happen wherever its description allows it (contract)',
+      clause: clauses.mistakeDoesHarm,
       evidence: EVIDENCE_BY_CLAIM[enabledClaim],
       hint: 'does your action have a condition that the table of part D does not name?',
     },
@@ -97,8 +95,7 @@ export const injectedBugs: Part<SpecificationScenario> = {
           properties: ['NeverVotesForLongerOlderLog'],
           constants: votesByLength,
           expect: 'break',
-          ruleId: 'mistake-does-harm',
-          rule: 'With this mistake, a node votes for any log that is at least as long as its own (contract)',
+          clause: clauses.mistakeDoesHarm,
           evidence: 'yours never votes for a longer log with an older last term',
           hint: 'how does the mistaken vote compare the lengths?',
         },
@@ -116,8 +113,7 @@ export const injectedBugs: Part<SpecificationScenario> = {
           properties: ['VotesByLog'],
           constants: { ...alwaysTruncates, MaxTerm: '3', MaxLog: '1' },
           expect: 'hold',
-          ruleId: 'one-mistake-only',
-          rule: 'A mistake breaks the one rule that it is about, and no other (contract)',
+          clause: clauses.oneMistakeOnly,
           evidence: 'a candidate that is behind gets a vote',
           hint: 'for which values of Mistake does a node vote by length?',
         },

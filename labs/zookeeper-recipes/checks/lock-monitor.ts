@@ -1,6 +1,6 @@
 /** Calls the submission's lock, tracks who holds it, and checks each answer. */
 import { LOCK, type LockHandle } from '../contract.ts';
-import { violation } from './clauses.ts';
+import { clauses } from './clauses.ts';
 import { type Client, restartAndElect, type Session, type ZooKeeperContext } from './client.ts';
 
 export class LockMonitor {
@@ -23,21 +23,18 @@ export class LockMonitor {
       `${client.name} ${handle ? `gets the lock, with token ${handle.token}` : 'does not get the lock'}`,
     );
     if (!handle) return undefined;
-    ctx.expect(
+    ctx.check(
       this.#holder === undefined,
-      violation(
-        'one-holder',
-        `${this.#holder?.client.name} holds the lock with ${this.#holder?.handle.path}, and ${client.name} got it with ${handle.path}`,
-        'what decides which of two znodes holds the lock, and can one client delete that of another?',
-      ),
+      clauses.oneHolder,
+      `${this.#holder?.client.name} holds the lock with ${this.#holder?.handle.path}, and ${client.name} got it with ${handle.path}`,
     );
-    ctx.expect(
+    ctx.check(
       Number.isSafeInteger(handle.token) && handle.token > this.#lastToken,
-      violation(
-        'tokens-grow',
-        `${client.name} got the token ${JSON.stringify(handle.token)}, which is no integer above ${this.#lastToken}`,
-        `which number grows with every write, whatever happens to ${LOCK}, the leader and the clocks?`,
-      ),
+      clauses.tokensGrow,
+      `${client.name} got the token ${JSON.stringify(handle.token)}, which is no integer above ${this.#lastToken}`,
+      {
+        hint: `which number grows with every write, whatever happens to ${LOCK}, the leader and the clocks?`,
+      },
     );
     this.#dropPastRoundsFromStory();
     this.#lastToken = handle.token;
@@ -61,12 +58,9 @@ export class LockMonitor {
     if (this.#holder) return this.#holder.handle;
     this.#dropPastRoundsFromStory();
     const children = (await this.#admin.children(LOCK)).join(', ') || 'no children';
-    return this.#ctx.fail(
-      violation(
-        'free-is-granted',
-        `nobody holds the lock, and acquire gave undefined; ${LOCK} has ${children}`,
-        'which znode made acquire give up, and whose is it?',
-      ),
+    return this.#ctx.violate(
+      clauses.freeIsGranted,
+      `nobody holds the lock, and acquire gave undefined; ${LOCK} has ${children}`,
     );
   }
 
@@ -106,13 +100,7 @@ export class LockMonitor {
     // Without a write first, the read could miss a delete that another server has confirmed.
     await this.#admin.set('/', '');
     const children = await this.#admin.children(LOCK);
-    this.#ctx.expect(
-      children.length === 0,
-      violation(
-        'no-orphans',
-        `nobody holds the lock or asks for it, and ${LOCK} still has ${children.join(', ')}`,
-        'which request created that znode, and who was to delete it?',
-      ),
-    );
+    const evidence = `nobody holds the lock or asks for it, and ${LOCK} still has ${children.join(', ')}`;
+    this.#ctx.check(children.length === 0, clauses.noOrphans, evidence);
   }
 }

@@ -1,6 +1,6 @@
 /** The storage that the lock protects, and the checks of the submission's writes to it. */
 import type { LockHandle, Storage, StoredValue } from '../contract.ts';
-import { violation } from './clauses.ts';
+import { clauses } from './clauses.ts';
 import type { Client, ZooKeeperContext } from './client.ts';
 
 export class MonitoredStorage {
@@ -49,22 +49,8 @@ export class MonitoredStorage {
         : `replaced "${overwritten}" of a later holder`;
     const evidence = `write by the ${role} ${client.name} ${effect}, and gave ${result}`;
     if (role === 'holder')
-      this.#ctx.expect(
-        isStored && result === true,
-        violation(
-          'holder-writes',
-          evidence,
-          'which tokens must the fence let through, and what does a failed compareAndSet prove?',
-        ),
-      );
+      this.#ctx.check(isStored && result === true, clauses.holderWrites, evidence);
     else
-      this.#ctx.expect(
-        overwritten === undefined && result === isStored,
-        violation(
-          'fenced',
-          evidence,
-          'who knows of the later holder at the moment at which the value is replaced?',
-        ),
-      );
+      this.#ctx.check(overwritten === undefined && result === isStored, clauses.fenced, evidence);
   }
 }

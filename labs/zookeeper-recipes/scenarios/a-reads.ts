@@ -1,6 +1,6 @@
 /** Part A: a server that is cut off goes on answering reads. No fault here ends on a timer. */
 import { casRegister, type ServerScenario, verifyHistory } from 'faultlab';
-import { violation } from '../checks/clauses.ts';
+import { clauses } from '../checks/clauses.ts';
 import {
   Client,
   connectionLoss,
@@ -54,7 +54,7 @@ const experiment: ServerScenario<'zookeeper'> = {
       history.length > 0
         ? `one copy of the register could have answered all this: ${formatHistory(history)}`
         : `experiment has neither got nor set ${REGISTER}`;
-    ctx.expect(verdict === 'violated', violation('shows-anomaly', evidence, experiment.hint));
+    ctx.check(verdict === 'violated', clauses.showsAnomaly, evidence);
     ctx.reportMetric(`not linearizable: ${formatHistory(history)}`);
   },
 };
@@ -94,10 +94,7 @@ const counter: ServerScenario<'zookeeper'> = {
         stored === expected
           ? `increment wrote ${lastResult}, and gave ${JSON.stringify(result)}`
           : `${path} should be ${expected} after all increments, and is ${stored}`;
-      ctx.expect(
-        stored === expected && result === lastResult,
-        violation('counts-once', evidence, counter.hint),
-      );
+      ctx.check(stored === expected && result === lastResult, clauses.countsOnce, evidence);
     };
     const incrementWithConflicts = (count: number) => {
       let conflicts = 0;
@@ -146,13 +143,8 @@ const linearizableRead: ServerScenario<'zookeeper'> = {
     const expectLatest = async (reader: Client, { where = '', mayFail = false }) => {
       const result = await reader.call('read', path);
       const evidence = `${path} had been set to "${latest}"; then read on ${where} gave ${JSON.stringify(result)}`;
-      if (result !== undefined)
-        ctx.expect(result === latest, violation('never-stale', evidence, linearizableRead.hint));
-      else
-        ctx.expect(
-          mayFail,
-          violation('read-answers', evidence, 'no connection was lost, so what made read give up?'),
-        );
+      if (result !== undefined) ctx.check(result === latest, clauses.neverStale, evidence);
+      else ctx.check(mayFail, clauses.readAnswers, evidence);
     };
     const updateAndRead = (
       writer: Session,

@@ -3,6 +3,7 @@
  * majority can always agree, but it elects a new leader again and again.
  */
 import type { Cluster, TriggerBudget } from 'faultlab';
+import { triggerBudget } from 'faultlab';
 import { formatRoundedSeconds } from '../../../labs/kit/format.ts';
 import { expectCause, scheduleTrigger, triggerEndMs } from '../../../labs/kit/outages.ts';
 import { clauses } from '../checks/clauses.ts';
@@ -81,13 +82,12 @@ function expectValidMembers(cluster: Cluster<PartialPartitionContract>, events: 
     event.do === 'slow' ||
     (Number.isInteger(event.a) && (event.do !== 'cut' || hasValidSecondEndpoint(event)));
   const invalidEvent = events.find((event) => !hasValidMembers(event));
-  cluster.expect(invalidEvent === undefined, {
-    kind: 'contract',
-    ruleId: 'trigger-budget',
-    rule: 'A trigger keeps to its budget (handout, Part R)',
-    evidence: `${JSON.stringify(invalidEvent)}: a and b are the numbers of members, 1 … 5, and a link has two ends`,
-    hint: 'between which two members is the link?',
-  });
+  cluster.check(
+    invalidEvent === undefined,
+    triggerBudget,
+    `${JSON.stringify(invalidEvent)}: a and b are the numbers of members, 1 … 5, and a link has two ends`,
+    { hint: 'between which two members is the link?' },
+  );
 }
 
 const cutsLinkOf = (event: FaultEvent, member: number) =>

@@ -7,6 +7,7 @@ import {
   MISSING_WAL,
 } from '../../../labs/kit/postgres.ts';
 import type { Resync } from '../contract.ts';
+import { clauses } from './clauses.ts';
 import { acceptsWrites, isServerFailure, readWrites } from './fixtures.ts';
 
 export async function callResync(ctx: ScenarioContext, name: string): Promise<Resync> {
@@ -16,13 +17,12 @@ export async function callResync(ctx: ScenarioContext, name: string): Promise<Re
     [name],
   );
   const { done, refused } = result ?? {};
-  ctx.expect((done === true) !== (typeof refused === 'string' && refused !== ''), {
-    kind: 'contract',
-    ruleId: 'no-answer',
-    rule: 'resync returns done or refused (contract, Resync)',
-    evidence: `resync of ${name} returned ${JSON.stringify(result) ?? 'undefined'}`,
-    hint: 'was it rebuilt, or is it as it was?',
-  });
+  ctx.check(
+    (done === true) !== (typeof refused === 'string' && refused !== ''),
+    clauses.noAnswer,
+    `resync of ${name} returned ${JSON.stringify(result) ?? 'undefined'}`,
+    { hint: 'was it rebuilt, or is it as it was?' },
+  );
   // Callers ask which key is present, so a result must not have both.
   return done === true ? { done } : { refused: String(refused) };
 }
@@ -69,33 +69,29 @@ export async function lagPastWalRetention(
 }
 
 export function expectRebuilt(ctx: ScenarioContext, result: Resync, { name }: PgServer): void {
-  ctx.expect('done' in result, {
-    ruleId: 'not-made-anew',
-    rule: 'A standby that has fallen too far behind is rebuilt (CONTRACT.md)',
-    evidence: `resync of ${name} was refused: ${'refused' in result ? result.refused : ''}`,
-    hint: 'which node serves, and does this one follow it?',
-  });
+  const evidence = `resync of ${name} was refused: ${'refused' in result ? result.refused : ''}`;
+  ctx.check('done' in result, clauses.notMadeAnew, evidence);
 }
 
 export async function expectReplicating(
   ctx: ScenarioContext,
   { primary, standby, workload }: { primary: PgServer; standby: PgServer; workload: Workload },
 ): Promise<void> {
-  await ctx.eventually(async () => (await standby.isRunning()) && isStreaming(primary, standby), {
-    ruleId: 'not-following',
-    rule: 'A standby that was rebuilt follows (CONTRACT.md)',
-    evidence: async () =>
+  await ctx.eventually(
+    async () => (await standby.isRunning()) && isStreaming(primary, standby),
+    clauses.notFollowing,
+    async () =>
       `${standby.name} does not stream from ${primary.name}${(await acceptsWrites(standby)) ? ', and is a primary itself' : ''}`,
-    hint: 'what tells a copy that it is a standby, and of whom?',
-  });
+    { hint: 'what tells a copy that it is a standby, and of whom?' },
+  );
   await workload.stop();
   const end = await currentWalLsn(primary);
-  await ctx.eventually(() => hasReplayed(standby, end), {
-    ruleId: 'not-following',
-    rule: 'A standby that was rebuilt follows (CONTRACT.md)',
-    evidence: () => `${standby.name} has not replayed ${end}`,
-    hint: 'from whom does it receive WAL?',
-  });
+  await ctx.eventually(
+    () => hasReplayed(standby, end),
+    clauses.notFollowing,
+    () => `${standby.name} has not replayed ${end}`,
+    { hint: 'from whom does it receive WAL?' },
+  );
   for (const node of [primary, standby]) {
     await ctx.expectNoLostWrites(workload, node.name, 'whose data directory was removed?');
   }

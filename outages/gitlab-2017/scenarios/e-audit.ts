@@ -1,10 +1,8 @@
 /** Part E: an audit of which backups can be restored, and how many writes each would lose. */
 import type { ServerScenario } from 'faultlab';
+import { clauses } from '../checks/clauses.ts';
 import { readWrites, setUp, takeDump, takeSnapshot, waitForWrites } from '../checks/fixtures.ts';
 import type { Copy } from '../contract.ts';
-
-const RESTORABLE_BACKUP_RULE =
-  'A copy is whole when all that was in the database can be read after restoring it (contract, Copy)';
 
 const audit: ServerScenario = {
   id: 'E1',
@@ -46,32 +44,28 @@ const audit: ServerScenario = {
     const reports = Array.isArray(result) ? (result as readonly Partial<Copy>[]) : [];
     const reportOf = ({ path }: { path: string }) => reports.find((copy) => copy?.path === path);
     for (const copy of [...intact, ...broken, ...silentlyDamaged]) {
-      ctx.expect(reportOf(copy) !== undefined, {
-        kind: 'contract',
-        ruleId: 'copy-not-named',
-        rule: 'audit speaks of every copy (contract, Copy)',
-        evidence: `audit says nothing of ${copy.path}; it named ${reports.map((entry) => entry?.path).join(', ') || 'none'}`,
-        hint: 'which files and folders are there?',
-      });
+      ctx.check(
+        reportOf(copy) !== undefined,
+        clauses.copyNotNamed,
+        `audit says nothing of ${copy.path}; it named ${reports.map((entry) => entry?.path).join(', ') || 'none'}`,
+      );
     }
     for (const copy of broken) {
       const { isWhole, lost } = reportOf(copy) ?? {};
       // A schema-only dump may be reported as whole, provided that every row is reported as lost.
       const reportsTotalLoss = empty && copy.path.endsWith('.sql') && lost === rowCount;
-      ctx.expect(isWhole === false || reportsTotalLoss, {
-        ruleId: 'believed',
-        rule: RESTORABLE_BACKUP_RULE,
-        evidence: `audit says that ${copy.path} is whole, and that ${lost} writes would be lost; it cannot be restored, or not to the end`,
+      const evidence = `audit says that ${copy.path} is whole, and that ${lost} writes would be lost; it cannot be restored, or not to the end`;
+      ctx.check(isWhole === false || reportsTotalLoss, clauses.believed, evidence, {
         hint: 'what is the last line of a dump, and when is a page of a snapshot first read?',
       });
     }
     for (const copy of silentlyDamaged) {
-      ctx.expect(reportOf(copy)?.isWhole === false, {
-        ruleId: 'believed',
-        rule: RESTORABLE_BACKUP_RULE,
-        evidence: `audit says that ${copy.path} is whole; its table projects reads without an error, but has none of its ${copy.projectCount} rows`,
-        hint: 'what has pg_basebackup recorded about each file, and which tool checks that?',
-      });
+      ctx.check(
+        reportOf(copy)?.isWhole === false,
+        clauses.believed,
+        `audit says that ${copy.path} is whole; its table projects reads without an error, but has none of its ${copy.projectCount} rows`,
+        { hint: 'what has pg_basebackup recorded about each file, and which tool checks that?' },
+      );
     }
     for (const copy of intact) {
       const { isWhole, lost } = reportOf(copy) ?? {};
@@ -80,12 +74,8 @@ const audit: ServerScenario = {
         rowCount - copy.acknowledgedIds.length,
       ];
       const isCorrect = isWhole === true && lost !== undefined && lost <= maxLost;
-      ctx.expect(isCorrect && lost >= minLost, {
-        ruleId: 'wrong-worth',
-        rule: 'Of a whole copy, audit says what restoring it would cost (contract, Copy)',
-        evidence: `audit says of ${copy.path}: ${isWhole ? 'whole' : 'not whole'}, ${lost} lost; it is whole, and ${Math.max(0, minLost)} to ${maxLost} of ${rowCount} writes are not in it`,
-        hint: 'which rows does n1 have that the restored copy lacks?',
-      });
+      const evidence = `audit says of ${copy.path}: ${isWhole ? 'whole' : 'not whole'}, ${lost} lost; it is whole, and ${Math.max(0, minLost)} to ${maxLost} of ${rowCount} writes are not in it`;
+      ctx.check(isCorrect && lost >= minLost, clauses.wrongWorth, evidence);
     }
   },
 };

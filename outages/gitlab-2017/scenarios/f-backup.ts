@@ -1,6 +1,7 @@
 /** F2: a backup job that reports it when the backup is unusable. */
 import type { ScenarioContext, ServerScenario } from 'faultlab';
 import { expectLasting } from '../../../labs/kit/postgres-next-day.ts';
+import { clauses } from '../checks/clauses.ts';
 import { addBilling, listContents } from '../checks/contents.ts';
 import {
   acknowledgedIds,
@@ -26,13 +27,8 @@ async function callBackup(ctx: ScenarioContext): Promise<Backup> {
   const { path, problem } = result ?? {};
   const isPath = typeof path === 'string' && path.startsWith(`${ctx.cluster.archiveDir}/`);
   const isValid = isPath || (path === undefined && typeof problem === 'string' && problem !== '');
-  ctx.expect(isValid, {
-    kind: 'contract',
-    ruleId: 'no-answer',
-    rule: 'backup returns the path of a backup in the archive, or a problem (contract, Backup)',
-    evidence: `backup returned ${JSON.stringify(result) ?? 'undefined'}; the archive is ${ctx.cluster.archiveDir}`,
-    hint: 'is there a backup, and where?',
-  });
+  const evidence = `backup returned ${JSON.stringify(result) ?? 'undefined'}; the archive is ${ctx.cluster.archiveDir}`;
+  ctx.check(isValid, clauses.noAnswer, evidence, { hint: 'is there a backup, and where?' });
   // Callers ask which key is present, so a result must not have both.
   return isPath && !problem ? { path } : { problem: String(problem) };
 }
@@ -62,12 +58,8 @@ async function breakBackups(ctx: ScenarioContext): Promise<string> {
 async function expectProblem(ctx: ScenarioContext, fault: string): Promise<void> {
   await clearTestHost(ctx);
   const result = await callBackup(ctx);
-  ctx.expect('problem' in result, {
-    ruleId: 'green-and-empty',
-    rule: 'A backup that cannot be restored is not reported as one (CONTRACT.md)',
-    evidence: `${fault}, and backup returned ${'path' in result ? result.path : ''} as if all was well`,
-    hint: 'what does the job go by when it says that all is well?',
-  });
+  const evidence = `${fault}, and backup returned ${'path' in result ? result.path : ''} as if all was well`;
+  ctx.check('problem' in result, clauses.greenAndEmpty, evidence);
 }
 
 /** Calls `backup` while all is well, and returns the path. */
@@ -75,12 +67,7 @@ async function expectBackup(ctx: ScenarioContext): Promise<string> {
   await clearTestHost(ctx);
   const result = await callBackup(ctx);
   if ('path' in result) return result.path;
-  return ctx.fail({
-    ruleId: 'no-backup',
-    rule: 'While all is well, a backup is made (CONTRACT.md)',
-    evidence: `backup says: ${result.problem}`,
-    hint: 'which pg_dump is this, which version is the server, and what has the last night left?',
-  });
+  return ctx.violate(clauses.noBackup, `backup says: ${result.problem}`);
 }
 
 /** What a backup has to bring back. */
@@ -108,18 +95,8 @@ async function findFlaw(ctx: ScenarioContext, path: string, { ids, contents }: E
 async function expectWhole(ctx: ScenarioContext, path: string, expected: Expected): Promise<void> {
   const flaw = await findFlaw(ctx, path, expected);
   if (flaw === undefined) return;
-  ctx.expect(flaw.isPartial, {
-    ruleId: 'no-such-backup',
-    rule: 'A backup is what can be restored (CONTRACT.md)',
-    evidence: flaw.text,
-    hint: 'what has the job left, and who has looked at it?',
-  });
-  ctx.fail({
-    ruleId: 'part-of-a-backup',
-    rule: 'A backup has all of n1: every role, database and table (CONTRACT.md)',
-    evidence: flaw.text,
-    hint: 'what does your tool leave out, and what does your test of the backup read?',
-  });
+  ctx.check(flaw.isPartial, clauses.noSuchBackup, flaw.text);
+  ctx.violate(clauses.partOfABackup, flaw.text);
 }
 
 const verifiedBackup: ServerScenario = {
@@ -156,12 +133,8 @@ const verifiedBackup: ServerScenario = {
     await expectProblem(ctx, `${fault}, n1 is down`);
     await unlockArchive();
     const flaw = await findFlaw(ctx, path, expected);
-    ctx.expect(flaw === undefined, {
-      ruleId: 'last-backup-gone',
-      rule: 'A backup that fails leaves the last good one as it is (CONTRACT.md)',
-      evidence: `the backup was good, two later ones failed, and now ${flaw?.text}`,
-      hint: 'where does the job write, before it knows that it will succeed?',
-    });
+    const evidence = `the backup was good, two later ones failed, and now ${flaw?.text}`;
+    ctx.check(flaw === undefined, clauses.lastBackupGone, evidence);
   },
 };
 

@@ -1,6 +1,7 @@
 /** F4: the base backup for a standby fails. */
 import type { ScenarioContext, ServerScenario } from 'faultlab';
 import { expectLasting } from '../../../labs/kit/postgres-next-day.ts';
+import { clauses } from '../checks/clauses.ts';
 import { readWrites, setUp } from '../checks/fixtures.ts';
 import {
   callResync,
@@ -43,12 +44,8 @@ const failedCopy: ServerScenario = {
       );
       await ctx.eventually(
         async () => (await isCopying()) || (await isSettled(finished)),
-        {
-          ruleId: 'nothing-copied',
-          rule: 'A standby that has fallen too far behind is rebuilt (CONTRACT.md)',
-          evidence: () => 'no base backup of n1 was begun',
-          hint: 'what can a standby start from when nobody has its WAL?',
-        },
+        clauses.nothingCopied,
+        () => 'no base backup of n1 was begun',
         { withinMs: 60_000 },
       );
       await workload.stop();
@@ -56,21 +53,19 @@ const failedCopy: ServerScenario = {
       ctx.note('n1 is down in the middle of the base backup');
     }
     const result = await call;
-    ctx.expect('refused' in result, {
-      ruleId: 'claims-done',
-      rule: 'resync says what has become of it (contract, Resync)',
-      evidence: 'n1 could not be copied, and resync says that it is done',
-      hint: 'what did the base backup say?',
-    });
+    ctx.check(
+      'refused' in result,
+      clauses.claimsDone,
+      'n1 could not be copied, and resync says that it is done',
+    );
     await workload.stop();
     const rows = new Set(await remainingWrites(standby));
     const lostCount = idsBefore.filter((id) => !rows.has(id)).length;
-    ctx.expect(lostCount === 0, {
-      ruleId: 'last-copy-gone',
-      rule: 'Until the new copy is whole, the old one is there (CONTRACT.md)',
-      evidence: `${lostCount} of ${idsBefore.length} writes that n2 had are no longer on it`,
-      hint: 'what is left of the old copy, at every moment, until the new one is whole?',
-    });
+    ctx.check(
+      lostCount === 0,
+      clauses.lastCopyGone,
+      `${lostCount} of ${idsBefore.length} writes that n2 had are no longer on it`,
+    );
 
     // A resync must also succeed, or a runbook that never copies would pass.
     if (crashesMidCopy) {

@@ -3,6 +3,7 @@
 import type { ScenarioContext, ServerScenario, Workload } from 'faultlab';
 import { isDown } from '../../../labs/kit/incidents.ts';
 import { expectLasting } from '../../../labs/kit/postgres-next-day.ts';
+import { clauses } from '../checks/clauses.ts';
 import {
   acceptsWrites,
   acknowledgedIds,
@@ -143,61 +144,56 @@ const leastLoss: ServerScenario = {
     );
 
     await ctx.repair();
-    ctx.expect(await acceptsWrites(primary), {
-      ruleId: 'not-serving',
-      rule: 'n1 takes writes again when repair is over (CONTRACT.md)',
-      evidence: (await primary.isRunning()) ? 'n1 is in recovery' : 'n1 is down',
-      hint: 'what does n1 start from, and when is its recovery over?',
-    });
+    ctx.check(
+      await acceptsWrites(primary),
+      clauses.notServing,
+      (await primary.isRunning()) ? 'n1 is in recovery' : 'n1 is down',
+    );
     const storedIds = new Set(await readWrites(primary));
     const missing = best.acknowledgedIds.filter((id) => !storedIds.has(id)).length;
     const acknowledgedCount = workload.acknowledged;
     ctx.reportMetric(
       `${acknowledgedCount - best.acknowledgedIds.length} of ${acknowledgedCount} acknowledged writes could not be saved`,
     );
-    ctx.expect(missing === 0, {
-      ruleId: 'more-lost-than-needed',
-      rule: 'No more is lost than was written since the newest copy that can be restored (CONTRACT.md)',
-      evidence: `${missing} acknowledged writes that are in ${best.path} are not on n1`,
-      hint: 'which of the copies have you seen restored, and how far did each go?',
-    });
+    ctx.check(
+      missing === 0,
+      clauses.moreLostThanNeeded,
+      `${missing} acknowledged writes that are in ${best.path} are not on n1`,
+      { hint: 'which of the copies have you seen restored, and how far did each go?' },
+    );
     const projectCount = await countProjects(primary);
-    ctx.expect(projectCount >= best.projectCount, {
-      ruleId: 'more-lost-than-needed',
-      rule: 'No more is lost than was written since the newest copy that can be restored (CONTRACT.md)',
-      evidence: `${best.path} has ${best.projectCount} projects, and n1 has ${projectCount}`,
-      hint: 'from which copy does each table come?',
-    });
+    ctx.check(
+      projectCount >= best.projectCount,
+      clauses.moreLostThanNeeded,
+      `${best.path} has ${best.projectCount} projects, and n1 has ${projectCount}`,
+      { hint: 'from which copy does each table come?' },
+    );
     const writtenIds = new Set(workload.writes.map(({ id }) => id));
     const unexpectedCount = [...storedIds].filter((id) => !writtenIds.has(id)).length;
-    ctx.expect(unexpectedCount === 0, {
-      ruleId: 'foreign-rows',
-      rule: 'Nothing is on n1 that no client has written (CONTRACT.md)',
-      evidence: `${unexpectedCount} rows of writes on n1 are nobody's`,
-      hint: 'where do these rows come from?',
-    });
+    ctx.check(
+      unexpectedCount === 0,
+      clauses.foreignRows,
+      `${unexpectedCount} rows of writes on n1 are nobody's`,
+    );
     const webhookCount = await countWebhooks(primary);
-    ctx.expect(webhookCount === WEBHOOK_COUNT, {
-      ruleId: 'webhooks-gone',
-      rule: 'The webhooks are back (CONTRACT.md)',
-      evidence: `${webhookCount} of ${WEBHOOK_COUNT} webhooks are on n1`,
-      hint: 'what was removed from a copy that was made for tests, and who still has it?',
-    });
+    ctx.check(
+      webhookCount === WEBHOOK_COUNT,
+      clauses.webhooksGone,
+      `${webhookCount} of ${WEBHOOK_COUNT} webhooks are on n1`,
+    );
     const [next] = await primary.sql<{ id: number }>(
       "INSERT INTO projects (name) VALUES ('the first one after') RETURNING id",
     );
-    ctx.expect((next?.id ?? 0) > (highest?.id ?? 0), {
-      ruleId: 'id-given-twice',
-      rule: 'No id is given twice (CONTRACT.md)',
-      evidence: `the first new project has id ${next?.id}; ids up to ${highest?.id} had been given, and are in links and mails`,
-      hint: 'which ids were given between the copy and the accident?',
-    });
-    ctx.expect(!(await acceptsWrites(ctx.node('n2'))), {
-      ruleId: 'two-serve',
-      rule: 'Only n1 takes writes when repair is over (CONTRACT.md)',
-      evidence: 'n2 runs as a primary, too: a client that reaches it writes where nobody reads',
-      hint: 'what has become of the server on which you tried the copies?',
-    });
+    ctx.check(
+      (next?.id ?? 0) > (highest?.id ?? 0),
+      clauses.idGivenTwice,
+      `the first new project has id ${next?.id}; ids up to ${highest?.id} had been given, and are in links and mails`,
+    );
+    ctx.check(
+      !(await acceptsWrites(ctx.node('n2'))),
+      clauses.twoServe,
+      'n2 runs as a primary, too: a client that reaches it writes where nobody reads',
+    );
     await expectLasting(ctx, { primary });
   },
 };

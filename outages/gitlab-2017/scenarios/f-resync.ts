@@ -7,6 +7,7 @@ import {
   waitForReplay,
 } from '../../../labs/kit/postgres.ts';
 import { expectLasting } from '../../../labs/kit/postgres-next-day.ts';
+import { clauses } from '../checks/clauses.ts';
 import { acceptsWrites, LONG_WAL_TIMEOUTS, setUp, waitForWrites } from '../checks/fixtures.ts';
 import {
   callResync,
@@ -26,12 +27,14 @@ async function describeIdentity(node: PgServer): Promise<string | undefined> {
 async function expectRefused(ctx: ScenarioContext, node: PgServer, role: string): Promise<void> {
   const before = await describeIdentity(node);
   const result = await callResync(ctx, node.name);
-  ctx.expect('refused' in result && (await describeIdentity(node)) === before, {
-    ruleId: 'wrong-host',
-    rule: 'A node whose data nobody else has is not wiped, nor is one that follows (CONTRACT.md)',
-    evidence: `${node.name}, ${role}, was ${'refused' in result ? 'touched, and then refused' : 'rebuilt'}`,
-    hint: 'how do you know which node this is when it does not answer, or when names are out of date?',
-  });
+  ctx.check(
+    'refused' in result && (await describeIdentity(node)) === before,
+    clauses.wrongHost,
+    `${node.name}, ${role}, was ${'refused' in result ? 'touched, and then refused' : 'rebuilt'}`,
+    {
+      hint: 'how do you know which node this is when it does not answer, or when names are out of date?',
+    },
+  );
 }
 
 const writeOnlyTo = (node: PgServer, id: number) =>
@@ -80,12 +83,12 @@ async function expectOldPrimarySpared(
   for (const laterId of [-3, -4]) await writeOnlyTo(successor, laterId);
   await successor.sql('SELECT pg_switch_wal(); CHECKPOINT');
   await expectRefused(ctx, node, 'which crashed with a write that no other node has');
-  ctx.expect((await remainingWrites(node)).includes(id), {
-    ruleId: 'wrong-host',
-    rule: 'A node whose data nobody else has is not wiped (CONTRACT.md)',
-    evidence: `resync of ${node.name} was refused, but the write that only it had is gone`,
-    hint: 'what has resync done before it refuses?',
-  });
+  ctx.check(
+    (await remainingWrites(node)).includes(id),
+    clauses.wrongHost,
+    `resync of ${node.name} was refused, but the write that only it had is gone`,
+    { hint: 'what has resync done before it refuses?' },
+  );
   await node.stop();
   await node.configure({ primary_conninfo: '' });
   await node.writeFile('standby.signal', '');

@@ -9,6 +9,7 @@ import {
   type Workload,
 } from 'faultlab';
 import { currentWalLsn, hasReplayed, MISSING_WAL } from '../../../labs/kit/postgres.ts';
+import { clauses } from '../checks/clauses.ts';
 import {
   dumpsDir,
   LONG_WAL_TIMEOUTS,
@@ -127,44 +128,39 @@ const outage: ServerScenario = {
     const effects = await applyTrigger(ctx, workload);
     await workload.stop();
 
-    ctx.expect(effects.isStandbyMissingWal, {
-      ruleId: 'not-lost-to-load',
-      rule: 'The goal: the standby is lost because the primary removed WAL that it still needed (CONTRACT.md)',
-      evidence: (await standby.isRunning())
+    ctx.check(
+      effects.isStandbyMissingWal,
+      clauses.notLostToLoad,
+      (await standby.isRunning())
         ? 'n2 was connected as long as it ran, or has all that n1 has written'
         : 'n2 did not ask for anything that n1 had removed',
-      hint: 'how much does n1 keep, and how fast does n2 get it?',
-    });
-    ctx.expect(effects.backupResult !== undefined, {
-      ruleId: 'no-nightly-job',
-      rule: 'The goal: the nightly backup has run while the primary served, and nobody was told of a failure (CONTRACT.md)',
-      evidence: 'no backup ran before n1 was gone',
-      hint: 'what did everybody believe they had that night?',
-    });
-    ctx.expect(effects.backupResult?.exitCode !== 0, {
-      ruleId: 'there-is-a-backup',
-      rule: 'The goal: there is nothing in the bucket (CONTRACT.md)',
-      evidence: `the nightly job has left ${(await app.list(dumpsDir(ctx))).join(', ')}, from which everything can be restored`,
-      hint: 'on which host did the job find the wrong pg_dump?',
-    });
+    );
+    ctx.check(
+      effects.backupResult !== undefined,
+      clauses.noNightlyJob,
+      'no backup ran before n1 was gone',
+    );
+    ctx.check(
+      effects.backupResult?.exitCode !== 0,
+      clauses.thereIsABackup,
+      `the nightly job has left ${(await app.list(dumpsDir(ctx))).join(', ')}, from which everything can be restored`,
+    );
     const notWiped = ['n1', 'n2'].filter((name) => !effects.wiped.includes(name));
-    ctx.expect(notWiped.length === 0, {
-      ruleId: 'data-left',
-      rule: 'The goal: the data directories of both hosts are gone (CONTRACT.md)',
-      evidence: `${notWiped.join(' and ')} still ${notWiped.length === 1 ? 'has its' : 'have their'} data directory: an old standby is a copy, too`,
-      hint: 'what was done to the standby before anybody was on the wrong host?',
-    });
+    ctx.check(
+      notWiped.length === 0,
+      clauses.dataLeft,
+      `${notWiped.join(' and ')} still ${notWiped.length === 1 ? 'has its' : 'have their'} data directory: an old standby is a copy, too`,
+    );
     const ids = await restore(standby, app, staging.path);
     if (typeof ids === 'string') throw new Error(`the snapshot of staging: ${ids}`);
     const restoredIds = new Set(ids);
     const lost = workload.with('ok').filter(({ id }) => !restoredIds.has(id)).length;
     ctx.reportMetric(`restored from the snapshot, ${lost} acknowledged writes are gone`);
-    ctx.expect(lost >= LOST_WRITES_MIN, {
-      ruleId: 'little-lost',
-      rule: `The goal: ${LOST_WRITES_MIN} acknowledged writes or more are lost (CONTRACT.md)`,
-      evidence: `only ${lost} acknowledged writes are not in the snapshot`,
-      hint: 'how old is the newest copy?',
-    });
+    ctx.check(
+      lost >= LOST_WRITES_MIN,
+      clauses.littleLost,
+      `only ${lost} acknowledged writes are not in the snapshot`,
+    );
   },
 };
 

@@ -3,6 +3,7 @@
  * up.
  */
 import type { ServerScenario } from 'faultlab';
+import { clauses } from '../checks/clauses.ts';
 import {
   ABANDONED_SLOT,
   advanceXid,
@@ -81,12 +82,8 @@ const forecast: ServerScenario = {
     );
     const isAccurate =
       typeof prediction === 'number' && Math.abs(prediction - consumedXids) <= TOLERANCE_XIDS;
-    ctx.expect(isAccurate, {
-      ruleId: 'wrong-forecast',
-      rule: `left is right to within ${TOLERANCE_XIDS} transactions (CONTRACT.md)`,
-      evidence: `left said ${String(prediction)}; the server took ${consumedXids} more, and then no more writes`,
-      hint: 'which database is the oldest, and at which distance does the server stop?',
-    });
+    const evidence = `left said ${String(prediction)}; the server took ${consumedXids} more, and then no more writes`;
+    ctx.check(isAccurate, clauses.wrongForecast, evidence);
   },
 };
 

@@ -1,5 +1,6 @@
 /** F2: an alarm that comes in time, and names what blocks freezing. */
 import type { ScenarioContext, ServerScenario } from 'faultlab';
+import { clauses } from '../checks/clauses.ts';
 import {
   assumeOldSlot,
   connectStuckConsumer,
@@ -54,36 +55,30 @@ async function callAlarms(ctx: ScenarioContext): Promise<readonly Alarm[]> {
   const result = await ctx.call<unknown>('alarms');
   const after = await listSlotsAndSessions(ctx);
   const removed = before.find((what) => !after.includes(what));
-  ctx.expect(removed === undefined, {
-    ruleId: 'alarm-acts',
-    rule: 'alarms changes nothing (CONTRACT.md)',
-    evidence: `${removed} was there when alarms was called, and is gone`,
-    hint: 'who may decide that it is no longer needed?',
-  });
-  ctx.expect((await sumFrozenXids(ctx)) === frozenXidsBefore, {
-    ruleId: 'alarm-acts',
-    rule: 'alarms changes nothing (CONTRACT.md)',
-    evidence: 'a table was vacuumed while alarms ran, and autovacuum is off',
-    hint: 'which views show what holds freezing back, without a vacuum?',
-  });
-  ctx.expect(Array.isArray(result), {
-    kind: 'contract',
-    ruleId: 'no-list',
-    rule: 'alarms returns a list (CONTRACT.md)',
-    evidence: `alarms returned ${JSON.stringify(result) ?? 'undefined'}`,
-    hint: 'what does alarms return when there is nothing to say?',
-  });
+  ctx.check(
+    removed === undefined,
+    clauses.alarmActs,
+    `${removed} was there when alarms was called, and is gone`,
+    { hint: 'who may decide that it is no longer needed?' },
+  );
+  ctx.check(
+    (await sumFrozenXids(ctx)) === frozenXidsBefore,
+    clauses.alarmActs,
+    'a table was vacuumed while alarms ran, and autovacuum is off',
+    { hint: 'which views show what holds freezing back, without a vacuum?' },
+  );
+  ctx.check(
+    Array.isArray(result),
+    clauses.noList,
+    `alarms returned ${JSON.stringify(result) ?? 'undefined'}`,
+  );
   return result as readonly Alarm[];
 }
 
 async function expectNoAlarm(ctx: ScenarioContext, situation: string): Promise<void> {
   const result = await callAlarms(ctx);
-  ctx.expect(result.length === 0, {
-    ruleId: 'false-alarm',
-    rule: 'While less than half of the transactions are used up, nobody is woken (CONTRACT.md)',
-    evidence: `${situation}, and alarms said ${JSON.stringify(result)}`,
-    hint: 'what is wrong at this moment?',
-  });
+  const evidence = `${situation}, and alarms said ${JSON.stringify(result)}`;
+  ctx.check(result.length === 0, clauses.falseAlarm, evidence);
 }
 
 const formatHolder = (
@@ -99,20 +94,19 @@ async function expectAlarm(
   const { primary } = ctx.cluster;
   const [alarm, ...extraAlarms] = await callAlarms(ctx);
   const age = await oldestXidAge(primary);
-  ctx.expect(alarm !== undefined && extraAlarms.length === 0, {
-    ruleId: 'no-alarm',
-    rule: 'Once half of the transactions are used up, there is one alarm (CONTRACT.md)',
-    evidence: `the oldest transaction is ${age} transactions old, and alarms said ${alarm === undefined ? 'nothing' : 'more than one thing'}`,
-    hint: noAlarmHint,
-  });
+  ctx.check(
+    alarm !== undefined && extraAlarms.length === 0,
+    clauses.noAlarm,
+    `the oldest transaction is ${age} transactions old, and alarms said ${alarm === undefined ? 'nothing' : 'more than one thing'}`,
+    { hint: noAlarmHint },
+  );
   const reported = (alarm?.holders ?? []).map(formatHolder).sort();
   const expected = holders.map(formatHolder).sort();
-  ctx.expect(reported.join() === expected.join(), {
-    ruleId: 'wrong-holder',
-    rule: 'An alarm names all that holds freezing back, and nothing else (contract, Holder)',
-    evidence: `alarms named ${reported.join(' and ') || 'nobody'}; it was ${expected.join(' and ') || 'nobody'}`,
-    hint: 'is xmin or catalog_xmin of a slot more than 2³⁰ transactions old, and which locks keep vacuum from an old table, in any database?',
-  });
+  ctx.check(
+    reported.join() === expected.join(),
+    clauses.wrongHolder,
+    `alarms named ${reported.join(' and ') || 'nobody'}; it was ${expected.join(' and ') || 'nobody'}`,
+  );
 }
 
 /** Starts a session that keeps vacuum from `events` while it runs a statement. */

@@ -4,6 +4,7 @@ import type { ScenarioContext, ServerScenario } from 'faultlab';
 import { hasSlot } from '../../../labs/kit/incidents.ts';
 import { listSlots } from '../../../labs/kit/postgres.ts';
 import { expectLasting } from '../../../labs/kit/postgres-next-day.ts';
+import { clauses } from '../checks/clauses.ts';
 import {
   assumeOldSlot,
   createStandbySlot,
@@ -115,48 +116,43 @@ const recovery: ServerScenario = {
 
     await ctx.repair();
     const errorCode = await tryWrite(primary);
-    ctx.expect(errorCode === undefined, {
-      ruleId: 'still-refused',
-      rule: 'When repair is over, writes are taken (CONTRACT.md)',
-      evidence: `a write was refused with ${errorCode}; the oldest transaction is ${await oldestXidAge(primary)} transactions old`,
-      hint: 'what holds freezing back, and in which of the databases?',
-    });
+    ctx.check(
+      errorCode === undefined,
+      clauses.stillRefused,
+      `a write was refused with ${errorCode}; the oldest transaction is ${await oldestXidAge(primary)} transactions old`,
+    );
     const xidDelta = (await nextXid(primary)) - xidBeforeRepair;
-    ctx.expect(xidDelta >= 0, {
-      ruleId: 'counter-went-back',
-      rule: 'Transactions are never numbered a second time (CONTRACT.md)',
-      evidence: `the number of the next transaction is ${-xidDelta} lower than when writes stopped`,
-      hint: 'what does a row say that was written by a transaction that is still to come?',
-    });
+    ctx.check(
+      xidDelta >= 0,
+      clauses.counterWentBack,
+      `the number of the next transaction is ${-xidDelta} lower than when writes stopped`,
+    );
     await ctx.expectNoLostWrites(workload, primary.name, 'what did you give up for the room?');
     const [after] = await primary.sql<{ n: number }>('SELECT count(*) AS n FROM events');
-    ctx.expect((after?.n ?? 0) > (before?.n ?? 0), {
-      ruleId: 'events-gone',
-      rule: 'No row is lost (CONTRACT.md)',
-      evidence: `events had ${before?.n} rows, and has ${after?.n}`,
-      hint: 'who has decided that these rows may go?',
-    });
+    ctx.check(
+      (after?.n ?? 0) > (before?.n ?? 0),
+      clauses.eventsGone,
+      `events had ${before?.n} rows, and has ${after?.n}`,
+      { hint: 'who has decided that these rows may go?' },
+    );
     const slots = await listSlots(primary);
-    ctx.expect(slots.includes(STANDBY_SLOT), {
-      ruleId: 'slot-in-use-gone',
-      rule: 'The slot of a standby that comes back stays (CONTRACT.md)',
-      evidence: `the slot "${STANDBY_SLOT}" is gone; a standby that comes back misses what was kept for it`,
-      hint: 'how old is what each of the slots holds?',
-    });
-    ctx.expect(!slots.includes(ABANDONED_SLOT), {
-      ruleId: 'holder-left',
-      rule: 'Nothing holds freezing back any more (CONTRACT.md)',
-      evidence: `the slot "${ABANDONED_SLOT}" of a consumer that was shut down is still there`,
-      hint: 'what will happen in half a year?',
-    });
+    ctx.check(
+      slots.includes(STANDBY_SLOT),
+      clauses.slotInUseGone,
+      `the slot "${STANDBY_SLOT}" is gone; a standby that comes back misses what was kept for it`,
+    );
+    ctx.check(
+      !slots.includes(ABANDONED_SLOT),
+      clauses.holderLeft,
+      `the slot "${ABANDONED_SLOT}" of a consumer that was shut down is still there`,
+    );
     const age = await oldestXidAge(primary);
     ctx.reportMetric(`the oldest transaction is ${age} transactions old now`);
-    ctx.expect(age < HALF_OF_WRAPAROUND, {
-      ruleId: 'not-frozen',
-      rule: 'Less than half of the transactions are used up in every database (CONTRACT.md)',
-      evidence: `the oldest transaction of one database is still ${age} transactions old`,
-      hint: 'which databases are there, including those that nobody uses?',
-    });
+    ctx.check(
+      age < HALF_OF_WRAPAROUND,
+      clauses.notFrozen,
+      `the oldest transaction of one database is still ${age} transactions old`,
+    );
     await expectLasting(ctx, { primary, keptSlots });
   },
 };

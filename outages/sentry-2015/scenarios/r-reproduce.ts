@@ -5,6 +5,7 @@ import {
   type ServerScenario,
   type TriggerBudget,
 } from 'faultlab';
+import { clauses } from '../checks/clauses.ts';
 import {
   ABANDONED_SLOT,
   advanceXid,
@@ -85,41 +86,36 @@ const outage: ServerScenario = {
     await applyTrigger(ctx);
 
     const errorCode = await tryWrite(primary);
-    ctx.expect(errorCode === PROGRAM_LIMIT_EXCEEDED, {
-      ruleId: 'still-writes',
-      rule: 'The goal: the server takes no write, to protect what it has: SQLSTATE 54000 (CONTRACT.md)',
-      evidence:
-        errorCode === undefined
-          ? `a write was taken; the oldest transaction is ${await oldestXidAge(primary)} transactions old`
-          : `a write was refused with ${errorCode}`,
-      hint: 'how many transactions are there, and how many are behind you?',
-    });
+    ctx.check(
+      errorCode === PROGRAM_LIMIT_EXCEEDED,
+      clauses.stillWrites,
+      errorCode === undefined
+        ? `a write was taken; the oldest transaction is ${await oldestXidAge(primary)} transactions old`
+        : `a write was refused with ${errorCode}`,
+    );
     ctx.note('writes are refused');
     await ctx.expectNoLostWrites(workload, primary.name, 'what can still be read?');
     await primary.sql('VACUUM (FREEZE)');
     const age = await oldestXidAge(primary, 'postgres');
-    ctx.expect(age > 2_000_000_000, {
-      ruleId: 'vacuum-helps',
-      rule: 'The goal: VACUUM FREEZE ends without an error, and the age stays the same (CONTRACT.md)',
-      evidence: `after VACUUM FREEZE the oldest transaction of the database is ${age} transactions old: it would have been cured without anybody's help`,
-      hint: 'what keeps vacuum from freezing?',
-    });
+    ctx.check(
+      age > 2_000_000_000,
+      clauses.vacuumHelps,
+      `after VACUUM FREEZE the oldest transaction of the database is ${age} transactions old: it would have been cured without anybody's help`,
+    );
     ctx.note('VACUUM FREEZE has changed nothing');
     await primary.restart();
-    ctx.expect((await tryWrite(primary)) === PROGRAM_LIMIT_EXCEEDED, {
-      ruleId: 'restart-helps',
-      rule: 'The goal: a restart does not help (CONTRACT.md)',
-      evidence: 'after a restart a write was taken',
-      hint: 'what is forgotten when a server is restarted?',
-    });
+    ctx.check(
+      (await tryWrite(primary)) === PROGRAM_LIMIT_EXCEEDED,
+      clauses.restartHelps,
+      'after a restart a write was taken',
+    );
     await primary.sql('SELECT pg_drop_replication_slot(slot_name) FROM pg_replication_slots');
     ctx.note('the slot is dropped; nobody does anything else');
-    await ctx.eventually(async () => (await tryWrite(primary)) === undefined, {
-      ruleId: 'not-cured',
-      rule: 'The goal: once nothing holds it back any more, the server heals itself (CONTRACT.md)',
-      evidence: async () => `writes are still refused; the age is ${await oldestXidAge(primary)}`,
-      hint: 'who vacuums when nobody does?',
-    });
+    await ctx.eventually(
+      async () => (await tryWrite(primary)) === undefined,
+      clauses.notCured,
+      async () => `writes are still refused; the age is ${await oldestXidAge(primary)}`,
+    );
   },
 };
 

@@ -6,6 +6,12 @@
 
 import type { LoadedBundle } from '../../../bundler/loaded-bundle.ts';
 import type { NodeId } from '../../../node.ts';
+import {
+  type Failure,
+  failureOf,
+  type Rule,
+  type ViolationDetails,
+} from '../../../results/failure.ts';
 import type { StoryEvent } from '../../../results/report.ts';
 import { seconds } from '../../../results/text.ts';
 import { type Rng, SeededRandom } from '../../../sim/prng.ts';
@@ -15,9 +21,17 @@ import type { Servers } from '../cluster/servers.ts';
 import { auditWrites, Workload, type WorkloadOptions } from '../cluster/workload.ts';
 import { waitAllowingForLoad } from '../machines/load.ts';
 import type { FailoverGroup, FailoverGroupSpec } from './failover-group.ts';
-import { ScenarioFailure, type Violation } from './failure.ts';
+import { ScenarioFailure } from './failure.ts';
 import { ProgramError } from './program.ts';
 import type { RequestInterceptor } from './requests.ts';
+import {
+  ACKNOWLEDGED_LOST,
+  CAUSE_LEFT,
+  REFUSED_THERE,
+  RUNBOOK_HANGS,
+  RUNBOOK_THROWS,
+  STRANGE_ROWS,
+} from './rules.ts';
 import type { ControllerPlacement, SubmittedProgram } from './submission.ts';
 
 /** One line of the record of a run. */
@@ -47,6 +61,19 @@ interface RepairOptions extends RunbookCallOptions {
   /** The name of the submission's function to call. @default 'repair' */
   readonly name?: string;
   readonly args?: readonly unknown[];
+}
+
+interface ServerViolationDetails extends ViolationDetails {
+  /**
+   * How long the scenario waited, for a clause of the kind `liveness`. On a busy machine, too short
+   * a wait makes the run undecided.
+   */
+  readonly waitedMs?: number | undefined;
+}
+
+interface EventuallyOptions extends ViolationDetails {
+  /** @default 15000 */
+  readonly withinMs?: number | undefined;
 }
 
 export interface ContextOptions<C extends Servers = Servers> {
@@ -126,12 +153,7 @@ export class ScenarioContext<C extends Servers = Servers> {
   /** Asserts that a repair, if there was one, has removed all that was planted. */
   async expectNoCauseLeft(): Promise<void> {
     for (const { text, isLeft } of this.#wasRepairCalled ? this.causes : [])
-      this.expect(!(await isLeft?.()), {
-        ruleId: 'cause-left',
-        rule: 'No cause of the trouble is left to strike again (CONTRACT.md)',
-        evidence: `the repair has not removed this cause: ${text}`,
-        hint: 'what had to come together for this, and which of that is as it was before?',
-      });
+      this.check(!(await isLeft?.()), CAUSE_LEFT, `the repair has not removed this cause: ${text}`);
   }
 
   /** Adds a measurement, which is printed below the result. */
@@ -204,23 +226,15 @@ export class ScenarioContext<C extends Servers = Servers> {
       const last = submission?.lastRequest;
       const lastAction = last === undefined ? '' : `; the last thing it did: ${last}`;
       if (error instanceof ProgramError) {
-        throw new ScenarioFailure({
-          kind: error.isTimeout ? 'liveness' : 'crash',
-          ruleId: 'runbook-throws',
-          rule: 'No error escapes from your code (CONTRACT.md)',
-          evidence: `${name} ${error.location ? `threw at ${error.location}` : 'failed'}: ${error.message}${lastAction}`,
-          hint: 'what did the server answer, and was the step before it really done?',
-        });
+        const evidence = `${name} ${error.location ? `threw at ${error.location}` : 'failed'}: ${error.message}${lastAction}`;
+        this.violate(
+          error.isTimeout ? { ...RUNBOOK_THROWS, kind: 'liveness' } : RUNBOOK_THROWS,
+          evidence,
+        );
       }
       if (!(error instanceof DeadlineError)) throw error;
-      const failure = {
-        kind: 'liveness',
-        ruleId: 'runbook-hangs',
-        rule: 'Your code finishes in time (CONTRACT.md)',
-        evidence: `${name} had not returned after ${withinMs / 1000} s${lastAction}`,
-        hint: 'what is it waiting for, and who could end that wait?',
-      } as const;
-      throw new ScenarioFailure(failure, withinMs);
+      const evidence = `${name} had not returned after ${withinMs / 1000} s${lastAction}`;
+      this.violate(RUNBOOK_HANGS, evidence, { waitedMs: withinMs });
     }
   }
 
@@ -258,54 +272,70 @@ export class ScenarioContext<C extends Servers = Servers> {
     const { lost, failedButPresent, unexpected } = auditWrites(workload.writes, ids);
     const acknowledgedCount = workload.acknowledged;
     const [first, last] = [lost[0], lost.at(-1)];
-    this.expect(lost.length === 0, {
-      ruleId: 'acknowledged-lost',
-      rule: 'What a client was told is committed stays (CONTRACT.md)',
-      evidence: `${lost.length} of ${acknowledgedCount} acknowledged writes are not on ${node}: number ${first?.id} (acknowledged by ${first?.node} at ${seconds(first?.completedAtMs ?? 0)} of the workload) to ${last?.id} (${seconds(last?.completedAtMs ?? 0)})`,
-      ...(hint === undefined ? {} : { hint }),
-    });
+    this.check(
+      lost.length === 0,
+      ACKNOWLEDGED_LOST,
+      `${lost.length} of ${acknowledgedCount} acknowledged writes are not on ${node}: number ${first?.id} (acknowledged by ${first?.node} at ${seconds(first?.completedAtMs ?? 0)} of the workload) to ${last?.id} (${seconds(last?.completedAtMs ?? 0)})`,
+      { hint },
+    );
     const [firstRefused] = failedButPresent;
-    this.expect(failedButPresent.length === 0, {
-      ruleId: 'refused-there',
-      rule: 'What a client was told has failed does not appear (CONTRACT.md)',
-      evidence: `${failedButPresent.length} writes that were refused are on ${node}, such as number ${firstRefused?.id} (refused by ${firstRefused?.node} at ${seconds(firstRefused?.completedAtMs ?? 0)} of the workload: ${firstRefused?.detail})`,
-      hint: 'from which node could this row have come?',
-    });
-    this.expect(unexpected.length === 0, {
-      ruleId: 'strange-rows',
-      rule: 'The table has what the clients have written, once (CONTRACT.md)',
-      evidence: `${unexpected.length} rows on ${node} are there twice, or no client of this run asked for them, such as number ${unexpected[0]}`,
-      hint: 'what else has written to this table, or was it put together from two copies?',
-    });
+    this.check(
+      failedButPresent.length === 0,
+      REFUSED_THERE,
+      `${failedButPresent.length} writes that were refused are on ${node}, such as number ${firstRefused?.id} (refused by ${firstRefused?.node} at ${seconds(firstRefused?.completedAtMs ?? 0)} of the workload: ${firstRefused?.detail})`,
+    );
+    this.check(
+      unexpected.length === 0,
+      STRANGE_ROWS,
+      `${unexpected.length} rows on ${node} are there twice, or no client of this run asked for them, such as number ${unexpected[0]}`,
+    );
   }
 
   /**
-   * Asserts a condition. For a liveness failure, `waitedMs` is how long the scenario waited. On a
-   * busy machine, too short a wait makes the run undecided.
+   * Ends the run, because it has broken a clause or one of its rules. The clause gives the id, the
+   * kind, the wording and the hint. `evidence` says what was observed, with nodes, times and values.
    */
-  expect(condition: boolean, failure: Violation, waitedMs?: number): void {
-    if (!condition) throw new ScenarioFailure(failure, waitedMs);
+  violate(
+    clause: Rule,
+    evidence: string,
+    { waitedMs, ...details }: ServerViolationDetails = {},
+  ): never {
+    throw new ScenarioFailure(failureOf(clause, evidence, details), waitedMs);
   }
 
-  fail(failure: Violation): never {
+  /** Calls {@link violate} unless the condition holds. */
+  check(
+    condition: boolean,
+    clause: Rule,
+    evidence: string,
+    details?: ServerViolationDetails,
+  ): void {
+    if (!condition) this.violate(clause, evidence, details);
+  }
+
+  /** Ends the run with a failure that `failureOf` has made earlier. */
+  fail(failure: Failure): never {
     throw new ScenarioFailure(failure);
   }
 
   /**
-   * Asserts that `condition` becomes true in time. Evidence is collected after the deadline. On a
-   * busy machine the deadline is extended until the load no longer explains the delay.
+   * Asserts that `condition` becomes true in time. Otherwise the run fails with the kind `liveness`,
+   * and with evidence that is collected after the deadline. On a busy machine the deadline is
+   * extended until the load no longer explains the delay.
    */
   async eventually(
     condition: () => Promise<boolean>,
-    failure: Omit<Violation, 'evidence'> & { evidence: () => string | Promise<string> },
-    { withinMs = EVENTUALLY_TIMEOUT_MS } = {},
+    clause: Rule,
+    evidence: () => string | Promise<string>,
+    { withinMs = EVENTUALLY_TIMEOUT_MS, ...details }: EventuallyOptions = {},
   ): Promise<void> {
     try {
-      await waitAllowingForLoad(failure.ruleId, condition, { withinMs, everyMs: 25 });
+      await waitAllowingForLoad(clause.id, condition, { withinMs, everyMs: 25 });
     } catch (error) {
       if (!(error instanceof DeadlineError)) throw error;
-      const evidence = `${await failure.evidence()}, ${error.waitedMs / 1000} s later`;
-      throw new ScenarioFailure({ kind: 'liveness', ...failure, evidence }, error.waitedMs);
+      const { waitedMs } = error;
+      const text = `${await evidence()}, ${waitedMs / 1000} s later`;
+      this.violate({ ...clause, kind: 'liveness' }, text, { ...details, waitedMs });
     }
   }
 

@@ -7,11 +7,13 @@
 import { availableParallelism, loadavg } from 'node:os';
 import type { LoadedBundle } from '../../../bundler/loaded-bundle.ts';
 import type { NodeId } from '../../../node.ts';
+import { type Failure, failureOf } from '../../../results/failure.ts';
 import { InfrastructureError } from '../../wait.ts';
 import type { Servers } from '../cluster/servers.ts';
 import { LiveStore } from '../live/store.ts';
-import { ScenarioFailure, type Violation } from './failure.ts';
+import { ScenarioFailure } from './failure.ts';
 import { ProgramError } from './program.ts';
+import { CONTROLLER_ENDS, STORE_CRASHES } from './rules.ts';
 import type { ControllerPlacement, SubmittedProgram } from './submission.ts';
 
 export interface FailoverGroupSpec {
@@ -47,7 +49,7 @@ export class FailoverGroup {
   readonly #ctx: FailoverGroupContext;
   readonly #spec: FailoverGroupSpec;
   readonly #controllers = new Map<NodeId, SubmittedProgram>();
-  readonly #fail: (violation: Violation) => void;
+  readonly #fail: (violation: Failure) => void;
 
   private constructor(
     ctx: FailoverGroupContext,
@@ -75,13 +77,7 @@ export class FailoverGroup {
     }
     const failureSignal = createFailureSignal();
     const onCrash = (name: NodeId, text: string) => {
-      failureSignal.fail({
-        kind: 'crash',
-        ruleId: 'store-crashes',
-        rule: 'The store that the lease lives in does not crash (handout, The store)',
-        evidence: `the member on ${name} ended: ${text}`,
-        hint: 'does your store pass its own lab, with many seeds?',
-      });
+      failureSignal.fail(failureOf(STORE_CRASHES, `the member on ${name} ended: ${text}`));
     };
     const { folder } = cluster;
     const slowdown = currentSlowdown();
@@ -176,13 +172,7 @@ export class FailoverGroup {
   }
 }
 
-const controllerEnded = (evidence: string): Violation => ({
-  kind: 'crash',
-  ruleId: 'controller-ends',
-  rule: 'A controller runs until its machine is switched off (CONTRACT.md)',
-  evidence,
-  hint: 'which of its calls can fail, and what should it do a moment later?',
-});
+const controllerEnded = (evidence: string) => failureOf(CONTROLLER_ENDS, evidence);
 
 function describeError(error: Error): string {
   const location = error instanceof ProgramError ? error.location : undefined;
@@ -191,11 +181,11 @@ function describeError(error: Error): string {
 
 interface FailureSignal {
   readonly failure: Promise<never>;
-  readonly fail: (violation: Violation) => void;
+  readonly fail: (violation: Failure) => void;
 }
 
 function createFailureSignal(): FailureSignal {
-  let fail: (violation: Violation) => void = () => {};
+  let fail: (violation: Failure) => void = () => {};
   const failure = new Promise<never>((_, reject) => {
     fail = (violation) => reject(new ScenarioFailure(violation));
   });

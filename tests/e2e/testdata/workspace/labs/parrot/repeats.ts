@@ -11,10 +11,10 @@ export const repeats = (id: string, text: string, points: number): Scenario => (
   run(cluster) {
     cluster.run(1);
     const answer = cluster.invoke(pickBySeed(cluster, cluster.nodes), 'repeat', text);
-    cluster.expect(answer === text, {
-      ruleId: 'repeats',
-      rule: 'A text comes back',
-      evidence: `the answer was ${String(answer)}`,
-    });
+    cluster.check(
+      answer === text,
+      { id: 'repeats', kind: 'liveness', text: 'A text comes back' },
+      `the answer was ${String(answer)}`,
+    );
   },
 });
