@@ -122,6 +122,15 @@ describe.skipIf(skipSuffix)(
       );
     });
 
+    test('a shadow boot finds the same lost promise', async () => {
+      const find = 'this.#disk.read(FILE)';
+      const edits = [{ file: 'storage.ts', find, replace: `${find}.then(() => undefined)` }];
+      const [result] = await expectSameResultsAsNode({ lab: labOf('raft-membership'), edits }, [
+        'A1',
+      ]);
+      expect(result?.finding?.evidence).toMatch(/^had n\d lost power/);
+    });
+
     testInOtherBrowsers('the traces are the same, and errors have their lines', async (openTab) => {
       const tab = await openTab(host.url);
       await tab.goto(host.url);
