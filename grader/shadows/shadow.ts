@@ -73,7 +73,7 @@ export class ShadowNode implements Shadow {
     cluster.note(
       `what if ${node} lost power here? It boots alone, and the grader plays the others`,
     );
-    if (cluster.trace.isRecording) cluster.heal();
+    if (this.#moment.position.hasCuts) cluster.heal();
     this.#process.crashMode = this.rng.pick(CRASH_MODES);
     this.reboot();
     this.#moment.check(this);
