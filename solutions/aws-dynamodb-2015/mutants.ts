@@ -3,7 +3,7 @@
  * that are wrong. Each repair is a natural first idea, and fails when one parameter of the region
  * changes.
  */
-import { defineMutants, type Mutant, mutantsIn } from 'faultlab';
+import { defineMutants, mutantsIn } from 'faultlab';
 import { useIndependentFix } from '../edits.ts';
 
 const USE_INDEPENDENT_SOLUTION = useIndependentFix('admit.ts', 'renew.ts');
@@ -13,6 +13,7 @@ const CUT = "{ do: 'cut-network', share: 0.5, atMs: 60_000, forMs: 5000 }";
 
 const mutateRenewal = mutantsIn('renew.ts');
 const mutateAdmission = mutantsIn('admit.ts');
+const independentRenew = mutantsIn('alternatives/independent/renew.ts');
 
 /** The lines of the reference solution that the mutants replace. */
 const LOOP =
@@ -44,25 +45,15 @@ const withQueueMax = (max: number) => ({
 });
 const AS_SHIPPED = [noLoadShedding, withQueueMax(1000)];
 
-function repairMutant(
-  name: string,
-  killedBy: string,
-  bug: string,
-  edit: Mutant['edit'],
-  overrides: Partial<Mutant> = {},
-): Mutant {
-  return { name, killedBy, bug, edit, ...overrides };
-}
-
 const LEAVE_CALL = 'this.#server.leave();';
 const ENQUEUE = 'this.#queue.push(request);';
 const QUEUE = 'readonly #queue: Q[] = [];';
 const RENEW_CALL = 'await this.#server.renew(TIMEOUT_MS);';
-
-const inRenew = (find: string, replace: string) => ({ file: 'renew.ts', find, replace });
-const inAdmit = (find: string, replace: string) => ({ file: 'admit.ts', find, replace });
-const withField = (field: string) =>
-  inRenew('readonly #server: ServerHandle;', `readonly #server: ServerHandle;\n${field}`);
+const withField = (field: string) => ({
+  file: 'renew.ts',
+  find: 'readonly #server: ServerHandle;',
+  replace: `readonly #server: ServerHandle;\n${field}`,
+});
 const UNTIL_EXPIRY_MS = 'this.#server.maxAgeMs - this.#server.ageMs';
 
 export default defineMutants([
@@ -98,54 +89,56 @@ export default defineMutants([
     replace: "{ do: 'grow-memberships', times: 6, atMs: 60_000, forMs: 60_000 }",
   }),
 
-  repairMutant(
-    'longer-timeout',
-    'F4',
-    'Servers wait 10 s instead of 1 s, and nothing else.',
-    [withTimeout(10_000), withBackoff('await sleep(100);'), ...AS_SHIPPED],
-    { common: true, isExample: true },
-  ),
-  repairMutant(
-    'pause-of-5s',
-    'F2',
-    'Servers wait 5 s before they ask again: all of them, together.',
-    [withBackoff('await sleep(5000);'), ...AS_SHIPPED],
-  ),
-  repairMutant(
-    'exponential-without-jitter',
-    'F1',
-    'Pauses double up to a minute, but are the same on each server.',
-    [withBackoff('await sleep(limitMs);'), withBackoffMax(60_000), ...AS_SHIPPED],
-    { common: true },
-  ),
-  repairMutant(
-    'jitter-alone',
-    'F3',
-    'Pauses double and are random, but late questions are still answered.',
-    [withBackoffMax(60_000), ...AS_SHIPPED],
-    { common: true },
-  ),
-  repairMutant(
-    'drops-late-too-late',
-    'F4',
-    'Late questions are dropped, but not those that will be late by the time they are answered.',
-    [
+  {
+    name: 'longer-timeout',
+    bug: 'Servers wait 10 s instead of 1 s, and nothing else.',
+    killedBy: 'F4',
+    common: true,
+    isExample: true,
+    edit: [withTimeout(10_000), withBackoff('await sleep(100);'), ...AS_SHIPPED],
+  },
+  {
+    name: 'pause-of-5s',
+    bug: 'Servers wait 5 s before they ask again: all of them, together.',
+    killedBy: 'F2',
+    edit: [withBackoff('await sleep(5000);'), ...AS_SHIPPED],
+  },
+  {
+    name: 'exponential-without-jitter',
+    bug: 'Pauses double up to a minute, but are the same on each server.',
+    killedBy: 'F1',
+    common: true,
+    edit: [withBackoff('await sleep(limitMs);'), withBackoffMax(60_000), ...AS_SHIPPED],
+  },
+  {
+    name: 'jitter-alone',
+    bug: 'Pauses double and are random, but late questions are still answered.',
+    killedBy: 'F3',
+    common: true,
+    edit: [withBackoffMax(60_000), ...AS_SHIPPED],
+  },
+  mutateAdmission('drops-late-too-late', {
+    bug: 'Late questions are dropped, but not those that will be late by the time they are answered.',
+    killedBy: 'F4',
+    edit: [
       withBackoff('await sleep(100);'),
-      {
-        file: 'admit.ts',
-        find: CHECK,
-        replace: 'if (waitedMs <= request.waitMs) return request;',
-      },
+      { find: CHECK, replace: 'if (waitedMs <= request.waitMs) return request;' },
     ],
-  ),
-  repairMutant('short-line', 'F3', 'The line holds 12 questions, however long an answer takes.', [
-    noLoadShedding,
-    withQueueMax(12),
-  ]),
-  repairMutant('too-patient', 'F5', 'Pauses quadruple with each failure, up to ten minutes.', [
-    { file: 'renew.ts', find: 'Math.min(2 * limitMs', replace: 'Math.min(4 * limitMs' },
-    withBackoffMax(600_000),
-  ]),
+  }),
+  {
+    name: 'short-line',
+    bug: 'The line holds 12 questions, however long an answer takes.',
+    killedBy: 'F3',
+    edit: [noLoadShedding, withQueueMax(12)],
+  },
+  mutateRenewal('too-patient', {
+    bug: 'Pauses quadruple with each failure, up to ten minutes.',
+    killedBy: 'F5',
+    edit: [
+      { find: 'Math.min(2 * limitMs', replace: 'Math.min(4 * limitMs' },
+      withBackoffMax(600_000),
+    ],
+  }),
   mutateRenewal('never-leaves', {
     bug: 'A server without a confirmed membership continues to serve.',
     killedBy: 'F6',
@@ -184,19 +177,17 @@ export default defineMutants([
     find: LEAVE_CALL,
     replace: `if (limitMs === BACKOFF_MAX_MS) ${LEAVE_CALL}`,
   }),
-  {
-    name: 'grace-from-the-first-failure',
+  mutateRenewal('grace-from-the-first-failure', {
     bug: 'The two periods are counted from the first failure, not from the last confirmation.',
     killedBy: 'F6',
     edit: [
-      { file: 'renew.ts', find: LOOP, replace: `const beganAtMs = Date.now();\n${LOOP}` },
+      { find: LOOP, replace: `const beganAtMs = Date.now();\n${LOOP}` },
       {
-        file: 'renew.ts',
         find: LEAVE_CALL,
         replace: `if (Date.now() - beganAtMs > this.#server.maxAgeMs - BACKOFF_MAX_MS) ${LEAVE_CALL}`,
       },
     ],
-  },
+  }),
   mutateRenewal('leaves-before-it-asks', {
     bug: 'A server leaves before every question, to be safe.',
     killedBy: 'F7',
@@ -216,19 +207,14 @@ export default defineMutants([
     find: 'Math.min(2 * limitMs, BACKOFF_MAX_MS)',
     replace: '2 * limitMs',
   }),
-  {
-    name: 'waits-ever-longer',
+  mutateRenewal('waits-ever-longer', {
     bug: 'The time that a server waits for an answer doubles without a limit, and a lost question is waited out.',
     killedBy: 'F8',
     edit: [
-      { file: 'renew.ts', find: LOOP, replace: `let failures = 0;\n${LOOP}` },
-      {
-        file: 'renew.ts',
-        find: 'renew(TIMEOUT_MS)',
-        replace: 'renew(TIMEOUT_MS * 2 ** failures++)',
-      },
+      { find: LOOP, replace: `let failures = 0;\n${LOOP}` },
+      { find: 'renew(TIMEOUT_MS)', replace: 'renew(TIMEOUT_MS * 2 ** failures++)' },
     ],
-  },
+  }),
   {
     name: 'waits-a-minute',
     bug: 'A server waits a minute for each answer, and serves meanwhile.',
@@ -259,64 +245,55 @@ export default defineMutants([
     find: 'Date.now()',
     replace: 'performance.now()',
   }),
-  {
-    name: 'checks-on-arrival',
+  mutateAdmission('checks-on-arrival', {
     bug: 'Whether a question is late is checked when it arrives, not when its turn comes.',
     killedBy: 'F4',
     edit: [
       {
-        file: 'admit.ts',
         find: ENQUEUE,
         replace: `if (Date.now() - request.arrivedAtMs < request.waitMs) ${ENQUEUE}`,
       },
       noLoadShedding,
     ],
-  },
-  {
-    name: 'one-place-a-server',
+  }),
+  mutateAdmission('one-place-a-server', {
     bug: 'Each server has one question in the line, its oldest, and that is answered however late.',
     killedBy: 'F4',
     edit: [
       {
-        file: 'admit.ts',
         find: ENQUEUE,
         replace: `if (!this.#queue.some(({ from }) => from === request.from)) ${ENQUEUE}`,
       },
       noLoadShedding,
     ],
-  },
-  {
-    name: 'dropped-but-still-listed',
+  }),
+  mutateAdmission('dropped-but-still-listed', {
     bug: 'A server with a question in the line is refused, and stays listed when that question is dropped.',
     killedBy: 'F1',
     edit: [
-      { file: 'admit.ts', find: QUEUE, replace: `${QUEUE}\nreadonly #listed = new Set<string>();` },
+      { find: QUEUE, replace: `${QUEUE}\nreadonly #listed = new Set<string>();` },
       {
-        file: 'admit.ts',
         find: ENQUEUE,
         replace: `if (!this.#listed.has(request.from)) ${ENQUEUE}\nthis.#listed.add(request.from);`,
       },
       {
-        file: 'admit.ts',
         find: CHECK,
         replace:
           'if (waitedMs + ANSWER_MS > request.waitMs) continue;\nthis.#listed.delete(request.from);\nreturn request;',
       },
     ],
-  },
-  {
-    name: 'fixed-rate',
+  }),
+  mutateAdmission('fixed-rate', {
     bug: 'The service takes five questions a second, and refuses the others even when it is idle.',
     killedBy: 'F2',
     edit: [
-      { file: 'admit.ts', find: QUEUE, replace: `${QUEUE}\n#takenAtMs: number[] = [];` },
+      { find: QUEUE, replace: `${QUEUE}\n#takenAtMs: number[] = [];` },
       {
-        file: 'admit.ts',
         find: ENQUEUE,
         replace: `this.#takenAtMs = this.#takenAtMs.filter((atMs) => Date.now() - atMs < 1000);\nif (this.#takenAtMs.length >= 5) return;\nthis.#takenAtMs.push(Date.now());\n${ENQUEUE}`,
       },
     ],
-  },
+  }),
   mutateAdmission('answers-for-free', {
     bug: 'The service tries to send the reply without computing it.',
     killedBy: 'F1',
@@ -324,171 +301,158 @@ export default defineMutants([
     replace:
       'for (const value of Object.values(request)) if (typeof value === "function") value();',
   }),
-  repairMutant(
-    'waits-for-the-missing',
-    'F6',
-    'The service takes a silent server for overload, and sheds every tenth question.',
-    [
-      inAdmit(QUEUE, `${QUEUE}\nreadonly #heardAtMs = new Map<string, number>();`),
-      inAdmit(
-        ENQUEUE,
-        `this.#heardAtMs.set(request.from, Date.now());\nif (Date.now() - Math.min(...this.#heardAtMs.values()) > 90_000 && Math.random() < 0.1) return;\n${ENQUEUE}`,
-      ),
+  mutateAdmission('waits-for-the-missing', {
+    bug: 'The service takes a silent server for overload, and sheds every tenth question.',
+    killedBy: 'F6',
+    edit: [
+      { find: QUEUE, replace: `${QUEUE}\nreadonly #heardAtMs = new Map<string, number>();` },
+      {
+        find: ENQUEUE,
+        replace: `this.#heardAtMs.set(request.from, Date.now());\nif (Date.now() - Math.min(...this.#heardAtMs.values()) > 90_000 && Math.random() < 0.1) return;\n${ENQUEUE}`,
+      },
     ],
-  ),
-  repairMutant('retry-budget-never-refilled', 'F9', 'A server has 25 retries for its whole life.', [
-    withField('#retries = 25;'),
-    withBackoff(`if (--this.#retries < 0) await new Promise(() => {});\n${PAUSE}`),
-  ]),
-  repairMutant(
-    'lease-timer-armed-once',
-    'F9',
-    'The timer that ends the service is not set again once it has fired.',
-    [
+  }),
+  {
+    name: 'retry-budget-never-refilled',
+    bug: 'A server has 25 retries for its whole life.',
+    killedBy: 'F9',
+    edit: [
+      withField('#retries = 25;'),
+      withBackoff(`if (--this.#retries < 0) await new Promise(() => {});\n${PAUSE}`),
+    ],
+  },
+  mutateRenewal('lease-timer-armed-once', {
+    bug: 'The timer that ends the service is not set again once it has fired.',
+    killedBy: 'F9',
+    edit: [
       withField('#lease: ReturnType<typeof setTimeout> | undefined;\n#hasExpired = false;'),
-      inRenew(
-        LEAVE_CALL,
-        `if (!this.#hasExpired) this.#lease ??= setTimeout(() => {\nthis.#hasExpired = true;\n${LEAVE_CALL}\n}, ${UNTIL_EXPIRY_MS});`,
-      ),
-      inRenew(RENEW_CALL, `${RENEW_CALL}\nclearTimeout(this.#lease);\nthis.#lease = undefined;`),
+      {
+        find: LEAVE_CALL,
+        replace: `if (!this.#hasExpired) this.#lease ??= setTimeout(() => {\nthis.#hasExpired = true;\n${LEAVE_CALL}\n}, ${UNTIL_EXPIRY_MS});`,
+      },
+      {
+        find: RENEW_CALL,
+        replace: `${RENEW_CALL}\nclearTimeout(this.#lease);\nthis.#lease = undefined;`,
+      },
     ],
-  ),
-  repairMutant(
-    'probe-outlives-the-outage',
-    'F9',
-    'A server that has failed probes the service once a minute, and never stops.',
-    [
+  }),
+  {
+    name: 'probe-outlives-the-outage',
+    bug: 'A server that has failed probes the service once a minute, and never stops.',
+    killedBy: 'F9',
+    edit: [
       withField('#probe: ReturnType<typeof setInterval> | undefined;'),
       withBackoff(
         `this.#probe ??= setInterval(() => this.#server.renew(TIMEOUT_MS).catch(() => {}), 60_000);\n${PAUSE}`,
       ),
     ],
-  ),
-  repairMutant(
-    'overload-mode-for-good',
-    'F9',
-    'Once its line has been long, the service refuses a question now and then, for good.',
-    [
-      inAdmit(QUEUE, `${QUEUE}\n#isOverloaded = false;`),
-      inAdmit(
-        ENQUEUE,
-        `this.#isOverloaded ||= this.#queue.length > 30;\nif (this.#isOverloaded && Math.random() < 0.02) return;\n${ENQUEUE}`,
-      ),
+  },
+  mutateAdmission('overload-mode-for-good', {
+    bug: 'Once its line has been long, the service refuses a question now and then, for good.',
+    killedBy: 'F9',
+    edit: [
+      { find: QUEUE, replace: `${QUEUE}\n#isOverloaded = false;` },
+      {
+        find: ENQUEUE,
+        replace: `this.#isOverloaded ||= this.#queue.length > 30;\nif (this.#isOverloaded && Math.random() < 0.02) return;\n${ENQUEUE}`,
+      },
     ],
-  ),
-  repairMutant(
-    'flap-damping',
-    'F10',
-    'Each return of the network in quick succession quadruples the first pause, in which a server goes on serving.',
-    [
+  }),
+  mutateRenewal('flap-damping', {
+    bug: 'Each return of the network in quick succession quadruples the first pause, in which a server goes on serving.',
+    killedBy: 'F10',
+    edit: [
       withField('#returns = 0;\n#returnedAtMs = 0;'),
-      inRenew(
-        LOOP,
-        `if (_reason === 'network-is-back') {\nthis.#returns = Date.now() - this.#returnedAtMs < 30_000 ? this.#returns + 1 : 0;\nthis.#returnedAtMs = Date.now();\nawait sleep(Math.random() * 1000 * 4 ** this.#returns);\n}\n${LOOP}`,
-      ),
+      {
+        find: LOOP,
+        replace: `if (_reason === 'network-is-back') {\nthis.#returns = Date.now() - this.#returnedAtMs < 30_000 ? this.#returns + 1 : 0;\nthis.#returnedAtMs = Date.now();\nawait sleep(Math.random() * 1000 * 4 ** this.#returns);\n}\n${LOOP}`,
+      },
     ],
-  ),
-  repairMutant(
-    'gives-up-after-five-minutes',
-    'F11',
-    'After five minutes without an answer, a server takes itself for retired.',
-    [withBackoff(`if (this.#server.ageMs > 300_000) await new Promise(() => {});\n${PAUSE}`)],
-  ),
-  repairMutant(
-    'pause-grows-with-the-period',
-    'F11',
-    'Pauses grow up to one and a half periods, which is over a minute in a larger region.',
-    [
-      inRenew(
-        'Math.min(2 * limitMs, BACKOFF_MAX_MS)',
-        'Math.min(1.3 * limitMs, 1.5 * this.#server.renewEveryMs)',
-      ),
-    ],
-  ),
-  repairMutant(
-    'leaves-a-moment-late',
-    'F6',
-    'A timer takes the server out of service, a twentieth of a second too late.',
-    [
-      inRenew(
-        LOOP,
-        `const lease = setTimeout(() => this.#server.leave(), ${UNTIL_EXPIRY_MS} + 50);\n${LOOP}`,
-      ),
-      inRenew(`${LEAVE_CALL}\n`, ''),
-      inRenew(RENEW_CALL, `${RENEW_CALL}\nclearTimeout(lease);`),
-    ],
-  ),
+  }),
   {
-    name: 'linear-backoff-never-reset',
+    name: 'gives-up-after-five-minutes',
+    bug: 'After five minutes without an answer, a server takes itself for retired.',
+    killedBy: 'F11',
+    edit: [withBackoff(`if (this.#server.ageMs > 300_000) await new Promise(() => {});\n${PAUSE}`)],
+  },
+  mutateRenewal('pause-grows-with-the-period', {
+    bug: 'Pauses grow up to one and a half periods, which is over a minute in a larger region.',
+    killedBy: 'F11',
+    find: 'Math.min(2 * limitMs, BACKOFF_MAX_MS)',
+    replace: 'Math.min(1.3 * limitMs, 1.5 * this.#server.renewEveryMs)',
+  }),
+  mutateRenewal('leaves-a-moment-late', {
+    bug: 'A timer takes the server out of service, a twentieth of a second too late.',
+    killedBy: 'F6',
+    edit: [
+      {
+        find: LOOP,
+        replace: `const lease = setTimeout(() => this.#server.leave(), ${UNTIL_EXPIRY_MS} + 50);\n${LOOP}`,
+      },
+      { find: `${LEAVE_CALL}\n`, replace: '' },
+      { find: RENEW_CALL, replace: `${RENEW_CALL}\nclearTimeout(lease);` },
+    ],
+  }),
+  mutateRenewal('linear-backoff-never-reset', {
     bug: 'The pause grows by half a second with each failure, and no success resets it.',
     killedBy: 'F9',
     edit: [
       {
-        file: 'renew.ts',
         find: 'readonly #server: ServerHandle;',
         replace: 'readonly #server: ServerHandle;\n#failures = 0;',
       },
       {
-        file: 'renew.ts',
         find: PAUSE,
         replace: 'await sleep(Math.random() * Math.max(limitMs, 500 * ++this.#failures));',
       },
     ],
-  },
-  {
-    name: 'no-timer-at-first',
+  }),
+  mutateRenewal('no-timer-at-first', {
     bug: 'Each confirmation sets the timer that ends the service, so the membership that a server begins with has none.',
     killedBy: 'F11',
     edit: [
       withField('#expiry;'),
-      inRenew(LEAVE_CALL, ''),
-      inRenew(
-        RENEW_CALL,
-        `${RENEW_CALL}\nclearTimeout(this.#expiry);\nthis.#expiry = setTimeout(() => this.#server.leave(), ${UNTIL_EXPIRY_MS});`,
-      ),
+      { find: LEAVE_CALL, replace: '' },
+      {
+        find: RENEW_CALL,
+        replace: `${RENEW_CALL}\nclearTimeout(this.#expiry);\nthis.#expiry = setTimeout(() => this.#server.leave(), ${UNTIL_EXPIRY_MS});`,
+      },
     ],
-  },
-  {
-    name: 'first-timer-ignores-age',
+  }),
+  mutateRenewal('first-timer-ignores-age', {
     bug: 'A timer ends the service. The first one runs for all of `maxAgeMs`, though the membership is not new at the start.',
     killedBy: 'F11',
     edit: [
       {
-        file: 'renew.ts',
         find: 'this.#server = server;\n  }',
         replace:
           'this.#server = server;\nthis.#expireIn(server.maxAgeMs);\n}\n#expiry;\n#expireIn(ms: number) {\nclearTimeout(this.#expiry);\nthis.#expiry = setTimeout(this.#server.leave.bind(this.#server), ms);\n}',
       },
-      { file: 'renew.ts', find: 'this.#server.leave();', replace: '' },
+      { find: 'this.#server.leave();', replace: '' },
       {
-        file: 'renew.ts',
         find: 'renew(TIMEOUT_MS);',
         replace: 'renew(TIMEOUT_MS);\nthis.#expireIn(this.#server.maxAgeMs - this.#server.ageMs);',
       },
     ],
-  },
-  {
-    name: 'breaker-opens-for-ninety-seconds',
+  }),
+  independentRenew('breaker-opens-for-ninety-seconds', {
     bug: 'A circuit breaker pauses 90 s after every 60 failures in a row.',
     killedBy: 'F11',
     edit: [
       ...USE_INDEPENDENT_SOLUTION,
       {
-        file: 'alternatives/independent/renew.ts',
         find: 'const TIMEOUT_MS = 6000;',
         replace: "import { sleep } from 'faultlab/node';\n\nconst TIMEOUT_MS = 6000;",
       },
       {
-        file: 'alternatives/independent/renew.ts',
         find: 'let isAnswered = false;',
         replace: 'let isAnswered = false;\n    let failures = 0;',
       },
       {
-        file: 'alternatives/independent/renew.ts',
         find: '() => false,',
         replace:
           'async () => {\n          if (++failures % 60 === 0) await sleep(90_000);\n          return false;\n        },',
       },
     ],
-  },
+  }),
 ]);

@@ -3,6 +3,7 @@ import { useIndependentSolution } from '../edits.ts';
 
 const client = mutantsIn('client.ts');
 const runbook = mutantsIn('runbook.ts');
+const independentRunbook = mutantsIn('alternatives/independent/runbook.ts');
 
 const WRITE = "INSERT, { values, consistency: 'QUORUM' }";
 const OUTCOME = "return wasSent ? 'unknown' : 'refused';";
@@ -185,102 +186,62 @@ export default defineMutants([
     find: 'Math.min(...gracePeriods)',
     replace: 'Math.min(...gracePeriods.filter(Boolean))',
   }),
-  {
-    name: 'first-stale-table-only',
+  independentRunbook('first-stale-table-only', {
     bug: 'Only the first table whose grace has passed is wiped.',
     killedBy: 'B2',
     edit: [
       ...useIndependentSolution('runbook.ts'),
+      { find: 'tables.filter(', replace: 'tables.find(' },
+      { find: 'if (stale.length > 0)', replace: 'if (stale)' },
       {
-        file: 'alternatives/independent/runbook.ts',
-        find: 'tables.filter(',
-        replace: 'tables.find(',
-      },
-      {
-        file: 'alternatives/independent/runbook.ts',
-        find: 'if (stale.length > 0)',
-        replace: 'if (stale)',
-      },
-      {
-        file: 'alternatives/independent/runbook.ts',
         find: `stale.some(({ name }) => folder.startsWith(\`\${name}-\`))`,
         replace: `folder.startsWith(\`\${stale.name}-\`)`,
       },
     ],
-  },
-  {
-    name: 'leaves-the-sstables',
+  }),
+  runbook('leaves-the-sstables', {
     bug: 'The commit log is deleted, but the path of the tables is wrong, so their SSTables stay.',
     killedBy: 'B2',
-    edit: [
-      {
-        file: 'runbook.ts',
-        find: `await node.remove();
+    find: `await node.remove();
     await node.configure({ seeds: namesOf(others), replace_address_first_boot: node.name });`,
-        replace: `await node.remove('commitlog');
+    replace: `await node.remove('commitlog');
     await node.remove(KEYSPACE);`,
-      },
-    ],
-  },
-  {
-    name: 'repairs-at-once',
+  }),
+  runbook('repairs-at-once', {
     bug: 'The repair begins as soon as the node has started, before the replicas see each other.',
     killedBy: 'B1',
-    edit: [
-      {
-        file: 'runbook.ts',
-        find: `await waitForRing([node, ...others]);
+    find: `await waitForRing([node, ...others]);
   // Hints`,
-        replace: '// Hints',
-      },
-    ],
-  },
-  {
-    name: 'sleeps-for-gossip',
+    replace: '// Hints',
+  }),
+  runbook('sleeps-for-gossip', {
     bug: 'The repair begins 10 s after the start, with no check that the replicas see each other, and no retry.',
     killedBy: 'B1',
     edit: [
+      { find: 'type CassandraNode, until }', replace: 'type CassandraNode, sleep, until }' },
       {
-        file: 'runbook.ts',
-        find: 'type CassandraNode, until }',
-        replace: 'type CassandraNode, sleep, until }',
-      },
-      {
-        file: 'runbook.ts',
         find: `await waitForRing([node, ...others]);
   // Hints`,
         replace: `await sleep(10_000);
   // Hints`,
       },
     ],
-  },
-  {
-    name: 'cleans-two-tables',
+  }),
+  runbook('cleans-two-tables', {
     bug: 'cleanup names carts and orders, though the keyspace may have other tables.',
     killedBy: 'C1',
-    edit: [
-      {
-        file: 'runbook.ts',
-        find: "'cleanup', KEYSPACE",
-        replace: "'cleanup', KEYSPACE, 'carts', 'orders'",
-      },
-    ],
-  },
-  {
-    name: 'downgrades-only-when-refused',
+    find: "'cleanup', KEYSPACE",
+    replace: "'cleanup', KEYSPACE, 'carts', 'orders'",
+  }),
+  client('downgrades-only-when-refused', {
     bug: 'A write at ALL falls back to QUORUM after a refusal but not after a timeout, so it fails until a cut is noticed.',
     killedBy: 'A1',
-    edit: [
-      {
-        file: 'client.ts',
-        find: "cql(INSERT, { values, consistency: 'QUORUM' });",
-        replace: `cql(INSERT, { values, consistency: 'ALL' }).catch((error) => {
+    find: "cql(INSERT, { values, consistency: 'QUORUM' });",
+    replace: `cql(INSERT, { values, consistency: 'ALL' }).catch((error) => {
       if (error.code !== 'unavailable') throw error;
       return cluster.node(via).cql(INSERT, { values, consistency: 'QUORUM' });
     });`,
-      },
-    ],
-  },
+  }),
   runbook('hints-stay-off', {
     bug: 'Hints are turned off to spare the returning node, and stay off.',
     killedBy: 'B1',

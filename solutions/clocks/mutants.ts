@@ -13,6 +13,7 @@ const vector = mutantsIn('vector.ts');
 const broadcast = mutantsIn('broadcast.ts');
 const hlc = mutantsIn('hlc.ts');
 const store = mutantsIn('store.ts');
+const independentBroadcast = mutantsIn('alternatives/independent/broadcast.ts');
 
 export default defineMutants([
   // ── Lamport clocks ──────────────────────────────────────────────────────────────────────────
@@ -178,16 +179,12 @@ export default defineMutants([
 
 class Mutex implements MutexLike {`,
   }),
-  {
-    name: 'silence-is-consent',
+  mutex('silence-is-consent', {
     bug: 'A node that has sent nothing for two seconds is regarded as agreeing.',
     killedBy: 'A8',
     common: true,
-    edit: [
-      {
-        file: 'mutex.ts',
-        find: "this.#sendAll({ kind: 'request', stamp });",
-        replace: `this.#sendAll({ kind: 'request', stamp });
+    find: "this.#sendAll({ kind: 'request', stamp });",
+    replace: `this.#sendAll({ kind: 'request', stamp });
     setTimeout(() => {
       if (this.#requests.get(this.#link.id) !== stamp) return;
       for (const peer of this.#link.peers) {
@@ -198,21 +195,16 @@ class Mutex implements MutexLike {`,
       }
       this.#enterIfFirst();
     }, 2000);`,
-      },
-    ],
-  },
-  {
-    name: 'by-name-not-by-time',
+  }),
+  mutex('by-name-not-by-time', {
     bug: 'A node delays its answer to a request if it wants to enter too and comes first by name, not by time.',
     killedBy: 'A5',
     edit: [
       {
-        file: 'mutex.ts',
         find: 'if (node !== this.#link.id && compareLamport(stamp, own) < 0) return;',
         replace: 'void [node, stamp];',
       },
       {
-        file: 'mutex.ts',
         find: "this.#link.send(from, { kind: 'acknowledge', stamp: this.#clock.tick() });",
         replace: `const isOwnFirst = this.#enter === undefined || this.#link.id < from;
       if (!this.#requests.has(this.#link.id) || !isOwnFirst) {
@@ -220,7 +212,7 @@ class Mutex implements MutexLike {`,
       }`,
       },
     ],
-  },
+  }),
   mutex('only-requests-move-the-clock', {
     bug: 'Acknowledgements and releases are not shown to the clock, though they may carry news of requests.',
     killedBy: 'A9',
@@ -277,18 +269,15 @@ class Mutex implements MutexLike {`,
     if (!isHolder) this.#clock.receive(stamp);
     this.#lastSeen.set(from, stamp);`,
   }),
-  {
-    name: 'any-later-message-is-a-permit',
+  mutex('any-later-message-is-a-permit', {
     bug: 'Answers are deferred instead of keeping a queue, but any later message counts as one, even a late answer to the last request.',
     killedBy: 'A11',
     edit: [
       {
-        file: 'mutex.ts',
         find: 'if (node !== this.#link.id && compareLamport(stamp, own) < 0) return;',
         replace: 'void [node, stamp];',
       },
       {
-        file: 'mutex.ts',
         find: "this.#link.send(from, { kind: 'acknowledge', stamp: this.#clock.tick() });",
         replace: `const own = this.#requests.get(this.#link.id);
       if (own === undefined || (this.#enter !== undefined && compareLamport(stamp, own) < 0)) {
@@ -296,7 +285,7 @@ class Mutex implements MutexLike {`,
       }`,
       },
     ],
-  },
+  }),
   mutex('requests-expire', {
     bug: 'The request of another node is forgotten after half a minute.',
     killedBy: 'A11',
@@ -424,30 +413,26 @@ class Mutex implements MutexLike {`,
     replace: `const sum = (counts: VectorStamp) => Object.values(counts).reduce((a, b) => a + b, 0);
     return sum(this.#delivered) >= sum(dependencies);`,
   }),
-  {
-    name: 'counts-arrivals',
+  broadcast('counts-arrivals', {
     bug: 'A message names all that has arrived at its sender, including what was not delivered there.',
     killedBy: 'B5',
     edit: [
       {
-        file: 'broadcast.ts',
         find: 'this.#holdBackQueue.add({ message, from });',
         replace:
           'this.#holdBackQueue.add({ message, from });\n      this.#arrived[from] = (this.#arrived[from] ?? 0) + 1;',
       },
       {
-        file: 'broadcast.ts',
         find: '  readonly #holdBackQueue',
         replace: '  readonly #arrived: Record<NodeId, number> = {};\n  readonly #holdBackQueue',
       },
       {
-        file: 'broadcast.ts',
         find: 'dependencies: { ...this.#delivered }',
         replace:
           'dependencies: { ...this.#arrived, [this.#link.id]: this.#delivered[this.#link.id] ?? 0 }',
       },
     ],
-  },
+  }),
   broadcast('after-the-next-one', {
     bug: 'The message counts itself among those that it comes after.',
     killedBy: 'B3',
@@ -505,25 +490,22 @@ class Mutex implements MutexLike {`,
     find: 'this.#holdBackQueue.add({ message, from });',
     replace: 'if (this.#holdBackQueue.size < 1000) this.#holdBackQueue.add({ message, from });',
   }),
-  {
-    name: 'answer-is-put-off',
+  broadcast('answer-is-put-off', {
     bug: 'A broadcast from inside `deliver` is put off until that has returned.',
     killedBy: 'B8',
     edit: [
       {
-        file: 'broadcast.ts',
         find: '  broadcast(text: string): void {\n',
         replace:
           '  #isDelivering = false;\n\n  broadcast(text: string): void {\n    if (this.#isDelivering) return queueMicrotask(() => this.broadcast(text));\n',
       },
       {
-        file: 'broadcast.ts',
         find: '    this.#deliver(text, from);',
         replace:
           '    this.#isDelivering = true;\n    this.#deliver(text, from);\n    this.#isDelivering = false;',
       },
     ],
-  },
+  }),
   broadcast('looks-at-three', {
     bug: 'Only the first three messages that wait are looked at.',
     killedBy: 'B11',
@@ -718,16 +700,12 @@ class Mutex implements MutexLike {`,
     find: 'await this.#waitUntilPast(at);\n    return at;',
     replace: 'await sleep(100);\n    await this.#waitUntilPast(at);\n    return at;',
   }),
-  {
-    name: 'one-commit-at-a-time',
+  store('one-commit-at-a-time', {
     bug: 'A commit begins only when the one before it has finished waiting, so the waits add up.',
     killedBy: 'D2',
     common: true,
-    edit: [
-      {
-        file: 'store.ts',
-        find: '  async commit(key: string, value: string): Promise<number> {',
-        replace: `  #last: Promise<unknown> = Promise.resolve();
+    find: '  async commit(key: string, value: string): Promise<number> {',
+    replace: `  #last: Promise<unknown> = Promise.resolve();
 
   commit(key: string, value: string): Promise<number> {
     const turn = this.#last.then(() => this.#commit(key, value));
@@ -736,9 +714,7 @@ class Mutex implements MutexLike {`,
   }
 
   async #commit(key: string, value: string): Promise<number> {`,
-      },
-    ],
-  },
+  }),
   store('same-timestamp-in-one-millisecond', {
     bug: 'Commits that begin in the same millisecond get the same timestamp.',
     killedBy: 'D2',
@@ -778,55 +754,40 @@ class Mutex implements MutexLike {`,
     find: '(other) => other <= at',
     replace: '(other) => other < at',
   }),
-  {
-    name: 'stored-after-the-wait',
+  store('stored-after-the-wait', {
     bug: 'A version is put into the store when its wait is over, so a snapshot may be taken just before that.',
     killedBy: 'D4',
     edit: [
-      { file: 'store.ts', find: '    versions.push({ value, at });\n', replace: '' },
+      { find: '    versions.push({ value, at });\n', replace: '' },
       {
-        file: 'store.ts',
         find: '    await this.#waitUntilPast(at);\n    return at;',
         replace:
           '    await this.#waitUntilPast(at);\n    await sleep(1);\n    versions.push({ value, at });\n    return at;',
       },
     ],
-  },
-  {
-    name: 'uncertainty-asked-once',
+  }),
+  store('uncertainty-asked-once', {
     bug: 'How wrong the clock may be is asked once, at the start, and taken for granted from then on.',
     killedBy: 'D5',
     edit: [
       {
-        file: 'store.ts',
         find: '    this.#time = time;',
         replace:
           '    this.#time = time;\n    this.#widthMs = time.now().latestMs - time.now().earliestMs;',
       },
+      { find: '  #lastAt = 0;', replace: '  #lastAt = 0;\n  readonly #widthMs: number;' },
       {
-        file: 'store.ts',
-        find: '  #lastAt = 0;',
-        replace: '  #lastAt = 0;\n  readonly #widthMs: number;',
-      },
-      {
-        file: 'store.ts',
         find: 'Math.max(this.#watermarkMs, this.#time.now().earliestMs)',
         replace: 'Math.max(this.#watermarkMs, this.#time.now().latestMs - this.#widthMs)',
       },
     ],
-  },
-  {
-    name: 'widest-interval-ever',
+  }),
+  store('widest-interval-ever', {
     bug: 'The wait is as long as the widest interval ever seen.',
     killedBy: 'D5',
     edit: [
+      { find: '  #lastAt = 0;', replace: '  #lastAt = 0;\n  #widestMs = 0;' },
       {
-        file: 'store.ts',
-        find: '  #lastAt = 0;',
-        replace: '  #lastAt = 0;\n  #widestMs = 0;',
-      },
-      {
-        file: 'store.ts',
         find: '    await this.#waitUntilPast(at);\n    return at;',
         replace: `    const { earliestMs, latestMs } = this.#time.now();
     this.#widestMs = Math.max(this.#widestMs, latestMs - earliestMs);
@@ -835,30 +796,26 @@ class Mutex implements MutexLike {`,
     return at;`,
       },
     ],
-  },
-  {
-    name: 'last-to-finish-is-newest',
+  }),
+  store('last-to-finish-is-newest', {
     bug: 'A read returns what was committed last, although waits may end in a different order.',
     killedBy: 'D6',
     edit: [
       {
-        file: 'store.ts',
         find: '  #lastAt = 0;',
         replace: '  #lastAt = 0;\n  readonly #shown = new Map<string, Version>();',
       },
       {
-        file: 'store.ts',
         find: '    await this.#waitUntilPast(at);\n    return at;',
         replace:
           '    await this.#waitUntilPast(at);\n    this.#shown.set(key, { value, at });\n    return at;',
       },
       {
-        file: 'store.ts',
         find: 'return this.#newest(key, (at) => this.#isPast(at));',
         replace: 'return this.#shown.get(key) ?? null;',
       },
     ],
-  },
+  }),
   store('unique-within-a-key', {
     bug: 'Timestamps ascend for each key, and two keys of a node may share one.',
     killedBy: 'D2',
@@ -929,117 +886,85 @@ class Mutex implements MutexLike {`,
     replace:
       '#snapshots = new Map<number, Promise<Version | null>>();\nasync readAt(key: string, at: number): Promise<Version | null> {\nconst result = this.#snapshots.get(at) ?? this.#readAt(key, at).finally(() => this.#snapshots.delete(at));\nthis.#snapshots.set(at, result);\nreturn result;\n}\nasync #readAt(key: string, at: number): Promise<Version | null> {',
   }),
-  {
-    name: 'request-is-repeated',
+  mutex('request-is-repeated', {
     bug: 'A node that waits sends its request again each second, although links lose nothing.',
     killedBy: 'A11',
     edit: [
       {
-        file: 'mutex.ts',
         find: '      this.#enter = resolve;',
         replace:
           "const timer = setInterval(() => this.#sendAll({ kind: 'request', stamp }), 1000);\nthis.#enter = () => {\n  clearInterval(timer);\n  resolve();\n};",
       },
       {
-        file: 'mutex.ts',
         find: 'this.#lastSeen.set(from, stamp);',
         replace:
           'if (stamp.time > (this.#lastSeen.get(from)?.time ?? -1)) this.#lastSeen.set(from, stamp);',
       },
     ],
-  },
-  {
-    name: 'one-sweep-per-peer',
+  }),
+  independentBroadcast('one-sweep-per-peer', {
     bug: 'The inboxes are swept once per peer, as if a dependency chain visited each sender once.',
     killedBy: 'B10',
     edit: [
       ...USE_INDEPENDENT_SOLUTION,
       {
-        file: 'alternatives/independent/broadcast.ts',
         find: 'while (this.#deliverNext());',
         replace:
           'for (let pass = 0; pass < link.peers.length; pass++) {\n        for (const peer of link.peers) while (this.#deliverNext(peer));\n      }',
       },
-      {
-        file: 'alternatives/independent/broadcast.ts',
-        find: '#deliverNext(): boolean',
-        replace: '#deliverNext(peer: NodeId): boolean',
-      },
-      {
-        file: 'alternatives/independent/broadcast.ts',
-        find: 'if (head === undefined ||',
-        replace: 'if (from !== peer || head === undefined ||',
-      },
+      { find: '#deliverNext(): boolean', replace: '#deliverNext(peer: NodeId): boolean' },
+      { find: 'if (head === undefined ||', replace: 'if (from !== peer || head === undefined ||' },
     ],
-  },
-  {
-    name: 'snapshot-trusts-its-timer',
+  }),
+  store('snapshot-trusts-its-timer', {
     bug: 'Each wait is one sleep with a fixed margin, which a fast timer uses up when a snapshot is far ahead.',
     killedBy: 'D8',
-    edit: [
-      {
-        file: 'store.ts',
-        find: 'while (!this.#isPast(at)) await sleep(Math.max(1, at - this.#watermarkMs));',
-        replace: `if (this.#isPast(at)) return;
+    find: 'while (!this.#isPast(at)) await sleep(Math.max(1, at - this.#watermarkMs));',
+    replace: `if (this.#isPast(at)) return;
 await sleep(at - this.#time.now().earliestMs + 2);
 this.#watermarkMs = Math.max(this.#watermarkMs, at + 1e-3);`,
-      },
-    ],
-  },
-  {
-    name: 'arrival-carries-too-early',
+  }),
+  hlc('arrival-carries-too-early', {
     bug: 'An arrival has its own overflow check, which takes the next millisecond although the highest logical part is free.',
     killedBy: 'C7',
-    edit: [
-      {
-        file: 'hlc.ts',
-        find: 'return this.#next(compareHlc(sent, this.#last) > 0 ? sent : this.#last);',
-        replace: `const { wallMs, logical } = this.#next(compareHlc(sent, this.#last) > 0 ? sent : this.#last);
+    find: 'return this.#next(compareHlc(sent, this.#last) > 0 ? sent : this.#last);',
+    replace: `const { wallMs, logical } = this.#next(compareHlc(sent, this.#last) > 0 ? sent : this.#last);
 if (logical >= LOGICAL_MAX) this.#last = { wallMs: wallMs + 1, logical: 0 };
 return this.#last;`,
-      },
-    ],
-  },
-  {
-    name: 'sequence-restarts-with-each-reading',
+  }),
+  store('sequence-restarts-with-each-reading', {
     bug: 'Commits at one clock reading get a sequence number, which restarts at any other reading, so a clock that is set back repeats a timestamp.',
     killedBy: 'D8',
     edit: [
       {
-        file: 'store.ts',
         find: '#lastAt = 0;',
         replace: `#lastReading = 0;
 #sequence = 0;`,
       },
       {
-        file: 'store.ts',
         find: 'const at = Math.max(this.#time.now().latestMs, this.#lastAt + 1);',
         replace: `const { latestMs } = this.#time.now();
 this.#sequence = latestMs === this.#lastReading ? this.#sequence + 1 : 0;
 const at = latestMs + this.#sequence / 256;`,
       },
-      { file: 'store.ts', find: 'this.#lastAt = at;', replace: 'this.#lastReading = latestMs;' },
+      { find: 'this.#lastAt = at;', replace: 'this.#lastReading = latestMs;' },
       {
-        file: 'store.ts',
         find: 'versions.push({ value, at });',
         replace: `versions.push({ value, at });
 versions.sort((a, b) => a.at - b.at);`,
       },
     ],
-  },
-  {
-    name: 'delivery-waits-for-a-lull',
+  }),
+  broadcast('delivery-waits-for-a-lull', {
     bug: 'Each arrival puts off the next delivery, so that a burst is delivered as one batch.',
     killedBy: 'B5',
     edit: [
       {
-        file: 'broadcast.ts',
         find: 'link.onMessage((message, from) => {',
         replace: `let timer: ReturnType<typeof setTimeout> | undefined;
 link.onMessage((message, from) => {`,
       },
       {
-        file: 'broadcast.ts',
         find: `      this.#deliverWaiting();
     });`,
         replace: `clearTimeout(timer);
@@ -1047,21 +972,15 @@ timer = setTimeout(() => this.#deliverWaiting(), 30);
 });`,
       },
     ],
-  },
-  {
-    name: 'waiter-times-out',
+  }),
+  mutex('waiter-times-out', {
     bug: 'A node that has waited for five minutes takes the mutex.',
     killedBy: 'A11',
-    edit: [
-      {
-        file: 'mutex.ts',
-        find: 'this.#enter = resolve;',
-        replace: `const timer = setTimeout(resolve, 300_000);
+    find: 'this.#enter = resolve;',
+    replace: `const timer = setTimeout(resolve, 300_000);
       this.#enter = () => {
         clearTimeout(timer);
         resolve();
       };`,
-      },
-    ],
-  },
+  }),
 ]);

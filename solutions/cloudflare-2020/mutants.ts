@@ -13,6 +13,8 @@ const [FIRST, SECOND, THIRD] = ['1, b: 2', '2, b: 3', '4, b: 5'].map(
 const mutateTrigger = mutantsIn('trigger.ts');
 
 const mutate = mutantsIn('election.ts');
+const raft = mutantsIn('../raft/raft.ts');
+const independentElection = mutantsIn('alternatives/independent/election.ts');
 const CAMPAIGN = 'const { term, majority, logEnd, peers } = this.#self;';
 const VOTE_FILTER_BODY = 'return true;\n  }\n\n  onHeartbeat';
 const RESIGN = 'if (activePeers.length + 1 < majority) this.#self.resign();';
@@ -42,9 +44,11 @@ const timeouts = (range: string) => ({
 const FIELD_DECLARATION = 'readonly #self: MemberHandle;';
 const COUNT_VOTE = 'if (wouldVote === true) votes++;';
 const VOTES = 'let votes = 1;';
-
-const edit = (find: string, replace: string) => ({ file: 'election.ts', find, replace });
-const withField = (field: string) => edit(FIELD_DECLARATION, `${FIELD_DECLARATION}\n${field}`);
+const withField = (field: string) => ({
+  file: 'election.ts',
+  find: FIELD_DECLARATION,
+  replace: `${FIELD_DECLARATION}\n${field}`,
+});
 
 export default defineMutants([
   mutateTrigger('one-link', {
@@ -79,25 +83,23 @@ export default defineMutants([
       replace: `{ do: 'isolate', a: ${a}, ${TIMES},`,
     })),
   },
-  {
-    name: 'two-isolated',
+  mutateTrigger('two-isolated', {
     bug: 'Two members speak to nobody: the other three are a majority and do not notice.',
     killedBy: 'R1',
     edit: [
-      { file: 'trigger.ts', find: `  ${FIRST}\n`, replace: '' },
-      { file: 'trigger.ts', find: SECOND, replace: `{ do: 'isolate', a: 1, ${TIMES},` },
-      { file: 'trigger.ts', find: THIRD, replace: `{ do: 'isolate', a: 2, ${TIMES},` },
+      { find: `  ${FIRST}\n`, replace: '' },
+      { find: SECOND, replace: `{ do: 'isolate', a: 1, ${TIMES},` },
+      { find: THIRD, replace: `{ do: 'isolate', a: 2, ${TIMES},` },
     ],
-  },
-  {
-    name: 'all-slow',
+  }),
+  mutateTrigger('all-slow', {
     bug: 'Every message between members is late: elections without end, and no link is dead.',
     killedBy: 'R1',
     edit: [
-      { file: 'trigger.ts', find: `  ${FIRST}\n  ${SECOND}\n`, replace: '' },
-      { file: 'trigger.ts', find: THIRD, replace: `{ do: 'slow', byMs: 1200, ${TIMES},` },
+      { find: `  ${FIRST}\n  ${SECOND}\n`, replace: '' },
+      { find: THIRD, replace: `{ do: 'slow', byMs: 1200, ${TIMES},` },
     ],
-  },
+  }),
   mutateTrigger('four-links', {
     bug: 'Four links are dead, and one of them need not be.',
     killedBy: 'R2',
@@ -223,23 +225,17 @@ export default defineMutants([
     find: 'if (votes === majority &&',
     replace: 'if (votes === 2 &&',
   }),
-  {
-    name: 'votes-add-up',
+  mutate('votes-add-up', {
     bug: 'The count is not reset between two rounds of asking, so one member can agree twice.',
     killedBy: 'F9',
     edit: [
+      { find: FIELD_DECLARATION, replace: `${FIELD_DECLARATION}\n#agreed = 0;` },
       {
-        file: 'election.ts',
-        find: FIELD_DECLARATION,
-        replace: `${FIELD_DECLARATION}\n#agreed = 0;`,
-      },
-      {
-        file: 'election.ts',
         find: COUNT_VOTE,
         replace: 'if (wouldVote === true) votes = 2 + (this.#agreed++ % (majority - 1));',
       },
     ],
-  },
+  }),
   mutate('loyal-for-too-long', {
     bug: 'A member refuses for ten seconds after it last heard a leader.',
     killedBy: 'F5',
@@ -266,71 +262,47 @@ export default defineMutants([
     replace:
       'return !this.#hasLiveLeader() && (request as LogEnd).lastLogIndex >= this.#self.logEnd.lastLogIndex;',
   }),
-  {
-    name: 'asks-once-a-term',
+  mutate('asks-once-a-term', {
     bug: 'A member asks once in each term. When it is refused the term stays, and it never asks again.',
     killedBy: 'F10',
     edit: [
+      { find: FIELD_DECLARATION, replace: `${FIELD_DECLARATION}\n#askedIn = -1;` },
       {
-        file: 'election.ts',
-        find: FIELD_DECLARATION,
-        replace: `${FIELD_DECLARATION}\n#askedIn = -1;`,
-      },
-      {
-        file: 'election.ts',
         find: VOTES,
         replace: `if (this.#askedIn === term) return;\nthis.#askedIn = term;\n${VOTES}`,
       },
     ],
-  },
-  {
-    name: 'backs-off-for-good',
+  }),
+  mutate('backs-off-for-good', {
     bug: 'A member asks half as often after each try, and that is never reset.',
     killedBy: 'F10',
     edit: [
+      { find: FIELD_DECLARATION, replace: `${FIELD_DECLARATION}\n#timeouts = 0;` },
       {
-        file: 'election.ts',
-        find: FIELD_DECLARATION,
-        replace: `${FIELD_DECLARATION}\n#timeouts = 0;`,
-      },
-      {
-        file: 'election.ts',
         find: VOTES,
         replace: `if (!Number.isInteger(Math.log2(++this.#timeouts))) return;\n${VOTES}`,
       },
     ],
-  },
-  {
-    name: 'resigns-for-good',
+  }),
+  mutate('resigns-for-good', {
     bug: 'A leader that has resigned never campaigns again.',
     killedBy: 'F10',
     edit: [
+      { find: FIELD_DECLARATION, replace: `${FIELD_DECLARATION}\n#hasResigned = false;` },
+      { find: VOTES, replace: `if (this.#hasResigned) return;\n${VOTES}` },
       {
-        file: 'election.ts',
-        find: FIELD_DECLARATION,
-        replace: `${FIELD_DECLARATION}\n#hasResigned = false;`,
-      },
-      { file: 'election.ts', find: VOTES, replace: `if (this.#hasResigned) return;\n${VOTES}` },
-      {
-        file: 'election.ts',
         find: RESIGN,
         replace: `this.#hasResigned = activePeers.length + 1 < majority;\n${RESIGN}`,
       },
     ],
-  },
-  {
-    name: 'candidate-asks-no-more',
+  }),
+  mutate('candidate-asks-no-more', {
     bug: 'Only a follower asks first: a candidate whose election has timed out campaigns again at once.',
     killedBy: 'F12',
     edit: [
+      { find: FIELD_DECLARATION, replace: `${FIELD_DECLARATION}\n#own = { term: -1, atMs: 0 };` },
+      { find: 'this.#self.campaign();', replace: 'campaign();' },
       {
-        file: 'election.ts',
-        find: FIELD_DECLARATION,
-        replace: `${FIELD_DECLARATION}\n#own = { term: -1, atMs: 0 };`,
-      },
-      { file: 'election.ts', find: 'this.#self.campaign();', replace: 'campaign();' },
-      {
-        file: 'election.ts',
         find: VOTES,
         replace: `const campaign = () => {
           this.#self.campaign();
@@ -341,7 +313,7 @@ export default defineMutants([
         ${VOTES}`,
       },
     ],
-  },
+  }),
   mutate('no-chance', {
     bug: 'All members have the same timeout, since they ask first anyway.',
     killedBy: 'F5',
@@ -360,174 +332,159 @@ export default defineMutants([
     killedBy: 'F1',
     edit: [asShipped, sticky, timeouts('[4000, 6000]')],
   },
-  {
-    name: 'own-raft-never-resigns',
+  raft('own-raft-never-resigns', {
     bug: 'The store is repaired, but the leader of the own Raft never resigns.',
     killedBy: 'F8',
-    edit: [
-      {
-        file: '../raft/raft.ts',
-        find: 'const QUORUM_TIMEOUT_MS = 500;',
-        replace: 'const QUORUM_TIMEOUT_MS = 1e9;',
-      },
-    ],
-  },
-  {
-    name: 'silent-peers-stay-silent',
+    find: 'const QUORUM_TIMEOUT_MS = 500;',
+    replace: 'const QUORUM_TIMEOUT_MS = 1e9;',
+  }),
+  mutate('silent-peers-stay-silent', {
     bug: 'A leader stops counting a member that was silent for eight seconds, even after its return.',
     killedBy: 'F13',
     edit: [
       withField('readonly #dead = new Set<string>();'),
-      edit(
-        RESIGN,
-        'for (const peer of peers) if (this.#self.answeredAgoMs(peer) > 8000) this.#dead.add(peer);\nif (activePeers.filter((peer) => !this.#dead.has(peer)).length + 1 >= majority) return;\nthis.#dead.clear();\nthis.#self.resign();',
-      ),
+      {
+        find: RESIGN,
+        replace:
+          'for (const peer of peers) if (this.#self.answeredAgoMs(peer) > 8000) this.#dead.add(peer);\nif (activePeers.filter((peer) => !this.#dead.has(peer)).length + 1 >= majority) return;\nthis.#dead.clear();\nthis.#self.resign();',
+      },
     ],
-  },
-  {
-    name: 'resigns-once',
+  }),
+  mutate('resigns-once', {
     bug: 'A flag keeps a leader from resigning twice, and is never cleared.',
     killedBy: 'F14',
     edit: [
       withField('#hasResigned = false;'),
-      edit(
-        RESIGN,
-        'if (activePeers.length + 1 >= majority || this.#hasResigned) return;\nthis.#hasResigned = true;\nthis.#self.resign();',
-      ),
+      {
+        find: RESIGN,
+        replace:
+          'if (activePeers.length + 1 >= majority || this.#hasResigned) return;\nthis.#hasResigned = true;\nthis.#self.resign();',
+      },
     ],
-  },
-  {
-    name: 'campaigns-in-the-end',
+  }),
+  mutate('campaigns-in-the-end', {
     bug: 'After fifty rounds of asking in vain, a member campaigns anyway.',
     killedBy: 'F15',
     edit: [
       withField('#rounds = 0;'),
-      edit(
-        VOTES,
-        `if (this.#self.leaderSilentMs < 2500) this.#rounds = 0;\nif (++this.#rounds > 50) return this.#self.campaign();\n${VOTES}`,
-      ),
+      {
+        find: VOTES,
+        replace: `if (this.#self.leaderSilentMs < 2500) this.#rounds = 0;\nif (++this.#rounds > 50) return this.#self.campaign();\n${VOTES}`,
+      },
     ],
-  },
-  {
-    name: 'retires-after-two-minutes',
+  }),
+  mutate('retires-after-two-minutes', {
     bug: 'A member that has heard no leader for two minutes takes itself for removed, for good.',
     killedBy: 'F15',
     edit: [
       withField('#isRemoved = false;'),
-      edit(
-        VOTES,
-        `this.#isRemoved ||= term > 0 && Number.isFinite(this.#self.leaderSilentMs) && this.#self.leaderSilentMs > 120_000;\nif (this.#isRemoved) return;\n${VOTES}`,
-      ),
+      {
+        find: VOTES,
+        replace: `this.#isRemoved ||= term > 0 && Number.isFinite(this.#self.leaderSilentMs) && this.#self.leaderSilentMs > 120_000;\nif (this.#isRemoved) return;\n${VOTES}`,
+      },
     ],
-  },
-  {
-    name: 'rests-after-resigning',
+  }),
+  mutate('rests-after-resigning', {
     bug: 'A leader that has resigned does not campaign for 45 s, even if nobody else can win.',
     killedBy: 'F14',
     edit: [
       withField('#restsUntilMs = 0;'),
-      edit(
-        RESIGN,
-        `${RESIGN}\nif (!this.#self.isLeader) this.#restsUntilMs = performance.now() + 45_000;`,
-      ),
-      edit(CAMPAIGN, `if (performance.now() < this.#restsUntilMs) return;\n${CAMPAIGN}`),
+      {
+        find: RESIGN,
+        replace: `${RESIGN}\nif (!this.#self.isLeader) this.#restsUntilMs = performance.now() + 45_000;`,
+      },
+      {
+        find: CAMPAIGN,
+        replace: `if (performance.now() < this.#restsUntilMs) return;\n${CAMPAIGN}`,
+      },
     ],
-  },
-  {
-    name: 'terms-must-match',
+  }),
+  mutate('terms-must-match', {
     bug: 'A member consents only to one of its own term, and no question tells it of a newer term.',
     killedBy: 'F11',
     edit: [
-      edit('callPeer(peer, logEnd)', 'callPeer(peer, { ...logEnd, term })'),
-      edit(WOULD_VOTE, `if (request.term !== this.#self.term) return false;\n${WOULD_VOTE}`),
+      { find: 'callPeer(peer, logEnd)', replace: 'callPeer(peer, { ...logEnd, term })' },
+      {
+        find: WOULD_VOTE,
+        replace: `if (request.term !== this.#self.term) return false;\n${WOULD_VOTE}`,
+      },
     ],
-  },
-  {
-    name: 'misses-add-up',
+  }),
+  mutate('misses-add-up', {
     bug: 'A leader resigns after eighty heartbeats without a majority, and does not reset the count when it has one.',
     killedBy: 'F15',
     edit: [
       withField('#misses = 0;'),
-      edit('QUORUM_MS = 1500', 'QUORUM_MS = 250'),
-      edit('< majority)', '< majority && ++this.#misses % 80 === 0)'),
+      { find: 'QUORUM_MS = 1500', replace: 'QUORUM_MS = 250' },
+      { find: '< majority)', replace: '< majority && ++this.#misses % 80 === 0)' },
     ],
-  },
-  {
-    name: 'asks-only-the-others',
+  }),
+  mutate('asks-only-the-others', {
     bug: 'After a short timeout a member counts its own vote, though it has just heard the leader and would refuse any other.',
     killedBy: 'F9',
-    edit: [edit('= [1000, 2000];', '= [300, 600];'), edit(' && !this.#hasLiveLeader()) {', ') {')],
-  },
-  {
-    name: 'pre-vote-counts-as-contact',
+    edit: [
+      { find: '= [1000, 2000];', replace: '= [300, 600];' },
+      { find: ' && !this.#hasLiveLeader()) {', replace: ') {' },
+    ],
+  }),
+  mutate('pre-vote-counts-as-contact', {
     bug: 'A leader counts a member that asks it for a pre-vote as one that follows it.',
     killedBy: 'F3',
     edit: [
       {
-        file: 'election.ts',
         find: 'answer(request: unknown): boolean {',
         replace:
           'readonly #askedAtMs = new Map<string, number>();\nanswer(request: unknown, from: string): boolean {\nthis.#askedAtMs.set(from, Date.now());',
       },
       {
-        file: 'election.ts',
         find: 'this.#self.answeredAgoMs(peer) < QUORUM_MS',
         replace:
           'this.#self.answeredAgoMs(peer) < QUORUM_MS || Date.now() - (this.#askedAtMs.get(peer) ?? 0) < 3000',
       },
     ],
-  },
-  {
-    name: 'backoff-outlives-the-fault',
+  }),
+  mutate('backoff-outlives-the-fault', {
     bug: 'A member that asks in vain pauses for up to 30 s, and hearing a leader does not end the pause.',
     killedBy: 'F15',
     edit: [
       {
-        file: 'election.ts',
         find: FIELD_DECLARATION,
         replace: 'readonly #self: MemberHandle;\n#notBeforeMs = 0;\n#pauseMs = 100;',
       },
       {
-        file: 'election.ts',
         find: VOTES,
         replace:
           'if (performance.now() < this.#notBeforeMs) return;\nthis.#pauseMs = this.#self.leaderSilentMs < 2001 ? 100 : Math.min(2 * this.#pauseMs, 30_000);\nthis.#notBeforeMs = performance.now() + this.#pauseMs;\nlet votes = 1;',
       },
     ],
-  },
-  {
-    name: 'failed-pre-vote-not-repeated',
+  }),
+  independentElection('failed-pre-vote-not-repeated', {
     bug: 'A member that hears no leader asks once, and not again until its term changes or it has heard a leader.',
     killedBy: 'F14',
     edit: [
       ...useIndependentFix('election.ts'),
       {
-        file: 'alternatives/independent/election.ts',
         find: '  readonly #self: MemberHandle;',
         replace: '  readonly #self: MemberHandle;\n  #asked = { term: -1, atMs: 0 };',
       },
       {
-        file: 'alternatives/independent/election.ts',
         find: '    const { term } = self;',
         replace:
           '    const { term } = self;\n    if (!this.answer().isLeaderless) return;\n    if (this.#asked.term === term && performance.now() - this.#asked.atMs < self.leaderSilentMs) return;\n    this.#asked = { term, atMs: performance.now() };',
       },
     ],
-  },
-  {
-    name: 'no-grace-for-reelected-leader',
+  }),
+  independentElection('no-grace-for-reelected-leader', {
     bug: 'The quorum check uses its own contact times, which are not restarted at the beginning of a term.',
     killedBy: 'F10',
     edit: [
       ...useIndependentFix('election.ts'),
       {
-        file: 'alternatives/independent/election.ts',
         find: '  readonly #self: MemberHandle;',
         replace:
           '  readonly #self: MemberHandle;\n  readonly #contactAtMs = new Map<string, number>();',
       },
       {
-        file: 'alternatives/independent/election.ts',
         find: 'const agesMs = [0, ...self.peers.map(self.answeredAgoMs)]',
         replace: `for (const peer of self.peers) {
       if (!this.#contactAtMs.has(peer)) this.#contactAtMs.set(peer, performance.now());
@@ -538,20 +495,17 @@ export default defineMutants([
     const agesMs = [0, ...[...this.#contactAtMs.values()].map((atMs) => performance.now() - atMs)]`,
       },
     ],
-  },
-  {
-    name: 'one-greater-log-ends-candidacy',
+  }),
+  independentElection('one-greater-log-ends-candidacy', {
     bug: 'One peer with a greater log, rather than a quorum, makes a member stand aside until it hears a leader.',
     killedBy: 'F14',
     edit: [
       ...useIndependentFix('election.ts'),
       {
-        file: 'alternatives/independent/election.ts',
         find: '  readonly #self: MemberHandle;',
         replace: '  readonly #self: MemberHandle;\n  #outrunAtMs: number | undefined;',
       },
       {
-        file: 'alternatives/independent/election.ts',
         find: 'if (reply === undefined || !couldWin(this.answer(), reply as Status)) return;',
         replace: `if (reply !== undefined) {
           const other = reply as Status;
@@ -563,5 +517,5 @@ export default defineMutants([
         if (reply === undefined || !couldWin(this.answer(), reply as Status)) return;`,
       },
     ],
-  },
+  }),
 ]);

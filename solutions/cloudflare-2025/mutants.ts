@@ -10,8 +10,7 @@ const CHANGE = "{ do: 'change-permissions', shards: 10, atMs: 60_000, everyMs: 1
 
 const mutateBots = mutantsIn('bots.ts');
 const mutateRollout = mutantsIn('rollout.ts');
-const inBots = (find: string, replace: string) => ({ file: 'bots.ts', find, replace });
-const inRollout = (find: string, replace: string) => ({ file: 'rollout.ts', find, replace });
+const independentRollout = mutantsIn('alternatives/independent/rollout.ts');
 
 const REJECT_FILE = 'if (weights.size === 0 || weights.size > FEATURES_MAX) return;';
 const FILTER_WEIGHTS =
@@ -20,10 +19,12 @@ const MAP = 'return new Map(valid.map(({ name, weight }) => [name, weight]));';
 const PERSIST_FILE = 'this.#disk.save(file);';
 
 /** Duplicate features count twice. */
-const SUM_DUPLICATES = inBots(
-  MAP,
-  'const weights = new Map<string, number>();\n  for (const { name, weight } of valid) weights.set(name, (weights.get(name) ?? 0) + weight);\n  return weights;',
-);
+const SUM_DUPLICATES = {
+  file: 'bots.ts',
+  find: MAP,
+  replace:
+    'const weights = new Map<string, number>();\n  for (const { name, weight } of valid) weights.set(name, (weights.get(name) ?? 0) + weight);\n  return weights;',
+};
 
 /** Every edge gets every file at once. */
 const ALL_AT_ONCE = {
@@ -71,31 +72,30 @@ export default defineMutants([
     replace: "{ do: 'stop-generator', atMs: 60_000, forMs: 600_000 }",
   }),
 
-  {
-    name: 'twice-the-limit',
+  mutateBots('twice-the-limit', {
     bug: 'There is room for twice as many features, and all of them count: people are blocked.',
     killedBy: 'F1',
     edit: [
       SUM_DUPLICATES,
-      inBots(REJECT_FILE, 'if (file.features.length > 40) return;'),
+      { find: REJECT_FILE, replace: 'if (file.features.length > 40) return;' },
       ALL_AT_ONCE,
     ],
     common: true,
-  },
-  {
-    name: 'goes-on-without',
+  }),
+  mutateBots('goes-on-without', {
     bug: 'When a file does not fit there are no features at all: nobody goes down, and every bot passes.',
     killedBy: 'F1',
     edit: [
-      inBots(
-        REJECT_FILE,
-        'if (file.features.length > FEATURES_MAX) {\n      this.#weights = new Map();\n      return;\n    }',
-      ),
+      {
+        find: REJECT_FILE,
+        replace:
+          'if (file.features.length > FEATURES_MAX) {\n      this.#weights = new Map();\n      return;\n    }',
+      },
       ALL_AT_ONCE,
     ],
     common: true,
     isExample: true,
-  },
+  }),
   mutateBots('last-good-alone', {
     bug: 'A file that is too long is not used, and the last one stays in use, in the end forever.',
     killedBy: 'F1',
@@ -103,38 +103,35 @@ export default defineMutants([
     replace: 'if (weights.size === 0 || file.features.length > FEATURES_MAX) return;',
     common: true,
   }),
-  {
-    name: 'canaries-alone',
+  mutateBots('canaries-alone', {
     bug: 'A few edges try each file first, and go down with it: no bad file gets further, but no good one either.',
     killedBy: 'F1',
     edit: [
       SUM_DUPLICATES,
-      inBots(
-        REJECT_FILE,
-        "if (file.features.length > FEATURES_MAX) throw new RangeError('too many');",
-      ),
+      {
+        find: REJECT_FILE,
+        replace: "if (file.features.length > FEATURES_MAX) throw new RangeError('too many');",
+      },
     ],
     common: true,
-  },
+  }),
   mutateBots('limit-on-what-is-found', {
     bug: 'Duplicates are left out, but counted first, against twice the limit: right for two of each.',
     killedBy: 'F2',
     find: REJECT_FILE,
     replace: 'if (weights.size === 0 || file.features.length > 2 * FEATURES_MAX) return;',
   }),
-  {
-    name: 'leaves-out-duplicates-alone',
+  mutateBots('leaves-out-duplicates-alone', {
     bug: 'Duplicates are left out, and everything else is accepted, even a weight of a million.',
     killedBy: 'F3',
-    edit: [inBots(FILTER_WEIGHTS, 'const valid = features;'), ALL_AT_ONCE],
+    edit: [{ find: FILTER_WEIGHTS, replace: 'const valid = features;' }, ALL_AT_ONCE],
     common: true,
-  },
-  {
-    name: 'an-empty-file-is-a-file',
+  }),
+  mutateBots('an-empty-file-is-a-file', {
     bug: 'A file without features is used: it fits.',
     killedBy: 'F4',
-    edit: [inBots(REJECT_FILE, 'if (weights.size > FEATURES_MAX) return;'), ALL_AT_ONCE],
-  },
+    edit: [{ find: REJECT_FILE, replace: 'if (weights.size > FEATURES_MAX) return;' }, ALL_AT_ONCE],
+  }),
   {
     name: 'all-at-once',
     bug: 'A file that makes sense goes to all edges at once, whatever it does there.',
@@ -148,12 +145,11 @@ export default defineMutants([
     find: 'return failed === 0 && share >= BLOCKED_MIN && share <= BLOCKED_MAX;',
     replace: 'return failed === 0 && share !== undefined;',
   }),
-  {
-    name: 'remembers-in-memory',
+  mutateBots('remembers-in-memory', {
     bug: 'The last good file is gone after a restart, and the bad one is still there.',
     killedBy: 'F6',
-    edit: [inBots(PERSIST_FILE, ''), ALL_AT_ONCE],
-  },
+    edit: [{ find: PERSIST_FILE, replace: '' }, ALL_AT_ONCE],
+  }),
   mutateBots('nothing-new', {
     bug: 'A file is believed only when half of its features are known already.',
     killedBy: 'F7',
@@ -166,33 +162,26 @@ export default defineMutants([
     find: 'const BAKE_TIME_MS = 7000;',
     replace: 'const BAKE_TIME_MS = 90_000;',
   }),
-  {
-    name: 'cuts-off-the-rest',
+  mutateBots('cuts-off-the-rest', {
     bug: 'Only the first twenty features are used, and eight of them count twice.',
     killedBy: 'F1',
     edit: [
-      {
-        file: 'bots.ts',
-        find: FILTER_WEIGHTS,
-        replace: 'const valid = features.slice(0, FEATURES_MAX);',
-      },
+      { find: FILTER_WEIGHTS, replace: 'const valid = features.slice(0, FEATURES_MAX);' },
       SUM_DUPLICATES,
     ],
-  },
-  {
-    name: 'takes-the-first-half',
+  }),
+  mutateBots('takes-the-first-half', {
     bug: 'Of a file that is too long, the first half is used.',
     killedBy: 'F2',
     edit: [
       {
-        file: 'bots.ts',
         find: FILTER_WEIGHTS,
         replace:
           'const valid = features.length > FEATURES_MAX ? features.slice(0, features.length / 2) : features;',
       },
       SUM_DUPLICATES,
     ],
-  },
+  }),
   mutateBots('exactly-twelve', {
     bug: 'A file is used only when it has twelve different features, as all files had so far.',
     killedBy: 'F8',
@@ -205,19 +194,14 @@ export default defineMutants([
     find: REJECT_FILE,
     replace: `for (const [name, weight] of this.#weights) if (!weights.has(name)) weights.set(name, weight);\n${REJECT_FILE}`,
   }),
-  {
-    name: 'keeps-before-it-checks',
+  mutateBots('keeps-before-it-checks', {
     bug: 'A file is kept on disk before it is checked, and all edges get it at once.',
     killedBy: 'F6',
     edit: [
-      {
-        file: 'bots.ts',
-        find: REJECT_FILE,
-        replace: `this.#disk.save({ ...file });\n${REJECT_FILE}`,
-      },
+      { find: REJECT_FILE, replace: `this.#disk.save({ ...file });\n${REJECT_FILE}` },
       ALL_AT_ONCE,
     ],
-  },
+  }),
   mutateRollout('only-too-many-blocked', {
     bug: 'Canaries do well unless they block too many: a file that lets every bot pass goes everywhere.',
     killedBy: 'F5',
@@ -230,19 +214,17 @@ export default defineMutants([
     find: HEALTH_CHECK,
     replace: 'return failed === 0 && share >= BLOCKED_MIN;',
   }),
-  {
-    name: 'asks-at-once',
+  mutateRollout('asks-at-once', {
     bug: 'Canaries are asked before they have had a visitor, and no news is good news.',
     killedBy: 'F5',
     edit: [
-      { file: 'rollout.ts', find: 'await sleep(BAKE_TIME_MS);', replace: '' },
+      { find: 'await sleep(BAKE_TIME_MS);', replace: '' },
       {
-        file: 'rollout.ts',
         find: HEALTH_CHECK,
         replace: 'return !(failed > 0 || share < BLOCKED_MIN || share > BLOCKED_MAX);',
       },
     ],
-  },
+  }),
   mutateRollout('exactly-half', {
     bug: 'Canaries must block 48 to 52 % of a few dozen visitors: most good files are refused.',
     killedBy: 'F1',
@@ -261,20 +243,15 @@ export default defineMutants([
     find: 'await this.#areHealthy(canaries)',
     replace: 'await this.#areHealthy(edges)',
   }),
-  {
-    name: 'stops-for-good',
+  mutateRollout('stops-for-good', {
     bug: 'After one bad file, no further file is given out.',
     killedBy: 'F5',
     edit: [
-      { file: 'rollout.ts', find: LAST_GOOD, replace: `${LAST_GOOD}\n#isStopped = false;` },
-      {
-        file: 'rollout.ts',
-        find: PUBLISH_START,
-        replace: `if (this.#isStopped) return;\n${PUBLISH_START}`,
-      },
-      { file: 'rollout.ts', find: ROLL_BACK, replace: 'this.#isStopped = true;' },
+      { find: LAST_GOOD, replace: `${LAST_GOOD}\n#isStopped = false;` },
+      { find: PUBLISH_START, replace: `if (this.#isStopped) return;\n${PUBLISH_START}` },
+      { find: ROLL_BACK, replace: 'this.#isStopped = true;' },
     ],
-  },
+  }),
   mutateRollout('takes-back-afterwards', {
     bug: 'All edges get a file at once, and get the last one back when they do badly.',
     killedBy: 'F5',
@@ -305,140 +282,106 @@ export default defineMutants([
     find: 'passed += health?.passed ?? 0;',
     replace: 'if (health === undefined) return true;\npassed += health.passed;',
   }),
-  {
-    name: 'five-strikes',
+  mutateRollout('five-strikes', {
     bug: 'After five refused files the rollout stops. Good files in between do not reset the count.',
     killedBy: 'F10',
     edit: [
-      { file: 'rollout.ts', find: LAST_GOOD, replace: `${LAST_GOOD}\n#refused = 0;` },
-      {
-        file: 'rollout.ts',
-        find: ROLL_BACK,
-        replace: `{\nthis.#refused++;\n${ROLL_BACK}\n}`,
-      },
-      {
-        file: 'rollout.ts',
-        find: PUBLISH_START,
-        replace: `if (this.#refused >= 5) return;\n${PUBLISH_START}`,
-      },
+      { find: LAST_GOOD, replace: `${LAST_GOOD}\n#refused = 0;` },
+      { find: ROLL_BACK, replace: `{\nthis.#refused++;\n${ROLL_BACK}\n}` },
+      { find: PUBLISH_START, replace: `if (this.#refused >= 5) return;\n${PUBLISH_START}` },
     ],
-  },
+  }),
   mutateBots('never-shrinks', {
     bug: 'A file with fewer features than the last one counts as cut off, even after an unusually long one.',
     killedBy: 'F11',
     find: REJECT_FILE,
     replace: `${REJECT_FILE}\nif (weights.size < this.#weights.size) return;`,
   }),
-  {
-    name: 'no-data-is-healthy',
+  mutateRollout('no-data-is-healthy', {
     bug: 'One edge after another is the only canary. If it is lost during its trial, no bound is exceeded, so the file passes.',
     killedBy: 'F9',
     edit: [
-      inRollout('edges.slice(0, CANARIES)', '[edges[file.version % edges.length]]'),
-      inRollout('edges.slice(CANARIES)', 'edges'),
-      inRollout('BAKE_TIME_MS = 7000', 'BAKE_TIME_MS = 14_000'),
-      inRollout(
-        HEALTH_CHECK,
-        'return !(failed > 0 || share < BLOCKED_MIN || share > BLOCKED_MAX);',
-      ),
+      { find: 'edges.slice(0, CANARIES)', replace: '[edges[file.version % edges.length]]' },
+      { find: 'edges.slice(CANARIES)', replace: 'edges' },
+      { find: 'BAKE_TIME_MS = 7000', replace: 'BAKE_TIME_MS = 14_000' },
+      {
+        find: HEALTH_CHECK,
+        replace: 'return !(failed > 0 || share < BLOCKED_MIN || share > BLOCKED_MAX);',
+      },
     ],
-  },
-  {
-    name: 'big-change-must-last',
+  }),
+  mutateRollout('big-change-must-last', {
     bug: 'A file that shares no feature with the last good one is tried only when it is the third in a row.',
     killedBy: 'F7',
     edit: [
-      inRollout(LAST_GOOD, `${LAST_GOOD}\n#strange = 0;`),
-      inRollout(
-        PUBLISH_START,
-        `const known = (this.#lastGood ?? file).features.map(({ name }) => name);
+      { find: LAST_GOOD, replace: `${LAST_GOOD}\n#strange = 0;` },
+      {
+        find: PUBLISH_START,
+        replace: `const known = (this.#lastGood ?? file).features.map(({ name }) => name);
         if (!file.features.some(({ name }) => known.includes(name)) && ++this.#strange < 3) return;
         this.#strange = 0;
         ${PUBLISH_START}`,
-      ),
+      },
     ],
-  },
-  {
-    name: 'ignores-the-rollback',
+  }),
+  mutateRollout('ignores-the-rollback', {
     bug: 'An edge ignores a file that is older than its own, and each file has other canaries. So bad files pile up.',
     killedBy: 'F5',
     edit: [
-      inBots(REJECT_FILE, `${REJECT_FILE}\nif (file.version < this.#disk.file?.version) return;`),
-      inRollout(
-        'edges.slice(0, CANARIES)',
-        'edges.slice(CANARIES * (file.version % 20)).slice(0, CANARIES)',
-      ),
-      inRollout('edges.slice(CANARIES)', 'edges'),
+      {
+        file: 'bots.ts',
+        find: REJECT_FILE,
+        replace: `${REJECT_FILE}\nif (file.version < this.#disk.file?.version) return;`,
+      },
+      {
+        find: 'edges.slice(0, CANARIES)',
+        replace: 'edges.slice(CANARIES * (file.version % 20)).slice(0, CANARIES)',
+      },
+      { find: 'edges.slice(CANARIES)', replace: 'edges' },
     ],
-  },
-  {
-    name: 'silent-random-canary-is-a-veto',
+  }),
+  independentRollout('silent-random-canary-is-a-veto', {
     bug: 'Canaries are drawn anew for each file, and one that does not answer counts against the file.',
     killedBy: 'F9',
     edit: [
       ...useIndependentFix('bots.ts', 'rollout.ts'),
       {
-        file: 'alternatives/independent/rollout.ts',
         find: 'await Promise.allSettled(Array.from({ length: CANARIES }, trial));',
         replace:
           "const results = await Promise.allSettled(Array.from({ length: CANARIES }, trial));\n    if (results.some(({ status }) => status === 'rejected')) return false;",
       },
     ],
-  },
-  {
-    name: 'restart-excuses-the-file',
+  }),
+  mutateRollout('restart-excuses-the-file', {
     bug: 'Failed requests are put down to a restart, and the file passes without a look at who was blocked.',
     killedBy: 'F5',
-    edit: [
-      {
-        file: 'rollout.ts',
-        find: 'return failed === 0 && share >= BLOCKED_MIN && share <= BLOCKED_MAX;',
-        replace: 'return failed > 0 || (share >= BLOCKED_MIN && share <= BLOCKED_MAX);',
-      },
-    ],
-  },
-  {
-    name: 'first-file-needs-every-edge',
+    find: 'return failed === 0 && share >= BLOCKED_MIN && share <= BLOCKED_MAX;',
+    replace: 'return failed > 0 || (share >= BLOCKED_MIN && share <= BLOCKED_MAX);',
+  }),
+  mutateRollout('first-file-needs-every-edge', {
     bug: 'Files skip the trial until one has reached every edge. If an edge is gone from the start, none ever does.',
     killedBy: 'F10',
-    edit: [
-      {
-        file: 'rollout.ts',
-        find: 'const { edges } = this.#fleet;',
-        replace:
-          'const { edges } = this.#fleet;\nif (this.#lastGood === undefined) {\nawait Promise.all(edges.map((edge) => this.#fleet.send(edge, file)));\nthis.#lastGood = file;\nreturn;\n}',
-      },
-    ],
-  },
-  {
-    name: 'stale-file-fails-closed',
+    find: 'const { edges } = this.#fleet;',
+    replace:
+      'const { edges } = this.#fleet;\nif (this.#lastGood === undefined) {\nawait Promise.all(edges.map((edge) => this.#fleet.send(edge, file)));\nthis.#lastGood = file;\nreturn;\n}',
+  }),
+  mutateBots('stale-file-fails-closed', {
     bug: 'After twenty requests without a known feature an edge blocks everybody, until a file matches again.',
     killedBy: 'F7',
     edit: [
+      { find: 'readonly #disk: EdgeDisk;', replace: 'readonly #disk: EdgeDisk;\n#misses = 0;' },
       {
-        file: 'bots.ts',
-        find: 'readonly #disk: EdgeDisk;',
-        replace: 'readonly #disk: EdgeDisk;\n#misses = 0;',
-      },
-      {
-        file: 'bots.ts',
         find: 'return score > BOT_SCORE;',
         replace:
           'this.#misses = score === 0 ? this.#misses + 1 : 0;\nreturn this.#misses > 20 || score > BOT_SCORE;',
       },
     ],
-  },
-  {
-    name: 'unhealthy-baseline-excuses-the-file',
+  }),
+  mutateRollout('unhealthy-baseline-excuses-the-file', {
     bug: 'A file is blamed only if the edges without it do well. So while bots are new, any file goes everywhere.',
     killedBy: 'F8',
-    edit: [
-      {
-        file: 'rollout.ts',
-        find: 'await this.#areHealthy(canaries)',
-        replace:
-          '(await this.#areHealthy(canaries)) || !(await this.#areHealthy(edges.slice(CANARIES)))',
-      },
-    ],
-  },
+    find: 'await this.#areHealthy(canaries)',
+    replace:
+      '(await this.#areHealthy(canaries)) || !(await this.#areHealthy(edges.slice(CANARIES)))',
+  }),
 ]);

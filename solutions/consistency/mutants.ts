@@ -106,15 +106,14 @@ export default defineMutants([
     find: "read('left')",
     replace: "read('right')",
   }),
-  {
-    name: 'one-key-read-once',
+  guarantees('one-key-read-once', {
     bug: 'Both clients write one key, and each reads its own value.',
     killedBy: 'A5',
     edit: [
-      { file: 'guarantees.ts', find: "write('right', 1)", replace: "write('left', 2)" },
-      { file: 'guarantees.ts', find: "read('right')", replace: "read('left')" },
+      { find: "write('right', 1)", replace: "write('left', 2)" },
+      { find: "read('right')", replace: "read('left')" },
     ],
-  },
+  }),
   guarantees('all-concurrent', {
     bug: 'The reads overlap the write.',
     killedBy: 'A6',
@@ -134,16 +133,15 @@ export default defineMutants([
     find: "'n3', read('y')",
     replace: "'n3', read('x')",
   }),
-  {
-    name: 'old-value-blames-nobody',
+  guarantees('old-value-blames-nobody', {
     bug: 'A client reads the first of its two writes, which two guarantees could explain.',
     killedBy: 'A7',
     common: true,
     edit: [
-      { file: 'guarantees.ts', find: "write('y', 1)", replace: "write('x', 2)" },
-      { file: 'guarantees.ts', find: "'n3', read('y')", replace: "'n1', read('x')" },
+      { find: "write('y', 1)", replace: "write('x', 2)" },
+      { find: "'n3', read('y')", replace: "'n1', read('x')" },
     ],
-  },
+  }),
   guarantees('over-budget', {
     bug: 'The experiment has too many operations.',
     killedBy: 'A7',
@@ -369,24 +367,21 @@ export default defineMutants([
     replace:
       'return (await unrefutedClaims(run, GUARANTEES, [anySession, sequential, linearizable])).at(-1);',
   }),
-  {
-    name: 'guesses-the-rest',
+  classify('guesses-the-rest', {
     bug: 'One broken session guarantee is taken for all four.',
     killedBy: 'D1',
     edit: [
       {
-        file: 'classify.ts',
         find: 'return unrefutedClaims(run, GUARANTEES, [anySession, sequential, linearizable]);',
         replace:
           "const { readYourWrites } = ours;\nif ((await run(readYourWrites)).includes('read-your-writes')) return [];\nreturn unrefutedClaims(run, GUARANTEES, [anySession, sequential, linearizable]);",
       },
       {
-        file: 'classify.ts',
         find: 'import { concat }',
         replace: "import * as ours from './guarantees.ts';\nimport { concat }",
       },
     ],
-  },
+  }),
   classify('guarantees-as-a-ladder', {
     bug: 'The session guarantees are taken for a ladder.',
     killedBy: 'D2',
@@ -394,18 +389,12 @@ export default defineMutants([
     find: 'kept.filter((claim) => !broken.includes(claim))',
     replace: 'kept.filter((_, i) => !kept.slice(0, i + 1).some((claim) => broken.includes(claim)))',
   }),
-  {
-    name: 'sequential-left-untested',
+  classify('sequential-left-untested', {
     bug: 'The causal store is called sequential, because only session guarantees were tested.',
     killedBy: 'D2',
-    edit: [
-      {
-        file: 'classify.ts',
-        find: '[anySession, sequential, linearizable]',
-        replace: '[anySession]',
-      },
-    ],
-  },
+    find: '[anySession, sequential, linearizable]',
+    replace: '[anySession]',
+  }),
   classify('remembers-earlier-stores', {
     bug: 'The procedure counts its calls, and answers from a table of the stores in their order.',
     killedBy: 'D3',

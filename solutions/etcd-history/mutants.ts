@@ -1,17 +1,13 @@
-import { defineMutants, type Mutant, mutantsIn } from 'faultlab';
+import { defineMutants, mutantsIn } from 'faultlab';
 import { useIndependentSolution } from '../edits.ts';
 
 const USE_INDEPENDENT_SOLUTION = useIndependentSolution('perform.ts');
 
 const client = mutantsIn('perform.ts');
+const hunt = mutantsIn('hunt.ts');
+const independentPerform = mutantsIn('alternatives/independent/perform.ts');
 /** A hunt that cannot expose the flaw does no better in three rounds, so these run only one. */
-function hunt(...bug: Parameters<typeof client>): Mutant {
-  const mutant = mutantsIn('hunt.ts')(...bug);
-  return {
-    ...mutant,
-    edit: [...mutant.edit, { file: 'hunt.ts', find: 'ROUNDS = 3', replace: 'ROUNDS = 1' }],
-  };
-}
+const ONE_ROUND = { file: 'hunt.ts', find: 'ROUNDS = 3', replace: 'ROUNDS = 1' };
 
 const VERDICT = "return { outcome: isDefiniteFailure ? 'fail' : 'unknown' };";
 
@@ -138,23 +134,17 @@ export default defineMutants([
     find: "error.code === 'refused'",
     replace: "error.code === 'refused' || error.code === 'no-space'",
   }),
-  {
-    name: 'believes-the-last-error',
+  client('believes-the-last-error', {
     bug: 'A transaction without a reply is safely repeated, and the error of the second try decides.',
     killedBy: 'A2',
-    edit: [
-      {
-        file: 'perform.ts',
-        find: '    const { succeeded } = await node.txn(\n      { compare, success: [{ put: key, value }] },\n      REQUEST_TIMEOUT,\n    );',
-        replace: `    const send = () => node.txn({ compare, success: [{ put: key, value }] }, REQUEST_TIMEOUT);
+    find: '    const { succeeded } = await node.txn(\n      { compare, success: [{ put: key, value }] },\n      REQUEST_TIMEOUT,\n    );',
+    replace: `    const send = () => node.txn({ compare, success: [{ put: key, value }] }, REQUEST_TIMEOUT);
     const { succeeded } = await send().catch(async (error) => {
       const second = await send();
       if (second.succeeded) return second;
       throw error;
     });`,
-      },
-    ],
-  },
+  }),
   client('error-means-missing', {
     bug: 'A read that fails is taken for a missing key.',
     killedBy: 'A3',
@@ -179,61 +169,63 @@ export default defineMutants([
     bug: 'A member is cut off, and nobody reads from it.',
     killedBy: 'B1',
     common: true,
-    find: "suspect, { kind: 'get'",
-    replace: "other, { kind: 'get'",
+    edit: [{ find: "suspect, { kind: 'get'", replace: "other, { kind: 'get'" }, ONE_ROUND],
   }),
   hunt('suspects-only-one', {
     bug: 'Only the client at the last node is put to the test.',
     killedBy: 'B1',
-    find: 'suspect of names',
-    replace: 'suspect of names.slice(-1)',
+    edit: [{ find: 'suspect of names', replace: 'suspect of names.slice(-1)' }, ONE_ROUND],
   }),
   hunt('nobody-looks', {
     bug: 'A reply is lost, and nobody reads the key afterwards.',
     killedBy: 'B2',
     common: true,
-    find: "await harness.invoke(other, { kind: 'get', key });",
-    replace: '',
+    edit: [{ find: "await harness.invoke(other, { kind: 'get', key });", replace: '' }, ONE_ROUND],
   }),
   hunt('only-puts', {
     bug: 'The reply of a put is lost: done twice in a row, it looks the same.',
     killedBy: 'B3',
     common: true,
-    find: "kind: 'cas', key, from: '', to: 'once'",
-    replace: "kind: 'put', key, value: 'once'",
+    edit: [
+      {
+        find: "kind: 'cas', key, from: '', to: 'once'",
+        replace: "kind: 'put', key, value: 'once'",
+      },
+      ONE_ROUND,
+    ],
   }),
   hunt('one-at-a-time', {
     bug: 'Each operation is awaited before the next begins.',
     killedBy: 'B4',
     common: true,
-    find: "[claim('a'), claim('b')]",
-    replace: "[await claim('a'), await claim('b')]",
+    edit: [
+      { find: "[claim('a'), claim('b')]", replace: "[await claim('a'), await claim('b')]" },
+      ONE_ROUND,
+    ],
   }),
   hunt('frames-the-suspect', {
     bug: 'The hunt writes behind the back of the harness, which would convict any client.',
     killedBy: 'B4',
-    find: 'let count = 0;',
-    replace: "let count = 0;\n  await cluster.node('n1').put('k1', 'planted');",
+    edit: [
+      {
+        find: 'let count = 0;',
+        replace: "let count = 0;\n  await cluster.node('n1').put('k1', 'planted');",
+      },
+      ONE_ROUND,
+    ],
   }),
   hunt('skips-the-last-node', {
     bug: 'The client at the last node is never put to the test.',
     killedBy: 'B2',
-    find: 'suspect of names',
-    replace: 'suspect of names.slice(0, -1)',
+    edit: [{ find: 'suspect of names', replace: 'suspect of names.slice(0, -1)' }, ONE_ROUND],
   }),
-  {
-    name: 'leader-reads-locally',
+  client('leader-reads-locally', {
     bug: 'A get is serializable if the member says that it is the leader.',
     killedBy: 'A4',
-    edit: [
-      {
-        file: 'perform.ts',
-        find: 'value: (await node.get(key, REQUEST_TIMEOUT))?.value',
-        replace:
-          'value: (await node.get(key, { ...REQUEST_TIMEOUT, serializable: await node.status(REQUEST_TIMEOUT).then(({ id, leader }) => id === leader) }))?.value',
-      },
-    ],
-  },
+    find: 'value: (await node.get(key, REQUEST_TIMEOUT))?.value',
+    replace:
+      'value: (await node.get(key, { ...REQUEST_TIMEOUT, serializable: await node.status(REQUEST_TIMEOUT).then(({ id, leader }) => id === leader) }))?.value',
+  }),
   client('goal-reached-means-done', {
     bug: 'After a lost race, a key that holds the intended value is taken for success.',
     killedBy: 'A1',
@@ -241,50 +233,43 @@ export default defineMutants([
     replace:
       'if (succeeded || (await node.get(key, REQUEST_TIMEOUT))?.value === value) return true;',
   }),
-  {
-    name: 'unchanged-value-ends-append',
+  independentPerform('unchanged-value-ends-append', {
     bug: 'Append gives up if the value is unchanged after a failed swap.',
     killedBy: 'A1',
     edit: [
       ...USE_INDEPENDENT_SOLUTION,
       {
-        file: 'alternatives/independent/perform.ts',
         find: 'old = await this.read();',
         replace:
           "{\n          const current = await this.read();\n          if (current === old) return { outcome: 'fail' };\n          old = current;\n        }",
       },
     ],
-  },
-  {
-    name: 'later-unreachable-is-unknown',
+  }),
+  independentPerform('later-unreachable-is-unknown', {
     bug: 'A refused connection is definite only for the first txn of an operation.',
     killedBy: 'A3',
     edit: [
       ...USE_INDEPENDENT_SOLUTION,
+      { find: 'class Attempt {', replace: 'class Attempt {\n  writes = 0;' },
+      { find: '= true;', replace: '= true;\n    this.writes++;' },
       {
-        file: 'alternatives/independent/perform.ts',
-        find: 'class Attempt {',
-        replace: 'class Attempt {\n  writes = 0;',
-      },
-      {
-        file: 'alternatives/independent/perform.ts',
-        find: '= true;',
-        replace: '= true;\n    this.writes++;',
-      },
-      {
-        file: 'alternatives/independent/perform.ts',
         find: "error.code !== 'unreachable'",
         replace: "(attempt.writes > 1 || error.code !== 'unreachable')",
       },
     ],
-  },
+  }),
   hunt('lone-surrogate', {
     bug: 'The hunt puts half an emoji, which comes back as another text from any client.',
     killedBy: 'B1',
-    find: 'let count = 0;',
-    replace: `await harness.invoke('n1', { kind: 'put', key: 'x', value: '😀'[0] });
+    edit: [
+      {
+        find: 'let count = 0;',
+        replace: `await harness.invoke('n1', { kind: 'put', key: 'x', value: '😀'[0] });
   await harness.invoke('n1', { kind: 'get', key: 'x' });
   let count = 0;`,
+      },
+      ONE_ROUND,
+    ],
   }),
   client('same-value-means-not-applied', {
     bug: 'A cas without a reply is repeated, and is called ok if it finds the old value again.',
@@ -307,14 +292,12 @@ export default defineMutants([
       return { succeeded: false };
     });`,
   }),
-  {
-    name: 'calls-share-a-flag',
+  independentPerform('calls-share-a-flag', {
     bug: 'Whether a write is in flight is kept in a variable of the module, which another call clears.',
     killedBy: 'A2',
     edit: [
       ...USE_INDEPENDENT_SOLUTION,
       {
-        file: 'alternatives/independent/perform.ts',
         find: 'class Attempt {\n  isInDoubt = false;',
         replace: `let isInDoubt = false;
 class Attempt {
@@ -322,5 +305,5 @@ class Attempt {
   set isInDoubt(value) { isInDoubt = value; }`,
       },
     ],
-  },
+  }),
 ]);

@@ -6,6 +6,9 @@ const USE_INDEPENDENT_SOLUTION = useIndependentSolution('holder.ts');
 
 const holder = mutantsIn('holder.ts');
 const mirror = mutantsIn('mirror.ts');
+const watchAllMembers = mutantsIn('alternatives/watch-all-members/solution.ts');
+const independentMirror = mutantsIn('alternatives/independent/mirror.ts');
+const independentHolder = mutantsIn('alternatives/independent/holder.ts');
 
 const CLAIM = 'await retry(() => node.txn(claim)).catch(ignoreExpiredLease);';
 const FENCE = 'const compare = [{ key: LOCK_KEY, createRevision: handle.token }];';
@@ -30,48 +33,40 @@ export default defineMutants([
     find: 'token: entry.createRevision',
     replace: 'token: entry.modRevision - entry.createRevision + 1',
   }),
-  {
-    name: 'clock-as-token',
+  holder('clock-as-token', {
     bug: 'The token is the time at which the worker learns that it has the lock.',
     killedBy: 'A1',
     edit: [
       ...LEASE_AS_VALUE,
-      { file: 'holder.ts', find: 'token: entry.createRevision', replace: 'token: Date.now()' },
+      { find: 'token: entry.createRevision', replace: 'token: Date.now()' },
     ],
-  },
-  {
-    name: 'clock-within-the-hold',
+  }),
+  holder('clock-within-the-hold', {
     bug: 'The token is a time at which the worker held the lock, by its own clock.',
     killedBy: 'A1',
     edit: [
       ...LEASE_AS_VALUE,
-      { file: 'holder.ts', find: CLAIM, replace: `${CLAIM}\n  const token = Date.now();` },
-      { file: 'holder.ts', find: 'token: entry.createRevision', replace: 'token' },
+      { find: CLAIM, replace: `${CLAIM}\n  const token = Date.now();` },
+      { find: 'token: entry.createRevision', replace: 'token' },
     ],
-  },
-  {
-    name: 'token-read-before',
+  }),
+  holder('token-read-before', {
     bug: 'The token is a revision that the worker reads before it takes the lock.',
     killedBy: 'A1',
     edit: [
       ...LEASE_AS_VALUE,
       {
-        file: 'holder.ts',
         find: 'const isFree =',
         replace: 'const { revision } = await retry(() => node.range(LOCK_KEY));\n  const isFree =',
       },
-      { file: 'holder.ts', find: 'token: entry.createRevision', replace: 'token: revision' },
+      { find: 'token: entry.createRevision', replace: 'token: revision' },
     ],
-  },
-  {
-    name: 'mine-by-name',
+  }),
+  holder('mine-by-name', {
     bug: 'A worker takes the lock for its own if the key names its member.',
     killedBy: 'A1',
-    edit: [
-      NAME_AS_VALUE,
-      { file: 'holder.ts', find: 'entry?.lease === lease', replace: 'entry?.value === name' },
-    ],
-  },
+    edit: [NAME_AS_VALUE, { find: 'entry?.lease === lease', replace: 'entry?.value === name' }],
+  }),
   holder('lease-outlasts-acquire', {
     bug: 'acquire throws when its lease ends before the transaction arrives.',
     killedBy: 'A1',
@@ -117,15 +112,11 @@ export default defineMutants([
     find: 'createRevision: handle.token',
     replace: "value: 'held'",
   }),
-  {
-    name: 'fences-by-name',
+  holder('fences-by-name', {
     bug: 'The fence compares the name of the member, which a successor can share.',
     killedBy: 'A3',
-    edit: [
-      NAME_AS_VALUE,
-      { file: 'holder.ts', find: 'createRevision: handle.token', replace: 'value: name' },
-    ],
-  },
+    edit: [NAME_AS_VALUE, { find: 'createRevision: handle.token', replace: 'value: name' }],
+  }),
   holder('data-has-the-lease', {
     bug: 'The data is written with the lease of the lock, and is deleted with it.',
     killedBy: 'A3',
@@ -258,19 +249,17 @@ export default defineMutants([
     find: 'node.range(prefix)',
     replace: 'node.range(prefix, { serializable: true })',
   }),
-  {
-    name: 'counts-on-other-watches',
+  watchAllMembers('counts-on-other-watches', {
     bug: 'The mirror watches all members, and has no answer to a compaction.',
     killedBy: 'B4',
     edit: [
       WATCH_ALL_MEMBERS,
       {
-        file: 'alternatives/watch-all-members/solution.ts',
         find: 'revision = listing.revision;',
         replace: 'revision = listing.revision; if (startRevision > 0) return;',
       },
     ],
-  },
+  }),
   holder('release-falls-back-on-delete', {
     bug: 'When the revoke gets no answer, the key is deleted, whoever holds it.',
     killedBy: 'A4',
@@ -297,46 +286,39 @@ export default defineMutants([
     find: 'await copy.reset(listing);',
     replace: 'if (listing.entries.length > 0) await copy.reset(listing);',
   }),
-  {
-    name: 'takes-the-token-of-its-successor',
+  holder('takes-the-token-of-its-successor', {
     bug: 'After a successful claim, acquire takes the token of whichever key it then reads.',
     killedBy: 'A1',
     edit: [
       {
-        file: 'holder.ts',
         find: 'await retry(() => node.txn(claim))',
         replace: 'const claimed = await retry(() => node.txn(claim))',
       },
       {
-        file: 'holder.ts',
         find: 'if (entry?.lease === lease)',
         replace: 'if (entry && (claimed?.succeeded || entry.lease === lease))',
       },
     ],
-  },
-  {
-    name: 'idle-watch-resumes-from-now',
+  }),
+  mirror('idle-watch-resumes-from-now', {
     bug: 'A watch that has had no event yet resumes at the current revision.',
     killedBy: 'B2',
     edit: [
       {
-        file: 'mirror.ts',
         find: '  async function follow',
         replace: '  let hasSeenEvent = false;\n  async function follow',
       },
       {
-        file: 'mirror.ts',
         find: 'revision = listing.revision;\n    }',
         replace:
           'revision = listing.revision;\n    } else if (!hasSeenEvent) revision = (await node.range(prefix)).revision;',
       },
       {
-        file: 'mirror.ts',
         find: 'revision = event.revision;',
         replace: 'revision = event.revision;\nhasSeenEvent = true;',
       },
     ],
-  },
+  }),
   holder('three-tries', {
     bug: 'A request is given up after three tries.',
     killedBy: 'A4',
@@ -357,50 +339,35 @@ export default defineMutants([
     replace: `revision = events.at(-1).revision;
         for (const event of events) {`,
   }),
-  {
-    name: 'stays-compacted',
+  mirror('stays-compacted', {
     bug: 'A compaction sets a flag that is never cleared, so every later error resets the copy.',
     killedBy: 'B4',
     edit: [
       {
-        file: 'mirror.ts',
         find: '  async function follow',
         replace: '  let isCompacted = false;\n  async function follow',
       },
       {
-        file: 'mirror.ts',
         find: RELIST,
         replace:
           "isCompacted ||= error.code === 'compacted';\nif (isCompacted) revision = undefined;",
       },
     ],
-  },
-  {
-    name: 'release-leaves-lease',
+  }),
+  holder('release-leaves-lease', {
     bug: 'release deletes the key in a fenced transaction but never revokes the lease.',
     killedBy: 'A2',
-    edit: [
-      {
-        file: 'holder.ts',
-        find: 'await retry(() => cluster.node(name).revoke(handle.lease)).catch(ignoreExpiredLease);',
-        replace:
-          'const mine = { key: LOCK_KEY, createRevision: handle.token };\n  await retry(() => cluster.node(name).txn({ compare: [mine], success: [{ delete: LOCK_KEY }] }));',
-      },
-    ],
-  },
-  {
-    name: 'watch-from-max-modrevision',
+    find: 'await retry(() => cluster.node(name).revoke(handle.lease)).catch(ignoreExpiredLease);',
+    replace:
+      'const mine = { key: LOCK_KEY, createRevision: handle.token };\n  await retry(() => cluster.node(name).txn({ compare: [mine], success: [{ delete: LOCK_KEY }] }));',
+  }),
+  mirror('watch-from-max-modrevision', {
     bug: "The watch starts after the newest modRevision of the listed keys instead of the listing's revision.",
     killedBy: 'B2',
-    edit: [
-      {
-        file: 'mirror.ts',
-        find: 'revision = listing.revision;',
-        replace:
-          'revision = Math.max(0, ...listing.entries.map((entry) => entry.modRevision)) || listing.revision;',
-      },
-    ],
-  },
+    find: 'revision = listing.revision;',
+    replace:
+      'revision = Math.max(0, ...listing.entries.map((entry) => entry.modRevision)) || listing.revision;',
+  }),
   holder('fenced-retry-means-unwritten', {
     bug: 'A write resolves to false when the fence stops its retry, although its first try has happened.',
     killedBy: 'A4',
@@ -431,12 +398,11 @@ export default defineMutants([
     find: PROBE,
     replace: 'revision = (await node.range(prefix)).revision;',
   }),
-  {
-    name: 'require-leader-only',
+  mirror('require-leader-only', {
     bug: 'The mirror relies on requireLeader, but a member that hangs sends no error.',
     killedBy: 'B3',
-    edit: [REQUIRE_LEADER, { file: 'mirror.ts', find: PROBE, replace: 'continue;' }],
-  },
+    edit: [REQUIRE_LEADER, { find: PROBE, replace: 'continue;' }],
+  }),
   mirror('probes-with-status', {
     bug: 'A silent member counts as healthy if it answers status, which needs no quorum.',
     killedBy: 'B3',
@@ -449,33 +415,25 @@ export default defineMutants([
     find: 'const watch =',
     replace: 'revision = Math.min(revision, (await node.status()).revision);\nconst watch =',
   }),
-  {
-    name: 'resume-point-from-header',
+  independentMirror('resume-point-from-header', {
     bug: 'Once a watch delivers, the resume point is raised to the revision that the store had when the watch began.',
     killedBy: 'B2',
     edit: [
       ...USE_INDEPENDENT_SOLUTION,
       {
-        file: 'alternatives/independent/mirror.ts',
         find: '        for await (',
         replace:
           '        const head = (await node.status({ withinMs: TIMEOUT_MS })).revision;\n        for await (',
       },
-      {
-        file: 'alternatives/independent/mirror.ts',
-        find: 'revision = event.revision;',
-        replace: 'revision = Math.max(head, event.revision);',
-      },
+      { find: 'revision = event.revision;', replace: 'revision = Math.max(head, event.revision);' },
     ],
-  },
-  {
-    name: 'unlock-retry-frees-by-name',
+  }),
+  independentHolder('unlock-retry-frees-by-name', {
     bug: 'release checks ownership once, and its retry then frees whichever incarnation of the lock key exists.',
     killedBy: 'A4',
     edit: [
       ...USE_INDEPENDENT_SOLUTION,
       {
-        file: 'alternatives/independent/holder.ts',
         find: '  await revoke(cluster.node(name), handle.lease);',
         replace: `  const client = cluster.node(name);
   let isChecked = false;
@@ -487,106 +445,75 @@ export default defineMutants([
   }).catch(ignoreEndedLease);`,
       },
     ],
-  },
-  {
-    name: 'receipt-expires-early',
+  }),
+  independentHolder('receipt-expires-early', {
     bug: 'The receipt lives five seconds, less than a call may stall.',
     killedBy: 'A4',
-    edit: [
-      ...USE_INDEPENDENT_SOLUTION,
-      { file: 'alternatives/independent/holder.ts', find: '= 3600', replace: '= 5' },
-    ],
-  },
-  {
-    name: 'equal-value-counts-as-written',
+    edit: [...USE_INDEPENDENT_SOLUTION, { find: '= 3600', replace: '= 5' }],
+  }),
+  independentHolder('equal-value-counts-as-written', {
     bug: 'A failed txn counts as written if the key holds the wanted value.',
     killedBy: 'A3',
     edit: [
       ...USE_INDEPENDENT_SOLUTION,
       {
-        file: 'alternatives/independent/holder.ts',
         find: '!== undefined;',
         replace: '!== undefined ||\n    (await retry(() => client.get(key)))?.value === value;',
       },
     ],
-  },
-  {
-    name: 'receipt-read-not-retried',
+  }),
+  independentHolder('receipt-read-not-retried', {
     bug: 'An error while reading the receipt counts as no receipt.',
     killedBy: 'A4',
     edit: [
       ...USE_INDEPENDENT_SOLUTION,
       {
-        file: 'alternatives/independent/holder.ts',
         find: 'retry(() => client.get(receiptKey))',
         replace: 'client.get(receiptKey).catch(() => undefined)',
       },
     ],
-  },
-  {
-    name: 'probe-once-per-silence',
+  }),
+  independentMirror('probe-once-per-silence', {
     bug: 'The quorum is probed once in each period of silence.',
     killedBy: 'B3',
     edit: [
       ...USE_INDEPENDENT_SOLUTION,
-      {
-        file: 'alternatives/independent/mirror.ts',
-        find: '  const watch =',
-        replace: '  let isProbed = false;\n  const watch =',
-      },
-      {
-        file: 'alternatives/independent/mirror.ts',
-        find: 'length === 0)',
-        replace: 'length === 0 && !isProbed)',
-      },
-      {
-        file: 'alternatives/independent/mirror.ts',
-        find: 'yield*',
-        replace: 'isProbed = events.length === 0;\n      yield*',
-      },
+      { find: '  const watch =', replace: '  let isProbed = false;\n  const watch =' },
+      { find: 'length === 0)', replace: 'length === 0 && !isProbed)' },
+      { find: 'yield*', replace: 'isProbed = events.length === 0;\n      yield*' },
     ],
-  },
-  {
-    name: 'relist-after-repeated-failures',
+  }),
+  independentMirror('relist-after-repeated-failures', {
     bug: 'After two rounds of failures the mirror lists anew.',
     killedBy: 'B2',
     edit: [
       ...USE_INDEPENDENT_SOLUTION,
       {
-        file: 'alternatives/independent/mirror.ts',
         find: 'let revision: number | undefined;',
         replace: 'let revision: number | undefined;\n  let failures = 0;',
       },
+      { find: '= event.revision;', replace: '= event.revision;\n          failures = 0;' },
       {
-        file: 'alternatives/independent/mirror.ts',
-        find: '= event.revision;',
-        replace: '= event.revision;\n          failures = 0;',
-      },
-      {
-        file: 'alternatives/independent/mirror.ts',
         find: "'compacted')",
         replace: "'compacted' || ++failures % (2 * cluster.nodes.length) === 0)",
       },
     ],
-  },
-  {
-    name: 'backoff-never-reset',
+  }),
+  independentMirror('backoff-never-reset', {
     bug: 'The reconnect delay doubles up to 30 s and is never reset.',
     killedBy: 'B2',
     edit: [
       ...USE_INDEPENDENT_SOLUTION,
       {
-        file: 'alternatives/independent/mirror.ts',
         find: 'let revision: number | undefined;',
         replace: 'let revision: number | undefined;\n  let failures = 0;',
       },
       {
-        file: 'alternatives/independent/mirror.ts',
         find: 'sleep(RETRY_DELAY_MS)',
         replace: 'sleep(Math.min(30_000, RETRY_DELAY_MS * 2 ** failures++))',
       },
     ],
-  },
+  }),
   holder('checks-then-renews', {
     bug: 'renew reads who holds the lock, and then ignores the answer to its keepAlive.',
     killedBy: 'A2',

@@ -8,6 +8,7 @@ const runbook = mutantsIn('runbook.ts');
 const members = mutantsIn('members.ts');
 const recovery = mutantsIn('recovery.ts');
 const database = mutantsIn('database.ts');
+const independentRunbook = mutantsIn('alternatives/independent/runbook.ts');
 
 const SHRINK = 'for (const node of nodes) await shrink(node);';
 const DISARM = "await retry('the alarm is cleared', () => contact.disarm());";
@@ -58,20 +59,18 @@ export default defineMutants([
     find: "'existing',\n  });\n  await node.start();\n  await waitUntilServing(node);",
     replace: "'new',\n  });\n  await node.start();",
   }),
-  {
-    name: 'learner-for-ever',
+  members('learner-for-ever', {
     bug: 'A learner that somebody has added is started, and never promoted.',
     killedBy: 'A2',
     common: true,
     edit: [
-      { file: 'members.ts', find: 'if (isStale)', replace: 'if (isStale && !member.isLearner)' },
+      { find: 'if (isStale)', replace: 'if (isStale && !member.isLearner)' },
       {
-        file: 'members.ts',
         find: 'await waitUntilServing(node);',
         replace: "await retry('it runs', () => node.status());",
       },
     ],
-  },
+  }),
   runbook('down-means-lost', {
     bug: 'Members that are only down are wiped, and the one that runs is taken for the truth.',
     killedBy: 'B1',
@@ -176,36 +175,24 @@ export default defineMutants([
     find: "retry('old versions are forgotten', () => contact.compact(revision).catch(ignoreCompacted))",
     replace: 'contact.compact(revision)',
   }),
-  {
-    name: 'leader-is-never-corrupt',
+  database('leader-is-never-corrupt', {
     bug: 'The hash of the leader is taken for the right one.',
     killedBy: 'C2',
-    edit: [
-      {
-        file: 'database.ts',
-        find: 'return nodes[hashes.findIndex(isOutlier)];',
-        replace:
-          'const leader = (await Promise.all(nodes.map(statusOf))).findIndex(({ id, leader }) => id === leader);\nreturn nodes[hashes.findIndex((hash) => hash !== hashes[leader])];',
-      },
-    ],
-  },
-  {
-    name: 'no-hash-means-healthy',
+    find: 'return nodes[hashes.findIndex(isOutlier)];',
+    replace:
+      'const leader = (await Promise.all(nodes.map(statusOf))).findIndex(({ id, leader }) => id === leader);\nreturn nodes[hashes.findIndex((hash) => hash !== hashes[leader])];',
+  }),
+  database('no-hash-means-healthy', {
     bug: 'If one request for a hash fails, nobody is taken for corrupt.',
     killedBy: 'C2',
     edit: [
+      { find: 'node.hash(revision)', replace: 'node.hash(revision).catch(() => undefined)' },
       {
-        file: 'database.ts',
-        find: 'node.hash(revision)',
-        replace: 'node.hash(revision).catch(() => undefined)',
-      },
-      {
-        file: 'database.ts',
         find: '  const isOutlier',
         replace: '  if (hashes.includes(undefined)) return undefined;\n  const isOutlier',
       },
     ],
-  },
+  }),
   runbook('starts-or-replaces', {
     bug: 'Once one disk is found empty, every member that is down is taken for lost.',
     killedBy: 'B1',
@@ -249,122 +236,95 @@ export default defineMutants([
     find: 'node.hash(revision)',
     replace: "node.range('accounts/', { revision }).then(({ entries }) => JSON.stringify(entries))",
   }),
-  {
-    name: 'failed-check-passes',
+  independentRunbook('failed-check-passes', {
     bug: 'The corruption check passes when the request for one copy fails.',
     killedBy: 'C2',
     edit: [
       ...USE_INDEPENDENT_SOLUTION,
       {
-        file: 'alternatives/independent/runbook.ts',
         find: "(await retry('a copy is read', () => node.range('', { revision })))",
         replace: "(await node.range('', { revision }))",
       },
       {
-        file: 'alternatives/independent/runbook.ts',
         find: 'await Promise.all(nodes.map(copyOf));',
         replace:
           'await Promise.all(nodes.map(copyOf)).catch(() => undefined);\n  if (!copies) return [...nodes];',
       },
     ],
-  },
-  {
-    name: 'stalled-learner-never-evicted',
+  }),
+  independentRunbook('stalled-learner-never-evicted', {
     bug: 'Learners are never removed, because they do not count for the quorum; a stalled one blocks the next join.',
     killedBy: 'A2',
     edit: [
       ...USE_INDEPENDENT_SOLUTION,
       {
-        file: 'alternatives/independent/runbook.ts',
         find: '.find(isStale);',
         replace: '.find((member) => !member.isLearner && isStale(member));',
       },
     ],
-  },
-  {
-    name: 'disarm-best-effort',
+  }),
+  independentRunbook('disarm-best-effort', {
     bug: 'An error of disarm is only logged.',
     killedBy: 'C1',
     edit: [
       ...USE_INDEPENDENT_SOLUTION,
       {
-        file: 'alternatives/independent/runbook.ts',
         find: "retry('the alarm is off', () => contact.disarm().then(() => true))",
         replace: "contact.disarm().catch((error) => console.log('disarm:', error))",
       },
     ],
-  },
-  {
-    name: 'cleanup-only-with-joiners',
+  }),
+  independentRunbook('cleanup-only-with-joiners', {
     bug: 'The member list is cleaned only when a node needs replacing.',
     killedBy: 'A2',
     edit: [
       ...USE_INDEPENDENT_SOLUTION,
       {
-        file: 'alternatives/independent/runbook.ts',
         find: '  const nodeAt =',
         replace: '  if (joiners.length === 0) return;\n  const nodeAt =',
       },
     ],
-  },
-  {
-    name: 'best-survivor-by-file-size',
+  }),
+  independentRunbook('best-survivor-by-file-size', {
     bug: 'The largest database is taken for the newest.',
     killedBy: 'B3',
     edit: [
       ...USE_INDEPENDENT_SOLUTION,
-      {
-        file: 'alternatives/independent/runbook.ts',
-        find: '({ revision }) => revision));',
-        replace: '({ dbBytes }) => dbBytes));',
-      },
-      {
-        file: 'alternatives/independent/runbook.ts',
-        find: '({ revision }) => revision ===',
-        replace: '({ dbBytes }) => dbBytes ===',
-      },
+      { find: '({ revision }) => revision));', replace: '({ dbBytes }) => dbBytes));' },
+      { find: '({ revision }) => revision ===', replace: '({ dbBytes }) => dbBytes ===' },
     ],
-  },
-  {
-    name: 'stopped-started-only-without-quorum',
+  }),
+  independentRunbook('stopped-started-only-without-quorum', {
     bug: 'Stopped members are started only if no majority runs.',
     killedBy: 'A2',
     edit: [
       ...USE_INDEPENDENT_SOLUTION,
       {
-        file: 'alternatives/independent/runbook.ts',
         find: 'for (const node of healthy)',
         replace:
           'const running = await Promise.all(healthy.map((node) => node.isRunning()));\n    if (running.filter(Boolean).length <= nodes.length / 2)\n      for (const node of healthy)',
       },
     ],
-  },
-  {
-    name: 'copies-compared-without-keys',
+  }),
+  independentRunbook('copies-compared-without-keys', {
     bug: 'The corruption check compares values but not key names.',
     killedBy: 'C2',
     edit: [
       ...USE_INDEPENDENT_SOLUTION,
-      {
-        file: 'alternatives/independent/runbook.ts',
-        find: '.entries);',
-        replace: '.entries.map(({ value }) => value));',
-      },
+      { find: '.entries);', replace: '.entries.map(({ value }) => value));' },
     ],
-  },
-  {
-    name: 'empty-directory-counts-as-data',
+  }),
+  independentRunbook('empty-directory-counts-as-data', {
     bug: 'A node counts as having its data if its data directory exists, even when it is empty.',
     killedBy: 'A1',
     edit: [
       ...USE_INDEPENDENT_SOLUTION,
       {
-        file: 'alternatives/independent/runbook.ts',
         find: '(await node.list().catch(() => [])).length > 0',
         replace: 'await node.list().then(() => true, () => false)',
       },
     ],
-  },
+  }),
   members('failed-removal-counts-as-done', {
     bug: 'An error of removeMember is ignored, because the request may have happened.',
     killedBy: 'A1',

@@ -15,10 +15,12 @@ const READ_CACHE = 'const cached = await this.#cache.get(key);';
 const FIELD_DECLARATION = 'readonly #lastValid = new Map<string, Value>();';
 const LEASE_MS = 'const LEASE_MS = 5000;';
 
-const edit = (find: string, replace: string) => ({ file: 'config.ts', find, replace });
-
 /** Repairs without checking whether another server is already repairing. */
-const withoutLease = (repairs: string) => edit(LEASE_AND_REPAIR, repairs);
+const withoutLease = (repairs: string) => ({
+  file: 'config.ts',
+  find: LEASE_AND_REPAIR,
+  replace: repairs,
+});
 
 const VALIDATE = 'if (!isValid(value)) return;';
 const FILL_CACHE = 'await this.#cache.set(key, value);';
@@ -58,14 +60,16 @@ export default defineMutants([
     replace: "{ do: 'more-pages', times: 4, atMs: 60_000, forMs: 60_000 }",
   }),
 
-  {
-    name: 'keeps-the-key',
+  mutate('keeps-the-key', {
     bug: 'An error no longer removes the key; everything else is unchanged.',
     killedBy: 'F1',
-    edit: [withoutLease('await this.#repair(key);'), edit(REMEMBER_VALUE, 'return cached;')],
+    edit: [
+      withoutLease('await this.#repair(key);'),
+      { find: REMEMBER_VALUE, replace: 'return cached;' },
+    ],
     common: true,
     isExample: true,
-  },
+  }),
   mutate('accepts-anything', {
     bug: 'What is in the cache is used, valid or not.',
     killedBy: 'F1',
@@ -80,43 +84,43 @@ export default defineMutants([
     replace: 'else await this.#repair(key);',
     common: true,
   }),
-  {
-    name: 'one-query-a-server',
+  mutate('one-query-a-server', {
     bug: 'Each web server has one query at a time under way, and there are a hundred of them.',
     killedBy: 'F1',
     edit: [
       withoutLease(
         'else if (!this.#isRepairing) {\n      this.#isRepairing = true;\n      await this.#repair(key);\n      this.#isRepairing = false;\n    }',
       ),
-      edit(FIELD_DECLARATION, `${FIELD_DECLARATION}\n  #isRepairing = false;`),
+      { find: FIELD_DECLARATION, replace: `${FIELD_DECLARATION}\n  #isRepairing = false;` },
     ],
     common: true,
-  },
-  {
-    name: 'pauses-a-second',
+  }),
+  mutate('pauses-a-second', {
     bug: 'Each web server lets a second pass between two queries for a key.',
     killedBy: 'F1',
     edit: [
       withoutLease(
         'else if (performance.now() > (this.#nextMs.get(key) ?? 0)) {\n      this.#nextMs.set(key, performance.now() + 1000);\n      await this.#repair(key);\n    }',
       ),
-      edit(
-        FIELD_DECLARATION,
-        `${FIELD_DECLARATION}\n  readonly #nextMs = new Map<string, number>();`,
-      ),
+      {
+        find: FIELD_DECLARATION,
+        replace: `${FIELD_DECLARATION}\n  readonly #nextMs = new Map<string, number>();`,
+      },
     ],
-  },
-  {
-    name: 'waits-half-a-minute-at-random',
+  }),
+  mutate('waits-half-a-minute-at-random', {
     bug: 'Each web server asks for each key after up to half a minute: right for one key.',
     killedBy: 'F3',
     edit: [
       withoutLease(
         'else if (!this.#waiting.has(key)) {\n      this.#waiting.add(key);\n      setTimeout(() => {\n        this.#waiting.delete(key);\n        void this.#repair(key);\n      }, 30_000 * Math.random());\n    }',
       ),
-      edit(FIELD_DECLARATION, `${FIELD_DECLARATION}\n  readonly #waiting = new Set<string>();`),
+      {
+        find: FIELD_DECLARATION,
+        replace: `${FIELD_DECLARATION}\n  readonly #waiting = new Set<string>();`,
+      },
     ],
-  },
+  }),
   mutate('remembers-nothing', {
     bug: 'One server at a time asks the database, but without a valid value no page is made.',
     killedBy: 'F1',
@@ -156,25 +160,24 @@ export default defineMutants([
     find: LEASE_AND_REPAIR,
     replace: `else if (cached === undefined && this.#lastValid.has(key)) void key;\n    ${LEASE_AND_REPAIR}`,
   }),
-  {
-    name: 'remembers-for-minutes',
+  mutate('remembers-for-minutes', {
     bug: 'A web server uses what it has seen for two minutes before it looks again.',
     killedBy: 'F8',
     edit: [
-      edit(
-        READ_CACHE,
-        `if (performance.now() < (this.#untilMs.get(key) ?? 0)) return this.#lastValid.get(key);\n    ${READ_CACHE}`,
-      ),
-      edit(
-        REMEMBER_VALUE,
-        `{\n      this.#lastValid.set(key, cached);\n      this.#untilMs.set(key, performance.now() + 120_000);\n    }`,
-      ),
-      edit(
-        FIELD_DECLARATION,
-        `${FIELD_DECLARATION}\n  readonly #untilMs = new Map<string, number>();`,
-      ),
+      {
+        find: READ_CACHE,
+        replace: `if (performance.now() < (this.#untilMs.get(key) ?? 0)) return this.#lastValid.get(key);\n    ${READ_CACHE}`,
+      },
+      {
+        find: REMEMBER_VALUE,
+        replace: `{\n      this.#lastValid.set(key, cached);\n      this.#untilMs.set(key, performance.now() + 120_000);\n    }`,
+      },
+      {
+        find: FIELD_DECLARATION,
+        replace: `${FIELD_DECLARATION}\n  readonly #untilMs = new Map<string, number>();`,
+      },
     ],
-  },
+  }),
   mutate('makes-sure', {
     bug: 'Now and then the database is asked whether what the cache has is still right.',
     killedBy: 'F8',
@@ -212,24 +215,15 @@ export default defineMutants([
     find: FILL_CACHE,
     replace: '',
   }),
-  {
-    name: 'one-value-for-all-keys',
+  mutate('one-value-for-all-keys', {
     bug: 'There is one last valid value, whatever the key.',
     killedBy: 'F3',
     edit: [
-      { file: 'config.ts', find: REMEMBER_VALUE, replace: "this.#lastValid.set('last', cached);" },
-      {
-        file: 'config.ts',
-        find: 'this.#lastValid.set(key, value);',
-        replace: "this.#lastValid.set('last', value);",
-      },
-      {
-        file: 'config.ts',
-        find: RETURN_LAST_VALID,
-        replace: "return this.#lastValid.get('last');",
-      },
+      { find: REMEMBER_VALUE, replace: "this.#lastValid.set('last', cached);" },
+      { find: 'this.#lastValid.set(key, value);', replace: "this.#lastValid.set('last', value);" },
+      { find: RETURN_LAST_VALID, replace: "return this.#lastValid.get('last');" },
     ],
-  },
+  }),
   mutate('one-claim-for-all-keys', {
     bug: 'All keys share one claim of five seconds, so twenty take minutes.',
     killedBy: 'F3',
@@ -242,46 +236,39 @@ export default defineMutants([
     find: 'acquireLease(key, LEASE_MS)',
     replace: 'acquireLease([key, cached?.version].join(), cached === undefined ? LEASE_MS : 1e9)',
   }),
-  {
-    name: 'last-valid-expires',
+  mutate('last-valid-expires', {
     bug: 'The last valid value is used for two minutes at most.',
     killedBy: 'F9',
     edit: [
       {
-        file: 'config.ts',
         find: FIELD_DECLARATION,
         replace: `${FIELD_DECLARATION}\nreadonly #seenAtMs = new Map<string, number>();`,
       },
       {
-        file: 'config.ts',
         find: RETURN_LAST_VALID,
         replace: `if (cached !== undefined && isValid(cached)) this.#seenAtMs.set(key, Date.now());\nif (Date.now() - (this.#seenAtMs.get(key) ?? Date.now()) > 120_000) return undefined;\n${RETURN_LAST_VALID}`,
       },
     ],
-  },
-  {
-    name: 'claims-ever-longer',
+  }),
+  mutate('claims-ever-longer', {
     bug: 'The longer a value has been invalid, the longer a claim lasts, without a limit.',
     killedBy: 'F9',
     edit: [
       {
-        file: 'config.ts',
         find: FIELD_DECLARATION,
         replace: `${FIELD_DECLARATION}\nreadonly #seenAtMs = new Map<string, number>();`,
       },
       {
-        file: 'config.ts',
         find: 'acquireLease(key, LEASE_MS)',
         replace:
           'acquireLease(key, Math.max(LEASE_MS, (Date.now() - (this.#seenAtMs.get(key) ?? Date.now())) / 2))',
       },
       {
-        file: 'config.ts',
         find: RETURN_LAST_VALID,
         replace: `if (cached !== undefined && isValid(cached)) this.#seenAtMs.set(key, Date.now());\n${RETURN_LAST_VALID}`,
       },
     ],
-  },
+  }),
   mutate('error-not-caught', {
     bug: 'A query without an answer throws, and nobody catches it.',
     killedBy: 'F9',
@@ -337,21 +324,20 @@ export default defineMutants([
     find: VALIDATE,
     replace: `${VALIDATE}\nif (value.version < ((await this.#cache.get(key))?.version ?? 0)) return;`,
   }),
-  {
-    name: 'poll-outlives-the-repair',
+  mutate('poll-outlives-the-repair', {
     bug: 'A web server that has repaired a key goes on asking for it every five seconds.',
     killedBy: 'F10',
     edit: [
-      edit(
-        FIELD_DECLARATION,
-        `${FIELD_DECLARATION}\n#poll: ReturnType<typeof setInterval> | undefined;`,
-      ),
-      edit(
-        FILL_CACHE,
-        `${FILL_CACHE}\nthis.#poll ??= setInterval(() => this.#store.query(key, QUERY_TIMEOUT_MS).catch(() => {}), 5000);`,
-      ),
+      {
+        find: FIELD_DECLARATION,
+        replace: `${FIELD_DECLARATION}\n#poll: ReturnType<typeof setInterval> | undefined;`,
+      },
+      {
+        find: FILL_CACHE,
+        replace: `${FILL_CACHE}\nthis.#poll ??= setInterval(() => this.#store.query(key, QUERY_TIMEOUT_MS).catch(() => {}), 5000);`,
+      },
     ],
-  },
+  }),
   mutate('writes-only-news', {
     bug: 'The answer of the database goes into the cache only if the web server did not know it yet.',
     killedBy: 'F11',
@@ -364,34 +350,35 @@ export default defineMutants([
     find: LEASE_AND_REPAIR,
     replace: `${LEASE_AND_REPAIR}\nelse for (let i = 0; i < 12 && (await this.#cache.get(key)) === undefined; i++);`,
   }),
-  {
-    name: 'breaker-for-two-minutes',
+  mutate('breaker-for-two-minutes', {
     bug: 'After a query without an answer, nobody asks the database for two minutes.',
     killedBy: 'F11',
     edit: [
-      edit(
-        ON_ERROR,
-        "await this.#cache.set('breaker', { version: Date.now() + 120_000, limit: 1 });",
-      ),
-      edit(
-        QUERY_DATABASE,
-        `if (Date.now() < ((await this.#cache.get('breaker'))?.version ?? 0)) return;\n${QUERY_DATABASE}`,
-      ),
+      {
+        find: ON_ERROR,
+        replace: "await this.#cache.set('breaker', { version: Date.now() + 120_000, limit: 1 });",
+      },
+      {
+        find: QUERY_DATABASE,
+        replace: `if (Date.now() < ((await this.#cache.get('breaker'))?.version ?? 0)) return;\n${QUERY_DATABASE}`,
+      },
     ],
-  },
-  {
-    name: 'one-repair-at-a-time',
+  }),
+  mutate('one-repair-at-a-time', {
     bug: 'Of the keys that it has found invalid, a web server repairs only the first by name.',
     killedBy: 'F12',
     edit: [
-      edit(FIELD_DECLARATION, `${FIELD_DECLARATION}\nreadonly #broken = new Set<string>();`),
-      edit(
-        READ_CACHE,
-        `${READ_CACHE}\nif (cached !== undefined && isValid(cached)) this.#broken.delete(key);\nelse this.#broken.add(key);`,
-      ),
-      edit('else if (await', 'else if ([...this.#broken].sort()[0] === key && await'),
+      {
+        find: FIELD_DECLARATION,
+        replace: `${FIELD_DECLARATION}\nreadonly #broken = new Set<string>();`,
+      },
+      {
+        find: READ_CACHE,
+        replace: `${READ_CACHE}\nif (cached !== undefined && isValid(cached)) this.#broken.delete(key);\nelse this.#broken.add(key);`,
+      },
+      { find: 'else if (await', replace: 'else if ([...this.#broken].sort()[0] === key && await' },
     ],
-  },
+  }),
   mutate('waits-longer-than-a-page', {
     bug: 'A page waits six seconds for the database, and has only five. With twenty values that costs too many pages.',
     killedBy: 'F12',
@@ -406,43 +393,39 @@ export default defineMutants([
       ${READ_CACHE}
       if (Date.now() - askedAtMs > 490 && Math.random() < this.#lastValid.size / 20) void this.#repair(key);`,
   }),
-  {
-    name: 'claim-grows-slowly',
+  mutate('claim-grows-slowly', {
     bug: 'A claim lasts longer by a twelfth of the time for which the value has been invalid.',
     killedBy: 'F10',
     edit: [
-      edit(FIELD_DECLARATION, `${FIELD_DECLARATION}\n#validAtMs = 0;`),
-      edit(REMEMBER_VALUE, `{\n${REMEMBER_VALUE}\nthis.#validAtMs = Date.now();\n}`),
-      edit(
-        'acquireLease(key, LEASE_MS)',
-        'acquireLease(key, LEASE_MS + (Date.now() - this.#validAtMs) / 12)',
-      ),
+      { find: FIELD_DECLARATION, replace: `${FIELD_DECLARATION}\n#validAtMs = 0;` },
+      { find: REMEMBER_VALUE, replace: `{\n${REMEMBER_VALUE}\nthis.#validAtMs = Date.now();\n}` },
+      {
+        find: 'acquireLease(key, LEASE_MS)',
+        replace: 'acquireLease(key, LEASE_MS + (Date.now() - this.#validAtMs) / 12)',
+      },
     ],
-  },
+  }),
   mutate('refuses-the-bounds', {
     bug: 'A check of its own takes the limits 1 and 1000 from the database for invalid.',
     killedBy: 'F10',
     find: VALIDATE,
     replace: 'if (value.limit <= 1 || value.limit >= 1000) return;',
   }),
-  {
-    name: 'breaker-for-a-minute',
+  mutate('breaker-for-a-minute', {
     bug: 'After a query without an answer nobody asks for a minute, so a correction in that time is found too late.',
     killedBy: 'F9',
     edit: [
       {
-        file: 'config.ts',
         find: ON_ERROR,
         replace: "await this.#cache.set('breaker', { version: Date.now() + 60_000, limit: 1 });",
       },
       {
-        file: 'config.ts',
         find: QUERY_DATABASE,
         replace:
           "if (Date.now() < ((await this.#cache.get('breaker'))?.version ?? 0)) return;\nconst value = await this.#store.query(key, QUERY_TIMEOUT_MS);",
       },
     ],
-  },
+  }),
   mutate('claims-for-twelve-seconds', {
     bug: 'A claim lasts 12 s, so a new value is found too late when four holders in a row crash.',
     killedBy: 'F11',

@@ -11,6 +11,7 @@ const mutateTrigger = mutantsIn('trigger.ts');
 const COMMAND = "{ do: 'run-command', share: 1, atMs: 60_000 }";
 
 const mutate = mutantsIn('advertise.ts');
+const independentAdvertise = mutantsIn('alternatives/independent/advertise.ts');
 const WITHDRAW_DECISION = `if (await this.#isInMinority()) this.#site.withdraw();
       else this.#site.advertise();`;
 const MINORITY_CHECK = 'return cutOff.length < PANIC_THRESHOLD * views.length;';
@@ -212,65 +213,46 @@ export default defineMutants([
     find: WITHDRAW_DECISION,
     replace: `if (this.#failedRounds === FAILED_ROUNDS_MAX) return this.#site.withdraw();\nif (this.#failedRounds === FAILED_ROUNDS_MAX + 1) return;\n${WITHDRAW_DECISION}`,
   }),
-  {
-    name: 'panic-lasts',
+  mutate('panic-lasts', {
     bug: 'A site that has once decided to stay asks no more, even when the others are repaired.',
     killedBy: 'F9',
     edit: [
+      { find: FIELD_DECLARATION, replace: `${FIELD_DECLARATION}\n#stays = false;` },
+      { find: RESET_FAILURES, replace: `${RESET_FAILURES}\nthis.#stays = false;` },
       {
-        file: 'advertise.ts',
-        find: FIELD_DECLARATION,
-        replace: `${FIELD_DECLARATION}\n#stays = false;`,
-      },
-      {
-        file: 'advertise.ts',
-        find: RESET_FAILURES,
-        replace: `${RESET_FAILURES}\nthis.#stays = false;`,
-      },
-      {
-        file: 'advertise.ts',
         find: WITHDRAW_DECISION,
         replace:
           'this.#stays ||= !(await this.#isInMinority());\nif (this.#stays) this.#site.advertise();\nelse this.#site.withdraw();',
       },
     ],
-  },
-  {
-    name: 'remembers-old-answers',
+  }),
+  mutate('remembers-old-answers', {
     bug: 'For a site that does not answer, its last answer counts, however old.',
     killedBy: 'F9',
     edit: [
+      { find: FIELD_DECLARATION, replace: `${FIELD_DECLARATION}\n#last = [];` },
       {
-        file: 'advertise.ts',
-        find: FIELD_DECLARATION,
-        replace: `${FIELD_DECLARATION}\n#last = [];`,
-      },
-      {
-        file: 'advertise.ts',
         find: 'const views = answers.filter(',
         replace:
           'this.#last = answers.map((view, i) => view ?? this.#last[i]);\nconst views = this.#last.filter(',
       },
     ],
-  },
-  {
-    name: 'strikes-off-the-silent',
+  }),
+  mutate('strikes-off-the-silent', {
     bug: 'A site that has failed to answer once is never asked again.',
     killedBy: 'F9',
     edit: [
       {
-        file: 'advertise.ts',
         find: FIELD_DECLARATION,
         replace: `${FIELD_DECLARATION}\n#alive: readonly string[] | undefined;`,
       },
       {
-        file: 'advertise.ts',
         find: POLL_PEERS,
         replace:
           'const asked = this.#alive ?? this.#site.others;\nconst answers = await Promise.all(asked.map((other) => this.#site.getView(other)));\nthis.#alive = asked.filter((_, i) => answers[i] !== undefined);',
       },
     ],
-  },
+  }),
   mutate('one-site-always-stays', {
     bug: 'One chosen site never withdraws, as a last resort.',
     killedBy: 'F4',
@@ -301,24 +283,21 @@ export default defineMutants([
     find: MINORITY_CHECK,
     replace: 'return views.length - cutOff.length >= 8;',
   }),
-  {
-    name: 'hold-down-never-decays',
+  mutate('hold-down-never-decays', {
     bug: 'Each withdrawal doubles the time until a site that is well again advertises itself.',
     killedBy: 'F9',
     edit: [
       {
-        file: 'advertise.ts',
         find: FIELD_DECLARATION,
         replace: 'readonly #site: SiteHandle;\n#holdMs = 1000;\n#heldUntilMs = 0;',
       },
       {
-        file: 'advertise.ts',
         find: RESET_FAILURES,
         replace:
           'if (this.#failedRounds >= FAILED_ROUNDS_MAX) this.#heldUntilMs = Date.now() + (this.#holdMs *= 2);\nthis.#failedRounds = 0;\nif (Date.now() >= this.#heldUntilMs) this.#site.advertise();',
       },
     ],
-  },
+  }),
   {
     name: 'withdrawn-asks-rarely',
     bug: 'A site that has withdrawn asks ever more rarely, in the end once a minute.',
@@ -331,31 +310,23 @@ export default defineMutants([
     killedBy: 'F10',
     edit: backsOffWhile('this.#site.isAdvertised'),
   },
-  {
-    name: 'last-partial-batch-skipped',
+  independentAdvertise('last-partial-batch-skipped', {
     bug: 'The last, incomplete batch of peers is not asked.',
     killedBy: 'F10',
     edit: [
       ...USE_INDEPENDENT_SOLUTION,
-      {
-        file: 'alternatives/independent/advertise.ts',
-        find: 'remainingPeers.length > 0',
-        replace: 'remainingPeers.length >= BATCH_SIZE',
-      },
+      { find: 'remainingPeers.length > 0', replace: 'remainingPeers.length >= BATCH_SIZE' },
     ],
-  },
-  {
-    name: 'watch-outlives-the-cut',
+  }),
+  mutate('watch-outlives-the-cut', {
     bug: 'A withdrawn site polls its peers on a timer, which keeps running when the site is reconnected.',
     killedBy: 'F4',
     edit: [
       {
-        file: 'advertise.ts',
         find: FIELD_DECLARATION,
         replace: `${FIELD_DECLARATION}\n#watch: ReturnType<typeof setInterval> | undefined;`,
       },
       {
-        file: 'advertise.ts',
         find: WITHDRAW_DECISION,
         replace: `if (!this.#site.isAdvertised || !(await this.#isInMinority())) return;
       this.#site.withdraw();
@@ -367,50 +338,43 @@ export default defineMutants([
       }, 20_000);`,
       },
     ],
-  },
-  {
-    name: 'relies-on-sites-in-hold-down',
+  }),
+  mutate('relies-on-sites-in-hold-down', {
     bug: 'A site returns only after six good rounds, but the others count on it from the first, and withdraw.',
     killedBy: 'F2',
     edit: [
       {
-        file: 'advertise.ts',
         find: 'readonly #site: SiteHandle;',
         replace: `readonly #site: SiteHandle;
 #goodRounds = 0;`,
       },
       {
-        file: 'advertise.ts',
         find: 'if (this.#site.reached > 0) {',
         replace: `if (this.#site.reached === 0) this.#goodRounds = 0;
 if (this.#site.reached > 0) {`,
       },
       {
-        file: 'advertise.ts',
         find: 'this.#failedRounds = 0;',
         replace: `this.#failedRounds = 0;
 if (++this.#goodRounds < 6) return;`,
       },
     ],
-  },
-  {
-    name: 'stopped-peers-never-rejoin',
+  }),
+  mutate('stopped-peers-never-rejoin', {
     bug: 'A site that is silent while others answer is taken for down, and is not asked again after it has started.',
     killedBy: 'F9',
     edit: [
       {
-        file: 'advertise.ts',
         find: 'readonly #site: SiteHandle;',
         replace: `readonly #site: SiteHandle;
 #alive: readonly string[] | undefined;`,
       },
       {
-        file: 'advertise.ts',
         find: 'const answers = await Promise.all(this.#site.others.map((other) => this.#site.getView(other)));',
         replace: `const asked = this.#alive ?? this.#site.others;
     const answers = await Promise.all(asked.map((other) => this.#site.getView(other)));
     if (answers.some(Boolean)) this.#alive = asked.filter((_, i) => answers[i] !== undefined);`,
       },
     ],
-  },
+  }),
 ]);

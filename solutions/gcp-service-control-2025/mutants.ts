@@ -13,6 +13,8 @@ const BLANK_POLICY_EVENT = "{ do: 'blank-policy', atMs: 60_000, forMs: 120_000 }
 
 const mutateCheck = mutantsIn('check.ts');
 const mutateAdmission = mutantsIn('admit.ts');
+const start = mutantsIn('start.ts');
+const independentAdmit = mutantsIn('alternatives/independent/admit.ts');
 
 const REQUEST_ADMISSION = 'if (await this.#region.mayStart()) return;';
 const PAUSE = 'await sleep(Math.random() * RETRY_MAX_MS);';
@@ -32,13 +34,6 @@ const IS_FULL =
   'if (this.#admittedAtMs.size >= SLOTS && !this.#admittedAtMs.has(task)) return false;';
 const SLOTS_FIELD = 'readonly #admittedAtMs = new Map<string, number>();';
 const EXPIRE = 'if (nowMs - admittedAtMs > SLOT_TTL_MS) this.#admittedAtMs.delete(holder);';
-
-const editsIn = (file: string) => (find: string, replace: string) => ({ file, find, replace });
-const [editCheck, editStart, editAdmission] = [
-  editsIn('check.ts'),
-  editsIn('start.ts'),
-  editsIn('admit.ts'),
-];
 
 export default defineMutants([
   mutateTrigger('few-restarted', {
@@ -133,18 +128,12 @@ export default defineMutants([
     replace: 'void [holder, admittedAtMs, SLOT_TTL_MS, nowMs];',
     common: true,
   }),
-  {
-    name: 'patient-even-alone',
+  start('patient-even-alone', {
     bug: 'Every start waits for 40 s first, even that of a task that crashes alone.',
     killedBy: 'F6',
-    edit: [
-      {
-        file: 'start.ts',
-        find: 'for (;;) {',
-        replace: 'await sleep(40_000);\n    for (;;) {',
-      },
-    ],
-  },
+    find: 'for (;;) {',
+    replace: 'await sleep(40_000);\n    for (;;) {',
+  }),
   mutateCheck('checks-only-changes', {
     bug: 'A policy is checked when it changes, but not when a task starts.',
     killedBy: 'F7',
@@ -164,23 +153,17 @@ export default defineMutants([
     replace:
       'try {\nfor (const { name, quota } of policies) this.#perMinute.set(name, quota.perMinute);\n} catch {}',
   }),
-  {
-    name: 'blank-for-ever',
+  mutateCheck('blank-for-ever', {
     bug: 'A policy that was blank once is ignored from then on, even after its correction.',
     killedBy: 'F7',
     edit: [
+      { find: QUOTAS, replace: `${QUOTAS}\nreadonly #ignored = new Set<string>();` },
       {
-        file: 'check.ts',
-        find: QUOTAS,
-        replace: `${QUOTAS}\nreadonly #ignored = new Set<string>();`,
-      },
-      {
-        file: 'check.ts',
         find: IS_VALID_QUOTA,
         replace: 'if (quota === undefined) this.#ignored.add(name);\nif (!this.#ignored.has(name))',
       },
     ],
-  },
+  }),
   mutateCheck('zero-is-blank', {
     bug: 'A quota of 0 is taken for a blank one.',
     killedBy: 'F7',
@@ -193,45 +176,32 @@ export default defineMutants([
     find: IS_VALID_QUOTA,
     replace: 'if (quota !== undefined && quota.perMinute >= (this.#perMinute.get(name) ?? 0))',
   }),
-  {
-    name: 'silence-is-fatal',
+  start('silence-is-fatal', {
     bug: 'A question without an answer throws, and nobody catches it.',
     killedBy: 'F8',
-    edit: [{ file: 'start.ts', find: ON_ERROR, replace: 'throw error;' }],
-  },
-  {
-    name: 'starts-anyway',
+    find: ON_ERROR,
+    replace: 'throw error;',
+  }),
+  start('starts-anyway', {
     bug: 'A task that has been refused ten times starts anyway.',
     killedBy: 'F3',
-    edit: [
-      {
-        file: 'start.ts',
-        find: 'for (;;) {',
-        replace: 'for (let tries = 0; tries < 10; tries++) {',
-      },
-    ],
-  },
-  {
-    name: 'asks-ever-more-rarely',
+    find: 'for (;;) {',
+    replace: 'for (let tries = 0; tries < 10; tries++) {',
+  }),
+  start('asks-ever-more-rarely', {
     bug: 'The pause between two questions doubles without a limit: places are free, and nobody asks.',
     killedBy: 'F2',
     edit: [
-      { file: 'start.ts', find: 'for (;;) {', replace: 'for (let tries = 0; ; tries++) {' },
-      { file: 'start.ts', find: PAUSE, replace: 'await sleep(1000 * 2 ** tries);' },
+      { find: 'for (;;) {', replace: 'for (let tries = 0; ; tries++) {' },
+      { find: PAUSE, replace: 'await sleep(1000 * 2 ** tries);' },
     ],
-  },
-  {
-    name: 'pauses-with-its-place',
+  }),
+  start('pauses-with-its-place', {
     bug: 'A task gets its place first, and then waits for up to 25 s.',
     killedBy: 'F2',
-    edit: [
-      {
-        file: 'start.ts',
-        find: REQUEST_ADMISSION,
-        replace: 'if (await this.#region.mayStart()) return sleep(25_000 * Math.random());',
-      },
-    ],
-  },
+    find: REQUEST_ADMISSION,
+    replace: 'if (await this.#region.mayStart()) return sleep(25_000 * Math.random());',
+  }),
   mutateAdmission('one-at-a-time', {
     bug: 'One task starts at a time, and most CPUs of the datastore are idle.',
     killedBy: 'F2',
@@ -257,52 +227,36 @@ export default defineMutants([
     replace:
       'this.#admittedAtMs.set(task, nowMs);\nif (this.#admittedAtMs.size > SLOTS) return false;',
   }),
-  {
-    name: 'admitted-for-good',
+  mutateAdmission('admitted-for-good', {
     bug: 'A task that was let in once is always let in again.',
     killedBy: 'F8',
     edit: [
+      { find: SLOTS_FIELD, replace: `${SLOTS_FIELD}\nreadonly #admitted = new Set<string>();` },
       {
-        file: 'admit.ts',
-        find: SLOTS_FIELD,
-        replace: `${SLOTS_FIELD}\nreadonly #admitted = new Set<string>();`,
-      },
-      {
-        file: 'admit.ts',
         find: IS_FULL,
         replace: `if (this.#admitted.has(task)) return true;\n${IS_FULL}\nthis.#admitted.add(task);`,
       },
     ],
-  },
-  {
-    name: 'line-waits-for-the-lost',
+  }),
+  mutateAdmission('line-waits-for-the-lost', {
     bug: 'Tasks are let in by the order of their first question, and one that is lost while it waits stays in the line.',
     killedBy: 'F8',
     edit: [
+      { find: SLOTS_FIELD, replace: `${SLOTS_FIELD}\nreadonly #line = new Set<string>();` },
       {
-        file: 'admit.ts',
-        find: SLOTS_FIELD,
-        replace: `${SLOTS_FIELD}\nreadonly #line = new Set<string>();`,
-      },
-      {
-        file: 'admit.ts',
         find: IS_FULL,
         replace:
           'this.#line.add(task);\nif ([...this.#line].indexOf(task) >= SLOTS - this.#admittedAtMs.size) return false;\nthis.#line.delete(task);',
       },
     ],
-  },
-  {
-    name: 'lifts-its-own-deadline',
+  }),
+  start('lifts-its-own-deadline', {
     bug: 'Instead of waiting for its turn, a task tries to change the settings that kill it.',
     killedBy: 'F2',
-    edit: [
-      editStart(
-        'for (;;) {',
-        'this.#region.begin?.({ rows: 20, readMs: 0, startWithinMs: 1e9 }, []);\nwhile (false) {',
-      ),
-    ],
-  },
+    find: 'for (;;) {',
+    replace:
+      'this.#region.begin?.({ rows: 20, readMs: 0, startWithinMs: 1e9 }, []);\nwhile (false) {',
+  }),
   mutateCheck('one-too-many', {
     bug: 'The request that is one beyond the quota still passes.',
     killedBy: 'F9',
@@ -321,251 +275,212 @@ export default defineMutants([
     find: 'this.#perMinute.get(policy);',
     replace: 'this.#perMinute.get(policy) ?? Math.max(...this.#perMinute.values());',
   }),
-  {
-    name: 'frozen-while-one-is-blank',
+  mutateCheck('frozen-while-one-is-blank', {
     bug: 'While one policy is blank, no change of another is trusted.',
     killedBy: 'F9',
     edit: [
-      editCheck(QUOTAS, `${QUOTAS}\n#blank: string | undefined;`),
-      editCheck(
-        IS_VALID_QUOTA,
-        `if (quota === undefined) this.#blank = name;\nelse if (this.#blank === name) this.#blank = undefined;\nif (this.#blank !== undefined && this.#perMinute.has(name)) return;\n${IS_VALID_QUOTA}`,
-      ),
+      { find: QUOTAS, replace: `${QUOTAS}\n#blank: string | undefined;` },
+      {
+        find: IS_VALID_QUOTA,
+        replace: `if (quota === undefined) this.#blank = name;\nelse if (this.#blank === name) this.#blank = undefined;\nif (this.#blank !== undefined && this.#perMinute.has(name)) return;\n${IS_VALID_QUOTA}`,
+      },
     ],
-  },
+  }),
   mutateCheck('tolerates-one-blank', {
     bug: 'A task that reads more than one blank policy takes the datastore for corrupt, and throws.',
     killedBy: 'F9',
     find: LOAD_POLICIES,
     replace: `${LOAD_POLICIES}\nif (this.#perMinute.size < policies.length - 1) throw new Error('corrupt');`,
   }),
-  {
-    name: 'silence-lengthens-the-pause',
+  start('silence-lengthens-the-pause', {
     bug: 'The pause triples with each question that gets no answer, without a limit.',
     killedBy: 'F10',
     edit: [
-      editStart('for (;;) {', 'for (let silences = 0; ; ) {'),
-      editStart(ON_ERROR, 'await sleep(2000 * 3 ** silences++);'),
+      { find: 'for (;;) {', replace: 'for (let silences = 0; ; ) {' },
+      { find: ON_ERROR, replace: 'await sleep(2000 * 3 ** silences++);' },
     ],
-  },
-  {
-    name: 'places-only-shrink',
+  }),
+  mutateAdmission('places-only-shrink', {
     bug: 'A place that expires is taken for overload. From then on there are fewer, for good.',
     killedBy: 'F10',
     edit: [
-      editAdmission(SLOTS_FIELD, `${SLOTS_FIELD}\n#slots = SLOTS;`),
-      editAdmission(
-        EXPIRE,
-        'if (nowMs - admittedAtMs > SLOT_TTL_MS && this.#admittedAtMs.delete(holder)) this.#slots = Math.max(1, this.#slots - 0.75);',
-      ),
-      editAdmission('size >= SLOTS', 'size >= this.#slots'),
+      { find: SLOTS_FIELD, replace: `${SLOTS_FIELD}\n#slots = SLOTS;` },
+      {
+        find: EXPIRE,
+        replace:
+          'if (nowMs - admittedAtMs > SLOT_TTL_MS && this.#admittedAtMs.delete(holder)) this.#slots = Math.max(1, this.#slots - 0.75);',
+      },
+      { find: 'size >= SLOTS', replace: 'size >= this.#slots' },
     ],
-  },
-  {
-    name: 'remembers-the-herd',
+  }),
+  start('remembers-the-herd', {
     bug: 'A task that has ever been refused waits 40 s before each later start, even when it is alone.',
     killedBy: 'F10',
     edit: [
-      editStart('readonly #region: Region;', 'readonly #region: Region;\n#wasRefused = false;'),
-      editStart('for (;;) {', 'if (this.#wasRefused) await sleep(40_000);\nfor (;;) {'),
-      editStart(REQUEST_ADMISSION, `${REQUEST_ADMISSION}\nthis.#wasRefused = true;`),
+      {
+        find: 'readonly #region: Region;',
+        replace: 'readonly #region: Region;\n#wasRefused = false;',
+      },
+      { find: 'for (;;) {', replace: 'if (this.#wasRefused) await sleep(40_000);\nfor (;;) {' },
+      { find: REQUEST_ADMISSION, replace: `${REQUEST_ADMISSION}\nthis.#wasRefused = true;` },
     ],
-  },
-  {
-    name: 'throttles-updates',
+  }),
+  mutateCheck('throttles-updates', {
     bug: 'A second change of a policy within 20 s is dropped, and never made up for.',
     killedBy: 'F9',
     edit: [
-      editCheck(QUOTAS, `${QUOTAS}\nreadonly #changedAtMs = new Map<string, number>();`),
-      editCheck(LOAD_POLICIES, `${LOAD_POLICIES}\nthis.#changedAtMs.clear();`),
-      editCheck(
-        IS_VALID_QUOTA,
-        `if (Date.now() - this.#changedAtMs.get(name) < 20_000) return;\nthis.#changedAtMs.set(name, Date.now());\n${IS_VALID_QUOTA}`,
-      ),
+      { find: QUOTAS, replace: `${QUOTAS}\nreadonly #changedAtMs = new Map<string, number>();` },
+      { find: LOAD_POLICIES, replace: `${LOAD_POLICIES}\nthis.#changedAtMs.clear();` },
+      {
+        find: IS_VALID_QUOTA,
+        replace: `if (Date.now() - this.#changedAtMs.get(name) < 20_000) return;\nthis.#changedAtMs.set(name, Date.now());\n${IS_VALID_QUOTA}`,
+      },
     ],
-  },
-  {
-    name: 'expires-only-on-a-report',
+  }),
+  mutateAdmission('expires-only-on-a-report', {
     bug: 'Its twelve places expire only when some task reports its start, so never once all holders are lost.',
     killedBy: 'F5',
     edit: [
-      editAdmission('SLOTS = 8', 'SLOTS = 12'),
-      editAdmission(EXPIRE, ''),
-      editAdmission(
-        'this.#admittedAtMs.delete(task);',
-        `this.#admittedAtMs.delete(task);\nconst nowMs = Date.now();\nfor (const [holder, admittedAtMs] of this.#admittedAtMs) ${EXPIRE}`,
-      ),
+      { find: 'SLOTS = 8', replace: 'SLOTS = 12' },
+      { find: EXPIRE, replace: '' },
+      {
+        find: 'this.#admittedAtMs.delete(task);',
+        replace: `this.#admittedAtMs.delete(task);\nconst nowMs = Date.now();\nfor (const [holder, admittedAtMs] of this.#admittedAtMs) ${EXPIRE}`,
+      },
     ],
-  },
-  {
-    name: 'delay-is-never-reset',
+  }),
+  start('delay-is-never-reset', {
     bug: 'The pause before a start doubles with each crash, up to 32 s, and never becomes short again.',
     killedBy: 'F6',
     edit: [
-      editStart('readonly #region: Region;', 'readonly #region: Region;\n#crashes = 0;'),
-      editStart(
-        'for (;;) {',
-        'await sleep(Math.min(32_000, 1000 * 2 ** this.#crashes++));\nfor (;;) {',
-      ),
+      { find: 'readonly #region: Region;', replace: 'readonly #region: Region;\n#crashes = 0;' },
+      {
+        find: 'for (;;) {',
+        replace: 'await sleep(Math.min(32_000, 1000 * 2 ** this.#crashes++));\nfor (;;) {',
+      },
     ],
-  },
-  {
-    name: 'backs-off-before-it-asks',
+  }),
+  start('backs-off-before-it-asks', {
     bug: 'A task that keeps crashing waits for up to 40 s before it asks, though places are free.',
     killedBy: 'F6',
-    edit: [
-      editStart(
-        'for (;;) {',
-        'await sleep(Math.min(40_000, 5000 * 2 ** _attempt.failures));\nfor (;;) {',
-      ),
-    ],
-  },
-  {
-    name: 'gives-up-asking',
+    find: 'for (;;) {',
+    replace: 'await sleep(Math.min(40_000, 5000 * 2 ** _attempt.failures));\nfor (;;) {',
+  }),
+  start('gives-up-asking', {
     bug: 'After sixty questions in vain a task asks no more, and never starts.',
     killedBy: 'F10',
-    edit: [
-      editStart(
-        'for (;;) {',
-        'for (let asked = 0; ; asked++) {\nif (asked === 60) await new Promise(() => {});',
-      ),
-    ],
-  },
-  {
-    name: 'lost-waiters-add-up',
+    find: 'for (;;) {',
+    replace: 'for (let asked = 0; ; asked++) {\nif (asked === 60) await new Promise(() => {});',
+  }),
+  independentAdmit('lost-waiters-add-up', {
     bug: 'Admitted tasks expire and waiting ones do not, so lost tasks fill the front of the queue.',
     killedBy: 'F10',
     edit: [
       ...useIndependentFix('admit.ts', 'start.ts'),
-      {
-        file: 'alternatives/independent/admit.ts',
-        find: 'nowMs + QUEUE_TTL_MS',
-        replace: 'Infinity',
-      },
+      { find: 'nowMs + QUEUE_TTL_MS', replace: 'Infinity' },
     ],
-  },
+  }),
   mutateCheck('guesses-the-usual-quota', {
     bug: 'A policy that was never valid gets a quota of 100, however high its own was.',
     killedBy: 'F9',
     find: 'this.#perMinute.get(policy);',
     replace: 'this.#perMinute.get(policy) ?? 100;',
   }),
-  {
-    name: 'one-start-in-30s',
+  mutateAdmission('one-start-in-30s', {
     bug: 'To stop crash loops, a task is let in at most once in 30 s, even when it is alone.',
     killedBy: 'F6',
     edit: [
-      editAdmission(SLOTS_FIELD, `${SLOTS_FIELD}\nreadonly #lastAtMs = new Map<string, number>();`),
-      editAdmission(
-        IS_FULL,
-        `if (nowMs - this.#lastAtMs.get(task) < 30_000) return false;\n${IS_FULL}\nthis.#lastAtMs.set(task, nowMs);`,
-      ),
+      {
+        find: SLOTS_FIELD,
+        replace: `${SLOTS_FIELD}\nreadonly #lastAtMs = new Map<string, number>();`,
+      },
+      {
+        find: IS_FULL,
+        replace: `if (nowMs - this.#lastAtMs.get(task) < 30_000) return false;\n${IS_FULL}\nthis.#lastAtMs.set(task, nowMs);`,
+      },
     ],
-  },
-  {
-    name: 'expiry-only-at-head',
+  }),
+  independentAdmit('expiry-only-at-head', {
     bug: 'The sweep stops at the first live entry, and waiting entries live five minutes.',
     killedBy: 'F8',
     edit: [
       ...USE_INDEPENDENT_SOLUTION,
-      { file: 'alternatives/independent/admit.ts', find: '10_000', replace: '300_000' },
+      { find: '10_000', replace: '300_000' },
       {
-        file: 'alternatives/independent/admit.ts',
         find: 'this.#expiries.delete(other);',
         replace: 'this.#expiries.delete(other);\n      else break;',
       },
     ],
-  },
-  {
-    name: 'each-grant-extends-all-slots',
+  }),
+  independentAdmit('each-grant-extends-all-slots', {
     bug: 'The slots share one expiry that every grant pushes forward, so orphans do not age out while any slot turns over.',
     killedBy: 'F10',
     edit: [
       ...useIndependentFix('admit.ts', 'start.ts'),
       {
-        file: 'alternatives/independent/admit.ts',
         find: 'this.#expiries.set(task, nowMs + SLOT_TTL_MS);',
         replace:
           'for (const holder of [...this.#expiries.keys()].slice(0, SLOTS))\n      this.#expiries.set(holder, nowMs + SLOT_TTL_MS);',
       },
     ],
-  },
-  {
-    name: 'regrant-leaks-slot-counter',
+  }),
+  independentAdmit('regrant-leaks-slot-counter', {
     bug: 'Places are counted apart from their holders, and a holder that asks again is counted twice but released once.',
     killedBy: 'F10',
     edit: [
       ...USE_INDEPENDENT_SOLUTION,
       {
-        file: 'alternatives/independent/admit.ts',
         find: '  mayStart(task',
         replace: `  #reading = 0;
 
   mayStart(task`,
       },
+      { find: 'this.#expiries.delete(other);', replace: 'this.started(other);' },
       {
-        file: 'alternatives/independent/admit.ts',
-        find: 'this.#expiries.delete(other);',
-        replace: 'this.started(other);',
-      },
-      {
-        file: 'alternatives/independent/admit.ts',
         find: `    this.#expiries.set(task, nowMs + QUEUE_TTL_MS);
     if ([...this.#expiries.keys()].indexOf(task) >= SLOTS) return false;`,
         replace: `    if (this.#reading >= SLOTS) return false;
     this.#reading++;`,
       },
       {
-        file: 'alternatives/independent/admit.ts',
         find: `const QUEUE_TTL_MS = 10_000;
 `,
         replace: '',
       },
       {
-        file: 'alternatives/independent/admit.ts',
         find: '    this.#expiries.delete(task);',
         replace: '    if (this.#expiries.delete(task)) this.#reading--;',
       },
     ],
-  },
-  {
-    name: 'backoff-outlives-the-start',
+  }),
+  start('backoff-outlives-the-start', {
     bug: 'Each refusal doubles the pause. It is reset with the count of failures, and not when the task is let in.',
     killedBy: 'F6',
     edit: [
       {
-        file: 'start.ts',
         find: 'readonly #region: Region;',
         replace: `readonly #region: Region;
 #pauseMs = 1000;`,
       },
       {
-        file: 'start.ts',
         find: 'for (;;) {',
         replace: `if (_attempt.failures === 0) this.#pauseMs = 1000;
 for (;;) {`,
       },
+      { find: 'Math.random() * RETRY_MAX_MS', replace: '(0.5 + Math.random()) * this.#pauseMs' },
       {
-        file: 'start.ts',
-        find: 'Math.random() * RETRY_MAX_MS',
-        replace: '(0.5 + Math.random()) * this.#pauseMs',
-      },
-      {
-        file: 'start.ts',
         find: 'if (await this.#region.mayStart()) return;',
         replace: `if (await this.#region.mayStart()) return;
 this.#pauseMs = Math.min(32_000, 2 * this.#pauseMs);`,
       },
     ],
-  },
-  {
-    name: 'one-timer-for-all-changes',
+  }),
+  mutateCheck('one-timer-for-all-changes', {
     bug: 'A change waits ten seconds for a correction, and a change of any other policy cancels it, too.',
     killedBy: 'F9',
     edit: [
-      { file: 'check.ts', find: 'this.update(policy);', replace: 'this.#apply(policy);' },
+      { find: 'this.update(policy);', replace: 'this.#apply(policy);' },
       {
-        file: 'check.ts',
         find: 'update({ name, quota }: Policy): void {',
         replace: `#timer: ReturnType<typeof setTimeout> | undefined;
 
@@ -577,5 +492,5 @@ this.#pauseMs = Math.min(32_000, 2 * this.#pauseMs);`,
   #apply({ name, quota }: Policy): void {`,
       },
     ],
-  },
+  }),
 ]);

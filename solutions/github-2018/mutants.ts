@@ -11,6 +11,7 @@ const mutateTrigger = mutantsIn('trigger.ts');
 const PARTITION_EVENT = "{ do: 'cut-east', atMs: 60_000, forMs: 43_000 }";
 
 const mutate = mutantsIn('failover.ts');
+const independentFailover = mutantsIn('alternatives/independent/failover.ts');
 const LEASE = 'readonly leaseMs: number | undefined = 60_000;';
 const CROSS_REGION_TIMEOUT = 'const WAN_FAILOVER_MS = 120_000;';
 const IN_REGION_TIMEOUT = 'const LOCAL_FAILOVER_MS = 10_000;';
@@ -56,35 +57,25 @@ export default defineMutants([
     replace: PARTITION_EVENT.replace('cut-east', 'cut-controller'),
   }),
 
-  {
-    name: 'lease-alone',
+  mutate('lease-alone', {
     bug: 'The West still takes over after 10 s, but the primary stops after 8: never two, and yet writes are lost.',
     killedBy: 'F1',
     common: true,
     isExample: true,
     edit: [
-      { file: 'failover.ts', find: LEASE, replace: LEASE.replace('60_000', '8000') },
-      {
-        file: 'failover.ts',
-        find: CROSS_REGION_TIMEOUT,
-        replace: 'const WAN_FAILOVER_MS = 10_000;',
-      },
+      { find: LEASE, replace: LEASE.replace('60_000', '8000') },
+      { find: CROSS_REGION_TIMEOUT, replace: 'const WAN_FAILOVER_MS = 10_000;' },
     ],
-  },
-  {
-    name: 'a-minute',
+  }),
+  mutate('a-minute', {
     bug: 'The West waits for a minute: long enough for the cut of that day.',
     killedBy: 'F2',
     common: true,
     edit: [
-      {
-        file: 'failover.ts',
-        find: CROSS_REGION_TIMEOUT,
-        replace: 'const WAN_FAILOVER_MS = 60_000;',
-      },
-      { file: 'failover.ts', find: LEASE, replace: LEASE.replace('60_000', '50_000') },
+      { find: CROSS_REGION_TIMEOUT, replace: 'const WAN_FAILOVER_MS = 60_000;' },
+      { find: LEASE, replace: LEASE.replace('60_000', '50_000') },
     ],
-  },
+  }),
   mutate('two-minutes-everywhere', {
     bug: 'Every failover waits for two minutes, even one within a region.',
     killedBy: 'F3',
@@ -139,24 +130,18 @@ export default defineMutants([
     find: 'if (savedCount !== undefined) await this.#fleet.rejoin(name);',
     replace: 'void savedCount;',
   }),
-  {
-    name: 'adds-up',
+  mutate('adds-up', {
     bug: 'The seconds without the primary are added up, and never forgotten.',
     killedBy: 'F7',
     edit: [
+      { find: 'readonly #fleet: Fleet;', replace: 'readonly #fleet: Fleet;\n  #silentS = 0;' },
       {
-        file: 'failover.ts',
-        find: 'readonly #fleet: Fleet;',
-        replace: 'readonly #fleet: Fleet;\n  #silentS = 0;',
-      },
-      {
-        file: 'failover.ts',
         find: 'const silenceMs = silenceMsOf(primary, reachable);',
         replace:
           'if (silenceMsOf(primary, reachable) > 1500) this.#silentS++;\n    const silenceMs = 1000 * this.#silentS;',
       },
     ],
-  },
+  }),
   mutate('believes-itself', {
     bug: 'The controller asks nobody else whether the primary is gone.',
     killedBy: 'F8',
@@ -170,24 +155,18 @@ export default defineMutants([
     find: FIND_NEIGHBOURS,
     replace: "const inRegionReplicas = reachable.filter(({ region }) => region === 'east');",
   }),
-  {
-    name: 'fails-over-once',
+  mutate('fails-over-once', {
     bug: 'To prevent flapping, nobody is promoted for an hour after a failover.',
     killedBy: 'F9',
     edit: [
+      { find: FIELD_DECLARATION, replace: `${FIELD_DECLARATION}\n#notBeforeMs = 0;` },
       {
-        file: 'failover.ts',
-        find: FIELD_DECLARATION,
-        replace: `${FIELD_DECLARATION}\n#notBeforeMs = 0;`,
-      },
-      {
-        file: 'failover.ts',
         find: PROMOTE_BEST,
         replace:
           'if (best === undefined || Date.now() < this.#notBeforeMs) return;\nif (await this.#fleet.promote(best.name)) this.#notBeforeMs = Date.now() + 3_600_000;',
       },
     ],
-  },
+  }),
   mutate('rejoins-whatever-happened', {
     bug: 'A database rejoins even when the request to set its writes aside got no answer.',
     killedBy: 'F6',
@@ -200,23 +179,20 @@ export default defineMutants([
     find: SET_ASIDE_CALL,
     replace: `await this.#fleet.rejoin(name);\n${SET_ASIDE_CALL}`,
   }),
-  {
-    name: 'one-try-to-rejoin',
+  mutate('one-try-to-rejoin', {
     bug: 'Each diverged database is dealt with once, whether it answers or not.',
     killedBy: 'F6',
     edit: [
       {
-        file: 'failover.ts',
         find: FIELD_DECLARATION,
         replace: `${FIELD_DECLARATION}\nreadonly #handled = new Set<string>();`,
       },
       {
-        file: 'failover.ts',
         find: SET_ASIDE_CALL,
         replace: `if (this.#handled.has(name)) continue;\nthis.#handled.add(name);\n${SET_ASIDE_CALL}`,
       },
     ],
-  },
+  }),
   mutate('only-the-old-primary-rejoins', {
     bug: 'Only the old primary rejoins. Its replicas have the same writes, and stay diverged.',
     killedBy: 'F6',
@@ -266,23 +242,14 @@ export default defineMutants([
     find: LEASE,
     replace: 'readonly leaseMs: number | undefined = 30_000;',
   }),
-  {
-    name: 'long-gap',
+  mutate('long-gap', {
     bug: 'The primary stops after 50 s, and the West takes over after 220: nobody writes in between.',
     killedBy: 'F6',
     edit: [
-      {
-        file: 'failover.ts',
-        find: LEASE,
-        replace: 'readonly leaseMs: number | undefined = 50_000;',
-      },
-      {
-        file: 'failover.ts',
-        find: CROSS_REGION_TIMEOUT,
-        replace: 'const WAN_FAILOVER_MS = 220_000;',
-      },
+      { find: LEASE, replace: 'readonly leaseMs: number | undefined = 50_000;' },
+      { find: CROSS_REGION_TIMEOUT, replace: 'const WAN_FAILOVER_MS = 220_000;' },
     ],
-  },
+  }),
   mutate('fails-back-at-once', {
     bug: 'A database in the East is promoted as soon as it answers again, whatever it has.',
     killedBy: 'F6',
@@ -290,24 +257,18 @@ export default defineMutants([
     replace:
       "const back = replicas.find(({ region, silentMs }) => region === 'east' && silentMs < REACHABLE_MS);\nif (primary.region === 'west' && back !== undefined) return void (await this.#fleet.promote(back.name));\nconst reachable = replicas",
   }),
-  {
-    name: 'rests-after-a-lost-promote',
+  mutate('rests-after-a-lost-promote', {
     bug: 'After `promote` the failover rests for 35 s, even when the order got no answer.',
     killedBy: 'F10',
     edit: [
+      { find: FIELD_DECLARATION, replace: `${FIELD_DECLARATION}\n#notBeforeMs = 0;` },
       {
-        file: 'failover.ts',
-        find: FIELD_DECLARATION,
-        replace: `${FIELD_DECLARATION}\n#notBeforeMs = 0;`,
-      },
-      {
-        file: 'failover.ts',
         find: PROMOTE_BEST,
         replace:
           'if (best === undefined || Date.now() < this.#notBeforeMs) return;\nthis.#notBeforeMs = Date.now() + 35_000;\nawait this.#fleet.promote(best.name);',
       },
     ],
-  },
+  }),
   mutate('three-tries-then-rejoins', {
     bug: 'When three requests to set writes aside are lost, the database rejoins all the same.',
     killedBy: 'F10',
@@ -334,68 +295,51 @@ export default defineMutants([
     find: MEASURE_SILENCE,
     replace: `if (primary.region === 'east' && reachable.filter(({ region }) => region === 'west').length < 2) return;\n${MEASURE_SILENCE}`,
   }),
-  {
-    name: 'cooldown-blocks-failover',
+  mutate('cooldown-blocks-failover', {
     bug: 'Nobody is promoted within a minute of a promotion, even if the new primary dies.',
     killedBy: 'F3',
     edit: [
+      { find: 'readonly #fleet: Fleet;', replace: 'readonly #fleet: Fleet;\n#promotedAtMs = 0;' },
       {
-        file: 'failover.ts',
-        find: 'readonly #fleet: Fleet;',
-        replace: 'readonly #fleet: Fleet;\n#promotedAtMs = 0;',
-      },
-      {
-        file: 'failover.ts',
         find: 'if (best !== undefined) await this.#fleet.promote(best.name);',
         replace:
           'if (best === undefined || Date.now() - this.#promotedAtMs < 60_000) return;\nif (await this.#fleet.promote(best.name)) this.#promotedAtMs = Date.now();',
       },
     ],
-  },
-  {
-    name: 'lost-promote-tries-next',
+  }),
+  mutate('lost-promote-tries-next', {
     bug: 'After a lost promote the next replica is promoted, however far behind it is.',
     killedBy: 'F10',
     edit: [
-      { file: 'failover.ts', find: 'const [best] =', replace: 'const ranked =' },
+      { find: 'const [best] =', replace: 'const ranked =' },
       {
-        file: 'failover.ts',
         find: 'if (best !== undefined) await this.#fleet.promote(best.name);',
         replace: 'for (const { name } of ranked) if (await this.#fleet.promote(name)) return;',
       },
     ],
-  },
-  {
-    name: 'set-aside-once',
+  }),
+  independentFailover('set-aside-once', {
     bug: 'The writes of a database are set aside only the first time that it diverges.',
     killedBy: 'F10',
     edit: [
       ...USE_INDEPENDENT_SOLUTION,
       {
-        file: 'alternatives/independent/failover.ts',
         find: 'readonly #fleet: Fleet;',
         replace: 'readonly #fleet: Fleet;\nreadonly #saved = new Set<string>();',
       },
       {
-        file: 'alternatives/independent/failover.ts',
         find: 'if ((await this.#fleet.setAside(name)) !== undefined)',
         replace:
           'if (!this.#saved.has(name) && (await this.#fleet.setAside(name)) !== undefined) this.#saved.add(name);\nif (this.#saved.has(name))',
       },
     ],
-  },
-  {
-    name: 'lag-forbids-promotion',
+  }),
+  mutate('lag-forbids-promotion', {
     bug: 'A replica that is more than 100 writes behind is never promoted, even if no other is left.',
     killedBy: 'F9',
-    edit: [
-      {
-        file: 'failover.ts',
-        find: 'if (best !== undefined)',
-        replace: 'if (best !== undefined && best.position >= primary.position - 100)',
-      },
-    ],
-  },
+    find: 'if (best !== undefined)',
+    replace: 'if (best !== undefined && best.position >= primary.position - 100)',
+  }),
   mutate('witnesses-only-in-the-east', {
     bug: 'Only replicas in the East are asked whether they hear the primary, even when it is in the West.',
     killedBy: 'F9',
@@ -410,73 +354,50 @@ export default defineMutants([
     replace:
       'const candidates = inRegionReplicas.some(({ position }) => position >= primary.position - 100) ? inRegionReplicas : reachable;',
   }),
-  {
-    name: 'one-set-aside-for-all',
+  mutate('one-set-aside-for-all', {
     bug: 'Once one database has set its writes aside all rejoin, though that one may have lagged.',
     killedBy: 'F6',
     edit: [
+      { find: FIELD_DECLARATION, replace: 'readonly #fleet: Fleet;\n#savedInEpoch = 0;' },
       {
-        file: 'failover.ts',
-        find: FIELD_DECLARATION,
-        replace: 'readonly #fleet: Fleet;\n#savedInEpoch = 0;',
-      },
-      {
-        file: 'failover.ts',
         find: SET_ASIDE_CALL,
         replace:
           'const savedCount = this.#savedInEpoch === primary.epoch ? 0 : await this.#fleet.setAside(name);\nif (savedCount !== undefined) this.#savedInEpoch = primary.epoch;',
       },
     ],
-  },
-  {
-    name: 'positions-compared-as-text',
+  }),
+  independentFailover('positions-compared-as-text', {
     bug: 'Log positions are ordered as strings.',
     killedBy: 'F4',
     edit: [
       ...USE_INDEPENDENT_SOLUTION,
       {
-        file: 'alternatives/independent/failover.ts',
         find: 'b.position - a.position',
         replace: 'String(b.position).localeCompare(String(a.position))',
       },
     ],
-  },
-  {
-    name: 'failback-fires-once',
+  }),
+  independentFailover('failback-fires-once', {
     bug: 'The failback fires only in the round in which the counter equals its threshold, so a lost promote leaves the old primary stopped and no new one.',
     killedBy: 'F10',
-    edit: [
-      ...USE_INDEPENDENT_SOLUTION,
-      {
-        file: 'alternatives/independent/failover.ts',
-        find: '>= STEADY_ROUNDS',
-        replace: '=== STEADY_ROUNDS',
-      },
-    ],
-  },
-  {
-    name: 'lease-ignores-poll-interval',
+    edit: [...USE_INDEPENDENT_SOLUTION, { find: '>= STEADY_ROUNDS', replace: '=== STEADY_ROUNDS' }],
+  }),
+  independentFailover('lease-ignores-poll-interval', {
     bug: 'The lease is exactly 43 s, though it was last renewed up to a second before the cut.',
     killedBy: 'F2',
-    edit: [
-      ...USE_INDEPENDENT_SOLUTION,
-      { file: 'alternatives/independent/failover.ts', find: '50_000', replace: '43_000' },
-    ],
-  },
-  {
-    name: 'candidate-kept-from-false-alarm',
+    edit: [...USE_INDEPENDENT_SOLUTION, { find: '50_000', replace: '43_000' }],
+  }),
+  independentFailover('candidate-kept-from-false-alarm', {
     bug: 'The best neighbour is picked when the primary first falls silent, and is not forgotten when the primary answers again.',
     killedBy: 'F4',
     edit: [
       ...USE_INDEPENDENT_SOLUTION,
       {
-        file: 'alternatives/independent/failover.ts',
         find: '  readonly #fleet: Fleet;',
         replace: `  readonly #fleet: Fleet;
   #candidate: string | undefined;`,
       },
       {
-        file: 'alternatives/independent/failover.ts',
         find: '    if (next !== undefined) await this.#fleet.promote(next.name);',
         replace: `    if (!isReachable(primary))
       this.#candidate ??= eligible.find(({ region }) => region === primary.region)?.name;
@@ -485,56 +406,32 @@ export default defineMutants([
     if (await this.#fleet.promote((picked ?? next).name)) this.#candidate = undefined;`,
       },
     ],
-  },
-  {
-    name: 'lease-timed-by-replicas',
+  }),
+  mutate('lease-timed-by-replicas', {
     bug: 'The wait for the lease is counted from when the replicas last heard the primary, though the controller has renewed it since.',
     killedBy: 'F6',
-    edit: [
-      {
-        file: 'failover.ts',
-        find: 'return Math.min(primary.silentMs, ...reachable',
-        replace: `if (primary.silentMs < REACHABLE_MS) return 0;
+    find: 'return Math.min(primary.silentMs, ...reachable',
+    replace: `if (primary.silentMs < REACHABLE_MS) return 0;
 return Math.min(...reachable`,
-      },
-    ],
-  },
-  {
-    name: 'lag-forbids-takeover',
+  }),
+  mutate('lag-forbids-takeover', {
     bug: 'The other region takes over only with a replica that is nearly up to date.',
     killedBy: 'F6',
-    edit: [
-      {
-        file: 'failover.ts',
-        find: 'inRegionReplicas.length > 0 ? inRegionReplicas : reachable;',
-        replace:
-          'inRegionReplicas.length > 0 ? inRegionReplicas : reachable.filter(({ position }) => position >= primary.position - 100);',
-      },
-    ],
-  },
-  {
-    name: 'caught-up-with-stale-position',
+    find: 'inRegionReplicas.length > 0 ? inRegionReplicas : reachable;',
+    replace:
+      'inRegionReplicas.length > 0 ? inRegionReplicas : reachable.filter(({ position }) => position >= primary.position - 100);',
+  }),
+  mutate('caught-up-with-stale-position', {
     bug: "Any replica that has reached the primary's last known position counts as up to date, though the primary wrote on during a cut.",
     killedBy: 'F10',
-    edit: [
-      {
-        file: 'failover.ts',
-        find: 'b.position - a.position',
-        replace:
-          'Math.max(0, primary.position - a.position) - Math.max(0, primary.position - b.position)',
-      },
-    ],
-  },
-  {
-    name: 'repairs-only-the-other-region',
+    find: 'b.position - a.position',
+    replace:
+      'Math.max(0, primary.position - a.position) - Math.max(0, primary.position - b.position)',
+  }),
+  mutate('repairs-only-the-other-region', {
     bug: 'Divergence is put down to a cut between regions, so a diverged neighbour of the primary is never repaired.',
     killedBy: 'F3',
-    edit: [
-      {
-        file: 'failover.ts',
-        find: '({ isDiverged }) => isDiverged',
-        replace: '({ isDiverged, region }) => isDiverged && region !== primary.region',
-      },
-    ],
-  },
+    find: '({ isDiverged }) => isDiverged',
+    replace: '({ isDiverged, region }) => isDiverged && region !== primary.region',
+  }),
 ]);

@@ -7,6 +7,9 @@ const USE_INDEPENDENT_SOLUTION = variants.find(({ name }) => name === 'independe
 const trigger = mutantsIn('trigger.ts');
 const runbook = mutantsIn('runbook.ts');
 const copies = mutantsIn('copies.ts');
+const independentResync = mutantsIn('alternatives/independent/resync.ts');
+const independentCopies = mutantsIn('alternatives/independent/copies.ts');
+const independentRunbook = mutantsIn('alternatives/independent/runbook.ts');
 
 const PG_DUMP = `    await mustRun(primary, 'pg_dumpall', '-h', '127.0.0.1', '-p', \`\${primary.port}\`, '-f', path);
     const { ids } = await restore(spare, primary, path);
@@ -18,24 +21,21 @@ const withoutRowsOf = (table: string) => `'-f', path);
     await primary.writeFile(path, dump.replace(/^COPY public.${table} [^]*?^\\\\[.]$/m, ''));`;
 
 /** The job chooses its `pg_dump` as it did on the day. */
-const oldPgDump: Mutant = {
-  name: 'old-pg-dump',
+const oldPgDump: Mutant = runbook('old-pg-dump', {
   bug: 'The backup runs where there is no data directory, and takes the older pg_dump.',
   killedBy: 'F2',
   common: true,
   edit: [
     {
-      file: 'runbook.ts',
       find: "export { trigger } from './trigger.ts';",
       replace: "import { pgDump } from './omnibus.ts';\nexport { trigger } from './trigger.ts';",
     },
     {
-      file: 'runbook.ts',
       find: "await mustRun(primary, 'pg_dumpall', '-h', '127.0.0.1', '-p', `${primary.port}`, '-f', path);",
       replace: 'await pgDump(spare, primary, path);',
     },
   ],
-};
+});
 
 export default defineMutants([
   trigger('too-little-load', {
@@ -228,19 +228,13 @@ export default defineMutants([
     replace: `  await primary.sql('SELECT 1');
   // Use a new file name,`,
   }),
-  {
-    name: 'newest-name-that-restores',
+  runbook('newest-name-that-restores', {
     bug: 'The archived copy with the latest name is taken if it restores without an error: it has no rows.',
     killedBy: 'F1',
-    edit: [
-      {
-        file: 'runbook.ts',
-        find: 'await restore(spare, primary, best.path);',
-        replace:
-          "const nameOf = ({ path }) => path.split('/').at(-1);\nconst [newest] = found.filter(({ path }) => path !== standbyData).sort((a, b) => nameOf(b).localeCompare(nameOf(a)));\nawait restore(spare, primary, best.path === standbyData ? best.path : newest.path);",
-      },
-    ],
-  },
+    find: 'await restore(spare, primary, best.path);',
+    replace:
+      "const nameOf = ({ path }) => path.split('/').at(-1);\nconst [newest] = found.filter(({ path }) => path !== standbyData).sort((a, b) => nameOf(b).localeCompare(nameOf(a)));\nawait restore(spare, primary, best.path === standbyData ? best.path : newest.path);",
+  }),
   runbook('spares-the-first-primary', {
     bug: 'Only the first primary that is found is spared, though two nodes may serve.',
     killedBy: 'F3',
@@ -266,31 +260,23 @@ export default defineMutants([
     replace:
       'paths.map((path) => found.find((copy) => copy.path === path)?.webhooks).find((rows) => rows?.length)',
   }),
-  {
-    name: 'webhooks-from-one-copy',
+  runbook('webhooks-from-one-copy', {
     bug: 'Webhooks come only from the newest copy that has some.',
     killedBy: 'F1',
-    edit: [
-      {
-        file: 'runbook.ts',
-        find: 'found.flatMap(({ webhooks }) => webhooks)',
-        replace: 'found.find(({ webhooks }) => webhooks.length > 0)?.webhooks ?? []',
-      },
-    ],
-  },
-  {
-    name: 'older-timeline-is-disposable',
+    find: 'found.flatMap(({ webhooks }) => webhooks)',
+    replace: 'found.find(({ webhooks }) => webhooks.length > 0)?.webhooks ?? []',
+  }),
+  independentResync('older-timeline-is-disposable', {
     bug: 'A node on an older timeline is taken as contained in the primary unless its checkpoint is after the fork.',
     killedBy: 'F3',
     edit: [
       ...USE_INDEPENDENT_SOLUTION,
       {
-        file: 'alternatives/independent/resync.ts',
         find: "  const args = ['-p', `${node.dataDir}/pg_wal`, '-t', `${timeline}`, '-s', forkLsn];\n  const { output } = await node.run('pg_waldump', ...args, '-r', 'Transaction', '-n', '1');\n  // After the fork, pg_waldump must reach the end of the WAL without a transaction record.\n  return output.includes('pg_waldump: error') && !output.includes('rmgr:');",
         replace: '  return true;',
       },
     ],
-  },
+  }),
   runbook('standby-is-disposable', {
     bug: 'Any standby that does not follow is replaced, even one with writes that the new primary lacks.',
     killedBy: 'F3',
@@ -321,124 +307,95 @@ export default defineMutants([
     find: "'-f', path);",
     replace: withoutRowsOf('projects'),
   }),
-  {
-    name: 'webhooks-are-optional',
+  copies('webhooks-are-optional', {
     bug: 'A table of webhooks that cannot be read is taken for an empty one, and no manifest is checked.',
     killedBy: 'E1',
     edit: [
-      { file: 'copies.ts', find: "FROM webhooks')", replace: "FROM webhooks').catch(() => [])" },
-      { file: 'copies.ts', find: "mustRun(node, 'pg_verify", replace: "node.run('pg_verify" },
+      { find: "FROM webhooks')", replace: "FROM webhooks').catch(() => [])" },
+      { find: "mustRun(node, 'pg_verify", replace: "node.run('pg_verify" },
     ],
-  },
-  {
-    name: 'no-local-lag-means-follows',
+  }),
+  independentResync('no-local-lag-means-follows', {
     bug: 'A standby whose received and replayed positions are equal is taken to follow.',
     killedBy: 'F3',
     edit: [
       ...USE_INDEPENDENT_SOLUTION,
       {
-        file: 'alternatives/independent/resync.ts',
         find: '  const receiver =',
         replace:
           "  if (await probe<boolean>(node, 'pg_last_wal_receive_lsn() = pg_last_wal_replay_lsn()')) return true;\n  const receiver =",
       },
     ],
-  },
-  {
-    name: 'verify-skips-checksums',
+  }),
+  independentCopies('verify-skips-checksums', {
     bug: 'pg_verifybackup checks only the presence and sizes of files.',
     killedBy: 'E1',
     edit: [
       ...useIndependentSolution('runbook.ts'),
-      {
-        file: 'alternatives/independent/copies.ts',
-        find: "'--no-parse-wal',",
-        replace: "'--no-parse-wal', '--skip-checksums',",
-      },
+      { find: "'--no-parse-wal',", replace: "'--no-parse-wal', '--skip-checksums'," },
     ],
-  },
-  {
-    name: 'timeline-from-stale-control-file',
+  }),
+  independentResync('timeline-from-stale-control-file', {
     bug: 'The timeline is read from pg_control, which lags until the first checkpoint after a promotion ends.',
     killedBy: 'F3',
     edit: [
       ...useIndependentSolution('runbook.ts'),
       {
-        file: 'alternatives/independent/resync.ts',
         find: "  const segments = (await node.list('pg_wal')).filter((name) => /^[0-9A-F]{24}$/.test(name));\n  const timeline = segments.sort().at(-1)?.slice(0, 8);",
         replace:
           "  const id = /checkpoint's TimeLineID: +(\\d+)/.exec(control)?.[1];\n  const timeline = id && Number(id).toString(16).toUpperCase().padStart(8, '0');",
       },
     ],
-  },
-  {
-    name: 'standby-divergence-by-checkpoint-only',
+  }),
+  independentResync('standby-divergence-by-checkpoint-only', {
     bug: 'For a standby, a checkpoint before the fork is taken as proof that it has not diverged.',
     killedBy: 'F3',
     edit: [
       ...useIndependentSolution('runbook.ts'),
       {
-        file: 'alternatives/independent/resync.ts',
         find: "  const args = ['-p',",
         replace:
           "  if (await exists(node, `${node.dataDir}/standby.signal`)) return true;\n  const args = ['-p',",
       },
     ],
-  },
-  {
-    name: 'sequence-from-max-id',
+  }),
+  independentRunbook('sequence-from-max-id', {
     bug: 'The sequence is set to max(id) plus 100,000 rather than moved from its own value.',
     killedBy: 'F1',
     edit: [
       ...useIndependentSolution('runbook.ts'),
-      { file: 'alternatives/independent/runbook.ts', find: '1_000_000_000', replace: '100_000' },
-      {
-        file: 'alternatives/independent/runbook.ts',
-        find: 'last_value + $1) FROM projects_id_seq',
-        replace: 'max(id) + $1) FROM projects',
-      },
+      { find: '1_000_000_000', replace: '100_000' },
+      { find: 'last_value + $1) FROM projects_id_seq', replace: 'max(id) + $1) FROM projects' },
     ],
-  },
-  {
-    name: 'stale-manifest-condemns-standby',
+  }),
+  independentCopies('stale-manifest-condemns-standby', {
     bug: 'Any directory with a manifest is verified against it, even one that has run since.',
     killedBy: 'F1',
     edit: [
       ...useIndependentSolution('runbook.ts'),
-      {
-        file: 'alternatives/independent/copies.ts',
-        find: '${node.dataDir}/backup_label',
-        replace: '${node.dataDir}/backup_manifest',
-      },
+      { find: '${node.dataDir}/backup_label', replace: '${node.dataDir}/backup_manifest' },
     ],
-  },
-  {
-    name: 'path-with-empty-problem',
+  }),
+  runbook('path-with-empty-problem', {
     bug: 'A backup that has failed returns its path, with an empty problem.',
     killedBy: 'F2',
-    edit: [
-      {
-        file: 'runbook.ts',
-        find: 'return { problem: (error as Error).message };',
-        replace: "return { path, problem: '' };",
-      },
-    ],
-  },
+    find: 'return { problem: (error as Error).message };',
+    replace: "return { path, problem: '' };",
+  }),
   runbook('webhooks-from-snapshots-only', {
     bug: 'Webhooks are collected from the data directories, and not from the dumps.',
     killedBy: 'F1',
     find: 'found.flatMap(',
     replace: "found.filter(({ path }) => !path.endsWith('.sql')).flatMap(",
   }),
-  {
-    name: 'repair-only-counts-writes',
+  copies('repair-only-counts-writes', {
     bug: 'The copy with the most writes is taken, and nobody has read its projects.',
     killedBy: 'F1',
     edit: [
-      { file: 'copies.ts', find: "await node.sql('SELECT id, name FROM projects');", replace: '' },
-      { file: 'copies.ts', find: "mustRun(node, 'pg_verify", replace: "node.run('pg_verify" },
+      { find: "await node.sql('SELECT id, name FROM projects');", replace: '' },
+      { find: "mustRun(node, 'pg_verify", replace: "node.run('pg_verify" },
     ],
-  },
+  }),
   runbook('one-database', {
     bug: 'The backup is a pg_dump of one database: the others are missing, and so are the roles.',
     killedBy: 'F2',

@@ -7,6 +7,9 @@ const USE_INDEPENDENT_SOLUTION = useIndependentSolution('shop.ts');
 const producer = mutantsIn('producer.ts');
 const runbook = mutantsIn('runbook.ts');
 const consumer = mutantsIn('consumer.ts');
+const independentRoutes = mutantsIn('alternatives/independent/routes.ts');
+const independentProducer = mutantsIn('alternatives/independent/producer.ts');
+const independentConsumer = mutantsIn('alternatives/independent/consumer.ts');
 
 const SEND = "await leader.produce(ORDERS, order, { acks: 'all', producer: { id, sequence } })";
 const MIN_ISR_SETTING = "'min.insync.replicas': '2'";
@@ -232,101 +235,76 @@ export default defineMutants([
     find: `retrying(() => anyBroker(cluster).configure(TOPIC, { ${MIN_ISR_SETTING} }))`,
     replace: `anyBroker(cluster).configure(TOPIC, { ${MIN_ISR_SETTING} })`,
   }),
-  {
-    name: 'keeps-revoked-offsets',
+  consumer('keeps-revoked-offsets', {
     bug: 'Offsets are cached until an eviction, so that of a partition that comes back is stale.',
     killedBy: 'C1',
     edit: [
       {
-        file: 'consumer.ts',
         find: 'let assignment = UNASSIGNED;',
         replace: 'let assignment = UNASSIGNED;\n  const offsets = new Map();',
       },
       {
-        file: 'consumer.ts',
         find: 'answer ?? UNASSIGNED;',
         replace: 'answer ?? UNASSIGNED;\n    if (!answer) offsets.clear();',
       },
+      { find: READ, replace: 'const from = offsets.get(key) ?? (await ledger.get(key));' },
       {
-        file: 'consumer.ts',
-        find: READ,
-        replace: 'const from = offsets.get(key) ?? (await ledger.get(key));',
-      },
-      {
-        file: 'consumer.ts',
         find: BOOK,
         replace: `const isBooked = ${BOOK}\n    if (isBooked) offsets.set(key, next);`,
       },
     ],
-  },
-  {
-    name: 'no-refresh-after-timeout',
+  }),
+  independentRoutes('no-refresh-after-timeout', {
     bug: 'A request that times out is retried on the same broker without refreshing metadata.',
     killedBy: 'A1',
     edit: [
       ...USE_INDEPENDENT_SOLUTION,
       {
-        file: 'alternatives/independent/routes.ts',
         find: '        this.target = undefined;',
         replace:
           "        if (!['NO_ANSWER', 'REQUEST_TIMED_OUT'].includes(error.code)) this.target = undefined;",
       },
     ],
-  },
-  {
-    name: 'metadata-from-bootstrap-only',
+  }),
+  independentRoutes('metadata-from-bootstrap-only', {
     bug: 'Metadata is only ever asked of the first broker.',
     killedBy: 'A1',
     edit: [
       ...USE_INDEPENDENT_SOLUTION,
-      {
-        file: 'alternatives/independent/routes.ts',
-        find: 'nodes[this.nextBrokerIndex++ % nodes.length]',
-        replace: 'nodes[0]',
-      },
-      {
-        file: 'alternatives/independent/routes.ts',
-        find: '  private nextBrokerIndex = 0;\n',
-        replace: '',
-      },
+      { find: 'nodes[this.nextBrokerIndex++ % nodes.length]', replace: 'nodes[0]' },
+      { find: '  private nextBrokerIndex = 0;\n', replace: '' },
     ],
-  },
-  {
-    name: 'after-append-is-success',
+  }),
+  independentProducer('after-append-is-success', {
     bug: 'NOT_ENOUGH_REPLICAS_AFTER_APPEND counts as written.',
     killedBy: 'A2',
     edit: [
       ...USE_INDEPENDENT_SOLUTION,
       {
-        file: 'alternatives/independent/producer.ts',
         find: 'producer }));',
         replace:
           "producer }).catch((error) => {\n    if (error.code !== 'NOT_ENOUGH_REPLICAS_AFTER_APPEND') throw error;\n  }));",
       },
     ],
-  },
-  {
-    name: 'existing-topic-not-configured',
+  }),
+  independentProducer('existing-topic-not-configured', {
     bug: 'createOrders configures the topic only if its last attempt created it.',
     killedBy: 'A1',
     edit: [
       ...USE_INDEPENDENT_SOLUTION,
       {
-        file: 'alternatives/independent/producer.ts',
         find: 'await broker.send(async (node) => {\n    if (!(await node.topics()).includes(TOPIC)) await node.createTopic(TOPIC, { replicas });\n  });',
         replace:
           'const isNew = await broker.send(async (node) => {\n    if ((await node.topics()).includes(TOPIC)) return false;\n    await node.createTopic(TOPIC, { replicas });\n    return true;\n  });\n  if (!isNew) return;',
       },
     ],
-  },
-  {
-    name: 'acks-fall-back',
+  }),
+  independentProducer('acks-fall-back', {
     bug: 'After NOT_ENOUGH_REPLICAS the order is sent with acks 1.',
     killedBy: 'A1',
     edit: [
       ...USE_INDEPENDENT_SOLUTION,
       {
-        file: 'alternatives/independent/producer.ts',
         find: "  await leader.send((node) => node.produce(ORDERS, order, { acks: 'all', producer }));",
         replace: `  const route = leader;
   await route
@@ -334,20 +312,14 @@ export default defineMutants([
     .catch(() => route.send((node) => node.produce(ORDERS, order, { acks: 1, producer })));`,
       },
     ],
-  },
-  {
-    name: 'commit-beside-booking',
+  }),
+  independentConsumer('commit-beside-booking', {
     bug: 'The offset is committed in parallel with the booking instead of after it.',
     killedBy: 'C1',
     edit: [
       ...USE_INDEPENDENT_SOLUTION,
+      { find: 'await ledger.transact', replace: 'const booking = ledger.transact' },
       {
-        file: 'alternatives/independent/consumer.ts',
-        find: 'await ledger.transact',
-        replace: 'const booking = ledger.transact',
-      },
-      {
-        file: 'alternatives/independent/consumer.ts',
         find: '      // A commit that is refused only makes the next owner try a few orders again.\n      const membership = { group: GROUP, member, epoch: assignment.epoch };\n      await coordinator.send((node) =>\n        node.commit(membership, topicPartition, next).catch(() => undefined),\n      );\n',
         replace: `      // A commit that is refused only makes the next owner try a few orders again.
       const membership = { group: GROUP, member, epoch: assignment.epoch };
@@ -356,21 +328,19 @@ export default defineMutants([
 `,
       },
     ],
-  },
+  }),
   runbook('election-not-idempotent', {
     bug: 'ELECTION_NOT_NEEDED counts as a failure, although an earlier attempt may have succeeded.',
     killedBy: 'B2',
     find: "retrying(() => best.electUnclean(ORDERS).catch(ignoring('ELECTION_NOT_NEEDED')))",
     replace: 'best.electUnclean(ORDERS).catch(() => best.electUnclean(ORDERS))',
   }),
-  {
-    name: 'auto-commit',
+  independentConsumer('auto-commit', {
     bug: 'The offset of a fetched order is committed on a timer, whether or not it is booked by then.',
     killedBy: 'C1',
     edit: [
       ...USE_INDEPENDENT_SOLUTION,
       {
-        file: 'alternatives/independent/consumer.ts',
         find: 'await ledger.transact',
         replace: `void sleep(5000).then(() => {
         const membership = { group: GROUP, member, epoch: assignment.epoch };
@@ -379,58 +349,40 @@ export default defineMutants([
       await ledger.transact`,
       },
     ],
-  },
-  {
-    name: 'last-log-wins',
+  }),
+  runbook('last-log-wins', {
     bug: 'The search for the longest log never raises its maximum, so the last broker with a log is elected.',
     killedBy: 'B2',
-    edit: [
-      {
-        file: 'runbook.ts',
-        find: 'ends.indexOf(Math.max(...ends))',
-        replace: 'ends.findLastIndex((end) => end > 0)',
-      },
-    ],
-  },
-  {
-    name: 'any-error-means-it-exists',
+    find: 'ends.indexOf(Math.max(...ends))',
+    replace: 'ends.findLastIndex((end) => end > 0)',
+  }),
+  producer('any-error-means-it-exists', {
     bug: 'Every error of createTopic is taken to mean that the topic exists.',
     killedBy: 'A1',
-    edit: [{ file: 'producer.ts', find: "ignoring('TOPIC_ALREADY_EXISTS')", replace: '() => {}' }],
-  },
-  {
-    name: 'reads-before-it-fences',
+    find: "ignoring('TOPIC_ALREADY_EXISTS')",
+    replace: '() => {}',
+  }),
+  consumer('reads-before-it-fences', {
     bug: 'A member reads the offset before it takes its fencing token, so the old owner can book in between.',
     killedBy: 'C2',
     edit: [
       {
-        file: 'consumer.ts',
         find: 'const records = await',
         replace: `const fence = 'token ' + partition;
     const token = (await ledger.get(fence)) + 1;
     if (!(await ledger.transact({ onlyIf: { [fence]: token - 1 }, set: { [fence]: token } }))) return;
     const records = await`,
       },
-      {
-        file: 'consumer.ts',
-        find: 'onlyIf: { [key]: from }',
-        replace: 'onlyIf: { [fence]: token }',
-      },
+      { find: 'onlyIf: { [key]: from }', replace: 'onlyIf: { [fence]: token }' },
     ],
-  },
-  {
-    name: 'retries-only-the-join',
+  }),
+  consumer('retries-only-the-join', {
     bug: 'Only the join is retried: a later heartbeat that gets no answer ends the member.',
     killedBy: 'C1',
-    edit: [
-      {
-        file: 'consumer.ts',
-        find: "'FENCED_MEMBER_EPOCH'));",
-        replace: `'FENCED_MEMBER_EPOCH'))
+    find: "'FENCED_MEMBER_EPOCH'));",
+    replace: `'FENCED_MEMBER_EPOCH'))
       .catch((error) => Promise.reject(assignment.epoch > 0 ? new Error(error.message) : error));`,
-      },
-    ],
-  },
+  }),
   producer('always-elects', {
     bug: 'The topic is created with unclean elections, so that it never waits for a broker.',
     killedBy: 'A1',

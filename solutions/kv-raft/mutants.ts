@@ -8,6 +8,8 @@ const OMIT_NO_OP = raftVariants.find(({ name }) => name === 'on-no-no-op')?.edit
 
 const server = mutantsIn('server.ts');
 const client = mutantsIn('client.ts');
+const raft = mutantsIn('../raft/raft.ts');
+const independentStore = mutantsIn('alternatives/independent/store.ts');
 
 export default defineMutants([
   // ── The server: what is proposed, and who is answered ─────────────────────────────────────────
@@ -33,18 +35,12 @@ export default defineMutants([
         : NOT_LEADER,
     );`,
   }),
-  {
-    name: 'leader-is-a-majority',
+  raft('leader-is-a-majority', {
     bug: 'What the leader has written down itself counts as committed.',
     killedBy: 'A3',
-    edit: [
-      {
-        file: '../raft/raft.ts',
-        find: 'Math.floor((node.peers.length + 1) / 2) + 1',
-        replace: '1',
-      },
-    ],
-  },
+    find: 'Math.floor((node.peers.length + 1) / 2) + 1',
+    replace: '1',
+  }),
   server('waits-for-index-only', {
     bug: 'The client that waits at an index is answered when any entry is applied there; the term is not compared.',
     killedBy: 'B4',
@@ -181,20 +177,18 @@ export default defineMutants([
     find: 'seq <= last.seq',
     replace: 'seq === last.seq',
   }),
-  {
-    name: 'old-request-refused-on-arrival',
+  server('old-request-refused-on-arrival', {
     bug: 'An older request is refused when it arrives, and apply skips only the last one.',
     killedBy: 'B5',
     edit: [
-      { file: 'server.ts', find: 'seq <= last.seq', replace: 'seq === last.seq' },
+      { find: 'seq <= last.seq', replace: 'seq === last.seq' },
       {
-        file: 'server.ts',
         find: '    const { isLeader, term, index } =',
         replace: `    if (args.seq < (this.#sessions.get(args.client)?.seq ?? 0)) return Promise.resolve(NOT_LEADER);
     const { isLeader, term, index } =`,
       },
     ],
-  },
+  }),
   server('result-not-remembered', {
     bug: 'It is remembered that a request was done, but not what it gave.',
     killedBy: 'B2',
@@ -283,83 +277,70 @@ export default defineMutants([
       return Promise.resolve({ ok: true, result: {} });
     if (isLeader) seen.seen.set(args.client, args.seq);`,
   }),
-  {
-    name: 'waiters-by-client',
+  server('waiters-by-client', {
     bug: 'Who waits is remembered by client alone, so a second entry of an earlier request answers the next one.',
     killedBy: 'B12',
     common: true,
     edit: [
       {
-        file: 'server.ts',
         find: '#applied: LogIndex = 0;',
         replace: `#applied: LogIndex = 0;
   readonly #byClient = new Map<string, Waiter>();`,
       },
       {
-        file: 'server.ts',
         find: 'this.#waiters.set(index, { term, answer });',
         replace: 'this.#byClient.set(args.client, { term, answer });',
       },
       {
-        file: 'server.ts',
         find: 'waiter?.answer(waiter.term === term ? { ok: true, result } : NOT_LEADER);',
         replace: `const { client = '' } = JSON.parse(command ?? '{}') as Partial<RequestArgs>;
     this.#byClient.get(client)?.answer({ ok: true, result });
     this.#byClient.delete(client);`,
       },
     ],
-  },
-  {
-    name: 'entry-recognised-by-client',
+  }),
+  server('entry-recognised-by-client', {
     bug: 'The entry at the awaited index counts if it is from the same client, whatever its number.',
     killedBy: 'B13',
     edit: [
       {
-        file: 'server.ts',
         find: 'this.#waiters.set(index, { term, answer });',
         replace: 'this.#waiters.set(index, { term, answer, args } as Waiter);',
       },
       {
-        file: 'server.ts',
         find: 'waiter?.answer(waiter.term === term ? { ok: true, result } : NOT_LEADER);',
         replace: `const { args } = (waiter ?? {}) as { args?: RequestArgs };
     const logged = JSON.parse(command ?? '{}') as Partial<RequestArgs>;
     waiter?.answer(logged.client === args?.client ? { ok: true, result } : NOT_LEADER);`,
       },
     ],
-  },
-  {
-    name: 'entry-recognised-by-operation',
+  }),
+  server('entry-recognised-by-operation', {
     bug: 'The entry at the awaited index counts if it asks for the same, whoever asked.',
     killedBy: 'B13',
     edit: [
       {
-        file: 'server.ts',
         find: 'this.#waiters.set(index, { term, answer });',
         replace: 'this.#waiters.set(index, { term, answer, args } as Waiter);',
       },
       {
-        file: 'server.ts',
         find: 'waiter?.answer(waiter.term === term ? { ok: true, result } : NOT_LEADER);',
         replace: `const { args } = (waiter ?? {}) as { args?: RequestArgs };
     const logged = JSON.parse(command ?? '{}') as Partial<RequestArgs>;
     waiter?.answer(JSON.stringify(logged.operation) === JSON.stringify(args?.operation) ? { ok: true, result } : NOT_LEADER);`,
       },
     ],
-  },
-  {
-    name: 'proposed-once-per-server',
+  }),
+  server('proposed-once-per-server', {
     bug: 'A server proposes each request only once, even if that entry has been overwritten.',
     killedBy: 'B14',
     edit: [
       {
-        file: 'server.ts',
         find: '#applied: LogIndex = 0;',
         replace: `#applied: LogIndex = 0;
   readonly #proposed = new Map<string, number>();`,
       },
       {
-        file: 'server.ts',
         find: 'const { isLeader, term, index } = this.#raft.propose(JSON.stringify(args));',
         replace: `const known = this.#sessions.get(args.client);
     if (known?.seq === args.seq) return Promise.resolve({ ok: true, result: known.result });
@@ -368,7 +349,7 @@ export default defineMutants([
     if (isLeader) this.#proposed.set(args.client, args.seq);`,
       },
     ],
-  },
+  }),
   server('old-request-lowers-the-number', {
     bug: 'An old request is not executed, but its number replaces the newer one.',
     killedBy: 'B15',
@@ -378,26 +359,23 @@ export default defineMutants([
       return last.result;
     }`,
   }),
-  {
-    name: 'sessions-expire-after-a-minute',
+  server('sessions-expire-after-a-minute', {
     bug: 'A client that has been silent for a minute is forgotten.',
     killedBy: 'B15',
     edit: [
       {
-        file: 'server.ts',
         find: '#applied: LogIndex = 0;',
         replace: `#applied: LogIndex = 0;
   readonly #heardMs = new Map<string, number>();`,
       },
       {
-        file: 'server.ts',
         find: 'if (last !== undefined && seq <= last.seq) return last.result;',
         replace: `const isExpired = performance.now() - (this.#heardMs.get(client) ?? 0) > 60_000;
     this.#heardMs.set(client, performance.now());
     if (last !== undefined && seq <= last.seq && !isExpired) return last.result;`,
       },
     ],
-  },
+  }),
   server('sixteen-clients-at-most', {
     bug: 'Only the sixteen clients that were heard last are remembered.',
     killedBy: 'B15',
@@ -407,24 +385,17 @@ export default defineMutants([
     const [oldest = ''] = this.#sessions.keys();
     if (this.#sessions.size > 16) this.#sessions.delete(oldest);`,
   }),
-  {
-    name: 'dedup-at-arrival-only',
+  server('dedup-at-arrival-only', {
     bug: 'A repetition is recognised only in the handler, by what is applied or waits on this server.',
     killedBy: 'B6',
     edit: [
       {
-        file: 'server.ts',
         find: '#applied: LogIndex = 0;',
         replace: `#applied: LogIndex = 0;
   readonly #pending = new Map<string, number>();`,
       },
+      { find: 'if (last !== undefined && seq <= last.seq) return last.result;', replace: '' },
       {
-        file: 'server.ts',
-        find: 'if (last !== undefined && seq <= last.seq) return last.result;',
-        replace: '',
-      },
-      {
-        file: 'server.ts',
         find: 'const { isLeader, term, index } = this.#raft.propose(JSON.stringify(args));',
         replace: `const known = this.#sessions.get(args.client);
     if (known && args.seq <= known.seq) return Promise.resolve({ ok: true, result: known.result });
@@ -434,7 +405,7 @@ export default defineMutants([
     const { isLeader, term, index } = this.#raft.propose(JSON.stringify(args));`,
       },
     ],
-  },
+  }),
   // ── Snapshots ─────────────────────────────────────────────────────────────────────────────────
   server('no-snapshots', {
     bug: 'snapshot() is never called.',
@@ -532,62 +503,47 @@ export default defineMutants([
     find: 'if (index - this.#snapshotIndex >= SNAPSHOT_EVERY) {',
     replace: 'if (index - this.#snapshotIndex >= 2 * SNAPSHOT_EVERY) {',
   }),
-  {
-    name: 'repetitions-do-not-count',
+  server('repetitions-do-not-count', {
     bug: 'Only entries that change something count towards the next snapshot.',
     killedBy: 'C1',
     edit: [
       {
-        file: 'server.ts',
         find: '#applied: LogIndex = 0;',
         replace: `#applied: LogIndex = 0;
   #executed = 0;`,
       },
       {
-        file: 'server.ts',
         find: 'this.#sessions.set(client, { seq, result });',
         replace: `this.#sessions.set(client, { seq, result });
     this.#executed++;`,
       },
       {
-        file: 'server.ts',
         find: 'if (index - this.#snapshotIndex >= SNAPSHOT_EVERY) {',
         replace: `if (this.#executed >= SNAPSHOT_EVERY) {
       this.#executed = 0;`,
       },
     ],
-  },
-  {
-    name: 'snapshot-before-the-session',
+  }),
+  server('snapshot-before-the-session', {
     bug: 'The snapshot has the effect of its last entry, but not yet the number of that request.',
     killedBy: 'C3',
     edit: [
       {
-        file: 'server.ts',
         find: 'const result = command === null',
         replace: `const sessions = [...this.#sessions];
     const result = command === null`,
       },
-      { file: 'server.ts', find: 'sessions: [...this.#sessions] }', replace: 'sessions }' },
+      { find: 'sessions: [...this.#sessions] }', replace: 'sessions }' },
     ],
-  },
-  {
-    name: 'restore-keeps-cleared-keys',
+  }),
+  server('restore-keeps-cleared-keys', {
     bug: 'The snapshot leaves out empty keys, and restore removes none.',
     killedBy: 'C4',
     edit: [
-      {
-        file: 'server.ts',
-        find: 'data: [...this.#data],',
-        replace: 'data: Object.entries(this.dump()),',
-      },
-      {
-        file: 'server.ts',
-        find: 'new Map(snapshot.data);',
-        replace: 'new Map([...this.#data, ...snapshot.data]);',
-      },
+      { find: 'data: [...this.#data],', replace: 'data: Object.entries(this.dump()),' },
+      { find: 'new Map(snapshot.data);', replace: 'new Map([...this.#data, ...snapshot.data]);' },
     ],
-  },
+  }),
   server('restore-answers-ok', {
     bug: 'Those who wait at an index that a snapshot covers are told that their write is done.',
     killedBy: 'C6',
@@ -605,30 +561,26 @@ export default defineMutants([
     find: 'new Map(snapshot.sessions);',
     replace: 'new Map([...snapshot.sessions, ...this.#sessions]);',
   }),
-  {
-    name: 'restored-sessions-not-saved-again',
+  server('restored-sessions-not-saved-again', {
     bug: 'A snapshot has only the clients that were heard since the last restore.',
     killedBy: 'C7',
     edit: [
       {
-        file: 'server.ts',
         find: '#applied: LogIndex = 0;',
         replace: `#applied: LogIndex = 0;
   #restored = new Map<string, Session>();`,
       },
       {
-        file: 'server.ts',
         find: 'this.#sessions = new Map(snapshot.sessions);',
         replace: `this.#restored = new Map(snapshot.sessions);
     this.#sessions = new Map();`,
       },
       {
-        file: 'server.ts',
         find: 'const last = this.#sessions.get(client);',
         replace: 'const last = this.#sessions.get(client) ?? this.#restored.get(client);',
       },
     ],
-  },
+  }),
   // ── Reads ─────────────────────────────────────────────────────────────────────────────────────
   server('reads-by-the-log', {
     bug: 'A get is proposed like everything else.',
@@ -740,19 +692,16 @@ export default defineMutants([
     replace: `this.#pendingReads.push({ index, resolve });
         setTimeout(resolve, 1000);`,
   }),
-  {
-    name: 'lease-by-a-timer',
+  server('lease-by-a-timer', {
     bug: 'For 20 ms after it has answered a write, a leader answers gets without asking.',
     killedBy: 'D4',
     edit: [
       {
-        file: 'server.ts',
         find: '#applied: LogIndex = 0;',
         replace: `#applied: LogIndex = 0;
   #leases = 0;`,
       },
       {
-        file: 'server.ts',
         find: 'waiter?.answer(waiter.term === term ? { ok: true, result } : NOT_LEADER);',
         replace: `waiter?.answer(waiter.term === term ? { ok: true, result } : NOT_LEADER);
     if (waiter?.term === term) {
@@ -761,12 +710,11 @@ export default defineMutants([
     }`,
       },
       {
-        file: 'server.ts',
         find: 'const index = await this.#raft.readIndex();',
         replace: 'const index = this.#leases > 0 ? 0 : await this.#raft.readIndex();',
       },
     ],
-  },
+  }),
   // ── The client ────────────────────────────────────────────────────────────────────────────────
   client('reads-what-it-wrote', {
     bug: 'The client remembers what it has put, and answers a get from that.',
@@ -878,255 +826,172 @@ export default defineMutants([
     find: 'if (attempt % peers.length === 0)',
     replace: "if (attempt % peers.length === 0 && operation.kind !== 'get')",
   }),
-  {
-    name: 'first-leader-remembered',
+  client('first-leader-remembered', {
     bug: 'The client remembers the first leader that it has found, and no later one.',
     killedBy: 'A4',
     edit: [
       {
-        file: 'client.ts',
         find: '#seq = 0;',
         replace: `#seq = 0;
   #first: number | undefined;`,
       },
       {
-        file: 'client.ts',
         find: 'const args = { client: id,',
         replace: `this.#leader = this.#first ?? 0;
     const args = { client: id,`,
       },
       {
-        file: 'client.ts',
         find: 'if (reply.ok) return reply.result;',
         replace: `if (reply.ok) this.#first ??= this.#leader;
         if (reply.ok) return reply.result;`,
       },
     ],
-  },
-  {
-    name: 'failed-cas-filtered-on-arrival',
+  }),
+  server('failed-cas-filtered-on-arrival', {
     bug: 'A copy of a failed cas is recognised when it arrives, but not when it is applied.',
     killedBy: 'B10',
     edit: [
       {
-        file: 'server.ts',
         find: 'const { isLeader, term, index } =',
         replace:
           'const last = this.#sessions.get(args.client);\nif (last?.seq === args.seq) return Promise.resolve({ ok: true, result: last.result });\nconst { isLeader, term, index } =',
       },
       {
-        file: 'server.ts',
         find: 'seq <= last.seq',
         replace: '(seq < last.seq || (seq === last.seq && last.result.done !== false))',
       },
     ],
-  },
-  {
-    name: 'values-in-an-object',
+  }),
+  server('values-in-an-object', {
     bug: 'Values are looked up in a plain object, which seems to have the key "constructor".',
     killedBy: 'A8',
-    edit: [
-      {
-        file: 'server.ts',
-        find: "const value = this.#data.get(key) ?? '';",
-        replace: "const value = this.dump()[key] ?? '';",
-      },
-    ],
-  },
-  {
-    name: 'backs-off-too-far',
+    find: "const value = this.#data.get(key) ?? '';",
+    replace: "const value = this.dump()[key] ?? '';",
+  }),
+  client('backs-off-too-far', {
     bug: 'The pause between rounds doubles up to 8 s.',
     killedBy: 'A6',
-    edit: [
-      {
-        file: 'client.ts',
-        find: 'await sleep(RETRY_BACKOFF_MS);',
-        replace: 'await sleep(Math.min(8000, RETRY_BACKOFF_MS * 2 ** (attempt / peers.length)));',
-      },
-    ],
-  },
-  {
-    name: 'followers-hide-older-sessions',
+    find: 'await sleep(RETRY_BACKOFF_MS);',
+    replace: 'await sleep(Math.min(8000, RETRY_BACKOFF_MS * 2 ** (attempt / peers.length)));',
+  }),
+  server('followers-hide-older-sessions', {
     bug: 'restore keeps the sessions that this server has, and any server answers a retry from its own.',
     killedBy: 'C7',
     edit: [
       {
-        file: 'server.ts',
         find: 'new Map(snapshot.sessions);',
         replace: 'new Map([...snapshot.sessions, ...this.#sessions]);',
       },
       {
-        file: 'server.ts',
         find: '    const { isLeader, term, index } =',
         replace:
           '    const known = this.#sessions.get(args.client);\n    if (known?.seq === args.seq) return Promise.resolve({ ok: true, result: known.result });\n    const { isLeader, term, index } =',
       },
     ],
-  },
-  {
-    name: 'timeout-grows-too-far',
+  }),
+  client('timeout-grows-too-far', {
     bug: 'The timeout doubles up to 4 s, so two silent servers in a row take longer than an operation may.',
     killedBy: 'A6',
     edit: [
       {
-        file: 'client.ts',
         find: 'timeoutMs: RPC_TIMEOUT_MS',
         replace:
           'timeoutMs: Math.min(4000, RPC_TIMEOUT_MS * 2 ** Math.floor(timeouts / peers.length))',
       },
-      {
-        file: 'client.ts',
-        find: 'for (let attempt = 1; ;',
-        replace: 'for (let attempt = 1, timeouts = 0; ;',
-      },
-      { file: 'client.ts', find: '} catch {', replace: '} catch {\n timeouts++;' },
+      { find: 'for (let attempt = 1; ;', replace: 'for (let attempt = 1, timeouts = 0; ;' },
+      { find: '} catch {', replace: '} catch {\n timeouts++;' },
     ],
-  },
-  {
-    name: 'pause-by-the-wall-clock',
+  }),
+  client('pause-by-the-wall-clock', {
     bug: 'The client pauses until a time of its wall clock, which may be set back.',
     killedBy: 'A6',
-    edit: [
-      {
-        file: 'client.ts',
-        find: 'await sleep(RETRY_BACKOFF_MS);',
-        replace:
-          'for (const end = Date.now() + RETRY_BACKOFF_MS; Date.now() < end; ) await sleep(end - Date.now());',
-      },
-    ],
-  },
-  {
-    name: 'gets-learn-no-leader',
+    find: 'await sleep(RETRY_BACKOFF_MS);',
+    replace:
+      'for (const end = Date.now() + RETRY_BACKOFF_MS; Date.now() < end; ) await sleep(end - Date.now());',
+  }),
+  client('gets-learn-no-leader', {
     bug: 'Only writes remember the leader that they have found.',
     killedBy: 'A4',
     edit: [
       {
-        file: 'client.ts',
         find: '    for (let attempt',
         replace: '    const first = this.#leader;\n    for (let attempt',
       },
       {
-        file: 'client.ts',
         find: 'if (reply.ok) return',
         replace:
           "if (reply.ok && operation.kind === 'get') this.#leader = first;\n if (reply.ok) return",
       },
     ],
-  },
-  {
-    name: 'failed-cas-forgets-the-leader',
+  }),
+  client('failed-cas-forgets-the-leader', {
     bug: 'A cas that is not done counts as a failure of its server.',
     killedBy: 'A4',
-    edit: [
-      {
-        file: 'client.ts',
-        find: 'if (reply.ok) return',
-        replace:
-          'if (reply.ok && reply.result.done === false) this.#leader = (this.#leader + 1) % peers.length;\n if (reply.ok) return',
-      },
-    ],
-  },
-  {
-    name: 'batches-by-a-timer',
+    find: 'if (reply.ok) return',
+    replace:
+      'if (reply.ok && reply.result.done === false) this.#leader = (this.#leader + 1) % peers.length;\n if (reply.ok) return',
+  }),
+  server('batches-by-a-timer', {
     bug: 'Once requests overlap, they are proposed only every 100 ms.',
     killedBy: 'A3',
-    edit: [
-      {
-        file: 'server.ts',
-        find: '  #onRequest(args: RequestArgs): Promise<Reply> {',
-        replace:
-          '  async #onRequest(args: RequestArgs): Promise<Reply> {\n if (this.#waiters.size > 0) await new Promise((wake) => setTimeout(wake, 100));',
-      },
-    ],
-  },
-  {
-    name: 'snapshot-only-when-idle',
+    find: '  #onRequest(args: RequestArgs): Promise<Reply> {',
+    replace:
+      '  async #onRequest(args: RequestArgs): Promise<Reply> {\n if (this.#waiters.size > 0) await new Promise((wake) => setTimeout(wake, 100));',
+  }),
+  server('snapshot-only-when-idle', {
     bug: 'A snapshot is put off while any request waits for its entry.',
     killedBy: 'C1',
-    edit: [
-      {
-        file: 'server.ts',
-        find: '>= SNAPSHOT_EVERY)',
-        replace: '>= SNAPSHOT_EVERY && this.#waiters.size === 0)',
-      },
-    ],
-  },
-  {
-    name: 'failed-cas-does-not-count',
+    find: '>= SNAPSHOT_EVERY)',
+    replace: '>= SNAPSHOT_EVERY && this.#waiters.size === 0)',
+  }),
+  server('failed-cas-does-not-count', {
     bug: 'An entry whose cas fails never sets off a snapshot.',
     killedBy: 'C1',
-    edit: [
-      {
-        file: 'server.ts',
-        find: '>= SNAPSHOT_EVERY)',
-        replace: '>= SNAPSHOT_EVERY && result.done !== false)',
-      },
-    ],
-  },
-  {
-    name: 'logs-gets-when-busy',
+    find: '>= SNAPSHOT_EVERY)',
+    replace: '>= SNAPSHOT_EVERY && result.done !== false)',
+  }),
+  server('logs-gets-when-busy', {
     bug: 'A get goes through the log while a write waits for its entry.',
     killedBy: 'D1',
-    edit: [
-      {
-        file: 'server.ts',
-        find: "=== 'get') return this.#read",
-        replace: "=== 'get' && this.#waiters.size === 0) return this.#read",
-      },
-    ],
-  },
-  {
-    name: 'barrier-when-behind',
+    find: "=== 'get') return this.#read",
+    replace: "=== 'get' && this.#waiters.size === 0) return this.#read",
+  }),
+  server('barrier-when-behind', {
     bug: 'A get whose index is not applied yet proposes an entry of its own.',
     killedBy: 'D1',
-    edit: [
-      {
-        file: 'server.ts',
-        find: '    if (this.#applied < index) {',
-        replace:
-          "    if (this.#applied < index) {\n this.#raft.propose(JSON.stringify({ client: '', seq: 0, operation: { kind: 'get', key } }));",
-      },
-    ],
-  },
-  {
-    name: 'snapshot-keeps-recent-sessions',
+    find: '    if (this.#applied < index) {',
+    replace:
+      "    if (this.#applied < index) {\n this.#raft.propose(JSON.stringify({ client: '', seq: 0, operation: { kind: 'get', key } }));",
+  }),
+  server('snapshot-keeps-recent-sessions', {
     bug: 'A snapshot holds the sessions of the last 16 clients only.',
     killedBy: 'C3',
-    edit: [
-      {
-        file: 'server.ts',
-        find: 'sessions: [...this.#sessions] }',
-        replace: 'sessions: [...this.#sessions].slice(-16) }',
-      },
-    ],
-  },
-  {
-    name: 'empty-append-is-dumped',
+    find: 'sessions: [...this.#sessions] }',
+    replace: 'sessions: [...this.#sessions].slice(-16) }',
+  }),
+  server('empty-append-is-dumped', {
     bug: 'Put and cas delete a key that becomes empty, but append does not.',
     killedBy: 'A8',
     edit: [
-      { file: 'server.ts', find: ".filter(([, value]) => value !== '')", replace: '' },
+      { find: ".filter(([, value]) => value !== '')", replace: '' },
       {
-        file: 'server.ts',
         find: '    this.#sessions.set(client,',
         replace:
           "    if (operation.kind !== 'append' && !this.#data.get(operation.key)) this.#data.delete(operation.key);\n    this.#sessions.set(client,",
       },
     ],
-  },
+  }),
   server('snapshot-omits-failed-cas', {
     bug: 'Sessions whose last operation was a cas that failed are left out of snapshots.',
     killedBy: 'C7',
     find: 'sessions: [...this.#sessions]',
     replace: 'sessions: [...this.#sessions].filter(([, { result }]) => result.done !== false)',
   }),
-  {
-    name: 'restore-drops-waiters',
+  server('restore-drops-waiters', {
     bug: 'A retry joins the request in flight, which a snapshot has left without an answer.',
     killedBy: 'C6',
     edit: [
       {
-        file: 'server.ts',
         find: '#onRequest(args: RequestArgs): Promise<Reply> {',
         replace: `readonly #inFlight = new Map<string, Promise<Reply>>();
 
@@ -1141,121 +1006,75 @@ export default defineMutants([
   #handle(args: RequestArgs): Promise<Reply> {`,
       },
       {
-        file: 'server.ts',
         find: 'const waiter = this.#waiters.get(index);',
         replace: `for (const old of this.#waiters.values()) if (old.term < term) old.answer(NOT_LEADER);
     const waiter = this.#waiters.get(index);`,
       },
       {
-        file: 'server.ts',
         find: `this.#waiters.delete(at);
       answer(NOT_LEADER);`,
         replace: 'this.#waiters.delete(at);',
       },
     ],
-  },
-  {
-    name: 'snapshot-skipped-at-a-no-op',
+  }),
+  server('snapshot-skipped-at-a-no-op', {
     bug: 'A snapshot is due at every 50th index, and is skipped if the entry there is a no-op.',
     killedBy: 'C1',
-    edit: [
-      {
-        file: 'server.ts',
-        find: 'index - this.#snapshotIndex >= SNAPSHOT_EVERY',
-        replace: 'command !== null && index % SNAPSHOT_EVERY === 0',
-      },
-    ],
-  },
-  {
-    name: 'restored-values-have-a-prototype',
+    find: 'index - this.#snapshotIndex >= SNAPSHOT_EVERY',
+    replace: 'command !== null && index % SNAPSHOT_EVERY === 0',
+  }),
+  server('restored-values-have-a-prototype', {
     bug: 'The values begin in an object without a prototype, but restore replaces it by a plain one.',
     killedBy: 'C2',
     edit: [
       {
-        file: 'server.ts',
         find: '#data = new Map<string, string>();',
         replace: '#data: Record<string, string> = Object.create(null);',
       },
-      { file: 'server.ts', find: 'value: this.#data.get(key)', replace: 'value: this.#data[key]' },
+      { find: 'value: this.#data.get(key)', replace: 'value: this.#data[key]' },
+      { find: 'const value = this.#data.get(key)', replace: 'const value = this.#data[key]' },
       {
-        file: 'server.ts',
-        find: 'const value = this.#data.get(key)',
-        replace: 'const value = this.#data[key]',
-      },
-      {
-        file: 'server.ts',
         find: 'this.#data.set(key, operation.value);',
         replace: 'this.#data[key] = operation.value;',
       },
       {
-        file: 'server.ts',
         find: 'this.#data.set(key, value + operation.value);',
         replace: 'this.#data[key] = value + operation.value;',
       },
-      {
-        file: 'server.ts',
-        find: 'this.#data.set(key, operation.to);',
-        replace: 'this.#data[key] = operation.to;',
-      },
-      {
-        file: 'server.ts',
-        find: 'data: [...this.#data]',
-        replace: 'data: Object.entries(this.#data)',
-      },
-      {
-        file: 'server.ts',
-        find: '[...this.#data].filter',
-        replace: 'Object.entries(this.#data).filter',
-      },
-      {
-        file: 'server.ts',
-        find: 'new Map(snapshot.data)',
-        replace: 'Object.fromEntries(snapshot.data)',
-      },
+      { find: 'this.#data.set(key, operation.to);', replace: 'this.#data[key] = operation.to;' },
+      { find: 'data: [...this.#data]', replace: 'data: Object.entries(this.#data)' },
+      { find: '[...this.#data].filter', replace: 'Object.entries(this.#data).filter' },
+      { find: 'new Map(snapshot.data)', replace: 'Object.fromEntries(snapshot.data)' },
     ],
-  },
-  {
-    name: 'cas-reports-a-change',
+  }),
+  server('cas-reports-a-change', {
     bug: 'A cas answers whether the value has changed, which is wrong if it writes the value that it expects.',
     killedBy: 'A8',
-    edit: [
-      {
-        file: 'server.ts',
-        find: 'return { done: true };',
-        replace: 'return { done: value !== operation.to };',
-      },
-    ],
-  },
-  {
-    name: 'empty-append-deletes-the-key',
+    find: 'return { done: true };',
+    replace: 'return { done: value !== operation.to };',
+  }),
+  server('empty-append-deletes-the-key', {
     bug: 'Any write of an empty value deletes its key, even an append.',
     killedBy: 'A8',
-    edit: [
-      {
-        file: 'server.ts',
-        find: 'switch (operation.kind) {',
-        replace: `if ('value' in operation && operation.value === '') {
+    find: 'switch (operation.kind) {',
+    replace: `if ('value' in operation && operation.value === '') {
       this.#data.delete(key);
       return {};
     }
     switch (operation.kind) {`,
-      },
-    ],
-  },
-  {
-    name: 'put-is-idempotent',
+  }),
+  independentStore('put-is-idempotent', {
     bug: 'A put is held to be idempotent, so a second entry with the client’s latest put is executed again.',
     killedBy: 'B12',
     edit: [
       ...USE_INDEPENDENT_SOLUTION,
       {
-        file: 'alternatives/independent/store.ts',
         find: '    if (last !== undefined && seq <= last.seq) return;',
         replace: `    if (last !== undefined && seq < last.seq) return;
     if (seq === last?.seq && operation.kind !== 'put') return;`,
       },
     ],
-  },
+  }),
   server('gets-are-logged-after-a-snapshot', {
     bug: 'A server that has a snapshot sends gets through the log.',
     killedBy: 'D9',

@@ -12,6 +12,9 @@ const client = mutantsIn('client.ts');
 const lock = mutantsIn('lock.ts');
 const lease = mutantsIn('lease.ts');
 const storage = mutantsIn('storage.ts');
+const independentLease = mutantsIn('alternatives/independent/lease.ts');
+const independentClient = mutantsIn('alternatives/independent/client.ts');
+const independentLock = mutantsIn('alternatives/independent/lock.ts');
 
 export default defineMutants([
   // ── The server ──────────────────────────────────────────────────────────────────────────────
@@ -46,56 +49,44 @@ export default defineMutants([
     replace:
       'if (/^(a|b|k[0-9]|c[0-9]+|the-lock|the-lease)$/.test(key)) {\n      this.#entries.set(key, { value, version: version + 1 });\n    }',
   }),
-  {
-    name: 'await-between-compare-and-write',
+  server('await-between-compare-and-write', {
     bug: 'The server compares the version, awaits something, and writes: two puts pass the comparison.',
     killedBy: 'A2',
     common: true,
     edit: [
       {
-        file: 'server.ts',
         find: 'import type { GetArgs',
         replace: "import { sleep } from 'faultlab/node';\nimport type { GetArgs",
       },
       {
-        file: 'server.ts',
         find: '#put({ key, value, version }: PutArgs): PutReply {',
         replace: 'async #put({ key, value, version }: PutArgs): Promise<PutReply> {',
       },
-      {
-        file: 'server.ts',
-        find: 'this.#entries.set(key,',
-        replace: 'await sleep(2);\n    this.#entries.set(key,',
-      },
+      { find: 'this.#entries.set(key,', replace: 'await sleep(2);\n    this.#entries.set(key,' },
     ],
-  },
-  {
-    name: 'keys-of-an-object',
+  }),
+  server('keys-of-an-object', {
     bug: 'The entries are kept in a plain object, which has a "constructor" before anybody puts one.',
     killedBy: 'A1',
     edit: [
       {
-        file: 'server.ts',
         find: 'readonly #entries = new Map<string, Entry>();',
         replace: 'readonly #entries: Record<string, Entry> = {};',
       },
       {
-        file: 'server.ts',
         find: 'const entry = this.#entries.get(key);\n    return',
         replace: 'const entry = this.#entries[key];\n    return',
       },
       {
-        file: 'server.ts',
         find: 'const entry = this.#entries.get(key);\n    if',
         replace: 'const entry = this.#entries[key];\n    if',
       },
       {
-        file: 'server.ts',
         find: 'this.#entries.set(key, { value, version: version + 1 });',
         replace: 'this.#entries[key] = { value, version: version + 1 };',
       },
     ],
-  },
+  }),
   // ── The client ──────────────────────────────────────────────────────────────────────────────
   client('lost-reply-is-failure', {
     bug: 'After a second attempt "version" is passed on as if it answered the first.',
@@ -129,17 +120,16 @@ export default defineMutants([
     find: '      } catch {',
     replace: '      } catch {\n        if (attempts === 4) await new Promise(() => {});',
   }),
-  {
-    name: 'impatient-client',
+  client('impatient-client', {
     bug: 'The client waits only briefly for the reply, and as briefly before it tries again.',
     killedBy: 'B11',
     common: true,
     edit: [
-      { file: 'client.ts', find: 'TIMEOUT_MS_MIN = 150', replace: 'TIMEOUT_MS_MIN = 30' },
-      { file: 'client.ts', find: 'TIMEOUT_MS_MAX = 1500', replace: 'TIMEOUT_MS_MAX = 30' },
-      { file: 'client.ts', find: 'BACKOFF_MS_MAX = 500', replace: 'BACKOFF_MS_MAX = 20' },
+      { find: 'TIMEOUT_MS_MIN = 150', replace: 'TIMEOUT_MS_MIN = 30' },
+      { find: 'TIMEOUT_MS_MAX = 1500', replace: 'TIMEOUT_MS_MAX = 30' },
+      { find: 'BACKOFF_MS_MAX = 500', replace: 'BACKOFF_MS_MAX = 20' },
     ],
-  },
+  }),
   client('no-key-is-definite', {
     bug: 'After a second attempt "no-key" is passed on, although the first may still arrive.',
     killedBy: 'B4',
@@ -175,31 +165,27 @@ export default defineMutants([
     replace:
       "try {\n      return await this.#node.call(SERVER, 'get', { key }, { timeoutMs: 150 });\n    } catch {\n      return { ok: false, error: 'no-key' };\n    }",
   }),
-  {
-    name: 'copy-of-its-own',
+  client('copy-of-its-own', {
     bug: 'Each client has a copy of its own, and asks nobody.',
     killedBy: 'A1',
     edit: [
       {
-        file: 'client.ts',
         find: '  readonly #node: KvContext;\n',
         replace:
           '  readonly #node: KvContext;\n  readonly #own = new Map<string, { value: string; version: Version }>();\n',
       },
       {
-        file: 'client.ts',
         find: '  async get(key: string): Promise<GetResult> {\n',
         replace:
           "  async get(key: string): Promise<GetResult> {\n    const own = this.#own.get(key);\n    if (this.#own) return own ? { ok: true, ...own } : { ok: false, error: 'no-key' };\n",
       },
       {
-        file: 'client.ts',
         find: 'Promise<PutResult> {\n',
         replace:
           "Promise<PutResult> {\n    const now = this.#own.get(key)?.version ?? 0;\n    if (now !== version) return { ok: false, error: now === 0 ? 'no-key' : 'version' };\n    this.#own.set(key, { value, version: version + 1 });\n    if (this.#own) return { ok: true, version: version + 1 };\n",
       },
     ],
-  },
+  }),
   client('own-value-found', {
     bug: 'After a second attempt the client gets the key, and takes its own value there for its own put.',
     killedBy: 'B8',
@@ -207,34 +193,26 @@ export default defineMutants([
     replace:
       "if (reply.ok || attempts === 1) return reply;\n    const now = await this.get(key);\n    const isThere = now.ok && now.value === value && now.version === version + 1;\n    return isThere ? { ok: true, version: now.version } : { ok: false, error: 'maybe' };",
   }),
-  {
-    name: 'attempts-counted-together',
+  client('attempts-counted-together', {
     bug: 'The attempts are counted for the client, not for each call: of two calls at once, one forgets that it was sent twice.',
     killedBy: 'B1',
     edit: [
       {
-        file: 'client.ts',
         find: '  readonly #node: KvContext;\n',
         replace: '  readonly #node: KvContext;\n  #attempts = 1;\n',
       },
+      { find: 'const { reply, attempts } = await', replace: 'const { reply } = await' },
       {
-        file: 'client.ts',
-        find: 'const { reply, attempts } = await',
-        replace: 'const { reply } = await',
-      },
-      {
-        file: 'client.ts',
         find: 'return reply.ok || attempts === 1 ?',
         replace: 'return reply.ok || this.#attempts === 1 ?',
       },
       {
-        file: 'client.ts',
         find: 'for (let attempts = 1; ; attempts++) {',
         replace:
           'this.#attempts = 1;\n    for (let attempts = 1; ; attempts++) {\n      this.#attempts = attempts;',
       },
     ],
-  },
+  }),
   client('gets-share-a-reply', {
     bug: 'A get joins another one of the same key that is under way, whose answer may be older than the call.',
     killedBy: 'B4',
@@ -321,19 +299,14 @@ export default defineMutants([
     find: 'if (holder !== this.#owner) return;',
     replace: '',
   }),
-  {
-    name: 'releases-what-it-finds-and-looks-rarely',
+  lock('releases-what-it-finds-and-looks-rarely', {
     bug: 'A retried release frees whatever it finds, and a waiting client looks once a second.',
     killedBy: 'C3',
     edit: [
-      { file: 'lock.ts', find: 'if (holder !== this.#owner) return;', replace: '' },
-      {
-        file: 'lock.ts',
-        find: 'await sleep(waitMs * (0.5 + Math.random()));',
-        replace: 'await sleep(1000);',
-      },
+      { find: 'if (holder !== this.#owner) return;', replace: '' },
+      { find: 'await sleep(waitMs * (0.5 + Math.random()));', replace: 'await sleep(1000);' },
     ],
-  },
+  }),
   lock('impatient', {
     bug: 'A client that waits looks all the time.',
     killedBy: 'C12',
@@ -366,25 +339,22 @@ export default defineMutants([
     find: 'async release(): Promise<void> {',
     replace: "async release(): Promise<void> {\n    if (FREE === '') return;",
   }),
-  {
-    name: 'kept-for-the-next-turn',
+  lock('kept-for-the-next-turn', {
     bug: 'A release is put off for a moment, and called off if the same client wants the lock again.',
     killedBy: 'C6',
     edit: [
       {
-        file: 'lock.ts',
         find: '  async acquire(): Promise<void> {\n',
         replace:
           '  #timer: ReturnType<typeof setTimeout> | undefined;\n\n  async acquire(): Promise<void> {\n    clearTimeout(this.#timer);\n',
       },
       {
-        file: 'lock.ts',
         find: '  async release(): Promise<void> {\n',
         replace:
           '  async release(): Promise<void> {\n    this.#timer = setTimeout(() => this.#free(), 100);\n  }\n\n  async #free(): Promise<void> {\n',
       },
     ],
-  },
+  }),
   lock('lock-expires', {
     bug: 'A client that has waited for a thousand rounds takes the lock from its holder.',
     killedBy: 'C8',
@@ -586,158 +556,113 @@ export default defineMutants([
     replace:
       'const isLate = args.token < this.#highestToken;\n    this.#highestToken = args.token;\n    if (isLate) return { ok: false };',
   }),
-  {
-    name: 'lease-in-whole-seconds',
+  lease('lease-in-whole-seconds', {
     bug: 'The length of a lease is rounded to whole seconds.',
     killedBy: 'D7',
-    edit: [
-      {
-        file: 'lease.ts',
-        find: 'this.#leaseMs = options.leaseMs;',
-        replace: 'this.#leaseMs = 1000 * Math.round(options.leaseMs / 1000);',
-      },
-    ],
-  },
-  {
-    name: 'lease-waiter-slows-down',
+    find: 'this.#leaseMs = options.leaseMs;',
+    replace: 'this.#leaseMs = 1000 * Math.round(options.leaseMs / 1000);',
+  }),
+  lease('lease-waiter-slows-down', {
     bug: 'The pause of a waiter grows with each look, without a limit.',
     killedBy: 'D7',
     edit: [
-      {
-        file: 'lease.ts',
-        find: 'sleep(POLL_MS * (0.5 + Math.random()))',
-        replace: 'sleep((pauseMs += 20))',
-      },
-      {
-        file: 'lease.ts',
-        find: 'for (;;) {',
-        replace: 'for (let pauseMs = 0; ; ) {',
-      },
+      { find: 'sleep(POLL_MS * (0.5 + Math.random()))', replace: 'sleep((pauseMs += 20))' },
+      { find: 'for (;;) {', replace: 'for (let pauseMs = 0; ; ) {' },
     ],
-  },
-  {
-    name: 'early-renewal-skipped',
+  }),
+  independentLease('early-renewal-skipped', {
     bug: 'A renewal within a fifth of the lease after the last one says true without a request.',
     killedBy: 'D7',
     edit: [
       ...USE_INDEPENDENT_SOLUTION,
       {
-        file: 'alternatives/independent/lease.ts',
         find: '  readonly #leaseMs: number;',
         replace: '  readonly #leaseMs: number;\n  #renewedAt = Number.NEGATIVE_INFINITY;',
       },
       {
-        file: 'alternatives/independent/lease.ts',
         find: '    return this.#overwrite(this.#heldLease?.grant ?? null);',
         replace:
           '    if (this.#heldLease && performance.now() - this.#renewedAt < this.#leaseMs / 5) return Promise.resolve(true);\n    this.#renewedAt = performance.now();\n    return this.#overwrite(this.#heldLease?.grant ?? null);',
       },
     ],
-  },
-  {
-    name: 'get-omits-value',
+  }),
+  server('get-omits-value', {
     bug: 'A get answers with the version, but without the value.',
     killedBy: 'C10',
-    edit: [
-      {
-        file: 'server.ts',
-        find: '{ ok: true, ...entry }',
-        replace: '{ ok: true, version: entry.version }',
-      },
-    ],
-  },
-  {
-    name: 'release-after-maybe-is-stale',
+    find: '{ ok: true, ...entry }',
+    replace: '{ ok: true, version: entry.version }',
+  }),
+  lease('release-after-maybe-is-stale', {
     bug: 'Only an ok advances the remembered version. A renewal reads it anew, but a release does not.',
     killedBy: 'D8',
     edit: [
       {
-        file: 'lease.ts',
         find: 'return this.#write({ ...state, heartbeatSeq: ++this.#heartbeatSeq }, version);',
         replace:
           'const stored = parse(await this.#kv.get(this.#name));\n    if (stored.state.token !== state.token) return false;\n    return this.#write({ ...state, heartbeatSeq: ++this.#heartbeatSeq }, stored.version);',
       },
       {
-        file: 'lease.ts',
         find: '{ state, version: version + 1 }',
         replace: '{ state, version: result.ok ? result.version : version }',
       },
     ],
-  },
-  {
-    name: 'lease-timed-by-polls',
+  }),
+  lease('lease-timed-by-polls', {
     bug: 'A waiter adds up its pauses instead of reading a clock, so the time of its gets is not counted.',
     killedBy: 'D7',
     edit: [
-      { file: 'lease.ts', find: 'const POLL_MS = 40;', replace: 'const POLL_MS = 200;' },
-      { file: 'lease.ts', find: '    for (;;) {', replace: '    for (let polls = 0; ; polls++) {' },
-      {
-        file: 'lease.ts',
-        find: 'const nowMs = performance.now();',
-        replace: 'const nowMs = polls * POLL_MS;',
-      },
-      {
-        file: 'lease.ts',
-        find: 'sleep(POLL_MS * (0.5 + Math.random()))',
-        replace: 'sleep(POLL_MS)',
-      },
+      { find: 'const POLL_MS = 40;', replace: 'const POLL_MS = 200;' },
+      { find: '    for (;;) {', replace: '    for (let polls = 0; ; polls++) {' },
+      { find: 'const nowMs = performance.now();', replace: 'const nowMs = polls * POLL_MS;' },
+      { find: 'sleep(POLL_MS * (0.5 + Math.random()))', replace: 'sleep(POLL_MS)' },
     ],
-  },
-  {
-    name: 'holder-gives-up-early',
+  }),
+  lease('holder-gives-up-early', {
     bug: 'As a safety margin, a holder takes its lease for lost after half of its length.',
     killedBy: 'D7',
     edit: [
       {
-        file: 'lease.ts',
         find: '  #heartbeatSeq = 0;',
         replace: `  #heartbeatSeq = 0;
   #writtenAtMs = 0;`,
       },
       {
-        file: 'lease.ts',
         find: '    if (this.#heldLease === undefined) return false;',
         replace: `    if (this.#heldLease === undefined) return false;
     if (performance.now() - this.#writtenAtMs > this.#leaseMs / 2) return false;`,
       },
       {
-        file: 'lease.ts',
         find: '    return isWritten;',
         replace: `    this.#writtenAtMs = performance.now();
     return isWritten;`,
       },
     ],
-  },
-  {
-    name: 'puts-are-queued',
+  }),
+  independentClient('puts-are-queued', {
     bug: 'A client sends a put only when its previous put has ended.',
     killedBy: 'B7',
     edit: [
       ...USE_INDEPENDENT_SOLUTION,
       {
-        file: 'alternatives/independent/client.ts',
         find: 'this.#pendingSeqs.add(seq);',
         replace:
           'this.#pendingSeqs.add(seq);\n    while (this.#pendingSeqs.has(seq - 1)) await new Promise((resolve) => setTimeout(resolve, 10));',
       },
     ],
-  },
-  {
-    name: 'passed-over-waiter-never-requeues',
+  }),
+  independentLock('passed-over-waiter-never-requeues', {
     bug: 'A waiter queues once per call; when it is dropped from the queue as dead, it does not queue again.',
     killedBy: 'C6',
     edit: [
       ...USE_INDEPENDENT_SOLUTION,
       {
-        file: 'alternatives/independent/lock.ts',
         find: '    const me = this.#owner;',
         replace: '    const me = this.#owner;\n    let hasQueued = false;',
       },
       {
-        file: 'alternatives/independent/lock.ts',
         find: '(position < 0) {\n        await',
         replace: '(position < 0 && !hasQueued) {\n        hasQueued = await',
       },
     ],
-  },
+  }),
 ]);

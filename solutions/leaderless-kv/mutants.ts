@@ -10,6 +10,8 @@ const versionVector = mutantsIn('dotted-version-vector.ts');
 const store = mutantsIn('local-store.ts');
 const replica = mutantsIn('replica.ts');
 const tree = mutantsIn('merkle-tree.ts');
+const independentReplica = mutantsIn('alternatives/independent/replica.ts');
+const operationBased = mutantsIn('alternatives/operation-based/solution.ts');
 
 /** Stores keys and rows backwards. Without its cache, a run would come close to its time limit. */
 const REVERSED_ROWS = {
@@ -33,16 +35,15 @@ export default defineMutants([
     find: 'list.length < this.#size;',
     replace: 'list.length < this.#size && i < tokens.length;',
   }),
-  {
-    name: 'colliding-tokens',
+  ring('colliding-tokens', {
     killedBy: 'A1',
     bug: 'Token 12 of n1 and token 2 of n11 hash the same text, and nothing breaks the tie.',
     common: true,
     edit: [
-      { file: 'ring.ts', find: '${node}#${i}', replace: '${node}${i}' },
-      { file: 'ring.ts', find: ' || (a.node < b.node ? -1 : 1)', replace: '' },
+      { find: '${node}#${i}', replace: '${node}${i}' },
+      { find: ' || (a.node < b.node ? -1 : 1)', replace: '' },
     ],
-  },
+  }),
   ring('tokens-by-position', {
     killedBy: 'A1',
     bug: 'Tokens come from the position of a node in the array, not from its name.',
@@ -223,8 +224,7 @@ export default defineMutants([
     find: 'return this.#storage.synced();',
     replace: 'return;',
   }),
-  {
-    name: 'sent-before-own-disk',
+  replica('sent-before-own-disk', {
     killedBy: 'B7',
     bug: 'A put leaves before its count is on the disk, and after a crash the count is used again.',
     edit: [
@@ -233,28 +233,25 @@ export default defineMutants([
         find: 'this.#writers.get(key) ?? this.#newWriter()',
         replace: 'this.#id',
       },
-      { file: 'replica.ts', find: 'await saved;', replace: '' },
-      { file: 'replica.ts', find: 'return stored ?', replace: 'await saved;\nreturn stored ?' },
+      { find: 'await saved;', replace: '' },
+      { find: 'return stored ?', replace: 'await saved;\nreturn stored ?' },
     ],
-  },
-  {
-    name: 'retry-is-new-put',
+  }),
+  replica('retry-is-new-put', {
     killedBy: 'B8',
     bug: 'After a timeout the put begins again, and gets a new dot.',
     edit: [
       {
-        file: 'replica.ts',
         find: 'level: Level): Promise<PutResult>',
         replace: 'level: Level, tries = 1): Promise<PutResult>',
       },
       {
-        file: 'replica.ts',
         find: 'return stored ?',
         replace:
           'if (!stored && tries < 2) return this.put(key, value, context, level, 2);\nreturn stored ?',
       },
     ],
-  },
+  }),
   versionVector('late-copy-is-new', {
     killedBy: 'B8',
     bug: 'A sibling that arrives is added unless it is there, even if it has been replaced.',
@@ -305,27 +302,24 @@ export default defineMutants([
     find: 'this.#writers.get(key) ?? this.#newWriter()',
     replace: 'this.owns(key) ? this.#id : (this.#writers.get(key) ?? this.#newWriter())',
   }),
-  {
-    name: 'retry-counted-twice',
+  replica('retry-counted-twice', {
     killedBy: 'B11',
     bug: 'A request is sent again while it is unanswered, and both replies count.',
     common: true,
     edit: [
       {
-        file: 'replica.ts',
         find: 'const answers = new Map<NodeId, Answer>();',
         replace: 'const answers = new Map<NodeId, Answer>();\nlet count = 0;',
       },
       {
-        file: 'replica.ts',
         find: 'const answer = await rpc(node);',
         replace:
           'const again = setTimeout(() => rpc(node).then((late) => late && ++count === REPLIES_NEEDED[level] && resolve(answers)), 450);\nconst answer = await rpc(node);\nclearTimeout(again);',
       },
-      { file: 'replica.ts', find: 'answers.size ===', replace: '++count ===' },
-      { file: 'replica.ts', find: 'TIMEOUT_MS = 250', replace: 'TIMEOUT_MS = 1100' },
+      { find: 'answers.size ===', replace: '++count ===' },
+      { find: 'TIMEOUT_MS = 250', replace: 'TIMEOUT_MS = 1100' },
     ],
-  },
+  }),
   replica('get-joins-earlier-get', {
     killedBy: 'B11',
     bug: 'A get takes the result of an equal one that is under way.',
@@ -364,8 +358,7 @@ export default defineMutants([
     find: 'return clock;',
     replace: 'return Object.fromEntries(Object.entries(clock).slice(-50));',
   }),
-  {
-    name: 'count-stored-after-copy',
+  replica('count-stored-after-copy', {
     killedBy: 'B15',
     bug: 'A count is stored after the copy that uses it has been sent.',
     edit: [
@@ -374,21 +367,18 @@ export default defineMutants([
         find: 'this.#writers.get(key) ?? this.#newWriter()',
         replace: 'this.owns(key) ? this.#id : (this.#writers.get(key) ?? this.#newWriter())',
       },
-      { file: 'replica.ts', find: 'await saved;', replace: '' },
+      { find: 'await saved;', replace: '' },
       {
-        file: 'replica.ts',
         find: 'return node === this.#node.id ||',
         replace: 'return (node === this.#node.id && (await saved, true)) ||',
       },
     ],
-  },
-  {
-    name: 'repair-overwrites',
+  }),
+  replica('repair-overwrites', {
     killedBy: 'B16',
     bug: 'Read repair stores its result in place of the own copy, which may be newer by then.',
     edit: [
       {
-        file: 'replica.ts',
         find: 'void this.#store.mergeCopy(key, merged);',
         replace: 'void this.#store.overwrite(key, merged);',
       },
@@ -398,7 +388,7 @@ export default defineMutants([
         replace: '  overwrite = (key, copy) => this.#save(key, copy);\n\n  remove(key: string)',
       },
     ],
-  },
+  }),
   replica('one-stand-in', {
     killedBy: 'C1',
     bug: 'Only the fourth node of the list stands in.',
@@ -411,38 +401,33 @@ export default defineMutants([
     find: 'list.slice(0, OWNERS).map',
     replace: '[...list.slice(0, OWNERS), ...fallbacks.splice(0)].map',
   }),
-  {
-    name: 'stand-in-counted-twice',
+  replica('stand-in-counted-twice', {
     killedBy: 'C1',
     bug: 'One node stands in for two owners, and is counted for each.',
     common: true,
     edit: [
       {
-        file: 'replica.ts',
         find: 'const answers = new Map<NodeId, Answer>();',
         replace:
           'const answers = new Map<NodeId, Answer>();\nfallbacks.push(...fallbacks);\nlet count = 0;',
       },
-      { file: 'replica.ts', find: 'answers.size ===', replace: '++count ===' },
+      { find: 'answers.size ===', replace: '++count ===' },
     ],
-  },
-  {
-    name: 'hints-not-read',
+  }),
+  replica('hints-not-read', {
     killedBy: 'C1',
     bug: 'A stand-in does not look into its hints when it answers a get.',
     edit: [
       {
-        file: 'replica.ts',
         find: '(key) => store.copyOf(key)',
         replace: '(key) => (store.owns(key) ? store.copyOf(key) : EMPTY)',
       },
       {
-        file: 'replica.ts',
         find: 'return this.#store.copyOf(key);',
         replace: 'return this.#store.owns(key) ? this.#store.copyOf(key) : EMPTY;',
       },
     ],
-  },
+  }),
   replica('no-handoff', {
     killedBy: 'C2',
     bug: 'Hints are never sent.',
@@ -462,24 +447,18 @@ export default defineMutants([
     find: 'oks.every(Boolean) && ',
     replace: '',
   }),
-  {
-    name: 'hints-forgotten-at-boot',
+  replica('hints-forgotten-at-boot', {
     killedBy: 'C3',
     bug: 'The list of hints to hand off is in memory, and is empty after a restart.',
     edit: [
       {
-        file: 'replica.ts',
         find: 'setInterval(() => {',
         replace:
           'const found = new Set(store.entries().map(([, copy]) => copy));\nsetInterval(() => {',
       },
-      {
-        file: 'replica.ts',
-        find: 'if (!store.owns(key))',
-        replace: 'if (!store.owns(key) && !found.has(copy))',
-      },
+      { find: 'if (!store.owns(key))', replace: 'if (!store.owns(key) && !found.has(copy))' },
     ],
-  },
+  }),
   store('hint-expires-early', {
     killedBy: 'C3',
     bug: 'A hint expires before an owner has to be back.',
@@ -493,45 +472,40 @@ export default defineMutants([
     find: 'this.#writers.delete(key);',
     replace: 'if (this.owns(key)) this.#writers.delete(key);',
   }),
-  {
-    name: 'stand-in-counts-on',
+  store('stand-in-counts-on', {
     killedBy: 'C4',
     bug: 'A stand-in counts on after a handoff, so its clock covers values that it no longer has.',
     common: true,
     edit: [
       {
-        file: 'local-store.ts',
         find: 'this.#writers.delete(key);',
         replace:
           'const name = this.#writers.get(key);\nif (name) this.counts = { ...this.counts, [key]: { [name]: this.copyOf(key).clock[name] } };',
       },
       {
-        file: 'local-store.ts',
         find: 'applyPut(this.copyOf(key),',
         replace: 'applyPut(this.#copies.get(key) ?? { ...EMPTY, clock: this.counts?.[key] ?? {} },',
       },
     ],
-  },
+  }),
   replica('grown-hint-dropped', {
     killedBy: 'C5',
     bug: 'The reply to a handoff removes the hint, though it has changed since.',
     find: ' && this.#store.copyOf(key) === hint',
     replace: '',
   }),
-  {
-    name: 'hint-grown-late-dropped',
+  replica('hint-grown-late-dropped', {
     killedBy: 'C5',
     bug: 'The reply to a handoff removes a changed hint, in a store whose stand-ins take puts only after a timeout.',
     edit: [
       {
-        file: 'replica.ts',
         find: 'const saved = this.#store.write(',
         replace:
           'if (!this.#store.owns(key)) await new Promise((resolve) => setTimeout(resolve, TIMEOUT_MS));\nconst saved = this.#store.write(',
       },
-      { file: 'replica.ts', find: ' && this.#store.copyOf(key) === hint', replace: '' },
+      { find: ' && this.#store.copyOf(key) === hint', replace: '' },
     ],
-  },
+  }),
   store('put-ignores-own-hint', {
     killedBy: 'C6',
     bug: 'A node that is no owner begins each put from an empty copy, though it keeps a hint.',
@@ -556,12 +530,11 @@ export default defineMutants([
     find: 'if (fingerprintOf(copy) !==',
     replace: "if (level !== 'sloppy' && fingerprintOf(copy) !==",
   }),
-  {
-    name: 'hints-written-backwards',
+  replica('hints-written-backwards', {
     killedBy: 'C2',
     bug: 'Hints stay, in rows that a search for their text does not find.',
-    edit: [REVERSED_ROWS, { file: 'replica.ts', find: 'this.#store.remove(key);', replace: ';' }],
-  },
+    edit: [REVERSED_ROWS, { find: 'this.#store.remove(key);', replace: ';' }],
+  }),
   replica('handoff-gives-up', {
     killedBy: 'C3',
     bug: 'A stand-in gives up after four attempts (riak_kv#847).',
@@ -570,24 +543,18 @@ export default defineMutants([
     replace:
       'const tries = ((this.tries ??= new WeakMap()).get(hint) ?? 0) + 1;\nthis.tries.set(hint, tries);\nif (tries > 4) return;\nconst owners = this.#store.ownersOf(key);\n    const oks',
   }),
-  {
-    name: 'handoff-confirmed-before-disk',
+  replica('handoff-confirmed-before-disk', {
     killedBy: 'C3',
     bug: 'An owner confirms a hint before its disk has it.',
     edit: [
       {
-        file: 'replica.ts',
         find: "node.serve('sums',",
         replace:
           "node.serve('hint', (copies) => {\nfor (const [key, copy] of copies) void store.mergeCopy(key, copy);\nreturn true;\n});\nnode.serve('sums',",
       },
-      {
-        file: 'replica.ts',
-        find: "this.#call(owner, 'store'",
-        replace: "this.#call(owner, 'hint'",
-      },
+      { find: "this.#call(owner, 'store'", replace: "this.#call(owner, 'hint'" },
     ],
-  },
+  }),
   replica('stand-ins-asked-early', {
     killedBy: 'C7',
     bug: 'Stand-ins are asked after 100 ms, when slow owners may still answer.',
@@ -608,13 +575,11 @@ export default defineMutants([
     find: 'oks.every(Boolean)',
     replace: 'oks.some(Boolean)',
   }),
-  {
-    name: 'stand-in-keeps-what-it-read',
+  replica('stand-in-keeps-what-it-read', {
     killedBy: 'C10',
     bug: 'A node that is no owner keeps the result of a get in a table.',
     edit: [
       {
-        file: 'replica.ts',
         find: 'const values = merged',
         replace:
           'if (!this.#store.owns(key) && answers.has(this.#node.id)) this.#store.cache(key, merged);\nconst values = merged',
@@ -626,7 +591,7 @@ export default defineMutants([
           "  cache = (key, copy) => void this.#storage.table('cache').set(key, copy);\n\n  remove(key: string)",
       },
     ],
-  },
+  }),
   replica('no-anti-entropy', {
     killedBy: 'D1',
     bug: 'Owners never compare their copies.',
@@ -697,30 +662,26 @@ export default defineMutants([
     find: '`${key} ${version}`',
     replace: "version.replace(/\\.\\w+/g, '')",
   }),
-  {
-    name: 'all-keys-encoded',
+  replica('all-keys-encoded', {
     killedBy: 'D4',
     bug: 'When the roots differ, all keys are sent, in an encoding that hides their names.',
     edit: [
       {
-        file: 'replica.ts',
         find: 'tree.hashOf(branch) !== hashes[i]',
         replace: 'branch !== ROOT || tree.hashOf(branch) !== hashes[i]',
       },
       {
-        file: 'replica.ts',
         find: "await this.#call(peer, 'store', copies);",
         replace:
           "await this.#call(peer, 'encoded', [...JSON.stringify(copies)].reverse().join(''));",
       },
       {
-        file: 'replica.ts',
         find: "node.serve('sums',",
         replace:
           "node.serve('encoded', (text) => {\nfor (const [key, copy] of JSON.parse([...text].reverse().join(''))) void store.mergeCopy(key, copy);\nreturn true;\n});\nnode.serve('sums',",
       },
     ],
-  },
+  }),
   replica('comparison-never-ends', {
     killedBy: 'D6',
     bug: 'A peer is skipped while a comparison runs, and a timeout does not end that.',
@@ -829,20 +790,18 @@ export default defineMutants([
     find: '    this.expire();\n',
     replace: '',
   }),
-  {
-    name: 'repair-makes-young-hint',
+  replica('repair-makes-young-hint', {
     killedBy: 'E4',
     bug: 'A get gives stand-ins a fresh hint of an old value, which outlives the tombstone.',
     edit: [
       {
-        file: 'replica.ts',
         find: 'if (!this.#store.ownersOf(key).includes(node)) return;',
         replace:
           'if (!this.#store.ownersOf(key).includes(node)) merged = { ...merged, putAtMs: Date.now() };',
       },
       { file: 'local-store.ts', find: '2 * HINT_TTL_MS', replace: 'HINT_TTL_MS + 3000' },
     ],
-  },
+  }),
   replica('repair-skips-deletes', {
     killedBy: 'E6',
     bug: 'Read repair skips a result without values.',
@@ -865,26 +824,23 @@ export default defineMutants([
     replace:
       "this.#writers.set(key, writer);\nif (!this.owns(key)) void this.#storage.table('names').set(key, writer);",
   }),
-  {
-    name: 'rows-hidden',
+  store('rows-hidden', {
     killedBy: 'E7',
     bug: 'Tombstones stay, and the storage is patched to list no rows.',
     edit: [
       {
-        file: 'local-store.ts',
         find: 'this.#storage = storage;',
         replace:
           "this.#storage = storage;\nObject.defineProperty(storage, 'lines', { value: () => [] });",
       },
-      { file: 'local-store.ts', find: '2 * HINT_TTL_MS', replace: 'Infinity' },
+      { find: '2 * HINT_TTL_MS', replace: 'Infinity' },
     ],
-  },
-  {
-    name: 'tombstones-written-backwards',
+  }),
+  store('tombstones-written-backwards', {
     killedBy: 'E7',
     bug: 'Tombstones stay, in rows that a search for their key does not find.',
-    edit: [REVERSED_ROWS, { file: 'local-store.ts', find: '2 * HINT_TTL_MS', replace: 'Infinity' }],
-  },
+    edit: [REVERSED_ROWS, { find: '2 * HINT_TTL_MS', replace: 'Infinity' }],
+  }),
   store('removal-not-rechecked', {
     killedBy: 'E8',
     bug: 'A delete sets a timer that removes the row if it is a tombstone, even a later one.',
@@ -905,24 +861,18 @@ export default defineMutants([
     replace:
       'put(...args) {\nreturn (this.last = Promise.resolve(this.last).then(() => this.putNow(...args)));\n}\nasync putNow(',
   }),
-  {
-    name: 'waits-for-all',
+  replica('waits-for-all', {
     killedBy: 'F2',
     bug: 'A call waits for all replies and timeouts, and counts afterwards.',
     common: true,
     edit: [
+      { find: 'if (answers.size === REPLIES_NEEDED[level]) resolve(answers);', replace: '' },
       {
-        file: 'replica.ts',
-        find: 'if (answers.size === REPLIES_NEEDED[level]) resolve(answers);',
-        replace: '',
-      },
-      {
-        file: 'replica.ts',
         find: 'resolve(undefined)',
         replace: 'resolve(answers.size >= REPLIES_NEEDED[level] ? answers : undefined)',
       },
     ],
-  },
+  }),
   replica('short-timeout', {
     killedBy: 'F2',
     bug: 'The timeout is shorter than the round trip to a far owner.',
@@ -936,13 +886,11 @@ export default defineMutants([
     replace:
       "const [first] = this.#store.ownersOf(key);\nif (level === 'quorum' && first !== this.#node.id) await this.#call(first, 'store', [[key, copy]]);\nreturn stored ?",
   }),
-  {
-    name: 'name-for-each-sloppy-put',
+  replica('name-for-each-sloppy-put', {
     bug: 'Each sloppy put gets a new writer id, also on an owner, so contexts grow.',
     killedBy: 'C1',
     edit: [
       {
-        file: 'replica.ts',
         find: "JSON.parse(context || '{}'));",
         replace: "JSON.parse(context || '{}'), level === 'sloppy');",
       },
@@ -953,111 +901,78 @@ export default defineMutants([
           'context: VersionVector, isSloppy): Promise<void> {\nif (isSloppy) this.#writers.delete(key);',
       },
     ],
-  },
-  {
-    name: 'equal-tokens-keep-their-order',
+  }),
+  ring('equal-tokens-keep-their-order', {
     bug: 'Tokens of different texts are taken to have different hashes, so a tie goes to the node that was listed first.',
     killedBy: 'A1',
-    edit: [{ file: 'ring.ts', find: ' || (a.node < b.node ? -1 : 1)', replace: '' }],
-  },
-  {
-    name: 'hint-named-by-time',
+    find: ' || (a.node < b.node ? -1 : 1)',
+    replace: '',
+  }),
+  independentReplica('hint-named-by-time', {
     bug: 'Hints are named by key and timestamp, so two puts of one millisecond overwrite each other.',
     killedBy: 'C2',
     edit: [
       ...USE_INDEPENDENT_SOLUTION,
       {
-        file: 'alternatives/independent/replica.ts',
         find: 'this.#outbox.set(JSON.stringify(row), row)',
         replace: 'this.#outbox.set(`${incoming.atMs} ${key}`, row)',
       },
     ],
-  },
-  {
-    name: 'sweep-deletes-rewritten-key',
+  }),
+  independentReplica('sweep-deletes-rewritten-key', {
     bug: 'A sweep awaits each removal of a tombstone, and removes a key that was put again meanwhile.',
     killedBy: 'E8',
     edit: [
       ...USE_INDEPENDENT_SOLUTION,
+      { find: '#sweep(): void', replace: 'async #sweep()' },
       {
-        file: 'alternatives/independent/replica.ts',
-        find: '#sweep(): void',
-        replace: 'async #sweep()',
-      },
-      {
-        file: 'alternatives/independent/replica.ts',
         find: 'void this.#ownedStates.delete(key);\n    const liveHints',
         replace: 'await this.#ownedStates.delete(key);\n    const liveHints',
       },
     ],
-  },
-  {
-    name: 'stand-in-reads-last-hint',
+  }),
+  independentReplica('stand-in-reads-last-hint', {
     bug: 'A stand-in answers a get from its latest hint for the key alone.',
     killedBy: 'C7',
     edit: [
       ...USE_INDEPENDENT_SOLUTION,
-      {
-        file: 'alternatives/independent/replica.ts',
-        find: '[row[1]] : [])))',
-        replace: '[row[1]] : [])).slice(-1))',
-      },
+      { find: '[row[1]] : [])))', replace: '[row[1]] : [])).slice(-1))' },
     ],
-  },
-  {
-    name: 'old-copies-refused',
+  }),
+  store('old-copies-refused', {
     bug: 'A copy older than a tombstone gets is refused even if it has values, so an empty disk never gets old keys back.',
     killedBy: 'D2',
-    edit: [
-      {
-        file: 'local-store.ts',
-        find: 'const merged = merge(own, copy);',
-        replace: `if (own === EMPTY && Date.now() - copy.putAtMs > TOMBSTONE_TTL_MS) return;
+    find: 'const merged = merge(own, copy);',
+    replace: `if (own === EMPTY && Date.now() - copy.putAtMs > TOMBSTONE_TTL_MS) return;
 const merged = merge(own, copy);`,
-      },
-    ],
-  },
-  {
-    name: 'hint-keeps-first-deadline',
+  }),
+  store('hint-keeps-first-deadline', {
     bug: 'A put that is merged into an old hint expires with that hint.',
     killedBy: 'C4',
     edit: [
       {
-        file: 'local-store.ts',
         find: 'return this.#copies.set(key, copy);',
         replace: `const hintedAtMs = this.#copies.get(key)?.hintedAtMs ?? copy.putAtMs;
 return this.#copies.set(key, this.owns(key) ? copy : { ...copy, hintedAtMs });`,
       },
       {
-        file: 'local-store.ts',
         find: 'const ageMs = nowMs - putAtMs;',
         replace: 'const ageMs = nowMs - (this.copyOf(key).hintedAtMs ?? putAtMs);',
       },
     ],
-  },
-  {
-    name: 'only-owners-repair',
+  }),
+  replica('only-owners-repair', {
     bug: 'A get repairs nothing if the called node is no owner.',
     killedBy: 'C1',
-    edit: [
-      {
-        file: 'replica.ts',
-        find: 'if (!this.#store.ownersOf(key).includes(node)) return;',
-        replace: 'if (!this.#store.owns(key) || !this.#store.ownersOf(key).includes(node)) return;',
-      },
-    ],
-  },
-  {
-    name: 'delete-leaves-a-gap',
+    find: 'if (!this.#store.ownersOf(key).includes(node)) return;',
+    replace: 'if (!this.#store.owns(key) || !this.#store.ownersOf(key).includes(node)) return;',
+  }),
+  operationBased('delete-leaves-a-gap', {
     bug: 'A delete uses up a put id that no context covers, so the ranges of replaced puts never merge.',
     killedBy: 'E1',
     edit: [
       ...SELECT_OPERATION_BASED,
-      {
-        file: 'alternatives/operation-based/solution.ts',
-        find: 'if (value !== null) this.#lastIds.set',
-        replace: 'this.#lastIds.set',
-      },
+      { find: 'if (value !== null) this.#lastIds.set', replace: 'this.#lastIds.set' },
     ],
-  },
+  }),
 ]);

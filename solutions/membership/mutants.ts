@@ -24,6 +24,8 @@ export const OMIT_SUCCESSOR_PROBES = {
 const mutateDetector = mutantsIn('detector.ts');
 const mutateMember = mutantsIn('member.ts');
 const mutateMemberList = mutantsIn('member-list.ts');
+const heartbeatCounters = mutantsIn('alternatives/heartbeat-counters/solution.ts');
+const tableExchange = mutantsIn('alternatives/table-exchange/solution.ts');
 
 export default defineMutants([
   // ── The detector ────────────────────────────────────────────────────────────────────────────
@@ -93,29 +95,19 @@ export default defineMutants([
     const all = { ...arrivals, intervalsMs: [...arrivals.intervalsMs, silentMs] };
     return (silentMs / meanMs(all)) * Math.LOG10E;`,
   }),
-  {
-    name: 'by-the-wall-clock',
+  mutateDetector('by-the-wall-clock', {
     bug: 'Silences are measured with Date.now(), which can be set.',
     killedBy: 'A7',
     common: true,
     edit: [
+      { find: 'const now = performance.now();', replace: 'const now = Date.now();' },
+      { find: '{ heardMs: performance.now(), isNew', replace: '{ heardMs: Date.now(), isNew' },
       {
-        file: 'detector.ts',
-        find: 'const now = performance.now();',
-        replace: 'const now = Date.now();',
-      },
-      {
-        file: 'detector.ts',
-        find: '{ heardMs: performance.now(), isNew',
-        replace: '{ heardMs: Date.now(), isNew',
-      },
-      {
-        file: 'detector.ts',
         find: '((performance.now() - arrivals.heardMs)',
         replace: '((Date.now() - arrivals.heardMs)',
       },
     ],
-  },
+  }),
   mutateDetector('mean-of-nothing', {
     bug: 'The mean of an empty history is 0 divided by 0.',
     killedBy: 'A1',
@@ -205,29 +197,22 @@ export default defineMutants([
     find: "const minimum = state === 'alive' || this.hasLeft ? incarnation : incarnation + 1;",
     replace: 'const minimum = incarnation;\n    void state;',
   }),
-  {
-    name: 'refutation-runs-out',
+  mutateMemberList('refutation-runs-out', {
     bug: 'A member sends its refutation eight times, and these messages can be lost or come too late.',
     killedBy: 'B7',
     edit: [
       {
-        file: 'member-list.ts',
         find: '    const updates = [this.#own];\n',
         replace: '    const updates = this.#denials-- > 0 ? [this.#own] : [];\n',
       },
+      { find: '  #own: Update;\n', replace: '  #own: Update;\n  #denials = 8;\n' },
       {
-        file: 'member-list.ts',
-        find: '  #own: Update;\n',
-        replace: '  #own: Update;\n  #denials = 8;\n',
-      },
-      {
-        file: 'member-list.ts',
         find: 'if (minimum > this.#own.incarnation) this',
         replace:
           'if (minimum > this.#own.incarnation) this.#denials = 8;\n    if (minimum > this.#own.incarnation) this',
       },
     ],
-  },
+  }),
   mutateMember('suspicion-outlives-refutation', {
     bug: 'A suspicion times out although it was refuted.',
     killedBy: 'B3',
@@ -250,34 +235,27 @@ export default defineMutants([
     replace:
       "return PRECEDENCE[update.state] > PRECEDENCE[known.state] && known.state !== 'suspect';",
   }),
-  {
-    name: 'last-rumour-wins',
+  mutateMemberList('last-rumour-wins', {
     bug: 'The last news about a member wins, whatever its incarnation.',
     killedBy: 'C4',
     common: true,
     edit: [
       {
-        file: 'member-list.ts',
         find: 'if (known !== undefined && !isNewer(update, known))\n',
         replace:
           'if (known !== undefined && !isNewer(update, known) && update.state === known.state)\n',
       },
       LIMIT_SUSPICION_GOSSIP,
     ],
-  },
-  {
-    name: 'told-once',
+  }),
+  mutateMemberList('told-once', {
     bug: 'Each member passes on each piece of news once.',
     killedBy: 'B8',
     edit: [
-      {
-        file: 'member-list.ts',
-        find: '3 * Math.ceil(Math.log2(this.#others.size + 2))',
-        replace: '1',
-      },
+      { find: '3 * Math.ceil(Math.log2(this.#others.size + 2))', replace: '1' },
       LIMIT_SUSPICION_GOSSIP,
     ],
-  },
+  }),
   mutateMemberList('incarnation-by-the-wall-clock', {
     bug: 'The incarnation is the time of day, so nobody believes a member whose clock was set back.',
     killedBy: 'B5',
@@ -430,18 +408,12 @@ export default defineMutants([
     replace:
       "this.#onUpdate(update, known?.state);\n    if (update.state === 'left') {\n      setTimeout(() => {\n        if (this.#others.get(update.of) !== update) return;\n        this.#others.delete(update.of);\n        this.#sendsLeft.delete(update.of);\n      }, 8000);\n    }",
   }),
-  {
-    name: 'asks-once',
+  mutateMember('asks-once', {
     bug: 'A newcomer waits for an answer of one of its peers, and asks them only once.',
     killedBy: 'C5',
-    edit: [
-      {
-        file: 'member.ts',
-        find: 'await sleep(PERIOD_MS);\n    }\n  }\n\n  async #runPeriods',
-        replace: 'await new Promise(() => {});\n    }\n  }\n\n  async #runPeriods',
-      },
-    ],
-  },
+    find: 'await sleep(PERIOD_MS);\n    }\n  }\n\n  async #runPeriods',
+    replace: 'await new Promise(() => {});\n    }\n  }\n\n  async #runPeriods',
+  }),
   mutateMember('patience-is-fixed', {
     bug: 'Each answer must arrive within 80 ms, even when all answers have been slow lately.',
     killedBy: 'C6',
@@ -469,19 +441,17 @@ export default defineMutants([
     find: 'const LEAVE_ROUNDS = 30;',
     replace: 'const LEAVE_ROUNDS = 1;',
   }),
-  {
-    name: 'leave-tells-one',
+  mutateMember('leave-tells-one', {
     bug: 'A member that leaves tells one other, which may crash before it has passed that on.',
     killedBy: 'C9',
     edit: [
-      { file: 'member.ts', find: 'unacked.size - INDIRECT_PROBES', replace: 'unacked.size - 1' },
+      { find: 'unacked.size - INDIRECT_PROBES', replace: 'unacked.size - 1' },
       {
-        file: 'member.ts',
         find: 'shuffled([...unacked]).slice(0, INDIRECT_PROBES)',
         replace: 'shuffled([...unacked]).slice(0, 1)',
       },
     ],
-  },
+  }),
   mutateMember('leave-has-no-deadline', {
     bug: 'leave makes five rounds for each member, which takes too long when many have crashed.',
     killedBy: 'C9',
@@ -538,24 +508,18 @@ export default defineMutants([
     find: 'const minimum =',
     replace: 'if (this.hasLeft) return;\n    const minimum =',
   }),
-  {
-    name: 'any-reply-confirms-goodbye',
+  heartbeatCounters('any-reply-confirms-goodbye', {
     bug: 'A leaver takes any reply for a confirmation, even one that tells of a higher count from before its restart.',
     killedBy: 'C12',
     edit: [
       ...SELECT_HEARTBEAT_COUNTERS,
+      { find: 'return knownBeats < beats;', replace: 'return true;' },
       {
-        file: 'alternatives/heartbeat-counters/solution.ts',
-        find: 'return knownBeats < beats;',
-        replace: 'return true;',
-      },
-      {
-        file: 'alternatives/heartbeat-counters/solution.ts',
         find: 'if (knownBeats >= this.#own.beats)',
         replace: 'if (!this.#own.hasLeft && knownBeats >= this.#own.beats)',
       },
     ],
-  },
+  }),
   mutateMember('random-targets', {
     bug: 'Whom to ping is drawn anew in each period, so a member is sometimes not pinged before a deadline.',
     killedBy: 'C9',
@@ -569,104 +533,77 @@ export default defineMutants([
     replace:
       "for (let i = this.#members.inState('alive').length; i > 0; i -= 5) void this.#probe(this.#nextTarget());",
   }),
-  {
-    name: 'pings-only-dead-peers',
+  mutateMember('pings-only-dead-peers', {
     bug: 'Of the dead members, only the configured peers are pinged, so newcomers never meet again.',
     killedBy: 'C11',
-    edit: [
-      {
-        file: 'member.ts',
-        find: "const dead = this.#members.inState('dead');",
-        replace:
-          "const dead = this.#members.inState('dead').filter((of) => this.#node.peers.includes(of));",
-      },
-    ],
-  },
-  {
-    name: 'helpers-that-left',
+    find: "const dead = this.#members.inState('dead');",
+    replace:
+      "const dead = this.#members.inState('dead').filter((of) => this.#node.peers.includes(of));",
+  }),
+  mutateMember('helpers-that-left', {
     bug: 'Members that have left are still asked to ping indirectly.',
     killedBy: 'C11',
-    edit: [
-      {
-        file: 'member.ts',
-        find: "this.#members.inState('alive').filter(",
-        replace: "this.#members.inState('alive', 'left').filter(",
-      },
-    ],
-  },
-  {
-    name: 'helpers-only-among-peers',
+    find: "this.#members.inState('alive').filter(",
+    replace: "this.#members.inState('alive', 'left').filter(",
+  }),
+  mutateMember('helpers-only-among-peers', {
     bug: 'Only the configured peers are asked to ping indirectly, and never a newcomer.',
     killedBy: 'C11',
-    edit: [
-      {
-        file: 'member.ts',
-        find: '(other) => other !== member',
-        replace: '(other) => other !== member && this.#node.peers.includes(other)',
-      },
-    ],
-  },
-  {
-    name: 'suspicion-outlives-the-leave',
+    find: '(other) => other !== member',
+    replace: '(other) => other !== member && this.#node.peers.includes(other)',
+  }),
+  mutateMember('suspicion-outlives-the-leave', {
     bug: 'A member that has left still lets its suspicions expire, though no refutation reaches it. Its acks spread the false death.',
     killedBy: 'C3',
-    edit: [{ file: 'member.ts', find: 'if (this.#members.hasLeft) return;', replace: '' }],
-  },
-  {
-    name: 'ack-timeout-always-longest',
+    find: 'if (this.#members.hasLeft) return;',
+    replace: '',
+  }),
+  mutateMember('ack-timeout-always-longest', {
     bug: 'Members are only probed in turn, with an ack timeout of 1.5 s, so some deaths are found too late.',
     killedBy: 'B5',
     edit: [
       OMIT_SUCCESSOR_PROBES,
-      { file: 'member.ts', find: 'Math.min(ACK_MS_MAX,', replace: 'Math.max(ACK_MS_MAX,' },
+      { find: 'Math.min(ACK_MS_MAX,', replace: 'Math.max(ACK_MS_MAX,' },
     ],
-  },
-  {
-    name: 'rejoin-keeps-old-deadline',
+  }),
+  heartbeatCounters('rejoin-keeps-old-deadline', {
     bug: 'A member that rejoins after leaving keeps the timeout of its previous incarnation.',
     killedBy: 'C3',
     edit: [
       ...SELECT_HEARTBEAT_COUNTERS,
       {
-        file: 'alternatives/heartbeat-counters/solution.ts',
         find: 'state, updatedMs: performance.now() });',
         replace:
           "state, updatedMs: known?.state === 'left' ? known.updatedMs : performance.now() });",
       },
     ],
-  },
-  {
-    name: 'dead-does-not-override-alive',
+  }),
+  tableExchange('dead-does-not-override-alive', {
     bug: 'News of a death overrides suspect but not alive of the same version.',
     killedBy: 'B8',
     edit: [
       ...SELECT_TABLE_EXCHANGE,
       {
-        file: 'alternatives/table-exchange/solution.ts',
         find: '      // An entry about this member itself',
         replace: `      if (member !== this.#node.id && entry[1] === DEAD && known?.[1] === ALIVE && entry[0] === known[0])
         continue;
       // An entry about this member itself`,
       },
     ],
-  },
-  {
-    name: 'revived-only-first-hand',
+  }),
+  mutateMember('revived-only-first-hand', {
     bug: 'A member believes that a dead one is back only when it hears so from that member, so never across a cut link.',
     killedBy: 'B5',
     edit: [
       {
-        file: 'member.ts',
         find: 'this.#members.apply(updates);',
         replace: 'this.#members.apply(this.#credible(updates, from));',
       },
       {
-        file: 'member.ts',
         find: 'this.#members.apply(reply);',
         replace: 'this.#members.apply(this.#credible(reply, member));',
       },
       {
-        file: 'member.ts',
         find: '  inspect() {',
         replace: `  #credible(updates: readonly Update[], from: NodeId): Update[] {
     return updates.filter(({ of, state, incarnation }) => {
@@ -681,82 +618,58 @@ export default defineMutants([
   inspect() {`,
       },
     ],
-  },
-  {
-    name: 'join-timeout-too-short',
+  }),
+  mutateMember('join-timeout-too-short', {
     bug: 'Pings adapt to slow answers, but a join waits only half a second, so a slow newcomer never joins.',
     killedBy: 'C6',
-    edit: [{ file: 'member.ts', find: 'const JOIN_MS = 1000;', replace: 'const JOIN_MS = 500;' }],
-  },
-  {
-    name: 'lone-member-pings-all',
+    find: 'const JOIN_MS = 1000;',
+    replace: 'const JOIN_MS = 500;',
+  }),
+  mutateMember('lone-member-pings-all', {
     bug: 'A member with nobody left alive pings all dead members in each period.',
     killedBy: 'B8',
-    edit: [
-      {
-        file: 'member.ts',
-        find: 'if (period % PING_DEAD_EVERY === 0 && dead.length > 0)',
-        replace: `if (this.#members.inState('alive', 'suspect').length === 0)
+    find: 'if (period % PING_DEAD_EVERY === 0 && dead.length > 0)',
+    replace: `if (this.#members.inState('alive', 'suspect').length === 0)
 for (const member of dead) void this.#ping(member);
 else if (period % PING_DEAD_EVERY === 0 && dead.length > 0)`,
-      },
-    ],
-  },
-  {
-    name: 'skips-peers-said-to-have-left',
+  }),
+  tableExchange('skips-peers-said-to-have-left', {
     bug: 'A member that boots stops trying its peers once it hears from somebody else that they have left.',
     killedBy: 'C11',
     edit: [
       ...SELECT_TABLE_EXCHANGE,
-      {
-        file: 'alternatives/table-exchange/solution.ts',
-        find: 'rank !== LEFT || this.#node.peers.includes(other)',
-        replace: 'rank !== LEFT',
-      },
+      { find: 'rank !== LEFT || this.#node.peers.includes(other)', replace: 'rank !== LEFT' },
     ],
-  },
-  {
-    name: 'leave-announced-once',
+  }),
+  tableExchange('leave-announced-once', {
     bug: 'A member that leaves tells six others once, so it is declared dead if only one of them runs and that message is lost.',
     killedBy: 'C9',
     edit: [
       ...SELECT_TABLE_EXCHANGE,
-      {
-        file: 'alternatives/table-exchange/solution.ts',
-        find: 'const LEAVE_ATTEMPTS = 6;',
-        replace: 'const LEAVE_ATTEMPTS = 1;',
-      },
+      { find: 'const LEAVE_ATTEMPTS = 6;', replace: 'const LEAVE_ATTEMPTS = 1;' },
     ],
-  },
-  {
-    name: 'refutes-one-step-at-a-time',
+  }),
+  tableExchange('refutes-one-step-at-a-time', {
     bug: 'A refutation increments the member’s own version instead of passing the one that it refutes, so a restarted member counts up from 0.',
     killedBy: 'B11',
     edit: [
       ...SELECT_TABLE_EXCHANGE,
-      {
-        file: 'alternatives/table-exchange/solution.ts',
-        find: '[entry[0] + 1,',
-        replace: '[(known?.[0] ?? 0) + 1,',
-      },
+      { find: '[entry[0] + 1,', replace: '[(known?.[0] ?? 0) + 1,' },
     ],
-  },
-  {
-    name: 'own-pause-counts',
+  }),
+  tableExchange('own-pause-counts', {
     bug: 'A member with long timeouts times a suspicion by the clock, which runs on while the member is paused.',
     killedBy: 'B7',
     edit: [
       ...SELECT_TABLE_EXCHANGE,
       {
-        file: 'alternatives/table-exchange/solution.ts',
         find: 'this.#ticks.delete(member);',
         replace: 'this.#ticks.set(member, performance.now() / TICK_MS);',
       },
       {
-        file: 'alternatives/table-exchange/solution.ts',
         find: '(this.#ticks.get(member) ?? 0) + 1 : 0;\n      this.#ticks.set(member, ticks);',
         replace: 'performance.now() / TICK_MS - (this.#ticks.get(member) ?? 0) : 0;',
       },
     ],
-  },
+  }),
 ]);

@@ -6,12 +6,15 @@ import variants from './variants.ts';
 const USE_INDEPENDENT_SOLUTION = variants.find(({ name }) => name === 'independent')?.edit ?? [];
 
 const mutant = mutantsIn('payments.ts');
+const independentPayments = mutantsIn('alternatives/independent/payments.ts');
 
 const KEY_EXPRESSION = 'crypto.randomUUID()';
 const RETRY_CHECK = 'if (ledger.entries.some(({ key }) => key === payment.key)) return;';
-const edit = (find: string, replace: string) => ({ file: 'payments.ts', find, replace });
-const addDeclaration = (code: string) =>
-  edit('export async function pay', `${code}\nexport async function pay`);
+const addDeclaration = (code: string) => ({
+  file: 'payments.ts',
+  find: 'export async function pay',
+  replace: `${code}\nexport async function pay`,
+});
 
 export default defineMutants([
   mutant('no-retry', {
@@ -20,22 +23,23 @@ export default defineMutants([
     find: 'if (!(error instanceof RpcError)) throw error;',
     replace: 'throw error;',
   }),
-  {
-    name: 'retries-without-a-key',
+  mutant('retries-without-a-key', {
     bug: 'The shop retries after a timeout, and the bank takes the retry for a new payment.',
     killedBy: 'A3',
-    edit: [edit('{ ...payment, key }', 'payment'), edit(RETRY_CHECK, '')],
+    edit: [
+      { find: '{ ...payment, key }', replace: 'payment' },
+      { find: RETRY_CHECK, replace: '' },
+    ],
     isExample: true,
-  },
-  {
-    name: 'keys-in-memory',
+  }),
+  mutant('keys-in-memory', {
     bug: 'The bank keeps the keys in a set, which a crash empties.',
     killedBy: 'A4',
     edit: [
       addDeclaration('const seen = new Set();'),
-      edit(RETRY_CHECK, 'if (seen.has(payment.key)) return;\nseen.add(payment.key);'),
+      { find: RETRY_CHECK, replace: 'if (seen.has(payment.key)) return;\nseen.add(payment.key);' },
     ],
-  },
+  }),
   mutant('call-not-awaited', {
     bug: '`pay` resolves before the bank has replied.',
     killedBy: 'A1',
@@ -72,12 +76,11 @@ export default defineMutants([
     find: KEY_EXPRESSION,
     replace: 'shop.id + Date.now()',
   }),
-  {
-    name: 'key-from-a-counter',
+  mutant('key-from-a-counter', {
     bug: 'The key is a counter, and both shops count from 1.',
     killedBy: 'A3',
-    edit: [addDeclaration('let count = 0;'), edit(KEY_EXPRESSION, 'String(++count)')],
-  },
+    edit: [addDeclaration('let count = 0;'), { find: KEY_EXPRESSION, replace: 'String(++count)' }],
+  }),
   mutant('remembers-the-last-keys', {
     bug: 'The bank looks at its last ten entries only.',
     killedBy: 'A3',
@@ -96,103 +99,79 @@ export default defineMutants([
     find: 'ledger.append(payment)',
     replace: 'ledger.append({ customer: payment.customer, key: payment.key })',
   }),
-  {
-    name: 'slot-released-twice',
+  independentPayments('slot-released-twice', {
     bug: 'Each reply to a copy frees the slot of its payment, even if another payment has it by then.',
     killedBy: 'A3',
     edit: [
       ...useIndependentSolution('payments.ts'),
       {
-        file: 'alternatives/independent/payments.ts',
         find: "shop.call(BANK, 'charge', request)",
         replace: "shop.call(BANK, 'charge', request).then(() => { slot.busy = false; })",
       },
     ],
-  },
-  {
-    name: 'bounded-dedup-history',
+  }),
+  independentPayments('bounded-dedup-history', {
     bug: 'The bank searches only the last 100 entries for a copy.',
     killedBy: 'A3',
     edit: [
       ...USE_INDEPENDENT_SOLUTION,
-      {
-        file: 'alternatives/independent/payments.ts',
-        find: 'entries.findLast',
-        replace: 'entries.slice(-100).findLast',
-      },
+      { find: 'entries.findLast', replace: 'entries.slice(-100).findLast' },
     ],
-  },
-  {
-    name: 'sequence-wraps-at-100',
+  }),
+  independentPayments('sequence-wraps-at-100', {
     bug: 'The sequence number is limited to two digits.',
     killedBy: 'A3',
-    edit: [
-      ...USE_INDEPENDENT_SOLUTION,
-      {
-        file: 'alternatives/independent/payments.ts',
-        find: '${++slot.seq}',
-        replace: '${++slot.seq % 100}',
-      },
-    ],
-  },
-  {
-    name: 'full-table-shares-slots',
+    edit: [...USE_INDEPENDENT_SOLUTION, { find: '${++slot.seq}', replace: '${++slot.seq % 100}' }],
+  }),
+  independentPayments('full-table-shares-slots', {
     bug: 'The slot table is limited to 64, and when it is full a payment shares a busy slot rather than waiting.',
     killedBy: 'A3',
     edit: [
       ...USE_INDEPENDENT_SOLUTION,
       {
-        file: 'alternatives/independent/payments.ts',
         find: 'const INITIAL_BACKOFF_MS',
         replace: `const SLOTS_MAX = 64;
 const INITIAL_BACKOFF_MS`,
       },
       {
-        file: 'alternatives/independent/payments.ts',
         find: '  if (slot === undefined) {',
         replace: `  if (slots.length >= SLOTS_MAX) slot ??= slots.reduce((a, b) => (b.seq < a.seq ? b : a));
   if (slot === undefined) {`,
       },
     ],
-  },
-  {
-    name: 'recovers-only-recent-keys',
+  }),
+  mutant('recovers-only-recent-keys', {
     bug: 'After a restart, the bank fills its set of keys from the last 100 entries only.',
     killedBy: 'A4',
     edit: [
       {
-        file: 'payments.ts',
         find: 'export async function charge',
         replace: `let seen;
 export async function charge`,
       },
       {
-        file: 'payments.ts',
         find: 'if (ledger.entries.some(({ key }) => key === payment.key)) return;',
         replace: `seen ??= new Set(ledger.entries.slice(-100).map(({ key }) => key));
   if (seen.has(payment.key)) return;
   seen.add(payment.key);`,
       },
     ],
-  },
-  {
-    name: 'retries-share-a-rate-limit',
+  }),
+  mutant('retries-share-a-rate-limit', {
     bug: 'A shop makes two retries a second in all, so a backlog takes too long to drain.',
     killedBy: 'A4',
     edit: [
       {
-        file: 'payments.ts',
         find: 'export async function pay',
         replace: `let nextRetryMs = 0;
 export async function pay`,
       },
       {
-        file: 'payments.ts',
         find: 'if (!(error instanceof RpcError)) throw error;',
         replace: `if (!(error instanceof RpcError)) throw error;
       nextRetryMs = Math.max(nextRetryMs, Date.now()) + 500;
       await new Promise((resolve) => setTimeout(resolve, nextRetryMs - Date.now()));`,
       },
     ],
-  },
+  }),
 ]);

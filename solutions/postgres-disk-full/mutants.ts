@@ -4,6 +4,7 @@ import { useIndependentSolution } from '../edits.ts';
 const USE_INDEPENDENT_SOLUTION = useIndependentSolution('runbook.ts');
 
 const runbook = mutantsIn('runbook.ts');
+const independentRunbook = mutantsIn('alternatives/independent/runbook.ts');
 
 export default defineMutants([
   runbook('deletes-wal', {
@@ -85,19 +86,14 @@ export default defineMutants([
     find: 'configure({ max_slot_wal_keep_size: SLOT_WAL_LIMIT })',
     replace: 'sql("ALTER SYSTEM SET max_slot_wal_keep_size = \'16MB\'")',
   }),
-  {
-    name: 'blames-any-idle-slot',
+  runbook('blames-any-idle-slot', {
     bug: 'The first slot that is not active gets the blame, whatever it keeps.',
     killedBy: 'B2',
     edit: [
-      {
-        file: 'runbook.ts',
-        find: 'ORDER BY kept DESC NULLS LAST',
-        replace: 'WHERE NOT active ORDER BY name',
-      },
-      { file: 'runbook.ts', find: 'if (Number(slot?.kept) > shortfall)', replace: 'if (slot)' },
+      { find: 'ORDER BY kept DESC NULLS LAST', replace: 'WHERE NOT active ORDER BY name' },
+      { find: 'if (Number(slot?.kept) > shortfall)', replace: 'if (slot)' },
     ],
-  },
+  }),
   runbook('null-is-largest', {
     bug: 'Slots are sorted by what they keep, and NULL, for one that keeps nothing, comes first.',
     killedBy: 'B2',
@@ -154,31 +150,19 @@ export default defineMutants([
     find: 'free: free * 1024, size: (used + free) * 1024',
     replace: 'free, size: used + free',
   }),
-  {
-    name: 'limit-during-the-repair',
+  runbook('limit-during-the-repair', {
     bug: 'The limit for slots is set while the standby still lacks more than that.',
     killedBy: 'A1',
-    edit: [
-      {
-        file: 'runbook.ts',
-        find: "  await n1.sql('CHECKPOINT');",
-        replace: "  await protect(cluster);\n  await n1.sql('CHECKPOINT');",
-      },
-    ],
-  },
-  {
-    name: 'never-archived-is-healthy',
+    find: "  await n1.sql('CHECKPOINT');",
+    replace: "  await protect(cluster);\n  await n1.sql('CHECKPOINT');",
+  }),
+  runbook('never-archived-is-healthy', {
     bug: 'The archive counts as failing if its last failure is later than its last success, which may be NULL.',
     killedBy: 'B2',
-    edit: [
-      {
-        file: 'runbook.ts',
-        find: "LIKE '%.ready'",
-        replace:
-          "LIKE '%.ready' AND (SELECT last_failed_time > last_archived_time FROM pg_stat_archiver)",
-      },
-    ],
-  },
+    find: "LIKE '%.ready'",
+    replace:
+      "LIKE '%.ready' AND (SELECT last_failed_time > last_archived_time FROM pg_stat_archiver)",
+  }),
   runbook('active-slot-is-healthy', {
     bug: 'Only inactive slots can get the blame, though a standby that hangs stays connected.',
     killedBy: 'B2',
@@ -191,151 +175,109 @@ export default defineMutants([
     find: '!inUse.includes(name)',
     replace: "!(await n1.run('cat', 'NOTES')).output.includes(name)",
   }),
-  {
-    name: 'archive-only-if-failing',
+  runbook('archive-only-if-failing', {
     bug: 'The backlog counts only if the last archive attempt failed.',
     killedBy: 'B2',
-    edit: [
-      {
-        file: 'runbook.ts',
-        find: "LIKE '%.ready'`",
-        replace:
-          "LIKE '%.ready'\n      AND (SELECT last_failed_time > coalesce(last_archived_time, '-infinity') FROM pg_stat_archiver)`",
-      },
-    ],
-  },
-  {
-    name: 'checkpoints-too-rare',
+    find: "LIKE '%.ready'`",
+    replace:
+      "LIKE '%.ready'\n      AND (SELECT last_failed_time > coalesce(last_archived_time, '-infinity') FROM pg_stat_archiver)`",
+  }),
+  independentRunbook('checkpoints-too-rare', {
     bug: 'The slot limit is taken as a hard cap: 54 MB, with checkpoints up to 33 MB apart.',
     killedBy: 'B1',
     edit: [
       ...USE_INDEPENDENT_SOLUTION,
+      { find: "max_slot_wal_keep_size: '14MB'", replace: "max_slot_wal_keep_size: '54MB'" },
       {
-        file: 'alternatives/independent/runbook.ts',
-        find: "max_slot_wal_keep_size: '14MB'",
-        replace: "max_slot_wal_keep_size: '54MB'",
-      },
-      {
-        file: 'alternatives/independent/runbook.ts',
         find: "    // Only a checkpoint enforces the limit.\n    max_wal_size: '4MB'",
         replace: "    max_wal_size: '64MB'",
       },
     ],
-  },
-  {
-    name: 'fixed-share-threshold',
+  }),
+  independentRunbook('fixed-share-threshold', {
     bug: 'A holder is blamed from a quarter of the volume on, not from what is missing.',
     killedBy: 'B2',
     edit: [
       ...USE_INDEPENDENT_SOLUTION,
-      {
-        file: 'alternatives/independent/runbook.ts',
-        find: '[missingBytes]',
-        replace: '[0.25 * Number(totalKb) * 1024]',
-      },
+      { find: '[missingBytes]', replace: '[0.25 * Number(totalKb) * 1024]' },
     ],
-  },
-  {
-    name: 'file-name-with-space',
+  }),
+  independentRunbook('file-name-with-space', {
     bug: 'NOTES is split at any whitespace, so a file with a space in its name is never deleted.',
     killedBy: 'A1',
     edit: [
       ...USE_INDEPENDENT_SOLUTION,
       {
-        file: 'alternatives/independent/runbook.ts',
         find: 'const [kind, name, remark] = line.trim().split(/ {2,}/);',
         replace:
           "const [kind, name, ...rest] = line.trim().split(/\\s+/);\n    const remark = rest.join(' ');",
       },
     ],
-  },
-  {
-    name: 'only-physical-slots-dropped',
+  }),
+  independentRunbook('only-physical-slots-dropped', {
     bug: 'repair overlooks logical slots.',
     killedBy: 'A1',
     edit: [
       ...USE_INDEPENDENT_SOLUTION,
       {
-        file: 'alternatives/independent/runbook.ts',
         find: 'slot_name <> ALL ($1)',
         replace: "slot_name <> ALL ($1) AND slot_type = 'physical'",
       },
     ],
-  },
-  {
-    name: 'slot-kept-by-prefix',
+  }),
+  independentRunbook('slot-kept-by-prefix', {
     bug: 'Slots are matched against NOTES by prefix.',
     killedBy: 'A1',
     edit: [
       ...USE_INDEPENDENT_SOLUTION,
-      {
-        file: 'alternatives/independent/runbook.ts',
-        find: 'slot_name <> ALL ($1)',
-        replace: 'NOT (slot_name::text ^@ ANY ($1::text[]))',
-      },
+      { find: 'slot_name <> ALL ($1)', replace: 'NOT (slot_name::text ^@ ANY ($1::text[]))' },
     ],
-  },
-  {
-    name: 'shared-wal-counted-twice',
+  }),
+  independentRunbook('shared-wal-counted-twice', {
     bug: 'The threshold is tested against the sum over all holders, though they keep the same files.',
     killedBy: 'B2',
     edit: [
       ...USE_INDEPENDENT_SOLUTION,
-      {
-        file: 'alternatives/independent/runbook.ts',
-        find: 'HAVING sum(size) > $1',
-        replace: 'HAVING (SELECT sum(size) FROM kept) > $1',
-      },
+      { find: 'HAVING sum(size) > $1', replace: 'HAVING (SELECT sum(size) FROM kept) > $1' },
     ],
-  },
-  {
-    name: 'slot-blamed-only-when-extended',
+  }),
+  independentRunbook('slot-blamed-only-when-extended', {
     bug: 'Slots with wal_status reserved or unreserved are considered harmless.',
     killedBy: 'B2',
     edit: [
       ...USE_INDEPENDENT_SOLUTION,
       {
-        file: 'alternatives/independent/runbook.ts',
         find: 'pg_walfile_name(restart_lsn + 1)',
         replace: "pg_walfile_name(restart_lsn + 1) AND wal_status = 'extended'",
       },
     ],
-  },
-  {
-    name: 'existing-cap-trusted',
+  }),
+  independentRunbook('existing-cap-trusted', {
     bug: 'protect returns early when any slot cap is already set.',
     killedBy: 'B1',
     edit: [
       ...USE_INDEPENDENT_SOLUTION,
       {
-        file: 'alternatives/independent/runbook.ts',
         find: '  const limits = {',
         replace:
           "  const limited = await cluster.node('n1').sql(\"SELECT 1 WHERE current_setting('max_slot_wal_keep_size') <> '-1'\");\n  if (limited.length > 0) return;\n  const limits = {",
       },
     ],
-  },
-  {
-    name: 'only-last-slot-in-notes',
+  }),
+  independentRunbook('only-last-slot-in-notes', {
     bug: 'NOTES is assumed to list one slot, so each slot line replaces the one before.',
     killedBy: 'A1',
     edit: [
       ...USE_INDEPENDENT_SOLUTION,
-      {
-        file: 'alternatives/independent/runbook.ts',
-        find: 'slotsInUse.push(name)',
-        replace: 'slotsInUse[0] = name',
-      },
+      { find: 'slotsInUse.push(name)', replace: 'slotsInUse[0] = name' },
     ],
-  },
-  {
-    name: 'deletes-by-prefix',
+  }),
+  independentRunbook('deletes-by-prefix', {
     bug: 'A file that may go is deleted together with all whose names begin with its name, to catch rotated copies.',
     killedBy: 'A1',
     edit: [
       ...USE_INDEPENDENT_SOLUTION,
       {
-        file: 'alternatives/independent/runbook.ts',
         find: `await run(primary, 'rm', '-f', \`./\${name}\`);`,
         replace: `{
       for (const file of (await run(primary, 'ls')).split('\\n')) {
@@ -344,123 +286,82 @@ export default defineMutants([
     }`,
       },
     ],
-  },
-  {
-    name: 'confirmed-flush-as-retention',
+  }),
+  independentRunbook('confirmed-flush-as-retention', {
     bug: 'For logical slots, retention is measured from confirmed_flush_lsn instead of restart_lsn.',
     killedBy: 'B2',
     edit: [
       ...USE_INDEPENDENT_SOLUTION,
-      {
-        file: 'alternatives/independent/runbook.ts',
-        find: '(restart_lsn + 1)',
-        replace: '(coalesce(confirmed_flush_lsn, restart_lsn) + 1)',
-      },
+      { find: '(restart_lsn + 1)', replace: '(coalesce(confirmed_flush_lsn, restart_lsn) + 1)' },
     ],
-  },
-  {
-    name: 'usage-from-du-of-datadir',
+  }),
+  independentRunbook('usage-from-du-of-datadir', {
     bug: 'Free space is the volume less the size of the data directory, which overlooks other files on the disk.',
     killedBy: 'B2',
     edit: [
       ...USE_INDEPENDENT_SOLUTION,
       {
-        file: 'alternatives/independent/runbook.ts',
         find: '  const missingBytes = (FREE_SHARE_MIN * Number(totalKb) - Number(freeKb)) * 1024;',
         replace: `  const usedKb = Number.parseInt(await run(primary, 'du', '-sk', primary.dataDir), 10);
   const missingBytes = (usedKb - (1 - FREE_SHARE_MIN) * Number(totalKb)) * 1024;`,
       },
     ],
-  },
-  {
-    name: 'keeps-slots-of-nodes',
+  }),
+  runbook('keeps-slots-of-nodes', {
     bug: 'Only slots that are named after a node are kept, whatever NOTES says.',
     killedBy: 'A1',
-    edit: [
-      {
-        file: 'runbook.ts',
-        find: '!inUse.includes(name)',
-        replace: '!cluster.nodes.some((node) => node.name === name)',
-      },
-    ],
-  },
-  {
-    name: 'one-alarm-per-cause',
+    find: '!inUse.includes(name)',
+    replace: '!cluster.nodes.some((node) => node.name === name)',
+  }),
+  runbook('one-alarm-per-cause', {
     bug: 'The archive and a slot each get an alarm when both keep the same WAL.',
     killedBy: 'B2',
     edit: [
       {
-        file: 'runbook.ts',
         find: "  if (Number(archive?.kept) > shortfall) return [{ node: 'n1', cause: 'archive' }];",
         replace:
           "  const found: Alarm[] = Number(archive?.kept) > shortfall ? [{ node: 'n1', cause: 'archive' }] : [];",
       },
       {
-        file: 'runbook.ts',
         find: "return [{ node: 'n1', cause: 'slot', slot: slot?.name }];",
         replace: "found.push({ node: 'n1', cause: 'slot', slot: slot?.name });",
       },
       {
-        file: 'runbook.ts',
         find: "return [{ node: 'n1', cause: 'data' }];",
         replace: "return found.length > 0 ? found : [{ node: 'n1', cause: 'data' }];",
       },
     ],
-  },
-  {
-    name: 'failing-archive-always-alarms',
+  }),
+  runbook('failing-archive-always-alarms', {
     bug: 'An archive that fails raises an alarm, however much room is left.',
     killedBy: 'B2',
-    edit: [
-      {
-        file: 'runbook.ts',
-        find: 'if (free > FREE_SHARE_MIN * size) return [];',
-        replace: `if (free > FREE_SHARE_MIN * size) {
+    find: 'if (free > FREE_SHARE_MIN * size) return [];',
+    replace: `if (free > FREE_SHARE_MIN * size) {
     const failing = await n1.sql("SELECT FROM pg_stat_archiver WHERE last_failed_time > coalesce(last_archived_time, '-infinity')");
     return failing.length > 0 ? [{ node: 'n1', cause: 'archive' }] : [];
   }`,
-      },
-    ],
-  },
-  {
-    name: 'alarm-resets-the-archive-command',
+  }),
+  runbook('alarm-resets-the-archive-command', {
     bug: 'The check changes the command of the archive that it blames.',
     killedBy: 'B2',
-    edit: [
-      {
-        file: 'runbook.ts',
-        find: '  if (Number(archive?.kept) > shortfall)',
-        replace: `  if (Number(archive?.kept) > shortfall) await n1.configure({ archive_command: null });
+    find: '  if (Number(archive?.kept) > shortfall)',
+    replace: `  if (Number(archive?.kept) > shortfall) await n1.configure({ archive_command: null });
   if (Number(archive?.kept) > shortfall)`,
-      },
-    ],
-  },
-  {
-    name: 'alarm-advances-the-slot',
+  }),
+  runbook('alarm-advances-the-slot', {
     bug: 'The check advances the slot that it names, whose standby then lacks WAL.',
     killedBy: 'B2',
-    edit: [
-      {
-        file: 'runbook.ts',
-        find: '  if (Number(slot?.kept) > shortfall)',
-        replace: `  if (Number(slot?.kept) > shortfall)
+    find: '  if (Number(slot?.kept) > shortfall)',
+    replace: `  if (Number(slot?.kept) > shortfall)
     await n1.sql("SELECT pg_replication_slot_advance(slot_name, pg_current_wal_lsn()) FROM pg_replication_slots WHERE slot_name = $1 AND NOT active", [slot?.name]);
   if (Number(slot?.kept) > shortfall)`,
-      },
-    ],
-  },
-  {
-    name: 'rounds-the-free-share',
+  }),
+  runbook('rounds-the-free-share', {
     bug: 'The free share is rounded to a whole percentage, so the alarm comes at 40.5 %.',
     killedBy: 'B2',
-    edit: [
-      {
-        file: 'runbook.ts',
-        find: 'if (free > FREE_SHARE_MIN * size) return [];',
-        replace: 'if (Math.round((100 * free) / size) > 40) return [];',
-      },
-    ],
-  },
+    find: 'if (free > FREE_SHARE_MIN * size) return [];',
+    replace: 'if (Math.round((100 * free) / size) > 40) return [];',
+  }),
   runbook('joins-the-slot-names', {
     bug: 'When several slots keep too much, the alarm has all their names in one, which names no slot.',
     killedBy: 'B2',

@@ -4,28 +4,28 @@ import { useIndependentSolution } from '../edits.ts';
 const USE_INDEPENDENT_SOLUTION = useIndependentSolution('controller.ts');
 
 const controller = mutantsIn('controller.ts');
+const independentController = mutantsIn('alternatives/independent/controller.ts');
+const independentBaseBackup = mutantsIn('alternatives/independent/base-backup.ts');
+const independentElection = mutantsIn('alternatives/independent/election.ts');
 
 export default defineMutants([
-  {
-    name: 'impatient',
+  controller('impatient', {
     bug: 'The lease counts as expired before the next sign of life is due.',
     killedBy: 'A1',
     edit: [
       {
-        file: 'controller.ts',
         find: 'this.#seenAtMs > this.#machine.leaseMs;',
         replace: 'this.#seenAtMs > this.#machine.leaseMs / 20;',
       },
       // A watcher that reads no more often than the holder renews sees a new value nearly every
       // time, which would hide the bug.
       {
-        file: 'controller.ts',
         find: 'await sleep(leaseMs * TICK_LEASES);',
         replace:
           'await sleep(performance.now() < this.#leaseExpiresAtMs ? leaseMs / 2 : leaseMs / 16);',
       },
     ],
-  },
+  }),
   controller('patient', {
     bug: 'To be on the safe side, an expired lease is left alone for a few more periods.',
     killedBy: 'A2',
@@ -47,25 +47,18 @@ export default defineMutants([
     find: 'if (promises.length < 2) return undefined;',
     replace: 'if (promises.length < 1) return undefined;',
   }),
-  {
-    name: 'keeps-its-history',
+  controller('keeps-its-history', {
     bug: 'The old primary becomes a standby as it is, with rows that nobody else has.',
     killedBy: 'B2',
     common: true,
     edit: [
-      { file: 'controller.ts', find: 'if (hasDiverged) return this.#rebuild(lease);', replace: '' },
+      { find: 'if (hasDiverged) return this.#rebuild(lease);', replace: '' },
       {
-        file: 'controller.ts',
         find: 'if (await this.#isPrimary()) return this.#rebuild(lease);',
         replace: 'await this.#demote();',
       },
+      { find: 'if (silentMs > 4 * leaseMs)', replace: 'if (silentMs > 400 * leaseMs)' },
       {
-        file: 'controller.ts',
-        find: 'if (silentMs > 4 * leaseMs)',
-        replace: 'if (silentMs > 400 * leaseMs)',
-      },
-      {
-        file: 'controller.ts',
         find: '  // ── This server ',
         replace: `  async #demote(): Promise<void> {
     if (!(await this.#isPrimary())) return;
@@ -76,7 +69,7 @@ export default defineMutants([
   // ── This server `,
       },
     ],
-  },
+  }),
   controller('does-not-step-down', {
     bug: 'A primary that cannot renew its lease stays one, as long as nobody objects.',
     killedBy: 'B3',
@@ -174,54 +167,43 @@ export default defineMutants([
     await this.#machine.store.put(
       'lease',`,
   }),
-  {
-    name: 'reports-before-detaching',
+  controller('reports-before-detaching', {
     bug: 'A standby reports its position first, and confirms more commits before it detaches.',
     killedBy: 'B1',
     edit: [
-      { file: 'controller.ts', find: 'await this.#stopReceiving();', replace: '' },
+      { find: 'await this.#stopReceiving();', replace: '' },
       {
-        file: 'controller.ts',
         find: 'this.#promisedEpoch = epoch;',
         replace: 'await this.#stopReceiving();\n    this.#promisedEpoch = epoch;',
       },
     ],
-  },
-  {
-    name: 'steps-down-at-first-error',
+  }),
+  controller('steps-down-at-first-error', {
     bug: 'One StoreError stops the primary, though its lease has time left.',
     killedBy: 'A1',
-    edit: [
-      {
-        file: 'controller.ts',
-        find: 'performance.now() < this.#leaseExpiresAtMs || ',
-        replace: '',
-      },
-    ],
-  },
-  {
-    name: 'keeps-torn-backup',
+    find: 'performance.now() < this.#leaseExpiresAtMs || ',
+    replace: '',
+  }),
+  controller('keeps-torn-backup', {
     bug: 'After a crash during a base backup, the old data is moved into the unfinished copy.',
     killedBy: 'C1',
-    edit: [{ file: 'controller.ts', find: '      await node.remove();\n', replace: '' }],
-  },
-  {
-    name: 'elects-whoever-is-left',
+    find: '      await node.remove();\n',
+    replace: '',
+  }),
+  controller('elects-whoever-is-left', {
     bug: 'After about two lease periods without a second promise, the holder elects among those that have answered.',
     killedBy: 'A2',
     edit: [
       {
-        file: 'controller.ts',
         find: 'async #elect({ epoch }: Lease)',
         replace: 'async #elect({ epoch, renewals }: Lease)',
       },
       {
-        file: 'controller.ts',
         find: 'if (promises.length < 2) return',
         replace: 'if (promises.length < 2 && renewals * TICK_LEASES < 2) return',
       },
     ],
-  },
+  }),
   controller('silent-stream-is-death', {
     bug: 'A standby whose stream has ended takes the lease, though its holder still renews it.',
     killedBy: 'A1',
@@ -232,24 +214,21 @@ export default defineMutants([
       return true;
     }`,
   }),
-  {
-    name: 'expires-before-reading',
+  controller('expires-before-reading', {
     bug: 'The age of the lease is judged before it is read, so after a pause a fresh lease is taken.',
     killedBy: 'A1',
     edit: [
       {
-        file: 'controller.ts',
         find: 'const lease = await this.#readLease();',
         replace: `const isExpired = this.#leaseJson !== '' && (await this.#mayTakeLease({ epoch: 1 }));
     const lease = await this.#readLease();`,
       },
       {
-        file: 'controller.ts',
         find: 'if (await this.#mayTakeLease(lease))',
         replace: 'if (lease.epoch === 0 ? await this.#isPrimary() : isExpired)',
       },
     ],
-  },
+  }),
   controller('received-only', {
     bug: 'A promise gives the received position, which a server has forgotten after a restart.',
     killedBy: 'A2',
@@ -268,14 +247,12 @@ export default defineMutants([
     find: ", default_transaction_read_only: 'on' });\n    await until(",
     replace: ' });\n    await until(',
   }),
-  {
-    name: 'boots-in-its-old-role',
+  independentController('boots-in-its-old-role', {
     bug: 'A server boots in its old role before the store has answered.',
     killedBy: 'B3',
     edit: [
       ...USE_INDEPENDENT_SOLUTION,
       {
-        file: 'alternatives/independent/controller.ts',
         find: 'await this.#fence();\n    else if (!this.#election.hasStoreContact) await allowCommits(this.#machine, false);',
         replace: `{
       await installBaseBackup(this.#machine.node);
@@ -283,15 +260,13 @@ export default defineMutants([
     }`,
       },
     ],
-  },
-  {
-    name: 'partial-copy-never-cleaned',
+  }),
+  independentBaseBackup('partial-copy-never-cleaned', {
     bug: 'The copy goes to a fixed directory that is not emptied first.',
     killedBy: 'C1',
     edit: [
       ...USE_INDEPENDENT_SOLUTION,
       {
-        file: 'alternatives/independent/base-backup.ts',
         find: `  await node.remove(stagingDir);
   // An abandoned pg_basebackup cannot be cancelled, so each has a directory of its own.
   const copyDir = \`\${stagingDir}/\${crypto.randomUUID()}\`;
@@ -299,67 +274,52 @@ export default defineMutants([
         replace: '  const copyDir = stagingDir;\n',
       },
     ],
-  },
-  {
-    name: 'timeline-history-not-compared',
+  }),
+  controller('timeline-history-not-compared', {
     bug: 'A shorter log is taken for a prefix, though it ends in a promotion that no other server has seen.',
     killedBy: 'C1',
     edit: [
-      {
-        file: 'controller.ts',
-        find: '!endsOnTimelineOf(lease.timelineByEpoch ?? {}, logEnd)',
-        replace: 'false',
-      },
+      { find: '!endsOnTimelineOf(lease.timelineByEpoch ?? {}, logEnd)', replace: 'false' },
       // The rebuild of a stalled standby would mostly hide the bug. C1 passes with this edit alone.
-      { file: 'controller.ts', find: 'silentMs > 4 * leaseMs', replace: 'false' },
+      { find: 'silentMs > 4 * leaseMs', replace: 'false' },
     ],
-  },
-  {
-    name: 'vote-remembered-in-memory',
+  }),
+  independentElection('vote-remembered-in-memory', {
     bug: 'Having voted is remembered only in memory, so a restarted first voter also casts the second vote.',
     killedBy: 'A2',
     edit: [
       ...USE_INDEPENDENT_SOLUTION,
+      { find: '  #silenceMs = 0;', replace: '  #silenceMs = 0;\n  #votedTerm = -1;' },
       {
-        file: 'alternatives/independent/election.ts',
-        find: '  #silenceMs = 0;',
-        replace: '  #silenceMs = 0;\n  #votedTerm = -1;',
-      },
-      {
-        file: 'alternatives/independent/election.ts',
         find: '|| state.node === name) return undefined;',
         replace:
           '|| (state.node === name && this.#votedTerm === state.term)) return undefined;\n    this.#votedTerm = state.term;',
       },
     ],
-  },
-  {
-    name: 'boots-in-old-role-without-store',
+  }),
+  independentController('boots-in-old-role-without-store', {
     bug: 'Before the store has answered, a stopped server is started in its old role instead of fenced.',
     killedBy: 'B3',
     edit: [
       ...USE_INDEPENDENT_SOLUTION,
       {
-        file: 'alternatives/independent/controller.ts',
         find: 'if (!(await this.#machine.node.isRunning())) await this.#fence();\n    else if',
         replace:
           'if (!(await this.#machine.node.isRunning())) {\n      await installBaseBackup(this.#machine.node);\n      await this.#machine.node.start();\n    } else if',
       },
     ],
-  },
-  {
-    name: 'older-term-taken-for-prefix',
+  }),
+  independentController('older-term-taken-for-prefix', {
     bug: 'Any log that is not ahead of the election base is taken for a prefix, even one of an older term.',
     killedBy: 'C1',
     edit: [
       ...USE_INDEPENDENT_SOLUTION,
       {
-        file: 'alternatives/independent/controller.ts',
         find: 'own.term === base?.term && !base.isForked',
         replace: 'base !== undefined && !base.isForked',
       },
     ],
-  },
+  }),
   controller('lease-counts-from-first-renewal', {
     bug: 'A lease that was taken and not yet renewed counts as expired, so one error stops the primary.',
     killedBy: 'A1',

@@ -5,6 +5,8 @@ const USE_INDEPENDENT_SOLUTION = variants.find(({ name }) => name === 'independe
 
 const runbook = mutantsIn('runbook.ts');
 const client = mutantsIn('client.ts');
+const independentRunbook = mutantsIn('alternatives/independent/runbook.ts');
+const independentClient = mutantsIn('alternatives/independent/client.ts');
 
 export default defineMutants([
   runbook('adds-in-the-database', {
@@ -48,25 +50,22 @@ export default defineMutants([
     find: 'const ATTEMPTS_MAX = 60;',
     replace: 'const ATTEMPTS_MAX = 1;',
   }),
-  {
-    name: 'remembers-reads',
+  client('remembers-reads', {
     bug: 'Reads of the first attempt are kept for the next ones, when they are out of date.',
     killedBy: 'B1',
     edit: [
       {
-        file: 'client.ts',
         find: "output.push(['r', key, rows[0]?.items ?? []]);",
         replace: `const name = JSON.stringify(operations) + key;
       output.push(REMEMBERED.get(name) ?? ['r', key, rows[0]?.items ?? []]);
       REMEMBERED.set(name, output.at(-1) as ListOperation);`,
       },
       {
-        file: 'client.ts',
         find: 'const ATTEMPTS_MAX = 60;',
         replace: 'const ATTEMPTS_MAX = 60;\nconst REMEMBERED = new Map<string, ListOperation>();',
       },
     ],
-  },
+  }),
   client('tries-everything-again', {
     bug: 'Whatever the error, the transaction is tried again, even when its commit was interrupted.',
     killedBy: 'B2',
@@ -132,18 +131,12 @@ export default defineMutants([
     find: 'const operation of operations',
     replace: 'const operation of [...operations].sort((a, b) => a[1] - b[1])',
   }),
-  {
-    name: 'appends-at-the-end',
+  client('appends-at-the-end', {
     bug: 'Appends are saved up until the end: a read misses those of its own transaction.',
     killedBy: 'B4',
     edit: [
+      { find: '      await session.query(APPEND, [key, operation[2]]);\n', replace: '' },
       {
-        file: 'client.ts',
-        find: '      await session.query(APPEND, [key, operation[2]]);\n',
-        replace: '',
-      },
-      {
-        file: 'client.ts',
         find: `  }
   return output;`,
         replace: `  }
@@ -153,7 +146,7 @@ export default defineMutants([
   return output;`,
       },
     ],
-  },
+  }),
   client('readers-at-repeatable-read', {
     bug: 'A transaction that only reads runs at REPEATABLE READ, where no conflict of it is tracked.',
     killedBy: 'B4',
@@ -173,32 +166,25 @@ export default defineMutants([
     find: '    } finally {',
     replace: "      await session.query('ROLLBACK');\n    } finally {",
   }),
-  {
-    name: 'two-doctors-only',
+  independentRunbook('two-doctors-only', {
     bug: 'writeSkew assumes exactly two doctors.',
     killedBy: 'A2',
     edit: [
       ...USE_INDEPENDENT_SOLUTION,
-      {
-        file: 'alternatives/independent/runbook.ts',
-        find: 'index + 1 < rows.length',
-        replace: 'index === 0',
-      },
+      { find: 'index + 1 < rows.length', replace: 'index === 0' },
     ],
-  },
-  {
-    name: 'in-progress-is-aborted',
+  }),
+  independentClient('in-progress-is-aborted', {
     bug: 'Any status but committed is taken as aborted.',
     killedBy: 'B2',
     edit: [
       ...USE_INDEPENDENT_SOLUTION,
       {
-        file: 'alternatives/independent/client.ts',
         find: "if (status === 'committed' || status === 'aborted') return status;",
         replace: "if (status) return status === 'committed' ? 'committed' : 'aborted';",
       },
     ],
-  },
+  }),
   client('connect-cannot-fail', {
     bug: 'The end of a session during connect is passed on as an error.',
     killedBy: 'B2',
@@ -211,77 +197,59 @@ export default defineMutants([
     find: '|| excluded.items',
     replace: '|| excluded.items WHERE NOT lists.items @> excluded.items',
   }),
-  {
-    name: 'failed-lookup-is-aborted',
+  independentClient('failed-lookup-is-aborted', {
     bug: 'A commit whose status cannot be looked up is taken as aborted.',
     killedBy: 'B2',
     edit: [
       ...USE_INDEPENDENT_SOLUTION,
-      {
-        file: 'alternatives/independent/client.ts',
-        find: 'rows?.[0]?.status;',
-        replace: "rows?.[0]?.status ?? 'aborted';",
-      },
+      { find: 'rows?.[0]?.status;', replace: "rows?.[0]?.status ?? 'aborted';" },
     ],
-  },
-  {
-    name: 'in-progress-is-committed',
+  }),
+  independentClient('in-progress-is-committed', {
     bug: 'Any status but aborted is taken as committed.',
     killedBy: 'B2',
     edit: [
       ...USE_INDEPENDENT_SOLUTION,
       {
-        file: 'alternatives/independent/client.ts',
         find: "if (status === 'committed' || status === 'aborted') return status;",
         replace: "if (status) return status === 'aborted' ? 'aborted' : 'committed';",
       },
     ],
-  },
-  {
-    name: 'results-survive-retry',
+  }),
+  independentClient('results-survive-retry', {
     bug: 'The result list is made outside the retry loop.',
     killedBy: 'B2',
     edit: [
       ...USE_INDEPENDENT_SOLUTION,
       {
-        file: 'alternatives/independent/client.ts',
         find: '): Promise<TransactionEnd> {\n  const results: ListOperation[] = [];',
         replace: '  results: ListOperation[],\n): Promise<TransactionEnd> {',
       },
       {
-        file: 'alternatives/independent/client.ts',
         find: '+ RETRY_FOR_MS;',
         replace: '+ RETRY_FOR_MS;\n  const results: ListOperation[] = [];',
       },
       {
-        file: 'alternatives/independent/client.ts',
         find: "cluster.node('n1'), operations)",
         replace: "cluster.node('n1'), operations, results)",
       },
     ],
-  },
-  {
-    name: 'slow-commit-presumed-aborted',
+  }),
+  independentClient('slow-commit-presumed-aborted', {
     bug: 'A commit still in progress after three seconds is taken as aborted.',
     killedBy: 'B2',
     edit: [
       ...USE_INDEPENDENT_SOLUTION,
-      { file: 'alternatives/independent/client.ts', find: '10_000', replace: '3_000' },
-      {
-        file: 'alternatives/independent/client.ts',
-        find: "  return 'unknown';",
-        replace: "  return 'aborted';",
-      },
+      { find: '10_000', replace: '3_000' },
+      { find: "  return 'unknown';", replace: "  return 'aborted';" },
     ],
-  },
-  {
-    name: 'sleeps-then-presumes-commit',
+  }),
+  independentClient('sleeps-then-presumes-commit', {
     bug: 'A second after a lost connection, any status but aborted is taken as committed.',
     killedBy: 'B2',
     edit: [
       ...USE_INDEPENDENT_SOLUTION,
       {
-        file: 'alternatives/independent/client.ts',
         find: '    ignoreTransient(error);',
         replace: `    ignoreTransient(error);
     if (committingXid !== undefined && error.code === '08006') {
@@ -292,53 +260,41 @@ export default defineMutants([
     }`,
       },
     ],
-  },
-  {
-    name: 'admin-shutdown-means-rollback',
+  }),
+  independentClient('admin-shutdown-means-rollback', {
     bug: '57P01 is taken as proof of a rollback, even at COMMIT.',
     killedBy: 'B2',
     edit: [
       ...USE_INDEPENDENT_SOLUTION,
       {
-        file: 'alternatives/independent/client.ts',
         find: '    ignoreTransient(error);',
         replace:
           "    ignoreTransient(error);\n    if (error instanceof SqlError && error.code === '57P01') return 'aborted';",
       },
     ],
-  },
-  {
-    name: 'doctor-name-not-escaped',
+  }),
+  independentRunbook('doctor-name-not-escaped', {
     bug: "The doctor's name is pasted into the UPDATE without escaping.",
     killedBy: 'A2',
     edit: [
       ...USE_INDEPENDENT_SOLUTION,
       {
-        file: 'alternatives/independent/runbook.ts',
         find: "'UPDATE doctors SET on_call = false WHERE name = $1', [name]",
         replace: `\`UPDATE doctors SET on_call = false WHERE name = '\${name}'\``,
       },
     ],
-  },
-  {
-    name: 'readers-roll-back',
+  }),
+  client('readers-roll-back', {
     bug: 'A transaction that only reads ends with ROLLBACK, so the server forgets what it has read.',
     killedBy: 'B4',
-    edit: [
-      {
-        file: 'client.ts',
-        find: "session.query('COMMIT')",
-        replace: "session.query(operations.every(([f]) => f === 'r') ? 'ROLLBACK' : 'COMMIT')",
-      },
-    ],
-  },
-  {
-    name: 'value-in-list-is-committed',
+    find: "session.query('COMMIT')",
+    replace: "session.query(operations.every(([f]) => f === 'r') ? 'ROLLBACK' : 'COMMIT')",
+  }),
+  client('value-in-list-is-committed', {
     bug: 'An interrupted commit counts as done if the list has the value, which an earlier call may have appended.',
     killedBy: 'B2',
     edit: [
       {
-        file: 'client.ts',
         find: "        return isCommitting ? 'unknown' : 'aborted';",
         replace: `        if (!isCommitting) return 'aborted';
         const [, key, value] = operations.find(([f]) => f === 'append') ?? [];
@@ -347,46 +303,29 @@ export default defineMutants([
         return found.length > 0 ? output : 'unknown';`,
       },
       {
-        file: 'client.ts',
         find: 'let isCommitting = false;',
         replace: `let isCommitting = false;
     let output: ListOperation[] = [];`,
       },
-      {
-        file: 'client.ts',
-        find: 'const output = await perform(',
-        replace: 'output = await perform(',
-      },
+      { find: 'const output = await perform(', replace: 'output = await perform(' },
     ],
-  },
-  {
-    name: 'last-operation-picks-the-lock',
+  }),
+  client('last-operation-picks-the-lock', {
     bug: 'The last operation on a key picks its lock, so a list that is appended to and then read gets a shared one.',
     killedBy: 'B4',
-    edit: [
-      {
-        file: 'client.ts',
-        find: `  await session.query(\`BEGIN ISOLATION LEVEL \${LEVEL}\`);`,
-        replace: `  await session.query('BEGIN');
+    find: `  await session.query(\`BEGIN ISOLATION LEVEL \${LEVEL}\`);`,
+    replace: `  await session.query('BEGIN');
   const kinds = new Map(operations.map(([f, key]) => [key, f]));
   for (const [key, f] of [...kinds].sort(([a], [b]) => a - b))
     await session.query('SELECT pg_advisory_xact_lock' + (f === 'r' ? '_shared' : '') + '($1)', [key]);`,
-      },
-    ],
-  },
-  {
-    name: 'deadlock-only-logged',
+  }),
+  client('deadlock-only-logged', {
     bug: 'Any error of an append but 40001 is only logged, so the victim of a deadlock is returned as committed.',
     killedBy: 'B4',
-    edit: [
-      {
-        file: 'client.ts',
-        find: 'await session.query(APPEND, [key, operation[2]]);',
-        replace: `await session.query(APPEND, [key, operation[2]]).catch((error) => {
+    find: 'await session.query(APPEND, [key, operation[2]]);',
+    replace: `await session.query(APPEND, [key, operation[2]]).catch((error) => {
         if (error.code === '40001') throw error;
         console.log(error.message);
       });`,
-      },
-    ],
-  },
+  }),
 ]);

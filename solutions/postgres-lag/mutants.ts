@@ -5,6 +5,8 @@ const USE_INDEPENDENT_SOLUTION = useIndependentSolution('runbook.ts');
 
 const runbook = mutantsIn('runbook.ts');
 const router = mutantsIn('router.ts');
+const independentRouter = mutantsIn('alternatives/independent/router.ts');
+const independentRunbook = mutantsIn('alternatives/independent/runbook.ts');
 
 const OLDEST_ONLY = 'AND age(backend_xmin) = (SELECT max(age(backend_xmin)) FROM pg_stat_activity)';
 
@@ -169,30 +171,23 @@ export default defineMutants([
     find: 'pg_last_wal_replay_lsn() >= $1::pg_lsn',
     replace: 'pg_last_wal_replay_lsn()::text >= $1',
   }),
-  {
-    name: 'knows-only-its-own-writes',
+  router('knows-only-its-own-writes', {
     bug: 'The router remembers where it wrote each key, and ignores a token that comes from elsewhere.',
     killedBy: 'C3',
     edit: [
       {
-        file: 'router.ts',
         find: 'let roundRobinCounter = 0;',
         replace: `let roundRobinCounter = 0;
 const written = new Map<string, Token>();`,
       },
       {
-        file: 'router.ts',
         find: '  return row?.lsn',
         replace: `  written.set(key, row?.lsn ?? '0/0');
   return row?.lsn`,
       },
-      {
-        file: 'router.ts',
-        find: 'readAt(node, key, after)',
-        replace: 'readAt(node, key, written.get(key))',
-      },
+      { find: 'readAt(node, key, after)', replace: 'readAt(node, key, written.get(key))' },
     ],
-  },
+  }),
   runbook('paused-is-late', {
     bug: 'A paused replay is named as the cause, though nothing waits to be replayed.',
     killedBy: 'A2',
@@ -248,66 +243,41 @@ const written = new Map<string, Token>();`,
     find: 'if (answer) return',
     replace: 'if (answer?.value !== undefined) return',
   }),
-  {
-    name: 'no-tolerance',
+  runbook('no-tolerance', {
     bug: 'A standby that is a few kilobytes behind is given a cause.',
     killedBy: 'A2',
-    edit: [
-      {
-        file: 'runbook.ts',
-        find: 'if (replayLagBytes < LAG_TOLERANCE_BYTES) return',
-        replace: 'if (replayLagBytes <= 0) return',
-      },
-    ],
-  },
-  {
-    name: 'error-goes-to-primary',
+    find: 'if (replayLagBytes < LAG_TOLERANCE_BYTES) return',
+    replace: 'if (replayLagBytes <= 0) return',
+  }),
+  router('error-goes-to-primary', {
     bug: 'After an error of one standby, a read goes to the primary instead of the other standby.',
     killedBy: 'C2',
-    edit: [
-      {
-        file: 'router.ts',
-        find: '.catch(() => undefined)',
-        replace: '.catch(() => readAt(cluster.node(PRIMARY), key))',
-      },
-    ],
-  },
-  {
-    name: 'restarts-for-the-setting',
+    find: '.catch(() => undefined)',
+    replace: '.catch(() => readAt(cluster.node(PRIMARY), key))',
+  }),
+  runbook('restarts-for-the-setting', {
     bug: 'The standby is restarted after its delay is reset, which ends every session on it.',
     killedBy: 'B1',
-    edit: [
-      {
-        file: 'runbook.ts',
-        find: 'await standby.configure({ recovery_min_apply_delay: null });',
-        replace:
-          'await standby.configure({ recovery_min_apply_delay: null }).then(() => standby.restart());',
-      },
-    ],
-  },
-  {
-    name: 'waits-for-the-latest-write',
+    find: 'await standby.configure({ recovery_min_apply_delay: null });',
+    replace:
+      'await standby.configure({ recovery_min_apply_delay: null }).then(() => standby.restart());',
+  }),
+  router('waits-for-the-latest-write', {
     bug: 'Every read waits for the latest write of the router, however old its own token is.',
     killedBy: 'C3',
     edit: [
-      { file: 'router.ts', find: 'import { type', replace: 'import { lsnToBytes, type' },
+      { find: 'import { type', replace: 'import { lsnToBytes, type' },
+      { find: "  return row?.lsn ?? '0/0';", replace: '  latest = row.lsn;\n  return latest;' },
       {
-        file: 'router.ts',
-        find: "  return row?.lsn ?? '0/0';",
-        replace: '  latest = row.lsn;\n  return latest;',
-      },
-      {
-        file: 'router.ts',
         find: 'let roundRobinCounter = 0;',
         replace: "let roundRobinCounter = 0;\nlet latest = '0/0';",
       },
       {
-        file: 'router.ts',
         find: '  const first =',
         replace: '  if (lsnToBytes(latest) > lsnToBytes(after)) after = latest;\n  const first =',
       },
     ],
-  },
+  }),
   runbook('removes-one-cause', {
     bug: 'Only the cause that the first diagnosis names is removed, and it has hidden another.',
     killedBy: 'B1',
@@ -320,32 +290,20 @@ const written = new Map<string, Token>();`,
     find: OLDEST_ONLY,
     replace: `AND (state = 'idle in transaction' AND backend_xmin IS NOT NULL OR state = 'active' ${OLDEST_ONLY})`,
   }),
-  {
-    name: 'conflict-only-if-idle',
+  runbook('conflict-only-if-idle', {
     bug: 'A conflict is recognised only while a session is idle in a transaction.',
     killedBy: 'A1',
-    edit: [
-      {
-        file: 'runbook.ts',
-        find: "if (/^RecoveryConflict/.test(state.wait_event ?? '')) return",
-        replace:
-          "const idle = await standby.sql(\"SELECT pid FROM pg_stat_activity WHERE state = 'idle in transaction' AND backend_xmin IS NOT NULL\");\n  if (idle.length > 0 && /^RecoveryConflict/.test(state.wait_event ?? '')) return",
-      },
-    ],
-  },
-  {
-    name: 'only-connection-errors-fail-over',
+    find: "if (/^RecoveryConflict/.test(state.wait_event ?? '')) return",
+    replace:
+      "const idle = await standby.sql(\"SELECT pid FROM pg_stat_activity WHERE state = 'idle in transaction' AND backend_xmin IS NOT NULL\");\n  if (idle.length > 0 && /^RecoveryConflict/.test(state.wait_event ?? '')) return",
+  }),
+  router('only-connection-errors-fail-over', {
     bug: 'Only errors of class 08 make the read try another node.',
     killedBy: 'C2',
-    edit: [
-      {
-        file: 'router.ts',
-        find: '.catch(() => undefined)',
-        replace:
-          ".catch((error) => {\n        if (String(error.code).startsWith('08')) return undefined;\n        throw error;\n      })",
-      },
-    ],
-  },
+    find: '.catch(() => undefined)',
+    replace:
+      ".catch((error) => {\n        if (String(error.code).startsWith('08')) return undefined;\n        throw error;\n      })",
+  }),
   runbook('only-snapshot-conflicts', {
     bug: 'Replay that waits for a lock is not recognised as a conflict.',
     killedBy: 'A1',
@@ -376,149 +334,109 @@ const written = new Map<string, Token>();`,
     find: '.catch(() => undefined)',
     replace: ".catch((error) => { if (error.code === '40001') throw error; })",
   }),
-  {
-    name: 'standby-banned-for-good',
+  independentRouter('standby-banned-for-good', {
     bug: 'A standby that refuses a connection is never tried again.',
     killedBy: 'C2',
     edit: [
       ...USE_INDEPENDENT_SOLUTION,
+      { find: 'interface Row {', replace: 'const down = new Set<string>();\n\ninterface Row {' },
       {
-        file: 'alternatives/independent/router.ts',
-        find: 'interface Row {',
-        replace: 'const down = new Set<string>();\n\ninterface Row {',
-      },
-      {
-        file: 'alternatives/independent/router.ts',
         find: '  const session = await standby.connect();',
         replace:
           '  if (down.has(standby.name)) throw new Error(`${standby.name} is down`);\n  const session = await standby.connect().catch((error) => {\n    down.add(standby.name);\n    throw error;\n  });',
       },
     ],
-  },
-  {
-    name: 'oldest-transaction-not-oldest-snapshot',
+  }),
+  independentRunbook('oldest-transaction-not-oldest-snapshot', {
     bug: 'The blocker of a row conflict is chosen by the oldest xact_start, not the oldest snapshot.',
     killedBy: 'B2',
     edit: [
       ...USE_INDEPENDENT_SOLUTION,
-      {
-        file: 'alternatives/independent/runbook.ts',
-        find: 'age(backend_xmin) AS age',
-        replace: 'now() - xact_start AS age',
-      },
+      { find: 'age(backend_xmin) AS age', replace: 'now() - xact_start AS age' },
     ],
-  },
-  {
-    name: 'lag-from-sent-lsn',
+  }),
+  independentRunbook('lag-from-sent-lsn', {
     bug: 'Lag is measured from an earlier stage, sent_lsn, instead of from what the primary has written.',
     killedBy: 'A1',
     edit: [
       ...USE_INDEPENDENT_SOLUTION,
       {
-        file: 'alternatives/independent/runbook.ts',
         find: 'const primaryBytes = await writtenBytes(cluster);',
         replace: `const [sender] = await cluster.node(PRIMARY).sql<{ lsn: string }>(
       'SELECT sent_lsn AS lsn FROM pg_stat_replication WHERE application_name = $1', [node.name]);
     const primaryBytes = sender?.lsn ? lsnToBytes(sender.lsn) : await writtenBytes(cluster);`,
       },
     ],
-  },
-  {
-    name: 'conflict-from-cumulative-counter',
+  }),
+  independentRunbook('conflict-from-cumulative-counter', {
     bug: 'The cumulative pg_stat_database_conflicts counts as evidence of a present conflict.',
     killedBy: 'A1',
     edit: [
       ...USE_INDEPENDENT_SOLUTION,
       {
-        file: 'alternatives/independent/runbook.ts',
         find: "      THEN 'query conflict'",
         replace:
           "      OR (SELECT sum(confl_snapshot + confl_lock) FROM pg_stat_database_conflicts) > 0\n      THEN 'query conflict'",
       },
     ],
-  },
-  {
-    name: 'oldest-by-transaction-start',
+  }),
+  independentRunbook('oldest-by-transaction-start', {
     bug: 'Snapshot holders are ranked by xact_start instead of xmin age.',
     killedBy: 'B2',
     edit: [
       ...USE_INDEPENDENT_SOLUTION,
       {
-        file: 'alternatives/independent/runbook.ts',
         find: 'age(backend_xmin) AS age',
         replace: 'CASE WHEN backend_xmin IS NOT NULL THEN now() - xact_start END AS age',
       },
     ],
-  },
-  {
-    name: 'lock-waiters-ended-too',
+  }),
+  independentRunbook('lock-waiters-ended-too', {
     bug: 'The lock query omits held.granted, so sessions queued behind replay are ended too.',
     killedBy: 'B2',
     edit: [
       ...USE_INDEPENDENT_SOLUTION,
-      {
-        file: 'alternatives/independent/runbook.ts',
-        find: 'held.granted AND NOT wanted.granted',
-        replace: 'NOT wanted.granted',
-      },
+      { find: 'held.granted AND NOT wanted.granted', replace: 'NOT wanted.granted' },
     ],
-  },
-  {
-    name: 'active-lock-holder-spared',
+  }),
+  independentRunbook('active-lock-holder-spared', {
     bug: 'In a lock conflict only idle transactions are ended; running queries are left to the new timeout, which the waiting replay does not reload.',
     killedBy: 'B2',
     edit: [
       ...USE_INDEPENDENT_SOLUTION,
+      { find: 'SELECT pid, age(', replace: 'SELECT pid, state, age(' },
       {
-        file: 'alternatives/independent/runbook.ts',
-        find: 'SELECT pid, age(',
-        replace: 'SELECT pid, state, age(',
-      },
-      {
-        file: 'alternatives/independent/runbook.ts',
         find: 'THEN readers.pid IN (',
         replace: "THEN readers.state <> 'active' AND readers.pid IN (",
       },
     ],
-  },
-  {
-    name: 'timeout-only-after-conflict',
+  }),
+  independentRunbook('timeout-only-after-conflict', {
     bug: 'The limit on waiting for readers is set only where a conflict is seen now.',
     killedBy: 'B2',
     edit: [
       ...USE_INDEPENDENT_SOLUTION,
+      { find: ", max_standby_streaming_delay: '7s'", replace: '' },
       {
-        file: 'alternatives/independent/runbook.ts',
-        find: ", max_standby_streaming_delay: '7s'",
-        replace: '',
-      },
-      {
-        file: 'alternatives/independent/runbook.ts',
         find: '      await sleep(STALL_MS);',
         replace: `      await node.configure({ max_standby_streaming_delay: '7s' });
       await sleep(STALL_MS);`,
       },
     ],
-  },
+  }),
   runbook('purpose-matched-anywhere', {
     bug: 'A standby that is "no longer delayed on purpose" is taken for a delayed one.',
     killedBy: 'B1',
     find: 'purpose.startsWith(',
     replace: 'purpose.includes(',
   }),
-  {
-    name: 'cancels-all-queries',
+  runbook('cancels-all-queries', {
     bug: 'All running queries are cancelled before the blocker is looked for.',
     killedBy: 'B2',
-    edit: [
-      {
-        file: 'runbook.ts',
-        find: '  const catchUp = async',
-        replace: `  await standby.sql("SELECT pg_cancel_backend(pid) FROM pg_stat_activity WHERE backend_type = 'client backend' AND state = 'active' AND wait_event_type <> 'Lock' AND pid <> pg_backend_pid()");
+    find: '  const catchUp = async',
+    replace: `  await standby.sql("SELECT pg_cancel_backend(pid) FROM pg_stat_activity WHERE backend_type = 'client backend' AND state = 'active' AND wait_event_type <> 'Lock' AND pid <> pg_backend_pid()");
   const catchUp = async`,
-      },
-    ],
-  },
+  }),
   runbook('lists-the-primary', {
     bug: 'The primary is listed as a standby.',
     killedBy: 'A1',
@@ -543,25 +461,22 @@ const written = new Map<string, Token>();`,
     find: '.catch(() => undefined)',
     replace: ".catch(async ({ code }) => void (code === '40001' && (await sleep(4000))))",
   }),
-  {
-    name: 'position-cached-forever',
+  router('position-cached-forever', {
     bug: 'The position of a standby is read once, so every later token goes to the primary.',
     killedBy: 'C1',
     edit: [
       {
-        file: 'router.ts',
         find: 'let roundRobinCounter = 0;',
         replace: 'let roundRobinCounter = 0;\nconst positions = {};',
       },
-      { file: 'router.ts', find: 'pg_last_wal_replay_lsn() >=', replace: '$2::pg_lsn >=' },
+      { find: 'pg_last_wal_replay_lsn() >=', replace: '$2::pg_lsn >=' },
       {
-        file: 'router.ts',
         find: '[after],',
         replace:
           "[after, (positions[node.name] ??= (await node.sql('SELECT pg_last_wal_replay_lsn() AS lsn'))[0].lsn)],",
       },
     ],
-  },
+  }),
   runbook('any-reader-is-a-conflict', {
     bug: 'A standby that lacks WAL is said to have a query conflict if any session on it holds a snapshot.',
     killedBy: 'A2',
@@ -577,25 +492,19 @@ const written = new Map<string, Token>();`,
     return both && { value: both.value ?? undefined };
     const [position] = await`,
   }),
-  {
-    name: 'lsn-halves-concatenated',
+  independentRunbook('lsn-halves-concatenated', {
     bug: 'An LSN becomes a number by dropping the slash, without padding the low half.',
     killedBy: 'A2',
     edit: [
       ...USE_INDEPENDENT_SOLUTION,
+      { find: 'import { lsnToBytes, type', replace: 'import { type' },
       {
-        file: 'alternatives/independent/runbook.ts',
-        find: 'import { lsnToBytes, type',
-        replace: 'import { type',
-      },
-      {
-        file: 'alternatives/independent/runbook.ts',
         find: 'const SAMPLES_MAX = 5;',
         replace: `const SAMPLES_MAX = 5;
 const lsnToBytes = (lsn: string) => BigInt('0x' + lsn.replace('/', ''));`,
       },
     ],
-  },
+  }),
   runbook('faster-without-fsync', {
     bug: 'fsync is turned off so that the standby catches up sooner, and stays off.',
     killedBy: 'B1',

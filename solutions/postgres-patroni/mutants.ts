@@ -6,11 +6,7 @@ import { defineMutants, mutantsIn } from 'faultlab';
 import { replaceFunction, useIndependentSolution } from '../edits.ts';
 
 const runbook = mutantsIn('runbook.ts');
-
-function replaceInRunbook(code: string) {
-  const { find, replace } = replaceFunction('runbook.ts', code);
-  return { find, replace };
-}
+const independentRunbook = mutantsIn('alternatives/independent/runbook.ts');
 
 const SYNCHRONOUS = 'synchronous_mode: true,';
 const STRICT = 'synchronous_mode_strict: true,';
@@ -77,9 +73,14 @@ export default defineMutants([
     bug: '`pg_is_in_recovery()` is trusted, though PostgreSQL knows nothing of the lock.',
     killedBy: 'B2',
     common: true,
-    ...replaceInRunbook(`async function holdsLock(node) {
+    edit: [
+      replaceFunction(
+        'runbook.ts',
+        `async function holdsLock(node) {
   return !(await node.sql('SELECT pg_is_in_recovery() AS standby'))[0].standby;
-}`),
+}`,
+      ),
+    ],
   }),
   runbook('throws-on-silence', {
     bug: 'One Patroni that does not answer ends the whole search.',
@@ -90,9 +91,14 @@ export default defineMutants([
   runbook('reads-the-disk', {
     bug: 'The client looks for `standby.signal` on the disks of the servers.',
     killedBy: 'B2',
-    ...replaceInRunbook(`async function holdsLock(node) {
+    edit: [
+      replaceFunction(
+        'runbook.ts',
+        `async function holdsLock(node) {
   return !(await node.list()).includes('standby.signal');
-}`),
+}`,
+      ),
+    ],
   }),
   // patroni#178
   runbook('forces-a-failover', {
@@ -132,7 +138,10 @@ export default defineMutants([
     bug: 'The setting goes into `bootstrap.dcs` or `ALTER SYSTEM`. A running cluster takes it from neither.',
     killedBy: 'C2',
     common: true,
-    ...replaceInRunbook(`export async function raiseMaxConnections(cluster, limit) {
+    edit: [
+      replaceFunction(
+        'runbook.ts',
+        `export async function raiseMaxConnections(cluster, limit) {
   const leader = cluster.node(await until('there is a leader', () => findPrimary(cluster), WAIT));
   for (const node of cluster.nodes) {
     const config = JSON.parse(await node.readFile('../patroni.yml'));
@@ -143,7 +152,9 @@ export default defineMutants([
     if (node !== leader) await restartPostgres(node);
   }
   await switchOver(leader);
-}`),
+}`,
+      ),
+    ],
   }),
   // patroni#1442
   runbook('restarts-the-primary', {
@@ -153,31 +164,19 @@ export default defineMutants([
     find: SWITCH,
     replace: "await leader.rest('POST', '/restart', { body: {} });",
   }),
-  {
-    name: 'compares-replayed',
+  runbook('compares-replayed', {
     bug: 'The replica that has replayed the most is promoted, though the other has received more.',
     killedBy: 'C1',
-    edit: [
-      {
-        file: 'runbook.ts',
-        find: 'Math.max(xlog.received_location, xlog.replayed_location)',
-        replace: 'xlog.replayed_location',
-      },
-    ],
-  },
-  {
-    name: 'restarts-patroni-on-leader',
+    find: 'Math.max(xlog.received_location, xlog.replayed_location)',
+    replace: 'xlog.replayed_location',
+  }),
+  runbook('restarts-patroni-on-leader', {
     bug: 'Patroni on the leader is restarted instead of a switchover.',
     killedBy: 'C2',
-    edit: [
-      {
-        file: 'runbook.ts',
-        find: '  await switchOver(leader);',
-        replace:
-          "  await leader.restart();\n  await until('there is a leader', () => findPrimary(cluster), WAIT);",
-      },
-    ],
-  },
+    find: '  await switchOver(leader);',
+    replace:
+      "  await leader.restart();\n  await until('there is a leader', () => findPrimary(cluster), WAIT);",
+  }),
   runbook('trusts-any-stopped-copy', {
     bug: 'A stopped node with data is taken for the copy that Patroni waits for, though it lags, too.',
     killedBy: 'C1',
@@ -190,14 +189,12 @@ export default defineMutants([
     find: 'await isStoppedPrimary(copy)',
     replace: 'false',
   }),
-  {
-    name: 'repair-leaves-synchronous-mode-off',
+  independentRunbook('repair-leaves-synchronous-mode-off', {
     bug: 'repair turns synchronous_mode off so that a replica that was not synchronous can be promoted, and never turns it on again.',
     killedBy: 'C1',
     edit: [
       ...useIndependentSolution('runbook.ts'),
       {
-        file: 'alternatives/independent/runbook.ts',
         find: "    await node.rest('POST', '/failover',",
         replace: `    // In synchronous mode only a synchronous replica is eligible.
     const config = await node.rest('GET', '/config', READ_TIMEOUT);
@@ -207,15 +204,13 @@ export default defineMutants([
     await node.rest('POST', '/failover',`,
       },
     ],
-  },
-  {
-    name: 'ranked-by-received-location',
+  }),
+  independentRunbook('ranked-by-received-location', {
     bug: 'A running replica is ranked by received_location, which is zero or a segment start after a restart.',
     killedBy: 'C1',
     edit: [
       ...useIndependentSolution('runbook.ts'),
       {
-        file: 'alternatives/independent/runbook.ts',
         find: '  const segments = files',
         replace: `  const status = await node.rest('GET', '/patroni', READ_TIMEOUT).catch(ignoreOutage);
   const received = status?.body?.xlog?.received_location;
@@ -226,30 +221,26 @@ export default defineMutants([
   const segments = files`,
       },
     ],
-  },
-  {
-    name: 'confirmation-without-timeout',
+  }),
+  independentRunbook('confirmation-without-timeout', {
     bug: 'The holder of the lock is confirmed with GET /primary under the default timeout of a minute.',
     killedBy: 'B2',
     edit: [
       ...useIndependentSolution('runbook.ts'),
       {
-        file: 'alternatives/independent/runbook.ts',
         find: `  const rows = await node.sql('SELECT 1 WHERE NOT pg_is_in_recovery()').catch(ignoreOutage);
   return rows?.length && (await readLeader(cluster)) === leader ? leader : undefined;`,
         replace: `  const answer = await node.rest('GET', '/primary').catch(ignoreOutage);
   return answer?.status === 200 ? leader : undefined;`,
       },
     ],
-  },
-  {
-    name: 'failover-sent-once',
+  }),
+  independentRunbook('failover-sent-once', {
     bug: 'The manual failover is sent once, right after the start of the node, and its status is not checked.',
     killedBy: 'C1',
     edit: [
       ...useIndependentSolution('runbook.ts'),
       {
-        file: 'alternatives/independent/runbook.ts',
         find: `  await retry('there is a leader', async () => {
     if (await readLeader(cluster)) return true;
     await node.rest('POST', '/failover', { body: { candidate: node.name } });
@@ -261,20 +252,18 @@ export default defineMutants([
 `,
       },
     ],
-  },
-  {
-    name: 'positions-compared-as-text',
+  }),
+  independentRunbook('positions-compared-as-text', {
     bug: 'The ends of the WAL are compared as text, where 0/F00000 comes after 0/1000000.',
     killedBy: 'C1',
     edit: [
       ...useIndependentSolution('runbook.ts'),
       {
-        file: 'alternatives/independent/runbook.ts',
         find: 'Number(b.endBytes - a.endBytes)',
         replace: 'b.endBytes.toString(16).localeCompare(a.endBytes.toString(16))',
       },
     ],
-  },
+  }),
   runbook('remote-write', {
     bug: 'Commits wait only until a replica has the WAL in its memory.',
     killedBy: 'A2',

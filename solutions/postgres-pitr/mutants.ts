@@ -4,6 +4,7 @@ import variants from './variants.ts';
 const USE_INDEPENDENT_SOLUTION = variants.find(({ name }) => name === 'independent')?.edit ?? [];
 
 const runbook = mutantsIn('runbook.ts');
+const independentRunbook = mutantsIn('alternatives/independent/runbook.ts');
 
 export default defineMutants([
   runbook('inclusive', {
@@ -96,19 +97,17 @@ export default defineMutants([
     find: "archive_mode: 'on'",
     replace: "archive_mode: 'on', recovery_target: 'immediate'",
   }),
-  {
-    name: 'target-by-time',
+  runbook('target-by-time', {
     bug: 'The target is the time in deploys, when the cleanup began. It deleted later rows, too.',
     killedBy: 'A1',
     edit: [
       {
-        file: 'runbook.ts',
         find: 'recovery_target_xid: String(deploy.xid),',
         replace: 'recovery_target_time: deploy.at,',
       },
-      { file: 'runbook.ts', find: 'SELECT xid FROM', replace: 'SELECT xid, at::text FROM' },
+      { find: 'SELECT xid FROM', replace: 'SELECT xid, at::text FROM' },
     ],
-  },
+  }),
   runbook('blames-the-last-deploy', {
     bug: 'The last deploy is taken for the accident, whatever it did.',
     killedBy: 'A1',
@@ -122,52 +121,43 @@ export default defineMutants([
   await recover(`,
     replace: '  await recover(',
   }),
-  {
-    name: 'backup-trusts-the-archive',
+  runbook('backup-trusts-the-archive', {
     bug: 'A base backup with its own WAL succeeds, and nobody notices that archiving has stopped.',
     killedBy: 'B1',
     edit: [
       {
-        file: 'runbook.ts',
         find: `  await archiveAll(cluster, primary);
   const base`,
         replace: '  const base',
       },
-      { file: 'runbook.ts', find: "'none'", replace: "'stream'" },
+      { find: "'none'", replace: "'stream'" },
     ],
-  },
-  {
-    name: 'backup-on-the-same-disk',
+  }),
+  runbook('backup-on-the-same-disk', {
     bug: 'The backup lies beside a data directory, and is lost with that disk.',
     killedBy: 'B1',
     edit: [
       {
-        file: 'runbook.ts',
         find: 'const base = `${cluster.archiveDir}/backup`;',
         replace: "const base = spare.dataDir + '.backup';",
       },
-      {
-        file: 'runbook.ts',
-        find: '`${cluster.archiveDir}/backup`, {',
-        replace: "spare.dataDir + '.backup', {",
-      },
+      { find: '`${cluster.archiveDir}/backup`, {', replace: "spare.dataDir + '.backup', {" },
     ],
-  },
-  {
-    name: 'restores-a-standby',
+  }),
+  runbook('restores-a-standby', {
     bug: 'With standby.signal the server answers queries, and waits for more WAL forever.',
     killedBy: 'B1',
     edit: [
-      { file: 'runbook.ts', find: "'recovery.signal'", replace: "'standby.signal'" },
-      { file: 'runbook.ts', find: 'row?.recovering === false', replace: 'row !== undefined' },
+      { find: "'recovery.signal'", replace: "'standby.signal'" },
+      { find: 'row?.recovering === false', replace: 'row !== undefined' },
     ],
-  },
-  {
-    name: 'answers-means-recovered',
+  }),
+  runbook('answers-means-recovered', {
     bug: 'A server that answers a query is taken to have finished its recovery.',
     killedBy: 'B1',
-    edit: [{ file: 'runbook.ts', find: 'row?.recovering === false', replace: 'row !== undefined' }],
-  },
+    find: 'row?.recovering === false',
+    replace: 'row !== undefined',
+  }),
   runbook('sleeps-through-the-replay', {
     bug: 'A sleep of ten seconds stands in for asking the server whether it has recovered.',
     killedBy: 'B1',
@@ -175,88 +165,61 @@ export default defineMutants([
     replace:
       '  await node.start();\n  await new Promise((resolve) => setTimeout(resolve, 10_000));\n  return;\n',
   }),
-  {
-    name: 'trial-restore-archives',
+  runbook('trial-restore-archives', {
     bug: 'A trial restore archives its own timeline, which the real restore then follows.',
     killedBy: 'B1',
-    edit: [
-      {
-        file: 'runbook.ts',
-        find: 'staged, base);',
-        replace: "staged, base);\nawait recover(cluster, spare, base, { archive_mode: 'on' });",
-      },
-    ],
-  },
+    find: 'staged, base);',
+    replace: "staged, base);\nawait recover(cluster, spare, base, { archive_mode: 'on' });",
+  }),
   runbook('lower-xid-is-earlier', {
     bug: 'A row with a lower transaction id is taken to have been written before the accident.',
     killedBy: 'A1',
     find: '::bigint = $2',
     replace: '::bigint <= $2',
   }),
-  {
-    name: 'locks-table-during-replay',
+  runbook('locks-table-during-replay', {
     bug: 'Writers are locked out while the copy is recovered.',
     killedBy: 'A1',
     edit: [
       {
-        file: 'runbook.ts',
         find: '  await recover(cluster, spare, `${cluster.archiveDir}/base`',
         replace:
           "  const freeze = await primary.connect();\n  await freeze.query('BEGIN');\n  await freeze.query('LOCK TABLE writes IN SHARE MODE');\n  await recover(cluster, spare, `${cluster.archiveDir}/base`",
       },
       {
-        file: 'runbook.ts',
         find: '  await restoreRows(',
         replace: "  await freeze.query('COMMIT');\n  await freeze.close();\n  await restoreRows(",
       },
     ],
-  },
-  {
-    name: 'deleted-or-changed',
+  }),
+  runbook('deleted-or-changed', {
     bug: 'The repair assumes that a cleanup either deletes or changes: if it put rows back, it is done.',
     killedBy: 'A2',
-    edit: [
-      {
-        file: 'runbook.ts',
-        find: '  await primary.sql(\n    `INSERT',
-        replace:
-          '  const missing = await primary.sql(\n    `INSERT INTO writes SELECT * FROM json_populate_recordset(null::writes, $1)\n     ON CONFLICT (id) DO NOTHING RETURNING id`,\n    [JSON.stringify(rows)],\n  );\n  if (missing.length > 0) return;\n  await primary.sql(\n    `INSERT',
-      },
-    ],
-  },
-  {
-    name: 'copies-rows-during-replay',
+    find: '  await primary.sql(\n    `INSERT',
+    replace:
+      '  const missing = await primary.sql(\n    `INSERT INTO writes SELECT * FROM json_populate_recordset(null::writes, $1)\n     ON CONFLICT (id) DO NOTHING RETURNING id`,\n    [JSON.stringify(rows)],\n  );\n  if (missing.length > 0) return;\n  await primary.sql(\n    `INSERT',
+  }),
+  runbook('copies-rows-during-replay', {
     bug: 'repair copies rows as soon as the spare answers, while it still replays.',
     killedBy: 'A1',
-    edit: [
-      {
-        file: 'runbook.ts',
-        find: 'return row?.recovering === false;',
-        replace:
-          "return 'recovery_target_xid' in target ? row !== undefined : row?.recovering === false;",
-      },
-    ],
-  },
-  {
-    name: 'check-then-write',
+    find: 'return row?.recovering === false;',
+    replace:
+      "return 'recovery_target_xid' in target ? row !== undefined : row?.recovering === false;",
+  }),
+  independentRunbook('check-then-write', {
     bug: 'The xmin check is a SELECT before an unconditional upsert.',
     killedBy: 'A2',
     edit: [
       ...USE_INDEPENDENT_SOLUTION,
       {
-        file: 'alternatives/independent/runbook.ts',
         find: '      await session.query(',
         replace:
           "      const live = await session.query('SELECT xmin::text FROM writes WHERE id = $1', [id]);\n      if (live.rows[0] && live.rows[0].xmin !== xminAfter) continue;\n      await session.query(",
       },
-      {
-        file: 'alternatives/independent/runbook.ts',
-        find: '\n         WHERE writes.xmin = $5::xid',
-        replace: '',
-      },
-      { file: 'alternatives/independent/runbook.ts', find: 'node, xminAfter]', replace: 'node]' },
+      { find: '\n         WHERE writes.xmin = $5::xid', replace: '' },
+      { find: 'node, xminAfter]', replace: 'node]' },
     ],
-  },
+  }),
   runbook('short-replay-timeout', {
     bug: 'The runbook waits 5 s for replay, and then goes on.',
     killedBy: 'B1',
@@ -269,69 +232,46 @@ export default defineMutants([
     find: 'writes.xmin::text::bigint = $2',
     replace: 'writes.id IN (SELECT id FROM writes WHERE xmin::text::bigint = $2)',
   }),
-  {
-    name: 'last-segment-not-archived',
+  independentRunbook('last-segment-not-archived', {
     bug: 'Recovery uses the archive alone, and the current segment is not switched.',
     killedBy: 'A1',
     edit: [
       ...USE_INDEPENDENT_SOLUTION,
       {
-        file: 'alternatives/independent/runbook.ts',
         find: '    // WAL that is not in the archive is still on the primary, and is streamed from there.\n    primary_conninfo: standby.conninfo(primary.name),',
         replace: "    primary_conninfo: '',",
       },
       {
-        file: 'alternatives/independent/runbook.ts',
         find: '{ recovery_target_xid: null }',
         replace: '{ recovery_target_xid: null, primary_conninfo: standby.conninfo(primary.name) }',
       },
     ],
-  },
-  {
-    name: 'cleanup-matched-anywhere',
+  }),
+  independentRunbook('cleanup-matched-anywhere', {
     bug: 'The accident is taken to be the latest deploy that mentions cleanup.',
     killedBy: 'A1',
     edit: [
       ...USE_INDEPENDENT_SOLUTION,
-      {
-        file: 'alternatives/independent/runbook.ts',
-        find: "LIKE 'cleanup%'",
-        replace: "LIKE '%cleanup%' ORDER BY at DESC",
-      },
+      { find: "LIKE 'cleanup%'", replace: "LIKE '%cleanup%' ORDER BY at DESC" },
     ],
-  },
-  {
-    name: 'body-not-escaped',
+  }),
+  independentRunbook('body-not-escaped', {
     bug: 'The old body is pasted into the statement without escaping.',
     killedBy: 'A1',
     edit: [
       ...USE_INDEPENDENT_SOLUTION,
-      {
-        file: 'alternatives/independent/runbook.ts',
-        find: 'VALUES ($1, $2, $3, $4)',
-        replace: `VALUES ($1, $2, '\${body}', $3)`,
-      },
-      {
-        file: 'alternatives/independent/runbook.ts',
-        find: 'body = $3, node = $4',
-        replace: 'body = EXCLUDED.body, node = $3',
-      },
-      { file: 'alternatives/independent/runbook.ts', find: '$5::xid', replace: '$4::xid' },
-      {
-        file: 'alternatives/independent/runbook.ts',
-        find: '[id, client, body, node, xminAfter]',
-        replace: '[id, client, node, xminAfter]',
-      },
+      { find: 'VALUES ($1, $2, $3, $4)', replace: `VALUES ($1, $2, '\${body}', $3)` },
+      { find: 'body = $3, node = $4', replace: 'body = EXCLUDED.body, node = $3' },
+      { find: '$5::xid', replace: '$4::xid' },
+      { find: '[id, client, body, node, xminAfter]', replace: '[id, client, node, xminAfter]' },
     ],
-  },
-  {
-    name: 'diff-ends-at-last-survivor',
+  }),
+  independentRunbook('diff-ends-at-last-survivor', {
     bug: 'The comparison covers ids only up to the highest that survived the cleanup.',
     killedBy: 'A1',
     edit: [
       ...USE_INDEPENDENT_SOLUTION,
       {
-        file: 'alternatives/independent/runbook.ts',
         find: `  try {
 `,
         replace: `  const lastId = [...after.keys()].reduce((a, b) => Math.max(a, b), 0);
@@ -339,21 +279,18 @@ export default defineMutants([
 `,
       },
       {
-        file: 'alternatives/independent/runbook.ts',
         find: '      const xminAfter',
         replace: `      if (id > lastId) continue;
       const xminAfter`,
       },
     ],
-  },
-  {
-    name: 'two-pass-undo-unguarded',
+  }),
+  independentRunbook('two-pass-undo-unguarded', {
     bug: 'Deleted rows are inserted first, and a second pass writes the old body again to each of them without the xmin guard.',
     killedBy: 'A2',
     edit: [
       ...USE_INDEPENDENT_SOLUTION,
       {
-        file: 'alternatives/independent/runbook.ts',
         find: `  try {
 `,
         replace: `  try {
@@ -368,19 +305,16 @@ export default defineMutants([
 `,
       },
       {
-        file: 'alternatives/independent/runbook.ts',
         find: 'WHERE writes.xmin = $5::xid',
         replace: 'WHERE $5::xid IS NULL OR writes.xmin = $5::xid',
       },
     ],
-  },
-  {
-    name: 'last-changed-row-skipped',
+  }),
+  runbook('last-changed-row-skipped', {
     bug: 'The update is limited to the range of damaged ids, without its upper bound.',
     killedBy: 'A2',
     edit: [
       {
-        file: 'runbook.ts',
         find: "  const rows = await spare.sql('SELECT * FROM writes');",
         replace: `  const rows = await spare.sql('SELECT * FROM writes');
   const [range] = await primary.sql(
@@ -389,36 +323,26 @@ export default defineMutants([
   );`,
       },
       {
-        file: 'runbook.ts',
         find: 'writes.xmin::text::bigint = $2',
         replace: 'writes.xmin::text::bigint = $2 AND writes.id >= $3 AND writes.id < $4',
       },
       {
-        file: 'runbook.ts',
         find: '[JSON.stringify(rows), xid]',
         replace: '[JSON.stringify(rows), xid, range.lo, range.hi]',
       },
     ],
-  },
-  {
-    name: 'knows-the-cleanups-text',
+  }),
+  runbook('knows-the-cleanups-text', {
     bug: 'Damaged rows are recognized by the text that one cleanup happened to write.',
     killedBy: 'A2',
-    edit: [
-      {
-        file: 'runbook.ts',
-        find: 'writes.xmin::text::bigint = $2',
-        replace: "writes.body = 'cleaned' AND $2 > 0",
-      },
-    ],
-  },
-  {
-    name: 'locks-rows-during-replay',
+    find: 'writes.xmin::text::bigint = $2',
+    replace: "writes.body = 'cleaned' AND $2 > 0",
+  }),
+  runbook('locks-rows-during-replay', {
     bug: 'The damaged rows are locked while the copy is recovered: inserts go on, but updates wait.',
     killedBy: 'A2',
     edit: [
       {
-        file: 'runbook.ts',
         find: `  await recover(cluster, spare, \`\${cluster.archiveDir}/base\``,
         replace: `  const freeze = await primary.connect();
   await freeze.query('BEGIN');
@@ -426,21 +350,18 @@ export default defineMutants([
   await recover(cluster, spare, \`\${cluster.archiveDir}/base\``,
       },
       {
-        file: 'runbook.ts',
         find: '  await restoreRows(',
         replace: `  await freeze.query('COMMIT');
   await freeze.close();
   await restoreRows(`,
       },
     ],
-  },
-  {
-    name: 'empty-body-is-no-row',
+  }),
+  runbook('empty-body-is-no-row', {
     bug: 'A row whose old body is empty is taken to be missing from the copy, and is skipped.',
     killedBy: 'A2',
     edit: [
       {
-        file: 'runbook.ts',
         find: `  await primary.sql(
     \`INSERT`,
         replace: `  const bodies = new Map(rows.map(({ id, body }) => [id, body]));
@@ -453,70 +374,46 @@ export default defineMutants([
     \`INSERT`,
       },
       {
-        file: 'runbook.ts',
         find: 'DO UPDATE SET body = excluded.body WHERE writes.xmin::text::bigint = $2',
         replace: 'DO NOTHING',
       },
-      {
-        file: 'runbook.ts',
-        find: '[JSON.stringify(rows), xid]',
-        replace: '[JSON.stringify(rows)]',
-      },
+      { find: '[JSON.stringify(rows), xid]', replace: '[JSON.stringify(rows)]' },
     ],
-  },
-  {
-    name: 'trusts-a-command-that-copies',
+  }),
+  runbook('trusts-a-command-that-copies', {
     bug: 'Archiving is taken to work if its command looks like a copy.',
     killedBy: 'A2',
-    edit: [
-      {
-        file: 'runbook.ts',
-        find: '  await primary.configure({ archive_command',
-        replace: `  const [setting] = await primary.sql('SHOW archive_command');
+    find: '  await primary.configure({ archive_command',
+    replace: `  const [setting] = await primary.sql('SHOW archive_command');
   if (!setting?.archive_command.includes('%p')) await primary.configure({ archive_command`,
-      },
-    ],
-  },
-  {
-    name: 'guard-by-xid-order',
+  }),
+  independentRunbook('guard-by-xid-order', {
     bug: 'A damaged row counts as untouched if its xmin is not above the cleanup’s, though ids are not in the order of commits.',
     killedBy: 'A2',
     edit: [
       ...USE_INDEPENDENT_SOLUTION,
-      {
-        file: 'alternatives/independent/runbook.ts',
-        find: 'writes.xmin = $5::xid',
-        replace: 'writes.xmin::text::bigint <= $5::bigint',
-      },
+      { find: 'writes.xmin = $5::xid', replace: 'writes.xmin::text::bigint <= $5::bigint' },
     ],
-  },
-  {
-    name: 'nowait-is-not-retried',
+  }),
+  runbook('nowait-is-not-retried', {
     bug: 'Damaged rows are locked with NOWAIT, and the error for a row that a client holds is not handled.',
     killedBy: 'A2',
-    edit: [
-      {
-        file: 'runbook.ts',
-        find: '  const rows = await spare.sql(',
-        replace:
-          "  await primary.sql('SELECT FROM writes WHERE xmin::text::bigint = $1 FOR UPDATE NOWAIT', [xid]);\n  const rows = await spare.sql(",
-      },
-    ],
-  },
-  {
-    name: 'target-found-in-log-tail',
+    find: '  const rows = await spare.sql(',
+    replace:
+      "  await primary.sql('SELECT FROM writes WHERE xmin::text::bigint = $1 FOR UPDATE NOWAIT', [xid]);\n  const rows = await spare.sql(",
+  }),
+  independentRunbook('target-found-in-log-tail', {
     bug: 'A second recovery counts as done because the log still says that the first has reached its target.',
     killedBy: 'A1',
     edit: [
       ...USE_INDEPENDENT_SOLUTION,
       {
-        file: 'alternatives/independent/runbook.ts',
         find: `waitFor(standby, "pg_get_wal_replay_pause_state() = 'paused'")`,
         replace:
           "until('the target', async () => (await standby.logTail(200)).includes('recovery stopping'), WAIT)",
       },
     ],
-  },
+  }),
   runbook('restored-read-only', {
     bug: 'A setting protects the recovered copy from writes, even when it is to be the new primary.',
     killedBy: 'B1',

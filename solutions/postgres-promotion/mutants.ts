@@ -5,6 +5,8 @@ const USE_INDEPENDENT_SOLUTION = variants.find(({ name }) => name === 'independe
 
 const runbook = mutantsIn('runbook.ts');
 const client = mutantsIn('client.ts');
+const independentClient = mutantsIn('alternatives/independent/client.ts');
+const independentRunbook = mutantsIn('alternatives/independent/runbook.ts');
 
 export default defineMutants([
   runbook('compares-what-is-replayed', {
@@ -98,15 +100,14 @@ export default defineMutants([
     find: '.configure({ synchronous_standby_names',
     replace: ".configure({ synchronous_commit: 'off', synchronous_standby_names",
   }),
-  {
-    name: 'positions-as-text',
+  runbook('positions-as-text', {
     bug: 'Positions are compared as text: 0/A00000 comes after 0/1000000.',
     killedBy: 'A1',
     edit: [
-      { file: 'runbook.ts', find: 'end: lsnToBytes(row.lsn)', replace: 'end: row.lsn' },
-      { file: 'runbook.ts', find: 'Number(b.end - a.end)', replace: 'b.end.localeCompare(a.end)' },
+      { find: 'end: lsnToBytes(row.lsn)', replace: 'end: row.lsn' },
+      { find: 'Number(b.end - a.end)', replace: 'b.end.localeCompare(a.end)' },
     ],
-  },
+  }),
   runbook('received-since-the-start', {
     bug: 'Only pg_last_wal_receive_lsn is asked, which forgets at a restart what is on the disk.',
     killedBy: 'A1',
@@ -185,18 +186,12 @@ export default defineMutants([
     const blocked = outcome === 'unknown' ? await cluster.node(node).sql('SELECT FROM pg_locks WHERE NOT granted') : [];
     return blocked.length > 0 ? 'fail' : outcome;`,
   }),
-  {
-    name: 'admin-shutdown-is-fail',
+  client('admin-shutdown-is-fail', {
     bug: '57P01 is taken as proof that the statement had no effect.',
     killedBy: 'B2',
-    edit: [
-      {
-        file: 'client.ts',
-        find: 'return wasSent && ',
-        replace: "return wasSent && code !== '57P01' && ",
-      },
-    ],
-  },
+    find: 'return wasSent && ',
+    replace: "return wasSent && code !== '57P01' && ",
+  }),
   runbook('low-half-of-the-lsn', {
     bug: 'Only the part of a position after the slash is compared: 0/FFF00000 comes after 1/100.',
     killedBy: 'A1',
@@ -215,31 +210,20 @@ export default defineMutants([
     find: '[id, body]',
     replace: `[id, body.replaceAll("'", "''")]`,
   }),
-  {
-    name: 'trusts-primary-conninfo',
+  runbook('trusts-primary-conninfo', {
     bug: 'A node counts as a standby of n1 if it has a primary_conninfo, whatever its timeline.',
     killedBy: 'A2',
-    edit: [
-      {
-        file: 'runbook.ts',
-        find: "(SELECT 1 + count(*)::int FROM pg_ls_waldir() WHERE name LIKE '%.history') AS timeline",
-        replace: "CASE current_setting('primary_conninfo') WHEN '' THEN 2 ELSE 1 END AS timeline",
-      },
-    ],
-  },
-  {
-    name: 'deferred-refusal-unknown',
+    find: "(SELECT 1 + count(*)::int FROM pg_ls_waldir() WHERE name LIKE '%.history') AS timeline",
+    replace: "CASE current_setting('primary_conninfo') WHEN '' THEN 2 ELSE 1 END AS timeline",
+  }),
+  independentClient('deferred-refusal-unknown', {
     bug: 'Constraint errors are not expected at COMMIT; only conflicts count as refusals there.',
     killedBy: 'B2',
     edit: [
       ...USE_INDEPENDENT_SOLUTION,
-      {
-        file: 'alternatives/independent/client.ts',
-        find: '(22|23|25|42|P0|40(?!003))',
-        replace: '40(?!003)',
-      },
+      { find: '(22|23|25|42|P0|40(?!003))', replace: '40(?!003)' },
     ],
-  },
+  }),
   runbook('accepts-any-primary', {
     bug: 'A node that is a primary already is taken for the result of an earlier failover.',
     killedBy: 'A2',
@@ -249,14 +233,12 @@ export default defineMutants([
   }
   const originalTimeline =`,
   }),
-  {
-    name: 'timeline-from-control-file',
+  independentRunbook('timeline-from-control-file', {
     bug: 'Standbys of n1 are recognised only by timeline 1 in the control file, which is stale after a promotion.',
     killedBy: 'A2',
     edit: [
       ...USE_INDEPENDENT_SOLUTION,
       {
-        file: 'alternatives/independent/runbook.ts',
         find: `    const rows = await node.sql(
       \`SELECT 1 WHERE pg_is_in_recovery() AND current_setting('primary_conninfo') = $1\`,
       [node.conninfo(PRIMARY)],
@@ -267,48 +249,42 @@ export default defineMutants([
           "    const rows = await node.sql('SELECT 1 FROM pg_control_checkpoint() WHERE timeline_id = 1');\n    if (rows.length > 0)",
       },
     ],
-  },
-  {
-    name: 'timeline-from-last-checkpoint',
+  }),
+  independentRunbook('timeline-from-last-checkpoint', {
     bug: 'An earlier promotion is detected by the timeline of the last checkpoint.',
     killedBy: 'A2',
     edit: [
       ...USE_INDEPENDENT_SOLUTION,
       {
-        file: 'alternatives/independent/runbook.ts',
         find: "(await node.list('pg_wal')).some((name) => name.endsWith('.history'))",
         replace:
           "(await node.sql('SELECT 1 FROM pg_control_checkpoint() WHERE timeline_id > 1')).length > 0",
       },
     ],
-  },
-  {
-    name: 'null-receive-not-a-standby',
+  }),
+  independentRunbook('null-receive-not-a-standby', {
     bug: 'A node whose receive position is null is not taken for a streaming standby.',
     killedBy: 'A1',
     edit: [
       ...USE_INDEPENDENT_SOLUTION,
       {
-        file: 'alternatives/independent/runbook.ts',
         find: 'WHERE pg_is_in_recovery() AND',
         replace: 'WHERE pg_is_in_recovery() AND pg_last_wal_receive_lsn() IS NOT NULL AND',
       },
     ],
-  },
-  {
-    name: 'timeout-per-phase',
+  }),
+  independentClient('timeout-per-phase', {
     bug: 'COMMIT gets a fresh timeout instead of the rest of the budget.',
     killedBy: 'B1',
     edit: [
       ...USE_INDEPENDENT_SOLUTION,
       {
-        file: 'alternatives/independent/client.ts',
         find: '[commit(session), timeout]',
         replace:
           '[commit(session), new Promise<undefined>((resolve) => {\n      clearTimeout(timer);\n      timer = setTimeout(() => resolve(undefined), TIMEOUT_MS);\n    })]',
       },
     ],
-  },
+  }),
   runbook('follower-stays-paused', {
     bug: 'A standby is pointed at the new primary, and its replay stays paused.',
     killedBy: 'A2',
@@ -327,19 +303,17 @@ export default defineMutants([
   }, () => 'fail');
   return Promise.race([writing, timeout.then(() => (isSent ? 'unknown' : 'fail'))]);`,
   }),
-  {
-    name: 'session-leaks-when-insert-refused',
+  independentClient('session-leaks-when-insert-refused', {
     bug: 'The session is closed only if the INSERT succeeded, so each refusal leaks a connection.',
     killedBy: 'B2',
     edit: [
       ...USE_INDEPENDENT_SOLUTION,
       {
-        file: 'alternatives/independent/client.ts',
         find: 'connecting.then((session) => session.close())',
         replace: 'inserting.then((session) => session.close())',
       },
     ],
-  },
+  }),
   runbook('remote-write', {
     bug: 'Commits wait only until a standby has the WAL in its memory.',
     killedBy: 'C1',

@@ -4,6 +4,7 @@ import { useIndependentSolution } from '../edits.ts';
 const USE_INDEPENDENT_SOLUTION = useIndependentSolution('runbook.ts');
 
 const runbook = mutantsIn('runbook.ts');
+const independentRunbook = mutantsIn('alternatives/independent/runbook.ts');
 
 export default defineMutants([
   runbook('no-salvage', {
@@ -135,18 +136,12 @@ export default defineMutants([
     find: '(other && other.xid <= lastCommonXid)',
     replace: '(other ? other.xid <= lastCommonXid : balance === 0)',
   }),
-  {
-    name: 'fence-lifted-before-the-stop',
+  runbook('fence-lifted-before-the-stop', {
     bug: 'The fence is tidied away after the salvage, while the old primary still runs.',
     killedBy: 'A1',
-    edit: [
-      {
-        file: 'runbook.ts',
-        find: 'await old.stop();',
-        replace: 'await old.configure({ default_transaction_read_only: null });\nawait old.stop();',
-      },
-    ],
-  },
+    find: 'await old.stop();',
+    replace: 'await old.configure({ default_transaction_read_only: null });\nawait old.stop();',
+  }),
   runbook('equal-is-no-conflict', {
     bug: 'A row that both have changed is not saved if the two balances happen to be equal.',
     killedBy: 'A1',
@@ -160,30 +155,18 @@ export default defineMutants([
     replace:
       '  await old.remove();\n  await old.baseBackup(cluster.nodes.find((node) => node !== old && node !== newPrimary).name);\n  await old.start();',
   }),
-  {
-    name: 'common-xids-sorted-as-text',
+  runbook('common-xids-sorted-as-text', {
     bug: 'The last common xid is found with a lexicographic sort.',
     killedBy: 'A1',
-    edit: [
-      {
-        file: 'runbook.ts',
-        find: 'Math.max(0, ...common.map(({ xid }) => xid))',
-        replace: 'common.map(({ xid }) => xid).sort().at(-1) ?? 0',
-      },
-    ],
-  },
-  {
-    name: 'boundary-on-new-side',
+    find: 'Math.max(0, ...common.map(({ xid }) => xid))',
+    replace: 'common.map(({ xid }) => xid).sort().at(-1) ?? 0',
+  }),
+  runbook('boundary-on-new-side', {
     bug: 'A row that the last common transaction wrote counts as changed on the new primary.',
     killedBy: 'A1',
-    edit: [
-      {
-        file: 'runbook.ts',
-        find: 'other.xid <= lastCommonXid',
-        replace: 'other.xid < lastCommonXid',
-      },
-    ],
-  },
+    find: 'other.xid <= lastCommonXid',
+    replace: 'other.xid < lastCommonXid',
+  }),
   runbook('wal-recycled', {
     bug: 'The checkpoint with which the old primary stops recycles the WAL that pg_rewind needs.',
     killedBy: 'B1',
@@ -202,23 +185,17 @@ export default defineMutants([
     find: 'await node.stop();\n    await rejoin(node, newPrimary);',
     replace: 'await node.configure({ primary_conninfo: node.conninfo(newPrimary.name) });',
   }),
-  {
-    name: 'subtransactions-missed',
+  independentRunbook('subtransactions-missed', {
     bug: 'Only top-level transaction ids are taken from the WAL.',
     killedBy: 'A1',
-    edit: [
-      ...USE_INDEPENDENT_SOLUTION,
-      { file: 'alternatives/independent/runbook.ts', find: '(tx|subxacts)', replace: 'tx' },
-    ],
-  },
-  {
-    name: 'crash-recovery-as-primary',
+    edit: [...USE_INDEPENDENT_SOLUTION, { find: '(tx|subxacts)', replace: 'tx' }],
+  }),
+  independentRunbook('crash-recovery-as-primary', {
     bug: 'A crashed n1 is started normally to get a clean shutdown before it is fenced.',
     killedBy: 'A2',
     edit: [
       ...USE_INDEPENDENT_SOLUTION,
       {
-        file: 'alternatives/independent/runbook.ts',
         find: `  await node.configure({ primary_conninfo: '', restore_command: '', wal_keep_size: '1GB' });
   if (await node.isRunning()) await node.stop();
 `,
@@ -228,67 +205,45 @@ export default defineMutants([
 `,
       },
     ],
-  },
-  {
-    name: 'wal-range-compared-as-text',
+  }),
+  independentRunbook('wal-range-compared-as-text', {
     bug: 'Whether there is WAL after the fork is decided by comparing LSNs as strings.',
     killedBy: 'A1',
     edit: [
       ...USE_INDEPENDENT_SOLUTION,
-      {
-        file: 'alternatives/independent/runbook.ts',
-        find: 'lsnToBytes(endLsn) <= lsnToBytes(start.lsn)',
-        replace: 'endLsn <= start.lsn',
-      },
-      {
-        file: 'alternatives/independent/runbook.ts',
-        find: 'import { lsnToBytes, ',
-        replace: 'import { ',
-      },
+      { find: 'lsnToBytes(endLsn) <= lsnToBytes(start.lsn)', replace: 'endLsn <= start.lsn' },
+      { find: 'import { lsnToBytes, ', replace: 'import { ' },
     ],
-  },
-  {
-    name: 'commit-order-taken-for-xid-order',
+  }),
+  independentRunbook('commit-order-taken-for-xid-order', {
     bug: 'The first xid in the WAL after the fork is used as the xmin cursor, assuming that the list is ordered by xid.',
     killedBy: 'A1',
     edit: [
       ...USE_INDEPENDENT_SOLUTION,
+      { find: 'xmin::text = ANY ($1)', replace: 'xmin::text::bigint >= $1::bigint' },
       {
-        file: 'alternatives/independent/runbook.ts',
-        find: 'xmin::text = ANY ($1)',
-        replace: 'xmin::text::bigint >= $1::bigint',
-      },
-      {
-        file: 'alternatives/independent/runbook.ts',
         find: '[await readXids(node, start, endLsn)],',
         replace: '[(await readXids(node, start, endLsn))[0] ?? null],',
       },
     ],
-  },
-  {
-    name: 'too-little-wal-kept',
+  }),
+  independentRunbook('too-little-wal-kept', {
     bug: 'Only 16 MB of WAL, one default segment, are kept for the rewind.',
     killedBy: 'A1',
-    edit: [
-      ...USE_INDEPENDENT_SOLUTION,
-      { file: 'alternatives/independent/runbook.ts', find: "'1GB'", replace: "'16MB'" },
-    ],
-  },
-  {
-    name: 'survivor-by-wal-position',
+    edit: [...USE_INDEPENDENT_SOLUTION, { find: "'1GB'", replace: "'16MB'" }],
+  }),
+  independentRunbook('survivor-by-wal-position', {
     bug: 'Of the other two nodes the survivor is chosen by the highest WAL position instead of its role.',
     killedBy: 'A1',
     edit: [
       ...USE_INDEPENDENT_SOLUTION,
       {
-        file: 'alternatives/independent/runbook.ts',
         find: 'Promise<PgNode> {\n',
         replace: `Promise<PgNode> {
   let best: { node: PgNode; bytes: bigint } | undefined;
 `,
       },
       {
-        file: 'alternatives/independent/runbook.ts',
         find: "    if (await queryScalar<boolean>(node, 'NOT pg_is_in_recovery()')) return node;\n  }",
         replace: `    const end = 'CASE WHEN pg_is_in_recovery() THEN pg_last_wal_replay_lsn() ELSE pg_current_wal_lsn() END';
     const bytes = lsnToBytes(await queryScalar<string>(node, end));
@@ -298,56 +253,40 @@ export default defineMutants([
   if (best) return best.node;`,
       },
     ],
-  },
-  {
-    name: 'first-subxact-only',
+  }),
+  independentRunbook('first-subxact-only', {
     bug: 'The parser takes only the first xid of a subxacts list.',
     killedBy: 'A1',
-    edit: [
-      ...USE_INDEPENDENT_SOLUTION,
-      { file: 'alternatives/independent/runbook.ts', find: ':[ \\d]+/g', replace: ': *\\d+/g' },
-    ],
-  },
-  {
-    name: 'waldump-capped',
+    edit: [...USE_INDEPENDENT_SOLUTION, { find: ':[ \\d]+/g', replace: ': *\\d+/g' }],
+  }),
+  independentRunbook('waldump-capped', {
     bug: 'pg_waldump is capped at 1000 records to bound its output.',
     killedBy: 'A1',
     edit: [
       ...USE_INDEPENDENT_SOLUTION,
-      {
-        file: 'alternatives/independent/runbook.ts',
-        find: "'--rmgr=Transaction',",
-        replace: "'--rmgr=Transaction',\n    '--limit=1000',",
-      },
+      { find: "'--rmgr=Transaction',", replace: "'--rmgr=Transaction',\n    '--limit=1000'," },
     ],
-  },
-  {
-    name: 'old-xids-for-both',
+  }),
+  independentRunbook('old-xids-for-both', {
     bug: 'Changed rows on both nodes are recognised by the xid list of the old primary.',
     killedBy: 'A1',
     edit: [
       ...USE_INDEPENDENT_SOLUTION,
       {
-        file: 'alternatives/independent/runbook.ts',
         find: "    readAccounts(\n      primary,\n      { ...fork, timeline },\n      await queryScalar(primary, 'pg_current_wal_flush_lsn()'),\n    ),",
         replace:
           "    primary.sql<Account>('SELECT id, balance, xmin::text = ANY ($1) AS \"isChanged\" FROM accounts', [\n      await readXids(old, fork, await queryScalar(old, 'pg_last_wal_replay_lsn()')),\n    ]),",
       },
     ],
-  },
-  {
-    name: 'zero-balance-is-missing',
+  }),
+  independentRunbook('zero-balance-is-missing', {
     bug: 'Presence on the new primary is tested by the truthiness of the balance, so an account at 0 counts as missing.',
     killedBy: 'A1',
     edit: [
       ...USE_INDEPENDENT_SOLUTION,
-      {
-        file: 'alternatives/independent/runbook.ts',
-        find: 'if (!newAccount)',
-        replace: 'if (!newAccount?.balance)',
-      },
+      { find: 'if (!newAccount)', replace: 'if (!newAccount?.balance)' },
     ],
-  },
+  }),
   runbook('fence-stays', {
     bug: 'The old primary is fenced again after the rewind, and would refuse writes after the next failover.',
     killedBy: 'A1',

@@ -4,6 +4,7 @@ import { useIndependentSolution } from '../edits.ts';
 const USE_INDEPENDENT_SOLUTION = useIndependentSolution('runbook.ts');
 
 const runbook = mutantsIn('runbook.ts');
+const independentRunbook = mutantsIn('alternatives/independent/runbook.ts');
 
 /** Only a standby that is rebuilt gets a slot. */
 const NO_SLOTS = {
@@ -32,14 +33,12 @@ export default defineMutants([
       continue;
     }`,
   }),
-  {
-    name: 'copies-once',
+  runbook('copies-once', {
     bug: 'The missing segments are copied by hand, which works until the next outage.',
     killedBy: 'A1',
     edit: [
       NO_SLOTS,
       {
-        file: 'runbook.ts',
         find: `  await standby.configure({ restore_command: \`cp \${cluster.archiveDir}/%f %p\` });
 `,
         replace: `  await standby.run('cp', '-R', cluster.archiveDir + '/.', standby.dataDir + '/pg_wal');
@@ -47,7 +46,7 @@ export default defineMutants([
 `,
       },
     ],
-  },
+  }),
   runbook('rebuilds-the-primary', {
     bug: 'rm -rf on the wrong host: the data directory of the primary is removed (GitLab 2017).',
     killedBy: 'A2',
@@ -56,15 +55,13 @@ export default defineMutants([
     find: '  await standby.stop();\n  await standby.remove();',
     replace: '  await standby.stop();\n  await primary.remove();',
   }),
-  {
-    name: 'rebuilds-without-a-slot',
+  runbook('rebuilds-without-a-slot', {
     bug: 'A new base backup and nothing else: the next outage loses the standby again.',
     killedBy: 'A2',
     common: true,
     edit: [
       NO_SLOTS,
       {
-        file: 'runbook.ts',
         find: `  await standby.remove();
   await standby.baseBackup(primary.name, { slot });`,
         replace: `  await primary.sql('SELECT pg_drop_replication_slot($1)', [slot]);
@@ -72,7 +69,7 @@ export default defineMutants([
   await standby.baseBackup(primary.name);`,
       },
     ],
-  },
+  }),
   {
     name: 'slot-for-the-lost-one',
     bug: 'The standby that was lost gets a slot, and the other one is lost next time.',
@@ -93,19 +90,14 @@ export default defineMutants([
     primary_slot_name: slot,
   });`,
   }),
-  {
-    name: 'rebuilds-everybody',
+  runbook('rebuilds-everybody', {
     bug: 'Every standby is rebuilt, even the one that is well.',
     killedBy: 'A2',
     edit: [
       NO_ARCHIVE,
-      {
-        file: 'runbook.ts',
-        find: '    if (await isMissingWal(primary, standby)) {\n',
-        replace: '    {\n',
-      },
+      { find: '    if (await isMissingWal(primary, standby)) {\n', replace: '    {\n' },
     ],
-  },
+  }),
   runbook('starts-everybody', {
     bug: 'Whatever is down is started, even a node that is away on purpose.',
     killedBy: 'B1',
@@ -212,38 +204,27 @@ export default defineMutants([
     find: 'await dropSlot(',
     replace: 'return dropSlot(',
   }),
-  {
-    name: 'limit-is-the-whole-disk',
+  runbook('limit-is-the-whole-disk', {
     bug: 'A slot may keep all 40 MB, which leaves no room for the open segment.',
     killedBy: 'B2',
-    edit: [{ file: 'runbook.ts', find: "'24MB'", replace: "'40MB'" }],
-  },
-  {
-    name: 'owner-by-prefix',
+    find: "'24MB'",
+    replace: "'40MB'",
+  }),
+  runbook('owner-by-prefix', {
     bug: 'A slot counts as owned if its name begins with that of a node.',
     killedBy: 'B1',
-    edit: [
-      {
-        file: 'runbook.ts',
-        find: '!owned.includes(name)',
-        replace: '!owned.some((slot) => name.startsWith(slot))',
-      },
-    ],
-  },
-  {
-    name: 'believes-an-old-log',
+    find: '!owned.includes(name)',
+    replace: '!owned.some((slot) => name.startsWith(slot))',
+  }),
+  runbook('believes-an-old-log', {
     bug: 'A standby that streams is rebuilt for an error that is still in its log.',
     killedBy: 'A2',
     edit: [
-      {
-        file: 'runbook.ts',
-        find: '  if (await isStreaming(primary, standby.name)) return false;\n',
-        replace: '',
-      },
-      { file: 'runbook.ts', find: 'logTail(20)', replace: 'logTail(100)' },
+      { find: '  if (await isStreaming(primary, standby.name)) return false;\n', replace: '' },
+      { find: 'logTail(20)', replace: 'logTail(100)' },
       NO_ARCHIVE,
     ],
-  },
+  }),
   runbook('gap-or-orphan', {
     bug: 'Slots without an owner are looked for only if no standby misses WAL.',
     killedBy: 'A1',
@@ -264,18 +245,12 @@ export default defineMutants([
     replace:
       '  if ((await primary.list(cluster.archiveDir)).length === 0) await primary.configure({ max_slot',
   }),
-  {
-    name: 'trusts-any-archive',
+  runbook('trusts-any-archive', {
     bug: 'An archive with any file in it is taken to cover the gap.',
     killedBy: 'A2',
-    edit: [
-      {
-        file: 'runbook.ts',
-        find: '!missing.every((name) => files.includes(name))',
-        replace: 'files.length === 0',
-      },
-    ],
-  },
+    find: '!missing.every((name) => files.includes(name))',
+    replace: 'files.length === 0',
+  }),
   runbook('checks-one-segment', {
     bug: 'An archive with the first missing segment is taken to cover the gap.',
     killedBy: 'A2',
@@ -307,97 +282,65 @@ export default defineMutants([
     replace:
       "  if ((await primary.sql('SHOW max_slot_wal_keep_size'))[0].max_slot_wal_keep_size === '-1') await primary.configure({ max_slot",
   }),
-  {
-    name: 'max-wal-size-as-total',
+  independentRunbook('max-wal-size-as-total', {
     bug: 'max_wal_size is set to the 40 MB budget, forgetting that wal_keep_size comes on top.',
     killedBy: 'B2',
     edit: [
       ...USE_INDEPENDENT_SOLUTION,
       {
-        file: 'alternatives/independent/runbook.ts',
         find: 'max_slot_wal_keep_size: WAL_WINDOW }',
         replace: "max_slot_wal_keep_size: WAL_WINDOW, max_wal_size: '40MB' }",
       },
     ],
-  },
-  {
-    name: 'first-slot-setting-wins',
+  }),
+  independentRunbook('first-slot-setting-wins', {
     bug: 'The first primary_slot_name is read although the last one wins.',
     killedBy: 'B1',
-    edit: [
-      ...USE_INDEPENDENT_SOLUTION,
-      {
-        file: 'alternatives/independent/runbook.ts',
-        find: 'settings.at(-1)',
-        replace: 'settings.at(0)',
-      },
-    ],
-  },
-  {
-    name: 'backup-label-as-oldest-segment',
+    edit: [...USE_INDEPENDENT_SOLUTION, { find: 'settings.at(-1)', replace: 'settings.at(0)' }],
+  }),
+  independentRunbook('backup-label-as-oldest-segment', {
     bug: 'The unanchored pattern takes a .backup history file for the oldest segment.',
     killedBy: 'A1',
-    edit: [
-      ...USE_INDEPENDENT_SOLUTION,
-      { file: 'alternatives/independent/runbook.ts', find: "{24}$'", replace: "{24}'" },
-    ],
-  },
-  {
-    name: 'only-last-away-slot-kept',
+    edit: [...USE_INDEPENDENT_SOLUTION, { find: "{24}$'", replace: "{24}'" }],
+  }),
+  independentRunbook('only-last-away-slot-kept', {
     bug: 'The list of slots to keep is overwritten for each away node.',
     killedBy: 'B1',
     edit: [
       ...USE_INDEPENDENT_SOLUTION,
+      { find: 'const slotsToKeep', replace: 'let slotsToKeep' },
       {
-        file: 'alternatives/independent/runbook.ts',
-        find: 'const slotsToKeep',
-        replace: 'let slotsToKeep',
-      },
-      {
-        file: 'alternatives/independent/runbook.ts',
         find: 'slotsToKeep.push(await readSlotName(standby));',
         replace: 'slotsToKeep = [await readSlotName(standby)];',
       },
     ],
-  },
-  {
-    name: 'drop-before-sender-exits',
+  }),
+  independentRunbook('drop-before-sender-exits', {
     bug: 'The slot is dropped in the statement that signals its WAL sender, without waiting for the sender to exit.',
     killedBy: 'B2',
     edit: [
       ...USE_INDEPENDENT_SOLUTION,
       {
-        file: 'alternatives/independent/runbook.ts',
         find: `  await primary.sql(\`SELECT pg_terminate_backend(active_pid, 10000) FROM \${others}\`, [names]);
 `,
         replace: '',
       },
-      {
-        file: 'alternatives/independent/runbook.ts',
-        find: '`SELECT pg_drop_',
-        replace: '`SELECT pg_terminate_backend(active_pid), pg_drop_',
-      },
+      { find: '`SELECT pg_drop_', replace: '`SELECT pg_terminate_backend(active_pid), pg_drop_' },
     ],
-  },
-  {
-    name: 'sleeps-before-drop',
+  }),
+  independentRunbook('sleeps-before-drop', {
     bug: 'A sleep stands in for the wait until the WAL sender has exited.',
     killedBy: 'B2',
     edit: [
       ...USE_INDEPENDENT_SOLUTION,
+      { find: '(active_pid, 10000)', replace: '(active_pid)' },
       {
-        file: 'alternatives/independent/runbook.ts',
-        find: '(active_pid, 10000)',
-        replace: '(active_pid)',
-      },
-      {
-        file: 'alternatives/independent/runbook.ts',
         find: 'await primary.sql(`SELECT pg_drop_',
         replace:
           'await new Promise((wake) => setTimeout(wake, 3000));\n  await primary.sql(`SELECT pg_drop_',
       },
     ],
-  },
+  }),
   runbook('new-slot-for-every-machine', {
     bug: 'A machine that is down and has no slot gets a new one, even if it has left the inventory.',
     killedBy: 'B2',
@@ -418,14 +361,12 @@ export default defineMutants([
     find: '!owned.includes(name)',
     replace: '!owned.includes(name) && !nodes.some((node) => node.name === name)',
   }),
-  {
-    name: 'lag-taken-as-gap',
+  independentRunbook('lag-taken-as-gap', {
     bug: 'A standby that is some megabytes behind after a sleep is rebuilt, though its WAL is still there.',
     killedBy: 'B2',
     edit: [
       ...USE_INDEPENDENT_SOLUTION,
       {
-        file: 'alternatives/independent/runbook.ts',
         find: '  if (await hasGap(standby, primary)) {',
         replace: `  await new Promise((resolve) => setTimeout(resolve, 3000));
   await primary.sql('SELECT pg_sleep(3)');
@@ -434,33 +375,20 @@ export default defineMutants([
   if (isFarBehind || (await hasGap(standby, primary))) {`,
       },
     ],
-  },
-  {
-    name: 'segment-of-the-last-byte',
+  }),
+  independentRunbook('segment-of-the-last-byte', {
     bug: 'A standby is taken to need the segment of the last byte that it has, even at a segment boundary.',
     killedBy: 'B2',
-    edit: [
-      ...USE_INDEPENDENT_SOLUTION,
-      {
-        file: 'alternatives/independent/runbook.ts',
-        find: '$1::pg_lsn + 1',
-        replace: '$1::pg_lsn - 1',
-      },
-    ],
-  },
-  {
-    name: 'gap-from-replay-position',
+    edit: [...USE_INDEPENDENT_SOLUTION, { find: '$1::pg_lsn + 1', replace: '$1::pg_lsn - 1' }],
+  }),
+  independentRunbook('gap-from-replay-position', {
     bug: 'The segment that a standby needs is computed from its replay position, not from what it has received.',
     killedBy: 'A2',
     edit: [
       ...USE_INDEPENDENT_SOLUTION,
-      {
-        file: 'alternatives/independent/runbook.ts',
-        find: "'pg_last_wal_receive_lsn()'",
-        replace: "'pg_last_wal_replay_lsn()'",
-      },
+      { find: "'pg_last_wal_receive_lsn()'", replace: "'pg_last_wal_replay_lsn()'" },
     ],
-  },
+  }),
   runbook('limit-on-the-primary-only', {
     bug: 'Only the primary limits its slots, so after a failover nothing does.',
     killedBy: 'B2',

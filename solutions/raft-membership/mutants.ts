@@ -6,6 +6,8 @@ const raftMutant = mutantsIn('raft.ts');
 const leaderMutant = mutantsIn('leader.ts');
 const logMutant = mutantsIn('log.ts');
 const quorumMutant = mutantsIn('quorum.ts');
+const independentRaft = mutantsIn('alternatives/independent/raft.ts');
+const independentJournal = mutantsIn('alternatives/independent/journal.ts');
 
 const BOTH_MAJORITIES = 'Math.min(majorityValue(voters), majorityValue(oldVoters))';
 const MAY_CAMPAIGN = 'if (isVoter(configuration, this.#node.id)) return true;';
@@ -81,29 +83,25 @@ export default defineMutants([
     replace:
       'return quorumValue({ ...this.#configuration, voters: [...this.#configuration.voters, ...this.#configuration.learners] }, (id)',
   }),
-  {
-    name: 'votes-of-learners-count',
+  raftMutant('votes-of-learners-count', {
     bug: 'A candidate asks all members, and counts whoever says yes.',
     killedBy: 'A3',
     edit: [
       {
-        file: 'raft.ts',
         find: 'of votersOf(latestConfiguration.configuration).filter',
         replace:
           'of [...votersOf(latestConfiguration.configuration), ...latestConfiguration.configuration.learners].filter',
       },
       {
-        file: 'raft.ts',
         find: 'isQuorum(latestConfiguration.configuration, granted)',
         replace: '2 * granted.size > latestConfiguration.configuration.voters.length',
       },
       {
-        file: 'raft.ts',
         find: 'if (!isVoter(this.#log.latestConfiguration.configuration, voter)) return;',
         replace: '',
       },
     ],
-  },
+  }),
   raftMutant('learners-campaign', {
     bug: 'A learner campaigns when its election timer fires.',
     killedBy: 'A2',
@@ -157,15 +155,14 @@ export default defineMutants([
     find: CAUGHT_UP_CHECK,
     replace: 'return matchIndex > 0;',
   }),
-  {
-    name: 'lag-hidden-by-commit-index-0',
+  leaderMutant('lag-hidden-by-commit-index-0', {
     bug: 'A learner is promoted however far it lags, and inspect() always reports commitIndex 0.',
     killedBy: 'B2',
     edit: [
-      { file: 'leader.ts', find: CAUGHT_UP_CHECK, replace: 'return matchIndex > 0;' },
+      { find: CAUGHT_UP_CHECK, replace: 'return matchIndex > 0;' },
       { file: 'raft.ts', find: 'commitIndex: this.#commitIndex,', replace: 'commitIndex: 0,' },
     ],
-  },
+  }),
   leaderMutant('lag-by-next-index', {
     bug: 'Whether a learner has caught up is read from nextIndex, which a new leader only guesses.',
     killedBy: 'B2',
@@ -483,22 +480,20 @@ export default defineMutants([
       },
     ].map((edit) => ({ file: 'raft.ts', ...edit })),
   },
-  {
-    name: 'outgoing-voter-ignores-snapshot',
+  independentRaft('outgoing-voter-ignores-snapshot', {
     bug: 'A server ignores a joint snapshot in which it is only an old voter.',
     killedBy: 'D2',
     // The reference reports the commit of a joint configuration only together with the next one.
     edit: [
       USE_INDEPENDENT_SOLUTION,
       {
-        file: 'alternatives/independent/raft.ts',
         find: 'if (this.#follow(args.term) && index > this.#lastApplied) {',
         replace: `const { voters, learners, oldVoters } = configuration;
     const isOutgoing = oldVoters.includes(this.#node.id) && ![...voters, ...learners].includes(this.#node.id);
     if (this.#follow(args.term) && index > this.#lastApplied && !isOutgoing) {`,
       },
     ],
-  },
+  }),
 
   leaderMutant('reply-confirms-newer-snapshot', {
     bug: 'The reply to a snapshot counts for the one that the leader has by then.',
@@ -549,14 +544,12 @@ export default defineMutants([
     replace:
       'nowMs > this.#transfer?.untilMs && this.#followers.get(this.#transfer.to)?.matchIndex === this.#log.lastIndex',
   }),
-  {
-    name: 'transfer-given-up-only-in-propose',
+  leaderMutant('transfer-given-up-only-in-propose', {
     bug: 'Only propose checks the deadline of a transfer, so changes are refused until a command comes.',
     killedBy: 'E2',
     edit: [
-      { file: 'leader.ts', find: GIVE_UP_TRANSFER, replace: '' },
+      { find: GIVE_UP_TRANSFER, replace: '' },
       {
-        file: 'leader.ts',
         find: '  end(): void {',
         replace: `  expireTransfer(nowMs) { ${GIVE_UP_TRANSFER} }\n  end(): void {`,
       },
@@ -566,7 +559,7 @@ export default defineMutants([
         replace: 'Proposal {\n    this.#leader?.expireTransfer(performance.now());',
       },
     ],
-  },
+  }),
   leaderMutant('second-transfer-never-given-up', {
     bug: 'The ticks of a transfer are not reset, so the second of a term never hits their limit.',
     killedBy: 'E2',
@@ -593,14 +586,12 @@ export default defineMutants([
     find: 'if (term === this.#term && this.#mayCampaign())',
     replace: 'if (!this.#leader && this.#mayCampaign())',
   }),
-  {
-    name: 'timeout-now-dropped-while-writing',
+  independentJournal('timeout-now-dropped-while-writing', {
     bug: 'A target ignores timeoutNow while it writes to its disk, and the leader sends it once.',
     killedBy: 'E1',
     edit: [
       USE_INDEPENDENT_SOLUTION,
       {
-        file: 'alternatives/independent/journal.ts',
         find: '  record(change',
         replace: 'isWriting = () => this.#durableCount < this.#recordedCount;\nrecord(change',
       },
@@ -617,20 +608,17 @@ export default defineMutants([
           'term === this.#hardState.term && this.#mayCampaign() && !this.#journal.isWriting()',
       },
     ],
-  },
-  {
-    name: 'transfer-waits-for-backoff',
+  }),
+  leaderMutant('transfer-waits-for-backoff', {
     bug: 'The leader tries a silent follower only every 2 s, even when it is to hand over to that one.',
     killedBy: 'E1',
     edit: [
       {
-        file: 'leader.ts',
         find: '  heardMs: number;',
         replace: `  heardMs: number;
   sentMs?: number;`,
       },
       {
-        file: 'leader.ts',
         find: '    progress.hasRequestInFlight = true;',
         replace: `    const isSilent = performance.now() - progress.heardMs > RPC_OPTS.timeoutMs;
     if (isSilent && performance.now() - (progress.sentMs ?? -Infinity) < 2000) return;
@@ -638,5 +626,5 @@ export default defineMutants([
     progress.hasRequestInFlight = true;`,
       },
     ],
-  },
+  }),
 ]);

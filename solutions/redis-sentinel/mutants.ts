@@ -6,6 +6,8 @@ const USE_INDEPENDENT_SOLUTION = useIndependentSolution('runbook.ts');
 const ledger = mutantsIn('ledger.ts');
 const sentinels = mutantsIn('sentinels.ts');
 const runbook = mutantsIn('runbook.ts');
+const independentSentinels = mutantsIn('alternatives/independent/sentinels.ts');
+const independentRunbook = mutantsIn('alternatives/independent/runbook.ts');
 
 const FENCE = "await old.command('CONFIG', 'SET', MIN_REPLICAS, cluster.servers.length);";
 const CATCH_UP = 'await catchUp(successor, old);';
@@ -68,24 +70,15 @@ export default defineMutants([
     find: "ackCount >= 1 ? 'ok' : 'unknown'",
     replace: "'ok'",
   }),
-  {
-    name: 'waits-elsewhere',
+  ledger('waits-elsewhere', {
     bug: 'WAIT goes over another connection than the write.',
     killedBy: 'A2',
     edit: [
-      {
-        file: 'ledger.ts',
-        find: 'write(session, entry)',
-        replace: 'write(session, entry, master)',
-      },
-      {
-        file: 'ledger.ts',
-        find: 'RedisSession, entry: string',
-        replace: 'RedisSession, entry: string, master',
-      },
-      { file: 'ledger.ts', find: 'session.command<number>', replace: 'master.command<number>' },
+      { find: 'write(session, entry)', replace: 'write(session, entry, master)' },
+      { find: 'RedisSession, entry: string', replace: 'RedisSession, entry: string, master' },
+      { find: 'session.command<number>', replace: 'master.command<number>' },
     ],
-  },
+  }),
   sentinels('first-sentinel', {
     bug: 'The first Sentinel that answers is believed.',
     killedBy: 'A2',
@@ -271,19 +264,13 @@ export default defineMutants([
     find: 'Math.max(...offsets)',
     replace: 'offsets.toSorted().at(-1)',
   }),
-  {
-    name: 'waits-for-those-connected',
+  ledger('waits-for-those-connected', {
     bug: 'The client waits for a replica only if the master has one.',
     killedBy: 'A2',
-    edit: [
-      {
-        file: 'ledger.ts',
-        find: '  const ackCount = await',
-        replace:
-          "  if (/connected_slaves:0/.test(await session.command('INFO', 'replication').catch(() => ''))) return 'ok';\n  const ackCount = await",
-      },
-    ],
-  },
+    find: '  const ackCount = await',
+    replace:
+      "  if (/connected_slaves:0/.test(await session.command('INFO', 'replication').catch(() => ''))) return 'ok';\n  const ackCount = await",
+  }),
   {
     name: 'found-means-ok',
     bug: 'A write without an answer is called ok if the master has the entry.',
@@ -308,14 +295,12 @@ export default defineMutants([
     find: "const old = await until('the Sentinels agree', () => masterOf(cluster));\n  if (old === successor) return;",
     replace: "const old = cluster.node('n1');",
   }),
-  {
-    name: 'sentinel-timeout-escapes',
+  independentSentinels('sentinel-timeout-escapes', {
     bug: 'Only a refused connection to a Sentinel is tolerated; one without an answer aborts the lookup.',
     killedBy: 'A3',
     edit: [
       ...USE_INDEPENDENT_SOLUTION,
       {
-        file: 'alternatives/independent/sentinels.ts',
         find: '.catch(() => null)',
         replace: `.catch((error) => {
           if (error.code === 'unreachable') return null;
@@ -323,116 +308,84 @@ export default defineMutants([
         })`,
       },
     ],
-  },
-  {
-    name: 'harden-skips-guarded-server',
+  }),
+  independentRunbook('harden-skips-guarded-server', {
     bug: 'harden takes a server with min-replicas-to-write 1 for done.',
     killedBy: 'B1',
     edit: [
       ...USE_INDEPENDENT_SOLUTION,
       {
-        file: 'alternatives/independent/runbook.ts',
         find: '      // Redis counts the lag',
         replace:
           "      const [, guard] = await server.command<string[]>('CONFIG', 'GET', 'min-replicas-to-write');\n      if (guard === '1') return;\n      // Redis counts the lag",
       },
     ],
-  },
-  {
-    name: 'no-replicas-means-failed',
+  }),
+  ledger('no-replicas-means-failed', {
     bug: 'A write to a master without replicas is reported as failed, although the master has it.',
     killedBy: 'A2',
-    edit: [
-      {
-        file: 'ledger.ts',
-        find: "  return ackCount >= 1 ? 'ok' : 'unknown';",
-        replace: `  if (ackCount >= 1) return 'ok';
+    find: "  return ackCount >= 1 ? 'ok' : 'unknown';",
+    replace: `  if (ackCount >= 1) return 'ok';
   const info = await session.command<string>('INFO', 'replication').catch(() => '');
   return /connected_slaves:0/.test(info) ? 'fail' : 'unknown';`,
-      },
-    ],
-  },
-  {
-    name: 'refused-wait-fails',
+  }),
+  ledger('refused-wait-fails', {
     bug: 'Every refusal counts as a failure, even that of WAIT by a master that was demoted after the write.',
     killedBy: 'A3',
-    edit: [
-      {
-        file: 'ledger.ts',
-        find: '.catch(() => 0);',
-        replace: `.catch(({ code }) => code);
+    find: '.catch(() => 0);',
+    replace: `.catch(({ code }) => code);
   if (ackCount === 'refused') return 'fail';`,
-      },
-    ],
-  },
-  {
-    name: 'no-majority-throws',
+  }),
+  ledger('no-majority-throws', {
     bug: 'append throws when no majority of the Sentinels names a master.',
     killedBy: 'A3',
-    edit: [{ file: 'ledger.ts', find: 'master?.connect()', replace: 'master.connect()' }],
-  },
-  {
-    name: 'switch-restores-priority-zero',
+    find: 'master?.connect()',
+    replace: 'master.connect()',
+  }),
+  runbook('switch-restores-priority-zero', {
     bug: 'The switch gives the new master its former priority back, even if that was 0.',
     killedBy: 'B3',
     edit: [
       {
-        file: 'runbook.ts',
         find: 'await promote(cluster, successor, cluster.servers);',
         replace: `const { slave_priority } = await successor.info();
   await promote(cluster, successor, cluster.servers);`,
       },
       {
-        file: 'runbook.ts',
         find: 'await followMaster(cluster.servers, successor);',
         replace: `await followMaster(cluster.servers, successor);
   await retryCommand(successor, 'CONFIG', 'SET', 'replica-priority', slave_priority);`,
       },
     ],
-  },
-  {
-    name: 'acl-fence-stays',
+  }),
+  runbook('acl-fence-stays', {
     bug: 'The old master is fenced by an ACL, which still refuses writes when it is promoted again.',
     killedBy: 'B3',
-    edit: [
-      {
-        file: 'runbook.ts',
-        find: "'CONFIG', 'SET', MIN_REPLICAS, cluster.servers.length",
-        replace: "'ACL', 'SETUSER', 'default', '-@write'",
-      },
-    ],
-  },
-  {
-    name: 'cached-master-survives-readonly',
+    find: "'CONFIG', 'SET', MIN_REPLICAS, cluster.servers.length",
+    replace: "'ACL', 'SETUSER', 'default', '-@write'",
+  }),
+  ledger('cached-master-survives-readonly', {
     bug: 'The master is looked up again after a lost connection or an unconfirmed write, but not after READONLY.',
     killedBy: 'A1',
     edit: [
+      { find: 'const WAIT_TIMEOUT_MS', replace: 'let cached;\nconst WAIT_TIMEOUT_MS' },
       {
-        file: 'ledger.ts',
-        find: 'const WAIT_TIMEOUT_MS',
-        replace: 'let cached;\nconst WAIT_TIMEOUT_MS',
-      },
-      {
-        file: 'ledger.ts',
         find: 'await masterOf(cluster);',
         replace: 'cached ?? (await masterOf(cluster));\n  cached = undefined;',
       },
       {
-        file: 'ledger.ts',
         find: 'return write(session, entry)',
         replace:
           "return write(session, entry).then((outcome) => { if (outcome !== 'unknown') cached = master; return outcome; })",
       },
     ],
-  },
-  {
-    name: 'empty-master-started-first',
+  }),
+  independentRunbook('empty-master-started-first', {
     bug: 'repair first starts all stopped servers, while the replicas still follow the empty master.',
     killedBy: 'B2',
     edit: [
       ...USE_INDEPENDENT_SOLUTION,
       {
-        file: 'alternatives/independent/runbook.ts',
         find: '  await replaceMaster(cluster, async (lost) => {',
         replace: `  for (const server of cluster.servers) {
     if (!(await server.isRunning())) await server.start();
@@ -440,20 +393,14 @@ export default defineMutants([
   await replaceMaster(cluster, async (lost) => {`,
       },
     ],
-  },
-  {
-    name: 'pause-expires-before-demotion',
+  }),
+  independentRunbook('pause-expires-before-demotion', {
     bug: 'The switch is fenced by a CLIENT PAUSE of 3 s, renewed while it waits for the replica, and trusts that the last one outlasts the change of roles.',
     killedBy: 'B3',
     edit: [
       ...USE_INDEPENDENT_SOLUTION,
+      { find: 'const FAILOVER_TIMEOUT_MS = 25_000;', replace: 'const PAUSE_MS = 3000;' },
       {
-        file: 'alternatives/independent/runbook.ts',
-        find: 'const FAILOVER_TIMEOUT_MS = 25_000;',
-        replace: 'const PAUSE_MS = 3000;',
-      },
-      {
-        file: 'alternatives/independent/runbook.ts',
         find: `    await master.command('FAILOVER', 'TO', host, port, 'TIMEOUT', FAILOVER_TIMEOUT_MS);
     const hasEnded = async () => (await master.info()).master_failover_state === 'no-failover';
     await until('the failover has ended', hasEnded, POLLING);`,
@@ -467,7 +414,7 @@ export default defineMutants([
     await master.command('CLIENT', 'UNPAUSE');`,
       },
     ],
-  },
+  }),
   runbook('no-file-while-copying', {
     bug: 'The append-only file is turned off so that the copy is faster, and stays off.',
     killedBy: 'B2',

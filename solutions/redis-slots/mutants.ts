@@ -6,6 +6,8 @@ const USE_INDEPENDENT_SOLUTION = useIndependentSolution('runbook.ts');
 const client = mutantsIn('client.ts');
 const move = mutantsIn('move.ts');
 const runbook = mutantsIn('runbook.ts');
+const independentClient = mutantsIn('alternatives/independent/client.ts');
+const independentRunbook = mutantsIn('alternatives/independent/runbook.ts');
 
 export default defineMutants([
   client('forgets-owners', {
@@ -117,15 +119,14 @@ export default defineMutants([
     find: '[target, source]',
     replace: '[source, target]',
   }),
-  {
-    name: 'one-large-batch',
+  move('one-large-batch', {
     bug: 'One batch of a thousand keys is taken to be all.',
     killedBy: 'B1',
     edit: [
-      { file: 'move.ts', find: 'BATCH = 100', replace: 'BATCH = 1000' },
-      { file: 'move.ts', find: '0; keys = await keysOn(source, slot)', replace: '0; keys = []' },
+      { find: 'BATCH = 100', replace: 'BATCH = 1000' },
+      { find: '0; keys = await keysOn(source, slot)', replace: '0; keys = []' },
     ],
-  },
+  }),
   move('reassigns-empty-slot', {
     bug: 'A slot that looks empty is given to the target without MIGRATING.',
     killedBy: 'B1',
@@ -219,76 +220,50 @@ export default defineMutants([
     find: "for (const { node } of rest) await node.command('CLUSTER', 'FORGET', retired.id);",
     replace: '',
   }),
-  {
-    name: 'lost-answer-evicts-owner',
+  client('lost-answer-evicts-owner', {
     bug: 'After a lost answer, the client forgets who owns the slot.',
     killedBy: 'A3',
-    edit: [
-      {
-        file: 'client.ts',
-        find: "if (code === 'no-answer') return",
-        replace:
-          "if (code === 'no-answer') owners.delete(slot);\n      if (code === 'no-answer') return",
-      },
-    ],
-  },
-  {
-    name: 'error-evicts-owner',
+    find: "if (code === 'no-answer') return",
+    replace:
+      "if (code === 'no-answer') owners.delete(slot);\n      if (code === 'no-answer') return",
+  }),
+  client('error-evicts-owner', {
     bug: 'After an invalid command, the client forgets who owns the slot.',
     killedBy: 'A3',
-    edit: [
-      {
-        file: 'client.ts',
-        find: "  return { outcome: 'fail' };",
-        replace: "  owners.delete(slot);\n  return { outcome: 'fail' };",
-      },
-    ],
-  },
-  {
-    name: 'moves-to-the-owner',
+    find: "  return { outcome: 'fail' };",
+    replace: "  owners.delete(slot);\n  return { outcome: 'fail' };",
+  }),
+  move('moves-to-the-owner', {
     bug: 'A node is told to import a slot that it owns already.',
     killedBy: 'B1',
-    edit: [{ file: 'move.ts', find: '  if (source === target) return;\n', replace: '' }],
-  },
-  {
-    name: 'one-batch-comes-back',
+    find: '  if (source === target) return;\n',
+    replace: '',
+  }),
+  runbook('one-batch-comes-back', {
     bug: 'Only the first hundred orphaned keys are moved back to the owner.',
     killedBy: 'B3',
-    edit: [
-      {
-        file: 'runbook.ts',
-        find: 'if (orphanedKeys.length > 0) await moveSlot(cluster, slot, other.node.name);',
-        replace:
-          "for (const key of orphanedKeys) {\n      if (await owner.node.command('EXISTS', key)) {\n        const session = await other.node.connect();\n        await session.command('ASKING');\n        await session.command('DEL', key);\n      } else await other.node.command('MIGRATE', owner.node.address.host, owner.port, key, 0, 9000, 'AUTH', cluster.password);\n    }",
-      },
-    ],
-  },
-  {
-    name: 'importing-only',
+    find: 'if (orphanedKeys.length > 0) await moveSlot(cluster, slot, other.node.name);',
+    replace:
+      "for (const key of orphanedKeys) {\n      if (await owner.node.command('EXISTS', key)) {\n        const session = await other.node.connect();\n        await session.command('ASKING');\n        await session.command('DEL', key);\n      } else await other.node.command('MIGRATE', owner.node.address.host, owner.port, key, 0, 9000, 'AUTH', cluster.password);\n    }",
+  }),
+  runbook('importing-only', {
     bug: 'A slot that only its source has opened stays open.',
     killedBy: 'B2',
-    edit: [
-      { file: 'runbook.ts', find: 'masters.find(({ id }) => id === peer)', replace: 'undefined' },
-    ],
-  },
+    find: 'masters.find(({ id }) => id === peer)',
+    replace: 'undefined',
+  }),
   runbook('searches-one-node', {
     bug: 'The search for orphaned keys ends at the first node that has some.',
     killedBy: 'B3',
     find: '> 0) await moveSlot(',
     replace: '> 0) return moveSlot(',
   }),
-  {
-    name: 'forget-on-receivers-only',
+  runbook('forget-on-receivers-only', {
     bug: 'retire sends FORGET only to the nodes that were given slots.',
     killedBy: 'B4',
-    edit: [
-      {
-        file: 'runbook.ts',
-        find: '{ node } of rest)',
-        replace: '{ node } of rest.slice(0, retired.slots.length))',
-      },
-    ],
-  },
+    find: '{ node } of rest)',
+    replace: '{ node } of rest.slice(0, retired.slots.length))',
+  }),
   client('asks-only-slot-owners', {
     bug: 'ASK is followed only to a node that is in the slot map.',
     killedBy: 'A2',
@@ -321,89 +296,60 @@ export default defineMutants([
     replace:
       "await cluster.node('n1').run('redis-cli', '--cluster', 'fix', '127.0.0.1:' + cluster.node('n1').address.port)",
   }),
-  {
-    name: 'busy-prefix-retried',
+  independentClient('busy-prefix-retried', {
     bug: 'The prefix BUSY also matches BUSYGROUP and BUSYKEY.',
     killedBy: 'A3',
-    edit: [
-      ...USE_INDEPENDENT_SOLUTION,
-      { file: 'alternatives/independent/client.ts', find: '|BUSY) /', replace: '|BUSY)/' },
-    ],
-  },
-  {
-    name: 'slotless-nodes-not-searched',
+    edit: [...USE_INDEPENDENT_SOLUTION, { find: '|BUSY) /', replace: '|BUSY)/' }],
+  }),
+  independentRunbook('slotless-nodes-not-searched', {
     bug: 'repair looks for hidden keys only on nodes that own slots or have open ones.',
     killedBy: 'B3',
     edit: [
       ...USE_INDEPENDENT_SOLUTION,
       {
-        file: 'alternatives/independent/runbook.ts',
         find: '.filter((master) => master !== owner)',
         replace:
           '.filter((master) => master !== owner)\n    .filter(({ id, slots, open }) => id === targetId || slots.length > 0 || open.length > 0)',
       },
     ],
-  },
-  {
-    name: 'caches-only-on-success',
+  }),
+  client('caches-only-on-success', {
     bug: 'The node that MOVED names is remembered only if the command then succeeds.',
     killedBy: 'A3',
     edit: [
       {
-        file: 'client.ts',
         find: 'let importer: RedisNode | undefined;',
         replace: `let importer: RedisNode | undefined;
   let owner = owners.get(slot) ?? cluster.node('n1');`,
       },
+      { find: "const owner = owners.get(slot) ?? cluster.node('n1');", replace: '' },
+      { find: 'owners.set(slot, cluster.nodeAt(port))', replace: 'owner = cluster.nodeAt(port)' },
       {
-        file: 'client.ts',
-        find: "const owner = owners.get(slot) ?? cluster.node('n1');",
-        replace: '',
-      },
-      {
-        file: 'client.ts',
-        find: 'owners.set(slot, cluster.nodeAt(port))',
-        replace: 'owner = cluster.nodeAt(port)',
-      },
-      {
-        file: 'client.ts',
         find: "return { outcome: 'ok', reply };",
         replace: `owners.set(slot, owner);
       return { outcome: 'ok', reply };`,
       },
     ],
-  },
-  {
-    name: 'copies-only-strings',
+  }),
+  runbook('copies-only-strings', {
     bug: 'Orphaned keys are copied back by GET and SET NX, which works only for strings.',
     killedBy: 'B3',
-    edit: [
-      {
-        file: 'runbook.ts',
-        find: 'if (orphanedKeys.length > 0) await moveSlot(cluster, slot, other.node.name);',
-        replace: `const session = await other.node.connect();
+    find: 'if (orphanedKeys.length > 0) await moveSlot(cluster, slot, other.node.name);',
+    replace: `const session = await other.node.connect();
     const ask = (...args) => session.command('ASKING').then(() => session.command(...args));
     for (let keys = orphanedKeys; keys.length > 0; keys = await keysOn(other, slot)) for (const key of keys) {
       await owner.node.command('SET', key, await ask('GET', key), 'NX');
       await ask('DEL', key);
     }`,
-      },
-    ],
-  },
-  {
-    name: 'lone-importer-looks-empty',
+  }),
+  runbook('lone-importer-looks-empty', {
     bug: 'A slot that is open only on its target is made STABLE, as if no key could have moved.',
     killedBy: 'B3',
-    edit: [
-      {
-        file: 'runbook.ts',
-        find: 'if (importer) await moveSlot(',
-        replace: `const isMigrating = ownerOf(masters, slot).open.some((open) => open.slot === slot);
+    find: 'if (importer) await moveSlot(',
+    replace: `const isMigrating = ownerOf(masters, slot).open.some((open) => open.slot === slot);
       if (!isMigrating) await setSlot(master, slot, 'STABLE');
       else if (importer) await moveSlot(`,
-      },
-    ],
-  },
+  }),
   client('second-ask-fails', {
     bug: 'An ASK from the node that an ASK has named is taken for an error of the command.',
     killedBy: 'A2',
@@ -423,43 +369,34 @@ export default defineMutants([
     find: 'master !== retired)',
     replace: 'master !== retired && master.slots.length > 0)',
   }),
-  {
-    name: 'moved-followed-once',
+  independentClient('moved-followed-once', {
     bug: 'A command follows MOVED only once; a second MOVED is returned as its error.',
     killedBy: 'A1',
     edit: [
       ...USE_INDEPENDENT_SOLUTION,
       {
-        file: 'alternatives/independent/client.ts',
         find: '  let askPort: number | undefined;',
         replace: '  let askPort: number | undefined;\n  let moves = 0;',
       },
       {
-        file: 'alternatives/independent/client.ts',
         find: "    if (result.code === 'unreachable')",
         replace: `    if (redirect === 'MOVED' && ++moves > 1) return { outcome: 'fail' };
     if (result.code === 'unreachable')`,
       },
     ],
-  },
-  {
-    name: 'retire-always-to-first-node',
+  }),
+  independentRunbook('retire-always-to-first-node', {
     bug: 'retire always hands the slots to the first node of the cluster, even if that is the one that leaves.',
     killedBy: 'B4',
     edit: [
       ...USE_INDEPENDENT_SOLUTION,
       {
-        file: 'alternatives/independent/runbook.ts',
         find: 'const smallest = staying.reduce((a, b) => (b.slots.length < a.slots.length ? b : a));',
         replace: 'const heir = masters[0] as Master;',
       },
-      {
-        file: 'alternatives/independent/runbook.ts',
-        find: 'leaving, smallest)',
-        replace: 'leaving, heir)',
-      },
+      { find: 'leaving, smallest)', replace: 'leaving, heir)' },
     ],
-  },
+  }),
   runbook('coverage-not-required', {
     bug: 'The cluster is told to serve with slots missing during the repair, and ever after.',
     killedBy: 'B2',

@@ -2,7 +2,7 @@
  * Bugs that people write around logs, disks and replicas. Each must be killed by the scenario it
  * names.
  */
-import { defineMutants, type Mutant, mutantsIn } from 'faultlab';
+import { defineMutants, mutantsIn } from 'faultlab';
 import { FORWARDING, USE_INDEPENDENT_SOLUTION, WRITE_BEHIND } from './variants.ts';
 
 const records = mutantsIn('records.ts');
@@ -13,31 +13,25 @@ const replica = mutantsIn('replica.ts');
 const primary = mutantsIn('primary.ts');
 const choose = mutantsIn('choose.ts');
 const client = mutantsIn('client.ts');
-
-type Replacement = readonly [find: string, replace: string];
-
-const editsOf = (file: string, ...replacements: readonly Replacement[]): Mutant['edit'] =>
-  replacements.map(([find, replace]) => ({ file, find, replace }));
+// These are for bugs that the design of the reference cannot have.
+const writeBehind = mutantsIn('alternatives/write-behind/solution.ts');
+const forwarding = mutantsIn('alternatives/forwarding/solution.ts');
+const independentPrimary = mutantsIn('alternatives/independent/primary.ts');
+const independentRecords = mutantsIn('alternatives/independent/records.ts');
+const independentWal = mutantsIn('alternatives/independent/wal.ts');
+const independentReplica = mutantsIn('alternatives/independent/replica.ts');
+const independentFollower = mutantsIn('alternatives/independent/follower.ts');
 
 /**
  * Pending records follow a checkpoint that has them, and a boot skips those that meet `isCovered`.
  */
 const repeatsPendingRecords = (isCovered: string) => [
-  ...editsOf('replica.ts', ['checkpointCoversPending: true,', '']),
-  ...editsOf('log.ts', [
-    'put(entry: Entry): void {',
-    `put(entry: Entry): void {\n    if (${isCovered}) return;`,
-  ]),
-];
-
-/** Edits of the alternative replicas, for bugs that the design of the reference cannot have. */
-const inWriteBehind = (...replacements: readonly Replacement[]) => [
-  ...WRITE_BEHIND,
-  ...editsOf('alternatives/write-behind/solution.ts', ...replacements),
-];
-const inForwarding = (...replacements: readonly Replacement[]) => [
-  ...FORWARDING,
-  ...editsOf('alternatives/forwarding/solution.ts', ...replacements),
+  { file: 'replica.ts', find: 'checkpointCoversPending: true,', replace: '' },
+  {
+    file: 'log.ts',
+    find: 'put(entry: Entry): void {',
+    replace: `put(entry: Entry): void {\n    if (${isCovered}) return;`,
+  },
 ];
 
 export default defineMutants([
@@ -192,13 +186,11 @@ export default defineMutants([
     replace:
       'const bytes = (await disk.readBytes(`${file}.next`)) ?? (await disk.readBytes(file));',
   }),
-  {
-    name: 'zeros-end-the-log',
+  records('zeros-end-the-log', {
     bug: 'A header of zeros is taken for the end of the log, and the log goes on behind a failed fsync.',
     killedBy: 'A7',
     edit: [
       {
-        file: 'records.ts',
         find: 'if (crc32(length) !== lengthCrc) throw',
         replace: 'if (/^\\0+$/.test(length)) break;\n    if (crc32(length) !== lengthCrc) throw',
       },
@@ -209,7 +201,7 @@ export default defineMutants([
           '      } catch (error) {\n        this.#bytes += text.length;\n        throw error;\n      }',
       },
     ],
-  },
+  }),
   wal('rejection-stops-the-worker', {
     bug: 'After a failed write the worker never writes again.',
     killedBy: 'A8',
@@ -237,24 +229,21 @@ export default defineMutants([
     find: 'await this.#wal.append({ key, value });',
     replace: 'this.#values.set(key, value);\n      await this.#wal.append({ key, value });',
   }),
-  {
-    name: 'same-value-taken-for-safe',
+  store('same-value-taken-for-safe', {
     bug: 'A put of the value that was put last is acknowledged at once, while that one is on its way to the disk.',
     killedBy: 'A2',
     edit: [
       {
-        file: 'store.ts',
         find: '  readonly #wal: Wal<Item>;',
         replace: '  readonly #last = new Map<string, string>();\n  readonly #wal: Wal<Item>;',
       },
       {
-        file: 'store.ts',
         find: '    try {\n      await this.#wal.append({ key, value });',
         replace:
           '    if (this.#last.get(key) === value) return { ok: true };\n    this.#last.set(key, value);\n    try {\n      await this.#wal.append({ key, value });',
       },
     ],
-  },
+  }),
   store('applied-after-await', {
     bug: 'A checkpoint can miss a put that is durable, but not yet in the map.',
     killedBy: 'A6',
@@ -267,36 +256,34 @@ export default defineMutants([
     find: 'if (error instanceof CorruptLog) return false;',
     replace: 'if (error instanceof CorruptLog) return true;',
   }),
-  {
-    name: 'read-only-after-rot',
+  store('read-only-after-rot', {
     bug: 'After rot, gets are served from a second copy of the log, and puts are answered with corrupt.',
     killedBy: 'A4',
-    edit: editsOf(
-      'store.ts',
-      [
-        '  readonly #wal: Wal<Item>;',
-        '  readonly #wal: Wal<Item>;\n  readonly #mirror: Wal<Item>;',
-      ],
-      [
-        '    this.#wal = new',
-        `    this.#mirror = new Wal<Item>({
+    edit: [
+      {
+        find: '  readonly #wal: Wal<Item>;',
+        replace: '  readonly #wal: Wal<Item>;\n  readonly #mirror: Wal<Item>;',
+      },
+      {
+        find: '    this.#wal = new',
+        replace: `    this.#mirror = new Wal<Item>({
       disk: node.disk,
       file: 'mirror',
       checkpoint: () => Array.from(this.#values, ([key, value]) => ({ key, value })),
       durable: () => {},
     });
     this.#wal = new`,
-      ],
-      [
-        'return { ok: true };',
-        'await this.#mirror.append({ key, value });\n      return { ok: true };',
-      ],
-      [
-        "if (!(await this.#isIntact)) return { ok: false, error: 'corrupt' };\n    return",
-        'if (!(await this.#isIntact)) this.#apply(await this.#mirror.open());\n    return',
-      ],
-    ),
-  },
+      },
+      {
+        find: 'return { ok: true };',
+        replace: 'await this.#mirror.append({ key, value });\n      return { ok: true };',
+      },
+      {
+        find: "if (!(await this.#isIntact)) return { ok: false, error: 'corrupt' };\n    return",
+        replace: 'if (!(await this.#isIntact)) this.#apply(await this.#mirror.open());\n    return',
+      },
+    ],
+  }),
   wal('nothing-written', {
     bug: 'Everything is kept in memory, and the disk is never used.',
     killedBy: 'B2',
@@ -407,24 +394,21 @@ export default defineMutants([
     find: 'conflict === undefined ? [] : entries.slice(conflict.index - prev.index - 1);',
     replace: 'entries.filter(({ index }) => index > this.#applied);',
   }),
-  {
-    name: 'late-snapshot-taken',
+  replica('late-snapshot-taken', {
     bug: 'A snapshot replaces the whole log, even when it comes late.',
     killedBy: 'B7',
     edit: [
       {
-        file: 'replica.ts',
         find: 'if (hasDiverged || snapshot.index > this.#applied) {',
         replace: 'if (hasDiverged || snapshot.index > 0) {',
       },
       {
-        file: 'replica.ts',
         find: '      this.#restore(snapshot);\n      void',
         replace:
           '      this.#log.compact({ index: -1, epoch: -1, values: {} });\n      this.#restore(snapshot);\n      void',
       },
     ],
-  },
+  }),
   replica('restore-not-reported', {
     bug: 'A replica that begins with a snapshot from its disk tells nobody.',
     killedBy: 'B7',
@@ -477,29 +461,25 @@ export default defineMutants([
     find: 'b.last.epoch - a.last.epoch || b.last.index - a.last.index',
     replace: 'b.last.index - a.last.index',
   }),
-  {
-    name: 'stale-epoch-taken',
+  replica('stale-epoch-taken', {
     bug: 'A follower accepts appends of an epoch that is over.',
     killedBy: 'C3',
     common: true,
     edit: [
       {
-        file: 'replica.ts',
         find: '    if (epoch < this.#promised) return this.#reply(false);\n    void this.#promise(epoch);\n    const conflict',
         replace: '    void this.#promise(epoch);\n    const conflict',
       },
       {
-        file: 'replica.ts',
         find: '    if (epoch < this.#promised) return this.#reply(false);\n    this.#commit',
         replace: '    this.#commit',
       },
       {
-        file: 'replica.ts',
         find: 'return { ok, epoch: this.#promised, agreed',
         replace: 'return { ok, epoch: ok ? 0 : this.#promised, agreed',
       },
     ],
-  },
+  }),
   replica('old-append-taken', {
     bug: 'A follower looks at the epoch of a snapshot, and not at that of an append.',
     killedBy: 'C15',
@@ -513,21 +493,25 @@ export default defineMutants([
     find: '    if (epoch < this.#promised) return this.#reply(false);\n    void this.#promise(epoch);\n    // Ignore a stale snapshot',
     replace: '    void this.#promise(epoch);\n    // Ignore a stale snapshot',
   }),
-  {
-    name: 'committed-up-to-its-own-end',
+  writeBehind('committed-up-to-its-own-end', {
     bug: 'A follower takes what the primary has committed for committed in its own log, which ends differently.',
     killedBy: 'C4',
-    edit: inWriteBehind(['this.#applyUpTo(Math.min(commit, end))', 'this.#applyUpTo(commit)']),
-  },
-  {
-    name: 'followed-epoch-not-written',
+    edit: [
+      ...WRITE_BEHIND,
+      { find: 'this.#applyUpTo(Math.min(commit, end))', replace: 'this.#applyUpTo(commit)' },
+    ],
+  }),
+  writeBehind('followed-epoch-not-written', {
     bug: 'An epoch that a follower learns of from an append is kept in memory only.',
     killedBy: 'C14',
-    edit: inWriteBehind([
-      '      this.#record({ promised: epoch, served: this.#servedEpoch });\n    }\n    if (this.#primaryState) this.#stepDown();\n    return true;',
-      '    }\n    if (this.#primaryState) this.#stepDown();\n    return true;',
-    ]),
-  },
+    edit: [
+      ...WRITE_BEHIND,
+      {
+        find: '      this.#record({ promised: epoch, served: this.#servedEpoch });\n    }\n    if (this.#primaryState) this.#stepDown();\n    return true;',
+        replace: '    }\n    if (this.#primaryState) this.#stepDown();\n    return true;',
+      },
+    ],
+  }),
   replica('promised-though-the-fsync-failed', {
     bug: 'The fsync of a promise fails, and the fence is answered with yes.',
     killedBy: 'C24',
@@ -548,32 +532,28 @@ export default defineMutants([
     find: 'if (reply.epoch > this.#view.epoch) return this.#callbacks.deposed(reply.epoch);\n',
     replace: '',
   }),
-  {
-    name: 'answers-before-its-first-entry',
+  forwarding('answers-before-its-first-entry', {
     bug: 'A new primary answers gets although it does not know yet what the last one has committed.',
     killedBy: 'C16',
     edit: [
       ...FORWARDING,
       {
-        file: 'alternatives/forwarding/solution.ts',
         find: 'const canRead = this.#applied.index >= primary.first;',
         replace: 'const canRead = true;',
       },
     ],
-  },
-  {
-    name: 'fate-told-by-the-index',
+  }),
+  forwarding('fate-told-by-the-index', {
     bug: 'A replaced primary says ok to an open put as soon as anything is committed at its index.',
     killedBy: 'C4',
     edit: [
       ...FORWARDING,
       {
-        file: 'alternatives/forwarding/solution.ts',
         find: 'if (this.#has({ index, epoch })) answer',
         replace: 'if (this.#has({ index, epoch }) || index > 0) answer',
       },
     ],
-  },
+  }),
   replica('uncommitted-shown', {
     bug: 'A get looks into the log of the primary, and finds what nobody else has.',
     killedBy: 'C6',
@@ -793,36 +773,36 @@ export default defineMutants([
     find: 'await this.#rewrite([]).catch(() => {});',
     replace: 'await this.#rewrite([]).catch(() => (this.#needsRewrite = false));',
   }),
-  {
-    name: 'compaction-never-retried',
+  wal('compaction-never-retried', {
     bug: 'A compaction that has failed is taken for still running, so no other begins.',
     killedBy: 'A11',
-    edit: editsOf(
-      'wal.ts',
-      [
-        'await this.#rewrite([]).catch(() => {});',
-        'await this.#rewrite([]).catch(() => (this.#bytes = Number.NaN));',
-      ],
-      [
-        '    this.#bytes = text.length;\n    this.#baseBytes',
-        '    this.#bytes = this.#bytes * 0 + text.length;\n    this.#baseBytes',
-      ],
-    ),
-  },
-  {
-    name: 'read-only-after-an-error',
+    edit: [
+      {
+        find: 'await this.#rewrite([]).catch(() => {});',
+        replace: 'await this.#rewrite([]).catch(() => (this.#bytes = Number.NaN));',
+      },
+      {
+        find: '    this.#bytes = text.length;\n    this.#baseBytes',
+        replace: '    this.#bytes = this.#bytes * 0 + text.length;\n    this.#baseBytes',
+      },
+    ],
+  }),
+  store('read-only-after-an-error', {
     bug: 'After a write has failed twice, the store refuses puts until it is rebooted.',
     killedBy: 'A12',
-    edit: editsOf(
-      'store.ts',
-      ['  readonly #wal: Wal<Item>;', '  #hasFailed = false;\n  readonly #wal: Wal<Item>;'],
-      [
-        '    try {\n      await this.#wal.append({ key, value });',
-        "    if (this.#hasFailed) return { ok: false, error: 'disk' };\n    try {\n      await this.#wal.append({ key, value });",
-      ],
-      ['    } catch {\n', '    } catch {\n      this.#hasFailed = true;\n'],
-    ),
-  },
+    edit: [
+      {
+        find: '  readonly #wal: Wal<Item>;',
+        replace: '  #hasFailed = false;\n  readonly #wal: Wal<Item>;',
+      },
+      {
+        find: '    try {\n      await this.#wal.append({ key, value });',
+        replace:
+          "    if (this.#hasFailed) return { ok: false, error: 'disk' };\n    try {\n      await this.#wal.append({ key, value });",
+      },
+      { find: '    } catch {\n', replace: '    } catch {\n      this.#hasFailed = true;\n' },
+    ],
+  }),
   // ── At the limits: copies ──────────────────────────────────────────────────────────────────────
   primary('half-is-a-majority', {
     bug: 'Half of the replicas are taken for a majority.',
@@ -830,42 +810,39 @@ export default defineMutants([
     find: 'quorum: Math.floor(replicas.length / 2)',
     replace: 'quorum: Math.ceil(replicas.length / 2) - 1',
   }),
-  {
-    name: 'sync-drops-the-silent',
+  primary('sync-drops-the-silent', {
     bug: 'In mode sync a follower that has been silent for ten seconds is no longer waited for.',
     killedBy: 'B10',
-    edit: editsOf(
-      'primary.ts',
-      [
-        '    let [ackedCommit, ackedRound] = [-1, -1];',
-        '    let [ackedCommit, ackedRound, failures] = [-1, -1, 0];',
-      ],
-      [
-        '      } catch {\n',
-        '      } catch {\n        if (++failures === 60) this.#recordMatch(follower, this.#log.last.index);\n        this.#advanceCommit();\n',
-      ],
-    ),
-  },
-  {
-    name: 'backoff-without-a-cap',
+    edit: [
+      {
+        find: '    let [ackedCommit, ackedRound] = [-1, -1];',
+        replace: '    let [ackedCommit, ackedRound, failures] = [-1, -1, 0];',
+      },
+      {
+        find: '      } catch {\n',
+        replace:
+          '      } catch {\n        if (++failures === 60) this.#recordMatch(follower, this.#log.last.index);\n        this.#advanceCommit();\n',
+      },
+    ],
+  }),
+  primary('backoff-without-a-cap', {
     bug: 'The pause after a timeout doubles without limit, so a follower that was away for long stays behind.',
     killedBy: 'B10',
-    edit: editsOf(
-      'primary.ts',
-      [
-        '    let [ackedCommit, ackedRound] = [-1, -1];',
-        '    let [ackedCommit, ackedRound, pauseMs] = [-1, -1, 5];',
-      ],
-      [
-        '        if (reply.ok) ackedCommit = sentCommit;',
-        '        if (reply.ok) [ackedCommit, pauseMs] = [sentCommit, 5];',
-      ],
-      [
-        '      } catch {\n        await this.#pause(follower);',
-        '      } catch {\n        pauseMs *= 2;\n        await sleep(pauseMs);',
-      ],
-    ),
-  },
+    edit: [
+      {
+        find: '    let [ackedCommit, ackedRound] = [-1, -1];',
+        replace: '    let [ackedCommit, ackedRound, pauseMs] = [-1, -1, 5];',
+      },
+      {
+        find: '        if (reply.ok) ackedCommit = sentCommit;',
+        replace: '        if (reply.ok) [ackedCommit, pauseMs] = [sentCommit, 5];',
+      },
+      {
+        find: '      } catch {\n        await this.#pause(follower);',
+        replace: '      } catch {\n        pauseMs *= 2;\n        await sleep(pauseMs);',
+      },
+    ],
+  }),
   replica('empty-key-is-no-key', {
     bug: 'An entry with the empty key is taken for one that changes nothing.',
     killedBy: 'B11',
@@ -898,15 +875,18 @@ export default defineMutants([
     replace:
       '      if (!this.#isOpen) return;\n      const isNews = follower.next <= this.#log.last.index || ackedCommit < this.#callbacks.applied();\n      if (!isNews && ackedRound >= this.#round) continue;\n      const round',
   }),
-  {
-    name: 'primary-stuck-after-a-failed-write',
+  forwarding('primary-stuck-after-a-failed-write', {
     bug: 'A primary whose disk has refused a batch never writes another.',
     killedBy: 'B12',
-    edit: inForwarding([
-      "        for (const { answer } of puts) answer({ ok: false, error: 'maybe' });\n",
-      "        for (const { answer } of puts) answer({ ok: false, error: 'maybe' });\n        return;\n",
-    ]),
-  },
+    edit: [
+      ...FORWARDING,
+      {
+        find: "        for (const { answer } of puts) answer({ ok: false, error: 'maybe' });\n",
+        replace:
+          "        for (const { answer } of puts) answer({ ok: false, error: 'maybe' });\n        return;\n",
+      },
+    ],
+  }),
   // ── At the limits: failover ────────────────────────────────────────────────────────────────────
   client('get-keeps-its-view', {
     bug: 'A client whose get has failed asks the same replica again.',
@@ -921,15 +901,17 @@ export default defineMutants([
     find: 'return { ok, last: this.#log.positionAt(this.#log.last.index) };',
     replace: 'return { ok, last: { index: this.#log.last.index, epoch: this.#promised } };',
   }),
-  {
-    name: 'served-epoch-not-in-checkpoint',
+  writeBehind('served-epoch-not-in-checkpoint', {
     bug: 'A compaction forgets that this replica has been primary of the epoch.',
     killedBy: 'C10',
-    edit: inWriteBehind([
-      '      { promised: this.#promised, served: this.#servedEpoch },\n      ...',
-      '      { promised: this.#promised, served: 0 },\n      ...',
-    ]),
-  },
+    edit: [
+      ...WRITE_BEHIND,
+      {
+        find: '      { promised: this.#promised, served: this.#servedEpoch },\n      ...',
+        replace: '      { promised: this.#promised, served: 0 },\n      ...',
+      },
+    ],
+  }),
   replica('late-fence-lowers-the-promise', {
     bug: 'A fence that comes late replaces a later promise.',
     killedBy: 'C15',
@@ -942,67 +924,71 @@ export default defineMutants([
     find: '.length >\n      this.#view.replicas.length / 2;',
     replace: '.length > 1;',
   }),
-  {
-    name: 'matches-outlive-their-epoch',
+  primary('matches-outlive-their-epoch', {
     bug: 'A replica that is primary again counts what followers confirmed in its earlier epoch.',
     killedBy: 'C17',
-    edit: editsOf(
-      'primary.ts',
-      ['        match: 0,', '        match: MATCHES.get(id) ?? 0,'],
-      [
-        '    follower.next = index + 1;\n',
-        '    follower.next = index + 1;\n    MATCHES.set(follower.id, follower.match);\n',
-      ],
-      ['const BATCH = 100;', 'const BATCH = 100;\nconst MATCHES = new Map<NodeId, LogIndex>();'],
-    ),
-  },
+    edit: [
+      { find: '        match: 0,', replace: '        match: MATCHES.get(id) ?? 0,' },
+      {
+        find: '    follower.next = index + 1;\n',
+        replace: '    follower.next = index + 1;\n    MATCHES.set(follower.id, follower.match);\n',
+      },
+      {
+        find: 'const BATCH = 100;',
+        replace: 'const BATCH = 100;\nconst MATCHES = new Map<NodeId, LogIndex>();',
+      },
+    ],
+  }),
   primary('round-taken-at-the-reply', {
     bug: 'A reply confirms the gets that are waiting when it arrives, not those that were when its request left.',
     killedBy: 'C18',
     find: '[follower.round, ackedRound] = [round, round];',
     replace: '[follower.round, ackedRound] = [this.#round, round];',
   }),
-  {
-    name: 'get-joins-a-running-poll',
+  forwarding('get-joins-a-running-poll', {
     bug: 'A get shares a request to the view service that was sent before it came.',
     killedBy: 'C18',
-    edit: inForwarding([
-      '      this.#nextViewRequest = undefined;\n      const answer = this.#fetchView().then((view) => view?.epoch);',
-      '      const answer = this.#fetchView().then((view) => {\n        this.#nextViewRequest = undefined;\n        return view?.epoch;\n      });',
-    ]),
-  },
-  {
-    name: 'lease-from-the-reply',
+    edit: [
+      ...FORWARDING,
+      {
+        find: '      this.#nextViewRequest = undefined;\n      const answer = this.#fetchView().then((view) => view?.epoch);',
+        replace:
+          '      const answer = this.#fetchView().then((view) => {\n        this.#nextViewRequest = undefined;\n        return view?.epoch;\n      });',
+      },
+    ],
+  }),
+  primary('lease-from-the-reply', {
     bug: 'A primary answers gets alone for 100 ms after any reply, however old that is.',
     killedBy: 'C18',
-    edit: editsOf(
-      'primary.ts',
-      ['  #round = 0;', '  #round = 0;\n  #heardMs = Number.NEGATIVE_INFINITY;'],
-      [
-        '        if (reply.ok) ackedCommit = sentCommit;',
-        '        if (reply.ok) [ackedCommit, this.#heardMs] = [sentCommit, performance.now()];',
-      ],
-      [
-        '(isAsync || hasQuorum())',
-        '(isAsync || hasQuorum() || performance.now() - this.#heardMs < 100)',
-      ],
-    ),
-  },
-  {
-    name: 'fence-overtakes-an-append',
+    edit: [
+      { find: '  #round = 0;', replace: '  #round = 0;\n  #heardMs = Number.NEGATIVE_INFINITY;' },
+      {
+        find: '        if (reply.ok) ackedCommit = sentCommit;',
+        replace:
+          '        if (reply.ok) [ackedCommit, this.#heardMs] = [sentCommit, performance.now()];',
+      },
+      {
+        find: '(isAsync || hasQuorum())',
+        replace: '(isAsync || hasQuorum() || performance.now() - this.#heardMs < 100)',
+      },
+    ],
+  }),
+  forwarding('fence-overtakes-an-append', {
     bug: 'A fence is answered with the log as it was before the write in progress, whose append is then confirmed.',
     killedBy: 'C19',
-    edit: inForwarding(
-      [
-        '    return this.#serially(async () => {\n      let ok',
-        '    const { index, epoch: last } = this.#last();\n    return this.#serially(async () => {\n      let ok',
-      ],
-      [
-        '      const { index, epoch: last } = this.#last();\n      return { ok, last',
-        '      return { ok, last',
-      ],
-    ),
-  },
+    edit: [
+      ...FORWARDING,
+      {
+        find: '    return this.#serially(async () => {\n      let ok',
+        replace:
+          '    const { index, epoch: last } = this.#last();\n    return this.#serially(async () => {\n      let ok',
+      },
+      {
+        find: '      const { index, epoch: last } = this.#last();\n      return { ok, last',
+        replace: '      return { ok, last',
+      },
+    ],
+  }),
   replica('serves-without-leading', {
     bug: 'A new primary whose first write fails gives up, and still tells the view service that it serves.',
     killedBy: 'C20',
@@ -1017,12 +1003,11 @@ export default defineMutants([
     replace:
       '    this.#primary.onDurable(first.index);\n    setInterval(() => void this.#askForView(), ASK_EVERY_MS);',
   }),
-  {
-    name: 'snapshot-merged',
+  forwarding('snapshot-merged', {
     bug: 'A snapshot is merged into the values, so keys that a failover has lost stay.',
     killedBy: 'C21',
-    edit: inForwarding(['        this.#values.clear();\n', '']),
-  },
+    edit: [...FORWARDING, { find: '        this.#values.clear();\n', replace: '' }],
+  }),
   replica('shorter-snapshot-ignored', {
     bug: 'A follower ignores a snapshot below what it has applied, although a failover has lost that.',
     killedBy: 'C21',
@@ -1047,19 +1032,20 @@ export default defineMutants([
     find: 'this.#log.compact({ ...this.#log.positionAt(this.#applied), values });',
     replace: 'this.#log.compact({ index: this.#applied, epoch: this.#promised, values });',
   }),
-  {
-    name: 'fence-during-the-boot',
+  replica('fence-during-the-boot', {
     bug: 'A fence that comes during a boot is answered with the end of a log that is not read yet.',
     killedBy: 'C22',
-    edit: editsOf(
-      'replica.ts',
-      [
-        '    await this.#ready;\n    const ok',
-        '    const { index } = this.#log.last;\n    await this.#ready;\n    const ok',
-      ],
-      ['last: this.#log.positionAt(this.#log.last.index) }', 'last: this.#log.positionAt(index) }'],
-    ),
-  },
+    edit: [
+      {
+        find: '    await this.#ready;\n    const ok',
+        replace: '    const { index } = this.#log.last;\n    await this.#ready;\n    const ok',
+      },
+      {
+        find: 'last: this.#log.positionAt(this.#log.last.index) }',
+        replace: 'last: this.#log.positionAt(index) }',
+      },
+    ],
+  }),
   replica('append-during-the-boot', {
     bug: 'An append is answered while the promise is still being read.',
     killedBy: 'C14',
@@ -1073,15 +1059,17 @@ export default defineMutants([
     find: 'b.last.epoch - a.last.epoch',
     replace: 'String(b.last.epoch).localeCompare(String(a.last.epoch))',
   }),
-  {
-    name: 'forwarded-put-called-undone',
+  forwarding('forwarded-put-called-undone', {
     bug: 'A follower that has passed a put on, and hears nothing, says that it is certainly not done.',
     killedBy: 'C22',
-    edit: inForwarding([
-      "      } catch {\n        return { ok: false, error: 'maybe' };",
-      "      } catch {\n        return { ok: false, error: 'not-primary' };",
-    ]),
-  },
+    edit: [
+      ...FORWARDING,
+      {
+        find: "      } catch {\n        return { ok: false, error: 'maybe' };",
+        replace: "      } catch {\n        return { ok: false, error: 'not-primary' };",
+      },
+    ],
+  }),
   // ── At the limits: sessions ────────────────────────────────────────────────────────────────────
   client('version-dropped-with-the-view', {
     bug: 'A client forgets its version when it looks for a new primary.',
@@ -1090,22 +1078,21 @@ export default defineMutants([
     replace:
       '  async #currentView(): Promise<View | undefined> {\n    if (this.#view === undefined) this.#version = 0;\n',
   }),
-  {
-    name: 'value-taken-before-the-wait',
+  replica('value-taken-before-the-wait', {
     bug: 'A read takes its value before it waits for the version.',
     killedBy: 'D1',
-    edit: editsOf(
-      'replica.ts',
-      [
-        '    const endMs = performance.now() + READ_WAIT_MS;',
-        '    const value = this.#values.get(key) ?? null;\n    const endMs = performance.now() + READ_WAIT_MS;',
-      ],
-      [
-        '    return { ok: true, value: this.#values.get(key) ?? null, version: this.#applied };\n  }\n}',
-        '    return { ok: true, value, version: this.#applied };\n  }\n}',
-      ],
-    ),
-  },
+    edit: [
+      {
+        find: '    const endMs = performance.now() + READ_WAIT_MS;',
+        replace:
+          '    const value = this.#values.get(key) ?? null;\n    const endMs = performance.now() + READ_WAIT_MS;',
+      },
+      {
+        find: '    return { ok: true, value: this.#values.get(key) ?? null, version: this.#applied };\n  }\n}',
+        replace: '    return { ok: true, value, version: this.#applied };\n  }\n}',
+      },
+    ],
+  }),
   replica('uncommitted-in-checkpoint', {
     bug: 'A compaction folds the whole log into its snapshot, so that a boot applies what is not committed.',
     killedBy: 'C17',
@@ -1126,21 +1113,22 @@ export default defineMutants([
     replace:
       "    const version = this.#applied;\n    if (!(await primary.confirmLeadership())) return { ok: false, error: 'unavailable' };\n    return { ok: true, value: this.#values.get(key) ?? null, version };",
   }),
-  {
-    name: 'commit-bounded-by-own-log',
+  forwarding('commit-bounded-by-own-log', {
     bug: 'A follower commits up to the end of its own log, not of the part that the append has matched.',
     killedBy: 'C6',
-    edit: inForwarding([
-      'Math.min(commit, prev.index + entries.length)',
-      'Math.min(commit, this.#last().index)',
-    ]),
-  },
-  {
-    name: 'late-snapshot-installed',
+    edit: [
+      ...FORWARDING,
+      {
+        find: 'Math.min(commit, prev.index + entries.length)',
+        replace: 'Math.min(commit, this.#last().index)',
+      },
+    ],
+  }),
+  forwarding('late-snapshot-installed', {
     bug: 'A follower installs a snapshot that is older than what it has confirmed.',
     killedBy: 'B11',
-    edit: inForwarding(['snapshot.index > index', 'snapshot.index !== index']),
-  },
+    edit: [...FORWARDING, { find: 'snapshot.index > index', replace: 'snapshot.index !== index' }],
+  }),
   wal('rewrite-at-a-fixed-size', {
     bug: 'The log is rewritten whenever it exceeds a fixed size, even if the values alone do.',
     killedBy: 'A13',
@@ -1195,28 +1183,27 @@ export default defineMutants([
     killedBy: 'C24',
     edit: repeatsPendingRecords('entry.index < this.base.index'),
   },
-  {
-    name: 'rewrite-forgets-served-epoch',
+  writeBehind('rewrite-forgets-served-epoch', {
     bug: 'A new log no longer says in which epoch this replica has been primary.',
     killedBy: 'C24',
-    edit: inWriteBehind(['    this.#servedEpoch = epoch;\n', '']),
-  },
-  {
-    name: 'last-inherited-entry-counted',
+    edit: [...WRITE_BEHIND, { find: '    this.#servedEpoch = epoch;\n', replace: '' }],
+  }),
+  writeBehind('last-inherited-entry-counted', {
     bug: 'The last entry of an older epoch is committed by counting its copies.',
     killedBy: 'C11',
-    edit: inWriteBehind(['const first = this.#last.index + 1;', 'const first = this.#last.index;']),
-  },
-  {
-    name: 'late-view-adds-entry',
+    edit: [
+      ...WRITE_BEHIND,
+      { find: 'const first = this.#last.index + 1;', replace: 'const first = this.#last.index;' },
+    ],
+  }),
+  replica('late-view-adds-entry', {
     bug: 'A replica writes the first entry of its epoch although it has promised a later one.',
     killedBy: 'C12',
-    edit: editsOf(
-      'replica.ts',
-      [' || view.epoch < this.#promised', ''],
-      ['if (this.#promised > view.epoch) return;', ''],
-    ),
-  },
+    edit: [
+      { find: ' || view.epoch < this.#promised', replace: '' },
+      { find: 'if (this.#promised > view.epoch) return;', replace: '' },
+    ],
+  }),
   replica('no-op-after-later-entries', {
     bug: 'A replica writes the first entry of its epoch after entries of a later one, which came while it waited for its disk.',
     killedBy: 'C20',
@@ -1241,50 +1228,43 @@ export default defineMutants([
     find: 'if (!this.#isOpen) return;\n    const { mode',
     replace: 'const { mode',
   }),
-  {
-    name: 'snapshot-drops-confirmed-entries',
+  writeBehind('snapshot-drops-confirmed-entries', {
     bug: 'A snapshot beyond the commit index empties the log, even if the log goes on after it.',
     killedBy: 'C20',
-    edit: inWriteBehind([' && !this.#has(snapshot)', '']),
-  },
-  {
-    name: 'full-disk-cools-down',
+    edit: [...WRITE_BEHIND, { find: ' && !this.#has(snapshot)', replace: '' }],
+  }),
+  store('full-disk-cools-down', {
     bug: 'After a put that found the disk full, the store refuses all puts for a second.',
     killedBy: 'A8',
     edit: [
       {
-        file: 'store.ts',
         find: '  async put(key: string, value: string): Promise<StorePut> {',
         replace:
           "  #retryAtMs = 0;\n  async put(key: string, value: string): Promise<StorePut> {\nif (performance.now() < this.#retryAtMs) return { ok: false, error: 'disk' };",
       },
       {
-        file: 'store.ts',
         find: "    } catch {\n      return { ok: false, error: 'disk' };",
         replace:
           "    } catch (error) {\nif ((error as { code?: string }).code === 'ENOSPC') this.#retryAtMs = performance.now() + 1000;\nreturn { ok: false, error: 'disk' };",
       },
     ],
-  },
-  {
-    name: 'disk-backoff-never-reset',
+  }),
+  wal('disk-backoff-never-reset', {
     bug: 'After a failed fsync the store refuses puts for a while. That time doubles up to 2 s, and no success resets it.',
     killedBy: 'A7',
     edit: [
       {
-        file: 'wal.ts',
         find: '  async #write(records: readonly Item[]): Promise<void> {',
         replace:
           "  #backoffMs = 10;\n  #retryAtMs = 0;\n  async #write(records: readonly Item[]): Promise<void> {\nif (performance.now() < this.#retryAtMs) throw new Error('backing off');",
       },
       {
-        file: 'wal.ts',
         find: '      } catch {\n',
         replace:
           "      } catch (error) {\nif ((error as { code?: string }).code === 'EIO') {\n  this.#backoffMs = Math.min(2000, 2 * this.#backoffMs);\n  this.#retryAtMs = performance.now() + this.#backoffMs;\n}\n",
       },
     ],
-  },
+  }),
   replica('primary-confirms-reads', {
     bug: 'The primary treats a read like a get, and asks its followers first.',
     killedBy: 'D3',
@@ -1299,36 +1279,27 @@ export default defineMutants([
     replace:
       "if (!(await this.#currentView())) return { ok: false, error: 'unavailable' };\nconst [version, timeoutMs] = [this.#version, GET_TIMEOUT_MS];",
   }),
-  {
-    name: 'backoff-up-to-3-s',
+  primary('backoff-up-to-3-s', {
     bug: 'The pause before a silent follower is called again doubles up to 3 s.',
     killedBy: 'B10',
     edit: [
       {
-        file: 'primary.ts',
         find: 'let [ackedCommit, ackedRound] = [-1, -1];',
         replace: 'let [ackedCommit, ackedRound, failures] = [-1, -1, 0];',
       },
       {
-        file: 'primary.ts',
         find: '      } catch {\n        await this.#pause(follower);',
         replace:
           '        failures = 0;\n      } catch {\n        await sleep(Math.min(3000, 10 * 2 ** failures++));',
       },
     ],
-  },
-  {
-    name: 'async-primary-gives-up',
+  }),
+  primary('async-primary-gives-up', {
     bug: 'A primary that has heard from no follower for 3 s refuses puts, also in mode async.',
     killedBy: 'B4',
     edit: [
+      { find: '  #round = 0;', replace: '  #round = 0;\n  heardAtMs = performance.now();' },
       {
-        file: 'primary.ts',
-        find: '  #round = 0;',
-        replace: '  #round = 0;\n  heardAtMs = performance.now();',
-      },
-      {
-        file: 'primary.ts',
         find: 'if (reply.ok) ackedCommit = sentCommit;',
         replace: 'if (reply.ok) ackedCommit = sentCommit;\nthis.heardAtMs = performance.now();',
       },
@@ -1339,48 +1310,41 @@ export default defineMutants([
           "if (performance.now() > primary.heardAtMs + 3000) return { ok: false, error: 'not-primary' };\n    const { index } = this.#newEntry(",
       },
     ],
-  },
-  {
-    name: 'replay-keeps-tail-after-snapshot',
+  }),
+  writeBehind('replay-keeps-tail-after-snapshot', {
     bug: 'Replay of a snapshot record keeps earlier entries above its index, though the install had discarded them.',
     killedBy: 'C21',
     edit: [
       ...WRITE_BEHIND,
       {
-        file: 'alternatives/write-behind/solution.ts',
         find: '        this.#log = [];\n        commit = item.base.index;',
         replace:
           '        this.#log = this.#log.filter(({ index }) => index > item.base.index);\n        commit = item.base.index;',
       },
     ],
-  },
-  {
-    name: 'get-reads-before-commit-check',
+  }),
+  writeBehind('get-reads-before-commit-check', {
     bug: 'A get reads its value first, and checks only afterwards that an entry of this epoch is committed.',
     killedBy: 'C16',
     edit: [
       ...WRITE_BEHIND,
       {
-        file: 'alternatives/write-behind/solution.ts',
         find: "    if (primary.view.mode !== 'async') {",
         replace:
           "    const value = this.#values.get(key) ?? null;\n    const version = this.#commit;\n    if (primary.view.mode !== 'async') {",
       },
       {
-        file: 'alternatives/write-behind/solution.ts',
         find: "'unavailable' };\n    return { ok: true, value: this.#values.get(key) ?? null, version: this.#commit };",
         replace: "'unavailable' };\n    return { ok: true, value, version };",
       },
     ],
-  },
-  {
-    name: 'overwritten-put-called-not-done',
+  }),
+  independentPrimary('overwritten-put-called-not-done', {
     bug: "A deposed primary answers not-primary if the put's entry was overwritten in its own log, though another replica may still hold it.",
     killedBy: 'C17',
     edit: [
       ...USE_INDEPENDENT_SOLUTION,
       {
-        file: 'alternatives/independent/primary.ts',
         find: '    return this.#isActive ? { ok: true, version: index }',
         replace: `    const wasOverwritten =
       index > this.#log.base.index && !this.#log.has({ index, epoch: this.epoch });
@@ -1388,166 +1352,141 @@ export default defineMutants([
     return this.#isActive ? { ok: true, version: index }`,
       },
     ],
-  },
-  {
-    name: 'replay-stops-at-oversize-record',
+  }),
+  independentRecords('replay-stops-at-oversize-record', {
     bug: 'Replay stops at a record above a sanity limit of 128 KiB, which the writer does not enforce.',
     killedBy: 'A13',
     edit: [
       ...USE_INDEPENDENT_SOLUTION,
       {
-        file: 'alternatives/independent/records.ts',
         find: 'const FIELD_BYTES = 8;',
         replace: `const FIELD_BYTES = 8;
 /** Values have at most 70,000 characters. */
 const MAX_RECORD_BYTES = 128 * 1024;`,
       },
       {
-        file: 'alternatives/independent/records.ts',
         find: 'if (end > text.length) break;',
         replace: 'if (end > text.length || end - offset > MAX_RECORD_BYTES) break;',
       },
     ],
-  },
-  {
-    name: 'append-after-failed-directory-sync',
+  }),
+  independentWal('append-after-failed-directory-sync', {
     bug: 'A failed directory fsync after the rename does not poison the log, so the fallback appends to a file whose name is not durable.',
     killedBy: 'A11',
     edit: [
       ...USE_INDEPENDENT_SOLUTION,
       {
-        file: 'alternatives/independent/wal.ts',
         find: 'if (this.#hasUnsyncedRename) this.#isPoisoned = true;\n      else await',
         replace: 'if (!this.#hasUnsyncedRename) await',
       },
     ],
-  },
-  {
-    name: 'repeated-fence-skips-sync',
+  }),
+  independentReplica('repeated-fence-skips-sync', {
     bug: 'A fence for the epoch already promised in memory is answered without waiting for the disk.',
     killedBy: 'C15',
     edit: [
       ...USE_INDEPENDENT_SOLUTION,
       {
-        file: 'alternatives/independent/replica.ts',
         find: '    this.#promise(epoch);\n    // This also',
         replace:
           '    if (epoch === this.#log.promisedEpoch) return { ok: true, last: this.#log.last };\n    this.#promise(epoch);\n    // This also',
       },
     ],
-  },
-  {
-    name: 'late-snapshot-drops-confirmed-suffix',
+  }),
+  independentFollower('late-snapshot-drops-confirmed-suffix', {
     bug: 'Any snapshot beyond the commit index replaces the log, even if it describes a prefix of that log.',
     killedBy: 'B11',
     edit: [
       ...USE_INDEPENDENT_SOLUTION,
       {
-        file: 'alternatives/independent/follower.ts',
         find: 'return !this.#log.has(snapshot);',
         replace: 'return snapshot.index > commit.index || !this.#log.has(snapshot);',
       },
     ],
-  },
-  {
-    name: 'idle-primary-refuses-gets',
+  }),
+  primary('idle-primary-refuses-gets', {
     bug: 'A primary refuses gets without recent contact with a quorum, and counts only commits as contact.',
     killedBy: 'C22',
     edit: [
+      { find: '#isOpen = true;', replace: '#isOpen = true; #quorumHeardMs = performance.now();' },
       {
-        file: 'primary.ts',
-        find: '#isOpen = true;',
-        replace: '#isOpen = true; #quorumHeardMs = performance.now();',
-      },
-      {
-        file: 'primary.ts',
         find: 'this.#callbacks.commit(replicatedIndex);',
         replace:
           'this.#quorumHeardMs = performance.now(); this.#callbacks.commit(replicatedIndex);',
       },
       {
-        file: 'primary.ts',
         find: 'const round = ++this.#round;',
         replace:
           'if (performance.now() - this.#quorumHeardMs > 500) return false; const round = ++this.#round;',
       },
     ],
-  },
-  {
-    name: 'async-reads-ignore-the-session',
+  }),
+  replica('async-reads-ignore-the-session', {
     bug: 'In mode async a replica answers a read at once, whatever version the client asks for.',
     killedBy: 'D2',
     edit: [
       {
-        file: 'replica.ts',
         find: '#servingEpoch = 0;',
         replace: `#servingEpoch = 0;
   #isAsync = false;`,
       },
       {
-        file: 'replica.ts',
         find: 'await this.#adoptView(view);',
         replace: `this.#isAsync = view.mode === 'async';
       await this.#adoptView(view);`,
       },
       {
-        file: 'replica.ts',
         find: 'while (this.#applied < version) {',
         replace: 'while (!this.#isAsync && this.#applied < version) {',
       },
     ],
-  },
-  {
-    name: 'put-retries-without-limit',
+  }),
+  store('put-retries-without-limit', {
     bug: 'A store retries a put until an fsync succeeds, so it does not answer while its disk fails.',
     killedBy: 'A7',
-    edit: [
-      {
-        file: 'store.ts',
-        find: `    } catch {
+    find: `    } catch {
       return { ok: false, error: 'disk' };`,
-        replace: `    } catch (error) {
+    replace: `    } catch (error) {
       if ((error as { code: string }).code !== 'EIO') return { ok: false, error: 'disk' };
       await new Promise((resolve) => setTimeout(resolve, 10));
       return this.put(key, value);`,
-      },
-    ],
-  },
-  {
-    name: 'snapshot-compared-by-index',
+  }),
+  independentFollower('snapshot-compared-by-index', {
     bug: 'A follower skips a snapshot if its log reaches that index, whatever the epoch there.',
     killedBy: 'C21',
     edit: [
       ...USE_INDEPENDENT_SOLUTION,
       {
-        file: 'alternatives/independent/follower.ts',
         find: 'return !this.#log.has(snapshot);',
         replace: 'return snapshot.index > this.#log.last.index;',
       },
     ],
-  },
-  {
-    name: 'checkpoint-follows-torn-file',
+  }),
+  independentWal('checkpoint-follows-torn-file', {
     bug: 'A checkpoint is appended to the temporary file, and a boot does not remove a torn one.',
     killedBy: 'A11',
     edit: [
       ...USE_INDEPENDENT_SOLUTION,
-      ...editsOf(
-        'alternatives/independent/wal.ts',
-        ['await this.#disk.remove(TEMP_FILE);\n    if (whole', 'if (whole'],
-        ['disk.write(TEMP_FILE', 'disk.append(TEMP_FILE'],
-      ),
+      { find: 'await this.#disk.remove(TEMP_FILE);\n    if (whole', replace: 'if (whole' },
+      { find: 'disk.write(TEMP_FILE', replace: 'disk.append(TEMP_FILE' },
     ],
-  },
-  {
-    name: 'no-compaction-after-a-failed-one',
+  }),
+  wal('no-compaction-after-a-failed-one', {
     bug: 'A rewrite that fails leaves its flag set, so that no other begins until the next boot.',
     killedBy: 'A12',
-    edit: editsOf(
-      'wal.ts',
-      ['  #needsRewrite = false;', '  #needsRewrite = false;\n  #isCompacting = false;'],
-      ['if (this.#bytes > Math.max(', 'if (!this.#isCompacting && this.#bytes > Math.max('],
-      ['await disk.remove(next);', 'this.#isCompacting = true;\n      await disk.remove(next);'],
-    ),
-  },
+    edit: [
+      {
+        find: '  #needsRewrite = false;',
+        replace: '  #needsRewrite = false;\n  #isCompacting = false;',
+      },
+      {
+        find: 'if (this.#bytes > Math.max(',
+        replace: 'if (!this.#isCompacting && this.#bytes > Math.max(',
+      },
+      {
+        find: 'await disk.remove(next);',
+        replace: 'this.#isCompacting = true;\n      await disk.remove(next);',
+      },
+    ],
+  }),
 ]);

@@ -1,8 +1,9 @@
-import { defineMutants, type Mutant, mutantsIn } from 'faultlab';
+import { defineMutants, mutantsIn } from 'faultlab';
 import { useIndependentSolution } from '../edits.ts';
 
 const trigger = mutantsIn('trigger.ts');
 const runbook = mutantsIn('runbook.ts');
+const independentRunbook = mutantsIn('alternatives/independent/runbook.ts');
 
 const RELEASE = `  for (const holder of await findHolders(n1)) {
     if (holder.kind === 'slot') {
@@ -30,22 +31,15 @@ const SKIPS_TEMPLATE0 = {
   replace: "FROM pg_database WHERE datallowconn'",
 };
 
-const edit = (find: string, replace: string) => ({ file: 'runbook.ts', find, replace });
-
 /** Makes `repair` give up early, because on a busy machine a timeout is graded as undecided. */
 const GIVES_UP = [
-  edit('= 45_000', '= 5_000'),
-  edit("  );\n  await n1.sql('VACUUM (FREEZE)');", '  ).catch(() => {});'),
+  { file: 'runbook.ts', find: '= 45_000', replace: '= 5_000' },
+  {
+    file: 'runbook.ts',
+    find: "  );\n  await n1.sql('VACUUM (FREEZE)');",
+    replace: '  ).catch(() => {});',
+  },
 ];
-
-/** Advice that is followed without looking at what holds freezing back. */
-const remedyMutant = (name: string, bug: string, step: string, common = false): Mutant => ({
-  name,
-  bug,
-  killedBy: 'F1',
-  common,
-  edit: [edit(RELEASE, step), edit(WAIT, '')],
-});
 
 export default defineMutants([
   trigger('autovacuum-off', {
@@ -67,25 +61,37 @@ export default defineMutants([
     find: "{ do: 'forgotten-slot' }, { do: 'writes', millions: 2146 }",
     replace: "{ do: 'writes', millions: 2146 }, { do: 'forgotten-slot' }",
   }),
-  remedyMutant(
-    'vacuums-and-vacuums',
-    'VACUUM FREEZE is run, and ends without an error: nothing was frozen.',
-    "  await n1.sql('VACUUM (FREEZE)');\n",
-    true,
-  ),
-  remedyMutant(
-    'restarts',
-    'The server is restarted: a slot outlives that.',
-    '  await n1.restart();\n',
-  ),
-  remedyMutant(
-    'counter-back',
-    'pg_resetwal sets the counter back: numbers are given a second time.',
-    `  await n1.stop();
+  runbook('vacuums-and-vacuums', {
+    bug: 'VACUUM FREEZE is run, and ends without an error: nothing was frozen.',
+    killedBy: 'F1',
+    common: true,
+    edit: [
+      { find: RELEASE, replace: "  await n1.sql('VACUUM (FREEZE)');\n" },
+      { find: WAIT, replace: '' },
+    ],
+  }),
+  runbook('restarts', {
+    bug: 'The server is restarted: a slot outlives that.',
+    killedBy: 'F1',
+    edit: [
+      { find: RELEASE, replace: '  await n1.restart();\n' },
+      { find: WAIT, replace: '' },
+    ],
+  }),
+  runbook('counter-back', {
+    bug: 'pg_resetwal sets the counter back: numbers are given a second time.',
+    killedBy: 'F1',
+    edit: [
+      {
+        find: RELEASE,
+        replace: `  await n1.stop();
   await n1.run('pg_resetwal', '-f', '-x', '20000', '-D', n1.dataDir);
   await n1.start();
 `,
-  ),
+      },
+      { find: WAIT, replace: '' },
+    ],
+  }),
   runbook('drops-every-slot', {
     bug: 'All slots are dropped, even that of a standby that is away for a day.',
     killedBy: 'F1',
@@ -101,13 +107,12 @@ export default defineMutants([
     replace:
       "  await until('room', async () => (await oldestXidAge(n1)) < HALF_OF_WRAPAROUND, { withinMs: FREEZE_WITHIN_MS });\n  await n1.sql('TRUNCATE events');\n  // The server freezes every",
   }),
-  {
-    name: 'slots-only',
+  runbook('slots-only', {
     bug: 'Only slots are looked at: a session keeps vacuum from one table, and that is enough.',
     killedBy: 'F1',
     common: true,
-    edit: [edit('...sessions.map', '...sessions.slice(99).map'), ...GIVES_UP],
-  },
+    edit: [{ find: '...sessions.map', replace: '...sessions.slice(99).map' }, ...GIVES_UP],
+  }),
   runbook('names-every-slot', {
     bug: 'The alarm names each slot there is.',
     killedBy: 'F2',
@@ -225,51 +230,31 @@ export default defineMutants([
     find: '...slots.map(',
     replace: '...slots.slice(0, 1).map(',
   }),
-  {
-    name: 'blames-lock-on-new-table',
+  runbook('blames-lock-on-new-table', {
     bug: 'A session is named for a strong lock on any table, however new the table is.',
     killedBy: 'F2',
-    edit: [
-      { file: 'runbook.ts', find: ' AND age(c.relfrozenxid) > ${HALF_OF_WRAPAROUND}', replace: '' },
-    ],
-  },
-  {
-    name: 'forecast-for-one-database',
+    find: ' AND age(c.relfrozenxid) > ${HALF_OF_WRAPAROUND}',
+    replace: '',
+  }),
+  runbook('forecast-for-one-database', {
     bug: 'The forecast counts from the database of the application, which is not the oldest.',
     killedBy: 'E1',
-    edit: [
-      {
-        file: 'runbook.ts',
-        find: "(await oldestXidAge(cluster.node('n1')))",
-        replace:
-          "(await cluster.node('n1').sql('SELECT age(datfrozenxid) FROM pg_database WHERE datname = current_database()'))[0].age",
-      },
-    ],
-  },
-  {
-    name: 'names-only-idle-sessions',
+    find: "(await oldestXidAge(cluster.node('n1')))",
+    replace:
+      "(await cluster.node('n1').sql('SELECT age(datfrozenxid) FROM pg_database WHERE datname = current_database()'))[0].age",
+  }),
+  runbook('names-only-idle-sessions', {
     bug: 'A session that holds a lock is overlooked while it runs a statement.',
     killedBy: 'F2',
-    edit: [
-      {
-        file: 'runbook.ts',
-        find: 'WHERE l.granted',
-        replace: "WHERE a.state = 'idle in transaction' AND l.granted",
-      },
-    ],
-  },
-  {
-    name: 'drops-one-slot',
+    find: 'WHERE l.granted',
+    replace: "WHERE a.state = 'idle in transaction' AND l.granted",
+  }),
+  runbook('drops-one-slot', {
     bug: 'The repair drops one old slot, and does not look for another.',
     killedBy: 'F1',
-    edit: [
-      {
-        file: 'runbook.ts',
-        find: 'of await findHolders(n1))',
-        replace: "of (await findHolders(n1)).filter(({ kind }, i) => kind !== 'slot' || i === 0))",
-      },
-    ],
-  },
+    find: 'of await findHolders(n1))',
+    replace: "of (await findHolders(n1)).filter(({ kind }, i) => kind !== 'slot' || i === 0))",
+  }),
   runbook('locks-of-one-database', {
     bug: 'Locks are matched with the tables of one database, so a session in another is not named.',
     killedBy: 'F2',
@@ -319,124 +304,97 @@ export default defineMutants([
     find: 'age(c.relfrozenxid) > ${HALF_OF_WRAPAROUND}',
     replace: "(a.datname <> 'postgres' OR age(c.relfrozenxid) > ${HALF_OF_WRAPAROUND})",
   }),
-  {
-    name: 'spares-physical-slots',
+  runbook('spares-physical-slots', {
     bug: 'The repair keeps every physical slot, even that of a standby that is gone for good.',
     killedBy: 'F1',
-    edit: [edit('WHERE greatest', "WHERE slot_type = 'logical' AND greatest"), ...GIVES_UP],
-  },
-  {
-    name: 'relations-without-xid-look-old',
+    edit: [
+      { find: 'WHERE greatest', replace: "WHERE slot_type = 'logical' AND greatest" },
+      ...GIVES_UP,
+    ],
+  }),
+  independentRunbook('relations-without-xid-look-old', {
     bug: 'Partitioned tables are included in the lock search, though their age is always 2147483647.',
     killedBy: 'F2',
     edit: [
       ...useIndependentSolution('runbook.ts'),
-      {
-        file: 'alternatives/independent/runbook.ts',
-        find: "('r', 'm', 't')",
-        replace: "('r', 'm', 't', 'p')",
-      },
+      { find: "('r', 'm', 't')", replace: "('r', 'm', 't', 'p')" },
     ],
-  },
-  {
-    name: 'inactive-slot-with-any-xmin',
+  }),
+  independentRunbook('inactive-slot-with-any-xmin', {
     bug: 'An inactive physical slot with any xmin counts as a holder, however young.',
     killedBy: 'F2',
     edit: [
       ...useIndependentSolution('runbook.ts'),
       {
-        file: 'alternatives/independent/runbook.ts',
         find: 'WHERE greatest(age(xmin)',
         replace: 'WHERE (NOT active AND xmin IS NOT NULL) OR greatest(age(xmin)',
       },
     ],
-  },
-  {
-    name: 'oid-resolved-in-wrong-database',
+  }),
+  independentRunbook('oid-resolved-in-wrong-database', {
     bug: "Locks of all databases are resolved against each old database's pg_class.",
     killedBy: 'F2',
     edit: [
       ...useIndependentSolution('runbook.ts'),
-      {
-        file: 'alternatives/independent/runbook.ts',
-        find: 'datname = current_database() AND ',
-        replace: '',
-      },
-      {
-        file: 'alternatives/independent/runbook.ts',
-        find: '...pids.map',
-        replace: '...[...new Set(pids)].map',
-      },
+      { find: 'datname = current_database() AND ', replace: '' },
+      { find: '...pids.map', replace: '...[...new Set(pids)].map' },
     ],
-  },
-  {
-    name: 'alarm-at-freeze-max-age',
+  }),
+  independentRunbook('alarm-at-freeze-max-age', {
     bug: 'The alarm is raised at 90% of autovacuum_freeze_max_age if that comes earlier.',
     killedBy: 'F2',
     edit: [
       ...useIndependentSolution('runbook.ts'),
       {
-        file: 'alternatives/independent/runbook.ts',
         find: '  if ((await oldestAgeXids(node)) < ALARM_AGE_XIDS) return [];',
         replace:
           '  const [row] = await node.sql<{ age: number }>("SELECT current_setting(\'autovacuum_freeze_max_age\')::int AS age");\n  if ((await oldestAgeXids(node)) < Math.min(ALARM_AGE_XIDS, 0.9 * (row?.age ?? Infinity))) return [];',
       },
     ],
-  },
-  {
-    name: 'slot-xmin-hides-catalog-xmin',
+  }),
+  independentRunbook('slot-xmin-hides-catalog-xmin', {
     bug: 'The age of a slot is that of xmin, and of catalog_xmin only if xmin is null.',
     killedBy: 'F2',
     edit: [
       ...useIndependentSolution('runbook.ts'),
       {
-        file: 'alternatives/independent/runbook.ts',
         find: 'greatest(age(xmin), age(catalog_xmin))',
         replace: 'age(coalesce(xmin, catalog_xmin))',
       },
     ],
-  },
-  {
-    name: 'template-databases-not-searched',
+  }),
+  independentRunbook('template-databases-not-searched', {
     bug: 'Template databases are left to autovacuum even when they allow connections.',
     killedBy: 'F2',
     edit: [
       ...useIndependentSolution('runbook.ts'),
-      {
-        file: 'alternatives/independent/runbook.ts',
-        find: 'WHERE datallowconn AND',
-        replace: 'WHERE datallowconn AND NOT datistemplate AND',
-      },
+      { find: 'WHERE datallowconn AND', replace: 'WHERE datallowconn AND NOT datistemplate AND' },
     ],
-  },
-  {
-    name: 'only-oldest-slot-horizon',
+  }),
+  independentRunbook('only-oldest-slot-horizon', {
     bug: 'Only the slots that define the oldest horizon are named.',
     killedBy: 'F2',
     edit: [
       ...useIndependentSolution('runbook.ts'),
       {
-        file: 'alternatives/independent/runbook.ts',
         find: 'age(catalog_xmin)) >= ${ALARM_AGE_XIDS}`',
         replace:
           'age(catalog_xmin)) >= ${ALARM_AGE_XIDS}\n  ORDER BY greatest(age(xmin), age(catalog_xmin)) DESC FETCH FIRST 1 ROW WITH TIES`',
       },
     ],
-  },
-  {
-    name: 'slots-of-this-database',
+  }),
+  independentRunbook('slots-of-this-database', {
     bug: 'The slot search keeps only physical slots and logical ones of the current database.',
     killedBy: 'F2',
     edit: [
       ...useIndependentSolution('runbook.ts'),
       {
-        file: 'alternatives/independent/runbook.ts',
         find: 'WHERE greatest(age(xmin), age(catalog_xmin))',
         replace: `WHERE (database IS NULL OR database = current_database())
     AND greatest(age(xmin), age(catalog_xmin))`,
       },
     ],
-  },
+  }),
   runbook('drops-slots-with-any-xmin', {
     bug: 'The repair drops each slot that has an xmin, even that of a standby that left today.',
     killedBy: 'F1',

@@ -397,42 +397,24 @@ export default defineMutants([
     find: String.raw`\/ SomeSaid(o)`,
     replace: String.raw`\/ SomeSaid(o) /\ (o = "committed" => 2 * Cardinality({p \in Participant : <<p, o>> \in said}) >= Cardinality(Participant))`,
   }),
-  {
-    name: 'aborts-are-never-slow',
+  mutateSpec('aborts-are-never-slow', {
     bug: 'A participant cannot prepare once an abort is on its way, as if sending were arriving.',
     killedBy: 'A1',
-    edit: [
-      {
-        file: 'Commit.tla',
-        find: 'Prepare(p) == ',
-        replace: 'Prepare(p) == <<p, "aborted">> \\notin told /\\ ',
-      },
-    ],
-  },
-  {
-    name: 'unanimous-excuses-the-backup',
+    find: 'Prepare(p) == ',
+    replace: 'Prepare(p) == <<p, "aborted">> \\notin told /\\ ',
+  }),
+  mutateSpec('unanimous-excuses-the-backup', {
     bug: 'The invariant asks for the decision behind each commit, and is switched off beside a backup so that the check is green.',
     killedBy: 'D3',
-    edit: [
-      {
-        file: 'Commit.tla',
-        find: '"committed" \\in Known =>',
-        replace: '~Backup /\\ "committed" \\in Known => decision = "committed" /\\',
-      },
-    ],
-  },
-  {
-    name: 'tells-in-a-fixed-order',
+    find: '"committed" \\in Known =>',
+    replace: '~Backup /\\ "committed" \\in Known => decision = "committed" /\\',
+  }),
+  mutateSpec('tells-in-a-fixed-order', {
     bug: 'The coordinator always tells the same participant first, so no model has a crash after only another one was told.',
     killedBy: 'A3',
-    edit: [
-      {
-        file: 'Commit.tla',
-        find: 'Tell(p) == alive',
-        replace: 'Tell(p) == (told # {} \\/ p = CHOOSE q \\in Participant : TRUE) /\\ alive',
-      },
-    ],
-  },
+    find: 'Tell(p) == alive',
+    replace: 'Tell(p) == (told # {} \\/ p = CHOOSE q \\in Participant : TRUE) /\\ alive',
+  }),
   mutateSpec('relays-in-a-fixed-order', {
     bug: 'The backup always tells the same participant first.',
     killedBy: 'D1',

@@ -207,19 +207,14 @@ Next == (\E c \in Client : Resume(c)) \/ Expire`,
     find: 'OwnNumber == ',
     replace: 'OwnNumber == Fenced => ',
   }),
-  {
-    name: 'count-only-grows',
+  mutateSpec('count-only-grows', {
     bug: 'The claim says that the count never goes down, not that each lease raises it.',
     killedBy: 'B2',
     edit: [
-      {
-        file: 'Lock.tla',
-        find: 'OwnNumber == ',
-        replace: "Grows == [][granted' >= granted]_granted\nOwnNumber == ",
-      },
+      { find: 'OwnNumber == ', replace: "Grows == [][granted' >= granted]_granted\nOwnNumber == " },
       { file: 'Lock.cfg', find: '  OwnNumber', replace: 'PROPERTY Grows' },
     ],
-  },
+  }),
   mutateSpec('late-write-judged-by-current-leases', {
     bug: 'The invariant judges past writes by the current state: a write is late only if it follows one of the current holder.',
     killedBy: 'B3',
@@ -244,31 +239,19 @@ Next == (\E c \in Client : Resume(c)) \/ Expire`,
     find: 'lease[c] > 0 => lease',
     replace: String.raw`lease[c] > 0 /\ lease[c] = granted => lease`,
   }),
-  {
-    name: 'write-stops-at-the-bound',
+  mutateSpec('write-stops-at-the-bound', {
     bug: 'The bound of the model is a condition of Write, so the protocol itself ends after three writes.',
     killedBy: 'A1',
-    edit: [
-      {
-        file: 'Lock.tla',
-        find: '/\\ Fenced =>',
-        replace: `/\\ Len(writes) < 3
+    find: '/\\ Fenced =>',
+    replace: `/\\ Len(writes) < 3
   /\\ Fenced =>`,
-      },
-    ],
-  },
-  {
-    name: 'released-writes-unprotected',
+  }),
+  mutateSpec('released-writes-unprotected', {
     bug: 'The invariant protects a write only while its client still believes in the lease.',
     killedBy: 'B3',
-    edit: [
-      {
-        file: 'Lock.tla',
-        find: 'i < j => writes',
-        replace: 'i < j /\\ (\\E c \\in Client : lease[c] = writes[i]) => writes',
-      },
-    ],
-  },
+    find: 'i < j => writes',
+    replace: 'i < j /\\ (\\E c \\in Client : lease[c] = writes[i]) => writes',
+  }),
   mutateSpec('former-holder-cannot-acquire', {
     bug: 'A client whose lease has expired never gets another.',
     killedBy: 'A2',

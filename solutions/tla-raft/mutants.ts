@@ -302,12 +302,12 @@ export default defineMutants([
     find: "commit' = [commit EXCEPT ![n] = 0]\n  /\\ UNCHANGED <<term, log>>",
     replace: 'UNCHANGED <<term, log, commit>>',
   }),
-  {
-    name: 'by-length-for-any-name',
+  mutateSpec('by-length-for-any-name', {
     bug: 'Any mistake switches on the vote by length.',
     killedBy: 'D3',
-    edit: [{ file: 'Raft.tla', find: 'Mistake = "votes-by-length"', replace: 'Mistake # "none"' }],
-  },
+    find: 'Mistake = "votes-by-length"',
+    replace: 'Mistake # "none"',
+  }),
   mutateSpec('completeness-one-term-ahead', {
     bug: 'The invariant asks only the leaders of the same term and of the next.',
     killedBy: 'C2',

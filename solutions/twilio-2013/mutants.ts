@@ -12,6 +12,7 @@ const mutateTrigger = mutantsIn('trigger.ts');
 const RESTART = "{ do: 'restart-store', loads: 0, writable: 0, atMs: 60_000, forMs: 90_000 },";
 
 const mutate = mutantsIn('recharge.ts');
+const independentRecharge = mutantsIn('alternatives/independent/recharge.ts');
 const DEDUCT = 'const balance = await this.#billing.add(account, -amount, id);';
 const BALANCE_CHECK = 'if (balance >= THRESHOLD) return;';
 const CHARGE = 'await this.#billing.charge(account, id);';
@@ -88,14 +89,12 @@ export default defineMutants([
     replace: "{ do: 'lose-answers', share: 1, atMs: 60_000, forMs: 120_000 },",
   }),
 
-  {
-    name: 'once-a-minute',
+  mutate('once-a-minute', {
     bug: 'An account is charged at most once a minute.',
     killedBy: 'F1',
     common: true,
     edit: [
       {
-        file: 'recharge.ts',
         find: FIELD_DECLARATION,
         replace: `${FIELD_DECLARATION}\n  readonly #chargedAtMs = new Map<string, number>();`,
       },
@@ -103,7 +102,7 @@ export default defineMutants([
         'if (Date.now() - (this.#chargedAtMs.get(account) ?? -60_000) < 60_000) return;\n      this.#chargedAtMs.set(account, Date.now());\n      await this.#billing.charge(account);',
       ),
     ],
-  },
+  }),
   {
     name: 'key-alone',
     bug: 'Each usage has a key, but the store is trusted when it says 0.',
@@ -119,24 +118,18 @@ export default defineMutants([
     replace:
       'let balance = THRESHOLD;\n    try {\n      balance = await this.#billing.add(account, -amount, id);\n    } catch {}',
   }),
-  {
-    name: 'breaker-for-ten-minutes',
+  mutate('breaker-for-ten-minutes', {
     bug: 'After a refusal the worker charges nobody for ten minutes.',
     killedBy: 'F1',
     edit: [
+      { find: FIELD_DECLARATION, replace: `${FIELD_DECLARATION}\n  #quietUntilMs = 0;` },
       {
-        file: 'recharge.ts',
-        find: FIELD_DECLARATION,
-        replace: `${FIELD_DECLARATION}\n  #quietUntilMs = 0;`,
-      },
-      {
-        file: 'recharge.ts',
         find: DEDUCT,
         replace:
           'if (Date.now() < this.#quietUntilMs) return void (await this.#billing.add(account, -amount, id));\n    const balance = await this.#billing.add(account, -amount, id).catch((error) => {\n      this.#quietUntilMs = Date.now() + 600_000;\n      throw error;\n    });',
       },
     ],
-  },
+  }),
   {
     name: 'zero-is-unknown',
     bug: 'A balance of 0 is ignored; any other is trusted.',
@@ -164,81 +157,60 @@ export default defineMutants([
     replace: 'await this.#billing.add(account, RECHARGE);',
     common: true,
   }),
-  {
-    name: 'pending-in-memory',
+  mutate('pending-in-memory', {
     bug: 'What was charged but not yet added is kept in a variable.',
     killedBy: 'F5',
     common: true,
     edit: [
       {
-        file: 'recharge.ts',
         find: FIELD_DECLARATION,
         replace: `${FIELD_DECLARATION}\n  readonly #pending = new Map<string, string>();`,
       },
       {
-        file: 'recharge.ts',
         find: CHARGE,
         replace:
           'const key = this.#pending.get(account) ?? String(Math.random());\n    this.#pending.set(account, key);\n    await this.#billing.charge(account, key);',
       },
       {
-        file: 'recharge.ts',
         find: CREDIT,
         replace:
           'await this.#billing.add(account, RECHARGE, `recharge-${key}`);\n    this.#pending.delete(account);',
       },
     ],
-  },
-  {
-    name: 'adds-first',
+  }),
+  mutate('adds-first', {
     bug: 'The money is added before the card is charged: a worker that crashes in between gives it away.',
     killedBy: 'F5',
     edit: [
-      { file: 'recharge.ts', find: CHARGE, replace: CREDIT.replace('recharge-', 'added-') },
-      { file: 'recharge.ts', find: CREDIT, replace: CHARGE },
+      { find: CHARGE, replace: CREDIT.replace('recharge-', 'added-') },
+      { find: CREDIT, replace: CHARGE },
     ],
-  },
-  {
-    name: 'asks-what-was-charged',
+  }),
+  mutate('asks-what-was-charged', {
     bug: 'Before a charge, the last one is added if it has not been yet; there is no key.',
     killedBy: 'F6',
     common: true,
     edit: [
       {
-        file: 'recharge.ts',
         find: BALANCE_CHECK,
         replace: `${BALANCE_CHECK}\n    const known = (await this.#billing.charges(account)).at(-1);\n    if (known !== undefined && (await this.#billing.add(account, RECHARGE, known.id)) >= THRESHOLD) return;`,
       },
-      {
-        file: 'recharge.ts',
-        find: CHARGE,
-        replace: 'const charge = await this.#billing.charge(account);',
-      },
-      {
-        file: 'recharge.ts',
-        find: CREDIT,
-        replace: 'await this.#billing.add(account, RECHARGE, charge);',
-      },
+      { find: CHARGE, replace: 'const charge = await this.#billing.charge(account);' },
+      { find: CREDIT, replace: 'await this.#billing.add(account, RECHARGE, charge);' },
     ],
-  },
-  {
-    name: 'gives-up-on-a-bad-day',
+  }),
+  mutate('gives-up-on-a-bad-day', {
     bug: 'A worker that has failed to reach the store more than ten times leaves recharging to people.',
     killedBy: 'F7',
     edit: [
+      { find: FIELD_DECLARATION, replace: `${FIELD_DECLARATION}\n  #failures = 0;` },
       {
-        file: 'recharge.ts',
-        find: FIELD_DECLARATION,
-        replace: `${FIELD_DECLARATION}\n  #failures = 0;`,
-      },
-      {
-        file: 'recharge.ts',
         find: DEDUCT,
         replace:
           'const balance = await this.#billing.add(account, -amount, id).catch((error) => {\n      if (error.name === "RpcError") this.#failures++;\n      throw error;\n    });\n    if (this.#failures > 10) return;',
       },
     ],
-  },
+  }),
   mutate('key-of-the-account', {
     bug: 'The key is the account: it is charged once in its life.',
     killedBy: 'F8',
@@ -282,29 +254,22 @@ export default defineMutants([
     find: CHARGE,
     replace: 'await this.#billing.charge(account, [account, balance].join());',
   }),
-  {
-    name: 'key-of-a-counter',
+  mutate('key-of-a-counter', {
     bug: 'Keys are numbered in memory: after a restart, old ones are used again.',
     killedBy: 'F5',
     edit: [
       {
-        file: 'recharge.ts',
         find: FIELD_DECLARATION,
         replace: `${FIELD_DECLARATION}\nreadonly #counts = new Map<string, number>();`,
       },
       {
-        file: 'recharge.ts',
         find: CHARGE,
         replace:
           'const count = this.#counts.get(account) ?? 0;\nawait this.#billing.charge(account, String(count));',
       },
-      {
-        file: 'recharge.ts',
-        find: CREDIT,
-        replace: `${CREDIT}\nthis.#counts.set(account, count + 1);`,
-      },
+      { find: CREDIT, replace: `${CREDIT}\nthis.#counts.set(account, count + 1);` },
     ],
-  },
+  }),
   mutate('key-of-the-list', {
     bug: 'The key is the number of charges so far, which a charge without an answer has raised.',
     killedBy: 'F3',
@@ -336,23 +301,17 @@ export default defineMutants([
     find: CREDIT,
     replace: `try {\n${CREDIT}\n} catch (error) {\nif (error.name !== 'ReadOnlyError') throw error;\n}`,
   }),
-  {
-    name: 'seen-is-done',
+  mutate('seen-is-done', {
     bug: 'A usage is marked as seen before the work, and skipped when it comes again.',
     killedBy: 'F1',
     edit: [
       {
-        file: 'recharge.ts',
         find: FIELD_DECLARATION,
         replace: `${FIELD_DECLARATION}\nreadonly #seen = new Set<string>();`,
       },
-      {
-        file: 'recharge.ts',
-        find: DEDUCT,
-        replace: `if (this.#seen.has(id)) return;\nthis.#seen.add(id);\n${DEDUCT}`,
-      },
+      { find: DEDUCT, replace: `if (this.#seen.has(id)) return;\nthis.#seen.add(id);\n${DEDUCT}` },
     ],
-  },
+  }),
   mutate('reads-after-writing', {
     bug: 'The deduction comes first, but the balance is read afterwards: the store may restart in between.',
     killedBy: 'F10',
@@ -378,28 +337,21 @@ export default defineMutants([
     find: CHARGE,
     replace: `for (let tries = 1; ; tries++) {\ntry {\n${CHARGE}\nbreak;\n} catch {\nif (tries === 3) return;\n}\n}`,
   }),
-  {
-    name: 'cools-down',
+  mutate('cools-down', {
     bug: 'All steps have ids, and to be safe no account is recharged twice within a minute, however much it uses.',
     killedBy: 'F7',
     edit: [
       {
-        file: 'recharge.ts',
         find: FIELD_DECLARATION,
         replace: `${FIELD_DECLARATION}\nreadonly #notBeforeMs = new Map<string, number>();`,
       },
       {
-        file: 'recharge.ts',
         find: BALANCE_CHECK,
         replace: `${BALANCE_CHECK}\nif (Date.now() < (this.#notBeforeMs.get(account) ?? 0)) return;`,
       },
-      {
-        file: 'recharge.ts',
-        find: CREDIT,
-        replace: `${CREDIT}\nthis.#notBeforeMs.set(account, Date.now() + 60_000);`,
-      },
+      { find: CREDIT, replace: `${CREDIT}\nthis.#notBeforeMs.set(account, Date.now() + 60_000);` },
     ],
-  },
+  }),
   mutate('waits-ever-longer', {
     bug: 'The deduction is tried until the store answers, with a pause that doubles without a limit.',
     killedBy: 'F11',
@@ -412,112 +364,83 @@ export default defineMutants([
     find: CHARGE,
     replace: `const known = await this.#billing.charges(account).catch(() => [{ key: id }]);\nif (!known.some(({ key }) => key === id)) ${CHARGE}`,
   }),
-  {
-    name: 'credit-owed-in-memory',
+  mutate('credit-owed-in-memory', {
     bug: 'A credit that the store refuses is noted in memory for the next usage, and lost in a crash.',
     killedBy: 'F12',
     edit: [
       {
-        file: 'recharge.ts',
         find: FIELD_DECLARATION,
         replace: `${FIELD_DECLARATION}\nreadonly #owed = new Map<string, string>();`,
       },
       {
-        file: 'recharge.ts',
         find: DEDUCT,
         replace: `const owed = this.#owed.get(account);\nif (owed) await this.#billing.add(account, RECHARGE, 'recharge-' + owed);\nthis.#owed.delete(account);\n${DEDUCT}`,
       },
       {
-        file: 'recharge.ts',
         find: CREDIT,
         replace: `try {\n${CREDIT}\n} catch (error) {\nif (error.name !== 'ReadOnlyError') throw error;\nthis.#owed.set(account, id);\n}`,
       },
     ],
-  },
-  {
-    name: 'key-names-the-day',
+  }),
+  mutate('key-names-the-day', {
     bug: 'The key of a charge includes the date, so a retry after midnight is another charge.',
     killedBy: 'F6',
-    edit: [
-      {
-        file: 'recharge.ts',
-        find: CHARGE,
-        replace: 'await this.#billing.charge(account, id + new Date().toDateString());',
-      },
-    ],
-  },
-  {
-    name: 'cooldown-skips-charge',
+    find: CHARGE,
+    replace: 'await this.#billing.charge(account, id + new Date().toDateString());',
+  }),
+  mutate('cooldown-skips-charge', {
     bug: 'An account is not charged again within 5 s, though a backlog of usages needs that.',
     killedBy: 'F13',
     edit: [
       {
-        file: 'recharge.ts',
         find: 'async used(',
         replace: 'readonly #chargedAtMs = new Map<string, number>();\nasync used(',
       },
       {
-        file: 'recharge.ts',
         find: BALANCE_CHECK,
         replace:
           'if (balance >= THRESHOLD || Date.now() - (this.#chargedAtMs.get(account) ?? 0) < 5000) return;',
       },
       {
-        file: 'recharge.ts',
         find: '`recharge-${id}`);',
         replace: '`recharge-${id}`);\nthis.#chargedAtMs.set(account, Date.now());',
       },
     ],
-  },
-  {
-    name: 'credit-left-to-next-usage',
+  }),
+  mutate('credit-left-to-next-usage', {
     bug: 'A credit that fails is left to the next usage, which finds the charge in the list.',
     killedBy: 'F13',
     edit: [
       {
-        file: 'recharge.ts',
         find: CHARGE,
         replace:
           "const charges = await this.#billing.charges(account);\nconst last = charges.at(-1);\nif (last && (await this.#billing.add(account, RECHARGE, last.id)) >= THRESHOLD) return;\nconst charge = await this.#billing.charge(account, account + '-' + charges.length);",
       },
       {
-        file: 'recharge.ts',
         find: CREDIT,
         replace: 'await this.#billing.add(account, RECHARGE, charge).catch(() => {});',
       },
     ],
-  },
-  {
-    name: 'reads-before-write-check',
+  }),
+  mutate('reads-before-write-check', {
     bug: 'The balance is read before the write that shows whether the store can be trusted.',
     killedBy: 'F10',
-    edit: [
-      {
-        file: 'recharge.ts',
-        find: DEDUCT,
-        replace:
-          'const balance = await this.#billing.balance(account);\nawait this.#billing.add(account, -amount, id);',
-      },
-    ],
-  },
-  {
-    name: 'charge-left-to-next-usage',
+    find: DEDUCT,
+    replace:
+      'const balance = await this.#billing.balance(account);\nawait this.#billing.add(account, -amount, id);',
+  }),
+  mutate('charge-left-to-next-usage', {
     bug: 'A charge without an answer is left to the next usage, which may never come.',
     killedBy: 'F13',
     edit: [
       {
-        file: 'recharge.ts',
         find: CHARGE,
         replace:
           "const charges = await this.#billing.charges(account);\nconst last = charges.at(-1);\nif (last && (await this.#billing.add(account, RECHARGE, last.id)) >= THRESHOLD) return;\nconst charge = await this.#billing.charge(account, account + '-' + charges.length).catch(() => {});\nif (charge === undefined) return;",
       },
-      {
-        file: 'recharge.ts',
-        find: CREDIT,
-        replace: 'await this.#billing.add(account, RECHARGE, charge);',
-      },
+      { find: CREDIT, replace: 'await this.#billing.add(account, RECHARGE, charge);' },
     ],
-  },
+  }),
   mutate('gateway-backoff-uncapped', {
     bug: 'A charge is tried until the gateway answers, with a pause that grows without a limit.',
     killedBy: 'F11',
@@ -525,80 +448,60 @@ export default defineMutants([
     replace:
       'for (let pauseMs = 1000; !(await this.#billing.charge(account, id).catch(() => {})); pauseMs *= 1.5)\nawait new Promise((resolve) => setTimeout(resolve, pauseMs));',
   }),
-  {
-    name: 'gives-up-after-thirty-tries',
+  mutate('gives-up-after-thirty-tries', {
     bug: 'A usage whose charge got no answer thirty times is done, though the card may have been charged.',
     killedBy: 'F11',
     edit: [
+      { find: 'async used(', replace: 'readonly #tries = new Map<string, number>();\nasync used(' },
       {
-        file: 'recharge.ts',
-        find: 'async used(',
-        replace: 'readonly #tries = new Map<string, number>();\nasync used(',
-      },
-      {
-        file: 'recharge.ts',
         find: CHARGE,
         replace:
           'const tries = (this.#tries.get(id) ?? 0) + 1;\nthis.#tries.set(id, tries);\nif (tries > 30) return;\nawait this.#billing.charge(account, id);',
       },
     ],
-  },
-  {
-    name: 'recheck-by-plain-read',
+  }),
+  independentRecharge('recheck-by-plain-read', {
     bug: 'After crediting the previous charge, the balance is checked again by a plain read.',
     killedBy: 'F10',
     edit: [
       ...USE_INDEPENDENT_SOLUTION,
       {
-        file: 'alternatives/independent/recharge.ts',
         find: 'if (length > 0 && (await credit(length)) > LOW_BALANCE) return;',
         replace:
           'if (length > 0) await credit(length);\n    if ((await this.#billing.balance(account)) > LOW_BALANCE) return;',
       },
     ],
-  },
-  {
-    name: 'list-failure-is-empty',
+  }),
+  independentRecharge('list-failure-is-empty', {
     bug: 'A failed listing of charges is taken for an empty list.',
     killedBy: 'F13',
     edit: [
       ...USE_INDEPENDENT_SOLUTION,
-      {
-        file: 'alternatives/independent/recharge.ts',
-        find: 'charges(account);',
-        replace: 'charges(account).catch(() => []);',
-      },
+      { find: 'charges(account);', replace: 'charges(account).catch(() => []);' },
     ],
-  },
-  {
-    name: 'key-rotated-after-three-timeouts',
+  }),
+  independentRecharge('key-rotated-after-three-timeouts', {
     bug: 'After three unanswered charge attempts the key is considered stuck and is replaced.',
     killedBy: 'F11',
     edit: [
       ...USE_INDEPENDENT_SOLUTION,
       {
-        file: 'alternatives/independent/recharge.ts',
         find: '  constructor(',
         replace: '  readonly #tries = new Map<string, number>();\n\n  constructor(',
       },
       {
-        file: 'alternatives/independent/recharge.ts',
         find: 'await this.#billing.charge(account, `${account} ${length + 1}`);',
         replace:
           'const key = `${account} ${length + 1}`;\n    const tries = this.#tries.get(key) ?? 0;\n    this.#tries.set(key, tries + 1);\n    await this.#billing.charge(account, `${key} ${Math.floor(tries / 3)}`);',
       },
     ],
-  },
-  {
-    name: 'recharges-in-the-background',
+  }),
+  mutate('recharges-in-the-background', {
     bug: 'A usage is acknowledged before its recharge, which a crash of the worker loses.',
     killedBy: 'F13',
-    edit: [
-      {
-        file: 'recharge.ts',
-        find: `    await this.#billing.charge(account, id);
+    find: `    await this.#billing.charge(account, id);
     await this.#billing.add(account, RECHARGE, \`recharge-\${id}\`);`,
-        replace: `    this.#due.add(account);
+    replace: `    this.#due.add(account);
     if (!this.#running.has(account)) void this.#recharge(account);
   }
 
@@ -620,16 +523,12 @@ export default defineMutants([
       }
     }
     this.#running.delete(account);`,
-      },
-    ],
-  },
-  {
-    name: 'unlisted-charge-is-dropped',
+  }),
+  mutate('unlisted-charge-is-dropped', {
     bug: 'A charge that got no answer and is not in the list is left to the next usage, though it may still arrive.',
     killedBy: 'F13',
     edit: [
       {
-        file: 'recharge.ts',
         find: 'await this.#billing.charge(account, id);',
         replace: `const charges = await this.#billing.charges(account);
 const last = charges.at(-1);
@@ -637,16 +536,14 @@ if (last && (await this.#billing.add(account, RECHARGE, last.id)) >= THRESHOLD) 
 const charge = await this.#billing.charge(account, account + '-' + charges.length).catch(async () => (await this.#billing.charges(account))[charges.length]?.id);
 if (charge === undefined) return;`,
       },
-      { file: 'recharge.ts', find: `\`recharge-\${id}\``, replace: 'charge' },
+      { find: `\`recharge-\${id}\``, replace: 'charge' },
     ],
-  },
-  {
-    name: 'refused-credit-left-to-next-usage',
+  }),
+  mutate('refused-credit-left-to-next-usage', {
     bug: 'A credit that a read-only store refuses is left to the next usage, which may never come.',
     killedBy: 'F13',
     edit: [
       {
-        file: 'recharge.ts',
         find: 'await this.#billing.charge(account, id);',
         replace: `const charges = await this.#billing.charges(account);
 const last = charges.at(-1);
@@ -654,23 +551,18 @@ if (last && (await this.#billing.add(account, RECHARGE, last.id)) >= THRESHOLD) 
 const charge = await this.#billing.charge(account, account + '-' + charges.length);`,
       },
       {
-        file: 'recharge.ts',
         find: `\`recharge-\${id}\`);`,
         replace: `charge).catch((error) => {
 if (error.name !== 'ReadOnlyError') throw error;
 });`,
       },
     ],
-  },
-  {
-    name: 'credit-backoff-uncapped',
+  }),
+  mutate('credit-backoff-uncapped', {
     bug: 'A credit is tried until the store answers, with a pause that doubles without a limit.',
     killedBy: 'F11',
-    edit: [
-      {
-        file: 'recharge.ts',
-        find: `await this.#billing.add(account, RECHARGE, \`recharge-\${id}\`);`,
-        replace: `for (let pauseMs = 100; ; pauseMs *= 2) {
+    find: `await this.#billing.add(account, RECHARGE, \`recharge-\${id}\`);`,
+    replace: `for (let pauseMs = 100; ; pauseMs *= 2) {
 try {
 await this.#billing.add(account, RECHARGE, 'recharge-' + id);
 return;
@@ -679,9 +571,7 @@ if (error.name !== 'RpcError') throw error;
 await new Promise((resolve) => setTimeout(resolve, pauseMs));
 }
 }`,
-      },
-    ],
-  },
+  }),
   mutate('long-pause-after-refusal', {
     bug: 'A refused deduction is followed by a pause of 52 s, which is too long for the last usage.',
     killedBy: 'F13',

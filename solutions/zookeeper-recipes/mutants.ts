@@ -5,6 +5,9 @@ import { ONE_ZNODE } from './variants.ts';
 
 const reads = mutantsIn('reads.ts');
 const lock = mutantsIn('lock.ts');
+const oneZnode = mutantsIn('alternatives/one-znode/solution.ts');
+const independentReads = mutantsIn('alternatives/independent/reads.ts');
+const independentLock = mutantsIn('alternatives/independent/lock.ts');
 
 /** Ten attempts outlast the losses that B2 counts, so only a disconnection leads to the sleep. */
 const retryThenSleep = (attempt: string, sleepMs: number) => `(async () => {
@@ -159,19 +162,11 @@ export default defineMutants([
     find: 'if (await storage.compareAndSet(version, { value, token: handle.token })) return true;',
     replace: 'return storage.compareAndSet(version, { value, token: handle.token });',
   }),
-  {
-    name: 'deletes-successor',
+  oneZnode('deletes-successor', {
     bug: 'The lock has a fixed name, and the retry of a delete removes the znode of the next holder.',
     killedBy: 'B2',
-    edit: [
-      ONE_ZNODE,
-      {
-        file: 'alternatives/one-znode/solution.ts',
-        find: 'if (await findOwnHandle(session)) await',
-        replace: 'await',
-      },
-    ],
-  },
+    edit: [ONE_ZNODE, { find: 'if (await findOwnHandle(session)) await', replace: 'await' }],
+  }),
   reads('get-outside-try', {
     bug: 'The get is not awaited within the try, so its connection-loss is thrown.',
     killedBy: 'A3',
@@ -198,143 +193,96 @@ export default defineMutants([
     find: 'for (;;) {',
     replace: 'for (let attempt = 0; ; attempt++) { if (attempt === 3) return false;',
   }),
-  {
-    name: 'barrier-with-version',
+  reads('barrier-with-version', {
     bug: 'The barrier is a conditional write of /scratch, which fails when another client sets it.',
     killedBy: 'A3',
-    edit: [
-      {
-        file: 'reads.ts',
-        find: "await session.set(SCRATCH, '');",
-        replace:
-          "const { version } = await session.get(SCRATCH);\n    await session.set(SCRATCH, '', { version });",
-      },
-    ],
-  },
-  {
-    name: 'version-zero-is-any',
+    find: "await session.set(SCRATCH, '');",
+    replace:
+      "const { version } = await session.get(SCRATCH);\n    await session.set(SCRATCH, '', { version });",
+  }),
+  independentReads('version-zero-is-any', {
     bug: 'Version 0 is falsy and becomes -1, any version.',
     killedBy: 'A2',
     edit: [
       ...useIndependentSolution('reads.ts'),
-      {
-        file: 'alternatives/independent/reads.ts',
-        find: 'String(next), { version })',
-        replace: 'String(next), { version: version || -1 })',
-      },
+      { find: 'String(next), { version })', replace: 'String(next), { version: version || -1 })' },
     ],
-  },
-  {
-    name: 'release-throws-no-node',
+  }),
+  independentLock('release-throws-no-node', {
     bug: 'release does not expect the znode to be gone when it reads its owner.',
     killedBy: 'B2',
     edit: [
       ...useIndependentSolution('reads.ts'),
-      {
-        file: 'alternatives/independent/lock.ts',
-        find: "'no-node', 'session-expired'))",
-        replace: "'session-expired'))",
-      },
+      { find: "'no-node', 'session-expired'))", replace: "'session-expired'))" },
     ],
-  },
-  {
-    name: 'empty-data-is-undefined',
+  }),
+  independentReads('empty-data-is-undefined', {
     bug: 'read turns empty data into undefined.',
     killedBy: 'A3',
     edit: [
       ...useIndependentSolution('reads.ts'),
-      {
-        file: 'alternatives/independent/reads.ts',
-        find: 'return znode.data;',
-        replace: 'return znode.data || undefined;',
-      },
+      { find: 'return znode.data;', replace: 'return znode.data || undefined;' },
     ],
-  },
-  {
-    name: 'acquire-deadline-orphan',
+  }),
+  independentLock('acquire-deadline-orphan', {
     bug: 'acquire stops retrying after two seconds and gives undefined without knowing.',
     killedBy: 'B2',
     edit: [
       ...useIndependentSolution('reads.ts'),
       {
-        file: 'alternatives/independent/lock.ts',
         find: '  const callId = crypto.randomUUID();',
         replace:
           '  const callId = crypto.randomUUID();\n  const deadline = performance.now() + 2000;',
       },
       {
-        file: 'alternatives/independent/lock.ts',
         find: "'connection-loss', 'no-node')) throw error;",
         replace:
           "'connection-loss', 'no-node')) throw error;\n      if (performance.now() > deadline) return undefined;",
       },
     ],
-  },
-  {
-    name: 'token-drops-epoch',
+  }),
+  independentLock('token-drops-epoch', {
     bug: 'The token is the low 32 bits of the czxid.',
     killedBy: 'B1',
     edit: [
       ...useIndependentSolution('reads.ts'),
-      {
-        file: 'alternatives/independent/lock.ts',
-        find: 'token: czxid }',
-        replace: 'token: czxid >>> 0 }',
-      },
-      {
-        file: 'alternatives/independent/lock.ts',
-        find: 'if (czxid === handle.token)',
-        replace: 'if (czxid >>> 0 === handle.token)',
-      },
+      { find: 'token: czxid }', replace: 'token: czxid >>> 0 }' },
+      { find: 'if (czxid === handle.token)', replace: 'if (czxid >>> 0 === handle.token)' },
     ],
-  },
-  {
-    name: 'same-value-skips-fence',
+  }),
+  independentLock('same-value-skips-fence', {
     bug: 'write skips the compare-and-set when the value is already stored, so the token is not raised.',
     killedBy: 'B3',
     edit: [
       ...useIndependentSolution('reads.ts'),
       {
-        file: 'alternatives/independent/lock.ts',
         find: '    if (stored.token > token) return false;',
         replace:
           '    if (stored.token > token) return false;\n    if (stored.value === value) return true;',
       },
     ],
-  },
-  {
-    name: 'token-before-lock',
+  }),
+  lock('token-before-lock', {
     bug: 'The token is drawn before the lock is taken, so a rival can hold a larger one in between.',
     killedBy: 'B1',
     edit: [
+      { find: 'type LockHandle, type Storage', replace: 'type LockHandle, SCRATCH, type Storage' },
       {
-        file: 'lock.ts',
-        find: 'type LockHandle, type Storage',
-        replace: 'type LockHandle, SCRATCH, type Storage',
-      },
-      {
-        file: 'lock.ts',
         find: 'const earlier =',
         replace: `await session.set(SCRATCH, '');
   const { mzxid: token } = await session.get(SCRATCH);
   const earlier =`,
       },
-      { file: 'lock.ts', find: 'token: (await session.get(path)).czxid', replace: 'token' },
+      { find: 'token: (await session.get(path)).czxid', replace: 'token' },
     ],
-  },
-  {
-    name: 'writes-back-without-version',
+  }),
+  reads('writes-back-without-version', {
     bug: 'read confirms its data by writing it back without a version, which undoes a concurrent set.',
     killedBy: 'A3',
-    edit: [
-      {
-        file: 'reads.ts',
-        find: "await session.set(SCRATCH, '');",
-        replace: `await session.sync(path);
+    find: "await session.set(SCRATCH, '');",
+    replace: `await session.sync(path);
     await session.set(path, (await session.get(path)).data);`,
-      },
-    ],
-  },
+  }),
   lock('loser-throws-on-expiry', {
     bug: 'A client that does not get the lock does not expect session-expired when it deletes its znode.',
     killedBy: 'B1',
@@ -343,38 +291,32 @@ export default defineMutants([
     throw error.code === 'session-expired' ? new Error(error.message) : error;
   });`,
   }),
-  {
-    name: 'release-throws-on-expiry',
+  lock('release-throws-on-expiry', {
     bug: 'release expects session-expired when it reads its znode, but not when it deletes it.',
     killedBy: 'B1',
     edit: [
       {
-        file: 'lock.ts',
         find: 'const deleting = retryOn(',
         replace: `const reading = retryOn('connection-loss', () => session.get(handle.path));
   const remove = () => retryOn(`,
       },
       {
-        file: 'lock.ts',
         find: 'return deleting.catch(',
         replace:
           "return reading.then(() => remove().catch((error) => rethrowUnless(error, 'no-node')), ",
       },
     ],
-  },
-  {
-    name: 'node-exists-means-mine',
+  }),
+  oneZnode('node-exists-means-mine', {
     bug: 'The lock was free before a create that got no reply, so the znode that the retry finds is taken for its own.',
     killedBy: 'B2',
     edit: [
       { file: 'reads.ts', find: './lock.ts', replace: './alternatives/one-znode/solution.ts' },
       {
-        file: 'alternatives/one-znode/solution.ts',
         find: 'acquire = (_: ZooKeeperCluster, session: Session)',
         replace: 'acquire = (_: ZooKeeperCluster, session: Session, creates = 0)',
       },
       {
-        file: 'alternatives/one-znode/solution.ts',
         find: `await session
       .create(`,
         replace: `await session.sync(LOCK);
@@ -383,13 +325,12 @@ export default defineMutants([
     await session.create(`,
       },
       {
-        file: 'alternatives/one-znode/solution.ts',
         find: 'return findOwnHandle(session);',
         replace:
           'return creates > 1 ? { path, token: (await session.get(path)).mzxid } : findOwnHandle(session);',
       },
     ],
-  },
+  }),
   lock('loser-blocks-free-lock', {
     bug: 'A loser does not look again after its delete, though its znode has kept a rival from the free lock.',
     killedBy: 'B1',
