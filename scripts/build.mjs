@@ -7,9 +7,9 @@
 import { spawnSync } from 'node:child_process';
 import { createHash } from 'node:crypto';
 import {
-  copyFileSync,
   existsSync,
   mkdirSync,
+  mkdtempSync,
   readdirSync,
   readFileSync,
   renameSync,
@@ -17,6 +17,7 @@ import {
   utimesSync,
   writeFileSync,
 } from 'node:fs';
+import { tmpdir } from 'node:os';
 import { dirname, join, relative } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import { build as bundle } from 'esbuild';
@@ -217,7 +218,7 @@ async function writeDeclarations(version) {
  */
 function addPackageFiles() {
   const lock = join(root, 'package-lock.json');
-  if (existsSync(lock)) copyFileSync(lock, join(out, 'package-lock.json'));
+  if (existsSync(lock)) writeAtomically(join(out, 'package-lock.json'), readFileSync(lock));
   const compiler = join(root, 'node_modules', 'typescript', 'bin', 'tsc');
   // Without the development packages, no types can be emitted.
   if (!existsSync(compiler)) return;
@@ -227,33 +228,39 @@ function addPackageFiles() {
     declaration: true,
     emitDeclarationOnly: true,
     rootDir: '..',
-    outDir: 'types',
   };
   const files = API.map((file) => `../${file}`);
   const text = { extends: '../tsconfig.json', compilerOptions, files, include: [] };
-  writeFileSync(settings, JSON.stringify(text));
-  const { status, stdout } = spawnSync(process.execPath, [compiler, '-p', settings], {
-    encoding: 'utf8',
-  });
-  if (status !== 0) throw new Error(`the types cannot be written:\n${stdout}`);
-  removeUnusedTypes(join(out, 'types'));
+  writeAtomically(settings, Buffer.from(JSON.stringify(text)));
+  // The compiler writes elsewhere, because a concurrent `npm pack` may be reading dist/types.
+  const emitted = mkdtempSync(join(tmpdir(), 'faultlab-types-'));
+  try {
+    const args = [compiler, '-p', settings, '--outDir', emitted];
+    const { status, stdout } = spawnSync(process.execPath, args, { encoding: 'utf8' });
+    if (status !== 0) throw new Error(`the types cannot be written:\n${stdout}`);
+    copyUsedTypes(emitted, join(out, 'types'));
+  } finally {
+    rmSync(emitted, { recursive: true });
+  }
 }
 
 /**
  * The compiler emits declarations for every imported file, but the public types reach only half of
  * them.
  */
-function removeUnusedTypes(folder) {
+function copyUsedTypes(from, to) {
   const declarationOf = (path) => path.replace(/\.[tj]s$/, '.d.ts');
-  const used = new Set(API.map((file) => declarationOf(join(folder, file))));
-  for (const file of used) {
-    for (const [, path] of readFileSync(file, 'utf8').matchAll(/['"](\.\.?\/[^'"]+\.[tj]s)['"]/g)) {
-      const other = declarationOf(join(dirname(file), path));
-      if (existsSync(other)) used.add(other);
+  const used = new Set(API.map((file) => declarationOf(join(file))));
+  for (const name of used) {
+    const contents = readFileSync(join(from, name));
+    writeAtomically(join(to, name), contents);
+    for (const [, path] of String(contents).matchAll(/['"](\.\.?\/[^'"]+\.[tj]s)['"]/g)) {
+      const other = declarationOf(join(dirname(name), path));
+      if (existsSync(join(from, other))) used.add(other);
     }
   }
-  for (const name of readdirSync(folder, { recursive: true }))
-    if (name.endsWith('.d.ts') && !used.has(join(folder, name))) rmSync(join(folder, name));
+  for (const name of readdirSync(to, { recursive: true }))
+    if (name.endsWith('.d.ts') && !used.has(name)) rmSync(join(to, name), { force: true });
 }
 
 /** The folders from which npm packs only what their `.npmignore` lists. */

@@ -63,7 +63,7 @@ export function manifestFiles({ systems, hasEditorTests }: ManifestOptions) {
   ]);
   const scripts = {
     prepare: 'node scripts/build.mjs',
-    ...(hasEditorTests ? { test: 'vitest run labs outages' } : {}),
+    ...(hasEditorTests ? { test: 'vitest run' } : {}),
   };
   return {
     'package.json': toJson({ ...courseManifest, scripts, dependencies, devDependencies }),

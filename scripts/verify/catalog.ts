@@ -2,7 +2,7 @@
 import { type CatalogEntry, course } from '../../grader/lab/catalog.ts';
 import { isServerLab, isSimulated, type Lab } from '../../grader/lab/lab.ts';
 import type { Lane } from '../jobs/job.ts';
-import { type Check, commandCheck, npmRun } from './check.ts';
+import { type Check, commandCheck, npmRun, vitestRun } from './check.ts';
 import { laneOf, serverChecks } from './servers.ts';
 import { simulatedChecks } from './simulated.ts';
 import { specificationChecks } from './specifications.ts';
@@ -22,7 +22,7 @@ export function checksOf(lab: Lab, entry: CatalogEntry): Check[] {
   const contract = commandCheck(
     `${lab.slug}:contract`,
     'the reference passes, and each planted bug dies',
-    npmRun('vitest', `tests/contract/${lab.slug}.test.ts`),
+    vitestRun(['contract'], `tests/contract/${lab.slug}.test.ts`),
   );
   return [...(isSimulated(lab) ? simulatedChecks(lab, entry) : specificationChecks(lab)), contract];
 }
@@ -82,18 +82,18 @@ export const GROUPS: readonly Group[] = [
     [
       'tests',
       'the tests that are too slow for the gate pass',
-      withoutSkips(npmRun('vitest', '--tags-filter=deep')),
+      withoutSkips(vitestRun(['unit', 'contract', 'servers', 'e2e'], '--tags-filter=deep')),
       'exclusive',
     ],
     [
       'webkit',
       'the site, lab open and the pages work in WebKitGTK',
-      withoutSkips(npmRun('vitest:browser', '--tags-filter=deep')),
+      withoutSkips(vitestRun(['browser'], '--tags-filter=deep')),
     ],
     [
       'checkers',
       'the checkers agree with brute force',
-      `HISTORIES=100000 ROSTERS=400 ${npmRun('vitest', 'grader/checkers grader/course/damaged')}`,
+      `HISTORIES=100000 ROSTERS=400 ${vitestRun(['unit'], 'grader/checkers grader/course/damaged')}`,
     ],
     [
       'tla',

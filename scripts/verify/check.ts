@@ -45,6 +45,9 @@ export const commandCheck = (
 export const npmRun = (script: string, args = ''): string =>
   `npm run --silent ${script}${args && ` -- ${args}`}`;
 
+export const vitestRun = (projects: readonly string[], args = ''): string =>
+  ['npx vitest run', ...projects.map((name) => `--project=${name}`), args].join(' ').trim();
+
 /** A job that runs the check in a process of its own. */
 export const jobOf = ({ name, lane }: Check, args = ''): Job => ({
   name,
