@@ -3,7 +3,7 @@
  * history of 20,000 operations, as a grading checks them.
  * Porcupine was timed on another machine, so its times are scaled by
  * a fixed workload that ran on both. The comparison needs FAULTLAB_HISTORIES (see
- * grader/testing/histories/recorded.ts).
+ * grader/checkers/testing/recorded.ts).
  *
  * Run: npm run bench -- checkers
  */
@@ -17,7 +17,7 @@ import {
   readRecordedHistories,
   readRecordedHistory,
   WHY_NO_RECORDINGS,
-} from '../grader/testing/histories/recorded.ts';
+} from '../grader/checkers/testing/recorded.ts';
 import { median } from './parts/median.ts';
 
 /** The times on the machine where Porcupine was measured. */

@@ -15,7 +15,7 @@ import {
   kvStore,
   runStore,
   type SimulatedStore,
-} from '../grader/testing/histories/stores.ts';
+} from '../grader/checkers/testing/stores.ts';
 
 const PORCUPINE = 'github.com/anishathalye/porcupine@v1.3.1';
 const LINES_PER_WRITE = 10_000;

@@ -1,35 +1,6 @@
 /** The public API for lab authors, imported as `faultlab`. */
 
-export type { History, Operation, Outcome } from './checkers/history.ts';
-export {
-  casRegister,
-  counter,
-  fencedLock,
-  growOnlySet,
-  type KvInput,
-  type KvOutput,
-  kv,
-  type LookAhead,
-  type Model,
-  multiRegister,
-  mutex,
-  queue,
-  versionedKv,
-} from './checkers/models.ts';
-export type { CheckerResult } from './checkers/result.ts';
-export {
-  checkListAppend,
-  checkRwRegister,
-  LEVELS,
-  type Level,
-  type TransactionHistory,
-  type TransactionResult,
-} from './checkers/transactions/check.ts';
-export { describeTransactionResult } from './checkers/transactions/describe.ts';
-export { verifyHistory } from './checkers/verify.ts';
-export { checkWeak, type WeakModel, type WeakResult } from './checkers/weak/check.ts';
-export { StrongConvergence, setAnomalies, whyNotConverged } from './checkers/weak/convergence.ts';
-export { type Staleness, stalenessOf } from './checkers/weak/staleness.ts';
+export { type History, type Operation, type Outcome, casRegister, counter, fencedLock, growOnlySet, type KvInput, type KvOutput, kv, type LookAhead, type Model, multiRegister, mutex, queue, versionedKv, type CheckerResult, checkListAppend, checkRwRegister, LEVELS, type Level, type TransactionHistory, type TransactionResult, describeTransactionResult, verifyHistory, checkWeak, type WeakModel, type WeakResult, StrongConvergence, setAnomalies, whyNotConverged, type Staleness, stalenessOf } from './checkers/index.ts';
 export { type Client, type Driver, driverOf, type Sequence, type Task } from './cluster/driver.ts';
 export type { FaultStep } from './cluster/faults.ts';
 export type {

@@ -1,13 +1,7 @@
 /** Reads one file and checks it. This is `lab check-history` without its time and memory limits. */
 import { basename } from 'node:path';
-import { requestOfFile } from '../../grader/checkers/check-request.ts';
-import { ModelError } from '../../grader/checkers/define-model.ts';
-import { HistoryError } from '../../grader/checkers/formats/parser.ts';
-import { HistoryReader } from '../../grader/checkers/formats/read.ts';
-import { transactionCompactor } from '../../grader/checkers/formats/transactions.ts';
-import { MalformedHistory } from '../../grader/checkers/history.ts';
-import { type CheckSpec, isTransactionSpec } from '../../grader/checkers/spec.ts';
-import { runChecker } from '../../grader/checkers/verify.ts';
+import { requestOfFile, ModelError, MalformedHistory, type CheckSpec, isTransactionSpec, runChecker } from '../../grader/checkers/index.ts';
+import { HistoryError, HistoryReader, transactionCompactor } from '../../grader/checkers/exports/formats.ts';
 import { sanitize } from '../../grader/results/sanitize.ts';
 import { plural, wrap, wrapIndented } from '../../grader/results/text.ts';
 import { EncodingError, NAME_THE_ENCODING } from '../../grader/text/decode.ts';

@@ -2,7 +2,7 @@
 import { existsSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
-import type { CustomModelSpec } from '../../grader/checkers/spec.ts';
+import type { CustomModelSpec } from '../../grader/checkers/index.ts';
 import { compileModule, importCompiled } from '../../grader/lab/compile-module.ts';
 import { LabLoadError } from '../../grader/lab/load-error.ts';
 import { UsageError } from '../terminal/errors.ts';

@@ -1,11 +1,7 @@
 /** Reports the verdict on a history of single objects: registers, stores, locks and collections. */
 
-import type { CheckRequest } from '../../grader/checkers/check-request.ts';
-import { OPERATIONS_LISTED_MAX } from '../../grader/checkers/explain/timeline.ts';
-import type { Recording } from '../../grader/checkers/formats/recording.ts';
-import { type Operation, precedes } from '../../grader/checkers/history.ts';
-import type { CheckerResult, Evidence } from '../../grader/checkers/result.ts';
-import { isOneOf, MODELS_WITH_INITIAL } from '../../grader/checkers/spec.ts';
+import { type CheckRequest, OPERATIONS_LISTED_MAX, type Operation, precedes, type CheckerResult, type Evidence, isOneOf, MODELS_WITH_INITIAL } from '../../grader/checkers/index.ts';
+import type { Recording } from '../../grader/checkers/exports/formats.ts';
 import { wrap } from '../../grader/results/text.ts';
 import type { CheckHistoryOptions, HistoryReport } from './request.ts';
 

@@ -3,15 +3,8 @@
  * `CheckSpec`.
  */
 
-import { readEdnForm } from '../../grader/checkers/formats/edn.ts';
-import { parseJson } from '../../grader/checkers/formats/json.ts';
-import {
-  type CheckSpec,
-  isOneOf,
-  levelsOf,
-  MODEL_NAMES,
-  MODELS_WITH_INITIAL,
-} from '../../grader/checkers/spec.ts';
+import { readEdnForm, parseJson } from '../../grader/checkers/exports/formats.ts';
+import { type CheckSpec, isOneOf, levelsOf, MODEL_NAMES, MODELS_WITH_INITIAL } from '../../grader/checkers/index.ts';
 import { UsageError } from '../terminal/errors.ts';
 import type { CheckHistoryOptions } from './request.ts';
 

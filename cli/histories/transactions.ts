@@ -1,13 +1,7 @@
 /** Reports the verdict on a transaction history, for an isolation level or a weak model. */
 
-import type { CheckRequest } from '../../grader/checkers/check-request.ts';
-import type { RawOperation } from '../../grader/checkers/formats/recording.ts';
-import type { CheckerResult, Evidence, TransactionEvidence } from '../../grader/checkers/result.ts';
-import { TRANSACTION_LEVELS, type TransactionSpec } from '../../grader/checkers/spec.ts';
-import type { TransactionHistory } from '../../grader/checkers/transactions/check.ts';
-import { anomaliesForbiddenBy, type Level } from '../../grader/checkers/transactions/levels.ts';
-import { isWeak, type WeakModel } from '../../grader/checkers/weak/models.ts';
-import { type Staleness, stalenessOf } from '../../grader/checkers/weak/staleness.ts';
+import { type CheckRequest, type CheckerResult, type Evidence, type TransactionEvidence, TRANSACTION_LEVELS, type TransactionSpec, type TransactionHistory, anomaliesForbiddenBy, type Level, isWeak, type WeakModel, type Staleness, stalenessOf } from '../../grader/checkers/index.ts';
+import type { RawOperation } from '../../grader/checkers/exports/formats.ts';
 import { plural } from '../../grader/results/text.ts';
 import { UsageError } from '../terminal/errors.ts';
 import type { HistoryReport } from './request.ts';

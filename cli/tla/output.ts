@@ -1,15 +1,8 @@
 /**
  * Converts the answer of a model checker to the command's output: lines, exit code and page data.
  */
-import type { CheckSummary } from '../../grader/tla/check.ts';
-import {
-  type ActionCoverage,
-  explainError,
-  formatCoverage,
-  formatResult,
-  resultJson,
-} from '../../grader/tla/index.ts';
-import { coverageJson, formatCounts, formatHeadline } from '../../grader/tla/report.ts';
+import { type CheckSummary, type ActionCoverage, explainError, formatCoverage, formatResult, resultJson } from '../../grader/tla/index.ts';
+import { coverageJson, formatCounts, formatHeadline } from '../../grader/tla/exports/display.ts';
 import {
   lineOf,
   type PageModel,

@@ -2,7 +2,7 @@
 import { join } from 'node:path';
 import { ROOT } from '../../grader/os/root.ts';
 import { runInThread } from '../../grader/os/worker-thread.ts';
-import { STACK_MB } from '../../grader/tla/workers/limits.ts';
+import { STACK_MB } from '../../grader/tla/exports/settings.ts';
 import { UsageError } from '../terminal/errors.ts';
 import type { Ui } from '../terminal/ui.ts';
 import { type JobOutput, limitOutput, type TlaJob } from './job.ts';

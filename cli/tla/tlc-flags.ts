@@ -1,6 +1,6 @@
 /** Accepts TLC's flags, so that existing TLC command lines work unchanged. */
 import { availableParallelism } from 'node:os';
-import { WORKERS_MAX } from '../../grader/tla/workers/limits.ts';
+import { WORKERS_MAX } from '../../grader/tla/exports/settings.ts';
 import { UsageError } from '../terminal/errors.ts';
 
 /** TLC simulates until it is stopped; we default to this many runs. */

@@ -11,17 +11,8 @@ import type { Readable } from 'node:stream';
 import { readExactText } from '../../grader/os/files.ts';
 import { startTimeout } from '../../grader/os/limits.ts';
 import { withCleanup } from '../../grader/os/signals.ts';
-import { type CheckSummary, samplingNotes } from '../../grader/tla/check.ts';
-import { asTlaError, explainError, TlaError } from '../../grader/tla/errors.ts';
-import { loadModel, type ModelSources } from '../../grader/tla/model.ts';
-import { requireCurrentTranslations } from '../../grader/tla/pluscal/load.ts';
-import {
-  CODES,
-  MessageReader,
-  parseMessages,
-  type TlcMessage,
-} from '../../grader/tla/tlc/messages.ts';
-import { summaryOf } from '../../grader/tla/tlc/summary.ts';
+import { type CheckSummary, explainError, TlaError, loadModel, type ModelSources } from '../../grader/tla/index.ts';
+import { samplingNotes, asTlaError, requireCurrentTranslations, CODES, MessageReader, parseMessages, type TlcMessage, summaryOf } from '../../grader/tla/exports/checking.ts';
 import { UsageError } from '../terminal/errors.ts';
 import type { Ui } from '../terminal/ui.ts';
 import { type JobOutput, limitOutput, type TlaJob } from './job.ts';

@@ -3,7 +3,7 @@
  * must not find out later that none was written.
  */
 
-import { WORKERS_MAX } from '../../grader/tla/workers/limits.ts';
+import { WORKERS_MAX } from '../../grader/tla/exports/settings.ts';
 import { PAGE_SIGNATURE } from '../../grader/viewer/shared/page-signature.ts';
 import { UsageError } from '../terminal/errors.ts';
 import { requireReplaceable } from '../workspace/output-file.ts';

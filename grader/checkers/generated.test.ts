@@ -1,12 +1,12 @@
 /** Tests parsing, checking and explaining end to end, on fixed and generated histories. */
 import { readFileSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
-import { appends, faultyHistory, WORKLOADS } from '../testing/histories/faulty.ts';
-import { JEPSEN_FORMATS, jepsenEventsOf } from '../testing/histories/jepsen.ts';
-import { multiRegisterReader } from '../testing/histories/multi-register.ts';
-import { parse } from '../testing/histories/parse.ts';
-import { generateTransactions } from '../testing/histories/transactions.ts';
-import { verifiedVerdict } from '../testing/histories/verify.ts';
+import { appends, faultyHistory, WORKLOADS } from './testing/faulty.ts';
+import { JEPSEN_FORMATS, jepsenEventsOf } from './testing/jepsen.ts';
+import { multiRegisterReader } from './testing/multi-register.ts';
+import { parse } from './testing/parse.ts';
+import { generateTransactions } from './testing/transactions.ts';
+import { verifiedVerdict } from './testing/verify.ts';
 import { counterReader, queueReader } from './formats/collections.ts';
 import { kvReader, mutexReader, registerReader } from './formats/objects.ts';
 import { readHistory } from './formats/read.ts';

@@ -1,17 +1,17 @@
 /**
  * The checkers agree with Porcupine, Knossos, Elle and AWDIT on those projects' own histories.
- * `testing/histories/recorded.ts` says where the files come from. `generated.test.ts` covers the
+ * `testing/recorded.ts` says where the files come from. `generated.test.ts` covers the
  * same behaviour without them.
  */
 import { describe, expect, test } from 'vitest';
-import { multiRegisterReader } from '../testing/histories/multi-register.ts';
+import { multiRegisterReader } from './testing/multi-register.ts';
 import {
   readRecordedHistories,
   readRecordedHistory,
   WHY_NO_RECORDINGS,
   whyUnreadable,
-} from '../testing/histories/recorded.ts';
-import { verifiedVerdict } from '../testing/histories/verify.ts';
+} from './testing/recorded.ts';
+import { verifiedVerdict } from './testing/verify.ts';
 import { requestOfFile } from './check-request.ts';
 import { explainViolation } from './explain/explain.ts';
 import { kvReader, mutexReader, registerReader } from './formats/objects.ts';

@@ -8,7 +8,7 @@ import {
   queueStore,
   runStore,
   type SimulatedStore,
-} from '../testing/histories/stores.ts';
+} from './testing/stores.ts';
 import { requestOfFile } from './check-request.ts';
 import { readHistory } from './formats/read.ts';
 import type { CheckSpec } from './spec.ts';

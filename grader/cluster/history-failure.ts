@@ -1,8 +1,6 @@
 /** Turns the verdict of the linearizability checker into the failure that a scenario reports. */
 
-import type { History } from '../checkers/history.ts';
-import type { Model } from '../checkers/models.ts';
-import { verifySimulatedHistory } from '../checkers/verify.ts';
+import { type History, type Model, verifySimulatedHistory } from '../checkers/index.ts';
 import type { Failure } from '../results/failure.ts';
 import { seconds } from '../results/text.ts';
 

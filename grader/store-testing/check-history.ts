@@ -1,9 +1,6 @@
 /** Checks a recorder or a plain history for consistency, and keeps the data for its HTML page. */
 
-import { requestOf } from '../checkers/check-request.ts';
-import type { CheckSpec } from '../checkers/spec.ts';
-import type { RecordedHistory } from '../checkers/validate.ts';
-import { runChecker } from '../checkers/verify.ts';
+import { requestOf, type CheckSpec, type RecordedHistory, runChecker } from '../checkers/index.ts';
 import type { HistoryPageOptions } from '../viewer/history/convert.ts';
 import { Recorder } from './recorder.ts';
 

@@ -3,41 +3,7 @@
  * history. `faultlab/vitest` has the matchers.
  */
 
-export {
-  defineModel,
-  type ModelDefinition,
-  ModelError,
-  type NondeterministicModel,
-} from '../checkers/define-model.ts';
-export {
-  type History,
-  MalformedHistory,
-  type Operation,
-  type Outcome,
-} from '../checkers/history.ts';
-export type { Model } from '../checkers/model.ts';
-export {
-  casRegister,
-  counter,
-  fencedLock,
-  growOnlySet,
-  kv,
-  multiRegister,
-  mutex,
-  queue,
-  versionedKv,
-} from '../checkers/models.ts';
-export type { CheckerResult } from '../checkers/result.ts';
-export type {
-  BuiltInModelSpec,
-  CustomModelSpec,
-  InvariantSpec,
-  TransactionSpec,
-} from '../checkers/spec.ts';
-export type { MicroOperation, Transaction } from '../checkers/transactions/columns.ts';
-export { LEVELS, type Level } from '../checkers/transactions/levels.ts';
-export type { RecordedHistory, RecordedOperation } from '../checkers/validate.ts';
-export { verifyHistory } from '../checkers/verify.ts';
+export { defineModel, type ModelDefinition, ModelError, type NondeterministicModel, type History, MalformedHistory, type Operation, type Outcome, type Model, casRegister, counter, fencedLock, growOnlySet, kv, multiRegister, mutex, queue, versionedKv, type CheckerResult, type BuiltInModelSpec, type CustomModelSpec, type InvariantSpec, type TransactionSpec, type MicroOperation, type Transaction, LEVELS, type Level, type RecordedHistory, type RecordedOperation, verifyHistory } from '../checkers/index.ts';
 export { drawHistory } from './check-history.ts';
 export { type FaultyProxy, startProxy } from './proxy.ts';
 export { type CallResult, Recorder, type RecorderOptions } from './recorder.ts';

@@ -1,9 +1,8 @@
 import { once } from 'node:events';
 import { type AddressInfo, connect, createServer } from 'node:net';
 import { expect, onTestFinished, test } from 'vitest';
-import { requestOfFile } from '../checkers/check-request.ts';
-import { readHistory } from '../checkers/formats/read.ts';
-import { runChecker } from '../checkers/verify.ts';
+import { requestOfFile, runChecker } from '../checkers/index.ts';
+import { readHistory } from '../checkers/exports/formats.ts';
 import '../vitest.ts';
 import { Recorder, startProxy } from './index.ts';
 

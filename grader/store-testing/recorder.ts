@@ -2,9 +2,8 @@
  * Records the calls of a test's clients as a history. A call that threw or timed out may still have
  * taken effect, so by default its outcome is unknown.
  */
-import type { Annotation } from '../checkers/formats/recording.ts';
-import type { History, Operation } from '../checkers/history.ts';
-import { canonicalJson, formatTruncated } from '../checkers/value.ts';
+import type { Annotation } from '../checkers/exports/formats.ts';
+import { type History, type Operation, canonicalJson, formatTruncated } from '../checkers/index.ts';
 
 export interface RecorderOptions {
   /** A call that takes longer is given up, with an unknown outcome. @default no limit */

@@ -2,10 +2,8 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { consoleBlock } from '../../cli/authoring/markdown.ts';
-import { readHistory } from '../../grader/checkers/formats/read.ts';
-import { readTransactions } from '../../grader/checkers/formats/transactions.ts';
-import { checkListAppend } from '../../grader/checkers/transactions/check.ts';
-import { describeTransactionResult } from '../../grader/checkers/transactions/describe.ts';
+import { readHistory, readTransactions } from '../../grader/checkers/exports/formats.ts';
+import { checkListAppend, describeTransactionResult } from '../../grader/checkers/index.ts';
 import { ROOT } from '../../grader/os/root.ts';
 
 export function historyBlock(): string {

@@ -10,7 +10,7 @@ import { CLI_LAYERS, GRADER_LAYERS } from '../../scripts/docs/layers.ts';
 
 /** Static, dynamic and type imports, and re-exports. */
 const IMPORT = /\b(?:from|import)\s*\(?'(\.[^']+)'/g;
-const TEST_CODE = /\.test\.ts$|\/testdata\/|\/tla\/testing\//;
+const TEST_CODE = /\.test\.ts$|\/testdata\/|\/(checkers|tla)\/testing\//;
 
 function importsBelow(folder: string): { from: string; to: string }[] {
   return readdirSync(join(ROOT, folder), { recursive: true, encoding: 'utf8' })

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
-import { appends, BUGS, faultyHistory, WORKLOADS } from '../../testing/histories/faulty.ts';
-import { isLinearizableByBruteForce, sample } from '../../testing/histories/random.ts';
-import { samplers } from '../../testing/histories/samplers.ts';
+import { appends, BUGS, faultyHistory, WORKLOADS } from '../testing/faulty.ts';
+import { isLinearizableByBruteForce, sample } from '../testing/random.ts';
+import { samplers } from '../testing/samplers.ts';
 import type { History, Operation } from '../history.ts';
 import { checkLinearizability, partition } from '../linearizability/check.ts';
 import {

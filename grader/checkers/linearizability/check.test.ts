@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
-import { isLinearizableByBruteForce, sample } from '../../testing/histories/random.ts';
-import { samplers } from '../../testing/histories/samplers.ts';
-import { verifiedVerdict } from '../../testing/histories/verify.ts';
+import { isLinearizableByBruteForce, sample } from '../testing/random.ts';
+import { samplers } from '../testing/samplers.ts';
+import { verifiedVerdict } from '../testing/verify.ts';
 
 const HISTORIES = Number(process.env.HISTORIES ?? 1500);
 

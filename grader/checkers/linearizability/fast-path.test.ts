@@ -4,8 +4,8 @@ import {
   isLinearizableByBruteForce,
   type Sampler,
   sample,
-} from '../../testing/histories/random.ts';
-import { verifiedVerdict } from '../../testing/histories/verify.ts';
+} from '../testing/random.ts';
+import { verifiedVerdict } from '../testing/verify.ts';
 import type { Operation } from '../history.ts';
 import {
   type CounterInput,

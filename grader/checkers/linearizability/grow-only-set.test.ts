@@ -3,7 +3,7 @@ import {
   isLinearizableByBruteForce,
   type Sampler,
   sample,
-} from '../../testing/histories/random.ts';
+} from '../testing/random.ts';
 import { growOnlySet, type SetInput } from '../models.ts';
 import { checkGrowOnlySet } from './grow-only-set.ts';
 

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { sample } from '../../testing/histories/random.ts';
-import { samplers } from '../../testing/histories/samplers.ts';
+import { sample } from '../testing/random.ts';
+import { samplers } from '../testing/samplers.ts';
 import { byCall, type Operation } from '../history.ts';
 import { checkLinearizability } from '../linearizability/check.ts';
 import { casRegister, type Model } from '../models.ts';

@@ -1,6 +1,6 @@
 /** One small history for each anomaly: its name, and the weakest level that it rules out. */
 import { describe, expect, test } from 'vitest';
-import { parse } from '../../testing/histories/parse.ts';
+import { parse } from '../testing/parse.ts';
 import { checkListAppend, checkRwRegister } from './check.ts';
 import { describeTransactionResult } from './describe.ts';
 

@@ -5,7 +5,7 @@ import {
   changedWriteHistory,
   randomHistory,
   type WriteKind,
-} from '../../testing/histories/brute-force.ts';
+} from '../testing/brute-force.ts';
 import { checkListAppend, checkRwRegister } from './check.ts';
 import { type Level, levelsImpliedBy } from './levels.ts';
 

@@ -1,6 +1,6 @@
 /** A violation of each weak model with its explanation; staleness; convergence; set anomalies. */
 import { describe, expect, test } from 'vitest';
-import { parse } from '../../testing/histories/parse.ts';
+import { parse } from '../testing/parse.ts';
 import { checkWeak } from './check.ts';
 import { StrongConvergence, setAnomalies, whyNotConverged } from './convergence.ts';
 import { WEAK_MODELS, type WeakModel } from './models.ts';

@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
-import { randomHistory, type WriteKind } from '../../testing/histories/brute-force.ts';
-import { listReadsOf } from '../../testing/histories/list-reads.ts';
-import { parse } from '../../testing/histories/parse.ts';
-import { generateTransactions } from '../../testing/histories/transactions.ts';
+import { randomHistory, type WriteKind } from '../testing/brute-force.ts';
+import { listReadsOf } from '../testing/list-reads.ts';
+import { parse } from '../testing/parse.ts';
+import { generateTransactions } from '../testing/transactions.ts';
 import { checkListAppend } from '../transactions/check.ts';
 import type { MicroOperation, TransactionHistory } from '../transactions/columns.ts';
 import { checkWeak } from './check.ts';

@@ -14,18 +14,8 @@ import {
 } from '../../results/failure.ts';
 import type { BuildProblem, FindingKind, SeedResult } from '../../results/report.ts';
 import { plural } from '../../results/text.ts';
-import { checkWith } from '../../tla/check.ts';
-import {
-  type CheckResult,
-  explainError,
-  loadModel,
-  type ModelSources,
-  parseConfig,
-  type Source,
-  TlaError,
-  type Finding as TlaFinding,
-} from '../../tla/index.ts';
-import { loadModelWithNotes } from '../../tla/pluscal/load.ts';
+import { checkWith, loadModelWithNotes } from '../../tla/exports/checking.ts';
+import { type CheckResult, explainError, loadModel, type ModelSources, parseConfig, type Source, TlaError, type Finding as TlaFinding } from '../../tla/index.ts';
 import { formatDiagram } from './diagram.ts';
 
 type Files = Readonly<Record<string, string>>;

@@ -1,25 +1,7 @@
 /** Turns a judged history into the data of its page. */
 
-import type { CheckRequest } from '../../checkers/check-request.ts';
-import type { Annotation } from '../../checkers/formats/recording.ts';
-import {
-  type History,
-  knownOutput,
-  locationOf,
-  type Operation,
-  textOf,
-} from '../../checkers/history.ts';
-import { addTo } from '../../checkers/lists.ts';
-import type { Model } from '../../checkers/model.ts';
-import type { CheckerResult, Evidence } from '../../checkers/result.ts';
-import {
-  describeTransactionResult,
-  formatMicroOperation,
-  meaningOf,
-  microOperationsOf,
-  relevantStepsOf,
-} from '../../checkers/transactions/describe.ts';
-import { formatJson } from '../../checkers/value.ts';
+import { type CheckRequest, type History, knownOutput, locationOf, type Operation, textOf, addTo, type Model, type CheckerResult, type Evidence, describeTransactionResult, formatMicroOperation, meaningOf, microOperationsOf, relevantStepsOf, formatJson } from '../../checkers/index.ts';
+import type { Annotation } from '../../checkers/exports/formats.ts';
 import { truncate } from '../../text/truncate.ts';
 import type { HistoryPageData, OrderStep, PageOrder } from './data.ts';
 import { type Highlights, timelineOf } from './timeline.ts';

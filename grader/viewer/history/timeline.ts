@@ -1,6 +1,6 @@
 /** Chooses the operations that a page draws, and places them in columns. */
-import type { Annotation } from '../../checkers/formats/recording.ts';
-import { byCall, type History, type Operation } from '../../checkers/history.ts';
+import type { Annotation } from '../../checkers/exports/formats.ts';
+import { byCall, type History, type Operation } from '../../checkers/index.ts';
 import { truncate } from '../../text/truncate.ts';
 import type { HistoryPageOperation, Timeline } from './data.ts';
 

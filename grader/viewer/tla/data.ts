@@ -3,8 +3,7 @@
  * JSON.
  */
 import type { Source, Step, TlaLocation } from '../../tla/index.ts';
-import { formatActionCall } from '../../tla/report.ts';
-import { type SerializedValue, serializeValue } from '../../tla/values/serialize.ts';
+import { formatActionCall, type SerializedValue, serializeValue } from '../../tla/exports/display.ts';
 
 export interface SourceLine {
   readonly file: string;

@@ -3,7 +3,7 @@ import { existsSync, globSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { ROOT } from '../../../grader/os/root.ts';
 import { encodeReply } from '../../../grader/servers/systems/store/redis-protocol.ts';
-import { JEPSEN_FORMATS, type JepsenEvent } from '../../../grader/testing/histories/jepsen.ts';
+import { JEPSEN_FORMATS, type JepsenEvent } from '../../../grader/checkers/testing/jepsen.ts';
 
 export interface Sample {
   readonly text: string;

@@ -1,9 +1,5 @@
 /** Judges the recorded history of a store by the guarantee that its lab promises. */
-import type { CheckRequest } from '../../../checkers/check-request.ts';
-import type { Operation } from '../../../checkers/history.ts';
-import { type KvInput, type KvOutput, kv, type Model } from '../../../checkers/models.ts';
-import type { CheckerResult, Evidence } from '../../../checkers/result.ts';
-import { runChecker } from '../../../checkers/verify.ts';
+import { type CheckRequest, type Operation, type KvInput, type KvOutput, kv, type Model, type CheckerResult, type Evidence, runChecker } from '../../../checkers/index.ts';
 import { plural, seconds, wrap } from '../../../results/text.ts';
 import { truncate } from '../../../text/truncate.ts';
 import type { Live } from '../../harness/live/declaration.ts';

@@ -3,7 +3,7 @@
  * count losses here. It keeps digests instead of values, so it goes on when the history has ended.
  */
 import { crc32 } from 'node:zlib';
-import type { Outcome } from '../../../checkers/history.ts';
+import type { Outcome } from '../../../checkers/index.ts';
 import type { StoreInput, StoreOutput } from './history.ts';
 
 /** Of older writes to a key, only their number is kept. */

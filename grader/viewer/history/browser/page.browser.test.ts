@@ -4,13 +4,11 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { Browser, Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { requestOfFile } from '../../../checkers/check-request.ts';
-import { HistoryReader } from '../../../checkers/formats/read.ts';
-import type { CheckSpec } from '../../../checkers/spec.ts';
-import { runChecker } from '../../../checkers/verify.ts';
+import { requestOfFile, type CheckSpec, runChecker } from '../../../checkers/index.ts';
+import { HistoryReader } from '../../../checkers/exports/formats.ts';
 import { accessibilityProblemsIn } from '../../../testing/accessibility.ts';
 import { CHROMIUM, launch, NO_CHROMIUM } from '../../../testing/chromium.ts';
-import { kvStore, runStore } from '../../../testing/histories/stores.ts';
+import { kvStore, runStore } from '../../../checkers/testing/stores.ts';
 import { buildHistoryPage } from '../page.ts';
 
 const skipSuffix = CHROMIUM === undefined ? ` (skipped: ${NO_CHROMIUM})` : '';

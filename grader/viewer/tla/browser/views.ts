@@ -3,9 +3,7 @@
  * source.
  */
 
-import { changesBetween } from '../../../tla/changes.ts';
-import { formatUntruncated } from '../../../tla/values/format.ts';
-import { deserializeValue } from '../../../tla/values/serialize.ts';
+import { changesBetween, formatUntruncated, deserializeValue } from '../../../tla/exports/display.ts';
 import { createElement, linkButton } from '../../shared/browser/dom.ts';
 import type { Evaluation, PageModel, PageStep, SourceLine } from '../data.ts';
 import { type BehaviourCursor, isNextStep, isSameState } from './behaviour-cursor.ts';

@@ -2,10 +2,8 @@
  * The model checker inside the page. It runs in a web worker, because an expression can take
  * forever.
  */
-import { asTlaError, explainError, fail } from '../../../tla/errors.ts';
-import { Explorer } from '../../../tla/explorer.ts';
-import { formatUntruncated } from '../../../tla/values/format.ts';
-import { deserializeValue, type SerializedValue } from '../../../tla/values/serialize.ts';
+import { asTlaError, explainError, fail, Explorer } from '../../../tla/exports/explorer.ts';
+import { formatUntruncated, deserializeValue, type SerializedValue } from '../../../tla/exports/display.ts';
 import {
   type CheckerProblem,
   type CheckerRequest,

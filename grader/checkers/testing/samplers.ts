@@ -1,6 +1,6 @@
 /** Random inputs and outputs for each model, for the checkers' tests. */
 
-import * as models from '../../checkers/models.ts';
+import * as models from '../models.ts';
 import type { SeededRandom } from '../../sim/prng.ts';
 import type { Sampler } from './random.ts';
 

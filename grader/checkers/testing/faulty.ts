@@ -1,6 +1,6 @@
 /** Generates long concurrent histories of one object, from a store with one bug near the end. */
-import type { Operation } from '../../checkers/history.ts';
-import * as models from '../../checkers/models.ts';
+import type { Operation } from '../history.ts';
+import * as models from '../models.ts';
 import { SeededRandom } from '../../sim/prng.ts';
 
 /** The inputs that clients send, and the outputs of a correct store. */

@@ -1,5 +1,5 @@
 /** A compact notation for small transaction histories in tests. */
-import type { MicroOperation, TransactionHistory } from '../../checkers/transactions/columns.ts';
+import type { MicroOperation, TransactionHistory } from '../transactions/columns.ts';
 
 /**
  * "c1 r x 1, w y 2" is a transaction of client c1. Each line starts after the previous one has

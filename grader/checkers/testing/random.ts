@@ -3,9 +3,9 @@
  * brute-force checker to compare with.
  */
 
-import { byCall, type Operation, precedes } from '../../checkers/history.ts';
-import { partition } from '../../checkers/linearizability/check.ts';
-import type { Model } from '../../checkers/models.ts';
+import { byCall, type Operation, precedes } from '../history.ts';
+import { partition } from '../linearizability/check.ts';
+import type { Model } from '../models.ts';
 import { SeededRandom } from '../../sim/prng.ts';
 
 export interface Sampler<State, Input, Output> {

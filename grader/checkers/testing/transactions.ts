@@ -1,8 +1,8 @@
 /**
  * Generates long transaction histories: 20 clients, up to four reads or writes, 32 writes per key.
  */
-import type { TransactionHistory } from '../../checkers/transactions/check.ts';
-import type { MicroOperation } from '../../checkers/transactions/columns.ts';
+import type { TransactionHistory } from '../transactions/check.ts';
+import type { MicroOperation } from '../transactions/columns.ts';
 
 const CLIENTS = 20;
 const WRITES_PER_KEY = 32;

@@ -2,7 +2,7 @@
  * Runs concurrent clients against correct stores, and yields their events as lines of EDN. The
  * workloads are those of Jepsen and Elle: nothing is read at the end, and writes are blind.
  */
-import { addTo } from '../../checkers/lists.ts';
+import { addTo } from '../lists.ts';
 import { randomSource } from './brute-force.ts';
 
 type Random = ReturnType<typeof randomSource>;

@@ -1,6 +1,6 @@
 /** Reads Knossos's histories of several registers, for tests of the `multiRegister` model. */
-import { type ModelReader, operationOf } from '../../checkers/formats/reader.ts';
-import { type MultiRegisterInput, multiRegister } from '../../checkers/models.ts';
+import { type ModelReader, operationOf } from '../formats/reader.ts';
+import { type MultiRegisterInput, multiRegister } from '../models.ts';
 
 type Registers = Readonly<Record<string, unknown>>;
 

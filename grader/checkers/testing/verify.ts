@@ -2,14 +2,14 @@
  * Verifies the witness of a linearizable history independently of the search: it must contain every
  * completed operation, respect real time, and be legal for the model.
  */
-import { byCall, type History, type Operation } from '../../checkers/history.ts';
+import { byCall, type History, type Operation } from '../history.ts';
 import {
   type CheckOptions,
   checkLinearizability,
   type LinearizabilityResult,
   partition,
-} from '../../checkers/linearizability/check.ts';
-import type { Model } from '../../checkers/models.ts';
+} from '../linearizability/check.ts';
+import type { Model } from '../models.ts';
 
 /** The checker's verdict. @throws {Error} if it is `ok` and the witness does not prove that */
 export function verifiedVerdict<State, Input, Output>(

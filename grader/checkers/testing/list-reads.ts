@@ -1,5 +1,5 @@
 /** What the reads of a list-append history show, for oracles that try every order. */
-import type { TransactionHistory } from '../../checkers/transactions/columns.ts';
+import type { TransactionHistory } from '../transactions/columns.ts';
 
 export function listReadsOf(history: TransactionHistory) {
   const appendsOf = (t: number, key: unknown, end?: number) =>

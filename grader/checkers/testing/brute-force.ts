@@ -7,8 +7,8 @@ import type {
   MicroOperation,
   Scalar,
   TransactionHistory,
-} from '../../checkers/transactions/columns.ts';
-import type { ClientOrder, Level } from '../../checkers/transactions/levels.ts';
+} from '../transactions/columns.ts';
+import type { ClientOrder, Level } from '../transactions/levels.ts';
 
 export type WriteKind = 'append' | 'w';
 type State = ReadonlyMap<Scalar, readonly unknown[]>;

@@ -1,5 +1,5 @@
 /** Writes generated histories in the file formats of Jepsen. */
-import type { Operation } from '../../checkers/history.ts';
+import type { Operation } from '../history.ts';
 
 export interface JepsenEvent {
   readonly process: number;
