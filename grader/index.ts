@@ -110,7 +110,7 @@ export type { Subject } from './results/failure.ts';
 export { type Failure, failureOf, type Rule, type ViolationDetails } from './results/failure.ts';
 export type { LegendEntry } from './results/legend.ts';
 export type { DescribedOperation, Finding, PartStep, Report, Step } from './results/report.ts';
-export { seconds } from './results/text.ts';
+export { seconds, wrap } from './results/text.ts';
 export { ServerError } from './servers/common.ts';
 export type { Workload, Write } from './servers/harness/cluster/workload.ts';
 export type { Live, LiveClient, LiveCommand, LiveRow } from './servers/harness/live/declaration.ts';

@@ -65,8 +65,7 @@ export function filterEvents<Line extends TraceLine>(
 
 /** Matches whole words only: `x` does not match `index`, and 7 does not match 17. */
 function wordPattern(text: string): RegExp {
-  const escaped = text.replace(/[.*+?^${}()|[\]\\]/g, '\\$&');
-  return new RegExp(`(?<![\\w.])${escaped}(?![\\w.])`, 'i');
+  return new RegExp(`(?<![\\w.])${RegExp.escape(text)}(?![\\w.])`, 'i');
 }
 
 /**

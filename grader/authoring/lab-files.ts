@@ -200,7 +200,7 @@ export class FileList {
             problems.push(`${name} imports ${specifier}, which the copy does not install`);
         } else if (isHiddenList(path) && !isHiddenPath(name)) {
           const list = path.replace(/(\.[tj]s)?$/, '.ts');
-          if (!this.files.has(list)) this.files.set(list, Buffer.from(EMPTY_HIDDEN_PARTS));
+          this.files.getOrInsertComputed(list, () => Buffer.from(EMPTY_HIDDEN_PARTS));
         } else if (file !== undefined && this.#mayImport(file)) queue.add(file);
         else if (!(this.#root === ROOT && path.startsWith('grader/')))
           problems.push(`${name} imports ${specifier}, which is not handed out`);

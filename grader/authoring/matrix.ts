@@ -2,6 +2,7 @@
  * The kill matrix of a lab: which scenario kills which mutant. It shows what each scenario is for,
  * which mutants only one scenario kills, and which scenarios are redundant.
  */
+import { wrap } from '../results/text.ts';
 import { grade } from '../grading/grade.ts';
 import { isSimulated, type Lab, scenariosOf, seedCounts } from '../lab/lab.ts';
 import type { Mutant } from '../lab/mutant.ts';
@@ -135,12 +136,5 @@ function soleKillerOf({ firstKillingSeed }: MatrixRow): string | undefined {
 }
 
 function summaryLines(label: string, ids: readonly string[]): string[] {
-  if (ids.length === 0) return [];
-  const lines = [`${label}:`];
-  for (const id of ids) {
-    const last = lines.at(-1) as string;
-    if (last.length + id.length + 1 <= COLUMNS) lines[lines.length - 1] = `${last} ${id}`;
-    else lines.push(`  ${id}`);
-  }
-  return lines;
+  return ids.length === 0 ? [] : wrap(`${label}: ${ids.join(' ')}`, COLUMNS, { indent: 2 });
 }

@@ -119,7 +119,7 @@ export function createSourceLocator(
 /** Returns a function that maps a stack trace to all its source locations, innermost first. */
 export function createStackMapper(loaded: Pick<LoadedBundle, 'map'>): (stack: string) => string[] {
   let map: ReturnType<typeof parseSourceMap> | undefined;
-  const pattern = new RegExp(`${BUNDLE_NAME.replace('.', '\\.')}:(\\d+):(\\d+)`, 'g');
+  const pattern = new RegExp(`${RegExp.escape(BUNDLE_NAME)}:(\\d+):(\\d+)`, 'g');
   return (stack) => {
     const locations: string[] = [];
     for (const [, line, column] of stack.matchAll(pattern)) {

@@ -14,7 +14,5 @@ export function partitionPoint<T>(list: readonly T[], predicate: (item: T) => bo
 }
 
 export function addTo<Key, T>(lists: Map<Key, T[]>, key: Key, item: T): void {
-  const list = lists.get(key);
-  if (list) list.push(item);
-  else lists.set(key, [item]);
+  lists.getOrInsert(key, []).push(item);
 }

@@ -257,8 +257,7 @@ function hasDuplicates(
     return rows.some((row) => {
       const [name, otherValue] = [columns.get(row, role), columns.get(row, other)];
       if (name === '' || otherValue === '') return false;
-      const firstValue = firstValueByName.get(name) ?? otherValue;
-      firstValueByName.set(name, firstValue);
+      const firstValue = firstValueByName.getOrInsert(name, otherValue);
       return firstValue !== otherValue;
     });
   });

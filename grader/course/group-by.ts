@@ -3,9 +3,7 @@ export function groupBy<T, K>(items: readonly T[], keysOf: (item: T) => readonly
   const groups = new Map<K, T[]>();
   for (const item of items) {
     for (const key of keysOf(item)) {
-      const group = groups.get(key);
-      if (group) group.push(item);
-      else groups.set(key, [item]);
+      groups.getOrInsert(key, []).push(item);
     }
   }
   return groups;

@@ -5,8 +5,7 @@ import { randomName } from './random-name.ts';
 function fakeCluster(seed: number) {
   const states = new Map<string, unknown>();
   const state = <T>(name: string, make: () => T): T => {
-    if (!states.has(name)) states.set(name, make());
-    return states.get(name) as T;
+    return states.getOrInsertComputed(name, () => make());
   };
   return { seed, state };
 }

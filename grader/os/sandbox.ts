@@ -104,8 +104,7 @@ export function whyNoSandbox(isNested = false): string | undefined {
   if (findProgram('bwrap') === undefined) return 'the package bubblewrap is not installed';
   if (!existsSync(`/proc/self/task/${process.pid}/children`))
     return 'this kernel does not list the children of a process';
-  if (!probes.has(isNested)) probes.set(isNested, probe(isNested));
-  return probes.get(isNested);
+  return probes.getOrInsertComputed(isNested, () => probe(isNested));
 }
 
 function probe(isNested: boolean): string | undefined {

@@ -108,7 +108,6 @@ function figureOf(option: string): number | undefined {
 function cached<T>(compute: (text: string) => T): (text: string) => T {
   const values = new Map<string, T>();
   return (text) => {
-    if (!values.has(text)) values.set(text, compute(text));
-    return values.get(text) as T;
+    return values.getOrInsertComputed(text, () => compute(text));
   };
 }

@@ -36,9 +36,7 @@ export function findBackend(
   requires: readonly Capability[] = [],
 ): Promise<MachineBackend> {
   const key = keyOf(system, requires);
-  const backend = cache.get(key) ?? findUncached(system, requires);
-  cache.set(key, backend);
-  return backend;
+  return cache.getOrInsertComputed(key, () => findUncached(system, requires));
 }
 
 /**

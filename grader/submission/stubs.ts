@@ -60,9 +60,7 @@ interface FunctionCode {
 const functionsBySkeleton = new Map<string, FunctionCode[]>();
 
 function functionsInSkeleton(skeleton: string): FunctionCode[] {
-  const functions = functionsBySkeleton.get(skeleton) ?? functionsIn(skeleton);
-  functionsBySkeleton.set(skeleton, functions);
-  return functions;
+  return functionsBySkeleton.getOrInsertComputed(skeleton, () => functionsIn(skeleton));
 }
 
 /** The functions and methods that have a block as their body, each before those nested in it. */

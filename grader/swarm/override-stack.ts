@@ -11,8 +11,7 @@ export class OverrideStack<Value> {
    */
   push(key: string, value: Value, apply: (value: Value | undefined) => void): () => void {
     const layer = { value };
-    const layers = this.#layers.get(key) ?? [];
-    this.#layers.set(key, layers);
+    const layers = this.#layers.getOrInsert(key, []);
     const currentValue = () => layers.at(-1)?.value;
     const editAndApply = (edit: () => void) => {
       const previousValue = currentValue();

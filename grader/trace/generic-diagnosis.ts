@@ -154,7 +154,7 @@ export const mentions = (value: unknown, word: string): boolean =>
 function patternOf(word: string): RegExp {
   if (word === '') return /(?<!\\)""|\\"\\"/;
   const spellings = new Set([word, escapeAsJson(word), escapeAsJson(escapeAsJson(word))]);
-  const pattern = [...spellings].map((text) => text.replace(/\W/g, '\\$&')).join('|');
+  const pattern = [...spellings].map(RegExp.escape).join('|');
   return new RegExp(`(?<!\\w)(${pattern})${/\w$/.test(word) ? '(?!\\w)' : ''}`);
 }
 

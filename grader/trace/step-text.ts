@@ -132,8 +132,7 @@ function sendsOf({ effects, lostMessages }: NodeStep, formatters: MessageFormatt
     if (record.details.kind !== 'send') continue;
     const { wire, message } = record.details;
     const text = `${wire.kind === 'reply' ? 'replies' : `sends ${wire.method}`} ${formatBody(wire, formatters)}`;
-    const group = groups.get(text) ?? { record, to: [], lost: [] };
-    groups.set(text, group);
+    const group = groups.getOrInsert(text, { record, to: [], lost: [] });
     group.to.push(wire.to);
     if (lostMessages.includes(message)) group.lost.push(wire.to);
   }

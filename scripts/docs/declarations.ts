@@ -40,9 +40,7 @@ const exportsByFile = new Map<string, readonly Declaration[]>();
 
 /** The exports of a module, in the order of its source. */
 export function exportsOf(file: string): readonly Declaration[] {
-  const declarations = exportsByFile.get(file) ?? readExports(file);
-  exportsByFile.set(file, declarations);
-  return declarations;
+  return exportsByFile.getOrInsertComputed(file, () => readExports(file));
 }
 
 /** The overloads of a function become one. @throws {Error} if the module has no such export */

@@ -4,8 +4,6 @@ export function memoize<Value, Key = void>(
 ): (key: Key) => Promise<Value> {
   const values = new Map<Key, Promise<Value>>();
   return (key) => {
-    const value = values.get(key) ?? compute(key);
-    values.set(key, value);
-    return value;
+    return values.getOrInsertComputed(key, () => compute(key));
   };
 }

@@ -68,7 +68,7 @@ function createAcceptorCheck(): RowCheck {
     if (accepted === undefined) return [];
     for (const { slot, ballot } of accepted) {
       const key = `slot ${slot} ${formatBallot(ballot)}`;
-      holders.set(key, (holders.get(key) ?? new Set<string>()).add(label));
+      holders.getOrInsert(key, new Set<string>()).add(label);
     }
     return cells.flatMap((cell, i) => {
       const isForgotten = Number(columns[i]?.slice('slot '.length)) < forgottenBelow;

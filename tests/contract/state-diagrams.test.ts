@@ -179,7 +179,7 @@ test('a value is drawn as chosen only with a majority of all acceptors', LONG, a
     const { wire } = record.details;
     if (record.kind === 'send' && wire?.kind === 'reply' && wire.method === 'accept') {
       const { slot } = wire.args as { slot: number };
-      votes.set(slot, (votes.get(slot) ?? new Set()).add(record.node));
+      votes.getOrInsert(slot, new Set()).add(record.node);
     }
     if (!diagram.update(record)) continue;
     const { columns, rows } = diagram.draw() as Grid;

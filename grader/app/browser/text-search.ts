@@ -63,7 +63,5 @@ function excerptOf(text: string, phrase: RegExp, anyWord: RegExp): string[] {
 /** Matches the other forms of a word too: "fencing" finds "fence", and "leases" finds "leased". */
 function patternOf(word: string): string {
   const stem = /^([a-z]{4,}?)(?:ing|ed|es|e|s)$/i.exec(word)?.[1];
-  return stem === undefined ? escapeRegExp(word) : `${stem}(?:ing|ed|es|e|s|\\b)`;
+  return stem === undefined ? RegExp.escape(word) : `${stem}(?:ing|ed|es|e|s|\\b)`;
 }
-
-const escapeRegExp = (word: string) => word.replaceAll(/[\\^$.*+?()[\]{}|]/g, '\\$&');

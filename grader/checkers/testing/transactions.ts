@@ -27,8 +27,7 @@ export function generateTransactions(
     const microOps: MicroOperation[] = [];
     for (let i = 1 + randomInt(4); i > 0; i--) {
       const key = firstKey + randomInt(ACTIVE_KEYS);
-      const list = lists.get(key) ?? [];
-      lists.set(key, list);
+      const list = lists.getOrInsert(key, []);
       const isStale = randomInt(1e6) < staleFraction * 1e6;
       const isKeyUsed = microOps.some(([, k]) => k === key);
       const read: MicroOperation = [

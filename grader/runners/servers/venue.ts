@@ -70,8 +70,7 @@ export async function findVenue(lab: ServerLab, onFetch?: OnFetch): Promise<Venu
   let fetchCommands: readonly FetchCommand[] | undefined;
   for (const [place, open] of places) {
     const key = [place, lab.on, requested, onFetch !== undefined].join();
-    const attempt = attempts.get(key) ?? open(lab.on, onFetch);
-    attempts.set(key, attempt);
+    const attempt = attempts.getOrInsertComputed(key, () => open(lab.on, onFetch));
     try {
       const venue = await attempt;
       if (missingCapabilities(venue, requirementsOf(scenariosOf(lab))).length === 0) return venue;

@@ -123,8 +123,7 @@ export class AssignmentCompiler {
     const isStateFunction = mode === 'current' && level === 'state' && locals.size === 0 && !impure;
     if (!this.#usesCaches || !isStateFunction || node.kind === 'variable')
       return this.#expressions.compileValue(node, env, mode, out).js;
-    const memo = this.#memos.get(node) ?? this.#emitter.freshName('m');
-    this.#memos.set(node, memo);
+    const memo = this.#memos.getOrInsertComputed(node, () => this.#emitter.freshName('m'));
     const initCode: Fragment[] = [];
     const { js } = this.#expressions.compileValue(node, env, mode, initCode);
     this.#emitter.globals.functions.push(`var ${memo},${memo}e=-1;\n`);

@@ -323,10 +323,7 @@ export class BindingCompiler {
     const loopHeaders: string[] = [];
     let inner = env;
     for (const { pattern, set } of binders) {
-      const js =
-        sets.get(set) ??
-        this.#emitter.toTemporary(this.#expressions.compileValue(set, env, mode, out), out).js;
-      sets.set(set, js);
+      const js = sets.getOrInsertComputed(set, () => this.#emitter.toTemporary(this.#expressions.compileValue(set, env, mode, out), out).js);
       const item = this.#emitter.freshName('x');
       loopHeaders.push(this.#emitter.openLoop(`const ${item}`, js));
       inner = this.bindPattern(pattern, item, inner, body);

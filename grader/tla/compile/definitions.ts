@@ -92,11 +92,7 @@ export class DefinitionCompiler {
     write: (name: string, scope: FunctionScope) => Fragment[],
   ): string {
     const scope = this.#scopeOf(definition, env);
-    let names = scope.names.get(definition);
-    if (names === undefined) {
-      names = new Map();
-      scope.names.set(definition, names);
-    }
+    const names = scope.names.getOrInsert(definition, new Map());
     let name = names.get(kind);
     if (name === undefined) {
       name = this.#emitter.freshName(`_${definition.name.replace(/\W/g, '')}_`);

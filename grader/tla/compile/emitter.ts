@@ -35,12 +35,7 @@ export class Emitter {
 
   /** The variable that holds the next value of an instantiated module's variable under ENABLED. */
   slot(definition: Definition): string {
-    let name = this.slots.get(definition);
-    if (name === undefined) {
-      name = this.freshName('u');
-      this.slots.set(definition, name);
-    }
-    return name;
+    return this.slots.getOrInsertComputed(definition, () => this.freshName('u'));
   }
 
   /** Opens a scope for function declarations at the current end of `out`. */

@@ -127,8 +127,7 @@ function replacementOfAssignment(
   tables: Map<string, ValueMap<Value>>,
 ): Replacement {
   if (args === undefined) return constantReplacement(name, module, configuredValue(value));
-  const table = tables.get(name) ?? new ValueMap<Value>();
-  tables.set(name, table);
+  const table = tables.getOrInsertComputed(name, () => new ValueMap<Value>());
   table.set(tuple(args.map(configuredValue)), configuredValue(value));
   const run = (...values: Value[]) =>
     table.get(tuple(values)) ??

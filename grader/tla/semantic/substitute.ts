@@ -110,7 +110,7 @@ class Substitution {
   }
 
   readonly #bind = (local: Local): Local => {
-    if (!this.#renamed.has(local)) this.#renamed.set(local, { ...local });
+    this.#renamed.getOrInsert(local, { ...local });
     return this.#renamedLocal(local);
   };
 

@@ -45,12 +45,7 @@ export class Library {
   source(name: string): Source | undefined {
     const text = Object.hasOwn(MODULE_SOURCES, name) ? MODULE_SOURCES[name] : undefined;
     if (text === undefined) return;
-    let source = this.#sources.get(name);
-    if (source === undefined) {
-      source = { name: `${name} (library)`, text };
-      this.#sources.set(name, source);
-    }
-    return source;
+    return this.#sources.getOrInsertComputed(name, () => ({ name: `${name} (library)`, text }));
   }
 
   isLibrarySource(source: Source): boolean {

@@ -187,8 +187,7 @@ export const SYMBOLS_BY_FIRST_CHARACTER: ReadonlyMap<string, readonly string[]> 
   const groups = new Map<string, string[]>();
   for (const symbol of PUNCTUATION.split(' ')) {
     const first = symbol.slice(0, 1);
-    const group = groups.get(first) ?? [];
-    groups.set(first, group);
+    const group = groups.getOrInsert(first, []);
     group.push(symbol);
   }
   for (const group of groups.values()) group.sort((a, b) => b.length - a.length);

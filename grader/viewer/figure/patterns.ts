@@ -39,7 +39,7 @@ export class EventLines {
   /** The matches among `candidates`. @throws {FigureError} if there is none */
   findAll(pattern: string, candidates: readonly number[]): Match[] {
     const [, text = '', ordinal] = /^(.*?)(?: #(\d+))?$/.exec(pattern.replaceAll('->', '→')) ?? [];
-    const parts = text.split('*').map((part) => part.replaceAll(/[$()+.?[\\\]^{|}]/g, '\\$&'));
+    const parts = text.split('*').map(RegExp.escape);
     const expression = new RegExp(parts.join('(.*?)') + (text.endsWith('*') ? '$' : ''));
     const matches = candidates.flatMap((event) => {
       const line = this.lines[event] ?? '';

@@ -2,6 +2,7 @@
  * Writes a drawing as an SVG file with the viewer's styles. An image cannot know the colours of
  * the page around it, so it always lies on a light card of its own.
  */
+import { wrap } from '../../results/text.ts';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { ROOT } from '../../os/root.ts';
@@ -115,13 +116,9 @@ export function widthOf(text: string, isBold = false): number {
 
 /** @throws {FigureError} if one word is too wide */
 export function wrapToWidth(text: string, widthPx: number, isBold = false): string[] {
-  const lines: string[] = [];
-  for (const word of text.split(' ').filter(Boolean)) {
-    if (widthOf(word, isBold) > widthPx)
-      throw new FigureError(`"${word}" does not fit on a line: use a shorter label`);
-    const joined = `${lines.at(-1)} ${word}`;
-    if (lines.length > 0 && widthOf(joined, isBold) <= widthPx) lines[lines.length - 1] = joined;
-    else lines.push(word);
-  }
-  return lines;
+  const measure = (part: string) => widthOf(part, isBold);
+  const words = text.split(' ').filter(Boolean);
+  const wideWord = words.find((word) => measure(word) > widthPx);
+  if (wideWord) throw new FigureError(`"${wideWord}" does not fit on a line: use a shorter label`);
+  return words.length === 0 ? [] : wrap(words.join(' '), widthPx, { measure });
 }

@@ -156,8 +156,7 @@ function formatCallResult(callResult: NonNullable<TraceEvent['answered']>): stri
 
 /** Assigns consecutive numbers to distinct names. */
 function internId(names: Map<string, number>, name: string): number {
-  if (!names.has(name)) names.set(name, names.size + 1);
-  return names.get(name) as number;
+  return names.getOrInsertComputed(name, () => names.size + 1);
 }
 
 function shorten(text: string): string {

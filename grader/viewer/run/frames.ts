@@ -41,9 +41,7 @@ export function framesOf(
   // A diagram with long rows reuses its cells, which saves comparing them.
   const cellIds = new Map<GridCell | null, number>();
   const cellIdOf = (cell: GridCell | null = null) => {
-    const id = cellIds.get(cell) ?? cells.idOf(cell);
-    cellIds.set(cell, id);
-    return id;
+    return cellIds.getOrInsertComputed(cell, () => cells.idOf(cell));
   };
   const frames = drawnFrames.map(({ event, shapes }) => ({
     event: violation !== undefined && event >= violation.index ? event + 1 : event,

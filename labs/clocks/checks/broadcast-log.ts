@@ -27,9 +27,7 @@ export class BroadcastLog {
 
   /** The messages that a node has delivered, in delivery order. */
   deliveredBy(node: NodeId): Set<Broadcast> {
-    const messages = this.#delivered.get(node) ?? new Set();
-    this.#delivered.set(node, messages);
-    return messages;
+    return this.#delivered.getOrInsert(node, new Set());
   }
 
   /** The first message that `node` must deliver before this one, and has not. */

@@ -49,7 +49,7 @@ export class Causality {
     if (isStamped(message)) this.#clocksAtSend.set(message, clock);
     if (!isEnvelope(message)) return;
     const key = envelopeKey(message);
-    if (!this.#envelopeClocks.has(key)) this.#envelopeClocks.set(key, clock);
+    this.#envelopeClocks.getOrInsert(key, clock);
   }
 
   onDeliver(message: WireMessage): void {

@@ -3,7 +3,7 @@
  * none with linearizable reads.
  */
 
-import { type Failure, failureOf, type ScenarioContext, type ServerScenario } from 'faultlab';
+import { wrap, type Failure, failureOf, type ScenarioContext, type ServerScenario } from 'faultlab';
 import { clauses } from '../../consistency/checks/clauses.ts';
 import { vacuousControlFailure } from '../../consistency/checks/control.ts';
 import { noViolationFailure } from '../../consistency/checks/failures.ts';
@@ -12,7 +12,6 @@ import {
   formatHistory,
   hasRead,
   isOk,
-  wrapText,
 } from '../../consistency/checks/history.ts';
 import { NODES, validateExperiment } from '../../consistency/checks/validation.ts';
 import { checkClaim } from '../../consistency/checks/verdict.ts';
@@ -80,7 +79,7 @@ async function checkExperiment(
   const linearizableReads = linearizable.operations.filter(hasRead);
   const availability = `Linearizable reads held; ${linearizableReads.filter(isOk).length} of ${linearizableReads.length} got an answer.`;
   for (const text of [...verdict.proof, availability])
-    for (const line of wrapText(text, { width: 74, indent: 2 })) ctx.reportMetric(line);
+    for (const line of wrap(text, 74, { indent: 2 })) ctx.reportMetric(line);
 }
 
 function validateFaultKinds({ faults = [] }: Experiment, name: string): string | undefined {

@@ -4,7 +4,7 @@
  * nothing, as each guarantee that it denies must have been violated by one of its experiments.
  */
 
-import type { RequestOutcome, Rule, ViolationDetails } from 'faultlab';
+import { type RequestOutcome, type Rule, type ViolationDetails, wrap } from 'faultlab';
 import {
   type Experiment,
   GUARANTEES,
@@ -13,7 +13,6 @@ import {
   type Isolation,
 } from '../contract.ts';
 import { clauses } from './clauses.ts';
-import { wrapText } from './history.ts';
 import { ANSWER_WITHIN_MS, PROCEDURES, type Procedure } from './procedures.ts';
 import {
   describeConditions,
@@ -171,10 +170,7 @@ function expectAnswerProven(
   { name, guarantees, claimedGuarantees, results }: Classification,
 ): void {
   const lines = results.flatMap(({ violatedClaims }, i) =>
-    wrapText(`experiment ${i + 1} broke ${violatedClaims.join(', ') || 'nothing'}`, {
-      width: 78,
-      indent: 2,
-    }),
+    wrap(`experiment ${i + 1} broke ${violatedClaims.join(', ') || 'nothing'}`, 78, { indent: 2 }),
   );
   const diagram = lines.length > 0 ? lines : ['no experiment was run to its end'];
   for (const claim of PROCEDURES[procedure].candidateClaims) {

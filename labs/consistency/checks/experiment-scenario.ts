@@ -3,12 +3,11 @@
  * suspect), and none on a similar store that keeps the guarantee (the control).
  */
 
-import type { Scenario } from 'faultlab';
+import { type Scenario, wrap } from 'faultlab';
 import type { Experiment } from '../contract.ts';
 import { clauses } from './clauses.ts';
 import { vacuousControlFailure } from './control.ts';
 import { noViolationFailure } from './failures.ts';
-import { wrapText } from './history.ts';
 import {
   areAllNodesUp,
   describeConditions,
@@ -61,7 +60,7 @@ function checkExperiment(cluster: ConsistencyCluster, definition: ExperimentScen
   for (const { store, claim } of weakStores) {
     const proof = expectViolation(cluster, { definition, experiment, claim }, { store, leader });
     if (weakStores.length > 1) continue;
-    for (const line of proof.flatMap((text) => wrapText(text, { width: 74, indent: 2 })))
+    for (const line of proof.flatMap((text) => wrap(text, 74, { indent: 2 })))
       cluster.reportMetric(line);
   }
   expectControlPasses(cluster, { definition, experiment }, { store: control, leader });

@@ -1,4 +1,5 @@
 /** The history of a finished experiment, and its formatting as a table. */
+import { wrap } from 'faultlab';
 import type { Action, Fault, Operation } from '../contract.ts';
 import type { Answer } from '../stores/protocol.ts';
 
@@ -64,20 +65,6 @@ export function describeFault(fault: Fault): string {
   }
 }
 
-/** Wraps a string into lines, and indents all but the first. */
-export function wrapText(
-  text: string,
-  { width, indent }: { width: number; indent: number },
-): string[] {
-  if (text.length <= width) return [text];
-  const spaceIndex = text.lastIndexOf(' ', width);
-  const end = spaceIndex > indent ? spaceIndex : width;
-  return [
-    text.slice(0, end),
-    ...wrapText(' '.repeat(indent) + text.slice(end).trimStart(), { width, indent }),
-  ];
-}
-
 /** Operations and faults in the order in which they began. */
 export function formatHistory({ operations, faults }: ExperimentHistory): string[] {
   const formatRow = (id: number | '', fromMs: number, untilMs: number, description: string) => {
@@ -85,7 +72,7 @@ export function formatHistory({ operations, faults }: ExperimentHistory): string
     const prefix = `${`${id}`.padStart(2)}${times}  `;
     return {
       fromMs,
-      lines: wrapText(prefix + description, { width: WIDTH, indent: prefix.length + 10 }),
+      lines: wrap(prefix + description, WIDTH, { indent: prefix.length + 10 }),
     };
   };
   const rows = [

@@ -97,8 +97,7 @@ function checkByCycle(
   operations: readonly CompletedOperation[],
   consistency: Level | WeakModel,
 ): Verdict | undefined {
-  const history = transactionHistories.get(operations) ?? transactionsOf(operations);
-  transactionHistories.set(operations, history);
+  const history = transactionHistories.getOrInsertComputed(operations, () => transactionsOf(operations));
   const { verdict, evidence } = verifyHistory(history, {
     model: 'rw-register',
     consistency,

@@ -19,7 +19,7 @@ export function withDistinctDeliveries<Edit>(
   const kept = new Map<string, ShortHistory<Edit>[]>();
   for (const group of Map.groupBy(histories, shapeOf).values()) {
     const key = deliveryKeyOf(group[0] ?? []);
-    if (!kept.has(key)) kept.set(key, group);
+    kept.getOrInsert(key, group);
   }
   return [...kept.values()].flat();
 }

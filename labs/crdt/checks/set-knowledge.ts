@@ -145,9 +145,7 @@ export class SetKnowledge {
   }
 
   #liveAdditionsOf(node: NodeId): Set<Addition> {
-    const additions = this.#liveAdditions.get(node) ?? new Set();
-    this.#liveAdditions.set(node, additions);
-    return additions;
+    return this.#liveAdditions.getOrInsert(node, new Set());
   }
 
   #newChange(node: NodeId, atMs: number): Change {

@@ -184,8 +184,7 @@ export class StateChecker {
       knownOperations.map(({ id }) => id),
     );
     const { nowMs } = this.#cluster;
-    const first = this.#firstObservations.get(key) ?? { observation, atMs: nowMs };
-    this.#firstObservations.set(key, first);
+    const first = this.#firstObservations.getOrInsert(key, { observation, atMs: nowMs });
     if (conflictWinnerOf(first.observation) === winner) return;
     this.#cluster.violate(
       clauses.choice,

@@ -127,12 +127,7 @@ export class TextSpecification {
   }
 
   #replicaOf(node: NodeId): Replica {
-    let replica = this.#replicas.get(node);
-    if (replica === undefined) {
-      replica = { text: '', knownEditIds: new Set(), counts: new Map(), lastTyped: undefined };
-      this.#replicas.set(node, replica);
-    }
-    return replica;
+    return this.#replicas.getOrInsertComputed(node, () => ({ text: '', knownEditIds: new Set(), counts: new Map(), lastTyped: undefined }));
   }
 
   #recordEdit({ knownEditIds, counts }: Replica, id: number): void {

@@ -105,8 +105,7 @@ class RingDiagram implements StateDiagram<Ring> {
     const key = tagOf(String(text));
     this.#keysOfCalls.set(call, key);
     const tag = method === 'put' && typeof value === 'string' ? tagOf(value) : undefined;
-    const values = this.#values.get(key) ?? [];
-    this.#values.set(key, values);
+    const values = this.#values.getOrInsert(key, []);
     if (tag !== undefined) values.push({ tag, isReplaced: false });
     const replacedTags =
       (method === 'put' && context !== '' && this.#valuesByContext.get(`${key} ${context}`)) || [];
@@ -123,9 +122,7 @@ class RingDiagram implements StateDiagram<Ring> {
   }
 
   #tablesOf(node: NodeId): Tables {
-    const tables = this.#tables.get(node) ?? new Tables();
-    this.#tables.set(node, tables);
-    return tables;
+    return this.#tables.getOrInsertComputed(node, () => new Tables());
   }
 
   /** One cell for each value of the key, so that equal values share a column. */

@@ -64,8 +64,7 @@ class AcceptorChecker {
     if (isBelow(history.highestBallot, message.args.ballot))
       history.highestBallot = message.args.ballot;
     const highestOk = this.#highestOk;
-    if (!this.#arrivals.has(message.args))
-      this.#arrivals.set(message.args, { highestOk, acceptedCount: this.#accepted.size });
+    this.#arrivals.getOrInsert(message.args, { highestOk, acceptedCount: this.#accepted.size });
     this.#ballots.add(formatBallot(message.args.ballot));
     const isBelowPromise =
       highestOk !== undefined && isBelow(message.args.ballot, highestOk.ballot);

@@ -154,8 +154,7 @@ export function preemptEachBallot(cluster: PaxosCluster, node: NodeId): void {
   cluster.onSend((message) => {
     if (message.from !== node || message.method === 'forget' || !isAcceptorMessage(message)) return;
     const { round } = message.args.ballot;
-    const ballotIndex = indexByRound.get(round) ?? indexByRound.size;
-    indexByRound.set(round, ballotIndex);
+    const ballotIndex = indexByRound.getOrInsert(round, indexByRound.size);
     const phase = Math.floor(ballotIndex / acceptors.length) % 2 === 0 ? 'prepare' : 'accept';
     if (message.method === phase && !preemptedRounds.has(round)) {
       preemptedRounds.add(round);

@@ -72,8 +72,7 @@ class PaxosHistory {
 
   recordAccept(acceptor: NodeId, proposal: Proposal, atMs: number): void {
     const key = keyOf(proposal);
-    const votes = this.#votes.get(key) ?? { proposal, voters: new Set() };
-    this.#votes.set(key, votes);
+    const votes = this.#votes.getOrInsertComputed(key, () => ({ proposal, voters: new Set() }));
     if (votes.voters.add(acceptor).size < this.majority) return;
     const previousChoice = this.chosen.get(proposal.slot);
     if (previousChoice === undefined || isBelow(proposal.ballot, previousChoice.ballot))

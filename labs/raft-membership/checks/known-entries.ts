@@ -62,7 +62,7 @@ export class KnownEntries {
     let prevTerm = prevLogTerm;
     for (const [i, entry] of entries.entries()) {
       const key = `${prevLogIndex + 1 + i}/${entry.term}`;
-      if (!this.#sentEntries.has(key)) this.#sentEntries.set(key, { entry, prevTerm });
+      this.#sentEntries.getOrInsert(key, { entry, prevTerm });
       prevTerm = entry.term;
     }
   }

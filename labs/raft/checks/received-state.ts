@@ -37,17 +37,12 @@ class ReceivedState {
   hasCustomRpcs = false;
 
   #stateOf(node: NodeId): ReceivedByNode {
-    let nodeState = this.#nodes.get(node);
-    if (nodeState === undefined) {
-      nodeState = new ReceivedByNode();
-      this.#nodes.set(node, nodeState);
-    }
-    return nodeState;
+    return this.#nodes.getOrInsertComputed(node, () => new ReceivedByNode());
   }
 
   /** Call it before a node gets the command. */
   recordProposal(command: Command): void {
-    if (!this.#proposals.has(command)) this.#proposals.set(command, ++this.#sequence);
+    this.#proposals.getOrInsertComputed(command, () => ++this.#sequence);
   }
 
   recordLeader(node: NodeId, term: Term): void {

@@ -72,8 +72,7 @@ export class StateMachines {
 
   #snapshot(node: NodeId, index: LogIndex): void {
     if (!this.#cluster.isUp(node) || this.#cluster.isPaused(node)) return;
-    const data = this.#snapshotData.get(index) ?? this.#serialize(index);
-    this.#snapshotData.set(index, data);
+    const data = this.#snapshotData.getOrInsertComputed(index, () => this.#serialize(index));
     this.#machine(node).snapshotIndex = Math.max(index, this.snapshotIndexOf(node));
     this.#cluster.invoke(node, 'snapshot', index, data);
   }

@@ -56,9 +56,7 @@ export class Logs {
   }
 
   #log(node: NodeId): Map<LogIndex, LogEntry> {
-    const log = this.#logs.get(node) ?? new Map<LogIndex, LogEntry>();
-    this.#logs.set(node, log);
-    return log;
+    return this.#logs.getOrInsert(node, new Map<LogIndex, LogEntry>());
   }
 
   entryAt(node: NodeId, index: LogIndex): LogEntry | undefined {

@@ -104,8 +104,7 @@ export class LagInjector {
     if (!canShowLag) return false;
     const { nowMs } = this.#ctx;
     const key = `${node} ${text.split(' ')[0]}`;
-    const polls = this.#polls.get(key) ?? { count: 0, sinceMs: nowMs };
-    this.#polls.set(key, polls);
+    const polls = this.#polls.getOrInsert(key, { count: 0, sinceMs: nowMs });
     return ++polls.count >= POLLS_MIN && nowMs - polls.sinceMs >= WAIT_MIN_MS;
   }
 

@@ -47,8 +47,7 @@ class AcknowledgementTracker {
   recordSend({ method, body }: RequestOf<LogMethod>): void {
     if (method !== 'append') return;
     const { epoch, entries } = body;
-    const log = this.#logs.get(epoch) ?? new Map<string, Entry[]>();
-    this.#logs.set(epoch, log);
+    const log = this.#logs.getOrInsert(epoch, new Map<string, Entry[]>());
     for (const entry of entries) {
       if (entry.key === null) continue;
       const keyEntries = log.get(entry.key) ?? [];

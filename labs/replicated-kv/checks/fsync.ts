@@ -50,8 +50,7 @@ class FsyncInvariant implements Invariant<ReplicatedKvContract> {
   }
 
   onFsync(node: NodeId, phase: 'begin' | 'done', { nowMs }: InvariantContext): void {
-    const startsMs = this.#pendingStartsMs.get(node) ?? [];
-    this.#pendingStartsMs.set(node, startsMs);
+    const startsMs = this.#pendingStartsMs.getOrInsert(node, []);
     if (phase === 'begin') startsMs.push(nowMs);
     else this.#lastSuccessfulFsyncs.set(node, { fromMs: startsMs.shift() ?? nowMs, toMs: nowMs });
   }
@@ -81,14 +80,13 @@ class FsyncInvariant implements Invariant<ReplicatedKvContract> {
     if (kind === 'reply') return;
     if (method === 'put') {
       const put = formatPut(body);
-      if (!this.#putArrivals.has(put)) this.#putArrivals.set(put, nowMs);
+      this.#putArrivals.getOrInsert(put, nowMs);
     }
     if (method === 'install') {
       recordArrival(this.#snapshotArrivals, to, body.snapshot.index, nowMs);
     }
     if (method !== 'append') return;
-    const entries = this.#entryArrivals.get(to) ?? new Map<string, number>();
-    this.#entryArrivals.set(to, entries);
+    const entries = this.#entryArrivals.getOrInsert(to, new Map<string, number>());
     for (const entry of body.entries) {
       if (!entries.has(entryId(entry))) entries.set(entryId(entry), nowMs);
     }

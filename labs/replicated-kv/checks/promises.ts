@@ -99,7 +99,7 @@ class Promises {
       });
     if (kind !== 'request' || (method !== 'append' && method !== 'install')) return;
     this.#highestEpochs.set(to, Math.max(body.epoch, this.#highestEpochs.get(to) ?? 0));
-    if (!this.#promiseAtDelivery.has(body)) this.#promiseAtDelivery.set(body, this.promiseOf(to));
+    this.#promiseAtDelivery.getOrInsertComputed(body, () => this.promiseOf(to));
   }
 
   onSend(message: Message, context: InvariantContext): void {

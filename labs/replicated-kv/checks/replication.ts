@@ -33,7 +33,7 @@ class ReplicationInvariant implements Invariant<ReplicatedKvContract> {
     if (name === 'apply' || name === 'restore') this.#checkApply(node, value.index, context);
     if (name !== 'view') return;
     const { epoch, mode, primary, replicas } = value;
-    this.#modes.set(epoch, (this.#modes.get(epoch) ?? new Set<Mode>()).add(mode));
+    this.#modes.getOrInsert(epoch, new Set<Mode>()).add(mode);
     this.#primaries.set(epoch, primary);
     this.#replicas = replicas;
     if (mode === 'async') this.#committableIndex = Number.POSITIVE_INFINITY;

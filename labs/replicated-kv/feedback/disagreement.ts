@@ -47,8 +47,7 @@ function firstDisagreement(trace: Trace<ReplicatedKvContract>): [Event, Event] |
     if (entry === undefined) continue;
     // In mode `async`, a later epoch may replace an entry.
     const slot = isAsync ? `${entry.index} ${entry.epoch}` : `${entry.index}`;
-    const first = firstApplies.get(slot) ?? event;
-    firstApplies.set(slot, first);
+    const first = firstApplies.getOrInsert(slot, event);
     if (!isSameEntry(entry, entryOf(first) as Entry)) return [first, event];
   }
   return undefined;

@@ -261,9 +261,8 @@ export class Site {
 
   #writeToDatabase(key: string, version: number, limit = this.#cluster.rng.int(1, 1000)): void {
     const value = { version, limit };
-    const publications = this.#publications.get(key) ?? [];
+    const publications = this.#publications.getOrInsert(key, []);
     publications.push({ value, atMs: this.#cluster.nowMs });
-    this.#publications.set(key, publications);
     this.#cluster.invoke(DATABASE, 'publish', key, value);
   }
 

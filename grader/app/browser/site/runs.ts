@@ -39,8 +39,7 @@ export class SiteRunner {
     ]);
     if (buildResult.kind === 'problems')
       return { report: await grader.reportProblems(lab, buildResult.problems) };
-    const failures = this.#shrinkCache.get(buildResult.value) ?? new Map<string, ShrinkResult>();
-    this.#shrinkCache.set(buildResult.value, failures);
+    const failures = this.#shrinkCache.getOrInsert(buildResult.value, new Map<string, ShrinkResult>());
     const report = await grader.grade(buildResult.value, {
       ...options,
       seeds: { mode: 'test' },

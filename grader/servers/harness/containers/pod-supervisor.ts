@@ -48,9 +48,7 @@ export function supervisePod<Job>(work: (job: Job) => Promise<unknown>): void {
 
 /** Starts the container for a submission's processes, unless it is there. */
 export function launcherOf(role: 'runbook' | 'member'): Launcher {
-  const launcher = launchers.get(role) ?? new Launcher(role, (spec) => start(role, spec));
-  launchers.set(role, launcher);
-  return launcher;
+  return launchers.getOrInsertComputed(role, () => new Launcher(role, (spec) => start(role, spec)));
 }
 
 async function start(

@@ -94,8 +94,7 @@ export class RequestHandler {
         `from the machine of ${placement.node} no other server can be operated`,
       );
     }
-    const operations = this.#operations.get(server) ?? server.operations(this.#closed.signal);
-    this.#operations.set(server, operations);
+    const operations = this.#operations.getOrInsertComputed(server, () => server.operations(this.#closed.signal));
     return invoke(operations, request);
   }
 

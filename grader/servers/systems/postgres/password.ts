@@ -29,9 +29,7 @@ const cache = new Map<string, string>();
 
 /** Reads the password from such a file. */
 export function readPassword(file: string): string {
-  const found = cache.get(file) ?? readFileSync(file, 'utf8').trim().split(':').at(-1) ?? '';
-  cache.set(file, found);
-  return found;
+  return cache.getOrInsertComputed(file, () => readFileSync(file, 'utf8').trim().split(':').at(-1) ?? '');
 }
 
 export const password = (): string => readPassword(passFile());

@@ -53,8 +53,7 @@ function findIrregularGet(history: readonly KvOperation[]): KvOperation | undefi
   const deadlines = new Map<KvOperation, number>();
   for (const { isCall, operation } of events.sort((a, b) => a.at - b.at || 0)) {
     const { input, output, callAt, returnAt } = operation;
-    const key = keys.get(input.key) ?? { latestCallAt: -1, returnsAt: new Map([['', -1]]) };
-    keys.set(input.key, key);
+    const key = keys.getOrInsertComputed(input.key, () => ({ latestCallAt: -1, returnsAt: new Map([['', -1]]) }));
     const returnOf = (value = '') => key.returnsAt.get(value) ?? -Infinity;
     if (input.kind === 'put') {
       if (isCall) key.returnsAt.set(input.value, Math.max(returnOf(input.value), returnAt));

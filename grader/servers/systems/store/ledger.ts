@@ -187,8 +187,7 @@ export class Ledger {
 
   beginWrite(input: StoreWrite): PendingWrite | undefined {
     if (this.#isClosed) return undefined;
-    const writes = this.#keys.get(input.key) ?? new KeyWrites();
-    this.#keys.set(input.key, writes);
+    const writes = this.#keys.getOrInsertComputed(input.key, () => new KeyWrites());
     const write = toWrite(input);
     writes.add(write);
     return {

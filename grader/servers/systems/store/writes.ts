@@ -31,8 +31,7 @@ export class StoreWrites implements WriteStore {
   }
 
   async connect(_: string, client: number) {
-    const session = this.#sessions.get(client) ?? this.#openSession(0);
-    this.#sessions.set(client, session);
+    const session = this.#sessions.getOrInsertComputed(client, () => this.#openSession(0));
     const write = async ({ id }: { readonly id: number }) => {
       const usual = `${KEY_INITIALS[id % KEY_INITIALS.length]}-traffic-${client}`;
       this.#keys.add(usual);

@@ -152,9 +152,7 @@ export class RunModel {
 const RESET_KINDS = new Set(['crash', 'boot', 'restart']);
 
 function addToIndex(map: Map<number, number[]>, key: number, i: number): void {
-  const list = map.get(key);
-  if (list === undefined) map.set(key, [i]);
-  else list.push(i);
+  map.getOrInsert(key, []).push(i);
 }
 
 /** The limit for a value in the row of a change. The table of the node's state has more. */

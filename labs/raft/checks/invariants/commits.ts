@@ -51,8 +51,7 @@ export function commitsAreSafe(
     onSend(m) {
       if (m.kind === 'request' && m.method === 'appendEntries') {
         const { term, prevLogIndex, entries } = m.body;
-        const replication = terms.get(term) ?? new Replication();
-        terms.set(term, replication);
+        const replication = terms.getOrInsertComputed(term, () => new Replication());
         const ownTermOffset = entries.findIndex((entry) => entry.term === term);
         if (ownTermOffset >= 0)
           replication.firstOwnIndex = Math.min(

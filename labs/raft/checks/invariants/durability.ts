@@ -54,7 +54,7 @@ export function silentAfterFailedFsync(): Invariant<RaftContract> {
   return {
     name: 'silent after a failed fsync',
     onFsyncFailed(node, context) {
-      if (!failures.has(node)) failures.set(node, { atMs: context.nowMs });
+      failures.getOrInsert(node, { atMs: context.nowMs });
     },
 
     onCrash: (node) => void failures.delete(node),
