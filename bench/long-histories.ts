@@ -9,13 +9,13 @@ import { spawnSync } from 'node:child_process';
 import { appendFileSync, copyFileSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { ROOT } from '../grader/os/root.ts';
 import {
   database,
   kvStore,
   runStore,
   type SimulatedStore,
 } from '../grader/checkers/testing/stores.ts';
+import { ROOT } from '../grader/os/root.ts';
 
 const PORCUPINE = 'github.com/anishathalye/porcupine@v1.3.1';
 const LINES_PER_WRITE = 10_000;

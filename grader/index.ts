@@ -1,6 +1,40 @@
 /** The public API for lab authors, imported as `faultlab`. */
 
-export { type History, type Operation, type Outcome, casRegister, counter, fencedLock, growOnlySet, type KvInput, type KvOutput, kv, type LookAhead, type Model, multiRegister, mutex, queue, versionedKv, type CheckerResult, checkListAppend, checkRwRegister, LEVELS, type Level, type TransactionHistory, type TransactionResult, describeTransactionResult, verifyHistory, checkWeak, type WeakModel, type WeakResult, StrongConvergence, setAnomalies, whyNotConverged, type Staleness, stalenessOf } from './checkers/index.ts';
+export {
+  type CheckerResult,
+  casRegister,
+  checkListAppend,
+  checkRwRegister,
+  checkWeak,
+  counter,
+  describeTransactionResult,
+  fencedLock,
+  growOnlySet,
+  type History,
+  type KvInput,
+  type KvOutput,
+  kv,
+  LEVELS,
+  type Level,
+  type LookAhead,
+  type Model,
+  multiRegister,
+  mutex,
+  type Operation,
+  type Outcome,
+  queue,
+  type Staleness,
+  StrongConvergence,
+  setAnomalies,
+  stalenessOf,
+  type TransactionHistory,
+  type TransactionResult,
+  verifyHistory,
+  versionedKv,
+  type WeakModel,
+  type WeakResult,
+  whyNotConverged,
+} from './checkers/index.ts';
 export { type Client, type Driver, driverOf, type Sequence, type Task } from './cluster/driver.ts';
 export type { FaultStep } from './cluster/faults.ts';
 export type {

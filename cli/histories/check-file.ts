@@ -1,7 +1,18 @@
 /** Reads one file and checks it. This is `lab check-history` without its time and memory limits. */
 import { basename } from 'node:path';
-import { requestOfFile, ModelError, MalformedHistory, type CheckSpec, isTransactionSpec, runChecker } from '../../grader/checkers/index.ts';
-import { HistoryError, HistoryReader, transactionCompactor } from '../../grader/checkers/exports/formats.ts';
+import {
+  HistoryError,
+  HistoryReader,
+  transactionCompactor,
+} from '../../grader/checkers/exports/formats.ts';
+import {
+  type CheckSpec,
+  isTransactionSpec,
+  MalformedHistory,
+  ModelError,
+  requestOfFile,
+  runChecker,
+} from '../../grader/checkers/index.ts';
 import { sanitize } from '../../grader/results/sanitize.ts';
 import { plural, wrap, wrapIndented } from '../../grader/results/text.ts';
 import { EncodingError, NAME_THE_ENCODING } from '../../grader/text/decode.ts';

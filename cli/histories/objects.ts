@@ -1,7 +1,16 @@
 /** Reports the verdict on a history of single objects: registers, stores, locks and collections. */
 
-import { type CheckRequest, OPERATIONS_LISTED_MAX, type Operation, precedes, type CheckerResult, type Evidence, isOneOf, MODELS_WITH_INITIAL } from '../../grader/checkers/index.ts';
 import type { Recording } from '../../grader/checkers/exports/formats.ts';
+import {
+  type CheckerResult,
+  type CheckRequest,
+  type Evidence,
+  isOneOf,
+  MODELS_WITH_INITIAL,
+  OPERATIONS_LISTED_MAX,
+  type Operation,
+  precedes,
+} from '../../grader/checkers/index.ts';
 import { wrap } from '../../grader/results/text.ts';
 import type { CheckHistoryOptions, HistoryReport } from './request.ts';
 

@@ -3,8 +3,14 @@
  * `CheckSpec`.
  */
 
-import { readEdnForm, parseJson } from '../../grader/checkers/exports/formats.ts';
-import { type CheckSpec, isOneOf, levelsOf, MODEL_NAMES, MODELS_WITH_INITIAL } from '../../grader/checkers/index.ts';
+import { parseJson, readEdnForm } from '../../grader/checkers/exports/formats.ts';
+import {
+  type CheckSpec,
+  isOneOf,
+  levelsOf,
+  MODEL_NAMES,
+  MODELS_WITH_INITIAL,
+} from '../../grader/checkers/index.ts';
 import { UsageError } from '../terminal/errors.ts';
 import type { CheckHistoryOptions } from './request.ts';
 

@@ -1,7 +1,21 @@
 /** Reports the verdict on a transaction history, for an isolation level or a weak model. */
 
-import { type CheckRequest, type CheckerResult, type Evidence, type TransactionEvidence, TRANSACTION_LEVELS, type TransactionSpec, type TransactionHistory, anomaliesForbiddenBy, type Level, isWeak, type WeakModel, type Staleness, stalenessOf } from '../../grader/checkers/index.ts';
 import type { RawOperation } from '../../grader/checkers/exports/formats.ts';
+import {
+  anomaliesForbiddenBy,
+  type CheckerResult,
+  type CheckRequest,
+  type Evidence,
+  isWeak,
+  type Level,
+  type Staleness,
+  stalenessOf,
+  TRANSACTION_LEVELS,
+  type TransactionEvidence,
+  type TransactionHistory,
+  type TransactionSpec,
+  type WeakModel,
+} from '../../grader/checkers/index.ts';
 import { plural } from '../../grader/results/text.ts';
 import { UsageError } from '../terminal/errors.ts';
 import type { HistoryReport } from './request.ts';

@@ -1,8 +1,16 @@
 /**
  * Converts the answer of a model checker to the command's output: lines, exit code and page data.
  */
-import { type CheckSummary, type ActionCoverage, explainError, formatCoverage, formatResult, resultJson } from '../../grader/tla/index.ts';
+
 import { coverageJson, formatCounts, formatHeadline } from '../../grader/tla/exports/display.ts';
+import {
+  type ActionCoverage,
+  type CheckSummary,
+  explainError,
+  formatCoverage,
+  formatResult,
+  resultJson,
+} from '../../grader/tla/index.ts';
 import {
   lineOf,
   type PageModel,

@@ -2,8 +2,8 @@
 import { statSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { readText } from '../../grader/os/files.ts';
-import type { ModelSources, Source } from '../../grader/tla/index.ts';
 import { embeddedConfig } from '../../grader/tla/exports/settings.ts';
+import type { ModelSources, Source } from '../../grader/tla/index.ts';
 import type { TlaJob } from './job.ts';
 
 export interface TlaSources extends ModelSources {

@@ -1,9 +1,9 @@
 /** The entry point of the worker thread of `lab tla`. Its large stack allows deep recursion. */
 import { BYTES_PER_MB } from '../../grader/os/limits.ts';
 import { serveThreadJobs } from '../../grader/os/worker-thread.ts';
+import { formatCount } from '../../grader/tla/exports/display.ts';
 import { Explorer } from '../../grader/tla/exports/explorer.ts';
 import { check, explainError, type Progress, TlaError } from '../../grader/tla/index.ts';
-import { formatCount } from '../../grader/tla/exports/display.ts';
 import { UsageError } from '../terminal/errors.ts';
 import { CheckpointFile } from './checkpoint-file.ts';
 import { dotWriterFor } from './dot-file.ts';

@@ -11,8 +11,23 @@ import type { Readable } from 'node:stream';
 import { readExactText } from '../../grader/os/files.ts';
 import { startTimeout } from '../../grader/os/limits.ts';
 import { withCleanup } from '../../grader/os/signals.ts';
-import { type CheckSummary, explainError, TlaError, loadModel, type ModelSources } from '../../grader/tla/index.ts';
-import { samplingNotes, asTlaError, requireCurrentTranslations, CODES, MessageReader, parseMessages, type TlcMessage, summaryOf } from '../../grader/tla/exports/checking.ts';
+import {
+  asTlaError,
+  CODES,
+  MessageReader,
+  parseMessages,
+  requireCurrentTranslations,
+  samplingNotes,
+  summaryOf,
+  type TlcMessage,
+} from '../../grader/tla/exports/checking.ts';
+import {
+  type CheckSummary,
+  explainError,
+  loadModel,
+  type ModelSources,
+  TlaError,
+} from '../../grader/tla/index.ts';
 import { UsageError } from '../terminal/errors.ts';
 import type { Ui } from '../terminal/ui.ts';
 import { type JobOutput, limitOutput, type TlaJob } from './job.ts';

@@ -2,11 +2,12 @@
  * The kill matrix of a lab: which scenario kills which mutant. It shows what each scenario is for,
  * which mutants only one scenario kills, and which scenarios are redundant.
  */
-import { wrap } from '../results/text.ts';
+
 import { grade } from '../grading/grade.ts';
 import { isSimulated, type Lab, scenariosOf, seedCounts } from '../lab/lab.ts';
 import type { Mutant } from '../lab/mutant.ts';
 import { solutionFolder, solutionFoldersBySlug } from '../os/paths.ts';
+import { wrap } from '../results/text.ts';
 import { truncate } from '../text/truncate.ts';
 import { runTasks, type ScenarioOutcome } from './bulk-runs.ts';
 

@@ -1,18 +1,18 @@
 /** Tests parsing, checking and explaining end to end, on fixed and generated histories. */
 import { readFileSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
-import { appends, faultyHistory, WORKLOADS } from './testing/faulty.ts';
-import { JEPSEN_FORMATS, jepsenEventsOf } from './testing/jepsen.ts';
-import { multiRegisterReader } from './testing/multi-register.ts';
-import { parse } from './testing/parse.ts';
-import { generateTransactions } from './testing/transactions.ts';
-import { verifiedVerdict } from './testing/verify.ts';
 import { counterReader, queueReader } from './formats/collections.ts';
 import { kvReader, mutexReader, registerReader } from './formats/objects.ts';
 import { readHistory } from './formats/read.ts';
 import { type ModelReader, readOperations } from './formats/reader.ts';
 import { readTransactions } from './formats/transactions.ts';
 import { partition } from './linearizability/check.ts';
+import { appends, faultyHistory, WORKLOADS } from './testing/faulty.ts';
+import { JEPSEN_FORMATS, jepsenEventsOf } from './testing/jepsen.ts';
+import { multiRegisterReader } from './testing/multi-register.ts';
+import { parse } from './testing/parse.ts';
+import { generateTransactions } from './testing/transactions.ts';
+import { verifiedVerdict } from './testing/verify.ts';
 import { checkListAppend, checkRwRegister } from './transactions/check.ts';
 import { describeTransactionResult } from './transactions/describe.ts';
 import { verifyHistory } from './verify.ts';

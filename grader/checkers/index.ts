@@ -3,21 +3,74 @@
  * is in `exports/formats.ts`, so that a simulation does not load the parsers.
  */
 
-export { requestOfFile, type CheckRequest, requestOf } from './check-request.ts';
-export { ModelError, defineModel, type ModelDefinition, type NondeterministicModel } from './define-model.ts';
+export { type CheckRequest, requestOf, requestOfFile } from './check-request.ts';
+export {
+  defineModel,
+  type ModelDefinition,
+  ModelError,
+  type NondeterministicModel,
+} from './define-model.ts';
 export { OPERATIONS_LISTED_MAX } from './explain/timeline.ts';
-export { MalformedHistory, type Operation, precedes, type History, type Outcome, knownOutput, locationOf, textOf, byCall } from './history.ts';
+export {
+  byCall,
+  type History,
+  knownOutput,
+  locationOf,
+  MalformedHistory,
+  type Operation,
+  type Outcome,
+  precedes,
+  textOf,
+} from './history.ts';
 export { addTo } from './lists.ts';
-export { type Model, casRegister, counter, fencedLock, growOnlySet, type KvInput, type KvOutput, kv, type LookAhead, multiRegister, mutex, queue, versionedKv } from './models.ts';
-export { type CheckerResult, type Evidence, type TransactionEvidence, type CheckerOptions } from './result.ts';
-export { type CheckSpec, isTransactionSpec, type CustomModelSpec, isOneOf, MODELS_WITH_INITIAL, levelsOf, MODEL_NAMES, TRANSACTION_LEVELS, type TransactionSpec, type BuiltInModelSpec, type InvariantSpec } from './spec.ts';
-export { type TransactionHistory, checkListAppend, checkRwRegister, LEVELS, type TransactionResult } from './transactions/check.ts';
-export { type MicroOperation, type Transaction } from './transactions/columns.ts';
-export { describeTransactionResult, formatMicroOperation, meaningOf, microOperationsOf, relevantStepsOf } from './transactions/describe.ts';
+export {
+  casRegister,
+  counter,
+  fencedLock,
+  growOnlySet,
+  type KvInput,
+  type KvOutput,
+  kv,
+  type LookAhead,
+  type Model,
+  multiRegister,
+  mutex,
+  queue,
+  versionedKv,
+} from './models.ts';
+export type { CheckerOptions, CheckerResult, Evidence, TransactionEvidence } from './result.ts';
+export {
+  type BuiltInModelSpec,
+  type CheckSpec,
+  type CustomModelSpec,
+  type InvariantSpec,
+  isOneOf,
+  isTransactionSpec,
+  levelsOf,
+  MODEL_NAMES,
+  MODELS_WITH_INITIAL,
+  TRANSACTION_LEVELS,
+  type TransactionSpec,
+} from './spec.ts';
+export {
+  checkListAppend,
+  checkRwRegister,
+  LEVELS,
+  type TransactionHistory,
+  type TransactionResult,
+} from './transactions/check.ts';
+export type { MicroOperation, Transaction } from './transactions/columns.ts';
+export {
+  describeTransactionResult,
+  formatMicroOperation,
+  meaningOf,
+  microOperationsOf,
+  relevantStepsOf,
+} from './transactions/describe.ts';
 export { anomaliesForbiddenBy, type Level } from './transactions/levels.ts';
-export { type RecordedHistory, type RecordedOperation } from './validate.ts';
-export { canonicalJson, formatTruncated, formatJson } from './value.ts';
-export { runChecker, verifySimulatedHistory, verifyHistory } from './verify.ts';
+export type { RecordedHistory, RecordedOperation } from './validate.ts';
+export { canonicalJson, formatJson, formatTruncated } from './value.ts';
+export { runChecker, verifyHistory, verifySimulatedHistory } from './verify.ts';
 export { checkWeak, type WeakResult } from './weak/check.ts';
 export { StrongConvergence, setAnomalies, whyNotConverged } from './weak/convergence.ts';
 export { isWeak, type WeakModel } from './weak/models.ts';

@@ -4,14 +4,6 @@
  * same behaviour without them.
  */
 import { describe, expect, test } from 'vitest';
-import { multiRegisterReader } from './testing/multi-register.ts';
-import {
-  readRecordedHistories,
-  readRecordedHistory,
-  WHY_NO_RECORDINGS,
-  whyUnreadable,
-} from './testing/recorded.ts';
-import { verifiedVerdict } from './testing/verify.ts';
 import { requestOfFile } from './check-request.ts';
 import { explainViolation } from './explain/explain.ts';
 import { kvReader, mutexReader, registerReader } from './formats/objects.ts';
@@ -20,6 +12,14 @@ import { type ModelReader, readOperations } from './formats/reader.ts';
 import { readTransactions } from './formats/transactions.ts';
 import { checkLinearizability, partition } from './linearizability/check.ts';
 import type { CheckSpec } from './spec.ts';
+import { multiRegisterReader } from './testing/multi-register.ts';
+import {
+  readRecordedHistories,
+  readRecordedHistory,
+  WHY_NO_RECORDINGS,
+  whyUnreadable,
+} from './testing/recorded.ts';
+import { verifiedVerdict } from './testing/verify.ts';
 import { checkListAppend, checkRwRegister } from './transactions/check.ts';
 import type { MicroOperation, TransactionHistory } from './transactions/columns.ts';
 import { describeTransactionResult } from './transactions/describe.ts';

@@ -1,5 +1,8 @@
 /** The ordinary workloads of Jepsen and Elle are decided, with and without a wrong read. */
 import { expect, test } from 'vitest';
+import { requestOfFile } from './check-request.ts';
+import { readHistory } from './formats/read.ts';
+import type { CheckSpec } from './spec.ts';
 import {
   counterStore,
   database,
@@ -9,9 +12,6 @@ import {
   runStore,
   type SimulatedStore,
 } from './testing/stores.ts';
-import { requestOfFile } from './check-request.ts';
-import { readHistory } from './formats/read.ts';
-import type { CheckSpec } from './spec.ts';
 import { runChecker } from './verify.ts';
 
 const checkEdn = (text: string, spec: CheckSpec) =>

@@ -5,7 +5,8 @@ import { randomName } from './random-name.ts';
 function fakeCluster(seed: number) {
   const states = new Map<string, unknown>();
   const state = <T>(name: string, make: () => T): T => {
-    return states.getOrInsertComputed(name, () => make());
+    if (!states.has(name)) states.set(name, make());
+    return states.get(name) as T;
   };
   return { seed, state };
 }

@@ -71,7 +71,7 @@ export class MomentSampler {
         this.#due.set(node, `${kind} ${file.replaceAll(/\d+/g, '#')}`.trimEnd());
     });
     cluster.onSend(({ from, kind, method }) => {
-      this.#due.getOrInsertComputed(from, () => kind === 'reply' ? `${method}.reply` : method);
+      this.#due.getOrInsertComputed(from, () => (kind === 'reply' ? `${method}.reply` : method));
     });
     cluster.afterEachEvent(() => {
       if (this.#due.size === 0) return;

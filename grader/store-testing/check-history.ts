@@ -1,6 +1,6 @@
 /** Checks a recorder or a plain history for consistency, and keeps the data for its HTML page. */
 
-import { requestOf, type CheckSpec, type RecordedHistory, runChecker } from '../checkers/index.ts';
+import { type CheckSpec, type RecordedHistory, requestOf, runChecker } from '../checkers/index.ts';
 import type { HistoryPageOptions } from '../viewer/history/convert.ts';
 import { Recorder } from './recorder.ts';
 

@@ -3,7 +3,38 @@
  * history. `faultlab/vitest` has the matchers.
  */
 
-export { defineModel, type ModelDefinition, ModelError, type NondeterministicModel, type History, MalformedHistory, type Operation, type Outcome, type Model, casRegister, counter, fencedLock, growOnlySet, kv, multiRegister, mutex, queue, versionedKv, type CheckerResult, type BuiltInModelSpec, type CustomModelSpec, type InvariantSpec, type TransactionSpec, type MicroOperation, type Transaction, LEVELS, type Level, type RecordedHistory, type RecordedOperation, verifyHistory } from '../checkers/index.ts';
+export {
+  type BuiltInModelSpec,
+  type CheckerResult,
+  type CustomModelSpec,
+  casRegister,
+  counter,
+  defineModel,
+  fencedLock,
+  growOnlySet,
+  type History,
+  type InvariantSpec,
+  kv,
+  LEVELS,
+  type Level,
+  MalformedHistory,
+  type MicroOperation,
+  type Model,
+  type ModelDefinition,
+  ModelError,
+  multiRegister,
+  mutex,
+  type NondeterministicModel,
+  type Operation,
+  type Outcome,
+  queue,
+  type RecordedHistory,
+  type RecordedOperation,
+  type Transaction,
+  type TransactionSpec,
+  verifyHistory,
+  versionedKv,
+} from '../checkers/index.ts';
 export { drawHistory } from './check-history.ts';
 export { type FaultyProxy, startProxy } from './proxy.ts';
 export { type CallResult, Recorder, type RecorderOptions } from './recorder.ts';

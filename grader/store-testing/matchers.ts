@@ -7,7 +7,12 @@
 import { createHash } from 'node:crypto';
 import { join } from 'node:path';
 import { onTestFinished } from 'vitest';
-import type { CheckerOptions, BuiltInModelSpec, CheckSpec, CustomModelSpec } from '../checkers/index.ts';
+import type {
+  BuiltInModelSpec,
+  CheckerOptions,
+  CheckSpec,
+  CustomModelSpec,
+} from '../checkers/index.ts';
 import { isReplaceable, writeAtomically } from '../os/files.ts';
 import { plural } from '../results/text.ts';
 import { PAGE_SIGNATURE } from '../viewer/shared/page-signature.ts';

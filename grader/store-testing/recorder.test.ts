@@ -1,8 +1,8 @@
 import { once } from 'node:events';
 import { type AddressInfo, connect, createServer } from 'node:net';
 import { expect, onTestFinished, test } from 'vitest';
-import { requestOfFile, runChecker } from '../checkers/index.ts';
 import { readHistory } from '../checkers/exports/formats.ts';
+import { requestOfFile, runChecker } from '../checkers/index.ts';
 import '../vitest.ts';
 import { Recorder, startProxy } from './index.ts';
 

@@ -3,7 +3,7 @@
  * taken effect, so by default its outcome is unknown.
  */
 import type { Annotation } from '../checkers/exports/formats.ts';
-import { type History, type Operation, canonicalJson, formatTruncated } from '../checkers/index.ts';
+import { canonicalJson, formatTruncated, type History, type Operation } from '../checkers/index.ts';
 
 export interface RecorderOptions {
   /** A call that takes longer is given up, with an unknown outcome. @default no limit */

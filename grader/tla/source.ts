@@ -22,7 +22,10 @@ const lineStartsBySource = new WeakMap<Source, readonly number[]>();
 
 /** Converts an offset to a location. */
 export function locationAt(source: Source, offset: number): TlaLocation {
-  const starts = lineStartsBySource.getOrInsertComputed(source, () => [0, ...Array.from(source.text.matchAll(/\n/g), ({ index }) => index + 1)]);
+  const starts = lineStartsBySource.getOrInsertComputed(source, () => [
+    0,
+    ...Array.from(source.text.matchAll(/\n/g), ({ index }) => index + 1),
+  ]);
   let [low, high] = [0, starts.length];
   while (high - low > 1) {
     const middle = (low + high) >> 1;

@@ -74,7 +74,11 @@ class StateTable implements StateDiagram<readonly Grid[]> {
     const { kind, changes = {}, emitted } = details;
     if (node === undefined || !(kind in CONDITIONS || kind === 'change' || kind === 'emit'))
       return false;
-    const view: NodeView = this.#views.getOrInsertComputed(node, () => ({ node, state: new Map(), outputs: new Map() }));
+    const view: NodeView = this.#views.getOrInsertComputed(node, () => ({
+      node,
+      state: new Map(),
+      outputs: new Map(),
+    }));
     if (kind in CONDITIONS) view.condition = CONDITIONS[kind];
     if (kind === 'restart') view.state.clear();
     for (const [field, value] of Object.entries(changes)) view.state.set(field, formatValue(value));

@@ -1,7 +1,4 @@
 import { expect, test } from 'vitest';
-import { appends, BUGS, faultyHistory, WORKLOADS } from '../testing/faulty.ts';
-import { isLinearizableByBruteForce, sample } from '../testing/random.ts';
-import { samplers } from '../testing/samplers.ts';
 import type { History, Operation } from '../history.ts';
 import { checkLinearizability, partition } from '../linearizability/check.ts';
 import {
@@ -12,6 +9,9 @@ import {
   type Model,
   versionedKv,
 } from '../models.ts';
+import { appends, BUGS, faultyHistory, WORKLOADS } from '../testing/faulty.ts';
+import { isLinearizableByBruteForce, sample } from '../testing/random.ts';
+import { samplers } from '../testing/samplers.ts';
 import { appendAnomalyCore } from './appends.ts';
 import { asUnconstrained, prefixOf, violatingPrefixEnd } from './core.ts';
 import { explainViolation } from './explain.ts';

@@ -4,5 +4,5 @@ export { readEdnForm } from '../formats/edn.ts';
 export { parseJson } from '../formats/json.ts';
 export { HistoryError } from '../formats/parser.ts';
 export { HistoryReader, readHistory } from '../formats/read.ts';
-export { type Recording, type RawOperation, type Annotation } from '../formats/recording.ts';
-export { transactionCompactor, readTransactions } from '../formats/transactions.ts';
+export type { Annotation, RawOperation, Recording } from '../formats/recording.ts';
+export { readTransactions, transactionCompactor } from '../formats/transactions.ts';

@@ -1,11 +1,5 @@
 /** Each fast path nearly always gives a verdict, and agrees with brute force when it does. */
 import { describe, expect, test } from 'vitest';
-import {
-  isLinearizableByBruteForce,
-  type Sampler,
-  sample,
-} from '../testing/random.ts';
-import { verifiedVerdict } from '../testing/verify.ts';
 import type { Operation } from '../history.ts';
 import {
   type CounterInput,
@@ -16,6 +10,8 @@ import {
   type RegisterInput,
   type RegisterOutput,
 } from '../models.ts';
+import { isLinearizableByBruteForce, type Sampler, sample } from '../testing/random.ts';
+import { verifiedVerdict } from '../testing/verify.ts';
 import { checkLinearizability } from './check.ts';
 import type { FastPathChecker } from './fast-path.ts';
 import { createCounterChecker } from './grow-only-counter.ts';

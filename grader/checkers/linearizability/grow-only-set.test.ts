@@ -1,10 +1,6 @@
 import { expect, test } from 'vitest';
-import {
-  isLinearizableByBruteForce,
-  type Sampler,
-  sample,
-} from '../testing/random.ts';
 import { growOnlySet, type SetInput } from '../models.ts';
+import { isLinearizableByBruteForce, type Sampler, sample } from '../testing/random.ts';
 import { checkGrowOnlySet } from './grow-only-set.ts';
 
 const ELEMENTS = ['a', 'b', 'c', 'd'];

@@ -1,9 +1,9 @@
 import { expect, test } from 'vitest';
-import { sample } from '../testing/random.ts';
-import { samplers } from '../testing/samplers.ts';
 import { byCall, type Operation } from '../history.ts';
 import { checkLinearizability } from '../linearizability/check.ts';
 import { casRegister, type Model } from '../models.ts';
+import { sample } from '../testing/random.ts';
+import { samplers } from '../testing/samplers.ts';
 import { checkSequential } from './check.ts';
 
 /** Tries every interleaving of the clients' operations. */

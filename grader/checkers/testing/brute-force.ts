@@ -3,11 +3,7 @@
  * execution. This oracle follows the operational definitions of the levels, and shares no code with
  * the checker.
  */
-import type {
-  MicroOperation,
-  Scalar,
-  TransactionHistory,
-} from '../transactions/columns.ts';
+import type { MicroOperation, Scalar, TransactionHistory } from '../transactions/columns.ts';
 import type { ClientOrder, Level } from '../transactions/levels.ts';
 
 export type WriteKind = 'append' | 'w';

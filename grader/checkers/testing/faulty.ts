@@ -1,7 +1,8 @@
 /** Generates long concurrent histories of one object, from a store with one bug near the end. */
+
+import { SeededRandom } from '../../sim/prng.ts';
 import type { Operation } from '../history.ts';
 import * as models from '../models.ts';
-import { SeededRandom } from '../../sim/prng.ts';
 
 /** The inputs that clients send, and the outputs of a correct store. */
 export interface GeneratedWorkload<State, Input, Output> {

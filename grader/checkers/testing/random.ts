@@ -3,10 +3,10 @@
  * brute-force checker to compare with.
  */
 
+import { SeededRandom } from '../../sim/prng.ts';
 import { byCall, type Operation, precedes } from '../history.ts';
 import { partition } from '../linearizability/check.ts';
 import type { Model } from '../models.ts';
-import { SeededRandom } from '../../sim/prng.ts';
 
 export interface Sampler<State, Input, Output> {
   readonly model: Model<State, Input, Output>;

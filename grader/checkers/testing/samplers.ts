@@ -1,7 +1,7 @@
 /** Random inputs and outputs for each model, for the checkers' tests. */
 
-import * as models from '../models.ts';
 import type { SeededRandom } from '../../sim/prng.ts';
+import * as models from '../models.ts';
 import type { Sampler } from './random.ts';
 
 // biome-ignore lint/suspicious/noExplicitAny: samplers of all models in one list

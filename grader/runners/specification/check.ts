@@ -15,7 +15,16 @@ import {
 import type { BuildProblem, FindingKind, SeedResult } from '../../results/report.ts';
 import { plural } from '../../results/text.ts';
 import { checkWith, loadModelWithNotes } from '../../tla/exports/checking.ts';
-import { type CheckResult, explainError, loadModel, type ModelSources, parseConfig, type Source, TlaError, type Finding as TlaFinding } from '../../tla/index.ts';
+import {
+  type CheckResult,
+  explainError,
+  loadModel,
+  type ModelSources,
+  parseConfig,
+  type Source,
+  TlaError,
+  type Finding as TlaFinding,
+} from '../../tla/index.ts';
 import { formatDiagram } from './diagram.ts';
 
 type Files = Readonly<Record<string, string>>;

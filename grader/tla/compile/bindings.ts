@@ -323,7 +323,11 @@ export class BindingCompiler {
     const loopHeaders: string[] = [];
     let inner = env;
     for (const { pattern, set } of binders) {
-      const js = sets.getOrInsertComputed(set, () => this.#emitter.toTemporary(this.#expressions.compileValue(set, env, mode, out), out).js);
+      const js = sets.getOrInsertComputed(
+        set,
+        () =>
+          this.#emitter.toTemporary(this.#expressions.compileValue(set, env, mode, out), out).js,
+      );
       const item = this.#emitter.freshName('x');
       loopHeaders.push(this.#emitter.openLoop(`const ${item}`, js));
       inner = this.bindPattern(pattern, item, inner, body);

@@ -272,7 +272,9 @@ class Generator {
     const body = makeBody([...scope, name, name]);
     const instancesCache = new Map<Bindings, Bindings[]>();
     return term(`${symbol} ${name} \\in 0..1 : ${body.text}`, (from, to, bindings) => {
-      const instances = instancesCache.getOrInsertComputed(bindings, () => [0, 1].map((value) => ({ ...bindings, [name]: value })));
+      const instances = instancesCache.getOrInsertComputed(bindings, () =>
+        [0, 1].map((value) => ({ ...bindings, [name]: value })),
+      );
       const holds = (instance: Bindings) => body.evaluate(from, to, instance);
       return symbol === '\\A' ? instances.every(holds) : instances.some(holds);
     });

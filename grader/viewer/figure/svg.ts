@@ -2,10 +2,11 @@
  * Writes a drawing as an SVG file with the viewer's styles. An image cannot know the colours of
  * the page around it, so it always lies on a light card of its own.
  */
-import { wrap } from '../../results/text.ts';
+
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { ROOT } from '../../os/root.ts';
+import { wrap } from '../../results/text.ts';
 import { definePatterns } from '../run/browser/marks.ts';
 import type { Attributes, Canvas } from '../shared/canvas.ts';
 import { FigureError } from './error.ts';

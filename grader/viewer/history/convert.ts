@@ -1,7 +1,24 @@
 /** Turns a judged history into the data of its page. */
 
-import { type CheckRequest, type History, knownOutput, locationOf, type Operation, textOf, addTo, type Model, type CheckerResult, type Evidence, describeTransactionResult, formatMicroOperation, meaningOf, microOperationsOf, relevantStepsOf, formatJson } from '../../checkers/index.ts';
 import type { Annotation } from '../../checkers/exports/formats.ts';
+import {
+  addTo,
+  type CheckerResult,
+  type CheckRequest,
+  describeTransactionResult,
+  type Evidence,
+  formatJson,
+  formatMicroOperation,
+  type History,
+  knownOutput,
+  locationOf,
+  type Model,
+  meaningOf,
+  microOperationsOf,
+  type Operation,
+  relevantStepsOf,
+  textOf,
+} from '../../checkers/index.ts';
 import { truncate } from '../../text/truncate.ts';
 import type { HistoryPageData, OrderStep, PageOrder } from './data.ts';
 import { type Highlights, timelineOf } from './timeline.ts';

@@ -2,8 +2,13 @@
  * The data of a specification's page, and the messages between the page and its checker. All are
  * JSON.
  */
+
+import {
+  formatActionCall,
+  type SerializedValue,
+  serializeValue,
+} from '../../tla/exports/display.ts';
 import type { Source, Step, TlaLocation } from '../../tla/index.ts';
-import { formatActionCall, type SerializedValue, serializeValue } from '../../tla/exports/display.ts';
 
 export interface SourceLine {
   readonly file: string;

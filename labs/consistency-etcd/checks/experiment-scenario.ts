@@ -3,7 +3,7 @@
  * none with linearizable reads.
  */
 
-import { wrap, type Failure, failureOf, type ScenarioContext, type ServerScenario } from 'faultlab';
+import { type Failure, failureOf, type ScenarioContext, type ServerScenario, wrap } from 'faultlab';
 import { clauses } from '../../consistency/checks/clauses.ts';
 import { vacuousControlFailure } from '../../consistency/checks/control.ts';
 import { noViolationFailure } from '../../consistency/checks/failures.ts';

@@ -97,7 +97,9 @@ function checkByCycle(
   operations: readonly CompletedOperation[],
   consistency: Level | WeakModel,
 ): Verdict | undefined {
-  const history = transactionHistories.getOrInsertComputed(operations, () => transactionsOf(operations));
+  const history = transactionHistories.getOrInsertComputed(operations, () =>
+    transactionsOf(operations),
+  );
   const { verdict, evidence } = verifyHistory(history, {
     model: 'rw-register',
     consistency,

@@ -127,7 +127,12 @@ export class TextSpecification {
   }
 
   #replicaOf(node: NodeId): Replica {
-    return this.#replicas.getOrInsertComputed(node, () => ({ text: '', knownEditIds: new Set(), counts: new Map(), lastTyped: undefined }));
+    return this.#replicas.getOrInsertComputed(node, () => ({
+      text: '',
+      knownEditIds: new Set(),
+      counts: new Map(),
+      lastTyped: undefined,
+    }));
   }
 
   #recordEdit({ knownEditIds, counts }: Replica, id: number): void {

@@ -55,7 +55,8 @@ type PreferenceList = readonly [NodeId, NodeId, NodeId, NodeId, NodeId];
 
 export function preferenceListOf(cluster: LeaderlessCluster, key: string): PreferenceList {
   const cache = cluster.state('places', () => new Map<string, readonly NodeId[] | undefined>());
-  return cache.getOrInsertComputed(key, () => preferenceListsOf(cluster, [key])[0]);
+  if (!cache.has(key)) cache.set(key, preferenceListsOf(cluster, [key])[0]);
+  return cache.get(key) as PreferenceList;
 }
 
 export const ownersOf = (cluster: LeaderlessCluster, key: string): NodeId[] =>

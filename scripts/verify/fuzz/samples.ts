@@ -1,9 +1,9 @@
 /** The texts that the fuzzer starts from: the project's own files, and what its encoders write. */
 import { existsSync, globSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { JEPSEN_FORMATS, type JepsenEvent } from '../../../grader/checkers/testing/jepsen.ts';
 import { ROOT } from '../../../grader/os/root.ts';
 import { encodeReply } from '../../../grader/servers/systems/store/redis-protocol.ts';
-import { JEPSEN_FORMATS, type JepsenEvent } from '../../../grader/checkers/testing/jepsen.ts';
 
 export interface Sample {
   readonly text: string;

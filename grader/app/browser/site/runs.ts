@@ -39,7 +39,10 @@ export class SiteRunner {
     ]);
     if (buildResult.kind === 'problems')
       return { report: await grader.reportProblems(lab, buildResult.problems) };
-    const failures = this.#shrinkCache.getOrInsert(buildResult.value, new Map<string, ShrinkResult>());
+    const failures = this.#shrinkCache.getOrInsert(
+      buildResult.value,
+      new Map<string, ShrinkResult>(),
+    );
     const report = await grader.grade(buildResult.value, {
       ...options,
       seeds: { mode: 'test' },

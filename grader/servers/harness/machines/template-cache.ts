@@ -21,7 +21,9 @@ export function templateFolderOf(name: string, inputs: readonly unknown[]): stri
 /** Builds a template unless it is cached. Concurrent callers share one build. */
 export async function ensureTemplate(folder: string, build: Build): Promise<void> {
   if (existsSync(folder)) return;
-  const pending = builds.getOrInsertComputed(folder, () => buildAtomically(folder, build).finally(() => builds.delete(folder)));
+  const pending = builds.getOrInsertComputed(folder, () =>
+    buildAtomically(folder, build).finally(() => builds.delete(folder)),
+  );
   await pending;
 }
 

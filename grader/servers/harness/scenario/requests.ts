@@ -94,7 +94,9 @@ export class RequestHandler {
         `from the machine of ${placement.node} no other server can be operated`,
       );
     }
-    const operations = this.#operations.getOrInsertComputed(server, () => server.operations(this.#closed.signal));
+    const operations = this.#operations.getOrInsertComputed(server, () =>
+      server.operations(this.#closed.signal),
+    );
     return invoke(operations, request);
   }
 

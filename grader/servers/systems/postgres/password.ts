@@ -29,7 +29,10 @@ const cache = new Map<string, string>();
 
 /** Reads the password from such a file. */
 export function readPassword(file: string): string {
-  return cache.getOrInsertComputed(file, () => readFileSync(file, 'utf8').trim().split(':').at(-1) ?? '');
+  return cache.getOrInsertComputed(
+    file,
+    () => readFileSync(file, 'utf8').trim().split(':').at(-1) ?? '',
+  );
 }
 
 export const password = (): string => readPassword(passFile());

@@ -1,6 +1,6 @@
 /** The record of all that clients have asked of a store and were told, for `lab verify`. */
 import type { Annotation } from '../../../checkers/exports/formats.ts';
-import type { Outcome, KvInput } from '../../../checkers/index.ts';
+import type { KvInput, Outcome } from '../../../checkers/index.ts';
 
 const OPERATIONS_MAX = 500_000;
 const DATA_MB_MAX = 32;

@@ -100,7 +100,10 @@ async function answer(gateway: Gateway, request: IncomingMessage): Promise<HttpR
 export function createHttpListener(gateway: Gateway): RequestListener {
   const queues = new WeakMap<Socket, { last: Promise<unknown>; length: number }>();
   const answerInTurn = async (request: IncomingMessage): Promise<HttpReply> => {
-    const queue = queues.getOrInsertComputed(request.socket, () => ({ last: Promise.resolve(), length: 0 }));
+    const queue = queues.getOrInsertComputed(request.socket, () => ({
+      last: Promise.resolve(),
+      length: 0,
+    }));
     if (queue.length >= LIMITS.pipelinedRequests)
       throw new RequestError(`the limit is ${LIMITS.pipelinedRequests} requests in a pipeline`);
     const run = () => answer(gateway, request).finally(() => queue.length--);

@@ -1,5 +1,15 @@
 /** Judges the recorded history of a store by the guarantee that its lab promises. */
-import { type CheckRequest, type Operation, type KvInput, type KvOutput, kv, type Model, type CheckerResult, type Evidence, runChecker } from '../../../checkers/index.ts';
+import {
+  type CheckerResult,
+  type CheckRequest,
+  type Evidence,
+  type KvInput,
+  type KvOutput,
+  kv,
+  type Model,
+  type Operation,
+  runChecker,
+} from '../../../checkers/index.ts';
 import { plural, seconds, wrap } from '../../../results/text.ts';
 import { truncate } from '../../../text/truncate.ts';
 import type { Live } from '../../harness/live/declaration.ts';
@@ -53,7 +63,10 @@ function findIrregularGet(history: readonly KvOperation[]): KvOperation | undefi
   const deadlines = new Map<KvOperation, number>();
   for (const { isCall, operation } of events.sort((a, b) => a.at - b.at || 0)) {
     const { input, output, callAt, returnAt } = operation;
-    const key = keys.getOrInsertComputed(input.key, () => ({ latestCallAt: -1, returnsAt: new Map([['', -1]]) }));
+    const key = keys.getOrInsertComputed(input.key, () => ({
+      latestCallAt: -1,
+      returnsAt: new Map([['', -1]]),
+    }));
     const returnOf = (value = '') => key.returnsAt.get(value) ?? -Infinity;
     if (input.kind === 'put') {
       if (isCall) key.returnsAt.set(input.value, Math.max(returnOf(input.value), returnAt));

@@ -4,11 +4,11 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { Browser, Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { requestOfFile, type CheckSpec, runChecker } from '../../../checkers/index.ts';
 import { HistoryReader } from '../../../checkers/exports/formats.ts';
+import { type CheckSpec, requestOfFile, runChecker } from '../../../checkers/index.ts';
+import { kvStore, runStore } from '../../../checkers/testing/stores.ts';
 import { accessibilityProblemsIn } from '../../../testing/accessibility.ts';
 import { CHROMIUM, launch, NO_CHROMIUM } from '../../../testing/chromium.ts';
-import { kvStore, runStore } from '../../../checkers/testing/stores.ts';
 import { buildHistoryPage } from '../page.ts';
 
 const skipSuffix = CHROMIUM === undefined ? ` (skipped: ${NO_CHROMIUM})` : '';

@@ -3,7 +3,11 @@
  * source.
  */
 
-import { changesBetween, formatUntruncated, deserializeValue } from '../../../tla/exports/display.ts';
+import {
+  changesBetween,
+  deserializeValue,
+  formatUntruncated,
+} from '../../../tla/exports/display.ts';
 import { createElement, linkButton } from '../../shared/browser/dom.ts';
 import type { Evaluation, PageModel, PageStep, SourceLine } from '../data.ts';
 import { type BehaviourCursor, isNextStep, isSameState } from './behaviour-cursor.ts';

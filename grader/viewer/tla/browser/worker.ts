@@ -2,8 +2,13 @@
  * The model checker inside the page. It runs in a web worker, because an expression can take
  * forever.
  */
-import { asTlaError, explainError, fail, Explorer } from '../../../tla/exports/explorer.ts';
-import { formatUntruncated, deserializeValue, type SerializedValue } from '../../../tla/exports/display.ts';
+
+import {
+  deserializeValue,
+  formatUntruncated,
+  type SerializedValue,
+} from '../../../tla/exports/display.ts';
+import { asTlaError, Explorer, explainError, fail } from '../../../tla/exports/explorer.ts';
 import {
   type CheckerProblem,
   type CheckerRequest,
