@@ -19,7 +19,7 @@ export function findMatches(entries: readonly SearchEntry[], query: string): Sea
   const typedWords = query.split(/\s+/).filter(Boolean);
   const words = typedWords.map(patternOf);
   if (words.length === 0) return [];
-  const [patterns, exactPatterns] = [words, typedWords.map(escapeRegExp)].map((sources) =>
+  const [patterns, exactPatterns] = [words, typedWords.map(RegExp.escape)].map((sources) =>
     sources.map((source) => new RegExp(source, 'gi')),
   ) as [RegExp[], RegExp[]];
   const phrase = new RegExp(words.join(' '), 'i');
