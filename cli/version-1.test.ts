@@ -10,6 +10,7 @@ import { commitmentOf, parseSeedSet } from '../grader/grading/seed-set.ts';
 import type { SimulatedLab } from '../grader/lab/lab.ts';
 import { readText } from '../grader/os/files.ts';
 import { stateFile } from '../grader/os/workspace.ts';
+import { mergeProgress, type State } from '../grader/progress/state.ts';
 import { scenarioIdIn } from '../grader/questions/write-up.ts';
 import { nodeIdsForSeed } from '../grader/sim/names.ts';
 import { readAnswers } from './explain/answers.ts';
@@ -19,9 +20,8 @@ import {
   resolvePlan,
   type SavedFailure,
 } from './runs/failure-files.ts';
-import { mergeProgress } from './workspace/progress-file.ts';
 import { findLab } from './workspace/select.ts';
-import { readState, readStateFile, type State, updateState } from './workspace/state.ts';
+import { readState, readStateFile, updateState } from './workspace/state.ts';
 
 const fixturePath = (name: string) => join(import.meta.dirname, 'testdata', 'version-1', name);
 const readJson = (file: string) => JSON.parse(readFileSync(file, 'utf8'));

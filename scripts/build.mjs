@@ -116,7 +116,7 @@ export async function build() {
         'grader/bundler/main.ts',
         'grader/authoring/bulk-worker.ts',
         'grader/authoring/package-lists.ts',
-        'grader/lab/overview.ts',
+        'grader/progress/load.ts',
         'grader/servers/harness/machines/reaper.ts',
         'grader/runners/servers/worker.ts',
         'grader/runners/servers/pod-worker.ts',
@@ -181,8 +181,10 @@ export async function build() {
   const version = hash.digest('hex');
   writeAtomically(join(out, '.hash'), Buffer.from(version));
   await writeDeclarations(version);
-  const overview = await import(`${pathToFileURL(join(out, 'grader/lab/overview.js'))}?${version}`);
-  writeAtomically(overview.OVERVIEWS_FILE, Buffer.from(await overview.formatOverviews()));
+  const outlines = await import(
+    `${pathToFileURL(join(out, 'grader/progress/load.js'))}?${version}`
+  );
+  writeAtomically(outlines.OUTLINES_FILE, Buffer.from(await outlines.formatOutlines()));
   // The stamp has the start time, so a source that changed during the build counts as newer.
   const stamp = join(out, '.stamp');
   writeAtomically(stamp, Buffer.from(`${startedAt.toISOString()}\n`));

@@ -82,7 +82,7 @@ export const command = defineCommand({
   },
   async run(ui, { lab: slug, clients, keys, seconds, rounds, ...sourceOptions }) {
     const root = findWorkspace();
-    const lab = await resolveLab(root, slug).load();
+    const lab = await resolveLab(root, slug);
     if (!isLiveLab(lab)) {
       const problem = `${lab.slug} is no key-value store that runs as real processes`;
       throw new UsageError({ problem, advice: 'name one that is, such as kv-raft' });

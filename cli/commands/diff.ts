@@ -27,7 +27,7 @@ export const command = defineCommand({
   },
   async run(ui, { lab: slug, skeleton, solution, yes }) {
     const root = findWorkspace();
-    const lab = await resolveLab(root, slug).load();
+    const lab = await resolveLab(root, slug);
     const workFolder = requireWorkFolder(root, lab);
     if (skeleton && solution) {
       throw new UsageError({

@@ -24,8 +24,8 @@ import { GO_PROBLEM, PART_OPTION, selectDrill } from '../drill/select.ts';
 import { rejectConflictingFlags, UsageError } from '../terminal/errors.ts';
 import { StatusLine } from '../terminal/progress.ts';
 import { formatLabelledRow, type Ui } from '../terminal/ui.ts';
+import { isKnownToFail } from '../workspace/progress.ts';
 import { resolveLab, resolveReferences, splitList } from '../workspace/select.ts';
-import { standingOf } from '../workspace/standing.ts';
 import { readState } from '../workspace/state.ts';
 import {
   displayPath,
@@ -51,7 +51,7 @@ export const command = defineCommand({
   async run(ui, { lab: slug, part, reveal }) {
     rejectConflictingFlags([part !== undefined && '--part', reveal && '--reveal']);
     const root = findWorkspace();
-    const { lab, scenarios } = selectDrill(await resolveLab(findCurrentRoot(), slug).load(), part);
+    const { lab, scenarios } = selectDrill(await resolveLab(findCurrentRoot(), slug), part);
     const folder = requireWorkFolder(root, lab);
     const drill = join(root, DRILLS_FOLDER, lab.slug);
     if (reveal) return showDifferences(ui, lab, folder, workFolder(drill, lab.slug));
@@ -102,14 +102,12 @@ async function findKnownFailure(
   scenarios: readonly Scenario[],
   work: SubmissionSessionOptions,
 ): Promise<string | undefined> {
-  const state = readState(root);
-  const { failing = {} } = state.labs[lab.slug] ?? {};
-  const { fails } = standingOf(root, lab, state);
+  const { failing = {} } = readState(root).labs[lab.slug] ?? {};
   const suspects = scenarios.filter(({ id }) => id in failing);
   if (suspects.length === 0) return undefined;
   return withSession(work, async (session) => {
     for (const scenario of suspects) {
-      if (fails(scenario.id)) return scenario.id;
+      if (isKnownToFail(root, lab, scenario.id)) return scenario.id;
       const { result } = await session.run(scenario, failing[scenario.id]?.seed ?? 1);
       if (result.verdict === 'failed') return scenario.id;
     }

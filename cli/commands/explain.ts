@@ -4,7 +4,12 @@
  */
 import { withSession } from '../../grader/grading/replay.ts';
 import type { Lab, SimulatedLab } from '../../grader/lab/lab.ts';
-import { type AnswersFile, gradeAnswers } from '../../grader/questions/answers.ts';
+import {
+  type AnswersFile,
+  gradeAnswers,
+  questionLabel,
+  tallyAnswers,
+} from '../../grader/questions/answers.ts';
 import { type Question, validateAnswerFormat } from '../../grader/questions/question.ts';
 import {
   buildQuestionSheet,
@@ -22,7 +27,6 @@ import {
   formatTries,
   indent,
   parseAnswer,
-  questionLabel,
   questionLines,
   readAnswerArgs,
   readAnswers,
@@ -90,7 +94,7 @@ export const command = defineCommand({
   options: OPTIONS,
   async run(ui, { lab: slug, ...options }) {
     const root = findWorkspace();
-    const lab = await resolveLab(root, slug).load();
+    const lab = await resolveLab(root, slug);
     if (!hasQuestions(lab)) {
       const problem = `${lab.slug} asks no questions`;
       throw new UsageError({ problem, advice: 'choose another lab: lab list' });
@@ -268,7 +272,9 @@ function printScore(
   { lab, root, folder, sheet, code }: Quiz,
   answers: AnswersFile,
 ): number {
-  const score = recordScore(root, { slug: lab.slug, code }, gradeAnswers(sheet, answers));
+  const questions = gradeAnswers(sheet, answers);
+  recordScore(root, lab, { runs: sheet.runs, questions }, code);
+  const score = tallyAnswers(questions);
   if (score.asked === 0) {
     ui.out('No questions yet: they are about runs that pass.');
     return 1;

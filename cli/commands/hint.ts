@@ -21,7 +21,7 @@ export const command = defineCommand({
     const args = [firstArg, secondArg, thirdArg];
     const [slug, id, stage] = isScenario(args[0]) ? [undefined, ...args] : args;
     const root = findWorkspace();
-    const lab = await resolveLab(root, slug).load();
+    const lab = await resolveLab(root, slug);
     await showHint(ui, root, lab, { scenario: id, stage });
     return 0;
   },

@@ -2,15 +2,17 @@
  * `lab hunt [lab] [which]`: tries random seeds beyond those of `lab test`, until one fails or time
  * runs out.
  */
+
 import { type HuntOutcome, type HuntProgress, hunt } from '../../grader/grading/hunt.ts';
 import {
   huntsOf,
-  pointsOfPart,
   runnableScenariosOf,
   type SimulatedLab,
   scenariosOf,
 } from '../../grader/lab/lab.ts';
 import type { Scenario } from '../../grader/lab/scenario.ts';
+import { taskNamed } from '../../grader/progress/progress.ts';
+import { ensureLabState, recordFailures } from '../../grader/progress/state.ts';
 import { failureLines, problemLines } from '../../grader/report/terminal.ts';
 import { plural } from '../../grader/results/text.ts';
 import { defineCommand } from '../command.ts';
@@ -19,6 +21,7 @@ import { saveFailure } from '../runs/failure-files.ts';
 import { UsageError } from '../terminal/errors.ts';
 import { StatusLine } from '../terminal/progress.ts';
 import type { Ui } from '../terminal/ui.ts';
+import { readProgress } from '../workspace/progress.ts';
 import { requireSolution } from '../workspace/root.ts';
 import {
   referenceFoldersOf,
@@ -29,7 +32,7 @@ import {
   splitList,
 } from '../workspace/select.ts';
 import { hashSources } from '../workspace/source-hashes.ts';
-import { ensureLabState, readState, recordFailures, updateState } from '../workspace/state.ts';
+import { updateState } from '../workspace/state.ts';
 import { displayPath, findWorkspace, requireWorkFolder } from '../workspace/workspace.ts';
 
 /** A random first seed makes each new hunt cover different runs. */
@@ -57,7 +60,7 @@ export const command = defineCommand({
   },
   async run(ui, { lab: slug, which: selectorArgs, ...options }) {
     const root = findWorkspace();
-    const anyLab = await resolveLab(root, slug).load();
+    const anyLab = await resolveLab(root, slug);
     const lab = requireSimulation(anyLab, () => {
       const problem = `${anyLab.slug} runs on real servers, where no second is simulated in a millisecond`;
       return new UsageError({ problem, advice: `lab test ${anyLab.slug} --seeds 20` });
@@ -72,7 +75,7 @@ export const command = defineCommand({
         ? selectHunts(lab, selectorArgs)
         : isReference
           ? huntsOf(lab)
-          : findEligibleHunts(root, lab);
+          : await findEligibleHunts(root, lab);
     const ids = hunts.map(({ id }) => id).join(' ');
     const durationText =
       options.for === undefined ? 'until Ctrl-C' : `for ${formatDuration(options.for)}`;
@@ -198,10 +201,9 @@ function unknownHuntError(lab: SimulatedLab, selector: string): UsageError {
 }
 
 /** The hunts whose required parts the student has completed. */
-function findEligibleHunts(root: string, lab: SimulatedLab): Scenario[] {
-  const { parts = {} } = readState(root).labs[lab.slug]?.best ?? {};
-  const isDone = (id: string) =>
-    lab.parts.every((part) => part.id !== id || (parts[id] ?? 0) >= pointsOfPart(part));
+async function findEligibleHunts(root: string, lab: SimulatedLab): Promise<Scenario[]> {
+  const { parts = [] } = taskNamed(await readProgress(root), lab.slug) ?? {};
+  const isDone = (id: string) => parts.every((part) => part.id !== id || part.best === part.points);
   const requiredPartsByHunt = new Map(lab.hunts?.map((hunt) => [hunt.id, hunt.needs]));
   const eligibleHunts = huntsOf(lab).filter(({ id }) =>
     (requiredPartsByHunt.get(id) ?? [id.charAt(0)]).every(isDone),

@@ -3,8 +3,9 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 import { NO_COLOURS } from '../../grader/text/colours.ts';
+import type { State } from '../../grader/progress/state.ts';
 import type { Ui } from '../terminal/ui.ts';
-import { readState, type State } from '../workspace/state.ts';
+import { readState } from '../workspace/state.ts';
 import { command as list } from './list.ts';
 
 const originalCwd = process.cwd();

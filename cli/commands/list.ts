@@ -1,9 +1,12 @@
 /** `lab list`: shows the syllabus with your progress, and exports or imports that progress. */
+
 import { defineCommand } from '../command.ts';
 import { rejectConflictingFlags } from '../terminal/errors.ts';
 import { formatCourse } from '../workspace/assignments.ts';
+import { readProgress, warnOfLeftOutLab } from '../workspace/progress.ts';
 import { exportProgress, importProgress } from '../workspace/progress-file.ts';
-import { formatProgressMarkdown, formatSyllabus, loadSyllabusRows } from '../workspace/syllabus.ts';
+import { readState } from '../workspace/state.ts';
+import { formatProgressMarkdown, formatSyllabus, syllabusRows } from '../workspace/syllabus.ts';
 import { findWorkspace } from '../workspace/workspace.ts';
 
 export const command = defineCommand({
@@ -21,11 +24,11 @@ export const command = defineCommand({
     const root = findWorkspace();
     if (options.export !== undefined) return exportProgress(ui, root, options.export);
     if (options.import !== undefined) return importProgress(ui, root, options.import);
-    const courseLines = await formatCourse(root, ui);
-    if (options.markdown) ui.out(...(await formatProgressMarkdown(root)));
-    else if (options.json) ui.out(JSON.stringify(await loadSyllabusRows(root), null, 2));
-    else if (courseLines.length > 0 && !options.all) ui.out(...courseLines);
-    else ui.out(...formatSyllabus(await loadSyllabusRows(root), ui));
+    const progress = await readProgress(root, warnOfLeftOutLab);
+    if (options.markdown) ui.out(...formatProgressMarkdown(progress, readState(root)));
+    else if (options.json) ui.out(JSON.stringify(syllabusRows(progress), null, 2));
+    else if (progress.assignments.length > 0 && !options.all) ui.out(...formatCourse(progress, ui));
+    else ui.out(...formatSyllabus(progress, ui));
     return 0;
   },
 });

@@ -106,12 +106,12 @@ function requireNode({ lab, scenario, options: { seed } }: ChosenRun, node?: str
 }
 
 /** `lab replay raft C2`, `lab replay .lab/failures/raft-C2.json`, or just `lab replay`. */
-function chooseRunFromArgs(
+async function chooseRunFromArgs(
   firstArg: string | undefined,
   secondArg: string | undefined,
   options: RunChoice,
 ): Promise<ChosenRun> {
-  const { slug, id, savedFailure } = resolveLabAndScenario(firstArg, secondArg);
+  const { slug, id, savedFailure } = await resolveLabAndScenario(firstArg, secondArg);
   if (savedFailure) return chooseRun(slug, id, { ...options, savedFailure });
   // With no arguments, replay the run that `lab test` last showed, which may be a shrunk one.
   const isShrunk =

@@ -17,7 +17,7 @@ import { LANGUAGE_OPTION, parseLanguage } from '../workspace/language.ts';
 import { bringMitSolution } from '../workspace/mit-solution.ts';
 import { writeExampleScenarios } from '../workspace/own-scenarios.ts';
 import { handoutFile, ROOT, readHandout } from '../workspace/root.ts';
-import { assignmentNamed, findLab } from '../workspace/select.ts';
+import { resolveLab } from '../workspace/select.ts';
 import { setUpLab } from '../workspace/set-up-lab.ts';
 import { findTodos } from '../workspace/todos.ts';
 import { copySkeleton, displayPath, findWorkspace, workFolder } from '../workspace/workspace.ts';
@@ -76,9 +76,9 @@ export const command = defineCommand({
     },
   },
   async run(ui, { lab: name, scenarios, from, ...options }) {
-    const slug = (await assignmentNamed(name))?.lab.slug ?? name;
-    const lab = await findLab(slug).load();
     const root = findWorkspace();
+    const lab = await resolveLab(root, name);
+    const { slug } = lab;
     const folder = workFolder(root, slug);
     const currentLanguage = languageOf(lab, folder);
     const chosenLanguage = parseLanguage(lab, options.language);

@@ -3,23 +3,20 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { isServerLab, isSimulated, type Lab } from '../../grader/lab/lab.ts';
+import { assignmentsOf, type Task } from '../../grader/progress/progress.ts';
+import type { Score } from '../../grader/progress/standing.ts';
+import { formatScore } from '../../grader/progress/text.ts';
 import { isSystemName } from '../../grader/servers/systems.ts';
 import { truncate } from '../../grader/text/truncate.ts';
 import { defineCommand } from '../command.ts';
 import { UsageError } from '../terminal/errors.ts';
 import type { Ui } from '../terminal/ui.ts';
-import { formatAssignments, loadAssignmentRows } from '../workspace/assignments.ts';
+import { formatAssignments } from '../workspace/assignments.ts';
 import { INCIDENT } from '../workspace/incidents.ts';
 import { formatNextSteps, suggestNextSteps } from '../workspace/next-step.ts';
+import { isKnownToFail, readProgress, warnOfLeftOutLab } from '../workspace/progress.ts';
 import { readHandout } from '../workspace/root.ts';
-import { assignmentNamed, resolveLab, startedLabs } from '../workspace/select.ts';
-import {
-  formatScore,
-  isFull,
-  type Score,
-  type Standing,
-  standingOf,
-} from '../workspace/standing.ts';
+import { resolveLab, startedLabs } from '../workspace/select.ts';
 import { readState } from '../workspace/state.ts';
 import { formatProgressMarkdown } from '../workspace/syllabus.ts';
 import { findTodos } from '../workspace/todos.ts';
@@ -44,12 +41,14 @@ export const command = defineCommand({
     if (follow || isSystemName(slug) || slug === INCIDENT)
       return showCluster(ui, root, { slug, follow });
     if (markdown) {
-      ui.out(...(await formatProgressMarkdown(root)));
+      ui.out(
+        ...formatProgressMarkdown(await readProgress(root, warnOfLeftOutLab), readState(root)),
+      );
       return 0;
     }
     const hasNoLab = slug === undefined && startedLabs(root).length === 0;
     if (hasNoLab && (await runningClusters(root)).length > 0) return showCluster(ui, root, {});
-    const lab = await resolveLab(root, (await assignmentNamed(slug))?.lab.slug ?? slug).load();
+    const lab = await resolveLab(root, slug);
     const hasServers = isServerLab(lab) || (isSimulated(lab) && lab.live !== undefined);
     const cluster = hasServers
       ? (await runningClusters(root)).find((candidate) => candidate.lab === lab.slug)
@@ -82,11 +81,12 @@ const runningClusters = async (root: string) =>
 async function showProgress(ui: Ui, root: string, lab: Lab): Promise<void> {
   const folder = requireWorkFolder(root, lab);
   const state = readState(root).labs[lab.slug];
-  const standing = standingOf(root, lab, readState(root));
+  const progress = await readProgress(root);
+  const task = progress.labs.find(({ name }) => name === lab.slug) as Task;
   ui.out(ui.style.colours.bold(lab.title), '');
-  const assignments = (await loadAssignmentRows(root)).filter((row) => row.lab.slug === lab.slug);
+  const assignments = assignmentsOf(progress, lab.slug);
   if (assignments.length > 0) ui.out(...formatAssignments(assignments, ui), '');
-  else showParts(ui, lab, standing);
+  else showParts(ui, task);
 
   const todos = findTodos(folder, lab, readHandout(lab.slug)).map(
     ({ file, line, text }) => `${displayPath(join(folder, file))}:${line}  ${text}`,
@@ -94,10 +94,10 @@ async function showProgress(ui: Ui, root: string, lab: Lab): Promise<void> {
   ui.out(todos.length === 0 ? 'No TODOs left.' : `TODOs left: ${todos.length}`);
   ui.out(...todos.slice(0, TODOS_SHOWN_MAX).map((line) => `  ${truncate(line, 78)}`));
   if (todos.length > TODOS_SHOWN_MAX) ui.out(`  and ${todos.length - TODOS_SHOWN_MAX} more`);
-  if (state?.explain) {
+  if (state?.explain?.asked) {
     const { asked: questionCount, right: correctCount, first: firstTryCount } = state.explain;
     const summary = `${correctCount} of ${questionCount} questions answered, ${firstTryCount} at the first try`;
-    const label = standing.explain ? 'Explained' : 'Explained, not retested';
+    const label = task.answers ? 'Explained' : 'Explained, not retested';
     ui.out('', `${label}: ${summary}   ${ui.command} explain ${lab.slug}`);
   }
   const lastFailure = state?.lastFailure;
@@ -108,20 +108,18 @@ async function showProgress(ui: Ui, root: string, lab: Lab): Promise<void> {
           `replay ${lab.slug} ${lastFailure.scenario} --seed ${lastFailure.seed}`,
         ]
       : ['', `test ${lab.slug} ${lastFailure.scenario}`];
-    const label = `Last failure${standing.fails(lastFailure.scenario) ? '' : ', not retested'}`;
+    const label = `Last failure${isKnownToFail(root, lab, lastFailure.scenario) ? '' : ', not retested'}`;
     ui.out('', `${label}: ${lastFailure.scenario}${seedNote}   ${ui.command} ${rerunCommand}`);
   }
-  ui.out('', ...formatNextSteps(await suggestNextSteps(root, lab), ui));
+  ui.out('', ...formatNextSteps(suggestNextSteps(progress, lab.slug), ui));
 }
 
-function showParts(ui: Ui, lab: Lab, standing: Standing): void {
+function showParts(ui: Ui, task: Task): void {
   const row = (mark: string, title: string, score: Score) =>
     `${mark} ${title.padEnd(48)}${formatScore(score).padStart(7)}`;
-  for (const { id, title } of lab.parts) {
-    const score = standing.parts[id] as Score;
-    ui.out(row(isFull(score) ? '✓' : ' ', `Part ${id}  ${title}`, score));
-  }
-  ui.out(row(' ', 'Total', standing), '');
+  for (const part of task.parts)
+    ui.out(row(part.status === 'done' ? '✓' : ' ', `Part ${part.id}  ${part.title}`, part));
+  ui.out(row(' ', 'Total', task), '');
 }
 
 async function showCluster(

@@ -43,7 +43,7 @@ export const command = defineCommand({
   },
   async run(ui, { lab: slug, scenario, terminal, from, whole, port, open, ...options }) {
     const root = findWorkspace();
-    const lab = await loadSteerableLab(resolveLab(root, slug).slug);
+    const lab = await loadSteerableLab((await resolveLab(root, slug)).slug);
     rejectInapplicableOptions(scenario, { ...options, from, whole });
     const choice: StartChoice = {
       ...options,

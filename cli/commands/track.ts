@@ -1,10 +1,12 @@
 /** `lab track [name]`: shows the tracks, or follows one, so that `lab` suggests its labs. */
+
 import { tracks } from '../../grader/lab/tracks.ts';
 import { defineCommand } from '../command.ts';
 import { UsageError } from '../terminal/errors.ts';
 import { formatTrack, formatTrackOverview } from '../workspace/format-tracks.ts';
-import { followedTrack, formatNextSteps, suggestNextSteps } from '../workspace/next-step.ts';
-import { readState, updateState } from '../workspace/state.ts';
+import { formatNextSteps, suggestNextSteps } from '../workspace/next-step.ts';
+import { readProgress } from '../workspace/progress.ts';
+import { updateState } from '../workspace/state.ts';
 import { findWorkspace } from '../workspace/workspace.ts';
 
 const NO_TRACK = 'none';
@@ -25,16 +27,17 @@ export const command = defineCommand({
     }
     const root = findWorkspace();
     if (name === undefined) {
-      ui.out(...(await formatTrackOverview(readState(root), ui)));
+      ui.out(...formatTrackOverview(await readProgress(root), ui));
       ui.out('', `To see one and follow it: ${ui.command} track <name>`);
       return 0;
     }
-    const state = updateState(root, (state) => {
+    updateState(root, (state) => {
       state.track = name === NO_TRACK ? undefined : name;
     });
-    const track = followedTrack(state);
-    ui.out(...(track ? await formatTrack(track, state, ui) : ['You follow the whole syllabus.']));
-    ui.out('', ...formatNextSteps(await suggestNextSteps(root), ui));
+    const progress = await readProgress(root);
+    const { track } = progress;
+    ui.out(...(track ? formatTrack(track, ui) : ['You follow the whole syllabus.']));
+    ui.out('', ...formatNextSteps(suggestNextSteps(progress), ui));
     return 0;
   },
 });

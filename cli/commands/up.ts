@@ -92,7 +92,7 @@ export const command = defineCommand({
         describeHealthyCluster(ui, system, state),
       );
     }
-    const lab = await resolveLab(root, slug).load();
+    const lab = await resolveLab(root, slug);
     if (isLiveLab(lab)) {
       if (id !== undefined || seed !== undefined) {
         const problem = 'your store runs with neither a scenario nor a seed';

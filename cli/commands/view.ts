@@ -32,7 +32,7 @@ export const command = defineCommand({
   },
   async run(ui, { lab: firstArg, scenario: secondArg, ...options }) {
     if (options.out !== undefined) requireReplaceable(options.out, PAGE_SIGNATURE, '--out');
-    const { slug, id, savedFailure } = resolveLabAndScenario(firstArg, secondArg);
+    const { slug, id, savedFailure } = await resolveLabAndScenario(firstArg, secondArg);
     try {
       const run = await chooseRun(
         slug,

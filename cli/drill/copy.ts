@@ -4,10 +4,11 @@ import { join } from 'node:path';
 import { writeAtomically } from '../../grader/os/files.ts';
 import { ROOT } from '../../grader/os/root.ts';
 import { DRILL_FILE } from '../../grader/os/workspace.ts';
+import { ensureLabState } from '../../grader/progress/state.ts';
 import { wrap } from '../../grader/results/text.ts';
 import { typeErrors } from '../grading/typecheck.ts';
 import { writeRelocatableTsconfig } from '../workspace/editor.ts';
-import { ensureLabState, updateState } from '../workspace/state.ts';
+import { updateState } from '../workspace/state.ts';
 import { hasCurrentDeclarations } from '../workspace/type-declarations.ts';
 
 export interface DrillCopy {

@@ -1,25 +1,29 @@
 /**
  * Reads and writes a student's answers (`explain.json` beside their code), and formats questions.
  */
+
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { readExactText, readText, writeAtomically } from '../../grader/os/files.ts';
+import type { Lab } from '../../grader/lab/lab.ts';
+import { ensureLabState, recordAnswers } from '../../grader/progress/state.ts';
 import {
   ANSWERS_FILE,
   type AnswersFile,
   parseAnswers,
+  questionLabel,
   type StoredAnswer,
   withAttempt,
 } from '../../grader/questions/answers.ts';
 import { type Question, validateAnswerFormat } from '../../grader/questions/question.ts';
-import type { AnsweredQuestion } from '../../grader/results/report.ts';
+import type { Explanation } from '../../grader/results/report.ts';
 import { wrap } from '../../grader/results/text.ts';
 import { EncodingError } from '../../grader/text/decode.ts';
 import { UsageError } from '../terminal/errors.ts';
 import type { Ui } from '../terminal/ui.ts';
 import { backUpCorruptFile, trySave, warnOfCorruption } from '../workspace/file-warnings.ts';
 import { withFileLock } from '../workspace/lock.ts';
-import { ensureLabState, updateState } from '../workspace/state.ts';
+import { updateState } from '../workspace/state.ts';
 import { isJsonObject, parseLenient } from '../workspace/stored-json.ts';
 import { displayPath } from '../workspace/workspace.ts';
 
@@ -99,9 +103,6 @@ function loadAnswers(folder: string, lab: string): LoadedAnswers {
   if (parseErrors.length === 0) parseErrors.push(`it ${parseResult.problem}`);
   return { answers: { ...parsedHeader.answers, answers }, parseErrors };
 }
-
-/** The label of a question, such as `q3`. Unlike its id, it may change when the code is edited. */
-export const questionLabel = (index: number) => `q${index + 1}`;
 
 /** Parses `q1=b`. @throws {UsageError} for an unknown question or an invalid answer */
 export function parseAnswer(
@@ -190,20 +191,9 @@ export function formatLabelledLines(label: string, text: string, ui: Ui): string
 
 export const formatTries = (count: number) => (count === 1 ? 'at the first try' : `${count} tries`);
 
-/** Saves the score of a quiz about the sources with the hash `code`, and returns it. */
-export function recordScore(
-  root: string,
-  { slug, code }: { readonly slug: string; readonly code: string },
-  questions: readonly Pick<AnsweredQuestion, 'verdict' | 'tries'>[],
-) {
-  const correctAnswers = questions.filter(({ verdict }) => verdict === 'right');
-  const score = {
-    asked: questions.length,
-    right: correctAnswers.length,
-    first: correctAnswers.filter(({ tries }) => tries === 1).length,
-  };
-  updateState(root, (state) => {
-    ensureLabState(state, slug).explain = { ...score, code };
-  });
-  return score;
+/** Saves the score of the answers to a sheet about the sources with the hash `code`. */
+export function recordScore(root: string, lab: Lab, explanation: Explanation, code: string): void {
+  updateState(root, (state) =>
+    recordAnswers(ensureLabState(state, lab.slug), lab.parts, explanation, code),
+  );
 }

@@ -7,6 +7,7 @@ import inspector from 'node:inspector';
 import { type ReplayOptions, replay } from '../../grader/grading/replay.ts';
 import { type Lab, scenariosOf } from '../../grader/lab/lab.ts';
 import { languageOf } from '../../grader/languages/language.ts';
+import type { LabState } from '../../grader/progress/state.ts';
 import { problemLines } from '../../grader/report/terminal.ts';
 import { exitCodeOf } from '../../grader/results/report.ts';
 import { SubmissionBuildError } from '../../grader/submission/load.ts';
@@ -14,7 +15,6 @@ import { requireRunnable } from '../runs/choose-run.ts';
 import { UsageError } from '../terminal/errors.ts';
 import type { Ui } from '../terminal/ui.ts';
 import { requireSimulation } from '../workspace/select.ts';
-import type { LabState } from '../workspace/state.ts';
 import { findWorkspace } from '../workspace/workspace.ts';
 
 const PORT = 9229;

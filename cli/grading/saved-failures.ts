@@ -1,5 +1,6 @@
 /** Replays saved failures in watch mode, which gives a verdict long before all seeds have run. */
 import { asSimulated, isSimulated } from '../../grader/lab/lab.ts';
+import { ensureLabState, recordFailures } from '../../grader/progress/state.ts';
 import type { Verdict } from '../../grader/results/report.ts';
 import { SubmissionBuildError } from '../../grader/submission/load.ts';
 import { replayChosenRun } from '../runs/choose-run.ts';
@@ -7,7 +8,7 @@ import { loadSavedFailure, resolvePlan } from '../runs/failure-files.ts';
 import { ObsoleteFailureError } from '../runs/obsolete-failure.ts';
 import type { Ui } from '../terminal/ui.ts';
 import { hashSources } from '../workspace/source-hashes.ts';
-import { ensureLabState, recordFailures, updateState } from '../workspace/state.ts';
+import { updateState } from '../workspace/state.ts';
 import type { TestRequest } from './test-run.ts';
 
 /**

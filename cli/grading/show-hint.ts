@@ -5,6 +5,7 @@
 
 import { hintAt, hintsOf, nextHint } from '../../grader/lab/hints.ts';
 import type { Lab } from '../../grader/lab/lab.ts';
+import { ensureLabState } from '../../grader/progress/state.ts';
 import { detailLines } from '../../grader/report/terminal.ts';
 import { wrap } from '../../grader/results/text.ts';
 import { ENDLESS_LOOP } from '../../grader/runners/simulation/runaway-findings.ts';
@@ -12,9 +13,9 @@ import { requireRunnable } from '../runs/choose-run.ts';
 import { UsageError, wholeNumberParser } from '../terminal/errors.ts';
 import type { Ui } from '../terminal/ui.ts';
 import { addOwnScenarios } from '../workspace/own-scenarios.ts';
+import { isKnownToFail } from '../workspace/progress.ts';
 import { resolveReferences } from '../workspace/select.ts';
-import { standingOf } from '../workspace/standing.ts';
-import { ensureLabState, readState, updateState } from '../workspace/state.ts';
+import { readState, updateState } from '../workspace/state.ts';
 import { workFolder } from '../workspace/workspace.ts';
 import { describeStubs } from './stubs.ts';
 
@@ -49,7 +50,7 @@ export async function showHint(
       ? nextHint(hints, { scenario: scenario.id, ruleId, read: stagesRead })
       : hintAt(hints, scenario.id, requestedStage);
   const failure = failuresByScenario[scenario.id];
-  if (failure !== undefined && !standingOf(root, lab, readState(root)).fails(scenario.id))
+  if (failure !== undefined && !isKnownToFail(root, lab, scenario.id))
     ui.out(`${scenario.id} failed its last test; your present code is not retested.`, '');
   // Report unimplemented stubs first: until they are written, the hints would mislead.
   if (failure !== undefined)

@@ -13,6 +13,7 @@ import { refreshTsconfig } from '../workspace/editor.ts';
 import { programFlag, programOptions } from '../workspace/language.ts';
 import { formatNextSteps, suggestNextSteps } from '../workspace/next-step.ts';
 import { addOwnScenarios } from '../workspace/own-scenarios.ts';
+import { readProgress } from '../workspace/progress.ts';
 import {
   assignmentNamed,
   countsAsScore,
@@ -42,10 +43,7 @@ export async function runTestCommand(
   // `lab test B4 C` means the lab that was worked on last.
   const assigned = await assignmentNamed(slug);
   const isScenario = slug !== undefined && !assigned && /^[a-z]\d*$/i.test(slug);
-  const courseLab = await resolveLab(
-    root,
-    isScenario ? undefined : (assigned?.lab.slug ?? slug),
-  ).load();
+  const courseLab = await resolveLab(root, isScenario ? undefined : slug);
   const { submission } =
     program === undefined
       ? { submission: requireWorkFolder(root, courseLab) }
@@ -115,7 +113,7 @@ export async function runTestCommand(
   else if (report.verdict === 'passed') {
     if (!countsAsScore(lab, request)) ui.out('', UNSCORED_NOTICE);
     if (findDrill() === undefined)
-      ui.out('', ...formatNextSteps(await suggestNextSteps(root, courseLab), ui));
+      ui.out('', ...formatNextSteps(suggestNextSteps(await readProgress(root), lab.slug), ui));
     else ui.out('', `No run shows the bug. It is repaired if the command in ${DRILL_FILE} passes.`);
   }
   return exitCodeOf(report);

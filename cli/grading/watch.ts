@@ -2,6 +2,7 @@
  * `lab test --watch`: reruns the failing step on each save. When that passes, it tests all and
  * goes on to the next failure. It always restores the terminal when it ends.
  */
+
 import { emitKeypressEvents } from 'node:readline';
 import { LabLoadError } from '../../grader/lab/load-error.ts';
 import { failuresIn, stepWith, testedWith } from '../../grader/results/steps.ts';
@@ -10,6 +11,7 @@ import type { Ui } from '../terminal/ui.ts';
 import { formatNextSteps, suggestNextSteps } from '../workspace/next-step.ts';
 import { addOwnScenarios } from '../workspace/own-scenarios.ts';
 import { watchSaves } from '../workspace/saves.ts';
+import { readProgress } from '../workspace/progress.ts';
 import { displayPath } from '../workspace/workspace.ts';
 import { replaySavedFailures } from './saved-failures.ts';
 import { runTest, type TestRequest } from './test-run.ts';
@@ -160,7 +162,7 @@ class WatchSession {
     if (report.verdict !== 'passed') return false;
     ui.out('');
     if (scenario === undefined)
-      ui.out(...formatNextSteps(await suggestNextSteps(root, this.#request.lab), ui));
+      ui.out(...formatNextSteps(suggestNextSteps(await readProgress(root), lab.slug), ui));
     return true;
   }
 

@@ -2,6 +2,7 @@
  * The HTTP routes that implement `AppBackend`. Each validates its input, and runs the same code as
  * the CLI.
  */
+
 import { setTimeout } from 'node:timers/promises';
 import { type Context, Hono } from 'hono';
 import { bodyLimit } from 'hono/body-limit';
@@ -12,11 +13,12 @@ import { LabLoadError } from '../../grader/lab/load-error.ts';
 import { UsageError } from '../terminal/errors.ts';
 import type { Ui } from '../terminal/ui.ts';
 import { watchSaves } from '../workspace/saves.ts';
+import { readWork } from '../workspace/progress.ts';
 import { findLab } from '../workspace/select.ts';
 import { setUpLab } from '../workspace/set-up-lab.ts';
 import { parseBody } from './body.ts';
 import { fetchLiveClusters } from './clusters.ts';
-import { followTrack, markHintRead, readProgress } from './progress.ts';
+import { followTrack, markHintRead } from './progress.ts';
 import { QuizService } from './questions.ts';
 import { replayInWorker } from './replays.ts';
 import { addSteeringRoutes } from './steering.ts';
@@ -42,7 +44,7 @@ export function createApi(ui: Ui, root: string): Hono {
   api.onError((error, c) => c.text(describeError(ui, error), isUserError(error) ? 400 : 500));
 
   api.get('/command', (c) => c.json(ui.command));
-  api.get('/progress', (c) => c.json(readProgress(root)));
+  api.get('/progress', async (c) => c.json(await readWork(root)));
   api.get('/clusters', async (c) => c.json(await fetchLiveClusters(root)));
   api.post('/track', async (c) => {
     followTrack(root, (await parseBody(c, trackSchema)).name);

@@ -1,15 +1,17 @@
 /** The files that the local server delivers: the application, and the content of this course. */
+
 import { readdirSync, readFileSync, statSync } from 'node:fs';
 import { join, posix } from 'node:path';
 import { bundleApp } from '../../grader/app/bundle.ts';
 import { buildContentFiles, type CourseSource } from '../../grader/app/content.ts';
 import { CONTENT_PATHS } from '../../grader/app/course.ts';
-import { course } from '../../grader/lab/catalog.ts';
+import { loadAllLabs } from '../../grader/lab/catalog.ts';
 import { workspaceOf } from '../../grader/os/paths.ts';
+import { loadCourseOutline } from '../../grader/progress/load.ts';
 import { loadFigures } from '../../grader/viewer/figure/figures.ts';
 import { recordPlayback } from '../../grader/viewer/figure/playback.ts';
+import { warnOfLeftOutLab } from '../workspace/progress.ts';
 import { ROOT } from '../workspace/root.ts';
-import { loadOrWarn } from '../workspace/syllabus.ts';
 import type { ServerOptions } from './server.ts';
 
 const APP_ENTRY_FILE = join(ROOT, 'grader', 'app', 'browser', 'local', 'main.tsx');
@@ -27,11 +29,11 @@ const COURSE_FILES: CourseSource['files'] = {
 };
 
 export async function buildStaticFiles(): Promise<ServerOptions['files']> {
-  const [app, loadedLabs] = await Promise.all([
+  const [app, { labs }] = await Promise.all([
     bundleApp({ entry: APP_ENTRY_FILE }),
-    Promise.all(course.map(loadOrWarn)),
+    loadAllLabs(),
+    loadCourseOutline(warnOfLeftOutLab),
   ]);
-  const labs = loadedLabs.filter((lab) => lab !== undefined);
   const files = new Map([...app, ...(await buildContentFiles({ labs, files: COURSE_FILES }))]);
   // A course that has its solutions stores no playbacks. Each is recorded when it is asked for.
   const record = async (path: string) => {

@@ -1,21 +1,10 @@
-/** Reads and changes `.lab/state.json` for the application. */
-import { existsSync } from 'node:fs';
-import type { StudentProgress } from '../../grader/app/backend.ts';
-import { course } from '../../grader/lab/catalog.ts';
+/** Changes `.lab/state.json` for the application. */
 import { hintsOf } from '../../grader/lab/hints.ts';
 import type { Lab } from '../../grader/lab/lab.ts';
 import { tracks } from '../../grader/lab/tracks.ts';
+import { ensureLabState } from '../../grader/progress/state.ts';
 import { UsageError } from '../terminal/errors.ts';
-import { ensureLabState, readState, updateStateOrThrow } from '../workspace/state.ts';
-import { workFolder } from '../workspace/workspace.ts';
-
-export function readProgress(root: string): StudentProgress {
-  const { track, last, labs } = readState(root);
-  const startedSlugs = course
-    .map(({ slug }) => slug)
-    .filter((slug) => existsSync(workFolder(root, slug)));
-  return { track, last, labs, started: startedSlugs };
-}
+import { updateStateOrThrow } from '../workspace/state.ts';
 
 export function followTrack(root: string, name: string | undefined): void {
   const allowed = tracks.map((track) => track.name);

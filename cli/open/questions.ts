@@ -6,7 +6,7 @@ import { validateAnswerFormat } from '../../grader/questions/question.ts';
 import { hasQuestions, type QuestionSheet } from '../../grader/questions/sheet.ts';
 import { readAnswers, recordScore, saveAttempt } from '../explain/answers.ts';
 import { UsageError } from '../terminal/errors.ts';
-import { presentCode } from '../workspace/standing.ts';
+import { presentCode } from '../workspace/progress.ts';
 import { readState } from '../workspace/state.ts';
 import { requireWorkFolder } from '../workspace/workspace.ts';
 import { replayInWorker } from './replays.ts';
@@ -52,7 +52,7 @@ export class QuizService {
   /** Also records the score, which `lab status` shows. */
   #gradeQuiz(lab: Lab, sheet: SheetOfCode): Quiz {
     const quiz = quizOf(sheet, readAnswers(requireWorkFolder(this.#root, lab), lab.slug));
-    recordScore(this.#root, { slug: lab.slug, code: sheet.code }, quiz.questions);
+    recordScore(this.#root, lab, quiz, sheet.code);
     return quiz;
   }
 }

@@ -58,7 +58,7 @@ test.each([
   `/x${basePath}`,
 ])('refuses a path without the token (%#)', async (path) => {
   expect(await send(path)).toBe(
-    '403 This address lacks the token. Use the one that lab open has printed.',
+    '403 Each start of lab open has a new address, and this is not the present one. Use the one that it has printed.',
   );
 });
 

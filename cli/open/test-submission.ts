@@ -4,13 +4,9 @@ import type { SourceHashes, TestOptions, TestOutcome } from '../../grader/app/ba
 import { grade } from '../../grader/grading/grade.ts';
 import type { GradingProgress } from '../../grader/grading/options.ts';
 import type { Lab } from '../../grader/lab/lab.ts';
+import { ensureLabState, recordReport, recordScenarios } from '../../grader/progress/state.ts';
 import { ANSWERS_FILE } from '../../grader/questions/answers.ts';
-import {
-  type FinishedScenario,
-  scoreSoFar,
-  updateBestPoints,
-} from '../../grader/results/best-points.ts';
-import { isRunaway } from '../../grader/results/report.ts';
+import { isRunaway, type ScenarioResult } from '../../grader/results/report.ts';
 import { failuresIn } from '../../grader/results/steps.ts';
 import { findSkippedImports } from '../grading/skipped-imports.ts';
 import { describeStubs } from '../grading/stubs.ts';
@@ -19,7 +15,7 @@ import { updateSavedFailures } from '../runs/failure-files.ts';
 import { addOwnScenarios } from '../workspace/own-scenarios.ts';
 import { requireScenario, resolveReferences } from '../workspace/select.ts';
 import { hashFiles, hashSources } from '../workspace/source-hashes.ts';
-import { ensureLabState, recordReport, updateState } from '../workspace/state.ts';
+import { updateState } from '../workspace/state.ts';
 import { displayPath, requireWorkFolder, workFolder } from '../workspace/workspace.ts';
 
 const SEEDS = { mode: 'test' } as const;
@@ -50,7 +46,7 @@ export async function testSubmission(
   const recordsFolder = displayPath(join(root, '.lab', 'servers'));
   const typeCheckController = new AbortController();
   const code = hashSources(lab, submissionOptions);
-  const finished: FinishedScenario[] = [];
+  const finished: ScenarioResult[] = [];
   try {
     const options = {
       lab: lab.slug,
@@ -59,7 +55,7 @@ export async function testSubmission(
       recordsDir: recordsFolder,
       signal,
       onProgress(progress: GradingProgress) {
-        if (progress.type === 'scenario') finished.push(progress);
+        if (progress.type === 'scenario') finished.push(progress.result);
         onProgress(progress);
       },
     };
@@ -67,6 +63,7 @@ export async function testSubmission(
     signal.throwIfAborted();
     const test = { code, isWhole: only === undefined, countsAsScore: true };
     updateState(root, (state) => recordReport(state, report, test));
+    finished.length = 0;
     updateSavedFailures(root, report, SEEDS);
     const [{ id: scenario = '', firstBad = undefined } = {}] = failuresIn(report);
     const text =
@@ -88,7 +85,7 @@ export async function testSubmission(
     typeCheckController.abort();
     if (signal.aborted && finished.length > 0)
       updateState(root, (state) =>
-        updateBestPoints(ensureLabState(state, lab.slug).best, scoreSoFar(finished)),
+        recordScenarios(ensureLabState(state, lab.slug), finished, code),
       );
   }
 }

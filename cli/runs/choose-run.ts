@@ -194,17 +194,17 @@ function submissionFolder(lab: SimulatedLab, path: string | undefined): string |
  * Resolves the arguments of `lab replay` or `lab view`. The lab defaults to the one that was worked
  * on last, and the scenario to the one that failed last. A file of a saved failure names both.
  */
-export function resolveLabAndScenario(
+export async function resolveLabAndScenario(
   firstArg?: string,
   secondArg?: string,
-): { slug: string; id: string; savedFailure?: SavedFailure } {
+): Promise<{ slug: string; id: string; savedFailure?: SavedFailure }> {
   if (firstArg !== undefined && /\.json$/i.test(firstArg)) {
     const savedFailure = readSavedFailure(firstArg);
     return { slug: savedFailure.lab, id: savedFailure.scenario, savedFailure };
   }
   const isScenario = secondArg === undefined && /^[a-z]\d+$/i.test(firstArg ?? '');
   const root = findWorkspace();
-  const { slug } = resolveLab(root, isScenario ? undefined : firstArg);
+  const { slug } = await resolveLab(root, isScenario ? undefined : firstArg);
   const id =
     (isScenario ? firstArg : secondArg) ?? readState(root).labs[slug]?.lastFailure?.scenario;
   if (id !== undefined) return { slug, id };

@@ -12,6 +12,7 @@ import type { Readable } from 'node:stream';
 import { setTimeout } from 'node:timers/promises';
 import type { LoadedBundle } from '../../grader/bundler/loaded-bundle.ts';
 import { writeAtomically } from '../../grader/os/files.ts';
+import { solutionFolder } from '../../grader/os/paths.ts';
 import { ROOT } from '../../grader/os/root.ts';
 import type {
   ClusterInfo,
@@ -33,6 +34,7 @@ import { newNamespaceForkOptions } from '../../grader/servers/network/namespaces
 import { DeadlineError, waitFor, withDeadline } from '../../grader/servers/wait.ts';
 import { closestMatches, UsageError } from '../terminal/errors.ts';
 import { INCIDENT } from '../workspace/incidents.ts';
+import { displayPath, workFolder } from '../workspace/workspace.ts';
 
 const DAEMON_FILE = join(ROOT, 'dist', 'grader', 'runners', 'servers', 'daemon.js');
 const EXIT_TIMEOUT_MS = 10_000;
@@ -51,6 +53,16 @@ const stateFile = (root: string, lab: string) => join(stateFolder(root), `${lab}
 
 export const clusterNameOf = (options: DaemonOptions): string =>
   'lab' in options ? options.lab : 'store' in options ? options.store : options.healthy;
+
+/** Says whose code a store runs. */
+export function describeSource(
+  root: string,
+  { store, source: { folder } }: Extract<DaemonOptions, { store: string }>,
+): string {
+  if (folder === workFolder(root, store)) return 'your store';
+  if (folder === solutionFolder(store)) return 'the reference solution';
+  return `the store in ${displayPath(folder)}`;
+}
 
 /**
  * Starts a daemon, and resolves once the cluster is up and any scenario has injected its faults.
@@ -89,7 +101,7 @@ export async function startDaemon(
   const { scenario, seed } =
     'lab' in options
       ? options
-      : { scenario: 'store' in options ? 'your store' : 'healthy', seed: 1 };
+      : { scenario: 'store' in options ? describeSource(root, options) : 'healthy', seed: 1 };
   const startedAt = startTimeOf(info.pid) ?? '';
   const names =
     'lab' in options && options.isIncident

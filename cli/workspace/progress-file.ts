@@ -2,16 +2,11 @@
 import { existsSync } from 'node:fs';
 import { readExactText, writeAtomically } from '../../grader/os/files.ts';
 import { EncodingError } from '../../grader/text/decode.ts';
+import { mergeProgress } from '../../grader/progress/state.ts';
 import { UsageError } from '../terminal/errors.ts';
 import type { Ui } from '../terminal/ui.ts';
 import { warnOfCorruption } from './file-warnings.ts';
-import {
-  type LabState,
-  readState,
-  readStateFile,
-  type State,
-  updateStateOrThrow,
-} from './state.ts';
+import { readState, readStateFile, updateStateOrThrow } from './state.ts';
 import { displayPath } from './workspace.ts';
 
 export function exportProgress(ui: Ui, root: string, file: string): number {
@@ -47,39 +42,4 @@ function readProgressFile(file: string, advice: string): ReturnType<typeof readS
     const problem = `${JSON.stringify(file)} cannot be read: ${(error as Error).message}`;
     throw new UsageError({ problem, advice });
   }
-}
-
-/** Merges `importedState` into `state`. No score ever decreases. */
-export function mergeProgress(state: State, importedState: State): void {
-  for (const [slug, theirs] of Object.entries(importedState.labs)) {
-    const ours = state.labs[slug];
-    state.labs[slug] = ours === undefined ? theirs : mergeLabState(ours, theirs);
-  }
-  if (state.last === undefined && importedState.last !== undefined) state.last = importedState.last;
-  if (state.track === undefined && importedState.track !== undefined)
-    state.track = importedState.track;
-}
-
-function mergeLabState(ours: LabState, theirs: LabState): LabState {
-  const startedAt = [ours.startedAt, theirs.startedAt]
-    .filter((time) => time !== undefined)
-    .sort()[0];
-  const bestQuizState = (theirs.explain?.right ?? 0) > (ours.explain?.right ?? 0) ? theirs : ours;
-  return {
-    ...(theirs.tested === undefined ? {} : { tested: theirs.tested }),
-    ...ours,
-    ...(startedAt === undefined ? {} : { startedAt }),
-    ...(bestQuizState.explain === undefined ? {} : { explain: bestQuizState.explain }),
-    best: {
-      lab: Math.max(ours.best.lab, theirs.best.lab),
-      parts: maxByKey(ours.best.parts, theirs.best.parts),
-      scenarios: maxByKey(ours.best.scenarios, theirs.best.scenarios),
-    },
-    hints: maxByKey(ours.hints, theirs.hints),
-  };
-}
-
-function maxByKey(a: Record<string, number>, b: Record<string, number>): Record<string, number> {
-  const names = [...new Set([...Object.keys(a), ...Object.keys(b)])];
-  return Object.fromEntries(names.map((name) => [name, Math.max(a[name] ?? 0, b[name] ?? 0)]));
 }

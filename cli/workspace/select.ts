@@ -19,9 +19,10 @@ import {
 import { type LoadedAssignment, loadLab } from '../../grader/lab/load.ts';
 import type { AnyScenario } from '../../grader/lab/scenario.ts';
 import { solutionFolder } from '../../grader/os/paths.ts';
+import { ensureLabState } from '../../grader/progress/state.ts';
 import { UsageError } from '../terminal/errors.ts';
 import { requireSolution } from './root.ts';
-import { ensureLabState, readState, updateState } from './state.ts';
+import { readState, updateState } from './state.ts';
 import { displayPath, findWorkspace, workFolder } from './workspace.ts';
 
 export function findLab(slug: string): CatalogEntry {
@@ -76,15 +77,18 @@ export async function findAssignment(name: string): Promise<LoadedAssignment> {
 export const startedLabs = (root: string): CatalogEntry[] =>
   course.filter(({ slug }) => existsSync(workFolder(root, slug)));
 
-/** The lab that was named, or else the one last worked on, or else the only one started. */
-export function resolveLab(root: string, slug: string | undefined): CatalogEntry {
-  if (slug !== undefined) return findLab(slug);
+/**
+ * The lab that was named, also by one of its assignments, or else the one last worked on, or else
+ * the only one started.
+ */
+export async function resolveLab(root: string, name: string | undefined): Promise<Lab> {
+  if (name !== undefined) return findLab((await assignmentNamed(name))?.lab.slug ?? name).load();
   const startedEntries = startedLabs(root);
   const { last: lastSlug } = readState(root);
   const entry =
     startedEntries.find((l) => l.slug === lastSlug) ??
     (startedEntries.length === 1 ? startedEntries[0] : undefined);
-  if (entry) return entry;
+  if (entry) return entry.load();
   throw new UsageError({
     problem:
       startedEntries.length === 0 ? 'no lab has been started' : 'several labs have been started',

@@ -4,8 +4,9 @@
 
 import type { Lab } from '../../grader/lab/lab.ts';
 import type { Language } from '../../grader/languages/language.ts';
+import { ensureLabState } from '../../grader/progress/state.ts';
 import { writeLaunchFile, writeTsconfigs } from './editor.ts';
-import { ensureLabState, updateState } from './state.ts';
+import { updateState } from './state.ts';
 import { copySkeleton } from './workspace.ts';
 
 export function setUpLab(

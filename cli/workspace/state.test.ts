@@ -5,18 +5,9 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 import { stateFile } from '../../grader/os/workspace.ts';
-import type { Report, ScenarioResult, Verdict } from '../../grader/results/report.ts';
+import { ensureLabState, type State } from '../../grader/progress/state.ts';
 import { bundleProgram } from '../../grader/testing/program.ts';
-import {
-  ensureLabState,
-  pointsEarned,
-  readState,
-  recordReport,
-  type State,
-  updateState,
-} from './state.ts';
-
-const TEST = { code: 'c0de', countsAsScore: true, isWhole: false };
+import { readState, updateState } from './state.ts';
 
 let root: string;
 let stderr = '';
@@ -41,75 +32,6 @@ const markHintRead = (state: State) => {
   ensureLabState(state, 'toy').hints.A1 = 2;
 };
 const storedFiles = () => readdirSync(join(root, '.lab')).sort();
-
-function reportOf(id: string, verdict: Verdict, earned: number): Report {
-  const seed = { seed: 7, verdict, traceHash: '', virtualMs: 0, events: 0 };
-  const scenario: ScenarioResult = {
-    id,
-    title: id,
-    points: 5,
-    earned,
-    verdict,
-    seedsRun: 1,
-    seedsPassed: 0,
-    ...(verdict === 'passed' ? {} : { firstBad: seed }),
-    virtualMs: 0,
-    events: 0,
-  };
-  const part = { id: 'A', title: 'A', verdict, points: 5, earned, scenarios: [scenario] };
-  return {
-    version: 1,
-    lab: 'toy',
-    labTitle: 'Toy',
-    submission: '',
-    problems: [],
-    parts: [part],
-    points: 5,
-    earned,
-    verdict,
-  };
-}
-
-it('keeps the best score and the last failure', () => {
-  const state: State = { version: 1, labs: {} };
-  recordReport(state, reportOf('A1', 'passed', 5), TEST);
-  recordReport(state, reportOf('A1', 'failed', 0), TEST);
-  expect(state.labs.toy?.best).toEqual({ lab: 5, parts: { A: 5 }, scenarios: { A1: 5 } });
-  expect(state.labs.toy?.lastFailure).toEqual({ scenario: 'A1', seed: 7 });
-  expect(state.last).toBe('toy');
-});
-
-it('a failure is forgotten when its scenario passes, not when another one does', () => {
-  const state: State = { version: 1, labs: {} };
-  recordReport(state, reportOf('A1', 'failed', 0), TEST);
-  recordReport(state, reportOf('A2', 'passed', 5), TEST);
-  expect(state.labs.toy?.lastFailure).toEqual({ scenario: 'A1', seed: 7 });
-  recordReport(state, reportOf('A1', 'passed', 5), TEST);
-  expect(state.labs.toy?.lastFailure).toBeUndefined();
-});
-
-it('each failing scenario keeps its seed, for a replay, until it passes', () => {
-  const state: State = { version: 1, labs: {} };
-  recordReport(state, reportOf('A1', 'failed', 0), TEST);
-  recordReport(state, reportOf('A2', 'failed', 0), TEST);
-  expect(state.labs.toy?.failing).toEqual({ A1: { seed: 7 }, A2: { seed: 7 } });
-  recordReport(state, reportOf('A1', 'passed', 5), TEST);
-  expect(state.labs.toy?.failing).toEqual({ A2: { seed: 7 } });
-});
-
-it('parts that were tested one after the other add up', () => {
-  const state = readState(root);
-  const report = reportOf('A1', 'passed', 5);
-  recordReport(state, report, TEST);
-  recordReport(state, { ...report, parts: [{ ...report.parts[0]!, id: 'B' }] }, TEST);
-  expect(pointsEarned(state.labs.toy)).toBe(10);
-});
-
-it('a run with chosen seeds is no score', () => {
-  const state: State = { version: 1, labs: {} };
-  recordReport(state, reportOf('A1', 'passed', 5), { ...TEST, countsAsScore: false });
-  expect(state.labs.toy?.best.lab).toBe(0);
-});
 
 it('a change is kept, and nothing else is left behind', () => {
   updateState(root, markHintRead);
@@ -169,7 +91,8 @@ it('an unreadable state is an error, not an empty state', () => {
 it('concurrent commands lose no updates', async () => {
   const program = bundleProgram(
     'changes-state',
-    `import { ensureLabState, updateState } from './cli/workspace/state.ts';
+    `import { updateState } from './cli/workspace/state.ts';
+    import { ensureLabState } from './grader/progress/state.ts';
     const [root, name] = process.argv.slice(2);
     for (let i = 1; i <= 5; i++) updateState(root, (state) => {
       const { hints } = ensureLabState(state, 'toy');

@@ -1,59 +1,21 @@
-/**
- * Progress in `.lab/state.json`: readable, versioned, safe to copy to another machine. Scores are
- * reached with the default seeds; a lucky run of fewer seeds does not count. Results may be about
- * earlier code: `standing.ts` says which still hold.
- */
+/** Reads and writes `.lab/state.json`, which is versioned, and safe to copy to another machine. */
 
 import * as z from 'zod';
 import { readText, writeAtomically } from '../../grader/os/files.ts';
 import { stateFile } from '../../grader/os/workspace.ts';
-import { type BestPoints, updateBestPoints } from '../../grader/results/best-points.ts';
-import { roundPoints } from '../../grader/results/points.ts';
-import { type Report, type ScenarioResult, scenariosIn } from '../../grader/results/report.ts';
-import { failuresIn } from '../../grader/results/steps.ts';
+import type { State } from '../../grader/progress/state.ts';
 import { UsageError } from '../terminal/errors.ts';
 import { backUpCorruptFile, trySave, warnOfCorruption } from './file-warnings.ts';
 import { withFileLock } from './lock.ts';
 import { parseStoredJson, type StoredFormat } from './stored-json.ts';
 import { displayPath } from './workspace.ts';
 
-export interface LabState {
-  startedAt?: string;
-  best: BestPoints;
-  /** The results of the code that was tested last. */
-  tested?: {
-    /** The hash of its sources. */
-    code: string;
-    /** By scenario. */
-    passed: Record<string, boolean>;
-    /** By part. It is set by a test of the whole lab, after which all that is missing is blocked. */
-    pointsForAnswers?: Record<string, number>;
-  };
-  /** The last value of `--with-reference`. */
-  reference?: string;
-  lastFailure?: { scenario: string; seed: number };
-  /** `lab explain`: questions asked, answered correctly, and correctly at the first try. */
-  explain?: { asked: number; right: number; first: number; code?: string };
-  /** The last failing seed and its broken rule, by scenario. */
-  failing?: Record<string, { seed: number; ruleId?: string }>;
-  /** The number of hints read, keyed by scenario or by `rule <id>`. */
-  hints: Record<string, number>;
-}
-
-export interface State {
-  version: 1;
-  /** The lab that was started or tested last. */
-  last?: string;
-  /** The name of the track that the student follows. */
-  track?: string;
-  labs: Record<string, LabState>;
-}
-
 const countSchema = z.int('a whole number from 0 on').nonnegative('a whole number from 0 on');
 const textSchema = z.string('text');
 const pointsSchema = z.number('a number from 0 on').nonnegative('a number from 0 on');
 const recordSchema = (schema: z.ZodNumber) =>
   z.record(textSchema, schema, 'points by name, such as { "A1": 5 }').default(() => ({}));
+const pointsByPartSchema = z.record(textSchema, pointsSchema, 'points by part').optional();
 const seedSchema = countSchema;
 
 /** The objects are loose, so that fields from later versions are preserved. */
@@ -79,7 +41,7 @@ const labSchema = z.looseObject(
             z.boolean('true or false'),
             'verdicts, such as { "A1": true }',
           ),
-          pointsForAnswers: z.record(textSchema, pointsSchema, 'points by part').optional(),
+          pointsForAnswers: pointsByPartSchema,
         },
         '{ "code": "…", "passed": { … } }',
       )
@@ -90,7 +52,13 @@ const labSchema = z.looseObject(
       .optional(),
     explain: z
       .looseObject(
-        { asked: countSchema, right: countSchema, first: countSchema, code: textSchema.optional() },
+        {
+          asked: countSchema,
+          right: countSchema,
+          first: countSchema,
+          code: textSchema.optional(),
+          points: pointsByPartSchema,
+        },
         '{ "asked": 7, "right": 5, "first": 3 }',
       )
       .optional(),
@@ -155,11 +123,6 @@ function loadStateOrEmpty(root: string): ReturnType<typeof readStateFile> {
   }
 }
 
-export function ensureLabState(state: State, slug: string): LabState {
-  state.labs[slug] ??= { best: { lab: 0, parts: {}, scenarios: {} }, hints: {} };
-  return state.labs[slug];
-}
-
 /**
  * Updates the state under a file lock. If it cannot be written, this warns and returns the changed
  * state anyway.
@@ -182,68 +145,4 @@ export function updateStateOrThrow(root: string, change: (state: State) => void)
     writeAtomically(file, `${JSON.stringify(state, null, 2)}\n`);
     return state;
   });
-}
-
-/**
- * The points of a lab. The best result of each part counts, as students test one part at a time.
- */
-export function pointsEarned(lab: LabState | undefined): number {
-  if (lab === undefined) return 0;
-  const { best } = lab;
-  const partsTotal = roundPoints(Object.values(best.parts).reduce((a, b) => a + b, 0));
-  return Math.max(best.lab, partsTotal);
-}
-
-/** The results of the code with this hash. Those of other code are dropped. */
-function resultsOf(lab: LabState, code: string): NonNullable<LabState['tested']> {
-  if (lab.tested?.code !== code) lab.tested = { code, passed: {} };
-  return lab.tested;
-}
-
-/** Records the failing scenarios with their seeds. The first one becomes `lastFailure`. */
-export function recordFailures(
-  lab: LabState,
-  scenarios: readonly Pick<ScenarioResult, 'id' | 'verdict' | 'firstBad' | 'shrunk'>[],
-  code: string,
-): void {
-  const { passed } = resultsOf(lab, code);
-  const firstFailure = scenarios.find((s) => s.verdict === 'failed' && s.firstBad);
-  if (firstFailure?.firstBad)
-    lab.lastFailure = { scenario: firstFailure.id, seed: firstFailure.firstBad.seed };
-  else if (scenarios.some((s) => s.id === lab.lastFailure?.scenario)) delete lab.lastFailure;
-  lab.failing ??= {};
-  for (const { id, verdict, firstBad, shrunk } of scenarios) {
-    delete lab.failing[id];
-    if (verdict !== 'failed' || firstBad === undefined) continue;
-    passed[id] = false;
-    const ruleId = (shrunk?.finding ?? firstBad.finding)?.ruleId;
-    lab.failing[id] = { seed: firstBad.seed, ...(ruleId === undefined ? {} : { ruleId }) };
-  }
-}
-
-interface TestConditions {
-  /** The hash of the sources, from before the test began. */
-  readonly code: string;
-  readonly countsAsScore: boolean;
-  /** All scenarios were asked for. */
-  readonly isWhole: boolean;
-}
-
-/** Records the verdicts of a report, and raises the best scores. */
-export function recordReport(state: State, report: Report, test: TestConditions): void {
-  const lab = ensureLabState(state, report.lab);
-  state.last = report.lab;
-  const passed = scenariosIn(report).filter(({ verdict }) => verdict === 'passed');
-  recordFailures(lab, [...failuresIn(report), ...passed], test.code);
-  if (!test.countsAsScore) return;
-  updateBestPoints(lab.best, report);
-  const results = resultsOf(lab, test.code);
-  for (const { id } of passed) results.passed[id] = true;
-  if (!test.isWhole || scenariosIn(report).some(({ verdict }) => verdict === 'undecided')) return;
-  // A blocked part earns nothing, even if its scenarios have passed when they were run alone.
-  for (const id of Object.keys(results.passed))
-    results.passed[id] &&= passed.some((scenario) => scenario.id === id);
-  results.pointsForAnswers = Object.fromEntries(
-    report.parts.flatMap(({ id, explain }) => (explain ? [[id, explain.earned]] : [])),
-  );
 }

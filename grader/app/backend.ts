@@ -3,7 +3,9 @@
  * implements this with a local server, and the static site with a Web Worker and the browser's
  * storage. Everything that does not depend on the student is content: see `course.ts`.
  */
+
 import type { GradingProgress } from '../grading/options.ts';
+import type { StudentWork } from '../progress/progress.ts';
 import type { Question } from '../questions/question.ts';
 import type { ExplainedRun } from '../questions/sheet.ts';
 import type { AnsweredQuestion, BuildProblem, Report } from '../results/report.ts';
@@ -13,7 +15,8 @@ import type { RunPageData } from '../viewer/run/data.ts';
 export interface AppBackend {
   /** How the command is called: `lab` or `npx lab`. Undefined where there is no terminal. */
   readonly command: string | undefined;
-  progress(): Promise<StudentProgress>;
+  /** What `progressOf` needs, as it is now. */
+  work(): Promise<StudentWork>;
   /** Without a name, the student follows the whole syllabus. */
   followTrack(name: string | undefined): Promise<void>;
   /** Copies the skeleton of a lab. It never overwrites. */
@@ -36,27 +39,6 @@ export interface AppBackend {
   };
   /** The clusters that `lab up` has started. */
   clusters?(): Promise<readonly LiveCluster[]>;
-}
-
-export interface StudentProgress {
-  readonly track?: string | undefined;
-  /** The lab that was started or tested last. */
-  readonly last?: string | undefined;
-  /** The labs whose files the student has. */
-  readonly started: readonly string[];
-  readonly labs: Readonly<Record<string, LabProgress>>;
-}
-
-/** The same fields as in `.lab/state.json`. */
-export interface LabProgress {
-  /** The best points so far: for the whole lab in one grading, by part, and by scenario. */
-  readonly best: {
-    readonly lab: number;
-    readonly parts: Readonly<Record<string, number>>;
-    readonly scenarios: Readonly<Record<string, number>>;
-  };
-  /** The number of hints read, keyed by scenario or by `rule <id>`. */
-  readonly hints: Readonly<Record<string, number>>;
 }
 
 /** Each is equal to an earlier one only if the files are. */
@@ -105,6 +87,8 @@ export interface Quiz {
 export interface QuizQuestion
   extends AnsweredQuestion,
     Pick<Question, 'scenario' | 'seed' | 'options' | 'answerFormat' | 'fingerprint'> {
+  /** What `lab explain --answer` calls it. */
+  readonly label: string;
   /** The virtual time at which the relevant events start. */
   readonly fromMs: number;
   /** The explanation. It reveals the answer, so it is only set after a correct one. */
@@ -160,11 +144,12 @@ export interface UploadedFile {
 
 export interface LoadedWork {
   readonly labs: readonly string[];
-  /** The files with the student's own edits that would be replaced, as `lab/name`. */
-  readonly replaces: readonly string[];
+  /** The files that the student has also edited here, as `lab/name`. */
+  readonly conflicts: readonly string[];
   /** What is left out, each with its reason. */
   readonly skipped: readonly string[];
-  apply(): void;
+  /** Of the conflicts, only the files that are named are replaced. */
+  apply(replaced: readonly string[]): void;
 }
 
 export interface WorkFile {

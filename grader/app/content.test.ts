@@ -96,8 +96,4 @@ describe('content', async () => {
       A1: ['<p>first</p>\n', '<p><em>second</em></p>\n'],
     });
   });
-
-  test('a track whose labs are missing is left out', () => {
-    expect(read('course').tracks).toEqual([]);
-  });
 });

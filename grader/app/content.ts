@@ -1,12 +1,10 @@
 /** Makes the content files that `course.ts` describes, from labs and the Markdown of a course. */
 import { posix } from 'node:path';
-import { isHiddenPart } from '../lab/hidden.ts';
 import { clauseHintsOf, type Hints, parseHints, withMistakes } from '../lab/hints.ts';
-import { isServerLab, isSimulated, type Lab, pointsOfPart } from '../lab/lab.ts';
+import { isServerLab, isSimulated, type Lab } from '../lab/lab.ts';
 import { legendOf } from '../lab/load.ts';
-import { estimateHours, loadStep, prerequisitesOf, tracks } from '../lab/tracks.ts';
+import { prerequisitesOf } from '../lab/tracks.ts';
 import { decodeText } from '../os/files.ts';
-import { hasQuestions } from '../questions/sheet.ts';
 import { setupsOf } from '../steering/setups.ts';
 import { isFromRun, parseFigurePath, playbackPathOf } from '../viewer/figure/files.ts';
 import {
@@ -16,7 +14,6 @@ import {
   type LabSummary,
   type Page,
   type SearchEntry,
-  type TrackSummary,
 } from './course.ts';
 import { type RenderedMarkdown, renderMarkdown, renderSource } from './markdown.ts';
 import { hrefOf, type Route } from './routes.ts';
@@ -42,7 +39,6 @@ export async function buildContentFiles(source: CourseSource): Promise<Map<strin
   const slugs = source.labs.map(({ slug }) => slug);
   const course: Course = {
     labs: source.labs.map((lab) => summaryOf(lab, slugs, content.folderOf(lab))),
-    tracks: await summarizeAvailableTracks(slugs),
     manual: pages.map((path) => ({ path, title: content.addManualPage(path).title })),
   };
   content.addJson(CONTENT_PATHS.course, course);
@@ -51,37 +47,17 @@ export async function buildContentFiles(source: CourseSource): Promise<Map<strin
 }
 
 function summaryOf(lab: Lab, slugs: readonly string[], folder: string): LabSummary {
-  const { slug, title, summary, hours, entry } = lab;
+  const { slug, title, entry } = lab;
   return {
     slug,
     title,
-    summary,
-    hours,
     entry,
     kind: isSimulated(lab) ? 'simulation' : isServerLab(lab) ? 'servers' : 'specification',
     isLive: isSimulated(lab) && lab.live !== undefined,
     isOutage: folder.startsWith('outages/'),
     isSteerable: isSimulated(lab) && setupsOf(lab).length > 0,
     buildsOn: prerequisitesOf(lab).filter((other) => slugs.includes(other)),
-    hasQuestions: hasQuestions(lab),
-    parts: lab.parts.map((part) => ({ id: part.id, points: pointsOfPart(part) })),
   };
-}
-
-function summarizeAvailableTracks(slugs: readonly string[]): Promise<TrackSummary[]> {
-  const availableTracks = tracks.filter(({ steps }) =>
-    steps.every(({ lab }) => slugs.includes(lab)),
-  );
-  return Promise.all(
-    availableTracks.map(async ({ name, summary, steps }) => {
-      const loadedSteps = await Promise.all(steps.map(loadStep));
-      const outline = loadedSteps.map(({ lab, parts }) => ({
-        lab: lab.slug,
-        parts: parts.filter((part) => !isHiddenPart(part)).map(({ id }) => id),
-      }));
-      return { name, summary, hours: estimateHours(loadedSteps), steps: outline };
-    }),
-  );
 }
 
 /** Renders pages, and collects them with all that they link to. */
@@ -133,13 +109,6 @@ class ContentBuilder {
     this.addJson(CONTENT_PATHS.lab(lab.slug), {
       handout: { title: lab.title, html: handout.html },
       debriefingHref: this.#hrefTo(`${folder}/debriefing.md`, undefined),
-      parts: lab.parts.map((part) => ({
-        id: part.id,
-        title: part.title,
-        points: pointsOfPart(part),
-        scenarios: part.scenarios.map(({ id, title, points }) => ({ id, title, points })),
-        steps: part.steps,
-      })),
       hints: Object.fromEntries(hints),
       legend: legend.map(({ pattern: { source, flags }, text }) => ({ source, flags, text })),
     });

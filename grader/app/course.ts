@@ -3,7 +3,6 @@
  * paths, so the local server and a static site deliver the same files. `content.ts` makes them.
  */
 import type { LegendEntry } from '../results/legend.ts';
-import type { PartStep } from '../results/report.ts';
 
 export const CONTENT_PATHS = {
   course: 'content/course.json',
@@ -22,15 +21,12 @@ export type Html = string & { readonly isHtml: true };
 export interface Course {
   /** In the order of the syllabus. */
   readonly labs: readonly LabSummary[];
-  readonly tracks: readonly TrackSummary[];
   readonly manual: readonly { readonly path: string; readonly title: string }[];
 }
 
 export interface LabSummary {
   readonly slug: string;
   readonly title: string;
-  readonly summary: string;
-  readonly hours: string;
   readonly kind: 'simulation' | 'specification' | 'servers';
   /** Whether `lab up` can run a submission of this simulated lab. */
   readonly isLive?: boolean;
@@ -40,22 +36,12 @@ export interface LabSummary {
   readonly entry: string;
   /** The slugs of the labs to do first. */
   readonly buildsOn: readonly string[];
-  readonly hasQuestions: boolean;
-  readonly parts: readonly { readonly id: string; readonly points: number }[];
-}
-
-export interface TrackSummary {
-  readonly name: string;
-  readonly summary: string;
-  readonly hours: string;
-  readonly steps: readonly { readonly lab: string; readonly parts: readonly string[] }[];
 }
 
 export interface LabContent {
   readonly handout: Page;
   /** The page to read once the lab is passed. */
   readonly debriefingHref?: string | undefined;
-  readonly parts: readonly PartOutline[];
   /** The stages of each hint, keyed by scenario (`A1`) or by rule (`rule election-safety`). */
   readonly hints: Readonly<Record<string, readonly Html[]>>;
   readonly legend: readonly SerializedLegendEntry[];
@@ -65,20 +51,6 @@ export interface LabContent {
 export interface SerializedLegendEntry extends Omit<LegendEntry, 'pattern'> {
   readonly source: string;
   readonly flags: string;
-}
-
-export interface PartOutline {
-  readonly id: string;
-  readonly title: string;
-  readonly points: number;
-  readonly scenarios: readonly ScenarioOutline[];
-  readonly steps?: readonly PartStep[] | undefined;
-}
-
-export interface ScenarioOutline {
-  readonly id: string;
-  readonly title: string;
-  readonly points: number;
 }
 
 export interface Page {

@@ -1,5 +1,7 @@
 /** Converts a question sheet to the student's view, without the correct answers. Pure. */
-import { type AnswersFile, gradeAnswers } from '../questions/answers.ts';
+
+import { type AnswersFile, gradeAnswers, questionLabel } from '../questions/answers.ts';
+import { normalizeAnswer } from '../questions/question.ts';
 import type { QuestionSheet } from '../questions/sheet.ts';
 import type { Quiz } from './backend.ts';
 
@@ -13,6 +15,11 @@ export function quizOf(sheet: QuestionSheet, answers: AnswersFile | undefined): 
     const explanation = result.verdict === 'right' ? { fact } : {};
     return {
       ...result,
+      label: questionLabel(i),
+      // A terminal also takes `B` for the option `b`.
+      answer:
+        options.find(({ key }) => key === normalizeAnswer(result.answer ?? ''))?.key ??
+        result.answer,
       scenario,
       seed,
       options,

@@ -10,6 +10,8 @@ export type Route =
   | {
       readonly page: 'lab';
       readonly lab: string;
+      /** Narrows the page to one assignment. The slug of the lab stands for all of them. */
+      readonly assignment?: string | undefined;
       readonly section?: string | undefined;
       /** The line to show in the editor, such as `raft.ts:12`. */
       readonly source?: string | undefined;
@@ -52,8 +54,10 @@ export function hrefOf(route: Route): string {
       return '#/course';
     case 'document':
       return withQuery(`#/read/${route.path}`, { section: route.section });
-    case 'lab':
-      return withQuery(`#/labs/${route.lab}`, { section: route.section, source: route.source });
+    case 'lab': {
+      const { lab, assignment, section, source } = route;
+      return withQuery(`#/labs/${lab}`, { assignment, section, source });
+    }
     case 'figure':
       return withQuery(`#/labs/${route.lab}/figure`, { name: route.name });
     case 'run':
@@ -75,14 +79,15 @@ export function hrefOf(route: Route): string {
 export function parseRoute(fragment: string): Route | undefined {
   const [path = '', search] = fragment.replace(/^#\/?/, '').split('?');
   const query = new URLSearchParams(search);
-  const section = query.get('section') ?? undefined;
+  const [assignment, section, source] = ['assignment', 'section', 'source'].map(
+    (name) => query.get(name) ?? undefined,
+  );
   if (path === 'course') return { page: 'course' };
   const [, file] = /^read\/((?:[\w-]+\/)*\w[\w.-]*)$/.exec(path) ?? [];
   if (file !== undefined) return { page: 'document', path: file, section };
   const [, lab, page] = /^labs\/([\w-]+)(?:\/(run|steer|figure))?$/.exec(path) ?? [];
   if (lab === undefined) return undefined;
-  if (page === undefined)
-    return { page: 'lab', lab, section, source: query.get('source') ?? undefined };
+  if (page === undefined) return { page: 'lab', lab, assignment, section, source };
   const name = query.get('name') ?? '';
   if (page === 'figure') return /^[\w-]+$/.test(name) ? { page, lab, name } : undefined;
   const scenario = query.get('scenario');

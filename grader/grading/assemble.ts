@@ -2,7 +2,7 @@
 
 import { type Lab, type Part, pointsOfPart } from '../lab/lab.ts';
 import type { AnyScenario } from '../lab/scenario.ts';
-import { scoreAnswers } from '../questions/answers.ts';
+import { pointsForAnswers, questionsOfPart } from '../questions/answers.ts';
 import { roundPoints } from '../results/points.ts';
 import {
   type BuildProblem,
@@ -91,12 +91,7 @@ export function addQuestionPoints(
   explanation: Explanation | undefined,
 ): PartResult {
   const points = explain?.points ?? 0;
-  const runs = explanation?.runs.filter(({ part }) => part === id) ?? [];
-  const wereQuestionsAsked = runs.length > 0 && runs.every(({ verdict }) => verdict === 'passed');
-  const questions = (explanation?.questions ?? []).filter((question) =>
-    runs.some(({ scenario }) => question.id.startsWith(`${scenario}.`)),
-  );
-  const earned = wereQuestionsAsked ? scoreAnswers(questions, points) : 0;
+  const earned = pointsForAnswers({ id, explain }, explanation);
   const verdict = questionsVerdict(id, { points, earned }, explanation);
   return {
     ...result,
@@ -107,13 +102,18 @@ export function addQuestionPoints(
   };
 }
 
-/** A part's questions are undecided if undecided runs are the only reason they were not asked. */
+/**
+ * A part's questions pass once all have their right answers, even if further tries have cost points.
+ * They are undecided if undecided runs are the only reason they were not asked.
+ */
 export function questionsVerdict(
   partId: string,
   { points, earned }: NonNullable<PartResult['explain']>,
   explanation: Explanation | undefined,
 ): Verdict {
-  if (earned === points) return 'passed';
+  const questions = questionsOfPart(partId, explanation);
+  const areAllRight = questions.length > 0 && questions.every(({ verdict }) => verdict === 'right');
+  if (earned === points || areAllRight) return 'passed';
   const runs = explanation?.runs.filter(({ part }) => part === partId) ?? [];
   return worstVerdict(runs.map(({ verdict }) => verdict)) === 'undecided' ? 'undecided' : 'failed';
 }

@@ -15,18 +15,16 @@ import {
   LAB_PARENT_FOLDERS,
   labsIn,
 } from '../os/workspace.ts';
-import type { Lab, LabOverview } from './lab.ts';
+import type { Lab } from './lab.ts';
 import { loadLab, loadSolutionList } from './load.ts';
 import { LabLoadError } from './load-error.ts';
 import type { Mutant, Variant } from './mutant.ts';
-import { loadOverview } from './overview.ts';
 import { SYLLABUS } from './syllabus.ts';
 
 /** A lab by name. Its modules are loaded on demand. */
 export interface CatalogEntry {
   readonly slug: string;
   readonly load: () => Promise<Lab>;
-  readonly overview: () => Promise<LabOverview>;
   /** Resolves to an empty list if the solutions are not installed. */
   readonly mutants: () => Promise<readonly Mutant[]>;
   readonly variants: () => Promise<readonly Variant[]>;
@@ -35,7 +33,7 @@ export interface CatalogEntry {
 const workspace = findWorkspace();
 
 /** @throws {LabLoadError} if the workspace has a folder for a lab of the course: nothing reads it */
-function refuseNamesake(slug: string): void {
+export function refuseNamesake(slug: string): void {
   if (isCopyOfCourse(workspace) || !isBuiltInLab(slug)) return;
   const folder = LAB_PARENT_FOLDERS.find((name) => existsSync(join(workspace, name, slug)));
   if (folder === undefined) return;
@@ -53,10 +51,6 @@ const entryOf = (slug: string): CatalogEntry => ({
   load: async () => {
     refuseNamesake(slug);
     return loadLab(slug);
-  },
-  overview: async () => {
-    refuseNamesake(slug);
-    return loadOverview(slug);
   },
   mutants: () => loadSolutionList<Mutant>(slug, 'mutants'),
   variants: () => loadSolutionList<Variant>(slug, 'variants'),

@@ -32,6 +32,18 @@ export function formatTime(time: string | number, timeZone = 'UTC'): string {
   return `${at.weekday} ${at.day} ${at.month} ${at.year}, ${at.hour}:${at.minute} ${at.timeZoneName}`;
 }
 
+/** What late work costs in a course, in sentences. */
+export function describeLatePolicy(course: CourseFile): string {
+  const { percentPerDay, percentMax, graceHours, days } = course.late;
+  const sentences = [
+    percentPerDay > 0 && `Late work loses ${percentPerDay}% a day, at most ${percentMax}%.`,
+    graceHours > 0 && `Up to ${graceHours} h late cost nothing.`,
+    days > 0 && `Free late days for the term: ${days}. They go where they save the most points.`,
+    ...course.assignments.map((assignment) => describeOwnPolicy(course, assignment)),
+  ];
+  return sentences.filter(Boolean).join(' ');
+}
+
 /** How an assignment treats late work differently from the rest of its course; '' if it does not. */
 export function describeOwnPolicy(
   course: CourseFile,

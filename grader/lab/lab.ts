@@ -306,19 +306,13 @@ export function withoutQuestionPoints(lab: Lab): Lab {
   return labForMarks;
 }
 
-export const pointsOf = (lab: Pick<LabOverview, 'parts'>): number =>
+export const pointsOf = (lab: { readonly parts: readonly PartOverview[] }): number =>
   sumPoints(lab.parts.map((part) => ({ points: pointsOfPart(part) })));
 
-interface PartOverview {
+export interface PartOverview {
   readonly id: string;
   readonly scenarios: readonly { readonly id: string; readonly points: number }[];
   readonly explain?: { readonly points: number } | undefined;
-}
-
-/** What a list of labs needs of each; see `overview.ts`. */
-export interface LabOverview
-  extends Pick<Lab, 'slug' | 'title' | 'summary' | 'hours' | 'on' | 'uses' | 'allParts'> {
-  readonly parts: readonly PartOverview[];
 }
 
 /** What a simulated lab may leave out. */

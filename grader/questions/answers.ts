@@ -2,7 +2,7 @@
  * Reads and scores the answers in a submission's `explain.json`. The file is untrusted input, so
  * its shape is validated.
  */
-import type { Lab } from '../lab/lab.ts';
+import type { Lab, PartOverview } from '../lab/lab.ts';
 import type { AnsweredQuestion, Explanation } from '../results/report.ts';
 import { isCorrect, normalizeAnswer, type Question } from './question.ts';
 import type { QuestionSheet } from './sheet.ts';
@@ -116,6 +116,32 @@ export function scoreAnswers(questions: Explanation['questions'], points: number
     (points * credits.reduce<number>((a, b) => a + b, 0)) / questions.length + 1e-9,
   );
 }
+
+/** The questions that earn the points of a part. There are none until all its runs pass. */
+export function questionsOfPart(part: string, explanation?: Explanation): AnsweredQuestion[] {
+  const runs = explanation?.runs.filter((run) => run.part === part) ?? [];
+  if (runs.some(({ verdict }) => verdict !== 'passed')) return [];
+  return (explanation?.questions ?? []).filter(({ id }) =>
+    runs.some(({ scenario }) => id.startsWith(`${scenario}.`)),
+  );
+}
+
+export const pointsForAnswers = (
+  { id, explain }: Pick<PartOverview, 'id' | 'explain'>,
+  explanation: Explanation | undefined,
+): number => scoreAnswers(questionsOfPart(id, explanation), explain?.points ?? 0);
+
+/** How many questions were asked, answered correctly, and answered correctly at the first try. */
+export type AnswerTally = Record<'asked' | 'right' | 'first', number>;
+
+export function tallyAnswers(questions: Explanation['questions']): AnswerTally {
+  const right = questions.filter(({ verdict }) => verdict === 'right');
+  const first = right.filter(({ tries }) => tries === 1);
+  return { asked: questions.length, right: right.length, first: first.length };
+}
+
+/** The label of a question, such as `q3`. Unlike its id, it may change when the code is edited. */
+export const questionLabel = (index: number) => `q${index + 1}`;
 
 /** Builds the `explain` section of a report. `text` is the content of the file, if it exists. */
 export function explanationOf(

@@ -1,5 +1,6 @@
 /** Formats the section of a report about `lab explain`. */
 
+import { questionLabel, tallyAnswers } from '../questions/answers.ts';
 import type { AnsweredQuestion, Explanation, WriteUp } from '../results/report.ts';
 import { plural } from '../results/text.ts';
 import type { Style } from './terminal.ts';
@@ -12,13 +13,11 @@ export function explanationLines(
   { questions, runs, problem, writeUp, isQuiz }: Explanation,
   { colours, command }: Style,
 ): string[] {
-  const correctAnswers = questions.filter(({ verdict }) => verdict === 'right');
-  const firstTryCount = correctAnswers.filter(({ tries }) => tries === 1).length;
-  const countText = `${correctAnswers.length} of ${plural(questions.length, 'question')} right`;
-  const summary = isQuiz ? countText : `${countText}, ${firstTryCount} at the first try`;
+  const { right, first } = tallyAnswers(questions);
+  const countText = `${right} of ${plural(questions.length, 'question')} right`;
+  const summary = isQuiz ? countText : `${countText}, ${first} at the first try`;
   const hasQuestions = questions.length > 0;
-  const isDone =
-    hasQuestions && problem === undefined && correctAnswers.length === questions.length;
+  const isDone = hasQuestions && problem === undefined && right === questions.length;
   const symbol = isDone ? colours.green('✓') : ' ';
   const lines = [
     `${symbol} ${'Explained'.padEnd(33)}${hasQuestions ? summary : 'no questions yet'}`,
@@ -35,7 +34,9 @@ export function explanationLines(
 }
 
 const missedLine = ({ verdict, answer }: AnsweredQuestion, i: number) =>
-  verdict === 'right' ? [] : `  q${i + 1}: ${verdict === 'wrong' ? `not ${answer}` : 'no answer'}`;
+  verdict === 'right'
+    ? []
+    : `  ${questionLabel(i)}: ${verdict === 'wrong' ? `not ${answer}` : 'no answer'}`;
 
 function writeUpLines(
   { run, claims, open: unfilledLines, missing: missingClaims }: WriteUp,

@@ -2,6 +2,7 @@
  * The steps of a lab as a path: which step a learner is at, and which failure comes first. The
  * terminal, watch mode, the browser and `lab` all ask here, so they agree.
  */
+import { addAnchor } from '../text/anchor.ts';
 import { type PartStep, type Report, type ScenarioResult, scenariosIn } from './report.ts';
 
 /** What the definition, the outline and the result of a part have in common. */
@@ -13,6 +14,9 @@ interface SteppedPart {
 /** The text of a step's heading in the handout, and of its line in a report. */
 export const headingOf = ({ title, kind }: PartStep): string =>
   kind === 'hardening' ? `${title} (hardening)` : title;
+
+/** The anchor of a step's section in the handout. */
+export const anchorOf = (step: PartStep): string => addAnchor(new Set(), headingOf(step));
 
 /**
  * The steps of a part, with only the scenarios that it has; none if it declares none. Scenarios

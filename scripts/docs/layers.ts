@@ -21,6 +21,7 @@ export const GRADER_LAYERS = {
   steering: 'runs in which a person chooses each step; pure',
   submission: 'finds, copies and loads what a student handed in',
   questions: 'what `lab explain` asks',
+  progress: 'a student’s points, what is done and what comes next',
   runners: 'runs the seeds of a scenario',
   grading: 'turns many runs into a report',
   report: 'the formats of a report',

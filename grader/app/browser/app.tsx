@@ -1,16 +1,26 @@
 /** The shell of the application: the top bar, and the page for the current route. */
 import './app.css';
-import { signal } from '@preact/signals';
+import { computed, signal } from '@preact/signals';
 import { render } from 'preact';
-import { useEffect, useState } from 'preact/hooks';
-import { CONTENT_PATHS, type Course } from '../course.ts';
+import { useEffect, useRef, useState } from 'preact/hooks';
+import { progressOf } from '../../progress/progress.ts';
+import { CONTENT_PATHS, type Course, type LabSummary } from '../course.ts';
 import { hrefOf, parseRoute, type Route } from '../routes.ts';
 import { type App, AppContext, type AppOptions, useApp } from './context.ts';
 import { CoursePage } from './course-page.tsx';
 import { DocumentPage } from './document-page.tsx';
 import { LabPages } from './lab/lab-pages.tsx';
-import { AsyncBoundary, fetchContent, useAsync } from './loading.tsx';
+import {
+  AsyncBoundary,
+  ErrorNotice,
+  fetchContent,
+  messageOf,
+  NotFound,
+  useAsync,
+} from './loading.tsx';
 import { TopBar } from './top-bar.tsx';
+
+const REFRESH_INTERVAL_MS = 2000;
 
 export function startApp(element: HTMLElement, options: AppOptions): void {
   element.replaceChildren();
@@ -27,15 +37,23 @@ function ignoreSecondClick(event: MouseEvent): void {
 
 async function loadApp(options: AppOptions): Promise<App> {
   const { backend } = options;
-  const [course, initialProgress] = await Promise.all([
+  const [course, initialWork] = await Promise.all([
     fetchContent<Course>(CONTENT_PATHS.course),
-    backend.progress(),
+    backend.work(),
   ]);
-  const progress = signal(initialProgress);
+  const work = signal(initialWork);
+  const progressError = signal<string | undefined>(undefined);
+  let [requestCount, newestAnswer] = [0, 0];
   const refreshProgress = async () => {
-    progress.value = await backend.progress();
+    const request = ++requestCount;
+    const [answer] = await Promise.allSettled([backend.work()]);
+    if (request < newestAnswer) return;
+    newestAnswer = request;
+    if (answer.status === 'fulfilled') work.value = answer.value;
+    progressError.value = answer.status === 'rejected' ? messageOf(answer.reason) : undefined;
   };
-  return { ...options, course, progress, refreshProgress };
+  const progress = computed(() => progressOf(work.value));
+  return { ...options, course, work, progress, progressError, refreshProgress };
 }
 
 function Root({ options }: { readonly options: AppOptions }) {
@@ -51,29 +69,49 @@ function Root({ options }: { readonly options: AppOptions }) {
 }
 
 function Shell() {
-  const { course, refreshProgress } = useApp();
+  const { course, progressError, refreshProgress } = useApp();
   const route = useRoute();
   const routeInLab = route && 'lab' in route ? route : undefined;
   const lab = course.labs.find(({ slug }) => slug === routeInLab?.lab);
   // The last lab stays open behind other pages, with its results, its editor and its scroll
   // position.
-  const [openLab, setOpenLab] = useState(lab);
-  if (lab !== undefined && lab !== openLab) setOpenLab(lab);
-  const shownLab = lab ?? openLab;
-
-  // Commands, other tabs and stopped tests also change progress. The next request reports any error.
+  const open = useRef<{ lab?: LabSummary; assignment?: string }>({});
+  if (lab !== undefined && lab !== open.current.lab) open.current = { lab };
+  if (lab !== undefined && route?.page === 'lab' && route.assignment)
+    open.current.assignment = route.assignment;
+  const { lab: shownLab, assignment } = open.current;
+  // Links within a lab do not name the assignment, which must still survive a reload.
   useEffect(() => {
-    const refresh = () => void refreshProgress().catch(() => {});
-    refresh();
-    addEventListener('focus', refresh);
-    return () => removeEventListener('focus', refresh);
+    if (lab !== undefined && route?.page === 'lab' && route.assignment !== assignment)
+      history.replaceState(null, '', hrefOf({ ...route, assignment }));
+  }, [route]);
+
+  // Commands, editors and other tabs also change progress.
+  useEffect(() => {
+    refreshProgress();
+    const timer = setInterval(() => document.hidden || refreshProgress(), REFRESH_INTERVAL_MS);
+    addEventListener('focus', refreshProgress);
+    return () => {
+      clearInterval(timer);
+      removeEventListener('focus', refreshProgress);
+    };
   }, [route?.page]);
 
   return (
     <div class="app">
-      <TopBar route={route} lab={lab} />
+      <div>
+        <TopBar route={route} lab={lab} />
+        <ErrorNotice message={progressError.value} />
+      </div>
       <main class="pages">
-        {shownLab && <LabPages key={shownLab.slug} lab={shownLab} route={lab && routeInLab} />}
+        {shownLab && (
+          <LabPages
+            key={`${shownLab.slug} ${assignment ?? shownLab.slug}`}
+            lab={shownLab}
+            assignment={assignment}
+            route={lab && routeInLab}
+          />
+        )}
         {route?.page === 'course' && <CoursePage />}
         {route?.page === 'document' && <DocumentPage route={route} />}
         {(route === undefined || (routeInLab && !lab)) && <NotFound />}
@@ -83,11 +121,11 @@ function Shell() {
 }
 
 function useRoute(): Route | undefined {
-  const { frontPage, course } = useApp();
+  const { frontPage, course, progress } = useApp();
   const readRoute = (): Route | undefined => {
     if (!/^#?\/?$/.test(location.hash)) return parseRoute(location.hash);
     const [firstLab] = course.labs;
-    return frontPage === 'first-lab' && firstLab
+    return frontPage === 'first-lab' && firstLab && progress.peek().assignments.length === 0
       ? { page: 'lab', lab: firstLab.slug }
       : { page: 'course' };
   };
@@ -100,15 +138,4 @@ function useRoute(): Route | undefined {
     return () => removeEventListener('hashchange', update);
   }, []);
   return route;
-}
-
-function NotFound() {
-  return (
-    <div class="page placeholder">
-      <h1>This course has no such page</h1>
-      <a class="button" href={hrefOf({ page: 'course' })}>
-        See all labs
-      </a>
-    </div>
-  );
 }

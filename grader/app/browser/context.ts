@@ -1,14 +1,17 @@
 /** The Preact context that all components of the application share. */
-import type { Signal } from '@preact/signals';
+
+import type { ReadonlySignal } from '@preact/signals';
 import { type ComponentType, createContext } from 'preact';
 import { useContext } from 'preact/hooks';
-import type { AppBackend, RunSelector, StudentProgress } from '../backend.ts';
+import { type Advice, adviceFor } from '../../progress/next-step.ts';
+import type { Progress, StudentWork, Task } from '../../progress/progress.ts';
+import type { AppBackend, RunSelector } from '../backend.ts';
 import type { Course, LabSummary } from '../course.ts';
-import type { SteeringOptions } from '../routes.ts';
+import { hrefOf, type SteeringOptions } from '../routes.ts';
 
 export interface AppOptions {
   readonly backend: AppBackend;
-  /** The page shown when the URL has no fragment. */
+  /** The page shown when the URL has no fragment, unless the course has assignments. */
   readonly frontPage: 'course' | 'first-lab';
   /** With an editor, a simulated lab is started as soon as it is opened. */
   readonly loadEditor?: () => Promise<ComponentType<EditorProps>>;
@@ -42,7 +45,10 @@ export interface SteeringProps {
 
 export interface App extends AppOptions {
   readonly course: Course;
-  readonly progress: Signal<StudentProgress>;
+  readonly work: ReadonlySignal<StudentWork>;
+  readonly progress: ReadonlySignal<Progress>;
+  /** Why the progress may be out of date. It is shown above every page. */
+  readonly progressError: ReadonlySignal<string | undefined>;
   refreshProgress(): Promise<void>;
 }
 
@@ -55,5 +61,13 @@ export function useApp(): App {
 }
 
 /** Without a terminal, no servers can run. */
-export const canRun = ({ backend }: Pick<App, 'backend'>, lab: LabSummary): boolean =>
-  backend.command !== undefined || lab.kind !== 'servers';
+export const canRun = ({ backend, course }: App, lab: Pick<LabSummary, 'slug'>): boolean =>
+  backend.command !== undefined ||
+  course.labs.some(({ slug, kind }) => slug === lab.slug && kind !== 'servers');
+
+/** What `lab status` advises for this lab. */
+export const adviceIn = (app: App, slug: string | undefined): Advice =>
+  adviceFor(app.progress.value, slug, ({ lab }) => canRun(app, lab));
+
+export const hrefOfTask = ({ lab, assignment }: Task): string =>
+  hrefOf({ page: 'lab', lab: lab.slug, assignment: assignment?.name });

@@ -1,42 +1,53 @@
-/** The course at a glance: what to do next, the tracks, and each lab with its points. */
+/** The course at a glance: what to do next, and its assignments or its tracks and labs. */
 import './course-page.css';
+import { useState } from 'preact/hooks';
+import type { NextStep } from '../../progress/next-step.ts';
+import { assignmentsOf, countDone, hasAllParts, type Task } from '../../progress/progress.ts';
+import { formatScore, GRADING_POINTS_NOTE, nextStepSentence } from '../../progress/text.ts';
 import { formatHours, plural } from '../../results/text.ts';
-import type { LabSummary } from '../course.ts';
-import { hrefOf } from '../routes.ts';
-import { canRun, useApp } from './context.ts';
+import { adviceIn, canRun, hrefOfTask, useApp } from './context.ts';
 import { Clusters } from './lab/clusters.tsx';
 import { ErrorNotice, useAction } from './loading.tsx';
 import { ScrollPane } from './scroll-pane.tsx';
-import { ProgressBar, StatusIcon } from './status-icons.tsx';
-import { type CourseStep, nextStepOf, stepsOf } from './steps.ts';
-
-const STATUS_ICONS = { new: 'untested', started: 'started', done: 'passed' } as const;
+import { ProgressBar, TaskIcon } from './status-icons.tsx';
 
 const place = { topPx: 0 };
 
 export function CoursePage() {
   const app = useApp();
-  const { course, progress } = app;
-  const track = course.tracks.find(({ name }) => name === progress.value.track);
-  const steps = stepsOf(course, progress.value, track?.name);
-  const headingOf = ({ lab }: CourseStep) => (track ? `Track ${track.name}` : groupOf(lab));
-  const next = nextStepOf(course, progress.value, { canRun: (lab) => canRun(app, lab) });
+  const progress = app.progress.value;
+  const { name, latePolicy, assignments, labs, tracks, track, current } = progress;
+  const isClass = assignments.length > 0;
+  const tasks = isClass
+    ? [...assignments, ...labs.filter((lab) => assignmentsOf(progress, lab.name).length === 0)]
+    : (track?.tasks ?? labs);
+  const headingOf = (task: Task) => {
+    if (isClass) return task.assignment ? 'Assignments' : 'Other labs';
+    if (track) return `Track ${track.name}`;
+    const lab = app.course.labs.find(({ slug }) => slug === task.name);
+    if (lab?.isOutage) return 'Outages in miniature';
+    return lab?.kind === 'servers' ? 'Labs on real servers' : 'Labs';
+  };
+  const hasGradingPoints = assignments.some(({ assignment }) => assignment?.gradingPoints);
   return (
     <ScrollPane label="Course" class="page course" place={place}>
       <div class="course-column">
-        <h1>Build distributed systems, and watch them break</h1>
-        {next && <NextStep step={next} />}
+        <h1>{name ?? 'Build distributed systems, and watch them break'}</h1>
+        <NextStepCard next={adviceIn(app, current?.name).next} />
         <Clusters />
-        {course.tracks.length > 0 && <Tracks activeTrack={track?.name} />}
-        {[...new Set(steps.map(headingOf))].map((heading) => (
+        {!isClass && tracks.length > 0 && <Tracks />}
+        {[...Map.groupBy(tasks, headingOf)].map(([heading, group]) => (
           <section key={heading}>
             <h2 class="eyebrow">{heading}</h2>
+            {group[0]?.assignment && (latePolicy || hasGradingPoints) && (
+              <p class="course-rules">
+                {latePolicy} {hasGradingPoints && GRADING_POINTS_NOTE}
+              </p>
+            )}
             <ol class="lab-list">
-              {steps
-                .filter((step) => headingOf(step) === heading)
-                .map((step) => (
-                  <LabRow key={step.lab.slug} step={step} />
-                ))}
+              {group.map((task) => (
+                <TaskRow key={task.name} task={task} />
+              ))}
             </ol>
           </section>
         ))}
@@ -45,94 +56,98 @@ export function CoursePage() {
   );
 }
 
-function groupOf({ isOutage, kind }: LabSummary): string {
-  if (isOutage) return 'Outages in miniature';
-  return kind === 'servers' ? 'Labs on real servers' : 'Labs';
-}
-
-function NextStep({ step: { lab, status, earned, points } }: { readonly step: CourseStep }) {
+function NextStepCard({ next }: { readonly next: NextStep }) {
+  const sentence = nextStepSentence(next);
+  if (next.kind === 'finished') return <p class="notice success">{sentence}</p>;
+  const { task } = next;
+  const isNew = next.kind === 'start';
+  const due = task.assignment?.dueText;
   return (
     <section class="next-step">
       <div>
-        <p class="eyebrow">
-          {status === 'new' ? 'Next' : `Best so far: ${earned} of ${points} points`}
+        <p class="eyebrow">Next</p>
+        <h2>
+          {task.lab.title} <code>{task.name}</code>
+        </h2>
+        <p class="muted">
+          {isNew ? task.lab.summary : `${sentence} Points: ${formatScore(task)}.`}
         </p>
-        <h2>{lab.title}</h2>
-        <p class="muted">{lab.summary}</p>
+        {due && <p>Due {due}</p>}
       </div>
-      <a class="button primary" href={hrefOf({ page: 'lab', lab: lab.slug })}>
-        {status === 'new' ? 'Open the lab' : 'Continue'}
+      <a class="button primary" href={hrefOfTask(task)}>
+        {isNew ? 'Open the lab' : 'Continue'}
       </a>
     </section>
   );
 }
 
-function Tracks({ activeTrack }: { readonly activeTrack: string | undefined }) {
-  const { course, progress, backend, refreshProgress } = useApp();
+function Tracks() {
+  const { progress, backend, refreshProgress } = useApp();
+  const { labs, tracks, track } = progress.value;
   const [runAction, error] = useAction();
+  // The choice is shown at once, while it is being stored.
+  const [choice, setChoice] = useState<{ name: string | undefined }>();
   const follow = (name: string | undefined) => {
-    progress.value = { ...progress.value, track: name };
+    setChoice({ name });
     runAction(() =>
-      backend.followTrack(name).catch(async (reason) => {
-        await refreshProgress();
-        throw reason;
-      }),
+      backend
+        .followTrack(name)
+        .then(refreshProgress)
+        .finally(() => setChoice(undefined)),
     );
   };
   const wholeCourse = {
     name: undefined,
     summary: 'every lab, in the order of the syllabus',
     hours: '',
+    tasks: labs,
   };
   return (
     <fieldset class="tracks">
       <legend class="eyebrow">Follow a track</legend>
-      {[wholeCourse, ...course.tracks].map(({ name, summary, hours }) => {
-        const steps = stepsOf(course, progress.value, name);
-        const doneCount = steps.filter(({ status }) => status === 'done').length;
-        const labs = plural(steps.length, 'lab');
-        return (
-          <label key={name} class="track">
-            <input
-              type="radio"
-              name="track"
-              checked={name === activeTrack}
-              onChange={() => follow(name)}
-            />
-            <strong>{name ?? 'whole course'}</strong>
-            <span>{summary}</span>
-            <small>
-              {doneCount > 0 ? `${doneCount} of ${labs} done` : labs}
-              {hours && ` · ${formatHours(hours)}`}
-            </small>
-          </label>
-        );
-      })}
+      {[wholeCourse, ...tracks].map(({ name, summary, hours, tasks }) => (
+        <label key={name} class="track">
+          <input
+            type="radio"
+            name="track"
+            checked={name === (choice ?? track)?.name}
+            onChange={() => follow(name)}
+          />
+          <strong>{name ?? 'whole course'}</strong>
+          <span>{summary}</span>
+          <small>
+            {countDone(tasks) > 0
+              ? `${countDone(tasks)} of ${plural(tasks.length, 'lab')} done`
+              : plural(tasks.length, 'lab')}
+            {hours && ` · ${formatHours(hours)}`}
+          </small>
+        </label>
+      ))}
       <ErrorNotice message={error} />
     </fieldset>
   );
 }
 
-function LabRow({ step: { lab, parts, earned, points, status } }: { readonly step: CourseStep }) {
-  const app = useApp();
-  const hasAllParts = parts.length === lab.parts.length;
-  const scopeLabel = hasAllParts
-    ? formatHours(lab.hours)
-    : `${parts.length > 1 ? 'parts' : 'part'} ${parts.join(', ')}`;
+function TaskRow({ task }: { readonly task: Task }) {
+  const { lab, parts, assignment } = task;
+  const partsText = `${parts.length > 1 ? 'parts' : 'part'} ${parts.map(({ id }) => id).join(', ')}`;
+  const scope = hasAllParts(task) ? formatHours(lab.hours) : partsText;
   return (
     <li>
-      <a href={hrefOf({ page: 'lab', lab: lab.slug })}>
-        <StatusIcon kind={STATUS_ICONS[status]} label={status === 'new' ? 'not started' : status} />
+      <a href={hrefOfTask(task)}>
+        <TaskIcon task={task} />
         <span>
-          <strong>{lab.title}</strong> <code>{lab.slug}</code>
-          <span class="lab-summary">{lab.summary}</span>
+          <strong>{lab.title}</strong> <code>{task.name}</code>
+          <span class="lab-summary">
+            {assignment ? parts.map(({ id, title }) => `${id} ${title}`).join(' · ') : lab.summary}
+          </span>
         </span>
         <span class="lab-stats">
-          {scopeLabel}
-          {!canRun(app, lab) && <span>needs a terminal</span>}
-          {status !== 'new' && (
-            <span>
-              <ProgressBar value={earned} max={points} /> best {earned}/{points}
+          {assignment ? assignment.dueText && `due ${assignment.dueText}` : scope}
+          {!canRun(useApp(), lab) && <span>needs a terminal</span>}
+          {(assignment || task.isStarted || task.best > 0) && (
+            <span class="lab-score">
+              <ProgressBar value={task.earned} max={task.points} /> {formatScore(task)}
             </span>
           )}
         </span>

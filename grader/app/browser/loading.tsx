@@ -1,6 +1,8 @@
 /** Loads values for components, and shows a loading or error message in their place. */
+
 import type { ComponentChildren } from 'preact';
 import { useEffect, useState } from 'preact/hooks';
+import { hrefOf } from '../routes.ts';
 
 export type LoadState<Value> =
   | { readonly status: 'loading' }
@@ -102,4 +104,15 @@ export function useAction(): [(action: () => Promise<unknown>) => void, string |
     action().catch((error) => setMessage(messageOf(error)));
   };
   return [runAction, message];
+}
+
+export function NotFound() {
+  return (
+    <div class="page placeholder">
+      <h1>This course has no such page</h1>
+      <a class="button" href={hrefOf({ page: 'course' })}>
+        See all labs
+      </a>
+    </div>
+  );
 }

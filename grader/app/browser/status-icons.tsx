@@ -1,4 +1,5 @@
 /** Status icons. Each has a shape and a name of its own, so colour is never needed. */
+import type { Task } from '../../progress/progress.ts';
 
 const ICON_PATHS = {
   passed: 'M4.8 8.3 7 10.5l4.2-4.8',
@@ -23,6 +24,15 @@ export function StatusIcon({
       <circle cx="8" cy="8" r="7" />
       <path d={ICON_PATHS[kind]} />
     </svg>
+  );
+}
+
+export function TaskIcon({ task }: { readonly task: Task }) {
+  if (task.status === 'done') return <StatusIcon kind="passed" label="done" />;
+  return task.isStarted ? (
+    <StatusIcon kind="started" />
+  ) : (
+    <StatusIcon kind="untested" label="not started" />
   );
 }
 

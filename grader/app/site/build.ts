@@ -2,6 +2,7 @@
  * Builds the course as static files. Everything about a lab, even its list of scenarios, is taken
  * from the copy that `lab export` gives to students. So a site has no hidden part and no solution.
  */
+
 import { mkdtempSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { studentFiles } from '../../authoring/export.ts';
@@ -14,6 +15,7 @@ import { LabLoadError } from '../../lab/load-error.ts';
 import { decodeText, makeFolders, writeAtomically } from '../../os/files.ts';
 import { ROOT } from '../../os/root.ts';
 import { COURSE_FILE } from '../../os/workspace.ts';
+import { outlineCourse, outlineLab } from '../../progress/outline.ts';
 import type { LabLayout } from '../../submission/simulated.ts';
 import { withPlaybacks } from '../../viewer/figure/playback.ts';
 import { bundleApp } from '../bundle.ts';
@@ -28,7 +30,7 @@ import { buildToolFiles } from './tools.ts';
 type Files = ReadonlyMap<string, Buffer>;
 
 export interface SiteOptions {
-  /** The labs, including their dependencies. The first one is the front page. */
+  /** The labs, including their dependencies. Without assignments, the first is the front page. */
   readonly slugs: readonly string[];
   /** The labs are compiled below this folder, so that they find the packages of their workspace. */
   readonly scratchFolder: string;
@@ -44,8 +46,9 @@ const ENTRY = join(ROOT, 'grader', 'app', 'browser', 'site', 'main.tsx');
 export async function buildSite({ slugs, scratchFolder, onStep }: SiteOptions): Promise<Files> {
   const exportedFiles = await studentFiles({ labs: slugs, references: [], isBundled: true });
   onStep?.('compiling the labs');
-  const { labs, grader } = await compileLabs(exportedFiles, { slugs, scratchFolder });
-  const site = new Map(grader);
+  const { labs, course, grader } = await compileLabs(exportedFiles, { slugs, scratchFolder });
+  const outline = outlineCourse(labs.map(outlineLab), course, labs);
+  const site = new Map(grader).set(SITE_PATHS.outline, encodeJson(outline));
   const addFiles = (files: Files) => {
     for (const [path, contents] of files) site.set(path, contents);
   };
@@ -65,6 +68,8 @@ export async function buildSite({ slugs, scratchFolder, onStep }: SiteOptions): 
   // `.nojekyll` stops GitHub Pages from processing the site with Jekyll.
   return site.set('.nojekyll', Buffer.alloc(0)).set('LICENSES.txt', Buffer.from(licenceText()));
 }
+
+const encodeJson = (value: unknown) => Buffer.from(JSON.stringify(value));
 
 const folderOf = (slug: string, exportedFiles: Files) =>
   exportedFiles.has(`outages/${slug}/lab.ts`) ? `outages/${slug}` : `labs/${slug}`;
@@ -95,7 +100,7 @@ async function compileLabs(exportedFiles: Files, { slugs, scratchFolder }: SiteO
       new Map(simulatedSlugs.map((slug) => [slug, join(root, sourceOf(slug))])),
       root,
     );
-    return { labs, grader };
+    return { labs, course, grader };
   } catch (error) {
     if (!(error instanceof LabLoadError)) throw error;
     const problems = error.message.replaceAll(/^\S*?\/site-\w+\//gm, '');
@@ -146,7 +151,6 @@ function siteLabOf(lab: Lab, exportedFiles: Files): SiteLab {
 }
 
 async function buildLabFiles(lab: SiteLab): Promise<Files> {
-  const encodeJson = (value: unknown) => Buffer.from(JSON.stringify(value));
   const files = new Map([[SITE_PATHS.lab(lab.slug), encodeJson(lab)]]);
   if (lab.uses.length > 0 || lab.specification) return files;
   const skeleton = await bundleSources({ lab, files: lab.skeleton, dependencies: [] }, build);

@@ -1,10 +1,14 @@
 /**
  * The files that only a static site has. `build.ts` writes them, and `browser/site/` reads them.
  */
+
 import type { SpecificationSubmission } from '../../runners/specification/check.ts';
 import type { LabLayout } from '../../submission/simulated.ts';
+import { hashOf } from '../../trace/hash.ts';
 
 export const SITE_PATHS = {
+  /** The `CourseOutline`. */
+  outline: 'site/outline.json',
   lab: (slug: string) => `site/labs/${slug}.json`,
   /** The skeleton as a bundle, so that the first test does not wait for the compiler. */
   skeleton: (slug: string) => `site/skeletons/${slug}.json`,
@@ -41,6 +45,18 @@ export interface LabWork {
 /** The work on a lab, and on the labs that it uses. */
 export interface SubmissionSources extends LabWork {
   readonly dependencies: readonly LabWork[];
+}
+
+/** Tells versions of a text apart, in a form that is short enough to store. */
+export const hashText = (text: string): string => `${text.length}:${hashOf(text) >>> 0}`;
+
+/** The hash of all code that a build reads. */
+export function hashCode(sources: SubmissionSources): string {
+  const code = [sources, ...sources.dependencies].map(({ lab, files }) => [
+    lab.slug,
+    Object.entries(files).filter(([name]) => /\.(ts|tla|cfg)$/.test(name)),
+  ]);
+  return hashText(JSON.stringify(code));
 }
 
 /** The name of `faultlab/node` among the declarations. */

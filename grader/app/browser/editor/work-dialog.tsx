@@ -27,10 +27,11 @@ export function WorkDialog({ kind, lab, store, onChanged, onClose }: DialogProps
   const [runAction, error] = useAction();
   const [loaded, setLoaded] = useState<LoadedWork>();
   const [removes, setRemoves] = useState<readonly Removable[]>([]);
+  const [replaced, setReplaced] = useState<readonly string[]>([]);
   const title = kind === 'load' ? 'Load your work' : `Start ${lab} over`;
   const confirm = async () => {
     try {
-      if (kind === 'load') loaded?.apply();
+      if (kind === 'load') loaded?.apply(replaced);
       else await store.startOver(lab, removes);
     } finally {
       onChanged();
@@ -44,10 +45,9 @@ export function WorkDialog({ kind, lab, store, onChanged, onClose }: DialogProps
       bytes: async () => new Uint8Array(await file.arrayBuffer()),
     }));
     setLoaded(undefined);
+    setReplaced([]);
     if (files.length > 0) runAction(() => store.load(files).then(setLoaded));
   };
-  const toggle = (item: Removable) =>
-    setRemoves(removes.includes(item) ? removes.filter((it) => it !== item) : [...removes, item]);
   return (
     <dialog ref={dialog} class="work-dialog" aria-label={title} onClose={onClose}>
       <h2>{title}</h2>
@@ -61,24 +61,22 @@ export function WorkDialog({ kind, lab, store, onChanged, onClose }: DialogProps
             <input type="file" ref={acceptFolders} onChange={choose} />
           </label>
           <div role="status">{loaded && <LoadSummary {...loaded} />}</div>
+          {loaded !== undefined && loaded.conflicts.length > 0 && (
+            <Checkboxes
+              items={loaded.conflicts.map((path) => [path, `replace my ${path}`])}
+              chosen={replaced}
+              onChange={setReplaced}
+            >
+              You have written other versions of these files here. They stay as they are, unless you
+              tick them:
+            </Checkboxes>
+          )}
         </>
       ) : (
-        <fieldset>
-          <legend>
-            Your code of this lab is replaced by the skeleton, and files that you added are removed.
-            This cannot be undone. Also remove:
-          </legend>
-          {REMOVABLES.map(([item, text]) => (
-            <label key={item}>
-              <input
-                type="checkbox"
-                checked={removes.includes(item)}
-                onChange={() => toggle(item)}
-              />{' '}
-              {text}
-            </label>
-          ))}
-        </fieldset>
+        <Checkboxes items={REMOVABLES} chosen={removes} onChange={setRemoves}>
+          Your code of this lab is replaced by the skeleton, and files that you added are removed.
+          This cannot be undone. Also remove:
+        </Checkboxes>
       )}
       <ErrorNotice message={error} />
       <div class="actions">
@@ -98,13 +96,34 @@ export function WorkDialog({ kind, lab, store, onChanged, onClose }: DialogProps
   );
 }
 
-function LoadSummary({ labs, replaces, skipped }: LoadedWork) {
+interface CheckboxesProps<Item> {
+  /** Each with its label. */
+  readonly items: readonly (readonly [Item, string])[];
+  readonly chosen: readonly Item[];
+  readonly onChange: (chosen: readonly Item[]) => void;
+  readonly children: string;
+}
+
+function Checkboxes<Item>({ items, chosen, onChange, children }: CheckboxesProps<Item>) {
+  const toggle = (item: Item) =>
+    onChange(chosen.includes(item) ? chosen.filter((other) => other !== item) : [...chosen, item]);
+  return (
+    <fieldset>
+      <legend>{children}</legend>
+      {items.map(([item, text]) => (
+        <label key={text}>
+          <input type="checkbox" checked={chosen.includes(item)} onChange={() => toggle(item)} />{' '}
+          {text}
+        </label>
+      ))}
+    </fieldset>
+  );
+}
+
+function LoadSummary({ labs, skipped }: LoadedWork) {
   return (
     <>
       {labs.length > 0 && <p>This has your work on {labs.join(', ')}.</p>}
-      {replaces.length > 0 && (
-        <p class="notice warning">It replaces what you wrote here in {replaces.join(', ')}.</p>
-      )}
       {skipped.map((line) => (
         <p key={line} class="muted">
           Left out: {line}

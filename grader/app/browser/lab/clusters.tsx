@@ -11,7 +11,7 @@ const REFRESH_INTERVAL_MS = 1000;
 
 /** Shows the cluster of one lab, or without a lab all that are up. */
 export function Clusters({ lab }: { readonly lab?: LabSummary }) {
-  const { backend } = useApp();
+  const { backend, progressError } = useApp();
   const [clusters, setClusters] = useState<readonly LiveCluster[]>([]);
   const [seenLabs, setSeenLabs] = useState<readonly string[]>([]);
   const [error, setError] = useState<string>();
@@ -57,7 +57,7 @@ export function Clusters({ lab }: { readonly lab?: LabSummary }) {
             )
           );
         })}
-      <ErrorNotice message={error} />
+      {!progressError.value && <ErrorNotice message={error} />}
     </>
   );
 }

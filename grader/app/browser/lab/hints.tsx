@@ -18,11 +18,11 @@ interface HintsOptions {
 /** Returns the button separately from the texts, because it belongs in a row of other buttons. */
 export function useHints(options: HintsOptions): Record<'button' | 'texts', ComponentChildren> {
   const { lab, content, scenario, ruleId } = options;
-  const { backend, progress, refreshProgress } = useApp();
+  const { backend, work, refreshProgress } = useApp();
   const [runAction, error] = useAction();
   const stagesOf = (key: string, labelOf: (stage: number, stages: number) => string) =>
     (content.hints[key] ?? []).map((html, i, { length }) => {
-      const isRead = (progress.value.labs[lab]?.hints[key] ?? 0) > i;
+      const isRead = (work.value.state.labs[lab]?.hints[key] ?? 0) > i;
       return { key, stage: i + 1, html, isRead, label: labelOf(i + 1, length) };
     });
   const hints = [

@@ -1,5 +1,7 @@
 /** The questions of `lab explain` about a student's own runs. */
+
 import { useState } from 'preact/hooks';
+import { tallyAnswers } from '../../../questions/answers.ts';
 import type { AppBackend, BuildResult, Quiz, QuizQuestion } from '../../backend.ts';
 import type { LabSummary } from '../../course.ts';
 import { hrefOf } from '../../routes.ts';
@@ -41,11 +43,11 @@ export function Questions({ lab, service, session }: QuestionsProps) {
         const unpassedScenarios = new Set(
           runs.flatMap((run) => (run.verdict === 'passed' ? [] : run.scenario)),
         );
-        const correctCount = questions.filter(({ verdict }) => verdict === 'right').length;
         return (
           <>
             <p class="muted">
-              {questions.length > 0 && `${correctCount} of ${questions.length} right. `}
+              {questions.length > 0 &&
+                `${tallyAnswers(questions).right} of ${questions.length} right. `}
               {runs.some(({ part }) => part !== undefined) &&
                 'A first try earns its full share of the points, a second one half. '}
               {unpassedScenarios.size > 0 &&
@@ -73,9 +75,13 @@ interface QuestionProps {
 }
 
 function Question({ lab, question, onAnswer }: QuestionProps) {
-  const { id, text, options, answerFormat, verdict, scenario, seed, fromMs } = question;
+  const { id, label, text, options, answerFormat, verdict, tries, scenario, seed, fromMs } =
+    question;
   const isCorrect = verdict === 'right';
-  const [input, setInput] = useState(isCorrect ? (question.answer ?? '') : '');
+  // A draft gives way to any later try, which may come from a terminal or another tab.
+  const [draft, setDraft] = useState<{ text: string; tries: number }>();
+  const input = draft?.tries === tries && !isCorrect ? draft.text : (question.answer ?? '');
+  const setInput = (text: string) => setDraft({ text, tries });
   const [isChecking, setChecking] = useState(false);
   const [runAction, error] = useAction();
   // Tries cost points, so a double click must not count as two.
@@ -102,7 +108,9 @@ function Question({ lab, question, onAnswer }: QuestionProps) {
     <form class="quiz-question" onSubmit={submit}>
       <StatusIcon kind={VERDICT_ICONS[verdict]} label={verdict} />
       <fieldset>
-        <legend>{withEventLinks(text)}</legend>
+        <legend>
+          <strong>{label}</strong> {withEventLinks(text)}
+        </legend>
         {options.map(({ key, text: option }) => (
           <label key={key}>
             <input
@@ -112,7 +120,7 @@ function Question({ lab, question, onAnswer }: QuestionProps) {
               disabled={isCorrect}
               onChange={() => setInput(key)}
             />
-            {option}
+            {key}) {option}
           </label>
         ))}
         {options.length === 0 && (

@@ -1,14 +1,17 @@
 /** The pane beside the handout: the points, the button that tests, and scenarios or questions. */
+
 import type { ComponentChildren } from 'preact';
 import { useEffect, useRef, useState } from 'preact/hooks';
+import type { Task } from '../../../progress/progress.ts';
+import { nextStepSentence } from '../../../progress/text.ts';
 import { worstVerdict } from '../../../results/report.ts';
 import { plural } from '../../../results/text.ts';
 import type { LabContent, LabSummary } from '../../course.ts';
 import { hrefOf } from '../../routes.ts';
-import { canRun, useApp } from '../context.ts';
+import { adviceIn, hrefOfTask, useApp } from '../context.ts';
 import { ErrorNotice, messageOf } from '../loading.tsx';
 import { ProgressBar, StatusIcon } from '../status-icons.tsx';
-import { nextStepOf } from '../steps.ts';
+import { Assignments } from './assignments.tsx';
 import { Clusters } from './clusters.tsx';
 import { BuildProblems, SkippedImports, TypeErrors } from './problems.tsx';
 import { Questions } from './questions.tsx';
@@ -19,30 +22,34 @@ const TABS = ['Scenarios', 'Questions'] as const;
 
 interface ResultsProps {
   readonly lab: LabSummary;
+  readonly task: Task;
   readonly content: LabContent;
   readonly session: LabSession;
 }
 
-export function Results({ lab, content, session }: ResultsProps) {
-  const { backend } = useApp();
+export function Results({ lab, task, content, session }: ResultsProps) {
+  const { backend, progressError } = useApp();
   const [tab, setTab] = useState<(typeof TABS)[number]>('Scenarios');
-  const questions = lab.hasQuestions ? backend.questions : undefined;
+  const questions = task.lab.hasQuestions ? backend.questions : undefined;
   const activity = session.activity.value;
   const outcome = session.lastOutcome.value;
   const problems = outcome?.report.problems ?? [];
   const failure =
     session.sourcesError.value ?? (activity.kind === 'error' ? activity.error : undefined);
-  const error = failure === undefined ? undefined : messageOf(failure);
+  const error = failure === undefined || progressError.value ? undefined : messageOf(failure);
   // Notices appear above the scenario list, which may be scrolled far down.
   const body = useRef<HTMLDivElement>(null);
   const hasNotice = problems.length > 0 || error !== undefined;
-  const isFinished = session.isFinished.value;
+  const isFinished =
+    task.parts.every(({ scenarios }) => scenarios.every(({ status }) => status === 'done')) &&
+    // The student's own scenarios belong to no task.
+    [...session.results.value.values()].every(({ verdict }) => verdict === 'passed');
   useEffect(() => {
     if (hasNotice || isFinished || tab === 'Questions') body.current?.scrollTo(0, 0);
   }, [hasNotice, isFinished, tab]);
   return (
     <>
-      <Toolbar lab={lab} session={session}>
+      <Toolbar lab={lab} task={task} session={session}>
         {questions && (
           <div class="segments">
             {TABS.map((name) => (
@@ -60,6 +67,7 @@ export function Results({ lab, content, session }: ResultsProps) {
       </Toolbar>
       <div ref={body} class="results-body">
         <ErrorNotice message={error} />
+        <Assignments task={task} />
         <Clusters lab={lab} />
         {problems.length > 0 ? (
           <BuildProblems problems={problems} />
@@ -71,41 +79,40 @@ export function Results({ lab, content, session }: ResultsProps) {
         {questions && tab === 'Questions' ? (
           <Questions lab={lab} service={questions} session={session} />
         ) : (
-          <ScenarioList lab={lab} content={content} session={session} />
+          <ScenarioList lab={lab} task={task} content={content} session={session} />
         )}
       </div>
     </>
   );
 }
 
-type SessionProps = Pick<ResultsProps, 'lab' | 'session'>;
+type SessionProps = Pick<ResultsProps, 'lab' | 'task' | 'session'>;
 
 function Toolbar({
   lab,
+  task,
   session,
   children,
 }: SessionProps & { readonly children: ComponentChildren }) {
   const { loadSteering, loadEditor } = useApp();
   const activity = session.activity.value;
-  const isBusy = activity.kind === 'testing' || activity.kind === 'shrinking';
-  const results = [...session.results.value.values()];
-  const earnedPoints = sum([
-    ...results.map((result) => result.earned),
-    ...(session.fullReport.value?.parts ?? []).map(({ explain }) => explain?.earned ?? 0),
-  ]);
+  const isBusy = session.isBusy;
   const isWatching = loadEditor === undefined && session.code.value !== undefined;
   return (
     <div class="results-toolbar">
       <div class="score">
         <h2>
-          {results.length === 0 ? '–' : earnedPoints}
-          <span class="muted"> / {sum(lab.parts.map(({ points }) => points))} points</span>
+          {task.isTested ? task.earned : '–'}
+          <span class="muted">
+            {' '}
+            / {task.points} points{task.best > task.earned && !isBusy && `, best ${task.best}`}
+          </span>
         </h2>
         <p
           class="muted"
           title={isWatching ? `each save in work/${lab.slug}/ is tested` : undefined}
         >
-          <span role="status">{describeActivity(activity) ?? describeResults(session)}</span>
+          <span role="status">{describeActivity(activity) ?? describeResults(session, task)}</span>
           {isWatching && !isBusy && ' · watching'}
         </p>
       </div>
@@ -127,18 +134,19 @@ function Toolbar({
   );
 }
 
-const sum = (values: readonly number[]) => values.reduce((a, b) => a + b, 0);
-
-function describeResults(session: LabSession): string {
+function describeResults(session: LabSession, task: Task): string {
   if (session.sourcesError.value !== undefined) return 'Saves are not tested';
   if (session.outcome.value?.report.problems.length) return 'The code does not build';
-  const results = [...session.results.value.values()];
-  if (results.length === 0)
-    return session.lastOutcome.value || session.outdatedCount.value > 0
+  const verdicts =
+    session.results.value.size > 0
+      ? [...session.results.value.values()].map(({ verdict }) => verdict)
+      : task.parts.flatMap(({ scenarios }) => scenarios.flatMap(({ verdict }) => verdict ?? []));
+  if (verdicts.length === 0)
+    return session.lastOutcome.value || session.outdatedCount.value > 0 || task.best > 0
       ? 'Edited since the last test'
       : 'Not tested yet';
-  const verdict = worstVerdict(results.map((result) => result.verdict));
-  const count = results.filter((result) => result.verdict === verdict).length;
+  const verdict = worstVerdict(verdicts);
+  const count = verdicts.filter((other) => other === verdict).length;
   const outdatedCount = session.outdatedCount.value;
   const rest = outdatedCount > 0 ? `, ${outdatedCount} not tested since the edit` : '';
   return `${plural(count, 'scenario')} ${verdict}${rest}`;
@@ -152,21 +160,21 @@ function describeActivity(activity: Activity): string | undefined {
 }
 
 function CompletionNotice({ lab, content }: Pick<ResultsProps, 'lab' | 'content'>) {
-  const app = useApp();
-  const options = { current: lab.slug, canRun: (other: LabSummary) => canRun(app, other) };
-  const nextLab = nextStepOf(app.course, app.progress.value, options)?.lab;
+  const { next, finishedLab } = adviceIn(useApp(), lab.slug);
   return (
     <p class="notice success">
       <StatusIcon kind="passed" /> All scenarios pass.{' '}
-      {content.debriefingHref && (
+      {finishedLab && content.debriefingHref && (
         <>
           Read <a href={content.debriefingHref}>the debriefing</a>.{' '}
         </>
       )}
-      {nextLab === lab && 'The remaining points are for the questions.'}
-      {nextLab && nextLab !== lab && (
+      {next.kind === 'finished' || (next.kind === 'explain' && next.task.name === lab.slug) ? (
+        nextStepSentence(next)
+      ) : (
         <>
-          Next: <a href={hrefOf({ page: 'lab', lab: nextLab.slug })}>{nextLab.title}</a>
+          Next:{' '}
+          <a href={hrefOfTask(next.task)}>{next.task.assignment?.name ?? next.task.lab.title}</a>
         </>
       )}
     </p>

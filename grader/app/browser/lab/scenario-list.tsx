@@ -1,10 +1,16 @@
 /** The parts of a lab with their steps and scenarios. The selected scenario is expanded. */
 import { useEffect, useRef, useState } from 'preact/hooks';
+import type { Task } from '../../../progress/progress.ts';
+import {
+  type PartStanding,
+  type ScenarioStanding,
+  standingOf,
+} from '../../../progress/standing.ts';
 import { type PartResult, type PartStep, worstVerdict } from '../../../results/report.ts';
-import { headingOf, stepsOf } from '../../../results/steps.ts';
-import { addAnchor } from '../../../text/anchor.ts';
-import type { LabContent, LabSummary, PartOutline, ScenarioOutline } from '../../course.ts';
+import { anchorOf, headingOf, stepsOf } from '../../../results/steps.ts';
+import type { LabContent, LabSummary } from '../../course.ts';
 import { hrefOf } from '../../routes.ts';
+import { useApp } from '../context.ts';
 import { StatusIcon, type StatusIconKind } from '../status-icons.tsx';
 import { ScenarioDetails } from './scenario-details.tsx';
 import type { LabSession } from './session.ts';
@@ -14,18 +20,25 @@ const EXPANDED_SCENARIOS_MAX = 12;
 
 interface ListProps {
   readonly lab: LabSummary;
+  readonly task: Task;
   readonly content: LabContent;
   readonly session: LabSession;
 }
 
 export function ScenarioList(props: ListProps) {
-  const { parts } = props.content;
-  const partResults = props.session.fullReport.value?.parts ?? [];
+  const { task, session } = props;
+  const { parts } = task;
+  const partResults = session.fullReport.value?.parts ?? [];
+  const results = {
+    saved: useApp().work.value.state.labs[task.lab.slug],
+    code: session.code.value,
+  };
   // The student's own scenarios appear in the report, but not in the lab's list of parts.
-  const studentParts = props.session.lastParts.value.filter(
-    ({ id }) => !parts.some((part) => part.id === id),
-  );
-  const isShort = parts.flatMap((part) => part.scenarios).length <= EXPANDED_SCENARIOS_MAX;
+  const studentParts = session.lastParts.value
+    .filter(({ id }) => !task.lab.parts.some((part) => part.id === id))
+    .map((part) => standingOf(part, results));
+  const isShort =
+    parts.length === 1 || parts.flatMap((part) => part.scenarios).length <= EXPANDED_SCENARIOS_MAX;
   return (
     <>
       {[...parts, ...studentParts].map((part) => (
@@ -42,7 +55,7 @@ export function ScenarioList(props: ListProps) {
 }
 
 interface PartProps extends ListProps {
-  readonly part: PartOutline;
+  readonly part: PartStanding;
   readonly partResult: PartResult | undefined;
   readonly startsExpanded: boolean;
 }
@@ -54,21 +67,13 @@ function Part({ part, partResult, startsExpanded, ...props }: PartProps) {
   useEffect(() => {
     if (hasSelected) setExpanded(true);
   }, [hasSelected, selected.value]);
-  const scenarioResults = part.scenarios.flatMap(({ id }) => results.value.get(id) ?? []);
-  const earnedPoints = scenarioResults.reduce(
-    (sum, result) => sum + result.earned,
-    partResult?.explain?.earned ?? 0,
+  const verdicts = part.scenarios.map(
+    ({ id, verdict }) => verdict ?? results.value.get(id)?.verdict,
   );
-  const partVerdict = worstVerdict(scenarioResults.map(({ verdict }) => verdict));
-  const isBlocked = partResult?.verdict === 'blocked' && scenarioResults.length === 0;
-  const isComplete =
-    scenarioResults.length === part.scenarios.length && earnedPoints === part.points;
-  const incompleteStatus: StatusIconKind = isBlocked
-    ? 'blocked'
-    : scenarioResults.length > 0 || earnedPoints > 0
-      ? 'started'
-      : 'untested';
-  const status = partVerdict !== 'passed' || isComplete ? partVerdict : incompleteStatus;
+  const worst = worstVerdict(verdicts.flatMap((verdict) => verdict ?? []));
+  const isBlocked = partResult?.verdict === 'blocked' && !part.isTested;
+  const openStatus: StatusIconKind = isBlocked ? 'blocked' : part.isTested ? 'started' : 'untested';
+  const status = worst !== 'passed' || part.status === 'done' ? worst : openStatus;
   return (
     <section class="part">
       <h3>
@@ -82,7 +87,7 @@ function Part({ part, partResult, startsExpanded, ...props }: PartProps) {
           <span class="row-id">{part.id}</span>
           <span>{part.title}</span>
           <Points
-            earned={scenarioResults.length > 0 || partResult ? earnedPoints : undefined}
+            earned={part.isTested || partResult ? part.earned : undefined}
             points={part.points}
           />
         </button>
@@ -106,14 +111,13 @@ function Part({ part, partResult, startsExpanded, ...props }: PartProps) {
 }
 
 /** A step's heading leads to its section of the handout. */
-function Step({ part, step, ...props }: ListProps & { part: PartOutline; step: PartStep }) {
-  const heading = headingOf(step);
-  const section = addAnchor(new Set(), heading);
+function Step({ part, step, ...props }: ListProps & { part: PartStanding; step: PartStep }) {
+  const section = anchorOf(step);
   const scenarios = step.scenarios.flatMap((id) => part.scenarios.filter((s) => s.id === id));
   return (
     <>
       <h4 class="step-heading">
-        <a href={hrefOf({ page: 'lab', lab: props.lab.slug, section })}>{heading}</a>
+        <a href={hrefOf({ page: 'lab', lab: props.lab.slug, section })}>{headingOf(step)}</a>
       </h4>
       {scenarios.map((scenario) => (
         <Scenario key={scenario.id} {...props} scenario={scenario} />
@@ -122,12 +126,13 @@ function Step({ part, step, ...props }: ListProps & { part: PartOutline; step: P
   );
 }
 
-function Scenario({ scenario, ...props }: ListProps & { readonly scenario: ScenarioOutline }) {
+function Scenario({ scenario, ...props }: ListProps & { readonly scenario: ScenarioStanding }) {
   const { session } = props;
-  const { id, title, points } = scenario;
+  const { id, title, points, earned, verdict } = scenario;
   const result = session.lastResultOf(id);
   const isSelected = session.selected.value === id;
-  const isOutdated = result !== undefined && !session.results.value.has(id);
+  const isOutdated =
+    result !== undefined && verdict === undefined && !session.results.value.has(id);
   const element = useRef<HTMLDivElement>(null);
   useEffect(() => {
     if (isSelected) element.current?.scrollIntoView({ block: 'nearest' });
@@ -135,14 +140,14 @@ function Scenario({ scenario, ...props }: ListProps & { readonly scenario: Scena
   const toggle = () => {
     session.selected.value = isSelected ? undefined : id;
   };
-  const status = result?.verdict ?? 'untested';
+  const status = verdict ?? result?.verdict ?? 'untested';
   return (
     <div ref={element} class="scenario" data-scenario={id} data-outdated={isOutdated || undefined}>
       <button type="button" class="list-row" aria-expanded={isSelected} onClick={toggle}>
         <StatusIcon kind={status} label={isOutdated ? `${status} before the last edit` : status} />
         <span class="row-id">{id}</span>
         <span>{title}</span>
-        <Points earned={isOutdated ? undefined : result?.earned} points={points} />
+        <Points earned={verdict && earned} points={points} />
       </button>
       {isSelected && <ScenarioDetails {...props} id={id} result={result} />}
     </div>

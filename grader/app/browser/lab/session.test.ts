@@ -94,22 +94,14 @@ test('a failure unfolds while the test runs, but never in place of the studentâ€
   expect([...selections, session.selected.value]).toEqual([undefined, 'A2', 'A2', 'A1']);
 });
 
-test('a lab is finished only if every scenario has passed since the last edit', async () => {
-  const { session, test, edit } = openSession();
-  const isFinishedAfter = async (id: string, verdict: Verdict) => {
-    test.mockResolvedValueOnce(outcomeOf({ [id]: verdict }));
-    await session.test(id);
-    return session.isFinished.value;
-  };
-  test.mockResolvedValueOnce(outcomeOf({ A1: 'passed', A2: 'passed' }));
-  await session.test();
-  expect(session.isFinished.value).toBe(true);
-  await edit('second');
-  expect(await isFinishedAfter('A2', 'failed')).toBe(false);
-  expect(await isFinishedAfter('A1', 'passed')).toBe(false);
-  await edit('third');
-  expect(await isFinishedAfter('A2', 'passed')).toBe(false);
-  expect(await isFinishedAfter('A1', 'passed')).toBe(true);
+test('a tab that takes over the results of another does not test the same code', async () => {
+  const [tester, other] = [openSession(), openSession()];
+  tester.test.mockResolvedValueOnce(outcomeOf({ A1: 'passed', A2: 'failed' }));
+  await Promise.all([tester.session.test(), other.session.refresh()]);
+  expect(other.session.untestedChange).toBe('code');
+  other.session.adopt(structuredClone(tester.session.snapshot));
+  expect(other.session.results.value).toEqual(tester.session.results.value);
+  expect([other.session.untestedChange, other.session.selected.value]).toEqual([undefined, 'A2']);
 });
 
 test('a result is current only while the code is the one that earned it', async () => {
@@ -120,7 +112,7 @@ test('a result is current only while the code is the one that earned it', async 
   expect([session.results.value.size, session.fullReport.value]).toEqual([0, undefined]);
   expect(session.untestedChange).toBe('code');
   await edit('first');
-  expect(session.isFinished.value).toBe(true);
+  expect(session.results.value.size).toBe(1);
 });
 
 test('nothing is current while the server does not say what the code is', async () => {

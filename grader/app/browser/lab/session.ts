@@ -30,8 +30,18 @@ interface Earned<Value> {
 export interface LabSessionOptions {
   readonly lab: string;
   readonly backend: Pick<AppBackend, 'test' | 'sources'>;
+  /** The scenarios to which the page is narrowed, if it shows one assignment. */
+  readonly scope?: () => readonly string[] | undefined;
   /** Called after each test, which may have changed the student's points. */
   readonly onTested: () => Promise<void>;
+}
+
+/** What a tab that tests tells the other tabs on its lab. */
+export interface SessionSnapshot {
+  readonly results: ReadonlyMap<string, Earned<ScenarioResult>>;
+  readonly outcome: Earned<TestOutcome> | undefined;
+  readonly fullReport: Earned<Report> | undefined;
+  readonly requested: Partial<SourceHashes>;
 }
 
 type Task = (signal: AbortSignal) => Promise<unknown>;
@@ -66,12 +76,6 @@ export class LabSession {
   readonly lastParts = computed(() => this.#fullReport.value?.value.parts ?? []);
   /** How many scenarios have only a result of earlier code. */
   readonly outdatedCount = computed(() => this.#results.value.size - this.results.value.size);
-  readonly isFinished = computed(
-    () =>
-      this.#fullReport.value?.value.verdict === 'passed' &&
-      this.outdatedCount.value === 0 &&
-      [...this.results.value.values()].every(({ verdict }) => verdict === 'passed'),
-  );
   /** The scenario whose details are shown. */
   readonly selected = signal<string | undefined>(undefined);
   readonly #options: LabSessionOptions;
@@ -91,6 +95,33 @@ export class LabSession {
 
   lastResultOf(scenario: string): ScenarioResult | undefined {
     return this.#results.value.get(scenario)?.value;
+  }
+
+  /** It reads signals. */
+  get snapshot(): SessionSnapshot {
+    return {
+      results: this.#results.value,
+      outcome: this.#outcome.value,
+      fullReport: this.#fullReport.value,
+      requested: this.#requested,
+    };
+  }
+
+  /** Takes over the results of another tab, unless this one is testing. */
+  adopt({ results, outcome, fullReport, requested }: SessionSnapshot): void {
+    if (this.isBusy) return;
+    this.#requested = requested;
+    batch(() => {
+      this.#results.value = results;
+      this.#outcome.value = outcome;
+      this.#fullReport.value = fullReport;
+      if (fullReport) this.#autoSelect(failuresIn(fullReport.value)[0]?.id);
+    });
+  }
+
+  /** It reads a signal. */
+  get isBusy(): boolean {
+    return ['testing', 'shrinking'].includes(this.activity.value.kind);
   }
 
   /** Finds out what the sources are now. */
@@ -172,7 +203,7 @@ export class LabSession {
 
   async #grade(only: readonly string[] | undefined, signal: AbortSignal): Promise<Report> {
     signal.throwIfAborted();
-    const { lab, backend, onTested } = this.#options;
+    const { lab, backend, scope, onTested } = this.#options;
     this.activity.value = { kind: 'testing', only, done: 0, total: 0 };
     const sources = await this.refresh();
     signal.throwIfAborted();
@@ -191,7 +222,7 @@ export class LabSession {
       else if (progress.type === 'shrinking')
         this.activity.value = { kind: 'shrinking', scenario: progress.scenario };
     };
-    const outcome = await backend.test(lab, { only, signal, onProgress });
+    const outcome = await backend.test(lab, { only: only ?? scope?.(), signal, onProgress });
     signal.throwIfAborted();
     batch(() => this.#recordOutcome(outcome, { isFullRun: only === undefined, sources }));
     await onTested();

@@ -2,13 +2,17 @@
  * The handout of a lab beside the state of its scenarios, and the editor if there is one. A narrow
  * window shows one of them at a time.
  */
+
 import { useEffect, useLayoutEffect, useRef, useState } from 'preact/hooks';
+import type { Task } from '../../../progress/progress.ts';
+import { anchorOf } from '../../../results/steps.ts';
 import { CONTENT_PATHS, type LabContent, type LabSummary } from '../../course.ts';
 import { hrefOf, type Route } from '../../routes.ts';
 import { canRun, type EditorProps, type SourceLocation, useApp } from '../context.ts';
 import { AsyncBoundary, ErrorNotice, fetchContent, useAction, useAsync } from '../loading.tsx';
 import { Prose } from '../prose.tsx';
 import { ScrollPane } from '../scroll-pane.tsx';
+import { Assignments } from './assignments.tsx';
 import { Clusters } from './clusters.tsx';
 import { Results } from './results.tsx';
 import type { LabSession } from './session.ts';
@@ -19,11 +23,12 @@ type Pane = 'Handout' | 'Code' | 'Results';
 
 interface WorkbenchProps {
   readonly lab: LabSummary;
+  /** The lab, or the assignment to which the page is narrowed. */
+  readonly task: Task;
   readonly session: LabSession;
   /** Undefined while another page covers this one. */
   readonly route: Extract<Route, { page: 'lab' }> | undefined;
   readonly isRunnable: boolean;
-  readonly isStarted: boolean;
   readonly startError: string | undefined;
   /** The line to show in the editor. */
   readonly location: SourceLocation | undefined;
@@ -31,7 +36,8 @@ interface WorkbenchProps {
 }
 
 export function Workbench(props: WorkbenchProps) {
-  const { lab, session, route, isRunnable, isStarted, location, onGoToSource } = props;
+  const { lab, task, session, route, isRunnable, location, onGoToSource } = props;
+  const { isStarted } = task;
   const { loadEditor } = useApp();
   const content = useAsync(() => fetchContent<LabContent>(CONTENT_PATHS.lab(lab.slug)), []);
   const [pane, setPane] = useState<Pane>('Handout');
@@ -70,6 +76,8 @@ export function Workbench(props: WorkbenchProps) {
     addEventListener('keydown', onKey);
     return () => removeEventListener('keydown', onKey);
   }, [route]);
+  const scrollTarget = useRef<{ section?: string }>({ section: firstSectionOf(task) });
+  if (route?.section !== undefined) scrollTarget.current = route;
   const [handoutPercent, setHandoutPercent] = useState(hasEditor ? 42 : 54);
   const [codePercent, setCodePercent] = useState(55);
   const layout = hasEditor ? 'editing' : isRunnable ? 'testing' : 'reading';
@@ -108,7 +116,7 @@ export function Workbench(props: WorkbenchProps) {
         )}
         <NoTerminalNotice lab={lab} />
         <AsyncBoundary state={content}>
-          {({ handout }) => <Prose html={handout.html} scrollTarget={route} />}
+          {({ handout }) => <Prose html={handout.html} scrollTarget={scrollTarget.current} />}
         </AsyncBoundary>
       </ScrollPane>
       {hasEditor && (
@@ -127,11 +135,15 @@ export function Workbench(props: WorkbenchProps) {
         <section class="results-pane" aria-label="Results" tabIndex={-1}>
           {isStarted && content.status === 'loaded' && (
             <GoToSourceContext.Provider value={hasEditor ? onGoToSource : undefined}>
-              <Results lab={lab} session={session} content={content.value} />
+              <Results lab={lab} task={task} session={session} content={content.value} />
             </GoToSourceContext.Provider>
           )}
           {!isStarted &&
-            (hasEditor ? <ErrorNotice message={props.startError} /> : <StartLabPanel lab={lab} />)}
+            (hasEditor ? (
+              <ErrorNotice message={props.startError} />
+            ) : (
+              <StartLabPanel lab={lab} task={task} />
+            ))}
         </section>
       )}
       {isRunnable && (
@@ -152,6 +164,12 @@ export function Workbench(props: WorkbenchProps) {
       )}
     </div>
   );
+}
+
+/** The handout opens where an assignment begins, unless that is the beginning of the lab. */
+function firstSectionOf({ lab, parts: [part] }: Task): string | undefined {
+  const [step] = part?.steps ?? [];
+  return step && part?.id !== lab.parts[0]?.id ? anchorOf(step) : undefined;
 }
 
 function Editor(props: EditorProps) {
@@ -179,12 +197,13 @@ function NoTerminalNotice({ lab }: { readonly lab: LabSummary }) {
   );
 }
 
-function StartLabPanel({ lab }: { readonly lab: LabSummary }) {
+function StartLabPanel({ lab, task }: Pick<WorkbenchProps, 'lab' | 'task'>) {
   const { backend, course, refreshProgress } = useApp();
   const [runAction, error] = useAction();
   const prerequisites = course.labs.filter(({ slug }) => lab.buildsOn.includes(slug));
   return (
     <div class="results-body">
+      <Assignments task={task} />
       <Clusters lab={lab} />
       <div class="placeholder">
         <h2>You have not started this lab</h2>

@@ -17,7 +17,8 @@ export async function request(
   return response;
 }
 
-const SERVER_GONE_MESSAGE = 'The server of this page has ended. Start it again in the terminal.';
+const SERVER_GONE_MESSAGE =
+  'The server of this page has ended. Each start of lab open has a new address: use the one that it prints.';
 
 const call = async (path: string, body?: unknown, signal?: AbortSignal) =>
   (await request(path, body, signal)).json();
@@ -25,7 +26,7 @@ const call = async (path: string, body?: unknown, signal?: AbortSignal) =>
 export async function connectToServer(): Promise<AppBackend> {
   return {
     command: await call('command'),
-    progress: () => call('progress'),
+    work: () => call('progress'),
     followTrack: (name) => call('track', { name }),
     start: (lab) => call(`labs/${lab}/start`, {}),
     sources: (lab) => call(`labs/${lab}/sources`),

@@ -1,22 +1,32 @@
 /** The backend of a static site: the grader in Web Workers, and the browser's storage. */
 
 import type { GradingProgress } from '../../../grading/options.ts';
+import type { CourseOutline } from '../../../progress/outline.ts';
+import { ensureLabState, recordReport, recordScenarios } from '../../../progress/state.ts';
 import { ANSWERS_FILE } from '../../../questions/answers.ts';
-import {
-  type FinishedScenario,
-  scoreSoFar,
-  updateBestPoints,
-} from '../../../results/best-points.ts';
-import type { AppBackend, TestOutcome } from '../../backend.ts';
-import { codeKeyOf } from './programs.ts';
+import type { ScenarioResult } from '../../../results/report.ts';
+import type { AppBackend } from '../../backend.ts';
+import { hashCode, SITE_PATHS } from '../../site/data.ts';
+import { fetchContent } from '../loading.tsx';
 import { createQuestions } from './questions.ts';
 import type { SiteServices } from './services.ts';
-import { getOrCreateLabProgress } from './storage.ts';
 
 export function createBackend({ storage, builder, runner }: SiteServices): AppBackend {
+  const codeOf = (lab: string) => builder.sourcesOf(lab).then(hashCode);
   return {
     command: undefined,
-    progress: async () => storage.progress(),
+
+    async work() {
+      const course = await fetchContent<CourseOutline>(SITE_PATHS.outline);
+      const { labs } = storage.progress();
+      const hashes = course.labs
+        .filter(({ slug }) => labs[slug]?.tested ?? labs[slug]?.explain)
+        // If the files of a lab cannot be fetched, its results count as not retested.
+        .map(async ({ slug }) => [slug, await codeOf(slug).catch(() => undefined)]);
+      const code = Object.fromEntries(await Promise.all(hashes));
+      const { started, ...state } = storage.progress();
+      return { course, state, started, code, nowMs: Date.now() };
+    },
 
     async followTrack(name) {
       storage.updateProgress((progress) => {
@@ -31,35 +41,37 @@ export function createBackend({ storage, builder, runner }: SiteServices): AppBa
       });
     },
 
-    // The texts stand for their own hashes.
-    async sources(lab) {
-      const sources = await builder.sourcesOf(lab);
-      return { code: codeKeyOf(sources), answers: sources.files[ANSWERS_FILE] ?? '' };
-    },
+    // The text of the answers stands for its own hash.
+    sources: async (lab) => ({
+      code: await codeOf(lab),
+      answers: storage.edits(lab)[ANSWERS_FILE] ?? '',
+    }),
 
     async test(lab, options) {
-      const { scenarios } = getOrCreateLabProgress(storage.progress(), lab).best;
-      const finished: FinishedScenario[] = [];
+      const { scenarios } = ensureLabState(storage.progress(), lab).best;
+      const finished: ScenarioResult[] = [];
       const onProgress = (progress: GradingProgress) => {
-        if (progress.type === 'scenario') finished.push(progress);
+        if (progress.type === 'scenario') finished.push(progress.result);
         options.onProgress(progress);
       };
-      let outcome: TestOutcome | undefined;
+      const code = await codeOf(lab);
+      const conditions = { code, countsAsScore: true, isWhole: options.only === undefined };
       try {
-        outcome = await runner.test(lab, { ...options, onProgress }, scenarios);
+        const outcome = await runner.test(lab, { ...options, onProgress }, scenarios);
+        storage.updateProgress((state) => recordReport(state, outcome.report, conditions));
         return outcome;
-      } finally {
-        storage.updateProgress((progress) => {
-          progress.last = lab;
-          const score = outcome?.report ?? scoreSoFar(finished);
-          updateBestPoints(getOrCreateLabProgress(progress, lab).best, score);
-        });
+      } catch (error) {
+        if (finished.length > 0)
+          storage.updateProgress((state) =>
+            recordScenarios(ensureLabState(state, lab), finished, code),
+          );
+        throw error;
       }
     },
 
     async markHintRead(lab, { key, stage }) {
       storage.updateProgress((progress) => {
-        const { hints } = getOrCreateLabProgress(progress, lab);
+        const { hints } = ensureLabState(progress, lab);
         hints[key] = Math.max(hints[key] ?? 0, stage);
       });
     },

@@ -1,9 +1,16 @@
 /** Turns a student's stored work into a submission that the grader can run. */
+
 import { OWN_SCENARIOS_FILE } from '../../../lab/own-scenario.ts';
 import type { BuildProblem } from '../../../results/report.ts';
 import { sanitizeProblem } from '../../../results/sanitize.ts';
 import type { BuildResult } from '../../backend.ts';
-import { type LabWork, SITE_PATHS, type SiteLab, type SubmissionSources } from '../../site/data.ts';
+import {
+  hashCode,
+  type LabWork,
+  SITE_PATHS,
+  type SiteLab,
+  type SubmissionSources,
+} from '../../site/data.ts';
 import type { GraderConnection } from '../grader/client.ts';
 import { loadGrader } from '../grader/load.ts';
 import type { BundledSubmission } from '../grader/protocol.ts';
@@ -44,7 +51,7 @@ export class ProgramBuilder {
   /** Builds a lab's stored work. The last result is cached until the code changes. */
   async buildCurrent(slug: string): Promise<BuildResult<BundledSubmission>> {
     const sources = await this.sourcesOf(slug);
-    const key = codeKeyOf(sources);
+    const key = hashCode(sources);
     if (this.#cachedBuild?.key === key) return this.#cachedBuild.buildResult;
     const buildResult = await this.build(sources);
     this.#cachedBuild = { key, buildResult };
@@ -95,15 +102,6 @@ export async function runInWorker<Value>(
   signal?.addEventListener('abort', worker.close);
   return { kind: 'built', value: await action(worker).finally(worker.close) };
 }
-
-/** All code that a build reads, as one text. */
-export const codeKeyOf = (sources: SubmissionSources) =>
-  JSON.stringify(
-    [sources, ...sources.dependencies].map(({ lab, files }) => [
-      lab.slug,
-      Object.entries(files).filter(([name]) => /\.(ts|tla|cfg)$/.test(name)),
-    ]),
-  );
 
 export const isSkeleton = ({ lab, files }: LabWork) =>
   Object.entries(lab.skeleton).every(([name, text]) => files[name] === text);

@@ -3,15 +3,11 @@
  * and only files that differ from the skeleton are stored.
  */
 import { signal } from '@preact/signals';
-import type { BestPoints } from '../../../results/best-points.ts';
-import type { StudentProgress } from '../../backend.ts';
+import type { State } from '../../../progress/state.ts';
 import type { TextFiles } from '../../site/data.ts';
 
-export interface StoredProgress extends StudentProgress {
-  track?: string | undefined;
-  last?: string | undefined;
+export interface StoredProgress extends State {
   started: string[];
-  labs: Record<string, { best: BestPoints; hints: Record<string, number> }>;
 }
 
 /** The sites of one owner share an origin on GitHub Pages, so keys begin with the site's path. */
@@ -79,7 +75,7 @@ export class SiteStorage {
   }
 
   progress(): StoredProgress {
-    const empty: StoredProgress = { started: [], labs: {} };
+    const empty: StoredProgress = { version: 1, started: [], labs: {} };
     try {
       return { ...empty, ...JSON.parse(this.#get(PROGRESS_KEY) ?? '{}') };
     } catch {
@@ -123,12 +119,4 @@ function tryRead<Value>(read: () => Value): Value | undefined {
   } catch {
     return undefined;
   }
-}
-
-export function getOrCreateLabProgress(
-  { labs }: StoredProgress,
-  lab: string,
-): StoredProgress['labs'][string] {
-  labs[lab] ??= { best: { lab: 0, parts: {}, scenarios: {} }, hints: {} };
-  return labs[lab];
 }

@@ -5,7 +5,8 @@
 import { strToU8, unzipSync, zipSync } from 'fflate';
 import { z } from 'zod/mini';
 import { adviceForSkippedPath, isIgnored } from '../../../bundler/file-names.ts';
-import type { StudentProgress, UploadedFile } from '../../backend.ts';
+import type { State } from '../../../progress/state.ts';
+import type { UploadedFile } from '../../backend.ts';
 import type { TextFiles } from '../../site/data.ts';
 
 /** Not `.lab/state.json`, which unpacking into a workspace would then replace. */
@@ -26,16 +27,47 @@ const bestSchema = z.object({
   parts: countsSchema,
   scenarios: countsSchema,
 });
+const answersSchema = z.object({
+  asked: pointsSchema,
+  right: pointsSchema,
+  first: pointsSchema,
+  code: z.optional(z.string()),
+  points: z.optional(z.record(z.string(), pointsSchema)),
+});
+const testedSchema = z.object({
+  code: z.string(),
+  passed: z.record(z.string(), z.boolean()),
+  pointsForAnswers: z.optional(z.record(z.string(), pointsSchema)),
+});
+/** Results that a test earns again must not cost the points if they are damaged. */
+const ifWhole = <Schema extends z.ZodMiniType>(schema: Schema) =>
+  z.catch(z.optional(schema), undefined);
+const labSchema = z.object({
+  best: z.prefault(bestSchema, {}),
+  hints: countsSchema,
+  tested: ifWhole(testedSchema),
+  explain: ifWhole(answersSchema),
+  failing: ifWhole(z.record(z.string(), z.object({ seed: z.number() }))),
+});
 const progressSchema = z.object({
   track: z.optional(z.string()),
   last: z.optional(z.string()),
-  labs: z.record(z.string(), z.object({ best: z.prefault(bestSchema, {}), hints: countsSchema })),
+  labs: z.record(z.string(), labSchema),
+  skeletons: ifWhole(z.record(z.string(), z.string())),
 });
 
 export interface Work {
   /** By the slug of the lab. */
   readonly files: ReadonlyMap<string, TextFiles>;
-  readonly progress?: Omit<StudentProgress, 'started'> | undefined;
+  readonly progress?: SavedProgress | undefined;
+}
+
+interface SavedProgress extends Omit<State, 'version'> {
+  /**
+   * The hash of each file of the skeletons at the time of the download, by `lab/name`. A later site
+   * may have other skeletons, and must not take these for the student's work.
+   */
+  readonly skeletons?: Readonly<Record<string, string>> | undefined;
 }
 
 export function zipWork({ files, progress }: Work): Uint8Array {

@@ -3,7 +3,7 @@ import { adviceForSkippedPath } from '../../../bundler/file-names.ts';
 import { OWN_SCENARIOS_FILE } from '../../../lab/own-scenario.ts';
 import { ANSWERS_FILE } from '../../../questions/answers.ts';
 import type { TypeDiagnostic, WorkFileStore } from '../../backend.ts';
-import { SITE_PATHS, type SubmissionSources } from '../../site/data.ts';
+import { hashText, SITE_PATHS, type SubmissionSources, type TextFiles } from '../../site/data.ts';
 import { isSkeleton } from './programs.ts';
 import type { SiteServices } from './services.ts';
 import { loadWork } from './work-loading.ts';
@@ -69,25 +69,21 @@ export function createWorkFileStore(services: SiteServices): WorkFileStore {
       const progress = storage.progress();
       const editedLabs = storage.editedLabs();
       const slugs = editedLabs.length === 0 && progress.last ? [progress.last] : editedLabs;
-      const files = await Promise.all(
-        slugs.map(async (slug) => [slug, await filesOf(slug)] as const),
-      );
-      const zip = zipWork({ files: new Map(files), progress });
+      const files = new Map<string, TextFiles>();
+      const skeletons: Record<string, string> = {};
+      for (const slug of slugs) {
+        // If the site is unreachable or no longer has the lab, there are still the edited files.
+        const sources = await builder.sourcesOf(slug).catch(() => undefined);
+        files.set(slug, sources?.files ?? storage.edits(slug));
+        for (const [name, text] of Object.entries(sources?.lab.skeleton ?? {}))
+          skeletons[`${slug}/${name}`] = hashText(text);
+      }
+      const zip = zipWork({ files, progress: { ...progress, skeletons } });
       saveAs(ARCHIVE_NAME, new Blob([new Uint8Array(zip)], { type: 'application/zip' }));
     },
 
     load: (files) => loadWork(services, files),
   };
-
-  /**
-   * Falls back to the student's edited files if the site is unreachable or no longer has the lab.
-   */
-  function filesOf(slug: string) {
-    return builder.sourcesOf(slug).then(
-      ({ files }) => files,
-      () => storage.edits(slug),
-    );
-  }
 }
 
 function saveAs(name: string, blob: Blob): void {

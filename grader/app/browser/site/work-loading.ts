@@ -1,8 +1,11 @@
-/** Merges work from a download or a workspace into the site's storage. It removes nothing. */
-import { keepMaxima } from '../../../results/best-points.ts';
+/**
+ * Merges work from a download or a workspace into the site's storage. It removes nothing,
+ * and replaces a file that was edited here only if the student asks for that.
+ */
+import { mergeProgress } from '../../../progress/state.ts';
 import type { LoadedWork, UploadedFile } from '../../backend.ts';
+import { hashText } from '../../site/data.ts';
 import type { SiteServices } from './services.ts';
-import { getOrCreateLabProgress } from './storage.ts';
 
 export async function loadWork(
   { storage, builder }: SiteServices,
@@ -18,34 +21,36 @@ export async function loadWork(
       missingLabs.push(`${slug}: This site does not run that lab.`);
       continue;
     }
-    // An untouched file of the skeleton must not replace what was written here.
+    // An untouched file of the skeleton is no work, even if the skeleton has changed since.
     const edited = Object.entries(texts).filter(
-      ([name, text]) => !lab.layout.given.includes(name) && text !== lab.skeleton[name],
+      ([name, text]) =>
+        !lab.layout.given.includes(name) &&
+        text !== lab.skeleton[name] &&
+        hashText(text) !== progress?.skeletons?.[`${slug}/${name}`],
     );
     edits.set(slug, Object.fromEntries(edited));
   }
-  const replaces = [...edits].flatMap(([slug, texts]) =>
-    Object.entries(storage.edits(slug))
-      .filter(([name, text]) => Object.hasOwn(texts, name) && texts[name] !== text)
-      .map(([name]) => `${slug}/${name}`),
-  );
+  const findConflicts = () =>
+    [...edits].flatMap(([slug, texts]) =>
+      Object.entries(storage.edits(slug))
+        .filter(([name, text]) => Object.hasOwn(texts, name) && texts[name] !== text)
+        .map(([name]) => `${slug}/${name}`),
+    );
   return {
     labs: [...edits.keys()],
-    replaces,
+    conflicts: findConflicts(),
     skipped: [...skipped, ...missingLabs],
-    apply() {
+    apply(replaced) {
       storage.updateProgress((stored) => {
         stored.started = [...new Set([...stored.started, ...edits.keys()])];
-        stored.track ??= progress?.track;
-        for (const [slug, loaded] of Object.entries(progress?.labs ?? {})) {
-          const { best, hints } = getOrCreateLabProgress(stored, slug);
-          best.lab = Math.max(best.lab, loaded.best.lab);
-          keepMaxima(best.parts, loaded.best.parts);
-          keepMaxima(best.scenarios, loaded.best.scenarios);
-          keepMaxima(hints, loaded.hints);
-        }
+        if (progress) mergeProgress(stored, progress);
       });
-      for (const [slug, texts] of edits) storage.setFiles(slug, texts);
+      // Another tab may have edited more files since they were listed.
+      const kept = findConflicts().filter((path) => !replaced.includes(path));
+      for (const [slug, texts] of edits) {
+        const loaded = Object.entries(texts).filter(([name]) => !kept.includes(`${slug}/${name}`));
+        storage.setFiles(slug, Object.fromEntries(loaded));
+      }
     },
   };
 }

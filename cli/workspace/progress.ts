@@ -1,0 +1,54 @@
+/** Gathers from a workspace what `grader/progress/` needs in order to work out a student's progress. */
+import type { Lab } from '../../grader/lab/lab.ts';
+import type { LabLoadError } from '../../grader/lab/load-error.ts';
+import { solutionFolder } from '../../grader/os/paths.ts';
+import { loadCourseOutline } from '../../grader/progress/load.ts';
+import { type Progress, progressOf, type StudentWork } from '../../grader/progress/progress.ts';
+import { verdictOf } from '../../grader/progress/standing.ts';
+import type { State } from '../../grader/progress/state.ts';
+import { splitList, startedLabs } from './select.ts';
+import { hashSources } from './source-hashes.ts';
+import { readState } from './state.ts';
+import { workFolder } from './workspace.ts';
+
+type WorkOf = Pick<Lab, 'slug' | 'uses'>;
+
+/** The labs underneath for which the reference solution stands in. */
+export const referencesOf = (lab: WorkOf, { labs }: State): string[] =>
+  splitList(labs[lab.slug]?.reference).filter((slug) => lab.uses?.includes(slug));
+
+/** The hash of the sources that a test of the lab would read now. */
+export function presentCode(root: string, lab: WorkOf, state: State): string {
+  const uses = referencesOf(lab, state).map((slug) => [slug, solutionFolder(slug)]);
+  const submission = workFolder(root, lab.slug);
+  return hashSources(lab, { submission, uses: Object.fromEntries(uses) });
+}
+
+/** Whether the present code is known to fail a scenario. */
+export function isKnownToFail(root: string, lab: WorkOf, scenario: string): boolean {
+  const state = readState(root);
+  const results = { saved: state.labs[lab.slug], code: presentCode(root, lab, state) };
+  return verdictOf(results, scenario) === 'failed';
+}
+
+export function warnOfLeftOutLab(slug: string, { message }: LabLoadError): void {
+  process.stderr.write(`lab: ${slug} is left out: ${message}\n`);
+}
+
+export async function readWork(
+  root: string,
+  onLeftOut?: typeof warnOfLeftOutLab,
+): Promise<StudentWork> {
+  const course = await loadCourseOutline(onLeftOut);
+  const state = readState(root);
+  const hashes = course.labs
+    .filter(({ slug }) => state.labs[slug])
+    .map((lab) => [lab.slug, presentCode(root, lab, state)]);
+  const started = startedLabs(root).map(({ slug }) => slug);
+  return { course, state, started, code: Object.fromEntries(hashes), nowMs: Date.now() };
+}
+
+export const readProgress = async (
+  root: string,
+  onLeftOut?: typeof warnOfLeftOutLab,
+): Promise<Progress> => progressOf(await readWork(root, onLeftOut));
