@@ -2,8 +2,8 @@ import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'no
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
-import { NO_COLOURS } from '../../grader/text/colours.ts';
 import type { State } from '../../grader/progress/state.ts';
+import { NO_COLOURS } from '../../grader/text/colours.ts';
 import type { Ui } from '../terminal/ui.ts';
 import { readState } from '../workspace/state.ts';
 import { command as list } from './list.ts';

@@ -4,8 +4,8 @@
 
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import { readExactText, readText, writeAtomically } from '../../grader/os/files.ts';
 import type { Lab } from '../../grader/lab/lab.ts';
+import { readExactText, readText, writeAtomically } from '../../grader/os/files.ts';
 import { ensureLabState, recordAnswers } from '../../grader/progress/state.ts';
 import {
   ANSWERS_FILE,

@@ -7,12 +7,12 @@ import { rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { ROOT } from '../../grader/os/paths.ts';
+import { ROOT, solutionFolder } from '../../grader/os/paths.ts';
 import { openBackend } from '../../grader/servers/backend.ts';
 import { startTimeOf } from '../../grader/servers/harness/machines/process-tree.ts';
 import { clusterFolders } from '../../grader/servers/harness/machines/registry.ts';
 import { waitFor } from '../../grader/servers/wait.ts';
-import { findCluster, listClusters, startDaemon } from './daemons.ts';
+import { describeSource, findCluster, listClusters, startDaemon } from './daemons.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'faultlab-daemons-'));
 // The server user must be able to traverse this folder.
@@ -29,6 +29,16 @@ afterAll(() => {
   else process.env.FAULTLAB_STATE = FAULTLAB_STATE;
   // The reaper of the last daemon may create the state folder again while it is being removed.
   return rm(folder, { recursive: true, maxRetries: 3 });
+});
+
+test.each([
+  [join(folder, 'work', 'kv-raft'), 'your store'],
+  [solutionFolder('kv-raft'), 'the reference solution'],
+  [join(folder, 'ada'), `the store in ${join(folder, 'ada')}`],
+])('a store is named after its code (%#)', (from, name) => {
+  expect(describeSource(folder, { store: 'kv-raft', source: { folder: from, uses: {} } })).toBe(
+    name,
+  );
 });
 
 test('listing clusters keeps temporary files, and a mistyped lab gets a suggestion', () => {

@@ -22,13 +22,15 @@ export interface Suggestion {
 export function suggestNextSteps(progress: Progress, slug?: string): Suggestion[] {
   const { next, finishedLab, hasOpenQuestions } = adviceFor(progress, slug);
   const suggestions: Suggestion[] = [];
-  const debriefing = finishedLab && join(labFolder(finishedLab.name), 'debriefing.md');
+  // In a class, nothing optional comes before the next deadline.
+  const isClass = progress.assignments.length > 0;
+  const debriefing = !isClass && finishedLab && join(labFolder(finishedLab.name), 'debriefing.md');
   if (debriefing && existsSync(debriefing))
     suggestions.push({
       args: { page: displayPath(debriefing) },
       description: 'how the reference and production systems decide, and what it costs',
     });
-  if (hasOpenQuestions)
+  if (hasOpenQuestions && !isClass)
     suggestions.push({
       args: `explain ${slug}`,
       description: 'asks what happened in your own runs',

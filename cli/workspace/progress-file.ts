@@ -1,8 +1,8 @@
 /** Exports and imports progress between machines. An import keeps the best results of both. */
 import { existsSync } from 'node:fs';
 import { readExactText, writeAtomically } from '../../grader/os/files.ts';
-import { EncodingError } from '../../grader/text/decode.ts';
 import { mergeProgress } from '../../grader/progress/state.ts';
+import { EncodingError } from '../../grader/text/decode.ts';
 import { UsageError } from '../terminal/errors.ts';
 import type { Ui } from '../terminal/ui.ts';
 import { warnOfCorruption } from './file-warnings.ts';

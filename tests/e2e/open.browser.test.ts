@@ -174,6 +174,7 @@ describe.skipIf(CHROMIUM === undefined)(`lab open${skipSuffix}`, LONG, () => {
     save(solution);
     await page.getByText('1 imported file').waitFor({ state: 'detached' });
     await waitForText('All scenarios pass.');
+    await button('Test').waitFor();
     expect(readJson('.lab', 'state.json').labs.payments.best.lab).toBe(100);
     await link('A key-value server and a lock').click();
     await waitForText('You have not started this lab');
@@ -198,7 +199,7 @@ describe.skipIf(CHROMIUM === undefined)(`lab open${skipSuffix}`, LONG, () => {
     for (const option of await choice.getByRole('radio').all()) {
       await option.check();
       await Promise.all([page.waitForResponse(/answers/), choice.getByText('Check').click()]);
-      const optionText = await option.locator('..').textContent();
+      const optionText = (await option.locator('..').textContent())?.replace(/^\w\) /, '');
       const verdict = choice.getByRole('status');
       await verdict
         .filter({ hasText: 'Right, ' })
@@ -285,6 +286,16 @@ describe.skipIf(CHROMIUM === undefined)(`lab open${skipSuffix}`, LONG, () => {
     save(`${solution} = =`);
     for (const tab of tabs) await tab.goto(`${url}#/labs/payments`);
     await allShow('The code does not build');
+    let testCount = 0;
+    context.on('request', (request) => void (request.url().endsWith('/test') && testCount++));
+    save(solution);
+    await allShow('100 / 100 points');
+    await allShow('scenarios passed');
+    // The tabs of one browser share a test.
+    expect(testCount).toBe(1);
+    await tabs[0]?.close();
+    save(`${solution} = =`);
+    await tabs[1]?.locator('.score', { hasText: 'The code does not build' }).waitFor();
     await context.close();
     save(solution);
   });

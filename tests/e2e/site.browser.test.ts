@@ -1,7 +1,7 @@
 /** Builds a site with `lab site`, serves it from a static host, and uses it as a student would. */
 import { cpSync, existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { unzipSync } from 'fflate';
+import { unzipSync, zipSync } from 'fflate';
 import type { Browser, BrowserContext, Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest';
 import { ROOT, solutionFolder } from '../../grader/os/paths.ts';
@@ -301,6 +301,40 @@ describe('lab site', LONG, () => {
       await page.locator('[data-scenario="M1"]').waitFor();
       await page.locator('[data-scenario="A1"] .list-row').click();
       await waitForText('Hint 1 of 3');
+    });
+
+    test('a download replaces no file with its old skeleton, and an edited one only if asked', async () => {
+      const path = 'site/labs/kv-server.json';
+      const original = site.get(path) as Buffer;
+      onTestFinished(() => void site.set(path, original));
+      const rebuilt = JSON.parse(String(original));
+      rebuilt.skeleton['lock.ts'] += '// A later skeleton.\n';
+      site.set(path, Buffer.from(JSON.stringify(rebuilt)));
+      const otherComputer = await browser.newContext();
+      onTestFinished(() => otherComputer.close());
+      otherComputer.setDefaultTimeout(WAIT_MS);
+      const tab = await otherComputer.newPage();
+      const keyOf = (name: string) => `localStorage['faultlab /course/ work/kv-server/${name}']`;
+      const storedTexts = () => tab.evaluate(`[${keyOf('lock.ts')}, ${keyOf('server.ts')}]`);
+      const load = async (buffer: Buffer, ...replaced: string[]) => {
+        await tab.getByRole('button', { name: 'Load', exact: true }).click();
+        await tab.getByLabel('A download').setInputFiles({ ...downloadedZip, buffer });
+        await waitForText('This has your work', tab);
+        const offered = await tab.locator('dialog fieldset label').allTextContents();
+        for (const name of replaced) await tab.getByLabel(name).check();
+        await tab.getByRole('button', { name: 'Load it' }).click();
+        await tab.locator('.work-dialog').waitFor({ state: 'detached' });
+        return offered.map((text) => text.split('/').at(-1));
+      };
+      await tab.goto(`${host.url}#/labs/payments`);
+      await tab.evaluate(`${keyOf('lock.ts')} = ${keyOf('server.ts')} = '// mine'`);
+      expect(await load(downloadedZip.buffer, 'server.ts')).toEqual(['server.ts']);
+      const expected = ['// mine', solutionOf('kv-server', 'server.ts')];
+      expect(await storedTexts()).toEqual(expected);
+      // A download of 1.0.0, like a workspace, does not say which files were untouched.
+      const { 'faultlab-progress.json': _, ...work } = unzipSync(downloadedZip.buffer);
+      expect(await load(Buffer.from(zipSync(work)))).toEqual(['lock.ts']);
+      expect(await storedTexts()).toEqual(expected);
     });
 
     test('a lab is built on the student’s own earlier one', async () => {
