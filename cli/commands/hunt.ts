@@ -2,7 +2,6 @@
  * `lab hunt [lab] [which]`: tries random seeds beyond those of `lab test`, until one fails or time
  * runs out.
  */
-
 import { type HuntOutcome, type HuntProgress, hunt } from '../../grader/grading/hunt.ts';
 import {
   huntsOf,

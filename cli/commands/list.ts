@@ -1,5 +1,4 @@
 /** `lab list`: shows the syllabus with your progress, and exports or imports that progress. */
-
 import { defineCommand } from '../command.ts';
 import { rejectConflictingFlags } from '../terminal/errors.ts';
 import { formatCourse } from '../workspace/assignments.ts';

@@ -1,5 +1,4 @@
 /** `lab track [name]`: shows the tracks, or follows one, so that `lab` suggests its labs. */
-
 import { tracks } from '../../grader/lab/tracks.ts';
 import { defineCommand } from '../command.ts';
 import { UsageError } from '../terminal/errors.ts';

@@ -1,7 +1,6 @@
 /**
  * Reads and writes a student's answers (`explain.json` beside their code), and formats questions.
  */
-
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Lab } from '../../grader/lab/lab.ts';

@@ -2,7 +2,6 @@
  * `lab test --watch`: reruns the failing step on each save. When that passes, it tests all and
  * goes on to the next failure. It always restores the terminal when it ends.
  */
-
 import { emitKeypressEvents } from 'node:readline';
 import { LabLoadError } from '../../grader/lab/load-error.ts';
 import { failuresIn, stepWith, testedWith } from '../../grader/results/steps.ts';

@@ -2,7 +2,6 @@
  * The HTTP routes that implement `AppBackend`. Each validates its input, and runs the same code as
  * the CLI.
  */
-
 import { setTimeout } from 'node:timers/promises';
 import { type Context, Hono } from 'hono';
 import { bodyLimit } from 'hono/body-limit';

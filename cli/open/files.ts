@@ -1,5 +1,4 @@
 /** The files that the local server delivers: the application, and the content of this course. */
-
 import { readdirSync, readFileSync, statSync } from 'node:fs';
 import { join, posix } from 'node:path';
 import { bundleApp } from '../../grader/app/bundle.ts';

@@ -3,7 +3,6 @@
  * implements this with a local server, and the static site with a Web Worker and the browser's
  * storage. Everything that does not depend on the student is content: see `course.ts`.
  */
-
 import type { GradingProgress } from '../grading/options.ts';
 import type { StudentWork } from '../progress/progress.ts';
 import type { Question } from '../questions/question.ts';

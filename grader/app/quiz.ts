@@ -1,5 +1,4 @@
 /** Converts a question sheet to the student's view, without the correct answers. Pure. */
-
 import { type AnswersFile, gradeAnswers, questionLabel } from '../questions/answers.ts';
 import { normalizeAnswer } from '../questions/question.ts';
 import type { QuestionSheet } from '../questions/sheet.ts';

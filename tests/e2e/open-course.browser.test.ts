@@ -72,7 +72,7 @@ describe.skipIf(CHROMIUM === undefined)(`lab open in a class${skipSuffix}`, LONG
     await page.locator('.step-heading a').first().click();
     await page.waitForURL(/assignment=raft-a&section=/);
     expect(await accessibilityProblemsIn(page)).toEqual([]);
-    expect(await run('hint raft-a A1')).toContain('Hint 1 of');
+    expect(await run('hint raft-a A1')).toContain('Next hint: lab hint raft A1');
   });
 
   test('the front page has the course, and leads to the assignment that is due first', async () => {

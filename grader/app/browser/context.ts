@@ -1,5 +1,4 @@
 /** The Preact context that all components of the application share. */
-
 import type { ReadonlySignal } from '@preact/signals';
 import { type ComponentType, createContext } from 'preact';
 import { useContext } from 'preact/hooks';

@@ -139,7 +139,7 @@ function TaskRow({ task }: { readonly task: Task }) {
         <span>
           <strong>{lab.title}</strong> <code>{task.name}</code>
           <span class="lab-summary">
-            {assignment ? parts.map(({ id, title }) => `${id} ${title}`).join(' · ') : lab.summary}
+            {assignment ? parts.map(({ id, title }) => `${id}: ${title}`).join(' · ') : lab.summary}
           </span>
         </span>
         <span class="lab-stats">

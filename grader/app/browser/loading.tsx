@@ -1,5 +1,4 @@
 /** Loads values for components, and shows a loading or error message in their place. */
-
 import type { ComponentChildren } from 'preact';
 import { useEffect, useState } from 'preact/hooks';
 import { hrefOf } from '../routes.ts';

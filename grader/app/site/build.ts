@@ -2,7 +2,6 @@
  * Builds the course as static files. Everything about a lab, even its list of scenarios, is taken
  * from the copy that `lab export` gives to students. So a site has no hidden part and no solution.
  */
-
 import { mkdtempSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { studentFiles } from '../../authoring/export.ts';

@@ -1,7 +1,6 @@
 /**
  * The files that only a static site has. `build.ts` writes them, and `browser/site/` reads them.
  */
-
 import type { SpecificationSubmission } from '../../runners/specification/check.ts';
 import type { LabLayout } from '../../submission/simulated.ts';
 import { hashOf } from '../../trace/hash.ts';

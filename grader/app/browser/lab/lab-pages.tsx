@@ -156,6 +156,8 @@ function useTestsOnSave(
         // A tab that has taken over the results of another needs no first test.
         isFirstTest &&= session.lastOutcome.peek() === undefined;
         const change = session.untestedChange;
+        // A test of earlier code must not overwrite the results of the tab that has taken over.
+        if (!isTester && change === 'code' && session.isBusy) session.stop();
         // In the page's own editor, the student says when an edit is complete.
         const isSaved = isFirstTest || change === 'answers' || loadEditor === undefined;
         // Tests on real servers take minutes and much memory, so the first is started by hand.

@@ -1,5 +1,4 @@
 /** The questions of `lab explain` about a student's own runs. */
-
 import { useState } from 'preact/hooks';
 import { tallyAnswers } from '../../../questions/answers.ts';
 import type { AppBackend, BuildResult, Quiz, QuizQuestion } from '../../backend.ts';

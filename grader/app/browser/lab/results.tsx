@@ -1,5 +1,4 @@
 /** The pane beside the handout: the points, the button that tests, and scenarios or questions. */
-
 import type { ComponentChildren } from 'preact';
 import { useEffect, useRef, useState } from 'preact/hooks';
 import type { Task } from '../../../progress/progress.ts';

@@ -2,7 +2,6 @@
  * The handout of a lab beside the state of its scenarios, and the editor if there is one. A narrow
  * window shows one of them at a time.
  */
-
 import { useEffect, useLayoutEffect, useRef, useState } from 'preact/hooks';
 import type { Task } from '../../../progress/progress.ts';
 import { anchorOf } from '../../../results/steps.ts';

@@ -1,5 +1,4 @@
 /** Turns a student's stored work into a submission that the grader can run. */
-
 import { OWN_SCENARIOS_FILE } from '../../../lab/own-scenario.ts';
 import type { BuildProblem } from '../../../results/report.ts';
 import { sanitizeProblem } from '../../../results/sanitize.ts';
