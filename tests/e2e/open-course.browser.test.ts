@@ -34,7 +34,7 @@ async function startServer(...args: string[]) {
 
 async function solve(slug: string): Promise<void> {
   await run(`start ${slug}`);
-  const filter = (path: string) => !/mutants|variants|alternatives/.test(path);
+  const filter = (path: string) => !/mutants|variants|alternatives|explain\.json/.test(path);
   cpSync(solutionFolder(slug), join(root(), 'work', slug), { recursive: true, filter });
 }
 

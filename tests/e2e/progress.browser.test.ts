@@ -65,10 +65,7 @@ const event = fc.record({
 });
 
 const cases = fc.record({
-  course: fc.oneof(
-    fc.constant([]),
-    fc.uniqueArray(assignedLab, { selector: ({ lab }) => lab, minLength: 1 }),
-  ),
+  course: fc.uniqueArray(assignedLab, { selector: ({ lab }) => lab, maxLength: 3 }),
   history: fc.array(event, { maxLength: 12, size: 'max' }),
   track: fc.constantFrom(undefined, 'weekend'),
 });

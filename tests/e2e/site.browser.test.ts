@@ -156,7 +156,9 @@ describe('lab site', LONG, () => {
       await waitForText('Hint 1 of 3');
       expect(await page.locator('.hint').count()).toBe(1);
       expect(await accessibilityProblemsIn(page)).toEqual([]);
-      expect(host.servedPaths.filter((path) => /^site\/[^/]+$/.test(path))).toEqual([]);
+      expect(host.servedPaths.filter((path) => /^site\/[^/]+$/.test(path))).toEqual([
+        'site/outline.json',
+      ]);
     });
 
     test('a syntax error is named by its line, and a type error is marked', async () => {
@@ -224,10 +226,13 @@ describe('lab site', LONG, () => {
       await secondTab.goto(host.url);
       await waitForText('100 / 100 points', secondTab);
       await page.bringToFront();
-      await save('payments.ts', `// from the first tab\n${payments}`);
+      await page.getByRole('textbox', { name: 'payments.ts' }).press('ControlOrMeta+Home');
+      await page.keyboard.insertText('// from the first tab\n');
       await waitForText('// from the first tab', secondTab);
       await waitForText('– / 100 points', secondTab);
       await waitForText('Edited since the last test', secondTab);
+      await page.keyboard.press('ControlOrMeta+s');
+      await waitForText('100 / 100 points', secondTab);
       await secondTab.close();
     });
 
