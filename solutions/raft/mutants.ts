@@ -125,6 +125,17 @@ export default defineMutants([
     find: "await this.#collectVotes('requestVote', term);\n    if (this.#term !== term || this.#role !== 'candidate') return;",
     replace: "await this.#collectVotes('requestVote', term);",
   }),
+  defineMutant('stale-votes-behind-a-short-timeout', {
+    id: 'E11',
+    bug: 'A candidate does not check its term after a vote, and trusts in a timeout of 100 ms. But it asks only once its own vote is saved.',
+    killedBy: 'A7',
+    find: "await this.#collectVotes('requestVote', term);\n    if (this.#term !== term || this.#role !== 'candidate') return;",
+    replace:
+      "await this.#collectVotes('requestVote', term);\n    if (this.#role !== 'candidate') return;",
+    extraEdits: [
+      ['method, args, { timeoutMs: RPC_TIMEOUT_MS }).then(', 'method, args, { timeoutMs: 100 }).then('],
+    ],
+  }),
   defineIndependentMutant('votes-in-an-older-term', {
     bug: 'A node that hears no leader grants a RequestVote of an older term.',
     killedBy: 'A7',
@@ -578,6 +589,21 @@ export default defineMutants([
     extraEdits: [
       ['      matchIndex: 0,', '      matchIndex: before[at]?.matchIndex ?? 0,'],
       ['      this.#followers = [];\n', ''],
+    ],
+  }),
+  defineMutant('match-index-kept-until-the-next-reply', {
+    id: 'R07',
+    bug: 'A node that is elected again keeps the matchIndex of each follower until that follower answers.',
+    killedBy: 'B10',
+    find: 'this.#followers = this.#node.peers.map((id) => ({',
+    replace:
+      'const before = this.#followers;\n    this.#followers = this.#node.peers.map((id, at) => ({\n      oldIndex: before[at]?.matchIndex ?? 0,',
+    extraEdits: [
+      ['      this.#followers = [];\n', ''],
+      [
+        '(peer) => peer.matchIndex);',
+        '(peer) => peer.matchIndex || (peer as Follower & { oldIndex: number }).oldIndex);',
+      ],
     ],
   }),
   defineMutant('replies-of-an-earlier-term-counted', {

@@ -40,6 +40,44 @@ function delayVotesPastTerm(cluster: RaftCluster, leader: NodeId): void {
   workloadOf(cluster).awaitLeader();
 }
 
+/** How many campaigns {@link deliverVotesInNextCampaign} disturbs, and how long each may take. */
+const STALLED_CAMPAIGNS = 6;
+const CAMPAIGN_WITHIN_MS = 3000;
+
+/**
+ * Holds back the votes of each campaign until the next has begun. A short `timeoutMs` would discard
+ * them, so the candidate also stands still while it saves its own vote, for nearly as long as its
+ * last campaign took. Then it asks late, and its calls outlast its election timer.
+ */
+function deliverVotesInNextCampaign(cluster: RaftCluster): void {
+  const workload = workloadOf(cluster);
+  const leader = workload.awaitLeader();
+  const candidate = firstFollowerOf(cluster, leader);
+  const voters = without(cluster.nodes, leader, candidate);
+  cluster.isolate(leader);
+  cluster.drop({ request: true, from: voters });
+  let lastCampaignMs = 0;
+  for (let round = 0; round < STALLED_CAMPAIGNS; round++) {
+    const [term, startMs] = [workload.termOf(candidate), cluster.nowMs];
+    const votes = cluster.hold({ reply: 'requestVote', to: candidate });
+    if (round > 1) {
+      cluster.pause(candidate);
+      cluster.run(lastCampaignMs * cluster.rng.real(0.7, 1));
+      cluster.resume(candidate);
+    }
+    cluster.runUntil(() => workload.termOf(candidate) > term, CAMPAIGN_WITHIN_MS);
+    lastCampaignMs = cluster.nowMs - startMs;
+    // From now on the voters do not time out, and so leave each term to the candidate.
+    if (round === 0) for (const voter of voters) cluster.clockRate(voter, 0.1);
+    votes.end();
+    cluster.run(0);
+  }
+  for (const voter of voters) cluster.clockRate(voter, 1);
+  cluster.endMessageFaults();
+  cluster.heal();
+  workload.awaitLeader();
+}
+
 /**
  * Lets a candidate win after its timer has begun the next pre-vote, whose replies come later still.
  */
@@ -188,6 +226,7 @@ export const election: readonly Scenario<RaftContract>[] = [
       if (cluster.seed % 3 === 0) delayRequestsPastTerm(cluster, leader);
       if (cluster.seed % 3 === 1) delayVotesPastTerm(cluster, leader);
       if (cluster.seed % 6 === 2) delayPreVotesPastElection(cluster, leader);
+      deliverVotesInNextCampaign(cluster);
     },
   },
   {

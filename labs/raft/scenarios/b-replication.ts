@@ -1,6 +1,6 @@
 /** Part B: log replication. All nodes apply the same entries in the same order (§5.3, §5.4). */
 
-import type { Scenario } from 'faultlab';
+import type { NodeId, Scenario } from 'faultlab';
 import { without } from '../../kit/nodes.ts';
 import { clauses } from '../checks/clauses.ts';
 import { SPECIAL_CHARACTERS } from '../checks/commands.ts';
@@ -44,6 +44,34 @@ function expectLongCommandsSplit(cluster: RaftCluster): void {
   cluster.note(`${follower} has missed three commands, 1.05 MB in all`);
   cluster.heal();
   workload.expectCaughtUp();
+}
+
+/**
+ * `n1` leads, loses entries that only `n2` has confirmed, and leads again while `n2` is away. So no
+ * reply of `n2` corrects what `n1` may remember of it.
+ */
+function reelectWithoutFormerFollower(cluster: RaftCluster): void {
+  const workload = workloadOf(cluster);
+  const { n1, n2, n3, n4, n5 } = cluster.ids;
+  electAndCommit(cluster, n1);
+  cluster.partition([n1, n2]);
+  workload.proposeMany(n1, 10);
+  const lastIndexOf = (node: NodeId) => workload.state(node)?.lastLogIndex ?? 0;
+  cluster.runUntil(() => lastIndexOf(n2) >= lastIndexOf(n1), 2000);
+  cluster.run(100);
+  cluster.note(`${n1} leads; ten entries reach ${n2} only, which confirms them`);
+  makeLeader(cluster, n3, [n3, n4, n5]);
+  cluster.heal();
+  workload.commit();
+  cluster.note(`${n3} leads, and its log has replaced these entries everywhere`);
+  makeLeader(cluster, n1, [n1, n4, n5], entriesTo(n5, lastIndexOf(n1)));
+  dropCampaignsOf(cluster, cluster.nodes);
+  cluster.note(`${n1} leads again while ${n2} is away; what it takes now reaches ${n4} only`);
+  const commands = workload.proposeMany(n1, 2);
+  workload.expectNoProgress(commands, 300, `they reached only ${n4}: two of five have them`);
+  cluster.endMessageFaults();
+  cluster.heal();
+  workload.commit();
 }
 
 export const replication: readonly Scenario<RaftContract>[] = [
@@ -294,6 +322,7 @@ export const replication: readonly Scenario<RaftContract>[] = [
       workload.expectNoProgress(commands, waitMs, `they reached only ${n3}: two of five have them`);
       cluster.endMessageFaults();
       workload.commit();
+      reelectWithoutFormerFollower(cluster);
     },
   },
   {
