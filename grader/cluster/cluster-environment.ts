@@ -140,6 +140,12 @@ export class ClusterEnvironment implements ProcessEnvironment<SimProcess> {
     this.#options.recorder.trace.addAside(aside);
   }
 
+  onDiskCall({ id }: SimProcess, { kind, file }: DiskRequest): void {
+    const { hooks } = this.#options;
+    for (const listener of hooks.diskListeners)
+      hooks.runDeferringErrors(() => listener(id, kind, file));
+  }
+
   onFsync({ id }: SimProcess, phase: 'begin' | 'done' | 'failed'): void {
     const { hooks } = this.#options;
     if (phase !== 'failed') hooks.notifyFsync(id, phase);

@@ -46,7 +46,7 @@ const cases: [string, (c: Cluster) => void, Record<string, unknown[]>][] = [
   [
     'a duplicated request runs its handler twice',
     (c) => {
-      c.filter((m) => (m.kind === 'request' && m.body === 2 ? 'duplicate' : undefined));
+      c.duplicate((m) => m.kind === 'request' && m.body === 2, 5);
       c.run(2000);
     },
     { n1: [1, 2, 3, 4], n2: [1, 2, 2, 3, 4] },
@@ -54,7 +54,7 @@ const cases: [string, (c: Cluster) => void, Record<string, unknown[]>][] = [
   [
     'a late request arrives after the caller gave up',
     (c) => {
-      c.filter((m) => (m.kind === 'request' && m.body === 1 ? 900 : undefined));
+      c.delay((m) => m.kind === 'request' && m.body === 1, 900);
       c.run(2000);
     },
     { n1: [2, 3, 4, 'timeout'], n2: [2, 3, 4, 1] },
@@ -254,14 +254,14 @@ test('a scenario reads the files of a node, also while it is down', async () => 
   expect(texts).toEqual(['café unsynced', undefined, 'café']);
 });
 
-test('an exception in a filter is the fault of the lab, not of the sender', async () => {
+test('an exception in a selector is the fault of the lab, not of the sender', async () => {
   const { result } = await runOnce({
     files: nodeSource(`start() {
       this.c.serve('ping', () => {});
       this.c.call(this.c.peers[0], 'ping', 1).catch(() => {});
     }`),
     run(cluster) {
-      cluster.filter(() => {
+      cluster.drop(() => {
         throw new Error('a slip in the lab');
       });
       cluster.run(10);

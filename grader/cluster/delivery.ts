@@ -11,7 +11,7 @@ import type { SimNetwork, WireMessage } from '../sim/network.ts';
 import type { Simulation } from '../sim/simulation.ts';
 import { hashOf } from '../trace/hash.ts';
 import { CALM_LATENCY_MS_MAX } from './calm.ts';
-import { fateOf, type MessageFate, MessageFaults } from './message-faults.ts';
+import { type MessageFate, MessageFaults } from './message-faults.ts';
 import type { SimProcess } from './process.ts';
 import type { RpcCall } from './process-environment.ts';
 import type { RecordedMessage, RunRecorder } from './recorder.ts';
@@ -131,7 +131,7 @@ export class Delivery {
 
   /**
    * Passes messages to an interceptor, including those in flight. It misses a message that was sent
-   * while nothing observed messages: no interceptor, invariant, filter, fault or trace.
+   * while nothing observed messages: no interceptor, invariant, fault or trace.
    */
   intercept(interceptor: MessageInterceptor): void {
     this.#interceptor = interceptor;
@@ -157,11 +157,7 @@ export class Delivery {
     const hash = api.copyStats.hash;
     this.#recorder.countMessage(kind, method, sizeBytes);
     let wireMessage: WireMessage | undefined;
-    const isObserved =
-      this.#hooks.observesMessages ||
-      this.#network.filter ||
-      this.faults.isActive ||
-      this.#interceptor;
+    const isObserved = this.#hooks.observesMessages || this.faults.isActive || this.#interceptor;
     if (isObserved || this.#recorder.trace.isRecording) {
       const snapshot = snapshotOf(body);
       if (kind === 'request') call.args = snapshot;
@@ -173,6 +169,7 @@ export class Delivery {
         body: snapshot,
         args: call.args,
         sizeBytes,
+        timeoutAtMs: call.timeout && call.timeout.atUs / 1000,
       };
     }
     const message = {
@@ -221,10 +218,8 @@ export class Delivery {
         this.#scheduleArrival(this.#duplicate(message), latencyMs + afterMs);
       return undefined;
     }
-    for (const afterMs of fate.copiesAfterMs ?? []) {
-      const delayMs = afterMs ?? network.duplicateDelayMs(from, to, ordinal);
-      this.#scheduleArrival(this.#duplicate(message), latencyMs + delayMs);
-    }
+    for (const afterMs of fate.copiesAfterMs ?? [])
+      this.#scheduleArrival(this.#duplicate(message), latencyMs + afterMs);
     return undefined;
   }
 
@@ -256,14 +251,13 @@ export class Delivery {
   }
 
   /**
-   * Asks the filter and the faults; undefined leaves the message to the network. Their code runs on
+   * Asks the faults; undefined leaves the message to the network. Their code runs on
    * the sender's stack, so its exceptions are deferred to hide them from the sender.
    */
   #fateOf(wire: WireMessage, from: number, to: number, ordinal: number): MessageFate | undefined {
+    if (!this.faults.isActive || this.#network.isCut(from, to)) return undefined;
     try {
-      const fate = fateOf(this.#network.filter?.(wire));
-      if (!this.faults.isActive || this.#network.isCut(from, to)) return fate;
-      return this.faults.apply(wire, [from, to, ordinal], fate);
+      return this.faults.apply(wire, [from, to, ordinal]);
     } catch (error) {
       this.#hooks.defer(error);
       return undefined;

@@ -11,8 +11,8 @@ import type { CrashPoint } from './process-environment.ts';
 export abstract class FaultMethods {
   protected abstract inject<N extends SimFaultName>(name: N, args: ArgumentsOf<N>): void;
 
-  crash(node: NodeId): void {
-    this.inject('crash', { node });
+  crash(node: NodeId, unsynced?: CrashMode): void {
+    this.inject('crash', { node, unsynced });
   }
 
   restart(node: NodeId): void {

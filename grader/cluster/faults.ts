@@ -71,6 +71,7 @@ const ms = number(0);
 const probability = number(0, 1);
 const anyNumber = number(Number.NEGATIVE_INFINITY);
 const boundary = oneOf('fsync', 'write', 'send');
+const crashMode = oneOf('seeded', 'lose', 'keep', 'torn');
 
 const networkProfile = partialOf<NetworkProfile>({
   minMs: ms,
@@ -82,7 +83,9 @@ const networkProfile = partialOf<NetworkProfile>({
 });
 
 const FAULTS = {
-  crash: fault({ node }, ({ bootedProcess }, args) => bootedProcess(args.node).crash()),
+  crash: fault({ node, unsynced: optional(crashMode) }, ({ bootedProcess }, args) =>
+    bootedProcess(args.node).crash(args.unsynced),
+  ),
   restart: fault({ node }, ({ bootedProcess }, args) => bootedProcess(args.node).boot()),
   crashAt: fault(
     { node, boundary, after: number(1), method: optional(string) },
@@ -92,12 +95,9 @@ const FAULTS = {
       recordFault(`${args.node} will crash at its ${args.boundary} number ${remaining} from now`);
     },
   ),
-  onCrash: fault(
-    { node, unsynced: oneOf('seeded', 'lose', 'keep', 'torn') },
-    ({ process }, args) => {
-      process(args.node).crashMode = args.unsynced;
-    },
-  ),
+  onCrash: fault({ node, unsynced: crashMode }, ({ process }, args) => {
+    process(args.node).crashMode = args.unsynced;
+  }),
   /** Replaces the disk with an empty one, as when a machine is replaced. */
   wipe: fault({ node }, ({ bootedProcess, recorder, recordFault }, args) => {
     bootedProcess(args.node).wipe();

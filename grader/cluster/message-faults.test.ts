@@ -68,11 +68,6 @@ test.each<[string, Setup, number[]]>([
     [2, 3, 4, 1, 1],
   ],
   [
-    'faults apply beside a filter',
-    (c) => [c.filter(({ body }) => (body === 1 ? 'drop' : undefined)), c.drop(PINGS, ONCE)],
-    [3, 4],
-  ],
-  [
     'all faults can be ended at once',
     (c) => [c.drop(PINGS, ONCE), c.hold({}), c.after(70, () => c.endMessageFaults())],
     [2, 3, 4],

@@ -3,11 +3,11 @@
  * only when it strikes, so a story shows no fault that had no effect.
  */
 import type { NodeId } from '../node.ts';
-import type { FilterDecision, WireMessage } from '../sim/network.ts';
+import type { WireMessage } from '../sim/network.ts';
 import { ChoiceKind, keyedRandom } from '../sim/prng.ts';
 import type { Simulation } from '../sim/simulation.ts';
 import { hashOf } from '../trace/hash.ts';
-import { argumentProblemOf, number, optional, type Schemas } from './arguments.ts';
+import { argumentProblemOf, number, optional, type Schemas, schema } from './arguments.ts';
 import {
   callback,
   describeMessage,
@@ -22,22 +22,15 @@ import {
 } from './message-selector.ts';
 import type { RunRecorder } from './recorder.ts';
 
-/** What the filter and the faults together do with one message. */
+/** What the faults together do with one message. */
 export interface MessageFate {
   isLost?: boolean;
   /** Replaces the network's latency. */
   latencyMs?: number;
-  /** For each copy, its delay after the original; undefined leaves that to the network. */
-  copiesAfterMs?: (number | undefined)[];
+  /** For each copy, its delay after the original. */
+  copiesAfterMs?: number[];
   /** Takes the function that lets the message arrive, and calls it when the hold ends. */
   hold?: (release: () => void) => void;
-}
-
-export function fateOf(decision: FilterDecision): MessageFate | undefined {
-  if (decision === undefined) return undefined;
-  if (decision === 'drop') return { isLost: true };
-  if (typeof decision === 'number') return { latencyMs: decision };
-  return { copiesAfterMs: [decision === 'duplicate' ? undefined : decision.duplicateAfterMs] };
 }
 
 /** In order of precedence: a message that is lost or held uses up no later fault. */
@@ -50,6 +43,7 @@ const LIMIT_SCHEMAS: Schemas = {
   times: optional(number(0)),
   forMs: optional(number(0)),
   until: optional(callback),
+  isTold: optional(schema('true or false', (value) => typeof value === 'boolean')),
 };
 
 interface FaultRule extends MessageFault {
@@ -60,6 +54,7 @@ interface FaultRule extends MessageFault {
   /** Keys its random choices, and pairs its events in the trace. Other faults do not change it. */
   readonly id: number;
   readonly releases: (() => void)[];
+  isActive: boolean;
   count: number;
   selectedCount: number;
 }
@@ -110,6 +105,7 @@ export class MessageFaults {
       limits,
       id: hashOf(`${description} ${ordinal}`),
       releases: [],
+      isActive: true,
       count: 0,
       selectedCount: 0,
       end: () => this.#end(rule),
@@ -134,13 +130,12 @@ export class MessageFaults {
     for (const rule of this.#rules) rule.end();
   }
 
-  /** Adds to `fate` what the rules do with the `ordinal`-th message between two node indexes. */
+  /** What the rules do with the `ordinal`-th message between two node indexes. */
   apply(
     message: WireMessage,
     [from, to, ordinal]: readonly [number, number, number],
-    fate: MessageFate | undefined,
   ): MessageFate | undefined {
-    let result = fate;
+    let result: MessageFate | undefined;
     for (const rule of this.#rules) {
       if (result?.isLost || result?.hold) break;
       const { chance = 1, skip = 0, times = Number.POSITIVE_INFINITY } = rule.limits;
@@ -178,7 +173,8 @@ export class MessageFaults {
   }
 
   #end(rule: FaultRule): void {
-    if (!this.#rules.includes(rule)) return;
+    if (!rule.isActive) return;
+    rule.isActive = false;
     this.#rules = this.#rules.filter((other) => other !== rule);
     const { effect, selection, count, releases } = rule;
     if (count === 0 || (isToldOneByOne(rule) && effect !== 'hold')) return;
@@ -189,11 +185,12 @@ export class MessageFaults {
   }
 
   #record(
-    { id }: FaultRule,
+    { id, limits }: FaultRule,
     name: string,
     { from, to }: FaultRule['selection'],
     words: string,
   ): void {
+    if (limits.isTold === false) return;
     const fault = { do: name, rule: id, from, to };
     this.#recorder.recordClusterEvent({ kind: 'fault', fault, words });
     this.onTold?.(words);

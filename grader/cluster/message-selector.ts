@@ -60,12 +60,16 @@ export interface MessageFaultLimits {
   readonly forMs?: number;
   /** Ends the fault as soon as this holds after an event. */
   readonly until?: () => boolean;
+  /** False keeps it out of stories and charts, as for the distance between two regions. @default true */
+  readonly isTold?: boolean;
 }
 
 /** A fault of messages that has begun. */
 export interface MessageFault {
   /** The number of messages that it has struck. */
   readonly count: number;
+  /** Whether it has not ended yet. */
+  readonly isActive: boolean;
   /** Ends it now, and releases what it holds. Does nothing if it has ended. */
   end(): void;
 }

@@ -32,7 +32,7 @@ export interface RpcCall<Process> {
   /** The event at which the call times out. */
   timeout: SimEvent | undefined;
   /**
-   * A copy of the arguments for invariants, filters and the trace; undefined if nothing observes
+   * A copy of the arguments for invariants, faults and the trace; undefined if nothing observes
    * them.
    */
   args: unknown;
@@ -62,6 +62,8 @@ export interface ProcessEnvironment<Process> {
   ): string;
   sendReply(from: Process, call: RpcCall<Process>, value: unknown): string;
   onEmit(from: Process, name: string, value: unknown): void;
+  /** Called when a disk operation begins; `onDiskOperation` when it has completed. */
+  onDiskCall(process: Process, request: DiskRequest): void;
   onDiskOperation(
     process: Process,
     request: DiskRequest,

@@ -32,7 +32,7 @@ export interface RecordedMessage {
   readonly number: number;
   /** The hash of the payload. */
   readonly hash: number;
-  /** A copy that no node can change. It is made only for an invariant, a filter or a trace. */
+  /** A copy that no node can change. It is made only for an invariant, a fault or a trace. */
   readonly wire: WireMessage | undefined;
 }
 

@@ -215,7 +215,7 @@ export function asSimulated(lab: Lab): SimulatedLab {
 const SIMULATED_SEEDS = {
   scripted: { test: 4, grade: 20 },
   plan: { test: 10, grade: 60 },
-  swarm: { test: 44, grade: 110 },
+  swarm: { test: 48, grade: 110 },
   sweep: { test: 2, grade: 6 },
 };
 /** On real servers, a seed selects one of three variants, each with different faults. */

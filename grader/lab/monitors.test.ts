@@ -85,7 +85,7 @@ describe('a wait', () => {
     'slow clock': (cluster) => cluster.clockRate('n2', 0.5) ?? (() => cluster.clockRate('n2', 1)),
     'failing disk': (cluster) => cluster.failFsyncs('n2', 3000) ?? (() => {}),
     'late message'(cluster) {
-      cluster.filter(({ kind }) => (kind === 'request' ? 3000 : undefined));
+      cluster.delay({ request: true }, 3000);
       cluster.invoke('n1', 'ping', 1);
       return () => {};
     },

@@ -23,7 +23,7 @@ export interface NetworkProfile {
   readonly duplicateChance: number;
 }
 
-/** A request or a reply, as invariants and filters see it. */
+/** A request or a reply, as invariants and faults see it. */
 export interface WireMessage {
   readonly kind: 'request' | 'reply';
   readonly from: NodeId;
@@ -34,6 +34,8 @@ export interface WireMessage {
   /** The arguments of the request. For a reply, those of the request that it answers. */
   readonly args: unknown;
   readonly sizeBytes: number;
+  /** For a reply, the time at which its call times out. */
+  readonly timeoutAtMs?: number | undefined;
 }
 
 export const DEFAULT_PROFILE: NetworkProfile = {
@@ -64,10 +66,6 @@ export const DISABLED_NOISE_LABELS: Readonly<Record<Noise, { none: string; some:
   jitter: { none: 'equal latencies', some: '' },
 };
 
-/** What a filter does with a message; see `Cluster.filter`. */
-export type FilterDecision =
-  'drop' | 'duplicate' | number | { readonly duplicateAfterMs: number } | undefined;
-
 export class SimNetwork {
   readonly #seed: number;
   readonly #nodeCount: number;
@@ -84,7 +82,6 @@ export class SimNetwork {
     duplicate: [],
     late: [],
   };
-  filter: ((message: WireMessage) => FilterDecision) | undefined;
 
   constructor(seed: number, nodeCount: number) {
     this.#seed = seed;
@@ -178,13 +175,13 @@ export class SimNetwork {
     if (this.#randomFor(ChoiceKind.duplicate, from, to, ordinal) >= profile.duplicateChance)
       return undefined;
     if (!this.#appliesNoise('duplicate', from, to, ordinal)) return undefined;
-    return this.duplicateDelayMs(from, to, ordinal);
+    return this.#duplicateDelayMs(from, to, ordinal);
   }
 
   /**
    * The delay of a duplicate: usually a few milliseconds, but sometimes beyond an election timeout.
    */
-  duplicateDelayMs(from: number, to: number, ordinal: number): number {
+  #duplicateDelayMs(from: number, to: number, ordinal: number): number {
     const uniform = this.#randomFor(ChoiceKind.duplicateDelay, from, to, ordinal);
     return uniform < 0.7 ? 10 * uniform : 1000 * (uniform - 0.7);
   }

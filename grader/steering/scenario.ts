@@ -118,7 +118,7 @@ function runScript(
 
 /** Stops random faults. Those that the scenario has already scheduled still happen. */
 function stopRandomFaults(cluster: Cluster): void {
-  cluster.filter(undefined);
+  cluster.endMessageFaults();
   cluster.network(DEFAULT_PROFILE);
   for (const node of [...cluster.nodes, ...cluster.clients]) cluster.disarm(node);
 }

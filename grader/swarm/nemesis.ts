@@ -9,7 +9,7 @@ import type { NodeId } from '../node.ts';
 import { SeededRandom } from '../sim/prng.ts';
 import { eligibleNodes } from './draw-fault.ts';
 import { MessageFaults } from './message-faults.ts';
-import { NodeFaults } from './node-faults.ts';
+import { type EndFault, NodeFaults } from './node-faults.ts';
 import { mayOutlastEnvelope } from './outage.ts';
 import type { InjectStep } from './steps.ts';
 import type { SwarmEvent, Triggers } from './triggers.ts';
@@ -66,13 +66,22 @@ export class Nemesis {
     return this.#options.envelope.areFaultsBounded ? this.#deadlineMs : Number.POSITIVE_INFINITY;
   }
 
-  inject(step: InjectStep, event?: SwarmEvent): void {
+  /** Whether the time for faults is still running. */
+  get mayInject(): boolean {
+    return !this.#areFaultsFrozen && this.#options.cluster.nowMs < this.#deadlineMs;
+  }
+
+  /** Returns a function that ends the fault early, or undefined if the fault did not begin. */
+  inject(step: InjectStep, event?: SwarmEvent): EndFault | undefined {
     const { cluster, envelope } = this.#options;
     if (envelope.faults[step.fault] === undefined)
       throw new Error(`the envelope has no fault "${step.fault}"`);
-    if (this.#areFaultsFrozen || cluster.nowMs >= this.#deadlineMs) return;
-    if (this.#deadlineMs === Number.POSITIVE_INFINITY) this.#setDeadline();
+    if (!this.mayInject) return undefined;
     const nodes = this.#resolveTargets(step, event);
+    const forMs = Math.min(step.forMs, envelope.longestFaultMs, this.#msBeforeTimer(step, nodes));
+    if (forMs < 0) return undefined;
+    if (this.#deadlineMs === Number.POSITIVE_INFINITY) this.#setDeadline();
+    if (event?.words !== undefined) cluster.note(event.words);
     const end =
       'messages' in step
         ? this.#messageFaults.begin(step, nodes)
@@ -82,15 +91,24 @@ export class Nemesis {
     if (step.outageEvents !== undefined && mayOutlastEnvelope(cluster, envelope)) {
       this.#outage ??= {
         fault,
-        leastEndMs: cluster.nowMs + Math.min(step.forMs, envelope.longestFaultMs),
+        leastEndMs: cluster.nowMs + forMs,
         latestEndMs: cluster.nowMs + step.forMs,
         endEventCount: cluster.eventCount + step.outageEvents,
       };
-      if (this.#outage.fault === fault) return;
+      if (this.#outage.fault === fault) return undefined;
     }
-    cluster.after(Math.min(step.forMs, envelope.longestFaultMs), () => {
+    const endUnlessFrozen = () => {
       if (!this.#areFaultsFrozen) this.#end(fault);
-    });
+    };
+    cluster.after(forMs, endUnlessFrozen);
+    return endUnlessFrozen;
+  }
+
+  /** The longest that a pause may last, if it is to end before a timer. Negative if it is too late. */
+  #msBeforeTimer(step: InjectStep, nodes: readonly NodeId[]): number {
+    if (step.fault !== 'pause' || step.beforeTimerMs === undefined) return Number.POSITIVE_INFINITY;
+    const nextMs = Math.min(...nodes.map((node) => this.#options.cluster.nextTimerMs(node)));
+    return Number.isFinite(nextMs) ? nextMs - step.beforeTimerMs : -1;
   }
 
   /**
@@ -182,7 +200,6 @@ export class Nemesis {
     this.#awaitOutage();
     triggers.cancel();
     this.#endAll();
-    cluster.filter(undefined);
     cluster.note('all faults are over');
     this.#awaitQuiescence();
   }

@@ -7,7 +7,7 @@ import type { InjectStep } from './steps.ts';
 
 export type NodeFaultStep = Exclude<InjectStep, { readonly messages: unknown }>;
 
-type EndFault = () => void;
+export type EndFault = () => void;
 
 /** The least time allowed for a slow disk to drain its queue, in multiples of its fsync latency. */
 const QUEUED_FSYNCS = 4;
@@ -45,7 +45,7 @@ export class NodeFaults {
     const cluster = this.#cluster;
     switch (step.fault) {
       case 'crash':
-        if (step.at === undefined) cluster.crash(node);
+        if (step.at === undefined) cluster.crash(node, step.unsynced);
         else cluster.crashAt(node, step.at.boundary, step.at.after);
         return this.#keepDown(node);
       case 'powerFailure':

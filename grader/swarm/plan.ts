@@ -3,14 +3,22 @@
  * each is rare, and some mask others. So each run first picks a subset of the faults and of the
  * inputs, and a range of fault durations, and then draws only from those. A storm of faults also
  * hides bugs: it excuses slowness, and resets what would build up. So some runs are nearly calm, and
- * some have one long outage.
+ * some have one long outage. Others are aimed at one kind of mistake; see `aimed-plans.ts`.
  */
-import { type Envelope, type FaultKind, faultKindsOf, PERSISTENT_FAULTS } from '../lab/envelope.ts';
-import type { NodeId } from '../node.ts';
+import { type FaultKind, PERSISTENT_FAULTS } from '../lab/envelope.ts';
 import type { Rng } from '../sim/prng.ts';
+import { drawComeback, drawCrashes, drawLateAnswers } from './aimed-plans.ts';
 import { drawFault, eligibleNodes } from './draw-fault.ts';
 import { OUTAGE_EVENTS, OUTAGE_MS_MAX } from './outage.ts';
-import { drawSeed, drawSubset, drawTriggerOn, drawUpTo } from './sampling.ts';
+import {
+  drawOperation,
+  drawOperations,
+  drawTimeMs,
+  drawTrigger,
+  injectableKinds,
+  type RunChoices,
+} from './run-choices.ts';
+import { drawSeed, drawSubset, drawUpTo } from './sampling.ts';
 import type {
   DynamicTarget,
   InjectStep,
@@ -41,38 +49,45 @@ export const DEFAULT_SCALE: SwarmScale = {
   outageEvents: [OUTAGE_EVENTS],
 };
 
-/** Many faults that overlap; at most one short fault; or one crash, pause or cut that lasts long. */
-export type SwarmProfile = 'storm' | 'calm' | 'outage';
+/**
+ * `storm` has many faults that overlap, `calm` at most one short fault, and `outage` one crash, pause
+ * or cut that lasts long. `crashes` hit writes and boots, `lateAnswers` come just before their
+ * timeouts, and in a `comeback` a node regains its role. A profile for which the lab lacks the faults
+ * gives a storm.
+ */
+export type SwarmProfile = keyof typeof PROFILES;
 
-/** Seeds cycle through these. The length is prime, so that each profile meets each cluster size. */
+const PROFILES = {
+  storm: drawStorm,
+  calm: drawNearCalm,
+  outage: drawOutage,
+  crashes: drawCrashes,
+  lateAnswers: drawLateAnswers,
+  comeback: drawComeback,
+};
+
+/**
+ * Seeds cycle through these. Each profile has an odd and an even place, and 11 is prime, so each
+ * meets each cluster size.
+ */
 export const DEFAULT_PROFILES: readonly SwarmProfile[] = [
   ...(['storm', 'storm', 'storm', 'storm', 'calm', 'outage'] as const),
   ...(['storm', 'storm', 'storm', 'storm', 'calm'] as const),
+  ...(['comeback', 'lateAnswers', 'crashes', 'comeback', 'calm', 'outage'] as const),
+  ...(['lateAnswers', 'crashes', 'storm', 'storm', 'calm'] as const),
 ];
 
-/** The choices that hold for a whole run. */
-interface RunChoices {
-  readonly rng: Rng;
-  readonly envelope: Envelope;
-  readonly nodes: readonly NodeId[];
-  readonly kinds: readonly FaultKind[];
-  readonly inputs: readonly (readonly [name: string, values: readonly unknown[]])[];
-  /** Chosen per run, because independent draws would almost never be all maximal or all short. */
-  readonly faultDurations: 'mixed' | 'longest' | 'shortest';
-  readonly triggerChance: number;
-  readonly startMs: number;
-  readonly windowMs: number;
-}
+/** What a plan is drawn for. */
+export type PlanContext = Pick<RunChoices, 'rng' | 'nodes' | 'envelope' | 'hasTargets'>;
 
 export function drawPlan(
-  rng: Rng,
-  nodes: readonly NodeId[],
-  envelope: Envelope,
+  context: PlanContext,
   scale: SwarmScale,
   profile: SwarmProfile,
 ): SwarmStep[] {
-  const draw = { storm: drawStorm, calm: drawNearCalm, outage: drawOutage }[profile];
-  return draw(drawChoices(rng, nodes, envelope, scale), scale).sort((a, b) => a.atMs - b.atMs);
+  const choices = drawChoices(context, scale);
+  const steps = PROFILES[profile](choices, scale) ?? drawStorm(choices, scale);
+  return steps.sort((a, b) => a.atMs - b.atMs);
 }
 
 function drawStorm(choices: RunChoices, scale: SwarmScale): SwarmStep[] {
@@ -135,17 +150,11 @@ function drawOutage(stormChoices: RunChoices, scale: SwarmScale): SwarmStep[] {
 const drawFewer = (rng: Rng, counts: readonly number[]) =>
   Math.min(rng.pick(counts), rng.pick(counts));
 
-function drawChoices(
-  rng: Rng,
-  nodes: readonly NodeId[],
-  envelope: Envelope,
-  scale: SwarmScale,
-): RunChoices {
+function drawChoices(context: PlanContext, scale: SwarmScale): RunChoices {
+  const { rng, nodes, envelope } = context;
   const kinds = injectableKinds(envelope, nodes);
   return {
-    rng,
-    envelope,
-    nodes,
+    ...context,
     kinds: kinds.length === 0 ? [] : drawSubset(rng, kinds, rng.pick([0.2, 0.4, 0.7])),
     inputs: Object.entries(envelope.inputs).map(([name, values]) => [
       name,
@@ -157,9 +166,6 @@ function drawChoices(
     windowMs: rng.pick(scale.windowMs),
   };
 }
-
-const drawTimeMs = ({ rng, startMs, windowMs }: RunChoices) =>
-  startMs + (rng.chance(0.2) ? 0 : rng.int(0, windowMs));
 
 function drawInjection(choices: RunChoices): InjectStep {
   const { rng, envelope, faultDurations } = choices;
@@ -215,9 +221,6 @@ function drawSecondFault(choices: RunChoices, first: InjectStep): InjectStep[] {
   return [{ ...second, on: trigger, target, forMs }];
 }
 
-const injectableKinds = (envelope: Envelope, nodes: readonly NodeId[]) =>
-  faultKindsOf(envelope).filter((kind) => eligibleNodes(envelope.faults, kind, nodes).length > 0);
-
 function drawTarget(
   rng: Rng,
   nodeCount: number,
@@ -227,42 +230,6 @@ function drawTarget(
   if (trigger !== undefined)
     return rng.pick(['source', 'source', 'receiver', 'preferred'] as const);
   return rng.chance(0.5) ? 'preferred' : undefined;
-}
-
-/** `delayedMessage` and `recovery` make one fault trigger another, so that rare events coincide. */
-function drawTrigger({ rng, kinds }: RunChoices): Trigger {
-  const canDelay = kinds.includes('delay') || kinds.includes('duplication');
-  return drawTriggerOn(rng, [
-    'message',
-    'message',
-    'rareMessage',
-    'output',
-    'operation',
-    'recovery',
-    ...(canDelay ? (['delayedMessage', 'delayedMessage'] as const) : []),
-  ]);
-}
-
-function drawOperation({ rng, inputs }: RunChoices, atMs: number): OperateStep {
-  const input = Object.fromEntries(inputs.map(([name, values]) => [name, rng.pick(values)]));
-  return { atMs, do: 'operate', input, seed: drawSeed(rng) };
-}
-
-/** Operations come alone, in bursts, or in reaction to an event. */
-function drawOperations(choices: RunChoices, count: number): OperateStep[] {
-  const { rng } = choices;
-  const steps: OperateStep[] = [];
-  while (steps.length < count) {
-    const atMs = drawTimeMs(choices);
-    if (rng.chance(0.2 * choices.triggerChance)) {
-      steps.push({ ...drawOperation(choices, atMs), on: drawTrigger(choices) });
-      continue;
-    }
-    const gapMs = rng.pick([0, 2, 10]);
-    const burstSize = Math.min(rng.pick([1, 1, 1, 3]), count - steps.length);
-    for (let i = 0; i < burstSize; i++) steps.push(drawOperation(choices, atMs + i * gapMs));
-  }
-  return steps;
 }
 
 /** Draws operations near the end of each fault that outlasts the `windowMs` window. */

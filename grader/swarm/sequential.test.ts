@@ -40,9 +40,9 @@ async function countFailures(files: RunSpec['files'], hunt: Hunt): Promise<numbe
   return failures;
 }
 
-test('triggers hit a window that fixed times miss, whatever filter a step sets', async () => {
+test('triggers hit a window that fixed times miss, also after a step has ended all faults of messages', async () => {
   const scenario = scenarioWith((cluster) => {
-    cluster.filter(undefined);
+    cluster.endMessageFaults();
     cluster.run(5000);
     awaitTrigger(cluster);
     cluster.check(

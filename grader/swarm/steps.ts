@@ -7,7 +7,7 @@ import type { NodeId } from '../node.ts';
 
 /** One step of the plan of a swarm. */
 export type SwarmStep<Input extends OperationInput = OperationInput> =
-  OperateStep<Input> | InjectStep | CheckProgressStep;
+  OperateStep<Input> | InjectStep | ComebackStep | CheckProgressStep;
 
 /** One operation of the workload. */
 export interface OperateStep<Input extends OperationInput = OperationInput> {
@@ -33,6 +33,21 @@ export type InjectStep = SwarmFault & {
   readonly on?: Trigger;
 };
 
+/**
+ * One of the lab's `targets` is cut off with one peer until a rival has its role. Then it regains
+ * the role while that peer is away, and is cut off once more, with another.
+ */
+export interface ComebackStep {
+  readonly atMs: number;
+  readonly do: 'comeback';
+  /** Chooses the nodes. @default 0 */
+  readonly seed?: number;
+}
+
+/** The names of the events of a comeback, in order. */
+export const COMEBACK_STAGES = ['cutOff', 'replaced', 'back', 'cutOffAgain'] as const;
+export type ComebackStage = (typeof COMEBACK_STAGES)[number];
+
 /** Lets crashes, pauses and cuts persist, and runs the clauses' `whileFaulty`. */
 export interface CheckProgressStep {
   readonly atMs: number;
@@ -49,10 +64,12 @@ export type DynamicTarget = 'preferred' | 'group' | 'source' | 'receiver';
 export interface Trigger {
   readonly event: TriggerEventKind;
   /**
-   * The type of message (`accept`, `accept.reply`) or the name of the output.
-   * @default one that the step's seed chooses
+   * The type of message (`accept`, `accept.reply`), or the name of the output, file or stage.
+   * @default for messages and outputs one that the step's seed chooses, and otherwise any
    */
   readonly name?: string;
+  /** Counts only the events at these nodes. @default all */
+  readonly nodes?: readonly NodeId[];
   readonly count: number;
   readonly delayMs: number;
 }
@@ -63,12 +80,19 @@ export type TriggerEventKind =
   | 'delayedMessage' /* held back by another fault */
   | 'output'
   | 'operation'
-  | 'recovery'; /* another fault has ended */
+  | 'recovery' /* another fault has ended */
+  | 'restart'
+  | 'firstWrite' /* to a file, since the node booted; it has begun and not ended */
+  | 'fsync' /* of a file; it has begun and not ended */
+  | 'sentWhileWriting' /* a message or an output, while the node's disk is busy */
+  | 'comeback'; /* has reached a stage */
 
 /** Selects the messages that a fault hits. */
 export interface MessageFilter {
   /** `accept` or `accept.reply`; `some` is a type that the step's seed chooses. */
   readonly type: 'any' | 'some' | (string & {});
+  /** @default both */
+  readonly kind?: 'request' | 'reply';
   /** Whether the fault's nodes must be the sender or the receiver. */
   readonly side: 'from' | 'to' | 'any';
   readonly chance: number;
@@ -83,8 +107,15 @@ export type SwarmFault =
   | {
       readonly fault: 'crash';
       readonly at?: { readonly boundary: 'fsync' | 'write' | 'send'; readonly after: number };
+      /** What becomes of unsynced writes, unless `at` is given. @default the seed decides */
+      readonly unsynced?: 'torn' | 'lose';
     }
-  | { readonly fault: 'powerFailure' | 'wipe' | 'pause' | 'fullDisk' | 'failedFsync' }
+  | {
+      readonly fault: 'pause';
+      /** The pause ends this long before the node's next timer or timeout, if that is sooner. */
+      readonly beforeTimerMs?: number;
+    }
+  | { readonly fault: 'powerFailure' | 'wipe' | 'fullDisk' | 'failedFsync' }
   | { readonly fault: 'partition'; readonly others: readonly NodeId[] }
   | {
       readonly fault: 'oneWayCut';
@@ -96,6 +127,8 @@ export type SwarmFault =
       readonly fault: 'duplication' | 'delay';
       readonly messages: MessageFilter;
       readonly delayMs: number;
+      /** A reply arrives this long before its call times out, if that is sooner than `delayMs`. */
+      readonly beforeTimeoutMs?: number;
     }
   | { readonly fault: 'slowDisk'; readonly fsyncMs: number }
   | { readonly fault: 'slowCpu'; readonly speed: number }

@@ -12,6 +12,8 @@ import type { NodeId } from '../node.ts';
 import type { NodeIds } from '../sim/names.ts';
 import { type Rng, SeededRandom } from '../sim/prng.ts';
 import type { AnyContract, Contract } from '../trace/contract.ts';
+import { Comeback } from './comeback.ts';
+import { publishDiskEvents } from './disk-events.ts';
 import { Nemesis } from './nemesis.ts';
 import {
   DEFAULT_PROFILES,
@@ -20,7 +22,7 @@ import {
   type SwarmProfile,
   type SwarmScale,
 } from './plan.ts';
-import type { InjectStep, OperateStep, SwarmStep } from './steps.ts';
+import type { ComebackStep, InjectStep, OperateStep, SwarmStep } from './steps.ts';
 import { Triggers } from './triggers.ts';
 
 /** The argument of {@link swarm}. */
@@ -34,7 +36,7 @@ export interface SwarmOptions<C extends Contract, Input extends OperationInput> 
    * called, if any, so that a fault can follow the call. `rng` belongs to this operation alone.
    */
   operate(cluster: Cluster<C>, input: Input, rng: Rng): NodeId | undefined;
-  /** Called before the nodes boot. It must not set a filter. */
+  /** Called before the nodes boot. */
   prepare?(cluster: Cluster<C>): void;
   /** The nodes that matter most at this moment, such as the leader. Faults prefer them. */
   targets?(cluster: Cluster<C>): readonly NodeId[];
@@ -71,6 +73,7 @@ export function swarm<
   const actions = {
     operate: (cluster: Cluster, step: OperateStep) => swarmRunOf(cluster).operate(step),
     inject: (cluster: Cluster, step: InjectStep) => swarmRunOf(cluster).inject(step),
+    comeback: (cluster: Cluster, step: ComebackStep) => swarmRunOf(cluster).beginComeback(step),
     checkProgress: (cluster: Cluster) => swarmRunOf(cluster).checkProgress(),
   };
   return {
@@ -86,11 +89,12 @@ export function swarm<
       swarmRunOf(cluster);
       untypedOptions.prepare?.(cluster);
     },
-    ...definePlan(actions, (rng, ids, seed) =>
-      plan
-        ? plan(rng, ids, seed)
-        : drawPlan(rng, Object.values<NodeId>(ids), envelope, scale, profileOf(seed)),
-    ),
+    ...definePlan(actions, (rng, ids, seed) => {
+      if (plan) return plan(rng, ids, seed);
+      const nodes = Object.values<NodeId>(ids);
+      const hasTargets = options.targets !== undefined;
+      return drawPlan({ rng, nodes, envelope, hasTargets }, scale, profileOf(seed));
+    }),
     run: (cluster: Cluster) => swarmRunOf(cluster).checkRecovery(),
   };
 }
@@ -101,6 +105,7 @@ class SwarmRun {
   readonly #startMs: number;
   readonly #triggers: Triggers;
   readonly #nemesis: Nemesis;
+  readonly #comebacks: Comeback[] = [];
   #haveFinalChecksBegun = false;
 
   constructor(
@@ -119,6 +124,7 @@ class SwarmRun {
       targets: () => options.targets?.(cluster) ?? [],
       groups: () => options.groups?.(cluster) ?? [],
     });
+    publishDiskEvents(cluster, this.#triggers);
   }
 
   operate({ input, seed = 0, on: trigger }: OperateStep): void {
@@ -132,9 +138,18 @@ class SwarmRun {
   }
 
   inject(step: InjectStep): void {
-    this.#awaitStart();
+    // The first writes, and the restarts that follow them, may come before the start.
+    if (step.on?.event !== 'firstWrite' && step.on?.event !== 'restart') this.#awaitStart();
     if (step.on === undefined) this.#nemesis.inject(step);
     else this.#triggers.arm(step.on, step.seed ?? 0, (event) => this.#nemesis.inject(step, event));
+  }
+
+  beginComeback(step: ComebackStep): void {
+    this.#awaitStart();
+    const [cluster, nemesis, triggers] = [this.#cluster, this.#nemesis, this.#triggers];
+    const { envelope } = this.#options;
+    const targets = () => this.#options.targets?.(cluster) ?? [];
+    this.#comebacks.push(new Comeback({ cluster, envelope, nemesis, triggers, targets }, step));
   }
 
   checkProgress(): void {
@@ -152,6 +167,8 @@ class SwarmRun {
 
   checkRecovery(): void {
     this.#awaitStart();
+    for (const comeback of this.#comebacks)
+      this.#cluster.runUntil(() => comeback.isOver, 4 * this.#options.envelope.longestFaultMs);
     this.#nemesis.recover();
     this.#haveFinalChecksBegun = true;
     for (const { afterRecovery } of this.#options.clauses) afterRecovery?.(this.#cluster);

@@ -13,7 +13,13 @@ export interface SwarmEvent {
   readonly name?: string;
   /** Whether an unnamed trigger with this seed counts the event. @default always */
   readonly isChosenBy?: (seed: number) => boolean;
+  /** Tells in the story why a fault strikes now, where the fault alone would not. */
+  readonly words?: string;
 }
+
+/** `accept` or `accept.reply`. */
+export const typeOf = ({ kind, method }: WireMessage) =>
+  kind === 'reply' ? `${method}.reply` : method;
 
 interface ArmedTrigger {
   readonly trigger: Trigger;
@@ -47,6 +53,12 @@ export class Triggers {
     return this.#armedTriggers.size > 0;
   }
 
+  isArmedFor(kind: TriggerEventKind): boolean {
+    return (
+      this.areArmed && this.#armedTriggers.values().some(({ trigger }) => trigger.event === kind)
+    );
+  }
+
   /** Whether any trigger has seen its event and is waiting out its delay. */
   get areScheduled(): boolean {
     return this.#scheduledCount > 0;
@@ -70,9 +82,9 @@ export class Triggers {
     }
   }
 
-  /** Counts and publishes a message. Returns its type: `accept` or `accept.reply`. */
+  /** Counts and publishes a message. Returns its type. */
   publishMessage(message: WireMessage): string {
-    const type = message.kind === 'reply' ? `${message.method}.reply` : message.method;
+    const type = typeOf(message);
     this.messageTypes.add(type);
     if (this.areArmed) {
       const { from: source, to: receiver } = message;
@@ -96,7 +108,7 @@ export class Triggers {
 }
 
 function matches({ trigger, seed }: ArmedTrigger, event: SwarmEvent): boolean {
-  if (trigger.event !== event.kind) return false;
+  if (trigger.event !== event.kind || trigger.nodes?.includes(event.source) === false) return false;
   if (trigger.name !== undefined) return trigger.name === event.name;
   return event.isChosenBy?.(seed) ?? true;
 }

@@ -41,7 +41,7 @@ const scenario: Scenario<Counter> = {
     cluster.onEmit((_node, name, value) => {
       if (name === 'grew') expectTypeOf(value).toEqualTypeOf<{ by: number }>();
     });
-    cluster.filter((message) => (message.method === 'push' && message.args.total ? 1 : 2));
+    cluster.delay({}, (message) => (message.method === 'push' && message.args.total ? 1 : 2));
   },
 };
 

@@ -37,7 +37,6 @@ export function cutBetween(
  */
 export function healAll(cluster: Cluster, repair: (node: NodeId) => void = () => {}): void {
   endFaults(cluster);
-  cluster.filter(undefined);
   cluster.endMessageFaults();
   cluster.heal();
   cluster.network({ dropChance: 0, duplicateChance: 0, tailChance: 0 });

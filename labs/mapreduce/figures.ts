@@ -136,12 +136,12 @@ export default [
       nodes: withWorkers(1),
       script(cluster) {
         cluster.disk(COORDINATOR, { fsyncMs: 15 });
-        cluster.filter(({ method }) => (method === 'rename' ? 'drop' : undefined));
+        cluster.drop({ method: 'rename' }, { isTold: false });
         submit(cluster);
         cluster.runUntil(() => cluster.count('requests', 'rename') > 0, 1000);
         cluster.run(5);
         cluster.crash(COORDINATOR);
-        cluster.filter(undefined);
+        cluster.endMessageFaults();
         cluster.restart(COORDINATOR);
         cluster.run(50);
       },

@@ -21,9 +21,9 @@ const QUORUM_CAPTION = 'A box is a voter. The filled ones are a majority of thei
 function start(cluster: RaftCluster): void {
   const others = cluster.nodes.slice(1);
   for (const node of others) cluster.clockRate(node, 0.1);
-  cluster.filter(({ from, kind }) => (kind === 'request' && from !== 'n1' ? 'drop' : undefined));
+  cluster.drop({ request: true, from: others }, { isTold: false });
   cluster.runUntil(() => cluster.inspect('n1')?.role === 'leader', 5000);
-  cluster.filter(undefined);
+  cluster.endMessageFaults();
   for (const node of others) cluster.clockRate(node, 1);
   cluster.run(220);
 }

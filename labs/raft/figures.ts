@@ -6,9 +6,9 @@ import type { RaftCluster, RaftContract } from './checks/types.ts';
 function elect(cluster: RaftCluster, node: NodeId, group = cluster.nodes): void {
   const termOf = (id: NodeId) => cluster.inspect(id)?.term ?? 0;
   cluster.partition(group);
-  cluster.filter(({ from, kind, method }) =>
-    kind === 'request' && method.endsWith('Vote') && from !== node ? 'drop' : undefined,
-  );
+  cluster.endMessageFaults();
+  const rivals = cluster.nodes.filter((id) => id !== node);
+  cluster.drop({ request: ['requestVote', 'preVote'], from: rivals }, { isTold: false });
   const leads = () =>
     cluster.inspect(node)?.role === 'leader' && group.every((id) => termOf(id) <= termOf(node));
   cluster.runUntil(leads, 10_000);
@@ -223,7 +223,7 @@ export default [
       nodes: 3,
       script(cluster) {
         start(cluster);
-        cluster.filter(undefined);
+        cluster.endMessageFaults();
         cluster.cut('n1', 'n3');
         cluster.cut('n3', 'n1');
         cluster.run(1500);

@@ -13,9 +13,7 @@ export default [
       nodes: { j: 1, w: 1, s: 1, g: 1 },
       script(cluster) {
         const truth = groundTruthOf(cluster, { accounts: 1, openingBalanceMax: THRESHOLD });
-        cluster.filter(({ kind, method }) =>
-          kind === 'reply' && method === 'charge' && truth.charges === 1 ? 'drop' : undefined,
-        );
+        cluster.drop({ reply: 'charge', where: () => truth.charges === 1 }, { isTold: false });
         cluster.runUntil(() => truth.charges === 2, 60_000);
         cluster.run(100);
       },

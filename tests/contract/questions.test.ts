@@ -118,7 +118,7 @@ test('a what-if answer is the same when the change is made in another way', {
   await withSession({ lab: 'raft', submission: solutionOf('raft') }, async (session, lab) => {
     const scenarioOf = (id: string) =>
       lab.parts.flatMap((part) => part.scenarios).find((s) => s.id === id) as Scenario;
-    // Drop the message with a filter on its sender and content, instead of by its number.
+    // Drop the message with a rule on its sender and content, instead of by its number.
     const run = await RecordedRun.record(session, scenarioOf('B4'), 1);
     const lostMessage = run.events[lostNumber - 1]?.details.wire;
     const earlierDuplicateCount = run
@@ -129,14 +129,10 @@ test('a what-if answer is the same when the change is made in another way', {
     let matchCount = 0;
     const filteredRun = await run.rerun({
       before: (cluster) => {
-        const { filter } = cluster;
-        cluster.filter = (scenarioFilter) =>
-          filter.call(cluster, (m) =>
-            isSameMessage(m, lostMessage) && matchCount++ === earlierDuplicateCount
-              ? 'drop'
-              : scenarioFilter?.(m),
-          );
-        cluster.filter(undefined);
+        cluster.onSend((m) => {
+          if (isSameMessage(m, lostMessage) && matchCount++ === earlierDuplicateCount)
+            cluster.drop({}, { times: 1 });
+        });
       },
     });
     const outputMatch = /"(n\d) emits (apply .*)" have come/.exec(

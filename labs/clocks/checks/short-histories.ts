@@ -38,9 +38,9 @@ interface HistoryArgs<History> {
 
 /** Sends a message that arrives exactly `ms` later. */
 function sendWithLatency(cluster: ClocksCluster, from: NodeId, to: NodeId, ms: number): void {
-  cluster.filter(() => ms);
+  const latency = cluster.delay({}, ms, { isTold: false });
   cluster.invoke(from, 'send', to);
-  cluster.filter(undefined);
+  latency.end();
 }
 
 function expectArrivals(cluster: ClocksCluster): void {

@@ -11,4 +11,4 @@ export const PART_C_RANDOM_SEEDS = { test: 8, grade: 60 };
 export const PART_D_RANDOM_SEEDS = { test: 10, grade: 80 };
 /** The swarm, with short and with long series of operations. */
 export const SWARM_SEEDS = { test: 24, grade: 90 };
-export const LONG_SWARM_SEEDS = { test: 12, grade: 60 };
+export const LONG_SWARM_SEEDS = { test: 19, grade: 60 };

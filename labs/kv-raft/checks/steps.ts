@@ -55,15 +55,27 @@ export function sendLateDuplicates(
   call: () => void,
 ): void {
   const followersToReach = new Set(without(cluster.nodes, leader));
-  const dropUntilMs = cluster.nowMs + 2500;
-  cluster.filter((message) => {
-    if (message.from !== client || followersToReach.size === 0) return undefined;
-    if (followersToReach.delete(message.to)) return { duplicateAfterMs: arrivalMs - cluster.nowMs };
+  const faults = [
     // The client asks the followers only if the leader is silent.
-    return cluster.nowMs < dropUntilMs ? 'drop' : undefined;
-  });
+    cluster.drop(
+      {
+        from: client,
+        where: ({ to }) => followersToReach.size > 0 && !followersToReach.has(to),
+        label: `requests of ${client}, until it has asked each follower,`,
+      },
+      { forMs: 2500 },
+    ),
+    cluster.duplicate(
+      {
+        from: client,
+        where: ({ to }) => followersToReach.delete(to),
+        label: `the first requests of ${client} to the followers`,
+      },
+      () => Math.max(0, arrivalMs - cluster.nowMs),
+    ),
+  ];
   call();
-  cluster.filter(undefined);
+  for (const fault of faults) fault.end();
 }
 
 /** Waits for a leader. Returns it with the workload and its first key. */

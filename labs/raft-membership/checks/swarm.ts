@@ -67,7 +67,7 @@ function operate(cluster: RaftCluster, { requests, count }: MembershipInput, rng
   return sendNextRequest();
 }
 
-export const SWARM_SEEDS = { test: 16, grade: 200 };
+export const SWARM_SEEDS = { test: 19, grade: 200 };
 
 export const membershipSwarm = (
   requests: readonly OperatorRequest[][] = envelope.inputs.requests,

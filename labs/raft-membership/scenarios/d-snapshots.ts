@@ -1,6 +1,6 @@
 /** Part D: a snapshot replaces entries with configurations too (§5.1). */
 
-import type { Scenario } from 'faultlab';
+import type { NodeId, Scenario } from 'faultlab';
 import { pickBySeed, seedsFor } from '../../kit/cases.ts';
 import { powerFailure, restartAll } from '../../kit/faults.ts';
 import { without } from '../../kit/nodes.ts';
@@ -26,7 +26,8 @@ import {
   votersOnly,
 } from '../checks/steps.ts';
 import { membershipSwarm, SWARM_SEEDS } from '../checks/swarm.ts';
-import type { RaftCluster, RaftContract } from '../checks/types.ts';
+import type { RaftCluster, RaftContract, RaftMessage } from '../checks/types.ts';
+import type { AppendEntriesArgs } from '../contract.ts';
 import { LAG_MAX } from '../contract.ts';
 
 const SNAPSHOT_POSITIONS = ['after the change', 'before it', 'in joint consensus'] as const;
@@ -148,18 +149,41 @@ function sendSnapshotOfPrefix(cluster: RaftCluster): void {
   const isSnapshotStale = pickBySeed(cluster, [false, true]);
   const snapshotDelayMs = isSnapshotStale ? MESSAGE_DELAY_MAX_MS : delayMs;
   let isConfigurationSent = false;
-  cluster.filter((m) => {
-    if (m.kind !== 'request') return undefined;
-    if (m.from !== leader) return 'drop';
-    if (m.method !== 'appendEntries') return m.to === follower ? snapshotDelayMs : undefined;
-    if (isSnapshotStale && cluster.nowMs >= heartbeatsEndMs) return undefined;
-    const { entries, leaderCommit } = m.body;
-    if (m.to !== follower) return entries.length > 0 && !isConfigurationSent ? 'drop' : undefined;
+  const isOver = () => isSnapshotStale && cluster.nowMs >= heartbeatsEndMs;
+  const isLost = (to: NodeId, { entries, leaderCommit }: AppendEntriesArgs) => {
+    if (to !== follower) return entries.length > 0 && !isConfigurationSent;
     // The follower would ignore the snapshot if it knew that the command is committed.
-    if (entries.length === 0) return cluster.nowMs < heartbeatsEndMs ? undefined : 'drop';
+    if (entries.length === 0) return cluster.nowMs >= heartbeatsEndMs;
     isConfigurationSent ||= entries.some(({ configuration }) => configuration);
-    return leaderCommit > index ? 'drop' : delayMs;
-  });
+    return leaderCommit > index;
+  };
+  const toFollower = { from: leader, to: follower };
+  const faults = [
+    cluster.drop({ request: true, from: without(cluster.nodes, leader) }),
+    cluster.drop({
+      request: 'appendEntries',
+      where: (m) => !isOver() && isLost(m.to, m.args),
+      label: `appendEntries that would let ${follower} learn of a commit`,
+    }),
+    cluster.delay(
+      {
+        request: 'appendEntries',
+        ...toFollower,
+        where: (m) => !isOver() && m.args.entries.length > 0,
+        label: `entries to ${follower}`,
+      },
+      delayMs,
+    ),
+    cluster.delay(
+      {
+        request: true,
+        ...toFollower,
+        where: (m: RaftMessage) => m.method !== 'appendEntries',
+        label: `snapshots to ${follower}`,
+      },
+      snapshotDelayMs,
+    ),
+  ];
   operator.propose(leader);
   cluster.run(20);
   operator.requestChange(leader, votersOnly(without(voters, removedNode)));
@@ -167,7 +191,7 @@ function sendSnapshotOfPrefix(cluster: RaftCluster): void {
   operator.snapshot(leader, index + 1);
   cluster.note(`two entries, and then a snapshot of the first, are late at ${follower}`);
   cluster.run(2 * delayMs);
-  cluster.filter(undefined);
+  for (const fault of faults) fault.end();
   awaitDurableSnapshots(cluster);
   powerFailure(cluster);
   operator.commit();

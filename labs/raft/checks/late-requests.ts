@@ -8,7 +8,7 @@ import { without } from '../../kit/nodes.ts';
 import { isLeaderMessage } from './messages.ts';
 import { stateMachinesOf } from './state-machines.ts';
 import { bounce, dropCampaignsOf, firstFollowerOf, lastEntryIndexOfMessage } from './steps.ts';
-import type { RaftCluster } from './types.ts';
+import type { RaftCluster, RaftMessage } from './types.ts';
 import { workloadOf } from './workload.ts';
 
 /** Most leaders resend an unanswered request within this time. */
@@ -78,17 +78,32 @@ export function overlapSnapshot(
   let mayCommit = false;
   stateMachinesOf(cluster).snapshotEvery = 0;
   dropCampaignsOf(cluster, cluster.nodes);
-  cluster.filter((m) => {
-    if (!isLeaderMessage(m)) return undefined;
-    const hasEntries = lastEntryIndexOfMessage(m) > index;
-    if (m.to !== follower) return hasEntries && !mayCommit ? 'drop' : undefined;
-    // A heartbeat between the two would tell the follower what is committed.
-    if (cluster.nowMs > arrivalMs - gapMs || (hasEntries && mayCommit)) return 'drop';
-    if (m.method === 'appendEntries' && !hasEntries) return undefined;
-    lastSentIndex = Math.max(lastSentIndex, lastEntryIndexOfMessage(m));
-    const offsetMs = (m.method === firstMethod ? 0 : 2 * gapMs) + delayedCount++ / 10;
-    return arrivalMs - cluster.nowMs + offsetMs;
+  const hasEntries = (m: RaftMessage) => lastEntryIndexOfMessage(m) > index;
+  cluster.drop({
+    to: without(cluster.nodes, follower),
+    where: (m: RaftMessage) => hasEntries(m) && !mayCommit,
+    label: `the new entries, until they are on their way to ${follower},`,
   });
+  cluster.drop({
+    to: follower,
+    // A heartbeat between the two would tell the follower what is committed.
+    where: (m: RaftMessage) =>
+      isLeaderMessage(m) && (cluster.nowMs > arrivalMs - gapMs || (hasEntries(m) && mayCommit)),
+    label: `requests that would tell ${follower} of the commit`,
+  });
+  cluster.delay(
+    {
+      to: follower,
+      where: (m: RaftMessage) =>
+        isLeaderMessage(m) && (m.method !== 'appendEntries' || hasEntries(m)),
+      label: `entries and snapshots to ${follower}`,
+    },
+    (m) => {
+      lastSentIndex = Math.max(lastSentIndex, lastEntryIndexOfMessage(m));
+      const offsetMs = (m.method === firstMethod ? 0 : 2 * gapMs) + delayedCount++ / 10;
+      return arrivalMs - cluster.nowMs + offsetMs;
+    },
+  );
   workload.proposeMany(leader, count);
   cluster.runUntil(() => lastSentIndex >= index + count, RESEND_MS);
   mayCommit = true;
@@ -100,7 +115,6 @@ export function overlapSnapshot(
   runUntilTime(cluster, arrivalMs + gapMs);
   if (restarts) bounce(cluster, follower);
   cluster.run(2 * gapMs);
-  cluster.filter(undefined);
   cluster.endMessageFaults();
   workload.commit();
 }

@@ -21,7 +21,7 @@ import {
   makeLeader,
 } from '../checks/steps.ts';
 import { SWARMS } from '../checks/swarm.ts';
-import type { RaftCluster, RaftContract } from '../checks/types.ts';
+import type { RaftCluster, RaftContract, RaftMessage } from '../checks/types.ts';
 import { workloadOf } from '../checks/workload.ts';
 
 function powerOff(cluster: RaftCluster, mode: 'lose' | 'torn' | 'seeded'): void {
@@ -207,13 +207,32 @@ function interruptRefusal(cluster: RaftCluster): void {
   cluster.clockRate(n2, 0.1);
   cluster.restart(n3);
   let hasRequestedVotes = false;
-  cluster.filter((m) => {
-    if (m.from !== n3 && m.to !== n3) return 'drop';
-    if (m.kind === 'reply') return m.to === n2 && m.body?.term > m.args?.term ? 100 : undefined;
-    if (m.from !== n1) return m.from === n2 && hasRequestedVotes ? undefined : 'drop';
-    hasRequestedVotes ||= m.method === 'requestVote';
-    return hasRequestedVotes ? 600 : undefined;
+  cluster.onSend((m) => {
+    hasRequestedVotes ||=
+      m.method === 'requestVote' && m.kind === 'request' && m.from === n1 && m.to === n3;
   });
+  const faults = [
+    cluster.drop({ from: [n1, n2], to: [n1, n2] }),
+    cluster.drop({ request: true, from: n3 }),
+    cluster.drop({
+      request: true,
+      from: n2,
+      where: () => !hasRequestedVotes,
+      label: `requests of ${n2}, until ${n1} asks for votes,`,
+    }),
+    cluster.delay(
+      { request: true, from: n1, where: () => hasRequestedVotes, label: `requests of ${n1}` },
+      600,
+    ),
+    cluster.delay(
+      {
+        to: n2,
+        where: (m: RaftMessage) => m.kind === 'reply' && m.body?.term > m.args?.term,
+        label: `replies that tell ${n2} of a later term`,
+      },
+      100,
+    ),
+  ];
   cluster.heal();
   cluster.runUntil(() => hasRequestedVotes, 3000);
   cluster.disk(n3, { fsyncMs: 1200 });
@@ -222,7 +241,7 @@ function interruptRefusal(cluster: RaftCluster): void {
   cluster.disk(n3, { fsyncMs: 1 });
   cluster.run(2000);
   cluster.clockRate(n2, 1);
-  cluster.filter(undefined);
+  for (const fault of faults) fault.end();
   workload.commit();
 }
 

@@ -152,9 +152,9 @@ export function followerSwarm() {
     }),
   });
   const plan: typeof scenario.plan = (rng, ids, seed) =>
-    (scenario.plan(rng, ids, seed) as SwarmStep[]).map((step) =>
-      redirectToFollower(step, ids.n1, ids.n2),
-    );
+    (scenario.plan(rng, ids, seed) as SwarmStep[])
+      .filter((step) => step.do !== 'comeback')
+      .map((step) => redirectToFollower(step, ids.n1, ids.n2));
   return { ...scenario, plan };
 }
 

@@ -17,9 +17,9 @@ export const PART_C_RANDOM_SEEDS = { test: 6, grade: 100 };
 export const PART_D_RANDOM_SEEDS = { test: 4, grade: 80 };
 /** Swarms, by part. */
 export const PART_A_SWARM_SEEDS = { test: 40, grade: 165 };
-export const PART_B_SWARM_SEEDS = { test: 10, grade: 60 };
-export const PART_C_SWARM_SEEDS = { test: 30, grade: 132 };
-export const PART_D_SWARM_SEEDS = { test: 12, grade: 80 };
+export const PART_B_SWARM_SEEDS = { test: 14, grade: 60 };
+export const PART_C_SWARM_SEEDS = { test: 37, grade: 132 };
+export const PART_D_SWARM_SEEDS = { test: 15, grade: 80 };
 /** A sweep runs each seed once for every crash point. */
 export const STORE_SWEEP_SEEDS = { test: 2, grade: 12 };
 /** The comparison of the three modes. */

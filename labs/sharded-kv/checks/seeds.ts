@@ -23,6 +23,6 @@ export const LONG_RUN_SEEDS = { test: 2, grade: 10 };
 /** Scenarios that wait for a minute. */
 export const VERY_LONG_RUN_SEEDS = { test: 1, grade: 4 };
 /** The swarm. */
-export const SWARM_SEEDS = { test: 12, grade: 48 };
+export const SWARM_SEEDS = { test: 15, grade: 48 };
 /** Scenarios that measure traffic or load. */
 export const MEASUREMENT_SEEDS = { test: 2, grade: 10 };

@@ -241,18 +241,20 @@ export class ControlPlane {
   /**
    * Between the late change and the clean-up, the third enactor could repair the endpoint by
    * chance, and no trigger can prevent that. So that one change is delayed when the stall is about
-   * to end. That is no fault of the trigger, so it is a filter, which the story does not tell.
+   * to end. That is no fault of the trigger, so the story does not tell it.
    */
   #delayInterferingChange(endpoint: string, oldPlan: Plan, newPlan: Plan): void {
     let requests = 0;
-    this.#cluster.filter(({ kind, method, body: change }) => {
-      if (kind !== 'request' || method !== 'change') return undefined;
-      if (change.endpoint !== endpoint || change.plan !== newPlan) return undefined;
+    const wouldInterfere = (change: { readonly endpoint: string; readonly plan: Plan }) => {
+      if (change.endpoint !== endpoint || change.plan !== newPlan) return false;
       const laggingCount = [...this.#records.values()].filter(({ plan }) => plan < newPlan).length;
-      const wouldInterfere =
-        ++requests > 1 && laggingCount <= LAGGING_ENDPOINTS_MAX && this.#plans.has(oldPlan);
-      return wouldInterfere ? CHANGE_DELAY_MS : undefined;
-    });
+      return ++requests > 1 && laggingCount <= LAGGING_ENDPOINTS_MAX && this.#plans.has(oldPlan);
+    };
+    this.#cluster.delay(
+      { request: 'change', where: (m) => wouldInterfere(m.args) },
+      CHANGE_DELAY_MS,
+      { isTold: false },
+    );
   }
 
   #onEmit(...[, name, value]: EmitArguments<DnsRaceContract>): void {

@@ -66,9 +66,9 @@ export class Regions {
     this.west = nodesOfKind(cluster, 'w');
     cluster.network({ minMs: 1, typicalMs: 2, tailChance: 0 });
     const eastNodes = new Set([...this.east, EAST_APP]);
-    cluster.filter(({ from, to }) =>
-      eastNodes.has(from) === eastNodes.has(to) ? undefined : WAN_LATENCY_MS,
-    );
+    cluster.delay(({ from, to }) => eastNodes.has(from) !== eastNodes.has(to), WAN_LATENCY_MS, {
+      isTold: false,
+    });
     cluster.onEmit((...output) => this.#onEmit(...output));
     cluster.chart(1000, [
       { name: 'East takes', unit: '/s', of: 'count', read: () => this.#writesByRegion.east },

@@ -84,6 +84,9 @@ export function catchUpAndReboot(
   cluster.run(HEARTBEAT_MS);
 }
 
+/** For faults that a note has told already. */
+const UNTOLD = { isTold: false };
+
 /**
  * The leader restarts, and the first candidate's vote requests or their replies are late. Its other
  * messages are dropped, so either a rival campaigns in the same term or its votes arrive after that
@@ -96,25 +99,29 @@ export function forceContestedElection(cluster: RaftCluster): void {
   let firstCandidate: { readonly node: NodeId; readonly term: number } | undefined;
   cluster.heal();
   cluster.note(`each ${delayedKind} for the next candidate’s votes is late`);
-  cluster.filter((m) => {
-    if (m.method !== 'requestVote')
-      return m.from === firstCandidate?.node || (m.kind === 'reply' && m.method === 'timeoutNow')
-        ? 'drop'
-        : undefined;
-    const { candidateId, term } = m.args;
-    firstCandidate ??= { node: candidateId, term };
-    if (candidateId !== firstCandidate.node)
-      return m.kind === 'request' || canOtherCandidateWin ? undefined : 'drop';
-    if (term !== firstCandidate.term) return 'drop';
-    return m.kind === delayedKind
-      ? rng.int(ELECTION_TIMEOUT_MS / 2, ELECTION_TIMEOUT_MS)
-      : undefined;
+  cluster.onSend((m) => {
+    if (m.method === 'requestVote')
+      firstCandidate ??= { node: m.args.candidateId, term: m.args.term };
   });
+  const isLost = (m: RaftMessage) => {
+    if (m.method !== 'requestVote')
+      return m.from === firstCandidate?.node || (m.kind === 'reply' && m.method === 'timeoutNow');
+    if (m.args.candidateId === firstCandidate?.node) return m.args.term !== firstCandidate.term;
+    return m.kind === 'reply' && !canOtherCandidateWin;
+  };
+  const isLate = (m: RaftMessage) =>
+    m.method === 'requestVote' &&
+    m.kind === delayedKind &&
+    m.args.candidateId === firstCandidate?.node;
+  const faults = [
+    cluster.drop({ where: isLost, label: 'messages that would end the contest' }),
+    cluster.delay(isLate, () => rng.int(ELECTION_TIMEOUT_MS / 2, ELECTION_TIMEOUT_MS), UNTOLD),
+  ];
   cluster.runUntil(() => firstCandidate !== undefined, LATENCY_MS);
   reboot(cluster, leadersOf(cluster));
   cluster.runUntil(() => firstCandidate !== undefined, ELECTION_TIMEOUT_MS);
   cluster.run(ELECTION_TIMEOUT_MS);
-  cluster.filter(undefined);
+  for (const fault of faults) fault.end();
 }
 
 /** Lets the election timers of non-voters fire while no voter can win. */
@@ -133,14 +140,22 @@ export function withUnreliableNetwork(cluster: RaftCluster, action: () => void):
   const { rng } = cluster;
   const endMs = cluster.nowMs + ELECTION_TIMEOUT_MS;
   cluster.note('messages are lost, late and repeated');
-  cluster.filter((m) => {
-    const remainingMs = Math.floor(endMs - cluster.nowMs);
-    if (isHeartbeat(m) || remainingMs < 1) return undefined;
-    if (m.method === 'appendEntries' && rng.chance(0.6)) return undefined;
-    const delayMs = rng.int(1, remainingMs);
-    return rng.pick(['drop', delayMs, delayMs, { duplicateAfterMs: delayMs }] as const);
-  });
+  const remainingMs = () => Math.floor(endMs - cluster.nowMs);
+  const drawDelayMs = () => rng.int(1, remainingMs());
+  let fate: 'lost' | 'late' | 'repeated' | undefined;
+  /** The rule for losses sees each message first, and draws its fate for all three. */
+  const drawFate = (m: RaftMessage) => {
+    const isSpared =
+      isHeartbeat(m) || remainingMs() < 1 || (m.method === 'appendEntries' && rng.chance(0.6));
+    fate = isSpared ? undefined : rng.pick(['lost', 'late', 'late', 'repeated'] as const);
+    return fate;
+  };
+  const faults = [
+    cluster.drop((m) => drawFate(m) === 'lost', UNTOLD),
+    cluster.delay(() => fate === 'late', drawDelayMs, UNTOLD),
+    cluster.duplicate(() => fate === 'repeated', drawDelayMs, UNTOLD),
+  ];
   action();
-  cluster.filter(undefined);
+  for (const fault of faults) fault.end();
   cluster.run(Math.max(0, endMs - cluster.nowMs));
 }
