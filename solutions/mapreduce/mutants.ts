@@ -619,6 +619,12 @@ export default defineMutants([
     find: "    if (phase === 'reduce' && task.result) await this.#journal.sync();\n",
     replace: '',
   }),
+  coordinator('sync-before-the-choice', {
+    bug: 'Each report of a reduce task first waits for the disk. Of two that wait together, the second hears that it has lost before the choice is durable.',
+    killedBy: 'D10',
+    find: "if (phase === 'reduce' && task.result) await",
+    replace: "if (phase === 'reduce') await",
+  }),
   {
     name: 'throttled-record-never-flushed',
     bug: 'A map task that ends within 100 ms of the last write is only written with the next one.',

@@ -16,6 +16,8 @@ import { workersOf } from './workers.ts';
 const DOWN_MS = 50;
 /** Messages are delayed by up to this long so that they arrive together. */
 const BATCH_MS = 200;
+/** Time for a few fsyncs, after which a coordinator has answered a report. */
+const ANSWER_WAIT_MS = 4 * SLOW_FSYNC_MS;
 
 /** A task of a new job ends, and the coordinator crashes before that job can be durable. */
 function crashAsJobBegins(cluster: MapReduceCluster): void {
@@ -36,17 +38,19 @@ function crashAsJobBegins(cluster: MapReduceCluster): void {
 
 /**
  * Two attempts at a reduce task report together, and the coordinator crashes before its choice can
- * be durable.
+ * be durable: in its first fsync, or just after it has answered the later one while it still writes.
  */
-function crashDuringCommitDecision(cluster: MapReduceCluster): void {
+function crashDuringCommitDecision(cluster: MapReduceCluster, awaitsAnswer: boolean): void {
   const jobs = jobClient(cluster);
   cluster.setCrashMode(COORDINATOR, 'lose');
   jobs.submit({ words: inputSizes(2), reduces: 1 });
   const first = runUntilStep(cluster, 'reduce ends') ?? cluster.ids.w1;
   cluster.drop({ from: first, to: COORDINATOR });
   const second = runUntilStep(cluster, 'reduce ends');
-  if (second !== undefined) runUntilBothReport(cluster, first, second);
+  const waitMs = awaitsAnswer ? ANSWER_WAIT_MS : 0;
+  if (second !== undefined) runUntilBothReport(cluster, first, second, waitMs);
   cluster.endMessageFaults();
+  if (awaitsAnswer) runUntilEarlyAnswer(cluster, second);
   new CoordinatorCrashes(cluster).crash(DOWN_MS);
   jobs.expectDone();
 }
@@ -54,15 +58,15 @@ function crashDuringCommitDecision(cluster: MapReduceCluster): void {
 /**
  * Delivers the latest messages from `first` just before those from `second`, and returns right
  * after that. Earlier messages from `first` are dropped. Earlier messages from `second` are delayed
- * until after the coordinator's next boot.
+ * until after the coordinator's next boot, if it crashes within `waitMs`.
  */
-function runUntilBothReport(cluster: MapReduceCluster, first: NodeId, second: NodeId): void {
+function runUntilBothReport(cluster: MapReduceCluster, first: NodeId, second: NodeId, waitMs: number): void {
   const earlyMs = cluster.rng.int(BATCH_MS, 5 * BATCH_MS);
   const arrivalMs = cluster.nowMs + earlyMs + BATCH_MS;
   const endMs = arrivalMs + SLOW_FSYNC_MS / 3;
   const deliverAt = (from: NodeId, atMs: number, forMs: number) =>
     cluster.delay({ from, to: COORDINATOR }, () => atMs - cluster.nowMs, { forMs });
-  deliverAt(second, endMs + DOWN_MS + 1, earlyMs);
+  deliverAt(second, endMs + waitMs + DOWN_MS + 1, earlyMs);
   cluster.run(earlyMs);
   cluster.endMessageFaults();
   deliverAt(first, arrivalMs, BATCH_MS);
@@ -70,5 +74,15 @@ function runUntilBothReport(cluster: MapReduceCluster, first: NodeId, second: No
   cluster.run(endMs - cluster.nowMs);
 }
 
+/** Runs until the coordinator sends `worker` anything while its disk is busy, or long enough. */
+function runUntilEarlyAnswer(cluster: MapReduceCluster, worker: NodeId | undefined): void {
+  let sentMs: number | undefined;
+  cluster.onSend(({ from, to }) => {
+    if (from === COORDINATOR && to === worker) sentMs = cluster.nowMs;
+  });
+  const isEarly = () => sentMs === cluster.nowMs && cluster.diskBacklogMs(COORDINATOR) > 0;
+  cluster.runUntil(isEarly, ANSWER_WAIT_MS);
+}
+
 /** The coordinator's fsyncs must take `SLOW_FSYNC_MS`. */
-export const FSYNC_RACES = [crashAsJobBegins, crashDuringCommitDecision];
+export const FSYNC_RACES = [crashAsJobBegins, (cluster: MapReduceCluster) => crashDuringCommitDecision(cluster, false), (cluster: MapReduceCluster) => crashDuringCommitDecision(cluster, true)];
