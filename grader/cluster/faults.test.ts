@@ -13,7 +13,7 @@ async function rejectionOf(step: Readonly<Record<string, unknown>>): Promise<str
 
 test.each([
   [{ do: 'crahs', node: 'n1' }, /^there is no fault "crahs"; there are: crash, restart,/],
-  [{ do: 'crash', nod: 'n1' }, 'crash has no "nod"; it has: node'],
+  [{ do: 'crash', nod: 'n1' }, 'crash has no "nod"; it has: node, unsynced'],
   [{ do: 'crash' }, 'crash: node is missing; allowed: a node'],
   [{ do: 'crash', node: 'n7' }, 'there is no node "n7" (the nodes are: n1, n2)'],
   [{ do: 'heal', node: 'n1' }, 'heal has no "node"; it has: nothing'],

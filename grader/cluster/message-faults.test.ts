@@ -132,3 +132,13 @@ test('the contract types a selector', () => {
     cluster.drop({ reply: 'refund' });
   }).toBeFunction();
 });
+
+test('a fault that is not told strikes all the same, and knows when it has ended', async () => {
+  const { arrivals, faults } = await runWith((cluster) => {
+    const fault = cluster.drop({ request: 'ping' }, { times: 2, isTold: false });
+    expect(fault.isActive).toBe(true);
+    cluster.run(60);
+    expect(fault.isActive).toBe(false);
+  });
+  expect({ arrivals, faults }).toEqual({ arrivals: [3, 4], faults: [] });
+});

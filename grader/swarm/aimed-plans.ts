@@ -58,7 +58,8 @@ export const drawCrashes: AimedPlan = (stormChoices, { operations: operationCoun
     const fault = { fault: 'crash', ...(unsynced && { unsynced }) } as const;
     return injection(choices, fault, { atMs, forMs: rng.pick([1, 5, 50, 300]), on });
   };
-  const firstMs = rng.pick([0, 0, startMs]);
+  // A crash long before the start could use up the time that the nemesis has for faults.
+  const firstMs = startMs <= envelope.longestFaultMs ? 0 : rng.pick([0, startMs]);
   const firstWrites = drawSubset(rng, [1, 2, 3, 4, 5, 6, 8, 10]).map((count) =>
     crash(firstMs, { event: 'firstWrite', count, delayMs: 0 }, 'torn'),
   );
