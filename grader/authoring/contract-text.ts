@@ -84,14 +84,19 @@ function envelopeItems(envelope: Envelope, scenarioSizes: readonly NodeCounts[])
 
 /** The moments at which the swarm aims a fault; see `swarm/aimed-plans.ts`. */
 const AIMS: readonly (readonly [FaultKind, string])[] = [
-  ['crash', 'A crash can tear a first write, follow a message that overtook a write, or follow a boot.'],
+  [
+    'crash',
+    'A crash can tear a first write, follow a message that overtook a write, or follow a boot.',
+  ],
   ['delay', 'A reply can arrive just before its call times out.'],
   ['pause', 'A pause can last from an fsync until just before a timer.'],
 ];
 
 function describeAims({ faults }: Envelope): string[] {
   const sentences = AIMS.flatMap(([kind, sentence]) => (kind in faults ? sentence : []));
-  return sentences.length === 0 ? [] : [['Faults come at the worst moments.', ...sentences].join(' ')];
+  return sentences.length === 0
+    ? []
+    : [['Faults come at the worst moments.', ...sentences].join(' ')];
 }
 
 const DEFAULT_ROLES: Readonly<Record<string, string>> = { n: 'node', c: 'client' };

@@ -154,7 +154,8 @@ test.each(CASES)('$profile finds $mistake', async ({ profile, faults, source }) 
 test.each(['crashes', 'lateAnswers', 'comeback'] as const)(
   '%s gives a storm if the envelope lacks its faults',
   (profile) => {
-    const planWith = (each: SwarmProfile) => planOf(emptyLab(), scenarioWith(each, { loss: {} }), 1);
+    const planWith = (each: SwarmProfile) =>
+      planOf(emptyLab(), scenarioWith(each, { loss: {} }), 1);
     expect(planWith(profile)).toEqual(planWith('storm'));
   },
 );

@@ -133,7 +133,10 @@ function drawCutOffTarget(choices: RunChoices, atMs: number, forMs: number): Inj
   if (!allows(choices, 'partition')) return [];
   const { rng, nodes: others } = choices;
   return times(2, () => {
-    const timing = { atMs: atMs + rng.int(0, Math.floor(forMs / 2)), forMs: rng.pick([200, 400, 700]) };
+    const timing = {
+      atMs: atMs + rng.int(0, Math.floor(forMs / 2)),
+      forMs: rng.pick([200, 400, 700]),
+    };
     const step = injection(choices, { fault: 'partition', others }, timing);
     return { ...step, nodes: [rng.pick(step.nodes)], target: 'preferred' } as const;
   });

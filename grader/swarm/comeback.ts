@@ -96,7 +96,8 @@ export class Comeback {
 
   *#chooseCast(rng: SeededRandom): Generator<number, Cast | undefined> {
     const { cluster, envelope, targets } = this.#options;
-    const cuttable = (nodes: readonly NodeId[]) => eligibleNodes(envelope.faults, 'partition', nodes);
+    const cuttable = (nodes: readonly NodeId[]) =>
+      eligibleNodes(envelope.faults, 'partition', nodes);
     const allNodes = [...cluster.nodes, ...cluster.clients];
     const groupOf = (member: NodeId) => allNodes.filter((node) => kindOf(node) === kindOf(member));
     if (!(yield* this.#until(() => cuttable(targets()).length > 0))) return undefined;

@@ -133,7 +133,10 @@ export default defineMutants([
     replace:
       "await this.#collectVotes('requestVote', term);\n    if (this.#role !== 'candidate') return;",
     extraEdits: [
-      ['method, args, { timeoutMs: RPC_TIMEOUT_MS }).then(', 'method, args, { timeoutMs: 100 }).then('],
+      [
+        'method, args, { timeoutMs: RPC_TIMEOUT_MS }).then(',
+        'method, args, { timeoutMs: 100 }).then(',
+      ],
     ],
   }),
   defineIndependentMutant('votes-in-an-older-term', {

@@ -79,6 +79,20 @@ function readBehindWrites(cluster: Cluster<KvRaftContract>): void {
   cluster.invoke(leader, 'unstall');
 }
 
+const READ_SWARM = shortFaultSwarm({
+  kinds: [['get'], ['get', 'append'], ['get', 'get', 'put', 'cas'], ['stall']],
+  count: [3, 10],
+});
+
+/** Few runs of the swarm write enough for a snapshot, and still read afterwards. */
+function readAfterSnapshot(cluster: Cluster<KvRaftContract>): void {
+  const workload = kvWorkload(cluster);
+  const { c1 } = cluster.ids;
+  const [x] = workload.keys;
+  for (let i = 0; i < SNAPSHOT_EVERY; i++) workload.putAndWait(c1, x);
+  for (let i = 0; i < 10; i++) workload.getAndWait(c1, x);
+}
+
 /** Lets a get reach the leader while a put is committed but not yet applied. */
 function readBehindOneWrite(cluster: Cluster<KvRaftContract>, leader: NodeId): void {
   const workload = kvWorkload(cluster);
@@ -363,10 +377,11 @@ export const reads: readonly Scenario<KvRaftContract>[] = [
     points: 1,
     seeds: SWARM_SEEDS,
     hint: 'what had the server applied when it answered this get, and who had confirmed it?',
-    ...shortFaultSwarm({
-      kinds: [['get'], ['get', 'append'], ['get', 'get', 'put', 'cas'], ['stall']],
-      count: [3, 10],
-    }),
+    ...READ_SWARM,
+    run(cluster) {
+      READ_SWARM.run(cluster);
+      if (cluster.seed % 6 === 1) readAfterSnapshot(cluster);
+    },
   },
   {
     id: 'D10',

@@ -60,7 +60,12 @@ function crashDuringCommitDecision(cluster: MapReduceCluster, awaitsAnswer: bool
  * after that. Earlier messages from `first` are dropped. Earlier messages from `second` are delayed
  * until after the coordinator's next boot, if it crashes within `waitMs`.
  */
-function runUntilBothReport(cluster: MapReduceCluster, first: NodeId, second: NodeId, waitMs: number): void {
+function runUntilBothReport(
+  cluster: MapReduceCluster,
+  first: NodeId,
+  second: NodeId,
+  waitMs: number,
+): void {
   const earlyMs = cluster.rng.int(BATCH_MS, 5 * BATCH_MS);
   const arrivalMs = cluster.nowMs + earlyMs + BATCH_MS;
   const endMs = arrivalMs + SLOW_FSYNC_MS / 3;
@@ -85,4 +90,8 @@ function runUntilEarlyAnswer(cluster: MapReduceCluster, worker: NodeId | undefin
 }
 
 /** The coordinator's fsyncs must take `SLOW_FSYNC_MS`. */
-export const FSYNC_RACES = [crashAsJobBegins, (cluster: MapReduceCluster) => crashDuringCommitDecision(cluster, false), (cluster: MapReduceCluster) => crashDuringCommitDecision(cluster, true)];
+export const FSYNC_RACES = [
+  crashAsJobBegins,
+  (cluster: MapReduceCluster) => crashDuringCommitDecision(cluster, false),
+  (cluster: MapReduceCluster) => crashDuringCommitDecision(cluster, true),
+];
