@@ -142,7 +142,7 @@ export class ClusterEnvironment implements ProcessEnvironment<SimProcess> {
 
   onDiskCall({ id }: SimProcess, { kind, file }: DiskRequest): void {
     const { hooks } = this.#options;
-    for (const listener of hooks.diskListeners)
+    for (const listener of hooks.diskCallListeners)
       hooks.runDeferringErrors(() => listener(id, kind, file));
   }
 

@@ -26,7 +26,7 @@ type Hook<Name extends keyof Invariant> = NonNullable<Invariant[Name]>;
 export class RunHooks {
   readonly emitListeners: ((node: NodeId, name: string, value: unknown) => void)[] = [];
   readonly bootListeners: ((node: NodeId) => void)[] = [];
-  readonly diskListeners: ((node: NodeId, call: string, file: string) => void)[] = [];
+  readonly diskCallListeners: ((node: NodeId, call: string, file: string) => void)[] = [];
   readonly crashListeners: ((node: NodeId) => void)[] = [];
   readonly diskListeners: ((node: NodeId, request: DiskRequest) => void)[] = [];
   readonly eventListeners: (() => void)[] = [];

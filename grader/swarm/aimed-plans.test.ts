@@ -17,7 +17,7 @@ function scenarioWith(profile: SwarmProfile, faults: Envelope['faults']): Scenar
       envelope: { sizes: [3], faults, longestFaultMs: 2000, inputs: {} },
       clauses: [],
       operate: () => undefined,
-      targets: (cluster) => cluster.nodes.filter((node) => cluster.inspect(node)?.leads),
+      targets: (cluster) => cluster.nodes.filter((node) => cluster.invoke(node, 'isLeading')),
       profiles: [profile],
     }),
   };
@@ -92,7 +92,7 @@ const CASES: readonly Case[] = [
     profile: 'comeback',
     faults: { partition: {}, loss: {}, pause: {} },
     source: (isMended) => `reign = 0; leads = false; heardMs = 0; lastReigns = new Map();
-    inspect() { return { leads: this.leads }; }
+    isLeading() { return this.leads; }
     async start() {
       this.c.serve('beat', (reign) => {
         if (reign < this.reign) return false;
