@@ -32,8 +32,7 @@ test('the contract states the envelope, and the clauses by precondition', () => 
     - Acceptors crash at any point, and restart.
     - Messages are up to 1.5 s late, and out of order.
     - Faults overlap. All faults are over 10 s after the first began.
-    - Faults come at the worst moments. A crash can tear a first write, follow a message that overtook a write, or follow a
-      boot. A reply can arrive just before its call times out.
+    - Faults come at the worst moments. A crash can follow a boot. A reply can arrive just before its call times out.
     - Bytes in a value: 0 to 2,000.
     - Levels: one, all.
 

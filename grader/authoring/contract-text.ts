@@ -75,7 +75,7 @@ function envelopeItems(envelope: Envelope, scenarioSizes: readonly NodeCounts[])
   return [
     `It runs ${describeSizes(envelope)}.${describeLargerSizes(envelope, scenarioSizes)}`,
     ...(faults.length === 0 ? [] : [...faults, `Faults overlap. ${durationSentence}`]),
-    ...describeAims(envelope),
+    ...describeAims(envelope, 'slowDisk' in envelope.faults),
     ...Object.entries(inputLabels).map(
       ([name, label]) => `${label}: ${describeValues(inputs[name] ?? [])}.`,
     ),
@@ -83,20 +83,16 @@ function envelopeItems(envelope: Envelope, scenarioSizes: readonly NodeCounts[])
 }
 
 /** The moments at which the swarm aims a fault; see `swarm/aimed-plans.ts`. */
-const AIMS: readonly (readonly [FaultKind, string])[] = [
-  [
-    'crash',
-    'A crash can tear a first write, follow a message that overtook a write, or follow a boot.',
-  ],
-  ['delay', 'A reply can arrive just before its call times out.'],
-  ['pause', 'A pause can last from an fsync until just before a timer.'],
-];
-
-function describeAims({ faults }: Envelope): string[] {
-  const sentences = AIMS.flatMap(([kind, sentence]) => (kind in faults ? sentence : []));
-  return sentences.length === 0
-    ? []
-    : [['Faults come at the worst moments.', ...sentences].join(' ')];
+function describeAims({ faults }: Envelope, hasDisks: boolean): string[] {
+  const moments = hasDisks
+    ? 'tear a first write, follow a message that overtook a write, or follow a boot'
+    : 'follow a boot';
+  const sentences = [
+    faults.crash && `A crash can ${moments}.`,
+    faults.delay && 'A reply can arrive just before its call times out.',
+    hasDisks && faults.pause && 'A pause can last from an fsync until just before a timer.',
+  ].filter(Boolean);
+  return sentences.length === 0 ? [] : [`Faults come at the worst moments. ${sentences.join(' ')}`];
 }
 
 const DEFAULT_ROLES: Readonly<Record<string, string>> = { n: 'node', c: 'client' };
