@@ -1,11 +1,6 @@
 import type { NoOpPrograms } from 'faultlab';
 
 export default {
-  'remembers nothing': {
-    expectedPasses: {
-      B2: 'the one server that crashes comes back as a follower, and gets the log again',
-    },
-  },
   'accepts no change': {
     methods: { changeMembers: false },
     expectedPasses: { A1: 'it asks for no change' },
