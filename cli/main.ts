@@ -4,10 +4,8 @@
  */
 
 import { CommanderError, Command as Parser } from 'commander';
-import { LabLoadError } from '../grader/lab/load-error.ts';
 import { LanguageUnavailableError } from '../grader/languages/language.ts';
 import { IsolationUnavailableError } from '../grader/os/isolation.ts';
-import { EncodingError } from '../grader/text/decode.ts';
 import type { AnyCommand, Argument, CommandDeclaration, Option } from './command.ts';
 import { commands, HELP_HEADINGS } from './commands/index.ts';
 import { loadDeclarations } from './declarations.ts';
@@ -15,6 +13,7 @@ import { commandName } from './terminal/command-name.ts';
 import {
   closestMatches,
   durationParser,
+  isUserError,
   UsageError,
   wholeNumberParser,
 } from './terminal/errors.ts';
@@ -61,11 +60,7 @@ export async function main(
       write.err(`lab: ${error.message}\n`);
       return 3;
     }
-    const isUsersMistake =
-      error instanceof UsageError ||
-      error instanceof LabLoadError ||
-      error instanceof EncodingError;
-    if (!isUsersMistake) throw error;
+    if (!isUserError(error)) throw error;
     write.err(`lab: ${withCommandName(error.message, program)}\n`);
     return 2;
   }

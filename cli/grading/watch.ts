@@ -3,9 +3,8 @@
  * goes on to the next failure. It always restores the terminal when it ends.
  */
 import { emitKeypressEvents } from 'node:readline';
-import { LabLoadError } from '../../grader/lab/load-error.ts';
 import { failuresIn, stepWith, testedWith } from '../../grader/results/steps.ts';
-import { UsageError } from '../terminal/errors.ts';
+import { isUserError } from '../terminal/errors.ts';
 import type { Ui } from '../terminal/ui.ts';
 import { formatNextSteps, suggestNextSteps } from '../workspace/next-step.ts';
 import { addOwnScenarios } from '../workspace/own-scenarios.ts';
@@ -124,8 +123,7 @@ class WatchSession {
     task(controller.signal)
       .catch((error) => {
         // A mistake in my.scenarios.ts can be fixed by the next save.
-        if (error instanceof UsageError || error instanceof LabLoadError)
-          this.#ui.out(error.message);
+        if (isUserError(error)) this.#ui.out(error.message);
         else if (!controller.signal.aborted) throw error;
       })
       .then(() => {

@@ -8,8 +8,7 @@ import { bodyLimit } from 'hono/body-limit';
 import { stream } from 'hono/streaming';
 import * as z from 'zod';
 import type { TestMessage } from '../../grader/app/protocol.ts';
-import { LabLoadError } from '../../grader/lab/load-error.ts';
-import { UsageError } from '../terminal/errors.ts';
+import { isUserError, UsageError } from '../terminal/errors.ts';
 import type { Ui } from '../terminal/ui.ts';
 import { readWork } from '../workspace/progress.ts';
 import { watchSaves } from '../workspace/saves.ts';
@@ -108,9 +107,6 @@ function rejectLargeBody(): never {
     advice: 'send less',
   });
 }
-
-const isUserError = (error: unknown): error is Error =>
-  error instanceof UsageError || error instanceof LabLoadError;
 
 /** Logs an internal error to the terminal with its stack trace. The server keeps running. */
 function describeError(ui: Ui, error: unknown): string {

@@ -5,7 +5,6 @@
 import type { BuildResult, RunSelector } from '../../grader/app/backend.ts';
 import { runScriptToFrame } from '../../grader/app/steering.ts';
 import { generateQuestions } from '../../grader/grading/replay.ts';
-import { LabLoadError } from '../../grader/lab/load-error.ts';
 import type { SteeringScript } from '../../grader/lab/steering-script.ts';
 import { serveProcessJobs } from '../../grader/os/job-process.ts';
 import { runPageData } from '../../grader/viewer/run/convert.ts';
@@ -13,7 +12,7 @@ import { chooseRun } from '../runs/choose-run.ts';
 import { pageOptionsOf } from '../runs/page.ts';
 import { ProgramCache, type ProgramChoice } from '../steering/program.ts';
 import { resolveSteeringStart, type StartChoice } from '../steering/start.ts';
-import { UsageError } from '../terminal/errors.ts';
+import { isUserError } from '../terminal/errors.ts';
 import { findLab, resolveReferences } from '../workspace/select.ts';
 import { findWorkspace, requireWorkFolder } from '../workspace/workspace.ts';
 import { catchBuildProblems } from './build-result.ts';
@@ -60,7 +59,7 @@ serveProcessJobs(async (job: ReplayJob): Promise<ReplayResult<unknown>> => {
   try {
     return await catchBuildProblems(() => runJob(job));
   } catch (error) {
-    if (!(error instanceof UsageError || error instanceof LabLoadError)) throw error;
+    if (!isUserError(error)) throw error;
     return { kind: 'refused', message: error.message };
   }
 });

@@ -4,7 +4,6 @@
  * later lines depend on it.
  */
 import { createInterface } from 'node:readline';
-import { LabLoadError } from '../../grader/lab/load-error.ts';
 import type { SteeringScript } from '../../grader/lab/steering-script.ts';
 import { problemLines } from '../../grader/report/terminal.ts';
 import { sanitize } from '../../grader/results/sanitize.ts';
@@ -23,7 +22,7 @@ import {
 } from '../../grader/steering/navigation.ts';
 import type { SteeringView } from '../../grader/steering/view.ts';
 import { SubmissionBuildError } from '../../grader/submission/load.ts';
-import { UsageError } from '../terminal/errors.ts';
+import { isUserError, UsageError } from '../terminal/errors.ts';
 import type { Ui } from '../terminal/ui.ts';
 import {
   branchLines,
@@ -87,7 +86,7 @@ export async function steerAtPrompt(ui: Ui, options: PromptOptions): Promise<num
 
 function showError(ui: Ui, error: unknown): void {
   if (error instanceof SubmissionBuildError) ui.out(...problemLines(error.problems, ui.style));
-  else if (error instanceof UsageError || error instanceof LabLoadError) ui.out(error.message);
+  else if (isUserError(error)) ui.out(error.message);
   else throw error;
 }
 

@@ -3,7 +3,9 @@
  * what to do instead. They exit with code 2 and never print a stack trace.
  */
 
+import { LabLoadError } from '../../grader/lab/load-error.ts';
 import { wrap } from '../../grader/results/text.ts';
+import { EncodingError } from '../../grader/text/decode.ts';
 import { editDistance } from '../../grader/text/edit-distance.ts';
 
 export interface UsageProblem {
@@ -38,6 +40,10 @@ export class UsageError extends Error {
     super(lines.join('\n'));
   }
 }
+
+/** Whether the user can mend the cause, so that the message is all that should be shown. */
+export const isUserError = (error: unknown): error is Error =>
+  error instanceof UsageError || error instanceof LabLoadError || error instanceof EncodingError;
 
 /** @throws {UsageError} if more than one flag was given; pass a falsy value for an absent flag */
 export function rejectConflictingFlags(flags: readonly (string | false | undefined)[]): void {
