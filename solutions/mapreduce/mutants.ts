@@ -11,12 +11,9 @@ const SELECT_PUSH_COORDINATOR =
 const coordinator = mutantsIn('coordinator.ts');
 const journal = mutantsIn('journal.ts');
 const worker = mutantsIn('worker.ts');
-
-const edit = (file: string) => (find: string, replace: string) => ({ file, find, replace });
-const inCoordinator = edit('coordinator.ts');
-const inJournal = edit('journal.ts');
-const inWorker = edit('worker.ts');
-const inFactLog = edit('alternatives/fact-log/solution.ts');
+const messages = mutantsIn('messages.ts');
+const factLog = mutantsIn('alternatives/fact-log/solution.ts');
+const pushCoordinator = mutantsIn('alternatives/push-coordinator/solution.ts');
 
 const SELECT_FACT_LOG = variants.find(({ name }) => name === 'fact-log')?.edit ?? [];
 
@@ -49,44 +46,44 @@ export default defineMutants([
     replace:
       "      await disk.write(attempt, JSON.stringify(partitions));\n      const copy = { name: attempt, at: 0, text: JSON.stringify(partitions).slice(0, 200) };\n      await this.#node.call(FILES, 'write', copy);\n",
   }),
-  {
-    name: 'leaves-when-there-is-nothing-to-do',
+  worker('leaves-when-there-is-nothing-to-do', {
     bug: 'A worker ends when it hears for the first time that there is nothing more to do.',
     killedBy: 'A3',
     common: true,
     edit: [
-      inWorker(
-        '    for (;;) {\n      const assignment',
-        '    for (let done = 0; ; ) {\n      const assignment',
-      ),
-      inWorker(
-        'if (assignment === null) await sleep(IDLE_MS);\n      else await this.#runTask(assignment);',
-        'if (assignment === null && done > 0) return;\n      if (assignment === null) await sleep(IDLE_MS);\n      else {\n        await this.#runTask(assignment);\n        done++;\n      }',
-      ),
+      {
+        find: '    for (;;) {\n      const assignment',
+        replace: '    for (let done = 0; ; ) {\n      const assignment',
+      },
+      {
+        find: 'if (assignment === null) await sleep(IDLE_MS);\n      else await this.#runTask(assignment);',
+        replace:
+          'if (assignment === null && done > 0) return;\n      if (assignment === null) await sleep(IDLE_MS);\n      else {\n        await this.#runTask(assignment);\n        done++;\n      }',
+      },
     ],
-  },
+  }),
   worker('asks-all-the-time', {
     bug: 'A worker that has nothing to do asks again after 5 ms.',
     killedBy: 'A4',
     find: 'const IDLE_MS = 100;',
     replace: 'const IDLE_MS = 5;',
   }),
-  {
-    name: 'coordinator-computes',
+  coordinator('coordinator-computes', {
     bug: 'The coordinator computes the outputs itself, and the workers run the map function on nothing.',
     killedBy: 'A1',
     edit: [
-      inCoordinator(
-        'import { Journal }',
-        "import { mapped, reduced } from './jobs.ts';\nimport { Journal }",
-      ),
-      inCoordinator(
-        '    const args = { from: tempPathOf(attempt),',
-        "    const read = (name: string) => this.#node.call(FILES, 'read', { name });\n    const inputs = await Promise.all(jobState.job.inputs.map(read));\n    const text = reduced(jobState.job, inputs.flatMap((input, map) => mapped(jobState.job, map, input.text)[task]));\n    for (let at = 0; at < text.length; at += 256)\n      await this.#node.call(FILES, 'write', { name: tempPathOf(attempt), at, text: text.slice(at, at + 256) });\n    const args = { from: tempPathOf(attempt),",
-      ),
-      inWorker("input.ok ? input.text : ''", "''"),
+      {
+        find: 'import { Journal }',
+        replace: "import { mapped, reduced } from './jobs.ts';\nimport { Journal }",
+      },
+      {
+        find: '    const args = { from: tempPathOf(attempt),',
+        replace:
+          "    const read = (name: string) => this.#node.call(FILES, 'read', { name });\n    const inputs = await Promise.all(jobState.job.inputs.map(read));\n    const text = reduced(jobState.job, inputs.flatMap((input, map) => mapped(jobState.job, map, input.text)[task]));\n    for (let at = 0; at < text.length; at += 256)\n      await this.#node.call(FILES, 'write', { name: tempPathOf(attempt), at, text: text.slice(at, at + 256) });\n    const args = { from: tempPathOf(attempt),",
+      },
+      { file: 'worker.ts', find: "input.ok ? input.text : ''", replace: "''" },
     ],
-  },
+  }),
   worker('pairs-in-the-report', {
     bug: 'A worker sends a copy of its pairs to the coordinator, in case its disk is lost.',
     killedBy: 'A1',
@@ -94,25 +91,28 @@ export default defineMutants([
     replace:
       "      await disk.fsync(attempt);\n      await this.#node.call(COORDINATOR, 'beat', { attempt, partitions });\n",
   }),
-  {
-    name: 'encoded-pairs-through-the-coordinator',
+  worker('encoded-pairs-through-the-coordinator', {
     bug: 'The coordinator keeps the pairs, in an encoding that hides the words, and hands them to the reduce tasks.',
     killedBy: 'A1',
     edit: [
-      inWorker(
-        '      await disk.fsync(attempt);\n',
-        "      const codes = [...JSON.stringify(partitions)].map((letter) => letter.charCodeAt(0));\n      await this.#node.call(COORDINATOR, 'keep', { attempt, codes });\n",
-      ),
-      inWorker(
-        '    if (worker === this.#node.id) return this.#readMapOutput(attempt, reduce);',
-        "    const codes = await this.#node.call(COORDINATOR, 'give', { attempt });\n    if (codes) return JSON.parse(String.fromCharCode(...codes))[reduce];",
-      ),
-      inCoordinator(
-        "    node.serve('beat',",
-        "    const kept = new Map();\n    node.serve('keep', ({ attempt, codes }) => kept.set(attempt, codes).size);\n    node.serve('give', ({ attempt }) => kept.get(attempt) ?? null);\n    node.serve('beat',",
-      ),
+      {
+        find: '      await disk.fsync(attempt);\n',
+        replace:
+          "      const codes = [...JSON.stringify(partitions)].map((letter) => letter.charCodeAt(0));\n      await this.#node.call(COORDINATOR, 'keep', { attempt, codes });\n",
+      },
+      {
+        find: '    if (worker === this.#node.id) return this.#readMapOutput(attempt, reduce);',
+        replace:
+          "    const codes = await this.#node.call(COORDINATOR, 'give', { attempt });\n    if (codes) return JSON.parse(String.fromCharCode(...codes))[reduce];",
+      },
+      {
+        file: 'coordinator.ts',
+        find: "    node.serve('beat',",
+        replace:
+          "    const kept = new Map();\n    node.serve('keep', ({ attempt, codes }) => kept.set(attempt, codes).size);\n    node.serve('give', ({ attempt }) => kept.get(attempt) ?? null);\n    node.serve('beat',",
+      },
     ],
-  },
+  }),
   coordinator('late-worker-is-ignored', {
     bug: 'The coordinator gives tasks only to the workers that it has heard of in its first second.',
     killedBy: 'A3',
@@ -120,21 +120,21 @@ export default defineMutants([
     replace:
       "    const [known, bootedMs] = [new Set<NodeId>(), performance.now()];\n    node.serve('ask', async (_args, from) => {\n      if (performance.now() - bootedMs < 1000) known.add(from);\n      if (!known.has(from)) return null;\n",
   }),
-  {
-    name: 'asks-less-and-less',
+  worker('asks-less-and-less', {
     bug: 'A worker that has nothing to do waits a little longer after each question.',
     killedBy: 'A4',
     edit: [
-      inWorker(
-        '    for (;;) {\n      const assignment',
-        '    for (let idleMs = IDLE_MS; ; ) {\n      const assignment',
-      ),
-      inWorker(
-        'if (assignment === null) await sleep(IDLE_MS);',
-        'idleMs = assignment === null ? 1.02 * idleMs : IDLE_MS;\n      if (assignment === null) await sleep(idleMs);',
-      ),
+      {
+        find: '    for (;;) {\n      const assignment',
+        replace: '    for (let idleMs = IDLE_MS; ; ) {\n      const assignment',
+      },
+      {
+        find: 'if (assignment === null) await sleep(IDLE_MS);',
+        replace:
+          'idleMs = assignment === null ? 1.02 * idleMs : IDLE_MS;\n      if (assignment === null) await sleep(idleMs);',
+      },
     ],
-  },
+  }),
   worker('heartbeats-never-stop', {
     bug: 'The timer for the heartbeats of a task is not stopped when the task is over.',
     killedBy: 'A4',
@@ -155,15 +155,17 @@ export default defineMutants([
       '    if (isMapped && tasks.some(({ running }) => running.size > 0)) return null;\n    const task = tasks.find(({ running }) => running.size === 0)',
   }),
   // ── Crashes and lost disks ──────────────────────────────────────────────────────────────────
-  {
-    name: 'leases-never-end',
+  coordinator('leases-never-end', {
     bug: 'A task that was given to a worker stays with it, whether or not it is ever heard of again.',
     killedBy: 'B1',
     edit: [
-      inCoordinator('performance.now() - renewedMs > LEASE_MS', 'renewedMs > performance.now()'),
-      inCoordinator('attempt.beganMs > limitMs;', 'attempt.beganMs > 1000 * limitMs;'),
+      {
+        find: 'performance.now() - renewedMs > LEASE_MS',
+        replace: 'renewedMs > performance.now()',
+      },
+      { find: 'attempt.beganMs > limitMs;', replace: 'attempt.beganMs > 1000 * limitMs;' },
     ],
-  },
+  }),
   worker('output-written-in-place', {
     bug: 'The output is written under its final name, piece by piece.',
     killedBy: 'B2',
@@ -188,21 +190,21 @@ export default defineMutants([
     replace: 'return await retry(call);',
   }),
   // As in https://github.com/mesos/spark/pull/374
-  {
-    name: 'old-sources',
+  coordinator('old-sources', {
     bug: 'Where the pairs of each map task are is looked up once for a job, and never again.',
     killedBy: 'B3',
     edit: [
-      inCoordinator(
-        '  #attempts = 0;\n',
-        '  #attempts = 0;\n  readonly #sources = new Map<string, OutputLocation[]>();\n',
-      ),
-      inCoordinator(
-        "const sources = task.phase === 'map' ? [] : maps.flatMap(({ result }) => result ?? []);",
-        "const sources = task.phase === 'map' ? [] : (this.#sources.get(job.id) ?? maps.flatMap(({ result }) => result ?? []));\n    if (task.phase === 'reduce') this.#sources.set(job.id, sources);",
-      ),
+      {
+        find: '  #attempts = 0;\n',
+        replace: '  #attempts = 0;\n  readonly #sources = new Map<string, OutputLocation[]>();\n',
+      },
+      {
+        find: "const sources = task.phase === 'map' ? [] : maps.flatMap(({ result }) => result ?? []);",
+        replace:
+          "const sources = task.phase === 'map' ? [] : (this.#sources.get(job.id) ?? maps.flatMap(({ result }) => result ?? []));\n    if (task.phase === 'reduce') this.#sources.set(job.id, sources);",
+      },
     ],
-  },
+  }),
   // As in https://github.com/discoproject/disco/issues/208
   worker('reports-before-fsync', {
     bug: 'A map task is said to be done when its output is written, not when it is durable.',
@@ -211,34 +213,31 @@ export default defineMutants([
     find: '      await disk.fsync(attempt);\n',
     replace: '',
   }),
-  {
-    name: 'takes-an-old-file-for-whole',
+  worker('takes-an-old-file-for-whole', {
     bug: 'A worker that finds the output of a map task on its disk, from before a crash, does not run it again.',
     killedBy: 'B4',
     edit: [
-      inWorker(
-        "async #map({ job, task, attempt }: Assignment): Promise<Report['result']> {\n",
-        "async #map({ job, task }: Assignment): Promise<Report['result']> {\n    const attempt = `${job.id}.map-${task}`;\n    if ((await this.#node.disk.read(attempt)) !== undefined) return 'done';\n",
-      ),
-      inWorker(
-        'async #fetch(\n    { worker, attempt }: OutputLocation,\n    reduce: number,\n  ): Promise<readonly Pair[] | null> {\n',
-        "async #fetch({ worker, task, attempt: by }: OutputLocation, reduce: number): Promise<readonly Pair[] | null> {\n    const attempt = `${by.split('.')[0]}.map-${task}`;\n",
-      ),
+      {
+        find: "async #map({ job, task, attempt }: Assignment): Promise<Report['result']> {\n",
+        replace:
+          "async #map({ job, task }: Assignment): Promise<Report['result']> {\n    const attempt = `${job.id}.map-${task}`;\n    if ((await this.#node.disk.read(attempt)) !== undefined) return 'done';\n",
+      },
+      {
+        find: 'async #fetch(\n    { worker, attempt }: OutputLocation,\n    reduce: number,\n  ): Promise<readonly Pair[] | null> {\n',
+        replace:
+          "async #fetch({ worker, task, attempt: by }: OutputLocation, reduce: number): Promise<readonly Pair[] | null> {\n    const attempt = `${by.split('.')[0]}.map-${task}`;\n",
+      },
     ],
-  },
+  }),
   // As in https://github.com/apache/spark/pull/36564
-  {
-    name: 'renamed-and-reported-as-failed',
+  coordinator('renamed-and-reported-as-failed', {
     bug: 'The answer to a rename is lost, the second one says "no such file", and the task is run again.',
     killedBy: 'B5',
     common: true,
-    edit: [
-      inCoordinator(
-        "await retry(() => this.#node.call(FILES, 'rename', args, { timeoutMs: TIMEOUT_MS }));",
-        "const reply = await retry(() => this.#node.call(FILES, 'rename', args, { timeoutMs: TIMEOUT_MS }));\n    if (!reply.ok) {\n      (jobState.reduces[task] as Task).result = undefined;\n      return;\n    }",
-      ),
-    ],
-  },
+    find: "await retry(() => this.#node.call(FILES, 'rename', args, { timeoutMs: TIMEOUT_MS }));",
+    replace:
+      "const reply = await retry(() => this.#node.call(FILES, 'rename', args, { timeoutMs: TIMEOUT_MS }));\n    if (!reply.ok) {\n      (jobState.reduces[task] as Task).result = undefined;\n      return;\n    }",
+  }),
   coordinator('second-report-is-one-too-many', {
     bug: 'A worker that repeats its report is told that nobody needs its output, and removes it.',
     killedBy: 'B5',
@@ -251,54 +250,53 @@ export default defineMutants([
     find: 'if (!file.startsWith(`${job.id}.`)) await disk.remove(file);',
     replace: 'if (file === job.id) await disk.remove(file);',
   }),
-  {
-    name: 'forgets-its-files',
+  worker('forgets-its-files', {
     bug: 'A worker removes only the files that it remembers having written since its boot.',
     killedBy: 'B6',
     edit: [
-      inWorker(
-        '  readonly #functions: Functions;\n',
-        '  readonly #functions: Functions;\n  readonly #written: string[] = [];\n',
-      ),
-      inWorker(
-        '      for (const file of await disk.list())',
-        '      this.#written.push(attempt);\n      for (const file of this.#written)',
-      ),
+      {
+        find: '  readonly #functions: Functions;\n',
+        replace: '  readonly #functions: Functions;\n  readonly #written: string[] = [];\n',
+      },
+      {
+        find: '      for (const file of await disk.list())',
+        replace: '      this.#written.push(attempt);\n      for (const file of this.#written)',
+      },
     ],
-  },
-  {
-    name: 'four-attempts-at-most',
+  }),
+  coordinator('four-attempts-at-most', {
     bug: 'A task that has been given out four times is never given out again.',
     killedBy: 'B8',
     edit: [
-      inCoordinator(
-        '  #attempts = 0;\n',
-        '  #attempts = 0;\n  readonly #tries = new Map<Task, number>();\n',
-      ),
-      inCoordinator(
-        '    if (task === undefined) return null;\n',
-        '    if (task === undefined || this.#tries.get(task) === 4) return null;\n    this.#tries.set(task, (this.#tries.get(task) ?? 0) + 1);\n',
-      ),
+      {
+        find: '  #attempts = 0;\n',
+        replace: '  #attempts = 0;\n  readonly #tries = new Map<Task, number>();\n',
+      },
+      {
+        find: '    if (task === undefined) return null;\n',
+        replace:
+          '    if (task === undefined || this.#tries.get(task) === 4) return null;\n    this.#tries.set(task, (this.#tries.get(task) ?? 0) + 1);\n',
+      },
     ],
-  },
+  }),
   worker('failed-write-is-skipped', {
     bug: 'A piece of the output that cannot be written is left out, and the task is reported as done.',
     killedBy: 'B9',
     find: 'await retry(write, RPC_TRIES_MAX);',
     replace: 'await retry(write, RPC_TRIES_MAX).catch(() => {});',
   }),
-  {
-    name: 'run-rejects-without-the-file-service',
+  coordinator('run-rejects-without-the-file-service', {
     bug: 'After ten renames without a reply, run rejects.',
     killedBy: 'B9',
     edit: [
-      inCoordinator(
-        "await retry(() => this.#node.call(FILES, 'rename', args, { timeoutMs: TIMEOUT_MS }));",
-        "try {\n      await retry(() => this.#node.call(FILES, 'rename', args, { timeoutMs: TIMEOUT_MS }), 10);\n    } catch (error) {\n      return jobState.finish(Promise.reject(error));\n    }",
-      ),
-      inCoordinator('finish: () => finish(),', 'finish: (outcome) => finish(outcome),'),
+      {
+        find: "await retry(() => this.#node.call(FILES, 'rename', args, { timeoutMs: TIMEOUT_MS }));",
+        replace:
+          "try {\n      await retry(() => this.#node.call(FILES, 'rename', args, { timeoutMs: TIMEOUT_MS }), 10);\n    } catch (error) {\n      return jobState.finish(Promise.reject(error));\n    }",
+      },
+      { find: 'finish: () => finish(),', replace: 'finish: (outcome) => finish(outcome),' },
     ],
-  },
+  }),
   // As in https://github.com/apache/spark/pull/22202
   coordinator('success-unnoticed', {
     bug: 'A reduce task that is reported while lost map tasks run again is noted as done, and never renamed.',
@@ -307,59 +305,65 @@ export default defineMutants([
     replace:
       "if (phase === 'reduce' && this.#state.maps.every(isFinished)) void this.#commit(source);",
   }),
-  {
-    name: 'pairs-kept-by-the-coordinator',
+  worker('pairs-kept-by-the-coordinator', {
     bug: 'Pairs that a worker has lost come from an encoded copy on the coordinator.',
     killedBy: 'B11',
     edit: [
-      inWorker(
-        '      await disk.fsync(attempt);\n',
-        "      await disk.fsync(attempt);\n      const codes = [...JSON.stringify(partitions)].map((letter) => letter.charCodeAt(0));\n      await this.#node.call(COORDINATOR, 'keep', { attempt, codes });\n",
-      ),
-      inWorker(
-        '    return text === undefined ? null :',
-        "    const copy = async () => JSON.parse(String.fromCharCode(...(await this.#node.call(COORDINATOR, 'give', { attempt }))));\n    return text === undefined ? (await copy())[reduce] :",
-      ),
-      inCoordinator(
-        "    node.serve('beat',",
-        "    const kept = new Map();\n    node.serve('keep', ({ attempt, codes }) => kept.set(attempt, codes).size);\n    node.serve('give', ({ attempt }) => kept.get(attempt) ?? null);\n    node.serve('beat',",
-      ),
+      {
+        find: '      await disk.fsync(attempt);\n',
+        replace:
+          "      await disk.fsync(attempt);\n      const codes = [...JSON.stringify(partitions)].map((letter) => letter.charCodeAt(0));\n      await this.#node.call(COORDINATOR, 'keep', { attempt, codes });\n",
+      },
+      {
+        find: '    return text === undefined ? null :',
+        replace:
+          "    const copy = async () => JSON.parse(String.fromCharCode(...(await this.#node.call(COORDINATOR, 'give', { attempt }))));\n    return text === undefined ? (await copy())[reduce] :",
+      },
+      {
+        file: 'coordinator.ts',
+        find: "    node.serve('beat',",
+        replace:
+          "    const kept = new Map();\n    node.serve('keep', ({ attempt, codes }) => kept.set(attempt, codes).size);\n    node.serve('give', ({ attempt }) => kept.get(attempt) ?? null);\n    node.serve('beat',",
+      },
     ],
-  },
-  {
-    name: 'distrusts-for-good',
+  }),
+  coordinator('distrusts-for-good', {
     bug: 'A worker whose pairs were lost once never gets a task again.',
     killedBy: 'B12',
     edit: [
-      inCoordinator(
-        '  #attempts = 0;\n',
-        '  #attempts = 0;\n  readonly #distrusted = new Set<NodeId>();\n',
-      ),
-      inCoordinator(
-        '    if (this.#state === undefined) return null;',
-        '    if (this.#state === undefined || this.#distrusted.has(worker)) return null;',
-      ),
-      inCoordinator(
-        "    if (result !== 'done') {\n",
-        "    if (result !== 'done') {\n      for (const source of result.lost) this.#distrusted.add(source.worker);\n",
-      ),
+      {
+        find: '  #attempts = 0;\n',
+        replace: '  #attempts = 0;\n  readonly #distrusted = new Set<NodeId>();\n',
+      },
+      {
+        find: '    if (this.#state === undefined) return null;',
+        replace: '    if (this.#state === undefined || this.#distrusted.has(worker)) return null;',
+      },
+      {
+        find: "    if (result !== 'done') {\n",
+        replace:
+          "    if (result !== 'done') {\n      for (const source of result.lost) this.#distrusted.add(source.worker);\n",
+      },
     ],
-  },
+  }),
   // ── Zombies and stragglers ──────────────────────────────────────────────────────────────────
   // As in https://github.com/apache/druid/pull/11194
-  {
-    name: 'one-draft-for-all-attempts',
+  worker('one-draft-for-all-attempts', {
     bug: 'All attempts at a task write to the same temporary file.',
     killedBy: 'C1',
     common: true,
     edit: [
-      inWorker(
-        '      const name = tempPathOf(attempt);\n',
-        '      const name = tempPathOf(String(task));\n',
-      ),
-      inCoordinator('from: tempPathOf(attempt)', 'from: tempPathOf(String(task))'),
+      {
+        find: '      const name = tempPathOf(attempt);\n',
+        replace: '      const name = tempPathOf(String(task));\n',
+      },
+      {
+        file: 'coordinator.ts',
+        find: 'from: tempPathOf(attempt)',
+        replace: 'from: tempPathOf(String(task))',
+      },
     ],
-  },
+  }),
   // As in https://github.com/apache/spark/pull/4155
   worker('workers-rename', {
     bug: 'A worker that is done gives its output the final name itself, and asks nobody.',
@@ -398,60 +402,57 @@ export default defineMutants([
     find: 'return performance.now() - attempt.beganMs > limitMs;',
     replace: 'return performance.now() - attempt.beganMs > 1000 * limitMs;',
   }),
-  {
-    name: 'lease-from-the-start-of-the-job',
+  coordinator('lease-from-the-start-of-the-job', {
     bug: 'The lease of a task is counted from when the job began.',
     killedBy: 'C4',
     edit: [
-      inCoordinator(
-        '  readonly job: Job;\n  readonly maps',
-        '  readonly beganMs: number;\n  readonly job: Job;\n  readonly maps',
-      ),
-      inCoordinator(
-        '  return {\n    job,\n',
-        '  return {\n    beganMs: performance.now(),\n    job,\n',
-      ),
-      inCoordinator(
-        'for (const [attempt, { renewedMs }] of running)',
-        'for (const attempt of running.keys())',
-      ),
-      inCoordinator(
-        'performance.now() - renewedMs > LEASE_MS',
-        'performance.now() - this.#state.beganMs > LEASE_MS',
-      ),
+      {
+        find: '  readonly job: Job;\n  readonly maps',
+        replace: '  readonly beganMs: number;\n  readonly job: Job;\n  readonly maps',
+      },
+      {
+        find: '  return {\n    job,\n',
+        replace: '  return {\n    beganMs: performance.now(),\n    job,\n',
+      },
+      {
+        find: 'for (const [attempt, { renewedMs }] of running)',
+        replace: 'for (const attempt of running.keys())',
+      },
+      {
+        find: 'performance.now() - renewedMs > LEASE_MS',
+        replace: 'performance.now() - this.#state.beganMs > LEASE_MS',
+      },
     ],
-  },
+  }),
   // As in https://github.com/PowerJob/PowerJob/issues/1033
-  {
-    name: 'busy-for-long-is-stuck',
+  coordinator('busy-for-long-is-stuck', {
     bug: 'A worker that has been at one task for 5 s is taken for stuck: the task is taken away, and its report refused.',
     killedBy: 'C3',
     common: true,
     edit: [
-      inCoordinator(
-        'for (const [attempt, { renewedMs }] of running)',
-        'for (const [attempt, { renewedMs, beganMs }] of running)',
-      ),
-      inCoordinator(
-        'performance.now() - renewedMs > LEASE_MS',
-        'performance.now() - Math.min(renewedMs, beganMs + 4000) > LEASE_MS',
-      ),
-      inCoordinator(
-        "if (result === 'failed') return false;",
-        "if (result === 'failed' || lease === undefined) return false;",
-      ),
+      {
+        find: 'for (const [attempt, { renewedMs }] of running)',
+        replace: 'for (const [attempt, { renewedMs, beganMs }] of running)',
+      },
+      {
+        find: 'performance.now() - renewedMs > LEASE_MS',
+        replace: 'performance.now() - Math.min(renewedMs, beganMs + 4000) > LEASE_MS',
+      },
+      {
+        find: "if (result === 'failed') return false;",
+        replace: "if (result === 'failed' || lease === undefined) return false;",
+      },
     ],
-  },
-  {
-    name: 'backups-for-everything',
+  }),
+  coordinator('backups-for-everything', {
     bug: 'A worker that has nothing to do always gets a task that somebody else is at.',
     killedBy: 'C4',
     common: true,
     edit: [
-      inCoordinator('const BACKUP_FACTOR = 2;', 'const BACKUP_FACTOR = 0;'),
-      inCoordinator('const BACKUP_MS_MIN = 300;', 'const BACKUP_MS_MIN = 0;'),
+      { find: 'const BACKUP_FACTOR = 2;', replace: 'const BACKUP_FACTOR = 0;' },
+      { find: 'const BACKUP_MS_MIN = 300;', replace: 'const BACKUP_MS_MIN = 0;' },
     ],
-  },
+  }),
   // As in https://github.com/PowerJob/PowerJob/issues/1104
   coordinator('late-beat-undoes-what-is-done', {
     bug: 'A sign of life that comes after the report makes the task "running" again.',
@@ -475,40 +476,41 @@ export default defineMutants([
       "      if (phase === 'reduce') return false;\n      const [attempt, ...others] = running.values();",
   }),
   // As in https://github.com/apache/spark/pull/4066
-  {
-    name: 'second-attempt-renamed',
+  coordinator('second-attempt-renamed', {
     bug: 'Until a rename is answered, each further report of the task replaces the draft that is renamed.',
     killedBy: 'C7',
     edit: [
-      inCoordinator(
-        'if (task.result !== undefined) return task.result.attempt === attempt;',
-        "if (task.result !== undefined && phase === 'reduce') task.result = { task: report.task, worker, attempt };\n    if (task.result !== undefined) return true;",
-      ),
-      inCoordinator(
-        "await retry(() => this.#node.call(FILES, 'rename', args, { timeoutMs: TIMEOUT_MS }));",
-        "const latest = () => ({ ...args, from: tempPathOf(jobState.reduces[task].result.attempt) });\n    await retry(() => this.#node.call(FILES, 'rename', latest(), { timeoutMs: TIMEOUT_MS }));",
-      ),
+      {
+        find: 'if (task.result !== undefined) return task.result.attempt === attempt;',
+        replace:
+          "if (task.result !== undefined && phase === 'reduce') task.result = { task: report.task, worker, attempt };\n    if (task.result !== undefined) return true;",
+      },
+      {
+        find: "await retry(() => this.#node.call(FILES, 'rename', args, { timeoutMs: TIMEOUT_MS }));",
+        replace:
+          "const latest = () => ({ ...args, from: tempPathOf(jobState.reduces[task].result.attempt) });\n    await retry(() => this.#node.call(FILES, 'rename', latest(), { timeoutMs: TIMEOUT_MS }));",
+      },
     ],
-  },
-  {
-    name: 'draft-names-repeat-in-the-next-job',
+  }),
+  coordinator('draft-names-repeat-in-the-next-job', {
     bug: 'The name of a draft is unique within its job only, so a late rename finds a draft of the next job.',
     killedBy: 'C7',
     edit: [
-      inCoordinator(
-        '      this.#state = jobStateOf(job);\n',
-        '      this.#state = jobStateOf(job);\n      this.#attempts = 0;\n',
-      ),
-      inCoordinator(
-        'from: tempPathOf(attempt)',
-        "from: tempPathOf(attempt.replace(jobState.job.id, ''))",
-      ),
-      inWorker(
-        '      const name = tempPathOf(attempt);\n',
-        "      const name = tempPathOf(attempt.replace(job.id, ''));\n",
-      ),
+      {
+        find: '      this.#state = jobStateOf(job);\n',
+        replace: '      this.#state = jobStateOf(job);\n      this.#attempts = 0;\n',
+      },
+      {
+        find: 'from: tempPathOf(attempt)',
+        replace: "from: tempPathOf(attempt.replace(jobState.job.id, ''))",
+      },
+      {
+        file: 'worker.ts',
+        find: '      const name = tempPathOf(attempt);\n',
+        replace: "      const name = tempPathOf(attempt.replace(job.id, ''));\n",
+      },
     ],
-  },
+  }),
   // As in https://github.com/apache/spark/pull/14932
   worker('zombie-tidies-up', {
     bug: 'A worker whose report is not needed removes all drafts, also that of the attempt that counts.',
@@ -559,22 +561,22 @@ export default defineMutants([
     replace:
       'for (const task of this.#state?.reduces ?? []) task.isCommitted = task.result !== undefined;\n    if (this.#state?.reduces.every(isFinished)) this.#state.finish();',
   }),
-  {
-    name: 'torn-record-spoils-the-next',
+  journal('torn-record-spoils-the-next', {
     bug: 'A record ends with its line break, so the one after a torn record is unreadable, and reading stops there.',
     killedBy: 'D1',
     edit: [
-      inJournal('`\\n${JSON.stringify(entry)}`', '`${JSON.stringify(entry)}\\n`'),
-      inJournal(
-        "    return text.split('\\n').flatMap((line) => {\n      try {",
-        "    let isDamaged = false;\n    return text.split('\\n').flatMap((line) => {\n      if (isDamaged) return [];\n      try {",
-      ),
-      inJournal(
-        '        return []; // empty, or torn',
-        '        isDamaged = true;\n        return [];',
-      ),
+      { find: '`\\n${JSON.stringify(entry)}`', replace: '`${JSON.stringify(entry)}\\n`' },
+      {
+        find: "    return text.split('\\n').flatMap((line) => {\n      try {",
+        replace:
+          "    let isDamaged = false;\n    return text.split('\\n').flatMap((line) => {\n      if (isDamaged) return [];\n      try {",
+      },
+      {
+        find: '        return []; // empty, or torn',
+        replace: '        isDamaged = true;\n        return [];',
+      },
     ],
-  },
+  }),
   coordinator('heartbeat-before-recovery', {
     bug: 'A heartbeat that arrives before the journal is read finds no job, and throws.',
     killedBy: 'D1',
@@ -625,162 +627,108 @@ export default defineMutants([
     find: "if (phase === 'reduce' && task.result) await",
     replace: "if (phase === 'reduce') await",
   }),
-  {
-    name: 'throttled-record-never-flushed',
+  coordinator('throttled-record-never-flushed', {
     bug: 'A map task that ends within 100 ms of the last write is only written with the next one.',
     killedBy: 'D1',
-    edit: [
-      {
-        file: 'coordinator.ts',
-        find: "await this.#journal.add(phase === 'map' ? { mapOutput: source } : { commitDecision: source });",
-        replace:
-          "this.unwritten = [...(this.unwritten ?? []), phase === 'map' ? { mapOutput: source } : { commitDecision: source }];\nif (phase === 'map' && Date.now() - this.writtenAtMs < 100) return;\nthis.writtenAtMs = Date.now();\nawait Promise.all(this.unwritten.splice(0).map((entry) => this.#journal.add(entry)));",
-      },
-    ],
-  },
-  {
-    name: 'backoff-without-limit',
+    find: "await this.#journal.add(phase === 'map' ? { mapOutput: source } : { commitDecision: source });",
+    replace:
+      "this.unwritten = [...(this.unwritten ?? []), phase === 'map' ? { mapOutput: source } : { commitDecision: source }];\nif (phase === 'map' && Date.now() - this.writtenAtMs < 100) return;\nthis.writtenAtMs = Date.now();\nawait Promise.all(this.unwritten.splice(0).map((entry) => this.#journal.add(entry)));",
+  }),
+  messages('backoff-without-limit', {
     bug: 'The pause between two attempts at a call doubles without a limit.',
     killedBy: 'B9',
-    edit: [
-      {
-        file: 'messages.ts',
-        find: 'if (attempts >= attemptsMax) throw error;',
-        replace:
-          'if (attempts >= attemptsMax) throw error;\nawait new Promise((go) => setTimeout(go, 5 * 2 ** attempts));',
-      },
-    ],
-  },
-  {
-    name: 'backup-budget-never-renewed',
+    find: 'if (attempts >= attemptsMax) throw error;',
+    replace:
+      'if (attempts >= attemptsMax) throw error;\nawait new Promise((go) => setTimeout(go, 5 * 2 ** attempts));',
+  }),
+  coordinator('backup-budget-never-renewed', {
     bug: 'A job may have three backup attempts, but their count is not reset for the next job.',
     killedBy: 'C2',
-    edit: [
-      {
-        file: 'coordinator.ts',
-        find: 'if (task === undefined) return null;',
-        replace:
-          'if (task === undefined) return null;\nif (task.running.size > 0 && (this.backups = (this.backups ?? 0) + 1) > 3) return null;',
-      },
-    ],
-  },
-  {
-    name: 'first-location-recovered',
+    find: 'if (task === undefined) return null;',
+    replace:
+      'if (task === undefined) return null;\nif (task.running.size > 0 && (this.backups = (this.backups ?? 0) + 1) > 3) return null;',
+  }),
+  coordinator('first-location-recovered', {
     bug: 'Recovery keeps the first record of a map task, even if that output was lost and made again.',
     killedBy: 'D1',
-    edit: [
-      {
-        file: 'coordinator.ts',
-        find: '.result = entry.mapOutput;',
-        replace: '.result ??= entry.mapOutput;',
-      },
-    ],
-  },
-  {
-    name: 'zombie-recreates-the-draft',
+    find: '.result = entry.mapOutput;',
+    replace: '.result ??= entry.mapOutput;',
+  }),
+  factLog('zombie-recreates-the-draft', {
     bug: 'All attempts at a reduce task share a draft, which a zombie writes again for a late rename to find.',
     killedBy: 'C7',
     edit: [
       ...SELECT_FACT_LOG,
-      inFactLog('name: attemptId, at', "name: job.id + '@' + task, at"),
-      inFactLog("'rename', { from, to }", "'rename', { from: job?.id + '@' + task, to }"),
+      { find: 'name: attemptId, at', replace: "name: job.id + '@' + task, at" },
+      { find: "'rename', { from, to }", replace: "'rename', { from: job?.id + '@' + task, to }" },
     ],
-  },
-  {
-    name: 'torn-record-hides-one-more',
+  }),
+  factLog('torn-record-hides-one-more', {
     bug: 'A record ends with its line break, so the one after a torn record is skipped with it.',
     killedBy: 'D1',
     edit: [
       ...SELECT_FACT_LOG,
-      inFactLog("'facts', `\\n", "'facts', `"),
-      inFactLog('(record)}`', '(record)}\\n`'),
+      { find: "'facts', `\\n", replace: "'facts', `" },
+      { find: '(record)}`', replace: '(record)}\\n`' },
     ],
-  },
-  {
-    name: 'one-lost-map-per-round',
+  }),
+  pushCoordinator('one-lost-map-per-round', {
     bug: 'A fetch failure invalidates only the first missing map output.',
     killedBy: 'B11',
     edit: [
       ...SELECT_PUSH_COORDINATOR,
-      {
-        file: 'alternatives/push-coordinator/solution.ts',
-        find: 'of missing ?? [])',
-        replace: 'of missing?.slice(0, 1) ?? [])',
-      },
+      { find: 'of missing ?? [])', replace: 'of missing?.slice(0, 1) ?? [])' },
     ],
-  },
-  {
-    name: 'coordinator-shares-draft-name',
+  }),
+  pushCoordinator('coordinator-shares-draft-name', {
     bug: 'A coordinator that writes the drafts names them by job and task alone.',
     killedBy: 'C7',
     edit: [
       ...SELECT_PUSH_COORDINATOR,
       {
-        file: 'alternatives/push-coordinator/solution.ts',
         find: '`draft of ${attempt} by ${this.#nextId++}`',
         replace: "`draft of ${attempt.split('/')[0]} task ${task}`",
       },
     ],
-  },
-  {
-    name: 'cleanup-forgets-earlier-lives',
+  }),
+  factLog('cleanup-forgets-earlier-lives', {
     bug: 'Cleanup removes only the files of jobs seen in this life.',
     killedBy: 'B6',
     edit: [
       ...SELECT_FACT_LOG,
       {
-        file: 'alternatives/fact-log/solution.ts',
         find: '  readonly #functions: Functions;',
         replace: '  readonly #functions: Functions;\n  readonly #jobs = new Set<string>();',
       },
       {
-        file: 'alternatives/fact-log/solution.ts',
         find: 'const { disk } = this.#node;',
         replace: 'const { disk } = this.#node;\n    this.#jobs.add(job.id);',
       },
       {
-        file: 'alternatives/fact-log/solution.ts',
         find: 'if (!file.startsWith(`${job.id}@`))',
         replace:
           "if (!file.startsWith(`${job.id}@`) && this.#jobs.has(file.split('@')[0] as string))",
       },
     ],
-  },
+  }),
   coordinator('heartbeat-renews-nothing', {
     bug: 'A lease of 1 s counts from the assignment, whatever heartbeats come, so longer tasks run twice.',
     killedBy: 'C3',
     find: 'if (lease) lease.renewedMs = performance.now();',
     replace: '',
   }),
-  {
-    name: 'reports-one-lost-map',
+  factLog('reports-one-lost-map', {
     bug: 'A failed reduce task reports only the first map output that it could not fetch.',
     killedBy: 'B11',
-    edit: [
-      ...SELECT_FACT_LOG,
-      {
-        file: 'alternatives/fact-log/solution.ts',
-        find: 'return missing;',
-        replace: 'return missing.slice(0, 1);',
-      },
-    ],
-  },
-  {
-    name: 'fetch-timeouts-add-up',
+    edit: [...SELECT_FACT_LOG, { find: 'return missing;', replace: 'return missing.slice(0, 1);' }],
+  }),
+  pushCoordinator('fetch-timeouts-add-up', {
     bug: 'A reduce task fetches one map output after another, and waits for a dead worker each time.',
     killedBy: 'B11',
     edit: [
       ...SELECT_PUSH_COORDINATOR,
-      {
-        file: 'alternatives/push-coordinator/solution.ts',
-        find: 'location && this.#fetchPairs',
-        replace: '() => location && this.#fetchPairs',
-      },
-      {
-        file: 'alternatives/push-coordinator/solution.ts',
-        find: 'await reply;',
-        replace: 'await reply();',
-      },
+      { find: 'location && this.#fetchPairs', replace: '() => location && this.#fetchPairs' },
+      { find: 'await reply;', replace: 'await reply();' },
     ],
-  },
+  }),
 ]);

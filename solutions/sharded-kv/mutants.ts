@@ -16,18 +16,12 @@ const locks = mutantsIn('transactions.ts');
 const server = mutantsIn('server.ts');
 const coordinator = mutantsIn('coordinator.ts');
 const jobs = mutantsIn('jobs.ts');
-
-/** Edits of the independent solution, for bugs that the design of the reference cannot have. */
-const inIndependent = (
-  ...edits: readonly (readonly [file: string, find: string, replace: string])[]
-) => [
-  ...USE_INDEPENDENT_SOLUTION,
-  ...edits.map(([file, find, replace]) => ({
-    file: `alternatives/independent/${file}`,
-    find,
-    replace,
-  })),
-];
+const raft = mutantsIn('../raft/raft.ts');
+const caller = mutantsIn('caller.ts');
+const independentShard = mutantsIn('alternatives/independent/shard.ts');
+const independentServer = mutantsIn('alternatives/independent/server.ts');
+const independentGroup = mutantsIn('alternatives/independent/group.ts');
+const independentRouter = mutantsIn('alternatives/independent/router.ts');
 
 /** Edits that make the jobs of one kind pause after each run. `pauseMs` is a formula of `runs`. */
 const withBackoff = (kind: string, pauseMs: string) => [
@@ -169,20 +163,18 @@ export default defineMutants([
     find: 'seq <= last.seq',
     replace: 'seq === last.seq',
   }),
-  {
-    name: 'old-change-refused-on-arrival',
+  controller('old-change-refused-on-arrival', {
     bug: 'An older change is refused when it arrives, and apply skips only the last one.',
     killedBy: 'A8',
     edit: [
-      { file: 'controller.ts', find: 'seq <= last.seq', replace: 'seq === last.seq' },
+      { find: 'seq <= last.seq', replace: 'seq === last.seq' },
       {
-        file: 'controller.ts',
         find: '    const config = (await',
         replace: `    if (requestId.seq < (this.#sessions.get(requestId.client)?.seq ?? 0)) return NOT_LEADER;
     const config = (await`,
       },
     ],
-  },
+  }),
   controller('impossible-change-not-remembered', {
     bug: 'An impossible change is not remembered, and is made when a copy of it comes later.',
     killedBy: 'A8',
@@ -214,18 +206,12 @@ export default defineMutants([
     find: "return ((await this.#submit({ kind: 'request', args, now })) as Reply) ?? refuse('not-leader');",
     replace: 'return this.#execute(args, now);',
   }),
-  {
-    name: 'leader-is-a-majority',
+  raft('leader-is-a-majority', {
     bug: 'What the leader of a group has written down itself counts as committed.',
     killedBy: 'B1',
-    edit: [
-      {
-        file: '../raft/raft.ts',
-        find: 'Math.floor((node.peers.length + 1) / 2) + 1',
-        replace: '1',
-      },
-    ],
-  },
+    find: 'Math.floor((node.peers.length + 1) / 2) + 1',
+    replace: '1',
+  }),
   shard('no-dedup', {
     bug: 'Every entry is executed, even a request’s second one.',
     killedBy: 'B4',
@@ -296,20 +282,18 @@ export default defineMutants([
     find: '    let refusals = 0;',
     replace: '    let refusals = 0;\n    await this.#refresh();',
   }),
-  {
-    name: 'leader-of-all-groups',
+  caller('leader-of-all-groups', {
     bug: 'The client remembers the place of one leader in the list, and takes it for that of all groups.',
     killedBy: 'B5',
     edit: [
-      { file: 'caller.ts', find: "const [first = ''] = group;", replace: "const first = 'any1';" },
+      { find: "const [first = ''] = group;", replace: "const first = 'any1';" },
       {
-        file: 'caller.ts',
         find: 'const target = leaders.get(first) ?? first;',
         replace: `const place = Number((leaders.get(first) ?? first).slice(-1)) - 1;
   const target = group[place % group.length] as NodeId;`,
       },
     ],
-  },
+  }),
   server('config-of-this-replica', {
     bug: 'Each replica asks for the next configuration and takes it at once, without the log.',
     killedBy: 'B1',
@@ -348,14 +332,12 @@ export default defineMutants([
     replace:
       '    if (result.done !== false) this.#sessions.set(client, { seq, result });\n    return result;',
   }),
-  {
-    name: 'old-request-refused-on-arrival',
+  shard('old-request-refused-on-arrival', {
     bug: 'An older request is refused when it arrives, and apply skips only the last one.',
     killedBy: 'B9',
     edit: [
-      { file: 'shard.ts', find: 'seq <= last.seq', replace: 'seq === last.seq' },
+      { find: 'seq <= last.seq', replace: 'seq === last.seq' },
       {
-        file: 'shard.ts',
         find: '  get(key: string): string {',
         replace: `  isOld({ client, seq }: RequestArgs): boolean {
     return seq < (this.#sessions.get(client)?.seq ?? 0);
@@ -370,7 +352,7 @@ export default defineMutants([
     if (operation.kind === 'begin') return`,
       },
     ],
-  },
+  }),
   server('value-read-before-sync', {
     bug: 'A get takes its value when it arrives, and then only confirms that this node leads.',
     killedBy: 'B9',
@@ -424,57 +406,39 @@ export default defineMutants([
     replace:
       'else {\n          this.#shards.set(shard, new ShardState());\n          this.#incoming.set(shard, { ...move, from: before.groups[from] ?? [] });\n        }',
   }),
-  {
-    name: 'config-skipped',
+  server('config-skipped', {
     bug: 'A group goes straight to the latest configuration.',
     killedBy: 'C5',
     id: 'H03',
     common: true,
     edit: [
       {
-        file: 'server.ts',
         find: "operation: { kind: 'query', num } } as const;",
         replace: "operation: { kind: 'query', num: -1 } } as const;",
       },
-      {
-        file: 'server.ts',
-        find: 'reply.config.num === num',
-        replace: 'reply.config.num >= num',
-      },
-      {
-        file: 'server.ts',
-        find: 'config.num !== before.num + 1 ||',
-        replace: 'config.num <= before.num ||',
-      },
+      { find: 'reply.config.num === num', replace: 'reply.config.num >= num' },
+      { find: 'config.num !== before.num + 1 ||', replace: 'config.num <= before.num ||' },
     ],
-  },
-  {
-    name: 'next-config-too-early',
+  }),
+  server('next-config-too-early', {
     bug: 'The next configuration comes into force while shards of this one are still on their way.',
     killedBy: 'C5',
     id: 'H04',
     edit: [
       {
-        file: 'server.ts',
         find: "if (this.#incoming.size === 0)\n      this.#jobs.startUnlessRunning('config'",
         replace: "this.#jobs.startUnlessRunning('config'",
       },
-      {
-        file: 'server.ts',
-        find: 'before.num + 1 || this.#incoming.size > 0',
-        replace: 'before.num + 1',
-      },
+      { find: 'before.num + 1 || this.#incoming.size > 0', replace: 'before.num + 1' },
     ],
-  },
-  {
-    name: 'fetched-by-who-applied',
+  }),
+  server('fetched-by-who-applied', {
     bug: 'A move is begun once, by the node that leads when the configuration is applied.',
     killedBy: 'C6',
     id: 'H05',
     common: true,
     edit: [
       {
-        file: 'server.ts',
         find: 'else this.#incoming.set(shard, { ...move, from: before.groups[from] ?? [] });',
         replace: `else {
           const migration = { ...move, from: before.groups[from] ?? [] };
@@ -488,14 +452,13 @@ export default defineMutants([
         }`,
       },
       {
-        file: 'server.ts',
         find: `    for (const migration of this.#incoming.values())
       this.#jobs.startUnlessRunning(\`fetch \${moveId(migration)}\`, () => this.#fetch(migration));
 `,
         replace: '',
       },
     ],
-  },
+  }),
   server('deleted-when-given', {
     bug: 'The old owner deletes a shard as soon as it has been fetched.',
     killedBy: 'C7',
@@ -640,19 +603,17 @@ export default defineMutants([
     killedBy: 'C13',
     edit: withBackoff('fetch', 'Math.min(8000, 1.4 ** runs)'),
   },
-  {
-    name: 'idle-group-polls-ever-less',
+  server('idle-group-polls-ever-less', {
     bug: 'The longer a configuration has been in force, the less often a leader asks for the next.',
     killedBy: 'C13',
     edit: [
       {
-        file: 'server.ts',
         find: "this.#jobs.startUnlessRunning('config',",
         replace: 'this.#jobs.startUnlessRunning(`config ${this.#config.num}`,',
       },
       ...withBackoff('config', '1.2 ** runs'),
     ],
-  },
+  }),
   // ── Part D: progress and garbage ──────────────────────────────────────────────────────────────
   server('all-shards-wait', {
     bug: 'While a shard is moving, the group serves none.',
@@ -738,29 +699,22 @@ export default defineMutants([
     find: "return done === null ? refuse('not-leader') : { ok: true };",
     replace: 'return { ok: true };',
   }),
-  {
-    name: 'garbage-hidden',
+  server('garbage-hidden', {
     bug: 'A deleted shard is left out of dump, but stays in every snapshot.',
     killedBy: 'D6',
     edit: [
       {
-        file: 'server.ts',
         find: 'return this.#outgoing.delete(moveId(entry));',
         replace: `this.#deleted.push(this.#outgoing.get(moveId(entry)));
         return this.#outgoing.delete(moveId(entry));`,
       },
       {
-        file: 'server.ts',
         find: '  #config = NO_CONFIG;',
         replace: '  #config = NO_CONFIG;\n  #deleted: unknown[] = [];',
       },
-      {
-        file: 'server.ts',
-        find: 'config: this.#config,',
-        replace: 'config: this.#config, deleted: this.#deleted,',
-      },
+      { find: 'config: this.#config,', replace: 'config: this.#config, deleted: this.#deleted,' },
     ],
-  },
+  }),
   server('arrivals-end-with-their-config', {
     bug: 'The next configuration makes a group forget whom it has yet to tell to delete.',
     killedBy: 'D8',
@@ -895,19 +849,17 @@ export default defineMutants([
     find: 'if (isFuture || isSkewed)',
     replace: 'if (isFuture && isSkewed && nowMs < 0)',
   }),
-  {
-    name: 'clocks-of-clients-trusted',
+  server('clocks-of-clients-trusted', {
     bug: 'A write gets its time from the clock of its client, and nobody compares clocks.',
     killedBy: 'E6',
     edit: [
-      { file: 'server.ts', find: 'if (isFuture || isSkewed)', replace: 'if (false)' },
+      { find: 'if (isFuture || isSkewed)', replace: 'if (false)' },
       {
-        file: 'server.ts',
         find: 'const now = this.#verifiedNow;',
         replace: 'const now = Math.max((args.nowMs ?? 0) * TICKS, (args.after ?? 0) + 1);',
       },
     ],
-  },
+  }),
   server('believes-any-time', {
     bug: 'A server compares clocks, but believes any time that a client has seen or asks for.',
     killedBy: 'E6',
@@ -1021,14 +973,12 @@ export default defineMutants([
     find: 'const { done, at = 0 } = await this.#client.inquire(attempt);',
     replace: 'const { done, at } = { done: false, at: 0 };',
   }),
-  {
-    name: 'led-by-the-client',
+  client('led-by-the-client', {
     bug: 'The client asks all parts to promise and tells them the outcome; no log has a record of it.',
     killedBy: 'F5',
     common: true,
     edit: [
       {
-        file: 'client.ts',
         find: "const result = await this.#request({ kind: 'begin', attempt, parts }, SKEW_REFUSALS_MAX);",
         replace: `const pending = await Promise.all(parts.map((part) => this.prepare(attempt, part)));
       const times = pending.flat().map((prepared) => prepared ?? Number.NaN);
@@ -1042,7 +992,7 @@ export default defineMutants([
         replace: 'if (prepared.at < 0)',
       },
     ],
-  },
+  }),
   coordinator('never-inquires', {
     bug: 'A part waits forever for its decision.',
     killedBy: 'F6',
@@ -1110,18 +1060,12 @@ export default defineMutants([
     replace: `    if (operation.kind === 'inquire') return this.#execute(args, 0);
     if (operation.kind === 'begin') return this.#onBegin(args);`,
   }),
-  {
-    name: 'locks-in-an-object',
+  shard('locks-in-an-object', {
     bug: 'Locks are looked up in a plain object, so the key `__proto__` counts as locked.',
     killedBy: 'B7',
-    edit: [
-      {
-        file: 'shard.ts',
-        find: 'if (transactions[lockCheck](operation.key))',
-        replace: 'if (operation.key in {} || transactions[lockCheck](operation.key))',
-      },
-    ],
-  },
+    find: 'if (transactions[lockCheck](operation.key))',
+    replace: 'if (operation.key in {} || transactions[lockCheck](operation.key))',
+  }),
   {
     name: 'commit-overrules-inquiry',
     bug: 'An inquiry aborts an open transaction, and a commit that follows it in the log counts.',
@@ -1140,16 +1084,17 @@ export default defineMutants([
     killedBy: 'F10',
     edit: [...SUCCESSOR_ABORTS, LAST_DECISION_COUNTS],
   },
-  {
-    name: 'last-outcome-counts',
+  independentShard('last-outcome-counts', {
     bug: 'In a design whose parts never inquire, the last of two decisions in the log counts.',
     killedBy: 'F10',
-    edit: inIndependent([
-      'shard.ts',
-      'transaction !== undefined && transaction.outcome === undefined',
-      'transaction !== undefined',
-    ]),
-  },
+    edit: [
+      ...USE_INDEPENDENT_SOLUTION,
+      {
+        find: 'transaction !== undefined && transaction.outcome === undefined',
+        replace: 'transaction !== undefined',
+      },
+    ],
+  }),
   shard('records-stay-behind', {
     bug: 'A shard moves without the records of the transactions that are anchored in it.',
     killedBy: 'F7',
@@ -1183,33 +1128,29 @@ export default defineMutants([
     find: "isRead ? 'hasWriteLock' : 'isLocked'",
     replace: "isRead ? 'hasWriteLock' : 'hasWriteLock'",
   }),
-  {
-    name: 'gets-leave-no-time',
+  shard('gets-leave-no-time', {
     bug: 'A transaction reads at the time of its client’s clock, or the last that it has seen; a get shows it none.',
     killedBy: 'F8',
     edit: [
       READS_WITHOUT_UNCERTAINTY,
       {
-        file: 'shard.ts',
         find: 'return { value: this.get(key), at: this.#versionOf(key) };',
         replace: 'return { value: this.get(key) };',
       },
     ],
-  },
-  {
-    name: 'gets-tell-the-time-of-day',
+  }),
+  server('gets-tell-the-time-of-day', {
     bug: 'A get gives the time of the server’s clock, which may be behind that of the version: the shard has moved.',
     killedBy: 'F8',
     edit: [
       READS_WITHOUT_UNCERTAINTY,
       {
-        file: 'server.ts',
         find: 'return this.#refusal(this.#shardOf(operation)) ?? this.#get(operation.key);',
         replace: `const reply = this.#refusal(this.#shardOf(operation)) ?? this.#get(operation.key);
       return reply.ok ? { ok: true, result: { ...reply.result, at: Date.now() * TICKS } } : reply;`,
       },
     ],
-  },
+  }),
   shard('commit-leaves-the-clock', {
     bug: 'The time of a commit does not move the clock of the shard, so the next write may get an earlier one.',
     killedBy: 'F8',
@@ -1217,19 +1158,14 @@ export default defineMutants([
     replace:
       'const clock = this.#clock;\n      for (const [key, value] of prepared.part.writes) this.#addVersion(key, value, at);\n      this.#clock = clock;',
   }),
-  {
-    name: 'read-only-shard-misses-commit-time',
+  shard('read-only-shard-misses-commit-time', {
     bug: 'A commit moves the clock of a shard only if it writes there, and transactions read without an uncertainty interval.',
     killedBy: 'F8',
     edit: [
       READS_WITHOUT_UNCERTAINTY,
-      {
-        file: 'shard.ts',
-        find: 'this.#clock = Math.max(this.#clock, at);\n      for (',
-        replace: 'for (',
-      },
+      { find: 'this.#clock = Math.max(this.#clock, at);\n      for (', replace: 'for (' },
     ],
-  },
+  }),
   coordinator('commits-at-the-earliest', {
     bug: 'A transaction commits at the earliest of the times that its parts have promised.',
     killedBy: 'F4',
@@ -1259,8 +1195,7 @@ export default defineMutants([
     );
     this.transactions.prepared.delete(prepared?.attempt.id ?? '');`,
   }),
-  {
-    name: 'get-leaves-its-shard-behind',
+  client('get-leaves-its-shard-behind', {
     bug: 'A get does not tell its shard what the client has seen, and a read looks for uncertain versions only once.',
     killedBy: 'F13',
     edit: [
@@ -1270,14 +1205,10 @@ export default defineMutants([
         replace:
           "if (operation.kind !== 'get') for (const time of times) this.#clock.observe(time);",
       },
-      { file: 'client.ts', find: 'const until = (Date.now()', replace: 'let until = (Date.now()' },
-      {
-        file: 'client.ts',
-        find: '      at = uncertain;',
-        replace: '      at = until = uncertain;',
-      },
+      { find: 'const until = (Date.now()', replace: 'let until = (Date.now()' },
+      { find: '      at = uncertain;', replace: '      at = until = uncertain;' },
     ],
-  },
+  }),
   client('told-the-time-of-its-reads', {
     bug: 'A transaction resolves to the time at which it has read, not to that of its writes.',
     killedBy: 'F14',
@@ -1296,46 +1227,36 @@ export default defineMutants([
     find: '`decide ${attempt.id}`',
     replace: "'decide'",
   }),
-  {
-    name: 'aborts-back-off-without-limit',
+  client('aborts-back-off-without-limit', {
     bug: 'The pause after an abort grows without limit.',
     killedBy: 'F11',
     edit: [
       {
-        file: 'client.ts',
         find: '    for (;;) {\n      const { at, values, versions }',
         replace: '    for (let aborts = 0; ; aborts++) {\n      const { at, values, versions }',
       },
-      {
-        file: 'client.ts',
-        find: '70 * Math.random()',
-        replace: '70 * Math.random() * 1.2 ** aborts',
-      },
+      { find: '70 * Math.random()', replace: '70 * Math.random() * 1.2 ** aborts' },
     ],
-  },
-  {
-    name: 'write-buffer-is-an-object',
+  }),
+  client('write-buffer-is-an-object', {
     bug: 'A transaction keeps its own writes in an object, which inherits the key constructor.',
     killedBy: 'F1',
     edit: [
       {
-        file: 'client.ts',
         find: '      const written = new Set<string>();',
         replace:
           '      const written = new Set<string>();\n      const buffer: Record<string, string> = {};',
       },
       {
-        file: 'client.ts',
         find: 'const value = current.get(step.key)',
         replace: 'const value = buffer[step.key] ?? current.get(step.key)',
       },
       {
-        file: 'client.ts',
         find: 'written.add(step.key);',
         replace: 'written.add(step.key);\n        buffer[step.key] = value + step.value;',
       },
     ],
-  },
+  }),
   // ── Part G: splits ────────────────────────────────────────────────────────────────────────────
   assignment('splits-forgotten', {
     bug: 'A join makes a configuration without the list of splits.',
@@ -1525,104 +1446,100 @@ export default defineMutants([
     this.#config = config;
 `,
   }),
-  {
-    name: 'get-joins-a-running-read-index',
+  independentServer('get-joins-a-running-read-index', {
     bug: 'A get shares a ReadIndex that began before it arrived.',
     killedBy: 'B9',
-    edit: inIndependent(
-      [
-        'server.ts',
-        '      if (!(await this.#log.sync())) return',
-        `      this.#syncing ??= this.#log.sync().finally(() => { this.#syncing = undefined; });
+    edit: [
+      ...USE_INDEPENDENT_SOLUTION,
+      {
+        find: '      if (!(await this.#log.sync())) return',
+        replace: `      this.#syncing ??= this.#log.sync().finally(() => { this.#syncing = undefined; });
       if (!(await this.#syncing)) return`,
-      ],
-      [
-        'server.ts',
-        '  readonly #tasks: LeaderTasks;',
-        '  readonly #tasks: LeaderTasks;\n  #syncing: Promise<boolean> | undefined;',
-      ],
-    ),
-  },
-  {
-    name: 'read-locks-stay-behind',
+      },
+      {
+        find: '  readonly #tasks: LeaderTasks;',
+        replace: '  readonly #tasks: LeaderTasks;\n  #syncing: Promise<boolean> | undefined;',
+      },
+    ],
+  }),
+  independentShard('read-locks-stay-behind', {
     bug: 'A shard moves with only those locks that carry a write.',
     killedBy: 'F11',
-    edit: inIndependent(
-      [
-        'shard.ts',
-        '  get transactions():',
-        `  pack(): string {
+    edit: [
+      ...USE_INDEPENDENT_SOLUTION,
+      {
+        find: '  get transactions():',
+        replace: `  pack(): string {
     for (const [key, lock] of this.#locks) if (lock.value === undefined) this.#locks.delete(key);
     return this.serialize();
   }
 
   get transactions():`,
-      ],
-      [
-        'group.ts',
-        '{ ...address, state: state.serialize() }',
-        '{ ...address, state: state.pack() }',
-      ],
-    ),
-  },
-  {
-    name: 'decision-for-the-first-half',
+      },
+      {
+        file: 'alternatives/independent/group.ts',
+        find: '{ ...address, state: state.serialize() }',
+        replace: '{ ...address, state: state.pack() }',
+      },
+    ],
+  }),
+  independentGroup('decision-for-the-first-half', {
     bug: 'A decision for keys that a split has separated is applied to the shard of the first alone.',
     killedBy: 'G8',
-    edit: inIndependent([
-      'group.ts',
-      'return others.every(',
-      "return command.kind === 'decide' || others.every(",
-    ]),
-  },
-  {
-    name: 'dump-is-empty',
+    edit: [
+      ...USE_INDEPENDENT_SOLUTION,
+      {
+        find: 'return others.every(',
+        replace: "return command.kind === 'decide' || others.every(",
+      },
+    ],
+  }),
+  independentShard('dump-is-empty', {
     bug: 'dump returns no keys, which hides the shards that were not deleted.',
     killedBy: 'B1',
-    edit: inIndependent(['shard.ts', 'return this.#versions.entries();', 'return [];']),
-  },
-  {
-    name: 'queries-pile-up',
+    edit: [
+      ...USE_INDEPENDENT_SOLUTION,
+      { find: 'return this.#versions.entries();', replace: 'return [];' },
+    ],
+  }),
+  independentRouter('queries-pile-up', {
     bug: 'Each failed attempt starts another query, and all share one queue of retries.',
     killedBy: 'D4',
-    edit: inIndependent(['router.ts', 'if (this.#isRefreshing) return;', '']),
-  },
-  {
-    name: 'failed-cas-as-a-read',
+    edit: [...USE_INDEPENDENT_SOLUTION, { find: 'if (this.#isRefreshing) return;', replace: '' }],
+  }),
+  independentShard('failed-cas-as-a-read', {
     bug: 'A cas that does not match is answered like a get, and leaves no session.',
     killedBy: 'B4',
-    edit: inIndependent([
-      'shard.ts',
-      "    return 'key' in operation &&",
-      `    if (operation.kind === 'cas' && !this.#locks.has(operation.key) && this.#clock >= after) {
+    edit: [
+      ...USE_INDEPENDENT_SOLUTION,
+      {
+        find: "    return 'key' in operation &&",
+        replace: `    if (operation.kind === 'cas' && !this.#locks.has(operation.key) && this.#clock >= after) {
       const [at, value] = this.#versions.latest(operation.key);
       if (value !== operation.from) return okReply({ at, done: false });
     }
     return 'key' in operation &&`,
-    ]),
-  },
-  {
-    name: 'lock-hides-an-uncertain-version',
+      },
+    ],
+  }),
+  independentShard('lock-hides-an-uncertain-version', {
     bug: 'A read that skips a write lock in its future also skips the uncertainty check of that key.',
     killedBy: 'F13',
     edit: [
       ...USE_INDEPENDENT_SOLUTION,
       {
-        file: 'alternatives/independent/shard.ts',
         find: 'const newest = Math.max(...keys.map(',
         replace:
           'const settled = keys.filter((key) => this.#locks.get(key)?.value === undefined);\n    const newest = Math.max(0, ...settled.map(',
       },
     ],
-  },
-  {
-    name: 'split-forgets-gc-threshold',
+  }),
+  independentShard('split-forgets-gc-threshold', {
     bug: 'The new half of a split shard forgets that old versions were collected.',
     killedBy: 'G5',
     edit: [
       ...USE_INDEPENDENT_SOLUTION,
       {
-        file: 'alternatives/independent/shard.ts',
         find: '    upper.#transactions = [];',
         replace:
           '    upper.#transactions = [];\n    upper.#versions = this.#versions.copyFrom(at);',
@@ -1634,69 +1551,50 @@ export default defineMutants([
           '  /** The versions of the keys from `first` on. */\n  copyFrom(first: string): Versions {\n    const copy = new Versions();\n    for (const [key, list] of this.#lists) {\n      if (key >= first) copy.#lists.set(key, [UNWRITTEN, ...list.filter(([time]) => time > 0)]);\n    }\n    return copy;\n  }\n\n  /** Forgets all other keys. */',
       },
     ],
-  },
-  {
-    name: 'abort-without-lock-leaves-no-record',
+  }),
+  independentShard('abort-without-lock-leaves-no-record', {
     bug: 'A decision that finds no lock leaves no record.',
     killedBy: 'F12',
     edit: [
       ...USE_INDEPENDENT_SOLUTION,
       {
-        file: 'alternatives/independent/shard.ts',
         find: '    this.#decided.set(client,',
         replace: '    if (keys.some((key) => this.#locks.has(key))) this.#decided.set(client,',
       },
     ],
-  },
-  {
-    name: 'only-first-and-last-key-checked',
+  }),
+  independentGroup('only-first-and-last-key-checked', {
     bug: 'Whether the keys of a request are all in one shard is judged by the first and the last, as if they were sorted.',
     killedBy: 'G5',
     edit: [
       ...USE_INDEPENDENT_SOLUTION,
       {
-        file: 'alternatives/independent/group.ts',
         find: 'others.every((other) => other === shard) ?',
         replace: '(others.at(-1) ?? shard) === shard ?',
       },
     ],
-  },
-  {
-    name: 'split-not-deduplicated',
+  }),
+  controller('split-not-deduplicated', {
     bug: 'The controller does not recognise a retried split.',
     killedBy: 'G2',
-    edit: [
-      {
-        file: 'controller.ts',
-        find: 'last !== undefined && seq <= last.seq',
-        replace: "operation.kind !== 'split' && last !== undefined && seq <= last.seq",
-      },
-    ],
-  },
-  {
-    name: 'cas-ignores-skew',
+    find: 'last !== undefined && seq <= last.seq',
+    replace: "operation.kind !== 'split' && last !== undefined && seq <= last.seq",
+  }),
+  server('cas-ignores-skew', {
     bug: 'A compare-and-set is not checked for clock skew.',
     killedBy: 'E6',
-    edit: [
-      {
-        file: 'server.ts',
-        find: 'const isSkewed = ',
-        replace: "const isSkewed = operation.kind !== 'cas' && ",
-      },
-    ],
-  },
-  {
-    name: 'moved-records-wait-for-the-client',
+    find: 'const isSkewed = ',
+    replace: "const isSkewed = operation.kind !== 'cas' && ",
+  }),
+  coordinator('moved-records-wait-for-the-client', {
     bug: 'The new owner of a transaction record coordinates it only once the client retries.',
     killedBy: 'F7',
     edit: [
       {
-        file: 'coordinator.ts',
         find: 'readonly #jobs: Jobs;',
         replace: 'readonly #jobs: Jobs; readonly begun = new Set<string>();',
       },
       {
-        file: 'coordinator.ts',
         find: 'if (record.decision === undefined) this.coordinate(shards, record.attempt);',
         replace: `if (record.decision === undefined) {
  if (this.begun.has(record.attempt.id)) this.coordinate(shards, record.attempt);
@@ -1716,111 +1614,71 @@ export default defineMutants([
  for (const id of transactions.records.keys()) this.#coordinator.begun.add(id);`,
       },
     ],
-  },
-  {
-    name: 'dump-omits-frozen-shards',
+  }),
+  server('dump-omits-frozen-shards', {
     bug: 'dump lists only the shards that are served, which hides the copies that await deletion.',
     killedBy: 'C10',
-    edit: [
-      {
-        file: 'server.ts',
-        find: '[...frozen, ...this.#shards.values()]',
-        replace: '[...this.#shards.values()]',
-      },
-    ],
-  },
-  {
-    name: 'empty-value-drops-history',
+    find: '[...frozen, ...this.#shards.values()]',
+    replace: '[...this.#shards.values()]',
+  }),
+  shard('empty-value-drops-history', {
     bug: 'A write of the empty string deletes the key with all its versions, and leaves no tombstone.',
     killedBy: 'E1',
-    edit: [
-      {
-        file: 'shard.ts',
-        find: 'this.#versionsByKey.set(key, versions);',
-        replace: `if (value === '') this.#versionsByKey.delete(key);
+    find: 'this.#versionsByKey.set(key, versions);',
+    replace: `if (value === '') this.#versionsByKey.delete(key);
     else this.#versionsByKey.set(key, versions);`,
-      },
-    ],
-  },
-  {
-    name: 'get-rejects-on-skew',
+  }),
+  client('get-rejects-on-skew', {
     bug: 'A get rejects when clocks are too far apart, as a snapshot does.',
     killedBy: 'E6',
-    edit: [
-      {
-        file: 'client.ts',
-        find: "this.#request({ kind: 'get', key })",
-        replace: "this.#request({ kind: 'get', key }, SKEW_REFUSALS_MAX)",
-      },
-    ],
-  },
-  {
-    name: 'skew-retried-at-once',
+    find: "this.#request({ kind: 'get', key })",
+    replace: "this.#request({ kind: 'get', key }, SKEW_REFUSALS_MAX)",
+  }),
+  client('skew-retried-at-once', {
     bug: 'A client takes each refusal for clock skew for a late message, and retries without a pause.',
     killedBy: 'E6',
-    edit: [
-      {
-        file: 'client.ts',
-        find: 'const missedLeader = ',
-        replace: `if (reply?.error === 'clock-skew') continue;
+    find: 'const missedLeader = ',
+    replace: `if (reply?.error === 'clock-skew') continue;
         const missedLeader = `,
-      },
-    ],
-  },
-  {
-    name: 'transaction-swallows-skew',
+  }),
+  client('transaction-swallows-skew', {
     bug: 'A transaction whose read is refused begins again, so it never tells its caller of a wrong clock.',
     killedBy: 'F15',
-    edit: [
-      {
-        file: 'client.ts',
-        find: 'const { at, values, versions } = await this.#readNow(keys);',
-        replace: `const read = await this.#readNow(keys).catch(() => undefined);
+    find: 'const { at, values, versions } = await this.#readNow(keys);',
+    replace: `const read = await this.#readNow(keys).catch(() => undefined);
       if (read === undefined) continue;
       const { at, values, versions } = read;`,
-      },
-    ],
-  },
-  {
-    name: 'retry-keeps-wrong-read-time',
+  }),
+  client('retry-keeps-wrong-read-time', {
     bug: 'A read that was refused for clock skew is retried at the time that the wrong clock gave it.',
     killedBy: 'E6',
-    edit: [
-      {
-        file: 'client.ts',
-        find: 'if (this.#maxOriginMs - originMs > MAX_OFFSET_MS)',
-        replace: 'if (false)',
-      },
-    ],
-  },
-  {
-    name: 'leader-verifies-own-clock',
+    find: 'if (this.#maxOriginMs - originMs > MAX_OFFSET_MS)',
+    replace: 'if (false)',
+  }),
+  server('leader-verifies-own-clock', {
     bug: 'A leader that prepares on its own shard reads its clock again, and compares it only with itself.',
     killedBy: 'F15',
-    edit: [{ file: 'server.ts', find: 'if (args.client !== this.#node.id) this', replace: 'this' }],
-  },
-  {
-    name: 'commit-rewinds-shard-clock',
+    find: 'if (args.client !== this.#node.id) this',
+    replace: 'this',
+  }),
+  shard('commit-rewinds-shard-clock', {
     bug: 'A commit sets the clock of a shard to its own time, although the shard has been written since.',
     killedBy: 'F8',
-    edit: [
-      {
-        file: 'shard.ts',
-        find: '      this.#clock = Math.max(this.#clock, at);\n      for',
-        replace: '      this.#clock = at;\n      for',
-      },
-    ],
-  },
-  {
-    name: 'put-is-idempotent',
+    find: '      this.#clock = Math.max(this.#clock, at);\n      for',
+    replace: '      this.#clock = at;\n      for',
+  }),
+  independentGroup('put-is-idempotent', {
     bug: 'A put is held to be idempotent, so its second entry in the log is executed again.',
     killedBy: 'B4',
-    edit: inIndependent([
-      'group.ts',
-      'if (reply !== undefined) return reply;',
-      "if (reply !== undefined && !(reply.ok && command.operation?.kind === 'put')) return reply;",
-    ]),
-  },
+    edit: [
+      ...USE_INDEPENDENT_SOLUTION,
+      {
+        find: 'if (reply !== undefined) return reply;',
+        replace:
+          "if (reply !== undefined && !(reply.ok && command.operation?.kind === 'put')) return reply;",
+      },
+    ],
+  }),
   client('clock-compared-only-after-read', {
     bug: 'A client looks for a jump of its clock only when a read ends, and misses one that is undone by then.',
     killedBy: 'E6',
