@@ -19,7 +19,7 @@ function sendAndDeliver(wire: WireMessage): TraceRecord[] {
 /** The events of a candidate's vote request to node c, and of the possible replies. */
 function election(candidate: string, term: unknown) {
   const args = { term, lastLogIndex: 0, lastLogTerm: 0 };
-  const commonFields = { method: 'requestVote', args, sizeBytes: 0 };
+  const commonFields = { method: 'requestVote', args, rpc: 1, sizeBytes: 0 };
   const reply = (body: object) =>
     sendAndDeliver({ ...commonFields, kind: 'reply', from: 'c', to: candidate, body });
   return {

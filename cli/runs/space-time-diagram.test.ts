@@ -17,6 +17,7 @@ function messageRecord(
     ...envelope,
     body: { term: 1 },
     args: {},
+    rpc: 1,
     sizeBytes: 10,
   } as const;
   const node = details.kind === 'send' ? envelope.from : envelope.to;

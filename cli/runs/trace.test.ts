@@ -52,7 +52,7 @@ it('shows the lab’s summary of a message, and its whole body with --full', () 
   const wire = { kind: 'request', from: 'n1', to: 'n2', method: 'append', body } as const;
   const details = { kind: 'drop', why: 'cut', message: 1, method: 'append' } as const;
   const message = Object.assign(
-    new TraceRecord(1, 'n2', { ...details, wire: { ...wire, args: body, sizeBytes: 50 } }),
+    new TraceRecord(1, 'n2', { ...details, wire: { ...wire, args: body, rpc: 1, sizeBytes: 50 } }),
     { summary: 't2 +1 commit 5' },
   );
   expect(formatTrace([message], {})).toEqual([
@@ -72,6 +72,7 @@ it('--full truncates no message, and --follow searches the whole body', () => {
     method: 'put',
     body,
     args: body,
+    rpc: 1,
     sizeBytes: 1,
   } as const;
   const sendEvent = new TraceRecord(0, 'n1', { kind: 'send', message: 1, method: 'put', wire });

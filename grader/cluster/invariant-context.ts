@@ -13,6 +13,7 @@ export class ClusterInvariantContext implements InvariantContext {
   readonly check: InvariantContext['check'] = (...args) => this.#cluster.check(...args);
   readonly fail: InvariantContext['fail'] = (failure) => this.#cluster.fail(failure);
   readonly note: InvariantContext['note'] = (text) => this.#cluster.note(text);
+  readonly traceSoFar: InvariantContext['traceSoFar'] = () => this.#cluster.traceSoFar();
   readonly #cluster: InvariantContext;
 
   static readonly #NOW_DESCRIPTOR = {

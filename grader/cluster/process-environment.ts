@@ -27,6 +27,8 @@ export interface RpcCall<Process> {
   readonly caller: Process;
   readonly callerIncarnation: number;
   readonly callId: number;
+  /** The number of the request among the messages of the run. */
+  readonly rpc: number;
   readonly callee: NodeId;
   readonly method: string;
   /** The event at which the call times out. */

@@ -29,6 +29,8 @@ export interface WireMessage {
   readonly from: NodeId;
   readonly to: NodeId;
   readonly method: string;
+  /** Identifies the call within its run. A request, its replies and their copies all share it. */
+  readonly rpc: number;
   /** The arguments of a request, or the value of a reply. */
   readonly body: unknown;
   /** The arguments of the request. For a reply, those of the request that it answers. */

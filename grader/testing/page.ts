@@ -22,7 +22,7 @@ function message(
   return {
     message: number,
     method,
-    wire: { kind, from, to, method, body, args: {}, sizeBytes: 9 },
+    wire: { kind, from, to, method, body, args: {}, rpc: 1, sizeBytes: 9 },
   };
 }
 

@@ -95,12 +95,13 @@ function requestAnsweredBy(step: NodeStep, steps: readonly NodeStep[]): NodeStep
   const reply = step.effects.findLast(({ details }) => details.wire?.kind === 'reply')?.details
     .wire;
   if (reply === undefined) return undefined;
-  // The `args` of a reply are the very object that its request carried.
-  const request = steps.findLast(({ node, position, cause: { details } }) => {
-    const { kind, from, args } = details.wire ?? {};
-    const isRequest = kind === 'request' && from === reply.to && args === reply.args;
-    return isRequest && node === step.node && position <= step.position;
-  });
+  const request = steps.findLast(
+    ({ position, cause: { kind, details } }) =>
+      kind === 'deliver' &&
+      details.wire?.kind === 'request' &&
+      details.wire.rpc === reply.rpc &&
+      position <= step.position,
+  );
   return request === step ? undefined : request;
 }
 

@@ -32,7 +32,7 @@ const wire = { kind: 'reply', from: 'n1', to: 'n2', method: 'fetch shard' } as c
 const message = {
   message: 7,
   method: 'fetch shard',
-  wire: { ...wire, body: { ok: true }, args: 3, sizeBytes: 9 },
+  wire: { ...wire, body: { ok: true }, args: 3, rpc: 1, sizeBytes: 9 },
 };
 const request = { operation: 1, file: 'log', size: 8 };
 

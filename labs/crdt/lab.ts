@@ -1,7 +1,6 @@
 /** Replicated data: the definition of the lab. */
 
 import { type Cluster, defineLab, type Scenario } from 'faultlab';
-import { recordCalls } from '../kit/calls.ts';
 import { clauses } from './checks/clauses.ts';
 import { envelope } from './checks/envelope.ts';
 import { gossipChecker } from './checks/gossip.ts';
@@ -70,10 +69,7 @@ export default defineLab({
     if (!scenario?.bypassesWorkload) checkers[nodePrefixOf(cluster)]?.(cluster);
   },
   diagnose,
-  invariants: ({ nodes }) => [
-    ...(hasKind(nodes, 'g') ? [recordCalls()] : []),
-    ...(hasKind(nodes, 's') ? [trackCausality()] : []),
-  ],
+  invariants: ({ nodes }) => (hasKind(nodes, 's') ? [trackCausality()] : []),
   clauses: Object.values(clauses),
   envelope,
   steering,

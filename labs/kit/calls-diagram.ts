@@ -12,7 +12,7 @@ import {
   type Subject,
   sortNodes,
 } from 'faultlab';
-import { formatValue } from './calls.ts';
+import { formatValue } from './format.ts';
 
 /** The diagram covers this many of the most recent timestamps at which a bar starts or ends. */
 const TIMESTAMPS_MAX = 12;
@@ -177,14 +177,14 @@ class CallsDiagram implements StateDiagram<Bars> {
   /** Closes the server's bar when a reply is sent, and the client's bar when it is delivered. */
   #onReply(kind: 'send' | 'deliver', reply: WireMessage, atMs: number): boolean {
     const pendingRpcs = kind === 'send' ? this.#handlers : this.#attempts;
-    const bar = removeFirst(pendingRpcs, ({ wire }) => belongsToRpc(reply, wire))?.bar;
+    const bar = removeFirst(pendingRpcs, ({ wire }) => wire.rpc === reply.rpc)?.bar;
     const outcome = kind === 'send' ? this.#formatResult(reply.body) : undefined;
     closeBar(bar, { atMs, outcome, style: 'solid' });
     return bar !== undefined;
   }
 
   #onLoss(message: WireMessage): void {
-    const attempt = this.#attempts.find(({ wire }) => belongsToRpc(message, wire));
+    const attempt = this.#attempts.find(({ wire }) => wire.rpc === message.rpc);
     if (attempt !== undefined) attempt.lostKind = message.kind;
   }
 
@@ -208,20 +208,6 @@ class CallsDiagram implements StateDiagram<Bars> {
 
 const formatPlainCall = ({ method, args }: Call) =>
   `${method}(${args.map(formatValue).join(', ')})`;
-
-/** Whether a message is this request or its reply. Both have the same object as their `args`. */
-function belongsToRpc(
-  { kind, from, to, method, args }: WireMessage,
-  request: WireMessage,
-): boolean {
-  const [client, server] = kind === 'request' ? [from, to] : [to, from];
-  return (
-    args === request.args &&
-    method === request.method &&
-    client === request.from &&
-    server === request.to
-  );
-}
 
 function closeBar(
   bar: MutableBar | undefined,

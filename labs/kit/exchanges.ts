@@ -1,4 +1,4 @@
-/** For diagnoses: pairs the requests in a trace with their delivery and reply, and formats them. */
+/** Recovers the RPCs of a run from its trace, and formats them for diagnoses and diagrams. */
 import type {
   AnyContract,
   FailedRun,
@@ -8,7 +8,7 @@ import type {
   TraceRecord,
 } from 'faultlab';
 import { lineSuffixOf } from 'faultlab';
-import { formatTimestamp, formatValue } from './calls.ts';
+import { formatTimestamp, formatValue } from './format.ts';
 
 export { mentions } from 'faultlab';
 
@@ -21,13 +21,17 @@ export interface Exchange<Method = string, Arguments = unknown, Reply = unknown>
   readonly from: NodeId;
   readonly to: NodeId;
   readonly method: Method;
+  /** The `rpc` of its messages. */
+  readonly rpc: number;
   readonly args: Arguments;
   /** The event in which the request was sent. */
   readonly send?: Pick<TraceRecord, 'location'>;
   arrivedMs?: number;
   /** The first reply. `atMs` is when it was sent. */
   reply?: { readonly body: Reply; readonly atMs: number };
-  /** Whether the request or its reply was dropped. */
+  /** The first reply that reached the caller's node, if any did. `atMs` is when it arrived. */
+  received?: { readonly body: Reply; readonly atMs: number };
+  /** Whether the request or its first reply was dropped. */
   isLost?: boolean;
   /** Whether the caller crashed before a reply arrived. */
   isOrphaned?: boolean;
@@ -45,50 +49,46 @@ type ReplyOf<C, Method> = MessageOf<C> & { method: Method; kind: 'reply' };
 /** A message or reply that takes longer than this is shown with its time. */
 export const LATE_THRESHOLD_MS = 150;
 
-/** The exchanges of the wanted methods, oldest first. */
+/** The exchanges of the wanted methods, or of all methods, oldest first. */
 export function exchangesOf<C, Method extends RpcMethodOf<C>>(
   trace: Trace<C>,
   matchesMethod: (method: RpcMethodOf<C>) => method is Method,
 ): ExchangeOf<C, Method>[];
 export function exchangesOf<C>(
   trace: Trace<C>,
-  matchesMethod: (method: RpcMethodOf<C>) => boolean,
+  matchesMethod?: (method: RpcMethodOf<C>) => boolean,
 ): ExchangeOf<C>[];
-export function exchangesOf(trace: Trace, matchesMethod: (method: string) => boolean): Exchange[] {
-  const exchanges: Exchange[] = [];
-  const byMessage = new Map<number | undefined, Exchange>();
+export function exchangesOf(trace: Trace, matchesMethod = (_method: string) => true): Exchange[] {
+  const exchanges = new Map<number, Exchange>();
+  /** The numbers of the requests and of their first replies. */
+  const firstMessages = new Set<number | undefined>();
   const pending = new Set<Exchange>();
   for (const record of trace) {
     const { atMs, kind, node, details } = record;
     if (kind === 'crash') orphanCallsOf(node, pending);
     const { wire, message } = details;
     if (wire === undefined || !matchesMethod(wire.method)) continue;
-    const { from, to, method, args, body } = wire;
-    const existing = byMessage.get(message);
-    if (existing !== undefined) {
-      if (kind === 'drop') existing.isLost = true;
-      else existing.arrivedMs ??= atMs;
-      if (kind === 'deliver' && wire.kind === 'reply') pending.delete(existing);
+    const { from, to, method, rpc, args, body } = wire;
+    const exchange = exchanges.get(rpc);
+    if (exchange === undefined) {
+      if (wire.kind === 'reply') continue;
+      const request = { atMs, from, to, method, rpc, args, send: record };
+      exchanges.set(rpc, request);
+      pending.add(request);
+      firstMessages.add(message);
+    } else if (kind === 'drop') {
+      if (firstMessages.has(message)) exchange.isLost = true;
     } else if (wire.kind === 'request') {
-      const exchange = { atMs, from, to, method, args, send: record };
-      exchanges.push(exchange);
-      pending.add(exchange);
-      byMessage.set(message, exchange);
-    } else {
-      // A reply's `args` is the same object as that of its request.
-      const request = exchanges.findLast(
-        (exchange) =>
-          exchange.args === args &&
-          exchange.from === to &&
-          exchange.to === from &&
-          exchange.method === method,
-      );
-      if (request === undefined || request.reply !== undefined) continue;
-      request.reply = { body, atMs };
-      byMessage.set(message, request);
+      exchange.arrivedMs ??= atMs;
+    } else if (kind === 'deliver') {
+      exchange.received ??= { body, atMs };
+      pending.delete(exchange);
+    } else if (exchange.reply === undefined) {
+      exchange.reply = { body, atMs };
+      firstMessages.add(message);
     }
   }
-  return exchanges;
+  return [...exchanges.values()];
 }
 
 function orphanCallsOf(caller: NodeId | undefined, pending: Set<Exchange>): void {

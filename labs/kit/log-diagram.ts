@@ -57,8 +57,8 @@ class Log<State> {
   /** The transfer that the node is handling. If its log changes now, the node has accepted it. */
   pendingTransfer: LogTransfer | undefined;
 
-  /** By the arguments of each unanswered request, the terms that it would put in place of others. */
-  readonly openConflicts = new Map<unknown, ReadonlyMap<number, number>>();
+  /** By the `rpc` of each unanswered request, the terms that it would put in place of others. */
+  readonly openConflicts = new Map<number, ReadonlyMap<number, number>>();
 
   /**
    * A snapshot that has survived the crash is restored. If it has not, the node may or may not have
@@ -90,12 +90,12 @@ class Log<State> {
   }
 
   /** Notes the entries that a request would replace. Returns whether there are any. */
-  receive(args: unknown, { prevIndex, entries }: LogTransfer): boolean {
+  receive(rpc: number, { prevIndex, entries }: LogTransfer): boolean {
     const conflicts = new Map<number, number>();
     for (const [i, { term }] of entries === 'snapshot' ? [] : entries.entries())
       if ((this.entries.get(prevIndex + 1 + i)?.term ?? term) !== term)
         conflicts.set(prevIndex + 1 + i, term);
-    if (conflicts.size > 0) this.openConflicts.set(args, conflicts);
+    if (conflicts.size > 0) this.openConflicts.set(rpc, conflicts);
     return conflicts.size > 0;
   }
 
@@ -145,9 +145,9 @@ export class LogDiagram<State, C = AnyContract> implements StateDiagram<Grid> {
     const transfer = wire && this.#protocol.transferOf(wire);
     if (kind === 'deliver') log.pendingTransfer = wire.kind === 'request' ? transfer : undefined;
     if (kind === 'deliver' && log.pendingTransfer)
-      return log.receive(wire.args, log.pendingTransfer);
+      return log.receive(wire.rpc, log.pendingTransfer);
     if (kind !== 'send' || transfer === undefined) return false;
-    const wasOpen = wire.kind === 'reply' && log.openConflicts.delete(wire.args);
+    const wasOpen = wire.kind === 'reply' && log.openConflicts.delete(wire.rpc);
     if (wire.kind === 'reply' && !this.#protocol.isAccepted(wire)) return wasOpen;
     const isNews = log.entries.get(transfer.prevIndex)?.term !== transfer.prevTerm;
     log.applyTransfer(transfer);

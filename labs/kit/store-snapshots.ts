@@ -2,8 +2,8 @@
  * For diagnoses of stores on Raft: outlines the text of a snapshot, whose format students choose.
  */
 import type { NodeId } from 'faultlab';
-import { formatValue } from './calls.ts';
 import type { Trace } from './exchanges.ts';
+import { formatValue } from './format.ts';
 import { requestIn, tryParseJson } from './store-requests.ts';
 
 const FIELDS_MAX = 5;

@@ -4,7 +4,6 @@
  * commands, so a command that contains no request is shown verbatim.
  */
 import type { FailedRun, NodeId, TimelineEntry } from 'faultlab';
-import { formatValue } from './calls.ts';
 import {
   between,
   describeOutcome,
@@ -14,6 +13,7 @@ import {
   mentions,
   type Trace,
 } from './exchanges.ts';
+import { formatValue } from './format.ts';
 import {
   type ClientRequest,
   containsRequest,

@@ -1,7 +1,6 @@
 /** Membership: the definition of the lab. */
 
 import { defineLab, withChecks } from 'faultlab';
-import { recordCalls } from '../kit/calls.ts';
 import { clauses } from './checks/clauses.ts';
 import { detectorChecker } from './checks/detector.ts';
 import { envelope } from './checks/envelope.ts';
@@ -53,8 +52,7 @@ export default defineLab({
     else groupOf(cluster);
   },
   diagnose,
-  invariants: ({ nodes }) =>
-    typeof nodes === 'object' && 'w' in nodes ? [] : [observeCrashes(), recordCalls()],
+  invariants: ({ nodes }) => (typeof nodes === 'object' && 'w' in nodes ? [] : [observeCrashes()]),
   parts: [
     { id: 'A', title: 'A failure detector', scenarios: detector, steps: STEPS.A },
     { id: 'B', title: 'Membership by gossip', scenarios: swim, steps: STEPS.B },

@@ -1,6 +1,5 @@
 /** Cloudflare, 18 November 2025, in miniature: an oversized generated file crashes every edge. */
 import { defineOutage } from 'faultlab';
-import { recordCalls } from '../../labs/kit/calls.ts';
 import { seedsFor } from '../../labs/kit/cases.ts';
 import { FEW_SEEDS } from '../../labs/kit/outages.ts';
 import { clauses } from './checks/clauses.ts';
@@ -33,7 +32,6 @@ export default defineOutage<FeatureFileContract>({
     source: 'https://blog.cloudflare.com/18-november-2025-outage/',
   },
   diagnose,
-  invariants: ({ shipped }) => (shipped ? [] : [recordCalls('load', 'health')]),
   open: ['bots.ts', 'rollout.ts'],
   given: ['contract.ts', 'system/edge.ts', 'system/generator.ts', 'system/database.ts'],
   methods: {

@@ -3,7 +3,6 @@
  * key.
  */
 import { defineOutage } from 'faultlab';
-import { recordCalls } from '../../labs/kit/calls.ts';
 import { seedsFor } from '../../labs/kit/cases.ts';
 import { FEW_SEEDS } from '../../labs/kit/outages.ts';
 import { clauses } from './checks/clauses.ts';
@@ -42,8 +41,6 @@ export default defineOutage<BillingContract>({
     source:
       'https://www.twilio.com/blog/2013/07/billing-incident-post-mortem-breakdown-analysis-and-root-cause.html',
   },
-  invariants: ({ shipped }) =>
-    shipped ? [] : [recordCalls('balance', 'add', 'charge', 'charges')],
   open: ['recharge.ts'],
   given: [
     'contract.ts',

@@ -1,63 +1,50 @@
-/**
- * Tests the list of recent calls in a finding, for traffic that no mutant produces. The golden
- * messages of the labs have the usual cases.
- */
-import type { InvariantContext, WireMessage } from 'faultlab';
 import { expect, test } from 'vitest';
-import { callsOf, lastCallsOf, recordCalls } from '../../labs/kit/calls.ts';
+import type { Cluster } from '../../grader/cluster/interface.ts';
+import { nodeSource, runOnce } from '../../grader/testing/run.ts';
+import { lastCallsOf } from '../../labs/kit/calls.ts';
 
-function startRecording() {
-  let log: unknown;
-  const state = (_name: string, create: () => unknown) => {
-    log ??= create();
-    return log;
+/** n2 answers its first call after 50 ms, and no other. */
+const files = nodeSource(`
+  count = 0;
+  start() { this.c.serve('put', () => sleep(this.count++ === 0 ? 50 : 9000).then(() => true)); }
+  put(args: unknown) { this.c.call('n2', 'put', args, { timeoutMs: 1000 }).catch(() => {}); }`);
+
+async function diagramAfter(calls: readonly unknown[], keepTrace = true): Promise<string[]> {
+  let lines = ['the scenario has not ended'];
+  const run = (cluster: Cluster) => {
+    cluster.duplicate({ reply: 'put' }, 10);
+    for (const args of calls) {
+      cluster.run(30);
+      cluster.invoke('n1', 'put', args);
+    }
+    cluster.run(500);
+    lines = lastCallsOf(cluster, 'n1');
   };
-  const run = { nowMs: 0, state } as InvariantContext;
-  const recorder = recordCalls();
-  recorder.onBoot?.('c1', run);
-  /** Records a request, and returns a function that delivers its reply. */
-  const call = (args: unknown, sizeBytes = 10) => {
-    const wire: WireMessage = {
-      kind: 'request',
-      from: 'c1',
-      to: 'n1',
-      method: 'put',
-      body: args,
-      args,
-      sizeBytes,
-    };
-    recorder.onSend?.(wire, run);
-    return (body: unknown) =>
-      recorder.onDeliver?.({ ...wire, kind: 'reply', from: 'n1', to: 'c1', body }, run);
-  };
-  return { run, call };
+  await runOnce({ files, keepTrace, run });
+  return lines;
 }
 
-test('a reply that is late and doubled belongs to its own call', () => {
-  const { run, call } = startRecording();
-  const deliverReply = call({ key: 'a,b' });
-  call({ key: 'c' });
-  deliverReply(true);
-  deliverReply(true);
-  expect(lastCallsOf(run, 'c1')).toEqual([
-    'Last calls of c1:',
-    '  0.000 c1 → n1 put {key: "a,b"} ⇒ true',
-    '  0.000 c1 → n1 put {key: "c"} ⇒ no reply so far',
-  ]);
-});
+test.for([
+  [{ key: 'a,b' }, '{key: "a,b"}'],
+  [null, 'null'],
+])(
+  'a late and doubled reply belongs to its own call, also among two of %j',
+  async ([args, text]) => {
+    expect(await diagramAfter([args, args])).toEqual([
+      'Last calls of n1:',
+      `  0.030 n1 → n2 put ${text} ⇒ true`,
+      `  0.060 n1 → n2 put ${text} ⇒ no reply so far`,
+    ]);
+  },
+);
 
-test('a long value without spaces is cut, and fits the page', () => {
-  const { run, call } = startRecording();
-  call('x'.repeat(5000))(undefined);
-  const lines = lastCallsOf(run, 'c1');
+test('a long value without spaces is cut, and fits the page', async () => {
+  const lines = await diagramAfter(['x'.repeat(5000)]);
   expect(lines.filter((line) => line.length > 78)).toEqual([]);
-  expect(lines.join(' ').replace(/ +/g, ' ')).toContain('… (5002 characters) ⇒ undefined');
+  expect(lines.join(' ').replace(/ +/g, ' ')).toContain('… (5002 characters) ⇒ true');
 });
 
-test('large messages are not kept for long, and the picture does not say that there were none', () => {
-  const { run, call } = startRecording();
-  for (let i = 1; i <= 100; i++) call(i, 1_000_000);
-  expect(callsOf(run).length).toBeLessThanOrEqual(4);
-  expect(callsOf(run).at(-1)?.args).toBe(100);
-  expect(lastCallsOf(run, 'c2')).toEqual(['Last calls of c2: none since 0.000']);
+test('a run without a trace has no diagram, and does not claim that there were no calls', async () => {
+  expect(await diagramAfter([1], false)).toEqual([]);
+  expect(await diagramAfter([])).toEqual(['Last calls of n1: none']);
 });

@@ -21,7 +21,7 @@ test.each([
       cluster.run(1000);
     },
   });
-  expect(exchangesOf(trace, () => true).map((call) => describeOutcome(call))).toEqual([outcome]);
+  expect(exchangesOf(trace).map((call) => describeOutcome(call))).toEqual([outcome]);
 });
 
 test.each(['domi', '', 'say "hi"', 'a\nb', 'a\\b', 'a|b'])('only its holder mentions %j', (key) => {

@@ -1,7 +1,6 @@
 /** The invariants of all parts. Each watches only the nodes whose names begin with its letter. */
 
 import type { Invariant } from 'faultlab';
-import { recordCalls } from '../../kit/calls.ts';
 import { Causality } from './causality.ts';
 import { broadcastRules } from './invariants/broadcast.ts';
 import { externalConsistency } from './invariants/external-consistency.ts';
@@ -15,7 +14,6 @@ import type { ClocksContract } from './types.ts';
 export function invariants(): Invariant<ClocksContract>[] {
   const causality = new Causality();
   return [
-    recordCalls('link'),
     {
       name: 'the causal order',
       onSend: (message) => causality.onSend(message),

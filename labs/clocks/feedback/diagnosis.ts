@@ -9,8 +9,8 @@ import {
   sortNodes,
   type TimelineEntry,
 } from 'faultlab';
-import { formatTimestamp, formatValue } from '../../kit/calls.ts';
 import { between, type Exchange, exchangesOf } from '../../kit/exchanges.ts';
+import { formatTimestamp, formatValue } from '../../kit/format.ts';
 
 const formatPayload = ({ args }: Exchange) => formatValue((args as { message: unknown }).message);
 

@@ -19,7 +19,7 @@ export function expectLowIdleTraffic(cluster: CrdtCluster): number {
     {
       diagram: lastCalls(cluster, {
         title: 'that were answered',
-        pick: ({ reply }) => reply !== undefined,
+        pick: ({ received }) => received !== undefined,
         rowsMax: 1,
       }),
     },

@@ -108,9 +108,7 @@ function diagnoseEarlyDelivery(
     ({ kind, details }) => kind === 'deliver' && containsText(details.wire?.body, operation),
   );
   const wire = delivery?.details.wire;
-  const matchingExchanges = exchangesOf(trace, () => true).filter(
-    ({ args }) => args === wire?.args,
-  );
+  const matchingExchanges = exchangesOf(trace).filter(({ rpc }) => rpc === wire?.rpc);
   const restart = nodeEvents.findLast(({ kind }) => kind === 'restart');
   const timeline = [
     ...matchingExchanges.slice(-1).map((record) => exchangeEntry(record)),
@@ -143,7 +141,7 @@ function diagnoseDivergedElement(
   nodes: readonly NodeId[],
   element: string,
 ): Diagnosis {
-  const exchanges = exchangesOf(trace, () => true).filter(
+  const exchanges = exchangesOf(trace).filter(
     ({ from, to, args, reply }) =>
       (nodes.includes(from) || nodes.includes(to)) && containsText([args, reply?.body], element),
   );

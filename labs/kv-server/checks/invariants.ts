@@ -1,7 +1,6 @@
 /** The invariants: what clients have heard, causality for locks and leases, and fencing. */
 
 import type { Invariant, Scenario } from 'faultlab';
-import { recordCalls } from '../../kit/calls.ts';
 import { trackCausality } from './causality.ts';
 import { recordClientLogs } from './client-log.ts';
 import { recordLastPuts } from './last-puts.ts';
@@ -15,4 +14,4 @@ export const KV_HUNT_ID = 'H1';
 export const invariants = ({ id }: Scenario<KvServerContract>): Invariant<KvServerContract>[] =>
   /^[AB]/.test(id) || id === KV_HUNT_ID
     ? [recordClientLogs()]
-    : [recordCalls('get', 'put'), recordLastPuts(), fencingInvariant(), trackCausality()];
+    : [recordLastPuts(), fencingInvariant(), trackCausality()];

@@ -41,8 +41,8 @@ export function describeKey(cluster: Cluster, key: string): string {
 export const formatLastWrites = (cluster: Cluster, client: NodeId | undefined): string[] =>
   lastCalls(cluster, {
     title: client === undefined ? 'that may have written' : `of ${client}, and puts of others`,
-    pick: ({ from, method, reply }) =>
-      from === client ||
-      (method === 'put' && (reply?.body as { ok?: unknown } | undefined)?.ok !== false),
+    pick: ({ from, method, received }) =>
+      (from === client && (method === 'get' || method === 'put')) ||
+      (method === 'put' && (received?.body as { ok?: unknown } | undefined)?.ok !== false),
     rowsMax: 5,
   });

@@ -7,7 +7,7 @@ export function diagnose({ finding, trace }: FailedRun): Diagnosis | undefined {
   if (violatingOperation === undefined) return undefined;
   // `c4.2` stands for a second concurrent call of c4.
   const [client] = violatingOperation.client.split('.');
-  const requests = exchangesOf(trace, () => true)
+  const requests = exchangesOf(trace)
     .filter(({ from }) => from === client)
     .filter(between(violatingOperation.callAtMs, violatingOperation.returnAtMs));
   return {

@@ -1,7 +1,7 @@
 /** The last calls and their attempts, for the page of a run. */
 import type { StateDiagram } from 'faultlab';
-import { formatValue } from '../../kit/calls.ts';
 import { callsDiagram } from '../../kit/calls-diagram.ts';
+import { formatValue } from '../../kit/format.ts';
 
 const VALUE_CHARS_MAX = 14;
 

@@ -3,9 +3,8 @@
  * stored and deleted.
  */
 import type { FailedRun, NodeId } from 'faultlab';
-import { formatTimestamp } from '../../kit/calls.ts';
 import { between, type Exchange, mentions } from '../../kit/exchanges.ts';
-import { formatSeconds } from '../../kit/format.ts';
+import { formatSeconds, formatTimestamp } from '../../kit/format.ts';
 import { ANSWER_MS } from '../contract.ts';
 import { type RowChange, valueTagOf } from './rows.ts';
 

@@ -3,7 +3,6 @@
  * found by searching for the key and its values, and rows are shown abbreviated.
  */
 import { type Diagnosis, type FailedRun, sortNodes, type TimelineEntry } from 'faultlab';
-import { formatTimestamp, formatValue } from '../../kit/calls.ts';
 import {
   between,
   describeOutcome,
@@ -12,6 +11,7 @@ import {
   mentions,
   mergeRepeats,
 } from '../../kit/exchanges.ts';
+import { formatTimestamp, formatValue } from '../../kit/format.ts';
 import { formatText, tagOf } from '../checks/texts.ts';
 import { ANSWER_MS } from '../contract.ts';
 import { explainFailure } from './causes.ts';
@@ -61,7 +61,7 @@ export function diagnose(run: FailedRun): Diagnosis | undefined {
   const valuesIn = (body: unknown) =>
     `[${values.filter((value) => mentions(body, value)).join(', ')}]`;
   const isSinceFirstCall = between(firstCall.atMs);
-  const exchanges = exchangesOf(trace, () => true);
+  const exchanges = exchangesOf(trace);
   const summarize = (body: unknown) =>
     typeof body === 'object'
       ? valuesIn(body)

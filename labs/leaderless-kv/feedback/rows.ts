@@ -4,8 +4,8 @@
  * values in them are inspected.
  */
 import type { NodeId } from 'faultlab';
-import { formatTimestamp } from '../../kit/calls.ts';
 import { between, exchangesOf, mentions, type Trace } from '../../kit/exchanges.ts';
+import { formatTimestamp } from '../../kit/format.ts';
 import { parseLogLine } from '../checks/tables.ts';
 import { tagOf } from '../checks/texts.ts';
 import type { LeaderlessContract } from '../checks/types.ts';
@@ -150,7 +150,7 @@ function explainDroppedValue(
   { node, atMs, name }: RowChange,
   lostValue: string,
 ): string {
-  const incomingRequest = exchangesOf(trace, () => true).findLast(
+  const incomingRequest = exchangesOf(trace).findLast(
     ({ to, arrivedMs = Infinity, args }) =>
       to === node && arrivedMs <= atMs && mentions(args, tagOf(name)),
   );

@@ -4,7 +4,7 @@
  */
 
 import type { Invariant, Scenario } from 'faultlab';
-import { lastCalls, recordCalls } from '../../kit/calls.ts';
+import { lastCalls } from '../../kit/calls.ts';
 import { formatSeconds } from '../../kit/format.ts';
 import { FILES } from '../contract.ts';
 import { attemptRecorder, endedTasks } from './attempts.ts';
@@ -63,7 +63,8 @@ function atomicOutputs({
             .findLast((earlierJob) => text !== '' && !differenceFor(earlierJob));
       const diagram = lastCalls(context, {
         title: `that give the name ${file}`,
-        pick: ({ args }) => (args as { to?: unknown } | null)?.to === file,
+        pick: ({ method, args }) =>
+          method === 'rename' && (args as { to?: unknown } | null)?.to === file,
       });
       if (finishedJob !== undefined && !allowsLateOutput) {
         const currentJobText = isCollected ? '' : `, where ${submission.job.id} is to write now`;
@@ -91,7 +92,6 @@ export const PART_B_HUNT_ID = 'H1';
 export function invariants({ id }: Scenario<MapReduceContract>): Invariant<MapReduceContract>[] {
   const allowsLateOutput = id.startsWith('B') || id === PART_B_HUNT_ID;
   return [
-    recordCalls('rename', 'remove', 'write'),
     attemptRecorder(),
     stepRecorder(),
     phaseOrder(),

@@ -28,8 +28,11 @@ export function collectAndCheckOutputs(cluster: MapReduceCluster, submission: Su
         hint,
         diagram: lastCalls(cluster, {
           title: 'that rename, remove or fail to write a file',
-          pick: ({ to, method, reply }) =>
-            to === FILES && !(method === 'write' && isOk(reply?.body)),
+          pick: ({ to, method, received }) =>
+            to === FILES &&
+            (method === 'write'
+              ? !isOk(received?.body)
+              : method === 'rename' || method === 'remove'),
         }),
       },
     );

@@ -31,9 +31,7 @@ export function diagnose({ finding: { ruleId, atMs }, trace }: FailedRun): Diagn
 }
 
 function diagnoseStall(trace: Trace, atMs: number): Diagnosis {
-  const recentExchanges = exchangesOf(trace, () => true).filter(
-    between(atMs - RECENT_MS, atMs - 100),
-  );
+  const recentExchanges = exchangesOf(trace).filter(between(atMs - RECENT_MS, atMs - 100));
   const lastOfEachKind = new Map(
     recentExchanges.map((exchange) => [
       `${exchange.method} ${shapeOf(exchange.args)} ${shapeOf(exchange.reply?.body)}`,
@@ -78,7 +76,7 @@ function diagnoseSharedFile(trace: Trace): Diagnosis | undefined {
  * Explains a file that a worker removed before the coordinator crashed, and that it then needed.
  */
 function diagnoseRemovedFile(trace: Trace): Diagnosis | undefined {
-  const exchanges = exchangesOf(trace, () => true).filter(({ reply }) => reply);
+  const exchanges = exchangesOf(trace).filter(({ reply }) => reply);
   const rename = exchanges.findLast(({ method }) => method === 'rename');
   if (rename === undefined) return undefined;
   const removal = exchanges.findLast(

@@ -1,6 +1,8 @@
 /** Diagrams of the calls that concern one member, or that make up one member's message rate. */
 import type { NodeId } from 'faultlab';
-import { callsOf, formatTimestamp, lastCalls } from '../../kit/calls.ts';
+import { lastCalls } from '../../kit/calls.ts';
+import { exchangesOf } from '../../kit/exchanges.ts';
+import { formatTimestamp } from '../../kit/format.ts';
 import type { MembershipCluster } from './types.ts';
 
 /** Students choose their message formats, so a member can only be found in them by its name. */
@@ -55,7 +57,7 @@ export function describeTraffic(
   node: NodeId,
   sinceMs: number,
 ): string[] {
-  const calls = callsOf(cluster).filter(({ atMs }) => atMs >= sinceMs);
+  const calls = exchangesOf(cluster.traceSoFar() ?? []).filter(({ atMs }) => atMs >= sinceMs);
   const rows = (['from', 'to'] as const).flatMap((side) => {
     const nodeCalls = calls.filter((call) => call[side] === node);
     return [...new Set(nodeCalls.map(({ method }) => method))].map((method) => {

@@ -3,8 +3,8 @@
  * happened to both, and which message or timer led to the wrong report.
  */
 import type { Diagnosis, FailedRun, NodeId, TimelineEntry } from 'faultlab';
-import { formatValue } from '../../kit/calls.ts';
 import { eventEntry, type Trace } from '../../kit/exchanges.ts';
+import { formatValue } from '../../kit/format.ts';
 import { filterToMember } from '../checks/calls.ts';
 import { TOLERATED_SILENCE_MS } from '../contract.ts';
 

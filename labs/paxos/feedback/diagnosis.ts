@@ -1,8 +1,8 @@
 /** Diagnoses a lack of progress. The generic diagnosis shows the steps that break a safety rule. */
 
 import { type Diagnosis, type FailedRun, sortNodes } from 'faultlab';
-import { formatTimestamp } from '../../kit/calls.ts';
 import { between, type Exchange, exchangesOf } from '../../kit/exchanges.ts';
+import { formatTimestamp } from '../../kit/format.ts';
 import { ballotTimeline } from './ballots.ts';
 import { diagnoseStuckLeader } from './takeover.ts';
 
@@ -27,7 +27,7 @@ function diagnoseNoProgress(run: FailedRun): Diagnosis {
 
 /** Shows who went on calling whom, and who answered, since a takeover was due. */
 function diagnoseNoTakeover({ about, trace }: FailedRun): Diagnosis {
-  const calls = exchangesOf(trace.filter(between(about.sinceMs)), () => true);
+  const calls = exchangesOf(trace.filter(between(about.sinceMs)));
   const routeOf = ({ from, to, method }: Exchange) => `${from} ${to} ${method}`;
   const answered = new Set(calls.filter(({ reply, isLost }) => reply && !isLost).map(routeOf));
   const rows = new Map<string, { first: Exchange; lastMs: number; receivers: Set<string> }>();

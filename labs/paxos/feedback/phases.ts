@@ -1,9 +1,8 @@
 /** Groups the messages between a proposer and the acceptors into phases, and formats these. */
 
 import { type NodeId, sortNodes, type TimelineEntry } from 'faultlab';
-import { formatTimestamp } from '../../kit/calls.ts';
 import { LATE_THRESHOLD_MS, type Trace } from '../../kit/exchanges.ts';
-import { formatRoundedSeconds } from '../../kit/format.ts';
+import { formatRoundedSeconds, formatTimestamp } from '../../kit/format.ts';
 import { formatBallot, formatRequest } from '../checks/format.ts';
 import type { AcceptorRequest } from '../checks/types.ts';
 import type { Prepare, Promised, Proposal, Refusal, Slot } from '../contract.ts';

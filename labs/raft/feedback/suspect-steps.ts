@@ -33,7 +33,7 @@ const appliedEntriesOf = ({ effects }: Step) =>
 /** The reply to the step's request, if it is sent within the same step. */
 export const replyTo = (step: Step) =>
   sentMessagesOf(step).find(
-    ({ kind, args }) => kind === 'reply' && args === receivedMessageOf(step, 'request')?.args,
+    ({ kind, rpc }) => kind === 'reply' && rpc === receivedMessageOf(step, 'request')?.rpc,
   );
 const advancesCommitIndex = ({ before, after }: StepWithStates) =>
   after.commitIndex > before.commitIndex;

@@ -117,8 +117,8 @@ function diagnoseGet(trace: Trace, isDuringGet: ReturnType<typeof between>): Dia
       ({ node, kind, details }) =>
         node === get.to && kind === 'deliver' && details.wire?.kind === 'reply',
     );
-  const requests = exchangesOf(trace, () => true).filter(({ args }) =>
-    replies.some(({ details }) => details.wire?.args === args),
+  const requests = exchangesOf(trace).filter(({ rpc }) =>
+    replies.some(({ details }) => details.wire?.rpc === rpc),
   );
   return {
     title: `The get, and the requests whose replies reached ${get.to} before it answered${requests.length === 0 ? ' (none)' : ''}`,

@@ -1,8 +1,8 @@
 /** Shows the disk operations of a node, and asks about those that the trace proves to be wrong. */
 import type { Diagnosis, NodeId } from 'faultlab';
-import { formatTimestamp } from '../../kit/calls.ts';
 import { eventEntry, type Trace } from '../../kit/exchanges.ts';
 import { explainUnsafeReplacement } from '../../kit/files.ts';
+import { formatTimestamp } from '../../kit/format.ts';
 
 type Event = Trace[number];
 

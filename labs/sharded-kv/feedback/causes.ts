@@ -4,8 +4,8 @@
  */
 
 import type { NodeId } from 'faultlab';
-import { formatTimestamp } from '../../kit/calls.ts';
 import { between, type Exchange, mentions } from '../../kit/exchanges.ts';
+import { formatTimestamp } from '../../kit/format.ts';
 import { isOk, requestIn } from '../../kit/store-requests.ts';
 import {
   type AppliedStep,

@@ -3,7 +3,6 @@
  * happened to one server, `about.nodes[0]`, around its first departure from `about.sinceMs` on.
  */
 import type { Diagnosis, FailedRun, TimelineEntry } from 'faultlab';
-import { formatValue } from '../../../labs/kit/calls.ts';
 import {
   between,
   describeOutcome,
@@ -13,7 +12,7 @@ import {
   mergeRepeats,
   type Trace,
 } from '../../../labs/kit/exchanges.ts';
-import { formatRoundedSeconds } from '../../../labs/kit/format.ts';
+import { formatRoundedSeconds, formatValue } from '../../../labs/kit/format.ts';
 
 const RULES_ABOUT_DEPARTURES = ['recovery', 'calm-latency', 'others-suffer'];
 /** The period that the evidence of `recovery` describes. */

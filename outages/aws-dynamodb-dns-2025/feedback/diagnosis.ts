@@ -3,7 +3,6 @@
  * last calls of an enactor that should have made a change.
  */
 import type { Diagnosis, FailedRun } from 'faultlab';
-import { formatValue } from '../../../labs/kit/calls.ts';
 import {
   between,
   describeOutcome,
@@ -12,6 +11,7 @@ import {
   exchangesOf,
   mergeRepeats,
 } from '../../../labs/kit/exchanges.ts';
+import { formatValue } from '../../../labs/kit/format.ts';
 import type { Change } from '../contract.ts';
 
 const formatReply = (body: unknown) =>

@@ -3,7 +3,6 @@
  * while no leader was elected.
  */
 import type { Diagnosis, FailedRun, NodeId, TimelineEntry } from 'faultlab';
-import { formatTimestamp, formatValue } from '../../../labs/kit/calls.ts';
 import {
   between,
   describeOutcome,
@@ -12,6 +11,7 @@ import {
   mergeRepeats,
   type Trace,
 } from '../../../labs/kit/exchanges.ts';
+import { formatTimestamp, formatValue } from '../../../labs/kit/format.ts';
 import type { PartialPartitionContract } from '../checks/types.ts';
 
 /** Makes one timeline entry of all requests that a member sends at the same time. */

@@ -57,7 +57,11 @@ function runOnePeriod(
   const seconds = FILE_EVERY_MS / 1000;
   if (correctShare >= CORRECT_SHARE_MIN) return;
   const period = `in the ${seconds} s before ${formatRoundedSeconds(cluster.nowMs)}`;
-  const diagram = lastCalls(cluster, { title: 'of the rollout', pick: () => true, summarize });
+  const diagram = lastCalls(cluster, {
+    title: 'of the rollout',
+    pick: ({ to }) => network.edges.includes(to),
+    summarize,
+  });
   cluster.check(
     answeredShare >= CORRECT_SHARE_MIN,
     clauses.notAnswered,

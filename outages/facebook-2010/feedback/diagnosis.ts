@@ -3,7 +3,6 @@
  * that should have brought its value into the cache. Shows how an excess of queries began.
  */
 import type { Diagnosis, FailedRun, TimelineEntry } from 'faultlab';
-import { formatTimestamp, formatValue } from '../../../labs/kit/calls.ts';
 import {
   between,
   describeOutcome,
@@ -13,6 +12,7 @@ import {
   mergeRepeats,
   type Trace,
 } from '../../../labs/kit/exchanges.ts';
+import { formatTimestamp, formatValue } from '../../../labs/kit/format.ts';
 import type { CacheRepairContract } from '../checks/types.ts';
 import { isValid, type Value, type WebOutputs } from '../contract.ts';
 
@@ -64,7 +64,7 @@ export function diagnose({
   const messages = past.filter(({ details: { wire } }) =>
     [wire?.from, wire?.to].includes(record.node),
   );
-  const calls = exchangesOf(messages, () => true);
+  const calls = exchangesOf(messages);
   const keyCalls = calls.filter((call) => keyOf(call) === page.key);
   const lastRead = keyCalls.findLast(({ method }) => method === 'get');
   const sinceLastRead = calls.filter((call) => lastRead && isSameStep(lastRead, call));
@@ -138,7 +138,7 @@ function repairsOf(trace: Trace, key: string, sinceMs: number): TimelineEntry[] 
  * claim just before a query is shown, and so is the read of the cache before the first.
  */
 function firstQueries(trace: Trace, sinceMs: number): TimelineEntry[] {
-  const calls = exchangesOf(trace, () => true);
+  const calls = exchangesOf(trace);
   const queries = calls.filter(({ method }) => method === 'query');
   let first = queries.find(between(sinceMs));
   if (first === undefined) return [];
@@ -173,14 +173,11 @@ const isSameStep = (first: Exchange, next: Exchange) =>
   between(first.atMs, first.atMs + STEP_MS)(next);
 
 /** Whether the reply reached the web server. For a query, it must also have beaten the timeout. */
-function wasReplyReceived(trace: Trace, { from, method, args }: Exchange): boolean {
-  const records = trace.filter(({ node }) => node === from);
-  const arrival = records.find(
-    ({ kind, details }) => kind === 'deliver' && details.wire?.args === args,
-  );
-  if (arrival === undefined || method !== 'query') return arrival !== undefined;
-  return records.some(
-    ({ atMs, details }) => atMs === arrival.atMs && details.emitted?.name === 'answered',
+function wasReplyReceived(trace: Trace, { from, method, received }: Exchange): boolean {
+  if (received === undefined || method !== 'query') return received !== undefined;
+  return trace.some(
+    ({ atMs, node, details }) =>
+      atMs === received.atMs && node === from && details.emitted?.name === 'answered',
   );
 }
 

@@ -3,8 +3,8 @@
  * whether it withdrew.
  */
 import type { Diagnosis, FailedRun, TimelineEntry } from 'faultlab';
-import { formatTimestamp } from '../../../labs/kit/calls.ts';
 import { between, eventEntry, mergeRepeats, type Trace } from '../../../labs/kit/exchanges.ts';
+import { formatTimestamp } from '../../../labs/kit/format.ts';
 import type { BackboneContract } from '../checks/types.ts';
 import type { View } from '../contract.ts';
 

@@ -1,11 +1,15 @@
 /** Evidence and hints for the findings of part F. */
 import type { Cluster } from 'faultlab';
-import { callsOf } from '../../../labs/kit/calls.ts';
+import { type Exchange, exchangesOf } from '../../../labs/kit/exchanges.ts';
 import { formatRoundedSeconds } from '../../../labs/kit/format.ts';
 import { RECHARGE } from '../contract.ts';
 import type { Account, Overcharge } from './ground-truth.ts';
 
-const accountOf = (args: unknown) => (args as { account: unknown }).account;
+/** The calls that workers have made for an account. */
+const callsFor = (cluster: Cluster, account: string) =>
+  exchangesOf(cluster.traceSoFar() ?? [], (method) => method !== 'usage').filter(
+    ({ args }) => Object(args).account === account,
+  );
 
 export const describeTotals = ({ totalUsed, totalDebited, charges, totalCredited }: Account) =>
   `it has used ${totalUsed}, and the store has deducted ${totalDebited}; its card has paid ${charges * RECHARGE}, and the store has added ${totalCredited}`;
@@ -62,10 +66,8 @@ const LONG_BACKOFF_MS = 30_000;
 
 /** A hint for an account whose last call is an unanswered retry after a long pause. */
 function hintForLongBackoff(cluster: Cluster, account: string): string | undefined {
-  const [previous, last] = callsOf(cluster)
-    .filter(({ method, args }) => method !== 'usage' && accountOf(args) === account)
-    .slice(-2);
-  if (previous === undefined || last === undefined || last.reply !== undefined) return undefined;
+  const [previous, last] = callsFor(cluster, account).slice(-2);
+  if (previous === undefined || last === undefined || last.received !== undefined) return undefined;
   const pauseMs = last.atMs - previous.atMs;
   const isRetry = JSON.stringify(last.args) === JSON.stringify(previous.args);
   return isRetry && pauseMs > LONG_BACKOFF_MS
@@ -77,8 +79,8 @@ function hintForLongBackoff(cluster: Cluster, account: string): string | undefin
 function hintForUnpaidCredit(cluster: Cluster, account: string): string | undefined {
   const creditIds = new Set<unknown>();
   const creditedCharges = new Set<unknown>();
-  let charge: ReturnType<typeof callsOf>[number] | undefined;
-  for (const call of callsOf(cluster).filter(({ args }) => accountOf(args) === account)) {
+  let charge: Exchange | undefined;
+  for (const call of callsFor(cluster, account)) {
     if (call.method === 'charge') charge = call;
     const { amount, id } = call.args as { amount?: number; id?: string | null };
     if (call.method !== 'add' || amount !== RECHARGE || creditIds.has(id)) continue;
@@ -86,12 +88,12 @@ function hintForUnpaidCredit(cluster: Cluster, account: string): string | undefi
     const creditDescription = `money was added at ${formatRoundedSeconds(call.atMs)}`;
     if (charge === undefined)
       return `${creditDescription}, before the card was charged: what if the worker ends in between?`;
-    if (charge.reply === undefined || charge.atMs + charge.reply.afterMs > call.atMs)
+    if (charge.received === undefined || charge.received.atMs > call.atMs)
       return `${creditDescription}, after a charge without an answer: what does a worker know then?`;
-    if (creditedCharges.has(charge.reply.body))
-      return `${creditDescription} for ${charge.reply.body} again, as its key ${JSON.stringify((charge.args as { key: unknown }).key)} was used before: what is a key made of?`;
+    if (creditedCharges.has(charge.received.body))
+      return `${creditDescription} for ${charge.received.body} again, as its key ${JSON.stringify((charge.args as { key: unknown }).key)} was used before: what is a key made of?`;
     creditIds.add(id);
-    creditedCharges.add(charge.reply.body);
+    creditedCharges.add(charge.received.body);
     charge = undefined;
   }
   return undefined;

@@ -4,7 +4,6 @@
  * the charge if one was not due. `about.sinceMs` is when its totals diverged, if they did.
  */
 import type { Diagnosis, FailedRun, TimelineEntry } from 'faultlab';
-import { formatTimestamp, formatValue } from '../../../labs/kit/calls.ts';
 import {
   type Exchange,
   eventEntry,
@@ -14,6 +13,7 @@ import {
   mergeRepeats,
   type Trace,
 } from '../../../labs/kit/exchanges.ts';
+import { formatTimestamp, formatValue } from '../../../labs/kit/format.ts';
 import { RECHARGE, THRESHOLD } from '../contract.ts';
 
 const LAST_CALLS = 6;
@@ -39,7 +39,7 @@ export function diagnose({ about, trace }: FailedRun): Diagnosis | undefined {
     .sort((a, b) => effectiveMs(a) - effectiveMs(b));
   return {
     title: `The last calls about ${account} until ${formatTimestamp(sinceMs)}`,
-    moments: mergeRepeats(calls.slice(-LAST_CALLS).map((call) => callEntry(events, call))),
+    moments: mergeRepeats(calls.slice(-LAST_CALLS).map(callEntry)),
   };
 }
 
@@ -110,27 +110,23 @@ function entriesOfUsages(events: Trace, timesMs: number[], untilMs: number): Tim
     const ends = emitted(events, 'priced').filter(
       (event) => event.atMs <= untilMs && outputOf(event).usage === usage,
     );
-    return mergeRepeats([...calls.map((call) => callEntry(events, call)), ...ends.map(eventEntry)]);
+    return mergeRepeats([...calls.map(callEntry), ...ends.map(eventEntry)]);
   });
 }
 
-function callEntry(events: Trace, call: Exchange): TimelineEntry {
+function callEntry(call: Exchange): TimelineEntry {
   const request = `${call.method} ${formatValue({ ...Object(call.args), account: undefined })}`;
-  return exchangeEntry(call, request, describeReply(events, call));
+  return exchangeEntry(call, request, describeReply(call));
 }
 
-/** Unlike `describeOutcome`, this reports late replies, and `events` need not include crashes. */
-function describeReply(events: Trace, { args, reply, isLost }: Exchange): string {
+/** Unlike `describeOutcome`, this reports late replies, and does not rely on crashes, which `events` lack. */
+function describeReply({ reply, received, isLost }: Exchange): string {
   if (reply === undefined) return isLost ? 'lost' : 'no reply so far';
   const { body, atMs } = reply;
   const text =
     Array.isArray(body) && body.length > 1 ? `[…, ${formatValue(body.at(-1))}]` : formatValue(body);
-  const delivery = events.find(
-    ({ kind, details: { wire } }) =>
-      kind === 'deliver' && wire?.kind === 'reply' && wire.args === args,
-  );
-  if (delivery === undefined) return `${text} (reply ${isLost ? 'lost' : 'not received'})`;
-  return delivery.atMs - atMs > LATE_THRESHOLD_MS
-    ? `${text} (reply late: at ${formatTimestamp(delivery.atMs)})`
+  if (received === undefined) return `${text} (reply ${isLost ? 'lost' : 'not received'})`;
+  return received.atMs - atMs > LATE_THRESHOLD_MS
+    ? `${text} (reply late: at ${formatTimestamp(received.atMs)})`
     : text;
 }

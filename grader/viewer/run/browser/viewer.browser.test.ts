@@ -283,7 +283,7 @@ function longRun(count: number): RunPageOptions {
     const message = {
       message: i >> 1,
       method: 'beat',
-      wire: { ...wire, body: i, args: i, sizeBytes: 1 },
+      wire: { ...wire, body: i, args: i, rpc: 1, sizeBytes: 1 },
     };
     return new TraceRecord(i, isSend ? 'n1' : 'n2', {
       kind: isSend ? 'send' : 'deliver',
