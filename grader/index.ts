@@ -72,7 +72,7 @@ export {
   type SimulatedLab,
   type SpecificationLab,
 } from './lab/lab.ts';
-export { limitRate, limitSize, limitWait, type Monitor } from './lab/monitors.ts';
+export { limitCounters, limitRate, limitSize, limitWait, type Monitor } from './lab/monitors.ts';
 export {
   type AnyContext,
   defineMutants,

@@ -3,7 +3,7 @@ import type { Cluster } from '../cluster/interface.ts';
 import { emptyLab, nodeSource, runOnce, scenarioOf } from '../testing/run.ts';
 import { isDue } from './due-clauses.ts';
 import type { SimulatedLab } from './lab.ts';
-import { limitRate, limitSize, limitWait, type Monitor } from './monitors.ts';
+import { limitCounters, limitRate, limitSize, limitWait, type Monitor } from './monitors.ts';
 
 const files = nodeSource(`
   start() { this.c.serve('ping', () => 1); }
@@ -28,6 +28,32 @@ const pings =
       cluster.run(600);
     }
   };
+
+describe('counters', () => {
+  const countersOf = (cluster: Cluster) => ({ requests: cluster.count('requests') });
+  const atMostThree = (everyMs: number) =>
+    limitCounters({
+      countersOf,
+      perMs: 1000,
+      everyMs,
+      judge: ({ nowMs }, { requests }) =>
+        requests > 3 ? { evidence: `${requests} before ${nowMs}` } : undefined,
+    });
+
+  test('are judged in the first window', async () => {
+    expect(await evidenceOf(atMostThree(1000), pings(['n1', 2], ['n1', 2]))).toBe('4 before 1000');
+  });
+
+  test('show a burst across a boundary only if windows overlap', async () => {
+    const burst = pings(['n1', 0], ['n1', 2], ['n1', 2], ['n1', 0]);
+    expect(await evidenceOf(atMostThree(1000), burst)).toBeUndefined();
+    expect(await evidenceOf(atMostThree(500), burst)).toBe('4 before 1500');
+  });
+
+  test('refuse a step that does not divide the window', () => {
+    expect(() => atMostThree(300)).toThrow('everyMs (300) must divide perMs (1000)');
+  });
+});
 
 describe('a rate', () => {
   const requests = { what: 'requests', max: 5, perMs: 1000 };

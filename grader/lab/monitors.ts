@@ -84,6 +84,46 @@ function describeShares({ entries }: Window): string {
   return [...shares].map(([type, amount]) => `${type}: ${amount}`).join(', ');
 }
 
+/** The argument of {@link limitCounters}. */
+export interface CounterLimit<C extends Contract, Name extends string> {
+  /** Counters that begin at 0 and only grow, such as the requests and the failures so far. */
+  readonly countersOf: (cluster: Cluster<C>) => Readonly<Record<Name, number>>;
+  readonly perMs: number;
+  /** How often a window ends. It must divide `perMs`. @default `perMs` */
+  readonly everyMs?: number;
+  /** Gets how much each counter has grown in the window that ends now. Returns a violation, if any. */
+  readonly judge: (
+    cluster: Cluster<C>,
+    growth: Readonly<Record<Name, number>>,
+  ) => (ViolationDetails & { readonly evidence: string }) | undefined;
+}
+
+/** Limits how counters grow in each window of time, such as the share of requests that fail. */
+export function limitCounters<C extends Contract, Name extends string>(
+  limit: CounterLimit<C, Name>,
+): Monitor<C> {
+  const { countersOf, perMs, everyMs = perMs, judge } = limit;
+  if (!Number.isInteger(perMs / everyMs))
+    throw new RangeError(`everyMs (${everyMs}) must divide perMs (${perMs})`);
+  return (cluster, violate) => {
+    const samples: Partial<Record<Name, number>>[] = [{}];
+    // The second timer lets all else of that instant go first, such as the last sample of a chart.
+    const scheduleSample = () => cluster.after(everyMs, () => cluster.after(0, sample));
+    const sample = (): void => {
+      scheduleSample();
+      const growth: Record<Name, number> = { ...countersOf(cluster) };
+      if (samples.push({ ...growth }) <= perMs / everyMs) return;
+      const start = samples.shift();
+      for (const name in growth) growth[name] -= start?.[name] ?? 0;
+      const violation = judge(cluster, growth);
+      if (violation === undefined) return;
+      const { evidence, ...details } = violation;
+      violate(evidence, details);
+    };
+    scheduleSample();
+  };
+}
+
 /** The argument of {@link limitSize}. */
 export interface SizeLimit<C extends Contract> extends Limit {
   /** What is measured, in the plural: `bytes on its disk`. */

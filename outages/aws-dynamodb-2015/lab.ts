@@ -2,7 +2,6 @@
 import { defineOutage } from 'faultlab';
 import { seedsFor } from '../../labs/kit/cases.ts';
 import { FEW_SEEDS } from '../../labs/kit/outages.ts';
-import { clauses } from './checks/clauses.ts';
 import {
   DEFAULT_REGION,
   ENVELOPE,
@@ -10,6 +9,7 @@ import {
   LARGEST_REGION,
   MORE_SERVERS,
 } from './checks/envelope.ts';
+import { monitoredClauses } from './checks/service.ts';
 import type { RetryStormContract } from './checks/types.ts';
 import { diagnose } from './feedback/diagnosis.ts';
 import { questions } from './feedback/questions.ts';
@@ -42,7 +42,7 @@ export default defineOutage<RetryStormContract>({
   methods: { s: ['begin', 'networkIsBack'], m: ['configure', 'work'], o: ['trigger'] },
   peers: { s: ['m'], m: [], o: [] },
   diagnose,
-  clauses: Object.values(clauses),
+  clauses: Object.values(monitoredClauses),
   envelope: ENVELOPE,
   hunts,
   hours: '3–5',

@@ -2,9 +2,9 @@
 import { defineOutage } from 'faultlab';
 import { seedsFor } from '../../labs/kit/cases.ts';
 import { FEW_SEEDS } from '../../labs/kit/outages.ts';
-import { clauses } from './checks/clauses.ts';
 import { ENVELOPE, NODES } from './checks/envelope.ts';
 import type { FeatureFileContract } from './checks/types.ts';
+import { monitoredClauses } from './checks/visitors.ts';
 import { diagnose } from './feedback/diagnosis.ts';
 import { outputFormatters } from './feedback/format.ts';
 import { questions } from './feedback/questions.ts';
@@ -42,7 +42,7 @@ export default defineOutage<FeatureFileContract>({
   },
   peers: { e: [], g: ['e', 'd'], d: [], o: [] },
   outputFormatters,
-  clauses: Object.values(clauses),
+  clauses: Object.values(monitoredClauses),
   envelope: ENVELOPE,
   hunts,
   hours: '2–4',

@@ -2,8 +2,8 @@
 import { defineOutage } from 'faultlab';
 import { seedsFor } from '../../labs/kit/cases.ts';
 import { FEW_SEEDS } from '../../labs/kit/outages.ts';
-import { clauses } from './checks/clauses.ts';
 import { DEFAULT_SITE, ENVELOPE, MORE_SERVERS, SLOW_DATABASE } from './checks/envelope.ts';
+import { monitoredClauses } from './checks/pages.ts';
 import { makeKeys } from './checks/site.ts';
 import type { CacheRepairContract } from './checks/types.ts';
 import { diagnose } from './feedback/diagnosis.ts';
@@ -53,7 +53,7 @@ export default defineOutage<CacheRepairContract>({
   peers: { w: ['m', 'd'], m: [], d: [], o: [] },
   outputFormatters,
   diagnose,
-  clauses: Object.values(clauses),
+  clauses: Object.values(monitoredClauses),
   envelope: ENVELOPE,
   renamedSteps,
   hunts,

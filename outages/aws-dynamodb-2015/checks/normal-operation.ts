@@ -2,8 +2,7 @@
 import type { Cluster } from 'faultlab';
 import { formatRoundedSeconds, percent } from '../../../labs/kit/format.ts';
 import { clauses } from './clauses.ts';
-import { DEFAULT_SETTINGS } from './region.ts';
-import { monitoredRegion } from './service.ts';
+import { DEFAULT_SETTINGS, regionOf } from './region.ts';
 import type { RetryStormContract } from './types.ts';
 
 const LATENCY_MAX_MS = 1000;
@@ -17,7 +16,7 @@ const AFTER_OUTAGE_MS = 120_000;
  * within limits.
  */
 export function expectNormalOperation(cluster: Cluster<RetryStormContract>, forMs: number): void {
-  const region = monitoredRegion(cluster);
+  const region = regionOf(cluster);
   const { requests, repliesInTime, departures, cpuTimeMs } = region;
   const [outOfServiceServer, leftAtMs] = region.longestOutOfService ?? [];
   const fromMs = cluster.nowMs;
@@ -81,6 +80,6 @@ export function expectNormalOperation(cluster: Cluster<RetryStormContract>, forM
  * now and then, so such a region is exempt.
  */
 export function expectNormalAgain(cluster: Cluster<RetryStormContract>): void {
-  if (monitoredRegion(cluster).answerMs === DEFAULT_SETTINGS.answerMs)
+  if (regionOf(cluster).answerMs === DEFAULT_SETTINGS.answerMs)
     expectNormalOperation(cluster, AFTER_OUTAGE_MS);
 }

@@ -15,6 +15,10 @@ export const CPUS = 2;
 /** Chart marks that the questions of part E search for. */
 export const CHART_MARKS = { networkRestored: 'the network is back' };
 
+/** The region of this run. The first call sets it up. */
+export const regionOf = (cluster: Cluster<RetryStormContract>, settings?: Settings): Region =>
+  cluster.state('region', () => new Region(cluster, settings));
+
 export class Region {
   readonly servers: readonly string[];
   readonly #cluster: Cluster<RetryStormContract>;

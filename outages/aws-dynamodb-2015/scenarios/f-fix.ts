@@ -13,7 +13,8 @@ import {
 } from '../checks/envelope.ts';
 import { RECOVERY_MS } from '../checks/limits.ts';
 import { expectNormalAgain, expectNormalOperation } from '../checks/normal-operation.ts';
-import { awaitRecovery, monitoredRegion, runUntilHealedFor } from '../checks/service.ts';
+import { regionOf } from '../checks/region.ts';
+import { awaitRecovery, runUntilHealedFor } from '../checks/service.ts';
 import type { RetryStormContract } from '../checks/types.ts';
 import type { Settings } from '../contract.ts';
 
@@ -39,7 +40,7 @@ export function recoversFromCut({
   atMs = CUT_AT_MS,
 }: CutOptions = {}) {
   return (cluster: RegionCluster): void => {
-    const region = monitoredRegion(cluster, settings);
+    const region = regionOf(cluster, settings);
     cluster.run(atMs);
     const { requests } = region;
     const recoveredAfterMs = cutAllAndAwaitRecovery(cluster, forMs);
@@ -52,7 +53,7 @@ export function recoversFromCut({
 
 /** Cuts off all servers together. Returns how long the region took to recover afterwards. */
 function cutAllAndAwaitRecovery(cluster: RegionCluster, forMs: number): number {
-  const region = monitoredRegion(cluster);
+  const region = regionOf(cluster);
   region.cutOff(region.servers, forMs);
   return awaitRecovery(cluster);
 }
@@ -68,7 +69,7 @@ export function normalOperation(cluster: RegionCluster): void {
  * leaves, and returns when it can.
  */
 export function oneServerCutOff(cluster: RegionCluster): void {
-  const region = monitoredRegion(cluster);
+  const region = regionOf(cluster);
   const isolatedServer = cluster.rng.pick(region.servers);
   cluster.run(CUT_AT_MS);
   region.cutOff([isolatedServer], 150_000);
@@ -84,7 +85,7 @@ const OUTAGE_SERIES = [
 
 /** Catches repairs that exhaust a budget, arm a timer only once, or leak a loop. */
 export function repeatedOutages(cluster: RegionCluster): void {
-  const region = monitoredRegion(cluster);
+  const region = regionOf(cluster);
   cluster.run(CUT_AT_MS);
   const { share, cutsMs } = pickBySeed(cluster, OUTAGE_SERIES);
   for (const forMs of cutsMs) {
@@ -100,7 +101,7 @@ export const FLAP_GAPS_MS = [50, 1500, 8000];
 
 /** The network comes and goes, and then stays away while memberships of every age expire. */
 export function flappingNetwork(cluster: RegionCluster): void {
-  const region = monitoredRegion(cluster);
+  const region = regionOf(cluster);
   const gapMs = pickBySeed(cluster, FLAP_GAPS_MS);
   cluster.run(CUT_AT_MS);
   for (let flap = 0; flap < 8; flap++) {
@@ -129,7 +130,7 @@ export const LONG_CUTS = [
  * retry schedule.
  */
 function staggeredCuts(cluster: RegionCluster): void {
-  const region = monitoredRegion(cluster);
+  const region = regionOf(cluster);
   const stepMs = LONGEST_CUT_MS / region.servers.length;
   for (const [i, server] of region.servers.entries()) {
     cluster.run(stepMs);

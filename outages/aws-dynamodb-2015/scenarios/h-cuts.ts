@@ -6,7 +6,8 @@ import { repairHunt } from '../../../labs/kit/outages.ts';
 import { clauses } from '../checks/clauses.ts';
 import { type Cut, ENVELOPE, REGIONS } from '../checks/envelope.ts';
 import { expectNormalAgain } from '../checks/normal-operation.ts';
-import { awaitRecovery, monitoredRegion, runUntilHealedFor } from '../checks/service.ts';
+import { regionOf } from '../checks/region.ts';
+import { awaitRecovery, runUntilHealedFor } from '../checks/service.ts';
 import type { RetryStormContract } from '../checks/types.ts';
 import { CUT_AT_MS } from './f-fix.ts';
 
@@ -19,9 +20,9 @@ export const randomCuts = {
       { ...clauses.calmLatency, afterRecovery: expectNormalAgain },
     ],
     scale: { startMs: [CUT_AT_MS], windowMs: [20_000, 150_000, 600_000], operations: [1, 2, 4, 8] },
-    prepare: (cluster) => void monitoredRegion(cluster, pickBySeed(cluster, REGIONS).settings),
+    prepare: (cluster) => void regionOf(cluster, pickBySeed(cluster, REGIONS).settings),
     operate(cluster, { servers, seconds }, rng) {
-      const region = monitoredRegion(cluster);
+      const region = regionOf(cluster);
       region.cutOff(rng.shuffle(region.servers).slice(0, servers), 1000 * seconds);
       return undefined;
     },

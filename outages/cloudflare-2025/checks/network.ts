@@ -4,6 +4,7 @@
  */
 import { type EmitArguments, nodesOfKind } from 'faultlab';
 import type { FaultEvent, Feature, FeatureFile } from '../contract.ts';
+import { DETECTED_WITHIN_MS } from './limits.ts';
 import type { EdgeCluster, FeatureFileContract } from './types.ts';
 
 const GENERATOR = 'g1';
@@ -40,6 +41,8 @@ export class EdgeNetwork {
   /** The number of the oldest feature that bots show. */
   #oldestFeature = 1;
   #featureFactor = 1;
+  #botsAreNewUntilMs = 0;
+  #newBotsPassed = 0;
   readonly #firstFile: FeatureFile;
   #lastFile = { version: 0, features: 0 };
   /** By edge, the version of the file that it was sent last. */
@@ -92,11 +95,18 @@ export class EdgeNetwork {
     return this.#visitorCounts;
   }
 
-  /** The visitor counts of each edge since the last call. */
-  takeCountsByEdge(): ReadonlyMap<string, VisitorCounts> {
-    const visitorCounts = new Map(this.#countsByEdge);
-    this.#countsByEdge.clear();
-    return visitorCounts;
+  visitorCountsOf(edge: string): VisitorCounts {
+    return this.#countsByEdge.get(edge) ?? NO_VISITORS;
+  }
+
+  /** The deadline for detecting the bots that have appeared last. */
+  get botsAreNewUntilMs(): number {
+    return this.#botsAreNewUntilMs;
+  }
+
+  /** How many of the bots that have passed did so before their deadline. */
+  get newBotsPassed(): number {
+    return this.#newBotsPassed;
   }
 
   /** The version of the file that an edge was sent last. */
@@ -184,6 +194,7 @@ export class EdgeNetwork {
   replaceBots(): void {
     this.#cluster.markChart('all bots are new');
     this.#oldestFeature += 100;
+    this.#botsAreNewUntilMs = this.#cluster.nowMs + DETECTED_WITHIN_MS;
     this.#publishFeatures();
   }
 
@@ -276,12 +287,13 @@ export class EdgeNetwork {
     if (name === 'made') this.#lastFile = value;
     if (name === 'down') this.#crashes++;
     if (name !== 'served') return;
+    if (this.#cluster.nowMs <= this.#botsAreNewUntilMs) this.#newBotsPassed += value.botsPassed;
     this.#visitorCounts = addCounts(this.#visitorCounts, value);
-    this.#countsByEdge.set(node, addCounts(this.#countsByEdge.get(node) ?? NO_VISITORS, value));
+    this.#countsByEdge.set(node, addCounts(this.visitorCountsOf(node), value));
   }
 }
 
-export const addCounts = (a: VisitorCounts, b: VisitorCounts): VisitorCounts => ({
+const addCounts = (a: VisitorCounts, b: VisitorCounts): VisitorCounts => ({
   rightly: a.rightly + b.rightly,
   botsPassed: a.botsPassed + b.botsPassed,
   peopleBlocked: a.peopleBlocked + b.peopleBlocked,

@@ -1,18 +1,12 @@
 /** The checks of part F: how visitors were served, overall and per edge. */
+import { limitCounters, type Monitor, nodesOfKind, withChecks } from 'faultlab';
 import { lastCalls } from '../../../labs/kit/calls.ts';
 import { formatRoundedSeconds, percent } from '../../../labs/kit/format.ts';
 import { clauses } from './clauses.ts';
 import { summarize } from './evidence.ts';
-import { CORRECT_SHARE_MIN, DETECTED_WITHIN_MS, EDGE_UNHEALTHY_MAX_MS } from './limits.ts';
-import {
-  type EdgeNetwork,
-  FILE_EVERY_MS,
-  networkOf,
-  SHARDS,
-  shareOf,
-  subtractCounts,
-} from './network.ts';
-import type { EdgeCluster } from './types.ts';
+import { CORRECT_SHARE_MIN, EDGE_UNHEALTHY_MAX_MS } from './limits.ts';
+import { type EdgeNetwork, FILE_EVERY_MS, networkOf, SHARDS, shareOf } from './network.ts';
+import type { EdgeCluster, FeatureFileContract } from './types.ts';
 
 export const WARM_UP_MS = 60_000;
 const EDGE_CORRECT_SHARE_MIN = 0.8;
@@ -20,76 +14,75 @@ const EDGE_CORRECT_SHARE_MIN = 0.8;
 /** Starts a network in which every shard already has the new permissions. */
 export function startWithNewPermissions(cluster: EdgeCluster): EdgeNetwork {
   const network = networkOf(cluster);
-  runChecked(cluster, WARM_UP_MS);
+  cluster.run(WARM_UP_MS);
   network.changePermissions(SHARDS, 0);
-  runChecked(cluster, FILE_EVERY_MS);
+  cluster.run(FILE_EVERY_MS);
   return network;
 }
 
-/** Runs for `ms`, and checks after each file how the visitors were served. */
-export function runChecked(cluster: EdgeCluster, ms: number): void {
-  const untilMs = cluster.nowMs + ms;
-  while (cluster.nowMs < untilMs) {
-    runOnePeriod(cluster, networkOf(cluster));
-    expectEveryEdgeHealthy(cluster, networkOf(cluster));
-  }
+/** A bot that passes before its deadline counts as judged rightly. */
+function countersOf(cluster: EdgeCluster) {
+  const { visitorCounts, newBotsPassed, crashes } = networkOf(cluster);
+  const rightly = visitorCounts.rightly + newBotsPassed;
+  const botsPassed = visitorCounts.botsPassed - newBotsPassed;
+  return { ...visitorCounts, rightly, botsPassed, crashes };
 }
 
-/** Runs until the deadline for detecting new bots. Bots may pass, but people must be served. */
-export function runWhileBotsAreNew(cluster: EdgeCluster): void {
-  for (let ms = 0; ms < DETECTED_WITHIN_MS; ms += FILE_EVERY_MS)
-    runOnePeriod(cluster, networkOf(cluster), { botsMayPass: true });
-}
+const describePeriod = ({ nowMs }: EdgeCluster) =>
+  `in the ${FILE_EVERY_MS / 1000} s before ${formatRoundedSeconds(nowMs)}`;
 
-function runOnePeriod(
-  cluster: EdgeCluster,
-  network: EdgeNetwork,
-  { botsMayPass = false } = {},
-): void {
-  const { visitorCounts: previousCounts, crashes } = network;
-  cluster.run(FILE_EVERY_MS);
-  let counts = subtractCounts(network.visitorCounts, previousCounts);
-  if (botsMayPass)
-    counts = { ...counts, rightly: counts.rightly + counts.botsPassed, botsPassed: 0 };
-  const [answeredShare, correctShare] = [shareOf(counts, 'answered'), shareOf(counts, 'rightly')];
-
-  const { newestVersion, laggingEdges } = network.rolloutProgress;
-  const seconds = FILE_EVERY_MS / 1000;
-  if (correctShare >= CORRECT_SHARE_MIN) return;
-  const period = `in the ${seconds} s before ${formatRoundedSeconds(cluster.nowMs)}`;
-  const diagram = lastCalls(cluster, {
+const rolloutDiagram = (cluster: EdgeCluster) =>
+  lastCalls(cluster, {
     title: 'of the rollout',
-    pick: ({ to }) => network.edges.includes(to),
+    pick: ({ method }) => method === 'load' || method === 'health',
     summarize,
   });
-  cluster.check(
-    answeredShare >= CORRECT_SHARE_MIN,
-    clauses.notAnswered,
-    `${period}, ${percent(answeredShare)} were answered; edges went down ${network.crashes - crashes} ×`,
-    { diagram },
-  );
-  cluster.violate(
-    clauses.wronglyJudged,
-    `${period}, ${percent(correctShare)} were; ${botsMayPass ? 'new bots may still pass, but' : `${counts.botsPassed} bots passed, and`} ${counts.peopleBlocked} people were blocked${counts.failed > 0 ? `; ${counts.failed} visitors got no answer` : ''}; the newest file is ${newestVersion}, and ${laggingEdges} edges have one that is three or more older`,
-    { diagram },
-  );
-}
 
-function expectEveryEdgeHealthy(cluster: EdgeCluster, network: EdgeNetwork): void {
-  const unhealthyMsByEdge = cluster.state('wrong edges', () => new Map<string, number>());
-  for (const [edge, counts] of network.takeCountsByEdge()) {
-    const correctShare = shareOf(counts, 'rightly');
-    const forMs =
-      correctShare < EDGE_CORRECT_SHARE_MIN
-        ? (unhealthyMsByEdge.get(edge) ?? 0) + FILE_EVERY_MS
-        : 0;
-    unhealthyMsByEdge.set(edge, forMs);
-    if (forMs < EDGE_UNHEALTHY_MAX_MS) continue;
-    const [sentVersion, { newestVersion }] = [network.sentVersionOf(edge), network.rolloutProgress];
-    cluster.violate(
-      clauses.edgeLeftBehind,
-      `${edge} has done so since ${formatRoundedSeconds(cluster.nowMs - forMs)}, and now judges ${percent(correctShare)} rightly; it was last sent ${sentVersion === 0 ? 'no file' : `file ${sentVersion}`}, and the newest is ${newestVersion}`,
-      {
+const visitorsAnswered = limitCounters({
+  countersOf,
+  perMs: FILE_EVERY_MS,
+  judge(cluster, counts) {
+    const share = shareOf(counts, 'answered');
+    if (share >= CORRECT_SHARE_MIN) return undefined;
+    return {
+      evidence: `${describePeriod(cluster)}, ${percent(share)} were answered; edges went down ${counts.crashes} ×`,
+      diagram: rolloutDiagram(cluster),
+    };
+  },
+});
+
+const visitorsJudgedRightly = limitCounters({
+  countersOf,
+  perMs: FILE_EVERY_MS,
+  judge(cluster, counts) {
+    const share = shareOf(counts, 'rightly');
+    if (share >= CORRECT_SHARE_MIN) return undefined;
+    const { botsAreNewUntilMs, rolloutProgress } = networkOf(cluster);
+    const botsMayPass = cluster.nowMs <= botsAreNewUntilMs;
+    return {
+      evidence: `${describePeriod(cluster)}, ${percent(share)} were; ${botsMayPass ? 'new bots may still pass, but' : `${counts.botsPassed} bots passed, and`} ${counts.peopleBlocked} people were blocked${counts.failed > 0 ? `; ${counts.failed} visitors got no answer` : ''}; the newest file is ${rolloutProgress.newestVersion}, and ${rolloutProgress.laggingEdges} edges have one that is three or more older`,
+      diagram: rolloutDiagram(cluster),
+    };
+  },
+});
+
+/** A period with new bots neither counts against the edge nor clears it. */
+function edgeKeepsUp(edge: string): Monitor<FeatureFileContract> {
+  let unhealthyMs = 0;
+  return limitCounters({
+    countersOf: (cluster: EdgeCluster) => networkOf(cluster).visitorCountsOf(edge),
+    perMs: FILE_EVERY_MS,
+    judge(cluster, counts) {
+      const network = networkOf(cluster);
+      const hadNewBots = cluster.nowMs - FILE_EVERY_MS < network.botsAreNewUntilMs;
+      if (hadNewBots || !cluster.isUp(edge)) return undefined;
+      const share = shareOf(counts, 'rightly');
+      unhealthyMs = share < EDGE_CORRECT_SHARE_MIN ? unhealthyMs + FILE_EVERY_MS : 0;
+      if (unhealthyMs < EDGE_UNHEALTHY_MAX_MS) return undefined;
+      const sentVersion = network.sentVersionOf(edge);
+      const { newestVersion } = network.rolloutProgress;
+      return {
+        evidence: `${edge} has done so since ${formatRoundedSeconds(cluster.nowMs - unhealthyMs)}, and now judges ${percent(share)} rightly; it was last sent ${sentVersion === 0 ? 'no file' : `file ${sentVersion}`}, and the newest is ${newestVersion}`,
         hint:
           sentVersion < newestVersion - 1
             ? 'why does your rollout leave this edge out?'
@@ -99,7 +92,19 @@ function expectEveryEdgeHealthy(cluster: EdgeCluster, network: EdgeNetwork): voi
           pick: ({ to }) => to === edge,
           summarize,
         }),
-      },
-    );
-  }
+      };
+    },
+  });
 }
+
+/** The clauses, with the limits that are checked after each file. */
+export const monitoredClauses = withChecks(clauses, {
+  notAnswered: { since: 'F1', monitor: visitorsAnswered },
+  wronglyJudged: { since: 'F1', monitor: visitorsJudgedRightly },
+  edgeLeftBehind: {
+    since: 'F1',
+    monitor(cluster: EdgeCluster, violate) {
+      for (const edge of nodesOfKind(cluster, 'e')) edgeKeepsUp(edge)(cluster, violate);
+    },
+  },
+});

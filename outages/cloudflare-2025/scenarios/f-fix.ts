@@ -7,15 +7,10 @@
 import { pickBySeed } from '../../../labs/kit/cases.ts';
 import { ENVELOPE } from '../checks/envelope.ts';
 import { BAD_FILES, type BadFile, withRareFeatures } from '../checks/files.ts';
-import { EDGE_UNHEALTHY_MAX_MS } from '../checks/limits.ts';
+import { DETECTED_WITHIN_MS, EDGE_UNHEALTHY_MAX_MS } from '../checks/limits.ts';
 import { FILE_EVERY_MS, networkOf, SHARDS } from '../checks/network.ts';
 import type { EdgeCluster } from '../checks/types.ts';
-import {
-  runChecked,
-  runWhileBotsAreNew,
-  startWithNewPermissions,
-  WARM_UP_MS,
-} from '../checks/visitors.ts';
+import { startWithNewPermissions, WARM_UP_MS } from '../checks/visitors.ts';
 import { FEATURES_MAX } from '../contract.ts';
 
 /**
@@ -45,9 +40,9 @@ const GOOD_FILES_BETWEEN = 3;
 export function survivesDuplicates(copies: number) {
   return (cluster: EdgeCluster): void => {
     const network = networkOf(cluster);
-    runChecked(cluster, WARM_UP_MS);
+    cluster.run(WARM_UP_MS);
     network.changePermissions(SHARDS, FILE_EVERY_MS, copies);
-    runChecked(cluster, SHARDS * FILE_EVERY_MS + OBSERVE_AFTER_MS);
+    cluster.run(SHARDS * FILE_EVERY_MS + OBSERVE_AFTER_MS);
   };
 }
 
@@ -58,11 +53,11 @@ export function survivesBadFiles(badFile: BadFile) {
     const { bad, good, rounds } = pickBySeed(cluster, BAD_FILE_PATTERNS);
     for (let round = 0; round < rounds; round++) {
       beginBadFiles(cluster, badFile);
-      runChecked(cluster, bad * FILE_EVERY_MS);
+      cluster.run(bad * FILE_EVERY_MS);
       network.setFeatureTransform('the database is right again', undefined);
-      runChecked(cluster, good * FILE_EVERY_MS);
+      cluster.run(good * FILE_EVERY_MS);
     }
-    runChecked(cluster, OBSERVE_AFTER_MS);
+    cluster.run(OBSERVE_AFTER_MS);
   };
 }
 
@@ -74,7 +69,7 @@ export function survivesPlausibleFiles(cluster: EdgeCluster): void {
   survivesBadFiles('features of another product')(cluster);
   beginBadFiles(cluster, 'features of another product');
   cluster.after(MID_CANARY_MS, () => networkOf(cluster).restartCanary());
-  runChecked(cluster, 2 * FILE_EVERY_MS);
+  cluster.run(2 * FILE_EVERY_MS);
 }
 
 /**
@@ -85,40 +80,37 @@ export function survivesPlausibleFiles(cluster: EdgeCluster): void {
 export function survivesRestarts(cluster: EdgeCluster): void {
   const network = startWithNewPermissions(cluster);
   beginBadFiles(cluster, pickBySeed<BadFile>(cluster, ['no features', 'weights that are all 0']));
-  runChecked(cluster, FILE_EVERY_MS);
+  cluster.run(FILE_EVERY_MS);
   network.restartQuarterOfEdges();
-  runChecked(cluster, 2 * FILE_EVERY_MS);
+  cluster.run(2 * FILE_EVERY_MS);
   network.setFeatureTransform('the database is right again', undefined);
-  runChecked(cluster, GOOD_FILES_BETWEEN * FILE_EVERY_MS);
+  cluster.run(GOOD_FILES_BETWEEN * FILE_EVERY_MS);
   cluster.after(MID_CANARY_MS, () => network.restartCanary());
-  runChecked(cluster, OBSERVE_AFTER_MS + EDGE_UNHEALTHY_MAX_MS);
+  cluster.run(OBSERVE_AFTER_MS + EDGE_UNHEALTHY_MAX_MS);
 }
 
 /** The purpose of files: new bots are soon detected on every edge. */
 export function detectsNewBots(cluster: EdgeCluster): void {
   const network = networkOf(cluster);
-  runChecked(cluster, WARM_UP_MS);
+  cluster.run(WARM_UP_MS);
   // Bots stay unknown longest if they appear just after a file was made.
   for (const afterMs of [0, 500]) expectNewBotsDetected(cluster, afterMs);
   network.changePermissions(SHARDS, FILE_EVERY_MS);
-  runChecked(cluster, SHARDS * FILE_EVERY_MS + OBSERVE_AFTER_MS);
+  cluster.run(SHARDS * FILE_EVERY_MS + OBSERVE_AFTER_MS);
 }
 
-/** Replaces all bots `afterMs` after a file was made, and starts checking at the deadline. */
+/** Replaces all bots `afterMs` after a file was made, and runs well beyond their deadline. */
 export function expectNewBotsDetected(cluster: EdgeCluster, afterMs: number): void {
   cluster.run(afterMs);
   networkOf(cluster).replaceBots();
-  runWhileBotsAreNew(cluster);
-  runChecked(cluster, FILE_EVERY_MS);
-  // Realign the checks with the generator's period.
-  cluster.run(FILE_EVERY_MS - afterMs);
+  cluster.run(DETECTED_WITHIN_MS + 2 * FILE_EVERY_MS - afterMs);
 }
 
 /** A rollout that waits for an edge at either end of the list, or in its middle, hangs. */
 function loseEdgesByIndex(cluster: EdgeCluster): void {
   const network = startWithNewPermissions(cluster);
   network.crashEdges([0, network.edges.length / 2, -1]);
-  runChecked(cluster, OBSERVE_AFTER_MS);
+  cluster.run(OBSERVE_AFTER_MS);
   expectNewBotsDetected(cluster, 0);
 }
 
@@ -126,7 +118,7 @@ function loseCanaryOfBadFile(cluster: EdgeCluster): void {
   const network = startWithNewPermissions(cluster);
   cluster.after(MID_CANARY_MS, () => network.crashCanary());
   survivesBadFilesInARow(cluster, 'features of another product', 1);
-  runChecked(cluster, OBSERVE_AFTER_MS);
+  cluster.run(OBSERVE_AFTER_MS);
   expectNewBotsDetected(cluster, 0);
 }
 
@@ -150,12 +142,12 @@ export const survivesLostEdges = (cluster: EdgeCluster) =>
 export function distinguishesBadFiles(cluster: EdgeCluster): void {
   const network = startWithNewPermissions(cluster);
   beginBadFiles(cluster, 'weights that are three times too large');
-  runChecked(cluster, 2 * FILE_EVERY_MS);
+  cluster.run(2 * FILE_EVERY_MS);
   network.setFeatureTransform(
     `the database is right again, and has ${FEATURES_MAX} features`,
     withRareFeatures(FEATURES_MAX, RARE_WEIGHT),
   );
-  runChecked(cluster, OBSERVE_AFTER_MS);
+  cluster.run(OBSERVE_AFTER_MS);
   survivesBadFilesWhileBotsAreNew(cluster);
 }
 
@@ -167,7 +159,7 @@ function survivesBadFilesWhileBotsAreNew(cluster: EdgeCluster): void {
   cluster.after(2 * FILE_EVERY_MS, () =>
     network.setFeatureTransform('the database is right again', undefined),
   );
-  runWhileBotsAreNew(cluster);
+  cluster.run(DETECTED_WITHIN_MS);
 }
 
 /** Every kind of bad file arrives while edges are down, which runs up any failure counter. */
@@ -187,7 +179,7 @@ export function survivesEveryBadFile(cluster: EdgeCluster): void {
     `good files have ${FEATURES_MAX} features`,
     withRareFeatures(FEATURES_MAX, RARE_WEIGHT),
   );
-  runChecked(cluster, OBSERVE_AFTER_MS);
+  cluster.run(OBSERVE_AFTER_MS);
 }
 
 export function survivesBadFilesInARow(
@@ -196,13 +188,13 @@ export function survivesBadFilesInARow(
   count: number,
 ): void {
   beginBadFiles(cluster, badFile);
-  runChecked(cluster, count * FILE_EVERY_MS);
+  cluster.run(count * FILE_EVERY_MS);
   restoreFeatures(cluster);
 }
 
 export function restoreFeatures(cluster: EdgeCluster): void {
   networkOf(cluster).setFeatureTransform('files are as usual again', undefined);
-  runChecked(cluster, GOOD_FILES_BETWEEN * FILE_EVERY_MS);
+  cluster.run(GOOD_FILES_BETWEEN * FILE_EVERY_MS);
 }
 
 function beginBadFiles(cluster: EdgeCluster, badFile: BadFile): void {

@@ -6,7 +6,7 @@ import { ENVELOPE, type Episode } from '../checks/envelope.ts';
 import { withRareFeatures } from '../checks/files.ts';
 import { FILE_EVERY_MS, networkOf } from '../checks/network.ts';
 import type { EdgeCluster, FeatureFileContract } from '../checks/types.ts';
-import { runChecked, startWithNewPermissions } from '../checks/visitors.ts';
+import { startWithNewPermissions } from '../checks/visitors.ts';
 import {
   expectNewBotsDetected,
   RARE_WEIGHT,
@@ -23,7 +23,7 @@ export const randomFaults = episodes<FeatureFileContract, Episode>({
   longest: { badInARow: 2 },
   begin: startWithNewPermissions,
   play: runEpisode,
-  end: (cluster) => runChecked(cluster, STALE_AFTER_FILES * FILE_EVERY_MS),
+  end: (cluster) => cluster.run(STALE_AFTER_FILES * FILE_EVERY_MS),
 });
 
 export const hunts: readonly Hunt<FeatureFileContract>[] = [
@@ -47,7 +47,7 @@ function runEpisode(cluster: EdgeCluster, episode: Episode): void {
         `good files have ${episode.goodFeatures} features`,
         withRareFeatures(episode.goodFeatures, RARE_WEIGHT),
       );
-      runChecked(cluster, STALE_AFTER_FILES * FILE_EVERY_MS);
+      cluster.run(STALE_AFTER_FILES * FILE_EVERY_MS);
       restoreFeatures(cluster);
       return;
     case 'all bots are new':
@@ -55,7 +55,7 @@ function runEpisode(cluster: EdgeCluster, episode: Episode): void {
       return;
     case 'a quarter of the edges restart':
       network.restartQuarterOfEdges();
-      runChecked(cluster, 4 * FILE_EVERY_MS);
+      cluster.run(4 * FILE_EVERY_MS);
       return;
     case 'three edges are gone for good':
       if (!hasCrashedEdges) network.crashEdges([rng.int(0, 2), rng.int(30, 40), rng.int(-3, -1)]);

@@ -2,7 +2,7 @@
  * Part F's checks on pages and database load. They are monitored for the whole run, so that they
  * hold whatever a scenario does to the site.
  */
-import type { Cluster } from 'faultlab';
+import { type Cluster, limitCounters, limitRate, withChecks } from 'faultlab';
 import { formatRoundedSeconds, percent } from '../../../labs/kit/format.ts';
 import { checkEvery } from '../../../labs/kit/watch.ts';
 import { isValid, type Settings } from '../contract.ts';
@@ -11,111 +11,54 @@ import { hintForStaleValue } from './evidence.ts';
 import { Site } from './site.ts';
 import type { CacheRepairContract } from './types.ts';
 
-/** The limits hold for every window of this length that begins at a whole second. */
 export const WINDOW_MS = 10_000;
 const SAMPLE_MS = 1000;
-const SAMPLES_PER_WINDOW = WINDOW_MS / SAMPLE_MS;
 const HEALTHY_SHARE = 0.99;
 const LOAD_MAX = 0.8;
 
 type SiteCluster = Cluster<CacheRepairContract>;
 
-/** Cumulative counters at `atMs`, or their deltas over the window that ends then. */
-interface Counts extends Pick<Site, 'pages' | 'pagesServed' | 'queries'> {
-  readonly atMs: number;
-}
-
-/** The site of this run. The first call sets it up, and starts monitoring it. */
+/** The site of this run. The first call sets it up, and starts checking the values of its pages. */
 export function monitoredSite(cluster: SiteCluster, settings: Partial<Settings> = {}): Site {
   return cluster.state('site', () => {
     const site = new Site(cluster, settings);
-    monitorPages(cluster, site);
+    checkEvery(cluster, SAMPLE_MS, () => expectNoBadPage(cluster, site));
     return site;
   });
 }
 
-/** Runs on to the next check of the windows, so that the end of a run is checked too. */
-export function finishWindow(cluster: SiteCluster): void {
-  cluster.run(WINDOW_MS - (cluster.nowMs % WINDOW_MS) + 1);
-}
-
-/**
- * Windows are checked every ten seconds, latest first, so that a finding shows the full failure.
- */
-function monitorPages(cluster: SiteCluster, site: Site): void {
-  const samples: Counts[] = [];
-  const sample = () => {
-    const { pages, pagesServed, queries } = site;
-    samples.push({ atMs: cluster.nowMs, pages, pagesServed, queries });
-    expectNoBadPage(cluster, site);
-    if ((samples.length - 1) % SAMPLES_PER_WINDOW === 0) {
-      for (const window of windowsOf(samples.slice(-2 * SAMPLES_PER_WINDOW)).reverse()) {
-        expectPagesServed(cluster, site, window);
-        expectLoadWithinLimit(cluster, site, window, samples);
-      }
-    }
-  };
-  sample();
-  checkEvery(cluster, SAMPLE_MS, sample);
-}
-
-function windowsOf(samples: readonly Counts[]): Counts[] {
-  return samples.flatMap((start, i) => {
-    const end = samples[i + SAMPLES_PER_WINDOW];
-    if (end === undefined) return [];
-    return {
-      atMs: end.atMs,
-      pages: end.pages - start.pages,
-      pagesServed: end.pagesServed - start.pagesServed,
-      queries: end.queries - start.queries,
-    };
-  });
-}
-
-const describeWindow = ({ atMs }: Counts) => `in the 10 s before ${formatRoundedSeconds(atMs)}`;
-const queriesPerS = ({ queries }: Counts) => (1000 * queries) / WINDOW_MS;
-
-function expectPagesServed(cluster: SiteCluster, site: Site, window: Counts): void {
-  const share = window.pagesServed / Math.max(1, window.pages);
-  if (share >= HEALTHY_SHARE) return;
-  cluster.violate(
-    clauses.pagesMissing,
-    `${describeWindow(window)}, ${percent(share)} of ${window.pages} pages were made; the database got ${queriesPerS(window).toFixed(1)} queries a second, and can do ${site.capacityPerS}`,
-    { about: { sinceMs: window.atMs - WINDOW_MS } },
-  );
-}
-
-/**
- * When the overload began: the first of the consecutive seconds above the limit that lead up to
- * the window's busiest second.
- */
-function excessStartMs(samples: readonly Counts[], window: Counts, limitPerS: number): number {
-  const seconds = samples
-    .filter(({ atMs }) => atMs < window.atMs)
-    .map(({ atMs, queries }, i) => ({ atMs, queries: (samples[i + 1]?.queries ?? 0) - queries }));
-  const busiest = seconds
-    .slice(-SAMPLES_PER_WINDOW)
-    .reduce((a, b) => (b.queries > a.queries ? b : a));
-  const lastSecondWithinLimit = seconds.findLast(
-    ({ atMs, queries }) => atMs < busiest.atMs && queries <= limitPerS,
-  );
-  return lastSecondWithinLimit === undefined ? 0 : lastSecondWithinLimit.atMs + SAMPLE_MS;
-}
-
-function expectLoadWithinLimit(
-  cluster: SiteCluster,
-  site: Site,
-  window: Counts,
-  samples: readonly Counts[],
-): void {
-  const limitPerS = LOAD_MAX * site.capacityPerS;
-  if (queriesPerS(window) <= limitPerS) return;
-  cluster.violate(
-    clauses.databaseLoad,
-    `${describeWindow(window)} it got ${queriesPerS(window).toFixed(1)} queries a second, and can do ${site.capacityPerS}`,
-    { about: { sinceMs: excessStartMs(samples, window, limitPerS) } },
-  );
-}
+/** The clauses, with the limits on failed pages and on queries. */
+export const monitoredClauses = withChecks(clauses, {
+  pagesMissing: {
+    since: 'F1',
+    monitor: limitCounters({
+      countersOf(cluster: SiteCluster) {
+        const { pages, pagesServed, queries } = monitoredSite(cluster);
+        return { pages, pagesServed, queries };
+      },
+      perMs: WINDOW_MS,
+      everyMs: SAMPLE_MS,
+      judge(cluster, { pages, pagesServed, queries }) {
+        const share = pagesServed / Math.max(1, pages);
+        if (share >= HEALTHY_SHARE) return undefined;
+        return {
+          evidence: `in the 10 s before ${formatRoundedSeconds(cluster.nowMs)}, ${percent(share)} of ${pages} pages were made; the database got ${((1000 * queries) / WINDOW_MS).toFixed(1)} queries a second, and can do ${monitoredSite(cluster).capacityPerS}`,
+          about: { sinceMs: cluster.nowMs - WINDOW_MS },
+        };
+      },
+    }),
+  },
+  databaseLoad: {
+    since: 'F1',
+    monitor: limitRate<CacheRepairContract>({
+      what: 'queries',
+      count: ({ kind, method }) => kind === 'request' && method === 'query',
+      max: (cluster) => (LOAD_MAX * monitoredSite(cluster).capacityPerS * WINDOW_MS) / 1000,
+      perMs: WINDOW_MS,
+      of: 'cluster',
+    }),
+  },
+});
 
 function expectNoBadPage(cluster: SiteCluster, site: Site): void {
   const badPage = site.badPage;

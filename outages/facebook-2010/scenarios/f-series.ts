@@ -10,7 +10,7 @@ import {
   runEpisode,
 } from '../checks/episodes.ts';
 import { FRESH_WITHIN_MS } from '../checks/limits.ts';
-import { finishWindow, monitoredSite, WINDOW_MS } from '../checks/pages.ts';
+import { monitoredSite, WINDOW_MS } from '../checks/pages.ts';
 import { makeKeys } from '../checks/site.ts';
 import type { CacheRepairContract } from '../checks/types.ts';
 import type { Settings } from '../contract.ts';
@@ -91,7 +91,6 @@ export function survivesSeries(series: readonly EpisodeSeries[]) {
     expectNormalAgain(cluster);
     restartServers(cluster, site.servers);
     runEpisode(cluster, makeEpisode('an invalid value', 4));
-    finishWindow(cluster);
   };
 }
 
@@ -132,5 +131,4 @@ export const MULTI_KEY_CASES = [someKeysStayInvalid, allKeysAreLost];
 
 export function valuesAreIndependent(cluster: Cluster<CacheRepairContract>): void {
   pickBySeed(cluster, MULTI_KEY_CASES)(cluster);
-  finishWindow(cluster);
 }
