@@ -112,7 +112,7 @@ export class Delivery {
       caller: from,
       callerIncarnation: from.incarnation,
       callId,
-      rpc: this.#messageCount + 1,
+      rpc: this.messageCount + 1,
       callee: to,
       method,
       timeout: undefined,

@@ -41,13 +41,15 @@ describe('counters', () => {
     });
 
   test('are judged in the first window', async () => {
-    expect(await evidenceOf(atMostThree(1000), pings(['n1', 2], ['n1', 2]))).toBe('4 before 1000');
+    expect(await evidenceOf(atMostThree(1000), pings(['n1', 2], ['n1', 2]))).toBe(
+      '4 before 1000 (at 1.000 s)',
+    );
   });
 
   test('show a burst across a boundary only if windows overlap', async () => {
     const burst = pings(['n1', 0], ['n1', 2], ['n1', 2], ['n1', 0]);
     expect(await evidenceOf(atMostThree(1000), burst)).toBeUndefined();
-    expect(await evidenceOf(atMostThree(500), burst)).toBe('4 before 1500');
+    expect(await evidenceOf(atMostThree(500), burst)).toBe('4 before 1500 (at 1.500 s)');
   });
 
   test('refuse a step that does not divide the window', () => {
