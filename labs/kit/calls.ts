@@ -4,7 +4,7 @@
  * A finding's story lists the injected faults. Its diagram shows what the nodes' code did, which
  * distinguishes different causes of the same symptom.
  */
-import { type InvariantContext, type NodeId, sortNodes } from 'faultlab';
+import { type InvariantContext, type NodeId, sortNodes, wrap } from 'faultlab';
 import { type Exchange, exchangesOf } from './exchanges.ts';
 import { formatTimestamp, formatValue } from './format.ts';
 
@@ -64,15 +64,16 @@ export function lastCalls(run: Run, options: LastCallsOptions): string[] {
     };
   });
   const rows = groupConsecutive(broadcasts, ({ text }) => text).slice(-rowsMax);
-  const lines = rows.flatMap(([{ time, text }, ...repeats]) => {
+  const lines = rows.map(([{ time, text }, ...repeats]) => {
     const times = repeats
       .slice(-ITEMS_PER_ROW_MAX)
       .map((repeat) => repeat.time)
       .join(', ');
     const prefix = repeats.length > ITEMS_PER_ROW_MAX ? `${repeats.length} × more, last` : 'again';
-    return wrapLine(`  ${time} ${text}${repeats.length === 0 ? '' : `; ${prefix} at ${times}`}`);
+    return `  ${time} ${text}${repeats.length === 0 ? '' : `; ${prefix} at ${times}`}`;
   });
-  return [...wrapLine(`Last calls ${title}:${lines.length === 0 ? ' none' : ''}`), ...lines];
+  const heading = `Last calls ${title}:${lines.length === 0 ? ' none' : ''}`;
+  return wrap([heading, ...lines].join('\n'), LINE_WIDTH, { indent: 6 });
 }
 
 /** The last calls that these nodes have made, as a `diagram`. */
@@ -106,11 +107,4 @@ function formatCounts(texts: readonly string[]): string {
     ...countTexts.slice(0, ITEMS_PER_ROW_MAX),
     ...(countTexts.length > ITEMS_PER_ROW_MAX ? ['…'] : []),
   ].join(', ');
-}
-
-function wrapLine(line: string): string[] {
-  if (line.length <= LINE_WIDTH) return [line];
-  const spaceIndex = line.lastIndexOf(' ', LINE_WIDTH);
-  const end = spaceIndex > LINE_WIDTH / 4 ? spaceIndex : LINE_WIDTH;
-  return [line.slice(0, end), ...wrapLine(`      ${line.slice(end).trimStart()}`)];
 }
