@@ -71,9 +71,12 @@ function hintForStalledRollout(
   rollouts: readonly FileRollout[],
   nowMs: number,
 ): string | undefined {
-  const { atMs, file } = rollouts.at(-1) as FileRollout;
+  const { atMs, file, flaw } = rollouts.at(-1) as FileRollout;
   if (atMs < nowMs - 2 * FILE_EVERY_MS)
     return `no file since ${file.version} was given to any edge: what keeps the rollout from trying the next one?`;
+  const previousVersion = rollouts.at(-2)?.file.version ?? file.version;
+  if (!flaw && file.version - previousVersion > 2)
+    return `no file between ${previousVersion} and ${file.version} was given to any edge: what kept the rollout from trying them?`;
   const slowRollout = rollouts.findLast(({ canaryMs }) => canaryMs > 2 * FILE_EVERY_MS);
   return (
     slowRollout &&
