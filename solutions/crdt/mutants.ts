@@ -14,6 +14,18 @@ const text = mutantsIn('text.ts');
 const shared = mutantsIn('shared.ts');
 const names = mutantsIn('names.ts');
 
+const BRIDGES_HOLES = {
+  bug: 'A state names its live writes by at most 32 ranges, and the last one covers all further holes.',
+  find: '    const kept = this.#writes.filter(\n      (mine) => !hasSeen(seen, mine) ||',
+  replace: `    const isInLastRange = ({ site, number }: Dot) => {
+      const numbers = writes.filter((write) => write.site === site).map((write) => write.number);
+      const starts = numbers.filter((each, i) => numbers[i - 1] !== each - 1);
+      return starts.length > 32 && starts[31] <= number && number <= numbers.at(-1);
+    };
+    const kept = this.#writes.filter(
+      (mine) => !hasSeen(seen, mine) || isInLastRange(mine) ||`,
+};
+
 /** Declares mutants of a class of an alternative solution, which takes the place of `file`. */
 const mutantsOfAlternative =
   (file: string, alternative: string, className: string) =>
@@ -207,6 +219,7 @@ export default defineMutants([
     find: 'if (value !== undefined) this.#writes',
     replace: 'if (value) this.#writes',
   }),
+  dots('state-bridges-holes', { killedBy: 'A11', ...BRIDGES_HOLES }),
   tombstoneSet('last-hundred-tombstones', {
     bug: 'Only the last hundred tombstones are kept, so an older state brings its elements back.',
     killedBy: 'A11',
@@ -446,6 +459,32 @@ export class`,
         if (index >= 0) this.#characters.splice(index, 1);
       }`,
   }),
+  {
+    name: 'right-origin-skips-tombstones',
+    bug: 'A character names both its neighbours (YATA), but takes the next visible one for the right (y-octo#53).',
+    killedBy: 'C4',
+    edit: [
+      {
+        find: 'const operation = { after, id:',
+        replace: 'const operation = { after, before: this.#visible[at]?.id ?? null, id:',
+      },
+      {
+        find: '{ id, text, isDeleted: false }',
+        replace: '{ id, text, isDeleted: false, after, before: operation.before }',
+      },
+      {
+        find: 'while (index < all.length && isLater((all[index] as Character).id, character.id)) index++;',
+        replace: `const indexOf = (id, otherwise) => (id === null ? otherwise : all.indexOf(this.#byId(id)));
+    const [start, end] = [index, indexOf(character.before, all.length)];
+    for (let i = start; i < end; i++) {
+      const anchor = indexOf(all[i].after, -1) + 1;
+      if (anchor < start) break;
+      if (anchor > start ? anchor <= index : all[i].id.site < character.id.site) index = i + 1;
+      else if (anchor === start && indexOf(all[i].before, all.length) === end) break;
+    }`,
+      },
+    ].map((edit) => ({ file: 'text.ts', ...edit })),
+  },
   text('deletes-from-to', {
     bug: 'A deletion names its first and its last character, and takes with it what others have typed between them.',
     killedBy: 'C4',
@@ -610,6 +649,7 @@ export class`,
       this.#dots.apply(isLost ? { ...change, replaces: [] } : change);
 `,
   }),
+  dots('whole-set-bridges-holes', { killedBy: 'D3', ...BRIDGES_HOLES }),
   shared('only-pulls', {
     bug: 'Replicas only pull, so what a newcomer changes reaches nobody.',
     killedBy: 'D6',

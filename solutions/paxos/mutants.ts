@@ -484,6 +484,29 @@ export default defineMutants([
     replace: 'attempt.prepare(this.#log.length && this.#log.length + 1)',
   }),
   {
+    name: 'leader-skips-what-a-peer-has-learnt',
+    killedBy: 'C5',
+    bug: 'A new leader begins behind the slots that another replica is known to have, though that one may never return (scylladb#24630).',
+    edit: [
+      { find: '  #durableLength = 0;', replace: '  #durableLength = 0;\n  #longestLog = 0;' },
+      {
+        find: '      const values = this.#log.slice(from,',
+        replace: `      const ping = { ballot, from: this.#log.length, values: [] };
+      this.#node.call(other, 'heartbeat', ping, RPC_OPTIONS).catch(onTimeout);
+      const values = this.#log.slice(from,`,
+      },
+      {
+        find: '    this.#learn(from, values);',
+        replace:
+          '    this.#learn(from, values);\n    this.#longestLog = Math.max(this.#longestLog, from);',
+      },
+      {
+        find: 'let slot = this.#log.length;',
+        replace: 'let slot = Math.max(this.#log.length, this.#longestLog);',
+      },
+    ].map((edit) => ({ file: 'replica.ts', ...edit })),
+  },
+  {
     name: 'leader-ignores-refusals',
     killedBy: 'C6',
     bug: 'A leader steps down only for a heartbeat of another.',
@@ -712,6 +735,13 @@ export default defineMutants([
     common: true,
     find: '...this.#peerLengths.values()',
     replace: '...[...this.#peerLengths.values()].filter((slots) => slots > 0)',
+  }),
+  replica('restarted-replica-leaves-silent-one-out', {
+    killedBy: 'D3',
+    bug: 'After a restart, only the replicas that have answered since hold forgetting back.',
+    find: '...this.#peerLengths.values()',
+    replace:
+      '...[...this.#peerLengths.values()].filter((slots) => slots > 0 || !this.#storage.found?.log.length)',
   }),
   replica('applied-is-durable', {
     killedBy: 'D4',

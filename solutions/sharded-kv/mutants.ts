@@ -886,6 +886,22 @@ export default defineMutants([
     find: "if (at < this.#clock - HISTORY_MS * TICKS) return { ok: false, error: 'too-old' };",
     replace: '',
   }),
+  {
+    name: 'moved-shard-forgets-what-it-dropped',
+    bug: 'A shard notes up to when it has dropped versions, but does not take that along.',
+    killedBy: 'E8',
+    edit: [
+      { find: '  #clock: Timestamp;', replace: '  #clock: Timestamp;\n  #droppedUntil = 0;' },
+      { find: 'at < this.#clock - HISTORY_MS * TICKS', replace: 'at < this.#droppedUntil' },
+      {
+        find: 'versions.splice(0, oldestNeededIndex);',
+        replace: `{
+      versions.splice(0, oldestNeededIndex);
+      this.#droppedUntil = Math.max(this.#droppedUntil, versions[0][0]);
+    }`,
+      },
+    ].map((edit) => ({ file: 'shard.ts', ...edit })),
+  },
   shard('versions-kept-by-number', {
     bug: 'Only the last hundred versions of a key are kept, however young the others are.',
     killedBy: 'E8',

@@ -11,6 +11,7 @@ import {
 import { allValueHistories } from '../checks/histories.ts';
 import { randomValueRuns, VALUE_TYPES } from '../checks/random-runs.ts';
 import { RANDOM_SEEDS, SCRIPTED_SEEDS } from '../checks/seeds.ts';
+import { drawRemovals } from '../checks/shapes.ts';
 import { type Argument, actions, stateChecker } from '../checks/states.ts';
 import { drainDelayedMessages } from '../checks/steps.ts';
 import type { CrdtCluster, CrdtContract } from '../checks/types.ts';
@@ -255,9 +256,26 @@ export const stateMerging: readonly Scenario<CrdtContract>[] = [
         checker.sync(type, r2, r3);
         checker.syncAll(type);
       }
+      for (const type of ['set', 'map'] as const) removeInShapes(cluster, type);
     },
   },
 ];
+
+/** One replica thins out what another has written, and a third has the state from before. */
+function removeInShapes(cluster: CrdtCluster, type: 'set' | 'map'): void {
+  const { r1, r2, r3 } = cluster.ids;
+  const checker = stateChecker(cluster);
+  const words = Array.from({ length: 80 }, (_, i) => randomName(cluster, `word${i}`));
+  checker.reset();
+  for (const word of words) checker.operate(r1, type, ...WRITE_AND_UNDO[type](word)[0]);
+  checker.syncAll(type);
+  for (const removals of drawRemovals(cluster, words)) {
+    for (const word of removals) checker.operate(r2, type, ...WRITE_AND_UNDO[type](word)[1]);
+    checker.sync(type, r2, r1);
+    checker.sync(type, r3, r1);
+  }
+  checker.syncAll(type);
+}
 
 /** Two replicas concurrently write strings that differ, but that `localeCompare` calls equal. */
 function writeEquivalentStrings(cluster: CrdtCluster): void {

@@ -13,6 +13,7 @@ import {
   type Workload,
 } from '../checks/restarts.ts';
 import { RANDOM_SEEDS, SCRIPTED_SEEDS } from '../checks/seeds.ts';
+import { idleBeforeBoot } from '../checks/shapes.ts';
 import { EDGE_CASE_STRINGS, LONG_OFFLINE_MS, reboot } from '../checks/steps.ts';
 import { gossipSwarm } from '../checks/swarms.ts';
 import { TrafficMeter } from '../checks/traffic-meter.ts';
@@ -144,6 +145,7 @@ export const gossip: readonly Scenario<CrdtContract>[] = [
         cluster.run(20);
       }
       cluster.run(PROPAGATION_MS);
+      idleBeforeBoot(cluster);
       cluster.crash(g1);
       cluster.run(300);
       cluster.restart(g1);

@@ -1,12 +1,13 @@
 /** Part C: several people edit one text. */
 
 import { definePlan, type NodeId, type Rng, type Scenario, type StepOf } from 'faultlab';
+import { without } from '../../kit/nodes.ts';
 import { allTextHistories } from '../checks/histories.ts';
 import { randomTextRuns } from '../checks/random-runs.ts';
 import { RANDOM_SEEDS, TEXT_SEEDS } from '../checks/seeds.ts';
 import { drainDelayedMessages, LONG_OFFLINE_MS } from '../checks/steps.ts';
 import { actions, textChecker } from '../checks/text.ts';
-import type { CrdtContract } from '../checks/types.ts';
+import type { CrdtCluster, CrdtContract } from '../checks/types.ts';
 
 export const text: readonly Scenario<CrdtContract>[] = [
   {
@@ -105,6 +106,7 @@ export const text: readonly Scenario<CrdtContract>[] = [
       checker.delete(t3, 2, 2);
       checker.sync(t1, t2);
       checker.syncAll();
+      for (let round = 0; round < 16; round++) editBesideDeletedText(cluster);
     },
   },
   {
@@ -195,6 +197,28 @@ export const text: readonly Scenario<CrdtContract>[] = [
     },
   },
 ];
+
+/**
+ * All replicas edit a text of a few characters, and seldom hear of each other. Most edits replace a
+ * character, so the new one is beside a tombstone that is still a character for the others.
+ */
+function editBesideDeletedText(cluster: CrdtCluster): void {
+  const { nodes, rng } = cluster;
+  const checker = textChecker(cluster);
+  checker.reset(nodes);
+  checker.insert(rng.pick(nodes), 0, checker.freshWord(rng.int(2, 3)));
+  checker.syncAll();
+  const syncChance = rng.pick([0, 0, 0.3]);
+  for (const node of rng.shuffle([...nodes, ...nodes, ...nodes])) {
+    if (rng.chance(syncChance)) checker.sync(rng.pick(without(nodes, node)), node);
+    const isReplacement = rng.chance(0.6);
+    const at = rng.int(0, 1);
+    if (isReplacement) checker.delete(node, at, 1);
+    checker.insert(node, isReplacement ? at : at + 1, checker.freshWord(1));
+    cluster.run(1);
+  }
+  checker.syncAll();
+}
 
 function drawStep(rng: Rng, atMs: number, nodes: readonly NodeId[]): StepOf<typeof actions> {
   const [node = '', to = ''] = rng.shuffle(nodes);

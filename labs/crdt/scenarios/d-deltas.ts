@@ -17,6 +17,7 @@ import {
   elementRange,
   expectChangeByteBudget,
 } from '../checks/set-workload.ts';
+import { drawRemovals, idleBeforeBoot } from '../checks/shapes.ts';
 import { actions, sharedSetChecker } from '../checks/shared-set.ts';
 import { LONG_OFFLINE_MS, reboot } from '../checks/steps.ts';
 import { sharedSetSwarm } from '../checks/swarms.ts';
@@ -50,6 +51,24 @@ function removeInBatchesOnOne(cluster: CrdtCluster): void {
   changeRange(cluster, 0, 10);
   for (let batch = 0; batch < 40; batch++) {
     checker.churn(cluster.ids.s1, 40); // 20 additions and 20 removals
+    checker.expectConvergence();
+  }
+}
+
+/** Thins out 300 additions of one replica. Another learns of that by deltas, or after an absence. */
+function removeInShapes(cluster: CrdtCluster): void {
+  const checker = sharedSetChecker(cluster);
+  const [author = '', remover = '', other = ''] = cluster.rng.shuffle(cluster.nodes);
+  const elements = elementRange(cluster, 1000, 1300);
+  checker.change(author, 'add', ...elements);
+  checker.expectConvergence();
+  for (const removals of drawRemovals(cluster, elements)) {
+    cluster.isolate(other);
+    checker.change(remover, 'remove', ...removals);
+    checker.expectConvergenceAmong([author, remover]);
+    cluster.heal();
+    checker.expectConvergence();
+    reboot(cluster, other);
     checker.expectConvergence();
   }
 }
@@ -155,6 +174,7 @@ export const deltas: readonly Scenario<CrdtContract>[] = [
       checker.change(s1, 'remove', elementName(cluster, 26));
       cluster.heal();
       checker.expectRecovery();
+      removeInShapes(cluster);
     },
   },
   {
@@ -237,6 +257,7 @@ export const deltas: readonly Scenario<CrdtContract>[] = [
       const { s1, s2, s3, j1, j2 } = cluster.ids;
       for (const joiningNode of [j1, j2]) cluster.deferBoot(joiningNode);
       changeRange(cluster, 0, 9);
+      idleBeforeBoot(cluster);
       for (const joiningNode of [j1, j2]) {
         cluster.restart(joiningNode);
         checker.change(joiningNode, 'add', checker.freshElement());

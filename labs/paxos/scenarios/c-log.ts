@@ -1,6 +1,7 @@
 /** Part C. Replicas fill a log of slots, under one leader at a time. */
 
 import type { MessageFaultLimits, NodeId, Scenario } from 'faultlab';
+import { pickBySeed } from '../../kit/cases.ts';
 import { crashAll, powerFailure, restartAll } from '../../kit/faults.ts';
 import { crashAtEachProposal, dropAcceptsOf } from '../checks/adversaries.ts';
 
@@ -31,6 +32,23 @@ import { drawAllowedValue, drawValue } from '../checks/workload.ts';
  * Commands that are easily taken for a no-op, for a repetition, or for something other than text.
  */
 const EDGE_CASE_COMMANDS = ['', 'null', '0', 'twice', 'twice', '__proto__', '{"é":\n"😀"}'];
+
+/**
+ * Lets a leader apply a command that no other replica gets from it. With most seeds it lives on for
+ * a while, so the others can hear how long its log is.
+ */
+function applyOnlyAt(cluster: PaxosCluster, leader: NodeId): void {
+  const command = drawValue(cluster);
+  cluster.drop({
+    from: leader,
+    to: followersOf(cluster, leader),
+    where: ({ body }) => (JSON.stringify(body) ?? '').includes(command),
+    label: `messages in which ${leader} passes on ${command}`,
+  });
+  propose(cluster, leader, command);
+  cluster.runUntil(() => historyOf(cluster).logOf(leader).includes(command), PROGRESS_TIMEOUT_MS);
+  cluster.run(pickBySeed(cluster, [0, 250, 1500]));
+}
 
 /** Gives a leader two commands, and drops the accepts of the first for a time. */
 function leaveGap(cluster: PaxosCluster, leader: NodeId, forMs: number): void {
@@ -184,14 +202,10 @@ export const log: readonly Scenario<PaxosContract>[] = [
     run(cluster) {
       for (let crashes = 0; crashes < 2; crashes++) {
         const leader = awaitStableLeader(cluster);
-        const { length } = historyOf(cluster).logOf(leader);
-        propose(cluster, leader);
-        cluster.runUntil(
-          () => historyOf(cluster).logOf(leader).length > length,
-          PROGRESS_TIMEOUT_MS,
-        );
+        applyOnlyAt(cluster, leader);
         cluster.isolate(leader);
         cluster.crash(leader);
+        cluster.endMessageFaults();
         expectCaughtUp(cluster);
       }
       commit(cluster);

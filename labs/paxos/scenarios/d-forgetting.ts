@@ -143,6 +143,15 @@ export const forgetting: readonly Scenario<PaxosContract>[] = [
       cluster.crash(crashedLeader);
       const lastCommand = commitLargeCommands(cluster, awaitStableLeader(cluster));
       cluster.run(1500);
+      // A replica that boots now has never heard of the one that is away.
+      const others = followersOf(cluster, crashedLeader);
+      const restarted = pickBySeed(cluster, [others, [], [expectLeader(cluster)]]);
+      if (restarted.length > 0) {
+        crashAll(cluster, restarted);
+        restartAll(cluster, restarted);
+        commit(cluster);
+        cluster.run(1500);
+      }
       cluster.restart(crashedLeader);
       expectApplied(cluster, lastCommand);
       expectCompacted(cluster);

@@ -40,6 +40,8 @@ import type { ShardedKvContract } from './types.ts';
 
 /** How long the grader waits to confirm that isolated leaders do not answer. */
 const ISOLATION_MS = 100;
+/** How long a script waits for a group to hear of a configuration. */
+const CONFIG_WITHIN_MS = 2000;
 
 export const EDGE_CASE_STRINGS = [
   '__proto__',
@@ -286,6 +288,22 @@ export class ShardWorkload {
 
   move(shard: Shard, group: GroupId): Config {
     return this.changeAndWait(this.#cluster.ids.c1, { kind: 'move', shard, group });
+  }
+
+  /**
+   * Moves a shard, and waits until its old owner has stopped serving it. So the next operation is
+   * one of the first that the new owner gets, whereas after `move` the old one may still answer.
+   */
+  handOver(shard: Shard, group: GroupId): void {
+    const owner = this.observed.latestConfig.shards[shard] ?? group;
+    this.move(shard, group);
+    this.awaitConfig(owner);
+  }
+
+  /** Runs until a group has applied the latest configuration, or should have. */
+  awaitConfig(group: GroupId, num = this.observed.latestConfig.num): void {
+    const hasConfig = () => (this.observed.groups.get(group)?.num ?? 0) >= num;
+    this.#cluster.runUntil(hasConfig, CONFIG_WITHIN_MS);
   }
 
   split(shard: Shard, at: string): Config {

@@ -35,15 +35,6 @@ function joinAndPopulate(cluster: Cluster<ShardedKvContract>): void {
   workload.appendToShards();
 }
 
-/** Waits until the log of a group has reached a configuration. */
-function runUntilConfig(
-  cluster: Cluster<ShardedKvContract>,
-  group: GroupId,
-  num = observedState(cluster).latestConfig.num,
-): void {
-  cluster.runUntil(() => (observedState(cluster).groups.get(group)?.num ?? 0) >= num, 2000);
-}
-
 /**
  * Crashes the leader of `q` just after it has installed a shard. The next leader does not know that
  * yet and fetches the shard again, and the reply arrives after clients have written.
@@ -216,7 +207,7 @@ export const migration: readonly Scenario<ShardedKvContract>[] = [
         const shard = cluster.rng.pick(shardsOwnedBy(cluster, 'p'));
         workload.move(shard, 'q');
         const victim = cluster.rng.pick(['p', 'q', 'q']);
-        if (victim === 'q') runUntilConfig(cluster, 'q');
+        if (victim === 'q') workload.awaitConfig('q');
         cluster.run(cluster.rng.int(0, 40));
         const leader = workload.leader(victim);
         cluster.crash(leader);
@@ -294,7 +285,7 @@ export const migration: readonly Scenario<ShardedKvContract>[] = [
       cluster.isolate(laggingNode);
       cutBetween(cluster, p, q);
       workload.move(shard, 'q');
-      runUntilConfig(cluster, 'p');
+      workload.awaitConfig('p');
       for (let i = 0; i < SNAPSHOT_EVERY + 5; i++)
         workload.appendAndWait(c1, keyIn(cluster, keptShard));
       cluster.run(200);
@@ -350,9 +341,9 @@ export const migration: readonly Scenario<ShardedKvContract>[] = [
       const key = keyIn(cluster, shard);
       const { value = '' } = workload.callAndWait(cluster.ids.c1, { kind: 'get', key });
       workload.move(shard, 'q');
-      runUntilConfig(cluster, 'q');
+      workload.awaitConfig('q');
       // Until p has the configuration, it may answer a client that has an older one.
-      runUntilConfig(cluster, 'p');
+      workload.awaitConfig('p');
       workload.invoke(c2, { kind: 'get', key });
       cluster.run(1000);
       cluster.check(
@@ -402,9 +393,9 @@ export const migration: readonly Scenario<ShardedKvContract>[] = [
           3000,
         );
         cluster.runUntil(() => !workload.isBusy(c3), 3000);
-        workload.move(shard, 'q');
+        workload.handOver(shard, 'q');
         workload.appendAndWait(c3, key);
-        workload.move(shard, 'p');
+        workload.handOver(shard, 'p');
         workload.appendAndWait(c3, key);
         cluster.heal();
         cluster.run(300);

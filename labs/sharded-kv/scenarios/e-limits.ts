@@ -1,40 +1,50 @@
 /** Part E, continued: reads near the end of the version retention period, and the swarm. */
 
 import type { Cluster, Scenario } from 'faultlab';
+import { crashAll, restartAll } from '../../kit/faults.ts';
 import { TIMESTAMP_MIXES } from '../checks/envelope.ts';
-import { observedState } from '../checks/observed-state.ts';
+import { fillLogs } from '../checks/interruptions.ts';
+import { nodesOf, observedState } from '../checks/observed-state.ts';
 import { LONG_RUN_SEEDS, SWARM_SEEDS } from '../checks/seeds.ts';
 import { shardSwarm } from '../checks/swarm.ts';
 import { runTimestampChecks } from '../checks/timestamp-steps.ts';
 import { timestampWorkload } from '../checks/timestamp-workload.ts';
 import type { ShardedKvContract } from '../checks/types.ts';
 import { keysInFourShards, shardWorkload } from '../checks/workload.ts';
-import { HISTORY_MS, shardOf, type Timestamp } from '../contract.ts';
+import { type GroupId, HISTORY_MS, shardOf, type Timestamp } from '../contract.ts';
 
 /** More versions than a count-based retention limit is likely to keep. */
 const VERSION_COUNT = 110;
 /** A store with commit wait writes fewer versions in this time. */
 const WRITE_PHASE_MS = 2000;
 
-/** Reads at each time, moves the shard of the first key, and reads again. */
-function readAroundMove(
+/** Reads all keys at each time, and the first key alone: a refusal by another shard hides its value. */
+function readAtEach(
   cluster: Cluster<ShardedKvContract>,
   times: readonly Timestamp[],
   keys: readonly [string, ...string[]],
 ): void {
   const { c2 } = cluster.ids;
   const timestampOps = timestampWorkload(cluster);
-  const read = () => {
-    for (const at of times) {
-      timestampOps.snapshotAt(c2, at, keys);
+  for (const at of times)
+    for (const keysToRead of [[keys[0]], keys]) {
+      timestampOps.snapshotAt(c2, at, keysToRead);
       timestampOps.wait(c2);
     }
-  };
-  read();
+}
+
+/** Reads, moves the shard of the first key, and reads from its new owner, which it returns. */
+function readAroundMove(
+  cluster: Cluster<ShardedKvContract>,
+  times: readonly Timestamp[],
+  keys: readonly [string, ...string[]],
+): GroupId {
+  readAtEach(cluster, times, keys);
   const shard = shardOf(keys[0]);
-  const owner = observedState(cluster).latestConfig.shards[shard];
-  shardWorkload(cluster).move(shard, owner === 'p' ? 'q' : 'p');
-  read();
+  const newOwner = observedState(cluster).latestConfig.shards[shard] === 'p' ? 'q' : 'p';
+  shardWorkload(cluster).handOver(shard, newOwner);
+  readAtEach(cluster, times, keys);
+  return newOwner;
 }
 
 export const timestampLimits: readonly Scenario<ShardedKvContract>[] = [
@@ -71,7 +81,12 @@ export const timestampLimits: readonly Scenario<ShardedKvContract>[] = [
       for (const key of [hotKey, otherKey]) timestampOps.writeAndWait(c1, key);
       cluster.note('times are read whose versions may be gone');
       timestampOps.mayRefuse = true;
-      readAroundMove(cluster, times, keys);
+      const owner = readAroundMove(cluster, times, keys);
+      cluster.note(`${owner} restarts from a snapshot without the dropped versions`);
+      fillLogs(cluster, [owner]);
+      crashAll(cluster, nodesOf(cluster, owner));
+      restartAll(cluster);
+      readAtEach(cluster, times, keys);
       timestampOps.mayRefuse = false;
       // All times that this client has seen are too old by now.
       timestampOps.snapshot(c2, keys);

@@ -382,7 +382,7 @@ export const timestamps: readonly Scenario<ShardedKvContract>[] = [
         timestampOps.wait(c2);
         const [key = ''] = keysP;
         const shard = shardOf(key);
-        workload.move(shard, 'q');
+        workload.handOver(shard, 'q');
         timestampOps.writeAndWait(writer, key);
         timestampOps.repeatReads(c2, 3);
         workload.move(shard, 'p');

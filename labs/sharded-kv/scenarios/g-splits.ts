@@ -361,16 +361,19 @@ export const splitting: readonly Scenario<ShardedKvContract>[] = [
           keyIn(cluster, shard, suffix),
         );
         usedKeys.push(lower, upper);
-        for (const key of [lower, upper, upper]) timestampOps.writeAndWait(c1, key);
+        for (const key of [lower, upper]) timestampOps.writeAndWait(c1, key);
         const preSplitTimestamp = timestampOps.writeAndWait(c1, lower);
+        // So the version at that time is not the last one that the new half gets.
+        timestampOps.writeAndWait(c1, upper);
         timestampOps.snapshot(c2, [lower, upper]);
         timestampOps.wait(c2);
         split(cluster, at);
-        if (round > 0) workload.move(currentShard(cluster, upper), 'q');
+        if (round > 0) workload.handOver(currentShard(cluster, upper), 'q');
+        else workload.awaitConfig('p');
         timestampOps.writeAndWait(writer, upper);
-        // Only the key in the middle has left the shard.
-        timestampOps.snapshotAt(c1, preSplitTimestamp, [lower, upper, keyIn(cluster, shard, '2')]);
-        timestampOps.wait(c1);
+        // Only the key in the middle has left the shard, and c2 has not heard of that.
+        timestampOps.snapshotAt(c2, preSplitTimestamp, [lower, upper, keyIn(cluster, shard, '2')]);
+        timestampOps.wait(c2);
         timestampOps.repeatReads(c2, 3);
         workload.expectConverged();
       }
