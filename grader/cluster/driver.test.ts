@@ -37,6 +37,19 @@ test('a sequence takes its steps in order, and returns a result', () =>
     expect([log, task.status, task.result]).toEqual([[100, 200, 'over at 300'], 'done', 2]);
   }));
 
+test('a closed loop ends in time, and leaves out rounds while its node waits for another call', () =>
+  resultOf((driver, cluster) => {
+    const startsMs: number[] = [];
+    driver.start('n1', (client) => client.call('echo', 0, 95));
+    driver.repeat(['n1'], { forMs: 200, thinkMs: [10, 10], startWithinMs: 0 }, (client) => {
+      startsMs.push(cluster.nowMs);
+      return client.call('echo', 1, 30);
+    });
+    expect([driver.isCalling('n1'), driver.isCalling('n2')]).toEqual([true, false]);
+    expect(driver.runUntilIdle(100)).toBeUndefined();
+    expect(startsMs).toEqual([100, 140, 180]);
+  }));
+
 test('a sequence stands still while its node is paused', () =>
   resultOf((driver, cluster) => {
     const log: unknown[] = [];

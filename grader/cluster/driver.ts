@@ -71,6 +71,14 @@ export interface Task<Result = unknown> {
   readonly activeAtMs: number;
 }
 
+interface LoopOptions {
+  /** No round begins after this time. */
+  readonly forMs: number;
+  readonly thinkMs: readonly [min: number, max: number];
+  /** The first round begins at a random time within this. @default 20 */
+  readonly startWithinMs?: number;
+}
+
 type RunningTask = { -readonly [Field in keyof Task]: Task[Field] } & {
   readonly sequence: Sequence<unknown>;
   isExecuting: boolean;
@@ -100,6 +108,11 @@ export class Driver<C extends Contract = AnyContract> {
     return this.#tasks.filter((task) => task.node === node);
   }
 
+  /** Whether a sequence of this node waits for a call. One that sleeps does not count. */
+  isCalling(node: NodeId): boolean {
+    return this.#tasks.some((task) => task.node === node && task.call !== undefined);
+  }
+
   /** Those of the nodes that are up, and run no sequence. */
   idleNodes(nodes = this.#cluster.clients): NodeId[] {
     return nodes.filter((node) => this.#cluster.isUp(node) && this.tasksOf(node).length === 0);
@@ -123,6 +136,28 @@ export class Driver<C extends Contract = AnyContract> {
     if (task.status === 'running') this.#tasks = [...this.#tasks, task];
     this.#whenUnpaused(task, () => this.#advance(task));
     return task as Task<Result>;
+  }
+
+  /**
+   * Starts a closed loop on each node: a round, a random time to think, and so on for `forMs`. A
+   * round is left out while another sequence of the node waits for a call.
+   */
+  repeat(
+    nodes: readonly NodeId[],
+    { forMs, thinkMs, startWithinMs = 20 }: LoopOptions,
+    round: (client: Client<C>) => Sequence<unknown>,
+  ): void {
+    const cluster = this.#cluster;
+    const endMs = cluster.nowMs + forMs;
+    const isCalling = (node: NodeId) => this.isCalling(node);
+    for (const node of nodes)
+      this.start(node, function* (client) {
+        yield* client.sleep(cluster.rng.int(0, startWithinMs));
+        while (cluster.nowMs < endMs) {
+          if (!isCalling(node)) yield* round(client);
+          yield* client.sleep(cluster.rng.int(...thinkMs));
+        }
+      });
   }
 
   /**

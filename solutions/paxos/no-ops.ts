@@ -8,7 +8,6 @@ export default {
       C6: 'only replicas restart, and they hear of a higher ballot before they campaign',
       C8: 'only a replica restarts, and it hears of a higher ballot before it campaigns',
       C13: 'the replica that stays up has the whole log, and the highest ballot',
-      D3: 'only one replica restarts, and the leader sends it all again',
     },
   },
   'refuses everything': { handlers: { prepare: REFUSAL, accept: REFUSAL } },

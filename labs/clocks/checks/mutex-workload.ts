@@ -1,6 +1,6 @@
 /** The workload of the mutex. It checks liveness and cost; safety is left to `invariants/`. */
 
-import type { NodeId } from 'faultlab';
+import { type Client, driverOf, type NodeId, type Sequence } from 'faultlab';
 import { formatSeconds } from '../../kit/format.ts';
 import { clauses } from './clauses.ts';
 import { MESSAGES_PER_ACQUIRE_MAX, RECOVERY_MS } from './limits.ts';
@@ -34,41 +34,44 @@ export class MutexWorkload {
     this.grantCounts.set(node, (this.grantCounts.get(node) ?? 0) + 1);
   }
 
-  /** Does nothing if the node is paused, or already waits for the mutex or holds it. */
-  acquire(node: NodeId, onDone: () => void = () => {}): void {
-    if (this.#cluster.isPaused(node)) return;
-    if (this.#waitingSinceMs.has(node) || this.holder === node) return;
-    this.#cluster.request(node, 'acquire', [], (outcome) => {
-      this.#cluster.check(
-        outcome.ok,
-        clauses.rejected,
-        `acquire of ${node} was rejected with ${outcome.ok ? '' : `${outcome.error}${outcome.where}`}`,
-      );
-      this.#cluster.after(0, onDone);
-    });
+  /** Requests the mutex, and keeps it. */
+  acquire(node: NodeId): void {
+    this.start(node, (client) => this.take(client));
   }
 
-  /** Releases the mutex. If the node is paused, the release waits until it resumes. */
-  release(node: NodeId, onDone?: () => void): void {
-    if (this.#cluster.isPaused(node)) {
-      this.#cluster.after(20, () => this.release(node, onDone));
-      return;
-    }
+  release(node: NodeId): void {
     this.#cluster.invoke(node, 'release');
-    onDone?.();
   }
 
   /** Requests the mutex now, and releases it `holdMs` after it is granted. */
-  acquireAndRelease(node: NodeId, holdMs: number, onDone?: () => void): void {
-    this.acquire(node, () => this.#cluster.after(holdMs, () => this.release(node, onDone)));
+  acquireAndRelease(node: NodeId, holdMs: number): void {
+    this.acquireRepeatedly(node, { turns: 1, holdMs });
   }
 
   /** Acquires the mutex `turns` times, each time immediately after the previous release. */
   acquireRepeatedly(node: NodeId, { turns, holdMs }: { turns: number; holdMs: number }): void {
-    if (turns > 0)
-      this.acquireAndRelease(node, holdMs, () =>
-        this.acquireRepeatedly(node, { turns: turns - 1, holdMs }),
-      );
+    this.start(node, (client) => this.#takeTurns(client, turns, holdMs));
+  }
+
+  /** Does nothing if the node is paused, or already waits for the mutex or holds it. */
+  start(node: NodeId, program: (client: Client) => Sequence): void {
+    if (this.#cluster.isPaused(node) || this.#waitingSinceMs.has(node)) return;
+    if (this.holder !== node) driverOf(this.#cluster).start(node, program);
+  }
+
+  *take(client: Client): Sequence {
+    const outcome = yield* client.attempt('acquire');
+    if (outcome.ok) return;
+    const evidence = `acquire of ${client.node} was rejected with ${outcome.error}${outcome.where}`;
+    this.#cluster.violate(clauses.rejected, evidence);
+  }
+
+  *#takeTurns(client: Client, turns: number, holdMs: number): Sequence {
+    for (let turn = 0; turn < turns; turn++) {
+      yield* this.take(client);
+      yield* client.sleep(holdMs);
+      this.release(client.node);
+    }
   }
 
   /** All of `nodes` request the mutex at once, and each must get it in time. */

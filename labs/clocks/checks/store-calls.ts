@@ -34,10 +34,6 @@ export class StoreCalls {
     this.#cluster = cluster;
   }
 
-  get pendingCount(): number {
-    return this.#pending.size;
-  }
-
   /** Records a call that begins at clock reading `now`. Returns a callback for its completion. */
   begin(call: StoreCall, now: Interval | undefined): () => void {
     const cluster = this.#cluster;

@@ -3,7 +3,7 @@
  * announce, and the clients of the stores.
  */
 
-import type { NodeId, RequestOutcome } from 'faultlab';
+import { type Client, driverOf, type NodeId, type Sequence } from 'faultlab';
 import type { Interval, Version } from '../contract.ts';
 import { clauses } from './clauses.ts';
 import { RECOVERY_MS } from './limits.ts';
@@ -29,8 +29,6 @@ export class StoreWorkload {
   readonly #cluster: ClocksCluster;
   readonly #clocks = new Map<NodeId, ClockState>();
   readonly #calls: StoreCalls;
-  /** The number of scheduled continuations: result callbacks, and retries on paused nodes. */
-  #deferredCount = 0;
   #valueCount = 0;
   /** The number of calls that have been answered. */
   completedCount = 0;
@@ -95,30 +93,18 @@ export class StoreWorkload {
     onResult?: Callback<number>,
     value = `v${++this.#valueCount}`,
   ): void {
-    this.#call<number>(
-      { node, key, method: 'commit' },
-      (done) => this.#cluster.request(node, 'commit', [key, value], done),
-      (at) => {
-        this.timestamps.push(at);
-        onResult?.(at);
-      },
-    );
+    this.#start<number>({ node, key, method: 'commit' }, [key, value], (at) => {
+      this.timestamps.push(at);
+      onResult?.(at);
+    });
   }
 
   read(node: NodeId, key: string, onResult?: Callback<Version | null>): void {
-    this.#call(
-      { node, key, method: 'read' },
-      (done) => this.#cluster.request(node, 'read', [key], done),
-      onResult,
-    );
+    this.#start({ node, key, method: 'read' }, [key], onResult);
   }
 
   readAt(node: NodeId, key: string, at: number, onResult?: Callback<Version | null>): void {
-    this.#call(
-      { node, key, method: 'readAt', at },
-      (done) => this.#cluster.request(node, 'readAt', [key, at], done),
-      onResult,
-    );
+    this.#start({ node, key, method: 'readAt', at }, [key, at], onResult);
   }
 
   /**
@@ -132,36 +118,22 @@ export class StoreWorkload {
     this.commit(node, keyOwnedBy(node));
   }
 
-  #call<Value>(
-    call: StoreCall,
-    request: (done: Callback<RequestOutcome<Value>>) => void,
-    onResult: Callback<Value> | undefined,
-  ): void {
-    if (this.#cluster.isPaused(call.node)) {
-      this.#defer(20, () => this.#call(call, request, onResult));
-      return;
-    }
-    const endCall = this.#calls.begin(call, this.now(call.node));
-    request((outcome) => {
-      if (!outcome.ok) {
-        return this.#cluster.violate(
+  /** What follows a call is a callback, as it is mostly a call on another node. */
+  #start<Value>(call: StoreCall, args: readonly unknown[], onResult?: Callback<Value>): void {
+    const store = this;
+    driverOf(this.#cluster).start(call.node, function* (client: Client): Sequence {
+      const endCall = store.#calls.begin(call, store.now(call.node));
+      const outcome = yield* client.attempt(call.method, ...args);
+      if (!outcome.ok)
+        return store.#cluster.violate(
           clauses.rejected,
           `${describeCall(call)} was rejected with ${outcome.error}${outcome.where}`,
         );
-      }
       endCall();
-      this.#defer(0, () => {
-        this.completedCount++;
-        onResult?.(outcome.value);
-      });
-    });
-  }
-
-  #defer(ms: number, step: () => void): void {
-    this.#deferredCount++;
-    this.#cluster.after(ms, () => {
-      this.#deferredCount--;
-      step();
+      // Calls that were answered in the same event come first.
+      yield* client.sleep(0);
+      store.completedCount++;
+      onResult?.(outcome.value as Value);
     });
   }
 
@@ -185,7 +157,7 @@ export class StoreWorkload {
 
   /** Fails the run unless all pending calls are answered within `withinMs`. */
   expectCallsComplete(withinMs: number, reason: string): void {
-    const isIdle = () => this.#calls.pendingCount + this.#deferredCount === 0;
+    const isIdle = () => driverOf(this.#cluster).tasks.length === 0;
     if (!this.#cluster.runUntil(isIdle, withinMs)) this.#calls.failOldest(reason);
   }
 

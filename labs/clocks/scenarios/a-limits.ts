@@ -71,9 +71,11 @@ function runLongPartition(cluster: ClocksCluster): void {
   // Hold the mutex until the partition heals, so that two nodes that enter on a timeout overlap.
   const endMs = cluster.nowMs + LONGEST_WAIT_MS + HOUR_MS;
   for (const node of [m1, m2])
-    mutex.acquire(node, () =>
-      cluster.after(Math.max(10, endMs - cluster.nowMs), () => mutex.release(node)),
-    );
+    mutex.start(node, function* (client) {
+      yield* mutex.take(client);
+      yield* client.sleep(Math.max(10, endMs - cluster.nowMs));
+      mutex.release(node);
+    });
   cluster.run(LONGEST_WAIT_MS / 2);
   pauseAllForAnHour(cluster);
   cluster.run(LONGEST_WAIT_MS / 2);

@@ -1,5 +1,5 @@
 /** The workload of the swarm: series of client operations, and state machines that fall behind. */
-import type { Cluster, NodeId, Rng } from 'faultlab';
+import { type Cluster, driverOf, type NodeId, type Rng } from 'faultlab';
 import type { Operation } from '../contract.ts';
 import type { KvInput, OperationKind } from './envelope.ts';
 import type { KvRaftContract } from './types.ts';
@@ -8,7 +8,7 @@ import { kvWorkload } from './workload.ts';
 const STALL_DURATIONS_MS = [50, 400, 1000];
 
 const trafficOf = (cluster: Cluster<KvRaftContract>) =>
-  cluster.state('traffic', () => ({ isStopped: false, clientsInSeries: new Set<NodeId>() }));
+  cluster.state('traffic', () => ({ isStopped: false }));
 
 /** An operation with a new value. A `cas` expects what the key holds on the leader now. */
 export function operationOf(
@@ -50,15 +50,14 @@ export function beginSeries(
   const workload = kvWorkload(cluster);
   const traffic = trafficOf(cluster);
   const client = rng.pick(cluster.clients);
-  if (!cluster.isUp(client) || traffic.clientsInSeries.has(client)) return undefined;
-  const invoke = (remaining: number) => {
-    if (remaining === 0 || traffic.isStopped) return void traffic.clientsInSeries.delete(client);
-    const key = rng.pick(workload.keys.slice(0, keyCount));
-    const operation = operationOf(cluster, rng.pick(clientKinds), key);
-    workload.invoke(client, operation, () => cluster.after(1, () => invoke(remaining - 1)));
-  };
-  traffic.clientsInSeries.add(client);
-  invoke(count);
+  if (driverOf(cluster).idleNodes([client]).length === 0) return undefined;
+  driverOf(cluster).start(client, function* (caller) {
+    for (let i = 0; i < count && !traffic.isStopped; i++) {
+      const key = rng.pick(workload.keys.slice(0, keyCount));
+      yield* workload.perform(caller, operationOf(cluster, rng.pick(clientKinds), key));
+      yield* caller.sleep(1);
+    }
+  });
   return client;
 }
 

@@ -1,10 +1,16 @@
-/**
- * The workload: it calls the student's client and records the history. It runs in callbacks of
- * virtual time, so nothing happens until a scenario advances the clock.
- */
+/** The workload: it calls the student's client and records the history. */
 
-import { type Cluster, kv as model, type NodeId, randomName, sortNodes } from 'faultlab';
-import { awaitResult, expectResolved, runClosedLoop } from '../../kit/clients.ts';
+import {
+  type Client,
+  type Cluster,
+  driverOf,
+  kv as model,
+  type NodeId,
+  randomName,
+  type Sequence,
+  sortNodes,
+  type Task,
+} from 'faultlab';
 import { formatSeconds } from '../../kit/format.ts';
 import { HistoryRecorder } from '../../kit/history.ts';
 import { leaderAmong } from '../../kit/nodes.ts';
@@ -85,36 +91,33 @@ export class KvWorkload {
     return `${++this.#lastValue}.`;
   }
 
-  get(client: NodeId, key: string, onComplete?: (result: Result) => void): void {
-    this.invoke(client, { kind: 'get', key }, onComplete);
+  get(client: NodeId, key: string): void {
+    this.invoke(client, { kind: 'get', key });
   }
 
-  put(client: NodeId, key: string, value = this.newValue(), onComplete?: () => void): void {
-    this.invoke(client, { kind: 'put', key, value }, onComplete);
+  put(client: NodeId, key: string, value = this.newValue()): void {
+    this.invoke(client, { kind: 'put', key, value });
   }
 
-  append(client: NodeId, key: string, value = this.newValue(), onComplete?: () => void): void {
-    this.invoke(client, { kind: 'append', key, value }, onComplete);
+  append(client: NodeId, key: string, value = this.newValue()): void {
+    this.invoke(client, { kind: 'append', key, value });
   }
 
-  invoke(client: NodeId, input: Operation, onComplete?: (result: Result) => void): void {
-    const call: PendingCall = {
-      client,
-      input,
-      callAt: this.#cluster.nowMs,
-      appliedAtCall: this.#highestApplied,
-    };
+  invoke(node: NodeId, input: Operation): Task<Result> {
+    return driverOf(this.#cluster).start(node, (client) => this.perform(client, input));
+  }
+
+  /** Makes one call, checks its result, and records it. */
+  *perform(client: Client, input: Operation): Sequence<Result> {
+    const callAt = this.#cluster.nowMs;
+    const call = { client: client.node, input, callAt, appliedAtCall: this.#highestApplied };
     this.#history.invoke(call);
-    // The method is chosen at run time, and its result is validated below.
-    const untypedCluster: Cluster = this.#cluster;
-    untypedCluster.request(client, input.kind, argsOf(input), (outcome) => {
-      const description = `${client}: ${describeOperation(input)}`;
-      const value = expectResolved(this.#cluster, outcome, description);
-      const result = resultOf(this.#cluster, input.kind, value, description);
-      if (hasWritten(input.kind, result)) this.#expectLogged(call);
-      this.#history.complete(call, result);
-      if (onComplete) this.#cluster.after(0, () => onComplete(result));
-    });
+    const value = yield* client.call(input.kind, ...argsOf(input));
+    const description = `${client.node}: ${describeOperation(input)}`;
+    const result = resultOf(this.#cluster, input.kind, value, description);
+    if (hasWritten(input.kind, result)) this.#expectLogged(call);
+    this.#history.complete(call, result);
+    return result;
   }
 
   /** An entry proposed after the invocation has a higher index than any applied before it. */
@@ -128,8 +131,11 @@ export class KvWorkload {
 
   /** Invokes one operation and waits for its result, while other clients keep running. */
   callAndWait(client: NodeId, input: Operation, withinMs = ANSWER_WITHIN_MS): Result {
-    const start = (onComplete: (result: Result) => void) => this.invoke(client, input, onComplete);
-    return awaitResult(this.#cluster, withinMs, start) ?? this.#failUnanswered([client], withinMs);
+    // The checker treats an operation that begins at the instant another ends as concurrent.
+    this.#cluster.run(1);
+    const task = this.invoke(client, input);
+    this.#cluster.runUntil(() => task.status === 'done', withinMs);
+    return task.result ?? this.#failUnanswered([client], withinMs);
   }
 
   getAndWait(client: NodeId, key: string): string {
@@ -160,7 +166,7 @@ export class KvWorkload {
   settleClients(clients: readonly NodeId[], withinMs = ANSWER_WITHIN_MS): void {
     if (!this.#cluster.runUntil(() => this.#pendingOf(clients).length === 0, withinMs))
       this.#failUnanswered(clients, withinMs);
-    this.#cluster.run(1); // lets the completion callbacks run
+    this.#cluster.run(1);
   }
 
   #pendingOf(clients: readonly NodeId[]): PendingCall[] {
@@ -207,13 +213,11 @@ export class KvWorkload {
     }: { clients?: readonly NodeId[]; keyCount?: number; readShare?: number } = {},
   ): void {
     const { rng } = this.#cluster;
-    runClosedLoop(this.#cluster, clients, { ms }, (client, next) => {
-      if (this.isBusy(client)) return;
+    driverOf(this.#cluster).repeat(clients, { forMs: ms, thinkMs: [1, 40] }, (client) => {
       const key = rng.pick(this.keys.slice(0, keyCount));
-      const scheduleNext = () => this.#cluster.after(rng.int(1, 40), next);
-      if (rng.chance(readShare)) this.get(client, key, scheduleNext);
-      else if (rng.chance(0.2)) this.put(client, key, this.newValue(), scheduleNext);
-      else this.append(client, key, this.newValue(), scheduleNext);
+      if (rng.chance(readShare)) return this.perform(client, { kind: 'get', key });
+      const kind = rng.chance(0.2) ? 'put' : 'append';
+      return this.perform(client, { kind, key, value: this.newValue() });
     });
     this.#cluster.run(ms);
   }

@@ -1,7 +1,13 @@
 /** Part C: snapshots of a server's whole state (Raft §7, §8). */
 
-import { type Cluster, definePlan, type NodeId, randomName, type Scenario } from 'faultlab';
-import { runClosedLoop } from '../../kit/clients.ts';
+import {
+  type Cluster,
+  definePlan,
+  driverOf,
+  type NodeId,
+  randomName,
+  type Scenario,
+} from 'faultlab';
 import { cutBetween, powerFailure } from '../../kit/faults.ts';
 import { without } from '../../kit/nodes.ts';
 import { clauses } from '../checks/clauses.ts';
@@ -59,9 +65,9 @@ function growLogUnderLoad(cluster: Cluster<KvRaftContract>): void {
   const ms = 2 * ENTRIES_WITHOUT_SNAPSHOT_MAX * SLOWEST_FSYNC_MS;
   for (const node of cluster.nodes) cluster.disk(node, { fsyncMs: SLOWEST_FSYNC_MS });
   cluster.note('from here on the leader is never idle, and each operation is a cas that fails');
-  runClosedLoop(cluster, cluster.clients, { ms }, (client, next) => {
+  driverOf(cluster).repeat(cluster.clients, { forMs: ms, thinkMs: [0, 0] }, (client) => {
     expectRecentSnapshots(cluster);
-    workload.invoke(client, operationOf(cluster, 'failing cas', workload.keys[0]), next);
+    return workload.perform(client, operationOf(cluster, 'failing cas', workload.keys[0]));
   });
   cluster.run(ms);
   for (const node of cluster.nodes) cluster.disk(node, { fsyncMs: 1 });

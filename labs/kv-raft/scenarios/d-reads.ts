@@ -1,6 +1,14 @@
 /** Part D: linearizable reads that write nothing to the log (Raft §8; thesis §6.4). */
 
-import { type Cluster, definePlan, type NodeId, type Scenario } from 'faultlab';
+import {
+  type Client,
+  type Cluster,
+  definePlan,
+  driverOf,
+  type NodeId,
+  type Scenario,
+  type Sequence,
+} from 'faultlab';
 import { healAll, powerFailure } from '../../kit/faults.ts';
 import { without } from '../../kit/nodes.ts';
 import { clauses } from '../checks/clauses.ts';
@@ -37,10 +45,12 @@ function readFromDeposedLeader(cluster: Cluster<KvRaftContract>, oldLeader: Node
   const others = without(cluster.nodes, oldLeader);
   cluster.partition([oldLeader, c1], [...others, c2]);
   let isStopped = false;
-  const read = () => {
-    if (!isStopped) workload.get(c1, x, () => cluster.after(5, read));
-  };
-  read();
+  driverOf(cluster).start(c1, function* (client) {
+    while (!isStopped) {
+      yield* workload.perform(client, { kind: 'get', key: x });
+      yield* client.sleep(5);
+    }
+  });
   workload.awaitLeader(others);
   for (let i = 0; i < 3; i++) workload.appendAndWait(c2, x);
   cluster.run(400);
@@ -61,9 +71,10 @@ function readBehindWrites(cluster: Cluster<KvRaftContract>): void {
   const [x] = workload.keys;
   const leader = warmUpClients(cluster);
   let isStopped = false;
-  const write = (client: NodeId) => {
-    if (!isStopped) workload.put(client, x, workload.newValue(), () => write(client));
-  };
+  function* write(client: Client): Sequence {
+    while (!isStopped)
+      yield* workload.perform(client, { kind: 'put', key: x, value: workload.newValue() });
+  }
   const applyNext = () => {
     if (isStopped) return;
     cluster.invoke(leader, 'applyNext');
@@ -72,7 +83,7 @@ function readBehindWrites(cluster: Cluster<KvRaftContract>): void {
   cluster.invoke(leader, 'stall');
   cluster.note(`${leader} takes ${APPLY_DELAY_MS} ms for each entry, while others keep writing`);
   applyNext();
-  for (const writer of writers) write(writer);
+  for (const writer of writers) driverOf(cluster).start(writer, write);
   cluster.run(5 * APPLY_DELAY_MS);
   workload.getAndWait(reader, x);
   isStopped = true;

@@ -1,6 +1,13 @@
 /** The workload: it makes the calls of a scenario and checks each result as soon as it arrives. */
 
-import type { Cluster, NodeId } from 'faultlab';
+import {
+  type Client,
+  type Cluster,
+  driverOf,
+  type NodeId,
+  type Sequence,
+  type Task,
+} from 'faultlab';
 import { formatSeconds } from '../../kit/format.ts';
 import { ANSWER_MS, type Level } from '../contract.ts';
 import { clauses } from './clauses.ts';
@@ -13,7 +20,7 @@ import {
   subjectOfCall,
 } from './history.ts';
 import { checkQuorum, recordReceive, recordSend } from './invariants.ts';
-import { isRunning, preferenceListOf } from './placement.ts';
+import { preferenceListOf } from './placement.ts';
 import { SCRIPTED_SEEDS } from './seeds.ts';
 import type { LeaderlessCluster } from './types.ts';
 
@@ -38,8 +45,7 @@ export class Workload {
   /** Untyped, because methods are called by name and their results are validated at run time. */
   readonly #cluster: Cluster;
   readonly #restartedAtMs = new Map<NodeId, number>();
-  /** The calls without an answer, except those of an incarnation that has been replaced. */
-  readonly #pending = new Set<Call>();
+  readonly #tasks = new Map<Call, Task>();
   readonly #getListeners: ((get: Get) => void)[] = [];
   #valueCount = 0;
   /** When the last call began or ended. */
@@ -48,10 +54,7 @@ export class Workload {
 
   constructor(cluster: LeaderlessCluster) {
     this.#cluster = cluster;
-    cluster.onBoot((node) => {
-      this.#restartedAtMs.set(node, cluster.nowMs);
-      for (const call of this.#pending) if (call.node === node) this.#pending.delete(call);
-    });
+    cluster.onBoot((node) => this.#restartedAtMs.set(node, cluster.nowMs));
   }
 
   /** Subscribes to the gets that succeed. */
@@ -88,12 +91,14 @@ export class Workload {
 
   /** Begins a read-modify-write. The put is left out if the get fails. */
   beginUpdate(node: NodeId, key: string, level: Level, options: PutOptions = {}): void {
-    const cluster = this.#cluster;
-    const contextFrom = this.beginGet(node, key, level, () =>
-      cluster.after(1, () => {
-        if (isRunning(cluster, node)) this.beginPut(node, key, level, { ...options, contextFrom });
-      }),
-    );
+    const get = this.#newGet(node, key, level);
+    const workload = this;
+    this.#start(get, function* (client) {
+      yield* workload.#perform(client, get, [key, level]);
+      if (!get.completion?.ok) return;
+      yield* client.sleep(1);
+      workload.beginPut(node, key, level, { ...options, contextFrom: get });
+    });
   }
 
   beginPut(node: NodeId, key: string, level: Level, options: PutOptions = {}): Put {
@@ -108,20 +113,21 @@ export class Workload {
       contextFrom?.values ?? [],
     );
     if (contextFrom !== undefined) recordReceive(this.#cluster, contextFrom, node);
-    this.#request(put, [key, value, contextFrom?.context ?? '', level]);
+    this.#start(put, (client) =>
+      this.#perform(client, put, [key, value, contextFrom?.context ?? '', level]),
+    );
     return put;
   }
 
-  beginGet(node: NodeId, key: string, level: Level, onSuccess?: () => void): Get {
-    const get: Get = {
-      kind: 'get',
-      ...this.#newInvocation(node, key, level),
-      values: [],
-      context: '',
-      wipedAtMs: this.wipedAtMs.get(node),
-    };
-    this.#request(get, [key, level], onSuccess);
+  beginGet(node: NodeId, key: string, level: Level): Get {
+    const get = this.#newGet(node, key, level);
+    this.#start(get, (client) => this.#perform(client, get, [key, level]));
     return get;
+  }
+
+  #newGet(node: NodeId, key: string, level: Level): Get {
+    const call = this.#newInvocation(node, key, level);
+    return { kind: 'get', ...call, values: [], context: '', wipedAtMs: this.wipedAtMs.get(node) };
   }
 
   /** Waits until these calls have resolved, successfully or not, or their nodes have crashed. */
@@ -154,43 +160,42 @@ export class Workload {
     return { node, key, level, effectiveLevel, callAtMs: this.#cluster.nowMs };
   }
 
-  #request(call: Call, args: readonly unknown[], onSuccess?: () => void): void {
+  #start(call: Call, program: (client: Client) => Sequence): void {
+    this.#tasks.set(call, driverOf(this.#cluster).start(call.node, program));
+    this.#watchDeadline(call);
+  }
+
+  *#perform(client: Client, call: Call, args: readonly unknown[]): Sequence {
     const cluster = this.#cluster;
     const preferenceList = preferenceListOf(cluster, call.key);
-    this.#pending.add(call);
     this.activeAtMs = cluster.nowMs;
-    cluster.request(call.node, call.kind, args, (outcome) => {
-      this.#pending.delete(call);
-      this.activeAtMs = cluster.nowMs;
-      if (!outcome.ok)
-        return cluster.violate(
-          clauses.rejected,
-          `${describeCall(call)} was rejected with ${outcome.error}${outcome.where}`,
-        );
-      this.#recordResult(call, outcome.value);
-      if (!call.completion?.ok) {
-        // All nodes answer, so there are enough of them for any level.
-        if (cluster.calmSinceMs + BOOT_MS <= call.callAtMs) this.#failRefused(call);
-        return;
-      }
-      const history = this.historyOf(call.key);
-      const needsQuorum = call.kind === 'get' || history.requiresWrite(call);
-      const failure =
-        (needsQuorum && checkQuorum(cluster, call, preferenceList)) ||
-        (call.kind === 'get' && history.check(call));
-      if (failure) cluster.fail(failure);
-      if (call.kind === 'get') {
-        history.gets.push(call);
-        recordSend(cluster, call, call.node);
-        for (const listener of this.#getListeners) listener(call);
-      }
-      onSuccess?.();
-    });
-    if (this.#pending.has(call)) this.#watchDeadline(call);
+    const outcome = yield* client.attempt(call.kind, ...args);
+    this.activeAtMs = cluster.nowMs;
+    if (!outcome.ok)
+      return cluster.violate(
+        clauses.rejected,
+        `${describeCall(call)} was rejected with ${outcome.error}${outcome.where}`,
+      );
+    this.#recordResult(call, outcome.value);
+    if (!call.completion?.ok) {
+      // All nodes answer, so there are enough of them for any level.
+      if (cluster.calmSinceMs + BOOT_MS <= call.callAtMs) this.#failRefused(call);
+      return;
+    }
+    const history = this.historyOf(call.key);
+    const needsQuorum = call.kind === 'get' || history.requiresWrite(call);
+    const failure =
+      (needsQuorum && checkQuorum(cluster, call, preferenceList)) ||
+      (call.kind === 'get' && history.check(call));
+    if (failure) cluster.fail(failure);
+    if (call.kind !== 'get') return;
+    history.gets.push(call);
+    recordSend(cluster, call, call.node);
+    for (const listener of this.#getListeners) listener(call);
   }
 
   #isPending(call: Call): boolean {
-    return this.#pending.has(call) && this.#cluster.isUp(call.node);
+    return call.completion === undefined && this.#tasks.get(call)?.status === 'running';
   }
 
   /**

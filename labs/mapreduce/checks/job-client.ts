@@ -3,6 +3,7 @@
  * `run` resolves. After a crash of the coordinator it calls again, once in each incarnation.
  */
 
+import { type Client, driverOf, type Sequence } from 'faultlab';
 import { formatSeconds } from '../../kit/format.ts';
 import { COORDINATOR, FILES } from '../contract.ts';
 import { endedTasks } from './attempts.ts';
@@ -65,15 +66,18 @@ export class JobClient {
     const [cluster, submission] = [this.#cluster, this.#pendingJob];
     if (submission === undefined || this.#hasCalledRun || !cluster.isUp(COORDINATOR)) return;
     this.#hasCalledRun = true;
-    cluster.request(COORDINATOR, 'run', [submission.job], (outcome) => {
-      if (!outcome.ok)
-        cluster.violate(
-          clauses.rejected,
-          `run of ${submission.job.id} was rejected with ${outcome.error}${outcome.where}`,
-        );
-      this.#pendingJob = undefined;
-      cluster.after(0, () => this.#finish(submission));
-    });
+    driverOf(cluster).start(COORDINATOR, (client) => this.#run(client, submission));
+  }
+
+  *#run(client: Client, submission: SubmittedJob): Sequence {
+    const outcome = yield* client.attempt('run', submission.job);
+    if (!outcome.ok)
+      this.#cluster.violate(
+        clauses.rejected,
+        `run of ${submission.job.id} was rejected with ${outcome.error}${outcome.where}`,
+      );
+    this.#pendingJob = undefined;
+    this.#cluster.after(0, () => this.#finish(submission));
   }
 
   #finish(submission: SubmittedJob): void {

@@ -2,7 +2,7 @@
  * Tracks the calls of `leave`: whether each resolves in time, and which members must have heard of
  * it. Those are its required observers, and may not declare the member dead.
  */
-import type { NodeId } from 'faultlab';
+import { driverOf, type NodeId } from 'faultlab';
 import { formatSeconds } from '../../kit/format.ts';
 import { LEAVE_MS, type MemberState } from '../contract.ts';
 import { clauses } from './clauses.ts';
@@ -56,12 +56,14 @@ export class Departures {
     const fail = (outcome: string, hint: string) =>
       cluster.violate(clauses.leaveHangs, `${callDescription}, and ${outcome}`, { hint });
     cluster.note(`${node} calls leave`);
-    cluster.request(node, 'leave', [], (outcome) => {
+    const truth = this.#truth;
+    driverOf(cluster).start(node, function* (member) {
+      const outcome = yield* member.attempt('leave');
       if (!outcome.ok)
         fail(`was rejected with ${outcome.error}${outcome.where}`, 'which error is not caught?');
       departure.isPending = false;
       departure.hasResolved = true;
-      this.#truth.onLeft(node);
+      truth.onLeft(node);
       onLeft();
     });
     // The extra millisecond lets a timer of exactly LEAVE_MS fire first.

@@ -2,7 +2,7 @@
  * The audit makes payments, and compares them with the ledger on the bank's disk. It counts by
  * customer and amount, because the keys are the submission's own.
  */
-import { type Cluster, type NodeId, seconds } from 'faultlab';
+import { type Client, type Cluster, driverOf, type NodeId, type Sequence, seconds } from 'faultlab';
 import { BANK, type Payment } from '../contract.ts';
 import { LEDGER_FILE, parseLedger } from '../skeleton/ledger.ts';
 import { COMPLETION_TIMEOUT_MS, clauses } from './clauses.ts';
@@ -42,11 +42,14 @@ class Audit {
     this.#calls.push(call);
     const identicalCalls = this.#callsByPayment.get(call.paymentText) ?? [];
     this.#callsByPayment.set(call.paymentText, [...identicalCalls, call]);
-    cluster.request(shop, 'pay', [payment], (outcome) => {
-      if (!outcome.ok) this.#failIncomplete(call, `rejected: ${outcome.error}${outcome.where}`);
-      call.isResolved = true;
-      this.#checkLedger();
-    });
+    driverOf(cluster).start(shop, (client) => this.#perform(client, call, payment));
+  }
+
+  *#perform(client: Client<PaymentsContract>, call: Call, payment: Payment): Sequence {
+    const outcome = yield* client.attempt('pay', payment);
+    if (!outcome.ok) this.#failIncomplete(call, `rejected: ${outcome.error}${outcome.where}`);
+    call.isResolved = true;
+    this.#checkLedger();
   }
 
   /** Runs until every payment has resolved. */

@@ -1,6 +1,6 @@
 /** ReadIndex reads (part E). Each answer is checked when it arrives. */
 
-import { type NodeId, sortNodes } from 'faultlab';
+import { driverOf, type NodeId, sortNodes } from 'faultlab';
 import { formatSeconds } from '../../kit/format.ts';
 import type { LogIndex, RaftState } from '../contract.ts';
 import { clauses } from './clauses.ts';
@@ -18,16 +18,6 @@ export interface Read {
   answer: LogIndex | null | undefined;
 }
 
-/** The reads that nodes have been asked for since their last boot, and have not answered. */
-const unansweredReadsOf = (cluster: RaftCluster) =>
-  cluster.state('raft reads', () => {
-    const reads = new Set<Read>();
-    cluster.onBoot((node) => {
-      for (const pendingRead of reads) if (pendingRead.node === node) reads.delete(pendingRead);
-    });
-    return reads;
-  });
-
 /** Issues a read. A node that is down or paused never hears of it. */
 export function issueRead(cluster: RaftCluster, node: NodeId): Read {
   const result: Read = { node, atMs: cluster.nowMs, answer: undefined };
@@ -35,15 +25,14 @@ export function issueRead(cluster: RaftCluster, node: NodeId): Read {
   const commitIndex = stateMachinesOf(cluster).lastCommandIndex;
   const peersHeardSinceCall = contactsOf(cluster).trackSenders(cluster, node);
   const stateAtCall = workloadOf(cluster).state(node);
-  unansweredReadsOf(cluster).add(result);
-  cluster.request(node, 'readIndex', [], (outcome) => {
+  driverOf(cluster).start(node, function* (server) {
+    const outcome = yield* server.attempt('readIndex');
     if (!outcome.ok)
-      cluster.violate(
+      return cluster.violate(
         clauses.readNotAnswered,
         `readIndex of ${node} rejected with ${outcome.error}${outcome.where}`,
         { hint: 'what throws here, and what should the read resolve to?' },
       );
-    unansweredReadsOf(cluster).delete(result);
     result.answer = outcome.value;
     if (outcome.value === null) return;
     cluster.check(
@@ -100,14 +89,14 @@ function expectQuorumConfirmed(
 
 /** Checks that `nodes` answer all their reads, with an index or with null. */
 export function expectReadsAnswered(cluster: RaftCluster, nodes: readonly NodeId[]): void {
-  const reads = [...unansweredReadsOf(cluster)].filter(({ node }) => nodes.includes(node));
-  const firstUnanswered = () => reads.find(({ answer }) => answer === undefined);
+  const reads = driverOf(cluster).tasks.filter(({ node }) => nodes.includes(node));
+  const firstUnanswered = () => reads.find(({ status }) => status === 'running');
   cluster.runUntil(() => firstUnanswered() === undefined, REFUSE_READS_WITHIN_MS);
   const pendingRead = firstUnanswered();
   if (pendingRead === undefined) return;
   cluster.violate(
     clauses.readNotAnswered,
-    `${pendingRead.node} was asked for a read at ${formatSeconds(pendingRead.atMs)}, and has not answered by ${formatSeconds(cluster.nowMs)}: ${workloadOf(cluster).describe()}`,
+    `${pendingRead.node} was asked for a read at ${formatSeconds(pendingRead.activeAtMs)}, and has not answered by ${formatSeconds(cluster.nowMs)}: ${workloadOf(cluster).describe()}`,
     { hint: loneNodeHint(cluster, 'a read') },
   );
 }

@@ -1,6 +1,7 @@
 /** The swarms of parts B to D, for scenarios and hunts. */
 import {
   type Cluster,
+  driverOf,
   type Envelope,
   type NodeId,
   type Rng,
@@ -32,21 +33,22 @@ function beginSeries(cluster: Cluster<ReplicatedKvContract>, input: Input, rng: 
   const workload = replicaWorkload(cluster);
   const sessions = sessionWorkload(cluster);
   const traffic = trafficOf(cluster);
-  const client = rng.pick(cluster.clients);
+  const node = rng.pick(cluster.clients);
   const drawKey = () => `k${rng.int(1, 2)}`;
-  traffic.beginSeries(input, rng, {
-    put: (next) => sessions.put(client, drawKey(), next, workload.newValue(input.valueBytes)),
-    insert: (next) => sessions.put(client, traffic.newKey(), next),
-    get: (next) => sessions.get(client, drawKey(), next),
-    read(next) {
+  const series = traffic.series(input, rng, {
+    put: (client) => sessions.performPut(client, drawKey(), workload.newValue(input.valueBytes)),
+    insert: (client) => sessions.performPut(client, traffic.newKey()),
+    get: (client) => sessions.performGet(client, drawKey()),
+    read(client) {
       const key = rng.chance(0.9) ? drawKey() : rng.pick(EDGE_CASE_PAIRS)[0];
-      sessions.read(client, key, rng.pick(workload.replicas), next);
+      return sessions.performRead(client, key, rng.pick(workload.replicas));
     },
-    'failing disk'() {
-      const node = rng.chance(0.5) ? workload.primary : rng.pick(workload.replicas);
-      cluster.failFsyncs(node, rng.pick([5, 40, 300]));
+    'failing disk'(): undefined {
+      const replica = rng.chance(0.5) ? workload.primary : rng.pick(workload.replicas);
+      cluster.failFsyncs(replica, rng.pick([5, 40, 300]));
     },
   });
+  driverOf(cluster).start(node, series);
   return workload.primary;
 }
 
@@ -62,7 +64,7 @@ function prepare(cluster: Cluster<ReplicatedKvContract>, modes = MODES): void {
     if (cluster.nowMs > 0 && cluster.seed % 3 === 0) cluster.after(0, slowDownBoot(cluster, node));
   });
   cluster.after(START_MS / 2, () => {
-    for (const [key, value] of EDGE_CASE_PAIRS) workload.put(cluster.ids.c1, key, undefined, value);
+    for (const [key, value] of EDGE_CASE_PAIRS) workload.put(cluster.ids.c1, key, value);
   });
 }
 

@@ -5,14 +5,17 @@
  */
 
 import {
+  type Client,
   type Cluster,
+  driverOf,
   kv,
   type NodeId,
   type RequestOutcome,
   randomName,
+  type Sequence,
   sortNodes,
+  type Task,
 } from 'faultlab';
-import { runClosedLoop } from '../../kit/clients.ts';
 import { formatSeconds } from '../../kit/format.ts';
 import { HistoryRecorder } from '../../kit/history.ts';
 import {
@@ -42,8 +45,6 @@ interface PendingCall {
   readonly callAt: number;
 }
 
-type PendingRead = Omit<PendingCall, 'input'> & { readonly input: { kind: 'read'; key: string } };
-
 export interface Put {
   /** The scenario's placeholder for the key. */
   readonly keyPlaceholder: string;
@@ -61,8 +62,6 @@ export class ReplicaWorkload {
   /** All puts, in the order in which they were made. */
   readonly puts: Put[] = [];
   view: View | undefined;
-  /** The pending reads. Reads are not part of the history, as they may be stale. */
-  readonly #pendingReads = new Set<PendingRead>();
   /** The latest epoch in which an acknowledged put was invoked. */
   #acknowledgedEpoch = 0;
   /** The clients whose clocks have been slow. A timer keeps the rate at which it was set. */
@@ -104,7 +103,11 @@ export class ReplicaWorkload {
 
   /** The number of calls so far, while none is pending. So it names a stretch of idle time. */
   get idlePeriod(): number | undefined {
-    return this.#history.pending.size + this.#pendingReads.size === 0 ? this.#callCount : undefined;
+    return this.#callers.length === 0 ? this.#callCount : undefined;
+  }
+
+  get #callers(): Task[] {
+    return driverOf(this.#cluster).tasks.filter(({ call }) => call !== undefined);
   }
 
   /** Keeps a client from timing out. */
@@ -113,52 +116,36 @@ export class ReplicaWorkload {
     this.#cluster.clockRate(client, SLOWEST_CLOCK_RATE);
   }
 
-  #expectTimely(client: NodeId, { input, callAt }: PendingCall | PendingRead): void {
-    const clockRate = this.#slowClients.has(client) ? SLOWEST_CLOCK_RATE : 1;
-    if (this.#cluster.nowMs - callAt <= CALL_WITHIN_MS / clockRate) return;
-    this.#cluster.violate(
-      clauses.noAnswer,
-      `a ${input.kind} of ${client} began at ${formatSeconds(callAt)}, and has ended only now`,
-    );
-  }
-
   configureMode(mode: Mode): void {
     this.#cluster.invoke(VIEW_SERVICE, 'configure', mode);
     this.#cluster.run(150);
   }
 
-  put(
-    client: NodeId,
-    placeholder: string,
-    onResult?: (put: Put) => void,
-    value = this.newValue(),
-  ): Put {
-    const key = keyOf(this.#cluster, placeholder);
+  put(node: NodeId, placeholder: string, value = this.newValue()): Put {
+    driverOf(this.#cluster).start(node, (client) => this.performPut(client, placeholder, value));
+    return this.puts.findLast(({ client }) => client === node) as Put;
+  }
+
+  *performPut(client: Client, keyPlaceholder: string, value = this.newValue()): Sequence<Put> {
+    const key = keyOf(this.#cluster, keyPlaceholder);
     const put: Put = {
-      keyPlaceholder: placeholder,
+      keyPlaceholder,
       key,
       value,
-      client,
+      client: client.node,
       result: undefined,
       completedAtMs: 0,
     };
     this.puts.push(put);
     diskUsageOf(this.#cluster).recordPut(key, value);
     const epoch = this.view?.epoch ?? 0;
-    this.#invoke(
-      client,
-      { kind: 'put', key, value: toModelValue(value) },
-      [key, value],
-      (result) => {
-        put.result = result as PutResult;
-        put.completedAtMs = this.#cluster.nowMs;
-        if (result.ok) {
-          this.#acknowledgedEpoch = Math.max(this.#acknowledgedEpoch, epoch);
-          diskUsageOf(this.#cluster).recordAcknowledgement();
-        }
-        if (onResult) this.#cluster.after(0, () => onResult(put));
-      },
-    );
+    const input = { kind: 'put', key, value: toModelValue(value) } as const;
+    put.result = (yield* this.#record(client, input, [key, value])) as PutResult;
+    put.completedAtMs = this.#cluster.nowMs;
+    if (put.result.ok) {
+      this.#acknowledgedEpoch = Math.max(this.#acknowledgedEpoch, epoch);
+      diskUsageOf(this.#cluster).recordAcknowledgement();
+    }
     return put;
   }
 
@@ -167,63 +154,60 @@ export class ReplicaWorkload {
     return randomName(this.#cluster, `v${++this.#valueCount}`).padEnd(length, '.');
   }
 
-  get(client: NodeId, placeholder: string, onResult?: (result: ReadResult) => void): void {
+  get(node: NodeId, placeholder: string): Task<ReadResult> {
+    return driverOf(this.#cluster).start(node, (client) => this.performGet(client, placeholder));
+  }
+
+  *performGet(client: Client, placeholder: string): Sequence<ReadResult> {
     const key = keyOf(this.#cluster, placeholder);
-    this.#invoke(client, { kind: 'get', key }, [key], (result) => {
-      if (onResult) this.#cluster.after(0, () => onResult(result as ReadResult));
-    });
+    return (yield* this.#record(client, { kind: 'get', key }, [key])) as ReadResult;
   }
 
-  read(client: NodeId, key: string, replica: NodeId, onResult: (result: ReadResult) => void): void {
-    const call = { client, input: { kind: 'read', key }, callAt: this.#cluster.nowMs } as const;
+  /** Reads are not part of the history, as they may be stale. */
+  *performRead(client: Client, key: string, replica: NodeId): Sequence<ReadResult> {
     this.#callCount++;
-    this.#pendingReads.add(call);
-    this.#cluster.request(client, 'read', [key, replica], (outcome) => {
-      this.#pendingReads.delete(call);
-      this.#expectTimely(client, call);
-      this.#expectValidResult(client, 'read', outcome.ok ? outcome.value : outcome);
-      if (outcome.ok) onResult(outcome.value);
-    });
+    return (yield* this.#call(client, 'read', [key, replica])) as ReadResult;
   }
 
-  #invoke(
-    client: NodeId,
-    input: Input,
-    args: readonly unknown[],
-    onResult: (result: Result) => void,
-  ): void {
-    // The method is chosen at run time, and its result is validated below.
-    const cluster: Cluster = this.#cluster;
-    const call: PendingCall = {
-      client: `${client}.${++this.#callCount}`,
-      input,
-      callAt: cluster.nowMs,
-    };
+  *#record(client: Client, input: Input, args: readonly unknown[]): Sequence<Result> {
+    const name = `${client.node}.${++this.#callCount}`;
+    const call: PendingCall = { client: name, input, callAt: this.#cluster.nowMs };
     this.#history.invoke(call);
-    cluster.request(client, input.kind, args, (outcome) => {
-      const result = (outcome.ok ? outcome.value : undefined) as Result;
-      this.#expectValidResult(client, input.kind, result ?? outcome);
-      this.#expectTimely(client, call);
-      const output = 'value' in result ? { value: toModelValue(result.value) } : {};
-      if (result.ok) this.#history.complete(call, output);
-      else if (input.kind === 'get') this.#history.discard(call);
-      else if (result.error === 'unavailable') this.#history.complete(call, output, 'fail');
-      else this.#history.completeIndeterminate(call, output);
-      onResult(result);
-    });
+    const result = yield* this.#call(client, input.kind, args);
+    const output = 'value' in result ? { value: toModelValue(result.value) } : {};
+    if (result.ok) this.#history.complete(call, output);
+    else if (input.kind === 'get') this.#history.discard(call);
+    else if (result.error === 'unavailable') this.#history.complete(call, output, 'fail');
+    else this.#history.completeIndeterminate(call, output);
+    return result;
   }
 
-  #expectValidResult(client: NodeId, method: 'put' | 'get' | 'read', result: unknown): void {
-    const typedResult = result as Result | undefined;
+  /** Makes a call, and checks the form of its result and how long it took. */
+  *#call(
+    client: Client,
+    method: 'put' | 'get' | 'read',
+    args: readonly unknown[],
+  ): Sequence<Result> {
+    const [cluster, { node }] = [this.#cluster, client];
+    const callAt = cluster.nowMs;
+    const outcome = yield* client.attempt(method, ...args);
+    const result = (outcome.ok ? outcome.value : undefined) as Result;
     const errors = method === 'put' ? ['maybe', 'unavailable'] : ['behind', 'unavailable'];
-    const isValid = typedResult?.ok
-      ? Number.isInteger(typedResult.version) && (method === 'put' || 'value' in typedResult)
-      : errors.includes(typedResult?.error ?? '');
-    this.#cluster.check(
+    const isValid = result?.ok
+      ? Number.isInteger(result.version) && (method === 'put' || 'value' in result)
+      : errors.includes(result?.error ?? '');
+    cluster.check(
       isValid,
       clauses.unknownResult,
-      `a ${method} of ${client} ended with ${JSON.stringify(result)}`,
+      `a ${method} of ${node} ended with ${JSON.stringify(result ?? outcome)}`,
     );
+    const clockRate = this.#slowClients.has(node) ? SLOWEST_CLOCK_RATE : 1;
+    cluster.check(
+      cluster.nowMs - callAt <= CALL_WITHIN_MS / clockRate,
+      clauses.noAnswer,
+      `a ${method} of ${node} began at ${formatSeconds(callAt)}, and has ended only now`,
+    );
+    return result;
   }
 
   /** Retries a put until it is acknowledged, and fails the run after `withinMs`. */
@@ -251,17 +235,18 @@ export class ReplicaWorkload {
   expectGet(client: NodeId, placeholder: string, situation: string, writer = client): void {
     const startMs = this.#cluster.nowMs;
     let lastResult: ReadResult | undefined;
-    const retry = () =>
-      this.get(client, placeholder, (result) => {
-        lastResult = result;
-        if (result.ok) return;
+    const workload = this;
+    const task = driverOf(this.#cluster).start(client, function* (reader) {
+      for (;;) {
+        lastResult = yield* workload.performGet(reader, placeholder);
+        if (lastResult.ok) return;
         // In mode `async`, a deposed primary may have acknowledged the put.
-        if (this.mayHaveLostPuts || this.view?.epoch !== this.#acknowledgedEpoch)
-          this.put(writer, 'nudge');
-        this.#cluster.after(20, retry);
-      });
-    retry();
-    if (this.#cluster.runUntil(() => lastResult?.ok === true, RECOVERY_WITHIN_MS)) return;
+        if (workload.mayHaveLostPuts || workload.view?.epoch !== workload.#acknowledgedEpoch)
+          workload.put(writer, 'nudge');
+        yield* reader.sleep(20);
+      }
+    });
+    if (this.#cluster.runUntil(() => task.status === 'done', RECOVERY_WITHIN_MS)) return;
     this.#cluster.violate(
       clauses.noGet,
       `${situation}: no get of ${client} was answered from ${formatSeconds(startMs)} to ${formatSeconds(this.#cluster.nowMs)}; the last: ${JSON.stringify(lastResult) ?? 'open'}; ${this.describeCluster()}`,
@@ -338,26 +323,23 @@ export class ReplicaWorkload {
   awaitPendingCalls(): void {
     const withinMs = CALL_WITHIN_MS / (this.#slowClients.size > 0 ? SLOWEST_CLOCK_RATE : 1);
     const { nowMs } = this.#cluster;
-    const pendingCount = () => this.#history.pending.size + this.#pendingReads.size;
-    if (this.#cluster.runUntil(() => pendingCount() === 0, withinMs)) {
-      this.#cluster.run(1);
-      return;
-    }
-    const [first] = [...this.#history.pending, ...this.#pendingReads];
-    this.#cluster.violate(
-      clauses.noAnswer,
-      `${pendingCount()} calls are open at ${formatSeconds(nowMs + withinMs)}, the first is ${first?.input.kind} ${first?.input.key} of ${first?.client}, since ${formatSeconds(first?.callAt ?? 0)}; ${this.describeCluster()}${first ? this.#cluster.describeSilence(first.client.split('.')[0] as NodeId) : ''}`,
-    );
+    this.#cluster.runUntil(() => this.#callers.length === 0, withinMs);
+    const [first] = this.#callers.sort((a, b) => a.activeAtMs - b.activeAtMs);
+    if (first !== undefined)
+      this.#cluster.violate(
+        clauses.noAnswer,
+        `${this.#callers.length} calls are open at ${formatSeconds(nowMs + withinMs)}, the first is ${first.call?.method} ${first.call?.args[0]} of ${first.node}, since ${formatSeconds(first.activeAtMs)}; ${this.describeCluster()}${this.#cluster.describeSilence(first.node)}`,
+      );
+    this.#cluster.run(1);
   }
 
   /** Runs all clients in a closed loop of random puts and gets for `ms`. */
   runRandomClients(ms: number, keyCount: number, thinkTimeMs = 20): void {
     const { rng } = this.#cluster;
-    runClosedLoop(this.#cluster, this.#cluster.clients, { ms }, (client, next) => {
+    const loop = { forMs: ms, thinkMs: [0, thinkTimeMs] } as const;
+    driverOf(this.#cluster).repeat(this.#cluster.clients, loop, (client) => {
       const key = `k${rng.int(1, keyCount)}`;
-      const scheduleNext = () => this.#cluster.after(rng.int(0, thinkTimeMs), next);
-      if (rng.chance(0.5)) this.get(client, key, scheduleNext);
-      else this.put(client, key, scheduleNext);
+      return rng.chance(0.5) ? this.performGet(client, key) : this.performPut(client, key);
     });
     this.#cluster.run(ms);
   }

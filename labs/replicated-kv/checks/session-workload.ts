@@ -4,7 +4,14 @@
  * claims.
  */
 
-import type { Cluster, DescribedOperation, NodeId } from 'faultlab';
+import {
+  type Client,
+  type Cluster,
+  type DescribedOperation,
+  driverOf,
+  type NodeId,
+  type Sequence,
+} from 'faultlab';
 import { formatSeconds } from '../../kit/format.ts';
 import type { Entry, ReadResult } from '../contract.ts';
 import { clauses } from './clauses.ts';
@@ -55,74 +62,56 @@ export class SessionWorkload {
       this.#observations.set(client, { version, source, operation });
   }
 
-  #describeOperation(client: NodeId, callAtMs: number, text: string): DescribedOperation {
-    return { client, callAtMs, returnAtMs: this.#cluster.nowMs, text };
+  #describeOperation({ node }: Client, callAtMs: number, text: string): DescribedOperation {
+    return { client: node, callAtMs, returnAtMs: this.#cluster.nowMs, text };
   }
 
-  put(client: NodeId, placeholder: string, onResult?: (put: Put) => void, value?: string): Put {
+  put(node: NodeId, placeholder: string): Put {
+    driverOf(this.#cluster).start(node, (client) => this.performPut(client, placeholder));
+    return replicaWorkload(this.#cluster).puts.findLast(({ client }) => client === node) as Put;
+  }
+
+  get(node: NodeId, placeholder: string): void {
+    driverOf(this.#cluster).start(node, (client) => this.performGet(client, placeholder));
+  }
+
+  read(node: NodeId, placeholder: string, replica: NodeId): void {
+    driverOf(this.#cluster).start(node, (client) => this.performRead(client, placeholder, replica));
+  }
+
+  *performPut(client: Client, placeholder: string, value?: string): Sequence {
     const { nowMs } = this.#cluster;
-    return replicaWorkload(this.#cluster).put(
-      client,
-      placeholder,
-      (put) => {
-        if (put.result?.ok) {
-          const { version } = put.result;
-          const text = `put ${put.key} "${put.value}" → version ${version}`;
-          this.#observe(
-            version,
-            `its put of ${put.key}`,
-            this.#describeOperation(client, nowMs, text),
-          );
-        }
-        onResult?.(put);
-      },
-      value,
-    );
+    const put = yield* replicaWorkload(this.#cluster).performPut(client, placeholder, value);
+    if (!put.result?.ok) return;
+    const { version } = put.result;
+    const text = `put ${put.key} "${put.value}" → version ${version}`;
+    this.#observe(version, `its put of ${put.key}`, this.#describeOperation(client, nowMs, text));
   }
 
-  get(client: NodeId, placeholder: string, onResult?: () => void): void {
+  *performGet(client: Client, placeholder: string): Sequence {
     const { nowMs } = this.#cluster;
     const key = keyOf(this.#cluster, placeholder);
-    replicaWorkload(this.#cluster).get(client, placeholder, (result) => {
-      if (result.ok) {
-        const text = `get ${key} → ${JSON.stringify(result.value)}, version ${result.version}`;
-        // The value's own index is a lower bound, whatever version the primary reports.
-        this.#observe(
-          Math.max(result.version, this.#putIndexes.get(`${key}=${result.value}`) ?? 0),
-          `its get of ${key}`,
-          this.#describeOperation(client, nowMs, text),
-        );
-      }
-      onResult?.();
-    });
+    const result = yield* replicaWorkload(this.#cluster).performGet(client, placeholder);
+    if (!result.ok) return;
+    const text = `get ${key} → ${JSON.stringify(result.value)}, version ${result.version}`;
+    // The value's own index is a lower bound, whatever version the primary reports.
+    const version = Math.max(result.version, this.#putIndexes.get(`${key}=${result.value}`) ?? 0);
+    this.#observe(version, `its get of ${key}`, this.#describeOperation(client, nowMs, text));
   }
 
-  read(
-    client: NodeId,
-    placeholder: string,
-    replica: NodeId,
-    onResult?: (result: ReadResult) => void,
-  ): void {
-    const cluster = this.#cluster;
-    const key = keyOf(cluster, placeholder);
-    const observation = this.#observations.get(client);
-    const { nowMs } = cluster;
-    const workload = replicaWorkload(cluster);
+  *performRead(client: Client, placeholder: string, replica: NodeId): Sequence<ReadResult> {
+    const { nowMs } = this.#cluster;
+    const key = keyOf(this.#cluster, placeholder);
+    const observation = this.#observations.get(client.node);
+    const workload = replicaWorkload(this.#cluster);
     this.#hasRead = true;
-    workload.read(client, key, replica, (result) => {
-      if (result.ok && !workload.mayHaveLostPuts) {
-        const { value, version } = result;
-        const text = `read ${formatText(key)} from ${replica} → ${JSON.stringify(value)}, version ${version}`;
-        this.#checkRead(
-          key,
-          replica,
-          observation,
-          result,
-          this.#describeOperation(client, nowMs, text),
-        );
-      }
-      if (onResult) cluster.after(0, () => onResult(result));
-    });
+    const result = yield* workload.performRead(client, key, replica);
+    if (result.ok && !workload.mayHaveLostPuts) {
+      const text = `read ${formatText(key)} from ${replica} → ${JSON.stringify(result.value)}, version ${result.version}`;
+      const operation = this.#describeOperation(client, nowMs, text);
+      this.#checkRead(key, replica, observation, result, operation);
+    }
+    return result;
   }
 
   #checkRead(
@@ -168,14 +157,11 @@ export class SessionWorkload {
     const startMs = this.#cluster.nowMs;
     let lastResult: ReadResult | undefined;
     const hasReadValue = () => lastResult?.ok === true && lastResult.value === put.value;
-    const retry = () => {
-      this.read(client, put.keyPlaceholder, replica, (result) => {
-        lastResult = result;
-        if (!hasReadValue() && this.#cluster.nowMs < startMs + READ_WITHIN_MS)
-          this.#cluster.after(10, retry);
-      });
-    };
-    retry();
+    const read = (reader: Client) => this.performRead(reader, put.keyPlaceholder, replica);
+    driverOf(this.#cluster).start(client, function* (reader) {
+      for (lastResult = yield* read(reader); !hasReadValue(); lastResult = yield* read(reader))
+        yield* reader.sleep(10);
+    });
     this.#cluster.runUntil(hasReadValue, READ_WITHIN_MS);
     this.#cluster.check(
       hasReadValue(),

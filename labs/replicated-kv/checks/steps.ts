@@ -1,6 +1,6 @@
 /** Steps that several scenarios share. */
 
-import type { Cluster, NodeId } from 'faultlab';
+import { type Cluster, driverOf, type NodeId } from 'faultlab';
 import { cutBetween } from '../../kit/faults.ts';
 import { formatSeconds } from '../../kit/format.ts';
 import type { Mode } from '../contract.ts';
@@ -129,7 +129,7 @@ export function putUntilCompacted(
   const workload = replicaWorkload(cluster);
   const round = () => {
     for (let i = 0; i < PUTS_PER_ROUND; i++)
-      workload.put(client, `hot${1 + (i % 4)}`, undefined, workload.newValue(100));
+      workload.put(client, `hot${1 + (i % 4)}`, workload.newValue(100));
     workload.awaitPendingCalls();
   };
   workload.expectPut(client, 'hot1', `${node} is primary`, RECOVERY_WITHIN_MS);
@@ -154,11 +154,11 @@ export function putMany(
 ): void {
   const workload = replicaWorkload(cluster);
   let putsLeft = count;
-  const putNext = (): void => {
-    if (putsLeft-- > 0)
-      workload.put(client, `k${1 + (putsLeft % 4)}`, putNext, workload.newValue(90));
-  };
-  for (let i = 0; i < PUTS_PER_ROUND; i++) putNext();
+  for (let i = 0; i < PUTS_PER_ROUND; i++)
+    driverOf(cluster).start(client, function* (writer) {
+      while (putsLeft-- > 0)
+        yield* workload.performPut(writer, `k${1 + (putsLeft % 4)}`, workload.newValue(90));
+    });
   cluster.runUntil(() => putsLeft < 0, 8000);
   workload.awaitPendingCalls();
 }
@@ -168,7 +168,7 @@ export function putLongValues(cluster: Cluster<ReplicatedKvContract>, client: No
   const workload = replicaWorkload(cluster);
   workload.expectPut(client, 'hot1', `${workload.primary} is primary`, RECOVERY_WITHIN_MS);
   for (let i = 1; i <= RETAINED_ENTRIES; i++) {
-    workload.put(client, `hot${1 + (i % 4)}`, undefined, workload.newValue(600));
+    workload.put(client, `hot${1 + (i % 4)}`, workload.newValue(600));
     if (i % PUTS_PER_ROUND === 0) workload.awaitPendingCalls();
   }
 }

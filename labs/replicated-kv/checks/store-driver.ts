@@ -27,7 +27,7 @@ export class StoreDriver {
     this.#store = store;
     // These keys are never rewritten, so they survive only if compaction preserves them.
     const workload = storeWorkload(cluster);
-    for (const [key, value] of EDGE_CASE_STORE_PAIRS) workload.put(store, key, undefined, value);
+    for (const [key, value] of EDGE_CASE_STORE_PAIRS) workload.put(store, key, value);
     workload.awaitPendingCalls(store);
   }
 
@@ -37,7 +37,7 @@ export class StoreDriver {
     for (let round = 0; round < count && this.#cluster.isUp(this.#store); round++) {
       for (let i = 0; i < PUTS_PER_ROUND; i++) {
         const key = `k${1 + (this.#putCount++ % KEY_COUNT)}`;
-        workload.put(this.#store, key, undefined, workload.newValue(VALUE_BYTES));
+        workload.put(this.#store, key, workload.newValue(VALUE_BYTES));
       }
       workload.awaitPendingCalls(this.#store);
     }

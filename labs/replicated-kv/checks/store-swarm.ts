@@ -24,13 +24,15 @@ function beginSeries(cluster: Cluster, input: SeriesInput<StoreOperationKind>, r
   const { s1 } = cluster.ids;
   const workload = storeWorkload(cluster);
   const traffic = trafficOf(cluster);
-  traffic.beginSeries(input, rng, {
-    put: (next) => workload.put(s1, rng.pick(HOT_KEYS), next, workload.newValue(input.valueBytes)),
-    insert: (next) => workload.put(s1, traffic.newKey(), next),
-    get: (next) => workload.get(s1, rng.pick(HOT_KEYS), next),
-    'failing disk': () => workload.failAllFsyncs(s1, rng.pick([2, 10])),
-    'full disk': () => fillDisk(cluster, rng),
+  const series = traffic.series(input, rng, {
+    put: (client) =>
+      workload.performPut(client, rng.pick(HOT_KEYS), workload.newValue(input.valueBytes)),
+    insert: (client) => workload.performPut(client, traffic.newKey()),
+    get: (client) => workload.performGet(client, rng.pick(HOT_KEYS)),
+    'failing disk': () => void workload.failAllFsyncs(s1, rng.pick([2, 10])),
+    'full disk': () => void fillDisk(cluster, rng),
   });
+  workload.startCaller(s1, series);
   return s1;
 }
 

@@ -3,9 +3,19 @@
  * has crashed, and records the history. Scenarios use placeholders such as `k1`, which `keyOf` maps
  * to the keys of a run.
  */
-import { type Cluster, kv, type NodeId, randomName } from 'faultlab';
+import {
+  type Client,
+  type Cluster,
+  driverOf,
+  kv,
+  type NodeId,
+  randomName,
+  type Sequence,
+  type Task,
+} from 'faultlab';
 import { formatSeconds } from '../../kit/format.ts';
 import { HistoryRecorder, type Invocation } from '../../kit/history.ts';
+import { argsOf } from '../../kit/store-calls.ts';
 import type { StoreGet, StorePut } from '../contract.ts';
 import { clauses } from './clauses.ts';
 import { diskUsageOf } from './disk-usage.ts';
@@ -23,9 +33,9 @@ interface Call extends Invocation {
   readonly input: Input;
 }
 
-interface PendingCall extends Call {
-  readonly onReply: (reply: StorePut | StoreGet | undefined) => void;
-}
+type Reply = StorePut | StoreGet;
+
+type Program = (client: Client) => Sequence;
 
 interface AcknowledgedPut {
   readonly value: string;
@@ -46,8 +56,9 @@ export class StoreWorkload {
   /** All puts, in the order of their calls. */
   readonly puts: StorePutRecord[] = [];
   readonly #cluster: Cluster;
-  /** The pending calls of each store. A crash ends them without a result. */
-  readonly #pendingCalls = new Map<NodeId, Set<PendingCall>>();
+  /** The callers that go on after a crash of their store, each with its latest task. */
+  readonly #callers = new Map<Task, Program>();
+  /** A call that a crash has ended stays pending in it. */
   readonly #history: HistoryRecorder<Call, { readonly value?: string }>;
   /** The acknowledged puts by store, key and value. */
   readonly #acknowledgedPuts = new Map<string, AcknowledgedPut>();
@@ -69,8 +80,16 @@ export class StoreWorkload {
   constructor(cluster: Cluster) {
     this.#cluster = cluster;
     this.#history = new HistoryRecorder(cluster);
-    for (const node of cluster.nodes) this.#pendingCalls.set(node, new Set());
-    cluster.onBoot((node) => this.#abandonPendingCalls(node));
+    cluster.onBoot((store) => {
+      for (const [task, program] of this.#callers)
+        if (task.node === store && task.status === 'crashed' && this.#callers.delete(task))
+          cluster.after(0, () => this.startCaller(store, program));
+    });
+  }
+
+  /** Starts a sequence, and starts it again whenever a crash of the store has cut it short. */
+  startCaller(store: NodeId, program: Program): void {
+    this.#callers.set(driverOf(this.#cluster).start(store, program), program);
   }
 
   /** A unique value of at least `length` characters, which includes a non-ASCII one. */
@@ -78,86 +97,70 @@ export class StoreWorkload {
     return `${randomName(this.#cluster, `v${++this.#valueCount}`)}·`.padEnd(length, '~');
   }
 
-  put(
-    store: NodeId,
-    placeholder: string,
-    onReply?: PendingCall['onReply'],
-    value = this.newValue(),
-  ): void {
-    const key = keyOf(this.#cluster, placeholder);
-    this.#placeholders.set(
-      store,
-      (this.#placeholders.get(store) ?? new Set<string>()).add(placeholder),
+  put(store: NodeId, placeholder: string, value = this.newValue()): Task<Reply> {
+    return driverOf(this.#cluster).start(store, (client) =>
+      this.performPut(client, placeholder, value),
     );
-    diskUsageOf(this.#cluster).recordPut(key, value);
-    const put = { store, key, value, callAtMs: this.#cluster.nowMs, acknowledgedAtMs: Infinity };
-    this.puts.push(put);
-    this.#invoke(store, { kind: 'put', key, value }, [key, value], (reply) => {
-      if (reply?.ok) put.acknowledgedAtMs = this.#cluster.nowMs;
-      onReply?.(reply);
-    });
   }
 
-  get(store: NodeId, placeholder: string, onReply?: PendingCall['onReply']): void {
+  get(store: NodeId, placeholder: string): Task<Reply> {
+    return driverOf(this.#cluster).start(store, (client) => this.performGet(client, placeholder));
+  }
+
+  *performPut(client: Client, placeholder: string, value = this.newValue()): Sequence<Reply> {
     const key = keyOf(this.#cluster, placeholder);
-    this.#invoke(store, { kind: 'get', key }, [key], onReply);
+    this.#placeholders.getOrInsert(client.node, new Set()).add(placeholder);
+    diskUsageOf(this.#cluster).recordPut(key, value);
+    const callAtMs = this.#cluster.nowMs;
+    const put = { store: client.node, key, value, callAtMs, acknowledgedAtMs: Infinity };
+    this.puts.push(put);
+    const reply = yield* this.#perform(client, { kind: 'put', key, value });
+    if (reply.ok) put.acknowledgedAtMs = this.#cluster.nowMs;
+    return reply;
   }
 
-  /** `onReply` gets undefined when the store crashed before it answered. */
-  #invoke(
-    store: NodeId,
-    input: Input,
-    args: readonly unknown[],
-    onReply: PendingCall['onReply'] = () => {},
-  ): void {
-    const cluster = this.#cluster;
-    const pending: PendingCall = {
-      client: `${++this.#callCount}`,
-      input,
-      callAt: cluster.nowMs,
-      onReply,
-    };
-    this.#pendingCalls.get(store)?.add(pending);
-    cluster.request(store, input.kind, args, (outcome) => {
-      this.#pendingCalls.get(store)?.delete(pending);
-      const reply = (outcome.ok ? outcome.value : outcome.error) as StorePut | StoreGet;
-      const operationText =
-        input.kind === 'put' ? `put ${input.key}=${input.value}` : `get ${input.key}`;
-      cluster.check(
-        isValidReply(input, outcome.ok, reply),
-        clauses.unknownResult,
-        `${operationText} on ${store} ended with ${JSON.stringify(reply)}${outcome.ok ? '' : outcome.where}`,
-      );
-      cluster.check(
-        cluster.nowMs - pending.callAt <= ANSWER_WITHIN_MS,
-        clauses.noAnswer,
-        `${operationText} on ${store} began at ${formatSeconds(pending.callAt)}, and was answered only now`,
-      );
-      this.#recordReply(store, pending, reply);
-      cluster.after(0, () => onReply(reply));
-    });
+  performGet(client: Client, placeholder: string): Sequence<Reply> {
+    return this.#perform(client, { kind: 'get', key: keyOf(this.#cluster, placeholder) });
   }
 
-  #recordReply(store: NodeId, pending: PendingCall, reply: StorePut | StoreGet): void {
+  *#perform(client: Client, input: Input): Sequence<Reply> {
+    const [cluster, store] = [this.#cluster, client.node];
+    const callAt = cluster.nowMs;
+    const call = toModelCall(store, { client: `${++this.#callCount}`, input, callAt });
+    this.#history.invoke(call);
+    const outcome = yield* client.attempt(input.kind, ...argsOf(input));
+    const reply = (outcome.ok ? outcome.value : outcome.error) as Reply;
+    const operationText =
+      input.kind === 'put' ? `put ${input.key}=${input.value}` : `get ${input.key}`;
+    cluster.check(
+      isValidReply(input, outcome.ok, reply),
+      clauses.unknownResult,
+      `${operationText} on ${store} ended with ${JSON.stringify(reply)}${outcome.ok ? '' : outcome.where}`,
+    );
+    cluster.check(
+      cluster.nowMs - callAt <= ANSWER_WITHIN_MS,
+      clauses.noAnswer,
+      `${operationText} on ${store} began at ${formatSeconds(callAt)}, and was answered only now`,
+    );
     if (!reply.ok && reply.error === 'corrupt') {
-      this.#cluster.check(
-        this.#cluster.faultCount('rot') > 0,
+      cluster.check(
+        cluster.faultCount('rot') > 0,
         clauses.notCorrupt,
-        `${store} says at ${formatSeconds(this.#cluster.nowMs)} that its disk is corrupt, and no bit has rotted${this.#describeFsyncFailure(store)}`,
+        `${store} says at ${formatSeconds(cluster.nowMs)} that its disk is corrupt, and no bit has rotted${this.#describeFsyncFailure(store)}`,
       );
-      return;
-    }
-    if (pending.input.kind === 'put') {
-      if (reply.ok) this.ackedPutCount++;
-      else this.failedPutCount++;
-    }
-    const value = reply.ok && 'value' in reply ? { value: toModelValue(reply.value) } : {};
-    const { callAt, input } = pending;
-    if (input.kind === 'put' && reply.ok)
+      this.#history.discard(call);
+    } else if (!reply.ok) {
+      this.failedPutCount++;
+      this.#history.completeIndeterminate(call, {});
+    } else if (input.kind === 'put') {
+      this.ackedPutCount++;
       this.#recordAcknowledged(store, input.key, input.value, callAt);
-    if (reply.ok && 'value' in reply) this.#expectDurable(store, input.key, callAt, reply.value);
-    if (reply.ok) this.#history.complete(toModelCall(store, pending), value);
-    else this.#history.completeIndeterminate(toModelCall(store, pending), value);
+      this.#history.complete(call, {});
+    } else if ('value' in reply) {
+      this.#expectDurable(store, input.key, callAt, reply.value);
+      this.#history.complete(call, { value: toModelValue(reply.value) });
+    }
+    return reply;
   }
 
   #recordAcknowledged(store: NodeId, key: string, value: string, callAt: number): void {
@@ -200,15 +203,6 @@ export class StoreWorkload {
     this.#cluster.failFsyncs(store, forMs);
   }
 
-  #abandonPendingCalls(store: NodeId): void {
-    const pending = [...(this.#pendingCalls.get(store) ?? [])];
-    this.#pendingCalls.set(store, new Set());
-    for (const call of pending) {
-      this.#history.completeIndeterminate(toModelCall(store, call));
-      this.#cluster.after(0, () => call.onReply(undefined));
-    }
-  }
-
   /**
    * Runs `callers` closed loops until they have made `puts` puts. `readChance` is the probability
    * of a get. If the store crashes, it is restarted and all keys are read.
@@ -230,24 +224,25 @@ export class StoreWorkload {
     const cluster = this.#cluster;
     let putsLeft = puts;
     let activeCallers = callers;
-    const next = (): void => {
-      if (putsLeft <= 0) {
-        activeCallers--;
-        return;
+    const workload = this;
+    function* call(client: Client): Sequence {
+      while (putsLeft > 0) {
+        const key = `k${cluster.rng.int(1, keys)}`;
+        if (readChance > 0 && cluster.rng.chance(readChance)) {
+          yield* workload.performGet(client, key);
+          yield* client.sleep(1);
+          continue;
+        }
+        putsLeft--;
+        const isRepeated = repeatChance > 0 && cluster.rng.chance(repeatChance);
+        const value = (isRepeated && lastValues.get(key)) || workload.newValue(valueBytes);
+        lastValues.set(key, value);
+        yield* workload.performPut(client, key, value);
       }
-      const key = `k${cluster.rng.int(1, keys)}`;
-      if (readChance > 0 && cluster.rng.chance(readChance)) {
-        this.get(store, key, () => cluster.after(1, next));
-        return;
-      }
-      putsLeft--;
-      const isRepeated = repeatChance > 0 && cluster.rng.chance(repeatChance);
-      const value = (isRepeated && lastValues.get(key)) || this.newValue(valueBytes);
-      lastValues.set(key, value);
-      this.put(store, key, next, value);
-    };
+      activeCallers--;
+    }
     cluster.run(0.001);
-    for (let i = 0; i < callers; i++) cluster.after(0.1 * i, next);
+    for (let i = 0; i < callers; i++) cluster.after(0.1 * i, () => this.startCaller(store, call));
     while (activeCallers > 0) {
       const { ackedPutCount, failedPutCount } = this;
       const sinceMs = cluster.nowMs;
@@ -269,17 +264,20 @@ export class StoreWorkload {
   }
 
   failWithoutProgress(store: NodeId, sinceMs: number): never {
-    const [first] = this.#pendingCalls.get(store) ?? [];
+    const callers = driverOf(this.#cluster)
+      .tasksOf(store)
+      .filter(({ call }) => call !== undefined);
+    const [first] = callers.sort((a, b) => a.activeAtMs - b.activeAtMs);
     return this.#cluster.violate(
       clauses.noAnswer,
-      `${store} answered nothing from ${formatSeconds(sinceMs)} to ${formatSeconds(this.#cluster.nowMs)}; ${first?.input.kind} ${first?.input.key} has been open since ${formatSeconds(first?.callAt ?? 0)}`,
+      `${store} answered nothing from ${formatSeconds(sinceMs)} to ${formatSeconds(this.#cluster.nowMs)}; ${first?.call?.method} ${first?.call?.args[0]} has been open since ${formatSeconds(first?.activeAtMs ?? 0)}`,
     );
   }
 
   /** Waits until the store has answered all pending calls, or has crashed. */
   awaitPendingCalls(store: NodeId): void {
     const sinceMs = this.#cluster.nowMs;
-    const isIdle = () => !this.#pendingCalls.get(store)?.size || !this.#cluster.isUp(store);
+    const isIdle = () => !driverOf(this.#cluster).isCalling(store);
     if (!this.#cluster.runUntil(isIdle, ANSWER_WITHIN_MS)) this.failWithoutProgress(store, sinceMs);
     this.#cluster.run(0.01);
   }
@@ -312,20 +310,17 @@ export class StoreWorkload {
 
   /** Checks that no acknowledged or observed value is lost, and that no value is invented. */
   expectLinearizable(): void {
-    this.#cluster.expectLinearizable(kv, this.#history.completed);
+    this.#cluster.expectLinearizable(kv, this.#history.operations);
   }
 
   /** Checks that a put succeeds, since a store that acknowledges nothing is trivially durable. */
   expectPut(store: NodeId, situation: string, key = 'k1'): void {
-    let reply: StorePut | StoreGet | undefined;
-    this.put(store, key, (result) => {
-      reply = result;
-    });
+    const put = this.put(store, key);
     this.awaitPendingCalls(store);
     this.#cluster.check(
-      reply?.ok === true,
+      put.result?.ok === true,
       clauses.noPuts,
-      `${situation}, a put on ${store} was answered with ${JSON.stringify(reply)}`,
+      `${situation}, a put on ${store} was answered with ${JSON.stringify(put.result)}`,
     );
   }
 }
@@ -338,7 +333,7 @@ function toModelCall(store: NodeId, { client, input, callAt }: Call): Call {
   return { client, input: modelInput, callAt };
 }
 
-function isValidReply(input: Input, isResolved: boolean, reply: StorePut | StoreGet): boolean {
+function isValidReply(input: Input, isResolved: boolean, reply: Reply): boolean {
   if (!isResolved || typeof reply !== 'object' || reply === null) return false;
   if (!reply.ok)
     return reply.error === 'corrupt' || (input.kind === 'put' && reply.error === 'disk');

@@ -39,11 +39,8 @@ export function measureMode(cluster: Cluster<ReplicatedKvContract>, mode: Mode):
     const put = workload.expectPut(c1, `${mode}-calm-${i}`, `mode ${mode}, calm`);
     putLatenciesMs.push(put.completedAtMs - startMs);
     startMs = cluster.nowMs;
-    let isDone = false;
-    workload.get(c1, put.keyPlaceholder, () => {
-      isDone = true;
-    });
-    cluster.runUntil(() => isDone, 1000);
+    const get = workload.get(c1, put.keyPlaceholder);
+    cluster.runUntil(() => get.status === 'done', 1000);
     getLatenciesMs.push(cluster.nowMs - startMs);
   }
   const { primary } = workload;

@@ -1,9 +1,11 @@
 /** The background workload of a swarm: series of calls that run until the checks begin. */
-import type { Cluster, Rng } from 'faultlab';
+import type { Client, Cluster, Rng, Sequence } from 'faultlab';
 import type { SeriesInput } from './envelope.ts';
 
-/** For each kind, the function that starts such a step. It calls `next` to continue the series. */
-type StepHandlers<Kind extends string> = Readonly<Record<Kind, (next: () => void) => void>>;
+/** For each kind, the function that makes such a step. A fault is no sequence, and ends the series. */
+type StepHandlers<Kind extends string> = Readonly<
+  Record<Kind, (client: Client) => Sequence<unknown> | undefined>
+>;
 
 class Traffic {
   readonly #cluster: Cluster;
@@ -14,17 +16,23 @@ class Traffic {
     this.#cluster = cluster;
   }
 
-  beginSeries<Kind extends string>(
+  /** The program of a series. If it is started again, it makes the steps that are left. */
+  series<Kind extends string>(
     { kinds, count }: SeriesInput<Kind>,
     rng: Rng,
     steps: StepHandlers<Kind>,
-  ): void {
+  ) {
     const thinkTimeMs = rng.pick([0, 0, 2, 30]);
-    const runStep = (stepsLeft: number) => {
-      if (stepsLeft === 0 || this.#isStopped) return;
-      steps[rng.pick(kinds)](() => this.#cluster.after(thinkTimeMs, () => runStep(stepsLeft - 1)));
+    let stepsLeft = count;
+    const hasNextStep = () => stepsLeft-- > 0 && !this.#isStopped;
+    return function* (client: Client): Sequence {
+      while (hasNextStep()) {
+        const call = steps[rng.pick(kinds)](client);
+        if (!call) return;
+        yield* call;
+        yield* client.sleep(thinkTimeMs);
+      }
     };
-    runStep(count);
   }
 
   /** The placeholder of a key that was never put. */

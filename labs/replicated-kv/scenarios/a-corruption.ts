@@ -26,7 +26,7 @@ function injectTornWrite(
   const workload = storeWorkload(cluster);
   cluster.crashAt(s1, 'write', writeOrdinal);
   for (const [i, length] of valueLengths.entries())
-    workload.put(s1, `k${i + 1}`, undefined, workload.newValue(length));
+    workload.put(s1, `k${i + 1}`, workload.newValue(length));
   workload.awaitPendingCalls(s1);
   cluster.disarm(s1);
   cluster.restart(s1);
@@ -42,14 +42,10 @@ const isCorrupt = (reply: StorePut | StoreGet | undefined) =>
 function expectAllOrNothing(cluster: Cluster, store: NodeId): boolean {
   const workload = storeWorkload(cluster);
   const isIntact = store === cluster.ids.s1;
-  const replies: (StorePut | StoreGet | undefined)[] = [];
-  let putReply: StorePut | StoreGet | undefined;
-  workload.put(store, 'probe', (reply) => {
-    putReply = reply;
-  });
-  for (const key of workload.keysOf(store))
-    workload.get(store, key, (reply) => void replies.push(reply));
+  const put = workload.put(store, 'probe');
+  const gets = workload.keysOf(store).map((key) => workload.get(store, key));
   workload.awaitPendingCalls(store);
+  const [putReply, replies] = [put.result, gets.map(({ result }) => result)];
   const corruptCount = replies.filter(isCorrupt).length;
   cluster.check(
     corruptCount === 0 || (corruptCount === replies.length && !isIntact),

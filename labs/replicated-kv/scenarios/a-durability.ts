@@ -32,14 +32,14 @@ export const durabilityScenarios: readonly Scenario<ReplicatedKvContract>[] = [
       cluster.run(1);
       workload.expectPut(s1, 'on a disk without any fault');
       for (const value of ['one', '', 'two\nlines', 'ünïcode 🙂 "quoted"', '{"a":1}', 'last']) {
-        workload.put(s1, 'k1', undefined, value);
+        workload.put(s1, 'k1', value);
         workload.awaitPendingCalls(s1);
         workload.readAndCheckKeys(s1, 2);
         workload.powerCycle(s1);
         workload.readAndCheckKeys(s1, 2);
       }
       workload.get(s1, 'inherited');
-      for (const [key, value] of EDGE_CASE_STORE_PAIRS) workload.put(s1, key, undefined, value);
+      for (const [key, value] of EDGE_CASE_STORE_PAIRS) workload.put(s1, key, value);
       for (let i = 0; i < 4; i++) workload.put(s1, 'k2');
       workload.awaitPendingCalls(s1);
       workload.readAllKeys(s1);
@@ -190,8 +190,8 @@ export const durabilityScenarios: readonly Scenario<ReplicatedKvContract>[] = [
       };
       workload.runClients(s1, { callers: 20, puts: 700, keys: 10, valueBytes: 100 });
       expectFewFsyncs('after enough short puts to need a compaction');
-      workload.put(s1, 'long', undefined, workload.newValue(VALUE_LENGTH_MAX));
-      workload.put(s1, 'multibyte', undefined, workload.newValue().padEnd(VALUE_LENGTH_MAX, '€'));
+      workload.put(s1, 'long', workload.newValue(VALUE_LENGTH_MAX));
+      workload.put(s1, 'multibyte', workload.newValue().padEnd(VALUE_LENGTH_MAX, '€'));
       workload.awaitPendingCalls(s1);
       workload.powerCycle(s1);
       workload.readAllKeys(s1);

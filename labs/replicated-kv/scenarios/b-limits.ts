@@ -209,8 +209,7 @@ export const replicationLimitScenarios: readonly Scenario<ReplicatedKvContract>[
         cluster.isolate(n3);
         // These keys are never rewritten, so they survive only if snapshots preserve them.
         workload.put(c1, `cold${i}`);
-        if (i === 0)
-          for (const [key, value] of EDGE_CASE_PAIRS) workload.put(c1, key, undefined, value);
+        if (i === 0) for (const [key, value] of EDGE_CASE_PAIRS) workload.put(c1, key, value);
         putUntilCompacted(cluster, c1);
         fault(cluster, n3);
         cluster.heal();

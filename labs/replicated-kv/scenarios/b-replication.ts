@@ -1,6 +1,13 @@
 /** Part B: replication. The guarantees of each mode, and followers that fall behind. */
 
-import { type Actions, type Cluster, definePlan, type NodeId, type Scenario } from 'faultlab';
+import {
+  type Actions,
+  type Cluster,
+  definePlan,
+  driverOf,
+  type NodeId,
+  type Scenario,
+} from 'faultlab';
 import { pickBySeed } from '../../kit/cases.ts';
 import { timedFault } from '../../kit/faults.ts';
 import { formatSeconds } from '../../kit/format.ts';
@@ -189,10 +196,9 @@ export const replicationScenarios: readonly Scenario<ReplicatedKvContract>[] = [
       workload.configureMode('async');
       workload.expectPut(c1, 'a1', 'all replicas are well');
       cluster.network({ dropChance: 0.2 }, { from: n1, to: n2 });
-      const putNext = (i: number) => {
-        if (i <= 40) workload.put(c1, `a${i}`, () => putNext(i + 1));
-      };
-      putNext(2);
+      driverOf(cluster).start(c1, function* (client) {
+        for (let i = 2; i <= 40; i++) yield* workload.performPut(client, `a${i}`);
+      });
       cluster.run(cluster.rng.int(200, 400));
       for (const node of [n2, n3]) cluster.isolate(node);
       workload.awaitPendingCalls();
@@ -300,7 +306,7 @@ export const replicationScenarios: readonly Scenario<ReplicatedKvContract>[] = [
       workload.expectPut(c1, 'c1', 'all replicas are well again', RECOVERY_WITHIN_MS);
       cluster.run(REST_MS);
       // An entry must be sent even if it alone exceeds the primary's limit for one append.
-      workload.put(c1, 'long', undefined, workload.newValue(VALUE_LENGTH_MAX));
+      workload.put(c1, 'long', workload.newValue(VALUE_LENGTH_MAX));
       workload.awaitPendingCalls();
       workload.expectPut(c1, 'c2', `a value has ${VALUE_LENGTH_MAX} characters`);
       expectDurableOnAllReplicas(cluster, expectRecovered(cluster));
@@ -316,19 +322,18 @@ export const replicationScenarios: readonly Scenario<ReplicatedKvContract>[] = [
     run(cluster) {
       const { c1, n3 } = cluster.ids;
       const workload = startInMode(cluster, 'quorum');
-      const putNext = (client: NodeId, putsLeft: number) => {
-        if (putsLeft === 0) return;
-        const key = `k${cluster.rng.int(1, 6)}`;
-        workload.put(client, key, () => putNext(client, putsLeft - 1), workload.newValue(60));
-      };
       const runPutRound = (puts: number) => {
-        for (const client of cluster.clients) putNext(client, puts);
-        const isIdle = () =>
-          workload.puts.findLast(({ result }) => result === undefined) === undefined;
-        // A round may take longer than the time limit of one call.
-        cluster.runUntil(isIdle, puts * PUT_WITHIN_MS);
-        for (let i = 0; i < puts / 4; i++) workload.awaitPendingCalls();
-        while (!isIdle()) workload.awaitPendingCalls();
+        for (const node of cluster.clients)
+          driverOf(cluster).start(node, function* (client) {
+            for (let i = 0; i < puts; i++)
+              yield* workload.performPut(
+                client,
+                `k${cluster.rng.int(1, 6)}`,
+                workload.newValue(60),
+              );
+          });
+        driverOf(cluster).runUntilIdle(PUT_WITHIN_MS);
+        workload.awaitPendingCalls();
       };
       runPutRound(10);
       cluster.isolate(n3);

@@ -484,7 +484,7 @@ export const deposedPrimaryScenarios: readonly Scenario<ReplicatedKvContract>[] 
         },
         label: 'appends that call the last put committed',
       });
-      const put = workload.put(c1, 'k1', undefined, lastValue);
+      const put = workload.put(c1, 'k1', lastValue);
       awaitPut(cluster, put, 1000);
       cluster.crash(n1);
       loss.end();

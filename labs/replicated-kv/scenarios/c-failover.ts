@@ -1,6 +1,13 @@
 /** Part C: failover. What the old and the new primary may answer. */
 
-import { type Actions, type Cluster, definePlan, type NodeId, type Scenario } from 'faultlab';
+import {
+  type Actions,
+  type Cluster,
+  definePlan,
+  driverOf,
+  type NodeId,
+  type Scenario,
+} from 'faultlab';
 import { pickBySeed, seedsFor } from '../../kit/cases.ts';
 import { crashAll, restartAll } from '../../kit/faults.ts';
 import { formatSeconds } from '../../kit/format.ts';
@@ -50,17 +57,15 @@ function expectNoDirtyRead(cluster: Cluster<ReplicatedKvContract>): void {
     where: ({ body }) => body.entries.some(({ value }) => value === uncommittedValue),
     label: 'appends with the last put',
   });
-  let wasRead = false;
-  for (let i = 0; i < 12; i++) {
-    workload.get(c1, 'k0', (result) => {
-      wasRead ||= result.ok && result.value === uncommittedValue;
-    });
+  const gets = Array.from({ length: 12 }, () => {
+    const get = workload.get(c1, 'k0');
     cluster.run(10);
-  }
-  const { key } = workload.put(c1, 'k0', undefined, uncommittedValue);
+    return get;
+  });
+  const { key } = workload.put(c1, 'k0', uncommittedValue);
   cluster.run(80);
   cluster.check(
-    !wasRead,
+    !gets.some(({ result }) => result?.ok && result.value === uncommittedValue),
     clauses.shownTooEarly,
     `${n1} answered a get of ${key} with ${uncommittedValue}, which no other replica had`,
   );
@@ -441,7 +446,7 @@ export const failoverScenarios: readonly Scenario<ReplicatedKvContract>[] = [
         workload.expectPut(c2, `k${i}`, `${n1} is cut off`, RECOVERY_WITHIN_MS);
       }
       for (let i = 0; hasLongTail && i < 50; i++) {
-        workload.put(c2, `k${1 + (i % 5)}`, undefined, workload.newValue(600));
+        workload.put(c2, `k${1 + (i % 5)}`, workload.newValue(600));
       }
       cluster.setCrashMode(n1, 'keep');
       if (cluster.rng.chance(0.6)) cluster.crash(n1);
@@ -479,12 +484,10 @@ export const failoverScenarios: readonly Scenario<ReplicatedKvContract>[] = [
     run(cluster) {
       const { c1, c2, n1, n2, n3 } = cluster.ids;
       const workload = startInMode(cluster, 'async');
-      const putNext = (i: number) => {
-        workload.put(c1, `a${i}`, (put) => {
-          if (put.result?.ok && i < 200) putNext(i + 1);
-        });
-      };
-      putNext(1);
+      driverOf(cluster).start(c1, function* (client) {
+        for (let i = 1; i <= 200; i++)
+          if (!(yield* workload.performPut(client, `a${i}`)).result?.ok) return;
+      });
       cluster.run(200);
       cutLink(cluster, n1, n2);
       cluster.run(500);

@@ -116,8 +116,7 @@ function leavePrimaryInMinority(
   else workload.expectGet(c3, 'k1', situation);
   // n2 keeps acknowledging n1's appends, including a tail that the next primary will overwrite.
   cluster.partition([n1, n2, c1, c3], [n3, n4, n5, VIEW_SERVICE, c2]);
-  for (let i = 1; i <= count; i++)
-    workload.put(c1, `tail${i}`, undefined, workload.newValue(valueBytes));
+  for (let i = 1; i <= count; i++) workload.put(c1, `tail${i}`, workload.newValue(valueBytes));
   const secondPrimary = awaitNextView(cluster, 1);
   workload.expectPut(c2, 'k1', `${n1} and ${n2} are cut off`, RECOVERY_WITHIN_MS);
   cluster.run(1);

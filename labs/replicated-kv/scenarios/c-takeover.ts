@@ -195,7 +195,7 @@ function crashDuringCatchUp(
   cluster.crash(n2);
   cluster.disk(n1, { fsyncMs });
   const puts = Array.from({ length: putCount }, (_, i) =>
-    workload.put(c1, `a${i}`, undefined, workload.newValue(100)),
+    workload.put(c1, `a${i}`, workload.newValue(100)),
   );
   cluster.run(150);
   cluster.cut(n1, n3);
@@ -349,7 +349,7 @@ function rollBackAtSnapshot(
   // A primary that trims its log only when it compacts needs one more compaction. n1's log must
   // stay too short to be compacted.
   const round = () => {
-    workload.put(c2, 'hot1', undefined, workload.newValue(2000));
+    workload.put(c2, 'hot1', workload.newValue(2000));
     workload.awaitPendingCalls();
   };
   repeatUntilCompacted(cluster, { node: workload.primary, roundsMax: 30, round });

@@ -1,6 +1,13 @@
 /** Part D: session guarantees for reads from followers, and the cost of each mode. */
 
-import { type Actions, type Cluster, definePlan, type NodeId, type Scenario } from 'faultlab';
+import {
+  type Actions,
+  type Cluster,
+  definePlan,
+  driverOf,
+  type NodeId,
+  type Scenario,
+} from 'faultlab';
 import { timedFault } from '../../kit/faults.ts';
 import { clauses } from '../checks/clauses.ts';
 import { shortFaultEnvelope } from '../checks/envelope.ts';
@@ -144,7 +151,10 @@ export const sessionScenarios: readonly Scenario<ReplicatedKvContract>[] = [
       cluster.delay({ reply: 'append' }, 30);
       sessions.put(c1, 'k2');
       cluster.run(15);
-      sessions.get(c3, 'k2', () => sessions.read(c3, 'k2', n3));
+      driverOf(cluster).start(c3, function* (client) {
+        yield* sessions.performGet(client, 'k2');
+        yield* sessions.performRead(client, 'k2', n3);
+      });
       cluster.run(600);
     },
   },
@@ -196,7 +206,8 @@ export const sessionScenarios: readonly Scenario<ReplicatedKvContract>[] = [
       const put = workload.put(c1, 'k1');
       cluster.run(200);
       for (const replica of [n1, n2]) {
-        sessions.read(c2, 'k1', replica, (result) => {
+        driverOf(cluster).start(c2, function* (client) {
+          const result = yield* sessions.performRead(client, 'k1', replica);
           cluster.check(
             !result.ok || result.value !== put.value,
             clauses.shownTooEarly,
@@ -232,19 +243,13 @@ export const sessionScenarios: readonly Scenario<ReplicatedKvContract>[] = [
       const { c1 } = cluster.ids;
       const { sessions, workload } = startSessions(cluster);
       const { rng } = cluster;
-      const endMs = cluster.nowMs + 3500;
-      for (const client of cluster.clients) {
-        const next = (): void => {
-          if (cluster.nowMs >= endMs) return;
-          const key = `k${rng.int(1, 2)}`;
-          const scheduleNext = () => cluster.after(rng.int(0, 20), next);
-          const sample = rng.real(0, 1);
-          if (sample < 0.3) sessions.put(client, key, scheduleNext);
-          else if (sample < 0.4) sessions.get(client, key, scheduleNext);
-          else sessions.read(client, key, rng.pick(workload.replicas), scheduleNext);
-        };
-        next();
-      }
+      driverOf(cluster).repeat(cluster.clients, { forMs: 3500, thinkMs: [0, 20] }, (client) => {
+        const key = `k${rng.int(1, 2)}`;
+        const sample = rng.real(0, 1);
+        if (sample < 0.3) return sessions.performPut(client, key);
+        if (sample < 0.4) return sessions.performGet(client, key);
+        return sessions.performRead(client, key, rng.pick(workload.replicas));
+      });
       cluster.run(3500);
       cluster.heal();
       for (const node of workload.replicas) cluster.restart(node);

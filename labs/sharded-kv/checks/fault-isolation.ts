@@ -1,5 +1,5 @@
 /** Checks that snapshots and transactions do not wait for nodes that they have no need of. */
-import type { Cluster } from 'faultlab';
+import type { Cluster, Task } from 'faultlab';
 import { crashAll, restartAll } from '../../kit/faults.ts';
 import { clauses } from './clauses.ts';
 import { ANSWER_WITHIN_MS } from './limits.ts';
@@ -10,7 +10,7 @@ import { shardWorkload } from './workload.ts';
 interface Probe {
   /** Such as `a snapshot of c1`. */
   readonly name: string;
-  readonly start: (onComplete: () => void) => void;
+  readonly start: () => Task;
 }
 
 /** Checks that an operation ends during a fault that does not concern it. */
@@ -19,12 +19,9 @@ export function expectUnaffected(
   { name, start }: Probe,
   faultDescription: string,
 ): void {
-  let isDone = false;
-  start(() => {
-    isDone = true;
-  });
+  const task = start();
   cluster.check(
-    cluster.runUntil(() => isDone, ANSWER_WITHIN_MS),
+    cluster.runUntil(() => task.status === 'done', ANSWER_WITHIN_MS),
     clauses.othersStuck,
     `${faultDescription}, and ${name} has not ended in ${ANSWER_WITHIN_MS} ms`,
   );

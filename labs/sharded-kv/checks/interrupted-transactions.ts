@@ -25,7 +25,7 @@ import { timestampWorkload } from './timestamp-workload.ts';
 import { get } from './transaction-steps.ts';
 import { transactionWorkload } from './transaction-workload.ts';
 import type { ShardedKvContract } from './types.ts';
-import { type KeyOperation, keyIn, shardWorkload } from './workload.ts';
+import { keyIn, shardWorkload } from './workload.ts';
 
 /** One client for the transaction, an operator, five contending clients, and two that fill logs. */
 export const CLIENT_COUNT = 9;
@@ -166,7 +166,7 @@ function transactWithGroupR(cluster: Cluster<ShardedKvContract>, participant: Pa
   for (let round = 0; round < 2; round++) {
     const steps = keys.map((key) => txns.newAppendStep(key));
     const name = `a transaction of ${c9} on other shards of ${participant} and r`;
-    const start = (onComplete: () => void) => txns.transact(c9, steps, onComplete);
+    const start = () => txns.transact(c9, steps);
     expectUnaffected(cluster, { name, start }, 'a transaction between p and q is held up');
   }
 }
@@ -196,9 +196,7 @@ function moveKey(cluster: Cluster<ShardedKvContract>, key: string, group: GroupI
 function startReaders(cluster: Cluster<ShardedKvContract>, { p, q }: RoundKeys): void {
   const { c3, c7 } = cluster.ids;
   const txns = transactionWorkload(cluster);
-  txns.invokeNonTransactional(c3, get(p.upper), () =>
-    txns.invokeNonTransactional(c3, get(q.upper)),
-  );
+  txns.invokeNonTransactional(c3, get(p.upper), get(q.upper));
   timestampWorkload(cluster).snapshot(c7, [p.lower, q.lower, p.upper, q.upper]);
 }
 
@@ -207,22 +205,17 @@ function startWriters(cluster: Cluster<ShardedKvContract>, { p, q }: RoundKeys):
   const { c2, c4, c5, c6 } = cluster.ids;
   const workload = shardWorkload(cluster);
   const txns = transactionWorkload(cluster);
-  txns.invokeNonTransactional(c4, txns.newAppendStep(q.read), () =>
-    txns.invokeNonTransactional(c4, get(p.lower)),
-  );
+  txns.invokeNonTransactional(c4, txns.newAppendStep(q.read), get(p.lower));
   const value = workload.newValue();
-  const successfulWrites: KeyOperation[] = [];
-  for (const [client, operation] of [
-    [c5, { kind: 'put', key: q.put, value }],
-    [c6, { kind: 'cas', key: q.cas, from: '', to: value }],
-  ] as const)
-    workload.invoke(
-      client,
-      operation,
-      ({ done }) => done === false || successfulWrites.push(operation),
-    );
+  const writes = (
+    [
+      [c5, { kind: 'put', key: q.put, value }],
+      [c6, { kind: 'cas', key: q.cas, from: '', to: value }],
+    ] as const
+  ).map(([client, operation]) => ({ ...operation, task: workload.invoke(client, operation) }));
   return () => {
-    for (const { kind, key } of successfulWrites) {
+    for (const { kind, key, task } of writes) {
+      if (task.result === undefined || task.result.done === false) continue;
       const finalValue = workload.callAndWait(c2, { kind: 'get', key }).value ?? '';
       cluster.check(
         finalValue.startsWith(value),
@@ -259,9 +252,7 @@ export function overwriteMovedRead(
   partitionAt(cluster, { step: 1, group: other }, () => txns.transact(c1, steps));
   cluster.run(30); // lets the first shard log its prepare
   moveToGroupR(cluster, kind, keys[participant]);
-  txns.invokeNonTransactional(c3, txns.newAppendStep(read), () =>
-    txns.invokeNonTransactional(c3, get(writtenKey)),
-  );
+  txns.invokeNonTransactional(c3, txns.newAppendStep(read), get(writtenKey));
   cluster.run(CONTENTION_MS);
   cluster.endMessageFaults();
   txns.settle();

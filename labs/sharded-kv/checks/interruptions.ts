@@ -3,7 +3,7 @@
  * know the protocol: a step is a message between two groups, and a scenario tries each of the first
  * few.
  */
-import type { Cluster, WireMessage } from 'faultlab';
+import { type Cluster, driverOf, type WireMessage } from 'faultlab';
 import { powerFailure } from '../../kit/faults.ts';
 import { sentDuring } from '../../kit/sent-messages.ts';
 import { isOkBody } from '../../kit/store-requests.ts';
@@ -99,14 +99,14 @@ export function fillLogs(cluster: Cluster<ShardedKvContract>, groups: readonly G
     const servedShards = observed.groups.get(group)?.serving ?? [];
     const shard = servedShards.findLast((id) => observed.latestConfig.shards[id] === group) ?? 0;
     const countBefore = snapshotCountOf(group);
-    const fillLog = () => {
-      if (snapshotCountOf(group) > countBefore) groupsWithoutSnapshot.delete(group);
-      if (!groupsWithoutSnapshot.has(group)) return;
+    driverOf(cluster).start(client, function* (caller) {
       const key = keyIn(cluster, shard, 'log');
-      const put = { kind: 'put', key, value: workload.newValue() } as const;
-      workload.invoke(client, put, () => cluster.after(1, fillLog));
-    };
-    fillLog();
+      while (groupsWithoutSnapshot.has(group) && snapshotCountOf(group) <= countBefore) {
+        yield* workload.perform(caller, { kind: 'put', key, value: workload.newValue() });
+        yield* caller.sleep(1);
+      }
+      groupsWithoutSnapshot.delete(group);
+    });
   }
   cluster.runUntil(() => groupsWithoutSnapshot.size === 0, FILL_LOG_WITHIN_MS);
   groupsWithoutSnapshot.clear();

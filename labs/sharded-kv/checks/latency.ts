@@ -3,7 +3,7 @@
  * slow down. The baseline is the submission itself, since a correct one may have slow writes.
  */
 
-import type { Cluster, NodeId, Rule } from 'faultlab';
+import { type Cluster, driverOf, type NodeId, type Rule } from 'faultlab';
 import { formatSeconds } from '../../kit/format.ts';
 import type { Shard } from '../contract.ts';
 import { formatShards } from './format.ts';
@@ -45,17 +45,15 @@ function startProbe(
         { kind: 'append', key, value: workload.newValue() },
       ];
     });
-    const next = () => {
-      // The client may still have an operation pending from before the fault.
-      if (workload.isBusy(client)) return cluster.after(10, next);
-      const operation = operations.shift();
-      if (operation === undefined) return;
-      workload.invoke(client, operation, () => {
+    driverOf(cluster).start(client, function* (caller) {
+      for (const operation of operations) {
+        // The client may still have an operation pending from before the fault.
+        while (workload.isBusy(client)) yield* caller.sleep(10);
+        yield* workload.perform(caller, operation);
         progress.completed++;
-        cluster.after(1, next);
-      });
-    };
-    next();
+        yield* caller.sleep(1);
+      }
+    });
   }
   return progress;
 }

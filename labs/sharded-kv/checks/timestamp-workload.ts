@@ -3,8 +3,16 @@
  * write has a timestamp, which determines what each read must return.
  */
 
-import type { Cluster, NodeId, Rule } from 'faultlab';
-import { runClosedLoop } from '../../kit/clients.ts';
+import {
+  type Client,
+  type Cluster,
+  driverOf,
+  type NodeId,
+  type RequestOutcome,
+  type Rule,
+  type Sequence,
+  type Task,
+} from 'faultlab';
 import { formatSeconds } from '../../kit/format.ts';
 import { HISTORY_MS, MAX_OFFSET_MS, type Snapshot, TICKS, type Timestamp } from '../contract.ts';
 import { clauses } from './clauses.ts';
@@ -40,11 +48,8 @@ interface Read {
   values: readonly string[];
 }
 
-interface CallOptions {
-  readonly onComplete?: (() => void) | undefined;
-  /** Whether the call may be refused now, even though all clocks are within bounds. */
-  readonly isRefusable?: () => boolean;
-}
+const isTimedCall = ({ call }: Task) =>
+  ['putAt', 'snapshot', 'snapshotAt'].includes(call?.method ?? '');
 
 /** A time may be refused at this age, as a shard's clock may be 2 × MAX_OFFSET_MS ahead. */
 const EXPIRY_AGE_MS = HISTORY_MS - 2 * MAX_OFFSET_MS;
@@ -61,11 +66,9 @@ function explainMissedWrite(missed: Write, read: Read, observed: Write | undefin
 }
 
 export class TimestampWorkload {
-  /** Untyped, because methods are called by name and their results are validated at run time. */
-  readonly #cluster: Cluster;
+  readonly #cluster: Cluster<ShardedKvContract>;
   readonly writes: Write[] = [];
   readonly reads: Read[] = [];
-  readonly #pending = new Set<NodeId>();
   #lastValue: number;
   /** How many operations were refused, which is allowed only when clocks are out of bounds. */
   refusedCount = 0;
@@ -78,82 +81,77 @@ export class TimestampWorkload {
   }
 
   isBusy(client: NodeId): boolean {
-    return this.#pending.has(client);
+    return driverOf(this.#cluster).tasksOf(client).some(isTimedCall);
   }
 
-  write(client: NodeId, key: string, onComplete?: () => void): Write {
+  write(node: NodeId, key: string): Write {
+    driverOf(this.#cluster).start(node, (client) => this.performWrite(client, key));
+    return this.writes.findLast(({ client }) => client === node) as Write;
+  }
+
+  snapshot(node: NodeId, keys: readonly string[]): Task {
+    return driverOf(this.#cluster).start(node, (client) => this.performSnapshot(client, keys));
+  }
+
+  snapshotAt(node: NodeId, at: Timestamp, keys: readonly string[]): void {
+    driverOf(this.#cluster).start(node, (client) => this.performSnapshotAt(client, at, keys));
+  }
+
+  *performWrite(client: Client, key: string): Sequence {
     const value = `${++this.#lastValue}.`;
-    const call = newCall(this.#cluster, client);
-    const { callAt } = call;
-    const write: Write = { client, key, value, callAt, returnAt: Number.POSITIVE_INFINITY };
+    const call = newCall(this.#cluster, client.node);
+    const write: Write = { ...call, key, value, returnAt: Number.POSITIVE_INFINITY };
     this.writes.push(write);
-    this.#invoke(client, 'putAt', [key, value], { onComplete }, (at) => {
-      this.#expectTimestamp(client, `putAt ${key}`, at);
-      expectLogged(this.#cluster, call, `putAt ${key} "${value}"`);
-      this.#expectNotFarFuture(client, key, at);
-      write.at = at;
-      write.returnAt = this.#cluster.nowMs;
-    });
-    return write;
+    const outcome = yield* client.attempt('putAt', key, value);
+    if (!outcome.ok) return this.#recordRefusal(client.node, 'putAt', outcome);
+    const at = outcome.value;
+    this.#expectTimestamp(client.node, `putAt ${key}`, at);
+    expectLogged(this.#cluster, call, `putAt ${key} "${value}"`);
+    this.#expectNotFarFuture(client.node, key, at);
+    write.at = at;
+    write.returnAt = this.#cluster.nowMs;
   }
 
-  snapshot(client: NodeId, keys: readonly string[], onComplete?: () => void): void {
-    const callAt = this.#cluster.nowMs;
-    this.#invoke(client, 'snapshot', [keys], { onComplete }, (value) => {
-      const { at, values } = (value ?? {}) as Partial<Snapshot>;
-      this.#expectTimestamp(client, 'snapshot', at);
-      this.#expectValues(client, keys, values);
-      const returnAt = this.#cluster.nowMs;
-      this.reads.push({ client, keys, callAt, mustBeCurrent: true, returnAt, at, values });
-    });
+  *performSnapshot(client: Client, keys: readonly string[]): Sequence {
+    const read = { client: client.node, keys, callAt: this.#cluster.nowMs, mustBeCurrent: true };
+    const outcome = yield* client.attempt('snapshot', keys);
+    if (!outcome.ok) return this.#recordRefusal(client.node, 'snapshot', outcome);
+    const { at, values } = (outcome.value ?? {}) as Partial<Snapshot>;
+    this.#expectTimestamp(client.node, 'snapshot', at);
+    this.#expectValues(client.node, keys, values);
+    this.reads.push({ ...read, returnAt: this.#cluster.nowMs, at, values });
   }
 
   /** `mayExpire` is for a time that was picked at random, and may be refused as too old. */
-  snapshotAt(
-    client: NodeId,
+  *performSnapshotAt(
+    client: Client,
     at: Timestamp,
     keys: readonly string[],
-    { onComplete, mayExpire = false }: { onComplete?: () => void; mayExpire?: boolean } = {},
-  ): void {
-    const callAt = this.#cluster.nowMs;
-    const isRefusable = () => mayExpire && this.#ageMs(at) >= EXPIRY_AGE_MS;
-    this.#invoke(client, 'snapshotAt', [at, keys], { onComplete, isRefusable }, (values) => {
-      this.#expectValues(client, keys, values);
-      const returnAt = this.#cluster.nowMs;
-      this.reads.push({ client, keys, callAt, mustBeCurrent: false, returnAt, at, values });
-    });
+    { mayExpire = false } = {},
+  ): Sequence {
+    const read = { client: client.node, keys, callAt: this.#cluster.nowMs, mustBeCurrent: false };
+    const outcome = yield* client.attempt('snapshotAt', at, keys);
+    if (outcome.ok) {
+      this.#expectValues(client.node, keys, outcome.value);
+      this.reads.push({ ...read, returnAt: this.#cluster.nowMs, at, values: outcome.value });
+    } else if (!mayExpire || this.#ageMs(at) < EXPIRY_AGE_MS)
+      this.#recordRefusal(client.node, `snapshotAt ${formatHlc(this.#cluster, at)}`, outcome);
   }
 
   #ageMs(at: Timestamp): number {
     return this.#cluster.epochMs + this.#cluster.nowMs - at / TICKS;
   }
 
-  #invoke(
+  #recordRefusal(
     client: NodeId,
-    method: string,
-    args: readonly unknown[],
-    { onComplete, isRefusable }: CallOptions,
-    onSuccess: (value: unknown) => void,
+    description: string,
+    { error, where }: RequestOutcome & { ok: false },
   ): void {
-    this.#pending.add(client);
-    this.#cluster.request(client, method, args, (outcome) => {
-      this.#pending.delete(client);
-      if (outcome.ok) onSuccess(outcome.value);
-      else if (!isRefusable?.())
-        this.#recordRefusal(client, method, args, `${outcome.error}${outcome.where}`);
-      if (onComplete) this.#cluster.after(0, onComplete);
-    });
-  }
-
-  #recordRefusal(client: NodeId, method: string, args: readonly unknown[], error: string): void {
     this.refusedCount++;
-    const [at] = args;
-    const description =
-      method === 'snapshotAt' ? `${method} ${formatHlc(this.#cluster, at as Timestamp)}` : method;
     this.#cluster.check(
       this.mayRefuse,
       clauses.refused,
-      `${client}: ${description} was rejected at ${formatSeconds(this.#cluster.nowMs)} with ${error}`,
+      `${client}: ${description} was rejected at ${formatSeconds(this.#cluster.nowMs)} with ${error}${where}`,
     );
   }
 
@@ -196,7 +194,8 @@ export class TimestampWorkload {
   }
 
   settle(): void {
-    for (const client of [...this.#pending]) this.wait(client);
+    const callers = driverOf(this.#cluster).tasks.filter(isTimedCall);
+    for (const { node } of callers.sort((a, b) => a.activeAtMs - b.activeAtMs)) this.wait(node);
   }
 
   writeAndWait(client: NodeId, key: string): Timestamp {
@@ -214,19 +213,13 @@ export class TimestampWorkload {
   /** Starts the same clients without advancing virtual time. */
   startRandomClients(ms: number, keys: readonly string[], clients: readonly NodeId[]): void {
     const { rng } = this.#cluster;
-    runClosedLoop(this.#cluster, clients, { ms }, (client, next) => {
-      if (this.isBusy(client)) return;
-      const scheduleNext = () => this.#cluster.after(rng.int(1, 40), next);
+    driverOf(this.#cluster).repeat(clients, { forMs: ms, thinkMs: [1, 40] }, (client) => {
       const keysToRead = rng.shuffle(keys).slice(0, rng.int(2, keys.length));
-      const earlierWrite = this.writes.filter(({ at }) => at !== undefined).at(-rng.int(1, 12));
-      if (rng.chance(0.5)) this.write(client, rng.pick(keys), scheduleNext);
-      else if (rng.chance(0.6) || earlierWrite?.at === undefined)
-        this.snapshot(client, keysToRead, scheduleNext);
-      else
-        this.snapshotAt(client, earlierWrite.at, keysToRead, {
-          onComplete: scheduleNext,
-          mayExpire: true,
-        });
+      const earlier = this.writes.filter(({ at }) => at !== undefined).at(-rng.int(1, 12));
+      if (rng.chance(0.5)) return this.performWrite(client, rng.pick(keys));
+      if (rng.chance(0.6) || earlier?.at === undefined)
+        return this.performSnapshot(client, keysToRead);
+      return this.performSnapshotAt(client, earlier.at, keysToRead, { mayExpire: true });
     });
   }
 

@@ -2,7 +2,14 @@
  * The workload of the swarm: series of operations of all parts. Each of the three workloads has
  * keys of its own, in the same shards, because each checks its values against a different model.
  */
-import type { Cluster, NodeId, Rng } from 'faultlab';
+import {
+  type Client,
+  type Cluster,
+  driverOf,
+  type NodeId,
+  type Rng,
+  type Sequence,
+} from 'faultlab';
 import { type Change, MAX_OFFSET_MS, type Step, shardIn } from '../contract.ts';
 import type { OperationKind, ShardInput } from './envelope.ts';
 import { observedState } from './observed-state.ts';
@@ -36,15 +43,13 @@ export const swarmKeys = (cluster: Cluster<ShardedKvContract>, family: KeyFamily
   KEY_POSITIONS.map(([shard, suffix]) => keyIn(cluster, shard, `${suffix}${family.slice(0, 2)}`));
 
 interface OperationContext {
-  readonly client: NodeId;
+  readonly client: Client;
   readonly keyCount: number;
   readonly rng: Rng;
-  readonly onComplete: () => void;
 }
 
 class Traffic {
   readonly #cluster: Cluster<ShardedKvContract>;
-  readonly #clientsInSeries = new Set<NodeId>();
   readonly #clockOffsetsMs = new Map<NodeId, number>();
   /** What each plain key was last seen to hold, so that a cas often succeeds. */
   readonly #lastSeen = new Map<string, string>();
@@ -75,24 +80,23 @@ class Traffic {
   }
 
   /** Begins a series on a free client, if there is one. The reader is kept for the checks. */
-  beginSeries({ kinds, count, keyCount }: ShardInput, rng: Rng): NodeId | undefined {
-    const cluster = this.#cluster;
-    const { reader } = shardWorkload(cluster);
-    const isFree = (id: NodeId) => id !== reader && !this.#clientsInSeries.has(id);
-    const client = rng.shuffle(cluster.clients).find((id) => cluster.isUp(id) && isFree(id));
-    if (client === undefined) return undefined;
-    const perform = (remaining: number) => {
-      if (remaining === 0 || this.#isStopped) return void this.#clientsInSeries.delete(client);
-      const onComplete = () => cluster.after(1, () => perform(remaining - 1));
-      this.#perform(rng.pick(kinds), { client, keyCount, rng, onComplete });
-    };
-    this.#clientsInSeries.add(client);
-    perform(count);
-    return client;
+  beginSeries(input: ShardInput, rng: Rng): NodeId | undefined {
+    const driver = driverOf(this.#cluster);
+    const { reader } = shardWorkload(this.#cluster);
+    const node = driver.idleNodes(rng.shuffle(this.#cluster.clients)).find((id) => id !== reader);
+    if (node !== undefined) driver.start(node, (client) => this.#series(client, input, rng));
+    return node;
   }
 
-  #perform(kind: OperationKind, context: OperationContext): void {
-    const { client, rng, onComplete } = context;
+  *#series(client: Client, { kinds, count, keyCount }: ShardInput, rng: Rng): Sequence {
+    for (let i = 0; i < count && !this.#isStopped; i++) {
+      yield* this.#perform(rng.pick(kinds), { client, keyCount, rng });
+      yield* client.sleep(1);
+    }
+  }
+
+  *#perform(kind: OperationKind, context: OperationContext): Sequence {
+    const { client, rng } = context;
     const timestampOps = timestampWorkload(this.#cluster);
     const txns = transactionWorkload(this.#cluster);
     const keysOf = (family: KeyFamily) =>
@@ -103,86 +107,64 @@ class Traffic {
       case 'put':
       case 'append':
       case 'cas':
-        this.#invokeKeyOperation(kind, keyOf('plain'), context);
-        break;
+        return yield* this.#performKeyOperation(kind, keyOf('plain'), client);
       case 'unanswered write':
-        this.#writeUnanswered(keyOf('plain'), context);
-        break;
+        return yield* this.#writeUnanswered(keyOf('plain'), context);
       case 'move':
       case 'join or leave':
       case 'split':
-        this.#invokeChange(this.#drawChange(kind, context), context);
-        break;
+        return yield* this.#performChange(this.#drawChange(kind, context), client);
       case 'putAt':
-        timestampOps.write(client, keyOf('timed'), onComplete);
-        break;
+        return yield* timestampOps.performWrite(client, keyOf('timed'));
       case 'snapshot':
-        timestampOps.snapshot(client, keysOf('timed'), onComplete);
-        break;
+        return yield* timestampOps.performSnapshot(client, keysOf('timed'));
       case 'snapshotAt': {
         const at = rng.pick([timestampOps.writes, timestampOps.reads]).at(-rng.int(1, 5))?.at;
-        if (at === undefined) onComplete();
-        else timestampOps.snapshotAt(client, at, keysOf('timed'), { onComplete, mayExpire: true });
-        break;
+        if (at === undefined) return;
+        return yield* timestampOps.performSnapshotAt(client, at, keysOf('timed'), {
+          mayExpire: true,
+        });
       }
       case 'transact': {
         const randomStepFor = (key: string): Step =>
           rng.chance(0.4) ? { kind: 'get', key } : txns.newAppendStep(key);
-        txns.transact(
-          client,
-          keysOf('transacted').slice(0, rng.int(2, 3)).map(randomStepFor),
-          onComplete,
-        );
-        break;
+        const steps = keysOf('transacted').slice(0, rng.int(2, 3)).map(randomStepFor);
+        return yield* txns.perform(client, steps);
       }
       case 'transact on own keys': {
         const shards = rng.shuffle(SWARM_SHARDS).slice(0, context.keyCount);
-        const keys = shards.map((shard) => keyIn(this.#cluster, shard, `-${client}`));
+        const keys = shards.map((shard) => keyIn(this.#cluster, shard, `-${client.node}`));
         for (const key of keys) this.uncontendedKeys.add(key);
-        txns.transact(
-          client,
-          keys.map((key) => txns.newAppendStep(key)),
-          onComplete,
-        );
-        break;
+        const steps = keys.map((key) => txns.newAppendStep(key));
+        return yield* txns.perform(client, steps);
       }
       case 'get beside transactions':
-        txns.invokeNonTransactional(client, { kind: 'get', key: keyOf('transacted') }, onComplete);
-        break;
+        return yield* txns.perform(client, { kind: 'get', key: keyOf('transacted') });
       case 'append beside transactions':
-        txns.invokeNonTransactional(client, txns.newAppendStep(keyOf('transacted')), onComplete);
-        break;
+        return yield* txns.perform(client, txns.newAppendStep(keyOf('transacted')));
       case 'snapshot beside transactions':
-        timestampOps.snapshot(client, keysOf('transacted'), onComplete);
-        break;
+        return yield* timestampOps.performSnapshot(client, keysOf('transacted'));
       case 'jump':
-        this.#jumpClocks(context);
-        break;
+        return this.#jumpClocks(context);
     }
   }
 
-  #invokeKeyOperation(
-    kind: KeyOperation['kind'],
-    key: string,
-    { client, onComplete }: OperationContext,
-  ): void {
+  *#performKeyOperation(kind: KeyOperation['kind'], key: string, client: Client): Sequence {
     const workload = shardWorkload(this.#cluster);
     const [from, value] = [this.#lastSeen.get(key) ?? '', workload.newValue()];
-    workload.invoke(client, keyOperation(kind, { key, from, value }), (result) => {
-      if (kind === 'get') this.#lastSeen.set(key, result.value ?? '');
-      else if (result.done !== false)
-        this.#lastSeen.set(key, kind === 'append' ? from + value : value);
-      onComplete();
-    });
+    const result = yield* workload.perform(client, keyOperation(kind, { key, from, value }));
+    if (kind === 'get') this.#lastSeen.set(key, result.value ?? '');
+    else if (result.done !== false)
+      this.#lastSeen.set(key, kind === 'append' ? from + value : value);
   }
 
   /** A write of any outcome, whose answers are lost until another group serves its key. */
-  #writeUnanswered(key: string, { client, rng, onComplete }: OperationContext): void {
+  *#writeUnanswered(key: string, { client, rng }: OperationContext): Sequence {
     const { observed } = shardWorkload(this.#cluster);
     const ownerOf = () => observed.latestConfig.shards[shardIn(observed.latestConfig, key)];
     const firstOwner = ownerOf();
     const hasMoved = () => ownerOf() !== firstOwner && observed.hasConverged(ownerOf() ?? '');
-    this.#cluster.drop(groupAnswersTo(this.#cluster, client), {
+    this.#cluster.drop(groupAnswersTo(this.#cluster, client.node), {
       forMs: UNANSWERED_MS_MAX,
       until: () => this.#isStopped || hasMoved(),
     });
@@ -192,7 +174,7 @@ class Traffic {
       current: this.#lastSeen.get(key) ?? '',
       value: workload.newValue(),
     });
-    workload.invoke(client, write, onComplete);
+    yield* workload.perform(client, write);
   }
 
   #drawChange(
@@ -216,31 +198,25 @@ class Traffic {
     return kind === 'move' ? { kind, shard, group } : { kind: 'leave', groups: [group] };
   }
 
-  #invokeChange(change: Change, { client, onComplete }: OperationContext): void {
+  *#performChange(change: Change, client: Client): Sequence {
     const { latestConfig, groupIds, groups } = observedState(this.#cluster);
     const minConfigNum = Math.min(...groupIds.map((id) => groups.get(id)?.num ?? 0));
-    if (latestConfig.num + this.#pendingChanges - minConfigNum >= CONFIG_LAG_MAX) {
-      onComplete();
-      return;
-    }
+    if (latestConfig.num + this.#pendingChanges - minConfigNum >= CONFIG_LAG_MAX) return;
     this.#pendingChanges++;
-    shardWorkload(this.#cluster).invoke(client, change, () => {
-      this.#pendingChanges--;
-      onComplete();
-    });
+    yield* shardWorkload(this.#cluster).perform(client, change);
+    this.#pendingChanges--;
   }
 
   /** Sets the clock of the client, of a replica or of a group to either end of what is allowed. */
-  #jumpClocks({ client, rng, onComplete }: OperationContext): void {
+  #jumpClocks({ client, rng }: OperationContext): void {
     const observed = observedState(this.#cluster);
     const replicas = observed.nodesOf(rng.pick(observed.groupIds));
     const offsetMs = (rng.pick([-1, 1]) * SAFE_OFFSET_RATIO * MAX_OFFSET_MS) / 2;
-    for (const node of rng.pick([[client], [rng.pick(replicas)], replicas, replicas])) {
+    for (const node of rng.pick([[client.node], [rng.pick(replicas)], replicas, replicas])) {
       const jumpMs = offsetMs - (this.#clockOffsetsMs.get(node) ?? 0);
       if (jumpMs !== 0) this.#cluster.jumpClock(node, jumpMs);
       this.#clockOffsetsMs.set(node, offsetMs);
     }
-    onComplete();
   }
 }
 

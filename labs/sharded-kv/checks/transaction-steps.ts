@@ -3,7 +3,7 @@
  * other clients use the same keys.
  */
 
-import type { Cluster } from 'faultlab';
+import { type Cluster, driverOf } from 'faultlab';
 import { cutBetween } from '../../kit/faults.ts';
 import { without } from '../../kit/nodes.ts';
 import { type GroupId, MAX_OFFSET_MS, type Step, shardOf } from '../contract.ts';
@@ -80,7 +80,10 @@ export function moveDuringTransaction(
   };
   const steps = [txns.newAppendStep(first), txns.newAppendStep(second)];
   if (phase !== 'decided') cut();
-  txns.transact(c1, steps, phase === 'decided' ? cut : undefined);
+  driverOf(cluster).start(c1, function* (client) {
+    yield* txns.perform(client, steps);
+    if (phase === 'decided') cut();
+  });
   if (phase !== 'decided') cluster.run(300);
   else txns.settle();
   // A retry by the client would restart a transaction that `r` has not taken over.
@@ -114,23 +117,17 @@ export function readUndecidedShard(
   const txns = transactionWorkload(cluster);
   const nodesOf = (group: GroupId) => observedState(cluster).nodesOf(group);
   const [key = ''] = cluster.rng.shuffle(keys);
-  const startOperations = () => {
+  const transaction = txns.transact(
+    c1,
+    keys.map((writtenKey) => txns.newAppendStep(writtenKey)),
+  );
+  if (cluster.runUntil(() => transaction.status === 'done', ANSWER_WITHIN_MS)) {
     cutBetween(cluster, nodesOf('p'), nodesOf('q'));
     cluster.note(`p and q cannot hear each other; the transaction of ${c1} is committed`);
     txns.invokeNonTransactional(c1, get(key));
-    txns.invokeNonTransactional(c2, txns.newAppendStep(keys[0]), () =>
-      txns.invokeNonTransactional(c2, get(keys[0])),
-    );
-    txns.invokeNonTransactional(c3, txns.newAppendStep(keys[1]), () =>
-      txns.invokeNonTransactional(c3, get(keys[1])),
-    );
-  };
-  txns.transact(
-    c1,
-    keys.map((writtenKey) => txns.newAppendStep(writtenKey)),
-    startOperations,
-  );
-  cluster.runUntil(() => !txns.isBusy(c1), ANSWER_WITHIN_MS);
+    txns.invokeNonTransactional(c2, txns.newAppendStep(keys[0]), get(keys[0]));
+    txns.invokeNonTransactional(c3, txns.newAppendStep(keys[1]), get(keys[1]));
+  }
   cluster.run(300);
   cluster.heal();
   txns.settle();
@@ -152,9 +149,7 @@ export function overwriteReadKey(
   const writes = [txns.newAppendStep(`${readKey}2`), txns.newAppendStep(writtenKey)];
   txns.transact(c1, [get(readKey), ...cluster.rng.shuffle(writes)]);
   cluster.run(cluster.rng.int(30, 60));
-  txns.invokeNonTransactional(c2, txns.newAppendStep(readKey), () =>
-    txns.invokeNonTransactional(c2, get(writtenKey)),
-  );
+  txns.invokeNonTransactional(c2, txns.newAppendStep(readKey), get(writtenKey));
   txns.settle();
   delay.end();
 }

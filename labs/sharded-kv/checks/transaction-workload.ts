@@ -5,10 +5,17 @@
  * transaction of one step.
  */
 
-import { type Cluster, type NodeId, verifyHistory } from 'faultlab';
-import { runClosedLoop } from '../../kit/clients.ts';
+import {
+  type Client,
+  type Cluster,
+  driverOf,
+  type NodeId,
+  type Sequence,
+  type Task,
+  verifyHistory,
+} from 'faultlab';
 import { formatSeconds } from '../../kit/format.ts';
-import { HistoryRecorder, type Invocation } from '../../kit/history.ts';
+import { HistoryRecorder } from '../../kit/history.ts';
 import { type Committed, MAX_OFFSET_MS, type Step, type Timestamp } from '../contract.ts';
 import { clauses } from './clauses.ts';
 import { formatSteps } from './format.ts';
@@ -38,14 +45,6 @@ export interface CompletedTransaction extends PendingTransaction {
   readonly at: Timestamp | undefined;
 }
 
-interface Call {
-  readonly client: NodeId;
-  readonly method: 'transact' | Step['kind'];
-  readonly args: readonly unknown[];
-  readonly steps: readonly Step[];
-  readonly onComplete?: (() => void) | undefined;
-}
-
 /** `3.12.` → [3, 12]. */
 export const parseList = (value: string): readonly number[] =>
   value.split('.').flatMap((token) => (token === '' ? [] : [Number(token)]));
@@ -61,12 +60,10 @@ const outputOf = (input: MicroOps, values: CompletedTransaction['values']): Micr
   );
 
 export class TransactionWorkload {
-  /** Untyped, because methods are called by name and their results are validated at run time. */
-  readonly #cluster: Cluster;
+  readonly #cluster: Cluster<ShardedKvContract>;
   readonly completed: CompletedTransaction[] = [];
-  readonly #pending = new Map<NodeId, PendingTransaction>();
   /** Its completed operations are those of `completed`, at the same indexes. */
-  readonly #history: HistoryRecorder<Invocation & { input: MicroOps }, MicroOps>;
+  readonly #history: HistoryRecorder<PendingTransaction & { input: MicroOps }, MicroOps>;
   #rejectedCount = 0;
   readonly #appendedKeys = new Set<string>();
   readonly #rejectableClients = new Set<NodeId>();
@@ -90,7 +87,11 @@ export class TransactionWorkload {
   }
 
   isBusy(client: NodeId): boolean {
-    return this.#pending.has(client);
+    return this.#pendingOf([client]).length > 0;
+  }
+
+  #pendingOf(clients: readonly NodeId[]): PendingTransaction[] {
+    return [...this.#history.pending].filter(({ client }) => clients.includes(client));
   }
 
   /** Allows the next transaction of this client to be rejected. */
@@ -103,18 +104,16 @@ export class TransactionWorkload {
     return { kind: 'append', key, value: `${++this.#lastValue}.` };
   }
 
-  transact(client: NodeId, steps: readonly Step[], onComplete?: () => void): void {
-    this.#invoke({ client, method: 'transact', args: [steps], steps, onComplete }, (value) => {
-      const { at, values } = (value ?? {}) as Partial<Committed>;
-      return Number.isSafeInteger(at) ? values : undefined;
-    });
+  transact(node: NodeId, steps: readonly Step[]): Task {
+    return driverOf(this.#cluster).start(node, (client) => this.perform(client, steps));
   }
 
-  /** A get or append outside a transaction. It must still fit into the serial order. */
-  invokeNonTransactional(client: NodeId, step: Step, onComplete?: () => void): void {
-    const args = step.kind === 'get' ? [step.key] : [step.key, step.value];
-    const valuesOf = (value: unknown) => [step.kind === 'get' ? (value as string) : null];
-    this.#invoke({ client, method: step.kind, args, steps: [step], onComplete }, valuesOf);
+  /** Gets and appends outside a transaction, one after the other. They must fit the serial order. */
+  invokeNonTransactional(node: NodeId, ...steps: readonly Step[]): void {
+    const perform = this.perform.bind(this);
+    driverOf(this.#cluster).start(node, function* (client) {
+      for (const step of steps) yield* perform(client, step);
+    });
   }
 
   invokeNonTransactionalAndWait(client: NodeId, step: Step): void {
@@ -122,44 +121,44 @@ export class TransactionWorkload {
     this.#wait(ANSWER_WITHIN_MS, [client]);
   }
 
-  #invoke(
-    { client, method, args, steps, onComplete }: Call,
-    valuesOf: (value: unknown) => CompletedTransaction['values'] | undefined,
-  ): void {
-    const pending: PendingTransaction = { ...newCall(this.#cluster, client), steps };
-    if (this.isBusy(client)) throw new Error(`${client} has an operation under way already`);
-    this.#pending.set(client, pending);
-    const call = { client, input: steps.map(inputOf), callAt: pending.callAt };
+  /** Makes a transaction of a list of steps, or a plain call of one. Checks and records its result. */
+  *perform(client: Client, operation: readonly Step[] | Step): Sequence {
+    const { node } = client;
+    if (this.isBusy(node)) throw new Error(`${node} has an operation under way already`);
+    const isPlain = 'kind' in operation;
+    const steps = isPlain ? [operation] : operation;
+    const call = { ...newCall(this.#cluster, node), steps, input: steps.map(inputOf) };
     this.#history.invoke(call);
-    this.#cluster.request(client, method, args, (outcome) => {
-      this.#pending.delete(client);
-      const isTransaction = method === 'transact';
-      if (onComplete) this.#cluster.after(0, onComplete);
-      const mayReject = this.#rejectableClients.delete(client) || this.mayRefuse;
-      if (!outcome.ok && isTransaction && mayReject) {
-        // A rejected transaction may take effect at any time. Its client continues, so it stays
-        // pending in a session of its own.
-        this.#history.discard(call);
-        this.#history.invoke({ ...call, client: `${client}/${this.#rejectedCount++}` });
-        return;
-      }
-      const values = outcome.ok ? valuesOf(outcome.value) : undefined;
-      const isValid =
+    const outcome = yield* isPlain
+      ? client.attempt(
+          operation.kind,
+          operation.key,
+          ...('value' in operation ? [operation.value] : []),
+        )
+      : client.attempt('transact', steps);
+    const mayReject = this.#rejectableClients.delete(node) || this.mayRefuse;
+    if (!outcome.ok && !isPlain && mayReject) {
+      // A rejected transaction may take effect at any time. Its client continues, so it stays
+      // pending in a session of its own.
+      this.#history.discard(call);
+      this.#history.invoke({ ...call, client: `${node}/${this.#rejectedCount++}` });
+      return;
+    }
+    const value = outcome.ok ? outcome.value : undefined;
+    const { at, values } = (
+      isPlain ? { values: [operation.kind === 'get' ? value : null] } : (value ?? {})
+    ) as Committed;
+    this.#cluster.check(
+      (isPlain ? outcome.ok : Number.isSafeInteger(at)) &&
         values?.length === steps.length &&
-        steps.every(({ kind }, i) => (kind === 'get') === (typeof values[i] === 'string'));
-      this.#cluster.check(
-        isValid,
-        clauses.noResult,
-        `${client}: ${formatSteps(steps)} ${outcome.ok ? `resolved to ${JSON.stringify(outcome.value)}` : `was rejected with ${outcome.error}${outcome.where}`}`,
-      );
-      if (steps.some(({ kind }) => kind === 'append'))
-        expectLogged(this.#cluster, pending, formatSteps(steps));
-      const returnAt = this.#cluster.nowMs;
-      const at = outcome.ok && isTransaction ? (outcome.value as Committed).at : undefined;
-      const results = values as CompletedTransaction['values'];
-      this.completed.push({ ...pending, values: results, returnAt, at });
-      this.#history.complete(call, outputOf(call.input, results));
-    });
+        steps.every(({ kind }, i) => (kind === 'get') === (typeof values[i] === 'string')),
+      clauses.noResult,
+      `${node}: ${formatSteps(steps)} ${outcome.ok ? `resolved to ${JSON.stringify(value)}` : `was rejected with ${outcome.error}${outcome.where}`}`,
+    );
+    if (steps.some(({ kind }) => kind === 'append'))
+      expectLogged(this.#cluster, call, formatSteps(steps));
+    this.completed.push({ ...call, values, returnAt: this.#cluster.nowMs, at });
+    this.#history.complete(call, outputOf(call.input, values));
   }
 
   /** Runs one transaction and waits for it, while other clients keep running. */
@@ -176,16 +175,16 @@ export class TransactionWorkload {
     ) as CompletedTransaction;
   }
 
-  /** Waits for all operations, including those that completion callbacks start. */
+  /** Waits for all operations, including those that begin meanwhile. */
   settle(withinMs = ANSWER_WITHIN_MS): void {
-    do this.#wait(withinMs, [...this.#pending.keys()]);
-    while (this.#pending.size > 0);
+    const busyClients = () => this.#pendingOf(this.#cluster.clients).map(({ client }) => client);
+    do this.#wait(withinMs, busyClients());
+    while (busyClients().length > 0);
   }
 
   #wait(withinMs: number, clients: readonly NodeId[]): void {
-    const isPending = (client: NodeId) => this.#pending.has(client);
-    this.#cluster.runUntil(() => !clients.some(isPending), withinMs);
-    const pending = clients.flatMap((client) => this.#pending.get(client) ?? []);
+    this.#cluster.runUntil(() => this.#pendingOf(clients).length === 0, withinMs);
+    const pending = this.#pendingOf(clients);
     const [first] = pending;
     if (first !== undefined) {
       this.#cluster.violate(
@@ -200,14 +199,14 @@ export class TransactionWorkload {
   /** Starts clients that run transactions of two or three steps in a closed loop. */
   startRandomClients(ms: number, keys: readonly string[], clients: readonly NodeId[]): void {
     const { rng } = this.#cluster;
-    runClosedLoop(this.#cluster, clients, { ms, startWithinMs: 30 }, (client, next) => {
-      if (this.isBusy(client)) return;
+    const loop = { forMs: ms, thinkMs: [1, 60], startWithinMs: 30 } as const;
+    driverOf(this.#cluster).repeat(clients, loop, (client) => {
       const chosenKeys = rng.shuffle(keys).slice(0, rng.int(2, 3));
       const isReader = rng.chance(0.25);
       const steps = chosenKeys.map((key): Step => {
         return isReader || rng.chance(0.4) ? { kind: 'get', key } : this.newAppendStep(key);
       });
-      this.transact(client, steps, () => this.#cluster.after(rng.int(1, 60), next));
+      return this.perform(client, steps);
     });
   }
 

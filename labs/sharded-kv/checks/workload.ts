@@ -1,17 +1,19 @@
 /**
  * The workload of key operations and configuration changes: it calls the student's client and
- * records the history. It runs in callbacks of virtual time, so nothing happens until a scenario
- * advances the clock.
+ * records the history.
  */
 
 import {
+  type Client,
   type Cluster,
+  driverOf,
   type Operation as HistoryOperation,
   kv as model,
   type NodeId,
   randomName,
+  type Sequence,
+  type Task,
 } from 'faultlab';
-import { awaitResult, expectResolved, runClosedLoop } from '../../kit/clients.ts';
 import { powerFailure } from '../../kit/faults.ts';
 import { formatSeconds } from '../../kit/format.ts';
 import { HistoryRecorder } from '../../kit/history.ts';
@@ -136,17 +138,17 @@ const isControllerOperation = (input: ClientOperation): input is Change | Query 
   input.kind === 'split' ||
   input.kind === 'query';
 
-const isKeyCall = (call: PendingCall): call is PendingCall & { readonly input: KeyOperation } =>
-  !isControllerOperation(call.input);
+const isKeyCall = <Call extends { readonly input: ClientOperation }>(
+  call: Call,
+): call is Call & { readonly input: KeyOperation } => !isControllerOperation(call.input);
 
 export class ShardWorkload {
-  /** Untyped, because methods are called by name and their results are validated at run time. */
-  readonly #cluster: Cluster;
+  readonly #cluster: Cluster<ShardedKvContract>;
   readonly observed: ObservedState;
-  readonly #history: HistoryRecorder<PendingCall & { readonly input: KeyOperation }, Result>;
+  /** Changes and queries are in it only while they are pending. */
+  readonly #history: HistoryRecorder<PendingCall, Result>;
   /** Every change and query that has ended. */
   readonly controlResults: ControlResult[] = [];
-  readonly #pending = new Map<NodeId, PendingCall>();
   #lastValue: number;
 
   constructor(cluster: Cluster<ShardedKvContract>) {
@@ -163,7 +165,7 @@ export class ShardWorkload {
 
   /** The completed key operations that began at or after `ms`, in order of completion. */
   completedSince(ms: number): readonly HistoryOperation<KeyOperation, Result>[] {
-    return this.#history.completed.filter(({ callAt }) => callAt >= ms);
+    return this.#history.completed.filter(isKeyCall).filter(({ callAt }) => callAt >= ms);
   }
 
   /**
@@ -174,12 +176,12 @@ export class ShardWorkload {
   }
 
   isBusy(client: NodeId): boolean {
-    return this.#pending.has(client);
+    return this.pendingCallOf(client) !== undefined;
   }
 
   /** The operation that a client is waiting for. */
   pendingCallOf(client: NodeId): PendingCall | undefined {
-    return this.#pending.get(client);
+    return this.#history.pending.values().find((call) => call.client === client);
   }
 
   /** A unique token. Among the first 600, none is a substring of another. */
@@ -192,32 +194,32 @@ export class ShardWorkload {
     return Object.fromEntries(ids.map((id) => [id, this.observed.nodesOf(id)]));
   }
 
-  invoke(client: NodeId, input: ClientOperation, onComplete?: (result: Result) => void): void {
-    const call: PendingCall = { ...newCall(this.#cluster, client), input };
+  invoke(node: NodeId, input: ClientOperation): Task<Result> {
+    return driverOf(this.#cluster).start(node, (client) => this.perform(client, input));
+  }
+
+  /** Makes one call, checks its result, and records it. A configuration goes to `controlResults`. */
+  *perform(client: Client, input: ClientOperation): Sequence<Result> {
+    const cluster = this.#cluster;
+    const call: PendingCall = { ...newCall(cluster, client.node), input };
     const configNumAtCall = this.observed.latestConfig.num;
-    this.#pending.set(client, call);
-    if (isKeyCall(call)) this.#history.invoke(call);
-    this.#cluster.request(client, input.kind, argsOf(input), (outcome) => {
-      const description = `${client}: ${describeOperation(input)}`;
-      const value = expectResolved(this.#cluster, outcome, description);
-      this.#pending.delete(client);
-      const returnAt = this.#cluster.nowMs;
-      if (isControllerOperation(input)) {
-        const config = this.#configOf(call, value);
-        this.controlResults.push({ client, input, config, callAt: call.callAt, returnAt });
-        // Annotate configuration changes, so that the story of a key shows the moves of its shard.
-        const isNew = input.kind !== 'query' && config.num > configNumAtCall;
-        if (isNew && this.observed.groupIds.length > 0)
-          this.#cluster.note(`config ${config.num} is made: ${describeOperation(input)}`);
-        if (onComplete) this.#cluster.after(0, () => onComplete({}));
-        return;
-      }
-      const output = resultOf(this.#cluster, input.kind, value, description);
-      if (hasWritten(input.kind, output))
-        expectLogged(this.#cluster, call, describeOperation(input));
-      if (isKeyCall(call)) this.#history.complete(call, output);
-      if (onComplete) this.#cluster.after(0, () => onComplete(output));
-    });
+    this.#history.invoke(call);
+    const value = yield* client.call(input.kind, ...argsOf(input));
+    const description = describeOperation(input);
+    if (isControllerOperation(input)) {
+      const config = this.#configOf(call, value);
+      this.#history.discard(call);
+      this.controlResults.push({ ...call, input, config, returnAt: cluster.nowMs });
+      // Annotate configuration changes, so that the story of a key shows the moves of its shard.
+      const isNew = input.kind !== 'query' && config.num > configNumAtCall;
+      if (isNew && this.observed.groupIds.length > 0)
+        cluster.note(`config ${config.num} is made: ${description}`);
+      return {};
+    }
+    const output = resultOf(cluster, input.kind, value, `${client.node}: ${description}`);
+    if (hasWritten(input.kind, output)) expectLogged(cluster, call, description);
+    this.#history.complete(call, output);
+    return output;
   }
 
   #configOf({ client, input }: PendingCall, value: unknown): Config {
@@ -241,19 +243,18 @@ export class ShardWorkload {
   }
 
   /** Invokes one operation and waits for its result, while other clients keep running. */
-  callAndWait(client: NodeId, input: KeyOperation, withinMs = ANSWER_WITHIN_MS): Result {
-    const start = (onComplete: (result: Result) => void) => this.invoke(client, input, onComplete);
-    return awaitResult(this.#cluster, withinMs, start) ?? this.failUnanswered(withinMs);
+  callAndWait(client: NodeId, input: ClientOperation, withinMs = ANSWER_WITHIN_MS): Result {
+    // The checker treats an operation that begins at the instant another ends as concurrent.
+    this.#cluster.run(1);
+    const task = this.invoke(client, input);
+    this.#cluster.runUntil(() => task.status === 'done', withinMs);
+    return task.result ?? this.failUnanswered(withinMs);
   }
 
   /** Invokes one change or query, and waits for its configuration. */
   callController(client: NodeId, input: Change | Query, withinMs = ANSWER_WITHIN_MS): Config {
-    this.#cluster.run(1);
-    this.invoke(client, input);
-    if (this.#cluster.runUntil(() => !this.isBusy(client), withinMs)) {
-      return this.controlResults.at(-1)?.config as Config;
-    }
-    return this.failUnanswered(withinMs);
+    this.callAndWait(client, input, withinMs);
+    return this.controlResults.at(-1)?.config as Config;
   }
 
   /**
@@ -335,16 +336,14 @@ export class ShardWorkload {
 
   /** Waits until all operations have ended. */
   settle(withinMs = ANSWER_WITHIN_MS): void {
-    if (this.#cluster.runUntil(() => this.#pending.size === 0, withinMs)) {
-      this.#cluster.run(1); // lets the completion callbacks run
-      return;
-    }
-    this.failUnanswered(withinMs);
+    if (!this.#cluster.runUntil(() => this.#history.pending.size === 0, withinMs))
+      this.failUnanswered(withinMs);
+    this.#cluster.run(1);
   }
 
   /** Fails the run, naming the oldest pending operation and what it is waiting for. */
   failUnanswered(withinMs: number): never {
-    const [first] = this.#pending.values();
+    const [first] = this.#history.pending;
     const oldestCallText = first
       ? `${first.client}: ${describeOperation(first.input)}, since ${formatSeconds(first.callAt)}`
       : '';
@@ -353,7 +352,7 @@ export class ShardWorkload {
     const shards = key === undefined ? [] : [shardIn(this.observed.latestConfig, key)];
     return this.#cluster.violate(
       clauses.noAnswer,
-      `${this.#pending.size} open for ${withinMs} ms, the first is ${oldestCallText}; ${stage}; ${this.observed.describe()}`,
+      `${this.#history.pending.size} open for ${withinMs} ms, the first is ${oldestCallText}; ${stage}; ${this.observed.describe()}`,
       { about: { keys: unservedKey === undefined ? [] : [unservedKey], shards } },
     );
   }
@@ -389,13 +388,10 @@ export class ShardWorkload {
     }: RandomClientOptions,
   ): void {
     const { rng } = this.#cluster;
-    runClosedLoop(this.#cluster, clients, { ms }, (client, next) => {
-      // The client may still have an earlier operation pending.
-      if (this.isBusy(client)) return this.#cluster.after(thinkTimeMs, next);
+    driverOf(this.#cluster).repeat(clients, { forMs: ms, thinkMs: [1, thinkTimeMs] }, (client) => {
       const key = rng.pick(keys);
-      const scheduleNext = () => this.#cluster.after(rng.int(1, thinkTimeMs), next);
-      if (rng.chance(readRatio)) this.invoke(client, { kind: 'get', key }, scheduleNext);
-      else this.invoke(client, { kind: 'append', key, value: this.newValue() }, scheduleNext);
+      if (rng.chance(readRatio)) return this.perform(client, { kind: 'get', key });
+      return this.perform(client, { kind: 'append', key, value: this.newValue() });
     });
   }
 
@@ -442,7 +438,7 @@ export class ShardWorkload {
     this.settle();
     this.expectConverged();
     const { reader } = this;
-    const keys = [...new Set(this.#history.completed.map(({ input }) => input.key))];
+    const keys = [...new Set(this.completedSince(0).map(({ input }) => input.key))];
     const read = () => keys.map((key) => this.callAndWait(reader, { kind: 'get', key }).value);
     const valuesBefore = read();
     this.expectLinearizable();
@@ -501,7 +497,7 @@ export class ShardWorkload {
 
   /** Checks the history of key operations, with pending ones as indeterminate. */
   expectLinearizable(): void {
-    this.#cluster.expectLinearizable(model, this.#history.operations);
+    this.#cluster.expectLinearizable(model, this.#history.operations.filter(isKeyCall));
   }
 }
 

@@ -1,6 +1,6 @@
 /** Part A: the shard controller, and which group gets which shard. */
 
-import { type Cluster, definePlan, type NodeId, type Scenario } from 'faultlab';
+import { type Cluster, definePlan, driverOf, type NodeId, type Scenario } from 'faultlab';
 import { pickBySeed, seedsFor } from '../../kit/cases.ts';
 import { crashAll, restartAll } from '../../kit/faults.ts';
 import { without } from '../../kit/nodes.ts';
@@ -67,21 +67,15 @@ function toggleMembership(
   untilMs: number,
 ): void {
   const workload = shardWorkload(cluster);
-  for (const [i, client] of clients.entries()) {
-    const group = 'defghij'[i] as string;
-    let isMember = false;
-    const next = () => {
-      if (cluster.nowMs >= untilMs || workload.isBusy(client)) return;
-      const scheduleNext = () => cluster.after(cluster.rng.int(5, 150), next);
-      if (cluster.rng.chance(0.3)) {
-        workload.invoke(client, { kind: 'query', num: -1 }, scheduleNext);
-        return;
-      }
-      workload.invoke(client, isMember ? leave(group) : join(group), scheduleNext);
-      isMember = !isMember;
-    };
-    cluster.after(cluster.rng.int(0, 50), next);
-  }
+  const members = new Set<GroupId>();
+  const loop = { forMs: untilMs - cluster.nowMs, thinkMs: [5, 150], startWithinMs: 50 } as const;
+  driverOf(cluster).repeat(clients, loop, (client) => {
+    if (cluster.rng.chance(0.3)) return workload.perform(client, { kind: 'query', num: -1 });
+    const group = 'defghij'.charAt(clients.indexOf(client.node));
+    if (members.delete(group)) return workload.perform(client, leave(group));
+    members.add(group);
+    return workload.perform(client, join(group));
+  });
 }
 
 /** A member group that does not own this shard. */

@@ -1,8 +1,8 @@
 /** Part B: a sharded store with a static configuration. */
 
-import { type Cluster, definePlan, type NodeId, type Scenario } from 'faultlab';
+import { type Cluster, definePlan, driverOf, type NodeId, type Scenario } from 'faultlab';
 import { pickBySeed } from '../../kit/cases.ts';
-import { expectSequentialResult, runClosedLoop } from '../../kit/clients.ts';
+import { expectSequentialResult } from '../../kit/clients.ts';
 import { interleaveDuplicates } from '../../kit/duplicates.ts';
 import { crashAll, restartAll } from '../../kit/faults.ts';
 import { without } from '../../kit/nodes.ts';
@@ -222,13 +222,11 @@ export const staticShards: readonly Scenario<ShardedKvContract>[] = [
       // Use one kind of operation per run, or the average would hide a kind that takes more
       // requests.
       const kind = pickBySeed(cluster, OPERATION_KINDS);
-      runClosedLoop(cluster, cluster.clients, { ms: 1200 }, (client, next) => {
+      driverOf(cluster).repeat(cluster.clients, { forMs: 1200, thinkMs: [1, 40] }, (client) => {
         const value = workload.newValue();
         // Each cas gets a new key, so that it succeeds.
         const key = keyIn(cluster, cluster.rng.pick(ALL_SHARDS), kind === 'cas' ? value : '');
-        workload.invoke(client, keyOperation(kind, { key, from: '', value }), () =>
-          cluster.after(cluster.rng.int(1, 40), next),
-        );
+        return workload.perform(client, keyOperation(kind, { key, from: '', value }));
       });
       expectOneRequestEach(cluster, kind, () => {
         cluster.run(1200);

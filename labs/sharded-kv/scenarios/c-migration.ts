@@ -1,6 +1,6 @@
 /** Part C: shards move between groups while clients use them. */
 
-import { type Cluster, definePlan, type NodeId, type Scenario } from 'faultlab';
+import { type Cluster, definePlan, driverOf, type NodeId, type Scenario } from 'faultlab';
 import { pickBySeed } from '../../kit/cases.ts';
 import { crashAll, cutBetween, restartAll } from '../../kit/faults.ts';
 import { without } from '../../kit/nodes.ts';
@@ -122,16 +122,13 @@ export const migration: readonly Scenario<ShardedKvContract>[] = [
       const { rng } = cluster;
       const others = without(cluster.clients, c1);
       const endMs = cluster.nowMs + 2500;
-      let isMovingToP = false;
-      const move = () => {
-        if (cluster.nowMs >= endMs || workload.isBusy(c1)) return;
-        isMovingToP = !isMovingToP;
-        const shard = rng.int(0, 1);
-        workload.invoke(c1, { kind: 'move', shard, group: isMovingToP ? 'p' : 'q' }, () =>
-          cluster.after(rng.int(1, 250), move),
-        );
-      };
-      move();
+      driverOf(cluster).start(c1, function* (client) {
+        for (let i = 0; cluster.nowMs < endMs; i++) {
+          const group = i % 2 === 0 ? 'p' : 'q';
+          yield* workload.perform(client, { kind: 'move', shard: rng.int(0, 1), group });
+          yield* client.sleep(rng.int(1, 250));
+        }
+      });
       workload.runRandomClients(2500, { clients: others, shards: [0, 1], readRatio: 0.3 });
       workload.runFinalChecks();
     },
@@ -381,11 +378,13 @@ export const migration: readonly Scenario<ShardedKvContract>[] = [
         const oldLeaders = [workload.leader(from), workload.leader('k')];
         const otherNodes = without([...cluster.nodes, ...cluster.clients], ...oldLeaders, c2);
         cluster.partition([...oldLeaders, c2], otherNodes);
-        let read = () => {
-          if (!workload.isBusy(c2))
-            workload.invoke(c2, { kind: 'get', key }, () => cluster.after(10, () => read()));
-        };
-        read();
+        let isReading = true;
+        driverOf(cluster).start(c2, function* (client) {
+          while (isReading) {
+            yield* workload.perform(client, { kind: 'get', key });
+            yield* client.sleep(10);
+          }
+        });
         workload.append(c3, key);
         workload.awaitLeaders(to);
         cluster.runUntil(
@@ -399,7 +398,7 @@ export const migration: readonly Scenario<ShardedKvContract>[] = [
         workload.appendAndWait(c3, key);
         cluster.heal();
         cluster.run(300);
-        read = () => {};
+        isReading = false;
         workload.settle();
         workload.appendAndWait(c2, key);
       }

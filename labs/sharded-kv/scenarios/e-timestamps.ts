@@ -249,7 +249,7 @@ export const timestamps: readonly Scenario<ShardedKvContract>[] = [
       readEmptiedKeys(cluster);
       expectWorksWithoutControllers(cluster, {
         name: `a snapshot of ${c2}`,
-        start: (onComplete) => timestampOps.snapshot(c2, keys, onComplete),
+        start: () => timestampOps.snapshot(c2, keys),
       });
       // This step is mostly idle time, and has no race for further seeds to find.
       if (pickBySeed(cluster, [true, false, false])) readOldVersions(cluster, keys);

@@ -4,6 +4,7 @@ import {
   type Cluster,
   clientsOf,
   definePlan,
+  driverOf,
   type NodeId,
   type Scenario,
   type WireMessage,
@@ -103,8 +104,7 @@ export const transactions: readonly Scenario<ShardedKvContract>[] = [
       );
       expectWorksWithoutControllers(cluster, {
         name: `a transaction of ${c1}`,
-        start: (onComplete) =>
-          txns.transact(c1, [txns.newAppendStep(keyP1), txns.newAppendStep(keyQ1)], onComplete),
+        start: () => txns.transact(c1, [txns.newAppendStep(keyP1), txns.newAppendStep(keyQ1)]),
       });
       runTransactionChecks(cluster);
     },
@@ -170,27 +170,27 @@ export const transactions: readonly Scenario<ShardedKvContract>[] = [
       const endMs = cluster.nowMs + 600;
       // The decision reaches one shard later than the other.
       cluster.delay(REQUESTS_BETWEEN_GROUPS, 60, { chance: 0.3, forMs: 600 });
-      for (const client of [c4, c5]) {
-        const read = () => {
-          if (cluster.nowMs < endMs)
-            timestampOps.snapshot(client, keys, () => cluster.after(3, read));
-        };
-        read();
-      }
-      for (const client of [c1, c2, c3]) {
-        const write = () => {
-          const steps = cluster.rng
-            .pick([
-              [keyP1, keyQ1],
-              [keyQ1, keyP1],
-              [keyP2, keyQ2],
-              [keyP1, keyQ2],
-            ])
-            .map((key) => txns.newAppendStep(key));
-          if (cluster.nowMs < endMs) txns.transact(client, steps, () => cluster.after(5, write));
-        };
-        write();
-      }
+      for (const node of [c4, c5])
+        driverOf(cluster).start(node, function* (client) {
+          while (cluster.nowMs < endMs) {
+            yield* timestampOps.performSnapshot(client, keys);
+            yield* client.sleep(3);
+          }
+        });
+      const pairs = [
+        [keyP1, keyQ1],
+        [keyQ1, keyP1],
+        [keyP2, keyQ2],
+        [keyP1, keyQ2],
+      ];
+      for (const node of [c1, c2, c3])
+        driverOf(cluster).start(node, function* (client) {
+          while (cluster.nowMs < endMs) {
+            const steps = cluster.rng.pick(pairs).map((key) => txns.newAppendStep(key));
+            yield* txns.perform(client, steps);
+            yield* client.sleep(5);
+          }
+        });
       cluster.run(600);
 
       runTransactionChecks(cluster);

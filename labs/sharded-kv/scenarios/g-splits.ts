@@ -1,6 +1,13 @@
 /** Part G: a hot shard is split, and one half moves to a less busy group. */
 
-import { type Actions, type Cluster, definePlan, type Scenario, type StepOf } from 'faultlab';
+import {
+  type Actions,
+  type Cluster,
+  definePlan,
+  driverOf,
+  type Scenario,
+  type StepOf,
+} from 'faultlab';
 import { pickBySeed } from '../../kit/cases.ts';
 import { crashAll, cutBetween, restartAll } from '../../kit/faults.ts';
 import { formatSeconds } from '../../kit/format.ts';
@@ -537,7 +544,10 @@ function splitWhilePartitioned(
   // still needs q's vote. For a decided one it is q, which must still tell both halves.
   const order = phase === 'open' ? [lower, upper, remoteKey] : [remoteKey, lower, upper];
   if (phase === 'open') cut();
-  txns.transact(c1, appendSteps(cluster, ...order), phase === 'decided' ? cut : undefined);
+  driverOf(cluster).start(c1, function* (client) {
+    yield* txns.perform(client, appendSteps(cluster, ...order));
+    if (phase === 'decided') cut();
+  });
   if (phase === 'open') cluster.run(300);
   else txns.settle();
   workload.callController(c2, { kind: 'split', shard: currentShard(cluster, at), at });
