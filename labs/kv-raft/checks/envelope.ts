@@ -52,7 +52,7 @@ export const envelope = {
       ['stall'],
     ],
     count: [1, 3, 10, 40],
-    keyCount: [1, 3],
+    keyCount: [1, 3, 24],
   },
 } satisfies Envelope<KvInput>;
 

@@ -1,5 +1,5 @@
 /** The workload of the swarm: series of client operations, and state machines that fall behind. */
-import { type Cluster, driverOf, type NodeId, type Rng } from 'faultlab';
+import { type Cluster, driverOf, type NodeId, type Rng, randomName } from 'faultlab';
 import type { Operation } from '../contract.ts';
 import type { KvInput, OperationKind } from './envelope.ts';
 import type { KvRaftContract } from './types.ts';
@@ -51,9 +51,13 @@ export function beginSeries(
   const traffic = trafficOf(cluster);
   const client = rng.pick(cluster.clients);
   if (driverOf(cluster).idleNodes([client]).length === 0) return undefined;
+  const keys = Array.from(
+    { length: keyCount },
+    (_, i) => workload.keys[i] ?? randomName(cluster, `key${i}`),
+  );
   driverOf(cluster).start(client, function* (caller) {
     for (let i = 0; i < count && !traffic.isStopped; i++) {
-      const key = rng.pick(workload.keys.slice(0, keyCount));
+      const key = rng.pick(keys);
       yield* workload.perform(caller, operationOf(cluster, rng.pick(clientKinds), key));
       yield* caller.sleep(1);
     }

@@ -6,6 +6,7 @@ import { CLOCK_JUMP_MS, MESSAGE_DELAY_MS_MAX } from './limits.ts';
 /** One get or put. */
 export type CallInput = {
   readonly kind: 'get' | 'put';
+  /** `any` stands for one of many keys. */
   readonly key: string;
   /** The offset that a put adds to the last version that its client saw. */
   readonly versionOffset: number;
@@ -50,7 +51,7 @@ export const callEnvelope: Envelope<CallInput> = {
   longestFaultMs: LONGEST_FAULT_MS,
   inputs: {
     kind: ['get', 'put', 'put'],
-    key: ['k1', 'k1', 'k2'],
+    key: ['k1', 'k1', 'k2', 'any'],
     versionOffset: [0, 0, 0, 1, -1],
     hasCommonValue: [false, true],
   },

@@ -51,7 +51,8 @@ const calls: SwarmOptions<KvServerContract, CallInput> = {
   scale: { ...SCALE, operations: [5, 15, 40] },
   operate(cluster, { kind, key, versionOffset, hasCommonValue }, rng) {
     const client = rng.pick(cluster.clients);
-    kvWorkload(cluster).startOperation(client, kind, randomName(cluster, key), {
+    const name = randomName(cluster, key === 'any' ? `k${rng.int(1, 24)}` : key);
+    kvWorkload(cluster).startOperation(client, kind, name, {
       maxInFlight: 3,
       versionOffset,
       ...(hasCommonValue ? { value: randomName(cluster, 'common') } : {}),

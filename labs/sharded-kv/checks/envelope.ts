@@ -82,7 +82,7 @@ export const envelope = {
   inputs: {
     kinds: [...MIGRATION_MIXES, ...TIMESTAMP_MIXES, ...TRANSACTION_MIXES, ...SPLIT_MIXES],
     count: [2, 5, 15],
-    keyCount: [2, 3, 6],
+    keyCount: [1, 2, 3, 6],
   },
 } satisfies Envelope<ShardInput>;
 
