@@ -32,6 +32,13 @@ export function useIndependentSolution(file: string) {
   return [{ file, find: '', replace: `export * from './alternatives/independent/${file}';` }];
 }
 
+/** Makes a class of `alternatives/<alternative>/solution.ts` the default export of `file`. */
+export function useAlternativeClass(file: string, alternative: string, className: string) {
+  const source = `./alternatives/${alternative}/solution.ts`;
+  const replace = `export { ${className} as default } from '${source}';\nexport class`;
+  return { file, find: 'export default class', replace };
+}
+
 /**
  * Replaces files that cannot import, such as TLA+ modules, with those of
  * `alternatives/independent/`.

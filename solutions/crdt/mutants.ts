@@ -2,7 +2,8 @@
  * Mutants: bugs in replicated data types. Some were found in real systems, and `bug` names the
  * issue. Each must be killed by the scenario that it names.
  */
-import { defineMutants, type Mutant, mutantsIn } from 'faultlab';
+import { defineMutants, mutantsIn } from 'faultlab';
+import { useAlternativeClass } from '../edits.ts';
 
 const counter = mutantsIn('counter.ts');
 const dots = mutantsIn('dots.ts');
@@ -13,6 +14,8 @@ const gossip = mutantsIn('gossip.ts');
 const text = mutantsIn('text.ts');
 const shared = mutantsIn('shared.ts');
 const names = mutantsIn('names.ts');
+const tombstones = mutantsIn('alternatives/tombstones/solution.ts');
+const operationHistory = mutantsIn('alternatives/operation-history/solution.ts');
 
 const BRIDGES_HOLES = {
   bug: 'A state names its live writes by at most 32 ranges, and the last one covers all further holes.',
@@ -26,34 +29,12 @@ const BRIDGES_HOLES = {
       (mine) => !hasSeen(seen, mine) || isInLastRange(mine) ||`,
 };
 
-/** Declares mutants of a class of an alternative solution, which takes the place of `file`. */
-const mutantsOfAlternative =
-  (file: string, alternative: string, className: string) =>
-  (
-    name: string,
-    { killedBy, bug, find, replace }: Record<'killedBy' | 'bug' | 'find' | 'replace', string>,
-    ...furtherEdits: readonly Record<'find' | 'replace', string>[]
-  ): Mutant => {
-    const source = `alternatives/${alternative}/solution.ts`;
-    const reexport = `export { ${className} as default } from './${source}';\nexport class`;
-    return {
-      name,
-      bug,
-      killedBy,
-      edit: [
-        { file, find: 'export default class', replace: reexport },
-        { file: source, find, replace },
-        ...furtherEdits.map((edit) => ({ file: source, ...edit })),
-      ],
-    };
-  };
-
-const tombstoneSet = mutantsOfAlternative('set.ts', 'tombstones', 'TombstoneSet');
-const graphGossip = mutantsOfAlternative('gossip.ts', 'operation-history', 'GraphGossip');
-const logPushGossip = mutantsOfAlternative('gossip.ts', 'tombstones', 'LogPushGossip');
-const deltaSet = mutantsOfAlternative('shared.ts', 'operation-history', 'DeltaSet');
-const fugueText = mutantsOfAlternative('text.ts', 'operation-history', 'FugueText');
-const claimSetNames = mutantsOfAlternative('names.ts', 'operation-history', 'ClaimSetNames');
+const USE_TOMBSTONE_SET = useAlternativeClass('set.ts', 'tombstones', 'TombstoneSet');
+const USE_GRAPH_GOSSIP = useAlternativeClass('gossip.ts', 'operation-history', 'GraphGossip');
+const USE_LOG_PUSH_GOSSIP = useAlternativeClass('gossip.ts', 'tombstones', 'LogPushGossip');
+const USE_DELTA_SET = useAlternativeClass('shared.ts', 'operation-history', 'DeltaSet');
+const USE_FUGUE_TEXT = useAlternativeClass('text.ts', 'operation-history', 'FugueText');
+const USE_CLAIM_SET_NAMES = useAlternativeClass('names.ts', 'operation-history', 'ClaimSetNames');
 
 const SHARED_PULL_HANDLER = `({ seen }) => ({
       diff: this.#missingIn(seen),
@@ -94,35 +75,30 @@ export default defineMutants([
     find: 'this.#incarnation = newIncarnation(replica);',
     replace: 'this.#incarnation = replica;\n    void newIncarnation;',
   }),
-  {
-    name: 'removes-for-ever',
+  set('removes-for-ever', {
     bug: 'A replica removes an element again from each state that it merges, also where somebody has added it since.',
     killedBy: 'A4',
     common: true,
     edit: [
       {
-        file: 'set.ts',
         find: '  readonly #dots: DotStore<string>;\n',
         replace: '  readonly #dots: DotStore<string>;\n  readonly #gone = new Set<string>();\n',
       },
       {
-        file: 'set.ts',
         find: '  remove(element: string): void {\n',
         replace: '  remove(element: string): void {\n    this.#gone.add(element);\n',
       },
       {
-        file: 'set.ts',
         find: '  add(element: string): void {\n',
         replace: '  add(element: string): void {\n    this.#gone.delete(element);\n',
       },
       {
-        file: 'set.ts',
         find: 'this.#dots.merge(state);',
         replace:
           'this.#dots.merge(state);\n    this.#dots.update((other) => this.#gone.has(other));',
       },
     ],
-  },
+  }),
   set('is-there-already', {
     bug: 'Adding an element that is there does nothing, so a removal elsewhere takes the new addition with it.',
     killedBy: 'A4',
@@ -145,34 +121,29 @@ export default defineMutants([
     replace:
       '(mine) =>\n        Object.keys(seen).length === 0 || writes.some((theirs) => isSame(theirs, mine)),',
   }),
-  {
-    name: 'clear-clears-everywhere',
+  set('clear-clears-everywhere', {
     bug: 'Whoever hears that the set was cleared clears its own, with what was added there meanwhile (riak_kv#1360).',
     killedBy: 'A5',
     edit: [
       {
-        file: 'set.ts',
         find: '  readonly #dots: DotStore<string>;\n',
         replace: '  readonly #dots: DotStore<string>;\n  #clears = 0;\n',
       },
       {
-        file: 'set.ts',
         find: '    this.#dots.update(() => true);\n',
         replace: '    this.#dots.update(() => true);\n    this.#clears++;\n',
       },
       {
-        file: 'set.ts',
         find: 'return this.#dots.state();',
         replace: 'return { ...this.#dots.state(), clears: this.#clears } as State<string>;',
       },
       {
-        file: 'set.ts',
         find: 'this.#dots.merge(state);',
         replace:
           'const { clears = 0 } = state as { clears?: number };\n    if (clears > this.#clears) this.#dots.update(() => true);\n    this.#clears = Math.max(clears, this.#clears);\n    this.#dots.merge(state);',
       },
     ],
-  },
+  }),
   register('keeps-one', {
     bug: 'Of two values that were written at the same time, the register keeps one.',
     killedBy: 'A6',
@@ -220,16 +191,21 @@ export default defineMutants([
     replace: 'if (value) this.#writes',
   }),
   dots('state-bridges-holes', { killedBy: 'A11', ...BRIDGES_HOLES }),
-  tombstoneSet('last-hundred-tombstones', {
+  tombstones('last-hundred-tombstones', {
     bug: 'Only the last hundred tombstones are kept, so an older state brings its elements back.',
     killedBy: 'A11',
-    find: 'if (other === element) this.#removed.add(tag);\n',
-    replace: `if (other === element) this.#removed.add(tag);
+    edit: [
+      USE_TOMBSTONE_SET,
+      {
+        find: 'if (other === element) this.#removed.add(tag);\n',
+        replace: `if (other === element) this.#removed.add(tag);
     for (const tag of [...this.#removed].slice(0, -100)) {
       this.#removed.delete(tag);
       this.#added.delete(tag);
     }
 `,
+      },
+    ],
   }),
   // ── Gossip ──────────────────────────────────────────────────────────────────────────────────
   gossip('tells-everybody', {
@@ -251,18 +227,28 @@ export default defineMutants([
     replace: `const diff = this.#log.filter(({ site, number }) => number > (seen[site] ?? 0));
     return diff.sort((a, b) => a.site.localeCompare(b.site) || a.number - b.number);`,
   }),
-  graphGossip('does-not-wait', {
+  operationHistory('does-not-wait', {
     bug: 'An operation names those before it, and nobody looks whether they are there.',
     killedBy: 'B2',
-    find: 'const isReady = ({ parents }: Vertex) => parents.every((id) => this.#delivered.has(id));',
-    replace: 'const isReady = ({ parents }: Vertex) => parents.length >= 0;',
+    edit: [
+      USE_GRAPH_GOSSIP,
+      {
+        find: 'const isReady = ({ parents }: Vertex) => parents.every((id) => this.#delivered.has(id));',
+        replace: 'const isReady = ({ parents }: Vertex) => parents.length >= 0;',
+      },
+    ],
   }),
-  graphGossip('held-back-for-ever', {
+  operationHistory('held-back-for-ever', {
     bug: 'An operation that came too early is held back, and is not looked at again when the missing one arrives (ygo#11).',
     killedBy: 'B2',
-    find: 'for (let next = this.#nextDeliverable(); next !== undefined; next = this.#nextDeliverable()) {',
-    replace:
-      'for (const next of newVertices) {\n      if (next.parents.some((id) => !this.#delivered.has(id))) continue;',
+    edit: [
+      USE_GRAPH_GOSSIP,
+      {
+        find: 'for (let next = this.#nextDeliverable(); next !== undefined; next = this.#nextDeliverable()) {',
+        replace:
+          'for (const next of newVertices) {\n      if (next.parents.some((id) => !this.#delivered.has(id))) continue;',
+      },
+    ],
   }),
   gossip('only-the-last-number', {
     bug: 'A node compares an operation with the last one of its publisher only, so a late copy passes for a new one (chapar#3).',
@@ -271,32 +257,28 @@ export default defineMutants([
     find: 'if (number <= (this.#seen[site] ?? 0)) continue;',
     replace: 'if (number === (this.#seen[site] ?? 0)) continue;',
   }),
-  {
-    name: 'old-news-is-no-news',
+  gossip('old-news-is-no-news', {
     bug: 'An operation is passed on for two seconds, and whoever was cut off for longer never gets it.',
     killedBy: 'B4',
     common: true,
     edit: [
       {
-        file: 'gossip.ts',
         find: '  readonly #log: Operation[] = [];\n',
         replace:
           '  readonly #log: Operation[] = [];\n  readonly #since = new Map<Operation, number>();\n',
       },
       {
-        file: 'gossip.ts',
         find: '      this.#log.push(operation);\n',
         replace:
           '      this.#log.push(operation);\n      this.#since.set(operation, performance.now());\n',
       },
       {
-        file: 'gossip.ts',
         find: 'return this.#log.filter(({ site, number }) => number > (seen[site] ?? 0));',
         replace: `const isNew = (one: Operation) => performance.now() - (this.#since.get(one) ?? 0) < 2000;
     return this.#log.filter((one) => one.number > (seen[one.site] ?? 0) && isNew(one));`,
       },
     ],
-  },
+  }),
   gossip('second-life-unheard', {
     bug: 'A restarted node numbers its operations from 1 again, under its old name, and others take them for old ones.',
     killedBy: 'B5',
@@ -353,17 +335,27 @@ export default defineMutants([
     find: 'return this.#log.filter(',
     replace: 'return this.#log.slice(-1000).filter(',
   }),
-  logPushGossip('acknowledged-by-the-dead', {
+  tombstones('acknowledged-by-the-dead', {
     bug: 'A late acknowledgement of an incarnation that is over counts for the next one.',
     killedBy: 'B11',
-    find: '    if (this.#incarnations.size > incarnationCount) return;\n',
-    replace: '    void incarnationCount;\n',
+    edit: [
+      USE_LOG_PUSH_GOSSIP,
+      {
+        find: '    if (this.#incarnations.size > incarnationCount) return;\n',
+        replace: '    void incarnationCount;\n',
+      },
+    ],
   }),
-  logPushGossip('says-hello-once', {
+  tombstones('says-hello-once', {
     bug: 'A restarted node announces itself once. If that is lost, nobody sends it anything.',
     killedBy: 'B11',
-    find: '(this.#peerAcks.get(peer)?.ackedLength ?? -1) < this.#log.length',
-    replace: '(this.#peerAcks.get(peer)?.ackedLength ?? 0) < this.#log.length',
+    edit: [
+      USE_LOG_PUSH_GOSSIP,
+      {
+        find: '(this.#peerAcks.get(peer)?.ackedLength ?? -1) < this.#log.length',
+        replace: '(this.#peerAcks.get(peer)?.ackedLength ?? 0) < this.#log.length',
+      },
+    ],
   }),
   // ── A text ──────────────────────────────────────────────────────────────────────────────────
   text('counts-the-deleted', {
@@ -380,17 +372,13 @@ export default defineMutants([
     find: 'while (index < all.length && isLater((all[index] as Character).id, character.id)) index++;',
     replace: 'void isLater;',
   }),
-  {
-    name: 'ranks-between',
+  text('ranks-between', {
     bug: 'A character has a number between those of its neighbours, so two words in the same place are mixed letter by letter (Weidner and Kleppmann 2023 name algorithms that do it).',
     killedBy: 'C2',
     common: true,
     isExample: true,
-    edit: [
-      {
-        file: 'text.ts',
-        find: 'export default class',
-        replace: `interface Ranked {
+    find: 'export default class',
+    replace: `interface Ranked {
   readonly rank: number;
   readonly by: string;
   readonly text: string;
@@ -426,9 +414,7 @@ export default class RankedText {
 }
 
 export class`,
-      },
-    ],
-  },
+  }),
   text('all-behind-the-same', {
     bug: 'All characters of a pasted text are placed after the same one, so they are mixed with what others type there.',
     killedBy: 'C2',
@@ -557,14 +543,12 @@ export class`,
     replace: `const changes = this.#changes.filter((change) => !hasSeen(seen, change));
     return changes.length === 0 ? { changes } : { state: this.#dots.state() };`,
   }),
-  {
-    name: 'told-once',
+  shared('told-once', {
     bug: 'A change is sent to each replica once, and nobody notices when that message is lost.',
     killedBy: 'D2',
     common: true,
     edit: [
       {
-        file: 'shared.ts',
         find: `node.serve('pull', ${SHARED_PULL_HANDLER});`,
         replace: `const told = new Map<string, Set<Change<string>>>();
     node.serve('pull', ({ seen }, from) => {
@@ -576,12 +560,11 @@ export class`,
     });`,
       },
       {
-        file: 'shared.ts',
         find: "    if ('state' in diff || diff.changes.length > 0)\n",
         replace: "    if ('state' in diff)\n",
       },
     ],
-  },
+  }),
   shared('hole-in-the-changes', {
     bug: 'Whoever has missed many changes gets the last ones, and takes the others for seen (akka#22188).',
     killedBy: 'D3',
@@ -589,20 +572,17 @@ export class`,
     find: 'if (Object.entries(this.#compacted).some(hasMissed)) return',
     replace: 'if (Object.entries(this.#compacted).length > 1000 && hasMissed) return',
   }),
-  {
-    name: 'old-state-brings-back',
+  shared('old-state-brings-back', {
     bug: 'Replicas that were apart for long exchange whole sets, and each adds what it lacks: a removal is forgotten, and an old state brings the element back (calimero core#3084).',
     killedBy: 'D3',
     common: true,
     edit: [
       {
-        file: 'shared.ts',
         find: 'if (Object.entries(this.#compacted).some(hasMissed)) return',
         replace: `const mine = Object.entries(this.#dots.seen);
     if (mine.some(([site, number]) => Math.abs(number - (seen[site] ?? 0)) > 20)) return`,
       },
       {
-        file: 'shared.ts',
         find: '      this.#dots.merge(diff.state);\n',
         replace: `      const here = new Set(this.#dots.values);
       const lacking = diff.state.writes.filter(({ value }) => !here.has(value));
@@ -611,20 +591,17 @@ export class`,
 `,
       },
     ],
-  },
-  {
-    name: 'removal-wins',
+  }),
+  shared('removal-wins', {
     bug: 'A removal names its element, and takes all additions with it, also those that it did not know.',
     killedBy: 'D3',
     edit: [
       {
-        file: 'shared.ts',
         find: 'this.#logDelta(this.#dots.update((other) => other === element));',
         replace:
           'const gone = { gone: element };\n    this.#logDelta({ ...this.#dots.update((other) => other === element), ...gone });',
       },
       {
-        file: 'shared.ts',
         find: '      this.#dots.apply(change);\n',
         replace: `      this.#dots.apply(change);
       const { gone } = change as { gone?: string };
@@ -632,7 +609,7 @@ export class`,
 `,
       },
     ],
-  },
+  }),
   shared('remembers-everything', {
     bug: 'All changes are kept for ever, and a newcomer gets each of them.',
     killedBy: 'D4',
@@ -681,23 +658,32 @@ export class`,
     find: 'peers[Math.floor(Math.random() * peers.length)] as NodeId',
     replace: '[...peers].sort()[0] as NodeId',
   }),
-  deltaSet('newcomer-falls-silent', {
+  operationHistory('newcomer-falls-silent', {
     bug: 'A newcomer speaks only when it has news, so replicas that have restarted never hear of it.',
     killedBy: 'D6',
-    find: 'if (last < this.#lastDelta || isHeartbeat)',
-    replace: 'if (last < this.#lastDelta)',
+    edit: [
+      USE_DELTA_SET,
+      {
+        find: 'if (last < this.#lastDelta || isHeartbeat)',
+        replace: 'if (last < this.#lastDelta)',
+      },
+    ],
   }),
-  deltaSet('acknowledgement-skips-a-gap', {
+  operationHistory('acknowledgement-skips-a-gap', {
     bug: 'A restarted replica acknowledges a delta, and the sender concludes that it has all earlier ones.',
     killedBy: 'D9',
-    find: 'if (known >= last) this',
-    replace: 'this',
+    edit: [USE_DELTA_SET, { find: 'if (known >= last) this', replace: 'this' }],
   }),
-  deltaSet('removes-one-addition', {
+  operationHistory('removes-one-addition', {
     bug: 'A removal undoes one addition of its element, though concurrent ones have left several.',
     killedBy: 'D10',
-    find: 'coveredTags: this.#tagsOf(element), versionVector',
-    replace: 'coveredTags: this.#tagsOf(element).slice(0, 1), versionVector',
+    edit: [
+      USE_DELTA_SET,
+      {
+        find: 'coveredTags: this.#tagsOf(element), versionVector',
+        replace: 'coveredTags: this.#tagsOf(element).slice(0, 1), versionVector',
+      },
+    ],
   }),
   // ── Names ───────────────────────────────────────────────────────────────────────────────────
   names('knows-its-own-only', {
@@ -755,143 +741,129 @@ export class`,
       told.add(account);
     };`,
   }),
-  {
-    name: 'inherited-name-is-taken',
+  names('inherited-name-is-taken', {
     bug: 'Owners are looked up in a plain object, which seems to have the name "constructor".',
     killedBy: 'E5',
-    edit: [{ file: 'names.ts', find: 'this.#owners.has(name)', replace: 'name in this.value()' }],
-  },
-  {
-    name: 'inherited-key-is-skipped',
+    find: 'this.#owners.has(name)',
+    replace: 'name in this.value()',
+  }),
+  map('inherited-key-is-skipped', {
     bug: 'The value of a map is built in a plain object, which seems to have the key "constructor".',
     killedBy: 'A10',
-    edit: [
-      {
-        file: 'map.ts',
-        find: 'return Object.fromEntries([...this.#dots.sortedValues].reverse());',
-        replace:
-          'const values: Record<string, string> = {};\nfor (const [key, value] of this.#dots.sortedValues) values[key] ??= value;\nreturn values;',
-      },
-    ],
-  },
-  {
-    name: 'gossip-falls-asleep',
+    find: 'return Object.fromEntries([...this.#dots.sortedValues].reverse());',
+    replace:
+      'const values: Record<string, string> = {};\nfor (const [key, value] of this.#dots.sortedValues) values[key] ??= value;\nreturn values;',
+  }),
+  gossip('gossip-falls-asleep', {
     bug: 'After 100 rounds without news, a node begins no more exchanges until it has news.',
     killedBy: 'B10',
     edit: [
       {
-        file: 'gossip.ts',
         find: '  async #runGossip(): Promise<void> {',
         replace: '  #idleRounds = 0;\n  async #runGossip(): Promise<void> {',
       },
       {
-        file: 'gossip.ts',
         find: 'await sleep(PERIOD_MS * (0.5 + Math.random()));',
         replace:
           'await sleep(PERIOD_MS * (0.5 + Math.random()));\nif (++this.#idleRounds > 100) continue;',
       },
       {
-        file: 'gossip.ts',
         find: 'this.#log.push(operation);',
         replace: 'this.#log.push(operation);\nthis.#idleRounds = 0;',
       },
     ],
-  },
-  {
-    name: 'set-falls-asleep',
+  }),
+  shared('set-falls-asleep', {
     bug: 'After 100 rounds without news, a node begins no more exchanges until it has news.',
     killedBy: 'D3',
     edit: [
       {
-        file: 'shared.ts',
         find: '  async #runGossip(): Promise<void> {',
         replace: '  #idleRounds = 0;\n  async #runGossip(): Promise<void> {',
       },
       {
-        file: 'shared.ts',
         find: 'await sleep(PERIOD_MS * (0.5 + Math.random()));',
         replace:
           'await sleep(PERIOD_MS * (0.5 + Math.random()));\nif (++this.#idleRounds > 100) continue;',
       },
       {
-        file: 'shared.ts',
         find: 'this.#changes = [...this.#changes, change];',
         replace: 'this.#changes = [...this.#changes, change];\nthis.#idleRounds = 0;',
       },
     ],
-  },
-  {
-    name: 'four-fixed-neighbours',
+  }),
+  gossip('four-fixed-neighbours', {
     bug: 'A node draws four neighbours when it boots, and never calls another node.',
     killedBy: 'B4',
     edit: [
       {
-        file: 'gossip.ts',
         find: '  async #runGossip(): Promise<void> {',
         replace:
           '  async #runGossip(): Promise<void> {\nconst peers = [...this.#node.peers].sort(() => Math.random() - 0.5).slice(0, 4);',
       },
-      { file: 'gossip.ts', find: 'const { peers } = this.#node;', replace: '' },
+      { find: 'const { peers } = this.#node;', replace: '' },
     ],
-  },
-  {
-    name: 'waits-for-a-lull',
+  }),
+  gossip('waits-for-a-lull', {
     bug: 'Each publish puts off the next round, so that a burst is sent as one batch.',
     killedBy: 'B4',
     edit: [
       {
-        file: 'gossip.ts',
         find: '  publish(text: string): void {',
         replace:
           '  #publishedAtMs = -Infinity;\n  publish(text: string): void {\nthis.#publishedAtMs = performance.now();',
       },
       {
-        file: 'gossip.ts',
         find: 'await sleep(PERIOD_MS * (0.5 + Math.random()));',
         replace:
           'await sleep(PERIOD_MS * (0.5 + Math.random()));\nif (performance.now() < this.#publishedAtMs + PERIOD_MS) continue;',
       },
     ],
-  },
-  fugueText('right-origin-skips-tombstones', {
+  }),
+  operationHistory('right-origin-skips-tombstones', {
     bug: 'The right neighbour of an insertion skips deleted characters.',
     killedBy: 'C7',
-    find: 'const next = all[all.findIndex((node) => node.id === before) + 1] as TreeNode;',
-    replace:
-      'const rest = all.slice(all.findIndex((node) => node.id === before) + 1);\n    const next = (rest.find((node) => !this.#deleted.has(node.id)) ?? rest[0]) as TreeNode;',
+    edit: [
+      USE_FUGUE_TEXT,
+      {
+        find: 'const next = all[all.findIndex((node) => node.id === before) + 1] as TreeNode;',
+        replace:
+          'const rest = all.slice(all.findIndex((node) => node.id === before) + 1);\n    const next = (rest.find((node) => !this.#deleted.has(node.id)) ?? rest[0]) as TreeNode;',
+      },
+    ],
   }),
-  claimSetNames('owner-tie-ignores-case', {
+  operationHistory('owner-tie-ignores-case', {
     bug: 'Claims are ordered alphabetically without regard to case, so distinct accounts can tie and arrival order decides.',
     killedBy: 'E2',
-    find: '[...this.#claims].sort().reverse()',
-    replace:
-      '[...this.#claims].sort((a, b) => a.toLowerCase().localeCompare(b.toLowerCase())).reverse()',
+    edit: [
+      USE_CLAIM_SET_NAMES,
+      {
+        find: '[...this.#claims].sort().reverse()',
+        replace:
+          '[...this.#claims].sort((a, b) => a.toLowerCase().localeCompare(b.toLowerCase())).reverse()',
+      },
+    ],
   }),
-  {
-    name: 'gc-waits-for-past-incarnations',
+  shared('gc-waits-for-past-incarnations', {
     bug: 'A tombstone is dropped when every incarnation in the version vector has acknowledged it, which an incarnation that is over never does.',
     killedBy: 'D4',
     edit: [
       {
-        file: 'shared.ts',
         find: '{ readonly state: State<string> };',
         replace:
           '{ readonly state: State<string>; readonly tombstones: readonly Change<string>[] };',
       },
       {
-        file: 'shared.ts',
         find: 'pull(args: { readonly seen: VersionVector })',
         replace: 'pull(args: { readonly seen: VersionVector; readonly caller: string })',
       },
       {
-        file: 'shared.ts',
         find: '#compacted: VersionVector = {};',
         replace: `#compacted: VersionVector = {};
 #tombstones: Change<string>[] = [];
 readonly #acks = new Map<string, VersionVector>();`,
       },
       {
-        file: 'shared.ts',
         find: SHARED_PULL_HANDLER,
         replace: `({ seen, caller }) => {
 this.#acknowledge(caller, seen);
@@ -899,18 +871,15 @@ return { diff: this.#missingIn(seen), site, seen: this.#dots.seen };
 }`,
       },
       {
-        file: 'shared.ts',
         find: "'pull', { seen: this.#dots.seen }",
         replace: "'pull', { seen: this.#dots.seen, caller: this.#dots.site }",
       },
       {
-        file: 'shared.ts',
         find: 'this.#merge(reply.diff);',
         replace: `this.#merge(reply.diff);
 this.#acknowledge(reply.site, reply.seen);`,
       },
       {
-        file: 'shared.ts',
         find: '#logDelta(change: Change<string>): void {',
         replace: `#acknowledge(site: string, seen: VersionVector): void {
 this.#acks.set(site, seen);
@@ -921,78 +890,61 @@ this.#tombstones = this.#tombstones.filter((dot) => others.some((other) => !hasS
 if (change.value === undefined) this.#tombstones.push(change);`,
       },
       {
-        file: 'shared.ts',
         find: '{ state: this.#dots.state() }',
         replace: '{ state: this.#dots.state(), tombstones: this.#tombstones }',
       },
     ],
-  },
-  {
-    name: 'log-keyed-by-text',
+  }),
+  gossip('log-keyed-by-text', {
     bug: 'The log is a plain object with the operations as keys, which lists those that look like numbers first.',
     killedBy: 'B2',
     edit: [
-      {
-        file: 'gossip.ts',
-        find: '#log: Operation[] = [];',
-        replace: '#log: Record<string, Operation> = {};',
-      },
-      { file: 'gossip.ts', find: 'this.#log.filter(', replace: 'Object.values(this.#log).filter(' },
-      {
-        file: 'gossip.ts',
-        find: 'this.#log.push(operation);',
-        replace: 'this.#log[text] = operation;',
-      },
+      { find: '#log: Operation[] = [];', replace: '#log: Record<string, Operation> = {};' },
+      { find: 'this.#log.filter(', replace: 'Object.values(this.#log).filter(' },
+      { find: 'this.#log.push(operation);', replace: 'this.#log[text] = operation;' },
     ],
-  },
-  {
-    name: 'register-sorts-by-locale',
+  }),
+  register('register-sorts-by-locale', {
     bug: 'Concurrent values are ordered by `localeCompare`, so equivalent Unicode strings tie and arrival order decides.',
     killedBy: 'A10',
-    edit: [
-      {
-        file: 'register.ts',
-        find: 'this.#dots.sortedValues[0]',
-        replace: '[...this.#dots.values].sort((a, b) => a.localeCompare(b))[0]',
-      },
-    ],
-  },
-  {
-    name: 'map-sorts-by-locale',
+    find: 'this.#dots.sortedValues[0]',
+    replace: '[...this.#dots.values].sort((a, b) => a.localeCompare(b))[0]',
+  }),
+  map('map-sorts-by-locale', {
     bug: 'The values of a key are ordered by `localeCompare`, which ties on equivalent Unicode strings.',
     killedBy: 'A10',
-    edit: [
-      {
-        file: 'map.ts',
-        find: '[...this.#dots.sortedValues].reverse()',
-        replace: '[...this.#dots.values].sort((a, b) => a[1].localeCompare(b[1]))',
-      },
-    ],
-  },
-  claimSetNames('owner-sorts-by-locale', {
+    find: '[...this.#dots.sortedValues].reverse()',
+    replace: '[...this.#dots.values].sort((a, b) => a[1].localeCompare(b[1]))',
+  }),
+  operationHistory('owner-sorts-by-locale', {
     bug: 'Claims are ordered by `localeCompare`, so accounts that are equivalent in Unicode tie and arrival order decides.',
     killedBy: 'E2',
-    find: '[...this.#claims].sort().reverse()',
-    replace: '[...this.#claims].sort((a, b) => b.localeCompare(a))',
+    edit: [
+      USE_CLAIM_SET_NAMES,
+      {
+        find: '[...this.#claims].sort().reverse()',
+        replace: '[...this.#claims].sort((a, b) => b.localeCompare(a))',
+      },
+    ],
   }),
-  deltaSet(
-    'newcomer-gets-all-batches',
-    {
-      bug: 'A newcomer gets all deltas if they are still kept, though a few large ones can name hundreds of removed elements.',
-      killedBy: 'D4',
-      find: '!== site) this.#acknowledged.set(peer, -1);',
-      replace: '!== site) this.#acknowledged.set(peer, 0);',
-    },
-    { find: 'crypto.randomUUID().slice(0, 6)', replace: 'crypto.randomUUID()' },
-  ),
-  {
-    name: 'state-merge-by-element',
+  operationHistory('newcomer-gets-all-batches', {
+    bug: 'A newcomer gets all deltas if they are still kept, though a few large ones can name hundreds of removed elements.',
+    killedBy: 'D4',
+    edit: [
+      USE_DELTA_SET,
+      {
+        find: '!== site) this.#acknowledged.set(peer, -1);',
+        replace: '!== site) this.#acknowledged.set(peer, 0);',
+      },
+      { find: 'crypto.randomUUID().slice(0, 6)', replace: 'crypto.randomUUID()' },
+    ],
+  }),
+  shared('state-merge-by-element', {
     bug: 'The merge of a whole state keeps an element that both sides have, even if each has removed the addition of the other.',
     killedBy: 'D3',
     edit: [
       LONG_DELTA_LOG,
       {
-        file: 'shared.ts',
         find: 'this.#dots.merge(diff.state);',
         replace: `const { seen, writes } = diff.state;
       const theirs = new Set(writes.map(({ value }) => value));
@@ -1000,15 +952,13 @@ if (change.value === undefined) this.#tombstones.push(change);`,
       this.#dots.merge({ seen, writes: [...writes, ...common] });`,
       },
     ],
-  },
-  {
-    name: 'state-has-one-dot-per-element',
+  }),
+  shared('state-has-one-dot-per-element', {
     bug: 'A whole state has only one addition of each element, so its receiver takes the concurrent ones for removed.',
     killedBy: 'D3',
     edit: [
       LONG_DELTA_LOG,
       {
-        file: 'shared.ts',
         find: 'return { state: this.#dots.state() };',
         replace: `{
       const byElement = new Map(this.#dots.state().writes.map((write) => [write.value, write]));
@@ -1016,5 +966,5 @@ if (change.value === undefined) this.#tombstones.push(change);`,
     }`,
       },
     ],
-  },
+  }),
 ]);

@@ -8,6 +8,7 @@ const acceptor = mutantsIn('acceptor.ts');
 const attempt = mutantsIn('attempt.ts');
 const proposer = mutantsIn('proposer.ts');
 const replica = mutantsIn('replica.ts');
+const pushLeader = mutantsIn('alternatives/push-leader/solution.ts');
 
 export default defineMutants([
   acceptor('rounds-only', {
@@ -122,23 +123,17 @@ export default defineMutants([
     find: 'await (isNew ? this.#save() : this.#storage.synced());',
     replace: 'if (isNew) await this.#save();',
   }),
-  {
-    name: 'promise-of-accept-not-saved',
+  acceptor('promise-of-accept-not-saved', {
     killedBy: 'A4',
     bug: 'An accept raises the promise in memory, but only that of a prepare is saved.',
     edit: [
+      { find: 'this.#promised = ballot;', replace: 'this.#promised = this.prepared = ballot;' },
       {
-        file: 'acceptor.ts',
-        find: 'this.#promised = ballot;',
-        replace: 'this.#promised = this.prepared = ballot;',
-      },
-      {
-        file: 'acceptor.ts',
         find: '{ promised: this.#promised, accepted',
         replace: '{ promised: this.prepared ?? this.#storage.found?.promised, accepted',
       },
     ],
-  },
+  }),
   acceptor('repeated-accept-does-not-wait', {
     killedBy: 'A4',
     bug: 'A repeated accept is answered while the first is being written.',
@@ -303,30 +298,20 @@ export default defineMutants([
     find: 'await attempt.prepare(0)',
     replace: '(this.reported ??= await attempt.prepare(0))',
   }),
-  {
-    name: 'late-promise-counts',
+  attempt('late-promise-counts', {
     killedBy: 'B9',
     bug: 'A late promise for the last ballot counts for the next.',
     common: true,
     edit: [
+      { find: 'const oks: Ok[] = [];', replace: 'const oks = (latestOks = []);' },
       {
-        file: 'attempt.ts',
-        find: 'const oks: Ok[] = [];',
-        replace: 'const oks = (latestOks = []);',
-      },
-      {
-        file: 'attempt.ts',
         find: 'if (reply?.ok) oks.push(reply);',
         replace: 'if (reply?.ok) (this.isOver ? latestOks : oks).push(reply);',
       },
-      {
-        file: 'attempt.ts',
-        find: 'export class Attempt',
-        replace: 'let latestOks;\nexport class Attempt',
-      },
+      { find: 'export class Attempt', replace: 'let latestOks;\nexport class Attempt' },
       { file: 'proposer.ts', find: 'BACK_OFF_MS = 500', replace: 'BACK_OFF_MS = 250' },
     ],
-  },
+  }),
   attempt('equal-reports-are-chosen', {
     killedBy: 'B9',
     bug: 'A value that a majority reports counts as chosen, whatever the ballots.',
@@ -506,36 +491,24 @@ export default defineMutants([
       },
     ].map((edit) => ({ file: 'replica.ts', ...edit })),
   },
-  {
-    name: 'leader-ignores-refusals',
+  replica('leader-ignores-refusals', {
     killedBy: 'C6',
     bug: 'A leader steps down only for a heartbeat of another.',
     common: true,
     edit: [
       {
-        file: 'replica.ts',
         find: '(promised) =>\n      this.#becomeFollower(promised)',
         replace: "(promised) => this.#role === 'leader' || this.#becomeFollower(promised)",
       },
-      {
-        file: 'replica.ts',
-        find: '(isConfirmed ? probe() : this.#becomeFollower(NO_BALLOT))',
-        replace: 'probe()',
-      },
+      { find: '(isConfirmed ? probe() : this.#becomeFollower(NO_BALLOT))', replace: 'probe()' },
     ],
-  },
-  {
-    name: 'deposed-leader-keeps-its-role',
+  }),
+  replica('deposed-leader-keeps-its-role', {
     killedBy: 'C6',
     bug: 'A leader that hears of a higher ballot stops working, but still says that it leads.',
-    edit: [
-      {
-        file: 'replica.ts',
-        find: "this.#role = 'follower';",
-        replace: "if (this.#role !== 'leader') this.#role = 'follower';",
-      },
-    ],
-  },
+    find: "this.#role = 'follower';",
+    replace: "if (this.#role !== 'leader') this.#role = 'follower';",
+  }),
   replica('campaign-before-the-disk', {
     killedBy: 'C7',
     bug: 'A replica campaigns while its round is being written.',
@@ -619,24 +592,18 @@ export default defineMutants([
     find: '!known || isBelow(known.ballot, proposal.ballot)',
     replace: '!known || (proposal.value !== null && isBelow(known.ballot, proposal.ballot))',
   }),
-  {
-    name: 'acceptances-of-old-ballots-count',
+  attempt('acceptances-of-old-ballots-count', {
     killedBy: 'C15',
     bug: 'A replica counts the oks for a slot over all its ballots.',
     edit: [
       {
-        file: 'attempt.ts',
         find: "const oks = await this.#quorum((to) => this.#node.call(to, 'accept', args, RPC_OPTIONS));",
         replace:
           "const voters = (votersOf[slot] ??= new Set());\nconst oks = await this.#quorum((to) => this.#node.call(to, 'accept', args, RPC_OPTIONS).then((reply) => (reply.ok && voters.add(to), reply)));\nif (2 * voters.size > acceptorsIn(this.#node.peers).length) return true;",
       },
-      {
-        file: 'attempt.ts',
-        find: 'export class Attempt',
-        replace: 'const votersOf = {};\nexport class Attempt',
-      },
+      { find: 'export class Attempt', replace: 'const votersOf = {};\nexport class Attempt' },
     ],
-  },
+  }),
   replica('old-campaign-goes-on', {
     killedBy: 'C15',
     bug: 'A campaign goes on after its candidate has heard of a higher ballot.',
@@ -649,28 +616,18 @@ export default defineMutants([
     find: 'VALUES_PER_MESSAGE_MAX = 100',
     replace: 'VALUES_PER_MESSAGE_MAX = 1',
   }),
-  {
-    name: 'replica-never-goes-back',
+  replica('replica-never-goes-back', {
     killedBy: 'C16',
     bug: 'A leader never sends again what a replica has once applied.',
     edit: [
+      { find: 'return this.#durableLength;', replace: 'return this.#log.length;' },
       {
-        file: 'replica.ts',
-        find: 'return this.#durableLength;',
-        replace: 'return this.#log.length;',
-      },
-      {
-        file: 'replica.ts',
         find: 'this.#peerLengths.set(other, slots)',
         replace: 'this.#peerLengths.set(other, Math.max(slots, this.#peerLengths.get(other)))',
       },
-      {
-        file: 'replica.ts',
-        find: 'setInterval(() => this.#sendForget(), FORGET_MS),',
-        replace: '',
-      },
+      { find: 'setInterval(() => this.#sendForget(), FORGET_MS),', replace: '' },
     ],
-  },
+  }),
   replica('probe-too-impatient', {
     killedBy: 'C17',
     bug: 'A leader steps down when the acceptors take 80 ms.',
@@ -913,79 +870,66 @@ export default defineMutants([
     replace:
       "if (this.#role === 'candidate') return new Promise(() => {});\nif (this.#role !== 'leader') return null;",
   }),
-  {
-    name: 'election-back-off-never-reset',
+  replica('election-back-off-never-reset', {
     bug: 'The election timeout grows with each campaign, and a success does not reset it.',
     killedBy: 'C13',
     edit: [
       {
-        file: 'replica.ts',
         find: 'ELECTION_MS * (1 + Math.random())',
         replace: 'ELECTION_MS * (1.3 ** (this.campaigns ?? 0) + Math.random())',
       },
       {
-        file: 'replica.ts',
         find: "this.#role = 'candidate';",
         replace: "this.#role = 'candidate';\nthis.campaigns = (this.campaigns ?? 0) + 1;",
       },
     ],
-  },
-  {
-    name: 'any-acceptor-keeps-leader-alive',
+  }),
+  pushLeader('any-acceptor-keeps-leader-alive', {
     bug: 'An answer of any single acceptor counts as contact with the quorum.',
     killedBy: 'C11',
     edit: [
       ...SELECT_PUSH_LEADER,
       {
-        file: 'alternatives/push-leader/solution.ts',
         find: "node.call(to, 'forget', { below }).catch(ignore);",
         replace:
           "\n      node.call(to, 'forget', { below }).then(() => {\n        this.#confirmedMs = performance.now();\n      }, ignore);",
       },
     ],
-  },
-  {
-    name: 'no-read-before-first-command',
+  }),
+  replica('no-read-before-first-command', {
     bug: 'A read needs a last slot to wait for, and a leader that inherits none has none until a command comes.',
     killedBy: 'E1',
     edit: [
       {
-        file: 'replica.ts',
         find: 'void this.#choose(this.#nextSlot++, command);',
         replace: 'this.lastSlot = this.#nextSlot;\nvoid this.#choose(this.#nextSlot++, command);',
       },
       {
-        file: 'replica.ts',
         find: 'const sendHeartbeats = ',
         replace:
           'if (reported.size > 0) this.lastSlot = this.#nextSlot - 1;\nconst sendHeartbeats = ',
       },
       {
-        file: 'replica.ts',
         find: 'const slots = this.#nextSlot;',
         replace: 'if (this.lastSlot === undefined) return null;\nconst slots = this.#nextSlot;',
       },
     ],
-  },
-  {
-    name: 'busy-leader-never-probes',
+  }),
+  replica('busy-leader-never-probes', {
     bug: 'Only an idle leader checks that it reaches the acceptors, so one that keeps getting commands never steps down.',
     killedBy: 'C11',
     edit: [
       {
-        file: 'replica.ts',
         find: '  #nextSlot: Slot = 0;',
         replace: `  #nextSlot: Slot = 0;
   #proposedAtMs = -Infinity;`,
       },
       {
-        file: 'replica.ts',
         find: '    void this.#choose(this.#nextSlot++, command);',
         replace: `    this.#proposedAtMs = performance.now();
     void this.#choose(this.#nextSlot++, command);`,
       },
       {
-        file: 'replica.ts',
         find: '    return setInterval(() => (isConfirmed ? probe() : this.#becomeFollower(NO_BALLOT)), PROBE_MS);',
         replace: `    return setInterval(() => {
       if (performance.now() - this.#proposedAtMs < PROBE_MS) return;
@@ -994,48 +938,37 @@ export default defineMutants([
     }, PROBE_MS);`,
       },
     ],
-  },
-  {
-    name: 'probes-begin-after-first-choice',
+  }),
+  replica('probes-begin-after-first-choice', {
     bug: 'A leader sends heartbeats at once, but watches its quorum only once its opening no-op is chosen.',
     killedBy: 'C11',
-    edit: [
-      {
-        file: 'replica.ts',
-        find: `    void probe();
+    find: `    void probe();
     return setInterval(() => (isConfirmed ? probe() : this.#becomeFollower(NO_BALLOT)), PROBE_MS);`,
-        replace: `    let isOpened = false;
+    replace: `    let isOpened = false;
     void probe().then(() => {
       isOpened = true;
     });
     return setInterval(() => isOpened && (isConfirmed ? probe() : this.#becomeFollower(NO_BALLOT)), PROBE_MS);`,
-      },
-    ],
-  },
-  {
-    name: 'new-leader-backs-up-slot-by-slot',
+  }),
+  replica('new-leader-backs-up-slot-by-slot', {
     bug: 'A new leader assumes that the others have its log, and goes back one slot with each heartbeat.',
     killedBy: 'C16',
     edit: [
       {
-        file: 'replica.ts',
         find: '  #nextSlot: Slot = 0;',
         replace: `  #nextSlot: Slot = 0;
   readonly #sendFrom = new Map<NodeId, Slot>();`,
       },
       {
-        file: 'replica.ts',
         find: "    this.#role = 'leader';",
         replace: `    this.#role = 'leader';
     for (const other of this.#peerLengths.keys()) this.#sendFrom.set(other, this.#log.length);`,
       },
       {
-        file: 'replica.ts',
         find: 'for (const [other, from] of this.#peerLengths) {',
         replace: 'for (const [other, from] of this.#sendFrom) {',
       },
       {
-        file: 'replica.ts',
         find: '      call.then((slots) => this.#peerLengths.set(other, slots), onTimeout);',
         replace: `      call.then((slots) => {
         this.#peerLengths.set(other, slots);
@@ -1043,7 +976,7 @@ export default defineMutants([
       }, onTimeout);`,
       },
     ],
-  },
+  }),
   attempt('late-refusal-lowers-the-round', {
     killedBy: 'B5',
     bug: 'A late refusal of an earlier ballot sets the round back, so a ballot is used again.',
