@@ -271,6 +271,8 @@ const LISTED_FOLDERS = ['labs', 'outages', 'solutions'].filter((name) =>
 );
 
 async function buildPackage() {
+  // The first `npx lab` in a checkout runs this too, and an interruption would damage npx's cache.
+  if (process.env.npm_command === 'exec' && !isStale()) return;
   // A list that was made after the build would make the build look stale.
   for (const file of LISTED_FOLDERS.map((name) => join(root, name, '.npmignore')))
     if (!existsSync(file)) writeFileSync(file, '*\n');

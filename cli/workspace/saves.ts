@@ -37,14 +37,15 @@ export function watchSaves(
     }, PAUSE_MS);
   }
   const roots = foldersOf(lab, folders).map((folder) => resolve(folder));
-  // The watch on a folder would follow it when it is renamed, so its parent is watched instead.
-  const parents = [...new Set(roots.map(dirname))];
+  // The watch on a folder follows it when it is renamed, and so would one on `work/`.
+  const parents = roots.map(dirname);
+  const workspaces = [...new Set(parents.map(dirname))];
   const matters = (path: string) =>
-    [...parents, ...roots].includes(path) ||
+    [...workspaces, ...parents, ...roots].includes(path) ||
     (roots.some((root) => path.startsWith(root + sep)) && !isIgnored(basename(path)));
-  const watcher = watch(parents, {
+  const watcher = watch(workspaces, {
     ignored: (path) => !matters(resolve(path)),
-    depth: LIMITS.depth + 1,
+    depth: LIMITS.depth + 2,
     ignoreInitial: true,
     ignorePermissionErrors: true,
   })

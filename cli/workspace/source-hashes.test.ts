@@ -42,8 +42,16 @@ test.each<[string, (folder: string) => void]>([
       renameSync(`${folder}.new`, folder);
     },
   ],
+  [
+    'work/ was moved away and copied back',
+    (folder) => {
+      renameSync(dirname(folder), `${dirname(folder)}.old`);
+      cpSync(`${dirname(folder)}.old`, dirname(folder), { recursive: true });
+    },
+  ],
 ])('each change of a file is reported once, after %s', (_, disturb) =>
-  withTempFolder(async (work) => {
+  withTempFolder(async (workspace) => {
+    const work = join(workspace, 'work');
     const submission = join(work, 'kv-raft');
     const file = join(submission, 'server.ts');
     write(file, 'one');

@@ -58,6 +58,15 @@ function record(slug: string, passed?: Record<string, boolean>, { isWhole = !pas
 }
 
 describe('points', () => {
+  test('are 0, and count as tested, when the code does not build', () => {
+    record('a');
+    code = 'broken';
+    const problems = [{ where: 'a.ts:1:1', text: 'Unexpected "}"' }];
+    const report = { ...reportWith(task().lab, () => undefined), problems };
+    recordReport(state, report, { code, countsAsScore: true, isWhole: false });
+    expect(shown()).toBe('0/20, best 20; open');
+  });
+
   test('of the same code add up, and those of other code do not', () => {
     record('a');
     code = 'second';

@@ -71,10 +71,11 @@ export function progressOf({ course, state, started, code, nowMs }: StudentWork)
   const assignments = course.assignments.flatMap((assignment) => {
     const { name, lab: slug, parts, due } = assignment;
     const isOverdue = due !== undefined && Date.parse(due) <= nowMs;
+    const dueText = `${assignment.dueText}${isOverdue ? ' (past)' : ''}`;
     return labsNamed(slug).map((lab) => ({
       ...taskOf(lab, parts),
       name,
-      assignment: { ...assignment, isOverdue },
+      assignment: { ...assignment, dueText, isOverdue },
     }));
   });
   const tracks = course.tracks.map(({ steps, ...track }) => ({

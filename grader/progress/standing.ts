@@ -73,7 +73,8 @@ export function standingOf(part: PartOutline, results: LabResults): PartStanding
   );
   const scenarios = part.scenarios.map((scenario) => {
     const verdict = verdictOf(results, scenario.id);
-    const wasDone = (wasFull || oncePassed.includes(scenario)) && !saved?.failing?.[scenario.id];
+    const hasFailed = saved?.failing?.[scenario.id] || tested?.passed[scenario.id] === false;
+    const wasDone = (wasFull || oncePassed.includes(scenario)) && !hasFailed;
     const earned = verdict === 'passed' ? scenario.points : 0;
     return { ...scenario, verdict, earned, status: statusOf(verdict === 'passed', wasDone) };
   });

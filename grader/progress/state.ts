@@ -106,6 +106,9 @@ export function recordReport(state: State, report: Report, test: TestConditions)
   const passed = scenariosIn(report).filter(({ verdict }) => verdict === 'passed');
   const record = test.countsAsScore ? recordScenarios : recordFailures;
   record(lab, [...failuresIn(report), ...passed], test.code);
+  // Code that does not build passes nothing.
+  if (report.problems.length > 0)
+    for (const id of Object.keys(lab.best.scenarios)) resultsOf(lab, test.code).passed[id] = false;
   if (!test.countsAsScore) return;
   keepMaxima(lab.best.parts, earnedById(report.parts));
   lab.best.lab = Math.max(lab.best.lab, report.earned);

@@ -25,6 +25,7 @@ test.each([
   [undefined, utf16('ada'), 'it is not text in UTF-8'],
   [undefined, Buffer.from('ł').subarray(0, 1), 'it is not text in UTF-8'],
   ['windows-1252', utf16('ada'), 'it is not text in windows-1252'],
+  ['windows-1250', Buffer.from('\ufeffWałęsa'), 'it is marked as UTF-8'],
   ['polish', POLISH, 'there is no encoding "polish"'],
 ])('refuses what does not fit %s: %#', (encoding, bytes, problem) => {
   expect(() => decode(bytes, encoding)).toThrow(problem);

@@ -10,7 +10,9 @@ export class EncodingError extends Error {
 
 /** How a user gets past an {@link EncodingError} in a command that has the option. */
 export const NAME_THE_ENCODING =
-  'name its encoding, as in --encoding windows-1252, windows-1250, macintosh or utf-16le';
+  'name its encoding with --encoding: windows-1252 (Western Europe), windows-1250 (Central Europe), macintosh, utf-16le or utf-16be';
+
+const UTF_8_MARK = [0xef, 0xbb, 0xbf];
 
 /**
  * Returns a function that decodes a file piece by piece, and drops its byte-order mark.
@@ -21,8 +23,15 @@ export function createDecoder(encoding = 'UTF-8'): (bytes: Uint8Array, isLast: b
     () => new TextDecoder(encoding, { fatal: true }),
     `there is no encoding ${JSON.stringify(encoding)}`,
   );
-  return (bytes, isLast) =>
-    orRefuse(() => decoder.decode(bytes, { stream: !isLast }), `it is not text in ${encoding}`);
+  let isFirst = true;
+  return (bytes, isLast) => {
+    // Any bytes fit an encoding of single bytes, but this mark says that the file is not in one.
+    if (isFirst && decoder.encoding !== 'utf-8' && UTF_8_MARK.every((byte, i) => bytes[i] === byte))
+      throw new EncodingError(`it is marked as UTF-8, not ${encoding}, so it needs no --encoding`);
+    isFirst = false;
+    const problem = `it is not text in ${encoding}`;
+    return orRefuse(() => decoder.decode(bytes, { stream: !isLast }), problem);
+  };
 }
 
 /** @throws {EncodingError} */
