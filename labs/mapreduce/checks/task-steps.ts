@@ -7,7 +7,7 @@ import type { Invariant, NodeId } from 'faultlab';
 import { FILES } from '../contract.ts';
 import { jobClient } from './job-client.ts';
 import { RECOVERY_MS } from './limits.ts';
-import type { MapReduceCluster, MapReduceContract, MapReduceMessage, RunState } from './types.ts';
+import type { MapReduceCluster, MapReduceContract, RunState } from './types.ts';
 import { isWorker } from './workers.ts';
 
 /**
@@ -28,13 +28,6 @@ export type TaskStep = (typeof TASK_STEPS)[number];
 
 const stepsOf = (run: RunState) =>
   run.state<{ readonly step: TaskStep; readonly node: NodeId }[]>('steps', () => []);
-
-/** Whether a message is a request to the file service. Students may use the same method names. */
-export const isFileRequest = <Method extends MapReduceMessage['method']>(
-  message: MapReduceMessage,
-  method: Method,
-): message is Extract<MapReduceMessage, { kind: 'request'; method: Method }> =>
-  message.to === FILES && message.method === method;
 
 /** Records the steps. It checks nothing. */
 export function stepRecorder(): Invariant<MapReduceContract> {
