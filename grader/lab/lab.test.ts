@@ -9,7 +9,7 @@ const envelope = { sizes: [2], faults: {}, longestFaultMs: 1, inputs: {} } as co
 test.each<[string, Partial<Scenario>, number]>([
   ['a script', {}, 4],
   ['a plan', { plan }, 10],
-  ['a swarm', { plan, envelope }, 44],
+  ['a swarm', { plan, envelope }, 48],
   ['a sweep, even with a plan', { plan, sweep: ['fsync'] }, 2],
   ['a script with many sizes', { sizes: [1, 2, 3, 4, 5, 6] }, 6],
   ['a scenario that names its own', { plan, seeds: { test: 3, grade: 9 } }, 3],

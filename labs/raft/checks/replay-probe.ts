@@ -43,7 +43,9 @@ export function replayProbe(
     });
     return (node) => (shadow) => {
       const log = logOf(node);
-      const leaderId = cluster.nodes.find((peer) => peer !== node && logOf(peer) === log);
+      const peers = cluster.nodes.filter((peer) => peer !== node && logOf(peer) === log);
+      // In a group of two, nobody can lead without the shadow's vote.
+      const leaderId = peers.length > 1 ? peers[0] : undefined;
       const [restored] = shadow.outputs;
       const args = restored && leaderId && appendAfter(indexOf(restored.value), log, leaderId);
       if (args) shadow.call(args.leaderId, 'appendEntries', args);

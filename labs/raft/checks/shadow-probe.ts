@@ -53,7 +53,7 @@ export const raftProbe: ShadowProbe<RaftContract> = {
         // Through an RPC of its own, a leader may have replaced entries unseen.
         const isLogKnown = !receivedStateOf(cluster).hasCustomRpcs;
         expectEntry(shadow, peer, promises, { state, isLogKnown });
-        if (isLogKnown) expectWritable(shadow, peer, log);
+        if (isLogKnown) expectWritable(shadow, peer, log, { needsItsVote: peers.length === 1 });
       };
     };
   },
@@ -105,13 +105,21 @@ function expectEntry(
 }
 
 /** A new leader appends an entry. If it can, it first has the log applied, which shows its contents. */
-function expectWritable(shadow: RaftShadow, leaderId: NodeId, log: KnownLog): void {
+function expectWritable(
+  shadow: RaftShadow,
+  leaderId: NodeId,
+  log: KnownLog,
+  { needsItsVote }: { readonly needsItsVote: boolean },
+): void {
   const { term: lastTerm = 0, lastLogIndex: prevLogIndex = 0 } = shadow.inspect() ?? {};
   const prevLogTerm = log.terms.get(prevLogIndex);
   // A sole voter commits on its own, so no other leader could have written to it.
   if (typeof prevLogTerm !== 'number' || shadow.outputs.some(({ name }) => name === 'apply'))
     return;
   const term = Math.max(lastTerm, prevLogTerm) + 2;
+  const candidacy = { candidateId: leaderId, lastLogIndex: prevLogIndex, lastLogTerm: prevLogTerm };
+  if (needsItsVote && !shadow.call(leaderId, 'requestVote', { term, ...candidacy })?.voteGranted)
+    return;
   const leaderCommit = log.applied.get(prevLogIndex)?.term === prevLogTerm ? prevLogIndex : 0;
   const entries = [{ term, command: null }];
   const args = { term, leaderId, prevLogIndex, prevLogTerm, entries, leaderCommit };
@@ -119,9 +127,8 @@ function expectWritable(shadow: RaftShadow, leaderId: NodeId, log: KnownLog): vo
   expectSameEntries(shadow, log);
   shadow.reboot();
   const index = prevLogIndex + 1;
-  const lastLog = { lastLogIndex: prevLogIndex, lastLogTerm: prevLogTerm };
-  const reply = shadow.call(leaderId, 'requestVote', { term, candidateId: leaderId, ...lastLog });
-  if (reply === undefined) expectAlive(shadow, leaderId, term, 'one more entry and crash');
+  const reply = shadow.call(leaderId, 'requestVote', { term: term + 1, ...candidacy });
+  if (reply === undefined) expectAlive(shadow, leaderId, term + 1, 'one more entry and crash');
   const lastLogIndex = shadow.inspect()?.lastLogIndex ?? index;
   if (reply && (reply.voteGranted || lastLogIndex < index))
     shadow.violate(

@@ -14,6 +14,7 @@ import {
   formatPosition,
   isLeaderMessage,
   lastPositionOf,
+  type Position,
 } from '../messages.ts';
 import { receivedStateOf } from '../received-state.ts';
 import type { RaftContract } from '../types.ts';
@@ -24,8 +25,8 @@ type AppliedEntry = RaftOutputs['apply'];
 class Replication {
   /** The lowest index at which the leader has sent an entry of its own term. */
   firstOwnIndex: LogIndex = Number.POSITIVE_INFINITY;
-  /** The highest index that has reached each follower. */
-  readonly deliveredIndex = new Map<NodeId, LogIndex>();
+  /** For each follower, the entries that have reached it: the last index of each request, and its `prev`. */
+  readonly delivered = new Map<NodeId, Map<LogIndex, Position>>();
   readonly #matchIndex = new Map<NodeId, LogIndex>();
 
   recordMatch(follower: NodeId, index: LogIndex): void {
@@ -65,18 +66,23 @@ export function commitsAreSafe(
     onDeliver(m) {
       if (!isLeaderMessage(m) || m.method !== 'appendEntries' || m.body.entries.length === 0)
         return;
-      const deliveredIndex = terms.get(m.body.term)?.deliveredIndex;
-      deliveredIndex?.set(
-        m.to,
-        Math.max(deliveredIndex.get(m.to) ?? 0, lastPositionOf(m.body).index),
-      );
+      const { term, prevLogIndex, prevLogTerm } = m.body;
+      const requests = terms.get(term)?.delivered.getOrInsertComputed(m.to, () => new Map());
+      const { index } = lastPositionOf(m.body);
+      if (prevLogIndex < (requests?.get(index)?.index ?? Infinity))
+        requests?.set(index, { index: prevLogIndex, term: prevLogTerm });
     },
-    // A follower may append entries after replying, and acknowledge them in a custom field.
-    onState(node, state) {
+    // A follower may append entries after replying, and acknowledge them in a custom field. But it
+    // cannot have appended them behind an entry that it has never had.
+    onState(node, state, context) {
       if (state?.role !== 'follower') return;
       const replication = terms.get(state.term);
-      const deliveredIndex = replication?.deliveredIndex.get(node) ?? 0;
-      replication?.recordMatch(node, Math.min(deliveredIndex, state.lastLogIndex));
+      const requests = replication?.delivered.get(node);
+      for (const [index, prev] of requests ?? []) {
+        if (!receivedStateOf(context).mayHaveEntry(node, prev)) continue;
+        replication?.recordMatch(node, Math.min(index, state.lastLogIndex));
+        if (index <= state.lastLogIndex) requests?.delete(index);
+      }
     },
     onEmit(node, name, value, context) {
       if (name !== 'apply' || value.index <= highestApplied) return;
