@@ -70,6 +70,7 @@ describe.skipIf(process.platform === 'win32')('a process', { tags: ['long'] }, (
     ];
     const lab = {
       ...asSimulated(await loadLab('raft')),
+      shadowProbes: [],
       parts,
       prepare() {},
       invariants: () => [],

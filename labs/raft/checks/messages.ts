@@ -1,5 +1,7 @@
 /** Helpers that classify Raft messages and extract log positions from them. */
 
+import type { WireMessage } from 'faultlab';
+import { hasOnlyFields } from '../../kit/fields.ts';
 import type { AppendEntriesArgs, InstallSnapshotArgs, LogIndex, Term } from '../contract.ts';
 import type { RaftMessage } from './types.ts';
 
@@ -27,6 +29,17 @@ export const isRefusal = (m: RaftMessage) =>
   m.kind === 'reply' &&
   !isCustomRpc(m) &&
   (m.body.term > m.args.term || (m.method === 'requestVote' && !m.body.voteGranted));
+
+const REQUEST_FIELDS: Readonly<Record<string, readonly string[]>> = {
+  requestVote: ['term', 'candidateId', 'lastLogIndex', 'lastLogTerm'],
+  appendEntries: ['term', 'leaderId', 'prevLogIndex', 'prevLogTerm', 'entries', 'leaderCommit'],
+};
+
+/** Whether a request for a vote or with entries has fields that Figure 2 lacks. */
+export function hasCustomFields({ kind, method, body }: WireMessage): boolean {
+  const fields = REQUEST_FIELDS[method];
+  return kind === 'request' && fields !== undefined && !hasOnlyFields(body as object, fields);
+}
 
 /** The last entry that a leader's message refers to. */
 export function lastPositionOf(args: AppendEntriesArgs | InstallSnapshotArgs): Position {

@@ -5,6 +5,7 @@
  */
 import { kindOf, type NodeId, type Rule, type ShadowProbe } from 'faultlab';
 import type { AppendEntriesArgs, LogEntry, LogIndex } from '../contract.ts';
+import { hasCustomFields } from './messages.ts';
 
 const ENTRIES_MAX = 20;
 /** The entries must fit into one message. */
@@ -32,7 +33,10 @@ export function replayProbe(
     cluster.onEmit(
       (node, _, report) => void logOf(node).reports.getOrInsert(indexOf(report), report),
     );
-    cluster.onSend(({ kind, method, from, body }) => {
+    let canInventAppends = true;
+    cluster.onSend((message) => {
+      const { kind, method, from, body } = message;
+      if (method === 'appendEntries' && hasCustomFields(message)) canInventAppends = false;
       if (kind !== 'request' || (method !== 'appendEntries' && method !== 'requestVote')) return;
       const { term, prevLogIndex, entries = [] } = body as AppendEntriesArgs;
       const log = logOf(from);
@@ -48,7 +52,7 @@ export function replayProbe(
       const leaderId = peers.length > 1 ? peers[0] : undefined;
       const [restored] = shadow.outputs;
       const args = restored && leaderId && appendAfter(indexOf(restored.value), log, leaderId);
-      if (args) shadow.call(args.leaderId, 'appendEntries', args);
+      if (args && canInventAppends) shadow.call(args.leaderId, 'appendEntries', args);
       const wrong = shadow.outputs.find(({ value }) => {
         const report = log.reports.get(indexOf(value)) ?? value;
         return JSON.stringify(report) !== JSON.stringify(value);

@@ -3,31 +3,48 @@
  * more entry and loses power again, because a bad recovery may show only in what is written after it.
  */
 import type { NodeId, Shadow, ShadowProbe } from 'faultlab';
+import { hasOnlyFields } from '../../kit/fields.ts';
 import { formatSeconds } from '../../kit/format.ts';
-import type { LogEntry, LogIndex, RaftState, Term } from '../contract.ts';
+import type { LogEntry, LogIndex, RaftState, RequestVoteArgs, Term } from '../contract.ts';
 import { type AcknowledgedState, acknowledgedStateOf } from './acknowledged-state.ts';
 import { clauses } from './clauses.ts';
 import { formatCommand } from './commands.ts';
 import { ELECTION_WITHIN_MS } from './limits.ts';
-import { formatPosition, isLeaderMessage, lastPositionOf, type Position } from './messages.ts';
+import {
+  formatPosition,
+  hasCustomFields,
+  isLeaderMessage,
+  lastPositionOf,
+  type Position,
+} from './messages.ts';
 import { receivedStateOf } from './received-state.ts';
 import type { RaftCluster, RaftContract } from './types.ts';
 
 type RaftShadow = Shadow<RaftContract>;
 type Promises = Pick<AcknowledgedState, 'term' | 'vote' | 'durableEntry'>;
 
-/** What the whole run has shown about the log. The probe must not contradict it. */
+const ENTRY_FIELDS = ['term', 'command', 'configuration'];
+
+/** What the whole run has shown about the log and the messages. The probe must not contradict it. */
 class KnownLog {
   /** The term of the entries that were sent at an index, or null if they differ. */
   readonly terms = new Map<LogIndex, Term | null>([[0, 0]]);
   readonly applied = new Map<LogIndex, LogEntry>();
+  /** The RPCs whose requests the probe cannot invent, as the program has fields of its own in them. */
+  readonly customMethods = new Set<string>();
+  readonly lastVoteRequests = new Map<NodeId, RequestVoteArgs>();
 
   constructor(cluster: RaftCluster) {
     const add = ({ index, term }: Position) =>
       this.terms.set(index, this.terms.getOrInsert(index, term) === term ? term : null);
     cluster.onSend((m) => {
+      if (hasCustomFields(m)) this.customMethods.add(m.method);
+      if (m.kind === 'request' && m.method === 'requestVote')
+        this.lastVoteRequests.set(m.to, m.body);
       if (!isLeaderMessage(m)) return;
       if (m.method === 'installSnapshot') return void add(lastPositionOf(m.body));
+      if (!m.body.entries.every((entry) => hasOnlyFields(entry, ENTRY_FIELDS)))
+        this.customMethods.add(m.method);
       for (const [i, { term }] of m.body.entries.entries())
         add({ index: m.body.prevLogIndex + 1 + i, term });
     });
@@ -46,32 +63,44 @@ export const raftProbe: ShadowProbe<RaftContract> = {
       const peers = cluster.nodes.filter((peer) => peer !== node);
       const peer = peers.find((other) => other !== vote?.candidate) ?? peers[0];
       if (peer === undefined) return undefined;
+      const realRequest = log.lastVoteRequests.get(node);
       return (shadow) => {
         const promises = { term, vote, durableEntry };
-        const state = expectVoteAndTerm(shadow, peer, promises);
-        if (state === undefined) return expectAlive(shadow, peer, term.value, 'the boot');
+        const canInventVote = !log.customMethods.has('requestVote');
+        const canInventAll = log.customMethods.size === 0 && log.terms.size > 1;
+        const request = canInventVote ? rivalRequest(peer, promises) : realRequest;
+        const state = request && expectVoteAndTerm(shadow, request, promises);
+        if (state === undefined && canInventAll) expectAlive(shadow, peer, term.value, 'the boot');
+        if (state === undefined) return;
         // Through an RPC of its own, a leader may have replaced entries unseen.
         const isLogKnown = !receivedStateOf(cluster).hasCustomRpcs;
-        expectEntry(shadow, peer, promises, { state, isLogKnown });
-        if (isLogKnown) expectWritable(shadow, peer, log, { needsItsVote: peers.length === 1 });
+        expectEntry(shadow, peer, promises, { state, mayAsk: isLogKnown && canInventVote });
+        if (isLogKnown && canInventAll)
+          expectWritable(shadow, peer, log, { needsItsVote: peers.length === 1 });
       };
     };
   },
 };
 
+/** Asks for the vote that the node has given away, with a log that is no reason to refuse. */
+function rivalRequest(candidateId: NodeId, { term, vote }: Promises): RequestVoteArgs {
+  const askedTerm = vote?.term ?? Math.max(1, term.value - 1);
+  const last = { lastLogIndex: askedTerm > 1 ? 1_000_000 : 0, lastLogTerm: askedTerm - 1 };
+  return { term: askedTerm, candidateId, ...last };
+}
+
 /** Returns the state of the shadow once it has answered, which shows that it has read its disk. */
 function expectVoteAndTerm(
   shadow: RaftShadow,
-  rival: NodeId,
+  request: RequestVoteArgs,
   { term, vote }: Promises,
 ): RaftState | undefined {
-  const askedTerm = vote?.term ?? Math.max(1, term.value - 1);
-  const last = { lastLogIndex: askedTerm > 1 ? 1_000_000 : 0, lastLogTerm: askedTerm - 1 };
-  const reply = shadow.call(rival, 'requestVote', { term: askedTerm, candidateId: rival, ...last });
+  const reply = shadow.call(request.candidateId, 'requestVote', request);
   const state = shadow.inspect();
   if (reply === undefined || state === undefined) return undefined;
-  const isVoteBlank = state.term === askedTerm && state.votedFor === null;
-  if (vote && ((reply.voteGranted && vote.candidate !== rival) || isVoteBlank))
+  const isVoteBlank = state.term === vote?.term && state.votedFor === null;
+  const isRival = request.term === vote?.term && request.candidateId !== vote.candidate;
+  if (vote && ((reply.voteGranted && isRival) || isVoteBlank))
     shadow.violate(
       clauses.voteForgotten,
       `it would have forgotten its vote for ${vote.candidate} in term ${vote.term}, given by ${formatSeconds(vote.atMs)}`,
@@ -90,13 +119,13 @@ function expectEntry(
   shadow: RaftShadow,
   candidateId: NodeId,
   { durableEntry: entry }: Promises,
-  { state, isLogKnown }: { readonly state: RaftState; readonly isLogKnown: boolean },
+  { state, mayAsk }: { readonly state: RaftState; readonly mayAsk: boolean },
 ): void {
   if (entry === undefined || entry.index === 0) return;
   const last = { lastLogIndex: entry.index - 1, lastLogTerm: entry.index > 1 ? entry.term : 0 };
   const args = { term: Math.max(state.term, entry.term) + 1, candidateId, ...last };
   const isShort = state.lastLogIndex < entry.index;
-  if (isShort || (isLogKnown && shadow.call(candidateId, 'requestVote', args)?.voteGranted))
+  if (isShort || (mayAsk && shadow.call(candidateId, 'requestVote', args)?.voteGranted))
     shadow.violate(
       clauses.durability,
       `it would have lost ${formatPosition(entry)}, which it had confirmed at ${formatSeconds(entry.atMs)}: after the boot ${isShort ? `its log ends at ${state.lastLogIndex}` : 'it votes for a log without that entry'}`,

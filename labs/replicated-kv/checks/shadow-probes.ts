@@ -3,6 +3,7 @@
  * then writes and loses power again, because a bad recovery may show only in what is written after it.
  */
 import type { NodeId, Rule, Shadow, ShadowProbe } from 'faultlab';
+import { hasOnlyFields } from '../../kit/fields.ts';
 import { formatSeconds } from '../../kit/format.ts';
 import { type Epoch, type LogPosition, type StoreLike, VIEW_SERVICE } from '../contract.ts';
 import { clauses } from './clauses.ts';
@@ -76,30 +77,39 @@ function valueOn(shadow: StoreShadow, key: string): string | null | undefined {
 export const replicaProbe: ShadowProbe<ReplicatedKvContract> = {
   nodeKinds: ['n'],
   since: 'C5',
-  watch: (cluster) => (node) => {
-    const promises = promisesOf(cluster);
-    const [promise, ack] = [promises.promiseOf(node), promises.bindingAckOf(node)];
-    const peer = cluster.nodes.find((other) => other !== node && other !== VIEW_SERVICE);
-    if (peer === undefined) return undefined;
-    return (shadow) => {
-      if (hasForgotten(shadow, peer, promise.epoch))
-        shadow.violate(
-          clauses.promiseForgotten,
-          `it would have forgotten that it had ${promise.description}`,
-        );
-      const epoch = promises.highestEpoch + 2;
-      const last = logEndOf(shadow, epoch);
-      if (last === undefined) return;
-      if (ack !== undefined && last.index < ack.index)
-        shadow.violate(
-          clauses.copyForgotten,
-          `its log would have ended at index ${last.index}, though at ${formatSeconds(ack.atMs)} it had said that it had everything up to index ${ack.index}`,
-          { about: { indices: [ack.index] } },
-        );
-      // A primary may hold entries that it never sent.
-      if (promises.primaryOf(last.epoch) !== node)
-        expectContents(shadow, last, logHistory(cluster));
-      expectWritable(shadow, peer, epoch, last);
+  watch: (cluster) => {
+    let canInventAppends = true;
+    cluster.onSend(({ kind, method, body }) => {
+      if (kind !== 'request' || method !== 'append') return;
+      canInventAppends &&=
+        hasOnlyFields(body, ['epoch', 'prev', 'entries', 'commit']) &&
+        body.entries.every((entry) => hasOnlyFields(entry, ['index', 'epoch', 'key', 'value']));
+    });
+    return (node) => {
+      const promises = promisesOf(cluster);
+      const [promise, ack] = [promises.promiseOf(node), promises.bindingAckOf(node)];
+      const peer = cluster.nodes.find((other) => other !== node && other !== VIEW_SERVICE);
+      if (peer === undefined) return undefined;
+      return (shadow) => {
+        if (canInventAppends && hasForgotten(shadow, peer, promise.epoch))
+          shadow.violate(
+            clauses.promiseForgotten,
+            `it would have forgotten that it had ${promise.description}`,
+          );
+        const epoch = promises.highestEpoch + 2;
+        const last = logEndOf(shadow, epoch);
+        if (last === undefined) return;
+        if (ack !== undefined && last.index < ack.index)
+          shadow.violate(
+            clauses.copyForgotten,
+            `its log would have ended at index ${last.index}, though at ${formatSeconds(ack.atMs)} it had said that it had everything up to index ${ack.index}`,
+            { about: { indices: [ack.index] } },
+          );
+        // A primary may hold entries that it never sent.
+        if (promises.primaryOf(last.epoch) !== node)
+          expectContents(shadow, last, logHistory(cluster));
+        if (canInventAppends) expectWritable(shadow, peer, epoch, last);
+      };
     };
   },
 };
