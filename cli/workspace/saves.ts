@@ -9,8 +9,11 @@ import type { Lab } from '../../grader/lab/lab.ts';
 import { LIMITS } from '../../grader/submission/collect.ts';
 import { foldersOf, hashSources, type SourceFolders } from './source-hashes.ts';
 
-/** Editors write a file in several steps, so the hash waits for this long a pause. */
-const PAUSE_MS = 15;
+/**
+ * When the hash is compared after an event. Editors write a file in several steps, so the first waits
+ * for a pause. chokidar drops the events that follow within 50 ms, so the second comes after those.
+ */
+const DELAYS_MS = [15, 100];
 
 interface SaveListener {
   /** The hash of the sources that the listener knows. @default the present one */
@@ -26,15 +29,16 @@ export function watchSaves(
   folders: SourceFolders,
   { knownHash = hashSources(lab, folders), onSave, onError }: SaveListener,
 ): () => void {
-  let timer: NodeJS.Timeout | undefined;
+  let timers: NodeJS.Timeout[] = [];
+  function compare(): void {
+    const hash = hashSources(lab, folders);
+    if (hash === knownHash) return;
+    knownHash = hash;
+    onSave();
+  }
   function compareSoon(): void {
-    clearTimeout(timer);
-    timer = setTimeout(() => {
-      const hash = hashSources(lab, folders);
-      if (hash === knownHash) return;
-      knownHash = hash;
-      onSave();
-    }, PAUSE_MS);
+    timers.forEach(clearTimeout);
+    timers = DELAYS_MS.map((ms) => setTimeout(compare, ms));
   }
   const roots = foldersOf(lab, folders).map((folder) => resolve(folder));
   // The watch on a folder follows it when it is renamed, and so would one on `work/`.
@@ -54,7 +58,7 @@ export function watchSaves(
     .on('ready', compareSoon)
     .on('error', (error) => onError?.(error as Error));
   return () => {
-    clearTimeout(timer);
+    timers.forEach(clearTimeout);
     void watcher.close();
   };
 }

@@ -3,11 +3,13 @@
  * run, replayed and drawn like any others. Only the student's own commands do this, never
  * `lab grade`: the file is not sandboxed.
  */
+
 import { readFileSync } from 'node:fs';
 import { pathToFileURL } from 'node:url';
 import type { Cluster } from '../../cluster/interface.ts';
 import { RunEnded } from '../../cluster/run-hooks.ts';
 import { locateError } from '../../lab/compile-module.ts';
+import { startMonitors } from '../../lab/due-clauses.ts';
 import { asSimulated, findScenario, type Lab, type SimulatedLab } from '../../lab/lab.ts';
 import {
   OWN_SCENARIOS_FILE,
@@ -47,7 +49,12 @@ export async function withOwnScenarios<L extends Lab>(
   };
   return {
     ...extendedLab,
-    prepare: (cluster, scenario) => lab.prepare?.(cluster, scenario && baseScenarioOf(scenario)),
+    prepare(cluster, scenario) {
+      const base = scenario && baseScenarioOf(scenario);
+      // The verdict of an outage's scenario rests on its monitors.
+      if (base !== undefined && base !== scenario && lab.shipped) startMonitors(cluster, lab, base);
+      lab.prepare?.(cluster, base);
+    },
     invariants: (scenario) => extendedLab.invariants(baseScenarioOf(scenario)),
   };
 }
