@@ -90,6 +90,8 @@ export class Driver<C extends Contract = AnyContract> {
   #tasks: readonly RunningTask[] = [];
   /** Answers come on the node's stack, so their sequences go on once the event is over. */
   readonly #answers: [RunningTask, RequestOutcome][] = [];
+  /** A sequence is handling an answer. If it ends the run meanwhile, this stays true. */
+  isAtAnswer = false;
   #pausedSteps: [RunningTask, () => void][] = [];
 
   constructor(cluster: Cluster<C>) {
@@ -227,8 +229,10 @@ export class Driver<C extends Contract = AnyContract> {
       this.#pausedSteps = [];
       for (const [task, step] of steps) this.#whenUnpaused(task, step);
     }
+    this.isAtAnswer = true;
     for (let answer = this.#answers.shift(); answer; answer = this.#answers.shift())
       if (answer[0].status === 'running') this.#advance(...answer);
+    this.isAtAnswer = false;
   }
 
   #endTasksOf(node: NodeId): void {

@@ -2,7 +2,9 @@
  * Turns a script into a scenario. An interactive session and `lab test` both run this scenario, so
  * a saved test repeats the session exactly. Undo reruns a shorter script.
  */
+
 import { SimCluster } from '../cluster/cluster.ts';
+import { driverOf } from '../cluster/driver.ts';
 import type { Cluster } from '../cluster/interface.ts';
 import type { ManualControl } from '../cluster/manual-control.ts';
 import { RunEnded } from '../cluster/run-hooks.ts';
@@ -143,9 +145,10 @@ function executeAndRecord(steeredCluster: SteeredCluster, step: NonFinalStep): S
  * workload's timers only refuses the step. A failure found while a node handles an event, such as a
  * rejected call, still counts.
  */
-function refusalReasonOf(error: unknown, { pendingFinding }: SimCluster): string {
+function refusalReasonOf(error: unknown, cluster: SimCluster): string {
   if (error instanceof StepRefusedError || error instanceof EventStorm) return error.message;
   const finding = error instanceof RunEnded ? error.finding : undefined;
-  if (finding?.kind !== 'liveness' || finding === pendingFinding) throw error;
+  const isCausedByNode = finding === cluster.pendingFinding || driverOf(cluster).isAtAnswer;
+  if (finding?.kind !== 'liveness' || isCausedByNode) throw error;
   return `the workload does not wait this long (${finding.rule})`;
 }
