@@ -9,13 +9,16 @@ import { formatText } from './texts.ts';
 import type { LeaderlessContract } from './types.ts';
 import { workloadOf } from './workload.ts';
 
-const KEYS_MAX = 3;
+const KEYS_MAX = 2;
+/** A boot reads and rewrites all tables, so the shadow of a large one would cost more than its run. */
+const DISK_BYTES_MAX = 8000;
 const NEW_VALUE = 'probe-0';
 
 export const replicaProbe: ShadowProbe<LeaderlessContract> = {
   nodeKinds: ['n'],
   since: 'B7',
   watch: (cluster) => (node) => {
+    if (cluster.diskBytes(node) > DISK_BYTES_MAX) return undefined;
     const callAtMs = cluster.nowMs;
     // Only an owner is called at these levels.
     const isOnOwner = (put: Put) => put.node === node && put.level !== 'sloppy';

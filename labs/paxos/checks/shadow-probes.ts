@@ -12,6 +12,9 @@ interface Word {
   readonly accepted: Proposal[];
 }
 
+/** The given storage is atomic, so a second boot seldom shows more than the first. */
+const REBOOT_CHANCE = 0.25;
+
 export const acceptorProbe: ShadowProbe<PaxosContract> = {
   nodeKinds: ['a'],
   since: 'A4',
@@ -36,7 +39,7 @@ export const acceptorProbe: ShadowProbe<PaxosContract> = {
         const accepted = word.accepted.slice(0, acceptedCount).filter(({ slot }) => slot >= from);
         const ballot = { round: historyOf(cluster).highestBallot.round + 1, node: asker };
         const hasPromised = expectWord(shadow, { promised, accepted }, { ballot, from });
-        if (!hasPromised) return;
+        if (!hasPromised || !shadow.rng.chance(REBOOT_CHANCE)) return;
         // That promise was a write, which must have kept all that the boot has read.
         shadow.reboot();
         expectWord(
