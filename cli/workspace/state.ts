@@ -42,6 +42,7 @@ const labSchema = z.looseObject(
             'verdicts, such as { "A1": true }',
           ),
           pointsForAnswers: pointsByPartSchema,
+          doesNotBuild: z.boolean().optional(),
         },
         '{ "code": "…", "passed": { … } }',
       )

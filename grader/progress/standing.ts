@@ -73,7 +73,7 @@ export function standingOf(part: PartOutline, results: LabResults): PartStanding
   );
   const scenarios = part.scenarios.map((scenario) => {
     const verdict = verdictOf(results, scenario.id);
-    const hasFailed = saved?.failing?.[scenario.id] || tested?.passed[scenario.id] === false;
+    const hasFailed = saved?.failing?.[scenario.id] || tested?.doesNotBuild;
     const wasDone = (wasFull || oncePassed.includes(scenario)) && !hasFailed;
     const earned = verdict === 'passed' ? scenario.points : 0;
     return { ...scenario, verdict, earned, status: statusOf(verdict === 'passed', wasDone) };
@@ -90,7 +90,10 @@ export function standingOf(part: PartOutline, results: LabResults): PartStanding
     earned,
     best,
     isTested: scenarios.some(({ verdict }) => verdict) || questions?.earned !== undefined,
-    isRetested: tested?.pointsForAnswers !== undefined || roundPoints(earned + lost) >= best,
+    isRetested:
+      tested?.doesNotBuild ||
+      tested?.pointsForAnswers !== undefined ||
+      roundPoints(earned + lost) >= best,
     status: leastStatus([...scenarios, ...(questions ? [questions] : [])]),
   };
 }

@@ -34,6 +34,8 @@ export interface LabState {
     passed: Record<string, boolean>;
     /** By part. It is set by a test of the whole lab, after which all that is missing is blocked. */
     pointsForAnswers?: Record<string, number>;
+    /** So it is known to earn nothing, although no scenario has a verdict. */
+    doesNotBuild?: boolean;
   };
   /** The last value of `--with-reference`. */
   reference?: string;
@@ -106,9 +108,8 @@ export function recordReport(state: State, report: Report, test: TestConditions)
   const passed = scenariosIn(report).filter(({ verdict }) => verdict === 'passed');
   const record = test.countsAsScore ? recordScenarios : recordFailures;
   record(lab, [...failuresIn(report), ...passed], test.code);
-  // Code that does not build passes nothing.
-  if (report.problems.length > 0)
-    for (const id of Object.keys(lab.best.scenarios)) resultsOf(lab, test.code).passed[id] = false;
+  if (report.problems.length > 0) resultsOf(lab, test.code).doesNotBuild = true;
+  else delete lab.tested?.doesNotBuild;
   if (!test.countsAsScore) return;
   keepMaxima(lab.best.parts, earnedById(report.parts));
   lab.best.lab = Math.max(lab.best.lab, report.earned);
