@@ -44,10 +44,7 @@ export const command = defineCommand({
     );
     for (const name of files.keys()) ui.out(`  new      ${displayPath(join(workspace, name))}`);
     if (!isInCourse) writeTsconfigs(workspace, ['labs', 'solutions']);
-    ui.out(
-      `  then     ${ui.command} check ${slug}`,
-      `  read     ${displayPath(join(ROOT, 'docs', 'authors', 'first-lab.md'))}`,
-    );
+    ui.out(`  then     ${ui.command} check ${slug}`, `  read     ${ui.command} read first-lab`);
     return 0;
   },
 });

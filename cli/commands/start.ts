@@ -16,26 +16,17 @@ import { formatLabelledRow, type Ui } from '../terminal/ui.ts';
 import { LANGUAGE_OPTION, parseLanguage } from '../workspace/language.ts';
 import { bringMitSolution } from '../workspace/mit-solution.ts';
 import { writeExampleScenarios } from '../workspace/own-scenarios.ts';
-import { handoutFile, ROOT, readHandout } from '../workspace/root.ts';
+import { ROOT, readHandout } from '../workspace/root.ts';
 import { resolveLab } from '../workspace/select.ts';
 import { setUpLab } from '../workspace/set-up-lab.ts';
 import { findTodos } from '../workspace/todos.ts';
 import { copySkeleton, displayPath, findWorkspace, workFolder } from '../workspace/workspace.ts';
 
-const referencePage = (name: string) => join(ROOT, 'docs', 'reference', name);
-
-const apiFileOf = (lab: Lab) =>
-  isServerLab(lab)
-    ? join(ROOT, 'grader', 'servers', 'systems', lab.on, 'api.ts')
-    : referencePage('node-api.md');
-
 /** Points to the API that the program may use, or for a specification to the model checker. */
 function helpLineFor(lab: Lab, folder: string, command: string): string {
   if (isSpecification(lab))
     return `  check    ${command} tla check ${displayPath(join(folder, lab.entry))}`;
-  if (languageOf(lab, folder) === 'go')
-    return `  api      ${displayPath(join(ROOT, 'docs', 'students', 'go.md'))}`;
-  return `  api      ${displayPath(apiFileOf(lab))}`;
+  return `  api      ${command} read ${languageOf(lab, folder) === 'go' ? 'go' : `${lab.slug} api`}`;
 }
 
 /** Why the lab cannot be tested on this machine; undefined if no obstacle is known. */
@@ -54,7 +45,7 @@ function createScenariosFile(ui: Ui, root: string, lab: Lab, language?: Language
   ui.out(
     ui.style.colours.bold(lab.title),
     isNew ? `  new      ${file}` : `  kept     ${file} (yours)`,
-    `  api      ${displayPath(referencePage('cluster-api.md'))} (all faults)`,
+    `  api      ${ui.command} read cluster-api   (all faults)`,
     `  then     ${ui.command} test ${lab.slug} M`,
   );
   return 0;
@@ -133,7 +124,7 @@ export const command = defineCommand({
     if (unstartedLabs.length > 0)
       ui.out(...formatLabelledRow('first', `${unstartedLabs.join(', ')} (recommended)`));
     ui.out(
-      `  read     ${displayPath(handoutFile(slug))}`,
+      `  read     ${ui.command} step ${name}`,
       `  edit     ${displayPath(join(folder, firstFile))}`,
       ...(otherFiles.length > 0 ? formatLabelledRow('', `and ${otherFiles.join(', ')}`) : []),
       helpLineFor(lab, folder, ui.command),
@@ -151,6 +142,7 @@ export const command = defineCommand({
           : `           after ${ui.command} start ${missingLabs[0]}: this lab is built on it`,
       );
     }
+    ui.out(`  or       ${ui.command} open ${name}   (all this in a browser)`);
     return 0;
   },
 });

@@ -37,9 +37,8 @@ import {
 import { chooseSource, SOURCE_OPTIONS } from '../servers/own-store.ts';
 import { UsageError } from '../terminal/errors.ts';
 import type { Ui } from '../terminal/ui.ts';
-import { labFolder } from '../workspace/root.ts';
 import { requireScenario, resolveLab } from '../workspace/select.ts';
-import { displayPath, findWorkspace } from '../workspace/workspace.ts';
+import { findWorkspace } from '../workspace/workspace.ts';
 
 /** One thousand above that of Redis, which may run here too. */
 const DEFAULT_GATEWAY_PORT = 7379;
@@ -346,6 +345,6 @@ async function describeScenarioCluster(
       [`down ${slug}`, 'ends it, leaving nothing behind'],
     ]),
     '',
-    `  variant ${state.seed} (--seed); handout: ${displayPath(join(labFolder(slug), 'README.md'))}`,
+    `  variant ${state.seed} (--seed); handout: ${ui.command} read ${slug}`,
   ];
 }

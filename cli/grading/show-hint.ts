@@ -13,7 +13,9 @@ import { requireRunnable } from '../runs/choose-run.ts';
 import { UsageError, wholeNumberParser } from '../terminal/errors.ts';
 import type { Ui } from '../terminal/ui.ts';
 import { addOwnScenarios } from '../workspace/own-scenarios.ts';
+import { formatPage } from '../workspace/pages.ts';
 import { isKnownToFail } from '../workspace/progress.ts';
+import { handoutFile } from '../workspace/root.ts';
 import { resolveReferences } from '../workspace/select.ts';
 import { readState, updateState } from '../workspace/state.ts';
 import { workFolder } from '../workspace/workspace.ts';
@@ -70,7 +72,7 @@ export async function showHint(
   ui.out(...title.map((line) => ui.style.colours.bold(line)));
   const isRuleHint = key !== scenario.id;
   const heading = isRuleHint ? 'On the rule that broke' : `Hint ${hint.stage} of ${stageCount}`;
-  ui.out(heading, '', ...wrapMarkdown(text));
+  ui.out(heading, '', ...formatPage(ui, text, handoutFile(lab.slug), lab));
   const nextCommand = `${ui.command} hint ${lab.slug} ${scenario.id}`;
   ui.out('', isLast ? 'That was the last hint.' : `Next hint: ${nextCommand}`);
 }
@@ -85,21 +87,4 @@ async function stubLines(
   const sources = { submission: workFolder(root, lab.slug), uses: resolveReferences(root, lab) };
   const stubs = await describeStubs(root, lab, { ...sources, scenario, seed });
   return stubs === undefined ? [] : [...detailLines('Not written', stubs, ui.style), ''];
-}
-
-/** Paragraphs and the items of lists are filled to 80 columns; code stays as it is. */
-function wrapMarkdown(text: string): string[] {
-  return text.split(/\n{2,}/).flatMap((block, i) => {
-    const lines = block.startsWith('```')
-      ? block.split('\n')
-      : block.split(/\n(?=[-*] |\d+\. )/).flatMap(fill);
-    return i === 0 ? lines : ['', ...lines];
-  });
-}
-
-function fill(paragraph: string): string[] {
-  const [marker = ''] = /^(?:[-*]|\d+\.) /.exec(paragraph) ?? [];
-  const text = paragraph.slice(marker.length).replaceAll(/\n */g, ' ');
-  const indent = ' '.repeat(marker.length);
-  return wrap(text, 80 - marker.length).map((line, i) => (i === 0 ? marker : indent) + line);
 }

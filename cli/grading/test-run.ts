@@ -12,11 +12,10 @@ import { explanationLines } from '../../grader/report/explanation.ts';
 import { overviewLines } from '../../grader/report/overview.ts';
 import { failureLines, problemLines } from '../../grader/report/terminal.ts';
 import { isRunaway, type Report } from '../../grader/results/report.ts';
-import { failuresIn } from '../../grader/results/steps.ts';
+import { failuresIn, stepWith } from '../../grader/results/steps.ts';
 import { wrap } from '../../grader/results/text.ts';
 import { updateSavedFailures } from '../runs/failure-files.ts';
 import type { Ui } from '../terminal/ui.ts';
-import { sectionOf } from '../workspace/next-step.ts';
 import { countsAsScore } from '../workspace/select.ts';
 import { hashSources } from '../workspace/source-hashes.ts';
 import { updateState } from '../workspace/state.ts';
@@ -111,7 +110,7 @@ async function showShortOutcome(ui: Ui, request: TestRequest, report: Report): P
       ? await describeStubs(root, lab, { ...options, scenario, seed: firstBad.seed })
       : undefined;
   const rowsMax = (process.stdout.rows || DEFAULT_ROWS) - FOOTER_ROWS;
-  const section = sectionOf(lab, scenario);
+  const section = stepWith(lab.parts, scenario) && `${ui.command} step ${lab.slug} ${scenario}`;
   const context = { legend: await legendOf(lab), stubs, rowsMax, overview, section };
   ui.out(...failureLines(lab.slug, failure, ui.style, context));
 }

@@ -1,21 +1,19 @@
-/** Turns the advice on what to do next into commands and pages, for a terminal. */
+/** Turns the advice on what to do next into commands, for a terminal. */
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import type { Lab } from '../../grader/lab/lab.ts';
 import { adviceFor, type NextStep } from '../../grader/progress/next-step.ts';
 import { hasAllParts, type Progress } from '../../grader/progress/progress.ts';
 import { describeNextStep } from '../../grader/progress/text.ts';
-import type { PartStep } from '../../grader/results/report.ts';
-import { anchorOf } from '../../grader/results/steps.ts';
 import { wrap } from '../../grader/results/text.ts';
 import type { Ui } from '../terminal/ui.ts';
-import { handoutFile, labFolder } from './root.ts';
-import { displayPath } from './workspace.ts';
+import { labFolder } from './root.ts';
 
 export interface Suggestion {
-  /** The arguments of `lab`, or a page to read. */
-  readonly args: string | { readonly page: string };
+  /** The arguments of `lab`. */
+  readonly args: string;
   readonly description: string;
+  /** The arguments of the command that prints the handout's text on it. */
+  readonly reading?: string | undefined;
 }
 
 /** All suggestions but the last are optional. Without a lab, the student is between labs. */
@@ -27,7 +25,7 @@ export function suggestNextSteps(progress: Progress, slug?: string): Suggestion[
   const debriefing = !isClass && finishedLab && join(labFolder(finishedLab.name), 'debriefing.md');
   if (debriefing && existsSync(debriefing))
     suggestions.push({
-      args: { page: displayPath(debriefing) },
+      args: `read ${slug} debriefing`,
       description: 'how the reference and production systems decide, and what it costs',
     });
   if (hasOpenQuestions && !isClass)
@@ -35,10 +33,10 @@ export function suggestNextSteps(progress: Progress, slug?: string): Suggestion[
       args: `explain ${slug}`,
       description: 'asks what happened in your own runs',
     });
-  const place = next.kind === 'test' ? `, in ${placeOf(next.task.lab, next.step)}` : '';
   const due = next.kind !== 'finished' && next.task.assignment?.dueText;
-  const description = `${describeNextStep(next)}${place}${due ? `; due ${due}` : ''}`;
-  return [...suggestions, { args: commandOf(next), description }];
+  const description = `${describeNextStep(next)}${due ? `; due ${due}` : ''}`;
+  const reading = next.kind === 'test' ? `step ${next.task.name}` : undefined;
+  return [...suggestions, { args: commandOf(next), description, reading }];
 }
 
 function commandOf(next: NextStep): string {
@@ -51,23 +49,12 @@ function commandOf(next: NextStep): string {
   return hasAllParts(next.task) ? `test ${name}` : `test ${name} ${ids.join(',')}`;
 }
 
-/** The path of the handout, with the anchor of the step's section. */
-const placeOf = ({ slug }: Pick<Lab, 'slug'>, step: PartStep | undefined) =>
-  `${displayPath(handoutFile(slug))}${step ? `#${anchorOf(step)}` : ''}`;
-
-/** The place of the handout's section on a scenario, if a step names it. */
-export function sectionOf(lab: Lab, scenario: string): string | undefined {
-  const step = lab.parts
-    .flatMap(({ steps = [] }) => steps)
-    .find(({ scenarios }) => scenarios.includes(scenario));
-  return step && placeOf(lab, step);
-}
-
 export function formatNextSteps(suggestions: readonly Suggestion[], ui: Ui): string[] {
-  return suggestions.flatMap(({ args, description }, i) => [
-    typeof args === 'string'
-      ? `${i === 0 ? 'Next:' : 'Then:'} ${ui.style.colours.cyan(`${ui.command} ${args}`)}`
-      : `Read: ${ui.style.colours.cyan(args.page)}`,
+  const format = (label: string, args: string) =>
+    `${label}: ${ui.style.colours.cyan(`${ui.command} ${args}`)}`;
+  return suggestions.flatMap(({ args, description, reading }, i) => [
+    format(i === 0 ? 'Next' : 'Then', args),
     ...wrap(description, 74).map((line) => `      ${line}`),
+    ...(reading ? [format('Read', reading)] : []),
   ]);
 }

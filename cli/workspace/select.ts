@@ -74,6 +74,9 @@ export async function findAssignment(name: string): Promise<LoadedAssignment> {
   });
 }
 
+export const isLabOrAssignment = async (name: string | undefined): Promise<boolean> =>
+  course.some(({ slug }) => slug === name) || (await assignmentNamed(name)) !== undefined;
+
 export const startedLabs = (root: string): CatalogEntry[] =>
   course.filter(({ slug }) => existsSync(workFolder(root, slug)));
 

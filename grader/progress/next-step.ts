@@ -44,6 +44,13 @@ export function adviceFor(
   };
 }
 
+/** The next step within one lab or assignment, or undefined if nothing of it is left to do. */
+export function nextStepIn(progress: Progress, task: Task): NextStep | undefined {
+  const { next } = adviceFor(progress, task.lab.slug);
+  if (!task.assignment && next.kind !== 'finished' && next.task.lab === task.lab) return next;
+  return task.status === 'done' ? undefined : stepIn(task);
+}
+
 function chooseNext(
   progress: Progress,
   atHand: Task | undefined,

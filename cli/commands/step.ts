@@ -1,0 +1,92 @@
+/** `lab step [lab] [step]`: prints one step of a handout, by default the one that the student is at. */
+import type { Lab } from '../../grader/lab/lab.ts';
+import { adviceFor, nextStepIn } from '../../grader/progress/next-step.ts';
+import { type Progress, type Task, taskNamed } from '../../grader/progress/progress.ts';
+import { defineCommand } from '../command.ts';
+import { UsageError } from '../terminal/errors.ts';
+import type { Ui } from '../terminal/ui.ts';
+import { type Piece, piecesOf } from '../workspace/handout.ts';
+import { formatPage } from '../workspace/pages.ts';
+import { readProgress } from '../workspace/progress.ts';
+import { handoutFile, readHandout } from '../workspace/root.ts';
+import { assignmentNamed, isLabOrAssignment, resolveLab } from '../workspace/select.ts';
+import { findWorkspace } from '../workspace/workspace.ts';
+
+export const command = defineCommand({
+  summary: 'print the step of the handout that you are at',
+  arguments: {
+    lab: { type: 'optional', help: 'default: the one that you worked on last' },
+    step: {
+      type: 'zeroOrMore',
+      help: 'its number, one of its scenarios, its part, or words of its title',
+    },
+  },
+  async run(ui, { lab: first, step: rest }) {
+    const root = findWorkspace();
+    const progress = await readProgress(root);
+    // `lab step B2` means the lab that was worked on last.
+    const isLabNamed = (await isLabOrAssignment(first)) || !/^[a-z]?\d*$/i.test(first ?? '');
+    const lab = await resolveLab(root, isLabNamed ? first : labAtHand(progress));
+    const name = (await assignmentNamed(first))?.assignment.name ?? lab.slug;
+    const task = taskNamed(progress, name) as Task;
+    const pieces = piecesOf(readHandout(lab.slug), lab.parts);
+    const query = (isLabNamed ? rest : [first, ...rest]).join(' ').trim();
+    const piece = query ? findPiece(lab, pieces, query) : currentPiece(progress, task, pieces);
+    if (piece === undefined)
+      throw new UsageError({ problem: `${lab.slug} has no handout`, advice: `lab test ${name}` });
+    ui.out(...formatPage(ui, piece.markdown, handoutFile(lab.slug), lab));
+    ui.out('', ...formatFooter(ui, task, pieces, piece));
+    return 0;
+  },
+});
+
+/** Someone who has not started a lab gets the one to start with. */
+function labAtHand(progress: Progress): string | undefined {
+  const { next } = adviceFor(progress, undefined);
+  return progress.current?.name ?? (next.kind === 'finished' ? undefined : next.task.lab.slug);
+}
+
+function currentPiece(progress: Progress, task: Task, pieces: readonly Piece[]) {
+  const next = nextStepIn(progress, task);
+  const inPart = (id: string | undefined) => pieces.filter(({ part }) => part === id);
+  if (next?.kind === 'start') return inPart(next.task.parts[0]?.id)[0] ?? pieces[0];
+  if (next?.kind === 'explain')
+    return inPart(next.task.parts.find(({ status }) => status !== 'done')?.id).at(-1);
+  if (next?.kind !== 'test') return pieces.at(-1);
+  const ofPart = inPart(next.part.id);
+  return ofPart.find(({ title }) => title === next.step?.title) ?? ofPart.at(-1) ?? pieces.at(-1);
+}
+
+function findPiece({ slug }: Lab, pieces: readonly Piece[], query: string): Piece {
+  const id = query.toUpperCase();
+  const matches = /^([A-Z]\d*|\d+)$/.test(id)
+    ? pieces.filter(({ part, scenarios }, i) => [part, `${i + 1}`, ...scenarios].includes(id))
+    : pieces.filter(({ title }) => title.toUpperCase().includes(id));
+  const [piece] = matches;
+  if (piece && (matches.length === 1 || piece.part === id)) return piece;
+  const lines = (piece ? matches : pieces).map(
+    (each) => `\n  ${String(pieces.indexOf(each) + 1).padStart(4)}  ${each.title}`,
+  );
+  throw new UsageError({
+    problem: `${JSON.stringify(query)} names ${piece ? 'several steps' : 'no step'} of ${slug}:${lines.join('')}`,
+    advice: `lab step ${slug} <number>`,
+  });
+}
+
+function formatFooter(ui: Ui, task: Task, pieces: readonly Piece[], piece: Piece): string[] {
+  const { name, lab, isStarted } = task;
+  const { colours } = ui.style;
+  const row = (label: string, args: string) =>
+    `  ${label.padEnd(9)}${colours.cyan(`${ui.command} ${args}`)}`;
+  const number = pieces.indexOf(piece) + 1;
+  const isWholePart = pieces.filter(({ part }) => part === piece.part).length === 1;
+  const stepCount = pieces.filter(({ part }) => part !== undefined).length;
+  const scenarios = isWholePart ? piece.part : piece.scenarios.join(',');
+  return [
+    colours.dim(`${lab.slug}, ${number > stepCount ? 'after the last step' : `step ${number} of ${stepCount}`}`),
+    ...(isStarted ? [] : [row('start', `start ${name}`)]),
+    ...(piece.scenarios.length > 0 ? [row('test', `test ${name} ${scenarios}`)] : []),
+    ...(piece.markdown.includes('![') ? [row('figures', `open ${name}`)] : []),
+    ...(number < pieces.length ? [row('read on', `step ${name} ${number + 1}`)] : []),
+  ];
+}

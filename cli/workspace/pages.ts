@@ -1,0 +1,47 @@
+/** The pages that `lab read` prints, by name: those of a lab, and those of the manual. */
+import { existsSync, globSync } from 'node:fs';
+import { basename, dirname, join, resolve } from 'node:path';
+import { course } from '../../grader/lab/catalog.ts';
+import { isServerLab, isSpecification, type Lab } from '../../grader/lab/lab.ts';
+import { formatMarkdown } from '../terminal/markdown.ts';
+import type { Ui } from '../terminal/ui.ts';
+import { handoutFile, labFolder, ROOT } from './root.ts';
+
+const MANUAL_FOLDERS = ['students', 'tools', 'reference', 'instructors', 'authors'].map((name) =>
+  join(ROOT, 'docs', name),
+);
+
+export const manualPages = (): Map<string, string> =>
+  new Map(
+    MANUAL_FOLDERS.flatMap((folder) =>
+      globSync('*.md', { cwd: folder }).map((name) => [basename(name, '.md'), join(folder, name)] as const),
+    ),
+  );
+
+export function labPages(lab: Lab): Map<string, string> {
+  const pages = {
+    handout: handoutFile(lab.slug),
+    contract: join(labFolder(lab.slug), 'CONTRACT.md'),
+    api: apiFileOf(lab),
+    debriefing: join(labFolder(lab.slug), 'debriefing.md'),
+  };
+  return new Map(Object.entries(pages).filter(([, file]) => existsSync(file)));
+}
+
+function apiFileOf(lab: Lab): string {
+  if (isServerLab(lab)) return join(ROOT, 'grader', 'servers', 'systems', lab.on, 'api.ts');
+  return join(ROOT, 'docs', isSpecification(lab) ? 'tools/tla.md' : 'reference/node-api.md');
+}
+
+/** Sets Markdown from `file`. A link to another page becomes the command that prints it. */
+export function formatPage(ui: Ui, markdown: string, file: string, lab?: Lab): string[] {
+  const names = new Map<string, string>();
+  if (lab) for (const [name, path] of labPages(lab)) names.set(path, `${lab.slug} ${name}`);
+  for (const { slug } of course) names.set(handoutFile(slug), slug);
+  for (const [name, path] of manualPages()) names.set(path, name);
+  const describeLink = (target: string) => {
+    const name = names.get(resolve(dirname(file), target.replace(/#.*/, '')));
+    return name && `${ui.command} read ${name}`;
+  };
+  return formatMarkdown(markdown, { colours: ui.style.colours, describeLink });
+}
