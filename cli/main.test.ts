@@ -23,11 +23,11 @@ it('names the nearest command', async () => {
     {
       "code": 2,
       "err": "lab: there is no command "tset"; did you mean test?
-      allowed: demo, init, track, list, progress, status, doctor, start, test, open,
-               hint, replay, view, diff, reset, explain, hunt, steer, drill,
-               conform, up, incident, shell, logs, verify, down, bench, export,
-               site, seed-set, grade, batch, merge, compare, quiz, exam, pack, new,
-               check, figures, check-history, tla
+      allowed: demo, init, track, list, progress, status, doctor, start, step, test,
+               open, hint, read, replay, view, diff, reset, explain, hunt, steer,
+               drill, conform, up, incident, shell, logs, verify, down, bench,
+               export, site, seed-set, grade, batch, merge, compare, quiz, exam,
+               pack, new, check, figures, check-history, tla
       do: lab --help
     ",
       "out": "",

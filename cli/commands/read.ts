@@ -31,7 +31,8 @@ export const command = defineCommand({
       throw new UsageError({
         problem: `there is no ${isLabNamed ? '' : 'lab or '}page ${JSON.stringify(page)}`,
         value: page,
-        allowed: closestMatches(page, names).length > 0 ? closestMatches(page, names) : [...pages.keys()],
+        allowed:
+          closestMatches(page, names).length > 0 ? closestMatches(page, names) : [...pages.keys()],
         advice: isLabNamed ? 'give one of these' : 'give one of these, or a lab of lab list',
       });
     }

@@ -83,7 +83,9 @@ function formatFooter(ui: Ui, task: Task, pieces: readonly Piece[], piece: Piece
   const stepCount = pieces.filter(({ part }) => part !== undefined).length;
   const scenarios = isWholePart ? piece.part : piece.scenarios.join(',');
   return [
-    colours.dim(`${lab.slug}, ${number > stepCount ? 'after the last step' : `step ${number} of ${stepCount}`}`),
+    colours.dim(
+      `${lab.slug}, ${number > stepCount ? 'after the last step' : `step ${number} of ${stepCount}`}`,
+    ),
     ...(isStarted ? [] : [row('start', `start ${name}`)]),
     ...(piece.scenarios.length > 0 ? [row('test', `test ${name} ${scenarios}`)] : []),
     ...(piece.markdown.includes('![') ? [row('figures', `open ${name}`)] : []),

@@ -14,7 +14,9 @@ const MANUAL_FOLDERS = ['students', 'tools', 'reference', 'instructors', 'author
 export const manualPages = (): Map<string, string> =>
   new Map(
     MANUAL_FOLDERS.flatMap((folder) =>
-      globSync('*.md', { cwd: folder }).map((name) => [basename(name, '.md'), join(folder, name)] as const),
+      globSync('*.md', { cwd: folder }).map(
+        (name) => [basename(name, '.md'), join(folder, name)] as const,
+      ),
     ),
   );
 
