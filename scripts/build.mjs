@@ -28,11 +28,11 @@ const out = join(root, 'dist');
 
 /**
  * These are compiled into the code that uses them, and stay dependencies for their licences and
- * for the site. A worker with restricted permissions needs the first, and may not read the packages
+ * for the site. A worker with restricted permissions needs the first two, and may not read the packages
  * beside this one. The others have a hundred files, whose loading would slow down every command.
  */
 const INLINED = Object.fromEntries(
-  ['@jridgewell/sourcemap-codec', 'commander', 'zod', 'jsonc-parser/lib/esm/main.js'].map(
+  ['@jridgewell/sourcemap-codec', 'acorn', 'commander', 'zod', 'jsonc-parser/lib/esm/main.js'].map(
     (module) => [module.replace(/\/lib\/.*/, ''), fileURLToPath(import.meta.resolve(module))],
   ),
 );

@@ -1,12 +1,19 @@
 /**
  * Instruments a bundle to report each step: one iteration of a loop, or one call of a function. A
  * browser cannot interrupt a script, so this is how `realm/scope/step-limit.ts` ends an endless
- * loop and finds its line. Line numbers are preserved, and the source map's columns are adjusted.
+ * loop and finds its line.
  */
-import { decode, encode } from '@jridgewell/sourcemap-codec';
 import { type AnyNode, type Position, parse } from 'acorn';
 import { full } from 'acorn-walk';
 import type { BuildProblem } from '../results/report.ts';
+import {
+  endOf,
+  FIRST_POSITION,
+  type Insertion,
+  insertInto,
+  type OffsetPosition,
+  startOf,
+} from './insertions.ts';
 import {
   BUNDLE_NAME,
   createSourceLineReader,
@@ -16,15 +23,6 @@ import {
 } from './loaded-bundle.ts';
 
 type CompiledBundle = Pick<LoadedBundle, 'code' | 'map' | 'stepSites'>;
-
-/** Lines count from 1 and columns from 0, as in acorn. */
-interface OffsetPosition extends Position {
-  readonly offset: number;
-}
-
-interface Insertion extends OffsetPosition {
-  readonly text: string;
-}
 
 /** Returns a problem for a syntax error that esbuild has accepted, as in a regular expression. */
 export function withStepCounting(
@@ -45,20 +43,10 @@ export function withStepCounting(
     insertions.push(...insertionsFor(body, { step: `${STEP_FUNCTION}(${sites.length})`, isLoop }));
     sites.push({ start: startOf(node), isLoop });
   });
-  insertions.sort((a, b) => a.offset - b.offset);
-
-  const shiftColumn = createColumnShifter(insertions);
-  const map = JSON.parse(bundle.map);
-  const lines = decode(map.mappings);
-  for (const [i, segments] of lines.entries())
-    for (const segment of segments) segment[0] = shiftColumn({ line: i + 1, column: segment[0] });
-  const pieces = insertions.map(
-    ({ offset, text }, i) => text + bundle.code.slice(offset, insertions[i + 1]?.offset),
-  );
+  const { shiftColumn, ...counted } = insertInto(bundle, insertions);
   return {
     compiled: {
-      code: bundle.code.slice(0, insertions[0]?.offset) + pieces.join(''),
-      map: JSON.stringify({ ...map, mappings: encode(lines) }),
+      ...counted,
       stepSites: sites.map(({ start, isLoop }) => {
         return { frame: frameOf({ ...start, column: shiftColumn(start) }), isLoop };
       }),
@@ -100,31 +88,10 @@ function insertionsFor(
   return [{ ...position, text: `${step};` }];
 }
 
-const DEFAULT_POSITION: Position = { line: 1, column: 0 };
-const startOf = ({ loc, start }: AnyNode): OffsetPosition => ({
-  ...(loc?.start ?? DEFAULT_POSITION),
-  offset: start,
-});
-const endOf = ({ loc, end }: AnyNode): OffsetPosition => ({
-  ...(loc?.end ?? DEFAULT_POSITION),
-  offset: end,
-});
-
 const frameOf = ({ line, column }: Position) => `${BUNDLE_NAME}:${line}:${column + 1}`;
 
-/** Returns a function that maps a position to its column after the insertions. */
-function createColumnShifter(insertions: readonly Insertion[]): (position: Position) => number {
-  const byLine = new Map<number, Insertion[]>();
-  for (const insertion of insertions)
-    byLine.set(insertion.line, [...(byLine.get(insertion.line) ?? []), insertion]);
-  return ({ line, column }) =>
-    (byLine.get(line) ?? [])
-      .filter((insertion) => insertion.column <= column)
-      .reduce((shiftedColumn, { text }) => shiftedColumn + text.length, column);
-}
-
 function syntaxProblemOf(error: unknown, bundle: CompiledBundle): BuildProblem {
-  const { message, loc = DEFAULT_POSITION } = error as Error & { loc?: Position };
+  const { message, loc = FIRST_POSITION } = error as Error & { loc?: Position };
   const where = createSourceLocator(bundle)(frameOf(loc));
   const text = message.replace(/ \(\d+:\d+\)$/, '');
   return where

@@ -10,6 +10,7 @@ import { peersOf } from '../sim/names.ts';
 import type { Simulation } from '../sim/simulation.ts';
 import type { TraceEvent } from '../trace/event.ts';
 import type { HashedEvent } from '../trace/hash.ts';
+import { type Path, parsePath, type Site } from '../trace/path.ts';
 import type { Aside } from '../trace/trace.ts';
 import type { Delivery } from './delivery.ts';
 import { type LabNodeConfig, methodsFor } from './node-config.ts';
@@ -24,6 +25,12 @@ import type { RunRecorder } from './recorder.ts';
 import type { RunHooks } from './run-hooks.ts';
 import type { StruckLimit } from './struck-limit.ts';
 
+/** Set if the nodes run a bundle with probes. The trace gets the paths of the events that keep stacks. */
+export interface PathRecording {
+  readonly sites: readonly Site[];
+  readonly onPath?: ((path: Path) => void) | undefined;
+}
+
 export interface ClusterEnvironmentOptions {
   readonly simulation: Simulation;
   readonly recorder: RunRecorder;
@@ -36,6 +43,7 @@ export interface ClusterEnvironmentOptions {
   readonly keepsOrigins: boolean;
   readonly nodeCalls: NodeCalls;
   readonly beforeStep: StepListener | undefined;
+  readonly paths: PathRecording | undefined;
   /** Maps a stack trace from a realm to a source location: `raft.ts:41:7`. */
   readonly locate: (stack: string) => string | undefined;
   readonly fail: (failure: Failure) => never;
@@ -169,6 +177,18 @@ export class ClusterEnvironment implements ProcessEnvironment<SimProcess> {
     hooks.runDeferringErrors(() => {
       for (const listener of hooks.bootListeners) listener(process.id);
     });
+  }
+
+  takePath({ realm, cause }: SimProcess): void {
+    const { paths, recorder } = this.#options;
+    const json = paths && realm.api.takePath?.();
+    if (paths === undefined || json === undefined || json === '[]') return;
+    const read = () => parsePath(json, paths.sites);
+    paths.onPath?.(read());
+    const [first, last] = this.stackedEvents;
+    const isKept =
+      this.keepsTrace && first <= this.simulation.events && this.simulation.events <= last;
+    if (isKept && cause !== undefined) recorder.trace.addPath(cause, read);
   }
 
   afterStep(process: SimProcess): void {

@@ -75,6 +75,8 @@ export interface ProcessEnvironment<Process> {
   /** Call it only if `keepsTrace`. */
   onAside(aside: Aside): void;
   onFsync(process: Process, phase: 'begin' | 'done' | 'failed'): void;
+  /** Takes the path that the code of a node has just taken, if the run records paths. */
+  takePath(process: Process): void;
   /** Called each time the submission's code has run and its microtasks are done. */
   afterStep(process: Process): void;
   /** For whom `afterStep` inspects the process, if it does. */

@@ -8,6 +8,7 @@ import type { SimulationSession } from '../runners/simulation/session.ts';
 import { kindOf, sortNodes } from '../sim/names.ts';
 import type { EventKind, TraceEvent } from '../trace/event.ts';
 import { type MessageFormatters, summarizeMessage } from '../trace/format.ts';
+import type { Path } from '../trace/path.ts';
 import type { Asides } from '../trace/trace.ts';
 
 /** One event of a replay. */
@@ -23,6 +24,8 @@ export interface TraceLine {
   readonly summary?: string | undefined;
   /** The line of the program that caused or handled the event: `raft.ts:41`. */
   readonly location?: string | undefined;
+  /** The path through the program's code in this event, or in the one that had this effect. */
+  readonly path?: Path | undefined;
 }
 
 export interface Replay {
@@ -52,7 +55,12 @@ export async function replayInSession(
 ): Promise<Replay> {
   const scenario = findScenario(session.lab, id);
   if (scenario === undefined) throw new Error(`${session.lab.slug} has no scenario ${id}`);
-  const overrides = { keepTrace: true, keepStacks: true, locatesEndlessLoops: true };
+  const overrides = {
+    keepTrace: true,
+    keepStacks: true,
+    recordsPaths: true,
+    locatesEndlessLoops: true,
+  };
   const run = await session.run(scenario, seed, { ...overrides, ...(plan && { plan }) });
   return { ...toReplay(run, labs), sources: session.sourcesOf(scenario) };
 }
@@ -96,6 +104,9 @@ function toPrintableLine(line: TraceLine, formatters: MessageFormatters): TraceL
     },
     get location() {
       return line.location && sanitize(line.location);
+    },
+    get path() {
+      return line.path;
     },
   };
 }

@@ -8,6 +8,7 @@ import { sortNodes } from '../sim/names.ts';
 import type { WireMessage } from '../sim/network.ts';
 import { truncate } from '../text/truncate.ts';
 import { describeGroup, formatEvent, type MessageFormatters, summarizeMessage } from './format.ts';
+import { formatSite, placeOf } from './path.ts';
 import type { NodeStep } from './steps.ts';
 import type { TraceRecord } from './trace.ts';
 
@@ -39,7 +40,13 @@ export function describeStep(step: NodeStep, formatters: MessageFormatters = {})
     ),
   ];
   const causeText = describeCause(step, formatters);
-  // A step that has done nothing with a line of its own names the code that got the event.
+  const place = cause.path && placeOf(cause.path, { isAfterDisk: cause.kind === 'disk' });
+  if (place !== undefined) {
+    const effectsText = phrases.map(({ text }) => text).join('; ');
+    const text = [causeText, effectsText].filter(Boolean).join(': ');
+    return `${node} ${text} (${place.functionName}, ${formatSite(place)})`;
+  }
+  // Without a path, a step that has done nothing with a line of its own names the code that got the event.
   const hasLine = phrases.some(({ record }) => record?.location !== undefined);
   const head = `${node}${causeText && ` ${causeText}`}${hasLine ? '' : lineSuffixOf(cause)}`;
   if (phrases.length === 0) return head;

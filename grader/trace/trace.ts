@@ -7,6 +7,7 @@ import type { AnyContract } from './contract.ts';
 import type { EventKind, TraceEvent } from './event.ts';
 import { formatEvent, type OutputFormatters } from './format.ts';
 import { RunHash } from './hash.ts';
+import { formatSite, type Path, placeOf } from './path.ts';
 
 /** Maps a stack trace to the line of the program that it belongs to: `raft.ts:41`. */
 export type LineFinder = (stack: string) => string | undefined;
@@ -19,6 +20,7 @@ export class TraceRecord<C = AnyContract> {
   readonly details: TraceEvent<C>;
   readonly #outputFormatters: OutputFormatters;
   readonly #lineOf: LineFinder | undefined;
+  readonly #readPath: (() => Path) | undefined;
   #text: string | undefined;
 
   constructor(
@@ -27,7 +29,9 @@ export class TraceRecord<C = AnyContract> {
     details: TraceEvent<C>,
     outputFormatters: OutputFormatters = {},
     lineOf?: LineFinder,
+    readPath?: () => Path,
   ) {
+    this.#readPath = readPath;
     this.#lineOf = lineOf;
     this.atMs = atMs;
     this.node = node;
@@ -45,12 +49,24 @@ export class TraceRecord<C = AnyContract> {
     return this.#text;
   }
 
-  /** The line of the program that `details.stack` points to: `raft.ts:41`. */
+  /** The path that the program took when it handled this event, or in the event that had this effect. */
+  get path(): Path | undefined {
+    return this.#readPath?.();
+  }
+
+  /** The line of the program that handled this event, or that sent, wrote or emitted it: `raft.ts:41`. */
   get location(): string | undefined {
-    const stack = this.details.stack?.stack;
-    return stack === undefined ? undefined : this.#lineOf?.(stack);
+    const { kind, wire, stack } = this.details;
+    const isReply = kind === 'send' && wire.kind === 'reply';
+    // A handler has returned when its reply is sent, so no stack shows it.
+    const path = isReply || !EFFECTS_WITH_STACKS.has(kind) ? this.path : undefined;
+    const site = path && (isReply ? path.at(-1)?.site : placeOf(path));
+    if (site !== undefined) return formatSite(site);
+    return stack?.stack === undefined ? undefined : this.#lineOf?.(stack.stack);
   }
 }
+
+const EFFECTS_WITH_STACKS = new Set<EventKind>(['send', 'emit', 'disk']);
 
 /**
  * The number of events per page. One long array would soon be promoted to the old generation, where
@@ -91,6 +107,8 @@ export class TraceBuffer {
   readonly #outputFormatters: OutputFormatters;
   readonly #lineOf: LineFinder | undefined;
   readonly #hash = new RunHash();
+  /** By the index of the event that the program handled. */
+  readonly #paths = new Map<number | undefined, () => Path>();
   /** The time, node, factory and three values of each event, stored flat. */
   readonly #pages: unknown[][] = [];
   #page: unknown[] = [];
@@ -116,6 +134,11 @@ export class TraceBuffer {
   /** Adds an event to the hash. */
   addToHash(kind: number, atUs: number, node: number, detail: number): void {
     this.#hash.add(kind, atUs, node, detail);
+  }
+
+  /** A method that a scenario polls has no event, and must not replace the path of the last one. */
+  addPath(cause: number, read: () => Path): void {
+    this.#paths.getOrInsert(cause, read);
   }
 
   addAside(aside: Aside): void {
@@ -166,8 +189,12 @@ export class TraceBuffer {
       const details = factory(page[offset + 3], page[offset + 4], page[offset + 5]);
       const node = page[offset + 1] as string | undefined;
       const atMs = (page[offset] as number) / 1000;
+      // The end of a disk operation has a cause, but is itself an event that the program handles.
+      const readPath = this.#paths.get(
+        details.kind === 'disk' ? this.#records.length : (details.cause ?? this.#records.length),
+      );
       this.#records.push(
-        new TraceRecord(atMs, node, details, this.#outputFormatters, this.#lineOf),
+        new TraceRecord(atMs, node, details, this.#outputFormatters, this.#lineOf, readPath),
       );
     }
     return this.#records;

@@ -1,0 +1,75 @@
+/**
+ * The path that a program took through its own code in one event: the statements that ran, and how each
+ * condition came out. `bundler/path-probes.ts` instruments the code, and `realm/path-recorder.ts` records.
+ */
+
+/** The comparisons whose operands are recorded, by the number that a probe passes. */
+export const COMPARISONS = ['===', '!==', '<', '<=', '>', '>=', '==', '!='] as const;
+
+/** A statement, or a condition without `&&`, `||` or `!`. */
+export interface Site {
+  readonly file: string;
+  readonly line: number;
+  /** The innermost named function around it. */
+  readonly functionName: string;
+  /** The source text, if it is a condition. */
+  readonly condition?: string;
+}
+
+/** A site that was reached. A condition that came out both ways has two entries. */
+export interface PathEntry {
+  readonly site: Site;
+  readonly outcome: boolean | undefined;
+  /** Both sides of a comparison, or the value of another condition, when it first came out so. */
+  readonly operands: readonly string[];
+  readonly count: number;
+}
+
+/** The entries are in the order in which they were first reached. */
+export type Path = readonly PathEntry[];
+
+/** A site, then 0 if a statement ran, 1 for true or 2 for false, a count, and the operands. */
+export type RecordedEntry = [
+  site: number,
+  outcome: 0 | 1 | 2,
+  count: number,
+  ...operands: string[],
+];
+
+/** A program can call the probes itself, so an entry may name no site. */
+export const parsePath = (json: string, sites: readonly Site[]): Path =>
+  (JSON.parse(json) as RecordedEntry[]).flatMap(([id, outcome, count, ...operands]) => {
+    const site = sites[id];
+    return site
+      ? { site, outcome: outcome === 0 ? undefined : outcome === 1, count, operands }
+      : [];
+  });
+
+/** A function with fewer entries only passes the event on, like the callback of `serve`. */
+const DECIDING_ENTRIES_MIN = 3;
+
+/**
+ * The place that stands for a path: the last line of the function that has handled the event. The end of a
+ * disk operation first wakes the code for files, so there it is the last function, and otherwise the first.
+ */
+export function placeOf(path: Path, { isAfterDisk = false } = {}): Site | undefined {
+  if (isAfterDisk) return path.at(-1)?.site;
+  const functions = [
+    ...Map.groupBy(path, ({ site }) => `${site.file} ${site.functionName}`).values(),
+  ];
+  const handler =
+    functions.find(({ length }) => length >= DECIDING_ENTRIES_MIN) ?? functions.at(-1);
+  return handler?.at(-1)?.site;
+}
+
+export const formatSite = ({ file, line }: Site): string => `${file}:${line}`;
+
+/** `false (1, 2)`, `true` or `ran`. */
+export function formatOutcome({
+  outcome,
+  operands,
+}: Pick<PathEntry, 'outcome' | 'operands'>): string {
+  if (outcome === undefined) return 'ran';
+  const isTelling = operands.length > 0 && operands.join() !== String(outcome);
+  return isTelling ? `${outcome} (${operands.join(', ')})` : String(outcome);
+}
