@@ -3,7 +3,15 @@
  * backup.
  */
 
-import { constants, copyFileSync, existsSync, readdirSync, renameSync, rmSync } from 'node:fs';
+import {
+  constants,
+  copyFileSync,
+  existsSync,
+  readdirSync,
+  renameSync,
+  rmSync,
+  writeFileSync,
+} from 'node:fs';
 import { basename, dirname, join, relative, sep } from 'node:path';
 import type { Lab } from '../../grader/lab/lab.ts';
 import {
@@ -141,6 +149,22 @@ export function resetLab(root: string, lab: LabFiles, options: StartOptions = {}
     for (const name of oldNames)
       if (name !== basename(staging)) rmSync(join(folder, name), { recursive: true });
     for (const name of readdirSync(staging)) renameSync(join(staging, name), join(folder, name));
+  });
+  return backup;
+}
+
+/** Backs up the folder, and replaces these files in it. A full disk changes nothing. */
+export function replaceFiles(
+  root: string,
+  slug: string,
+  files: ReadonlyMap<string, string>,
+): string {
+  const folder = workFolder(root, slug);
+  const backup = backUp(root, slug);
+  withStagingFolder(join(folder, '.solution.part'), (staging) => {
+    makeFolders(staging);
+    for (const [name, text] of files) writeFileSync(join(staging, name), text);
+    for (const name of files.keys()) renameSync(join(staging, name), join(folder, name));
   });
   return backup;
 }

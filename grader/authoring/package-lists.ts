@@ -13,6 +13,7 @@ import { type Files, listFiles, readSource } from './export-sources.ts';
 import { figureFiles, kitFiles, labFiles, referenceFiles } from './lab-files.ts';
 
 const OTHER_LANGUAGES = /\/(go|python)\/[\w-]+\.(go|py)$/;
+const STEP_SOLUTION = /\/steps\/[^/]+\.patch$/;
 
 /** The files of `labs/`, `outages/` and `solutions/` as the package has them. */
 export async function packageFiles(): Promise<{ files: Files; problems: string[] }> {
@@ -30,7 +31,9 @@ export async function packageFiles(): Promise<{ files: Files; problems: string[]
   const otherNames = [
     'labs/syllabus.json',
     'labs/hints.md',
-    ...listFiles('solutions').filter((name) => OTHER_LANGUAGES.test(name)),
+    ...listFiles('solutions').filter(
+      (name) => OTHER_LANGUAGES.test(name) || STEP_SOLUTION.test(name),
+    ),
   ];
   const files = new Map([
     ...otherNames.map((name) => [name, readSource(name)] as const),

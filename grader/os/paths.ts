@@ -46,11 +46,11 @@ export const solutionFoldersBySlug = (slugs: readonly string[] = []): Record<str
   Object.fromEntries(slugs.map((slug) => [slug, solutionFolder(slug)]));
 
 /**
- * Whether a path below a solution folder is a fixture for testing the grader, or in another
- * language, and so not part of the reference solution.
+ * Whether a path below a solution folder is a fixture for testing the grader, the patch of a
+ * step, or in another language, and so not part of the reference solution.
  */
 export const isGraderFixture = (path: string): boolean =>
-  /^((mutants|variants|no-ops)\.ts$|(alternatives|go|mit|python)[\\/]|[^\\/]+\.txt$|LIMITS\.md$)/.test(
+  /^((mutants|variants|no-ops)\.ts$|(alternatives|go|mit|python)[\\/]|[^\\/]+\.txt$|steps[\\/].+\.patch$|LIMITS\.md$)/.test(
     path,
   );
 

@@ -87,14 +87,14 @@ describe('an exam', LONG, () => {
     expect(read(program('exam/copies', 'ada'))).not.toBe(SOLUTION);
   });
 
-  test.each(['diff payments --solution --yes', 'view payments A1 --solution --code'])(
-    'gives no solution to lab %s',
-    async (args) => {
-      expect(await run(args, 2, 'exam/copies/ada')).toContain(
-        'not available in a drill or an exam',
-      );
-    },
-  );
+  test.each([
+    'diff payments --solution --yes',
+    'diff payments --step --yes',
+    'reset payments --after A1 --yes',
+    'view payments A1 --solution --code',
+  ])('gives no solution to lab %s', async (args) => {
+    expect(await run(args, 2, 'exam/copies/ada')).toContain('not available in a drill or an exam');
+  });
 
   test('is not replaced with another secret', async () => {
     write('other', 'another secret of more than sixteen bytes');

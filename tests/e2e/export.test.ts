@@ -35,6 +35,7 @@ describe('an exported course', LONG, () => {
     ['test kv-raft A1 --with-reference raft', 1, 'Broken rule'],
     ['hint kv-server A1', 0, 'On the rule that broke'],
     ['replay kv-server A1 --solution', 2, 'has no solution to kv-server'],
+    ['reset kv-server --after A1 --yes', 2, 'has no solution to kv-server'],
     ['grade . --seeds 1', 1, 'Part A'],
     ['status --markdown', 0, '| A key-value server and a lock |'],
     ['pack gradescope kv-server', 2, 'made for students'],
@@ -102,7 +103,8 @@ describe('an exported course', LONG, () => {
 
   test('has no mutants, no variants and no other solutions', () => {
     const files = readdirSync(exportFolder(), { recursive: true, encoding: 'utf8' });
-    const secretPattern = /(^|\/)(mutants|variants)\.|(^|\/)alternatives(\/|$)|solutions\/(?!raft)/;
+    const secretPattern =
+      /\.patch$|(^|\/)(mutants|variants)\.|(^|\/)alternatives(\/|$)|solutions\/(?!raft)/;
     expect(
       files.filter((file) => !file.startsWith('node_modules') && secretPattern.test(file)),
     ).toEqual([]);
