@@ -1,11 +1,10 @@
 /** `lab step [lab] [step]`: prints one step of a handout, by default the one that the student is at. */
-import type { Lab } from '../../grader/lab/lab.ts';
-import { adviceFor, nextStepIn } from '../../grader/progress/next-step.ts';
+import { adviceFor } from '../../grader/progress/next-step.ts';
 import { type Progress, type Task, taskNamed } from '../../grader/progress/progress.ts';
 import { defineCommand } from '../command.ts';
 import { UsageError } from '../terminal/errors.ts';
 import type { Ui } from '../terminal/ui.ts';
-import { type Piece, piecesOf } from '../workspace/handout.ts';
+import { choosePiece, type Piece, piecesOf } from '../workspace/handout.ts';
 import { formatPage } from '../workspace/pages.ts';
 import { readProgress } from '../workspace/progress.ts';
 import { handoutFile, readHandout } from '../workspace/root.ts';
@@ -31,7 +30,7 @@ export const command = defineCommand({
     const task = taskNamed(progress, name) as Task;
     const pieces = piecesOf(readHandout(lab.slug), lab.parts);
     const query = (isLabNamed ? rest : [first, ...rest]).join(' ').trim();
-    const piece = query ? findPiece(lab, pieces, query) : currentPiece(progress, task, pieces);
+    const piece = choosePiece(progress, task, pieces, query);
     if (piece === undefined)
       throw new UsageError({ problem: `${lab.slug} has no handout`, advice: `lab test ${name}` });
     ui.out(...formatPage(ui, piece.markdown, handoutFile(lab.slug), lab));
@@ -44,33 +43,6 @@ export const command = defineCommand({
 function labAtHand(progress: Progress): string | undefined {
   const { next } = adviceFor(progress, undefined);
   return progress.current?.name ?? (next.kind === 'finished' ? undefined : next.task.lab.slug);
-}
-
-function currentPiece(progress: Progress, task: Task, pieces: readonly Piece[]) {
-  const next = nextStepIn(progress, task);
-  const inPart = (id: string | undefined) => pieces.filter(({ part }) => part === id);
-  if (next?.kind === 'start') return inPart(next.task.parts[0]?.id)[0] ?? pieces[0];
-  if (next?.kind === 'explain')
-    return inPart(next.task.parts.find(({ status }) => status !== 'done')?.id).at(-1);
-  if (next?.kind !== 'test') return pieces.at(-1);
-  const ofPart = inPart(next.part.id);
-  return ofPart.find(({ title }) => title === next.step?.title) ?? ofPart.at(-1) ?? pieces.at(-1);
-}
-
-function findPiece({ slug }: Lab, pieces: readonly Piece[], query: string): Piece {
-  const id = query.toUpperCase();
-  const matches = /^([A-Z]\d*|\d+)$/.test(id)
-    ? pieces.filter(({ part, scenarios }, i) => [part, `${i + 1}`, ...scenarios].includes(id))
-    : pieces.filter(({ title }) => title.toUpperCase().includes(id));
-  const [piece] = matches;
-  if (piece && (matches.length === 1 || piece.part === id)) return piece;
-  const lines = (piece ? matches : pieces).map(
-    (each) => `\n  ${String(pieces.indexOf(each) + 1).padStart(4)}  ${each.title}`,
-  );
-  throw new UsageError({
-    problem: `${JSON.stringify(query)} names ${piece ? 'several steps' : 'no step'} of ${slug}:${lines.join('')}`,
-    advice: `lab step ${slug} <number>`,
-  });
 }
 
 function formatFooter(ui: Ui, task: Task, pieces: readonly Piece[], piece: Piece): string[] {

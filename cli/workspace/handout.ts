@@ -3,8 +3,11 @@
  * no steps. A piece begins where the one before it ends, so it includes the introductions above it,
  * and someone who reads step by step misses nothing.
  */
+import { nextStepIn } from '../../grader/progress/next-step.ts';
 import type { PartOutline } from '../../grader/progress/outline.ts';
+import type { Progress, Task } from '../../grader/progress/progress.ts';
 import { headingOf } from '../../grader/results/steps.ts';
+import { UsageError } from '../terminal/errors.ts';
 
 export interface Piece {
   readonly title: string;
@@ -47,3 +50,39 @@ export function piecesOf(handout: string, parts: readonly HandoutPart[]): Piece[
 }
 
 const levelOf = (section = '') => section.indexOf(' ');
+
+/** The piece that a query names, or for an empty one the piece that the student is at. */
+export const choosePiece = (
+  progress: Progress,
+  task: Task,
+  pieces: readonly Piece[],
+  query: string,
+): Piece | undefined =>
+  query ? findPiece(task.lab.slug, pieces, query) : currentPiece(progress, task, pieces);
+
+function currentPiece(progress: Progress, task: Task, pieces: readonly Piece[]) {
+  const next = nextStepIn(progress, task);
+  const inPart = (id: string | undefined) => pieces.filter(({ part }) => part === id);
+  if (next?.kind === 'start') return inPart(next.task.parts[0]?.id)[0] ?? pieces[0];
+  if (next?.kind === 'explain')
+    return inPart(next.task.parts.find(({ status }) => status !== 'done')?.id).at(-1);
+  if (next?.kind !== 'test') return pieces.at(-1);
+  const ofPart = inPart(next.part.id);
+  return ofPart.find(({ title }) => title === next.step?.title) ?? ofPart.at(-1) ?? pieces.at(-1);
+}
+
+function findPiece(slug: string, pieces: readonly Piece[], query: string): Piece {
+  const id = query.toUpperCase();
+  const matches = /^([A-Z]\d*|\d+)$/.test(id)
+    ? pieces.filter(({ part, scenarios }, i) => [part, `${i + 1}`, ...scenarios].includes(id))
+    : pieces.filter(({ title }) => title.toUpperCase().includes(id));
+  const [piece] = matches;
+  if (piece && (matches.length === 1 || piece.part === id)) return piece;
+  const lines = (piece ? matches : pieces).map(
+    (each) => `\n  ${String(pieces.indexOf(each) + 1).padStart(4)}  ${each.title}`,
+  );
+  throw new UsageError({
+    problem: `${JSON.stringify(query)} names ${piece ? 'several steps' : 'no step'} of ${slug}:${lines.join('')}`,
+    advice: `lab step ${slug} <number>`,
+  });
+}

@@ -17,7 +17,18 @@ import { openSession } from '../../grader/runners/simulation/open.ts';
 import { DEEP, LONG, temporaryFolder } from '../e2e/shell.ts';
 
 /** The labs that have a road, each with the steps whose handout says that nothing is to be built. */
-const STEPS_WITHOUT_CODE: Record<string, readonly string[]> = {};
+const STEPS_WITHOUT_CODE: Record<string, readonly string[]> = {
+  raft: [
+    'Elect under random faults',
+    'Replicate under random faults',
+    'Crash at random',
+    'Take snapshots under random faults',
+    'Read under random faults',
+    'Stay quiet when idle',
+    'Lose power alone',
+    'Stop when a snapshot cannot be saved',
+  ],
+};
 
 const scratch = temporaryFolder();
 let folderCount = 0;
@@ -52,7 +63,8 @@ describe.each(Object.entries(STEPS_WITHOUT_CODE))('%s', async (slug, titlesWitho
 
     if (hasCode)
       test('fails before its patch', LONG, async () => {
-        expect(await firstFailure(lab, step, before, step.scenarios)).toMatch(/ failed: /);
+        const failure = await firstFailure(lab, step, before, step.scenarios);
+        expect(failure ?? 'it passes already').toMatch(/ failed: /);
       });
 
     // Every scenario at every stage would take the gate too long.

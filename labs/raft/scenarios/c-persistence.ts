@@ -284,6 +284,29 @@ function expectWritesCaughtUp(cluster: RaftCluster, slowNode: NodeId): void {
   );
 }
 
+/**
+ * Deposes a leader whose disk is slow. If each of its saves writes the latest state, it commits in
+ * time however many are queued. The queue shows only when a reply must wait for its end.
+ */
+function expectReplyOnceDeposed(cluster: RaftCluster, leader: NodeId, successor: NodeId): void {
+  const sinceMs = cluster.nowMs;
+  const fsyncsBefore = cluster.boundaryCount(leader, 'fsync');
+  makeLeader(cluster, successor, without(cluster.nodes, leader));
+  cluster.partition([leader, successor]);
+  cluster.note(`${successor} has replaced ${leader}, and needs it for a majority`);
+  let hasReplied = false;
+  cluster.onSend((m) => {
+    hasReplied ||= m.kind === 'reply' && m.from === leader;
+  });
+  cluster.runUntil(() => hasReplied, COMMIT_WITHIN_MS);
+  const fsyncs = cluster.boundaryCount(leader, 'fsync') - fsyncsBefore;
+  cluster.check(
+    hasReplied,
+    clauses.slowDisk,
+    `the last command was applied by ${formatSeconds(sinceMs)}; ${leader} has done ${fsyncs} fsyncs since, and at ${formatSeconds(cluster.nowMs)} it has answered no request of ${successor}`,
+  );
+}
+
 export const persistence: readonly Scenario<RaftContract>[] = [
   {
     id: 'C1',
@@ -555,7 +578,8 @@ export const persistence: readonly Scenario<RaftContract>[] = [
     run(cluster) {
       const workload = workloadOf(cluster);
       const { leader } = workload.commit();
-      const nodes = [leader, firstFollowerOf(cluster, leader)];
+      const follower = firstFollowerOf(cluster, leader);
+      const nodes = [leader, follower];
       const slowNode = pickBySeed(cluster, nodes);
       cluster.partition(nodes);
       cluster.disk(slowNode, { fsyncMs: SLOW_FSYNC_MS });
@@ -565,6 +589,8 @@ export const persistence: readonly Scenario<RaftContract>[] = [
         cluster.run(40);
       }
       expectWritesCaughtUp(cluster, slowNode);
+      if (slowNode === leader && workload.leader() === leader)
+        expectReplyOnceDeposed(cluster, leader, follower);
       // An election that needs this disk must work, too.
       bounce(cluster, workload.commit({ nodes }).leader);
       workload.commit({ nodes });
