@@ -13,6 +13,7 @@ const TIME_COLUMNS = 8;
 /** The minimum width of the description beside the lanes. */
 const TEXT_COLUMNS_MIN = 24;
 
+const ARROW_KINDS = new Set(['deliver', 'drop', 'discard']);
 /** A send is drawn with its delivery, and a state change belongs to the event that caused it. */
 const UNDRAWN_KINDS = new Set(['send', 'change']);
 const ROUTINE_KINDS = new Set(['timer', 'disk']);
@@ -46,7 +47,7 @@ export function drawSpaceTimeDiagram(
     if (UNDRAWN_KINDS.has(line.kind) || (!full && ROUTINE_KINDS.has(line.kind))) continue;
     const lanes = emptyLanes();
     if (line.node !== undefined) {
-      if (line.kind === 'deliver' || line.kind === 'drop') drawArrow(lanes, line, columnOf);
+      if (ARROW_KINDS.has(line.kind)) drawArrow(lanes, line, columnOf);
       else lanes[columnOf(line.node)] = SYMBOLS[line.kind] ?? '•';
     }
     const time = formatBareSeconds(line.atMs).padStart(TIME_COLUMNS);
@@ -61,7 +62,7 @@ function drawArrow(
   { node = '', kind, details }: TraceLine,
   columnOf: (node: string) => number,
 ) {
-  const from = details.wire?.from ?? node;
+  const from = (details.wire ?? details.header)?.from ?? node;
   const [start, end] = [columnOf(from), columnOf(node)];
   if (start < 0 || start === end) {
     lanes[end] = '•';
@@ -71,14 +72,15 @@ function drawArrow(
   for (let x = start + direction; x !== end; x += direction) lanes[x] = '─';
   lanes[start] = direction === 1 ? '├' : '┤';
   const arrowhead = direction === 1 ? '▶' : '◀';
-  lanes[kind === 'drop' ? end - direction : end] = kind === 'drop' ? '✗' : arrowhead;
+  if (kind === 'deliver') lanes[end] = arrowhead;
+  else lanes[end - direction] = '✗';
 }
 
 /** A message is described by its name and summary, because its body would not fit. */
-function describeEvent({ kind, text, node, summary, details }: TraceLine): string {
-  const { wire } = details;
-  if (wire !== undefined) {
-    const parts = [formatMethod(wire), summary, kind === 'drop' && 'is lost'];
+function describeEvent({ text, node, summary, details }: TraceLine): string {
+  const header = details.wire ?? details.header;
+  if (header !== undefined) {
+    const parts = [formatMethod(header), summary, details.why !== undefined && 'is lost'];
     return sanitize(parts.filter(Boolean).join(' '));
   }
   return node === undefined ? text : `${node} ${text}`;

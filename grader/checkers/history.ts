@@ -30,6 +30,8 @@ export interface Operation<Input = unknown, Output = unknown> {
   readonly returnAt: number;
   /** Where the operation is in its source, such as a line number. Used in messages. */
   readonly line?: number;
+  /** In a simulation, the `nextCallId` of its client, by which the page of a run finds it. */
+  readonly callId?: number | undefined;
   /** The operation as it was recorded, if its model has other words for it: `delete x`. */
   readonly recordedAs?: string;
 }

@@ -57,6 +57,8 @@ export interface InterceptedMessage {
   isOrphaned(): boolean;
   arrive(): void;
   drop(reason: string): void;
+  /** Ends an orphaned message in the trace, without waiting until it arrives or is dropped. */
+  discard(): void;
   copy(): InterceptedMessage;
 }
 
@@ -185,6 +187,7 @@ export class Delivery {
       body,
       isCopy: false,
       sentMs: this.#simulation.nowMs,
+      isDiscarded: false,
     };
     from.lastSentMs = this.#simulation.nowMs;
     this.#recorder.recordSend(from, message);
@@ -226,7 +229,7 @@ export class Delivery {
   }
 
   #duplicate(message: InFlightMessage): InFlightMessage {
-    this.#recorder.countFault('duplicated');
+    this.#recorder.recordCopy(message.to, message);
     return { ...message, body: message.to.realm.api.copy(message.body), isCopy: true };
   }
 
@@ -248,6 +251,7 @@ export class Delivery {
         to === call.caller && (!to.isUp || to.incarnation !== call.callerIncarnation),
       arrive: () => this.#passToReceiver(message),
       drop: (reason) => this.#recorder.recordLoss(to, message, reason),
+      discard: () => this.#discard(message),
       copy: () => this.#toInterceptedMessage(this.#duplicate(message), wire),
     };
   }
@@ -285,8 +289,11 @@ export class Delivery {
     // A request goes to the current incarnation. A reply is dropped if the caller has restarted.
     const incarnation = from === call.caller ? to.incarnation : message.incarnation;
     if (this.#network.isCut(from.index, to.index)) this.#recorder.recordLoss(to, message, 'cut');
-    else to.deliver(incarnation, this.#deliver, message);
+    else to.deliver(incarnation, this.#deliver, message, this.#discard);
   }
+
+  readonly #discard = (message: InFlightMessage): void =>
+    this.#recorder.recordDiscard(message.to, message);
 
   readonly #deliver = (message: InFlightMessage): void => {
     const { from, to, call, wire, body, isCopy } = message;

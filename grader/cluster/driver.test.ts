@@ -31,7 +31,7 @@ test('a sequence takes its steps in order, and returns a result', () =>
   resultOf((driver, cluster) => {
     const log: unknown[] = [];
     const task = driver.start('n1', (client) => twoCalls(client, cluster, log));
-    expect(task.call).toEqual({ method: 'echo', args: [1, 100] });
+    expect(task.call).toMatchObject({ method: 'echo', args: [1, 100] });
     expect(driver.idleNodes(cluster.nodes)).toEqual(['n2']);
     expect(driver.runUntilIdle(150)).toBeUndefined();
     expect([log, task.status, task.result]).toEqual([[100, 200, 'over at 300'], 'done', 2]);

@@ -15,17 +15,32 @@ import type { Cluster, RequestOutcome } from './interface.ts';
 /** A generator that waits with `yield*`: for a method of {@link Client}, or for another sequence. */
 export type Sequence<Result = void> = Generator<Wait, Result, unknown>;
 
-type Wait =
-  { readonly method: string; readonly args: readonly unknown[] } | { readonly sleepMs: number };
+interface ClientCall {
+  readonly method: string;
+  readonly args: readonly unknown[];
+  readonly callId: number;
+}
+
+type Wait = ClientCall | { readonly sleepMs: number };
 
 /** What a sequence can do on its node. */
 export class Client<C extends Contract = AnyContract> {
   readonly node: NodeId;
   readonly #cluster: Cluster;
+  #nextCallId: number | undefined;
 
   constructor(cluster: Cluster, node: NodeId) {
     this.#cluster = cluster;
     this.node = node;
+  }
+
+  /**
+   * The identity of the next call, which is unique in the run. A finding points to the call with it,
+   * because several calls of a node can begin in one instant.
+   */
+  get nextCallId(): number {
+    this.#nextCallId ??= ++this.#cluster.state('call ids', () => ({ last: 0 })).last;
+    return this.#nextCallId;
   }
 
   /** Calls an async method of the node. If it rejects, the run fails with the rule `rejected`. */
@@ -51,7 +66,9 @@ export class Client<C extends Contract = AnyContract> {
     method: M,
     ...args: ArgumentsOfMethod<C, M>
   ): Sequence<RequestOutcome<Awaited<ResultOfMethod<C, M>>>> {
-    return (yield { method, args }) as RequestOutcome<Awaited<ResultOfMethod<C, M>>>;
+    const callId = this.nextCallId;
+    this.#nextCallId = undefined;
+    return (yield { method, args, callId }) as RequestOutcome<Awaited<ResultOfMethod<C, M>>>;
   }
 
   *sleep(ms: number): Sequence {
@@ -205,12 +222,11 @@ export class Driver<C extends Contract = AnyContract> {
     }
   }
 
-  #beginCall(task: RunningTask, call: NonNullable<Task['call']>): void {
+  #beginCall(task: RunningTask, call: ClientCall): void {
     task.call = call;
     task.activeAtMs = this.#cluster.nowMs;
-    this.#cluster.request(task.node, call.method, call.args, (outcome) => {
-      this.#answers.push([task, outcome]);
-    });
+    const onAnswer = (outcome: RequestOutcome) => void this.#answers.push([task, outcome]);
+    this.#cluster.request(task.node, call.method, call.args, onAnswer, call.callId);
   }
 
   #after(ms: number, task: RunningTask, step: () => void): void {

@@ -24,10 +24,11 @@ export function linearizabilityFailureOf<State, Input, Output>(
     diagram: evidence.picture,
     about: { values: [evidence.key] },
     core: evidence.operations.map((operation) => {
-      const { client, input, output, outcome, callAt, returnAt } = operation;
+      const { client, callId, input, output, outcome, callAt, returnAt } = operation;
       const text = model.describe(input, outcome === 'ok' ? output : undefined);
       return {
         client,
+        ...(callId === undefined ? {} : { callId }),
         callAtMs: callAt,
         text,
         ...(Number.isFinite(returnAt) ? { returnAtMs: returnAt } : {}),

@@ -34,6 +34,8 @@ export interface RecordedMessage {
   readonly hash: number;
   /** A copy that no node can change. It is made only for an invariant, a fault or a trace. */
   readonly wire: WireMessage | undefined;
+  /** The trace has told its end, and says no more about it. */
+  isDiscarded: boolean;
 }
 
 export class RunRecorder {
@@ -137,22 +139,39 @@ export class RunRecorder {
     this.#storeParts(from, sendEvent, number, wire, from.cause);
   }
 
-  recordDelivery(to: SimProcess, { hash, number, wire }: RecordedMessage, isCopy: boolean): void {
+  recordDelivery(to: SimProcess, message: RecordedMessage, isCopy: boolean): void {
+    const { hash, number, wire, isDiscarded } = message;
     this.trace.addToHash(EVENT_CODES.deliver, this.#simulation.nowUs, to.index, hash);
-    if (!this.trace.isRecording || wire === undefined) return;
+    if (!this.trace.isRecording || wire === undefined || isDiscarded) return;
     to.cause = this.trace.length;
     this.#storeParts(to, deliverEvent, number, wire, isCopy);
   }
 
-  recordLoss(to: SimProcess, { hash, number, wire }: RecordedMessage, reason: string): void {
+  recordLoss(to: SimProcess, message: RecordedMessage, reason: string): void {
+    const { hash, number, wire, isDiscarded } = message;
     this.countFault(reason);
     this.noteDisturbance();
     this.trace.addToHash(EVENT_CODES.drop, this.#simulation.nowUs, to.index, hash);
-    if (!this.trace.isRecording || wire === undefined) return;
+    if (!this.trace.isRecording || wire === undefined || isDiscarded) return;
     this.recordUnhashed(
       { kind: 'drop', message: number, method: wire.method, wire, why: reason },
       to,
     );
+  }
+
+  /** Records that a message dies at its receiver. It is no fault, and is not hashed. */
+  recordDiscard(to: SimProcess, message: RecordedMessage): void {
+    const { number, wire, isDiscarded } = message;
+    if (!this.trace.isRecording || wire === undefined || isDiscarded) return;
+    message.isDiscarded = true;
+    const why = `${to.id} ${to.isUp ? 'has restarted' : 'is down'}`;
+    const header = { from: wire.from, to: wire.to, method: wire.method, kind: wire.kind };
+    this.recordUnhashed({ kind: 'discard', message: number, header, why }, to);
+  }
+
+  recordCopy(to: SimProcess, { number }: RecordedMessage): void {
+    this.countFault('duplicated');
+    if (this.trace.isRecording) this.trace.addAside({ kind: 'copy', node: to.id, message: number });
   }
 
   /** Records the state of a node after an event, if a trace is kept. */

@@ -169,6 +169,7 @@ export class RecordedRun implements RunRecord {
     const changes: Record<string, unknown> = {};
     for (let i = traceIndex + 1; i < this.#trace.length; i++) {
       const record = this.#trace[i] as TraceRecord;
+      if (record.kind === 'discard') continue;
       // The state change is recorded after the sends, outputs and annotations of the event.
       if (record.node === node && record.details.changes) {
         Object.assign(changes, record.details.changes);

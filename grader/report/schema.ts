@@ -24,6 +24,7 @@ const finding = z.strictObject({
     .array(
       z.strictObject({
         client: z.string(),
+        callId: count.optional().describe('Identifies its call in the trace of the run.'),
         callAtMs: ms,
         returnAtMs: ms.optional().describe('Absent when it was never answered.'),
         text: z.string(),

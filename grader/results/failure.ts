@@ -22,7 +22,8 @@ export interface Failure extends Pick<Finding, 'kind' | 'ruleId' | 'rule' | 'evi
     readonly indices?: readonly number[];
     /** The shards involved, for the picture. */
     readonly shards?: readonly number[];
-    readonly operations?: readonly Pick<DescribedOperation, 'client' | 'callAtMs'>[];
+    /** The calls involved, which the page marks. */
+    readonly operations?: readonly Pick<DescribedOperation, 'client' | 'callId' | 'callAtMs'>[];
     /** The start of the period that was checked. @default 0 */
     readonly sinceMs?: number;
     /** Leaves earlier events out of the story, in a run of independent trials. @default 0 */

@@ -27,6 +27,8 @@ export interface StoryEvent {
 /** One operation of a client, described for a finding. */
 export interface DescribedOperation {
   readonly client: string;
+  /** The `callId` of its call in the trace. Without one, no page can mark the call. */
+  readonly callId?: number | undefined;
   /** The virtual time of the invocation. */
   readonly callAtMs: number;
   /** The virtual time of the completion; absent if the operation never completed. */

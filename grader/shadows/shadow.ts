@@ -1,7 +1,7 @@
 /**
  * One shadow: a cluster of its own that branches off a run at a moment. Only one node runs the
- * submission there. The others are stand-ins through which the probe sends its requests, so the
- * trace, the page and the diagnosis of a shadow need nothing special.
+ * submission there. The others are stand-ins through which the probe sends its requests, so a
+ * shadow has an ordinary trace, in which a note marks the branch.
  */
 import { type ClusterOptions, SimCluster } from '../cluster/cluster.ts';
 import type { RequestOutcome } from '../cluster/interface.ts';
@@ -70,9 +70,7 @@ export class ShadowNode implements Shadow {
   /** Cuts the power, boots, and runs the probe. @throws {RunEnded} for a finding */
   examine(): void {
     const { cluster, node } = this;
-    cluster.note(
-      `what if ${node} lost power here? It boots alone, and the grader plays the others`,
-    );
+    cluster.noteShadowOf(node);
     if (this.#moment.position.hasCuts) cluster.heal();
     this.#process.crashMode = this.rng.pick(CRASH_MODES);
     this.reboot();

@@ -15,6 +15,11 @@ export const messageTypeOf = ({ method, kind }: WireMessage) =>
 /** Equal for messages of the same route and type. */
 export const channelOf = (wire: WireMessage) => `${wire.from} ${wire.to} ${messageTypeOf(wire)}`;
 
+/** No step can deliver such a message, so the trace must not show it in flight. */
+function discardIfOrphaned(message: InterceptedMessage): void {
+  if (message.isOrphaned()) message.discard();
+}
+
 export class PendingMessages implements MessageInterceptor {
   readonly #cluster: Cluster;
   readonly #rules: SteeringRules;
@@ -23,6 +28,9 @@ export class PendingMessages implements MessageInterceptor {
   constructor(cluster: Cluster, rules: SteeringRules) {
     this.#cluster = cluster;
     this.#rules = rules;
+    cluster.onCrash(() => {
+      for (const message of this.#messages) discardIfOrphaned(message);
+    });
   }
 
   shouldIntercept(wire: WireMessage): boolean {
@@ -31,6 +39,7 @@ export class PendingMessages implements MessageInterceptor {
 
   hold(message: InterceptedMessage): void {
     this.#messages.add(message);
+    discardIfOrphaned(message);
     const maxDelayMs = this.#rules.maxDelayMs(message.isCopy ? 'duplication' : 'delay');
     this.#cluster.after(message.sentMs + maxDelayMs - this.#cluster.nowMs, () => {
       if (!this.remove(message)) return;

@@ -37,7 +37,12 @@ const TRACE: readonly TraceLine[] = [
   traceLine(1, 'n1', { kind: 'state', role: 'leader', term: 2 }),
   stateChangeLine(1, 'n1', { role: 'leader', term: 2, log: [] }),
   stateChangeLine(1, 'n2', { role: 'follower', term: 2, log: [] }),
-  traceLine(2, 'c1', { kind: 'call', call: 4, called: { method: 'put', args: ['x', '1'] } }),
+  traceLine(2, 'c1', {
+    kind: 'call',
+    call: 4,
+    callId: 1,
+    called: { method: 'put', args: ['x', '1'] },
+  }),
   traceLine(3, 'c1', { kind: 'send', ...WRITE }),
   traceLine(5, 'n1', { kind: 'deliver', ...WRITE }),
   stateChangeLine(5, 'n1', { log: ['x=1'] }),
@@ -72,7 +77,12 @@ const TRACE: readonly TraceLine[] = [
   traceLine(200, 'n2', { kind: 'resume', waited: 1 }),
   traceLine(212, 'n2', { kind: 'deliver', ...APPEND }),
   traceLine(213, 'n1', { kind: 'restart' }),
-  traceLine(220, 'c1', { kind: 'call', call: 7, called: { method: 'get', args: ['x'] } }),
+  traceLine(220, 'c1', {
+    kind: 'call',
+    call: 7,
+    callId: 2,
+    called: { method: 'get', args: ['x'] },
+  }),
   traceLine(221, 'c1', {
     kind: 'return',
     call: 7,
@@ -111,8 +121,15 @@ export function samplePage(): RunPageOptions {
       { atMs: 13, text: 'n1 crashes', event: 20 },
     ],
     core: [
-      { client: 'c1', callAtMs: 2, returnAtMs: 7, text: 'put x "1"' },
-      { client: 'c1', callAtMs: 220, returnAtMs: 221, text: 'get x → ""', isCulprit: true },
+      { client: 'c1', callId: 1, callAtMs: 2, returnAtMs: 7, text: 'put x "1"' },
+      {
+        client: 'c1',
+        callId: 2,
+        callAtMs: 220,
+        returnAtMs: 221,
+        text: 'get x → ""',
+        isCulprit: true,
+      },
     ],
   } as const;
   const counts = { traceHash: '0', virtualMs: 231, events: TRACE.length };

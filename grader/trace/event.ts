@@ -5,6 +5,7 @@
  */
 import type { CrashLosses } from '../sim/disk.ts';
 import type { DiskRequest } from '../sim/disk-request.ts';
+import type { WireMessage } from '../sim/network.ts';
 import type { AnyContract, CallOf, MessageOf, OutputOf, ReturnOf } from './contract.ts';
 
 /** The fields of an event about a message. Its send, deliveries and loss share one number. */
@@ -14,6 +15,9 @@ interface MessageFields<C> extends SourceFields {
   /** A snapshot of the message at the time of sending. */
   readonly wire: MessageOf<C>;
 }
+
+/** The fields that identify a message to a reader. */
+export type MessageHeader = Pick<WireMessage, 'from' | 'to' | 'method' | 'kind'>;
 
 /** The fields of an event that a node causes while it handles another event. */
 interface CauseFields extends SourceFields {
@@ -65,6 +69,8 @@ type EventVariant<C> =
       readonly words: string;
       /** The annotation describes the faults of the same instant, and replaces them in a story. */
       readonly tells?: true;
+      /** A shadow boot begins: only this node goes on, and the grader plays the others. */
+      readonly shadowOf?: string;
     }
   | ({ readonly kind: 'send' } & MessageFields<C> & CauseFields)
   | ({ readonly kind: 'deliver'; readonly isCopy?: boolean } & MessageFields<C>)
@@ -74,6 +80,13 @@ type EventVariant<C> =
       readonly kind: 'drop';
       /** The request arrived, but the node has no handler for it. */
       readonly unserved: { readonly method: string; readonly from: string };
+    }
+  /** A message has come through the network, but its receiver is down or has restarted. */
+  | {
+      readonly kind: 'discard';
+      readonly message: number;
+      readonly header: MessageHeader;
+      readonly why: string;
     }
   | ({
       readonly kind: 'disk';
@@ -108,6 +121,8 @@ type EventVariant<C> =
   | {
       readonly kind: 'call';
       readonly call?: number;
+      /** The identity by which a finding points to the call: see `Client.nextCallId`. */
+      readonly callId?: number | undefined;
       readonly called: CallOf<C>;
       /** The result of a synchronous call, which has no `return` event. It is set afterwards. */
       returned?: unknown;
@@ -138,5 +153,8 @@ export type TraceEvent<C = AnyContract> = WithAllFields<
 
 export type EventKind = TraceEvent['kind'];
 
-/** Questions refer to events by number. State changes and notes on shrinking get none. */
-export const isNumbered = (kind: EventKind): boolean => kind !== 'change' && kind !== 'calm';
+/** Stored answers cite events by number, so a new kind of event must be listed here. */
+const UNNUMBERED_KINDS: ReadonlySet<EventKind> = new Set(['change', 'calm', 'discard']);
+
+/** Whether questions can refer to an event of this kind by a number. */
+export const isNumbered = (kind: EventKind): boolean => !UNNUMBERED_KINDS.has(kind);

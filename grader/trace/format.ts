@@ -9,7 +9,7 @@ import type { DiskRequest } from '../sim/disk-request.ts';
 import { sortNodes } from '../sim/names.ts';
 import type { WireMessage } from '../sim/network.ts';
 import type { Formatter } from './contract.ts';
-import type { TraceEvent } from './event.ts';
+import type { MessageHeader, TraceEvent } from './event.ts';
 
 /** A lab's formatters for outputs, by name. */
 export type OutputFormatters = Readonly<Record<string, (value: unknown) => string>>;
@@ -60,6 +60,8 @@ export function formatEvent(
       const { method, from } = event.unserved;
       return `${method} from ${from}: no handler is registered`;
     }
+    case 'discard':
+      return `${formatRoute(event.header)} ${formatMethod(event.header)}${formatDeliveryOutcome(event)}`;
     case 'timer':
       return 'a timer fires';
     case 'disk':
@@ -135,9 +137,6 @@ function formatDiskLosses(losses: CrashLosses): string {
   ];
   return parts.map((part) => (part ? `; ${part}` : '')).join('');
 }
-
-/** The fields that identify a message to a reader. */
-export type MessageHeader = Pick<WireMessage, 'from' | 'to' | 'method' | 'kind'>;
 
 /** Formats the sender and the receiver: `n1 → n2`. */
 export const formatRoute = ({ from, to }: MessageHeader) => `${from} → ${to}`;

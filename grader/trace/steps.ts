@@ -30,7 +30,7 @@ interface OpenStep extends NodeStep {
 }
 
 const EFFECTS = new Set<EventKind>(['send', 'emit', 'change', 'return']);
-const IGNORED = new Set<EventKind>(['drop', 'note', 'log', 'state']);
+const IGNORED = new Set<EventKind>(['drop', 'discard', 'note', 'log', 'state']);
 const INTERRUPTIONS = new Set<EventKind>(['crash', 'restart', 'pause', 'resume']);
 
 export const isInterruption = ({ cause }: NodeStep): boolean => INTERRUPTIONS.has(cause.kind);

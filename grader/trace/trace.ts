@@ -93,8 +93,14 @@ interface Poll {
   readonly result: unknown;
 }
 
+/** The network has duplicated a message to the node. Only the end of the copy is an event. */
+interface MessageCopy {
+  readonly kind: 'copy';
+  readonly message: number;
+}
+
 /** Something that a page shows, but that is no event: it has no number, and no part in a story. */
-export type Aside = { readonly node: string } & (BegunWrite | Poll);
+export type Aside = { readonly node: string } & (BegunWrite | Poll | MessageCopy);
 
 /** The asides of a run, by the index of the last event before them. */
 export type Asides = ReadonlyMap<number, readonly Aside[]>;

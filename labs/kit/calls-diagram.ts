@@ -56,7 +56,7 @@ class CallsDiagram implements StateDiagram<Bars> {
   #bars: MutableBar[] = [];
   #attempts: Attempt[] = [];
   #handlers: Pick<Attempt, 'bar' | 'wire'>[] = [];
-  #subjects: Subject['operations'] = [];
+  #subjectCallIds = new Set<number>();
   #hasDroppedBars = false;
 
   constructor({ formatCall = formatPlainCall, formatResult = formatValue }: CallsDiagramOptions) {
@@ -65,7 +65,7 @@ class CallsDiagram implements StateDiagram<Bars> {
   }
 
   focusOn({ core = [] }: Finding, { operations }: Subject): void {
-    this.#subjects = [...core, ...operations];
+    this.#subjectCallIds = new Set([...core, ...operations].flatMap(({ callId }) => callId ?? []));
   }
 
   update({ atMs, node, details }: TraceRecord): boolean {
@@ -81,13 +81,7 @@ class CallsDiagram implements StateDiagram<Bars> {
       case 'call': {
         if (details.call === undefined) return false;
         const bar = openBar(this.#formatCall(details.called), COLOURS.call);
-        // The client `c1.4` is a process on node c1.
-        if (
-          this.#subjects.some(
-            ({ client, callAtMs }) => client.split('.')[0] === node && callAtMs === atMs,
-          )
-        )
-          bar.isSubject = true;
+        if (this.#subjectCallIds.has(details.callId ?? -1)) bar.isSubject = true;
         this.#calls.set(`${node} ${details.call}`, bar);
         return true;
       }

@@ -6,6 +6,8 @@ export interface Invocation {
   readonly client: string;
   readonly input: unknown;
   readonly callAt: number;
+  /** In a simulation, `client.nextCallId`. */
+  readonly callId?: number;
 }
 
 /** A simulated cluster, the context of a scenario on servers, or a logical clock. */

@@ -39,7 +39,7 @@ export function suspectCallsOf(
   { finding: { core = [] } }: FailedRun,
   store: StoreTrace,
 ): ClientCall[] {
-  const calls = core.slice(-3).flatMap((operation) => store.callAt(operation));
+  const calls = core.slice(-3).flatMap((operation) => store.callOf(operation));
   const [firstTokens = [], secondTokens] = calls
     .filter(({ method }) => method === 'get')
     .map(({ value }) => tokensOf(value));

@@ -27,6 +27,7 @@ import { describeSnapshot } from './store-snapshots.ts';
 /** A call of the student's client. */
 export interface ClientCall {
   readonly client: NodeId;
+  readonly callId: number | undefined;
   readonly method: string;
   readonly args: readonly unknown[];
   readonly atMs: number;
@@ -106,11 +107,12 @@ function extractCalls(trace: Trace): ClientCall[] {
       .filter(({ kind }) => kind === 'return')
       .map((event) => [`${event.node} ${event.details.call}`, event]),
   );
-  return trace.flatMap(({ atMs, node: client, details: { called, call } }) => {
+  return trace.flatMap(({ atMs, node: client, details: { called, call, callId } }) => {
     if (called === undefined || !client?.startsWith('c')) return [];
     const returnEvent = returns.get(`${client} ${call}`);
     const returnAtMs = returnEvent?.atMs ?? Number.POSITIVE_INFINITY;
-    return { client, ...called, atMs, returnAtMs, value: returnEvent?.details.answered?.value };
+    const value = returnEvent?.details.answered?.value;
+    return { client, callId, ...called, atMs, returnAtMs, value };
   });
 }
 
@@ -166,8 +168,9 @@ export class StoreTrace {
     this.#summarize = summarize;
   }
 
-  callAt({ client, callAtMs }: { client: NodeId; callAtMs: number }): ClientCall[] {
-    return this.calls.filter((call) => call.client === client && call.atMs === callAtMs);
+  /** The call that an operation of a finding points to, if it has begun. */
+  callOf({ callId }: { readonly callId?: number | undefined }): ClientCall[] {
+    return this.calls.filter((call) => callId !== undefined && call.callId === callId);
   }
 
   requestsOf({ client, atMs, returnAtMs }: ClientCall): Exchange[] {

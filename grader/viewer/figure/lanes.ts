@@ -85,6 +85,8 @@ export function drawLanes(excerpt: Excerpt): string {
       ({ lane, kind, from }) =>
         lanes.includes(lane) && from < rows.length && !hiddenKinds.includes(kind),
     )
+    // That a node has not booted yet is no part of any figure's point.
+    .filter(({ kind, events: [first] }) => kind !== 'down' || events[first]?.kind === 'crash')
     // The label would hide what the crash cuts short, and its row says it anyway.
     .map((band) =>
       events[rows.events[band.from] ?? -1]?.kind === 'crash' && band.kind === 'down'
@@ -133,7 +135,7 @@ export function drawLanes(excerpt: Excerpt): string {
   for (const [row, i] of rows.events.entries()) {
     const { kind, lane } = events[i] as PageEvent;
     const lines = texts[row] ?? [];
-    if (lane !== undefined && lines.length > 0 && kind !== 'drop' && kind !== 'deliver')
+    if (lane !== undefined && lines.length > 0 && !['drop', 'discard', 'deliver'].includes(kind))
       drawSymbol(svg, kind, x(lane), y(row));
     for (const [n, { text, style }] of lines.entries())
       svg.add('text', { class: style, x: textX, y: y(row) + 4 + n * LINE_PX }, text);

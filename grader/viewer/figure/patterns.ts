@@ -31,7 +31,8 @@ export class EventLines {
     this.lines = run.events.map(({ kind, lane }, i) => {
       const header = run.headerOf(i);
       const origin = header === undefined ? data.nodes[lane ?? -1] : formatRoute(header);
-      const end = header && { deliver: 'arrives:', drop: 'lost:' }[kind as string];
+      const end =
+        header && { deliver: 'arrives:', drop: 'lost:', discard: 'lost:' }[kind as string];
       return [end, origin, this.texts[i]].filter(Boolean).join(' ');
     });
   }

@@ -1,7 +1,7 @@
 /** Converts a replayed run to the data of its page. */
 import type { Replay, TraceLine } from '../../grading/replay.ts';
 import type { Subject } from '../../results/failure.ts';
-import type { DescribedOperation, Finding } from '../../results/report.ts';
+import type { Finding } from '../../results/report.ts';
 import { collapseRepeats, sanitize } from '../../results/sanitize.ts';
 import { formatBareSeconds } from '../../results/text.ts';
 import { truncate } from '../../text/truncate.ts';
@@ -10,13 +10,7 @@ import type { TraceEvent } from '../../trace/event.ts';
 import { formatBrief, formatCallOutcome } from '../../trace/format.ts';
 import type { StateDiagram } from '../../trace/state-diagram.ts';
 import { nodesInvolvedIn, nodesMentionedIn } from '../../trace/story.ts';
-import {
-  type PageEvent,
-  type PageFinding,
-  type RunPageData,
-  type RunPageOperation,
-  splitLocation,
-} from './data.ts';
+import { type PageEvent, type PageFinding, type RunPageData, splitLocation } from './data.ts';
 import { splitIntoBlocks } from './diagram-blocks.ts';
 import { framesOf, type ViolationMarker } from './frames.ts';
 
@@ -37,7 +31,7 @@ export function runPageData(options: RunPageOptions): RunPageData {
   const { trace } = replay;
   const { finding, seed, verdict, chart } = replay.result;
   const activeNodes = new Set(trace.map(({ node }) => node));
-  // A node that never booted has no lane.
+  // A node that never boots has a lane only if it is sent something.
   const nodes = replay.nodes.filter((node) => activeNodes.has(node));
   const events = eventsOf(replay, nodes);
   const metadata = { title, lab, scenario, seed, verdict, command };
@@ -55,16 +49,13 @@ export function runPageData(options: RunPageOptions): RunPageData {
       events,
       initialEvent: events.length - 1,
     };
-  const atMs = roundToMicroseconds(violationAtMs(finding));
-  const firstLaterIndex = events.findIndex((event) => event.atMs > atMs);
-  const initialEvent = firstLaterIndex < 0 ? events.length : firstLaterIndex;
+  const { atMs, index: initialEvent } = violationOf(finding, trace, events);
+  const pageIndexOf = (i: number) => (i < initialEvent ? i : i + 1);
   const subject = subjectOf({ finding, trace, about: replay.about });
   // Evidence about a whole fleet names no node, but its diagnosis picks an example.
   const examples = nodesMentionedIn(finding.picture?.join('\n') ?? '', activeNodes as Set<string>);
   const about = subject.nodes.length > 0 ? subject : { ...subject, nodes: [...new Set(examples)] };
-  const pageFinding = pageFindingOf({ ...finding, about }, trace, nodes, (i) =>
-    i < initialEvent ? i : i + 1,
-  );
+  const pageFinding = pageFindingOf({ ...finding, about }, trace, nodes, pageIndexOf);
   // The evidence of an exception or an endless loop names its line.
   const location = /(?<= at )[\w./-]+\.ts:\d+/.exec(finding.evidence)?.[0];
   events.splice(initialEvent, 0, { atMs, kind: 'fail', text: finding.rule, location });
@@ -72,6 +63,7 @@ export function runPageData(options: RunPageOptions): RunPageData {
     ...metadata,
     ...optionalFields,
     finding: pageFinding,
+    shadow: shadowOf(trace, nodes, pageIndexOf),
     frames: buildFrames({ finding, about, index: initialEvent }),
     sources: sourcesOf(events, options.sources),
     nodes,
@@ -89,11 +81,16 @@ function sourcesOf(events: readonly PageEvent[], sources: Replay['sources'] = {}
 
 function eventsOf({ trace, asides }: Replay, nodes: readonly string[]): PageEvent[] {
   const laneByNode = new Map(nodes.map((node, i) => [node, i]));
+  /** A shadow numbers its calls anew, so a return belongs to the latest call with its number. */
   const operations = new Map<string, number>();
   return trace.map((line, index): PageEvent => {
     const { atMs, node, kind, summary, details } = line;
     const lane = node === undefined ? undefined : laneByNode.get(node);
     const { message, changes, call, cuts, clock, answered, isCopy, why } = details;
+    if (kind === 'call' && call !== undefined) operations.set(`${node} ${call}`, index);
+    const copies = asides
+      ?.get(index)
+      ?.flatMap((aside) => (aside.kind === 'copy' ? aside.message : []));
     return {
       atMs: roundToMicroseconds(atMs),
       lane,
@@ -112,8 +109,9 @@ function eventsOf({ trace, asides }: Replay, nodes: readonly string[]): PageEven
             ? { lane: laneByNode.get(aside.node) ?? 0, file: formatFile(aside.file) }
             : [],
         ),
+      ...(copies?.length ? { copies } : {}),
       changes,
-      ...(call === undefined ? {} : { operation: internId(operations, `${node} ${call}`) }),
+      ...(call === undefined ? {} : { operation: operations.get(`${node} ${call}`) }),
       ...(answered === undefined ? {} : { resultText: formatCallResult(answered) }),
       cuts,
       clock,
@@ -128,7 +126,7 @@ function eventsOf({ trace, asides }: Replay, nodes: readonly string[]): PageEven
 function textOf(line: TraceLine): string {
   // Reading `line.text` formats it, which most events do not need.
   const { kind, details } = line;
-  if (kind === 'change' || (details.wire !== undefined && kind !== 'send')) return '';
+  if (kind === 'change' || (details.message !== undefined && kind !== 'send')) return '';
   return shorten(details.wire === undefined ? line.text : sanitize(formatBrief(details.wire.body)));
 }
 
@@ -154,11 +152,6 @@ function formatCallResult(callResult: NonNullable<TraceEvent['answered']>): stri
   );
 }
 
-/** Assigns consecutive numbers to distinct names. */
-function internId(names: Map<string, number>, name: string): number {
-  return names.getOrInsertComputed(name, () => names.size + 1);
-}
-
 function shorten(text: string): string {
   const collapsed = collapseRepeats(text);
   return truncate(collapsed, TEXT_CHARS_MAX);
@@ -166,9 +159,39 @@ function shorten(text: string): string {
 
 const roundToMicroseconds = (ms: number) => Math.round(ms * 1000) / 1000;
 
-/** The time at which the violation happened. A history is checked only some time after that. */
-const violationAtMs = ({ atMs, core = [] }: Finding) =>
-  core.find(({ isCulprit }) => isCulprit)?.returnAtMs ?? atMs;
+/** The index of the event that begins a call. */
+function indexOfCall(trace: readonly TraceLine[], callId: number | undefined): number | undefined {
+  const index =
+    callId === undefined ? -1 : trace.findIndex(({ details }) => details.callId === callId);
+  return index < 0 ? undefined : index;
+}
+
+/** What a node goes on to do in the step in which it answers a call. */
+const REST_OF_STEP = new Set(['send', 'drop', 'emit', 'log', 'state', 'change']);
+
+/**
+ * When the rule broke, and before which event the page shows that. A history is checked only some
+ * time after its culprit has been answered.
+ */
+function violationOf(finding: Finding, trace: readonly TraceLine[], events: readonly PageEvent[]) {
+  const call = indexOfCall(trace, finding.core?.find(({ isCulprit }) => isCulprit)?.callId);
+  const answer = events.findIndex(({ kind, operation }) => kind === 'return' && operation === call);
+  const atMs = events[answer]?.atMs ?? roundToMicroseconds(finding.atMs);
+  const index = events.findIndex(
+    (event, i) => event.atMs > atMs || (answer >= 0 && i > answer && !REST_OF_STEP.has(event.kind)),
+  );
+  return { atMs, index: index < 0 ? events.length : index };
+}
+
+function shadowOf(
+  trace: readonly TraceLine[],
+  nodes: readonly string[],
+  pageIndexOf: (event: number) => number,
+): RunPageData['shadow'] {
+  const index = trace.findIndex(({ details }) => details.shadowOf !== undefined);
+  const node = trace[index]?.details.shadowOf;
+  return node === undefined ? undefined : { event: pageIndexOf(index), lane: nodes.indexOf(node) };
+}
 
 /** `pageIndexOf` maps an index in the trace to an index in the page's events. */
 function pageFindingOf(
@@ -177,33 +200,41 @@ function pageFindingOf(
   nodes: readonly string[],
   pageIndexOf: (event: number) => number,
 ): PageFinding {
-  const counterexample = counterexampleOperationsOf(finding, trace, nodes, pageIndexOf);
-  const { rule, evidence, lookAt, picture = [], story = [] } = finding;
+  const { rule, evidence, lookAt, about, core = [], picture = [], story = [] } = finding;
   const names = new Set(nodes);
-  const mentionedNodes = [
-    ...finding.about.nodes,
+  const calls = [...about.operations, ...core].flatMap((operation) => {
+    const event = indexOfCall(trace, operation.callId);
+    return event === undefined ? [] : { event, isCulprit: 'isCulprit' in operation };
+  });
+  const steps: number[] = [];
+  const diagramBlocks = splitIntoBlocks(picture).map((block) =>
+    block.kind === 'drawing'
+      ? block
+      : {
+          ...block,
+          entries: block.entries.map((entry) => {
+            const event = eventOfEntry(entry, trace, names);
+            if (event >= 0) steps.push(event);
+            return event < 0 ? entry : { ...entry, event: pageIndexOf(event) };
+          }),
+        },
+  );
+  const evidenceNodes = [
+    ...about.nodes,
     ...nodesMentionedIn(evidence, names),
-    ...story.flatMap(({ event = -1 }) => {
-      const line = trace[event];
-      return line === undefined ? [] : [...nodesInvolvedIn(line, names), line.details.wire?.from];
-    }),
-    ...counterexample.map(({ client }) => nodeOf(client)),
+    ...[...calls.map(({ event }) => event), ...steps].map((event) => trace[event]?.node),
   ];
+  const storyNodes = story.flatMap(({ event = -1 }) => {
+    const line = trace[event];
+    return line === undefined ? [] : [...nodesInvolvedIn(line, names), line.details.wire?.from];
+  });
+  const lanesOf = (ids: readonly (string | undefined)[]) =>
+    [...nodes.keys()].filter((lane) => ids.includes(nodes[lane]));
   return {
     rule,
     evidence,
     lookAt,
-    diagramBlocks: splitIntoBlocks(picture).map((block) =>
-      block.kind === 'drawing'
-        ? block
-        : {
-            ...block,
-            entries: block.entries.map((entry) => {
-              const event = eventOfEntry(entry, trace, names);
-              return event < 0 ? entry : { ...entry, event: pageIndexOf(event) };
-            }),
-          },
-    ),
+    diagramBlocks,
     story: story.map(({ atMs, text, event }) => {
       return {
         atMs: roundToMicroseconds(atMs),
@@ -211,9 +242,17 @@ function pageFindingOf(
         ...(event === undefined ? {} : { event: pageIndexOf(event) }),
       };
     }),
-    counterexample,
-    subjectNodes: finding.about.nodes,
-    nodes: [...nodes.keys()].filter((lane) => mentionedNodes.includes(nodes[lane])),
+    counterexample: core.map(
+      ({ client, callId, text, callAtMs, returnAtMs, isCulprit = false }) => {
+        const event = indexOfCall(trace, callId);
+        const call = event === undefined ? undefined : pageIndexOf(event);
+        return { client, text, fromMs: callAtMs, toMs: returnAtMs, isCulprit, call };
+      },
+    ),
+    markedCalls: calls.map(({ event, isCulprit }) => ({ call: pageIndexOf(event), isCulprit })),
+    subjectNodes: about.nodes,
+    evidenceLanes: lanesOf(evidenceNodes),
+    nodes: lanesOf([...evidenceNodes, ...storyNodes]),
   };
 }
 
@@ -232,73 +271,4 @@ function eventOfEntry(
     (line) => matches(line) && line.location !== undefined && text.includes(`(${line.location})`),
   );
   return located < 0 ? trace.findIndex(matches) : located;
-}
-
-/** The client `c1.4` is a process on node c1. */
-const nodeOf = (client: string) => client.split('.')[0] ?? '';
-
-/** The operations of the counterexample, with their invocation and completion events. */
-function counterexampleOperationsOf(
-  { core = [] }: Finding,
-  trace: readonly TraceLine[],
-  nodes: readonly string[],
-  pageIndexOf: (event: number) => number,
-): RunPageOperation[] {
-  if (core.length === 0) return [];
-  const calls = callsIn(trace);
-  return core.map((operation) => {
-    const { client, text, callAtMs, returnAtMs, isCulprit = false } = operation;
-    const lane = nodeOf(client);
-    const isFromClient = ({ node }: Call) => node === lane || !nodes.includes(lane);
-    const candidates = calls.filter(
-      (call) => call.atMs === roundToMicroseconds(callAtMs) && isFromClient(call),
-    );
-    const call = candidates.sort((a, b) => matchScore(b, operation) - matchScore(a, operation))[0];
-    // A call matches at most one operation.
-    if (call !== undefined) calls.splice(calls.indexOf(call), 1);
-    return {
-      client,
-      text,
-      fromMs: callAtMs,
-      toMs: returnAtMs,
-      isCulprit,
-      ...(call === undefined ? {} : { call: pageIndexOf(call.event) }),
-      ...(call?.end === undefined ? {} : { end: pageIndexOf(call.end) }),
-    };
-  });
-}
-
-interface Call {
-  readonly node: string | undefined;
-  readonly atMs: number;
-  readonly event: number;
-  readonly values: readonly unknown[];
-  end?: number;
-  endAtMs?: number;
-}
-
-function callsIn(trace: readonly TraceLine[]): Call[] {
-  const calls = new Map<string, Call>();
-  for (const [event, { node, atMs, details }] of trace.entries()) {
-    if (details.call === undefined) continue;
-    const id = `${node} ${details.call}`;
-    if (details.kind === 'call') {
-      const { method, args } = details.called;
-      calls.set(id, { node, atMs: roundToMicroseconds(atMs), event, values: [method, ...args] });
-    } else Object.assign(calls.get(id) ?? {}, { end: event, endAtMs: roundToMicroseconds(atMs) });
-  }
-  return [...calls.values()];
-}
-
-/**
- * Processes of one node may call in the same instant, so calls are ranked by completion time and
- * arguments.
- */
-function matchScore({ endAtMs, values }: Call, { returnAtMs, text }: DescribedOperation): number {
-  const isSameEnd =
-    endAtMs === (returnAtMs === undefined ? undefined : roundToMicroseconds(returnAtMs));
-  const matchesArguments = values.every(
-    (value) => typeof value === 'object' || text.includes(String(value)),
-  );
-  return (isSameEnd ? 2 : 0) + (matchesArguments ? 1 : 0);
 }

@@ -1,8 +1,8 @@
 /** The data of a run's page. It is plain JSON, small enough to be embedded. */
 
 import type { Chart, Verdict } from '../../results/report.ts';
-import type { EventKind } from '../../trace/event.ts';
-import type { DeliveryOutcome, MessageHeader } from '../../trace/format.ts';
+import type { EventKind, MessageHeader } from '../../trace/event.ts';
+import type { DeliveryOutcome } from '../../trace/format.ts';
 import type { BarRow, GridCell, RingRow, Shape } from '../../trace/state-diagram.ts';
 
 export interface RunPageData {
@@ -24,6 +24,8 @@ export interface RunPageData {
   readonly frames?: PageFrames | undefined;
   /** The lines of the files that events come from, if the reader may see them. */
   readonly sources?: Readonly<Record<string, readonly string[]>> | undefined;
+  /** After this event, only one node goes on, as a shadow. The grader plays the others. */
+  readonly shadow?: { readonly event: number; readonly lane: number } | undefined;
   readonly nodes: readonly string[];
   readonly events: readonly PageEvent[];
   /** Index of the event where the rule broke, or of the last one. */
@@ -53,9 +55,13 @@ export interface PageFinding {
   }[];
   /** The operations that cannot all be legal, with the indices of their events. */
   readonly counterexample: readonly RunPageOperation[];
+  /** The events that begin the calls which the finding is about. */
+  readonly markedCalls: readonly { readonly call: number; readonly isCulprit: boolean }[];
   /** The nodes that the finding is about. */
   readonly subjectNodes: readonly string[];
-  /** The indices of the nodes that the finding or its story mentions. */
+  /** The lanes of the nodes of its evidence, calls and steps. The page opens with all of them. */
+  readonly evidenceLanes: readonly number[];
+  /** These lanes, and those of its story. */
   readonly nodes: readonly number[];
 }
 
@@ -97,8 +103,8 @@ export interface RunPageOperation {
   /** Absent when it was never answered. */
   readonly toMs?: number;
   readonly isCulprit: boolean;
-  readonly call?: number;
-  readonly end?: number;
+  /** The index of the event that begins it. */
+  readonly call?: number | undefined;
 }
 
 export interface PageEvent extends DeliveryOutcome {
@@ -108,9 +114,9 @@ export interface PageEvent extends DeliveryOutcome {
   readonly lane?: number;
   /** The kind of trace event, or `fail` for the violation. */
   readonly kind: EventKind | 'fail';
-  /** For a send, the message body. Empty for a delivery or drop, and for a state change. */
+  /** For a send, the message body. Empty for its other events, and for a state change. */
   readonly text: string;
-  /** Shared by a send and by its deliveries or drop. */
+  /** Shared by a send and by its deliveries and losses. */
   readonly messageId?: number;
   /** The message header; only set on a send. */
   readonly header?: MessageHeader;
@@ -127,6 +133,8 @@ export interface PageEvent extends DeliveryOutcome {
   };
   /** The writes that begin right after this event. Each ends with an event of the kind `disk`. */
   readonly begunWrites?: readonly { readonly lane: number; readonly file: string }[];
+  /** The `messageId` of each copy that the network makes right after this event. */
+  readonly copies?: readonly number[];
   /** Fields of `inspect` that changed. */
   readonly changes?: Readonly<Record<string, unknown>>;
   /** Shared by the call and the return of a client operation. */

@@ -61,6 +61,7 @@ function drawFrames(
   violation: ViolationMarker | undefined,
 ): DrawnFrame[] {
   const frames: DrawnFrame[] = [];
+  let shadow: string | undefined;
   try {
     if (violation !== undefined) diagram.focusOn?.(violation.finding, violation.about);
     for (const [event, record] of trace.entries()) {
@@ -69,14 +70,32 @@ function drawFrames(
         frames.push({ event, shapes: [] });
         break;
       }
-      if (advance(diagram, record, asides?.get(event)))
-        frames.push({ event, shapes: shapesOf(diagram.draw()) });
+      shadow ??= record.details.shadowOf;
+      const seen = shadow === undefined || record.node === shadow ? record : blankOf(record);
+      if (advance(diagram, seen, asides?.get(event)) || record.details.shadowOf)
+        frames.push({
+          event,
+          shapes: shapesOf(diagram.draw()).map((shape) => captioned(shape, shadow)),
+        });
       if (frames.length > FRAMES_MAX) frames.shift();
     }
     return frames;
   } catch {
     return [];
   }
+}
+
+/** What the grader does in the name of a node says nothing about the state of that node. */
+function blankOf({ atMs }: TraceLine): TraceLine {
+  return { atMs, node: undefined, kind: 'note', details: { kind: 'note', words: '' }, text: '' };
+}
+
+function captioned(shape: Shape, shadow: string | undefined): Shape {
+  if (shadow === undefined) return shape;
+  return {
+    ...shape,
+    caption: `${shape.caption}. The others as they were when ${shadow} lost power`,
+  };
 }
 
 /** Gives a diagram an event and the polls after it. Returns whether it may have changed. */

@@ -65,7 +65,7 @@ test('a node that never booted has no lane', () => {
 test('the violation is pinned where the history went wrong, not where it was judged', () => {
   const { events, initialEvent } = data;
   expect(events[initialEvent]).toMatchObject({ kind: 'fail', atMs: 221 });
-  expect(events[initialEvent - 1]).toMatchObject({ kind: 'return', operation: 2 });
+  expect(events[initialEvent - 1]).toMatchObject({ kind: 'return', resultText: '""' });
   expect(events[initialEvent + 1]?.kind).toBe('note');
 });
 
@@ -75,14 +75,9 @@ test('the story and the illegal core know their events', () => {
     'is leader in term 2',
     'crashes',
   ]);
-  expect(
-    finding?.counterexample.map(({ call, end }) => [
-      events[call ?? -1]?.kind,
-      events[end ?? -1]?.kind,
-    ]),
-  ).toEqual([
-    ['call', 'return'],
-    ['call', 'return'],
+  expect(finding?.counterexample.map(({ call = -1 }) => events[call]?.text)).toEqual([
+    'put("x", "1")',
+    'get("x")',
   ]);
 });
 

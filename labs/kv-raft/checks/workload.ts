@@ -109,8 +109,14 @@ export class KvWorkload {
 
   /** Makes one call, checks its result, and records it. */
   *perform(client: Client, input: Operation): Sequence<Result> {
-    const callAt = this.#cluster.nowMs;
-    const call = { client: client.node, input, callAt, appliedAtCall: this.#highestApplied };
+    const [callAt, callId] = [this.#cluster.nowMs, client.nextCallId];
+    const call = {
+      client: client.node,
+      callId,
+      input,
+      callAt,
+      appliedAtCall: this.#highestApplied,
+    };
     this.#history.invoke(call);
     const value = yield* client.call(input.kind, ...argsOf(input));
     const description = `${client.node}: ${describeOperation(input)}`;

@@ -95,7 +95,8 @@ export class KvWorkload {
   /** Makes one call, checks its result, and records it. */
   *perform(client: Client<KvServerContract>, input: Input): Sequence<Result> {
     const [cluster, { node }] = [this.#cluster, client];
-    const call = { node, client: this.#unusedNameOf(node), input, callAt: cluster.nowMs };
+    const [name, callId] = [this.#unusedNameOf(node), client.nextCallId];
+    const call = { node, client: name, callId, input, callAt: cluster.nowMs };
     this.#history.invoke(call);
     const result = yield* input.kind === 'get'
       ? client.call('get', input.key)

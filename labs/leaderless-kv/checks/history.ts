@@ -17,6 +17,8 @@ interface Invocation {
   /** The level whose guarantees apply: `quorum` for a sloppy call that can reach all owners. */
   readonly effectiveLevel: Level;
   readonly callAtMs: number;
+  /** Set when the call begins. */
+  callId?: number;
   completion?: { readonly atMs: number; readonly ok: boolean };
 }
 
@@ -52,20 +54,21 @@ export const describeCall = (call: Call) =>
   `${call.kind === 'put' ? describePut(call) : `the get of ${formatText(call.key)}`} (${call.level}, on ${call.node})`;
 
 /** Points the diagnosis of a failure at one call. */
-export const subjectOfCall = ({ key, node, callAtMs }: Call) => ({
+export const subjectOfCall = ({ key, node, callId, callAtMs }: Call) => ({
   keys: [key],
-  operations: [{ client: node, callAtMs }],
+  operations: [{ client: node, callId, callAtMs }],
 });
 
 function describeOperation(call: Call): DescribedOperation {
-  const { node, level, callAtMs, completion } = call;
+  const { node, level, callId, callAtMs, completion } = call;
   const failure =
     completion === undefined ? 'no answer' : call.kind === 'get' ? 'unavailable' : 'maybe';
   const text =
     call.kind === 'get'
       ? `get (${level}) → ${completion?.ok ? formatValues(call.values) : failure}`
       : `put ${call.value === null ? null : formatText(call.value)} over ${formatValues(call.readValues)} (${level}) → ${completion?.ok ? 'ok' : failure}`;
-  return { client: node, callAtMs, text, ...(completion && { returnAtMs: completion.atMs }) };
+  const end = completion && { returnAtMs: completion.atMs };
+  return { client: node, callId, callAtMs, text, ...end };
 }
 
 /** Whether the write quorum and the read quorum must intersect. */

@@ -169,6 +169,7 @@ export class Workload {
     const cluster = this.#cluster;
     const preferenceList = preferenceListOf(cluster, call.key);
     this.activeAtMs = cluster.nowMs;
+    call.callId = client.nextCallId;
     const outcome = yield* client.attempt(call.kind, ...args);
     this.activeAtMs = cluster.nowMs;
     if (!outcome.ok)

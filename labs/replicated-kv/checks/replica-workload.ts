@@ -171,7 +171,7 @@ export class ReplicaWorkload {
 
   *#record(client: Client, input: Input, args: readonly unknown[]): Sequence<Result> {
     const name = `${client.node}.${++this.#callCount}`;
-    const call: PendingCall = { client: name, input, callAt: this.#cluster.nowMs };
+    const call = { client: name, callId: client.nextCallId, input, callAt: this.#cluster.nowMs };
     this.#history.invoke(call);
     const result = yield* this.#call(client, input.kind, args);
     const output = 'value' in result ? { value: toModelValue(result.value) } : {};

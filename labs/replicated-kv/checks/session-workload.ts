@@ -62,8 +62,10 @@ export class SessionWorkload {
       this.#observations.set(client, { version, source, operation });
   }
 
-  #describeOperation({ node }: Client, callAtMs: number, text: string): DescribedOperation {
-    return { client: node, callAtMs, returnAtMs: this.#cluster.nowMs, text };
+  /** Call this before the call, and the function that it returns after the call. */
+  #describerOf({ node, nextCallId: callId }: Client): (text: string) => DescribedOperation {
+    const callAtMs = this.#cluster.nowMs;
+    return (text) => ({ client: node, callId, callAtMs, returnAtMs: this.#cluster.nowMs, text });
   }
 
   put(node: NodeId, placeholder: string): Put {
@@ -80,27 +82,27 @@ export class SessionWorkload {
   }
 
   *performPut(client: Client, placeholder: string, value?: string): Sequence {
-    const { nowMs } = this.#cluster;
+    const describe = this.#describerOf(client);
     const put = yield* replicaWorkload(this.#cluster).performPut(client, placeholder, value);
     if (!put.result?.ok) return;
     const { version } = put.result;
     const text = `put ${put.key} "${put.value}" → version ${version}`;
-    this.#observe(version, `its put of ${put.key}`, this.#describeOperation(client, nowMs, text));
+    this.#observe(version, `its put of ${put.key}`, describe(text));
   }
 
   *performGet(client: Client, placeholder: string): Sequence {
-    const { nowMs } = this.#cluster;
+    const describe = this.#describerOf(client);
     const key = keyOf(this.#cluster, placeholder);
     const result = yield* replicaWorkload(this.#cluster).performGet(client, placeholder);
     if (!result.ok) return;
     const text = `get ${key} → ${JSON.stringify(result.value)}, version ${result.version}`;
     // The value's own index is a lower bound, whatever version the primary reports.
     const version = Math.max(result.version, this.#putIndexes.get(`${key}=${result.value}`) ?? 0);
-    this.#observe(version, `its get of ${key}`, this.#describeOperation(client, nowMs, text));
+    this.#observe(version, `its get of ${key}`, describe(text));
   }
 
   *performRead(client: Client, placeholder: string, replica: NodeId): Sequence<ReadResult> {
-    const { nowMs } = this.#cluster;
+    const describe = this.#describerOf(client);
     const key = keyOf(this.#cluster, placeholder);
     const observation = this.#observations.get(client.node);
     const workload = replicaWorkload(this.#cluster);
@@ -108,7 +110,7 @@ export class SessionWorkload {
     const result = yield* workload.performRead(client, key, replica);
     if (result.ok && !workload.mayHaveLostPuts) {
       const text = `read ${formatText(key)} from ${replica} → ${JSON.stringify(result.value)}, version ${result.version}`;
-      const operation = this.#describeOperation(client, nowMs, text);
+      const operation = describe(text);
       this.#checkRead(key, replica, observation, result, operation);
     }
     return result;

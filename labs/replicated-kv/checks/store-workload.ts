@@ -37,9 +37,13 @@ type Reply = StorePut | StoreGet;
 
 type Program = (client: Client) => Sequence;
 
-interface AcknowledgedPut {
-  readonly value: string;
+interface CallStart {
+  readonly callId: number;
   readonly callAt: number;
+}
+
+interface AcknowledgedPut extends CallStart {
+  readonly value: string;
   readonly returnAt: number;
 }
 
@@ -125,8 +129,9 @@ export class StoreWorkload {
 
   *#perform(client: Client, input: Input): Sequence<Reply> {
     const [cluster, store] = [this.#cluster, client.node];
-    const callAt = cluster.nowMs;
-    const call = toModelCall(store, { client: `${++this.#callCount}`, input, callAt });
+    const start = { callId: client.nextCallId, callAt: cluster.nowMs };
+    const { callAt } = start;
+    const call = toModelCall(store, { client: `${++this.#callCount}`, input, ...start });
     this.#history.invoke(call);
     const outcome = yield* client.attempt(input.kind, ...argsOf(input));
     const reply = (outcome.ok ? outcome.value : outcome.error) as Reply;
@@ -154,36 +159,42 @@ export class StoreWorkload {
       this.#history.completeIndeterminate(call, {});
     } else if (input.kind === 'put') {
       this.ackedPutCount++;
-      this.#recordAcknowledged(store, input.key, input.value, callAt);
+      this.#recordAcknowledged(store, input.key, { ...start, value: input.value });
       this.#history.complete(call, {});
     } else if ('value' in reply) {
-      this.#expectDurable(store, input.key, callAt, reply.value);
+      this.#expectDurable(store, input.key, start, reply.value);
       this.#history.complete(call, { value: toModelValue(reply.value) });
     }
     return reply;
   }
 
-  #recordAcknowledged(store: NodeId, key: string, value: string, callAt: number): void {
+  #recordAcknowledged(store: NodeId, key: string, call: Omit<AcknowledgedPut, 'returnAt'>): void {
     diskUsageOf(this.#cluster).recordAcknowledgement();
-    const put = { value, callAt, returnAt: this.#cluster.nowMs };
-    this.#acknowledgedPuts.set(`${store} ${key} ${value}`, put);
+    const put = { ...call, returnAt: this.#cluster.nowMs };
+    this.#acknowledgedPuts.set(`${store} ${key} ${put.value}`, put);
     const latestPut = this.#latestPuts.get(`${store} ${key}`);
-    if (latestPut === undefined || latestPut.callAt < callAt)
+    if (latestPut === undefined || latestPut.callAt < put.callAt)
       this.#latestPuts.set(`${store} ${key}`, put);
   }
 
   /** Reports simple cases of lost data clearly. The linearizability checker finds the rest. */
-  #expectDurable(store: NodeId, key: string, callAt: number, value: string | null): void {
+  #expectDurable(store: NodeId, key: string, get: CallStart, value: string | null): void {
+    const { callAt } = get;
     const latestPut = this.#latestPuts.get(`${store} ${key}`);
     if (latestPut === undefined || latestPut.returnAt >= callAt) return;
     const observedPut = this.#acknowledgedPuts.get(`${store} ${key} ${value}`);
     const isLost =
       value === null || (observedPut !== undefined && observedPut.returnAt < latestPut.callAt);
-    this.#cluster.check(
-      !isLost,
+    if (!isLost) return;
+    const operations = [latestPut, get].map((call) => ({
+      client: store,
+      callId: call.callId,
+      callAtMs: call.callAt,
+    }));
+    this.#cluster.violate(
       clauses.durability,
       `${store} acknowledged ${formatPair(key, latestPut.value)} at ${formatSeconds(latestPut.returnAt)}; a get at ${formatSeconds(callAt)} found ${value === null ? 'nothing' : `${value}, an older value`}${this.#describeFsyncFailure(store)}`,
-      { about: { operations: [{ client: store, callAtMs: latestPut.callAt }] } },
+      { about: { operations } },
     );
   }
 
@@ -326,11 +337,11 @@ export class StoreWorkload {
 }
 
 /** All stores share one history, so each key is prefixed with its store. */
-function toModelCall(store: NodeId, { client, input, callAt }: Call): Call {
+function toModelCall(store: NodeId, { input, ...call }: Call): Call {
   const key = `${store} ${input.key}`;
   const modelInput =
     input.kind === 'get' ? { ...input, key } : { ...input, key, value: toModelValue(input.value) };
-  return { client, input: modelInput, callAt };
+  return { ...call, input: modelInput };
 }
 
 function isValidReply(input: Input, isResolved: boolean, reply: Reply): boolean {

@@ -3,7 +3,7 @@
  * memory, or one node that answers for all, in any scenario.
  */
 
-import type { Cluster, NodeId } from 'faultlab';
+import type { Client, Cluster, NodeId } from 'faultlab';
 import { formatSeconds } from '../../kit/format.ts';
 import { clauses } from './clauses.ts';
 import { observedState } from './observed-state.ts';
@@ -11,14 +11,18 @@ import type { ShardedKvContract } from './types.ts';
 
 export interface LoggedCall {
   readonly client: NodeId;
+  readonly callId: number;
   readonly callAt: number;
   /** The number of entries that all groups together had applied at the invocation. */
   readonly appliedAtCall: number;
 }
 
-export const newCall = (cluster: Cluster<ShardedKvContract>, client: NodeId): LoggedCall => {
-  return { client, callAt: cluster.nowMs, appliedAtCall: observedState(cluster).appliedCount };
-};
+export const newCall = (cluster: Cluster<ShardedKvContract>, client: Client): LoggedCall => ({
+  client: client.node,
+  callId: client.nextCallId,
+  callAt: cluster.nowMs,
+  appliedAtCall: observedState(cluster).appliedCount,
+});
 
 /** Call this when a write completes: some entry must have been applied since its invocation. */
 export function expectLogged(

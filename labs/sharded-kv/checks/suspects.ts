@@ -8,6 +8,7 @@ import { MAX_OFFSET_MS, type Step } from '../contract.ts';
 
 interface CompletedCall {
   readonly client: string;
+  readonly callId: number;
   readonly callAt: number;
   readonly returnAt: number;
 }
@@ -23,7 +24,11 @@ export const findingSubject = (
   ...operations: readonly CompletedCall[]
 ): Failure['about'] => ({
   keys,
-  operations: operations.map(({ client, callAt }) => ({ client, callAtMs: callAt })),
+  operations: operations.map(({ client, callId, callAt }) => ({
+    client,
+    callId,
+    callAtMs: callAt,
+  })),
   atMs: Math.max(...operations.map(({ returnAt }) => returnAt)),
 });
 

@@ -28,6 +28,7 @@ interface Write {
   readonly client: NodeId;
   readonly key: string;
   readonly value: string;
+  readonly callId: number;
   readonly callAt: number;
   /**
    * Infinity while the write is pending, or if it was refused. Such a write has no `at`, but it may
@@ -40,6 +41,7 @@ interface Write {
 interface Read {
   readonly client: NodeId;
   readonly keys: readonly string[];
+  readonly callId: number;
   readonly callAt: number;
   /** True for `snapshot`, which must see all completed writes, and false for `snapshotAt`. */
   readonly mustBeCurrent: boolean;
@@ -99,7 +101,7 @@ export class TimestampWorkload {
 
   *performWrite(client: Client, key: string): Sequence {
     const value = `${++this.#lastValue}.`;
-    const call = newCall(this.#cluster, client.node);
+    const call = newCall(this.#cluster, client);
     const write: Write = { ...call, key, value, returnAt: Number.POSITIVE_INFINITY };
     this.writes.push(write);
     const outcome = yield* client.attempt('putAt', key, value);
@@ -113,7 +115,7 @@ export class TimestampWorkload {
   }
 
   *performSnapshot(client: Client, keys: readonly string[]): Sequence {
-    const read = { client: client.node, keys, callAt: this.#cluster.nowMs, mustBeCurrent: true };
+    const read = { ...newCall(this.#cluster, client), keys, mustBeCurrent: true };
     const outcome = yield* client.attempt('snapshot', keys);
     if (!outcome.ok) return this.#recordRefusal(client.node, 'snapshot', outcome);
     const { at, values } = (outcome.value ?? {}) as Partial<Snapshot>;
@@ -129,7 +131,7 @@ export class TimestampWorkload {
     keys: readonly string[],
     { mayExpire = false } = {},
   ): Sequence {
-    const read = { client: client.node, keys, callAt: this.#cluster.nowMs, mustBeCurrent: false };
+    const read = { ...newCall(this.#cluster, client), keys, mustBeCurrent: false };
     const outcome = yield* client.attempt('snapshotAt', at, keys);
     if (outcome.ok) {
       this.#expectValues(client.node, keys, outcome.value);

@@ -127,7 +127,7 @@ export class TransactionWorkload {
     if (this.isBusy(node)) throw new Error(`${node} has an operation under way already`);
     const isPlain = 'kind' in operation;
     const steps = isPlain ? [operation] : operation;
-    const call = { ...newCall(this.#cluster, node), steps, input: steps.map(inputOf) };
+    const call = { ...newCall(this.#cluster, client), steps, input: steps.map(inputOf) };
     this.#history.invoke(call);
     const outcome = yield* isPlain
       ? client.attempt(

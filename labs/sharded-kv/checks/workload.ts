@@ -201,7 +201,7 @@ export class ShardWorkload {
   /** Makes one call, checks its result, and records it. A configuration goes to `controlResults`. */
   *perform(client: Client, input: ClientOperation): Sequence<Result> {
     const cluster = this.#cluster;
-    const call: PendingCall = { ...newCall(cluster, client.node), input };
+    const call: PendingCall = { ...newCall(cluster, client), input };
     const configNumAtCall = this.observed.latestConfig.num;
     this.#history.invoke(call);
     const value = yield* client.call(input.kind, ...argsOf(input));

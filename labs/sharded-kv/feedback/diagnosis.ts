@@ -33,7 +33,7 @@ const TIMESTAMP_RULES = /snapshot|future|backwards|repeatable|half-a-transaction
 export function diagnose(run: FailedRun): Diagnosis | undefined {
   const { finding, about } = run;
   const store = new StoreTrace(run, { summarize: (value) => summarize(run, value) });
-  const calls = about.operations.flatMap((operation) => store.callAt(operation));
+  const calls = about.operations.flatMap((operation) => store.callOf(operation));
   if (calls.length > 0) return diagnoseOperations(run, store, calls);
   const withRepeatedRefusal = (diagnosis: Diagnosis | undefined) =>
     diagnosis && { ...diagnosis, hint: explainRepeatedRefusal(store, about.nodes.find(isClient)) };

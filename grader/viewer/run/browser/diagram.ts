@@ -50,7 +50,7 @@ export class Diagram {
   readonly #svg: SVGElement;
   readonly #spacer = createElement('div', 'spacer');
   readonly #laneControls: LaneControls;
-  /** Below the name of each lane. */
+  /** Below the name of each lane: what holds for its node at the selected event. */
   readonly #statuses: readonly HTMLElement[];
   readonly #header: HTMLElement;
   readonly #measure: Measure;
@@ -192,30 +192,43 @@ export class Diagram {
     for (let row = firstRow; row < lastRow; row++) this.#drawRow(row, y(row), { textX, width });
     for (const arrow of arrows) if (isNearViewport(arrow)) this.#drawArrow(arrow, grid);
     this.#drawBandLabels(nearbyBands, y, scrollTop - topPx);
+    this.#drawStatuses(this.#state);
   }
 
-  /**
-   * A label goes at the start of its band, below any earlier label of its lane. If that is above the
-   * visible rows, it goes below the name of the lane.
-   */
+  /** A label goes at the start of its band, or at the top of what is visible of it. */
   #drawBandLabels(bands: readonly Band[], y: (row: number) => number, visibleTopPx: number): void {
     const widthPx = this.#lanePx() + 2;
     const nextYByLane = new Map<number, number>();
-    for (const status of this.#statuses) status.replaceChildren();
     for (const band of bands) {
       const { lane, from, to, kind, label } = band;
-      if (label === '') continue;
       const startY = y(from) - (SIDE_BANDS.has(kind) ? 0 : ROW_PX / 2 - 2);
-      if (startY - LABEL_PX / 2 >= visibleTopPx) {
-        const labelY = Math.max(startY, nextYByLane.get(lane) ?? 0);
-        nextYByLane.set(lane, labelY + LABEL_PX);
-        const place = { x: this.#laneX(lane), y: labelY, widthPx };
-        drawBandLabel(canvasOf(this.#svg), band, place).add('title', {}, label);
-      } else if (y(to) - ROW_PX > visibleTopPx) {
-        const view = createElement('div', kind, labelOf(band, widthPx));
-        view.title = label;
-        this.#statuses[lane]?.append(view);
-      }
+      const isAbove = startY - LABEL_PX / 2 < visibleTopPx;
+      // The heading of the lane has the label of a band that lasts to the selected event.
+      if (label === '' || (isAbove && (y(to) - 2 * ROW_PX < visibleTopPx || this.#isCurrent(band))))
+        continue;
+      const labelY = Math.max(
+        isAbove ? visibleTopPx + LABEL_PX : startY,
+        nextYByLane.get(lane) ?? 0,
+      );
+      nextYByLane.set(lane, labelY + LABEL_PX);
+      const place = { x: this.#laneX(lane), y: labelY, widthPx };
+      drawBandLabel(canvasOf(this.#svg), band, place).add('title', {}, label);
+    }
+  }
+
+  /** Whether a band lasts at the selected event. */
+  #isCurrent({ events: [first, end] }: Band): boolean {
+    const selected = this.#run.lastChangeOf(this.#state?.selected ?? 0);
+    return first <= selected && selected < end;
+  }
+
+  #drawStatuses({ bands, nodes }: DiagramState): void {
+    for (const status of this.#statuses) status.replaceChildren();
+    for (const band of bands) {
+      if (band.label === '' || !nodes.has(band.lane) || !this.#isCurrent(band)) continue;
+      const view = createElement('div', band.kind, labelOf(band, this.#lanePx() + 2));
+      view.title = `at the selected event: ${band.label}`;
+      this.#statuses[band.lane]?.append(view);
     }
   }
 

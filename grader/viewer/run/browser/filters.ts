@@ -69,11 +69,12 @@ function initialLanesOf({ nodes, finding }: RunPageData): readonly number[] {
       ? NODES_MAX
       : Math.ceil(SAMPLE_LANES / byKind.length);
   // A node that is the only one of its kind, such as the database of a fleet, is always shown.
-  return byKind.flatMap((ofKind) =>
+  const sample = byKind.flatMap((ofKind) =>
     ofKind
       .filter((lane) => ofKind.length === 1 || mentioned.size === 0 || mentioned.has(lane))
       .slice(0, countEach),
   );
+  return [...sample, ...(finding?.evidenceLanes ?? [])];
 }
 
 export function layoutOf(run: RunModel, filters: Filters): RunLayout {

@@ -8,7 +8,7 @@ import type { PageEvent, RunPageData } from '../data.ts';
 import type { RunModel } from './run.ts';
 
 export const FILTER_GROUPS = {
-  messages: ['send', 'deliver', 'drop', 'timeout'],
+  messages: ['send', 'deliver', 'drop', 'discard', 'timeout'],
   clients: ['call', 'return'],
   faults: ['fault', 'crash', 'restart', 'boot', 'pause', 'resume'],
   states: ['state', 'change'],
@@ -113,17 +113,20 @@ export interface Arrow {
 export const LATE_MS = 100;
 
 export function arrowsOf(run: RunModel, rows: Rows): Arrow[] {
-  const deliveredIds = new Set<number>();
   const arrows: Arrow[] = [];
-  for (const [i, { messageId, kind, lane, atMs }] of run.events.entries()) {
+  for (const [i, { messageId, kind, lane, atMs, isCopy }] of run.events.entries()) {
     const send = run.sendOf(i);
     if (messageId === undefined || kind === 'send' || send === undefined) continue;
-    const isCopy = deliveredIds.has(messageId);
-    deliveredIds.add(messageId);
     const { lane: fromLane, atMs: sentAtMs = 0, header } = run.events[send] ?? {};
     if (!rows.has(send) || !rows.has(i) || fromLane === undefined || lane === undefined) continue;
     const delivery =
-      kind === 'drop' ? 'lost' : isCopy ? 'copy' : atMs - sentAtMs > LATE_MS ? 'late' : 'delivered';
+      kind !== 'deliver'
+        ? 'lost'
+        : isCopy
+          ? 'copy'
+          : atMs - sentAtMs > LATE_MS
+            ? 'late'
+            : 'delivered';
     const isReply = header?.kind === 'reply';
     const [from, to] = [rows.rowOf(send), rows.rowOf(i)];
     arrows.push({ from, to, fromLane, toLane: lane, delivery, isReply, send, end: i });
@@ -136,7 +139,18 @@ export interface Band {
   readonly lane: number;
   readonly from: number;
   readonly to: number;
-  readonly kind: 'leader' | 'candidate' | 'down' | 'paused' | 'cut' | 'side' | 'clock' | 'term';
+  /** The index of the event that begins it, and of the one that ends it. */
+  readonly events: readonly [first: number, end: number];
+  readonly kind:
+    | 'leader'
+    | 'candidate'
+    | 'down'
+    | 'paused'
+    | 'cut'
+    | 'side'
+    | 'clock'
+    | 'term'
+    | 'stand-in';
   readonly label: string;
   /** Shorter and shorter forms, for a narrow lane. */
   readonly shortLabels?: readonly string[];
@@ -144,20 +158,25 @@ export interface Band {
   readonly term?: number;
 }
 
+const DOWN_BAND = { kind: 'down', label: 'down' } as const;
 const LEADER_ROLES = new Set(['leader', 'primary', 'master', 'coordinator']);
 
-export function bandsOf({ events, data: { nodes } }: RunModel, rows: Rows): Band[] {
+export function bandsOf({ events, data: { nodes, shadow } }: RunModel, rows: Rows): Band[] {
   const bands: Band[] = [];
-  const openBands = new Map<string, Omit<Band, 'to'>>();
-  let row = 0;
+  const openBands = new Map<string, Omit<Band, 'to' | 'events'> & { readonly first: number }>();
+  let [row, event] = [0, 0];
   const closeBand = (slot: string) => {
     const band = openBands.get(slot);
     if (band !== undefined && (row > band.from || row === rows.length))
-      bands.push({ ...band, to: row });
+      bands.push({ ...band, to: row, events: [band.first, event] });
     openBands.delete(slot);
   };
   /** A lane has at most one open band per slot. Setting an identical band continues it. */
-  const setBand = (slot: string, lane: number, band?: Omit<Band, 'lane' | 'from' | 'to'>) => {
+  const setBand = (
+    slot: string,
+    lane: number,
+    band?: Omit<Band, 'lane' | 'from' | 'to' | 'events'>,
+  ) => {
     const key = `${lane} ${slot}`;
     const current = openBands.get(key);
     const isSame =
@@ -166,12 +185,23 @@ export function bandsOf({ events, data: { nodes } }: RunModel, rows: Rows): Band
       `${current?.shortLabels}` === `${band?.shortLabels}`;
     if (isSame && current?.term === band?.term) return;
     closeBand(key);
-    if (band !== undefined) openBands.set(key, { lane, from: row, ...band });
+    if (band !== undefined) openBands.set(key, { lane, from: row, first: event, ...band });
   };
   const states: Record<string, unknown>[] = nodes.map(() => ({}));
   const clocks = nodes.map(() => ({ rate: 1, jumpMs: 0 }));
+  // A node that does not boot with the others is down until it does. A sketch has no boots.
+  const firstBoots = events.filter(({ kind, atMs }) => kind === 'boot' && atMs === 0);
+  for (const lane of firstBoots.length > 0 ? nodes.keys() : [])
+    if (!firstBoots.some((boot) => boot.lane === lane)) setBand('down', lane, DOWN_BAND);
   for (const [i, { kind, lane, changes, cuts, clock }] of events.entries()) {
-    row = rows.rowOf(i);
+    [row, event] = [rows.rowOf(i), i];
+    if (i === shadow?.event)
+      for (const other of nodes.keys()) {
+        setBand('clock', other);
+        if (other === shadow.lane) continue;
+        for (const slot of ['pause', 'term', 'role']) setBand(slot, other);
+        setBand('down', other, { kind: 'stand-in', label: 'grader', shortLabels: ['gr.'] });
+      }
     if (cuts !== undefined)
       for (const [cutLane, band] of partitionBands(nodes, new Set(cuts)).entries())
         setBand('cut', cutLane, band);
@@ -185,7 +215,7 @@ export function bandsOf({ events, data: { nodes } }: RunModel, rows: Rows): Band
     }
     if (lane === undefined) continue;
     if (kind === 'crash') {
-      setBand('down', lane, { kind: 'down', label: 'down' });
+      setBand('down', lane, DOWN_BAND);
       setBand('pause', lane);
       states[lane] = {};
     } else if (kind === 'boot' || kind === 'restart') setBand('down', lane);
@@ -216,7 +246,7 @@ export function bandsOf({ events, data: { nodes } }: RunModel, rows: Rows): Band
       },
     );
   }
-  row = rows.length;
+  [row, event] = [rows.length, events.length];
   for (const key of [...openBands.keys()]) closeBand(key);
   return bands.sort((a, b) => a.from - b.from);
 }

@@ -33,6 +33,7 @@ const KIND_LABELS: Readonly<Record<string, string>> = {
   send: 'sends a message',
   deliver: 'receives a message',
   drop: 'never gets a message',
+  discard: 'is not there for a message',
   call: 'is asked by its user',
   return: 'answers its user',
   emit: 'reports',
@@ -57,7 +58,9 @@ export function renderEvent(
   const parts: HTMLElement[] = [];
   if (event !== undefined) {
     const { atMs, lane, kind, location } = event;
-    const node = lane === undefined ? '' : `${run.data.nodes[lane]} `;
+    const name = run.data.nodes[lane ?? -1];
+    const isStandIn = lane !== undefined && run.isStandIn(lane, selected);
+    const node = name === undefined ? '' : isStandIn ? `the grader, as ${name}, ` : `${name} `;
     const description = KIND_LABELS[kind] ?? kind;
     const number = numberOfEvent(run.events, selected);
     const numberView = createElement('span', 'event-number', number ? `event #${number}` : '');
@@ -104,6 +107,7 @@ const RELATED_LABELS: Readonly<Record<string, string>> = {
   send: 'sent',
   deliver: 'delivered',
   drop: 'lost',
+  discard: 'lost',
   call: 'asked',
   return: 'answered',
 };
@@ -233,8 +237,9 @@ function renderLegend(): HTMLElement {
   });
   addEntry('leader, in the colour of its term', bandIcon('leader term1'));
   addEntry('candidate', bandIcon('candidate term1'));
-  addEntry('down, after a crash', bandIcon('down'));
+  addEntry('down', bandIcon('down'));
   addEntry('paused', bandIcon('paused'));
+  addEntry('played by the grader', bandIcon('stand-in'));
   addEntry(
     'cut off from some or all others',
     (svg) => void appendSvg(svg, 'line', { class: 'cut', x1: 17, x2: 17, y1: 0, y2: 16 }),

@@ -4,17 +4,26 @@ import { changesContent } from '../../../sim/disk-request.ts';
 import type { PageEvent } from '../data.ts';
 import type { RunModel } from './run.ts';
 
-/** The sends of the messages that have neither arrived nor been lost, or of which a copy is left. */
-export function inFlightAt(run: RunModel, selected: number): number[] {
-  const sends: number[] = [];
-  // The trace has no loss of a message to a node that never boots.
-  const nodes = new Set(run.data.nodes);
+/**
+ * The send of each message that has neither arrived nor been lost, once for each of its copies. A
+ * message that waits for a paused node is among them. None follows a node into its shadow.
+ */
+export function inFlightAt({ events, data }: RunModel, selected: number): number[] {
+  const flights = new Map<number, { readonly send: number; count: number }>();
+  const count = (messageId: number, change: number) => {
+    const flight = flights.get(messageId);
+    if (flight !== undefined) flight.count += change;
+  };
   for (let i = 0; i <= selected; i++) {
-    const { header } = run.events[i] ?? {};
-    if (header && nodes.has(header.to) && (run.relatedEvents(i).at(-1) ?? Infinity) > selected)
-      sends.push(i);
+    const { kind, messageId, copies = [] } = events[i] ?? {};
+    if (i === data.shadow?.event) flights.clear();
+    if (messageId !== undefined && kind === 'send') flights.set(messageId, { send: i, count: 1 });
+    else if (messageId !== undefined) count(messageId, -1);
+    for (const copy of copies) count(copy, 1);
   }
-  return sends;
+  return [...flights.values()].flatMap(({ send, count }) =>
+    Array.from({ length: count }, () => send),
+  );
 }
 
 export interface UnsyncedChange {
@@ -87,7 +96,8 @@ class DiskChanges {
 }
 
 /** After a crash, whatever is left is durable. */
-export function unsyncedAt({ events, data }: RunModel, selected: number): UnsyncedChange[] {
+export function unsyncedAt(run: RunModel, selected: number): UnsyncedChange[] {
+  const { events, data } = run;
   const disks = data.nodes.map(() => new DiskChanges());
   for (let event = 0; event <= selected; event++) {
     const { lane = -1, kind, disk, begunWrites = [] } = events[event] ?? {};
@@ -95,5 +105,7 @@ export function unsyncedAt({ events, data }: RunModel, selected: number): Unsync
     if (disk !== undefined) disks[lane]?.complete(event, disk);
     for (const write of begunWrites) disks[write.lane]?.queue.push({ file: write.file, event });
   }
-  return disks.flatMap((disk, lane) => [...disk.list()].map((change) => ({ ...change, lane })));
+  return disks.flatMap((disk, lane) =>
+    run.isStandIn(lane, selected) ? [] : [...disk.list()].map((change) => ({ ...change, lane })),
+  );
 }

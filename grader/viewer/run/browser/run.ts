@@ -1,6 +1,7 @@
 /** The viewer's model of a run: its events, with indexes and states derived from them. */
 import { differencesOf } from '../../../text/difference.ts';
-import { formatMessage, type MessageHeader } from '../../../trace/format.ts';
+import type { MessageHeader } from '../../../trace/event.ts';
+import { formatMessage } from '../../../trace/format.ts';
 import type { PageEvent, RunPageData } from '../data.ts';
 
 /** What a node's `inspect` returned: field → value. */
@@ -24,10 +25,7 @@ export class RunModel {
   /** Indices of the events that carry the same message or the same operation. */
   readonly #messages = new Map<number, number[]>();
   readonly #operations = new Map<number, number[]>();
-  /**
-   * Maps each event of the core (the operations that cannot all be legal) to whether its operation
-   * is the culprit.
-   */
+  /** Maps each event of the operations that the finding is about to whether it is the culprit's. */
   readonly isCulpritByEvent = new Map<number, boolean>();
 
   constructor(data: RunPageData) {
@@ -47,8 +45,14 @@ export class RunModel {
         .map(([name, value]) => formatChange(name, previousState[name], value))
         .join(', ');
     });
-    for (const { call, end, isCulprit } of data.finding?.counterexample ?? [])
-      for (const i of [call, end]) if (i !== undefined) this.isCulpritByEvent.set(i, isCulprit);
+    for (const { call, isCulprit } of data.finding?.markedCalls ?? [])
+      for (const i of [call, ...this.relatedEvents(call)]) this.isCulpritByEvent.set(i, isCulprit);
+  }
+
+  /** Whether the grader plays this node at this event, as it does around a shadow. */
+  isStandIn(lane: number, i: number): boolean {
+    const { shadow } = this.data;
+    return shadow !== undefined && i > shadow.event && lane !== shadow.lane;
   }
 
   #describe(event: PageEvent): string {
@@ -118,14 +122,15 @@ export class RunModel {
 
   /** The node's state after event `i`. Fields that this event changed are marked. */
   stateAt(node: number, i: number): readonly StateField[] {
+    if (this.isStandIn(node, i)) return [];
     let previousState: NodeState = {};
     let state: NodeState = {};
     // An event's changes follow it, up to the next thing that happens on this node.
     let last = -1;
     for (let index = 0; index < this.events.length; index++) {
-      const { lane, kind, changes } = this.events[index] as PageEvent;
+      const { lane, kind, changes, atMs } = this.events[index] as PageEvent;
       if (lane !== node) continue;
-      if (index > i && kind !== 'change') break;
+      if (index > i && (kind !== 'change' || atMs !== this.events[i]?.atMs)) break;
       if (kind !== 'change') {
         last = index;
         previousState = state;

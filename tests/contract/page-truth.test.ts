@@ -1,0 +1,244 @@
+/**
+ * Over seeded runs of every simulated lab, a page lists as in flight what the simulation still has
+ * to deliver, and marks the calls that a finding means. Both are compared with the simulation itself,
+ * not with its trace.
+ */
+import { expect, onTestFinished, test, vi } from 'vitest';
+import { SimCluster } from '../../grader/cluster/cluster.ts';
+import { withSession } from '../../grader/grading/replay.ts';
+import { toReplay } from '../../grader/grading/replay-run.ts';
+import { loadAllLabs, outages } from '../../grader/lab/catalog.ts';
+import {
+  findScenario,
+  isSimulated,
+  runnableScenariosOf,
+  type SimulatedLab,
+} from '../../grader/lab/lab.ts';
+import { loadSolutionList } from '../../grader/lab/load.ts';
+import type { Mutant } from '../../grader/lab/mutant.ts';
+import type { Scenario } from '../../grader/lab/scenario.ts';
+import { solutionFolder, solutionFoldersBySlug } from '../../grader/os/paths.ts';
+import { planOf, type SimulationRun } from '../../grader/runners/simulation/run.ts';
+import type { SimulationSession } from '../../grader/runners/simulation/session.ts';
+import { ShadowNode } from '../../grader/shadows/shadow.ts';
+import type { SimEvent } from '../../grader/sim/queue.ts';
+import { initialFilters, layoutOf } from '../../grader/viewer/run/browser/filters.ts';
+import { inFlightAt, unsyncedAt } from '../../grader/viewer/run/browser/pending.ts';
+import { RunModel } from '../../grader/viewer/run/browser/run.ts';
+import { runPageData } from '../../grader/viewer/run/convert.ts';
+import { LONG } from './options.ts';
+
+const SEEDS = [1, 2, 3, 4, 5, 6];
+/** Longer runs are cut off. */
+const EVENTS_MAX = 2500;
+const EVENTS_PER_SAMPLE = 53;
+
+const labs = (await loadAllLabs()).labs.filter(isSimulated);
+const labOf = (slug: string) => labs.find((lab) => lab.slug === slug) as SimulatedLab;
+
+function withReference(
+  { slug, uses }: SimulatedLab,
+  use: (session: SimulationSession) => Promise<void>,
+  edits?: Mutant['edit'],
+): Promise<void> {
+  const options = { lab: slug, submission: solutionFolder(slug), edits };
+  return withSession({ ...options, uses: solutionFoldersBySlug(uses) }, use);
+}
+
+const pageOf = (lab: SimulatedLab, run: SimulationRun) =>
+  new RunModel(
+    runPageData({ replay: toReplay(run, [lab]), title: '', lab: '', scenario: '', command: '' }),
+  );
+
+/** For each seed another of the lab's random scenarios, beginning with the last. */
+function scenarioFor(lab: SimulatedLab, seed: number): Scenario {
+  const all = runnableScenariosOf(lab).toReversed();
+  const random = all.filter(({ plan }) => plan !== undefined);
+  const candidates = random.length > 0 ? random : all;
+  return candidates[(seed - 1) % candidates.length] as Scenario;
+}
+
+/** What the simulation holds between two of its events. */
+interface Sample {
+  readonly event: number;
+  /** The numbers of the messages whose arrival is in its queue. */
+  readonly scheduled: readonly number[];
+  /** A paused node keeps its messages to itself, and so does a fault that holds or reorders them. */
+  readonly mayWaitFor: ReadonlySet<string>;
+  readonly downNodes: readonly string[];
+}
+
+function takeSamples(cluster: SimCluster, samples: Sample[]): void {
+  const { simulation, names } = cluster;
+  const schedule = simulation.schedule.bind(simulation);
+  let arrivals: SimEvent[] = [];
+  simulation.schedule = ((...args: Parameters<typeof schedule>) => {
+    const event = schedule(...args);
+    if (Object(event.payload).wire) arrivals.push(event);
+    return event;
+  }) as typeof schedule;
+  const holds = vi.spyOn(cluster, 'hold');
+  const lastPausedMs = new Map<string, number>();
+  let pausedNodes: string[] = [];
+  cluster.afterEachEvent(() => {
+    const wasPaused = pausedNodes;
+    pausedNodes = names.filter((node) => cluster.processOf(node).isPaused);
+    for (const node of [...wasPaused, ...pausedNodes]) lastPausedMs.set(node, cluster.nowMs);
+    if (cluster.eventCount % EVENTS_PER_SAMPLE !== 0) return;
+    arrivals = arrivals.filter(({ isPending }) => isPending);
+    const isHolding =
+      holds.mock.results.some(({ value }) => value.isActive) || cluster.scheduleChoices.length > 0;
+    samples.push({
+      event: cluster.trace.length - 1,
+      scheduled: arrivals.map(({ payload }) => Object(payload).number),
+      mayWaitFor: new Set(
+        names.filter((node) => isHolding || lastPausedMs.get(node) === cluster.nowMs),
+      ),
+      downNodes: names.filter((node) => !cluster.processOf(node).isUp),
+    });
+  });
+}
+
+const bandsOf = (page: RunModel) =>
+  layoutOf(page, { ...initialFilters(page), nodes: new Set(page.data.nodes.keys()) }).bands;
+
+function* falseClaims(page: RunModel, samples: readonly Sample[]): Generator<string> {
+  const bands = bandsOf(page);
+  for (const { event, scheduled, mayWaitFor, downNodes } of samples) {
+    const missing = [...scheduled];
+    for (const send of inFlightAt(page, event)) {
+      const index = missing.indexOf(page.events[send]?.messageId ?? 0);
+      if (index >= 0) missing.splice(index, 1);
+      else if (!mayWaitFor.has(page.headerOf(send)?.to ?? ''))
+        yield `at ${event}, ${page.texts[send]} is in flight`;
+    }
+    if (missing.length > 0) yield `at ${event}, messages ${missing} are not in flight`;
+    for (const [lane, node] of page.data.nodes.entries()) {
+      const isDrawnDown = bands.some(
+        ({ kind, lane: other, events: [first, end] }) =>
+          kind === 'down' && other === lane && first <= event && event < end,
+      );
+      if (isDrawnDown !== downNodes.includes(node))
+        yield `at ${event}, ${node} is ${isDrawnDown ? 'down' : 'up'}`;
+    }
+  }
+}
+
+test.each(labs.map(({ slug }) => slug))(
+  'a page of %s shows what is in flight, and who is down',
+  LONG,
+  (slug) =>
+    withReference(labOf(slug), async (session) => {
+      const { lab } = session;
+      for (const seed of outages.some((entry) => entry.slug === slug) ? SEEDS.slice(0, 3) : SEEDS) {
+        const scenario = scenarioFor(lab, seed);
+        let samples: Sample[] = [];
+        // A session may repeat a run, and the last one counts.
+        const before = (cluster: unknown) => {
+          samples = [];
+          takeSamples(cluster as SimCluster, samples);
+        };
+        const run = await session.run(scenario, seed, {
+          plan: planOf(lab, scenario, seed),
+          change: { before },
+          eventsMax: EVENTS_MAX,
+          keepTrace: true,
+        });
+        expect(samples.length).toBeGreaterThan(0);
+        const claims = falseClaims(pageOf(lab, run), samples).take(3).toArray();
+        expect.soft(claims, `${scenario.id}, seed ${seed}`).toEqual([]);
+      }
+    }),
+);
+
+test.each(labs.flatMap(({ slug, shadowProbes }) => (shadowProbes ? slug : [])))(
+  'the page of a shadow of %s leaves behind what the other nodes were doing',
+  LONG,
+  (slug) =>
+    withReference(labOf(slug), async (session) => {
+      const { examine } = ShadowNode.prototype;
+      const spy = vi.spyOn(ShadowNode.prototype, 'examine');
+      onTestFinished(() => spy.mockRestore());
+      spy.mockImplementation(function (this: ShadowNode) {
+        examine.call(this);
+        this.violate({ id: 'any', text: 'Every shadow fails.' }, 'it is a shadow');
+      });
+      let shadowCount = 0;
+      const { lab } = session;
+      const firsts = lab.shadowProbes?.flatMap(({ since = [] }) =>
+        [since].flat().flatMap((id) => findScenario(lab, id) ?? []),
+      );
+      for (const scenario of [...(firsts ?? []), scenarioFor(lab, 1)]) {
+        const page = pageOf(lab, await session.run(scenario, 1, { keepTrace: true }));
+        const { shadow, events } = page.data;
+        if (shadow === undefined) continue;
+        shadowCount++;
+        const last = events.length - 1;
+        expect(inFlightAt(page, last).filter((send) => send < shadow.event)).toEqual([]);
+        expect(unsyncedAt(page, last).filter(({ lane }) => lane !== shadow.lane)).toEqual([]);
+        const bands = bandsOf(page);
+        const lastBands = bands.filter(
+          (band) => band.lane !== shadow.lane && band.events[1] > last,
+        );
+        expect(lastBands.map(({ label }) => label)).toEqual(
+          page.data.nodes.slice(1).fill('grader'),
+        );
+        for (const [i, { kind }] of events.entries())
+          if (kind === 'return' && i > shadow.event)
+            expect(page.callOf(i)).toBeGreaterThan(shadow.event);
+      }
+      expect(shadowCount).toBeGreaterThan(0);
+    }),
+);
+
+test.each([
+  ['kv-server', 'B1'],
+  ['kv-raft', 'C5'],
+  ['replicated-kv', 'A1'],
+  ['replicated-kv', 'C8'],
+  ['sharded-kv', 'C12'],
+])('each operation of a history of %s %s identifies its own call', LONG, (slug, id) =>
+  withReference(labOf(slug), async (session) => {
+    const spy = vi.spyOn(SimCluster.prototype, 'expectLinearizable');
+    onTestFinished(() => spy.mockRestore());
+    const scenario = findScenario(session.lab, id) as Scenario;
+    const plan = planOf(session.lab, scenario, 1);
+    const page = await session.run(scenario, 1, { plan, keepTrace: true });
+    const calls = new Map(page.trace.map((record) => [record.details.callId, record]));
+    const history = spy.mock.lastCall?.[1].filter(({ outcome }) => outcome === 'ok') ?? [];
+    expect(history.length).toBeGreaterThan(0);
+    for (const { callId = -1, input, returnAt } of history) {
+      const { node, details } = calls.get(callId) ?? {};
+      const answer = page.trace.find(
+        (record) =>
+          record.kind === 'return' && record.node === node && record.details.call === details?.call,
+      );
+      expect([details?.called?.method, answer?.atMs]).toEqual([Object(input).kind, returnAt]);
+    }
+  }),
+);
+
+test.each([
+  ['leaderless-kv', 'tombstone-expires-early'],
+  ['sharded-kv', 'no-dedup'],
+])('the page of %s with the bug %s marks the calls of its finding', LONG, async (slug, name) => {
+  const mutants = await loadSolutionList<Mutant>(slug, 'mutants');
+  const { edit, killedBy } = mutants.find((mutant) => mutant.name === name) as Mutant;
+  await withReference(
+    labOf(slug),
+    async (session) => {
+      const scenario = findScenario(session.lab, killedBy) as Scenario;
+      const run = await session.run(scenario, 1, { keepTrace: true });
+      const page = pageOf(session.lab, run);
+      const { keys = [], values = [] } = run.about ?? {};
+      const [key] = [...keys, ...values];
+      const calls = page.data.finding?.markedCalls.map(({ call }) => call) ?? [];
+      expect(calls).toHaveLength(run.result.finding?.core?.length ?? -1);
+      for (const call of calls) {
+        expect(page.texts[call]).toContain(`(${JSON.stringify(key)}`);
+        expect(initialFilters(page).nodes).toContain(page.events[call]?.lane);
+      }
+    },
+    edit,
+  );
+});
