@@ -8,7 +8,7 @@ import type { Mutant } from '../../grader/lab/mutant.ts';
 import type { Scenario } from '../../grader/lab/scenario.ts';
 import { labFolder, solutionFolder } from '../../grader/os/paths.ts';
 import { chartLines } from '../../grader/report/chart.ts';
-import { failureLines, type Style } from '../../grader/report/terminal.ts';
+import { failureLines, ONE_SCREEN, type Style } from '../../grader/report/terminal.ts';
 import type { Report } from '../../grader/results/report.ts';
 import { openSession } from '../../grader/runners/simulation/open.ts';
 import { NO_COLOURS } from '../../grader/text/colours.ts';
@@ -55,7 +55,7 @@ export async function firstFailureBlock(lab: Lab): Promise<string> {
   const context = { legend: await legendOf(lab), stubs: await describeStubs(submission, lab, run) };
   return consoleBlock(
     `npx lab test ${lab.slug} ${scenarioId}`,
-    failureLines(lab.slug, failure, STYLE, context),
+    failureLines(lab.slug, failure, STYLE, { ...context, budget: ONE_SCREEN }),
   );
 }
 
@@ -92,6 +92,6 @@ export async function failureBlock(lab: Lab, mutant: Mutant | undefined): Promis
   const legend = await legendOf(lab);
   return codeBlock(
     'text',
-    failureLines(lab.slug, failureOf(mutant.name, report), STYLE, { legend }),
+    failureLines(lab.slug, failureOf(mutant.name, report), STYLE, { legend, budget: ONE_SCREEN }),
   );
 }

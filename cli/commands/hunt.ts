@@ -12,7 +12,7 @@ import {
 import type { Scenario } from '../../grader/lab/scenario.ts';
 import { taskNamed } from '../../grader/progress/progress.ts';
 import { ensureLabState, recordFailures } from '../../grader/progress/state.ts';
-import { failureLines, problemLines } from '../../grader/report/terminal.ts';
+import { failureLines, ONE_SCREEN, problemLines } from '../../grader/report/terminal.ts';
 import { plural } from '../../grader/results/text.ts';
 import { defineCommand } from '../command.ts';
 import { JOBS_OPTION, WITH_REFERENCE_OPTION } from '../options.ts';
@@ -154,7 +154,13 @@ function printOutcome(ui: Ui, report: HuntReport): number {
   }
   const { result } = outcome;
   const style = isReference ? { ...ui.style, replayArguments: '--solution' } : ui.style;
-  ui.out('', ...failureLines(lab.slug, result, style), '', `Found in ${summary}.`);
+  ui.out(
+    '',
+    ...failureLines(lab.slug, result, style, {
+      budget: ONE_SCREEN,
+      footer: ['', `Found in ${summary}.`],
+    }),
+  );
   if (isReference) return 1;
   const file = saveFailure(root, lab.slug, result);
   updateState(root, (state) => recordFailures(ensureLabState(state, lab.slug), [result], code));

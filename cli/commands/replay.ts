@@ -5,6 +5,7 @@ import { legendOf } from '../../grader/lab/load.ts';
 import { detailLines, diagramLines, problemLines } from '../../grader/report/terminal.ts';
 import { explainNotation } from '../../grader/results/legend.ts';
 import { exitCodeOf } from '../../grader/results/report.ts';
+import { pictureOf } from '../../grader/results/timeline.ts';
 import { nodeIdsFor } from '../../grader/runners/simulation/run.ts';
 import { SubmissionBuildError } from '../../grader/submission/load.ts';
 import { truncate } from '../../grader/text/truncate.ts';
@@ -76,7 +77,7 @@ export const command = defineCommand({
       if (options.step) await stepThrough(ui, filterEvents(trace, options));
       else ui.out(...lines);
       // The verdict comes last, so that a long diagnosis cannot push it off the screen.
-      const diagram = options.step || isFiltered(options) ? [] : result.finding?.picture;
+      const diagram = options.step || isFiltered(options) ? [] : pictureOf(result.finding ?? {});
       const outcome = [...diagramLines(diagram).slice(1), ...formatOutcome(replay, ui)];
       const notation = explainNotation(await legendOf(run.lab), [...lines, ...outcome]);
       ui.out('', ...outcome, ...detailLines('Notation', notation, ui.style));

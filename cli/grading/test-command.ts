@@ -4,7 +4,6 @@ import { join } from 'node:path';
 import { type Lab, scenariosOf } from '../../grader/lab/lab.ts';
 import { DRILL_FILE, findDrill } from '../../grader/os/workspace.ts';
 import { exitCodeOf } from '../../grader/results/report.ts';
-import { failuresIn } from '../../grader/results/steps.ts';
 import type { CommandArgs } from '../command.ts';
 import { useBackend } from '../options.ts';
 import { rejectConflictingFlags } from '../terminal/errors.ts';
@@ -107,10 +106,7 @@ export async function runTestCommand(
   const style = { ...ui.style, replayArguments: program && programFlag(program) };
   const report = await runTest({ ...ui, style }, { root, lab, options: request, output });
   if (output === 'json' || program !== undefined) return exitCodeOf(report);
-  const firstFailure = failuresIn(report).find((s) => s.verdict === 'failed');
-  // A student's own scenarios have no points, and no hints.
-  if (firstFailure?.points) ui.out('', `Stuck? ${ui.command} hint ${lab.slug} ${firstFailure.id}`);
-  else if (report.verdict === 'passed') {
+  if (report.verdict === 'passed') {
     if (!countsAsScore(lab, request)) ui.out('', UNSCORED_NOTICE);
     if (findDrill() === undefined)
       ui.out('', ...formatNextSteps(suggestNextSteps(await readProgress(root), lab.slug), ui));

@@ -10,9 +10,9 @@ import { recordReport } from '../../grader/progress/state.ts';
 import { benchmarkLines } from '../../grader/report/benchmark.ts';
 import { explanationLines } from '../../grader/report/explanation.ts';
 import { overviewLines } from '../../grader/report/overview.ts';
-import { failureLines, problemLines } from '../../grader/report/terminal.ts';
-import { isRunaway, type Report } from '../../grader/results/report.ts';
-import { failuresIn, stepWith } from '../../grader/results/steps.ts';
+import { problemLines } from '../../grader/report/terminal.ts';
+import type { Report } from '../../grader/results/report.ts';
+import { failuresIn } from '../../grader/results/steps.ts';
 import { wrap } from '../../grader/results/text.ts';
 import { updateSavedFailures } from '../runs/failure-files.ts';
 import type { Ui } from '../terminal/ui.ts';
@@ -21,6 +21,7 @@ import { hashSources } from '../workspace/source-hashes.ts';
 import { updateState } from '../workspace/state.ts';
 import { displayPath } from '../workspace/workspace.ts';
 import { gradeAndPrint, showOutcome } from './print.ts';
+import { showFailure } from './show-failure.ts';
 import { findSkippedImports, showSkippedImports } from './skipped-imports.ts';
 import { awaitTypeErrors, showTypeErrors, typecheck } from './typecheck.ts';
 
@@ -38,9 +39,6 @@ export interface TestRequest {
  * `--verbose` shows at most this many failures in full, because later ones are often the same bug.
  */
 const VERBOSE_FAILURES_MAX = 3;
-const DEFAULT_ROWS = 24;
-/** Rows reserved below a failure: a blank line, the hint command or key help, and the prompt. */
-const FOOTER_ROWS = 3;
 
 /** Rejects if `options.signal` aborts. */
 export async function runTest(ui: Ui, request: TestRequest): Promise<Report> {
@@ -68,8 +66,13 @@ export async function runTest(ui: Ui, request: TestRequest): Promise<Report> {
       updateState(root, (state) => recordReport(state, report, test));
       updateSavedFailures(root, report, options.seeds);
     }
+    const [failure] = output === 'short' && report.problems.length === 0 ? failuresIn(report) : [];
+    if (failure !== undefined) {
+      await showFailure(ui, { ...request, report, failure, earlyTypeErrors, checkTypes });
+      return report;
+    }
     if (output === 'json') ui.out(JSON.stringify(report, null, 2));
-    else if (output === 'short') await showShortOutcome(ui, request, report);
+    else if (output === 'short') ui.out(...shortOutcomeLines(ui, lab, report));
     else
       showOutcome(ui, report, { failuresMax: VERBOSE_FAILURES_MAX, legend: await legendOf(lab) });
     if (output !== 'json' && options.only === undefined && report.verdict === 'passed')
@@ -93,26 +96,10 @@ export async function runTest(ui: Ui, request: TestRequest): Promise<Report> {
   }
 }
 
-async function showShortOutcome(ui: Ui, request: TestRequest, report: Report): Promise<void> {
-  const { root, lab, options } = request;
-  if (report.problems.length > 0) {
-    ui.out(...problemLines(report.problems, ui.style));
-    return;
-  }
-  const overview = overviewLines(lab, report, ui.style);
-  if (report.explain) overview.push(...explanationLines(lab.slug, report.explain, ui.style));
-  const [failure] = failuresIn(report);
-  if (failure === undefined) return ui.out(...overview);
-  const { id: scenario, firstBad } = failure;
-  const { describeStubs } = await import('./stubs.ts');
-  const stubs =
-    firstBad?.verdict === 'failed' && !isRunaway(firstBad) && options.program === undefined
-      ? await describeStubs(root, lab, { ...options, scenario, seed: firstBad.seed })
-      : undefined;
-  const rowsMax = (process.stdout.rows || DEFAULT_ROWS) - FOOTER_ROWS;
-  const section = stepWith(lab.parts, scenario) && `${ui.command} step ${lab.slug} ${scenario}`;
-  const context = { legend: await legendOf(lab), stubs, rowsMax, overview, section };
-  ui.out(...failureLines(lab.slug, failure, ui.style, context));
+function shortOutcomeLines({ style }: Ui, lab: Lab, report: Report): string[] {
+  if (report.problems.length > 0) return problemLines(report.problems, style);
+  const explanation = report.explain ? explanationLines(lab.slug, report.explain, style) : [];
+  return [...overviewLines(lab, report, style), ...explanation];
 }
 
 async function showBenchmark(ui: Ui, { lab, options }: TestRequest): Promise<void> {

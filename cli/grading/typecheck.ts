@@ -7,7 +7,8 @@ import { dirname, join } from 'node:path';
 import { graderFiles } from '../../grader/os/program-files.ts';
 import { sandboxPrefix, whyNoSandbox } from '../../grader/os/sandbox.ts';
 import { sanitizeLine } from '../../grader/results/sanitize.ts';
-import { wrap } from '../../grader/results/text.ts';
+import { plural, wrap } from '../../grader/results/text.ts';
+import { truncate } from '../../grader/text/truncate.ts';
 import type { Ui } from '../terminal/ui.ts';
 import { buildTsconfig } from '../workspace/editor.ts';
 import { ROOT } from '../workspace/root.ts';
@@ -143,4 +144,11 @@ export function showTypeErrors(ui: Ui, errors: readonly string[], folder: string
   }
   const omittedCount = errors.length - TYPE_ERRORS_SHOWN;
   if (omittedCount > 0) ui.out(`  and ${omittedCount} more`);
+}
+
+/** The first error in one row, which is all that a failure has room for. */
+export function typeErrorSummary({ style }: Ui, errors: readonly string[]): string[] {
+  if (errors.length === 0) return [];
+  const text = `! ${plural(errors.length, 'type error')}: ${errors[0]?.replaceAll(/\s+/g, ' ')}`;
+  return [style.colours.yellow(truncate(text, 80))];
 }

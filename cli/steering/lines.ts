@@ -1,7 +1,9 @@
 /** Shows a steered run as lines of text, 80 columns wide. */
+
 import { detailLines, type Style } from '../../grader/report/terminal.ts';
 import { sanitize } from '../../grader/results/sanitize.ts';
 import { plural, seconds, wrap } from '../../grader/results/text.ts';
+import { pictureOf } from '../../grader/results/timeline.ts';
 import { describeStepIn } from '../../grader/steering/format.ts';
 import { branchOf, type SteeringHistory } from '../../grader/steering/history.ts';
 import type { MessageView, NodeView, SteeringView } from '../../grader/steering/view.ts';
@@ -72,12 +74,12 @@ export function outcomeLines({ outcome, nowMs }: SteeringView, style: Style): st
   if (outcome.kind === 'open') return [];
   if (outcome.kind === 'passed') return ['passed: all faults are over, and no rule is broken'];
   if (outcome.kind !== 'failed') return ['undecided', ...detailLines('Why', outcome.reason, style)];
-  const { rule, evidence, lookAt, picture = [] } = outcome.finding;
+  const { rule, evidence, lookAt } = outcome.finding;
   return [
     style.colours.red(`failed at ${seconds(nowMs)}`),
     ...detailLines('Broken rule', rule, style),
     ...detailLines('Evidence', evidence, style),
-    ...picture.map((line) => `  ${line}`),
+    ...pictureOf(outcome.finding).map((line) => `  ${line}`),
     ...detailLines('Look at', lookAt, style),
   ];
 }

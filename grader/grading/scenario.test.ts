@@ -25,5 +25,5 @@ test('a failure keeps its diagnosis without a budget for shrinking', {
   const options = { seeds: { count: 1 }, shrinkBudget: 0, jobs: 1 };
   const report = await grade({ lab: 'payments', submission, only: ['A3'], ...options });
   const [{ shrunk } = {}] = scenariosIn(report);
-  expect(shrunk?.finding.picture?.join()).toContain('begins pay');
+  expect(JSON.stringify(shrunk?.finding.steps)).toContain('begins pay');
 });

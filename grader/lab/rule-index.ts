@@ -7,6 +7,7 @@ import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { readText } from '../os/files.ts';
 import { labFolder } from '../os/paths.ts';
+import { testedWith } from '../results/steps.ts';
 import { rulesOf } from './clause.ts';
 import { isHiddenPart } from './hidden.ts';
 import { type Lab, scenariosOf } from './lab.ts';
@@ -40,4 +41,10 @@ export function scenariosChecking(lab: Lab, ruleId: string): string[] {
   const ids = idsFor([ruleId]);
   if (ids.length > 0) return ids;
   return idsFor(lab.clauses?.map(rulesOf).find((rules) => rules.includes(ruleId)) ?? []);
+}
+
+/** Whether a rule is known to be one that the step of this scenario teaches. */
+export function isRuleOfStep(lab: Lab, scenarioId: string, ruleId: string | undefined): boolean {
+  const ids = ruleId === undefined ? [] : scenariosChecking(lab, ruleId);
+  return testedWith(lab.parts, scenarioId).some((id) => ids.includes(id));
 }

@@ -2,8 +2,7 @@ import { expect, test } from 'vitest';
 import { buildPartResult, buildReport } from '../grading/assemble.ts';
 import type { Lab, Part } from '../lab/lab.ts';
 import type { ScenarioResult } from '../results/report.ts';
-import { NO_COLOURS } from '../text/colours.ts';
-import { overviewLines } from './overview.ts';
+import { progressLines } from './overview.ts';
 
 const partOf = (id: string) =>
   ({
@@ -17,7 +16,11 @@ const partOf = (id: string) =>
     ],
   }) as unknown as Part;
 
-function overviewAfter(passedIds: string, parts = ['A', 'B', 'C', 'D'].map(partOf)): string[] {
+function progressAfter(
+  passedIds: string,
+  id: string,
+  { isAboutItsStep = true, parts = ['A', 'B'].map(partOf) } = {},
+): string[] {
   const lab = { slug: 'x', title: 'X', parts } as unknown as Lab;
   const resultOf = ({ id, title, points }: Part['scenarios'][number]): ScenarioResult => ({
     id,
@@ -31,26 +34,24 @@ function overviewAfter(passedIds: string, parts = ['A', 'B', 'C', 'D'].map(partO
     verdict: passedIds.includes(id) ? 'passed' : 'failed',
   });
   const results = parts.map((part) => buildPartResult(part, part.scenarios.map(resultOf)));
-  const style = { colours: NO_COLOURS, command: 'lab' };
-  const lines = overviewLines(lab, buildReport(lab, '', [], results), style);
-  return lines.map((line) => line.replaceAll(/(?<=\S) +/g, ' '));
+  return progressLines(lab, buildReport(lab, '', [], results), { id, isAboutItsStep });
 }
 
-test('a passed step is one line, and all after the current step is folded', () => {
-  expect(overviewAfter('A1 A2 A3 B1 B3')).toEqual([
-    '✗ Part A Title 3/4 only hardening is left: 1 step',
-    '✗ Part B Title 2/4',
-    '  ✓ Plain',
-    '  ✗ Traps 1 of 2 pass',
-    '    1 more step in this part; parts C and D follow',
+test('progress is one line, which names no step that has passed', () => {
+  expect(progressAfter('A1 A2 A3 B1 B3', 'B2')).toEqual([
+    'Total 5/8 · Part B 2/4 · Step 2 of 3: Traps',
   ]);
 });
 
 test('a hardening step says that it is one', () => {
-  expect(overviewAfter('A1 A2 A3')).toContain('  ✗ Limits (hardening) 0 of 1 pass');
+  expect(progressAfter('A1 A2 A3', 'A4')[0]).toContain('Limits (hardening)');
 });
 
-test('a part without steps lists its scenarios', () => {
-  const lines = overviewAfter('A1', [{ ...partOf('A'), steps: undefined }]);
-  expect(lines.map((line) => line.slice(0, 4))).toEqual(['✗ Pa', '✓ A1', '✗ A2', '✗ A3', '✗ A4']);
+test('the heading of a step is left out if the rule of another step has broken', () => {
+  expect(progressAfter('A1', 'A2', { isAboutItsStep: false })[0]).toMatch(/Step 2 of 3$/);
+});
+
+test('a part without steps lists its other failures', () => {
+  const parts = [{ ...partOf('A'), steps: undefined }];
+  expect(progressAfter('A1', 'A2', { parts })).toEqual(['Part A 1/4 · Also failed: A3, A4']);
 });

@@ -14,12 +14,27 @@ const points = z.number().nonnegative();
 const ms = z.number().nonnegative().describe('Virtual milliseconds since the start of the run.');
 const hash = z.string().describe('16 hex digits; empty when there was no whole run.');
 
+const rank = count.describe('A short report shows the lowest ranks.');
+const storyEvent = z.strictObject({
+  atMs: ms,
+  text: z.string(),
+  event: count.optional().describe('Its place in the trace of the run, from 0 on.'),
+  rank: rank.optional(),
+});
+
 const finding = z.strictObject({
   kind,
   ruleId: z.string().describe('Stable name of the rule, for grouping.'),
   rule: z.string().describe('The broken rule in words, with its source.'),
   evidence: z.string().describe('What was seen, with names, times and values.'),
   picture: z.array(z.string()).readonly().optional(),
+  steps: z
+    .strictObject({
+      title: z.string(),
+      entries: z.array(storyEvent.extend({ rank, omittedBefore: count.optional() })).readonly(),
+    })
+    .optional()
+    .describe('What the nodes did on the way to the failure.'),
   core: z
     .array(
       z.strictObject({
@@ -37,16 +52,7 @@ const finding = z.strictObject({
   lookAt: z.string().optional(),
   laterRuleId: z.string().optional(),
   atMs: ms,
-  story: z
-    .array(
-      z.strictObject({
-        atMs: ms,
-        text: z.string(),
-        event: count.optional().describe('Its place in the trace of the run, from 0 on.'),
-      }),
-    )
-    .readonly()
-    .optional(),
+  story: z.array(storyEvent).readonly().optional(),
 });
 
 const chart = z

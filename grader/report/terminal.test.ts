@@ -1,10 +1,19 @@
 import { styleText } from 'node:util';
 import { expect, it } from 'vitest';
-import type { Report, ScenarioResult } from '../results/report.ts';
+import type { Finding, Report, ScenarioResult, ShrinkResult, Step } from '../results/report.ts';
 import { wrap } from '../results/text.ts';
 import { reportLines } from '../testing/report-lines.ts';
 import { coloursOf, NO_COLOURS } from '../text/colours.ts';
-import { failureLines, problemLines, resultLines, type Style, summaryLines } from './terminal.ts';
+import {
+  type FailureContext,
+  failureLines,
+  ONE_SCREEN,
+  problemLines,
+  resultLines,
+  type Style,
+  screenRowsOf,
+  summaryLines,
+} from './terminal.ts';
 
 const style: Style = { colours: NO_COLOURS, command: 'lab' };
 const joinLines = (lines: readonly string[]) => lines.join('\n');
@@ -216,24 +225,63 @@ it('words that are longer than a line are broken', () => {
   expect(wrap('ab abcdefgh c\nd', 5)).toEqual(['ab', 'abcde', 'fgh c', 'd']);
 });
 
-it('a failure that is longer than the screen ends with all that is needed to act on it', () => {
-  const diagram = Array.from({ length: 30 }, (_, i) => `step ${i}`);
-  const longFailure = {
-    ...failedResult,
-    shrunk: failedResult.shrunk && {
-      ...failedResult.shrunk,
-      finding: { ...finding, picture: diagram },
-    },
-  };
-  const legend = [
-    { pattern: /\bt\d/, text: 't3 = term 3' },
-    { pattern: /set\(/, text: 'set(x,4) = a command' },
-  ];
-  const lines = failureLines('raft', longFailure, style, { legend, rowsMax: 21 });
-  expect(lines[0]).toBe('How C2 failed');
-  expect(lines).toEqual(expect.arrayContaining(failureLines('raft', longFailure, style)));
-  expect(joinLines(lines.slice(-21))).toMatch(
-    /t3 = term 3\n.*✗ C2.*Broken rule.*Evidence.*= a command.*Look at.*Replay/s,
+function failureWith(changes: Partial<Finding>, plan: Step[] = []): ScenarioResult {
+  const shrunk = failedResult.shrunk as ShrinkResult;
+  return { ...failedResult, shrunk: { ...shrunk, plan, finding: { ...finding, ...changes } } };
+}
+const onOneScreen = (result: ScenarioResult, context: FailureContext = {}) =>
+  failureLines('raft', result, style, { ...context, budget: ONE_SCREEN });
+const stepsRanked = (ranks: readonly number[], text = 'step') => ({
+  title: 'Steps',
+  entries: ranks.map((rank, atMs) => ({ atMs, text: `${text} of rank ${rank}`, rank })),
+});
+const countTo = (length: number) => Array.from({ length }, (_, i) => i);
+
+it('one screen shows the best steps in reading order, with the notation once', () => {
+  const steps = stepsRanked(countTo(30).reverse(), 't3');
+  const legend = [{ pattern: /\bt\d/, text: 't3 = term 3' }];
+  const lines = onOneScreen(failureWith({ steps }), { legend, header: ['top'], footer: ['end'] });
+  expect(lines).toHaveLength(23);
+  expect(joinLines(lines)).toMatch(
+    /^top\n✗ C2.*Broken rule.*Evidence.*Steps \(\d+ of 30\).*rank 1\n.*rank 0\n.*Notation.*Look at.*Replay.*end$/s,
   );
-  expect(failureLines('raft', failedResult, style, { rowsMax: 21 })[0]).toContain('✗ C2');
+  expect(joinLines(lines)).not.toMatch(/rank 29|Seeds|Shrunk|Notation.*Notation/s);
+});
+
+it('needed steps may overflow the screen, but nothing exceeds 32 rows', () => {
+  const text = 'word '.repeat(2000);
+  const steps = stepsRanked(countTo(30).map(() => 0));
+  expect(onOneScreen(failureWith({ steps }))).toHaveLength(32);
+  const picture = [text.slice(0, 70), ...countTo(50).map((i) => `     ${i}`)];
+  const flood = failureWith({ steps, picture, rule: text, evidence: text, lookAt: text });
+  expect(screenRowsOf(onOneScreen(flood))).toBeLessThanOrEqual(32);
+  expect(onOneScreen(flood).at(-1)).toContain('Replay');
+});
+
+it('a long diagram keeps its heading, its culprit and its end, and counts what is left out', () => {
+  const picture = ['op', ...countTo(40).map((i) => `${i} put${i === 5 ? '  <' : ''}`)];
+  expect(joinLines(onOneScreen(failureWith({ picture })))).toMatch(
+    /op\n +⋮ 5 more rows\n +5 put {2}<\n +⋮ \d+ more rows\n.*39 put\n/s,
+  );
+});
+
+it('a long counterexample keeps all its actions, and the changes of the last ones', () => {
+  const picture = countTo(9).flatMap((i) => [`   ${i}  Act`, `        x  ${i}`, '        y  0']);
+  const text = joinLines(onOneScreen({ ...failureWith({ picture, story: [] }), states: 1 }));
+  expect(text.match(/Act/g)).toHaveLength(9);
+  expect(text).toContain('x  8');
+  expect(text).not.toContain('x  0');
+});
+
+it('a node that shrinking keeps down is named, also where the grader sends in its name', () => {
+  const off = { atMs: 0, do: 'off', node: 'n4' };
+  const textFor = (...plan: Step[]) => onOneScreen(failureWith({}, plan)).join(' ');
+  expect(textFor(off)).toContain('n4 is down from the start');
+  expect(textFor(off, { atMs: 0, do: 'shadowBoot' })).toMatch(/grader\s+plays/);
+});
+
+it('code that is not written yet replaces the question', () => {
+  const text = joinLines(onOneScreen(failedResult, { stubs: 'pay' }));
+  expect(text).toContain('Not written  pay');
+  expect(text).not.toContain('Look at');
 });

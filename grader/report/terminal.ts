@@ -16,11 +16,18 @@ import type {
   ShrinkResult,
   Verdict,
 } from '../results/report.ts';
-import { formatBareSeconds, plural, wrap } from '../results/text.ts';
-import { describeDisabled, isShorter } from '../runners/simulation/shrink.ts';
+import { plural, wrap } from '../results/text.ts';
+import { describeDisabled, describeDownNodes, isShorter } from '../runners/simulation/shrink.ts';
 import type { Colours } from '../text/colours.ts';
 import { truncate } from '../text/truncate.ts';
-import { chartLines } from './chart.ts';
+import {
+  chartExcerpt,
+  counterexampleExcerpt,
+  diagramExcerpt,
+  stepsExcerpt,
+  storyExcerpt,
+} from './excerpts.ts';
+import { type RowBudget, shareRows } from './row-budget.ts';
 
 export interface Style {
   readonly colours: Colours;
@@ -98,110 +105,134 @@ export interface FailureContext {
   readonly legend?: readonly LegendEntry[];
   /** Names the unimplemented stubs that the failing run has reached. */
   readonly stubs?: string | undefined;
-  /** A message with more rows prints its timeline first, so that the rule stays on the screen. */
-  readonly rowsMax?: number;
-  /** Lines that belong right above the rule, so that they stay on the screen with it. */
-  readonly overview?: readonly string[];
-  /** The section of the handout that teaches this scenario. */
-  readonly section?: string | undefined;
+  /** Shortens the message to this many rows. @default it is whole */
+  readonly budget?: RowBudget | undefined;
+  /** Lines above and below the message, which count towards its budget. */
+  readonly header?: readonly string[];
+  readonly footer?: readonly string[];
 }
 
-/** Formats a failure: rule, evidence, story, a question, and a command to paste. */
+/** A screen of 24 rows, less one for the prompt. */
+export const ONE_SCREEN: RowBudget = { rows: 23, rowsMax: 32 };
+/** The lengths to which paragraphs are cut, one after the other, if they alone exceed the budget. */
+const PARAGRAPH_ROWS = [8, 4, 2, 1];
+
+/** Formats a failure: rule, evidence, steps, story, a question, and a command to paste. */
 export function failureLines(
   lab: string,
   result: ScenarioResult,
   style: Style,
   context: FailureContext = {},
 ): string[] {
-  const { legend = [], stubs, section, overview = [], rowsMax = Infinity } = context;
-  const above = overview.length > 0 ? [...overview, ''] : [];
-  const { firstBad, shrunk, withheld: redactedFailure } = result;
-  const formatDetail = (label: string, value?: string) => detailLines(label, value, style);
-  const verdictLines = resultLines(result, style);
-  if (redactedFailure)
-    verdictLines.push(
-      ...formatDetail('Broken rule', redactedFailure.rule ?? `kind: ${redactedFailure.kind}`),
-    );
-  if (firstBad === undefined) return [...above, ...verdictLines];
-  if (firstBad.verdict === 'undecided') {
-    const reason = firstBad.undecided ?? 'no reason was given';
-    verdictLines.push(
-      ...formatDetail('Undecided', `${reason} (no fault of your code; it is not scored as passed)`),
-    );
+  const { legend = [], stubs, budget, header = [], footer = [] } = context;
+  const { firstBad, shrunk, chart } = result;
+  const finding = shrunk?.finding ?? firstBad?.finding;
+  const excerpts = {
+    diagram: (result.states === undefined ? diagramExcerpt : counterexampleExcerpt)(
+      finding?.picture,
+    ),
+    steps: stepsExcerpt(finding?.steps),
+    chart: chartExcerpt(finding && chart),
+    story: storyExcerpt(finding?.story ?? []),
+    notes: { pieceCount: result.notes ? 1 : 0, neededCount: 0, weight: 1 },
+  };
+  type Counts = Readonly<Record<keyof typeof excerpts, number>>;
+
+  function render(counts: Counts, paragraphRows: number, spacer: string[]): string[] {
+    const paragraph = (label: string, text: string | undefined) =>
+      cutParagraph(detailLines(label, text, style), paragraphRows);
+    const block = (lines: readonly string[]) =>
+      lines.length === 0 ? [] : [...spacer, ...lines.map(indent), ...spacer];
+    const story = excerpts.story.take(counts.story, excerpts.chart.marksIn(counts.chart));
+    const events = packIntoLines(story, WIDTH - DETAIL_COLUMN);
+    const { notes, ...withoutNotes } = result;
+    const account = [
+      ...resultLines(counts.notes > 0 ? result : withoutNotes, style),
+      ...verdictOf(result, finding).flatMap(([label, text]) => paragraph(label, text)),
+      ...block(excerpts.diagram.take(counts.diagram)),
+      ...block(excerpts.steps.take(counts.steps)),
+      ...(events.length > 0 ? labelLines('Story', events, style) : []),
+      ...block(excerpts.chart.take(counts.chart)),
+    ];
+    const describeShrunk = budget ? () => describeDownNodes(shrunk?.plan ?? []) : describeShrinking;
+    return [
+      ...header,
+      ...account,
+      ...paragraph('Notation', explainNotation(legend, account)),
+      ...paragraph('Shrunk', shrunk && isShorter(shrunk) ? describeShrunk(shrunk) : ''),
+      // A question about code that is not written yet would mislead.
+      ...(stubs ? paragraph('Not written', stubs) : paragraph('Look at', finding?.lookAt)),
+      ...(budget ? [] : detailLines('Seeds', describeSeedCounts(result), style)),
+      ...(firstBad ? reproductionLines(lab, { ...result, firstBad }, style) : []),
+      ...footer,
+    ].filter((line, i, lines) => line !== '' || lines[i - 1] !== '');
   }
-  const reproduction = reproductionLines(lab, { ...result, firstBad }, style);
-  const finding = shrunk?.finding ?? firstBad.finding;
-  if (finding === undefined) return [...above, ...verdictLines, ...reproduction];
 
-  verdictLines.push(
-    ...formatDetail('Broken rule', finding.rule),
-    ...formatDetail('Evidence', finding.evidence),
-  );
-  const timeline = timelineLines(finding, result.chart, style);
-  const shrinkLines =
-    shrunk && isShorter(shrunk) ? formatDetail('Shrunk', describeShrinking(shrunk)) : [];
-  const advice = [
-    ...formatDetail('Look at', finding.lookAt),
-    ...formatDetail('Not written', stubs),
-    ...reproduction,
-    ...(section ? labelLines('Read', [section], style) : []),
-  ];
-  const appendLegend = (lines: string[]) => [
-    ...lines,
-    ...formatDetail('Notation', explainNotation(legend, lines)),
-  ];
-  const allLines = [
-    ...above,
-    ...appendLegend([...verdictLines, ...timeline]),
-    ...shrinkLines,
-    ...advice,
-  ];
-  if (allLines.length <= rowsMax || timeline.length === 0) return allLines;
-  const heading = style.colours.bold(`How ${result.id} failed`);
-  const timelineSection = [heading, ...appendLegend(timeline), ...shrinkLines];
+  const countsOf = (count: number) =>
+    ({ diagram: count, steps: count, chart: count, story: count, notes: count }) satisfies Counts;
+  if (budget === undefined) return render(countsOf(Infinity), Infinity, ['']);
+  const rowsOf = (counts: Counts, paragraphRows: number, spacer: string[] = []) =>
+    screenRowsOf(render(counts, paragraphRows, spacer));
+  const paragraphRows =
+    PARAGRAPH_ROWS.find((rows) => rowsOf(countsOf(0), rows) <= budget.rowsMax) ?? 1;
+  const counts = shareRows(excerpts, budget, (tried) => rowsOf(tried, paragraphRows));
+  const hasRoomForSpacers = rowsOf(counts, paragraphRows, ['']) <= budget.rows;
+  return render(counts, paragraphRows, hasRoomForSpacers ? [''] : []);
+}
+
+/** The rows that these lines take in a terminal, which wraps a long command by itself. */
+export const screenRowsOf = (lines: readonly string[]): number =>
+  lines
+    .map((line) => line.replaceAll(COLOUR_CODE, ''))
+    .reduce((sum, { length }) => sum + Math.max(1, Math.ceil(length / WIDTH)), 0);
+
+// biome-ignore lint/suspicious/noControlCharactersInRegex: a colour begins with an escape.
+const COLOUR_CODE = /\[\d+m/g;
+
+const cutParagraph = (lines: readonly string[], rows: number) =>
+  lines.length > rows ? [...lines.slice(0, rows - 1), markAsCut(lines[rows - 1] ?? '')] : lines;
+
+const markAsCut = (line: string) => line.replace(/.{0,2}$/u, ' …');
+
+/** The labelled paragraphs that say why a scenario did not pass. */
+function verdictOf(
+  { withheld, firstBad }: ScenarioResult,
+  finding: Finding | undefined,
+): [label: string, text: string | undefined][] {
+  if (withheld) return [['Broken rule', withheld.rule ?? `kind: ${withheld.kind}`]];
+  const reason = firstBad?.undecided ?? 'no reason was given';
+  const excuse = `${reason} (no fault of your code; it is not scored as passed)`;
   return [
-    ...timelineSection,
-    ...(timelineSection.at(-1) === '' ? [] : ['']),
-    ...above,
-    ...appendLegend(verdictLines),
-    ...advice,
+    ['Undecided', firstBad?.verdict === 'undecided' ? excuse : undefined],
+    ['Broken rule', finding?.rule],
+    ['Evidence', finding?.evidence],
   ];
 }
 
-const padWithBlankLines = (lines: readonly string[]) =>
-  lines.length > 0 ? ['', ...lines, ''] : [];
+const indent = (line: string) => `  ${line}`.trimEnd();
 
-/** Formats the diagram of a finding, which ends with the lab's diagnosis. */
+/** Formats the diagram of a finding and its steps, between blank lines. */
 export const diagramLines = (diagram: readonly string[] = []) =>
-  padWithBlankLines(diagram.map((line) => `  ${line}`.trimEnd()));
+  diagram.length > 0 ? ['', ...diagram.map(indent), ''] : [];
 
-/** Formats what led to a finding: its diagram, its story and the chart of the run. */
-function timelineLines(
-  { picture: diagram, story = [] }: Finding,
-  chart: Chart | undefined,
-  style: Style,
-): string[] {
-  const events = story.map(({ atMs, text }) => `${formatBareSeconds(atMs)} ${text}`);
-  return [
-    ...diagramLines(diagram),
-    ...(events.length > 0
-      ? labelLines('Story', packIntoLines(events, WIDTH - DETAIL_COLUMN), style)
-      : []),
-    ...padWithBlankLines(chart ? indentedChartLines(chart) : []),
-  ];
+/** Formats commands for further help below a failure, as many in a row as fit. */
+export const helpLines = (commands: readonly string[], style: Style): string[] =>
+  labelLines('More', packIntoLines(commands, WIDTH - DETAIL_COLUMN), style);
+
+function describeSeedCounts({ firstBad, seedsPassed, seedsRun }: ScenarioResult): string {
+  if (firstBad === undefined || seedsRun <= 1) return '';
+  const kind = firstBad.verdict === 'undecided' ? 'undecided' : 'failing';
+  return `${seedsPassed}/${seedsRun} passed, first ${kind} seed ${firstBad.seed}`;
 }
 
-/** Names the failing seed, and the command that shows its run. */
+/** Names the command that shows the failing run. */
 function reproductionLines(
   lab: string,
   result: ScenarioResult & { readonly firstBad: SeedResult },
   style: Style,
 ): string[] {
-  const { id, firstBad, shrunk, seedsPassed, seedsRun } = result;
-  const kind = firstBad.verdict === 'undecided' ? 'undecided' : 'failing';
-  const count = `${seedsPassed}/${seedsRun} passed, first ${kind} seed ${firstBad.seed}`;
-  const seeds = seedsRun > 1 ? detailLines('Seeds', count, style) : [];
-  if (result.states !== undefined) return seeds;
+  const { id, firstBad, shrunk } = result;
+  if (result.states !== undefined) return [];
   // A command is never wrapped, so that it can be copied.
   const command = (label: string, name: string, ...options: (string | undefined)[]) => {
     const argv = [style.command, name, lab, id, `--seed ${firstBad.seed}`, ...options];
@@ -210,19 +241,13 @@ function reproductionLines(
   if (firstBad.onServers) {
     const { record, byHand: allowsManualRepair } = firstBad.onServers;
     const recordLines = record ? labelLines('Record', [record], style) : [];
-    return [
-      ...seeds,
-      ...recordLines,
-      ...command(allowsManualRepair ? 'By hand' : 'Look around', 'up'),
-    ];
+    return [...recordLines, ...command(allowsManualRepair ? 'By hand' : 'Look around', 'up')];
   }
   const shrunkFlag = shrunk && isShorter(shrunk) ? '--shrunk' : '';
-  return [...seeds, ...command('Replay', 'replay', shrunkFlag, style.replayArguments)];
+  return command('Replay', 'replay', shrunkFlag, style.replayArguments);
 }
 
-const indentedChartLines = (chart: Chart) => chartLines(chart).map((line) => `  ${line}`);
-
-/** Summarizes shrinking: `412 events → 17, 34 operations and faults → 3; without n5`. */
+/** Summarizes shrinking: `412 events → 17, 34 operations and faults → 3; n5 is down …`. */
 export function describeShrinking(shrunk: ShrinkResult): string {
   const { plan, eventsBefore, eventsAfter, stepsBefore, stepsAfter } = shrunk;
   // A plan with fewer steps may take more events to fail, so show only the counts that shrank.

@@ -22,6 +22,18 @@ export interface StoryEvent {
   readonly text: string;
   /** The index of the event in the trace. Older reports do not have it. */
   readonly event?: number;
+  /** A screen without room for all events shows those of the lowest ranks, and always rank 0. */
+  readonly rank?: number;
+}
+
+/** What the nodes did on the way to a failure, in time order. */
+export interface Timeline {
+  readonly title: string;
+  readonly entries: readonly (StoryEvent & {
+    readonly rank: number;
+    /** How many entries of a long timeline were left out before this one. */
+    readonly omittedBefore?: number;
+  })[];
 }
 
 /** One operation of a client, described for a finding. */
@@ -54,6 +66,8 @@ export interface Finding {
   readonly evidence: string;
   /** A diagram of the evidence, such as operations over time, in lines of at most 78 columns. */
   readonly picture?: readonly string[];
+  /** The diagnosis. In older reports, it is text at the end of `picture`. */
+  readonly steps?: Timeline;
   /** The client operations that are impossible together. */
   readonly core?: readonly DescribedOperation[];
   /** A question that points the student at the concept, from the rule or else from the scenario. */

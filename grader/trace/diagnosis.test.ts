@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest';
 import type { Finding } from '../results/report.ts';
+import { pictureOf } from '../results/timeline.ts';
 import { explainFinding } from './diagnosis.ts';
 import type { Diagnoser } from './failed-run.ts';
 import { TraceRecord } from './trace.ts';
@@ -27,19 +28,49 @@ test('a diagnosis follows the picture in time order, and may replace the questio
     ],
     hint: 'who?',
   });
-  expect(
-    explainFinding({ ...run, finding: { ...finding, picture: ['drawn'] } }, { diagnose }),
-  ).toMatchObject({
-    picture: ['drawn', '', 'Steps of n2:', '   0.005 early', '  10.000 late and red'],
-    lookAt: 'who?',
-  });
+  const explained = explainFinding(
+    { ...run, finding: { ...finding, picture: ['drawn'] } },
+    { diagnose },
+  );
+  expect(pictureOf(explained)).toEqual([
+    'drawn',
+    '',
+    'Steps of n2:',
+    '   0.005 early',
+    '  10.000 late and red',
+  ]);
+  expect(explained.lookAt).toBe('who?');
 });
 
 test('a diagnosis without entries keeps the generic steps, and may replace the question', () => {
   expect(explainFinding(run, { diagnose: () => ({ hint: 'who?' }) })).toMatchObject({
-    picture: ['The steps that led to this:', '  0.800 n2 is paused'],
+    steps: { entries: [{ atMs: 800, text: 'n2 is paused', event: 1 }] },
     lookAt: 'who?',
   });
+});
+
+const stepsFor = (texts: readonly string[], evidence = finding.evidence) =>
+  explainFinding(
+    { ...run, finding: { ...finding, evidence } },
+    { diagnose: () => ({ moments: texts.map((text, atMs) => ({ atMs, text })) }) },
+  ).steps?.entries ?? [];
+
+test('steps that repeat are folded into their first round', () => {
+  const texts = ['boot', 'ask', 'lost', 'ask', 'lost', 'ask', 'lost', 'ask', 'ok', 'ok'];
+  expect(stepsFor(texts).map(({ text }) => text)).toEqual([
+    'boot',
+    'ask (3 times, until 0.005)',
+    'lost (3 times, until 0.006)',
+    'ask',
+    'ok',
+    'ok',
+  ]);
+});
+
+test('a step that the evidence cites is needed, even in the middle of a long timeline', () => {
+  const texts = Array.from({ length: 100 }, (_, i) => `step ${i}`);
+  const needed = stepsFor(texts, 'n2 had it at 0.050 s').filter(({ rank }) => rank === 0);
+  expect(needed.map(({ text }) => text)).toContain('step 50');
 });
 
 test('a story lists the nodes of a group in order', () => {
@@ -49,10 +80,8 @@ test('a story lists the nodes of a group in order', () => {
 });
 
 test('the middle of a long timeline is omitted, and no line is too long', () => {
-  const entries = Array.from({ length: 100 }, (_, atMs) => ({ atMs, text: 'ab'.repeat(60) }));
-  const { picture = [] } = explainFinding(run, {
-    diagnose: () => ({ title: 'All', moments: entries }),
-  });
+  const entries = stepsFor(Array.from({ length: 100 }, (_, i) => `${i}${'ab'.repeat(60)}`));
+  const picture = pictureOf({ steps: { title: 'All', entries } });
   expect(picture).toContain('      ⋮ 84 more');
   expect(picture.filter((line) => line.length > 78)).toEqual([]);
 });
@@ -60,7 +89,7 @@ test('the middle of a long timeline is omitted, and no line is too long', () => 
 test('the story ends when things went wrong, not when that was detected', () => {
   expect(explainFinding({ ...run, about: { atMs: 500 } }, undefined)).toEqual({
     ...finding,
-    story: [{ atMs: 100, text: 'n1 is paused', event: 0 }],
+    story: [{ atMs: 100, text: 'n1 is paused', event: 0, rank: 0 }],
   });
 });
 
@@ -71,5 +100,5 @@ test('a diagnoser that throws leaves the generic diagnosis', () => {
 });
 
 test('a run of the system as it was shipped gets no generic steps', () => {
-  expect(explainFinding(run, { isShipped: true }).picture).toBeUndefined();
+  expect(explainFinding(run, { isShipped: true }).steps).toBeUndefined();
 });

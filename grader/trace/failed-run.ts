@@ -23,6 +23,8 @@ export interface FailedRun<C = AnyContract> {
 export interface TimelineEntry {
   readonly atMs: number;
   readonly text: string;
+  /** The index in the trace of the event that it describes. */
+  readonly event?: number;
 }
 
 /** What a lab has to say about a failure. The generic diagnosis supplies what is left out. */
@@ -30,8 +32,8 @@ export interface Diagnosis {
   /** The heading of `moments`: `The last steps of n3`. */
   readonly title?: string;
   /**
-   * Entries that replace the generic steps, in any order. If there are many, only the first and the
-   * last few are shown.
+   * Entries that replace the generic steps, in any order. Repetitions are folded. If there are many,
+   * those count most that the evidence cites by their time, and then the last and the first.
    */
   readonly moments?: readonly TimelineEntry[];
   /** The steps that the question is about. They are shown among the others, marked with `>`. */

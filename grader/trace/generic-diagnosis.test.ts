@@ -31,11 +31,7 @@ const spec: RunSpec = {
 
 async function explain(lab: Partial<SimulatedLab> = {}) {
   const { finding } = (await runOnce({ ...spec, lab })).result;
-  const entries = finding?.picture
-    ?.join('\n')
-    .replace(/\n {8}/g, ' ')
-    .split('\n');
-  return { steps: entries?.slice(1).map((entry) => entry.slice(8)), question: finding?.lookAt };
+  return { steps: finding?.steps?.entries.map(({ text }) => text), question: finding?.lookAt };
 }
 
 test('the messages about a value in the evidence are shown, each with its line', async () => {
@@ -77,7 +73,9 @@ test('the step that throws is the last, though it has done nothing', async () =>
     cluster.run(100);
   };
   const { result } = await runOnce({ ...spec, files, run });
-  expect(result.finding?.picture?.at(-1)).toContain('n1 gets put 7 from n2 (node.ts:8)');
+  expect(result.finding?.steps?.entries.at(-1)?.text).toContain(
+    'n1 gets put 7 from n2 (node.ts:8)',
+  );
 });
 
 const askAbout = (method: string, rules = ['agree']) =>

@@ -12,9 +12,10 @@ const FAULT_KINDS = new Set<EventKind>(['fault', 'crash', 'restart', 'pause', 'r
 /** If no more messages than this are lost by chance after shrinking, each counts as a fault. */
 const CHANCE_LOSSES_MAX = 3;
 const NODES_MAX = 3;
+const FAST_LATENCY_MS = 10;
 
 /** The events that begin or end a fault. Those that change nothing are left out. */
-export function faultsIn(records: readonly TraceRecord[]): Set<TraceRecord> {
+export function faultsIn(records: readonly TraceRecord[], endMs: number): Set<TraceRecord> {
   const losses = records.filter(({ details }) => details.why === 'dropped');
   const isShrunk = records.some(({ kind }) => kind === 'calm');
   const faults = new Set(isShrunk && losses.length <= CHANCE_LOSSES_MAX ? losses : []);
@@ -22,10 +23,25 @@ export function faultsIn(records: readonly TraceRecord[]): Set<TraceRecord> {
   for (const record of records) {
     const { kind, details } = record;
     if (!FAULT_KINDS.has(kind) || details.clock?.rate === 1) continue;
+    if (record.atMs === 0 && isSetup(record, records, endMs)) continue;
     if (details.cuts?.join() !== cuts) faults.add(record);
     cuts = details.cuts?.join() ?? cuts;
   }
   return faults;
+}
+
+/** Whether a fault only sets the stage: a fast and reliable network, or a node that starts later. */
+function isSetup(
+  { details: { fault } }: TraceRecord,
+  records: readonly TraceRecord[],
+  endMs: number,
+): boolean {
+  if (fault?.do === 'absent')
+    return records.some(({ node, atMs }) => node === fault.node && atMs <= endMs);
+  if (fault?.do !== 'network' || fault.link !== undefined) return false;
+  return Object.entries(fault.profile as object).every(([name, value]) =>
+    name.endsWith('Ms') ? value <= FAST_LATENCY_MS : value === 0,
+  );
 }
 
 const ENDINGS = new Set(['restart', 'resume', 'heal', 'mend', 'endMessageFault']);

@@ -121,7 +121,7 @@ test('each line has the index of its event', () => {
     record(3, 'n1', crash()),
   ];
   const finding = { kind: 'safety', ruleId: 'r', rule: 'R', evidence: '', atMs: 9 } as const;
-  expect(storyOf(records, finding)).toEqual([
+  expect(storyOf(records, finding)).toMatchObject([
     { atMs: 2, text: 'n1 is leader in term 1', event: 2 },
     { atMs: 3, text: 'n1 crashes', event: 3 },
   ]);

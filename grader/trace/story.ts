@@ -95,7 +95,7 @@ export function storyOf(
     (hasDiagnosis && FREQUENT_KINDS.has(kind)) ||
     kind === 'fault' ||
     (kind === 'emit' && (isAboutClients || (isLargeCluster && highlightedNodes.size === 0)));
-  const faults = faultsIn(records);
+  const faults = faultsIn(records, endMs);
   const relevantRecords = records.filter(
     (record) =>
       record.atMs >= fromMs &&
@@ -146,14 +146,46 @@ export function storyOf(
   const untoldFaults = faultCandidates
     .filter((candidate) => !told.includes(candidate))
     .flatMap(({ record, mergedRecords }) => [record, ...mergedRecords]);
+  const rankByCandidate = ranksOf(told, records);
   const story = told
     .sort((a, b) => a.index - b.index)
-    .map(({ record, mergedRecords }) => ({
-      atMs: record.atMs,
-      text: shorten(describeMerged(record, mergedRecords)),
-      event: records.indexOf(record),
+    .map((candidate) => ({
+      atMs: candidate.record.atMs,
+      text: shorten(describeMerged(candidate.record, candidate.mergedRecords)),
+      event: records.indexOf(candidate.record),
+      rank: rankByCandidate.get(candidate) as number,
     }));
-  return [...summarizeFaults(untoldFaults), ...story].sort((a, b) => a.atMs - b.atMs);
+  const summary = summarizeFaults(untoldFaults).map((event) => ({
+    ...event,
+    rank: told.length + 1,
+  }));
+  return [...summary, ...story].sort((a, b) => a.atMs - b.atMs);
+}
+
+const REACTIONS = new Set(['state', 'emit']);
+
+/**
+ * Ranks what was done to the nodes before their reactions, and else by weight, the later one first.
+ * The end of a fault has the rank of its beginning, or a short story would
+ * leave a node down that has come back.
+ */
+function ranksOf(
+  story: readonly Candidate[],
+  records: readonly TraceRecord[],
+): Map<Candidate, number> {
+  const isCause = ({ record }: Candidate) => Number(!REACTIONS.has(record.kind));
+  const sorted = story.toSorted(
+    (a, b) => isCause(b) - isCause(a) || b.weight - a.weight || b.index - a.index,
+  );
+  const ranks = new Map(sorted.map((candidate, i) => [candidate, i + 1 - isCause(candidate)]));
+  const faultsAndNotes = records.filter(isFaultOrNote);
+  const recordsOf = ({ record, mergedRecords }: Candidate) => [record, ...mergedRecords];
+  for (const end of story.toSorted((a, b) => a.index - b.index)) {
+    const starts = recordsOf(end).flatMap((record) => faultStartsOf(faultsAndNotes, record));
+    const start = sorted.find((other) => recordsOf(other).some((r) => starts.includes(r)));
+    if (start !== undefined) ranks.set(end, ranks.get(start) as number);
+  }
+  return ranks;
 }
 
 /** Drops the end of a fault if its beginning did not fit. */

@@ -138,11 +138,11 @@ test('leaders that do not last break the rule about commits, not that about elec
 });
 
 test('a flood of snapshots shows only requests that were counted', async () => {
-  const { evidence, picture = [] } = await findingOf('D2', 'snapshot-sent-all-the-time');
+  const { evidence, steps } = await findingOf('D2', 'snapshot-sent-all-the-time');
   const sinceSeconds = Number(/since ([\d.]+) s/.exec(evidence)?.[1]);
-  const shownSeconds = picture.flatMap((line) => /^ *(\d+\.\d+) /.exec(line)?.[1] ?? []);
+  const shownSeconds = steps?.entries.map(({ atMs }) => atMs / 1000) ?? [];
   expect(shownSeconds.length).toBeGreaterThan(1);
-  for (const seconds of shownSeconds) expect(Number(seconds)).toBeGreaterThanOrEqual(sinceSeconds);
+  for (const seconds of shownSeconds) expect(seconds).toBeGreaterThanOrEqual(sinceSeconds);
 });
 
 test('the receiver of a right snapshot is asked what it has kept of it', LONG, async () => {

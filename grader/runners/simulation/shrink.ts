@@ -6,10 +6,11 @@
  * Every random choice is keyed, so removing one leaves the others unchanged. The budget is counted
  * in simulation events, not in time, so the result is deterministic.
  */
+
 import type { Scenario } from '../../lab/scenario.ts';
 import type { ShrinkResult, Step } from '../../results/report.ts';
-import { SHADOW_COST_EVENTS } from '../../shadows/moments.ts';
-import { kindOf } from '../../sim/names.ts';
+import { isShadowStep, SHADOW_COST_EVENTS } from '../../shadows/moments.ts';
+import { kindOf, sortNodes } from '../../sim/names.ts';
 import { DISABLED_NOISE_LABELS, type LinkMessageId, type Noise } from '../../sim/network.ts';
 import type { SimulationRun } from './run.ts';
 import type { SeedOptions, SimulationSession } from './session.ts';
@@ -287,12 +288,21 @@ function withoutStepsAfterFailure(plan: readonly Step[], run: SimulationRun): re
   return plan.filter((step) => step.atMs <= atMs || step === next);
 }
 
+/** Says which nodes a shrunk plan keeps down; '' if none. */
+export function describeDownNodes(plan: readonly Step[]): string {
+  const nodes = sortNodes(plan.flatMap((step) => (step.do === 'off' ? `${step.node}` : [])));
+  if (nodes.length === 0) return '';
+  const sentence = `${nodes} ${nodes.length === 1 ? 'is' : 'are'} down from the start`;
+  return plan.some(isShadowStep)
+    ? `${sentence}; after the loss of power, the grader plays all other nodes, also ${nodes}`
+    : sentence;
+}
+
 /**
- * Describes what a shrunk plan disables: `without n5, nothing lost by chance, 2 late by chance`.
+ * Describes what a shrunk plan disables: `n5 is down from the start, 2 late by chance`.
  */
 export function describeDisabled(plan: readonly Step[]): string {
-  const disabledNodes = plan.filter((step) => step.do === 'off').map((step) => step.node as string);
-  const parts = disabledNodes.length === 0 ? [] : [`without ${disabledNodes.sort().join(',')}`];
+  const parts = [describeDownNodes(plan)].filter(Boolean);
   for (const step of plan) {
     if (step.do !== 'calm') continue;
     const { none, some } = DISABLED_NOISE_LABELS[step.what as Noise];

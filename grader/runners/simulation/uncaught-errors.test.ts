@@ -66,7 +66,10 @@ describe.each([
   ])('an error in %s ends the run at once, with its line and steps', options, async (_, body) => {
     const { finding, virtualMs } = await runWith(body);
     expect(finding).toMatchObject({ ruleId: 'node-threw', evidence: expect.stringMatching(SLIP) });
-    expect(finding?.picture?.at(-1)).toMatch(/0\.100 n2/);
+    expect(finding?.steps?.entries.at(-1)).toMatchObject({
+      atMs: 100,
+      text: expect.stringMatching(/^n2/),
+    });
     expect(virtualMs).toBe(100);
   });
 

@@ -1,9 +1,11 @@
 /** Converts a replayed run to the data of its page. */
+
 import type { Replay, TraceLine } from '../../grading/replay.ts';
 import type { Subject } from '../../results/failure.ts';
 import type { Finding } from '../../results/report.ts';
 import { collapseRepeats, sanitize } from '../../results/sanitize.ts';
 import { formatBareSeconds } from '../../results/text.ts';
+import { pictureOf } from '../../results/timeline.ts';
 import { truncate } from '../../text/truncate.ts';
 import { subjectOf } from '../../trace/diagnosis.ts';
 import type { TraceEvent } from '../../trace/event.ts';
@@ -53,7 +55,7 @@ export function runPageData(options: RunPageOptions): RunPageData {
   const pageIndexOf = (i: number) => (i < initialEvent ? i : i + 1);
   const subject = subjectOf({ finding, trace, about: replay.about });
   // Evidence about a whole fleet names no node, but its diagnosis picks an example.
-  const examples = nodesMentionedIn(finding.picture?.join('\n') ?? '', activeNodes as Set<string>);
+  const examples = nodesMentionedIn(pictureOf(finding).join('\n'), activeNodes as Set<string>);
   const about = subject.nodes.length > 0 ? subject : { ...subject, nodes: [...new Set(examples)] };
   const pageFinding = pageFindingOf({ ...finding, about }, trace, nodes, pageIndexOf);
   // The evidence of an exception or an endless loop names its line.
@@ -200,14 +202,14 @@ function pageFindingOf(
   nodes: readonly string[],
   pageIndexOf: (event: number) => number,
 ): PageFinding {
-  const { rule, evidence, lookAt, about, core = [], picture = [], story = [] } = finding;
+  const { rule, evidence, lookAt, about, core = [], story = [] } = finding;
   const names = new Set(nodes);
   const calls = [...about.operations, ...core].flatMap((operation) => {
     const event = indexOfCall(trace, operation.callId);
     return event === undefined ? [] : { event, isCulprit: 'isCulprit' in operation };
   });
   const steps: number[] = [];
-  const diagramBlocks = splitIntoBlocks(picture).map((block) =>
+  const diagramBlocks = splitIntoBlocks(pictureOf(finding)).map((block) =>
     block.kind === 'drawing'
       ? block
       : {

@@ -5,6 +5,7 @@ import { useMemo } from 'preact/hooks';
 import { explainNotation } from '../../../results/legend.ts';
 import type { Chart, Finding, ScenarioResult } from '../../../results/report.ts';
 import { formatBareSeconds, plural } from '../../../results/text.ts';
+import { pictureOf } from '../../../results/timeline.ts';
 import { renderChart } from '../../../viewer/run/browser/chart.ts';
 import { splitIntoBlocks } from '../../../viewer/run/diagram-blocks.ts';
 import type { LabContent, LabSummary } from '../../course.ts';
@@ -98,7 +99,8 @@ function Explanation({
   finding,
   legend,
 }: { readonly finding: Finding } & Pick<LabContent, 'legend'>) {
-  const { evidence, picture = [], story = [] } = finding;
+  const { evidence, story = [] } = finding;
+  const picture = pictureOf(finding);
   const notation = explainNotation(
     legend.map(({ source, flags, text }) => ({ pattern: new RegExp(source, flags), text })),
     [evidence, ...picture, ...story.map(({ text }) => text)],

@@ -2,7 +2,9 @@
  * Shows the result of the last steering step: its effects, a broken rule, or the reason why it was
  * refused.
  */
+
 import { seconds } from '../../../results/text.ts';
+import { pictureOf } from '../../../results/timeline.ts';
 import { describeStepIn } from '../../../steering/format.ts';
 import type { SteeringOutcome, SteeringView } from '../../../steering/view.ts';
 import { splitIntoBlocks } from '../../../viewer/run/diagram-blocks.ts';
@@ -43,7 +45,7 @@ function Verdict({ outcome }: { readonly outcome: SteeringOutcome }) {
     return <div class="notice success">Passed: all faults are over, and no rule is broken.</div>;
   if (outcome.kind !== 'failed')
     return <div class="notice warning">Undecided: {outcome.reason}</div>;
-  const { rule, evidence, lookAt, picture } = outcome.finding;
+  const { rule, evidence, lookAt } = outcome.finding;
   return (
     <div class="notice error">
       <dl>
@@ -56,7 +58,7 @@ function Verdict({ outcome }: { readonly outcome: SteeringOutcome }) {
         {lookAt && <dt>Look at</dt>}
         {lookAt && <dd>{lookAt}</dd>}
       </dl>
-      {splitIntoBlocks(picture ?? []).map((block) =>
+      {splitIntoBlocks(pictureOf(outcome.finding)).map((block) =>
         block.kind === 'drawing' ? (
           // biome-ignore lint/a11y/noNoninteractiveTabindex: the keyboard must be able to scroll it
           <pre tabIndex={0}>{block.text}</pre>
