@@ -7,7 +7,6 @@ import { scoreOf } from '../grading/assemble.ts';
 import { explainNotation, type LegendEntry } from '../results/legend.ts';
 import type {
   BuildProblem,
-  Chart,
   Finding,
   PartResult,
   Report,
