@@ -68,7 +68,7 @@ it.each([
   cpSync(fixturePath(name), join(root, '.lab', 'failures', name));
   const failure = loadSavedFailure(root, slug, scenario) as SavedFailure;
   const storedFailure = readJson(fixturePath(name));
-  expect(failure).toEqual({ ...storedFailure, version: 2, byPlace: true });
+  expect(failure).toEqual({ ...storedFailure, version: 3, byPlace: true });
   const lab = (await findLab(slug).load()) as SimulatedLab;
   const withFixedNames: SimulatedLab = { ...lab, randomize: { names: [], clockSkewMs: 0 } };
   const renamedActions: Record<string, string> = { ask: 'invoke', say: 'broadcast' };
@@ -79,7 +79,7 @@ it.each([
 });
 
 it('a shrunk run means the same nodes when the seed decides what they are called', async () => {
-  const failure = readSavedFailure(fixturePath('clocks-B2.json'));
+  const failure = { ...readSavedFailure(fixturePath('clocks-B2.json')), seed: 2 };
   const lab = (await findLab('clocks').load()) as SimulatedLab;
   const { nodes } = lab.parts.flatMap((part) => part.scenarios).find(({ id }) => id === 'B2')!;
   const names = nodeIdsForSeed(nodes, failure.seed, ['v']);

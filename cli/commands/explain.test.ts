@@ -123,8 +123,10 @@ test('answers of an earlier version keep their verdicts and tries', {
     join(import.meta.dirname, '../testdata/version-1/explain-fixed-letters.json'),
     join(folder, 'explain.json'),
   );
+  const target = { lab: 'kv-server', submission: folder };
+  const sheet = await generateQuestions(target, { answers: savedAnswers() });
   const verdicts = () =>
-    gradeAnswers({ runs: [], questions, generatorErrors: [] }, savedAnswers())
+    gradeAnswers(sheet, savedAnswers())
       .filter(({ verdict }) => verdict !== 'open')
       .map(({ id, verdict, tries }) => `${id} ${verdict} ${tries}`);
   expect(verdicts()).toEqual(Object.keys(savedAnswers().answers).map((id) => `${id} right 1`));
@@ -203,20 +205,20 @@ test('conflicting options, missing files and unknown names are usage errors', as
       allowed: B1, D4
       do: give one of these runs
     D4 has no node "n9"
-      allowed: n1, s1, c4, c1
+      allowed: n1, s1, c1, c2
       do: give one of these names"
   `);
 });
 
 test('the events of a run, with their numbers', async () => {
   expect(await runExplain({ events: 'D4', from: 845, until: 860 })).toMatchInlineSnapshot(`
-    "#110    0.847  c4  resume   resumes; no events waited
-    #111    0.847  c4  call     write(1, "vamori3")
-    #112    0.847  c4  send     c4 → s1 write {"token":1,"value":"vamori3"}
-    #113    0.852  s1  deliver  c4 → s1 write {"token":1,"value":"vamori3"}
-    #114    0.852  s1  send     s1 → c4 write reply {"ok":false}
-    #115    0.853  c4  deliver  s1 → c4 write reply {"ok":false}
-    #116    0.853  c4  return   write resolves to {"ok":false}
+    "#110    0.847  c1  resume   resumes; no events waited
+    #111    0.847  c1  call     write(1, "vamori3")
+    #112    0.847  c1  send     c1 → s1 write {"token":1,"value":"vamori3"}
+    #113    0.852  s1  deliver  c1 → s1 write {"token":1,"value":"vamori3"}
+    #114    0.852  s1  send     s1 → c1 write reply {"ok":false}
+    #115    0.853  c1  deliver  s1 → c1 write reply {"ok":false}
+    #116    0.853  c1  return   write resolves to {"ok":false}
 
     7 of 139 events   --node, --from, --until, --follow, --without, --full
     as a page: lab view kv-server D4 --seed 1 --whole

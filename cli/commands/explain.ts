@@ -118,7 +118,7 @@ export const command = defineCommand({
         options.write && !isReference ? readOrCreateWriteUp(ui, lab, submission) : undefined;
       const code = hashSources(lab, target);
       const sheet = await withSession(target, (session) =>
-        buildQuestionSheet(session, lab, writeUp),
+        buildQuestionSheet(session, lab, { writeUp, answers: storedAnswers }),
       );
       if (options.write && !isReference) return showWriteUp(ui, lab, submission, sheet);
       const quiz: Quiz = { lab, root, folder: submission, sheet, code };

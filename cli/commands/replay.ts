@@ -99,8 +99,8 @@ export const command = defineCommand({
   },
 });
 
-function requireNode({ lab, scenario, options: { seed } }: ChosenRun, node?: string): void {
-  const nodeIds = nodeIdsFor(lab, scenario, seed);
+function requireNode({ lab, scenario, shrunk, options: { seed } }: ChosenRun, node?: string): void {
+  const nodeIds = nodeIdsFor(lab, scenario, seed, { plan: shrunk?.plan });
   if (node === undefined || nodeIds.includes(node)) return;
   const problem = `${scenario.id} has no node ${JSON.stringify(node)} with seed ${seed}`;
   throw new UsageError({ problem, allowed: nodeIds, advice: 'give one of these names' });

@@ -8,6 +8,7 @@ import { generateQuestions } from '../../grader/grading/replay.ts';
 import type { SteeringScript } from '../../grader/lab/steering-script.ts';
 import { serveProcessJobs } from '../../grader/os/job-process.ts';
 import { runPageData } from '../../grader/viewer/run/convert.ts';
+import { readAnswers } from '../explain/answers.ts';
 import { chooseRun } from '../runs/choose-run.ts';
 import { pageOptionsOf } from '../runs/page.ts';
 import { ProgramCache, type ProgramChoice } from '../steering/program.ts';
@@ -52,7 +53,8 @@ async function runJob(job: ReplayJob): Promise<unknown> {
   }
   const [root, lab] = [findWorkspace(), await findLab(job.lab).load()];
   const submission = requireWorkFolder(root, lab);
-  return generateQuestions({ lab: lab.slug, submission, uses: resolveReferences(root, lab) });
+  const target = { lab: lab.slug, submission, uses: resolveReferences(root, lab) };
+  return generateQuestions(target, { answers: readAnswers(submission, lab.slug) });
 }
 
 serveProcessJobs(async (job: ReplayJob): Promise<ReplayResult<unknown>> => {

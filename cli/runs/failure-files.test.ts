@@ -71,7 +71,7 @@ it.each([
     '{"version": 2, "lab": "raft", "scenario": "C2", "seed": 1, "plan": [{"atMs": "5"}]}',
     'plan.0.atMs is "5"; allowed: a time in ms',
   ],
-  ['{"version": 3}', 'it has version 3; this lab reads version 2'],
+  ['{"version": 4}', 'it has version 4; this lab reads version 3'],
 ])('rejects %s', (text, message) => {
   const file = savedFailureFile(root, 'raft', 'C2');
   mkdirSync(dirname(file), { recursive: true });

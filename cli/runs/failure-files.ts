@@ -16,15 +16,16 @@ import {
   type Step,
   scenariosIn,
 } from '../../grader/results/report.ts';
+import { RANDOM_IDS_STEP } from '../../grader/runners/simulation/run.ts';
 import { isShorter } from '../../grader/runners/simulation/shrink.ts';
-import { nodeIdsForSeed, nodeIdsOf } from '../../grader/sim/names.ts';
+import { nodeIdsForSeed, nodeIdsOf, PLAIN_IDS_SEED } from '../../grader/sim/names.ts';
 import { UsageError } from '../terminal/errors.ts';
 import { trySave, warnOfCorruption } from '../workspace/file-warnings.ts';
 import { parseStoredJson, type StoredFormat } from '../workspace/stored-json.ts';
 import { displayPath } from '../workspace/workspace.ts';
 
 export interface SavedFailure {
-  readonly version: 2;
+  readonly version: 3;
   readonly lab: string;
   readonly scenario: string;
   readonly seed: number;
@@ -34,13 +35,15 @@ export interface SavedFailure {
   readonly rule: string;
   /** The plan names nodes by position (n1 is the first), as in version 1. See `resolvePlan`. */
   readonly byPlace?: boolean;
+  /** The plan has random ids even with the first seed, as in version 2. */
+  readonly hasRandomIds?: boolean;
 }
 
 const textSchema = z.string('text');
 
 const FORMAT: StoredFormat<SavedFailure> = {
   schema: z.looseObject({
-    version: z.literal(2),
+    version: z.literal(3),
     lab: textSchema,
     scenario: textSchema,
     seed: z.int('a whole number'),
@@ -57,9 +60,12 @@ const FORMAT: StoredFormat<SavedFailure> = {
       .transform((id) => (id === 'unhandled-rejection' ? 'node-threw' : id)),
     rule: textSchema.default('the file does not say which'),
     byPlace: z.boolean('true or false').optional(),
+    hasRandomIds: z.boolean('true or false').optional(),
   }),
-  // In version 1 the first node was always n1. In version 2 the seed may decide its id.
-  migrations: [(stored) => ({ ...stored, byPlace: true })],
+  migrations: [
+    (stored) => ({ ...stored, byPlace: true }),
+    (stored) => (stored.byPlace ? stored : { ...stored, hasRandomIds: true }),
+  ],
 };
 
 export function savedFailureFile(root: string, lab: string, scenario: string): string {
@@ -104,7 +110,7 @@ export function saveFailure(
   const { plan, finding } = shrunk;
   const { ruleId, rule } = finding;
   const { seed } = firstBad;
-  const failure: SavedFailure = { version: 2, lab, scenario: id, seed, ruleId, rule, plan };
+  const failure: SavedFailure = { version: 3, lab, scenario: id, seed, ruleId, rule, plan };
   const file = savedFailureFile(root, lab, id);
   const text = `${JSON.stringify(failure, null, 1)}\n`;
   return trySave(`the shrunk run of ${id}`, () => {
@@ -115,11 +121,13 @@ export function saveFailure(
 
 /** The plan of a saved failure, with today's names of steps and the node ids of its seed. */
 export function resolvePlan(
-  { plan: storedPlan, byPlace, scenario: id, seed }: SavedFailure,
+  { plan: storedPlan, byPlace, hasRandomIds, scenario: id, seed }: SavedFailure,
   lab: Lab,
 ): readonly Step[] {
   if (!isSimulated(lab)) return storedPlan;
   const plan = storedPlan.map((step) => withCurrentStepNames(step, lab.renamedSteps ?? {}));
+  if (seed === PLAIN_IDS_SEED)
+    return hasRandomIds && lab.randomize ? [RANDOM_IDS_STEP, ...plan] : plan;
   if (!byPlace) return plan;
   const nodes = findScenario(lab, id)?.nodes ?? 0;
   const ids: Record<string, string> = nodeIdsOf(

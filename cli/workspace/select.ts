@@ -199,7 +199,9 @@ export function selectSeeds(
   { seed, seeds }: { seed?: number; seeds?: number },
 ): SeedChoice {
   if (seed !== undefined) return { list: [seed] };
-  return seeds === undefined ? { mode } : { count: seeds };
+  return seeds === undefined
+    ? { mode }
+    : { count: seeds, ...(mode === 'grade' && { isGrading: true }) };
 }
 
 /** Whether a test counts as a score: each scenario that runs must get at least its usual seeds. */

@@ -3,7 +3,7 @@
  * no I/O, so a web page grades with it too.
  */
 import { type Lab, scenariosOf } from '../lab/lab.ts';
-import { ANSWERS_FILE, explanationOf } from '../questions/answers.ts';
+import { ANSWERS_FILE, answersIn, explanationOf } from '../questions/answers.ts';
 import { type ExplainedRun, hasQuestions, scoredRunsOf } from '../questions/sheet.ts';
 import { WRITE_UP_FILE } from '../questions/write-up.ts';
 import type { Explanation, Report } from '../results/report.ts';
@@ -85,7 +85,7 @@ async function gradeExplanation(
   const writeUp = readFile(WRITE_UP_FILE);
   const hasExplainPoints = lab.parts.some((part) => part.explain !== undefined);
   if (answersText === undefined && writeUp === undefined && !hasExplainPoints) return undefined;
-  const sheet = await runner.explain(writeUp);
+  const sheet = await runner.explain({ writeUp, answers: answersIn(answersText, lab.slug) });
   if (sheet !== undefined) return explanationOf(lab, sheet, answersText);
   const runs = await Promise.all(
     scoredRunsOf(lab).map((run) => gradeRunWithoutQuestions(runner, run)),

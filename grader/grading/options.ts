@@ -14,7 +14,8 @@ export type SeedChoice =
   | { readonly mode: 'test' | 'grade' }
   /** The first seeds of this list, up to the scenario's seed count for grading, or to `countMax`. */
   | { readonly mode: 'grade'; readonly from: readonly number[]; readonly countMax?: number }
-  | { readonly count: number }
+  /** `isGrading` keeps a single seed from being the one whose node ids a program can know. */
+  | { readonly count: number; readonly isGrading?: true }
   | { readonly list: readonly number[] };
 
 export interface GradeOptions extends Omit<SubmissionLoadOptions, 'isUntrusted' | 'target'> {

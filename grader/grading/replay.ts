@@ -5,7 +5,11 @@
 
 import { asSimulated, type SimulatedLab } from '../lab/lab.ts';
 import { loadLab, withUsedLabs } from '../lab/load.ts';
-import { buildQuestionSheet, type QuestionSheet } from '../questions/sheet.ts';
+import {
+  buildQuestionSheet,
+  type QuestionSheet,
+  type StoredExplanation,
+} from '../questions/sheet.ts';
 import { openSession } from '../runners/simulation/open.ts';
 import { withOwnScenarios } from '../runners/simulation/own-scenarios.ts';
 import type { SimulationSession } from '../runners/simulation/session.ts';
@@ -38,9 +42,9 @@ export async function replay(options: ReplayOptions): Promise<Replay> {
 /** The questions that a lab asks about a submission. */
 export async function generateQuestions(
   options: SubmissionSessionOptions,
-  writeUp?: string,
+  stored?: StoredExplanation,
 ): Promise<QuestionSheet> {
-  return withSession(options, (session, lab) => buildQuestionSheet(session, lab, writeUp));
+  return withSession(options, (session, lab) => buildQuestionSheet(session, lab, stored));
 }
 
 /** Opens a submission in this process. @throws {SubmissionBuildError} when it does not build */

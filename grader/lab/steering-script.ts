@@ -21,10 +21,15 @@ export interface SteeringScript {
   /** The node counts, if the run begins with an empty cluster. @default the scenario's */
   readonly nodes?: NodeCounts;
   /**
-   * Runs the base scenario up to `atMs` before the steps. `plan` replaces its random plan.
+   * Runs the base scenario up to `atMs` before the steps. `plan` replaces its random plan, and `ids`
+   * says that its nodes are n1, n2, n3, as they are with the first seed.
    * @default the steps begin with an empty cluster
    */
-  readonly from?: { readonly atMs: number; readonly plan?: readonly Step[] };
+  readonly from?: {
+    readonly atMs: number;
+    readonly ids?: 'plain';
+    readonly plan?: readonly Step[];
+  };
   readonly steps: readonly SteeringStep[];
 }
 

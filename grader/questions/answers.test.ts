@@ -24,7 +24,7 @@ const QUESTION: Question = {
   fingerprint: '01234567',
 };
 const NO_ANSWERS: AnswersFile = { version: 1, lab: 'raft', answers: {} };
-const sheet = { runs: [], questions: [QUESTION], generatorErrors: [] };
+const sheet = { runs: [], questions: [QUESTION] };
 
 it.each([
   ['nonsense', 'is not JSON'],
@@ -74,10 +74,9 @@ describe('verdicts', () => {
 
   it('the names of built-in properties are no answers', () => {
     const protoQuestion = { ...QUESTION, id: '__proto__' };
-    expect(
-      gradeAnswers({ runs: [], questions: [protoQuestion], generatorErrors: [] }, NO_ANSWERS)[0]
-        ?.verdict,
-    ).toBe('open');
+    expect(gradeAnswers({ runs: [], questions: [protoQuestion] }, NO_ANSWERS)[0]?.verdict).toBe(
+      'open',
+    );
   });
 });
 

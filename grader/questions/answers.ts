@@ -5,7 +5,6 @@
 import type { Lab, PartOverview } from '../lab/lab.ts';
 import type { AnsweredQuestion, Explanation } from '../results/report.ts';
 import { isCorrect, normalizeAnswer, type Question } from './question.ts';
-import type { QuestionSheet } from './sheet.ts';
 
 /** The name of the file, in the folder of the submission. */
 export const ANSWERS_FILE = 'explain.json';
@@ -22,6 +21,9 @@ export interface StoredAnswer {
   readonly fingerprint: string;
   readonly tries: readonly string[];
 }
+
+/** What grading needs of a `QuestionSheet`. */
+type Sheet = Pick<Explanation, 'runs' | 'writeUp'> & { readonly questions: readonly Question[] };
 
 const ATTEMPTS_MAX = 1000;
 
@@ -56,6 +58,12 @@ export function parseAnswers(
   return { answers: value as AnswersFile };
 }
 
+/** Undefined if the file is missing or damaged. */
+export function answersIn(text: string | undefined, lab: string): AnswersFile | undefined {
+  const parsed = parseAnswers(text ?? '', lab);
+  return 'answers' in parsed ? parsed.answers : undefined;
+}
+
 const formatValue = (value: unknown) => JSON.stringify(value)?.slice(0, 60) ?? 'nothing';
 
 /** Adds a try, unless it repeats the last. A changed question loses its earlier tries. */
@@ -69,11 +77,20 @@ export function withAttempt(answers: AnswersFile, question: Question, text: stri
 }
 
 /** Maps an answer to the legacy version of a question onto the current option keys. */
-function storedAnswerOf(
-  { answers }: AnswersFile,
-  { id, fingerprint, legacy }: Question,
-): StoredAnswer | undefined {
-  const stored = Object.hasOwn(answers, id) ? answers[id] : undefined;
+function storedAnswerOf(file: AnswersFile, question: Question): StoredAnswer | undefined {
+  const { id, fingerprint, legacy, withRandomIds } = question;
+  const earlier = withRandomIds && storedAnswerOf(file, withRandomIds);
+  if (
+    earlier &&
+    earlier.fingerprint === withRandomIds.fingerprint &&
+    earlier.fingerprint !== fingerprint
+  ) {
+    const tries = earlier.tries.map((text) =>
+      isCorrect(withRandomIds, text) ? (question.answers[0] ?? text) : `${text} (earlier)`,
+    );
+    return { fingerprint, tries };
+  }
+  const stored = Object.hasOwn(file.answers, id) ? file.answers[id] : undefined;
   if (legacy === undefined || stored?.fingerprint !== legacy.fingerprint) return stored;
   const keys = new Map(Object.entries(legacy.keys));
   return {
@@ -84,7 +101,7 @@ function storedAnswerOf(
 
 /** Grades each question of the sheet. */
 export function gradeAnswers(
-  sheet: QuestionSheet,
+  sheet: Sheet,
   answers: AnswersFile | undefined,
 ): Explanation['questions'] {
   return sheet.questions.map((question): AnsweredQuestion => {
@@ -144,17 +161,12 @@ export function tallyAnswers(questions: Explanation['questions']): AnswerTally {
 export const questionLabel = (index: number) => `q${index + 1}`;
 
 /** Builds the `explain` section of a report. `text` is the content of the file, if it exists. */
-export function explanationOf(
-  lab: Lab,
-  sheet: QuestionSheet,
-  text: string | undefined,
-): Explanation {
+export function explanationOf(lab: Lab, sheet: Sheet, text: string | undefined): Explanation {
   const parsed = text === undefined ? undefined : parseAnswers(text, lab.slug);
-  const answers = parsed && 'answers' in parsed ? parsed.answers : undefined;
   const { runs } = sheet;
   return {
     runs,
-    questions: gradeAnswers(sheet, answers),
+    questions: gradeAnswers(sheet, answersIn(text, lab.slug)),
     ...(sheet.writeUp ? { writeUp: sheet.writeUp } : {}),
     ...(parsed && 'problem' in parsed ? { problem: `${ANSWERS_FILE} ${parsed.problem}` } : {}),
   };

@@ -61,6 +61,8 @@ export interface Question {
     /** Maps each legacy option key to the current one. */
     readonly keys: Readonly<Record<string, string>>;
   };
+  /** The question about the run with random node ids. Answers to that one still count. */
+  readonly withRandomIds?: Question;
 }
 
 interface TimeRange {

@@ -19,7 +19,12 @@ import { VectorClocks } from './causality.ts';
 export interface RunSource {
   readonly lab: SimulatedLab;
   /** Runs one seed without its variations, and keeps the trace and the stacks of early sends. */
-  runTraced(scenario: Scenario, seed: number, change: WhatIfChange): Promise<TracedRun>;
+  runTraced(
+    scenario: Scenario,
+    seed: number,
+    change: WhatIfChange,
+    hasRandomIds?: boolean,
+  ): Promise<TracedRun>;
   /** The source locations of a stack trace, innermost first: `raft.ts:41:7`. */
   readonly framesOf: (stack: string) => readonly string[];
   /** The source line at a location, or '' if there is none. */

@@ -6,6 +6,7 @@ import { isSimulated, type Lab, type SimulatedLab } from '../lab/lab.ts';
 import type { QuestionSet } from '../lab/question.ts';
 import type { Scenario } from '../lab/scenario.ts';
 import type { Verdict, WriteUp } from '../results/report.ts';
+import { type AnswersFile, gradeAnswers } from './answers.ts';
 import { defaultQuestionSets } from './default-questions.ts';
 import { buildQuestion, type Question, questionIdOf } from './question.ts';
 import { RecordedRun, type RunSource } from './recorded-run.ts';
@@ -68,14 +69,50 @@ function runsOf(lab: SimulatedLab): { explain: QuestionSet; part?: string }[] {
   return [...freeRuns.map((explain) => ({ explain })), ...scoredRuns];
 }
 
+/** What a student has written so far. */
+export interface StoredExplanation {
+  readonly writeUp?: string | undefined;
+  readonly answers?: AnswersFile | undefined;
+}
+
 /**
  * Runs the lab's explained scenarios, and the reruns that questions and the write-up need. The
  * result is deterministic.
+ *
+ * Version 1.0.0 asked about runs with random node ids. If something stored does not fit today's
+ * runs, those are run too, and what was right about them still counts.
  */
 export async function buildQuestionSheet(
   session: RunSource,
   lab: SimulatedLab,
-  writeUp?: string,
+  { writeUp, answers }: StoredExplanation = {},
+): Promise<QuestionSheet> {
+  const sheet = await askAll(session, lab, writeUp);
+  const isOutdated = gradeAnswers(sheet, answers).some(({ verdict }) => verdict === 'outdated');
+  if (!lab.randomize || (!isOutdated && wrongClaimsIn(sheet) === 0)) return sheet;
+  const earlierRuns: RunSource = {
+    lab,
+    runTraced: (scenario, seed, change) => session.runTraced(scenario, seed, change, true),
+    framesOf: (stack) => session.framesOf(stack),
+    sourceLine: (location) => session.sourceLine(location),
+  };
+  const earlier = await askAll(earlierRuns, lab, writeUp);
+  const questions = sheet.questions.map((question) => {
+    const withRandomIds = earlier.questions.find(({ id }) => id === question.id);
+    return withRandomIds ? { ...question, withRandomIds } : question;
+  });
+  const isWriteUpEarlier =
+    earlier.writeUp && wrongClaimsIn(earlier) === 0 && wrongClaimsIn(sheet) > 0;
+  return { ...sheet, questions, ...(isWriteUpEarlier && { writeUp: earlier.writeUp }) };
+}
+
+const wrongClaimsIn = ({ writeUp }: QuestionSheet) =>
+  writeUp?.claims.filter(({ wrong }) => wrong !== '').length ?? 0;
+
+async function askAll(
+  session: RunSource,
+  lab: SimulatedLab,
+  writeUp: string | undefined,
 ): Promise<QuestionSheet> {
   const runs: ExplainedRun[] = [];
   const questions: Question[] = [];

@@ -3,7 +3,7 @@
  * (`servers/`), or in the model checker (`specification/`).
  */
 import type { Quiz, QuizRequest } from '../questions/quiz.ts';
-import type { QuestionSheet } from '../questions/sheet.ts';
+import type { QuestionSheet, StoredExplanation } from '../questions/sheet.ts';
 import type { BuildProblem, SeedResult, ShrinkResult } from '../results/report.ts';
 
 export interface SeedRunOptions {
@@ -27,7 +27,7 @@ export interface Runner {
   /** Shrinks a failing run. Absent if the runner's runs are not reproducible. */
   shrink?(scenario: string, seed: number, budget?: number): Promise<ShrinkResult | undefined>;
   /** Builds the questions and checks the write-up. Resolves to undefined if that fails. */
-  explain?(writeUp?: string): Promise<QuestionSheet | undefined>;
+  explain?(stored: StoredExplanation): Promise<QuestionSheet | undefined>;
   /** Builds the questions that count towards a mark. Resolves to undefined if that fails. */
   quiz?(request: QuizRequest): Promise<Quiz | undefined>;
   /** Stops all work immediately, including runs in progress. */

@@ -27,8 +27,11 @@ type Letter =
   | ('n' | 'o' | 'p' | 'q' | 'r' | 's' | 't' | 'u' | 'v' | 'w' | 'x' | 'y' | 'z');
 type Digit = 1 | 2 | 3 | 4 | 5 | 6 | 7 | 8 | 9;
 
+/** The seed whose nodes are n1, n2, n3, as in the figures. It is the first that a test runs. */
+export const PLAIN_IDS_SEED = 1;
+
 /**
- * The node ids for a seed. The kinds in `randomKinds` get numbers that no program can know in
+ * The random node ids for a seed. The kinds in `randomKinds` get numbers that no program can know in
  * advance: `n4`, `n7`, `n2`. A larger cluster starts with the same ids.
  */
 export function nodeIdsForSeed(

@@ -56,7 +56,13 @@ export const scriptSchema = z.strictObject({
   basedOn: nameSchema,
   seed: z.int().min(0).optional(),
   nodes: z.union([nodeCountSchema, z.record(z.string(), nodeCountSchema)]).optional(),
-  from: z.strictObject({ atMs: z.number().min(0), plan: planSchema.optional() }).optional(),
+  from: z
+    .strictObject({
+      atMs: z.number().min(0),
+      ids: z.literal('plain').optional(),
+      plan: planSchema.optional(),
+    })
+    .optional(),
   steps: z
     .array(stepSchema)
     .max(STEPS_MAX)

@@ -62,6 +62,7 @@ function formatScenario({ title, steps, from, ...otherFields }: SteeredScenario)
   ];
   const startPointLines = from && [
     `atMs: ${from.atMs},`,
+    ...formatMembers({ ids: from.ids }).map((member) => `${member},`),
     ...(from.plan ? formatListMember('plan', from.plan) : []),
   ];
   const members = [

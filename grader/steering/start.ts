@@ -6,7 +6,7 @@ import { hasManyRunsPerSeed, nodeCountsOf } from '../lab/scenario.ts';
 import type { SteeringScript } from '../lab/steering-script.ts';
 import type { Step } from '../results/report.ts';
 import { seconds } from '../results/text.ts';
-import { defaultNodeIdsOf } from '../sim/names.ts';
+import { defaultNodeIdsOf, PLAIN_IDS_SEED } from '../sim/names.ts';
 import { formatSize } from './format.ts';
 import { type SteerableSession, TRACED_RUN_OPTIONS } from './session.ts';
 import { NODES_MAX, type SteeringSetup, setupFor, setupsOf } from './setups.ts';
@@ -164,7 +164,11 @@ async function scriptFromRun(
   return {
     basedOn: id,
     seed,
-    from: { atMs, ...(!isPlanFromSeed && { plan: run.plan }) },
+    from: {
+      atMs,
+      ...(seed === PLAIN_IDS_SEED && { ids: 'plain' }),
+      ...(!isPlanFromSeed && { plan: run.plan }),
+    },
     steps: [],
   };
 }

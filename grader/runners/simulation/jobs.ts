@@ -4,7 +4,11 @@
  */
 import { findScenario } from '../../lab/lab.ts';
 import { buildQuiz, type Quiz, type QuizRequest } from '../../questions/quiz.ts';
-import { buildQuestionSheet, type QuestionSheet } from '../../questions/sheet.ts';
+import {
+  buildQuestionSheet,
+  type QuestionSheet,
+  type StoredExplanation,
+} from '../../questions/sheet.ts';
 import { isRunaway, type SeedResult, type ShrinkResult } from '../../results/report.ts';
 import { runTwice } from './determinism.ts';
 import type { SimulationSession } from './session.ts';
@@ -39,7 +43,7 @@ export interface ShrinkJob extends Job {
 export interface ExplainJob extends Job {
   readonly type: 'explain';
   /** The text of the student's write-up, to be checked. */
-  readonly writeUp?: string;
+  readonly stored: StoredExplanation;
 }
 
 /** Builds the questions that count towards a mark. */
@@ -116,7 +120,7 @@ export async function performJob(
     respond({
       type: 'sheet',
       job: job.job,
-      sheet: await buildQuestionSheet(session, lab, job.writeUp),
+      sheet: await buildQuestionSheet(session, lab, job.stored),
     });
     return;
   }

@@ -4,7 +4,7 @@
  * `retry-policy.ts` decides whether a new worker tries it again.
  */
 import type { Quiz, QuizRequest } from '../../questions/quiz.ts';
-import type { QuestionSheet } from '../../questions/sheet.ts';
+import type { QuestionSheet, StoredExplanation } from '../../questions/sheet.ts';
 import {
   type Finding,
   isRunaway,
@@ -125,12 +125,12 @@ export class WorkerPool implements Runner {
   }
 
   /** Builds the lab's questions. Resolves to undefined if the worker crashes twice. */
-  async explain(writeUp?: string): Promise<QuestionSheet | undefined> {
+  async explain(stored: StoredExplanation): Promise<QuestionSheet | undefined> {
     const attempt = async () => {
       const job: ExplainJob = {
         type: 'explain',
         job: this.#nextJobId++,
-        ...(writeUp === undefined ? {} : { writeUp }),
+        stored,
       };
       const outcome = await this.#enqueue(job, () => {});
       return outcome.type === 'sheet' ? outcome.sheet : undefined;

@@ -58,6 +58,12 @@ test('a lab may leave names, dates and uptimes to the seed', async () => {
   expect((await bootsOf(1, randomize)).boots).toEqual(boots);
 });
 
+test('only the first seed calls its nodes n1, n2, n3', async () => {
+  const randomize = { names: ['n'], clockSkewMs: 0 };
+  expect((await bootsOf(1, randomize)).names).toEqual(['n1', 'n2', 'n3']);
+  expect((await bootsOf(2, randomize)).names).toEqual(nodeIdsForSeed(3, 2, ['n']));
+});
+
 test('ids are unique, random only for the listed kinds, and stable as the cluster grows', () => {
   for (let seed = 1; seed <= 50; seed++) {
     const names = nodeIdsForSeed({ n: 5, v: 1, c: 3 }, seed, ['n', 'c']);

@@ -6,6 +6,7 @@
 import { replayInSession } from '../../../grading/replay-run.ts';
 import { findScenario, type SimulatedLab, scenariosOf } from '../../../lab/lab.ts';
 import type { SteeringScript } from '../../../lab/steering-script.ts';
+import type { AnswersFile } from '../../../questions/answers.ts';
 import { buildQuestionSheet } from '../../../questions/sheet.ts';
 import { describeShrinking } from '../../../report/terminal.ts';
 import type { ShrinkResult } from '../../../results/report.ts';
@@ -69,7 +70,8 @@ export const RPC_HANDLERS = {
   steer: async (session: SimulationSession, script: SteeringScript) =>
     runScriptToFrame(session, script, await withUsedLabs(session.lab)),
 
-  questions: (session: SimulationSession, _: undefined) => buildQuestionSheet(session, session.lab),
+  questions: (session: SimulationSession, answers: AnswersFile | undefined) =>
+    buildQuestionSheet(session, session.lab, { answers }),
 };
 
 function scenarioOf(lab: SimulatedLab, id: string) {

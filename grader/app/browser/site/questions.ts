@@ -2,7 +2,7 @@
 import {
   ANSWERS_FILE,
   type AnswersFile,
-  parseAnswers,
+  answersIn,
   withAttempt,
 } from '../../../questions/answers.ts';
 import { validateAnswerFormat } from '../../../questions/question.ts';
@@ -25,7 +25,7 @@ export function createQuestions(
     const buildResult = await programs.buildCurrent(lab);
     const sheet = await runInWorker(
       buildResult,
-      (worker) => worker.call('questions', undefined),
+      (worker) => worker.call('questions', loadAnswers(lab)),
       signal,
     );
     sheets.set(lab, sheet);
@@ -33,8 +33,7 @@ export function createQuestions(
   }
 
   function loadAnswers(lab: string): AnswersFile {
-    const parsed = parseAnswers(storage.edits(lab)[ANSWERS_FILE] ?? '', lab);
-    return 'answers' in parsed ? parsed.answers : { version: 1, lab, answers: {} };
+    return answersIn(storage.edits(lab)[ANSWERS_FILE], lab) ?? { version: 1, lab, answers: {} };
   }
 
   return {
