@@ -124,7 +124,7 @@ test('answers of an earlier version keep their verdicts and tries', {
     join(folder, 'explain.json'),
   );
   const target = { lab: 'kv-server', submission: folder };
-  const sheet = await generateQuestions(target, { answers: savedAnswers() });
+  const sheet = await questionsFor(target, { answers: savedAnswers() });
   const verdicts = () =>
     gradeAnswers(sheet, savedAnswers())
       .filter(({ verdict }) => verdict !== 'open')

@@ -31,8 +31,8 @@ test('no grading runs a scenario only with ids that a program can know', {
 
 test('a failure that was saved with random ids at seed 1 runs with them', async () => {
   const plan = [
-    { atMs: 1, do: 'crash', node: 'n8' },
-    { atMs: 2, do: 'restart', node: 'n8' },
+    { atMs: 1, do: 'crash', node: 'n4' },
+    { atMs: 2, do: 'restart', node: 'n4' },
   ];
   const failure = { scenario: 'A1', seed: 1, plan, hasRandomIds: true } as unknown as SavedFailure;
   const { names, result } = await withSession(reference, (session) =>
