@@ -17,6 +17,7 @@ import {
   type RunChoice,
   replayChosenRun,
   resolveLabAndScenario,
+  shownSourcesOf,
 } from '../runs/choose-run.ts';
 import { loadSavedFailure } from '../runs/failure-files.ts';
 import { ObsoleteFailureError, showObsoleteFailure } from '../runs/obsolete-failure.ts';
@@ -61,7 +62,7 @@ export const command = defineCommand({
     text: { type: 'flag', help: 'draw the run: a lane for each node, messages as arrows' },
     step: {
       type: 'flag',
-      help: 'stop at each event until a key is pressed, and show what it changed',
+      help: 'stop at each event, and show its path through your code and what it changed',
     },
     full: { type: 'flag', help: 'print every event' },
   },
@@ -74,7 +75,8 @@ export const command = defineCommand({
       const lines = options.text
         ? drawSpaceTimeDiagram(filterEvents(trace, options), replay.nodes, options)
         : formatTrace(trace, options);
-      if (options.step) await stepThrough(ui, filterEvents(trace, options));
+      const sources = run.isOwnWork ? shownSourcesOf(run, replay) : {};
+      if (options.step) await stepThrough(ui, filterEvents(trace, options), sources);
       else ui.out(...lines);
       // The verdict comes last, so that a long diagnosis cannot push it off the screen.
       const diagram = options.step || isFiltered(options) ? [] : pictureOf(result.finding ?? {});

@@ -287,3 +287,10 @@ async function shrink(
   if (shrunk === undefined || !isShorter(shrunk)) return undefined;
   return { plan: shrunk.plan, description: describeShrinking(shrunk) };
 }
+
+/** The files of a replayed program, without those of a reference that stands in for another lab. */
+export function shownSourcesOf(run: ChosenRun, { sources = {} }: Replay): Record<string, string> {
+  const references = Object.keys(run.options.uses ?? {}).map((slug) => `../${slug}/`);
+  const isShown = (file: string) => !references.some((folder) => file.startsWith(folder));
+  return Object.fromEntries(Object.entries(sources).filter(([file]) => isShown(file)));
+}

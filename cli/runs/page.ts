@@ -10,17 +10,14 @@ import {
 } from '../../grader/viewer/run/page.ts';
 import type { Ui } from '../terminal/ui.ts';
 import { findWorkspace } from '../workspace/workspace.ts';
-import { type ChosenRun, replayChosenRun } from './choose-run.ts';
+import { type ChosenRun, replayChosenRun, shownSourcesOf } from './choose-run.ts';
 
 /** Where the page of a run is written by default. */
 export function pageFile(slug: string, scenario: string, seed: number): string {
   return join(findWorkspace(), '.lab', 'view', `${slug}-${scenario}-${seed}.html`);
 }
 
-/**
- * Replays a run for its page, which never holds the code of a reference that stands in for another
- * lab. @throws {SubmissionBuildError} when it does not build
- */
+/** Replays a run for its page. @throws {SubmissionBuildError} when it does not build */
 export async function pageOptionsOf(
   ui: Pick<Ui, 'command'>,
   run: ChosenRun,
@@ -28,13 +25,9 @@ export async function pageOptionsOf(
 ): Promise<RunPageOptions> {
   const { lab, scenario, shrunk } = run;
   const replay = await replayChosenRun(run);
-  const references = Object.keys(run.options.uses ?? {}).map((slug) => `../${slug}/`);
-  const isShown = (file: string) => showsCode && !references.some((path) => file.startsWith(path));
   return {
     replay,
-    sources: Object.fromEntries(
-      Object.entries(replay.sources ?? {}).filter(([file]) => isShown(file)),
-    ),
+    sources: showsCode ? shownSourcesOf(run, replay) : {},
     stateDiagram: stateDiagramOf(lab),
     title: scenario.title,
     lab: lab.title,

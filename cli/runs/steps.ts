@@ -1,11 +1,16 @@
-/** `lab replay --step`: prints one event per keypress, with the state changes that it caused. */
+/** `lab replay --step`: prints one event per keypress, with its path through the code and its changes of state. */
 import type { TraceLine } from '../../grader/grading/replay.ts';
 import { formatBareSeconds } from '../../grader/results/text.ts';
 import { UsageError } from '../terminal/errors.ts';
 import type { Ui } from '../terminal/ui.ts';
+import { pathLines } from './path-lines.ts';
 
 /** Enter, space or → shows the next event, n shows the next event of the same node, and q quits. */
-export async function stepThrough(ui: Ui, trace: readonly TraceLine[]): Promise<void> {
+export async function stepThrough(
+  ui: Ui,
+  trace: readonly TraceLine[],
+  sources: Readonly<Record<string, string>>,
+): Promise<void> {
   if (!ui.interactive) {
     const problem = '--step waits for keys, and this is not a terminal';
     throw new UsageError({ problem, advice: 'leave --step out, or use --text or lab view' });
@@ -20,6 +25,9 @@ export async function stepThrough(ui: Ui, trace: readonly TraceLine[]): Promise<
       if (line.kind === 'change') continue;
       if (node !== undefined && line.node !== node) continue;
       ui.out(formatEvent(line));
+      // An effect has the path of its cause, which has been printed.
+      if (line.details.cause === undefined || line.kind === 'disk')
+        ui.out(...pathLines(line.path ?? [], sources));
       for (const change of changesAfter(trace, i)) ui.out(ui.style.colours.dim(change));
       const key = await readKey();
       if (key === 'q' || key === '\u0003') return;

@@ -10,7 +10,7 @@ import { peersOf } from '../sim/names.ts';
 import type { Simulation } from '../sim/simulation.ts';
 import type { TraceEvent } from '../trace/event.ts';
 import type { HashedEvent } from '../trace/hash.ts';
-import { type Path, parsePath, type Site } from '../trace/path.ts';
+import { type Path, pathOf, type Site } from '../trace/path.ts';
 import type { Aside } from '../trace/trace.ts';
 import type { Delivery } from './delivery.ts';
 import { type LabNodeConfig, methodsFor } from './node-config.ts';
@@ -183,7 +183,7 @@ export class ClusterEnvironment implements ProcessEnvironment<SimProcess> {
     const { paths, recorder } = this.#options;
     const json = paths && realm.api.takePath?.();
     if (paths === undefined || json === undefined || json === '[]') return;
-    const read = () => parsePath(json, paths.sites);
+    const read = () => pathOf(JSON.parse(json), paths.sites);
     paths.onPath?.(read());
     const [first, last] = this.stackedEvents;
     const isKept =

@@ -37,13 +37,20 @@ export type RecordedEntry = [
 ];
 
 /** A program can call the probes itself, so an entry may name no site. */
-export const parsePath = (json: string, sites: readonly Site[]): Path =>
-  (JSON.parse(json) as RecordedEntry[]).flatMap(([id, outcome, count, ...operands]) => {
+export const pathOf = (entries: readonly RecordedEntry[], sites: readonly Site[]): Path =>
+  entries.flatMap(([id, outcome, count, ...operands]) => {
     const site = sites[id];
     return site
       ? { site, outcome: outcome === 0 ? undefined : outcome === 1, count, operands }
       : [];
   });
+
+export const entryOf = ({ outcome, count, operands }: PathEntry, siteId: number): RecordedEntry => [
+  siteId,
+  outcome === undefined ? 0 : outcome ? 1 : 2,
+  count,
+  ...operands,
+];
 
 /** A function with fewer entries only passes the event on, like the callback of `serve`. */
 const DECIDING_ENTRIES_MIN = 3;

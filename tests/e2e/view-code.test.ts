@@ -18,7 +18,7 @@ beforeAll(() => {
 async function filesOnPage(args: string): Promise<string[]> {
   const output = await lab(`view ${args} --whole --no-open`, { cwd: root() });
   const page = readFileSync(join(root(), /page +(\S+)/.exec(output)?.[1] ?? output), 'utf8');
-  return Object.keys((embeddedDataOf(page) as RunPageData).sources ?? {});
+  return Object.keys((embeddedDataOf(page) as RunPageData).code?.files ?? {});
 }
 
 test.each([

@@ -12,9 +12,10 @@ import type { TraceEvent } from '../../trace/event.ts';
 import { formatBrief, formatCallOutcome } from '../../trace/format.ts';
 import type { StateDiagram } from '../../trace/state-diagram.ts';
 import { nodesInvolvedIn, nodesMentionedIn } from '../../trace/story.ts';
-import { type PageEvent, type PageFinding, type RunPageData, splitLocation } from './data.ts';
+import type { PageEvent, PageFinding, RunPageData } from './data.ts';
 import { splitIntoBlocks } from './diagram-blocks.ts';
 import { framesOf, type ViolationMarker } from './frames.ts';
+import { pageCodeOf } from './page-code.ts';
 
 /** Longer strings are truncated to keep the page small. */
 const TEXT_CHARS_MAX = 240;
@@ -46,7 +47,7 @@ export function runPageData(options: RunPageOptions): RunPageData {
       ...metadata,
       ...optionalFields,
       frames: buildFrames(),
-      sources: sourcesOf(events, options.sources),
+      code: pageCodeOf(trace, events, options.sources),
       nodes,
       events,
       initialEvent: events.length - 1,
@@ -67,18 +68,11 @@ export function runPageData(options: RunPageOptions): RunPageData {
     finding: pageFinding,
     shadow: shadowOf(trace, nodes, pageIndexOf),
     frames: buildFrames({ finding, about, index: initialEvent }),
-    sources: sourcesOf(events, options.sources),
+    code: pageCodeOf(trace, events, options.sources),
     nodes,
     events,
     initialEvent,
   };
-}
-
-/** The lines of those files that an event comes from. */
-function sourcesOf(events: readonly PageEvent[], sources: Replay['sources'] = {}) {
-  const files = new Set(events.map(({ location }) => location && splitLocation(location).file));
-  const entries = Object.entries(sources).filter(([file]) => files.has(file));
-  return Object.fromEntries(entries.map(([file, text]) => [file, text.split(/\r?\n/)]));
 }
 
 function eventsOf({ trace, asides }: Replay, nodes: readonly string[]): PageEvent[] {

@@ -3,6 +3,7 @@
 import type { Chart, Verdict } from '../../results/report.ts';
 import type { EventKind, MessageHeader } from '../../trace/event.ts';
 import type { DeliveryOutcome } from '../../trace/format.ts';
+import type { RecordedEntry, Site } from '../../trace/path.ts';
 import type { BarRow, GridCell, RingRow, Shape } from '../../trace/state-diagram.ts';
 
 export interface RunPageData {
@@ -22,14 +23,23 @@ export interface RunPageData {
   readonly chart?: Chart;
   /** The lab's state diagram, if it has one for this run. */
   readonly frames?: PageFrames | undefined;
-  /** The lines of the files that events come from, if the reader may see them. */
-  readonly sources?: Readonly<Record<string, readonly string[]>> | undefined;
+  /** As far as the reader may see it. */
+  readonly code?: PageCode | undefined;
   /** After this event, only one node goes on, as a shadow. The grader plays the others. */
   readonly shadow?: { readonly event: number; readonly lane: number } | undefined;
   readonly nodes: readonly string[];
   readonly events: readonly PageEvent[];
   /** Index of the event where the rule broke, or of the last one. */
   readonly initialEvent: number;
+}
+
+export interface PageCode {
+  /** The lines of the files that events come from. */
+  readonly files: Readonly<Record<string, readonly string[]>>;
+  readonly sites: readonly Site[];
+  readonly paths: readonly (readonly RecordedEntry[])[];
+  /** An index into `paths`, and the earlier event in which the work of this one began. */
+  readonly byEvent: Readonly<Record<number, readonly [path: number, begunAt?: number]>>;
 }
 
 export interface PageFigure {

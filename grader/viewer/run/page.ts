@@ -14,8 +14,8 @@ export const buildRunPage = (options: RunPageOptions): Promise<string> =>
  * lies beside it under the given name.
  */
 export async function buildRunPageAndCode(options: RunPageOptions, scriptName: string) {
-  const { sources, ...data } = runPageData(options);
-  const script = `globalThis.faultlabSources = ${JSON.stringify(sources ?? {})};\n`;
+  const { code, ...data } = runPageData(options);
+  const script = `globalThis.faultlabCode = ${JSON.stringify(code)};\n`;
   return { html: await pageOf(data, scriptName), script };
 }
 

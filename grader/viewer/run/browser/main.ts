@@ -6,8 +6,8 @@ import { showRun } from './run-view.ts';
 
 const element = document.body.appendChild(createElement('main'));
 // A script beside the page may have set this; see `buildRunPageAndCode`.
-const { faultlabSources } = globalThis as { faultlabSources?: RunPageData['sources'] };
-showRun(element, { sources: faultlabSources, ...(await readEmbedded<RunPageData>('data')) });
+const { faultlabCode } = globalThis as { faultlabCode?: RunPageData['code'] };
+showRun(element, { code: faultlabCode, ...(await readEmbedded<RunPageData>('data')) });
 // The benchmark and the tests wait for this attribute.
 requestAnimationFrame(() => {
   document.documentElement.dataset.readyMs = String(performance.now());

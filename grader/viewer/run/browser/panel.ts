@@ -57,7 +57,7 @@ export function renderEvent(
   const event = run.events[selected];
   const parts: HTMLElement[] = [];
   if (event !== undefined) {
-    const { atMs, lane, kind, location } = event;
+    const { atMs, lane, kind } = event;
     const name = run.data.nodes[lane ?? -1];
     const isStandIn = lane !== undefined && run.isStandIn(lane, selected);
     const node = name === undefined ? '' : isStandIn ? `the grader, as ${name}, ` : `${name} `;
@@ -75,13 +75,7 @@ export function renderEvent(
     );
     // The violation is not repeated here, because the finding above shows it in full.
     if (kind !== 'fail') parts.push(createElement('pre', '', run.texts[selected] ?? ''));
-    if (location !== undefined) {
-      const place = goToSource ? linkButton(location, () => goToSource(location)) : location;
-      parts.push(
-        createElement('p', 'related', 'from the code at ', place),
-        ...renderCode(run.data, location),
-      );
-    }
+    parts.push(...renderCode(run.data, selected, { goTo, goToSource }));
     for (const relatedEvent of run.relatedEvents(selected)) {
       const { kind, atMs: otherAtMs } = run.events[relatedEvent] ?? { kind: '', atMs: 0 };
       const label = `${RELATED_LABELS[kind] ?? kind} at ${seconds(otherAtMs)}`;

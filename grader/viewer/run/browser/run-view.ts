@@ -4,7 +4,7 @@
  */
 import { createElement } from '../../shared/browser/dom.ts';
 import { firstShownEvent, type RunPageData } from '../data.ts';
-import { centreCode } from './code.ts';
+import { scrollCode } from './code.ts';
 import {
   createFocusToggles,
   createGroupToggles,
@@ -107,7 +107,7 @@ class RunView {
       this.#minimap.element,
       createElement(
         'div',
-        Object.keys(data.sources ?? {}).length > 0 ? 'panel has-code' : 'panel',
+        data.code ? 'panel has-code' : 'panel',
         renderFinding(data, this.#select),
         this.#detail,
         this.#help,
@@ -210,7 +210,7 @@ class RunView {
     this.#minimap.showViewport(this.#diagram.visibleRows);
     this.#detail.replaceChildren(...renderEvent(run, selected, this.#select, this.#onGoToSource));
     this.#detail.classList.toggle('at-violation', run.events[selected]?.kind === 'fail');
-    centreCode(this.#detail);
+    scrollCode(this.#detail);
   }
 
   readonly #select = (event: number): void => {

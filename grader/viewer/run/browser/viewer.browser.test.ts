@@ -172,14 +172,29 @@ describe.skipIf(CHROMIUM === undefined)(
           const { x, y, width, height } = element.getBoundingClientRect();
           return element.contains(document.elementFromPoint(x + width / 2, y + height / 2));
         });
-      expect(await page.locator('.source .here').textContent()).toContain('this.#node.');
-      expect(await isInSight('.source .here')).toBe(true);
+      expect(await isInSight('.source .focus')).toBe(true);
       await press(page, 'v');
       expect(await isInSight('.columns .is-subject')).toBe(true);
       for (let screen = 0; screen < 5; screen++) {
         expect([...(await cutTextsIn(page)), ...(await overlapsIn(page))]).toEqual([]);
         await press(page, ...Array(15).fill('ArrowUp'));
       }
+    });
+
+    test('one click on the last step shows the condition that granted a wrong vote', async () => {
+      const edit = {
+        file: 'raft.ts',
+        find: '? args.lastLogIndex >=',
+        replace: '? args.lastLogIndex + 1 >=',
+      };
+      const page = await open(await buildRunPage(await raftFailure('B14', [edit])));
+      await page.locator('.story button', { hasText: 'replies' }).last().click();
+      expect(await page.locator('.source .focus').textContent()).toContain('await this.#ready');
+      const outcome = page.locator('.ran .outcome', { hasText: 'args.lastLogIndex + 1 >=' });
+      expect(await outcome.textContent()).toMatch(/⇒ true \((\d+), \1\)$/);
+      const lineCount = await count(page, '.source .line');
+      await page.locator('.source .fold').first().click();
+      expect(await count(page, '.source .line')).toBeGreaterThan(lineCount);
     });
 
     test('a wide picture opens on its subject, can be moved, and stays where it was moved', async () => {
@@ -260,13 +275,13 @@ function contrastRatio(page: Page, selector: string): Promise<number> {
 }
 
 /** The failure of Figure 8, with the reference's code. */
-async function raftFailure(): Promise<RunPageOptions> {
+async function raftFailure(scenario = 'B4', edit?: Mutant['edit']): Promise<RunPageOptions> {
   const mutants = await loadSolutionList<Mutant>('raft', 'mutants');
-  const edits = mutants.find(({ name }) => name === 'commits-old-term-entries')?.edit;
+  const edits = edit ?? mutants.find(({ name }) => name === 'commits-old-term-entries')?.edit;
   const run = await replay({
     lab: 'raft',
     submission: solutionFolder('raft'),
-    scenario: 'B4',
+    scenario,
     seed: 1,
     edits,
   });
