@@ -47,9 +47,16 @@ it('prints the same help for `lab help <command>`', async () => {
 });
 
 it('lists the commands by what they are for', async () => {
-  const { out } = await runLab('--help');
+  const { out } = await runLab('--help', '--all');
   expect(out).toMatch(/^Teach a class:\n(?: .*\n)* {2}batch /m);
   expect(out).not.toContain('Commands:');
+});
+
+it('shows a learner’s commands on one screen, and names the way to the rest', async () => {
+  const { out } = await runLab('--help');
+  expect(out.trimEnd().split('\n').length).toBeLessThanOrEqual(24);
+  expect(out).toMatch(/^ {2}step .*--help --all/ms);
+  expect(out).not.toContain('batch');
 });
 
 it('names the nearest option', async () => {
@@ -57,7 +64,7 @@ it('names the nearest option', async () => {
     {
       "code": 2,
       "err": "lab: there is no option --sed of "lab test"; did you mean --seed?
-      allowed: --part, --scenario, --seeds, --seed, --watch, --verbose,
+      allowed: --part, --scenario, --all, --seeds, --seed, --watch, --verbose,
                --with-reference, --inspect, --program, --json, --jobs, --backend,
                --shrink-budget, --help
       do: lab test --help
@@ -124,7 +131,7 @@ it('says how a history is judged', async () => {
 });
 
 it('prints help in at most 80 columns', async () => {
-  const { code, out } = await runLab('--help');
+  const { code, out } = await runLab('--help', '--all');
   expect(code).toBe(0);
   expect(out).toContain('Usage: lab');
   expect(out).not.toContain('home');

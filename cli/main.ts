@@ -7,7 +7,7 @@ import { CommanderError, Command as Parser } from 'commander';
 import { LanguageUnavailableError } from '../grader/languages/language.ts';
 import { IsolationUnavailableError } from '../grader/os/isolation.ts';
 import type { AnyCommand, Argument, CommandDeclaration, Option } from './command.ts';
-import { commands, HELP_HEADINGS } from './commands/index.ts';
+import { commands, FIRST_COMMANDS, HELP_HEADINGS } from './commands/index.ts';
 import { loadDeclarations } from './declarations.ts';
 import { commandName } from './terminal/command-name.ts';
 import {
@@ -38,6 +38,9 @@ export async function main(
     const [{ command }, { createUi }] = await Promise.all([load(), import('./terminal/ui.ts')]);
     code = await command.run(createUi(), args);
   });
+  const asksForAll =
+    argv.includes('--all') && argv.every((arg) => /^(--all|--help|-h|help)$/.test(arg));
+  configureHelp(program, asksForAll);
   program.configureOutput({
     writeOut: write.out,
     writeErr: () => {},
@@ -46,7 +49,11 @@ export async function main(
   for (const command of program.commands) command.copyInheritedSettings(program);
   try {
     const normalizedArgv =
-      argv[0] === 'tla' ? (await import('./tla/tlc-flags.ts')).fromTlcFlags(argv) : argv;
+      argv[0] === 'tla'
+        ? (await import('./tla/tlc-flags.ts')).fromTlcFlags(argv)
+        : asksForAll
+          ? ['--help']
+          : argv;
     await program.parseAsync(normalizedArgv.length === 0 ? ['home'] : [...normalizedArgv], {
       from: 'user',
     });
@@ -82,11 +89,7 @@ function buildProgram(
     .helpOption('-h, --help', 'print this help')
     .configureHelp({ subcommandTerm: (command) => command.name() })
     .enablePositionalOptions()
-    .exitOverride()
-    .addHelpText(
-      'after',
-      '\nExit codes: 0 all passed, 1 something failed, 2 usage or a missing file,\n            3 the grader or the machine is at fault',
-    );
+    .exitOverride();
   for (const [name, declaration] of Object.entries(declarations)) {
     const { summary, alias, helpFooter, passThroughOptions } = declaration;
     const heading = HELP_HEADINGS[name];
@@ -109,6 +112,26 @@ function buildProgram(
   return program
     .commandsGroup('Learn more:')
     .helpCommand('help [command]', 'print the arguments and options of a command');
+}
+
+/** The short help has neither options nor exit codes. */
+function configureHelp(program: Parser, showsAll: boolean): void {
+  program.addHelpText(
+    'after',
+    showsAll
+      ? '\nExit codes: 0 all passed, 1 something failed, 2 usage or a missing file,\n            3 the grader or the machine is at fault'
+      : `\nMore: ${commandName()} help <command>, or ${commandName()} --help --all for all commands`,
+  );
+  if (showsAll) return;
+  const first = program.commands.filter((command) => FIRST_COMMANDS.includes(command.name()));
+  program.helpInformation = () =>
+    [
+      'Usage: lab <command>\n',
+      ...[...Map.groupBy(first, (command) => command.helpGroup())].map(([heading, group]) => {
+        const rows = group.map((each) => `  ${each.name().padEnd(9)}${each.description()}\n`);
+        return `${heading}\n${rows.join('')}`;
+      }),
+    ].join('\n');
 }
 
 function formatArgumentUsage(argumentName: string, { type }: Argument): string {

@@ -13,7 +13,7 @@ export const command = defineCommand({
   async run(ui) {
     const root = findWorkspace();
     const progress = await readProgress(root);
-    const { current } = progress;
+    const { current, track } = progress;
     const progressLine = current
       ? `You are at ${current.name}, with ${formatScore(current, ' points')}: ${current.lab.title}`
       : 'You have not started a lab yet.';
@@ -36,9 +36,9 @@ export const command = defineCommand({
       ...(habit ? [formatCommand('incident', habit)] : []),
       formatCommand(
         'list',
-        `all ${hasAssignments ? 'assignments' : `${progress.labs.length} labs`}, with your progress`,
+        `${hasAssignments ? 'all assignments' : track ? 'your track' : 'the labs'}, with your progress`,
       ),
-      formatCommand('--help', 'all commands'),
+      formatCommand('--help', 'the commands'),
     );
     return 0;
   },

@@ -61,3 +61,21 @@ export const HELP_HEADINGS: Readonly<Record<string, string>> = {
   'new': 'Write a lab:',
   'check-history': 'Check a system of your own:',
 } satisfies Partial<Record<keyof typeof commands, string>>;
+
+/** What `lab --help` lists without `--all`: as many of the learner's commands as fit a screen. */
+export const FIRST_COMMANDS: readonly string[] = [
+  'track',
+  'list',
+  'status',
+  'start',
+  'step',
+  'test',
+  'open',
+  'hint',
+  'replay',
+  'view',
+  'diff',
+  'reset',
+  'explain',
+  'up',
+] satisfies (keyof typeof commands)[];

@@ -1,12 +1,17 @@
-import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
+import { course } from '../../grader/lab/catalog.ts';
+import { scenariosOf } from '../../grader/lab/lab.ts';
+import { loadLab } from '../../grader/lab/load.ts';
+import { tracks } from '../../grader/lab/tracks.ts';
 import type { State } from '../../grader/progress/state.ts';
 import { NO_COLOURS } from '../../grader/text/colours.ts';
 import type { Ui } from '../terminal/ui.ts';
-import { readState } from '../workspace/state.ts';
+import { readState, updateState } from '../workspace/state.ts';
 import { command as list } from './list.ts';
+import { command as status } from './status.ts';
 
 const originalCwd = process.cwd();
 const ui: Ui = {
@@ -71,3 +76,42 @@ it.each([
   await expect(list.run(ui, { import: file })).rejects.toThrow(message);
   expect(existsSync('.lab')).toBe(false);
 });
+
+it.each([undefined, ...tracks.map(({ name }) => name)])(
+  'with the track %s and no lab retested, the list fits a screen, and each status its width',
+  { tags: 'long' },
+  async (track) => {
+    const state: State = { version: 1, track, labs: {} };
+    for (const { slug, parts } of await Promise.all(course.map(({ load }) => load()))) {
+      mkdirSync(join('work', slug), { recursive: true });
+      const scenarios = scenariosOf({ parts });
+      state.labs[slug] = {
+        best: {
+          lab: 100,
+          parts: Object.fromEntries(parts.map(({ id }) => [id, 100])),
+          scenarios: Object.fromEntries(scenarios.map(({ id, points }) => [id, points])),
+        },
+        lastFailure: { scenario: scenarios.at(-1)?.id ?? '', seed: 1_000_000 },
+        explain: { asked: 12, right: 11, first: 10 },
+        hints: {},
+      };
+    }
+    updateState(root, (stored) => Object.assign(stored, state));
+    const lines: string[] = [];
+    const printing = {
+      ...ui,
+      command: 'npx lab',
+      out: (...more: string[]) => void lines.push(...more),
+    };
+    await list.run(printing, {});
+    expect(lines.length).toBeLessThanOrEqual(23);
+    expect(lines.join()).toContain('not retested');
+    await list.run(printing, { all: true });
+    for (const { slug } of track ? [] : course) {
+      const lab = await loadLab(slug);
+      writeFileSync(join('work', slug, lab.entry), '');
+      await status.run(printing, { lab: slug });
+    }
+    expect(lines.filter((line) => line.length > 80)).toEqual([]);
+  },
+);

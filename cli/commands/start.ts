@@ -16,6 +16,7 @@ import { formatLabelledRow, type Ui } from '../terminal/ui.ts';
 import { LANGUAGE_OPTION, parseLanguage } from '../workspace/language.ts';
 import { bringMitSolution } from '../workspace/mit-solution.ts';
 import { writeExampleScenarios } from '../workspace/own-scenarios.ts';
+import { readProgress } from '../workspace/progress.ts';
 import { ROOT, readHandout } from '../workspace/root.ts';
 import { resolveLab } from '../workspace/select.ts';
 import { setUpLab } from '../workspace/set-up-lab.ts';
@@ -117,7 +118,9 @@ export const command = defineCommand({
     const [firstFile = entryFileFor(language ?? 'typescript', lab), ...otherFiles] = new Set(
       todos.map(({ file }) => file),
     );
-    const unstartedLabs = prerequisitesOf(lab).filter(
+    // A track has its own order.
+    const isOnTrack = (await readProgress(root)).track?.tasks.some((task) => task.name === slug);
+    const unstartedLabs = (isOnTrack ? [] : prerequisitesOf(lab)).filter(
       (prerequisite) =>
         !lab.uses?.includes(prerequisite) && !existsSync(workFolder(root, prerequisite)),
     );

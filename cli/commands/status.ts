@@ -6,6 +6,7 @@ import { isServerLab, isSimulated, type Lab } from '../../grader/lab/lab.ts';
 import { assignmentsOf, type Task } from '../../grader/progress/progress.ts';
 import type { Score } from '../../grader/progress/standing.ts';
 import { formatScore } from '../../grader/progress/text.ts';
+import { wrap } from '../../grader/results/text.ts';
 import { isSystemName } from '../../grader/servers/systems.ts';
 import { truncate } from '../../grader/text/truncate.ts';
 import { defineCommand } from '../command.ts';
@@ -27,6 +28,7 @@ import {
   workFolder,
 } from '../workspace/workspace.ts';
 
+const COLUMNS = 80;
 const TODOS_SHOWN_MAX = 10;
 
 export const command = defineCommand({
@@ -83,7 +85,7 @@ async function showProgress(ui: Ui, root: string, lab: Lab): Promise<void> {
   const state = readState(root).labs[lab.slug];
   const progress = await readProgress(root);
   const task = progress.labs.find(({ name }) => name === lab.slug) as Task;
-  ui.out(ui.style.colours.bold(lab.title), '');
+  ui.out(...wrap(lab.title, COLUMNS).map(ui.style.colours.bold), '');
   const assignments = assignmentsOf(progress, lab.slug);
   if (assignments.length > 0) ui.out(...formatAssignments(assignments, ui), '');
   else showParts(ui, task);
@@ -98,7 +100,7 @@ async function showProgress(ui: Ui, root: string, lab: Lab): Promise<void> {
     const { asked: questionCount, right: correctCount, first: firstTryCount } = state.explain;
     const summary = `${correctCount} of ${questionCount} questions answered, ${firstTryCount} at the first try`;
     const label = task.answers ? 'Explained' : 'Explained, not retested';
-    ui.out('', `${label}: ${summary}   ${ui.command} explain ${lab.slug}`);
+    ui.out('', ...withCommand(`${label}: ${summary}`, `${ui.command} explain ${lab.slug}`));
   }
   const lastFailure = state?.lastFailure;
   if (lastFailure) {
@@ -109,14 +111,24 @@ async function showProgress(ui: Ui, root: string, lab: Lab): Promise<void> {
         ]
       : ['', `test ${lab.slug} ${lastFailure.scenario}`];
     const label = `Last failure${isKnownToFail(root, lab, lastFailure.scenario) ? '' : ', not retested'}`;
-    ui.out('', `${label}: ${lastFailure.scenario}${seedNote}   ${ui.command} ${rerunCommand}`);
+    const text = `${label}: ${lastFailure.scenario}${seedNote}`;
+    ui.out('', ...withCommand(text, `${ui.command} ${rerunCommand}`));
   }
   ui.out('', ...formatNextSteps(suggestNextSteps(progress, lab.slug), ui));
 }
 
+/** The command goes below the text if both do not fit one line. */
+const withCommand = (text: string, command: string) =>
+  text.length + command.length + 3 <= COLUMNS ? [`${text}   ${command}`] : [text, `  ${command}`];
+
 function showParts(ui: Ui, task: Task): void {
+  const scoreColumns = Math.max(
+    7,
+    ...[task, ...task.parts].map((each) => formatScore(each).length),
+  );
+  const titleColumns = Math.min(48, COLUMNS - 3 - scoreColumns);
   const row = (mark: string, title: string, score: Score) =>
-    `${mark} ${title.padEnd(48)}${formatScore(score).padStart(7)}`;
+    `${mark} ${truncate(title, titleColumns).padEnd(titleColumns)} ${formatScore(score).padStart(7)}`;
   for (const part of task.parts)
     ui.out(row(part.status === 'done' ? '✓' : ' ', `Part ${part.id}  ${part.title}`, part));
   ui.out(row(' ', 'Total', task), '');

@@ -1,6 +1,12 @@
 /** `lab step [lab] [step]`: prints one step of a handout, by default the one that the student is at. */
 import { adviceFor } from '../../grader/progress/next-step.ts';
-import { type Progress, type Task, taskNamed } from '../../grader/progress/progress.ts';
+import {
+  type Progress,
+  scenarioIdsOf,
+  scopeOnTrack,
+  type Task,
+  taskNamed,
+} from '../../grader/progress/progress.ts';
 import { defineCommand } from '../command.ts';
 import { UsageError } from '../terminal/errors.ts';
 import type { Ui } from '../terminal/ui.ts';
@@ -17,7 +23,7 @@ export const command = defineCommand({
     lab: { type: 'optional', help: 'default: the one that you worked on last' },
     step: {
       type: 'zeroOrMore',
-      help: 'its number, one of its scenarios, its part, or words of its title',
+      help: 'one of its scenarios, its part, or words of its title',
     },
   },
   async run(ui, { lab: first, step: rest }) {
@@ -34,7 +40,7 @@ export const command = defineCommand({
     if (piece === undefined)
       throw new UsageError({ problem: `${lab.slug} has no handout`, advice: `lab test ${name}` });
     ui.out(...formatPage(ui, piece.markdown, handoutFile(lab.slug), lab));
-    ui.out('', ...formatFooter(ui, task, pieces, piece));
+    ui.out('', ...formatFooter(ui, scopeOnTrack(progress, lab.slug) ?? task, pieces, piece));
     return 0;
   },
 });
@@ -50,17 +56,23 @@ function formatFooter(ui: Ui, task: Task, pieces: readonly Piece[], piece: Piece
   const { colours } = ui.style;
   const row = (label: string, args: string) =>
     `  ${label.padEnd(9)}${colours.cyan(`${ui.command} ${args}`)}`;
-  const number = pieces.indexOf(piece) + 1;
-  const isWholePart = pieces.filter(({ part }) => part === piece.part).length === 1;
-  const stepCount = pieces.filter(({ part }) => part !== undefined).length;
-  const scenarios = isWholePart ? piece.part : piece.scenarios.join(',');
+  const ids = scenarioIdsOf(task);
+  const path = pieces.filter(
+    (each) =>
+      each === piece ||
+      each.scenarios.length === 0 ||
+      each.scenarios.some((id) => ids.includes(id)),
+  );
+  const next = path[path.indexOf(piece) + 1];
+  const ofPart = path.filter(({ part }) => part === piece.part);
+  const isStep = piece.part !== undefined && piece.name !== piece.part;
+  const step = isStep ? `, step ${ofPart.indexOf(piece) + 1} of ${ofPart.length}` : '';
+  const selection = isStep ? piece.scenarios.join(',') : piece.part;
   return [
-    colours.dim(
-      `${lab.slug}, ${number > stepCount ? 'after the last step' : `step ${number} of ${stepCount}`}`,
-    ),
+    colours.dim(`${lab.slug}, ${piece.part ? `part ${piece.part}${step}` : 'after the last step'}`),
     ...(isStarted ? [] : [row('start', `start ${name}`)]),
-    ...(piece.scenarios.length > 0 ? [row('test', `test ${name} ${scenarios}`)] : []),
+    ...(piece.scenarios.length > 0 ? [row('test', `test ${name} ${selection}`)] : []),
     ...(piece.markdown.includes('![') ? [row('figures', `open ${name}`)] : []),
-    ...(number < pieces.length ? [row('read on', `step ${name} ${number + 1}`)] : []),
+    ...(next ? [row('read on', `step ${name} ${next.name}`)] : []),
   ];
 }

@@ -37,8 +37,9 @@ import {
 import { chooseSource, SOURCE_OPTIONS } from '../servers/own-store.ts';
 import { UsageError } from '../terminal/errors.ts';
 import type { Ui } from '../terminal/ui.ts';
+import { recordEndOfTrack } from '../workspace/progress.ts';
 import { requireScenario, resolveLab } from '../workspace/select.ts';
-import { findWorkspace } from '../workspace/workspace.ts';
+import { findWorkspace, workFolder } from '../workspace/workspace.ts';
 
 /** One thousand above that of Redis, which may run here too. */
 const DEFAULT_GATEWAY_PORT = 7379;
@@ -99,7 +100,14 @@ export const command = defineCommand({
       }
       const source = chooseSource(root, lab, storeOptions);
       if (network === 'real' && !(await checkRealNetwork(ui))) return 3;
-      return startStore(ui, root, lab, { source, network, port: storeOptions.port });
+      const exitCode = await startStore(ui, root, lab, {
+        source,
+        network,
+        port: storeOptions.port,
+      });
+      if (exitCode === 0 && source.folder === workFolder(root, lab.slug))
+        await recordEndOfTrack(root, lab.slug);
+      return exitCode;
     }
     if (network === 'real') {
       const problem =

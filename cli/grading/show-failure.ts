@@ -3,7 +3,7 @@ import type { GradeOptions } from '../../grader/grading/options.ts';
 import type { Lab } from '../../grader/lab/lab.ts';
 import { legendOf } from '../../grader/lab/load.ts';
 import { isRuleOfStep } from '../../grader/lab/rule-index.ts';
-import { progressLines } from '../../grader/report/overview.ts';
+import { progressLines, type ShownLab } from '../../grader/report/overview.ts';
 import { failureLines, helpLines, ONE_SCREEN } from '../../grader/report/terminal.ts';
 import { isRunaway, type Report, type ScenarioResult } from '../../grader/results/report.ts';
 import type { Ui } from '../terminal/ui.ts';
@@ -15,6 +15,7 @@ type TypeCheck = Promise<string[] | undefined> | undefined;
 interface FailedTest {
   readonly root: string;
   readonly lab: Lab;
+  readonly shownLab: ShownLab;
   readonly options: Omit<GradeOptions, 'lab' | 'onProgress'>;
   readonly isAfterSave?: boolean;
   readonly report: Report;
@@ -37,7 +38,7 @@ export async function showFailure(ui: Ui, test: FailedTest): Promise<void> {
       ? await describeStubs(root, lab, { ...options, scenario: id, seed: firstBad.seed })
       : undefined;
   const isAboutItsStep = stubs !== undefined || isRuleOfStep(lab, id, firstBad?.finding?.ruleId);
-  const header = progressLines(lab, report, { id, isAboutItsStep });
+  const header = progressLines(test.shownLab, report, { id, isAboutItsStep });
   const footer = isAfterSave ? [] : helpLines(helpCommands(ui, test), ui.style);
   footer.push(...typeErrorSummary(ui, (await awaitTypeErrors(test.earlyTypeErrors)) ?? []));
   const collector = { ...ui, out: (...lines: string[]) => void footer.push(...lines) };

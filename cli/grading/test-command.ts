@@ -3,6 +3,8 @@
 import { join } from 'node:path';
 import { type Lab, scenariosOf } from '../../grader/lab/lab.ts';
 import { DRILL_FILE, findDrill } from '../../grader/os/workspace.ts';
+import { scenarioIdsOf, scopeOnTrack, type Task } from '../../grader/progress/progress.ts';
+import { describeScope } from '../../grader/progress/text.ts';
 import { exitCodeOf } from '../../grader/results/report.ts';
 import type { CommandArgs } from '../command.ts';
 import { useBackend } from '../options.ts';
@@ -52,12 +54,16 @@ export async function runTestCommand(
   const selectors = [isScenario && slug, ...selectorArgs, options.scenario]
     .filter(Boolean)
     .join(',');
-  const scenarioIds =
+  const selectedIds =
     selectScenarios(lab, {
       ...options,
       ...(selectors ? { scenario: selectors } : {}),
     }) ??
     (assigned && scenariosOf(assigned.lab).map(({ id }) => id));
+  const followsTrack = selectedIds === undefined && !options.all && program === undefined;
+  const scope = followsTrack ? scopeOnTrack(await readProgress(root), lab.slug) : undefined;
+  const trackIds = scope && withOwnScenarios(scope, lab);
+  const scenarioIds = selectedIds ?? trackIds;
   rejectConflictingFlags([
     options.watch && '--watch',
     options.inspect && '--inspect',
@@ -90,7 +96,7 @@ export async function runTestCommand(
       ui,
       lab,
       { submission, uses: references, ownScenarios },
-      { scenario: scenarioIds?.[0], seed: options.seed, lastFailure },
+      { scenario: selectedIds?.[0], seed: options.seed, lastFailure },
     );
   }
   const output = options.json ? 'json' : options.verbose ? 'verbose' : 'short';
@@ -98,21 +104,32 @@ export async function runTestCommand(
     const { watch } = await import('./watch.ts');
     return watch(
       ui,
-      { root, lab: courseLab, options: request, output },
+      { root, lab: courseLab, options: request, output, trackIds },
       watchActions(ui, root, lab),
     );
   }
 
   const style = { ...ui.style, replayArguments: program && programFlag(program) };
-  const report = await runTest({ ...ui, style }, { root, lab, options: request, output });
+  const report = await runTest({ ...ui, style }, { root, lab, options: request, output, trackIds });
   if (output === 'json' || program !== undefined) return exitCodeOf(report);
   if (report.verdict === 'passed') {
+    if (scope)
+      ui.out(
+        '',
+        `Your track has ${describeScope(scope)} of ${lab.slug}; --all tests the whole lab.`,
+      );
     if (!countsAsScore(lab, request)) ui.out('', UNSCORED_NOTICE);
     if (findDrill() === undefined)
       ui.out('', ...formatNextSteps(suggestNextSteps(await readProgress(root), lab.slug), ui));
     else ui.out('', `No run shows the bug. It is repaired if the command in ${DRILL_FILE} passes.`);
   }
   return exitCodeOf(report);
+}
+
+/** The ids of the scenarios of a task, and of those that the student has added to its lab. */
+function withOwnScenarios(task: Task, lab: Lab): string[] {
+  const ownParts = lab.parts.filter(({ id }) => !task.lab.parts.some((part) => part.id === id));
+  return [...scenarioIdsOf(task), ...scenariosOf({ parts: ownParts }).map(({ id }) => id)];
 }
 
 /**

@@ -16,6 +16,7 @@ export const TEST_ARGUMENTS = {
 export const TEST_OPTIONS = {
   part: { type: 'text', value: 'letters', help: 'only these parts: A or A,B' },
   scenario: { type: 'text', value: 'ids', help: 'only these: A1,B or the beginning of a title' },
+  all: { type: 'flag', help: 'the whole lab, even if your track has only some of it' },
   seeds: SEEDS_OPTION,
   seed: { type: 'count', value: 'seed', min: 0, help: 'only this seed' },
   watch: { type: 'flag', help: 'test the failing step again on every save' },

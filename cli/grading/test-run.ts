@@ -9,10 +9,10 @@ import { legendOf } from '../../grader/lab/load.ts';
 import { recordReport } from '../../grader/progress/state.ts';
 import { benchmarkLines } from '../../grader/report/benchmark.ts';
 import { explanationLines } from '../../grader/report/explanation.ts';
-import { overviewLines } from '../../grader/report/overview.ts';
+import { overviewLines, type ShownLab } from '../../grader/report/overview.ts';
 import { problemLines } from '../../grader/report/terminal.ts';
 import type { Report } from '../../grader/results/report.ts';
-import { failuresIn } from '../../grader/results/steps.ts';
+import { failuresIn, partsWithin } from '../../grader/results/steps.ts';
 import { wrap } from '../../grader/results/text.ts';
 import { updateSavedFailures } from '../runs/failure-files.ts';
 import type { Ui } from '../terminal/ui.ts';
@@ -31,6 +31,8 @@ export interface TestRequest {
   readonly lab: Lab;
   readonly options: Omit<GradeOptions, 'lab' | 'onProgress'>;
   readonly output: 'short' | 'verbose' | 'json';
+  /** The scenarios of the student's track. Progress is shown as if the lab had no others. */
+  readonly trackIds?: readonly string[] | undefined;
   /** Types are then checked after the verdict, as the compiler would take a core from the runs. */
   readonly isAfterSave?: boolean;
 }
@@ -66,13 +68,15 @@ export async function runTest(ui: Ui, request: TestRequest): Promise<Report> {
       updateState(root, (state) => recordReport(state, report, test));
       updateSavedFailures(root, report, options.seeds);
     }
+    const { trackIds } = request;
+    const shownLab = { parts: trackIds ? partsWithin(lab.parts, trackIds) : lab.parts };
     const [failure] = output === 'short' && report.problems.length === 0 ? failuresIn(report) : [];
     if (failure !== undefined) {
-      await showFailure(ui, { ...request, report, failure, earlyTypeErrors, checkTypes });
+      await showFailure(ui, { ...request, shownLab, report, failure, earlyTypeErrors, checkTypes });
       return report;
     }
     if (output === 'json') ui.out(JSON.stringify(report, null, 2));
-    else if (output === 'short') ui.out(...shortOutcomeLines(ui, lab, report));
+    else if (output === 'short') ui.out(...shortOutcomeLines(ui, shownLab, report));
     else
       showOutcome(ui, report, { failuresMax: VERBOSE_FAILURES_MAX, legend: await legendOf(lab) });
     if (output !== 'json' && options.only === undefined && report.verdict === 'passed')
@@ -96,9 +100,9 @@ export async function runTest(ui: Ui, request: TestRequest): Promise<Report> {
   }
 }
 
-function shortOutcomeLines({ style }: Ui, lab: Lab, report: Report): string[] {
+function shortOutcomeLines({ style }: Ui, lab: ShownLab, report: Report): string[] {
   if (report.problems.length > 0) return problemLines(report.problems, style);
-  const explanation = report.explain ? explanationLines(lab.slug, report.explain, style) : [];
+  const explanation = report.explain ? explanationLines(report.lab, report.explain, style) : [];
   return [...overviewLines(lab, report, style), ...explanation];
 }
 

@@ -1,13 +1,19 @@
 /** Formats the tracks with the student's progress. */
 import {
   countDone,
-  hasAllParts,
+  hasWholeParts,
   type Progress,
+  stepStandingsOf,
+  type Task,
   type TrackProgress,
 } from '../../grader/progress/progress.ts';
-import { formatHours } from '../../grader/results/text.ts';
+import { describeScope, formatScore } from '../../grader/progress/text.ts';
+import { formatHours, wrap } from '../../grader/results/text.ts';
 import { truncate } from '../../grader/text/truncate.ts';
 import type { Ui } from '../terminal/ui.ts';
+
+const COLUMNS = 80;
+const NAME_COLUMNS = 22;
 
 /** One line for each track. `>` marks the one that the student follows. */
 export function formatTrackOverview({ tracks, track }: Progress, { style }: Ui): string[] {
@@ -18,14 +24,32 @@ export function formatTrackOverview({ tracks, track }: Progress, { style }: Ui):
   });
 }
 
-/** One line for each step of a track. */
-export function formatTrack(track: TrackProgress, { style }: Ui): string[] {
-  const rows = track.tasks.map((task) => {
-    const ids = hasAllParts(task) ? '' : ` ${task.parts.map(({ id }) => id).join(',')}`;
-    const title = truncate(task.lab.title, 40);
-    const hours = formatHours(task.hours).padStart(13);
-    const name = style.colours.bold((task.name + ids).padEnd(24));
-    return `${task.status === 'done' ? '✓' : ' '} ${name}${title.padEnd(40)}${hours}`;
-  });
-  return [`Track ${track.name}: ${track.summary} (${formatHours(track.hours)})`, '', ...rows];
+/** The labs of a track with the steps that it names, and its ending. */
+export function formatTrack(track: TrackProgress, ui: Ui): string[] {
+  const { name, summary, hours, tasks, ending } = track;
+  const rows = tasks.flatMap((task) => [
+    formatTaskRow(task, ui),
+    ...(hasWholeParts(task) ? [] : stepStandingsOf(task)).map(
+      ({ title, status }) => `    ${markOf(status === 'done')} ${title}`,
+    ),
+  ]);
+  if (ending) {
+    const command = ui.style.colours.bold(`${ui.command} up ${ending.lab}`);
+    rows.push(`${markOf(ending.isDone)} ${command}`, `      ${ending.summary}`);
+  }
+  return [...wrap(`Track ${name}: ${summary} (${formatHours(hours)})`, COLUMNS), '', ...rows];
 }
+
+/** A lab in one line: its points once it is begun, and until then its hours. */
+export function formatTaskRow(task: Task, { style }: Ui): string {
+  const { name, lab, hours, status, isStarted, best } = task;
+  const figure = isStarted || best > 0 ? formatScore(task) : formatHours(hours);
+  const scope = describeScope(task);
+  const label = name.padEnd(NAME_COLUMNS - 1);
+  const room = COLUMNS - label.length - figure.length - 5;
+  const title = truncate(scope ? `${scope}: ${lab.title}` : lab.title, room).padEnd(room);
+  const mark = status !== 'done' && isStarted ? '>' : markOf(status === 'done');
+  return `${mark} ${style.colours.bold(label)} ${title}  ${figure}`;
+}
+
+const markOf = (isDone: boolean) => (isDone ? '✓' : ' ');

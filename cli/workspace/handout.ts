@@ -10,6 +10,8 @@ import { headingOf } from '../../grader/results/steps.ts';
 import { UsageError } from '../terminal/errors.ts';
 
 export interface Piece {
+  /** What commands call it: its first scenario, its part, or `end`. */
+  readonly name: string;
   readonly title: string;
   /** Undefined for what follows the last part. */
   readonly part?: string;
@@ -36,9 +38,14 @@ export function piecesOf(handout: string, parts: readonly HandoutPart[]): Piece[
   }
   for (const { id: part, title, steps = [], scenarios } of parts) {
     for (const step of steps)
-      cutAfter(new RegExp(`^### ${RegExp.escape(headingOf(step))}\n`), { ...step, part });
+      cutAfter(new RegExp(`^### ${RegExp.escape(headingOf(step))}\n`), {
+        ...step,
+        name: step.scenarios[0] ?? part,
+        part,
+      });
     if (steps.length === 0)
       cutAfter(new RegExp(`^## Part ${part}\\b`), {
+        name: part,
         title,
         part,
         scenarios: scenarios.map(({ id }) => id),
@@ -46,7 +53,7 @@ export function piecesOf(handout: string, parts: readonly HandoutPart[]): Piece[
   }
   const rest = sections.slice(start).join('');
   const [, title = ''] = /^#+ (.*)/.exec(rest) ?? [];
-  return rest === '' ? pieces : [...pieces, { title, scenarios: [], markdown: rest }];
+  return rest === '' ? pieces : [...pieces, { name: 'end', title, scenarios: [], markdown: rest }];
 }
 
 const levelOf = (section = '') => section.indexOf(' ');
@@ -73,16 +80,18 @@ function currentPiece(progress: Progress, task: Task, pieces: readonly Piece[]) 
 
 function findPiece(slug: string, pieces: readonly Piece[], query: string): Piece {
   const id = query.toUpperCase();
-  const matches = /^([A-Z]\d*|\d+)$/.test(id)
-    ? pieces.filter(({ part, scenarios }, i) => [part, `${i + 1}`, ...scenarios].includes(id))
+  const matches = /^([A-Z]\d*|END)$/.test(id)
+    ? pieces.filter(({ name, part, scenarios }) =>
+        [name.toUpperCase(), part, ...scenarios].includes(id),
+      )
     : pieces.filter(({ title }) => title.toUpperCase().includes(id));
   const [piece] = matches;
   if (piece && (matches.length === 1 || piece.part === id)) return piece;
   const lines = (piece ? matches : pieces).map(
-    (each) => `\n  ${String(pieces.indexOf(each) + 1).padStart(4)}  ${each.title}`,
+    (each) => `\n  ${each.name.padStart(5)}  ${each.title}`,
   );
   throw new UsageError({
     problem: `${JSON.stringify(query)} names ${piece ? 'several steps' : 'no step'} of ${slug}:${lines.join('')}`,
-    advice: `lab step ${slug} <number>`,
+    advice: `lab step ${slug} ${(piece ?? pieces[0])?.name}, or another of these`,
   });
 }

@@ -2,7 +2,7 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { adviceFor, type NextStep } from '../../grader/progress/next-step.ts';
-import { hasAllParts, type Progress } from '../../grader/progress/progress.ts';
+import { hasWholeParts, isWholeLab, type Progress } from '../../grader/progress/progress.ts';
 import { describeNextStep } from '../../grader/progress/text.ts';
 import { wrap } from '../../grader/results/text.ts';
 import type { Ui } from '../terminal/ui.ts';
@@ -35,18 +35,18 @@ export function suggestNextSteps(progress: Progress, slug?: string): Suggestion[
     });
   const due = next.kind !== 'finished' && next.task.assignment?.dueText;
   const description = `${describeNextStep(next)}${due ? `; due ${due}` : ''}`;
-  const reading = next.kind === 'test' ? `step ${next.task.name}` : undefined;
+  const reading = next.kind === 'test' || next.kind === 'up' ? `step ${next.task.name}` : undefined;
   return [...suggestions, { args: commandOf(next), description, reading }];
 }
 
 function commandOf(next: NextStep): string {
   if (next.kind === 'finished') return next.what === 'track' ? 'track' : 'list';
   const { name, lab, parts, assignment } = next.task;
-  if (next.kind === 'start' || next.kind === 'explain') return `${next.kind} ${name}`;
-  if (assignment || lab.parts.length === 1) return `test ${name}`;
+  if (next.kind !== 'test' && next.kind !== 'retest') return `${next.kind} ${name}`;
+  if (assignment || lab.parts.length === 1 || !hasWholeParts(next.task)) return `test ${name}`;
   if (next.kind === 'test') return `test ${name} ${next.part.id}`;
   const ids = parts.filter(({ status }) => status !== 'done').map(({ id }) => id);
-  return hasAllParts(next.task) ? `test ${name}` : `test ${name} ${ids.join(',')}`;
+  return isWholeLab(next.task) ? `test ${name}` : `test ${name} ${ids.join(',')}`;
 }
 
 export function formatNextSteps(suggestions: readonly Suggestion[], ui: Ui): string[] {

@@ -3,12 +3,13 @@ import type { Lab } from '../../grader/lab/lab.ts';
 import type { LabLoadError } from '../../grader/lab/load-error.ts';
 import { solutionFolder } from '../../grader/os/paths.ts';
 import { loadCourseOutline } from '../../grader/progress/load.ts';
+import { adviceFor } from '../../grader/progress/next-step.ts';
 import { type Progress, progressOf, type StudentWork } from '../../grader/progress/progress.ts';
 import { verdictOf } from '../../grader/progress/standing.ts';
-import type { State } from '../../grader/progress/state.ts';
+import { ensureLabState, type State } from '../../grader/progress/state.ts';
 import { splitList, startedLabs } from './select.ts';
 import { hashSources } from './source-hashes.ts';
-import { readState } from './state.ts';
+import { readState, updateState } from './state.ts';
 import { workFolder } from './workspace.ts';
 
 type WorkOf = Pick<Lab, 'slug' | 'uses'>;
@@ -52,3 +53,12 @@ export const readProgress = async (
   root: string,
   onLeftOut?: typeof warnOfLeftOutLab,
 ): Promise<Progress> => progressOf(await readWork(root, onLeftOut));
+
+/** Call it when the student's own store is up. That counts if it is the next step of their track. */
+export async function recordEndOfTrack(root: string, slug: string): Promise<void> {
+  const { next } = adviceFor(await readProgress(root), undefined);
+  if (next.kind !== 'up' || next.task.name !== slug) return;
+  updateState(root, (state) => {
+    ensureLabState(state, slug).wasUp = true;
+  });
+}

@@ -48,6 +48,7 @@ const labSchema = z.looseObject(
       )
       .optional(),
     reference: textSchema.optional(),
+    wasUp: z.boolean('true or false').optional(),
     lastFailure: z
       .looseObject({ scenario: textSchema, seed: seedSchema }, '{ "scenario": "A1", "seed": 1 }')
       .optional(),

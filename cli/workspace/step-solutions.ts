@@ -26,6 +26,6 @@ export async function requireStage(root: string, lab: Lab, name: string | true):
   if (stage !== undefined) return stage;
   throw new UsageError({
     problem: `${name === true ? 'you are' : 'that is'} past the last step of ${lab.slug}`,
-    advice: `name a step by its number or by a scenario, such as ${road[0]?.step.scenarios[0]}`,
+    advice: `name a step by one of its scenarios, such as ${road[0]?.step.scenarios[0]}`,
   });
 }

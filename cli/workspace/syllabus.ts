@@ -6,6 +6,7 @@ import type { State } from '../../grader/progress/state.ts';
 import { formatScore } from '../../grader/progress/text.ts';
 import { formatHours, wrap } from '../../grader/results/text.ts';
 import type { Ui } from '../terminal/ui.ts';
+import { formatTaskRow } from './format-tracks.ts';
 import { referencesOf } from './progress.ts';
 
 /** The width of the longest slug plus a gap. */
@@ -41,9 +42,28 @@ export const syllabusRows = (progress: Progress) =>
     };
   });
 
+const SHORT_LIST_LABS = 18;
+
+/** As many labs as fit a screen: custom ones, those that are begun, and those that follow. */
+export function formatShortSyllabus({ labs, current }: Progress, ui: Ui): string[] {
+  const position = current ? labs.indexOf(current) : 0;
+  const byInterest = new Set([
+    ...labs.filter((task) => task === current || isCustom(task)),
+    ...labs.filter(({ isStarted, status }) => isStarted && status !== 'done'),
+    ...labs.slice(position, position + SHORT_LIST_LABS / 2),
+    ...labs.filter(({ isStarted, best }) => isStarted || best > 0),
+    ...labs.slice(position),
+    ...labs.toReversed(),
+  ]);
+  const chosen = new Set(byInterest.values().take(SHORT_LIST_LABS));
+  return labs.filter((task) => chosen.has(task)).map((task) => formatTaskRow(task, ui));
+}
+
+const isCustom = ({ name }: Task) => workspaceLabs.some(({ slug }) => slug === name);
+
 /** Outages and custom labs get their own headings. */
 export function formatSyllabus({ labs }: Progress, { style }: Ui): string[] {
-  const firstCustomLab = labs.find(({ name }) => workspaceLabs.some(({ slug }) => slug === name));
+  const firstCustomLab = labs.find(isCustom);
   const margin = ' '.repeat(SLUG_COLUMNS + 2);
   return labs.flatMap((task) => {
     const { lab, status, isStarted, best } = task;

@@ -17,7 +17,8 @@ export function handoutProblemsOf(lab: Lab, handout: string): string[] {
       const heading = `### ${headingOf(step)}`;
       const section = sections.find((text) => text.startsWith(`${heading}\n`));
       if (section === undefined) return `it has no section "${heading}"`;
-      const line = `**Turns green:** ${step.scenarios.join(', ')}`;
+      const time = step.minutes ? ` · **Takes** ${step.minutes.join('–')} minutes` : '';
+      const line = `**Turns green:** ${step.scenarios.join(', ')}${time}`;
       return section.split('\n').includes(line) ? [] : `"${heading}" lacks the line "${line}"`;
     }),
   ]);

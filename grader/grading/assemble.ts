@@ -20,7 +20,7 @@ import { stepsOf } from '../results/steps.ts';
 const sum = (numbers: readonly number[]) => roundPoints(numbers.reduce((a, b) => a + b, 0));
 
 export function buildPartResult(part: Part, scenarios: readonly ScenarioResult[]): PartResult {
-  const steps = stepsOf({ steps: part.steps, scenarios });
+  const steps = stepsOf({ steps: part.steps, scenarios }).map(({ minutes, ...step }) => step);
   return {
     id: part.id,
     title: part.title,

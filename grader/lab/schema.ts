@@ -214,6 +214,7 @@ const specificationScenario = z.strictObject({
 const stepSchema = z.strictObject({
   title: text,
   kind: z.enum(['core', 'hardening']).optional(),
+  minutes: z.tuple([nonNegativeInt, nonNegativeInt]).optional(),
   scenarios: stringList.min(1),
 } satisfies FieldSchemas<PartStep>);
 

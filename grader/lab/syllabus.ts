@@ -13,12 +13,22 @@ export interface Track {
   /** The track's intended audience, in a few words. */
   readonly summary: string;
   readonly steps: readonly TrackStep[];
+  /** The track ends when the student runs this lab's store with `lab up`. */
+  readonly ending?: TrackEnding | undefined;
+}
+
+export interface TrackEnding {
+  readonly lab: string;
+  /** What to do with the store, as an imperative clause. */
+  readonly summary: string;
 }
 
 export interface TrackStep {
   readonly lab: string;
   /** @default all parts */
   readonly parts?: readonly string[];
+  /** The titles of the handout's steps to do, in place of `parts`. */
+  readonly only?: readonly string[];
 }
 
 interface SyllabusFile {

@@ -4,7 +4,7 @@
  */
 import type { PartStep } from '../results/report.ts';
 import { pathThrough, stepWith } from '../results/steps.ts';
-import { assignmentsOf, hasAllParts, type Progress, type Task } from './progress.ts';
+import { assignmentsOf, countDone, isWholeLab, type Progress, type Task } from './progress.ts';
 import { areAllRight, type PartStanding } from './standing.ts';
 
 export type NextStep =
@@ -15,6 +15,8 @@ export type NextStep =
       readonly part: PartStanding;
       readonly step: PartStep | undefined;
     }
+  /** The end of a track: `lab up`. */
+  | { readonly kind: 'up'; readonly task: Task; readonly summary: string }
   | { readonly kind: 'finished'; readonly what: 'assignments' | 'track' | 'labs' };
 
 export interface Advice {
@@ -35,8 +37,12 @@ export function adviceFor(
   canRun: (task: Task) => boolean = () => true,
 ): Advice {
   const { labs, track } = progress;
-  const atHand = [...(track?.tasks ?? []), ...labs].find(({ name }) => name === slug);
-  const isDone = atHand?.status === 'done' && hasAllParts(atHand);
+  // Someone who changes a lab after the ending of their track has gone on to the rest of it.
+  const hasGoneOn = track?.ending?.isDone && countDone(track.tasks) < track.tasks.length;
+  const atHand = [...((!hasGoneOn && track?.tasks) || []), ...labs].find(
+    ({ name }) => name === slug,
+  );
+  const isDone = atHand?.status === 'done' && isWholeLab(atHand);
   return {
     next: chooseNext(progress, atHand, canRun),
     finishedLab: isDone ? atHand : undefined,
@@ -73,7 +79,12 @@ function chooseNext(
     canRun,
   );
   const task = tasks.find(({ status }) => status === 'open') ?? tasks.find(isUnfinished);
-  return task ? stepIn(task) : { kind: 'finished', what: track ? 'track' : 'labs' };
+  if (task) return stepIn(task);
+  const { ending } = track ?? {};
+  const store = tasks.find(({ name }) => name === ending?.lab);
+  if (store && ending?.isDone === false)
+    return { kind: 'up', task: store, summary: ending.summary };
+  return { kind: 'finished', what: track ? 'track' : 'labs' };
 }
 
 /** The next step of a task that is not done. */

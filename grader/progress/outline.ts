@@ -3,6 +3,7 @@ import { narrowLab } from '../lab/assignment.ts';
 import type { CourseFile } from '../lab/course-schema.ts';
 import { describeLatePolicy, formatDue } from '../lab/course-text.ts';
 import { allPartsOf, type Lab, pointsOfPart } from '../lab/lab.ts';
+import type { TrackEnding } from '../lab/syllabus.ts';
 import { estimateHours, stepIn, tracks } from '../lab/tracks.ts';
 import { hasQuestions } from '../questions/sheet.ts';
 import { roundPoints } from '../results/points.ts';
@@ -58,7 +59,9 @@ export interface TrackOutline {
   readonly name: string;
   readonly summary: string;
   readonly hours: string;
-  readonly steps: readonly { lab: string; parts: readonly string[]; hours: string }[];
+  /** The parts have only the steps and scenarios that the track asks for. */
+  readonly steps: readonly { lab: string; parts: readonly PartOutline[]; hours: string }[];
+  readonly ending?: TrackEnding | undefined;
 }
 
 export function outlineLab(lab: Lab): LabOutline {
@@ -121,7 +124,7 @@ const outlineTracks = (labs: readonly LabOutline[]): TrackOutline[] =>
       hours: estimateHours(steps),
       steps: steps.map((step) => ({
         lab: step.lab.slug,
-        parts: step.parts.map(({ id }) => id),
+        parts: step.parts.map((part) => ({ ...part, points: pointsOfPart(part) })),
         hours: estimateHours([step]),
       })),
     };

@@ -1,4 +1,5 @@
 import { beforeEach, describe, expect, test } from 'vitest';
+import { partsWithin } from '../results/steps.ts';
 import { explanationWith, reportWith } from '../testing/reports.ts';
 import { adviceFor } from './next-step.ts';
 import type { CourseOutline, LabOutline, PartOutline } from './outline.ts';
@@ -151,7 +152,7 @@ describe('the next step', () => {
   });
 
   test('follows a track, which asks only for its parts', () => {
-    const steps = ['c', 'b'].map((lab) => ({ lab, parts: ['A'], hours: '1' }));
+    const steps = ['c', 'b'].map((lab) => ({ lab, parts: partsOf(lab).slice(0, 1), hours: '1' }));
     course = { ...course, tracks: [{ name: 'short', summary: '', hours: '2', steps }] };
     state.track = 'short';
     record('b', { A1: true });
@@ -160,6 +161,17 @@ describe('the next step', () => {
     expect(next('c')).toBe('finished track');
     state.track = 'removed';
     expect(next('c')).toBe('test c');
+  });
+
+  test('ends a track with its store, once the scenarios that it names pass', () => {
+    const steps = [{ lab: 'a', parts: partsWithin(partsOf('a'), ['A1']), hours: '1' }];
+    const ending = { lab: 'a', summary: '' };
+    course = { ...course, tracks: [{ name: 'short', summary: '', hours: '1', steps, ending }] };
+    state.track = 'short';
+    record('a', { A1: true, A2: false });
+    expect(next('a')).toBe('up a');
+    ensureLabState(state, 'a').wasUp = true;
+    expect(next('a')).toBe('finished track');
   });
 
   test('is the assignment that is due first, unless that is overdue and not at hand', () => {
@@ -183,3 +195,5 @@ describe('the next step', () => {
     expect(next('a')).toBe('finished assignments');
   });
 });
+
+const partsOf = (slug: string) => course.labs.find((lab) => lab.slug === slug)?.parts ?? [];

@@ -2,12 +2,21 @@
  * A student's progress as plain data: the points of each lab and assignment, and what is done. The
  * commands, `lab open` and the static site all show this, and work out nothing themselves.
  */
-import type { ScenarioResult } from '../results/report.ts';
-import type { AssignmentOutline, CourseOutline, LabOutline, TrackOutline } from './outline.ts';
+import type { TrackEnding } from '../lab/syllabus.ts';
+import type { PartStep, ScenarioResult } from '../results/report.ts';
+import type {
+  AssignmentOutline,
+  CourseOutline,
+  LabOutline,
+  PartOutline,
+  TrackOutline,
+} from './outline.ts';
 import {
   currentAnswers,
+  leastStatus,
   type PartStanding,
   type Score,
+  type Status,
   standingOf,
   totalOf,
   verdictOf,
@@ -25,7 +34,7 @@ export interface StudentWork {
   readonly nowMs: number;
 }
 
-/** Something to do: a lab, an assignment, or the parts of a lab that a track asks for. */
+/** Something to do: a lab, an assignment, or the parts or steps of a lab that a track asks for. */
 export interface Task extends Score {
   /** What commands call it: the name of the assignment, or else the slug of the lab. */
   readonly name: string;
@@ -38,8 +47,9 @@ export interface Task extends Score {
   readonly assignment?: AssignmentOutline & { readonly isOverdue: boolean };
 }
 
-export interface TrackProgress extends Omit<TrackOutline, 'steps'> {
+export interface TrackProgress extends Omit<TrackOutline, 'steps' | 'ending'> {
   readonly tasks: readonly Task[];
+  readonly ending: (TrackEnding & { readonly isDone: boolean }) | undefined;
 }
 
 export interface Progress extends Pick<CourseOutline, 'name' | 'latePolicy'> {
@@ -55,8 +65,10 @@ export interface Progress extends Pick<CourseOutline, 'name' | 'latePolicy'> {
 export function progressOf({ course, state, started, code, nowMs }: StudentWork): Progress {
   const taskOf = (lab: LabOutline, outlines = lab.parts): Task => {
     const isAssigned = course.assignments.some((assignment) => assignment.lab === lab.slug);
-    const results = { saved: state.labs[lab.slug], code: code[lab.slug], isAssigned };
-    const parts = outlines.map((part) => standingOf(part, results));
+    const results = { saved: state.labs[lab.slug], code: code[lab.slug] };
+    const parts = outlines.map((part) =>
+      standingOf(part, { ...results, hasOwnPoints: isAssigned || !isWholePart(lab, part) }),
+    );
     return {
       ...totalOf(parts),
       name: lab.slug,
@@ -78,14 +90,12 @@ export function progressOf({ course, state, started, code, nowMs }: StudentWork)
       assignment: { ...assignment, dueText, isOverdue },
     }));
   });
-  const tracks = course.tracks.map(({ steps, ...track }) => ({
+  const tracks = course.tracks.map(({ steps, ending, ...track }) => ({
     ...track,
     tasks: steps.flatMap(({ lab: slug, parts, hours }) =>
-      labsNamed(slug).map((lab) => {
-        const outlines = lab.parts.filter(({ id }) => parts.includes(id));
-        return { ...taskOf(lab, outlines), hours };
-      }),
+      labsNamed(slug).map((lab) => ({ ...taskOf(lab, parts), hours })),
     ),
+    ending: ending && { ...ending, isDone: state.labs[ending.lab]?.wasUp === true },
   }));
   const labs = course.labs.map((lab) => taskOf(lab));
   const startedLabs = labs.filter(({ isStarted }) => isStarted);
@@ -107,7 +117,33 @@ export const taskNamed = ({ labs, assignments }: Progress, name: string): Task |
 export const assignmentsOf = ({ assignments }: Progress, slug: string): Task[] =>
   assignments.filter(({ lab }) => lab.slug === slug);
 
-export const hasAllParts = ({ lab, parts }: Task): boolean => parts.length === lab.parts.length;
+const isWholePart = (lab: LabOutline, { id, scenarios }: PartOutline) =>
+  lab.parts.find((part) => part.id === id)?.scenarios.length === scenarios.length;
+
+/** False if the task has only some steps of a part. */
+export const hasWholeParts = ({ lab, parts }: Task): boolean =>
+  parts.every((part) => isWholePart(lab, part));
+
+export const isWholeLab = (task: Task): boolean =>
+  task.parts.length === task.lab.parts.length && hasWholeParts(task);
+
+/** What the student's track asks of a lab, if that is less than all, until the track's ending is done. */
+export function scopeOnTrack({ track, assignments }: Progress, slug: string): Task | undefined {
+  if (track === undefined || assignments.length > 0 || track.ending?.isDone) return undefined;
+  return track.tasks.find((task) => task.name === slug && !isWholeLab(task));
+}
+
+/** The steps of a task, each with the status of its scenarios. */
+export const stepStandingsOf = ({ parts }: Task): (PartStep & { status: Status })[] =>
+  parts.flatMap(({ steps = [], scenarios }) =>
+    steps.map((step) => ({
+      ...step,
+      status: leastStatus(scenarios.filter(({ id }) => step.scenarios.includes(id))),
+    })),
+  );
+
+export const scenarioIdsOf = ({ parts }: Task): string[] =>
+  parts.flatMap(({ scenarios }) => scenarios.map(({ id }) => id));
 
 export const countDone = (tasks: readonly Task[]): number =>
   tasks.filter(({ status }) => status === 'done').length;

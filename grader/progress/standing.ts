@@ -42,8 +42,8 @@ export interface LabResults {
   readonly saved: LabState | undefined;
   /** The hash of the present code. */
   readonly code: string | undefined;
-  /** A course sets its own points and may change them, so the stored totals say nothing there. */
-  readonly isAssigned?: boolean;
+  /** The stored totals say nothing if a course sets the points, or a track has only some steps. */
+  readonly hasOwnPoints?: boolean;
 }
 
 const ifCurrent = <Result extends { readonly code?: string }>(
@@ -64,9 +64,9 @@ export function verdictOf({ saved, code }: LabResults, id: string): ScenarioStan
 }
 
 export function standingOf(part: PartOutline, results: LabResults): PartStanding {
-  const { saved, code, isAssigned } = results;
+  const { saved, code, hasOwnPoints } = results;
   const tested = ifCurrent(saved?.tested, code);
-  const storedBest = isAssigned ? 0 : (saved?.best.parts[part.id] ?? 0);
+  const storedBest = hasOwnPoints ? 0 : (saved?.best.parts[part.id] ?? 0);
   const wasFull = storedBest > 0 && storedBest >= part.points;
   const oncePassed = part.scenarios.filter(({ id, points }) =>
     points > 0 ? saved?.best.scenarios[id] : saved?.best.scenarios[id] !== undefined,
@@ -112,7 +112,7 @@ function questionsOf(part: string, points: number, results: LabResults, wasFull:
 const statusOf = (isDone: boolean, wasDone: boolean): Status =>
   isDone ? 'done' : wasDone ? 'retest' : 'open';
 
-const leastStatus = (items: readonly { readonly status: Status }[]): Status =>
+export const leastStatus = (items: readonly { readonly status: Status }[]): Status =>
   (['open', 'retest'] as const).find((least) => items.some(({ status }) => status === least)) ??
   'done';
 

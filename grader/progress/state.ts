@@ -39,6 +39,8 @@ export interface LabState {
   };
   /** The last value of `--with-reference`. */
   reference?: string;
+  /** The student has ended a track by running this lab's store with `lab up`. */
+  wasUp?: boolean;
   lastFailure?: { scenario: string; seed: number };
   /** The answers to the questions about the sources with the hash `code`, and their points by part. */
   explain?: AnswerTally & { code?: string; points?: Record<string, number> };
@@ -159,7 +161,7 @@ function mergeLabState(ours: LabState, theirs: LabState): LabState {
   keepMaxima(ours.best.parts, theirs.best.parts);
   keepMaxima(ours.best.scenarios, theirs.best.scenarios);
   keepMaxima(ours.hints, theirs.hints);
-  return { tested: theirs.tested, ...ours, startedAt, explain };
+  return { tested: theirs.tested, wasUp: theirs.wasUp, ...ours, startedAt, explain };
 }
 
 const earnedById = (items: readonly { id: string; earned: number }[]) =>

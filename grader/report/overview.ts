@@ -1,20 +1,24 @@
 /** What `lab test` says about progress: one line above a failure, or else one for each part. */
-import type { Lab } from '../lab/lab.ts';
 import { type PartResult, type Report, scenariosIn } from '../results/report.ts';
-import { headingOf } from '../results/steps.ts';
+import { headingOf, type SteppedPart } from '../results/steps.ts';
 import { wrap } from '../results/text.ts';
 import { chartLines } from './chart.ts';
 import { partLine, resultLines, type Style, totalLine } from './terminal.ts';
 
+/** The lab, or as much of it as the student means to do. */
+export interface ShownLab {
+  readonly parts: readonly (SteppedPart & { readonly id: string })[];
+}
+
 const WIDTH = 80;
 const OTHER_FAILURES_MAX = 4;
 
-const isWhole = (lab: Lab, { id, scenarios, verdict }: PartResult) =>
+const isWhole = (lab: ShownLab, { id, scenarios, verdict }: PartResult) =>
   verdict === 'blocked' ||
   scenarios.length === lab.parts.find((part) => part.id === id)?.scenarios.length;
 
 /** For a test without a failure: its parts, or the scenarios that were selected individually. */
-export function overviewLines(lab: Lab, report: Report, style: Style): string[] {
+export function overviewLines(lab: ShownLab, report: Report, style: Style): string[] {
   const results = scenariosIn(report);
   const [firstResult] = results;
   if (firstResult !== undefined && results.length === 1 && report.parts.length === 1) {
@@ -37,7 +41,7 @@ export function overviewLines(lab: Lab, report: Report, style: Style): string[] 
  * also break the rule of another step, and then the heading of its own would mislead.
  */
 export function progressLines(
-  lab: Lab,
+  lab: ShownLab,
   report: Report,
   failure: { readonly id: string; readonly isAboutItsStep: boolean },
 ): string[] {

@@ -180,6 +180,8 @@ export interface PartStep {
    * of messages, budgets or failed fsyncs. @default 'core'
    */
   readonly kind?: 'core' | 'hardening';
+  /** The estimated time for reading, writing and debugging. Give it for all steps of a lab or none. */
+  readonly minutes?: readonly [least: number, most: number] | undefined;
   /** Ids of the part's scenarios, the plainest first. */
   readonly scenarios: readonly string[];
 }
@@ -194,7 +196,7 @@ export interface PartResult {
   readonly earned: number;
   readonly scenarios: readonly ScenarioResult[];
   /** The steps that have any of these scenarios, if the part has steps. */
-  readonly steps?: readonly PartStep[];
+  readonly steps?: readonly Omit<PartStep, 'minutes'>[];
   /** The share of the points that depends on questions; contained in `points` and `earned`. */
   readonly explain?: { readonly points: number; readonly earned: number };
 }

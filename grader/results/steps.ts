@@ -6,7 +6,7 @@ import { addAnchor } from '../text/anchor.ts';
 import { type PartStep, type Report, type ScenarioResult, scenariosIn } from './report.ts';
 
 /** What the definition, the outline and the result of a part have in common. */
-interface SteppedPart {
+export interface SteppedPart {
   readonly steps?: readonly PartStep[] | undefined;
   readonly scenarios: readonly { readonly id: string }[];
 }
@@ -29,6 +29,18 @@ export function stepsOf({ steps = [], scenarios }: SteppedPart): PartStep[] {
   return [...steps, { title: 'Further scenarios', scenarios: rest }]
     .map((step) => ({ ...step, scenarios: step.scenarios.filter((id) => ids.includes(id)) }))
     .filter((step) => step.scenarios.length > 0);
+}
+
+/** The parts and steps that have any of these scenarios, without their other scenarios. */
+export function partsWithin<P extends SteppedPart>(
+  parts: readonly P[],
+  ids: readonly string[],
+): P[] {
+  return parts.flatMap((part) => {
+    const scenarios = part.scenarios.filter(({ id }) => ids.includes(id));
+    const steps = stepsOf({ steps: part.steps, scenarios });
+    return scenarios.length > 0 ? { ...part, scenarios, steps } : [];
+  });
 }
 
 /** The step that has a scenario, unless its part has no steps. */

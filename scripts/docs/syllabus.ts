@@ -17,10 +17,15 @@ const handoutLink = (slug: string) =>
   `[${slug}](../../${relative(ROOT, labFolder(slug))}/README.md)`;
 
 async function tracksTable(): Promise<string> {
-  const rows = tracks.map(async ({ name, summary, steps }) => [
+  const rows = tracks.map(async ({ name, summary, steps, ending }) => [
     `\`${name}\``,
     summary,
-    steps.map(({ lab, parts = [] }) => [handoutLink(lab), ...parts].join(' ')).join(' → '),
+    [
+      ...steps.map(({ lab, parts = [], only }) =>
+        [handoutLink(lab), ...(only ? [`(${only.length} steps)`] : parts)].join(' '),
+      ),
+      ...(ending ? [`\`lab up ${ending.lab}\``] : []),
+    ].join(' → '),
     estimateHours(await Promise.all(steps.map(loadStep))),
   ]);
   return table(['Track', 'About', 'Labs', 'Hours'], await Promise.all(rows));

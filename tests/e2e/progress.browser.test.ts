@@ -214,7 +214,7 @@ async function readFrontPage(tab: Page) {
 async function compare(generated: Case): Promise<void> {
   const passed = await play(generated);
   const isClass = generated.course.length > 0;
-  const listed = rowsIn(await print((ui) => list.run(ui, {})));
+  const listed = rowsIn(await print((ui) => list.run(ui, { all: !isClass })));
   const homeOutput = await print((ui) => home.run(ui, {}));
   await copyToSite([...passed.keys()]);
   const onSite = await readFrontPage(sitePage);

@@ -25,7 +25,11 @@ describe.each(tracks)('$name', ({ steps }) => {
       expect(ids).toEqual(step.parts ?? ids);
       expect(ids).toEqual(expect.arrayContaining(parts.flatMap(({ needs = [] }) => needs)));
       const earlierLabs = steps.slice(0, i).map((other) => other.lab);
-      expect(earlierLabs).toEqual(expect.arrayContaining(prerequisitesOf(lab)));
+      // A track of single steps leaves out what is only recommended.
+      const needed = step.only ? (lab.uses ?? []) : prerequisitesOf(lab);
+      expect(earlierLabs).toEqual(expect.arrayContaining([...needed]));
+      const titles = parts.flatMap(({ steps = [] }) => steps.map(({ title }) => title));
+      expect(titles).toEqual(step.only ?? titles);
     }
   });
 
@@ -49,4 +53,29 @@ test('hours add up, and a part takes its share of the points', async () => {
   const halfLabStep = { lab: { ...lab, hours: '4–8', parts: [part, part] }, parts: [part] };
   expect(estimateHours([{ lab, parts }])).toBe('0.25');
   expect(estimateHours([halfLabStep, { lab: { ...lab, hours: '3' }, parts }])).toBe('5–7');
+});
+
+test('a track ends with a store that it has built', async () => {
+  for (const { steps, ending } of tracks) {
+    if (ending === undefined) continue;
+    expect(steps.map(({ lab }) => lab)).toContain(ending.lab);
+    expect((await loadStep(ending)).lab).toHaveProperty('live');
+  }
+});
+
+test('the estimates of a lab’s steps add up to its hours, within a tenth', async () => {
+  for (const { slug, hours, parts } of await Promise.all(course.map(({ load }) => load()))) {
+    const minutes = parts.flatMap(({ steps = [] }) => steps).map((step) => step.minutes);
+    if (minutes.every((range) => range === undefined)) continue;
+    for (const [i, labHours] of hours.split('–').map(Number).entries()) {
+      const sumHours = minutes.reduce((sum, range) => sum + (range?.[i] ?? Number.NaN), 0) / 60;
+      expect(Math.abs(sumHours / labHours - 1), slug).toBeLessThan(0.1);
+    }
+  }
+});
+
+test('the track to a store of one’s own takes at most 20 hours', async () => {
+  const { steps = [] } = tracks.find(({ name }) => name === 'store') ?? {};
+  const hours = estimateHours(await Promise.all(steps.map(loadStep)));
+  expect(Number(hours.split('–')[1])).toBeLessThanOrEqual(20);
 });

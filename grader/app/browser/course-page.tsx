@@ -2,8 +2,13 @@
 import './course-page.css';
 import { useState } from 'preact/hooks';
 import type { NextStep } from '../../progress/next-step.ts';
-import { assignmentsOf, countDone, hasAllParts, type Task } from '../../progress/progress.ts';
-import { formatScore, GRADING_POINTS_NOTE, nextStepSentence } from '../../progress/text.ts';
+import { assignmentsOf, countDone, type Task } from '../../progress/progress.ts';
+import {
+  describeScope,
+  formatScore,
+  GRADING_POINTS_NOTE,
+  nextStepSentence,
+} from '../../progress/text.ts';
 import { formatHours, plural } from '../../results/text.ts';
 import { adviceIn, canRun, hrefOfTask, useApp } from './context.ts';
 import { Clusters } from './lab/clusters.tsx';
@@ -59,6 +64,7 @@ export function CoursePage() {
 function NextStepCard({ next }: { readonly next: NextStep }) {
   const sentence = nextStepSentence(next);
   if (next.kind === 'finished') return <p class="notice success">{sentence}</p>;
+  if (next.kind === 'up') return <StoreNotice next={next} />;
   const { task } = next;
   const isNew = next.kind === 'start';
   const due = task.assignment?.dueText;
@@ -80,6 +86,12 @@ function NextStepCard({ next }: { readonly next: NextStep }) {
     </section>
   );
 }
+
+const StoreNotice = ({ next }: { readonly next: NextStep & { kind: 'up' } }) => (
+  <p class="notice success">
+    {nextStepSentence(next)} In a terminal: <code>npx lab up {next.task.name}</code>
+  </p>
+);
 
 function Tracks() {
   const { progress, backend, refreshProgress } = useApp();
@@ -130,8 +142,7 @@ function Tracks() {
 
 function TaskRow({ task }: { readonly task: Task }) {
   const { lab, parts, assignment } = task;
-  const partsText = `${parts.length > 1 ? 'parts' : 'part'} ${parts.map(({ id }) => id).join(', ')}`;
-  const scope = hasAllParts(task) ? formatHours(lab.hours) : partsText;
+  const scope = describeScope(task) || formatHours(lab.hours);
   return (
     <li>
       <a href={hrefOfTask(task)}>

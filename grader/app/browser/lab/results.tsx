@@ -168,7 +168,9 @@ function CompletionNotice({ lab, content }: Pick<ResultsProps, 'lab' | 'content'
           Read <a href={content.debriefingHref}>the debriefing</a>.{' '}
         </>
       )}
-      {next.kind === 'finished' || (next.kind === 'explain' && next.task.name === lab.slug) ? (
+      {next.kind === 'finished' ||
+      next.kind === 'up' ||
+      (next.kind === 'explain' && next.task.name === lab.slug) ? (
         nextStepSentence(next)
       ) : (
         <>
