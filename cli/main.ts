@@ -124,14 +124,10 @@ function configureHelp(program: Parser, showsAll: boolean): void {
   );
   if (showsAll) return;
   const first = program.commands.filter((command) => FIRST_COMMANDS.includes(command.name()));
-  program.helpInformation = () =>
-    [
-      'Usage: lab <command>\n',
-      ...[...Map.groupBy(first, (command) => command.helpGroup())].map(([heading, group]) => {
-        const rows = group.map((each) => `  ${each.name().padEnd(9)}${each.description()}\n`);
-        return `${heading}\n${rows.join('')}`;
-      }),
-    ].join('\n');
+  const formatGroup = ([heading, group]: [string, Parser[]]) =>
+    `${heading}\n${group.map((each) => `  ${each.name().padEnd(9)}${each.description()}\n`).join('')}`;
+  const groups = Map.groupBy(first, (command) => command.helpGroup());
+  program.helpInformation = () => [...groups].map(formatGroup).join('\n');
 }
 
 function formatArgumentUsage(argumentName: string, { type }: Argument): string {
