@@ -34,12 +34,12 @@ export const steps = {
     },
   ],
   C: [
-    { title: 'Take a snapshot, and restore it', minutes: [60, 90], scenarios: ['C2', 'C4'] },
     {
-      title: 'Put the sessions into the snapshot',
-      minutes: [30, 60],
-      scenarios: ['C3', 'C7', 'C6', 'C5', 'C8'],
+      title: 'Take a snapshot, and restore it',
+      minutes: [75, 120],
+      scenarios: ['C2', 'C4', 'C3', 'C7', 'C6'],
     },
+    { title: 'Take snapshots under random faults', minutes: [15, 30], scenarios: ['C5', 'C8'] },
     { title: 'Keep the disk small', minutes: [15, 30], kind: 'hardening', scenarios: ['C1'] },
   ],
   D: [

@@ -28,6 +28,13 @@ const STEPS_WITHOUT_CODE: Record<string, readonly string[]> = {
     'Lose power alone',
     'Stop when a snapshot cannot be saved',
   ],
+  'kv-raft': [
+    'Outlive a change of leader',
+    'Take snapshots under random faults',
+    'Confirm each read anew',
+    'Keep the disk small',
+    'Answer a get without delay',
+  ],
 };
 
 const scratch = temporaryFolder();
@@ -58,8 +65,7 @@ describe.each(Object.entries(STEPS_WITHOUT_CODE))('%s', async (slug, titlesWitho
 
   describe.each(road.map((stage, i) => ({ ...stage, i })))('$step.title', (stage) => {
     const { step, hasCode, before, after, i } = stage;
-    const stepsSoFar = road.slice(0, i + 1).map((earlier) => earlier.step);
-    const scenariosSoFar = stepsSoFar.flatMap(({ scenarios }) => scenarios);
+    const scenariosSoFar = road.slice(0, i + 1).flatMap((earlier) => earlier.step.scenarios);
 
     if (hasCode)
       test('fails before its patch', LONG, async () => {
@@ -67,11 +73,9 @@ describe.each(Object.entries(STEPS_WITHOUT_CODE))('%s', async (slug, titlesWitho
         expect(failure ?? 'it passes already').toMatch(/ failed: /);
       });
 
-    // Every scenario at every stage would take the gate too long.
+    // More seeds at every stage would take the gate too long.
     test('passes with seed 1, as do the steps before it', LONG, async () => {
-      const isLastOfKind = (road[i + 1] ?? { step: { kind: 'none' } }).step.kind !== step.kind;
-      const sample = hasCode ? stepsSoFar.flatMap(({ scenarios }) => scenarios.slice(0, 1)) : [];
-      const ids = isLastOfKind ? scenariosSoFar : [...new Set([...step.scenarios, ...sample])];
+      const ids = hasCode ? scenariosSoFar : step.scenarios;
       expect(await firstFailure(lab, step, after, ids, 1)).toBeUndefined();
     });
 

@@ -22,8 +22,7 @@ import {
   EDGE_CASE_STRINGS,
   isolateWithClients,
   reboot,
-  resetClocks,
-  settleSlowClients,
+  rejoinIsolatedLeader,
   slowClocks,
   startWithLeader,
   warmUpClients,
@@ -34,6 +33,8 @@ import { describeOperation, kvWorkload } from '../checks/workload.ts';
 import type { Operation, Result } from '../contract.ts';
 
 const LONG_OUTAGE_MS = 120_000;
+/** Long enough to be refused by two servers. */
+const SEARCH_WITHIN_MS = 100;
 
 const SEMANTICS_HINT =
   'what does each kind of operation do to a key that holds something, and to one that is empty?';
@@ -291,10 +292,11 @@ export const stateMachine: readonly Scenario<KvRaftContract>[] = [
   },
   {
     id: 'A9',
-    title: 'a leader that is cut off answers nothing, however obvious the answer and long the wait',
+    title:
+      'a leader that is cut off confirms nothing, however obvious the answer, even on its return',
     points: 1,
     nodes: { n: 3, c: 8 },
-    hint: 'which answers does the handler give without an entry of the log?',
+    hint: 'which answers does the server give without an entry of the log, or for the entry of another?',
     run(cluster) {
       const workload = kvWorkload(cluster);
       const { c1, c2, c3, c4, c5, c6, c7, c8: writer } = cluster.ids;
@@ -302,7 +304,12 @@ export const stateMachine: readonly Scenario<KvRaftContract>[] = [
       const leader = warmUpClients(cluster);
       const [oldX, oldY] = [workload.putAndWait(writer, x), workload.putAndWait(writer, y)];
       const isolatedClients = without(cluster.clients, writer);
-      const others = isolateWithClients(cluster, leader, isolatedClients);
+      // The first clients still reach all servers, as they may have to search for the leader.
+      for (const server of cluster.nodes) cluster.cut(server, without(cluster.nodes, server));
+      const searchingClients = new Set([c1, c2]);
+      cluster.onSend(({ from, to }) => {
+        if (to === leader) searchingClients.delete(from);
+      });
       // With a slow clock the leader does not step down. With a normal one, its timeouts fire.
       slowClocks(cluster, cluster.seed % 2 === 1 ? [leader, ...isolatedClients] : isolatedClients);
       const pendingOperations = new Map<NodeId, Operation>();
@@ -312,6 +319,8 @@ export const stateMachine: readonly Scenario<KvRaftContract>[] = [
       };
       invoke(c1, operationOf(cluster, 'put', z));
       invoke(c2, { kind: 'get', key: x });
+      cluster.runUntil(() => searchingClients.size === 0, SEARCH_WITHIN_MS);
+      const others = isolateWithClients(cluster, leader, isolatedClients);
       workload.awaitLeader(others);
       const newX = workload.putAndWait(writer, x);
       for (const key of [y, unwrittenKey]) workload.putAndWait(writer, key);
@@ -324,11 +333,7 @@ export const stateMachine: readonly Scenario<KvRaftContract>[] = [
       cluster.run(ANSWER_WITHIN_MS);
       for (const [client, operation] of pendingOperations)
         expectUnanswered(cluster, client, operation, [leader]);
-      resetClocks(cluster);
-      // Restart the old leader to clear its pending requests: overwritten entries are part B.
-      reboot(cluster, leader);
-      cluster.heal();
-      settleSlowClients(cluster);
+      rejoinIsolatedLeader(cluster, leader, isolatedClients);
       runFinalChecks(cluster);
     },
   },
