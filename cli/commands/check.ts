@@ -60,7 +60,7 @@ export const command = defineCommand({
     program: {
       type: 'repeatable',
       value: 'names',
-      help: 'mutate these: reference, or an alternative (default: the reference and the first)',
+      help: 'mutate these: reference, an alternative, or steps (default: the first two)',
     },
     file: { type: 'repeatable', value: 'names', help: 'mutate only these files of the solution' },
     firstSeeds: {

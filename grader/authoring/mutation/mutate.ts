@@ -15,7 +15,7 @@ import {
   type RunId,
 } from './jobs.ts';
 import type { KillCache } from './kill-cache.ts';
-import { type Mutation, mutatedText } from './mutations.ts';
+import { type Mutation, mutatedText, type SourceFile } from './mutations.ts';
 import type { CorrectProgram } from './programs.ts';
 import { isSameRun, orderRuns } from './run-order.ts';
 
@@ -89,7 +89,7 @@ export async function runMutationTests(options: MutateOptions): Promise<void> {
       const job: MutantJob = {
         type: 'mutant',
         lab: lab.slug,
-        edit: [...program.edit, wholeFileEdit(mutation.file.name, mutatedText(mutation))],
+        edit: [...program.edit, wholeFileEdit(mutation.file, mutatedText(mutation))],
         runs: orderRuns(runs, mutation, killingRuns),
         runTimeoutMs,
       };
@@ -121,7 +121,11 @@ async function runMutantInWorker(
   return undecidedOutcome ?? { verdict: 'survived' };
 }
 
-const wholeFileEdit = (file: string, text: string) => ({ file, find: '', replace: text });
+const wholeFileEdit = ({ name, replaces }: SourceFile, text: string) => ({
+  file: replaces ?? name,
+  find: '',
+  replace: text,
+});
 
 /** The runs of `lab test`, without the scenarios that this program may fail. */
 function runsOf(lab: SimulatedLab, { mayFail = {} }: CorrectProgram): RunId[] {
@@ -144,7 +148,7 @@ async function measureBaseline(
     const sites = mutations.map((mutation) =>
       mutation.file === file ? mutation.probeSite : undefined,
     );
-    return wholeFileEdit(file.name, instrument(file.text, sites));
+    return wholeFileEdit(file, instrument(file.text, sites));
   });
   const shardCount = Math.min(runs.length, availableParallelism());
   const shards = Array.from({ length: shardCount }, (_, shard) =>

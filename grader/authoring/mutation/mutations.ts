@@ -10,6 +10,8 @@ export interface SourceFile {
   /** The path below the folder of the solution. */
   readonly name: string;
   readonly text: string;
+  /** For a file that exists only as patches: the file of the reference that it stands in for. */
+  readonly replaces?: string;
 }
 
 export interface Mutation extends SourceChange {

@@ -4,6 +4,7 @@
 import type { SimulatedLab } from '../../lab/lab.ts';
 import { loadSolutionList } from '../../lab/load.ts';
 import type { Variant } from '../../lab/mutant.ts';
+import { roadOf } from '../../lab/road.ts';
 import { solutionFolder } from '../../os/paths.ts';
 import { loadSubmission, SubmissionBuildError } from '../../submission/load.ts';
 import { alternativesOf } from '../alternatives.ts';
@@ -14,7 +15,8 @@ export interface CorrectProgram extends Omit<Variant, 'what'> {
 }
 
 /**
- * Returns the reference, and then the alternatives in the order of `variants.ts`.
+ * Returns the reference, the alternatives in the order of `variants.ts`, and then `steps`, which is
+ * the solution after the last step.
  * @throws {SubmissionBuildError} when one does not build
  */
 export async function loadCorrectPrograms(lab: SimulatedLab): Promise<CorrectProgram[]> {
@@ -29,7 +31,12 @@ export async function loadCorrectPrograms(lab: SimulatedLab): Promise<CorrectPro
       file.startsWith(folder) && isStudentFile(file.slice(folder.length));
     programs.push({ ...variant, files: await bundledFiles(lab, variant.edit, isInFolder) });
   }
-  return programs;
+  const lastStage = roadOf(lab).findLast(({ hasCode }) => hasCode);
+  if (lastStage === undefined) return programs;
+  const sources = [...lastStage.after];
+  const edit = sources.map(([file, replace]) => ({ file, find: '', replace }));
+  const files = sources.map(([file, text]) => ({ name: `steps/${file}`, text, replaces: file }));
+  return [...programs, { name: 'steps', edit, files }];
 }
 
 /** The files that end up in the bundle, with the edits applied. */
