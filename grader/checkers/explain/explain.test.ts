@@ -274,6 +274,27 @@ test.each(Object.entries(WORKLOADS))(
   },
 );
 
+test('the proof of a long history has the write of each value that it reads', () => {
+  const put = (n: number, callAt: number, returnAt: number) =>
+    ok<KvInput, KvOutput>(
+      `w${n % 2}`,
+      { kind: 'put', key: 'k', value: `v${n}` },
+      {},
+      callAt,
+      returnAt,
+    );
+  const get = (n: number, callAt: number) =>
+    ok<KvInput, KvOutput>('r', { kind: 'get', key: 'k' }, { value: `v${n}` }, callAt, callAt + 1);
+  const earlier = Array.from({ length: 247 }, (_, i) => put(i + 1, 10 * i, 10 * i + 5));
+  const { core } = explain(kv, [...earlier, put(248, 2463, 2475), get(248, 2480), get(247, 2490)]);
+  expect(core.operations.map(({ input, output }) => kv.describe(input, output))).toEqual([
+    'put k "v247"',
+    'put k "v248"',
+    'get k → "v248"',
+    'get k → "v247"',
+  ]);
+});
+
 const prefixUpTo = <I, O>(history: History<I, O>, time: number) =>
   prefixOf(history, time).map(({ weakened }) => weakened);
 

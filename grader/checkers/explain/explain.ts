@@ -19,7 +19,7 @@ import {
 } from './budgeted-checker.ts';
 import { asUnconstrained, minimizeCore, type ViolatingCore } from './core.ts';
 import { describeNoOrder, matchPattern, type PatternContext } from './patterns.ts';
-import { isSourceOf, sourcesOf } from './sources.ts';
+import { isSourceOf, missingWritersOf, sourcesOf } from './sources.ts';
 import { staleReadCore } from './stale-read.ts';
 import { describeOperation, drawTimeline, type OperationFormat } from './timeline.ts';
 import { modelStartingAfter, windowCore } from './window.ts';
@@ -99,6 +99,9 @@ export function explainViolation<State, Input, Output>(
     ...sources,
     ...failedWriters,
   ] as typeof history);
+  // The core of a long history comes from a window, which may begin after such a write.
+  if (isLong && !hasAppends(history))
+    for (const writer of missingWritersOf(model, [...shown], history)) shown.add(writer);
   const displayedCore = { ...core, operations: [...shown].sort(byCall) };
   const { sentence } =
     match.pattern === 'no-order' ? describeNoOrder({ ...context, core: displayedCore }) : match;

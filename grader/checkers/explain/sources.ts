@@ -2,7 +2,7 @@
  * Finds the operations that produced what a core observed. A core leaves out those whose timing does
  * not matter, but without them it reads as if nobody had written a value.
  */
-import type { Operation } from '../history.ts';
+import { byCall, type History, type Operation } from '../history.ts';
 import type { Model } from '../model.ts';
 import { isSameValue } from '../structural-equality.ts';
 import { BudgetedChecker, coreBudget } from './budgeted-checker.ts';
@@ -23,6 +23,21 @@ export function isSourceOf<S, I, O>(
     return isSameValue(needed, model.leaves(writer.input, output));
   const seen = model.seen?.(reader.input, reader.output);
   return seen !== undefined && seen === model.written?.(writer.input);
+}
+
+/** For each read among `shown` whose value none of them wrote, the last write that it can have seen. */
+export function missingWritersOf<S, I, O>(
+  model: Model<S, I, O>,
+  shown: History<I, O>,
+  history: History<I, O>,
+): Operation<I, O>[] {
+  return shown.flatMap((read) => {
+    const isWriter = (op: Operation<I, O>) =>
+      op.callAt <= read.returnAt && isSourceOf(model, op, read);
+    if (read.outcome !== 'ok' || !model.isRead?.(read.input, read.output) || shown.some(isWriter))
+      return [];
+    return history.filter(isWriter).sort(byCall).slice(-1);
+  });
 }
 
 /** The relaxed operations that wrote the culprit's value, or without which another is impossible. */
