@@ -272,7 +272,7 @@ function marksTable(results: readonly MarkedResult[], gradebook: Gradebook | und
       describeMissingPoints(result),
     ];
     const cells = [
-      `<td class="name">${studentLink(entry)} <span class="muted">${htmlLine(login)}</span></td>`,
+      `<td class="student">${studentLink(entry)} <span class="muted">${htmlLine(login)}</span></td>`,
       numberCell(`<b>${formatMark(mark)}</b>`),
       hasDifferingMarks
         ? numberCell(htmlLine(gradebook?.differingMarks.get(entry) ?? formatMark(mark)))

@@ -30,12 +30,13 @@ const STYLE = `
 :root { color-scheme: light dark; --line: #8884; --muted: #5f6672; --bad: #c2410c; --good: #0f766e; --bar: #3b6fb6; }
 @media (prefers-color-scheme: dark) { :root { --muted: #a3a9b5; --bad: #fb923c; --good: #2dd4bf; --bar: #7aa7e6; } }
 body { font: 16px/1.5 system-ui, sans-serif; max-width: 72rem; margin: 2rem auto; padding: 0 1rem; }
-h1, h2, h3 { line-height: 1.25; margin: 2rem 0 .75rem; }
+h1, h2, h3 { overflow-wrap: anywhere; line-height: 1.25; margin: 2rem 0 .75rem; }
 table { border-collapse: collapse; width: 100%; }
 th, td { text-align: left; vertical-align: baseline; padding: .25rem .5rem; border-bottom: 1px solid var(--line); }
 .scroll { overflow-x: auto; }
 .number { text-align: right; font-variant-numeric: tabular-nums; }
 .number, .name, .passed, .failed, .undecided, .blocked { white-space: nowrap; }
+.student { min-width: 12em; overflow-wrap: anywhere; }
 .part th { background: #8881; }
 .muted, .blocked { color: var(--muted); font-weight: normal; }
 .passed { color: var(--good); } .failed, .undecided { color: var(--bad); }

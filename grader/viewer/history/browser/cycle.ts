@@ -1,4 +1,4 @@
-/** Draws a cycle of transactions as a graph: clockwise in two rows, with numbered edges. */
+/** Draws a cycle of transactions as a graph: clockwise in two columns, with numbered edges. */
 import { appendSvg, createElement } from '../../shared/browser/dom.ts';
 import type { Cycle, Timeline } from '../data.ts';
 import { CHAR_PX, PADDING_PX } from './layout.ts';
@@ -24,9 +24,9 @@ export function drawCycle(
 ): HTMLElement {
   const lineCount = Math.min(STEPS_MAX, Math.max(...nodes.map(({ steps }) => steps.length)));
   const size = { x: NODE_WIDTH_PX, y: (lineCount + 1) * LINE_PX + 2 * PADDING_PX };
-  const nodesPerRow = Math.max(2, Math.ceil(nodes.length / 2));
+  const rowCount = Math.ceil(nodes.length / 2);
   const centres = nodes.map((_, i): Point => {
-    const [column, row] = i < nodesPerRow ? [i, 0] : [2 * nodesPerRow - 1 - i, 1];
+    const [column, row] = i === 0 ? [0, 0] : i <= rowCount ? [1, i - 1] : [0, nodes.length - i];
     return {
       x: MARGIN_PX + column * (size.x + GAP_PX.x) + size.x / 2,
       y: MARGIN_PX + row * (size.y + GAP_PX.y) + size.y / 2,
@@ -40,6 +40,7 @@ export function drawCycle(
   const svg = appendSvg(element, 'svg', {
     width: extent('x'),
     height: extent('y'),
+    viewBox: `0 0 ${extent('x')} ${extent('y')}`,
     role: 'img',
     'aria-label': label,
   });

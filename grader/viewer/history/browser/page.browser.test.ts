@@ -99,6 +99,23 @@ describe.skipIf(CHROMIUM === undefined)(
       expect(await texts('.chosen text')).toEqual([expect.stringMatching(/^T1 read/)]);
     });
 
+    test('a cycle of six transactions fits the window', async () => {
+      const keys = [0, 1, 2, 3, 4, 5];
+      const history = [
+        ...keys.map((key) => `[:r k${key} []] [:append k${(key + 1) % 6} 1]`),
+        keys.map((key) => `[:r k${key} [1]]`).join(' '),
+      ].map((steps, process) => `{:process ${process} :type :ok :value [${steps}]}`);
+      await open(history.join('\n'), { model: 'list-append', consistency: 'serializable' });
+      expect(await page.locator('.node').count()).toBe(6);
+      const hiddenPx = await page
+        .locator('.cycle')
+        .evaluate((view) => [
+          view.scrollWidth - view.clientWidth,
+          view.scrollHeight - view.clientHeight,
+        ]);
+      expect(hiddenPx).toEqual([0, 0]);
+    });
+
     test('the box of a long transaction shows the steps of the cycle', async () => {
       const filler = [1, 2, 3, 4, 5].map((i) => `[:append k${i} 1]`).join(' ');
       const history = [

@@ -186,9 +186,10 @@ export function renderSource(
   const visibleLines = lines
     .slice(0, SOURCE_LINES_MAX)
     .map((text, i) => `${`${line + i}`.padStart(3)}  ${text}`);
+  const texts = [...visibleLines, ...(lines.length > visibleLines.length ? ['  …'] : [])];
   return createElement(
     'pre',
     'source',
-    [...visibleLines, ...(lines.length > visibleLines.length ? ['  …'] : [])].join('\n'),
+    ...texts.map((text) => createElement('span', '', `${text}\n`)),
   );
 }
