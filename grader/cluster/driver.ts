@@ -106,9 +106,9 @@ export class Driver<C extends Contract = AnyContract> {
   readonly #cluster: Cluster;
   #tasks: readonly RunningTask[] = [];
   /** Answers come on the node's stack, so their sequences go on once the event is over. */
-  readonly #answers: [RunningTask, RequestOutcome][] = [];
-  /** A sequence is handling an answer. If it ends the run meanwhile, this stays true. */
-  isAtAnswer = false;
+  readonly #answers: [RunningTask, RequestOutcome, callId: number][] = [];
+  /** The call whose answer a sequence is handling. If that ends the run, this stays set. */
+  answeredCallId: number | undefined;
   #pausedSteps: [RunningTask, () => void][] = [];
 
   constructor(cluster: Cluster<C>) {
@@ -225,7 +225,8 @@ export class Driver<C extends Contract = AnyContract> {
   #beginCall(task: RunningTask, call: ClientCall): void {
     task.call = call;
     task.activeAtMs = this.#cluster.nowMs;
-    const onAnswer = (outcome: RequestOutcome) => void this.#answers.push([task, outcome]);
+    const onAnswer = (outcome: RequestOutcome) =>
+      void this.#answers.push([task, outcome, call.callId]);
     this.#cluster.request(task.node, call.method, call.args, onAnswer, call.callId);
   }
 
@@ -245,10 +246,12 @@ export class Driver<C extends Contract = AnyContract> {
       this.#pausedSteps = [];
       for (const [task, step] of steps) this.#whenUnpaused(task, step);
     }
-    this.isAtAnswer = true;
-    for (let answer = this.#answers.shift(); answer; answer = this.#answers.shift())
-      if (answer[0].status === 'running') this.#advance(...answer);
-    this.isAtAnswer = false;
+    for (let answer = this.#answers.shift(); answer; answer = this.#answers.shift()) {
+      const [task, outcome, callId] = answer;
+      this.answeredCallId = callId;
+      if (task.status === 'running') this.#advance(task, outcome);
+    }
+    this.answeredCallId = undefined;
   }
 
   #endTasksOf(node: NodeId): void {

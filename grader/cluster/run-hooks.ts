@@ -44,8 +44,16 @@ export class RunHooks {
   readonly #context: InvariantContext;
   /** The first exception, stored until the event is over. */
   #deferredError: unknown;
+  /** If that exception judged a message or an output: the index of its event in the trace. */
+  judgedEvent: number | undefined;
+  readonly #trace: { readonly length: number };
 
-  constructor(invariants: readonly Invariant[], context: InvariantContext) {
+  constructor(
+    invariants: readonly Invariant[],
+    context: InvariantContext,
+    trace: { readonly length: number },
+  ) {
+    this.#trace = trace;
     this.#invariants = invariants;
     this.#context = context;
     this.#onSend = invariants.flatMap((invariant) => invariant.onSend?.bind(invariant) ?? []);
@@ -64,11 +72,12 @@ export class RunHooks {
 
   notifyMessage(kind: 'send' | 'deliver', wire: WireMessage): void {
     if (this.#deferredError !== undefined) return;
+    const event = this.#trace.length - 1;
     try {
       for (const hook of kind === 'send' ? this.#onSend : this.#onDeliver)
         hook(wire, this.#context);
     } catch (error) {
-      this.defer(error);
+      this.defer(error, event);
     }
   }
 
@@ -81,16 +90,17 @@ export class RunHooks {
   }
 
   notifyEmit(node: NodeId, name: string, value: unknown): void {
+    const event = this.#trace.length - 1;
     try {
       if (this.#deferredError === undefined)
         for (const hook of this.#onEmit) hook(node, name, value, this.#context);
     } catch (error) {
-      this.defer(error);
+      this.defer(error, event);
     }
     try {
       for (const listener of this.emitListeners) listener(node, name, value);
     } catch (error) {
-      this.defer(error);
+      this.defer(error, event);
     }
   }
 
@@ -122,8 +132,10 @@ export class RunHooks {
   }
 
   /** Keeps an exception of the lab's code until the submission's code has returned. */
-  defer(error: unknown): void {
-    this.#deferredError ??= error;
+  defer(error: unknown, judgedEvent?: number): void {
+    if (this.#deferredError !== undefined) return;
+    this.#deferredError = error;
+    this.judgedEvent = judgedEvent;
   }
 
   /** Rethrows the deferred exception, if there is one. @throws {RunEnded} for a finding */

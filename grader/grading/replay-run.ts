@@ -1,6 +1,6 @@
 /** Repeats one run in a session, and makes its trace safe to show. It does no I/O. */
 import { findScenario, type SimulatedLab } from '../lab/lab.ts';
-import type { Failure } from '../results/failure.ts';
+import type { Failure, Judged } from '../results/failure.ts';
 import type { SeedResult, Step } from '../results/report.ts';
 import { sanitize, sanitizeDeep } from '../results/sanitize.ts';
 import type { SimulationRun } from '../runners/simulation/run.ts';
@@ -34,6 +34,7 @@ export interface Replay {
   readonly result: SeedResult;
   /** What the finding is about, as far as the lab has said. */
   readonly about?: Failure['about'];
+  readonly judged?: Judged | undefined;
   /** The text of each of the program's files, by the name that locations use. */
   readonly sources?: Readonly<Record<string, string>>;
   readonly trace: readonly TraceLine[];
@@ -70,10 +71,12 @@ export function toReplay(
   {
     result,
     about,
+    judged,
     trace,
     asides,
     names,
-  }: Pick<SimulationRun, 'result' | 'trace' | 'names'> & Pick<Replay, 'about' | 'asides'>,
+  }: Pick<SimulationRun, 'result' | 'trace' | 'names'> &
+    Pick<Replay, 'about' | 'judged' | 'asides'>,
   labs: readonly SimulatedLab[],
 ): Replay {
   const formatters = Object.assign({}, ...labs.map(({ messageFormatters }) => messageFormatters));
@@ -81,6 +84,7 @@ export function toReplay(
   return {
     result: sanitizeDeep(result),
     about,
+    judged,
     asides,
     trace: printableTrace,
     nodes: sortNodeIds(names),

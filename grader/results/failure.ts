@@ -33,6 +33,12 @@ export interface Failure extends Pick<Finding, 'kind' | 'ruleId' | 'rule' | 'evi
   };
 }
 
+/** What was being checked when a rule broke: an event of the trace, or the answer to a call. */
+export interface Judged {
+  readonly event?: number | undefined;
+  readonly callId?: number | undefined;
+}
+
 /** What a failure is about, with the defaults filled in. */
 export type Subject = Required<NonNullable<Failure['about']>>;
 

@@ -148,7 +148,8 @@ function executeAndRecord(steeredCluster: SteeredCluster, step: NonFinalStep): S
 function refusalReasonOf(error: unknown, cluster: SimCluster): string {
   if (error instanceof StepRefusedError || error instanceof EventStorm) return error.message;
   const finding = error instanceof RunEnded ? error.finding : undefined;
-  const isCausedByNode = finding === cluster.pendingFinding || driverOf(cluster).isAtAnswer;
+  const isCausedByNode =
+    finding === cluster.pendingFinding || driverOf(cluster).answeredCallId !== undefined;
   if (finding?.kind !== 'liveness' || isCausedByNode) throw error;
   return `the workload does not wait this long (${finding.rule})`;
 }

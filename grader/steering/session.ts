@@ -2,7 +2,7 @@
 import type { SimulatedLab } from '../lab/lab.ts';
 import type { Scenario } from '../lab/scenario.ts';
 import type { NodeId } from '../node.ts';
-import type { Failure } from '../results/failure.ts';
+import type { Failure, Judged } from '../results/failure.ts';
 import type { SeedResult, Step } from '../results/report.ts';
 import type { Asides, TraceRecord } from '../trace/trace.ts';
 
@@ -12,6 +12,7 @@ export interface TracedRun {
   readonly result: SeedResult;
   readonly asides?: Asides;
   readonly about?: Failure['about'];
+  readonly judged?: Judged | undefined;
   readonly names: readonly NodeId[];
   readonly plan: readonly Step[];
   readonly trace: readonly TraceRecord[];
@@ -22,6 +23,10 @@ export interface SteerableSession<Run extends TracedRun = TracedRun> {
   run(
     scenario: Scenario,
     seed: number,
-    options: typeof TRACED_RUN_OPTIONS & { readonly plan?: readonly Step[] },
+    options: typeof TRACED_RUN_OPTIONS & {
+      readonly plan?: readonly Step[];
+      readonly keepStacks?: boolean;
+      readonly recordsPaths?: boolean;
+    },
   ): Promise<Run>;
 }

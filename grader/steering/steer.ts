@@ -5,7 +5,7 @@
 import type { SimulatedLab } from '../lab/lab.ts';
 import { MESSAGE_ACTIONS, NODE_ACTIONS, type SteeringScript } from '../lab/steering-script.ts';
 import type { NodeId } from '../node.ts';
-import type { SeedResult } from '../results/report.ts';
+import { isRunaway, type SeedResult } from '../results/report.ts';
 import { sanitizeDeep, sanitizeLine } from '../results/sanitize.ts';
 import { sortNodes } from '../sim/names.ts';
 import type { WireMessage } from '../sim/network.ts';
@@ -52,7 +52,13 @@ export async function steer<Run extends TracedRun>(
     script,
     onPlayback: (newPlayback) => playbacks.push(newPlayback),
   });
-  const run = await session.run(scenario, script.seed ?? 1, TRACED_RUN_OPTIONS);
+  const play = (namesLines: boolean) => {
+    const lines = { keepStacks: namesLines, recordsPaths: namesLines };
+    return session.run(scenario, script.seed ?? 1, { ...TRACED_RUN_OPTIONS, ...lines });
+  };
+  let run = await play(false);
+  // Lines are costly, and only the steps of a failure name them. A runaway has no steps.
+  if (run.result.finding !== undefined && !isRunaway(run.result)) run = await play(true);
   const playback = playbacks.at(-1);
   const { startedSteps = [], steeredCluster } = playback ?? {};
   const nodeIds = sortNodes(run.names);

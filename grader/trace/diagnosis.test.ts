@@ -16,7 +16,7 @@ const finding: Finding = {
 const trace = [
   new TraceRecord(100, 'n1', { kind: 'pause' }),
   new TraceRecord(800, 'n2', { kind: 'pause' }),
-];
+].map((record, index) => Object.assign(record, { index }));
 const run = { finding, trace, epochMs: 0 };
 
 test('a diagnosis follows the picture in time order, and may replace the question', () => {

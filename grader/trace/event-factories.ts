@@ -44,8 +44,9 @@ export function changeEvent(before: StateFields, after: StateFields): TraceEvent
   for (const field in after)
     if (!isSame(after[field], before[field])) changes[field] = after[field];
   // JSON would drop undefined.
-  for (const field in before) if (isRemoved(before[field], after[field])) changes[field] = null;
-  return { kind: 'change', changes, before };
+  const removed = Object.keys(before).filter((field) => isRemoved(before[field], after[field]));
+  for (const field of removed) changes[field] = null;
+  return { kind: 'change', changes, before, ...(removed.length > 0 && { removed }) };
 }
 
 export function hasChanged(before: StateFields, after: StateFields): boolean {

@@ -115,6 +115,8 @@ type EventVariant<C> =
       readonly kind: 'change';
       /** The new value of each field that changed. */
       readonly changes: Readonly<Record<string, unknown>>;
+      /** The fields that `inspect()` no longer has. Their value in `changes` is null. */
+      readonly removed?: readonly string[];
       readonly before: Readonly<Record<string, unknown>>;
     }
   /** The workload calls a method of a node. The `return` event has the same `call` number. */

@@ -23,8 +23,8 @@ export interface FailedRun<C = AnyContract> {
 export interface TimelineEntry {
   readonly atMs: number;
   readonly text: string;
-  /** The index in the trace of the event that it describes. */
-  readonly event?: number;
+  /** The `index` of the event that it describes. The page of the run links to that. */
+  readonly event?: number | undefined;
 }
 
 /** What a lab has to say about a failure. The generic diagnosis supplies what is left out. */

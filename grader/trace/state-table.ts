@@ -82,6 +82,7 @@ class StateTable implements StateDiagram<readonly Grid[]> {
     if (kind in CONDITIONS) view.condition = CONDITIONS[kind];
     if (kind === 'restart') view.state.clear();
     for (const [field, value] of Object.entries(changes)) view.state.set(field, formatValue(value));
+    for (const field of details.removed ?? []) view.state.delete(field);
     if (emitted === undefined) return true;
     const detail = `${formatBareSeconds(atMs).trim()} ${record.text}`;
     view.outputs.delete(emitted.name);

@@ -18,6 +18,8 @@ export class TraceRecord<C = AnyContract> {
   /** The node on which it happened, or undefined for a cluster-wide event. */
   readonly node: string | undefined;
   readonly details: TraceEvent<C>;
+  /** Its position in the trace, by which a diagnosis points to it. */
+  index = -1;
   readonly #outputFormatters: OutputFormatters;
   readonly #lineOf: LineFinder | undefined;
   readonly #readPath: (() => Path) | undefined;
@@ -199,9 +201,16 @@ export class TraceBuffer {
       const readPath = this.#paths.get(
         details.kind === 'disk' ? this.#records.length : (details.cause ?? this.#records.length),
       );
-      this.#records.push(
-        new TraceRecord(atMs, node, details, this.#outputFormatters, this.#lineOf, readPath),
+      const record = new TraceRecord(
+        atMs,
+        node,
+        details,
+        this.#outputFormatters,
+        this.#lineOf,
+        readPath,
       );
+      record.index = this.#records.length;
+      this.#records.push(record);
     }
     return this.#records;
   }

@@ -25,10 +25,12 @@ export interface Exchange<Method = string, Arguments = unknown, Reply = unknown>
   readonly rpc: number;
   readonly args: Arguments;
   /** The event in which the request was sent. */
-  readonly send?: Pick<TraceRecord, 'location'>;
+  readonly send?: Pick<TraceRecord, 'location' | 'index'>;
   arrivedMs?: number;
-  /** The first reply. `atMs` is when it was sent. */
-  reply?: { readonly body: Reply; readonly atMs: number };
+  /** The index of the event in which it arrived. */
+  arrivalEvent?: number;
+  /** The first reply. `atMs` and `event` are those of its send. */
+  reply?: { readonly body: Reply; readonly atMs: number; readonly event: number };
   /** The first reply that reached the caller's node, if any did. `atMs` is when it arrived. */
   received?: { readonly body: Reply; readonly atMs: number };
   /** Whether the request or its first reply was dropped. */
@@ -80,11 +82,12 @@ export function exchangesOf(trace: Trace, matchesMethod = (_method: string) => t
       if (firstMessages.has(message)) exchange.isLost = true;
     } else if (wire.kind === 'request') {
       exchange.arrivedMs ??= atMs;
+      exchange.arrivalEvent ??= record.index;
     } else if (kind === 'deliver') {
       exchange.received ??= { body, atMs };
       pending.delete(exchange);
     } else if (exchange.reply === undefined) {
-      exchange.reply = { body, atMs };
+      exchange.reply = { body, atMs, event: record.index };
       firstMessages.add(message);
     }
   }
@@ -124,30 +127,33 @@ export function exchangeEntry(
   const lateSuffix = isLate ? ` (late: sent at ${formatTimestamp(atMs)})` : '';
   return {
     atMs: isLate ? arrivedMs : atMs,
+    event: isLate ? exchange.arrivalEvent : exchange.send?.index,
     text: `${from} → ${to} ${request}${lineSuffixOf(exchange.send)}${lateSuffix} ⇒ ${outcome}`,
   };
 }
 
 /** An event as a moment of a diagnosis. */
-export const eventEntry = ({ atMs, node, text, location }: Trace[number]): TimelineEntry => ({
+export const eventEntry = ({
   atMs,
+  index,
+  node,
+  text,
+  location,
+}: Trace[number]): TimelineEntry => ({
+  atMs,
+  event: index,
   text: node === undefined ? text : `${node} ${text}${lineSuffixOf({ location })}`,
 });
 
 /** Merges entries with the same text into the first of them, and lists the repetitions there. */
 export function mergeRepeats(entries: readonly TimelineEntry[]): TimelineEntry[] {
-  const times = new Map<string, number[]>();
-  for (const { atMs, text } of entries.toSorted((a, b) => a.atMs - b.atMs)) {
-    if (!times.has(text)) times.set(text, []);
-    times.get(text)?.push(atMs);
-  }
-  return [...times].map(([text, [atMs = 0, ...repeats]]) => {
-    if (repeats.length === 0) return { atMs, text };
+  const sorted = entries.toSorted((a, b) => a.atMs - b.atMs);
+  return [...Map.groupBy(sorted, ({ text }) => text).values()].map((equals) => {
+    const [first, ...repeats] = equals as [TimelineEntry, ...TimelineEntry[]];
+    if (repeats.length === 0) return first;
     const prefix = repeats.length > 2 ? `${repeats.length} × more, last` : 'again';
-    return {
-      atMs,
-      text: `${text}; ${prefix} at ${repeats.slice(-2).map(formatTimestamp).join(', ')}`,
-    };
+    const times = repeats.slice(-2).map(({ atMs }) => formatTimestamp(atMs));
+    return { ...first, text: `${first.text}; ${prefix} at ${times.join(', ')}` };
   });
 }
 

@@ -29,7 +29,8 @@ export function timelineOf(
       callRequests.length === 0
         ? 'without a request'
         : `though none of ${callRequests.length} requests got ok`;
-    return { atMs: call.returnAtMs, text: `${call.method} of ${call.client} resolves ${reason}` };
+    const text = `${call.method} of ${call.client} resolves ${reason}`;
+    return { atMs: call.returnAtMs, event: call.returnEvent, text };
   });
   return mergeRepeats([...store.timeline(requests, entries), ...unacknowledgedRows]);
 }
@@ -115,7 +116,7 @@ function lagEntries(
   if (latestEntry === undefined || latestEntry.index <= appliedIndexAt(atMs)) return [];
   const responders = store.heartbeatResponders(to, arrivedMs, reply.atMs).join(', ') || 'nobody';
   const text = `${to} answers, having applied ${appliedIndexAt(reply.atMs)}; when the get was sent it was at ${appliedIndexAt(atMs)}, and ${latestEntry.node} at ${latestEntry.index}; its heartbeats since the get came were answered by ${responders}`;
-  return [{ atMs: reply.atMs, text }];
+  return [{ atMs: reply.atMs, event: reply.event, text }];
 }
 
 /** Shows the step at which two replicas diverge, on both of them. */
@@ -149,6 +150,7 @@ function diagnoseDivergence(
     ? [
         {
           atMs: divergentStep.atMs,
+          event: divergentStep.event,
           text: `${divergentStep.node} now holds what ${matchingStep.node} held after entry ${matchingStep.index}`,
         },
       ]

@@ -33,12 +33,14 @@ export interface ClientCall {
   readonly atMs: number;
   /** Infinity while the call is pending. */
   readonly returnAtMs: number;
+  readonly returnEvent: number | undefined;
   readonly value: unknown;
 }
 
 /** One step of one state machine. */
 export interface AppliedStep {
   readonly atMs: number;
+  readonly event: number;
   readonly node: NodeId;
   readonly index: number;
   /** Whether this step restored a snapshot instead of applying an entry. */
@@ -68,7 +70,7 @@ function extractAppliedSteps(
   /** The entries by group and index, as the latest leader sent them. */
   const sentEntries = new Map<string, { term: number; command: unknown }>();
   const appliedSlots = new Set<string>();
-  for (const { atMs, node = '', kind, details } of trace) {
+  for (const { atMs, index: event, node = '', kind, details } of trace) {
     const slotOf = (index: number) => `${node[0]}${index}`;
     if (kind === 'restart') lastSteps.delete(node);
     if (kind === 'send' && details.method === 'appendEntries' && details.wire.kind === 'request') {
@@ -93,7 +95,7 @@ function extractAppliedSteps(
     const command = isRestored ? undefined : sentEntries.get(slotOf(index))?.command;
     const isFirst = !appliedSlots.has(slotOf(index));
     const states = { state: digest ?? num, before: lastSteps.get(node)?.state };
-    const applied = { atMs, node, index, isRestored, command, isFirst, ...states };
+    const applied = { atMs, event, node, index, isRestored, command, isFirst, ...states };
     appliedSlots.add(slotOf(index));
     lastSteps.set(node, applied);
     steps.push(applied);
@@ -112,7 +114,7 @@ function extractCalls(trace: Trace): ClientCall[] {
     const returnEvent = returns.get(`${client} ${call}`);
     const returnAtMs = returnEvent?.atMs ?? Number.POSITIVE_INFINITY;
     const value = returnEvent?.details.answered?.value;
-    return { client, callId, ...called, atMs, returnAtMs, value };
+    return { client, callId, ...called, atMs, returnAtMs, returnEvent: returnEvent?.index, value };
   });
 }
 
@@ -233,17 +235,18 @@ export class StoreTrace {
   }
 
   #appliedEntry(applied: AppliedStep): TimelineEntry {
-    const { atMs, node, index, isRestored, command } = applied;
+    const { atMs, event, node, index, isRestored, command } = applied;
     if (isRestored) {
       const text = describeSnapshot(this.#trace.filter(between(0, atMs)), node);
-      return { atMs, text: `${node} restores the snapshot of index ${index}${text}` };
+      return { atMs, event, text: `${node} restores the snapshot of index ${index}${text}` };
     }
     const client = requestIn(command)?.client ?? '';
     const commandText =
       command === undefined
         ? ''
         : `: ${client} ${command === null ? 'no-op' : this.#formatRequest(command)}`;
-    return { atMs, text: `${node} applies entry ${index}${commandText}${describeEffect(applied)}` };
+    const text = `${node} applies entry ${index}${commandText}${describeEffect(applied)}`;
+    return { atMs, event, text };
   }
 
   /** `#7 append {key: "domi", value: "301."}` */

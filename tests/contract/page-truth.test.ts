@@ -15,17 +15,24 @@ import {
   type SimulatedLab,
 } from '../../grader/lab/lab.ts';
 import { loadSolutionList } from '../../grader/lab/load.ts';
-import type { Mutant } from '../../grader/lab/mutant.ts';
+import { exampleMutantOf, type Mutant } from '../../grader/lab/mutant.ts';
 import type { Scenario } from '../../grader/lab/scenario.ts';
 import { solutionFolder, solutionFoldersBySlug } from '../../grader/os/paths.ts';
 import { planOf, type SimulationRun } from '../../grader/runners/simulation/run.ts';
 import type { SimulationSession } from '../../grader/runners/simulation/session.ts';
 import { ShadowNode } from '../../grader/shadows/shadow.ts';
 import type { SimEvent } from '../../grader/sim/queue.ts';
+import { setupsOf } from '../../grader/steering/setups.ts';
+import { steer } from '../../grader/steering/steer.ts';
+import { FIGURE_8 } from '../../grader/testing/steering.ts';
+import type { Grid, StateDiagram } from '../../grader/trace/state-diagram.ts';
+import { stateDiagramOf } from '../../grader/trace/state-table.ts';
 import { initialFilters, layoutOf } from '../../grader/viewer/run/browser/filters.ts';
+import { diagramAt } from '../../grader/viewer/run/browser/frames.ts';
 import { inFlightAt, unsyncedAt } from '../../grader/viewer/run/browser/pending.ts';
 import { RunModel } from '../../grader/viewer/run/browser/run.ts';
 import { runPageData } from '../../grader/viewer/run/convert.ts';
+import { firstShownEvent, lastChangeOf } from '../../grader/viewer/run/data.ts';
 import { LONG } from './options.ts';
 
 const SEEDS = [1, 2, 3, 4, 5, 6];
@@ -34,6 +41,7 @@ const EVENTS_MAX = 2500;
 const EVENTS_PER_SAMPLE = 53;
 
 const labs = (await loadAllLabs()).labs.filter(isSimulated);
+const slugs = labs.map(({ slug }) => slug);
 const labOf = (slug: string) => labs.find((lab) => lab.slug === slug) as SimulatedLab;
 
 function withReference(
@@ -45,10 +53,10 @@ function withReference(
   return withSession({ ...options, uses: solutionFoldersBySlug(uses) }, use);
 }
 
-const pageOf = (lab: SimulatedLab, run: SimulationRun) =>
-  new RunModel(
-    runPageData({ replay: toReplay(run, [lab]), title: '', lab: '', scenario: '', command: '' }),
-  );
+function pageOf(lab: SimulatedLab, run: SimulationRun, stateDiagram?: StateDiagram): RunModel {
+  const names = { title: '', lab: '', scenario: '', command: '' };
+  return new RunModel(runPageData({ ...names, replay: toReplay(run, [lab]), stateDiagram }));
+}
 
 /** For each seed another of the lab's random scenarios, beginning with the last. */
 function scenarioFor(lab: SimulatedLab, seed: number): Scenario {
@@ -124,31 +132,28 @@ function* falseClaims(page: RunModel, samples: readonly Sample[]): Generator<str
   }
 }
 
-test.each(labs.map(({ slug }) => slug))(
-  'a page of %s shows what is in flight, and who is down',
-  LONG,
-  (slug) =>
-    withReference(labOf(slug), async (session) => {
-      const { lab } = session;
-      for (const seed of outages.some((entry) => entry.slug === slug) ? SEEDS.slice(0, 3) : SEEDS) {
-        const scenario = scenarioFor(lab, seed);
-        let samples: Sample[] = [];
-        // A session may repeat a run, and the last one counts.
-        const before = (cluster: unknown) => {
-          samples = [];
-          takeSamples(cluster as SimCluster, samples);
-        };
-        const run = await session.run(scenario, seed, {
-          plan: planOf(lab, scenario, seed),
-          change: { before },
-          eventsMax: EVENTS_MAX,
-          keepTrace: true,
-        });
-        expect(samples.length).toBeGreaterThan(0);
-        const claims = falseClaims(pageOf(lab, run), samples).take(3).toArray();
-        expect.soft(claims, `${scenario.id}, seed ${seed}`).toEqual([]);
-      }
-    }),
+test.each(slugs)('a page of %s shows what is in flight, and who is down', LONG, (slug) =>
+  withReference(labOf(slug), async (session) => {
+    const { lab } = session;
+    for (const seed of outages.some((entry) => entry.slug === slug) ? SEEDS.slice(0, 3) : SEEDS) {
+      const scenario = scenarioFor(lab, seed);
+      let samples: Sample[] = [];
+      // A session may repeat a run, and the last one counts.
+      const before = (cluster: unknown) => {
+        samples = [];
+        takeSamples(cluster as SimCluster, samples);
+      };
+      const run = await session.run(scenario, seed, {
+        plan: planOf(lab, scenario, seed),
+        change: { before },
+        eventsMax: EVENTS_MAX,
+        keepTrace: true,
+      });
+      expect(samples.length).toBeGreaterThan(0);
+      const claims = falseClaims(pageOf(lab, run), samples).take(3).toArray();
+      expect.soft(claims, `${scenario.id}, seed ${seed}`).toEqual([]);
+    }
+  }),
 );
 
 test.each(labs.flatMap(({ slug, shadowProbes }) => (shadowProbes ? slug : [])))(
@@ -218,27 +223,123 @@ test.each([
   }),
 );
 
-test.each([
-  ['leaderless-kv', 'tombstone-expires-early'],
-  ['sharded-kv', 'no-dedup'],
-])('the page of %s with the bug %s marks the calls of its finding', LONG, async (slug, name) => {
+test('a steered run has in flight the messages that the student can choose from', LONG, () =>
+  withReference(labOf('raft'), async (session) => {
+    const { lab } = session;
+    const basedOn = setupsOf(lab).find(({ part }) => part === 'C')?.scenario.id ?? '';
+    for (const count of [5, 8, 12]) {
+      const script = { basedOn, nodes: 5, steps: FIGURE_8.slice(0, count) };
+      const { view, run } = await steer(session, script, [lab]);
+      const page = pageOf(lab, run);
+      const routes = inFlightAt(page, page.events.length - 1).map((i) => page.headerOf(i));
+      expect(routes).toMatchObject(
+        view.messages.map(({ selector: { from, to } }) => ({ from, to })),
+      );
+    }
+  }),
+);
+
+/** What the page of a failure gets wrong about the events and nodes that its finding points to. */
+function* falseLinks(page: RunModel, { about }: SimulationRun) {
+  const { nodes, frames, finding: { steps, story = [], counterexample = [] } = {} } = page.data;
+  const shownNodes = [...initialFilters(page).nodes].map((lane) => nodes[lane]);
+  for (const node of about?.nodes ?? [])
+    if (nodes.includes(node) && !shownNodes.includes(node)) yield `${node} is hidden`;
+  for (const { atMs, text, event } of [...(steps?.entries ?? []), ...story]) {
+    if (event === undefined) continue;
+    if (page.events[event]?.atMs !== atMs) yield `"${text}" leads to "${page.texts[event]}"`;
+    if (!diagramAt(frames, lastChangeOf(page.events, event))) yield `"${text}" has no picture`;
+  }
+  for (const { text, call, fromMs, toMs } of counterexample) {
+    const [start, end] = [call ?? -1, ...page.relatedEvents(call ?? -1)].map((i) => page.events[i]);
+    // A call on a paused node begins late, or never.
+    if (toMs === undefined && start === undefined) continue;
+    if (!start || start.atMs < fromMs || (toMs !== undefined && end?.atMs !== toMs))
+      yield `"${text}" leads to "${page.texts[call ?? -1]}"`;
+    if (!shownNodes.includes(nodes[start?.lane ?? -1])) yield `the node of "${text}" is hidden`;
+  }
+}
+
+/** Passes on the page of a planted bug, unless the first seed misses it. */
+async function withFailure(
+  slug: string,
+  { edit, killedBy }: Mutant,
+  use: (page: RunModel, run: SimulationRun) => void,
+): Promise<void> {
+  const check = async (session: SimulationSession) => {
+    const { lab } = session;
+    const run = await session.run(findScenario(lab, killedBy) as Scenario, 1, { keepTrace: true });
+    if (run.result.finding) use(pageOf(lab, run, stateDiagramOf(lab)), run);
+  };
+  await withReference(labOf(slug), check, edit);
+}
+
+async function expectTrueLinks(slug: string, choose: (mutants: readonly Mutant[]) => Mutant[]) {
+  let failureCount = 0;
+  for (const mutant of choose(await loadSolutionList<Mutant>(slug, 'mutants')))
+    await withFailure(slug, mutant, (page, run) => {
+      failureCount++;
+      expect.soft(falseLinks(page, run).take(3).toArray(), mutant.name).toEqual([]);
+    });
+  expect(failureCount).toBeGreaterThan(0);
+}
+
+test.each(slugs)('the finding of the example bug of %s links to its own events', LONG, (slug) =>
+  expectTrueLinks(slug, (mutants) => [exampleMutantOf(mutants) as Mutant]),
+);
+
+test.each(slugs)(
+  'the findings of every tenth bug of %s link to their own events',
+  { ...LONG, tags: ['long', 'deep'] },
+  (slug) =>
+    expectTrueLinks(slug, (mutants) =>
+      mutants.filter(
+        ({ killedBy, edit }, i) =>
+          i % 10 === 0 && killedBy !== '' && !edit[0]?.file.startsWith('alternatives/'),
+      ),
+    ),
+);
+
+async function pageOfBug(slug: string, name: string): Promise<RunModel> {
   const mutants = await loadSolutionList<Mutant>(slug, 'mutants');
-  const { edit, killedBy } = mutants.find((mutant) => mutant.name === name) as Mutant;
-  await withReference(
-    labOf(slug),
-    async (session) => {
-      const scenario = findScenario(session.lab, killedBy) as Scenario;
-      const run = await session.run(scenario, 1, { keepTrace: true });
-      const page = pageOf(session.lab, run);
-      const { keys = [], values = [] } = run.about ?? {};
-      const [key] = [...keys, ...values];
-      const calls = page.data.finding?.markedCalls.map(({ call }) => call) ?? [];
-      expect(calls).toHaveLength(run.result.finding?.core?.length ?? -1);
-      for (const call of calls) {
-        expect(page.texts[call]).toContain(`(${JSON.stringify(key)}`);
-        expect(initialFilters(page).nodes).toContain(page.events[call]?.lane);
-      }
-    },
-    edit,
+  const pages: RunModel[] = [];
+  await withFailure(slug, mutants.find((mutant) => mutant.name === name) as Mutant, (page) =>
+    pages.push(page),
+  );
+  return pages[0] ?? expect.fail(`${name} passes`);
+}
+
+test('of many gets in one instant, that of the evidence is marked', LONG, async () => {
+  const page = await pageOfBug('leaderless-kv', 'tombstone-expires-early');
+  const { evidence = '', markedCalls = [] } = page.data.finding ?? {};
+  const [, key, node] = /^the get of (\w+) \(one, on (\w+)\)/.exec(evidence) ?? [];
+  const culprits = markedCalls.flatMap(({ call, isCulprit }) => (isCulprit ? call : []));
+  expect(culprits.map((i) => [page.data.nodes[page.events[i]?.lane ?? -1], page.texts[i]])).toEqual(
+    [[node, `get("${key}", "one")`]],
   );
 });
+
+test('the server that has executed an operation twice is not hidden', LONG, async () => {
+  const page = await pageOfBug('sharded-kv', 'no-dedup');
+  const server = page.headerOf(page.data.finding?.steps?.entries[0]?.event ?? -1)?.to ?? '';
+  expect(initialFilters(page).nodes).toContain(page.data.nodes.indexOf(server));
+});
+
+test('the picture shows the keys that a group has not deleted', LONG, async () => {
+  const { data } = await pageOfBug('sharded-kv', 'half-stays-behind');
+  const [{ rows }] = diagramAt(data.frames, data.initialEvent) as [Grid];
+  const keepers = rows.filter(({ cells }) => cells.some((cell) => cell?.style === 'faint'));
+  expect(keepers.map(({ label }) => label)).toEqual(data.finding?.subjectNodes.toSorted());
+});
+
+test(
+  'a long run opens on the output that broke the rule, and has a picture for its story',
+  LONG,
+  async () => {
+    const { data, texts } = await pageOfBug('crdt', 'last-thousand-operations');
+    expect(data.finding?.evidence).toContain(`${texts[firstShownEvent(data)]} at `);
+    const [first] = data.finding?.story ?? [];
+    expect(diagramAt(data.frames, first?.event ?? -1)).not.toHaveLength(0);
+    expect(diagramAt(data.frames, (first?.event ?? 0) + 50)).toBeUndefined();
+  },
+);

@@ -93,7 +93,7 @@ const checkViews: RowCheck = ({ cells }, { columns }, { state }) =>
 
 const checkShards: RowCheck = ({ cells, note }, _grid, node) => {
   const { num, serving = [] } = ownOf<{ num: number; serving: number[] }>(node) ?? {};
-  const drawn = cells.flatMap((cell, shard) => (cell ? shard : []));
+  const drawn = cells.flatMap((cell, shard) => (cell?.style === 'solid' ? shard : []));
   const isSame = `${drawn}` === `${serving}` && (note === 'restarted' || note === `config ${num}`);
   return isSame ? [] : [`has ${note} and serves ${drawn}, not config ${num} and ${serving}`];
 };

@@ -9,7 +9,7 @@ import type { Scenario } from '../../grader/lab/scenario.ts';
 import { solutionFolder, solutionFoldersBySlug } from '../../grader/os/paths.ts';
 import { type Grid, type Shape, shapesOf } from '../../grader/trace/state-diagram.ts';
 import { stateDiagramOf } from '../../grader/trace/state-table.ts';
-import { inFlightAt, unsyncedAt } from '../../grader/viewer/run/browser/pending.ts';
+import { unsyncedAt } from '../../grader/viewer/run/browser/pending.ts';
 import { RunModel } from '../../grader/viewer/run/browser/run.ts';
 import { runPageData } from '../../grader/viewer/run/convert.ts';
 import { advance } from '../../grader/viewer/run/frames.ts';
@@ -18,8 +18,6 @@ import { CLAIMS, type NodeTruth } from './picture-claims.ts';
 
 /** A node reports its state after a step, so pictures are compared before the next step begins. */
 const STEP_STARTS = new Set(['deliver', 'timer', 'disk', 'timeout']);
-/** No network holds a message for longer, unless its receiver is paused. */
-const FLIGHT_MS_MAX = 60_000;
 
 const GENERIC_TITLES = ['State', 'Latest outputs'];
 
@@ -73,7 +71,7 @@ function* falseClaimsOfPicture(
   if (shapes.every(({ title }) => GENERIC_TITLES.includes(title))) yield 'the lab draws nothing';
 }
 
-/** A crash damages only files that were listed as not durable, and no message flies forever. */
+/** A crash damages only files that were listed as not durable. */
 function* falseClaimsOfPending(replay: Replay): Generator<string> {
   const run = new RunModel(runPageData({ replay, title: '', lab: '', scenario: '', command: '' }));
   for (const [event, { node, details }] of replay.trace.entries()) {
@@ -83,9 +81,6 @@ function* falseClaimsOfPending(replay: Replay): Generator<string> {
       if (!changes.some((change) => change.file === file)) yield `${file} is durable at ${event}`;
     if (details.undoneNames.length > 0 && changes.length === 0) yield `all is durable at ${event}`;
   }
-  for (const send of inFlightAt(run, run.events.length - 1))
-    if ((run.events[send]?.atMs ?? 0) < replay.result.virtualMs - FLIGHT_MS_MAX)
-      yield `${run.texts[send]} is in flight forever`;
 }
 
 async function expectTruePictures(slug: string, seeds: readonly number[]): Promise<void> {

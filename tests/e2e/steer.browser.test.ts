@@ -112,7 +112,13 @@ describe.skipIf(CHROMIUM === undefined)(`the page of lab steer${skipSuffix}`, LO
     for (const [i, step] of FIGURE_8.entries()) {
       await performStep(step);
       await waitForStep(i + 1);
-      if (i === 11) await expectAccessibleLayout();
+      if (i !== 11) continue;
+      await expectAccessibleLayout();
+      await steering()
+        .locator('.steer-main')
+        .evaluate((main) => main.scrollTo(0, 0));
+      const goal = await button('Do it').boundingBox();
+      expect((goal?.y ?? Infinity) + (goal?.height ?? 0), 'the goal is in sight').toBeLessThan(800);
     }
     await waitForText(/n5 apply \{"index":2,"term":2/);
   });
@@ -121,6 +127,7 @@ describe.skipIf(CHROMIUM === undefined)(`the page of lab steer${skipSuffix}`, LO
     await page.goto(url.replace('solution=1', 'mutant=commits-old-term-entries'));
     await waitForText('A leader commits by counting only entries of its own term');
     await waitForStep(12);
+    await waitForText(/raft\.ts:\d+/);
     await expectAccessibleLayout();
   });
 
@@ -147,6 +154,14 @@ describe.skipIf(CHROMIUM === undefined)(`the page of lab steer${skipSuffix}`, LO
     await expectAccessibleLayout();
   });
 
+  test('"Saved" is said only of the steps that were saved', async () => {
+    await page.getByLabel('Branch').press('ArrowDown');
+    await waitForText('3. duplicate b1 → s1 charge reply');
+    expect(await steering().getByText('Saved as M1').count()).toBe(0);
+    await page.getByLabel('Branch').press('ArrowUp');
+    await waitForText('Saved as M1');
+  });
+
   test('a saved file is played again, and its text stays text', async () => {
     const file = workFile('payments', 'payments.ts');
     const source = readFileSync(file, 'utf8');
@@ -157,13 +172,13 @@ describe.skipIf(CHROMIUM === undefined)(`the page of lab steer${skipSuffix}`, LO
     expect(await steering().locator('img').count()).toBe(0);
     writeFileSync(file, source);
     await steering().getByText(MARKUP).first().waitFor({ state: 'detached' });
-    await waitForStep(1);
+    await waitForStep(3);
   });
 
   test('a move is not lost when a file is saved during it', async () => {
     // The move's request gets no reply, so only the run after the save can reach step 2.
     await page.route('**/play', () => {}, { times: 1 });
-    await Promise.all([page.waitForRequest('**/play'), button('Forward').click()]);
+    await Promise.all([page.waitForRequest('**/play'), button('Back').click()]);
     appendFileSync(workFile('payments', 'payments.ts'), '// saved\n');
     await waitForStep(2);
   });

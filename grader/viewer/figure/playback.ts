@@ -7,7 +7,7 @@ import type { Lab } from '../../lab/lab.ts';
 import { loadDefinition } from '../../lab/load.ts';
 import { LabLoadError } from '../../lab/load-error.ts';
 import type { RunModel } from '../run/browser/run.ts';
-import type { PageEvent, PageFrames, RunPageData } from '../run/data.ts';
+import { lastChangeOf, type PageEvent, type PageFrames, type RunPageData } from '../run/data.ts';
 import { FigureError } from './error.ts';
 import { excerptOf, windowOf } from './excerpt.ts';
 import { loadFigures } from './figures.ts';
@@ -71,7 +71,7 @@ function playbackOf(lines: EventLines, figure: Extract<Figure, { run: unknown }>
           .filter(({ text }) => text !== '')
           .sort((a, b) => a.event - b.event);
   const window = windowOf(lines, 'states' in figure ? {} : figure)
-    .filter((i) => !('states' in figure) || i <= run.lastChangeOf(stops.at(-1)?.event ?? 0))
+    .filter((i) => !('states' in figure) || i <= lastChangeOf(run.events, stops.at(-1)?.event ?? 0))
     .slice(-EVENTS_MAX);
   const context = contextOf(run, window[0] ?? 0);
   const indices = [...window, ...stops.map(({ event }) => event)].flatMap((i) => {
@@ -128,13 +128,15 @@ function framesAt(pageFrames: PageFrames, positionOf: (event: number) => number)
   const byPosition = new Map(pageFrames.frames.map((frame) => [positionOf(frame.event), frame]));
   byPosition.delete(-1);
   const frames = [...byPosition].map(([event, { shapes }]) => ({ event, shapes }));
-  const used = [...new Set(frames.flatMap(({ shapes }) => shapes.flatMap(({ rows }) => rows)))];
+  const used = [
+    ...new Set(frames.flatMap(({ shapes = [] }) => shapes.flatMap(({ rows }) => rows))),
+  ];
   return {
     ...pageFrames,
     rows: used.flatMap((id) => pageFrames.rows[id] ?? []),
     frames: frames.map(({ event, shapes }) => ({
       event,
-      shapes: shapes.map(({ head, rows }) => ({ head, rows: rows.map((id) => used.indexOf(id)) })),
+      shapes: shapes?.map(({ head, rows }) => ({ head, rows: rows.map((id) => used.indexOf(id)) })),
     })),
   };
 }

@@ -2,6 +2,7 @@
 import type { CellsFigure, Panel, PanelRow, StateFigure } from '../../lab/figure.ts';
 import type { Bars, Shape } from '../../trace/state-diagram.ts';
 import { diagramAt } from '../run/browser/frames.ts';
+import { lastChangeOf } from '../run/data.ts';
 import { FigureError } from './error.ts';
 import type { EventLines } from './patterns.ts';
 
@@ -16,7 +17,7 @@ export function momentsOf(lines: EventLines, { states }: StateFigure) {
 export function statePanelsOf(lines: EventLines, figure: StateFigure): CellsFigure {
   let { caption } = figure;
   const panels = momentsOf(lines, figure).map(({ at, title, event }): Panel => {
-    const shapes = diagramAt(lines.run.data.frames, lines.run.lastChangeOf(event));
+    const shapes = diagramAt(lines.run.data.frames, lastChangeOf(lines.run.events, event)) ?? [];
     const shape = shapes.find((each) => each.title === (figure.shape ?? each.title));
     if (shape === undefined) {
       const titles = shapes.map((each) => `"${each.title}"`).join(', ') || 'no shape';

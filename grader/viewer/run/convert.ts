@@ -1,21 +1,15 @@
 /** Converts a replayed run to the data of its page. */
 
 import type { Replay, TraceLine } from '../../grading/replay.ts';
-import type { Subject } from '../../results/failure.ts';
-import type { Finding } from '../../results/report.ts';
 import { collapseRepeats, sanitize } from '../../results/sanitize.ts';
-import { formatBareSeconds } from '../../results/text.ts';
-import { pictureOf } from '../../results/timeline.ts';
 import { truncate } from '../../text/truncate.ts';
-import { subjectOf } from '../../trace/diagnosis.ts';
 import type { TraceEvent } from '../../trace/event.ts';
 import { formatBrief, formatCallOutcome } from '../../trace/format.ts';
 import type { StateDiagram } from '../../trace/state-diagram.ts';
-import { nodesInvolvedIn, nodesMentionedIn } from '../../trace/story.ts';
-import type { PageEvent, PageFinding, RunPageData } from './data.ts';
-import { splitIntoBlocks } from './diagram-blocks.ts';
+import type { PageEvent, RunPageData } from './data.ts';
 import { framesOf, type ViolationMarker } from './frames.ts';
 import { pageCodeOf } from './page-code.ts';
+import { placeFinding } from './page-finding.ts';
 
 /** Longer strings are truncated to keep the page small. */
 const TEXT_CHARS_MAX = 240;
@@ -52,22 +46,17 @@ export function runPageData(options: RunPageOptions): RunPageData {
       events,
       initialEvent: events.length - 1,
     };
-  const { atMs, index: initialEvent } = violationOf(finding, trace, events);
-  const pageIndexOf = (i: number) => (i < initialEvent ? i : i + 1);
-  const subject = subjectOf({ finding, trace, about: replay.about });
-  // Evidence about a whole fleet names no node, but its diagnosis picks an example.
-  const examples = nodesMentionedIn(pictureOf(finding).join('\n'), activeNodes as Set<string>);
-  const about = subject.nodes.length > 0 ? subject : { ...subject, nodes: [...new Set(examples)] };
-  const pageFinding = pageFindingOf({ ...finding, about }, trace, nodes, pageIndexOf);
+  const placed = placeFinding(finding, replay, nodes);
+  const [atMs, initialEvent] = [roundToMicroseconds(placed.atMs), placed.index];
   // The evidence of an exception or an endless loop names its line.
   const location = /(?<= at )[\w./-]+\.ts:\d+/.exec(finding.evidence)?.[0];
   events.splice(initialEvent, 0, { atMs, kind: 'fail', text: finding.rule, location });
   return {
     ...metadata,
     ...optionalFields,
-    finding: pageFinding,
-    shadow: shadowOf(trace, nodes, pageIndexOf),
-    frames: buildFrames({ finding, about, index: initialEvent }),
+    finding: placed.page,
+    shadow: shadowOf(trace, nodes, placed.pageIndexOf),
+    frames: buildFrames(placed),
     code: pageCodeOf(trace, events, options.sources),
     nodes,
     events,
@@ -107,6 +96,7 @@ function eventsOf({ trace, asides }: Replay, nodes: readonly string[]): PageEven
         ),
       ...(copies?.length ? { copies } : {}),
       changes,
+      removed: details.removed,
       ...(call === undefined ? {} : { operation: operations.get(`${node} ${call}`) }),
       ...(answered === undefined ? {} : { resultText: formatCallResult(answered) }),
       cuts,
@@ -155,30 +145,6 @@ function shorten(text: string): string {
 
 const roundToMicroseconds = (ms: number) => Math.round(ms * 1000) / 1000;
 
-/** The index of the event that begins a call. */
-function indexOfCall(trace: readonly TraceLine[], callId: number | undefined): number | undefined {
-  const index =
-    callId === undefined ? -1 : trace.findIndex(({ details }) => details.callId === callId);
-  return index < 0 ? undefined : index;
-}
-
-/** What a node goes on to do in the step in which it answers a call. */
-const REST_OF_STEP = new Set(['send', 'drop', 'emit', 'log', 'state', 'change']);
-
-/**
- * When the rule broke, and before which event the page shows that. A history is checked only some
- * time after its culprit has been answered.
- */
-function violationOf(finding: Finding, trace: readonly TraceLine[], events: readonly PageEvent[]) {
-  const call = indexOfCall(trace, finding.core?.find(({ isCulprit }) => isCulprit)?.callId);
-  const answer = events.findIndex(({ kind, operation }) => kind === 'return' && operation === call);
-  const atMs = events[answer]?.atMs ?? roundToMicroseconds(finding.atMs);
-  const index = events.findIndex(
-    (event, i) => event.atMs > atMs || (answer >= 0 && i > answer && !REST_OF_STEP.has(event.kind)),
-  );
-  return { atMs, index: index < 0 ? events.length : index };
-}
-
 function shadowOf(
   trace: readonly TraceLine[],
   nodes: readonly string[],
@@ -187,84 +153,4 @@ function shadowOf(
   const index = trace.findIndex(({ details }) => details.shadowOf !== undefined);
   const node = trace[index]?.details.shadowOf;
   return node === undefined ? undefined : { event: pageIndexOf(index), lane: nodes.indexOf(node) };
-}
-
-/** `pageIndexOf` maps an index in the trace to an index in the page's events. */
-function pageFindingOf(
-  finding: Finding & { readonly about: Subject },
-  trace: readonly TraceLine[],
-  nodes: readonly string[],
-  pageIndexOf: (event: number) => number,
-): PageFinding {
-  const { rule, evidence, lookAt, about, core = [], story = [] } = finding;
-  const names = new Set(nodes);
-  const calls = [...about.operations, ...core].flatMap((operation) => {
-    const event = indexOfCall(trace, operation.callId);
-    return event === undefined ? [] : { event, isCulprit: 'isCulprit' in operation };
-  });
-  const steps: number[] = [];
-  const diagramBlocks = splitIntoBlocks(pictureOf(finding)).map((block) =>
-    block.kind === 'drawing'
-      ? block
-      : {
-          ...block,
-          entries: block.entries.map((entry) => {
-            const event = eventOfEntry(entry, trace, names);
-            if (event >= 0) steps.push(event);
-            return event < 0 ? entry : { ...entry, event: pageIndexOf(event) };
-          }),
-        },
-  );
-  const evidenceNodes = [
-    ...about.nodes,
-    ...nodesMentionedIn(evidence, names),
-    ...[...calls.map(({ event }) => event), ...steps].map((event) => trace[event]?.node),
-  ];
-  const storyNodes = story.flatMap(({ event = -1 }) => {
-    const line = trace[event];
-    return line === undefined ? [] : [...nodesInvolvedIn(line, names), line.details.wire?.from];
-  });
-  const lanesOf = (ids: readonly (string | undefined)[]) =>
-    [...nodes.keys()].filter((lane) => ids.includes(nodes[lane]));
-  return {
-    rule,
-    evidence,
-    lookAt,
-    diagramBlocks,
-    story: story.map(({ atMs, text, event }) => {
-      return {
-        atMs: roundToMicroseconds(atMs),
-        text,
-        ...(event === undefined ? {} : { event: pageIndexOf(event) }),
-      };
-    }),
-    counterexample: core.map(
-      ({ client, callId, text, callAtMs, returnAtMs, isCulprit = false }) => {
-        const event = indexOfCall(trace, callId);
-        const call = event === undefined ? undefined : pageIndexOf(event);
-        return { client, text, fromMs: callAtMs, toMs: returnAtMs, isCulprit, call };
-      },
-    ),
-    markedCalls: calls.map(({ event, isCulprit }) => ({ call: pageIndexOf(event), isCulprit })),
-    subjectNodes: about.nodes,
-    evidenceLanes: lanesOf(evidenceNodes),
-    nodes: lanesOf([...evidenceNodes, ...storyNodes]),
-  };
-}
-
-/** The first event of the step that an entry of a timeline tells, by its time and its node; or -1. */
-function eventOfEntry(
-  { time, text }: { readonly time: string; readonly text: string },
-  trace: readonly TraceLine[],
-  names: ReadonlySet<string>,
-): number {
-  const nodes = nodesMentionedIn(text, names).slice(0, 2);
-  const matches = (line: TraceLine) =>
-    line.kind !== 'boot' &&
-    nodes.includes(line.node ?? '') &&
-    formatBareSeconds(line.atMs).trim() === time;
-  const located = trace.findIndex(
-    (line) => matches(line) && line.location !== undefined && text.includes(`(${line.location})`),
-  );
-  return located < 0 ? trace.findIndex(matches) : located;
 }

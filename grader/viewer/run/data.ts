@@ -56,38 +56,34 @@ export interface PageFinding {
   readonly rule: string;
   readonly evidence: string;
   readonly lookAt?: string;
-  readonly diagramBlocks: readonly PageBlock[];
-  /** The entries of the story, each with the index of its event if it has one. */
-  readonly story: readonly {
-    readonly atMs: number;
-    readonly text: string;
-    readonly event?: number;
-  }[];
+  /** The lab's drawing of the evidence, in text; '' if it has none. */
+  readonly drawing: string;
+  /** A suspect step begins with `> `. */
+  readonly steps?: { readonly title: string; readonly entries: readonly PageEntry[] } | undefined;
+  readonly story: readonly PageEntry[];
   /** The operations that cannot all be legal, with the indices of their events. */
   readonly counterexample: readonly RunPageOperation[];
   /** The events that begin the calls which the finding is about. */
   readonly markedCalls: readonly { readonly call: number; readonly isCulprit: boolean }[];
+  /** The message or the output that has broken the rule. Its step may go on before the run ends. */
+  readonly judgedEvent?: number | undefined;
   /** The nodes that the finding is about. */
   readonly subjectNodes: readonly string[];
   /** The lanes of the nodes of its evidence, calls and steps. The page opens with all of them. */
   readonly evidenceLanes: readonly number[];
-  /** These lanes, and those of its story. */
+  /** These lanes, and those of the nodes that its events and its story involve. */
   readonly nodes: readonly number[];
 }
 
-/** A part of a finding's diagram. */
-export type PageBlock =
-  | { readonly kind: 'drawing'; readonly text: string }
-  | {
-      readonly kind: 'timeline';
-      readonly title: string;
-      /** A suspect step begins with `> `. `event` is its index in the page's events. */
-      readonly entries: readonly {
-        readonly time: string;
-        readonly text: string;
-        readonly event?: number;
-      }[];
-    };
+/** A line of the steps or the story of a finding. */
+export interface PageEntry {
+  readonly atMs: number;
+  readonly text: string;
+  /** The index of its event, if it is about a single one. */
+  readonly event?: number | undefined;
+  /** How many entries were left out before this one. */
+  readonly omittedBefore?: number | undefined;
+}
 
 /**
  * The states of a diagram. A frame applies from its event onwards, and indexes into `heads` and
@@ -96,7 +92,10 @@ export type PageBlock =
 export interface PageFrames {
   readonly frames: readonly {
     readonly event: number;
-    readonly shapes: readonly { readonly head: number; readonly rows: readonly number[] }[];
+    /** Undefined where a long run keeps no picture. */
+    readonly shapes?:
+      | readonly { readonly head: number; readonly rows: readonly number[] }[]
+      | undefined;
   }[];
   /** Shapes without their rows. */
   readonly heads: readonly Shape[];
@@ -147,6 +146,8 @@ export interface PageEvent extends DeliveryOutcome {
   readonly copies?: readonly number[];
   /** Fields of `inspect` that changed. */
   readonly changes?: Readonly<Record<string, unknown>>;
+  /** Those of them that `inspect` no longer has. */
+  readonly removed?: readonly string[] | undefined;
   /** Shared by the call and the return of a client operation. */
   readonly operation?: number;
   /** The result of the call, which is shown after it. */
@@ -156,12 +157,21 @@ export interface PageEvent extends DeliveryOutcome {
   readonly clock?: { readonly node: string; readonly rate?: number; readonly jumpMs?: number };
 }
 
+/** The last of the state changes that directly follow an event, or else the event itself. */
+export function lastChangeOf(events: readonly Pick<PageEvent, 'kind'>[], i: number): number {
+  let last = i;
+  while (['change', 'state'].includes(events[last + 1]?.kind ?? '')) last++;
+  return last;
+}
+
+/** A judged event that lies further before the violation is out of sight from there. */
+const VISIBLE_EVENTS = 8;
+
 /** The event that a page opens on: the first step that is known to be wrong, or else the end. */
 export function firstShownEvent({ finding, initialEvent }: RunPageData): number {
-  const entries = finding?.diagramBlocks.flatMap((block) =>
-    'entries' in block ? block.entries : [],
-  );
-  return entries?.find(({ text }) => text.startsWith('> '))?.event ?? initialEvent;
+  const judged = finding?.judgedEvent ?? initialEvent;
+  const suspect = finding?.steps?.entries.find(({ text }) => text.startsWith('> '));
+  return suspect?.event ?? (initialEvent - judged > VISIBLE_EVENTS ? judged : initialEvent);
 }
 
 /** The file and the line of `raft.ts:41`. */

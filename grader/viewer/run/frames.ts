@@ -11,15 +11,16 @@ import {
   shapesOf,
 } from '../../trace/state-diagram.ts';
 import type { Aside } from '../../trace/trace.ts';
-import type { PageFrames, PageRow } from './data.ts';
+import { lastChangeOf, type PageFrames, type PageRow } from './data.ts';
 
-/** The frame limit for long runs. Frames that lead up to the violation have priority. */
+/** The frame limit for long runs. Those that lead up to the violation, and cited ones, have priority. */
 const FRAMES_MAX = 3000;
 const TEXT_CHARS_MAX = 80;
 
 interface DrawnFrame {
   readonly event: number;
-  readonly shapes: readonly Shape[];
+  /** Undefined if it is left out. The page must not go on showing the frame before as current. */
+  readonly shapes?: readonly Shape[];
 }
 
 export interface ViolationMarker {
@@ -27,6 +28,8 @@ export interface ViolationMarker {
   readonly about: Subject;
   /** The index at which the page inserts it into the trace. */
   readonly index: number;
+  /** The events of the trace that the finding links to. */
+  readonly citedEvents: readonly number[];
 }
 
 export function framesOf(
@@ -35,7 +38,7 @@ export function framesOf(
   violation?: ViolationMarker,
 ): PageFrames | undefined {
   const drawnFrames = drawFrames(diagram, replay, violation);
-  if (drawnFrames.every(({ shapes }) => shapes.length === 0)) return undefined;
+  if (drawnFrames.every(({ shapes }) => !shapes?.length)) return undefined;
   const [heads, rows] = [new Interner<Shape>(), new Interner<PageRow>()];
   const cells = new Interner<GridCell | null>();
   // A diagram with long rows reuses its cells, which saves comparing them.
@@ -45,7 +48,7 @@ export function framesOf(
   };
   const frames = drawnFrames.map(({ event, shapes }) => ({
     event: violation !== undefined && event >= violation.index ? event + 1 : event,
-    shapes: shapes.map((shape) => ({
+    shapes: shapes?.map((shape) => ({
       head: heads.idOf({ ...shape, rows: [] }),
       rows: shape.rows.map((row) =>
         rows.idOf('cells' in row ? { ...row, cells: row.cells.map(cellIdOf) } : row),
@@ -61,13 +64,15 @@ function drawFrames(
   violation: ViolationMarker | undefined,
 ): DrawnFrame[] {
   const frames: DrawnFrame[] = [];
+  /** What is kept of the frames that have made room for later ones. */
+  const earlier: DrawnFrame[] = [];
+  const cited = violation?.citedEvents.map((event) => lastChangeOf(trace, event)) ?? [];
   let shadow: string | undefined;
   try {
     if (violation !== undefined) diagram.focusOn?.(violation.finding, violation.about);
     for (const [event, record] of trace.entries()) {
       if (violation !== undefined && event >= violation.index && frames.length >= FRAMES_MAX) {
-        // The page must not go on showing the last frame as if it were current.
-        frames.push({ event, shapes: [] });
+        frames.push({ event });
         break;
       }
       shadow ??= record.details.shadowOf;
@@ -77,9 +82,13 @@ function drawFrames(
           event,
           shapes: shapesOf(diagram.draw()).map((shape) => captioned(shape, shadow)),
         });
-      if (frames.length > FRAMES_MAX) frames.shift();
+      if (frames.length <= FRAMES_MAX) continue;
+      const [oldest, next] = [frames.shift(), frames[0]] as [DrawnFrame, DrawnFrame];
+      if (cited.some((i) => oldest.event <= i && i < next.event)) earlier.push(oldest);
+      else if (earlier.length === 0 || earlier.at(-1)?.shapes)
+        earlier.push({ event: oldest.event });
     }
-    return frames;
+    return [...earlier, ...frames];
   } catch {
     return [];
   }

@@ -2,7 +2,6 @@ import { expect, test } from 'vitest';
 import { sampleDiagram, samplePage } from '../../testing/page.ts';
 import { embeddedDataOf } from '../shared/build-page.ts';
 import { runPageData } from './convert.ts';
-import { splitIntoBlocks } from './diagram-blocks.ts';
 import { buildRunPage } from './page.ts';
 
 const options = samplePage();
@@ -16,31 +15,6 @@ test('the page holds the run as data, and nothing of it as markup', async () => 
   expect(page).not.toContain('alert(1)');
   expect(page).not.toMatch(/https?:\/\/(?!www\.w3\.org)/);
   expect(page.length).toBeLessThan(70_000);
-});
-
-test('a timeline is unwrapped, and a drawing is left as it is', () => {
-  const diagram = [
-    'a ──▶ b',
-    '',
-    'Steps of',
-    'n1:',
-    '   9.000 gets a reply at',
-    '         9.000 s',
-    '       ⋮ 3 more',
-    '  10.000 ends',
-  ];
-  expect(splitIntoBlocks(diagram)).toEqual([
-    { kind: 'drawing', text: 'a ──▶ b' },
-    {
-      kind: 'timeline',
-      title: 'Steps of n1',
-      entries: [
-        { time: '9.000', text: 'gets a reply at 9.000 s' },
-        { time: '⋮', text: '3 more' },
-        { time: '10.000', text: 'ends' },
-      ],
-    },
-  ]);
 });
 
 test('a state diagram has a frame for each change, and is dropped if it throws', () => {
@@ -58,7 +32,7 @@ test('a state diagram has a frame for each change, and is dropped if it throws',
   expect(runPageData({ ...options, stateDiagram }).frames).toBeUndefined();
 });
 
-test('a node that never booted has no lane', () => {
+test('a node that never boots, and is sent nothing, has no lane', () => {
   expect(data.nodes).toEqual(['n1', 'n2', 'c1']);
 });
 

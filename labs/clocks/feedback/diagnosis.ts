@@ -61,7 +61,7 @@ function dedupeRetransmissions(exchanges: readonly Exchange[]): Exchange[] {
     const key = `${item.from} ${item.to} ${(item.args as { number: number }).number}`;
     const first = firstCopyByKey.get(key) ?? { ...item };
     if ((item.arrivedMs ?? Infinity) < (first.arrivedMs ?? Infinity))
-      first.arrivedMs = item.arrivedMs as number;
+      Object.assign(first, { arrivedMs: item.arrivedMs, arrivalEvent: item.arrivalEvent });
     firstCopyByKey.set(key, first);
   }
   return [...firstCopyByKey.values()];
@@ -71,12 +71,14 @@ function dedupeRetransmissions(exchanges: readonly Exchange[]): Exchange[] {
 function describeSends(sent: readonly Exchange[]): TimelineEntry[] {
   return [...new Set(sent.map(formatPayload))].map((text) => {
     const samePayload = sent.filter((item) => formatPayload(item) === text);
-    const { atMs, from } = samePayload[0] as Exchange;
-    return { atMs, text: `${from} → ${sortNodes(samePayload.map(({ to }) => to))} ${text}` };
+    const { atMs, from, send } = samePayload[0] as Exchange;
+    const receivers = sortNodes(samePayload.map(({ to }) => to));
+    return { atMs, event: send?.index, text: `${from} → ${receivers} ${text}` };
   });
 }
 
 const describeArrival = (item: Exchange): TimelineEntry => ({
   atMs: item.arrivedMs ?? 0,
+  event: item.arrivalEvent,
   text: `${item.to} gets ${formatPayload(item)}, sent at ${formatTimestamp(item.atMs)}`,
 });

@@ -45,7 +45,7 @@ function explainTooFewDisks({ about, trace }: FailedRun, { value, changes, excha
       details.called?.method === 'put' && valueTagOf(details.called.args[1]) === value,
   );
   // A delete leaves no text by which to find it: `value` is then one that it replaced.
-  if (value === null || put === undefined || put.atMs !== about.operations[0]?.callAtMs)
+  if (value === null || put === undefined || put.details.callId !== about.operations[0]?.callId)
     return undefined;
   const hasWritten = trace
     .filter(between(put.atMs))

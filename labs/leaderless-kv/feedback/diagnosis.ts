@@ -25,16 +25,18 @@ const QUIET_MS = 5000;
 
 interface NodeEvent {
   readonly atMs: number;
+  readonly event: number | undefined;
   readonly node: string;
   readonly describe: (nodes: string) => string;
 }
 
 export function diagnose(run: FailedRun): Diagnosis | undefined {
   const { finding, trace } = run;
-  const calls = trace.flatMap(({ atMs, node, details: { called } }) =>
+  const calls = trace.flatMap(({ atMs, node, details: { called, callId } }) =>
     called?.method === 'put' || called?.method === 'get'
       ? {
           atMs,
+          callId,
           node,
           isPut: called.method === 'put',
           key: tagOf(String(called.args[0])),
@@ -47,8 +49,7 @@ export function diagnose(run: FailedRun): Diagnosis | undefined {
   const citedPuts = keyCalls.filter(({ value }) => value && mentions(finding.evidence, value));
   const [offendingCall] = finding.core ?? [];
   const offendingPut = keyCalls.find(
-    ({ atMs, node, isPut }) =>
-      isPut && atMs === offendingCall?.callAtMs && node === offendingCall.client,
+    ({ callId, isPut }) => isPut && callId === offendingCall?.callId,
   );
   const firstCall =
     (finding.ruleId === 'not-handed-off' ? offendingPut : undefined) ??
@@ -69,7 +70,8 @@ export function diagnose(run: FailedRun): Diagnosis | undefined {
   const messageEvent = (exchange: Exchange): NodeEvent => {
     const { atMs, from, to, method, args } = exchange;
     const exchangeText = `${method} ${summarize(args)} ⇒ ${describeOutcome(exchange, summarize)}`;
-    return { atMs, node: to, describe: (nodes) => `${from} → ${nodes} ${exchangeText}` };
+    const describe = (nodes: string) => `${from} → ${nodes} ${exchangeText}`;
+    return { atMs, event: exchange.send?.index, node: to, describe };
   };
   const mentionsKey = ({ args, reply }: Exchange) => mentions([args, reply?.body], key);
   const [call] = run.about.operations;
@@ -102,6 +104,7 @@ export function diagnose(run: FailedRun): Diagnosis | undefined {
     ? [
         {
           atMs: put.atMs,
+          event: put.index,
           text: `${put.node} is given the context ${formatContext(String(put.details.called?.args[2]), run.epochMs)}`,
         },
       ]
@@ -145,9 +148,9 @@ export function diagnose(run: FailedRun): Diagnosis | undefined {
   };
 }
 
-function rowEvent({ atMs, node, table, row }: RowChange, epochMs: number): NodeEvent {
+function rowEvent({ atMs, event, node, table, row }: RowChange, epochMs: number): NodeEvent {
   const summary = row === undefined ? 'deleted' : formatRow(row, epochMs);
-  return { atMs, node, describe: (nodes) => `${table} of ${nodes}: ${summary}` };
+  return { atMs, event, node, describe: (nodes) => `${table} of ${nodes}: ${summary}` };
 }
 
 function groupByNode(events: readonly NodeEvent[]): TimelineEntry[] {
@@ -162,8 +165,9 @@ function groupByNode(events: readonly NodeEvent[]): TimelineEntry[] {
     if (group === undefined) groups.push({ ...event, nodes: new Set([event.node]) });
     else group.nodes.add(event.node);
   }
-  return groups.map(({ atMs, nodes, describe }) => ({
+  return groups.map(({ atMs, event, nodes, describe }) => ({
     atMs,
+    event,
     text: describe(sortNodes(nodes).join(',')),
   }));
 }

@@ -13,6 +13,7 @@ import type { LeaderlessContract } from '../checks/types.ts';
 /** A line that the given `storage.ts` has appended to its file. */
 export interface RowChange {
   readonly atMs: number;
+  readonly event: number;
   readonly node: NodeId;
   readonly table: string;
   readonly name: string;
@@ -37,14 +38,14 @@ export interface WrongRowChange {
 export const valueTagOf = (value: unknown) => (typeof value === 'string' ? tagOf(value) : null);
 
 export function changesOf(trace: Trace, key: string): RowChange[] {
-  return trace.flatMap(({ atMs, node = '', details: { request } }) => {
+  return trace.flatMap(({ atMs, index: event, node = '', details: { request } }) => {
     if (request?.kind !== 'append') return [];
     return request.data
       .split('\n')
       .filter((line) => mentions(line, tagOf(key)))
       .map((line) => {
         const { table, name, row } = parseLogLine(line);
-        return { atMs, node, table, name, row };
+        return { atMs, event, node, table, name, row };
       });
   });
 }

@@ -73,7 +73,7 @@ function findCausingMessage(
     return undefined;
   const label = wire.kind === 'reply' ? `the reply to ${wire.method}` : wire.method;
   const text = `${label} arrives from ${wire.from}: ${formatValue(filterToMember(subject)(wire.body))}`;
-  return { atMs: report.atMs, text };
+  return { atMs: report.atMs, event: cause?.index, text };
 }
 
 /** The hint for an observer that declared a member dead on its own timeout. */

@@ -38,6 +38,7 @@ function diagnoseNoTakeover({ about, trace }: FailedRun): Diagnosis {
   }
   const moments = [...rows.values()].map(({ first, lastMs, receivers }) => ({
     atMs: first.atMs,
+    event: first.send?.index,
     text: `${first.from} → ${sortNodes(receivers)} ${first.method}, last at ${formatTimestamp(lastMs)} ⇒ ${answered.has(routeOf(first)) ? 'replies' : 'no reply so far'}`,
   }));
   return { title: `All calls of replicas since ${formatTimestamp(about.sinceMs)}`, moments };

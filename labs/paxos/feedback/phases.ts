@@ -18,7 +18,7 @@ export interface Phase {
   readonly text: string;
   readonly method: string;
   readonly args: Prepare | Proposal;
-  readonly calls: { readonly atMs: number; readonly to: NodeId }[];
+  readonly calls: { readonly atMs: number; readonly event: number; readonly to: NodeId }[];
   readonly replies: { readonly atMs: number; readonly from: NodeId; readonly body: Reply }[];
 }
 
@@ -27,7 +27,7 @@ type Reply = Partial<Promised> | Refusal;
 /** The phases of these nodes, oldest first. `checks/well-formed.ts` has checked their types. */
 export function phasesOf(trace: Trace, nodes: readonly NodeId[]): Phase[] {
   const phases = new Map<string, Phase>();
-  for (const { atMs, kind, node = '', details } of trace) {
+  for (const { atMs, index, kind, node = '', details } of trace) {
     if (details.wire === undefined || !nodes.includes(node)) continue;
     const { from, to, method, args, body } = details.wire;
     if (method === 'forget' || !(from.startsWith('a') || to.startsWith('a'))) continue;
@@ -35,7 +35,7 @@ export function phasesOf(trace: Trace, nodes: readonly NodeId[]): Phase[] {
     const phase =
       phases.get(text) ?? ({ atMs, node, text, method, args, calls: [], replies: [] } as Phase);
     phases.set(text, phase);
-    if (kind === 'send') phase.calls.push({ atMs, to });
+    if (kind === 'send') phase.calls.push({ atMs, event: index, to });
     if (kind === 'deliver') phase.replies.push({ atMs, from, body: body as Reply });
   }
   return [...phases.values()];
@@ -61,7 +61,7 @@ export function phaseEntry({ atMs, text, calls, replies }: Phase, slot?: Slot): 
   });
   const silent = calls.map(({ to }) => to).filter((to) => !replies.some(({ from }) => from === to));
   if (silent.length > 0) parts.push(`${listNodes(silent)} no reply`);
-  return { atMs, text: `${text} ⇒ ${parts.join('; ')}` };
+  return { atMs, event: calls[0]?.event, text: `${text} ⇒ ${parts.join('; ')}` };
 }
 
 /** The calls that repeated a phase since `sinceMs`, and the timeouts between them. */
@@ -85,5 +85,5 @@ export function retryEntry(phase: Phase, trace: Trace, sinceMs: number): Timelin
     lastMs > first.atMs ? `, ${retries.length} calls until ${formatTimestamp(lastMs)}` : '',
     timedOut.length > 0 ? `; ${timedOut.length} × timeout (${listNodes(timedOut)})` : '',
   ];
-  return [{ atMs: first.atMs, text: text.join('') }];
+  return [{ atMs: first.atMs, event: first.event, text: text.join('') }];
 }

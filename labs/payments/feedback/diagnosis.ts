@@ -15,11 +15,12 @@ export function diagnose({ about, trace }: FailedRun<PaymentsContract>): Diagnos
   const timeline = trace
     .filter(({ atMs }) => atMs >= about.sinceMs)
     .flatMap((record) => {
-      const { atMs, node, kind } = record;
-      if (kind === 'crash') return { atMs, text: `${node} crashes, and its memory is gone` };
+      const { atMs, index, node, kind } = record;
+      if (kind === 'crash')
+        return { atMs, event: index, text: `${node} crashes, and its memory is gone` };
       const event = describeEvent(record);
       return event && formatPayment(event.payment) === paymentText
-        ? { atMs, text: event.text }
+        ? { atMs, event: index, text: event.text }
         : [];
     });
   return { title: `What happened to ${paymentText}`, moments: timeline.slice(-EVENTS_MAX) };

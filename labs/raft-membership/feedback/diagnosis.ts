@@ -10,7 +10,7 @@ interface ServerStatus {
   readonly state: RaftState;
   readonly isDown: boolean;
   /** When its role or its configuration has last changed. */
-  readonly sinceMs: number;
+  readonly since: { readonly atMs: number; readonly event: number };
 }
 
 function describeServer(node: NodeId, { state, isDown }: ServerStatus): string {
@@ -22,19 +22,20 @@ function describeServer(node: NodeId, { state, isDown }: ServerStatus): string {
 export function diagnose({ trace, finding }: FailedRun): Diagnosis | undefined {
   if (finding.kind !== 'liveness' || finding.ruleId === 'disturbed') return undefined;
   const statuses = new Map<NodeId, ServerStatus>();
-  for (const { node, kind, atMs, details } of trace) {
+  for (const { node, kind, atMs, index, details } of trace) {
     if (node === undefined) continue;
+    const since = { atMs, event: index };
     const before = statuses.get(node);
-    if (kind === 'crash' && before) statuses.set(node, { ...before, isDown: true, sinceMs: atMs });
+    if (kind === 'crash' && before) statuses.set(node, { ...before, isDown: true, since });
     const { changes } = details;
     if (changes === undefined) continue;
     const hasChanged = !before || before.isDown || 'role' in changes || 'configuration' in changes;
     const state = { ...before?.state, ...changes } as RaftState;
-    statuses.set(node, { state, isDown: false, sinceMs: hasChanged ? atMs : before.sinceMs });
+    statuses.set(node, { state, isDown: false, since: hasChanged ? since : before.since });
   }
   const timeline = sortNodes(statuses.keys()).flatMap((node) => {
     const status = statuses.get(node);
-    return status ? { atMs: status.sinceMs, text: describeServer(node, status) } : [];
+    return status ? { ...status.since, text: describeServer(node, status) } : [];
   });
   return {
     title: 'Each server at the end, and since when it has its role and members',

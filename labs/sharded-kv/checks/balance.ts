@@ -3,6 +3,7 @@
 import type { Cluster } from 'faultlab';
 import type { Change, Config, GroupId } from '../contract.ts';
 import { clauses } from './clauses.ts';
+import { aboutChange, differingShards } from './configs.ts';
 import { formatConfig } from './format.ts';
 import type { ShardedKvContract } from './types.ts';
 import { describeOperation } from './workload.ts';
@@ -39,12 +40,20 @@ export function expectBalanced(
   const hasUnowned = after.shards.includes(null);
   const nonMembers = after.shards.filter((id) => id !== null && !Object.hasOwn(after.groups, id));
   const evidence = `${describeOperation(change)} made ${formatConfig(after)} from ${formatConfig(before)}`;
-  cluster.check(isBalanced && !hasUnowned && nonMembers.length === 0, clauses.uneven, evidence);
-  const moveCount = after.shards.filter((owner, shard) => owner !== before.shards[shard]).length;
+  const movedShards = differingShards(after.shards, before.shards);
+  const details = aboutChange(cluster, after, movedShards);
+  cluster.check(
+    isBalanced && !hasUnowned && nonMembers.length === 0,
+    clauses.uneven,
+    evidence,
+    details,
+  );
+  const moveCount = movedShards.length;
   const minMoveCount = movesNeeded(before, after);
   cluster.check(
     moveCount <= minMoveCount,
     clauses.movesTooMuch,
     `${evidence}: ${moveCount} shards changed their owner, ${minMoveCount} had to`,
+    details,
   );
 }

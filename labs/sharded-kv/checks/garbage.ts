@@ -1,6 +1,6 @@
 /** Checks that a group deletes the shards that it has given away. */
 
-import type { Cluster } from 'faultlab';
+import type { Cluster, NodeId } from 'faultlab';
 import { type GroupId, type Shard, shardIn } from '../contract.ts';
 import { clauses } from './clauses.ts';
 import { DELETED_WITHIN_MS } from './limits.ts';
@@ -19,7 +19,7 @@ function leftoverKeys(
   cluster: Cluster<ShardedKvContract>,
   group: GroupId,
   inTransit: readonly Shard[] = [],
-): string[] {
+): { key: string; node: NodeId }[] {
   const neededShards = [...shardsOwnedBy(cluster, group), ...inTransit];
   return observedState(cluster)
     .nodesOf(group)
@@ -27,7 +27,7 @@ function leftoverKeys(
       const keys = Object.keys(cluster.invoke(node, 'dump') ?? {});
       return keys
         .filter((key) => !neededShards.includes(shardIn(observedState(cluster).latestConfig, key)))
-        .map((key) => `${key} on ${node}`);
+        .map((key) => ({ key, node }));
     });
 }
 
@@ -39,12 +39,19 @@ export function expectDeleted(
   const leftovers = () => groups.flatMap((group) => leftoverKeys(cluster, group, inTransit));
   for (let ms = 0; ms < DELETED_WITHIN_MS && leftovers().length > 0; ms += POLL_MS)
     cluster.run(POLL_MS);
-  const keys = leftovers();
+  const left = leftovers();
+  const keys = left.map(({ key, node }) => `${key} on ${node}`);
+  const { latestConfig } = observedState(cluster);
+  const about = {
+    nodes: [...new Set(left.map(({ node }) => node))],
+    keys: left.slice(0, 1).map(({ key }) => key),
+    shards: [...new Set(left.map(({ key }) => shardIn(latestConfig, key)))],
+  };
   cluster.check(
     keys.length === 0,
     clauses.notDeleted,
     `${DELETED_WITHIN_MS} ms after their shards came to new owners, there are still ${keys.slice(0, 4).join(', ')}${keys.length > 4 ? ` and ${keys.length - 4} more` : ''}`,
-    { about: { keys: keys[0]?.split(' ', 1) ?? [] } },
+    { about },
   );
 }
 

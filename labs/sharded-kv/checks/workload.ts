@@ -68,6 +68,7 @@ export interface ControlResult {
   readonly client: NodeId;
   readonly input: Change | Query;
   readonly config: Config;
+  readonly callId: number;
   readonly callAt: number;
   readonly returnAt: number;
 }

@@ -1,5 +1,6 @@
 /** Shards and the replicas that serve them, for the page of a run. */
 import {
+  type GridCell,
   type GridRow,
   type StateDiagram,
   type Subject,
@@ -15,8 +16,28 @@ const colourOf = (group: string) => group.charCodeAt(0);
 /** A replica's last report, or why there is none. */
 type Status = AppliedOutput | 'down' | 'restarted';
 
+const storedCellOf = (keys: readonly string[] | undefined): GridCell | null =>
+  keys
+    ? {
+        text: keys.length === 1 ? '1 key' : `${keys.length} keys`,
+        detail: keys.join(', '),
+        style: 'faint',
+      }
+    : null;
+
+const configRowOf = (label: string, config: ShardOutputs['configured'] | undefined): GridRow => ({
+  label,
+  note: `config ${config?.num ?? 0}`,
+  cells: [...(config?.owners ?? '')].map((text) =>
+    /\w/.test(text) ? { text, colour: colourOf(text), style: 'outline' } : null,
+  ),
+});
+
 export function stateDiagram(): StateDiagram {
   let config: ShardOutputs['configured'] | undefined;
+  let previousConfig: typeof config;
+  /** The keys of each replica's last `dump`. They count as long as its digest stays the same. */
+  const dumps = new Map<string, { readonly digest: number; readonly keys: readonly string[] }>();
   const replicas = new Map<string, Status>();
   let about: Pick<Subject, 'nodes' | 'keys' | 'values' | 'shards'> = {
     nodes: [],
@@ -33,10 +54,20 @@ export function stateDiagram(): StateDiagram {
     return `config ${num}, index ${index}, data #${(digest >>> 0).toString(16).slice(-4)}`;
   }
 
+  const shardOf = (key: string) => shardIn({ ...NO_CONFIG, splits: config?.splits ?? [] }, key);
+
+  /** The keys that a replica is known to store for shards that it does not serve. */
+  function unservedKeysOf(node: string): readonly string[] {
+    const [status, dump] = [replicas.get(node), dumps.get(node)];
+    if (typeof status !== 'object' || dump?.digest !== status.digest) return [];
+    return dump.keys.filter((key) => !status.serving.includes(shardOf(key)));
+  }
+
   function rowKeyOf(node: string): string {
     const status = replicas.get(node) ?? 'down';
     const owner = about.nodes.includes(node) ? node : node.charAt(0);
-    return `${owner} ${describe(node, status)} ${typeof status === 'string' ? '' : status.serving}`;
+    const serving = typeof status === 'string' ? '' : status.serving;
+    return `${owner} ${describe(node, status)} ${serving} ${unservedKeysOf(node)}`;
   }
 
   function rowOf(nodes: readonly string[], shards: readonly number[]): GridRow {
@@ -44,7 +75,10 @@ export function stateDiagram(): StateDiagram {
     const [group, status] = [node.charAt(0), replicas.get(node) ?? 'down'];
     const serving = typeof status === 'string' ? [] : status.serving;
     const cell = { text: group, colour: colourOf(group), style: 'solid' } as const;
-    const cells = shards.map((shard) => (serving.includes(shard) ? cell : null));
+    const unserved = Map.groupBy(unservedKeysOf(node), shardOf);
+    const cells = shards.map((shard) =>
+      serving.includes(shard) ? cell : storedCellOf(unserved.get(shard)),
+    );
     return { label: nodes.join(' '), note: describe(node, status), cells };
   }
 
@@ -55,7 +89,7 @@ export function stateDiagram(): StateDiagram {
     update({ node = '', details: { kind, emitted } }: TraceRecord<ShardedKvContract>) {
       if (emitted?.name === 'configured') {
         if (emitted.value.num <= (config?.num ?? -1)) return false;
-        config = emitted.value;
+        [previousConfig, config] = [config, emitted.value];
         return true;
       }
       const previousKey = rowKeyOf(node);
@@ -64,28 +98,31 @@ export function stateDiagram(): StateDiagram {
         replicas.set(node, kind === 'crash' ? 'down' : 'restarted');
       return rowKeyOf(node) !== previousKey;
     },
+    onPoll(node, method, result) {
+      const status = replicas.get(node);
+      if (method !== 'dump' || typeof status !== 'object') return false;
+      const previousKey = rowKeyOf(node);
+      dumps.set(node, { digest: status.digest, keys: Object.keys(result ?? {}) });
+      return rowKeyOf(node) !== previousKey;
+    },
     draw() {
-      const owners = [...(config?.owners ?? '')];
+      const owners = config?.owners ?? '';
       const shards = Array.from({ length: Math.max(SHARDS, owners.length) }, (_, shard) => shard);
-      const controller: GridRow = {
-        label: 'controller',
-        note: `config ${config?.num ?? 0}`,
-        cells: owners.map((text) =>
-          /\w/.test(text) ? { text, colour: colourOf(text), style: 'outline' } : null,
-        ),
-      };
+      // A finding about shards is often about their last move.
+      const showsPrevious = previousConfig !== undefined && about.shards.length > 0;
+      const configRows = [
+        ...(showsPrevious ? [configRowOf('before', previousConfig)] : []),
+        configRowOf('controller', config),
+      ];
       const alike = Map.groupBy(sortNodes(replicas.keys()), rowKeyOf);
-      const splits = config?.splits ?? [];
-      const shardsOfKeys = [...about.keys, ...about.values]
-        .filter(Boolean)
-        .map((key) => shardIn({ ...NO_CONFIG, splits }, key));
+      const shardsOfKeys = [...about.keys, ...about.values].filter(Boolean).map(shardOf);
       return {
         title: 'Shards',
         caption:
-          'outlined: the owner in the newest configuration; filled: served by these replicas',
+          'outlined: the owner; filled: served by these replicas; dashed: stored, but not served',
         columns: shards.map(String),
         subjectColumns: [...about.shards, ...shardsOfKeys],
-        rows: [controller, ...[...alike.values()].map((nodes) => rowOf(nodes, shards))],
+        rows: [...configRows, ...[...alike.values()].map((nodes) => rowOf(nodes, shards))],
       };
     },
   };

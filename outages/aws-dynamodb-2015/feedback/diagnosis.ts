@@ -69,6 +69,7 @@ function answerEntry(request: Exchange, suffix = ''): TimelineEntry {
   const ageMs = Math.ceil(answeredAtMs(request) - atMs);
   return {
     atMs: answeredAtMs(request),
+    event: request.reply?.event,
     text: `${to} answers ${from} after ${ageMs} ms (waitMs: ${waitMsOf(request)})${isLate(request) ? ': too late' : ''}${suffix}`,
   };
 }
@@ -90,12 +91,19 @@ function explainDeparture(
   const allRequests = requestsIn(trace).filter(({ from }) => from === server);
   const requests = allRequests.filter(between(confirmed?.atMs ?? 0, back?.atMs));
   const silenceMs = nowMs - (allRequests.at(-1)?.atMs ?? 0);
-  const moments = [
-    ...(confirmed ? [{ atMs: confirmed.atMs, text: `${server} is confirmed` }] : []),
-    { atMs: left.atMs, text: `${server} leaves the service` },
+  const moments: TimelineEntry[] = [
+    ...(confirmed
+      ? [{ atMs: confirmed.atMs, event: confirmed.index, text: `${server} is confirmed` }]
+      : []),
+    { atMs: left.atMs, event: left.index, text: `${server} leaves the service` },
     ...mergeRepeats(requests.map(requestEntry)),
   ];
-  if (back) moments.push({ atMs: back.atMs, text: `${server} is confirmed, and back in service` });
+  if (back)
+    moments.push({
+      atMs: back.atMs,
+      event: back.index,
+      text: `${server} is confirmed, and back in service`,
+    });
   else if (silenceMs >= LONG_SILENCE_MS)
     moments.push({
       atMs: nowMs,

@@ -15,6 +15,7 @@ const FULL_ROLLOUT_EDGES_MIN = 60;
 /** A summary of the rollout of one file. */
 interface FileRollout {
   readonly atMs: number;
+  readonly event: number | undefined;
   readonly file: FeatureFile;
   /** Why the file is unusable, or '' if it is good. */
   readonly flaw: string;
@@ -56,9 +57,11 @@ export function diagnose({
   const blockedRollout = rollouts.slice(-4).findLast(isBlockedBySilentCanary);
   return {
     title: 'The last files',
-    moments: rollouts
-      .slice(-2)
-      .map((rollout) => ({ atMs: rollout.atMs, text: describeFile(rollout) })),
+    moments: rollouts.slice(-2).map((rollout) => ({
+      atMs: rollout.atMs,
+      event: rollout.event,
+      text: describeFile(rollout),
+    })),
     hint:
       hintForStalledRollout(rollouts, atMs) ??
       (lastRollout.flaw
@@ -108,6 +111,7 @@ function rolloutOf(
   const flaw = describeFlaw(file, botFeatures ?? []);
   return {
     atMs: firstLoad.atMs,
+    event: firstLoad.send?.index,
     file,
     flaw,
     firstWaveSize: firstWave.length,

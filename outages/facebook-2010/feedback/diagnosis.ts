@@ -130,7 +130,7 @@ function repairsOf(trace: Trace, key: string, sinceMs: number): TimelineEntry[] 
     .filter(between(later[0].atMs))
     .filter((call) => call.method === 'set' && keyOf(call) === key);
   const text = `from now on: ${later.length} × query, ${writes.length} × set for ${key}, until ${formatTimestamp(trace.at(-1)?.atMs ?? 0)}`;
-  return [...repairs, { atMs: later[0].atMs, text }];
+  return [...repairs, { atMs: later[0].atMs, event: later[0].send?.index, text }];
 }
 
 /**
@@ -164,7 +164,7 @@ function firstQueries(trace: Trace, sinceMs: number): TimelineEntry[] {
   const servers = plural(new Set(rest.map(({ from }) => from)).size, 'web server');
   const keys = plural(new Set(rest.map(keyOf)).size, 'key');
   const text = `from now on: ${rest.length} × query by ${servers} for ${keys}, ${plural(grants.length, 'claim')} granted, until ${formatTimestamp(rest.at(-1)?.atMs ?? 0)}`;
-  return [...entries, { atMs: rest[0].atMs, text }];
+  return [...entries, { atMs: rest[0].atMs, event: rest[0].send?.index, text }];
 }
 
 const plural = (count: number, noun: string) => `${count} ${noun}${count === 1 ? '' : 's'}`;
@@ -184,10 +184,11 @@ function wasReplyReceived(trace: Trace, { from, method, received }: Exchange): b
 /** Lists a call at its send time, even if it arrived late, so that it precedes its effects. */
 function callEntry(trace: Trace, call: Exchange): TimelineEntry {
   const { atMs, from, to, method, args, reply } = call;
+  const event = call.send?.index;
   const request = `${from} → ${to} ${method} ${formatValue(args)}`;
-  if (reply && (method === 'set' || method === 'remove')) return { atMs, text: request };
+  if (reply && (method === 'set' || method === 'remove')) return { atMs, event, text: request };
   const isMissed =
     method === 'query' && reply && !call.isOrphaned && !wasReplyReceived(trace, call);
   const suffix = isMissed ? `, which ${from} did not get in time` : '';
-  return { atMs, text: `${request} ⇒ ${describeOutcome(call)}${suffix}` };
+  return { atMs, event, text: `${request} ⇒ ${describeOutcome(call)}${suffix}` };
 }

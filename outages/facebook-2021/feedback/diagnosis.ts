@@ -12,6 +12,7 @@ type TraceRecord = Trace<BackboneContract>[number];
 
 /** The `view` RPCs that a site sends between two probe rounds, in parallel or not. */
 interface Poll {
+  readonly event: number;
   readonly atMs: number;
   readonly views: Map<string, View | undefined>;
 }
@@ -93,9 +94,11 @@ function stepsOf(site: string, trace: Trace, sinceMs: number, endMs: number): Ti
   return [
     ...[...events].flatMap((event) => (event ? eventEntry(event) : [])),
     ...mergeRepeats(
-      polls
-        .filter(between(firstShownMs))
-        .map((poll) => ({ atMs: poll.atMs, text: `${site} ${describePoll(poll)}` })),
+      polls.filter(between(firstShownMs)).map((poll) => ({
+        atMs: poll.atMs,
+        event: poll.event,
+        text: `${site} ${describePoll(poll)}`,
+      })),
     ),
     ...(hasStoppedAsking ? [{ atMs: endMs, text: silence }] : []),
   ];
@@ -104,12 +107,12 @@ function stepsOf(site: string, trace: Trace, sinceMs: number, endMs: number): Ti
 function pollsOf(records: readonly TraceRecord[]): Poll[] {
   const polls: Poll[] = [];
   let hasProbed = true;
-  for (const { atMs, kind, details } of records) {
+  for (const { atMs, index, kind, details } of records) {
     const { wire } = details;
     if (wire?.method === 'probe' && kind === 'send') hasProbed = true;
     if (wire?.method !== 'view') continue;
     if (kind === 'send' && wire.kind === 'request') {
-      if (hasProbed) polls.push({ atMs, views: new Map() });
+      if (hasProbed) polls.push({ atMs, event: index, views: new Map() });
       hasProbed = false;
       polls.at(-1)?.views.set(wire.to, undefined);
     } else if (kind === 'deliver' && wire.kind === 'reply')

@@ -96,7 +96,7 @@ function explainMissingCharge(events: Trace, account: string): Diagnosis | undef
     moments: [
       ...emitted(events, 'charged').slice(-1).map(eventEntry),
       ...entriesOfUsages(events, [firstLow.atMs], last.atMs),
-      { atMs: last.atMs, text: summary },
+      { atMs: last.atMs, event: last.index, text: summary },
     ],
   };
 }

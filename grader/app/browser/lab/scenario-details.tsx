@@ -4,10 +4,11 @@ import type { ComponentChildren } from 'preact';
 import { useMemo } from 'preact/hooks';
 import { explainNotation } from '../../../results/legend.ts';
 import type { Chart, Finding, ScenarioResult } from '../../../results/report.ts';
-import { formatBareSeconds, plural } from '../../../results/text.ts';
+import { plural } from '../../../results/text.ts';
 import { pictureOf } from '../../../results/timeline.ts';
 import { renderChart } from '../../../viewer/run/browser/chart.ts';
-import { splitIntoBlocks } from '../../../viewer/run/diagram-blocks.ts';
+import type { PageEntry } from '../../../viewer/run/data.ts';
+import { timelineRowsOf } from '../../../viewer/run/timeline-rows.ts';
 import type { LabContent, LabSummary } from '../../course.ts';
 import { hrefOf } from '../../routes.ts';
 import { useApp } from '../context.ts';
@@ -99,19 +100,16 @@ function Explanation({
   finding,
   legend,
 }: { readonly finding: Finding } & Pick<LabContent, 'legend'>) {
-  const { evidence, story = [] } = finding;
-  const picture = pictureOf(finding);
+  const { evidence, picture = [], steps, story = [] } = finding;
   const notation = explainNotation(
     legend.map(({ source, flags, text }) => ({ pattern: new RegExp(source, flags), text })),
-    [evidence, ...picture, ...story.map(({ text }) => text)],
+    [evidence, ...pictureOf(finding), ...story.map(({ text }) => text)],
   );
-  const entries = story.map(({ atMs, text }) => ({ time: formatBareSeconds(atMs), text }));
   return (
     <>
-      {splitIntoBlocks(picture).map((block) =>
-        block.kind === 'drawing' ? <TextDiagram text={block.text} /> : <Timeline {...block} />,
-      )}
-      {entries.length > 0 && <Timeline title="Story" entries={entries} />}
+      {picture.length > 0 && <TextDiagram text={picture.join('\n')} />}
+      {steps && <Timeline {...steps} />}
+      {story.length > 0 && <Timeline title="Story" entries={story} />}
       {notation && <p class="muted notation">{notation}</p>}
     </>
   );
@@ -119,14 +117,14 @@ function Explanation({
 
 interface TimelineProps {
   readonly title: string;
-  readonly entries: readonly { readonly time: string; readonly text: string }[];
+  readonly entries: readonly PageEntry[];
 }
 
 function Timeline({ title, entries }: TimelineProps) {
   return (
     <LabelledSection label={title}>
       <ol class="timeline">
-        {entries.map(({ time, text }) => (
+        {timelineRowsOf(entries).map(({ time, text }) => (
           <li>
             <span class="muted">{time}</span> {text}
           </li>

@@ -4,10 +4,9 @@
  */
 
 import { seconds } from '../../../results/text.ts';
-import { pictureOf } from '../../../results/timeline.ts';
 import { describeStepIn } from '../../../steering/format.ts';
 import type { SteeringOutcome, SteeringView } from '../../../steering/view.ts';
-import { splitIntoBlocks } from '../../../viewer/run/diagram-blocks.ts';
+import { timelineRowsOf } from '../../../viewer/run/timeline-rows.ts';
 
 interface ResultProps {
   readonly view: SteeringView;
@@ -45,7 +44,7 @@ function Verdict({ outcome }: { readonly outcome: SteeringOutcome }) {
     return <div class="notice success">Passed: all faults are over, and no rule is broken.</div>;
   if (outcome.kind !== 'failed')
     return <div class="notice warning">Undecided: {outcome.reason}</div>;
-  const { rule, evidence, lookAt } = outcome.finding;
+  const { rule, evidence, lookAt, picture = [], steps } = outcome.finding;
   return (
     <div class="notice error">
       <dl>
@@ -58,16 +57,20 @@ function Verdict({ outcome }: { readonly outcome: SteeringOutcome }) {
         {lookAt && <dt>Look at</dt>}
         {lookAt && <dd>{lookAt}</dd>}
       </dl>
-      {splitIntoBlocks(pictureOf(outcome.finding)).map((block) =>
-        block.kind === 'drawing' ? (
-          // biome-ignore lint/a11y/noNoninteractiveTabindex: the keyboard must be able to scroll it
-          <pre tabIndex={0}>{block.text}</pre>
-        ) : (
-          <>
-            <h2>{block.title}</h2>
-            <dl>{block.entries.flatMap(({ time, text }) => [<dt>{time}</dt>, <dd>{text}</dd>])}</dl>
-          </>
-        ),
+      {picture.length > 0 && (
+        // biome-ignore lint/a11y/noNoninteractiveTabindex: the keyboard must be able to scroll it
+        <pre tabIndex={0}>{picture.join('\n')}</pre>
+      )}
+      {steps && (
+        <>
+          <h2>{steps.title}</h2>
+          <dl>
+            {timelineRowsOf(steps.entries).flatMap(({ time, text }) => [
+              <dt>{time}</dt>,
+              <dd>{text}</dd>,
+            ])}
+          </dl>
+        </>
       )}
     </div>
   );

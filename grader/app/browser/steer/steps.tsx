@@ -98,7 +98,8 @@ function SaveForm({
   readonly onSave: SaveScenario;
 }) {
   const [title, setTitle] = useState('');
-  const [savedNotice, setSavedNotice] = useState<string>();
+  const [saved, setSaved] = useState<{ readonly steps: string; readonly notice: string }>();
+  const savedNotice = saved?.steps === JSON.stringify(steps) ? saved.notice : undefined;
   const [isSaving, setSaving] = useState(false);
   const [runAction, error] = useAction();
   const hasMessageSteps = steps.some((step) => 'message' in step);
@@ -106,11 +107,12 @@ function SaveForm({
     event.preventDefault();
     if (isSaving) return;
     setSaving(true);
-    setSavedNotice(undefined);
+    setSaved(undefined);
     runAction(async () => {
       const { id, file } = await onSave(title.trim(), steps).finally(() => setSaving(false));
       setTitle('');
-      setSavedNotice(`Saved as ${id} in ${file}. It is now tested with the lab.`);
+      const notice = `Saved as ${id} in ${file}. It is now tested with the lab.`;
+      setSaved({ steps: JSON.stringify(steps), notice });
     });
   };
   return (

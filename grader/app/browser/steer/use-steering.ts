@@ -30,8 +30,8 @@ export function useSteering({ backend, program, script, revision }: UseSteeringO
   const [state, setState] = useState<PageState>();
   const [failure, setFailure] = useState<unknown>();
   const [isBusy, setBusy] = useState(false);
-  /** The move in progress. If the code is edited meanwhile, the move is retried on the new code. */
-  const pendingMove = useRef<{ readonly target: SteeringHistory } | undefined>(undefined);
+  /** The latest move. After an edit it is made again, however far the old code came with it. */
+  const lastMove = useRef<{ target: SteeringHistory } | undefined>(undefined);
   const key = `faultlab steering ${JSON.stringify([program.lab, script])}`;
 
   async function play(nextScript: SteeringScript): Promise<SteeringFrame> {
@@ -40,26 +40,29 @@ export function useSteering({ backend, program, script, revision }: UseSteeringO
     return result.value;
   }
 
-  /** If moves overlap, the last one started wins. */
-  async function applyMove(target: SteeringHistory, move: Promise<PageState>): Promise<void> {
+  /** If moves overlap, the last one started wins. A new step counts only as far as it was taken. */
+  async function applyMove(
+    target: SteeringHistory,
+    move: Promise<PageState>,
+    isNewStep = false,
+  ): Promise<void> {
     const thisMove = { target };
-    pendingMove.current = thisMove;
+    lastMove.current = thisMove;
     setBusy(true);
     const [result] = await Promise.allSettled([move]);
-    if (pendingMove.current !== thisMove) return;
-    pendingMove.current = undefined;
+    if (lastMove.current !== thisMove) return;
     setBusy(false);
     setFailure(result.status === 'rejected' ? result.reason : undefined);
     if (result.status === 'rejected') return;
     setState(result.value);
-    storeHistory(key, result.value.history);
+    if (isNewStep) thisMove.target = result.value.history;
+    storeHistory(key, thisMove.target);
   }
 
   const move = (history: SteeringHistory) =>
     void applyMove(history, replayToPosition(play, script, history));
   useEffect(() => {
-    const currentHistory = pendingMove.current?.target ?? state?.history;
-    move(currentHistory ?? loadHistory(key) ?? historyOf(script.steps));
+    move(lastMove.current?.target ?? loadHistory(key) ?? historyOf(script.steps));
   }, [revision]);
 
   return {
@@ -71,7 +74,7 @@ export function useSteering({ backend, program, script, revision }: UseSteeringO
     /** Ignored while a move is in progress, because the step was chosen from a stale state. */
     applyStep(step: SteeringStep): void {
       if (state !== undefined && !isBusy)
-        void applyMove(withStep(state.history, step), takeStep(play, state, step));
+        void applyMove(withStep(state.history, step), takeStep(play, state, step), true);
     },
   };
 }

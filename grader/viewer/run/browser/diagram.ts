@@ -6,7 +6,7 @@
 import { formatBareSeconds } from '../../../results/text.ts';
 import { appendSvg, canvasOf, createElement } from '../../shared/browser/dom.ts';
 import type { Attributes } from '../../shared/canvas.ts';
-import type { PageEvent } from '../data.ts';
+import { lastChangeOf, type PageEvent } from '../data.ts';
 import type { LaneControls } from './controls.ts';
 import type { RunLayout } from './filters.ts';
 import {
@@ -218,7 +218,7 @@ export class Diagram {
 
   /** Whether a band lasts at the selected event. */
   #isCurrent({ events: [first, end] }: Band): boolean {
-    const selected = this.#run.lastChangeOf(this.#state?.selected ?? 0);
+    const selected = lastChangeOf(this.#run.events, this.#state?.selected ?? 0);
     return first <= selected && selected < end;
   }
 

@@ -4,7 +4,8 @@
 
 import { formatBareSeconds } from '../../../results/text.ts';
 import { appendSvg, createElement, linkButton } from '../../shared/browser/dom.ts';
-import type { PageFinding, RunPageData, RunPageOperation } from '../data.ts';
+import type { PageEntry, RunPageData, RunPageOperation } from '../data.ts';
+import { timelineRowsOf } from '../timeline-rows.ts';
 import { renderChart } from './chart.ts';
 
 const PROGRAM_NAMES = {
@@ -23,23 +24,28 @@ export function renderFinding(data: RunPageData, goTo: (event: number) => void):
   if (figure !== undefined) {
     const origin = `The figure shows a few events of this run of ${PROGRAM_NAMES[figure.program]}.`;
     card.append(createElement('p', '', origin));
-    addEntry('In the figure', renderStory(figure.stops, goTo));
+    addEntry('In the figure', renderTimeline(figure.stops, goTo));
   } else if (finding === undefined)
     card.append(createElement('p', '', 'No rule was broken in this run.'));
   else {
-    const { rule, evidence, lookAt, diagramBlocks, story, counterexample } = finding;
+    const { rule, evidence, lookAt, drawing, steps, story, counterexample } = finding;
     card.append(createElement('p', 'rule', ...renderRule(rule)));
     addEntry('Evidence', evidence);
     if (counterexample.length > 0) card.append(renderCounterexample(counterexample, goTo));
     card.append(...chartViews);
-    // Beside a counterexample, the terminal's drawings mostly repeat it.
-    const drawings = createElement('details', '', createElement('summary', '', 'As text'));
-    for (const block of diagramBlocks) {
-      if (block.kind === 'timeline') addEntry(block.title, renderTimeline(block.entries, goTo));
-      else if (counterexample.length === 0) card.append(renderTextDiagram(block.text));
-      else card.appendChild(drawings).append(renderTextDiagram(block.text));
-    }
-    if (story.length > 0) addEntry('Story', renderStory(story, goTo));
+    // Beside a counterexample, the terminal's drawing mostly repeats it.
+    if (drawing !== '' && counterexample.length > 0)
+      card.append(
+        createElement(
+          'details',
+          '',
+          createElement('summary', '', 'As text'),
+          renderTextDiagram(drawing),
+        ),
+      );
+    else if (drawing !== '') card.append(renderTextDiagram(drawing));
+    if (steps !== undefined) addEntry(steps.title, renderTimeline(steps.entries, goTo));
+    if (story.length > 0) addEntry('Story', renderTimeline(story, goTo));
     if (lookAt !== undefined) card.append(createElement('p', 'question', lookAt));
   }
   if (finding === undefined) card.append(...chartViews);
@@ -67,17 +73,8 @@ function renderRule(rule: string): (string | Node)[] {
   ];
 }
 
-const renderStory = (story: PageFinding['story'], goTo: (event: number) => void) =>
-  renderTimeline(
-    story.map((entry) => ({ ...entry, time: formatBareSeconds(entry.atMs) })),
-    goTo,
-  );
-
-function renderTimeline(
-  entries: readonly { time: string; text: string; event?: number }[],
-  goTo: (event: number) => void,
-): HTMLElement {
-  const items = entries.map(({ time, text, event }) => {
+function renderTimeline(entries: readonly PageEntry[], goTo: (event: number) => void): HTMLElement {
+  const items = timelineRowsOf(entries).map(({ time, text, event }) => {
     const label = event === undefined ? text : linkButton(text, () => goTo(event));
     return createElement('li', '', createElement('time', '', time), label);
   });

@@ -137,9 +137,11 @@ function renderClusterState(run: RunModel, selected: number): HTMLElement[] {
     (_, lane) => new Map(run.stateAt(lane, selected).map((f) => [f.name, f.value])),
   );
   const lanesWithState = [...nodes.keys()].filter((lane) => (states[lane]?.size ?? 0) > 0);
-  const isOther = (lane: number) => Number(!run.data.finding?.nodes.includes(lane));
+  const { evidenceLanes = [], nodes: storyLanes = [] } = run.data.finding ?? {};
+  const rankOf = (lane: number) =>
+    evidenceLanes.includes(lane) ? 0 : storyLanes.includes(lane) ? 1 : 2;
   if (lanesWithState.length > FITTING_NODES_MAX)
-    lanesWithState.sort((a, b) => isOther(a) - isOther(b));
+    lanesWithState.sort((a, b) => rankOf(a) - rankOf(b));
   const names = new Set(lanesWithState.flatMap((lane) => [...(states[lane]?.keys() ?? [])]));
   if (lanesWithState.length === 0) return [];
   const head = createElement(

@@ -15,8 +15,10 @@ export function rowTextOf(run: RunModel, i: number): RowText {
   const { kind, lane, resultText, summary } = event;
   const text = run.texts[i] as string;
   const header = run.headerOf(i);
+  const isCulprit = run.isCulpritByEvent.get(i);
+  const marker = isCulprit === undefined ? '' : isCulprit ? '✗ ' : '● ';
   if (header !== undefined) {
-    const [origin, name] = [`${formatRoute(header)}  `, formatMethod(header)];
+    const [origin, name] = [`${formatRoute(header)}  `, marker + formatMethod(header)];
     // The send of a message shows what is in it; its other events need not repeat that.
     if (kind === 'send') return { origin, name, rest: ` ${summary ?? prettifyJson(event.text)}` };
     return { origin, name: name + (formatDeliveryOutcome(event) || ' arrives'), rest: '' };
@@ -24,8 +26,6 @@ export function rowTextOf(run: RunModel, i: number): RowText {
   const origin = lane === undefined ? '' : `${run.data.nodes[lane]}  `;
   // The source of the rule and its full text are beside the diagram.
   if (kind === 'fail') return { origin, name: `✗ ${text.split(': ')[0]}`, rest: '' };
-  const isCulprit = run.isCulpritByEvent.get(i);
-  const marker = isCulprit === undefined ? '' : isCulprit ? '✗ ' : '● ';
   const call = run.callOf(i);
   // A completion is shown with its invocation: `put("x", "1") → null`.
   const isCompletion = resultText !== undefined && call !== undefined;

@@ -3,7 +3,7 @@
  * beside it. The page of `lab view` and the application both show it.
  */
 import { createElement } from '../../shared/browser/dom.ts';
-import { firstShownEvent, type RunPageData } from '../data.ts';
+import { firstShownEvent, lastChangeOf, type RunPageData } from '../data.ts';
 import { scrollCode } from './code.ts';
 import {
   createFocusToggles,
@@ -202,7 +202,7 @@ class RunView {
     const [run, selected] = [this.#run, this.#selected];
     const causalPast = this.#filters.dimsUnrelated ? run.causalPastOf(selected) : undefined;
     this.#stateDiagram.show(
-      diagramAt(run.data.frames, run.lastChangeOf(selected)),
+      diagramAt(run.data.frames, lastChangeOf(run.events, selected)),
       run.data.finding?.subjectNodes,
     );
     this.#pending.show(selected);

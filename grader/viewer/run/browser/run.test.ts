@@ -22,6 +22,17 @@ const rows = new Rows(run, showAllFilter);
 const eventAt = (kind: string, atMs: number) =>
   run.events.findIndex((event) => event.kind === kind && event.atMs === atMs);
 
+test('a field that `inspect` no longer has leaves the state, instead of being null', () => {
+  const change = { atMs: 0, lane: 0, kind: 'change', text: '' } as const;
+  const events = [
+    { ...change, changes: { x: 1, y: 2 } },
+    { ...change, changes: { x: null }, removed: ['x'] },
+  ];
+  const model = new RunModel({ ...run.data, finding: undefined, events });
+  expect(model.stateAt(0, 1).map(({ name }) => name)).toEqual(['y']);
+  expect(model.texts[1]).toBe('no more x');
+});
+
 test('arrows show the fate of their messages', () => {
   const deliveries = arrowsOf(run, rows).map(({ delivery, isReply }) =>
     isReply ? `${delivery} reply` : delivery,

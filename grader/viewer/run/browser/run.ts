@@ -25,7 +25,7 @@ export class RunModel {
   /** Indices of the events that carry the same message or the same operation. */
   readonly #messages = new Map<number, number[]>();
   readonly #operations = new Map<number, number[]>();
-  /** Maps each event of the operations that the finding is about to whether it is the culprit's. */
+  /** Maps each event that the finding marks to whether it has broken the rule. */
   readonly isCulpritByEvent = new Map<number, boolean>();
 
   constructor(data: RunPageData) {
@@ -33,20 +33,26 @@ export class RunModel {
     this.events = data.events;
     const states: NodeState[] = data.nodes.map(() => ({}));
     this.texts = data.events.map((event, i) => {
-      const { messageId, operation, lane, kind, changes } = event;
+      const { messageId, operation, lane, kind, changes, removed } = event;
       if (messageId !== undefined) addToIndex(this.#messages, messageId, i);
       if (operation !== undefined) addToIndex(this.#operations, operation, i);
       if (lane !== undefined && RESET_KINDS.has(kind)) states[lane] = {};
       if (kind !== 'change' || lane === undefined || changes === undefined)
         return this.#describe(event);
       const previousState = states[lane] as NodeState;
-      states[lane] = { ...previousState, ...changes };
+      states[lane] = stateAfter(previousState, event);
       return Object.entries(changes)
-        .map(([name, value]) => formatChange(name, previousState[name], value))
+        .map(([name, value]) =>
+          removed?.includes(name)
+            ? `no more ${name}`
+            : formatChange(name, previousState[name], value),
+        )
         .join(', ');
     });
     for (const { call, isCulprit } of data.finding?.markedCalls ?? [])
       for (const i of [call, ...this.relatedEvents(call)]) this.isCulpritByEvent.set(i, isCulprit);
+    const judgedEvent = data.finding?.judgedEvent;
+    if (judgedEvent !== undefined) this.isCulpritByEvent.set(judgedEvent, true);
   }
 
   /** Whether the grader plays this node at this event, as it does around a shadow. */
@@ -71,13 +77,6 @@ export class RunModel {
         ? this.#operations.get(operation ?? -1)
         : this.#messages.get(messageId);
     return (indices ?? []).filter((other) => other !== i);
-  }
-
-  /** The last of the state changes that directly follow an event, or else the event itself. */
-  lastChangeOf(i: number): number {
-    let last = i;
-    while (['change', 'state'].includes(this.events[last + 1]?.kind ?? '')) last++;
-    return last;
   }
 
   sendOf(i: number): number | undefined {
@@ -128,7 +127,8 @@ export class RunModel {
     // An event's changes follow it, up to the next thing that happens on this node.
     let last = -1;
     for (let index = 0; index < this.events.length; index++) {
-      const { lane, kind, changes, atMs } = this.events[index] as PageEvent;
+      const event = this.events[index] as PageEvent;
+      const { lane, kind, changes, atMs } = event;
       if (lane !== node) continue;
       if (index > i && (kind !== 'change' || atMs !== this.events[i]?.atMs)) break;
       if (kind !== 'change') {
@@ -136,7 +136,7 @@ export class RunModel {
         previousState = state;
         if (RESET_KINDS.has(kind)) state = {};
       }
-      if (changes !== undefined) state = { ...state, ...changes };
+      if (changes !== undefined) state = stateAfter(state, event);
       if (index > i) break;
     }
     return Object.entries(state).map(([name, value]) => {
@@ -155,6 +155,12 @@ export class RunModel {
 
 /** These events reset a node's volatile state. */
 const RESET_KINDS = new Set(['crash', 'boot', 'restart']);
+
+function stateAfter(state: NodeState, { changes, removed = [] }: PageEvent): NodeState {
+  const newState = { ...state, ...changes };
+  for (const name of removed) delete newState[name];
+  return newState;
+}
 
 function addToIndex(map: Map<number, number[]>, key: number, i: number): void {
   map.getOrInsert(key, []).push(i);

@@ -6,6 +6,9 @@ import { renderGrid } from './shapes/grid.ts';
 import { Mover } from './shapes/mover.ts';
 import { renderRing } from './shapes/ring.ts';
 
+const LEFT_OUT_TEXT =
+  'This run is too long for a picture at each event. The events that the finding lists have one, and so do those that lead up to its end.';
+
 export class StateDiagramView {
   readonly element = createElement('section', 'state-diagram');
   /** One for each shape, by its position. */
@@ -20,7 +23,11 @@ export class StateDiagramView {
 
   show(diagram: DiagramContent | undefined, subjectNodes: readonly string[] = []): void {
     const shapes = shapesOf(diagram);
-    const placeholder = createElement('p', '', 'No picture of the state at this event.');
+    const placeholder = createElement(
+      'p',
+      '',
+      diagram === undefined ? LEFT_OUT_TEXT : 'There is no state to draw yet.',
+    );
     const { scrollTop } = this.element;
     this.element.replaceChildren(
       ...(shapes.length === 0

@@ -220,6 +220,23 @@ describe.skipIf(CHROMIUM === undefined)(
       expect(await hiddenCounts()).toEqual([before, after]);
     });
 
+    test('the headings of lanes describe the selected event', async () => {
+      const page = await open();
+      const headings = () => page.locator('.lanes .status').allInnerTexts();
+      expect(await headings()).toEqual(['', '×0.5', '']);
+      await page.locator('.story').getByText('n1 crashes').click();
+      expect(await headings()).toEqual(['down', '×0.5', '']);
+    });
+
+    test('a dashed cell stays dashed when the finding is about it', async () => {
+      const rows = [{ label: 'n1', cells: [{ text: 'old', style: 'faint' }] }] as const;
+      const draw = () => ({ title: '', caption: '', columns: [''], subjectColumns: [0], rows });
+      const stateDiagram = { update: () => true, draw };
+      const page = await open(await buildRunPage({ ...samplePage(), stateDiagram }));
+      const cell = page.locator('.state-diagram .cell');
+      expect(await cell.evaluate((view) => getComputedStyle(view).outlineStyle)).toBe('dashed');
+    });
+
     test('no two labels of bands overlap', async () => {
       const page = await open(sampleHtml, { width: 700 });
       expect(await count(page, '.diagram :is(.label text, .status div)')).toBeGreaterThan(3);
