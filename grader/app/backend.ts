@@ -8,6 +8,7 @@ import type { StudentWork } from '../progress/progress.ts';
 import type { Question } from '../questions/question.ts';
 import type { ExplainedRun } from '../questions/sheet.ts';
 import type { AnsweredQuestion, BuildProblem, Report } from '../results/report.ts';
+import type { ModelCheckOutput } from '../runners/specification/own-model.ts';
 import type { RunPageData } from '../viewer/run/data.ts';
 
 /** A method rejects with an error whose message can be shown to the student. */
@@ -32,10 +33,13 @@ export interface AppBackend {
   replay(lab: string, run: RunSelector, signal: AbortSignal): Promise<BuildResult<RunPageData>>;
   /** The questions of `lab explain`. If absent, the application shows no questions. */
   readonly questions?: {
+    /** Both methods record the points for the answers. */
     load(lab: string, signal: AbortSignal): Promise<BuildResult<Quiz>>;
     /** Records one attempt. A malformed answer is rejected, and does not count as an attempt. */
     answer(lab: string, attempt: AnswerAttempt): Promise<BuildResult<Quiz>>;
   };
+  /** Does what `lab tla check` does, where there is no terminal. `file` is one of the lab's. */
+  checkModel?(lab: string, file: string, options: ModelCheckOptions): Promise<ModelCheckOutput>;
   /** The clusters that `lab up` has started. */
   clusters?(): Promise<readonly LiveCluster[]>;
 }
@@ -63,6 +67,11 @@ export interface TestOutcome {
   readonly typeErrors?: readonly string[] | undefined;
   /** Imported files that the test read and `lab grade` would leave out, each with what to do. */
   readonly skippedImports?: readonly string[];
+}
+
+export interface ModelCheckOptions {
+  readonly signal: AbortSignal;
+  readonly onProgress: (distinctStates: number) => void;
 }
 
 export interface RunSelector {
@@ -122,6 +131,9 @@ export interface WorkFileStore {
   revisionOf(lab: string): number;
   /** Adds an empty file, and rejects a name that grading would leave out. */
   add(lab: string, name: string): Promise<void>;
+  /** Only a file that the student has added can be renamed or removed. */
+  rename(lab: string, name: string, newName: string): Promise<void>;
+  remove(lab: string, name: string): Promise<void>;
   /** The type errors in all files, as they were last written. */
   typeErrors(lab: string): Promise<readonly TypeDiagnostic[]>;
   /** Restores the skeleton, and removes what else is named. */
@@ -156,6 +168,8 @@ export interface WorkFile {
   readonly text: string;
   /** The grader replaces it with its own copy, so it cannot be edited. */
   readonly isGiven: boolean;
+  /** The skeleton has no file of this name. */
+  readonly isAdded: boolean;
 }
 
 export interface TypeDiagnostic {

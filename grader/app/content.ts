@@ -22,6 +22,8 @@ export interface CourseSource {
   readonly labs: readonly Lab[];
   /** The files of the course by their paths, with `/`. `keys` must name the pages of the manual. */
   readonly files: { keys(): Iterable<string>; get(path: string): Buffer | undefined };
+  /** Changes the Markdown of a page or a hint before it is rendered. */
+  readonly rewrite?: (path: string, text: string) => string;
 }
 
 const MANUAL_PAGE = /^docs\/.*\.md$/;
@@ -143,7 +145,7 @@ class ContentBuilder {
   }
 
   #render(sourcePath: string, text: string): RenderedMarkdown {
-    return renderMarkdown(text, (target, kind) => {
+    return renderMarkdown(this.#source.rewrite?.(sourcePath, text) ?? text, (target, kind) => {
       // Drop external images, which would let another host track readers.
       if (/^[a-z]+:|^\/\//i.test(target)) return kind === 'link' ? target : undefined;
       const [relativePath = '', section] = target.split('#').map(decodeLeniently);

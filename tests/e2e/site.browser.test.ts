@@ -5,6 +5,7 @@ import { unzipSync, zipSync } from 'fflate';
 import type { Browser, BrowserContext, Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest';
 import { ROOT, solutionFolder } from '../../grader/os/paths.ts';
+import type { AnswersFile } from '../../grader/questions/answers.ts';
 import { accessibilityProblemsIn } from '../../grader/testing/accessibility.ts';
 import { CHROMIUM, launch, NO_CHROMIUM } from '../../grader/testing/chromium.ts';
 import { click, testInOtherBrowsers, waitFor } from '../../grader/testing/other-browsers.ts';
@@ -61,9 +62,8 @@ describe('lab site', LONG, () => {
     write(join(cwd, 'site', '.faultlab-site'), '');
     write(join(cwd, 'site', 'CNAME'), 'course.example');
     write(join(cwd, 'site', 'content', 'labs', 'withdrawn.json'), '{}');
-    await lab('site site --labs echo,kv-server,payments,raft,kv-raft,postgres-lag,tla-lock', {
-      cwd,
-    });
+    const labs = 'echo,kv-server,payments,raft,kv-raft,postgres-lag,tla-lock,twilio-2013';
+    await lab(`site site --labs ${labs}`, { cwd });
     site = readFilesRecursively(join(cwd, 'site'));
   }, LONG.timeout);
 
@@ -145,6 +145,16 @@ describe('lab site', LONG, () => {
       await page.keyboard.press('ControlOrMeta+s');
     }
 
+    /** Presses a button of the editor that asks for a name, or for a confirmation. */
+    async function pressAndAnswer(name: string, answer?: string): Promise<void> {
+      page.once('dialog', (dialog) => dialog.accept(answer));
+      await button(name).click();
+    }
+    const waitForCursorAt = (file: string, line: number | string | undefined) =>
+      page.waitForSelector(
+        `.cm-focused:has([aria-label="${file}"]) .cm-activeLineGutter:text-is("${line}")`,
+      );
+
     const payments = solutionOf('payments', 'payments.ts');
     const lineOf = (text: string) =>
       1 + payments.split('\n').findIndex((line) => line.includes(text));
@@ -155,6 +165,11 @@ describe('lab site', LONG, () => {
       await button('Hint').dblclick();
       await waitForText('Hint 1 of 3');
       expect(await page.locator('.hint').count()).toBe(1);
+      const overhangOf = async (selector: string) => {
+        const { y = 0, height = 0 } = (await page.locator(selector).last().boundingBox()) ?? {};
+        return y + height - (page.viewportSize()?.height ?? 0);
+      };
+      await expect.poll(() => overhangOf('.hint'), { timeout: WAIT_MS }).toBeLessThanOrEqual(0);
       expect(await accessibilityProblemsIn(page)).toEqual([]);
       expect(host.servedPaths.filter((path) => /^site\/[^/]+$/.test(path))).toEqual([
         'site/outline.json',
@@ -164,6 +179,8 @@ describe('lab site', LONG, () => {
     test('a syntax error is named by its line, and a type error is marked', async () => {
       await save('payments.ts', payments.replace('const key =', 'const key = = '));
       await waitForText(`payments.ts:${lineOf('const key =')}:`);
+      await page.keyboard.insertText(' ');
+      await waitForText('Before your last edit, the code did not build');
       await save('payments.ts', payments.replace("BANK, 'charge'", "BANK, 'chrage'"));
       await page.locator('.cm-lintRange-error', { hasText: 'chrage' }).waitFor();
     });
@@ -237,16 +254,38 @@ describe('lab site', LONG, () => {
     });
 
     test('a file is added, and its type error is named while another is open', async () => {
-      page.once('dialog', (dialog) => dialog.accept('notes.ts'));
-      await button('Add a file').click();
+      await pressAndAnswer('Add a file', 'notes.ts');
       await save('notes.ts', 'export const count: number = "one";');
       await button('payments.ts').click();
       await waitForText(/^notes.ts, line 1: Type 'string'/);
       await waitForText('All scenarios pass.');
     });
 
-    test('part A of kv-server is solved', async () => {
+    test('a file that is added to a fresh lab gets the focus, and its error is shown', async () => {
       await page.getByRole('link', { name: 'A key-value server and a lock', exact: true }).click();
+      await button('lock.ts').waitFor();
+      await pressAndAnswer('Add a file', 'wrnog.ts');
+      await waitForCursorAt('wrnog.ts', 1);
+      await page.keyboard.insertText('export const size: number = "large";');
+      await waitForText(/^Line 1: Type 'string'/);
+    });
+
+    test('an added file is renamed with its text, but never over another, and is removed', async () => {
+      await pressAndAnswer('Rename', 'Lock.ts');
+      await waitForText('There is already a file lock.ts.');
+      await pressAndAnswer('Rename', 'right.ts');
+      await waitForCursorAt('right.ts', 1);
+      await button('server.ts').click();
+      await waitForText(/^right.ts, line 1: Type 'string'/);
+      expect(await button('Remove').count()).toBe(0);
+      await button('right.ts').click();
+      await pressAndAnswer('Remove');
+      await waitForCursorAt('server.ts', 1);
+      expect(await page.locator('.editor-problem').textContent()).toBe('');
+      expect(await page.evaluate('Object.keys(localStorage).join()')).not.toContain('kv-server/');
+    });
+
+    test('part A of kv-server is solved', async () => {
       await save('server.ts', solutionOf('kv-server', 'server.ts'));
       await waitForText(/client\.ts:\d+: Client\.\w+ is still the skeleton's/);
       for (const name of ['client.ts', 'storage.ts'])
@@ -262,7 +301,9 @@ describe('lab site', LONG, () => {
       await question.getByRole('status').filter({ hasText: /\w/ }).waitFor();
     });
 
-    test('the download gets the same points from lab test, and has the answer', async () => {
+    test('a download without a connection gets the same points from lab test, and has the answer', async () => {
+      await context.setOffline(true);
+      onTestFinished(() => context.setOffline(false));
       const [download] = await Promise.all([
         page.waitForEvent('download'),
         button('Download').click(),
@@ -356,10 +397,72 @@ describe('lab site', LONG, () => {
       await page.waitForSelector('.broken-rule');
     });
 
-    test('a lab in TLA+ is solved, and its handout names buttons', async () => {
+    test('an event that the earlier lab has caused leads to its line there', async () => {
+      await page.goto(`${host.url}#/labs/kv-raft/run?scenario=A1&seed=1&at=0`);
+      await page.getByText('disk', { exact: true }).click();
+      await page.locator('.row.disk', { hasText: 'journal.next' }).first().click();
+      const source = page.getByRole('button', { name: /^\.\.\/raft\/raft\.ts:/ }).first();
+      const [, line] = ((await source.textContent()) ?? '').split(':');
+      await source.click();
+      await waitForCursorAt('raft.ts', line);
+    });
+
+    test('answers earn their points at once, without a test', async () => {
+      await openLab('twilio-2013');
+      await save('trigger.ts', solutionOf('twilio-2013', 'trigger.ts'));
+      await page.locator('.part h3', { hasText: /Reproduce\s*30\/30$/ }).waitFor();
+      await button('Stop').click();
+      await button('Questions').click();
+      await page.locator('.quiz-question').first().waitFor();
+      const { answers } = JSON.parse(solutionOf('twilio-2013', 'explain.json')) as AnswersFile;
+      for (const [i, { tries }] of Object.values(answers).entries()) {
+        const question = page.locator('.quiz-question').nth(i);
+        const answer = tries.at(-1) ?? '';
+        if (await question.getByRole('textbox').count())
+          await question.getByRole('textbox').fill(answer);
+        else await question.getByLabel(new RegExp(`^${answer}\\) `)).check();
+        await question.getByText('Check', { exact: true }).click();
+        await question.getByText('Right, at the first try').waitFor();
+      }
+      await button('Scenarios').click();
+      await page.locator('.part h3', { hasText: /Explain\s*20\/20$/ }).waitFor();
+      expect(await button('Stop').count()).toBe(0);
+    });
+
+    test('an invariant of the student’s own gets its counterexample, whose places are links', async () => {
       await openLab('tla-lock');
+      await waitForText('Press Check, then Test.');
+      await button('Check').click();
+      await waitForText('10 distinct states');
+      const { skeleton } = JSON.parse(String(site.get('site/labs/tla-lock.json')));
+      await save('Lock.tla', skeleton['Lock.tla'].replace(/^====/m, 'OneLease == granted < 2\n$&'));
+      await save('Lock.cfg', `${skeleton['Lock.cfg']}\nOneLease\n`);
+      await waitForText('OneLease is violated after 3 steps');
+      expect(await accessibilityProblemsIn(page)).toEqual([]);
+      await button('Lock.tla:31:1').click();
+      await waitForCursorAt('Lock.tla', 31);
+    });
+
+    test('a specification in a file of its own is checked, and an endless check is stopped', async () => {
+      const text =
+        "---- MODULE Mine ----\nEXTENDS Naturals\nVARIABLE n\nInit == n = 0\nNext == n' = 1\n====";
+      await pressAndAnswer('Add a file', 'Mine.tla');
+      await save('Mine.tla', text);
+      await button('Check').click();
+      await waitForText('Add a file Mine.cfg');
+      await pressAndAnswer('Add a file', 'Mine.cfg');
+      await save('Mine.cfg', 'INIT Init NEXT Next');
+      await waitForText('2 distinct states');
+      await save(
+        'Mine.tla',
+        text.replace("n' = 1", "n' = n + 1 /\\ \\A a, b \\in 1..99 : a + b > 0 - n"),
+      );
+      await waitForText(/Checking Mine\.tla… [\d,]+ states/);
+      await button('Stop the check').click();
       await page.waitForSelector('[data-scenario="A1"] .broken-rule');
-      await waitForText('Press Test.');
+    });
+
+    test('a lab in TLA+ is solved', async () => {
       await save('Lock.tla', solutionOf('tla-lock', 'Lock.tla').replace('Init ==', 'Init == =='));
       await page.getByRole('button', { name: /^Lock\.tla:\d+/ }).waitFor();
       for (const name of ['Lock.cfg', 'Lock.tla']) await save(name, solutionOf('tla-lock', name));
@@ -373,6 +476,14 @@ describe('lab site', LONG, () => {
       await waitForText('This lab needs real servers');
       await page.getByRole('link', { name: 'Labs', exact: true }).click();
       await page.locator('.lab-list li', { hasText: /postgres-lag.*needs a terminal/ }).waitFor();
+    });
+
+    test('commands are labelled as needing a terminal, also in the manual', async () => {
+      await page.goto(`${host.url}#/read/docs/students/concepts.md`);
+      await page.locator('.manual .language-sh').first().waitFor();
+      const style = `getComputedStyle(document.querySelector('.manual .language-sh'), '::before')`;
+      expect(await page.evaluate(`${style}.content`)).toBe('"In a terminal"');
+      await page.getByRole('link', { name: 'Labs', exact: true }).click();
     });
 
     test('the list of labs keeps its place', async () => {

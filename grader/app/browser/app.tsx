@@ -69,7 +69,7 @@ function Root({ options }: { readonly options: AppOptions }) {
 }
 
 function Shell() {
-  const { course, progressError, refreshProgress } = useApp();
+  const { backend, course, progressError, refreshProgress } = useApp();
   const route = useRoute();
   const routeInLab = route && 'lab' in route ? route : undefined;
   const lab = course.labs.find(({ slug }) => slug === routeInLab?.lab);
@@ -98,7 +98,7 @@ function Shell() {
   }, [route?.page]);
 
   return (
-    <div class="app">
+    <div class={backend.command === undefined ? 'app without-terminal' : 'app'}>
       <div>
         <TopBar route={route} lab={lab} />
         <ErrorNotice message={progressError.value} />

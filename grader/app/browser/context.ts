@@ -21,6 +21,8 @@ export interface EditorProps {
   readonly lab: LabSummary;
   /** The source location to show. The cursor jumps there whenever the object identity changes. */
   readonly location: SourceLocation | undefined;
+  /** Another file is shown. */
+  readonly onOpen: (file: string) => void;
   /** A change has been written. */
   readonly onEdit: () => void;
   /** The student asks for a test. All changes have been written. */

@@ -8,8 +8,15 @@ export type LoadState<Value> =
   | { readonly status: 'failed'; readonly message: string; readonly retry: () => void }
   | { readonly status: 'loaded'; readonly value: Value; readonly isStale?: boolean };
 
-export const messageOf = (error: unknown) =>
-  error instanceof Error ? error.message : String(error);
+/** What Chromium and Firefox, or Safari, say when `import()` gets no answer. */
+const FAILED_IMPORT = /dynamically imported module|Importing a module script failed/;
+
+export function messageOf(error: unknown): string {
+  const message = error instanceof Error ? error.message : String(error);
+  return FAILED_IMPORT.test(message)
+    ? 'A part of this page could not be loaded. Check the connection, and then reload the page.'
+    : message;
+}
 
 const contentCache = new Map<string, Promise<unknown>>();
 

@@ -54,13 +54,12 @@ export async function buildSite({ slugs, scratchFolder, onStep }: SiteOptions): 
   for (const lab of labs.filter((each) => !isServerLab(each)))
     addFiles(await buildLabFiles(siteLabOf(lab, exportedFiles)));
   onStep?.('rendering the handouts and the manual');
-  const contentSources = await withPlaybacks(exportedFiles);
-  for (const { slug } of labs.filter((each) => !isServerLab(each))) {
-    const path = `${folderOf(slug, exportedFiles)}/README.md`;
-    const handout = exportedFiles.get(path);
-    if (handout) contentSources.set(path, Buffer.from(withButtons(decodeText(handout))));
-  }
-  addFiles(await buildContentFiles({ labs, files: contentSources }));
+  const serverFolders = labs.filter(isServerLab).map(({ slug }) => folderOf(slug, exportedFiles));
+  const rewrite = (path: string, text: string) =>
+    ['docs', ...serverFolders].some((folder) => path.startsWith(`${folder}/`))
+      ? text
+      : withButtons(text);
+  addFiles(await buildContentFiles({ labs, files: await withPlaybacks(exportedFiles), rewrite }));
   onStep?.('bundling the editor and the compilers');
   addFiles(await bundleApp({ entry: ENTRY }));
   addFiles(await buildToolFiles());

@@ -242,7 +242,7 @@ const canShareSearch = (a: ModelCheck, b: ModelCheck) =>
   JSON.stringify(a.constants) === JSON.stringify(b.constants);
 
 /** One thread explores, so that this also runs in a browser. */
-function startNoHelper(): never {
+export function startNoHelper(): never {
   throw new Error('a lab is checked without helper threads');
 }
 

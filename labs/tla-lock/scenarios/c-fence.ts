@@ -79,7 +79,7 @@ const invariantsNeedFence: SpecificationScenario = {
   id: 'C3',
   title: 'your invariants hold with your fence, and fail without it',
   points: 5,
-  hint: 'what does lab tla check say with Fenced = TRUE, and with FALSE?',
+  hint: 'what does the model checker say with Fenced = TRUE, and with FALSE?',
   checks: [
     findsLateWrite,
     {

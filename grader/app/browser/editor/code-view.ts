@@ -37,13 +37,16 @@ export function createEditorState(
     listeners.onSave();
     return true;
   };
-  const typeLinter = linter(async ({ state }) =>
-    (await listeners.typeErrors()).map(({ from, to, message }) => ({
-      from: Math.min(from, state.doc.length),
-      to: Math.min(to, state.doc.length),
-      message,
-      severity: 'error',
-    })),
+  const typeLinter = linter(
+    async ({ state }) =>
+      (await listeners.typeErrors()).map(({ from, to, message }) => ({
+        from: Math.min(from, state.doc.length),
+        to: Math.min(to, state.doc.length),
+        message,
+        severity: 'error',
+      })),
+    // Another file may have been renamed, removed or loaded.
+    { needsRefresh: ({ transactions }) => transactions.some((each) => each.annotation(fromStore)) },
   );
   const isTypeScript = name.endsWith('.ts');
   return EditorState.create({

@@ -28,19 +28,22 @@ interface TabbedEditorProps extends EditorProps {
   readonly files: readonly WorkFile[];
 }
 
-function TabbedEditor({ lab, location, onEdit, onSave, store, files }: TabbedEditorProps) {
+function TabbedEditor(props: TabbedEditorProps) {
+  const { lab, location, onOpen, onEdit, onSave, store, files } = props;
   const { refreshProgress } = useApp();
   const rankOf = ({ name, isGiven }: WorkFile) => (name === lab.entry ? 0 : isGiven ? 2 : 1);
   const sortedFiles = files.toSorted((a, b) => rankOf(a) - rankOf(b));
   const [chosenName, setChosenName] = useState<string>();
   const currentFile = files.find(({ name }) => name === chosenName) ?? sortedFiles[0];
+  const hasFile = (name: string) => files.some((file) => file.name === name);
   const [writeError, setWriteError] = useState<string>();
   const [problem, setProblem] = useState('');
   const [typeErrors, setTypeErrors] = useState<readonly TypeDiagnostic[]>([]);
-  const otherError = typeErrors.find(({ file }) => file !== currentFile?.name);
+  const otherError = typeErrors.find(({ file }) => file !== currentFile?.name && hasFile(file));
   const [dialog, setDialog] = useState<'load' | 'start over'>();
   const [runAction, actionError] = useAction();
   const parent = useRef<HTMLDivElement>(null);
+  const currentTab = useRef<HTMLButtonElement>(null);
   const view = useMemo(() => new EditorView(), []);
   const states = useMemo(() => new Map<string, EditorState>(), []);
   /** Writes are serialised, and reads wait for pending writes. */
@@ -69,11 +72,28 @@ function TabbedEditor({ lab, location, onEdit, onSave, store, files }: TabbedEdi
         return errors.filter((error) => error.file === file.name);
       },
     });
+  /** The file gets the focus once it is shown, which is after the files have been read again. */
+  const nameToFocus = useRef<string>(undefined);
+  const openWithFocus = (name: string) => {
+    nameToFocus.current = name;
+    setChosenName(name);
+  };
   const addFile = async () => {
     const name = prompt('The name of the new file')?.trim();
     if (!name) return;
     await store.add(lab.slug, name);
-    setChosenName(name);
+    openWithFocus(name);
+  };
+  const renameFile = async ({ name }: WorkFile) => {
+    const newName = prompt(`The new name of ${name}`, name)?.trim();
+    if (!newName || newName === name) return;
+    await store.rename(lab.slug, name, newName);
+    openWithFocus(newName);
+  };
+  const removeFile = async ({ name }: WorkFile) => {
+    if (!confirm(`Remove ${name}? This cannot be undone.`)) return;
+    await store.remove(lab.slug, name);
+    openWithFocus(lab.entry);
   };
 
   useLayoutEffect(() => {
@@ -87,6 +107,8 @@ function TabbedEditor({ lab, location, onEdit, onSave, store, files }: TabbedEdi
     view.dispatch({
       effects: EditorView.scrollIntoView(view.state.selection.main, { y: 'center' }),
     });
+    onOpen(currentFile.name);
+    currentTab.current?.scrollIntoView({ block: 'nearest', inline: 'nearest' });
     return () => void states.set(currentFile.name, view.state);
   }, [currentFile?.name]);
   useLayoutEffect(() => {
@@ -97,6 +119,11 @@ function TabbedEditor({ lab, location, onEdit, onSave, store, files }: TabbedEdi
     }
     if (currentFile !== undefined) view.dispatch(changeToStored(view.state, currentFile.text));
   }, [files]);
+  useLayoutEffect(() => {
+    if (nameToFocus.current !== currentFile?.name) return;
+    nameToFocus.current = undefined;
+    view.focus();
+  });
   const shownLocation = useRef<typeof location>(undefined);
   useLayoutEffect(() => {
     const file = files.find(({ name }) => name === location?.file);
@@ -106,6 +133,14 @@ function TabbedEditor({ lab, location, onEdit, onSave, store, files }: TabbedEdi
     showLine(view, location.line);
     view.focus();
   }, [location, currentFile]);
+  const chooseFile = (name: string) => {
+    shownLocation.current = location;
+    setChosenName(name);
+  };
+  const missingFileError =
+    location && location !== shownLocation.current && !hasFile(location.file)
+      ? `${location.file} is not among your files of this lab, so the editor cannot show it.`
+      : undefined;
 
   return (
     <div class="editor">
@@ -114,8 +149,9 @@ function TabbedEditor({ lab, location, onEdit, onSave, store, files }: TabbedEdi
           <button
             key={file.name}
             type="button"
+            ref={file === currentFile ? currentTab : undefined}
             aria-pressed={file === currentFile}
-            onClick={() => setChosenName(file.name)}
+            onClick={() => chooseFile(file.name)}
           >
             {file.name}
           </button>
@@ -124,7 +160,7 @@ function TabbedEditor({ lab, location, onEdit, onSave, store, files }: TabbedEdi
           +
         </button>
       </div>
-      <ErrorNotice message={writeError ?? actionError} />
+      <ErrorNotice message={writeError ?? actionError ?? missingFileError} />
       <div ref={parent} class="editor-text" />
       <p class="editor-problem" role="status">
         {problem ||
@@ -142,6 +178,24 @@ function TabbedEditor({ lab, location, onEdit, onSave, store, files }: TabbedEdi
             <kbd>{MODIFIER_KEY} S</kbd> tests · <kbd>Esc</kbd> <kbd>Tab</kbd> leaves
           </span>
         </p>
+        {currentFile?.isAdded && (
+          <>
+            <button
+              type="button"
+              class="button quiet"
+              onClick={afterWrites(() => renameFile(currentFile))}
+            >
+              Rename
+            </button>
+            <button
+              type="button"
+              class="button quiet"
+              onClick={afterWrites(() => removeFile(currentFile))}
+            >
+              Remove
+            </button>
+          </>
+        )}
         <button type="button" class="button quiet" onClick={afterWrites(() => store.download())}>
           Download
         </button>

@@ -2,12 +2,32 @@
 import type { ThreadOutcome } from '../../../os/worker-thread.ts';
 import type { SpecificationSubmission } from '../../../runners/specification/check.ts';
 import type { SpecificationJob, SpecificationReply } from '../../../runners/specification/jobs.ts';
+import type { ModelCheckOutput, OwnModel } from '../../../runners/specification/own-model.ts';
 import { type CheckerThread, LIMITS } from '../../../runners/specification/runner.ts';
+import type { ModelCheckOptions } from '../../backend.ts';
 
 type Outcome = ThreadOutcome<SpecificationReply>;
 
+const startWorker = () => new Worker(new URL('checker.js', import.meta.url), { type: 'module' });
+
+/** It has no limit of time. Rejects when `signal` aborts. */
+export function checkModel(
+  ownModel: OwnModel,
+  { signal, onProgress }: ModelCheckOptions,
+): Promise<ModelCheckOutput> {
+  signal.throwIfAborted();
+  const worker = startWorker();
+  return new Promise<ModelCheckOutput>((resolve, reject) => {
+    signal.addEventListener('abort', () => reject(signal.reason));
+    worker.onerror = ({ message }) =>
+      reject(new Error(`The model checker has stopped: ${message || 'it could not be loaded'}.`));
+    worker.onmessage = ({ data }) => (typeof data === 'number' ? onProgress(data) : resolve(data));
+    worker.postMessage({ ownModel });
+  }).finally(() => worker.terminate());
+}
+
 export function openCheckerThread(submission: SpecificationSubmission): CheckerThread {
-  const worker = new Worker(new URL('checker.js', import.meta.url), { type: 'module' });
+  const worker = startWorker();
   /** Once the worker has ended, this is the outcome of every job. */
   const { promise: ended, resolve: end } = deferred<Outcome>();
   ended.then(() => worker.terminate());

@@ -14,6 +14,8 @@ import { labOf } from './labs.ts';
 import type { ArgumentOf, BundledSubmission, CallName, ResultOf } from './protocol.ts';
 import { WorkerConnection, WorkerHungError } from './worker-connection.ts';
 
+export { checkModel } from './checker-thread.ts';
+
 /** More workers would each spend more time on warming up than they save. */
 const WORKERS_MAX = 4;
 

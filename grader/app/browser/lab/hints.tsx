@@ -3,6 +3,7 @@
  * the rule that broke, then the stages of the scenario. Revealed hints stay visible.
  */
 import type { ComponentChildren } from 'preact';
+import { useEffect, useRef } from 'preact/hooks';
 import type { LabContent } from '../../course.ts';
 import { useApp } from '../context.ts';
 import { ErrorNotice, useAction } from '../loading.tsx';
@@ -31,8 +32,16 @@ export function useHints(options: HintsOptions): Record<'button' | 'texts', Comp
   ];
   const revealedHints = hints.filter(({ isRead }) => isRead);
   const nextHint = hints.find(({ isRead }) => !isRead);
+  // Only a hint that was just asked for is brought into sight, not one that was read earlier.
+  const askedLabel = useRef<string>(undefined);
+  const askedHint = useRef<HTMLDivElement>(null);
+  useEffect(
+    () => void askedHint.current?.scrollIntoView({ block: 'nearest' }),
+    [revealedHints.length],
+  );
   const revealNextHint = async () => {
     if (nextHint === undefined) return;
+    askedLabel.current = nextHint.label;
     await backend.markHintRead(lab, { key: nextHint.key, stage: nextHint.stage });
     await refreshProgress();
   };
@@ -50,7 +59,7 @@ export function useHints(options: HintsOptions): Record<'button' | 'texts', Comp
   const texts = (
     <div class="hints" aria-live="polite">
       {revealedHints.map(({ label, html }) => (
-        <div key={label} class="hint">
+        <div key={label} ref={label === askedLabel.current ? askedHint : undefined} class="hint">
           <h4>{label}</h4>
           <Prose html={html} />
         </div>

@@ -10,7 +10,7 @@ import {
   withLiveResults,
 } from '../../../progress/progress.ts';
 import type { LabSummary } from '../../course.ts';
-import { hrefOf, type Route } from '../../routes.ts';
+import type { Route } from '../../routes.ts';
 import {
   type App,
   AppContext,
@@ -23,7 +23,7 @@ import { AsyncBoundary, ErrorNotice, messageOf, NotFound, useAsync } from '../lo
 import { FigurePage } from './figure-page.tsx';
 import { RunPage } from './run-page.tsx';
 import { LabSession } from './session.ts';
-import { parseLocation } from './source-links.tsx';
+import { hrefOfSource, parseLocation } from './source-links.tsx';
 import { TabGroup } from './tabs.ts';
 import { Workbench } from './workbench.tsx';
 
@@ -83,7 +83,7 @@ function TaskPages({ lab, task, session, route }: TaskPagesProps) {
     setSourceLocation(source === undefined ? undefined : parseLocation(source));
   }, [route]);
   const leaveRunFor = (source: string) => {
-    location.hash = hrefOf({ page: 'lab', lab: lab.slug, source });
+    location.hash = hrefOfSource(lab.slug, source);
   };
   // Suspend tests while steering: they use all cores and would delay each step.
   const isSteering = route?.page === 'steer';
@@ -155,14 +155,14 @@ function useTestsOnSave(
         const isTester = await tabs.isTester();
         // A tab that has taken over the results of another needs no first test.
         isFirstTest &&= session.lastOutcome.peek() === undefined;
-        const change = session.untestedChange;
+        const isChanged = session.hasUntestedCode;
         // A test of earlier code must not overwrite the results of the tab that has taken over.
-        if (!isTester && change === 'code' && session.isBusy) session.stop();
+        if (!isTester && isChanged && session.isBusy) session.stop();
         // In the page's own editor, the student says when an edit is complete.
-        const isSaved = isFirstTest || change === 'answers' || loadEditor === undefined;
+        const isSaved = isFirstTest || loadEditor === undefined;
         // Tests on real servers take minutes and much memory, so the first is started by hand.
         const mayRun = lab.kind !== 'servers' || session.lastOutcome.peek() !== undefined;
-        if (isOpen && change !== undefined && isSaved && mayRun && isTester) {
+        if (isOpen && isChanged && isSaved && mayRun && isTester) {
           isFirstTest = false;
           session.retest();
         }

@@ -3,10 +3,18 @@ import type { BuildProblem } from '../../../results/report.ts';
 import { plural } from '../../../results/text.ts';
 import { TextWithSourceLinks } from './source-links.tsx';
 
-export function BuildProblems({ problems }: { readonly problems: readonly BuildProblem[] }) {
+interface BuildProblemsProps {
+  readonly problems: readonly BuildProblem[];
+  /** The code has been edited since, and may build now. */
+  readonly isOutdated?: boolean | undefined;
+}
+
+export function BuildProblems({ problems, isOutdated }: BuildProblemsProps) {
   return (
-    <div class="notice error problems" role="alert">
-      <strong>The code does not build</strong>
+    <div class={isOutdated ? 'notice problems' : 'notice error problems'} role="alert">
+      <strong>
+        {isOutdated ? 'Before your last edit, the code did not build' : 'The code does not build'}
+      </strong>
       {problems.map(({ where, text, line, advice }) => (
         <div key={where + text}>
           <code>

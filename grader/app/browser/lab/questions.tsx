@@ -4,9 +4,9 @@ import { tallyAnswers } from '../../../questions/answers.ts';
 import type { AppBackend, BuildResult, Quiz, QuizQuestion } from '../../backend.ts';
 import type { LabSummary } from '../../course.ts';
 import { hrefOf } from '../../routes.ts';
+import { useApp } from '../context.ts';
 import { AsyncBoundary, ErrorNotice, useAction, useAsync } from '../loading.tsx';
 import { StatusIcon } from '../status-icons.tsx';
-import { BuildProblems } from './problems.tsx';
 import type { LabSession } from './session.ts';
 
 const VERDICT_ICONS = {
@@ -23,21 +23,29 @@ interface QuestionsProps {
 }
 
 export function Questions({ lab, service, session }: QuestionsProps) {
+  const { refreshProgress } = useApp();
   // Questions are made again after each test, not on each keystroke. Answers also come from outside.
   const quizState = useAsync(
-    (signal) => service.load(lab.slug, signal),
+    (signal) => service.load(lab.slug, signal).finally(refreshProgress),
     [session.lastOutcome.value, session.answers.value],
   );
   const [quizUpdate, setQuizUpdate] = useState<{ baseQuiz: unknown; quiz: BuildResult<Quiz> }>();
   const submitAnswer = async ({ id, fingerprint }: QuizQuestion, text: string) => {
     const quiz = await service.answer(lab.slug, { id, fingerprint, answer: text });
     if (quizState.status === 'loaded') setQuizUpdate({ baseQuiz: quizState.value, quiz });
+    await refreshProgress();
   };
   return (
     <AsyncBoundary state={quizState} loadingText="Running your code to make the questions…">
       {(loadedQuiz) => {
         const quiz = quizUpdate?.baseQuiz === loadedQuiz ? quizUpdate.quiz : loadedQuiz;
-        if (quiz.kind === 'problems') return <BuildProblems problems={quiz.problems} />;
+        // The pane of results shows the problems above.
+        if (quiz.kind === 'problems')
+          return (
+            <p class="muted">
+              Questions are about runs, so they come after a test of code that builds.
+            </p>
+          );
         const { runs, questions } = quiz.value;
         const unpassedScenarios = new Set(
           runs.flatMap((run) => (run.verdict === 'passed' ? [] : run.scenario)),

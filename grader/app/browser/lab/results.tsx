@@ -12,27 +12,39 @@ import { ErrorNotice, messageOf } from '../loading.tsx';
 import { ProgressBar, StatusIcon } from '../status-icons.tsx';
 import { Assignments } from './assignments.tsx';
 import { Clusters } from './clusters.tsx';
+import { ModelCheck } from './model-check.tsx';
 import { BuildProblems, SkippedImports, TypeErrors } from './problems.tsx';
 import { Questions } from './questions.tsx';
 import { ScenarioList } from './scenario-list.tsx';
 import type { Activity, LabSession } from './session.ts';
 
-const TABS = ['Scenarios', 'Questions'] as const;
+type Tab = 'Scenarios' | 'Questions' | 'Check';
 
 interface ResultsProps {
   readonly lab: LabSummary;
   readonly task: Task;
   readonly content: LabContent;
   readonly session: LabSession;
+  /** What the editor shows, and how often the student has saved in it. */
+  readonly editor: { readonly file: string; readonly saveCount: number };
 }
 
-export function Results({ lab, task, content, session }: ResultsProps) {
+export function Results({ lab, task, content, session, editor }: ResultsProps) {
   const { backend, progressError } = useApp();
-  const [tab, setTab] = useState<(typeof TABS)[number]>('Scenarios');
+  const [tab, setTab] = useState<Tab>('Scenarios');
   const questions = task.lab.hasQuestions ? backend.questions : undefined;
+  const checkModel = lab.kind === 'specification' ? backend.checkModel : undefined;
+  const otherTab = questions ? 'Questions' : checkModel && 'Check';
+  // Each click on Check, and each save, checks again.
+  const [check, setCheck] = useState({ file: lab.entry, count: 0 });
+  const chooseTab = (name: Tab) => {
+    setTab(name);
+    if (name === 'Check') setCheck({ file: editor.file, count: check.count + 1 });
+  };
+  const leaveCheck = () => tab === 'Check' && setTab('Scenarios');
   const activity = session.activity.value;
   const outcome = session.lastOutcome.value;
-  const problems = outcome?.report.problems ?? [];
+  const problems = session.buildProblems.value;
   const failure =
     session.sourcesError.value ?? (activity.kind === 'error' ? activity.error : undefined);
   const error = failure === undefined || progressError.value ? undefined : messageOf(failure);
@@ -44,19 +56,19 @@ export function Results({ lab, task, content, session }: ResultsProps) {
     // The student's own scenarios belong to no task.
     [...session.results.value.values()].every(({ verdict }) => verdict === 'passed');
   useEffect(() => {
-    if (hasNotice || isFinished || tab === 'Questions') body.current?.scrollTo(0, 0);
+    if (hasNotice || isFinished || tab !== 'Scenarios') body.current?.scrollTo(0, 0);
   }, [hasNotice, isFinished, tab]);
   return (
     <>
-      <Toolbar lab={lab} task={task} session={session}>
-        {questions && (
+      <Toolbar lab={lab} task={task} session={session} onTest={leaveCheck}>
+        {otherTab && (
           <div class="segments">
-            {TABS.map((name) => (
+            {(['Scenarios', otherTab] as const).map((name) => (
               <button
                 key={name}
                 type="button"
                 aria-pressed={name === tab}
-                onClick={() => setTab(name)}
+                onClick={() => chooseTab(name)}
               >
                 {name}
               </button>
@@ -64,23 +76,36 @@ export function Results({ lab, task, content, session }: ResultsProps) {
           </div>
         )}
       </Toolbar>
-      <div ref={body} class="results-body">
-        <ErrorNotice message={error} />
-        <Assignments task={task} />
-        <Clusters lab={lab} />
-        {problems.length > 0 ? (
-          <BuildProblems problems={problems} />
-        ) : (
-          <TypeErrors errors={outcome?.typeErrors ?? []} />
-        )}
-        <SkippedImports warnings={outcome?.skippedImports ?? []} />
-        {isFinished && <CompletionNotice lab={lab} content={content} />}
-        {questions && tab === 'Questions' ? (
-          <Questions lab={lab} service={questions} session={session} />
-        ) : (
-          <ScenarioList lab={lab} task={task} content={content} session={session} />
-        )}
-      </div>
+      {checkModel && tab === 'Check' ? (
+        <div class="results-body" key="check" aria-live="polite">
+          <ModelCheck
+            key={`${check.count} ${editor.saveCount}`}
+            lab={lab.slug}
+            file={check.file}
+            check={checkModel}
+            session={session}
+            onStop={leaveCheck}
+          />
+        </div>
+      ) : (
+        <div ref={body} class="results-body">
+          <ErrorNotice message={error} />
+          <Assignments task={task} />
+          <Clusters lab={lab} />
+          {problems.length > 0 ? (
+            <BuildProblems problems={problems} isOutdated={session.outcome.value === undefined} />
+          ) : (
+            <TypeErrors errors={outcome?.typeErrors ?? []} />
+          )}
+          <SkippedImports warnings={outcome?.skippedImports ?? []} />
+          {isFinished && <CompletionNotice lab={lab} content={content} />}
+          {questions && tab === 'Questions' ? (
+            <Questions lab={lab} service={questions} session={session} />
+          ) : (
+            <ScenarioList lab={lab} task={task} content={content} session={session} />
+          )}
+        </div>
+      )}
     </>
   );
 }
@@ -91,12 +116,17 @@ function Toolbar({
   lab,
   task,
   session,
+  onTest,
   children,
-}: SessionProps & { readonly children: ComponentChildren }) {
+}: SessionProps & { readonly onTest: () => void; readonly children: ComponentChildren }) {
   const { loadSteering, loadEditor } = useApp();
   const activity = session.activity.value;
   const isBusy = session.isBusy;
   const isWatching = loadEditor === undefined && session.code.value !== undefined;
+  const test = () => {
+    onTest();
+    session.test();
+  };
   return (
     <div class="results-toolbar">
       <div class="score">
@@ -124,7 +154,7 @@ function Toolbar({
       <button
         type="button"
         class={isBusy ? 'button' : 'button primary'}
-        onClick={() => (isBusy ? session.stop() : session.test())}
+        onClick={() => (isBusy ? session.stop() : test())}
       >
         {isBusy ? 'Stop' : 'Test'}
       </button>

@@ -56,7 +56,11 @@ export function ScenarioDetails({ lab, content, session, id, result }: DetailsPr
           passed.
         </p>
       )}
-      {finding?.lookAt && <p class="look-at">{finding.lookAt}</p>}
+      {finding?.lookAt && (
+        <p class="look-at">
+          <TextWithSourceLinks text={finding.lookAt} />
+        </p>
+      )}
       <div class="actions">
         {lab.kind === 'simulation' && (
           <a class="button" href={hrefOf({ page: 'run', lab: lab.slug, run })}>
@@ -74,7 +78,7 @@ export function ScenarioDetails({ lab, content, session, id, result }: DetailsPr
       {finding && <Explanation finding={finding} legend={content.legend} />}
       {notes.length > 0 && (
         <pre class="text-drawing" style={{ whiteSpace: 'pre-wrap' }}>
-          {notes.join('\n')}
+          <TextWithSourceLinks text={notes.join('\n')} />
         </pre>
       )}
       {firstBad?.onServers && (
@@ -126,7 +130,10 @@ function Timeline({ title, entries }: TimelineProps) {
       <ol class="timeline">
         {timelineRowsOf(entries).map(({ time, text }) => (
           <li>
-            <span class="muted">{time}</span> {text}
+            <span class="muted">{time}</span>
+            <div>
+              <TextWithSourceLinks text={text} />
+            </div>
           </li>
         ))}
       </ol>
@@ -134,11 +141,11 @@ function Timeline({ title, entries }: TimelineProps) {
   );
 }
 
-function TextDiagram({ text }: { readonly text: string }) {
+export function TextDiagram({ text }: { readonly text: string }) {
   return (
     // biome-ignore lint/a11y/noNoninteractiveTabindex: the keyboard must reach what scrolls
     <pre class="scrolls text-drawing" tabIndex={0}>
-      {text}
+      <TextWithSourceLinks text={text} />
     </pre>
   );
 }

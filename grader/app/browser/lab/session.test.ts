@@ -98,10 +98,10 @@ test('a tab that takes over the results of another does not test the same code',
   const [tester, other] = [openSession(), openSession()];
   tester.test.mockResolvedValueOnce(outcomeOf({ A1: 'passed', A2: 'failed' }));
   await Promise.all([tester.session.test(), other.session.refresh()]);
-  expect(other.session.untestedChange).toBe('code');
+  expect(other.session.hasUntestedCode).toBe(true);
   other.session.adopt(structuredClone(tester.session.snapshot));
   expect(other.session.results.value).toEqual(tester.session.results.value);
-  expect([other.session.untestedChange, other.session.selected.value]).toEqual([undefined, 'A2']);
+  expect([other.session.hasUntestedCode, other.session.selected.value]).toEqual([false, 'A2']);
 });
 
 test('a result is current only while the code is the one that earned it', async () => {
@@ -110,9 +110,25 @@ test('a result is current only while the code is the one that earned it', async 
   await session.test();
   await edit('second');
   expect([session.results.value.size, session.fullReport.value]).toEqual([0, undefined]);
-  expect(session.untestedChange).toBe('code');
+  expect(session.hasUntestedCode).toBe(true);
   await edit('first');
   expect(session.results.value.size).toBe(1);
+});
+
+test('the problems of a build stay during an edit, and go as soon as the new code runs', async () => {
+  const { session, test, edit } = openSession();
+  const problems = [{ where: 'a.ts:1', text: 'unexpected =' }];
+  test.mockResolvedValueOnce({ report: { ...outcomeOf({}).report, problems } });
+  await session.test();
+  await edit('mended');
+  const shown = [session.buildProblems.value];
+  test.mockImplementationOnce(async (_, { onProgress }) => {
+    onProgress({ type: 'seeds', done: 1, total: 9 });
+    shown.push(session.buildProblems.value);
+    return outcomeOf({ A1: 'passed' });
+  });
+  await session.test();
+  expect(shown).toEqual([problems, []]);
 });
 
 test('nothing is current while the server does not say what the code is', async () => {

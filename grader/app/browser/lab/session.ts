@@ -41,7 +41,7 @@ export interface SessionSnapshot {
   readonly results: ReadonlyMap<string, Earned<ScenarioResult>>;
   readonly outcome: Earned<TestOutcome> | undefined;
   readonly fullReport: Earned<Report> | undefined;
-  readonly requested: Partial<SourceHashes>;
+  readonly requestedCode: string | undefined;
 }
 
 type Task = (signal: AbortSignal) => Promise<unknown>;
@@ -73,6 +73,13 @@ export class LabSession {
   readonly fullReport = computed(() => this.#ifCurrent(this.#fullReport.value));
   /** Whatever code these ran on: a failure stays readable while its cause is being mended. */
   readonly lastOutcome = computed(() => this.#outcome.value?.value);
+  /** They stay readable during an edit, until today's code is known to build. */
+  readonly buildProblems = computed(() => {
+    const activity = this.activity.value;
+    const hasBuilt =
+      this.results.value.size > 0 || (activity.kind === 'testing' && activity.done > 0);
+    return (hasBuilt ? this.outcome : this.lastOutcome).value?.report.problems ?? [];
+  });
   readonly lastParts = computed(() => this.#fullReport.value?.value.parts ?? []);
   /** How many scenarios have only a result of earlier code. */
   readonly outdatedCount = computed(() => this.#results.value.size - this.results.value.size);
@@ -83,8 +90,8 @@ export class LabSession {
   /** The most recently requested test; cleared when it finishes. */
   #pendingTask: Task | undefined;
   #isSuspended = false;
-  /** The sources for which a test was last asked for, even if it was stopped. */
-  #requested: Partial<SourceHashes> = {};
+  /** The code for which a test was last asked for, even if it was stopped. */
+  #requestedCode: string | undefined;
   #refreshCount = 0;
   /** The last automatic selection. Any other selection was made by the student, and is kept. */
   #autoSelectedId: string | undefined;
@@ -103,14 +110,14 @@ export class LabSession {
       results: this.#results.value,
       outcome: this.#outcome.value,
       fullReport: this.#fullReport.value,
-      requested: this.#requested,
+      requestedCode: this.#requestedCode,
     };
   }
 
   /** Takes over the results of another tab, unless this one is testing. */
-  adopt({ results, outcome, fullReport, requested }: SessionSnapshot): void {
+  adopt({ results, outcome, fullReport, requestedCode }: SessionSnapshot): void {
     if (this.isBusy) return;
-    this.#requested = requested;
+    this.#requestedCode = requestedCode;
     batch(() => {
       this.#results.value = results;
       this.#outcome.value = outcome;
@@ -137,16 +144,13 @@ export class LabSession {
       if (answer.status === 'fulfilled') this.sourcesError.value = undefined;
       else this.sourcesError.value ??= answer.reason;
     });
-    if (sources === undefined) this.#requested = {};
+    if (sources === undefined) this.#requestedCode = undefined;
     return sources;
   }
 
-  /** What has changed since a test was last asked for. Answers matter only if they earn points. */
-  get untestedChange(): 'code' | 'answers' | undefined {
-    if (this.code.peek() === undefined) return undefined;
-    if (this.code.peek() !== this.#requested.code) return 'code';
-    const earnPoints = this.fullReport.peek()?.parts.some(({ explain }) => explain !== undefined);
-    return earnPoints && this.answers.peek() !== this.#requested.answers ? 'answers' : undefined;
+  /** Whether the code has changed since a test was last asked for. */
+  get hasUntestedCode(): boolean {
+    return this.code.peek() !== undefined && this.code.peek() !== this.#requestedCode;
   }
 
   /** Tests one scenario, or all. */
@@ -188,7 +192,7 @@ export class LabSession {
   async #start(task: Task): Promise<void> {
     this.#abortController?.abort();
     this.#pendingTask = task;
-    this.#requested = { code: this.code.peek(), answers: this.answers.peek() };
+    this.#requestedCode = this.code.peek();
     if (this.#isSuspended) return;
     this.#abortController = new AbortController();
     const { signal } = this.#abortController;
@@ -208,7 +212,7 @@ export class LabSession {
     const sources = await this.refresh();
     signal.throwIfAborted();
     if (sources === undefined) throw this.sourcesError.peek() ?? new Error('Test again.');
-    this.#requested = sources;
+    this.#requestedCode = sources.code;
     this.#autoSelectedId = this.selected.peek();
     const onProgress = (progress: GradingProgress) => {
       if (signal.aborted) return;

@@ -13,7 +13,13 @@ export const GoToSourceContext = createContext<((location: SourceLocation) => vo
 
 /** A line of this lab, or a file of another one, such as `../raft/raft.ts`, with or without a line. */
 const LOCATION =
-  /(?<![\w./-])([\w.-]+\.(?:ts|tla|cfg)(?::\d+){1,2}|\.\.\/[\w-]+\/[\w.-]+\.ts(?::\d+){0,2})/;
+  /(?<![\w./-])((?:[\w-]+\/)*[\w.-]+\.(?:ts|tla|cfg)(?::\d+){1,2}|\.\.\/(?:[\w-]+\/)+[\w.-]+\.ts(?::\d+){0,2})/;
+
+/** The address of a place that a run of `lab` names. It may be in a lab that this one builds on. */
+export function hrefOfSource(lab: string, place: string): string {
+  const [, otherLab, source] = /^\.\.\/([\w-]+)\/(.+)/.exec(place) ?? [];
+  return hrefOf({ page: 'lab', lab: otherLab ?? lab, source: source ?? place });
+}
 
 export function parseLocation(text: string): SourceLocation {
   const [file = '', line] = text.split(':');
@@ -24,8 +30,7 @@ export function TextWithSourceLinks({ text }: { readonly text: string }) {
   const goToSource = useContext(GoToSourceContext);
   const parts = text.split(LOCATION).map((part, i) => {
     if (i % 2 === 0) return part;
-    const [, lab, source] = part.split('/');
-    if (lab !== undefined) return <a href={hrefOf({ page: 'lab', lab, source })}>{part}</a>;
+    if (part.startsWith('../')) return <a href={hrefOfSource('', part)}>{part}</a>;
     if (goToSource === undefined) return part;
     return (
       <button type="button" class="text-button" onClick={() => goToSource(parseLocation(part))}>

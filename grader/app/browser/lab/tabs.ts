@@ -74,7 +74,7 @@ export class TabGroup {
   /** Another tab repeats a test that this one leaves unfinished. */
   #handOver(): void {
     if (this.#session.isBusy)
-      this.#channel.postMessage({ ...this.#session.snapshot, requested: {} });
+      this.#channel.postMessage({ ...this.#session.snapshot, requestedCode: undefined });
     this.#releaseLock?.();
   }
 

@@ -40,6 +40,8 @@ export function Workbench(props: WorkbenchProps) {
   const { loadEditor } = useApp();
   const content = useAsync(() => fetchContent<LabContent>(CONTENT_PATHS.lab(lab.slug)), []);
   const [pane, setPane] = useState<Pane>('Handout');
+  const [file, setFile] = useState(lab.entry);
+  const [saveCount, setSaveCount] = useState(0);
   const element = useRef<HTMLDivElement>(null);
   const hasEditor = loadEditor !== undefined && isRunnable;
   const panes: Pane[] = hasEditor ? ['Handout', 'Code', 'Results'] : ['Handout', 'Results'];
@@ -51,6 +53,7 @@ export function Workbench(props: WorkbenchProps) {
     requestAnimationFrame(() => element.current?.querySelector<HTMLElement>(selector)?.focus());
   const onSave = () => {
     session.retest();
+    setSaveCount((count) => count + 1);
     setPane('Results');
     // In a narrow window the results take the place of the pane that has the focus.
     if (element.current?.querySelector('.pane-switch')?.checkVisibility())
@@ -124,6 +127,7 @@ export function Workbench(props: WorkbenchProps) {
             <Editor
               lab={lab}
               location={location}
+              onOpen={setFile}
               onSave={onSave}
               onEdit={() => void session.refresh()}
             />
@@ -134,7 +138,13 @@ export function Workbench(props: WorkbenchProps) {
         <section class="results-pane" aria-label="Results" tabIndex={-1}>
           {isStarted && content.status === 'loaded' && (
             <GoToSourceContext.Provider value={hasEditor ? onGoToSource : undefined}>
-              <Results lab={lab} task={task} session={session} content={content.value} />
+              <Results
+                lab={lab}
+                task={task}
+                session={session}
+                content={content.value}
+                editor={{ file, saveCount }}
+              />
             </GoToSourceContext.Provider>
           )}
           {!isStarted &&

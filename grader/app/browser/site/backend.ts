@@ -7,6 +7,7 @@ import { ANSWERS_FILE } from '../../../questions/answers.ts';
 import type { ScenarioResult } from '../../../results/report.ts';
 import type { AppBackend } from '../../backend.ts';
 import { hashCode, SITE_PATHS } from '../../site/data.ts';
+import { loadGrader } from '../grader/load.ts';
 import { fetchContent } from '../loading.tsx';
 import { createQuestions } from './questions.ts';
 import type { SiteServices } from './services.ts';
@@ -74,6 +75,11 @@ export function createBackend({ storage, builder, runner }: SiteServices): AppBa
         const { hints } = ensureLabState(progress, lab);
         hints[key] = Math.max(hints[key] ?? 0, stage);
       });
+    },
+
+    async checkModel(lab, file, options) {
+      const [{ files }, grader] = await Promise.all([builder.sourcesOf(lab), loadGrader()]);
+      return grader.checkModel({ files, file }, options);
     },
 
     replay: (lab, run, signal) => runner.replay(lab, run, signal),

@@ -1,11 +1,14 @@
-/** The files behind the editor of a static site. */
+/**
+ * The files behind the editor of a static site. All of this is loaded with the editor, so that a
+ * student who has lost the connection can still download their work.
+ */
 import { adviceForSkippedPath } from '../../../bundler/file-names.ts';
 import { OWN_SCENARIOS_FILE } from '../../../lab/own-scenario.ts';
 import { ANSWERS_FILE } from '../../../questions/answers.ts';
 import type { TypeDiagnostic, WorkFileStore } from '../../backend.ts';
 import { hashText, SITE_PATHS, type SubmissionSources, type TextFiles } from '../../site/data.ts';
-import { isSkeleton } from './programs.ts';
 import type { SiteServices } from './services.ts';
+import { zipWork } from './work-archive.ts';
 import { loadWork } from './work-loading.ts';
 import { WorkerRpcClient } from './worker-rpc.ts';
 
@@ -17,12 +20,33 @@ export function createWorkFileStore(services: SiteServices): WorkFileStore {
     path: SITE_PATHS.typesWorker,
     name: 'The type checker',
   });
+
+  /** @throws {Error} if no file can have this name. `oldName` is that of a file that is renamed. */
+  async function validateName(slug: string, name: string, oldName?: string): Promise<void> {
+    const { lab, files } = await builder.sourcesOf(slug);
+    const extensions = lab.specification ? ['.tla', '.cfg'] : ['.ts'];
+    const twin = Object.keys(files).find(
+      (other) => other !== oldName && other.toLowerCase() === name.toLowerCase(),
+    );
+    if (twin !== undefined) throw new Error(`There is already a file ${twin}.`);
+    const advice =
+      extensions.some((extension) => name.endsWith(extension)) && !name.includes('/')
+        ? adviceForSkippedPath(name)
+        : `Give a name that ends in ${extensions.join(' or ')}, without a folder.`;
+    if (advice !== undefined) throw new Error(`A file cannot be called ${name}. ${advice}`);
+  }
+
   return {
     async read(slug) {
       const { lab, files } = await builder.sourcesOf(slug);
       return Object.entries(files)
         .filter(([name]) => name !== ANSWERS_FILE)
-        .map(([name, text]) => ({ name, text, isGiven: lab.layout.given.includes(name) }));
+        .map(([name, text]) => ({
+          name,
+          text,
+          isGiven: lab.layout.given.includes(name),
+          isAdded: !Object.hasOwn(lab.skeleton, name),
+        }));
     },
 
     async write(slug, { name, text }) {
@@ -34,22 +58,23 @@ export function createWorkFileStore(services: SiteServices): WorkFileStore {
     revisionOf: (slug) => storage.revisionOf(slug),
 
     async add(slug, name) {
-      const { lab, files } = await builder.sourcesOf(slug);
-      const extension = lab.specification ? '.tla' : '.ts';
-      const twin = Object.keys(files).find((other) => other.toLowerCase() === name.toLowerCase());
-      if (twin !== undefined) throw new Error(`There is already a file ${twin}.`);
-      const advice =
-        name.endsWith(extension) && !name.includes('/')
-          ? adviceForSkippedPath(name)
-          : `Give a name that ends in ${extension}, without a folder.`;
-      if (advice !== undefined) throw new Error(`${name} was not added. ${advice}`);
+      await validateName(slug, name);
       storage.setFiles(slug, { [name]: '' });
     },
 
+    async rename(slug, name, newName) {
+      await validateName(slug, newName, name);
+      // If the storage is full, this throws before the old file is removed.
+      storage.setFiles(slug, { [newName]: storage.edits(slug)[name] });
+      storage.setFiles(slug, { [name]: undefined });
+    },
+
+    remove: async (slug, name) => storage.setFiles(slug, { [name]: undefined }),
+
     async typeErrors(slug) {
-      const sources = await builder.sourcesOf(slug);
-      // Avoid downloading TypeScript until the student edits something.
-      return isSkeleton(sources) ? [] : typeChecker.run(sources);
+      // Avoid downloading TypeScript until the student edits or adds something.
+      const hasCode = Object.keys(storage.edits(slug)).some((name) => name.endsWith('.ts'));
+      return hasCode ? typeChecker.run(await builder.sourcesOf(slug)) : [];
     },
 
     async startOver(slug, removes) {
@@ -63,7 +88,6 @@ export function createWorkFileStore(services: SiteServices): WorkFileStore {
     },
 
     async download() {
-      const { zipWork } = await import('./work-archive.ts');
       // Merely opening a lab starts it, so prefer edited labs: an unedited skeleton could overwrite
       // real work when unzipped.
       const progress = storage.progress();

@@ -4,23 +4,26 @@
  */
 import { mergeProgress } from '../../../progress/state.ts';
 import type { LoadedWork, UploadedFile } from '../../backend.ts';
+import { CONTENT_PATHS, type Course } from '../../course.ts';
 import { hashText } from '../../site/data.ts';
+import { fetchContent } from '../loading.tsx';
 import type { SiteServices } from './services.ts';
+import { readWork } from './work-archive.ts';
 
 export async function loadWork(
   { storage, builder }: SiteServices,
   uploads: readonly UploadedFile[],
 ): Promise<LoadedWork> {
-  const { readWork } = await import('./work-archive.ts');
   const { files, progress, skipped } = await readWork(uploads);
   const edits = new Map<string, Record<string, string>>();
   const missingLabs: string[] = [];
+  const { labs } = await fetchContent<Course>(CONTENT_PATHS.course);
   for (const [slug, texts] of files) {
-    const { lab } = await builder.sourcesOf(slug).catch(() => ({ lab: undefined }));
-    if (lab === undefined) {
+    if (!labs.some((lab) => lab.slug === slug && lab.kind !== 'servers')) {
       missingLabs.push(`${slug}: This site does not run that lab.`);
       continue;
     }
+    const { lab } = await builder.sourcesOf(slug);
     // An untouched file of the skeleton is no work, even if the skeleton has changed since.
     const edited = Object.entries(texts).filter(
       ([name, text]) =>
