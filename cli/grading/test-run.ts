@@ -8,6 +8,7 @@ import { isSimulated, type Lab } from '../../grader/lab/lab.ts';
 import { legendOf } from '../../grader/lab/load.ts';
 import { recordReport } from '../../grader/progress/state.ts';
 import { benchmarkLines } from '../../grader/report/benchmark.ts';
+import { chartLines } from '../../grader/report/chart.ts';
 import { explanationLines } from '../../grader/report/explanation.ts';
 import { overviewLines, type ShownLab } from '../../grader/report/overview.ts';
 import { problemLines } from '../../grader/report/terminal.ts';
@@ -16,9 +17,11 @@ import { failuresIn, partsWithin } from '../../grader/results/steps.ts';
 import { wrap } from '../../grader/results/text.ts';
 import { updateSavedFailures } from '../runs/failure-files.ts';
 import type { Ui } from '../terminal/ui.ts';
+import { formatNextSteps, suggestNextSteps } from '../workspace/next-step.ts';
+import { readProgress } from '../workspace/progress.ts';
 import { countsAsScore } from '../workspace/select.ts';
 import { hashSources } from '../workspace/source-hashes.ts';
-import { updateState } from '../workspace/state.ts';
+import { readState, updateState } from '../workspace/state.ts';
 import { displayPath } from '../workspace/workspace.ts';
 import { gradeAndPrint, showOutcome } from './print.ts';
 import { showFailure } from './show-failure.ts';
@@ -62,6 +65,7 @@ export async function runTest(ui: Ui, request: TestRequest): Promise<Report> {
       { silent: output !== 'verbose' },
     );
     options.signal?.throwIfAborted();
+    const outage = output === 'short' ? outageToShow(root, lab, report) : undefined;
     if (isOwnWork) {
       const isWhole = options.only === undefined;
       const test = { code, isWhole, countsAsScore: countsAsScore(lab, options) };
@@ -71,14 +75,17 @@ export async function runTest(ui: Ui, request: TestRequest): Promise<Report> {
     const { trackIds } = request;
     const shownLab = { parts: trackIds ? partsWithin(lab.parts, trackIds) : lab.parts };
     const [failure] = output === 'short' && report.problems.length === 0 ? failuresIn(report) : [];
-    if (failure !== undefined) {
+    if (failure !== undefined && outage === undefined) {
       await showFailure(ui, { ...request, shownLab, report, failure, earlyTypeErrors, checkTypes });
       return report;
     }
     if (output === 'json') ui.out(JSON.stringify(report, null, 2));
-    else if (output === 'short') ui.out(...shortOutcomeLines(ui, shownLab, report));
+    else if (output === 'short')
+      ui.out(...shortOutcomeLines(ui, shownLab, report), ...(outage ?? []));
     else
       showOutcome(ui, report, { failuresMax: VERBOSE_FAILURES_MAX, legend: await legendOf(lab) });
+    if (failure !== undefined)
+      ui.out('', ...formatNextSteps(suggestNextSteps(await readProgress(root), lab.slug), ui));
     if (output !== 'json' && options.only === undefined && report.verdict === 'passed')
       await showBenchmark(ui, request);
     // Type errors often repeat a build error.
@@ -104,6 +111,23 @@ function shortOutcomeLines({ style }: Ui, lab: ShownLab, report: Report): string
   if (report.problems.length > 0) return problemLines(report.problems, style);
   const explanation = report.explain ? explanationLines(report.lab, report.explain, style) : [];
   return [...overviewLines(lab, report, style), ...explanation];
+}
+
+/**
+ * The chart of an outage that the student has reproduced: when that part is tested alone, and when it
+ * passes for the first time. It then comes in place of the first failure of the repair.
+ */
+function outageToShow(root: string, lab: Lab, { parts }: Report): string[] | undefined {
+  const [part] = parts;
+  const chart = part?.scenarios.find((scenario) => scenario.chart)?.chart;
+  if (part?.verdict !== 'passed' || chart === undefined) return undefined;
+  const scenarios = lab.parts.find(({ id }) => id === part.id)?.scenarios ?? [];
+  const isReproduction = scenarios.every((scenario) => 'shipped' in scenario && scenario.shipped);
+  // A single scenario shows its chart anyway.
+  if (!isReproduction || (parts.length === 1 && part.scenarios.length === 1)) return undefined;
+  const isNew = (readState(root).labs[lab.slug]?.best.parts[part.id] ?? 0) < part.points;
+  if (parts.length > 1 && !isNew) return undefined;
+  return ['', 'You have caused the outage:', ...chartLines(chart).map((line) => `  ${line}`)];
 }
 
 async function showBenchmark(ui: Ui, { lab, options }: TestRequest): Promise<void> {

@@ -256,7 +256,8 @@ export const stateMerging: readonly Scenario<CrdtContract>[] = [
         checker.sync(type, r2, r3);
         checker.syncAll(type);
       }
-      for (const type of ['set', 'map'] as const) removeInShapes(cluster, type);
+      for (const type of ['set', 'map'] as const)
+        cluster.runCase('many additions are thinned out', () => removeInShapes(cluster, type));
     },
   },
 ];

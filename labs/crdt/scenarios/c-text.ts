@@ -106,7 +106,8 @@ export const text: readonly Scenario<CrdtContract>[] = [
       checker.delete(t3, 2, 2);
       checker.sync(t1, t2);
       checker.syncAll();
-      for (let round = 0; round < 16; round++) editBesideDeletedText(cluster);
+      for (let round = 0; round < 16; round++)
+        cluster.runCase('edits beside deleted text', () => editBesideDeletedText(cluster));
     },
   },
   {

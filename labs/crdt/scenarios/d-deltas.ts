@@ -174,7 +174,7 @@ export const deltas: readonly Scenario<CrdtContract>[] = [
       checker.change(s1, 'remove', elementName(cluster, 26));
       cluster.heal();
       checker.expectRecovery();
-      removeInShapes(cluster);
+      cluster.runCase('many additions are thinned out', () => removeInShapes(cluster));
     },
   },
   {

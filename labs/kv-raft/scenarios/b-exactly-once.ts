@@ -303,7 +303,9 @@ export const exactlyOnce: readonly Scenario<KvRaftContract>[] = [
       cluster.note(`${x} holds now what the cas of ${c1} had looked for in vain`);
       cluster.run(2200);
       workload.getAndWait(c2, x);
-      putBetweenDuplicates(cluster, x);
+      cluster.runCase('a put comes between two copies of a cas', () =>
+        putBetweenDuplicates(cluster, x),
+      );
       readAndFinish(cluster, c2, x);
     },
   },

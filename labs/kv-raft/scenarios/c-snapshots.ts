@@ -165,7 +165,7 @@ export const snapshots: readonly Scenario<KvRaftContract>[] = [
       cluster.run(300);
       expectSmallDisks(cluster, '400 puts to three keys');
       cluster.endMessageFaults();
-      growLogUnderLoad(cluster);
+      cluster.runCase('the servers are never idle', () => growLogUnderLoad(cluster));
       runFinalChecks(cluster);
     },
   },
@@ -331,7 +331,10 @@ export const snapshots: readonly Scenario<KvRaftContract>[] = [
       cutBetween(cluster, without(cluster.nodes, successor), [c1, c2, c3]);
       cluster.runUntil(() => ![c1, c2, c3].some((c) => workload.isBusy(c)), ANSWER_WITHIN_MS);
       cluster.heal();
-      if (cluster.seed % 2 === 1) replayFailedCas(cluster);
+      if (cluster.seed % 2 === 1)
+        cluster.runCase('a copy of a failed cas arrives after a snapshot', () =>
+          replayFailedCas(cluster),
+        );
       runFinalChecks(cluster);
     },
   },

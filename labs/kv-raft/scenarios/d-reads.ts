@@ -378,7 +378,7 @@ export const reads: readonly Scenario<KvRaftContract>[] = [
       for (const node of cluster.nodes) cluster.invoke(node, 'unstall');
       resetClocks(cluster);
       workload.settle(ANSWER_WITHIN_MS / READER_CLOCK_RATE);
-      readBehindWrites(cluster);
+      cluster.runCase('the state machine stays behind the log', () => readBehindWrites(cluster));
       runFinalChecks(cluster);
     },
   },
@@ -413,7 +413,7 @@ export const reads: readonly Scenario<KvRaftContract>[] = [
           workload.settle();
         }
       });
-      readBehindLastWrite(cluster);
+      cluster.runCase('a get waits for the last entry', () => readBehindLastWrite(cluster));
       runFinalChecks(cluster);
     },
   },

@@ -173,7 +173,8 @@ export const zombies: readonly Scenario<MapReduceContract>[] = [
       const { submittedMs, doneMs = 0 } = submission;
       cluster.reportMetric(`done after ${formatSeconds(doneMs - submittedMs)}`);
       for (const line of ganttChart(cluster, submittedMs)) cluster.reportMetric(line);
-      if (straggler === 'from the start') runMoreJobsWithStraggler(cluster);
+      if (straggler === 'from the start')
+        cluster.runCase('later jobs have a straggler too', () => runMoreJobsWithStraggler(cluster));
     },
   },
   {

@@ -210,8 +210,10 @@ export const detector: readonly Scenario<MembershipContract>[] = [
     seeds: SCRIPTED_SEEDS,
     hint: 'which intervals does the history hold after the first heartbeats, and are they usual?',
     run(cluster) {
-      runFirstHeartbeats(cluster);
-      runLateFirstHeartbeats(cluster);
+      cluster.runCase('the watcher has heard only a few heartbeats', () =>
+        runFirstHeartbeats(cluster),
+      );
+      cluster.runCase('the first heartbeat comes very late', () => runLateFirstHeartbeats(cluster));
     },
   },
 ];

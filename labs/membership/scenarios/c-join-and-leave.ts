@@ -66,11 +66,15 @@ export const joinAndLeave: readonly Scenario<MembershipContract>[] = [
     hint: 'what do the others still know of its earlier lives, and what does it know itself?',
     run(cluster) {
       if (cluster.nodes.length > 3) {
-        runRejoins(cluster);
-        runLateRejoin(cluster);
+        cluster.runCase('members leave and join again', () => runRejoins(cluster));
+        cluster.runCase('a member joins again after a long time', () => runLateRejoin(cluster));
       } else {
-        runLeavesWithStaleGossip(cluster);
-        runLeavesWithLastSuspicion(cluster);
+        cluster.runCase('a member leaves during stale gossip about it', () =>
+          runLeavesWithStaleGossip(cluster),
+        );
+        cluster.runCase('a member that has left still suspects another', () =>
+          runLeavesWithLastSuspicion(cluster),
+        );
       }
     },
   },

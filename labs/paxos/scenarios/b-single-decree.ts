@@ -183,7 +183,10 @@ export const singleDecree: readonly Scenario<PaxosContract>[] = [
     hint: 'what must a proposer remember?',
     run(cluster) {
       crashAtEachProposal(cluster, cluster.ids.p1);
-      for (let i = 0; i < LATE_REFUSAL_COUNT; i++) deliverRefusalLate(cluster);
+      for (let i = 0; i < LATE_REFUSAL_COUNT; i++)
+        cluster.runCase('a refusal of an earlier ballot comes late', () =>
+          deliverRefusalLate(cluster),
+        );
       expectDecided(cluster, cluster.ids.p1);
     },
   },

@@ -272,10 +272,14 @@ export const log: readonly Scenario<PaxosContract>[] = [
       cluster.endMessageFaults();
       commit(cluster);
       restartAll(cluster, others);
-      replayOldLeaderMessages(cluster);
+      cluster.runCase('a former leader’s messages arrive again', () =>
+        replayOldLeaderMessages(cluster),
+      );
       commit(cluster);
       restartAll(cluster);
-      replayDuringStepDown(cluster);
+      cluster.runCase('old messages arrive while the leader steps down', () =>
+        replayDuringStepDown(cluster),
+      );
       commit(cluster);
     },
   },

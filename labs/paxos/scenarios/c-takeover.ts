@@ -192,7 +192,9 @@ export const takeovers: readonly Scenario<PaxosContract>[] = [
       restartAll(cluster, acceptors);
       commit(cluster);
       cluster.restart(leader);
-      replaceLeaderRepeatedly(cluster);
+      cluster.runCase('the leader is replaced again and again', () =>
+        replaceLeaderRepeatedly(cluster),
+      );
     },
   },
   {

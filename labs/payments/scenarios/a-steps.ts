@@ -161,7 +161,9 @@ export const stepScenarios: readonly Scenario<PaymentsContract>[] = [
       payAcrossCrash('write', BARBARA);
       cluster.drop({ reply: 'charge' }, { times: 2 });
       payAcrossCrash('fsync', LESLIE, BARBARA, LESLIE);
-      retryBurstAfterCrash(cluster);
+      cluster.runCase('the bank crashes after a burst of payments', () =>
+        retryBurstAfterCrash(cluster),
+      );
       audit.runFinalChecks();
     },
   },

@@ -59,7 +59,9 @@ export const learners: readonly Scenario<RaftContract>[] = [
       addSparesAsLearners(cluster);
       powerFailure(cluster);
       operator.commit();
-      restartLearnerAfterLongOutage(cluster);
+      cluster.runCase('a learner returns after a long outage', () =>
+        restartLearnerAfterLongOutage(cluster),
+      );
     },
   },
   {

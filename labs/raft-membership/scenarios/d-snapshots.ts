@@ -276,12 +276,19 @@ export const snapshots: readonly Scenario<RaftContract>[] = [
           hasJointConsensus: true,
           hasSnapshots: true,
         });
-      sendSnapshotToOldAndNewMember(cluster, installCase);
-      replaceLongerLog(cluster);
-      crashAfterInstallSnapshot(cluster);
-      loseSnapshotsToLearner(cluster);
-      sendSnapshotOfPrefix(cluster);
-      if (installCase === 'after the change') sendSnapshotOfOldTerm(cluster);
+      cluster.runCase('an old and a new member get a snapshot', () =>
+        sendSnapshotToOldAndNewMember(cluster, installCase),
+      );
+      cluster.runCase('a snapshot replaces a longer log', () => replaceLongerLog(cluster));
+      cluster.runCase('a follower crashes after a snapshot', () =>
+        crashAfterInstallSnapshot(cluster),
+      );
+      cluster.runCase('snapshots to a learner are lost', () => loseSnapshotsToLearner(cluster));
+      cluster.runCase('a snapshot covers only part of the log', () =>
+        sendSnapshotOfPrefix(cluster),
+      );
+      if (installCase === 'after the change')
+        cluster.runCase('a snapshot arrives after its term', () => sendSnapshotOfOldTerm(cluster));
     },
   },
   {

@@ -119,7 +119,9 @@ function abortTransferTwice(cluster: RaftCluster): void {
   cluster.restart(to);
   cluster.note('two transfers have been given up, and a third follows');
   // This transfer outlasts a typical heartbeat interval, so a stale deadline would abort it.
-  transferWithEntryInFlight(cluster, 60);
+  cluster.runCase('an entry is on its way to the target', () =>
+    transferWithEntryInFlight(cluster, 60),
+  );
 }
 
 /** No command follows the change, so its entry is the last that is committed. */
@@ -200,8 +202,10 @@ export const transfer: readonly Scenario<RaftContract>[] = [
         expectTransfer(cluster, leader, to);
         isUnderLoad = false;
       }
-      transferWithEntryInFlight(cluster);
-      transferDuringSnapshot(cluster);
+      cluster.runCase('an entry is on its way to the target', () =>
+        transferWithEntryInFlight(cluster),
+      );
+      cluster.runCase('the target is writing a snapshot', () => transferDuringSnapshot(cluster));
       operator.commit();
     },
   },
@@ -215,9 +219,9 @@ export const transfer: readonly Scenario<RaftContract>[] = [
       const fault = pickBySeed(cluster, FAILED_TRANSFERS);
       if (typeof fault === 'object') return runInterruptedChange(cluster, fault, ALL_FEATURES);
       if (fault === 'twice in a term') return abortTransferTwice(cluster);
-      forceTransferAbort(cluster, fault);
-      transferAfterChange(cluster);
-      transferDuringChange(cluster);
+      cluster.runCase('the target cannot be reached', () => forceTransferAbort(cluster, fault));
+      cluster.runCase('a transfer follows a change', () => transferAfterChange(cluster));
+      cluster.runCase('a transfer begins during a change', () => transferDuringChange(cluster));
     },
   },
   {
@@ -244,7 +248,9 @@ export const transfer: readonly Scenario<RaftContract>[] = [
       cluster.endMessageFaults();
       expectLeaderRetained(cluster, operator.awaitLeader());
       // An election started by a transfer must obey the usual election rules.
-      delayTimeoutNow(cluster);
+      cluster.runCase('a timeoutNow arrives after the transfer is given up', () =>
+        delayTimeoutNow(cluster),
+      );
       for (let round = 0; round < 3; round++) {
         const currentLeader = operator.commit();
         operator.requestTransfer(currentLeader, drawFollower(cluster, currentLeader));

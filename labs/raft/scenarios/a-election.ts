@@ -170,7 +170,7 @@ export const election: readonly Scenario<RaftContract>[] = [
         `2 s after the network healed: ${workload.describe()}`,
       );
       if (cluster.seed % 2 === 1) return;
-      electRepeatedly(cluster);
+      cluster.runCase('a node leads for the third time', () => electRepeatedly(cluster));
       expectSteadyState(cluster, 700);
     },
   },
@@ -223,10 +223,19 @@ export const election: readonly Scenario<RaftContract>[] = [
       }
       cluster.network({ tailChance: 0, duplicateChance: 0 });
       const leader = workloadOf(cluster).awaitLeader();
-      if (cluster.seed % 3 === 0) delayRequestsPastTerm(cluster, leader);
-      if (cluster.seed % 3 === 1) delayVotesPastTerm(cluster, leader);
-      if (cluster.seed % 6 === 2) delayPreVotesPastElection(cluster, leader);
-      deliverVotesInNextCampaign(cluster);
+      if (cluster.seed % 3 === 0)
+        cluster.runCase('requests for votes overtake older ones', () =>
+          delayRequestsPastTerm(cluster, leader),
+        );
+      if (cluster.seed % 3 === 1)
+        cluster.runCase('votes arrive a term late', () => delayVotesPastTerm(cluster, leader));
+      if (cluster.seed % 6 === 2)
+        cluster.runCase('pre-votes arrive after the election', () =>
+          delayPreVotesPastElection(cluster, leader),
+        );
+      cluster.runCase('votes arrive during the next campaign', () =>
+        deliverVotesInNextCampaign(cluster),
+      );
     },
   },
   {
@@ -339,7 +348,7 @@ export const election: readonly Scenario<RaftContract>[] = [
     points: 1,
     nodes: 3,
     run(cluster) {
-      electRepeatedly(cluster);
+      cluster.runCase('a node leads for the third time', () => electRepeatedly(cluster));
       expectFewRequests(cluster);
     },
   },

@@ -322,7 +322,9 @@ export const replication: readonly Scenario<RaftContract>[] = [
       workload.expectNoProgress(commands, waitMs, `they reached only ${n3}: two of five have them`);
       cluster.endMessageFaults();
       workload.commit();
-      reelectWithoutFormerFollower(cluster);
+      cluster.runCase('a leader returns while its follower is away', () =>
+        reelectWithoutFormerFollower(cluster),
+      );
     },
   },
   {

@@ -349,7 +349,8 @@ export const persistence: readonly Scenario<RaftContract>[] = [
       if (cluster.seed % 2 === 0) makeLeader(cluster, n1, [n1, n2]);
       else electAndCommit(cluster, n1);
       expectCountedWhenDurable(cluster);
-      if (cluster.seed % 4 === 3) proposeDuringFsyncs(cluster);
+      if (cluster.seed % 4 === 3)
+        cluster.runCase('each command comes during an fsync', () => proposeDuringFsyncs(cluster));
     },
   },
   {
@@ -376,7 +377,9 @@ export const persistence: readonly Scenario<RaftContract>[] = [
         restartAll(cluster);
       }
       workload.commit();
-      crashLoop(cluster, cluster.rng.pick(cluster.nodes));
+      cluster.runCase('several boots in a row crash', () =>
+        crashLoop(cluster, cluster.rng.pick(cluster.nodes)),
+      );
       workload.commit();
     },
   },
@@ -456,7 +459,7 @@ export const persistence: readonly Scenario<RaftContract>[] = [
       cluster.disk(n2, { fsyncMs: 1 });
       cluster.heal();
       workload.commit();
-      interruptRefusal(cluster);
+      cluster.runCase('a higher term arrives during a refusal', () => interruptRefusal(cluster));
     },
   },
   {
@@ -484,7 +487,9 @@ export const persistence: readonly Scenario<RaftContract>[] = [
       cluster.restart(firstLeader);
       // The fsyncs that n1 has already queued stay slow.
       const withinMs = cluster.diskBacklogMs(n1) + COMMIT_WITHIN_MS;
-      interruptCandidate(cluster, workload.commit({ withinMs }).leader);
+      cluster.runCase('a higher term reaches a candidate that is writing', () =>
+        interruptCandidate(cluster, workload.commit({ withinMs }).leader),
+      );
     },
   },
   {

@@ -351,8 +351,13 @@ export const snapshots: readonly Scenario<RaftContract>[] = [
       }
       cluster.endMessageFaults();
       workload.commit();
-      deliverStaleSnapshot(cluster);
-      if (cluster.seed % 2 === 0) reorderSnapshots(cluster);
+      cluster.runCase('a snapshot is older than what was applied', () =>
+        deliverStaleSnapshot(cluster),
+      );
+      if (cluster.seed % 2 === 0)
+        cluster.runCase('a snapshot arrives while a newer one is written', () =>
+          reorderSnapshots(cluster),
+        );
       else delaySnapshotPastTerm(cluster, { isBooting: cluster.seed % 4 === 3 });
       expectSnapshotDurable(cluster);
     },
@@ -435,7 +440,9 @@ export const snapshots: readonly Scenario<RaftContract>[] = [
       cluster.crash(n1);
       workload.commit({ nodes: [n2, n3] });
       cluster.restart(n1);
-      deliverSnapshotOfLogPrefix(cluster);
+      cluster.runCase('a snapshot covers only part of the log', () =>
+        deliverSnapshotOfLogPrefix(cluster),
+      );
       for (const lag of [cluster.rng.int(1, 3), 0])
         overlapSnapshot(cluster, { ...pickBySeed(cluster, OVERLAP_CASES), lag });
       expectSnapshotDurable(cluster);
@@ -531,7 +538,8 @@ export const snapshots: readonly Scenario<RaftContract>[] = [
           if (rng.chance(0.6)) stateMachinesOf(cluster).takeSnapshot(node, { lag: rng.int(0, 2) });
         },
       });
-      if (cluster.seed % 3 === 1) loseSnapshots(cluster);
+      if (cluster.seed % 3 === 1)
+        cluster.runCase('snapshots are lost', () => loseSnapshots(cluster));
       for (let i = 0; i < 2; i++) workloadOf(cluster).commit();
       expectSecondSnapshotDurable(cluster, rng.pick(nodes));
     },

@@ -185,7 +185,10 @@ export const stabilityAndReads: readonly Scenario<RaftContract>[] = [
     nodes: 3,
     run(cluster) {
       const workload = workloadOf(cluster);
-      if (cluster.seed % 2 === 0) delayCompetingVoteRequest(cluster);
+      if (cluster.seed % 2 === 0)
+        cluster.runCase('a rival’s request arrives after the election', () =>
+          delayCompetingVoteRequest(cluster),
+        );
       const { leader } = workload.commit();
       const term = workload.termOf(leader);
       const isolatedFollower = firstFollowerOf(cluster, leader);
@@ -198,9 +201,16 @@ export const stabilityAndReads: readonly Scenario<RaftContract>[] = [
       workload.commit();
       cluster.run(1000);
       expectStillLeader(cluster, { leader, term }, `${isolatedFollower} was cut off and came back`);
-      if (cluster.seed % 2 === 1) delayRefusalPastTerm(cluster, leader);
+      if (cluster.seed % 2 === 1)
+        cluster.runCase('a refusal arrives after the next election', () =>
+          delayRefusalPastTerm(cluster, leader),
+        );
       // In most rounds, another node times out before the first pre-vote reaches it.
-      else for (let round = 0; round < 8; round++) electDespitePreVotes(cluster);
+      else
+        for (let round = 0; round < 8; round++)
+          cluster.runCase('a former leader keeps asking for pre-votes', () =>
+            electDespitePreVotes(cluster),
+          );
     },
   },
   {
@@ -426,7 +436,7 @@ export const stabilityAndReads: readonly Scenario<RaftContract>[] = [
         },
       });
       if (cluster.nodes.length === 5 && usesPreVote(cluster))
-        partitionOverlappingMinorities(cluster);
+        cluster.runCase('two minorities overlap', () => partitionOverlappingMinorities(cluster));
       expectReadServed(cluster);
     },
   },

@@ -330,8 +330,13 @@ export const deposedPrimaryScenarios: readonly Scenario<ReplicatedKvContract>[] 
       workload.awaitPendingCalls();
       expectConsistent(cluster);
       // The first change of view promotes the replica that `choose` prefers among equals.
-      for (let i = 0; i < 3; i++) deliverRejectionsLate(cluster);
-      deposeByAppend(cluster);
+      for (let i = 0; i < 3; i++)
+        cluster.runCase('refusals arrive after the primary is promoted again', () =>
+          deliverRejectionsLate(cluster),
+        );
+      cluster.runCase('a primary learns of its successor from an append', () =>
+        deposeByAppend(cluster),
+      );
     },
   },
   {

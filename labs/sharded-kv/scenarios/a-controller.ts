@@ -297,7 +297,9 @@ export const controller: readonly Scenario<ShardedKvContract>[] = [
       workload.settle();
       workload.callController(c1, leave('p'));
       writeToDeposedLeader(cluster, { group: CONTROLLERS, client: c1, write: join('p') });
-      queryDuringRecovery(cluster);
+      cluster.runCase('a query reaches a leader that is catching up', () =>
+        queryDuringRecovery(cluster),
+      );
       expectOneConfigPerChange(cluster);
       runFinalChecks(cluster);
     },

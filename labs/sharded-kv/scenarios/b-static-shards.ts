@@ -194,12 +194,16 @@ export const staticShards: readonly Scenario<ShardedKvContract>[] = [
         workload.appendAndWait(c1, keyIn(cluster, shard));
         workload.appendAndWait(c2, keyIn(cluster, shard));
       }
-      sendLateDuplicates(cluster, keyIn(cluster, 4));
+      cluster.runCase('copies arrive after the client has moved on', () =>
+        sendLateDuplicates(cluster, keyIn(cluster, 4)),
+      );
       // Check these steps now, so that the story of a failure does not include the next step.
       for (const shard of [0, 1, 2, 3, 4])
         workload.callAndWait(c2, { kind: 'get', key: keyIn(cluster, shard) });
       workload.expectLinearizable();
-      raceDuplicateEntries(cluster, keyIn(cluster, 5));
+      cluster.runCase('two copies are in the log together', () =>
+        raceDuplicateEntries(cluster, keyIn(cluster, 5)),
+      );
       workload.runFinalChecks();
     },
   },
@@ -232,7 +236,7 @@ export const staticShards: readonly Scenario<ShardedKvContract>[] = [
         cluster.run(1200);
         workload.settle();
       });
-      waitWithoutLeaders(cluster);
+      cluster.runCase('there is no leader', () => waitWithoutLeaders(cluster));
       workload.runFinalChecks();
     },
   },

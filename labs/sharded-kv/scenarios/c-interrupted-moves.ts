@@ -200,7 +200,8 @@ export const interruptedMoves: readonly Scenario<ShardedKvContract>[] = [
         restartAll(cluster);
         cluster.run(300); // lets the last messages of the move end
       }
-      if (interruption === 'outage') moveAfterPoll(cluster, shard);
+      if (interruption === 'outage')
+        cluster.runCase('a shard moves just after a poll', () => moveAfterPoll(cluster, shard));
       workload.runFinalChecks();
     },
   },

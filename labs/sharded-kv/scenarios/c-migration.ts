@@ -318,7 +318,7 @@ export const migration: readonly Scenario<ShardedKvContract>[] = [
       }
       cluster.endMessageFaults();
       cluster.run(800);
-      installTwice(cluster, shard);
+      cluster.runCase('a shard is fetched twice', () => installTwice(cluster, shard));
       workload.runFinalChecks();
     },
   },

@@ -246,13 +246,14 @@ export const timestamps: readonly Scenario<ShardedKvContract>[] = [
       for (const key of EDGE_CASE_STRINGS) timestampOps.writeAndWait(c1, key);
       timestampOps.snapshot(c2, EDGE_CASE_STRINGS);
       timestampOps.wait(c2);
-      readEmptiedKeys(cluster);
+      cluster.runCase('keys that were emptied are read', () => readEmptiedKeys(cluster));
       expectWorksWithoutControllers(cluster, {
         name: `a snapshot of ${c2}`,
         start: () => timestampOps.snapshot(c2, keys),
       });
       // This step is mostly idle time, and has no race for further seeds to find.
-      if (pickBySeed(cluster, [true, false, false])) readOldVersions(cluster, keys);
+      if (pickBySeed(cluster, [true, false, false]))
+        cluster.runCase('old versions are read', () => readOldVersions(cluster, keys));
       runTimestampChecks(cluster);
     },
   },
@@ -388,7 +389,9 @@ export const timestamps: readonly Scenario<ShardedKvContract>[] = [
         workload.move(shard, 'p');
         workload.expectConverged();
       }
-      readUnansweredWrite(cluster, keysP[0] ?? '');
+      cluster.runCase('a write is read before it is answered', () =>
+        readUnansweredWrite(cluster, keysP[0] ?? ''),
+      );
       runChecksWithoutUncertainty(cluster, [...keysP, ...keysQ]);
     },
   },
@@ -448,9 +451,15 @@ export const timestamps: readonly Scenario<ShardedKvContract>[] = [
       cluster.jumpClock(skewedNode, -offsetMs);
       workload.settle();
       for (const timedKey of [keyP, keyQ]) timestampOps.writeAndWait(c2, timedKey);
-      readAtFutureTimestamp(cluster, keys);
-      if (target === 'client' && skewFactor > 0) redeliverRefusedRead(cluster, keyP);
-      if (target === 'client' && skewFactor < 0) waitOutSkew(cluster, `${keyP}5`);
+      cluster.runCase('a client asks for a time in the future', () =>
+        readAtFutureTimestamp(cluster, keys),
+      );
+      if (target === 'client' && skewFactor > 0)
+        cluster.runCase('copies of a refused read arrive later', () =>
+          redeliverRefusedRead(cluster, keyP),
+        );
+      if (target === 'client' && skewFactor < 0)
+        cluster.runCase('the clients’ clocks are behind', () => waitOutSkew(cluster, `${keyP}5`));
       if (target === 'client')
         correctClockDuringSnapshot(cluster, `${keyP}6`, { fallsBehindAgain: skewFactor > 0 });
       cluster.run(500);

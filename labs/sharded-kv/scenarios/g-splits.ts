@@ -386,7 +386,10 @@ export const splitting: readonly Scenario<ShardedKvContract>[] = [
       }
       runTimestampChecks(cluster, usedKeys);
       // This step is mostly idle time, so one seed in four has it.
-      if (pickBySeed(cluster, [false, false, false, true])) splitAfterVersionGc(cluster);
+      if (pickBySeed(cluster, [false, false, false, true]))
+        cluster.runCase('a split after old versions have expired', () =>
+          splitAfterVersionGc(cluster),
+        );
     },
   },
   {

@@ -43,7 +43,9 @@ export function recoversFromCut({
     const region = regionOf(cluster, settings);
     cluster.run(atMs);
     const { requests } = region;
-    const recoveredAfterMs = cutAllAndAwaitRecovery(cluster, forMs);
+    const recoveredAfterMs = cluster.runCase('all servers are cut off together', () =>
+      cutAllAndAwaitRecovery(cluster, forMs),
+    );
     const requestsPerServer = (region.requests - requests) / region.servers.length;
     cluster.reportMetric(
       `well ${formatRoundedSeconds(recoveredAfterMs)} after the cut; ${requestsPerServer.toFixed(1)} questions per server since it began`,
@@ -61,7 +63,9 @@ function cutAllAndAwaitRecovery(cluster: RegionCluster, forMs: number): number {
 /** The scenario ends with a cut, because otherwise the unrepaired system would pass it too. */
 export function normalOperation(cluster: RegionCluster): void {
   expectNormalOperation(cluster, 240_000);
-  cutAllAndAwaitRecovery(cluster, SHORT_CUT_MS);
+  cluster.runCase('all servers are cut off together', () =>
+    cutAllAndAwaitRecovery(cluster, SHORT_CUT_MS),
+  );
 }
 
 /**
@@ -74,7 +78,9 @@ export function oneServerCutOff(cluster: RegionCluster): void {
   cluster.run(CUT_AT_MS);
   region.cutOff([isolatedServer], 150_000);
   runUntilHealedFor(cluster, RECOVERY_MS + 1000);
-  cutAllAndAwaitRecovery(cluster, SHORT_CUT_MS);
+  cluster.runCase('all servers are cut off together', () =>
+    cutAllAndAwaitRecovery(cluster, SHORT_CUT_MS),
+  );
 }
 
 /** All servers are cut off briefly, or a few for so long that a count of failures gets large. */
@@ -108,7 +114,9 @@ export function flappingNetwork(cluster: RegionCluster): void {
     region.cutOff(region.servers, SHORT_CUT_MS);
     cluster.run(SHORT_CUT_MS + gapMs);
   }
-  cutAllAndAwaitRecovery(cluster, EXPIRING_CUT_MS);
+  cluster.runCase('all servers are cut off together', () =>
+    cutAllAndAwaitRecovery(cluster, EXPIRING_CUT_MS),
+  );
   expectNormalAgain(cluster);
 }
 

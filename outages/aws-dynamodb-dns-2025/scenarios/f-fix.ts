@@ -56,7 +56,9 @@ export function survivesStalls(matches: MessagePredicate) {
   return (cluster: DnsCluster): void => {
     const controlPlane = watchRecords(cluster);
     cluster.run(WARM_UP_MS);
-    stallManyTimes(cluster, controlPlane, matches);
+    cluster.runCase('one enactor after another stalls', () =>
+      stallManyTimes(cluster, controlPlane, matches),
+    );
   };
 }
 
@@ -104,11 +106,17 @@ export function survivesLongStall(cluster: DnsCluster): void {
   if (awaitReply(cluster, 'e1', cluster.rng.int(1, REPLIES_MAX), matchAny))
     controlPlane.stall('e1', forMs);
   cluster.run(forMs + OBSERVE_AFTER_MS);
-  resumeBeforeRemoval(cluster, controlPlane, stallAtCall(cluster, 'plans'));
-  resumeBeforeRemoval(cluster, controlPlane, stallAfterDroppedLeaseRequest(cluster));
-  stallWithoutPlanner(cluster, controlPlane);
-  stallWithoutSuccessor(cluster);
-  stallManyTimes(cluster, controlPlane);
+  cluster.runCase('an enactor goes on just before its plan is removed', () =>
+    resumeBeforeRemoval(cluster, controlPlane, stallAtCall(cluster, 'plans')),
+  );
+  cluster.runCase('an enactor goes on just before its plan is removed', () =>
+    resumeBeforeRemoval(cluster, controlPlane, stallAfterDroppedLeaseRequest(cluster)),
+  );
+  cluster.runCase('the planner stops during a stall', () =>
+    stallWithoutPlanner(cluster, controlPlane),
+  );
+  cluster.runCase('nobody takes over from a stalled enactor', () => stallWithoutSuccessor(cluster));
+  cluster.runCase('one enactor after another stalls', () => stallManyTimes(cluster, controlPlane));
 }
 
 /**
@@ -144,9 +152,13 @@ export function survivesTwoStalls(cluster: DnsCluster): void {
   cluster.after(cluster.rng.real(0, 5000), () => controlPlane.stall('e1', 90_000));
   cluster.after(cluster.rng.real(0, 5000), () => controlPlane.stall('e2', 70_000));
   cluster.run(90_000 + OBSERVE_AFTER_MS);
-  stallDuringHandovers(cluster, controlPlane);
-  stallAfterRenewals(cluster, controlPlane);
-  stallManyTimes(cluster, controlPlane);
+  cluster.runCase('an enactor goes on when the lease is free', () =>
+    stallDuringHandovers(cluster, controlPlane),
+  );
+  cluster.runCase('an enactor stalls just after it renews the lease', () =>
+    stallAfterRenewals(cluster, controlPlane),
+  );
+  cluster.runCase('one enactor after another stalls', () => stallManyTimes(cluster, controlPlane));
 }
 
 /** One enactor crashes permanently with its availability zone, and the other two continue. */
@@ -157,16 +169,16 @@ export function survivesLostEnactor(cluster: DnsCluster): void {
   cluster.markChart(`${crashedEnactor} is gone for good`);
   cluster.crash(crashedEnactor);
   cluster.run(OBSERVE_AFTER_MS);
-  stallManyTimes(cluster, controlPlane);
+  cluster.runCase('one enactor after another stalls', () => stallManyTimes(cluster, controlPlane));
 }
 
 /** A record that has lost its addresses must be repaired, whatever the cause. */
 export function repairsRecords(cluster: DnsCluster): void {
   const controlPlane = watchRecords(cluster);
   cluster.run(WARM_UP_MS);
-  deleteAndAwaitRepair(cluster, controlPlane);
+  cluster.runCase('the plan in use is deleted', () => deleteAndAwaitRepair(cluster, controlPlane));
   cluster.run(OBSERVE_AFTER_MS);
-  stallManyTimes(cluster, controlPlane);
+  cluster.runCase('one enactor after another stalls', () => stallManyTimes(cluster, controlPlane));
 }
 
 /**
@@ -204,7 +216,7 @@ export function survivesLateChanges(cluster: DnsCluster): void {
     // needs complete rounds in between.
     cluster.run(2 * NEXT_PLAN_MS);
   }
-  delayRepair(cluster, controlPlane);
+  cluster.runCase('a repair arrives late', () => delayRepair(cluster, controlPlane));
 }
 
 /**
@@ -244,7 +256,7 @@ export function survivesWithoutPlanner(cluster: DnsCluster): void {
   stopPlannerAfterNextPlan(cluster, controlPlane, ENVELOPE.longestFaultMs);
   controlPlane.killFirstToEnact(controlPlane.newestPlan);
   cluster.run(ENVELOPE.longestFaultMs + OBSERVE_AFTER_MS);
-  deleteAndAwaitRepair(cluster, controlPlane);
+  cluster.runCase('the plan in use is deleted', () => deleteAndAwaitRepair(cluster, controlPlane));
   killAllButOne(cluster, controlPlane);
   cluster.markChart('the planner stops');
   cluster.pause(PLANNER);
@@ -279,11 +291,17 @@ export function catchesUp(cluster: DnsCluster): void {
   cluster.markChart('all enactors start again');
   for (const enactor of controlPlane.enactors) cluster.restart(enactor);
   cluster.run(STALE_MAX_MS + OBSERVE_AFTER_MS);
-  deleteAndAwaitRepair(cluster, controlPlane);
-  deleteWhileCatchingUp(cluster, controlPlane);
-  stallDuringLongCleanUp(cluster, controlPlane);
-  deliverOldChangeAfterRead(cluster, controlPlane);
-  loseLastCleanUp(cluster, controlPlane);
+  cluster.runCase('the plan in use is deleted', () => deleteAndAwaitRepair(cluster, controlPlane));
+  cluster.runCase('a plan is deleted while an enactor catches up', () =>
+    deleteWhileCatchingUp(cluster, controlPlane),
+  );
+  cluster.runCase('an enactor stalls in a long clean-up', () =>
+    stallDuringLongCleanUp(cluster, controlPlane),
+  );
+  cluster.runCase('a change from before the downtime arrives', () =>
+    deliverOldChangeAfterRead(cluster, controlPlane),
+  );
+  cluster.runCase('the last clean-up is lost', () => loseLastCleanUp(cluster, controlPlane));
 }
 
 /**
@@ -413,10 +431,12 @@ export function survivesLostCalls(cluster: DnsCluster): void {
   stopPlannerAfterNextPlan(cluster, controlPlane, STALL_MS);
   dropMessages(`changes of ${endpoint}`, STALE_MAX_MS, isLostChange);
   cluster.run(STALE_MAX_MS);
-  deleteAndAwaitRepair(cluster, controlPlane);
+  cluster.runCase('the plan in use is deleted', () => deleteAndAwaitRepair(cluster, controlPlane));
   controlPlane.deletePlanInUse();
   dropMessages('repairs', NEXT_PLAN_MS, ({ args }) => Object(args).repair === true);
-  loseCallsOfLastEnactor(cluster, controlPlane);
+  cluster.runCase('the calls of the last enactor are lost', () =>
+    loseCallsOfLastEnactor(cluster, controlPlane),
+  );
 }
 
 function loseCallsOfLastEnactor(cluster: DnsCluster, controlPlane: ControlPlane): void {
@@ -449,5 +469,5 @@ export function normalOperation(cluster: DnsCluster): void {
   cluster.reportMetric(
     `${requestsPerS.toFixed(1)} requests a second, ${controlPlane.planCount} of ${newestPlan} plans kept`,
   );
-  stallManyTimes(cluster, controlPlane);
+  cluster.runCase('one enactor after another stalls', () => stallManyTimes(cluster, controlPlane));
 }

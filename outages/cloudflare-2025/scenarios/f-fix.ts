@@ -117,7 +117,9 @@ function loseEdgesByIndex(cluster: EdgeCluster): void {
 function loseCanaryOfBadFile(cluster: EdgeCluster): void {
   const network = startWithNewPermissions(cluster);
   cluster.after(MID_CANARY_MS, () => network.crashCanary());
-  survivesBadFilesInARow(cluster, 'features of another product', 1);
+  cluster.runCase('bad files come in a row', () =>
+    survivesBadFilesInARow(cluster, 'features of another product', 1),
+  );
   cluster.run(OBSERVE_AFTER_MS);
   expectNewBotsDetected(cluster, 0);
 }
@@ -148,7 +150,9 @@ export function distinguishesBadFiles(cluster: EdgeCluster): void {
     withRareFeatures(FEATURES_MAX, RARE_WEIGHT),
   );
   cluster.run(OBSERVE_AFTER_MS);
-  survivesBadFilesWhileBotsAreNew(cluster);
+  cluster.runCase('bad files come while the bots are new', () =>
+    survivesBadFilesWhileBotsAreNew(cluster),
+  );
 }
 
 /** The file in use lets every bot pass, which is no reason to accept one that blocks people. */
@@ -174,7 +178,7 @@ export function survivesEveryBadFile(cluster: EdgeCluster): void {
   network.setCopies(4);
   const plausibleBadFiles = new Array<BadFile>(3).fill('features of another product');
   for (const badFile of cluster.rng.shuffle([...ENVELOPE.inputs.badFile, ...plausibleBadFiles]))
-    survivesBadFilesInARow(cluster, badFile, 1);
+    cluster.runCase('bad files come in a row', () => survivesBadFilesInARow(cluster, badFile, 1));
   network.setFeatureTransform(
     `good files have ${FEATURES_MAX} features`,
     withRareFeatures(FEATURES_MAX, RARE_WEIGHT),

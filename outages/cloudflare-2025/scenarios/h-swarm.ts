@@ -40,7 +40,9 @@ function runEpisode(cluster: EdgeCluster, episode: Episode): void {
   switch (episode.event) {
     case 'files are bad':
       // With fewer canaries, a good file is more often rejected by chance.
-      survivesBadFilesInARow(cluster, episode.badFile, hasCrashedEdges ? 1 : episode.badInARow);
+      cluster.runCase('bad files come in a row', () =>
+        survivesBadFilesInARow(cluster, episode.badFile, hasCrashedEdges ? 1 : episode.badInARow),
+      );
       return;
     case 'good files have up to 20 features':
       network.setFeatureTransform(

@@ -104,7 +104,7 @@ export function refillsCache(cluster: Cluster<CacheRepairContract>): void {
   site.publishValid({ inCache: false });
   cluster.run(OBSERVE_AFTER_MS);
   expectCacheFilled(cluster);
-  publishAndCorrect(cluster, site, {});
+  cluster.runCase('an invalid value is published', () => publishAndCorrect(cluster, site, {}));
 }
 
 /**
@@ -120,5 +120,5 @@ export function normalOperation(cluster: Cluster<CacheRepairContract>): void {
     }
     cluster.run(WARM_UP_MS);
   });
-  publishAndCorrect(cluster, site, {});
+  cluster.runCase('an invalid value is published', () => publishAndCorrect(cluster, site, {}));
 }

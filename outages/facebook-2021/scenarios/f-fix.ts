@@ -28,7 +28,7 @@ const BACKOFF_RAMP_UP_MS = 240_000;
 export function survivesCommand(cluster: BackboneCluster): void {
   const backbone = backboneOf(cluster);
   cluster.run(WARM_UP_MS);
-  cutAllSites(cluster, backbone);
+  cluster.runCase('all sites are cut off', () => cutAllSites(cluster, backbone));
 }
 
 function cutAllSites(cluster: BackboneCluster, backbone: Backbone): void {
@@ -40,7 +40,7 @@ function cutAllSites(cluster: BackboneCluster, backbone: Backbone): void {
 export function survivesGradualCut(cluster: BackboneCluster): void {
   const backbone = backboneOf(cluster);
   cluster.run(WARM_UP_MS);
-  cutOneSite(cluster, backbone);
+  cluster.runCase('one site is cut off', () => cutOneSite(cluster, backbone));
   cluster.markChart('one site after another is cut off');
   for (const site of backbone.sampleNodes(backbone.sites.length)) {
     backbone.cutOff([site]);
@@ -53,7 +53,7 @@ export function survivesGradualCut(cluster: BackboneCluster): void {
     cluster.run(STEP_MS);
   }
   cluster.run(2 * SETTLED_MS);
-  cutEachHalf(cluster, backbone);
+  cluster.runCase('one half is cut off as the other returns', () => cutEachHalf(cluster, backbone));
 }
 
 /**
@@ -80,7 +80,7 @@ export function minorityWithdraws(share: number) {
     cutAndReconnect(cluster, backbone, sitesToCut);
     // Excess polling by a single site would not show in the average over all sites.
     if (sitesToCut.length > 1) expectStableUnderLoss(cluster, backbone);
-    cutAllSites(cluster, backbone);
+    cluster.runCase('all sites are cut off', () => cutAllSites(cluster, backbone));
   };
 }
 
@@ -106,10 +106,10 @@ function cutAndReconnect(
 export function allCutOffWithPeersDown(cluster: BackboneCluster): void {
   const backbone = backboneOf(cluster);
   cluster.run(WARM_UP_MS);
-  cutOneSite(cluster, backbone);
+  cluster.runCase('one site is cut off', () => cutOneSite(cluster, backbone));
   backbone.stop(backbone.sampleNodes(backbone.sites.length / 2));
   cluster.run(SETTLED_MS);
-  cutAllSites(cluster, backbone);
+  cluster.runCase('all sites are cut off', () => cutAllSites(cluster, backbone));
 }
 
 export function oneCutOffWithPeersDown(cluster: BackboneCluster): void {
@@ -118,7 +118,7 @@ export function oneCutOffWithPeersDown(cluster: BackboneCluster): void {
   backbone.stop(backbone.sampleNodes(backbone.sites.length / 2 + 2));
   cluster.run(SETTLED_MS);
   cutAndReconnect(cluster, backbone, backbone.sampleNodes(1, backbone.runningSites));
-  cutAllSites(cluster, backbone);
+  cluster.runCase('all sites are cut off', () => cutAllSites(cluster, backbone));
 }
 
 /** A site that reaches a single data centre counts as healthy, both to itself and to its peers. */
@@ -126,8 +126,10 @@ export function withOneDataCentre(cluster: BackboneCluster): void {
   const backbone = backboneOf(cluster);
   backbone.injectFault({ do: 'stop-data-centres', count: 2, atMs: 0, forMs: ON_SITE_REPAIR_MS });
   cluster.run(WARM_UP_MS);
-  cutAndCheck(cluster, backbone, backbone.sampleNodes(1));
-  cutAndCheck(cluster, backbone, backbone.sites);
+  cluster.runCase('one site is cut off', () =>
+    cutAndCheck(cluster, backbone, backbone.sampleNodes(1)),
+  );
+  cluster.runCase('all sites are cut off', () => cutAndCheck(cluster, backbone, backbone.sites));
 }
 
 /** The state of the peers changes, so what a site has heard from them goes stale. */
@@ -135,9 +137,12 @@ export function peersChange(cluster: BackboneCluster): void {
   const backbone = backboneOf(cluster);
   const minority = backbone.sampleNodes(backbone.sites.length / 5);
   const majority = backbone.sites.filter((site) => !minority.includes(site));
-  if (cluster.seed % 2 === 0) cutRepeatedly(cluster, backbone, minority.slice(0, 1));
+  if (cluster.seed % 2 === 0)
+    cluster.runCase('a site is cut off again and again', () =>
+      cutRepeatedly(cluster, backbone, minority.slice(0, 1)),
+    );
   backbone.setDropPeerRpcs(true);
-  cutAndCheck(cluster, backbone, backbone.sites);
+  cluster.runCase('all sites are cut off', () => cutAndCheck(cluster, backbone, backbone.sites));
   backbone.setDropPeerRpcs(false);
   cluster.markChart(`${majority.length} sites are back on the backbone`);
   backbone.reconnect(majority);
@@ -147,7 +152,9 @@ export function peersChange(cluster: BackboneCluster): void {
   cluster.run(SETTLE_AND_CHECK_MS);
   backbone.stop(majority);
   cluster.run(SETTLED_MS);
-  cutAndCheck(cluster, backbone, minority);
+  cluster.runCase('a minority is cut off while the others are down', () =>
+    cutAndCheck(cluster, backbone, minority),
+  );
   cluster.markChart(`${majority.length} sites start again`);
   backbone.start(majority);
   cluster.run(SETTLE_AND_CHECK_MS);
@@ -181,8 +188,8 @@ export function normalOperation(cluster: BackboneCluster): void {
   const backbone = backboneOf(cluster);
   expectStableUnderLoss(cluster, backbone);
   cluster.run(SETTLED_MS);
-  cutOneSite(cluster, backbone);
-  cutAllSites(cluster, backbone);
+  cluster.runCase('one site is cut off', () => cutOneSite(cluster, backbone));
+  cluster.runCase('all sites are cut off', () => cutAllSites(cluster, backbone));
 }
 
 /**
@@ -213,7 +220,9 @@ export function boundaryCases(cluster: BackboneCluster): void {
     backbone.stop(backbone.runningSites.filter((site) => !remainingSites.includes(site)));
     cutFor(remainingSites.slice(0, Math.floor(MINORITY_SHARE * runningCount)), SETTLE_AND_CHECK_MS);
   }
-  changeAfterPolls(cluster, backbone);
+  cluster.runCase('a change comes after a long quiet time', () =>
+    changeAfterPolls(cluster, backbone),
+  );
 }
 
 /**

@@ -100,7 +100,7 @@ export function singleCrash(cluster: RegionCluster): void {
   }
   region.restart(region.tasks);
   expectRecovery(cluster, RECOVERY_MS.allTasks);
-  crashStragglers(cluster);
+  cluster.runCase('the last tasks to return crash alone', () => crashStragglers(cluster));
 }
 
 /** The last tasks to return have backed off the most. Once all serve, each crashes alone. */

@@ -58,7 +58,8 @@ export const SEQUENCES: readonly (readonly Episode[])[] = [
 
 export function consecutiveFaults(cluster: RegionCluster): void {
   runInitialPartition(cluster);
-  for (const episode of pickBySeed(cluster, SEQUENCES)) runEpisode(cluster, episode);
+  for (const [i, episode] of pickBySeed(cluster, SEQUENCES).entries())
+    cluster.runCase(`fault ${i + 2}, ${episode.fault}`, () => runEpisode(cluster, episode));
 }
 
 /** Every run begins with the cut of 2018. */

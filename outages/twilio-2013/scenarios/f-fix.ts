@@ -118,8 +118,10 @@ export function workersCrash(cluster: BillingCluster): void {
  */
 export function storeUnreachable(cluster: BillingCluster): void {
   const truth = warmUp(cluster);
-  runFault(cluster, () => truth.cutStore(FAULT_MS));
-  runFault(cluster, restartsEmpty);
+  cluster.runCase('the store is out of reach', () =>
+    runFault(cluster, () => truth.cutStore(FAULT_MS)),
+  );
+  cluster.runCase('the store restarts empty', () => runFault(cluster, restartsEmpty));
   expectFinalBalances(cluster);
 }
 
