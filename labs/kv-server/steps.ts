@@ -21,7 +21,7 @@ export const steps = {
     { title: 'Give each holder a higher token', scenarios: ['D1'] },
     { title: 'Take over from a silent holder', scenarios: ['D2', 'D3', 'D7'] },
     { title: 'Fence off the old holder', scenarios: ['D9', 'D4', 'D5'] },
-    { title: 'Keep the lease through lost messages', scenarios: ['D8', 'D10'] },
+    { title: 'Claim no lease on a maybe', scenarios: ['D8', 'D10'] },
     { title: 'Wait for a lease without flooding', kind: 'hardening', scenarios: ['D12'] },
   ],
 } satisfies Record<string, readonly PartStep[]>;

@@ -26,8 +26,8 @@ export const STEPS = {
     { title: 'Return to normal after pauses', kind: 'hardening', scenarios: ['C9'] },
   ],
   D: [
-    { title: 'Keep a journal', scenarios: ['D3', 'D1', 'D2', 'D6'] },
-    { title: 'Write first, then act', scenarios: ['D5', 'D7', 'D9', 'D10'] },
+    { title: 'Keep a journal', scenarios: ['D3', 'D1', 'D2'] },
+    { title: 'Write first, then act', scenarios: ['D6', 'D5', 'D7', 'D9', 'D10'] },
     { title: 'Restart under random faults', scenarios: ['D4'] },
     { title: 'Return to normal after anything', kind: 'hardening', scenarios: ['D8'] },
   ],

@@ -18,6 +18,23 @@ import { DEEP, LONG, temporaryFolder } from '../e2e/shell.ts';
 
 /** The labs that have a road, each with the steps whose handout says that nothing is to be built. */
 const STEPS_WITHOUT_CODE: Record<string, readonly string[]> = {
+  payments: [],
+  'kv-server': [
+    'Claim no lease on a maybe',
+    'Wait politely, and get your turn',
+    'Wait for a lease without flooding',
+  ],
+  mapreduce: [
+    'Keep every worker busy',
+    'Crash at every point',
+    'Expect a message to arrive late',
+    'Stay exact under random faults',
+    'Restart under random faults',
+    'Stay quiet when idle',
+    'Return to normal after an outage',
+    'Return to normal after pauses',
+    'Return to normal after anything',
+  ],
   raft: [
     'Elect under random faults',
     'Replicate under random faults',
