@@ -83,7 +83,7 @@ function formatFinding(finding: Finding, replayCommand: string): string {
   return [
     finding.rule,
     `Evidence  ${finding.evidence}`,
-    `Look at   ${finding.lookAt ?? ''}`,
+    ...(finding.lookAt === undefined ? [] : [`Look at   ${finding.lookAt}`]),
     `Replay    ${replayCommand}`,
   ].join('\n');
 }

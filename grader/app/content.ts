@@ -1,6 +1,12 @@
 /** Makes the content files that `course.ts` describes, from labs and the Markdown of a course. */
 import { posix } from 'node:path';
-import { clauseHintsOf, type Hints, parseHints, withMistakes } from '../lab/hints.ts';
+import {
+  clauseHintsOf,
+  type Hints,
+  parseHints,
+  withMistakes,
+  withQuestions,
+} from '../lab/hints.ts';
 import { isServerLab, isSimulated, type Lab } from '../lab/lab.ts';
 import { legendOf } from '../lab/load.ts';
 import { prerequisitesOf } from '../lab/tracks.ts';
@@ -97,7 +103,8 @@ class ContentBuilder {
       ...renderHints(`${folder}/hints.md`, clauseHintsOf(lab)),
       ...['labs/hints.md', `${folder}/hints.md`].flatMap((path) => {
         const mistakes = this.#readText(path.replace('hints.md', 'mistakes.md'));
-        return renderHints(path, withMistakes(parseHints(this.#readText(path)), mistakes));
+        const stages = withQuestions(parseHints(this.#readText(path)), lab);
+        return renderHints(path, withMistakes(stages, mistakes));
       }),
     ];
     const [contract, debriefing] = [`${folder}/CONTRACT.md`, `${folder}/debriefing.md`];

@@ -255,7 +255,7 @@ export class ClusterEnvironment implements ProcessEnvironment<SimProcess> {
 }
 
 /**
- * Chooses the hint for an uncaught error. The scenario's own hint rarely helps with an RPC timeout
+ * Chooses the hint for an uncaught error. A general question rarely helps with an RPC timeout
  * or a built-in error, but may help with an error that the program throws on purpose.
  */
 function hintForError(error: string): { hint?: string } {

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { hintsOf, nextHint, parseHints, withMistakes } from './hints.ts';
+import { hintsOf, nextHint, parseHints, withMistakes, withQuestions } from './hints.ts';
 
 const MARKDOWN = `# Hints
 
@@ -65,6 +65,17 @@ it('the common mistakes of a scenario are its last hint', () => {
     'Why?',
     'Common mistakes that fail this scenario:\n\n- One.\n- Two.',
   ]);
+});
+
+it('the question of a scenario opens its first hint, unless the scenario is hidden', () => {
+  const scenarios = [
+    { id: 'A1', nodes: 1, hint: 'who?' },
+    { id: 'A2', nodes: 1, hint: 'secret?', hidden: true },
+  ];
+  const hints = withQuestions(parseHints('## A1\n### 1\nWhy?'), {
+    parts: [{ scenarios }] as never,
+  });
+  expect([...hints]).toEqual([['A1', ['This scenario was written to ask: who?\n\nWhy?']]]);
 });
 
 it('a scenario without stages gets the hint of the broken clause, whatever was read before', () => {

@@ -8,7 +8,7 @@ import { dirname, join } from 'node:path';
 import { readText } from '../os/files.ts';
 import { labFolder, ROOT } from '../os/paths.ts';
 import { rulesOf } from './clause.ts';
-import type { Lab } from './lab.ts';
+import { type Lab, scenariosOf } from './lab.ts';
 
 /** The stages of each hint, keyed by scenario (`A1`) or by rule (`rule election-safety`). */
 export type Hints = ReadonlyMap<string, readonly string[]>;
@@ -35,13 +35,25 @@ export const clauseHintsOf = ({ clauses = [] }: Pick<Lab, 'clauses'>): Hints =>
     ),
   );
 
-export function hintsOf(lab: Pick<Lab, 'slug' | 'clauses'>): Hints {
+export function hintsOf(lab: Pick<Lab, 'slug' | 'clauses'> & Partial<Pick<Lab, 'parts'>>): Hints {
   const readOrEmpty = (file: string) => (existsSync(file) ? readText(file) : '');
   const folder = labFolder(lab.slug);
   const folders = new Set([join(ROOT, 'labs'), dirname(folder), folder]);
   const pages = [...folders].map((hintsFolder) => readOrEmpty(join(hintsFolder, 'hints.md')));
   const hints = new Map([...clauseHintsOf(lab), ...pages.flatMap((page) => [...parseHints(page)])]);
-  return withMistakes(hints, readOrEmpty(join(folder, 'mistakes.md')));
+  return withMistakes(withQuestions(hints, lab), readOrEmpty(join(folder, 'mistakes.md')));
+}
+
+/** Opens the first stage of a scenario with its own `hint`, which the failure of a run leaves out. */
+export function withQuestions(hints: Hints, { parts = [] }: Partial<Pick<Lab, 'parts'>>): Hints {
+  const extended = scenariosOf({ parts }).flatMap((scenario) => {
+    const { id, hint, hidden } = scenario;
+    if (hint === undefined || hidden || !('nodes' in scenario)) return [];
+    const [first, ...rest] = hints.get(id) ?? [];
+    const question = `This scenario was written to ask: ${hint}`;
+    return [[id, [first === undefined ? question : `${question}\n\n${first}`, ...rest]] as const];
+  });
+  return new Map([...hints, ...extended]);
 }
 
 /** Adds the lines `- **A1** …` of `mistakes.md` as a last stage, because they give answers away. */

@@ -37,8 +37,8 @@ interface ScenarioBase {
   /** Runs with the skeleton's versions of the files in `SimulatedLab.shipped`. */
   readonly shipped?: boolean;
   /**
-   * A question that points the student at the concept. It is shown with any failure that has no
-   * hint of its own.
+   * A question about the mistake that the scenario was written to catch. A run may fail for another
+   * reason, so it waits behind `lab hint`. Only a lab about specifications shows it with a failure.
    */
   readonly hint?: string;
 }
@@ -121,6 +121,11 @@ export interface ModelCheck {
 
 /** A workload, faults and assertions in the simulation. It passes only if every seed passes. */
 export interface Scenario<C extends Contract = AnyContract> extends ScenarioBase {
+  /**
+   * A question that presumes nothing about the run. A failure shows it if neither its rule
+   * nor a diagnosis has one.
+   */
+  readonly question?: string;
   /**
    * The number of nodes (`n1` …), or a number per kind: `{ n: 3, c: 2 }`. Kind `c` is for clients.
    */

@@ -113,6 +113,7 @@ const envelopeSchema = z.strictObject({
 
 const scenarioFields = {
   ...commonScenarioFields,
+  question: text.optional(),
   run: functionSchema,
   nodes: nodeCounts,
   sizes: z.array(nodeCounts).optional(),

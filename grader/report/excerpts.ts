@@ -22,8 +22,23 @@ function piecesOf<T>(items: readonly T[], rankOf: (item: T, index: number) => nu
   return { pieceCount: order.length, isKept, best };
 }
 
+/** The function and line at the end of a step. */
+const SOURCE_SUFFIX = / \([^()]*\.\w+:\d+\)$/;
+
+/** Cuts a step at a word, and keeps the place in the code that it names. */
+function shortenStep(text: string, charsMax: number): string {
+  if (text.length <= charsMax) return text;
+  const [suffix = ''] = SOURCE_SUFFIX.exec(text) ?? [];
+  return `${text.slice(0, charsMax - suffix.length - 1).replace(/ \S*$/, '')} …${suffix}`;
+}
+
 /** The best step is shown in any case, and so is each step that the question or the evidence cites. */
-export function stepsExcerpt({ title, entries }: Timeline = { title: '', entries: [] }): Excerpt {
+export function stepsExcerpt(timeline: Timeline | undefined, charsMax: number): Excerpt {
+  const title = timeline?.title ?? '';
+  const entries = (timeline?.entries ?? []).map((entry) => ({
+    ...entry,
+    text: shortenStep(entry.text, charsMax),
+  }));
   // Each needed step is a piece of its own, as there may be no room for all of them.
   const { pieceCount, best } = piecesOf(entries, ({ rank }, i) => rank || -1 - i);
   const total = entries.reduce((sum, { omittedBefore = 0 }) => sum + 1 + omittedBefore, 0);
@@ -72,13 +87,14 @@ export function chartExcerpt(chart: Chart = { everyMs: 0, rows: [], marks: [] })
   };
 }
 
+const CULPRIT_MARK = /^> | <$/;
 const indentOf = (line: string) => line.search(/\S/);
 /** A row that is indented by this much more than an earlier one continues it. */
 const HANGING_INDENT_MIN = 3;
 
 /**
  * A diagram is any text. Its last paragraph is cut row by row, from its beginning but for its
- * heading and a culprit that is marked with `<`. Each earlier one, such as the lanes above a list of
+ * heading and the rows that are marked with `>` or `<`. Each earlier one, such as the lanes above a list of
  * operations, is shown whole or not at all.
  */
 export function diagramExcerpt(lines: readonly string[] = []): Excerpt {
@@ -86,9 +102,9 @@ export function diagramExcerpt(lines: readonly string[] = []): Excerpt {
   let [rank, indent] = [0, Infinity];
   const rankOf = (line: string, i: number) => {
     if (i < start) return 2 * lines.length - lines.slice(0, i).lastIndexOf('');
-    if (i === start && !/^\s*\d/.test(line)) return 0;
-    if (indentOf(line) >= indent + HANGING_INDENT_MIN) return rank;
-    [rank, indent] = [line.endsWith(' <') ? 0 : lines.length - i, indentOf(line)];
+    if (i === start && !/^[\s>]*\d/.test(line)) return 0;
+    if (indentOf(line) >= indent + HANGING_INDENT_MIN && !/^ *[\d.]+ s /.test(line)) return rank;
+    [rank, indent] = [CULPRIT_MARK.test(line) ? 0 : lines.length - i, indentOf(line)];
     return rank;
   };
   const { pieceCount, isKept } = piecesOf(lines, rankOf);

@@ -115,6 +115,8 @@ export interface FailureContext {
 export const ONE_SCREEN: RowBudget = { rows: 23, rowsMax: 32 };
 /** The lengths to which paragraphs are cut, one after the other, if they alone exceed the budget. */
 const PARAGRAPH_ROWS = [8, 4, 2, 1];
+/** Steps are cut to three rows or two, if that lets all the needed ones fit the screen. */
+const STEP_CHARS = [190, 128];
 
 /** Formats a failure: rule, evidence, steps, story, a question, and a command to paste. */
 export function failureLines(
@@ -123,6 +125,19 @@ export function failureLines(
   style: Style,
   context: FailureContext = {},
 ): string[] {
+  const layOut = (stepChars: number) =>
+    layOutFailure(lab, result, style, { ...context, stepChars });
+  const lines = layOut(Infinity);
+  const fits = (layout: string[]) => screenRowsOf(layout) <= (context.budget?.rows ?? Infinity);
+  return fits(lines) ? lines : (STEP_CHARS.map(layOut).find(fits) ?? lines);
+}
+
+function layOutFailure(
+  lab: string,
+  result: ScenarioResult,
+  style: Style,
+  context: FailureContext & { readonly stepChars: number },
+): string[] {
   const { legend = [], stubs, budget, header = [], footer = [] } = context;
   const { firstBad, shrunk, chart } = result;
   const finding = shrunk?.finding ?? firstBad?.finding;
@@ -130,7 +145,7 @@ export function failureLines(
     diagram: (result.states === undefined ? diagramExcerpt : counterexampleExcerpt)(
       finding?.picture,
     ),
-    steps: stepsExcerpt(finding?.steps),
+    steps: stepsExcerpt(finding?.steps, context.stepChars),
     chart: chartExcerpt(finding && chart),
     story: storyExcerpt(finding?.story ?? []),
     notes: { pieceCount: result.notes ? 1 : 0, neededCount: 0, weight: 1 },

@@ -8,7 +8,7 @@ import type { DescribedOperation, Finding, FindingKind } from './report.ts';
 export interface Failure extends Pick<Finding, 'kind' | 'ruleId' | 'rule' | 'evidence' | 'core'> {
   /** A diagram of the evidence, such as operations over time, in lines of at most 78 columns. */
   readonly diagram?: readonly string[];
-  /** A question that points the student at the concept. @default the scenario's hint */
+  /** A question that points the student at the concept. @default a general question */
   readonly hint?: string | undefined;
   /** The subject, on which the story, the diagnosis and the picture focus. Reports leave it out. */
   readonly about?: {
@@ -54,7 +54,7 @@ export interface Rule {
   readonly headline?: string;
   /** Where to read more: `Raft §5.2`. @default 'CONTRACT.md' */
   readonly source?: string;
-  /** A question that fits every violation. @default the scenario's hint */
+  /** A question that fits every violation. @default a general question */
   readonly hint?: string;
 }
 

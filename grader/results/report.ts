@@ -70,7 +70,7 @@ export interface Finding {
   readonly steps?: Timeline;
   /** The client operations that are impossible together. */
   readonly core?: readonly DescribedOperation[];
-  /** A question that points the student at the concept, from the rule or else from the scenario. */
+  /** A question whose premise the run proves, or that presumes nothing. */
   readonly lookAt?: string;
   /** The virtual time at which the failure ended the run. */
   readonly atMs: number;

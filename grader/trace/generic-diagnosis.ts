@@ -35,7 +35,7 @@ export function rankSteps(run: FailedRun): NodeStep[] {
     throwingStep ??
     actions.findLast((step) => isOfSuspect(step) && step.atMs === about.atMs && !isLiveness) ??
     mentioningSteps.find((step) => isOfSuspect(step) && hasActed(step)) ??
-    actions.findLast(isOfSuspect) ??
+    actions.findLast((step) => isOfSuspect(step) && !isBetweenWrites(step)) ??
     ownSteps.at(-1) ??
     mentioningSteps[0] ??
     actions.findLast((step) => isSmall || step.atMs === about.atMs);
@@ -57,7 +57,8 @@ export function rankSteps(run: FailedRun): NodeStep[] {
     lastChangesIn(nodeSteps.slice(0, crashPosition + 1)),
     mentioningSteps,
   ]);
-  return [...new Set([failingStep, ...ranking, ...nodeSteps.filter(hasActed).reverse()])];
+  const otherActions = nodeSteps.filter((step) => hasActed(step) && !isBetweenWrites(step));
+  return [...new Set([failingStep, ...ranking, ...otherActions.reverse()])];
 }
 
 function takeTurns(lists: readonly (readonly NodeStep[])[]): NodeStep[] {
@@ -71,6 +72,9 @@ function takeTurns(lists: readonly (readonly NodeStep[])[]): NodeStep[] {
 
 const hasActed = ({ effects }: NodeStep) => effects.length > 0;
 
+const isBetweenWrites = ({ cause, effects }: NodeStep) =>
+  cause.kind === 'disk' && effects.every(({ kind }) => kind === 'disk');
+
 /** A step that only sends, or that only goes from one disk operation to the next, changes nothing. */
 function hasChangedSomething(step: NodeStep): boolean {
   const { kind, error } = step.cause.details;
@@ -83,8 +87,7 @@ function originsOf(last: NodeStep, steps: readonly NodeStep[]): NodeStep[] {
   const origins: NodeStep[] = [];
   let step = requestAnsweredBy(last, steps) ?? last.origin;
   while (step !== undefined && origins.length < ORIGINS_MAX) {
-    const isBetweenWrites = step.effects.every(({ kind }) => kind === 'disk');
-    if (step.cause.kind !== 'disk' || !isBetweenWrites) origins.push(step);
+    if (!isBetweenWrites(step)) origins.push(step);
     step = requestAnsweredBy(step, steps) ?? step.origin;
   }
   return origins;

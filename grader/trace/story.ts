@@ -303,8 +303,8 @@ function describeMerged(
   }
   if (node === undefined)
     return [text, ...mergedRecords.map(formatLink).map(withSortedGroups)].join(', ');
-  if (mergedRecords.length === 0) return `${node} ${text}`;
-  const nodes = sortNodes([node, ...mergedRecords.flatMap((other) => other.node ?? [])]);
+  if (mergedRecords.every((other) => other.node === node)) return `${node} ${text}`;
+  const nodes = sortNodes(new Set([node, ...mergedRecords.flatMap((other) => other.node ?? [])]));
   return `${nodes} ${formatGroupEvent(details)}`;
 }
 

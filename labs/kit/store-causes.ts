@@ -4,7 +4,7 @@
  * entries tell these apart.
  */
 import type { NodeId } from 'faultlab';
-import { between, type Exchange } from './exchanges.ts';
+import { between, type Exchange, mentions } from './exchanges.ts';
 import { containsRequest, isAccepted, isOk, requestIn } from './store-requests.ts';
 import { type AppliedStep, type ClientCall, hasEffect, type StoreTrace } from './store-trace.ts';
 
@@ -146,6 +146,11 @@ const detectDuplicateWrite: CauseDetector = (store, call) => {
     laterEntries.find(between(conflictingExchange?.arrivedMs ?? Infinity));
   if (duplicate === undefined) return undefined;
   const symptom = `#${seqOf(request)} is ${hasEffect(duplicate) ? 'executed' : 'answered differently'} at its repetition`;
+  if (hasMovedBetween(store, call, first, duplicate))
+    return {
+      atMs: duplicate.atMs,
+      hint: `${symptom}, after its key has moved: what goes along about the clients when a shard moves or is split, and what does the new owner make of it?`,
+    };
   const [circumstance, question] = likelyCauseOf(store, first, duplicate);
   // The likely cause applies only if the store deduplicates at all, so ask that first if in doubt.
   const dedupQuestion = hasDeduplicatedBefore(store, duplicate)
@@ -156,6 +161,24 @@ const detectDuplicateWrite: CauseDetector = (store, call) => {
     hint: `${symptom}, ${circumstance}: ${dedupQuestion}${question}`,
   };
 };
+
+/** Whether the key of a call went to another group between two entries, even if it has come back. */
+function hasMovedBetween(
+  store: StoreTrace,
+  { args: [key] }: ClientCall,
+  first: AppliedStep,
+  second: AppliedStep,
+): boolean {
+  const installsKey = (step: AppliedStep) =>
+    step.node[0] === second.node[0] &&
+    isInternalStep(step) &&
+    hasEffect(step) &&
+    mentions(step.command, String(key));
+  return (
+    first.node[0] !== second.node[0] ||
+    store.entries.filter(between(first.atMs, second.atMs)).some(installsKey)
+  );
+}
 
 /** Whether the store had deduplicated any append before `step`. */
 function hasDeduplicatedBefore(store: StoreTrace, step: AppliedStep): boolean {
@@ -183,11 +206,6 @@ function likelyCauseOf(
     const other = requestIn(command);
     return other !== undefined && other.client === client && other.seq > seq;
   });
-  if (first.node[0] !== duplicate.node[0])
-    return [
-      'in another group',
-      'do the answers to clients go along when a shard is split, and when it moves?',
-    ];
   if (appliedBetween.some(({ isRestored, index }) => isRestored && index >= first.index))
     return [
       'after a snapshot was restored',

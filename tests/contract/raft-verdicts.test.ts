@@ -137,6 +137,39 @@ test('leaders that do not last break the rule about commits, not that about elec
   expect(evidence).toMatch(/from 0.000 s to 6.00\d s .* changed hands \d+ times/);
 });
 
+test('a leader that applies from the wrong place is not accused of a missing majority', async () => {
+  const wrongPlace = edit(
+    '{ index: this.#lastApplied, ...entry }',
+    '{ index: this.#lastApplied, ...this.#log.entry(this.#lastApplied + 9)! }',
+  );
+  expect(await findingOf('B1', wrongPlace)).toMatchObject({ ruleId: 'wrong-entry-applied' });
+});
+
+test('of two refusals, the one that the logs do not justify is asked about', LONG, async () => {
+  const needsBoth = edit(
+    ': args.lastLogTerm > this.#log.lastTerm;',
+    ': args.lastLogTerm > this.#log.lastTerm && args.lastLogIndex >= this.#log.lastIndex;',
+  );
+  const { lookAt, steps } = await findingOf('B7', 'figure-2-only', needsBoth);
+  expect(lookAt).toContain('its log is no more up to date');
+  expect(JSON.stringify(steps)).toMatch(/"> [^"]*replies \(t\d+ no\)/);
+});
+
+test('a candidate that asks one peer after the other is asked about that', LONG, async () => {
+  const oneByOne = [
+    edit(
+      'return new Promise((resolve) => {\n      let votes',
+      'return new Promise(async (resolve) => {\n      let votes',
+    ),
+    edit(
+      'this.#node.call(peer, method, args, { timeoutMs: RPC_TIMEOUT_MS })',
+      'await this.#node.call(peer, method, args)',
+    ),
+  ];
+  const { lookAt } = await findingOf('A3', 'figure-2-only', ...oneByOne);
+  expect(lookAt).toContain('ask all peers at once');
+});
+
 test('a flood of snapshots shows only requests that were counted', async () => {
   const { evidence, steps } = await findingOf('D2', 'snapshot-sent-all-the-time');
   const sinceSeconds = Number(/since ([\d.]+) s/.exec(evidence)?.[1]);

@@ -38,7 +38,7 @@ export interface ScenarioRun {
   readonly system: System;
   readonly backend: MachineBackend;
   readonly scenario: Pick<AnyServerScenario, 'nodes' | 'cluster' | 'requires' | 'byHand' | 'run'> &
-    Partial<Pick<AnyServerScenario, 'hint' | 'incident'>>;
+    Partial<Pick<AnyServerScenario, 'incident'>>;
   readonly seed: number;
   /** Receives the record of every step and the servers' logs, if the run does not pass. */
   readonly recordDir?: string | undefined;
@@ -165,7 +165,7 @@ export async function runScenario(run: ScenarioRun): Promise<SeedResult> {
       ...(shouldSave ? { record: recordDir } : {}),
       ...(scenario.byHand ? { byHand: true } : {}),
     };
-    const result = { ...withDefaultHint(outcome, scenario.hint), onServers };
+    const result = { ...withQuestion(outcome), onServers };
     await close?.();
     // If an operator has frozen a server, its clients hang until the cluster is destroyed.
     await Promise.race([ctx?.end(), whenAborted]);
@@ -185,9 +185,11 @@ async function play(scenario: ScenarioRun['scenario'], ctx: ScenarioContext): Pr
   await ctx.expectNoCauseLeft();
 }
 
-function withDefaultHint(result: SeedResult, hint: string | undefined): SeedResult {
+/** The scenario's hint is about one mistake, and this run may have failed for another. */
+function withQuestion(result: SeedResult): SeedResult {
   const { finding } = result;
-  return finding && hint ? { ...result, finding: { lookAt: hint, ...finding } } : result;
+  const lookAt = 'which of your steps was meant to keep this rule, and what came of it?';
+  return finding ? { ...result, finding: { lookAt, ...finding } } : result;
 }
 
 /** A scenario's cluster may depend on the seed. */

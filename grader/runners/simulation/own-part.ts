@@ -41,7 +41,7 @@ export function withOwnPart(
       bypassesWorkload: true,
       nodes: nodes ?? baseScenario?.nodes ?? 1,
       seeds: { test: seeds, grade: seeds },
-      hint: `is the code wrong, or the scenario? (${OWN_SCENARIOS_FILE})`,
+      question: `is the code wrong, or the scenario? (${OWN_SCENARIOS_FILE})`,
     };
   });
   return {

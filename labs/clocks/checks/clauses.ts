@@ -16,7 +16,11 @@ export const clauses = defineClauses({
     kind: 'contract',
     text: 'A method returns what its type says, and no promise rejects.',
     rules: {
-      noStamp: { text: 'tick and receive return a stamp.', source: 'contract.ts' },
+      noStamp: {
+        text: 'tick and receive return a stamp.',
+        source: 'contract.ts',
+        hint: 'what does this method return on each of its paths?',
+      },
       noTimestamp: {
         text: 'commit resolves to a timestamp, a number of milliseconds.',
         source: 'contract, StoreLike',
@@ -91,8 +95,14 @@ export const clauses = defineClauses({
     text: '`compareVectors` gives the true relation of any two events.',
     source: 'Mattern 1989',
     rules: {
-      vectorBefore: { text: 'An event that happened before another is compared as before it.' },
-      vectorConcurrent: { text: 'Events of which neither knew the other are concurrent.' },
+      vectorBefore: {
+        text: 'An event that happened before another is compared as before it.',
+        hint: 'which entries do the two stamps have, and what does the comparison make of them?',
+      },
+      vectorConcurrent: {
+        text: 'Events of which neither knew the other are concurrent.',
+        hint: 'which entries do the two stamps have, and what does the comparison make of them?',
+      },
       vectorSame: {
         text: 'An event is the same as itself.',
         hint: 'how does a stamp compare with itself?',
@@ -206,12 +216,13 @@ export const clauses = defineClauses({
     when: PART_D,
     text: 'A commit that begins after another was seen gets a higher timestamp.',
     source: 'Spanner §4.1.2',
+    hint: 'when was the first commit seen, and what did the clocks say by then?',
   },
   timestampTwice: {
     when: PART_D,
     text: 'No two commits of one node have the same timestamp.',
     source: 'contract, StoreLike.commit',
-    hint: 'what if two commits begin in the same millisecond?',
+    hint: 'from which readings did each of the two commits get its timestamp?',
   },
   read: {
     when: PART_D,
@@ -236,6 +247,7 @@ export const clauses = defineClauses({
       snapshotIncomplete: {
         text: 'A snapshot at t holds every commit up to t, for good.',
         source: 'Spanner §4.1.3',
+        hint: 'which commits could still get a timestamp up to t when the snapshot was taken?',
       },
       snapshotFromTheFuture: {
         text: 'A snapshot at t holds no commit after t.',

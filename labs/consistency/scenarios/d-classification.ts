@@ -55,7 +55,7 @@ export const classification: readonly Scenario<ConsistencyContract>[] = [
     id: 'D1',
     title: 'six stores, from eventual to linearizable, get what they keep and no more',
     points: 6,
-    hint: 'which experiment tells this store from the next stronger one, and was it run?',
+    question: 'which experiment tells this store from the next stronger one, and was it run?',
     ...classificationScenario('classify', [
       storeWithout(...SESSION_GUARANTEES),
       storeWithout(...SESSION_GUARANTEES.slice(1)),
@@ -69,21 +69,21 @@ export const classification: readonly Scenario<ConsistencyContract>[] = [
     id: 'D2',
     title: 'all sixteen sets of session guarantees are told apart',
     points: 6,
-    hint: 'does one session guarantee say anything about another?',
+    question: 'does one session guarantee say anything about another?',
     ...classificationScenario('classify', SESSION_STORES),
   },
   {
     id: 'D3',
     title: 'seven stores with transactions get what they keep and no more',
     points: 6,
-    hint: 'does the experiment for this level also work on a store that is weaker still?',
+    question: 'does the experiment for this level also work on a store that is weaker still?',
     ...classificationScenario('classifyIsolation', TRANSACTIONAL_STORES),
   },
   {
     id: 'D4',
     title: 'an audit convicts each store with a flaw, and passes the sound ones',
     points: 7,
-    hint: 'in which state does one stage of an experiment leave the store for the next?',
+    question: 'in which state does one stage of an experiment leave the store for the next?',
     ...classificationScenario('audit', [
       ...Object.values(FLAWED_STORES),
       QUORUM_STORE,

@@ -23,13 +23,14 @@ export const clauses = defineClauses({
     when: VALUES,
     text: 'A counter shows the sum of the additions that its replica knows.',
     source: 'contract, CounterLike',
+    hint: 'which additions does this replica know, and how does value count each of them?',
   },
   lost: {
     when: VALUES,
     text: 'An element or a value stays until a replica that knows of it removes or replaces it. A map shows one such value for each key.',
     headline: 'What was written stays until a replica that knows of it removes or replaces it',
     source: 'contract, Part A',
-    hint: 'what had the other replica seen when it removed or replaced something?',
+    hint: 'in which step did this go missing, and what had that replica seen by then?',
   },
   back: {
     when: VALUES,
@@ -86,6 +87,7 @@ export const clauses = defineClauses({
     text: `While nothing is lost and at most one node is down, all have delivered what any of them has within ${PROPAGATION_MS / 1000} s.`,
     headline: `Within ${PROPAGATION_MS / 1000} s all nodes have what any of them has`,
     source: `contract, PROPAGATION_MS`,
+    hint: 'which node was to pass it on, when, and to whom?',
   },
   gossipStalled: {
     kind: 'liveness',
@@ -101,6 +103,7 @@ export const clauses = defineClauses({
     text: `If one of 32 nodes publishes ten operations a second, each sends at most ${MESSAGES_MAX} messages a second, requests and replies.`,
     headline: `A node sends at most ${MESSAGES_MAX} messages a second`,
     source: `contract, MESSAGES_MAX`,
+    hint: 'what makes a node send, and how often does that happen?',
   },
   heavy: {
     kind: 'contract',
@@ -108,11 +111,13 @@ export const clauses = defineClauses({
     text: `If 8 nodes have 400 operations and nobody publishes, they send on average at most ${formatBytes(QUIET_BYTES_MAX)} a second each.`,
     headline: `While nobody publishes, a node sends at most ${QUIET_BYTES_MAX} bytes a second`,
     source: `contract, QUIET_BYTES_MAX`,
+    hint: 'what is in these messages that the receiver already has?',
   },
   elsewhere: {
     when: TEXT,
     text: 'What somebody types or deletes changes the text in just that place, at once.',
     source: 'contract, TextLike.insert and delete',
+    hint: 'how does an edit get from its position to the characters that it means?',
   },
   characters: {
     when: TEXT,
@@ -124,12 +129,13 @@ export const clauses = defineClauses({
     when: TEXT,
     text: 'Two characters never change sides.',
     source: 'Attiya et al. 2016; CONTRACT.md',
-    hint: 'does the order of two characters depend on what else has arrived by then?',
+    hint: 'on what does each replica base the order of these two characters?',
   },
   textsDiffer: {
     when: TEXT,
     text: 'Replicas that know the same edits show the same text.',
     source: 'contract, TextLike',
+    hint: 'at which edit do the two texts first differ, and what did each replica know by then?',
   },
   torn: {
     when: TEXT,
@@ -171,6 +177,7 @@ export const clauses = defineClauses({
     text: `If one of 300 elements changes every 100 ms, four replicas together send at most ${formatBytes(CHANGE_BYTES_MAX)} for each change.`,
     headline: `A change costs at most ${CHANGE_BYTES_MAX} bytes in all`,
     source: `contract, CHANGE_BYTES_MAX`,
+    hint: 'what is in these messages besides the change?',
   },
   remembersAll: {
     kind: 'contract',
@@ -178,6 +185,7 @@ export const clauses = defineClauses({
     text: `If 800 elements were removed everywhere and 10 are there, a newcomer has them after at most ${formatBytes(NEWCOMER_BYTES_MAX)} of all replicas.`,
     headline: `Until a newcomer has a small set, all send at most ${NEWCOMER_BYTES_MAX} bytes`,
     source: `contract, NEWCOMER_BYTES_MAX`,
+    hint: 'what is in these messages besides the elements of the set?',
   },
   answer: {
     when: NAMES,

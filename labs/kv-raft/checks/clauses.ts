@@ -10,6 +10,7 @@ const IN_HARDENING = { when: 'In hardening steps', kind: 'contract' } as const;
 export const clauses = defineClauses({
   linearizability: {
     text: 'Histories of gets, puts, appends and compare-and-sets are **linearizable**. So an operation takes effect **once**, whatever was lost or repeated on the way.',
+    hint: 'which server gave each of these answers, and from which entries does it follow?',
     rules: { oneClient: storeRules.oneClient },
   },
   rejected: {
@@ -20,11 +21,13 @@ export const clauses = defineClauses({
     text: '**Servers that have applied the same log hold the same keys.** This is checked at every event.',
     headline: 'State machines that have applied the same log hold the same keys.',
     source: 'Raft §2',
+    hint: 'what does apply use that is not in the log, and what else changes the state?',
     rules: { backwards: storeRules.backwards },
   },
   notHeld: {
     text: '`dump()` shows what gets show, and leaves out the keys that are empty.',
     kind: 'contract',
+    hint: 'do dump and get read the same state?',
   },
   notLogged: {
     text: 'A write is answered once its entry has been applied. It then outlives a power failure of all servers.',

@@ -19,9 +19,6 @@ const SYMPTOM_RULE_IDS = [
   'minority-answered',
 ];
 
-const FALLBACK_HINT =
-  'no single step of this run is plainly wrong: which server gave the answer in the evidence, and from which entries does it follow?';
-
 export function diagnose(run: FailedRun): Diagnosis | undefined {
   const store = storeTraceOf(run);
   const { ruleId } = run.finding;
@@ -31,10 +28,7 @@ export function diagnose(run: FailedRun): Diagnosis | undefined {
   if (!SYMPTOM_RULE_IDS.includes(ruleId)) return diagnosis;
   const suspects = suspectsOfSymptom(run, store);
   const step = firstWrongStep(store, store.calls) ?? firstWrongRead(run, store, suspects);
-  if (step === undefined)
-    return diagnosis && ruleId === 'linearizability'
-      ? { ...diagnosis, hint: FALLBACK_HINT }
-      : diagnosis;
+  if (step === undefined) return diagnosis;
   const { call, hint } = step;
   if (diagnosis !== undefined && suspects.includes(call)) return { ...diagnosis, hint };
   const title = `The first wrong step of the run, in a call of ${call.method} by ${call.client}`;

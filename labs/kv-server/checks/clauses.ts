@@ -41,11 +41,21 @@ export const clauses = defineClauses({
     when: CALLS,
     text: 'Calls are **linearizable**: each takes effect at one instant between its start and its end. A put that is answered with `maybe` may or may not take effect.',
     source: 'contract, Kv',
+    hint: 'which requests did each of these calls send, and what did the server do with each?',
     rules: {
-      wrongAnswer: { text: 'A call sees what was done before it, by whichever client.' },
-      oneWinner: { text: 'Exactly one of the puts that name the same version happens.' },
+      wrongAnswer: {
+        text: 'A call sees what was done before it, by whichever client.',
+        hint: 'what did the server get, what did it reply, and what did the client make of that?',
+      },
+      oneWinner: {
+        text: 'Exactly one of the puts that name the same version happens.',
+        hint: 'what did the server compare for each of these puts, and when did it write?',
+      },
       noPuts: { kind: 'liveness', text: 'A put that names the current version happens.' },
-      wronglyDefinite: { text: 'An answer is definite only when the outcome is known.' },
+      wronglyDefinite: {
+        text: 'An answer is definite only when the outcome is known.',
+        hint: 'what could the client know about its attempts when it answered?',
+      },
     },
   },
   needlessMaybe: {
@@ -53,6 +63,7 @@ export const clauses = defineClauses({
     text: '`maybe` is allowed only when the answer cannot be known: not before any reply has come, not when the first attempt was answered in time, and not after a reply that said ok.',
     headline: 'maybe is allowed only when the answer cannot be known',
     source: 'contract, Kv.put',
+    hint: 'what did the replies tell the client about its attempts?',
   },
   oneRequest: {
     when: CALLS,
@@ -97,6 +108,7 @@ export const clauses = defineClauses({
     when: LOCK,
     kind: 'liveness',
     text: `Four clients that contend for a lock for 30 s get at least ${ACQUISITIONS_MIN} turns each.`,
+    hint: 'what did this client do each time that the lock was free?',
   },
 
   tokenOrder: {
@@ -117,12 +129,14 @@ export const clauses = defineClauses({
     kind: 'liveness',
     text: `The lease of a silent holder passes to a waiting client within its length + ${TAKEOVER_GRACE_MS / 1000} s. On a calm network, a released one passes within ${ACQUIRE_WITHIN_MS / 1000} s.`,
     headline: 'A lease that is released, or whose holder is silent, passes on in time',
+    hint: 'what do those who wait see of the lease, and what ends their wait?',
   },
   renewed: {
     when: LEASE,
     text: '`renew` says false once the lease is released or has a new holder. It says true to a holder that is in time, unless a message of this call is lost or late.',
     headline: 'renew tells whether the lock is still held',
     source: 'contract, LeaseLike',
+    hint: 'what did the server hold at this renewal, and what did the client conclude?',
   },
   fence: {
     when: LEASE,

@@ -14,16 +14,22 @@ export const clauses = defineClauses({
     source: 'contract, RingLike',
     hint: 'what happens at the end of the ring, and when a node is met again?',
   },
-  ringsDiffer: { ...RING, text: 'A list depends only on the key and the set of nodes.' },
+  ringsDiffer: {
+    ...RING,
+    text: 'A list depends only on the key and the set of nodes.',
+    hint: 'what goes into a list besides the key and the names of the nodes?',
+  },
   keysMoved: {
     ...RING,
     text: 'A new node only inserts itself into each list.',
     source: 'Dynamo §4.2',
+    hint: 'what decides the places of a node on the ring?',
   },
   uneven: {
     ...RING,
     text: 'Each node comes first for some keys. Of ten nodes, none owns more than 1.5 times the mean.',
     headline: 'Of ten nodes, none owns more than 1.5 times the mean.',
+    hint: 'how many places has each node on the ring, and how are they spread?',
     rules: {
       unusedNode: {
         text: 'Each node comes first for some keys.',
@@ -34,6 +40,7 @@ export const clauses = defineClauses({
   oneHeir: {
     ...RING,
     text: 'Of ten nodes, none leaves more than two thirds of its keys to a single successor.',
+    hint: 'which nodes follow the places of this one on the ring?',
   },
 
   noAnswer: {
@@ -162,6 +169,7 @@ export const clauses = defineClauses({
     ...FROM_PART_D,
     kind: 'contract',
     text: 'If one key of 200 differs, messages name at most 50 keys to repair it.',
+    hint: 'how do two owners find the keys in which they differ?',
   },
 
   notForgotten: {

@@ -128,14 +128,20 @@ export class KeyHistory {
     return put.value !== null || !put.readValues.every(isReplacedByOthers);
   }
 
-  /** The puts that succeeded before this get began and that it does not reflect. */
+  /**
+   * The puts that succeeded before this get began and that it does not reflect. A put that another
+   * of them has replaced comes last, because its value may rightly be gone.
+   */
   putsMissedBy(get: Get): MissedPut[] {
-    return this.puts.flatMap((put) => {
+    const misses = this.puts.flatMap((put) => {
       if (!put.completion?.ok || put.completion.atMs >= get.callAtMs) return [];
       const staleValue = get.values.find((value) => put.replaces.has(value));
       const isReflected = put.value === null || this.isReturnedOrReplaced(put.value, get);
       return staleValue === undefined && isReflected ? [] : [{ put, staleValue }];
     });
+    const isReplaced = ({ put: { value } }: MissedPut) =>
+      Number(value !== null && misses.some(({ put }) => put.replaces.has(value)));
+    return misses.toSorted((a, b) => isReplaced(a) - isReplaced(b));
   }
 
   /** The violation in a successful get, if there is one. */

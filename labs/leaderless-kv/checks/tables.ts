@@ -8,7 +8,7 @@ import type { Cluster, NodeId, Rule } from 'faultlab';
 import { clauses } from './clauses.ts';
 import { containsTag, formatText } from './texts.ts';
 
-const LOG_FILE = 'tables';
+export const LOG_FILE = 'tables';
 
 interface Row {
   readonly table: string;

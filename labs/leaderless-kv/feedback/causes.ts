@@ -120,7 +120,7 @@ function explainMissingHandoff(run: FailedRun, { key, value, changes, exchanges 
     const sinceMs = Math.max(lastRestartOrCrashOf(node)?.atMs ?? 0, atMs + ANSWER_MS);
     return requests.some(between(sinceMs))
       ? undefined
-      : `${node} still has ${value ?? 'a row of the key'}, and has named ${key} to no owner since ${formatTimestamp(sinceMs)}: which rows does handoff go through, and when?`;
+      : `${node} has not deleted ${value === null ? 'its row of the key' : `its row with ${value}`}, and has named ${key} to no owner since ${formatTimestamp(sinceMs)}: which rows does handoff go through, and when?`;
   }
   const deletionText = `${node} deleted its hint at ${formatTimestamp(deletion.atMs)}`;
   if (requests.some(({ reply }) => reply && between(atMs, deletion.atMs)(reply)))

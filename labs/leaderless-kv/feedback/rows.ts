@@ -6,7 +6,7 @@
 import type { NodeId } from 'faultlab';
 import { between, exchangesOf, mentions, type Trace } from '../../kit/exchanges.ts';
 import { formatTimestamp } from '../../kit/format.ts';
-import { parseLogLine } from '../checks/tables.ts';
+import { LOG_FILE, parseLogLine } from '../checks/tables.ts';
 import { tagOf } from '../checks/texts.ts';
 import type { LeaderlessContract } from '../checks/types.ts';
 
@@ -17,7 +17,7 @@ export interface RowChange {
   readonly node: NodeId;
   readonly table: string;
   readonly name: string;
-  /** Undefined if the row was deleted. */
+  /** Undefined if the row was deleted, or holds the key no more. */
   readonly row: unknown;
 }
 
@@ -37,14 +37,20 @@ export interface WrongRowChange {
 /** The tag by which a value is found in rows and messages, or null for a delete. */
 export const valueTagOf = (value: unknown) => (typeof value === 'string' ? tagOf(value) : null);
 
+/** A row may be named by a hash, so that the line which removes the key from it does not name the key. */
 export function changesOf(trace: Trace, key: string): RowChange[] {
+  const rowsWithKey = new Set<string>();
   return trace.flatMap(({ atMs, index: event, node = '', details: { request } }) => {
-    if (request?.kind !== 'append') return [];
+    if (request?.kind !== 'append' || request.file !== LOG_FILE) return [];
     return request.data
       .split('\n')
-      .filter((line) => mentions(line, tagOf(key)))
-      .map((line) => {
-        const { table, name, row } = parseLogLine(line);
+      .filter((line) => line !== '')
+      .flatMap((line) => {
+        const { id, table, name, row } = parseLogLine(line);
+        const hadKey = rowsWithKey.delete(node + id);
+        if (!mentions(line, tagOf(key)))
+          return hadKey ? { atMs, event, node, table, name, row: undefined } : [];
+        if (row !== undefined) rowsWithKey.add(node + id);
         return { atMs, event, node, table, name, row };
       });
   });

@@ -20,6 +20,7 @@ export const clauses = defineClauses({
     text: 'When `run` resolves, the output files have the same lines as those of a sequential run, in any order. A task may run more than once.',
     headline: 'The outputs of a job are those of a sequential run',
     source: 'contract, CoordinatorLike.run',
+    hint: 'which tasks made this output, and from which inputs?',
   },
   rejected: { kind: 'contract', text: '`run` never rejects.', source: 'contract, CoordinatorLike' },
   phases: {
@@ -44,11 +45,13 @@ export const clauses = defineClauses({
     when: WITHOUT_FAULTS,
     text: 'A job is done within 1 s plus 1.5 times what its work takes when the workers share it evenly.',
     headline: 'Without faults, a job is done within 1 s plus 1.5 times what its work takes',
+    hint: 'when is a worker without a task, and what does it wait for then?',
   },
   lateBegin: {
     kind: 'liveness',
     when: WITHOUT_FAULTS,
     text: `The first task of a job begins within ${FIRST_TASK_MS / 1000} s.`,
+    hint: 'how does a worker learn of a new job?',
   },
   idleWorker: {
     kind: 'liveness',
@@ -72,12 +75,14 @@ export const clauses = defineClauses({
     kind: 'liveness',
     when: FROM_PART_B,
     text: `Once nothing fails any more, a job is done within ${RECOVERY_MS / 1000} s, even if only one worker is left.`,
+    hint: 'which task is not done, and what would make a worker run it?',
   },
   diskGrows: {
     kind: 'contract',
     when: FROM_PART_B,
     text: `A worker removes the pairs of earlier jobs: after eight small jobs, its disk holds at most ${DISK_BYTES_MAX / 1024} KiB.`,
     headline: 'A worker removes the map output of earlier jobs from its disk',
+    hint: 'what tells a worker that a job is over?',
   },
   lateOutput: {
     when: FROM_PART_C,
@@ -92,16 +97,19 @@ export const clauses = defineClauses({
     when: FROM_PART_C,
     text: `When one of four workers is ${SLOWDOWN_FACTOR} times slower, 12 map and 4 reduce tasks are done within ${STRAGGLER_JOB_MS_MAX / 1000} s.`,
     headline: `A job is done within ${STRAGGLER_JOB_MS_MAX / 1000} s when one of four workers is ${SLOWDOWN_FACTOR} times slower`,
+    hint: 'what does the job wait for at its end, and who else could do that?',
   },
   needlessRuns: {
     kind: 'contract',
     when: FROM_PART_C,
     text: `While nothing fails, 32 tasks cost at most ${32 + EXTRA_ATTEMPTS_MAX} runs.`,
     headline: `While nothing fails, a job costs at most ${EXTRA_ATTEMPTS_MAX} runs more than it has tasks`,
+    hint: 'what makes the coordinator hand out a task again?',
   },
   runAgain: {
     kind: 'contract',
     when: 'In part D',
     text: `A task that was done ${DURABLE_AFTER_MS / 1000} s before a crash of the coordinator does not run again.`,
+    hint: 'what does the coordinator know of this task after its restart?',
   },
 });

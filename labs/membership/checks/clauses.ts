@@ -35,6 +35,7 @@ export const clauses = defineClauses({
     when: REPORTS_HEADING,
     text: `A member that others can reach is not declared dead, even if it is silent for up to ${formatTimeLimit(TOLERATED_SILENCE_MS)} at a time.`,
     source: `contract, TOLERATED_SILENCE_MS`,
+    hint: 'which message or timer led to this report?',
   },
   risen: {
     when: REPORTS_HEADING,
@@ -45,10 +46,12 @@ export const clauses = defineClauses({
     when: REPORTS_HEADING,
     text: 'Only a member that has called `leave` is reported as `left`.',
     source: 'contract, MemberState',
+    hint: 'which message or timer led to this report?',
   },
   leaverDead: {
     when: REPORTS_HEADING,
     text: 'A member that has left is not declared dead, even if others crash while it leaves.',
+    hint: 'what had this member heard of the one that left?',
   },
   needlessDoubt: {
     when: REPORTS_HEADING,
@@ -60,6 +63,7 @@ export const clauses = defineClauses({
   blamesOthers: {
     when: REPORTS_HEADING,
     text: `A slow member, whose messages take ${formatTimeLimit(SLOW_MEMBER.latencyMs)} each way, suspects others at most ${SLOW_MEMBER.suspicionsMax} times in ${formatTimeLimit(SLOW_MEMBER.forMs)}.`,
+    hint: 'what does this member know about its own delays when a probe fails?',
   },
   agreement: {
     kind: 'liveness',
@@ -72,7 +76,7 @@ export const clauses = defineClauses({
       },
       notBack: {
         text: `A member that is back is alive for all others in time.`,
-        hint: 'does it know that it is said to be gone, and how can it refute that?',
+        hint: 'what has this member said of itself since it came back, and what did the others make of that?',
       },
       notKnown: {
         text: `A newcomer is known to all in time.`,
@@ -95,6 +99,7 @@ export const clauses = defineClauses({
     when: PROGRESS_HEADING,
     text: `\`leave\` resolves within ${formatTimeLimit(LEAVE_MS)}, also just after any number of others have crashed.`,
     source: `contract, LEAVE_MS`,
+    hint: 'how does leave end, on each of its paths?',
   },
   chatty: {
     kind: 'contract',
@@ -115,12 +120,14 @@ export const clauses = defineClauses({
     when: DETECTOR_HEADING,
     text: `After a silence of less than ${SHORT_SILENCE_INTERVALS} usual intervals, it is below ${PHI_THRESHOLD}.`,
     headline: `A silence of less than ${SHORT_SILENCE_INTERVALS} usual intervals is no death`,
+    hint: 'from which intervals was this level computed?',
   },
   overlooked: {
     kind: 'liveness',
     when: DETECTOR_HEADING,
     text: `After a silence of ${LONG_SILENCE_INTERVALS} usual intervals, it is at least ${PHI_THRESHOLD}.`,
     headline: `A silence of ${LONG_SILENCE_INTERVALS} usual intervals is a death`,
+    hint: 'from which intervals was this level computed?',
   },
   suspicionFalls: {
     when: DETECTOR_HEADING,

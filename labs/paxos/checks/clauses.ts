@@ -161,10 +161,12 @@ export const clauses = defineClauses({
     ...WHILE_CALM,
     text: `Within 5 s more, all connected replicas apply what is chosen, even if no command comes, and even one that is ${BACKLOG_MAX} commands behind.`,
     headline: 'Connected replicas apply what is chosen within 5 s, even if no command comes.',
+    hint: 'how was this replica to learn what is chosen?',
   },
   notApplied: {
     ...WHILE_CALM,
     text: 'While a leader stays, all connected replicas apply each of its commands within 5 s.',
+    hint: 'how far did this command get, and which step was to come next?',
   },
   readUnanswered: {
     ...WHILE_CALM,
@@ -201,6 +203,7 @@ export const clauses = defineClauses({
   notForgotten: {
     ...WITHOUT_FAULTS,
     text: `5 s after all replicas have applied every slot with a proposal, an acceptor has at most ${DISK_BYTES_MAX} bytes on its disk.`,
+    hint: 'how does an acceptor learn which slots it may forget?',
   },
   readWrites: {
     ...WITHOUT_FAULTS,

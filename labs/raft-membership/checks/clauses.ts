@@ -48,7 +48,7 @@ export const clauses = defineClauses({
       electionSafety: {
         text: 'A term has at most one leader.',
         source: 'Raft §5.2',
-        hint: 'who has voted twice in this term, or which two quorums had no server in common?',
+        hint: 'which votes did each of the two count, and by which configuration?',
       },
     },
   },
@@ -133,7 +133,7 @@ export const clauses = defineClauses({
     ...WHILE_CONNECTED,
     text: `Within ${PROGRESS_LIMIT_TEXT} each, there is a leader, a new command is committed, and all connected members have applied it. In B3 an election may take 20 s.`,
     headline: 'A connected quorum elects a leader.',
-    hint: 'whose log can win, does that server campaign, and who refuses it for what reason?',
+    hint: 'whose log can win, does that server campaign, and what becomes of its requests?',
     rules: {
       noCommit: {
         text: 'A connected quorum commits commands.',

@@ -14,7 +14,7 @@ export const clauses = defineClauses({
   electionSafety: {
     text: 'A term has at most one leader, which has the votes of a majority.',
     source: 'Raft §5.2',
-    hint: 'who voted twice in this term, or which old vote was counted in it?',
+    hint: 'which votes did each of the two count, and in which term was each given?',
     rules: {
       leaderWithoutMajority: {
         text: 'A candidate wins with votes of a majority of the full cluster.',
@@ -29,7 +29,7 @@ export const clauses = defineClauses({
     rules: {
       voteForgotten: {
         text: 'A vote is remembered for the whole of its term.',
-        hint: 'which code clears votedFor, though the term has not grown?',
+        hint: 'what has become of votedFor, though the term has not grown?',
       },
     },
   },
@@ -133,6 +133,11 @@ export const clauses = defineClauses({
     kind: 'contract',
     hint: 'what is the index of the entry that propose has just added?',
     rules: {
+      wrongEntryApplied: {
+        text: 'What a node applies at an index is the entry that its log has there.',
+        kind: 'safety',
+        hint: 'from which place in the log does the entry of an index come?',
+      },
       commandChanged: {
         text: 'Raft copies a command and never interprets it.',
         kind: 'safety',
@@ -176,7 +181,7 @@ export const clauses = defineClauses({
     text: 'Whatever a reply promises is durable when the reply leaves, and is there after any crash: term, vote, entries and snapshot.',
     headline: 'What a node has confirmed is there after any crash.',
     source: 'Raft Figure 2, persistent state',
-    hint: 'which file held this entry when the reply left, and does start read that file?',
+    hint: 'was this entry in a file when the reply left, and does start read that file?',
     rules: {
       durableBeforeReply: {
         text: 'What a reply promises is durable before the reply leaves.',
@@ -184,7 +189,7 @@ export const clauses = defineClauses({
       },
       termMonotonic: {
         text: 'Terms only grow, also through a crash.',
-        hint: 'which file held this term when the message left, and does start read that file?',
+        hint: 'was this term in a file when the message left, and does start read that file?',
       },
     },
   },
@@ -204,7 +209,7 @@ export const clauses = defineClauses({
     text: `It has a leader within ${limits.ELECTION_WITHIN_MS / 1000} s. Its other nodes follow within ${limits.FOLLOW_WITHIN_MS / 1000} s, and an old leader within 2 s.`,
     headline: 'A connected majority elects a leader.',
     source: 'Raft §5.2, §5.6',
-    hint: 'who starts an election, who refuses its vote, and what resets the election timer?',
+    hint: 'when does each node ask for votes, whom does it ask, and what becomes of these requests?',
     rules: {
       notFollowed: {
         text: 'A leader makes itself known, and all others follow it.',

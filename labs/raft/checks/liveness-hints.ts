@@ -5,6 +5,7 @@
 
 import { formatList, type NodeId } from 'faultlab';
 import { formatSeconds } from '../../kit/format.ts';
+import type { RequestVoteArgs } from '../contract.ts';
 import { acknowledgedStateOf } from './acknowledged-state.ts';
 import { MessageHistory } from './message-history.ts';
 import { lastPositionOf } from './messages.ts';
@@ -28,8 +29,9 @@ export const loneNodeHint = ({ nodes }: RaftCluster, what: string): Hint =>
 /** The hint for `nodes`, none of which has been elected. */
 export function noLeaderHint(cluster: RaftCluster, nodes: readonly NodeId[]): Hint {
   if (cluster.nodes.length === 1) return loneNodeHint(cluster, 'a vote');
+  const history = MessageHistory.of(cluster);
   const campaigns = nodes.flatMap((node) => {
-    const last = MessageHistory.of(cluster)?.campaigns.get(node);
+    const last = history?.campaigns.get(node);
     return last && last.atMs > cluster.nowMs - STUCK_AFTER_MS ? [{ node, ...last }] : [];
   });
   if (campaigns.length === 0)
@@ -48,13 +50,20 @@ export function noLeaderHint(cluster: RaftCluster, nodes: readonly NodeId[]): Hi
   const rivals = candidacies.filter(({ args }) => args.term === candidacies[0]?.args.term);
   if (rivals.length > 1)
     return `${formatList(rivals.map(({ node }) => node))} ask for votes in the same term, and vote for themselves: how long does each wait before it tries again? (§5.2)`;
-  if (refusal?.method === 'preVote')
-    return `${refusal.voter} would not vote for ${refusal.node}: does a term, a log, or the time since it heard a leader speak against ${refusal.node}?`;
+  // A voter with a better log refuses rightly.
+  const preVoteRefusal = refusals.find(({ node, voter, method }) => {
+    const [candidateLog, voterLog] = [node, voter].map((id) => history?.campaigns.get(id)?.args);
+    return method === 'preVote' && !(candidateLog && voterLog && isAhead(voterLog, candidateLog));
+  });
   return (
-    refusal &&
-    `${refusal.voter} refuses ${refusal.node}: which of the terms, earlier votes and logs that it compares speaks against ${refusal.node}?`
+    preVoteRefusal &&
+    `${preVoteRefusal.voter} would not vote for ${preVoteRefusal.node}: does a term, a log, or the time since it heard a leader speak against ${preVoteRefusal.node}?`
   );
 }
+
+/** Whether one log is more up to date than another (§5.4.1). */
+export const isAhead = (a: RequestVoteArgs, b: RequestVoteArgs): boolean =>
+  (a.lastLogTerm - b.lastLogTerm || a.lastLogIndex - b.lastLogIndex) > 0;
 
 /** The hint for `nodes`, whose leaders do not last until a command is applied. */
 export function lostLeadHint(cluster: RaftCluster, nodes: readonly NodeId[]): string {

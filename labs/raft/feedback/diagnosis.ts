@@ -6,6 +6,7 @@ import { askIf, type FailedRun, firstDiagnosis } from 'faultlab';
 import { explainUnsafeReplacement } from '../../kit/files.ts';
 import { formatSeconds } from '../../kit/format.ts';
 import type { RaftContract } from '../checks/types.ts';
+import { groundlessRefusal, serialRequests } from './elections.ts';
 import { firstSuspectStep, replyTo, type Step, termOfBody } from './suspect-steps.ts';
 
 type Run = FailedRun<RaftContract>;
@@ -186,6 +187,30 @@ const secondReign = askIf<RaftContract, Step[]>({
     `${first?.node} has led before: what does it count, and is any of that left from its earlier term?`,
 });
 
+const commitBeyondReply = askIf<RaftContract>({
+  rules: ['committed-without-majority'],
+  premise(run) {
+    const step = lastChange(culpritSteps(run), 'commitIndex');
+    return (
+      step?.atMs === run.about.atMs &&
+      confirmedIndexOf(step) < Number(step.changes.commitIndex) &&
+      step
+    );
+  },
+  question: (step) =>
+    `this reply confirms a log only up to index ${confirmedIndexOf(step)}, and ${step.node} commits ${step.changes.commitIndex}: which copies does it count, and what has proved each?`,
+});
+
+/** The end of the AppendEntries whose success this step hears. */
+function confirmedIndexOf({
+  cause: {
+    details: { wire },
+  },
+}: Step): number {
+  const isSuccess = wire?.kind === 'reply' && wire.method === 'appendEntries' && wire.body.success;
+  return isSuccess ? wire.args.prevLogIndex + wire.args.entries.length : Infinity;
+}
+
 const stuckCandidate = askIf<RaftContract>({
   rules: ['not-followed'],
   premise: (run) =>
@@ -253,8 +278,11 @@ export const diagnose = firstDiagnosis<RaftContract>(
   commitAtBoot,
   throwOnOldRequest,
   secondReign,
+  commitBeyondReply,
   stuckCandidate,
   resignation,
   termNotAdopted,
+  serialRequests,
+  groundlessRefusal,
   diagnoseSnapshotFlood,
 );

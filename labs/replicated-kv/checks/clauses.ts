@@ -41,6 +41,7 @@ export const clauses = defineClauses({
   },
   linearizability: {
     text: 'Histories of puts and gets are **linearizable** on one disk, and in the modes `quorum` and `sync`. So a get or read shows only what no crash can take back. A put that was answered with `disk` or `maybe` may be found later, or never.',
+    hint: 'which replica gave each of these answers, and what had it committed by then?',
     rules: {
       shownTooEarly: {
         text: 'A get or read shows only what no crash can take back.',
@@ -154,7 +155,7 @@ export const clauses = defineClauses({
     rules: {
       doneTwice: {
         text: 'A put is in the log at most once.',
-        hint: 'what made this put be sent again, and what had become of the first try?',
+        hint: 'how did this put get into the log each time?',
       },
       acknowledged: {
         text: 'A put is acknowledged with the index of its own entry.',
@@ -261,6 +262,7 @@ export const clauses = defineClauses({
     rules: {
       lags: {
         text: `On a calm network a follower applies an entry within ${REPLICATION_LAG_MS} ms.`,
+        hint: 'how does a follower get an entry, and how does it learn of the commit?',
       },
       asyncWaits: { text: 'In mode `async` a put does not wait for the network between replicas.' },
     },

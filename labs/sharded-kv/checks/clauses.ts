@@ -22,6 +22,7 @@ const HARDENING = { when: 'In hardening steps', kind: 'contract' } as const;
 export const clauses = defineClauses({
   linearizability: {
     text: 'Histories of gets, puts, appends and compare-and-sets are **linearizable**, whatever moves meanwhile. So an operation takes effect **once**.',
+    hint: 'which group gave each of these answers, and from which entries does it follow?',
     rules: { oneClient: storeRules.oneClient },
   },
   resolves: {
@@ -218,7 +219,7 @@ export const clauses = defineClauses({
   farFuture: {
     ...FROM_PART_E,
     text: 'The time of a write is at most 2 × `MAX_OFFSET_MS` in the future.',
-    hint: 'who has brought this time into the shard, and which clock could have told that it is wrong?',
+    hint: 'where does this time come from, and which clock could have told that it is wrong?',
   },
 
   serializability: {
@@ -291,6 +292,7 @@ export const clauses = defineClauses({
     ...HARDENING,
     text: 'After many moves, the files of a replica with a few keys have at most 60,000 bytes (D6).',
     headline: 'What moves leave behind does not grow with their number.',
+    hint: 'what does a group keep of a move that is over?',
   },
   sentAgain: {
     ...HARDENING,
@@ -314,5 +316,6 @@ export const clauses = defineClauses({
     ...HARDENING,
     kind: 'liveness',
     text: 'Once half of a hot shard has moved, its old group gets at most 75 % of all requests, its keys get 1.3 times as many operations a second, and their old neighbours are 10 % faster (G6).',
+    hint: 'where do the requests for the half that has moved go, and what do they wait for?',
   },
 });

@@ -60,6 +60,7 @@ export const clauses = defineClauses({
     when: IN_FIX,
     kind: 'liveness',
     text: 'From **60 s** after the network is back, at least 99 % of the servers are in service.',
+    hint: 'what keeps the servers that are out of service from coming back?',
   },
   loneServer: {
     when: IN_FIX,
@@ -89,5 +90,6 @@ export const clauses = defineClauses({
     kind: 'liveness',
     text: 'The servers ask once a period, ±20 %.',
     headline: 'In normal operation a server asks once a period, ±20 %.',
+    hint: 'what makes a server ask, and how often does each of these causes occur?',
   },
 });

@@ -52,6 +52,7 @@ export const clauses = defineClauses({
   emptyRecord: {
     when: IN_FIX,
     text: 'No enactor ever leaves an endpoint without addresses.',
+    hint: 'which request left the endpoint without addresses, and what had its enactor checked?',
   },
   notMended: {
     when: IN_FIX,
@@ -63,6 +64,7 @@ export const clauses = defineClauses({
     when: IN_FIX,
     kind: 'liveness',
     text: `No endpoint has a plan that has been outdated for over ${STALENESS_LIMIT}, even for a moment, and even while other enactors stall or are gone.`,
+    hint: 'which enactor was to bring the newer plan to this endpoint, and what did it do instead?',
   },
   plansKept: {
     when: IN_FIX,

@@ -60,5 +60,6 @@ export const clauses = defineClauses({
     when: IN_FIX,
     kind: 'liveness',
     text: `No single edge that runs fails or misjudges a fifth of its visitors for ${EDGE_UNHEALTHY_MAX_MS / 1000} s on end.`,
+    hint: 'which file does this edge use, and what would bring it another?',
   },
 });

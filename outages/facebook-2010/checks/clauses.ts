@@ -61,11 +61,13 @@ export const clauses = defineClauses({
   invalidUsed: {
     when: IN_FIX,
     text: 'A page is made only with a valid value that was published for its key.',
+    hint: 'where did this web server get the value, and what did it check?',
   },
   outdated: {
     when: IN_FIX,
     text: 'That value was not replaced more than **30 s** ago. Only a valid value counts as replacing an older one.',
     headline: `A page is not made with a value that was replaced more than ${FRESH_WITHIN_MS / 1000} s ago.`,
+    hint: 'where did this web server get the value, and what would have brought it the newer one?',
   },
   cacheNotFilled: {
     when: IN_FIX,

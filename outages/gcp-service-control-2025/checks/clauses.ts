@@ -44,6 +44,7 @@ export const clauses = defineClauses({
   wrongJudgements: {
     when: IN_FIX,
     text: 'A blank policy affects no other: while one of the twenty is blank, **94 %** of the judgements of serving tasks are still as the policies were meant.',
+    hint: 'which policies did the tasks judge by, and where did they get them?',
   },
   lockedOut: {
     when: IN_FIX,
@@ -55,6 +56,7 @@ export const clauses = defineClauses({
     kind: 'liveness',
     text: 'Every task follows a changed policy exactly, within **30 s**. A quota of 0 is valid, and lets no request pass.',
     headline: `A policy that is changed is followed within ${APPLIED_WITHIN_MS / 1000} s.`,
+    hint: 'how does a task that serves learn of a changed policy?',
   },
   herd: {
     when: IN_FIX,

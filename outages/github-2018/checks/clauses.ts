@@ -62,6 +62,7 @@ export const clauses = defineClauses({
   lostWrites: {
     when: IN_FIX,
     text: 'An acknowledged write is on the primary in the end, or was set aside for people. Only those from the last second of a primary that dies may be gone.',
+    hint: 'which databases had these writes, and what became of each?',
   },
   eastStops: {
     when: IN_FIX,
@@ -82,6 +83,7 @@ export const clauses = defineClauses({
     rules: {
       noPrimary: {
         text: 'After a fault there is a primary again, and writes resume in time.',
+        hint: 'which database could have taken writes, and what kept it from that?',
       },
       westWaits: {
         text: 'In a cut of five minutes the West takes over.',

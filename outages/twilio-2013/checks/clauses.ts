@@ -59,6 +59,7 @@ export const clauses = defineClauses({
     when: IN_FIX,
     kind: 'liveness',
     text: `In normal operation no account has less than 0 left. Operation is normal again ${RECOVERY_DEADLINE_MS / 1000} s after a fault.`,
+    hint: 'what was to recharge this account, and how far did that get?',
   },
   books: {
     when: IN_FIX,
@@ -72,6 +73,7 @@ export const clauses = defineClauses({
       wrongBalance: {
         kind: 'safety',
         text: 'In the end the store says what each account has paid and not used.',
+        hint: 'which usages and charges of this account has the store counted, and how often each?',
       },
     },
   },

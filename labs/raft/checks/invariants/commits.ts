@@ -5,8 +5,9 @@
 
 import { type Invariant, type InvariantContext, type NodeId, sortNodes } from 'faultlab';
 import { formatSeconds } from '../../../kit/format.ts';
-import type { LogIndex, RaftOutputs, Term } from '../../contract.ts';
+import type { LogEntry, LogIndex, RaftOutputs, Term } from '../../contract.ts';
 import { clauses } from '../clauses.ts';
+import { formatCommand } from '../commands.ts';
 import { membersOf } from '../members.ts';
 import type { MessageHistory } from '../message-history.ts';
 import {
@@ -23,11 +24,18 @@ type AppliedEntry = RaftOutputs['apply'];
 
 /** The replication progress of one term's leader. */
 class Replication {
+  readonly term: Term;
+  readonly leader: NodeId;
   /** The lowest index at which the leader has sent an entry of its own term. */
   firstOwnIndex: LogIndex = Number.POSITIVE_INFINITY;
   /** For each follower, the entries that have reached it: the last index of each request, and its `prev`. */
   readonly delivered = new Map<NodeId, Map<LogIndex, Position>>();
   readonly #matchIndex = new Map<NodeId, LogIndex>();
+
+  constructor(term: Term, leader: NodeId) {
+    this.term = term;
+    this.leader = leader;
+  }
 
   recordMatch(follower: NodeId, index: LogIndex): void {
     if (index > (this.#matchIndex.get(follower) ?? 0)) this.#matchIndex.set(follower, index);
@@ -52,7 +60,7 @@ export function commitsAreSafe(
     onSend(m) {
       if (m.kind === 'request' && m.method === 'appendEntries') {
         const { term, prevLogIndex, entries } = m.body;
-        const replication = terms.getOrInsertComputed(term, () => new Replication());
+        const replication = terms.getOrInsertComputed(term, () => new Replication(term, m.from));
         const ownTermOffset = entries.findIndex((entry) => entry.term === term);
         if (ownTermOffset >= 0)
           replication.firstOwnIndex = Math.min(
@@ -103,6 +111,9 @@ const holdersOf = (applier: NodeId, entry: AppliedEntry, context: InvariantConte
     (node) => node === applier || receivedStateOf(context).mayHaveEntry(node, entry),
   );
 
+const describeEntry = ({ command, term }: Partial<LogEntry>) =>
+  command === undefined ? 'no command' : `${formatCommand(command)} (term ${term ?? 'missing'})`;
+
 function expectCommitted(
   node: NodeId,
   entry: AppliedEntry,
@@ -123,6 +134,15 @@ function expectCommitted(
   history.blameFollowers(entry.index, [node], context);
   const applyText = `${node} applied ${formatPosition(entry)} at ${formatSeconds(context.nowMs)}`;
   const about = { nodes: [node], atMs: context.nowMs, indices: [entry.index] };
+  const latest = terms.reduce((a, b) => (b.term > a.term ? b : a), new Replication(0, ''));
+  const ownEntry = history.sentEntries.get(latest.term, entry.index)?.entry;
+  // That nobody holds what was applied then says nothing about the copies of the real entry.
+  if (latest.leader === node && ownEntry !== undefined && ownEntry.term !== entry.term)
+    context.violate(
+      clauses.wrongEntryApplied,
+      `${node} applied ${describeEntry(entry)} at index ${entry.index} at ${formatSeconds(context.nowMs)}; as leader it had sent ${describeEntry(ownEntry)} for that index`,
+      { about },
+    );
   if (
     2 * holders.length > clusterSize &&
     terms.some((term) => term.isOnMajority(entry.index, clusterSize))
