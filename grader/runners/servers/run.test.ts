@@ -19,7 +19,7 @@ function runWithoutServers(run: ScenarioRun['scenario']['run'], signal?: AbortSi
       }),
     } as unknown as ScenarioRun['system'],
     backend: {} as ScenarioRun['backend'],
-    scenario: { nodes: 1, hint: 'why?', run },
+    scenario: { nodes: 1, run },
     seed: 1,
     signal,
     attach: () => ({ open: vi.fn(), async waitForManualRepair() {} }),
@@ -74,7 +74,7 @@ test.each([
 });
 
 test.each([
-  [undefined, 'why?'],
+  [undefined, 'which of your steps was meant to keep this rule, and what came of it?'],
   ['where?', 'where?'],
 ])('a failure with the hint %s shows %s', async (hint, shownHint) => {
   const { finding } = await runWithoutServers(async (ctx) =>
