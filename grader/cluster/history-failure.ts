@@ -22,6 +22,7 @@ export function linearizabilityFailureOf<State, Input, Output>(
     rule: 'Linearizability (Herlihy and Wing 1990): every operation takes effect at one instant between its call and its return',
     evidence: evidence.sentence + legalAlternativeText,
     diagram: evidence.picture,
+    hint: 'who gave each of these results, and what did it know by then?',
     about: { values: [evidence.key] },
     core: evidence.operations.map((operation) => {
       const { client, callId, input, output, outcome, callAt, returnAt } = operation;

@@ -73,18 +73,26 @@ export function storyExcerpt(story: readonly StoryEvent[]) {
   };
 }
 
-/** The marks come after all measurements, and together, or a fault would seem never to end. */
-export function chartExcerpt(chart: Chart = { everyMs: 0, rows: [], marks: [] }) {
-  const { rows } = chart;
-  const marksIn = (count: number) => (rows.length > 0 && count > rows.length ? chart.marks : []);
+/**
+ * A chart has two pieces: its measurements, which belong together, and its marks, of which a part
+ * could show a fault that never ends. Where there are steps, it may have to give way to them.
+ */
+export function chartExcerpt(chart: Chart | undefined, hasSteps: boolean) {
+  const marksIn = (count: number) => (chart?.rows.length && count > 1 ? chart.marks : []);
   return {
-    pieceCount: rows.length + 1,
-    neededCount: 1,
-    weight: 2,
+    pieceCount: 2,
+    neededCount: hasSteps ? 0 : 1,
+    weight: 4,
     marksIn,
     take: (count: number) =>
-      chartLines({ ...chart, rows: rows.slice(0, count), marks: marksIn(count) }),
+      chart && count > 0 ? chartLines({ ...chart, marks: marksIn(count) }) : [],
   };
+}
+
+/** The paragraphs of a diagram before its last one, such as the lanes above a list of operations. */
+export function illustrationExcerpt(diagram: readonly string[] = []): Excerpt {
+  const lines = diagram.slice(0, Math.max(0, diagram.lastIndexOf('')));
+  return { pieceCount: 1, neededCount: 0, weight: 0.5, take: (count) => (count > 0 ? lines : []) };
 }
 
 const CULPRIT_MARK = /^> | <$/;
@@ -93,23 +101,20 @@ const indentOf = (line: string) => line.search(/\S/);
 const HANGING_INDENT_MIN = 3;
 
 /**
- * A diagram is any text. Its last paragraph is cut row by row, from its beginning but for its
- * heading and the rows that are marked with `>` or `<`. Each earlier one, such as the lanes above a list of
- * operations, is shown whole or not at all.
+ * The last paragraph of a diagram, which may be any text. It is cut row by row from its beginning,
+ * but for its heading and the rows that are marked with `>` or `<`.
  */
-export function diagramExcerpt(lines: readonly string[] = []): Excerpt {
-  const start = lines.lastIndexOf('') + 1;
+export function diagramExcerpt(diagram: readonly string[] = []): Excerpt {
+  const lines = diagram.slice(diagram.lastIndexOf('') + 1);
   let [rank, indent] = [0, Infinity];
   const rankOf = (line: string, i: number) => {
-    if (i < start) return 2 * lines.length - lines.slice(0, i).lastIndexOf('');
-    if (i === start && !/^[\s>]*\d/.test(line)) return 0;
+    if (i === 0 && !/^[\s>]*\d/.test(line)) return 0;
     if (indentOf(line) >= indent + HANGING_INDENT_MIN && !/^ *[\d.]+ s /.test(line)) return rank;
     [rank, indent] = [CULPRIT_MARK.test(line) ? 0 : lines.length - i, indentOf(line)];
     return rank;
   };
   const { pieceCount, isKept } = piecesOf(lines, rankOf);
-  const take = (count: number) =>
-    markGaps(lines, (i) => (isKept(i, count) ? 'shown' : i < start ? 'hidden' : 'gap'));
+  const take = (count: number) => markGaps(lines, (i) => (isKept(i, count) ? 'shown' : 'gap'));
   return { pieceCount, neededCount: 2, weight: 4, take };
 }
 

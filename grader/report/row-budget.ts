@@ -20,8 +20,8 @@ export interface RowBudget {
 }
 
 /**
- * Adds the needed pieces, and then gives the next piece to the list that is furthest below its
- * share. A list ends at its first piece that does not fit, so no piece displaces a better one.
+ * Adds the needed pieces, and then always the piece after which its list is furthest below its share.
+ * A list ends at its first piece that does not fit, so no piece displaces a better one.
  */
 export function shareRows<Name extends string>(
   claims: Readonly<Record<Name, Claim>>,
@@ -33,18 +33,18 @@ export function shareRows<Name extends string>(
   const [counts, usedRows] = [zeros(), zeros()];
   let rows = rowsOf(counts);
   const fill = (countOf: (claim: Claim) => number, limit: number) => {
-    const loadOf = (name: Name) => usedRows[name] / claims[name].weight;
-    const open = new Set(names);
-    while (open.size > 0) {
-      const name = [...open].reduce((a, b) => (loadOf(b) < loadOf(a) ? b : a));
-      const hasMore = counts[name] < countOf(claims[name]);
-      const newRows = hasMore ? rowsOf({ ...counts, [name]: counts[name] + 1 }) : Infinity;
-      if (newRows > Math.max(limit, rows)) open.delete(name);
-      else {
-        counts[name]++;
-        usedRows[name] += newRows - rows;
-        rows = newRows;
-      }
+    for (;;) {
+      const offers = names.flatMap((name) => {
+        if (counts[name] >= countOf(claims[name])) return [];
+        const cost = rowsOf({ ...counts, [name]: counts[name] + 1 }) - rows;
+        const load = (usedRows[name] + cost) / claims[name].weight;
+        return rows + cost <= Math.max(limit, rows) ? { name, cost, load } : [];
+      });
+      if (offers.length === 0) return;
+      const { name, cost } = offers.reduce((a, b) => (b.load < a.load ? b : a));
+      counts[name]++;
+      usedRows[name] += cost;
+      rows += cost;
     }
   };
   fill(({ neededCount, pieceCount }) => Math.min(neededCount, pieceCount), budget.rowsMax);

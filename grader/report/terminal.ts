@@ -23,6 +23,7 @@ import {
   chartExcerpt,
   counterexampleExcerpt,
   diagramExcerpt,
+  illustrationExcerpt,
   stepsExcerpt,
   storyExcerpt,
 } from './excerpts.ts';
@@ -115,7 +116,8 @@ export interface FailureContext {
 export const ONE_SCREEN: RowBudget = { rows: 23, rowsMax: 32 };
 /** The lengths to which paragraphs are cut, one after the other, if they alone exceed the budget. */
 const PARAGRAPH_ROWS = [8, 4, 2, 1];
-/** Steps are cut to three rows or two, if that lets all the needed ones fit the screen. */
+/** A step gets four rows, or three or two if that lets all the needed ones fit the screen. */
+const STEP_CHARS_MAX = 260;
 const STEP_CHARS = [190, 128];
 
 /** Formats a failure: rule, evidence, steps, story, a question, and a command to paste. */
@@ -127,7 +129,7 @@ export function failureLines(
 ): string[] {
   const layOut = (stepChars: number) =>
     layOutFailure(lab, result, style, { ...context, stepChars });
-  const lines = layOut(Infinity);
+  const lines = layOut(context.budget ? STEP_CHARS_MAX : Infinity);
   const fits = (layout: string[]) => screenRowsOf(layout) <= (context.budget?.rows ?? Infinity);
   return fits(lines) ? lines : (STEP_CHARS.map(layOut).find(fits) ?? lines);
 }
@@ -141,12 +143,12 @@ function layOutFailure(
   const { legend = [], stubs, budget, header = [], footer = [] } = context;
   const { firstBad, shrunk, chart } = result;
   const finding = shrunk?.finding ?? firstBad?.finding;
+  const isSpecification = result.states !== undefined;
   const excerpts = {
-    diagram: (result.states === undefined ? diagramExcerpt : counterexampleExcerpt)(
-      finding?.picture,
-    ),
+    illustration: illustrationExcerpt(isSpecification ? [] : finding?.picture),
+    diagram: (isSpecification ? counterexampleExcerpt : diagramExcerpt)(finding?.picture),
     steps: stepsExcerpt(finding?.steps, context.stepChars),
-    chart: chartExcerpt(finding && chart),
+    chart: chartExcerpt(finding && chart, finding?.steps !== undefined),
     story: storyExcerpt(finding?.story ?? []),
     notes: { pieceCount: result.notes ? 1 : 0, neededCount: 0, weight: 1 },
   };
@@ -163,6 +165,7 @@ function layOutFailure(
     const account = [
       ...resultLines(counts.notes > 0 ? result : withoutNotes, style),
       ...verdictOf(result, finding).flatMap(([label, text]) => paragraph(label, text)),
+      ...block(excerpts.illustration.take(counts.illustration)),
       ...block(excerpts.diagram.take(counts.diagram)),
       ...block(excerpts.steps.take(counts.steps)),
       ...(events.length > 0 ? labelLines('Story', events, style) : []),
@@ -183,7 +186,7 @@ function layOutFailure(
   }
 
   const countsOf = (count: number) =>
-    ({ diagram: count, steps: count, chart: count, story: count, notes: count }) satisfies Counts;
+    Object.fromEntries(Object.keys(excerpts).map((name) => [name, count])) as Counts;
   if (budget === undefined) return render(countsOf(Infinity), Infinity, ['']);
   const rowsOf = (counts: Counts, paragraphRows: number, spacer: string[] = []) =>
     screenRowsOf(render(counts, paragraphRows, spacer));

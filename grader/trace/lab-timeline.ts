@@ -2,15 +2,17 @@
 import type { Timeline } from '../results/report.ts';
 import { collapseRepeats, sanitizeLine } from '../results/sanitize.ts';
 import { formatBareSeconds } from '../results/text.ts';
-import { timesCitedIn } from './cited-steps.ts';
+import { instantsCitedIn } from './cited-steps.ts';
 import type { TimelineEntry } from './failed-run.ts';
 
 const ENTRIES_MAX = 16;
+/** The entry of a request has the time of its sending, which may be this long before its effect. */
+const REQUEST_MS = 50;
 /** The longest sequence of entries whose repetition is folded, such as a request and its loss. */
 const PERIOD_MAX = 3;
 /** Fewer repetitions are easier to read one by one. */
 const REPETITIONS_MIN = 3;
-/** An entry counts as much as one that is this many times further from the end than it is from the start. */
+/** For each entry from the start of a timeline, this many from its end are shown. */
 const START_WEIGHT = 2.5;
 
 export const marked = (entry: TimelineEntry): TimelineEntry => ({
@@ -24,20 +26,24 @@ export const cleaned = (entry: TimelineEntry): TimelineEntry => ({
   text: sanitizeLine(collapseRepeats(entry.text)),
 });
 
-/** The suspects and the entries that the evidence cites are needed. Then come the last and the first. */
+/**
+ * The suspects are needed, and so are the entries that the `verdict`, which is the evidence and the
+ * question, cites by their time. Then come the last and the first.
+ */
 export function timelineOf(
   title: string,
   moments: readonly TimelineEntry[],
   suspects: readonly TimelineEntry[],
-  evidence: string,
+  verdict: string,
 ): Timeline {
   const isSuspect = ({ atMs, text }: TimelineEntry) =>
     suspects.some((suspect) => suspect.atMs === atMs && suspect.text === text);
   const markedSuspects = suspects.map(marked);
   const all = [...moments.filter((entry) => !isSuspect(entry)), ...markedSuspects];
   const folded = foldRepetitions(all.toSorted((a, b) => a.atMs - b.atMs));
-  const cited = timesCitedIn(evidence).flatMap(
-    (time) => folded.findLast(({ atMs }) => formatBareSeconds(atMs) === time) ?? [],
+  const cited = instantsCitedIn(verdict).flatMap(
+    ({ fromMs, untilMs }) =>
+      folded.findLast(({ atMs }) => atMs >= fromMs - REQUEST_MS && atMs <= untilMs) ?? [],
   );
   // A lab may mark an entry itself.
   const needed = new Set([...folded.filter(({ text }) => text.startsWith('> ')), ...cited]);
