@@ -70,7 +70,8 @@ describe('lab steer', { tags: ['long'], timeout: 300_000 }, () => {
       writeFileSync(fileOf('raft', 'raft.ts'), source.replace(find, replace));
     patchSource(' || this.#log.termAt(index) !== this.#term) return;', ') return;');
     expect(await testSavedScenario('raft')).toMatch(/only entries of its own term[\s\S]*exit 1$/);
-    expect(await steer('raft', 'back\nsteps', { scenario: 'm1' })).toMatchSnapshot();
+    const failure = await steer('raft', 'back\nsteps', { scenario: 'm1' });
+    expect(failure.replaceAll(/(?<=\.ts):\d+/g, '')).toMatchSnapshot();
 
     patchSource('this.#becomeLeader();', '');
     expect(await testSavedScenario('raft')).toMatch(
