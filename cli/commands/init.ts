@@ -63,7 +63,7 @@ export const command = defineCommand({
       const previousSource = courseSourceOf(root);
       ui.out(...formatLabelledRow('course', await installCourse(root)));
       if (previousSource !== undefined && previousSource !== courseSourceOf(root))
-        ui.out(...formatLabelledRow('read', 'node_modules/faultlab/CHANGELOG.md, on upgrading'));
+        ui.out(...formatLabelledRow('read', 'npx lab read changelog, on upgrading'));
     }
     const cdPrefix = root === process.cwd() ? '' : `cd ${displayPath(root)} && `;
     ui.out(

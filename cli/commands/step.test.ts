@@ -3,7 +3,7 @@ import { describe, expect, it } from 'vitest';
 import { course } from '../../grader/lab/catalog.ts';
 import { NO_COLOURS } from '../../grader/text/colours.ts';
 import { formatMarkdown } from '../terminal/markdown.ts';
-import { piecesOf } from '../workspace/handout.ts';
+import { piecesOf, standaloneText } from '../workspace/handout.ts';
 import { handoutFile } from '../workspace/root.ts';
 
 const format = (text: string) => formatMarkdown(text, { colours: NO_COLOURS });
@@ -41,6 +41,8 @@ it.each(course)('the steps of $slug are its whole handout', { tags: 'long' }, as
   expect(pieces.flatMap(({ scenarios }) => scenarios).sort()).toEqual(
     parts.flatMap(({ scenarios }) => scenarios.map(({ id }) => id)).sort(),
   );
+  for (const piece of pieces)
+    expect(format(standaloneText(piece, handout)).join(' ')).not.toMatch(/ \[[\w ]+\]\[[a-z-]+\]/);
   // Code and addresses are not broken.
   const prose = format(handout.replaceAll(/^ *```.*?^ *```/gms, ''));
   expect(prose.filter((line) => line.length > 80 && !/^\[\d+\] http/.test(line))).toEqual([]);

@@ -10,7 +10,7 @@ import {
 import { defineCommand } from '../command.ts';
 import { UsageError } from '../terminal/errors.ts';
 import type { Ui } from '../terminal/ui.ts';
-import { choosePiece, type Piece, piecesOf } from '../workspace/handout.ts';
+import { choosePiece, type Piece, piecesOf, standaloneText } from '../workspace/handout.ts';
 import { formatPage } from '../workspace/pages.ts';
 import { readProgress } from '../workspace/progress.ts';
 import { handoutFile, readHandout } from '../workspace/root.ts';
@@ -34,12 +34,13 @@ export const command = defineCommand({
     const lab = await resolveLab(root, isLabNamed ? first : labAtHand(progress));
     const name = (await assignmentNamed(first))?.assignment.name ?? lab.slug;
     const task = taskNamed(progress, name) as Task;
-    const pieces = piecesOf(readHandout(lab.slug), lab.parts);
+    const handout = readHandout(lab.slug);
+    const pieces = piecesOf(handout, lab.parts);
     const query = (isLabNamed ? rest : [first, ...rest]).join(' ').trim();
     const piece = choosePiece(progress, task, pieces, query);
     if (piece === undefined)
       throw new UsageError({ problem: `${lab.slug} has no handout`, advice: `lab test ${name}` });
-    ui.out(...formatPage(ui, piece.markdown, handoutFile(lab.slug), lab));
+    ui.out(...formatPage(ui, standaloneText(piece, handout), handoutFile(lab.slug), lab));
     ui.out('', ...formatFooter(ui, scopeOnTrack(progress, lab.slug) ?? task, pieces, piece));
     return 0;
   },

@@ -56,6 +56,10 @@ export function piecesOf(handout: string, parts: readonly HandoutPart[]): Piece[
   return rest === '' ? pieces : [...pieces, { name: 'end', title, scenarios: [], markdown: rest }];
 }
 
+/** The text of a piece, with the definitions of the links that the handout has at its end. */
+export const standaloneText = ({ markdown }: Piece, handout: string): string =>
+  [markdown, ...(handout.match(/^\[[^\]]+\]: .*/gm) ?? [])].join('\n\n');
+
 const levelOf = (section = '') => section.indexOf(' ');
 
 /** The piece that a query names, or for an empty one the piece that the student is at. */

@@ -22,14 +22,14 @@ export function parseLanguage(lab: Lab, value: string | undefined): Language | u
   const language = allowed.find((name) => name === value.toLowerCase());
   if (language !== undefined) return language;
   const problem = `${lab.slug} has no skeleton in ${JSON.stringify(value)}`;
-  const advice = 'give one of these, or see docs/reference/line-protocol.md';
+  const advice = 'give one of these, or see lab read line-protocol';
   throw new UsageError({ problem, value, allowed, advice });
 }
 
 /** The options that load the command of `--program`. @throws {UsageError} if it cannot work */
 export function programOptions(lab: Lab, program: string) {
   if (!isSimulated(lab) || !lab.supportsLineProtocol) {
-    const problem = `${lab.slug} does not take --program; docs/reference/line-protocol.md names the labs that do`;
+    const problem = `${lab.slug} does not take --program; lab read line-protocol names the labs that do`;
     throw new UsageError({ problem, advice: `lab start ${lab.slug}` });
   }
   if (program.trim() === '')

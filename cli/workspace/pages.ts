@@ -11,14 +11,13 @@ const MANUAL_FOLDERS = ['students', 'tools', 'reference', 'instructors', 'author
   join(ROOT, 'docs', name),
 );
 
-export const manualPages = (): Map<string, string> =>
-  new Map(
-    MANUAL_FOLDERS.flatMap((folder) =>
-      globSync('*.md', { cwd: folder }).map(
-        (name) => [basename(name, '.md'), join(folder, name)] as const,
-      ),
-    ),
+export function manualPages(): Map<string, string> {
+  const files = MANUAL_FOLDERS.flatMap((folder) =>
+    globSync('*.md', { cwd: folder }).map((name) => join(folder, name)),
   );
+  files.push(...[join(ROOT, 'CHANGELOG.md')].filter(existsSync));
+  return new Map(files.map((file) => [basename(file, '.md').toLowerCase(), file]));
+}
 
 export function labPages(lab: Lab): Map<string, string> {
   const pages = {

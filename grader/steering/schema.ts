@@ -47,7 +47,7 @@ const stepSchema = z.discriminatedUnion(
       with: nodes.optional(),
     }),
   ],
-  'is no kind of step; docs/students/steering.md lists them',
+  'is no kind of step; lab read steering lists them',
 );
 
 const planSchema = z.array(z.looseObject({ atMs: z.number(), do: z.string() }));

@@ -90,7 +90,7 @@ export function loadProgram(command: string): BundleResult {
   const text = bootProblemOf(program);
   if (text === undefined)
     return { loaded: foreignBundle(program, createHash('sha256').update(command).digest('hex')) };
-  const advice = 'docs/reference/line-protocol.md says what a program reads and prints.';
+  const advice = 'lab read line-protocol says what a program reads and prints.';
   return { problems: [{ where: command, text, advice }] };
 }
 

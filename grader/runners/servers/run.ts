@@ -246,7 +246,7 @@ export function limitResult(
   const failure: Failure = {
     kind: 'contract',
     ruleId: limit === 'memory' ? 'memory-limit' : 'process-limit',
-    rule: `Each node, and the submission itself, stays within ${describeLimit(limit)} (docs/reference/limits.md)`,
+    rule: `Each node, and the submission itself, stays within ${describeLimit(limit)} (lab read limits)`,
     evidence,
     hint: `which of the last steps needs so ${limit === 'memory' ? 'much memory' : 'many processes'}?`,
   };

@@ -97,7 +97,7 @@ export async function requireConfinement(lab: ServerLab): Promise<Venue | undefi
   return findVenue(lab, announceFetch).catch((error: NoVenueError) => {
     if (error.hasSandbox) return undefined;
     throw new IsolationUnavailableError(
-      `${error.message}. Grade with Docker, or on Linux with bubblewrap (docs/instructors/isolation.md). For code that you trust, give --isolation home`,
+      `${error.message}. Grade with Docker, or on Linux with bubblewrap (lab read isolation). For code that you trust, give --isolation home`,
     );
   });
 }
