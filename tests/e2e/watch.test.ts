@@ -77,7 +77,8 @@ test('each save reruns the failing scenario until it passes', { tags: ['long'] }
   const watcher = startWatching(root, 'A1', failingScenario);
   const firstResult = await watcher.nextResult();
   expect(firstResult).toContain(`${LAB} all scenarios`);
-  expect(scenariosIn(firstResult)).toEqual(['A1', failingScenario]);
+  expect(firstResult).toContain('1 of 2 scenarios pass');
+  expect(scenariosIn(firstResult)).toEqual([failingScenario]);
   expect(firstResult).toContain(`lab replay ${LAB} ${failingScenario} --seed`);
 
   writeFileSync(file, `${brokenSource}\n// still broken\n`);
