@@ -1,15 +1,16 @@
 /**
  * Prints a hint and records that it was read. The hint on the broken rule comes before the stages
- * of the scenario.
+ * of the scenario, and the leads come last.
  */
 
 import { hintAt, hintsOf, nextHint } from '../../grader/lab/hints.ts';
 import type { Lab } from '../../grader/lab/lab.ts';
 import { ensureLabState } from '../../grader/progress/state.ts';
-import { detailLines } from '../../grader/report/terminal.ts';
+import { detailLines, problemLines } from '../../grader/report/terminal.ts';
 import { wrap } from '../../grader/results/text.ts';
 import { ENDLESS_LOOP } from '../../grader/runners/simulation/runaway-findings.ts';
-import { requireRunnable } from '../runs/choose-run.ts';
+import { SubmissionBuildError } from '../../grader/submission/load.ts';
+import { chooseRun, requireRunnable } from '../runs/choose-run.ts';
 import { UsageError, wholeNumberParser } from '../terminal/errors.ts';
 import type { Ui } from '../terminal/ui.ts';
 import { addOwnScenarios } from '../workspace/own-scenarios.ts';
@@ -19,14 +20,22 @@ import { handoutFile } from '../workspace/root.ts';
 import { resolveReferences } from '../workspace/select.ts';
 import { readState, updateState } from '../workspace/state.ts';
 import { workFolder } from '../workspace/workspace.ts';
+import { leadsOf, requireLeads, whyNoLeads } from './leads.ts';
 import { describeStubs } from './stubs.ts';
 
-/** `stage` defaults to the next unread one, and `scenario` to the one that failed last. */
+interface HintRequest {
+  /** @default the one that failed last */
+  readonly scenario?: string | undefined;
+  /** @default the next unread one */
+  readonly stage?: string | undefined;
+  readonly leads?: boolean;
+}
+
 export async function showHint(
   ui: Ui,
   root: string,
   lab: Lab,
-  { scenario: id, stage }: { scenario?: string | undefined; stage?: string | undefined },
+  { scenario: id, stage, leads = false }: HintRequest,
 ): Promise<void> {
   const lastFailure = readState(root).labs[lab.slug]?.lastFailure;
   if (id === undefined && lastFailure === undefined) {
@@ -57,24 +66,45 @@ export async function showHint(
   // Report unimplemented stubs first: until they are written, the hints would mislead.
   if (failure !== undefined)
     ui.out(...(await stubLines(ui, root, lab, { ...failure, scenario: scenario.id })));
-  if (hint === undefined) {
+  if (leads) requireLeads(root, lab);
+  const hasLeads = failure !== undefined && whyNoLeads(root, lab) === undefined;
+  const isAllRead =
+    hint === undefined || (hint.isLast && (stagesRead[hint.key] ?? 0) >= hint.stage);
+  const showsLeads = leads || (hasLeads && isAllRead && requestedStage === undefined);
+  if (hint === undefined && !showsLeads) {
     const question = scenario.hint === undefined ? '' : ` Its question: ${scenario.hint}`;
     ui.out(...wrap(`${scenario.id} has no hints of its own.${question}`, 80));
     if (failure === undefined) ui.out('Once it fails, a hint may explain the rule that broke.');
     return;
   }
-  const { key, text, isLast } = hint;
-  updateState(root, (state) => {
-    const { hints: stages } = ensureLabState(state, lab.slug);
-    stages[key] = Math.max(stages[key] ?? 0, hint.stage);
-  });
   const title = wrap(`${scenario.id}  ${scenario.title}`, 80);
   ui.out(...title.map((line) => ui.style.colours.bold(line)));
-  const isRuleHint = key !== scenario.id;
-  const heading = isRuleHint ? 'On the rule that broke' : `Hint ${hint.stage} of ${stageCount}`;
-  ui.out(heading, '', ...formatPage(ui, text, handoutFile(lab.slug), lab));
+  const isRuleHint = hint?.key !== scenario.id;
+  // The hint on a rule may have been read for another scenario, so it stays above the leads.
+  if (hint !== undefined && !leads && (isRuleHint || !showsLeads)) {
+    updateState(root, (state) => {
+      const { hints: stages } = ensureLabState(state, lab.slug);
+      stages[hint.key] = Math.max(stages[hint.key] ?? 0, hint.stage);
+    });
+    const heading = isRuleHint ? 'On the rule that broke' : `Hint ${hint.stage} of ${stageCount}`;
+    ui.out(heading, '', ...formatPage(ui, hint.text, handoutFile(lab.slug), lab), '');
+  }
+  if (showsLeads) {
+    ui.out('Leads', '');
+    ui.out(...(await leadLines(ui, lab, scenario.id)), '');
+  }
+  const isLast = showsLeads || (hint?.isLast && !hasLeads);
   const nextCommand = `${ui.command} hint ${lab.slug} ${scenario.id}`;
-  ui.out('', isLast ? 'That was the last hint.' : `Next hint: ${nextCommand}`);
+  ui.out(isLast ? 'That was the last hint.' : `Next hint: ${nextCommand}`);
+}
+
+async function leadLines(ui: Ui, lab: Lab, scenario: string): Promise<string[]> {
+  try {
+    return await leadsOf(await chooseRun(lab.slug, scenario, { shrunk: true }));
+  } catch (error) {
+    if (!(error instanceof SubmissionBuildError)) throw error;
+    return problemLines(error.problems, ui.style);
+  }
 }
 
 async function stubLines(

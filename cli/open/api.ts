@@ -70,6 +70,10 @@ export function createApi(ui: Ui, root: string): Hono {
     const job = { type: 'page', lab: slug, run, command: ui.command } as const;
     return c.json(await replayInWorker(job, c.req.raw.signal));
   });
+  api.post('/labs/:lab/leads', async (c) => {
+    const [{ slug }, run] = [await labOf(c), await parseBody(c, runSchema)];
+    return c.json(await replayInWorker({ type: 'leads', lab: slug, run }, c.req.raw.signal));
+  });
   api.post('/labs/:lab/questions', async (c) =>
     c.json(await quizzes.generate(await labOf(c), c.req.raw.signal)),
   );

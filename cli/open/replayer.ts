@@ -9,6 +9,7 @@ import type { SteeringScript } from '../../grader/lab/steering-script.ts';
 import { serveProcessJobs } from '../../grader/os/job-process.ts';
 import { runPageData } from '../../grader/viewer/run/convert.ts';
 import { readAnswers } from '../explain/answers.ts';
+import { leadsOf, requireLeads } from '../grading/leads.ts';
 import { chooseRun } from '../runs/choose-run.ts';
 import { pageOptionsOf } from '../runs/page.ts';
 import { ProgramCache, type ProgramChoice } from '../steering/program.ts';
@@ -25,6 +26,7 @@ export type ReplayJob =
       readonly run: RunSelector;
       readonly command: string;
     }
+  | { readonly type: 'leads'; readonly lab: string; readonly run: RunSelector }
   | { readonly type: 'questions'; readonly lab: string }
   | { readonly type: 'steeringStart'; readonly choice: StartChoice }
   | {
@@ -46,10 +48,12 @@ async function runJob(job: ReplayJob): Promise<unknown> {
     const { session, labs } = await programCache.open(job.choice);
     return runScriptToFrame(session, job.script, labs);
   }
-  if (job.type === 'page') {
+  if (job.type === 'page' || job.type === 'leads') {
     const { scenario, seed, isShrunk } = job.run;
     const run = await chooseRun(job.lab, scenario, { seed, shrunk: isShrunk });
-    return runPageData(await pageOptionsOf(job, run));
+    if (job.type === 'page') return runPageData(await pageOptionsOf(job, run));
+    requireLeads(findWorkspace(), run.lab);
+    return leadsOf(run);
   }
   const [root, lab] = [findWorkspace(), await findLab(job.lab).load()];
   const submission = requireWorkFolder(root, lab);

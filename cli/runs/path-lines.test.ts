@@ -10,9 +10,9 @@ const path = pathOf(
     [2, 0, 1],
   ],
   [
-    { ...place, line: 2 },
-    { ...place, line: 2, condition: 'theirs > mine' },
-    { file: '../other/hidden.ts', functionName: 'secret', line: 1 },
+    { ...place, id: 0, line: 2 },
+    { ...place, id: 1, line: 2, condition: 'theirs > mine' },
+    { id: 2, file: '../other/hidden.ts', functionName: 'secret', line: 1 },
   ],
 );
 

@@ -31,6 +31,8 @@ export interface AppBackend {
   markHintRead(lab: string, hint: { readonly key: string; readonly stage: number }): Promise<void>;
   /** `signal` aborts when the result is no longer needed. */
   replay(lab: string, run: RunSelector, signal: AbortSignal): Promise<BuildResult<RunPageData>>;
+  /** The last hint of a failed run, as lines of text. */
+  leads(lab: string, run: RunSelector, signal: AbortSignal): Promise<BuildResult<string[]>>;
   /** The questions of `lab explain`. If absent, the application shows no questions. */
   readonly questions?: {
     /** Both methods record the points for the answers. */

@@ -119,6 +119,7 @@ class ContentBuilder {
       handout: { title: lab.title, html: handout.html },
       debriefingHref: this.#hrefTo(`${folder}/debriefing.md`, undefined),
       hints: Object.fromEntries(hints),
+      hasLeads: isSimulated(lab) && !lab.withholdsLeads,
       legend: legend.map(({ pattern: { source, flags }, text }) => ({ source, flags, text })),
     });
   }

@@ -44,6 +44,8 @@ export interface LabContent {
   readonly debriefingHref?: string | undefined;
   /** The stages of each hint, keyed by scenario (`A1`) or by rule (`rule election-safety`). */
   readonly hints: Readonly<Record<string, readonly Html[]>>;
+  /** The last hint of a failure compares failed and passed runs. */
+  readonly hasLeads: boolean;
   readonly legend: readonly SerializedLegendEntry[];
 }
 

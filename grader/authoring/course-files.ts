@@ -173,11 +173,12 @@ function forStudents(course: CourseFile, allAssignments: readonly LoadedAssignme
     };
     return changes.waive.length > 0 || scenarios ? [[lab.slug, changes]] : [];
   });
-  const { name, timezone, late } = course;
+  const { name, timezone, late, leads } = course;
   return {
     name,
     timezone,
     late,
+    leads: leads ? undefined : false,
     labs: labs.length > 0 ? Object.fromEntries(labs) : undefined,
     assignments: assignments.map((loaded) => assignmentForStudents(course, loaded)),
   };

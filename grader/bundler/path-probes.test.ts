@@ -3,6 +3,7 @@ import { expect, test } from 'vitest';
 import type { Cluster } from '../cluster/interface.ts';
 import { nodeSource, openSession, scenarioOf } from '../testing/run.ts';
 import { formatOutcome, type Path } from '../trace/path.ts';
+import type { TraceRecord } from '../trace/trace.ts';
 
 /** The body of the class begins in line 8. */
 async function record(body: string, run = (cluster: Cluster) => cluster.run(100)) {
@@ -84,4 +85,23 @@ test.each([
     `async start() { const out: any[] = []; ${statements} this.c.emit('out', out); }`,
   );
   expect(paths.flat().length).toBeGreaterThan(4);
+});
+
+test.each([
+  ['an exception', 'throw new Error("no");'],
+  ['a broken rule', 'this.c.emit("wrong", 1);'],
+])('the event that ends a run with %s has its path, and the next run does not', async (_, last) => {
+  const body = `start() { setTimeout(() => { if (this.c.id !== '') ${last} }, 10); }`;
+  const session = await openSession({ files: nodeSource(body) });
+  const run = (cluster: Cluster) => {
+    cluster.onEmit(() => cluster.fail({ kind: 'safety', ruleId: 'r', rule: 'R', evidence: 'E' }));
+    cluster.run(100);
+  };
+  for (const seed of [1, 2]) {
+    const options = { keepTrace: true, recordsPaths: true };
+    const { trace } = await session.run(scenarioOf({ nodes: 1, run }), seed, options);
+    const hasCondition = ({ path }: TraceRecord) => path?.some(({ site }) => site.condition);
+    expect(trace.find(hasCondition)?.kind).toBe('timer');
+  }
+  session.close();
 });

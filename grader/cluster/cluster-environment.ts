@@ -28,7 +28,7 @@ import type { StruckLimit } from './struck-limit.ts';
 /** Set if the nodes run a bundle with probes. The trace gets the paths of the events that keep stacks. */
 export interface PathRecording {
   readonly sites: readonly Site[];
-  readonly onPath?: ((path: Path) => void) | undefined;
+  readonly onPath?: ((path: Path, node: NodeId, atMs: number) => void) | undefined;
 }
 
 export interface ClusterEnvironmentOptions {
@@ -179,12 +179,12 @@ export class ClusterEnvironment implements ProcessEnvironment<SimProcess> {
     });
   }
 
-  takePath({ realm, cause }: SimProcess): void {
+  takePath({ id, realm, cause }: SimProcess): void {
     const { paths, recorder } = this.#options;
     const json = paths && realm.api.takePath?.();
     if (paths === undefined || json === undefined || json === '[]') return;
     const read = () => pathOf(JSON.parse(json), paths.sites);
-    paths.onPath?.(read());
+    paths.onPath?.(read(), id, this.simulation.nowMs);
     const [first, last] = this.stackedEvents;
     const isKept =
       this.keepsTrace && first <= this.simulation.events && this.simulation.events <= last;

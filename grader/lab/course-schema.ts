@@ -103,6 +103,10 @@ export const courseSchema = z.strictObject({
     .describe('The zone of times that name none: America/New_York.'),
   late: late.prefault({}).describe('What late work costs.'),
   seedSet: text.optional().describe('Hidden seeds, made by lab seed-set.'),
+  leads: z
+    .boolean('must be true or false')
+    .default(true)
+    .describe('Whether the last hint names lines that set failed runs apart.'),
   labs: z.record(text.toLowerCase(), labChanges).default({}).describe('Changes to labs, by name.'),
   assignments: z.array(assignment).min(1, 'must have at least one').describe('What is handed in.'),
   exams: z.array(exam).default([]).describe('Exams, in which students repair their own code.'),

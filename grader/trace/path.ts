@@ -8,6 +8,8 @@ export const COMPARISONS = ['===', '!==', '<', '<=', '>', '>=', '==', '!='] as c
 
 /** A statement, or a condition without `&&`, `||` or `!`. */
 export interface Site {
+  /** The number that its probe passes. */
+  readonly id: number;
   readonly file: string;
   readonly line: number;
   /** The innermost named function around it. */
@@ -16,10 +18,12 @@ export interface Site {
   readonly condition?: string;
 }
 
-/** A site that was reached. A condition that came out both ways has two entries. */
+/** A site that was reached. A condition has an entry for each way in which it came out. */
 export interface PathEntry {
   readonly site: Site;
   readonly outcome: boolean | undefined;
+  /** Both sides of `<` or the like were equal, which is where an error by one shows. */
+  readonly isTie: boolean;
   /** Both sides of a comparison, or the value of another condition, when it first came out so. */
   readonly operands: readonly string[];
   readonly count: number;
@@ -28,29 +32,25 @@ export interface PathEntry {
 /** The entries are in the order in which they were first reached. */
 export type Path = readonly PathEntry[];
 
-/** A site, then 0 if a statement ran, 1 for true or 2 for false, a count, and the operands. */
+/** A site, then 0 if a statement ran, 1 for true, 2 for false, 3 and 4 for these in a tie, a count, and the operands. */
 export type RecordedEntry = [
   site: number,
-  outcome: 0 | 1 | 2,
+  outcome: 0 | 1 | 2 | 3 | 4,
   count: number,
   ...operands: string[],
 ];
 
 /** A program can call the probes itself, so an entry may name no site. */
 export const pathOf = (entries: readonly RecordedEntry[], sites: readonly Site[]): Path =>
-  entries.flatMap(([id, outcome, count, ...operands]) => {
-    const site = sites[id];
-    return site
-      ? { site, outcome: outcome === 0 ? undefined : outcome === 1, count, operands }
-      : [];
+  entries.flatMap(([id, code, count, ...operands]) => {
+    const [site, outcome] = [sites[id], code === 0 ? undefined : code % 2 === 1];
+    return site ? { site, outcome, isTie: code > 2, count, operands } : [];
   });
 
-export const entryOf = ({ outcome, count, operands }: PathEntry, siteId: number): RecordedEntry => [
-  siteId,
-  outcome === undefined ? 0 : outcome ? 1 : 2,
-  count,
-  ...operands,
-];
+export function entryOf({ outcome, isTie, count, operands }: PathEntry, id: number): RecordedEntry {
+  const code = isTie ? (outcome ? 3 : 4) : outcome ? 1 : 2;
+  return [id, outcome === undefined ? 0 : code, count, ...operands];
+}
 
 /** A function with fewer entries only passes the event on, like the callback of `serve`. */
 const DECIDING_ENTRIES_MIN = 3;

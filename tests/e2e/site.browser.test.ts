@@ -176,6 +176,26 @@ describe('lab site', LONG, () => {
       ]);
     });
 
+    test('the last hint has leads, and the run has the path to the same line', async () => {
+      await save(
+        'payments.ts',
+        payments.replace('if (!(error instanceof RpcError)) throw', 'throw'),
+      );
+      const details = page.locator('[data-scenario="A2"]');
+      await details.locator('.broken-rule', { hasText: /./ }).waitFor();
+      await page.locator('.score h2', { hasText: /^[1-9]/ }).waitFor();
+      const hintButton = details.getByRole('button', { name: /hint/i });
+      while ((await hintButton.textContent()) !== 'No more hints') await hintButton.press('Enter');
+      const line = lineOf('instanceof RpcError');
+      await details
+        .locator('.hint pre', { hasText: `payments.ts:${line}  throw error;` })
+        .waitFor();
+      await details.getByRole('link', { name: 'View the run' }).click();
+      await page.locator('.row', { hasText: 'times out' }).last().click();
+      await page.locator('.source .ran', { hasText: 'throw error;' }).waitFor();
+      await page.getByRole('link', { name: 'Back to the lab' }).click();
+    });
+
     test('a syntax error is named by its line, and a type error is marked', async () => {
       await save('payments.ts', payments.replace('const key =', 'const key = = '));
       await waitForText(`payments.ts:${lineOf('const key =')}:`);

@@ -116,7 +116,7 @@ function labModuleText(slug: string, folder: string, course: CourseFile | undefi
   return `import { narrowLab, withScenarios } from ${JSON.stringify(join(ROOT, 'grader', 'lab', 'assignment.ts'))};
     import lab from './${folder}/lab.ts';
     ${scenarios ? `import added from ${JSON.stringify(`./${scenarios}`)};` : 'const added = [];'}
-    const course = ${JSON.stringify({ labs: { [slug]: { waive } }, assignments })};
+    const course = ${JSON.stringify({ labs: { [slug]: { waive } }, assignments, leads: course?.leads })};
     export default narrowLab(withScenarios(lab, added), course, course.assignments);`;
 }
 

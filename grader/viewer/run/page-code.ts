@@ -44,7 +44,7 @@ export function pageCodeOf(
  * request, but replies only after an fsync. So a reply or a result began with its request or call, and anything
  * else that follows a disk operation began with the event that started the operation.
  */
-function beginningsIn(trace: readonly TraceLine[]): Map<number, number> {
+export function beginningsIn(trace: readonly TraceLine[]): Map<number, number> {
   const requests = new Map<string, number>();
   const answered = new Map<number, number>();
   const started = new Map<number, number>();

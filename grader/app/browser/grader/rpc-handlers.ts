@@ -3,6 +3,7 @@
  * worker, with the session of its connection. Its argument and its result are cloned.
  */
 
+import { describeLeads } from '../../../grading/leads.ts';
 import { replayInSession } from '../../../grading/replay-run.ts';
 import { findScenario, type SimulatedLab, scenariosOf } from '../../../lab/lab.ts';
 import type { SteeringScript } from '../../../lab/steering-script.ts';
@@ -53,6 +54,8 @@ export const RPC_HANDLERS = {
       ...(shrunk && { shrunk: describeShrinking(shrunk) }),
     });
   },
+
+  leads: describeLeads,
 
   /** The ids of the probes that a run reaches; see `submission/probes.ts`. */
   async probes(session: SimulationSession, { scenario, seed }: RunId): Promise<number[]> {

@@ -29,9 +29,16 @@ export function ScenarioDetails({ lab, content, session, id, result }: DetailsPr
   const { backend } = useApp();
   const { firstBad, shrunk, chart, notes = [], withheld } = result ?? {};
   const finding = shrunk?.finding ?? firstBad?.finding;
-  const hints = useHints({ lab: lab.slug, content, scenario: id, ruleId: finding?.ruleId });
   const stubs = session.lastOutcome.value?.stubs;
   const run = { scenario: id, seed: firstBad?.seed ?? 1, isShrunk: shrunk !== undefined };
+  const failure = result && finding && { run, result };
+  const hints = useHints({
+    lab: lab.slug,
+    content,
+    scenario: id,
+    ruleId: finding?.ruleId,
+    failure,
+  });
   const [ruleName, ...ruleText] = (finding?.rule ?? withheld?.rule ?? '').split(': ');
   return (
     <div class="scenario-details">

@@ -34,6 +34,7 @@ export async function connectToServer(): Promise<AppBackend> {
     test,
     markHintRead: (lab, hint) => call(`labs/${lab}/hints`, hint),
     replay: (lab, run, signal) => call(`labs/${lab}/replay`, run, signal),
+    leads: (lab, run, signal) => call(`labs/${lab}/leads`, run, signal),
     questions: {
       load: (lab, signal) => call(`labs/${lab}/questions`, {}, signal),
       answer: (lab, attempt) => call(`labs/${lab}/answers`, attempt),

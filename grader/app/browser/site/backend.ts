@@ -83,6 +83,7 @@ export function createBackend({ storage, builder, runner }: SiteServices): AppBa
     },
 
     replay: (lab, run, signal) => runner.replay(lab, run, signal),
+    leads: (lab, run, signal) => runner.leads(lab, run, signal),
     questions: createQuestions(storage, builder),
   };
 }

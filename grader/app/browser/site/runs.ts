@@ -66,6 +66,13 @@ export class SiteRunner {
     return runInWorker(buildResult, (worker) => worker.call('replay', { ...run, shrunk }), signal);
   }
 
+  async leads(lab: string, run: RunSelector, signal: AbortSignal): Promise<BuildResult<string[]>> {
+    const buildResult = await this.#programs.buildCurrent(lab);
+    const shrunk = await this.getShrinkResult(buildResult, run, signal);
+    const request = { ...run, ...(shrunk && { plan: shrunk.plan }) };
+    return runInWorker(buildResult, (worker) => worker.call('leads', request), signal);
+  }
+
   /** Undefined if the whole run is asked for, or if it passes. */
   async getShrinkResult(
     buildResult: BuildResult<BundledSubmission>,
