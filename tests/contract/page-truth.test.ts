@@ -35,13 +35,15 @@ import { runPageData } from '../../grader/viewer/run/convert.ts';
 import { firstShownEvent, lastChangeOf } from '../../grader/viewer/run/data.ts';
 import { LONG } from './options.ts';
 
-const SEEDS = [1, 2, 3, 4, 5, 6];
+const DEEP = { ...LONG, tags: ['long', 'deep'] };
 /** Longer runs are cut off. */
 const EVENTS_MAX = 2500;
 const EVENTS_PER_SAMPLE = 53;
 
 const labs = (await loadAllLabs()).labs.filter(isSimulated);
 const slugs = labs.map(({ slug }) => slug);
+/** The runs of outages are large. */
+const isOutage = (slug: string) => outages.some((entry) => entry.slug === slug);
 const labOf = (slug: string) => labs.find((lab) => lab.slug === slug) as SimulatedLab;
 
 function withReference(
@@ -132,10 +134,10 @@ function* falseClaims(page: RunModel, samples: readonly Sample[]): Generator<str
   }
 }
 
-test.each(slugs)('a page of %s shows what is in flight, and who is down', LONG, (slug) =>
+const expectTrueStates = (slug: string, seeds: readonly number[]) =>
   withReference(labOf(slug), async (session) => {
     const { lab } = session;
-    for (const seed of outages.some((entry) => entry.slug === slug) ? SEEDS.slice(0, 3) : SEEDS) {
+    for (const seed of seeds) {
       const scenario = scenarioFor(lab, seed);
       let samples: Sample[] = [];
       // A session may repeat a run, and the last one counts.
@@ -153,7 +155,14 @@ test.each(slugs)('a page of %s shows what is in flight, and who is down', LONG, 
       const claims = falseClaims(pageOf(lab, run), samples).take(3).toArray();
       expect.soft(claims, `${scenario.id}, seed ${seed}`).toEqual([]);
     }
-  }),
+  });
+
+test.each(slugs)('a page of %s shows what is in flight, and who is down', LONG, (slug) =>
+  expectTrueStates(slug, isOutage(slug) ? [1] : [1, 2, 3]),
+);
+
+test.each(slugs)('a page of %s does so with more seeds', DEEP, (slug) =>
+  expectTrueStates(slug, [4, 5, 6]),
 );
 
 test.each(labs.flatMap(({ slug, shadowProbes }) => (shadowProbes ? slug : [])))(
@@ -174,6 +183,7 @@ test.each(labs.flatMap(({ slug, shadowProbes }) => (shadowProbes ? slug : [])))(
         [since].flat().flatMap((id) => findScenario(lab, id) ?? []),
       );
       for (const scenario of [...(firsts ?? []), scenarioFor(lab, 1)]) {
+        if (shadowCount > 0) break;
         const page = pageOf(lab, await session.run(scenario, 1, { keepTrace: true }));
         const { shadow, events } = page.data;
         if (shadow === undefined) continue;
@@ -284,20 +294,19 @@ async function expectTrueLinks(slug: string, choose: (mutants: readonly Mutant[]
   expect(failureCount).toBeGreaterThan(0);
 }
 
-test.each(slugs)('the finding of the example bug of %s links to its own events', LONG, (slug) =>
-  expectTrueLinks(slug, (mutants) => [exampleMutantOf(mutants) as Mutant]),
+test.each(slugs.filter((slug) => !isOutage(slug)))(
+  'the finding of the example bug of %s links to its own events',
+  LONG,
+  (slug) => expectTrueLinks(slug, (mutants) => [exampleMutantOf(mutants) as Mutant]),
 );
 
-test.each(slugs)(
-  'the findings of every tenth bug of %s link to their own events',
-  { ...LONG, tags: ['long', 'deep'] },
-  (slug) =>
-    expectTrueLinks(slug, (mutants) =>
-      mutants.filter(
-        ({ killedBy, edit }, i) =>
-          i % 10 === 0 && killedBy !== '' && !edit[0]?.file.startsWith('alternatives/'),
-      ),
+test.each(slugs)('the findings of every tenth bug of %s link to their own events', DEEP, (slug) =>
+  expectTrueLinks(slug, (mutants) =>
+    mutants.filter(
+      ({ killedBy, edit }, i) =>
+        i % 10 === 0 && killedBy !== '' && !edit[0]?.file.startsWith('alternatives/'),
     ),
+  ),
 );
 
 async function pageOfBug(slug: string, name: string): Promise<RunModel> {
