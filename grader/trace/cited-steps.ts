@@ -28,7 +28,8 @@ export function citedSteps({ finding, about, steps, describe }: FailedRun): Node
   const overlapOf = (step: NodeStep) =>
     wordsOf(describe(step).text).intersection(evidenceWords).size;
   const actions = steps.filter(
-    ({ node, effects }) => effects.length > 0 && about.nodes.includes(node),
+    ({ node, effects }) =>
+      effects.length > 0 && (about.nodes.includes(node) || evidenceWords.has(node)),
   );
   // The ranking of the generic diagnosis begins with the step in which the run has failed.
   return instantsCitedIn(finding.evidence)
