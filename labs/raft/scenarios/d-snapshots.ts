@@ -185,6 +185,31 @@ function delaySnapshotPastTerm(cluster: RaftCluster, { isBooting }: { isBooting:
   workload.commit();
 }
 
+/** Lets the reply to a snapshot reach its sender when another node has become the leader. */
+function delaySnapshotReplyPastTerm(cluster: RaftCluster): void {
+  const workload = workloadOf(cluster);
+  const follower = firstFollowerOf(cluster, workload.awaitLeader());
+  const nodes = without(cluster.nodes, follower);
+  const delayMs = 2000;
+  dropCampaignsOf(cluster, follower);
+  cluster.drop(entriesTo(follower));
+  const { leader } = workload.commit({ nodes });
+  // The leader's clock is slow, so that it still awaits the reply.
+  cluster.clockRate(leader, 0.1);
+  dropCampaignsOf(cluster, nodes);
+  const replies = cluster.delay({ reply: 'installSnapshot', to: leader }, delayMs);
+  stateMachinesOf(cluster).takeSnapshot(leader);
+  cluster.runUntil(() => replies.count > 0, 3000);
+  const arrivalMs = cluster.nowMs + delayMs;
+  const [successor = leader] = without(nodes, leader);
+  makeLeader(cluster, successor, without(cluster.nodes, leader));
+  cluster.clockRate(leader, 1);
+  cluster.heal();
+  cluster.note(`${leader} is deposed, and the reply to its snapshot is still on its way`);
+  cluster.run(Math.max(0, arrivalMs + 100 - cluster.nowMs));
+  workload.commit();
+}
+
 /** Lets a snapshot reach a follower that has confirmed entries beyond it, and has applied none. */
 function deliverSnapshotOfLogPrefix(cluster: RaftCluster): void {
   const workload = workloadOf(cluster);
@@ -360,6 +385,7 @@ export const snapshots: readonly Scenario<RaftContract>[] = [
         );
       else delaySnapshotPastTerm(cluster, { isBooting: cluster.seed % 4 === 3 });
       expectSnapshotDurable(cluster);
+      if (cluster.seed % 2 === 0) delaySnapshotReplyPastTerm(cluster);
     },
   },
   {

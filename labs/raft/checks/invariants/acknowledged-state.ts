@@ -87,7 +87,7 @@ function expectVoteKept(
   context: InvariantContext,
 ): void {
   const { vote, crashedAtMs = -1 } = acknowledged;
-  if (vote?.term !== state.term || state.votedFor !== null) return;
+  if (vote === undefined || vote.term !== state.term || state.votedFor !== null) return;
   const hasCrashed = crashedAtMs >= vote.atMs;
   context.violate(
     clauses.voteForgotten,
