@@ -122,7 +122,7 @@ export const handoverScenarios: readonly Scenario<KvServerContract>[] = [
   },
   {
     id: 'D8',
-    title: 'one lost or late message does not cost a holder its later renewals',
+    title: 'after one lost or late message, a holder keeps its lease or gives it up',
     points: 2,
     nodes: { n: 1, s: 1, c: 2 },
     seeds: seedsFor(SINGLE_FAULTS),

@@ -4,10 +4,13 @@
  */
 
 import type { NodeId } from 'faultlab';
+import { restartAll } from '../../kit/faults.ts';
+import { without } from '../../kit/nodes.ts';
 import { COORDINATOR } from '../contract.ts';
 import { CoordinatorCrashes } from './coordinator-crashes.ts';
+import { extendDeadline, RECOVERY_DEADLINE } from './deadlines.ts';
 import { jobClient } from './job-client.ts';
-import { SLOW_FSYNC_MS } from './limits.ts';
+import { MESSAGE_DELAY_MS_MAX, SLOW_FSYNC_MS } from './limits.ts';
 import { inputSizes } from './submitted-jobs.ts';
 import { runUntilStep } from './task-steps.ts';
 import type { MapReduceCluster } from './types.ts';
@@ -34,6 +37,29 @@ function crashAsJobBegins(cluster: MapReduceCluster): void {
     crashes.crash(DOWN_MS);
     jobs.expectDone();
   }
+}
+
+/**
+ * Lost map tasks are still running again when their job ends. Their reports arrive while the next
+ * job is on its way to the disk, and the coordinator crashes once they could be durable too.
+ */
+function crashAfterReportsOfLastJob(cluster: MapReduceCluster): void {
+  const jobs = jobClient(cluster);
+  const workers = workersOf(cluster);
+  const { workMs } = jobs.submit({ words: inputSizes(2, 1200), reduces: 1 });
+  const others = without(workers, runUntilStep(cluster, 'reduce begins') ?? cluster.ids.w1);
+  for (const worker of others) cluster.wipe(worker);
+  restartAll(cluster, others);
+  jobs.expectDone(extendDeadline(RECOVERY_DEADLINE, workMs));
+  const heldMs = MESSAGE_DELAY_MS_MAX - BATCH_MS;
+  cluster.hold({ from: workers, to: COORDINATOR }, { forMs: heldMs });
+  cluster.run(heldMs - 1);
+  // A worker that hears of the next job may remove the pairs of the last one, and hide the harm.
+  cluster.drop({ from: COORDINATOR, to: others }, { forMs: 5 * BATCH_MS });
+  jobs.submit({ words: inputSizes(2), reduces: 1 });
+  cluster.run(ANSWER_WAIT_MS);
+  new CoordinatorCrashes(cluster).crash(DOWN_MS);
+  jobs.expectDone();
 }
 
 /**
@@ -94,4 +120,5 @@ export const FSYNC_RACES = [
   crashAsJobBegins,
   (cluster: MapReduceCluster) => crashDuringCommitDecision(cluster, false),
   (cluster: MapReduceCluster) => crashDuringCommitDecision(cluster, true),
+  crashAfterReportsOfLastJob,
 ];

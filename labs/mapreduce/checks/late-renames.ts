@@ -30,6 +30,8 @@ export interface LateRenameCase {
   readonly affectsAllFiles?: boolean;
   /** A worker is paused at this step until the first rename is sent. Then its attempt fails. */
   readonly failsAt?: TaskStep;
+  /** Called when the reduce task has begun. */
+  readonly onReduce?: (cluster: MapReduceCluster) => void;
   /** Called when the first rename request has been sent. */
   readonly onFirstRename?: (cluster: MapReduceCluster) => void;
 }
@@ -41,6 +43,7 @@ export function runWithLateRenames(cluster: MapReduceCluster, renames: LateRenam
     lateForMs,
     affectsAllFiles = false,
     failsAt,
+    onReduce,
     onFirstRename,
   } = renames;
   const jobs = jobClient(cluster);
@@ -63,6 +66,7 @@ export function runWithLateRenames(cluster: MapReduceCluster, renames: LateRenam
   jobs.submit({ words: inputSizes(4, words), reduces: 1 });
   const zombie = failsAt && runUntilStep(cluster, failsAt);
   if (zombie !== undefined) cluster.pause(zombie);
+  if (onReduce && runUntilStep(cluster, 'reduce begins')) onReduce(cluster);
   runUntilStep(cluster, 'rename');
   if (zombie !== undefined) {
     cutBetween(cluster, [zombie], without(cluster.nodes, zombie, COORDINATOR));

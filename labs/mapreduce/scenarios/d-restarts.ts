@@ -115,15 +115,26 @@ const powerFailureOf =
     restartAll(cluster);
   };
 
-const LATE_RENAMES: readonly LateRenameCase[] = (['all', 'coordinator'] as const).flatMap((scope) =>
-  [0, 100].flatMap((afterMs) =>
-    [50, 250].map((words) => ({
-      words,
-      lateForMs: 4500,
-      onFirstRename: powerFailureOf(scope, afterMs),
-    })),
+const LATE_RENAMES: readonly LateRenameCase[] = [
+  ...(['all', 'coordinator'] as const).flatMap((scope) =>
+    [0, 100].flatMap((afterMs) =>
+      [50, 250].map((words) => ({
+        words,
+        lateForMs: 4500,
+        onFirstRename: powerFailureOf(scope, afterMs),
+      })),
+    ),
   ),
-);
+  // The report arrives when the coordinator has read its disk, and is still recording its boot.
+  {
+    lateForMs: 4500,
+    onReduce: (cluster) =>
+      new CoordinatorCrashes(cluster).crashAndDelayMessages(700, {
+        afterBootMs: SLOW_FSYNC_MS / 3,
+      }),
+    onFirstRename: powerFailureOf('all', 0),
+  },
+];
 
 /** How long after the end of a job the coordinator crashes, and whether the next job waits. */
 const CRASHES_BETWEEN_JOBS = [0, DURABLE_AFTER_MS + 100].flatMap((afterMs) =>
