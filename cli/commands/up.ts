@@ -6,6 +6,7 @@ import { join } from 'node:path';
 import type { ServerLab } from '../../grader/lab/lab.ts';
 import { isServerLab } from '../../grader/lab/lab.ts';
 import type { AnyServerScenario } from '../../grader/lab/scenario.ts';
+import { taskNamed } from '../../grader/progress/progress.ts';
 import { problemLines } from '../../grader/report/terminal.ts';
 import { wrap } from '../../grader/results/text.ts';
 import type { DaemonOptions } from '../../grader/runners/servers/daemon-protocol.ts';
@@ -37,7 +38,7 @@ import {
 import { chooseSource, SOURCE_OPTIONS } from '../servers/own-store.ts';
 import { UsageError } from '../terminal/errors.ts';
 import type { Ui } from '../terminal/ui.ts';
-import { recordEndOfTrack } from '../workspace/progress.ts';
+import { readProgress, recordEndOfTrack } from '../workspace/progress.ts';
 import { requireScenario, resolveLab } from '../workspace/select.ts';
 import { findWorkspace, workFolder } from '../workspace/workspace.ts';
 
@@ -105,8 +106,13 @@ export const command = defineCommand({
         network,
         port: storeOptions.port,
       });
-      if (exitCode === 0 && source.folder === workFolder(root, lab.slug))
+      if (exitCode === 0 && source.folder === workFolder(root, lab.slug)) {
         await recordEndOfTrack(root, lab.slug);
+        if (taskNamed(await readProgress(root), lab.slug)?.best === 0) {
+          const notice = `Your ${lab.slug} has not passed any scenario yet, so expect it to lose writes.`;
+          ui.out('', ui.style.colours.yellow(notice), `Next: ${ui.command} test ${lab.slug}`);
+        }
+      }
       return exitCode;
     }
     if (network === 'real') {
@@ -307,7 +313,8 @@ function describeStore(ui: Ui, { lab, nodes, store, topology }: RunningCluster):
     '',
     `  redis-cli -p ${store?.port} set greeting hello`,
     `  redis-cli -p ${store?.port} get greeting`,
-    `  curl -X PUT -d hello ${url}; curl ${url}`,
+    `  curl -X PUT -d hello ${url}`,
+    `  curl ${url}`,
     '',
     ...formatCommands(ui, [
       [`status ${lab} --follow`, 'watch it, in another terminal'],

@@ -43,7 +43,9 @@ export function formatTrack(track: TrackProgress, ui: Ui): string[] {
 /** A lab in one line: its points once it is begun, and until then its hours. */
 export function formatTaskRow(task: Task, { style }: Ui): string {
   const { name, lab, hours, status, isStarted, best } = task;
-  const figure = isStarted || best > 0 ? formatScore(task) : formatHours(hours);
+  // Beside a number of steps, a bare fraction would read as steps.
+  const unit = hasWholeParts(task) ? '' : ' points';
+  const figure = isStarted || best > 0 ? formatScore(task, unit) : formatHours(hours);
   const scope = describeScope(task);
   const label = name.padEnd(NAME_COLUMNS - 1);
   const room = COLUMNS - label.length - figure.length - 5;

@@ -69,7 +69,7 @@ export const choosePiece = (
   pieces: readonly Piece[],
   query: string,
 ): Piece | undefined =>
-  query ? findPiece(task.lab.slug, pieces, query) : currentPiece(progress, task, pieces);
+  query ? findPiece(progress, task, pieces, query) : currentPiece(progress, task, pieces);
 
 function currentPiece(progress: Progress, task: Task, pieces: readonly Piece[]) {
   const next = nextStepIn(progress, task);
@@ -82,7 +82,10 @@ function currentPiece(progress: Progress, task: Task, pieces: readonly Piece[]) 
   return ofPart.find(({ title }) => title === next.step?.title) ?? ofPart.at(-1) ?? pieces.at(-1);
 }
 
-function findPiece(slug: string, pieces: readonly Piece[], query: string): Piece {
+/** With its problem and its advice, an error then fits the screen. */
+const LISTED_PIECES_MAX = 18;
+
+function findPiece(progress: Progress, task: Task, pieces: readonly Piece[], query: string): Piece {
   const id = query.toUpperCase();
   const matches = /^([A-Z]\d*|END)$/.test(id)
     ? pieces.filter(({ name, part, scenarios }) =>
@@ -91,11 +94,16 @@ function findPiece(slug: string, pieces: readonly Piece[], query: string): Piece
     : pieces.filter(({ title }) => title.toUpperCase().includes(id));
   const [piece] = matches;
   if (piece && (matches.length === 1 || piece.part === id)) return piece;
-  const lines = (piece ? matches : pieces).map(
-    (each) => `\n  ${each.name.padStart(5)}  ${each.title}`,
-  );
+  const { parts } = progress.track?.tasks.find(({ lab }) => lab === task.lab) ?? task;
+  const ids = parts.flatMap(({ scenarios }) => scenarios.map((scenario) => scenario.id));
+  const choices = piece
+    ? matches
+    : pieces.filter(({ scenarios }) => ids.includes(scenarios[0] ?? ''));
+  const lines = choices.map(({ name, title }) => `\n  ${name.padStart(5)}  ${title}`);
+  const restCount = lines.splice(LISTED_PIECES_MAX).length;
+  if (restCount > 0) lines.push(`\n         … and ${restCount} more`);
   throw new UsageError({
-    problem: `${JSON.stringify(query)} names ${piece ? 'several steps' : 'no step'} of ${slug}:${lines.join('')}`,
-    advice: `lab step ${slug} ${(piece ?? pieces[0])?.name}, or another of these`,
+    problem: `${JSON.stringify(query)} names ${piece ? 'several steps' : 'no step'} of ${task.lab.slug}:${lines.join('')}`,
+    advice: `name it by a scenario, such as ${choices[0]?.name ?? 'A1'}, or by words of its heading`,
   });
 }

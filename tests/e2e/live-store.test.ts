@@ -102,7 +102,7 @@ describe.skipIf(!hasRedisCli)('your own store', LONG, () => {
 
   test('a server that answers reads locally is convicted after a cut', async () => {
     const edit = { find: 'await this.#raft.readIndex()', replace: 'this.#applied' };
-    await withEdit(workFile('server.ts'), edit, startWork);
+    expect(await withEdit(workFile('server.ts'), edit, startWork)).toContain('not passed any');
     await runLab('shell kv-raft n2 cut');
     const lostCount = async () => (await status()).tally?.lost[0]?.count ?? 0;
     await eventually(lostCount).toBeGreaterThan(3);

@@ -24,6 +24,12 @@ describe('the solution of a step', LONG, () => {
     expect(await run(args, 2)).toContain(reason);
   });
 
+  test('is not guessed from a number, and the choices fit the screen', async () => {
+    const output = await run('reset raft --after 9 --yes', 2);
+    expect(output).toMatch(/names no step of raft[\s\S]*A1[\s\S]*\d+ more/);
+    expect(output.split('\n').length).toBeLessThan(24);
+  });
+
   test('shows what that step adds, and nothing of the others', async () => {
     const output = await run('diff raft --solution --step B4 --yes');
     expect(output).toMatch(/^\+.*Figure 8/m);

@@ -44,7 +44,7 @@ test.skipIf(!findTool('redis-cli'))(
       expect(await runLab('test')).toMatch(new RegExp(`Next: .*lab ${next} kv-raft`));
     }
 
-    await runLab('up kv-raft --port 0');
+    expect(await runLab('up kv-raft --port 0')).not.toContain('lose writes');
     const port = String(findCluster(folder()).store?.port);
     const redis = (...args: string[]) => run('redis-cli', ['-p', port, ...args], { cwd: folder() });
     expect(await redis('set', 'greeting', 'hello')).toBe('OK');
