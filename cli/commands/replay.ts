@@ -8,7 +8,6 @@ import { exitCodeOf } from '../../grader/results/report.ts';
 import { pictureOf } from '../../grader/results/timeline.ts';
 import { nodeIdsFor } from '../../grader/runners/simulation/run.ts';
 import { SubmissionBuildError } from '../../grader/submission/load.ts';
-import { truncate } from '../../grader/text/truncate.ts';
 import { defineCommand } from '../command.ts';
 import {
   type ChosenRun,
@@ -132,6 +131,6 @@ function compareWithLastReplay(
   const suffix = shrunk === undefined ? '' : '-shrunk';
   const name = `${options.lab}-${options.scenario}-${options.seed}${suffix}`;
   const difference = describeDivergence(root, name, trace);
-  if (difference !== undefined) ui.out('', ...difference.map((line) => truncate(line, 78)));
+  if (difference !== undefined) ui.out('', ...difference);
   saveRecording(root, name, trace);
 }

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { pathOf } from '../../grader/trace/path.ts';
 import { pathLines } from './path-lines.ts';
 
-const place = { file: 'raft.ts', functionName: 'onVote' };
+const place = { file: 'raft.ts', functionName: 'onVote', column: 0 };
 const path = pathOf(
   [
     [0, 0, 1],
@@ -12,7 +12,7 @@ const path = pathOf(
   [
     { ...place, id: 0, line: 2 },
     { ...place, id: 1, line: 2, condition: 'theirs > mine' },
-    { id: 2, file: '../other/hidden.ts', functionName: 'secret', line: 1 },
+    { id: 2, file: '../other/hidden.ts', functionName: 'secret', line: 1, column: 0 },
   ],
 );
 

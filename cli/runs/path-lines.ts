@@ -19,9 +19,14 @@ export function pathLines(path: Path, sources: Readonly<Record<string, string>>)
     rows.push(`${String(line).padStart(5)}  ${sources[file]?.split('\n')[line - 1]?.trim()}`);
     for (const entry of entries) {
       if (entry.site.condition === undefined) continue;
-      const outcome = ` ⇒ ${formatOutcome(entry)}`;
-      const room = Math.max(12, WIDTH - INDENT.length - 9 - outcome.length);
-      rows.push(`${' '.repeat(9)}${truncate(entry.site.condition, room)}${outcome}`);
+      const [condition, outcome] = [
+        `         ${entry.site.condition}`,
+        `⇒ ${formatOutcome(entry)}`,
+      ];
+      const row = `${condition} ${outcome}`;
+      rows.push(
+        ...(INDENT.length + row.length <= WIDTH ? [row] : [condition, `           ${outcome}`]),
+      );
     }
   }
   return rows.map((row) => truncate(INDENT + sanitize(row), WIDTH));

@@ -16,7 +16,7 @@ test('the first event that an edit has changed is named', () => {
     saveRecording(root, 'raft-A1-1', trace('one'));
     expect(describeDivergence(root, 'raft-A1-1', trace('one'))).toBeUndefined();
     expect(describeDivergence(root, 'raft-A1-1', trace('two'))).toEqual([
-      'Since the last replay the run has changed, first at event 2 of 2:',
+      'Since the last replay the run has changed, first at 0.005 s:',
       '  was  0.005  n1  log      one',
       '  is   0.005  n1  log      two',
     ]);

@@ -7,8 +7,12 @@ import { join } from 'node:path';
 import { gunzipSync, gzipSync } from 'node:zlib';
 import type { TraceLine } from '../../grader/grading/replay.ts';
 import { writeAtomically } from '../../grader/os/files.ts';
-import { formatBareSeconds, plural } from '../../grader/results/text.ts';
+import { formatBareSeconds, plural, seconds } from '../../grader/results/text.ts';
+import { differencesOf } from '../../grader/text/difference.ts';
 import { trySave } from '../workspace/file-warnings.ts';
+
+/** With its label, an event then fills a row of the terminal. */
+const EVENT_CHARS_MAX = 73;
 
 const formatEvent = ({ atMs, node = '', kind, text }: TraceLine) =>
   `${formatBareSeconds(atMs)}  ${node.padEnd(3)} ${kind.padEnd(8)} ${text}`;
@@ -35,11 +39,15 @@ export function describeDivergence(
   for (let i = 0; i < length; i++)
     if (recordedLines[i] !== currentLines[i])
       return [
-        `Since the last replay the run has changed, first ${i < currentLines.length ? `at event ${i + 1} of ${currentLines.length}` : `where it ends now, after ${plural(currentLines.length, 'event')}`}:`,
-        `  was  ${recordedLines[i] ?? 'over'}`,
-        `  is   ${currentLines[i] ?? 'over'}`,
+        `Since the last replay the run has changed, first ${i < currentLines.length ? `at ${seconds(trace[i]?.atMs ?? 0)}` : `where it ends now, after ${plural(currentLines.length, 'event')}`}:`,
+        ...formatDifference(recordedLines[i] ?? 'over', currentLines[i] ?? 'over'),
       ];
   return undefined;
+}
+
+function formatDifference(was: string, is: string): string[] {
+  const [wasText, isText] = differencesOf([was, is], EVENT_CHARS_MAX);
+  return [`  was  ${wasText}`, `  is   ${isText}`];
 }
 
 /**

@@ -63,6 +63,45 @@ test('a loop has one entry for each outcome, with its count', async () => {
   ]);
 });
 
+test('a switch has its value, and long strings show where they differ', async () => {
+  const { paths } = await record(`start() {
+  const key = 'k'.repeat(40);
+  switch (key.length) { case 1_000: return; }
+  if (key + 'a' === key + 'b' || this.c.peers instanceof RpcError || key.length > 1_000) return;
+}`);
+  expect(describePath(paths[0]).filter((entry) => !entry.endsWith('ran'))).toEqual([
+    '10 key.length 40',
+    '11 key + "a" === key + "b" false ("…kkkkkkkka", "…kkkkkkkkb")',
+    '11 this.c.peers instanceof RpcError false',
+    '11 key.length > 1000 false (40, 1000)',
+  ]);
+});
+
+test('a step is placed in its handler, and not in a wrapper around it', async () => {
+  const { trace } = await record(`start() {
+  setTimeout(() => this.guarded(() => this.decide(1)), 1);
+}
+guarded(work: () => void) { if (this.c) work(); }
+decide(n: number) {
+  if (n < 0) return;
+  if (n > 5) return;
+  if (n === 3) return;
+}`);
+  expect(trace.find(({ kind }) => kind === 'timer')?.location).toBe('node.ts:15');
+});
+
+test('a statement that is only a keyword is on the path', async () => {
+  const { paths } = await record(`start() {
+  for (const n of [1, 2]) {
+    if (n === 1)
+      continue;
+    break;
+  }
+  return;
+}`);
+  expect(describePath(paths[0])).toEqual(expect.arrayContaining(['11 ran', '12 ran', '14 ran']));
+});
+
 test('inspect() is on no path', async () => {
   const { paths } = await record('start() { this.c.emit("up", 1); }');
   expect(paths.flat().map(({ site }) => site.functionName)).not.toContain('inspect');

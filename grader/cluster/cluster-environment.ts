@@ -8,6 +8,7 @@ import type { Failure } from '../results/failure.ts';
 import type { DiskRequest } from '../sim/disk-request.ts';
 import { peersOf } from '../sim/names.ts';
 import type { Simulation } from '../sim/simulation.ts';
+import { truncate } from '../text/truncate.ts';
 import type { TraceEvent } from '../trace/event.ts';
 import type { HashedEvent } from '../trace/hash.ts';
 import { type Path, pathOf, type Site } from '../trace/path.ts';
@@ -24,6 +25,8 @@ import type {
 import type { RunRecorder } from './recorder.ts';
 import type { RunHooks } from './run-hooks.ts';
 import type { StruckLimit } from './struck-limit.ts';
+
+const ERROR_CHARS_MAX = 320;
 
 /** Set if the nodes run a bundle with probes. The trace gets the paths of the events that keep stacks. */
 export interface PathRecording {
@@ -235,13 +238,15 @@ export class ClusterEnvironment implements ProcessEnvironment<SimProcess> {
       kind === 'crash'
         ? 'A node must not throw: an uncaught error ends the process'
         : 'A node must keep to the contract';
+    // A long message must not push its line out of a report.
+    const message = truncate(text.replaceAll(/\s*\n\s*/g, ' '), ERROR_CHARS_MAX);
     const { hooks, fail } = this.#options;
     hooks.runDeferringErrors(() =>
       fail({
         kind,
         ruleId: kind === 'crash' ? 'node-threw' : 'contract',
         rule,
-        evidence: `${process.id}, in ${activity}: ${text}${this.formatLocation(stack)}`,
+        evidence: `${process.id}, in ${activity}: ${message}${this.formatLocation(stack)}`,
         ...hintForError(text),
       }),
     );

@@ -34,8 +34,8 @@ async function leadsOf(id: string, ...parts: Scenario[][]): Promise<string[]> {
 
 test('the first lead is what only failed runs reach, with its counts', async () => {
   const lines = await leadsOf('A2', [halving('A1', 4), halving('A2', 10), halving('A3', 8)]);
-  expect(lines.slice(3, 6)).toEqual([
-    "node.ts:10  if (n > 9) return this.c.emit('half', 0);",
+  expect(lines.slice(4, 7)).toEqual([
+    "node.ts:10  return this.c.emit('half', 0);",
     '    ran, last on n1 at 0.000 s',
     '    in 4 of 4 failed runs, and 0 of 2 passed',
   ]);
@@ -49,11 +49,16 @@ test('later parts are not compared, and it is said if no run passes', async () =
 
 test('a tie sets a run apart, even if the comparison comes out alike in the passed ones', async () => {
   const lines = await leadsOf('A2', [halving('A1', 4), halving('A2', 9), halving('A3', 8)]);
-  expect(lines.slice(3, 6)).toEqual([
+  expect(lines.slice(4, 7)).toEqual([
     'node.ts:10  n > 9',
-    '    false (9, 9), last on n1 at 0.000 s',
+    '    false (9, 9) with both sides equal, last on n1 at 0.000 s',
     '    in 4 of 4 failed runs, and 0 of 2 passed',
   ]);
+});
+
+test('a lead that passed runs reach just as often says so', async () => {
+  const lines = await leadsOf('A2', [halving('A1', 4), halving('A2', 7)]);
+  expect(lines).toContain('    in 4 of 4 failed runs, and 1 of 1 passed: it only ran late');
 });
 
 test('a run that passes has no leads', async () => {

@@ -21,6 +21,7 @@ const LINES_APART_MIN = 5;
 const COMPARED_EVENTS_MAX = 35_000;
 const RUN_EVENTS_MAX = 12_000;
 const WIDTH = 80;
+const TIE = 'with both sides equal';
 
 /** The last time that a run has reached a site with one outcome. */
 interface Visit extends PathEntry {
@@ -32,6 +33,8 @@ interface Visit extends PathEntry {
 type Spectrum = ReadonlySet<string>;
 
 export interface Lead extends Visit {
+  /** Only ties were counted, and not all runs with this outcome. */
+  readonly countsTies: boolean;
   readonly failedCount: number;
   readonly passedCount: number;
 }
@@ -86,7 +89,7 @@ const hasEnded = ({ verdict, finding }: SeedResult) =>
 /** What is compared of an entry: its site with its outcome, and apart from that, a tie. */
 function aspectsOf({ site, outcome, isTie }: PathEntry): string[] {
   const aspect = `${site.id} ${outcome}`;
-  return isTie ? [`${aspect} in a tie`, aspect] : [aspect];
+  return isTie ? [`${aspect} ${TIE}`, aspect] : [aspect];
 }
 
 /** An earlier lab has passed its own tests, or a reference stands in for it. */
@@ -121,7 +124,12 @@ function rank(
 ): Lead[] {
   const leads = [...visits].reverse().map(([aspect, visit]) => {
     const countIn = (runs: readonly Spectrum[]) => runs.filter((run) => run.has(aspect)).length;
-    return { ...visit, failedCount: countIn(failed), passedCount: countIn(passed) };
+    return {
+      ...visit,
+      countsTies: aspect.endsWith(TIE),
+      failedCount: countIn(failed),
+      passedCount: countIn(passed),
+    };
   });
   const scoreOf = ({ failedCount, passedCount }: Lead) =>
     failedCount / Math.sqrt(failed.length * (failedCount + passedCount));
@@ -146,16 +154,19 @@ export async function describeLeads(
   const { leads, failedRuns, passedRuns } = comparison;
   const rows = leads.flatMap((lead) => {
     const { site, node, atMs, failedCount, passedCount } = lead;
-    const code = site.condition ?? session.sourceLine(formatSite(site))?.trim() ?? '';
+    const code =
+      site.condition ?? session.sourceLine(formatSite(site))?.slice(site.column).trim() ?? '';
+    const setsApart = failedCount * passedRuns > passedCount * failedRuns;
+    const remark = setsApart || passedRuns === 0 ? '' : ': it only ran late';
     return [
       `${formatSite(site)}  ${code}`,
-      `    ${formatOutcome(lead)}, last on ${node} at ${seconds(atMs)}`,
-      `    in ${failedCount} of ${plural(failedRuns, 'failed run')}, and ${passedCount} of ${passedRuns} passed`,
+      `    ${formatOutcome(lead)}${lead.countsTies ? ` ${TIE}` : ''}, last on ${node} at ${seconds(atMs)}`,
+      `    in ${failedCount} of ${plural(failedRuns, 'failed run')}, and ${passedCount} of ${passedRuns} passed${remark}`,
     ];
   });
   const choice =
     passedRuns > 0
-      ? 'Of your lines, these set the failed runs apart most.'
+      ? 'Your lines were ranked by how well they tell failed runs from passed ones.'
       : 'No similar run passes, so these are only late lines that the failed runs share.';
   const caveat =
     'They are leads and no proof: a line may only follow from the bug, or have nothing to do with it.';

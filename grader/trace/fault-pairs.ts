@@ -47,6 +47,13 @@ function faultsEndedBy(records: readonly TraceRecord[], end: TraceRecord): Trace
     const { rule } = end.details.fault;
     return earlierRecords.filter(({ details }) => details.fault?.rule === rule).slice(0, 1);
   }
+  const { clock } = end.details;
+  if (clock?.rate === 1)
+    return earlierRecords
+      .filter(
+        ({ details }) => details.clock?.node === clock.node && details.clock.rate !== undefined,
+      )
+      .slice(-1);
   if (end.details.fault?.do !== 'mend') return [];
   const linkChanges = earlierRecords.filter(({ details }) => details.cuts !== undefined);
   const healedLinks = (linkChanges.at(-1)?.details.cuts ?? []).filter(

@@ -12,9 +12,11 @@ export interface Site {
   readonly id: number;
   readonly file: string;
   readonly line: number;
+  /** From 0. */
+  readonly column: number;
   /** The innermost named function around it. */
   readonly functionName: string;
-  /** The source text, if it is a condition. */
+  /** The source text, if it is a condition or the value of a `switch`. */
   readonly condition?: string;
 }
 
@@ -52,31 +54,30 @@ export function entryOf({ outcome, isTie, count, operands }: PathEntry, id: numb
   return [id, outcome === undefined ? 0 : code, count, ...operands];
 }
 
-/** A function with fewer entries only passes the event on, like the callback of `serve`. */
-const DECIDING_ENTRIES_MIN = 3;
-
 /**
  * The place that stands for a path: the last line of the function that has handled the event. The end of a
- * disk operation first wakes the code for files, so there it is the last function, and otherwise the first.
+ * disk operation first wakes the code for files, so there it is the last function. Otherwise it is the first that
+ * does more than half as much as any, which skips the callback of `serve` and other wrappers.
  */
 export function placeOf(path: Path, { isAfterDisk = false } = {}): Site | undefined {
   if (isAfterDisk) return path.at(-1)?.site;
   const functions = [
     ...Map.groupBy(path, ({ site }) => `${site.file} ${site.functionName}`).values(),
   ];
+  const entriesMax = Math.max(...functions.map(({ length }) => length));
   const handler =
-    functions.find(({ length }) => length >= DECIDING_ENTRIES_MIN) ?? functions.at(-1);
+    entriesMax > 1 ? functions.find(({ length }) => length > entriesMax / 2) : functions.at(-1);
   return handler?.at(-1)?.site;
 }
 
 export const formatSite = ({ file, line }: Site): string => `${file}:${line}`;
 
-/** `false (1, 2)`, `true` or `ran`. */
+/** `false (1, 2)`, `true`, `ran`, or the value of a `switch`. */
 export function formatOutcome({
   outcome,
   operands,
 }: Pick<PathEntry, 'outcome' | 'operands'>): string {
-  if (outcome === undefined) return 'ran';
+  if (outcome === undefined) return operands[0] ?? 'ran';
   const isTelling = operands.length > 0 && operands.join() !== String(outcome);
   return isTelling ? `${outcome} (${operands.join(', ')})` : String(outcome);
 }

@@ -43,6 +43,15 @@ test('what happens to several nodes or links at once is one event', () => {
   ]);
 });
 
+test('of too many faults, the last is told, so that a healed network does not seem cut', () => {
+  const cuts = Array.from({ length: 14 }, (_, i) => [
+    record(2 * i, undefined, { kind: 'note', words: `round ${i}`, tells: true }),
+    record(2 * i + 1, undefined, { ...cut('n1', `n${i + 2}`), cuts: [`n1>n${i + 2}`] }),
+  ]);
+  const heal = record(40, undefined, { ...fault('heal the network', { do: 'heal' }), cuts: [] });
+  expect(storyLines([...cuts.flat(), heal]).at(-1)).toBe('40 heal the network');
+});
+
 test('a timeout is included only for a client that the evidence names', () => {
   const lines = storyLines([
     record(1, 'c1', timeout('put', 'n1')),

@@ -141,7 +141,9 @@ export function storyOf(
   const faultCandidates = candidates.filter(
     ({ record }) => faults.has(record) && record.details.fault?.do !== 'crashAt',
   );
-  const toldFaults = faultCandidates.length <= FAULTS_MAX ? faultCandidates : [];
+  // Without the last fault, a reader would take the network for cut long after it has healed.
+  const toldFaults =
+    faultCandidates.length <= FAULTS_MAX ? faultCandidates : faultCandidates.slice(-1);
   const told = withoutUnpairedEnds([...new Set([...topCandidates, ...toldFaults])], records);
   const untoldFaults = faultCandidates
     .filter((candidate) => !told.includes(candidate))
@@ -167,7 +169,7 @@ const REACTIONS = new Set(['state', 'emit']);
 /**
  * Ranks what was done to the nodes before their reactions, and else by weight, the later one first.
  * The end of a fault has the rank of its beginning, or a short story would
- * leave a node down that has come back.
+ * leave a node down that has come back. For the same reason, a final heal ranks first.
  */
 function ranksOf(
   story: readonly Candidate[],
@@ -185,6 +187,10 @@ function ranksOf(
     const start = sorted.find((other) => recordsOf(other).some((r) => starts.includes(r)));
     if (start !== undefined) ranks.set(end, ranks.get(start) as number);
   }
+  const lastFault = story
+    .toSorted((a, b) => a.index - b.index)
+    .findLast(({ record }) => record.kind === 'fault');
+  if (lastFault?.record.details.fault?.do === 'heal') ranks.set(lastFault, 0);
   return ranks;
 }
 

@@ -28,8 +28,11 @@ export function renderCode(
   const ownPath = pathAt(code, selected);
   const path = [...earlierPath, ...ownPath];
   // The location of a disk operation is the line that began it, and not the one that has waited for it.
-  const lastSite = events[selected]?.kind === 'disk' ? ownPath.at(-1)?.site : undefined;
-  const location = lastSite ? formatSite(lastSite) : events[selected]?.location;
+  // That of a send may be in a given file, which is on no path.
+  const { kind, location: stated } = events[selected] ?? {};
+  const isOnPath = ownPath.some(({ site }) => stated?.startsWith(`${site.file}:`));
+  const lastSite = kind === 'disk' || !isOnPath ? ownPath.at(-1)?.site : undefined;
+  const location = lastSite ? formatSite(lastSite) : stated;
   if (location === undefined && path.length === 0) return [];
   const heading = createElement('p', 'related', path.length > 0 ? 'the path' : 'from the code');
   if (begunAt !== undefined && earlierPath.length > 0) {

@@ -87,6 +87,19 @@ test('the state after an event marks the fields that it changed', () => {
   expect(run.stateAt(0, eventAt('crash', 13))).toEqual([]);
 });
 
+test('the state after an event has its changes, also if a reply comes between them', () => {
+  const event = { atMs: 1, lane: 0, text: '' };
+  const events = [
+    { ...event, kind: 'deliver' },
+    { ...event, kind: 'send' },
+    { ...event, kind: 'change', changes: { term: 8 } },
+    { ...event, kind: 'timer' },
+    { ...event, kind: 'change', changes: { term: 9 } },
+  ] as const;
+  const model = new RunModel({ ...run.data, finding: undefined, events });
+  expect(model.stateAt(0, 0)).toMatchObject([{ name: 'term', value: 8, isChanged: true }]);
+});
+
 test('the past of an event is all that happened before it', () => {
   const causalPast = run.causalPastOf(eventAt('deliver', 5));
   const isInPast = (kind: string, atMs: number) => causalPast[eventAt(kind, atMs)] === 1;

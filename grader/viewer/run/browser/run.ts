@@ -124,13 +124,14 @@ export class RunModel {
     if (this.isStandIn(node, i)) return [];
     let previousState: NodeState = {};
     let state: NodeState = {};
-    // An event's changes follow it, up to the next thing that happens on this node.
+    // An event's changes follow its other effects, before the next event that this node handles.
     let last = -1;
     for (let index = 0; index < this.events.length; index++) {
       const event = this.events[index] as PageEvent;
       const { lane, kind, changes, atMs } = event;
       if (lane !== node) continue;
-      if (index > i && (kind !== 'change' || atMs !== this.events[i]?.atMs)) break;
+      if (index > i && (!EFFECT_KINDS.has(kind) || atMs !== this.events[i]?.atMs)) break;
+      if (index > i && kind !== 'change') continue;
       if (kind !== 'change') {
         last = index;
         previousState = state;
@@ -154,6 +155,7 @@ export class RunModel {
 }
 
 /** These events reset a node's volatile state. */
+const EFFECT_KINDS = new Set(['send', 'emit', 'return', 'log', 'state', 'change']);
 const RESET_KINDS = new Set(['crash', 'boot', 'restart']);
 
 function stateAfter(state: NodeState, { changes, removed = [] }: PageEvent): NodeState {
