@@ -13,5 +13,5 @@ export const benchmark: Benchmark<LeaderlessContract> = {
     return beginCall(cluster, owner, 'put', key, 'a', '', 'quorum').result();
   },
   fault: { text: 'a node crashes', inject: (cluster) => cluster.crash(cluster.ids.n2) },
-  reference: { messages: 4, fsyncs: 3, latencyMs: 5.5, recoveryMs: 4.8 },
+  reference: { messages: 4, fsyncs: 3, latencyMs: 5.5, recoveryMs: 4.9 },
 };
