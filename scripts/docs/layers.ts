@@ -26,6 +26,7 @@ export const GRADER_LAYERS = {
   grading: 'turns many runs into a report',
   report: 'the formats of a report',
   viewer: 'pages of runs, histories and specifications',
+  notes: 'a learner’s notes, and the bugs that they are about',
   'store-testing': '`faultlab/checkers`, for testing a user’s store',
   course: 'rosters, deadlines and marks',
   authoring: 'creates, checks and exports labs',
