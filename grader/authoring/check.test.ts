@@ -29,8 +29,8 @@ test('a lab without hunts hears nothing about hunts', () => {
   expect(claimsOf({ hunts: [{ ...scenario, needs: [] }] })).toContain('no hunt fails');
 });
 
-test('nothing is claimed of bugs, variants, hints or clauses that a lab does not have', () => {
-  expect(claimsOf({})).not.toMatch(/each planted bug|variant|hints|clause/);
+test('nothing is claimed of bugs, variants, hints, clauses or a question that a lab does not have', () => {
+  expect(claimsOf({})).not.toMatch(/each planted bug|variant|hints|clause|question/);
 });
 
 test('runs on real servers are not said to repeat', () => {

@@ -11,6 +11,7 @@ import { grade } from '../grading/grade.ts';
 import type { GradeOptions } from '../grading/options.ts';
 import { replay, withSession } from '../grading/replay.ts';
 import { seedsOf } from '../grading/scenario.ts';
+import { QUESTION_FILE } from '../lab/closing-question.ts';
 import { withoutHiddenParts } from '../lab/hidden.ts';
 import { parseHints, ruleKey } from '../lab/hints.ts';
 import {
@@ -32,6 +33,7 @@ import { plural } from '../results/text.ts';
 import { clauseProblemsOf, envelopeProblemsOf, type Kill } from './clause-coverage.ts';
 import { CONTRACT_MARKERS } from './contract-text.ts';
 import { handoutProblemsOf } from './handout-form.ts';
+import { questionProblemsOf } from './question-form.ts';
 import { scaffoldLab } from './scaffold.ts';
 import { checkSoundness, describeFailure, REFERENCE } from './soundness.ts';
 
@@ -80,6 +82,11 @@ export function checksOf(options: LabCheckOptions): { description: string; check
     [true, 'points are whole, and sum to 100', checkPoints],
     [existsSync(hintsPathOf(lab)), 'the hints are about scenarios that exist', checkHints],
     [true, 'the handout has a contract, and a section for each part and step', checkHandout],
+    [
+      existsSync(questionPathOf(lab)),
+      'each point of the closing question leads somewhere',
+      checkQuestion,
+    ],
     [true, describeSolutionSeeds(options), checkSolutionPasses],
     [true, 'the skeleton fails seed 1 of every scenario, with a finding', checkSkeletonFails],
     [simulatedLab, 'seed 1 of each scenario gives the same run twice', checkDeterminism],
@@ -152,6 +159,7 @@ const SEED_DIVISOR = { hunts: 4, variants: 20 };
 
 const hintsPathOf = ({ slug }: Lab) => join(labFolder(slug), 'hints.md');
 const handoutPathOf = ({ slug }: Lab) => join(labFolder(slug), 'README.md');
+const questionPathOf = ({ slug }: Lab) => join(labFolder(slug), QUESTION_FILE);
 const solutionFolderOf = ({ slug }: Lab) => solutionFolder(slug);
 const solutionSessionOf = (lab: Lab) => ({
   lab: lab.slug,
@@ -206,6 +214,10 @@ function checkHandout({ lab }: LabCheckOptions): string[] {
     ...(contractPageOf(lab) === undefined ? ['there is no CONTRACT.md beside it'] : []),
     ...handoutProblemsOf(withoutHiddenParts(lab), readOrEmpty(handoutPathOf(lab))),
   ];
+}
+
+function checkQuestion({ lab }: LabCheckOptions): string[] {
+  return questionProblemsOf(lab, readText(questionPathOf(lab)), readOrEmpty(handoutPathOf(lab)));
 }
 
 function checkContractMarkers({ lab }: LabCheckOptions): string[] {

@@ -5,6 +5,7 @@
 import { realpathSync, statSync } from 'node:fs';
 import { builtinModules } from 'node:module';
 import { basename, dirname, join, posix } from 'node:path';
+import { QUESTION_FILE } from '../lab/closing-question.ts';
 import { isHiddenList, isHiddenPart, isHiddenPath, withoutHiddenParts } from '../lab/hidden.ts';
 import { parseHints } from '../lab/hints.ts';
 import { isSpecification, type Lab, scenariosOf } from '../lab/lab.ts';
@@ -16,7 +17,14 @@ import { type Files, listFiles, readSource } from './export-sources.ts';
 import { withoutHiddenText } from './hidden-text.ts';
 import { linksOf } from './links.ts';
 
-const PAGES = ['README.md', 'CONTRACT.md', 'hints.md', 'mistakes.md', 'debriefing.md'];
+const PAGES = [
+  'README.md',
+  'CONTRACT.md',
+  'hints.md',
+  'mistakes.md',
+  'debriefing.md',
+  QUESTION_FILE,
+];
 const PICTURE = /\.(svg|png|jpe?g|gif|webp)$/i;
 /** No backup, conflict or copy that an editor makes has such a name. */
 const STARTING_FILE = /\/(?!hidden)[\w-]+\.(ts|go|mod|tla|cfg|md)$/i;

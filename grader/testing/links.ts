@@ -1,6 +1,6 @@
 /** Finds broken Markdown links in a tree of files: the repository, an export or the package. */
 import { linksOf, makeExistsPredicate } from '../authoring/links.ts';
-import { addAnchor } from '../text/anchor.ts';
+import { anchorsOf } from '../text/anchor.ts';
 
 /** Returns a line for each relative link whose file or heading is not among `files`. */
 export function deadLinks(files: readonly string[], read: (file: string) => string): string[] {
@@ -13,12 +13,4 @@ export function deadLinks(files: readonly string[], read: (file: string) => stri
       return [`${page}: ${path} has no heading #${anchor}`];
     }),
   );
-}
-
-/** The anchors of the headings of a page. */
-function anchorsOf(text: string): Set<string> {
-  const anchors = new Set<string>();
-  const prose = text.replaceAll(/^ *```[\s\S]*?^ *```/gm, '');
-  for (const [, heading = ''] of prose.matchAll(/^#+ +(.+)/gm)) addAnchor(anchors, heading);
-  return anchors;
 }

@@ -11,3 +11,11 @@ export function addAnchor(anchors: Set<string>, heading: string): string {
   anchors.add(anchor);
   return anchor;
 }
+
+/** The anchors of the headings of a page. */
+export function anchorsOf(text: string): Set<string> {
+  const anchors = new Set<string>();
+  const prose = text.replaceAll(/^ *```[\s\S]*?^ *```/gm, '');
+  for (const [, heading = ''] of prose.matchAll(/^#+ +(.+)/gm)) addAnchor(anchors, heading);
+  return anchors;
+}

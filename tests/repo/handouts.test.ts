@@ -3,6 +3,7 @@ import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { handoutProblemsOf } from '../../grader/authoring/handout-form.ts';
+import { questionProblemsOf } from '../../grader/authoring/question-form.ts';
 import { course } from '../../grader/lab/catalog.ts';
 import { isSimulated } from '../../grader/lab/lab.ts';
 import { labFolder } from '../../grader/os/paths.ts';
@@ -19,6 +20,10 @@ describe.each(course)('$slug', async ({ slug, load }) => {
 
   test('has a section for each part and step, which says what turns green', () => {
     expect(handoutProblemsOf(lab, handout)).toEqual([]);
+  });
+
+  test('ends with a question, each of whose points leads to something that exists', () => {
+    expect(questionProblemsOf(lab, read('question.md'), handout)).toEqual([]);
   });
 
   test('has steps in each part that needs them', () => {

@@ -6,7 +6,7 @@ import { course } from '../../grader/lab/catalog.ts';
 import { isSimulated, isSpecification } from '../../grader/lab/lab.ts';
 import { labFolder, ROOT, solutionFolder } from '../../grader/os/paths.ts';
 
-const REQUIRED_ENTRIES = ['README.md', 'CONTRACT.md', 'lab.ts', 'skeleton'];
+const REQUIRED_ENTRIES = ['README.md', 'CONTRACT.md', 'question.md', 'lab.ts', 'skeleton'];
 const OPTIONAL_ENTRIES = [
   'contract.ts',
   'hints.md',
