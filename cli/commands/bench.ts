@@ -27,11 +27,13 @@ import { ServerError } from '../../grader/servers/common.ts';
 import { keepClustersOnDisk } from '../../grader/servers/systems/store/installation.ts';
 import { SubmissionBuildError } from '../../grader/submission/load.ts';
 import { defineCommand } from '../command.ts';
+import { saveFigures } from '../publish/figures.ts';
 import { chooseSource, referenceSourceOf, SOURCE_OPTIONS } from '../servers/own-store.ts';
 import { UsageError } from '../terminal/errors.ts';
 import { StatusLine } from '../terminal/progress.ts';
 import { resolveLab } from '../workspace/select.ts';
-import { findWorkspace } from '../workspace/workspace.ts';
+import { hashSources } from '../workspace/source-hashes.ts';
+import { findWorkspace, workFolder } from '../workspace/workspace.ts';
 
 const LABEL_WIDTH = 26;
 const CELL_WIDTH = 14;
@@ -96,19 +98,24 @@ export const command = defineCommand({
     keepClustersOnDisk();
     const workload = { clients, keys, durationMs: 1000 * seconds };
     const [load = 0] = loadavg();
+    const code = hashSources(lab, { submission: source.folder, uses: source.uses });
     try {
       const { entrants, notes } = await entrantsOf(lab, source);
       await runRounds(entrants, workload, rounds);
       const method = `${plural(clients, 'client')}, ${plural(keys, 'key')}, values of ${VALUE_BYTES} bytes; the median of ${plural(rounds, 'round')}. All processes share ${plural(availableParallelism(), 'core')}, whose load was ${load.toFixed(1)} before.`;
+      const remarks = [method];
       for (const entrant of entrants) {
         const held = Math.min(...entrant.rounds.map((round) => round.keys));
         if (held === keys) continue;
         const seconds = FILL_TIMEOUT_MS / 1000;
-        notes.push(
+        remarks.push(
           `${entrant.name}: only ${plural(held, 'key')} were written in ${seconds} s, so it was measured with those.`,
         );
       }
-      ui.out(...formatTable(entrants), '', ...[method, ...notes].flatMap((note) => wrap(note, 80)));
+      const table = tableOf(entrants);
+      if (source.folder === workFolder(root, lab.slug))
+        notes.push(saveFigures(source.folder, { code, table, remarks }));
+      ui.out(...table.map(formatRow), '', ...wrap([...remarks, ...notes].join('\n'), 80));
       return 0;
     } catch (error) {
       if (error instanceof SubmissionBuildError) ui.out(...problemLines(error.problems, ui.style));
@@ -163,9 +170,11 @@ async function runRounds(entrants: readonly Entrant[], workload: BenchWorkload, 
   }
 }
 
-function formatTable(entrants: readonly Entrant[]): string[] {
-  const line = (label: string, cells: readonly string[]) =>
-    label.padEnd(LABEL_WIDTH) + cells.map((cell) => cell.padStart(CELL_WIDTH)).join('');
+const formatRow = ([label = '', ...cells]: readonly string[]) =>
+  label.padEnd(LABEL_WIDTH) + cells.map((cell) => cell.padStart(CELL_WIDTH)).join('');
+
+function tableOf(entrants: readonly Entrant[]): string[][] {
+  const line = (label: string, cells: readonly string[]) => [label, ...cells];
   const row = (label: string, figureOf: (round: Measurement) => number | undefined, digits = 0) =>
     line(
       label,

@@ -23,6 +23,7 @@ export const commands = {
   diff: () => import('./diff.ts'),
   reset: () => import('./reset.ts'),
   explain: () => import('./explain.ts'),
+  publish: () => import('./publish.ts'),
   hunt: () => import('./hunt.ts'),
   steer: () => import('./steer.ts'),
   drill: () => import('./drill.ts'),

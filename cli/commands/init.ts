@@ -4,6 +4,7 @@
  */
 import { existsSync, readdirSync, readFileSync, realpathSync, statSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
+import { readTemplate } from '../../grader/authoring/export-sources.ts';
 import { makeFolders, readExactText, writeAtomically } from '../../grader/os/files.ts';
 import { replaceFiles } from '../../grader/os/replace-files.ts';
 import { isFaultlabRoot } from '../../grader/os/root.ts';
@@ -12,7 +13,7 @@ import { defineCommand } from '../command.ts';
 import { UsageError } from '../terminal/errors.ts';
 import { formatLabelledRow } from '../terminal/ui.ts';
 import { writePortableTsconfig } from '../workspace/editor.ts';
-import { ROOT, requireInstructorCopy } from '../workspace/root.ts';
+import { requireInstructorCopy } from '../workspace/root.ts';
 import { updateState } from '../workspace/state.ts';
 import { courseSourceOf, hasPortableInstall, installCourse } from '../workspace/vendor.ts';
 import { displayPath, findWorkspace } from '../workspace/workspace.ts';
@@ -20,9 +21,25 @@ import { displayPath, findWorkspace } from '../workspace/workspace.ts';
 /** Progress and saved failures are committed. The rest of `.lab/` is regenerated on demand. */
 const GITIGNORE_PATTERNS = ['node_modules/', '.lab/*', '!.lab/state.json', '!.lab/failures/'];
 
+const README = `# My work on distributed systems
+
+These are my solutions to the labs of Faultlab, whose grader loses messages, crashes nodes and sets clocks wrong.
+My code is in \`work/\`. \`notes/\` and \`postmortems/\` explain what went wrong on the way, and why.
+
+\`\`\`sh
+npm ci                 # needs Node 26 or newer
+npx lab                # where I am, and what comes next
+npx lab test payments  # grades one lab
+npx lab publish        # writes my notes and fresh results as a site, into published/
+\`\`\`
+
+The workflow "publish" puts that site on GitHub Pages. \`npx lab read publishing\` says how.
+`;
+
 const formatJson = (value: unknown) => `${JSON.stringify(value, null, 2)}\n`;
 
 const workspaceFiles = () => ({
+  'README.md': README,
   'package.json': formatJson({ private: true, type: 'module' }),
   '.gitattributes': '* text=auto eol=lf\n',
   '.vscode/settings.json': formatJson({ 'search.exclude': { '.lab': true, vendor: true } }),
@@ -32,10 +49,8 @@ const workspaceFiles = () => ({
     postCreateCommand: 'npm ci',
     postAttachCommand: 'npx lab',
   }),
-  '.github/workflows/grade.yml': readFileSync(
-    join(ROOT, 'docs', 'templates', 'github-grade.yml'),
-    'utf8',
-  ),
+  '.github/workflows/grade.yml': readTemplate('github-grade.yml'),
+  '.github/workflows/publish.yml': readTemplate('github-publish.yml'),
 });
 
 export const command = defineCommand({

@@ -20,11 +20,13 @@ export function skeletonFolder(slug: string, language?: Language): string {
   return language === 'go' ? goSkeletonFolder(slug) : join(labFolder(slug), 'skeleton');
 }
 
+export const isInstructorCopy = (): boolean => existsSync(join(ROOT, 'docs', 'templates'));
+
 /**
  * @throws {UsageError} in a copy of the course made for students, which lacks what instructors need
  */
 export function requireInstructorCopy(command: string): void {
-  if (existsSync(join(ROOT, 'docs', 'templates'))) return;
+  if (isInstructorCopy()) return;
   const problem = `${command} does not work in a copy of the course made for students`;
   throw new UsageError({ problem, advice: 'use the repository it was made from' });
 }

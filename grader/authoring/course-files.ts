@@ -173,12 +173,13 @@ function forStudents(course: CourseFile, allAssignments: readonly LoadedAssignme
     };
     return changes.waive.length > 0 || scenarios ? [[lab.slug, changes]] : [];
   });
-  const { name, timezone, late, leads } = course;
+  const { name, timezone, late, leads, quoting } = course;
   return {
     name,
     timezone,
     late,
     leads: leads ? undefined : false,
+    quoting: quoting || undefined,
     labs: labs.length > 0 ? Object.fromEntries(labs) : undefined,
     assignments: assignments.map((loaded) => assignmentForStudents(course, loaded)),
   };

@@ -107,6 +107,10 @@ export const courseSchema = z.strictObject({
     .boolean('must be true or false')
     .default(true)
     .describe('Whether the last hint names lines that set failed runs apart.'),
+  quoting: z
+    .boolean('must be true or false')
+    .default(false)
+    .describe('Whether the sites that students write with lab publish may quote code.'),
   labs: z.record(text.toLowerCase(), labChanges).default({}).describe('Changes to labs, by name.'),
   assignments: z.array(assignment).min(1, 'must have at least one').describe('What is handed in.'),
   exams: z.array(exam).default([]).describe('Exams, in which students repair their own code.'),

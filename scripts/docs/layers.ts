@@ -48,6 +48,7 @@ export const CLI_LAYERS = {
   histories: '`lab check-history`',
   tla: '`lab tla`',
   grading: '`lab test`',
+  publish: '`lab publish`',
   drill: 'the copies and keys of `lab drill` and `lab exam`',
   open: 'the server of `lab open`',
   authoring: 'generated blocks of pages',

@@ -11,6 +11,7 @@ import {
 import { dirname, join } from 'node:path';
 import { Redis } from 'ioredis';
 import { afterEach, beforeAll, describe, expect, onTestFinished, test } from 'vitest';
+import { readFigures } from '../../cli/publish/figures.ts';
 import { fetchStatus, findCluster, listClusters, stopDaemon } from '../../cli/servers/daemons.ts';
 import { solutionFolder } from '../../grader/os/paths.ts';
 import { listProcesses } from '../../grader/servers/harness/machines/process-tree.ts';
@@ -243,5 +244,6 @@ describe.skipIf(!hasRedisCli)('your own store', LONG, () => {
     expect(output).toMatch(/yours +reference/);
     for (const label of ['writes a second', 'reads a second', 'failover after a kill, ms'])
       expect(output).toMatch(new RegExp(`^${label}( +[1-9][\\d,]*){2,3}$`, 'm'));
+    expect(readFigures(join(folder(), 'work', 'kv-raft'))?.table[0]).toContain('yours');
   });
 });

@@ -162,6 +162,13 @@ describe('the templates', LONG, () => {
     expect(read(tempPath('runner', 'site', 'index.html'))).toContain('<script');
   });
 
+  test('github-publish.yml writes the site where its next step uploads it from', async () => {
+    const workflow: Workflow = parse(read(TEMPLATES, 'github-publish.yml'));
+    const env = { RUNNER_TEMP: tempPath('learner') };
+    await runJob({ ...workflow, env }, 'publish', { cwd: studentsFolder() });
+    expect(read(tempPath('learner', 'site', 'index.html'))).toContain('✓ 1 of 1 scenarios');
+  });
+
   test('gitlab-ci.yml writes its artifacts', async () => {
     const { script, artifacts } = parse(read(TEMPLATES, 'gitlab-ci.yml')).grade;
     await run('bash', ['-ec', script.join('\n')], { cwd: studentsFolder(), env: platformEnv() });

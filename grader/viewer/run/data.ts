@@ -10,7 +10,8 @@ export interface RunPageData {
   readonly title: string;
   readonly lab: string;
   readonly scenario: string;
-  readonly seed: number;
+  /** A published run has none, because it may be a hidden one. */
+  readonly seed?: number | undefined;
   readonly verdict: Verdict;
   /** The command that replays the run; '' where there is no terminal. */
   readonly command: string;
@@ -173,6 +174,9 @@ export function firstShownEvent({ finding, initialEvent }: RunPageData): number 
   const suspect = finding?.steps?.entries.find(({ text }) => text.startsWith('> '));
   return suspect?.event ?? (initialEvent - judged > VISIBLE_EVENTS ? judged : initialEvent);
 }
+
+export const originOf = ({ lab, seed }: RunPageData): string =>
+  seed === undefined ? lab : `${lab}, seed ${seed}`;
 
 /** The file and the line of `raft.ts:41`. */
 export function splitLocation(location: string): { file: string; line: number } {

@@ -1,7 +1,7 @@
 /** The page of one run. It embeds the events as data; `browser/` draws them. */
 import { buildPage } from '../shared/build-page.ts';
 import { type RunPageOptions, runPageData } from './convert.ts';
-import type { RunPageData } from './data.ts';
+import { originOf, type RunPageData } from './data.ts';
 
 export type { RunPageOptions };
 
@@ -19,10 +19,10 @@ export async function buildRunPageAndCode(options: RunPageOptions, scriptName: s
   return { html: await pageOf(data, scriptName), script };
 }
 
-function pageOf(data: RunPageData, companion?: string): Promise<string> {
+export function pageOf(data: RunPageData, companion?: string): Promise<string> {
   return buildPage({
     viewer: 'run',
-    title: `${data.scenario} ${data.title}: ${data.lab}, seed ${data.seed}`,
+    title: `${data.scenario} ${data.title}: ${originOf(data)}`,
     noscript: 'This page draws a recorded run with JavaScript; please allow it.',
     data,
     companion,

@@ -51,7 +51,7 @@ export function embeddedDataOf(html: string): unknown {
   return JSON.parse(gunzipSync(Buffer.from(base64, 'base64')).toString('utf8'));
 }
 
-async function bundleFile(folder: string, name: string, format?: Format): Promise<string> {
+export async function bundleFile(folder: string, name: string, format?: Format): Promise<string> {
   const { outputFiles } = await build({
     absWorkingDir: folder,
     entryPoints: [join(folder, name)],

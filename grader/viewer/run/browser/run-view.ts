@@ -3,7 +3,7 @@
  * beside it. The page of `lab view` and the application both show it.
  */
 import { createElement } from '../../shared/browser/dom.ts';
-import { firstShownEvent, lastChangeOf, type RunPageData } from '../data.ts';
+import { firstShownEvent, lastChangeOf, originOf, type RunPageData } from '../data.ts';
 import { scrollCode } from './code.ts';
 import {
   createFocusToggles,
@@ -261,13 +261,14 @@ function isForOtherControl({ target, ctrlKey, metaKey, altKey }: KeyboardEvent):
 
 const VERDICT_MARKS = { passed: '✓', failed: '✗', undecided: '?' };
 
-function renderHeader({ verdict, scenario, title, lab, seed, figure }: RunPageData): HTMLElement {
+function renderHeader(data: RunPageData): HTMLElement {
+  const { verdict, scenario, title, figure } = data;
   if (figure !== undefined) return createElement('header', '', createElement('h1', '', title));
   const mark = createElement('span', 'verdict', `${VERDICT_MARKS[verdict]} ${verdict}`);
   return createElement(
     'header',
     verdict,
     createElement('h1', '', mark, `${scenario}  ${title}`),
-    createElement('span', 'where', `${lab}, seed ${seed}`),
+    createElement('span', 'where', originOf(data)),
   );
 }

@@ -1,0 +1,42 @@
+/** Grades the present code for a site: only open scenarios, with the public seeds of `lab test`. */
+import { type Lab, scenariosOf } from '../../grader/lab/lab.ts';
+import { languageOf } from '../../grader/languages/language.ts';
+import { type Report, scenariosIn } from '../../grader/results/report.ts';
+import { gradeAndPrint } from '../grading/print.ts';
+import type { Ui } from '../terminal/ui.ts';
+import { courseReferences, referenceFoldersOf } from '../workspace/select.ts';
+import { hashSources } from '../workspace/source-hashes.ts';
+import { readState } from '../workspace/state.ts';
+import { workFolder } from '../workspace/workspace.ts';
+import { type Figures, readFigures } from './figures.ts';
+
+export interface LabResult {
+  readonly lab: Lab;
+  readonly report: Report;
+  /** The labs underneath for which the reference solution has stood in. */
+  readonly references: readonly string[];
+  readonly figures: Figures | undefined;
+}
+
+export const countPassed = (results: readonly { readonly verdict: string }[]): number =>
+  results.filter(({ verdict }) => verdict === 'passed').length;
+
+/** Tells the outcome in a sentence, and returns nothing if the site should not show the lab. */
+export async function gradeAfresh(ui: Ui, root: string, lab: Lab, tell: (text: string) => void) {
+  const submission = workFolder(root, lab.slug);
+  if (languageOf(lab, submission) === undefined) return tell(`left out, as it has no ${lab.entry}`);
+  const reference = readState(root).labs[lab.slug]?.reference ?? (await courseReferences(lab));
+  const uses = referenceFoldersOf(lab, reference);
+  const only = scenariosOf(lab).flatMap(({ id, hidden }) => (hidden ? [] : id));
+  const effort = { seeds: { mode: 'test' }, examinesOneFailure: true, shrinkBudget: 0 } as const;
+  const options = { submission, uses, only, ...effort };
+  const report = await gradeAndPrint(ui, lab, options, { silent: true });
+  const passed = countPassed(scenariosIn(report));
+  if (report.isIncomplete) return tell(`left out, as it cannot be graded here; lab test says why`);
+  if (passed === 0) return tell('left out, as it passes no scenario');
+  const figures = readFigures(submission);
+  const isStale = figures !== undefined && figures.code !== hashSources(lab, options);
+  const remark = isStale ? '; its figures are of older code, so run lab bench again' : '';
+  tell(`passes ${passed} of ${only.length} scenarios${remark}`);
+  return { lab, report, references: Object.keys(uses), figures: isStale ? undefined : figures };
+}
