@@ -243,8 +243,7 @@ test('code that does not build is reported as such', async () => {
   expect(await runExplain({ list: true })).toContain('the submission does not build');
 });
 
-test('a write-up of a run: begun, checked, never overwritten', async () => {
-  expect(await runExplain({ write: true })).toMatchSnapshot();
+test('a write-up that no course asks for is checked without demands, and never overwritten', async () => {
   const file = join(folder, 'explain.md');
   const writeUp = `Run: D4
 #19 happened before #111, #107 happened before #111, and #109 and #111 are concurrent.

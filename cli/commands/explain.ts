@@ -1,6 +1,6 @@
 /**
  * `lab explain [lab]`: asks questions about the student's own runs, and checks the answers against
- * the simulation.
+ * the simulation. With `--write` it begins or checks a note.
  */
 import { withSession } from '../../grader/grading/replay.ts';
 import type { Lab, SimulatedLab } from '../../grader/lab/lab.ts';
@@ -34,11 +34,16 @@ import {
   saveAttempt,
 } from '../explain/answers.ts';
 import { showEvents } from '../explain/events.ts';
-import { readOrCreateWriteUp, showWriteUp } from '../explain/write-up.ts';
+import { checkWriteUpOf, needsWriteUp } from '../explain/write-up.ts';
 import { rejectConflictingFlags, UsageError } from '../terminal/errors.ts';
 import type { Ui } from '../terminal/ui.ts';
 import { requireSolution } from '../workspace/root.ts';
-import { referenceFoldersOf, resolveLab, resolveReferences } from '../workspace/select.ts';
+import {
+  referenceFoldersOf,
+  requireScenario,
+  resolveLab,
+  resolveReferences,
+} from '../workspace/select.ts';
 import { hashSources } from '../workspace/source-hashes.ts';
 import { displayPath, findWorkspace, requireWorkFolder } from '../workspace/workspace.ts';
 
@@ -80,7 +85,7 @@ const OPTIONS = {
   full: { type: 'flag', help: 'with --events: with the full contents of messages' },
   write: {
     type: 'flag',
-    help: 'begin your write-up of a run (explain.md), and check the facts in it',
+    help: 'begin a note about a bug that you have mended, or check its facts',
   },
   solution: {
     type: 'flag',
@@ -89,12 +94,24 @@ const OPTIONS = {
 } as const;
 
 export const command = defineCommand({
-  summary: 'answer questions about your own runs',
-  arguments: { lab: { type: 'optional' } },
+  summary: 'answer questions about your own runs, or write a note on a bug',
+  arguments: {
+    lab: { type: 'optional' },
+    scenario: { type: 'optional', help: 'with --write: the one that the note is about' },
+  },
   options: OPTIONS,
-  async run(ui, { lab: slug, ...options }) {
+  async run(ui, { lab: firstArg, scenario: secondArg, ...options }) {
     const root = findWorkspace();
+    const isScenarioFirst =
+      options.write && secondArg === undefined && /^[a-z]\d+$/i.test(firstArg ?? '');
+    const [slug, id] = isScenarioFirst ? [undefined, firstArg] : [firstArg, secondArg];
     const lab = await resolveLab(root, slug);
+    rejectConflictingOptions(options);
+    if (options.write) return write(ui, root, lab, id && requireScenario(lab, id).id);
+    if (id !== undefined) {
+      const advice = `lab explain ${lab.slug} ${id} --write, or lab explain ${lab.slug} --events ${id}`;
+      throw new UsageError({ problem: 'the questions are about the whole lab', advice });
+    }
     if (!hasQuestions(lab)) {
       const problem = `${lab.slug} asks no questions`;
       throw new UsageError({ problem, advice: 'choose another lab: lab list' });
@@ -106,7 +123,6 @@ export const command = defineCommand({
       : resolveReferences(root, lab);
     // A damaged answers file is reported before the slow part.
     const storedAnswers = isReference ? undefined : readAnswers(submission, lab.slug);
-    rejectConflictingOptions(options);
     const answerArgs = [
       ...(options.answers === undefined ? [] : readAnswerArgs(options.answers)),
       ...(options.answer ?? []),
@@ -114,13 +130,10 @@ export const command = defineCommand({
     try {
       const target = { lab: lab.slug, submission, uses: references };
       if (options.events !== undefined) return await showEvents(ui, lab, target, options);
-      const writeUp =
-        options.write && !isReference ? readOrCreateWriteUp(ui, lab, submission) : undefined;
       const code = hashSources(lab, target);
       const sheet = await withSession(target, (session) =>
-        buildQuestionSheet(session, lab, { writeUp, answers: storedAnswers }),
+        buildQuestionSheet(session, lab, { answers: storedAnswers }),
       );
-      if (options.write && !isReference) return showWriteUp(ui, lab, submission, sheet);
       const quiz: Quiz = { lab, root, folder: submission, sheet, code };
       if (storedAnswers === undefined) return printAnswerKey(ui, quiz);
       if (answerArgs.length > 0) return submitAnswers(ui, quiz, storedAnswers, answerArgs);
@@ -134,6 +147,19 @@ export const command = defineCommand({
   },
 });
 
+/** A course that asks for a write-up gets that beside the notes. */
+async function write(
+  ui: Ui,
+  root: string,
+  lab: Lab,
+  scenario: string | undefined,
+): Promise<number> {
+  const { writeNote } = await import('../explain/note.ts');
+  const hasWriteUp = scenario === undefined && hasQuestions(lab) && needsWriteUp(root, lab);
+  const exitCode = await writeNote(ui, root, lab, { scenario, hasWriteUp });
+  return hasWriteUp ? (await checkWriteUpOf(ui, root, lab)) | exitCode : exitCode;
+}
+
 const eventsCommand = (ui: Ui, { slug }: Lab, eventFilterArgs: string) =>
   `${ui.command} explain ${slug} --events ${eventFilterArgs}`;
 
@@ -145,6 +171,7 @@ function rejectConflictingOptions(options: ValuesOf<typeof OPTIONS>): void {
     list && '--list',
     (answer || answers) && '--answer',
   ]);
+  rejectConflictingFlags([write && '--write', options.solution && '--solution']);
 }
 
 /** Prints the runs that the questions are about, and the scenarios that must pass first. */

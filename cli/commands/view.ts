@@ -1,22 +1,28 @@
 /** `lab view [lab] [scenario]`: renders one run as an HTML page, and opens it in the browser. */
 
-import { resolve } from 'node:path';
+import { basename, join, resolve } from 'node:path';
+import { writeAtomically } from '../../grader/os/files.ts';
 import { problemLines } from '../../grader/report/terminal.ts';
 import { exitCodeOf } from '../../grader/results/report.ts';
 import { SubmissionBuildError } from '../../grader/submission/load.ts';
+import { pageOf } from '../../grader/viewer/run/page.ts';
 import { PAGE_SIGNATURE } from '../../grader/viewer/shared/page-signature.ts';
 import { defineCommand } from '../command.ts';
 import { chooseRun, RUN_OPTIONS, resolveLabAndScenario } from '../runs/choose-run.ts';
 import { ObsoleteFailureError, showObsoleteFailure } from '../runs/obsolete-failure.ts';
 import { pageFile, pageOptionsOf, writePage, writePageAndCode } from '../runs/page.ts';
 import { openInBrowser } from '../terminal/browser.ts';
+import { readStoredRun } from '../workspace/notes.ts';
 import { requireReplaceable } from '../workspace/output-file.ts';
-import { displayPath } from '../workspace/workspace.ts';
+import { displayPath, findWorkspace } from '../workspace/workspace.ts';
 
 export const command = defineCommand({
   summary: 'show one run as a page, with every message and the broken rule',
   arguments: {
-    lab: { type: 'optional', help: 'the lab, or a file of .lab/failures (default: the last lab)' },
+    lab: {
+      type: 'optional',
+      help: 'the lab, or a file of .lab/failures or notes (default: the last lab)',
+    },
     scenario: { type: 'optional', help: 'default: the one that failed last' },
   },
   options: {
@@ -32,6 +38,17 @@ export const command = defineCommand({
   },
   async run(ui, { lab: firstArg, scenario: secondArg, ...options }) {
     if (options.out !== undefined) requireReplaceable(options.out, PAGE_SIGNATURE, '--out');
+    const stored = firstArg?.endsWith('.json') ? readStoredRun('', firstArg) : undefined;
+    if (stored !== undefined) {
+      const file = resolve(
+        options.out ??
+          join(findWorkspace(), '.lab', 'view', `note-${basename(firstArg ?? '', '.json')}.html`),
+      );
+      writeAtomically(file, await pageOf(stored));
+      ui.out(`  page  ${displayPath(file)}`);
+      if (options.open && ui.interactive) openInBrowser(file);
+      return 0;
+    }
     const { slug, id, savedFailure } = await resolveLabAndScenario(firstArg, secondArg);
     try {
       const run = await chooseRun(

@@ -1,18 +1,46 @@
-/** `lab explain --write`: creates `explain.md` if it is missing, and checks the facts in it. */
+/** `lab explain --write` in a course that asks for `explain.md`: creates it, and checks its facts. */
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
+import { generateQuestions } from '../../grader/grading/replay.ts';
 import type { SimulatedLab } from '../../grader/lab/lab.ts';
 import { readExactText, readText, writeAtomically } from '../../grader/os/files.ts';
 import type { QuestionSheet } from '../../grader/questions/sheet.ts';
 import { explainedRuns } from '../../grader/questions/sheet.ts';
-import { scenarioIdIn, WRITE_UP_FILE, writeUpTemplate } from '../../grader/questions/write-up.ts';
+import {
+  asDemandedBy,
+  scenarioIdIn,
+  WRITE_UP_FILE,
+  writeUpTemplate,
+} from '../../grader/questions/write-up.ts';
+import { problemLines } from '../../grader/report/terminal.ts';
 import { wrap } from '../../grader/results/text.ts';
+import { SubmissionBuildError } from '../../grader/submission/load.ts';
 import { UsageError } from '../terminal/errors.ts';
 import type { Ui } from '../terminal/ui.ts';
-import { displayPath } from '../workspace/workspace.ts';
+import { resolveReferences } from '../workspace/select.ts';
+import { displayPath, requireWorkFolder, workFolder } from '../workspace/workspace.ts';
+import { readAnswers } from './answers.ts';
+
+/** A write-up that exists is checked even if no course asks for it. */
+export const needsWriteUp = (root: string, lab: SimulatedLab): boolean =>
+  lab.asksForWriteUp === true || existsSync(join(workFolder(root, lab.slug), WRITE_UP_FILE));
+
+export async function checkWriteUpOf(ui: Ui, root: string, lab: SimulatedLab): Promise<number> {
+  const submission = requireWorkFolder(root, lab);
+  const target = { lab: lab.slug, submission, uses: resolveReferences(root, lab) };
+  const answers = readAnswers(submission, lab.slug);
+  const writeUp = readOrCreateWriteUp(ui, lab, submission);
+  try {
+    return showWriteUp(ui, lab, submission, await generateQuestions(target, { writeUp, answers }));
+  } catch (error) {
+    if (!(error instanceof SubmissionBuildError)) throw error;
+    ui.out(...problemLines(error.problems, ui.style));
+    return 1;
+  }
+}
 
 /** Returns the text of the write-up. An existing file is never overwritten. */
-export function readOrCreateWriteUp(ui: Ui, lab: SimulatedLab, folder: string): string {
+function readOrCreateWriteUp(ui: Ui, lab: SimulatedLab, folder: string): string {
   const file = join(folder, WRITE_UP_FILE);
   const runs = explainedRuns(lab);
   const ids = [...new Set(runs.map(({ scenario }) => scenario.id))];
@@ -34,7 +62,7 @@ export function readOrCreateWriteUp(ui: Ui, lab: SimulatedLab, folder: string): 
 }
 
 /** Prints the checked facts. Returns 0 if all of them hold and nothing is left to fill in. */
-export function showWriteUp(
+function showWriteUp(
   ui: Ui,
   lab: SimulatedLab,
   folder: string,
@@ -57,7 +85,7 @@ export function showWriteUp(
     const [first = '', ...rest] = wrap(message, 76);
     ui.out(`${mark} ${first}`, ...rest.map((continuation) => `    ${continuation}`));
   }
-  const { open, missing, claims } = writeUp;
+  const { open, missing, claims } = asDemandedBy(lab, writeUp);
   if (open.length > 0) ui.out(`${yellow('!')} not filled in: ${formatLineNumbers(open)}`);
   for (const example of missing) ui.out(`${yellow('!')} missing: ${example}`);
   const falseClaimCount = claims.filter((claim) => claim.wrong !== '').length;

@@ -20,6 +20,8 @@ interface FailedTest {
   readonly isAfterSave?: boolean;
   readonly report: Report;
   readonly failure: ScenarioResult;
+  /** The line that offers a note about the bug before this one, if any. */
+  readonly offer: readonly string[];
   /** The check that has run beside the test. After a save there is none, and `checkTypes` starts it. */
   readonly earlyTypeErrors: TypeCheck;
   readonly checkTypes: () => TypeCheck;
@@ -38,7 +40,7 @@ export async function showFailure(ui: Ui, test: FailedTest): Promise<void> {
       ? await describeStubs(root, lab, { ...options, scenario: id, seed: firstBad.seed })
       : undefined;
   const isAboutItsStep = stubs !== undefined || isRuleOfStep(lab, id, firstBad?.finding?.ruleId);
-  const header = progressLines(test.shownLab, report, { id, isAboutItsStep });
+  const header = [...test.offer, ...progressLines(test.shownLab, report, { id, isAboutItsStep })];
   const footer = isAfterSave ? [] : helpLines(helpCommands(ui, test), ui.style);
   footer.push(...typeErrorSummary(ui, (await awaitTypeErrors(test.earlyTypeErrors)) ?? []));
   const collector = { ...ui, out: (...lines: string[]) => void footer.push(...lines) };

@@ -18,9 +18,10 @@ import { wrap } from '../../grader/results/text.ts';
 import { updateSavedFailures } from '../runs/failure-files.ts';
 import type { Ui } from '../terminal/ui.ts';
 import { formatNextSteps, suggestNextSteps } from '../workspace/next-step.ts';
+import { rememberBugs, takeOffer } from '../workspace/note-files.ts';
 import { readProgress } from '../workspace/progress.ts';
 import { countsAsScore } from '../workspace/select.ts';
-import { hashSources } from '../workspace/source-hashes.ts';
+import { hashSources, readOwnSources } from '../workspace/source-hashes.ts';
 import { readState, updateState } from '../workspace/state.ts';
 import { displayPath } from '../workspace/workspace.ts';
 import { gradeAndPrint, showOutcome } from './print.ts';
@@ -38,6 +39,8 @@ export interface TestRequest {
   readonly trackIds?: readonly string[] | undefined;
   /** Types are then checked after the verdict, as the compiler would take a core from the runs. */
   readonly isAfterSave?: boolean;
+  /** If it passes, a test of all scenarios follows, whose output would push an offer off the screen. */
+  readonly isBeforeAll?: boolean;
 }
 
 /**
@@ -51,6 +54,7 @@ export async function runTest(ui: Ui, request: TestRequest): Promise<Report> {
   // `--program` does not run the workspace's code, so it records no progress.
   const isOwnWork = options.program === undefined;
   const code = hashSources(lab, options);
+  const sources = isOwnWork ? readOwnSources(lab, options) : {};
   const typeCheck = new AbortController();
   const checkTypes = () =>
     output === 'json' || !isOwnWork
@@ -71,12 +75,23 @@ export async function runTest(ui: Ui, request: TestRequest): Promise<Report> {
       const test = { code, isWhole, countsAsScore: countsAsScore(lab, options) };
       updateState(root, (state) => recordReport(state, report, test));
       updateSavedFailures(root, report, options.seeds);
+      rememberBugs(root, lab, { ...test, report, sources });
     }
+    const isLastOutput = output !== 'json' && !(request.isBeforeAll && report.verdict === 'passed');
+    const offer = isOwnWork && isLastOutput ? takeOffer(ui, root, lab.slug) : [];
     const { trackIds } = request;
     const shownLab = { parts: trackIds ? partsWithin(lab.parts, trackIds) : lab.parts };
     const [failure] = output === 'short' && report.problems.length === 0 ? failuresIn(report) : [];
     if (failure !== undefined && outage === undefined) {
-      await showFailure(ui, { ...request, shownLab, report, failure, earlyTypeErrors, checkTypes });
+      await showFailure(ui, {
+        ...request,
+        shownLab,
+        report,
+        failure,
+        offer,
+        earlyTypeErrors,
+        checkTypes,
+      });
       return report;
     }
     if (output === 'json') ui.out(JSON.stringify(report, null, 2));
@@ -88,6 +103,7 @@ export async function runTest(ui: Ui, request: TestRequest): Promise<Report> {
       ui.out('', ...formatNextSteps(suggestNextSteps(await readProgress(root), lab.slug), ui));
     if (output !== 'json' && options.only === undefined && report.verdict === 'passed')
       await showBenchmark(ui, request);
+    if (offer.length > 0) ui.out('', ...offer);
     // Type errors often repeat a build error.
     const typeErrors =
       report.problems.length === 0

@@ -146,7 +146,13 @@ class WatchSession {
     const title = (scenario && stepWith(lab.parts, scenario)?.title) ?? scenario;
     ui.out(ui.style.colours.dim(`${time}  ${lab.slug} ${title ?? 'all scenarios'}`));
     const options = { ...this.#request.options, only: stepIds || selection, ownScenarios, signal };
-    const request = { ...this.#request, lab, options, isAfterSave: true };
+    const request = {
+      ...this.#request,
+      lab,
+      options,
+      isAfterSave: true,
+      isBeforeAll: scenario !== undefined,
+    };
     await replaySavedFailures(ui, request, scenario);
     signal.throwIfAborted();
     const report = await runTest(ui, request);

@@ -1,6 +1,7 @@
 /** After an incident is judged: its cause and its costs, and a postmortem to go on with. */
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { GAP } from '../../grader/notes/files.ts';
 import type { SeedResult } from '../../grader/results/report.ts';
 import { plural, wrap } from '../../grader/results/text.ts';
 import type { Episode, NodeWrites } from '../../grader/runners/servers/episode.ts';
@@ -67,7 +68,7 @@ export function formatReview(ui: Ui, review: Review, postmortem: string): string
     ...row('Writes', ...describeWrites(review)),
     ...row('Typed last', ...shown),
     ...row('Its lab', `${lab}; the same again: ${ui.command} up ${lab} ${scenario} --seed ${seed}`),
-    ...row('Postmortem', `${postmortem} has the whole timeline`),
+    ...row('Postmortem', `write it down in ${postmortem}, which has the timeline`),
   ];
 }
 
@@ -114,14 +115,20 @@ ${timeline.map(({ atMs, text }) => `    ${clockTimeOf(atMs)}  ${text.replaceAll(
 
 ${causes.map((cause) => `    ${cause}`).join('\n')}
 
-Which conditions had to come together? Name conditions, and not people.
+<!-- Which conditions had to come together? Name conditions, and not people. -->
+
+${GAP}
 
 ## Detection and diagnosis
 
-Which command first showed the cause? What misled you, and which alarm would have paged before clients noticed?
+<!-- Which command first showed the cause? What misled you, and which alarm would have paged before clients noticed? -->
+
+${GAP}
 
 ## What changes
 
-What keeps this from happening again, and how would you test that?
+<!-- What keeps this from happening again, and how would you test that? -->
+
+${GAP}
 `;
 }

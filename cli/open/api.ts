@@ -8,8 +8,11 @@ import { bodyLimit } from 'hono/body-limit';
 import { stream } from 'hono/streaming';
 import * as z from 'zod';
 import type { TestMessage } from '../../grader/app/protocol.ts';
+import { CHANGED_ELSEWHERE, NOTE_FILE, saveEdit } from '../../grader/notes/files.ts';
+import { listNotes } from '../../grader/notes/list.ts';
 import { isUserError, UsageError } from '../terminal/errors.ts';
 import type { Ui } from '../terminal/ui.ts';
+import { noteFilesOf } from '../workspace/note-files.ts';
 import { readWork } from '../workspace/progress.ts';
 import { watchSaves } from '../workspace/saves.ts';
 import { findLab } from '../workspace/select.ts';
@@ -33,6 +36,13 @@ const saveSchema = z.object({ code: nameSchema });
 const hintSchema = z.object({ key: nameSchema, stage: z.int().min(1) });
 const runSchema = z.object({ scenario: nameSchema, seed: z.int().min(0), isShrunk: z.boolean() });
 const attemptSchema = z.object({ id: nameSchema, fingerprint: nameSchema, answer: nameSchema });
+const bugSchema = z.object({ scenario: nameSchema.optional() });
+const noteFileSchema = z.object({ path: nameSchema.regex(NOTE_FILE) });
+const noteSchema = z.object({
+  path: nameSchema.regex(NOTE_FILE).regex(/\.md$/i),
+  text: z.string(),
+  previous: z.string().optional(),
+});
 
 export function createApi(ui: Ui, root: string): Hono {
   const api = new Hono();
@@ -80,6 +90,22 @@ export function createApi(ui: Ui, root: string): Hono {
   api.post('/labs/:lab/answers', async (c) =>
     c.json(quizzes.submitAnswer(await labOf(c), await parseBody(c, attemptSchema))),
   );
+
+  const noteFiles = noteFilesOf(root);
+  api.get('/labs/:lab/notes', async (c) => c.json(listNotes(noteFiles, (await labOf(c)).slug)));
+  api.post('/labs/:lab/notes', async (c) => {
+    const [{ slug }, { scenario }] = [await labOf(c), await parseBody(c, bugSchema)];
+    const result = await replayInWorker({ type: 'note', lab: slug, scenario }, c.req.raw.signal);
+    return c.json(result.kind === 'built' ? result.value : null);
+  });
+  api.post('/notes/read', async (c) =>
+    c.json(noteFiles.read((await parseBody(c, noteFileSchema)).path) ?? null),
+  );
+  api.post('/notes/write', async (c) => {
+    const { path, text, previous } = await parseBody(c, noteSchema);
+    if (!saveEdit(noteFiles, path, text, previous)) throw new UsageError(CHANGED_ELSEWHERE);
+    return c.json(null);
+  });
 
   addSteeringRoutes(api, root);
 

@@ -6,15 +6,18 @@ import type { BuildResult, RunSelector } from '../../grader/app/backend.ts';
 import { runScriptToFrame } from '../../grader/app/steering.ts';
 import { generateQuestions } from '../../grader/grading/replay.ts';
 import type { SteeringScript } from '../../grader/lab/steering-script.ts';
+import { chooseBug, readBugs } from '../../grader/notes/bugs.ts';
 import { serveProcessJobs } from '../../grader/os/job-process.ts';
 import { runPageData } from '../../grader/viewer/run/convert.ts';
 import { readAnswers } from '../explain/answers.ts';
+import { beginNoteOf } from '../explain/note.ts';
 import { leadsOf, requireLeads } from '../grading/leads.ts';
 import { chooseRun } from '../runs/choose-run.ts';
 import { pageOptionsOf } from '../runs/page.ts';
 import { ProgramCache, type ProgramChoice } from '../steering/program.ts';
 import { resolveSteeringStart, type StartChoice } from '../steering/start.ts';
 import { isUserError } from '../terminal/errors.ts';
+import { noteFilesOf } from '../workspace/note-files.ts';
 import { findLab, resolveReferences } from '../workspace/select.ts';
 import { findWorkspace, requireWorkFolder } from '../workspace/workspace.ts';
 import { catchBuildProblems } from './build-result.ts';
@@ -27,6 +30,7 @@ export type ReplayJob =
       readonly command: string;
     }
   | { readonly type: 'leads'; readonly lab: string; readonly run: RunSelector }
+  | { readonly type: 'note'; readonly lab: string; readonly scenario: string | undefined }
   | { readonly type: 'questions'; readonly lab: string }
   | { readonly type: 'steeringStart'; readonly choice: StartChoice }
   | {
@@ -56,6 +60,10 @@ async function runJob(job: ReplayJob): Promise<unknown> {
     return leadsOf(run);
   }
   const [root, lab] = [findWorkspace(), await findLab(job.lab).load()];
+  if (job.type === 'note') {
+    const bugs = job.scenario ? readBugs(noteFilesOf(root), lab.slug) : [];
+    return beginNoteOf(root, lab, chooseBug(bugs, job.scenario));
+  }
   const submission = requireWorkFolder(root, lab);
   const target = { lab: lab.slug, submission, uses: resolveReferences(root, lab) };
   return generateQuestions(target, { answers: readAnswers(submission, lab.slug) });

@@ -20,6 +20,7 @@ const MEMORY_MB_MAX = 2048;
 
 interface ResultByJobType {
   readonly page: RunPageData;
+  readonly note: string;
   readonly leads: string[];
   readonly questions: QuestionSheet;
   readonly steeringStart: SteeringStart;

@@ -4,6 +4,7 @@ import type { SourceHashes, TestOptions, TestOutcome } from '../../grader/app/ba
 import { grade } from '../../grader/grading/grade.ts';
 import type { GradingProgress } from '../../grader/grading/options.ts';
 import type { Lab } from '../../grader/lab/lab.ts';
+import { offerFor } from '../../grader/notes/bugs.ts';
 import { ensureLabState, recordReport, recordScenarios } from '../../grader/progress/state.ts';
 import { ANSWERS_FILE } from '../../grader/questions/answers.ts';
 import { isRunaway, type ScenarioResult } from '../../grader/results/report.ts';
@@ -12,9 +13,10 @@ import { findSkippedImports } from '../grading/skipped-imports.ts';
 import { describeStubs } from '../grading/stubs.ts';
 import { awaitTypeErrors, typecheck } from '../grading/typecheck.ts';
 import { updateSavedFailures } from '../runs/failure-files.ts';
+import { noteFilesOf, rememberBugs } from '../workspace/note-files.ts';
 import { addOwnScenarios } from '../workspace/own-scenarios.ts';
 import { requireScenario, resolveReferences } from '../workspace/select.ts';
-import { hashFiles, hashSources } from '../workspace/source-hashes.ts';
+import { hashFiles, hashSources, readOwnSources } from '../workspace/source-hashes.ts';
 import { updateState } from '../workspace/state.ts';
 import { displayPath, requireWorkFolder, workFolder } from '../workspace/workspace.ts';
 
@@ -46,6 +48,7 @@ export async function testSubmission(
   const recordsFolder = displayPath(join(root, '.lab', 'servers'));
   const typeCheckController = new AbortController();
   const code = hashSources(lab, submissionOptions);
+  const sources = readOwnSources(lab, submissionOptions);
   const finished: ScenarioResult[] = [];
   try {
     const options = {
@@ -65,6 +68,7 @@ export async function testSubmission(
     updateState(root, (state) => recordReport(state, report, test));
     finished.length = 0;
     updateSavedFailures(root, report, SEEDS);
+    rememberBugs(root, lab, { ...test, report, sources });
     const [{ id: scenario = '', firstBad = undefined } = {}] = failuresIn(report);
     const text =
       firstBad?.verdict === 'failed' && !isRunaway(firstBad)
@@ -74,6 +78,7 @@ export async function testSubmission(
     return {
       report,
       stubs,
+      offer: offerFor(noteFilesOf(root), lab.slug, code),
       skippedImports: await findSkippedImports(lab, submissionOptions),
       // The page has the verdicts by now, which the compiler would have delayed.
       typeErrors:

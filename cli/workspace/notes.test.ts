@@ -16,7 +16,7 @@ test('a note or a postmortem is a draft while it has a gap or an open question',
   ]);
 });
 
-test('a note names its subject, the code that it quotes and its runs', () => {
+test('a note names its subject and its runs', () => {
   const [note] = notes;
   expect(note).toMatchObject({
     title: 'A timeout does not mean no',
@@ -24,13 +24,12 @@ test('a note names its subject, the code that it quotes and its runs', () => {
     lab: 'payments',
     scenario: 'A3',
     date: '2027-01-09',
-    quotes: [{ line: 29, language: 'diff', file: 'payments.ts' }],
   });
   const runs = note?.figures.map(({ runPath }) => readStoredRun(SAMPLE, runPath));
   expect(runs?.map((run) => run?.verdict)).toEqual(['failed', 'passed']);
 });
 
-test('a postmortem without front matter has a subject and a date, and quotes no code', () => {
+test('a postmortem without front matter has a subject and a date', () => {
   const subject = { kind: 'incident', lab: 'postgres-lag', scenario: 'A1', date: '2027-01-08' };
-  expect(notes[2]).toMatchObject({ ...subject, quotes: [] });
+  expect(notes[2]).toMatchObject(subject);
 });

@@ -1,15 +1,15 @@
 /** Reads the notes and postmortems of a workspace. */
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import { NOTES_FOLDER, type Note, POSTMORTEMS_FOLDER, parseNote } from '../../grader/notes/note.ts';
+import { type Note, parseNote } from '../../grader/notes/note.ts';
 import { parseStoredRun, type StoredRun } from '../../grader/notes/stored-run.ts';
 import { readExactText, readText } from '../../grader/os/files.ts';
-import { listFiles } from './workspace.ts';
+import { noteFilesOf } from './note-files.ts';
 
 /** All of them, drafts too, by path. @throws {EncodingError} for a file that is not UTF-8 */
 export function readNotes(root: string): Note[] {
-  return [NOTES_FOLDER, POSTMORTEMS_FOLDER]
-    .flatMap((folder) => listFiles(root, folder))
+  return noteFilesOf(root)
+    .list()
     .filter((path) => /\.md$/i.test(path))
     .map((path) => parseNote(path, readExactText(join(root, path))));
 }

@@ -4,6 +4,8 @@ import { readFileSync, statSync } from 'node:fs';
 import { join, relative, sep } from 'node:path';
 import { isIgnored } from '../../grader/bundler/file-names.ts';
 import type { Lab } from '../../grader/lab/lab.ts';
+import type { Sources } from '../../grader/notes/bugs.ts';
+import { readText } from '../../grader/os/files.ts';
 import { isSource, LIMITS } from '../../grader/submission/collect.ts';
 import { entriesIn } from '../../grader/submission/read.ts';
 
@@ -32,6 +34,23 @@ export function hashSources(lab: Pick<Lab, 'uses'>, folders: SourceFolders): str
   return foldersOf(lab, folders)
     .map((folder) => hashFiles(folder, sourcesIn(folder, 0).sort()))
     .reduce((a, b) => createHash('sha256').update(a).update(b).digest('hex'));
+}
+
+/** The texts of the learner's own sources among these, by their paths below `work/`. */
+export function readOwnSources(lab: Pick<Lab, 'slug' | 'uses'>, folders: SourceFolders): Sources {
+  const slugs = [lab.slug, ...(lab.uses ?? [])];
+  const entries = foldersOf(lab, folders).flatMap((folder, i) =>
+    (folders.uses?.[slugs[i] ?? ''] ? [] : sourcesIn(folder, 0).sort()).flatMap((path) => {
+      const name = `${slugs[i]}/${relative(folder, path).replaceAll(sep, '/')}`;
+      try {
+        const stats = statSync(path);
+        return stats.isFile() && stats.size <= LIMITS.fileBytes ? [[name, readText(path)]] : [];
+      } catch {
+        return [];
+      }
+    }),
+  );
+  return Object.fromEntries(entries);
 }
 
 /** Hashes files by their contents, and their names within `folder`. */

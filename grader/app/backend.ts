@@ -4,6 +4,7 @@
  * storage. Everything that does not depend on the student is content: see `course.ts`.
  */
 import type { GradingProgress } from '../grading/options.ts';
+import type { listNotes } from '../notes/list.ts';
 import type { StudentWork } from '../progress/progress.ts';
 import type { Question } from '../questions/question.ts';
 import type { ExplainedRun } from '../questions/sheet.ts';
@@ -40,10 +41,21 @@ export interface AppBackend {
     /** Records one attempt. A malformed answer is rejected, and does not count as an attempt. */
     answer(lab: string, attempt: AnswerAttempt): Promise<BuildResult<Quiz>>;
   };
+  readonly notes: NoteService;
   /** Does what `lab tla check` does, where there is no terminal. `file` is one of the lab's. */
   checkModel?(lab: string, file: string, options: ModelCheckOptions): Promise<ModelCheckOutput>;
   /** The clusters that `lab up` has started. */
   clusters?(): Promise<readonly LiveCluster[]>;
+}
+
+/** Paths are below the workspace, such as `notes/raft-b7.md`. */
+export interface NoteService {
+  list(lab: string): Promise<ReturnType<typeof listNotes>>;
+  /** Returns the path of the note on a mended bug. Without a scenario, it has only the questions. */
+  begin(lab: string, scenario: string | undefined): Promise<string>;
+  read(path: string): Promise<string | undefined>;
+  /** Rejects if the file exists, and no longer has the text `previous`. */
+  write(path: string, text: string, previous: string | undefined): Promise<void>;
 }
 
 /** Each is equal to an earlier one only if the files are. */
@@ -63,6 +75,8 @@ export interface TestOptions {
 
 export interface TestOutcome {
   readonly report: Report;
+  /** A hard bug that this code has mended, and that has no note yet. */
+  readonly offer?: { readonly scenario: string; readonly text: string } | undefined;
   /** Describes the unimplemented stubs that the first failing run depends on. */
   readonly stubs?: { readonly scenario: string; readonly text: string } | undefined;
   /** Lines such as `raft.ts(3,7): error TS…`. They are warnings: the grader strips the types. */

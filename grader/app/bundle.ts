@@ -5,6 +5,7 @@
 import { join, relative } from 'node:path';
 import { build } from '../bundler/esbuild.ts';
 import { ROOT } from '../os/root.ts';
+import styleSheets from '../viewer/figure/style-sheets.ts';
 
 /** Same-origin requests only. The grader and the WebAssembly bundler need `unsafe-eval`. */
 export const CONTENT_SECURITY_POLICY = [
@@ -52,6 +53,16 @@ export async function bundleApp({ entry }: { entry: string }): Promise<Map<strin
     minify: true,
     write: false,
     logLevel: 'silent',
+    plugins: [
+      {
+        name: 'style sheets',
+        setup: (bundler) =>
+          bundler.onLoad({ filter: /style-sheets\.ts$/ }, () => ({
+            contents: JSON.stringify(styleSheets),
+            loader: 'json',
+          })),
+      },
+    ],
   });
   const files = new Map([['index.html', Buffer.from(INDEX_HTML)]]);
   for (const { path, contents } of outputFiles) {

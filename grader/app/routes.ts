@@ -18,6 +18,7 @@ export type Route =
     }
   | RunRoute
   | { readonly page: 'figure'; readonly lab: string; readonly name: string }
+  | { readonly page: 'note'; readonly lab: string; readonly path: string }
   /** With `run`, steering begins in that run, after `event` events of its trace. */
   | {
       readonly page: 'steer';
@@ -60,6 +61,8 @@ export function hrefOf(route: Route): string {
     }
     case 'figure':
       return withQuery(`#/labs/${route.lab}/figure`, { name: route.name });
+    case 'note':
+      return withQuery(`#/labs/${route.lab}/note`, { path: route.path });
     case 'run':
       return withQuery(`#/labs/${route.lab}/run`, {
         ...queryOf(route.run),
@@ -85,9 +88,10 @@ export function parseRoute(fragment: string): Route | undefined {
   if (path === 'course') return { page: 'course' };
   const [, file] = /^read\/((?:[\w-]+\/)*\w[\w.-]*)$/.exec(path) ?? [];
   if (file !== undefined) return { page: 'document', path: file, section };
-  const [, lab, page] = /^labs\/([\w-]+)(?:\/(run|steer|figure))?$/.exec(path) ?? [];
+  const [, lab, page] = /^labs\/([\w-]+)(?:\/(run|steer|figure|note))?$/.exec(path) ?? [];
   if (lab === undefined) return undefined;
   if (page === undefined) return { page: 'lab', lab, assignment, section, source };
+  if (page === 'note') return { page, lab, path: query.get('path') ?? '' };
   const name = query.get('name') ?? '';
   if (page === 'figure') return /^[\w-]+$/.test(name) ? { page, lab, name } : undefined;
   const scenario = query.get('scenario');

@@ -178,6 +178,7 @@ function forStudents(course: CourseFile, allAssignments: readonly LoadedAssignme
     name,
     timezone,
     late,
+    writeUps: course.writeUps || undefined,
     leads: leads ? undefined : false,
     quoting: quoting || undefined,
     labs: labs.length > 0 ? Object.fromEntries(labs) : undefined,

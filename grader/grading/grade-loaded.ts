@@ -5,7 +5,7 @@
 import { type Lab, scenariosOf } from '../lab/lab.ts';
 import { ANSWERS_FILE, answersIn, explanationOf } from '../questions/answers.ts';
 import { type ExplainedRun, hasQuestions, scoredRunsOf } from '../questions/sheet.ts';
-import { WRITE_UP_FILE } from '../questions/write-up.ts';
+import { asDemandedBy, WRITE_UP_FILE } from '../questions/write-up.ts';
 import type { Explanation, Report } from '../results/report.ts';
 import { failuresIn } from '../results/steps.ts';
 import type { Runner } from '../runners/runner.ts';
@@ -86,7 +86,8 @@ async function gradeExplanation(
   const hasExplainPoints = lab.parts.some((part) => part.explain !== undefined);
   if (answersText === undefined && writeUp === undefined && !hasExplainPoints) return undefined;
   const sheet = await runner.explain({ writeUp, answers: answersIn(answersText, lab.slug) });
-  if (sheet !== undefined) return explanationOf(lab, sheet, answersText);
+  const checked = sheet?.writeUp && { writeUp: asDemandedBy(lab, sheet.writeUp) };
+  if (sheet !== undefined) return explanationOf(lab, { ...sheet, ...checked }, answersText);
   const runs = await Promise.all(
     scoredRunsOf(lab).map((run) => gradeRunWithoutQuestions(runner, run)),
   );

@@ -45,7 +45,7 @@ export interface RunToReplay {
   readonly scenario: string;
   readonly seed: number;
   /** A shrunk plan to run instead of the generated one. */
-  readonly plan?: readonly Step[];
+  readonly plan?: readonly Step[] | undefined;
 }
 
 /** `labs` are the session's lab and those that it uses. Their formatters summarize the messages. */

@@ -17,7 +17,7 @@ import {
 } from './lab.ts';
 import type { AnyScenario } from './scenario.ts';
 
-type Course = Pick<CourseFile, 'labs' | 'assignments' | 'leads'>;
+type Course = Pick<CourseFile, 'labs' | 'assignments' | 'leads' | 'writeUps'>;
 
 /** Whether a word of `steps:` names this step, by its title or its kind. */
 export const namesStep = (name: string, { title, kind = 'core' }: PartStep): boolean =>
@@ -94,6 +94,7 @@ export function narrowLab(wholeLab: Lab, course: Course, assignments: readonly A
   if (!isSimulated(lab)) return narrowed;
   return {
     ...narrowed,
+    ...(course.writeUps && { asksForWriteUp: true }),
     ...(!course.leads && { withholdsLeads: true }),
     ...(lab.hunts && { hunts: lab.hunts.filter(({ needs }) => needs.every(hasPart)) }),
     ...(lab.explain && { explain: lab.explain.filter(({ scenario }) => counted.has(scenario)) }),

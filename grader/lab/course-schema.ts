@@ -103,6 +103,10 @@ export const courseSchema = z.strictObject({
     .describe('The zone of times that name none: America/New_York.'),
   late: late.prefault({}).describe('What late work costs.'),
   seedSet: text.optional().describe('Hidden seeds, made by lab seed-set.'),
+  writeUps: z
+    .boolean('must be true or false')
+    .default(false)
+    .describe('Whether lab explain --write begins an explain.md with required forms and a rubric.'),
   leads: z
     .boolean('must be true or false')
     .default(true)

@@ -62,6 +62,8 @@ export interface Lab {
   readonly autograderSeedsMax?: number;
   /** Set by the loader if `course.yml` has left out parts or scenarios: the parts before that. */
   readonly allParts?: readonly Part[];
+  /** Set by the loader if `course.yml` asks for `explain.md`, with its required forms and its rubric. */
+  readonly asksForWriteUp?: boolean;
   /** Set by the loader if `course.yml` has switched the leads off. */
   readonly withholdsLeads?: boolean;
   /** Set by the loader: the scenarios that `course.yml` has added. */

@@ -28,7 +28,8 @@ import type { NodeGoal, Steering, SteeringOperation } from './steering.ts';
 
 /** One schema for each member, so that a new member of the type cannot be forgotten here. */
 type FieldSchemas<T> = { readonly [Name in Exclude<keyof T, LoaderField>]: z.ZodType };
-type LoaderField = 'allParts' | 'withholdsLeads' | 'addedIds' | 'assignment' | 'compiledFile';
+type LoaderField =
+  'allParts' | 'withholdsLeads' | 'asksForWriteUp' | 'addedIds' | 'assignment' | 'compiledFile';
 
 const text = z.string().min(1);
 const stringList = z.array(z.string());

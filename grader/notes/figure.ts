@@ -12,11 +12,19 @@ import { numberOfEvent } from '../viewer/run/event-numbers.ts';
 
 const ROWS_MAX = 14;
 const LANES_MAX = 4;
-const KINDS_BY_RANK = ['fail', 'crash restart pause resume fault', 'state emit call return drop'];
+const KINDS_BY_RANK = ['fail', 'crash restart pause resume fault', 'state emit call return'];
+/** The mark of a suspect step, and references to files, which a reader of the note does not have. */
+const ASIDES = /^> | \([^()]*\.(md|\w+:\d+)\)/g;
 
-/** `failing` chooses the nodes, the time and the scales, so that the two figures can be compared. */
-export function drawRun(run: RunPageData, failing: RunPageData): string {
-  const svg = run.chart ? drawChart(run.chart, failing.chart) : drawEvents(run, failing, ROWS_MAX);
+/** The failing run comes first in `pair`. Both get the same nodes or scales, for comparison. */
+export function drawRun(run: RunPageData, pair: readonly RunPageData[]): string {
+  const [failing = run] = pair;
+  const { rows = [], everyMs = 0, marks = [] } = failing.chart ?? {};
+  // A rule that breaks right after the first fault leaves no trace in a chart.
+  const isInChart = (rows[0]?.values.length ?? 0) > (marks[0]?.atMs ?? 0) / everyMs + 3;
+  const charts = pair.flatMap(({ chart }) => chart ?? []);
+  const svg =
+    run.chart && isInChart ? drawChart(run.chart, charts) : drawEvents(run, failing, ROWS_MAX);
   return svg.replace('<svg ', FROM_RUN_START);
 }
 
@@ -35,7 +43,8 @@ function drawEvents(data: RunPageData, failing: RunPageData, rowCount: number): 
     if (told.has(i) || i === judgedEvent) return 0;
     if (cited.includes(i)) return 1;
     const rank = [...KINDS_BY_RANK, 'send timeout'].findIndex((kinds) => kinds.includes(kind));
-    return rank < 0 ? Infinity : rank + (atMs < fromMs ? 2 : 0);
+    const isLost = kind === 'send' && run.events[run.relatedEvents(i)[0] ?? i]?.kind !== 'deliver';
+    return rank < 0 ? Infinity : rank + (atMs < fromMs ? 2 : 0) + Number(isLost);
   };
   const isOnLanes = ({ lane }: PageEvent, i: number) =>
     [run.headerOf(i)?.from, run.headerOf(i)?.to, data.nodes[lane ?? -1]].every(
@@ -52,7 +61,7 @@ function drawEvents(data: RunPageData, failing: RunPageData, rowCount: number): 
     if (isOnLanes(event, i))
       for (const end of run.relatedEvents(i).slice(0, 1)) shown.getOrInsert(end, { text: '' });
     const text = told.get(i) ?? (event.kind === 'drop' ? `${texts[i]} is lost` : texts[i]) ?? '';
-    const words = truncate(text.replace(/^> | \(CONTRACT\.md\)/g, ''), 130).split(' ');
+    const words = truncate(text.replace(ASIDES, ''), 130).split(' ');
     const number = numberOfEvent(run.events, i);
     const label = [number && `#${number}`, ...words.map((word) => truncate(word, 20))];
     shown.set(i, { text: label.join(' ') });
@@ -65,13 +74,13 @@ function drawEvents(data: RunPageData, failing: RunPageData, rowCount: number): 
   }
 }
 
-function drawChart({ rows, everyMs, marks }: Chart, other: Chart | undefined): string {
+function drawChart({ rows, everyMs, marks }: Chart, charts: readonly Chart[]): string {
   const [widthPx, rowPx, plotPx] = [640, 72, 44];
   const svg = new SvgElement();
   const durationMs = Math.max(1, (rows[0]?.values.length ?? 0) * everyMs);
   const x = (ms: number) => Math.round(MARGIN_PX + widthPx * Math.min(1, ms / durationMs));
   for (const [i, { name, unit, values, scaledAs = name }] of rows.entries()) {
-    const peers = [...rows, ...(other?.rows ?? [])].filter((row) => row.name === scaledAs);
+    const peers = charts.flatMap((chart) => chart.rows).filter((row) => row.name === scaledAs);
     const max = unit === '%' ? 100 : Math.max(1, ...values, ...peers.flatMap((row) => row.values));
     const y = (value: number) => (i + 1) * rowPx + 8 - Math.round((plotPx * value) / max);
     const label = `${name}, from 0 to ${Math.round(max)} ${unit}`;

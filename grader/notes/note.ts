@@ -4,13 +4,9 @@
  */
 import MarkdownIt, { type Token } from 'markdown-it';
 import { withoutComments } from '../questions/claims.ts';
+import { POSTMORTEMS_FOLDER } from './files.ts';
 
-export const NOTES_FOLDER = 'notes';
-export const POSTMORTEMS_FOLDER = 'postmortems';
-/** Stands where the learner has yet to write. */
-export const GAP = '[…]';
-
-const KINDS = ['bug', 'drill', 'outage', 'incident'] as const;
+const KINDS = ['bug', 'drill', 'outage', 'incident', 'answer'] as const;
 
 export interface Note {
   /** Below the workspace, with `/`: `notes/payments-b1.md`. */
@@ -22,21 +18,13 @@ export interface Note {
   readonly scenario: string | undefined;
   /** `2027-01-09`. */
   readonly date: string | undefined;
+  /** Each line of the front matter, by its name in lower case. */
+  readonly fields: Readonly<Record<string, string>>;
   /** Without the front matter. Its lines keep their numbers, and it still has the comments. */
   readonly markdown: string;
-  /** The lines that have yet to be written. A note is a draft for as long as it has any. */
+  /** The lines with a gap, or with `draft: true`. A note is a draft for as long as it has any. */
   readonly gaps: readonly number[];
-  /** Its blocks of code. The indented blocks of a postmortem are its timeline and causes instead. */
-  readonly quotes: readonly Quote[];
   readonly figures: readonly NoteFigure[];
-}
-
-export interface Quote {
-  readonly line: number;
-  /** The two words after the fence, as in "```diff payments.ts". Either may be ''. */
-  readonly language: string;
-  readonly file: string;
-  readonly text: string;
 }
 
 /** An image such as `payments-b1/failing.svg`. Its run, if it has one, is `failing.json`. */
@@ -58,14 +46,17 @@ const parser = new MarkdownIt({ html: true });
 export function parseNote(path: string, source: string): Note {
   const text = source.replace(/^\uFEFF/, '').replaceAll(/\r\n?/g, '\n');
   const [head = ''] = /^--- *\n(?:(?:\w+ *:.*)?\n)+---/.exec(text) ?? [];
-  const field = (name: string) => new RegExp(`^${name} *: *["']?([\\w-]+)`, 'im').exec(head)?.[1];
+  const entries = head.matchAll(/^(\w+) *: *["']?(.*?)["']? *$/gm);
+  const fields = Object.fromEntries(
+    entries.map(([, key = '', value = '']) => [key.toLowerCase(), value]),
+  );
+  const field = (key: string) => /^[\w-]+/.exec(fields[key] ?? '')?.[0];
   const markdown = head.replaceAll(/./g, '') + text.slice(head.length);
   const tokens = parser.parse(markdown, {});
   const isPostmortem = path.startsWith(`${POSTMORTEMS_FOLDER}/`);
   const name = path.replaceAll(/.*\/|\.md$/gi, '');
   const title = tokens.find((_, i) => tokens[i - 1]?.tag === 'h1')?.content || name;
   const [, lab, scenario] = /^Postmortem: (\S+) (\S+)$/.exec(title) ?? [];
-  const isQuote = ({ type }: Token) => type === 'fence' || (type === 'code_block' && !isPostmortem);
   const prose = proseOf(markdown);
   return {
     path,
@@ -74,17 +65,19 @@ export function parseNote(path: string, source: string): Note {
     lab: field('lab')?.toLowerCase() ?? lab,
     scenario: field('scenario')?.toUpperCase() ?? scenario,
     date: /^\d{4}-\d\d-\d\d/.exec(field('date') ?? name)?.[0],
+    fields,
     markdown,
-    gaps: [...prose.matchAll(/\[…\]/g), ...markdown.matchAll(OPEN_QUESTION)].map(
-      ({ input, index }) => input.slice(0, index).split('\n').length,
-    ),
-    quotes: tokens.filter(isQuote).map((token) => {
-      const [language = '', file = ''] = token.info.trim().split(/\s+/);
-      return { line: lineOf(token), language, file, text: token.content };
-    }),
+    gaps: [
+      ...head.matchAll(/^draft *: *true/gim),
+      ...prose.matchAll(/\[…\]/g),
+      ...prose.matchAll(OPEN_QUESTION),
+    ].map(({ input, index }) => input.slice(0, index).split('\n').length),
     figures: tokens.flatMap((token) => figuresIn(token, path.replace(/[^/]*$/, ''))),
   };
 }
+
+/** The answer to a lab's closing question is a note too, but has a command and a page of its own. */
+export const isAbout = (note: Note, lab: string) => note.lab === lab && note.kind !== 'answer';
 
 /** The learner's own words. Code and comments are blanked, so that lines keep their numbers. */
 export function proseOf(markdown: string): string {

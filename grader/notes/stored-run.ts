@@ -2,11 +2,19 @@
  * A run as a note stores it: the data of the viewer's page, without code. It plays without the
  * program that made it, and so also after that has changed.
  */
-import type { RunPageData } from '../viewer/run/data.ts';
+import type { RunToReplay } from '../grading/replay-run.ts';
+import type { PageEvent, RunPageData } from '../viewer/run/data.ts';
 
 export interface StoredRun extends Omit<RunPageData, 'code'> {
   readonly version: 1;
+  /** `cause` is the index of the event that the node was handling. */
+  readonly events: readonly (PageEvent & { readonly cause?: number | undefined })[];
+  /** Events are missing before its end, so nothing can be told about their order. */
+  readonly isExcerpt?: boolean;
 }
+
+/** A run that passes is kept until shortly after `untilMs`. */
+export type RunToStore = RunToReplay & { readonly untilMs?: number | undefined };
 
 export function toStoredRun({ code, ...data }: RunPageData): StoredRun {
   const events = data.events.map(({ location, ...event }) => event);

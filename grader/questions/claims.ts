@@ -1,5 +1,5 @@
 /**
- * Finds the factual claims in a write-up and checks them against the run. The recognized forms are
+ * Finds the factual claims in a note or a write-up, and checks them against the run. The recognized forms are
  * `#120 happened before #214`, `#120 and #214 are concurrent`, `#120 set off #214`,
  * `#120 (1.204 s)`, `37 appendEntries were sent` and `without #120, #214 comes at 1.254 s`. All
  * other prose is left to human readers.
@@ -86,8 +86,15 @@ const CLAIM_PATTERNS: readonly ClaimPattern[] = [
 
 const EVENT_REFERENCE = /#(\d+)\b/g;
 
-/** Checks all claims in a write-up, in line order. Markdown comments are ignored. */
-export async function checkClaims(run: RunRecord, text: string): Promise<WriteUpClaim[]> {
+/**
+ * Checks all claims in a text, in line order. Markdown comments are ignored. Claims of the `skipped`
+ * kinds are listed, but not checked.
+ */
+export async function checkClaims(
+  run: RunRecord,
+  text: string,
+  skipped: readonly ClaimKind[] = [],
+): Promise<WriteUpClaim[]> {
   const claims: WriteUpClaim[] = [];
   for (const [i, line] of withoutComments(text).split('\n').entries()) {
     const addClaim = (kind: ClaimKind, match: string, correction: string) =>
@@ -98,7 +105,7 @@ export async function checkClaims(run: RunRecord, text: string): Promise<WriteUp
       for (const [match, ...captures] of line.matchAll(pattern)) {
         if (unknownReferencesIn(run, match).length > 0) continue;
         if (claims.length >= CLAIMS_MAX) return claims;
-        addClaim(kind, match, await check(run, captures));
+        addClaim(kind, match, skipped.includes(kind) ? '' : await check(run, captures));
       }
     }
   }

@@ -95,6 +95,10 @@ export async function checkWriteUp(run: RunRecord, text: string): Promise<WriteU
   };
 }
 
+/** Claims of certain forms are required only where a course asks for the write-up. */
+export const asDemandedBy = (lab: Pick<Lab, 'asksForWriteUp'>, writeUp: WriteUp): WriteUp =>
+  lab.asksForWriteUp ? writeUp : { ...writeUp, missing: [] };
+
 function describeMissingClaims(claims: readonly WriteUpClaim[]): string[] {
   return Object.entries(REQUIRED_CLAIMS).flatMap(([kind, { count, example }]) => {
     const trueClaimCount = claims.filter(

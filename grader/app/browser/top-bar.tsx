@@ -57,13 +57,11 @@ export function TopBar({ route, lab }: TopBarProps) {
 function crumbsOf({ manual }: Course, route: Route | undefined, lab?: LabSummary): Breadcrumb[] {
   if (route?.page === 'document')
     return [{ text: manual.find(({ path }) => path === route.path)?.title ?? route.path }];
-  if (route === undefined || lab === undefined) return [];
+  if (route === undefined || route.page === 'course' || lab === undefined) return [];
   if (route.page === 'lab') return [{ text: lab.title }];
   const text =
     route.page === 'run'
       ? `${route.run.scenario}, seed ${route.run.seed}`
-      : route.page === 'figure'
-        ? 'Figure'
-        : 'Steer';
+      : { figure: 'Figure', note: 'Note', steer: 'Steer' }[route.page];
   return [{ text: lab.title, href: hrefOf({ page: 'lab', lab: lab.slug }) }, { text }];
 }

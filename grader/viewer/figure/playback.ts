@@ -6,12 +6,12 @@ import type { Figure } from '../../lab/figure.ts';
 import type { Lab } from '../../lab/lab.ts';
 import { loadDefinition } from '../../lab/load.ts';
 import { LabLoadError } from '../../lab/load-error.ts';
-import type { RunModel } from '../run/browser/run.ts';
-import { lastChangeOf, type PageEvent, type PageFrames, type RunPageData } from '../run/data.ts';
+import { lastChangeOf, type RunPageData } from '../run/data.ts';
 import { FigureError } from './error.ts';
 import { excerptOf, windowOf } from './excerpt.ts';
 import { loadFigures } from './figures.ts';
 import { isFromRun, parseFigurePath, playbackPathOf } from './files.ts';
+import { keepEvents } from './keep-events.ts';
 import { EventLines } from './patterns.ts';
 import { recordRun } from './record.ts';
 import { momentsOf } from './states.ts';
@@ -73,15 +73,9 @@ function playbackOf(lines: EventLines, figure: Extract<Figure, { run: unknown }>
   const window = windowOf(lines, 'states' in figure ? {} : figure)
     .filter((i) => !('states' in figure) || i <= lastChangeOf(run.events, stops.at(-1)?.event ?? 0))
     .slice(-EVENTS_MAX);
-  const context = contextOf(run, window[0] ?? 0);
-  const indices = [...window, ...stops.map(({ event }) => event)].flatMap((i) => {
-    // The arrival of a message needs its send, and a return its call.
-    const kind = run.events[i]?.kind;
-    return [i, ...run.relatedEvents(i).slice(0, kind === 'call' ? 0 : 1)];
-  });
-  const kept = [...new Set([...context.keys(), ...indices])].sort((a, b) => a - b);
-  const positionOf = (event: number) => kept.findIndex((i) => i >= event);
-  const { lab, scenario, seed, verdict, nodes, frames } = run.data;
+  const cited = stops.map(({ event }) => event);
+  const { events, frames, positionOf } = keepEvents(run, window, cited);
+  const { lab, scenario, seed, verdict, nodes } = run.data;
   const { program } = figure.run;
   return {
     lab,
@@ -91,9 +85,9 @@ function playbackOf(lines: EventLines, figure: Extract<Figure, { run: unknown }>
     nodes,
     command: '',
     title: `The figure “${figure.name.replaceAll('-', ' ')}”`,
-    events: kept.map((i) => context.get(i) ?? (run.events[i] as PageEvent)),
-    initialEvent: kept.length - 1,
-    frames: frames && framesAt(frames, positionOf),
+    events,
+    initialEvent: events.length - 1,
+    frames,
     figure: {
       program: program === undefined ? 'reference' : program === 'skeleton' ? program : 'mutant',
       stops: stops.map(({ event, text }) => ({
@@ -102,41 +96,5 @@ function playbackOf(lines: EventLines, figure: Extract<Figure, { run: unknown }>
         text,
       })),
     },
-  };
-}
-
-/** The few events before `first` that still matter then: cuts, and the state of each node. */
-function contextOf(run: RunModel, first: number): Map<number, PageEvent> {
-  const latest = new Map<string, [number, PageEvent]>();
-  for (const [i, event] of run.events.slice(0, first).entries()) {
-    const { kind, lane, cuts, changes } = event;
-    if (cuts !== undefined) latest.set('cuts', [i, event]);
-    if (kind === 'pause' || kind === 'resume') latest.set(`pause ${lane}`, [i, event]);
-    if (kind === 'boot' || kind === 'restart' || kind === 'crash') {
-      latest.set(`power ${lane}`, [i, event]);
-      latest.delete(`state ${lane}`);
-    }
-    if (changes === undefined) continue;
-    const earlier = latest.get(`state ${lane}`)?.[1].changes;
-    latest.set(`state ${lane}`, [i, { ...event, changes: { ...earlier, ...changes } }]);
-  }
-  return new Map(latest.values());
-}
-
-/** Of the frames that fall on one kept event, the last remains. */
-function framesAt(pageFrames: PageFrames, positionOf: (event: number) => number): PageFrames {
-  const byPosition = new Map(pageFrames.frames.map((frame) => [positionOf(frame.event), frame]));
-  byPosition.delete(-1);
-  const frames = [...byPosition].map(([event, { shapes }]) => ({ event, shapes }));
-  const used = [
-    ...new Set(frames.flatMap(({ shapes = [] }) => shapes.flatMap(({ rows }) => rows))),
-  ];
-  return {
-    ...pageFrames,
-    rows: used.flatMap((id) => pageFrames.rows[id] ?? []),
-    frames: frames.map(({ event, shapes }) => ({
-      event,
-      shapes: shapes?.map(({ head, rows }) => ({ head, rows: rows.map((id) => used.indexOf(id)) })),
-    })),
   };
 }

@@ -3,13 +3,11 @@
  * the page around it, so it always lies on a light card of its own.
  */
 
-import { readFileSync } from 'node:fs';
-import { join } from 'node:path';
-import { ROOT } from '../../os/root.ts';
 import { wrap } from '../../results/text.ts';
 import { definePatterns } from '../run/browser/marks.ts';
 import type { Attributes, Canvas } from '../shared/canvas.ts';
 import { FigureError } from './error.ts';
+import styleSheets from './style-sheets.ts';
 
 export const WIDTH_MAX_PX = 720;
 export const MARGIN_PX = 14;
@@ -72,8 +70,6 @@ export function svgFileOf(drawing: SvgElement, widthPx: number, heightPx: number
   ].join('\n');
 }
 
-const readStyles = (path: string) => readFileSync(join(ROOT, 'grader', 'viewer', path), 'utf8');
-
 /** The rules whose classes all occur in the markup. */
 function stylesFor(markup: string): string {
   const classes = new Set(
@@ -81,8 +77,7 @@ function stylesFor(markup: string): string {
   );
   const isUsed = (selector: string) =>
     selector.match(/(?<=\.)[\w-]+/g)?.every((name) => classes.has(name));
-  const sheets = readStyles('run/browser/diagram.css') + readStyles('figure/figure.css');
-  return [...sheets.matchAll(/^ *(svg [^{]+)\{([^}]*)\}/gm)]
+  return [...styleSheets.rules.matchAll(/^ *(svg [^{]+)\{([^}]*)\}/gm)]
     .map(([, selectors = '', declarations = '']) => {
       const used = selectors
         .split(',')
@@ -97,10 +92,9 @@ function stylesFor(markup: string): string {
 
 /** The light value of a token is its first. */
 function withLightColours(text: string): string {
-  const tokens = readStyles('shared/browser/tokens.css');
   return text.replaceAll(
     /var\((--\w+)\)/g,
-    (variable, name) => new RegExp(`${name}: (.*);`).exec(tokens)?.[1] ?? variable,
+    (variable, name) => new RegExp(`${name}: (.*);`).exec(styleSheets.tokens)?.[1] ?? variable,
   );
 }
 

@@ -7,6 +7,8 @@ import { describeLeads } from '../../../grading/leads.ts';
 import { replayInSession } from '../../../grading/replay-run.ts';
 import { findScenario, type SimulatedLab, scenariosOf } from '../../../lab/lab.ts';
 import type { SteeringScript } from '../../../lab/steering-script.ts';
+import { recordRun } from '../../../notes/record.ts';
+import type { RunToStore } from '../../../notes/stored-run.ts';
 import type { AnswersFile } from '../../../questions/answers.ts';
 import { buildQuestionSheet } from '../../../questions/sheet.ts';
 import { describeShrinking } from '../../../report/terminal.ts';
@@ -56,6 +58,9 @@ export const RPC_HANDLERS = {
   },
 
   leads: describeLeads,
+
+  record: async (session: SimulationSession, run: RunToStore) =>
+    recordRun(session, run, await withUsedLabs(session.lab)),
 
   /** The ids of the probes that a run reaches; see `submission/probes.ts`. */
   async probes(session: SimulationSession, { scenario, seed }: RunId): Promise<number[]> {

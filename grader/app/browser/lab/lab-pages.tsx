@@ -110,6 +110,7 @@ function TaskPages({ lab, task, session, route }: TaskPagesProps) {
           onGoToSource={app.loadEditor && leaveRunFor}
         />
       )}
+      {route?.page === 'note' && <LoadedNotePage key={route.path} {...route} />}
       {route?.page === 'figure' && <FigurePage key={route.name} lab={lab.slug} name={route.name} />}
       {route?.page === 'steer' && (isStarted || !app.loadEditor) && (
         <SteeringPage
@@ -180,6 +181,18 @@ function useTestsOnSave(
       session.stop();
     };
   }, [session]);
+}
+
+function LoadedNotePage({ lab, path }: Extract<Route, { page: 'note' }>) {
+  const { notes } = useApp().backend;
+  const state = useAsync(() => Promise.all([import('./note-page.tsx'), notes.read(path)]), []);
+  return (
+    <AsyncBoundary state={state}>
+      {([{ NotePage }, text]) =>
+        text === undefined ? <NotFound /> : <NotePage lab={lab} path={path} stored={text} />
+      }
+    </AsyncBoundary>
+  );
 }
 
 function SteeringPage(props: SteeringProps) {

@@ -13,12 +13,13 @@ import { ProgressBar, StatusIcon } from '../status-icons.tsx';
 import { Assignments } from './assignments.tsx';
 import { Clusters } from './clusters.tsx';
 import { ModelCheck } from './model-check.tsx';
+import { BeginButton, Notes } from './notes.tsx';
 import { BuildProblems, SkippedImports, TypeErrors } from './problems.tsx';
 import { Questions } from './questions.tsx';
 import { ScenarioList } from './scenario-list.tsx';
 import type { Activity, LabSession } from './session.ts';
 
-type Tab = 'Scenarios' | 'Questions' | 'Check';
+type Tab = 'Scenarios' | 'Questions' | 'Check' | 'Notes';
 
 interface ResultsProps {
   readonly lab: LabSummary;
@@ -44,6 +45,7 @@ export function Results({ lab, task, content, session, editor }: ResultsProps) {
   const leaveCheck = () => tab === 'Check' && setTab('Scenarios');
   const activity = session.activity.value;
   const outcome = session.lastOutcome.value;
+  const offer = session.outcome.value?.offer;
   const problems = session.buildProblems.value;
   const failure =
     session.sourcesError.value ?? (activity.kind === 'error' ? activity.error : undefined);
@@ -61,20 +63,18 @@ export function Results({ lab, task, content, session, editor }: ResultsProps) {
   return (
     <>
       <Toolbar lab={lab} task={task} session={session} onTest={leaveCheck}>
-        {otherTab && (
-          <div class="segments">
-            {(['Scenarios', otherTab] as const).map((name) => (
-              <button
-                key={name}
-                type="button"
-                aria-pressed={name === tab}
-                onClick={() => chooseTab(name)}
-              >
-                {name}
-              </button>
-            ))}
-          </div>
-        )}
+        <div class="segments">
+          {(['Scenarios', otherTab ?? [], 'Notes'] as const).flat().map((name) => (
+            <button
+              key={name}
+              type="button"
+              aria-pressed={name === tab}
+              onClick={() => chooseTab(name)}
+            >
+              {name}
+            </button>
+          ))}
+        </div>
       </Toolbar>
       {checkModel && tab === 'Check' ? (
         <div class="results-body" key="check" aria-live="polite">
@@ -99,7 +99,14 @@ export function Results({ lab, task, content, session, editor }: ResultsProps) {
           )}
           <SkippedImports warnings={outcome?.skippedImports ?? []} />
           {isFinished && <CompletionNotice lab={lab} content={content} />}
-          {questions && tab === 'Questions' ? (
+          {offer && tab === 'Scenarios' && (
+            <div class="notice">
+              {offer.text} <BeginButton lab={lab.slug} scenario={offer.scenario} />
+            </div>
+          )}
+          {tab === 'Notes' ? (
+            <Notes lab={lab.slug} outcome={outcome} />
+          ) : questions && tab === 'Questions' ? (
             <Questions lab={lab} service={questions} session={session} />
           ) : (
             <ScenarioList lab={lab} task={task} content={content} session={session} />

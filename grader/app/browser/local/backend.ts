@@ -39,6 +39,12 @@ export async function connectToServer(): Promise<AppBackend> {
       load: (lab, signal) => call(`labs/${lab}/questions`, {}, signal),
       answer: (lab, attempt) => call(`labs/${lab}/answers`, attempt),
     },
+    notes: {
+      list: (lab) => call(`labs/${lab}/notes`),
+      begin: (lab, scenario) => call(`labs/${lab}/notes`, { scenario }),
+      read: async (path) => (await call('notes/read', { path })) ?? undefined,
+      write: (path, text, previous) => call('notes/write', { path, text, previous }),
+    },
     clusters: () => call('clusters'),
   };
 }

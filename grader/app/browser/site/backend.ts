@@ -1,6 +1,7 @@
 /** The backend of a static site: the grader in Web Workers, and the browser's storage. */
 
 import type { GradingProgress } from '../../../grading/options.ts';
+import { offerFor, rememberTest } from '../../../notes/bugs.ts';
 import type { CourseOutline } from '../../../progress/outline.ts';
 import { ensureLabState, recordReport, recordScenarios } from '../../../progress/state.ts';
 import { ANSWERS_FILE } from '../../../questions/answers.ts';
@@ -9,10 +10,12 @@ import type { AppBackend } from '../../backend.ts';
 import { hashCode, SITE_PATHS } from '../../site/data.ts';
 import { loadGrader } from '../grader/load.ts';
 import { fetchContent } from '../loading.tsx';
+import { createNotes, sourcesIn } from './notes.ts';
 import { createQuestions } from './questions.ts';
 import type { SiteServices } from './services.ts';
 
-export function createBackend({ storage, builder, runner }: SiteServices): AppBackend {
+export function createBackend(services: SiteServices): AppBackend {
+  const { storage, builder, runner } = services;
   const codeOf = (lab: string) => builder.sourcesOf(lab).then(hashCode);
   return {
     command: undefined,
@@ -55,12 +58,18 @@ export function createBackend({ storage, builder, runner }: SiteServices): AppBa
         if (progress.type === 'scenario') finished.push(progress.result);
         options.onProgress(progress);
       };
-      const code = await codeOf(lab);
+      const work = await builder.sourcesOf(lab);
+      const code = hashCode(work);
       const conditions = { code, countsAsScore: true, isWhole: options.only === undefined };
       try {
         const outcome = await runner.test(lab, { ...options, onProgress }, scenarios);
         storage.updateProgress((state) => recordReport(state, outcome.report, conditions));
-        return outcome;
+        rememberTest(storage.noteFiles, {
+          ...conditions,
+          ...sourcesIn(work),
+          report: outcome.report,
+        });
+        return { ...outcome, offer: offerFor(storage.noteFiles, lab, code) };
       } catch (error) {
         if (finished.length > 0)
           storage.updateProgress((state) =>
@@ -84,6 +93,7 @@ export function createBackend({ storage, builder, runner }: SiteServices): AppBa
 
     replay: (lab, run, signal) => runner.replay(lab, run, signal),
     leads: (lab, run, signal) => runner.leads(lab, run, signal),
+    notes: createNotes(services),
     questions: createQuestions(storage, builder),
   };
 }

@@ -3,6 +3,8 @@
  * and only files that differ from the skeleton are stored.
  */
 import { signal } from '@preact/signals';
+import { gunzipSync, gzipSync, strFromU8, strToU8 } from 'fflate';
+import type { NoteFiles } from '../../../notes/files.ts';
 import type { State } from '../../../progress/state.ts';
 import type { TextFiles } from '../../site/data.ts';
 
@@ -14,6 +16,7 @@ export interface StoredProgress extends State {
 const PREFIX = `faultlab ${new URL('.', document.baseURI).pathname} `;
 const PROGRESS_KEY = `${PREFIX}progress-1`;
 const WORK_PREFIX = `${PREFIX}work/`;
+const NOTES_PREFIX = `${PREFIX}files/`;
 
 const REFUSED_MESSAGE =
   'the storage of this browser is full or switched off. Download your work before you leave.';
@@ -26,12 +29,33 @@ export class SiteStorage {
   readonly #unsavedValues = new Map<string, string>();
   readonly #revisions = signal<Readonly<Record<string, number>>>({});
 
+  /** Runs and remembered code are compressed, so that they leave room for the student's files. */
+  readonly noteFiles: NoteFiles = {
+    list: () =>
+      this.#keysWithPrefix(`${NOTES_PREFIX}notes/`).map((key) => key.slice(NOTES_PREFIX.length)),
+    read: (path) => {
+      const value = this.#get(NOTES_PREFIX + path);
+      if (value === undefined || !path.endsWith('.json')) return value;
+      return tryRead(() => strFromU8(gunzipSync(strToU8(value, true))));
+    },
+    write: (path, text) => {
+      const value = path.endsWith('.json') ? strFromU8(gzipSync(strToU8(text)), true) : text;
+      // A test must not fail because its bug cannot be remembered.
+      if (!this.#set(NOTES_PREFIX + path, value) && path.endsWith('.md'))
+        throw new Error(REFUSED_MESSAGE);
+    },
+  };
+
   constructor() {
     addEventListener('storage', ({ key }) => {
       if (key?.startsWith(WORK_PREFIX)) this.#markChanged(labOfKey(key));
     });
     addEventListener('beforeunload', (event) => {
-      if ([...this.#unsavedValues.keys()].some((key) => key !== PROGRESS_KEY))
+      if (
+        [...this.#unsavedValues.keys()].some(
+          (key) => key !== PROGRESS_KEY && !key.includes('.lab/'),
+        )
+      )
         event.preventDefault();
     });
   }

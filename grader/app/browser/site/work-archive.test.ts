@@ -16,6 +16,7 @@ const best = { lab: 40, parts: { A: 40 }, scenarios: { A1: 20, A2: 20 } };
 test('a download is read as it was written', async () => {
   const work = {
     files: new Map([['raft', { 'raft.ts': 'ä', 'log/file.ts': '', 'explain.json': '{}' }]]),
+    notes: { 'notes/raft-b7.md': '# Mine', 'notes/raft-b7/failing.json': '{}' },
     progress: { track: 'weekend', last: 'raft', labs: { raft: { best, hints: { A1: 2 } } } },
   };
   expect(await readWork([upload('Work (1).ZIP', zipWork(work))])).toEqual({ ...work, skipped: [] });

@@ -15,6 +15,7 @@ const PROGRESS_PATH = /(^|\/)(faultlab-progress\.json|\.lab\/state\.json)$/;
 /** The first `work/` that is not below a tool's folder. */
 const WORK_PATH =
   /^(?:(?!node_modules\/|\.)[^/]+\/)*?work\/([\w-]+)\/(.+\.(?:ts|tla|cfg|json|md))$/;
+const NOTE_PATH = /^(?:(?!node_modules\/|\.|work\/)[^/]+\/)??(notes\/[\w/-]+\.(?:md|svg|json))$/;
 const FILE_BYTES_MAX = 1024 ** 2;
 /** A browser stores about 5 MB for a site. */
 const TOTAL_BYTES_MAX = 16 * FILE_BYTES_MAX;
@@ -59,6 +60,8 @@ const progressSchema = z.object({
 export interface Work {
   /** By the slug of the lab. */
   readonly files: ReadonlyMap<string, TextFiles>;
+  /** The files of notes, by their paths. */
+  readonly notes?: TextFiles;
   readonly progress?: SavedProgress | undefined;
 }
 
@@ -70,11 +73,15 @@ interface SavedProgress extends Omit<State, 'version'> {
   readonly skeletons?: Readonly<Record<string, string>> | undefined;
 }
 
-export function zipWork({ files, progress }: Work): Uint8Array {
+export function zipWork({ files, notes = {}, progress }: Work): Uint8Array {
   const entries = [...files].flatMap(([lab, texts]) =>
     Object.entries(texts).map(([name, text]) => [`work/${lab}/${name}`, text] as const),
   );
-  const all = [...entries, [PROGRESS_FILE, JSON.stringify({ version: 1, ...progress })] as const];
+  const all = [
+    ...entries,
+    ...Object.entries(notes),
+    [PROGRESS_FILE, JSON.stringify({ version: 1, ...progress })] as const,
+  ];
   return zipSync(Object.fromEntries(all.map(([path, text]) => [path, strToU8(text)])));
 }
 
@@ -85,13 +92,17 @@ export async function readWork(
   const [first] = uploads;
   const isZip = uploads.length === 1 && first !== undefined && /\.zip$/i.test(first.path);
   const files = new Map<string, TextFiles>();
+  const notes: Record<string, string> = {};
   const skipped: string[] = [];
   let progress: Work['progress'];
   for (const [path, bytes] of isZip ? await unzip(first) : await readAll(uploads)) {
     const [, lab, name = ''] = WORK_PATH.exec(path) ?? [];
     const text = decode(bytes);
     const advice = text === undefined ? 'Save it as UTF-8.' : adviceForSkippedPath(name);
-    if (lab === undefined) {
+    const notePath = NOTE_PATH.exec(path)?.[1];
+    if (notePath !== undefined && text !== undefined) notes[notePath] = text;
+    else if (notePath !== undefined) skipped.push(`${notePath}: ${advice}`);
+    else if (lab === undefined) {
       const parsed = parseProgress(text);
       if (parsed === undefined)
         skipped.push(`${path}: It is damaged. Tests earn the points again.`);
@@ -102,9 +113,9 @@ export async function readWork(
       throw new Error(`This holds work/${lab}/${name} twice. Choose the folder of one workspace.`);
     else files.set(lab, { ...files.get(lab), [name]: text });
   }
-  if (files.size === 0 && skipped.length === 0)
+  if (files.size === 0 && skipped.length === 0 && Object.keys(notes).length === 0)
     throw new Error('This holds no folder work/. Choose a download, or the folder of lab init.');
-  return { files, progress, skipped };
+  return { files, notes, progress, skipped };
 }
 
 /** Returns a filter for the files to read, which throws before a limit is passed. */
@@ -113,9 +124,11 @@ function createFilter(): (path: string, size: number) => boolean {
   return (path, size) => {
     const name = WORK_PATH.exec(path)?.[2];
     const isWanted = name ? !name.split('/').some(isIgnored) : PROGRESS_PATH.test(path);
-    if (!isWanted) return false;
+    const isNote = NOTE_PATH.test(path);
+    if (!isWanted && !isNote) return false;
     totalBytes += size;
-    if (size > FILE_BYTES_MAX) throw new Error(`${path} has more than 1 MiB. Take it out.`);
+    if (size > FILE_BYTES_MAX && !isNote)
+      throw new Error(`${path} has more than 1 MiB. Take it out.`);
     if (totalBytes > TOTAL_BYTES_MAX) throw new Error('This holds more than 16 MiB of work.');
     return true;
   };

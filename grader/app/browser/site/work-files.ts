@@ -102,7 +102,9 @@ export function createWorkFileStore(services: SiteServices): WorkFileStore {
         for (const [name, text] of Object.entries(sources?.lab.skeleton ?? {}))
           skeletons[`${slug}/${name}`] = hashText(text);
       }
-      const zip = zipWork({ files, progress: { ...progress, skeletons } });
+      const { list, read } = storage.noteFiles;
+      const notes = Object.fromEntries(list().map((path) => [path, read(path) ?? '']));
+      const zip = zipWork({ files, notes, progress: { ...progress, skeletons } });
       saveAs(ARCHIVE_NAME, new Blob([new Uint8Array(zip)], { type: 'application/zip' }));
     },
 

@@ -14,7 +14,7 @@ export async function loadWork(
   { storage, builder }: SiteServices,
   uploads: readonly UploadedFile[],
 ): Promise<LoadedWork> {
-  const { files, progress, skipped } = await readWork(uploads);
+  const { files, notes = {}, progress, skipped } = await readWork(uploads);
   const edits = new Map<string, Record<string, string>>();
   const missingLabs: string[] = [];
   const { labs } = await fetchContent<Course>(CONTENT_PATHS.course);
@@ -33,12 +33,16 @@ export async function loadWork(
     );
     edits.set(slug, Object.fromEntries(edited));
   }
+  const { noteFiles } = storage;
+  const differs = (path: string) => ![undefined, notes[path]].includes(noteFiles.read(path));
   const findConflicts = () =>
-    [...edits].flatMap(([slug, texts]) =>
-      Object.entries(storage.edits(slug))
-        .filter(([name, text]) => Object.hasOwn(texts, name) && texts[name] !== text)
-        .map(([name]) => `${slug}/${name}`),
-    );
+    [...edits]
+      .flatMap(([slug, texts]) =>
+        Object.entries(storage.edits(slug))
+          .filter(([name, text]) => Object.hasOwn(texts, name) && texts[name] !== text)
+          .map(([name]) => `${slug}/${name}`),
+      )
+      .concat(Object.keys(notes).filter(differs));
   return {
     labs: [...edits.keys()],
     conflicts: findConflicts(),
@@ -54,6 +58,8 @@ export async function loadWork(
         const loaded = Object.entries(texts).filter(([name]) => !kept.includes(`${slug}/${name}`));
         storage.setFiles(slug, Object.fromEntries(loaded));
       }
+      for (const [path, text] of Object.entries(notes))
+        if (!kept.includes(path)) noteFiles.write(path, text);
     },
   };
 }

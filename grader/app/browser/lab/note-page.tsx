@@ -1,0 +1,108 @@
+/** One note: its Markdown, which is saved as it is typed, beside its figures and checked facts. */
+import { useEffect, useMemo, useState } from 'preact/hooks';
+import { checkFacts, describeFact } from '../../../notes/facts.ts';
+import { parseNote } from '../../../notes/note.ts';
+import { parseStoredRun, type StoredRun } from '../../../notes/stored-run.ts';
+import { hrefOf } from '../../routes.ts';
+import { useApp } from '../context.ts';
+import { AsyncBoundary, ErrorNotice, messageOf, useAsync } from '../loading.tsx';
+import { RunView } from '../viewer.tsx';
+
+export function NotePage({ lab, path, stored }: { lab: string; path: string; stored: string }) {
+  const { notes } = useApp().backend;
+  const [text, setText] = useState(stored);
+  const [saved, setSaved] = useState<{ text: string; error?: string }>({ text: stored });
+  const [playing, setPlaying] = useState<StoredRun>();
+  const note = useMemo(() => parseNote(path, text), [text]);
+  // Saves wait for each other, as each names the text that it replaces.
+  const queue = useMemo(() => ({ last: Promise.resolve(), text: stored, newest: stored }), []);
+  const edit = (edited: string) => {
+    setText(edited);
+    queue.newest = edited;
+    queue.last = queue.last
+      .then(async () => {
+        if (edited !== queue.newest) return;
+        await notes.write(path, edited, queue.text);
+        queue.text = edited;
+        setSaved({ text: edited });
+      })
+      .catch((error) => setSaved({ text: queue.text, error: messageOf(error) }));
+  };
+  useEffect(() => {
+    const warn = (event: Event) => queue.text !== queue.newest && event.preventDefault();
+    addEventListener('beforeunload', warn);
+    return () => removeEventListener('beforeunload', warn);
+  }, []);
+  const figures = useAsync(() => {
+    const loading = note.figures.map(async ({ imagePath, runPath }) => {
+      const [svg, json] = await Promise.all([imagePath, runPath].map(notes.read));
+      return { svg, runPath, run: parseStoredRun(json) };
+    });
+    return Promise.all(loading);
+  }, [note.figures.map(({ target }) => target).join()]);
+  const facts = useAsync(async () => {
+    if (figures.status !== 'loaded') return [];
+    return checkFacts(note, (file) => figures.value.find(({ runPath }) => runPath === file)?.run);
+  }, [note, figures]);
+  const progress = note.gaps.length > 0 ? 'A draft: write in place of each […].' : 'Finished.';
+  return (
+    <div class="page run-page">
+      {playing && (
+        <div class="run-frame">
+          <RunView data={playing} />
+        </div>
+      )}
+      <div class="note-panes" hidden={playing !== undefined}>
+        <textarea
+          aria-label={path}
+          value={text}
+          onInput={(event) => edit(event.currentTarget.value)}
+        />
+        {/* biome-ignore lint/a11y/noNoninteractiveTabindex: it scrolls */}
+        <section aria-label="Facts and figures" tabIndex={0}>
+          <ErrorNotice message={saved.error} />
+          {facts.status === 'loaded' &&
+            facts.value.map((fact, i) => (
+              <p
+                key={i}
+                class={`notice ${{ holds: 'success', wrong: 'error', unchecked: '' }[fact.verdict]}`}
+              >
+                {fact.verdict === 'holds' && '✓ '}
+                {describeFact(fact)}
+              </p>
+            ))}
+          <AsyncBoundary state={figures}>
+            {(loaded) =>
+              loaded.map(({ svg, runPath, run }) => (
+                <figure key={runPath}>
+                  {run && (
+                    <button type="button" class="button" onClick={() => setPlaying(run)}>
+                      Play the run that {run.verdict}
+                    </button>
+                  )}
+                  {svg && (
+                    <img alt={runPath} src={`data:image/svg+xml,${encodeURIComponent(svg)}`} />
+                  )}
+                </figure>
+              ))
+            }
+          </AsyncBoundary>
+        </section>
+      </div>
+      <nav class="run-actions" aria-label="This note">
+        {playing ? (
+          <button type="button" class="button quiet" onClick={() => setPlaying(undefined)}>
+            ← Back to the note
+          </button>
+        ) : (
+          <a class="button quiet" href={hrefOf({ page: 'lab', lab })}>
+            ← Back to the lab
+          </a>
+        )}
+        <span class="muted" role="status">
+          {progress} {saved.error ? 'Not saved.' : `Saved as ${path}.`}
+        </span>
+      </nav>
+    </div>
+  );
+}
