@@ -24,10 +24,10 @@ it('names the nearest command', async () => {
       "code": 2,
       "err": "lab: there is no command "tset"; did you mean test?
       allowed: demo, init, track, list, progress, status, doctor, start, step, test,
-               open, hint, read, replay, view, diff, reset, explain, hunt, steer,
-               drill, conform, up, incident, shell, logs, verify, down, bench,
-               export, site, seed-set, grade, batch, merge, compare, quiz, exam,
-               pack, new, check, figures, check-history, tla
+               open, hint, read, replay, view, diff, reset, explain, answer,
+               publish, hunt, steer, drill, conform, up, incident, shell, logs,
+               verify, down, bench, export, site, seed-set, grade, batch, merge,
+               compare, quiz, exam, pack, new, check, figures, check-history, tla
       do: lab --help
     ",
       "out": "",

@@ -36,7 +36,7 @@ import {
 import { showEvents } from '../explain/events.ts';
 import { checkWriteUpOf, needsWriteUp } from '../explain/write-up.ts';
 import { rejectConflictingFlags, UsageError } from '../terminal/errors.ts';
-import type { Ui } from '../terminal/ui.ts';
+import { prompt, type Ui } from '../terminal/ui.ts';
 import { requireSolution } from '../workspace/root.ts';
 import {
   referenceFoldersOf,
@@ -279,18 +279,13 @@ async function runInteractiveQuiz(ui: Ui, quiz: Quiz, storedAnswers: AnswersFile
 
 /** Returns '' if the student skips the question, and undefined if they quit. */
 async function promptForAnswer(question: Question): Promise<string | undefined> {
-  const { default: enquirer } = await import('enquirer');
-  try {
-    const { answer } = await enquirer.prompt<{ answer: string }>({
-      type: 'input',
-      name: 'answer',
-      message: `${question.answerFormat} (leave empty for later)`,
-      validate: (text) => text.trim() === '' || (validateAnswerFormat(question, text) ?? true),
-    });
-    return answer.trim();
-  } catch {
-    return undefined;
-  }
+  const answer = await prompt<string>({
+    type: 'input',
+    message: `${question.answerFormat} (leave empty for later)`,
+    validate: (text: string) =>
+      text.trim() === '' || (validateAnswerFormat(question, text) ?? true),
+  });
+  return answer?.trim();
 }
 
 /** Prints the score, saves it with the progress, and returns the exit code. */

@@ -23,6 +23,7 @@ export const commands = {
   diff: () => import('./diff.ts'),
   reset: () => import('./reset.ts'),
   explain: () => import('./explain.ts'),
+  answer: () => import('./answer.ts'),
   publish: () => import('./publish.ts'),
   hunt: () => import('./hunt.ts'),
   steer: () => import('./steer.ts'),

@@ -29,21 +29,28 @@ export function createUi(): Ui {
   };
 }
 
-/** Asks a yes/no question; Ctrl-C and Escape count as no. */
-export async function confirm(message: string): Promise<boolean> {
+/** Shows a prompt with these options of enquirer. Returns undefined after Ctrl-C or Escape. */
+export async function prompt<Value>(options: {
+  type: string;
+  message: string;
+  [name: string]: unknown;
+}): Promise<Value | undefined> {
   const { default: enquirer } = await import('enquirer');
-  try {
-    const answer = await enquirer.prompt<{ yes: boolean }>({
-      type: 'confirm',
-      name: 'yes',
-      message,
-      initial: false,
-    });
-    return answer.yes;
-  } catch {
-    return false;
-  }
+  // Readline would close on Ctrl-C and Ctrl-D, and then throw when enquirer pauses it.
+  const hideFromReadline = (text: string | undefined, key: { ctrl: boolean }) => {
+    if (text === '\x03' || text === '\x04') key.ctrl = false;
+  };
+  process.stdin.prependListener('keypress', hideFromReadline);
+  const answer = await enquirer
+    .prompt<{ value: Value }>({ ...options, name: 'value' })
+    .catch(() => undefined);
+  process.stdin.off('keypress', hideFromReadline);
+  return answer?.value;
 }
+
+/** Asks a yes/no question; Ctrl-C and Escape count as no. */
+export const confirm = async (message: string): Promise<boolean> =>
+  (await prompt({ type: 'confirm', message, initial: false })) === true;
 
 const LABEL_COLUMNS = 11;
 

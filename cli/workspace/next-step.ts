@@ -1,12 +1,15 @@
 /** Turns the advice on what to do next into commands, for a terminal. */
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
+import { answerPathOf, parseAnswer } from '../../grader/notes/answer.ts';
+import { readText } from '../../grader/os/files.ts';
 import { adviceFor, type NextStep } from '../../grader/progress/next-step.ts';
 import { hasWholeParts, isWholeLab, type Progress } from '../../grader/progress/progress.ts';
 import { describeNextStep } from '../../grader/progress/text.ts';
 import { wrap } from '../../grader/results/text.ts';
 import type { Ui } from '../terminal/ui.ts';
-import { labFolder } from './root.ts';
+import { labFolder, questionFile } from './root.ts';
+import { findWorkspace } from './workspace.ts';
 
 export interface Suggestion {
   /** The arguments of `lab`. */
@@ -22,6 +25,12 @@ export function suggestNextSteps(progress: Progress, slug?: string): Suggestion[
   const suggestions: Suggestion[] = [];
   // In a class, nothing optional comes before the next deadline.
   const isClass = progress.assignments.length > 0;
+  const hasTime = !isClass || next.kind === 'finished';
+  if (hasTime && finishedLab && isUnanswered(finishedLab.lab.slug))
+    suggestions.push({
+      args: `answer ${slug}`,
+      description: 'one last question, in your own words',
+    });
   const debriefing = !isClass && finishedLab && join(labFolder(finishedLab.name), 'debriefing.md');
   if (debriefing && existsSync(debriefing))
     suggestions.push({
@@ -37,6 +46,13 @@ export function suggestNextSteps(progress: Progress, slug?: string): Suggestion[
   const description = `${describeNextStep(next)}${due ? `; due ${due}` : ''}`;
   const reading = next.kind === 'test' || next.kind === 'up' ? `step ${next.task.name}` : undefined;
   return [...suggestions, { args: commandOf(next), description, reading }];
+}
+
+function isUnanswered(slug: string): boolean {
+  const file = join(findWorkspace(), answerPathOf(slug));
+  return (
+    existsSync(questionFile(slug)) && !(existsSync(file) && parseAnswer(readText(file)).ticked)
+  );
 }
 
 function commandOf(next: NextStep): string {

@@ -2,6 +2,7 @@
 
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
+import { QUESTION_FILE } from '../../grader/lab/closing-question.ts';
 import { goSkeletonFolder, type Language } from '../../grader/languages/language.ts';
 import { readText } from '../../grader/os/files.ts';
 import { labFolder, ROOT, solutionFolder } from '../../grader/os/paths.ts';
@@ -11,6 +12,7 @@ import { UsageError } from '../terminal/errors.ts';
 export { labFolder, ROOT };
 
 export const handoutFile = (slug: string): string => join(labFolder(slug), 'README.md');
+export const questionFile = (slug: string): string => join(labFolder(slug), QUESTION_FILE);
 
 /** Returns '' for a lab that has none yet. */
 export const readHandout = (slug: string): string =>

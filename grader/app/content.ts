@@ -1,5 +1,6 @@
 /** Makes the content files that `course.ts` describes, from labs and the Markdown of a course. */
 import { posix } from 'node:path';
+import { parseClosingQuestion, QUESTION_FILE, RUN_TARGET } from '../lab/closing-question.ts';
 import {
   clauseHintsOf,
   type Hints,
@@ -88,9 +89,11 @@ class ContentBuilder {
 
   async addLab(lab: Lab): Promise<void> {
     const folder = this.folderOf(lab);
+    const question = this.#renderQuestion(`${folder}/${QUESTION_FILE}`);
+    const ending = `\n\n[Answer the closing question](${hrefOf({ page: 'answer', lab: lab.slug })})`;
     const handout = this.#render(
       `${folder}/README.md`,
-      this.#readText(`${folder}/README.md`, lab.title),
+      this.#readText(`${folder}/README.md`, lab.title) + (question ? ending : ''),
     );
     this.#addToSearchIndex(lab.title, handout, (section) => ({
       page: 'lab',
@@ -117,6 +120,7 @@ class ContentBuilder {
     const legend = await legendOf(lab);
     this.addJson(CONTENT_PATHS.lab(lab.slug), {
       handout: { title: lab.title, html: handout.html },
+      question,
       debriefingHref: this.#hrefTo(`${folder}/debriefing.md`, undefined),
       hints: Object.fromEntries(hints),
       hasLeads: isSimulated(lab) && !lab.withholdsLeads,
@@ -134,6 +138,18 @@ class ContentBuilder {
     }));
     this.addJson(CONTENT_PATHS.document(path), page);
     return page;
+  }
+
+  /** The search must not find the points, so they get no page of their own. */
+  #renderQuestion(path: string): LabContent['question'] {
+    if (!this.#source.files.get(path)) return undefined;
+    const { title, text, points } = parseClosingQuestion(this.#readText(path));
+    const render = (markdown: string) => this.#render(path, markdown).html;
+    const rendered = points.map((point) => ({
+      html: render(point.text),
+      targetsHtml: render(point.targets.map((target) => `- ${asLink(target)}\n`).join('')),
+    }));
+    return { title, text, html: render(`# ${title}\n${text}`), points: rendered };
   }
 
   /** For a missing file, returns `title` as a heading, or '' without a title. */
@@ -156,6 +172,7 @@ class ContentBuilder {
     return renderMarkdown(this.#source.rewrite?.(sourcePath, text) ?? text, (target, kind) => {
       // Drop external images, which would let another host track readers.
       if (/^[a-z]+:|^\/\//i.test(target)) return kind === 'link' ? target : undefined;
+      if (kind === 'link' && target.startsWith('#/')) return target;
       const [relativePath = '', section] = target.split('#').map(decodeLeniently);
       const path =
         relativePath === '' ? sourcePath : posix.join(posix.dirname(sourcePath), relativePath);
@@ -194,6 +211,15 @@ class ContentBuilder {
       });
     return hrefOf({ page: 'document', path, section });
   }
+}
+
+/** Turns the command that shows a run into a link to its page. */
+function asLink(target: string): string {
+  const [, lab, scenario, title] = RUN_TARGET.exec(target) ?? [];
+  if (lab === undefined) return target;
+  if (scenario === undefined) return `[Steer](${hrefOf({ page: 'steer', lab })}): ${title}`;
+  const run = { scenario, seed: 1, isShrunk: false };
+  return `[Watch ${scenario}](${hrefOf({ page: 'run', lab, run })}): ${title}`;
 }
 
 function decodeLeniently(text: string): string {

@@ -40,6 +40,10 @@ export interface LabSummary {
 
 export interface LabContent {
   readonly handout: Page;
+  /** The closing question. `title` and `text` are Markdown, for the note of the answer. */
+  readonly question?:
+    | (Page & { readonly text: string; readonly points: readonly Point[] })
+    | undefined;
   /** The page to read once the lab is passed. */
   readonly debriefingHref?: string | undefined;
   /** The stages of each hint, keyed by scenario (`A1`) or by rule (`rule election-safety`). */
@@ -48,6 +52,8 @@ export interface LabContent {
   readonly hasLeads: boolean;
   readonly legend: readonly SerializedLegendEntry[];
 }
+
+type Point = Readonly<Record<'html' | 'targetsHtml', Html>>;
 
 /** JSON has no regular expressions, so the pattern is stored as its source and flags. */
 export interface SerializedLegendEntry extends Omit<LegendEntry, 'pattern'> {

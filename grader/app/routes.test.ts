@@ -9,6 +9,7 @@ test.each<Route>([
   { page: 'document', path: 'docs/students/concepts.md', section: 'leases' },
   { page: 'run', lab: 'raft', run, atMs: 1190 },
   { page: 'run', lab: 'raft', run: { ...run, isShrunk: false }, eventNumber: 12 },
+  { page: 'answer', lab: 'raft' },
   { page: 'steer', lab: 'raft' },
   { page: 'steer', lab: 'raft', run, event: 0 },
 ])('the address of %j leads back to it', (route) => {

@@ -17,6 +17,7 @@ export type Route =
       readonly source?: string | undefined;
     }
   | RunRoute
+  | { readonly page: 'answer'; readonly lab: string }
   | { readonly page: 'figure'; readonly lab: string; readonly name: string }
   | { readonly page: 'note'; readonly lab: string; readonly path: string }
   /** With `run`, steering begins in that run, after `event` events of its trace. */
@@ -59,6 +60,8 @@ export function hrefOf(route: Route): string {
       const { lab, assignment, section, source } = route;
       return withQuery(`#/labs/${lab}`, { assignment, section, source });
     }
+    case 'answer':
+      return `#/labs/${route.lab}/answer`;
     case 'figure':
       return withQuery(`#/labs/${route.lab}/figure`, { name: route.name });
     case 'note':
@@ -88,10 +91,11 @@ export function parseRoute(fragment: string): Route | undefined {
   if (path === 'course') return { page: 'course' };
   const [, file] = /^read\/((?:[\w-]+\/)*\w[\w.-]*)$/.exec(path) ?? [];
   if (file !== undefined) return { page: 'document', path: file, section };
-  const [, lab, page] = /^labs\/([\w-]+)(?:\/(run|steer|figure|note))?$/.exec(path) ?? [];
+  const [, lab, page] = /^labs\/([\w-]+)(?:\/(run|steer|figure|note|answer))?$/.exec(path) ?? [];
   if (lab === undefined) return undefined;
   if (page === undefined) return { page: 'lab', lab, assignment, section, source };
   if (page === 'note') return { page, lab, path: query.get('path') ?? '' };
+  if (page === 'answer') return { page, lab };
   const name = query.get('name') ?? '';
   if (page === 'figure') return /^[\w-]+$/.test(name) ? { page, lab, name } : undefined;
   const scenario = query.get('scenario');

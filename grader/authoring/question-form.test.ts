@@ -7,7 +7,7 @@ import { questionProblemsOf } from './question-form.ts';
 const scenario = { title: 'a claim', points: 50, nodes: 1, run() {} };
 const parts = [
   { id: 'A', title: '', scenarios: [{ ...scenario, id: 'A1' }] },
-  { id: 'B', title: '', isHidden: true, scenarios: [{ ...scenario, id: 'B1' }] },
+  { id: 'B', title: '', isHidden: true, scenarios: [{ ...scenario, id: 'B1', hidden: true }] },
 ];
 const lab: Lab = { ...emptyLab(), slug: 'echo', parts };
 const HANDOUT = '# Echo\n\n## Part A: Say it\n\n## Part B: Secret\n';
@@ -29,25 +29,18 @@ ${target && `  - ${target}`}
 const QUESTION = questionWith('`lab view echo A1`: an echo');
 
 test('a question is read with its points and their targets', () => {
-  const path = 'docs/students/concepts.md';
   expect(parseClosingQuestion(QUESTION)).toEqual({
     title: 'Why?',
     text: 'Tell me why.',
     points: [
-      {
-        text: 'First, in two lines.',
-        targets: [{ kind: 'step', title: 'Say it', section: 'part-a-say-it' }],
-      },
-      {
-        text: 'Second.',
-        targets: [{ kind: 'manual', title: 'Consensus', path, section: 'consensus' }],
-      },
-      {
-        text: 'Third.',
-        targets: [{ kind: 'view', title: 'an echo', lab: 'echo', scenario: 'A1' }],
-      },
+      { text: 'First, in two lines.', targets: ['[Say it](README.md#part-a-say-it)'] },
+      { text: 'Second.', targets: ['[Consensus](../../docs/students/concepts.md#consensus)'] },
+      { text: 'Third.', targets: ['`lab view echo A1`: an echo'] },
     ],
   });
+});
+
+test('a question whose targets exist has no problems', () => {
   expect(questionProblemsOf(lab, QUESTION, HANDOUT)).toEqual([]);
 });
 
@@ -61,31 +54,32 @@ test.each([
 });
 
 test.each([
-  ['', 'it leads nowhere'],
-  ['[Gone](README.md#gone)', 'README.md has no open section #gone'],
-  ['[Secret](README.md#part-b-secret)', 'README.md has no open section #part-b-secret'],
-  ['[Gone](../../docs/students/concepts.md#gone)', 'the manual has no'],
-  ['[Gone](../../docs/students/gone.md#clocks)', 'the manual has no'],
-  ['`lab view echo A2`: gone', 'A2 is no open scenario'],
-  ['`lab view echo B1`: hidden', 'B1 is no open scenario'],
-  ['`lab view raft A1`: elsewhere', 'raft is another lab'],
-  ['`lab steer echo`: by hand', 'this lab cannot be steered'],
-  ['Read the paper', '"Read the paper" is no step, concept or run'],
+  ['', 'needs a step, a concept or a run'],
+  ['[Gone](README.md#gone)', 'no such section'],
+  ['[Secret](README.md#part-b-secret)', 'no such section'],
+  ['[Gone](../../docs/students/concepts.md#gone)', 'no such section'],
+  ['[Gone](../../docs/students/gone.md#clocks)', 'no such page'],
+  ['`lab view echo A2`: gone', 'no such scenario'],
+  ['`lab view echo B1`: hidden', 'no such scenario'],
+  ['`lab view echo`: which run?', 'no step, concept or run'],
+  ['`lab view raft A1`: elsewhere', 'no step, concept or run of this lab'],
+  ['`lab steer echo`: by hand', 'cannot be steered'],
+  ['Read the paper', 'no step, concept or run'],
 ])('the target "%s" is refused', (target, problem) => {
   expect(questionProblemsOf(lab, questionWith(target), HANDOUT)).toEqual([
-    expect.stringContaining(`point 3: ${problem}`),
+    expect.stringMatching(new RegExp(`^point 3 .*${problem}`)),
   ]);
 });
 
 test('a run on real servers cannot be watched', () => {
   expect(questionProblemsOf({ ...lab, on: 'etcd' } as Lab, QUESTION, HANDOUT)).toEqual([
-    'point 3: A1 is no open scenario of a simulation',
+    expect.stringContaining('only a simulation can be watched'),
   ]);
 });
 
 test('an empty file lacks the question and its points', () => {
   expect(questionProblemsOf(lab, '', HANDOUT)).toEqual([
     expect.stringContaining('must begin with a heading'),
-    expect.stringContaining('must list 3 to 5 points, and lists 0'),
+    expect.stringContaining('must list 3 to 5 points, not 0'),
   ]);
 });

@@ -1,8 +1,8 @@
 /** Checks that a lab's closing question is complete, and that each of its points leads somewhere. */
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import { parseClosingQuestion, type Target } from '../lab/closing-question.ts';
-import { isHiddenPart, withoutHiddenParts } from '../lab/hidden.ts';
+import { parseClosingQuestion, RUN_TARGET } from '../lab/closing-question.ts';
+import { isHiddenPart } from '../lab/hidden.ts';
 import { isSimulated, type Lab, scenariosOf } from '../lab/lab.ts';
 import { readText } from '../os/files.ts';
 import { ROOT } from '../os/root.ts';
@@ -10,46 +10,38 @@ import { setupsOf } from '../steering/setups.ts';
 import { anchorsOf } from '../text/anchor.ts';
 import { withoutHiddenText } from './hidden-text.ts';
 
+const LINK = /^\[.+\]\((?:README\.md|\.\.\/\.\.\/(docs\/students\/[\w-]+\.md))#(\S+)\)$/;
+
 /** Returns a line for each thing that is wrong. */
 export function questionProblemsOf(lab: Lab, source: string, handout: string): string[] {
   const { title, text, points } = parseClosingQuestion(source);
-  const hiddenParts = lab.parts.filter(isHiddenPart).map(({ id }) => id);
-  const hidden = { parts: hiddenParts, scenarios: [], rules: [], figures: [], files: [] };
-  const [openLab, openHandout] = [withoutHiddenParts(lab), withoutHiddenText(handout, hidden)];
+  const { length } = points;
   return [
-    ...(title && text ? [] : ['it must begin with a heading "# …", and the question below that']),
-    ...(points.length >= 3 && points.length <= 5
-      ? []
-      : [`"## A good answer" must list 3 to 5 points, and lists ${points.length}`]),
-    ...points.flatMap(({ targets }, i) =>
-      (targets.length === 0
-        ? ['it leads nowhere: list a step, a concept or a run below it']
-        : targets.flatMap((target) => problemOf(target, openLab, openHandout) || [])
-      ).map((problem) => `point ${i + 1}: ${problem}`),
-    ),
-  ];
+    !(title && text) && 'it must begin with a heading "# …", and the question below that',
+    (length < 3 || length > 5) && `"## A good answer" must list 3 to 5 points, not ${length}`,
+    ...points.flatMap(({ targets }, i) => [
+      targets.length === 0 && `point ${i + 1} needs a step, a concept or a run in a list below it`,
+      ...targets.map((target) => {
+        const problem = problemOf(target, lab, handout);
+        return problem && `point ${i + 1} leads to ${target}, but ${problem}`;
+      }),
+    ]),
+  ].filter((problem) => problem !== false);
 }
 
-function problemOf(target: Target, lab: Lab, handout: string): string | false {
-  if ('lab' in target && target.lab !== lab.slug) return `${target.lab} is another lab`;
-  switch (target.kind) {
-    case 'step':
-      return (
-        !anchorsOf(handout).has(target.section) &&
-        `README.md has no open section #${target.section}`
-      );
-    case 'manual': {
-      const file = join(ROOT, target.path);
-      const exists = existsSync(file) && anchorsOf(readText(file)).has(target.section);
-      return !exists && `the manual has no ${target.path}#${target.section}`;
-    }
-    case 'view': {
-      const exists = isSimulated(lab) && scenariosOf(lab).some(({ id }) => id === target.scenario);
-      return !exists && `${target.scenario} is no open scenario of a simulation`;
-    }
-    case 'steer':
-      return !(isSimulated(lab) && setupsOf(lab).length > 0) && 'this lab cannot be steered';
-    case 'unknown':
-      return `"${target.title}" is no step, concept or run; lab read questions shows their forms`;
+function problemOf(target: string, lab: Lab, handout: string): string | false {
+  const [isLink, path, anchor = ''] = LINK.exec(target) ?? [];
+  if (isLink) {
+    const parts = lab.parts.filter(isHiddenPart).map(({ id }) => id);
+    const hidden = { parts, scenarios: [], rules: [], figures: [], files: [] };
+    if (path && !existsSync(join(ROOT, path))) return 'the manual has no such page';
+    const page = path ? readText(join(ROOT, path)) : withoutHiddenText(handout, hidden);
+    return !anchorsOf(page).has(anchor) && 'students get no such section';
   }
+  const [, slug, scenario] = RUN_TARGET.exec(target) ?? [];
+  if (slug !== lab.slug) return 'that is no step, concept or run of this lab (lab read questions)';
+  if (!isSimulated(lab)) return 'only a simulation can be watched or steered';
+  if (scenario === undefined) return setupsOf(lab).length === 0 && 'this lab cannot be steered';
+  const isOpen = scenariosOf(lab).some(({ id, hidden }) => id === scenario && !hidden);
+  return !isOpen && 'students get no such scenario';
 }

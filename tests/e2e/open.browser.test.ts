@@ -29,6 +29,7 @@ function startServer() {
 }
 
 const readJson = (...path: string[]) => JSON.parse(readFileSync(join(root(), ...path), 'utf8'));
+const readAnswer = () => readFileSync(join(root(), 'notes', 'payments-answer.md'), 'utf8');
 const save = (text: string) => writeFileSync(join(root(), 'work', 'payments', 'payments.ts'), text);
 const solution = readFileSync(join(solutionFolder('payments'), 'payments.ts'), 'utf8');
 
@@ -178,6 +179,24 @@ describe.skipIf(CHROMIUM === undefined)(`lab open${skipSuffix}`, LONG, () => {
     expect(readJson('.lab', 'state.json').labs.payments.best.lab).toBe(100);
     await link('A key-value server and a lock').click();
     await waitForText('You have not started this lab');
+  });
+
+  test('the closing question shows its points only after the learner has written', async () => {
+    await page.goto(`${url}#/labs/payments`);
+    await link('the closing question').click();
+    await page.getByRole('textbox', { name: 'Your answer' }).pressSequentially(MARKUP);
+    await expect.poll(readAnswer, { timeout: WAIT_MS }).toContain(`${MARKUP} […]`);
+    expect(await page.locator('.answer').getByRole('checkbox').count()).toBe(0);
+    await button('Compare with a good answer').click();
+    await page.getByRole('checkbox', { name: 'A timeout does not say' }).check();
+    await expect.poll(readAnswer, { timeout: WAIT_MS }).toContain('ticked: 1\n');
+    await expectAccessibleLayout();
+  });
+
+  test('a point that is missing leads to its run', async () => {
+    expect(await page.locator('.answer a', { hasText: 'Partial failure' }).count()).toBe(0);
+    await link('Watch A3').click();
+    await page.waitForSelector('.run-frame .row');
   });
 
   test('questions are answered, and a malformed answer is no try', async () => {

@@ -506,6 +506,22 @@ describe('lab site', LONG, () => {
       await page.getByRole('link', { name: 'Labs', exact: true }).click();
     });
 
+    test('the answer to a closing question outlasts a reload, also in a lab on servers', async () => {
+      await openLab('postgres-lag');
+      await page.getByRole('link', { name: 'Answer the closing question' }).click();
+      const answer = page.getByRole('textbox', { name: 'Your answer' });
+      await answer.fill('The standby is behind.');
+      await button('Compare with a good answer').click();
+      const firstPoint = page.getByRole('checkbox', { name: 'A standby shows only' });
+      await firstPoint.check();
+      await page.reload();
+      expect(await answer.inputValue()).toBe('The standby is behind.');
+      expect(await firstPoint.isChecked()).toBe(true);
+      await page.getByRole('link', { name: 'Part B: end lag' }).click();
+      await page.waitForSelector('[data-section="part-b-end-lag"]:focus');
+      await page.getByRole('link', { name: 'Labs', exact: true }).click();
+    });
+
     test('the list of labs keeps its place', async () => {
       await page.setViewportSize({ width: 400, height: 500 });
       const lastLab = page.locator('.lab-list a').last();

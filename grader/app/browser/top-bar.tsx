@@ -62,6 +62,6 @@ function crumbsOf({ manual }: Course, route: Route | undefined, lab?: LabSummary
   const text =
     route.page === 'run'
       ? `${route.run.scenario}, seed ${route.run.seed}`
-      : { figure: 'Figure', note: 'Note', steer: 'Steer' }[route.page];
+      : { figure: 'Figure', note: 'Note', steer: 'Steer', answer: 'Question' }[route.page];
   return [{ text: lab.title, href: hrefOf({ page: 'lab', lab: lab.slug }) }, { text }];
 }

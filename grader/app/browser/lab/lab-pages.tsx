@@ -20,6 +20,7 @@ import {
   useApp,
 } from '../context.ts';
 import { AsyncBoundary, ErrorNotice, messageOf, NotFound, useAsync } from '../loading.tsx';
+import { AnswerPage } from './answer-page.tsx';
 import { FigurePage } from './figure-page.tsx';
 import { RunPage } from './run-page.tsx';
 import { LabSession } from './session.ts';
@@ -111,6 +112,7 @@ function TaskPages({ lab, task, session, route }: TaskPagesProps) {
         />
       )}
       {route?.page === 'note' && <LoadedNotePage key={route.path} {...route} />}
+      {route?.page === 'answer' && <AnswerPage lab={lab.slug} />}
       {route?.page === 'figure' && <FigurePage key={route.name} lab={lab.slug} name={route.name} />}
       {route?.page === 'steer' && (isStarted || !app.loadEditor) && (
         <SteeringPage

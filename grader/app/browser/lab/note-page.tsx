@@ -1,38 +1,19 @@
 /** One note: its Markdown, which is saved as it is typed, beside its figures and checked facts. */
-import { useEffect, useMemo, useState } from 'preact/hooks';
+import { useMemo, useState } from 'preact/hooks';
 import { checkFacts, describeFact } from '../../../notes/facts.ts';
 import { parseNote } from '../../../notes/note.ts';
 import { parseStoredRun, type StoredRun } from '../../../notes/stored-run.ts';
 import { hrefOf } from '../../routes.ts';
 import { useApp } from '../context.ts';
-import { AsyncBoundary, ErrorNotice, messageOf, useAsync } from '../loading.tsx';
+import { AsyncBoundary, ErrorNotice, useAsync } from '../loading.tsx';
 import { RunView } from '../viewer.tsx';
+import { useNoteText } from './use-note-text.ts';
 
 export function NotePage({ lab, path, stored }: { lab: string; path: string; stored: string }) {
   const { notes } = useApp().backend;
-  const [text, setText] = useState(stored);
-  const [saved, setSaved] = useState<{ text: string; error?: string }>({ text: stored });
+  const { text, edit, error } = useNoteText(path, stored);
   const [playing, setPlaying] = useState<StoredRun>();
   const note = useMemo(() => parseNote(path, text), [text]);
-  // Saves wait for each other, as each names the text that it replaces.
-  const queue = useMemo(() => ({ last: Promise.resolve(), text: stored, newest: stored }), []);
-  const edit = (edited: string) => {
-    setText(edited);
-    queue.newest = edited;
-    queue.last = queue.last
-      .then(async () => {
-        if (edited !== queue.newest) return;
-        await notes.write(path, edited, queue.text);
-        queue.text = edited;
-        setSaved({ text: edited });
-      })
-      .catch((error) => setSaved({ text: queue.text, error: messageOf(error) }));
-  };
-  useEffect(() => {
-    const warn = (event: Event) => queue.text !== queue.newest && event.preventDefault();
-    addEventListener('beforeunload', warn);
-    return () => removeEventListener('beforeunload', warn);
-  }, []);
   const figures = useAsync(() => {
     const loading = note.figures.map(async ({ imagePath, runPath }) => {
       const [svg, json] = await Promise.all([imagePath, runPath].map(notes.read));
@@ -60,7 +41,7 @@ export function NotePage({ lab, path, stored }: { lab: string; path: string; sto
         />
         {/* biome-ignore lint/a11y/noNoninteractiveTabindex: it scrolls */}
         <section aria-label="Facts and figures" tabIndex={0}>
-          <ErrorNotice message={saved.error} />
+          <ErrorNotice message={error} />
           {facts.status === 'loaded' &&
             facts.value.map((fact, i) => (
               <p
@@ -100,7 +81,7 @@ export function NotePage({ lab, path, stored }: { lab: string; path: string; sto
           </a>
         )}
         <span class="muted" role="status">
-          {progress} {saved.error ? 'Not saved.' : `Saved as ${path}.`}
+          {progress} {error ? 'Not saved.' : `Saved as ${path}.`}
         </span>
       </nav>
     </div>

@@ -200,6 +200,11 @@ function CompletionNotice({ lab, content }: Pick<ResultsProps, 'lab' | 'content'
   return (
     <p class="notice success">
       <StatusIcon kind="passed" /> All scenarios pass.{' '}
+      {finishedLab && content.question && (
+        <>
+          Answer <a href={hrefOf({ page: 'answer', lab: lab.slug })}>the closing question</a>.{' '}
+        </>
+      )}
       {finishedLab && content.debriefingHref && (
         <>
           Read <a href={content.debriefingHref}>the debriefing</a>.{' '}
