@@ -20,7 +20,9 @@ export async function beginNote(
   if (bug?.note !== undefined && files.read(bug.note) !== undefined) return bug.note;
   const runs = bug ? await recordRuns(bug, record) : {};
   const isAboutScenario = bug !== undefined && bug.kind !== 'outage';
-  const stem = isAboutScenario ? `${lab.slug}-${bug.scenario.toLowerCase()}` : lab.slug;
+  const stem = isAboutScenario
+    ? `${lab.slug}-${bug.scenario.toLowerCase()}`
+    : `${lab.slug}${bug ? '' : '-note'}`;
   const taken = new Set(files.list().map((path) => path.toLowerCase().split(/[/.]/)[1]));
   let name = stem;
   for (let n = 2; taken.has(name); n++) name = `${stem}-${n}`;
@@ -76,7 +78,7 @@ export async function beginNote(
 }
 
 const CITING = `
-If you cite events of the figure above, as in "#4 happened before #9", they are checked.`;
+Facts about the run above, such as "#4 happened before #9", are checked.`;
 
 const capitalize = (word: string) => word.charAt(0).toUpperCase() + word.slice(1);
 

@@ -7,12 +7,26 @@ import { FROM_RUN_START } from '../viewer/figure/files.ts';
 import { drawLanes } from '../viewer/figure/lanes.ts';
 import { EventLines } from '../viewer/figure/patterns.ts';
 import { MARGIN_PX, SvgElement, svgFileOf } from '../viewer/figure/svg.ts';
+import { RunModel } from '../viewer/run/browser/run.ts';
 import type { PageEvent, RunPageData } from '../viewer/run/data.ts';
 import { numberOfEvent } from '../viewer/run/event-numbers.ts';
 
 const ROWS_MAX = 14;
 const LANES_MAX = 4;
-const KINDS_BY_RANK = ['fail', 'crash restart pause resume fault', 'state emit call return'];
+const FAULTS_MAX = 3;
+/** The lower, the sooner an event is chosen. Other kinds are shown only if the finding cites them. */
+const RANKS: Record<string, number> = {
+  crash: 1,
+  restart: 1,
+  pause: 1,
+  fault: 1,
+  emit: 1,
+  state: 2,
+  call: 2,
+  return: 1,
+  send: 2,
+  timeout: 3,
+};
 /** The mark of a suspect step, and references to files, which a reader of the note does not have. */
 const ASIDES = /^> | \([^()]*\.(md|\w+:\d+)\)/g;
 
@@ -30,37 +44,50 @@ export function drawRun(run: RunPageData, pair: readonly RunPageData[]): string 
 
 function drawEvents(data: RunPageData, failing: RunPageData, rowCount: number): string {
   const { run, texts } = new EventLines(data);
-  const { evidenceLanes = [], nodes: storyLanes = [], steps } = failing.finding ?? {};
-  const named = [...evidenceLanes, ...storyLanes].flatMap((lane) => failing.nodes[lane] ?? []);
+  const {
+    markedCalls = [],
+    evidenceLanes = [],
+    nodes: lanes = [],
+    steps,
+    story = [],
+  } = failing.finding ?? {};
+  const callers = markedCalls
+    .filter(({ isCulprit }) => isCulprit)
+    .map(({ call }) => failing.events[call]?.lane);
+  const named = [...callers, ...evidenceLanes, ...lanes].flatMap(
+    (lane) => failing.nodes[lane ?? -1] ?? [],
+  );
   const wanted = [...new Set(named.length > 0 ? named : data.nodes)].slice(0, LANES_MAX);
   const nodes = data.nodes.filter((node) => wanted.includes(node));
-  const { story = [], markedCalls = [], judgedEvent } = data.finding ?? {};
   const told = new Map(data.finding?.steps?.entries.map(({ event, text }) => [event, text]));
-  const cited = [...story.map(({ event }) => event), ...markedCalls.map(({ call }) => call)];
+  const marked = new RunModel(data).isCulpritByEvent;
+  // Until the change takes effect, the mended run has its events at the same times.
+  const times = [...(steps?.entries ?? []), ...story].map(({ atMs }) => atMs);
   const fromMs = steps?.entries[0]?.atMs ?? 0;
-  const rankOf = (i: number) => {
-    const { kind, atMs } = run.events[i] as PageEvent;
-    if (told.has(i) || i === judgedEvent) return 0;
-    if (cited.includes(i)) return 1;
-    const rank = [...KINDS_BY_RANK, 'send timeout'].findIndex((kinds) => kinds.includes(kind));
+  const rankOf = ({ kind, atMs }: PageEvent, i: number) => {
+    if (kind === 'fail' || told.has(i) || marked.has(i)) return 0;
     const isLost = kind === 'send' && run.events[run.relatedEvents(i)[0] ?? i]?.kind !== 'deliver';
-    return rank < 0 ? Infinity : rank + (atMs < fromMs ? 2 : 0) + Number(isLost);
+    const isCited = times.some((ms) => Math.abs(ms - atMs) < 0.01);
+    return (RANKS[kind] ?? Infinity) + Number(isLost) + (isCited ? 0 : atMs < fromMs ? 4 : 2);
   };
-  const isOnLanes = ({ lane }: PageEvent, i: number) =>
-    [run.headerOf(i)?.from, run.headerOf(i)?.to, data.nodes[lane ?? -1]].every(
-      (node) => node === undefined || nodes.includes(node),
-    );
-  const chosen = [...run.events.entries()]
-    .filter(([i, event]) => rankOf(i) < Infinity && (told.has(i) || isOnLanes(event, i)))
-    .filter(([, { lane }]) => lane === undefined || nodes.includes(data.nodes[lane] ?? ''))
-    .sort(([a], [b]) => rankOf(a) - rankOf(b) || b - a)
+  const isShown = (node: string | undefined) => node === undefined || nodes.includes(node);
+  const hasBothEnds = (i: number) => isShown(run.headerOf(i)?.from) && isShown(run.headerOf(i)?.to);
+  let faultCount = 0;
+  const chosen = run.events
+    .map((event, i) => ({ ...event, i, rank: rankOf(event, i) }))
+    .filter(
+      ({ i, rank, lane = -1 }) =>
+        rank < Infinity && isShown(data.nodes[lane]) && (rank === 0 || hasBothEnds(i)),
+    )
+    .sort((a, b) => a.rank - b.rank || b.i - a.i)
+    .filter(({ kind }) => kind !== 'fault' || ++faultCount <= FAULTS_MAX)
     .slice(0, rowCount);
   const shown = new Map<number, { text: string }>();
-  for (const [i, event] of chosen) {
+  for (const { i } of chosen) {
     // An arrow needs both of its ends.
-    if (isOnLanes(event, i))
+    if (hasBothEnds(i))
       for (const end of run.relatedEvents(i).slice(0, 1)) shown.getOrInsert(end, { text: '' });
-    const text = told.get(i) ?? (event.kind === 'drop' ? `${texts[i]} is lost` : texts[i]) ?? '';
+    const text = told.get(i) ?? texts[i] ?? '';
     const words = truncate(text.replace(ASIDES, ''), 130).split(' ');
     const number = numberOfEvent(run.events, i);
     const label = [number && `#${number}`, ...words.map((word) => truncate(word, 20))];

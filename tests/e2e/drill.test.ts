@@ -67,6 +67,13 @@ describe('a drill', LONG, () => {
     write('drills/payments/work/payments/payments.ts', SOLUTION);
     expect(await run('drill payments --reveal')).toContain('the bug is repaired');
   });
+
+  test('becomes a note in the learner’s own workspace', async () => {
+    expect(await run('test', 0, 'drills/payments')).toContain('The drill is solved. Write it down');
+    await run('explain --write', 0, 'drills/payments');
+    const [note = ''] = filesIn(path('.')).filter((name) => /^notes\/.*\.md$/.test(name));
+    expect(readFileSync(path(note), 'utf8')).toMatch(/kind: drill.*failing\.svg.*```diff/s);
+  });
 });
 
 describe('an exam', LONG, () => {

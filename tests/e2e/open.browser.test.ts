@@ -199,6 +199,26 @@ describe.skipIf(CHROMIUM === undefined)(`lab open${skipSuffix}`, LONG, () => {
     await page.waitForSelector('.run-frame .row');
   });
 
+  test('a mended bug becomes a note, which is checked, played and saved over nothing', async () => {
+    await page.goto(`${url}#/labs/payments`);
+    await button('Notes').click();
+    await page.locator('li', { hasText: 'mended A3' }).getByRole('button').click();
+    const [editor, file] = [page.locator('textarea'), join(root(), 'notes', 'payments-a3.md')];
+    const text = (await editor.inputValue()).replaceAll('[…]', `${MARKUP} #5 happened before #4.`);
+    await editor.fill(text);
+    await waitForText('no, #5 happened after #4');
+    await expect.poll(() => readFileSync(file, 'utf8')).toBe(text);
+    await expectAccessibleLayout();
+    await button('Play the run that failed').click();
+    await page.waitForSelector('.row.fail');
+    await button('← Back to the note').click();
+    writeFileSync(file, 'from an editor');
+    await editor.pressSequentially('!');
+    await waitForText('This note has been changed elsewhere');
+    expect(readFileSync(file, 'utf8')).toBe('from an editor');
+    await page.goto(`${url}#/labs/kv-server`);
+  });
+
   test('questions are answered, and a malformed answer is no try', async () => {
     await lab('start kv-server', { cwd: root() });
     for (const file of ['server.ts', 'client.ts', 'lock.ts', 'lease.ts', 'storage.ts'])

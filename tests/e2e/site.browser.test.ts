@@ -273,6 +273,19 @@ describe('lab site', LONG, () => {
       await secondTab.close();
     });
 
+    test('a mended bug becomes a note with both runs, which survives a reload', async () => {
+      await button('Notes').click();
+      await page.locator('li', { hasText: 'mended A3' }).getByRole('button').click();
+      const editor = page.getByRole('textbox', { name: 'notes/payments-a3.md' });
+      await editor.fill((await editor.inputValue()).replaceAll('[…]', '#4 happened before #5.'));
+      await page.reload();
+      await waitForText('Finished. Saved as');
+      await waitForText(/^✓ line \d+: #4 happened before #5/);
+      await button('Play the run that passed').click();
+      await waitForText('No rule was broken in this run.');
+      await openLab('payments');
+    });
+
     test('a file is added, and its type error is named while another is open', async () => {
       await pressAndAnswer('Add a file', 'notes.ts');
       await save('notes.ts', 'export const count: number = "one";');
@@ -338,6 +351,7 @@ describe('lab site', LONG, () => {
       for (const [name, contents] of Object.entries(unzipSync(downloadedZip.buffer)))
         write(join(cwd, name), contents);
       expect(await lab('test payments --verbose', { cwd })).toMatch(/a lost reply.*100\/100/s);
+      expect(await lab('explain payments A3 --write', { cwd })).toContain('a3.md: finished');
       await lab('test kv-server A', { cwd });
       expect(existsSync(join(cwd, 'work', 'kv-server', 'explain.json'))).toBe(true);
     });
