@@ -161,6 +161,7 @@ describe.skipIf(CHROMIUM === undefined)(`lab open${skipSuffix}`, LONG, () => {
     await page.goBack();
     await page.waitForSelector('[data-scenario="A3"] .broken-rule');
     await waitForText('40 / 100 points');
+    await button('Test').waitFor();
   });
 
   test('an imported file that grading leaves out is named', async () => {

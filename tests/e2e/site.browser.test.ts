@@ -233,6 +233,7 @@ describe('lab site', LONG, () => {
       );
       await waitForText('40 / 100 points');
       await page.waitForSelector('[data-scenario="A3"] .broken-rule');
+      await button('Test').waitFor();
       await page.getByRole('link', { name: 'View the run' }).click();
       await page.waitForSelector('.row.fail.chosen');
       await page.locator('.row.send', { hasText: 's1 → b1' }).first().click();
@@ -284,6 +285,7 @@ describe('lab site', LONG, () => {
       await button('Play the run that passed').click();
       await waitForText('No rule was broken in this run.');
       await openLab('payments');
+      await waitForText('All scenarios pass.');
     });
 
     test('a file is added, and its type error is named while another is open', async () => {
