@@ -26,7 +26,7 @@ const PRIVATE_FOLDERS = String.raw`(?:[A-Za-z]:|/mnt/\w)?[\\/]+(?:Users|home)[\\
 const PLACE = /\s(?:\((?:[^()\n]*,\s)?[\w./-]+\.(?:ts|go):\d+\)|at [\w./-]+\.(?:ts|go):\d+)/g;
 
 /** Lines are compared as a page has them, whatever their spacing. */
-const keyOf = (html: string) => html.replaceAll(/<[^>]*>|\s/g, '');
+const keyOf = (html: string) => html.replaceAll(/<\/?\w[^<>]*>|\s/g, '');
 
 function linesIn(folders: readonly string[], isWanted = isSource): Set<string> {
   const texts = folders.flatMap((folder) =>
@@ -80,18 +80,17 @@ export async function findSecrets(
   return {
     mayQuote,
     scrub,
-    /** Whether a note is about a hidden scenario, names one by its title, or has a run of one. */
-    isHidden(note: Note, ownRuns: readonly RunPageData[]) {
-      const text = [note.markdown, ...ownRuns.map(({ title }) => title)]
-        .join()
-        .replaceAll(/\s+/g, ' ');
-      return labs.some((lab) =>
-        scenariosOf({ parts: allPartsOf(lab) }).some(
-          ({ hidden, id, title }) =>
-            hidden && (text.includes(title) || (lab.slug === note.lab && id === note.scenario)),
-        ),
-      );
-    },
+    /** Whether a note is about a hidden scenario, has a run of one, or names one by its title. */
+    isHidden: (note: Note, ownRuns: readonly RunPageData[]) =>
+      labs.some((lab) => {
+        const all = scenariosOf({ parts: allPartsOf(lab) });
+        const ids = ownRuns.map((run) => run.lab === lab.title && run.scenario);
+        if (note.lab === lab.slug) ids.push(note.scenario ?? '');
+        const isNamed = (title: string) =>
+          keyOf(note.markdown).includes(keyOf(title)) &&
+          all.every((s) => s.hidden || s.title !== title);
+        return all.some(({ hidden, id, title }) => hidden && (ids.includes(id) || isNamed(title)));
+      }),
     hasSourceLine: (html: string) =>
       [own, reference].some((lines) => quotedOf(lines, keyOf(html)).length > 0),
     /** Whether a piece of a page has lines of a reference, unless they are few and the learner's too. */
