@@ -12,17 +12,13 @@ import { buildFiles, FRONT_PAGE } from '../publish/pages.ts';
 import { gradeAfresh, type LabResult } from '../publish/results.ts';
 import { UsageError } from '../terminal/errors.ts';
 import { findLab, splitList, startedLabs } from '../workspace/select.ts';
-import { displayPath, newBackupFolder } from '../workspace/workspace.ts';
+import { displayPath } from '../workspace/workspace.ts';
 
 export const command = defineCommand({
   summary: 'write your notes, postmortems and results as a static site',
   arguments: { folder: { type: 'optional', help: 'default: published/ in your workspace' } },
   options: {
-    labs: {
-      type: 'text',
-      value: 'labs',
-      help: 'the labs to grade, or none (default: all started)',
-    },
+    labs: { type: 'text', value: 'labs', help: 'grade only these labs, or none' },
     answers: { type: 'flag', help: 'also show your answers to the closing questions' },
     dryRun: { type: 'flag', help: 'only list the pages and the code that they quote' },
   },
@@ -33,17 +29,16 @@ export const command = defineCommand({
     const toGrade = options.labs === undefined ? startedLabs(root) : named.map(findLab);
     const tell = (name: string, text: string) =>
       ui.out(...wrap(sanitizeLine(`${name}: ${text}`), 80, { indent: 4 }));
-    const { labs } = await loadAllLabs();
-    const articles = await readArticles(root, labs, { withAnswers: options.answers, tell });
-    checkFolder(folder, [FRONT_PAGE, ...articles.map(({ page }) => page)]);
-    for (const { note, quotes, runs } of articles) {
-      tell(
-        note.path,
-        `${plural(runs.size, 'run')}, ${quotes.length === 0 ? 'no code' : 'and this code'}`,
-      );
-      for (const { text, withheld } of quotes) {
+    const { labs, errors } = await loadAllLabs();
+    // Only a lab that loads can tell which of its scenarios are hidden.
+    if (errors.length > 0) throw errors[0];
+    const articles = await readArticles(root, labs, options.answers === true, tell);
+    const earlierSite = checkFolder(folder, [FRONT_PAGE, ...articles.map(({ page }) => page)]);
+    for (const { note, quotes } of articles) {
+      tell(note.path, quotes.length === 0 ? 'quotes no code' : 'quotes this code');
+      for (const { text, refusal } of quotes) {
         const lines = text.split('\n').map((line) => `  | ${truncate(sanitize(line), 76)}`);
-        ui.out(...(withheld ? [...lines.slice(0, 1), `    is left out, as ${withheld}`] : lines));
+        ui.out(...(refusal ? [...lines.slice(0, 1), `    is left out, as ${refusal}`] : lines));
       }
     }
     if (options.dryRun) return 0;
@@ -53,17 +48,15 @@ export const command = defineCommand({
       if (result) results.push(result);
     }
     // An earlier site is emptied instead, so that it keeps nothing that has been withdrawn.
-    if (articles.length + results.length + Object.keys(checkFolder(folder, [])).length === 0) {
+    if (articles.length + results.length + Object.keys(earlierSite).length === 0) {
       const advice = 'pass a scenario, or write a note with lab explain --write';
       throw new UsageError({ problem: 'there is nothing to publish yet', advice });
     }
     const files = await buildFiles(articles, results, labs);
-    await writeSite(folder, files, newBackupFolder(root, 'published'));
-    ui.out(
-      '',
-      `Wrote ${plural(files.size, 'page')}. Open ${displayPath(join(folder, FRONT_PAGE))} in a browser.`,
-      `Nothing is online yet. ${ui.command} read publishing says how to put it there.`,
-    );
+    await writeSite(folder, files);
+    const front = displayPath(join(folder, FRONT_PAGE));
+    ui.out('', `Wrote ${plural(files.size, 'page')}. Open ${front} in a browser.`);
+    ui.out(`To put them online: ${ui.command} read publishing`);
     return 0;
   },
 });

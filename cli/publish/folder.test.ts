@@ -17,11 +17,7 @@ let root: string;
 const at = (name = '') => join(root, 'site', name);
 const read = (name: string) => readFileSync(at(name), 'utf8');
 const publish = (pages: Record<string, string>) =>
-  writeSite(
-    at(),
-    new Map(Object.entries(pages).map(([name, text]) => [name, Buffer.from(text)])),
-    join(root, 'backup'),
-  );
+  writeSite(at(), new Map(Object.entries(pages).map(([name, text]) => [name, Buffer.from(text)])));
 
 beforeEach(() => {
   root = mkdtempSync(join(tmpdir(), 'faultlab-'));

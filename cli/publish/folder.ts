@@ -38,7 +38,8 @@ export function checkFolder(folder: string, names: Iterable<string>): Record<str
   return Object.fromEntries(Object.entries(hashes).filter(([name]) => isThere(name)));
 }
 
-export async function writeSite(folder: string, files: Files, backupFolder: string): Promise<void> {
-  const target = { folder, backupFolder, baseHashes: checkFolder(folder, files.keys()) };
+export async function writeSite(folder: string, files: Files): Promise<void> {
+  // After the check, no file is left that would need a backup.
+  const target = { folder, backupFolder: '', baseHashes: checkFolder(folder, files.keys()) };
   await updateFolder(files, { ...target, recordFile: RECORD_FILE, recordOf: (hashes) => hashes });
 }

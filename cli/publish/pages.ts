@@ -41,17 +41,13 @@ export async function buildFiles(
     const head = `<nav><a href="${FRONT_PAGE}">← ${name}</a></nav>${bylineOf(article)}<h1>${title}</h1>`;
     addPage(article.page, title, `${head}<article class="prose">${article.html}</article>`);
   }
-  for (const [page, run] of allArticles.flatMap(({ runs }) => [...runs]))
+  for (const [page, run] of allArticles.flatMap(({ runsByPage }) => [...runsByPage]))
     files.set(page, Buffer.from(await pageOf(run)));
   const cards = articles.map((article) => {
     const { page, title, html } = article;
     // The last section has the conclusion.
-    const paragraphs =
-      html
-        .split('<h2')
-        .at(-1)
-        ?.match(/<p>(?!<[ai]).*?<\/p>/gs) ?? [];
-    const lesson = paragraphs.find((paragraph) => !paragraph.endsWith('?</p>')) ?? '';
+    const [lesson = ''] =
+      /<p>(?!<a|<img|<em)(?:(?!<\/p>).)*[^?]<\/p>/s.exec(html.split('<h2').at(-1) ?? '') ?? [];
     const [figure] = /<img src="data:image\/svg[^"]*"/.exec(html) ?? [];
     return `<a class="card" href="${page}"><div>${bylineOf(article)}<h2>${htmlLine(title)}</h2><p>${lesson.replaceAll(/<[^>]*>/g, '')}</p></div>${figure ? `${figure} alt="">` : ''}</a>`;
   });
@@ -73,10 +69,8 @@ function labOf({ lab, report, references }: LabResult): string {
     const count = scenarios.filter(({ hidden }) => !hidden).length;
     return count === 0 ? [] : { title, passed, count };
   });
-  const [passed, count] = [
-    countPassed(scenariosIn(report)),
-    parts.reduce((n, part) => n + part.count, 0),
-  ];
+  const passed = countPassed(scenariosIn(report));
+  const count = parts.reduce((sum, part) => sum + part.count, 0);
   const runs = scenariosIn(report).reduce((sum, { seedsPassed }) => sum + seedsPassed, 0);
   const option = references.length > 0 ? ` --with-reference ${references.join(',')}` : '';
   const basis = option && `, on the course’s solution to ${references.join(' and ')}`;
@@ -88,12 +82,7 @@ function labOf({ lab, report, references }: LabResult): string {
 
 const figuresOf = (lab: Lab, { table, day, remarks }: Figures) =>
   `<h2>My store, measured</h2><p>${htmlLine(`${lab.title}, as real processes on ${day}. ${remarks.join(' ')}`)} To measure it on your machine, run <code>npx lab bench ${lab.slug}</code>.</p>
-${tableOf(
-  table.with(
-    0,
-    (table[0] ?? []).map((store) => (store === 'yours' ? 'mine' : store)),
-  ),
-)}`;
+${tableOf(table).replace('<th>yours', '<th>mine')}`;
 
 function tableOf(rows: readonly (readonly string[])[]): string {
   const cellsOf = (cells: readonly string[], tag: string) =>

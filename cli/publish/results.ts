@@ -1,22 +1,16 @@
 /** Grades the present code for a site: only open scenarios, with the public seeds of `lab test`. */
 import { type Lab, scenariosOf } from '../../grader/lab/lab.ts';
-import { languageOf } from '../../grader/languages/language.ts';
-import { type Report, scenariosIn } from '../../grader/results/report.ts';
+import { LanguageUnavailableError, languageOf } from '../../grader/languages/language.ts';
+import { scenariosIn } from '../../grader/results/report.ts';
 import { gradeAndPrint } from '../grading/print.ts';
 import type { Ui } from '../terminal/ui.ts';
 import { courseReferences, referenceFoldersOf } from '../workspace/select.ts';
 import { hashSources } from '../workspace/source-hashes.ts';
 import { readState } from '../workspace/state.ts';
 import { workFolder } from '../workspace/workspace.ts';
-import { type Figures, readFigures } from './figures.ts';
+import { readFigures } from './figures.ts';
 
-export interface LabResult {
-  readonly lab: Lab;
-  readonly report: Report;
-  /** The labs underneath for which the reference solution has stood in. */
-  readonly references: readonly string[];
-  readonly figures: Figures | undefined;
-}
+export type LabResult = Exclude<Awaited<ReturnType<typeof gradeAfresh>>, void>;
 
 export const countPassed = (results: readonly { readonly verdict: string }[]): number =>
   results.filter(({ verdict }) => verdict === 'passed').length;
@@ -30,9 +24,11 @@ export async function gradeAfresh(ui: Ui, root: string, lab: Lab, tell: (text: s
   const only = scenariosOf(lab).flatMap(({ id, hidden }) => (hidden ? [] : id));
   const effort = { seeds: { mode: 'test' }, examinesOneFailure: true, shrinkBudget: 0 } as const;
   const options = { submission, uses, only, ...effort };
-  const report = await gradeAndPrint(ui, lab, options, { silent: true });
+  const report = await gradeAndPrint(ui, lab, options, { silent: true }).catch((error) => {
+    if (!(error instanceof LanguageUnavailableError)) throw error;
+  });
+  if (!report || report.isIncomplete) return tell('cannot be graded here; lab test says why');
   const passed = countPassed(scenariosIn(report));
-  if (report.isIncomplete) return tell(`left out, as it cannot be graded here; lab test says why`);
   if (passed === 0) return tell('left out, as it passes no scenario');
   const figures = readFigures(submission);
   const isStale = figures !== undefined && figures.code !== hashSources(lab, options);

@@ -78,7 +78,7 @@ export async function findSecrets(
       });
 
   return {
-    mayQuote,
+    whyNoQuotes: mayQuote ? undefined : 'the course does not allow quoting code',
     scrub,
     /** Whether a note is about a hidden scenario, has a run of one, or names one by its title. */
     isHidden: (note: Note, ownRuns: readonly RunPageData[]) =>

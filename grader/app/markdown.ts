@@ -33,7 +33,12 @@ export type ResolveLink = (
 const markdown = new MarkdownIt({ html: true });
 const { escapeHtml } = markdown.utils;
 markdown.set({
-  highlight: (code, language) => (language === 'ts' ? highlight(code, escapeHtml) : ''),
+  highlight(code, language) {
+    if (language !== 'diff') return language === 'ts' ? highlight(code, escapeHtml) : '';
+    return escapeHtml(code)
+      .replaceAll(/^\+.*/gm, '<ins>$&</ins>')
+      .replaceAll(/^-.*/gm, '<del>$&</del>');
+  },
 });
 const { rules } = markdown.renderer;
 

@@ -94,6 +94,8 @@ describe('the site of somebody who learns alone', LONG, () => {
       'reference.md': `# Theirs\n\n${fenced(raftLine)}`,
       'continued.md': `# Theirs, as mine\n\n${[0, 5, 10].map((i) => fenced(paxosLines.slice(i, i + 5).join('\n'))).join('\n\n')}`,
       'draft.md': '# canaryDraft\n\n[…]',
+      'answer.md': '---\nkind: answer\n---\n# canaryAnswer',
+      'wrong.md': '# canaryWrong\n\n![](payments-a3/failing.svg)\n\n#19 happened before #10.',
       'index.md': '# Ada’s notes',
     });
     symlinkSync(join(cwd, 'work', 'secret.png'), join(cwd, 'notes', 'link.png'));
@@ -143,7 +145,18 @@ describe('the site of somebody who learns alone', LONG, () => {
 
   test('has no draft, and says so', () => {
     expect(site).not.toMatch(/canaryDraft|The longer log is the newer|2027-01-08-2/);
-    expect(output).toContain('notes/draft.md: left out, as it is a draft: line 3');
+    expect(output).toContain('notes/draft.md: left out, as it is a draft (line 3)');
+  });
+
+  test('has no note with a wrong fact', () => {
+    expect(site).not.toContain('canaryWrong');
+    expect(output).toContain('notes/wrong.md: left out, as a fact is wrong in line 5');
+  });
+
+  test('has an answer only on request', async () => {
+    expect(site).not.toContain('canaryAnswer');
+    await lab('publish --answers --labs none', { cwd: root() });
+    expect(textOfSite(root())).toContain('canaryAnswer');
   });
 
   test.each(['reference', 'continued'])('leaves the reference solution out of %s.md', (name) => {
