@@ -4,7 +4,6 @@ import { loadAllLabs } from '../../grader/lab/catalog.ts';
 import { findWorkspace } from '../../grader/os/workspace.ts';
 import { sanitize, sanitizeLine } from '../../grader/results/sanitize.ts';
 import { plural, wrap } from '../../grader/results/text.ts';
-import { truncate } from '../../grader/text/truncate.ts';
 import { defineCommand } from '../command.ts';
 import { readArticles } from '../publish/articles.ts';
 import { checkFolder, writeSite } from '../publish/folder.ts';
@@ -37,11 +36,12 @@ export const command = defineCommand({
     for (const { note, quotes } of articles) {
       tell(note.path, quotes.length === 0 ? 'quotes no code' : 'quotes this code');
       for (const { text, refusal } of quotes) {
-        const lines = text.split('\n').map((line) => `  | ${truncate(sanitize(line), 76)}`);
+        const lines = text.split('\n').map((line) => `  | ${sanitize(line)}`);
         ui.out(...(refusal ? [...lines.slice(0, 1), `    is left out, as ${refusal}`] : lines));
       }
     }
     if (options.dryRun) return 0;
+    if (toGrade.length > 0) ui.out('', `Grading ${plural(toGrade.length, 'lab')} afresh …`);
     const results: LabResult[] = [];
     for (const lab of labs.filter(({ slug }) => toGrade.some((other) => other.slug === slug))) {
       const result = await gradeAfresh(ui, root, lab, (text) => tell(lab.slug, text));

@@ -33,7 +33,7 @@ export async function buildFiles(
     files.set(page, Buffer.from(html));
   };
   const bylineOf = ({ note: { kind, lab: slug, date } }: Article) => {
-    const words = [kind, labs.find((lab) => lab.slug === slug)?.title, date].filter(Boolean);
+    const words = [date, kind, labs.find((lab) => lab.slug === slug)?.title].filter(Boolean);
     return `<p class="byline">${htmlLine(words.join(' · '))}</p>`;
   };
   for (const article of articles) {
@@ -86,7 +86,7 @@ ${tableOf(table).replace('<th>yours', '<th>mine')}`;
 
 function tableOf(rows: readonly (readonly string[])[]): string {
   const cellsOf = (cells: readonly string[], tag: string) =>
-    cells.map((cell) => `<${tag}>${htmlLine(cell)}</${tag}>`).join('');
+    cells.map((cell) => `<${tag}>${htmlLine(cell).replace(/^ /, '&emsp;')}</${tag}>`).join('');
   const html = rows.map((cells, i) => `<tr>${cellsOf(cells, i === 0 ? 'th' : 'td')}</tr>`);
   return `<div class="scrolls" tabindex="0"><table class="numbers">${html.join('')}</table></div>`;
 }

@@ -178,15 +178,12 @@ describe('the site of somebody who learns alone', LONG, () => {
   });
 
   test('shows a result that its own command confirms', async () => {
-    const [, command = '', hash] =
-      /(?=.*npx lab (test [^<]*)).*submission<\/code> is <code>(\w+)/s.exec(
-        read(root(), 'published', 'index.html'),
-      ) ?? [];
+    const [, command = ''] = /npx lab (test [^<]*)/.exec(site) ?? [];
     const report = JSON.parse(await lab(command, { cwd: root(), exitCode: 1 }));
     const verdicts: string[] = report.parts[0].scenarios.map(
       ({ verdict }: { verdict: string }) => verdict,
     );
-    expect(report.submission).toBe(hash);
+    expect(site).toContain(`<code>submission</code> is <code>${report.submission}</code>`);
     expect(site).toContain(
       `>${verdicts.filter((verdict) => verdict === 'passed').length} of 5 scenarios`,
     );
@@ -292,6 +289,40 @@ describe('a site in a course', LONG, () => {
     expect(await lab('publish --labs none', options)).toContain('does not allow quoting');
     expect(canariesOn(student())).toEqual([]);
   });
+});
+
+test('a note that lab explain has begun gives away no more than its text', LONG, async () => {
+  const cwd = join(temp(), 'begun');
+  const [program, note] = [
+    join(cwd, 'work', 'payments', 'payments.ts'),
+    join(cwd, 'notes', 'payments-a3.md'),
+  ];
+  writeFile(join(cwd, 'package.json'), '{"name": "faultlab"}');
+  await lab('start payments', { cwd });
+  writeFile(program, PAYMENTS);
+  await lab('test payments A3', { cwd, exitCode: 1 });
+  const mended = PAYMENTS.replace(
+    '  while',
+    '  payment = { ...payment, key: crypto.randomUUID() };\n  while',
+  );
+  writeFile(
+    program,
+    mended.replace(
+      'if (canaryCondition)',
+      'if (!ledger.entries.some(({ key }) => key === payment.key))',
+    ),
+  );
+  await lab('test payments A3', { cwd });
+  await lab('explain payments A3 --write', { cwd });
+  writeFile(
+    note,
+    read(note)
+      .replace(/```.*```/s, '')
+      .replaceAll('[…]', 'Words.'),
+  );
+  await lab('publish --labs none', { cwd });
+  expect(textOfSite(cwd)).toContain('payments-a3.run-2.html');
+  expect(textOfSite(cwd).match(/.{0,40}canary.{0,40}/g)).toBeNull();
 });
 
 test('with nothing to show, it says what to do', LONG, async () => {
