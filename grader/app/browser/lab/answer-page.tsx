@@ -9,6 +9,7 @@ import {
 } from '../../../notes/answer.ts';
 import { GAP } from '../../../notes/files.ts';
 import { CONTENT_PATHS, type LabContent } from '../../course.ts';
+import { hrefOf } from '../../routes.ts';
 import { useApp } from '../context.ts';
 import { AsyncBoundary, ErrorNotice, fetchContent, NotFound, useAsync } from '../loading.tsx';
 import { Prose } from '../prose.tsx';
@@ -26,6 +27,9 @@ export function AnswerPage({ lab }: { readonly lab: string }) {
           question ? <Answer lab={lab} question={question} stored={stored} /> : <NotFound />
         }
       </AsyncBoundary>
+      <p>
+        <a href={hrefOf({ page: 'lab', lab })}>← Back to the lab</a>
+      </p>
     </ScrollPane>
   );
 }
