@@ -182,24 +182,6 @@ describe.skipIf(CHROMIUM === undefined)(`lab open${skipSuffix}`, LONG, () => {
     await waitForText('You have not started this lab');
   });
 
-  test('the closing question shows its points only after the learner has written', async () => {
-    await page.goto(`${url}#/labs/payments`);
-    await link('the closing question').click();
-    await page.getByRole('textbox', { name: 'Your answer' }).pressSequentially(MARKUP);
-    await expect.poll(readAnswer, { timeout: WAIT_MS }).toContain(`${MARKUP} […]`);
-    expect(await page.locator('.answer').getByRole('checkbox').count()).toBe(0);
-    await button('Compare with a good answer').click();
-    await page.getByRole('checkbox', { name: 'A timeout does not say' }).check();
-    await expect.poll(readAnswer, { timeout: WAIT_MS }).toContain('ticked: 1\n');
-    await expectAccessibleLayout();
-  });
-
-  test('a point that is missing leads to its run', async () => {
-    expect(await page.locator('.answer a', { hasText: 'Partial failure' }).count()).toBe(0);
-    await link('Watch A3').click();
-    await page.waitForSelector('.run-frame .row');
-  });
-
   test('a mended bug becomes a note, which is checked, played and saved over nothing', async () => {
     await page.goto(`${url}#/labs/payments`);
     await button('Notes').click();
@@ -264,6 +246,24 @@ describe.skipIf(CHROMIUM === undefined)(`lab open${skipSuffix}`, LONG, () => {
     await page.keyboard.press('/');
     await page.keyboard.type('#7');
     await waitForText(/^event #7$/);
+  });
+
+  test('the closing question shows its points only after the learner has written', async () => {
+    await page.goto(`${url}#/labs/payments`);
+    await link('the closing question').click();
+    await page.getByRole('textbox', { name: 'Your answer' }).pressSequentially(MARKUP);
+    await expect.poll(readAnswer, { timeout: WAIT_MS }).toContain(`${MARKUP} […]`);
+    expect(await page.locator('.answer').getByRole('checkbox').count()).toBe(0);
+    await button('Compare with a good answer').click();
+    await page.getByRole('checkbox', { name: 'A timeout does not say' }).check();
+    await expect.poll(readAnswer, { timeout: WAIT_MS }).toContain('ticked: 1\n');
+    await expectAccessibleLayout();
+  });
+
+  test('a point that is missing leads to its run', async () => {
+    expect(await page.locator('.answer a', { hasText: 'Partial failure' }).count()).toBe(0);
+    await link('Watch A3').click();
+    await page.waitForSelector('.run-frame .row');
   });
 
   test('an outage shows its chart', async () => {
