@@ -64,11 +64,17 @@ function drawEvents(data: RunPageData, failing: RunPageData, rowCount: number): 
   // Until the change takes effect, the mended run has its events at the same times.
   const times = [...(steps?.entries ?? []), ...story].map(({ atMs }) => atMs);
   const fromMs = steps?.entries[0]?.atMs ?? 0;
+  const keyOf = (event?: PageEvent) => `${event?.kind} ${event?.atMs} ${event?.summary}`;
+  const firstChange = data.events.findIndex(
+    (event, i) => keyOf(event) !== keyOf(failing.events[i]),
+  );
   const rankOf = ({ kind, atMs }: PageEvent, i: number) => {
     if (kind === 'fail' || told.has(i) || marked.has(i)) return 0;
     const isLost = kind === 'send' && run.events[run.relatedEvents(i)[0] ?? i]?.kind !== 'deliver';
     const isCited = times.some((ms) => Math.abs(ms - atMs) < 0.01);
-    return (RANKS[kind] ?? Infinity) + Number(isLost) + (isCited ? 0 : atMs < fromMs ? 4 : 2);
+    const isNew = firstChange >= 0 && i >= firstChange && i < firstChange + 2 * ROWS_MAX;
+    const distance = isNew ? -1 : isCited ? 0 : atMs < fromMs ? 4 : 2;
+    return (RANKS[kind] ?? Infinity) + 2 * Number(isLost) + distance;
   };
   const isShown = (node: string | undefined) => node === undefined || nodes.includes(node);
   const hasBothEnds = (i: number) => isShown(run.headerOf(i)?.from) && isShown(run.headerOf(i)?.to);
@@ -77,7 +83,7 @@ function drawEvents(data: RunPageData, failing: RunPageData, rowCount: number): 
     .map((event, i) => ({ ...event, i, rank: rankOf(event, i) }))
     .filter(
       ({ i, rank, lane = -1 }) =>
-        rank < Infinity && isShown(data.nodes[lane]) && (rank === 0 || hasBothEnds(i)),
+        rank < Infinity && isShown(data.nodes[lane]) && (told.has(i) || hasBothEnds(i)),
     )
     .sort((a, b) => a.rank - b.rank || b.i - a.i)
     .filter(({ kind }) => kind !== 'fault' || ++faultCount <= FAULTS_MAX)
