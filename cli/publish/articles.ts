@@ -38,6 +38,7 @@ export async function readArticles(
     const isAnswer = note.kind === 'answer' || note.path.endsWith('-answer.md');
     if (isAnswer && !withAnswers) return 'answers need --answers';
     if (note.gaps.length > 0) return `it is a draft (line ${note.gaps[0]})`;
+    if (withoutComments(note.markdown).trim() === '') return 'it is empty';
     if (secrets.isHidden(note, runsOf(note))) return 'it tells of a hidden scenario';
     const fact = (await checkFacts(note, runOf)).find(({ verdict }) => verdict === 'wrong');
     return fact && `a fact is wrong in ${describeFact(fact)}`;

@@ -96,6 +96,7 @@ describe('the site of somebody who learns alone', LONG, () => {
       'draft.md': '# canaryDraft\n\n[…]',
       'answer.md': '---\nkind: answer\n---\n# canaryAnswer',
       'wrong.md': '# canaryWrong\n\n![](payments-a3/failing.svg)\n\n#19 happened before #10.',
+      'empty.md': '<!-- To do. -->',
       'index.md': '# Ada’s notes',
     });
     symlinkSync(join(cwd, 'work', 'secret.png'), join(cwd, 'notes', 'link.png'));
@@ -146,6 +147,7 @@ describe('the site of somebody who learns alone', LONG, () => {
   test('has no draft, and says so', () => {
     expect(site).not.toMatch(/canaryDraft|The longer log is the newer|2027-01-08-2/);
     expect(output).toContain('notes/draft.md: left out, as it is a draft (line 3)');
+    expect(output).toContain('notes/empty.md: left out, as it is empty');
   });
 
   test('has no note with a wrong fact', () => {
