@@ -181,7 +181,9 @@ describe('the site of somebody who learns alone', LONG, () => {
 
   test('shows a result that its own command confirms', async () => {
     const [, command = ''] = /npx lab (test [^<]*)/.exec(site) ?? [];
-    const report = JSON.parse(await lab(command, { cwd: root(), exitCode: 1 }));
+    const printed = await lab(command, { cwd: root(), exitCode: 1 });
+    // A slow grading prints lines of progress.
+    const report = JSON.parse(printed.replaceAll(/^lab: .*/gm, ''));
     const verdicts: string[] = report.parts[0].scenarios.map(
       ({ verdict }: { verdict: string }) => verdict,
     );
