@@ -2,7 +2,7 @@
 import { existsSync, readFileSync, realpathSync } from 'node:fs';
 import { join, posix } from 'node:path';
 import { unescape as decodeUrl } from 'node:querystring';
-import { renderMarkdown } from '../../grader/app/markdown.ts';
+import { type ResolveLink, renderMarkdown } from '../../grader/app/markdown.ts';
 import type { Lab } from '../../grader/lab/lab.ts';
 import { checkFacts, describeFact } from '../../grader/notes/facts.ts';
 import type { Note } from '../../grader/notes/note.ts';
@@ -47,13 +47,20 @@ export async function readArticles(
   for (const note of notes) {
     const reason = await whyLeftOut(note);
     const stem = secrets.scrub(note.path).replaceAll(/^notes\/|\.md$/gi, '');
-    let name = stem.toLowerCase().replaceAll(/[^a-z\d]+/g, '-');
+    let name = stem
+      .normalize()
+      .toLowerCase()
+      .replaceAll(/[^\p{L}\p{M}\p{N}]+/gu, '-');
     while (pages.values().some((page) => page === `${name}.html`)) name += '-2';
     if (reason === undefined) pages.set(note.path, `${name}.html`);
     else tell(note.path, `left out, as ${reason}`);
   }
   const published = notes.filter(({ path }) => pages.has(path));
-  return published.map((note) => articleOf(root, note, pages, secrets));
+  const articles = published.map((note) => articleOf(root, note, pages, secrets));
+  for (const { note, deadTargets } of articles)
+    for (const target of deadTargets)
+      tell(note.path, `${target} is not on the site, so only its text is shown`);
+  return articles;
 }
 
 /** `pages` has the name of the page of each note that is published, by its path. */
@@ -66,9 +73,12 @@ function articleOf(root: string, note: Note, pages: Map<string, string>, secrets
     return refusal === undefined;
   };
   const markdown = secrets.scrub(withLists(withoutComments(note.markdown)));
-  const rendered = renderMarkdown(markdown, (target, kind) => {
+  const resolve: ResolveLink = (target, kind) => {
     const path = posix.join(posix.dirname(note.path), decodeUrl(target.replace(/#.*/, '')));
-    if (kind === 'link') return /^(https?:|mailto:|#)/i.test(target) ? target : pages.get(path);
+    if (kind === 'link')
+      return /^(https?:|mailto:|#)/i.test(target)
+        ? target
+        : pages.get(path)?.concat(target.replace(/^[^#]*/, ''));
     const { runPath } = note.figures.find(({ imagePath }) => imagePath === path) ?? {};
     const run = runPath === undefined ? undefined : readStoredRun(root, runPath);
     const runPage = page.replace(/html$/, `run-${runsByPage.size + 1}.html`);
@@ -80,8 +90,14 @@ function articleOf(root: string, note: Note, pages: Map<string, string>, secrets
     // A picture that the grader has not drawn may be a screenshot of code.
     if (run === undefined && !admit(`the picture ${path}`)) return undefined;
     if (!/svg/i.test(type)) return `data:image/${type};base64,${readFileSync(file, 'base64')}`;
-    const svg = secrets.scrub(readFileSync(file, 'utf8'), false);
+    const svg = secrets.scrub(readFileSync(file, 'utf8').replaceAll(/<!--.*?-->/gs, ''), false);
     return `data:image/svg+xml;base64,${Buffer.from(svg).toString('base64')}`;
+  };
+  const deadTargets = new Set<string>();
+  const rendered = renderMarkdown(markdown, (target, kind) => {
+    const url = resolve(target, kind);
+    if (url === undefined && kind !== 'playback') deadTargets.add(decodeUrl(target));
+    return url;
   });
   const whole = rendered.html.replaceAll(PIECE, (piece) => {
     if (!CODE.test(piece) && !secrets.hasSourceLine(piece)) return piece;
@@ -93,7 +109,7 @@ function articleOf(root: string, note: Note, pages: Map<string, string>, secrets
   const [heading = ''] = /<h1.*?<\/h1>/s.exec(whole) ?? [];
   const html = whole.replace(heading, '').replaceAll(/(?<=<h\d )data-section=/g, 'id=');
   const title = textOf(heading) || secrets.scrub(note.title);
-  return { note, page, title, html, runsByPage, quotes };
+  return { note, page, title, html, runsByPage, quotes, deadTargets };
 }
 
 /** Sets the timeline and the causes of a postmortem as lists. What was typed stays code. */

@@ -8,6 +8,8 @@ test.each([
   ['in /srv/ada’s labs (old)/work/raft/raft.ts:41, and', 'in …/raft.ts:41, and'],
   ['(/home/ada/labs/work/raft.ts)', '(…/raft.ts)'],
   ['/home/ada and more/less', '… and more/less'],
+  ['/Users/ada/My Docs/secret/e.txt', '…/e.txt'],
+  ['~/secret/i.txt, /var/tmp/other/h.txt', '…/i.txt, …/h.txt'],
   ['cd /home/ada/', 'cd …/'],
   ['file:///Users/ada.l/labs/raft.ts', '…/raft.ts'],
   ['C:\\Users\\Ada Lovelace\\labs\\raft.ts', '…\\raft.ts'],

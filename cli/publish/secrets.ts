@@ -21,7 +21,7 @@ const LINE_CHARS_MIN = 24;
 const REFERENCE_LINES_MAX = 10;
 
 /** Where users keep their files, also on the other machine on which a note was written. */
-const PRIVATE_FOLDERS = String.raw`(?:[A-Za-z]:|/mnt/\w)?[\\/]+(?:Users|home)[\\/]+(?:[\p{L} ]+(?=\\)|[\p{L}\d._-]+)|/(?:root|tmp|private|var/folders|mnt|media|Volumes|workspaces)|[A-Z]:(?=\\\w)`;
+const PRIVATE_FOLDERS = String.raw`(?:[A-Za-z]:|/mnt/\w)?[\\/]+(?:Users|home)[\\/]+(?:[\p{L} ]+(?=\\)|[\p{L}\d._-]+)|/(?:root|tmp|private|var/folders|var/tmp|mnt|media|Volumes|workspaces)|[A-Z]:(?=\\\w)|~(?=/)`;
 /** How a step or an error names its place in the program: ` (charge, payments.ts:41)`. */
 const PLACE = /\s(?:\((?:[^()\n]*,\s)?[\w./-]+\.(?:ts|go):\d+\)|at [\w./-]+\.(?:ts|go):\d+)/g;
 
@@ -58,7 +58,7 @@ export async function findSecrets(
   const folders = [root, ROOT, homedir(), tmpdir()].filter(({ length }) => length > 3);
   const prefixes = folders.toSorted((a, b) => b.length - a.length).map(RegExp.escape);
   const path = new RegExp(
-    String.raw`(?:file://|(?<![\w./])|(?<=\s-\w))(?:${prefixes.join('|')}|${PRIVATE_FOLDERS})(?![\w-])(?:(?:[\\/]+[^\s\\/"'<>()\x60]+)*(?=[\\/]+[^\s\\/]))?`,
+    String.raw`(?:file://|(?<![\w./])|(?<=\s-\w))(?:${prefixes.join('|')}|${PRIVATE_FOLDERS})(?![\w-])(?:(?:[\\/]+[^\s\\/"'<>()\x60]+(?: \p{Lu}\p{L}*)*)*(?=[\\/]+[^\s\\/]))?`,
     'gu',
   );
   const slugs = catalog.map(({ slug }) => slug);

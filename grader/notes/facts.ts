@@ -16,13 +16,19 @@ export interface Fact {
   readonly correction: string;
 }
 
+/** A number in bold or italics, or one that is set as code within a claim. */
+const MARKED_NUMBER =
+  /[*_]+#\d+[*_]+|`#\d+`(?= (?:happened |set off |and `#|at \d|\(\d))|(?<=(?:before|set off|#\d+` and) )`#\d+`/g;
+
 /** `runOf` reads a run by its path. In a note without figures, `#12` is only text. */
 export async function checkFacts(
   { markdown, figures }: Note,
   runOf: (path: string) => StoredRun | undefined,
 ): Promise<Fact[]> {
   // A sentence may go on in the next line, and the quoted rule is the grader's own.
-  const lines = proseOf(markdown)
+  const lines = proseOf(
+    markdown.replaceAll(MARKED_NUMBER, (number) => number.replaceAll(/[*_`]/g, '')),
+  )
     .replace(/^> \*\*.*(\n>.*)*/m, (rule) => rule.replaceAll(/./g, ''))
     .replaceAll(
       /.+(?:\n(?![-*!]|\d+\. ).+)+/g,

@@ -37,6 +37,10 @@ test('a note with CRLF and a byte order mark reads like a clean one', () => {
 test.each([
   ['[…]', [1]],
   ['---\nlab: raft\nDraft: true\n---\n', [3]],
+  ['draft: true\n# Title', [1]],
+  ['# Title\ndraft: yes', [2]],
+  ['\n---\n  draft: "true"\n---\n', [3]],
+  ['---\ndraft: false\n---\nA draft: true or not?', []],
   ['`[…]` <!-- […] -->\n\n```\n[…]\n```', []],
 ])('the gaps of %j are in the lines %j', (text, gaps) => {
   expect(parseNote(PATH, text).gaps).toEqual(gaps);
@@ -51,6 +55,15 @@ test('a number belongs to the last figure above it, also in a sentence of two li
     ],
   );
 });
+
+test.each(['**#19** happened before **#10**', '`#19` happened before `#10`'])(
+  '%s is checked like plain text',
+  async (text) => {
+    expect(await factsOf(FAILING + text)).toEqual([
+      expect.stringContaining(': no, #19 happened after'),
+    ]);
+  },
+);
 
 test('code, comments and a note without figures cite nothing', async () => {
   expect(await factsOf(`${FAILING}\`#99\` <!-- #99 -->\n\n\`\`\`\n#99\n\`\`\``)).toEqual([]);

@@ -11,7 +11,7 @@ const KINDS = ['bug', 'drill', 'outage', 'incident', 'answer'] as const;
 export interface Note {
   /** Below the workspace, with `/`: `notes/payments-b1.md`. */
   readonly path: string;
-  /** The Markdown of its first heading, or else the name of the file. */
+  /** The Markdown of its first heading, or else its `title:` or the name of the file. */
   readonly title: string;
   readonly kind: (typeof KINDS)[number] | undefined;
   readonly lab: string | undefined;
@@ -41,12 +41,15 @@ export interface NoteFigure {
 const OPEN_QUESTION =
   /^(?:Which conditions had|Which command first|What keeps this from).*(?:not people\.|\?)(?=\s*(?:^#|$(?![\s\S])))/gm;
 
+/** It counts anywhere and in any usual spelling, because a missed one would publish the note. */
+const DRAFT_LINE = /^[ \t]*["']?draft["']? *[:=] *["']?(?:true|yes|on|1)\b/gim;
+
 const parser = new MarkdownIt({ html: true });
 
 export function parseNote(path: string, source: string): Note {
   const text = source.replace(/^\uFEFF/, '').replaceAll(/\r\n?/g, '\n');
-  const [head = ''] = /^--- *\n(?:(?:\w+ *:.*)?\n)+---/.exec(text) ?? [];
-  const entries = head.matchAll(/^(\w+) *: *["']?(.*?)["']? *$/gm);
+  const [head = ''] = /^\s*--- *\n(?:(?: *\w+ *:.*)?\n)+---/.exec(text) ?? [];
+  const entries = head.matchAll(/^ *(\w+) *: *["']?(.*?)["']? *$/gm);
   const fields = Object.fromEntries(
     entries.map(([, key = '', value = '']) => [key.toLowerCase(), value]),
   );
@@ -55,7 +58,7 @@ export function parseNote(path: string, source: string): Note {
   const tokens = parser.parse(markdown, {});
   const isPostmortem = path.startsWith(`${POSTMORTEMS_FOLDER}/`);
   const name = path.replaceAll(/.*\/|\.md$/gi, '');
-  const title = tokens.find((_, i) => tokens[i - 1]?.tag === 'h1')?.content || name;
+  const title = tokens.find((_, i) => tokens[i - 1]?.tag === 'h1')?.content || fields.title || name;
   const [, lab, scenario] = /^Postmortem: (\S+) (\S+)$/.exec(title) ?? [];
   const prose = proseOf(markdown);
   return {
@@ -68,7 +71,7 @@ export function parseNote(path: string, source: string): Note {
     fields,
     markdown,
     gaps: [
-      ...head.matchAll(/^draft *: *true/gim),
+      ...text.matchAll(DRAFT_LINE),
       ...prose.matchAll(/\[…\]/g),
       ...prose.matchAll(OPEN_QUESTION),
     ].map(({ input, index }) => input.slice(0, index).split('\n').length),

@@ -86,6 +86,8 @@ it('comments claim nothing, and lines keep their numbers', async () => {
   const text = `a <!-- #1\n#999 --> b\n#999`;
   expect(withoutComments(text)).toBe('a \n b\n#999');
   expect(await checkClaims(run, text)).toMatchObject([{ line: 3, text: '#999' }]);
+  for (const code of ['`<!--` and s1 --> b1', '```\n<!-- kept -->\n```'])
+    expect(withoutComments(code)).toBe(code);
   expect(withoutComments('a <!-- never\nended')).toBe('a \n');
 });
 

@@ -59,7 +59,8 @@ const CLAIM_PATTERNS: readonly ClaimPattern[] = [
       const chain = causalChainOf(run, eventOf(run, b) as RunEvent);
       if (chain.some(({ number }) => number === Number(a))) return '';
       const numbers = chain.slice(0, -1).map(({ number }) => `#${number}`);
-      return `what set off #${b} is ${numbers.join(' → ') || 'nothing before it'}`;
+      if (numbers.length === 0) return `no earlier event set off #${b}`;
+      return `what set off #${b} is ${numbers.join(' → ')}`;
     },
   },
   {
@@ -77,7 +78,9 @@ const CLAIM_PATTERNS: readonly ClaimPattern[] = [
     pattern: /(\d+) (\w+)(?: requests)? were sent/gi,
     check(run, [count, method = '']) {
       const sends = run.all('send').filter(({ details: { wire } }) => {
-        return method === 'messages' || (wire?.kind === 'request' && wire.method === method);
+        const isNamed =
+          wire?.kind === 'request' && [wire.method, `${wire.method}s`].includes(method);
+        return method === 'messages' || isNamed;
       });
       return sends.length === Number(count) ? '' : `${sends.length} ${method} were sent`;
     },
@@ -115,17 +118,14 @@ export async function checkClaims(
 /** Limits the work per write-up: each "without" claim costs a run. */
 const CLAIMS_MAX = 60;
 
-/** Comments are blanked, so that lines keep their numbers. */
-export function withoutComments(text: string): string {
-  const [first = '', ...rest] = text.split('<!--');
-  return rest.reduce((visibleText, piece) => {
-    const end = piece.indexOf('-->');
-    const commentText = end === -1 ? piece : piece.slice(0, end);
-    return (
-      visibleText + commentText.replace(/[^\n]/g, '') + (end === -1 ? '' : piece.slice(end + 3))
-    );
-  }, first);
-}
+/** A block of code, a span of code, or a comment, which need not end. */
+const CODE_OR_COMMENT = /^ *(`{3,}|~{3,}).*?^ *\1|`[^`\n]+`|<!--.*?(?:-->|(?!.))/gms;
+
+/** Comments are blanked, so that lines keep their numbers. Within code, `<!--` is only text. */
+export const withoutComments = (text: string): string =>
+  text.replaceAll(CODE_OR_COMMENT, (piece) =>
+    piece.startsWith('<!--') ? piece.replaceAll(/[^\n]/g, '') : piece,
+  );
 
 const eventOf = (run: RunRecord, number: string | undefined) => run.events[Number(number) - 1];
 

@@ -96,6 +96,7 @@ describe('the site of somebody who learns alone', LONG, () => {
       'draft.md': '# canaryDraft\n\n[…]',
       'answer.md': '---\nkind: answer\n---\n# canaryAnswer',
       'wrong.md': '# canaryWrong\n\n![](payments-a3/failing.svg)\n\n#19 happened before #10.',
+      '日本語.md': '# 日本語',
       'empty.md': '<!-- To do. -->',
       'index.md': '# Ada’s notes',
     });
@@ -137,6 +138,15 @@ describe('the site of somebody who learns alone', LONG, () => {
   ])('does not have %s, which the stored run has', (canary) => {
     expect(storedRun).toContain(canary);
     expect(site).not.toContain(canary);
+  });
+
+  test('names each link and picture that it leaves out', () => {
+    for (const target of ['raft-b7.md', '../work/secret.png'])
+      expect(output).toContain(`notes/links.md: ${target} is not on the site`);
+  });
+
+  test('keeps the name of a note in any script as its address', () => {
+    expect(site).toContain('href="日本語.html"');
   });
 
   test('has no path of the machine', () => {
