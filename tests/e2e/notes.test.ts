@@ -34,9 +34,7 @@ describe('a note', LONG, () => {
   test('begins with the rule, both runs and the change, whatever the code is now', async () => {
     write(PROGRAM, 'export class {');
     expect(await run('explain --write')).toMatch(/new +notes\/payments-a3\.md.*also +A4/s);
-    expect(read(NOTE)).toMatch(
-      /charged at most once.*failing\.svg.*mended\.svg.*\n\+ +if \(seen/s,
-    );
+    expect(read(NOTE)).toMatch(/charged at most once.*failing\.svg.*mended\.svg.*\n\+ +if \(seen/s);
     const [failing, mended] = ['failing', 'mended'].map((name) => `notes/payments-a3/${name}`);
     expect(read(`${failing}.svg`).match(/takes the money/g)).toHaveLength(2);
     expect(read(`${mended}.svg`).match(/charges Ada/g)).toHaveLength(1);
