@@ -157,3 +157,17 @@ test('a time limit amid rejected promises neither aborts Node nor leaves a rejec
   session.close();
   expect(attempts).toBeGreaterThanOrEqual(30);
 });
+
+test('a run that is repeated to explain it gets longer than it had, as it records more', async () => {
+  const built = await bundleFiles(nodeSource(''));
+  if ('problems' in built) throw new Error('the node does not build');
+  const limitsMs: number[] = [];
+  const onRun = (limitMs: number) => void limitsMs.push(limitMs);
+  const session = await openBundle(emptyLab(), built.loaded, { onRun });
+  const scenario = scenarioOf({ run: (cluster) => cluster.run(1) });
+  const run = await session.run(scenario, 1);
+  const [plainMs = 0] = limitsMs.splice(0);
+  await session.explain(scenario, run);
+  session.close();
+  expect(limitsMs[0]).toBeGreaterThan(3 * plainMs);
+});
