@@ -39,6 +39,7 @@ import { rejectConflictingFlags, UsageError } from '../terminal/errors.ts';
 import { prompt, type Ui } from '../terminal/ui.ts';
 import { requireSolution } from '../workspace/root.ts';
 import {
+  isScenarioId,
   referenceFoldersOf,
   requireScenario,
   resolveLab,
@@ -102,8 +103,7 @@ export const command = defineCommand({
   options: OPTIONS,
   async run(ui, { lab: firstArg, scenario: secondArg, ...options }) {
     const root = findWorkspace();
-    const isScenarioFirst =
-      options.write && secondArg === undefined && /^[a-z]\d+$/i.test(firstArg ?? '');
+    const isScenarioFirst = options.write && secondArg === undefined && isScenarioId(firstArg);
     const [slug, id] = isScenarioFirst ? [undefined, firstArg] : [firstArg, secondArg];
     const lab = await resolveLab(root, slug);
     rejectConflictingOptions(options);

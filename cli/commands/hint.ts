@@ -4,10 +4,8 @@
  */
 import { defineCommand } from '../command.ts';
 import { showHint } from '../grading/show-hint.ts';
-import { resolveLab } from '../workspace/select.ts';
+import { isScenarioId, resolveLab } from '../workspace/select.ts';
 import { findWorkspace } from '../workspace/workspace.ts';
-
-const isScenario = (arg: string | undefined) => arg !== undefined && /^[a-z]\d+$/i.test(arg);
 
 export const command = defineCommand({
   summary: 'show the next hint (default: for the scenario that failed last)',
@@ -22,7 +20,7 @@ export const command = defineCommand({
   async run(ui, { lab: firstArg, scenario: secondArg, stage: thirdArg, leads }) {
     // `lab hint B2` means the lab that was worked on last.
     const args = [firstArg, secondArg, thirdArg];
-    const [slug, id, stage] = isScenario(args[0]) ? [undefined, ...args] : args;
+    const [slug, id, stage] = isScenarioId(args[0]) ? [undefined, ...args] : args;
     const root = findWorkspace();
     const lab = await resolveLab(root, slug);
     await showHint(ui, root, lab, { scenario: id, stage, leads });

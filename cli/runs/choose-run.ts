@@ -33,6 +33,7 @@ import { addOwnScenarios } from '../workspace/own-scenarios.ts';
 import { requireSolution } from '../workspace/root.ts';
 import {
   findLab,
+  isScenarioId,
   referenceFoldersOf,
   requireScenario,
   requireSimulation,
@@ -202,7 +203,7 @@ export async function resolveLabAndScenario(
     const savedFailure = readSavedFailure(firstArg);
     return { slug: savedFailure.lab, id: savedFailure.scenario, savedFailure };
   }
-  const isScenario = secondArg === undefined && /^[a-z]\d+$/i.test(firstArg ?? '');
+  const isScenario = secondArg === undefined && isScenarioId(firstArg);
   const root = findWorkspace();
   const { slug } = await resolveLab(root, isScenario ? undefined : firstArg);
   const id =

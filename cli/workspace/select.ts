@@ -254,3 +254,6 @@ export function resolveReferences(root: string, lab: Lab, option?: string): Reco
   });
   return references;
 }
+
+/** Whether an argument looks like `B2`, which may stand in the place of the lab that was worked on last. */
+export const isScenarioId = (arg: string | undefined): boolean => /^[a-z]\d+$/i.test(arg ?? '');
