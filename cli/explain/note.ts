@@ -5,12 +5,12 @@ import { isSimulated, type Lab } from '../../grader/lab/lab.ts';
 import { withUsedLabs } from '../../grader/lab/load.ts';
 import { type Bug, chooseBug, readBugs } from '../../grader/notes/bugs.ts';
 import { beginNote } from '../../grader/notes/draft.ts';
-import { checkFacts, describeFact } from '../../grader/notes/facts.ts';
+import { checkFacts, describeFact, describeState } from '../../grader/notes/facts.ts';
 import { isAbout, type Note } from '../../grader/notes/note.ts';
 import { recordRun } from '../../grader/notes/record.ts';
 import { writeAtomically } from '../../grader/os/files.ts';
 import { findWorkspace } from '../../grader/os/workspace.ts';
-import { plural, wrap } from '../../grader/results/text.ts';
+import { wrap } from '../../grader/results/text.ts';
 import { SubmissionBuildError } from '../../grader/submission/load.ts';
 import { withTempFolder } from '../../grader/submission/temp-folder.ts';
 import { UsageError } from '../terminal/errors.ts';
@@ -105,16 +105,9 @@ async function showNote(ui: Ui, workspace: string, note: Note): Promise<number> 
   const { green, red, yellow } = ui.style.colours;
   const marks = { holds: green('✓'), wrong: red('✗'), unchecked: yellow('?') };
   const facts = await checkFacts(note, (path) => readStoredRun(workspace, path));
-  const wrongCount = facts.filter(({ verdict }) => verdict === 'wrong').length;
-  const states = [
-    note.gaps.length > 0 && `a draft, with more to write in line ${note.gaps.join(', ')}`,
-    wrongCount > 0 && `${plural(wrongCount, 'fact')} to correct`,
-  ].filter(Boolean);
-  ui.out(
-    ...wrap(`${displayPath(join(workspace, note.path))}: ${states.join('; ') || 'finished'}`, 80),
-  );
+  ui.out(...wrap(`${displayPath(join(workspace, note.path))}: ${describeState(note, facts)}`, 80));
   for (const fact of facts)
     for (const [i, line] of wrap(describeFact(fact), 76).entries())
       ui.out(`  ${i === 0 ? marks[fact.verdict] : ' '} ${line}`);
-  return Number(wrongCount > 0);
+  return Number(facts.some(({ verdict }) => verdict === 'wrong'));
 }

@@ -4,6 +4,7 @@
  */
 import { type ClaimKind, checkClaims } from '../questions/claims.ts';
 import { RecordedRun, type RunSource } from '../questions/recorded-run.ts';
+import { plural } from '../results/text.ts';
 import { type Note, proseOf } from './note.ts';
 import type { StoredRun } from './stored-run.ts';
 
@@ -78,4 +79,14 @@ function recordOf({ events, nodes, seed = 1 }: StoredRun): Promise<RecordedRun> 
 export function describeFact({ line, text, verdict, correction }: Fact): string {
   const reason = { holds: '', wrong: ': no, ', unchecked: ': not checked, as ' }[verdict];
   return `line ${line}: ${text}${reason}${correction}`;
+}
+
+/** What keeps a note from being published, or else `finished`. */
+export function describeState({ gaps }: Note, facts: readonly Fact[]): string {
+  const wrongCount = facts.filter(({ verdict }) => verdict === 'wrong').length;
+  const states = [
+    gaps.length > 0 && `a draft, with more to write in line ${gaps.join(', ')}`,
+    wrongCount > 0 && `${plural(wrongCount, 'fact')} to correct`,
+  ];
+  return states.filter(Boolean).join('; ') || 'finished';
 }

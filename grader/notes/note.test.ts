@@ -4,7 +4,7 @@ import { expect, test } from 'vitest';
 import { ROOT } from '../os/root.ts';
 import type { Bug } from './bugs.ts';
 import { beginNote } from './draft.ts';
-import { checkFacts, describeFact } from './facts.ts';
+import { checkFacts, describeFact, describeState } from './facts.ts';
 import { NOTE_FILE, type NoteFiles, saveEdit } from './files.ts';
 import { parseNote } from './note.ts';
 import { parseStoredRun } from './stored-run.ts';
@@ -64,6 +64,15 @@ test.each(['**#19** happened before **#10**', '`#19` happened before `#10`'])(
     ]);
   },
 );
+
+test('a note with a wrong fact is not called finished', async () => {
+  const note = parseNote(PATH, `${FAILING}#19 happened before #10`);
+  const facts = await checkFacts(note, (path) => parseStoredRun(readSample(path)));
+  expect([describeState(note, facts), describeState(note, [])]).toEqual([
+    '1 fact to correct',
+    'finished',
+  ]);
+});
 
 test('code, comments and a note without figures cite nothing', async () => {
   expect(await factsOf(`${FAILING}\`#99\` <!-- #99 -->\n\n\`\`\`\n#99\n\`\`\``)).toEqual([]);

@@ -280,7 +280,7 @@ describe('lab site', LONG, () => {
       const editor = page.getByRole('textbox', { name: 'notes/payments-a3.md' });
       await editor.fill((await editor.inputValue()).replaceAll('[…]', '#4 happened before #5.'));
       await page.reload();
-      await waitForText('Finished. Saved as');
+      await waitForText(/^Saved as .*: finished$/);
       await waitForText(/^✓ line \d+: #4 happened before #5/);
       await button('Play the run that passed').click();
       await waitForText('No rule was broken in this run.');

@@ -1,6 +1,6 @@
 /** One note: its Markdown, which is saved as it is typed, beside its figures and checked facts. */
 import { useMemo, useState } from 'preact/hooks';
-import { checkFacts, describeFact } from '../../../notes/facts.ts';
+import { checkFacts, describeFact, describeState } from '../../../notes/facts.ts';
 import { parseNote } from '../../../notes/note.ts';
 import { parseStoredRun, type StoredRun } from '../../../notes/stored-run.ts';
 import { hrefOf } from '../../routes.ts';
@@ -25,7 +25,7 @@ export function NotePage({ lab, path, stored }: { lab: string; path: string; sto
     if (figures.status !== 'loaded') return [];
     return checkFacts(note, (file) => figures.value.find(({ runPath }) => runPath === file)?.run);
   }, [note, figures]);
-  const progress = note.gaps.length > 0 ? 'A draft: write in place of each […].' : 'Finished.';
+  const state = describeState(note, facts.status === 'loaded' ? facts.value : []);
   return (
     <div class="page run-page">
       {playing && (
@@ -81,7 +81,7 @@ export function NotePage({ lab, path, stored }: { lab: string; path: string; sto
           </a>
         )}
         <span class="muted" role="status">
-          {progress} {error ? 'Not saved.' : `Saved as ${path}.`}
+          {error ? 'Not saved' : `Saved as ${path}`}: {state}
         </span>
       </nav>
     </div>

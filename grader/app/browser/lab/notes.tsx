@@ -16,7 +16,7 @@ export function Notes({ lab, outcome }: { lab: string; outcome: TestOutcome | un
           {notes.map(({ path, title, isDraft }) => (
             <li key={path}>
               <a href={hrefOf({ page: 'note', lab, path })}>{title}</a>
-              <span class="muted">{isDraft ? 'draft' : 'finished'}</span>
+              {isDraft && <span class="muted">draft</span>}
             </li>
           ))}
           {bugs.map(([scenario, title]) => (
