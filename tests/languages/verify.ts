@@ -84,7 +84,7 @@ async function expectKilled(
 }
 
 const skeleton = () => readGoModule('raft', { folder: goSkeletonFolder('raft') });
-const PYTHON_EXAMPLE = 'solutions/raft/python/election.py';
+const PYTHON_EXAMPLE = 'solutions/raft/line-protocol/election.py';
 
 const CHECKS: Readonly<Record<string, () => Promise<void>>> = {
   async go() {
