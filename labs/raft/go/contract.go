@@ -139,25 +139,13 @@ func Restore(node *faultlab.Node, index, term int, data string) {
 }
 
 func main() {
-	faultlab.Run(func(node *faultlab.Node) faultlab.Program[State] {
+	faultlab.Run(func(node *faultlab.Node) faultlab.Program {
 		var raft RaftNode = NewRaft(node)
 		go raft.Start()
-		return faultlab.Program[State]{
-			Inspect: raft.Inspect,
-			Methods: map[string]func(faultlab.Arguments) any{
-				"propose": func(args faultlab.Arguments) any {
-					return raft.Propose(faultlab.Argument[string](args, 0))
-				},
-				"snapshot": func(args faultlab.Arguments) any {
-					raft.Snapshot(faultlab.Argument[int](args, 0), faultlab.Argument[string](args, 1))
-					return nil
-				},
-				"readIndex": func(faultlab.Arguments) any {
-					if index, ok := raft.ReadIndex(); ok {
-						return index
-					}
-					return nil
-				},
+		return faultlab.Program{
+			Inspect: func() any { return raft.Inspect() },
+			Methods: faultlab.Methods{
+				"propose": raft.Propose, "snapshot": raft.Snapshot, "readIndex": raft.ReadIndex,
 			},
 		}
 	})

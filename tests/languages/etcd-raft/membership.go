@@ -8,8 +8,6 @@ import (
 	"slices"
 
 	pb "go.etcd.io/raft/v3/raftpb"
-
-	"lab/faultlab"
 )
 
 // isMembershipEnabled is true in the lab raft-membership. Otherwise all configurations are nil.
@@ -120,11 +118,12 @@ func (s *server) leaveJointConsensus() {
 	}
 }
 
-func (s *server) changeMembers(args faultlab.Arguments) any {
+func (s *server) changeMembers(next configuration) bool {
+	s.mu.Lock()
+	defer s.mu.Unlock()
 	if !s.mayAppendConfiguration() || s.latest.isJoint() {
 		return false
 	}
-	next := faultlab.Argument[configuration](args, 0)
 	progress, changedVoters := s.raw.Status().Progress, 0
 	for _, name := range s.nodeIDs {
 		if next.hasVoter(name) == s.latest.hasVoter(name) {
@@ -141,8 +140,9 @@ func (s *server) changeMembers(args faultlab.Arguments) any {
 	return s.append(LogEntry{Configuration: &next})
 }
 
-func (s *server) transferLeadership(args faultlab.Arguments) any {
-	to := faultlab.Argument[NodeID](args, 0)
+func (s *server) transferLeadership(to NodeID) bool {
+	s.mu.Lock()
+	defer s.mu.Unlock()
 	if !s.isLeader() || to == s.node.ID || !slices.Contains(s.latest.Voters, to) {
 		return false
 	}

@@ -43,7 +43,7 @@ type server struct {
 }
 
 func main() {
-	faultlab.Run(func(node *faultlab.Node) faultlab.Program[state] {
+	faultlab.Run(func(node *faultlab.Node) faultlab.Program {
 		s := &server{node: node, nodeIDs: append([]NodeID{node.ID}, node.Peers...), started: make(chan struct{})}
 		slices.Sort(s.nodeIDs)
 		s.lastWrite = s.started
@@ -54,24 +54,14 @@ func main() {
 			faultlab.Serve(node, method, s.receive)
 		}
 		go s.recover()
-		return faultlab.Program[state]{Inspect: s.inspect, Methods: map[string]method{
-			"propose":            s.locked(s.propose),
-			"snapshot":           s.locked(s.snapshot),
-			"readIndex":          s.locked(s.readIndex),
-			"changeMembers":      s.locked(s.changeMembers),
-			"transferLeadership": s.locked(s.transferLeadership),
+		return faultlab.Program{Inspect: func() any { return s.inspect() }, Methods: faultlab.Methods{
+			"propose":            s.propose,
+			"snapshot":           s.snapshot,
+			"readIndex":          s.readIndex,
+			"changeMembers":      s.changeMembers,
+			"transferLeadership": s.transferLeadership,
 		}}
 	})
-}
-
-type method = func(faultlab.Arguments) any
-
-func (s *server) locked(run method) method {
-	return func(args faultlab.Arguments) any {
-		s.mu.Lock()
-		defer s.mu.Unlock()
-		return run(args)
-	}
 }
 
 func (s *server) idOf(name NodeID) uint64 { return uint64(slices.Index(s.nodeIDs, name) + 1) }
@@ -176,8 +166,10 @@ func (s *server) inspect() state {
 	return state{role, s.term, s.votedFor, s.commitIndex, s.applied, s.log.lastIndex(), s.log.lastTerm(), s.latest}
 }
 
-func (s *server) propose(args faultlab.Arguments) any {
-	isAccepted := s.append(LogEntry{Command: new(faultlab.Argument[string](args, 0))})
+func (s *server) propose(command string) any {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	isAccepted := s.append(LogEntry{Command: &command})
 	return map[string]any{"isLeader": isAccepted, "term": s.term, "index": s.log.lastIndex()}
 }
 
@@ -189,7 +181,9 @@ func (s *server) append(entry LogEntry) bool {
 	return true
 }
 
-func (s *server) readIndex(faultlab.Arguments) any {
+func (s *server) readIndex() any {
+	s.mu.Lock()
+	defer s.mu.Unlock()
 	if !s.isLeader() {
 		return nil
 	}

@@ -9,8 +9,6 @@ import (
 
 	"go.etcd.io/raft/v3"
 	pb "go.etcd.io/raft/v3/raftpb"
-
-	"lab/faultlab"
 )
 
 // storage says that all nodes vote, so that the log can begin empty. membership.go corrects that.
@@ -122,19 +120,19 @@ func (s *server) restore(from snapshot) {
 	}
 }
 
-func (s *server) snapshot(args faultlab.Arguments) any {
-	index := faultlab.Argument[int](args, 0)
+func (s *server) snapshot(index int, state string) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
 	if index <= s.log.snapshot.Index || index > s.applied {
-		return nil
+		return
 	}
 	members, _ := s.configurationAt(index)
-	data := joinSnapshot(members, faultlab.Argument[string](args, 1))
+	data := joinSnapshot(members, state)
 	_, err := s.storage.CreateSnapshot(uint64(index), s.storage.confState, []byte(data))
 	must(err)
 	must(s.storage.Compact(uint64(index)))
 	s.log.compact(snapshot{index, s.log.termAt(index), data})
 	s.journal.rewrite()
-	return nil
 }
 
 // joinSnapshot puts the configuration on a line before the state machine's data.

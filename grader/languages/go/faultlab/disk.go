@@ -9,7 +9,7 @@ import (
 // Disk is a single directory, and the only state that survives a crash. Every method blocks, and
 // may fail.
 // A crash may keep, lose or tear whatever has not been synced.
-type Disk struct{ node *Node }
+type Disk struct{}
 
 // Read returns a whole file. If there is none, errors.Is(err, fs.ErrNotExist) holds.
 func (disk Disk) Read(file string) ([]byte, error) {
@@ -61,7 +61,7 @@ func (disk Disk) List() ([]string, error) {
 }
 
 func (disk Disk) query(operation effect) ([]byte, error) {
-	outcome := disk.node.await(operation)
+	outcome := await(operation)
 	if outcome.name == "data" {
 		return outcome.payload, nil
 	}
@@ -69,7 +69,7 @@ func (disk Disk) query(operation effect) ([]byte, error) {
 }
 
 func (disk Disk) change(operation effect) error {
-	if status := disk.node.await(operation).name; status != "done" {
+	if status := await(operation).name; status != "done" {
 		return diskError(operation, status)
 	}
 	return nil

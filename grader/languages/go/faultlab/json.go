@@ -1,60 +1,79 @@
 package faultlab
 
 import (
-	"encoding/json"
+	"encoding"
+	jsonv1 "encoding/json"
+	"encoding/json/jsontext"
+	"encoding/json/v2"
 	"fmt"
 	"reflect"
+	"slices"
+	"strings"
 )
 
-func encode(value any) []byte {
-	text, err := json.Marshal(withoutNilSlices(value))
-	if err != nil {
-		panic(err)
+var (
+	// decoding follows the package encoding/json. Its legacy errors would take a second pass.
+	decoding = json.JoinOptions(jsonv1.DefaultOptionsV1(), jsonv1.ReportErrorsWithLegacySemantics(false))
+
+	// strictEncoding writes strings as JavaScript does, and never changes one silently.
+	strictEncoding = json.JoinOptions(decoding,
+		json.FormatNilSliceAsNull(false), json.FormatNilMapAsNull(false),
+		jsontext.EscapeForHTML(false), jsontext.EscapeForJS(false), jsontext.AllowInvalidUTF8(false))
+)
+
+// Encode returns the JSON in which a value would travel. A nil slice or map becomes an empty one.
+// It panics where JSON would lose something: an unexported field, or a string that is not UTF-8.
+func Encode(value any) []byte {
+	requireExportedFields(reflect.TypeOf(value))
+	text, err := json.Marshal(value, strictEncoding)
+	if err == nil {
+		return text
 	}
-	return text
+	if strings.Contains(err.Error(), "invalid UTF-8") {
+		panic(fmt.Sprintf("a string in a %T is not UTF-8: cut text between runes, and keep other data in a []byte (%v)", value, err))
+	}
+	panic(fmt.Sprintf("a %T cannot be written as JSON: %v", value, err))
 }
 
-func decode(text []byte, target any) {
-	if err := json.Unmarshal(text, target); err != nil {
-		panic(err)
-	}
-}
-
-// withoutNilSlices makes the nil slices of a struct empty, as the grader expects [] and not null.
-func withoutNilSlices(value any) any {
-	original := reflect.Indirect(reflect.ValueOf(value))
-	if original.Kind() != reflect.Struct {
-		return value
-	}
-	clone := reflect.New(original.Type())
-	clone.Elem().Set(original)
-	fillNilSlices(clone.Elem())
-	return clone.Interface()
-}
-
-func fillNilSlices(value reflect.Value) {
-	switch {
-	case value.Kind() == reflect.Struct:
-		for _, field := range value.Fields() {
-			fillNilSlices(field)
-		}
-	case value.Kind() == reflect.Slice && value.IsNil() && value.CanSet():
-		value.Set(reflect.MakeSlice(value.Type(), 0, 0))
+// Decode is the reverse of Encode, and stores the value in target, which is a pointer. It panics if
+// the text does not fit. For a file that a crash may have torn, use encoding/json.
+func Decode(text []byte, target any) {
+	if err := json.Unmarshal(text, target, decoding); err != nil {
+		panic(fmt.Sprintf("%.200s cannot be stored in a %T: %v", text, target, err))
 	}
 }
 
-// requireExportedFields refuses a message with a field that JSON would silently leave out.
-func requireExportedFields(message reflect.Type) {
-	if message.Kind() == reflect.Pointer {
-		message = message.Elem()
-	}
-	if message.Kind() != reflect.Struct {
+var checkedTypes []reflect.Type
+
+// requireExportedFields refuses a type with a field, at any depth, that JSON would leave out.
+func requireExportedFields(checked reflect.Type) {
+	if checked == nil || slices.Contains(checkedTypes, checked) {
 		return
 	}
-	for field := range message.Fields() {
-		if !field.IsExported() && !field.Anonymous {
-			panic(fmt.Sprintf("%s.%s would not be sent: begin its name with a capital letter",
-				message.Name(), field.Name))
+	checkedTypes = append(checkedTypes, checked)
+	if encodesItself(checked) {
+		return
+	}
+	switch checked.Kind() {
+	case reflect.Pointer, reflect.Slice, reflect.Array, reflect.Map:
+		requireExportedFields(checked.Elem())
+	case reflect.Struct:
+		for field := range checked.Fields() {
+			if field.Tag.Get("json") == "-" {
+				continue
+			}
+			if !field.IsExported() && !field.Anonymous {
+				panic(fmt.Sprintf("%s.%s would not be sent: begin its name with a capital letter, or tag it `json:\"-\"`",
+					checked.Name(), field.Name))
+			}
+			requireExportedFields(field.Type)
 		}
 	}
+}
+
+func encodesItself(checked reflect.Type) bool {
+	pointer := reflect.PointerTo(checked)
+	return pointer.Implements(reflect.TypeFor[json.Marshaler]()) ||
+		pointer.Implements(reflect.TypeFor[json.MarshalerTo]()) ||
+		pointer.Implements(reflect.TypeFor[encoding.TextMarshaler]())
 }
