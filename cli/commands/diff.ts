@@ -7,7 +7,7 @@ import { join } from 'node:path';
 import { createTwoFilesPatch } from 'diff';
 import type { Lab } from '../../grader/lab/lab.ts';
 import type { Sources, Stage } from '../../grader/lab/road.ts';
-import { givenGoFiles, languageOf } from '../../grader/languages/language.ts';
+import { givenFilesIn, isForeign, languageOf } from '../../grader/languages/language.ts';
 import { readText } from '../../grader/os/files.ts';
 import { isGraderFixture } from '../../grader/os/paths.ts';
 import { wrap } from '../../grader/results/text.ts';
@@ -43,7 +43,7 @@ export const command = defineCommand({
       step === undefined ? solution && '--solution' : '--step',
     ]);
     const language = languageOf(lab, workFolder);
-    const givenFiles = language === 'go' ? [...givenGoFiles(lab.slug).keys()] : lab.given;
+    const givenFiles = isForeign(language) ? [...givenFilesIn(language, lab).keys()] : lab.given;
     const sourcesIn = (folder: string, isLeftOut = (_: string) => false): Sources =>
       new Map(
         listFiles(folder)

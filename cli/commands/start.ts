@@ -6,7 +6,7 @@ import { isServerLab, isSpecification, type Lab } from '../../grader/lab/lab.ts'
 import { OWN_SCENARIOS_FILE } from '../../grader/lab/own-scenario.ts';
 import { prerequisitesOf } from '../../grader/lab/tracks.ts';
 import { goVersion } from '../../grader/languages/go/build.ts';
-import { entryFileFor, type Language, languageOf } from '../../grader/languages/language.ts';
+import { fileNameIn, type Language, languageOf } from '../../grader/languages/language.ts';
 import { solutionFolder } from '../../grader/os/paths.ts';
 import { findInstallRoot } from '../../grader/os/root.ts';
 import { whyPlatformUnsupported } from '../../grader/servers/backend.ts';
@@ -115,7 +115,7 @@ export const command = defineCommand({
       );
     }
     const todos = findTodos(folder, lab, readHandout(slug));
-    const [firstFile = entryFileFor(language ?? 'typescript', lab), ...otherFiles] = new Set(
+    const [firstFile = fileNameIn(language ?? 'typescript', lab.entry), ...otherFiles] = new Set(
       todos.map(({ file }) => file),
     );
     // A track has its own order.

@@ -8,7 +8,7 @@ import { languageOf } from '../../grader/languages/language.ts';
 import { sanitizeLine } from '../../grader/results/sanitize.ts';
 import { wrap } from '../../grader/results/text.ts';
 import { hasSupportedExtension, LINK_REASON } from '../../grader/submission/collect.ts';
-import { goFilesIn } from '../../grader/submission/go.ts';
+import { sourceFilesIn } from '../../grader/submission/foreign.ts';
 import { loadSubmission } from '../../grader/submission/load.ts';
 import { firstLinkIn } from '../../grader/submission/read.ts';
 import type { Ui } from '../terminal/ui.ts';
@@ -24,7 +24,7 @@ export async function findSkippedImports(
   const adviceForLink = (name: string) =>
     firstLinkIn(join(realpathSync(submission), name)) && LINK_REASON;
   if (languageOf(lab, submission) === 'go')
-    return goFilesIn(submission)
+    return sourceFilesIn('go', lab, submission)
       .filter(adviceForLink)
       .map((name) => `${name}: ${LINK_REASON}`);
   const result = await loadSubmission(lab, submission, { uses });

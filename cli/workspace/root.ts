@@ -3,13 +3,19 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { QUESTION_FILE } from '../../grader/lab/closing-question.ts';
-import { goSkeletonFolder, type Language } from '../../grader/languages/language.ts';
+import {
+  isForeign,
+  LANGUAGES,
+  type Language,
+  referenceFolder,
+  skeletonFolder,
+} from '../../grader/languages/language.ts';
 import { readText } from '../../grader/os/files.ts';
-import { labFolder, ROOT, solutionFolder } from '../../grader/os/paths.ts';
+import { labFolder, ROOT } from '../../grader/os/paths.ts';
 import { findDrill } from '../../grader/os/workspace.ts';
 import { UsageError } from '../terminal/errors.ts';
 
-export { labFolder, ROOT };
+export { labFolder, ROOT, skeletonFolder };
 
 export const handoutFile = (slug: string): string => join(labFolder(slug), 'README.md');
 export const questionFile = (slug: string): string => join(labFolder(slug), QUESTION_FILE);
@@ -17,10 +23,6 @@ export const questionFile = (slug: string): string => join(labFolder(slug), QUES
 /** Returns '' for a lab that has none yet. */
 export const readHandout = (slug: string): string =>
   existsSync(handoutFile(slug)) ? readText(handoutFile(slug)) : '';
-
-export function skeletonFolder(slug: string, language?: Language): string {
-  return language === 'go' ? goSkeletonFolder(slug) : join(labFolder(slug), 'skeleton');
-}
 
 export const isInstructorCopy = (): boolean => existsSync(join(ROOT, 'docs', 'templates'));
 
@@ -40,8 +42,8 @@ export function requireSolution(slug: string, language?: Language): string {
     const problem = `the solution to ${slug} is not available in a drill or an exam`;
     throw new UsageError({ problem, advice: 'lab test and lab replay lead to the bug' });
   }
-  const folder = join(solutionFolder(slug), language === 'go' ? 'go' : '');
+  const folder = referenceFolder(slug, language);
   if (existsSync(folder)) return folder;
-  const problem = `this copy of the course has no solution to ${slug}${language === 'go' ? ' in Go' : ''}`;
+  const problem = `this copy of the course has no solution to ${slug}${isForeign(language) ? ` in ${LANGUAGES[language].title}` : ''}`;
   throw new UsageError({ problem, advice: 'ask whoever runs your course' });
 }

@@ -15,8 +15,8 @@ import {
 import { basename, dirname, join, relative, sep } from 'node:path';
 import type { Lab } from '../../grader/lab/lab.ts';
 import {
-  givenGoFiles,
-  goSkeletonFolder,
+  givenFilesIn,
+  isForeign,
   type Language,
   languageOf,
 } from '../../grader/languages/language.ts';
@@ -70,9 +70,9 @@ function startingFiles(
   lab: LabFiles,
   { language, labDir = labFolder(lab.slug) }: StartOptions,
 ): Map<string, string> {
-  const skeleton = language === 'go' ? goSkeletonFolder(lab.slug) : join(labDir, 'skeleton');
+  const skeleton = join(labDir, isForeign(language) ? language : 'skeleton');
   const files = new Map(listFiles(skeleton).map((name) => [name, join(skeleton, name)]));
-  if (language === 'go') return new Map([...files, ...givenGoFiles(lab.slug)]);
+  if (isForeign(language)) return new Map([...files, ...givenFilesIn(language, lab)]);
   for (const name of lab.given) {
     if (existsSync(join(labDir, name))) files.set(name, join(labDir, name));
   }

@@ -15,6 +15,7 @@ const IGNORED_NAMES = new Set([
   'package-lock.json',
   'tsconfig.json',
   'go.mod',
+  '__pycache__',
   '__MACOSX',
   'Thumbs.db',
   'desktop.ini',

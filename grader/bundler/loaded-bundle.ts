@@ -38,6 +38,8 @@ export interface LoadedBundle {
   readonly specificationFiles?: Readonly<Record<string, string>>;
   /** A program in another language; see `languages/`. Such a submission has no code either. */
   readonly foreign?: ForeignProgram;
+  /** The nodes that run TypeScript beside a foreign program; see `SimulatedLab.givenNodes`. */
+  readonly givenNodes?: { readonly kinds: readonly string[]; readonly loaded: LoadedBundle };
 }
 
 export type ForeignProgram = { readonly type: 'go'; readonly wasmBase64: string } | ProcessProgram;

@@ -121,6 +121,11 @@ export interface SimulatedLab<C extends Contract = AnyContract> extends Lab, Lab
    * @default all given files in an outage, otherwise none
    */
   readonly sealed?: readonly string[];
+  /**
+   * The kinds of node that are given as a whole, and the given file whose default export runs on
+   * them. They stay in TypeScript when the submission is in another language.
+   */
+  readonly givenNodes?: { readonly kinds: readonly string[]; readonly program: string };
   /** Called at the start of every run, before the nodes boot. Subscribe to outputs here. */
   readonly prepare?: (cluster: Cluster<C>, scenario?: Scenario<C>) => void;
   /**

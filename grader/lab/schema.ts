@@ -286,6 +286,7 @@ const simulatedLabSchema = z.strictObject({
   renamedSteps: recordSchema.optional(),
   shipped: stringList.optional(),
   sealed: stringList.optional(),
+  givenNodes: z.strictObject({ kinds: stringList, program: z.string() }).optional(),
   peers: z.record(z.string(), stringList).optional(),
   randomize: z.strictObject({ names: stringList, clockSkewMs: clockSkew.optional() }).optional(),
   conformance: z

@@ -1,14 +1,27 @@
 /**
- * The languages in which a lab can be solved, and where their files are. A lab offers Go if it has
- * a folder `go/` with a skeleton. The entry file of a submission tells its language.
+ * The languages in which a lab can be solved, and where their files are. A lab offers a language
+ * other than TypeScript if it has a folder of that name. The entry file of a submission tells its
+ * language.
  */
 import { existsSync, globSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Lab } from '../lab/lab.ts';
-import { labFolder, ROOT } from '../os/paths.ts';
+import { labFolder, ROOT, solutionFolder } from '../os/paths.ts';
 
-export const LANGUAGES = ['typescript', 'go'] as const;
-export type Language = (typeof LANGUAGES)[number];
+export const LANGUAGES = {
+  typescript: { title: 'TypeScript', extension: '.ts', manifests: [] },
+  go: { title: 'Go', extension: '.go', manifests: ['go.mod'] },
+  python: { title: 'Python', extension: '.py', manifests: [] },
+} as const;
+
+export type Language = keyof typeof LANGUAGES;
+/** A language that runs behind the protocol of `protocol.ts`. See also `toolchains.ts`. */
+export type ForeignLanguage = Exclude<Language, 'typescript'>;
+
+export const LANGUAGE_NAMES = Object.keys(LANGUAGES) as readonly Language[];
+
+export const isForeign = (language: Language | undefined): language is ForeignLanguage =>
+  language !== undefined && language !== 'typescript';
 
 type LabEntry = Pick<Lab, 'slug' | 'entry'>;
 
@@ -21,33 +34,50 @@ export class LanguageUnavailableError extends Error {
   }
 }
 
-export const goSkeletonFolder = (slug: string) => join(labFolder(slug), 'go');
+export const skeletonFolder = (slug: string, language?: Language) =>
+  join(labFolder(slug), isForeign(language) ? language : 'skeleton');
+
+export const referenceFolder = (slug: string, language?: Language) =>
+  join(solutionFolder(slug), isForeign(language) ? language : '');
 
 export const languagesOf = ({ slug }: Pick<Lab, 'slug'>): readonly Language[] =>
-  existsSync(goSkeletonFolder(slug)) ? LANGUAGES : ['typescript'];
+  LANGUAGE_NAMES.filter((name) => !isForeign(name) || existsSync(skeletonFolder(slug, name)));
 
-export const entryFileFor = (language: Language, { entry }: LabEntry) =>
-  language === 'go' ? entry.replace(/\.ts$/, '.go') : entry;
+/** The counterpart of a file of the lab: `server.py` for `server.ts`. */
+export const fileNameIn = (language: Language, name: string) =>
+  name.replace(/\.ts$/, LANGUAGES[language].extension);
 
 /** The names that the entry file of a submission may have. */
 export const entryFilesOf = (lab: LabEntry) =>
-  languagesOf(lab).map((language) => entryFileFor(language, lab));
+  languagesOf(lab).map((language) => fileNameIn(language, lab.entry));
 
-/** Undefined if the folder has no entry file. If it has both, TypeScript wins. */
+/** Undefined if the folder has no entry file. If it has several, the first language wins. */
 export const languageOf = (lab: LabEntry, folder: string): Language | undefined =>
-  languagesOf(lab).find((language) => existsSync(join(folder, entryFileFor(language, lab))));
+  languagesOf(lab).find((language) => existsSync(join(folder, fileNameIn(language, lab.entry))));
 
-const GO_FOLDER = join(ROOT, 'grader', 'languages', 'go');
+const LANGUAGES_FOLDER = join(ROOT, 'grader', 'languages');
 
 /** The files that connect a Raft of MIT's 6.5840 to the grader. */
-export const MIT_SKELETON = join(GO_FOLDER, 'mit-skeleton');
+export const MIT_SKELETON = join(LANGUAGES_FOLDER, 'go', 'mit-skeleton');
 
-/** The paths of the files that the grader replaces with its own copies, by their names. */
-export function givenGoFiles(slug: string): Map<string, string> {
+/** The folder of the library, both beside a language's runtime and in a submission. */
+export const LIBRARY = 'faultlab';
+
+/**
+ * The paths of the files that the grader replaces with its own copies, by their names: the
+ * counterparts of the lab's given files, the manifests and the library.
+ */
+export function givenFilesIn(
+  language: ForeignLanguage,
+  { slug, given }: Pick<Lab, 'slug' | 'given'>,
+): Map<string, string> {
+  const { extension, manifests } = LANGUAGES[language];
+  const pathsIn = (folder: string, names: readonly string[]) =>
+    names.map((name) => [name.replaceAll('\\', '/'), join(folder, name)] as const);
+  const names = [...given.map((name) => fileNameIn(language, name)), ...manifests];
+  const cwd = join(LANGUAGES_FOLDER, language);
   return new Map([
-    ...['contract.go', 'go.mod'].map((name) => [name, join(goSkeletonFolder(slug), name)] as const),
-    ...globSync('faultlab/**/*.go', { cwd: GO_FOLDER })
-      .sort()
-      .map((name) => [name.replaceAll('\\', '/'), join(GO_FOLDER, name)] as const),
+    ...pathsIn(skeletonFolder(slug, language), names).filter(([, path]) => existsSync(path)),
+    ...pathsIn(cwd, globSync(`${LIBRARY}/**/*${extension}`, { cwd }).sort()),
   ]);
 }

@@ -21,6 +21,8 @@ export interface RealmContext {
 
 /** One node of one run, as its realm sees it. */
 export interface HostedNode {
+  /** Absent in a node's own process. */
+  readonly id?: string;
   readonly host: HostFunctions;
   /** The node's index in the realm, which is the same in all runs. */
   readonly slot: number;

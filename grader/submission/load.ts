@@ -3,19 +3,23 @@
  * it builds on.
  */
 
-import { existsSync } from 'node:fs';
-import { join } from 'node:path';
 import type { BundleResult, DependencyFolder, LoadOptions } from '../bundler/loaded-bundle.ts';
 import { load } from '../bundler/loader.ts';
 import { isServerLab, isSimulated, isSpecification, type Lab } from '../lab/lab.ts';
 import { loadLab } from '../lab/load.ts';
-import { languageOf, languagesOf } from '../languages/language.ts';
-import { givenFile, solutionFolder } from '../os/paths.ts';
+import {
+  type ForeignLanguage,
+  isForeign,
+  languageOf,
+  skeletonFolder,
+} from '../languages/language.ts';
+import { givenFile } from '../os/paths.ts';
 import type { BuildProblem } from '../results/report.ts';
 import { sanitizeLine, sanitizeProblem } from '../results/sanitize.ts';
-import { loadGoModule, readGoModule } from './go.ts';
+import { buildModule, type ModuleOptions, readModule } from './foreign.ts';
 import { loadSimulated } from './simulated.ts';
 import { readSpecification } from './specification.ts';
+import { findUsedLabs } from './used-labs.ts';
 
 export interface SubmissionLoadOptions {
   /** The folders of the labs that this one builds on, if they are not next to it. */
@@ -41,27 +45,14 @@ export async function loadSubmission(
 ): Promise<BundleResult> {
   if (program !== undefined)
     return (await import('../languages/process/node.ts')).loadProgram(program);
-  if (languageOf(lab, folder) === 'go')
-    return loadGoModule(readGoModule(lab.slug, { folder, edits }), isUntrusted);
+  const language = languageOf(lab, folder) ?? 'typescript';
+  const usedFolders = await findUsedLabs(lab, language, folder, uses);
+  if (Array.isArray(usedFolders)) return { problems: usedFolders };
+  if (isForeign(language))
+    return loadForeign(language, lab, { folder, uses: usedFolders, edits, isUntrusted });
   const dependencies: Record<string, DependencyFolder> = {};
-  const missingLabs: Lab[] = [];
-  for (const slug of lab.uses ?? []) {
-    const usedLab = await loadLab(slug);
-    const usedFolder = uses[slug] ?? join(folder, '..', slug);
-    if (existsSync(join(usedFolder, usedLab.entry)))
-      dependencies[slug] = { folder: usedFolder, given: givenFiles(usedLab) };
-    else missingLabs.push(usedLab);
-  }
-  if (missingLabs.length > 0) {
-    // Include labs that are already substituted, or the suggested `--with-reference` would drop
-    // them.
-    const substitutedSlugs = new Set([
-      ...Object.keys(uses),
-      ...missingLabs.map((usedLab) => usedLab.slug),
-    ]);
-    const references = (lab.uses ?? []).filter((slug) => substitutedSlugs.has(slug));
-    return { problems: missingLabs.map((usedLab) => missingLabProblem(lab, usedLab, references)) };
-  }
+  for (const [slug, usedFolder] of Object.entries(usedFolders))
+    dependencies[slug] = { folder: usedFolder, given: givenFiles(await loadLab(slug)) };
   const options = { folder, uses: dependencies, edits, isUntrusted, target };
   if (isSimulated(lab))
     return loadSimulated(lab, { ...options, load, givenFile: (name) => givenFile(lab.slug, name) });
@@ -69,12 +60,9 @@ export async function loadSubmission(
   if (isSpecification(lab)) return { loaded: readSpecification(folder, given, edits) };
   const submission = await load({ ...options, entry: lab.entry, api: `faultlab/${lab.on}`, given });
   if (isServerLab(lab) && lab.store !== undefined && !('problems' in submission)) {
-    const folders = Object.fromEntries(
-      Object.entries(dependencies).map(([slug, dependency]) => [slug, dependency.folder]),
-    );
-    const storeFolder = folders[lab.store] as string;
+    const storeFolder = usedFolders[lab.store] as string;
     const store = await loadSubmission(await loadLab(lab.store), storeFolder, {
-      uses: folders,
+      uses: usedFolders,
       isUntrusted,
     });
     if ('problems' in store) {
@@ -92,17 +80,27 @@ function givenFiles({ slug, given }: Pick<Lab, 'slug' | 'given'>): Record<string
   return Object.fromEntries(given.map((name) => [name, givenFile(slug, name)]));
 }
 
-function missingLabProblem(lab: Lab, usedLab: Lab, references: readonly string[]): BuildProblem {
-  const startAdvice = `Do that lab first (lab start ${usedLab.slug})${languagesOf(usedLab).length > 1 ? ' in TypeScript' : ''}`;
-  // The students' copy of the course has few solutions or none.
-  const hasReferences = references.every((slug) => existsSync(solutionFolder(slug)));
-  return {
-    where: `../${usedLab.slug}/${usedLab.entry}`,
-    text: `${lab.slug} is built on your ${usedLab.slug}, which is missing`,
-    advice: hasReferences
-      ? `${startAdvice}, or give --with-reference ${references.join(',')}.`
-      : `${startAdvice}.`,
-  };
+async function loadForeign(
+  language: ForeignLanguage,
+  lab: Lab,
+  options: ModuleOptions & { readonly isUntrusted: boolean },
+): Promise<BundleResult> {
+  const files = await readModule(language, lab, options);
+  const built = await buildModule(language, files, options.isUntrusted);
+  if ('problems' in built) {
+    // The package of another lab is made from that lab's folder.
+    const isInUsedLab = (where: string) => lab.uses?.some((slug) => where.startsWith(`${slug}/`));
+    const problems = built.problems.map((problem) =>
+      isInUsedLab(problem.where) ? { ...problem, where: `../${problem.where}` } : problem,
+    );
+    return { problems };
+  }
+  if (!isSimulated(lab) || lab.givenNodes === undefined) return built;
+  const { kinds, program } = lab.givenNodes;
+  const folder = skeletonFolder(lab.slug);
+  const given = await load({ folder, entry: program, given: givenFiles(lab) });
+  if ('problems' in given) throw new SubmissionBuildError(given.problems);
+  return { loaded: { ...built.loaded, givenNodes: { kinds, loaded: given.loaded } } };
 }
 
 /** The submission does not build. */

@@ -29,6 +29,7 @@ export default defineLab({
   program: 'main.ts',
   given: ['contract.ts', 'files.ts', 'jobs.ts', 'main.ts'],
   sealed: ['files.ts', 'jobs.ts', 'main.ts'],
+  givenNodes: { kinds: ['f'], program: 'files.ts' },
   methods: { m: ['run', 'inspect'], f: ['put', 'take'], w: [] },
   peers: { m: ['f'], w: ['m', 'f', 'w'], f: [] },
   randomize: { names: ['w'], clockSkewMs: 60_000 },

@@ -4,7 +4,7 @@ import { asSimulated, runnableScenariosOf } from '../../grader/lab/lab.ts';
 import { loadLab } from '../../grader/lab/load.ts';
 import type { GoModule } from '../../grader/languages/go/build.ts';
 import { openBundle } from '../../grader/runners/simulation/open.ts';
-import { loadGoModule } from '../../grader/submission/go.ts';
+import { buildModule } from '../../grader/submission/foreign.ts';
 import { SubmissionBuildError } from '../../grader/submission/load.ts';
 import { describeWithGo } from '../../grader/testing/go.ts';
 import { mitExample } from './programs.ts';
@@ -13,7 +13,7 @@ const lab = asSimulated(await loadLab('raft'));
 
 /** Returns a function that runs one seed of a scenario. */
 async function runnerOf(files: GoModule) {
-  const built = await loadGoModule(files);
+  const built = await buildModule('go', files);
   if ('problems' in built) throw new SubmissionBuildError(built.problems);
   const session = await openBundle(lab, built.loaded);
   return async (id: string) => {

@@ -2,29 +2,29 @@
 import { join } from 'node:path';
 import { readMitSolution } from '../../cli/workspace/mit-solution.ts';
 import { applyEdit } from '../../grader/bundler/loaded-bundle.ts';
+import { loadLab } from '../../grader/lab/load.ts';
 import { type Mutant, mutantsIn } from '../../grader/lab/mutant.ts';
 import type { GoModule } from '../../grader/languages/go/build.ts';
-import { givenGoFiles } from '../../grader/languages/language.ts';
+import { givenFilesIn } from '../../grader/languages/language.ts';
 import { readText } from '../../grader/os/files.ts';
 import { solutionFolder } from '../../grader/os/paths.ts';
-import { readGoModule } from '../../grader/submission/go.ts';
+import { readModule } from '../../grader/submission/foreign.ts';
 
 const REFERENCE = join(solutionFolder('raft'), 'go');
 const ETCD_RAFT = join(import.meta.dirname, 'etcd-raft');
 
-export const goReference = (edits: Mutant['edit'] = []): GoModule =>
-  readGoModule('raft', { folder: REFERENCE, edits });
+const RAFT = await loadLab('raft');
 
 /** Our Raft in the shapes of 6.5840, as `lab start raft --from` lays it out. */
 export function mitExample(edits: Mutant['edit'] = []): GoModule {
   const files = readMitSolution(join(solutionFolder('raft'), 'mit'));
-  for (const [name, path] of givenGoFiles('raft')) files.set(name, readText(path));
+  for (const [name, path] of givenFilesIn('go', RAFT)) files.set(name, readText(path));
   return withEdits(files, edits);
 }
 
 /** The etcd/raft adapter. Unlike a submission, it has its own `main` and external dependencies. */
-export function etcdRaft(edits: Mutant['edit'] = []): GoModule {
-  const files = readGoModule('raft', { folder: ETCD_RAFT });
+export async function etcdRaft(edits: Mutant['edit'] = []): Promise<GoModule> {
+  const files = await readModule('go', RAFT, { folder: ETCD_RAFT });
   files.delete('contract.go');
   for (const name of ['go.mod', 'go.sum']) files.set(name, readText(join(ETCD_RAFT, name)));
   for (const name of ['journal.go', 'log.go']) files.set(name, readText(join(REFERENCE, name)));

@@ -3,77 +3,30 @@
  * `npm run ts -- tests/languages/verify.ts <check>`. They need Go, Python and ruff.
  */
 import { execa } from 'execa';
-import type { BundleResult } from '../../grader/bundler/loaded-bundle.ts';
-import { openRunner } from '../../grader/grading/grade.ts';
-import type { SeedChoice } from '../../grader/grading/options.ts';
-import { gradeScenario, seedsOf } from '../../grader/grading/scenario.ts';
-import { asSimulated, runnableScenariosOf } from '../../grader/lab/lab.ts';
 import { loadLab } from '../../grader/lab/load.ts';
 import type { Mutant } from '../../grader/lab/mutant.ts';
 import { type GoModule, runGo, writeModule } from '../../grader/languages/go/build.ts';
-import { goSkeletonFolder } from '../../grader/languages/language.ts';
+import { referenceFolder, skeletonFolder } from '../../grader/languages/language.ts';
 import { loadProgram } from '../../grader/languages/process/node.ts';
-import type { ScenarioResult } from '../../grader/results/report.ts';
-import { loadGoModule, readGoModule } from '../../grader/submission/go.ts';
-import { SubmissionBuildError } from '../../grader/submission/load.ts';
+import { buildModule, readModule } from '../../grader/submission/foreign.ts';
 import { withTempFolder } from '../../grader/submission/temp-folder.ts';
 import goMutants from '../../solutions/raft/go/mutants.ts';
+import { breaksRule, gradeAndExpect, report } from './expectations.ts';
 import {
   etcdRaft,
   etcdRaftWithMembership,
-  goReference,
   MIT_MUTANTS,
   mitExample,
   UNSAFE_ETCD_SETTINGS,
 } from './programs.ts';
 
-interface Expectation {
-  readonly slug?: string;
-  /** A pattern for the ids of scenarios and hunts. */
-  readonly ids: string;
-  readonly seeds?: SeedChoice;
-  readonly isExpected?: (result: ScenarioResult) => boolean;
-}
-
-const passes = ({ verdict }: ScenarioResult) => verdict === 'passed';
-const breaksRule = ({ verdict, firstBad }: ScenarioResult) =>
-  verdict === 'failed' && !['crash', 'runaway'].includes(firstBad?.finding?.kind ?? '');
-
-function report(isOk: boolean, text: string): void {
-  console.log(`${isOk ? '✓' : '✗'} ${text}`);
-  if (!isOk) process.exitCode = 1;
-}
-
-async function gradeAndExpect(
-  name: string,
-  buildResult: BundleResult,
-  expectation: Expectation,
-): Promise<void> {
-  const { slug = 'raft', ids, seeds = { mode: 'test' }, isExpected = passes } = expectation;
-  if ('problems' in buildResult) throw new SubmissionBuildError(buildResult.problems);
-  const lab = asSimulated(await loadLab(slug));
-  const scenarios = runnableScenariosOf(lab).filter(({ id }) => new RegExp(`^(${ids})$`).test(id));
-  if (scenarios.length === 0) throw new Error(`${slug} has no scenario ${ids}`);
-  const runner = await openRunner(lab, buildResult.loaded, {});
-  const gradingTasks = scenarios.map(async (scenario) => {
-    const options = { seeds, shrinkBudget: 0 };
-    const result = await gradeScenario(
-      scenario,
-      seedsOf(lab, scenario, seeds),
-      runner,
-      options,
-      () => {},
-    );
-    const { seed, finding, undecided } = result.firstBad ?? {};
-    const reason = finding ? `${finding.ruleId}: ${finding.evidence}` : undecided;
-    const outcome = `${result.seedsPassed}/${result.seedsRun} seeds pass${reason ? `; seed ${seed}: ${reason}` : ''}`;
-    report(isExpected(result), `${name} ${scenario.id}: ${outcome}`);
-  });
-  await Promise.all(gradingTasks).finally(() => runner.close());
-}
+const RAFT = await loadLab('raft');
+const loadGoModule = async (files: GoModule | Promise<GoModule>) => buildModule('go', await files);
+const goReference = (edits: Mutant['edit'] = []) =>
+  readModule('go', RAFT, { folder: referenceFolder('raft', 'go'), edits });
 
 async function expectKilled(
-  moduleOf: (edits: Mutant['edit']) => GoModule,
+  moduleOf: (edits: Mutant['edit']) => GoModule | Promise<GoModule>,
   mutants: readonly Mutant[],
 ) {
   for (const { name, edit, killedBy } of mutants)
@@ -83,7 +36,7 @@ async function expectKilled(
     });
 }
 
-const skeleton = () => readGoModule('raft', { folder: goSkeletonFolder('raft') });
+const skeleton = () => readModule('go', RAFT, { folder: skeletonFolder('raft', 'go') });
 const PYTHON_EXAMPLE = 'solutions/raft/line-protocol/election.py';
 
 const CHECKS: Readonly<Record<string, () => Promise<void>>> = {
@@ -129,8 +82,8 @@ const CHECKS: Readonly<Record<string, () => Promise<void>>> = {
   },
   async vet() {
     for (const moduleOf of [skeleton, goReference, mitExample, etcdRaft]) {
-      const { failed, stderr } = await withTempFolder((folder) => {
-        writeModule(moduleOf(), folder);
+      const { failed, stderr } = await withTempFolder(async (folder) => {
+        writeModule(await moduleOf(), folder);
         return runGo(['vet', './...'], folder);
       });
       report(!failed, `go vet ${moduleOf.name} ${stderr}`);

@@ -10,7 +10,7 @@ import type { SimulationSession } from '../../runners/simulation/session.ts';
 import { loadSubmission, SubmissionBuildError } from '../../submission/load.ts';
 import { withTempFolder } from '../../submission/temp-folder.ts';
 import { describeWithGo } from '../../testing/go.ts';
-import { goSkeletonFolder } from '../language.ts';
+import { skeletonFolder } from '../language.ts';
 import { buildGo, goVersion } from './build.ts';
 
 const lab = { ...asSimulated(await loadLab('raft')), prepare: () => {}, invariants: () => [] };
@@ -110,7 +110,7 @@ describeWithGo('a node in Go', () => {
     ['package main', 'package raft', /^\(submission\)$/, /found packages/],
   ])('a build that has "%s" changed is a problem', async (find, replace, where, text) => {
     const edits = [{ file: 'raft.go', find, replace }];
-    expect(await loadSubmission(lab, goSkeletonFolder('raft'), { edits })).toMatchObject({
+    expect(await loadSubmission(lab, skeletonFolder('raft', 'go'), { edits })).toMatchObject({
       problems: [{ where: expect.stringMatching(where), text: expect.stringMatching(text) }],
     });
   });

@@ -30,6 +30,7 @@ const lineSchema = <Type extends string, Fields extends z.ZodRawShape>(
 
 const LINE_SCHEMA = z.discriminatedUnion('type', [
   lineSchema('setTimer', { id, delayMs: z.number().nonnegative().max(DELAY_MS_MAX) }),
+  lineSchema('work', { id, costMs: z.number().nonnegative().max(DELAY_MS_MAX) }),
   lineSchema('clearTimer', { id }),
   lineSchema('call', {
     id,
@@ -51,7 +52,7 @@ const LINE_SCHEMA = z.discriminatedUnion('type', [
     error: 'a rename needs "to", and no other operation has it',
   }),
   lineSchema('emit', { name, value }),
-  lineSchema('return', { id, value }),
+  lineSchema('return', { id, value: z.unknown().optional() }),
   lineSchema('state', { value }),
   lineSchema('log', { text: z.string() }),
   lineSchema('done', {}),

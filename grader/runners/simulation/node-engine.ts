@@ -3,7 +3,7 @@
 import { resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import vm from 'node:vm';
-import type { LoadedBundle } from '../../bundler/loaded-bundle.ts';
+import type { ForeignProgram, LoadedBundle } from '../../bundler/loaded-bundle.ts';
 import { goFunctionIn } from '../../languages/go/tracebacks.ts';
 import { LocalRealms } from '../../realm/local-realms.ts';
 import { sampleStacks } from '../../realm/stack-sampler.ts';
@@ -18,8 +18,23 @@ export const NODE_ENGINE: Engine = {
 };
 
 /** The engine for a submission in any language. Those for other languages are loaded on demand. */
-export async function engineFor({ foreign }: LoadedBundle): Promise<Engine> {
+export async function engineFor({ foreign, givenNodes }: LoadedBundle): Promise<Engine> {
   if (foreign === undefined) return NODE_ENGINE;
+  const engine = await foreignEngineFor(foreign);
+  if (givenNodes === undefined) return engine;
+  const { mixRealms } = await import('../../languages/mixed-realms.ts');
+  return {
+    ...engine,
+    createRealms: (bundle, options) =>
+      mixRealms(
+        engine.createRealms(bundle, options),
+        NODE_ENGINE.createRealms(givenNodes.loaded, options),
+        givenNodes.kinds,
+      ),
+  };
+}
+
+async function foreignEngineFor(foreign: ForeignProgram): Promise<Engine> {
   const { createForeignRealms } = await import('../../languages/realms.ts');
   if (foreign.type === 'process') {
     const { ProcessNode } = await import('../../languages/process/node.ts');

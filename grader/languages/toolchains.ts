@@ -1,0 +1,36 @@
+/** How a submission in each foreign language is built. The builders are loaded on demand. */
+import type { BundleResult } from '../bundler/loaded-bundle.ts';
+import { type ForeignLanguage, LanguageUnavailableError } from './language.ts';
+
+/** The texts of a program's files, by their paths. */
+export type Module = ReadonlyMap<string, string>;
+
+interface Toolchain {
+  /** Says what is installed. @throws {LanguageUnavailableError} with what to install */
+  version(): Promise<string>;
+  /** May use the empty folder `scratch`. @throws {LanguageUnavailableError} */
+  build(files: Module, scratch: string, isUntrusted: boolean): Promise<BundleResult>;
+  /**
+   * Turns the module of the lab `slug`, without the library and the manifests, into a package that
+   * another lab can import. The caller puts the result into the folder `slug`.
+   */
+  asPackage(files: Module, slug: string): Promise<Module>;
+}
+
+const unavailable = async (): Promise<never> => {
+  throw new LanguageUnavailableError('Python cannot run yet', 'use another language');
+};
+
+export const TOOLCHAINS: Readonly<Record<ForeignLanguage, Toolchain>> = {
+  go: {
+    version: async () => (await import('./go/build.ts')).goVersion(),
+    build: async (...args) => (await import('./go/build.ts')).buildGo(...args),
+    asPackage: async (files) => files,
+  },
+
+  python: {
+    version: unavailable,
+    build: unavailable,
+    asPackage: async (files) => files,
+  },
+};
