@@ -13,14 +13,16 @@ export type Operation =
   /** Compare and set: writes `to` if the key holds `from`. */
   | { readonly kind: 'cas'; readonly key: string; readonly from: string; readonly to: string };
 
-/** The result: `value` for a get, `done` (whether it wrote) for a cas, otherwise empty. */
+/** What an operation yields: `value` for a get, and `done` (whether it wrote) for a cas. */
 export interface Result {
+  /** @goType string */
   readonly value?: string;
+  /** @goType bool */
   readonly done?: boolean;
 }
 
 export interface RequestArgs {
-  /** Who asks: the name of the client's node. */
+  /** The name of the node that asks. */
   readonly client: NodeId;
   /** Increases with each operation of this client, and stays the same across retries. */
   readonly seq: number;
@@ -28,8 +30,8 @@ export interface RequestArgs {
 }
 
 /**
- * `ok` only when the operation has taken effect exactly once. Otherwise the client retries,
- * possibly on another server.
+ * A server's answer. It is `ok` only when the operation has taken effect exactly once. Otherwise
+ * the client retries, possibly on another server.
  */
 export type Reply =
   | { readonly ok: true; readonly result: Result }
@@ -57,19 +59,22 @@ export interface KvOutputs {
 
 export type KvContext = NodeContext<KvRpcs, KvOutputs>;
 
-/** Position in the replicated log, from 1. */
+/** A position in the replicated log, from 1. */
 export type LogIndex = number;
+
+/** The answer to `propose`. */
+export interface Proposal {
+  readonly isLeader: boolean;
+  readonly term: number;
+  readonly index: LogIndex;
+}
 
 /** Your Raft, as the server sees it. The comments in the Raft lab's contract apply. */
 export interface Raft {
   /**
    * Returns at once, with the index and term that the command will have if it is ever committed.
    */
-  propose(command: string): {
-    readonly isLeader: boolean;
-    readonly term: number;
-    readonly index: LogIndex;
-  };
+  propose(command: string): Proposal;
   /**
    * Hands Raft a snapshot. `data` covers all entries up to and including `index`, which have been
    * applied. Raft may then discard the log up to that index.
@@ -89,11 +94,17 @@ export interface Entry {
   readonly command: string | null;
 }
 
+/** The state of a server that had applied the log up to and including `index`. */
+export interface Snapshot {
+  readonly index: LogIndex;
+  readonly data: string;
+}
+
 /** The most entries that a server may apply between two snapshots (part C). */
 export const SNAPSHOT_EVERY = 50;
 
 /**
- * No scenario builds a state of this size, but your own store under `lab up` may. After a longer
+ * A size of state that no scenario builds, but your own store under `lab up` may. After a longer
  * snapshot, SNAPSHOT_EVERY no longer binds: the debriefing says how long a server should wait.
  */
 export const LARGE_SNAPSHOT_CHARACTERS = 100_000;
@@ -101,20 +112,20 @@ export const LARGE_SNAPSHOT_CHARACTERS = 100_000;
 /** Your server: `new Server(node, raft)` on each boot, with nothing in memory. */
 export interface StateMachine {
   /**
-   * The next entry of the log, in order, each index once per life. Takes no virtual time. It may be
-   * called some time after Raft has committed the entry.
+   * Gets the next entry of the log, in order, each index once per life. Takes no virtual time. It
+   * may be called some time after Raft has committed the entry.
    */
   apply(entry: Entry): void;
-  /** Part C. Replaces all state by that in `data`, which some server gave to `snapshot`. */
-  restore(snapshot: { readonly index: LogIndex; readonly data: string }): void;
+  /** Part C. Replaces all state by that in a snapshot, which some server gave to its Raft. */
+  restore(snapshot: Snapshot): void;
   /** The applied state, without keys whose value is empty. The grader compares servers by it. */
   dump(): Readonly<Record<string, string>>;
 }
 
 /**
  * Your client: `new Client(node)`. A program calls one method at a time, and the next only when the
- * one before has resolved. Each call resolves once a majority of the servers can be reached,
- * however long that takes, and never rejects. `node.peers` are the servers.
+ * one before has returned. Each call returns once a majority of the servers can be reached,
+ * however long that takes, and never fails. `node.peers` are the servers.
  */
 export interface Kv {
   get(key: string): Promise<string>;

@@ -25,7 +25,7 @@ export type PutReply =
   | { readonly ok: false; readonly error: PutError };
 
 /**
- * What a client's `put` resolves to. `maybe` is the third answer: the put has happened, or it has
+ * What a client's `put` returns. `maybe` is the third answer: the put has happened, or it has
  * not, and this client has no way to know.
  */
 export type PutResult = PutReply | { readonly ok: false; readonly error: 'maybe' };
@@ -39,8 +39,8 @@ export interface PutArgs {
   readonly key: string;
   readonly value: string;
   /**
-   * The put happens only if the key is at this version. With 0, it happens only if the key was
-   * never written.
+   * The version at which the key must be for the put to happen. With 0, it happens only if the key
+   * was never written.
    */
   readonly version: Version;
 }
@@ -53,7 +53,7 @@ export interface WriteArgs {
 }
 
 export interface WriteReply {
-  /** False: a higher token was seen before, so the writer's lease is over. */
+  /** False if a higher token was seen before, so the writer's lease is over. */
   readonly ok: boolean;
 }
 
@@ -88,7 +88,7 @@ export interface Kv {
   /**
    * Writes `value` if the key is at `version`; the key is then at `version + 1`.
    *
-   * `{ ok: true }` and the errors `no-key` and `version` are definite: the write has happened
+   * A success and the errors "no-key" and "version" are definite: the write has happened
    * exactly once, or it has not happened and never will. `maybe` is allowed only when the answer
    * really cannot be known.
    */
@@ -100,26 +100,26 @@ export interface Kv {
  * makes one call at a time. Instances with the same name are one lock.
  */
 export interface LockLike {
-  /** Resolves when this client holds the lock. Never called by a client that already holds it. */
+  /** Waits until this client holds the lock. Never called by a client that already holds it. */
   acquire(): Promise<void>;
-  /** Resolves when this client no longer holds the lock. Called only by its holder. */
+  /** Waits until this client no longer holds the lock. Called only by its holder. */
   release(): Promise<void>;
 }
 
 /**
- * Part D: a lock that is held for a limited time. A holder that is silent for `leaseMs` loses it.
- * All instances with one name have the same `leaseMs`. As with a lock, a client makes one call at a
- * time.
+ * Part D: a lock that is held for a limited time. A holder that is silent for the length of the
+ * lease loses it. That length is the same for all instances with one name. As with a lock, a client
+ * makes one call at a time.
  */
 export interface LeaseLike {
   /**
-   * Resolves to the fencing token once this client holds the lock. A token is given out only once,
+   * Returns the fencing token once this client holds the lock. A token is given out only once,
    * and is higher than every one that was given out under this name before the call.
    */
   acquire(): Promise<number>;
   /**
-   * Shows that the holder is alive. Resolves to false if this client no longer holds the lock, and
-   * to true only if it still held the lock during the call.
+   * Shows that the holder is alive. Returns false if this client no longer holds the lock, and
+   * true only if it still held the lock during the call.
    */
   renew(): Promise<boolean>;
   /** Gives the lock back. It is no error if the lock was lost meanwhile. */

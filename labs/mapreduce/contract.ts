@@ -31,19 +31,19 @@ export interface Job {
 
 export type Phase = 'map' | 'reduce';
 
-/** Map tasks produce pairs, and reduce tasks get them. */
+/** A key and a value. Map tasks produce pairs, and reduce tasks get them. */
 export type Pair = readonly [key: string, value: string];
 
-/** The map and reduce functions. Each worker is given them, so you only call them. */
+/** Offers the map and reduce functions. Each worker is given them, so you only call them. */
 export interface Functions {
   /**
-   * Runs map task `task` on the text of its input file. Resolves to a list of pairs for each reduce
-   * task: `[3]` is for reduce task 3.
+   * Runs a map task on the text of its input file. Returns a list of pairs for each reduce task:
+   * `[3]` is for reduce task 3.
    */
   map(job: Job, task: number, text: string): Promise<readonly (readonly Pair[])[]>;
   /**
-   * Runs reduce task `task`. `pairs` must be all pairs that the map tasks have produced for it, in
-   * any order. Resolves to the text of the output file, which may be empty.
+   * Runs a reduce task. `pairs` must be all pairs that the map tasks have produced for it, in
+   * any order. Returns the text of the output file, which may be empty.
    */
   reduce(job: Job, task: number, pairs: readonly Pair[]): Promise<string>;
 }
@@ -116,10 +116,10 @@ export interface CoordinatorState {
 /** Your coordinator, on `m1`. */
 export interface CoordinatorLike {
   /**
-   * Resolves when all output files of the job are there and complete. From then on they belong to
+   * Waits until all output files of the job are there and complete. From then on they belong to
    * the caller, which takes them away. The caller submits one job after another.
    *
-   * Part D: the coordinator may crash before this resolves. The caller then calls again with the
+   * Part D: the coordinator may crash before this returns. The caller then calls again with the
    * same job, as soon as the coordinator is back. It never calls twice in one life of the
    * coordinator with the same job.
    */

@@ -1,13 +1,13 @@
 /** The types that your code and the grader share. This file is given. */
-import type { NodeContext } from 'faultlab/node';
+import type { NodeContext, NodeId } from 'faultlab/node';
 
 /** The id of the bank's node. The shops are `s1` and `s2`. */
-export const BANK = 'b1';
+export const BANK: NodeId = 'b1';
 
 export interface Payment {
   readonly customer: string;
   readonly dollars: number;
-  /** The idempotency key. The grader sets none: it is yours to use. */
+  /** The idempotency key. The grader sets none: it is yours to use. @neverEmpty */
   readonly key?: string;
 }
 

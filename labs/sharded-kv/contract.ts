@@ -14,25 +14,28 @@ import type { NodeContext, NodeId } from 'faultlab/node';
 /** The number of a shard, from 0. A shard is a subset of the keys, and moves as a whole. */
 export type Shard = number;
 export type GroupId = string;
+/** Maps groups to their replicas. */
+export type Groups = Readonly<Record<GroupId, readonly NodeId[]>>;
 
 export const SHARDS = 10;
 
 /**
  * The first character of a key decides its shard: `d` is in shard 0, `e` in 1 … `m` in 9. This
  * holds until a shard is split, in part G. From then on see {@link shardIn}.
+ * @byHand
  */
 export function shardOf(key: string): Shard {
   return key.charCodeAt(0) % SHARDS;
 }
 
-/** Which group owns which shard. Configurations are numbered, and one that exists never changes. */
+/** Says which group owns which shard. Configurations are numbered, and none ever changes. */
 export interface Config {
-  /** 0 is the configuration before all others: there are no groups, and no shard has an owner. */
+  /** Starts at 0, the configuration in which there are no groups, and no shard has an owner. */
   readonly num: number;
   /** The owner of each shard. Splits add shards at the end. */
   readonly shards: readonly (GroupId | null)[];
-  /** The replicas of each group. */
-  readonly groups: Readonly<Record<GroupId, readonly NodeId[]>>;
+  /** Lists the replicas of each group. */
+  readonly groups: Groups;
   /** Part G: all splits so far, in order. */
   readonly splits?: readonly Split[];
 }
@@ -51,6 +54,7 @@ export function shardIn({ splits = [] }: Config, key: string): Shard {
   return splits.reduce(applySplit, shardOf(key));
 }
 
+/** @byHand */
 export const NO_CONFIG: Config = { num: 0, shards: Array(SHARDS).fill(null), groups: {} };
 
 /**
@@ -65,8 +69,12 @@ export const NO_CONFIG: Config = { num: 0, shards: Array(SHARDS).fill(null), gro
  *   split off
  */
 export type Change =
-  | { readonly kind: 'join'; readonly groups: Config['groups'] }
-  | { readonly kind: 'leave'; readonly groups: readonly GroupId[] }
+  | { readonly kind: 'join'; readonly groups: Groups }
+  | {
+      readonly kind: 'leave';
+      /** @goField leaving */
+      readonly groups: readonly GroupId[];
+    }
   /** Holds until the next `join` or `leave`, which distributes the shards evenly again. */
   | { readonly kind: 'move'; readonly shard: Shard; readonly group: GroupId }
   /**
@@ -76,8 +84,8 @@ export type Change =
   | { readonly kind: 'split'; readonly shard: Shard; readonly at: string };
 
 /**
- * The configuration with that number. For a number that does not exist (for example −1), the
- * latest.
+ * Asks for the configuration with that number. For a number that does not exist (for example −1),
+ * the answer is the latest.
  */
 export interface Query {
   readonly kind: 'query';
@@ -104,14 +112,17 @@ export type Operation =
       readonly at: Timestamp;
       readonly until?: Timestamp;
     }
+  /** Part F. */
   | TransactionOperation;
 
 /**
- * The result: `value` for a get, and `done` (whether it wrote) for a cas. Parts E and F add the
- * other fields.
+ * What an operation yields: `value` for a get, and `done` (whether it wrote) for a cas. Parts E and
+ * F add further fields.
  */
 export interface Result {
+  /** @goType string */
   readonly value?: string;
+  /** @goType bool */
   readonly done?: boolean;
   /** Part E. For a write, its time. For a get or a cas, the time of the version that it saw. */
   readonly at?: Timestamp;
@@ -131,17 +142,18 @@ export interface Result {
 // ── Part E: times ───────────────────────────────────────────────────────────────────────────────
 
 /**
- * A time of a hybrid logical clock (Kulkarni and others, 2014): milliseconds since 1970 × TICKS,
- * plus a counter that is less than TICKS. So times compare as numbers.
+ * Part E. A time of a hybrid logical clock (Kulkarni and others, 2014): milliseconds since 1970
+ * × TICKS, plus a counter that is less than TICKS. So times compare as numbers.
  */
 export type Timestamp = number;
+/** Part E. */
 export const TICKS = 4096;
 
 /**
- * The most by which the wall clocks of two nodes may differ. Requests from a node whose clock is
- * further off must be refused. The grader leaves room for late messages: two clocks differ either
- * by at most four fifths of this bound, or by at least four times the bound. They may jump at any
- * time, even while an operation is waiting on a clock.
+ * Part E. The most by which the wall clocks of two nodes may differ. Requests from a node whose
+ * clock is further off must be refused. The grader leaves room for late messages: two clocks differ
+ * either by at most four fifths of this bound, or by at least four times the bound. They may jump
+ * at any time, even while an operation is waiting on a clock.
  *
  * A timestamp from such a clock must be refused too, whichever node passes it on. No write gets a
  * timestamp that is more than twice this bound in the future.
@@ -149,19 +161,19 @@ export const TICKS = 4096;
 export const MAX_OFFSET_MS = 500;
 
 /**
- * A version that was overwritten this long ago may be gone, and a read as of a time at least this
- * old may be refused.
+ * Part E. A version that was overwritten this long ago may be gone, and a read as of a time at
+ * least this old may be refused.
  */
 export const HISTORY_MS = 10_000;
 
 // ── Part F: transactions ────────────────────────────────────────────────────────────────────────
 
-/** A step of a transaction: it reads a key, or appends to a key's value. */
+/** Part F. A step of a transaction: it reads a key, or appends to a key's value. */
 export type Step =
   | { readonly kind: 'get'; readonly key: string }
   | { readonly kind: 'append'; readonly key: string; readonly value: string };
 
-/** What a transaction does in one shard. */
+/** Part F. What a transaction does in one shard. */
 export interface TransactionPart {
   /** Keys that it has read, and the times of the versions that it saw. */
   readonly reads: readonly (readonly [key: string, version: Timestamp])[];
@@ -169,13 +181,13 @@ export interface TransactionPart {
   readonly writes: readonly (readonly [key: string, value: string])[];
 }
 
-/** One attempt at a transaction. `anchor` is the shard that holds its record. */
+/** Part F. One attempt at a transaction. `anchor` is the shard that holds its record. */
 export interface Attempt {
   readonly id: string;
   readonly anchor: Shard;
 }
 
-/** Suggested operations for two-phase commit between shards. The grader does not inspect them. */
+/** Part F. Suggested operations for two-phase commit. The grader does not inspect them. */
 export type TransactionOperation =
   /**
    * To the anchor: keep a record of the transaction, and complete it. Result: `done`, and the time
@@ -236,16 +248,25 @@ export interface MoveArgs {
   readonly shard: Shard;
 }
 
-/**
- * `not-leader`: ask another replica. `wrong-group`: ask the owner. `not-ready`: ask again later.
- * Part E: `clock-skew`: the sender's and the receiver's clocks are too far apart; `too-old`: the
- * versions are gone.
- * Part F: `locked`: an undecided transaction holds the key.
- */
+/** The answer to a request that was not carried out. */
 export type Refusal = {
   readonly ok: false;
-  readonly error: 'not-leader' | 'wrong-group' | 'not-ready' | 'clock-skew' | 'too-old' | 'locked';
+  readonly error: RefusalError;
 };
+
+export type RefusalError =
+  /** Ask another replica. */
+  | 'not-leader'
+  /** Ask the owner. */
+  | 'wrong-group'
+  /** Ask again later. */
+  | 'not-ready'
+  /** Part E. The sender's and the receiver's clocks are too far apart. */
+  | 'clock-skew'
+  /** Part E. The versions are gone. */
+  | 'too-old'
+  /** Part F. An undecided transaction holds the key. */
+  | 'locked';
 
 export interface ShardRpcs {
   /**
@@ -285,6 +306,7 @@ export interface ShardOutputs {
     readonly num: number;
     readonly owners: string;
     readonly groups: string;
+    /** Part G. */
     readonly splits: readonly Split[];
   };
 }
@@ -303,22 +325,23 @@ export interface Replicated {
   /** Whether this node believes that it leads its group. */
   readonly isLeader: boolean;
   /**
-   * Puts a command (plain data) into the log. Resolves to what `apply` returned for it on this
-   * node. Resolves to null if this node does not lead, or has lost the lead meanwhile. After null,
+   * Puts a command (plain data) into the log. Returns what `apply` returned for it on this
+   * node. Returns null if this node does not lead, or has lost the lead meanwhile. After null,
    * the command may still be applied later, or may already have been applied. A leader that is cut
    * off learns that it was deposed only when it hears from other nodes again, so nothing urgent
-   * should wait for this promise.
+   * should wait for this call.
+   * @goType (result any, ok bool)
    */
   submit(command: unknown): Promise<unknown>;
   /**
-   * Resolves to true when this node leads and has applied everything that was committed before the
-   * call (ReadIndex). Resolves to false if it cannot confirm this, which may take as long as
+   * Returns true when this node leads and has applied everything that was committed before the
+   * call (ReadIndex). Returns false if it cannot confirm this, which may take as long as
    * `submit`. Writes nothing to the log.
    */
   sync(): Promise<boolean>;
 }
 
-/** A snapshot is taken after this many entries, or later if the state is very large. */
+/** The number of entries after which a snapshot is taken, unless the state is very large. */
 export const SNAPSHOT_EVERY = 50;
 
 /**
@@ -329,7 +352,7 @@ export interface StateMachine {
    * Executes a command of the log. Takes no virtual time, and depends only on the state and the
    * command.
    */
-  apply(command: unknown): unknown;
+  apply(/** @goType json.RawMessage */ command: unknown): unknown;
   /** All state, as a string. `restore` restores it, on another node or after a crash. */
   save(): string;
   restore(state: string): void;
@@ -341,12 +364,16 @@ export interface ShardController extends StateMachine {
   latest(): Config;
 }
 
-/** Parts B, C, D. Your replica: `new Server(node, log, { group, controllers })` on each boot. */
+/** The number of a configuration, and the shards that are served in it, ascending. */
+export interface Status {
+  readonly num: number;
+  readonly serving: readonly Shard[];
+}
+
+/** Parts B, C, D. Your replica: `new Server(node, log, options)` on each boot. */
 export interface ShardServer extends StateMachine {
-  /**
-   * The number of the configuration as applied, and the shards that are served in it, ascending.
-   */
-  status(): { readonly num: number; readonly serving: readonly Shard[] };
+  /** What this replica serves, as applied. */
+  status(): Status;
   /**
    * Every key with a non-empty value that this replica stores, even in shards that it does not
    * serve. A shard that it serves overrides any older copy of that shard.
@@ -362,7 +389,7 @@ export interface ServerOptions {
 
 /**
  * Your client: `new Client(node, controllers)`. A program calls one method at a time. Each call
- * resolves once the nodes that it needs can be reached, however long that takes, and never rejects.
+ * returns once the nodes that it needs can be reached, however long that takes, and never fails.
  * In part E it also waits while clocks are too far apart.
  */
 export interface Kv {
@@ -374,10 +401,11 @@ export interface Kv {
 }
 
 /**
- * Parts A and G: what an operator does, with the same client. Resolves to what `control` returns.
+ * Parts A and G: what an operator does, with the same client. Each method returns what
+ * `control` does.
  */
 export interface Operator {
-  join(groups: Config['groups']): Promise<Config>;
+  join(groups: Groups): Promise<Config>;
   leave(groups: readonly GroupId[]): Promise<Config>;
   move(shard: Shard, group: GroupId): Promise<Config>;
   /** Part G. */
@@ -386,8 +414,8 @@ export interface Operator {
 }
 
 /**
- * What was read at one time. `values` are in the order of the keys. The value of a key that was
- * never written is empty.
+ * Part E. What was read at one time. `values` are in the order of the keys. The value of a key that
+ * was never written is empty.
  */
 export interface Snapshot {
   readonly at: Timestamp;
@@ -416,8 +444,8 @@ export interface TimedKv {
 }
 
 /**
- * For a transaction that took effect: the time of all its writes, and what each step read (null for
- * an append).
+ * Part F. For a transaction that took effect: the time of all its writes, and what each step read
+ * (null for an append).
  */
 export interface Committed {
   readonly at: Timestamp;
