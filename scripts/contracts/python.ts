@@ -51,7 +51,7 @@ export function writePython(file: string, contract: Contract): string {
     if (text === '') return '';
     const oneLine = `${indent}"""${text}"""`;
     if (oneLine.length <= LINE_LENGTH && !text.includes('\n')) return `${oneLine}\n`;
-    return `${wrap(`"""${text}`, indent).join('\n')}\n${indent}"""\n`;
+    return `${wrap(`"""${text}"""`, indent).join('\n').slice(0, -3)}\n${indent}"""\n`;
   }
 
   /** `name` and `doc` are for the declaration that the type needs if it is spelled out in place. */

@@ -126,7 +126,8 @@ class LockLike(Protocol):
     """
 
     async def acquire(self) -> None:
-        """Waits until this client holds the lock. Never called by a client that already holds it.
+        """Waits until this client holds the lock. Never called by a client that already holds
+        it.
         """
 
     async def release(self) -> None:
