@@ -38,6 +38,10 @@ func Encode(value any) []byte {
 // Decode is the reverse of Encode, and stores the value in target, which is a pointer. It panics if
 // the text does not fit. For a file that a crash may have torn, use encoding/json.
 func Decode(text []byte, target any) {
+	// JSON alone would keep stale fields of a reused target, and overwrite the arrays of its slices.
+	if old := reflect.Indirect(reflect.ValueOf(target)); old.CanSet() && old.Kind() != reflect.Interface {
+		old.SetZero()
+	}
 	if err := json.Unmarshal(text, target, decoding); err != nil {
 		panic(fmt.Sprintf("%.200s cannot be stored in a %T: %v", text, target, err))
 	}
