@@ -12,7 +12,7 @@ interface Toolchain {
   build(files: Module, scratch: string, isUntrusted: boolean): Promise<BundleResult>;
   /**
    * Turns the module of the lab `slug`, without the library and the manifests, into a package that
-   * another lab can import. The caller puts the result into the folder `slug`.
+   * another lab can import. The paths of the result are relative to the folder `slug`.
    */
   asPackage(files: Module, slug: string): Promise<Module>;
 }
@@ -25,7 +25,7 @@ export const TOOLCHAINS: Readonly<Record<ForeignLanguage, Toolchain>> = {
   go: {
     version: async () => (await import('./go/build.ts')).goVersion(),
     build: async (...args) => (await import('./go/build.ts')).buildGo(...args),
-    asPackage: async (files) => files,
+    asPackage: async (files) => (await import('./go/raft-package.ts')).raftAsPackage(files),
   },
 
   python: {

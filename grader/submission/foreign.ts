@@ -3,7 +3,7 @@
  * builds on, and has it built.
  */
 
-import { join } from 'node:path';
+import { join, posix } from 'node:path';
 import { isAllowedName, isIgnored } from '../bundler/file-names.ts';
 import { applyEdit, type BundleResult, type LoadOptions } from '../bundler/loaded-bundle.ts';
 import type { Lab } from '../lab/lab.ts';
@@ -34,7 +34,7 @@ export async function readModule(
   const files = new Map([...paths].map(([name, path]) => [name, readText(path)]));
   for (const [slug, usedFolder] of Object.entries(uses))
     for (const [name, text] of await readPackage(language, slug, usedFolder))
-      files.set(`${slug}/${name}`, text);
+      files.set(posix.join(slug, name), text);
   for (const edit of edits) files.set(edit.file, applyEdit(files.get(edit.file) ?? '', edit));
   return files;
 }

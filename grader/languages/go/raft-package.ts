@@ -3,7 +3,7 @@
  * module. Only its package clauses and the imports of its own packages change, so every line keeps
  * its number.
  */
-import { join } from 'node:path';
+import { join, posix } from 'node:path';
 import { readText } from '../../os/files.ts';
 import { ROOT } from '../../os/paths.ts';
 import type { GoModule } from './build.ts';
@@ -11,16 +11,15 @@ import type { GoModule } from './build.ts';
 /** Only this file imports Raft. The learner's folder has neither, and so compiles in an editor. */
 const LINK = join(ROOT, 'grader', 'languages', 'go', 'raft-link', 'link.go');
 
-/** Returns the files to add to the other module. `files` must include Raft's `contract.go`. */
+/** `files` are Raft's sources with its contract. The paths of the result are relative to `raft/`. */
 export function raftAsPackage(files: GoModule): GoModule {
-  const own = [...files].filter(([name]) => name.endsWith('.go') && !name.startsWith('faultlab/'));
-  const packages = new Set(own.map(([name]) => name.slice(0, name.lastIndexOf('/') + 1)));
-  const moved = own.map(([name, text]) => {
+  const packages = new Set([...files.keys()].map(posix.dirname));
+  const moved = [...files].map(([name, text]) => {
     const relinked = text.replaceAll(/(?<=["`]lab\/)[^"`\n]+/g, (path) =>
-      packages.has(`${path}/`) ? `raft/${path}` : path,
+      packages.has(path) ? `raft/${path}` : path,
     );
     const renamed = relinked.replaceAll(/\bpackage(\s+)main\b/g, 'package$1raft');
-    return [`raft/${name}`, name.includes('/') ? relinked : renamed] as const;
+    return [name, name.includes('/') ? relinked : renamed] as const;
   });
-  return new Map([...moved, ['faultlab/replicated/link.go', readText(LINK)]]);
+  return new Map([...moved, ['../faultlab/replicated/link.go', readText(LINK)]]);
 }
