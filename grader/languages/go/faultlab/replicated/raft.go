@@ -92,8 +92,9 @@ func requireText(what, text string) {
 
 // enqueue takes an output of the Raft lab's contract, which is "apply" or "restore".
 func (r *Raft) enqueue(output string, value any) {
-	update := Update{IsSnapshot: output == "restore"}
+	var update Update
 	faultlab.Decode(faultlab.Encode(value), &update)
+	update.IsSnapshot = output == "restore"
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	r.updates = append(r.updates, update)
