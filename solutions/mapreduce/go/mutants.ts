@@ -1,20 +1,18 @@
 /** Classic bugs, planted in the reference in Go. */
 import { defineMutants, mutantsIn } from 'faultlab';
 
-const inWorker = mutantsIn('worker.go');
-
 export default defineMutants([
-  inWorker('output-cut-by-bytes', {
+  mutantsIn('worker.go')('output-cut-by-bytes', {
     bug: 'An output is cut into pieces by bytes, and not by characters.',
     killedBy: 'A5',
     find: '[]rune(',
     replace: '[]byte(',
   }),
-  inWorker('pairs-not-synced', {
-    bug: 'A map task is reported when its pairs are written, not when they are durable.',
-    killedBy: 'B4',
-    find: 'return disk.Fsync(attempt.Name)',
-    replace: 'return nil',
+  mutantsIn('coordinator.go')('lost-pairs-stay-lost', {
+    bug: 'A map task that was done once stays done, also when its pairs are gone.',
+    killedBy: 'B3',
+    find: 'source.result = nil',
+    replace: 'continue',
   }),
   mutantsIn('tasks.go')('no-backups', {
     bug: 'A task gets a second worker only when the first one is silent.',

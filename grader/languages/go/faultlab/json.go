@@ -43,7 +43,7 @@ func Decode(text []byte, target any) {
 		old.SetZero()
 	}
 	if err := json.Unmarshal(text, target, decoding); err != nil {
-		panic(fmt.Sprintf("%.200s cannot be stored in a %T: %v", text, target, err))
+		panic(fmt.Sprintf("the JSON %#.200q cannot be stored in a %T: %v", text, target, err))
 	}
 }
 
