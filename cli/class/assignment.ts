@@ -119,6 +119,7 @@ function hashOf(lab: Lab, { labs, folder }: CourseFile): string {
     scenarios.map(({ id, points }) => [id, points]),
   ]);
   const hash = createHash('sha256').update(JSON.stringify([parts, scenarios, hidden]));
+  hash.update(lab.courseLanguages?.join() ?? '');
   for (const parent of new Set(
     [scenarios, hidden].flatMap((file) => (file ? dirname(resolve(folder, file)) : [])),
   ))

@@ -7,7 +7,7 @@ import { join } from 'node:path';
 import { createTwoFilesPatch } from 'diff';
 import type { Lab } from '../../grader/lab/lab.ts';
 import type { Sources, Stage } from '../../grader/lab/road.ts';
-import { givenFilesIn, isForeign, languageOf } from '../../grader/languages/language.ts';
+import { givenFileTest, languageOf } from '../../grader/languages/language.ts';
 import { readText } from '../../grader/os/files.ts';
 import { isGraderFixture } from '../../grader/os/paths.ts';
 import { wrap } from '../../grader/results/text.ts';
@@ -43,11 +43,11 @@ export const command = defineCommand({
       step === undefined ? solution && '--solution' : '--step',
     ]);
     const language = languageOf(lab, workFolder);
-    const givenFiles = isForeign(language) ? [...givenFilesIn(language, lab).keys()] : lab.given;
+    const isGiven = givenFileTest(lab);
     const sourcesIn = (folder: string, isLeftOut = (_: string) => false): Sources =>
       new Map(
         listFiles(folder)
-          .filter((name) => isSource(name) && !givenFiles.includes(name) && !isLeftOut(name))
+          .filter((name) => isSource(name) && !isGiven(name) && !isLeftOut(name))
           .map((name) => [name, readText(join(folder, name))]),
       );
     if (step !== undefined) {

@@ -5,8 +5,14 @@ import { availableParallelism, freemem, totalmem } from 'node:os';
 import { join } from 'node:path';
 import { course } from '../../grader/lab/catalog.ts';
 import { isServerLab, type Lab, type ServerLab } from '../../grader/lab/lab.ts';
-import { goVersion } from '../../grader/languages/go/build.ts';
-import { languageOf, languagesOf } from '../../grader/languages/language.ts';
+import {
+  type ForeignLanguage,
+  isForeign,
+  LANGUAGE_NAMES,
+  LANGUAGES,
+} from '../../grader/languages/names.ts';
+import { allowedLanguagesOf } from '../../grader/languages/offer.ts';
+import { TOOLCHAINS } from '../../grader/languages/toolchains.ts';
 import { makeFolders } from '../../grader/os/files.ts';
 import { WORKER_FILE } from '../../grader/os/paths.ts';
 import { whyNoSandbox } from '../../grader/os/sandbox.ts';
@@ -30,7 +36,7 @@ import {
 } from '../servers/readiness.ts';
 import type { Ui } from '../terminal/ui.ts';
 import { findLab, splitList, startedLabs } from '../workspace/select.ts';
-import { displayPath, findWorkspace, workFolder } from '../workspace/workspace.ts';
+import { displayPath, findWorkspace, workLanguage } from '../workspace/workspace.ts';
 
 const MB = 1024 * 1024;
 const SERVER_COLUMNS = 22;
@@ -125,7 +131,8 @@ export const command = defineCommand({
         ui.out(...formatCheck(ui.style.colours.red('✗'), name, (error as Error).message, 10));
       }
     }
-    if (!(await checkGo(ui, requestedLabs))) isHealthy = false;
+    for (const language of LANGUAGE_NAMES.filter(isForeign))
+      if (!(await checkLanguage(ui, language, requestedLabs))) isHealthy = false;
     if (requestedLabs.length === 0) await showServers(ui);
     for (const lab of requestedLabs.filter(isServerLab))
       for (const check of labChecks) if (!(await check(ui, lab))) isHealthy = false;
@@ -133,25 +140,24 @@ export const command = defineCommand({
   },
 });
 
-/** Returns false if Go is missing and a requested lab (by default, any lab) was started in Go. */
-async function checkGo(ui: Ui, requestedLabs: readonly Lab[]): Promise<boolean> {
-  if (
-    !(requestedLabs.length > 0 ? requestedLabs : course).some((lab) =>
-      languagesOf(lab).includes('go'),
-    )
-  )
-    return true;
+/** Returns false if it is missing, and a requested lab (by default, any lab) was started in it. */
+async function checkLanguage(
+  ui: Ui,
+  language: ForeignLanguage,
+  requestedLabs: readonly Lab[],
+): Promise<boolean> {
+  const candidates = requestedLabs.length > 0 ? requestedLabs : course;
+  if (!candidates.some((lab) => allowedLanguagesOf(lab).includes(language))) return true;
   const { green, yellow, red } = ui.style.colours;
+  const { title } = LANGUAGES[language];
   const labs = requestedLabs.length > 0 ? requestedLabs : await loadStartedLabs().catch(() => []);
-  const isNeeded = labs.some(
-    (lab) => languageOf(lab, workFolder(findWorkspace(), lab.slug)) === 'go',
-  );
+  const isNeeded = labs.some((lab) => workLanguage(findWorkspace(), lab) === language);
   try {
-    ui.out(...formatCheck(green('✓'), 'Go', await goVersion(), 10));
+    ui.out(...formatCheck(green('✓'), title, await TOOLCHAINS[language].version(), 10));
     return true;
   } catch (error) {
-    const text = `${isNeeded ? '' : 'only for --language go: '}${(error as Error).message}`;
-    ui.out(...formatCheck(isNeeded ? red('✗') : yellow('-'), 'Go', text, 10));
+    const text = `${isNeeded ? '' : `only for --language ${language}: `}${(error as Error).message}`;
+    ui.out(...formatCheck(isNeeded ? red('✗') : yellow('-'), title, text, 10));
     return !isNeeded;
   }
 }

@@ -10,7 +10,6 @@ import { firstRunsOf, quickScenarios } from '../../grader/drill/trial.ts';
 import { type SubmissionSessionOptions, withSession } from '../../grader/grading/replay.ts';
 import type { SimulatedLab } from '../../grader/lab/lab.ts';
 import type { Scenario } from '../../grader/lab/scenario.ts';
-import { languageOf } from '../../grader/languages/language.ts';
 import { makeFolders, readText, writeAtomically } from '../../grader/os/files.ts';
 import { DRILLS_FOLDER, findWorkspace } from '../../grader/os/workspace.ts';
 import { problemLines } from '../../grader/report/terminal.ts';
@@ -20,7 +19,7 @@ import { loadSubmission } from '../../grader/submission/load.ts';
 import { withTempFolder } from '../../grader/submission/temp-folder.ts';
 import { defineCommand } from '../command.ts';
 import { type DrillCopy, testCommandOf, warningCounter, writeCopy } from '../drill/copy.ts';
-import { GO_PROBLEM, PART_OPTION, selectDrill } from '../drill/select.ts';
+import { PART_OPTION, selectDrill, whyNoBugIsPlanted } from '../drill/select.ts';
 import { rejectConflictingFlags, UsageError } from '../terminal/errors.ts';
 import { StatusLine } from '../terminal/progress.ts';
 import { formatLabelledRow, type Ui } from '../terminal/ui.ts';
@@ -55,8 +54,8 @@ export const command = defineCommand({
     const folder = requireWorkFolder(root, lab);
     const drill = join(root, DRILLS_FOLDER, lab.slug);
     if (reveal) return showDifferences(ui, lab, folder, workFolder(drill, lab.slug));
-    if (languageOf(lab, folder) === 'go')
-      throw new UsageError({ problem: GO_PROBLEM, advice: `lab hunt ${lab.slug}` });
+    const problem = whyNoBugIsPlanted(lab, folder);
+    if (problem !== undefined) throw new UsageError({ problem, advice: `lab hunt ${lab.slug}` });
     const references = resolveReferences(root, lab);
     return withSubmissionCopy(lab, realpathSync(folder), references, async (copy) => {
       const submission =

@@ -17,7 +17,6 @@ import { deriveSeedSet } from '../../grader/grading/seed-set.ts';
 import { loadCourse } from '../../grader/lab/course-file.ts';
 import { type SimulatedLab, seedCounts } from '../../grader/lab/lab.ts';
 import type { Scenario } from '../../grader/lab/scenario.ts';
-import { languageOf } from '../../grader/languages/language.ts';
 import { writeAtomically } from '../../grader/os/files.ts';
 import type { Isolation } from '../../grader/os/isolation.ts';
 import { formatCsv } from '../../grader/report/formats/csv.ts';
@@ -44,7 +43,7 @@ import { readSecret } from '../class/secret.ts';
 import { defineCommand } from '../command.ts';
 import { warningCounter, writeCopy } from '../drill/copy.ts';
 import { examFolderOf, examPaths, examSchema, uploadIdOf } from '../drill/exam-folder.ts';
-import { GO_PROBLEM, PART_OPTION, selectDrill } from '../drill/select.ts';
+import { PART_OPTION, selectDrill, whyNoBugIsPlanted } from '../drill/select.ts';
 import { rejectConflictingFlags, UsageError } from '../terminal/errors.ts';
 import type { Ui } from '../terminal/ui.ts';
 import { courseReferences, findLab, referenceFoldersOf, splitList } from '../workspace/select.ts';
@@ -145,7 +144,8 @@ async function makeCopy(
 ): Promise<ExamKey | Gap> {
   const { lab, scenarios, isolation } = exam;
   const { folder, uses } = copy;
-  if (languageOf(lab, folder) === 'go') return { reason: GO_PROBLEM };
+  const refusal = whyNoBugIsPlanted(lab, folder);
+  if (refusal !== undefined) return { reason: refusal };
   const isUntrusted = isolation !== 'home';
   const submission = await loadSubmission(lab, folder, { uses, isUntrusted });
   if ('problems' in submission) return gapOfProblems(submission.problems);

@@ -1,4 +1,5 @@
 /** `lab quiz <roster>`: makes each student's questions from their own code, and the examiner's key. */
+
 import { existsSync, readFileSync, rmSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import * as z from 'zod';
@@ -10,6 +11,7 @@ import { commitmentOf, deriveSeedSet } from '../../grader/grading/seed-set.ts';
 import { loadCourse } from '../../grader/lab/course-file.ts';
 import { type Lab, scenariosOf } from '../../grader/lab/lab.ts';
 import { languageOf } from '../../grader/languages/language.ts';
+import { whyNotIsolated } from '../../grader/languages/offer.ts';
 import { writeAtomically } from '../../grader/os/files.ts';
 import type { Isolation } from '../../grader/os/isolation.ts';
 import type { Quiz, QuizRequest } from '../../grader/questions/quiz.ts';
@@ -164,8 +166,8 @@ async function askQuestions(
   request: QuizRequest,
   isolation: Isolation,
 ): Promise<Quiz | Gap> {
-  if (isolation === 'official' && languageOf(lab, folder) === 'go')
-    return { reason: 'the isolation "official" does not run submissions in Go' };
+  const reason = whyNotIsolated(languageOf(lab, folder), isolation);
+  if (reason !== undefined) return { reason };
   const submission = await loadSubmission(lab, folder, { uses, isUntrusted: isolation !== 'home' });
   if ('problems' in submission) return gapOfProblems(submission.problems);
   const runner = await openRunner(lab, submission.loaded, { jobs: 1, isolation });

@@ -62,10 +62,6 @@ async function takeSolution(ui: Ui, lab: Lab, name: string | true, yes = false):
   const workFolder = requireWorkFolder(root, lab);
   const folder = displayPath(workFolder);
   const { step, after } = await requireStage(root, lab, name);
-  if (languageOf(lab, workFolder) === 'go') {
-    const problem = `the solutions of the steps are in TypeScript, and ${folder} is in Go`;
-    throw new UsageError({ problem, advice: `lab reset ${lab.slug} --language typescript` });
-  }
   const extent = step.kind === 'hardening' ? 'of all core steps, and of the hardening ' : '';
   const solution = `the solution ${extent}up to "${step.title}"`;
   const args = `${lab.slug} --after ${step.scenarios[0]}`;

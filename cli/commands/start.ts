@@ -5,9 +5,15 @@ import { join, relative } from 'node:path';
 import { isServerLab, isSpecification, type Lab } from '../../grader/lab/lab.ts';
 import { OWN_SCENARIOS_FILE } from '../../grader/lab/own-scenario.ts';
 import { prerequisitesOf } from '../../grader/lab/tracks.ts';
-import { goVersion } from '../../grader/languages/go/build.ts';
-import { fileNameIn, type Language, languageOf } from '../../grader/languages/language.ts';
-import { solutionFolder } from '../../grader/os/paths.ts';
+import {
+  fileNameIn,
+  isForeign,
+  type Language,
+  languageOf,
+  referenceFolder,
+} from '../../grader/languages/language.ts';
+import { allowedLanguagesOf, describeLackingParts } from '../../grader/languages/offer.ts';
+import { TOOLCHAINS } from '../../grader/languages/toolchains.ts';
 import { findInstallRoot } from '../../grader/os/root.ts';
 import { whyPlatformUnsupported } from '../../grader/servers/backend.ts';
 import { defineCommand } from '../command.ts';
@@ -18,25 +24,40 @@ import { bringMitSolution } from '../workspace/mit-solution.ts';
 import { writeExampleScenarios } from '../workspace/own-scenarios.ts';
 import { readProgress } from '../workspace/progress.ts';
 import { ROOT, readHandout } from '../workspace/root.ts';
-import { resolveLab } from '../workspace/select.ts';
+import { assignmentNamed, findLab, resolveLab } from '../workspace/select.ts';
 import { setUpLab } from '../workspace/set-up-lab.ts';
 import { findTodos } from '../workspace/todos.ts';
-import { copySkeleton, displayPath, findWorkspace, workFolder } from '../workspace/workspace.ts';
+import {
+  copySkeleton,
+  displayPath,
+  findWorkspace,
+  workFolder,
+  workLanguage,
+} from '../workspace/workspace.ts';
 
 /** Points to the API that the program may use, or for a specification to the model checker. */
 function helpLineFor(lab: Lab, folder: string, command: string): string {
   if (isSpecification(lab))
     return `  check    ${command} tla check ${displayPath(join(folder, lab.entry))}`;
-  return `  api      ${command} read ${languageOf(lab, folder) === 'go' ? 'go' : `${lab.slug} api`}`;
+  const language = languageOf(lab, folder);
+  return `  api      ${command} read ${isForeign(language) ? language : `${lab.slug} api`}`;
 }
 
 /** Why the lab cannot be tested on this machine; undefined if no obstacle is known. */
 async function whyNotRunnable(lab: Lab, language?: Language): Promise<string | undefined> {
-  if (language !== 'go') return isServerLab(lab) ? whyPlatformUnsupported() : undefined;
-  return goVersion().then(
+  if (!isForeign(language)) return isServerLab(lab) ? whyPlatformUnsupported() : undefined;
+  return TOOLCHAINS[language].version().then(
     () => undefined,
     ({ message }: Error) => message,
   );
+}
+
+/** That of the work which this lab builds on, if it is allowed; or else the first that is. */
+async function defaultLanguageOf(root: string, lab: Lab): Promise<Language | undefined> {
+  const allowed = allowedLanguagesOf(lab);
+  const usedLabs = await Promise.all((lab.uses ?? []).map((slug) => findLab(slug).load()));
+  const inUse = usedLabs.map((usedLab) => workLanguage(root, usedLab));
+  return allowed.find((language) => inUse.includes(language)) ?? allowed[0];
 }
 
 function createScenariosFile(ui: Ui, root: string, lab: Lab, language?: Language): number {
@@ -73,14 +94,16 @@ export const command = defineCommand({
     const { slug } = lab;
     const folder = workFolder(root, slug);
     const currentLanguage = languageOf(lab, folder);
-    const chosenLanguage = parseLanguage(lab, options.language);
-    if (from !== undefined && chosenLanguage === 'typescript')
+    const assignedLab = (await assignmentNamed(name))?.lab ?? lab;
+    const chosenLanguage = parseLanguage(assignedLab, options.language ?? (from && 'go'));
+    if (from !== undefined && chosenLanguage !== 'go')
       throw new UsageError({
         problem: '--from takes a Raft in Go',
         advice: 'leave out --language',
       });
     const broughtFiles = from === undefined ? [] : bringMitSolution(lab, from, folder);
-    const language = from === undefined ? (chosenLanguage ?? currentLanguage) : 'go';
+    const language =
+      chosenLanguage ?? currentLanguage ?? (await defaultLanguageOf(root, assignedLab));
     if (currentLanguage !== undefined && language !== currentLanguage) {
       const advice = `lab reset ${slug} --language ${language}   (it keeps a backup)`;
       throw new UsageError({
@@ -109,9 +132,12 @@ export const command = defineCommand({
     const missingLabs: string[] = [];
     for (const dependency of lab.uses ?? []) {
       const dependencyFolder = workFolder(root, dependency);
-      if (!existsSync(dependencyFolder)) missingLabs.push(dependency);
+      const usedLanguage = workLanguage(root, await findLab(dependency).load());
+      const lack =
+        usedLanguage === undefined ? 'not there yet' : `in ${usedLanguage}, not in ${language}`;
+      if (usedLanguage !== language) missingLabs.push(dependency);
       ui.out(
-        `  on       ${displayPath(dependencyFolder)} (yours${existsSync(dependencyFolder) ? '' : '; not there yet'})`,
+        `  on       ${displayPath(dependencyFolder)} (yours${usedLanguage === language ? '' : `; ${lack}`})`,
       );
     }
     const todos = findTodos(folder, lab, readHandout(slug));
@@ -133,11 +159,11 @@ export const command = defineCommand({
       helpLineFor(lab, folder, ui.command),
       `  then     ${ui.command} test ${name} --watch`,
     );
-    const reason = await whyNotRunnable(lab, language);
-    if (reason !== undefined) ui.out(...formatLabelledRow('but', reason));
+    for (const reason of [describeLackingParts(lab, language), await whyNotRunnable(lab, language)])
+      if (reason !== undefined) ui.out(...formatLabelledRow('but', reason));
     if (missingLabs.length > 0) {
       const hasReferences = missingLabs.every((dependency) =>
-        existsSync(solutionFolder(dependency)),
+        existsSync(referenceFolder(dependency, language)),
       );
       ui.out(
         hasReferences
@@ -146,6 +172,9 @@ export const command = defineCommand({
       );
     }
     ui.out(`  or       ${ui.command} open ${name}   (all this in a browser)`);
+    const otherLanguages = allowedLanguagesOf(assignedLab).filter((other) => other !== language);
+    if (chosenLanguage === undefined && currentLanguage === undefined && otherLanguages.length > 0)
+      ui.out(`  or       ${ui.command} reset ${slug} --language ${otherLanguages.join(', or ')}`);
     return 0;
   },
 });

@@ -26,6 +26,7 @@ import {
   findWorkspace,
   requireWorkFolder,
   workFolder,
+  workLanguage,
 } from '../workspace/workspace.ts';
 
 const COLUMNS = 80;
@@ -69,7 +70,7 @@ export const command = defineCommand({
     ui.out(ui.style.colours.bold(`${cluster.scenario} is up, variant ${cluster.seed}`));
     const exitCode = await showCluster(ui, root, { slug: lab.slug });
     // The work folder may not exist, because a manual repair needs no `lab start`.
-    if (existsSync(join(workFolder(root, lab.slug), lab.entry))) {
+    if (workLanguage(root, lab) !== undefined) {
       ui.out('');
       await showProgress(ui, root, lab);
     }

@@ -1,7 +1,10 @@
 /** Chooses the lab and the scenarios of a drill or an exam. */
+
 import { quickScenarios } from '../../grader/drill/trial.ts';
 import { isSimulated, type Lab, type SimulatedLab, scenariosOf } from '../../grader/lab/lab.ts';
 import type { Scenario } from '../../grader/lab/scenario.ts';
+import { languageOf } from '../../grader/languages/language.ts';
+import { onlyInTypeScript } from '../../grader/languages/offer.ts';
 import { UsageError } from '../terminal/errors.ts';
 import { selectScenarios } from '../workspace/select.ts';
 
@@ -11,7 +14,8 @@ export const PART_OPTION = {
   help: 'only a bug that these parts show: A,B (default: all)',
 } as const;
 
-export const GO_PROBLEM = 'bugs are planted only in TypeScript, and this solution is in Go';
+export const whyNoBugIsPlanted = (lab: Lab, folder: string) =>
+  onlyInTypeScript('bugs are planted', languageOf(lab, folder));
 
 /** The open scenarios of these parts. @throws {UsageError} if no bug can be planted for them */
 export function selectDrill(

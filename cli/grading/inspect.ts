@@ -7,6 +7,7 @@ import inspector from 'node:inspector';
 import { type ReplayOptions, replay } from '../../grader/grading/replay.ts';
 import { type Lab, scenariosOf } from '../../grader/lab/lab.ts';
 import { languageOf } from '../../grader/languages/language.ts';
+import { onlyInTypeScript } from '../../grader/languages/offer.ts';
 import type { LabState } from '../../grader/progress/state.ts';
 import { problemLines } from '../../grader/report/terminal.ts';
 import { exitCodeOf } from '../../grader/results/report.ts';
@@ -34,10 +35,12 @@ export async function inspect(
     const advice = `print with console.log and read .lab/servers/, or try it by hand: lab up ${lab.slug}`;
     return new UsageError({ problem, advice });
   });
-  if (languageOf(lab, sources.submission) === 'go') {
-    const advice = `print with node.Logf, and read that in: lab replay ${lab.slug}`;
-    throw new UsageError({ problem: '--inspect cannot stop in Go', advice });
-  }
+  const problem = onlyInTypeScript('--inspect stops', languageOf(lab, sources.submission));
+  if (problem !== undefined)
+    throw new UsageError({
+      problem,
+      advice: `log what you need, and read it in: lab replay ${lab.slug}`,
+    });
   const { lastFailure } = selection;
   const scenario = selection.scenario ?? lastFailure?.scenario ?? scenariosOf(lab)[0]?.id ?? '';
   const seed = selection.seed ?? (scenario === lastFailure?.scenario ? lastFailure.seed : 1);

@@ -2,19 +2,17 @@
 import { describeLeads } from '../../grader/grading/leads.ts';
 import { withSession } from '../../grader/grading/replay.ts';
 import { isSimulated, type Lab } from '../../grader/lab/lab.ts';
-import { languageOf } from '../../grader/languages/language.ts';
 import { findDrill } from '../../grader/os/workspace.ts';
 import type { ChosenRun } from '../runs/choose-run.ts';
 import { UsageError } from '../terminal/errors.ts';
-import { workFolder } from '../workspace/workspace.ts';
+import { workLanguage } from '../workspace/workspace.ts';
 
 /** Undefined if there are leads. */
 export function whyNoLeads(root: string, lab: Lab): string | undefined {
   if (findDrill(root) !== undefined) return 'drills and exams have no leads';
   if (lab.withholdsLeads) return 'your course has switched the leads off';
   if (!isSimulated(lab)) return `${lab.slug} does not run in the simulator, so it has no leads`;
-  if (languageOf(lab, workFolder(root, lab.slug)) !== 'typescript')
-    return 'only work in TypeScript has leads';
+  if (workLanguage(root, lab) !== 'typescript') return 'only work in TypeScript has leads';
   return undefined;
 }
 

@@ -4,7 +4,7 @@ import { join, posix } from 'node:path';
 import { adviceForSkippedPath } from '../../grader/bundler/file-names.ts';
 import type { GradeOptions } from '../../grader/grading/options.ts';
 import { isServerLab, type Lab } from '../../grader/lab/lab.ts';
-import { languageOf } from '../../grader/languages/language.ts';
+import { isForeign, languageOf } from '../../grader/languages/language.ts';
 import { sanitizeLine } from '../../grader/results/sanitize.ts';
 import { wrap } from '../../grader/results/text.ts';
 import { hasSupportedExtension, LINK_REASON } from '../../grader/submission/collect.ts';
@@ -23,8 +23,9 @@ export async function findSkippedImports(
   // The lab's folder itself may lie behind a link.
   const adviceForLink = (name: string) =>
     firstLinkIn(join(realpathSync(submission), name)) && LINK_REASON;
-  if (languageOf(lab, submission) === 'go')
-    return sourceFilesIn('go', lab, submission)
+  const language = languageOf(lab, submission);
+  if (isForeign(language))
+    return sourceFilesIn(language, lab, submission)
       .filter(adviceForLink)
       .map((name) => `${name}: ${LINK_REASON}`);
   const result = await loadSubmission(lab, submission, { uses });

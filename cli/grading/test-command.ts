@@ -11,7 +11,12 @@ import { useBackend } from '../options.ts';
 import { rejectConflictingFlags } from '../terminal/errors.ts';
 import type { Ui } from '../terminal/ui.ts';
 import { refreshTsconfig } from '../workspace/editor.ts';
-import { programFlag, programOptions } from '../workspace/language.ts';
+import {
+  programFlag,
+  programOptions,
+  requireAllowedWork,
+  requireOffered,
+} from '../workspace/language.ts';
 import { formatNextSteps, suggestNextSteps } from '../workspace/next-step.ts';
 import { addOwnScenarios } from '../workspace/own-scenarios.ts';
 import { readProgress } from '../workspace/progress.ts';
@@ -23,6 +28,7 @@ import {
   resolveReferences,
   selectScenarios,
   selectSeeds,
+  splitList,
 } from '../workspace/select.ts';
 import { readState } from '../workspace/state.ts';
 import { displayPath, findWorkspace, requireWorkFolder } from '../workspace/workspace.ts';
@@ -54,6 +60,10 @@ export async function runTestCommand(
   const selectors = [isScenario && slug, ...selectorArgs, options.scenario]
     .filter(Boolean)
     .join(',');
+  if (program === undefined) {
+    requireAllowedWork(root, assigned?.lab ?? lab);
+    requireOffered(root, lab, [...splitList(selectors), ...splitList(options.part)]);
+  }
   const selectedIds =
     selectScenarios(lab, {
       ...options,

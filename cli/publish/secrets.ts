@@ -23,7 +23,7 @@ const REFERENCE_LINES_MAX = 10;
 /** Where users keep their files, also on the other machine on which a note was written. */
 const PRIVATE_FOLDERS = String.raw`(?:[A-Za-z]:|/mnt/\w)?[\\/]+(?:Users|home)[\\/]+(?:[\p{L} ]+(?=\\)|[\p{L}\d._-]+)|/(?:root|tmp|private|var/folders|var/tmp|mnt|media|Volumes|workspaces)|[A-Z]:(?=\\\w)|~(?=/)`;
 /** How a step or an error names its place in the program: ` (charge, payments.ts:41)`. */
-const PLACE = /\s(?:\((?:[^()\n]*,\s)?[\w./-]+\.(?:ts|go):\d+\)|at [\w./-]+\.(?:ts|go):\d+)/g;
+const PLACE = /\s(?:\((?:[^()\n]*,\s)?[\w./-]+\.(?:ts|go|py):\d+\)|at [\w./-]+\.(?:ts|go|py):\d+)/g;
 
 /** Lines are compared as a page has them, whatever their spacing. */
 const keyOf = (html: string) => html.replaceAll(/<\/?\w[^<>]*>|\s/g, '');

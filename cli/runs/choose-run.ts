@@ -28,7 +28,12 @@ import { GRADER_FAILED } from '../../grader/runners/simulation/run.ts';
 import { isShorter } from '../../grader/runners/simulation/shrink.ts';
 import type { ValuesOf } from '../command.ts';
 import { UsageError } from '../terminal/errors.ts';
-import { PROGRAM_OPTION, programFlag, programOptions } from '../workspace/language.ts';
+import {
+  PROGRAM_OPTION,
+  programFlag,
+  programOptions,
+  requireOffered,
+} from '../workspace/language.ts';
 import { addOwnScenarios } from '../workspace/own-scenarios.ts';
 import { requireSolution } from '../workspace/root.ts';
 import {
@@ -108,6 +113,7 @@ export async function chooseRun(slug: string, id: string, choice: RunChoice): Pr
   const program = { ...(await chooseProgram(root, lab, choice)), ownScenarios };
   const isOwnWork =
     (choice.mutant ?? choice.submission ?? choice.program) === undefined && !choice.solution;
+  if (isOwnWork) requireOffered(root, lab, [scenarioId]);
   const seed =
     choice.savedFailure?.seed ??
     choice.seed ??

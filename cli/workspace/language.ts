@@ -1,12 +1,20 @@
-/** The options that choose a language other than TypeScript. */
+/** The options that choose a language other than TypeScript, and what such work is refused. */
+
 import { isSimulated, type Lab } from '../../grader/lab/lab.ts';
 import { type Language, languagesOf } from '../../grader/languages/language.ts';
+import {
+  allowedLanguagesOf,
+  describeLackingParts,
+  partsLackingIn,
+  whyNotAllowed,
+} from '../../grader/languages/offer.ts';
 import { UsageError } from '../terminal/errors.ts';
+import { workLanguage } from './workspace.ts';
 
 export const LANGUAGE_OPTION = {
   type: 'text',
   value: 'name',
-  help: 'typescript, or go if the lab has a skeleton in it',
+  help: 'typescript, or python or go if the lab has a skeleton in it',
 } as const;
 
 export const PROGRAM_OPTION = {
@@ -15,15 +23,36 @@ export const PROGRAM_OPTION = {
   help: 'run this program, which speaks the line protocol, instead of your work',
 } as const;
 
-/** @throws {UsageError} if the lab has no skeleton in that language */
+/** @throws {UsageError} if the lab has no skeleton in that language, or the course forbids it */
 export function parseLanguage(lab: Lab, value: string | undefined): Language | undefined {
   if (value === undefined) return undefined;
   const allowed = languagesOf(lab);
   const language = allowed.find((name) => name === value.toLowerCase());
-  if (language !== undefined) return language;
-  const problem = `${lab.slug} has no skeleton in ${JSON.stringify(value)}`;
-  const advice = 'give one of these, or see lab read line-protocol';
-  throw new UsageError({ problem, value, allowed, advice });
+  if (language === undefined) {
+    const problem = `${lab.slug} has no skeleton in ${JSON.stringify(value)}`;
+    const advice = 'give one of these, or see lab read line-protocol';
+    throw new UsageError({ problem, value, allowed, advice });
+  }
+  const problem = whyNotAllowed(lab, language);
+  if (problem === undefined) return language;
+  throw new UsageError({ problem, advice: `give --language ${allowedLanguagesOf(lab)[0]}` });
+}
+
+/** @throws {UsageError} if the course forbids the language of the work */
+export function requireAllowedWork(root: string, lab: Lab): void {
+  const problem = whyNotAllowed(lab, workLanguage(root, lab) ?? 'typescript');
+  if (problem === undefined) return;
+  const advice = `lab reset ${lab.slug} --language ${allowedLanguagesOf(lab)[0]}   (it keeps a backup)`;
+  throw new UsageError({ problem, advice });
+}
+
+/** @throws {UsageError} if one of these parts or scenarios cannot be solved in the work's language */
+export function requireOffered(root: string, lab: Lab, names: readonly string[]): void {
+  const language = workLanguage(root, lab);
+  const partOf = (name: string) => name.toUpperCase().replace(/\d+$/, '');
+  if (!names.some((name) => partsLackingIn(language, lab).includes(partOf(name)))) return;
+  const problem = describeLackingParts(lab, language) ?? '';
+  throw new UsageError({ problem, advice: `lab test ${lab.slug}   (it runs the other parts)` });
 }
 
 /** The options that load the command of `--program`. @throws {UsageError} if it cannot work */

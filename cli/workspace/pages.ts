@@ -1,11 +1,15 @@
 /** The pages that `lab read` prints, by name: those of a lab, and those of the manual. */
+
 import { existsSync, globSync } from 'node:fs';
 import { basename, dirname, join, resolve } from 'node:path';
 import { course } from '../../grader/lab/catalog.ts';
 import { isServerLab, isSpecification, type Lab } from '../../grader/lab/lab.ts';
+import { isForeign } from '../../grader/languages/language.ts';
+import { withFileNamesIn } from '../../grader/languages/offer.ts';
 import { formatMarkdown } from '../terminal/markdown.ts';
 import type { Ui } from '../terminal/ui.ts';
 import { handoutFile, labFolder, ROOT } from './root.ts';
+import { findWorkspace, workLanguage } from './workspace.ts';
 
 const MANUAL_FOLDERS = ['students', 'tools', 'reference', 'instructors', 'authors'].map((name) =>
   join(ROOT, 'docs', name),
@@ -31,10 +35,15 @@ export function labPages(lab: Lab): Map<string, string> {
 
 function apiFileOf(lab: Lab): string {
   if (isServerLab(lab)) return join(ROOT, 'grader', 'servers', 'systems', lab.on, 'api.ts');
+  const language = workLanguage(findWorkspace(), lab);
+  if (isForeign(language)) return join(ROOT, 'docs', 'students', `${language}.md`);
   return join(ROOT, 'docs', isSpecification(lab) ? 'tools/tla.md' : 'reference/node-api.md');
 }
 
-/** Sets Markdown from `file`. A link to another page becomes the command that prints it. */
+/**
+ * Sets Markdown from `file`. A link to another page becomes the command that prints it, and the
+ * lab's own pages name its files in the language of the work.
+ */
 export function formatPage(ui: Ui, markdown: string, file: string, lab?: Lab): string[] {
   const names = new Map<string, string>();
   if (lab) for (const [name, path] of labPages(lab)) names.set(path, `${lab.slug} ${name}`);
@@ -44,5 +53,9 @@ export function formatPage(ui: Ui, markdown: string, file: string, lab?: Lab): s
     const name = names.get(resolve(dirname(file), target.replace(/#.*/, '')));
     return name && `${ui.command} read ${name}`;
   };
-  return formatMarkdown(markdown, { colours: ui.style.colours, describeLink });
+  const text =
+    lab && dirname(file) === labFolder(lab.slug)
+      ? withFileNamesIn(workLanguage(findWorkspace(), lab), lab.slug, markdown)
+      : markdown;
+  return formatMarkdown(text, { colours: ui.style.colours, describeLink });
 }

@@ -1,16 +1,19 @@
 /** Gathers from a workspace what `grader/progress/` needs in order to work out a student's progress. */
+
 import type { Lab } from '../../grader/lab/lab.ts';
 import type { LabLoadError } from '../../grader/lab/load-error.ts';
+import { partsLackingIn } from '../../grader/languages/offer.ts';
 import { solutionFolder } from '../../grader/os/paths.ts';
 import { loadCourseOutline } from '../../grader/progress/load.ts';
 import { adviceFor } from '../../grader/progress/next-step.ts';
+import { withoutParts } from '../../grader/progress/outline.ts';
 import { type Progress, progressOf, type StudentWork } from '../../grader/progress/progress.ts';
 import { verdictOf } from '../../grader/progress/standing.ts';
 import { ensureLabState, type State } from '../../grader/progress/state.ts';
-import { splitList, startedLabs } from './select.ts';
+import { findLab, splitList, startedLabs } from './select.ts';
 import { hashSources } from './source-hashes.ts';
 import { readState, updateState } from './state.ts';
-import { workFolder } from './workspace.ts';
+import { workFolder, workLanguage } from './workspace.ts';
 
 type WorkOf = Pick<Lab, 'slug' | 'uses'>;
 
@@ -40,12 +43,17 @@ export async function readWork(
   root: string,
   onLeftOut?: typeof warnOfLeftOutLab,
 ): Promise<StudentWork> {
-  const course = await loadCourseOutline(onLeftOut);
+  const started = startedLabs(root).map(({ slug }) => slug);
+  let course = await loadCourseOutline(onLeftOut);
+  for (const { slug, lackingParts } of course.labs) {
+    if (lackingParts === undefined || !started.includes(slug)) continue;
+    const lab = await findLab(slug).load();
+    course = withoutParts(course, slug, partsLackingIn(workLanguage(root, lab), lab));
+  }
   const state = readState(root);
   const hashes = course.labs
     .filter(({ slug }) => state.labs[slug])
     .map((lab) => [lab.slug, presentCode(root, lab, state)]);
-  const started = startedLabs(root).map(({ slug }) => slug);
   return { course, state, started, code: Object.fromEntries(hashes), nowMs: Date.now() };
 }
 

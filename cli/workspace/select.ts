@@ -1,4 +1,5 @@
 /** Resolves command-line arguments to labs, scenarios and seeds. Errors list the allowed values. */
+
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import type { GradeOptions, SeedChoice } from '../../grader/grading/options.ts';
@@ -18,12 +19,13 @@ import {
 } from '../../grader/lab/lab.ts';
 import { type LoadedAssignment, loadLab } from '../../grader/lab/load.ts';
 import type { AnyScenario } from '../../grader/lab/scenario.ts';
+import { labIn } from '../../grader/languages/offer.ts';
 import { solutionFolder } from '../../grader/os/paths.ts';
 import { ensureLabState } from '../../grader/progress/state.ts';
 import { UsageError } from '../terminal/errors.ts';
 import { requireSolution } from './root.ts';
 import { readState, updateState } from './state.ts';
-import { displayPath, findWorkspace, workFolder } from './workspace.ts';
+import { displayPath, findWorkspace, workFolder, workLanguage } from './workspace.ts';
 
 export function findLab(slug: string): CatalogEntry {
   const entry = course.find((l) => l.slug === slug);
@@ -82,16 +84,21 @@ export const startedLabs = (root: string): CatalogEntry[] =>
 
 /**
  * The lab that was named, also by one of its assignments, or else the one last worked on, or else
- * the only one started.
+ * the only one started. It has only the parts that the language of the work offers.
  */
 export async function resolveLab(root: string, name: string | undefined): Promise<Lab> {
-  if (name !== undefined) return findLab((await assignmentNamed(name))?.lab.slug ?? name).load();
+  const lab = await (await resolveEntry(root, name)).load();
+  return labIn(workLanguage(root, lab), lab);
+}
+
+async function resolveEntry(root: string, name: string | undefined): Promise<CatalogEntry> {
+  if (name !== undefined) return findLab((await assignmentNamed(name))?.lab.slug ?? name);
   const startedEntries = startedLabs(root);
   const { last: lastSlug } = readState(root);
   const entry =
     startedEntries.find((l) => l.slug === lastSlug) ??
     (startedEntries.length === 1 ? startedEntries[0] : undefined);
-  if (entry) return entry.load();
+  if (entry) return entry;
   throw new UsageError({
     problem:
       startedEntries.length === 0 ? 'no lab has been started' : 'several labs have been started',

@@ -1,11 +1,14 @@
 /** Finds the solution of one step, for `lab diff --step` and `lab reset --after`. */
+
 import type { Lab } from '../../grader/lab/lab.ts';
 import { roadOf, type Stage } from '../../grader/lab/road.ts';
+import { onlyInTypeScript } from '../../grader/languages/offer.ts';
 import { type Task, taskNamed } from '../../grader/progress/progress.ts';
 import { UsageError } from '../terminal/errors.ts';
 import { choosePiece, piecesOf } from './handout.ts';
 import { readProgress } from './progress.ts';
 import { readHandout, requireSolution } from './root.ts';
+import { workLanguage } from './workspace.ts';
 
 /**
  * The stage of a step, which is named as for `lab step`. `true` is the step that the student is at.
@@ -13,6 +16,9 @@ import { readHandout, requireSolution } from './root.ts';
  */
 export async function requireStage(root: string, lab: Lab, name: string | true): Promise<Stage> {
   requireSolution(lab.slug);
+  const refusal = onlyInTypeScript('single steps have solutions', workLanguage(root, lab));
+  if (refusal !== undefined)
+    throw new UsageError({ problem: refusal, advice: `lab diff ${lab.slug} --solution` });
   const road = roadOf(lab);
   if (!road.some(({ hasCode }) => hasCode)) {
     const problem = `this copy of the course has no solutions to the single steps of ${lab.slug}`;

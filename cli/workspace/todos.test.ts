@@ -10,7 +10,7 @@ test('markers come in the order of the parts, whatever their files are called', 
   writeFileSync(join(folder, 'a.ts'), '// TODO: tidy up\n// TODO(F2): shed load\n');
   writeFileSync(join(folder, 'b.ts'), '// TODO(F1): back off\n// TODO(R): the trigger\n');
   // An outage is reproduced before it is fixed.
-  const outage = { given: [], parts: [{ id: 'R' }, { id: 'F' }] };
+  const outage = { slug: 'outage', given: [], parts: [{ id: 'R' }, { id: 'F' }] };
   const locations = findTodos(folder, outage).map(({ file, line }) => `${file}:${line}`);
   expect(locations).toEqual(['b.ts:2', 'a.ts:2', 'b.ts:1', 'a.ts:1']);
   const handout = 'Read `a.ts`.\n## Part F\nBegin with `b.ts`, then `a.ts`.';

@@ -34,6 +34,10 @@ export function workFolder(root: string, slug: string): string {
   return join(root, 'work', slug);
 }
 
+/** The language of the work on a lab; undefined if it is not begun. */
+export const workLanguage = (root: string, lab: Pick<Lab, 'slug' | 'entry'>) =>
+  languageOf(lab, workFolder(root, lab.slug));
+
 /**
  * Formats a path as a user would type it: relative if it is below `cwd`, and otherwise unchanged.
  */
@@ -42,14 +46,16 @@ export function displayPath(path: string, cwd = process.cwd()): string {
   return relativePath === '' ? '.' : relativePath.startsWith('..') ? path : relativePath;
 }
 
+const TOOL_FOLDERS = ['node_modules', '__pycache__', 'venv'];
+
 /**
- * All files below a folder, sorted, without node_modules and hidden files. Paths are relative and
+ * All files below a folder, sorted, without those of tools and hidden files. Paths are relative and
  * use `/` on every platform, as in a lab's definition.
  */
 export function listFiles(folder: string, subfolder = ''): string[] {
   if (!existsSync(join(folder, subfolder))) return [];
   return readdirSync(join(folder, subfolder), { withFileTypes: true })
-    .filter((e) => !e.name.startsWith('.') && e.name !== 'node_modules')
+    .filter((e) => !e.name.startsWith('.') && !TOOL_FOLDERS.includes(e.name))
     .flatMap((e) => {
       const path = join(subfolder, e.name).replaceAll(sep, '/');
       return e.isDirectory() ? listFiles(folder, path) : [path];

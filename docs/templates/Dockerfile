@@ -7,7 +7,13 @@
 # Labs on real servers run in sandboxes (bubblewrap, installed with their systems). Allow those with
 #   --security-opt seccomp=unconfined --security-opt apparmor=unconfined --security-opt systempaths=unconfined
 ARG BASE=node:26-slim
+# The image from which Go is copied, such as golang:1.27. The export names it if course.yml names Go.
+ARG GO=$BASE
+FROM $GO AS go
+RUN mkdir -p /usr/local/go
 FROM $BASE
+COPY --from=go /usr/local/go /usr/local/go
+ENV PATH=$PATH:/usr/local/go/bin GOCACHE=/tmp/go-cache
 WORKDIR /faultlab
 # .dockerignore admits only the course, so that no submission, seed set or mark gets into the image.
 COPY . .

@@ -27,6 +27,8 @@ jobs:
       - uses: actions/checkout@v7
       - uses: actions/setup-node@v7
         with: { node-version: 26, cache: npm }
+      - uses: actions/setup-go@v7
+        with: { go-version: "1.27", cache: false }
       - run: npm ci
       - name: Fetch the images of servers
         shell: bash

@@ -15,6 +15,9 @@ jobs:
           node-version: 26
           cache: npm
       - run: rm -f summary.md junit.xml report.json # of this checkout: lab replaces only its own reports
+      - if: hashFiles('work/**/*.go') != ''
+        uses: actions/setup-go@v7
+        with: { go-version: "1.27", cache: false }
       - run: npm ci
       - name: Install Testcontainers, if it is missing and work/ has a lab on servers
         shell: bash

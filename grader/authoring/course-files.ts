@@ -173,11 +173,12 @@ function forStudents(course: CourseFile, allAssignments: readonly LoadedAssignme
     };
     return changes.waive.length > 0 || scenarios ? [[lab.slug, changes]] : [];
   });
-  const { name, timezone, late, leads, quoting } = course;
+  const { name, timezone, late, languages, leads, quoting } = course;
   return {
     name,
     timezone,
     late,
+    languages,
     writeUps: course.writeUps || undefined,
     leads: leads ? undefined : false,
     quoting: quoting || undefined,
@@ -211,6 +212,7 @@ function assignmentForStudents(course: CourseFile, loaded: LoadedAssignment) {
     due: writtenAssignment(course, loaded)?.due,
     until: writtenAssignment(course, loaded)?.until,
     late: assignment.late,
+    languages: assignment.languages,
     withReference: withReference.length > 0 ? withReference : undefined,
   };
 }

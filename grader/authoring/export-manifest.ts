@@ -37,10 +37,12 @@ export interface ManifestOptions {
   readonly systems: readonly SystemName[];
   /** Whether some lab can run as tests in an editor. */
   readonly hasEditorTests: boolean;
+  /** Whether some lab may be solved in Python. */
+  readonly hasPython: boolean;
 }
 
 /** Returns the text of both files, by name. */
-export function manifestFiles({ systems, hasEditorTests }: ManifestOptions) {
+export function manifestFiles({ systems, hasEditorTests, hasPython }: ManifestOptions) {
   const { files, peerDependencies, peerDependenciesMeta, ...courseManifest } = JSON.parse(
     readText(join(ROOT, 'package.json')),
   );
@@ -54,6 +56,7 @@ export function manifestFiles({ systems, hasEditorTests }: ManifestOptions) {
   const packages = systems.map((system) => PACKAGES_BY_SYSTEM[system]);
   const dependencies = pickVersions([
     ...Object.keys(courseManifest.dependencies),
+    ...(hasPython ? ['pyodide'] : []),
     ...packages.flatMap(({ forGrading }) => forGrading),
   ]);
   const devDependencies = pickVersions([

@@ -5,7 +5,7 @@
 import { isServerLab, type Lab, scenariosOf } from '../lab/lab.ts';
 import { requirementsOf } from '../servers/backend.ts';
 import type { SystemName } from '../servers/systems.ts';
-import { graderFiles } from './export.ts';
+import { GO_VERSION, graderFiles, namesGo } from './export.ts';
 import { type Files, readTemplate } from './export-sources.ts';
 
 export const GRADESCOPE_DEFAULTS = { jobs: 1, minutes: 10 };
@@ -70,7 +70,9 @@ export async function gradescopeFiles(options: GradescopeOptions): Promise<Files
     ...(latePolicy === undefined ? [] : ['--late-policy', '../late-policy.json']),
   ];
   const scripts = {
-    'setup.sh': readTemplate('gradescope-setup.sh').replace(/^lab=.*/m, `lab=${lab}`),
+    'setup.sh': readTemplate('gradescope-setup.sh')
+      .replace(/^lab=.*/m, `lab=${lab}`)
+      .replace(/^go=.*/m, `go=${(await namesGo([lab])) ? `${GO_VERSION}.0` : ''}`),
     run_autograder: readTemplate('gradescope-run.sh').replace(/^minutes=.*/m, `minutes=${minutes}`),
     options: `${args.join('\n')}\n`,
     ...(seedSet === undefined ? {} : { 'seeds.json': seedSet }),

@@ -2,6 +2,7 @@
  * The list of a lab's files that belong in a copy of the course: its pages and what they link to, its
  * skeleton, and the code that these and `lab.ts` import. Nothing else in its folder is handed out.
  */
+
 import { realpathSync, statSync } from 'node:fs';
 import { builtinModules } from 'node:module';
 import { basename, dirname, join, posix } from 'node:path';
@@ -10,6 +11,7 @@ import { isHiddenList, isHiddenPart, isHiddenPath, withoutHiddenParts } from '..
 import { parseHints } from '../lab/hints.ts';
 import { isSpecification, type Lab, scenariosOf } from '../lab/lab.ts';
 import { RULE_INDEX_FILE } from '../lab/rule-index.ts';
+import { isForeign, LANGUAGES, languagesOf } from '../languages/language.ts';
 import { decodeText } from '../os/files.ts';
 import { courseRootOf, isGraderFixture, labFolder, ROOT } from '../os/paths.ts';
 import { loadFigures } from '../viewer/figure/figures.ts';
@@ -27,7 +29,7 @@ const PAGES = [
 ];
 const PICTURE = /\.(svg|png|jpe?g|gif|webp)$/i;
 /** No backup, conflict or copy that an editor makes has such a name. */
-const STARTING_FILE = /\/(?!hidden)[\w-]+\.(ts|go|mod|tla|cfg|md)$/i;
+const STARTING_FILE = /\/(?!hidden)[\w-]+\.(ts|go|mod|py|tla|cfg|md)$/i;
 
 const EMPTY_HIDDEN_PARTS = `/** Parts that a course keeps to itself; none here. */
 import type { Part } from 'faultlab';
@@ -130,7 +132,7 @@ export function kitFiles(): Files {
   return list.files;
 }
 
-/** The files of a reference solution that a student would have written, and what they import. */
+/** The files of a reference solution that a student would have written, in each language. */
 export function referenceFiles(lab: Lab): Files {
   const [root, folder] = [courseRootOf(lab.slug), `solutions/${lab.slug}/`];
   const list = new FileList(
@@ -140,6 +142,10 @@ export function referenceFiles(lab: Lab): Files {
   const skeleton = startingFilesOf(lab).map((name) => name.replace(/^.*?\/skeleton\//, ''));
   list.addCode([lab.entry, ...lab.given, ...skeleton, 'explain.json'].map((name) => folder + name));
   if (isSpecification(lab)) list.addModules(folder.slice(0, -1), '');
+  for (const language of languagesOf(lab).filter(isForeign))
+    for (const name of listFiles(folder + language, root))
+      if (STARTING_FILE.test(name) && name.endsWith(LANGUAGES[language].extension))
+        list.files.set(name, readSource(name, root));
   return list.files;
 }
 
@@ -158,7 +164,7 @@ export function figureFiles(lab: Lab): Files {
 }
 
 const startingFilesOf = ({ slug }: Lab) =>
-  ['skeleton', 'go']
+  ['skeleton', ...languagesOf({ slug }).filter(isForeign)]
     .flatMap((name) => listFiles(`${folderOf(slug)}/${name}`, courseRootOf(slug)))
     .filter((name) => STARTING_FILE.test(name));
 

@@ -12,7 +12,6 @@ import { ROOT } from '../os/root.ts';
 import { type Files, listFiles, readSource } from './export-sources.ts';
 import { figureFiles, kitFiles, labFiles, referenceFiles } from './lab-files.ts';
 
-const OTHER_LANGUAGES = /\/(go|python)\/[\w-]+\.(go|py)$/;
 const STEP_SOLUTION = /\/steps\/[^/]+\.patch$/;
 
 /** The files of `labs/`, `outages/` and `solutions/` as the package has them. */
@@ -31,9 +30,7 @@ export async function packageFiles(): Promise<{ files: Files; problems: string[]
   const otherNames = [
     'labs/syllabus.json',
     'labs/hints.md',
-    ...listFiles('solutions').filter(
-      (name) => OTHER_LANGUAGES.test(name) || STEP_SOLUTION.test(name),
-    ),
+    ...listFiles('solutions').filter((name) => STEP_SOLUTION.test(name)),
   ];
   const files = new Map([
     ...otherNames.map((name) => [name, readSource(name)] as const),

@@ -16,6 +16,8 @@ const IGNORED_NAMES = new Set([
   'tsconfig.json',
   'go.mod',
   '__pycache__',
+  'venv',
+  'site-packages',
   '__MACOSX',
   'Thumbs.db',
   'desktop.ini',

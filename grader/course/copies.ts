@@ -2,10 +2,12 @@
  * Finds submissions that have the same code, and copies of a reference solution. Code is compared
  * by its shape, so other names, comments and layout hide nothing. No points depend on the result.
  */
+
 import { hash } from 'node:crypto';
 import { existsSync } from 'node:fs';
-import { basename, dirname, join } from 'node:path';
+import { basename, dirname, extname, join } from 'node:path';
 import type { Lab } from '../lab/lab.ts';
+import { givenFileTest, languagesOf, skeletonFolder } from '../languages/language.ts';
 import { readText } from '../os/files.ts';
 import { labFolder, solutionFolder } from '../os/paths.ts';
 import { isSource } from '../submission/collect.ts';
@@ -29,14 +31,23 @@ const EXACT_PHRASES_MIN = 80;
 /** The independent solutions of the shipped labs have less than a fifth of another's phrases. */
 const REFERENCE_PERCENT_MIN = 50;
 
-const COMMENT = { tla: /\(\*.*?(?:\*\)|$)|\\\*[^\n]*/, code: /\/\*.*?(?:\*\/|$)|\/\/[^\n]*/ };
-const STRING = { tla: /"[^"\n]*"/, code: /"(?:\\.|[^"\\\n])*"|'(?:\\.|[^'\\\n])*'|`[^`]*`/ };
+const CODE_SYNTAX = {
+  comment: /\/\*.*?(?:\*\/|$)|\/\/[^\n]*/,
+  string: /"(?:\\.|[^"\\\n])*"|'(?:\\.|[^'\\\n])*'|`[^`]*`/,
+};
+const TLA_SYNTAX = { comment: /\(\*.*?(?:\*\)|$)|\\\*[^\n]*/, string: /"[^"\n]*"/ };
+const SYNTAX_BY_EXTENSION: Readonly<Record<string, typeof CODE_SYNTAX>> = {
+  '.tla': TLA_SYNTAX,
+  '.cfg': TLA_SYNTAX,
+  // Text in triple quotes is nearly always documentation.
+  '.py': { ...CODE_SYNTAX, comment: /#[^\n]*|""".*?(?:"""|$)|'''.*?(?:'''|$)/ },
+};
 
 /** One character for each token. All words are alike, and so are all strings. */
 function shapeOf(name: string, text: string): string {
-  const kind = /\.(tla|cfg)$/.test(name) ? 'tla' : 'code';
+  const syntax = SYNTAX_BY_EXTENSION[extname(name)] ?? CODE_SYNTAX;
   const tokens = new RegExp(
-    `(${COMMENT[kind].source})|(${STRING[kind].source})|[\\p{L}\\w$#]+`,
+    `(${syntax.comment.source})|(${syntax.string.source})|[\\p{L}\\w$#]+`,
     'gsu',
   );
   return text
@@ -60,7 +71,9 @@ const sourcesIn = (folder: string) => filesIn(folder).filter(isSource).sort();
 
 /** The phrases that every student was given, and the other phrases of each reference solution. */
 function readKnownPhrases({ slug, given: givenFiles }: Lab) {
-  const isGiven = (name: string) => givenFiles.includes(name) || /^(skeleton|go)[/\\]/.test(name);
+  const skeletons = languagesOf({ slug }).map((name) => basename(skeletonFolder(slug, name)));
+  const isGiven = (name: string) =>
+    givenFiles.includes(name) || skeletons.includes(name.replace(/[/\\].*/, ''));
   const given = phrasesIn(labFolder(slug), sourcesIn(labFolder(slug)).filter(isGiven));
   const isCode = (name: string) => !/(^|[/\\])(mutants|variants|no-ops)\b|\.test\.ts$/.test(name);
   const folder = solutionFolder(slug);
@@ -80,10 +93,14 @@ function readKnownPhrases({ slug, given: givenFiles }: Lab) {
 /** The files that differ from the skeleton, without their layout. */
 function textOf(folder: string, names: readonly string[], slug: string): string {
   const read = (file: string) => (existsSync(file) ? readText(file).replace(/\s+/g, '') : '');
-  const skeleton = join(labFolder(slug), 'skeleton');
+  const skeletons = languagesOf({ slug }).map((language) => skeletonFolder(slug, language));
   return names
-    .map((name) => [read(join(folder, name)), read(join(skeleton, basename(name)))])
-    .flatMap(([text, given]) => (text === given ? [] : text))
+    .flatMap((name) => {
+      const text = read(join(folder, name));
+      return skeletons.some((skeleton) => read(join(skeleton, basename(name))) === text)
+        ? []
+        : text;
+    })
     .join('\n');
 }
 
@@ -93,7 +110,8 @@ const knownPhrases = new Map<string, ReturnType<typeof readKnownPhrases>>();
 export function fingerprintsOf(lab: Lab, folder: string): Fingerprints | undefined {
   const { given, references } = knownPhrases.get(lab.slug) ?? readKnownPhrases(lab);
   knownPhrases.set(lab.slug, { given, references });
-  const names = sourcesIn(folder).filter((name) => !lab.given.includes(name));
+  const isGiven = givenFileTest(lab);
+  const names = sourcesIn(folder).filter((name) => !isGiven(name));
   const files = shapesOf(folder, names).map(([name, shape]) => {
     return { name, shape, phrases: new Set(phrasesOf(shape)).difference(given) };
   });

@@ -6,12 +6,19 @@
 import { existsSync, readdirSync } from 'node:fs';
 import { join, sep } from 'node:path';
 import { isSpecification, type Lab } from '../lab/lab.ts';
-import { languageOf } from '../languages/language.ts';
+import {
+  givenFileTest,
+  isForeign,
+  LANGUAGES,
+  type Language,
+  referenceFolder,
+  skeletonFolder,
+} from '../languages/language.ts';
 import { readText } from '../os/files.ts';
-import { givenFile, isGraderFixture, labFolder, solutionFolder } from '../os/paths.ts';
+import { isGraderFixture } from '../os/paths.ts';
 import { formatCsvWithoutBom } from '../report/formats/csv.ts';
 import { collectFiles } from '../submission/collect.ts';
-import { editableFiles } from '../submission/skeleton.ts';
+import { allEditableFiles, languageOfPartial } from '../submission/skeleton.ts';
 import { withTempFolder } from '../submission/temp-folder.ts';
 import { finishUpdates, updateFolder } from './output-folder.ts';
 import type { Student } from './student.ts';
@@ -36,22 +43,26 @@ export interface ToolExport {
 
 type Sources = ReadonlyMap<string, string>;
 
-/** Writes `<out>/<lab>/` for each lab that somebody submitted. */
+/** Writes `<out>/<lab>/` for each lab that somebody submitted, and `<lab>-python/` and so on. */
 export async function exportForTool(
   tool: Tool,
   submissions: readonly StudentSubmission[],
   out: string,
 ): Promise<readonly ToolExport[]> {
-  const labs = new Map(submissions.map(({ lab }) => [lab.slug, lab]));
+  const groups = Map.groupBy(submissions, ({ lab, folder }) => {
+    const language = languageOfPartial(lab, folder);
+    return isForeign(language) ? `${lab.slug}-${language}` : lab.slug;
+  });
   const exports = await Promise.all(
-    [...labs.values()].map(async (lab) => {
-      const labDir = join(out, lab.slug);
-      const labSubmissions = submissions.filter((submission) => submission.lab.slug === lab.slug);
+    [...groups].map(async ([name, group]) => {
+      const { lab, folder: firstFolder } = group[0] as StudentSubmission;
+      const language = languageOfPartial(lab, firstFolder);
+      const read = (folder: string) => readStudentSources(lab, language, folder);
       const skippedStudents: { student: string; reason: string }[] = [];
       const entries: Entry[] = [];
-      for (const { student, folder } of labSubmissions) {
+      for (const { student, folder } of group) {
         await withTempFolder(async (tempDir) => {
-          const [problem] = collectFiles(folder, tempDir, editableFiles(lab)).problems;
+          const [problem] = collectFiles(folder, tempDir, allEditableFiles(lab)).problems;
           if (problem)
             skippedStudents.push({
               student: student.name,
@@ -62,21 +73,14 @@ export async function exportForTool(
               student: student.name,
               reason: `${tool} compares programs, not TLA+`,
             });
-          else if (languageOf(lab, tempDir) === 'go')
-            skippedStudents.push({
-              student: student.name,
-              reason: 'it is in Go, and only TypeScript is compared',
-            });
-          else entries.push({ student, sources: readStudentSources(lab, tempDir) });
+          else entries.push({ student, sources: read(tempDir) });
         });
       }
-      const skeleton = readStudentSources(lab, join(labFolder(lab.slug), 'skeleton'));
-      const [files, command] = LAYOUTS[tool](labDir, skeleton, [...entries, ...referenceOf(lab)]);
-      await updateFolder(
-        out,
-        new Map([...files].map(([name, text]) => [join(lab.slug, name), text])),
-      );
-      return { lab: lab.slug, studentCount: entries.length, command, skippedStudents };
+      const skeleton = read(skeletonFolder(lab.slug, language));
+      const compared = [...entries, ...referenceOf(lab, language)];
+      const [files, command] = LAYOUTS[tool](join(out, name), language, skeleton, compared);
+      await updateFolder(out, new Map([...files].map(([file, text]) => [join(name, file), text])));
+      return { lab: name, studentCount: entries.length, command, skippedStudents };
     }),
   );
   finishUpdates(out);
@@ -89,35 +93,44 @@ interface Entry {
 }
 
 /** The reference solution takes part under a name that no student can have. */
-function referenceOf(lab: Lab): Entry[] {
-  const folder = solutionFolder(lab.slug);
+function referenceOf(lab: Lab, language: Language): Entry[] {
+  const folder = referenceFolder(lab.slug, language);
   if (isSpecification(lab) || !existsSync(folder)) return [];
-  const sources = [...readStudentSources(lab, folder)].filter(([name]) => !isGraderFixture(name));
+  const sources = [...readStudentSources(lab, language, folder)].filter(
+    ([name]) => !isGraderFixture(name),
+  );
   return [{ student: { name: '_reference', columns: {} }, sources: new Map(sources) }];
 }
 
 type Layout = (
   labDir: string,
+  language: Language,
   skeleton: Sources,
   entries: readonly Entry[],
 ) => readonly [ReadonlyMap<string, string>, string];
 
+const JPLAG_LANGUAGES = { typescript: 'typescript', go: 'golang', python: 'python3' };
+
 const LAYOUTS: Readonly<Record<Tool, Layout>> = {
   /** Dolos compares single files. `info.csv` names their authors and marks the base code. */
-  dolos(labDir, skeleton, entries) {
-    const files = new Map([['skeleton.ts', concatenate(skeleton)]]);
+  dolos(labDir, language, skeleton, entries) {
+    const { extension, commentMark } = LANGUAGES[language];
+    const concatenate = (sources: Sources) =>
+      [...sources].map(([name, text]) => `${commentMark} ${name}\n${text.trimEnd()}\n`).join('\n');
+    const files = new Map([[`skeleton${extension}`, concatenate(skeleton)]]);
     const columns = ['filename', 'full_name', 'id', 'created_at', 'labels', 'ignored'];
-    const rows = [['skeleton.ts', 'skeleton', '', '', '', 'true']];
+    const rows = [[`skeleton${extension}`, 'skeleton', '', '', '', 'true']];
     for (const { student, sources } of entries) {
       const { name, submittedAt = '', columns: rosterColumns } = student;
-      files.set(`files/${name}.ts`, concatenate(sources));
-      rows.push([`files/${name}.ts`, name, name, submittedAt, rosterColumns.section ?? '', '']);
+      const file = `files/${name}${extension}`;
+      files.set(file, concatenate(sources));
+      rows.push([file, name, name, submittedAt, rosterColumns.section ?? '', '']);
     }
     files.set('info.csv', formatCsvWithoutBom([columns, ...rows]));
-    return [files, `dolos run -f web -l typescript ${join(labDir, 'info.csv')}`];
+    return [files, `dolos run -f web -l ${language} ${join(labDir, 'info.csv')}`];
   },
   /** JPlag takes one folder for each student, and one with the base code. */
-  jplag(labDir, skeleton, entries) {
+  jplag(labDir, language, skeleton, entries) {
     const files = new Map<string, string>();
     const add = (folder: string, sources: Sources) => {
       for (const [name, text] of sources) files.set(`${folder}/${name}`, text);
@@ -125,19 +138,17 @@ const LAYOUTS: Readonly<Record<Tool, Layout>> = {
     add('skeleton', skeleton);
     for (const { student, sources } of entries) add(`submissions/${student.name}`, sources);
     const [baseCode, root] = [join(labDir, 'skeleton'), join(labDir, 'submissions')];
-    return [files, `java -jar jplag.jar -l typescript -bc ${baseCode} ${root}`];
+    return [files, `java -jar jplag.jar -l ${JPLAG_LANGUAGES[language]} -bc ${baseCode} ${root}`];
   },
 };
 
-/** The TypeScript files that a student may have written, which excludes the given files. */
-function readStudentSources({ slug, given }: Lab, folder: string): Sources {
+/** The files that a student may have written, which excludes the given files. */
+function readStudentSources(lab: Lab, language: Language, folder: string): Sources {
   const names = readdirSync(folder, { recursive: true, encoding: 'utf8' })
     .map((name) => name.split(sep).join('/'))
     .sort();
-  const isGiven = (name: string) => given.includes(name) && existsSync(givenFile(slug, name));
-  const studentFiles = names.filter((name) => name.endsWith('.ts') && !isGiven(name));
+  const isGiven = givenFileTest(lab);
+  const { extension } = LANGUAGES[language];
+  const studentFiles = names.filter((name) => name.endsWith(extension) && !isGiven(name));
   return new Map(studentFiles.map((name) => [name, readText(join(folder, name))]));
 }
-
-const concatenate = (sources: Sources) =>
-  [...sources].map(([name, text]) => `// ${name}\n${text.trimEnd()}\n`).join('\n');

@@ -2,7 +2,9 @@
  * The shape of `course.yml`, in which an instructor describes a course. The descriptions go into
  * `docs/course.schema.json`, from which editors show them.
  */
+
 import * as z from 'zod';
+import { LANGUAGE_NAMES } from '../languages/names.ts';
 import { isZone } from '../text/times.ts';
 
 const text = z.string().trim().min(1, 'must not be empty');
@@ -19,6 +21,14 @@ const ids = words.transform((list) =>
     return [...LETTERS.slice(LETTERS.indexOf(first), LETTERS.indexOf(last) + 1)];
   }),
 );
+const languages = words
+  .transform((list) => list.map((name) => name.toLowerCase()))
+  .pipe(
+    z
+      .array(z.enum(LANGUAGE_NAMES, `must be among ${LANGUAGE_NAMES.join(', ')}`))
+      .min(1, 'must have at least one'),
+  )
+  .optional();
 const amount = z.number('must be a number').min(0, 'must not be negative');
 const percent = amount.max(100, 'must be at most 100');
 const points = z.number().positive('must be above 0').max(10_000, 'must be at most 10000');
@@ -79,6 +89,7 @@ const assignment = z.strictObject({
   until: text.optional().describe('The last day. Later work earns nothing.'),
   late: ownLate.optional().describe('Where its policy for late work differs from the course’s.'),
   seedSet: text.optional().describe('Hidden seeds for this assignment alone.'),
+  languages: languages.describe('The languages allowed for it. Default: those of the course.'),
   withReference: words
     .default([])
     .describe('The labs underneath for which the reference solution stands in.'),
@@ -103,6 +114,9 @@ export const courseSchema = z.strictObject({
     .describe('The zone of times that name none: America/New_York.'),
   late: late.prefault({}).describe('What late work costs.'),
   seedSet: text.optional().describe('Hidden seeds, made by lab seed-set.'),
+  languages: languages.describe(
+    'The languages allowed where a lab offers a choice: [typescript, python, go]. Default: all.',
+  ),
   writeUps: z
     .boolean('must be true or false')
     .default(false)

@@ -5,6 +5,7 @@
 
 import type { Cluster, Invariant } from '../cluster/interface.ts';
 import type { LabNodeConfig } from '../cluster/node-config.ts';
+import type { ForeignLanguage, Language } from '../languages/names.ts';
 import type { LegendEntry } from '../results/legend.ts';
 import { sumPoints } from '../results/points.ts';
 import type { PartStep } from '../results/report.ts';
@@ -60,6 +61,10 @@ export interface Lab {
    * a platform's default timeout. It should not be below the seed counts of `lab test`.
    */
   readonly autograderSeedsMax?: number;
+  /** The parts that the skeleton in another language does not offer. */
+  readonly lackingParts?: { readonly [Name in ForeignLanguage]?: readonly string[] };
+  /** Set by the loader if `course.yml` names the languages that are allowed. */
+  readonly courseLanguages?: readonly Language[];
   /** Set by the loader if `course.yml` has left out parts or scenarios: the parts before that. */
   readonly allParts?: readonly Part[];
   /** Set by the loader if `course.yml` asks for `explain.md`, with its required forms and its rubric. */

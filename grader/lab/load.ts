@@ -1,4 +1,5 @@
 /** Loads the modules of a lab by its name, from the package or from the workspace. */
+
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
@@ -9,6 +10,7 @@ import type { LegendEntry } from '../results/legend.ts';
 import { narrowLab, withScenarios } from './assignment.ts';
 import { checkLabInCourse } from './course-checks.ts';
 import { loadCourse } from './course-file.ts';
+import { checkLanguages, withCourseLanguages } from './course-languages.ts';
 import type { Assignment, CourseFile } from './course-schema.ts';
 import { requireParts, withHiddenParts } from './hidden.ts';
 import { isSimulated, type Lab, type SimulatedLab } from './lab.ts';
@@ -26,10 +28,12 @@ export async function loadLab(slug: string, assignmentName?: string): Promise<La
   const labs = checkedLabs.get(course) ?? new Map<string, Lab>();
   const lab = labs.get(slug) ?? (await loadCheckedLab(slug, course));
   checkedLabs.set(course, labs.set(slug, lab));
-  if (assignmentName === undefined) return narrowLab(lab, course, assignments);
+  const narrowTo = (chosen: readonly Assignment[]) =>
+    withCourseLanguages(narrowLab(lab, course, chosen), course, chosen);
+  if (assignmentName === undefined) return narrowTo(assignments);
   const assignment = assignments.find(({ name }) => name === assignmentName);
   if (assignment === undefined) throw new Error(`${slug} has no assignment "${assignmentName}"`);
-  return { ...narrowLab(lab, course, [assignment]), assignment: assignmentName };
+  return { ...narrowTo([assignment]), assignment: assignmentName };
 }
 
 /** Adding scenarios compiles the lab, which is too slow to repeat for each student of a class. */
@@ -42,7 +46,7 @@ async function loadCheckedLab(slug: string, course: CourseFile): Promise<Lab> {
       ? await loadDefinition(slug)
       : await (await import('./workspace-labs.ts')).loadExtendedLab(slug, course);
   const usedLabs = await Promise.all((lab.uses ?? []).map((used) => loadDefinition(used)));
-  course.refuse(checkLabInCourse(lab, usedLabs, course));
+  course.refuse([...checkLabInCourse(lab, usedLabs, course), ...checkLanguages(lab, course)]);
   return lab;
 }
 

@@ -29,7 +29,13 @@ import type { NodeGoal, Steering, SteeringOperation } from './steering.ts';
 /** One schema for each member, so that a new member of the type cannot be forgotten here. */
 type FieldSchemas<T> = { readonly [Name in Exclude<keyof T, LoaderField>]: z.ZodType };
 type LoaderField =
-  'allParts' | 'withholdsLeads' | 'asksForWriteUp' | 'addedIds' | 'assignment' | 'compiledFile';
+  | 'allParts'
+  | 'courseLanguages'
+  | 'withholdsLeads'
+  | 'asksForWriteUp'
+  | 'addedIds'
+  | 'assignment'
+  | 'compiledFile';
 
 const text = z.string().min(1);
 const stringList = z.array(z.string());
@@ -241,6 +247,7 @@ const commonLabFields = {
   given: stringList,
   uses: stringList.optional(),
   hours: text,
+  lackingParts: z.strictObject({ go: stringList, python: stringList }).partial().optional(),
   autograderSeedsMax: z.number().int().positive().optional(),
   clauses: z.array(z.strictObject(clauseFields)).optional(),
 } satisfies FieldSchemas<Omit<Lab, 'on' | 'parts'>>;

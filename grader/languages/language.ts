@@ -1,27 +1,22 @@
 /**
- * The languages in which a lab can be solved, and where their files are. A lab offers a language
+ * Which languages a lab can be solved in, and where their files are. A lab offers a language
  * other than TypeScript if it has a folder of that name. The entry file of a submission tells its
  * language.
  */
+
 import { existsSync, globSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Lab } from '../lab/lab.ts';
 import { labFolder, ROOT, solutionFolder } from '../os/paths.ts';
+import {
+  type ForeignLanguage,
+  isForeign,
+  LANGUAGE_NAMES,
+  LANGUAGES,
+  type Language,
+} from './names.ts';
 
-export const LANGUAGES = {
-  typescript: { title: 'TypeScript', extension: '.ts', manifests: [] },
-  go: { title: 'Go', extension: '.go', manifests: ['go.mod'] },
-  python: { title: 'Python', extension: '.py', manifests: [] },
-} as const;
-
-export type Language = keyof typeof LANGUAGES;
-/** A language that runs behind the protocol of `protocol.ts`. See also `toolchains.ts`. */
-export type ForeignLanguage = Exclude<Language, 'typescript'>;
-
-export const LANGUAGE_NAMES = Object.keys(LANGUAGES) as readonly Language[];
-
-export const isForeign = (language: Language | undefined): language is ForeignLanguage =>
-  language !== undefined && language !== 'typescript';
+export { type ForeignLanguage, isForeign, LANGUAGES, type Language };
 
 type LabEntry = Pick<Lab, 'slug' | 'entry'>;
 
@@ -65,19 +60,28 @@ export const LIBRARY = 'faultlab';
 
 /**
  * The paths of the files that the grader replaces with its own copies, by their names: the
- * counterparts of the lab's given files, the manifests and the library.
+ * counterparts of the lab's given files, those that are always given, and the library.
  */
 export function givenFilesIn(
   language: ForeignLanguage,
   { slug, given }: Pick<Lab, 'slug' | 'given'>,
 ): Map<string, string> {
-  const { extension, manifests } = LANGUAGES[language];
+  const { extension, alwaysGiven } = LANGUAGES[language];
   const pathsIn = (folder: string, names: readonly string[]) =>
     names.map((name) => [name.replaceAll('\\', '/'), join(folder, name)] as const);
-  const names = [...given.map((name) => fileNameIn(language, name)), ...manifests];
+  const names = [...given.map((name) => fileNameIn(language, name)), ...alwaysGiven];
   const cwd = join(LANGUAGES_FOLDER, language);
   return new Map([
     ...pathsIn(skeletonFolder(slug, language), names).filter(([, path]) => existsSync(path)),
     ...pathsIn(cwd, globSync(`${LIBRARY}/**/*${extension}`, { cwd }).sort()),
   ]);
+}
+
+/** Returns whether a file of a submission is one that the grader replaces, in any language. */
+export function givenFileTest(lab: Pick<Lab, 'slug' | 'given'>): (name: string) => boolean {
+  const foreignNames = languagesOf(lab)
+    .filter(isForeign)
+    .flatMap((language) => [...givenFilesIn(language, lab).keys()]);
+  const names = new Set([...lab.given, ...foreignNames]);
+  return (name) => names.has(name.replaceAll('\\', '/'));
 }

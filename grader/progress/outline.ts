@@ -21,7 +21,7 @@ export interface CourseOutline {
 }
 
 export interface LabOutline
-  extends Pick<Lab, 'slug' | 'title' | 'summary' | 'hours' | 'on' | 'uses'> {
+  extends Pick<Lab, 'slug' | 'title' | 'summary' | 'hours' | 'on' | 'uses' | 'lackingParts'> {
   readonly hasQuestions: boolean;
   readonly parts: readonly PartOutline[];
 }
@@ -65,7 +65,7 @@ export interface TrackOutline {
 }
 
 export function outlineLab(lab: Lab): LabOutline {
-  const { slug, title, summary, hours, on, uses } = lab;
+  const { slug, title, summary, hours, on, uses, lackingParts } = lab;
   const parts = lab.parts.map((part) => ({
     id: part.id,
     title: part.title,
@@ -74,7 +74,8 @@ export function outlineLab(lab: Lab): LabOutline {
     steps: part.steps,
     explain: part.explain && { points: part.explain.points },
   }));
-  return { slug, title, summary, hours, on, uses, hasQuestions: hasQuestions(lab), parts };
+  const outline = { slug, title, summary, hours, on, uses, hasQuestions: hasQuestions(lab), parts };
+  return lackingParts ? { ...outline, lackingParts } : outline;
 }
 
 /**
@@ -129,3 +130,23 @@ const outlineTracks = (labs: readonly LabOutline[]): TrackOutline[] =>
       })),
     };
   });
+
+/** The course without these parts of a lab. An assignment keeps them, as they count in its mark. */
+export function withoutParts(
+  course: CourseOutline,
+  slug: string,
+  ids: readonly string[],
+): CourseOutline {
+  const narrow = <T extends Pick<LabOutline, 'parts'>>(outline: T, name: string): T =>
+    name === slug
+      ? { ...outline, parts: outline.parts.filter(({ id }) => !ids.includes(id)) }
+      : outline;
+  return {
+    ...course,
+    labs: course.labs.map((lab) => narrow(lab, lab.slug)),
+    tracks: course.tracks.map((track) => ({
+      ...track,
+      steps: track.steps.map((step) => narrow(step, step.lab)),
+    })),
+  };
+}

@@ -4,10 +4,12 @@
  * could leave the grader without a source file rejects the submission, such as a pipe or ten
  * thousand sources. Nothing is ever run from the original folder.
  */
+
 import { createHash } from 'node:crypto';
 import { type Dirent, mkdirSync, writeFileSync } from 'node:fs';
 import { basename, dirname, extname, join, resolve } from 'node:path';
 import { FILE_NAME_RULE, isAllowedName, isIgnored } from '../bundler/file-names.ts';
+import { LANGUAGES } from '../languages/names.ts';
 import type { BuildProblem } from '../results/report.ts';
 import { sanitizeLine } from '../results/sanitize.ts';
 import { entriesIn, firstLinkIn, readUntrusted } from './read.ts';
@@ -23,7 +25,11 @@ export const LIMITS = {
 } as const;
 
 /** The extensions of programs and specifications. Exceeding a limit with these is an error. */
-const SOURCE_EXTENSIONS = new Set(['.ts', '.go', '.tla', '.cfg']);
+const SOURCE_EXTENSIONS = new Set([
+  ...Object.values(LANGUAGES).map(({ extension }) => extension),
+  '.tla',
+  '.cfg',
+]);
 export const isSource = (name: string) => SOURCE_EXTENSIONS.has(extname(name));
 /** The extensions of documents that a lab may use. They are copied as far as the limits allow. */
 const DOCUMENT_EXTENSIONS = new Set(['.json', '.md']);

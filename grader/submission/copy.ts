@@ -7,12 +7,13 @@ import { lstatSync, mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Lab } from '../lab/lab.ts';
 import { loadLab } from '../lab/load.ts';
-import { entryFilesOf, languageOf } from '../languages/language.ts';
+import { entryFilesOf, LANGUAGES, languageOf } from '../languages/language.ts';
+import { describeLackingParts, partsLackingIn, whyNotAllowed } from '../languages/offer.ts';
 import type { BuildProblem } from '../results/report.ts';
 import { collectFiles, type SkippedFile } from './collect.ts';
 import { entriesIn } from './read.ts';
 import { fileMeantAs } from './second-copy.ts';
-import { completeFromSkeleton, editableFiles } from './skeleton.ts';
+import { allEditableFiles, completeFromSkeleton, languageOfPartial } from './skeleton.ts';
 import { withTempFolder } from './temp-folder.ts';
 import { isArchive } from './zip.ts';
 
@@ -54,7 +55,7 @@ export async function withSubmissionCopy<T>(
       mkdirSync(targetDir);
       const copyResult = collectFiles(sourceDir, targetDir, [
         ...entryFilesOf(labToCopy),
-        ...editableFiles(labToCopy),
+        ...allEditableFiles(labToCopy),
       ]);
       const prefix = sourceDir === folder ? '' : `../${labToCopy.slug}/`;
       if (labToCopy === lab || sourceDir !== folder) {
@@ -65,17 +66,23 @@ export async function withSubmissionCopy<T>(
         );
       }
       hashes.push(copyResult.hash);
-      const isStarted = labToCopy === lab || copyResult.files.includes(labToCopy.entry);
-      if (
-        isStarted &&
-        languageOf(labToCopy, targetDir) !== 'go' &&
-        copyResult.problems.length === 0
-      ) {
+      const language = languageOfPartial(labToCopy, targetDir);
+      const refusal =
+        labToCopy === lab && copyResult.files.length > 0 && whyNotAllowed(lab, language);
+      if (refusal)
+        problems.push({ where: '', text: refusal, advice: 'Ask whoever runs your course.' });
+      const lackingParts = partsLackingIn(language, labToCopy);
+      if (labToCopy.parts.some(({ id }) => lackingParts.includes(id)))
+        notes.push(`Not run, and without points: ${describeLackingParts(labToCopy, language)}.`);
+      const isStarted = labToCopy === lab || languageOf(labToCopy, targetDir) !== undefined;
+      // A file from the skeleton could declare a name that the student has moved to another file.
+      const canBeCompleted = !LANGUAGES[language].sharesNamespace;
+      if (isStarted && canBeCompleted && copyResult.problems.length === 0) {
         const submittedFiles = [
           ...copyResult.files,
           ...copyResult.skippedFiles.map(({ name }) => name),
         ];
-        const skeletonFill = completeFromSkeleton(labToCopy, targetDir, submittedFiles);
+        const skeletonFill = completeFromSkeleton(labToCopy, language, targetDir, submittedFiles);
         notes.push(...skeletonFill.notes);
         problems.push(...skeletonFill.problems);
       }

@@ -2,7 +2,10 @@
  * Explains to a student why a submission cannot be graded at all. The explanation goes into the
  * `problems` of a report with 0 points, so that every platform shows it like any other result.
  */
+
 import type { Lab } from '../lab/lab.ts';
+import { fileNameIn, LANGUAGES, type Language } from '../languages/language.ts';
+import { allowedLanguagesOf } from '../languages/offer.ts';
 import type { BuildProblem } from '../results/report.ts';
 import { abbreviateList } from './abbreviate.ts';
 import type { OpenResult } from './open.ts';
@@ -69,12 +72,17 @@ function describeNothingFound(
   { files, links, isWorkspace }: Extract<SubmissionError, { type: 'none' }>,
   { lab, isFallback = false }: SubmissionErrorContext,
 ): BuildProblem {
-  const missingText = `the submission ${isFallback ? 'holds no lab' : `has no ${lab.entry}`}`;
+  const allowed = allowedLanguagesOf(lab);
+  const isInUse = (name: Language) =>
+    files.some((file) => file.includes(LANGUAGES[name].extension));
+  const [language = 'typescript'] = [...allowed.filter(isInUse), ...allowed];
+  const entry = fileNameIn(language, lab.entry);
+  const missingText = `the submission ${isFallback ? 'holds no lab' : `has no ${entry}`}`;
   const submitAdvice = isFallback
     ? 'Hand in the folder of your lab, from work/.'
-    : `Hand in the files of work/${lab.slug}: ${editableFiles(lab).join(', ')}.`;
-  const similarName = findSimilarFileName(lab, lab.entry, files);
-  if (similarName !== undefined) return misnamedFileProblem(lab.entry, similarName);
+    : `Hand in the files of work/${lab.slug}: ${editableFiles(lab, language).join(', ')}.`;
+  const similarName = findSimilarFileName(lab, entry, files);
+  if (similarName !== undefined) return misnamedFileProblem(entry, similarName);
   if (links.length > 0) {
     const text = `${missingText}, but links, which are not followed: ${abbreviateList(links)}`;
     return makeProblem(text, 'Hand in the files themselves.');

@@ -8,7 +8,16 @@ import { type Dirent, lstatSync, readFileSync, realpathSync } from 'node:fs';
 import { basename, dirname, join, posix, relative, sep } from 'node:path';
 import { isIgnored } from '../bundler/file-names.ts';
 import type { Lab } from '../lab/lab.ts';
-import { entryFilesOf } from '../languages/language.ts';
+import {
+  entryFilesOf,
+  fileNameIn,
+  givenFilesIn,
+  givenFileTest,
+  isForeign,
+  type Language,
+  languagesOf,
+} from '../languages/language.ts';
+import { LANGUAGE_NAMES } from '../languages/names.ts';
 import { givenFile } from '../os/paths.ts';
 import { DRILLS_FOLDER } from '../os/workspace.ts';
 import { sanitizeLine } from '../results/sanitize.ts';
@@ -16,7 +25,7 @@ import { abbreviateList } from './abbreviate.ts';
 import { LIMITS } from './collect.ts';
 import { entriesIn, readUntrusted } from './read.ts';
 import { fileMeantAs, originalNamesOf } from './second-copy.ts';
-import { editableFiles, skeletonFile } from './skeleton.ts';
+import { allEditableFiles, editableFiles, skeletonFile } from './skeleton.ts';
 import { isZip } from './zip.ts';
 
 export interface Submission {
@@ -135,7 +144,7 @@ export function findIncompleteSubmission(
   files: readonly string[],
   { labs, requestedLab }: { labs: readonly Lab[]; requestedLab: Lab },
 ): SubmissionSearchResult | undefined {
-  const editableNames = editableFiles(requestedLab);
+  const editableNames = allEditableFiles(requestedLab);
   const submittedFiles = files.filter((file) =>
     editableNames.some((name) => fileMeantAs(name, [posix.basename(file)])),
   );
@@ -237,7 +246,7 @@ const containsLab = (folder: string, children: readonly Dirent[], lab: Lab) =>
 function labFilesIn(folder: string, children: readonly Dirent[], lab: Lab): readonly Dirent[] {
   const names = [
     ...entryFilesOf(lab),
-    ...(lab.slug === basename(folder) ? editableFiles(lab) : []),
+    ...(lab.slug === basename(folder) ? allEditableFiles(lab) : []),
   ];
   return children.filter((entry) => names.includes(entry.name) && !entry.isDirectory());
 }
@@ -261,31 +270,36 @@ function identifyLabs(folder: string, labs: readonly Lab[]): readonly Lab[] {
   const labsMatchingEntry =
     labsWithEntry.length > 0 ? labsWithEntry : labsWith((name) => fileMeantAs(name, names));
   if (labsMatchingEntry.length <= 1) return labsMatchingEntry;
+  const hasEntryIn = (language: Language) => (lab: Lab) =>
+    languagesOf(lab).includes(language) && fileMeantAs(fileNameIn(language, lab.entry), names);
+  const language = LANGUAGE_NAMES.find((name) => labsMatchingEntry.some(hasEntryIn(name)));
+  const starters = new Map(
+    labsMatchingEntry
+      .filter(hasEntryIn(language ?? 'typescript'))
+      .map((lab) => [lab, starterFilesOf(lab, language)]),
+  );
   const submittedFiles = new Map<string, string>();
-  for (const name of new Set(labsMatchingEntry.flatMap((lab) => [...starterFilesOf(lab).keys()]))) {
+  for (const name of new Set(starters.values().flatMap((files) => files.keys()))) {
     const readResult = readUntrusted(folder, fileMeantAs(name, names) ?? name, LIMITS.fileBytes);
     if ('contents' in readResult) submittedFiles.set(name, readResult.contents.toString());
   }
-  return (
-    identifyByLines(submittedFiles, labsMatchingEntry) ??
-    identifyByExports(submittedFiles, labsMatchingEntry)
-  );
+  return identifyByLines(submittedFiles, starters) ?? identifyByExports(submittedFiles, starters);
 }
 
 type Files = ReadonlyMap<string, string>;
+/** The labs in question, each with its starter files in the language of the submission. */
+type Starters = ReadonlyMap<Lab, Files>;
 
 /** Identifies the lab by lines that occur in only one lab's starter files; undefined if unclear. */
-function identifyByLines(files: Files, labs: readonly Lab[]): readonly Lab[] | undefined {
+function identifyByLines(files: Files, starters: Starters): readonly Lab[] | undefined {
   const submittedLines = linesOf(files);
   const labCountByLine = new Map<string, number>();
-  for (const lab of labs) {
-    for (const line of linesOf(starterFilesOf(lab)))
+  for (const starter of starters.values()) {
+    for (const line of linesOf(starter))
       labCountByLine.set(line, (labCountByLine.get(line) ?? 0) + 1);
   }
-  const scores = labs.map((lab) => {
-    const uniqueLines = [...linesOf(starterFilesOf(lab))].filter(
-      (line) => labCountByLine.get(line) === 1,
-    );
+  const scores = [...starters].map(([lab, starter]) => {
+    const uniqueLines = [...linesOf(starter)].filter((line) => labCountByLine.get(line) === 1);
     return { lab, score: uniqueLines.filter((line) => submittedLines.has(line)).length };
   });
   const [first, second] = scores.sort((a, b) => b.score - a.score);
@@ -294,11 +308,11 @@ function identifyByLines(files: Files, labs: readonly Lab[]): readonly Lab[] | u
 }
 
 /** Identifies the lab by file names and exports: the largest skeleton that is fully present. */
-function identifyByExports(files: Files, labs: readonly Lab[]): readonly Lab[] {
-  const submittedExports = exportsOf(files, []);
-  const skeletons = labs.map((lab) => ({
+function identifyByExports(files: Files, starters: Starters): readonly Lab[] {
+  const submittedExports = exportsOf(files, () => false);
+  const skeletons = [...starters].map(([lab, starter]) => ({
     lab,
-    exports: [...exportsOf(starterFilesOf(lab), lab.given)],
+    exports: [...exportsOf(starter, givenFileTest(lab))],
   }));
   const fullMatches = skeletons.filter(({ exports }) =>
     exports.every((name) => submittedExports.has(name)),
@@ -307,13 +321,13 @@ function identifyByExports(files: Files, labs: readonly Lab[]): readonly Lab[] {
   const best = fullMatches
     .filter(({ exports }) => exports.length === maxExports)
     .map(({ lab }) => lab);
-  return best.length > 0 ? best : labs;
+  return best.length > 0 ? best : [...starters.keys()];
 }
 
 /** Lists files and their exports, as in `runbook.ts` and `runbook.ts async function repair`. */
-function exportsOf(files: Files, given: readonly string[]): ReadonlySet<string> {
+function exportsOf(files: Files, isGiven: (name: string) => boolean): ReadonlySet<string> {
   const exportPattern = /^export (default|(?:async |abstract )*(?:function|class|const) \w+)/gm;
-  const studentFiles = [...files].filter(([name]) => !given.includes(name));
+  const studentFiles = [...files].filter(([name]) => !isGiven(name));
   return new Set(
     studentFiles.flatMap(([name, text]) => [
       name,
@@ -325,16 +339,19 @@ function exportsOf(files: Files, given: readonly string[]): ReadonlySet<string> 
 const skeletonCache = new Map<string, Files>();
 
 /** The skeleton and given files of a lab: name → contents. */
-function starterFilesOf(lab: Lab): Files {
+function starterFilesOf(lab: Lab, language: Language | undefined): Files {
   const { slug, given } = lab;
-  const cached = skeletonCache.get(slug);
-  if (cached) return cached;
-  const files = new Map<string, string>();
-  for (const name of editableFiles(lab))
-    files.set(name, readFileSync(skeletonFile(slug, name), 'utf8'));
-  for (const name of given) files.set(name, readFileSync(givenFile(slug, name), 'utf8'));
-  skeletonCache.set(slug, files);
-  return files;
+  return skeletonCache.getOrInsertComputed(`${slug} ${language}`, () => {
+    const paths = [
+      ...editableFiles(lab, language).map(
+        (name) => [name, skeletonFile(slug, name, language)] as const,
+      ),
+      ...(isForeign(language)
+        ? givenFilesIn(language, lab)
+        : given.map((name) => [name, givenFile(slug, name)] as const)),
+    ];
+    return new Map(paths.map(([name, path]) => [name, readFileSync(path, 'utf8')]));
+  });
 }
 
 /** The lines that are long enough to be distinctive, unlike brackets and blank lines. */

@@ -54,13 +54,13 @@ export const buildModule = (
 ): Promise<BundleResult> =>
   withTempFolder((scratch) => TOOLCHAINS[language].build(files, scratch, isUntrusted));
 
-/** The copies of the library and of other labs are skipped: they are only there for an editor. */
+/** The folders of the library and of other labs are skipped, because the grader fills them. */
 export function sourceFilesIn(language: ForeignLanguage, lab: LabFiles, folder: string): string[] {
-  const copies = [LIBRARY, ...(lab.uses ?? [])];
+  const reserved = [LIBRARY, ...(lab.uses ?? [])];
   const filesIn = (prefix: string): string[] =>
     (entriesIn(join(folder, prefix)) ?? []).flatMap((entry) => {
       const name = prefix + entry.name;
-      if (isIgnored(entry.name) || !isAllowedName(entry.name) || copies.includes(name)) return [];
+      if (isIgnored(entry.name) || !isAllowedName(entry.name) || reserved.includes(name)) return [];
       if (entry.isDirectory()) return filesIn(`${name}/`);
       return name.endsWith(LANGUAGES[language].extension) ? name : [];
     });

@@ -9,8 +9,8 @@ export interface Todo {
   readonly offset: number;
 }
 
-/** Matches a TODO in a comment of TypeScript or TLA+, but not one that is quoted. */
-const TODO = /(?<!`)(?:\/\/|\\\*)[ \t]*(TODO\b(?:\((\w+)\))?.*)/g;
+/** Matches a TODO in a comment of any of the languages, but not one that is quoted. */
+const TODO = /(?<!`)(?:\/\/|\\\*|#)[ \t]*(TODO\b(?:\((\w+)\))?.*)/g;
 
 export function todosInText(source: string): Todo[] {
   return [...source.matchAll(TODO)].map(({ 1: text = '', 2: target = '', index: offset }) => ({
