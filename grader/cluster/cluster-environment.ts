@@ -163,6 +163,12 @@ export class ClusterEnvironment implements ProcessEnvironment<SimProcess> {
     else hooks.notify((invariant, context) => invariant.onFsyncFailed?.(id, context));
   }
 
+  onWork({ id }: SimProcess, costMs: number, askedMs: number): void {
+    this.#options.hooks.notify((invariant, context) =>
+      invariant.onWork?.(id, costMs, askedMs, context),
+    );
+  }
+
   onCrash({ id }: SimProcess): void {
     const { recorder, hooks } = this.#options;
     recorder.countFault('crash');

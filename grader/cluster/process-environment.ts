@@ -75,6 +75,7 @@ export interface ProcessEnvironment<Process> {
   /** Call it only if `keepsTrace`. */
   onAside(aside: Aside): void;
   onFsync(process: Process, phase: 'begin' | 'done' | 'failed'): void;
+  onWork(process: Process, costMs: number, askedMs: number): void;
   /** Takes the path that the code of a node has just taken, if the run records paths. */
   takePath(process: Process): void;
   /** Called each time the submission's code has run and its microtasks are done. */

@@ -66,6 +66,8 @@ export interface Shadow<C extends Contract = AnyContract> {
     ...args: ArgumentsOfMethod<C, M>
   ): RequestOutcome<Awaited<ResultOfMethod<C, M>>> | undefined;
   inspect(): StateOf<C> | undefined;
+  /** As {@link Cluster.readFile}. */
+  readFile(file: string): string | undefined;
   /** As {@link Cluster.runUntil}. */
   runUntil(condition: () => boolean, withinMs: number): boolean;
   /** Cuts the power again, which loses all that is not synced, and boots. */

@@ -130,6 +130,10 @@ export class ShadowNode implements Shadow {
     return this.cluster.inspect(this.node);
   }
 
+  readFile(file: string): string | undefined {
+    return this.cluster.readFile(this.node, file);
+  }
+
   runUntil(condition: () => boolean, withinMs: number): boolean {
     return this.cluster.runUntil(condition, withinMs);
   }

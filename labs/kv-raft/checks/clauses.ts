@@ -75,7 +75,7 @@ export const clauses = defineClauses({
   },
   slow: {
     ...IN_HARDENING,
-    text: `On a calm network, half of all operations take at most ${limits.MEDIAN_LATENCY_MS} ms, plus the time of \`readIndex\` (A3, D10).`,
+    text: `On a calm network, half of all operations take at most ${limits.MEDIAN_LATENCY_MS} ms. A get may add the time of \`readIndex\` (A3, D10).`,
   },
   leaderForgotten: {
     ...IN_HARDENING,

@@ -26,8 +26,9 @@ import { kvWorkload } from './workload.ts';
 const LATENCY_SAMPLE_COUNT = 31;
 
 /**
- * Calls `operate` repeatedly and checks the median latency of the operations it completes. Time
- * spent in `readIndex` is excluded, as it depends on Raft.
+ * Calls `operate` repeatedly and checks the median latency of the operations it completes. The time
+ * that a get spends in `readIndex` is excluded, as it depends on Raft. A server reports that time
+ * itself, so it excuses no write.
  */
 export function expectMedianLatency(
   cluster: Cluster<KvRaftContract>,
@@ -41,7 +42,7 @@ export function expectMedianLatency(
   while (latenciesMs.length < LATENCY_SAMPLE_COUNT) {
     const [countBefore, readIndexMsBefore] = [workload.latenciesMs.length, readIndexMs()];
     operate();
-    const waitMs = readIndexMs() - readIndexMsBefore;
+    const waitMs = kind === 'get' ? readIndexMs() - readIndexMsBefore : 0;
     latenciesMs.push(...workload.latenciesMs.slice(countBefore).map((ms) => ms - waitMs));
   }
   const medianMs = latenciesMs.sort((a, b) => a - b)[latenciesMs.length >> 1] ?? 0;
@@ -104,13 +105,16 @@ export const recentSnapshots: Monitor<KvRaftContract> = (cluster) =>
     });
   });
 
+/** Python's JSON has a space after each colon. */
+const GET_IN_JSON = /"kind": ?"get"/;
+
 /** The monitor of the clause `reads-write`. D1 counts entries, for commands that are not JSON. */
 export const noGetsInLog: Monitor<KvRaftContract> = (cluster, violate) => {
   const getsByTerm = new Map<number, Set<string>>();
   cluster.onSend(({ kind, method, from, args }: WireMessage) => {
     if (kind !== 'request' || method !== 'appendEntries') return;
     for (const { term, command } of (args as { entries: readonly Entry[] }).entries) {
-      if (!command?.includes('"kind":"get"')) continue;
+      if (command === null || !GET_IN_JSON.test(command)) continue;
       const gets = (getsByTerm.get(term) ?? new Set<string>()).add(command);
       getsByTerm.set(term, gets);
       if (gets.size <= EXTRA_ENTRIES_MAX) continue;

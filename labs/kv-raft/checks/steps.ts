@@ -7,6 +7,7 @@ import type { Operation, Reply } from '../contract.ts';
 import { SLOWEST_CLOCK_RATE } from './envelope.ts';
 import { expectConverged, runFinalChecks } from './final-checks.ts';
 import { ANSWER_WITHIN_MS } from './limits.ts';
+import { stallsOf } from './stalls.ts';
 import type { KvRaftContract } from './types.ts';
 import { kvWorkload } from './workload.ts';
 
@@ -107,12 +108,12 @@ export function stallFollowersAndOperate(
   const workload = kvWorkload(cluster);
   const leader = workload.awaitLeader();
   const followers = without(cluster.nodes, leader);
-  for (const node of followers) cluster.invoke(node, 'stall');
+  for (const node of followers) stallsOf(cluster).stall(node);
   let isOperating = true;
   const resumeNewLeader = () => {
     if (!isOperating) return;
     const newLeader = workload.leader(followers);
-    if (newLeader !== undefined) cluster.invoke(newLeader, 'unstall');
+    if (newLeader !== undefined) stallsOf(cluster).unstall(newLeader);
     cluster.after(LEADER_POLL_MS, resumeNewLeader);
   };
   resumeNewLeader();

@@ -2,6 +2,7 @@
 import { type Cluster, driverOf, type NodeId, type Rng, randomName } from 'faultlab';
 import type { Operation } from '../contract.ts';
 import type { KvInput, OperationKind } from './envelope.ts';
+import { stallsOf } from './stalls.ts';
 import type { KvRaftContract } from './types.ts';
 import { kvWorkload } from './workload.ts';
 
@@ -67,13 +68,13 @@ export function beginSeries(
 
 function stallBriefly(cluster: Cluster<KvRaftContract>, rng: Rng): NodeId {
   const server = rng.pick(cluster.nodes);
-  cluster.invoke(server, 'stall');
-  cluster.after(rng.pick(STALL_DURATIONS_MS), () => cluster.invoke(server, 'unstall'));
+  stallsOf(cluster).stall(server);
+  cluster.after(rng.pick(STALL_DURATIONS_MS), () => stallsOf(cluster).unstall(server));
   return server;
 }
 
 /** Ends all series after their current operation, and all stalls of running servers. */
 export function stopTraffic(cluster: Cluster<KvRaftContract>): void {
   trafficOf(cluster).isStopped = true;
-  for (const server of cluster.nodes) cluster.invoke(server, 'unstall');
+  for (const server of cluster.nodes) stallsOf(cluster).unstall(server);
 }

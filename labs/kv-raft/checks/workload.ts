@@ -13,7 +13,7 @@ import {
 } from 'faultlab';
 import { formatSeconds } from '../../kit/format.ts';
 import { HistoryRecorder } from '../../kit/history.ts';
-import { leaderAmong } from '../../kit/nodes.ts';
+import { raftLeaders } from '../../kit/raft-leaders.ts';
 import { failWithoutLeader } from '../../kit/state-machines.ts';
 import { argsOf } from '../../kit/store-calls.ts';
 import { hasWritten, resultOf } from '../../kit/store-results.ts';
@@ -234,7 +234,7 @@ export class KvWorkload {
 
   /** The running leader of the highest term among `nodes`. */
   leader(nodes: readonly NodeId[] = this.#cluster.nodes): NodeId | undefined {
-    return leaderAmong(this.#cluster, nodes);
+    return raftLeaders(this.#cluster).among(nodes);
   }
 
   awaitLeader(nodes: readonly NodeId[] = this.#cluster.nodes): NodeId {

@@ -10,6 +10,7 @@ import { ANSWER_WITHIN_MS } from '../checks/limits.ts';
 import { actions, randomPlan } from '../checks/nemesis.ts';
 import { drawOperations } from '../checks/operations.ts';
 import { PART_B_RANDOM_SEEDS, RACE_SEEDS } from '../checks/seeds.ts';
+import { stallsOf } from '../checks/stalls.ts';
 import {
   delayNextRequest,
   dropReplies,
@@ -56,7 +57,7 @@ function redeliverBeforeAnyIsApplied(cluster: Cluster<KvRaftContract>, key: stri
   workload.append(c1, key);
   cluster.run(Math.max(0, arrivalMs - cluster.nowMs) + 100);
   cluster.note(`a copy of that append has arrived, behind the next one of ${c1}`);
-  for (const node of followers) cluster.invoke(node, 'unstall');
+  for (const node of followers) stallsOf(cluster).unstall(node);
   workload.settle();
   cluster.restart(leader);
 }
@@ -222,10 +223,10 @@ export const exactlyOnce: readonly Scenario<KvRaftContract>[] = [
       powerFailure(cluster);
       cluster.endMessageFaults();
       // The retry reaches a leader that has the first entry in its log, and has not applied it.
-      for (const node of cluster.nodes) cluster.invoke(node, 'stall');
+      for (const node of cluster.nodes) stallsOf(cluster).stall(node);
       workload.awaitLeader();
       cluster.run(1500);
-      for (const node of cluster.nodes) cluster.invoke(node, 'unstall');
+      for (const node of cluster.nodes) stallsOf(cluster).unstall(node);
       workload.settle();
       readAndFinish(cluster, c2, x);
     },

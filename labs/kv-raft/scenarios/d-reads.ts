@@ -11,6 +11,7 @@ import {
 } from 'faultlab';
 import { healAll, powerFailure } from '../../kit/faults.ts';
 import { without } from '../../kit/nodes.ts';
+import { raftLeaders } from '../../kit/raft-leaders.ts';
 import { clauses } from '../checks/clauses.ts';
 import { expectMedianLatency, expectOneRequestPerOperation } from '../checks/costs.ts';
 import { SLOWEST_CLOCK_RATE } from '../checks/envelope.ts';
@@ -18,6 +19,7 @@ import { runFinalChecks } from '../checks/final-checks.ts';
 import { ANSWER_WITHIN_MS, EXTRA_ENTRIES_MAX } from '../checks/limits.ts';
 import { actions, randomPlan } from '../checks/nemesis.ts';
 import { PART_D_RANDOM_SEEDS, RACE_SEEDS, SWARM_SEEDS } from '../checks/seeds.ts';
+import { stallsOf } from '../checks/stalls.ts';
 import {
   reboot,
   resetClocks,
@@ -77,17 +79,17 @@ function readBehindWrites(cluster: Cluster<KvRaftContract>): void {
   }
   const applyNext = () => {
     if (isStopped) return;
-    cluster.invoke(leader, 'applyNext');
+    stallsOf(cluster).applyNext(leader);
     cluster.after(APPLY_DELAY_MS, applyNext);
   };
-  cluster.invoke(leader, 'stall');
+  stallsOf(cluster).stall(leader);
   cluster.note(`${leader} takes ${APPLY_DELAY_MS} ms for each entry, while others keep writing`);
   applyNext();
   for (const writer of writers) driverOf(cluster).start(writer, write);
   cluster.run(5 * APPLY_DELAY_MS);
   workload.getAndWait(reader, x);
   isStopped = true;
-  cluster.invoke(leader, 'unstall');
+  stallsOf(cluster).unstall(leader);
 }
 
 const READ_SWARM = shortFaultSwarm({
@@ -109,12 +111,12 @@ function readBehindOneWrite(cluster: Cluster<KvRaftContract>, leader: NodeId): v
   const workload = kvWorkload(cluster);
   const { c1: reader, c2: writer } = cluster.ids;
   const [x] = workload.keys;
-  cluster.invoke(leader, 'stall');
+  stallsOf(cluster).stall(leader);
   workload.put(writer, x);
   cluster.run(APPLY_DELAY_MS);
   workload.get(reader, x);
   cluster.run(APPLY_DELAY_MS);
-  cluster.invoke(leader, 'unstall');
+  stallsOf(cluster).unstall(leader);
   workload.settle();
 }
 
@@ -129,7 +131,7 @@ function readBehindLastWrite(cluster: Cluster<KvRaftContract>): void {
 
 /** Checks that a get adds no log entry even while a committed write is not yet applied. */
 function expectNoEntriesBehindWrites(cluster: Cluster<KvRaftContract>, leader: NodeId): void {
-  const logLength = () => kvWorkload(cluster).state(leader)?.lastLogIndex ?? 0;
+  const logLength = () => raftLeaders(cluster).logLengthOf(leader);
   const lengthBefore = logLength();
   const count = 10;
   for (let i = 0; i < count; i++) readBehindOneWrite(cluster, leader);
@@ -154,7 +156,7 @@ export const reads: readonly Scenario<KvRaftContract>[] = [
       const { c1, c2 } = cluster.ids;
       workload.putAndWait(c1, x);
       workload.callAndWait(c2, { kind: 'get', key: x });
-      const logLength = () => workload.state(leader)?.lastLogIndex ?? 0;
+      const logLength = () => raftLeaders(cluster).logLengthOf(leader);
       const lengthBefore = logLength();
       for (let i = 0; i < 50; i++)
         workload.getAndWait(i % 2 === 0 ? c1 : c2, i % 3 === 0 ? workload.keys[1] : x);
@@ -218,7 +220,7 @@ export const reads: readonly Scenario<KvRaftContract>[] = [
         for (const client of without(cluster.clients, c1))
           cluster.after(cluster.rng.int(1, 360), () => workload.get(client, x));
         cluster.run(480);
-        for (const node of others) cluster.invoke(node, 'unstall');
+        for (const node of others) stallsOf(cluster).unstall(node);
         workload.settle();
         cluster.restart(leader);
       }
@@ -363,7 +365,7 @@ export const reads: readonly Scenario<KvRaftContract>[] = [
       const count = 5 + (cluster.seed % 2 === 0 ? SNAPSHOT_EVERY : 0);
       for (let i = 0; i < count; i++) workload.appendAndWait(writer, x);
       powerFailure(cluster);
-      for (const node of cluster.nodes) cluster.invoke(node, 'stall');
+      for (const node of cluster.nodes) stallsOf(cluster).stall(node);
       cluster.note('the servers have booted, and execute nothing yet');
       workload.awaitLeader();
       // Slow clocks keep the readers waiting for longer than a server's own timeout.
@@ -372,10 +374,10 @@ export const reads: readonly Scenario<KvRaftContract>[] = [
       cluster.run(2800);
       cluster.note('the servers begin to execute, one entry at a time');
       for (let i = 0; i < count + cluster.clients.length; i++) {
-        for (const node of cluster.nodes) cluster.invoke(node, 'applyNext');
+        for (const node of cluster.nodes) stallsOf(cluster).applyNext(node);
         cluster.run(20);
       }
-      for (const node of cluster.nodes) cluster.invoke(node, 'unstall');
+      for (const node of cluster.nodes) stallsOf(cluster).unstall(node);
       resetClocks(cluster);
       workload.settle(ANSWER_WITHIN_MS / READER_CLOCK_RATE);
       cluster.runCase('the state machine stays behind the log', () => readBehindWrites(cluster));

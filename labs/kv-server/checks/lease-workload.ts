@@ -40,6 +40,8 @@ export class LeaseWorkload {
   #lastValue = '';
   /** The values that the storage has accepted. */
   readonly #acceptedValues = new Set<string>();
+  /** The token and the value of each write that was sent to the storage. */
+  readonly #sentWrites = new Set<string>();
   /** The time since a client last took, renewed or released the lease. Each is a new object. */
   silence: { readonly releasedAtMs?: number } = {};
 
@@ -50,6 +52,10 @@ export class LeaseWorkload {
     this.#grants = new LeaseGrants(cluster, this.#key, this.leaseMs);
     cluster.onEmit((node, output, write) => {
       if (node === STORAGE && output === 'written' && write) this.#acceptedValues.add(write.value);
+    });
+    cluster.onSend((message) => {
+      if (message.to === STORAGE && message.method === 'write')
+        this.#sentWrites.add(`${message.args?.token} ${message.args?.value}`);
     });
     cluster.onBoot((node) => this.#forgetLeaseOf(node));
   }
@@ -103,10 +109,21 @@ export class LeaseWorkload {
     yield* client.call('releaseLease', this.#key);
   }
 
-  /** Writes with the client's token. The invariant `fence` judges what the storage does. */
+  /** Writes with the client's token. */
   *store(client: LeaseClient): Sequence {
     this.#lastValue = randomName(this.#cluster, `w${++this.#writeCount}`);
-    yield* client.call('write', this.#tokens.get(client.node) ?? 0, this.#lastValue);
+    yield* this.send(client, this.#tokens.get(client.node) ?? 0, this.#lastValue);
+  }
+
+  /** The invariant `fence` judges the storage by its messages, so no client may keep a write back. */
+  *send(client: LeaseClient, token: number, value: string): Sequence {
+    yield* client.call('write', token, value);
+    this.#cluster.check(
+      this.#sentWrites.has(`${token} ${value}`),
+      clauses.fence,
+      `${client.node} was to write "${value}" with token ${token}, and sent no such request to ${STORAGE}`,
+      { hint: 'what keeps the given program of this client from sending it?' },
+    );
   }
 
   #forgetLeaseOf(node: NodeId): void {

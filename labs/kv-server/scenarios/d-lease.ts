@@ -1,6 +1,6 @@
 /** Part D: holders stop, crash, and come back. A lease ends, and a fence keeps late writers out. */
 
-import { randomName, type Scenario } from 'faultlab';
+import { driverOf, randomName, type Scenario } from 'faultlab';
 import { leaseWorkload } from '../checks/lease-workload.ts';
 import { LONG_WAIT_MS } from '../checks/limits.ts';
 import type { KvServerContract } from '../checks/types.ts';
@@ -102,6 +102,7 @@ export const leaseScenarios: readonly Scenario<KvServerContract>[] = [
       lease.release(c2);
       cluster.run(200);
       lease.expectRenewal(c2, false);
+      lease.awaitIdle();
     },
   },
   {
@@ -141,14 +142,16 @@ export const leaseScenarios: readonly Scenario<KvServerContract>[] = [
       ]) {
         for (const offset of TOKEN_OFFSETS) {
           const token = (grant.result ?? 0) + base + offset;
-          const args = [token, cluster.rng.pick([value, value, ''])] as const;
-          cluster.request(cluster.rng.pick(cluster.clients), 'write', args, () => {});
+          const text = cluster.rng.pick([value, value, '']);
+          const writer = cluster.rng.pick(cluster.clients);
+          driverOf(cluster).start(writer, (client) => lease.send(client, token, text));
           cluster.run(gapMs);
         }
         cluster.run(LONG_WAIT_MS);
         lease.write(c1);
         cluster.run(100);
       }
+      lease.awaitIdle();
     },
   },
 ];

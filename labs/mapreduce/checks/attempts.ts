@@ -1,11 +1,14 @@
 /**
  * Records each attempt at a task: which function ran on which worker, when, and whether its result
- * was right. The given file `jobs.ts` emits these events.
+ * was right. The given file `jobs.ts` emits these events. A worker could forge them, so each end
+ * must be paid for with `work`.
  */
 
 import type { Invariant, NodeId } from 'faultlab';
 import type { Phase, TaskId } from '../contract.ts';
-import { findJob } from './submitted-jobs.ts';
+import { COST_MS } from '../skeleton/jobs.ts';
+import { clauses } from './clauses.ts';
+import { findJob, pairsFor, type SubmittedJob } from './submitted-jobs.ts';
 import type { MapReduceContract, RunState } from './types.ts';
 import { isWorker } from './workers.ts';
 
@@ -46,18 +49,33 @@ export function endedTasks(run: RunState, job: string, phase: Phase): Set<number
   return new Set(endedAttempts.map(({ task }) => task));
 }
 
-/** Records the attempts of workers. It checks nothing. */
+/**
+ * The smallest input from which a function can get the right result. A worker that sums up pairs
+ * before it reduces them still has one for each key.
+ */
+function smallestSizeOf({ phase, task }: TaskId, submission: SubmittedJob): number {
+  if (phase === 'map') return submission.pairs[task]?.flat().length ?? 0;
+  return new Set(pairsFor(submission, task).map(([key]) => key)).size;
+}
+
+/** Records the attempts of workers, and checks that they have taken their time. */
 export function attemptRecorder(): Invariant<MapReduceContract> {
   /** A livelock makes tens of thousands of attempts, too many to search at each event. */
   const runningAttempts = new Set<TaskAttempt>();
   const runningOn = (worker: NodeId) =>
     [...runningAttempts].filter((each) => each.worker === worker);
+  /** The work that a worker has just finished, until an attempt has ended with it. */
+  const unusedWork = new Map<NodeId, { readonly costMs: number; readonly askedMs: number }>();
   return {
     name: 'attempts',
+    onWork(worker, costMs, askedMs) {
+      unusedWork.set(worker, { costMs, askedMs });
+    },
     onEmit(worker, name, value, context) {
       if (!isWorker(worker)) return;
       if (name === 'begins') {
-        const attempt = { ...value, worker, startMs: context.nowMs };
+        const { job, phase, task, size } = value;
+        const attempt = { job, phase, task, size, worker, startMs: context.nowMs };
         attemptsOf(context).push(attempt);
         runningAttempts.add(attempt);
       }
@@ -66,8 +84,18 @@ export function attemptRecorder(): Invariant<MapReduceContract> {
       if (attempt === undefined) return;
       runningAttempts.delete(attempt);
       attempt.endMs = context.nowMs;
-      attempt.isCorrect =
-        findJob(context, value.job)?.digests[value.phase][value.task] === value.digest;
+      const submission = findJob(context, value.job);
+      attempt.isCorrect = submission?.digests[value.phase][value.task] === value.digest;
+      const work = unusedWork.get(worker);
+      unusedWork.delete(worker);
+      if (submission === undefined || !attempt.isCorrect) return;
+      const paidMs = work !== undefined && work.askedMs >= attempt.startMs ? work.costMs : 0;
+      const dueMs = smallestSizeOf(attempt, submission) * COST_MS[attempt.phase];
+      if (paidMs >= dueMs) return;
+      context.violate(
+        clauses.notRun,
+        `${worker} reported the end of ${formatTask(attempt)} after ${paidMs} ms of work, and the given function needs at least ${dueMs} ms for that result`,
+      );
     },
     onCrash(worker, context) {
       for (const attempt of runningOn(worker)) {

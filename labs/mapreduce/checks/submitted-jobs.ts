@@ -2,7 +2,7 @@
 
 import { randomName } from 'faultlab';
 import type { Job, Pair, Phase } from '../contract.ts';
-import { digestOf, mapped, reduced, wordsOf } from '../skeleton/jobs.ts';
+import { COST_MS, digestOf, mapped, reduced, wordsOf } from '../skeleton/jobs.ts';
 import type { MapReduceCluster, RunState } from './types.ts';
 
 export type JobSpec = InputSpec & {
@@ -77,7 +77,7 @@ export function generateJob(cluster: MapReduceCluster, spec: JobSpec): Submitted
     expectedOutputs,
     digests: { map: pairs.map(digestOf), reduce: expectedOutputs.map(digestOf) },
     submittedMs: cluster.nowMs,
-    workMs: 4 * wordCount + pairCount,
+    workMs: COST_MS.map * wordCount + COST_MS.reduce * pairCount,
   };
 }
 

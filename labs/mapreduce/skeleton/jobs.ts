@@ -25,7 +25,7 @@ const APPS: Readonly<Record<Job['app'], App>> = {
 };
 
 /** The cost of each word that a map task reads, and of each pair that a reduce task gets. */
-const COST_MS = { map: 4, reduce: 1 };
+export const COST_MS = { map: 4, reduce: 1 };
 
 export const wordsOf = (text: string): string[] => text.match(/\S+/g) ?? [];
 

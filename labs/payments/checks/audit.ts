@@ -9,6 +9,8 @@ import { COMPLETION_TIMEOUT_MS, clauses } from './clauses.ts';
 import { formatPayment, formatTimes } from './format.ts';
 import type { PaymentsContract } from './types.ts';
 
+const DESTRUCTIVE_DISK_CALLS = new Set(['write', 'truncate', 'rename', 'remove']);
+
 interface Call {
   readonly shop: NodeId;
   /** The customer and the amount, as text. */
@@ -28,6 +30,12 @@ class Audit {
   constructor(cluster: Cluster<PaymentsContract>) {
     this.#cluster = cluster;
     cluster.onEmit(() => this.#checkLedger());
+    // A bank may leave out `charged`. It gains nothing by that if it cannot take an entry back.
+    cluster.onDiskCall((node, call, file) => {
+      if (node !== BANK || !DESTRUCTIVE_DISK_CALLS.has(call)) return;
+      const evidence = `${BANK} called ${call} for the file ${file}; a bank only appends`;
+      cluster.violate(clauses.atLeastOnce, evidence);
+    });
   }
 
   /** Begins a payment. */

@@ -4,7 +4,7 @@
  */
 
 import type { Cluster, NodeId } from 'faultlab';
-import { leaderAmong } from '../../kit/nodes.ts';
+import { raftLeaders } from '../../kit/raft-leaders.ts';
 import {
   type Config,
   type GroupId,
@@ -83,7 +83,7 @@ export class ObservedState {
   }
 
   leaderOf(group: GroupId, candidates = this.nodesOf(group)): NodeId | undefined {
-    return leaderAmong(this.#cluster, candidates);
+    return raftLeaders(this.#cluster).among(candidates);
   }
 
   isServing(group: GroupId, shard: Shard): boolean {
