@@ -42,7 +42,18 @@ export interface LoadedBundle {
   readonly givenNodes?: { readonly kinds: readonly string[]; readonly loaded: LoadedBundle };
 }
 
-export type ForeignProgram = { readonly type: 'go'; readonly wasmBase64: string } | ProcessProgram;
+export type ForeignProgram =
+  { readonly type: 'go'; readonly wasmBase64: string } | PythonProgram | ProcessProgram;
+
+export interface PythonProgram {
+  readonly type: 'python';
+  /** The compressed memory of an interpreter that has none of the student's code. */
+  readonly snapshotBase64: string;
+  /** The `.pyc` files that the snapshot lacks, with one character for each byte. */
+  readonly compiledFiles: Readonly<Record<string, string>>;
+  /** The standard modules that the student's files import. */
+  readonly libraries: readonly string[];
+}
 
 /** A command for a shell, whose process speaks the line protocol. */
 export interface ProcessProgram {

@@ -1,6 +1,6 @@
 /** How a submission in each foreign language is built. The builders are loaded on demand. */
 import type { BundleResult } from '../bundler/loaded-bundle.ts';
-import { type ForeignLanguage, LanguageUnavailableError } from './language.ts';
+import type { ForeignLanguage } from './language.ts';
 
 /** The texts of a program's files, by their paths. */
 export type Module = ReadonlyMap<string, string>;
@@ -17,10 +17,6 @@ interface Toolchain {
   asPackage(files: Module, slug: string): Promise<Module>;
 }
 
-const unavailable = async (): Promise<never> => {
-  throw new LanguageUnavailableError('Python cannot run yet', 'use another language');
-};
-
 export const TOOLCHAINS: Readonly<Record<ForeignLanguage, Toolchain>> = {
   go: {
     version: async () => (await import('./go/build.ts')).goVersion(),
@@ -29,8 +25,8 @@ export const TOOLCHAINS: Readonly<Record<ForeignLanguage, Toolchain>> = {
   },
 
   python: {
-    version: unavailable,
-    build: unavailable,
+    version: async () => (await import('./python/pyodide.ts')).pyodideVersion(),
+    build: async (files) => (await import('./python/build.ts')).buildPython(files),
     asPackage: async (files) => files,
   },
 };

@@ -71,14 +71,19 @@ function parseEffect(line: string, lineNumber: number): Effect | undefined {
   } catch {
     throw protocolError('which is not JSON; for text, print {"type":"log","text":"…"}');
   }
-  const { data: effect, error } = LINE_SCHEMA.safeParse(json, {
+  const effect = toEffect(json);
+  if (typeof effect !== 'string') return effect;
+  throw protocolError(`which is no effect of the line protocol (${effect})`);
+}
+
+/** Returns what is wrong if the value of a line is no effect, and undefined if it ends an event. */
+export function toEffect(value: unknown): Effect | string | undefined {
+  const { data: effect, error } = LINE_SCHEMA.safeParse(value, {
     error: ({ input }) => (input === undefined ? 'it is missing' : undefined),
   });
   if (error) {
     const issues = error.issues.map(({ path, message }) => [...path, message].join(': '));
-    throw protocolError(
-      `which is no effect of the line protocol (${sanitizeLine(issues.join('; '))})`,
-    );
+    return sanitizeLine(issues.join('; '));
   }
   if (effect.type === 'done') return undefined;
   return effect.type === 'disk' ? { ...effect, data: effect.to ?? atob(effect.data) } : effect;

@@ -107,7 +107,7 @@ export class WorkerSession {
 }
 
 /** Events cost more in other languages, where the usual budget would last for minutes. */
-const FOREIGN_SHRINK_BUDGET_EVENTS = { go: 30_000, process: 10_000 };
+const FOREIGN_SHRINK_BUDGET_EVENTS = { go: 30_000, python: 30_000, process: 10_000 };
 
 export async function performJob(
   job: WorkerJob,

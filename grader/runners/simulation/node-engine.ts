@@ -40,6 +40,12 @@ async function foreignEngineFor(foreign: ForeignProgram): Promise<Engine> {
     const { ProcessNode } = await import('../../languages/process/node.ts');
     return { createRealms: () => createForeignRealms(() => new ProcessNode(foreign)) };
   }
+  if (foreign.type === 'python') {
+    const { createPythonNodeFactory } = await import('../../languages/python/node.ts');
+    const { placeOfHang: locate } = await import('../../languages/python/interpreter.ts');
+    const startNode = createPythonNodeFactory(foreign);
+    return { ...NODE_ENGINE, createRealms: () => createForeignRealms(startNode), locate };
+  }
   const { createGoNodeFactory } = await import('../../languages/go/node.ts');
   const startNode = createGoNodeFactory(Buffer.from(foreign.wasmBase64, 'base64'));
   return {

@@ -19,5 +19,5 @@ def ask(effect: dict[str, object]) -> asyncio.Future[Any]:
     """Performs an effect whose outcome arrives in a later event."""
     effect["id"] = number = next(ids)
     perform(effect)
-    waiting[number] = future = asyncio.Future()
-    return future
+    waiting[number] = asyncio.get_running_loop().create_future()
+    return waiting[number]

@@ -1,0 +1,127 @@
+"""An asyncio loop in virtual time. Its timers are the simulation's, and it runs until it is idle."""
+
+import asyncio
+import time
+from collections import deque
+from collections.abc import Callable, Coroutine
+from contextvars import Context, copy_context
+from types import TracebackType
+from typing import Any
+
+from _importer import call_host
+from faultlab import _link
+
+DELAY_MS_MAX = 2**31
+
+
+def student_lines(traceback: TracebackType | None) -> list[str]:
+    """The student's places in a traceback, innermost first: `raft.py:12`."""
+    lines = []
+    while traceback:
+        if not (file := traceback.tb_frame.f_code.co_filename).startswith("<"):
+            lines.append(f"{file}:{traceback.tb_lineno}")
+        traceback = traceback.tb_next
+    return lines[::-1]
+
+
+class Handle:
+    """A scheduled call. It takes a fraction of the time of asyncio's own."""
+
+    __slots__ = ("args", "callback", "context", "due", "is_cancelled", "timer_id")
+
+    def __init__(self, callback: Callable[..., object], args: Any, context: Context | None) -> None:
+        self.callback = callback
+        self.args = args
+        self.context = copy_context() if context is None else context
+        self.is_cancelled = False
+        self.timer_id = 0
+        self.due = 0.0
+
+    def cancel(self) -> None:
+        self.is_cancelled = True
+        if timers.pop(self.timer_id, None):
+            call_host({"type": "clearTimer", "id": self.timer_id})
+
+    def cancelled(self) -> bool:
+        return self.is_cancelled
+
+    def when(self) -> float:
+        return self.due
+
+
+ready: deque[Handle] = deque()
+timers: dict[int, Handle] = {}
+tasks: set[asyncio.Task[Any]] = set()  # asyncio itself holds only weak references.
+failed_tasks: list[asyncio.Task[Any]] = []
+errors: list[BaseException] = []
+
+
+class Loop(asyncio.AbstractEventLoop):
+    """What it does not override, such as sockets and threads, raises NotImplementedError."""
+
+    time = staticmethod(time.monotonic)
+    get_debug = is_closed = staticmethod(bool)  # Each future asks, and `bool()` is a quick False.
+
+    def is_running(self) -> bool:
+        return True
+
+    def call_soon(self, callback: Any, *args: Any, context: Context | None = None) -> Any:
+        ready.append(handle := Handle(callback, args, context))
+        return handle
+
+    def call_later(
+        self, delay: float, callback: Any, *args: Any, context: Context | None = None
+    ) -> Any:
+        handle = Handle(callback, args, context)
+        handle.timer_id, handle.due = next(_link.ids), self.time() + delay
+        # With a shorter delay, a wait for a deadline might never reach it, because of rounding.
+        delay_ms = min(max(delay * 1000, 0.001), DELAY_MS_MAX)
+        call_host({"type": "setTimer", "id": handle.timer_id, "delayMs": delay_ms})
+        timers[handle.timer_id] = handle
+        return handle
+
+    def call_at(
+        self, when: float, callback: Any, *args: Any, context: Context | None = None
+    ) -> Any:
+        return self.call_later(when - self.time(), callback, *args, context=context)
+
+    def create_future(self) -> asyncio.Future[Any]:
+        return asyncio.Future(loop=self)
+
+    def create_task(self, coro: Coroutine[Any, Any, Any], **options: Any) -> asyncio.Task[Any]:  # type: ignore[override]
+        tasks.add(task := asyncio.Task(coro, loop=self, **options))
+        task.add_done_callback(_on_task_done)
+        return task
+
+    def call_exception_handler(self, context: dict[str, Any]) -> None:
+        """asyncio calls this when it drops a future whose exception nobody has retrieved."""
+        if (error := context.get("exception")) and _is_fatal(error):
+            errors.append(error)
+
+
+def _is_fatal(error: BaseException) -> bool:
+    """A bare `node.call` may be left to time out, or be awaited later."""
+    return not isinstance(error, TimeoutError) or bool(student_lines(error.__traceback__))
+
+
+def _on_task_done(task: asyncio.Task[Any]) -> None:
+    tasks.remove(task)
+    if task._log_traceback:
+        failed_tasks.append(task)
+
+
+def run_until_idle() -> None:
+    """Raises any exception that nothing has caught by then."""
+    while ready:
+        handle = ready.popleft()
+        if not handle.is_cancelled:
+            handle.context.run(handle.callback, *handle.args)
+    while failed_tasks:
+        # The flag is set for as long as nobody has retrieved the exception.
+        if (task := failed_tasks.pop(0))._log_traceback:
+            loop.call_exception_handler({"exception": task.exception()})
+    if errors:
+        raise errors[0]
+
+
+loop = Loop()  # type: ignore[abstract]
