@@ -5,6 +5,9 @@
  */
 import type { NodeContext, NodeId } from 'faultlab/node';
 
+/** A position in the replicated log, from 1. */
+export type LogIndex = number;
+
 /** What a client wants done to a key. A key that was never written holds the empty string. */
 export type Operation =
   | { readonly kind: 'get'; readonly key: string }
@@ -58,9 +61,6 @@ export interface KvOutputs {
 }
 
 export type KvContext = NodeContext<KvRpcs, KvOutputs>;
-
-/** A position in the replicated log, from 1. */
-export type LogIndex = number;
 
 /** The answer to `propose`. */
 export interface Proposal {

@@ -13,6 +13,9 @@ import "lab/faultlab"
 // NodeID names a node. The empty NodeID means nobody.
 type NodeID = faultlab.NodeID
 
+// LogIndex is a position in the replicated log, from 1.
+type LogIndex = int
+
 // Operation is what a client wants done to a key. A key that was never written holds the empty
 // string.
 //
@@ -74,9 +77,6 @@ const (
 	// OutputRestored carries AppliedState.
 	OutputRestored = "restored"
 )
-
-// LogIndex is a position in the replicated log, from 1.
-type LogIndex = int
 
 // Proposal is the answer to Propose.
 type Proposal struct {

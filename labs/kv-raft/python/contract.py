@@ -10,6 +10,9 @@ from typing import Literal, NotRequired, Protocol, TypedDict
 
 from faultlab import NodeId, Output, Rpc
 
+type LogIndex = int
+"""A position in the replicated log, from 1."""
+
 
 class GetOperation(TypedDict):
     kind: Literal["get"]
@@ -88,9 +91,6 @@ class AppliedState(TypedDict):
 # What `main.py` reports: after each entry, and after each snapshot that was restored.
 APPLIED = Output[AppliedState]("applied")
 RESTORED = Output[AppliedState]("restored")
-
-type LogIndex = int
-"""A position in the replicated log, from 1."""
 
 
 class Proposal(TypedDict):

@@ -1,0 +1,25 @@
+/** Classic bugs, planted in the reference in Python. */
+import { defineMutants, mutantsIn } from 'faultlab';
+
+const inCoordinator = mutantsIn('coordinator.py');
+
+export default defineMutants([
+  inCoordinator('lost-pairs-stay-done', {
+    bug: 'A map task that was done once stays done, also when its output is gone.',
+    killedBy: 'B3',
+    find: 'progress.task_of(source).result = None',
+    replace: 'pass',
+  }),
+  mutantsIn('worker.py')('pairs-not-synced', {
+    bug: 'A map task is said to be done when its output is written, not when it is durable.',
+    killedBy: 'B4',
+    find: 'await disk.fsync(attempt["name"])',
+    replace: 'pass',
+  }),
+  inCoordinator('choice-not-journaled', {
+    bug: 'The coordinator keeps only in memory which attempt counts.',
+    killedBy: 'D1',
+    find: 'await journal.add(self._node.disk, {"result": attempt})',
+    replace: 'pass',
+  }),
+]);
