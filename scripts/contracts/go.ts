@@ -2,6 +2,7 @@
  * Writes a contract in Go, as gofmt would lay it out. Go has no unions, so one struct has the fields
  * of all variants, and all fields called `error` or `kind` share one type with its constants.
  */
+import { columns, comment, type Row } from './go-layout.ts';
 import type { Contract, Declaration, Member, Type } from './read.ts';
 import {
   capitalized,
@@ -10,7 +11,6 @@ import {
   requireReadable,
   tagOf,
   wordsOf,
-  wrap,
 } from './words.ts';
 
 const INITIALISMS = new Set(['id', 'ok', 'kv', 'rpc']);
@@ -35,17 +35,14 @@ const goName = (name: string) =>
 
 const keyOf = (field: Member) => field.tags.get('goField') ?? field.name;
 
-/** A line of a block in parentheses or braces: its comment, and its columns. */
-type Row = readonly [comment: string, ...cells: string[]];
-
 export function writeGo(file: string, contract: Contract): string {
   const { declarations } = contract;
   const blocks: string[] = [];
   /** The values of each string type, with their comments. */
   const enums = new Map<string, Map<string, string>>();
   const nullableIds = new Set<string>();
+  /** Searched for the names and the values that comments mention. */
   const model = JSON.stringify(declarations);
-  const constantName = (name: string, isNode: boolean) => goName(isNode ? `${name}_ID` : name);
 
   function variantsOf(type: Type): Type[] {
     const declared = declarations.find(({ name }) => type.kind === 'named' && name === type.name);
@@ -55,7 +52,7 @@ export function writeGo(file: string, contract: Contract): string {
   const isEnum = (type: Type) =>
     variantsOf(type).every((each) => each.kind === 'literal' && typeof each.value === 'string');
 
-  /** A comment's code in Go's spelling. Parameters keep their names, and other words are values. */
+  /** A comment's code in Go's spelling. Parameters keep their names. */
   function inGo(doc: string, parameters: readonly Member[] = []): string {
     const spell = (code: string) => {
       if (parameters.some(({ name }) => name === code)) return code;
@@ -74,22 +71,14 @@ export function writeGo(file: string, contract: Contract): string {
   }
 
   /** Makes a comment a sentence about `name`. A leading "Part C:" moves to the end. */
-  function about(
-    name: string,
-    doc: string,
-    verb = 'is',
-    parameters: readonly Member[] = [],
-  ): string {
+  function about(name: string, doc: string, verb = 'is', parameters?: readonly Member[]): string {
     const [, part, text = ''] =
       /^(?:(Parts? [A-Z](?:(?:,| and) [A-Z])*)[.:,] )?(.*)$/s.exec(doc) ?? [];
     if (text === '') return '';
-    const start = text.charAt(0).toLowerCase() + text.slice(1);
-    const link = /^whether/.test(start)
-      ? 'says '
-      : /^(?!this|its)\w+s\b/.test(start)
-        ? ''
-        : `${verb} `;
-    return `${name} ${link}${inGo(start, parameters)}${part ? ` (${part})` : ''}`;
+    const rest = inGo(text.charAt(0).toLowerCase() + text.slice(1), parameters);
+    const hasVerb = /^(?!this|its)\w+s\b/.test(rest);
+    const start = hasVerb ? name : `${name} ${rest.startsWith('whether') ? 'says' : verb}`;
+    return `${start} ${rest}${part ? ` (${part})` : ''}`;
   }
 
   /** `name` and `doc` are for the declaration that the type needs if it is spelled out in place. */
@@ -109,11 +98,10 @@ export function writeGo(file: string, contract: Contract): string {
         if (inner.endsWith('ID')) nullableIds.add(inner);
         return inner.endsWith('ID') ? inner : `*${inner}`;
       }
-      case 'tuple':
-        return `[${type.parts.length}]${only(
-          type.parts.map((part) => goType(part, name)),
-          name,
-        )}`;
+      case 'tuple': {
+        const types = type.parts.map((part) => goType(part, name));
+        return `[${types.length}]${only(types, name)}`;
+      }
       case 'named':
       case 'union':
       case 'record':
@@ -152,26 +140,17 @@ export function writeGo(file: string, contract: Contract): string {
     );
     const rows = [...fields].map(([key, uses]): Row => {
       const hint = name.replace(/Args$/, '') + goName(key);
-      const type = only(
-        uses.map((use) => typeOf(use, hint)),
-        `${name}.${key}`,
-      );
-      const comment = about(
-        goName(key),
-        uses.find((use) => use.doc)?.doc ?? '',
-        /^\[\]/.test(type) ? 'holds' : 'is',
-      );
+      const types = uses.map((use) => typeOf(use, hint));
+      const type = only(types, `${name}.${key}`);
+      const meaning = uses.find((use) => use.doc)?.doc ?? '';
+      const sentence = about(goName(key), meaning, type.startsWith('[]') ? 'holds' : 'is');
       // A field may be left out of the JSON only if its zero value is none of its real values.
       const isNeverZero = uses.every((use) => use.tags.has('neverEmpty') || isEnum(use.type));
       const isOptional = uses.some((use) => use.isOptional && !use.tags.has('goType'));
       const canOmit = isOptional || (isNeverZero && uses.length < records.length);
       const pointer = isOptional && !isNeverZero && !/^(\*|\[\]|map\[)/.test(type) ? '*' : '';
-      return [
-        comment,
-        goName(key),
-        pointer + type,
-        `\`json:"${key}${canOmit ? ',omitzero' : ''}"\``,
-      ];
+      const tag = `\`json:"${key}${canOmit ? ',omitzero' : ''}"\``;
+      return [sentence, goName(key), pointer + type, tag];
     });
     const paragraphs =
       records.length > 1 ? [doc || `${name} has several cases.`, casesOf(records)] : [doc];
@@ -201,12 +180,9 @@ export function writeGo(file: string, contract: Contract): string {
     const hasOk = type.kind === 'nullable';
     const result = typeOf({ ...method, type: hasOk ? type.of : type }, `${goName(name)}Result`);
     const results = hasOk ? `(${result}, bool)` : result;
-    const text = about(
-      goName(name),
-      results.startsWith('(') ? doc.replace(/\bnull\b/g, 'false') : doc,
-      'returns',
-      parameters,
-    );
+    // A second result takes the place of null.
+    const meaning = results.startsWith('(') ? doc.replace(/\bnull\b/g, 'false') : doc;
+    const text = about(goName(name), meaning, 'returns', parameters);
     return `${comment(text, '\t')}\t${goName(name)}(${shortened.join(', ')}) ${results}`.trimEnd();
   }
 
@@ -220,14 +196,12 @@ export function writeGo(file: string, contract: Contract): string {
   }
 
   function declare(declaration: Declaration): string | undefined {
-    const name =
-      declaration.kind === 'constant'
-        ? constantName(declaration.name, declaration.isNode)
-        : goName(declaration.name);
+    const isNode = declaration.kind === 'constant' && declaration.isNode;
+    const name = goName(declaration.name) + (isNode ? 'ID' : '');
     const doc = about(name, declaration.doc);
     switch (declaration.kind) {
       case 'constant':
-        return `${comment(doc)}const ${name}${declaration.isNode ? ' NodeID' : ''} = ${JSON.stringify(declaration.value)}`;
+        return `${comment(doc)}const ${name}${isNode ? ' NodeID' : ''} = ${JSON.stringify(declaration.value)}`;
       case 'interface': {
         const gap = declaration.members.every((member) => member.doc) ? '\n\n' : '\n';
         return `${comment(doc)}type ${name} interface {\n${declaration.members.map(signature).join(gap)}\n}`;
@@ -270,41 +244,11 @@ export function writeGo(file: string, contract: Contract): string {
   return requireReadable(file, `${text}\n`, /(?<=^(type|const) )\w+/gm);
 }
 
-const emptyAsNull = (
-  name: string,
-) => `// MarshalJSON writes the empty ${name}, which means none, as the grader expects it.
+const emptyAsNull = (name: string) => `\
+// MarshalJSON writes the empty ${name}, which means none, as the grader expects it.
 func (id ${name}) MarshalJSON() ([]byte, error) {
 	if id == "" {
 		return []byte("null"), nil
 	}
 	return json.Marshal(string(id))
 }`;
-
-/** gofmt indents the items of a list, and lets a tab count as four columns here. */
-function comment(text: string, indent = ''): string {
-  if (text === '') return '';
-  const lines = text
-    .split('\n')
-    .flatMap((line) =>
-      wrap(line, line.startsWith('- ') ? '//   ' : '// ', 100 - 4 * indent.length),
-    );
-  return lines.map((line) => `${indent}${line}\n`).join('');
-}
-
-/** gofmt aligns the cells of neighbouring lines, and a comment of its own line ends such a run. */
-function columns(rows: readonly Row[]): string {
-  const runs: Row[][] = [];
-  for (const row of rows) {
-    if (row[0] !== '' || runs.length === 0) runs.push([]);
-    runs.at(-1)?.push(row);
-  }
-  const lines = runs.flatMap((run) =>
-    run.map(([doc, ...cells]) => {
-      const padded = cells.map((cell, index) =>
-        cell.padEnd(Math.max(...run.map((row) => row[index + 1]?.length ?? 0))),
-      );
-      return `${comment(doc, '\t')}\t${padded.join(' ').trimEnd()}\n`;
-    }),
-  );
-  return lines.join('');
-}
