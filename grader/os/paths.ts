@@ -50,7 +50,7 @@ export const solutionFoldersBySlug = (slugs: readonly string[] = []): Record<str
  * step, or in another language, and so not part of the reference solution.
  */
 export const isGraderFixture = (path: string): boolean =>
-  /^((mutants|variants|no-ops)\.ts$|(alternatives|go|mit|python)[\\/]|[^\\/]+\.txt$|steps[\\/].+\.patch$|LIMITS\.md$)/.test(
+  /^((mutants|variants|no-ops)\.ts$|(alternatives|go|line-protocol|mit|python)[\\/]|[^\\/]+\.txt$|steps[\\/].+\.patch$|LIMITS\.md$)/.test(
     path,
   );
 

@@ -1,6 +1,8 @@
 /** All deep checks, in groups: one for each lab, and a few for what the labs share. */
+
 import { type CatalogEntry, course } from '../../grader/lab/catalog.ts';
 import { isServerLab, isSimulated, type Lab } from '../../grader/lab/lab.ts';
+import { PORTS } from '../../tests/languages/ports.ts';
 import type { Lane } from '../jobs/job.ts';
 import { type Check, commandCheck, npmRun, vitestRun } from './check.ts';
 import { laneOf, serverChecks } from './servers.ts';
@@ -70,10 +72,15 @@ export const GROUPS: readonly Group[] = [
   ),
   groupOf('languages', () => [
     inLanguage('vet', 'go vet finds nothing'),
-    inLanguage('go', 'Raft in Go passes'),
-    inLanguage('go-mutants', 'its planted bugs die'),
+    ...PORTS.map(
+      ({ slug, language }): Row => [
+        `${slug}-${language}`,
+        'the reference passes, the skeleton earns nothing, a seed has one trace, and planted bugs die',
+        npmRun('ts', `tests/languages/try.ts ${slug} ${language}`),
+      ],
+    ),
     inLanguage('mit', 'a Raft in the shapes of 6.5840 passes, and its planted bugs die'),
-    inLanguage('python', 'the example in Python elects a leader'),
+    inLanguage('line-protocol', 'its example in Python elects a leader'),
     inLanguage('etcd', 'etcd/raft passes raft, unless it is set up unsafely'),
     inLanguage('etcd-membership', 'etcd/raft passes raft-membership'),
   ]),

@@ -8,11 +8,11 @@ import { loadLab } from '../../grader/lab/load.ts';
 import type { ScenarioResult } from '../../grader/results/report.ts';
 import { SubmissionBuildError } from '../../grader/submission/load.ts';
 
-export interface Expectation {
+interface Expectation {
   readonly slug?: string;
   /** A pattern for the ids of scenarios and hunts. */
   readonly ids: string;
-  readonly seeds?: SeedChoice;
+  readonly seeds?: SeedChoice | undefined;
   readonly isExpected?: (result: ScenarioResult) => boolean;
 }
 

@@ -29,8 +29,13 @@ export async function referencesOf({ slug, language }: Port): Promise<Record<str
   return Object.fromEntries(uses.map((used) => [used, referenceFolder(used, language)]));
 }
 
-export const loadPort = async (port: Port, folder: string, edits: Mutant['edit'] = []) =>
-  loadSubmission(await loadLab(port.slug), folder, { edits, uses: await referencesOf(port) });
+export async function loadReference(port: Port, edits: Mutant['edit'] = []) {
+  const folder = referenceFolder(port.slug, port.language);
+  return loadSubmission(await loadLab(port.slug), folder, {
+    edits,
+    uses: await referencesOf(port),
+  });
+}
 
 export async function mutantsOf({ slug, language }: Port): Promise<readonly Mutant[]> {
   const file = join(referenceFolder(slug, language), 'mutants.ts');

@@ -1,17 +1,22 @@
 /**
- * The deep checks of programs in other languages, and the lint of their sources:
- * `npm run ts -- tests/languages/verify.ts <check>`. They need Go, Python and ruff.
+ * The checks that span all labs in other languages, those of further Rafts, and the lint:
+ * `npm run ts -- tests/languages/verify.ts <check>`. They need Go, Python, ruff and mypy.
+ * `try.ts` checks one lab in one language.
  */
+
+import { join } from 'node:path';
 import { execa } from 'execa';
 import { loadLab } from '../../grader/lab/load.ts';
 import type { Mutant } from '../../grader/lab/mutant.ts';
 import { type GoModule, runGo, writeModule } from '../../grader/languages/go/build.ts';
 import { referenceFolder, skeletonFolder } from '../../grader/languages/language.ts';
 import { loadProgram } from '../../grader/languages/process/node.ts';
+import { ROOT } from '../../grader/os/paths.ts';
 import { buildModule, readModule } from '../../grader/submission/foreign.ts';
 import { withTempFolder } from '../../grader/submission/temp-folder.ts';
-import goMutants from '../../solutions/raft/go/mutants.ts';
 import { breaksRule, gradeAndExpect, report } from './expectations.ts';
+import { expectReferencePasses } from './port-checks.ts';
+import { PORTS, type Port, referencesOf } from './ports.ts';
 import {
   etcdRaft,
   etcdRaftWithMembership,
@@ -20,10 +25,7 @@ import {
   UNSAFE_ETCD_SETTINGS,
 } from './programs.ts';
 
-const RAFT = await loadLab('raft');
 const loadGoModule = async (files: GoModule | Promise<GoModule>) => buildModule('go', await files);
-const goReference = (edits: Mutant['edit'] = []) =>
-  readModule('go', RAFT, { folder: referenceFolder('raft', 'go'), edits });
 
 async function expectKilled(
   moduleOf: (edits: Mutant['edit']) => GoModule | Promise<GoModule>,
@@ -36,21 +38,33 @@ async function expectKilled(
     });
 }
 
-const skeleton = () => readModule('go', RAFT, { folder: skeletonFolder('raft', 'go') });
+/** The skeleton and the reference of a port, each with its folder and the files of its module. */
+async function modulesOf({ slug, language }: Port, uses: Readonly<Record<string, string>> = {}) {
+  const lab = await loadLab(slug);
+  return Promise.all(
+    [skeletonFolder(slug, language), referenceFolder(slug, language)].map(
+      async (folder) => [folder, await readModule(language, lab, { folder, uses })] as const,
+    ),
+  );
+}
+
+const inFolderWith = <T>(files: GoModule, run: (folder: string) => Promise<T>) =>
+  withTempFolder((folder) => {
+    writeModule(files, folder);
+    return run(folder);
+  });
+
+async function expectSilence(name: string, command: string, cwd = ROOT): Promise<void> {
+  const { failed, all } = await execa(command, { cwd, shell: true, all: true, reject: false });
+  report(!failed && all === '', `${name} ${all}`);
+}
+
+const MYPY = `mypy --strict --no-error-summary --python-version 3.14 --cache-dir '${join(ROOT, '.lab', 'mypy')}' .`;
 const PYTHON_EXAMPLE = 'solutions/raft/line-protocol/election.py';
 
 const CHECKS: Readonly<Record<string, () => Promise<void>>> = {
-  async go() {
-    await gradeAndExpect('reference', await loadGoModule(goReference()), { ids: '[A-E].*' });
-  },
-  async 'go-mutants'() {
-    // Without a point in part A, the other parts are blocked.
-    await gradeAndExpect('skeleton', await loadGoModule(skeleton()), {
-      ids: 'A.*',
-      seeds: { count: 1 },
-      isExpected: breaksRule,
-    });
-    await expectKilled(goReference, goMutants);
+  async references() {
+    for (const port of PORTS) await expectReferencePasses(port, { seeds: { count: 1 } });
   },
   async mit() {
     await gradeAndExpect('6.5840', await loadGoModule(mitExample()), {
@@ -59,7 +73,7 @@ const CHECKS: Readonly<Record<string, () => Promise<void>>> = {
     });
     await expectKilled(mitExample, MIT_MUTANTS);
   },
-  async python() {
+  async 'line-protocol'() {
     await gradeAndExpect('Python', loadProgram(`python3 ${PYTHON_EXAMPLE}`), {
       ids: 'A.*',
       seeds: { count: 2 },
@@ -81,27 +95,34 @@ const CHECKS: Readonly<Record<string, () => Promise<void>>> = {
     });
   },
   async vet() {
-    for (const moduleOf of [skeleton, goReference, mitExample, etcdRaft]) {
-      const { failed, stderr } = await withTempFolder(async (folder) => {
-        writeModule(await moduleOf(), folder);
-        return runGo(['vet', './...'], folder);
-      });
-      report(!failed, `go vet ${moduleOf.name} ${stderr}`);
+    const modules: (readonly [string, GoModule])[] = [
+      ['6.5840', mitExample()],
+      ['etcd/raft', await etcdRaft()],
+    ];
+    for (const port of PORTS.filter(({ language }) => language === 'go'))
+      modules.push(...(await modulesOf(port, await referencesOf(port))));
+    for (const [name, files] of modules) {
+      const { failed, stderr } = await inFolderWith(files, (folder) =>
+        runGo(['vet', './...'], folder),
+      );
+      report(!failed, `go vet ${name} ${stderr}`);
     }
   },
   async lint() {
     // The template for Classroom 50 runs on the Python of that platform.
     const ruffArguments = [
-      "--target-version py315 $(git ls-files '*.py' ':!docs/templates')",
+      "--target-version py314 $(git ls-files '*.py' ':!docs/templates')",
       "$(git ls-files 'docs/templates/*.py')",
     ].map((files) => `--quiet --no-cache --line-length 100 ${files}`);
     for (const command of [
       "gofmt -l $(git ls-files '*.go')",
       ...ruffArguments.flatMap((ruff) => [`ruff check ${ruff}`, `ruff format --diff ${ruff}`]),
-    ]) {
-      const { failed, all } = await execa(command, { shell: true, all: true, reject: false });
-      report(!failed && all === '', `${command} ${all}`);
-    }
+    ])
+      await expectSilence(command, command);
+    // As in a student's editor, the labs underneath are not there.
+    for (const port of PORTS.filter(({ language }) => language === 'python'))
+      for (const [name, files] of await modulesOf(port))
+        await inFolderWith(files, (folder) => expectSilence(`mypy ${name}`, MYPY, folder));
   },
 };
 

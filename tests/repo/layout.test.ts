@@ -16,6 +16,7 @@ const OPTIONAL_ENTRIES = [
   'steps.ts',
   'live.ts',
   'go',
+  'python',
   'scenarios',
   'checks',
   'feedback',
