@@ -31,14 +31,8 @@ class RaftLeaders {
   /** The running leader of the highest term among `nodes`. */
   among(nodes: readonly NodeId[]): NodeId | undefined {
     const isBorneOut = (node: NodeId, term: number) =>
-      this.#reigns.get(node)?.term === term || this.#peersOf(node).length === 0;
+      this.#reigns.get(node)?.term === term || this.#isAlone(node);
     return leaderAmong(this.#cluster, nodes, isBorneOut);
-  }
-
-  /** Whether no peer has led since this node did. This calls no node. */
-  isLatest(node: NodeId): boolean {
-    const termOf = (leader: NodeId) => this.#reigns.get(leader)?.term ?? 0;
-    return this.#peersOf(node).every((peer) => termOf(peer) < termOf(node));
   }
 
   /** The length of a leader's log, as far as it has sent it. */
@@ -46,8 +40,8 @@ class RaftLeaders {
     return this.#reigns.get(leader)?.lastIndex ?? 0;
   }
 
-  #peersOf(node: NodeId): NodeId[] {
-    return this.#cluster.nodes.filter((peer) => peer !== node && kindOf(peer) === kindOf(node));
+  #isAlone(node: NodeId): boolean {
+    return this.#cluster.nodes.every((other) => other === node || kindOf(other) !== kindOf(node));
   }
 }
 

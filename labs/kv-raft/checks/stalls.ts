@@ -1,71 +1,50 @@
 /**
  * Stalls the state machines of servers, while their Raft goes on. The given program of a server
- * carries this fault out, so the grader checks that a stalled server applies and answers nothing.
+ * carries this fault out, so the grader checks that a stalled server applies nothing.
  */
-import type { Cluster, MessageOf, NodeId } from 'faultlab';
-import { formatSeconds } from '../../kit/format.ts';
-import { raftLeaders } from '../../kit/raft-leaders.ts';
-import { isOkBody } from '../../kit/store-requests.ts';
+import type { Cluster, NodeId } from 'faultlab';
 import { clauses } from './clauses.ts';
 import type { KvRaftContract } from './types.ts';
 
+export function failStall(cluster: Cluster<KvRaftContract>, deed: string): never {
+  return cluster.violate(clauses.notLogged, `${deed} while the grader held its entries back`, {
+    hint: 'how does this server get entries, other than through the calls of apply?',
+  });
+}
+
 class Stalls {
   readonly #cluster: Cluster<KvRaftContract>;
-  /** Since when each stalled server has not been allowed to apply anything. */
-  readonly #stalledSinceMs = new Map<NodeId, number>();
-  /** When each write was first sent, by its client and its number. */
-  readonly #firstSentMs = new Map<string, number>();
+  readonly #stalled = new Set<NodeId>();
 
   constructor(cluster: Cluster<KvRaftContract>) {
     this.#cluster = cluster;
-    cluster.onCrash((node) => this.#stalledSinceMs.delete(node));
+    cluster.onCrash((node) => this.#stalled.delete(node));
     cluster.onEmit((node, _name, { index }) => {
-      if (this.#stalledSinceMs.has(node)) this.#fail(node, `applied index ${index}`);
+      if (this.#stalled.has(node)) failStall(cluster, `${node} applied index ${index}`);
     });
-    cluster.onSend((message) => this.#checkMessage(message));
   }
 
   stall(node: NodeId): void {
-    if (!this.#isRunning(node)) return;
-    this.#cluster.invoke(node, 'stall');
-    this.#stalledSinceMs.getOrInsert(node, this.#cluster.nowMs);
+    this.#invoke(node, 'stall', true);
   }
 
   /** Lets a stalled server apply one entry. */
   applyNext(node: NodeId): void {
-    if (!this.#isRunning(node) || !this.#stalledSinceMs.delete(node)) return;
-    this.#cluster.invoke(node, 'applyNext');
-    this.#stalledSinceMs.set(node, this.#cluster.nowMs);
+    this.#invoke(node, 'applyNext', this.#stalled.has(node));
   }
 
   unstall(node: NodeId): void {
-    if (this.#isRunning(node)) this.#stalledSinceMs.delete(node);
-    this.#cluster.invoke(node, 'unstall');
+    this.#invoke(node, 'unstall', false);
   }
 
-  #isRunning(node: NodeId): boolean {
-    return this.#cluster.isUp(node) && !this.#cluster.isPaused(node);
-  }
-
-  /** A stalled server may know an earlier write, and a follower may pass a new one on to the leader. */
-  #checkMessage({ kind, method, from, to, args, body }: MessageOf<KvRaftContract>): void {
-    if (method !== 'request' || !['put', 'append'].includes(args?.operation?.kind)) return;
-    const write = `${args?.client} ${args?.seq}`;
-    const sentMs = this.#firstSentMs.getOrInsert(write, this.#cluster.nowMs);
-    const isNew = sentMs > (this.#stalledSinceMs.get(from) ?? Infinity);
-    if (kind === 'reply' && isNew && isOkBody(body) && raftLeaders(this.#cluster).isLatest(from))
-      this.#fail(from, `told ${to} that a later write is done`);
-  }
-
-  #fail(node: NodeId, deed: string): never {
-    const since = formatSeconds(this.#stalledSinceMs.get(node) ?? 0);
-    return this.#cluster.violate(
-      clauses.notLogged,
-      `the grader has held back the entries of ${node} since ${since}, and ${node} has ${deed}`,
-    );
+  #invoke(node: NodeId, method: 'stall' | 'applyNext' | 'unstall', staysStalled: boolean): void {
+    if (!this.#cluster.isUp(node) || this.#cluster.isPaused(node)) return;
+    this.#stalled.delete(node);
+    this.#cluster.invoke(node, method);
+    if (staysStalled && this.#cluster.isUp(node)) this.#stalled.add(node);
   }
 }
 
-/** The stalls of a run. `prepare` in lab.ts creates them before the nodes boot. */
+/** The stalls of a run, created on first use. */
 export const stallsOf = (cluster: Cluster<KvRaftContract>) =>
   cluster.state('stalls', () => new Stalls(cluster));

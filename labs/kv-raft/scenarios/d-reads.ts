@@ -19,7 +19,7 @@ import { runFinalChecks } from '../checks/final-checks.ts';
 import { ANSWER_WITHIN_MS, EXTRA_ENTRIES_MAX } from '../checks/limits.ts';
 import { actions, randomPlan } from '../checks/nemesis.ts';
 import { PART_D_RANDOM_SEEDS, RACE_SEEDS, SWARM_SEEDS } from '../checks/seeds.ts';
-import { stallsOf } from '../checks/stalls.ts';
+import { failStall, stallsOf } from '../checks/stalls.ts';
 import {
   reboot,
   resetClocks,
@@ -372,6 +372,7 @@ export const reads: readonly Scenario<KvRaftContract>[] = [
       for (const reader of readers) cluster.clockRate(reader, READER_CLOCK_RATE);
       for (const reader of readers) workload.get(reader, x);
       cluster.run(2800);
+      const earlyReader = readers.find((reader) => !workload.isBusy(reader));
       cluster.note('the servers begin to execute, one entry at a time');
       for (let i = 0; i < count + cluster.clients.length; i++) {
         for (const node of cluster.nodes) stallsOf(cluster).applyNext(node);
@@ -382,6 +383,8 @@ export const reads: readonly Scenario<KvRaftContract>[] = [
       workload.settle(ANSWER_WITHIN_MS / READER_CLOCK_RATE);
       cluster.runCase('the state machine stays behind the log', () => readBehindWrites(cluster));
       runFinalChecks(cluster);
+      // A wrong answer has failed by now, which says more.
+      if (earlyReader) failStall(cluster, `a server knew the value for ${earlyReader}`);
     },
   },
   {

@@ -16,4 +16,16 @@ export default defineMutants([
     find: 'ledger.Append',
     replace: 'go ledger.Append',
   }),
+  mutant('forges-a-refund', {
+    bug: 'A retry is charged without a report, and then cut from the ledger.',
+    killedBy: 'A3',
+    find: '\tif !isRetry {',
+    replace: `if disk := ledger.(*diskLedger).node.Disk; isRetry {
+      before, _ := disk.Read(ledgerFile)
+      disk.Append(ledgerFile, append([]byte("\\n"), faultlab.Encode(payment)...))
+      disk.Fsync(ledgerFile)
+      disk.Truncate(ledgerFile, len(before))
+      disk.Fsync(ledgerFile)
+    } else {`,
+  }),
 ]);
