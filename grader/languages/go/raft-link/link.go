@@ -16,6 +16,13 @@ type linked struct{ raft.RaftNode }
 
 func (l linked) Propose(command string) Proposal { return Proposal(l.RaftNode.Propose(command)) }
 
+func (l linked) ReadIndex() (index int, ok bool) {
+	if mitRaft, isMIT := l.RaftNode.(interface{ RequireReadIndex() }); isMIT {
+		mitRaft.RequireReadIndex()
+	}
+	return l.RaftNode.ReadIndex()
+}
+
 func (l linked) Inspect() State {
 	s := l.RaftNode.Inspect()
 	return State{string(s.Role), s.Term, s.VotedFor, s.CommitIndex, s.LastApplied, s.LastLogIndex}

@@ -52,7 +52,7 @@ type command struct {
 
 func init() { gob.RegisterName("command", command{}) }
 
-// Node is one life of a Raft. Its exported methods are those of RaftNode in contract.go.
+// Node is one life of a Raft. It has the methods of RaftNode in contract.go.
 type Node struct {
 	node      *faultlab.Node
 	names     []faultlab.NodeID // All nodes, in the order of peers.
@@ -188,12 +188,22 @@ func parseSnapshot(snapshot []byte) (index, term int, data string) {
 	return index, term, string(rest)
 }
 
-// ReadIndex is no part of 6.5840, but a Raft may add it for part E.
+// reader is no part of 6.5840, but a Raft may add its method for part E.
+type reader interface{ ReadIndex() (int, bool) }
+
 func (n *Node) ReadIndex() (index int, ok bool) {
-	if reader, has := n.raft.(interface{ ReadIndex() (int, bool) }); has && n.isRunning() {
-		return reader.ReadIndex()
+	if raft, has := n.raft.(reader); has && n.isRunning() {
+		return raft.ReadIndex()
 	}
 	return 0, false
+}
+
+// RequireReadIndex is for a service above this Raft, whose reads would otherwise fail for ever.
+func (n *Node) RequireReadIndex() {
+	if _, has := n.raft.(reader); !has && n.isRunning() {
+		panic("your Raft of 6.5840 has no method ReadIndex() (int, bool), which this read needs; " +
+			"add it as in part E of the Raft lab, or give --with-reference raft")
+	}
 }
 
 func (n *Node) apply(message reflect.Value) {
