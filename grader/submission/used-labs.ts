@@ -27,7 +27,8 @@ export function usedFolderOf(
   substitutes: FoldersBySlug = {},
 ): string {
   const usedFolder = substitutes[slug] ?? join(folder, '..', slug);
-  if (folder === referenceFolder(basename(dirname(folder)), language) && isForeign(language))
+  const isReference = folder === referenceFolder(basename(dirname(folder)), language);
+  if (isReference && isForeign(language) && !(slug in substitutes))
     return referenceFolder(slug, language);
   return usedFolder === referenceFolder(slug) ? referenceFolder(slug, language) : usedFolder;
 }
