@@ -91,7 +91,8 @@ export function attemptRecorder(): Invariant<MapReduceContract> {
       if (submission === undefined || !attempt.isCorrect) return;
       const paidMs = work !== undefined && work.askedMs >= attempt.startMs ? work.costMs : 0;
       const dueMs = smallestSizeOf(attempt, submission) * COST_MS[attempt.phase];
-      if (paidMs >= dueMs) return;
+      // Python counts in seconds, so its cost may be off by a rounding error.
+      if (Math.round(paidMs) >= dueMs) return;
       context.violate(
         clauses.notRun,
         `${worker} reported the end of ${formatTask(attempt)} after ${paidMs} ms of work, and the given function needs at least ${dueMs} ms for that result`,
