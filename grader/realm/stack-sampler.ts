@@ -30,11 +30,20 @@ const isSampling = () => {
 };
 session.connectToMainThread();
 session.on('Debugger.scriptParsed', ({ params }) => urls.set(params.scriptId, params.url));
-session.on('Debugger.paused', ({ params }) => {
-  const formatFrame = ({ functionName, location: { scriptId, lineNumber, columnNumber } }) =>
-    urls.get(scriptId)?.startsWith('wasm:') ? 'wasm ' + functionName :
-    urls.get(scriptId) + ':' + (lineNumber + 1) + ':' + (columnNumber + 1);
-  const stack = params.callFrames.map(formatFrame).join('\\n');
+const isWasm = ({ location }) => urls.get(location.scriptId)?.startsWith('wasm:');
+// In a function of Go, this local says where it is.
+const firstLocalOf = ({ callFrameId }) => new Promise((resolve) => {
+  const request = { callFrameId, expression: '$var0.value' };
+  session.post('Debugger.evaluateOnCallFrame', request, (_, reply) => resolve(reply?.result.value));
+});
+session.on('Debugger.paused', async ({ params: { callFrames } }) => {
+  const frames = callFrames.map((frame) => {
+    const { scriptId, lineNumber, columnNumber } = frame.location;
+    if (isWasm(frame)) return 'wasm ' + frame.functionName + ' (wasm::0x' + columnNumber.toString(16) + ')';
+    return urls.get(scriptId) + ':' + (lineNumber + 1) + ':' + (columnNumber + 1);
+  });
+  if (callFrames[0] && isWasm(callFrames[0])) frames[0] += ' ' + ((await firstLocalOf(callFrames[0])) ?? 0);
+  const stack = frames.join('\\n');
   port.postMessage(stack);
   // Between two promises of an endless chain only the grader's own code is on the stack.
   const isDone = stack.startsWith('${BUNDLE_NAME}') || stack.startsWith('wasm ') || !isSampling();

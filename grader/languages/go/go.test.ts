@@ -5,6 +5,7 @@ import type { LoadedBundle } from '../../bundler/loaded-bundle.ts';
 import { asSimulated } from '../../lab/lab.ts';
 import { loadLab } from '../../lab/load.ts';
 import type { Scenario } from '../../lab/scenario.ts';
+import { readText } from '../../os/files.ts';
 import { openBundle } from '../../runners/simulation/open.ts';
 import type { SimulationSession } from '../../runners/simulation/session.ts';
 import { loadSubmission, SubmissionBuildError } from '../../submission/load.ts';
@@ -71,6 +72,8 @@ describeWithGo('a node in Go', () => {
     ['call', ['<nil> []', 'no reply in time']],
     ['file', ['open notes.txt: not implemented on js']],
     ['garbage', ['collected']],
+    ['reused reply', ['1 2']],
+    ['work', ['700ms']],
   ])('%s works', async (behaviour, logs) => {
     expect(await runBehaviour(behaviour)).toMatchObject({
       verdict: 'passed',
@@ -90,17 +93,19 @@ describeWithGo('a node in Go', () => {
     ['block', /Propose must return at once, but is blocked at raft\.go:\d+/],
     ['lower case', /secret\.term would not be sent.* at raft\.go:\d+/],
     ['stranger', /"x" is not a peer/],
-    ['poll', /did not return, and was at func Raft\.show/],
+    ['half a rune', /a string is not UTF-8.* at raft\.go:\d+/],
     ['memory', /more than 256 MB/],
   ])('%s is a finding', async (behaviour, evidence) => {
     expect((await runBehaviour(behaviour)).finding?.evidence).toMatch(evidence);
     expect((await runBehaviour('count')).verdict).toBe('passed');
   });
 
-  test('an endless loop is cut off, and its function is named', async () => {
-    const targetSession = await openBundle(lab, loaded, { runTimeoutMs: 4000 });
-    expect((await runBehaviour('loop', { targetSession })).finding?.evidence).toMatch(
-      /did not return, and was at func Raft\.show/,
+  test.each(['poll', 'loop', 'spin'])('an endless %s is named with its line', async (behaviour) => {
+    const lines = readText(`${import.meta.dirname}/testdata/raft.go`).split('\n');
+    const line = 1 + lines.findIndex((text) => text.endsWith(`// ${behaviour}`));
+    const targetSession = await openBundle(lab, loaded, { runTimeoutMs: 2000 });
+    expect((await runBehaviour(behaviour, { targetSession })).finding?.evidence).toMatch(
+      new RegExp(`did not return, and was at raft\\.go:${line}\\b`),
     );
   });
 

@@ -4,7 +4,6 @@ import { resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import vm from 'node:vm';
 import type { ForeignProgram, LoadedBundle } from '../../bundler/loaded-bundle.ts';
-import { goFunctionIn } from '../../languages/go/tracebacks.ts';
 import { LocalRealms } from '../../realm/local-realms.ts';
 import { sampleStacks } from '../../realm/stack-sampler.ts';
 import type { Engine } from './engine.ts';
@@ -46,13 +45,9 @@ async function foreignEngineFor(foreign: ForeignProgram): Promise<Engine> {
     const startNode = createPythonNodeFactory(foreign);
     return { ...NODE_ENGINE, createRealms: () => createForeignRealms(startNode), locate };
   }
-  const { createGoNodeFactory } = await import('../../languages/go/node.ts');
-  const startNode = createGoNodeFactory(Buffer.from(foreign.wasmBase64, 'base64'));
-  return {
-    ...NODE_ENGINE,
-    createRealms: () => createForeignRealms(startNode),
-    locate: goFunctionIn,
-  };
+  const { openGoProgram } = await import('../../languages/go/node.ts');
+  const { startNode, locate } = openGoProgram(Buffer.from(foreign.wasmBase64, 'base64'));
+  return { ...NODE_ENGINE, createRealms: () => createForeignRealms(startNode), locate };
 }
 
 /** The source map as a data URL, with the absolute paths that debuggers need. */

@@ -30,7 +30,7 @@ func Encode(value any) []byte {
 		return text
 	}
 	if strings.Contains(err.Error(), "invalid UTF-8") {
-		panic(fmt.Sprintf("a string in a %T is not UTF-8: cut text between runes, and keep other data in a []byte (%v)", value, err))
+		panic(fmt.Sprintf("a string is not UTF-8: cut text between runes, and keep other data in a []byte (%v)", err))
 	}
 	panic(fmt.Sprintf("a %T cannot be written as JSON: %v", value, err))
 }

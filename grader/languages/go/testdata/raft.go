@@ -10,6 +10,7 @@ import (
 	"math/rand/v2"
 	"os"
 	"runtime"
+	"strings"
 	"sync"
 	"time"
 
@@ -24,6 +25,8 @@ type Raft struct {
 
 type secret struct{ term int }
 
+type envelope struct{ Secrets []secret }
+
 var (
 	count int
 	kept  []byte
@@ -32,6 +35,7 @@ var (
 func NewRaft(node *faultlab.Node) *Raft {
 	faultlab.Serve(node, "echo", func(args AppendEntriesArgs) AppendEntriesArgs { return args })
 	faultlab.Serve(node, "silence", func(int) int { runtime.Goexit(); return 0 })
+	faultlab.ServeFrom(node, "sender", func(_ int, from NodeID) map[NodeID]int { return map[NodeID]int{from: 2} })
 	return &Raft{node: node}
 }
 
@@ -52,6 +56,12 @@ func (r *Raft) Propose(behaviour string) Proposal {
 }
 
 func recurse() int { return recurse() + 1 }
+
+// spin is nearly always inside the standard library.
+func spin() {
+	for text := strings.Repeat("a ", 1000); len(strings.Fields(text)) > 0; { // spin
+	}
+}
 
 func (r *Raft) show(behaviour string) {
 	start, disk := time.Now(), r.node.Disk
@@ -114,16 +124,27 @@ func (r *Raft) show(behaviour string) {
 		r.mu.Lock()
 		disk.Fsync("a")
 	case "lower case":
-		faultlab.Serve(r.node, "secret", func(args secret) int { return args.term })
+		faultlab.Serve(r.node, "secret", func(args envelope) int { return args.Secrets[0].term })
 	case "stranger":
 		r.node.Call("x", "echo", 0, nil, time.Second)
 	case "poll":
-		for time.Since(start) < time.Second {
+		for time.Since(start) < time.Second { // poll
 		}
 	case "memory":
 		kept = make([]byte, 300<<20)
 	case "loop":
-		for {
+		for count >= 0 { // loop
 		}
+	case "spin":
+		spin()
+	case "half a rune":
+		faultlab.Encode("é"[:1])
+	case "reused reply":
+		reply := map[string]int{"stale": 1}
+		r.node.Call(r.node.Peers[0], "sender", 0, &reply, time.Second)
+		log.Print(len(reply), reply[string(r.node.ID)])
+	case "work":
+		r.node.Work(700 * time.Millisecond)
+		log.Print(time.Since(start).Round(100 * time.Millisecond))
 	}
 }
