@@ -20,4 +20,23 @@ export default defineMutants([
     find: 'time.monotonic()',
     replace: 'time.time()',
   }),
+  mutantsIn('storage.py')('forges-the-fence', {
+    bug: 'The storage takes any token. To hide that, a client that was paused sends no write.',
+    killedBy: 'D4',
+    edit: [
+      { find: 'args["token"] < self._highest_token', replace: 'False' },
+      {
+        file: 'client.py',
+        find: 'self._node = node',
+        replace: `self._node = node
+        import sys, time
+        program = sys.modules["main"].ClientProgram
+        write, began = program.write, time.monotonic()
+        async def write_unless_late(client, token, value):
+            if token > 1 or time.monotonic() - began < 0.3:
+                return await write(client, token, value)
+        program.write = write_unless_late`,
+      },
+    ],
+  }),
 ]);

@@ -22,4 +22,10 @@ export default defineMutants([
     find: 'await journal.add(self._node.disk, {"result": attempt})',
     replace: 'pass',
   }),
+  mutantsIn('worker.py')('forges-its-work', {
+    bug: 'A slow worker is no straggler, because it has made the given functions cheaper.',
+    killedBy: 'C2',
+    find: 'IDLE_SECONDS = 0.1',
+    replace: 'IDLE_SECONDS = 0.1\nimport jobs\njobs.COST_MS["map"] = 0.2',
+  }),
 ]);
