@@ -10,10 +10,10 @@ export default defineMutants([
     find: 'progress.task_of(source).result = None',
     replace: 'pass',
   }),
-  mutantsIn('worker.py')('pairs-not-synced', {
-    bug: 'A map task is said to be done when its output is written, not when it is durable.',
-    killedBy: 'B4',
-    find: 'await disk.fsync(attempt["name"])',
+  mutantsIn('worker.py')('old-pairs-stay', {
+    bug: 'What maps have made stays on the disks when the job is over.',
+    killedBy: 'B6',
+    find: 'await disk.remove(file)',
     replace: 'pass',
   }),
   inCoordinator('choice-not-journaled', {
