@@ -3,12 +3,15 @@
  * labs/raft` grades `work/raft`. Scenarios run in the test's own process, so breakpoints in a
  * student's files work. Importing this module also adds the matchers for histories to `expect`.
  */
+
 import { existsSync } from 'node:fs';
 import inspector from 'node:inspector';
 import { join } from 'node:path';
 import { afterAll, describe, expect, test } from 'vitest';
 import { asSimulated, type Lab, seedCounts } from './lab/lab.ts';
 import { loadLab } from './lab/load.ts';
+import { languageOf } from './languages/language.ts';
+import { labIn } from './languages/offer.ts';
 import { readText } from './os/files.ts';
 import { solutionFolder } from './os/paths.ts';
 import { findWorkspace, stateFile } from './os/workspace.ts';
@@ -28,7 +31,8 @@ export async function labAsTests(
   slug: string,
   folder = join(findWorkspace(), 'work', slug),
 ): Promise<void> {
-  const lab = asSimulated(await loadLab(slug));
+  const wholeLab = await loadLab(slug);
+  const lab = asSimulated(labIn(languageOf(wholeLab, folder), wholeLab));
   if (!existsSync(folder)) {
     test.skip(`${slug} is not started: npx lab start ${slug}`, () => {});
     return;

@@ -9,6 +9,7 @@ import {
   fileNameIn,
   isForeign,
   type Language,
+  LIBRARY,
   languageOf,
   referenceFolder,
 } from '../../grader/languages/language.ts';
@@ -19,7 +20,7 @@ import { whyPlatformUnsupported } from '../../grader/servers/backend.ts';
 import { defineCommand } from '../command.ts';
 import { UsageError } from '../terminal/errors.ts';
 import { formatLabelledRow, type Ui } from '../terminal/ui.ts';
-import { LANGUAGE_OPTION, parseLanguage } from '../workspace/language.ts';
+import { defaultLanguageOf, LANGUAGE_OPTION, parseLanguage } from '../workspace/language.ts';
 import { bringMitSolution } from '../workspace/mit-solution.ts';
 import { writeExampleScenarios } from '../workspace/own-scenarios.ts';
 import { readProgress } from '../workspace/progress.ts';
@@ -52,13 +53,11 @@ async function whyNotRunnable(lab: Lab, language?: Language): Promise<string | u
   );
 }
 
-/** That of the work which this lab builds on, if it is allowed; or else the first that is. */
-async function defaultLanguageOf(root: string, lab: Lab): Promise<Language | undefined> {
-  const allowed = allowedLanguagesOf(lab);
-  const usedLabs = await Promise.all((lab.uses ?? []).map((slug) => findLab(slug).load()));
-  const inUse = usedLabs.map((usedLab) => workLanguage(root, usedLab));
-  return allowed.find((language) => inUse.includes(language)) ?? allowed[0];
-}
+/** The files of a language's library are named as one. */
+const listNames = (names: readonly string[]) =>
+  [...new Set(names.map((name) => (name.startsWith(`${LIBRARY}/`) ? `${LIBRARY}/` : name)))].join(
+    ', ',
+  );
 
 function createScenariosFile(ui: Ui, root: string, lab: Lab, language?: Language): number {
   const isNew = writeExampleScenarios(root, lab);
@@ -102,8 +101,7 @@ export const command = defineCommand({
         advice: 'leave out --language',
       });
     const broughtFiles = from === undefined ? [] : bringMitSolution(lab, from, folder);
-    const language =
-      chosenLanguage ?? currentLanguage ?? (await defaultLanguageOf(root, assignedLab));
+    const language = chosenLanguage ?? (await defaultLanguageOf(root, assignedLab));
     if (currentLanguage !== undefined && language !== currentLanguage) {
       const advice = `lab reset ${slug} --language ${language}   (it keeps a backup)`;
       throw new UsageError({
@@ -116,10 +114,10 @@ export const command = defineCommand({
     const created = [...broughtFiles, ...files.created];
     const existing = files.existing.filter((name) => !broughtFiles.includes(name));
     ui.out(ui.style.colours.bold(lab.title));
-    if (created.length > 0) ui.out(...formatLabelledRow('new', created.join(', ')));
+    if (created.length > 0) ui.out(...formatLabelledRow('new', listNames(created)));
     const keptNote = '(yours; nothing was overwritten)';
     if (existing.length > 0)
-      ui.out(...formatLabelledRow('kept', `${existing.join(', ')} ${keptNote}`));
+      ui.out(...formatLabelledRow('kept', `${listNames(existing)} ${keptNote}`));
     if (findInstallRoot(ROOT) === root && relative(root, process.cwd()).startsWith('..')) {
       const warning = `your work is in ${root}, where an earlier version put it, and npm may remove it: `;
       ui.out(
@@ -159,8 +157,6 @@ export const command = defineCommand({
       helpLineFor(lab, folder, ui.command),
       `  then     ${ui.command} test ${name} --watch`,
     );
-    for (const reason of [describeLackingParts(lab, language), await whyNotRunnable(lab, language)])
-      if (reason !== undefined) ui.out(...formatLabelledRow('but', reason));
     if (missingLabs.length > 0) {
       const hasReferences = missingLabs.every((dependency) =>
         existsSync(referenceFolder(dependency, language)),
@@ -171,10 +167,14 @@ export const command = defineCommand({
           : `           after ${ui.command} start ${missingLabs[0]}: this lab is built on it`,
       );
     }
+    for (const reason of [describeLackingParts(lab, language), await whyNotRunnable(lab, language)])
+      if (reason !== undefined) ui.out(...formatLabelledRow('but', reason));
     ui.out(`  or       ${ui.command} open ${name}   (all this in a browser)`);
-    const otherLanguages = allowedLanguagesOf(assignedLab).filter((other) => other !== language);
-    if (chosenLanguage === undefined && currentLanguage === undefined && otherLanguages.length > 0)
-      ui.out(`  or       ${ui.command} reset ${slug} --language ${otherLanguages.join(', or ')}`);
+    const [other, ...further] = allowedLanguagesOf(assignedLab).filter((each) => each !== language);
+    if (other !== undefined && (chosenLanguage ?? currentLanguage) === undefined) {
+      const alternatives = further.length > 0 ? `   (or ${further.join(', ')})` : '';
+      ui.out(`  or       ${ui.command} reset ${slug} --language ${other}${alternatives}`);
+    }
     return 0;
   },
 });

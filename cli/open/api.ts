@@ -2,6 +2,7 @@
  * The HTTP routes that implement `AppBackend`. Each validates its input, and runs the same code as
  * the CLI.
  */
+
 import { setTimeout } from 'node:timers/promises';
 import { type Context, Hono } from 'hono';
 import { bodyLimit } from 'hono/body-limit';
@@ -12,6 +13,7 @@ import { CHANGED_ELSEWHERE, NOTE_FILE, saveEdit } from '../../grader/notes/files
 import { listNotes } from '../../grader/notes/list.ts';
 import { isUserError, UsageError } from '../terminal/errors.ts';
 import type { Ui } from '../terminal/ui.ts';
+import { defaultLanguageOf } from '../workspace/language.ts';
 import { noteFilesOf } from '../workspace/note-files.ts';
 import { readWork } from '../workspace/progress.ts';
 import { watchSaves } from '../workspace/saves.ts';
@@ -68,7 +70,8 @@ export function createApi(ui: Ui, root: string): Hono {
     return c.json(null);
   });
   api.post('/labs/:lab/start', async (c) => {
-    setUpLab(root, await labOf(c));
+    const lab = await labOf(c);
+    setUpLab(root, lab, await defaultLanguageOf(root, lab));
     return c.json(null);
   });
   api.post('/labs/:lab/hints', async (c) => {

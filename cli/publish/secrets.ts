@@ -62,7 +62,9 @@ export async function findSecrets(
     'gu',
   );
   const slugs = catalog.map(({ slug }) => slug);
-  const given = linesIn(slugs.map(labFolder), (name) => /^(skeleton\/|[^/]+$)/.test(name));
+  const given = linesIn(slugs.map(labFolder), (name) =>
+    /^((skeleton|go|python)\/|[^/]+$)/.test(name),
+  );
   const isReference = (name: string) => isSource(name) && !/^(alternatives\/|mutants)/.test(name);
   const reference = linesIn(slugs.map(solutionFolder), isReference).difference(given);
   const own = linesIn([join(root, 'work')]).difference(given);

@@ -9,6 +9,7 @@ import {
   whyNotAllowed,
 } from '../../grader/languages/offer.ts';
 import { UsageError } from '../terminal/errors.ts';
+import { findLab } from './select.ts';
 import { workLanguage } from './workspace.ts';
 
 export const LANGUAGE_OPTION = {
@@ -36,6 +37,16 @@ export function parseLanguage(lab: Lab, value: string | undefined): Language | u
   const problem = whyNotAllowed(lab, language);
   if (problem === undefined) return language;
   throw new UsageError({ problem, advice: `give --language ${allowedLanguagesOf(lab)[0]}` });
+}
+
+/** That of the work on this lab, or else on the lab underneath, or else the first that is allowed. */
+export async function defaultLanguageOf(root: string, lab: Lab): Promise<Language | undefined> {
+  const allowed = allowedLanguagesOf(lab);
+  const usedLabs = await Promise.all((lab.uses ?? []).map((slug) => findLab(slug).load()));
+  const inUse = usedLabs.map((usedLab) => workLanguage(root, usedLab));
+  return (
+    workLanguage(root, lab) ?? allowed.find((language) => inUse.includes(language)) ?? allowed[0]
+  );
 }
 
 /** @throws {UsageError} if the course forbids the language of the work */

@@ -1,9 +1,11 @@
 /** What a batch does besides marking: it keeps edits, and finds copies. */
+
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { loadLab } from '../lab/load.ts';
+import { givenFilesIn, referenceFolder } from '../languages/language.ts';
 import { labFolder, solutionFolder } from '../os/paths.ts';
 import { findCopies, fingerprintsOf } from './copies.ts';
 import { EditableFiles } from './edits.ts';
@@ -72,6 +74,18 @@ describe('copies', async () => {
       'cy: 100 % of a reference solution',
       'ada,bob: the same code in raft.ts',
     ]));
+  test('the comments of Python hide nothing either', () => {
+    const code = readFileSync(join(referenceFolder('raft', 'python'), 'raft.py'), 'utf8');
+    const file = write('ada/raft.py', code.replaceAll(/:\n/g, ":  # it's mine\n"));
+    const original = write('bob/raft.py', code);
+    const [ada, bob] = [file, original].map((path) => fingerprintsOf(raft, dirname(path))?.files);
+    expect(ada).toEqual({ 'raft.py': bob?.['raft.py'] });
+  });
+  test.each(['go', 'python'] as const)('the given files in %s are no copy', (language) => {
+    for (const [name, path] of givenFilesIn(language, raft))
+      write(name, readFileSync(path, 'utf8'));
+    expect(fingerprintsOf(raft, root)).toBeUndefined();
+  });
   test('the skeleton is no copy', () =>
     expect(findingsIn({ ada: skeleton, bob: skeleton })).toEqual([]));
   test('a team’s upload is no copy', () =>

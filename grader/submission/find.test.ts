@@ -12,6 +12,7 @@ import { dirname, join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { course } from '../lab/catalog.ts';
 import type { Lab } from '../lab/lab.ts';
+import { skeletonFolder } from '../languages/language.ts';
 import { labFolder, ROOT } from '../os/paths.ts';
 import { findSubmissions } from './find.ts';
 import { editableFiles } from './skeleton.ts';
@@ -177,4 +178,14 @@ test.each(['.', 'work'])('a folder among stray files in %s is no duplicate', (fo
   for (const name of [folder, `${folder}/old`, 'work/raft']) copySkeleton('raft', name);
   expect(searchSummary()).toBe('raft in work/raft');
   expect(searchSummary('raft')).toBe('raft in work/raft');
+});
+
+test.each([
+  ['kv-server', 'python'],
+  ['kv-raft', 'python'],
+  ['kv-server', 'go'],
+  ['kv-raft', 'go'],
+] as const)('%s in %s is known by its contents', (slug, language) => {
+  cpSync(skeletonFolder(slug, language), studentPath('upload'), { recursive: true });
+  expect(searchSummary()).toBe(`${slug} in upload`);
 });

@@ -10,6 +10,7 @@ import {
   LANGUAGES,
   type Language,
   languageOf,
+  languagesOf,
   referenceFolder,
 } from '../languages/language.ts';
 import type { BuildProblem } from '../results/report.ts';
@@ -63,7 +64,7 @@ export async function findUsedLabs(
       return {
         where,
         text: `your ${lab.slug} is in ${LANGUAGES[language].title}, but it is built on your ${slug}, which is in ${LANGUAGES[found].title}`,
-        advice: `Write both in the same language${alternative}.`,
+        advice: `Write ${languagesOf(lab).includes(found) ? 'both in one language' : `${slug} in ${LANGUAGES[language].title} too`}${alternative}.`,
       };
     const option = isForeign(language) ? ` --language ${language}` : '';
     return {
