@@ -4,7 +4,7 @@
  */
 
 import { CommanderError, Command as Parser } from 'commander';
-import { LanguageUnavailableError } from '../grader/languages/language.ts';
+import { LanguageUnavailableError } from '../grader/lab/language.ts';
 import { IsolationUnavailableError } from '../grader/os/isolation.ts';
 import type { AnyCommand, Argument, CommandDeclaration, Option } from './command.ts';
 import { commands, FIRST_COMMANDS, HELP_HEADINGS } from './commands/index.ts';

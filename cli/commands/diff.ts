@@ -6,8 +6,8 @@
 import { join } from 'node:path';
 import { createTwoFilesPatch } from 'diff';
 import type { Lab } from '../../grader/lab/lab.ts';
+import { givenFileTest, languageOf } from '../../grader/lab/language.ts';
 import type { Sources, Stage } from '../../grader/lab/road.ts';
-import { givenFileTest, languageOf } from '../../grader/languages/language.ts';
 import { readText } from '../../grader/os/files.ts';
 import { isGraderFixture } from '../../grader/os/paths.ts';
 import { wrap } from '../../grader/results/text.ts';

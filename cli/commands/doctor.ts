@@ -10,8 +10,8 @@ import {
   isForeign,
   LANGUAGE_NAMES,
   LANGUAGES,
-} from '../../grader/languages/names.ts';
-import { allowedLanguagesOf } from '../../grader/languages/offer.ts';
+} from '../../grader/lab/language-names.ts';
+import { allowedLanguagesOf } from '../../grader/lab/language-offer.ts';
 import { TOOLCHAINS } from '../../grader/languages/toolchains.ts';
 import { makeFolders } from '../../grader/os/files.ts';
 import { WORKER_FILE } from '../../grader/os/paths.ts';

@@ -1,7 +1,7 @@
 /** `lab reset <lab>`: backs up the student's files and restores the skeleton, or a step's solution. */
 
 import type { Lab } from '../../grader/lab/lab.ts';
-import { languageOf } from '../../grader/languages/language.ts';
+import { languageOf } from '../../grader/lab/language.ts';
 import { wrap } from '../../grader/results/text.ts';
 import { defineCommand } from '../command.ts';
 import { YES_OPTION } from '../options.ts';

@@ -3,8 +3,6 @@
 import { existsSync } from 'node:fs';
 import { join, relative } from 'node:path';
 import { isServerLab, isSpecification, type Lab } from '../../grader/lab/lab.ts';
-import { OWN_SCENARIOS_FILE } from '../../grader/lab/own-scenario.ts';
-import { prerequisitesOf } from '../../grader/lab/tracks.ts';
 import {
   fileNameIn,
   isForeign,
@@ -12,8 +10,10 @@ import {
   LIBRARY,
   languageOf,
   referenceFolder,
-} from '../../grader/languages/language.ts';
-import { allowedLanguagesOf, describeLackingParts } from '../../grader/languages/offer.ts';
+} from '../../grader/lab/language.ts';
+import { allowedLanguagesOf, describeLackingParts } from '../../grader/lab/language-offer.ts';
+import { OWN_SCENARIOS_FILE } from '../../grader/lab/own-scenario.ts';
+import { prerequisitesOf } from '../../grader/lab/tracks.ts';
 import { TOOLCHAINS } from '../../grader/languages/toolchains.ts';
 import { findInstallRoot } from '../../grader/os/root.ts';
 import { whyPlatformUnsupported } from '../../grader/servers/backend.ts';

@@ -1,5 +1,5 @@
 /** `lab step [lab] [step]`: prints one step of a handout, by default the one that the student is at. */
-import { isForeign, LANGUAGES } from '../../grader/languages/language.ts';
+import { isForeign, LANGUAGES } from '../../grader/lab/language.ts';
 import { adviceFor } from '../../grader/progress/next-step.ts';
 import {
   type Progress,

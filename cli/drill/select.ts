@@ -2,9 +2,9 @@
 
 import { quickScenarios } from '../../grader/drill/trial.ts';
 import { isSimulated, type Lab, type SimulatedLab, scenariosOf } from '../../grader/lab/lab.ts';
+import { languageOf } from '../../grader/lab/language.ts';
+import { onlyInTypeScript } from '../../grader/lab/language-offer.ts';
 import type { Scenario } from '../../grader/lab/scenario.ts';
-import { languageOf } from '../../grader/languages/language.ts';
-import { onlyInTypeScript } from '../../grader/languages/offer.ts';
 import { UsageError } from '../terminal/errors.ts';
 import { selectScenarios } from '../workspace/select.ts';
 

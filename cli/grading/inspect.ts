@@ -6,8 +6,8 @@
 import inspector from 'node:inspector';
 import { type ReplayOptions, replay } from '../../grader/grading/replay.ts';
 import { type Lab, scenariosOf } from '../../grader/lab/lab.ts';
-import { languageOf } from '../../grader/languages/language.ts';
-import { onlyInTypeScript } from '../../grader/languages/offer.ts';
+import { languageOf } from '../../grader/lab/language.ts';
+import { onlyInTypeScript } from '../../grader/lab/language-offer.ts';
 import type { LabState } from '../../grader/progress/state.ts';
 import { problemLines } from '../../grader/report/terminal.ts';
 import { exitCodeOf } from '../../grader/results/report.ts';

@@ -4,7 +4,7 @@ import { join, posix } from 'node:path';
 import { adviceForSkippedPath } from '../../grader/bundler/file-names.ts';
 import type { GradeOptions } from '../../grader/grading/options.ts';
 import { isServerLab, type Lab } from '../../grader/lab/lab.ts';
-import { isForeign, languageOf } from '../../grader/languages/language.ts';
+import { isForeign, languageOf } from '../../grader/lab/language.ts';
 import { sanitizeLine } from '../../grader/results/sanitize.ts';
 import { wrap } from '../../grader/results/text.ts';
 import { hasSupportedExtension, LINK_REASON } from '../../grader/submission/collect.ts';

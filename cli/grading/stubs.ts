@@ -4,7 +4,7 @@ import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { replay, type SubmissionSessionOptions } from '../../grader/grading/replay.ts';
 import { isServerLab, isSimulated, type Lab, scenariosOf } from '../../grader/lab/lab.ts';
-import { isForeign, languageOf } from '../../grader/languages/language.ts';
+import { isForeign, languageOf } from '../../grader/lab/language.ts';
 import { readText } from '../../grader/os/files.ts';
 import { findDrill } from '../../grader/os/workspace.ts';
 import { describeNeededStubs } from '../../grader/submission/needed-stubs.ts';

@@ -1,6 +1,6 @@
 /** Grades the present code for a site: only open scenarios, with the public seeds of `lab test`. */
 import { type Lab, scenariosOf } from '../../grader/lab/lab.ts';
-import { LanguageUnavailableError, languageOf } from '../../grader/languages/language.ts';
+import { LanguageUnavailableError, languageOf } from '../../grader/lab/language.ts';
 import { scenariosIn } from '../../grader/results/report.ts';
 import { gradeAndPrint } from '../grading/print.ts';
 import type { Ui } from '../terminal/ui.ts';

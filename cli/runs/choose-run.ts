@@ -19,9 +19,9 @@ import {
   type Lab,
   type SimulatedLab,
 } from '../../grader/lab/lab.ts';
+import { entryFilesOf, languageOf } from '../../grader/lab/language.ts';
 import type { Mutant } from '../../grader/lab/mutant.ts';
 import type { AnyScenario, Scenario } from '../../grader/lab/scenario.ts';
-import { entryFilesOf, languageOf } from '../../grader/languages/language.ts';
 import { describeShrinking } from '../../grader/report/terminal.ts';
 import type { Step } from '../../grader/results/report.ts';
 import { GRADER_FAILED } from '../../grader/runners/simulation/run.ts';

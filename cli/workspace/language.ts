@@ -1,13 +1,13 @@
 /** The options that choose a language other than TypeScript, and what such work is refused. */
 
 import { isSimulated, type Lab } from '../../grader/lab/lab.ts';
-import { type Language, languagesOf } from '../../grader/languages/language.ts';
+import { type Language, languagesOf } from '../../grader/lab/language.ts';
 import {
   allowedLanguagesOf,
   describeLackingParts,
   partsLackingIn,
   whyNotAllowed,
-} from '../../grader/languages/offer.ts';
+} from '../../grader/lab/language-offer.ts';
 import { UsageError } from '../terminal/errors.ts';
 import { findLab } from './select.ts';
 import { workLanguage } from './workspace.ts';

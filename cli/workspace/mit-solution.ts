@@ -3,7 +3,7 @@
 import { globSync, statSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import type { Lab } from '../../grader/lab/lab.ts';
-import { languagesOf, MIT_SKELETON } from '../../grader/languages/language.ts';
+import { languagesOf, MIT_SKELETON } from '../../grader/lab/language.ts';
 import { makeFolders, readText } from '../../grader/os/files.ts';
 import { UsageError } from '../terminal/errors.ts';
 import { displayPath, listFiles } from './workspace.ts';

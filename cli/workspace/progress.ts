@@ -1,8 +1,8 @@
 /** Gathers from a workspace what `grader/progress/` needs in order to work out a student's progress. */
 
 import type { Lab } from '../../grader/lab/lab.ts';
+import { partsLackingIn } from '../../grader/lab/language-offer.ts';
 import type { LabLoadError } from '../../grader/lab/load-error.ts';
-import { partsLackingIn } from '../../grader/languages/offer.ts';
 import { solutionFolder } from '../../grader/os/paths.ts';
 import { loadCourseOutline } from '../../grader/progress/load.ts';
 import { adviceFor } from '../../grader/progress/next-step.ts';

@@ -9,7 +9,7 @@ import {
   type Language,
   referenceFolder,
   skeletonFolder,
-} from '../../grader/languages/language.ts';
+} from '../../grader/lab/language.ts';
 import { readText } from '../../grader/os/files.ts';
 import { labFolder, ROOT } from '../../grader/os/paths.ts';
 import { findDrill } from '../../grader/os/workspace.ts';

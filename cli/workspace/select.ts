@@ -17,9 +17,9 @@ import {
   scenariosOf,
   seedCounts,
 } from '../../grader/lab/lab.ts';
+import { labIn } from '../../grader/lab/language-offer.ts';
 import { type LoadedAssignment, loadLab } from '../../grader/lab/load.ts';
 import type { AnyScenario } from '../../grader/lab/scenario.ts';
-import { labIn } from '../../grader/languages/offer.ts';
 import { solutionFolder } from '../../grader/os/paths.ts';
 import { ensureLabState } from '../../grader/progress/state.ts';
 import { UsageError } from '../terminal/errors.ts';

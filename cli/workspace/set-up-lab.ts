@@ -3,7 +3,7 @@
  */
 
 import type { Lab } from '../../grader/lab/lab.ts';
-import type { Language } from '../../grader/languages/language.ts';
+import type { Language } from '../../grader/lab/language.ts';
 import { ensureLabState } from '../../grader/progress/state.ts';
 import { writeLaunchFile, writeTsconfigs } from './editor.ts';
 import { updateState } from './state.ts';

@@ -1,8 +1,8 @@
 /** Finds the solution of one step, for `lab diff --step` and `lab reset --after`. */
 
 import type { Lab } from '../../grader/lab/lab.ts';
+import { onlyInTypeScript } from '../../grader/lab/language-offer.ts';
 import { roadOf, type Stage } from '../../grader/lab/road.ts';
-import { onlyInTypeScript } from '../../grader/languages/offer.ts';
 import { type Task, taskNamed } from '../../grader/progress/progress.ts';
 import { UsageError } from '../terminal/errors.ts';
 import { choosePiece, piecesOf } from './handout.ts';

@@ -2,7 +2,7 @@
 
 import { join } from 'node:path';
 import type { Lab } from '../../grader/lab/lab.ts';
-import { givenFileTest } from '../../grader/languages/language.ts';
+import { givenFileTest } from '../../grader/lab/language.ts';
 import { readText } from '../../grader/os/files.ts';
 import { isSource } from '../../grader/submission/collect.ts';
 import { type Todo, todosInText } from '../../grader/submission/todos.ts';

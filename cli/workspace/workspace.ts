@@ -14,12 +14,7 @@ import {
 } from 'node:fs';
 import { basename, dirname, join, relative, sep } from 'node:path';
 import type { Lab } from '../../grader/lab/lab.ts';
-import {
-  givenFilesIn,
-  isForeign,
-  type Language,
-  languageOf,
-} from '../../grader/languages/language.ts';
+import { givenFilesIn, isForeign, type Language, languageOf } from '../../grader/lab/language.ts';
 import { makeFolders } from '../../grader/os/files.ts';
 import { findWorkspace as findCourseWorkspace, findDrill } from '../../grader/os/workspace.ts';
 import { UsageError } from '../terminal/errors.ts';

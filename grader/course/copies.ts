@@ -7,7 +7,7 @@ import { hash } from 'node:crypto';
 import { existsSync } from 'node:fs';
 import { basename, dirname, extname, join } from 'node:path';
 import type { Lab } from '../lab/lab.ts';
-import { givenFileTest, languagesOf, skeletonFolder } from '../languages/language.ts';
+import { givenFileTest, languagesOf, skeletonFolder } from '../lab/language.ts';
 import { readText } from '../os/files.ts';
 import { labFolder, solutionFolder } from '../os/paths.ts';
 import { isSource } from '../submission/collect.ts';

@@ -4,8 +4,8 @@ import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'nod
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
+import { givenFilesIn, referenceFolder } from '../lab/language.ts';
 import { loadLab } from '../lab/load.ts';
-import { givenFilesIn, referenceFolder } from '../languages/language.ts';
 import { labFolder, solutionFolder } from '../os/paths.ts';
 import { findCopies, fingerprintsOf } from './copies.ts';
 import { EditableFiles } from './edits.ts';

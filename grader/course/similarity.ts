@@ -13,7 +13,7 @@ import {
   type Language,
   referenceFolder,
   skeletonFolder,
-} from '../languages/language.ts';
+} from '../lab/language.ts';
 import { readText } from '../os/files.ts';
 import { isGraderFixture } from '../os/paths.ts';
 import { formatCsvWithoutBom } from '../report/formats/csv.ts';

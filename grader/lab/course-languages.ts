@@ -1,9 +1,10 @@
 /** Applies the `languages:` of `course.yml` to a lab. A lab that offers no choice is left alone. */
-import { type Language, languagesOf } from '../languages/language.ts';
-import { describeLackingParts, listTitles, partsLackingIn } from '../languages/offer.ts';
+
 import { chosenParts } from './assignment.ts';
 import type { Assignment, CourseFile, CourseProblem } from './course-schema.ts';
 import type { Lab } from './lab.ts';
+import { type Language, languagesOf } from './language.ts';
+import { describeLackingParts, listTitles, partsLackingIn } from './language-offer.ts';
 
 /** Undefined if the course does not restrict the assignment. */
 function namedLanguages(lab: Lab, course: CourseFile, { languages }: Assignment) {

@@ -4,8 +4,8 @@
  */
 
 import * as z from 'zod';
-import { LANGUAGE_NAMES } from '../languages/names.ts';
 import { isZone } from '../text/times.ts';
+import { LANGUAGE_NAMES } from './language-names.ts';
 
 const text = z.string().trim().min(1, 'must not be empty');
 /** `[A, B]`, `A, B` or `A`. */

@@ -5,7 +5,6 @@
 
 import type { Cluster, Invariant } from '../cluster/interface.ts';
 import type { LabNodeConfig } from '../cluster/node-config.ts';
-import type { ForeignLanguage, Language } from '../languages/names.ts';
 import type { LegendEntry } from '../results/legend.ts';
 import { sumPoints } from '../results/points.ts';
 import type { PartStep } from '../results/report.ts';
@@ -20,6 +19,7 @@ import type { Benchmark } from './benchmark.ts';
 import type { Clause, SimulatedClause } from './clause.ts';
 import type { Conformance } from './conformance.ts';
 import type { Envelope } from './envelope.ts';
+import type { ForeignLanguage, Language } from './language-names.ts';
 import type { QuestionSet } from './question.ts';
 import type { RenamedSteps } from './renamed-steps.ts';
 import {

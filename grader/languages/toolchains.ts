@@ -1,6 +1,6 @@
 /** How a submission in each foreign language is built. The builders are loaded on demand. */
 import type { BundleResult } from '../bundler/loaded-bundle.ts';
-import type { ForeignLanguage } from './language.ts';
+import type { ForeignLanguage } from '../lab/language.ts';
 
 /** The texts of a program's files, by their paths. */
 export type Module = ReadonlyMap<string, string>;

@@ -9,7 +9,7 @@ import { createHash } from 'node:crypto';
 import { type Dirent, mkdirSync, writeFileSync } from 'node:fs';
 import { basename, dirname, extname, join, resolve } from 'node:path';
 import { FILE_NAME_RULE, isAllowedName, isIgnored } from '../bundler/file-names.ts';
-import { LANGUAGES } from '../languages/names.ts';
+import { LANGUAGES } from '../lab/language-names.ts';
 import type { BuildProblem } from '../results/report.ts';
 import { sanitizeLine } from '../results/sanitize.ts';
 import { entriesIn, firstLinkIn, readUntrusted } from './read.ts';

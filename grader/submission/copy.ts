@@ -6,9 +6,9 @@
 import { lstatSync, mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Lab } from '../lab/lab.ts';
+import { entryFilesOf, LANGUAGES, languageOf } from '../lab/language.ts';
+import { describeLackingParts, partsLackingIn, whyNotAllowed } from '../lab/language-offer.ts';
 import { loadLab } from '../lab/load.ts';
-import { entryFilesOf, LANGUAGES, languageOf } from '../languages/language.ts';
-import { describeLackingParts, partsLackingIn, whyNotAllowed } from '../languages/offer.ts';
 import type { BuildProblem } from '../results/report.ts';
 import { collectFiles, type SkippedFile } from './collect.ts';
 import { entriesIn } from './read.ts';

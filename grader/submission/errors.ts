@@ -4,8 +4,8 @@
  */
 
 import type { Lab } from '../lab/lab.ts';
-import { fileNameIn, LANGUAGES, type Language } from '../languages/language.ts';
-import { allowedLanguagesOf } from '../languages/offer.ts';
+import { fileNameIn, LANGUAGES, type Language } from '../lab/language.ts';
+import { allowedLanguagesOf } from '../lab/language-offer.ts';
 import type { BuildProblem } from '../results/report.ts';
 import { abbreviateList } from './abbreviate.ts';
 import type { OpenResult } from './open.ts';

@@ -12,7 +12,7 @@ import { dirname, join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { course } from '../lab/catalog.ts';
 import type { Lab } from '../lab/lab.ts';
-import { skeletonFolder } from '../languages/language.ts';
+import { skeletonFolder } from '../lab/language.ts';
 import { labFolder, ROOT } from '../os/paths.ts';
 import { findSubmissions } from './find.ts';
 import { editableFiles } from './skeleton.ts';

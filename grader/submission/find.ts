@@ -16,8 +16,8 @@ import {
   isForeign,
   type Language,
   languagesOf,
-} from '../languages/language.ts';
-import { LANGUAGE_NAMES } from '../languages/names.ts';
+} from '../lab/language.ts';
+import { LANGUAGE_NAMES } from '../lab/language-names.ts';
 import { givenFile } from '../os/paths.ts';
 import { DRILLS_FOLDER } from '../os/workspace.ts';
 import { sanitizeLine } from '../results/sanitize.ts';

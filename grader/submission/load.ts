@@ -6,13 +6,8 @@
 import type { BundleResult, DependencyFolder, LoadOptions } from '../bundler/loaded-bundle.ts';
 import { load } from '../bundler/loader.ts';
 import { isServerLab, isSimulated, isSpecification, type Lab } from '../lab/lab.ts';
+import { type ForeignLanguage, isForeign, languageOf, skeletonFolder } from '../lab/language.ts';
 import { loadLab } from '../lab/load.ts';
-import {
-  type ForeignLanguage,
-  isForeign,
-  languageOf,
-  skeletonFolder,
-} from '../languages/language.ts';
 import { givenFile } from '../os/paths.ts';
 import type { BuildProblem } from '../results/report.ts';
 import { sanitizeLine, sanitizeProblem } from '../results/sanitize.ts';

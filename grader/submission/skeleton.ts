@@ -12,7 +12,7 @@ import {
   languageOf,
   languagesOf,
   skeletonFolder,
-} from '../languages/language.ts';
+} from '../lab/language.ts';
 import type { BuildProblem } from '../results/report.ts';
 import { sanitizeLine } from '../results/sanitize.ts';
 import { isSource } from './collect.ts';

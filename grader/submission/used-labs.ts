@@ -3,7 +3,6 @@
 import { existsSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import type { Lab } from '../lab/lab.ts';
-import { loadLab } from '../lab/load.ts';
 import {
   fileNameIn,
   isForeign,
@@ -12,7 +11,8 @@ import {
   languageOf,
   languagesOf,
   referenceFolder,
-} from '../languages/language.ts';
+} from '../lab/language.ts';
+import { loadLab } from '../lab/load.ts';
 import type { BuildProblem } from '../results/report.ts';
 
 type FoldersBySlug = Readonly<Record<string, string>>;

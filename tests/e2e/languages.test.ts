@@ -2,8 +2,8 @@
 import { cpSync, mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { fileNameIn, referenceFolder } from '../../grader/languages/language.ts';
-import { LANGUAGE_NAMES } from '../../grader/languages/names.ts';
+import { fileNameIn, referenceFolder } from '../../grader/lab/language.ts';
+import { LANGUAGE_NAMES } from '../../grader/lab/language-names.ts';
 import { ROOT } from '../../grader/os/root.ts';
 import { describeWithGo } from '../../grader/testing/go.ts';
 import { lab, temporaryFolder } from './shell.ts';

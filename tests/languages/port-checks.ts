@@ -2,9 +2,9 @@
 import { grade, openRunner } from '../../grader/grading/grade.ts';
 import type { SeedChoice } from '../../grader/grading/options.ts';
 import { scenariosOf } from '../../grader/lab/lab.ts';
+import { skeletonFolder } from '../../grader/lab/language.ts';
+import { labIn } from '../../grader/lab/language-offer.ts';
 import { loadLab } from '../../grader/lab/load.ts';
-import { skeletonFolder } from '../../grader/languages/language.ts';
-import { labIn } from '../../grader/languages/offer.ts';
 import { scenariosIn } from '../../grader/results/report.ts';
 import { SubmissionBuildError } from '../../grader/submission/load.ts';
 import { breaksRule, gradeAndExpect, report } from './expectations.ts';

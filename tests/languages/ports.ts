@@ -1,14 +1,14 @@
 /** The labs in foreign languages, found by their folders, with their programs and mutants. */
 import { existsSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
-import { loadLab } from '../../grader/lab/load.ts';
-import type { Mutant } from '../../grader/lab/mutant.ts';
 import {
   type ForeignLanguage,
   isForeign,
   languagesOf,
   referenceFolder,
-} from '../../grader/languages/language.ts';
+} from '../../grader/lab/language.ts';
+import { loadLab } from '../../grader/lab/load.ts';
+import type { Mutant } from '../../grader/lab/mutant.ts';
 import { ROOT } from '../../grader/os/paths.ts';
 import { loadSubmission } from '../../grader/submission/load.ts';
 

@@ -2,10 +2,10 @@
 import { join } from 'node:path';
 import { readMitSolution } from '../../cli/workspace/mit-solution.ts';
 import { applyEdit } from '../../grader/bundler/loaded-bundle.ts';
+import { givenFilesIn } from '../../grader/lab/language.ts';
 import { loadLab } from '../../grader/lab/load.ts';
 import { type Mutant, mutantsIn } from '../../grader/lab/mutant.ts';
 import type { GoModule } from '../../grader/languages/go/build.ts';
-import { givenFilesIn } from '../../grader/languages/language.ts';
 import { readText } from '../../grader/os/files.ts';
 import { solutionFolder } from '../../grader/os/paths.ts';
 import { readModule } from '../../grader/submission/foreign.ts';

@@ -2,10 +2,10 @@
 import { expect, test } from 'vitest';
 import { readMitSolution } from '../../cli/workspace/mit-solution.ts';
 import { asSimulated, runnableScenariosOf } from '../../grader/lab/lab.ts';
+import { referenceFolder } from '../../grader/lab/language.ts';
 import { loadLab } from '../../grader/lab/load.ts';
 import type { Mutant } from '../../grader/lab/mutant.ts';
 import { writeModule } from '../../grader/languages/go/build.ts';
-import { referenceFolder } from '../../grader/languages/language.ts';
 import { solutionFolder } from '../../grader/os/paths.ts';
 import { openBundle } from '../../grader/runners/simulation/open.ts';
 import { loadSubmission, SubmissionBuildError } from '../../grader/submission/load.ts';

@@ -6,10 +6,10 @@
 
 import { join } from 'node:path';
 import { execa } from 'execa';
+import { referenceFolder, skeletonFolder } from '../../grader/lab/language.ts';
 import { loadLab } from '../../grader/lab/load.ts';
 import type { Mutant } from '../../grader/lab/mutant.ts';
 import { type GoModule, runGo, writeModule } from '../../grader/languages/go/build.ts';
-import { referenceFolder, skeletonFolder } from '../../grader/languages/language.ts';
 import { loadProgram } from '../../grader/languages/process/node.ts';
 import { ROOT } from '../../grader/os/paths.ts';
 import { buildModule, readModule } from '../../grader/submission/foreign.ts';

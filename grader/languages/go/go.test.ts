@@ -3,6 +3,7 @@
 import { beforeAll, expect, test, vi } from 'vitest';
 import type { LoadedBundle } from '../../bundler/loaded-bundle.ts';
 import { asSimulated } from '../../lab/lab.ts';
+import { skeletonFolder } from '../../lab/language.ts';
 import { loadLab } from '../../lab/load.ts';
 import type { Scenario } from '../../lab/scenario.ts';
 import { readText } from '../../os/files.ts';
@@ -11,7 +12,6 @@ import type { SimulationSession } from '../../runners/simulation/session.ts';
 import { loadSubmission, SubmissionBuildError } from '../../submission/load.ts';
 import { withTempFolder } from '../../submission/temp-folder.ts';
 import { describeWithGo } from '../../testing/go.ts';
-import { skeletonFolder } from '../language.ts';
 import { buildGo, goVersion } from './build.ts';
 
 const lab = { ...asSimulated(await loadLab('raft')), prepare: () => {}, invariants: () => [] };

@@ -8,9 +8,9 @@ import {
   foreignBundle,
   type ProcessProgram,
 } from '../../bundler/loaded-bundle.ts';
+import { LanguageUnavailableError } from '../../lab/language.ts';
 import { NodeProcessError } from '../../realm/node-process-error.ts';
 import { Watchdog } from '../../realm/watchdog.ts';
-import { LanguageUnavailableError } from '../language.ts';
 import {
   type Clocks,
   type Effect,

@@ -1,12 +1,13 @@
+/** What a course and a lab allow in each language, and what work in it is told. */
 import { expect, test } from 'vitest';
 import { checkLanguages, withCourseLanguages } from '../lab/course-languages.ts';
 import { parseCourse } from '../lab/course-parser.ts';
 import { asSimulated } from '../lab/lab.ts';
+import { skeletonFolder } from '../lab/language.ts';
+import { allowedLanguagesOf, labIn, withFileNamesIn } from '../lab/language-offer.ts';
 import { loadDefinition } from '../lab/load.ts';
 import { ROOT } from '../os/root.ts';
-import { loadSubmission } from '../submission/load.ts';
-import { skeletonFolder } from './language.ts';
-import { allowedLanguagesOf, labIn, withFileNamesIn } from './offer.ts';
+import { loadSubmission } from './load.ts';
 
 async function languagesIn(slug: string, courseFields: string, fields = '') {
   const text = `${courseFields}\nassignments: [{ name: x, lab: ${slug}, ${fields} }]`;

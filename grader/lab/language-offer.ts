@@ -1,7 +1,7 @@
 /** What a lab offers to work in one language: whether it is allowed, its parts, its file names. */
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import { isSimulated, type Lab } from '../lab/lab.ts';
+import { isSimulated, type Lab } from './lab.ts';
 import {
   fileNameIn,
   isForeign,

@@ -37,7 +37,7 @@ export const LANGUAGES: Readonly<Record<Language, LanguageFacts>> = {
   },
 };
 
-/** A language that runs behind the protocol of `protocol.ts`. See also `toolchains.ts`. */
+/** A language that runs behind `languages/protocol.ts`, and is built by `languages/toolchains.ts`. */
 export type ForeignLanguage = Exclude<Language, 'typescript'>;
 
 export const isForeign = (language: Language | undefined): language is ForeignLanguage =>
