@@ -201,8 +201,8 @@ func (n *Node) ReadIndex() (index int, ok bool) {
 // RequireReadIndex is for a service above this Raft, whose reads would otherwise fail for ever.
 func (n *Node) RequireReadIndex() {
 	if _, has := n.raft.(reader); !has && n.isRunning() {
-		panic("your Raft of 6.5840 has no method ReadIndex() (int, bool), which this read needs; " +
-			"add it as in part E of the Raft lab, or give --with-reference raft")
+		panic("your Raft of 6.5840 has no method ReadIndex() (int, bool). Add it as in part E " +
+			"of the Raft lab, or give --with-reference raft. It is needed")
 	}
 }
 

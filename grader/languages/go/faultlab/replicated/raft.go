@@ -86,7 +86,7 @@ func (r *Raft) Snapshot(index int, data string) {
 // requireText refuses bytes that no message can carry, while the caller's line is still known.
 func requireText(what, text string) {
 	if !utf8.ValidString(text) {
-		panic(what + " is not UTF-8, but travels as text: make it with faultlab.Encode, not with gob")
+		panic(what + " travels as text, so make it with faultlab.Encode and not with gob. It is not UTF-8")
 	}
 }
 
