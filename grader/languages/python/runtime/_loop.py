@@ -1,5 +1,7 @@
 """An asyncio loop in virtual time. Its timers are the simulation's, and it runs until it is idle."""
 
+# mypy: disable-error-code="override"
+
 import asyncio
 import time
 from collections import deque
@@ -24,26 +26,29 @@ def student_lines(traceback: TracebackType | None) -> list[str]:
     return lines[::-1]
 
 
-class Handle:
-    """A scheduled call. It takes a fraction of the time of asyncio's own."""
+class Handle(list[Any]):
+    """The arguments of `Context.run`. As a list, it is made without running any Python."""
 
-    __slots__ = ("args", "callback", "context", "due", "is_cancelled", "timer_id")
-
-    def __init__(self, callback: Callable[..., object], args: Any, context: Context | None) -> None:
-        self.callback = callback
-        self.args = args
-        self.context = copy_context() if context is None else context
-        self.is_cancelled = False
-        self.timer_id = 0
-        self.due = 0.0
-
-    def cancel(self) -> None:
-        self.is_cancelled = True
-        if timers.pop(self.timer_id, None):
-            call_host({"type": "clearTimer", "id": self.timer_id})
+    __slots__ = ()
+    cancel = list.clear
 
     def cancelled(self) -> bool:
-        return self.is_cancelled
+        return not self
+
+
+class Timer:
+    __slots__ = ("due", "handle", "id")
+
+    def __init__(self, handle: Handle, due: float) -> None:
+        self.handle, self.due, self.id = handle, due, next(_link.ids)
+
+    def cancel(self) -> None:
+        self.handle.cancel()
+        if timers.pop(self.id, None) is not None:
+            call_host({"type": "clearTimer", "id": self.id})
+
+    def cancelled(self) -> bool:
+        return self.handle.cancelled()
 
     def when(self) -> float:
         return self.due
@@ -59,38 +64,37 @@ errors: list[BaseException] = []
 class Loop(asyncio.AbstractEventLoop):
     """What it does not override, such as sockets and threads, raises NotImplementedError."""
 
+    # Each future and task asks, and these give their constant answers without running Python.
+    get_debug = is_closed = False.__bool__
+    is_running = True.__bool__
     time = staticmethod(time.monotonic)
-    get_debug = is_closed = staticmethod(bool)  # Each future asks, and `bool()` is a quick False.
 
-    def is_running(self) -> bool:
-        return True
-
-    def call_soon(self, callback: Any, *args: Any, context: Context | None = None) -> Any:
-        ready.append(handle := Handle(callback, args, context))
+    def call_soon(self, *call: Any, context: Context | None = None) -> Any:
+        ready.append(handle := Handle((copy_context() if context is None else context, *call)))
         return handle
 
-    def call_later(
-        self, delay: float, callback: Any, *args: Any, context: Context | None = None
-    ) -> Any:
-        handle = Handle(callback, args, context)
-        handle.timer_id, handle.due = next(_link.ids), self.time() + delay
+    def call_later(self, delay: float, *call: Any, context: Context | None = None) -> Any:
+        handle = Handle((copy_context() if context is None else context, *call))
+        timer = Timer(handle, self.time() + delay)
         # With a shorter delay, a wait for a deadline might never reach it, because of rounding.
         delay_ms = min(max(delay * 1000, 0.001), DELAY_MS_MAX)
-        call_host({"type": "setTimer", "id": handle.timer_id, "delayMs": delay_ms})
-        timers[handle.timer_id] = handle
-        return handle
+        call_host({"type": "setTimer", "id": timer.id, "delayMs": delay_ms})
+        timers[timer.id] = handle
+        return timer
 
-    def call_at(
-        self, when: float, callback: Any, *args: Any, context: Context | None = None
-    ) -> Any:
-        return self.call_later(when - self.time(), callback, *args, context=context)
+    def call_at(self, when: float, *call: Any, context: Context | None = None) -> Any:
+        return self.call_later(when - self.time(), *call, context=context)
 
     def create_future(self) -> asyncio.Future[Any]:
         return asyncio.Future(loop=self)
 
-    def create_task(self, coro: Coroutine[Any, Any, Any], **options: Any) -> asyncio.Task[Any]:  # type: ignore[override]
-        tasks.add(task := asyncio.Task(coro, loop=self, **options))
-        task.add_done_callback(_on_task_done)
+    def create_task(self, coro: Coroutine[Any, Any, Any], **options: Any) -> asyncio.Task[Any]:
+        task = asyncio.Task(coro, loop=self, **options)
+        if task.done():
+            _on_task_done(task)
+        else:
+            tasks.add(task)
+            task.add_done_callback(_on_task_done)
         return task
 
     def call_exception_handler(self, context: dict[str, Any]) -> None:
@@ -105,7 +109,7 @@ def _is_fatal(error: BaseException) -> bool:
 
 
 def _on_task_done(task: asyncio.Task[Any]) -> None:
-    tasks.remove(task)
+    tasks.discard(task)
     if task._log_traceback:
         failed_tasks.append(task)
 
@@ -113,9 +117,8 @@ def _on_task_done(task: asyncio.Task[Any]) -> None:
 def run_until_idle() -> None:
     """Raises any exception that nothing has caught by then."""
     while ready:
-        handle = ready.popleft()
-        if not handle.is_cancelled:
-            handle.context.run(handle.callback, *handle.args)
+        if handle := ready.popleft():
+            Context.run(*handle)
     while failed_tasks:
         # The flag is set for as long as nobody has retrieved the exception.
         if (task := failed_tasks.pop(0))._log_traceback:
