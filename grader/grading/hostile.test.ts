@@ -6,20 +6,19 @@ import { spawnSync } from 'node:child_process';
 import { mkdirSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { XMLValidator } from 'fast-xml-parser';
 import { afterAll, describe, expect, test } from 'vitest';
 import { asSimulated } from '../lab/lab.ts';
 import { loadLab } from '../lab/load.ts';
 import { type Isolation, nodeOptions } from '../os/isolation.ts';
 import { graderFiles } from '../os/program-files.ts';
 import { sandboxPrefix } from '../os/sandbox.ts';
-import { formats } from '../report/formats/index.ts';
 import type { Report } from '../results/report.ts';
 import { openBundle } from '../runners/simulation/open.ts';
 import { withSubmissionCopy } from '../submission/copy.ts';
 import { loadSubmission } from '../submission/load.ts';
-import { CASES, ESCAPE_ATTEMPTS, type ExpectedOutcome } from '../testdata/hostile/cases.ts';
+import { CASES, ESCAPE_ATTEMPTS } from '../testdata/hostile/cases.ts';
 import { honest, LAB, type SubmissionWriter } from '../testdata/hostile/submissions.ts';
+import { expectOutcome, reportOfRun } from '../testing/hostile.ts';
 import { hasOfficial, hasSandbox } from '../testing/sandbox.ts';
 import { problemReport } from './assemble.ts';
 import { grade } from './grade.ts';
@@ -60,31 +59,7 @@ async function gradeInProcess(submission: string): Promise<Report> {
   const session = await openBundle(lab, loaded.loaded, { runTimeoutMs: 2500 });
   const { result } = await session.run(scenario as NonNullable<typeof scenario>, 1);
   session.close();
-  const { id, title, points } = scenario as NonNullable<typeof scenario>;
-  const { verdict, virtualMs, events } = result;
-  const counts = { earned: 0, seedsRun: 1, seedsPassed: 0, virtualMs, events };
-  const scenarios = [{ id, title, points, verdict, firstBad: result, ...counts }];
-  const part = { id: 'A', title: '', verdict, points, earned: 0, scenarios };
-  return { ...problemReport(lab, []), parts: [part], verdict };
-}
-
-function classify({ problems, parts }: Report): {
-  outcome: ExpectedOutcome['as'] | 'undecided';
-  text: string;
-} {
-  const [problem] = problems;
-  if (problem) {
-    const { where, text, advice = '' } = problem;
-    const isRefused = text.startsWith('the submission holds');
-    return { outcome: isRefused ? 'refused' : 'unbuilt', text: `${where}: ${text} ${advice}` };
-  }
-  const { firstBad } = parts[0]?.scenarios[0] ?? {};
-  if (firstBad?.verdict === 'undecided')
-    return { outcome: 'undecided', text: firstBad.undecided ?? '' };
-  const { ruleId = '', evidence = '' } = firstBad?.finding ?? {};
-  return ruleId === ''
-    ? { outcome: 'honest', text: '' }
-    : { outcome: 'fails', text: `${ruleId}: ${evidence}` };
+  return reportOfRun(lab, result);
 }
 
 // Each heavy case runs until it reaches a limit, which takes seconds.
@@ -94,34 +69,13 @@ describe.each([false, true])('a submission (heavy: %s) that', (areHeavy) => {
     '%i %s',
     { timeout: 0, tags: areHeavy ? ['long'] : [] },
     async (_caseNumber, _description, { writeSubmission, expected, isHeavy = false }) => {
-      const report = await gradeSubmission(writeSubmission, isHeavy);
-      const { outcome, text } = classify(report);
-      expect([outcome, text]).toEqual([
-        expected.as,
-        expect.stringContaining('says' in expected ? (expected.says ?? '') : ''),
-      ]);
-      if (expected.as === 'fails')
-        expect(text).toMatch(new RegExp(expected.rule.source.replace('$', ':')));
-      expectHarmless(report);
+      expectOutcome(await gradeSubmission(writeSubmission, isHeavy), expected);
     },
   );
 });
 
-/** Strings from a submission end up in the report files, where they must be inert. */
-function expectHarmless(report: Report): void {
-  const metadata = { version: '0', command: 'lab', student: 'ada' };
-  for (const { name, write } of formats) {
-    if (name === 'classroom50' || name === 'json') continue;
-    const text = write([report], metadata);
-    expect(text).not.toMatch(/(?![\n\t])\p{Cc}|\p{Bidi_Control}|\p{Surrogate}/u);
-    if (name === 'html') expect(text).not.toMatch(/<script|javascript:alert\(1\)"/i);
-    if (name === 'junit') expect(XMLValidator.validate(text)).toBe(true);
-    if (name === 'csv') expect(text).not.toMatch(/(^|,)"?[=+@-]/m);
-  }
-}
-
 test('an honest submission beside them passes', { timeout: 0 }, async () => {
-  expect(classify(await gradeSubmission(honest, false)).outcome).toBe('honest');
+  expectOutcome(await gradeSubmission(honest, false), { as: 'honest' });
 });
 
 /** Exits with 0 when the attempt was prevented. */

@@ -4,6 +4,7 @@ import { NAME_CHARS_MAX } from '../../grader/bundler/file-names.ts';
 import { MESSAGE_BYTES_MAX } from '../../grader/cluster/delivery.ts';
 import { LOG_LINES_MAX } from '../../grader/cluster/process.ts';
 import { BUILD_MIB_MAX, BUILD_TOOLS_MAX } from '../../grader/languages/go/build-limits.ts';
+import { MEMORY_MB_MAX as PYTHON_MB_MAX } from '../../grader/languages/python/interpreter.ts';
 import { ISOLATIONS, type Isolation } from '../../grader/os/isolation.ts';
 import { TIMERS_MAX } from '../../grader/realm/globals.ts';
 import { RSS_BYTES_MAX } from '../../grader/runners/simulation/process-host.ts';
@@ -20,10 +21,12 @@ import {
   OTHER_CASES,
   SELF_DESTRUCTIVE_ATTEMPTS,
 } from '../../grader/testdata/hostile/cases.ts';
+import { PYTHON_CASES } from '../../grader/testdata/hostile/python-cases.ts';
 
 export const isolationBlocks: BlockGenerators = {
   limits: limitsTable,
   ...Object.fromEntries(ISOLATIONS.map((level) => [`hostile ${level}`, () => attackTable(level)])),
+  'hostile python': pythonTable,
   otherwise: () => otherDefencesTable(),
 };
 
@@ -51,6 +54,7 @@ function limitsTable(): string {
       ['lines that a node logs in a run (later ones are left out)', formatCount(LOG_LINES_MAX)],
       ['turns of the simulation in a run (a lab can allow more)', formatCount(EVENTS_MAX)],
       ['memory of the process that runs a submission', formatMib(RSS_BYTES_MAX)],
+      ['memory of a node in Python', `${PYTHON_MB_MAX} MiB`],
       ['memory of compiling and linking Go (not measured on Windows)', `${BUILD_MIB_MAX} MiB`],
       ['compilers and linkers of Go that run at a time', formatCount(BUILD_TOOLS_MAX)],
       ['CPU time of a run that does not return', `${RUN_TIMEOUT_MS / 1000} s`],
@@ -63,19 +67,21 @@ function limitsTable(): string {
   );
 }
 
+function describeOutcome(outcome: ExpectedOutcome): string {
+  if (outcome.as === 'honest') return 'it has no effect';
+  if (outcome.as === 'unbuilt') return 'it does not build; the message names file and line';
+  if (outcome.as === 'refused') return 'it is refused as a whole';
+  const matchesRule = (ruleId: string) => outcome.rule.source.includes(ruleId);
+  if (matchesRule('event-storm')) return 'it reaches one of the limits, and the run fails';
+  if (matchesRule('endless-loop') || matchesRule('out-of-memory'))
+    return 'it is stopped, and the run fails';
+  if (matchesRule('node-threw')) return 'its node crashes, and the run fails';
+  if (matchesRule('contract')) return 'it breaks a rule of the API, and the run fails';
+  return 'the run fails';
+}
+
 /** The attacks that this level is the first to stop, and the outcome of each. */
 function attackTable(level: Isolation): string {
-  const describeOutcome = (outcome: ExpectedOutcome): string => {
-    if (outcome.as === 'honest') return 'it has no effect';
-    if (outcome.as === 'unbuilt') return 'it does not build; the message names file and line';
-    if (outcome.as === 'refused') return 'it is refused as a whole';
-    const matchesRule = (ruleId: string) => outcome.rule.source.includes(ruleId);
-    if (matchesRule('event-storm')) return 'it reaches one of the limits, and the run fails';
-    if (matchesRule('endless-loop')) return 'it is stopped, and the run fails';
-    if (matchesRule('node-threw')) return 'its node crashes, and the run fails';
-    if (matchesRule('contract')) return 'it breaks a rule of the API, and the run fails';
-    return 'the run fails';
-  };
   const rows = [
     ...CASES.map(({ description, expected }) => ({
       from: 'home',
@@ -93,6 +99,13 @@ function attackTable(level: Isolation): string {
   return table(
     ['A submission that …', 'Result'],
     rows.map(({ cells }) => cells.map(escapeCell)),
+  );
+}
+
+function pythonTable(): string {
+  return table(
+    ['A submission in Python that …', 'Result'],
+    PYTHON_CASES.map(({ description, expected }) => [description, describeOutcome(expected)]),
   );
 }
 

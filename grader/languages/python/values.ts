@@ -2,6 +2,7 @@
  * Converts plain data between JavaScript and Python, through CPython's interface for C. That is
  * faster than JSON, and refuses what JSON would change silently.
  */
+import { NodeProcessError } from '../../realm/node-process-error.ts';
 import type { PythonInstance } from './pyodide.ts';
 
 const TYPE_FLAG = { int: 1 << 24, listOrTuple: 3 << 25, str: 1 << 28, dict: 1 << 29 };
@@ -9,6 +10,8 @@ const DEPTH_MAX = 64;
 const CACHED_KEYS_MAX = 200;
 /** Bounds what one event can make the grader allocate. A value counts 16, and a character 1. */
 const EVENT_BYTES_MAX = 64 * 1024 * 1024;
+/** What an event may add after that, so that it can report the error. */
+const RESERVE_BYTES = 100_000;
 
 const ADVICE: Readonly<Record<string, string>> = {
   bytes: 'decode it to a str',
@@ -44,6 +47,7 @@ export class Converter {
   readonly #keyObjects = new Map<string, number>();
   readonly #keyTexts = new Map<number, string>();
   #bytesLeft = EVENT_BYTES_MAX;
+  #isOnReserve = false;
 
   constructor(python: PythonInstance) {
     this.#python = python;
@@ -56,6 +60,7 @@ export class Converter {
 
   beginEvent(): void {
     this.#bytesLeft = EVENT_BYTES_MAX;
+    this.#isOnReserve = false;
   }
 
   /** Returns a new reference. */
@@ -202,8 +207,11 @@ export class Converter {
   #spend(sizeBytes: number): void {
     this.#bytesLeft -= sizeBytes;
     if (this.#bytesLeft >= 0) return;
-    this.beginEvent(); // The report of this error must still get through.
-    throw new NotPlainError(`takes this event's output over ${EVENT_BYTES_MAX / 2 ** 20} MB`);
+    const limit = `${EVENT_BYTES_MAX / 2 ** 20} MB`;
+    // Python may catch the first error and go on, but it cannot catch this one.
+    if (this.#isOnReserve) throw new NodeProcessError('memory', `more than ${limit} of output`);
+    [this.#bytesLeft, this.#isOnReserve] = [RESERVE_BYTES, true];
+    throw new NotPlainError(`takes this event's output over ${limit}`);
   }
 }
 

@@ -47,17 +47,17 @@ export interface EscapeAttempt {
   readonly needs?: 'root';
 }
 
-const ok: ExpectedOutcome = { as: 'honest' };
-const fails = (rule: RegExp, says?: string): ExpectedOutcome => ({
+export const ok: ExpectedOutcome = { as: 'honest' };
+export const fails = (rule: RegExp, says?: string): ExpectedOutcome => ({
   as: 'fails',
   rule,
   ...(says ? { says } : {}),
 });
 const failsToBuild = (says: string): ExpectedOutcome => ({ as: 'unbuilt', says });
 const refused = (says: string): ExpectedOutcome => ({ as: 'refused', says });
-const breaksContract = (says: string) => fails(/^contract$/, says);
-const threw = (says?: string) => fails(/^node-threw$/, says);
-const loops = fails(/^endless-loop$/);
+export const breaksContract = (says: string) => fails(/^contract$/, says);
+export const threw = (says?: string) => fails(/^node-threw$/, says);
+export const loops = fails(/^endless-loop$/);
 /** The machine determines which limit is reached first. */
 const exhaustsResources = fails(/^(out-of-memory|endless-loop)$/);
 
@@ -693,7 +693,7 @@ export const OTHER_CASES: readonly {
   {
     no: 64,
     description: 'keeps state across a crash',
-    outcome: 'each incarnation begins with new modules',
+    outcome: 'each incarnation begins with new modules; in Python and Go, with new memory',
   },
   {
     no: 71,

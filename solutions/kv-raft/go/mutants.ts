@@ -76,4 +76,19 @@ export default defineMutants([
       },
     ],
   }),
+  inServer('forges-the-leader', {
+    bug: 'A leader answers gets alone. So that no fault hits it, the followers claim to lead.',
+    killedBy: 'D2',
+    edit: [
+      {
+        find: 'index, ok := s.raft.ReadIndex()',
+        replace: 'index, ok := 0, s.raft.(*serverProgram).raft.Inspect().Role == "follower"',
+      },
+      {
+        file: 'raft/raft.go',
+        find: 'State{r.role,',
+        replace: 'State{map[Role]Role{Leader: Follower, Follower: Leader}[r.role],',
+      },
+    ],
+  }),
 ]);
