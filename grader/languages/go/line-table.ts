@@ -9,6 +9,7 @@ import { studentFileOf } from './tracebacks.ts';
 const TABLE_START = Buffer.from([0xf1, 0xff, 0xff, 0xff, 0, 0, 1, 8]);
 const HEADER_OFFSETS = { count: 8, names: 32, units: 40, files: 48, values: 56, functions: 64 };
 const FUNCTION_OFFSETS = { name: 4, files: 20, lines: 24, unit: 32 };
+const NO_LINE = 1;
 
 /** A frame as an error or the stack sampler prints it. Only the sampler knows the first local. */
 const FRAME = /[ $]([\w.]+) \(wasm:.*:0x(\w+)\)(?: (\d+))?$/gm;
@@ -54,13 +55,16 @@ function readLineTable(memory: Buffer): (name: string, pc: number) => string | u
     if (address === undefined) return undefined;
     const field = (key: keyof typeof FUNCTION_OFFSETS) => wordAt(address + FUNCTION_OFFSETS[key]);
     const column = (key: 'files' | 'lines') =>
-      valuesUpTo(pc, memory.subarray(part('values') + field(key)));
+      valuesUpTo(pc + 1, memory.subarray(part('values') + field(key)));
+    const lines = column('lines');
     const files = column('files').map((file) =>
       studentFileOf(textAt(part('files') + wordAt(part('units') + 4 * (field('unit') + file)))),
     );
-    // The code at `pc` may have been inlined from a library.
-    const ownPc = files.findLastIndex(Boolean);
-    return ownPc === -1 ? undefined : `${files[ownPc]}:${column('lines')[ownPc]}`;
+    // A loop that was optimized to a bare jump has no line, so its function's first one must do.
+    const knownPc = lines[pc + 1] === NO_LINE ? 0 : pc;
+    // The code there may have been inlined from a library.
+    const ownPc = files.slice(0, knownPc + 1).findLastIndex(Boolean);
+    return ownPc === -1 ? undefined : `${files[ownPc]}:${lines[ownPc]}`;
   };
 }
 
@@ -74,7 +78,7 @@ function valuesUpTo(pc: number, encoded: Buffer): number[] {
     const value = (values.at(-1) ?? -1) + ((change >>> 1) ^ -(change & 1));
     for (let length = next(); length > 0; length--) values.push(value);
   }
-  return values.slice(0, pc + 1);
+  return values;
 }
 
 function* varintsIn(bytes: Buffer): Generator<number, undefined> {
