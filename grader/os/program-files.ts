@@ -61,6 +61,13 @@ function packageFolders(): string[] {
   return [...new Set(starts.flatMap(ancestorsOf))].map((folder) => join(folder, 'node_modules'));
 }
 
+/** The folders in which Node may find a package, with the targets of those that are links. */
+export const foldersOfPackage = (name: string): string[] =>
+  packageFolders()
+    .map((folder) => join(folder, name))
+    .filter((folder) => existsSync(folder))
+    .flatMap((folder) => [folder, realpathSync(folder)]);
+
 /** What the other programs of `dist/` may see. A container has a Node of its own. */
 export const graderFiles = ({ hasNode = false } = {}) => ({
   readable: [
