@@ -27,7 +27,7 @@ export async function buildPython(files: ReadonlyMap<string, string>): Promise<B
   snapshot ??= loadSnapshot();
   // The library is in the snapshot.
   const sources = [...files].filter(([path]) => /^(?!faultlab\/).*\.py$/.test(path));
-  const python = new Interpreter(new Map()).restore(snapshot.image);
+  const python = new Interpreter().restore(snapshot.image);
   const compile = () => python.call('_build.build', Object.fromEntries(sources));
   let built: Built;
   try {

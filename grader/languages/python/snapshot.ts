@@ -28,7 +28,8 @@ export function makeSnapshot(): Buffer {
     ]),
   );
   const start = (files: Files) => {
-    const python = new Interpreter(files);
+    const python = new Interpreter();
+    python.files = files;
     python.instance.initialize(sources.get('_importer.py') ?? '');
     return { python, compiled: python.call('_events.set_up', null) as Record<string, string> };
   };

@@ -79,7 +79,7 @@ class Raft:
         await self.echo(eval(expression, {"Point": dataclasses.make_dataclass("Point", [])}))
 
     async def run(self, statement):
-        exec(statement)  # noqa: S102
+        exec(statement, globals() | {"self": self})  # noqa: S102
 
     async def loop(self):
         while True:
