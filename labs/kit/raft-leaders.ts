@@ -11,6 +11,10 @@ interface AppendEntries {
   readonly entries?: readonly unknown[];
 }
 
+/** A Raft may have a name of its own for this RPC, so its fields tell it. */
+const isAppendEntries = (args: unknown): args is AppendEntries =>
+  typeof (args as Partial<AppendEntries> | null)?.prevLogIndex === 'number';
+
 class RaftLeaders {
   readonly #cluster: Cluster;
   /** The last term in which each node has sent AppendEntries, and the highest index that it sent. */
@@ -18,9 +22,9 @@ class RaftLeaders {
 
   constructor(cluster: Cluster) {
     this.#cluster = cluster;
-    cluster.onSend(({ kind, method, from, args }) => {
-      if (kind !== 'request' || method !== 'appendEntries') return;
-      const { term, prevLogIndex, entries } = args as AppendEntries;
+    cluster.onSend(({ kind, from, args }) => {
+      if (kind !== 'request' || !isAppendEntries(args)) return;
+      const { term, prevLogIndex, entries } = args;
       const lastIndex = prevLogIndex + (entries?.length ?? 0);
       const reign = this.#reigns.get(from);
       if (reign === undefined || reign.term < term) this.#reigns.set(from, { term, lastIndex });
