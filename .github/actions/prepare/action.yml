@@ -6,6 +6,8 @@ runs:
     - uses: actions/setup-node@v7
       with:
         node-version: "26"
+    - uses: actions/setup-python@v6
+      with: { python-version-file: .python-version }
     - uses: actions/setup-go@v7
       with:
         go-version: "1.27"
