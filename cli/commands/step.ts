@@ -1,5 +1,4 @@
 /** `lab step [lab] [step]`: prints one step of a handout, by default the one that the student is at. */
-import { isForeign, LANGUAGES } from '../../grader/lab/language.ts';
 import { adviceFor } from '../../grader/progress/next-step.ts';
 import {
   type Progress,
@@ -12,11 +11,11 @@ import { defineCommand } from '../command.ts';
 import { UsageError } from '../terminal/errors.ts';
 import type { Ui } from '../terminal/ui.ts';
 import { choosePiece, type Piece, piecesOf, standaloneText } from '../workspace/handout.ts';
-import { formatPage } from '../workspace/pages.ts';
+import { formatPage, translationLines } from '../workspace/pages.ts';
 import { readProgress } from '../workspace/progress.ts';
 import { handoutFile, readHandout } from '../workspace/root.ts';
 import { assignmentNamed, isLabOrAssignment, resolveLab } from '../workspace/select.ts';
-import { findWorkspace, workLanguage } from '../workspace/workspace.ts';
+import { findWorkspace } from '../workspace/workspace.ts';
 
 export const command = defineCommand({
   summary: 'print the step of the handout that you are at',
@@ -43,8 +42,7 @@ export const command = defineCommand({
       throw new UsageError({ problem: `${lab.slug} has no handout`, advice: `lab test ${name}` });
     ui.out(...formatPage(ui, standaloneText(piece, handout), handoutFile(lab.slug), lab));
     ui.out('', ...formatFooter(ui, scopeOnTrack(progress, lab.slug) ?? task, pieces, piece));
-    const language = workLanguage(root, lab);
-    if (isForeign(language)) ui.out(formatRow(ui, LANGUAGES[language].title, `read ${language}`));
+    ui.out(...translationLines(ui, root, lab));
     return 0;
   },
 });
@@ -55,13 +53,11 @@ function labAtHand(progress: Progress): string | undefined {
   return progress.current?.name ?? (next.kind === 'finished' ? undefined : next.task.lab.slug);
 }
 
-const formatRow = (ui: Ui, label: string, args: string) =>
-  `  ${label.padEnd(9)}${ui.style.colours.cyan(`${ui.command} ${args}`)}`;
-
 function formatFooter(ui: Ui, task: Task, pieces: readonly Piece[], piece: Piece): string[] {
   const { name, lab, isStarted } = task;
   const { colours } = ui.style;
-  const row = (label: string, args: string) => formatRow(ui, label, args);
+  const row = (label: string, args: string) =>
+    `  ${label.padEnd(9)}${colours.cyan(`${ui.command} ${args}`)}`;
   const ids = scenarioIdsOf(task);
   const path = pieces.filter(
     (each) =>

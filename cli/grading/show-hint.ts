@@ -14,7 +14,7 @@ import { chooseRun, requireRunnable } from '../runs/choose-run.ts';
 import { UsageError, wholeNumberParser } from '../terminal/errors.ts';
 import type { Ui } from '../terminal/ui.ts';
 import { addOwnScenarios } from '../workspace/own-scenarios.ts';
-import { formatPage } from '../workspace/pages.ts';
+import { formatPage, translationLines } from '../workspace/pages.ts';
 import { isKnownToFail } from '../workspace/progress.ts';
 import { handoutFile } from '../workspace/root.ts';
 import { resolveReferences } from '../workspace/select.ts';
@@ -88,6 +88,7 @@ export async function showHint(
     });
     const heading = isRuleHint ? 'On the rule that broke' : `Hint ${hint.stage} of ${stageCount}`;
     ui.out(heading, '', ...formatPage(ui, hint.text, handoutFile(lab.slug), lab), '');
+    ui.out(...translationLines(ui, root, lab));
   }
   if (showsLeads) {
     ui.out('Leads', '');

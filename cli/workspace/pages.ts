@@ -4,7 +4,7 @@ import { existsSync, globSync } from 'node:fs';
 import { basename, dirname, join, resolve } from 'node:path';
 import { course } from '../../grader/lab/catalog.ts';
 import { isServerLab, isSpecification, type Lab } from '../../grader/lab/lab.ts';
-import { isForeign } from '../../grader/lab/language.ts';
+import { isForeign, LANGUAGES } from '../../grader/lab/language.ts';
 import { withFileNamesIn } from '../../grader/lab/language-offer.ts';
 import { formatMarkdown } from '../terminal/markdown.ts';
 import type { Ui } from '../terminal/ui.ts';
@@ -38,6 +38,16 @@ function apiFileOf(lab: Lab): string {
   const language = workLanguage(findWorkspace(), lab);
   if (isForeign(language)) return join(ROOT, 'docs', 'students', `${language}.md`);
   return join(ROOT, 'docs', isSpecification(lab) ? 'tools/tla.md' : 'reference/node-api.md');
+}
+
+/** Handouts and hints are written once. Work in another language gets this line below them. */
+export function translationLines(ui: Ui, root: string, lab: Lab): string[] {
+  const language = workLanguage(root, lab);
+  if (!isForeign(language)) return [];
+  const command = ui.style.colours.cyan(`${ui.command} read ${language}`);
+  return [
+    `Code here is TypeScript, with times in milliseconds. For ${LANGUAGES[language].title}: ${command}`,
+  ];
 }
 
 /**

@@ -4,6 +4,8 @@
  */
 
 import { asSimulated, type SimulatedLab } from '../lab/lab.ts';
+import { languageOf } from '../lab/language.ts';
+import { withFileNamesInFindings } from '../lab/language-offer.ts';
 import { loadLab, withUsedLabs } from '../lab/load.ts';
 import {
   buildQuestionSheet,
@@ -34,9 +36,11 @@ export interface ReplayOptions extends SubmissionSessionOptions, RunToReplay {}
 
 /** Runs one scenario with one seed and keeps the whole trace. */
 export async function replay(options: ReplayOptions): Promise<Replay> {
-  return withSession(options, async (session, lab) =>
-    replayInSession(session, options, await withUsedLabs(lab)),
-  );
+  return withSession(options, async (session, lab) => {
+    const run = await replayInSession(session, options, await withUsedLabs(lab));
+    const language = languageOf(lab, options.submission);
+    return { ...run, result: withFileNamesInFindings(language, lab.slug, run.result) };
+  });
 }
 
 /** The questions that a lab asks about a submission. */

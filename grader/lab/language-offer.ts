@@ -60,6 +60,20 @@ export function withFileNamesIn(language: Language | undefined, slug: string, te
   });
 }
 
+/** A copy of a report or a result, whose rules and hints name the files of the language. */
+export function withFileNamesInFindings<T>(
+  language: Language | undefined,
+  slug: string,
+  data: T,
+): T {
+  if (!isForeign(language)) return data;
+  return JSON.parse(JSON.stringify(data), (key, value) =>
+    ['rule', 'hint', 'lookAt'].includes(key) && typeof value === 'string'
+      ? withFileNamesIn(language, slug, value)
+      : value,
+  );
+}
+
 /** A foreign program runs in the grader's worker, so its nodes cannot have a sandbox each. */
 export const whyNotIsolated = (language: Language | undefined, isolation: string) =>
   isolation === 'official' && isForeign(language)

@@ -19,6 +19,10 @@ export function mixRealms(foreign: Realms, given: Realms, givenKinds: readonly s
         return realm.attach(node);
       },
       drain: () => realm.drain(),
+      abandonEvent: () => realm.abandonEvent?.(),
+      get remark() {
+        return realm.remark;
+      },
     };
   };
   return {

@@ -40,6 +40,10 @@ export interface NodeRealm {
   attach(node: HostedNode): HostedNode | undefined;
   /** Runs the microtasks of the realm until there are none. */
   drain(): void;
+  /** The run was cut off. A realm that holds back the logs of a running event hands them over. */
+  abandonEvent?(): void;
+  /** A likely mistake that breaks no rule. It is added to the evidence if the run fails. */
+  readonly remark?: string | undefined;
 }
 
 export class Realm implements NodeRealm {

@@ -4,7 +4,12 @@ import { checkLanguages, withCourseLanguages } from '../lab/course-languages.ts'
 import { parseCourse } from '../lab/course-parser.ts';
 import { asSimulated } from '../lab/lab.ts';
 import { skeletonFolder } from '../lab/language.ts';
-import { allowedLanguagesOf, labIn, withFileNamesIn } from '../lab/language-offer.ts';
+import {
+  allowedLanguagesOf,
+  labIn,
+  withFileNamesIn,
+  withFileNamesInFindings,
+} from '../lab/language-offer.ts';
 import { loadDefinition } from '../lab/load.ts';
 import { ROOT } from '../os/root.ts';
 import { loadSubmission } from './load.ts';
@@ -45,6 +50,13 @@ test('a hint names the counterpart of a file, if there is one', () => {
   expect(withFileNamesIn('python', 'kv-server', 'server.ts, my.scenarios.ts, lab.ts')).toBe(
     'server.py, my.scenarios.ts, lab.ts',
   );
+});
+
+test('a broken rule cites the contract in the language of the work', () => {
+  const finding = { rule: 'A rule (contract.ts)', evidence: 'it sent "server.ts"' };
+  expect(withFileNamesInFindings('python', 'kv-server', { finding })).toEqual({
+    finding: { ...finding, rule: 'A rule (contract.py)' },
+  });
 });
 
 test('a lab on a Raft in another language is told both languages', async () => {

@@ -23,6 +23,7 @@ describeWithGo('a class in three languages', () => {
     );
     symlinkSync(join(ROOT, 'node_modules'), inCourse('node_modules'), 'junction');
     await runLab('start payments --language python');
+    expect(await runLab('step payments')).toMatch(/milliseconds\. For Python: .*read python/);
     handIn('idle');
     for (const language of LANGUAGE_NAMES) {
       await runLab(`reset payments --language ${language} --yes`);

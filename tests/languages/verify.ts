@@ -122,7 +122,11 @@ const CHECKS: Readonly<Record<string, () => Promise<void>>> = {
     // As in a student's editor, the labs underneath are not there.
     for (const port of PORTS.filter(({ language }) => language === 'python'))
       for (const [name, files] of await modulesOf(port))
-        await inFolderWith(files, (folder) => expectSilence(`mypy ${name}`, MYPY, folder));
+        await inFolderWith(files, async (folder) => {
+          await expectSilence(`mypy ${name}`, MYPY, folder);
+          if (name === skeletonFolder(port.slug, 'python'))
+            await expectSilence(`ruff ${name}`, 'ruff check --quiet --no-cache', folder);
+        });
   },
 };
 

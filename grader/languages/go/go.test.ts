@@ -100,14 +100,19 @@ describeWithGo('a node in Go', () => {
     expect((await runBehaviour('count')).verdict).toBe('passed');
   });
 
-  test.each(['poll', 'loop', 'spin'])('an endless %s is named with its line', async (behaviour) => {
-    const lines = readText(`${import.meta.dirname}/testdata/raft.go`).split('\n');
-    const line = 1 + lines.findIndex((text) => text.endsWith(`// ${behaviour}`));
-    const targetSession = await openBundle(lab, loaded, { runTimeoutMs: 2000 });
-    expect((await runBehaviour(behaviour, { targetSession })).finding?.evidence).toMatch(
-      new RegExp(`did not return, and was at raft\\.go:${line}\\b`),
-    );
-  });
+  test.each(['poll', 'loop', 'spin'])(
+    'an endless %s keeps its line and its logs',
+    async (behaviour) => {
+      const lines = readText(`${import.meta.dirname}/testdata/raft.go`).split('\n');
+      const line = 1 + lines.findIndex((text) => text.endsWith(`// ${behaviour}`));
+      const targetSession = await openBundle(lab, loaded, { runTimeoutMs: 2000 });
+      const { finding, logs } = await runBehaviour(behaviour, { targetSession });
+      expect(finding?.evidence).toMatch(
+        new RegExp(`did not return, and was at raft\\.go:${line}\\b`),
+      );
+      expect(logs).toEqual(behaviour === 'loop' ? ['fmt', 'builtin'] : []);
+    },
+  );
 
   test.each([
     ['return Proposal{}', 'return nothing', /^raft\.go:\d+:\d+$/, /^undefined: nothing$/],

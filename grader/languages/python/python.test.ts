@@ -73,6 +73,44 @@ describe('Python', { tags: ['long'], timeout: 300_000 }, () => {
     });
   });
 
+  test('an import that never runs, or whose failure is caught, is no problem', async () => {
+    const { logs } = await boot({
+      'main.py': `import typing
+if __name__ == "__main__": import unittest
+if typing.TYPE_CHECKING: import numpy
+try: import a, numpy
+except ImportError: print(a.NAME)
+PROGRAMS = {"n": id}`,
+      'a.py': 'NAME = "a"',
+    });
+    expect(logs).toEqual(['a', 'a']);
+  });
+
+  test.each([
+    ['async def put(node): return {1}', 'in the result of put at a.py:2'],
+    ['async def put(node): return node.work(1)', 'await it, in the result of put at a.py:2'],
+    ['def put(node): pass', 'after calling put at a.py:2 (from main.py:4)'],
+  ])('what fails in main.py names the function that it has called: %s', async (line, text) => {
+    const main = `import a
+class Program:
+  def __init__(self, node): self.node = node
+  async def propose(self, _): return await a.put(self.node)
+PROGRAMS = {"n": Program}`;
+    const session = await open(build({ 'main.py': main, 'a.py': `\n${line}` }));
+    const { evidence } = await runScenario(session, (cluster) => {
+      cluster.invoke(cluster.nodes[0] ?? '', 'propose', '');
+    });
+    expect(evidence).toContain(text);
+  });
+
+  test('logging shows information without being configured', async () => {
+    const { logs } = await boot({
+      'main.py':
+        'import logging\nlogging.getLogger("a").info(1)\nlogging.info(2)\nPROGRAMS = {"n": id}',
+    });
+    expect(logs.slice(0, 2)).toEqual(['1', 'INFO:root:2']);
+  });
+
   test('an exception at import is named with its line', async () => {
     const { evidence } = await boot({ 'main.py': 'import a', 'a.py': '\n1 / 0' });
     expect(evidence).toContain('ZeroDivisionError: division by zero at a.py:2 (from main.py:1)');
@@ -149,6 +187,17 @@ PROGRAMS = {"n": id}`,
       expect((await behave('chance', 2)).logs).not.toEqual(first.logs);
     });
 
+    test('keeps what it has printed before an endless loop', async () => {
+      expect((await behave('run print("HERE")\nwhile True: pass')).logs).toEqual(['HERE']);
+    });
+
+    test('is told of a wait that looks like milliseconds, but only if the run fails', async () => {
+      const wait = 'run asyncio.get_running_loop().call_later(50, int)';
+      expect((await behave(wait)).evidence).toBeUndefined();
+      const { evidence } = await behave(`${wait}; asyncio.get_running_loop().call_later(1, next)`);
+      expect(evidence).toContain('timeout of 50 s: Python counts seconds');
+    });
+
     test.each([
       ['clocks', 'INFO 1.5 1.5'],
       ['waits', "later [1, [2.5, 'ü', None]]"],
@@ -174,7 +223,10 @@ PROGRAMS = {"n": id}`,
       ['run __import__("json").loads("[" * 99_999)', 'RecursionError'],
       ['run class A:\n def __repr__(self): return repr([A()])\nrepr(A())', 'RecursionError'],
       ['run [bytearray(99_999) for _ in range(9999)]', 'MemoryError'],
-      ['run open("canary")', 'PermissionError'],
+      ['run open("canary")', 'PermissionError: a node has no files or sockets: use node.disk'],
+      ['run breakpoint()', 'use print'],
+      ['run input()', 'all input arrives in messages'],
+      ['run exit(1)', 'cannot end a node'],
       ['run __import__("sys").call_host({"type": "setTimer", "id": -1})', 'is invalid (id: '],
       ['loop', 'did not return, and was at'],
     ])('%s ends the run, and is named with its line', async (behaviour, text) => {

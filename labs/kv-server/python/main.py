@@ -4,7 +4,16 @@
 """
 
 from client import Client
-from contract import STORAGE, WRITE, GetResult, LeaseLike, LockLike, PutResult, Version, WriteReply
+from contract import (
+    STORAGE,
+    WRITE,
+    GetResult,
+    LeaseLike,
+    LockLike,
+    PutResult,
+    Version,
+    WriteReply,
+)
 from faultlab import Node
 from lease import Lease
 from lock import Lock

@@ -133,6 +133,8 @@ func (r *Raft) show(behaviour string) {
 	case "memory":
 		kept = make([]byte, 300<<20)
 	case "loop":
+		fmt.Println("fmt")
+		println("builtin")
 		for count >= 0 { // loop
 		}
 	case "spin":

@@ -37,8 +37,11 @@ class Build:
             self.report(path, 1, f"the name {module} is that of a standard module: rename the file")
         try:
             tree = ast.parse(self.sources.get(path, ""), path)
-            for statement in imports_in(tree):
+            for statement, is_optional in imports_in(tree):
                 self.resolve(statement, path)
+                if is_optional:
+                    place = (path, statement.lineno)
+                    self.problems = [p for p in self.problems if (p["path"], p["line"]) != place]
             _importer.keep(path, compile(tree, path, "exec"))
         except SyntaxError as error:
             self.report(path, error.lineno or 1, f"{type(error).__name__}: {error.msg}")
@@ -96,13 +99,37 @@ def can_import(name: str) -> bool:
     return True
 
 
-def imports_in(node: ast.AST) -> Iterator[ast.Import | ast.ImportFrom]:
-    """Visits only statements, which is much quicker than `ast.walk`."""
+def imports_in(
+    node: ast.AST, is_optional: bool = False
+) -> Iterator[tuple[ast.Import | ast.ImportFrom, bool]]:
+    """The imports that can run, and whether the program catches their failure.
+
+    Visits only statements, which is much quicker than `ast.walk`.
+    """
     if isinstance(node, ast.Import | ast.ImportFrom):
-        yield node
-    for field in ("body", "handlers", "cases", "orelse", "finalbody"):
+        yield node, is_optional
+    if not (isinstance(node, ast.If) and is_never_true(node.test)):
+        is_caught = any(catches_import(handler.type) for handler in getattr(node, "handlers", ()))
+        for child in getattr(node, "body", ()):
+            yield from imports_in(child, is_optional or is_caught)
+    for field in ("handlers", "cases", "orelse", "finalbody"):
         for child in getattr(node, field, ()):
-            yield from imports_in(child)
+            yield from imports_in(child, is_optional)
+
+
+def is_never_true(test: ast.expr) -> bool:
+    match test:
+        case ast.Name("TYPE_CHECKING") | ast.Attribute(attr="TYPE_CHECKING"):
+            return True
+        case ast.Compare(ast.Name("__name__"), [ast.Eq()], [ast.Constant("__main__")]):
+            return True
+    return False
+
+
+def catches_import(caught: ast.expr | None) -> bool:
+    if isinstance(caught, ast.Tuple):
+        return any(map(catches_import, caught.elts))
+    return isinstance(caught, ast.Name) and caught.id in ("ImportError", "ModuleNotFoundError")
 
 
 def build(sources: dict[str, str]) -> dict[str, object]:

@@ -7,23 +7,13 @@ import time
 from collections import deque
 from collections.abc import Coroutine
 from contextvars import Context, copy_context
-from types import TracebackType
 from typing import Any
 
 from _importer import call_host
+from _places import places_in_traceback
 from faultlab import _link
 
 DELAY_MS_MAX = 2**31
-
-
-def student_lines(traceback: TracebackType | None) -> list[str]:
-    """The student's places in a traceback, innermost first: `raft.py:12`."""
-    lines = []
-    while traceback:
-        if not (file := traceback.tb_frame.f_code.co_filename).startswith("<"):
-            lines.append(f"{file}:{traceback.tb_lineno}")
-        traceback = traceback.tb_next
-    return lines[::-1]
 
 
 class Handle(list[Any]):
@@ -105,7 +95,7 @@ class Loop(asyncio.AbstractEventLoop):
 
 def _is_fatal(error: BaseException) -> bool:
     """A bare `node.call` may be left to time out, or be awaited later."""
-    return not isinstance(error, TimeoutError) or bool(student_lines(error.__traceback__))
+    return not isinstance(error, TimeoutError) or bool(places_in_traceback(error.__traceback__))
 
 
 def _on_task_done(task: asyncio.Task[Any]) -> None:
