@@ -1,8 +1,8 @@
 /**
  * Takes the manual's screenshots in Chromium, of the `lab view` pages of failing mutants.
- * Run `npm run pictures` after a change to the page.
+ * Run `npm run pictures` after a change to the page. It needs `pngquant`.
  */
-import { spawnSync } from 'node:child_process';
+import { execFileSync, spawnSync } from 'node:child_process';
 import { mkdtempSync, rmSync, statSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -39,6 +39,7 @@ async function main(): Promise<void> {
       await tab.waitForSelector('html[data-ready-ms]', { state: 'attached' });
       const file = `docs/images/${name}.png`;
       await tab.screenshot({ path: file });
+      execFileSync('pngquant', ['--force', '--strip', '--ext', '.png', file]);
       await context.close();
       const { size } = statSync(file);
       console.log(`${file}  ${Math.round(size / 1000)} kB`);
