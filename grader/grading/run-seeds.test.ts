@@ -84,3 +84,20 @@ test('a number of seeds that a user has chosen runs whole', async () => {
   const { result } = await gradeWith({ count: 100 });
   expect(result).toMatchObject({ seedsRun: 100, seedsPassed: 75 });
 });
+
+test('a scenario whose workers keep dying stops after two seeds', async () => {
+  let startCount = 0;
+  const start: WorkerHost['start'] = ({ onResponse, onCrash }) => {
+    startCount++;
+    setImmediate(() => onResponse({ type: 'ready' }));
+    return { send: () => setImmediate(() => onCrash({ cause: 'code 70' })), kill() {} };
+  };
+  const pool = new WorkerPool({ workersMax: 2, advice: '', start });
+  onTestFinished(() => pool.close());
+  const options = { seeds: { count: 100 } };
+  expect(await gradeScenario(SCENARIO, SEEDS, pool, options, () => {})).toMatchObject({
+    verdict: 'undecided',
+    notes: ['seeds not tried, because the workers kept dying: 98'],
+  });
+  expect(startCount).toBeLessThan(16);
+});

@@ -5,12 +5,16 @@
  */
 import { type AnyScenario, hasManyRunsPerSeed } from '../lab/scenario.ts';
 import type { SeedResult } from '../results/report.ts';
-import type { Runner } from '../runners/runner.ts';
+import { type Runner, WORKER_ENDED } from '../runners/runner.ts';
 
 /** Seeds are handed out in chunks, so that all cores have work until the end. */
 const SEEDS_PER_JOB = 10;
 /** The event budget. Most failed runs use only a few thousand, so usually all seeds still run. */
 export const FAILED_EVENTS_MAX = 100_000;
+/** A scenario ends when this many seeds in a row have killed every worker that tried them. */
+const LOST_SEEDS_MAX = 2;
+
+export const isLostSeed = ({ undecided }: SeedResult) => undecided?.startsWith(WORKER_ENDED);
 
 interface RunSeedsOptions {
   /** No seed is tried after failed runs have taken this many events; with 0, after one has failed. */
@@ -58,7 +62,7 @@ function chunksOf(scenario: AnyScenario, seeds: readonly number[]): number[][] {
   return chunks;
 }
 
-/** Charges results in seed order, and aborts `signal` when the budget is exhausted. */
+/** Charges results in seed order, and aborts `signal` when the budget is exhausted or workers keep dying. */
 class FailureBudget {
   readonly #controller = new AbortController();
   readonly signal = this.#controller.signal;
@@ -66,6 +70,7 @@ class FailureBudget {
   readonly #seeds: readonly number[];
   readonly #resultsBySeed = new Map<number, SeedResult>();
   #eventsLeft: number;
+  #lostSeedCount = 0;
 
   constructor(seeds: readonly number[], eventsMax: number) {
     this.#seeds = seeds;
@@ -79,6 +84,8 @@ class FailureBudget {
       const next = seed === undefined ? undefined : this.#resultsBySeed.get(seed);
       if (next === undefined) return;
       this.chargedResults.push(next);
+      this.#lostSeedCount = isLostSeed(next) ? this.#lostSeedCount + 1 : 0;
+      if (this.#lostSeedCount === LOST_SEEDS_MAX) this.#controller.abort();
       if (next.verdict !== 'failed') continue;
       this.#eventsLeft -= next.events;
       if (this.#eventsLeft <= 0) this.#controller.abort();

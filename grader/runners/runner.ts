@@ -33,3 +33,6 @@ export interface Runner {
   /** Stops all work immediately, including runs in progress. */
   close(): void | Promise<void>;
 }
+
+/** Begins the reason of a seed that is undecided because every worker that tried it has died. */
+export const WORKER_ENDED = 'a worker process ended with';

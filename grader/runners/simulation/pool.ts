@@ -11,7 +11,7 @@ import {
   type SeedResult,
   type ShrinkResult,
 } from '../../results/report.ts';
-import type { Runner, SeedRunOptions } from '../runner.ts';
+import { type Runner, type SeedRunOptions, WORKER_ENDED } from '../runner.ts';
 import type { ExplainJob, RunJob, ShrinkJob, WorkerJob, WorkerResponse } from './jobs.ts';
 import { RetryPolicy, type SeedOutcome } from './retry-policy.ts';
 import { ENDLESS_LOOP } from './runaway-findings.ts';
@@ -261,6 +261,7 @@ export class WorkerPool implements Runner {
     if (!worker.isReady) this.#onStartFailure(task, crash);
     else if (task?.job.type === 'run') this.#continueSeeds(task, task.job.seeds, crash);
     else task?.resolve({ type: 'nothing' });
+    this.#cancelAbortedTasks();
     this.#dispatch();
   }
 
@@ -269,7 +270,7 @@ export class WorkerPool implements Runner {
     if (seed !== undefined && !task.signal?.aborted) {
       const result = resultOfCrash(seed, crash);
       const isSettled = this.#settleSeed(task, { result, isCrash: true });
-      if (!isSettled || (rest.length > 0 && !isRunaway(result))) {
+      if (!isSettled || (rest.length > 0 && !isRunaway(result) && !task.signal?.aborted)) {
         this.#startWorker(task);
         return;
       }
@@ -309,6 +310,6 @@ const EMPTY_RUN_STATS = { traceHash: '', virtualMs: 0, events: 0 };
 function resultOfCrash(seed: number, crash: WorkerCrash): SeedResult {
   if (crash.limit)
     return { ...EMPTY_RUN_STATS, seed, verdict: 'failed', finding: { ...crash.limit, atMs: 0 } };
-  const undecided = `a worker process ended with ${crash.cause}`;
+  const undecided = `${WORKER_ENDED} ${crash.cause}`;
   return { ...EMPTY_RUN_STATS, seed, verdict: 'undecided', undecided };
 }

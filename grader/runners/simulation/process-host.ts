@@ -3,6 +3,7 @@
  * about the submission.
  */
 import { availableParallelism } from 'node:os';
+import { inForeignWords } from '../../lab/language-wording.ts';
 import { CPU_GRACE_MS, CpuBudget } from '../../os/cpu-budget.ts';
 import { hasOwnProcessGroup, type Isolation, nodeOptions } from '../../os/isolation.ts';
 import { WORKER_FILE } from '../../os/paths.ts';
@@ -16,6 +17,7 @@ import {
   WorkerProcess,
 } from '../../os/worker-process.ts';
 import { SIMULATION_FLAGS } from '../../realm/flags.ts';
+import { sanitizeLine } from '../../results/sanitize.ts';
 import type { WorkerCrash, WorkerHandle, WorkerHost, WorkerListeners } from './pool.ts';
 import { ENDLESS_LOOP, OUT_OF_MEMORY } from './runaway-findings.ts';
 import type { OpenJob, WorkerResponseWithRss } from './worker.ts';
@@ -35,6 +37,9 @@ const STALLED = 'a kill, as one seed made no progress for a long time';
  * a failed assertion in Node aborts with the same one.
  */
 const OUT_OF_MEMORY_TEXT = /out of memory|invalid size error|Fatal process OOM/i;
+/** The first line of an error. Its stack is not shown, as it names the files of the grader. */
+const ERROR_LINE = /^\w*Error\b.*/gm;
+const ERROR_CHARS_MAX = 200;
 
 export interface ProcessHostOptions {
   /** @default one for each core */
@@ -97,7 +102,12 @@ function startWorker(
       if (response.type === 'attempt') runBudget = new CpuBudget(response.allowedMs + CPU_GRACE_MS);
       onResponse(response);
     },
-    onEnd: (cause, stderr) => onCrash(crashOf(cause, stderr)),
+    onEnd(cause, stderr) {
+      const crash = crashOf(cause, stderr);
+      onCrash(
+        crash.limit && openJob.loaded.foreign ? { limit: inForeignWords(crash.limit) } : crash,
+      );
+    },
   };
   const spare = isolation === 'home' ? spares?.pop() : undefined;
   const worker = spare?.isAlive
@@ -125,9 +135,10 @@ function startWorker(
 function crashOf(cause: string, stderr: string): WorkerCrash {
   if (cause === RSS_LIMIT_EXCEEDED) return outOfMemory(RSS_BYTES_MAX / 1024 / 1024);
   if (cause === CPU_LIMIT_EXCEEDED) return HANG_CRASH;
-  return cause !== STALLED && OUT_OF_MEMORY_TEXT.test(stderr)
-    ? outOfMemory(HEAP_MB_MAX)
-    : { cause };
+  if (cause === STALLED) return { cause };
+  if (OUT_OF_MEMORY_TEXT.test(stderr)) return outOfMemory(HEAP_MB_MAX);
+  const error = stderr.match(ERROR_LINE)?.at(-1);
+  return { cause: error ? `${cause}: ${sanitizeLine(error, ERROR_CHARS_MAX)}` : cause };
 }
 
 const outOfMemory = (megabytes: number): WorkerCrash => ({
