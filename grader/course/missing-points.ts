@@ -1,6 +1,8 @@
 /** Explains to the instructor, in one line, why a student lacks points or has no mark. */
+
 import { partsWithUndecidedQuestions } from '../grading/assemble.ts';
 import { redactResult } from '../report/detail.ts';
+import { describeProblem } from '../report/formats/format.ts';
 import { type Report, scenariosIn } from '../results/report.ts';
 import { sanitizeLine } from '../results/sanitize.ts';
 import { abbreviateList } from '../submission/abbreviate.ts';
@@ -10,7 +12,7 @@ import type { ResultLine } from './results.ts';
 export function describeMissingPoints({ report, trouble: errorMessage }: ResultLine): string {
   if (report === undefined) return flattenUsageMessage(errorMessage ?? 'not graded');
   const [problem] = report.problems;
-  if (problem) return sanitizeLine([problem.where, problem.text].filter(Boolean).join(': '));
+  if (problem) return describeProblem({ problems: [{ ...problem, advice: '' }] }) ?? '';
   return report.verdict === 'passed' ? '' : sanitizeLine(describeFailures(report));
 }
 

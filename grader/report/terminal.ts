@@ -5,15 +5,16 @@
 
 import { scoreOf } from '../grading/assemble.ts';
 import { explainNotation, type LegendEntry } from '../results/legend.ts';
-import type {
-  BuildProblem,
-  Finding,
-  PartResult,
-  Report,
-  ScenarioResult,
-  SeedResult,
-  ShrinkResult,
-  Verdict,
+import {
+  type BuildProblem,
+  type Finding,
+  type PartResult,
+  REFUSED_LANGUAGE,
+  type Report,
+  type ScenarioResult,
+  type SeedResult,
+  type ShrinkResult,
+  type Verdict,
 } from '../results/report.ts';
 import { plural, wrap } from '../results/text.ts';
 import { describeDisabled, describeDownNodes, isShorter } from '../runners/simulation/shrink.ts';
@@ -278,6 +279,8 @@ export function describeShrinking(shrunk: ShrinkResult): string {
 /** Formats the build problems of a submission. */
 export function problemLines(problems: readonly BuildProblem[], style: Style): string[] {
   const { colours } = style;
+  const refusal = problems.find(({ where }) => where === REFUSED_LANGUAGE);
+  if (refusal) return [`${colours.red('✗')} ${colours.bold(refusal.text)}`, `  ${refusal.advice}`];
   const lines = [`${colours.red('✗')} ${colours.bold('the submission does not build')}`];
   for (const { where, text, line, advice } of problems) {
     const message = wrap(where === '' ? text : `${where}  ${text}`, WIDTH - 2);

@@ -251,6 +251,9 @@ export interface Explanation {
   readonly problem?: string;
 }
 
+/** The `where` of a problem that is no fault of the code: its language is not accepted. */
+export const REFUSED_LANGUAGE = '(language)';
+
 /** A submission that could not be loaded: nothing was run. */
 export interface BuildProblem {
   /** `raft.ts:12:5`, relative to the submission. */

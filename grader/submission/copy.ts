@@ -9,7 +9,7 @@ import type { Lab } from '../lab/lab.ts';
 import { entryFilesOf, LANGUAGES, languageOf } from '../lab/language.ts';
 import { describeLackingParts, partsLackingIn, whyNotAllowed } from '../lab/language-offer.ts';
 import { loadLab } from '../lab/load.ts';
-import type { BuildProblem } from '../results/report.ts';
+import { type BuildProblem, REFUSED_LANGUAGE } from '../results/report.ts';
 import { collectFiles, type SkippedFile } from './collect.ts';
 import { entriesIn } from './read.ts';
 import { fileMeantAs } from './second-copy.ts';
@@ -70,7 +70,11 @@ export async function withSubmissionCopy<T>(
       const refusal =
         labToCopy === lab && copyResult.files.length > 0 && whyNotAllowed(lab, language);
       if (refusal)
-        problems.push({ where: '', text: refusal, advice: 'Ask whoever runs your course.' });
+        problems.push({
+          where: REFUSED_LANGUAGE,
+          text: refusal,
+          advice: 'Ask whoever runs your course.',
+        });
       const lackingParts = partsLackingIn(language, labToCopy);
       if (labToCopy.parts.some(({ id }) => lackingParts.includes(id)))
         notes.push(`Not run, and without points: ${describeLackingParts(labToCopy, language)}.`);

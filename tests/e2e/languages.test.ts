@@ -50,7 +50,7 @@ describeWithGo('a class in three languages', () => {
     const course = 'languages: [go]\nassignments: [{ name: first, lab: payments }]\n';
     writeFileSync(inCourse('course.yml'), course);
     const refusal = 'your course takes payments in Go, not in Python';
-    expect(await runLab('grade class/python', 1)).toContain(refusal);
+    expect(await runLab('grade class/python', 1)).toContain(`✗ ${refusal}`);
     expect(await runLab('test payments', 2)).toContain(refusal);
   });
 });

@@ -5,7 +5,12 @@
 
 import { hasUndecided, questionsVerdict, scoreOf } from '../../grading/assemble.ts';
 import { sumPoints } from '../../results/points.ts';
-import type { PartResult, Report, ScenarioResult } from '../../results/report.ts';
+import {
+  type PartResult,
+  REFUSED_LANGUAGE,
+  type Report,
+  type ScenarioResult,
+} from '../../results/report.ts';
 import { sanitize, sanitizeLine } from '../../results/sanitize.ts';
 import { NO_COLOURS } from '../../text/colours.ts';
 import { explanationLines } from '../explanation.ts';
@@ -76,7 +81,9 @@ export function rowsOf(reports: readonly Report[], { command }: ReportMetadata):
     const { problems, points } = report;
     if (problems.length > 0) {
       const text = sanitize(buildFailureLines(report, style).join('\n'));
-      const title = hasNoCode(report) ? 'the lab is handed in' : 'the submission builds';
+      const isRefused = problems.some(({ where }) => where === REFUSED_LANGUAGE);
+      const claim = hasNoCode(report) ? 'the lab is handed in' : 'the submission builds';
+      const title = isRefused ? 'the language is accepted' : claim;
       const rowFields = { id: '-', title, points, earned: 0 };
       return [{ report, part: '-', ...rowFields, verdict: 'failed', text }];
     }
@@ -128,10 +135,8 @@ export function describeProblem({
 }: Pick<Report, 'problems'>): string | undefined {
   if (problem === undefined) return undefined;
   const { where, text, advice } = problem;
-  return sanitizeLine(
-    `${where === '' ? '' : `${where}: `}${text}${advice ? `. ${advice}` : ''}`,
-    1000,
-  );
+  const place = where === '' || where === REFUSED_LANGUAGE ? '' : `${where}: `;
+  return sanitizeLine(`${place}${text}${advice ? `. ${advice}` : ''}`, 1000);
 }
 
 /** Presents the questions of a part as one more scenario. */
