@@ -20,8 +20,13 @@ const TARGETS = [
   },
 ];
 
-/** The parts that can be solved only in TypeScript. */
-const WITHOUT_PARTS: Readonly<Record<string, string>> = { 'sharded-kv': 'EFG' };
+/** The parts that can be solved only in TypeScript, and what the contract says about that. */
+const LACKING: Readonly<Record<string, { parts: string; note: string }>> = {
+  'sharded-kv': {
+    parts: 'EFG',
+    note: 'Go has parts A to D of this lab. Where a comment speaks of parts E to G, or of splits, which belong to part G, it does not concern you.',
+  },
+};
 
 /** The text of each generated contract, by its path from the root. */
 export function generateContracts(): Map<string, string> {
@@ -30,7 +35,10 @@ export function generateContracts(): Map<string, string> {
     for (const lab of labs) {
       const [source, target] = [`labs/${lab}/contract.ts`, `labs/${lab}/${file}`];
       const text = readFileSync(join(ROOT, source), 'utf8');
-      contracts.set(target, write(target, readContract(source, text, WITHOUT_PARTS[lab])));
+      const { parts, note } = LACKING[lab] ?? {};
+      const contract = readContract(source, text, parts);
+      const doc = note ? `${contract.doc}\n\n${note}` : contract.doc;
+      contracts.set(target, write(target, { ...contract, doc }));
     }
   }
   return contracts;

@@ -6,6 +6,9 @@
 // The names of nodes: k1 … are the controllers, and c… the clients. Every other letter is a group
 // of replicas: p1, p2, p3 are group p.
 //
+// Go has parts A to D of this lab. Where a comment speaks of parts E to G, or of splits, which
+// belong to part G, it does not concern you.
+//
 // This file is given: the grader uses its own copy. You may add RPCs, and fields to a message by
 // embedding it in a struct of your own.
 
