@@ -19,7 +19,7 @@ import { isKnownToFail } from '../workspace/progress.ts';
 import { handoutFile } from '../workspace/root.ts';
 import { resolveReferences } from '../workspace/select.ts';
 import { readState, updateState } from '../workspace/state.ts';
-import { workFolder } from '../workspace/workspace.ts';
+import { workFolder, workLanguage } from '../workspace/workspace.ts';
 import { leadsOf, requireLeads, whyNoLeads } from './leads.ts';
 import { describeStubs } from './stubs.ts';
 
@@ -46,7 +46,7 @@ export async function showHint(
   const scenario = requireRunnable(root, labWithOwnScenarios, id ?? lastFailure?.scenario ?? '');
   const { hints: stagesRead = {}, failing: failuresByScenario = {} } =
     readState(root).labs[lab.slug] ?? {};
-  const hints = hintsOf(lab);
+  const hints = hintsOf(lab, workLanguage(root, lab));
   const stageCount = hints.get(scenario.id)?.length ?? 0;
   const requestedStage = stage === undefined ? undefined : wholeNumberParser('the stage', 1)(stage);
   if (requestedStage !== undefined && requestedStage > stageCount) {

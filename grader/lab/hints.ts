@@ -9,6 +9,8 @@ import { readText } from '../os/files.ts';
 import { labFolder, ROOT } from '../os/paths.ts';
 import { rulesOf } from './clause.ts';
 import { type Lab, scenariosOf } from './lab.ts';
+import { isForeign, type Language } from './language-names.ts';
+import { FOREIGN_HINTS } from './language-wording.ts';
 
 /** The stages of each hint, keyed by scenario (`A1`) or by rule (`rule election-safety`). */
 export type Hints = ReadonlyMap<string, readonly string[]>;
@@ -35,12 +37,20 @@ export const clauseHintsOf = ({ clauses = [] }: Pick<Lab, 'clauses'>): Hints =>
     ),
   );
 
-export function hintsOf(lab: Pick<Lab, 'slug' | 'clauses'> & Partial<Pick<Lab, 'parts'>>): Hints {
+export function hintsOf(
+  lab: Pick<Lab, 'slug' | 'clauses'> & Partial<Pick<Lab, 'parts'>>,
+  language?: Language,
+): Hints {
   const readOrEmpty = (file: string) => (existsSync(file) ? readText(file) : '');
   const folder = labFolder(lab.slug);
   const folders = new Set([join(ROOT, 'labs'), dirname(folder), folder]);
-  const pages = [...folders].map((hintsFolder) => readOrEmpty(join(hintsFolder, 'hints.md')));
-  const hints = new Map([...clauseHintsOf(lab), ...pages.flatMap((page) => [...parseHints(page)])]);
+  const [shared = [], ...own] = [...folders].map((hintsFolder) => [
+    ...parseHints(readOrEmpty(join(hintsFolder, 'hints.md'))),
+  ]);
+  const reworded = Object.entries(isForeign(language) ? FOREIGN_HINTS[language] : {}).map(
+    ([ruleId, text]) => [ruleKey(ruleId), [text]] as const,
+  );
+  const hints = new Map([...clauseHintsOf(lab), ...shared, ...reworded, ...own.flat()]);
   return withMistakes(withQuestions(hints, lab), readOrEmpty(join(folder, 'mistakes.md')));
 }
 

@@ -33,6 +33,12 @@ test('every lab and outage gets the hints for all labs', () => {
   expect(slugs.filter((slug) => !hintsOf({ slug }).has(ruleKey('trigger-budget')))).toEqual([]);
 });
 
+test.each(['go', 'python'] as const)('no hint for all labs speaks TypeScript to %s', (language) => {
+  const hints = hintsOf({ slug: 'payments' }, language);
+  const texts = [...sharedHints.keys()].flatMap((key) => hints.get(key));
+  expect(texts.join()).not.toMatch(/\.then|\.ts\b|`void|`await`|`catch`|RpcError|throw/);
+});
+
 for (const { slug, load } of course) {
   describe(slug, async () => {
     const lab = await load();

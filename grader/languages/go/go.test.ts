@@ -100,6 +100,10 @@ describeWithGo('a node in Go', () => {
     expect((await runBehaviour('count')).verdict).toBe('passed');
   });
 
+  test('a panic is not called a throw', async () => {
+    expect((await runBehaviour('panic')).finding?.rule).toMatch(/^A node must not crash: a panic/);
+  });
+
   test.each(['poll', 'loop', 'spin'])(
     'an endless %s keeps its line and its logs',
     async (behaviour) => {
@@ -107,6 +111,7 @@ describeWithGo('a node in Go', () => {
       const line = 1 + lines.findIndex((text) => text.endsWith(`// ${behaviour}`));
       const targetSession = await openBundle(lab, loaded, { runTimeoutMs: 2000 });
       const { finding, logs } = await runBehaviour(behaviour, { targetSession });
+      expect(finding?.rule).toBe('Code must return: a loop never ended');
       expect(finding?.evidence).toMatch(
         new RegExp(`did not return, and was at raft\\.go:${line}\\b`),
       );
@@ -117,6 +122,7 @@ describeWithGo('a node in Go', () => {
   test.each([
     ['return Proposal{}', 'return nothing', /^raft\.go:\d+:\d+$/, /^undefined: nothing$/],
     ['"sync"', '"sync"; _ "example.com/x"', /^raft\.go:\d+/, /not in the standard library/],
+    ['type Raft ', 'type LogEntry int\ntype Raft ', /^raft\.go:/, /is taken.* contract\.go:/],
     ['package main', 'package raft', /^\(submission\)$/, /found packages/],
   ])('a build that has "%s" changed is a problem', async (find, replace, where, text) => {
     const edits = [{ file: 'raft.go', find, replace }];
