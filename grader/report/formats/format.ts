@@ -81,9 +81,9 @@ export function rowsOf(reports: readonly Report[], { command }: ReportMetadata):
     const { problems, points } = report;
     if (problems.length > 0) {
       const text = sanitize(buildFailureLines(report, style).join('\n'));
-      const isRefused = problems.some(({ where }) => where === REFUSED_LANGUAGE);
+      const refusal = problems.find(({ where }) => where === REFUSED_LANGUAGE);
       const claim = hasNoCode(report) ? 'the lab is handed in' : 'the submission builds';
-      const title = isRefused ? 'the language is accepted' : claim;
+      const title = refusal?.text ?? claim;
       const rowFields = { id: '-', title, points, earned: 0 };
       return [{ report, part: '-', ...rowFields, verdict: 'failed', text }];
     }
