@@ -5,6 +5,7 @@
 
 import { hintAt, hintsOf, nextHint } from '../../grader/lab/hints.ts';
 import type { Lab } from '../../grader/lab/lab.ts';
+import { isForeignHint } from '../../grader/lab/language-wording.ts';
 import { ensureLabState } from '../../grader/progress/state.ts';
 import { detailLines, problemLines } from '../../grader/report/terminal.ts';
 import { wrap } from '../../grader/results/text.ts';
@@ -88,7 +89,7 @@ export async function showHint(
     });
     const heading = isRuleHint ? 'On the rule that broke' : `Hint ${hint.stage} of ${stageCount}`;
     ui.out(heading, '', ...formatPage(ui, hint.text, handoutFile(lab.slug), lab), '');
-    ui.out(...translationLines(ui, root, lab));
+    if (!isForeignHint(hint.text)) ui.out(...translationLines(ui, root, lab));
   }
   if (showsLeads) {
     ui.out('Leads', '');

@@ -63,3 +63,6 @@ and \`CONTRACT.md\` say what is allowed.`,
     'endless-loop': endlessLoopHint('Await an `asyncio.Event`, or a sleep of more than 0 seconds.'),
   },
 };
+
+export const isForeignHint = (text: string) =>
+  Object.values(FOREIGN_HINTS).flatMap(Object.values).includes(text);
