@@ -14,8 +14,11 @@ const PAUSE_MS = 1500;
 /** Code to append to the reference, which ends each run of part A after two virtual seconds. */
 const throwing = (mark: string) => `setTimeout(() => { throw new Error('${mark}'); }, 2000);`;
 
-function startLab(root: string, args: readonly string[]) {
-  const child = execa(process.execPath, ['bin/lab.mjs', ...args], { cwd: root, reject: false });
+export function startLab(root: string, args: readonly string[], cwd = root) {
+  const child = execa(process.execPath, [join(root, 'bin/lab.mjs'), ...args], {
+    cwd,
+    reject: false,
+  });
   let output = '';
   child.stdout.on('data', (text) => {
     output += text;
@@ -41,7 +44,9 @@ function saver(root: string, suffixOf: (mark: string) => string) {
     writeFileSync(join(root, 'work/raft/raft.ts'), reference + suffixOf(mark));
 }
 
-async function medianSeconds(saveAndWait: (mark: string) => Promise<unknown>): Promise<number> {
+export async function medianSeconds(
+  saveAndWait: (mark: string) => Promise<unknown>,
+): Promise<number> {
   const seconds: number[] = [];
   while (seconds.length < SAVES) {
     await setTimeout(PAUSE_MS);
