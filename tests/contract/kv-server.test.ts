@@ -7,7 +7,7 @@ import mutants from '../../solutions/kv-server/mutants.ts';
 import variants from '../../solutions/kv-server/variants.ts';
 import { contract } from './contract.ts';
 
-await contract('kv-server');
+await contract('kv-server', { isCostly: true });
 
 test.each([
   ['version-not-kept-after-maybe', 'D8', 'nobody else has written to the key'],

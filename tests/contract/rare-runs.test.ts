@@ -1,5 +1,7 @@
 /**
  * Runs that a correct program must pass, and that are too rare for the seeds of the deep checks.
+ *
+ * @module-tag long
  */
 import { expect, test } from 'vitest';
 import { findScenario, type SimulatedLab } from '../../grader/lab/lab.ts';
