@@ -30,6 +30,7 @@ export async function packageFiles(): Promise<{ files: Files; problems: string[]
   const otherNames = [
     'labs/syllabus.json',
     'labs/hints.md',
+    'solutions/raft/line-protocol/election.py',
     ...listFiles('solutions').filter((name) => STEP_SOLUTION.test(name)),
   ];
   const files = new Map([
