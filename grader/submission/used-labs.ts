@@ -21,7 +21,7 @@ type FoldersBySlug = Readonly<Record<string, string>>;
  * The folder of a lab that the submission in `folder` builds on: its substitute, or else the
  * folder next to the submission. A reference solution stands for itself in every language.
  */
-export function usedFolderOf(
+function usedFolderOf(
   slug: string,
   language: Language | undefined,
   folder: string,

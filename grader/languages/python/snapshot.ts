@@ -20,7 +20,7 @@ function readFiles(patterns: string[]): [path: string, text: string][] {
 }
 
 /** Returns the snapshot, compressed and with a checksum. */
-export function makeSnapshot(): Buffer {
+function makeSnapshot(): Buffer {
   const sources: Files = new Map(
     readFiles(['faultlab/*.py', 'runtime/*.py']).map(([path, text]) => [
       path.replace('runtime/', ''),
