@@ -12,7 +12,8 @@ import { ROOT } from '../os/root.ts';
 import { type Files, listFiles, readSource } from './export-sources.ts';
 import { figureFiles, kitFiles, labFiles, referenceFiles } from './lab-files.ts';
 
-const STEP_SOLUTION = /\/steps\/[^/]+\.patch$/;
+/** The solutions of single steps, and the example that the page on the line protocol shows. */
+const SHIPPED_SOLUTION = /\/steps\/[^/]+\.patch$|\/line-protocol\/election\.py$/;
 
 /** The files of `labs/`, `outages/` and `solutions/` as the package has them. */
 export async function packageFiles(): Promise<{ files: Files; problems: string[] }> {
@@ -30,8 +31,7 @@ export async function packageFiles(): Promise<{ files: Files; problems: string[]
   const otherNames = [
     'labs/syllabus.json',
     'labs/hints.md',
-    'solutions/raft/line-protocol/election.py',
-    ...listFiles('solutions').filter((name) => STEP_SOLUTION.test(name)),
+    ...listFiles('solutions').filter((name) => SHIPPED_SOLUTION.test(name)),
   ];
   const files = new Map([
     ...otherNames.map((name) => [name, readSource(name)] as const),
