@@ -2,6 +2,8 @@
  * `lab explain [lab]`: asks questions about the student's own runs, and checks the answers against
  * the simulation. With `--write` it begins or checks a note.
  */
+
+import { recallSheet } from '../../grader/grading/memory.ts';
 import { withSession } from '../../grader/grading/replay.ts';
 import type { Lab, SimulatedLab } from '../../grader/lab/lab.ts';
 import {
@@ -15,6 +17,7 @@ import {
   buildQuestionSheet,
   hasQuestions,
   type QuestionSheet,
+  type StoredExplanation,
 } from '../../grader/questions/sheet.ts';
 import { problemLines } from '../../grader/report/terminal.ts';
 import type { AnsweredQuestion } from '../../grader/results/report.ts';
@@ -37,6 +40,7 @@ import { showEvents } from '../explain/events.ts';
 import { checkWriteUpOf, needsWriteUp } from '../explain/write-up.ts';
 import { rejectConflictingFlags, UsageError } from '../terminal/errors.ts';
 import { prompt, type Ui } from '../terminal/ui.ts';
+import { openMemory } from '../workspace/memory.ts';
 import { requireSolution } from '../workspace/root.ts';
 import {
   isScenarioId,
@@ -131,9 +135,10 @@ export const command = defineCommand({
       const target = { lab: lab.slug, submission, uses: references };
       if (options.events !== undefined) return await showEvents(ui, lab, target, options);
       const code = hashSources(lab, target);
-      const sheet = await withSession(target, (session) =>
-        buildQuestionSheet(session, lab, { answers: storedAnswers }),
-      );
+      const memory = isReference ? undefined : await openMemory(root, lab.slug, target);
+      const build = (stored: StoredExplanation) =>
+        withSession(target, (session) => buildQuestionSheet(session, lab, stored));
+      const sheet = await recallSheet(memory, { answers: storedAnswers }, build, lab);
       const quiz: Quiz = { lab, root, folder: submission, sheet, code };
       if (storedAnswers === undefined) return printAnswerKey(ui, quiz);
       if (answerArgs.length > 0) return submitAnswers(ui, quiz, storedAnswers, answerArgs);

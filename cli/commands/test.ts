@@ -1,7 +1,6 @@
 /** `lab test [lab]`: grades `work/<lab>/` with the public seeds. */
 
 import { isSimulated, type Lab } from '../../grader/lab/lab.ts';
-import { keepWorkersReady } from '../../grader/runners/simulation/process-host.ts';
 import { defineCommand } from '../command.ts';
 import { TEST_ARGUMENTS, TEST_OPTIONS } from '../grading/test-options.ts';
 import type { ScenarioActions } from '../grading/watch.ts';
@@ -12,8 +11,6 @@ export const command = defineCommand({
   arguments: TEST_ARGUMENTS,
   options: TEST_OPTIONS,
   async run(ui, values) {
-    // The workers start on other cores while this process loads the rest.
-    using _workers = keepWorkersReady(values.jobs);
     return await (await import('../grading/test-command.ts')).runTestCommand(
       ui,
       values,

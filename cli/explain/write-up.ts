@@ -1,4 +1,5 @@
 /** `lab explain --write` in a course that asks for `explain.md`: creates it, and checks its facts. */
+
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { generateQuestions } from '../../grader/grading/replay.ts';
@@ -17,6 +18,7 @@ import { wrap } from '../../grader/results/text.ts';
 import { SubmissionBuildError } from '../../grader/submission/load.ts';
 import { UsageError } from '../terminal/errors.ts';
 import type { Ui } from '../terminal/ui.ts';
+import { openMemory } from '../workspace/memory.ts';
 import { resolveReferences } from '../workspace/select.ts';
 import { displayPath, requireWorkFolder, workFolder } from '../workspace/workspace.ts';
 import { readAnswers } from './answers.ts';
@@ -31,7 +33,9 @@ export async function checkWriteUpOf(ui: Ui, root: string, lab: SimulatedLab): P
   const answers = readAnswers(submission, lab.slug);
   const writeUp = readOrCreateWriteUp(ui, lab, submission);
   try {
-    return showWriteUp(ui, lab, submission, await generateQuestions(target, { writeUp, answers }));
+    const memory = await openMemory(root, lab.slug, target);
+    const sheet = await generateQuestions(target, { writeUp, answers }, memory);
+    return showWriteUp(ui, lab, submission, sheet);
   } catch (error) {
     if (!(error instanceof SubmissionBuildError)) throw error;
     ui.out(...problemLines(error.problems, ui.style));

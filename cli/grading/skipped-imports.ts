@@ -1,7 +1,9 @@
 /** Warns of imported files that `lab test` reads, but that `lab grade` does not copy. */
+
 import { realpathSync } from 'node:fs';
 import { join, posix } from 'node:path';
 import { adviceForSkippedPath } from '../../grader/bundler/file-names.ts';
+import { recall } from '../../grader/grading/memory.ts';
 import type { GradeOptions } from '../../grader/grading/options.ts';
 import { isServerLab, type Lab } from '../../grader/lab/lab.ts';
 import { isForeign, languageOf } from '../../grader/lab/language.ts';
@@ -18,7 +20,7 @@ const EXTENSION_ADVICE = 'Rename it to end in .ts. JavaScript is valid there.';
 /** Returns one warning with advice per skipped import; none if the submission does not build. */
 export async function findSkippedImports(
   lab: Lab,
-  { submission, uses }: Pick<GradeOptions, 'submission' | 'uses'>,
+  { submission, uses, memory }: Pick<GradeOptions, 'submission' | 'uses' | 'memory'>,
 ): Promise<string[]> {
   // The lab's folder itself may lie behind a link.
   const adviceForLink = (name: string) =>
@@ -28,12 +30,14 @@ export async function findSkippedImports(
     return sourceFilesIn(language, lab, submission)
       .filter(adviceForLink)
       .map((name) => `${name}: ${LINK_REASON}`);
-  const result = await loadSubmission(lab, submission, { uses });
-  if ('problems' in result) return [];
-  const { ownFiles = [], store } = result.loaded;
-  const storeFolder = isServerLab(lab) ? `../${lab.store}` : '';
-  const storeFiles = store?.ownFiles?.map((name) => posix.join(storeFolder, name)) ?? [];
-  return [...new Set([...ownFiles, ...storeFiles])].flatMap((name) => {
+  const imports = await recall(memory, ['imports'], async () => {
+    const result = await loadSubmission(lab, submission, { uses });
+    if ('problems' in result) return undefined;
+    const { ownFiles = [], store } = result.loaded;
+    const storeFolder = isServerLab(lab) ? `../${lab.store}` : '';
+    return [...ownFiles, ...(store?.ownFiles?.map((name) => posix.join(storeFolder, name)) ?? [])];
+  });
+  return [...new Set(imports)].flatMap((name) => {
     const advice = hasSupportedExtension(name)
       ? (adviceForSkippedPath(name) ?? adviceForLink(name))
       : EXTENSION_ADVICE;

@@ -1,12 +1,15 @@
 /** Finds the unimplemented stubs in a workspace that a failing run depends on. */
 
+import { hash } from 'node:crypto';
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
+import { type Memory, recall } from '../../grader/grading/memory.ts';
 import { replay, type SubmissionSessionOptions } from '../../grader/grading/replay.ts';
 import { isServerLab, isSimulated, type Lab, scenariosOf } from '../../grader/lab/lab.ts';
 import { isForeign, languageOf } from '../../grader/lab/language.ts';
 import { readText } from '../../grader/os/files.ts';
 import { findDrill } from '../../grader/os/workspace.ts';
+import { dependsOnMachine } from '../../grader/results/report.ts';
 import { describeNeededStubs } from '../../grader/submission/needed-stubs.ts';
 import { probesIn } from '../../grader/submission/probes.ts';
 import { skeletonFolder } from '../workspace/root.ts';
@@ -17,13 +20,14 @@ export interface FailingRun
   extends Pick<SubmissionSessionOptions, 'submission' | 'uses' | 'ownScenarios'> {
   readonly scenario: string;
   readonly seed: number;
+  readonly memory?: Memory | undefined;
 }
 
 /** Describes the stubs that the run needed, one on each line; undefined if there are none. */
 export async function describeStubs(
   root: string,
   lab: Lab,
-  { submission, uses, ownScenarios, scenario, seed }: FailingRun,
+  { submission, uses, ownScenarios, scenario, seed, memory }: FailingRun,
 ): Promise<string | undefined> {
   // A drill's bug may be a function that is the skeleton's again, and finding it is the exercise.
   if (findDrill(submission) !== undefined) return undefined;
@@ -32,7 +36,12 @@ export async function describeStubs(
   const runProbed = async (texts: Readonly<Record<string, string>>) => {
     const edits = Object.entries(texts).map(([file, replace]) => ({ file, find: '', replace }));
     const run = { lab: lab.slug, submission, uses, ownScenarios, scenario, seed, edits };
-    return probesIn((await replay(run)).trace) ?? [];
+    const probe = async () => {
+      const { result, trace } = await replay(run);
+      return { ids: probesIn(trace) ?? [], isLasting: !dependsOnMachine(result) };
+    };
+    const key = ['stubs', scenario, seed, hash('sha256', JSON.stringify(texts))];
+    return (await recall(memory, key, probe, ({ isLasting }) => isLasting)).ids;
   };
   return describeNeededStubs({
     scenario,

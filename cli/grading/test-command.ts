@@ -1,11 +1,13 @@
 /** `lab test`: turns its arguments into one test, a debugger's run, or watch mode. */
 
 import { join } from 'node:path';
+import { rememberedBuildOf } from '../../grader/grading/grade.ts';
 import { type Lab, scenariosOf } from '../../grader/lab/lab.ts';
 import { DRILL_FILE, findDrill } from '../../grader/os/workspace.ts';
 import { scenarioIdsOf, scopeOnTrack, type Task } from '../../grader/progress/progress.ts';
 import { describeScope } from '../../grader/progress/text.ts';
 import { exitCodeOf } from '../../grader/results/report.ts';
+import { keepWorkersReady } from '../../grader/runners/simulation/process-host.ts';
 import type { CommandArgs } from '../command.ts';
 import { useBackend } from '../options.ts';
 import { rejectConflictingFlags } from '../terminal/errors.ts';
@@ -17,6 +19,7 @@ import {
   requireAllowedWork,
   requireOffered,
 } from '../workspace/language.ts';
+import { openMemory } from '../workspace/memory.ts';
 import { formatNextSteps, suggestNextSteps } from '../workspace/next-step.ts';
 import { addOwnScenarios } from '../workspace/own-scenarios.ts';
 import { readProgress } from '../workspace/progress.ts';
@@ -110,6 +113,9 @@ export async function runTestCommand(
     );
   }
   const output = options.json ? 'json' : options.verbose ? 'verbose' : 'short';
+  const memory = await openMemory(root, lab.slug, request);
+  // The workers start on other cores while this process builds. Known sources may need none.
+  using _workers = options.watch || !rememberedBuildOf(memory) ? keepWorkersReady(jobs) : undefined;
   if (options.watch) {
     const { watch } = await import('./watch.ts');
     return watch(
@@ -120,7 +126,10 @@ export async function runTestCommand(
   }
 
   const style = { ...ui.style, replayArguments: program && programFlag(program) };
-  const report = await runTest({ ...ui, style }, { root, lab, options: request, output, trackIds });
+  const report = await runTest(
+    { ...ui, style },
+    { root, lab, options: { ...request, memory }, output, trackIds },
+  );
   if (output === 'json' || program !== undefined) return exitCodeOf(report);
   if (report.verdict === 'passed') {
     if (scope)

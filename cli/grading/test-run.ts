@@ -2,7 +2,9 @@
  * One run of `lab test`, alone or in watch mode: grades the submission, records the outcome, and
  * prints it. Failures are printed last, so that they stay on screen.
  */
+
 import { runBenchmark } from '../../grader/grading/benchmark.ts';
+import { recall } from '../../grader/grading/memory.ts';
 import type { GradeOptions } from '../../grader/grading/options.ts';
 import { isSimulated, type Lab } from '../../grader/lab/lab.ts';
 import { legendOf } from '../../grader/lab/load.ts';
@@ -59,7 +61,7 @@ export async function runTest(ui: Ui, request: TestRequest): Promise<Report> {
   const checkTypes = () =>
     output === 'json' || !isOwnWork
       ? undefined
-      : typecheck(options.submission, typeCheck.signal, lab.given);
+      : typecheck(options.submission, typeCheck.signal, lab.given, options.memory);
   const earlyTypeErrors = request.isAfterSave ? undefined : checkTypes();
   try {
     const report = await gradeAndPrint(
@@ -149,8 +151,9 @@ function outageToShow(root: string, lab: Lab, { parts }: Report): string[] | und
 async function showBenchmark(ui: Ui, { lab, options }: TestRequest): Promise<void> {
   const benchmark = isSimulated(lab) ? lab.benchmark : undefined;
   if (benchmark === undefined) return;
-  const { submission, uses, program } = options;
-  const measurement = await runBenchmark(benchmark, { lab: lab.slug, submission, uses, program });
+  const { submission, uses, program, memory } = options;
+  const measure = () => runBenchmark(benchmark, { lab: lab.slug, submission, uses, program });
+  const measurement = await recall(memory, ['benchmark'], measure, (m) => m.kind === 'measured');
   if (measurement.kind === 'measured')
     ui.out('', ...benchmarkLines(benchmark, measurement.metrics));
   else ui.out('', ...wrap(`No figures, as the benchmark did not end: ${measurement.reason}`, 80));

@@ -1,9 +1,12 @@
 /** Type-checks a submission. Errors are only warnings, because the grader just strips the types. */
+
 import { spawn } from 'node:child_process';
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { hash } from 'node:crypto';
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
+import { type Memory, recall } from '../../grader/grading/memory.ts';
 import { graderFiles } from '../../grader/os/program-files.ts';
 import { sandboxPrefix, whyNoSandbox } from '../../grader/os/sandbox.ts';
 import { sanitizeLine } from '../../grader/results/sanitize.ts';
@@ -31,11 +34,17 @@ export async function typecheck(
   folder: string,
   signal: AbortSignal,
   givenFiles: readonly string[],
+  memory?: Memory,
 ): Promise<string[] | undefined> {
   const files = listFiles(folder).filter((name) => name.endsWith('.ts'));
   const isGiven = (line: string) => givenFiles.some((name) => line.startsWith(`${name}(`));
-  const options = { signal, usesDeclarations: hasCurrentDeclarations(ROOT) };
-  return (await typeErrors(folder, files, options))?.filter((line) => !isGiven(line));
+  const compiler = findCompiler(folder);
+  if (compiler === undefined || files.length === 0) return undefined;
+  const manifest = readFileSync(join(compiler, '..', '..', 'package.json'));
+  const errors = await recall(memory, ['type errors', hash('sha256', manifest)], () =>
+    typeErrors(folder, files, { signal, usesDeclarations: hasCurrentDeclarations(ROOT) }),
+  );
+  return errors?.filter((line) => !isGiven(line));
 }
 
 interface TypeCheckOptions {

@@ -2,10 +2,12 @@
  * `lab test --watch`: reruns the failing step on each save. When that passes, it tests all and
  * goes on to the next failure. It always restores the terminal when it ends.
  */
+
 import { emitKeypressEvents } from 'node:readline';
 import { failuresIn, stepWith, testedWith } from '../../grader/results/steps.ts';
 import { isUserError } from '../terminal/errors.ts';
 import type { Ui } from '../terminal/ui.ts';
+import { openMemory } from '../workspace/memory.ts';
 import { formatNextSteps, suggestNextSteps } from '../workspace/next-step.ts';
 import { addOwnScenarios } from '../workspace/own-scenarios.ts';
 import { readProgress } from '../workspace/progress.ts';
@@ -149,7 +151,7 @@ class WatchSession {
     const request = {
       ...this.#request,
       lab,
-      options,
+      options: { ...options, memory: await openMemory(root, lab.slug, options) },
       isAfterSave: true,
       isBeforeAll: scenario !== undefined,
     };

@@ -2,6 +2,7 @@
  * The entry point of the process in which `replays.ts` runs a student's code. It has the server's
  * working directory, so it finds the same workspace.
  */
+
 import type { BuildResult, RunSelector } from '../../grader/app/backend.ts';
 import { runScriptToFrame } from '../../grader/app/steering.ts';
 import { generateQuestions } from '../../grader/grading/replay.ts';
@@ -17,6 +18,7 @@ import { pageOptionsOf } from '../runs/page.ts';
 import { ProgramCache, type ProgramChoice } from '../steering/program.ts';
 import { resolveSteeringStart, type StartChoice } from '../steering/start.ts';
 import { isUserError } from '../terminal/errors.ts';
+import { openMemory } from '../workspace/memory.ts';
 import { noteFilesOf } from '../workspace/note-files.ts';
 import { findLab, resolveReferences } from '../workspace/select.ts';
 import { findWorkspace, requireWorkFolder } from '../workspace/workspace.ts';
@@ -66,7 +68,8 @@ async function runJob(job: ReplayJob): Promise<unknown> {
   }
   const submission = requireWorkFolder(root, lab);
   const target = { lab: lab.slug, submission, uses: resolveReferences(root, lab) };
-  return generateQuestions(target, { answers: readAnswers(submission, lab.slug) });
+  const answers = readAnswers(submission, lab.slug);
+  return generateQuestions(target, { answers }, await openMemory(root, lab.slug, target));
 }
 
 serveProcessJobs(async (job: ReplayJob): Promise<ReplayResult<unknown>> => {

@@ -1,4 +1,5 @@
 /** Tests a student's work as `lab test` does, but returns data. */
+
 import { join } from 'node:path';
 import type { SourceHashes, TestOptions, TestOutcome } from '../../grader/app/backend.ts';
 import { grade } from '../../grader/grading/grade.ts';
@@ -13,6 +14,7 @@ import { findSkippedImports } from '../grading/skipped-imports.ts';
 import { describeStubs } from '../grading/stubs.ts';
 import { awaitTypeErrors, typecheck } from '../grading/typecheck.ts';
 import { updateSavedFailures } from '../runs/failure-files.ts';
+import { openMemory } from '../workspace/memory.ts';
 import { noteFilesOf, rememberBugs } from '../workspace/note-files.ts';
 import { addOwnScenarios } from '../workspace/own-scenarios.ts';
 import { requireScenario, resolveReferences } from '../workspace/select.ts';
@@ -43,7 +45,9 @@ export async function testSubmission(
 ): Promise<TestOutcome> {
   const submission = requireWorkFolder(root, courseLab);
   const { lab, ownScenarios } = await addOwnScenarios(root, courseLab);
-  const submissionOptions = { submission, ownScenarios, uses: resolveReferences(root, lab) };
+  const work = { submission, ownScenarios, uses: resolveReferences(root, lab) };
+  const memory = await openMemory(root, lab.slug, work);
+  const submissionOptions = { ...work, memory };
   const scenarioIds = only?.map((id) => requireScenario(lab, id).id);
   const recordsFolder = displayPath(join(root, '.lab', 'servers'));
   const typeCheckController = new AbortController();
@@ -84,7 +88,9 @@ export async function testSubmission(
       typeErrors:
         report.problems.length > 0
           ? undefined
-          : await awaitTypeErrors(typecheck(submission, typeCheckController.signal, lab.given)),
+          : await awaitTypeErrors(
+              typecheck(submission, typeCheckController.signal, lab.given, memory),
+            ),
     };
   } finally {
     typeCheckController.abort();

@@ -1,7 +1,9 @@
 /** The options of a grading, and the progress events that it reports. */
+
 import type { Isolation } from '../os/isolation.ts';
 import type { ScenarioResult } from '../results/report.ts';
 import type { SubmissionLoadOptions } from '../submission/load.ts';
+import type { Memory } from './memory.ts';
 
 /** The most seeds that a scenario runs with, and that a seed set has. */
 export const SEEDS_MAX = 100_000;
@@ -51,6 +53,8 @@ export interface GradeOptions extends Omit<SubmissionLoadOptions, 'isUntrusted' 
   readonly isolation?: Isolation;
   /** Folder for the records of runs on real servers that did not pass. */
   readonly recordsDir?: string;
+  /** Saves the runs that were made before. A student can edit it, so it is never given for marks. */
+  readonly memory?: Memory | undefined;
   readonly signal?: AbortSignal;
   readonly onProgress?: (progress: GradingProgress) => void;
 }

@@ -16,6 +16,7 @@ import { openSession } from '../runners/simulation/open.ts';
 import { withOwnScenarios } from '../runners/simulation/own-scenarios.ts';
 import type { SimulationSession } from '../runners/simulation/session.ts';
 import type { SubmissionLoadOptions } from '../submission/load.ts';
+import { type Memory, recallSheet } from './memory.ts';
 import { type Replay, type RunToReplay, replayInSession } from './replay-run.ts';
 
 export type { Replay, TraceLine } from './replay-run.ts';
@@ -46,9 +47,12 @@ export async function replay(options: ReplayOptions): Promise<Replay> {
 /** The questions that a lab asks about a submission. */
 export async function generateQuestions(
   options: SubmissionSessionOptions,
-  stored?: StoredExplanation,
+  stored: StoredExplanation = {},
+  memory?: Memory,
 ): Promise<QuestionSheet> {
-  return withSession(options, (session, lab) => buildQuestionSheet(session, lab, stored));
+  const build = (request: StoredExplanation) =>
+    withSession(options, (session, lab) => buildQuestionSheet(session, lab, request));
+  return recallSheet(memory, stored, build, await loadLab(options.lab));
 }
 
 /** Opens a submission in this process. @throws {SubmissionBuildError} when it does not build */

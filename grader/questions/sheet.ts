@@ -5,7 +5,7 @@
 import { isSimulated, type Lab, type SimulatedLab } from '../lab/lab.ts';
 import type { QuestionSet } from '../lab/question.ts';
 import type { Scenario } from '../lab/scenario.ts';
-import type { Verdict, WriteUp } from '../results/report.ts';
+import { dependsOnMachine, type Verdict, type WriteUp } from '../results/report.ts';
 import { type AnswersFile, gradeAnswers } from './answers.ts';
 import { defaultQuestionSets } from './default-questions.ts';
 import { buildQuestion, type Question, questionIdOf } from './question.ts';
@@ -19,6 +19,8 @@ export interface QuestionSheet {
   readonly generatorErrors: readonly { readonly id: string; readonly stack: string }[];
   /** The checked write-up, if there is one and its run passes. */
   readonly writeUp?: WriteUp;
+  /** Set if one of its runs does, so that the sheet must not be remembered. */
+  readonly dependsOnMachine?: true;
 }
 
 export interface ExplainedRun {
@@ -87,23 +89,28 @@ export async function buildQuestionSheet(
   lab: SimulatedLab,
   { writeUp, answers }: StoredExplanation = {},
 ): Promise<QuestionSheet> {
-  const sheet = await askAll(session, lab, writeUp);
-  const isOutdated = gradeAnswers(sheet, answers).some(({ verdict }) => verdict === 'outdated');
-  if (!lab.randomize || (!isOutdated && wrongClaimsIn(sheet) === 0)) return sheet;
-  const earlierRuns: RunSource = {
+  const caveat: { dependsOnMachine?: true } = {};
+  const runsWith = (hasRandomIds?: true): RunSource => ({
     lab,
-    runTraced: (scenario, seed, change) => session.runTraced(scenario, seed, change, true),
+    async runTraced(scenario, seed, change) {
+      const run = await session.runTraced(scenario, seed, change, hasRandomIds);
+      if (dependsOnMachine(run.result)) caveat.dependsOnMachine = true;
+      return run;
+    },
     framesOf: (stack) => session.framesOf(stack),
     sourceLine: (location) => session.sourceLine(location),
-  };
-  const earlier = await askAll(earlierRuns, lab, writeUp);
+  });
+  const sheet = await askAll(runsWith(), lab, writeUp);
+  const isOutdated = gradeAnswers(sheet, answers).some(({ verdict }) => verdict === 'outdated');
+  if (!lab.randomize || (!isOutdated && wrongClaimsIn(sheet) === 0)) return { ...sheet, ...caveat };
+  const earlier = await askAll(runsWith(true), lab, writeUp);
   const questions = sheet.questions.map((question) => {
     const withRandomIds = earlier.questions.find(({ id }) => id === question.id);
     return withRandomIds ? { ...question, withRandomIds } : question;
   });
   const isWriteUpEarlier =
     earlier.writeUp && wrongClaimsIn(earlier) === 0 && wrongClaimsIn(sheet) > 0;
-  return { ...sheet, questions, ...(isWriteUpEarlier && { writeUp: earlier.writeUp }) };
+  return { ...sheet, ...caveat, questions, ...(isWriteUpEarlier && { writeUp: earlier.writeUp }) };
 }
 
 const wrongClaimsIn = ({ writeUp }: QuestionSheet) =>

@@ -133,6 +133,10 @@ export interface SeedResult {
 /** Whether the run had to be stopped from outside. Further seeds would probably take as long. */
 export const isRunaway = ({ finding }: SeedResult) => finding?.kind === 'runaway';
 
+/** Whether another machine, or a less busy one, might end the run in another way. Events are counted. */
+export const dependsOnMachine = ({ verdict, finding }: Pick<SeedResult, 'verdict' | 'finding'>) =>
+  verdict === 'undecided' || (finding?.kind === 'runaway' && finding.ruleId !== 'event-storm');
+
 /** The result of shrinking: a smaller plan that still breaks the same rule. */
 export interface ShrinkResult {
   readonly plan: readonly Step[];

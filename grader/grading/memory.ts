@@ -1,0 +1,70 @@
+/**
+ * Remembers what runs have found, so that none is repeated for unchanged code. A pass is filed under
+ * the bundled code, and so outlasts an edit of a comment. Whatever may name a line is filed under the
+ * sources. A student can edit the store, so nothing that gives marks has a memory. It does no I/O.
+ */
+
+import type { LoadedBundle } from '../bundler/loaded-bundle.ts';
+import { type Lab, scenariosOf } from '../lab/lab.ts';
+import { gradeAnswers } from '../questions/answers.ts';
+import type { QuestionSheet, StoredExplanation } from '../questions/sheet.ts';
+
+/** JSON values by their keys. It may forget any of them. */
+export interface Shelf {
+  get(key: string): unknown;
+  set(key: string, value: unknown): void;
+}
+
+/** What is known about one version of a student's work. */
+export interface Memory {
+  readonly ofSources: Shelf;
+  ofCode(code: string): Shelf;
+  /** Whether the sources are still those that `ofSources` is about. */
+  isCurrent(): boolean;
+  /** Set by the first run that was not remembered. */
+  hasRun?: boolean;
+}
+
+/** Identifies all the code that the nodes of a bundle run. */
+export const codeOf = ({ hash, shipped, givenNodes }: LoadedBundle): string =>
+  [hash, shipped?.hash, givenNodes?.loaded.hash].join();
+
+/** Computes a function of the sources, unless its value is remembered. Undefined is never kept. */
+export async function recall<Value>(
+  memory: Memory | undefined,
+  key: readonly unknown[],
+  compute: () => Promise<Value>,
+  isLasting: (value: NonNullable<Value>) => boolean = () => true,
+): Promise<Value> {
+  const remembered = memory?.ofSources.get(JSON.stringify(key));
+  if (remembered !== undefined) return remembered as Value;
+  const value = await compute();
+  if (value !== undefined && value !== null && isLasting(value) && memory?.isCurrent())
+    memory.ofSources.set(JSON.stringify(key), value);
+  return value;
+}
+
+/**
+ * Answers change a sheet only if one of them is outdated, so a new answer runs nothing.
+ * @param lab the lab that `build` asks about, if a course or a language may have narrowed it
+ */
+export async function recallSheet<Sheet extends QuestionSheet | undefined>(
+  memory: Memory | undefined,
+  stored: StoredExplanation,
+  build: (stored: StoredExplanation) => Promise<Sheet>,
+  lab?: Lab,
+): Promise<Sheet> {
+  if (memory === undefined) return build(stored);
+  const { writeUp, answers } = stored;
+  const narrowedIds = lab?.allParts && scenariosOf(lab).map(({ id }) => id);
+  const sheetFor = (request: StoredExplanation) =>
+    recall(
+      memory,
+      ['questions', narrowedIds, writeUp, request.answers !== undefined],
+      () => build(request),
+      (sheet) => !sheet.dependsOnMachine,
+    );
+  const sheet = await sheetFor({ writeUp });
+  const isOutdated = sheet && gradeAnswers(sheet, answers).some((q) => q.verdict === 'outdated');
+  return isOutdated ? sheetFor(stored) : sheet;
+}
