@@ -138,7 +138,7 @@ export const command = defineCommand({
       const memory = isReference ? undefined : await openMemory(root, lab.slug, target);
       const build = (stored: StoredExplanation) =>
         withSession(target, (session) => buildQuestionSheet(session, lab, stored));
-      const sheet = await recallSheet(memory, { answers: storedAnswers }, build, lab);
+      const sheet = await recallSheet(memory, lab, { answers: storedAnswers }, build);
       const quiz: Quiz = { lab, root, folder: submission, sheet, code };
       if (storedAnswers === undefined) return printAnswerKey(ui, quiz);
       if (answerArgs.length > 0) return submitAnswers(ui, quiz, storedAnswers, answerArgs);

@@ -1,4 +1,5 @@
 /** Prints the one failure of `lab test`, with all that surrounds it, on one screen. */
+
 import type { GradeOptions } from '../../grader/grading/options.ts';
 import type { Lab } from '../../grader/lab/lab.ts';
 import { legendOf } from '../../grader/lab/load.ts';
@@ -7,6 +8,7 @@ import { progressLines, type ShownLab } from '../../grader/report/overview.ts';
 import { failureLines, helpLines, ONE_SCREEN } from '../../grader/report/terminal.ts';
 import { isRunaway, type Report, type ScenarioResult } from '../../grader/results/report.ts';
 import type { Ui } from '../terminal/ui.ts';
+import { rememberedNotice } from './print.ts';
 import { findSkippedImports, showSkippedImports } from './skipped-imports.ts';
 import { awaitTypeErrors, typeErrorSummary } from './typecheck.ts';
 
@@ -42,6 +44,7 @@ export async function showFailure(ui: Ui, test: FailedTest): Promise<void> {
   const isAboutItsStep = stubs !== undefined || isRuleOfStep(lab, id, firstBad?.finding?.ruleId);
   const header = [...test.offer, ...progressLines(test.shownLab, report, { id, isAboutItsStep })];
   const footer = isAfterSave ? [] : helpLines(helpCommands(ui, test), ui.style);
+  footer.push(...rememberedNotice(ui, options));
   footer.push(...typeErrorSummary(ui, (await awaitTypeErrors(test.earlyTypeErrors)) ?? []));
   const collector = { ...ui, out: (...lines: string[]) => void footer.push(...lines) };
   if (isOwnWork) showSkippedImports(collector, await findSkippedImports(lab, options), 'out');

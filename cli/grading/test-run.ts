@@ -26,7 +26,7 @@ import { countsAsScore } from '../workspace/select.ts';
 import { hashSources, readOwnSources } from '../workspace/source-hashes.ts';
 import { readState, updateState } from '../workspace/state.ts';
 import { displayPath } from '../workspace/workspace.ts';
-import { gradeAndPrint, showOutcome } from './print.ts';
+import { gradeAndPrint, rememberedNotice, showOutcome } from './print.ts';
 import { showFailure } from './show-failure.ts';
 import { findSkippedImports, showSkippedImports } from './skipped-imports.ts';
 import { awaitTypeErrors, showTypeErrors, typecheck } from './typecheck.ts';
@@ -101,6 +101,7 @@ export async function runTest(ui: Ui, request: TestRequest): Promise<Report> {
       ui.out(...shortOutcomeLines(ui, shownLab, report), ...(outage ?? []));
     else
       showOutcome(ui, report, { failuresMax: VERBOSE_FAILURES_MAX, legend: await legendOf(lab) });
+    if (output !== 'json') ui.out(...rememberedNotice(ui, options));
     if (failure !== undefined)
       ui.out('', ...formatNextSteps(suggestNextSteps(await readProgress(root), lab.slug), ui));
     if (output !== 'json' && options.only === undefined && report.verdict === 'passed')

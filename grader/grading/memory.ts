@@ -5,7 +5,7 @@
  */
 
 import type { LoadedBundle } from '../bundler/loaded-bundle.ts';
-import { type Lab, scenariosOf } from '../lab/lab.ts';
+import type { Lab } from '../lab/lab.ts';
 import { gradeAnswers } from '../questions/answers.ts';
 import type { QuestionSheet, StoredExplanation } from '../questions/sheet.ts';
 
@@ -21,8 +21,8 @@ export interface Memory {
   ofCode(code: string): Shelf;
   /** Whether the sources are still those that `ofSources` is about. */
   isCurrent(): boolean;
-  /** Set by the first run that was not remembered. */
-  hasRun?: boolean;
+  /** Whether a grading has used the memory, and has needed no run so far. */
+  hasSufficed?: boolean;
 }
 
 /** Identifies all the code that the nodes of a bundle run. */
@@ -46,21 +46,21 @@ export async function recall<Value>(
 
 /**
  * Answers change a sheet only if one of them is outdated, so a new answer runs nothing.
- * @param lab the lab that `build` asks about, if a course or a language may have narrowed it
+ * @param lab the lab that `build` asks about, which a course or a language may have narrowed
  */
 export async function recallSheet<Sheet extends QuestionSheet | undefined>(
   memory: Memory | undefined,
+  lab: Lab,
   stored: StoredExplanation,
   build: (stored: StoredExplanation) => Promise<Sheet>,
-  lab?: Lab,
 ): Promise<Sheet> {
   if (memory === undefined) return build(stored);
   const { writeUp, answers } = stored;
-  const narrowedIds = lab?.allParts && scenariosOf(lab).map(({ id }) => id);
+  const parts = lab.parts.map(({ scenarios, explain }) => [scenarios.map((s) => s.id), !explain]);
   const sheetFor = (request: StoredExplanation) =>
     recall(
       memory,
-      ['questions', narrowedIds, writeUp, request.answers !== undefined],
+      ['questions', parts, writeUp, request.answers !== undefined],
       () => build(request),
       (sheet) => !sheet.dependsOnMachine,
     );

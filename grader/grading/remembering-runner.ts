@@ -1,4 +1,5 @@
 /** A runner that answers from a memory, and opens the real runner only for what is not in it. */
+import { isSimulated, type Lab, scenariosOf } from '../lab/lab.ts';
 import { dependsOnMachine, isRunaway, type SeedResult } from '../results/report.ts';
 import type { Runner, SeedRunOptions } from '../runners/runner.ts';
 import { type Memory, recall, recallSheet } from './memory.ts';
@@ -6,10 +7,8 @@ import { type Memory, recall, recallSheet } from './memory.ts';
 export interface RememberedSubmission {
   /** See `codeOf`. */
   readonly code: string;
-  /** Otherwise it is a specification. Runs on real servers are never remembered. */
-  readonly isSimulated: boolean;
-  /** The student's own scenarios, which are not part of the code. */
-  readonly ownIds?: readonly string[];
+  /** As a worker loads it, without the student's own scenarios. It is not one on real servers. */
+  readonly lab: Lab;
   /** Resolves to undefined if the files no longer hold that code. */
   readonly open: () => Promise<Runner | undefined>;
 }
@@ -25,35 +24,35 @@ const NO_RUN = {
 
 export function rememberingRunner(
   memory: Memory,
-  { code, isSimulated, ownIds = [], open }: RememberedSubmission,
+  { code, lab, open }: RememberedSubmission,
 ): Runner {
   const { ofSources } = memory;
   const ofCode = memory.ofCode(code);
+  // A student's own scenarios are not part of the code.
+  const labIds = new Set(scenariosOf(lab).map(({ id }) => id));
   let opening: Promise<Runner | undefined> | undefined;
   let isClosed = false;
+  memory.hasSufficed = true;
   const real = async () => {
     if (isClosed) return undefined;
-    memory.hasRun = true;
+    memory.hasSufficed = false;
     opening ??= open();
     const runner = await opening;
     return isClosed ? undefined : runner;
   };
 
   const resultOf = (scenario: string, seed: number) =>
-    (ofSources.get(`${scenario} ${seed}`) ??
-      (ownIds.includes(scenario) ? undefined : ofCode.get(`${scenario} ${seed}`))) as
+    (ofCode.get(`${scenario} ${seed}`) ?? ofSources.get(`${scenario} ${seed}`)) as
       | SeedResult
       | undefined;
 
   function remember(scenario: string, result: SeedResult): void {
     if (dependsOnMachine(result)) return;
     const isOfCode =
-      result.verdict === 'passed' &&
-      !ownIds.includes(scenario) &&
-      !LOCATION.test(JSON.stringify(result));
+      result.verdict === 'passed' && labIds.has(scenario) && !LOCATION.test(JSON.stringify(result));
     (isOfCode ? ofCode : ofSources).set(`${scenario} ${result.seed}`, result);
     // An empty list of problems is not kept by itself, as a busy machine gives one too.
-    if (!isSimulated && !ofCode.get('loads')) ofCode.set('loads', true);
+    if (!isSimulated(lab) && !ofCode.get('loads')) ofCode.set('loads', true);
   }
 
   async function run(scenario: string, seeds: readonly number[], options: SeedRunOptions) {
@@ -95,7 +94,7 @@ export function rememberingRunner(
     await (await opening?.catch(() => undefined))?.close();
   }
 
-  if (!isSimulated) {
+  if (!isSimulated(lab)) {
     const problems = async () =>
       ofCode.get('loads') ? [] : ((await (await real())?.problems?.()) ?? []);
     return { runSeeds, close, problems };
@@ -111,6 +110,6 @@ export function rememberingRunner(
         ({ finding }) => !dependsOnMachine({ verdict: 'failed', finding }),
       ),
     explain: (stored) =>
-      recallSheet(memory, stored, async (request) => (await real())?.explain?.(request)),
+      recallSheet(memory, lab, stored, async (request) => (await real())?.explain?.(request)),
   };
 }

@@ -52,7 +52,7 @@ export async function generateQuestions(
 ): Promise<QuestionSheet> {
   const build = (request: StoredExplanation) =>
     withSession(options, (session, lab) => buildQuestionSheet(session, lab, request));
-  return recallSheet(memory, stored, build, await loadLab(options.lab));
+  return recallSheet(memory, await loadLab(options.lab), stored, build);
 }
 
 /** Opens a submission in this process. @throws {SubmissionBuildError} when it does not build */
