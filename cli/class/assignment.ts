@@ -2,15 +2,15 @@
  * Fills in the options of `lab batch` and `lab merge` from an assignment of `course.yml`. An option
  * on the command line still wins.
  */
-import { createHash } from 'node:crypto';
-import { readdirSync, readFileSync } from 'node:fs';
-import { dirname, join, resolve } from 'node:path';
+import { hash } from 'node:crypto';
+import { join } from 'node:path';
 import { rulesOf, type Work, worksOf } from '../../grader/course/works.ts';
 import { loadCourse } from '../../grader/lab/course-file.ts';
 import type { CourseFile } from '../../grader/lab/course-schema.ts';
 import type { Lab } from '../../grader/lab/lab.ts';
 import { UsageError } from '../terminal/errors.ts';
 import { findAssignment, findLab } from '../workspace/select.ts';
+import { scenarioHashesOf } from './scenario-hashes.ts';
 import type { PlaceInTerm } from './term.ts';
 
 export const ASSIGNMENT_OPTION = {
@@ -79,7 +79,7 @@ export async function withAssignment<Options extends TypedOptions>(
     out: join(options.out, work.name),
     place: { course, work, root: options.out, typed: Object.fromEntries(typed) },
     ...(!isWholeLab(course, work) && { title: work.name }),
-    ...(assigned && { graded: { lab: assigned.lab, hash: hashOf(assigned.lab, course) } }),
+    ...(assigned && { graded: { lab: assigned.lab, hash: await hashOf(assigned.lab) } }),
   };
 }
 
@@ -110,22 +110,12 @@ function localTimeOf(instant: string, timezone: string | undefined): string {
   return earlier === later ? text : instant;
 }
 
-/** Further scenarios may import the files beside them. */
-function hashOf(lab: Lab, { labs, folder }: CourseFile): string {
-  const { scenarios, hidden } = labs[lab.slug] ?? {};
+async function hashOf(lab: Lab): Promise<string> {
   const parts = lab.parts.map(({ id, needs, scenarios }) => [
     id,
     needs,
     scenarios.map(({ id, points }) => [id, points]),
   ]);
-  const hash = createHash('sha256').update(JSON.stringify([parts, scenarios, hidden]));
-  hash.update(lab.courseLanguages?.join() ?? '');
-  for (const parent of new Set(
-    [scenarios, hidden].flatMap((file) => (file ? dirname(resolve(folder, file)) : [])),
-  ))
-    for (const name of readdirSync(parent)
-      .filter((name) => name.endsWith('.ts'))
-      .sort())
-      hash.update(readFileSync(join(parent, name)));
-  return hash.digest('hex').slice(0, 12);
+  const inputs = [parts, await scenarioHashesOf(lab), lab.courseLanguages];
+  return hash('sha256', JSON.stringify(inputs)).slice(0, 12);
 }

@@ -17,6 +17,7 @@ import { truncate } from '../../grader/text/truncate.ts';
 import { type WithAssignment, withAssignment } from '../class/assignment.ts';
 import { checkGradebookOptions, GRADEBOOK_OPTIONS, reportBatch } from '../class/batch-report.ts';
 import {
+  buildId,
   COURSE_OPTIONS,
   confirmIsolation,
   graderId,
@@ -26,6 +27,7 @@ import {
 } from '../class/options.ts';
 import { readClass } from '../class/read-class.ts';
 import { requireSubmissions } from '../class/roster.ts';
+import { scenarioHashesOf } from '../class/scenario-hashes.ts';
 import { exportForSimilarityTool, findStudentSubmissions } from '../class/student-submissions.ts';
 import { defineCommand } from '../command.ts';
 import { type ExamOptions, examFolderOf, openExam } from '../drill/exam-folder.ts';
@@ -111,7 +113,7 @@ export const command = defineCommand({
     };
     process.once('SIGINT', onInterrupt);
     try {
-      const results = await gradeBatch({
+      const { results, scenarioCounts } = await gradeBatch({
         students,
         submissionsOf: async (student, scratch) => {
           const submissions =
@@ -132,6 +134,7 @@ export const command = defineCommand({
           seeds: seedChoiceId(seeds),
           ...(graded && { assignment: graded.hash }),
         },
+        scenarioHashesOf: (gradedLab) => scenarioHashesOf(gradedLab, buildId()),
         regrade: redo,
         grade: exam && ((request, student) => exam.grade(request, inExam(student))),
         isolation,
@@ -139,7 +142,13 @@ export const command = defineCommand({
         signal: abortController.signal,
         onResult: createProgressPrinter(ui, students, termsOf, exam && options.place?.work.points),
       });
-      return await reportBatch(ui, roster, { students, results, options, openTerm });
+      return await reportBatch(ui, roster, {
+        students,
+        results,
+        scenarioCounts,
+        options,
+        openTerm,
+      });
     } catch (error) {
       if (!abortController.signal.aborted) throw error;
       return 3;

@@ -152,13 +152,14 @@ describe('a batch', () => {
     writeFileSync(join(tempDir, 'ada', 'server.ts'), 'export {');
     const lab = await loadLab('kv-server');
     const reused: boolean[] = [];
-    const results = await gradeBatch({
+    const { results } = await gradeBatch({
       students: (await rosterOf('student\nada\n')).students,
       submissionsOf: async () =>
         getFailure?.() ?? [{ lab, folder: join(tempDir, 'ada'), references: {} }],
       out: tempDir,
       seeds: { mode: 'grade' },
       conditions: { grader: '1', seeds: 'grade' },
+      scenarioHashesOf: async () => ({}),
       regrade: { failed: false, students: [] },
       isolation,
       jobs: 1,

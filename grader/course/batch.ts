@@ -1,6 +1,7 @@
 /**
  * Grades many submissions in parallel, each on one core. A missing, broken or hostile submission
- * affects only its own result. An interrupted batch resumes where it stopped.
+ * affects only its own result. An interrupted batch resumes where it stopped, and a regrade runs
+ * only the scenarios that have changed.
  */
 
 import { existsSync, mkdtempSync } from 'node:fs';
@@ -13,7 +14,7 @@ import type { GradeOptions } from '../grading/options.ts';
 import { type Lab, pointsOf, withoutQuestionPoints } from '../lab/lab.ts';
 import { ISOLATIONS } from '../os/isolation.ts';
 import { withNotes } from '../report/formats/format.ts';
-import type { Report } from '../results/report.ts';
+import { type Report, type ScenarioResult, scenariosIn } from '../results/report.ts';
 import { type SubmissionCopy, withSubmissionCopy } from '../submission/copy.ts';
 import type { InvalidSubmission } from '../submission/errors.ts';
 import type { Submission } from '../submission/find.ts';
@@ -79,6 +80,7 @@ export interface BatchOptions {
   readonly seeds: GradeOptions['seeds'];
   /** The conditions that the results depend on, besides the files. */
   readonly conditions: Pick<GradingInputs, 'grader' | 'seeds' | 'assignment'>;
+  readonly scenarioHashesOf: (lab: Lab) => Promise<Record<string, string>>;
   readonly regrade: RegradeOptions;
   /** Marks a copy of a student's submission. @default an ordinary grading */
   readonly grade?: ((request: GradeOptions, student: Student) => Promise<Report>) | undefined;
@@ -89,8 +91,16 @@ export interface BatchOptions {
   readonly onResult?: (result: ResultLine, isReused: boolean) => void;
 }
 
+/** How many results of scenarios come from runs of this batch, and how many from an earlier one. */
+export interface ScenarioCounts {
+  run: number;
+  kept: number;
+}
+
 /** Grades the submissions that have no result under these conditions, and returns all results. */
-export async function gradeBatch(options: BatchOptions): Promise<readonly ResultLine[]> {
+export async function gradeBatch(
+  options: BatchOptions,
+): Promise<{ results: readonly ResultLine[]; scenarioCounts: ScenarioCounts }> {
   const { students, jobs = availableParallelism() } = options;
   const batch = new Batch(options);
   const queue = [...students];
@@ -111,7 +121,8 @@ export async function gradeBatch(options: BatchOptions): Promise<readonly Result
     batch.close();
   }
   options.signal?.throwIfAborted();
-  return batch.results.sort((a, b) => (keyOf(a) < keyOf(b) ? -1 : 1));
+  const results = batch.results.sort((a, b) => (keyOf(a) < keyOf(b) ? -1 : 1));
+  return { results, scenarioCounts: batch.scenarioCounts };
 }
 
 /**
@@ -159,13 +170,39 @@ function inOrderOfLine(outcomes: readonly Outcome[], terms: Terms | undefined): 
   return [first, ...outcomes.filter((outcome) => outcome !== first)];
 }
 
+function canReuse({ report, conditions: old }: GradedVersion, current: GradingInputs): boolean {
+  if (report === undefined || hasUndecided(report)) return false;
+  // A result from a stricter isolation level is valid under this one.
+  const levelOf = ({ isolation = 'home' }: GradingInputs) => ISOLATIONS.indexOf(isolation);
+  return (
+    levelOf(old) >= levelOf(current) &&
+    isDeepStrictEqual({ ...old, isolation: current.isolation }, current)
+  );
+}
+
+/** The decided results of those scenarios that nothing has changed for. */
+function unchangedResults(
+  { report, conditions: old }: GradedVersion,
+  current: GradingInputs,
+): ScenarioResult[] {
+  // The hash of a scenario covers what matters to it of the grader and the assignment.
+  const commonOf = ({ grader, assignment, scenarios, ...common }: GradingInputs) => common;
+  if (report === undefined || !isDeepStrictEqual(commonOf(old), commonOf(current))) return [];
+  return scenariosIn(report).filter(({ id, verdict }) => {
+    const hash = old.scenarios?.[id];
+    return verdict !== 'undecided' && hash !== undefined && hash === current.scenarios?.[id];
+  });
+}
+
 class Batch {
   readonly results: ResultLine[] = [];
+  readonly scenarioCounts: ScenarioCounts = { run: 0, kept: 0 };
   readonly #options: BatchOptions;
   readonly #previousResults: ReadonlyMap<string, ResultLine>;
   readonly #log: ResultLog;
   /** By team or student, lab and files. Members share a grading, and most commits change no file. */
   readonly #reports = new Map<string, Promise<Report>>();
+  readonly #scenarioHashes = new Map<string, Promise<Record<string, string>>>();
 
   constructor(options: BatchOptions) {
     this.#options = options;
@@ -278,16 +315,23 @@ class Batch {
   }
 
   async #gradeCopy(student: Student, lab: Lab, copy: SubmissionCopy, references: string[]) {
-    const { seeds, isolation, grade: mark } = this.#options;
+    const { seeds, isolation, grade: mark, scenarioHashesOf } = this.#options;
     // Each grading leaves a listener on its signal, and Node warns above ten. So derive a signal.
     const signal = this.#options.signal && AbortSignal.any([this.#options.signal]);
-    const conditions = this.#conditionsFor(copy.hash, references);
+    const conditions = {
+      ...this.#conditionsFor(copy.hash, references),
+      scenarios: await this.#scenarioHashes.getOrInsertComputed(lab.slug, () =>
+        scenarioHashesOf(lab),
+      ),
+    };
     if (copy.problems.length > 0) return { conditions, report: problemReport(lab, copy.problems) };
     const line = this.#previousResults.get(keyOf({ student: student.name, lab: lab.slug }));
-    const previous =
-      line && versionsIn(line).find((version) => this.#canReuse(version, conditions));
-    if (previous?.report)
+    const stored = (line ? versionsIn(line) : []).filter((version) => !this.#isRedone(version));
+    const previous = stored.find((version) => canReuse(version, conditions));
+    if (previous?.report) {
+      this.scenarioCounts.kept += scenariosIn(previous.report).length;
       return { conditions: previous.conditions, report: previous.report, isReused: true };
+    }
     const request = {
       lab: lab.slug,
       assignment: lab.assignment,
@@ -299,12 +343,20 @@ class Batch {
       signal,
       isForMarks: true,
     };
-    if (mark) return { conditions, report: await mark(request, student) };
-    const key = JSON.stringify([student.team ?? [student.name], lab.slug, copy.hash]);
-    return {
-      conditions,
-      report: await this.#reports.getOrInsertComputed(key, () => grade(request)),
-    };
+    if (mark) return { conditions, report: this.#count(await mark(request, student), []) };
+    const keptResults = stored.flatMap((version) => unchangedResults(version, conditions));
+    const keptIds = keptResults.map(({ id }) => id);
+    const key = JSON.stringify([student.team ?? [student.name], lab.slug, copy.hash, keptIds]);
+    const report = await this.#reports.getOrInsertComputed(key, async () =>
+      this.#count(await grade({ ...request, keptResults }), keptIds),
+    );
+    return { conditions, report };
+  }
+
+  #count(report: Report, keptIds: readonly string[]): Report {
+    for (const { id } of scenariosIn(report))
+      this.scenarioCounts[keptIds.includes(id) ? 'kept' : 'run']++;
+    return report;
   }
 
   #conditionsFor(files: string, references: readonly string[] = []): GradingInputs {
@@ -317,17 +369,10 @@ class Batch {
     };
   }
 
-  #canReuse({ student, report, conditions: old }: GradedVersion, current: GradingInputs): boolean {
-    const { regrade } = this.#options;
-    if (report === undefined || regrade.students.includes(student)) return false;
-    if (regrade.failed && report.earned < report.points) return false;
-    if (hasUndecided(report)) return false;
-    // A result from a stricter isolation level is valid under this one.
-    const levelOf = ({ isolation = 'home' }: GradingInputs) => ISOLATIONS.indexOf(isolation);
-    return (
-      levelOf(old) >= levelOf(current) &&
-      isDeepStrictEqual({ ...old, isolation: current.isolation }, current)
-    );
+  #isRedone({ student, report }: GradedVersion): boolean {
+    const { failed, students } = this.#options.regrade;
+    const hasLostPoints = report !== undefined && report.earned < report.points;
+    return students.includes(student) || (failed && hasLostPoints);
   }
 
   #lineOf(student: Student, outcomes: readonly Outcome[], terms: Terms | undefined): ResultLine {

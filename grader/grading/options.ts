@@ -34,6 +34,8 @@ export interface GradeOptions extends Omit<SubmissionLoadOptions, 'isUntrusted' 
   readonly isForMarks?: boolean;
   /** Scenario ids to run; all when absent. */
   readonly only?: readonly string[];
+  /** Earlier results of this submission that still hold. They stand in for runs, at today's points. */
+  readonly keptResults?: readonly ScenarioResult[];
   /** Runs a part even if a part that it needs has earned no points. */
   readonly shouldRunBlockedParts?: boolean;
   /**
@@ -64,6 +66,7 @@ export type RunnerGradeOptions = Pick<
   GradeOptions,
   | 'seeds'
   | 'only'
+  | 'keptResults'
   | 'shouldRunBlockedParts'
   | 'examinesOneFailure'
   | 'shrinkBudget'
