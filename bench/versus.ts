@@ -2,17 +2,18 @@
  * Compares this checkout with another commit, on the same machine in one run. The two take turns,
  * and each ratio is the median over the pairs.
  * Run: COMMIT=main PAIRS=3 npm run bench -- versus
- * ONLY is a pattern that selects rows. FAILING_RAFT is a folder with a Raft that fails, which adds a row.
+ * ONLY is a pattern that selects rows. WRONG_RAFTS is a folder with a raft.ts and patches that break it, which adds rows.
  */
 import { globSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { execa } from 'execa';
 import { ROOT } from '../grader/os/root.ts';
+import { firstFailureRows } from './parts/first-failure.ts';
 import { median } from './parts/median.ts';
 import { timeOpen, timeWatch } from './parts/saves.ts';
 
-const { COMMIT = 'HEAD', PAIRS = '3', ONLY = '', FAILING_RAFT } = process.env;
+const { COMMIT = 'HEAD', PAIRS = '3', ONLY = '', WRONG_RAFTS } = process.env;
 
 const LABS = ['payments', 'mapreduce', 'crdt', 'replicated-kv', 'raft', 'kv-raft', 'sharded-kv'];
 
@@ -43,13 +44,7 @@ const ROWS: Record<string, Timer | undefined> = {
   'a save, --watch, part A passes': (root) => timeWatch(root, 'passed'),
   'a save, --watch, a step fails': (root) => timeWatch(root, 'failed'),
   'a save, lab open, a step fails': timeOpen,
-  'lab test raft, failing':
-    FAILING_RAFT === undefined
-      ? undefined
-      : (root) => {
-          putIntoWork(root, 'raft', FAILING_RAFT);
-          return timeCommand('test raft', 1)(root);
-        },
+  ...firstFailureRows(WRONG_RAFTS),
 };
 
 const scratch = mkdtempSync(join(tmpdir(), 'faultlab-versus-'));

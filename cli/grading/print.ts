@@ -23,6 +23,8 @@ export interface PrintOptions {
   /** Prints no results. */
   readonly silent?: boolean;
   readonly detail?: DetailLevel;
+  /** Prints a failure that is known early, with a `ui` that first removes the progress line. */
+  readonly onFailure?: (ui: Ui, report: Report) => void;
 }
 
 /** Grades a submission, printing progress on stderr and results on stdout. */
@@ -30,10 +32,34 @@ export async function gradeAndPrint(
   ui: Ui,
   lab: Lab,
   options: Omit<GradeOptions, 'lab' | 'onProgress'>,
-  { silent = false, detail = 'full' }: PrintOptions = {},
+  { silent = false, detail = 'full', onFailure }: PrintOptions = {},
 ): Promise<Report> {
   const progress = new ProgressLine();
-  let part: string | undefined;
+  const out = (...lines: readonly string[]) => {
+    progress.clear();
+    ui.out(...lines);
+  };
+  // Results arrive step by step, and are printed in the order of the report.
+  const unprinted = lab.parts.flatMap((part) =>
+    part.scenarios
+      .filter(({ id }) => options.only?.includes(id) ?? true)
+      .map(({ id }) => ({ part, id })),
+  );
+  const arrived = new Map<string, ScenarioResult>();
+  let lastPartId: string | undefined;
+  function printArrived(partId: string): void {
+    for (const entry of unprinted.filter(({ part }) => part.id === partId)) {
+      const result = arrived.get(entry.id);
+      if (result === undefined) return;
+      unprinted.splice(unprinted.indexOf(entry), 1);
+      if (partId !== lastPartId) out(partHeading(partId, entry.part.title, ui.style));
+      lastPartId = partId;
+      out(...resultLines(result, ui.style));
+      // The chart is shown if this is the only scenario. A failure always includes its chart.
+      if (options.only?.length === 1 && result.verdict === 'passed' && result.chart)
+        out('', ...chartLines(result.chart).map((line) => `  ${line}`), '');
+    }
+  }
   try {
     return await grade({
       ...options,
@@ -41,18 +67,9 @@ export async function gradeAndPrint(
       assignment: lab.assignment,
       onProgress(event) {
         if (event.type === 'scenario' && !silent) {
-          progress.clear();
-          const title = lab.parts.find((p) => p.id === event.part)?.title ?? '';
-          if (event.part !== part) ui.out(partHeading(event.part, title, ui.style));
-          part = event.part;
-          const redactedResult = redactResult(event.result, detail);
-          ui.out(...resultLines(redactedResult, ui.style));
-          // The chart is shown if this is the only scenario. A failure always includes its chart.
-          const { chart, verdict } = redactedResult;
-          if (options.only?.length === 1 && verdict === 'passed' && chart) {
-            ui.out('', ...chartLines(chart).map((line) => `  ${line}`), '');
-          }
-        }
+          arrived.set(event.result.id, redactResult(event.result, detail));
+          printArrived(event.part);
+        } else if (event.type === 'failure') onFailure?.({ ...ui, out }, event.report);
         progress.update(event);
       },
     });

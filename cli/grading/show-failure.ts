@@ -1,12 +1,11 @@
-/** Prints the one failure of `lab test`, with all that surrounds it, on one screen. */
-
+/** Prints the one failure of `lab test` on one screen, and leaves room below it for the points. */
 import type { GradeOptions } from '../../grader/grading/options.ts';
 import type { Lab } from '../../grader/lab/lab.ts';
 import { legendOf } from '../../grader/lab/load.ts';
 import { isRuleOfStep } from '../../grader/lab/rule-index.ts';
-import { progressLines, type ShownLab } from '../../grader/report/overview.ts';
+import { type PlacedFailure, progressRows, type ShownLab } from '../../grader/report/overview.ts';
 import { failureLines, helpLines, ONE_SCREEN } from '../../grader/report/terminal.ts';
-import { isRunaway, type Report, type ScenarioResult } from '../../grader/results/report.ts';
+import { isRunaway, type ScenarioResult } from '../../grader/results/report.ts';
 import type { Ui } from '../terminal/ui.ts';
 import { rememberedNotice } from './print.ts';
 import { findSkippedImports, showSkippedImports } from './skipped-imports.ts';
@@ -20,20 +19,18 @@ interface FailedTest {
   readonly shownLab: ShownLab;
   readonly options: Omit<GradeOptions, 'lab' | 'onProgress'>;
   readonly isAfterSave?: boolean;
-  readonly report: Report;
   readonly failure: ScenarioResult;
-  /** The line that offers a note about the bug before this one, if any. */
-  readonly offer: readonly string[];
-  /** The check that has run beside the test. After a save there is none, and `checkTypes` starts it. */
+  /** The lines above the failure. */
+  readonly header: readonly string[];
+  /** The check that runs beside the test. After a save there is none. */
   readonly earlyTypeErrors: TypeCheck;
-  readonly checkTypes: () => TypeCheck;
 }
 
 /** Watch mode prints a blank line and its keys below a failure. */
 const WATCH_ROWS = 2;
 
-export async function showFailure(ui: Ui, test: FailedTest): Promise<void> {
-  const { root, lab, options, isAfterSave, report, failure } = test;
+export async function showFailure(ui: Ui, test: FailedTest): Promise<PlacedFailure> {
+  const { root, lab, options, isAfterSave, failure, header } = test;
   const { id, firstBad } = failure;
   const isOwnWork = options.program === undefined;
   const { describeStubs } = await import('./stubs.ts');
@@ -42,7 +39,7 @@ export async function showFailure(ui: Ui, test: FailedTest): Promise<void> {
       ? await describeStubs(root, lab, { ...options, scenario: id, seed: firstBad.seed })
       : undefined;
   const isAboutItsStep = stubs !== undefined || isRuleOfStep(lab, id, firstBad?.finding?.ruleId);
-  const header = [...test.offer, ...progressLines(test.shownLab, report, { id, isAboutItsStep })];
+  const placed = { id, isAboutItsStep };
   const footer = isAfterSave ? [] : helpLines(helpCommands(ui, test), ui.style);
   footer.push(...rememberedNotice(ui, options));
   footer.push(...typeErrorSummary(ui, (await awaitTypeErrors(test.earlyTypeErrors)) ?? []));
@@ -50,15 +47,13 @@ export async function showFailure(ui: Ui, test: FailedTest): Promise<void> {
   if (isOwnWork) showSkippedImports(collector, await findSkippedImports(lab, options), 'out');
   // One row above says which labs are taken from the reference.
   const usesReferences = Object.keys(options.uses ?? {}).length > 0;
-  const otherRows = isAfterSave ? WATCH_ROWS : Number(usesReferences);
+  const pointsRows = options.only?.length === 1 ? 0 : progressRows(test.shownLab, placed);
+  const otherRows = pointsRows + (isAfterSave ? WATCH_ROWS : Number(usesReferences));
   const budget = { rows: ONE_SCREEN.rows - otherRows, rowsMax: ONE_SCREEN.rowsMax - otherRows };
   const context = { legend: await legendOf(lab), stubs, header, footer, budget };
   options.signal?.throwIfAborted();
   ui.out(...failureLines(lab.slug, failure, ui.style, context));
-  if (!isAfterSave) return;
-  const typeErrors = await awaitTypeErrors(test.checkTypes());
-  options.signal?.throwIfAborted();
-  ui.out(...typeErrorSummary(ui, typeErrors ?? []));
+  return placed;
 }
 
 function helpCommands({ command }: Ui, { lab, options, failure }: FailedTest): string[] {

@@ -1,20 +1,26 @@
 /**
  * One run of `lab test`, alone or in watch mode: grades the submission, records the outcome, and
- * prints it. Failures are printed last, so that they stay on screen.
+ * prints it. A failure is recorded and printed as soon as it is known, and only the points follow it.
  */
 
 import { runBenchmark } from '../../grader/grading/benchmark.ts';
 import { recall } from '../../grader/grading/memory.ts';
 import type { GradeOptions } from '../../grader/grading/options.ts';
-import { isSimulated, type Lab } from '../../grader/lab/lab.ts';
+import { isSimulated, type Lab, type Part } from '../../grader/lab/lab.ts';
 import { legendOf } from '../../grader/lab/load.ts';
 import { recordReport } from '../../grader/progress/state.ts';
 import { benchmarkLines } from '../../grader/report/benchmark.ts';
 import { chartLines } from '../../grader/report/chart.ts';
 import { explanationLines } from '../../grader/report/explanation.ts';
-import { overviewLines, type ShownLab } from '../../grader/report/overview.ts';
+import {
+  overviewLines,
+  type PlacedFailure,
+  progressLines,
+  type ShownLab,
+} from '../../grader/report/overview.ts';
 import { problemLines } from '../../grader/report/terminal.ts';
-import type { Report } from '../../grader/results/report.ts';
+import { sumPoints } from '../../grader/results/points.ts';
+import type { Report, ScenarioResult } from '../../grader/results/report.ts';
 import { failuresIn, partsWithin } from '../../grader/results/steps.ts';
 import { wrap } from '../../grader/results/text.ts';
 import { updateSavedFailures } from '../runs/failure-files.ts';
@@ -29,7 +35,7 @@ import { displayPath } from '../workspace/workspace.ts';
 import { gradeAndPrint, rememberedNotice, showOutcome } from './print.ts';
 import { showFailure } from './show-failure.ts';
 import { findSkippedImports, showSkippedImports } from './skipped-imports.ts';
-import { awaitTypeErrors, showTypeErrors, typecheck } from './typecheck.ts';
+import { awaitTypeErrors, showTypeErrors, typecheck, typeErrorSummary } from './typecheck.ts';
 
 export interface TestRequest {
   readonly root: string;
@@ -63,39 +69,57 @@ export async function runTest(ui: Ui, request: TestRequest): Promise<Report> {
       ? undefined
       : typecheck(options.submission, typeCheck.signal, lab.given, options.memory);
   const earlyTypeErrors = request.isAfterSave ? undefined : checkTypes();
+  const { trackIds } = request;
+  const shownLab = { parts: trackIds ? partsWithin(lab.parts, trackIds) : lab.parts };
+  let shown: PlacedFailure | undefined;
+
+  function record(report: Report, isWhole: boolean): void {
+    options.signal?.throwIfAborted();
+    if (!isOwnWork) return;
+    const test = { code, isWhole, countsAsScore: countsAsScore(lab, options) };
+    const isFailureCounted = failuresIn(report)[0]?.id === shown?.id;
+    updateState(root, (state) => recordReport(state, report, test));
+    updateSavedFailures(root, report, options.seeds);
+    rememberBugs(root, lab, { ...test, report, sources, isFailureCounted });
+  }
+  const offerLines = () => (isOwnWork ? takeOffer(ui, root, lab.slug) : []);
+  async function show(screen: Ui, failure: ScenarioResult): Promise<PlacedFailure> {
+    if (shown) screen.out('');
+    const header = shown ? [describeEarlierFailure(failure.id, shown.id)] : offerLines();
+    return showFailure(screen, { ...request, shownLab, failure, header, earlyTypeErrors });
+  }
+  let showing = Promise.resolve();
+  function onFailure(screen: Ui, report: Report): void {
+    showing = showing.then(async () => {
+      record(report, false);
+      for (const failure of failuresIn(report)) shown = await show(screen, failure);
+    });
+    // It is awaited only when the grading has ended.
+    showing.catch(() => {});
+  }
+
   try {
+    const firstFailureOnly =
+      output === 'short' ? { passedBefore: isOwnWork ? passedLastTime(root, lab) : [] } : undefined;
     const report = await gradeAndPrint(
       ui,
       lab,
-      { ...options, examinesOneFailure: output === 'short' },
-      { silent: output !== 'verbose' },
+      { ...options, firstFailureOnly },
+      { silent: output !== 'verbose', ...(!awaitsOutage(root, lab) && { onFailure }) },
     );
-    options.signal?.throwIfAborted();
+    await showing;
     const outage = output === 'short' ? outageToShow(root, lab, report) : undefined;
-    if (isOwnWork) {
-      const isWhole = options.only === undefined;
-      const test = { code, isWhole, countsAsScore: countsAsScore(lab, options) };
-      updateState(root, (state) => recordReport(state, report, test));
-      updateSavedFailures(root, report, options.seeds);
-      rememberBugs(root, lab, { ...test, report, sources });
-    }
-    const isLastOutput = output !== 'json' && !(request.isBeforeAll && report.verdict === 'passed');
-    const offer = isOwnWork && isLastOutput ? takeOffer(ui, root, lab.slug) : [];
-    const { trackIds } = request;
-    const shownLab = { parts: trackIds ? partsWithin(lab.parts, trackIds) : lab.parts };
+    record(report, options.only === undefined);
     const [failure] = output === 'short' && report.problems.length === 0 ? failuresIn(report) : [];
     if (failure !== undefined && outage === undefined) {
-      await showFailure(ui, {
-        ...request,
-        shownLab,
-        report,
-        failure,
-        offer,
-        earlyTypeErrors,
-        checkTypes,
-      });
+      ui.out(...progressLines(shownLab, report, shown ?? (await show(ui, failure))));
+      const lateTypeErrors = request.isAfterSave ? await awaitTypeErrors(checkTypes()) : undefined;
+      options.signal?.throwIfAborted();
+      ui.out(...typeErrorSummary(ui, lateTypeErrors ?? []));
       return report;
     }
+    const isLastOutput = output !== 'json' && !(request.isBeforeAll && report.verdict === 'passed');
+    const offer = isLastOutput ? offerLines() : [];
     if (output === 'json') ui.out(JSON.stringify(report, null, 2));
     else if (output === 'short')
       ui.out(...shortOutcomeLines(ui, shownLab, report), ...(outage ?? []));
@@ -126,10 +150,29 @@ export async function runTest(ui: Ui, request: TestRequest): Promise<Report> {
   }
 }
 
+function passedLastTime(root: string, { slug }: Lab): string[] {
+  const { best, failing = {} } = readState(root).labs[slug] ?? {};
+  return Object.entries(best?.scenarios ?? {}).flatMap(([id, earned]) =>
+    earned > 0 && !(id in failing) ? id : [],
+  );
+}
+
+const describeEarlierFailure = (id: string, laterId: string) =>
+  `${id} passed before, but now fails too. It comes before ${laterId}, so begin with it:`;
+
 function shortOutcomeLines({ style }: Ui, lab: ShownLab, report: Report): string[] {
   if (report.problems.length > 0) return problemLines(report.problems, style);
   const explanation = report.explain ? explanationLines(report.lab, report.explain, style) : [];
   return [...overviewLines(lab, report, style), ...explanation];
+}
+
+const reproducesOutage = (part: Part | undefined): part is Part =>
+  part?.scenarios.every((scenario) => 'shipped' in scenario && scenario.shipped) ?? false;
+
+/** Whether the lab begins with an outage that the student has never reproduced. */
+function awaitsOutage(root: string, { slug, parts: [part] }: Lab): boolean {
+  if (!reproducesOutage(part)) return false;
+  return (readState(root).labs[slug]?.best.parts[part.id] ?? 0) < sumPoints(part.scenarios);
 }
 
 /**
@@ -140,12 +183,9 @@ function outageToShow(root: string, lab: Lab, { parts }: Report): string[] | und
   const [part] = parts;
   const chart = part?.scenarios.find((scenario) => scenario.chart)?.chart;
   if (part?.verdict !== 'passed' || chart === undefined) return undefined;
-  const scenarios = lab.parts.find(({ id }) => id === part.id)?.scenarios ?? [];
-  const isReproduction = scenarios.every((scenario) => 'shipped' in scenario && scenario.shipped);
+  if (!reproducesOutage(lab.parts.find(({ id }) => id === part.id))) return undefined;
   // A single scenario shows its chart anyway.
-  if (!isReproduction || (parts.length === 1 && part.scenarios.length === 1)) return undefined;
-  const isNew = (readState(root).labs[lab.slug]?.best.parts[part.id] ?? 0) < part.points;
-  if (parts.length > 1 && !isNew) return undefined;
+  if (parts.length === 1 ? part.scenarios.length === 1 : !awaitsOutage(root, lab)) return undefined;
   return ['', 'You have caused the outage:', ...chartLines(chart).map((line) => `  ${line}`)];
 }
 

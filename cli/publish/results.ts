@@ -22,7 +22,11 @@ export async function gradeAfresh(ui: Ui, root: string, lab: Lab, tell: (text: s
   const reference = readState(root).labs[lab.slug]?.reference ?? (await courseReferences(lab));
   const uses = referenceFoldersOf(lab, reference);
   const only = scenariosOf(lab).flatMap(({ id, hidden }) => (hidden ? [] : id));
-  const effort = { seeds: { mode: 'test' }, examinesOneFailure: true, shrinkBudget: 0 } as const;
+  const effort = {
+    seeds: { mode: 'test' },
+    firstFailureOnly: { passedBefore: [] },
+    shrinkBudget: 0,
+  } as const;
   const options = { submission, uses, only, ...effort };
   const report = await gradeAndPrint(ui, lab, options, { silent: true }).catch((error) => {
     if (!(error instanceof LanguageUnavailableError)) throw error;

@@ -2,17 +2,15 @@
  * Grades a submission that is loaded in a runner: the parts, the questions, and the report. It does
  * no I/O, so a web page grades with it too.
  */
-import { type Lab, scenariosOf } from '../lab/lab.ts';
+import type { Lab } from '../lab/lab.ts';
 import { ANSWERS_FILE, answersIn, explanationOf } from '../questions/answers.ts';
 import { type ExplainedRun, hasQuestions, scoredRunsOf } from '../questions/sheet.ts';
 import { asDemandedBy, WRITE_UP_FILE } from '../questions/write-up.ts';
 import type { Explanation, Report } from '../results/report.ts';
-import { failuresIn } from '../results/steps.ts';
 import type { Runner } from '../runners/runner.ts';
 import { buildReport, problemReport } from './assemble.ts';
 import type { RunnerGradeOptions } from './options.ts';
 import { gradeParts } from './parts.ts';
-import { defersFailures, examineFailure, seedsOf } from './scenario.ts';
 
 export interface LoadedSubmission {
   readonly runner: Runner;
@@ -43,34 +41,10 @@ export async function gradeLoaded(
       abortPromise,
     ]);
     const explanation = await Promise.race([pendingExplanation, abortPromise]);
-    const report = buildReport(lab, hash, [], parts, explanation);
-    if (!defersFailures(runner, options)) return report;
-    return await Promise.race([
-      withFirstFailureExamined(report, lab, runner, options),
-      abortPromise,
-    ]);
+    return buildReport(lab, hash, [], parts, explanation);
   } finally {
     await runner.close();
   }
-}
-
-async function withFirstFailureExamined(
-  report: Report,
-  lab: Lab,
-  runner: Runner,
-  options: RunnerGradeOptions,
-): Promise<Report> {
-  const [failure] = failuresIn(report);
-  const scenario = scenariosOf(lab).find(({ id }) => id === failure?.id);
-  if (scenario === undefined || failure?.firstBad?.verdict !== 'failed') return report;
-  const seeds = seedsOf(lab, scenario, options.seeds);
-  const { firstBad } = failure;
-  const examined = await examineFailure(scenario, seeds, { ...failure, firstBad }, runner, options);
-  const parts = report.parts.map((part) => ({
-    ...part,
-    scenarios: part.scenarios.map((result) => (result === failure ? examined : result)),
-  }));
-  return { ...report, parts };
 }
 
 /** Grades the answers and the write-up, if the submission has any or points depend on them. */

@@ -1,7 +1,7 @@
 /** The options of a grading, and the progress events that it reports. */
 
 import type { Isolation } from '../os/isolation.ts';
-import type { ScenarioResult } from '../results/report.ts';
+import type { Report, ScenarioResult } from '../results/report.ts';
 import type { SubmissionLoadOptions } from '../submission/load.ts';
 import type { Memory } from './memory.ts';
 
@@ -39,10 +39,10 @@ export interface GradeOptions extends Omit<SubmissionLoadOptions, 'isUntrusted' 
   /** Runs a part even if a part that it needs has earned no points. */
   readonly shouldRunBlockedParts?: boolean;
   /**
-   * For a caller that shows one failure: only the first along the learner's path gets all its seeds
-   * and is shrunk. Other simulated scenarios end at their first failure. Points are the same.
+   * For a caller that shows one failure, which then comes early as progress; see `first-failure.ts`.
+   * Points are the same. `passedBefore` has ids of scenarios, and only changes the order of runs.
    */
-  readonly examinesOneFailure?: boolean;
+  readonly firstFailureOnly?: { readonly passedBefore: readonly string[] } | undefined;
   /** Worker processes; one per core when absent. */
   readonly jobs?: number;
   /**
@@ -68,7 +68,7 @@ export type RunnerGradeOptions = Pick<
   | 'only'
   | 'keptResults'
   | 'shouldRunBlockedParts'
-  | 'examinesOneFailure'
+  | 'firstFailureOnly'
   | 'shrinkBudget'
   | 'signal'
   | 'onProgress'
@@ -78,4 +78,6 @@ export type GradingProgress =
   | { readonly type: 'planned'; readonly scenarios: number; readonly seeds: number }
   | { readonly type: 'seeds'; readonly done: number; readonly total: number }
   | { readonly type: 'shrinking'; readonly scenario: string; readonly seed: number }
+  /** The report has the failure, and before it the scenarios that have passed by now. */
+  | { readonly type: 'failure'; readonly report: Report }
   | { readonly type: 'scenario'; readonly part: string; readonly result: ScenarioResult };

@@ -4,9 +4,11 @@
  */
 import type { Lab, Part } from '../lab/lab.ts';
 import type { AnyScenario } from '../lab/scenario.ts';
-import type { Explanation, PartResult } from '../results/report.ts';
+import type { Explanation, PartResult, ScenarioResult } from '../results/report.ts';
+import { inHandoutOrder, partsWithin } from '../results/steps.ts';
 import type { Runner } from '../runners/runner.ts';
-import { addQuestionPoints, blockedPart, buildPartResult } from './assemble.ts';
+import { addQuestionPoints, blockedPart, buildPartResult, buildReport } from './assemble.ts';
+import { FirstFailureSearch } from './first-failure.ts';
 import type { RunnerGradeOptions } from './options.ts';
 import { gradeScenario, seedsOf } from './scenario.ts';
 
@@ -28,10 +30,14 @@ export async function gradeParts(
     reportProgress({ type: 'seeds', done: Math.min(seedsDone, seedsTotal), total: seedsTotal });
   };
 
+  const search = startSearch(lab, selectedScenarios, runner, options);
+
   // Results are reported in the order in which scenarios start, whichever finishes first.
   let lastReported: Promise<unknown> = Promise.resolve();
   const startScenario = (part: Part, scenario: AnyScenario) => {
-    const pendingResult = gradeScenario(scenario, seedsFor(scenario), runner, options, onSeeds);
+    const pendingResult =
+      search?.grade(scenario, seedsFor(scenario), onSeeds) ??
+      gradeScenario(scenario, seedsFor(scenario), runner, options, onSeeds);
     const result = Promise.all([pendingResult, lastReported]).then(([outcome]) => {
       reportProgress({ type: 'scenario', part: part.id, result: outcome });
       return outcome;
@@ -53,9 +59,14 @@ export async function gradeParts(
     const gradesQuestions = part.explain !== undefined && options.only === undefined;
     if (scenarios.length === 0 && !gradesQuestions) continue;
     const blockerId = await blockerOf(part);
-    if (blockerId !== undefined) onSeeds(scenarios.reduce((sum, s) => sum + seedsFor(s).length, 0));
-    const outcomes = blockerId === undefined ? scenarios.map((s) => startScenario(part, s)) : [];
-    const result = Promise.all(outcomes).then(async (scenarioResults) => {
+    if (blockerId !== undefined) {
+      onSeeds(scenarios.reduce((sum, s) => sum + seedsFor(s).length, 0));
+      search?.block(scenarios);
+    }
+    const toRun = blockerId === undefined ? inHandoutOrder(part).filter(isSelected) : [];
+    const outcomes = toRun.map((s) => startScenario(part, s));
+    const result = Promise.all(outcomes).then(async (finished) => {
+      const scenarioResults = resultsIn(part, finished);
       if (blockerId !== undefined)
         return blockedPart(part, { scenarios, gradesQuestions, blockerId });
       return gradesQuestions
@@ -65,7 +76,33 @@ export async function gradeParts(
     results.push(result);
     hasPointsByPart.set(part.id, anyHasPoints([...outcomes, result]));
   }
-  return Promise.all(results);
+  const parts = await Promise.all(results);
+  return search?.complete(parts) ?? parts;
+}
+
+/** The results that belong to a part, in the order of its definition. */
+const resultsIn = ({ scenarios }: Part, results: readonly ScenarioResult[]) =>
+  scenarios.flatMap(({ id }) => results.filter((result) => result.id === id));
+
+function startSearch(
+  lab: Lab,
+  scenarios: readonly AnyScenario[],
+  runner: Runner,
+  options: RunnerGradeOptions,
+): FirstFailureSearch | undefined {
+  // Only a simulation can go back to a failure.
+  if (options.firstFailureOnly === undefined || runner.shrink === undefined) return undefined;
+  const parts = partsWithin<Part>(
+    lab.parts,
+    scenarios.map(({ id }) => id),
+  );
+  const announce = (results: readonly ScenarioResult[]) => {
+    const begun = parts
+      .map((part) => buildPartResult(part, resultsIn(part, results)))
+      .filter((part) => part.scenarios.length > 0);
+    options.onProgress?.({ type: 'failure', report: buildReport(lab, '', [], begun) });
+  };
+  return new FirstFailureSearch({ ...options.firstFailureOnly, parts, runner, options, announce });
 }
 
 /**

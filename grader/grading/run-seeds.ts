@@ -16,7 +16,15 @@ const LOST_SEEDS_MAX = 2;
 
 export const isLostSeed = ({ undecided }: SeedResult) => undecided?.startsWith(WORKER_ENDED);
 
+/** When the seeds of a scenario run, among those of others. The lowest rank goes first. */
+export interface SeedOrder {
+  readonly firstRank: number;
+  readonly furtherRank: number;
+  readonly onFirstSeed: (result: SeedResult) => void;
+}
+
 interface RunSeedsOptions {
+  readonly order?: SeedOrder | undefined;
   /** No seed is tried after failed runs have taken this many events; with 0, after one has failed. */
   readonly failedEventsMax: number;
   /** Whether the same seed must give the same run, which a grading for a course verifies. */
@@ -30,16 +38,22 @@ export async function runSeeds(
   scenario: AnyScenario,
   seeds: readonly number[],
   runner: Runner,
-  { failedEventsMax, shouldCheckDeterminism = false, onSeeds }: RunSeedsOptions,
+  { failedEventsMax, shouldCheckDeterminism = false, onSeeds, order }: RunSeedsOptions,
 ): Promise<SeedResult[]> {
   const budget = new FailureBudget(seeds, failedEventsMax);
   const onSeed = (result: SeedResult) => {
     budget.record(result);
     onSeeds(1);
+    if (result.seed === seeds[0]) order?.onFirstSeed(result);
   };
-  const runs = chunksOf(scenario, seeds).map(async (chunk, i) => {
+  const chunks =
+    order?.firstRank === order?.furtherRank
+      ? chunksOf(scenario, seeds)
+      : [seeds.slice(0, 1), ...chunksOf(scenario, seeds.slice(1))];
+  const runs = chunks.map(async (chunk, i) => {
     const options = {
       shouldCheckDeterminism: shouldCheckDeterminism && i === 0,
+      rank: i === 0 ? order?.firstRank : order?.furtherRank,
       failedEventsMax,
       onSeed,
       signal: budget.signal,

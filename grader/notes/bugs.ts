@@ -31,6 +31,8 @@ export interface FinishedTest {
   readonly code: string;
   readonly countsAsScore: boolean;
   readonly isWhole: boolean;
+  /** An earlier report of the same test has had the same failure. */
+  readonly isFailureCounted?: boolean;
   readonly isDrill?: boolean;
   /** For an outage, the files to repair as they were shipped. */
   readonly shipped?: Sources | undefined;
@@ -86,6 +88,7 @@ export function rememberTest(files: NoteFiles, test: FinishedTest): void {
   if (
     failure?.firstBad?.verdict === 'failed' &&
     failure.points > 0 &&
+    !test.isFailureCounted &&
     (!shipped || repairs.includes(failure))
   ) {
     const { id: scenario, title, firstBad, shrunk } = failure;

@@ -1,4 +1,4 @@
-/** What `lab test` says about progress: one line above a failure, or else one for each part. */
+/** What `lab test` says about progress: one line below a failure, or else one for each part. */
 import { type PartResult, type Report, scenariosIn } from '../results/report.ts';
 import { headingOf, type SteppedPart } from '../results/steps.ts';
 import { wrap } from '../results/text.ts';
@@ -36,36 +36,43 @@ export function overviewLines(lab: ShownLab, report: Report, style: Style): stri
   return hasTotal ? [...lines, totalLine(report, style)] : lines;
 }
 
-/**
- * Where a failure lies: `Total 27/100 · Part B 12/25 · Step 3 of 8: Repair the log`. A scenario can
- * also break the rule of another step, and then the heading of its own would mislead.
- */
-export function progressLines(
-  lab: ShownLab,
-  report: Report,
-  failure: { readonly id: string; readonly isAboutItsStep: boolean },
-): string[] {
-  const has = ({ scenarios }: { scenarios: readonly { id: string }[] }) =>
-    scenarios.some(({ id }) => id === failure.id);
-  const part = report.parts.find(has);
+/** A scenario can also break the rule of another step, and then the heading of its own would mislead. */
+export interface PlacedFailure {
+  readonly id: string;
+  readonly isAboutItsStep: boolean;
+}
+
+function describeStep(lab: ShownLab, { id, isAboutItsStep }: PlacedFailure): string | undefined {
+  const steps = lab.parts.find(({ scenarios }) => scenarios.some((s) => s.id === id))?.steps ?? [];
+  const index = steps.findIndex(({ scenarios }) => scenarios.includes(id));
+  const step = steps[index];
+  return (
+    step && `Step ${index + 1} of ${steps.length}${isAboutItsStep ? `: ${headingOf(step)}` : ''}`
+  );
+}
+
+/** The rows to leave free for {@link progressLines}, while the points are still being counted. */
+export const progressRows = (lab: ShownLab, failure: PlacedFailure): number =>
+  wrap(`Total 99/100 · Part B 99/100 · ${describeStep(lab, failure) ?? ''}`, WIDTH).length;
+
+/** Where a failure lies: `Total 27/100 · Part B 12/25 · Step 3 of 8: Repair the log`. */
+export function progressLines(lab: ShownLab, report: Report, failure: PlacedFailure): string[] {
+  const part = report.parts.find(({ scenarios }) => scenarios.some(({ id }) => id === failure.id));
   const results = scenariosIn(report);
   if (part === undefined || results.length === 1) return [];
-  const steps = lab.parts.find(has)?.steps ?? [];
-  const stepIndex = steps.findIndex(({ scenarios }) => scenarios.includes(failure.id));
-  const step = steps[stepIndex];
+  const step = describeStep(lab, failure);
   const hasWholeParts = report.parts.every((other) => isWhole(lab, other));
   const passedCount = results.filter(({ verdict }) => verdict === 'passed').length;
   const otherIds = part.scenarios
     .filter(({ id, verdict }) => verdict === 'failed' && id !== failure.id)
     .map(({ id }, i) => (i < OTHER_FAILURES_MAX ? id : '…'));
   const hasPoints = hasWholeParts && part.points > 0 && !report.isIncomplete;
-  const heading = step && failure.isAboutItsStep ? `: ${headingOf(step)}` : '';
   const facts = [
     hasPoints && report.parts.length > 1 && `Total ${report.earned}/${report.points}`,
     hasPoints
       ? `Part ${part.id} ${part.earned}/${part.points}`
       : `${passedCount} of ${results.length} scenarios pass`,
-    step && `Step ${stepIndex + 1} of ${steps.length}${heading}`,
+    step,
     !step && otherIds.length > 0 && `Also failed: ${[...new Set(otherIds)].join(', ')}`,
   ];
   return wrap(facts.filter(Boolean).join(' · '), WIDTH);

@@ -3,7 +3,13 @@
  * terminal, watch mode, the browser and `lab` all ask here, so they agree.
  */
 import { addAnchor } from '../text/anchor.ts';
-import { type PartStep, type Report, type ScenarioResult, scenariosIn } from './report.ts';
+import {
+  type PartResult,
+  type PartStep,
+  type Report,
+  type ScenarioResult,
+  scenariosIn,
+} from './report.ts';
 
 /** What the definition, the outline and the result of a part have in common. */
 export interface SteppedPart {
@@ -29,6 +35,12 @@ export function stepsOf({ steps = [], scenarios }: SteppedPart): PartStep[] {
   return [...steps, { title: 'Further scenarios', scenarios: rest }]
     .map((step) => ({ ...step, scenarios: step.scenarios.filter((id) => ids.includes(id)) }))
     .filter((step) => step.scenarios.length > 0);
+}
+
+/** The scenarios of a part, step by step. */
+export function inHandoutOrder<P extends SteppedPart>(part: P): P['scenarios'][number][] {
+  const ids = stepsOf(part).flatMap(({ scenarios }) => scenarios);
+  return part.scenarios.toSorted((a, b) => ids.indexOf(a.id) - ids.indexOf(b.id));
 }
 
 /** The parts and steps that have any of these scenarios, without their other scenarios. */
@@ -72,6 +84,20 @@ export function pathThrough(
     });
   });
   return [...path, ...putOff];
+}
+
+/** The first failure along the path, if no scenario that has no verdict yet can come before it. */
+export function certainFailure(
+  parts: readonly SteppedPart[],
+  verdictOf: (id: string) => PartResult['verdict'] | undefined,
+): string | undefined {
+  // Open verdicts also decide how much hardening is put off, so both extremes must agree.
+  const [first, other] = ['passed', 'failed'].map((guess) =>
+    pathThrough(parts, (id) => (verdictOf(id) ?? guess) === 'passed').find(
+      (id) => (verdictOf(id) ?? 'failed') === 'failed',
+    ),
+  );
+  return first !== undefined && first === other && verdictOf(first) ? first : undefined;
 }
 
 /** The failed scenarios along the path, followed by the undecided ones. */

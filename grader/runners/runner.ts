@@ -10,6 +10,8 @@ export interface SeedRunOptions {
   /** Runs the first seed twice, and compares the traces. */
   readonly shouldCheckDeterminism: boolean;
   readonly onSeed: (result: SeedResult) => void;
+  /** Of the jobs that wait, one with the lowest rank starts first. @default 0 */
+  readonly rank?: number | undefined;
   /** The runner may skip the remaining seeds once failed runs have taken this many events. */
   readonly failedEventsMax?: number;
   /** Once this aborts, the runner may skip the remaining seeds. */

@@ -62,7 +62,7 @@ describe('a newcomer', LONG, () => {
     edit('payments/payments.ts', /\/\/ TODO\(A1\).*\n.*/, CALL);
     const output = await lab('test', 1);
     expectToFitScreen(output, 24);
-    expect(output).toMatch(/^Part A 20\/100 · Step 2 of \d.*\n✗ A2.*\n {2}Broken rule/);
+    expect(output).toMatch(/^✗ A2.*\n {2}Broken rule(.*\n)+Part A 20\/100 · Step 2 of \d.*\n?$/);
     expect(output.match(/Broken rule/g)).toHaveLength(1);
   });
 

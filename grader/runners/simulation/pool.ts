@@ -1,5 +1,5 @@
 /**
- * A pool of workers. Each loads the whole submission, and a job goes to any idle worker.
+ * A pool of workers. Each loads the whole submission, and an idle worker gets the job of the lowest rank.
  * If a worker dies or hits a limit, only the seed that it was running is affected, and
  * `retry-policy.ts` decides whether a new worker tries it again.
  */
@@ -59,6 +59,7 @@ type TaskResult =
 interface Task {
   /** For a run job, `seeds` lists only those that have no result yet. */
   job: WorkerJob;
+  readonly rank: number;
   readonly results: SeedResult[];
   /** The outcomes of the current seed in other workers. */
   earlierOutcomes: readonly SeedOutcome[];
@@ -83,6 +84,7 @@ export class WorkerPool implements Runner {
   readonly #endlessRuns = new Set<string>();
   readonly #timer: NodeJS.Timeout;
   #isClosed = false;
+  #hasFailedRun = false;
   #nextJobId = 1;
   #startFailures = 0;
 
@@ -96,7 +98,7 @@ export class WorkerPool implements Runner {
     seeds: readonly number[],
     options: SeedRunOptions,
   ): Promise<readonly SeedResult[]> {
-    const { shouldCheckDeterminism, failedEventsMax, onSeed, signal } = options;
+    const { shouldCheckDeterminism, failedEventsMax, onSeed, signal, rank } = options;
     const job: RunJob = {
       type: 'run',
       job: this.#nextJobId++,
@@ -105,7 +107,7 @@ export class WorkerPool implements Runner {
       shouldCheckDeterminism,
       failedEventsMax,
     };
-    return this.#enqueue(job, onSeed, signal).then((outcome) =>
+    return this.#enqueue(job, { rank, onSeed, signal }).then((outcome) =>
       outcome.type === 'seeds' ? outcome.results : [],
     );
   }
@@ -119,7 +121,8 @@ export class WorkerPool implements Runner {
       isKnownToLoop: this.#endlessRuns.has(`${scenario} ${seed}`),
       ...(budget === undefined ? {} : { budget }),
     };
-    return this.#enqueue(job, () => {}).then((outcome) =>
+    // Shrinking goes first, because the user is waiting to read about a failure.
+    return this.#enqueue(job, { rank: -Infinity }).then((outcome) =>
       outcome.type === 'shrunk' ? outcome.shrunk : undefined,
     );
   }
@@ -132,7 +135,7 @@ export class WorkerPool implements Runner {
         job: this.#nextJobId++,
         stored,
       };
-      const outcome = await this.#enqueue(job, () => {});
+      const outcome = await this.#enqueue(job);
       return outcome.type === 'sheet' ? outcome.sheet : undefined;
     };
     return (await attempt()) ?? attempt();
@@ -140,7 +143,7 @@ export class WorkerPool implements Runner {
 
   async quiz(request: QuizRequest): Promise<Quiz | undefined> {
     const job = { type: 'quiz', job: this.#nextJobId++, ...request } as const;
-    const outcome = await this.#enqueue(job, () => {});
+    const outcome = await this.#enqueue(job);
     return outcome.type === 'quiz' ? outcome.quiz : undefined;
   }
 
@@ -154,18 +157,16 @@ export class WorkerPool implements Runner {
     this.#workers.clear();
   }
 
-  #enqueue(job: Task['job'], onSeed: Task['onSeed'], signal?: AbortSignal): Promise<TaskResult> {
+  #enqueue(
+    job: Task['job'],
+    { rank = 0, onSeed = () => {}, signal }: Partial<SeedRunOptions> = {},
+  ): Promise<TaskResult> {
     return new Promise((resolve) => {
-      const task = { job, results: [], earlierOutcomes: [], onSeed, signal, resolve };
-      // Shrinking goes first, because the user is waiting to read about a failure.
-      if (job.type === 'shrink') this.#taskQueue.splice(this.#countWaitingShrinks(), 0, task);
-      else this.#taskQueue.push(task);
+      const task = { job, rank, results: [], earlierOutcomes: [], onSeed, signal, resolve };
+      const position = this.#taskQueue.findLastIndex((other) => other.rank <= rank) + 1;
+      this.#taskQueue.splice(position, 0, task);
       this.#dispatch();
     });
-  }
-
-  #countWaitingShrinks(): number {
-    return this.#taskQueue.filter(({ job }) => job.type === 'shrink').length;
   }
 
   #dispatch(): void {
@@ -214,6 +215,8 @@ export class WorkerPool implements Runner {
     } else if (response.type !== 'begin' && response.type !== 'attempt') {
       worker.task = undefined;
       task.resolve(response.type === 'done' ? { type: 'seeds', results: task.results } : response);
+      // This answer may lead to the shrinking of a failure, which should find the worker idle.
+      if (this.#hasFailedRun) return void setTimeout(() => this.#dispatch());
     }
     this.#dispatch();
   }
@@ -232,6 +235,7 @@ export class WorkerPool implements Runner {
       seeds: isRunaway(result) ? [] : job.seeds.slice(1),
       shouldCheckDeterminism: false,
     };
+    this.#hasFailedRun ||= result.verdict === 'failed';
     task.results.push(result);
     task.onSeed(result);
     return true;
